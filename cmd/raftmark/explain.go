@@ -38,6 +38,8 @@ type explainFlags struct {
 	json     bool
 	trace    string
 	save     string
+	system   string
+	targets  []string
 }
 
 // explained is the diagnosis of a running cluster, or of one configuration (arm) in a stored result.
@@ -60,21 +62,25 @@ diagnosis uses only measurements. Time without a measured cause is shown as unkn
 the outages of failovers. Benchmarks within one process are not diagnosed.
 
 With --admin, it observes a running cluster under that cluster's own load, and sends no requests of its own.
+With --system and --targets, it reads the Prometheus metrics of another system, and sends only GET requests.
 
 Exit codes: 0 diagnosed, 1 the cluster could not be observed or was idle, 2 RESULT is not a result, is corrupt or
 has no requests to diagnose.`,
 		Example: `  raftmark explain results/20260101T120000Z-quick
   raftmark explain results/20260101T120000Z-quick --trace slowest.json
-  raftmark explain --admin 127.0.0.1:7201 --duration 10s`,
+  raftmark explain --admin 127.0.0.1:7201 --duration 10s
+  raftmark explain --system etcd --targets 127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379`,
 		Args: wantArguments(0, 1, "explain takes one result directory, got %d arguments"),
 		RunE: f.run,
 	}
 	flags := cmd.Flags()
 	flags.StringSliceVar(&f.admins, "admin", nil, "admin addresses (host:port) of one or more nodes of a running cluster")
-	flags.DurationVarP(&f.duration, "duration", "d", 5*time.Second, "how long to observe the cluster, with --admin")
+	flags.DurationVarP(&f.duration, "duration", "d", 5*time.Second, "how long to observe a cluster (with --system: 15s)")
+	flags.StringVar(&f.system, "system", "", "diagnose another system from its metrics: etcd, or a system file")
+	flags.StringSliceVar(&f.targets, "targets", nil, "with --system: each member's metrics endpoint (host:port or URL)")
 	flags.BoolVar(&f.json, "json", false, "print the causes as JSON")
 	flags.StringVar(&f.trace, "trace", "", "write the slowest requests to this file, as a trace for Perfetto")
-	flags.StringVar(&f.save, "save", "", "with --admin: write the observation to this file, which explain accepts as RESULT")
+	flags.StringVar(&f.save, "save", "", "write a cluster's observation to this file, which explain accepts as RESULT")
 	return cmd
 }
 
@@ -82,14 +88,22 @@ func (f *explainFlags) run(cmd *cobra.Command, args []string) error {
 	var all []explained
 	var err error
 	switch {
+	case f.system != "" || len(f.targets) > 0:
+		if len(args)+len(f.admins) > 0 || f.trace != "" {
+			return exit.Usage(errors.New("--system and --targets: cannot be combined with RESULT, --admin or --trace"))
+		}
+		if !cmd.Flags().Changed("duration") {
+			f.duration = scrapeDefault
+		}
+		all, err = f.cluster(cmd)
 	case (len(args) == 1) == (len(f.admins) > 0):
-		return exit.Usage(errors.New("explain needs either a result directory or --admin ADDRESS"))
+		return exit.Usage(errors.New("explain needs a result directory, --admin ADDRESS, or --system with --targets"))
 	case len(args) == 0:
 		all, err = f.cluster(cmd)
 	case cmd.Flags().Changed("duration"):
-		return exit.Usage(errors.New("--duration: applies only with --admin"))
+		return exit.Usage(errors.New("--duration: applies only with --admin or --system"))
 	case f.save != "":
-		return exit.Usage(errors.New("--save: applies only with --admin"))
+		return exit.Usage(errors.New("--save: applies only with --admin or --system"))
 	default:
 		if all, err = explainResult(args[0]); err != nil {
 			err = exit.Usage(err)
@@ -125,7 +139,13 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 			return nil, exit.Usage(fmt.Errorf("--admin: %q, want host:port", address))
 		}
 	}
-	seen, err := collect.Cluster(cmd.Context(), f.admins, f.duration)
+	var seen collect.Seen
+	var err error
+	if len(f.admins) > 0 {
+		seen, err = collect.Cluster(cmd.Context(), f.admins, f.duration)
+	} else {
+		seen.Recording, err = f.scrape(cmd.Context())
+	}
 	if err != nil && cmd.Context().Err() != nil {
 		return nil, exit.Error{Code: exit.Interrupted, Err: errors.New("interrupted")}
 	}

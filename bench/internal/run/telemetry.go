@@ -13,8 +13,10 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/adminhttp"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/internal/analysis/scraped"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/collect"
+	"github.com/raftmark/raftmark/internal/harness/scrape"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/loadgen"
 )
@@ -33,6 +35,7 @@ type Telemetry struct {
 	// Stop ends the collection. It may be called more than once.
 	Stop          func()
 	leaderChanged bool
+	metrics       *scraped.Cluster // nil unless the system file maps metrics
 
 	mu       sync.Mutex
 	profiles map[uint64][]byte // by node
@@ -69,16 +72,34 @@ func (r *Run) StartTelemetry(ctx context.Context, warmup, length time.Duration) 
 	} else {
 		leader = func() NodeStatus { s, _ := LeaderOf(r.status(ctx, false)); return s }
 	}
-	before := leader()
+	before, endScrapes := leader(), r.startScrapes(ctx)
 	t.collector = collect.Start(ctx, sources)
 	t.Stop = sync.OnceFunc(func() {
 		t.collector.Stop()
 		own.Close()
 		profiling.Wait()
+		t.metrics = endScrapes()
 		after := leader()
 		t.leaderChanged = before.Node != 0 && after.Node != 0 && (after.Node != before.Node || after.Term != before.Term)
 	})
 	return t
+}
+
+// startScrapes reads the servers' metrics, and returns a function that reads them again. No scrape runs in between,
+// because it would add to the measured latency.
+func (r *Run) startScrapes(ctx context.Context) (end func() *scraped.Cluster) {
+	if source := scrape.SourceOf(r.Sys); source != nil && r.Scenario.Tracing != scenario.TracingOff {
+		o := scrape.Start(source)
+		err := o.Round(ctx)
+		if err == nil {
+			return func() *scraped.Cluster {
+				_ = o.Round(context.WithoutCancel(ctx)) // the scrapes have the errors
+				return &o.Cluster
+			}
+		}
+		r.Progress.Note("warning: the servers' metrics are not recorded: %v", err)
+	}
+	return func() *scraped.Cluster { return nil }
 }
 
 func (r *Run) takeProfile(ctx context.Context, t *Telemetry, p *processes, id uint64, warmup, length time.Duration) {
@@ -121,7 +142,9 @@ func (t *Telemetry) Digest(entries []loadgen.Entry, from, to time.Duration) Reco
 		}
 		o.Operations = append(o.Operations, op)
 	}
-	return Recorded{diagnosis.Digest(o), t.profiles}
+	recording := diagnosis.Digest(o)
+	recording.Metrics = t.metrics
+	return Recorded{recording, t.profiles}
 }
 
 // recordTelemetry adds the recordings of a run.

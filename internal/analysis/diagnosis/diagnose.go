@@ -110,6 +110,7 @@ type Diagnosis struct {
 
 	request string // the word for a request in messages: commit, write or read
 	healthy bool   // the latency is low and fully observed, and all members are ready
+	verdict string // the headline, if it comes from a server's metrics
 	blind   string // why most of the latency cannot be attributed; empty if unknown
 }
 
@@ -195,6 +196,7 @@ func Diagnose(recordings []Recording) Diagnosis {
 		}
 	}
 	d.settle(conditionsOf(accountants))
+	d.addMetrics(recordings)
 	return d
 }
 

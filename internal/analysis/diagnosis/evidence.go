@@ -218,6 +218,7 @@ func (c Cause) Subject() string {
 func (m Metric) Title() string {
 	return map[Metric]string{
 		Median: "median", Tail: "slowest 1%", Throughput: "throughput limit", Outage: "outages", Health: "health",
+		Exported:   "metrics",
 		Conditions: "conditions", ReadMedian: "median read", ReadTail: "slowest reads",
 	}[m]
 }
@@ -227,6 +228,9 @@ func (d *Diagnosis) Headline() string {
 	if d.Trials != "" {
 		steady := d.WithoutFaults()
 		return d.Trials + " Without faults: " + steady.Headline()
+	}
+	if d.verdict != "" {
+		return d.verdict
 	}
 	if len(d.Findings) == 0 {
 		return "The writes are not diagnosed, because they have no telemetry."

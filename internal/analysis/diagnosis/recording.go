@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/analysis/scraped"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
@@ -57,6 +58,8 @@ type Recording struct {
 	Slowest []Request `json:"slowest"`
 	Nodes   []Node    `json:"nodes"`
 	Spans   []Span    `json:"spans"` // spans that overlap a sampled request or a pause, sorted by start time
+	// Metrics is set for a system whose system file maps its Prometheus metrics.
+	Metrics *scraped.Cluster `json:"metrics,omitempty"`
 	// ReadBody and ReadTail sample the reads of a load that also has writes.
 	ReadBody []Request `json:"read_body,omitempty"`
 	ReadTail []Request `json:"read_tail,omitempty"`

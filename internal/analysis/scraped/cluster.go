@@ -71,6 +71,7 @@ type Member struct {
 type Scrape struct {
 	At     float64            `json:"at_s"` // since the start of the observation
 	Error  string             `json:"error,omitempty"`
+	Pinged bool               `json:"pinged,omitempty"` // the member answered a ping before the next scrape
 	Values map[Quantity]Value `json:"values,omitempty"`
 }
 

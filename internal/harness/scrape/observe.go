@@ -115,9 +115,10 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 	}
 	window, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
+	took := time.Since(o.start)
 	for more := true; more; more = window.Err() == nil {
-		// Pings run only between the rounds, so that they do not wait for a scrape.
-		gap, cancel := context.WithTimeout(window, jitter(max(roundEvery, duration/rounds)))
+		// Pings run only between the rounds, so that they do not wait for a scrape. Slow rounds become rarer.
+		gap, cancel := context.WithTimeout(window, jitter(max(roundEvery, duration/rounds, took)))
 		var all sync.WaitGroup
 		for i := range o.Members {
 			all.Go(func() {
@@ -128,7 +129,9 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 		}
 		all.Wait()
 		cancel()
+		start := time.Now()
 		_ = o.Round(ctx) // the scrapes have the errors
+		took = time.Since(start)
 	}
 	return &o.Cluster, context.Cause(ctx)
 }
@@ -139,8 +142,8 @@ func (o *Observer) ping(ctx context.Context, i int) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	m, start := &o.Members[i], time.Now()
-	up := m.Scrapes[len(m.Scrapes)-1].Error == ""
-	if up && o.source.Ping != nil && (o.source.Ping(ctx, i) == nil || ctx.Err() != nil) {
+	if o.source.Ping != nil && o.source.Ping(ctx, i) == nil {
+		m.Scrapes[len(m.Scrapes)-1].Pinged = true
 		m.Pings = append(m.Pings, time.Since(start).Round(time.Microsecond).Seconds())
 	}
 }

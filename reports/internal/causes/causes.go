@@ -119,6 +119,10 @@ func section(all []diagnosed) page.Section {
 	blocks := []page.Block{page.Paragraph("The time of a sample of writes is divided among its causes, from " +
 		"measurements only. For the slowest 1%, the shares are of the time by which they exceed the median. " +
 		"`raftmark explain DIR` prints the same, and exports the slowest writes as a trace.")}
+	if !slices.ContainsFunc(all, func(d diagnosed) bool { return d.Findings[0].Metric != diagnosis.Exported }) {
+		blocks[0] = page.Paragraph("The servers' own metrics were read before the warm-up and after the measurement, " +
+			"and compared with the limits in the system file. `raftmark explain DIR` prints the same.")
+	}
 	var notes []string
 	for _, d := range all {
 		var own []page.Block
