@@ -76,6 +76,14 @@ func TestErrorsNameLineFieldAndValue(t *testing.T) {
 		"vars: {dir: 1}":                  `the name "dir" is already in use`,
 		"files: [{path: ../x}]\nstart: x": `files[0].path: "../x"`,
 		"leader: {http: GET /, port: p}":  `leader.port: "p", want one of client`,
+
+		"metrics: {}": "metrics.quantities: missing",
+		"metrics: {quantities: {fsync: {metric: a}}}":                `"fsync", want one of`,
+		"metrics: {quantities: {gc: {metric: (}}}":                   `gc.metric: "("`,
+		"metrics: {quantities: {gc: {metric: a, unit: h}}}":          `gc.unit: "h"`,
+		"metrics: {quantities: {gc: {metric: a, limit: 1s}}}":        "applies only to",
+		"metrics: {quantities: {log_fsync: {metric: a, limit: 10}}}": `limit: "10", want a duration`,
+		"metrics: {path: POST /, quantities: {gc: {metric: a}}}":     `metrics.path: "POST /"`,
 	} {
 		_, err := Parse("s.yaml", []byte(head+line+"\n"+httpKV))
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
@@ -190,7 +198,8 @@ func TestErrorLosesSecretsOfAFileWithoutCredentials(t *testing.T) {
 
 func TestSchemaAndPageHaveEveryKey(t *testing.T) {
 	schema, doc := must(Schema())(t), string(must(os.ReadFile(page))(t))
-	keys := regexp.MustCompile(`yaml:"(\w+)"`).FindAllStringSubmatch(string(must(os.ReadFile("spec.go"))(t)), -1)
+	source := string(must(os.ReadFile("spec.go"))(t)) + string(must(os.ReadFile("metrics.go"))(t))
+	keys := regexp.MustCompile(`yaml:"(\w+)"`).FindAllStringSubmatch(source, -1)
 	if !json.Valid(schema) || len(keys) < 40 {
 		t.Fatalf("%d keys; schema: %s", len(keys), schema)
 	}

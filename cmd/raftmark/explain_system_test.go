@@ -1,0 +1,41 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/exit"
+)
+
+func TestExplainSystem(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodGet {
+			t.Errorf("got %s %s, want only GET", r.Method, r.URL)
+		}
+		fmt.Fprintln(w, "etcd_server_has_leader 0")
+	}))
+	defer server.Close()
+	saved, etcd := filepath.Join(t.TempDir(), "saved"), "--system etcd --targets "+server.URL
+	for _, args := range [][]string{append(strings.Fields(etcd), "-d", "100ms", "--save", saved), {saved}} {
+		var out bytes.Buffer
+		code := run(t.Context(), append([]string{"explain", "--json"}, args...), &out, &out)
+		if code != 0 || !strings.Contains(out.String(), `"no-leader"`) || !strings.Contains(out.String(), `"named": true`) {
+			t.Errorf("%v: got exit code %d: %s", args, code, &out)
+		}
+	}
+	for _, args := range []string{
+		"--system etcd", "--targets " + server.URL, etcd + " dir", etcd + " -d 0s", etcd + "," + server.URL,
+		etcd + " --system redis", strings.Replace(etcd, "//", "//u:hunter2@", 1) + "/metrics",
+	} {
+		var out bytes.Buffer
+		code := run(t.Context(), strings.Fields("explain "+args), &out, &out)
+		if code != int(exit.UsageError) || strings.Contains(out.String(), "hunter2") {
+			t.Errorf("%s: got exit code %d: %s", args, code, &out)
+		}
+	}
+}

@@ -1,0 +1,101 @@
+package diagnosis
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/analysis/scraped"
+)
+
+// etcdScrapes returns observations of three members of etcd 3.4.16, by incident.
+func etcdScrapes(t *testing.T) map[string]Recording {
+	all, err := Read("testdata/etcd.scrapes.gz")
+	if err != nil {
+		t.Fatal(err)
+	}
+	byName := map[string]Recording{}
+	for _, r := range all {
+		byName[r.Arm] = r
+	}
+	return byName
+}
+
+func checkSubjects(t *testing.T, name string, r Recording, want string) {
+	t.Helper()
+	d := Diagnose([]Recording{r})
+	var got []string
+	for _, c := range d.Reasons() {
+		if got = append(got, c.Subject()); c.Advice == "" {
+			t.Errorf("%s: %s has no advice", name, c.Code)
+		}
+	}
+	if strings.HasPrefix(d.Headline(), "Nothing is wrong") {
+		got = append(got, "nothing")
+	}
+	if strings.Join(got, ", ") != want {
+		t.Errorf("%s: got %q, want %q: %+v", name, got, want, d)
+	}
+}
+
+func TestMetricsOfRecordedIncidents(t *testing.T) {
+	all := etcdScrapes(t)
+	for name, want := range map[string]string{
+		"mild CPU limit": "cpu (node 1)", "CPU limit": "cpu (node 2)", "peer delay": "link-delay",
+		"slow disk": "disk (node 3)", "one killed": "member-down (node 3)", "two killed": "no-quorum",
+		"large values": "large-values", "disk neighbor": "disk", "busy": "nothing", "healthy": "nothing",
+	} {
+		checkSubjects(t, name, all[name], want)
+	}
+	r := all["one killed"]
+	r.Metrics.Members = r.Metrics.Members[:2]
+	checkSubjects(t, "the dead member is not a target", r, "member-down")
+}
+
+func TestMetricsOfOneAlteredMember(t *testing.T) {
+	add := func(q scraped.Quantity, once, perSecond float64) func(*scraped.Scrape) {
+		return func(s *scraped.Scrape) {
+			v := s.Values[q]
+			v.Sum += once + perSecond*s.At
+			s.Values[q] = v
+		}
+	}
+	fail := func(from float64, pinged bool) func(*scraped.Scrape) {
+		return func(s *scraped.Scrape) {
+			if s.At > from {
+				*s = scraped.Scrape{At: s.At, Error: "timeout", Pinged: pinged}
+			}
+		}
+	}
+	healthy := etcdScrapes(t)["healthy"].Metrics
+	for _, c := range []struct {
+		name, want string
+		alter      func(*scraped.Scrape)
+	}{
+		{"isolated", "member-down (node 2)", add(scraped.HasLeader, -1, 0)},
+		{"restarted", "member-down (node 2)", add(scraped.CPU, 100, -1)},
+		{"dies", "member-down (node 2)", fail(5, false)},
+		{"answers only pings", "", fail(5, true)},
+		{"wrong address", "", fail(0, false)},
+		{"removed peer", "nothing", add(scraped.PeersConnected, -1, 0)},
+		{"full", "db-size (node 2)", add(scraped.DatabaseSize, 2<<30, 0)},
+		{"collects", "gc (node 2)", add(scraped.GC, 0, 0.3)},
+		{"waits", "cpu (node 2)", add(scraped.RunQueue, 0, 2)},
+		{"elects", "election", add(scraped.LeaderChanges, 0, 1)},
+		{"applies late", "apply (node 2)", add(scraped.AppliedIndex, -50, 0)},
+		{"distant", "link-delay (to node 2)", add(scraped.CommitIndex, -3, 0)},
+		{"probed", "link-delay (to node 2)", func(s *scraped.Scrape) {
+			s.Values[scraped.PeerRoundTrip] = scraped.Value{Sum: s.At / 10, Count: s.At}
+		}},
+	} {
+		members := slices.Clone(healthy.Members)
+		members[1].Scrapes = nil
+		for _, s := range healthy.Members[1].Scrapes {
+			s.Values = maps.Clone(s.Values)
+			c.alter(&s)
+			members[1].Scrapes = append(members[1].Scrapes, s)
+		}
+		checkSubjects(t, c.name, Recording{Metrics: &scraped.Cluster{Members: members}}, c.want)
+	}
+}

@@ -1,0 +1,53 @@
+package systemfile
+
+import (
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/analysis/scraped"
+	"github.com/raftmark/raftmark/internal/harness/product"
+)
+
+func TestMetricsWithTLSAndCredentials(t *testing.T) {
+	config, withCert, _ := mutualTLS(t)
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if name, secret, _ := r.BasicAuth(); name+secret != "u"+password {
+			http.Error(w, secret, http.StatusForbidden)
+		} else {
+			fmt.Fprintln(w, map[string]string{"/metrics": "a 1", "/b": "a 2", "/c": "aa 1", "/d": "a " + secret}[r.URL.Path])
+		}
+	}))
+	server.TLS, server.Config.ErrorLog = config, log.New(io.Discard, "", 0)
+	server.StartTLS()
+	defer server.Close()
+	t.Setenv("LOGIN", password)
+	for _, c := range []struct {
+		tls, user, path string
+		want            float64 // 0 for an error that must not count as a dead member
+	}{
+		{withCert, "u", "", 1}, {withCert, "u", "/b", 2}, {withCert, "u", "/c", 0}, {withCert, "u", "/d", 0},
+		{withCert, "other", "", 0}, {"", "u", "", 0},
+	} {
+		f := parse(t, head+httpKV+c.tls+"credentials: {password_env: LOGIN, user: "+c.user+"}\n"+
+			"ports: [client, admin]\nmetrics: {port: admin, quantities: {cpu: {metric: a}}}")
+		source, release, err := f.AttachMetrics([]string{server.URL + c.path})
+		must(0, err)(t)
+		values, err := source.Scrape(t.Context(), 0)
+		if values[scraped.CPU].Sum != c.want || product.IsFatal(err) != (c.want == 0) ||
+			strings.Contains(fmt.Sprint(err), password) {
+			t.Errorf("%+v: got %v, %v", c, values, err)
+		}
+		must(0, release())(t)
+	}
+}
+
+func TestMetricsExampleIsValid(t *testing.T) {
+	if must(Load("../../../docs/examples/consul.yaml"))(t).metrics == nil {
+		t.Error("the example has no metrics")
+	}
+}
