@@ -1,0 +1,31 @@
+package run
+
+import (
+	"context"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/internal/analysis/scraped"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/scrape"
+	"github.com/raftmark/raftmark/internal/harness/system"
+)
+
+type exporter struct{ System }
+
+func (exporter) Look(context.Context) []system.Seen { return nil }
+
+func (exporter) Metrics() *scrape.Source {
+	return &scrape.Source{Addresses: []string{"a"}, Scrape: func(context.Context, int) (scrape.Values, error) {
+		return scrape.Values{scraped.Writes: {Sum: 1}}, nil
+	}}
+}
+
+func TestRecordingHasOneScrapeBeforeAndOneAfter(t *testing.T) {
+	r := New(scenario.Scenario{}, 1, clock.New(), nil)
+	r.Sys = exporter{}
+	got := r.StartTelemetry(t.Context(), 0, 1).Digest(nil, 0, 1).Metrics
+	if got == nil || len(got.Members[0].Scrapes) != 2 {
+		t.Errorf("got %+v, want 2 scrapes", got)
+	}
+}
