@@ -115,14 +115,15 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 	}
 	window, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
-	took := time.Since(o.start)
+	took, random := time.Since(o.start), rand.New(rand.NewPCG(1, 1))
 	for more := true; more; more = window.Err() == nil {
 		// Pings run only between the rounds, so that they do not wait for a scrape. Slow rounds become rarer.
-		gap, cancel := context.WithTimeout(window, jitter(max(roundEvery, duration/rounds, took)))
+		gap, cancel := context.WithTimeout(window, jitter(random, max(roundEvery, duration/rounds, took)))
 		var all sync.WaitGroup
 		for i := range o.Members {
+			own := rand.New(rand.NewPCG(random.Uint64(), 0))
 			all.Go(func() {
-				for await.Pause(gap, jitter(max(pingEvery, duration/pings))) == nil {
+				for await.Pause(gap, jitter(own, max(pingEvery, duration/pings))) == nil {
 					o.ping(ctx, i)
 				}
 			})
@@ -136,7 +137,9 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 	return &o.Cluster, context.Cause(ctx)
 }
 
-func jitter(mean time.Duration) time.Duration { return mean/2 + rand.N(mean) }
+func jitter(r *rand.Rand, mean time.Duration) time.Duration {
+	return mean/2 + time.Duration(r.Int64N(int64(mean)))
+}
 
 func (o *Observer) ping(ctx context.Context, i int) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
