@@ -13,8 +13,8 @@ import (
 const (
 	samplesMin = 5 // fewer slow samples can be one stall of the host
 	// A member lacks CPU time if latePingsMin of its pings take latePing longer than the fastest, or if its threads wait
-	// on run queues for runQueueMin per second and for twice as long as they run.
-	latePing, latePingsMin, runQueueMin = 0.020, 0.05, 0.5
+	// on run queues for runQueueMin per second and for three times as long as they run.
+	latePing, latePingsMin, runQueueMin = 0.020, 0.05, 1.0
 	lostTimeMin                         = 0.15  // the share of the time in slow disk writes, or in GC pauses
 	networkTimeMin                      = 0.010 // the smallest link delay that is inferred without a probe
 	applyLagMin                         = 0.100
@@ -60,7 +60,7 @@ func (t target) runQueue() float64 {
 
 // starved estimates the share of the time in which the member could not run. It returns 0 below the thresholds.
 func (t target) starved() float64 {
-	if wait := t.runQueue(); wait >= max(runQueueMin, 2*t.cores()) {
+	if wait := t.runQueue(); wait >= max(runQueueMin, 3*t.cores()) {
 		return wait / (wait + t.cores())
 	}
 	bound := rankOf(t.Pings, 0) + latePing

@@ -82,6 +82,7 @@ func TestMetricsOfOneAlteredMember(t *testing.T) {
 		{"full", "db-size (node 2)", add(scraped.DatabaseSize, 2<<30, 0)},
 		{"collects", "gc (node 2)", add(scraped.GC, 0, 0.3)},
 		{"waits", "cpu (node 2)", add(scraped.RunQueue, 0, 2)},
+		{"shares a small host", "nothing", add(scraped.RunQueue, 0, 0.7)},
 		{"elects", "election", add(scraped.LeaderChanges, 0, 1)},
 		{"applies late", "apply (node 2)", add(scraped.AppliedIndex, -50, 0)},
 		{"distant", "link-delay (to node 2)", add(scraped.CommitIndex, -3, 0)},
