@@ -253,7 +253,7 @@ func parseDocumented(path, text string) error {
 	if err := yaml.Unmarshal([]byte(text), &keys); err != nil || keys["jobs"] != nil {
 		return err
 	}
-	excerpt := keys["login"] != nil || keys["maintenance"] != nil
+	excerpt := keys["login"] != nil || keys["maintenance"] != nil || keys["tls"] != nil
 	if excerpt { // of a system file
 		text += "\nversion: 1\nname: excerpt\nports: [client]\nstart: server {{client}}\nread: {http: 'GET /{{key}}'}\n"
 	}
