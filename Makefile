@@ -5,7 +5,6 @@ BIN          := bin/raftmark
 PKG          ?= ./...
 SEEDS        ?= 1000
 SEED         ?= 1
-RUNS         ?= 100
 HOURS        ?= 8
 MINUTES      ?= 10
 VALUE        ?= 1024
@@ -71,7 +70,7 @@ TARGETS       = grep -rH --include='*_test.go' '^func Fuzz' . | sed -n 's/^\(.*\
 SWEPT         = $(shell grep -rl --include='*_test.go' 'func TestSweep' . | xargs -n 1 dirname | sort -u)
 
 .DEFAULT_GOAL := help
-.PHONY: help build test repeat test-storage test-hostile test-memory test-catch-up test-explain test-what-if vet vuln fmt lint cross tidy check race fuzz sim soak mutants bench bench-smoke bench-core bench-storage bench-transport bench-redis bench-generator build-peers bench-peers test-peers test-peers-quick bench-compare profile report golden cover clean
+.PHONY: help build test repeat test-storage test-hostile test-memory test-catch-up test-explain test-explain-etcd test-what-if vet vuln fmt lint cross tidy check race fuzz sim soak mutants bench bench-smoke bench-core bench-storage bench-transport bench-redis bench-generator build-peers bench-peers test-peers test-peers-quick bench-compare profile report golden cover clean
 
 # make help lists these targets, and make help-all every target that has a description.
 MAIN_TARGETS := build test check race fmt sim bench bench-smoke report clean
@@ -141,9 +140,11 @@ test-catch-up: ## measure disk and memory use while an empty follower catches up
 	RAFTMARK_CATCH_UP_MB=$(STATE_MB) RAFTMARK_MEMORY_VALUE=$(VALUE) \
 	$(GOTEST) -v -count=1 -timeout 2h -run '^TestCatchUpUnderLoad$$' ./bench/cluster
 
-test-explain: build ## run a blind test of the diagnosis on RUNS=100 runs with injected causes, from SEED=1 (about 12 minutes, on an idle host); writes results/explain-SEED/diagnosis.md
+test-explain: build ## run the blind test of the diagnosis from SEED=1, or the runs that match PLANTS (10 minutes, as root on an idle host); writes results/explain-SEED/diagnosis.md
+test-explain-etcd: build ## run the blind test on etcd, which must be on PATH (5 minutes); adds to the same page
+test-explain test-explain-etcd:
 	$(GO) build $(TRIMPATH) -o bin/blind ./internal/testkit/blind
-	@status=0; bin/blind record results/explain-$(SEED) $(BIN) $(SEED) $(RUNS) || status=$$?; \
+	@status=0; bin/blind record $(if $(filter %-etcd,$@),-system etcd) -seed $(SEED) -run '$(PLANTS)' results/explain-$(SEED) $(BIN) || status=$$?; \
 	bin/blind score results/explain-$(SEED) > results/explain-$(SEED)/diagnosis.md || status=$$?; \
 	cat results/explain-$(SEED)/diagnosis.md; exit $$status
 

@@ -1,20 +1,18 @@
-// Command blind measures the accuracy of the latency diagnosis. Each run has a plant: a known bottleneck that is
-// injected without telling the diagnosis. Run it with make test-explain.
+// Command blind measures the accuracy of raftmark explain. Each run has a plant: a known cause that is injected without
+// telling the diagnosis. Run it with make test-explain or make test-explain-etcd.
 //
-//	blind record DIR RAFTMARK SEED RUNS   measure the runs that are missing from DIR
-//	blind score DIR                       print the page with the confusion matrix; exit with 1 if a target is missed
-//	blind list DIR                        print each run with its largest diagnosed causes
+//	blind record [-system etcd] [-seed N] [-run REGEXP] DIR RAFTMARK   record the runs that are missing from DIR
+//	blind list DIR [RAFTMARK]    print each run with its verdict and its clients' latency
+//	blind score DIR [RAFTMARK]   print the results page; exit with 1 if a target is missed
 //
-//	seed ──► plant ──► child process: benchmark ──► DIR/NNN/telemetry.json.gz ──► Diagnose ──► score
-//	           └───────────────────────────────────► DIR/NNN/plant.json ───────────────────────────┘
+//	seed ──► plant ──► cluster under load ──► raftmark explain --json ──► DIR/NAME/input, DIR/NAME/run.json ──► score
 //
-// Each block of runs uses every kind of plant once, in a random order and at a random strength. The diagnosis reads
-// only the telemetry. If it advises a setting, the run is repeated with that setting in DIR/NNN/advised. The score
-// command recomputes each diagnosis, so a change to the diagnosis can be tested on recorded runs.
+// A run's name is its kind and a number, so -run '-1$' selects one run of each kind. With RAFTMARK, list and score
+// diagnose the stored inputs again with that executable. docs/explanation/diagnosis.md defines the verdicts.
 //
-// A run with high CPU steal is moved to DIR/discarded and repeated. The results page counts and scores those attempts
-// too.
+// The command knows the diagnosis only by its JSON output. Choose a plant's strength by the clients' latency, and never
+// by the diagnosis.
 //
-// A plant that needs FUSE or network namespaces falls back to the nodes' own fault injection if the host lacks them.
-// The runs need an otherwise idle host.
+// Recording needs an idle Linux host, FUSE, network namespaces and permission to create cgroups. All traffic stays in a
+// new network namespace.
 package main

@@ -3,18 +3,29 @@ package main
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
-	"strconv"
+	"regexp"
+	"slices"
 
+	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
+	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/program"
 )
 
+var errUsage = errors.New("usage: blind record [-system etcd] [-seed N] [-run REGEXP] DIR RAFTMARK, " +
+	"blind list DIR [RAFTMARK], or blind score DIR [RAFTMARK]")
+
 func main() {
 	ctx, stop := interrupt.Context(context.Background())
-	err := run(ctx, os.Args[1:])
+	err := errUsage
+	if len(os.Args) > 1 {
+		err = dispatch(ctx, os.Args[1], os.Args[2:])
+	}
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "blind:", err)
@@ -22,30 +33,65 @@ func main() {
 	}
 }
 
-func run(ctx context.Context, args []string) error {
-	is := func(command string, n int) bool { return len(args) == n+1 && args[0] == command }
+func dispatch(ctx context.Context, command string, args []string) error {
 	switch {
-	case is("record", 4):
-		seed, seedErr := strconv.ParseUint(args[3], 10, 64)
-		runs, runsErr := strconv.Atoi(args[4])
-		if err := errors.Join(seedErr, runsErr); err != nil {
+	case command == "record":
+		return recordCommand(ctx, args)
+	case (command == "list" || command == "score") && (len(args) == 1 || len(args) == 2):
+		runs, err := readRuns(args[0])
+		if err == nil && len(args) == 2 {
+			err = diagnoseAgain(ctx, runs, args[0], args[1])
+		}
+		if err != nil {
 			return err
 		}
-		return record(ctx, args[1], args[2], seed, runs)
-	case is("score", 1):
-		return score(os.Stdout, args[1])
-	case is("list", 1):
-		return list(os.Stdout, args[1])
-	case is("measure", 3): // this and the following commands are for child processes
-		return measure(ctx, args[1], args[2], args[3])
-	case is("lab", 0):
-		_, err := enterLab()
-		return err
-	case is("hog", 0):
+		if command == "score" {
+			return score(os.Stdout, runs)
+		}
+		for _, r := range runs {
+			fmt.Println(r)
+		}
+		return nil
+	case command == "bench" && len(args) == 3: // this and the following commands are for child processes
+		return benchCommand(ctx, args[0], args[1], args[2])
+	case command == "hog":
 		hog(ctx)
 		return nil
-	case is(program.Disk, 0):
+	case command == program.Disk:
 		return fusedisk.Main(os.Stdin, os.Stdout)
+	case command == program.Wire:
+		return wire.Main(os.Stdin, os.Stdout)
+	case command == program.Keep:
+		return supervisor.Main(os.Stdin, os.Stdout)
 	}
-	return errors.New("usage: blind record DIR RAFTMARK SEED RUNS, blind score DIR, or blind list DIR")
+	return errUsage
+}
+
+func recordCommand(ctx context.Context, args []string) error {
+	flags := flag.NewFlagSet("record", flag.ContinueOnError)
+	system := flags.String("system", "raftmark", "the system to diagnose: raftmark or etcd")
+	seed := flags.Uint64("seed", 1, "seed of the plants' order and strength")
+	pattern := flags.String("run", "", "record only the runs whose names match this regular expression")
+	if flags.Parse(args) != nil || flags.NArg() != 2 {
+		return errUsage
+	}
+	selected, err := regexp.Compile(*pattern)
+	if err != nil {
+		return fmt.Errorf("-run: %w", err)
+	}
+	plants := plan(*system, *seed)
+	if len(plants) == 0 {
+		return fmt.Errorf("-system: %q, want raftmark or etcd", *system)
+	}
+	if plants = slices.DeleteFunc(plants, func(p plant) bool { return !selected.MatchString(p.Name) }); len(plants) == 0 {
+		return fmt.Errorf("-run: %q matches no run, want a name such as disk-1", *pattern)
+	}
+	entered, code, err := bench.EnterLab()
+	if code != 0 {
+		return errors.Join(err, fmt.Errorf("recording exited with code %d", code))
+	}
+	if entered || err != nil {
+		return err
+	}
+	return record(ctx, plants, *seed, flags.Arg(0), flags.Arg(1))
 }

@@ -1,248 +1,254 @@
 package main
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
-	"syscall"
+	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
-	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/harness/fusedisk"
-	"github.com/raftmark/raftmark/internal/program"
+	"github.com/raftmark/raftmark/internal/atomicfile"
 )
 
 const (
-	warmup, steady = 300 * time.Millisecond, 2 * time.Second
-	runMax         = 2 * time.Minute
-	plantFile      = "plant.json"
-	advisedDir     = "advised"
-	conditionsFile = "conditions.txt"
-	discardedDir   = "discarded"
-	// A run with more than stealMax percent of CPU steal has a real bottleneck that was not injected. Such runs are
-	// repeated regardless of their diagnosis, highest steal first. At most 1/runsPerRepeat of the runs are repeated.
-	stealMax, runsPerRepeat = 10, 4
+	warmup, observe    = 300 * time.Millisecond, 2500 * time.Millisecond
+	observeEtcd        = 10 * time.Second
+	runMax             = time.Minute
+	runFile, inputName = "run.json", "input"
 )
 
-// record measures the runs that are missing from dir.
-func record(ctx context.Context, dir, raftmark string, seed uint64, runs int) error {
+// run is the record of one plant.
+type run struct {
+	Plant      plant
+	Conditions string // the date, the seed, the build and the host
+	Member     uint64 `json:",omitzero"` // the ID of Plant.Member
+	Client     latency
+	Steal      float64 // the share of the host's CPU time that the hypervisor withheld
+	Answer     answer
+	Took       time.Duration // by the diagnosis
+	Advice     *advice       `json:",omitzero"`
+	// ExtraRevisions is the growth of etcd's revision minus the load's acknowledged writes. Up to UnknownWrites of them
+	// can belong to the load too.
+	ExtraRevisions, UnknownWrites int64 `json:",omitzero"`
+}
+
+// answer is the output of raftmark explain --json.
+type answer struct {
+	Named []cause
+	Error string `json:",omitzero"` // set if the command printed no diagnosis
+}
+
+type cause struct {
+	Code, Metric, Evidence string
+	Node                   uint64
+	Named                  bool
+	Changes                []struct {
+		Key string
+		To  int64
+	} `json:",omitzero"`
+}
+
+// advice is the test of the settings that a diagnosis advised.
+type advice struct {
+	Settings      map[string]int64 // without the planted settings; empty if the advice only undoes the plant
+	Before, After time.Duration    // the clients' latency at the quantile that the diagnosis named
+}
+
+// harness holds the absolute paths of the executable under test and of a scratch directory.
+type harness struct{ raftmark, work string }
+
+// record measures the plants that are missing from dir.
+func record(ctx context.Context, plants []plant, seed uint64, dir, raftmark string) error {
+	dir, dirErr := filepath.Abs(dir)
 	raftmark, err := filepath.Abs(raftmark)
+	if err := errors.Join(dirErr, err); err != nil {
+		return err
+	}
+	conditions, err := conditionsOf(ctx, plants[0].system(), seed, raftmark)
 	if err != nil {
 		return err
 	}
-	work, err := filepath.Abs(filepath.Join(dir, "work"))
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(work, 0o755); err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(work) }()
-	own, err := program.Own()
-	if err != nil {
-		return err
-	}
-	can := abilities{lab: exec.CommandContext(ctx, own, "lab").Run() == nil}
-	if disk, err := startDisk(ctx, work); err == nil {
-		can.fuse = disk.Close() == nil
-	}
-	if err := os.WriteFile(filepath.Join(dir, conditionsFile), []byte(conditions(seed, runs, can)), 0o644); err != nil {
-		return err
-	}
+	h := harness{raftmark, filepath.Join(dir, "work")}
 	var failed []error
-	measure := func(run int) {
-		p, began := plantOf(seed, run, can), time.Now()
-		if err := recordRun(ctx, p, runDir(dir, run), work, raftmark); err != nil {
-			failed = append(failed, fmt.Errorf("run %d (%s): %w", run+1, p.Code, err))
-			return
+	for i, p := range plants {
+		if _, err := os.Stat(filepath.Join(dir, p.Name, runFile)); err == nil || ctx.Err() != nil {
+			continue
 		}
-		fmt.Printf("run %d of %d: %s, %.1f s\n", run+1, runs, p.Code, time.Since(began).Seconds())
-	}
-	for run := 0; run < runs && ctx.Err() == nil; run++ {
-		if _, err := os.Stat(filepath.Join(runDir(dir, run), plantFile)); err != nil {
-			measure(run)
+		r, began := run{Plant: p, Conditions: conditions}, time.Now()
+		if err := h.recordRun(ctx, &r, filepath.Join(dir, p.Name)); err != nil {
+			failed = append(failed, fmt.Errorf("%s: %w", p.Name, err))
+			continue
 		}
-	}
-	for ctx.Err() == nil {
-		run, err := discardMostDisturbed(dir, runs)
-		if run < 0 || err != nil {
-			return errors.Join(append(failed, err)...)
-		}
-		measure(run)
+		fmt.Printf("%3d of %d  %-21s %4.1f s  %v\n", i+1, len(plants), p.Name, time.Since(began).Seconds(), r.Client)
 	}
 	return errors.Join(append(failed, ctx.Err())...)
 }
 
-func runDir(dir string, run int) string { return filepath.Join(dir, fmt.Sprintf("%03d", run+1)) }
-
-// discardMostDisturbed moves the run with the highest CPU steal to discardedDir, and returns its number. It returns -1
-// if no run should be repeated.
-func discardMostDisturbed(dir string, runs int) (worst int, err error) {
-	discarded, _ := os.ReadDir(filepath.Join(dir, discardedDir)) // the directory may not exist
-	worst, most := -1, float64(stealMax)
-	for run := range runs {
-		if steal, _ := stealOf(runDir(dir, run)); steal > most { // a failed run has no telemetry
-			worst, most = run, steal
+// recordRun measures a plant, and tests the advice in the first run of each kind. It writes runFile last, which marks
+// the run as complete.
+func (h harness) recordRun(ctx context.Context, r *run, dir string) error {
+	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o755)); err != nil {
+		return err
+	}
+	if err := h.measure(ctx, r, filepath.Join(dir, inputName)); err != nil {
+		return err
+	}
+	if settings, metric := r.advised(); settings != nil && r.Plant.Name == r.Plant.Kind+"-1" && r.Plant.Apply == 0 {
+		r.Advice = &advice{Settings: settings}
+		if len(settings) > 0 {
+			again := run{Plant: r.Plant}
+			again.Plant.Settings = maps.Clone(settings)
+			maps.Copy(again.Plant.Settings, r.Plant.Settings)
+			if err := h.measure(ctx, &again, filepath.Join(dir, "advised")); err != nil {
+				return fmt.Errorf("follow the advice %v: %w", settings, err)
+			}
+			r.Advice.Before, r.Advice.After = r.Client.P50, again.Client.P50
+			if metric == "p99" {
+				r.Advice.Before, r.Advice.After = r.Client.P99, again.Client.P99
+			}
 		}
 	}
-	if worst < 0 || len(discarded) >= runs/runsPerRepeat {
-		return -1, nil
+	text, err := json.MarshalIndent(r, "", " ")
+	if err != nil {
+		return err
 	}
-	to := filepath.Join(dir, discardedDir, fmt.Sprintf("%03d-%d", worst+1, len(discarded)+1))
-	return worst, errors.Join(os.MkdirAll(filepath.Dir(to), 0o755), os.Rename(runDir(dir, worst), to))
+	return atomicfile.Write(filepath.Join(dir, runFile), text, atomicfile.Options{})
 }
 
-// conditions describes the command and the host, for the results page.
-func conditions(seed uint64, runs int, can abilities) string {
-	model := "unknown model"
-	info, _ := os.ReadFile("/proc/cpuinfo") // exists only on Linux
+// advised returns the settings of the first named cause that advises any, without the planted ones, or nil.
+func (r run) advised() (settings map[string]int64, metric string) {
+	for _, c := range r.Answer.Named {
+		if len(c.Changes) == 0 {
+			continue
+		}
+		settings = map[string]int64{}
+		for _, change := range c.Changes {
+			if _, planted := r.Plant.settings()[change.Key]; !planted {
+				settings[change.Key] = change.To
+			}
+		}
+		return settings, c.Metric
+	}
+	return nil, ""
+}
+
+// measure runs and diagnoses a plant, and stores the input of the diagnosis.
+func (h harness) measure(ctx context.Context, r *run, input string) error {
+	ctx, cancel := context.WithTimeout(ctx, runMax)
+	defer cancel()
+	if err := errors.Join(os.RemoveAll(h.work), os.MkdirAll(h.work, 0o755)); err != nil {
+		return err
+	}
+	measure := h.measureCluster
+	if r.Plant.Via == viaResult {
+		measure = h.measureBenchmark
+	} else if r.Plant.Apply > 0 {
+		measure = h.measureSlowMachine
+	}
+	began, before := time.Now(), stolen()
+	err := measure(ctx, r, input)
+	r.Steal = (stolen() - before).Seconds() / time.Since(began).Seconds() / float64(runtime.NumCPU())
+	return errors.Join(err, ctx.Err(), os.RemoveAll(h.work))
+}
+
+// stolen returns the host's total CPU steal, or 0 if it is unknown.
+func stolen() (ticks time.Duration) {
+	text, _ := os.ReadFile("/proc/stat")
+	if fields := strings.Fields(string(text)); len(fields) > 8 {
+		_, _ = fmt.Sscan(fields[8], &ticks)
+	}
+	return ticks * 10 * time.Millisecond
+}
+
+// explain runs raftmark explain. A failure is part of the answer, because it counts against the diagnosis.
+func explain(ctx context.Context, raftmark string, args ...string) (a answer, took time.Duration) {
+	var notes bytes.Buffer
+	cmd, began := exec.CommandContext(ctx, raftmark, append([]string{"explain", "--json"}, args...)...), time.Now()
+	cmd.Stderr = &notes
+	out, err := cmd.Output()
+	var arms []struct{ Causes []cause }
+	if decodeErr := json.Unmarshal(out, &arms); decodeErr != nil {
+		a.Error = strings.Join(strings.Fields(fmt.Sprint(cmp.Or(err, decodeErr), ": ", &notes)), " ")
+	}
+	for _, arm := range arms {
+		for _, c := range arm.Causes {
+			if c.Named && c.Code != "unknown" {
+				a.Named = append(a.Named, c)
+			}
+		}
+	}
+	return a, time.Since(began)
+}
+
+// versionOf returns the first line that a program prints.
+func versionOf(ctx context.Context, program, argument string) (string, error) {
+	out, err := exec.CommandContext(ctx, program, argument).Output()
+	if err != nil {
+		return "", fmt.Errorf("%s %s: %w", program, argument, err)
+	}
+	line, _, _ := strings.Cut(string(out), "\n")
+	return "`" + line + "`", nil
+}
+
+func conditionsOf(ctx context.Context, system string, seed uint64, raftmark string) (string, error) {
+	build, err := versionOf(ctx, raftmark, "version")
+	target, window, model := "test-explain", observe, "unknown model"
+	if system == "etcd" && err == nil {
+		var etcd string
+		etcd, err = versionOf(ctx, "etcd", "--version")
+		build, target, window = build+" and "+etcd, "test-explain-etcd", observeEtcd
+	}
+	info, _ := os.ReadFile("/proc/cpuinfo")
 	if m := regexp.MustCompile(`model name\s*: (.+)`).FindSubmatch(info); m != nil {
 		model = string(m[1])
 	}
-	available := map[bool]string{true: "available", false: "not available"}
-	return fmt.Sprintf("Measured on %s with `make test-explain SEED=%d RUNS=%d`, on one %s/%s host with %d CPUs (%s).\n"+
-		"Each run loads three nodes for %v. FUSE was %s, and network namespaces were %s.\n",
-		time.Now().UTC().Format(time.DateOnly), seed, runs, runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), model, steady,
-		available[can.fuse], available[can.lab])
+	return fmt.Sprintf("Recorded on %s with `make %s SEED=%d`, using %s.\n"+
+		"Three nodes and their clients shared one %s/%s host with %d CPUs (%s). Each diagnosis covers %v.",
+		time.Now().UTC().Format(time.DateOnly), target, seed, build, runtime.GOOS, runtime.GOARCH, runtime.NumCPU(), model,
+		window), err
 }
 
-// recordRun measures a plant (an injected bottleneck), and repeats the measurement with any settings that the diagnosis
-// recommends. It writes plantFile last, which marks the run as complete.
-func recordRun(ctx context.Context, p plant, to, work, raftmark string) error {
-	if err := os.RemoveAll(to); err != nil { // remove the files of an interrupted attempt
-		return err
+// readRuns returns the complete runs in dir.
+func readRuns(dir string) ([]run, error) {
+	files, _ := fs.Glob(os.DirFS(dir), "*/"+runFile) // the pattern is valid
+	if len(files) == 0 {
+		return nil, fmt.Errorf("%s has no recorded runs", dir)
 	}
-	if err := plantAndMeasure(ctx, p, to, work, raftmark); err != nil {
-		return err
-	}
-	d, err := diagnose(to)
-	if err != nil {
-		return err
-	}
-	d.Advise(p.Settings)
-	if c, _ := d.Reason(); len(c.Changes) > 0 {
-		advised := p
-		advised.Settings = diagnosis.Settings{}
-		maps.Copy(advised.Settings, p.Settings)
-		for _, change := range c.Changes {
-			advised.Settings[change.Key] = change.To
+	runs := make([]run, len(files))
+	for i, file := range files {
+		text, err := os.ReadFile(filepath.Join(dir, file))
+		if err == nil {
+			err = json.Unmarshal(text, &runs[i])
 		}
-		err = plantAndMeasure(ctx, advised, filepath.Join(to, advisedDir), work, raftmark)
-	} else if c.Code == diagnosis.GC && p.MemoryLimit != "" {
-		advised := p
-		advised.MemoryLimit = "1GiB"
-		err = plantAndMeasure(ctx, advised, filepath.Join(to, advisedDir), work, raftmark)
-	}
-	if err != nil {
-		return err
-	}
-	text, err := json.Marshal(p)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(to, plantFile), append(text, '\n'), 0o644)
-}
-
-func startDisk(ctx context.Context, work string) (*fusedisk.Disk, error) {
-	return fusedisk.Start(ctx, fusedisk.Options{
-		Folder: filepath.Join(work, "backing"), Mount: filepath.Join(work, "fuse"),
-	})
-}
-
-// plantAndMeasure runs the benchmark in a child process, injects any bottleneck that is external to the benchmark, and
-// copies the telemetry to the destination directory.
-func plantAndMeasure(ctx context.Context, p plant, to, work, raftmark string) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, runMax)
-	defer cancel()
-	if err := errors.Join(os.RemoveAll(work), os.MkdirAll(work, 0o755), os.MkdirAll(to, 0o755)); err != nil {
-		return err
-	}
-	out := filepath.Join(work, "result")
-	var disk *fusedisk.Disk
-	if p.Fsync > 0 {
-		if disk, err = startDisk(ctx, work); err != nil {
-			return err
-		}
-		defer func() { err = errors.Join(err, disk.Close()) }()
-		out = filepath.Join(work, "fuse", "result")
-	}
-	own, err := program.Own()
-	if err != nil {
-		return err
-	}
-	text, err := json.Marshal(p)
-	if err != nil {
-		return err
-	}
-	child := exec.CommandContext(ctx, own, "measure", string(text), out, raftmark)
-	child.Stderr, child.Cancel = os.Stderr, func() error { return child.Process.Signal(os.Interrupt) }
-	loaded, err := child.StdoutPipe()
-	if err != nil {
-		return err
-	}
-	if err := child.Start(); err != nil {
-		return err
-	}
-	if _, readErr := io.ReadFull(loaded, make([]byte, 1)); readErr == nil { // the warm-up has begun
-		err = disturb(ctx, p, own, child.Process, disk)
-	}
-	if err := errors.Join(err, child.Wait()); err != nil {
-		return err
-	}
-	data, err := os.ReadFile(filepath.Join(out, result.TelemetryFile))
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(to, result.TelemetryFile), data, 0o644)
-}
-
-// disturb injects the external bottlenecks from the start of the warm-up to the end of the steady-state measurement.
-func disturb(ctx context.Context, p plant, own string, generator *os.Process, disk *fusedisk.Disk) error {
-	ctx, cancel := context.WithTimeout(ctx, warmup+steady+100*time.Millisecond)
-	defer cancel()
-	for range p.Hogs {
-		cmd := exec.CommandContext(ctx, own, "hog")
-		if err := cmd.Start(); err != nil {
-			return err
-		}
-		defer func() { cancel(); _ = cmd.Wait() }() // cancel kills the process, so Wait always fails
-	}
-	if disk != nil {
-		if err := disk.Slow(p.Fsync); err != nil {
-			return err
-		}
-		<-ctx.Done()
-		return disk.Heal()
-	}
-	for p.PauseClient > 0 && await.Pause(ctx, steady/5) == nil {
-		if err := pause(generator.Pid, p.PauseClient); err != nil {
-			return err
+		if err != nil {
+			return nil, fmt.Errorf("read %s: %w", file, err)
 		}
 	}
-	<-ctx.Done()
-	return nil
+	return runs, nil
 }
 
-func pause(pid int, d time.Duration) error {
-	if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
+// diagnoseAgain replaces the recorded answers with those of another executable. A run without an input keeps its own.
+func diagnoseAgain(ctx context.Context, runs []run, dir, raftmark string) error {
+	build, err := versionOf(ctx, raftmark, "version")
+	if err != nil {
 		return err
 	}
-	time.Sleep(d)
-	return syscall.Kill(pid, syscall.SIGCONT)
-}
-
-// hog keeps one CPU busy for the length of a run.
-func hog(ctx context.Context) {
-	for end := time.Now().Add(2 * (warmup + steady)); ctx.Err() == nil && time.Now().Before(end); {
+	for i := range runs {
+		input := filepath.Join(dir, runs[i].Plant.Name, inputName)
+		if _, err := os.Stat(input); err == nil {
+			runs[i].Answer, _ = explain(ctx, raftmark, input)
+			runs[i].Conditions += "\nThe stored inputs were diagnosed again with " + build + "."
+		}
 	}
+	return ctx.Err()
 }

@@ -1,241 +1,206 @@
 package main
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-
-	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
-	"github.com/raftmark/raftmark/internal/node/telemetry"
+	"time"
 )
 
-// The accuracy targets, in percent.
+// The targets. Those of raftmark exclude the controls, and those of etcd include them.
 const (
-	correctMin, wrongMax = 90, 3
-	improvedMin          = 90
-	// improvement is the minimum gain in the metric for advice to count as successful.
-	improvement = 10
+	rightMin, wrongMax         = 90, 3
+	etcdRightMin, etcdWrongMax = 17, 1
+	tookMax                    = 30 * time.Second
 )
 
-// outcome is the diagnosis of one run.
-type outcome struct {
-	name  string
-	plant plant
-	named diagnosis.Code // the diagnosed cause, or Unknown
-	cause diagnosis.Cause
-	// before and after are the diagnosed metric without and with the recommended settings; lower is better. Both are 0 if
-	// no recommendation was tested.
-	before, after float64
-	breakdown     string
-	steal         float64 // CPU steal, in percent
-}
+type verdict string
 
-// correct reports whether the diagnosis found the injected cause, or found no cause in a control run.
-func (o outcome) correct() bool {
-	return o.named == o.plant.Code || o.plant.Code == none && o.named == diagnosis.Unknown
-}
+const (
+	right   verdict = "right"   // all planted causes are named, and no other
+	wrong   verdict = "wrong"   // a cause or a member is named that was not planted
+	partial verdict = "partial" // only a part of the plant is named
+	missed  verdict = "missed"  // nothing is named, or the command failed
+)
 
-func diagnose(dir string) (diagnosis.Diagnosis, error) {
-	recordings, err := diagnosis.Read(filepath.Join(dir, result.TelemetryFile))
-	return diagnosis.Diagnose(recordings), err
-}
-
-// cost returns the value of a metric for a run, in a form for which lower is better.
-func cost(dir string, metric diagnosis.Metric) (float64, error) {
-	recordings, err := diagnosis.Read(filepath.Join(dir, result.TelemetryFile))
-	if err != nil {
-		return 0, err
-	}
-	if len(recordings) != 1 || len(recordings[0].Tail) == 0 {
-		return 0, fmt.Errorf("%s: want one recording of at least 100 requests", dir)
-	}
-	r := recordings[0]
-	switch metric {
-	case diagnosis.Median:
-		return float64(r.Body[len(r.Body)/2].Done - r.Body[len(r.Body)/2].Intended), nil
-	case diagnosis.Tail:
-		return float64(r.Tail[0].Done - r.Tail[0].Intended), nil
-	default:
-		return float64(r.To-r.From) / float64(max(1, r.Completed)), nil
-	}
-}
-
-// stealOf returns the CPU steal of a run, in percent.
-func stealOf(dir string) (percent float64, err error) {
-	recordings, err := diagnosis.Read(filepath.Join(dir, result.TelemetryFile))
-	for _, r := range recordings {
-		for _, n := range r.Nodes {
-			percent = max(percent, 100*float64(n.Totals[telemetry.Steal])/float64(max(1, r.To-r.From)))
+func (r run) verdict() verdict {
+	found := map[string]bool{}
+	for _, c := range r.Answer.Named {
+		switch {
+		case slices.Contains(r.Plant.Means, c.Code):
+		case !slices.Contains(r.Plant.Causes, c.Code), r.Member != 0 && c.Node != 0 && c.Node != r.Member:
+			return wrong
+		case r.Member == 0 || c.Node == r.Member:
+			found[c.Code] = true
 		}
 	}
-	return percent, err
+	switch {
+	case len(found) == len(r.Plant.Causes) && r.Answer.Error == "":
+		return right
+	case len(r.Answer.Named) > 0:
+		return partial
+	}
+	return missed
 }
 
-func outcomeOf(dir string) (outcome, error) {
-	o := outcome{name: filepath.Base(dir), named: diagnosis.Unknown}
-	d, err := diagnose(dir)
-	if err != nil {
-		return o, err
+func (r run) control() bool { return len(r.Plant.Causes) == 0 }
+
+func onNode(code string, node uint64) string {
+	if node == 0 {
+		return code
 	}
-	if o.steal, err = stealOf(dir); err != nil {
-		return o, err
-	}
-	var named bool
-	if o.cause, named = d.Reason(); named {
-		o.named = o.cause.Code
-	}
-	for _, f := range d.Findings {
-		if f.Time > 0 {
-			o.breakdown += fmt.Sprintf("; %s %v:", f.Metric, f.Time)
-			for _, c := range f.Causes[:min(3, len(f.Causes))] {
-				o.breakdown += fmt.Sprintf(" %s %.0f%%", c.Code, 100*c.Share)
-			}
-		}
-	}
-	text, err := os.ReadFile(filepath.Join(dir, plantFile)) // read last, so that it cannot influence the diagnosis
-	if err == nil {
-		err = json.Unmarshal(text, &o.plant)
-	}
-	if err != nil || !named {
-		return o, err
-	}
-	if o.after, err = cost(filepath.Join(dir, advisedDir), o.cause.Metric); errors.Is(err, fs.ErrNotExist) {
-		return o, nil
-	}
-	if err == nil {
-		o.before, err = cost(dir, o.cause.Metric)
-	}
-	return o, err
+	return fmt.Sprint(code, " on node ", node)
 }
 
-func outcomes(dir string) (all []outcome, err error) {
-	plants, _ := fs.Glob(os.DirFS(dir), "*/"+plantFile) // the pattern is valid
-	for _, file := range plants {
-		o, err := outcomeOf(filepath.Join(dir, filepath.Dir(file)))
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, o)
-	}
-	if len(all) == 0 {
-		return nil, fmt.Errorf("%s has no recorded runs", dir)
-	}
-	return all, nil
+func (r run) planted() string {
+	return onNode(cmp.Or(strings.Join(r.Plant.Causes, ", "), "nothing"), r.Member)
 }
 
-// tally counts outcomes.
-type tally struct{ runs, correct, wrong, followed, improved, disturbed int }
+func (r run) named() string {
+	if r.Answer.Error != "" {
+		return "nothing (failed)"
+	}
+	return cmp.Or(strings.Join(distinct(r.Answer.Named, func(c cause) string { return onNode(c.Code, c.Node) }), ", "),
+		"nothing")
+}
 
-func tallyOf(all []outcome) tally {
-	t := tally{runs: len(all)}
-	for _, o := range all {
-		if o.correct() {
-			t.correct++
-		} else if o.named != diagnosis.Unknown {
-			t.wrong++
-		}
-		if o.before > 0 {
-			if t.followed++; 100*o.after <= (100-improvement)*o.before {
-				t.improved++
-			}
-		}
-		if o.steal > stealMax {
-			t.disturbed++
+func (r run) String() string {
+	return strings.TrimSpace(fmt.Sprintf("%-21s %-7s via %-8s planted %s; named %s; %v; steal %.0f%% %s",
+		r.Plant.Name, r.verdict(), r.Plant.Via, r.planted(), r.named(), r.Client, 100*r.Steal, r.Answer.Error))
+}
+
+// distinct returns the different keys of the items, in the order of their first appearance.
+func distinct[T any](items []T, key func(T) string) (keys []string) {
+	for _, item := range items {
+		if k := key(item); !slices.Contains(keys, k) {
+			keys = append(keys, k)
 		}
 	}
-	return t
+	return keys
 }
 
-func (t tally) String() string {
-	return fmt.Sprintf("%d correct, %d wrong and %d unknown", t.correct, t.wrong, t.runs-t.correct-t.wrong)
+func where(runs []run, keep func(run) bool) []run {
+	return slices.DeleteFunc(slices.Clone(runs), func(r run) bool { return !keep(r) })
 }
 
-// list prints each run with its largest diagnosed causes.
-func list(out io.Writer, dir string) error {
-	all, err := outcomes(dir)
-	for _, o := range all {
-		fmt.Fprintf(out, "%s %s (%s): named %s; steal %.0f%%%s\n", o.name, o.plant.Code, o.plant.describe(), o.named,
-			o.steal, o.breakdown)
+func count(runs []run, v verdict) int {
+	return len(where(runs, func(r run) bool { return r.verdict() == v }))
+}
+
+// tally returns the table cells with the number of runs and of each verdict.
+func tally(runs []run) string {
+	return fmt.Sprintf("%d | %d | %d | %d | %d", len(runs), count(runs, right), count(runs, wrong), count(runs, partial),
+		count(runs, missed))
+}
+
+// typical returns the medians over the runs of the clients' p50 and p99.
+func typical(runs []run) latency {
+	var p50, p99 samples
+	for _, r := range runs {
+		p50.times, p99.times = append(p50.times, r.Client.P50), append(p99.times, r.Client.P99)
+	}
+	return latency{P50: p50.latency().P50, P99: p99.latency().P50}
+}
+
+// score writes the page docs/measurements/diagnosis.md. It returns an error if a target is missed.
+func score(out io.Writer, all []run) (err error) {
+	fmt.Fprint(out, "# Accuracy of the diagnosis\n\n"+
+		"[The blind test](../explanation/diagnosis.md#the-blind-test) defines the verdicts. The plants are strong, and the "+
+		"rules were developed\nfor the same kinds of causes. The test does not cover other kinds, or several weak causes.\n")
+	for _, system := range []string{"raftmark", "etcd"} {
+		runs := where(all, func(r run) bool { return r.Plant.system() == system })
+		if len(runs) == 0 {
+			continue
+		}
+		conditions := distinct(runs, func(r run) string { return r.Conditions })
+		fmt.Fprintf(out, "\n## %s\n\n%s\n\n", system, strings.Join(conditions, "\n\n"))
+		if system == "etcd" {
+			err = errors.Join(err, scoreEtcd(out, runs))
+		} else {
+			err = errors.Join(err, scoreRaftmark(out, runs))
+		}
+		if want := len(plan(system, 0)); len(runs) != want {
+			fmt.Fprintf(out, "\nThe campaign is incomplete: %d of %d runs are recorded.\n", len(runs), want)
+			err = errors.Join(err, fmt.Errorf("%s: %d runs, want %d", system, len(runs), want))
+		}
+		writeKinds(out, runs)
 	}
 	return err
 }
 
-// score writes the page docs/measurements/diagnosis.md. It returns an error if a target is missed.
-func score(out io.Writer, dir string) error {
-	all, err := outcomes(dir)
-	if err != nil {
-		return err
+func checkTargets(runs []run, system string, rightMin, wrongMax int) error {
+	if count(runs, right) >= rightMin && count(runs, wrong) <= wrongMax {
+		return nil
 	}
-	conditions, _ := os.ReadFile(filepath.Join(dir, conditionsFile)) // missing in the testdata samples
-	discarded, _ := outcomes(filepath.Join(dir, discardedDir))       // the directory may not exist
-	t := tallyOf(all)
-	fmt.Fprintf(out, "# Accuracy of the diagnosis\n\n"+
-		"In %d runs of [the blind test](../explanation/diagnosis.md#the-blind-test), the diagnoses were %v.\n"+
-		"The plants are strong, single causes, and the rules were developed on runs with the same kinds of plants.\n"+
-		"The test does not cover a cluster with several weak causes.\n\n%s\n", t.runs, t, conditions)
-	fmt.Fprintf(out, "Attempts that were discarded and repeated because CPU steal exceeded %d%%: %d", stealMax,
-		len(discarded))
-	if len(discarded) > 0 {
-		fmt.Fprintf(out, " (%v)", tallyOf(discarded))
-	}
-	fmt.Fprintf(out, ".\nRuns that exceeded it and are scored like the others: %d.\n\n## Confusion matrix\n\n"+
-		"Without a plant, `unknown` is correct.\n", t.disturbed)
-	writeMatrix(out, all)
-	if t.correct < t.runs {
-		fmt.Fprint(out, "\n## Misses\n\n| planted | plant | named | CPU steal |\n| --- | --- | --- | --: |\n")
-	}
-	for _, o := range all {
-		if !o.correct() {
-			fmt.Fprintf(out, "| %s | `%s` | %s | %.0f%% |\n", o.plant.Code, o.plant.describe(), o.named, o.steal)
-		}
-	}
-	fmt.Fprintf(out, "\n## Following the advice\n\nA run with the advised setting improved the named metric by at least "+
-		"%d%% in %d of %d cases.\n", improvement, t.improved, t.followed)
-	if 100*t.correct < correctMin*t.runs || 100*t.wrong > wrongMax*t.runs || 100*t.improved < improvedMin*t.followed {
-		return fmt.Errorf("want at least %d%% correct, at most %d%% wrong, and at least %d%% improved",
-			correctMin, wrongMax, improvedMin)
-	}
-	return nil
+	return fmt.Errorf("%s: %d right and %d wrong, want at least %d and at most %d", system, count(runs, right),
+		count(runs, wrong), rightMin, wrongMax)
 }
 
-func (p plant) describe() string {
-	parts := []string{fmt.Sprintf("%d/s", p.Rate), p.How, p.Load, strings.ReplaceAll(p.Scenario, "\n", ", ")}
-	if p.Lab {
-		parts = append(parts, "in the network lab")
+func scoreRaftmark(out io.Writer, runs []run) error {
+	planted := where(runs, func(r run) bool { return !r.control() })
+	fmt.Fprint(out, "| | runs | right | wrong | partial | missed |\n| --- | --: | --: | --: | --: | --: |\n")
+	row := func(title string, runs []run) { fmt.Fprintf(out, "| %s | %s |\n", title, tally(runs)) }
+	row("**all runs with a cause**", planted)
+	row("planted from outside", where(planted, func(r run) bool { return r.Plant.Outside != faults{} }))
+	row("diagnosed with `--admin`", where(planted, func(r run) bool { return r.Plant.Via != viaResult }))
+	row("diagnosed through a follower", where(planted, func(r run) bool { return r.Plant.Via == viaFollower }))
+	row("with two causes", where(planted, func(r run) bool { return len(r.Plant.Causes) > 1 }))
+	row("**controls**", where(runs, run.control))
+	strict := slices.Clone(planted)
+	for i := range strict {
+		strict[i].Plant.Means = nil
 	}
-	for key, value := range p.Settings {
-		parts = append(parts, fmt.Sprintf("%s: %d", key, value))
-	}
-	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), ", ")
+	fmt.Fprintf(out, "\nIf naming the fault that produces a cause counts as wrong, %d runs are right and %d are wrong.\n",
+		count(strict, right), count(strict, wrong))
+	advised := where(runs, func(r run) bool { return r.Advice != nil })
+	followed := where(advised, func(r run) bool { return len(r.Advice.Settings) > 0 })
+	helped := where(followed, func(r run) bool { return r.Advice.After <= r.Advice.Before*3/4 })
+	fmt.Fprintf(out, "The diagnosis advised a setting for %d kinds. The advice only undid the plant for %d, helped for %d, "+
+		"and did not help for %d.\n", len(advised), len(advised)-len(followed), len(helped), len(followed)-len(helped))
+	return checkTargets(planted, "raftmark", rightMin, wrongMax)
 }
 
-// writeMatrix writes the confusion matrix: one row per injected cause and one column per diagnosed cause.
-func writeMatrix(out io.Writer, all []outcome) {
-	codes, counts := diagnosis.Codes(), map[[2]diagnosis.Code]int{}
-	for _, o := range all {
-		counts[[2]diagnosis.Code{o.plant.Code, o.named}]++
+func scoreEtcd(out io.Writer, runs []run) error {
+	took := slices.MaxFunc(runs, func(a, b run) int { return cmp.Compare(a.Took, b.Took) }).Took
+	exact := where(runs, func(r run) bool { return r.ExtraRevisions == 0 })
+	changed := where(runs, func(r run) bool { return r.ExtraRevisions < 0 || r.ExtraRevisions > r.UnknownWrites })
+	fmt.Fprintf(out, "Of %d runs, including the controls, **%d were right and %d wrong**. The slowest diagnosis took "+
+		"%.1f s.\nIn %d runs, etcd's revision grew by exactly the number of the load's acknowledged writes.\n",
+		len(runs), count(runs, right), count(runs, wrong), took.Seconds(), len(exact))
+	if n := len(runs) - len(exact) - len(changed); n > 0 {
+		fmt.Fprintf(out, "In %d runs, this check is inconclusive, because some writes had an unknown outcome.\n", n)
 	}
-	fmt.Fprint(out, "\n| planted \\ named |")
-	for _, named := range codes {
-		fmt.Fprintf(out, " %s |", named)
+	err := checkTargets(runs, "etcd", etcdRightMin, etcdWrongMax)
+	if took > tookMax {
+		err = errors.Join(err, fmt.Errorf("etcd: a diagnosis took %v, want at most %v", took, tookMax))
 	}
-	fmt.Fprintf(out, "\n| --- |%s\n", strings.Repeat(" --: |", len(codes)))
-	for _, planted := range append(slices.Clone(codes[:len(codes)-1]), none) {
-		fmt.Fprintf(out, "| %-15s |", planted)
-		for _, named := range codes {
-			cell := ""
-			if n := counts[[2]diagnosis.Code{planted, named}]; n > 0 {
-				cell = fmt.Sprint(n)
-			}
-			fmt.Fprintf(out, " %*s |", len(named), cell)
+	for _, r := range changed {
+		err = errors.Join(err, fmt.Errorf("%s: %d revisions beyond the acknowledged writes, want 0 to %d", r.Plant.Name,
+			r.ExtraRevisions, r.UnknownWrites))
+	}
+	return err
+}
+
+// writeKinds writes the verdicts and the clients' latency for each kind, and then the runs that were not right.
+func writeKinds(out io.Writer, runs []run) {
+	healthy := typical(where(runs, run.control))
+	hurt := func(r run) bool { return r.Client.P50 >= 2*healthy.P50 || r.Client.P99 >= 2*healthy.P99 }
+	fmt.Fprint(out, "\nLatencies are the clients' response times, as medians over the runs. A run is slow if its p50 or "+
+		"p99 is at least twice that of the controls.\n\n"+
+		"| kind | planted | runs | right | wrong | partial | missed | slow | p50 (ms) | p99 (ms) |\n"+
+		"| --- | --- | --: | --: | --: | --: | --: | --: | --: | --: |\n")
+	for _, name := range distinct(runs, func(r run) string { return r.Plant.Kind }) {
+		of := where(runs, func(r run) bool { return r.Plant.Kind == name })
+		fmt.Fprintf(out, "| %s | %s | %s | %d | %.1f | %.1f |\n", name, strings.Join(of[0].Plant.Causes, ", "), tally(of),
+			len(where(of, hurt)), typical(of).P50.Seconds()*1000, typical(of).P99.Seconds()*1000)
+	}
+	for i, r := range where(runs, func(r run) bool { return r.verdict() != right }) {
+		if i == 0 {
+			fmt.Fprint(out, "\n| run | verdict | planted | named | CPU steal |\n| --- | --- | --- | --- | --: |\n")
 		}
-		fmt.Fprintln(out)
+		fmt.Fprintf(out, "| %s | %s | %s | %s | %.0f%% |\n", r.Plant.Name, r.verdict(), r.planted(), r.named(), 100*r.Steal)
 	}
 }

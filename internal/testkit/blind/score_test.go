@@ -1,0 +1,137 @@
+package main
+
+import (
+	"encoding/json"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench"
+)
+
+// perfect returns a campaign in which every diagnosis is right. The controls come last.
+func perfect(system string) (runs []run) {
+	for _, p := range plan(system, 7) {
+		r := run{Plant: p}
+		for _, code := range p.Causes {
+			r.Answer.Named = append(r.Answer.Named, cause{Code: code})
+		}
+		runs = append(runs, r)
+	}
+	slices.SortFunc(runs, func(a, b run) int { return len(b.Plant.Causes) - len(a.Plant.Causes) })
+	return runs
+}
+
+func TestPlanHasTheDocumentedMix(t *testing.T) {
+	all := perfect("raftmark")
+	planted := where(all, func(r run) bool { return !r.control() })
+	outside := where(planted, func(r run) bool { return r.Plant.Outside != faults{} })
+	running := where(planted, func(r run) bool { return r.Plant.Via != viaResult })
+	names := distinct(append(all, perfect("etcd")...), func(r run) string { return r.Plant.Name })
+	if len(all) != 112 || len(planted) != 100 || len(outside) < 50 || len(running) < 50 || len(names) != 132 {
+		t.Errorf("got %d runs, %d planted, %d from outside, %d with --admin, and %d names including etcd's", len(all),
+			len(planted), len(outside), len(running), len(names))
+	}
+	if !reflect.DeepEqual(plan("raftmark", 1), plan("raftmark", 1)) {
+		t.Error("the same seed gave different plants")
+	}
+	for _, r := range where(all, func(r run) bool { return r.Plant.Via == viaResult }) {
+		s, err := bench.ParseScenario("blind.yaml", []byte(r.Plant.scenario()))
+		if err == nil {
+			err = s.Validate()
+		}
+		if err != nil {
+			t.Errorf("%s: %v", r.Plant.Name, err)
+		}
+	}
+}
+
+func TestVerdicts(t *testing.T) {
+	disk, pause := cause{Code: "disk", Node: 2}, cause{Code: "pause"}
+	one, two := plant{Causes: []string{"disk"}}, plant{Causes: []string{"disk", "pause"}}
+	election := plant{Causes: []string{"election"}, Means: []string{"pause"}}
+	for i, c := range []struct {
+		plant  plant
+		member uint64
+		named  []cause
+		want   verdict
+	}{
+		{plant{}, 0, nil, right},
+		{plant{}, 0, []cause{disk}, wrong},
+		{one, 0, nil, missed},
+		{one, 0, []cause{disk, pause}, wrong},
+		{one, 2, []cause{disk}, right},
+		{one, 3, []cause{disk}, wrong},
+		{one, 3, []cause{{Code: "disk"}}, partial},
+		{two, 0, []cause{pause, disk}, right},
+		{two, 0, []cause{disk, disk}, partial},
+		{election, 0, []cause{pause}, partial},
+		{election, 0, []cause{pause, {Code: "election"}}, right},
+	} {
+		if r := (run{Plant: c.plant, Member: c.member, Answer: answer{Named: c.named}}); r.verdict() != c.want {
+			t.Errorf("case %d: got %v, want %s", i, r, c.want)
+		}
+	}
+	if r := (run{Answer: answer{Error: "exit status 1"}}); r.verdict() != missed {
+		t.Errorf("a failed diagnosis of a control: got %v", r)
+	}
+}
+
+func TestScoreFailsJustBeyondEachTarget(t *testing.T) {
+	miss := func(r *run) { r.Answer.Named = nil }
+	mislead := func(r *run) { r.Answer.Named = []cause{{Code: "db-size"}} }
+	for i, c := range []struct {
+		system  string
+		spoil   func(*run)
+		allowed int
+	}{
+		{"raftmark", miss, 10},
+		{"raftmark", mislead, 3},
+		{"etcd", miss, 3},
+		{"etcd", mislead, 1},
+		{"etcd", func(r *run) { r.Took = 31 * time.Second }, 0},
+		{"etcd", func(r *run) { r.ExtraRevisions = 1 }, 0},
+	} {
+		runs := perfect(c.system)
+		for n := range c.allowed + 2 {
+			if err := score(io.Discard, runs); (err != nil) != (n > c.allowed) {
+				t.Errorf("case %d with %d spoiled runs: got %v", i, n, err)
+			}
+			c.spoil(&runs[n])
+		}
+	}
+	if score(io.Discard, perfect("etcd")[1:]) == nil {
+		t.Error("an incomplete campaign passed")
+	}
+}
+
+func TestStoredRunIsDiagnosedAgainAndPlantedSettingsAreNotAdvice(t *testing.T) {
+	dir := t.TempDir()
+	stored, _ := json.Marshal(run{Plant: plant{Name: "a", Causes: []string{"window"}, Settings: map[string]int64{"x": 1}}})
+	_ = os.Mkdir(filepath.Join(dir, "a"), 0o755) // the writes report a failure
+	for name, text := range map[string]string{
+		"raftmark":     "#!/bin/sh\ncat \"${3:-/dev/null}\"\n",
+		"a/" + runFile: string(stored),
+		"a/" + inputName: `[{"causes": [{"code": "disk"},
+			{"code": "window", "named": true, "changes": [{"key": "x", "to": 8}, {"key": "y", "to": 9}]}]}]`,
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	runs, err := readRuns(dir)
+	if err == nil {
+		err = diagnoseAgain(t.Context(), runs, dir, filepath.Join(dir, "raftmark"))
+	}
+	if err != nil || runs[0].verdict() != right {
+		t.Fatalf("got %v, %v", runs, err)
+	}
+	if settings, _ := runs[0].advised(); !maps.Equal(settings, map[string]int64{"y": 9}) {
+		t.Errorf("got the advice %v, want only y", settings)
+	}
+}
