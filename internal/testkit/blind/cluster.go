@@ -34,24 +34,26 @@ type cluster struct {
 	leader uint64 // before the faults
 }
 
-// configured starts raftmark's nodes with a given executable and further arguments.
+// configured starts raftmark's nodes with further arguments.
 type configured struct {
 	product.Cluster
-	program string
-	args    []string
+	args []string
 }
 
 // Commands implements product.Cluster.
 func (c configured) Commands(n product.Node) ([]product.Command, error) {
 	commands, err := c.Cluster.Commands(n)
 	if err == nil {
-		commands[0].Program, commands[0].Args = c.program, append(commands[0].Args, c.args...)
+		commands[0].Args = append(commands[0].Args, c.args...)
 	}
 	return commands, err
 }
 
 func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 	file, err := systemfile.Load(p.system())
+	if err == nil && p.Via != viaMetrics {
+		file, err = file.WithServer(nil, h.raftmark)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +62,6 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 		return nil, err
 	}
 	c, place := &cluster{plant: p}, server.New
-	server.Version = func(context.Context) (string, error) { return product.VersionUnknown, nil }
 	server.New = func(at product.Place) (product.Cluster, error) {
 		c.nodes = at.Nodes
 		servers, err := place(at)
@@ -71,7 +72,7 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 		for key, value := range p.settings() {
 			args = append(args, "--set", fmt.Sprint(key, "=", value))
 		}
-		return configured{servers, h.raftmark, args}, nil
+		return configured{servers, args}, nil
 	}
 	c.Cluster, err = testbed.Start(ctx, testbed.Options{
 		Product: server, Dir: h.work, Disks: p.Outside.Fsync > 0, Hosts: p.Outside.Link != wire.Link{}, SamePriority: true,

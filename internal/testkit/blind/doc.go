@@ -10,7 +10,7 @@
 // A run's name is its kind and a number, so -run '-1$' selects one run of each kind. With RAFTMARK, list and score
 // diagnose the stored inputs again with that executable. docs/explanation/diagnosis.md defines the verdicts.
 //
-// The command knows the diagnosis only by its JSON output. Choose a plant's strength by the clients' latency, and never
+// The verdicts depend only on the JSON output of explain. Choose a plant's strength by the clients' latency, and never
 // by the diagnosis.
 //
 // Recording needs an idle Linux host, FUSE, network namespaces and permission to create cgroups. All traffic stays in a

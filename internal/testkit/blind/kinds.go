@@ -45,7 +45,10 @@ func incidentKinds() []kind {
 		{"member-killed", 3, "member-down", deadMember},
 		{"member-hung", 2, "member-down", func(d *draft) { d.Outside.Hang, d.Means = follower, []string{"pause"} }},
 		{"quorum-killed", 2, "no-quorum", func(d *draft) { quorumLoss(d); d.Outside.Kill = followers }},
-		{"quorum-hung", 2, "no-quorum", func(d *draft) { quorumLoss(d); d.Outside.Hang = followers }},
+		{"quorum-hung", 2, "no-quorum", func(d *draft) {
+			quorumLoss(d)
+			d.Outside.Hang, d.Means = followers, append(d.Means, "pause")
+		}},
 		{"leader-hangs", 2, "election", leaderHangs},
 		{"leader-crashes", 2, "election", func(d *draft) {
 			d.Election, d.Means, d.Via = 150*time.Millisecond, []string{"member-down"}, viaAll
@@ -105,8 +108,9 @@ func benchmarkKinds() []kind {
 			d.Scenario, d.Election = fmt.Sprintf("link: {loss: %.3f}", d.between(0.08, 0.2)), time.Second
 		}},
 		{"bench-window", 3, "window", func(d *draft) {
-			oneWay := d.ms(4, 10)
-			limit := d.between(0.6, 0.8) * float64(d.Load.Rate) * (2*oneWay + time.Millisecond).Seconds()
+			oneWay := d.ms(6, 12)
+			d.Load.ReadShare = 0
+			limit := d.between(0.85, 0.95) * float64(d.Load.Rate) * (2*oneWay + time.Millisecond).Seconds()
 			d.Scenario, d.Means = fmt.Sprintf("link: {delay: %v}", oneWay), []string{"link-delay"}
 			d.Settings = map[string]int64{"raft.uncommitted_entries_max": int64(max(2, limit))}
 		}},

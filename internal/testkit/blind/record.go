@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -52,16 +51,6 @@ type cause struct {
 	Code, Metric, Evidence string
 	Node                   uint64
 	Named                  bool
-	Changes                []struct {
-		Key string
-		To  int64
-	} `json:",omitzero"`
-}
-
-// advice is the test of the settings that a diagnosis advised.
-type advice struct {
-	Settings      map[string]int64 // without the planted settings; empty if the advice only undoes the plant
-	Before, After time.Duration    // the clients' latency at the quantile that the diagnosis named
 }
 
 // harness holds the absolute paths of the executable under test and of a scratch directory.
@@ -94,8 +83,8 @@ func record(ctx context.Context, plants []plant, seed uint64, dir, raftmark stri
 	return errors.Join(append(failed, ctx.Err())...)
 }
 
-// recordRun measures a plant, and tests the advice in the first run of each kind. It writes runFile last, which marks
-// the run as complete.
+// recordRun measures a plant, and tests the advice in the first run of each kind of benchmark. It writes runFile last,
+// which marks the run as complete.
 func (h harness) recordRun(ctx context.Context, r *run, dir string) error {
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o755)); err != nil {
 		return err
@@ -103,19 +92,9 @@ func (h harness) recordRun(ctx context.Context, r *run, dir string) error {
 	if err := h.measure(ctx, r, filepath.Join(dir, inputName)); err != nil {
 		return err
 	}
-	if settings, metric := r.advised(); settings != nil && r.Plant.Name == r.Plant.Kind+"-1" && r.Plant.Apply == 0 {
-		r.Advice = &advice{Settings: settings}
-		if len(settings) > 0 {
-			again := run{Plant: r.Plant}
-			again.Plant.Settings = maps.Clone(settings)
-			maps.Copy(again.Plant.Settings, r.Plant.Settings)
-			if err := h.measure(ctx, &again, filepath.Join(dir, "advised")); err != nil {
-				return fmt.Errorf("follow the advice %v: %w", settings, err)
-			}
-			r.Advice.Before, r.Advice.After = r.Client.P50, again.Client.P50
-			if metric == "p99" {
-				r.Advice.Before, r.Advice.After = r.Client.P99, again.Client.P99
-			}
+	if r.Plant.Via == viaResult && r.Plant.Name == r.Plant.Kind+"-1" {
+		if err := h.followAdvice(ctx, r, dir); err != nil {
+			return fmt.Errorf("follow the advice: %w", err)
 		}
 	}
 	text, err := json.MarshalIndent(r, "", " ")
@@ -123,23 +102,6 @@ func (h harness) recordRun(ctx context.Context, r *run, dir string) error {
 		return err
 	}
 	return atomicfile.Write(filepath.Join(dir, runFile), text, atomicfile.Options{})
-}
-
-// advised returns the settings of the first named cause that advises any, without the planted ones, or nil.
-func (r run) advised() (settings map[string]int64, metric string) {
-	for _, c := range r.Answer.Named {
-		if len(c.Changes) == 0 {
-			continue
-		}
-		settings = map[string]int64{}
-		for _, change := range c.Changes {
-			if _, planted := r.Plant.settings()[change.Key]; !planted {
-				settings[change.Key] = change.To
-			}
-		}
-		return settings, c.Metric
-	}
-	return nil, ""
 }
 
 // measure runs and diagnoses a plant, and stores the input of the diagnosis.

@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/json"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -110,15 +109,14 @@ func TestScoreFailsJustBeyondEachTarget(t *testing.T) {
 	}
 }
 
-func TestStoredRunIsDiagnosedAgainAndPlantedSettingsAreNotAdvice(t *testing.T) {
+func TestStoredRunIsDiagnosedAgain(t *testing.T) {
 	dir := t.TempDir()
-	stored, _ := json.Marshal(run{Plant: plant{Name: "a", Causes: []string{"window"}, Settings: map[string]int64{"x": 1}}})
+	stored, _ := json.Marshal(run{Plant: plant{Name: "a", Causes: []string{"window"}}})
 	_ = os.Mkdir(filepath.Join(dir, "a"), 0o755) // the writes report a failure
 	for name, text := range map[string]string{
-		"raftmark":     "#!/bin/sh\ncat \"${3:-/dev/null}\"\n",
-		"a/" + runFile: string(stored),
-		"a/" + inputName: `[{"causes": [{"code": "disk"},
-			{"code": "window", "named": true, "changes": [{"key": "x", "to": 8}, {"key": "y", "to": 9}]}]}]`,
+		"raftmark":       "#!/bin/sh\ncat \"${3:-/dev/null}\"\n",
+		"a/" + runFile:   string(stored),
+		"a/" + inputName: `[{"causes": [{"code": "disk"}, {"code": "window", "named": true}]}]`,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755); err != nil {
 			t.Fatal(err)
@@ -131,7 +129,12 @@ func TestStoredRunIsDiagnosedAgainAndPlantedSettingsAreNotAdvice(t *testing.T) {
 	if err != nil || runs[0].verdict() != right {
 		t.Fatalf("got %v, %v", runs, err)
 	}
-	if settings, _ := runs[0].advised(); !maps.Equal(settings, map[string]int64{"y": 9}) {
-		t.Errorf("got the advice %v, want only y", settings)
+}
+
+func TestAdviceExcludesPlantedSettings(t *testing.T) {
+	const key = "raft.uncommitted_entries_max"
+	settings, _, err := advisedSettings(filepath.Join("testdata", "window"), map[string]int64{key: 4})
+	if _, undone := settings[key]; err != nil || settings == nil || undone {
+		t.Errorf("got the advice %v, %v; want advice without %s", settings, err, key)
 	}
 }
