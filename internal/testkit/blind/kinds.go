@@ -146,7 +146,7 @@ func etcdKinds() []kind {
 		}},
 		{"etcd-member", 3, "member-down", func(d *draft) { deadMember(d); d.Member = follower }},
 		{"etcd-large-values", 3, "large-values", func(d *draft) {
-			d.Outside.Other = load{Rate: d.count(4, 6), Bytes: d.count(500<<10, 1<<20), Keys: 2}
+			d.Outside.Other = load{Rate: d.count(7, 10), Bytes: d.count(600<<10, 1<<20), Keys: 2}
 		}},
 	}
 }
