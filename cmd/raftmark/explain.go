@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,6 +37,7 @@ type explainFlags struct {
 	duration time.Duration
 	json     bool
 	trace    string
+	save     string
 }
 
 // explained is the diagnosis of a running cluster, or of one configuration (arm) in a stored result.
@@ -51,13 +54,14 @@ func newExplainCommand() *cobra.Command {
 		Short: "Say why a result or a running cluster is slow, and what to change",
 		Long: `Say why a result or a running cluster is slow, and what to change.
 
-For the median, the slowest 1% and the throughput limit, it ranks the causes by their share of the time, each with its
-evidence and advice. The diagnosis uses only measurements. Time without a measured cause is shown as unknown. Of fault
-trials, it divides only the outages of failovers. Reads and benchmarks within one process are not diagnosed.
+It first reports a missing quorum, leader or member, and conditions such as pauses, a saturated link or large values.
+For the median, the slowest 1% and the throughput limit, it then ranks the causes by their share of the time. The
+diagnosis uses only measurements. Time without a measured cause is shown as unknown. Of fault trials, it divides only
+the outages of failovers. Benchmarks within one process are not diagnosed.
 
 With --admin, it observes a running cluster under that cluster's own load, and sends no requests of its own.
 
-Exit codes: 0 diagnosed, 1 the cluster could not be observed or had no writes, 2 RESULT is not a result, is corrupt or
+Exit codes: 0 diagnosed, 1 the cluster could not be observed or was idle, 2 RESULT is not a result, is corrupt or
 has no requests to diagnose.`,
 		Example: `  raftmark explain results/20260101T120000Z-quick
   raftmark explain results/20260101T120000Z-quick --trace slowest.json
@@ -70,6 +74,7 @@ has no requests to diagnose.`,
 	flags.DurationVarP(&f.duration, "duration", "d", 5*time.Second, "how long to observe the cluster, with --admin")
 	flags.BoolVar(&f.json, "json", false, "print the causes as JSON")
 	flags.StringVar(&f.trace, "trace", "", "write the slowest requests to this file, as a trace for Perfetto")
+	flags.StringVar(&f.save, "save", "", "with --admin: write the observation to this file, which explain accepts as RESULT")
 	return cmd
 }
 
@@ -83,6 +88,8 @@ func (f *explainFlags) run(cmd *cobra.Command, args []string) error {
 		all, err = f.cluster(cmd)
 	case cmd.Flags().Changed("duration"):
 		return exit.Usage(errors.New("--duration: applies only with --admin"))
+	case f.save != "":
+		return exit.Usage(errors.New("--save: applies only with --admin"))
 	default:
 		if all, err = explainResult(args[0]); err != nil {
 			err = exit.Usage(err)
@@ -125,13 +132,58 @@ func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := seen.Diagnose()
-	if len(d.Findings) == 0 {
-		return nil, errors.New(strings.Join(append([]string{fmt.Sprintf(
-			"no write was committed in %v: explain --admin needs a cluster under load (see raftmark load)", f.duration,
-		)}, d.Notes...), "\n"))
+	file := diagnosis.File{Recordings: []diagnosis.Recording{seen.Recording}, Settings: seen.Settings, Notes: seen.Notes}
+	if f.save != "" {
+		data, err := file.Encode()
+		if err == nil {
+			err = atomicfile.Write(f.save, data, atomicfile.Options{})
+		}
+		if err != nil {
+			return nil, fmt.Errorf("--save: %w", err)
+		}
 	}
-	return []explained{{seen.Name, d, []diagnosis.Recording{seen.Recording}}}, nil
+	if all := explainRecordings(file); len(all) > 0 {
+		return all, nil
+	}
+	problem := fmt.Sprintf("the cluster has a leader and a quorum, but no write was committed and no read was served in "+
+		"%v: explain --admin needs a cluster under load (see raftmark load)", f.duration)
+	if seen.MissingLeader != 0 {
+		problem = fmt.Sprintf("only followers responded: add the admin address of the leader, node %d, to --admin",
+			seen.MissingLeader)
+	}
+	return nil, errors.New(strings.Join(append([]string{problem}, seen.Notes...), "\n"))
+}
+
+// explainRecordings diagnoses each arm of a telemetry file. It omits arms without findings.
+func explainRecordings(file diagnosis.File) (all []explained) {
+	byArm := map[string][]diagnosis.Recording{}
+	for _, r := range file.Recordings {
+		byArm[r.Arm] = append(byArm[r.Arm], r)
+	}
+	for _, arm := range slices.Sorted(maps.Keys(byArm)) {
+		if d := diagnosis.Diagnose(byArm[arm]); len(d.Findings) > 0 {
+			d.Advise(file.Settings)
+			d.Notes = append(d.Notes, file.Notes...)
+			all = append(all, explained{arm, d, byArm[arm]})
+		}
+	}
+	return all
+}
+
+// explainSaved diagnoses a file that --save wrote.
+func explainSaved(path string) ([]explained, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	file, err := diagnosis.Decode(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s is neither a result directory nor a file of explain --save: %w", path, err)
+	}
+	if all := explainRecordings(file); len(all) > 0 {
+		return all, nil
+	}
+	return nil, fmt.Errorf("%s has no requests to diagnose", path)
 }
 
 // explainOverview diagnoses a result of raftmark bench overview. It skips the scenario that has no network clients.
@@ -157,6 +209,9 @@ func explainOverview(dir string) (all []explained, err error) {
 }
 
 func explainResult(dir string) (all []explained, err error) {
+	if info, err := os.Stat(dir); err == nil && info.Mode().IsRegular() {
+		return explainSaved(dir)
+	}
 	if overview.Is(dir) {
 		return explainOverview(dir)
 	}
@@ -213,21 +268,22 @@ func printCauses(cmd *cobra.Command, all []explained) error {
 	return encoder.Encode(arms)
 }
 
-// print writes the causes for each metric. It shows advice only for causes with a large share of the time, and does not
-// repeat advice.
+// print writes the causes for each metric. It does not repeat advice.
 func (e *explained) print(out io.Writer) {
-	const adviceMin = 0.25
 	wrapLine(out, "", e.arm+": "+e.Headline())
 	advised := map[string]bool{}
-	for _, f := range e.Findings {
+	for _, f := range e.Sections() {
 		fmt.Fprintln(out)
 		wrapLine(out, fmt.Sprintf("%-18s", f.Metric.Title()), f.Summary)
 		for _, c := range f.Causes {
-			if f.Time == 0 {
-				break
+			share := fmt.Sprintf("%.0f%%", 100*c.Share)
+			if f.Time == 0 && !c.Named {
+				continue
+			} else if f.Time == 0 {
+				share = ""
 			}
-			wrapLine(out, fmt.Sprintf("  %3.0f%%  %-24s", 100*c.Share, c.Subject()), c.Evidence)
-			if c.Share >= adviceMin && c.Code != diagnosis.Unknown && !advised[c.Advice] {
+			wrapLine(out, fmt.Sprintf("  %4s  %-23s ", share, c.Subject()), c.Evidence)
+			if c.Advice != "" && !advised[c.Advice] {
 				advised[c.Advice] = true
 				wrapLine(out, fmt.Sprintf("%32s", "advice: "), c.Advice)
 			}
