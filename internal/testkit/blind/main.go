@@ -3,11 +3,12 @@ package main
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"regexp"
 	"slices"
+
+	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
@@ -17,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-var errUsage = errors.New("usage: blind record [-system etcd] [-seed N] [-run REGEXP] DIR RAFTMARK, " +
+var errUsage = errors.New("usage: blind record [--system etcd] [--seed N] [--run REGEXP] DIR RAFTMARK, " +
 	"blind list DIR [RAFTMARK], or blind score DIR [RAFTMARK]")
 
 func main() {
@@ -68,7 +69,7 @@ func dispatch(ctx context.Context, command string, args []string) error {
 }
 
 func recordCommand(ctx context.Context, args []string) error {
-	flags := flag.NewFlagSet("record", flag.ContinueOnError)
+	flags := pflag.NewFlagSet("record", pflag.ContinueOnError)
 	system := flags.String("system", "raftmark", "the system to diagnose: raftmark or etcd")
 	seed := flags.Uint64("seed", 1, "seed of the plants' order and strength")
 	pattern := flags.String("run", "", "record only the runs whose names match this regular expression")
@@ -77,14 +78,14 @@ func recordCommand(ctx context.Context, args []string) error {
 	}
 	selected, err := regexp.Compile(*pattern)
 	if err != nil {
-		return fmt.Errorf("-run: %w", err)
+		return fmt.Errorf("--run: %w", err)
 	}
 	plants := plan(*system, *seed)
 	if len(plants) == 0 {
-		return fmt.Errorf("-system: %q, want raftmark or etcd", *system)
+		return fmt.Errorf("--system: %q, want raftmark or etcd", *system)
 	}
 	if plants = slices.DeleteFunc(plants, func(p plant) bool { return !selected.MatchString(p.Name) }); len(plants) == 0 {
-		return fmt.Errorf("-run: %q matches no run, want a name such as disk-1", *pattern)
+		return fmt.Errorf("--run: %q matches no run, want a name such as disk-1", *pattern)
 	}
 	entered, code, err := bench.EnterLab()
 	if code != 0 {
