@@ -14,6 +14,7 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/atomicfile"
@@ -111,6 +112,7 @@ func (h harness) measure(ctx context.Context, r *run, input string) error {
 	if err := errors.Join(os.RemoveAll(h.work), os.MkdirAll(h.work, 0o755)); err != nil {
 		return err
 	}
+	syscall.Sync() // otherwise the writeback of earlier files slows this run's fsyncs
 	measure := h.measureCluster
 	if r.Plant.Via == viaResult {
 		measure = h.measureBenchmark
