@@ -158,8 +158,9 @@ func scoreRaftmark(out io.Writer, runs []run) error {
 	advised := where(runs, func(r run) bool { return r.Advice != nil })
 	followed := where(advised, func(r run) bool { return len(r.Advice.Settings) > 0 })
 	helped := where(followed, func(r run) bool { return r.Advice.After <= r.Advice.Before*3/4 })
-	fmt.Fprintf(out, "The diagnosis advised a setting for %d kinds. It only undid the plant for %d, helped for %d, "+
-		"and did not help for %d.\n", len(advised), len(advised)-len(followed), len(helped), len(followed)-len(helped))
+	fmt.Fprintf(out, "The diagnosis advised a setting in %d of the tested runs. It only undid the plant in %d, "+
+		"helped in %d, and did not help in %d.\n",
+		len(advised), len(advised)-len(followed), len(helped), len(followed)-len(helped))
 	return checkTargets(planted, "raftmark", rightMin, wrongMax)
 }
 
