@@ -144,7 +144,7 @@ test-explain: build ## run the blind test of the diagnosis from SEED=1, or the r
 test-explain-etcd: build ## run the blind test on etcd, which must be on PATH (5 minutes); adds to the same page
 test-explain test-explain-etcd:
 	$(GO) build $(TRIMPATH) -o bin/blind ./internal/testkit/blind
-	@status=0; bin/blind record $(if $(filter %-etcd,$@),--system etcd) --seed $(SEED) --run='$(PLANTS)' results/explain-$(SEED) $(BIN) || status=$$?; \
+	@status=0; bin/blind record results/explain-$(SEED) $(BIN) $(if $(filter %-etcd,$@),etcd,raftmark) $(SEED) '$(PLANTS)' || status=$$?; \
 	bin/blind score results/explain-$(SEED) > results/explain-$(SEED)/diagnosis.md || status=$$?; \
 	cat results/explain-$(SEED)/diagnosis.md; exit $$status
 

@@ -1,13 +1,14 @@
 // Command blind measures the accuracy of raftmark explain. Each run has a plant: a known cause that is injected without
 // telling the diagnosis. Run it with make test-explain or make test-explain-etcd.
 //
-//	blind record [--system etcd] [--seed N] [--run REGEXP] DIR RAFTMARK   record the runs that are missing from DIR
+//	blind record DIR RAFTMARK SYSTEM SEED [PLANTS]   record the runs that are missing from DIR
 //	blind list DIR [RAFTMARK]    print each run with its verdict and its clients' latency
 //	blind score DIR [RAFTMARK]   print the results page; exit with 1 if a target is missed
 //
 //	seed ──► plant ──► cluster under load ──► raftmark explain --json ──► DIR/NAME/input, DIR/NAME/run.json ──► score
 //
-// A run's name is its kind and a number, so --run='-1$' selects one run of each kind. With RAFTMARK, list and score
+// SYSTEM is raftmark or etcd. PLANTS is a regular expression for the names of the runs.
+// A run's name is its kind and a number, so -1 selects one run of each kind. With RAFTMARK, list and score
 // diagnose the stored inputs again with that executable. docs/explanation/diagnosis.md defines the verdicts.
 //
 // The verdicts depend only on the JSON output of explain. Choose a plant's strength by the clients' latency, and never

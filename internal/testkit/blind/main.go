@@ -7,8 +7,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
-
-	"github.com/spf13/pflag"
+	"strconv"
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
@@ -18,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-var errUsage = errors.New("usage: blind record [--system etcd] [--seed N] [--run REGEXP] DIR RAFTMARK, " +
+var errUsage = errors.New("usage: blind record DIR RAFTMARK SYSTEM SEED [PLANTS], " +
 	"blind list DIR [RAFTMARK], or blind score DIR [RAFTMARK]")
 
 func main() {
@@ -36,8 +35,8 @@ func main() {
 
 func dispatch(ctx context.Context, command string, args []string) error {
 	switch {
-	case command == "record":
-		return recordCommand(ctx, args)
+	case command == "record" && (len(args) == 4 || len(args) == 5):
+		return recordCommand(ctx, append(args, ""))
 	case (command == "list" || command == "score") && (len(args) == 1 || len(args) == 2):
 		runs, err := readRuns(args[0])
 		if err == nil && len(args) == 2 {
@@ -69,23 +68,21 @@ func dispatch(ctx context.Context, command string, args []string) error {
 }
 
 func recordCommand(ctx context.Context, args []string) error {
-	flags := pflag.NewFlagSet("record", pflag.ContinueOnError)
-	system := flags.String("system", "raftmark", "the system to diagnose: raftmark or etcd")
-	seed := flags.Uint64("seed", 1, "seed of the plants' order and strength")
-	pattern := flags.String("run", "", "record only the runs whose names match this regular expression")
-	if flags.Parse(args) != nil || flags.NArg() != 2 {
-		return errUsage
-	}
-	selected, err := regexp.Compile(*pattern)
+	dir, raftmark, system, pattern := args[0], args[1], args[2], args[4]
+	seed, err := strconv.ParseUint(args[3], 10, 64)
 	if err != nil {
-		return fmt.Errorf("--run: %w", err)
+		return fmt.Errorf("SEED: %q, want a whole number", args[3])
 	}
-	plants := plan(*system, *seed)
+	selected, err := regexp.Compile(pattern)
+	if err != nil {
+		return fmt.Errorf("PLANTS: %w", err)
+	}
+	plants := plan(system, seed)
 	if len(plants) == 0 {
-		return fmt.Errorf("--system: %q, want raftmark or etcd", *system)
+		return fmt.Errorf("SYSTEM: %q, want raftmark or etcd", system)
 	}
 	if plants = slices.DeleteFunc(plants, func(p plant) bool { return !selected.MatchString(p.Name) }); len(plants) == 0 {
-		return fmt.Errorf("--run: %q matches no run, want a name such as disk-1", *pattern)
+		return fmt.Errorf("PLANTS: %q matches no run, want a name such as disk-1", pattern)
 	}
 	entered, code, err := bench.EnterLab()
 	if code != 0 {
@@ -94,5 +91,5 @@ func recordCommand(ctx context.Context, args []string) error {
 	if entered || err != nil {
 		return err
 	}
-	return record(ctx, plants, *seed, flags.Arg(0), flags.Arg(1))
+	return record(ctx, plants, seed, dir, raftmark)
 }
