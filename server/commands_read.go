@@ -116,6 +116,7 @@ func (b *readBatch) appendCached(dst []byte, m *kv.Pebble, p resp.Protocol, from
 		if limit -= size; limit < 0 {
 			return false
 		}
+		b.commands.node.observeRead(len(keys[n]) + len(value))
 		if n++; found {
 			dst = resp.AppendBulk(slices.Grow(dst, size), value)
 		} else {

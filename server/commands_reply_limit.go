@@ -47,7 +47,9 @@ func (s *commands) appendRead(dst []byte, r readCommand, p resp.Protocol, limit 
 	if s.limited == nil {
 		result, err = s.node.machine.Read(r.data)
 	} else {
-		result, need, err = s.limited.ReadWithin(r.data, limit-framing)
+		if result, need, err = s.limited.ReadWithin(r.data, limit-framing); result != nil {
+			s.node.observeRead(len(r.data) + len(result))
+		}
 	}
 	switch {
 	case err != nil:

@@ -178,7 +178,7 @@ func (n *Node) open() (err error) {
 func (n *Node) serve() error {
 	n.serving.Add(1)
 	defer n.serving.Done()
-	n.commands = n.observeReads(newCommands(n))
+	n.commands = newCommands(n)
 	if l := n.config.ClientListener; l != nil {
 		clients, err := resp.NewServer(n.files.clients(l), n.commands, n.config.respOptions())
 		if err != nil {

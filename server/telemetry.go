@@ -39,28 +39,12 @@ func (n *Node) retransmits() (count uint64) {
 	return count
 }
 
-// observedMachine records the large reads of a state machine.
-type observedMachine struct {
-	limitedMachine
-	recorder *telemetry.Recorder
-}
-
-// observeReads makes s record its large reads.
-func (n *Node) observeReads(s *commands) *commands {
-	if s.limited != nil && n.telemetry != nil {
-		s.limited = observedMachine{s.limited, n.telemetry}
+// observeRead records a read if its request and reply together are large.
+func (n *Node) observeRead(bytes int) {
+	if bytes >= telemetry.LargeBytes && n.telemetry != nil {
+		now := n.telemetry.At(time.Now())
+		n.telemetry.Add(telemetry.LargeRead, 0, telemetry.Mark{Index: uint64(bytes), At: now, Until: now})
 	}
-	return s
-}
-
-// ReadWithin implements limitedMachine.
-func (m observedMachine) ReadWithin(command []byte, limit int) (reply []byte, size int, err error) {
-	reply, size, err = m.limitedMachine.ReadWithin(command, limit)
-	if bytes := len(command) + len(reply); reply != nil && bytes >= telemetry.LargeBytes {
-		now := m.recorder.At(time.Now())
-		m.recorder.Add(telemetry.LargeRead, 0, telemetry.Mark{Index: uint64(bytes), At: now, Until: now})
-	}
-	return reply, size, err
 }
 
 // Limits of GET /telemetry. Each request holds a copy of the telemetry journal until the client has read it.

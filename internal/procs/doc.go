@@ -9,5 +9,7 @@
 //	limiter.Borrow()
 //	defer limiter.Return()
 //
+// Work that pauses after each short step, as in package pace, need not borrow.
+//
 // Changing GOMAXPROCS briefly stops the world, so do not borrow per request.
 package procs
