@@ -1,0 +1,81 @@
+package pace
+
+import (
+	"errors"
+	"runtime"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/internal/procs"
+)
+
+// slowRemoval takes the given time to remove a file.
+type slowRemoval struct {
+	vfs.FS
+	took time.Duration
+}
+
+func (fs slowRemoval) Remove(name string) error {
+	<-time.After(fs.took)
+	return fs.FS.Remove(name)
+}
+
+func TestPauses(t *testing.T) {
+	const ms = time.Millisecond
+	for _, c := range []struct {
+		name           string
+		urgent         bool
+		step           time.Duration
+		write, removal time.Duration // the pauses
+	}{
+		{"1.sst", false, ms, 4 * ms, 4 * ms},
+		{"stalled.sst", false, time.Second, pauseMax, pauseMax},
+		{"urgent.sst", true, ms, 0, 4 * ms},
+		{"wal.log", false, ms, 0, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			fs := &FS{FS: slowRemoval{vfs.NewMem(), c.step}, Urgent: func(vfs.DiskWriteCategory) bool { return c.urgent }}
+			file, err := fs.Create(c.name, vfs.WriteCategoryUnspecified)
+			if err != nil {
+				t.Fatal(err)
+			}
+			began := time.Now()
+			for range 3 {
+				_, _ = file.Write(make([]byte, StepBytes/2))
+				_, _ = file.Write(make([]byte, StepBytes/2))
+				<-time.After(c.step)
+			}
+			if got := time.Since(began) - 3*c.step; got != 2*c.write {
+				t.Errorf("%s: paused for %v between three steps, want %v", c.name, got, 2*c.write)
+			}
+			began = time.Now()
+			if err := errors.Join(file.Close(), fs.Remove(c.name)); err != nil {
+				t.Fatal(err)
+			}
+			if got := time.Since(began) - c.step; got != c.removal {
+				t.Errorf("%s: paused for %v after the removal, want %v", c.name, got, c.removal)
+			}
+		})
+	}
+}
+
+func TestUrgentTableBorrowsUntilClosed(t *testing.T) {
+	t.Setenv("GOMAXPROCS", "")
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
+	fs := &FS{FS: vfs.NewMem(), Urgent: func(vfs.DiskWriteCategory) bool { return true }, Procs: procs.Share(3)}
+	fs.Procs.Return()
+	file, err := fs.Create("1.sst", vfs.WriteCategoryUnspecified)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 3 {
+		_, _ = file.Write(make([]byte, StepBytes))
+	}
+	during := runtime.GOMAXPROCS(0)
+	if err := file.Close(); err != nil || during != 2 || runtime.GOMAXPROCS(0) != 1 {
+		t.Errorf("GOMAXPROCS was %d and is %d, error %v; want 2 and 1", during, runtime.GOMAXPROCS(0), err)
+	}
+}

@@ -1,0 +1,58 @@
+package kv
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+func TestFlushesAreUrgentOnlyWithABacklog(t *testing.T) {
+	m, durable := openMem(t, vfs.NewMem()), make(chan struct{})
+	m.AwaitLog(func(raft.Index) error { <-durable; return nil })
+	for i, want := range []bool{false, true} {
+		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, MemTableBytesMin/2), 0),
+			AppendSet(nil, []byte{byte(i), 1}, make([]byte, MemTableBytesMin/2), 0))
+		if got := m.urgent(vfs.WriteCategoryUnspecified); got != want {
+			t.Errorf("with %d pending flushes: urgent = %v, want %v", i+1, got, want)
+		}
+	}
+	close(durable)
+	if err := m.flush(); err != nil || m.urgent(vfs.WriteCategoryUnspecified) {
+		t.Errorf("still urgent after the flushes, error %v", err)
+	}
+}
+
+func TestAscendingKeysAreWrittenOnce(t *testing.T) {
+	const flushes, valueBytes = 12, 256 << 10
+	m := openMem(t, vfs.NewMem())
+	for i := range flushes {
+		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, valueBytes), 0))
+		persist(t, m)
+	}
+	if err := m.db.Compact(t.Context(), appliedKey(), []byte{prefixData}, false); err != nil {
+		t.Fatal(err)
+	}
+	if got := m.db.Metrics().Total().TableBytesCompacted; got >= valueBytes {
+		t.Errorf("compactions rewrote %d bytes, want no value of %d", got, valueBytes)
+	}
+}
+
+func TestLargeIndexGrowsInOneStep(t *testing.T) {
+	const keys, limit = 50_000, cacheFlushes * MemTableBytesDefault
+	c := newCache(limit, true)
+	defer c.close()
+	for i := range keys {
+		c.put(&change{prefix: prefixData, key: fmt.Append(nil, i)})
+	}
+	for i := range keys {
+		if _, found, _ := c.get(fmt.Append(nil, i)); !found {
+			t.Fatalf("key %d is lost", i)
+		}
+	}
+	if len(c.slots) != limit/16 {
+		t.Errorf("the index has %d bytes, want %d", len(c.slots), limit/16)
+	}
+}
