@@ -2,7 +2,13 @@
 
 package datasync
 
-import "os"
+import (
+	"errors"
+	"os"
+)
 
 // File makes the file durable. On darwin this is F_FULLFSYNC.
 func File(file *os.File) error { return file.Sync() }
+
+// FileSystem requires Linux.
+func FileSystem(string) error { return errors.ErrUnsupported }

@@ -1,0 +1,22 @@
+package hostwatch
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestWriteBackWaitsWithinItsBound(t *testing.T) {
+	for _, c := range []struct{ length, sync, want time.Duration }{
+		{time.Minute, time.Second, time.Second}, {time.Minute, time.Hour, writebackMax}, {time.Second, time.Second, 0},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			writeBack(t.Context(), c.length, func() { <-time.After(c.sync) })
+			if got := time.Since(began); got != c.want {
+				t.Errorf("%+v: waited %v", c, got)
+			}
+			<-time.After(c.sync)
+		})
+	}
+}
