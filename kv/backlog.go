@@ -9,7 +9,7 @@ import (
 // backlog is the pending background work of a [Pebble] state machine.
 type backlog struct {
 	waiters    atomic.Int32 // callers that cannot continue until tables are written
-	flushBytes atomic.Int64 // dirty bytes of all flushes in progress
+	dirtyBytes atomic.Int64 // of all flushes in progress
 	sublevels  atomic.Int32 // of level 0, before the latest flush
 }
 
@@ -19,15 +19,18 @@ func (b *backlog) hurry() (done func()) {
 	return func() { b.waiters.Add(-1) }
 }
 
-// urgent reports whether tables must be written without pacing: a caller waits for them, or twice the usual amount of
-// work is pending. That is well before the cache or level 0 is full.
+// pacingSpaceMin is the free space, beyond Options.KeepFreeBytes, below which nothing may delay freeing more.
+const pacingSpaceMin = 512 << 20
+
+// urgent reports whether pacing is suspended: a caller other than Persist waits, the disk is nearly full, or twice the
+// usual amount of work is pending. The last happens well before the cache or level 0 is full.
 func (m *Pebble) urgent(category vfs.DiskWriteCategory) bool {
 	switch b := &m.backlog; {
-	case b.waiters.Load() > 0:
+	case b.waiters.Load() > 0, m.space.keep > 0 && !m.space.fits(pacingSpaceMin):
 		return true
 	case category == compactionCategory:
 		return b.sublevels.Load() >= sublevelsToCompact
 	default:
-		return b.flushBytes.Load() >= 2*int64(m.flushBytes)
+		return b.dirtyBytes.Load() >= 2*int64(m.flushBytes)
 	}
 }

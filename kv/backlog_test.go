@@ -25,6 +25,17 @@ func TestFlushesAreUrgentOnlyWithABacklog(t *testing.T) {
 	}
 }
 
+func TestNearlyFullDiskIsUrgent(t *testing.T) {
+	m, err := OpenPebble(Options{Dir: t.TempDir(), KeepFreeBytes: 1 << 60})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer m.Close()
+	if !m.urgent(compactionCategory) {
+		t.Error("compactions are paced")
+	}
+}
+
 func TestAscendingKeysAreWrittenOnce(t *testing.T) {
 	const flushes, valueBytes = 12, 256 << 10
 	m := openMem(t, vfs.NewMem())

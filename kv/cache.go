@@ -257,7 +257,8 @@ func (c *cache) append(ch *change, e epoch) location {
 // link makes slot i point to a record, and grows the index when it is three quarters full.
 //
 // Rehashing stalls all nodes at the same log index, for tens of milliseconds if the index is large. So an index that
-// outgrows smallIndexBytes grows at once to a sixteenth of the limit, which is enough for values of 128 B.
+// outgrows smallIndexBytes grows by up to doublingsMax at once, to a sixteenth of the limit. That is enough for values
+// of 128 B.
 func (c *cache) link(i int, hash uint32, at location) {
 	if c.slots.get(i) == 0 {
 		c.keys++

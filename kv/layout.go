@@ -20,7 +20,7 @@ const (
 func appliedKey() []byte { return []byte{prefixApplied} }
 
 // sectionEnd returns the key before which a table that starts at first must end, or nil. Clients' keys share no table
-// with the records before and after them, which every flush changes. Such a table would overlap all older or newer
+// with the records before and after them, which every flush changes. A shared table would overlap all older or newer
 // keys, and its compaction would rewrite them even if clients write keys in order.
 func sectionEnd(first []byte) []byte {
 	switch {

@@ -135,7 +135,7 @@ var laws = []law{
 		NotIn: []string{
 			"storage/pebble", "storage/segments", "storage/internal/watermark", "storage/faultfs", "storage/snapshot",
 			"internal/hookfs", "kv", "internal/statefile", "internal/testkit/crashfs", "storage/sweep",
-			"server/wholetest",
+			"server/wholetest", "internal/node/pace",
 		},
 		Deny: []string{"github.com/cockroachdb/pebble/v2/..."}, Tests: true,
 		Why: "Pebble is imported by storage/pebble and by kv's store, and its file system, which all parts of a node " +

@@ -274,5 +274,5 @@ func engineEvents(
 			f.Found(fmt.Errorf("%s: %w: %w", info.Path, info.Details, storage.ErrCorrupt)) // info.String includes a stack trace
 		},
 	}
-	return events, func(vfs.DiskWriteCategory) bool { return full.Load() != 1 }
+	return events, func(vfs.DiskWriteCategory) bool { return full.Load() > 1 }
 }

@@ -22,7 +22,7 @@ const (
 // FS is a file system that pauses after each deletion of a table, and between the writes to a table.
 type FS struct {
 	vfs.FS
-	// Urgent reports whether tables of a category must be written without pauses now.
+	// Urgent reports whether tables of a category must be written without pauses now. Deletions have no category.
 	Urgent func(vfs.DiskWriteCategory) bool
 	// Procs is borrowed for an urgent table, which would otherwise keep requests off the node's only P. It may be nil.
 	Procs *procs.Limiter
@@ -44,7 +44,7 @@ func pause(began time.Time) {
 // Remove implements vfs.FS. A file system that discards freed blocks delays all fsyncs meanwhile. Pebble's own pacing
 // of deletions does not prevent that, because it allows bursts of one second's worth.
 func (fs *FS) Remove(name string) error {
-	if isTable(name) {
+	if isTable(name) && !fs.Urgent(vfs.WriteCategoryUnspecified) {
 		defer pause(time.Now())
 	}
 	return fs.FS.Remove(name)

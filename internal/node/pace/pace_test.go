@@ -33,7 +33,7 @@ func TestPauses(t *testing.T) {
 	}{
 		{"1.sst", false, ms, 4 * ms, 4 * ms},
 		{"stalled.sst", false, time.Second, pauseMax, pauseMax},
-		{"urgent.sst", true, ms, 0, 4 * ms},
+		{"urgent.sst", true, ms, 0, 0},
 		{"wal.log", false, ms, 0, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
