@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/node/telemetry"
 	"github.com/raftmark/raftmark/kv"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server/resp"
@@ -30,6 +31,32 @@ func TestBatchedCommandsHaveTheirOwnReplies(t *testing.T) {
 			t.Errorf("limit %d: got %d replies in %d bytes and need %d, want %d", limit, got, len(out), need, want)
 		}
 	}
+}
+
+func TestLargeReadsAreRecordedWithAndWithoutTheCache(t *testing.T) {
+	n := startCluster(t, 1, func(c *Config) { c.LogStorage = StoragePebble })[1]
+	c := dial(t, n.ClientAddr())
+	c.sendArray("SET", "k", strings.Repeat("v", telemetry.LargeBytes))
+	c.expect("+OK")
+	expect := func(after string, want int) {
+		got := 0
+		for _, s := range n.telemetry.Journal(0).Series {
+			if s.Kind == telemetry.LargeRead {
+				got += len(s.Marks)
+			}
+		}
+		if got != want {
+			t.Fatalf("after %s: got %d large reads, want %d", after, got, want)
+		}
+	}
+	expect("a write", 0) // starts the recording
+	b := &readBatch{commands: n.commands, data: []byte("kx"), reads: []batchedRead{{end: 1}, {begin: 1, end: 2}}}
+	for i := range b.reads {
+		n.commands.appendRead(nil, b.command(i), resp.RESP2, 1<<20)
+	}
+	expect("a large and a small uncached GET", 1)
+	b.appendCached(nil, n.commands.limited.(*kv.Pebble), resp.RESP2, 0, 1<<20)
+	expect("a cached GET", 2)
 }
 
 func TestExpiredBatchKeepsKnownOutcomes(t *testing.T) {

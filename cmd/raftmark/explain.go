@@ -64,8 +64,8 @@ the outages of failovers. Benchmarks within one process are not diagnosed.
 With --admin, it observes a running cluster under that cluster's own load, and sends no requests of its own.
 With --system and --targets, it reads the Prometheus metrics of another system, and sends only GET requests.
 
-Exit codes: 0 diagnosed, 1 the cluster could not be observed or was idle, 2 RESULT is not a result, is corrupt or
-has no requests to diagnose.`,
+Exit codes: 0 diagnosed, 1 the cluster could not be observed or, with --admin, was idle or had no leader or quorum,
+2 RESULT is not a result, is corrupt or has no requests to diagnose.`,
 		Example: `  raftmark explain results/20260101T120000Z-quick
   raftmark explain results/20260101T120000Z-quick --trace slowest.json
   raftmark explain --admin 127.0.0.1:7201 --duration 10s
@@ -118,8 +118,11 @@ func (f *explainFlags) run(cmd *cobra.Command, args []string) error {
 		}
 		fmt.Fprintf(cmd.ErrOrStderr(), "trace: %s (open it at ui.perfetto.dev)\n", f.trace)
 	}
+	if len(f.admins) > 0 && !all[0].serving() {
+		err = exit.Error{Code: exit.RunError}
+	}
 	if f.json {
-		return printCauses(cmd, all)
+		return cmp.Or(printCauses(cmd, all), err)
 	}
 	for i, e := range all {
 		if i > 0 {
@@ -127,7 +130,13 @@ func (f *explainFlags) run(cmd *cobra.Command, args []string) error {
 		}
 		e.print(cmd.OutOrStdout())
 	}
-	return nil
+	return err
+}
+
+// serving reports whether an observed cluster completed a request, and still has a leader and a quorum.
+func (e *explained) serving() bool {
+	reason, _ := e.Reason()
+	return len(e.recordings[0].Body) > 0 && reason.Code != diagnosis.NoQuorum && reason.Code != diagnosis.NoLeader
 }
 
 func (f *explainFlags) cluster(cmd *cobra.Command) ([]explained, error) {

@@ -3,12 +3,15 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"net/http"
+	"net/http/httptest"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
 // Results of earlier releases have only stage samples.
@@ -34,6 +37,22 @@ func TestExplainASavedObservation(t *testing.T) {
 	if code := run(t.Context(), []string{"explain", file, "--json"}, &out, &notes); code != 0 ||
 		strings.Count(out.String(), `"named": true`) != 2 {
 		t.Errorf("got exit code %d, want two named causes:\n%s%s", code, &out, &notes)
+	}
+}
+
+func TestExplainWithoutALeaderPrintsTheDiagnosisAndFails(t *testing.T) {
+	replies := map[string][]byte{"/status": []byte(`{"node": 1}`), "/telemetry": (&telemetry.Journal{Node: 1}).Encode()}
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = w.Write(replies[r.URL.Path])
+	}))
+	defer node.Close()
+	for _, format := range []string{"--json", "--json=false"} {
+		var out, notes bytes.Buffer
+		code := run(t.Context(), []string{"explain", "--admin", node.Listener.Addr().String(), "-d", "100ms", format},
+			&out, &notes)
+		if code != int(exit.RunError) || !strings.Contains(out.String(), string(diagnosis.NoLeader)) {
+			t.Errorf("%s: got exit code %d, want 1 and no-leader:\n%s%s", format, code, &out, &notes)
+		}
 	}
 }
 

@@ -52,9 +52,10 @@ error. It exits with 4 if it refuses an arm, for example beyond the rates and de
 			return exit.Usage(errors.New("--probe: applies only with --what-if"))
 		case !changed("what-if"):
 			return diagnose(cmd, args)
-		case len(args) != 1 || slices.ContainsFunc([]string{"admin", "duration", "trace", "save"}, changed):
-			return exit.Usage(errors.New("--what-if: needs a result directory, and excludes --admin, --duration, --save " +
-				"and --trace"))
+		case len(args) != 1 ||
+			slices.ContainsFunc([]string{"admin", "duration", "trace", "save", "system", "targets"}, changed):
+			return exit.Usage(errors.New("--what-if: needs a result directory, and excludes --admin, --duration, --save, " +
+				"--system, --targets and --trace"))
 		}
 		return f.run(cmd, args[0])
 	}

@@ -9,7 +9,8 @@ import (
 
 // Thresholds of the conditions.
 const (
-	slowFsync     Micros = 4_000 // median; twice as much if the CPUs were contended, which delays the writer's wake-up
+	slowFsync     Micros = 4_000 // median
+	writeCPU             = 500   // allowance in µs for the CPU time of a log write
 	throttledMin         = 0.05  // fraction of the time
 	saturatedHost        = 0.92  // CPU utilization
 	collectingMin        = 0.1   // fraction of a node's CPUs
@@ -108,7 +109,11 @@ func (a *accountant) checkResources(c *conditions, n Node) {
 			cpu.how = byOthers
 		}
 	}
-	if n.Fsync >= 2*slowFsync || n.Fsync >= slowFsync && of(telemetry.HostBusy) < busyMin {
+	slow := slowFsync
+	if of(telemetry.HostBusy) >= busyMin { // a log write also waits for a CPU, like the rest of the process
+		slow += slowFsync + Micros(writeCPU*waited/max(ran, 0.01))
+	}
+	if n.Fsync >= slow {
 		disk := c.add(Disk, n.ID, "A median log write with its fsync takes %v on node %d.", n.Fsync, n.ID)
 		disk.Time = max(disk.Time, n.Fsync)
 	}

@@ -62,6 +62,8 @@ const (
 	ReadTail   Metric = "read-p99"
 )
 
+func (m Metric) ofReads() bool { return m == ReadMedian || m == ReadTail }
+
 const (
 	// enrichment is the minimum ratio of a cause's time in slow requests to its time in median requests.
 	enrichment = 1.25
@@ -99,9 +101,10 @@ type Finding struct {
 	Time   Micros  // the total that is divided among the causes
 	Causes []Cause // largest first; the shares add up to 1
 	// Named is set if the first cause is dominant enough to be reported as the main cause.
-	Named   bool
-	Summary string // a description of the measurement
-	cost    float64
+	Named    bool
+	Summary  string // a description of the measurement
+	cost     float64
+	isolated bool // the first cause of the slowest 1% appeared only in a few short stalls
 }
 
 // Diagnosis is the diagnosis of one benchmark configuration (arm) or running cluster.

@@ -49,7 +49,11 @@ func Digest(o Observation) Recording {
 	lost := func(q Request) bool {
 		return slices.ContainsFunc(t.gaps, func(g Span) bool { return q.Sent < g.To && q.Done > g.From })
 	}
-	trace := func(q *Request) { q.Commit = t.longestCommit(q.Sent, q.Done) }
+	trace := func(q *Request) {
+		if q.Commit = t.longestCommit(q.Sent, q.Done); q.Commit == nil {
+			q.Commit = t.lastCommit(q.Sent, q.Done)
+		}
+	}
 	traceRead := func(q *Request) {
 		q.Read = t.longestRead(q.Sent, q.Done)
 		// A commit matters if reads go through the log, or if the read shares its connection with a backlog of writes.

@@ -17,7 +17,8 @@ func codesOf(d Diagnosis) (codes []Code) {
 	return codes
 }
 
-// The files are observations of a real cluster by explain --admin --save, without their slowest requests.
+// The files are observations of a real cluster by explain --admin --save or by a benchmark, without their
+// slowest requests.
 func TestRecordedIncidents(t *testing.T) {
 	for name, want := range map[string]struct {
 		codes []Code
@@ -29,6 +30,11 @@ func TestRecordedIncidents(t *testing.T) {
 		"parent-quota":             {[]Code{CPU}, "quota throttled node 3"},
 		"shaped-link":              {[]Code{Bandwidth}, "MB/s"},
 		"closed-loop-on-slow-link": {[]Code{Bandwidth}, "kB/s"},
+		"full-link-queue":          {[]Code{Bandwidth}, "kB/s"},
+		"stopped-during-steal":     {[]Code{Pause}, "19 times"},
+		"starved-log-writer":       {[]Code{CPU}, "for a CPU"},
+		"delay-and-one-stall":      {[]Code{LinkDelay}, "A message takes"},
+		"flush-after-restart":      {[]Code{Election}, "2 times"},
 		"one-way-delay":            {[]Code{LinkDelay}, "in one direction"},
 		"delayed-reads":            {[]Code{LinkDelay}, "median read"},
 		"large-values":             {[]Code{LargeValues}, "524 kB"},
@@ -74,6 +80,24 @@ func TestBackpressureIsNotTheClient(t *testing.T) {
 		if got := codesOf(Diagnose([]Recording{r})); !slices.Equal(got, []Code{want}) {
 			t.Errorf("dispatched after %v: got %v, want %s", lag, got, want)
 		}
+	}
+}
+
+func TestWritesThatTimeOutAreTraced(t *testing.T) {
+	o := Observation{From: 2 * time.Second, To: 4 * time.Second}
+	j := telemetry.Journal{Node: 1, Now: time.Hour, Voters: []uint64{1}}
+	j.Series = []telemetry.Series{{Kind: telemetry.Proposed}, {Kind: telemetry.Held}, {Kind: telemetry.Applied}}
+	for i := range uint64(400) { // the leader holds each write for 1 s, and the client waits half as long
+		at := time.Duration(i+1) * 10 * ms
+		o.Operations = append(o.Operations, Operation{Intended: at, Sent: at, Done: at + 500*ms, Write: true})
+		for k, from := range []time.Duration{at, at, at + time.Second} {
+			m := telemetry.Mark{Term: 1, Index: i + 1, At: from, Until: at + time.Second}
+			j.Series[k].Marks = append(j.Series[k].Marks, m)
+		}
+	}
+	o.Journals = []Journal{{Journal: j}}
+	if q := Digest(o).Body[0]; !slices.ContainsFunc(criticalPath(&q), func(s segment) bool { return s.stage == held }) {
+		t.Errorf("got %+v, want the wait for the limit on uncommitted entries", criticalPath(&q))
 	}
 }
 

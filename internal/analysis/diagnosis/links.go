@@ -42,10 +42,13 @@ func (a *accountant) saturated(l Link) bool {
 	const (
 		queueMin, standingQueue = 4 << 10, 256 << 10
 		localRateMax            = 8 << 20 // above this, busy CPUs can be the limit of a link within one host
-		resentMax               = 0.15    // above this share of the bytes, packet loss is the limit
+		resentMax               = 0.15    // share of the bytes
+		oneWay                  = 20      // ratio of the leader's retransmissions to the follower's
 	)
-	if float64(a.retransmits[l.Leader])*segmentBytes > resentMax*float64(l.Delivered) ||
-		a.scarce && !a.Remote && a.perSecond(l.Delivered) > localRateMax {
+	// Heavy packet loss also limits the rate. A full queue drops packets too, but only in the loaded direction.
+	resent := a.retransmits[l.Leader]
+	lossy := float64(resent)*segmentBytes > resentMax*float64(l.Delivered) && resent < oneWay*a.retransmits[l.Node]
+	if lossy || a.scarce && !a.Remote && a.perSecond(l.Delivered) > localRateMax {
 		return false
 	}
 	behind := l.Delivered > standingQueue && l.Delivered < l.Offered*9/10

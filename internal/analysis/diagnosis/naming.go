@@ -13,9 +13,9 @@ const (
 	medianMin           Micros = 2_000  // minimum latency that the cause must add to the median
 	tailMin             Micros = 15_000 // minimum latency that the cause must add to the slowest 1% of requests
 	// In a short run, a single host stall can account for all of the slowest 1% of requests. A cause without a recorded
-	// event must therefore appear in stallsMin separate stalls, or add at least longStall of latency.
+	// event, and any further cause, must therefore appear in stallsMin separate stalls, or in one of longStall.
 	stallsMin        = 3
-	longStall Micros = 100_000
+	longStall Micros = 500_000
 	// A further cause of the median needs secondShare of it and secondMin. A further cause of the slowest 1% needs
 	// secondTailMin and as much as the median, because any other cause also widens the distribution.
 	secondShare                     = 0.2
@@ -58,12 +58,14 @@ func (f *Finding) nameTail(l ledgers) {
 	f.name(tailMin)
 	f.unless(top.Code == CPU && !slices.ContainsFunc(l.accountants, (*accountant).shortOfCPUInTail), notContended)
 	hasEvent := slices.Contains([]Code{LinkLoss, GC, Compaction, Snapshot, Election}, top.Code)
-	if f.Named && !hasEvent && top.Time < longStall {
-		stalls := 0
+	if f.Named {
+		stalls, long, usual := 0, 0, l.ordinary.of(top.Code)
 		for _, a := range l.accountants {
-			stalls += a.stalls(top.Code, l.ordinary.of(top.Code)+float64(tailMin))
+			stalls += a.stalls(top.Code, usual+float64(tailMin))
+			long += a.stalls(top.Code, usual+float64(longStall))
 		}
-		f.unless(stalls < stallsMin, fmt.Sprintf("it was seen in fewer than %d separate stalls", stallsMin))
+		f.isolated = stalls < stallsMin && long == 0
+		f.unless(f.isolated && !hasEvent, fmt.Sprintf("it was seen in fewer than %d separate stalls", stallsMin))
 	}
 	f.cost = max(0, l.all.of(top.Code)-l.ordinary.of(top.Code))
 }
@@ -117,13 +119,15 @@ func (d *Diagnosis) settle(found conditions) {
 	for i := range d.Findings {
 		if f := &d.Findings[i]; f.Named && found.find(f.Causes[0].Code) == nil {
 			top, reasons := f.Causes[0], conditions(d.Reasons())
-			own := reasons.find(top.Code)
-			others := len(reasons) > 1 && own != nil && own.Metric == f.Metric
-			minor := top.Time < max(secondTailMin, d.Findings[0].Time) || top.Code == LinkDelay || top.Code == CPU
+			others := reasons.find(top.Code).Metric == f.Metric && slices.ContainsFunc(reasons, func(c Cause) bool {
+				return c.Code != top.Code && (f.Metric.ofReads() || !c.Metric.ofReads())
+			})
+			minor := f.isolated || top.Time < max(secondTailMin, d.Findings[0].Time) ||
+				slices.Contains([]Code{LinkDelay, CPU, Window}, top.Code)
 			// Background work that saturates the CPUs is the cause of that, however small its own share is.
 			background := (top.Code == GC || top.Code == Snapshot) && found.find(CPU) != nil
 			f.unless(others && (f.Metric == Tail && minor && !background || f.Metric == Median && top.Time < secondMin ||
-				f.Metric == ReadMedian || f.Metric == ReadTail), "another cause can account for it")
+				f.Metric.ofReads()), "another cause can account for it")
 			f.unless(top.Code == Pause && found.find(Election) != nil, "it is the reason for the election")
 		}
 	}

@@ -23,6 +23,13 @@ func (s Span) length() Micros { return s.To - s.From }
 
 func (s Span) overlaps(other Span) bool { return s.From < other.To && s.To > other.From }
 
+func totalOf(spans []Span) (total Micros) {
+	for _, s := range spans {
+		total += s.length()
+	}
+	return total
+}
+
 // increase returns how much a counter of a node grew during s, without the usual growth in the rest of its samples.
 func (a *accountant) increase(n Node, kind telemetry.Kind, s Span) (us float64) {
 	const usualMax = 0.7 // a higher mean is due to the silences themselves
@@ -39,10 +46,15 @@ func (a *accountant) increase(n Node, kind telemetry.Kind, s Span) (us float64) 
 // wait, CPU time or steal meanwhile, and a stopped one does not. The counters are too coarse to decide a single short
 // silence, so those follow the majority.
 func (a *accountant) classifySilences(n Node) {
-	silences := a.spans[spanKey{Silent, n.ID}]
+	kind := Silent
 	if n.Counts == nil { // a recording of an earlier release
-		silences = a.spans[spanKey{telemetry.Pause, n.ID}]
+		kind = telemetry.Pause
 	}
+	silences := a.spans[spanKey{kind, n.ID}]
+	// CPU steal affects all processes of a host, so it does not explain repeated silences of only one.
+	own := totalOf(silences)
+	alone := !a.Remote && len(a.Nodes) > 1 && len(silences) > 1 && own >= 2*pausedMin &&
+		3*own >= 2*totalOf(a.spans[spanKey{kind, anyNode}])
 	var all, long []Span
 	var balance Micros
 	for _, s := range silences {
@@ -53,8 +65,10 @@ func (a *accountant) classifySilences(n Node) {
 		}
 		s.Kind = stopped
 		all = append(all, s)
-		runnable := a.increase(n, telemetry.RunQueue, s) + a.increase(n, telemetry.CPUTime, s) +
-			2*a.increase(n, telemetry.Steal, s)
+		runnable := a.increase(n, telemetry.RunQueue, s) + a.increase(n, telemetry.CPUTime, s)
+		if !alone {
+			runnable += 2 * a.increase(n, telemetry.Steal, s)
+		}
 		if runnable >= 0.6*float64(s.length()) {
 			balance -= s.length()
 		} else if s.length() >= pausedMin {
@@ -111,10 +125,8 @@ func rhythm(pauses []Span) string {
 // checkPauses reports the nodes that were stopped. A pause that led to an election is evidence of that election.
 func (a *accountant) checkPauses(c *conditions) {
 	for _, n := range a.Nodes {
-		pauses, total := slices.DeleteFunc(slices.Clone(a.spans[spanKey{stopped, n.ID}]), a.ledToElection), Micros(0)
-		for _, s := range pauses {
-			total += s.length()
-		}
+		pauses := slices.DeleteFunc(slices.Clone(a.spans[spanKey{stopped, n.ID}]), a.ledToElection)
+		total := totalOf(pauses)
 		share := float64(total) / float64(max(1, a.To-a.From))
 		if total >= pausedMin && share >= pausedShareMin && (len(pauses) > 1 || total >= 2*pausedMin) {
 			c.add(Pause, n.ID, "Node %d was stopped %s: %.0f%% of the time.", n.ID, rhythm(pauses), 100*min(1, share))

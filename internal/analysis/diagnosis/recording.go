@@ -111,7 +111,7 @@ type Request struct {
 	Sent     Micros     `json:"sent_us"`
 	Done     Micros     `json:"done_us"`
 	Retried  bool       `json:"retried,omitempty"`
-	Commit   *Commit    `json:"commit,omitempty"` // the longest commit between Sent and Done
+	Commit   *Commit    `json:"commit,omitempty"` // the longest commit between Sent and Done, or else the last
 	Read     *ReadBatch `json:"read,omitempty"`   // for a read: the longest batch of reads that was served in that time
 	// Dispatched is when the load generator passed the request to its client, which may have to wait for the server.
 	Dispatched Micros `json:"dispatched_us,omitempty"`

@@ -145,6 +145,23 @@ func (t *timeline) longestCommit(from, to Micros) *Commit {
 	return t.commit(leader, best)
 }
 
+// lastCommit returns the last commit that ended between from and to, or nil. A write that timed out contains no whole
+// commit, but it waited in the same queue as this one.
+func (t *timeline) lastCommit(from, to Micros) (last *Commit) {
+	for _, node := range t.nodes() {
+		applied, proposed := within(t.of(node, telemetry.Applied, 0), from, to), t.of(node, telemetry.Proposed, 0)
+		if len(applied) == 0 {
+			continue
+		}
+		end := applied[len(applied)-1]
+		n := sort.Search(len(proposed), func(i int) bool { return end.before(proposed[i].term, proposed[i].index) })
+		if n > 0 && proposed[n-1].term == end.term && (last == nil || last.Term < end.term) {
+			last = t.commit(node, proposed[n-1])
+		}
+	}
+	return last
+}
+
 // commit traces the last entry in the batch of proposals p.
 func (t *timeline) commit(leader uint64, p mark) *Commit {
 	c := &Commit{

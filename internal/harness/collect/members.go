@@ -55,6 +55,7 @@ func findMembers(
 ) (members []member, failures []error) {
 	const addressesMax = 64
 	var addresses []string
+	guessed := map[string]string{} // the peer address from which an admin address was derived
 	add := func(address string) {
 		if address != "" && len(addresses) < addressesMax && !slices.Contains(addresses, address) {
 			addresses = append(addresses, address)
@@ -78,6 +79,11 @@ func findMembers(
 			if errs[i] == nil && len(members) > 0 && m.Cluster != members[0].Cluster {
 				errs[i] = fmt.Errorf("it belongs to cluster %.40q, not %.40q", m.Cluster, members[0].Cluster)
 			}
+			// Cluster names need not be unique, so a node at a guessed address must also list the expected peer address.
+			if peer := guessed[m.address]; errs[i] == nil && peer != "" &&
+				!slices.ContainsFunc(m.Raft.Members.Members, func(o server.Member) bool { return o.Peer.Peer == peer }) {
+				errs[i] = fmt.Errorf("its cluster has no member at %.80q", peer)
+			}
 			if errs[i] != nil {
 				failures = append(failures, fmt.Errorf("query %s: %w", m.address, errs[i]))
 			} else if _, known := find(members, m.Node); !known {
@@ -86,8 +92,11 @@ func findMembers(
 		}
 		for _, m := range members {
 			for _, other := range m.Raft.Members.Members {
-				if _, known := find(members, uint64(other.ID)); !known {
-					add(adminOf(other.Peer, m.address))
+				address := adminOf(other.Peer, m.address)
+				if _, known := find(members, uint64(other.ID)); !known && !slices.Contains(addresses, address) {
+					if add(address); other.Admin == "" {
+						guessed[address] = other.Peer.Peer
+					}
 				}
 			}
 		}
@@ -153,10 +162,8 @@ func (s *Seen) assess(before, now []member) {
 	r, leads := &s.Recording, view.Raft.Leader == view.Node
 	r.Members, r.NoLeader, s.MissingLeader = nil, view.Raft.Leader == 0, 0
 	if _, responds := find(now, view.Raft.Leader); !responds && !r.NoLeader {
-		// The leader may only be unreachable from here. It has failed if all others respond and nothing is committed.
-		_, responded := find(before, view.Raft.Leader)
-		r.NoLeader = responded ||
-			len(now) >= max(2, len(view.Raft.Members.Members)-1) && was.Raft.CommitIndex == view.Raft.CommitIndex
+		// A leader that never responded may only be unreachable from here. Its followers would have replaced a dead one.
+		_, r.NoLeader = find(before, view.Raft.Leader)
 		s.MissingLeader = view.Raft.Leader
 	}
 	for _, listed := range view.Raft.Members.Members {

@@ -1,9 +1,15 @@
 package collect
 
 import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"testing"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
+	"github.com/raftmark/raftmark/internal/clock"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -37,7 +43,7 @@ func TestHealth(t *testing.T) {
 		"leader behind a firewall":    {1, 9, 0, []uint64{2, 3}, ""},
 		"dead follower":               {1, 9, 3, []uint64{2, 1}, diagnosis.MemberDown},
 		"partitioned follower":        {1, 9, 3, []uint64{3, 2, 1}, diagnosis.MemberDown},
-		"dead leader":                 {1, 0, 0, []uint64{2, 3}, diagnosis.NoLeader},
+		"idle, leader not reached":    {1, 0, 0, []uint64{2, 3}, ""},
 		"failing elections":           {0, 0, 0, []uint64{1, 2, 3}, diagnosis.NoLeader},
 		"two dead":                    {0, 0, 0, []uint64{1}, diagnosis.NoQuorum},
 	} {
@@ -48,10 +54,40 @@ func TestHealth(t *testing.T) {
 			t.Errorf("%s: got %+v, want %q", name, got, c.want)
 		}
 	}
+	var s Seen
+	if s.assess(view(1, 1, 0, []uint64{1, 2, 3}), view(1, 1, 0, []uint64{2, 3})); !s.Recording.NoLeader {
+		t.Errorf("the leader stopped responding: got %+v, want no leader", s.Recording)
+	}
 }
 
-func TestUnlistedAdminAddressHasTheKnownPort(t *testing.T) {
-	if got := adminOf(server.Peer{Peer: "127.0.0.2:7001"}, "127.0.0.1:7201"); got != "127.0.0.2:7201" {
-		t.Errorf("got %s, want 127.0.0.2:7201", got)
+// statuses serves the status of each admin address without a network.
+type statuses map[string]status
+
+func (s statuses) RoundTrip(r *http.Request) (*http.Response, error) {
+	w := httptest.NewRecorder()
+	err := json.NewEncoder(w).Encode(s[r.URL.Host])
+	return w.Result(), err
+}
+
+func TestWrongGuessOfAnAdminAddressIsNotAFailedMember(t *testing.T) {
+	of := func(node, leader uint64, peerPort int) (s status) {
+		s.Node, s.Raft.Leader, s.UptimeNs = node, leader, time.Hour
+		for id := raft.NodeID(1); id <= 4; id++ {
+			peer := server.Peer{Peer: fmt.Sprintf("127.0.0.%d:%d", id, peerPort)}
+			s.Raft.Members.Members = append(s.Raft.Members.Members, server.Member{ID: id, Peer: peer, Active: true})
+		}
+		return s
+	}
+	for leader := range uint64(5) { // the guess finds node 2, another cluster's node 3, and no node 4
+		client := &http.Client{Transport: statuses{
+			"127.0.0.1:1": of(1, leader, 2), "127.0.0.2:1": of(2, leader, 2), "127.0.0.3:1": of(3, 3, 9),
+		}}
+		members, _ := findMembers(t.Context(), client, clock.New(), []string{"127.0.0.1:1"}, nil)
+		var s Seen
+		s.assess(members, members)
+		d := s.Diagnose()
+		if got, _ := d.Reason(); len(members) != 2 || got.Code != map[uint64]diagnosis.Code{0: diagnosis.NoLeader}[leader] {
+			t.Errorf("leader %d: got %d members and %+v, want 2 and no member down", leader, len(members), got)
+		}
 	}
 }

@@ -121,7 +121,7 @@ func benchmarkKinds() []kind {
 			d.MemoryLimit, d.Load.Bytes, d.Scenario = fmt.Sprint(d.count(4, 8), "MiB"), 1024, inMemory
 		}},
 		{"bench-compaction", 2, "compaction", func(d *draft) {
-			d.Load.Rate, d.Load.Bytes, d.Prime = d.count(300, 400), 32<<10, true
+			d.Load.Rate, d.Load.Bytes, d.Prime = d.count(700, 900), 32<<10, true
 			d.Settings = map[string]int64{"raft.snapshot_log_bytes": -1}
 		}},
 		{"bench-snapshot", 2, "snapshot", func(d *draft) {
