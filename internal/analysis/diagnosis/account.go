@@ -33,7 +33,7 @@ type accountant struct {
 	floors map[floorKey]Micros
 	// roundTrip is the median time from sending entries to their acknowledgement.
 	roundTrip Micros
-	// suspects are the background activities that overlap slow requests much more often than they overlap median requests.
+	// suspects are the background activities that overlap slow requests much more often than they overlap faster ones.
 	suspects []telemetry.Kind
 	// scarce is set if the CPUs were contended throughout the interval.
 	scarce      bool
@@ -81,7 +81,7 @@ func newAccountant(r *Recording) *accountant {
 	}
 	a.findFloors()
 	for _, kind := range []telemetry.Kind{telemetry.Snapshot, telemetry.Compaction} {
-		if a.enriched(kind, anyNode) {
+		if a.enriched(kind, anyNode) || a.pervasive(kind) {
 			a.suspects = append(a.suspects, kind)
 		}
 	}
@@ -176,15 +176,27 @@ func (a *accountant) covered(kind telemetry.Kind, node uint64, from, to Micros) 
 // enriched reports whether spans of the given kind cover at least 25% of the slow requests' latency, and at least twice
 // the fraction that they cover for median requests.
 func (a *accountant) enriched(kind telemetry.Kind, node uint64) bool {
-	covers := func(requests []Request) (mean float64) {
-		for i := range requests {
-			fraction, _ := a.covered(kind, node, requests[i].Intended, requests[i].Done)
-			mean += fraction / float64(len(requests))
-		}
-		return mean
+	slow := a.coverage(kind, node, a.Tail)
+	return slow >= 0.25 && slow >= 2*a.coverage(kind, node, middle(a.Body))
+}
+
+// pervasive is like enriched for an activity that also overlaps median requests, such as paced compactions. It compares
+// how many nodes were active during the slowest 1% and during the fastest fifth.
+func (a *accountant) pervasive(kind telemetry.Kind) bool {
+	var slow, fast float64
+	for _, n := range a.Nodes {
+		slow, fast = slow+a.coverage(kind, n.ID, a.Tail), fast+a.coverage(kind, n.ID, a.Body[:len(a.Body)/5])
 	}
-	slow := covers(a.Tail)
-	return slow >= 0.25 && slow >= 2*covers(middle(a.Body))
+	return slow >= 1.25 && slow >= 2*fast
+}
+
+// coverage returns the mean fraction of the requests' latency that spans of the given kind cover.
+func (a *accountant) coverage(kind telemetry.Kind, node uint64, requests []Request) (mean float64) {
+	for _, q := range requests {
+		fraction, _ := a.covered(kind, node, q.Intended, q.Done)
+		mean += fraction / float64(len(requests))
+	}
+	return mean
 }
 
 func (a *accountant) measures(node uint64, kind telemetry.Kind) bool {

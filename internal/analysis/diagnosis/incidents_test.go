@@ -35,6 +35,7 @@ func TestRecordedIncidents(t *testing.T) {
 		"starved-log-writer":       {[]Code{CPU}, "for a CPU"},
 		"delay-and-one-stall":      {[]Code{LinkDelay}, "A message takes"},
 		"flush-after-restart":      {[]Code{Election}, "2 times"},
+		"paced-compactions":        {[]Code{Compaction}, "during a compaction"},
 		"one-way-delay":            {[]Code{LinkDelay}, "in one direction"},
 		"delayed-reads":            {[]Code{LinkDelay}, "median read"},
 		"large-values":             {[]Code{LargeValues}, "524 kB"},
