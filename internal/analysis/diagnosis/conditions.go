@@ -137,6 +137,10 @@ func (a *accountant) checkElections(c *conditions) {
 	}
 }
 
+func (r *Recording) elected() bool {
+	return slices.ContainsFunc(r.Spans, func(s Span) bool { return s.Kind == Leaderless })
+}
+
 // health returns the most severe problem of the membership, or false if there is none.
 func (r *Recording) health() (Finding, bool) {
 	voters, up := 0, 0
@@ -157,11 +161,10 @@ func (r *Recording) health() (Finding, bool) {
 		code = NoLeader
 		c.add(code, 0, "The cluster has no leader, and cannot commit.")
 	}
-	elected := slices.ContainsFunc(r.Spans, func(s Span) bool { return s.Kind == Leaderless })
 	for _, m := range r.Members {
 		if m.Down || m.Problem != "" && code != MemberDown {
 			c.add(code, m.ID, "Node %d: %s.", m.ID, m.Problem)
-		} else if m.Restarted && !elected {
+		} else if m.Restarted && !r.elected() {
 			c.add(code, m.ID, "Node %d was down, and has restarted.", m.ID)
 		}
 	}

@@ -189,7 +189,7 @@ func Diagnose(recordings []Recording) Diagnosis {
 		accountants = d.addLatency(below, beyond)
 	} else { // a condition may be the reason why nothing completed
 		for i := range recordings {
-			if recordings[i].Offered > 0 {
+			if recordings[i].Offered > 0 || recordings[i].elected() {
 				accountants = append(accountants, newAccountant(&recordings[i]))
 			}
 		}

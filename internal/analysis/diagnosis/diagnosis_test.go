@@ -102,6 +102,9 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 				c.fsync = 300 * ms // a tenth of the slowest 1%
 			}
 		}, Cause{}},
+		"one stall and much shorter ones": {func(i int, c *costs, _ marker) {
+			c.fsync += map[int]time.Duration{100: 16 * ms, 200: 16 * ms, 500: 450 * ms}[i]
+		}, Cause{}},
 		"one long stall": {func(i int, c *costs, _ marker) {
 			if i == 500 {
 				c.fsync = 1500 * ms

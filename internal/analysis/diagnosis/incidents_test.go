@@ -102,6 +102,26 @@ func TestWritesThatTimeOutAreTraced(t *testing.T) {
 	}
 }
 
+func TestElectionIsSeenWithoutTheJournalsOfTheLeaders(t *testing.T) {
+	follower := func(node uint64, terms ...uint64) Journal {
+		s := telemetry.Series{Kind: telemetry.Received}
+		for i, term := range terms {
+			at := time.Duration(i+1)*200*ms - time.Duration(node)*ms
+			s.Marks = append(s.Marks, telemetry.Mark{Term: term, Index: uint64(i + 1), At: at, Until: at})
+		}
+		return Journal{Journal: telemetry.Journal{Node: node, Now: time.Second, Series: []telemetry.Series{s}}}
+	}
+	for want, journals := range map[Code][]Journal{
+		Election: {follower(1, 1, 2)},
+		"":       {follower(1, 1, 2), follower(2, 3)}, // node 1 is catching up
+	} {
+		d := Diagnose([]Recording{Digest(Observation{To: time.Second, Journals: journals})})
+		if got, _ := d.Reason(); got.Code != want {
+			t.Errorf("got %+v, want %q", got, want)
+		}
+	}
+}
+
 func TestTimelineDatesPausesAndSizesQueues(t *testing.T) {
 	at := func(index uint64, us Micros) mark { return mark{1, index, us, us} }
 	line := &timeline{

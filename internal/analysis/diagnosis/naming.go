@@ -61,7 +61,7 @@ func (f *Finding) nameTail(l ledgers) {
 	if f.Named {
 		stalls, long, usual := 0, 0, l.ordinary.of(top.Code)
 		for _, a := range l.accountants {
-			stalls += a.stalls(top.Code, usual+float64(tailMin))
+			stalls += a.stalls(top.Code, usual+float64(max(tailMin, top.Time/2)))
 			long += a.stalls(top.Code, usual+float64(longStall))
 		}
 		f.isolated = stalls < stallsMin && long == 0

@@ -232,27 +232,39 @@ func (t *timeline) addWindowWait(c *Commit, p *Path) {
 }
 
 // elections returns the leaderless intervals. Each lasts from the last time that a follower received entries in one
-// term to the first commit in a later term.
+// term to the first commit in a later term. A crash can lose the winner's journal; the interval then ends when a
+// follower first received entries of that term, and names no node.
 func (t *timeline) elections() (spans []Span) {
-	for _, leader := range t.nodes() {
-		var term uint64
-		for _, first := range t.of(leader, telemetry.Committed, 0) {
-			if first.term == term {
-				continue
+	starts := map[uint64]Span{} // by term
+	for _, node := range t.nodes() {
+		for _, m := range t.of(node, telemetry.Committed, 0) {
+			if starts[m.term].Node == 0 {
+				starts[m.term] = Span{Kind: Leaderless, Node: node, To: m.at}
 			}
-			term = first.term
-			var last Micros
-			for _, node := range t.nodes() {
-				received := t.of(node, telemetry.Received, 0)
-				// Ignore entries received after the first commit: a deposed leader that resumes may still send old entries.
-				n := sort.Search(len(received), func(i int) bool { return received[i].term >= term || received[i].at > first.at })
-				if n > 0 {
-					last = max(last, received[n-1].at)
-				}
+		}
+		for _, m := range t.of(node, telemetry.Received, 0) {
+			if s, known := starts[m.term]; !known || s.Node == 0 && m.at < s.To {
+				starts[m.term] = Span{Kind: Leaderless, To: m.at}
 			}
-			if last != 0 {
-				spans = append(spans, Span{Kind: Leaderless, Node: leader, From: last, To: first.at})
+		}
+	}
+	next := Micros(math.MaxInt64)
+	for _, term := range slices.Backward(slices.Sorted(maps.Keys(starts))) {
+		s := starts[term]
+		if s.To > next { // a follower is catching up on earlier terms
+			continue
+		}
+		next = s.To
+		for _, node := range t.nodes() {
+			received := t.of(node, telemetry.Received, 0)
+			// Ignore entries received after the first commit: a deposed leader that resumes may still send old entries.
+			n := sort.Search(len(received), func(i int) bool { return received[i].term >= term || received[i].at > s.To })
+			if n > 0 {
+				s.From = max(s.From, received[n-1].at)
 			}
+		}
+		if s.From != 0 {
+			spans = append(spans, s)
 		}
 	}
 	return spans
