@@ -29,7 +29,7 @@ leader:
   caught_up: json.Stats.raft.applied_index >= leader.json.Stats.raft.commit_index
 metrics:
   path: /v1/agent/metrics?format=prometheus
-  ping: /raftmark-ping
+  ping: /
   quantities: # The times are summaries, so only their means are used. Without a limit, raftmark's default applies.
     log_fsync: {metric: consul_raft_(leader_dispatchLog|rpc_appendEntries_storeLogs), unit: ms}
     peer_round_trip: {metric: consul_raft_replication_heartbeat.*, unit: ms}

@@ -179,6 +179,9 @@ func (in *inspection) checkHealth() {
 	if leaderless := !led && in.has(scraped.HasLeader); !led && 2*reachable <= size {
 		code = NoQuorum
 		in.report(code, target{}, "Only %.0f of %.0f members are reachable", reachable, size)
+		if unseen := size - float64(len(in.Metrics.Members)); 2*unseen > size {
+			in.doubt("The %.0f members that are not targets may have a quorum among themselves", unseen)
+		}
 	} else if leaderless {
 		code = NoLeader
 		in.report(code, target{}, "None of the %d members that replied has a leader", len(in.up))
@@ -205,6 +208,9 @@ func (in *inspection) checkHealth() {
 		if lost > 0 && len(in.causes) == 0 && failures > 0 { // the series of a removed member stays at 0 too
 			in.report(MemberDown, target{}, "%.0f of the %d peers of %v are disconnected, and %.0f messages failed", lost,
 				peers.Series, t, failures)
+		} else if _, ok := in.leader(); lost > 0 && len(in.causes) == 0 && !ok { // followers send only to the leader
+			in.doubt("%.0f of the %d peers of %v are down or were removed: add the leader to the targets", lost,
+				peers.Series, t)
 		}
 	}
 	if reachable > float64(len(in.Metrics.Members)) {
@@ -277,8 +283,9 @@ func (in *inspection) blindSpots() []string {
 	notes := []string{"The metrics cannot divide a request's latency among causes, or tell a slow disk from a shared " +
 		"one. They do not show packet loss, link capacity, a link delay below about 20 ms, slow reads or the " +
 		"clients' own delays."}
-	if !in.has(scraped.RunQueue) && !slices.ContainsFunc(in.up, func(t target) bool { return len(t.Pings) > 0 }) {
-		notes = append(notes, "CPU waits are not measured, so a CPU limit can appear as a slow disk or link.")
+	if !in.has(scraped.RunQueue) && slices.ContainsFunc(in.up, func(t target) bool { return len(t.Pings) == 0 }) {
+		notes = append(notes, "CPU waits are not measured on a member that is not pinged or rejects pings, so a CPU "+
+			"limit can appear as a slow disk or link.")
 	}
 	var missing []string
 	for _, q := range []scraped.Quantity{scraped.LogFsync, scraped.StateCommit, scraped.PeerRoundTrip} {

@@ -208,6 +208,31 @@ func (t target) at(round int, q scraped.Quantity) float64 {
 	return math.NaN()
 }
 
+// checkFollowers names the followers that learn of commits late, and reports whether there is one. The members are not
+// scraped at the same instant, so a short lag counts only if writes also wait mainly at that follower. The same holds if
+// writes are slow, because one distant follower does not delay the writes of the other members.
+func (in *inspection) checkFollowers(latency, local float64, slow bool) (found bool) {
+	leader, led := in.leader()
+	if !led {
+		return false
+	}
+	lag := func(t target) float64 {
+		return in.backlog(func(i int) float64 { return leader.at(i, scraped.CommitIndex) - t.at(i, scraped.CommitIndex) })
+	}
+	majority := rankOf(in.values(lag), 0.5)
+	for _, t := range in.up {
+		late := lag(t) - math.Abs(rankOf(t.Pings, 0)-rankOf(leader.Pings, 0))
+		wait := in.backlog(func(i int) float64 { return t.at(i, scraped.Pending) })
+		alone := late >= max(networkTimeMin/2, 3*majority) && wait >= max(networkTimeMin/2, local, latency/2)
+		if alone || !slow && late >= networkTimeMin+local {
+			in.report(LinkDelay, t, "it learns of commits at least %v after the leader, and a majority after %v. The "+
+				"lag is attributed to the network by elimination", inSeconds(late), inSeconds(majority))
+			found = true
+		}
+	}
+	return found
+}
+
 // checkQueues looks for waiting time that remains although disks and CPUs are healthy. A server may probe its peers
 // less often than once per observation, so it also infers a link's delay from the entries in flight.
 func (in *inspection) checkQueues() {
@@ -237,7 +262,7 @@ func (in *inspection) checkQueues() {
 	text := fmt.Sprintf("%s %v, of which disks, CPU waits and applying explain about %v", how, inSeconds(latency),
 		inSeconds(local))
 	slow := latency-local >= max(networkTimeMin, local)
-	switch leader, led := in.leader(); {
+	switch {
 	case in.Limit || len(in.Body) > 0 && in.overloaded():
 		in.doubt("The cluster did not sustain the load")
 	case in.writes == 0 && in.has(scraped.Writes) && in.maximum(func(t target) float64 {
@@ -246,14 +271,9 @@ func (in *inspection) checkQueues() {
 		in.doubt("Proposals are pending, but none was committed. An fsync that hangs appears in no histogram")
 	case slow && (in.maximum(target.cores) >= busyCores || !in.has(scraped.LogFsync)):
 		in.doubt("%s. The rest can be the network, or a queue in the server", text)
-	case slow:
-		in.report(LinkDelay, target{}, "%s. The rest is attributed to the network by elimination", text)
-	case led:
-		for _, t := range in.up {
-			lag := in.backlog(func(i int) float64 { return leader.at(i, scraped.CommitIndex) - t.at(i, scraped.CommitIndex) })
-			if skew := math.Abs(rankOf(t.Pings, 0) - rankOf(leader.Pings, 0)); lag >= networkTimeMin+local+skew {
-				in.report(LinkDelay, t, "it learns of commits at least %v after the leader", inSeconds(lag))
-			}
+	default:
+		if !in.checkFollowers(latency, local, slow) && slow {
+			in.report(LinkDelay, target{}, "%s. The rest is attributed to the network by elimination", text)
 		}
 	}
 	trip := func(t target) float64 { return t.growth(scraped.PeerRoundTrip).Mean() }

@@ -45,12 +45,36 @@ func TestMetricsOfRecordedIncidents(t *testing.T) {
 		"mild CPU limit": "cpu (node 1)", "CPU limit": "cpu (node 2)", "peer delay": "link-delay",
 		"slow disk": "disk (node 3)", "one killed": "member-down (node 3)", "two killed": "no-quorum",
 		"large values": "large-values", "disk neighbor": "disk", "busy": "nothing", "healthy": "nothing",
+		"distant follower": "link-delay (to node 2)",
 	} {
 		checkSubjects(t, name, all[name], want)
 	}
 	r := all["one killed"]
 	r.Metrics.Members = r.Metrics.Members[:2]
 	checkSubjects(t, "the dead member is not a target", r, "member-down")
+	r.Metrics.Members = slices.DeleteFunc(r.Metrics.Members, func(m scraped.Member) bool {
+		return target{Member: &m}.gauge(scraped.IsLeader) > 0
+	})
+	if notes := Diagnose([]Recording{r}).Notes; !strings.Contains(notes[0], "are down") {
+		t.Errorf("the only target is a follower that has lost a peer, but the notes are %q", notes)
+	}
+
+	r = all["peer delay"]
+	for _, m := range r.Metrics.Members {
+		if leads, _ := m.Last(scraped.IsLeader); leads.Sum == 0 {
+			for _, s := range m.Scrapes {
+				s.Values[scraped.Pending] = scraped.Value{Sum: 20}
+			}
+			break
+		}
+	}
+	checkSubjects(t, "all links are slow, and the clients prefer one follower", r, "link-delay")
+
+	r = all["two killed"]
+	r.Metrics.Members = slices.DeleteFunc(r.Metrics.Members, func(m scraped.Member) bool { return m.Seconds() == 0 })
+	if notes := Diagnose([]Recording{r}).Notes; !strings.Contains(notes[0], "may have a quorum") {
+		t.Errorf("the only target may be partitioned from a healthy majority, but the notes are %q", notes)
+	}
 }
 
 func TestMetricsOfOneAlteredMember(t *testing.T) {

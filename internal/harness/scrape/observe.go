@@ -27,9 +27,11 @@ const (
 type Source struct {
 	scraped.Guidance
 	Addresses []string
+	Hint      string // how to correct the addresses if the first round fails
 	// Scrape reads a member's metrics. Its error is [product.Fatal] if the member is up, but the request is wrong.
 	Scrape func(ctx context.Context, member int) (Values, error)
-	// Ping sends a request that needs no disk, lock or peer. It is optional.
+	// Ping sends a request that needs no disk or peer. It is optional. After a [product.Fatal] error, the member gets no
+	// further ping, because rejected requests can fill its log or raise an alert.
 	Ping func(ctx context.Context, member int) error
 	// PIDs returns a member's processes on this host. It is optional.
 	PIDs func(member int) []int
@@ -111,8 +113,9 @@ func readProc(pids []int, values Values) {
 func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.Cluster, error) {
 	o := Start(s)
 	if err := o.Round(ctx); err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w\n%s", err, s.Hint)
 	}
+	rejected := make([]bool, len(o.Members))
 	window, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
 	took, random := time.Since(o.start), rand.New(rand.NewPCG(1, 1))
@@ -124,7 +127,9 @@ func Observe(ctx context.Context, s *Source, duration time.Duration) (*scraped.C
 			own := rand.New(rand.NewPCG(random.Uint64(), 0))
 			all.Go(func() {
 				for await.Pause(gap, jitter(own, max(pingEvery, duration/pings))) == nil {
-					o.ping(ctx, i)
+					if s.Ping != nil && !rejected[i] {
+						rejected[i] = product.IsFatal(o.ping(ctx, i))
+					}
 				}
 			})
 		}
@@ -141,12 +146,14 @@ func jitter(r *rand.Rand, mean time.Duration) time.Duration {
 	return mean/2 + time.Duration(r.Int64N(int64(mean)))
 }
 
-func (o *Observer) ping(ctx context.Context, i int) {
+func (o *Observer) ping(ctx context.Context, i int) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	m, start := &o.Members[i], time.Now()
-	if o.source.Ping != nil && o.source.Ping(ctx, i) == nil {
+	err := o.source.Ping(ctx, i)
+	if err == nil {
 		m.Scrapes[len(m.Scrapes)-1].Pinged = true
 		m.Pings = append(m.Pings, time.Since(start).Round(time.Microsecond).Seconds())
 	}
+	return err
 }

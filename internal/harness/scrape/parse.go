@@ -18,6 +18,9 @@ import (
 // valueMax excludes NaN and infinities, and keeps sums finite. bucketsMax bounds the size of a stored histogram.
 const valueMax, bucketsMax = 1e30, 256
 
+// textBytesMax bounds the memory of the parser, which needs many times the size of its input.
+const textBytesMax = 16 << 20
+
 // Selector selects the series of one quantity.
 type Selector struct {
 	Name   *regexp.Regexp
@@ -30,6 +33,9 @@ type Values = map[scraped.Quantity]scraped.Value
 
 // Parse extracts quantities from Prometheus's text format.
 func Parse(text string, selectors map[scraped.Quantity]Selector) (Values, error) {
+	if len(text) > textBytesMax {
+		return nil, fmt.Errorf("the reply has %d bytes, want at most %d MiB", len(text), textBytesMax>>20)
+	}
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	families, err := parser.TextToMetricFamilies(strings.NewReader(text))
 	if err != nil { // its message quotes the reply, which may contain secrets

@@ -1,13 +1,19 @@
 package scrape
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 	"regexp"
+	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/raftmark/raftmark/internal/analysis/scraped"
+	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
 const exposition = `# TYPE io_ms histogram
@@ -37,6 +43,29 @@ func TestIncreaseAcrossAResetAndFailedScrapes(t *testing.T) {
 	if got, reset := m.Increase(scraped.LogFsync); !reset || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v and reset %v, want %+v after a reset", got, reset, want)
 	}
+}
+
+func TestOversizedReplyIsRejected(t *testing.T) {
+	if _, err := Parse(fmt.Sprintf(exposition, 1)+strings.Repeat("\n", textBytesMax), selectors); err == nil {
+		t.Error("got no error")
+	}
+}
+
+func TestRejectedPingIsNotRepeated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var sent [3]int
+		got, err := Observe(t.Context(), &Source{
+			Addresses: []string{"answers", "times out", "rejects"},
+			Scrape:    func(context.Context, int) (Values, error) { return nil, nil },
+			Ping: func(_ context.Context, i int) error {
+				sent[i]++
+				return []error{nil, context.DeadlineExceeded, product.Fatal(errors.New("404"))}[i]
+			},
+		}, time.Minute)
+		if err != nil || len(got.Members[0].Pings) != sent[0] || sent[0] > pings || sent[1] < pings/2 || sent[2] != 1 {
+			t.Errorf("sent %v pings, error %v", sent, err)
+		}
+	})
 }
 
 func FuzzParse(f *testing.F) {

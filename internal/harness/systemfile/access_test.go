@@ -39,6 +39,7 @@ func mutualTLS(t *testing.T) (server *tls.Config, withCert, withoutCert string) 
 	public, private, err := ed25519.GenerateKey(nil)
 	must(0, err)(t)
 	self := &x509.Certificate{DNSNames: []string{"db.test"}, NotAfter: time.Now().Add(time.Hour)}
+	self.IPAddresses = []net.IP{{127, 0, 0, 1}}
 	der := must(x509.CreateCertificate(rand.Reader, self, self, public, private))(t)
 	save := func(kind string, der []byte) string {
 		name, text := filepath.Join(t.TempDir(), "a.pem"), pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})

@@ -83,6 +83,7 @@ func TestErrorsNameLineFieldAndValue(t *testing.T) {
 		"metrics: {quantities: {gc: {metric: a, unit: h}}}":          `gc.unit: "h"`,
 		"metrics: {quantities: {gc: {metric: a, limit: 1s}}}":        "applies only to",
 		"metrics: {quantities: {log_fsync: {metric: a, limit: 10}}}": `limit: "10", want a duration`,
+		"metrics: {tls_env: [A], quantities: {gc: {metric: a}}}":     "tls_env: 1 names, want 3",
 		"metrics: {path: POST /, quantities: {gc: {metric: a}}}":     `metrics.path: "POST /"`,
 	} {
 		_, err := Parse("s.yaml", []byte(head+line+"\n"+httpKV))

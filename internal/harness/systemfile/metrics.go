@@ -9,8 +9,10 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"os"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
@@ -25,7 +27,8 @@ type metricsSpec struct {
 	Path       string                  `yaml:"path" doc:"The path of the Prometheus endpoint. The default is /metrics."`
 	Port       string                  `yaml:"port" doc:"The name of the port. The default is the first one."`
 	Headers    map[string]string       `yaml:"headers" doc:"HTTP headers."`
-	Ping       string                  `yaml:"ping" doc:"A path whose reply needs no disk, lock or peer."`
+	Ping       string                  `yaml:"ping" doc:"A path whose reply needs no disk or peer."`
+	TLSEnv     []string                `yaml:"tls_env" doc:"Environment variables with the paths of ca, cert and key."`
 	Quantities map[string]quantitySpec `yaml:"quantities" doc:"The metric of each quantity, such as log_fsync."`
 	Advice     map[string]string       `yaml:"advice" doc:"The advice for each cause, such as disk."`
 }
@@ -63,6 +66,8 @@ func (c *compiler) endpoint(s *metricsSpec) *endpoint {
 	if len(c.errs) == 0 { // do not repeat an error about the port or the headers
 		e.ping = get("metrics.ping", s.Ping)
 	}
+	c.check(len(s.TLSEnv) == 0 || len(s.TLSEnv) == 3, "metrics.tls_env", "%d names, want 3: for ca, cert and key",
+		len(s.TLSEnv))
 	c.check(len(s.Quantities) > 0, "metrics.quantities", "missing, want at least one of %s", scraped.Mappable())
 	for _, name := range slices.Sorted(maps.Keys(s.Quantities)) {
 		q, m, field := scraped.Quantity(name), s.Quantities[name], "metrics.quantities."+name
@@ -100,7 +105,7 @@ func (c *compiler) limit(field string, q scraped.Quantity, text string) float64 
 }
 
 // urlPath splits a URL before its path. A path that starts with a digit is a list of further ports.
-var urlPath = regexp.MustCompile(`^(https?://[^/]+)(/[^\d{@][^{@]*)$`)
+var urlPath = regexp.MustCompile(`^((?:https?://)?[^/]+)(/[^\d{@/][^{@]*)$`)
 
 // AttachMetrics returns the Prometheus endpoints of running servers, and a function that closes the connections. A
 // target is as for [File.Attach], or a URL. If it has one port, that port serves the metrics.
@@ -119,6 +124,15 @@ func (f *File) AttachMetrics(targets []string) (*scrape.Source, func() error, er
 		return nil, nil, err
 	}
 	c, gets := attached.(*cluster), make([]*request, len(nodes))
+	hint := "use https:// and the system file's key tls"
+	if env := f.spec.Metrics.TLSEnv; len(env) > 0 && f.spec.TLS == nil {
+		hint = "use https:// and set " + strings.Join(env, ", ")
+		if c.tls != nil {
+			if c.tls, err = tlsFromEnv(env); err != nil {
+				return nil, nil, err
+			}
+		}
+	}
 	for i, n := range nodes {
 		if len(n.Ports) == 1 {
 			c.nodes[i].Ports = slices.Repeat(n.Ports, len(f.spec.Ports))
@@ -135,7 +149,23 @@ func (f *File) AttachMetrics(targets []string) (*scrape.Source, func() error, er
 	}
 	s := c.Metrics()
 	s.Scrape = func(ctx context.Context, i int) (scrape.Values, error) { return c.scrape(ctx, gets[i], c.nodes[i]) }
+	s.Hint = "a target is the address of a member's metrics; for TLS, " + hint
 	return s, c.Close, nil
+}
+
+func tlsFromEnv(names []string) (*tls.Config, error) {
+	var paths [3]string
+	for i, name := range names {
+		paths[i] = os.Getenv(name)
+		// The error omits the value, which may be the key itself.
+		if _, err := os.Stat(paths[i]); err != nil && paths[i] != "" {
+			return nil, fmt.Errorf("$%s is not the path of a PEM file: %w", name, errors.Unwrap(err))
+		}
+	}
+	if (paths[1] == "") != (paths[2] == "") {
+		return nil, fmt.Errorf("want both $%s and $%s, or neither", names[1], names[2])
+	}
+	return loadTLS(paths)
 }
 
 // Metrics implements the interface of [scrape.SourceOf].
@@ -150,8 +180,11 @@ func (c *cluster) Metrics() *scrape.Source {
 		s.Addresses = append(s.Addresses, n.Address(0))
 	}
 	if e.ping != nil {
-		s.Ping = func(ctx context.Context, i int) error { // any status will do
-			_, err := c.ask(ctx, e.ping, c.scope(c.nodes[i]), c.nodes[i])
+		s.Ping = func(ctx context.Context, i int) error {
+			x, err := c.ask(ctx, e.ping, c.scope(c.nodes[i]), c.nodes[i])
+			if err == nil && x.reply.Status >= http.StatusBadRequest {
+				return product.Fatal(x.unexpected(""))
+			}
 			return err
 		}
 	}

@@ -46,6 +46,46 @@ func TestMetricsWithTLSAndCredentials(t *testing.T) {
 	}
 }
 
+func TestMetricsWithCertificatesFromTheEnvironment(t *testing.T) {
+	config, withCert, _ := mutualTLS(t)
+	mux := http.NewServeMux()
+	mux.HandleFunc("/metrics", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintln(w, "etcd_server_has_leader 1")
+	})
+	server := httptest.NewUnstartedServer(mux)
+	server.TLS = config
+	server.StartTLS()
+	defer server.Close()
+	etcd, files := must(Load("etcd"))(t), parse(t, head+httpKV+withCert).spec.TLS
+	t.Setenv("ETCDCTL_CACERT", files.CA)
+	t.Setenv("ETCDCTL_CERT", files.Cert)
+	for _, key := range []string{"", password} {
+		t.Setenv("ETCDCTL_KEY", key)
+		_, _, err := etcd.AttachMetrics([]string{server.URL})
+		if text := fmt.Sprint(err); !strings.Contains(text, "ETCDCTL_KEY") || strings.Contains(text, password) {
+			t.Errorf("key %q: got %v", key, err)
+		}
+	}
+	t.Setenv("ETCDCTL_KEY", files.Key)
+	source, release, err := etcd.AttachMetrics([]string{server.URL})
+	must(0, err)(t)
+	must(source.Scrape(t.Context(), 0))(t)
+	if err := source.Ping(t.Context(), 0); !product.IsFatal(err) {
+		t.Errorf("a ping with status 404: got %v, want a fatal error", err)
+	}
+	must(0, release())(t)
+}
+
+func TestMetricsTargetForms(t *testing.T) {
+	targets := []string{"a:1/metrics", "http://b:2", "c:3/4", "http://d:5/"}
+	source, release, err := must(Load("etcd"))(t).AttachMetrics(targets)
+	must(0, err)(t)
+	if got := strings.Join(source.Addresses, " "); got != "a:1 b:2 c:3 d:5" {
+		t.Errorf("got %s", got)
+	}
+	must(0, release())(t)
+}
+
 func TestMetricsExampleIsValid(t *testing.T) {
 	if must(Load("../../../docs/examples/consul.yaml"))(t).metrics == nil {
 		t.Error("the example has no metrics")

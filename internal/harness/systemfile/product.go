@@ -267,23 +267,38 @@ func (f *File) readPassword(login credentialsSpec) (string, error) {
 }
 
 func (f *File) tlsConfig(s scope) (*tls.Config, error) {
-	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if f.spec.TLS != nil {
-		config.ServerName = f.spec.TLS.ServerName
-	}
-	var pem [3][]byte
+	var paths [3]string
 	for i, t := range []*template{f.ca, f.cert, f.key} {
 		name, err := t.render(s)
-		if err == nil && name != "" {
-			pem[i], err = readPEM(f.path(name))
-		}
 		if err != nil {
+			return nil, err
+		}
+		if name != "" {
+			paths[i] = f.path(name)
+		}
+	}
+	config, err := loadTLS(paths)
+	if err == nil && f.spec.TLS != nil {
+		config.ServerName = f.spec.TLS.ServerName
+	}
+	return config, err
+}
+
+// loadTLS reads the optional PEM files of a CA, a certificate and its key.
+func loadTLS(paths [3]string) (config *tls.Config, err error) {
+	config = &tls.Config{MinVersion: tls.VersionTLS12}
+	var pem [3][]byte
+	for i, path := range paths {
+		if path == "" {
+			continue
+		}
+		if pem[i], err = readPEM(path); err != nil {
 			return nil, err
 		}
 	}
 	if pem[0] != nil {
 		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(pem[0]) {
-			return nil, fmt.Errorf("ca: %s has no PEM certificate", f.spec.TLS.CA)
+			return nil, fmt.Errorf("ca: %s has no PEM certificate", paths[0])
 		}
 	}
 	if pem[1] != nil {

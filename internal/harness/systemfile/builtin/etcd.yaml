@@ -42,7 +42,8 @@ maintenance:
       body: '{"revision": {{revision}}, "physical": true}'
       ok: status == 200 or json.code == 11 # out of range: nothing was written since the last compaction
 metrics:
-  ping: /raftmark-ping # a 404, which takes no lock
+  ping: /version
+  tls_env: [ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY]
   quantities:
     log_fsync: {metric: etcd_disk_wal_fsync_duration_seconds, limit: 10ms, source: etcd's FAQ}
     state_commit: {metric: etcd_disk_backend_commit_duration_seconds, limit: 25ms, source: etcd's FAQ}
