@@ -208,7 +208,7 @@ func (in *inspection) checkHealth() {
 		if lost > 0 && len(in.causes) == 0 && failures > 0 { // the series of a removed member stays at 0 too
 			in.report(MemberDown, target{}, "%.0f of the %d peers of %v are disconnected, and %.0f messages failed", lost,
 				peers.Series, t, failures)
-		} else if _, ok := in.leader(); lost > 0 && len(in.causes) == 0 && !ok { // followers send only to the leader
+		} else if _, ok := in.leader(); lost > 0 && len(in.causes) == 0 && !ok { // a follower rarely sends to another
 			in.doubt("%.0f of the %d peers of %v are down or were removed: add the leader to the targets", lost,
 				peers.Series, t)
 		}

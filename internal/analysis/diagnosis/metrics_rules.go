@@ -209,8 +209,8 @@ func (t target) at(round int, q scraped.Quantity) float64 {
 }
 
 // checkFollowers names the followers that learn of commits late, and reports whether there is one. The members are not
-// scraped at the same instant, so a short lag counts only if writes also wait mainly at that follower. The same holds if
-// writes are slow, because one distant follower does not delay the writes of the other members.
+// scraped at the same instant, so a short lag counts only if writes also wait mainly at that follower. That is required
+// too if writes are slow, because one distant follower does not delay the writes of the other members.
 func (in *inspection) checkFollowers(latency, local float64, slow bool) (found bool) {
 	leader, led := in.leader()
 	if !led {
@@ -225,8 +225,8 @@ func (in *inspection) checkFollowers(latency, local float64, slow bool) (found b
 		wait := in.backlog(func(i int) float64 { return t.at(i, scraped.Pending) })
 		alone := late >= max(networkTimeMin/2, 3*majority) && wait >= max(networkTimeMin/2, local, latency/2)
 		if alone || !slow && late >= networkTimeMin+local {
-			in.report(LinkDelay, t, "it learns of commits at least %v after the leader, and a majority after %v. The "+
-				"lag is attributed to the network by elimination", inSeconds(late), inSeconds(majority))
+			in.report(LinkDelay, t, "it learns of commits at least %v after the leader. The lag is attributed to the "+
+				"network by elimination", inSeconds(late))
 			found = true
 		}
 	}

@@ -55,6 +55,9 @@ func TestMetricsOfRecordedIncidents(t *testing.T) {
 	r.Metrics.Members = slices.DeleteFunc(r.Metrics.Members, func(m scraped.Member) bool {
 		return target{Member: &m}.gauge(scraped.IsLeader) > 0
 	})
+	for _, s := range r.Metrics.Members[0].Scrapes {
+		delete(s.Values, scraped.SendFailures)
+	}
 	if notes := Diagnose([]Recording{r}).Notes; !strings.Contains(notes[0], "are down") {
 		t.Errorf("the only target is a follower that has lost a peer, but the notes are %q", notes)
 	}
