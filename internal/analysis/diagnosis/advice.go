@@ -61,6 +61,7 @@ func (s Settings) raise(keys ...string) []Change {
 // Advise adds advice to the named causes. The other components are healthy, or only show a symptom.
 func (d *Diagnosis) Advise(s Settings) {
 	for _, reason := range d.Reasons() {
+		named := reason.Metric
 		for _, f := range d.Findings { // a condition knows the affected node and the mechanism best
 			if c := conditions(f.Causes).find(reason.Code); c != nil && f.Metric == Conditions {
 				reason = *c
@@ -71,7 +72,7 @@ func (d *Diagnosis) Advise(s Settings) {
 		for _, f := range d.Findings {
 			if c := conditions(f.Causes).find(reason.Code); c != nil && c.Advice == "" && f.Metric == Outage {
 				c.advise(s)
-			} else if c != nil && c.Advice == "" {
+			} else if c != nil && c.Advice == "" && f.Metric == named { // in other metrics, the component may be healthy
 				c.Advice, c.Changes = reason.Advice, slices.Clone(reason.Changes)
 			}
 		}
