@@ -25,6 +25,10 @@ import (
 // invalid attempts are repeated.
 const shareAttemptsMax = 2
 
+// teardownMax is the pause after a cluster is replaced. About 2 s after a large cluster exits, a virtual machine can
+// stall for over 100 ms, which would fail the next attempt. That is when Linux returns freed pages to the hypervisor.
+const teardownMax = 3 * time.Second
+
 // heldPoint is one attempt to sustain one rate, with its own open loop.
 type heldPoint struct {
 	phase    string  // result.SaturationSearch or SaturationShare
@@ -107,8 +111,14 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		if err := r.Renew(ctx); err != nil { // data written by earlier attempts must not affect this one
 			return false, err
 		}
+		if err := await.Pause(ctx, min(teardownMax, time.Duration(o.Confirm)/10)); err != nil {
+			return false, err
+		}
 		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
 			return false, err
+		}
+		if p.outcome == result.OutcomeHeld {
+			*r.burst = max(*r.burst, p.rate)
 		}
 		if p.outcome != result.OutcomeInvalid || attempt > 1 {
 			roomy := observe.OrAbsent(p.stats.ResponseUs.P99) < 0.45*float64(time.Duration(o.SLOP99).Microseconds())
@@ -338,7 +348,7 @@ type search struct {
 	kind      *Kind
 	rates     *rateSearch // nil before the first rate
 	points    []*heldPoint
-	burst     *float64 // the knee before confirmation; nil if there is no confirmation
+	burst     *float64 // the highest rate that any attempt sustained; nil if there is no confirmation
 	confirmed bool
 	// knee is the highest sustained rate, and limit and above are the two lowest missed rates; see keepTelemetry.
 	knee, limit, above *heldPoint

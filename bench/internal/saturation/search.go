@@ -79,17 +79,18 @@ func (s *rateSearch) learn(outcome string) {
 	s.attempts = nil
 }
 
-// beginConfirmation lowers the knee by half a stride before it is confirmed. A confirmation is a longer attempt at the
-// same rate. The rate found with short attempts is rarely sustainable, and a confirmation that fails late takes as long
-// as one that succeeds.
-func (s *rateSearch) beginConfirmation() { s.low = max(0, s.low-s.stride/2) }
+// beginConfirmation starts the search with long attempts (confirmations) at the lowest rate that short attempts missed.
+// One stall can fail a short attempt, so only a confirmation may bound the knee. Starting high is quicker, because a
+// miss ends early.
+func (s *rateSearch) beginConfirmation() {
+	s.low, s.high, s.bound = min(s.high, s.top), s.top+1, result.BoundRange
+}
 
 // confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed.
 //
 // Until a confirmation fails, each success raises the knee by one grid step, or by two if the latency had headroom
-// (roomy). With headroom, the knee may also rise past a rate that a short attempt missed, because a single stall can
-// cause such a miss. Each failure lowers the knee: by one step at first, and then by exponentially more steps, which
-// bounds the number of attempts. The skipped range is then bisected.
+// (roomy). Each failure lowers the knee: by one step at first, and then by exponentially more steps, which bounds
+// the number of attempts. The skipped range is then bisected.
 func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	const singleSteps = 3
 	if outcome == result.OutcomeHeld {
@@ -108,14 +109,11 @@ func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	case s.lowered > 0:
 		s.low = (s.lasts + s.high) / 2
 		return s.low == s.lasts
-	case s.low == s.top || !roomy && s.low+1 == s.high:
+	case s.low == s.top:
 		return true
 	}
 	if s.low++; roomy {
 		s.low = min(s.low+1, s.top)
-	}
-	if s.low >= s.high {
-		s.high, s.bound = s.top+1, result.BoundRange
 	}
 	return false
 }

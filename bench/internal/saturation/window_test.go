@@ -71,7 +71,7 @@ func TestConfirmationLowersABurstToWhatLasts(t *testing.T) {
 		}
 		knee, ok := s.knee()
 		if ok != (lasts >= 1000) || ok && (rateOf(&o, knee) > lasts || s.high != knee+1) ||
-			rateOf(&o, s.high) <= min(lasts, 32_000) ||
+			rateOf(&o, s.high) <= lasts ||
 			attempts > 15 || lasts == 70_000 && rateOf(&o, knee) < 45_000 {
 			t.Errorf("%v/s lasts: got rates %d to %d after %d attempts", lasts, knee, s.high, attempts)
 		}
