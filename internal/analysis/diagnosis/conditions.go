@@ -9,11 +9,11 @@ import (
 
 // Thresholds of the conditions.
 const (
-	slowFsync     Micros = 4_000 // median
-	writeCPU             = 500   // allowance in µs for the CPU time of a log write
-	throttledMin         = 0.05  // fraction of the time
-	saturatedHost        = 0.92  // CPU utilization
-	collectingMin        = 0.1   // fraction of a node's CPUs
+	slowFsync     = Micros(4_000) // median
+	writeCPU      = 500           // allowance in µs for the CPU time of a log write
+	throttledMin  = 0.05          // fraction of the time
+	saturatedHost = 0.92          // CPU utilization
+	collectingMin = 0.1           // fraction of a node's CPUs
 	// Large requests are a cause from these rates in bytes per second, if the slowest 1% take at least harmMin.
 	largeWritesMin, largeReadsMin        = 1e6, 4e6
 	harmMin                       Micros = 5_000

@@ -10,8 +10,8 @@ import (
 
 const (
 	// slowLink is the transit time from which a link can be a cause.
-	slowLink    Micros = 4_000
-	messagesMin        = 6
+	slowLink    = Micros(4_000)
+	messagesMin = 6
 	// Packet loss is a cause from retransmitsMin retransmissions, if they are also lossMin of the log writes.
 	retransmitsMin, lossMin = 10, 0.003
 	segmentBytes            = 1448

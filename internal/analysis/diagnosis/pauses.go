@@ -15,8 +15,8 @@ const (
 
 // A node's pauses are a cause if they add up to pausedMin, and to pausedShareMin of the interval.
 const (
-	pausedMin      Micros = 90_000
-	pausedShareMin        = 0.02
+	pausedMin      = Micros(90_000)
+	pausedShareMin = 0.02
 )
 
 func (s Span) length() Micros { return s.To - s.From }
