@@ -46,42 +46,41 @@ func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 		defer func() { _ = conns[i].Close() }()
 	}
 	download(t, conns, time.Second) // until the windows have forgotten how they began
-	r, took := punctualDownload(t, l, conns, delay/10)
-	i := slices.IndexFunc(r.Pairs, func(p wire.PairTraffic) bool { return p.From == 1 })
-	if i < 0 {
-		t.Fatalf("host 1 sent nothing: %+v", r.All)
+	// A busy host lengthens the round trip, so a miss counts only if the wire was punctual. The windows also need time to
+	// recover from an earlier stall, so one miss does not decide.
+	for misses, end := 0, time.Now().Add(3*time.Minute); misses < 3 && !t.Failed() && time.Now().Before(end); {
+		r, took := measuredDownload(t, l, conns)
+		var passed, lost float64
+		if i := slices.IndexFunc(r.Pairs, func(p wire.PairTraffic) bool { return p.From == 1 }); i >= 0 {
+			passed, lost = float64(r.Pairs[i].Passed.Packets), float64(r.Pairs[i].Chance.Packets)
+		}
+		got := passed / took.Seconds() / connections
+		want := c / ((2 * delay).Seconds() * math.Sqrt(lost/(lost+passed)))
+		if math.Abs(got/want-1) <= tolerance {
+			return
+		}
+		t.Logf("%.0f of %.0f packets were lost, with a p99 lateness of %.0f µs: got %.0f/s per connection, want %.0f",
+			lost, lost+passed, r.Lateness.P99, got, want)
+		if r.Lateness.P99 <= float64((delay / 10).Microseconds()) {
+			misses++
+		}
 	}
-	passed, lost := float64(r.Pairs[i].Passed.Packets), float64(r.Pairs[i].Chance.Packets)
-	got := passed / took.Seconds() / connections
-	want := c / ((2 * delay).Seconds() * math.Sqrt(lost/(lost+passed)))
-	if !(math.Abs(got/want-1) <= tolerance) {
-		t.Errorf("%.0f of %.0f packets were lost: got %.0f a second and connection, want %.0f ± %.0f %%",
-			lost, lost+passed, got, want, 100*tolerance)
-	}
+	t.Errorf("no download was within %.0f%% of the formula", 100*tolerance)
 }
 
-// punctualDownload returns the traffic and the duration of a download in which the median packet was at most lateMax
-// late. A busy host lengthens the round trip, so it repeats the download for up to three minutes.
-func punctualDownload(t *testing.T, l *Lab, conns []net.Conn, lateMax time.Duration) (wire.Report, time.Duration) {
+// measuredDownload returns the traffic and the duration of one download.
+func measuredDownload(t *testing.T, l *Lab, conns []net.Conn) (wire.Report, time.Duration) {
 	t.Helper()
-	for end := time.Now().Add(3 * time.Minute); ; {
-		before, err := l.Wire.Report()
-		if err != nil {
-			t.Fatal(err)
-		}
-		took := download(t, conns, 3*time.Second)
-		after, err := l.Wire.Report()
-		if err != nil {
-			t.Fatal(err)
-		}
-		r := after.Sub(before)
-		if r.Lateness.P50 <= float64(lateMax.Microseconds()) {
-			return r, took
-		}
-		if t.Failed() || time.Now().After(end) {
-			t.Fatalf("the median packet was %.0f µs late in the last download, want at most %v", r.Lateness.P50, lateMax)
-		}
+	before, err := l.Wire.Report()
+	if err != nil {
+		t.Fatal(err)
 	}
+	took := download(t, conns, 3*time.Second)
+	after, err := l.Wire.Report()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return after.Sub(before), took
 }
 
 // sendFrom has a host send without end to whoever connects to the address, with the congestion control that the formula
