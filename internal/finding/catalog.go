@@ -129,7 +129,8 @@ var catalog = []Kind{
 	{Code: LatencyDrift, Severity: invalid, Symptom: true,
 		Message: "latency was not steady: the median response time went from {first_ms:d} in the first half to " +
 			"{second_ms:d} in the second",
-		Advice: "If latency fell, lengthen the warm-up. If it rose, a queue was growing: lower the rate.",
+		Advice: "If latency fell, lengthen the warm-up. If it rose, a queue was growing: lower the rate. " +
+			"CPU steal can cause either.",
 		old: []string{
 			"the steady phase was not steady: the median response went from {first_ms:d} in its first half to " +
 				"{second_ms:d} in its second",

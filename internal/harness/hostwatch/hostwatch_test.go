@@ -45,6 +45,15 @@ func TestPausesHaveASizeAndAPeriod(t *testing.T) {
 	}
 }
 
+func TestHeavyStealIsADisturbance(t *testing.T) {
+	for steal, want := range map[float64]bool{0: false, 0.4: false, 0.6: true} {
+		got := record(func(i int, s *Sample) { s.Steal = steal * float64(i%2) }).Between(0, time.Minute).Disturbances()
+		if (len(got) == 1 && got[0].Code == finding.CPUSteal) != want {
+			t.Errorf("%v steal for half of the time: got %v", steal, got)
+		}
+	}
+}
+
 func TestLagIsTheGeneratorsUnlessTheHostPaused(t *testing.T) {
 	paused := record(func(_ int, s *Sample) { s.Pauses = []Span{{s.To - 8*ms, s.To}} })
 	for _, c := range []struct {

@@ -37,9 +37,9 @@ func Main(out io.Writer) error {
 				s.Pauses = append(s.Pauses, pause)
 			}
 		}
-		own, total := usage.own, usage.total
+		own, steal, total := usage.own, usage.steal, usage.total
 		if s.Others, s.Top = usage.sample(); usage.total > total {
-			s.Own = (usage.own - own) / (usage.total - total)
+			s.Own, s.Steal = (usage.own-own)/(usage.total-total), (usage.steal-steal)/(usage.total-total)
 		}
 		if err := lines.Encode(s); err != nil {
 			return fmt.Errorf("write a sample: %w", err)
@@ -102,8 +102,8 @@ type usage struct {
 	root   int
 	kernel map[int]bool // kernel threads, which mostly work for the system under test
 
-	total, busy, own, others float64
-	byProcess                map[int]float64
+	total, busy, steal, own, others float64
+	byProcess                       map[int]float64
 }
 
 // sample returns the fraction of CPU capacity that other processes have used since the last call, and the name of the
@@ -132,7 +132,7 @@ func (u *usage) sample() (share float64, top string) {
 		}
 	}
 	host := ReadCPU(u.proc)
-	if u.busy, u.total = host.Busy, host.Total; u.total <= before.total {
+	if u.busy, u.steal, u.total = host.Busy, host.Steal, host.Total; u.total <= before.total {
 		return 0, ""
 	}
 	// Both estimates can be too high, so use the lower one. The per-process sum jumps if a process is reaped during the

@@ -82,7 +82,7 @@ func (w Window) Stalls() []Span {
 
 // Disturbances returns the findings that justify repeating the measurement.
 func (w Window) Disturbances() []result.Finding {
-	return slices.Concat(w.busy(), w.paused(math.Inf(1)), w.diskStalled())
+	return slices.Concat(w.busy(), w.stolen(), w.paused(math.Inf(1)), w.diskStalled())
 }
 
 // Findings returns the warnings about the window.
@@ -112,6 +112,18 @@ func (w Window) busy() []result.Finding {
 	return []result.Finding{result.NewFinding(finding.HostBusy, 0, finding.Values{
 		"percent": 100 * BusyMin, "busy_s": busy.Seconds(), "observed_s": length.Seconds(),
 	})}
+}
+
+// stolen returns a finding if the hypervisor withheld at least BusyMin of the CPUs, on average over the window.
+func (w Window) stolen() []result.Finding {
+	share, length := 0.0, w.Length().Seconds()
+	for _, s := range w {
+		share += s.Steal * s.Length().Seconds() / length
+	}
+	if share >= BusyMin {
+		return []result.Finding{result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": 100 * share})}
+	}
+	return nil
 }
 
 // paused returns a finding if any pause is long, or if the pauses make up at least the given fraction of the window.
