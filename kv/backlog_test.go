@@ -67,3 +67,15 @@ func TestLargeIndexGrowsInOneStep(t *testing.T) {
 		t.Errorf("the index has %d bytes, want %d", len(c.slots), limit/16)
 	}
 }
+
+func TestIndexDoesNotGrowWhenTheCacheFills(t *testing.T) {
+	const limit = 1 << 20
+	c := newCache(limit, true)
+	defer c.close()
+	for i := range 20_000 {
+		c.fill(&change{prefix: prefixData, key: fmt.Appendf(nil, "%016d", i), value: make([]byte, 120)}, c.mark())
+	}
+	if len(c.slots) != limit/16 || c.complete {
+		t.Errorf("the index has %d bytes, want %d; evicted: %v", len(c.slots), limit/16, !c.complete)
+	}
+}

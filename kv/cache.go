@@ -205,9 +205,11 @@ func (c *cache) put(ch *change) {
 	c.dirtyBytes += ch.size() + dirtyOverheadBytes
 }
 
+func (c *cache) nearlyFull() bool { return c.size() > c.limit/8*7 }
+
 // oldest returns the number of segments in the oldest 1/parts of the cache, or 0 if the cache is not nearly full.
 func (c *cache) oldest(parts int) int {
-	if c.size() <= c.limit/8*7 {
+	if !c.nearlyFull() {
 		return 0
 	}
 	return (len(c.list) + parts - 1) / parts
@@ -258,13 +260,13 @@ func (c *cache) append(ch *change, e epoch) location {
 //
 // Rehashing stalls all nodes at the same log index, for tens of milliseconds if the index is large. So an index that
 // outgrows smallIndexBytes grows by up to doublingsMax at once, to a sixteenth of the limit. That is enough for values
-// of 128 B.
+// of 128 B. The index of a nearly full cache may fill up to seven eighths, because eviction will soon bound the keys.
 func (c *cache) link(i int, hash uint32, at location) {
 	if c.slots.get(i) == 0 {
 		c.keys++
 	}
 	c.slots.set(i, slot(hash)<<32|slot(at))
-	if c.keys <= c.slots.len()/4*3 {
+	if c.keys <= c.slots.len()/4*3 || c.keys <= c.slots.len()/8*7 && c.nearlyFull() {
 		return
 	}
 	old := c.slots
