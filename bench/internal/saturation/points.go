@@ -62,8 +62,9 @@ func (r *search) saturate(ctx context.Context) error {
 			return err
 		}
 		r.rates.learn(p.outcome)
-		if overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS; o.Confirm > 0 && attempt == 1 && overloaded &&
-			p.outcome == result.OutcomeMissed {
+		overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS ||
+			observe.OrAbsent(p.stats.ResponseUs.P50) > float64(time.Duration(o.SLOP99).Microseconds())
+		if o.Confirm > 0 && attempt == 1 && overloaded && p.outcome == result.OutcomeMissed {
 			r.rates.learn(p.outcome) // a clear overload is not noise, so count it twice and skip the retry
 		}
 		r.keepTelemetry(p)
@@ -103,21 +104,25 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	r.burst = new(rateOf(o, r.rates.low))
 	r.Progress.Note("%s was held for %s; confirming for %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
 	r.rates.beginConfirmation()
+	length := time.Duration(o.Confirm)
+	loaded := length // how long this cluster was under load; the first attempt always gets a new one
 	for attempt := 1; !r.confirmed && r.rates.low >= 0; attempt++ {
 		p := &heldPoint{
 			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
 			confirm: true,
 		}
-		if err := r.Renew(ctx); err != nil { // data written by earlier attempts must not affect this one
-			return false, err
+		if loaded > length/3 { // the data of earlier attempts would lower the result
+			loaded, err = 0, r.renew(ctx, length)
+		} else {
+			err = r.rest(ctx)
 		}
-		if err := await.Pause(ctx, min(teardownMax, time.Duration(o.Confirm)/10)); err != nil {
+		if err != nil {
 			return false, err
 		}
 		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
 			return false, err
 		}
-		if p.outcome == result.OutcomeHeld {
+		if loaded += p.to - p.from; p.outcome == result.OutcomeHeld {
 			*r.burst = max(*r.burst, p.rate)
 		}
 		if p.outcome != result.OutcomeInvalid || attempt > 1 {
@@ -126,6 +131,14 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		}
 	}
 	return true, nil
+}
+
+// renew replaces the cluster before an attempt of the given length.
+func (r *search) renew(ctx context.Context, length time.Duration) error {
+	if err := r.Renew(ctx); err != nil {
+		return err
+	}
+	return await.Pause(ctx, min(teardownMax, length/10))
 }
 
 // rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That

@@ -92,7 +92,7 @@ func (s *rateSearch) beginConfirmation() {
 // (roomy). Each failure lowers the knee: by one step at first, and then by exponentially more steps, which bounds
 // the number of attempts. The skipped range is then bisected.
 func (s *rateSearch) confirm(outcome string, roomy bool) bool {
-	const singleSteps = 3
+	const singleSteps = 5 // a miss ends early, but each success takes the full time
 	if outcome == result.OutcomeHeld {
 		s.lasts = s.low
 	} else {
