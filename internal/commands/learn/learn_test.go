@@ -84,7 +84,7 @@ func TestStoriesShowTheirPoint(t *testing.T) {
 		explanation int
 		want        string
 	}{
-		{"state-machine", 6, "l1:1111/4 f1:1111/4 f1:1111/4"},
+		{"state-machine", 7, "l1:1111/4 f1:1111/4 f1:1111/4"},
 		{"election", 1, "f0:/0 f0:/0 f0:/0 c1:/0 f0:/0"},
 		{"election", 4, "f1:1/1 f1:1/1 f1:1/1 l1:1/1 f1:1/1"},
 		{"no-pre-vote", 2, "l1:1/1 f1:1/1 c3:1/1"},

@@ -23,10 +23,13 @@ func stateMachine() scene {
 		story: []beat{
 			{say: "Three nodes must behave like one reliable machine. Each has a log of commands and a few variables. " +
 				"If all nodes apply the same commands in the same order, their variables are the same."},
+			{say: "Node 1 leads term 1. A term is a numbered period with at most one leader. Each leader begins its " +
+				"term with a no-op, a log entry without a command."},
 			{do: "write.1", say: "A client sends x=1 to the leader, node 1. The leader appends the command to its log " +
 				"and sends it to the followers. No variable has changed yet."},
 			{when: committed(2), say: "A majority has stored the entry, so it is committed. The leader applies it, " +
-				"and can now reply to the client."},
+				"and can now reply to the client. It counts by each follower's match index: the last entry that is " +
+				"known to be on that follower's disk."},
 			{when: settled, say: "The followers learn of the commit from the leader's next message, and apply the " +
 				"entry too. All three have x=1."},
 			{do: "crash.3 write.1 write.1", say: "Node 3 crashes and loses its variables, but its log is on disk. " +
@@ -48,13 +51,16 @@ func election() scene {
 			{say: "All nodes start as followers. The ring around each node is its election timer, which runs for a " +
 				"random time."},
 			{when: anyHas(raft.Candidate), say: "The first timer has expired. That node becomes a candidate: it " +
-				"starts term 1 and votes for itself. It stores both on disk before it asks for votes."},
+				"starts term 1, a numbered period with at most one leader, and votes for itself. It stores both on " +
+				"disk before it asks for votes."},
 			{when: flying(raft.MsgVoteReply, false), say: "Each node has one vote per term, and gives it to the first " +
 				"suitable candidate. It stores the vote before it replies, so a crash cannot make it vote twice."},
 			{when: anyHas(raft.Leader), say: "Node {leader} has a majority and leads term {term}. Any two " +
-				"majorities share a node, so no other candidate can win this term."},
-			{when: settled, say: "The leader has committed a no-op entry to start its term. Its heartbeats, the " +
-				"small dots, reset the followers' timers. Crash the leader to see the next election."},
+				"majorities share a node, so no other candidate can win this term. The leader is now probing: it " +
+				"sends one message at a time until it knows where each follower's log matches its own."},
+			{when: settled, say: "The leader has committed a no-op, an entry without a command, to start its " +
+				"term. Its heartbeats, the small dots, reset the followers' timers. Crash the leader to see the next " +
+				"election."},
 		},
 	}
 }

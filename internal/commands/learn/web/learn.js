@@ -36,13 +36,16 @@
   /** The reader's actions, each as STEP.VERB.ARGUMENTS. @type {string[]} */
   let actions = [];
   // Step n lasts from time n to n + 1. A pause is always in the middle of a step, where its messages are in flight.
-  let time = 0.5, goal = 0.5, drawn = -1, playing = false, lastTick = 0, selected = 1, loads = 0;
+  let time = 0.5, goal = 0.5, drawn = -1, playing = false, lastTick = 0, loads = 0;
+  // The buttons act on the node that the reader chose. Until then, chosen is 0, and they act on the latest leader.
+  let chosen = 0, selected = 1;
+  const leaderOf = (/** @type {RaftNode[]} */ nodes) => nodes.filter((n) => n.role === "leader").sort((a, b) => b.term - a.term).at(0);
   const step = () => Math.floor(time), atEnd = () => step() >= frames.length - 1;
   const stepOf = (/** @type {string} */ action) => parseInt(action, 10);
   const scenes = () => answer.lessons.flatMap((l) => l.scenes);
   const nextScene = () => actions.length > 0 ? undefined : scenes()[scenes().findIndex((s) => s.id === answer.scene) + 1];
   const view = new ClusterView(byID("cluster"), {
-    select(id) { selected = id; draw(); },
+    select(id) { chosen = id; draw(); },
     drop(id) { act(`drop.${id}`); },
   });
 
@@ -145,11 +148,12 @@
     for (const id of ["node", "peer"]) {
       byID(id).replaceChildren(...frames[0].nodes.map((n) => html("option", { value: n.id }, `node ${n.id}`)));
     }
-    selected = 1;
+    chosen = 0;
   }
 
   function draw() {
     const frame = frames[drawn = step()], past = frames.slice(0, drawn + 1);
+    selected = chosen || (past.flatMap((f) => leaderOf(f.nodes) ?? []).pop()?.id ?? 1);
     view.draw(frame, selected);
     view.move(time);
     const acted = actions.length > 0 && stepOf(actions[0]) <= drawn;
@@ -190,7 +194,7 @@
     back: () => seek(step() - 1),
     forward: () => runTo(Math.floor(playing ? Math.min(goal, time + 1) : time) + 1),
     restart: () => load(answer.scene ?? "", [], 0),
-    write: (node, nodes) => act(`write.${(nodes.filter((n) => n.role === "leader").sort((a, b) => b.term - a.term)[0] ?? node).id}`),
+    write: (node, nodes) => act(`write.${(leaderOf(nodes) ?? node).id}`),
     crash: (node) => act(`${node.role === "down" ? "restart" : "crash"}.${node.id}`),
     timeout: (node) => act(`timeout.${node.id}`),
     slow: (node) => act(`${node.fault ? "fast" : "slow"}.${node.id}`),
@@ -202,7 +206,7 @@
     byID(id).onclick = () => frames.length > 0 && press(frames[step()].nodes[selected - 1], frames[step()].nodes);
   }
   input("step").oninput = () => frames.length > 0 && seek(Number(input("step").value));
-  input("node").onchange = () => { selected = Number(input("node").value); draw(); };
+  input("node").onchange = () => { chosen = Number(input("node").value); draw(); };
   document.addEventListener("keydown", (e) => {
     const id = { " ": "play", ArrowLeft: "back", ArrowRight: "forward" }[e.key];
     const own = /** @type {Element} */ (e.target).closest(e.key === " " ? "button, select, [role=button]" : "input, select");
