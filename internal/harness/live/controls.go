@@ -213,13 +213,8 @@ func (k *Controls) inject(ctx context.Context, verb string, n *cluster.Node, nam
 
 // heal removes the injected faults from all nodes. Killed nodes are restarted automatically by the supervisor.
 func (k *Controls) heal(ctx context.Context) (all error) {
-	marked := false
 	for _, n := range k.cluster.Nodes() {
 		id, f := uint64(n.ID()), k.faultsOf(n)
-		if f != (nodeFaults{}) && !marked {
-			k.board.Fault("heal")
-			marked = true
-		}
 		var err error
 		if f.paused {
 			err = k.system.Resume(ctx, id)

@@ -54,10 +54,10 @@ func TestOutageIsTheLongestGap(t *testing.T) {
 	wantOutages(t, m, 9000*ms, "idle 0.00", "kill 0.40")
 
 	m.fault("pause", 9000*ms)
-	m.fault("heal", 29000*ms)
+	m.fault("isolate", 29000*ms)
 	acknowledge(m, 29500*ms, 29600*ms)
 	m.setRunning(false, 29600*ms)
-	wantOutages(t, m, time.Minute, "idle 0.00", "kill 0.40", "pause 20.00+", "heal 20.50")
+	wantOutages(t, m, time.Minute, "idle 0.00", "kill 0.40", "pause 20.00+", "isolate 20.50")
 }
 
 func TestSampleWithoutAcknowledgementsHasNoLatency(t *testing.T) {
