@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
+	"github.com/raftmark/raftmark/reports/table"
 )
 
 // figureName is the base name of the chart's files.
@@ -66,8 +67,15 @@ func (l *League) document() page.Document {
 		Title:  l.Finding(),
 		Kicker: "raftmark · the failover league · " + l.latest().UTC().Format("January 2006"),
 		Lead:   l.lead(), VectorsOnly: true,
-		First: []page.Block{page.Paragraph(l.durability())},
 	}
+	d.First = append(d.First, page.Figure{
+		Figure:  l.figure(figureName),
+		Finding: "Outage by server and fault",
+		Caption: "The longest time without an acknowledgement in each trial, as clients see it, under an open-loop load " +
+			"of 200 writes per second.",
+		How: "Each dot is a trial, and each grid line a factor of ten. Red marks lost acknowledged writes.",
+		Not: "Throughput, latency, and the effect of a network between the nodes.",
+	})
 	void := len(l.void())
 	if d.Title == "" {
 		d.Stamp, d.Reasons = "INVALID", []string{
@@ -85,22 +93,25 @@ func (l *League) document() page.Document {
 			show.Plural(l.machineKinds(), "kind") + " of host",
 		}
 	}
+	d.First = append(d.First, page.Paragraph(l.durability()))
 	if power := l.powerTable(); power != nil {
-		d.First = append(d.First, page.Table{Table: power})
+		d.First = append(d.First, withoutBackticks(power))
 	}
 	if d.Stamp == "" {
 		d.First = append(d.First, page.Table{Table: l.overview(l.ownPage)}, page.List{Items: l.caveats()})
 	}
-	d.First = append(d.First, page.Figure{
-		Figure:  l.figure(figureName),
-		Finding: "Outage by server and fault",
-		Caption: "The longest time without an acknowledgement in each trial, as clients see it, under an open-loop load " +
-			"of 200 writes per second.",
-		How: "Each dot is a trial, and each grid line a factor of ten. Red marks lost acknowledged writes.",
-		Not: "Throughput, latency, and the effect of a network between the nodes.",
-	})
 	d.Sections = l.sections()
 	return d
+}
+
+// withoutBackticks removes the Markdown code spans that a table has for README.md.
+func withoutBackticks(t *table.Table) page.Table {
+	for _, row := range t.Rows {
+		for i := range row {
+			row[i].Text = strings.ReplaceAll(row[i].Text, "`", "")
+		}
+	}
+	return page.Table{Table: t}
 }
 
 func (l *League) sections() []page.Section {
@@ -109,7 +120,7 @@ func (l *League) sections() []page.Section {
 	}
 	sections := []page.Section{
 		{ID: "promises", Title: "Durability: documented and observed", Blocks: []page.Block{
-			page.Table{Table: l.promises(l.ownPage)},
+			withoutBackticks(l.promises(l.ownPage)),
 		}},
 		{ID: "rows", Title: "All rows", Blocks: []page.Block{page.Table{Table: l.rowsTable(l.rows)}}},
 	}

@@ -10,7 +10,7 @@ import (
 
 // Fill regenerates the text between these pairs of markers in a Markdown document:
 //
-//	<!-- finding --> the headline, the overview and the chart <!-- /finding -->
+//	<!-- finding --> the headline, the chart and the overview <!-- /finding -->
 //	<!-- probes -->  the critical paths                       <!-- /probes -->
 //	<!-- rows -->    the tables                               <!-- /rows -->
 func (l *League) Fill(readme []byte) []byte {
@@ -36,6 +36,7 @@ func (l *League) markdownFinding() string {
 	} else {
 		fmt.Fprintln(&b, strings.TrimSpace("**"+markdown.Prose(title)+".** "+markdown.Prose(l.lead())))
 	}
+	fmt.Fprintf(&b, "\n![%s](%s/%s.svg)\n", l.figure(figureName).Title, figuresDir, figureName)
 	fmt.Fprintf(&b, "\n%s\n", markdown.Prose(l.durability()))
 	if power := l.powerTable(); power != nil {
 		fmt.Fprintf(&b, "\n%s", power.Markdown())
@@ -43,7 +44,6 @@ func (l *League) markdownFinding() string {
 	if title != "" {
 		fmt.Fprintf(&b, "\n%s\n%s", l.overview(markdownPage).Markdown(), markdown.List(l.caveats(), markdown.Prose))
 	}
-	fmt.Fprintf(&b, "\n![%s](%s/%s.svg)\n", l.figure(figureName).Title, figuresDir, figureName)
 	return b.String()
 }
 
@@ -67,7 +67,7 @@ func (l *League) markdownRows() string {
 	}
 	if warned := len(l.warnings()); warned > 0 {
 		fmt.Fprintf(&b, "\nThe benchmark's own validity checks, which are stricter than the league's, flagged %d of %s: "+
-			"[index.html](index.html#odd) lists them.\n", warned, show.Plural(len(l.rows), "row"))
+			"the [full report](index.html#odd) lists them.\n", warned, show.Plural(len(l.rows), "row"))
 	}
 	for e := l.earlier; e != nil; e = e.earlier {
 		chart := e.earlierFigure()
