@@ -204,7 +204,7 @@ mutants: ## run mutation tests of the Raft rules (20 minutes); select with MUTAN
 	$(GO) test -v -count=1 -tags mutants -run '^TestMutants$$' -timeout 2h ./raft/sim/mutants \
 		-mutants '$(MUTANTS)' -out $(CURDIR)/results/mutants.md
 
-bench: build ## measure throughput, batching, pipelining and failover (about 8 minutes on 2 cores); select with SCENARIO=failover ARGS="-r 500/s"
+bench: build ## measure throughput, batching, pipelining and failover (8 to 10 minutes on 2 cores); select with SCENARIO=failover ARGS="-r 500/s"
 	$(BIN) bench $(SCENARIO) $(ARGS)
 
 bench-smoke: build ## run a short first benchmark (under a minute)

@@ -10,10 +10,10 @@ import (
 // trapRow matches a row of the table of traps, and what stands in its last column.
 var trapRow = regexp.MustCompile(`(?m)^\| (T\d+) \|[^|]*\|([^|]*)\|$`)
 
-// TestEveryTrapHasATest reads the table of traps in docs/explanation/methodology.md: each row names a test. That the
+// TestEveryTrapHasATest reads the table of traps in docs/explanation/testing.md: each row names a test. That the
 // tests exist is the rule of mentions.
 func TestEveryTrapHasATest(t *testing.T) {
-	const page, traps = "docs/explanation/methodology.md", 13
+	const page, traps = "docs/explanation/testing.md", 13
 	tests := map[string]int{}
 	for _, text := range repository(t).Texts {
 		if text.Path != page {

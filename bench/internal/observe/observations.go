@@ -133,7 +133,7 @@ func (o Observations) LastAck(t time.Duration) time.Duration {
 
 // Outage returns the longest gap between consecutive acknowledgements that overlaps [from, to]. The first gap starts at
 // the last acknowledgement at or before from, or at from if there is none. Only acknowledgements count, not latencies
-// or timeouts (see T12 in docs/explanation/methodology.md). A gap that extends to the end of the range is open.
+// or timeouts (see T12 in docs/explanation/testing.md). A gap that extends to the end of the range is open.
 func (o Observations) Outage(from, to time.Duration) Gap {
 	first := sort.Search(len(o.acks), func(i int) bool { return o.acks[i] > from })
 	last := from

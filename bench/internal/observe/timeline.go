@@ -59,7 +59,7 @@ func (p *PhaseLog) at(t time.Duration) string {
 	return p.spans[i].name
 }
 
-// Timeline returns all bins of a run, including empty ones (see T10 in docs/explanation/methodology.md). Offered and
+// Timeline returns all bins of a run, including empty ones (see T10 in docs/explanation/testing.md). Offered and
 // Shed are binned by intended start, and the other outcomes by completion time. InFlight is the count at the end of the
 // bin.
 func Timeline(entries []loadgen.Entry, phases *PhaseLog, arm Clock, from, to time.Duration) []result.TimelineBin {
