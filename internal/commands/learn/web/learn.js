@@ -203,7 +203,11 @@
     heal: () => act("heal"),
   };
   for (const [id, press] of Object.entries(buttons)) {
-    byID(id).onclick = () => frames.length > 0 && press(frames[step()].nodes[selected - 1], frames[step()].nodes);
+    byID(id).onclick = () => {
+      if (id === "crash" || id === "slow") chosen = selected; // so that the same button undoes the fault
+      if (id === "restart") chosen = 0;
+      if (frames.length > 0) press(frames[step()].nodes[selected - 1], frames[step()].nodes);
+    };
   }
   input("step").oninput = () => frames.length > 0 && seek(Number(input("step").value));
   input("node").onchange = () => { chosen = Number(input("node").value); draw(); };
