@@ -49,7 +49,7 @@ func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 	// A busy host lengthens the round trip, so a slow download counts only if the wire was punctual. The windows need
 	// time to recover from an earlier stall, so one miss does not decide.
 	misses := 0
-	for end := time.Now().Add(3*time.Minute); misses < 3 && !t.Failed() && time.Now().Before(end); {
+	for end := time.Now().Add(3 * time.Minute); misses < 3 && !t.Failed() && time.Now().Before(end); {
 		r, took := measuredDownload(t, l, conns)
 		var passed, lost float64
 		if i := slices.IndexFunc(r.Pairs, func(p wire.PairTraffic) bool { return p.From == 1 }); i >= 0 {
@@ -62,7 +62,7 @@ func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 		}
 		t.Logf("%.0f of %.0f packets were lost, with a p99 lateness of %.0f µs: got %.0f/s per connection, want %.0f",
 			lost, lost+passed, r.Lateness.P99, got, want)
-		if got > want || r.Lateness.P99 <= float64((delay / 10).Microseconds()) {
+		if got > want || r.Lateness.P99 <= float64((delay/10).Microseconds()) {
 			misses++
 		}
 	}
