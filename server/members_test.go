@@ -18,6 +18,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -35,7 +36,13 @@ func onTCP(t *testing.T, c Config) *Node {
 	c.Client.RequestTimeout = patience
 	own := c.Peers[c.Node]
 	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
-	n, err := Start(c)
+	var n *Node
+	var err error
+	// If another test forks, its child holds a copy of a closed listener until it calls exec.
+	eventually(t, "the ports are free", func() bool {
+		n, err = Start(c)
+		return !errors.Is(err, syscall.EADDRINUSE)
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
