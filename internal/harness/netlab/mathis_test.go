@@ -48,12 +48,15 @@ func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 	download(t, conns, time.Second) // until the windows have forgotten how they began
 	// A busy host lengthens the round trip, so a slow download counts only if the wire was punctual. The windows need
 	// time to recover from an earlier stall, so one miss does not decide.
-	misses := 0
+	misses, lateMax := 0, float64((delay / 10).Microseconds())
 	for end := time.Now().Add(3 * time.Minute); misses < 3 && !t.Failed() && time.Now().Before(end); {
 		r, took := measuredDownload(t, l, conns)
 		var passed, lost float64
 		if i := slices.IndexFunc(r.Pairs, func(p wire.PairTraffic) bool { return p.From == 1 }); i >= 0 {
 			passed, lost = float64(r.Pairs[i].Passed.Packets), float64(r.Pairs[i].Chance.Packets)
+		}
+		if r.Lateness.P50 > lateMax {
+			continue
 		}
 		got := passed / took.Seconds() / connections
 		want := c / ((2 * delay).Seconds() * math.Sqrt(lost/(lost+passed)))
@@ -62,11 +65,14 @@ func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 		}
 		t.Logf("%.0f of %.0f packets were lost, with a p99 lateness of %.0f µs: got %.0f/s per connection, want %.0f",
 			lost, lost+passed, r.Lateness.P99, got, want)
-		if got > want || r.Lateness.P99 <= float64((delay/10).Microseconds()) {
+		if got > want {
+			t.Fatal("the download was too fast, which a busy host cannot explain")
+		}
+		if r.Lateness.P99 <= lateMax {
 			misses++
 		}
 	}
-	t.Errorf("no download was within %.0f%% of the formula; %d were too fast or punctual", 100*tolerance, misses)
+	t.Errorf("no download was within %.0f%% of the formula; %d were punctual", 100*tolerance, misses)
 }
 
 // measuredDownload returns the traffic and the duration of one download.
