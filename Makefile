@@ -143,7 +143,7 @@ test-catch-up: ## measure disk and memory use while an empty follower catches up
 test-explain: build ## run the blind test of the diagnosis from SEED=1, or the runs that match PLANTS (10 minutes, as root on an idle host); writes results/explain-SEED/diagnosis.md
 test-explain-etcd: build ## run the blind test on etcd, which must be on PATH (5 minutes); adds to the same page
 test-explain test-explain-etcd:
-	$(if $(filter-out 100,$(RUNS)),$(error RUNS=$(RUNS): the number of runs is fixed; select fewer with PLANTS, such as PLANTS=-1))
+	$(if $(filter-out 100,$(RUNS)),$(warning RUNS=$(RUNS) is ignored: the number of runs is fixed; select fewer with PLANTS, such as PLANTS=-1))
 	$(GO) build $(TRIMPATH) -o bin/blind ./internal/testkit/blind
 	@status=0; bin/blind record results/explain-$(SEED) $(BIN) $(if $(filter %-etcd,$@),etcd,raftmark) $(SEED) '$(PLANTS)' || status=$$?; \
 	bin/blind score results/explain-$(SEED) > results/explain-$(SEED)/diagnosis.md || status=$$?; \
