@@ -57,6 +57,7 @@ type SocketMetrics struct {
 	// operating system does not report them.
 	SendSegments, ReceiveSegments uint64
 	// SendBytes and ReceiveBytes count bytes passed to and from the kernel, without UDP, TCP or lower headers.
+	// A send counts in full when it begins.
 	SendBytes, ReceiveBytes uint64
 	// Retransmits counts retransmitted TCP segments. It is 0 for UDP, and if the operating system does not report them.
 	Retransmits uint64

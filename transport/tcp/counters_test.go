@@ -1,0 +1,22 @@
+package tcp
+
+import (
+	"net"
+	"testing"
+)
+
+func TestBytesAreCountedBeforeThePeerReadsThem(t *testing.T) {
+	for name, write := range map[string]func(*socket){
+		"Write":        func(s *socket) { _, _ = s.Write([]byte("abc")) },
+		"writeBuffers": func(s *socket) { _, _ = s.writeBuffers(&net.Buffers{[]byte("ab"), []byte("c")}) },
+	} {
+		near, far := net.Pipe()
+		s := &socket{Conn: near, all: &sockets{}}
+		go write(s)
+		_, err := far.Read(make([]byte, 1)) // the write has not returned yet
+		if got := s.all.metrics(); err != nil || got.Sends != 1 || got.SendBytes != 3 {
+			t.Errorf("%s: got %+v, %v, want 1 send of 3 bytes", name, got, err)
+		}
+		_ = far.Close()
+	}
+}
