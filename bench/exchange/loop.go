@@ -91,7 +91,6 @@ func (e *end) complete(ctx context.Context, l *loop) error {
 // begin sends the initial messages, one per in-flight slot.
 func (l *loop) begin() {
 	l.mu.Lock()
-	l.start = time.Now()
 	l.outstanding = len(l.sent)
 	l.mu.Unlock()
 	for slot := range l.sent {
@@ -103,7 +102,11 @@ func (l *loop) send(slot int) {
 	m := l.message
 	m.Seq = l.number<<32 | uint64(slot)
 	l.mu.Lock()
-	l.sent[slot] = time.Since(l.start)
+	if l.start.IsZero() {
+		l.start = time.Now() // the first message is sent at time 0
+	} else {
+		l.sent[slot] = time.Since(l.start)
+	}
 	l.mu.Unlock()
 	if !l.end.send(m) {
 		l.finishOne()

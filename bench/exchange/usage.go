@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"runtime"
 	"runtime/metrics"
 	"time"
 
@@ -20,6 +21,7 @@ type usage struct {
 func (e *end) usage() *usage {
 	u := &usage{CPU: machine.ProcessCPU(), Dropped: e.dropped.Load()}
 	samples := []metrics.Sample{{Name: "/gc/heap/allocs:objects"}, {Name: "/gc/heap/allocs:bytes"}}
+	runtime.ReadMemStats(new(runtime.MemStats)) // flushes the per-processor counts, which metrics.Read would omit
 	metrics.Read(samples)
 	if samples[0].Value.Kind() == metrics.KindUint64 && samples[1].Value.Kind() == metrics.KindUint64 {
 		u.Allocs, u.AllocBytes = samples[0].Value.Uint64(), samples[1].Value.Uint64()
