@@ -43,3 +43,10 @@ func Pause(ctx context.Context, d time.Duration) error {
 		return nil
 	}
 }
+
+// Expired reports whether ctx is done or past its deadline. Network calls have their own timers, so they can time out
+// before ctx.Err reports the deadline.
+func Expired(ctx context.Context) bool {
+	deadline, ok := ctx.Deadline()
+	return ctx.Err() != nil || ok && !time.Now().Before(deadline)
+}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -38,7 +39,7 @@ func Verify(ctx context.Context, p Product, c Cluster, nodes []Node, exact bool)
 		written, err := v.round(ctx, nodes)
 		// An interrupted round is not a success, because it skips nodes. An earlier error is more informative.
 		err = cmp.Or(err, ctx.Err())
-		if err == nil || last == nil || !errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+		if err == nil || last == nil || !errors.Is(err, context.DeadlineExceeded) && !await.Expired(ctx) {
 			last = err
 		}
 		switch {
@@ -226,7 +227,7 @@ func (v *verifier) on(ctx context.Context, n Node, use func(do func(*loadgen.Op)
 		attempt, cancel := context.WithTimeout(ctx, v.within)
 		defer cancel()
 		err := conn.Do(attempt, op)
-		if err != nil && attempt.Err() != nil && ctx.Err() == nil {
+		if err != nil && await.Expired(attempt) && !await.Expired(ctx) {
 			v.within *= 2
 		}
 		return err

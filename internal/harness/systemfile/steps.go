@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
@@ -87,7 +88,7 @@ func (c *cluster) step(
 	var last error
 	return try(ctx, func() error {
 		// Keep the previous error if the step's deadline interrupted this attempt, because it is more informative.
-		if err := c.succeeds(ctx, st.request, s, to); err == nil || last == nil || ctx.Err() == nil {
+		if err := c.succeeds(ctx, st.request, s, to); err == nil || last == nil || !await.Expired(ctx) {
 			last = st.request.locate(err)
 		}
 		return last

@@ -109,7 +109,7 @@ func (c *Cluster) Look(ctx context.Context) []system.Seen {
 	defer c.mu.Unlock()
 	if c.changed.Swap(false) || c.asked == 0 || c.clock.Now()-c.asked >= askEvery {
 		states, errs := c.ask(ctx)
-		if c.errs == nil || ctx.Err() == nil { // ignore errors caused by the cancellation of ctx
+		if c.errs == nil || !await.Expired(ctx) { // ignore errors caused by the cancellation of ctx
 			c.errs, c.leaders = errs, len(leadersOf(states))
 		}
 		c.asked, c.seen = c.clock.Now(), c.heard.Observe(states)
@@ -148,7 +148,7 @@ func (c *Cluster) ask(ctx context.Context) ([]*product.State, []error) {
 		})
 	}
 	all.Wait()
-	if c.forming && ctx.Err() != nil {
+	if c.forming && await.Expired(ctx) {
 		c.askWithin *= 2
 	}
 	return states, errs
@@ -206,7 +206,7 @@ func (c *Cluster) AwaitCaughtUp(ctx context.Context) error {
 		if err == nil || product.IsFatal(err) {
 			return err
 		}
-		if last == nil || ctx.Err() == nil {
+		if last == nil || !await.Expired(ctx) {
 			last = err
 		}
 		if err := c.exited(); err != nil {
