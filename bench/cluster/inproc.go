@@ -80,10 +80,14 @@ func StartInproc(ctx context.Context, o InprocOptions) (*Inproc, error) {
 	c := &Inproc{
 		configs: configs, ports: ports, searching: make(chan struct{}, 1), nodes: make([]*server.Node, len(configs)),
 	}
+	errs := make([]error, len(configs))
+	var starts sync.WaitGroup
 	for i := range configs {
-		if err := c.Restart(ctx, uint64(i+1)); err != nil {
-			return nil, errors.Join(err, c.Close())
-		}
+		starts.Go(func() { errs[i] = c.start(uint64(i + 1)) })
+	}
+	starts.Wait()
+	if err := cmp.Or(errs...); err != nil {
+		return nil, errors.Join(err, c.Close())
 	}
 	if _, err := c.Leader(ctx); err != nil {
 		return nil, errors.Join(err, c.Close())
@@ -297,6 +301,10 @@ func (c *Inproc) Restart(_ context.Context, node uint64) error {
 	if !down {
 		return fmt.Errorf("start node %d: it is running or does not exist", node)
 	}
+	return c.start(node)
+}
+
+func (c *Inproc) start(node uint64) error {
 	started, err := server.Start(c.configs[node-1])
 	if err != nil {
 		return fmt.Errorf("start node %d: %w", node, err)
