@@ -25,10 +25,6 @@ import (
 // invalid attempts are repeated.
 const shareAttemptsMax = 2
 
-// teardownMax is the pause after a cluster is replaced. About 2 s after a large cluster exits, a virtual machine can
-// stall for over 100 ms, which would fail the next attempt. That is when Linux returns freed pages to the hypervisor.
-const teardownMax = 3 * time.Second
-
 // heldPoint is one attempt to sustain one rate, with its own open loop.
 type heldPoint struct {
 	phase    string  // result.SaturationSearch or SaturationShare
@@ -104,25 +100,18 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	r.burst = new(rateOf(o, r.rates.low))
 	r.Progress.Note("%s was held for %s; confirming for %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
 	r.rates.beginConfirmation()
-	length := time.Duration(o.Confirm)
-	loaded := length // how long this cluster was under load; the first attempt always gets a new one
 	for attempt := 1; !r.confirmed && r.rates.low >= 0; attempt++ {
 		p := &heldPoint{
 			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
 			confirm: true,
 		}
-		if loaded > length/3 { // the data of earlier attempts would lower the result
-			loaded, err = 0, r.renew(ctx, length)
-		} else {
-			err = r.rest(ctx)
-		}
-		if err != nil {
+		if err := r.rest(ctx); err != nil {
 			return false, err
 		}
 		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
 			return false, err
 		}
-		if loaded += p.to - p.from; p.outcome == result.OutcomeHeld {
+		if p.outcome == result.OutcomeHeld {
 			*r.burst = max(*r.burst, p.rate)
 		}
 		if p.outcome != result.OutcomeInvalid || attempt > 1 {
@@ -131,14 +120,6 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		}
 	}
 	return true, nil
-}
-
-// renew replaces the cluster before an attempt of the given length.
-func (r *search) renew(ctx context.Context, length time.Duration) error {
-	if err := r.Renew(ctx); err != nil {
-		return err
-	}
-	return await.Pause(ctx, min(teardownMax, length/10))
 }
 
 // rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That
