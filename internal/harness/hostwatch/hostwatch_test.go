@@ -54,6 +54,18 @@ func TestHeavyStealIsADisturbance(t *testing.T) {
 	}
 }
 
+func TestBurstOfStealIsAStallUnlessItIsThrottling(t *testing.T) {
+	w := Window{
+		{Span: Span{0, 200 * ms}, Steal: 0.1},
+		{Span: Span{200 * ms, 400 * ms}, Steal: 0.6},
+		{Span: Span{400 * ms, 600 * ms}, Steal: 0.3, Pauses: []Span{{470 * ms, 500 * ms}, {570 * ms, 600 * ms}}},
+		{Span: Span{600 * ms, time.Minute}},
+	}
+	if got := w.Stalls(); len(got) != 1 || got[0] != w[1].Span {
+		t.Errorf("got %v, want %v", got, w[1].Span)
+	}
+}
+
 func TestLagIsTheGeneratorsUnlessTheHostPaused(t *testing.T) {
 	paused := record(func(_ int, s *Sample) { s.Pauses = []Span{{s.To - 8*ms, s.To}} })
 	for _, c := range []struct {

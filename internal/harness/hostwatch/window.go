@@ -36,10 +36,13 @@ func (w Window) Length() (total time.Duration) {
 }
 
 // Busy returns the spans in which other processes used at least BusyMin of the CPUs.
-func (w Window) Busy() (spans []Span) {
+func (w Window) Busy() []Span { return w.deprived(func(s Sample) float64 { return s.Others }) }
+
+// deprived returns the spans in which the lost fraction of the CPUs is at least BusyMin.
+func (w Window) deprived(lost func(Sample) float64) (spans []Span) {
 	for _, s := range w {
 		switch n := len(spans); {
-		case s.Others < BusyMin:
+		case lost(s) < BusyMin:
 		case n > 0 && spans[n-1].To == s.From:
 			spans[n-1].To = s.To
 		default:
@@ -74,10 +77,12 @@ func (w Window) diskStalls() (all []Span) {
 // Stopped returns the spans in which the host was paused or a disk stalled. They may overlap.
 func (w Window) Stopped() []Span { return append(w.pauses(), w.diskStalls()...) }
 
-// Stalls returns the spans in which the host was busy or paused for a long time, or a disk stalled.
+// Stalls returns the spans in which the host was busy or paused for a long time, a disk stalled, or the hypervisor
+// withheld the CPUs. Steal time during pauses does not count, because the load itself can cause throttling.
 func (w Window) Stalls() []Span {
 	long := slices.DeleteFunc(w.pauses(), func(p Span) bool { return p.Length() < longPause })
-	return slices.Concat(w.Busy(), long, w.diskStalls())
+	stolen := w.deprived(func(s Sample) float64 { return s.Steal - Total(s.Pauses).Seconds()/s.Length().Seconds() })
+	return slices.Concat(w.Busy(), stolen, long, w.diskStalls())
 }
 
 // Disturbances returns the findings that justify repeating the measurement.
