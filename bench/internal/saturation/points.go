@@ -58,9 +58,7 @@ func (r *search) saturate(ctx context.Context) error {
 			return err
 		}
 		r.rates.learn(p.outcome)
-		overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS ||
-			observe.OrAbsent(p.stats.ResponseUs.P50) > float64(time.Duration(o.SLOP99).Microseconds())
-		if o.Confirm > 0 && attempt == 1 && overloaded && p.outcome == result.OutcomeMissed {
+		if o.Confirm > 0 && attempt == 1 && p.outcome == result.OutcomeMissed && p.farFrom(o.SLOP99) {
 			r.rates.learn(p.outcome) // a clear overload is not noise, so count it twice and skip the retry
 		}
 		r.keepTelemetry(p)
@@ -115,11 +113,20 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 			*r.burst = max(*r.burst, p.rate)
 		}
 		if p.outcome != result.OutcomeInvalid || attempt > 1 {
-			roomy := observe.OrAbsent(p.stats.ResponseUs.P99) < 0.45*float64(time.Duration(o.SLOP99).Microseconds())
-			r.confirmed, attempt = r.rates.confirm(p.outcome, roomy), 0
+			r.confirmed, attempt = r.rates.confirm(p.outcome, p.farFrom(o.SLOP99)), 0
 		}
 	}
 	return true, nil
+}
+
+// farFrom reports whether the attempt met the SLO with ample headroom, or missed it because of a clear overload.
+func (p *heldPoint) farFrom(slo scenario.Duration) bool {
+	limit, q := float64(time.Duration(slo).Microseconds()), p.stats.ResponseUs
+	if p.outcome == result.OutcomeHeld {
+		return observe.OrAbsent(q.P99) < 0.45*limit
+	}
+	overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS || observe.OrAbsent(q.P50) > limit
+	return overloaded && p.outcome == result.OutcomeMissed
 }
 
 // rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That
