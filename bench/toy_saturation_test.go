@@ -54,7 +54,7 @@ func TestToySaturation(t *testing.T) {
 	}
 }
 
-// TestToyConfirmation confirms a knee with a long attempt, and checks its safety.
+// TestToyConfirmation confirms a knee on a new cluster, and checks the safety of both clusters.
 func TestToyConfirmation(t *testing.T) {
 	t.Parallel()
 	s := toy(t)

@@ -25,6 +25,10 @@ import (
 // invalid attempts are repeated.
 const shareAttemptsMax = 2
 
+// teardownMax is the pause after a cluster is replaced. About 2 s after a large cluster exits, a virtual machine can
+// stall for over 100 ms, which would fail the next attempt. That is when Linux returns freed pages to the hypervisor.
+const teardownMax = 3 * time.Second
+
 // heldPoint is one attempt to sustain one rate, with its own open loop.
 type heldPoint struct {
 	phase    string  // result.SaturationSearch or SaturationShare
@@ -58,7 +62,9 @@ func (r *search) saturate(ctx context.Context) error {
 			return err
 		}
 		r.rates.learn(p.outcome)
-		if o.Confirm > 0 && attempt == 1 && p.outcome == result.OutcomeMissed && p.farFrom(o.SLOP99) {
+		overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS ||
+			observe.OrAbsent(p.stats.ResponseUs.P50) > float64(time.Duration(o.SLOP99).Microseconds())
+		if o.Confirm > 0 && attempt == 1 && overloaded && p.outcome == result.OutcomeMissed {
 			r.rates.learn(p.outcome) // a clear overload is not noise, so count it twice and skip the retry
 		}
 		r.keepTelemetry(p)
@@ -98,35 +104,41 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	r.burst = new(rateOf(o, r.rates.low))
 	r.Progress.Note("%s was held for %s; confirming for %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
 	r.rates.beginConfirmation()
+	length := time.Duration(o.Confirm)
+	loaded := length // how long this cluster was under load; the first attempt always gets a new one
 	for attempt := 1; !r.confirmed && r.rates.low >= 0; attempt++ {
 		p := &heldPoint{
 			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
 			confirm: true,
 		}
-		if err := r.rest(ctx); err != nil {
+		if loaded > length/3 { // the data of earlier attempts would lower the result
+			loaded, err = 0, r.renew(ctx, length)
+		} else {
+			err = r.rest(ctx)
+		}
+		if err != nil {
 			return false, err
 		}
 		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
 			return false, err
 		}
-		if p.outcome == result.OutcomeHeld {
+		if loaded += p.to - p.from; p.outcome == result.OutcomeHeld {
 			*r.burst = max(*r.burst, p.rate)
 		}
 		if p.outcome != result.OutcomeInvalid || attempt > 1 {
-			r.confirmed, attempt = r.rates.confirm(p.outcome, p.farFrom(o.SLOP99)), 0
+			roomy := observe.OrAbsent(p.stats.ResponseUs.P99) < 0.45*float64(time.Duration(o.SLOP99).Microseconds())
+			r.confirmed, attempt = r.rates.confirm(p.outcome, roomy), 0
 		}
 	}
 	return true, nil
 }
 
-// farFrom reports whether the attempt met the SLO with ample headroom, or missed it because of a clear overload.
-func (p *heldPoint) farFrom(slo scenario.Duration) bool {
-	limit, q := float64(time.Duration(slo).Microseconds()), p.stats.ResponseUs
-	if p.outcome == result.OutcomeHeld {
-		return observe.OrAbsent(q.P99) < 0.45*limit
+// renew replaces the cluster before an attempt of the given length.
+func (r *search) renew(ctx context.Context, length time.Duration) error {
+	if err := r.Renew(ctx); err != nil {
+		return err
 	}
-	overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS || observe.OrAbsent(q.P50) > limit
-	return overloaded && p.outcome == result.OutcomeMissed
+	return await.Pause(ctx, min(teardownMax, length/10))
 }
 
 // rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That

@@ -88,10 +88,10 @@ func (s *rateSearch) beginConfirmation() {
 
 // confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed.
 //
-// Until a confirmation fails, each success raises the knee by one grid step. Each failure lowers the knee: by one step
-// at first, and then by exponentially more steps, which bounds the number of attempts. If the latency was far from the
-// limit, the knee moves one step further. The skipped range is then bisected.
-func (s *rateSearch) confirm(outcome string, far bool) bool {
+// Until a confirmation fails, each success raises the knee by one grid step, or by two if the latency had headroom
+// (roomy). Each failure lowers the knee: by one step at first, and then by exponentially more steps, which bounds
+// the number of attempts. The skipped range is then bisected.
+func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	const singleSteps = 5 // a miss ends early, but each success takes the full time
 	if outcome == result.OutcomeHeld {
 		s.lasts = s.low
@@ -104,11 +104,7 @@ func (s *rateSearch) confirm(outcome string, far bool) bool {
 	}
 	switch {
 	case s.lasts < 0:
-		steps := 1 << max(0, s.lowered-singleSteps)
-		if far {
-			steps++
-		}
-		s.low = max(s.low-steps, min(0, s.low-1))
+		s.low = max(s.low-1<<max(0, s.lowered-singleSteps), min(0, s.low-1))
 		return false
 	case s.lowered > 0:
 		s.low = (s.lasts + s.high) / 2
@@ -116,7 +112,7 @@ func (s *rateSearch) confirm(outcome string, far bool) bool {
 	case s.low == s.top:
 		return true
 	}
-	if s.low++; far {
+	if s.low++; roomy {
 		s.low = min(s.low+1, s.top)
 	}
 	return false

@@ -141,8 +141,8 @@ func (s Scenario) plannedSaturation() time.Duration {
 	for range o.Shares {
 		total += time.Duration(o.Warmup+o.ShareHold) + SaturationPause
 	}
-	if o.Confirm > 0 { // assume that the missed attempts take as long as the successful one
-		return runOverhead + total + time.Duration(o.Confirm)*2
+	if o.Confirm > 0 { // assume that the maximum rate is confirmed on the second try
+		return runOverhead + total + time.Duration(o.Confirm)*3/2
 	}
 	return runOverhead + 2*total // doubled because every key is read back
 }
