@@ -22,8 +22,6 @@ const (
 	pollInterval = 20 * time.Millisecond
 	// statusTimeout bounds one status query, because a paused node never responds.
 	statusTimeout = time.Second
-	// hashTimeout bounds a query that hashes the whole state, which can have millions of keys.
-	hashTimeout = time.Minute
 	// startTriesMax is the maximum number of start attempts. Start retries if a port is already in use.
 	startTriesMax = 3
 )
@@ -216,17 +214,6 @@ func (c *Cluster) AwaitReady(ctx context.Context) error {
 func (c *Cluster) Statuses(ctx context.Context) []server.Status {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	return c.statuses(ctx, (*Node).Status)
-}
-
-// StatusesWithHash is like Statuses, but each node also reads and hashes its whole state.
-func (c *Cluster) StatusesWithHash(ctx context.Context) []server.Status {
-	return c.statuses(ctx, (*Node).StatusWithHash)
-}
-
-func (c *Cluster) statuses(
-	ctx context.Context, query func(*Node, context.Context) (server.Status, error),
-) []server.Status {
 	nodes := c.Nodes()
 	answers := make([]*server.Status, len(nodes))
 	var wg sync.WaitGroup
@@ -235,7 +222,7 @@ func (c *Cluster) statuses(
 			continue
 		}
 		wg.Go(func() {
-			if s, err := query(n, ctx); err == nil {
+			if s, err := n.Status(ctx); err == nil {
 				answers[i] = &s
 			}
 		})

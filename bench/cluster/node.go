@@ -180,13 +180,8 @@ func (n *Node) Status(ctx context.Context) (server.Status, error) {
 
 // StatusWithHash is like Status, but the node also reads and hashes its whole state.
 func (n *Node) StatusWithHash(ctx context.Context) (server.Status, error) {
-	ctx, cancel := context.WithTimeout(ctx, hashTimeout)
-	defer cancel()
 	var s server.Status
-	if err := adminhttp.Call(ctx, n.AdminClient(), http.MethodGet, n.AdminAddr(), "/status?hash=1", nil, &s); err != nil {
-		return s, fmt.Errorf("query node %d for its state hash: %w", n.id, err)
-	}
-	return s, nil
+	return s, n.get(ctx, "/status?hash=1", &s)
 }
 
 // LogChain returns the chain hash over the stored entries (after, upto].

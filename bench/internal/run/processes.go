@@ -77,11 +77,18 @@ func (p *processes) node(id uint64) *cluster.Node {
 }
 
 func (p *processes) Status(ctx context.Context, hash bool) []NodeStatus {
-	query := p.Cluster.Statuses
-	if hash {
-		query = p.Cluster.StatusesWithHash
+	var answers []server.Status
+	if !hash {
+		answers = p.Cluster.Statuses(ctx)
 	}
-	answers := query(ctx)
+	for _, node := range p.Cluster.Nodes() {
+		if !hash || !node.Running() {
+			continue
+		}
+		if answer, err := node.StatusWithHash(ctx); err == nil {
+			answers = append(answers, answer)
+		}
+	}
 	statuses := make([]NodeStatus, 0, len(answers))
 	for i := range answers {
 		a := &answers[i]
