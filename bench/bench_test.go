@@ -86,6 +86,7 @@ func toy(t *testing.T) scenario.Scenario {
 	s.Load.Rate, s.Election = 200, toyElection
 	s.Warmup, s.Steady = second/2, second
 	s.Trial = scenario.TrialLimits{Settle: second / 10, Watch: second / 5, Recover: 60 * second}
+	s.Trial.RecoveredP99 = second // other tests can slow the host down after the steady phase
 	for i := range s.Faults {
 		s.Faults[i].Trials = 1
 	}

@@ -26,7 +26,7 @@ election: {min: 400ms, max: 800ms}
 warmup: 500ms
 steady: 1s
 faults: [{kind: pod-delete, trials: 2}]
-trial: {settle: 100ms, watch: 200ms, recover: 20s}
+trial: {settle: 100ms, watch: 200ms, recover: 20s, recovered_p99: 1s}
 runs: 1
 `), 0o600); err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ load: {rate: 100/s, payload: 64B, key_dist: sequential, timeout: 2s}
 warmup: 200ms
 steady: 2s
 faults: [{kind: host-loss}]
-trial: {settle: 100ms, watch: 100ms, recover: 1m}
+trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -192,7 +192,7 @@ func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, 
 	t.Helper()
 	for attempt := 1; ; attempt++ {
 		dir := writeFiles(t, map[string]string{"power.yaml": shortScenario +
-			fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 2m}\n", faults)})
+			fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 2m, recovered_p99: 1s}\n", faults)})
 		code, out, said := systemRun(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
 			"durability="+durability, "-o", filepath.Join(dir, "out"), "-q")
 		r, err := result.Open(filepath.Join(dir, "out"))

@@ -14,9 +14,10 @@ const (
 	adviceQuota      = "Raise the container's CPU limit, or lower the rate."
 	adviceProgram    = "Install the same build on the host, or pass it with --host-program."
 	adviceDurability = "Do not compare these numbers with those of a system that syncs its writes."
-	adviceRecover    = "If the system needs more time, raise trial.recover. Otherwise check the server logs."
-	adviceSnapshot   = "Raise course.backlog.entries, or make the leader compact its log earlier."
-	adviceRepeat     = "Fix the error that stopped the benchmark, and repeat it."
+	adviceRecover    = "If the system needs more time, raise trial.recover. If the host became slower, set " +
+		"trial.recovered_p99. Otherwise check the server logs."
+	adviceSnapshot = "Raise course.backlog.entries, or make the leader compact its log earlier."
+	adviceRepeat   = "Fix the error that stopped the benchmark, and repeat it."
 )
 
 // Severities, as in package result.

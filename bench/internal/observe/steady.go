@@ -200,10 +200,14 @@ func middle(values []time.Duration) time.Duration {
 type Baseline struct {
 	P50, P99 time.Duration
 	PerS     float64
+	// Accepted is a p99 that counts as recovered regardless of the steady phase: trial.recovered_p99.
+	Accepted time.Duration
 }
 
 // Limit returns the maximum p99 response time that counts as recovered.
-func (b Baseline) Limit() time.Duration { return max(recoveredFactor*b.P99, b.P99+recoveredMargin) }
+func (b Baseline) Limit() time.Duration {
+	return max(recoveredFactor*b.P99, b.P99+recoveredMargin, b.Accepted)
+}
 
 // BaselineOf computes the baseline from the operations scheduled in [from, to).
 func BaselineOf(entries []loadgen.Entry, from, to time.Duration) Baseline {

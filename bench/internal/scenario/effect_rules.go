@@ -50,7 +50,7 @@ func (s Scenario) effectRules() (rules []effectRule) {
 		{s.Course == nil, "only a scenario with a course section, such as restart-time, writes a backlog", "course"},
 
 		{len(s.Faults) == 0 && s.Stops == nil, "the scenario has no faults",
-			"trials trial.settle>warmup trial.watch>steady trial.recovery_optional"},
+			"trials trial.settle>warmup trial.watch>steady trial.recovery_optional trial.recovered_p99"},
 		// trial.recover also bounds the drain in a saturation search, and Validate requires it to be at least election.max.
 		{len(s.Faults) == 0 && s.Saturation == nil && s.Election.Max <= usual.Trial.Recover &&
 			s.Placement != PlacementTestbed, "the scenario has no faults", "trial.recover"}, // also a testbed's start timeout

@@ -40,7 +40,7 @@ func safetyKind() Kind {
 		},
 		ignores: func(Scenario) []effectRule {
 			return []effectRule{
-				{true, "a safety search measures no latency", "load.lag_tolerance trial.recovery_optional"},
+				{true, "a safety search measures no latency", "load.lag_tolerance trial.recovery_optional trial.recovered_p99"},
 				{true, "a safety search pins its clients to every node", AxisRouting},
 			}
 		},

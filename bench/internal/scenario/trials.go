@@ -42,7 +42,8 @@ type TrialLimits struct {
 	Watch   Duration `yaml:"watch"`
 	Recover Duration `yaml:"recover"`
 
-	RecoveryOptional bool `yaml:"recovery_optional,omitempty"`
+	RecoveryOptional bool     `yaml:"recovery_optional,omitempty"`
+	RecoveredP99     Duration `yaml:"recovered_p99,omitempty"`
 }
 
 // UnmarshalYAML decodes the plan. Absent keys keep their defaults.
@@ -59,6 +60,8 @@ func (s Scenario) validatePhases(f *fieldErrors) {
 	f.need(s.Trial.Watch >= 0 && s.Trial.Watch <= phaseMax, "trial.watch", s.Trial.Watch, "0s to %s", phaseMax)
 	f.need(s.Trial.Recover >= s.Election.Max && s.Trial.Recover <= phaseMax, "trial.recover", s.Trial.Recover,
 		"election.max (%s) to %s", s.Election.Max, phaseMax)
+	f.need(s.Trial.RecoveredP99 >= 0 && s.Trial.RecoveredP99 <= phaseMax, "trial.recovered_p99", s.Trial.RecoveredP99,
+		"0s to %s", phaseMax)
 	for i, plan := range s.Faults {
 		field := fmt.Sprintf("faults[%d]", i)
 		f.oneOf(field+".kind", plan.Kind, fault.Kinds()...)

@@ -49,6 +49,27 @@ func TestRecoveryIsSeenFromTheHealingOn(t *testing.T) {
 	}
 }
 
+func TestAcceptedLatencyCountsAsRecovered(t *testing.T) {
+	for _, c := range []struct {
+		accepted, response time.Duration
+		acknowledged       int
+		want               bool
+	}{
+		{0, calm.P99, 1000, true}, {0, 100 * ms, 1000, false}, {100 * ms, 100 * ms, 1000, true},
+		{99 * ms, 100 * ms, 1000, false}, {1, calm.P99, 1000, true}, {100 * ms, calm.P99, 1, false},
+	} {
+		r := &trials{Run: &run.Run{Clock: clock.New(), Recent: &observe.Recent{}, Baseline: calm}}
+		r.Baseline.Accepted = c.accepted
+		done := r.Clock.Now() + time.Hour // always inside the window
+		for range c.acknowledged {
+			r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: done - c.response, Done: done})
+		}
+		if got := r.servedAsBefore(); got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
+
 func TestOptionalRecoveryExcusesOnlyAMissedRecovery(t *testing.T) {
 	for _, c := range []struct {
 		code              result.FindingCode
