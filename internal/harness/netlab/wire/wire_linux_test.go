@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"testing"
@@ -66,6 +67,9 @@ func (e ends) next(t *testing.T, host int) string {
 	t.Helper()
 	b := make([]byte, packetBytesMax)
 	n, err := unix.Read(e[host-1], b)
+	for errors.Is(err, unix.EINTR) { // the kernel does not restart a read that has a timeout
+		n, err = unix.Read(e[host-1], b)
+	}
 	if err != nil || n != 100 {
 		t.Fatalf("host %d: got %d bytes, %v, want a packet", host, n, err)
 	}
