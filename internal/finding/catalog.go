@@ -14,10 +14,10 @@ const (
 	adviceQuota      = "Raise the container's CPU limit, or lower the rate."
 	adviceProgram    = "Install the same build on the host, or pass it with --host-program."
 	adviceDurability = "Do not compare these numbers with those of a system that syncs its writes."
-	adviceRecover    = "If the system needs more time, raise trial.recover. If the host became slower, set " +
-		"trial.recovered_p99. Otherwise check the server logs."
-	adviceSnapshot = "Raise course.backlog.entries, or make the leader compact its log earlier."
-	adviceRepeat   = "Fix the error that stopped the benchmark, and repeat it."
+	adviceRecover    = "If the system needs more time, raise trial.recover. Otherwise check the server logs."
+	adviceSettle     = "If the host became slower, set trial.recovered_p99. " + adviceRecover
+	adviceSnapshot   = "Raise course.backlog.entries, or make the leader compact its log earlier."
+	adviceRepeat     = "Fix the error that stopped the benchmark, and repeat it."
 )
 
 // Severities, as in package result.
@@ -310,10 +310,10 @@ var catalog = []Kind{
 			"no acknowledgement until its end: the outage is a lower bound",
 			"no acknowledgement until its end",
 		}},
-	{Code: NotRecovered, Severity: invalid, Symptom: true, Advice: adviceRecover,
+	{Code: NotRecovered, Severity: invalid, Symptom: true, Advice: adviceSettle,
 		Message: "latency did not recover within trial.recover, so the latency debt is a lower bound",
 		old:     []string{"not recovered within trial.recover: its debt is a lower bound"}},
-	{Code: NotSettled, Severity: invalid, Symptom: true, Advice: adviceRecover,
+	{Code: NotSettled, Severity: invalid, Symptom: true, Advice: adviceSettle,
 		Message: "the cluster did not settle within trial.recover after {done:0} of {trials:0} trials; the rest " +
 			"were skipped",
 		old: []string{
