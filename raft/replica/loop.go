@@ -45,6 +45,7 @@ type loop struct {
 	gathering              gathering
 	proposalHold, readHold hold
 
+	lazy    lazyApply
 	stall   stall
 	size    logMeter
 	space   space
@@ -147,7 +148,7 @@ func (l *loop) pay() {
 	l.forgetTruncated()
 	l.handOverWrite()
 	for _, a := range l.ready.Apply {
-		l.handOverApply(applyTask{apply: a, waiting: l.takePending(a.Upto)})
+		l.queueApply(applyTask{apply: a, waiting: l.takePending(a.Upto)})
 	}
 	for _, f := range l.ready.Fetch {
 		l.fetches.put(f)
@@ -239,6 +240,7 @@ func (l *loop) tick() {
 	if !stalled && !l.standsBack() {
 		l.core.Tick()
 	}
+	l.tickApply()
 	l.tickRoom()
 	l.tickCatchUps()
 	l.tickReceiver()

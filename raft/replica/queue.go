@@ -22,13 +22,21 @@ func newQueue[T any]() *queue[T] {
 
 // put adds an item. After close, it drops the item and returns false.
 func (q *queue[T]) put(item T) bool {
+	defer q.wake()
+	return q.add(item)
+}
+
+// wake makes the consumer take the queued items.
+func (q *queue[T]) wake() { q.more.Signal() }
+
+// add is like put, but does not wake the consumer.
+func (q *queue[T]) add(item T) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed {
 		return false
 	}
 	q.items = append(q.items, item)
-	q.more.Signal()
 	return true
 }
 

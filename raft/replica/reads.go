@@ -188,6 +188,7 @@ func (l *loop) takeRead(answer raft.Read) {
 			return served
 		})
 		l.journalReads(telemetry.ReadConfirmed, reads)
+		l.lazy.readIndex = max(l.lazy.readIndex, answer.Index)
 		l.handOverApply(applyTask{reads: reads, readIndex: answer.Index})
 	}
 }
