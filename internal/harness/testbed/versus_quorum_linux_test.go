@@ -1,0 +1,78 @@
+//go:build campaign
+
+package testbed
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+)
+
+var peers = flag.String("peers", "", "the raftmark-peers executable, which has etcd's native client")
+
+// TestVersusQuorum prints the table of make bench-versus-quorum: systems that acknowledge a write after a second node
+// has it. All get the same closed loop. raftmark uses the same generic driver as Redis, not its own faster client.
+func TestVersusQuorum(t *testing.T) {
+	names, clients := []string{"raftmark", "redis", "etcd"}, []string{"1", "64"}
+	perS := map[[2]string][]float64{}
+	for round := range *rounds {
+		for i := range names {
+			name := names[(round+i)%len(names)]
+			for j, rate := range closedLoops(t, name, clients) {
+				key := [2]string{name, clients[j]}
+				perS[key] = append(perS[key], rate)
+			}
+		}
+	}
+	fmt.Println("| Clients | System | Writes per second | Range | raftmark's ratio |\n| --: | --- | --: | --: | --: |")
+	for _, n := range clients {
+		for i, name := range names {
+			rates, ratio := perS[[2]string{name, n}], ""
+			if i > 0 {
+				ratio = pairedRatio(rates, perS[[2]string{names[0], n}])
+			}
+			fmt.Printf("| %s | %s | %.0f | %.0f to %.0f | %s |\n", n, name, median(rates), slices.Min(rates),
+				slices.Max(rates), ratio)
+		}
+	}
+}
+
+// closedLoops starts a cluster of a built-in system, and returns its write throughput for each number of clients.
+func closedLoops(t *testing.T, name string, clients []string) (perS []float64) {
+	file, dir := must(systemfile.Load(name))(t), t.TempDir()
+	program, load := *builds, "load --system "+name+" --targets"
+	switch name {
+	case "raftmark":
+		file = must(file.WithServer(nil, program))(t)
+	case "redis":
+		load = "load --system redis --set confirm=wait --targets"
+	case "etcd":
+		program, load = *peers, "load --etcd"
+	}
+	c := must(Start(t.Context(), Options{Product: must(file.Product(nil))(t), Dir: dir, SamePriority: true}))(t)
+	defer os.RemoveAll(dir)
+	defer c.Close()
+	leader := c.Found()[must(c.Leader(t.Context()))(t)-1].Address
+	for _, n := range clients {
+		args := strings.Fields(load + " " + leader + " -r max -c " + n + " --keys 1000000 -w 1s -d 3s --json -q")
+		cmd := exec.CommandContext(t.Context(), program, args...)
+		cmd.Stderr = os.Stderr
+		var summary struct {
+			Stats struct {
+				PerS float64 `json:"achieved_per_s"`
+			} `json:"stats"`
+		}
+		if err := json.Unmarshal(must(cmd.Output())(t), &summary); err != nil || summary.Stats.PerS == 0 {
+			t.Fatalf("%s: no throughput: %v", name, err)
+		}
+		perS = append(perS, summary.Stats.PerS)
+	}
+	return perS
+}
