@@ -1,9 +1,16 @@
 package replica
 
-import "github.com/raftmark/raftmark/raft"
+import (
+	"time"
 
-// lazyBytesMax is the amount of committed log that a follower may leave unapplied until its next tick.
-const lazyBytesMax = 16 << 10
+	"github.com/raftmark/raftmark/raft"
+)
+
+// Limits on the committed log that a follower leaves unapplied.
+const (
+	lazyBytesMax = 16 << 10
+	lazyDelayMax = 5 * time.Millisecond
+)
 
 // lazyApply lets a follower apply small batches once per tick. Otherwise the applier would run before each log write,
 // which the leader is waiting for.
@@ -11,6 +18,13 @@ type lazyApply struct {
 	bytesMax  int        // below Config.ApplyBytesMax, so that deferring never limits the apply rate
 	bytes     int        // deferred since the loop last woke the applier
 	readIndex raft.Index // highest index for which a read has waited in the applier
+}
+
+func newLazyApply(o Options) lazyApply {
+	if o.TickInterval > lazyDelayMax {
+		return lazyApply{}
+	}
+	return lazyApply{bytesMax: min(lazyBytesMax, o.Core.ApplyBytesMax/2)}
 }
 
 // queueApply passes committed entries to the applier. It wakes the applier unless the entries can wait for a tick.

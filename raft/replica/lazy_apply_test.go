@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/raftmark/raftmark/raft"
 )
@@ -13,7 +14,9 @@ func TestOnlySmallUnawaitedBatchesWaitForATick(t *testing.T) {
 		role                              raft.Role
 		batches, entries, waiting, atOnce int
 		readIndex                         raft.Index
+		tick                              time.Duration
 	}{
+		"long tick":          {role: raft.Follower, batches: 1, entries: 1, tick: time.Second, atOnce: 1},
 		"up to the limit":    {role: raft.Follower, batches: 2, entries: 1},
 		"read served before": {role: raft.Follower, batches: 1, entries: 1, readIndex: 7},
 		"above the limit":    {role: raft.Follower, batches: 4, entries: 1, atOnce: 3},
@@ -25,7 +28,7 @@ func TestOnlySmallUnawaitedBatchesWaitForATick(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			l := &loop{Replica: &Replica{applies: newQueue[applyTask]()}, seen: seen{role: c.role}}
-			l.lazy = lazyApply{bytesMax: 2 * raft.EntryOverheadBytes}
+			l.lazy = newLazyApply(Options{TickInterval: c.tick, Core: raft.Config{ApplyBytesMax: 4 * raft.EntryOverheadBytes}})
 			l.asked = []readBatch{{reads: []*Read{{}}}}
 			l.takeRead(raft.Read{Index: max(1, c.readIndex)})
 			l.applies.take(nil) // the read now waits in the applier

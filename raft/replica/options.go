@@ -20,7 +20,7 @@ type Options struct {
 	// time.
 	Core raft.Config
 	// TickInterval is the length of a tick. Default 5 ms. A lower value gives finer election timeouts and wakes an idle
-	// node more often.
+	// node more often. With a tick of up to 5 ms, a follower applies small batches once per tick, unless a read waits.
 	TickInterval time.Duration
 
 	// Log, Transport, Machine and Snapshots are the replica's pluggable components. All are required. Start takes

@@ -100,7 +100,7 @@ func Start(o Options) (*Replica, error) {
 		proposalHold: hold{max: o.HoldMax}, readHold: hold{max: o.HoldMax},
 		catchUps: map[raft.NodeID]*catchUp{},
 	}
-	l.lazy.bytesMax = min(lazyBytesMax, o.Core.ApplyBytesMax/2)
+	l.lazy = newLazyApply(o)
 	l.standBackFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval
 	l.electionMin = time.Duration(o.Core.ElectionTicksMin) * o.TickInterval
 	a := &applier{Replica: r, applied: booted.applied, pace: compactionPace{since: booted.since}}
