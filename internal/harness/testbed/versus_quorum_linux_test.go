@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -18,7 +19,7 @@ import (
 var peers = flag.String("peers", "", "the raftmark-peers executable, which has etcd's native client")
 
 // TestVersusQuorum prints the table of make bench-versus-quorum: systems that acknowledge a write after a second node
-// has it. All get the same closed loop. raftmark uses the same generic driver as Redis, not its own faster client.
+// has it. All get the same closed loop.
 func TestVersusQuorum(t *testing.T) {
 	names, clients := []string{"raftmark", "redis", "etcd"}, []string{"1", "64"}
 	perS := map[[2]string][]float64{}
@@ -47,21 +48,29 @@ func TestVersusQuorum(t *testing.T) {
 // closedLoops starts a cluster of a built-in system, and returns its write throughput for each number of clients.
 func closedLoops(t *testing.T, name string, clients []string) (perS []float64) {
 	file, dir := must(systemfile.Load(name))(t), t.TempDir()
-	program, load := *builds, "load --system "+name+" --targets"
+	program, load := *builds, []string(nil)
 	switch name {
 	case "raftmark":
 		file = must(file.WithServer(nil, program))(t)
+		// With a PING in place of WAIT, raftmark has the same driver, round trips and connections as Redis.
+		const write = `write: {resp: "SET {{key}} {{value}}"`
+		before, after, found := strings.Cut(string(file.Text()), write)
+		path := filepath.Join(t.TempDir(), "ping.yaml")
+		if err := os.WriteFile(path, []byte(before+write+", then: [{resp: PING}]"+after), 0o600); err != nil || !found {
+			t.Fatalf("add PING to the write request: found %t, %v", found, err)
+		}
+		load = []string{"load", "--system", path, "--targets"}
 	case "redis":
-		load = "load --system redis --set confirm=wait --targets"
+		load = strings.Fields("load --system redis --set confirm=wait --targets")
 	case "etcd":
-		program, load = *peers, "load --etcd"
+		program, load = *peers, strings.Fields("load --etcd")
 	}
 	c := must(Start(t.Context(), Options{Product: must(file.Product(nil))(t), Dir: dir, SamePriority: true}))(t)
 	defer os.RemoveAll(dir)
 	defer c.Close()
 	leader := c.Found()[must(c.Leader(t.Context()))(t)-1].Address
 	for _, n := range clients {
-		args := strings.Fields(load + " " + leader + " -r max -c " + n + " --keys 1000000 -w 1s -d 3s --json -q")
+		args := slices.Concat(load, strings.Fields(leader+" -r max -c "+n+" --keys 1000000 -w 1s -d 3s --json -q"))
 		cmd := exec.CommandContext(t.Context(), program, args...)
 		cmd.Stderr = os.Stderr
 		var summary struct {
