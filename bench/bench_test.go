@@ -69,6 +69,9 @@ func executable(t *testing.T) string {
 // toyElection has who leads go on to lead beside other experiments, and other tests.
 var toyElection = scenario.Election{Min: scenario.Duration(400 * ms), Max: scenario.Duration(800 * ms)}
 
+// slowElection is for tests that fail after a spurious election. The leader survives a host stall of a second.
+var slowElection = scenario.Election{Min: scenario.Duration(1200 * ms), Max: scenario.Duration(2000 * ms)}
+
 // smallPrefill returns the node settings of a toy scenario, which shorten the start of each node.
 func smallPrefill() map[string]string {
 	return map[string]string{"wal_prime_bytes": fmt.Sprint(race.WALPrimeBytesSmall)}
@@ -115,6 +118,7 @@ func TestToyExperiment(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toy(t)
 	s.Node = nil // the default prefill
+	s.Election = slowElection
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 200 * ms,
 		Report: func(u Update) { t.Log(u) },

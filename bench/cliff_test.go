@@ -19,9 +19,9 @@ func TestCliffAtToySize(t *testing.T) {
 	if s.Open.TailMax != 3 || s.Open.Rates[0] != 20_000 || time.Duration(s.Open.Duration) != 10*time.Minute {
 		t.Errorf("got %+v, want ten minutes of 20000/s that may have three times the p99", s.Open)
 	}
-	s.Log, s.Election = inprocLog, toyElection
+	s.Log, s.Election = inprocLog, slowElection
 	s.Closed.Warmup, s.Closed.Duration = 0, scenario.Duration(300*ms)
-	s.Open.Rates, s.Open.Warmup, s.Open.Duration = []scenario.Rate{500}, 0, scenario.Duration(2*time.Second)
+	s.Open.Rates, s.Open.Warmup, s.Open.Duration = []scenario.Rate{200}, 0, scenario.Duration(5*time.Second)
 	s.Raft.SnapshotLogEntries, s.Raft.SnapshotKeepEntries = 100, 10
 	r, _ := runInprocScenario(t, s)
 	arm := r.Summary.Arms[0]

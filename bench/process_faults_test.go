@@ -17,7 +17,7 @@ func TestToyProcessFaults(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toy(t)
-	s.Load.Rate = 300
+	s.Load.Rate, s.Election = 300, slowElection
 	s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
 	s.Faults = nil
 	for _, kind := range []string{

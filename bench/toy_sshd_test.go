@@ -44,7 +44,15 @@ func TestToySSH(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	to := filepath.Join(dir, "result")
-	command := append(lab(t, "ssh ssh-keygen sshd", "hosts.sh", dir), executable(t), "bench", "quick",
+	file := filepath.Join(dir, "ssh.yaml")
+	if err := os.WriteFile(file, []byte(`name: ssh
+load: {rate: 500/s, key_dist: sequential, read_share: 0.1}
+faults: [{kind: leader-kill}, {kind: noop}]
+trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
+`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	command := append(lab(t, "ssh ssh-keygen sshd", "hosts.sh", dir), executable(t), "bench", file,
 		"--hosts", "h1,h2,h3", "--ssh", "ssh -F "+dir+"/ssh_config",
 		"-L", "transport=quic", "-w", "500ms", "-d", "1s", "--trials", "1", "-o", to)
 	said, err := exec.Command(command[0], command[1:]...).CombinedOutput()

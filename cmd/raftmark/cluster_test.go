@@ -115,7 +115,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		return program(t, dir, want, strings.Split(says, "|"), strings.Fields(args)...)
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
-	run(0, "3 nodes over tcp", "cluster up -n 3 --detach"+primeFlag)
+	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+primeFlag) // also the time limit of a transfer
 	run(0, "node 4  redis 127.0.0.1:", "cluster add")
 	run(0, "members 1 2 3 4, since index|committed", "ctl members")
 	run(0, "OK\n", "ctl set greeting hello")

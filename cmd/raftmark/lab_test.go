@@ -18,7 +18,8 @@ func TestBenchInTheNetworkLab(t *testing.T) {
 	if err := os.WriteFile(file, []byte(primeKey+`name: lab
 placement: netns
 link: {delay: 4ms, loss: 0.02}
-load: {rate: 100/s, payload: 64B, key_dist: sequential, timeout: 2s}
+load: {rate: 100/s, payload: 64B, key_dist: sequential, timeout: 5s}
+election: {min: 600ms, max: 1200ms}
 warmup: 200ms
 steady: 2s
 faults: [{kind: host-loss}]

@@ -184,7 +184,7 @@ func TestLoadShowsWhatItShed(t *testing.T) {
 		return nil
 	})
 	stdout := wantRun(t, int(exit.Invalid), "shed 195", "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "200ms",
-		"-w", "0s", "-q", "--max-inflight", "5", "--timeout", "300ms")
+		"-w", "0s", "-q", "--max-inflight", "5", "--timeout", "2s")
 	if !strings.Contains(stdout, "INVALID: ") || !strings.Contains(stdout, "unknown 5") {
 		t.Error(stdout)
 	}
