@@ -162,9 +162,8 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Trial.RecoveryOptional bool (trial.recovery_optional): Whether a trial that exceeds trial.recover or a steady
 //     phase whose latency drifts is a result with a warning. Otherwise it makes the measurement invalid. Default:
 //     false.
-//   - Trial.RecoveredP99 Duration (trial.recovered_p99): A p99 that always counts as settled and recovered, such as
-//     your latency objective. A higher p99 must be within a factor of 2, or 10 ms, of the steady phase's p99. Default:
-//     0s.
+//   - Trial.RecoveredP99 Duration (trial.recovered_p99): A p99 that is low enough to settle and recover, such as your
+//     latency objective. A higher p99 must be within a factor of 2, or 10 ms, of the steady phase's p99. Default: 0s.
 //   - Runs int (runs): Runs per arm, each on a fresh cluster, 1 to 1000. Default: 1.
 //   - Budget Duration (budget): Measure the arms in paired rounds until every comparison is decided or this time has
 //     passed, at most 24h. The first runs rounds measure all arms, if they fit. 0s means exactly runs rounds. Default:

@@ -124,9 +124,13 @@ func (r Recovery) Failure() string {
 }
 
 func (s *Trials) recoveryTable(kind string) *table.Table {
+	accepted := ""
+	if p99 := s.Setting("trial.recovered_p99"); p99 != "" {
+		accepted = " A p99 of up to " + p99 + " also counts as recovered."
+	}
 	t := s.Table("Recovery from "+kind+": medians over trials. The throughput dip is the share of the offered rate that "+
 		"is missing in the worst window. The backlog counts operations in flight. The recovery time runs from the fault "+
-		"until the backlog has drained and p99 is within twice, or within 10 ms of, its steady-state value.", 0,
+		"until the backlog has drained and p99 is within twice, or within 10 ms of, its steady-state value."+accepted, 0,
 		"dip, worst 100 ms", "dip, worst second", "peak backlog", "peak latency", "recovery time", "trials not recovered")
 	for _, a := range s.Arms {
 		if r := RecoveryOf(s.Study, a, kind); r.Trials > 0 {
