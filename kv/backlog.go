@@ -19,17 +19,25 @@ func (b *backlog) hurry() (done func()) {
 	return func() { b.waiters.Add(-1) }
 }
 
-// pacingSpaceMin is the free space, beyond Options.KeepFreeBytes, below which nothing may delay freeing more.
-const pacingSpaceMin = 512 << 20
+const (
+	// sublevelsToHurry is the depth of level 0 at which compactions are no longer paced. Under heavy writes, level 0 grows
+	// to this depth. Each compaction then merges more flushes, which lowers write amplification.
+	sublevelsToHurry = 24
+	// pacingSpaceMin is the free space, beyond Options.KeepFreeBytes, below which nothing may delay freeing more. Level 0
+	// needs space in addition: once to grow, and once for the output of its compaction.
+	pacingSpaceMin = 512 << 20
+)
 
-// urgent reports whether pacing is suspended: a caller other than Persist waits, the disk is nearly full, or twice the
-// usual amount of work is pending. The last happens well before the cache or level 0 is full.
+// urgent reports whether pacing is suspended: a caller other than Persist waits, the disk is nearly full, or too much
+// work is pending. The last happens well before the cache or level 0 is full.
 func (m *Pebble) urgent(category vfs.DiskWriteCategory) bool {
 	switch b := &m.backlog; {
 	case b.waiters.Load() > 0, m.space.keep > 0 && !m.space.fits(pacingSpaceMin):
 		return true
 	case category == compactionCategory:
-		return b.sublevels.Load() >= sublevelsToCompact
+		depth := b.sublevels.Load()
+		return depth >= sublevelsToHurry ||
+			depth >= sublevelsToCompact && !m.space.fits(pacingSpaceMin+2*sublevelsToHurry*uint64(m.flushBytes))
 	default:
 		return b.dirtyBytes.Load() >= 2*int64(m.flushBytes)
 	}
