@@ -33,6 +33,7 @@ var (
 type verdict struct {
 	mutant Mutant
 	seeds  uint64 // simulated runs until one noticed; 0: none did
+	limit  uint64 // maximum number of simulated runs
 	rule   string // that it broke
 	tests  []string
 	err    error
@@ -104,7 +105,7 @@ func row(v *verdict) string {
 	if v.seeds > 0 {
 		n = fmt.Sprint(v.seeds)
 	} else if len(v.mutant.Tests) == 0 {
-		n = fmt.Sprintf("> %d", *seeds)
+		n = fmt.Sprintf("> %d", v.limit)
 	}
 	tests := fmt.Sprintf("%d, such as %s", len(v.tests), strings.Join(v.tests[:min(2, len(v.tests))], ", "))
 	if len(v.tests) == 0 {
@@ -131,7 +132,11 @@ func judge(t *testing.T, m Mutant) (v verdict) {
 		return v
 	}
 	if len(m.Tests) == 0 {
-		v.seeds, v.rule, v.err = simulate(t.Context(), t.TempDir(), overlay)
+		within := simulateMax
+		if v.limit = *seeds; v.ok() { // the tests have decided, so the simulation only adds to the table
+			v.limit, within = (v.limit+shortened-1)/shortened, within/shortened
+		}
+		v.seeds, v.rule, v.err = simulate(t.Context(), t.TempDir(), overlay, v.limit, within)
 	}
 	return v
 }
@@ -194,7 +199,9 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 }
 
 // simulate builds the simulator with the mutant in it and runs seeds until one notices.
-func simulate(ctx context.Context, dir, overlay string) (n uint64, rule string, err error) {
+func simulate(
+	ctx context.Context, dir, overlay string, limit uint64, within time.Duration,
+) (n uint64, rule string, err error) {
 	binary := filepath.Join(dir, "probe")
 	build := exec.CommandContext(ctx, "go", "test", "-c", "-overlay", overlay, "-tags", "mutants", "-vet=off",
 		"-o", binary, "./raft/sim/mutants")
@@ -202,10 +209,10 @@ func simulate(ctx context.Context, dir, overlay string) (n uint64, rule string, 
 	if output, err := build.CombinedOutput(); err != nil {
 		return 0, "", fmt.Errorf("build: %w\n%s", err, output)
 	}
-	bounded, cancel := context.WithTimeout(ctx, simulateMax)
+	bounded, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	cmd := exec.CommandContext(bounded, binary, "-probe",
-		fmt.Sprintf("-seeds=%d", *seeds), fmt.Sprintf("-seconds=%g", *seconds))
+		fmt.Sprintf("-seeds=%d", limit), fmt.Sprintf("-seconds=%g", *seconds))
 	output, err := cmd.CombinedOutput()
 	if bounded.Err() != nil && ctx.Err() == nil {
 		return 0, "", nil // it did not notice in time: some mutants make a storm of messages
@@ -222,6 +229,9 @@ func simulate(ctx context.Context, dir, overlay string) (n uint64, rule string, 
 
 // simulateMax bounds the simulation of one mutant, in real time.
 const simulateMax = 10 * time.Minute
+
+// shortened divides both limits of the simulation if the tests are enough to kill the mutant.
+const shortened = 20
 
 // probed is what a probe that noticed says.
 var probed = regexp.MustCompile(`(?m)^noticed after (\d+) seeds: (.*)$`)
