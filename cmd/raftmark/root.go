@@ -87,7 +87,7 @@ func addSubcommands(root *cobra.Command) {
 	}
 	group("Measure", newBenchCommand(), newABCommand(), newLoadCommand(), newStudyCommand(), newCalibrateCommand(),
 		newListCommand(), newSystemCommand(), newProbeCommand())
-	group("Analyse", newReportCommand(), newCompareCommand(), newCheckCommand(), newTraceCommand(), newPublishCommand(),
+	group("Analyze", newReportCommand(), newCompareCommand(), newCheckCommand(), newTraceCommand(), newPublishCommand(),
 		newAdviseCommand(), withWhatIf(newExplainCommand()))
 	group("Run a cluster", newClusterCommand(), newNodeCommand(), newCtlCommand(), newCertsCommand(),
 		newRestoreCommand(), newConvertLogCommand())

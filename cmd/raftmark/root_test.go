@@ -7,7 +7,7 @@ import (
 
 func TestHelpGroupsCommands(t *testing.T) {
 	_, help, _ := raftmarkRun(t.Context(), "--help")
-	for _, want := range []string{"Measure:\n  ab ", "Analyse:\n", "Run a cluster:\n", "Develop:\n  learn "} {
+	for _, want := range []string{"Measure:\n  ab ", "Analyze:\n", "Run a cluster:\n", "Develop:\n  learn "} {
 		if !strings.Contains(help, want) {
 			t.Errorf("the help lacks %q:\n%s", want, help)
 		}

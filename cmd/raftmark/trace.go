@@ -40,7 +40,7 @@ func newTraceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "trace [DIR | SCRIPT]",
 		Short: "Draw a space-time diagram of a stored trial, a simulated run or a script",
-		Long: `Draw a space-time diagram. Each node is a vertical line, and time runs downward. Colour shows the term
+		Long: `Draw a space-time diagram. Each node is a vertical line, and time runs downward. Color shows the term
 and width the role. Marks show faults, elections, first commits and replies, and arrows show messages.
 
   raftmark trace DIR                 the median and the worst trial of each fault in a stored result
