@@ -104,7 +104,7 @@ func row(v *verdict) string {
 	killer, n := v.rule, "–"
 	if v.seeds > 0 {
 		n = fmt.Sprint(v.seeds)
-	} else if len(v.mutant.Tests) == 0 {
+	} else if len(v.mutant.Tests) == 0 && v.rule == "" {
 		n = fmt.Sprintf("> %d", v.limit)
 	}
 	tests := fmt.Sprintf("%d, such as %s", len(v.tests), strings.Join(v.tests[:min(2, len(v.tests))], ", "))
@@ -215,7 +215,7 @@ func simulate(
 		fmt.Sprintf("-seeds=%d", limit), fmt.Sprintf("-seconds=%g", *seconds))
 	output, err := cmd.CombinedOutput()
 	if bounded.Err() != nil && ctx.Err() == nil {
-		return 0, "", nil // it did not notice in time: some mutants make a storm of messages
+		return 0, "timed out", nil // some mutants make a storm of messages
 	}
 	if err != nil {
 		return 0, "", fmt.Errorf("simulate: %w\n%s", err, output)
