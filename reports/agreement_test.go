@@ -144,7 +144,7 @@ var (
 	durationPhrases = map[string]string{
 		"p50": "p50", "p99": "p99", "within #": "limit", "for #": "confirm", "burst of #": "hold", "outage": "outage",
 		"longest outage in": "longest", "same measurement": "control", "peak latency": "peak", "rtt #": "round trip",
-		"recovery time": "recovery", "back to normal": "recovery", "with a #": "round trip",
+		"recovery time": "recovery", "with a #": "round trip",
 	}
 )
 

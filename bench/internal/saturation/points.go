@@ -102,7 +102,7 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		return true, nil
 	}
 	r.burst = new(rateOf(o, r.rates.low))
-	r.Progress.Note("%s was held for %s; confirming for %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
+	r.Progress.Note("%s was held for %s; finding the rate that lasts %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
 	r.rates.beginConfirmation()
 	length := time.Duration(o.Confirm)
 	loaded := length // how long this cluster was under load; the first attempt always gets a new one

@@ -26,9 +26,7 @@ func effectTable(caption string) *table.Table {
 // ratio by more than this factor, the interval is shown as "very wide".
 const wideFactor = 100
 
-func (c change) addTo(t *table.Table) { c.addRows(t, c.rows(true)) }
-
-func (c change) addRows(t *table.Table, rows []row) {
+func (e *Effects) addRows(t *table.Table, c change, rows []row) {
 	for _, r := range rows {
 		interval := show.Missing()
 		switch {
@@ -42,7 +40,7 @@ func (c change) addRows(t *table.Table, rows []row) {
 		case r.High != nil:
 			interval = table.Of("≤ " + table.Significant(*r.High))
 		}
-		t.Add(table.Of(r.label), table.Of(metricLabel(c.key)), table.Of("×"+table.Significant(r.Ratio)), interval,
+		t.Add(table.Of(r.label), table.Of(e.metricLabel(c.key)), table.Of("×"+table.Significant(r.Ratio)), interval,
 			table.Of(c.outcome(r.Estimate)))
 	}
 }
@@ -72,20 +70,20 @@ func (e *Effects) Tables() []page.Block {
 		"metric", "best estimate", "equivalent within 10%", "inconclusive")
 	for _, key := range e.metrics {
 		for _, c := range e.expand(e.on(key)...) {
-			c.addTo(ranked)
+			e.addRows(ranked, c, c.rows(true))
 		}
 		if k := e.ranking(key); k.Affected {
 			arms := func(o stats.Outcome) table.Cell {
 				return table.Of(cmp.Or(strings.Join(e.labels(k.With(o)), "; "), "none"))
 			}
-			best.Add(table.Of(metricLabel(key)), table.Of(e.s.Calls.Of(k.Best)), arms(stats.Equivalent),
+			best.Add(table.Of(e.metricLabel(key)), table.Of(e.s.Calls.Of(k.Best)), arms(stats.Equivalent),
 				arms(stats.Inconclusive))
 		}
 	}
 	others := page.Table{Table: effectTable("Effects on the other metrics and load points, largest first.")}
 	for _, c := range e.expand(e.changes...) {
 		if !slices.Contains(e.metrics, c.key) {
-			c.addTo(others.Table)
+			e.addRows(others.Table, c, c.rows(true))
 		}
 	}
 	return append(e.pairedTable(), page.Table{Table: ranked}, page.Table{Table: best},
@@ -99,7 +97,7 @@ func (e *Effects) Plot() page.Block {
 	}
 	var panels []plot.RatioPanel
 	for i, key := range e.metrics[:min(len(e.metrics), show.ListMax)] {
-		panel := ratioPanel(key)
+		panel := e.ratioPanel(key)
 		for _, c := range e.expand(e.on(key)...) {
 			for _, r := range c.rows(i == 0) {
 				panel.Rows = append(panel.Rows, r.ratio())
@@ -115,11 +113,11 @@ func (e *Effects) Plot() page.Block {
 	}
 }
 
-func ratioPanel(key analysis.Key) plot.RatioPanel {
+func (e *Effects) ratioPanel(key analysis.Key) plot.RatioPanel {
 	if key.HigherIsBetter() {
-		return plot.RatioPanel{Title: metricLabel(key) + ", higher is better"}
+		return plot.RatioPanel{Title: e.metricLabel(key) + ", higher is better"}
 	}
-	return plot.RatioPanel{Title: metricLabel(key) + ", lower is better"}
+	return plot.RatioPanel{Title: e.metricLabel(key) + ", lower is better"}
 }
 
 func (r row) ratio() plot.RatioRow {
@@ -146,12 +144,12 @@ func (e *Effects) ByLoad(groups ...[]analysis.Key) page.Block {
 		for _, key := range keys {
 			for _, c := range e.between(key, main.Axis, main.From, main.To) {
 				if c.key.At != "" {
-					rows = append(rows, row{loadLabel(c.key), c.Estimate}.ratio())
+					rows = append(rows, row{e.loadLabel(c.key), c.Estimate}.ratio())
 				}
 			}
 		}
 		if len(rows) > 1 {
-			panels = append(panels, plot.RatioPanel{Title: ratioPanel(analysis.Key{Name: keys[0].Name}).Title, Rows: rows})
+			panels = append(panels, plot.RatioPanel{Title: e.ratioPanel(analysis.Key{Name: keys[0].Name}).Title, Rows: rows})
 		}
 	}
 	return page.Figure{
@@ -208,7 +206,7 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 		if i < 0 {
 			continue
 		}
-		title := metricLabel(key)
+		title := e.metricLabel(key)
 		for _, axis := range others {
 			title += " " + with(axis, level(a.Name, axis))
 		}

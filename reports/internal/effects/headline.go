@@ -49,7 +49,7 @@ func (e *Effects) Headline() Headline {
 	for i, key := range e.metrics {
 		top := e.featured(key)
 		if top.Axis == "system" && top.detected() && len(e.arms) > 2 && i == 0 {
-			return Headline{Lead: e.sentence(e.bestClause(key, metricLabel(key)))}
+			return Headline{Lead: e.sentence(e.bestClause(key, e.metricLabel(key)))}
 		}
 		if i == 0 || top.detected() && len(clauses) < 2 {
 			clause := top.clause(metricName(key))

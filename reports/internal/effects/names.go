@@ -28,21 +28,23 @@ func metricName(key analysis.Key) string {
 }
 
 // metricLabel returns the name of a metric with its load level.
-func metricLabel(key analysis.Key) string {
+func (e *Effects) metricLabel(key analysis.Key) string {
 	name := strings.TrimPrefix(metricName(key), "the ")
 	if !strings.Contains(key.At, "=") {
 		return name
 	}
-	return name + " (" + loadLabel(key) + ")"
+	return name + " (" + e.loadLabel(key) + ")"
 }
 
 // loadLabel names a load level, such as "64 clients, 1 KiB".
-func loadLabel(key analysis.Key) string {
+func (e *Effects) loadLabel(key analysis.Key) string {
 	names, parts := analysis.Axes(key.At)
 	for i, name := range names {
 		switch n, _ := strconv.Atoi(strings.TrimSuffix(parts[i], "B")); name {
 		case "proposers":
-			parts[i] = show.Plural(n, "client")
+			if parts[i] = show.Plural(n, "client"); e.s.Setting("closed.saturate") == "true" {
+				parts[i] = "up to " + parts[i]
+			}
 		case "payload":
 			parts[i] = show.Size(n)
 		case "batch":

@@ -45,7 +45,7 @@ func (e *Effects) pairedPlot() page.Block {
 	var panels []plot.RatioPanel
 	keys := e.pairedKeys()
 	for _, key := range keys[:min(len(keys), show.ListMax)] {
-		panel, rows := ratioPanel(key), e.pairedRows(key)
+		panel, rows := e.ratioPanel(key), e.pairedRows(key)
 		for _, r := range rows[:min(len(rows), pairedRowsMax)] {
 			panel.Rows = append(panel.Rows, r.ratio())
 		}
@@ -62,7 +62,7 @@ func (e *Effects) pairedPlot() page.Block {
 func (e *Effects) pairedTable() []page.Block {
 	t := effectTable("The pairs that were measured until they were decided or the budget was spent.")
 	for _, key := range e.pairedKeys() {
-		change{key: key}.addRows(t, e.pairedRows(key))
+		e.addRows(t, change{key: key}, e.pairedRows(key))
 	}
 	if len(t.Rows) == 0 {
 		return nil

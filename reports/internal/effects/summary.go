@@ -27,7 +27,7 @@ func (e *Effects) Summary() string {
 				break
 			}
 			if text := e.answer(key, arms); text != "" {
-				lines = append(lines, "  "+metricLabel(key)+e.scope(arms)+": "+text)
+				lines = append(lines, "  "+e.metricLabel(key)+e.scope(arms)+": "+text)
 			}
 		}
 	}

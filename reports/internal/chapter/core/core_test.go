@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -25,6 +26,14 @@ func TestClosedGolden(t *testing.T) {
 		reporttest.Read(t, dir, "report", "figures", "closed-throughput.svg"))
 	html := reporttest.Read(t, rendered.Page)
 	t.Run("needs nothing from elsewhere", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
+}
+
+func TestSaturatedLoopShowsTheClientsThatRan(t *testing.T) {
+	m := reporttest.Matrix{Axes: []string{"batching=off,on"}, Runs: 3, Edit: func(a *result.Arm) {
+		a.Config["closed"], a.Closed[0].Active = map[string]any{"saturate": true}, 9
+	}}
+	text := reporttest.Read(t, reporttest.Render(t, reporttest.Write(t, m.Write)).Markdown)
+	reporttest.Contains(t, text, " 9 |", "! 32 |", "throughput (up to 32 clients", "!(32 clients")
 }
 
 // A setting that is off by default is said wherever it decides how long clients waited; the default stands first.

@@ -1,6 +1,7 @@
 package core
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -60,7 +61,7 @@ func (l *loops) fullTable(points []point) *table.Table {
 				}
 				tail := show.Us(p.P99Us, int(p.N), .99)
 				tail.Text += show.Spread(runs)
-				a.Row(t, show.Count(p.Proposers), table.PerSecond(p.PerS), table.Time(p.P50Us), tail,
+				a.Row(t, show.Count(cmp.Or(p.Active, p.Proposers)), table.PerSecond(p.PerS), table.Time(p.P50Us), tail,
 					table.Time(p.CPUUsPerOp), table.Of(table.Significant(p.AllocsPerOp)))
 			}
 		}

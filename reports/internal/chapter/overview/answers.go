@@ -208,7 +208,7 @@ func (p Part) recovery(d *page.Document, search Part) {
 		}
 	}
 	d.Title = rate + ", " + cmp.Or(slowest.Failure(), "the median outage is "+p.outages().Range()+
-		", and latency is back to normal after "+show.Time(slowest.Us)+map[bool]string{true: " or less"}[len(transports) > 1])
+		", and the median recovery time is "+show.Time(slowest.Us)+map[bool]string{true: " or less"}[len(transports) > 1])
 	d.First = p.brief(page.Table{Table: t})
 	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { // already in the title
 		return c == show.Titled(slowest.Failure())+"."

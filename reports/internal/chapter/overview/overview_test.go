@@ -33,7 +33,7 @@ func TestThreeAnswersSurvivePublishing(t *testing.T) {
 	html := reporttest.Read(t, r.Page)
 	reporttest.Contains(t, r.Headline, "How fast is it?\n  The cluster sustains", "Through the client port", "!at least",
 		"With a 10 ms round trip, Raft commits", "with pipelining",
-		"not through the client port", "the median outage is", "latency is back to normal", "peak backlog",
+		"not through the client port", "the median outage is", "median recovery time", "peak backlog",
 		"peak latency", "unknown outcomes", "!INVALID")
 	reporttest.Contains(t, html, "4 of 4", `"fig-saturation"`, `"fig-rates"`, `"fig-overlay-leader-kill"`)
 	reporttest.Contains(t, reporttest.Read(t, r.Markdown), "## What does a leader failure cost?", "figures/rates.svg")
@@ -69,7 +69,7 @@ func TestLowerBoundAndNoRecoveryAreResults(t *testing.T) {
 		},
 	}.Write))
 	reporttest.Contains(t, r.Headline, "sustains at least", "that knee is a lower bound",
-		"ops/s, the cluster did not recover in 3 of 3 trials", "!back to normal", "!Inf")
+		"ops/s, the cluster did not recover in 3 of 3 trials", "!median recovery time", "!Inf")
 	if r.Stamp != "" {
 		t.Errorf("got the stamp %s", r.Stamp)
 	}
