@@ -199,7 +199,7 @@ sim: build ## simulate SEEDS=1000 clusters for one virtual minute each; a failur
 soak: build ## simulate for HOURS=8 with new seeds
 	$(BIN) sim --from $$(date +%s)000 --seeds 1000000000 --for $(HOURS)h --out results/soak $(ARGS)
 
-mutants: ## run mutation tests of the Raft rules (20 minutes); select with MUTANTS=M06,M17
+mutants: ## run mutation tests of the Raft rules (about 30 minutes); select with MUTANTS=M06,M17
 	@mkdir -p results
 	$(GO) test -v -count=1 -tags mutants -run '^TestMutants$$' -timeout 2h ./raft/sim/mutants \
 		-mutants '$(MUTANTS)' -out $(CURDIR)/results/mutants.md

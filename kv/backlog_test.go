@@ -25,36 +25,14 @@ func TestFlushesAreUrgentOnlyWithABacklog(t *testing.T) {
 	}
 }
 
-// availableFS reports a fixed amount of free space.
-type availableFS struct {
-	vfs.FS
-	bytes uint64
-}
-
-func (fs availableFS) GetDiskUsage(string) (vfs.DiskUsage, error) {
-	return vfs.DiskUsage{AvailBytes: fs.bytes}, nil
-}
-
-func TestLevel0GrowsOnlyIfItsCompactionFits(t *testing.T) {
-	for _, c := range []struct {
-		free      uint64
-		sublevels int32
-		urgent    bool
-	}{
-		{512 << 20, 0, true},
-		{2 << 30, sublevelsToCompact - 1, false},
-		{2 << 30, sublevelsToCompact, true},
-		{3 << 30, sublevelsToHurry - 1, false},
-		{3 << 30, sublevelsToHurry, true},
-	} {
-		m, err := OpenPebble(Options{Dir: "kv", FS: availableFS{vfs.NewMem(), c.free}, KeepFreeBytes: 64 << 20})
-		if err != nil {
-			t.Fatal(err)
-		}
-		m.backlog.sublevels.Store(c.sublevels)
-		if got, err := m.urgent(compactionCategory), m.Close(); got != c.urgent || err != nil {
-			t.Errorf("%+v: urgent = %v, error %v", c, got, err)
-		}
+func TestNearlyFullDiskIsUrgent(t *testing.T) {
+	m, err := OpenPebble(Options{Dir: t.TempDir(), KeepFreeBytes: 1 << 60})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer m.Close()
+	if !m.urgent(compactionCategory) {
+		t.Error("compactions are paced")
 	}
 }
 

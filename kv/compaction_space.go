@@ -47,9 +47,9 @@ func (fs *compactionSpaceFS) Create(name string, category vfs.DiskWriteCategory)
 }
 
 // fits reports whether size more bytes may be written. It returns true if the free space cannot be determined.
-func (fs *compactionSpaceFS) fits(size uint64) bool {
+func (fs *compactionSpaceFS) fits(size int) bool {
 	usage, err := fs.disk.GetDiskUsage(fs.dir)
-	return err != nil || usage.AvailBytes >= fs.keep+size
+	return err != nil || usage.AvailBytes >= fs.keep+uint64(size)
 }
 
 // compactionOutput is a table that a compaction writes.
@@ -63,9 +63,9 @@ type compactionOutput struct {
 func (f *compactionOutput) Write(p []byte) (int, error) {
 	if len(p) > f.allowed {
 		size := max(len(p), spaceCheckBytes)
-		if !f.fs.fits(uint64(size)) {
+		if !f.fs.fits(size) {
 			time.Sleep(spaceWait)
-			if !f.fs.fits(uint64(size)) {
+			if !f.fs.fits(size) {
 				if aborted := f.fs.aborted.Load(); aborted != nil {
 					(*aborted)()
 				}
