@@ -45,7 +45,7 @@ func (l *loops) baselineTable() *table.Table {
 			if len(l.ratios(a, at, throughput)) == 0 {
 				continue
 			}
-			cells := []table.Cell{table.Of(at.String())}
+			cells := []table.Cell{table.Of(l.name(at))}
 			for _, of := range []quantity{
 				throughput, p50, p99, func(p result.ClosedPoint) float64 { return p.CPUUsPerOp },
 				func(p result.ClosedPoint) float64 { return p.AllocsPerOp },

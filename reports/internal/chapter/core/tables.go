@@ -47,10 +47,10 @@ func (l *loops) fullTable(points []point) *table.Table {
 		"median throughput.", 0, "clients", "throughput", "p50", "p99", "CPU per op", "allocations per op")
 	for _, a := range l.Arms {
 		for _, p := range a.Closed {
-			switch {
+			switch clients := show.Count(cmp.Or(p.Active, p.Proposers)); {
 			case !slices.Contains(points, pointOf(p)):
 			case p.N == 0:
-				a.Row(t, show.Count(p.Proposers), table.Cell{Text: p.Why, Tone: table.Bad}, show.Missing(), show.Missing(),
+				a.Row(t, clients, table.Cell{Text: p.Why, Tone: table.Bad}, show.Missing(), show.Missing(),
 					show.Missing(), show.Missing())
 			default:
 				var runs []float64
@@ -61,7 +61,7 @@ func (l *loops) fullTable(points []point) *table.Table {
 				}
 				tail := show.Us(p.P99Us, int(p.N), .99)
 				tail.Text += show.Spread(runs)
-				a.Row(t, show.Count(cmp.Or(p.Active, p.Proposers)), table.PerSecond(p.PerS), table.Time(p.P50Us), tail,
+				a.Row(t, clients, table.PerSecond(p.PerS), table.Time(p.P50Us), tail,
 					table.Time(p.CPUUsPerOp), table.Of(table.Significant(p.AllocsPerOp)))
 			}
 		}
