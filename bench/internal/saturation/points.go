@@ -25,9 +25,10 @@ import (
 // invalid attempts are repeated.
 const shareAttemptsMax = 2
 
-// teardownMax is the pause after a cluster is replaced. About 2 s after a large cluster exits, a virtual machine can
-// stall for over 100 ms, which would fail the next attempt. That is when Linux returns freed pages to the hypervisor.
-const teardownMax = 3 * time.Second
+// teardownMax is the pause after a cluster is replaced. For a few seconds after a large cluster exits, Linux returns
+// freed pages to the hypervisor, in passes 2 s apart. A virtual machine can then stall for over 100 ms, which would
+// fail the next attempt.
+const teardownMax = 7 * time.Second
 
 // heldPoint is one attempt to sustain one rate, with its own open loop.
 type heldPoint struct {
@@ -138,7 +139,7 @@ func (r *search) renew(ctx context.Context, length time.Duration) error {
 	if err := r.Renew(ctx); err != nil {
 		return err
 	}
-	return await.Pause(ctx, min(teardownMax, length/10))
+	return await.Pause(ctx, min(teardownMax, length/4))
 }
 
 // rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That
