@@ -1,7 +1,6 @@
 package kv
 
 import (
-	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -66,27 +65,11 @@ func (m *Pebble) CheckStaged(receipt []byte) error {
 		return err
 	}
 	for _, path := range tables {
-		if err := m.checkTable(path); err != nil {
+		if err := readTable(m.options, path, (*sstable.Reader).ValidateBlockChecksums); err != nil {
 			return fmt.Errorf("check %s: %w: %w", path, err, storage.ErrCorrupt)
 		}
 	}
 	return nil
-}
-
-func (m *Pebble) checkTable(path string) error {
-	file, err := m.options.FS.Open(path)
-	if err != nil {
-		return err
-	}
-	readable, err := sstable.NewSimpleReadable(file)
-	if err != nil {
-		return errors.Join(err, file.Close())
-	}
-	table, err := sstable.NewReader(context.Background(), readable, m.options.MakeReaderOptions())
-	if err != nil {
-		return errors.Join(err, readable.Close())
-	}
-	return errors.Join(table.ValidateBlockChecksums(), table.Close())
 }
 
 // Unstage implements snapshot.Stager.

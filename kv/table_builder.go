@@ -71,6 +71,7 @@ func (b *tableBuilder) begin(index raft.Index) error {
 	if err := b.fs.MkdirAll(b.dir, 0o755); err != nil {
 		return err
 	}
+	b.options.BlockPropertyCollectors = []func() sstable.BlockPropertyCollector{indexStamp(index).collector}
 	return b.add(pebble.InternalKeyKindSet, appliedKey(), binary.LittleEndian.AppendUint64(nil, uint64(index)))
 }
 

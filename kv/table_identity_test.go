@@ -1,0 +1,72 @@
+package kv
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/raftmark/raftmark/storage"
+)
+
+// TestSwappedTablesAreRefused swaps each pair of tables that have the same size, which Pebble does not detect. The
+// flushes overwrite one key with values of one length, so some pairs also have the same bounds.
+func TestSwappedTablesAreRefused(t *testing.T) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	disk := vfs.NewCrashableMem()
+	m, err := OpenPebble(Options{Dir: "/kv", FS: disk})
+	must(err)
+	for i, key := range []string{"a", "a", "b"} {
+		mustApply(t, m, AppendSet(nil, []byte(key), fmt.Appendf(nil, "a longer value than an index: %d", i), 0))
+		must(m.flush())
+	}
+	must(m.Close())
+	list := func(fs vfs.FS) []string {
+		names, err := fs.List("/kv")
+		must(err)
+		return slices.Sorted(slices.Values(names))
+	}
+	tables := slices.DeleteFunc(list(disk), func(name string) bool { return !strings.HasSuffix(name, ".sst") })
+	size := func(name string) int64 {
+		file, err := disk.Open("/kv/" + name)
+		must(err)
+		n, err := io.Copy(io.Discard, file)
+		must(errors.Join(err, file.Close()))
+		return n
+	}
+	pairs := 0
+	for i, a := range tables {
+		for _, b := range tables[i+1:] {
+			if size(a) != size(b) {
+				continue
+			}
+			pairs++
+			fs := disk.CrashClone(vfs.CrashCloneCfg{})
+			must(errors.Join(fs.Rename("/kv/"+a, "/x"), fs.Rename("/kv/"+b, "/kv/"+a), fs.Rename("/x", "/kv/"+b)))
+			before := list(fs)
+			m, err := OpenPebble(Options{Dir: "/kv", FS: fs})
+			if err == nil {
+				must(m.Close())
+			}
+			if !errors.Is(err, storage.ErrCorrupt) {
+				t.Errorf("swap %s and %s: got %v, want ErrCorrupt", a, b, err)
+			} else if after := list(fs); !slices.Equal(slices.DeleteFunc(after, isLock), slices.DeleteFunc(before, isLock)) {
+				t.Errorf("swap %s and %s: files %q, want %q", a, b, after, before)
+			}
+		}
+	}
+	if pairs != 6 {
+		t.Errorf("%d pairs among %q, want 3 of applied indexes and 3 of values", pairs, tables)
+	}
+}
+
+func isLock(name string) bool { return name == "LOCK" }
