@@ -64,7 +64,8 @@ func checkIdentities(dir string, opts *pebble.Options) (err error) {
 			if err != nil || index == 0 {
 				return err
 			}
-			if index < newest {
+			// The table with the applied index is the first one of its flush.
+			if index < newest || index == newest && bytes.Equal(table.Smallest.UserKey, appliedKey()) {
 				return fmt.Errorf("%w: it has the state at index %d, but the older table %s has index %d",
 					storage.ErrCorrupt, index, newestPath, newest)
 			}
@@ -93,14 +94,20 @@ func identify(r *sstable.Reader, listed *pebble.SSTableInfo) (index raft.Index, 
 	if err := iter.Error(); err != nil {
 		return 0, err
 	}
+	if first == nil {
+		return 0, fmt.Errorf("%w: it has no keys", storage.ErrCorrupt)
+	}
 	property, stamped := r.UserProperties[indexProperty]
 	// The manifest gives all keys of an ingested table one sequence number, which is not 0. In the file it is 0.
-	ingested := listed.LargestSeqNum != 0 && listed.LargestSeqNum == listed.SmallestSeqNum
-	if first == nil || !bytes.Equal(first.K.UserKey, listed.Smallest.UserKey) || stamped && !ingested ||
-		first.SeqNum() != listed.Smallest.SeqNum() && (first.SeqNum() != 0 || !ingested) {
-		return 0, fmt.Errorf("%w: its first key or sequence number differs from the manifest", storage.ErrCorrupt)
-	}
-	if !stamped {
+	maybeIngested := listed.LargestSeqNum != 0 && listed.LargestSeqNum == listed.SmallestSeqNum
+	sameSeqNum := first.SeqNum() == listed.Smallest.SeqNum() || maybeIngested && first.SeqNum() == 0
+	switch {
+	case !sameSeqNum || !bytes.Equal(first.K.UserKey, listed.Smallest.UserKey):
+		return 0, fmt.Errorf("%w: its first key is %.80q, but the manifest has %.80q", storage.ErrCorrupt, first.K,
+			listed.Smallest)
+	case stamped && !maybeIngested:
+		return 0, fmt.Errorf("%w: it was ingested, but the manifest lists the output of a compaction", storage.ErrCorrupt)
+	case !stamped:
 		return 0, nil
 	}
 	lower, _ := binary.Uvarint([]byte(property[min(1, len(property)):])) // after the collector's number

@@ -13,9 +13,10 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestSwappedTablesAreRefused swaps each pair of tables that have the same size, which Pebble does not detect. The
-// flushes overwrite one key with values of one length, so some pairs also have the same bounds.
-func TestSwappedTablesAreRefused(t *testing.T) {
+// TestMisplacedTablesAreRefused swaps each pair of tables that have the same size, which Pebble does not detect. The
+// flushes overwrite one key with values of one length, so some pairs also have the same bounds. It also copies the
+// older table of each pair over the newer one.
+func TestMisplacedTablesAreRefused(t *testing.T) {
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -33,7 +34,7 @@ func TestSwappedTablesAreRefused(t *testing.T) {
 	list := func(fs vfs.FS) []string {
 		names, err := fs.List("/kv")
 		must(err)
-		return slices.Sorted(slices.Values(names))
+		return slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool { return name == "LOCK" })
 	}
 	tables := slices.DeleteFunc(list(disk), func(name string) bool { return !strings.HasSuffix(name, ".sst") })
 	size := func(name string) int64 {
@@ -42,6 +43,16 @@ func TestSwappedTablesAreRefused(t *testing.T) {
 		n, err := io.Copy(io.Discard, file)
 		must(errors.Join(err, file.Close()))
 		return n
+	}
+	refused := func(name string, fs vfs.FS) {
+		before := list(fs)
+		m, err := OpenPebble(Options{Dir: "/kv", FS: fs})
+		if err == nil {
+			must(m.Close())
+		}
+		if after := list(fs); !errors.Is(err, storage.ErrCorrupt) || !slices.Equal(after, before) {
+			t.Errorf("%s: got %v and the files %q, want ErrCorrupt and %q", name, err, after, before)
+		}
 	}
 	pairs := 0
 	for i, a := range tables {
@@ -52,21 +63,13 @@ func TestSwappedTablesAreRefused(t *testing.T) {
 			pairs++
 			fs := disk.CrashClone(vfs.CrashCloneCfg{})
 			must(errors.Join(fs.Rename("/kv/"+a, "/x"), fs.Rename("/kv/"+b, "/kv/"+a), fs.Rename("/x", "/kv/"+b)))
-			before := list(fs)
-			m, err := OpenPebble(Options{Dir: "/kv", FS: fs})
-			if err == nil {
-				must(m.Close())
-			}
-			if !errors.Is(err, storage.ErrCorrupt) {
-				t.Errorf("swap %s and %s: got %v, want ErrCorrupt", a, b, err)
-			} else if after := list(fs); !slices.Equal(slices.DeleteFunc(after, isLock), slices.DeleteFunc(before, isLock)) {
-				t.Errorf("swap %s and %s: files %q, want %q", a, b, after, before)
-			}
+			refused("swap "+a+" and "+b, fs)
+			fs = disk.CrashClone(vfs.CrashCloneCfg{})
+			must(vfs.Copy(fs, "/kv/"+a, "/kv/"+b))
+			refused("copy "+a+" over "+b, fs)
 		}
 	}
 	if pairs != 6 {
 		t.Errorf("%d pairs among %q, want 3 of applied indexes and 3 of values", pairs, tables)
 	}
 }
-
-func isLock(name string) bool { return name == "LOCK" }
