@@ -76,7 +76,12 @@ func checkIdentities(dir string, opts *pebble.Options) (err error) {
 			return fmt.Errorf("table %s: %w", path, err)
 		}
 	}
-	return nil
+	applied, err := readApplied(db)
+	if err == nil && applied != 0 && applied < newest { // CheckApplied covers a store whose keys are invisible
+		return fmt.Errorf("%w: table %s has the state at index %d, but the applied index is %d", storage.ErrCorrupt,
+			newestPath, newest, applied)
+	}
+	return err
 }
 
 // identify compares the first key of a table with the manifest, and returns the table's applied index. The index is 0

@@ -69,6 +69,15 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 			refused("copy "+a+" over "+b, fs)
 		}
 	}
+	other := vfs.NewMem() // a replica that flushed at another index
+	m, err = OpenPebble(Options{Dir: "/kv", FS: other})
+	must(err)
+	for range 2 {
+		mustApply(t, m, AppendIncr(nil, []byte("n")))
+	}
+	must(m.Close())
+	must(vfs.CopyAcrossFS(disk, "/kv/"+tables[0], other, "/kv/"+tables[0]))
+	refused("applied index of another node", other)
 	if pairs != 6 {
 		t.Errorf("%d pairs among %q, want 3 of applied indexes and 3 of values", pairs, tables)
 	}

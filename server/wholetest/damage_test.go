@@ -60,9 +60,8 @@ func damages(all files) []damage {
 			// Note: another node's whole write-ahead log, or segment, is not noticed when that node has written more.
 			whole := kindOf(name) == "log/write-ahead log" || kindOf(name) == "log/segment"
 			if data, ok := all[other]; ok && !bytes.Equal(data, all[name]) && !whole {
-				list = append(list, damage{kindOf(name), "swap", name + " and " + other, func(f files) {
-					f[name], f[other] = f[other], f[name]
-				}})
+				// The other node keeps its file, because only the victim is damaged.
+				list = append(list, damage{kindOf(name), "swap", name + " for " + other, func(f files) { f[name] = f[other] }})
 			}
 		}
 	}
