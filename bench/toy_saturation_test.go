@@ -54,7 +54,7 @@ func TestToySaturation(t *testing.T) {
 	}
 }
 
-// TestToyConfirmation confirms a knee on a new cluster, and checks the safety of both clusters.
+// TestToyConfirmation confirms a knee, and checks the safety of all attempts.
 func TestToyConfirmation(t *testing.T) {
 	t.Parallel()
 	s := toy(t)

@@ -15,13 +15,13 @@ const SaturationFile = "saturation.csv"
 const (
 	OutcomeHeld    = "held"    // the rate was sustained within the SLO, and the generator was on time
 	OutcomeMissed  = "missed"  // the system exceeded the SLO or did not sustain the rate
-	OutcomeInvalid = "invalid" // the generator was late, so the attempt does not describe the system
+	OutcomeInvalid = "invalid" // the generator was late or the host was disturbed; says nothing about the system
 )
 
 // The reasons why a search stopped.
 const (
 	BoundSystem    = "system"    // the system did not sustain the next rate
-	BoundGenerator = "generator" // the generator was late at the next rate, so the knee is a lower bound
+	BoundGenerator = "generator" // the attempt at the next rate was invalid, so the knee is a lower bound
 	BoundRange     = "range"     // the highest rate was sustained, so the knee is a lower bound
 )
 
@@ -44,7 +44,7 @@ type Saturation struct {
 	// the knee less closely.
 	Step float64 `json:"step"`
 	Knee Median  `json:"knee_per_s"` // median over the runs that found a knee
-	// LowerBound is set if, in any run, the load generator or the range of rates limited the search, not the system.
+	// LowerBound is set if, in any run, the load generator, the host or the range of rates limited the search.
 	LowerBound bool               `json:"knee_is_lower_bound"`
 	Runs       []SaturationRun    `json:"runs"`
 	Points     []SaturationPoint  `json:"points"`

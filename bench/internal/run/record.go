@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -233,15 +232,6 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		}
 		r.Host, r.Repeatable, r.product, r.profile = c.Host, c.Again > 0, arm.Product, c.Profile
 		r.duet, r.steadyOnly = arm.Duet, arm.SteadyOnly
-		if arm.Scenario.Placement == scenario.PlacementProcess {
-			r.renew = func(ctx context.Context) (System, error) {
-				fresh, err := os.MkdirTemp(dir, "cluster")
-				if err != nil {
-					return nil, err
-				}
-				return startProcesses(ctx, c.Experiment, fresh, arm.Scenario, r.Seed)
-			}
-		}
 		p := c.procedure(r)
 		err := r.execute(ctx, func(ctx context.Context) (System, error) {
 			if c.Service != nil {

@@ -38,9 +38,6 @@ func (r *Run) checkSafety(ctx context.Context) error {
 	}
 	var faults []error
 	for _, l := range r.loads {
-		if l.history != nil {
-			continue // already checked on an earlier cluster
-		}
 		if err := r.checkLoad(ctx, l); err != nil {
 			faults = append(faults, err) // the remaining reads would fail too
 			break

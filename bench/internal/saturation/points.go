@@ -25,11 +25,6 @@ import (
 // invalid attempts are repeated.
 const shareAttemptsMax = 2
 
-// teardownMax is the pause after a cluster is replaced. For a few seconds after a large cluster exits, Linux returns
-// freed pages to the hypervisor, in passes 2 s apart. A virtual machine can then stall for over 100 ms, which would
-// fail the next attempt.
-const teardownMax = 7 * time.Second
-
 // heldPoint is one attempt to sustain one rate, with its own open loop.
 type heldPoint struct {
 	phase    string  // result.SaturationSearch or SaturationShare
@@ -97,6 +92,9 @@ func (r *search) saturate(ctx context.Context) error {
 
 // confirm moves the knee to the highest rate that the cluster sustains for the duration saturation.confirm. An invalid
 // attempt is repeated once.
+//
+// Note: all attempts use the cluster of the short search. An empty cluster is faster until its cache is full, so it
+// would overstate the rate. Deleting the previous cluster can also stall a virtual machine for seconds.
 func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	o := r.Scenario.Saturation
 	if o.Confirm == 0 || r.rates.low < 0 {
@@ -105,25 +103,18 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	r.burst = new(rateOf(o, r.rates.low))
 	r.Progress.Note("%s was held for %s; finding the rate that lasts %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
 	r.rates.beginConfirmation()
-	length := time.Duration(o.Confirm)
-	loaded := length // how long this cluster was under load; the first attempt always gets a new one
 	for attempt := 1; !r.confirmed && r.rates.low >= 0; attempt++ {
 		p := &heldPoint{
 			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
 			confirm: true,
 		}
-		if loaded > length/3 { // the data of earlier attempts would lower the result
-			loaded, err = 0, r.renew(ctx, length)
-		} else {
-			err = r.rest(ctx)
-		}
-		if err != nil {
+		if err := r.rest(ctx); err != nil {
 			return false, err
 		}
 		if settled, err := r.attempt(ctx, p, o.Confirm); err != nil || !settled {
 			return false, err
 		}
-		if loaded += p.to - p.from; p.outcome == result.OutcomeHeld {
+		if p.outcome == result.OutcomeHeld {
 			*r.burst = max(*r.burst, p.rate)
 		}
 		if p.outcome != result.OutcomeInvalid || attempt > 1 {
@@ -132,14 +123,6 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		}
 	}
 	return true, nil
-}
-
-// renew replaces the cluster before an attempt of the given length.
-func (r *search) renew(ctx context.Context, length time.Duration) error {
-	if err := r.Renew(ctx); err != nil {
-		return err
-	}
-	return await.Pause(ctx, min(teardownMax, length/4))
 }
 
 // rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That
@@ -163,7 +146,7 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	short := p.stats.DurationS < 0.9*time.Duration(length).Seconds()
 	if short && p.confirm && p.outcome == result.OutcomeHeld {
 		// The attempt was stopped early for missing the SLO, but later host samples revealed interference.
-		p.outcome, p.why = result.OutcomeInvalid, r.Host.Between(p.from, p.to).Disturbances()
+		p.outcome, p.why = result.OutcomeInvalid, p.interference(r.Host.Between(p.from, p.to))
 	}
 	line := fmt.Sprintf("%s %s over %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
 		experiment.Summary(p.stats))
@@ -244,7 +227,7 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	host = slices.DeleteFunc(slices.Clone(host), func(s hostwatch.Sample) bool {
 		return within(spans, s.From+s.Length()/2)
 	})
-	r.kind.Measured, p.disturbed = append(r.kind.Measured, host...), host.Disturbances()
+	r.kind.Measured, p.disturbed = append(r.kind.Measured, host...), p.interference(host)
 	if replaced := hostwatch.Total(spans).Seconds(); replaced > 0 {
 		r.Findings = append(r.Findings, result.NewFinding(finding.MeasuredAgain, 0, finding.Values{
 			"replaced_s": replaced, finding.Detail: fmt.Sprintf(
@@ -258,6 +241,14 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 			r.Unchecked(1)
 		}
 	}
+}
+
+// interference returns the evidence that the host may have caused a miss.
+func (p *heldPoint) interference(host hostwatch.Window) []result.Finding {
+	if p.phase == result.SaturationShare {
+		return host.Disturbances()
+	}
+	return host.CapacityLosses()
 }
 
 // judge sets the outcome of the attempt. Send lag only increases response times, so an attempt that met the SLO still

@@ -79,12 +79,9 @@ func (s *rateSearch) learn(outcome string) {
 	s.attempts = nil
 }
 
-// beginConfirmation starts the search with long attempts (confirmations) at the lowest rate that short attempts missed.
-// One stall can fail a short attempt, so only a confirmation may bound the knee. Starting high is quicker, because a
-// miss ends early.
-func (s *rateSearch) beginConfirmation() {
-	s.low, s.high, s.bound = min(s.high, s.top), s.top+1, result.BoundRange
-}
+// beginConfirmation starts the search with long attempts (confirmations) at the highest rate that a short attempt
+// sustained. One stall can fail a short attempt, so only a confirmation may bound the knee.
+func (s *rateSearch) beginConfirmation() { s.high, s.bound = s.top+1, result.BoundRange }
 
 // confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed.
 //

@@ -21,7 +21,7 @@ type window struct {
 	// slowMax is 1% of the planned operations. The attempt fails if more operations than this exceed the SLO.
 	slowMax int
 	// slowEnd is set if the most recent half window had more than slowMax/2 slow operations, excluding its worst stall.
-	// The attempt then fails, because the fast start of an empty cluster must not compensate for a later slowdown.
+	// The attempt then fails, because a fast start must not compensate for a later slowdown.
 	slowEnd bool
 
 	mu   sync.Mutex

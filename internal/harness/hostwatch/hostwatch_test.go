@@ -54,6 +54,19 @@ func TestHeavyStealIsADisturbance(t *testing.T) {
 	}
 }
 
+func TestModerateStealLowersCapacityUnlessItIsThrottling(t *testing.T) {
+	for _, c := range []struct {
+		steal  float64
+		paused time.Duration // per second
+		want   bool
+	}{{0.05, 0, false}, {0.15, 0, true}, {0.15, 90 * ms, false}, {0.3, 0, true}} {
+		w := Window{{Span: Span{0, time.Second}, Steal: c.steal, Pauses: []Span{{0, c.paused}}}}
+		if got := w.CapacityLosses(); (len(got) == 1 && got[0].Code == finding.CPUSteal) != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
 func TestBurstOfStealIsAStallUnlessItIsThrottling(t *testing.T) {
 	w := Window{
 		{Span: Span{0, 200 * ms}, Steal: 0.1},

@@ -22,6 +22,8 @@ const (
 	longPause    = 100 * time.Millisecond
 	// Shorter pauses are reported if they make up at least the fraction pausedMin of the time.
 	pausedMin = 0.005
+	// Steal of at least the fraction withheldMin, outside pauses, lowers the maximum throughput materially.
+	withheldMin = 0.1
 )
 
 // Window is a sequence of samples in chronological order. It may have gaps.
@@ -81,13 +83,30 @@ func (w Window) Stopped() []Span { return append(w.pauses(), w.diskStalls()...) 
 // withheld the CPUs. Steal time during pauses does not count, because the load itself can cause throttling.
 func (w Window) Stalls() []Span {
 	long := slices.DeleteFunc(w.pauses(), func(p Span) bool { return p.Length() < longPause })
-	stolen := w.deprived(func(s Sample) float64 { return s.Steal - Total(s.Pauses).Seconds()/s.Length().Seconds() })
-	return slices.Concat(w.Busy(), stolen, long, w.diskStalls())
+	return slices.Concat(w.Busy(), w.deprived(Sample.withheld), long, w.diskStalls())
+}
+
+// withheld returns the steal outside pauses.
+func (s Sample) withheld() float64 {
+	return max(0, s.Steal-Total(s.Pauses).Seconds()/s.Length().Seconds())
 }
 
 // Disturbances returns the findings that justify repeating the measurement.
 func (w Window) Disturbances() []result.Finding {
-	return slices.Concat(w.busy(), w.stolen(), w.paused(math.Inf(1)), w.diskStalled())
+	return w.disturbances(w.steal() >= BusyMin)
+}
+
+// CapacityLosses is like Disturbances, but has a lower limit for steal. It is for searches of the maximum throughput.
+func (w Window) CapacityLosses() []result.Finding {
+	return w.disturbances(w.steal() >= BusyMin || w.mean(Sample.withheld) >= withheldMin)
+}
+
+func (w Window) disturbances(stolen bool) []result.Finding {
+	all := w.busy()
+	if stolen {
+		all = append(all, result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": 100 * w.steal()}))
+	}
+	return slices.Concat(all, w.paused(math.Inf(1)), w.diskStalled())
 }
 
 // Findings returns the warnings about the window.
@@ -119,16 +138,15 @@ func (w Window) busy() []result.Finding {
 	})}
 }
 
-// stolen returns a finding if the hypervisor withheld at least BusyMin of the CPUs, on average over the window.
-func (w Window) stolen() []result.Finding {
-	share, length := 0.0, w.Length().Seconds()
+func (w Window) steal() float64 { return w.mean(func(s Sample) float64 { return s.Steal }) }
+
+// mean returns the time-weighted mean of a property of the samples.
+func (w Window) mean(of func(Sample) float64) (mean float64) {
+	length := w.Length().Seconds()
 	for _, s := range w {
-		share += s.Steal * s.Length().Seconds() / length
+		mean += of(s) * s.Length().Seconds() / length
 	}
-	if share >= BusyMin {
-		return []result.Finding{result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": 100 * share})}
-	}
-	return nil
+	return mean
 }
 
 // paused returns a finding if any pause is long, or if the pauses make up at least the given fraction of the window.

@@ -109,6 +109,9 @@ func overloads(s *study.Study) (lines []string) {
 	return lines
 }
 
+// stealCaution is the CPU steal, in percent, from which the first screen mentions it.
+const stealCaution = 10
+
 // HostCautions returns one caution for each kind of interference from the host or the load generator. If several
 // results or arms have the same kind, the caution describes the worst case.
 func HostCautions(all ...*study.Study) (cautions []string) {
@@ -130,6 +133,10 @@ func HostCautions(all ...*study.Study) (cautions []string) {
 			text += ", on a " + show.Time(us("period_ms")) + " cycle"
 		}
 		cautions = append(cautions, text+". Latencies include these pauses.")
+	}
+	if _, percent := worst(finding.CPUSteal, "percent"); percent >= stealCaution {
+		cautions = append(cautions, fmt.Sprintf("The hypervisor took %.0f%% of the CPU time (steal), which lowers "+
+			"throughput and raises latency. Measure again later, or on dedicated CPUs.", percent))
 	}
 	if _, ms := worst(finding.DiskStalled, "max_ms"); ms > 0 {
 		cautions = append(cautions, "A disk of the host stalled for up to "+show.Time(1000*ms)+" during the measured time.")
@@ -366,7 +373,7 @@ func limits(s *study.Study) (items []string) {
 	for _, host := range h.All {
 		steal = max(steal, host.Environment.StealPercent)
 	}
-	if steal > 1 {
+	if steal > 1 && (steal < stealCaution || steal > e.StealPercent) { // HostCautions states heavy local steal
 		items = append(items, fmt.Sprintf("The hypervisor took up to %.1f%% of a host's CPU time during the run.", steal))
 	}
 	return append(items, "Confidence intervals cover the variation between the runs of this result, not between days or "+

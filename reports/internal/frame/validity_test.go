@@ -25,3 +25,13 @@ func TestIncompleteSafetyCheckIsNotAPass(t *testing.T) {
 		}
 	}
 }
+
+func TestHeavyStealIsACaution(t *testing.T) {
+	for percent, want := range map[float64]int{3: 0, 28: 1} {
+		r := &result.Result{}
+		r.Summary.Findings = []result.Finding{result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": percent})}
+		if got := HostCautions(study.New(r)); len(got) != want || want > 0 && !strings.Contains(got[0], "28%") {
+			t.Errorf("%v%% steal: got %q, want %d cautions", percent, got, want)
+		}
+	}
+}

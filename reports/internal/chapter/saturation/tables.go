@@ -11,7 +11,8 @@ import (
 
 func boundName(bound string) string {
 	return map[string]string{
-		result.BoundSystem: "the system", result.BoundGenerator: "the load generator", result.BoundRange: "the search range",
+		result.BoundSystem: "the system", result.BoundGenerator: "the load generator or the host",
+		result.BoundRange: "the search range",
 	}[bound]
 }
 
