@@ -25,6 +25,9 @@ import (
 // invalid attempts are repeated.
 const shareAttemptsMax = 2
 
+// excusedMax is the time that a run may spend on attempts that the host disturbed, and that the search ignores.
+const excusedMax = 15 * time.Second
+
 // heldPoint is one attempt to sustain one rate, with its own open loop.
 type heldPoint struct {
 	phase    string  // result.SaturationSearch or SaturationShare
@@ -56,6 +59,9 @@ func (r *search) saturate(ctx context.Context) error {
 		p := &heldPoint{phase: result.SaturationSearch, share: -1, rate: rateOf(o, number), number: number, attempt: attempt}
 		if settled, err := r.attempt(ctx, p, o.Hold); err != nil || !settled {
 			return err
+		}
+		if r.excuse(p) {
+			continue
 		}
 		r.rates.learn(p.outcome)
 		overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS ||
@@ -91,7 +97,7 @@ func (r *search) saturate(ctx context.Context) error {
 }
 
 // confirm moves the knee to the highest rate that the cluster sustains for the duration saturation.confirm. An invalid
-// attempt is repeated once.
+// attempt is repeated once, or for as long as it is excused.
 //
 // Note: all attempts use the cluster of the short search. An empty cluster is faster until its cache is full, so it
 // would overstate the rate. Deleting the previous cluster can also stall a virtual machine for seconds.
@@ -117,12 +123,23 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		if p.outcome == result.OutcomeHeld {
 			*r.burst = max(*r.burst, p.rate)
 		}
-		if p.outcome != result.OutcomeInvalid || attempt > 1 {
+		if p.outcome != result.OutcomeInvalid || !r.excuse(p) && attempt > 1 {
 			roomy := observe.OrAbsent(p.stats.ResponseUs.P99) < 0.45*float64(time.Duration(o.SLOP99).Microseconds())
 			r.confirmed, attempt = r.rates.confirm(p.outcome, roomy), 0
 		}
 	}
 	return true, nil
+}
+
+// excuse reports whether the search ignores a finished attempt, and repeats it. A few seconds of interference would
+// otherwise end the search, or lower the rate several times, because a disturbed attempt ends early.
+func (r *search) excuse(p *heldPoint) bool {
+	if !r.Repeatable || p.outcome != result.OutcomeInvalid || len(p.disturbed) == 0 || r.excused >= excusedMax {
+		return false
+	}
+	r.excused += time.Duration(r.Scenario.Saturation.Warmup) + p.to - p.from + scenario.SaturationPause
+	p.telemetry = nil
+	return true
 }
 
 // rest waits until the nodes have finished the flushes and compactions left over from an overloaded attempt. That
@@ -355,6 +372,7 @@ type search struct {
 	points    []*heldPoint
 	burst     *float64 // the highest rate that any attempt sustained; nil if there is no confirmation
 	confirmed bool
+	excused   time.Duration // see excuse
 	// knee is the highest sustained rate, and limit and above are the two lowest missed rates; see keepTelemetry.
 	knee, limit, above *heldPoint
 }

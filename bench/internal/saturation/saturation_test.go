@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/loadgen"
@@ -309,6 +310,25 @@ func TestMissOnADisturbedHostIsInvalid(t *testing.T) {
 		p.disturbed = reasons("host-busy")
 		if p.judge(10*ms, 0, nil); p.outcome != want {
 			t.Errorf("delay %v: got %s, want %s", delay, p.outcome, want)
+		}
+	}
+}
+
+func TestOnlyHostEvidenceExcusesAnAttemptAndOnlyForALimitedTime(t *testing.T) {
+	o := scenario.DefaultSaturation()
+	r := &search{Run: &run.Run{Scenario: scenario.Scenario{Saturation: &o}, Repeatable: true}}
+	disturbed := &heldPoint{outcome: result.OutcomeInvalid, disturbed: reasons("cpu-steal"), to: 5 * time.Second}
+	for _, p := range []*heldPoint{
+		{outcome: result.OutcomeMissed}, {outcome: result.OutcomeInvalid},
+		{outcome: result.OutcomeHeld, disturbed: disturbed.disturbed},
+	} {
+		if r.excuse(p) {
+			t.Errorf("%+v is excused", p)
+		}
+	}
+	for i, want := range []bool{true, true, true, false} {
+		if got := r.excuse(disturbed); got != want {
+			t.Errorf("disturbed attempt %d: got %v, want %v", i+1, got, want)
 		}
 	}
 }

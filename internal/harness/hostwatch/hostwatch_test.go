@@ -64,6 +64,9 @@ func TestModerateStealLowersCapacityUnlessItIsThrottling(t *testing.T) {
 		if got := w.CapacityLosses(); (len(got) == 1 && got[0].Code == finding.CPUSteal) != c.want {
 			t.Errorf("%+v: got %v", c, got)
 		}
+		if got := w.Interruptions(); (len(got) > 0 && got[0].Code == finding.CPUSteal) != c.want {
+			t.Errorf("%+v: got the warnings %v", c, got)
+		}
 	}
 }
 

@@ -93,28 +93,23 @@ func (s Sample) withheld() float64 {
 
 // Disturbances returns the findings that justify repeating the measurement.
 func (w Window) Disturbances() []result.Finding {
-	return w.disturbances(w.steal() >= BusyMin)
+	return slices.Concat(w.busy(), w.stolen(BusyMin), w.paused(math.Inf(1)), w.diskStalled())
 }
 
 // CapacityLosses is like Disturbances, but has a lower limit for steal. It is for searches of the maximum throughput.
 func (w Window) CapacityLosses() []result.Finding {
-	return w.disturbances(w.steal() >= BusyMin || w.mean(Sample.withheld) >= withheldMin)
+	return slices.Concat(w.busy(), w.stolen(withheldMin), w.paused(math.Inf(1)), w.diskStalled())
 }
 
-func (w Window) disturbances(stolen bool) []result.Finding {
-	all := w.busy()
-	if stolen {
-		all = append(all, result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": 100 * w.steal()}))
-	}
-	return slices.Concat(all, w.paused(math.Inf(1)), w.diskStalled())
+// Findings returns the warnings about the window. They omit steal, which a benchmark reports for its whole duration.
+func (w Window) Findings() []result.Finding {
+	return slices.Concat(w.busy(), w.paused(pausedMin), w.diskStalled())
 }
 
-// Findings returns the warnings about the window.
-func (w Window) Findings() []result.Finding { return slices.Concat(w.busy(), w.Interruptions()) }
-
-// Interruptions returns warnings if the window has a long pause, a significant total pause time or a disk stall.
+// Interruptions returns warnings if the window has a long pause, a significant total pause time, a disk stall, or
+// enough steal to lower the maximum throughput.
 func (w Window) Interruptions() []result.Finding {
-	return append(w.paused(pausedMin), w.diskStalled()...)
+	return slices.Concat(w.stolen(withheldMin), w.paused(pausedMin), w.diskStalled())
 }
 
 func (w Window) diskStalled() []result.Finding {
@@ -138,15 +133,17 @@ func (w Window) busy() []result.Finding {
 	})}
 }
 
-func (w Window) steal() float64 { return w.mean(func(s Sample) float64 { return s.Steal }) }
-
-// mean returns the time-weighted mean of a property of the samples.
-func (w Window) mean(of func(Sample) float64) (mean float64) {
-	length := w.Length().Seconds()
+// stolen returns a finding if steal averaged at least BusyMin over the window, or the given fraction outside pauses.
+func (w Window) stolen(fraction float64) []result.Finding {
+	steal, withheld, length := 0.0, 0.0, w.Length().Seconds()
 	for _, s := range w {
-		mean += of(s) * s.Length().Seconds() / length
+		weight := s.Length().Seconds() / length
+		steal, withheld = steal+weight*s.Steal, withheld+weight*s.withheld()
 	}
-	return mean
+	if steal >= BusyMin || withheld >= fraction {
+		return []result.Finding{result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": 100 * steal})}
+	}
+	return nil
 }
 
 // paused returns a finding if any pause is long, or if the pauses make up at least the given fraction of the window.
