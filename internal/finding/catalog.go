@@ -185,7 +185,7 @@ var catalog = []Kind{
 			"{median_ms:1} ms and a maximum of {max_ms:1} ms",
 		Advice: "Latencies include the pauses. A regular cycle suggests a CPU quota of the hypervisor: use dedicated CPUs."},
 	{Code: DiskStalled, Severity: warning,
-		Message: "a disk of the host completed no request for up to {max_ms:0} ms at once, and for {total_ms:0} ms in " +
+		Message: "a disk of the host stalled for up to {max_ms:0} ms at once, and for {total_ms:0} ms in " +
 			"total, although it moved little data",
 		Advice: "Latencies include the stalls if the nodes use that disk. Prefer a disk that no other host shares."},
 	{Code: HostBusy, Severity: warning, Noise: true,

@@ -6,34 +6,48 @@ import "time"
 // data would take at this rate may be caused by the load, and is not a stall.
 const diskRateMin = 100e6
 
+// Consecutive waits of at least waitMin form one stall. A hypervisor that takes back freed memory serves the disk only
+// between batches of pages, so that no single wait reaches longPause. A series longer than seriesMax is a slow disk.
+const waitMin, seriesMax = 30 * time.Millisecond, time.Second
+
 // diskReading holds the kernel's counters of one block device.
 type diskReading struct {
 	at                                   time.Duration
 	inFlight, completed, bytes, discards uint64 // completed counts all kinds of requests
 }
 
-// diskStalls finds the spans in which a disk had requests in flight but completed none.
+// diskStalls finds the spans in which a disk had requests in flight but completed none, or almost none.
 type diskStalls struct {
-	recent  []diskReading // from longPause before the current wait
-	waiting time.Duration // when the current wait was first seen, or 0
-	seen    time.Duration // when it was last seen; requests may have completed at any time after that
+	recent    []diskReading // from longPause before the current series
+	series    Span          // the finished waits of the current series; From is 0 if the disk is idle
+	wait      Span          // the current wait; requests may have completed at any time after To
+	completed uint64
 }
 
 // add takes the next reading, and returns the stall that it ends, if any. Stalls shorter than longPause are ignored,
 // and so are those that large transfers or discards can explain.
 func (d *diskStalls) add(r diskReading) (stall Span, ok bool) {
-	if n := len(d.recent); d.waiting > 0 && r.completed != d.recent[n-1].completed {
-		first := d.recent[0]
-		stall, d.waiting = Span{d.waiting, d.seen}, 0
-		ok = stall.Length() >= longPause && r.discards == first.discards &&
-			float64(r.bytes-first.bytes) < diskRateMin*stall.Length().Seconds()
+	if d.series.From > 0 && r.completed != d.completed {
+		length := d.wait.Length()
+		if length >= waitMin {
+			d.series.To = d.wait.To
+		}
+		if length < waitMin || length >= longPause || r.inFlight == 0 {
+			if stall, d.series = d.series, (Span{}); stall.Length() > seriesMax {
+				stall = d.wait
+			}
+			first := d.recent[0]
+			ok = stall.Length() >= longPause && r.discards == first.discards &&
+				float64(r.bytes-first.bytes) < diskRateMin*stall.Length().Seconds()
+		}
+		d.wait.From = r.at
 	}
-	if d.seen = r.at; d.waiting == 0 {
+	if d.wait.To, d.completed = r.at, r.completed; d.series.From == 0 {
 		for len(d.recent) > 1 && d.recent[1].at <= r.at-longPause {
 			d.recent = d.recent[1:]
 		}
 		if d.recent = append(d.recent, r); r.inFlight > 0 {
-			d.waiting = r.at
+			d.series, d.wait.From = Span{r.at, r.at}, r.at
 		}
 	}
 	return stall, ok

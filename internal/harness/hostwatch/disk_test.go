@@ -52,6 +52,34 @@ func TestDiskStallIsAWaitThatTheWritesCannotExplain(t *testing.T) {
 	}
 }
 
+func TestConsecutiveWaitsFormOneStall(t *testing.T) {
+	for name, c := range map[string]struct {
+		waits []time.Duration // between the completions of a disk that always has requests in flight
+		want  []Span
+	}{
+		"series":           {[]time.Duration{50 * ms, 90 * ms, 80 * ms}, []Span{{10 * ms, 220 * ms}}},
+		"separate waits":   {[]time.Duration{80 * ms, 10 * ms, 80 * ms}, nil},
+		"short waits":      {slices.Repeat([]time.Duration{20 * ms}, 20), nil},
+		"slow disk":        {slices.Repeat([]time.Duration{50 * ms}, 40), nil},
+		"slow, then stall": {append(slices.Repeat([]time.Duration{50 * ms}, 40), 200*ms), []Span{{2010 * ms, 2200 * ms}}},
+	} {
+		var d diskStalls
+		var got []Span
+		r := diskReading{at: 10 * ms, inFlight: 1}
+		for _, wait := range append(c.waits, 10*ms, 10*ms) {
+			for end := r.at + wait; r.at < end; r.at += 10 * ms {
+				if stall, ok := d.add(r); ok {
+					got = append(got, stall)
+				}
+			}
+			r.completed++
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got the stalls %v, want %v", name, got, c.want)
+		}
+	}
+}
+
 func TestDiskStallIsADisturbance(t *testing.T) {
 	stall := Span{850 * ms, 1050 * ms}
 	w := record(func(i int, s *Sample) {
