@@ -112,20 +112,32 @@ func overloads(s *study.Study) (lines []string) {
 // stealCaution is the CPU steal, in percent, from which the first screen mentions it.
 const stealCaution = 10
 
+// StealCaution returns a caution if any of the results had heavy CPU steal.
+func StealCaution(all ...*study.Study) []string {
+	_, percent := worstWarning(all, finding.CPUSteal, "percent")
+	if percent < stealCaution {
+		return nil
+	}
+	return []string{fmt.Sprintf("The hypervisor took %.0f%% of the CPU time (steal), which lowers throughput and raises "+
+		"latency. Measure again later, or on dedicated CPUs.", percent)}
+}
+
+// worstWarning returns the warning with the given code whose named value is the largest.
+func worstWarning(all []*study.Study, code result.FindingCode, by string) (found result.Finding, value float64) {
+	for _, s := range all {
+		for _, f := range s.Summary.Findings {
+			if v, _ := f.Values[by].(float64); f.Code == code && f.Severity == result.SeverityWarning && v > value {
+				found, value = f, v
+			}
+		}
+	}
+	return found, value
+}
+
 // HostCautions returns one caution for each kind of interference from the host or the load generator. If several
 // results or arms have the same kind, the caution describes the worst case.
 func HostCautions(all ...*study.Study) (cautions []string) {
-	worst := func(code result.FindingCode, by string) (found result.Finding, value float64) {
-		for _, s := range all {
-			for _, f := range s.Summary.Findings {
-				if v, _ := f.Values[by].(float64); f.Code == code && f.Severity == result.SeverityWarning && v > value {
-					found, value = f, v
-				}
-			}
-		}
-		return found, value
-	}
-	if f, percent := worst(finding.HostPaused, "percent"); percent > 0 {
+	if f, percent := worstWarning(all, finding.HostPaused, "percent"); percent > 0 {
 		us := func(name string) float64 { ms, _ := f.Values[name].(float64); return 1000 * ms }
 		text := fmt.Sprintf("The host paused all processes for up to %.1f%% of the time: typically %s at once, at most %s",
 			percent, show.Time(us("median_ms")), show.Time(us("max_ms")))
@@ -134,25 +146,22 @@ func HostCautions(all ...*study.Study) (cautions []string) {
 		}
 		cautions = append(cautions, text+". Latencies include these pauses.")
 	}
-	if _, percent := worst(finding.CPUSteal, "percent"); percent >= stealCaution {
-		cautions = append(cautions, fmt.Sprintf("The hypervisor took %.0f%% of the CPU time (steal), which lowers "+
-			"throughput and raises latency. Measure again later, or on dedicated CPUs.", percent))
-	}
-	if _, ms := worst(finding.DiskStalled, "max_ms"); ms > 0 {
+	cautions = append(cautions, StealCaution(all...)...)
+	if _, ms := worstWarning(all, finding.DiskStalled, "max_ms"); ms > 0 {
 		cautions = append(cautions, "A disk of the host stalled for up to "+show.Time(1000*ms)+" during the measured time.")
 	}
-	if _, seconds := worst(finding.HostBusy, "busy_s"); seconds > 0 {
+	if _, seconds := worstWarning(all, finding.HostBusy, "busy_s"); seconds > 0 {
 		cautions = append(cautions, "Other processes competed for the CPUs during part of the measured time.")
 	}
-	if _, us := worst(finding.LatencyInflated, "added_us"); us > 0 {
+	if _, us := worstWarning(all, finding.LatencyInflated, "added_us"); us > 0 {
 		cautions = append(cautions, "Send lag added up to "+show.Time(us)+" to some latency quantiles, which are upper "+
 			"bounds. Validity lists them.")
 	}
-	if _, us := worst(finding.GeneratorLate, "lag_us"); us > 0 {
+	if _, us := worstWarning(all, finding.GeneratorLate, "lag_us"); us > 0 {
 		cautions = append(cautions, "The load generator sent up to "+show.Time(us)+" late (p99). Latencies include "+
 			"that delay.")
 	}
-	if _, clients := worst(finding.ConcurrencyLimit, "clients"); clients > 0 {
+	if _, clients := worstWarning(all, finding.ConcurrencyLimit, "clients"); clients > 0 {
 		cautions = append(cautions, "Requests barely queued in some arms, so the number of clients may limit "+
 			"their throughput.")
 	}

@@ -37,6 +37,7 @@ func (p Part) excerpt(amend func(*page.Document)) page.Excerpt {
 		if more := len(d.Reasons) - reasonsMax; more > 1 {
 			e.Reasons = append(d.Reasons[:reasonsMax:reasonsMax], "The part's report has more reasons, and advice.")
 		}
+		e.Reasons = slices.Concat(e.Reasons, frame.StealCaution(p.Study))
 		return e
 	}
 	e.Title = p.Sentence(study.Under(p.Arms, cmp.Or(p.Chapter.Title, "nothing was measured")))

@@ -130,3 +130,14 @@ func TestRelapseIsNotCalledNoRecovery(t *testing.T) {
 	}.Write))
 	reporttest.Contains(t, r.Headline, "recovered only briefly in 1 of 3 trials", "!did not recover")
 }
+
+func TestInvalidPartNamesHeavySteal(t *testing.T) {
+	t.Parallel()
+	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
+		invalid := result.NewFinding(finding.NothingMeasured, 0, nil)
+		steal := result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": 26.0})
+		invalid.Arm, steal.Arm = s.Arms[0].Name, s.Arms[0].Name
+		s.Verdict, s.Findings = result.VerdictInvalid, []result.Finding{invalid, steal}
+	}}.Write))
+	reporttest.Contains(t, r.Headline, "no valid result for failover-loaded", "took 26% of the CPU time")
+}
