@@ -99,8 +99,8 @@ func (r *search) saturate(ctx context.Context) error {
 // confirm moves the knee to the highest rate that the cluster sustains for the duration saturation.confirm. An invalid
 // attempt is repeated once, or for as long as it is excused.
 //
-// Note: all attempts use the cluster of the short search. An empty cluster is faster until its cache is full, so it
-// would overstate the rate. Deleting the previous cluster can also stall a virtual machine for seconds.
+// Note: all attempts use the cluster of the short search. Latency tends to rise as the state grows, so an empty
+// cluster may overstate the rate. Deleting the previous cluster can also stall a virtual machine.
 func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	o := r.Scenario.Saturation
 	if o.Confirm == 0 || r.rates.low < 0 {
