@@ -40,11 +40,11 @@ func (c *Conn) OpenBatch(bytes int) (b Batch, sizeHint int) {
 func (c *Conn) Join(call *Call, b Batch, bytes int, keys Footprint) {
 	if c.open != call {
 		c.flush()
-		c.open, call.batch, call.keys = call, b, keys
+		c.open, call.batch, c.keys = call, b, c.keys[:0]
 	}
 	call.requests++
 	call.bytes += bytes
-	call.keys.add(keys)
+	c.keys = append(c.keys, keys)
 }
 
 // flush begins the open batch, if there is one.
@@ -55,7 +55,7 @@ func (c *Conn) flush() {
 	}
 	c.open, c.lastBatch = nil, call.requests
 	if call.late = call.ReadOnly; !call.late {
-		c.AwaitLate(call.keys)
+		c.awaitLate(c.keys...)
 	}
 	if c.begin(call, nil, call.bytes) {
 		call.batch.Start()

@@ -2,6 +2,7 @@ package resp
 
 import (
 	"bufio"
+	"fmt"
 	"io"
 	"net"
 	"strings"
@@ -100,6 +101,24 @@ func TestBatchBoundaries(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestWritesWaitOnlyForReadsOfTheirKeys(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newBatcher()
+		_, c := startOnPipe(t, h, Options{})
+		go func() { _, _ = io.Copy(io.Discard, c) }()
+		var pending []func()
+		for i := range 500 {
+			say(t, c, fmt.Sprintf("R r%d\nW w%d\n", i, i))
+			pending = append(pending, h.want(t, fmt.Sprintf("r%d w%d", i, i)))
+		}
+		say(t, c, "W r300\n")
+		for i, complete := range pending {
+			h.want(t, map[int]string{301: "r300"}[i])()
+			complete()
+		}
+	})
 }
 
 // earlyEOF returns io.EOF together with its data, as a tls.Conn can.

@@ -1,8 +1,8 @@
 package resp
 
 import (
-	"hash/crc32"
-	"math/bits"
+	"hash/maphash"
+	"slices"
 	"sync"
 
 	"github.com/raftmark/raftmark/internal/invariant"
@@ -10,71 +10,45 @@ import (
 
 // Footprint identifies the keys that a late call (see [Conn.BeginLate]) reads. Later writes to those keys must wait for
 // the call. The zero Footprint covers all keys.
-type Footprint struct {
-	some    bool
-	buckets [4]uint64 // if some is set, a bit for each hash bucket that is covered
+type Footprint struct{ hash uint64 }
+
+var footprintSeed = maphash.MakeSeed()
+
+// FootprintOf returns the footprint of one key. The hash is long, because a collision stalls a pipeline for a round of
+// replication.
+func FootprintOf(key []byte) Footprint { return Footprint{maphash.Bytes(footprintSeed, key)} }
+
+// lateCalls tracks the late requests whose replies are not built yet. The connection's mutex guards it.
+type lateCalls struct {
+	rendered sync.Cond   // signaled when a request is removed or the connection breaks
+	reads    []Footprint // one per request, oldest first
+	// counts covers reads[:counted]. Only writes extend it, so a pipeline of reads does not pay for it.
+	counts  map[Footprint]int
+	counted int
 }
 
-// castagnoli selects the checksum that CPUs compute in hardware.
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
-
-// FootprintOf returns the footprint of one key.
-func FootprintOf(key []byte) Footprint {
-	f, bucket := Footprint{some: true}, uint8(crc32.Checksum(key, castagnoli))
-	f.buckets[bucket/64] = 1 << (bucket % 64)
-	return f
-}
-
-func (f *Footprint) add(other Footprint) {
-	f.some = f.some && other.some
-	for i, word := range other.buckets {
-		f.buckets[i] |= word
-	}
-}
-
-func (f *Footprint) eachBucket(yield func(int) bool) {
-	for i, word := range f.buckets {
-		for ; word != 0; word &= word - 1 {
-			if !yield(64*i + bits.TrailingZeros64(word)) {
-				return
-			}
+// remove removes the n oldest requests.
+func (l *lateCalls) remove(n int) {
+	for _, f := range l.reads[:min(n, l.counted)] {
+		if l.counts[f]--; l.counts[f] == 0 {
+			delete(l.counts, f)
 		}
 	}
-}
-
-// lateCalls counts the late calls whose replies are not built yet, by footprint. The connection's mutex guards it.
-type lateCalls struct {
-	rendered sync.Cond // signaled when a count drops or the connection breaks
-	all      int
-	whole    int // calls with the zero Footprint, which are also counted in lateCalls.all
-	buckets  [256]int32
-}
-
-// count adds delta to the counts of a late call.
-func (l *lateCalls) count(call *Call, delta int) {
-	if !call.late {
-		return
-	}
-	l.all += delta
-	if !call.keys.some {
-		l.whole += delta
-		return
-	}
-	for bucket := range call.keys.eachBucket {
-		l.buckets[bucket] += int32(delta)
+	if l.counted = max(0, l.counted-n); n == len(l.reads) {
+		l.reads = l.reads[:0]
+	} else {
+		l.reads = l.reads[n:]
 	}
 }
 
 func (l *lateCalls) overlaps(f Footprint) bool {
-	if !f.some || l.all == 0 {
-		return l.all > 0
+	if f == (Footprint{}) || len(l.reads) == 0 {
+		return len(l.reads) > 0
 	}
-	for bucket := range f.eachBucket {
-		if l.buckets[bucket] > 0 {
-			return true
-		}
+	for ; l.counted < len(l.reads); l.counted++ {
+		l.counts[l.reads[l.counted]]++
 	}
-	return l.whole > 0
+	return l.counts[f] > 0 || l.counts[Footprint{}] > 0
 }
 
 // BeginLate is like Begin, for a request whose reply is built late: after Complete, and after all earlier replies are
@@ -82,7 +56,8 @@ func (l *lateCalls) overlaps(f Footprint) bool {
 // it does not see theirs. No memory is reserved for the reply in advance.
 func (c *Conn) BeginLate(call *Call, r Replier, bytes int, reads Footprint) bool {
 	invariant.Check(call.conn == nil, "a call was begun twice")
-	call.late, call.keys = true, reads
+	c.flush()
+	call.late, c.keys = true, append(c.keys[:0], reads)
 	return c.begin(call, r, bytes)
 }
 
@@ -91,9 +66,13 @@ func (c *Conn) BeginLate(call *Call, r Replier, bytes int, reads Footprint) bool
 // broken.
 func (c *Conn) AwaitLate(changes Footprint) {
 	c.flush()
+	c.awaitLate(changes)
+}
+
+func (c *Conn) awaitLate(changes ...Footprint) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for !c.broken && c.late.overlaps(changes) {
+	for !c.broken && slices.ContainsFunc(changes, c.late.overlaps) {
 		c.late.rendered.Wait()
 	}
 }
@@ -111,8 +90,8 @@ func (c *Conn) rendered(calls []*Call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, call := range calls {
-		if call.answered == call.requests {
-			c.late.count(call, -1)
+		if call.late && call.answered == call.requests {
+			c.late.remove(call.requests) // replies are built in order
 			call.late = false
 		}
 	}
