@@ -5,12 +5,10 @@ package cluster
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
 	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"sync"
@@ -123,16 +121,10 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	}
 }
 
-// stateHashOf is Node.StatusWithHash without its timeout, which is too short for a large state.
 func stateHashOf(t *testing.T, n *Node) string {
 	t.Helper()
-	response, err := http.Get("http://" + n.AdminAddr() + "/status?hash=1")
+	s, err := n.StatusWithHash(t.Context())
 	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = response.Body.Close() }()
-	var s server.Status
-	if err := json.NewDecoder(response.Body).Decode(&s); err != nil {
 		t.Fatal(err)
 	}
 	return fmt.Sprintf("%s at %d", s.StateHash, s.StateIndex)

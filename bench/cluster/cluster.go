@@ -22,6 +22,8 @@ const (
 	pollInterval = 20 * time.Millisecond
 	// statusTimeout bounds one status query, because a paused node never responds.
 	statusTimeout = time.Second
+	// hashTimeout bounds the hashing of a state, which has gigabytes after a saturation search.
+	hashTimeout = 2 * time.Minute
 	// startTriesMax is the maximum number of start attempts. Start retries if a port is already in use.
 	startTriesMax = 3
 )

@@ -181,7 +181,9 @@ func (n *Node) Status(ctx context.Context) (server.Status, error) {
 // StatusWithHash is like Status, but the node also reads and hashes its whole state.
 func (n *Node) StatusWithHash(ctx context.Context) (server.Status, error) {
 	var s server.Status
-	return s, n.get(ctx, "/status?hash=1", &s)
+	client := n.AdminClient()
+	client.Timeout = hashTimeout
+	return s, n.askWith(ctx, client, http.MethodGet, "/status?hash=1", nil, &s)
 }
 
 // LogChain returns the chain hash over the stored entries (after, upto].
@@ -206,7 +208,11 @@ func (n *Node) get(ctx context.Context, path string, into any) error {
 
 // ask sends one request to the node's admin port. The request and response bodies are JSON.
 func (n *Node) ask(ctx context.Context, method, path string, body, into any) error {
-	if err := adminhttp.Call(ctx, n.cluster.http, method, n.AdminAddr(), path, body, into); err != nil {
+	return n.askWith(ctx, n.cluster.http, method, path, body, into)
+}
+
+func (n *Node) askWith(ctx context.Context, client *http.Client, method, path string, body, into any) error {
+	if err := adminhttp.Call(ctx, client, method, n.AdminAddr(), path, body, into); err != nil {
 		return fmt.Errorf("query node %d for %s: %w", n.id, path, err)
 	}
 	return nil

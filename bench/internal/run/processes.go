@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/cluster"
@@ -76,29 +78,34 @@ func (p *processes) node(id uint64) *cluster.Node {
 	return node
 }
 
-func (p *processes) Status(ctx context.Context, hash bool) []NodeStatus {
-	var answers []server.Status
-	if !hash {
-		answers = p.Cluster.Statuses(ctx)
+func (p *processes) Status(ctx context.Context, hash bool) (statuses []NodeStatus) {
+	if hash {
+		return p.hashes(ctx)
 	}
-	for _, node := range p.Cluster.Nodes() {
-		if !hash || !node.Running() {
-			continue
-		}
-		if answer, err := node.StatusWithHash(ctx); err == nil {
-			answers = append(answers, answer)
-		}
-	}
-	statuses := make([]NodeStatus, 0, len(answers))
-	for i := range answers {
-		a := &answers[i]
-		s := statusOf(a)
-		if hash {
-			s.Applied = uint64(a.StateIndex)
-		}
-		statuses = append(statuses, s)
+	for _, answer := range p.Cluster.Statuses(ctx) {
+		statuses = append(statuses, statusOf(&answer))
 	}
 	return statuses
+}
+
+// hashes returns the statuses with state hashes. The nodes work concurrently, because each reads its whole state.
+func (p *processes) hashes(ctx context.Context) []NodeStatus {
+	nodes := p.Cluster.Nodes()
+	statuses := make([]NodeStatus, len(nodes))
+	var wg sync.WaitGroup
+	for i, node := range nodes {
+		if !node.Running() {
+			continue
+		}
+		wg.Go(func() {
+			if answer, err := node.StatusWithHash(ctx); err == nil {
+				statuses[i] = statusOf(&answer)
+				statuses[i].Applied = uint64(answer.StateIndex)
+			}
+		})
+	}
+	wg.Wait()
+	return slices.DeleteFunc(statuses, func(s NodeStatus) bool { return s.Node == 0 })
 }
 
 func statusOf(a *server.Status) NodeStatus {

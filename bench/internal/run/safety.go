@@ -36,15 +36,21 @@ func (r *Run) checkSafety(ctx context.Context) error {
 		r.Report(finding.NullMachine, nil)
 		return r.checkLogs(ctx)
 	}
-	var faults []error
+	// Compare the logs even if the reads fail, because a divergence may be the cause.
+	if r.Scenario.Saturation != nil { // hashing the large state caches it, and the nodes need no time to catch up
+		return errors.Join(r.checkLogs(ctx), r.checkLoads(ctx))
+	}
+	return errors.Join(r.checkLoads(ctx), r.checkLogs(ctx))
+}
+
+// checkLoads stops at the first error, because the remaining reads would fail too.
+func (r *Run) checkLoads(ctx context.Context) error {
 	for _, l := range r.loads {
 		if err := r.checkLoad(ctx, l); err != nil {
-			faults = append(faults, err) // the remaining reads would fail too
-			break
+			return err
 		}
 	}
-	// Compare the logs even if the reads failed, because a divergence may be the cause.
-	return errors.Join(append(faults, r.checkLogs(ctx))...)
+	return nil
 }
 
 // load is a client workload with its own keys, such as the run's main load or a backlog.
