@@ -63,12 +63,7 @@ func (r *search) saturate(ctx context.Context) error {
 		if r.excuse(p) {
 			continue
 		}
-		r.rates.learn(p.outcome)
-		overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS ||
-			observe.OrAbsent(p.stats.ResponseUs.P50) > float64(time.Duration(o.SLOP99).Microseconds())
-		if o.Confirm > 0 && attempt == 1 && overloaded && p.outcome == result.OutcomeMissed {
-			r.rates.learn(p.outcome) // a clear overload is not noise, so count it twice and skip the retry
-		}
+		r.learn(p)
 		r.keepTelemetry(p)
 	}
 	if settled, err := r.confirm(ctx); err != nil || !settled {
@@ -94,6 +89,19 @@ func (r *search) saturate(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// learn records the outcome of a short attempt. If confirmations follow, short attempts only choose their first rate.
+// A miss is then retried once, and only if it may be noise and would end the increase of the rate.
+func (r *search) learn(p *heldPoint) {
+	if r.rates.learn(p.outcome); r.Scenario.Saturation.Confirm == 0 || len(r.rates.attempts) == 0 {
+		return
+	}
+	overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS || r.ofSLO(p.stats.ResponseUs.P50) > 1
+	bisecting := r.rates.bound != result.BoundRange
+	if p.outcome == result.OutcomeHeld || p.outcome == result.OutcomeMissed && (overloaded || bisecting) {
+		r.rates.learn(p.outcome) // counted twice, it is the majority
+	}
 }
 
 // confirm moves the knee to the highest rate that the cluster sustains for the duration saturation.confirm. An invalid
@@ -124,11 +132,17 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 			*r.burst = max(*r.burst, p.rate)
 		}
 		if p.outcome != result.OutcomeInvalid || !r.excuse(p) && attempt > 1 {
-			roomy := observe.OrAbsent(p.stats.ResponseUs.P99) < 0.45*float64(time.Duration(o.SLOP99).Microseconds())
-			r.confirmed, attempt = r.rates.confirm(p.outcome, roomy), 0
+			far := r.ofSLO(p.stats.ResponseUs.P50) > 0.5 && p.outcome == result.OutcomeMissed ||
+				r.ofSLO(p.stats.ResponseUs.P99) < 0.45 && p.outcome == result.OutcomeHeld
+			r.confirmed, attempt = r.rates.confirm(p.outcome, far), 0
 		}
 	}
 	return true, nil
+}
+
+// ofSLO returns a latency as a fraction of the p99 limit. The result is negative if the latency is unknown.
+func (r *search) ofSLO(us *float64) float64 {
+	return observe.OrAbsent(us) / float64(time.Duration(r.Scenario.Saturation.SLOP99).Microseconds())
 }
 
 // excuse reports whether the search ignores a finished attempt, and repeats it. A few seconds of interference would
@@ -185,7 +199,8 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	number := uint64(len(r.points) + 1)
 	o.Rate, o.Warmup = p.rate, time.Duration(r.Scenario.Saturation.Warmup)
 	o.Seed = rand.New(rand.NewPCG(r.Seed, number)).Uint64()
-	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%d:", loadgen.RunID(r.Seed), number) // each attempt has its own keys
+	// Each attempt has its own keys. They sort after the earlier ones, or a sequential load would cause compactions.
+	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%03d:", loadgen.RunID(r.Seed), number)
 	w := &window{length: length, slo: time.Duration(r.Scenario.Saturation.SLOP99), slowMax: math.MaxInt}
 	if r.kind.Again > 0 {
 		w.host = r.Host

@@ -332,3 +332,37 @@ func TestOnlyHostEvidenceExcusesAnAttemptAndOnlyForALimitedTime(t *testing.T) {
 		}
 	}
 }
+
+func TestShortAttemptsAreRetriedLessIfConfirmationsFollow(t *testing.T) {
+	const held, noise, overload = 0, 20 * ms, time.Second
+	for name, c := range map[string]struct {
+		confirm scenario.Duration
+		bound   string
+		delays  []time.Duration // of the attempts that decide one rate
+	}{
+		"no confirmation": {0, result.BoundRange, []time.Duration{overload, held, held}},
+		"held":            {1, result.BoundRange, []time.Duration{held}},
+		"noise":           {1, result.BoundRange, []time.Duration{noise, held}},
+		"missed twice":    {1, result.BoundRange, []time.Duration{noise, noise}},
+		"overload":        {1, result.BoundRange, []time.Duration{overload}},
+		"bisection":       {1, result.BoundSystem, []time.Duration{noise}},
+	} {
+		o := scenario.DefaultSaturation()
+		o.Confirm, o.SLOP99 = c.confirm, scenario.Duration(10*ms)
+		r := &search{Run: &run.Run{Scenario: scenario.Scenario{Saturation: &o}}, rates: newRateSearch(&o)}
+		r.rates.bound = c.bound
+		for i, delay := range c.delays {
+			p := pointOf(func(e *loadgen.Entry) {
+				if delay == overload || e.Seq%10 == 0 {
+					e.Done += delay
+				}
+			})
+			p.judge(10*ms, 0, nil)
+			r.learn(p)
+			last := i == len(c.delays)-1
+			if _, ok := r.rates.knee(); last != (r.rates.attempts == nil) || ok != (last && delay == held) {
+				t.Errorf("%s: after attempt %d: got %+v", name, i+1, r.rates)
+			}
+		}
+	}
+}

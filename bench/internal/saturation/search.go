@@ -85,11 +85,15 @@ func (s *rateSearch) beginConfirmation() { s.high, s.bound = s.top+1, result.Bou
 
 // confirm records the outcome of a long attempt at the knee, and reports whether the knee is now confirmed.
 //
-// Until a confirmation fails, each success raises the knee by one grid step, or by two if the latency had headroom
-// (roomy). Each failure lowers the knee: by one step at first, and then by exponentially more steps, which bounds
-// the number of attempts. The skipped range is then bisected.
-func (s *rateSearch) confirm(outcome string, roomy bool) bool {
-	const singleSteps = 5 // a miss ends early, but each success takes the full time
+// The knee moves up after a success and down after a failure, until both have occurred. It moves by one grid step, or
+// by two if the latency was far from the limit. After many failures the steps grow exponentially, which bounds the
+// number of attempts. A skipped range is then bisected.
+func (s *rateSearch) confirm(outcome string, far bool) bool {
+	const smallSteps = 6 // a miss ends early, but each success takes the full time
+	step := 1
+	if far {
+		step = 2
+	}
 	if outcome == result.OutcomeHeld {
 		s.lasts = s.low
 	} else {
@@ -101,7 +105,7 @@ func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	}
 	switch {
 	case s.lasts < 0:
-		s.low = max(s.low-1<<max(0, s.lowered-singleSteps), min(0, s.low-1))
+		s.low = max(s.low-step<<max(0, s.lowered-smallSteps), min(0, s.low-1))
 		return false
 	case s.lowered > 0:
 		s.low = (s.lasts + s.high) / 2
@@ -109,9 +113,7 @@ func (s *rateSearch) confirm(outcome string, roomy bool) bool {
 	case s.low == s.top:
 		return true
 	}
-	if s.low++; roomy {
-		s.low = min(s.low+1, s.top)
-	}
+	s.low = min(s.low+step, s.top)
 	return false
 }
 

@@ -67,7 +67,8 @@ func TestConfirmationLowersABurstToWhatLasts(t *testing.T) {
 		s, _ := searchFor(t, o, func(rate float64, _ int) string { return within(32_000, rate) })
 		attempts := 1
 		s.beginConfirmation()
-		for ; s.low >= 0 && !s.confirm(within(lasts, rateOf(&o, s.low)), rateOf(&o, s.low) < lasts/1.5); attempts++ {
+		far := func() bool { return max(rateOf(&o, s.low)/lasts, lasts/rateOf(&o, s.low)) > 1.5 }
+		for ; s.low >= 0 && !s.confirm(within(lasts, rateOf(&o, s.low)), far()); attempts++ {
 		}
 		knee, ok := s.knee()
 		if ok != (lasts >= 1000) || ok && (rateOf(&o, knee) > lasts || s.high != knee+1) ||

@@ -73,8 +73,8 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 		}}},
 		Method: append(steady.Method(),
 			"A rate is sustained if p99 is within the limit, 99% of the offered operations are acknowledged in time, none "+
-				"fails or is shed. A miss is retried, and the best of three attempts counts. With saturation.confirm, a second "+
-				"search finds the highest rate that lasts for that long.",
+				"fails or is shed. With saturation.confirm, a second search finds the highest rate that lasts for that "+
+				"long. Without it, a miss is retried, and the best of three attempts counts.",
 			fmt.Sprintf("Each run searches on a new cluster: it raises the rate until one is missed, and then bisects. The "+
 				"rates lie on a grid, so the knee is known to within %.0f%%.", 100*(first.Step-1)),
 			"After the search, each run measures fractions of its own knee in a random order."),
