@@ -27,12 +27,31 @@ type request struct {
 	session  bool
 }
 
-// footprint returns the keys that the command accesses, which the connection uses to order its requests.
-func (k *command) footprint(args [][]byte) resp.Footprint {
-	if k.keysLast < 0 && len(args) > 2 {
-		return resp.Footprint{}
+// footprintsMax bounds the memory that orders one request. A command with more keys counts as accessing all keys.
+const footprintsMax = 64
+
+// appendFootprints appends the keys that the command accesses, which the connection uses to order its requests.
+func (k *command) appendFootprints(dst []resp.Footprint, args [][]byte) []resp.Footprint {
+	keys := k.keysOf(args)
+	if len(keys) > footprintsMax {
+		return append(dst, resp.Footprint{})
 	}
-	return resp.FootprintOf(args[1])
+	for _, key := range keys {
+		dst = append(dst, resp.FootprintOf(key))
+	}
+	return dst
+}
+
+// footprints is small enough to be inlined, so that a single key needs no allocation.
+func (k *command) footprints(args [][]byte) []resp.Footprint {
+	return k.appendFootprints(make([]resp.Footprint, 0, 1), args)
+}
+
+// awaitReads waits for the connection's earlier reads of the command's keys.
+func (k *command) awaitReads(c *resp.Conn, args [][]byte) {
+	for _, key := range k.footprints(args) {
+		c.AwaitLate(key)
+	}
 }
 
 // serveKeys serves a key-value command.
@@ -46,9 +65,9 @@ func (s *commands) serveKeys(c *resp.Conn, row *command, args [][]byte) {
 	case r.refusal != "":
 		c.ReplyError(r.refusal)
 	case !row.reads && !r.values:
-		s.write(c, r.data, row.footprint(args))
+		s.write(c, r.data, row.footprints(args))
 	default:
-		c.AwaitLate(row.footprint(args))
+		row.awaitReads(c, args)
 		s.propose(c, r)
 	}
 }

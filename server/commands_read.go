@@ -64,7 +64,7 @@ func (s *commands) read(c *resp.Conn, row *command, args [][]byte) {
 	begin := len(b.data)
 	b.data = append(b.data, data...)
 	b.reads = append(b.reads, batchedRead{begin: uint32(begin), end: uint32(len(b.data)), keys: uint32(keys)})
-	c.Join(&b.call, b, size, row.footprint(args))
+	c.Join(&b.call, b, size, row.footprints(args)...)
 }
 
 // Start implements resp.Batch. The state machine is read later, on the connection's goroutine.

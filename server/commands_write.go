@@ -23,7 +23,7 @@ const _ uint64 = 1 << (resp.BatchRequestsMax - 1) // writeBatch.finished has a b
 
 // write queues a command whose reply is small. A connection's requests are proposed, and therefore applied, in arrival
 // order.
-func (s *commands) write(c *resp.Conn, command []byte, keys resp.Footprint) {
+func (s *commands) write(c *resp.Conn, command []byte, keys []resp.Footprint) {
 	open, sizeHint := c.OpenBatch(len(command))
 	b, ok := open.(*writeBatch)
 	if !ok {
@@ -32,7 +32,7 @@ func (s *commands) write(c *resp.Conn, command []byte, keys resp.Footprint) {
 	}
 	bit := uint64(1) << len(b.proposals)
 	b.proposals = append(b.proposals, replica.Proposal{Data: command, Done: func(*replica.Proposal) { b.done(bit) }})
-	c.Join(&b.call, b, len(command), keys)
+	c.Join(&b.call, b, len(command), keys...)
 }
 
 // Start implements resp.Batch.

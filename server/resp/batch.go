@@ -37,14 +37,14 @@ func (c *Conn) OpenBatch(bytes int) (b Batch, sizeHint int) {
 //
 // If call.ReadOnly is set, the batch begins as in [Conn.BeginLate], and the request reads keys. Otherwise it begins as
 // in [Conn.Begin] after [Conn.AwaitLate], the request changes keys, and its reply must be small.
-func (c *Conn) Join(call *Call, b Batch, bytes int, keys Footprint) {
+func (c *Conn) Join(call *Call, b Batch, bytes int, keys ...Footprint) {
 	if c.open != call {
 		c.flush()
 		c.open, call.batch, c.keys = call, b, c.keys[:0]
 	}
 	call.requests++
 	call.bytes += bytes
-	c.keys = append(c.keys, keys)
+	c.keys = append(c.keys, keys...)
 }
 
 // flush begins the open batch, if there is one.

@@ -34,7 +34,11 @@ func (h batcher) Serve(c *Conn, args [][]byte) {
 		b = &keyBatch{call: Call{ReadOnly: read}, started: h.started}
 	}
 	b.keys = append(b.keys, string(args[1]))
-	c.Join(&b.call, b, len(args[1]), footprintOf(args[1]))
+	var keys []Footprint
+	for _, key := range args[1:] {
+		keys = append(keys, footprintOf(key))
+	}
+	c.Join(&b.call, b, len(args[1]), keys...)
 }
 
 func (b *keyBatch) Start() { b.started <- b }
@@ -87,6 +91,7 @@ func TestBatchBoundaries(t *testing.T) {
 		"write after read":   {Options{}, "R a\nR b\nR c\nW x\nW b\nW y\n", []string{"abc", "xby"}},
 		"read of all keys":   {Options{}, "R a\nR *\nR c\nW x\n", []string{"a*c", "x"}},
 		"unrelated write":    {Options{}, "R a\nR b\nW x\nW y\n", []string{"ab xy"}},
+		"several keys":       {Options{}, "R a b\nW x y\nR c\nW z b\n", []string{"a x c", "z"}},
 		"AwaitLate":          {Options{}, "R a\nAFTER a x\nW b\n", []string{"a", "b"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -21,13 +21,13 @@ func FootprintOf(key []byte) Footprint { return Footprint{maphash.Bytes(footprin
 // lateCalls tracks the late requests whose replies are not built yet. The connection's mutex guards it.
 type lateCalls struct {
 	rendered sync.Cond   // signaled when a request is removed or the connection breaks
-	reads    []Footprint // one per request, oldest first
+	reads    []Footprint // their keys, oldest first
 	// counts covers reads[:counted]. Only writes extend it, so a pipeline of reads does not pay for it.
 	counts  map[Footprint]int
 	counted int
 }
 
-// remove removes the n oldest requests.
+// remove removes the n oldest keys.
 func (l *lateCalls) remove(n int) {
 	for _, f := range l.reads[:min(n, l.counted)] {
 		if l.counts[f]--; l.counts[f] == 0 {
@@ -91,7 +91,7 @@ func (c *Conn) rendered(calls []*Call) {
 	defer c.mu.Unlock()
 	for _, call := range calls {
 		if call.late && call.answered == call.requests {
-			c.late.remove(call.requests) // replies are built in order
+			c.late.remove(call.keys) // replies are built in order
 			call.late = false
 		}
 	}
