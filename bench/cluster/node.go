@@ -181,6 +181,9 @@ func (n *Node) Status(ctx context.Context) (server.Status, error) {
 // StatusWithHash is like Status, but the node also reads and hashes its whole state.
 func (n *Node) StatusWithHash(ctx context.Context) (server.Status, error) {
 	var s server.Status
+	if _, err := n.Status(ctx); err != nil { // a hung node fails here, long before hashTimeout
+		return s, err
+	}
 	client := n.AdminClient()
 	client.Timeout = hashTimeout
 	return s, n.askWith(ctx, client, http.MethodGet, "/status?hash=1", nil, &s)

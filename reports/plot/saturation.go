@@ -203,10 +203,10 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 }
 
 // heldWords returns the label for the range of sustained rates. If the range contains a failed attempt, the label
-// explains that the best of three attempts counts.
+// explains that misses are retried.
 func heldWords(panel LoadPanel) string {
 	if slices.ContainsFunc(panel.Dots, func(d LoadDot) bool { return !d.Held && d.PerS <= panel.HeldPS }) {
-		return "sustained in every run (best of 3 attempts)"
+		return "sustained in every run (after retries)"
 	}
 	return "sustained in every run"
 }

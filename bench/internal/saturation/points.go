@@ -28,6 +28,9 @@ const shareAttemptsMax = 2
 // excusedMax is the time that a run may spend on attempts that the host disturbed, and that the search ignores.
 const excusedMax = 15 * time.Second
 
+// A confirmation is far from the knee if it missed with p50 above, or held with p99 below, this fraction of the limit.
+const farP50, farP99 = 0.5, 0.45
+
 // heldPoint is one attempt to sustain one rate, with its own open loop.
 type heldPoint struct {
 	phase    string  // result.SaturationSearch or SaturationShare
@@ -117,7 +120,7 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 	r.burst = new(rateOf(o, r.rates.low))
 	r.Progress.Note("%s was held for %s; finding the rate that lasts %s", scenario.Rate(*r.burst), o.Hold, o.Confirm)
 	r.rates.beginConfirmation()
-	for attempt := 1; !r.confirmed && r.rates.low >= 0; attempt++ {
+	for attempt, invalid := 1, 0; !r.confirmed && r.rates.low >= 0; attempt++ {
 		p := &heldPoint{
 			phase: result.SaturationSearch, share: -1, rate: rateOf(o, r.rates.low), number: r.rates.low, attempt: attempt,
 			confirm: true,
@@ -131,10 +134,13 @@ func (r *search) confirm(ctx context.Context) (settled bool, err error) {
 		if p.outcome == result.OutcomeHeld {
 			*r.burst = max(*r.burst, p.rate)
 		}
-		if p.outcome != result.OutcomeInvalid || !r.excuse(p) && attempt > 1 {
-			far := r.ofSLO(p.stats.ResponseUs.P50) > 0.5 && p.outcome == result.OutcomeMissed ||
-				r.ofSLO(p.stats.ResponseUs.P99) < 0.45 && p.outcome == result.OutcomeHeld
-			r.confirmed, attempt = r.rates.confirm(p.outcome, far), 0
+		if p.outcome == result.OutcomeInvalid && !r.excuse(p) {
+			invalid++
+		}
+		if p.outcome != result.OutcomeInvalid || invalid > 1 {
+			far := p.outcome == result.OutcomeMissed && r.ofSLO(p.stats.ResponseUs.P50) > farP50 ||
+				p.outcome == result.OutcomeHeld && r.ofSLO(p.stats.ResponseUs.P99) < farP99
+			r.confirmed, attempt, invalid = r.rates.confirm(p.outcome, far), 0, 0
 		}
 	}
 	return true, nil
@@ -177,7 +183,8 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	short := p.stats.DurationS < 0.9*time.Duration(length).Seconds()
 	if short && p.confirm && p.outcome == result.OutcomeHeld {
 		// The attempt was stopped early for missing the SLO, but later host samples revealed interference.
-		p.outcome, p.why = result.OutcomeInvalid, p.interference(r.Host.Between(p.from, p.to))
+		p.disturbed = p.interference(r.Host.Between(p.from, p.to))
+		p.outcome, p.why = result.OutcomeInvalid, p.disturbed
 	}
 	line := fmt.Sprintf("%s %s over %.0fs: %s", scenario.Rate(p.rate), p.outcome, p.stats.DurationS,
 		experiment.Summary(p.stats))
@@ -253,7 +260,10 @@ func (r *search) measured(p *heldPoint, w *window, replace bool) {
 	}
 	host, spans := r.Host.Between(p.from, p.to), w.excluded(p.from, p.to)
 	if !replace || hostwatch.Total(spans) >= p.to-p.from {
-		r.kind.Again, spans = r.kind.Again-min(1, len(spans)), nil
+		if len(spans) > 0 && r.excused >= excusedMax { // the arms share Again, so the run's own allowance goes first
+			r.kind.Again--
+		}
+		spans = nil
 	}
 	p.stats = statsWithout(p.entries, p.from, p.to, spans)
 	host = slices.DeleteFunc(slices.Clone(host), func(s hostwatch.Sample) bool {
