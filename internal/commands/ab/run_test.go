@@ -22,7 +22,7 @@ type modelled struct {
 
 type modelledCluster struct {
 	*modelled
-	fsyncs, fsyncDelay atomic.Int64
+	fsyncs, fsyncDelay, preloaded atomic.Int64
 }
 
 func (m *modelled) start(_ context.Context, dir string) (Cluster, error) {
@@ -107,15 +107,26 @@ func TestRunBlamesTheBuildThatFails(t *testing.T) {
 	}
 }
 
-// failingTasks is a cluster whose maintenance tasks fail. The error has the number of earlier operations.
+// failingTasks is a cluster whose maintenance tasks fail. The error has the number of preloaded keys.
 type failingTasks struct{ *modelledCluster }
+
+// Submit counts only the writes of a preload, which have their own range of sequence numbers. The number of other
+// operations depends on the host's speed.
+func (c failingTasks) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	if op.Seq > math.MaxUint32 {
+		c.preloaded.Add(1)
+	}
+	c.modelledCluster.Submit(op, done)
+}
+
+func (c failingTasks) Target() loadgen.Target { return c }
 
 type operationsBefore int64
 
 func (n operationsBefore) Error() string { return "no space" }
 
 func (c failingTasks) Maintain(context.Context, string) error {
-	return operationsBefore(c.fsyncs.Load())
+	return operationsBefore(c.preloaded.Load())
 }
 
 func TestPreloadPrecedesMaintenanceWhoseFailureStopsTheRun(t *testing.T) {
@@ -127,7 +138,7 @@ func TestPreloadPrecedesMaintenanceWhoseFailureStopsTheRun(t *testing.T) {
 	o.Workload = loadgen.Workload{Keys: keys, Preload: true}
 	o.Open, o.Maintenance = 300*time.Millisecond, []product.Task{{Name: "compact", Every: time.Millisecond}}
 	_, err := Run(t.Context(), o)
-	if n, ok := errors.AsType[operationsBefore](err); !ok || n < keys || n >= 2*keys {
+	if n, ok := errors.AsType[operationsBefore](err); !ok || n != keys {
 		t.Errorf("got %v after %d operations, want the task's failure after one preload of %d keys", err, n, keys)
 	}
 }
