@@ -203,10 +203,10 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 }
 
 // heldWords returns the label for the range of sustained rates. If the range contains a failed attempt, the label
-// explains that misses are retried.
+// says so.
 func heldWords(panel LoadPanel) string {
 	if slices.ContainsFunc(panel.Dots, func(d LoadDot) bool { return !d.Held && d.PerS <= panel.HeldPS }) {
-		return "sustained in every run (after retries)"
+		return "sustained in every run (despite single misses)"
 	}
 	return "sustained in every run"
 }

@@ -8,6 +8,6 @@
 // and then bisects, on a grid of rates that all runs and arms share. Each run yields one knee, and the confidence
 // interval is computed over runs.
 //
-// If saturation.confirm is set, the knee is then adjusted until the cluster sustains it for that duration. Finally, the
-// written keys are read back: all of them, or one in 16 if saturation.confirm is set.
+// If saturation.confirm is set, misses are not retried, and the knee is then adjusted until the cluster sustains it for
+// that duration. Finally, the written keys are read back: all of them, or one in 16 if saturation.confirm is set.
 package saturation

@@ -28,6 +28,10 @@ const shareAttemptsMax = 2
 // excusedMax is the time that a run may spend on attempts that the host disturbed, and that the search ignores.
 const excusedMax = 15 * time.Second
 
+// teardownMax is the wait after a run with confirmations. Freeing its gigabytes of memory and files can stall a virtual
+// machine's disk for several seconds.
+const teardownMax = 5 * time.Second
+
 // A confirmation is far from the knee if it missed with p50 above, or held with p99 below, this fraction of the limit.
 const farP50, farP99 = 0.5, 0.45
 
@@ -53,7 +57,10 @@ type heldPoint struct {
 // saturate searches for the knee, and then measures latency at fractions of the knee in a seeded random order.
 func (r *search) saturate(ctx context.Context) error {
 	o := r.Scenario.Saturation
-	r.rates = newRateSearch(o)
+	if err := await.Pause(ctx, r.kind.teardown); err != nil {
+		return err
+	}
+	r.rates, r.kind.teardown = newRateSearch(o), min(time.Duration(o.Confirm), teardownMax)
 	for {
 		number, attempt, more := r.rates.next()
 		if !more {
@@ -67,7 +74,6 @@ func (r *search) saturate(ctx context.Context) error {
 			continue
 		}
 		r.learn(p)
-		r.keepTelemetry(p)
 	}
 	if settled, err := r.confirm(ctx); err != nil || !settled {
 		return err
@@ -94,17 +100,20 @@ func (r *search) saturate(ctx context.Context) error {
 	return nil
 }
 
-// learn records the outcome of a short attempt. If confirmations follow, short attempts only choose their first rate.
-// A miss is then retried once, and only if it may be noise and would end the increase of the rate.
+// learn records the outcome of a short attempt. If confirmations follow, short attempts only choose their first rate,
+// and a miss is not retried. The rate then increases until even the median exceeds the limit: one stall can raise p99
+// at any rate, and confirmations would need minutes to climb from there.
 func (r *search) learn(p *heldPoint) {
-	if r.rates.learn(p.outcome); r.Scenario.Saturation.Confirm == 0 || len(r.rates.attempts) == 0 {
+	switch {
+	case r.Scenario.Saturation.Confirm == 0 || p.outcome == result.OutcomeInvalid:
+		r.rates.learn(p.outcome)
+	case p.outcome == result.OutcomeMissed && r.ofSLO(p.stats.ResponseUs.P50) <= 1 && r.rates.skip():
+		p.telemetry = nil
 		return
+	default:
+		r.rates.decide(p.outcome)
 	}
-	overloaded := p.stats.AchievedPerS < 0.9*p.stats.OfferedPerS || r.ofSLO(p.stats.ResponseUs.P50) > 1
-	bisecting := r.rates.bound != result.BoundRange
-	if p.outcome == result.OutcomeHeld || p.outcome == result.OutcomeMissed && (overloaded || bisecting) {
-		r.rates.learn(p.outcome) // counted twice, it is the majority
-	}
+	r.keepTelemetry(p)
 }
 
 // confirm moves the knee to the highest rate that the cluster sustains for the duration saturation.confirm. An invalid
@@ -379,7 +388,8 @@ func (r *search) saturationEntries() []loadgen.Entry {
 // Kind implements the experiment that searches for the highest rate that a cluster sustains.
 type Kind struct {
 	*run.Clusters
-	sums map[*experiment.Arm]*armSums
+	sums     map[*experiment.Arm]*armSums
+	teardown time.Duration // how long the next run waits; see teardownMax
 }
 
 // New returns the Kind for an experiment.

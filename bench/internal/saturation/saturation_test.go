@@ -3,6 +3,7 @@ package saturation
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -333,36 +334,38 @@ func TestOnlyHostEvidenceExcusesAnAttemptAndOnlyForALimitedTime(t *testing.T) {
 	}
 }
 
-func TestShortAttemptsAreRetriedLessIfConfirmationsFollow(t *testing.T) {
-	const held, noise, overload = 0, 20 * ms, time.Second
+func TestStallsDoNotEndTheSearchForABurst(t *testing.T) {
 	for name, c := range map[string]struct {
-		confirm scenario.Duration
-		bound   string
-		delays  []time.Duration // of the attempts that decide one rate
+		stalls         []int   // the attempts with a stall, from 0
+		tail, overload float64 // the rates above which p99 and p50 exceed the limit
+		want           float64
 	}{
-		"no confirmation": {0, result.BoundRange, []time.Duration{overload, held, held}},
-		"held":            {1, result.BoundRange, []time.Duration{held}},
-		"noise":           {1, result.BoundRange, []time.Duration{noise, held}},
-		"missed twice":    {1, result.BoundRange, []time.Duration{noise, noise}},
-		"overload":        {1, result.BoundRange, []time.Duration{overload}},
-		"bisection":       {1, result.BoundSystem, []time.Duration{noise}},
+		"quiet":            {nil, 40_000, 50_000, 38_100},
+		"first rates":      {[]int{0, 1, 2}, 40_000, 50_000, 38_100},
+		"below the knee":   {[]int{5}, 50_000, 100_000, 45_300},
+		"never overloaded": {nil, 2500, 1e9, 2380},
+		"no rate is held":  {nil, 0, 5000, 0},
 	} {
-		o := scenario.DefaultSaturation()
-		o.Confirm, o.SLOP99 = c.confirm, scenario.Duration(10*ms)
+		o := scenario.Saturation{From: 1000, To: 256_000, Growth: 2, Refine: 2, Confirm: 1}
+		o.SLOP99 = scenario.Duration(10 * ms)
 		r := &search{Run: &run.Run{Scenario: scenario.Scenario{Saturation: &o}}, rates: newRateSearch(&o)}
-		r.rates.bound = c.bound
-		for i, delay := range c.delays {
+		for i := range 15 {
+			number, _, more := r.rates.next()
+			if !more {
+				break
+			}
+			rate := rateOf(&o, number)
 			p := pointOf(func(e *loadgen.Entry) {
-				if delay == overload || e.Seq%10 == 0 {
-					e.Done += delay
+				if rate > c.overload || e.Seq%10 == 0 && (rate > c.tail || slices.Contains(c.stalls, i)) {
+					e.Done += 20 * ms
 				}
 			})
 			p.judge(10*ms, 0, nil)
 			r.learn(p)
-			last := i == len(c.delays)-1
-			if _, ok := r.rates.knee(); last != (r.rates.attempts == nil) || ok != (last && delay == held) {
-				t.Errorf("%s: after attempt %d: got %+v", name, i+1, r.rates)
-			}
+		}
+		knee, ok := r.rates.knee()
+		if r.rates.high != knee+1 || ok != (c.want > 0) || ok && rateOf(&o, knee) != c.want {
+			t.Errorf("%s: got %+v, want a burst of %v/s", name, r.rates, c.want)
 		}
 	}
 }

@@ -19,6 +19,7 @@ type rateSearch struct {
 	stride, top int
 	low, high   int // highest sustained and lowest missed index; initially -1 and top+1
 	at          int // index of the current rate
+	skipped     int // highest index that was passed without a decision, or -1
 	attempts    []string
 	lowered     int // number of failed confirmations
 	lasts       int // index of the highest confirmed rate, or -1
@@ -30,7 +31,7 @@ type rateSearch struct {
 func newRateSearch(o *scenario.Saturation) *rateSearch {
 	return &rateSearch{
 		stride: strideOf(o), top: topOf(o), low: -1, high: topOf(o) + 1, bound: result.BoundRange,
-		lasts: -1,
+		lasts: -1, skipped: -1,
 	}
 }
 
@@ -39,13 +40,13 @@ func (s *rateSearch) next() (rate, attempt int, more bool) {
 	if len(s.attempts) > 0 {
 		return s.at, len(s.attempts) + 1, true
 	}
-	switch {
+	switch passed := max(s.low, s.skipped); {
 	case s.high-s.low <= 1 || s.high == 0:
 		return 0, 0, false
+	case passed >= 0 && s.bound == result.BoundRange: // no miss bounds the search yet
+		s.at = min(passed+s.stride, s.top)
 	case s.low < 0:
 		s.at = 0
-	case s.bound == result.BoundRange: // nothing was missed yet
-		s.at = min(s.low+s.stride, s.top)
 	default:
 		s.at = (s.low + s.high) / 2
 	}
@@ -67,16 +68,33 @@ func (s *rateSearch) learn(outcome string) {
 	others := len(s.attempts) - held
 	switch {
 	case held == len(s.attempts) || held == 2:
-		s.low = s.at
+		s.decide(result.OutcomeHeld)
+	case missed == 2:
+		s.decide(result.OutcomeMissed)
 	case others == 2:
-		s.high, s.bound = s.at, result.BoundGenerator
-		if missed == 2 {
-			s.bound = result.BoundSystem
-		}
-	default:
-		return // another attempt is needed
+		s.decide(result.OutcomeInvalid)
 	}
-	s.attempts = nil
+}
+
+// decide is like learn, but the rate gets no further attempt.
+func (s *rateSearch) decide(outcome string) {
+	switch s.attempts = nil; outcome {
+	case result.OutcomeHeld:
+		s.low = s.at
+	case result.OutcomeMissed:
+		s.high, s.bound = s.at, result.BoundSystem
+	default:
+		s.high, s.bound = s.at, result.BoundGenerator
+	}
+}
+
+// skip moves on to a higher rate without deciding the current one. It returns false once the increase has ended.
+func (s *rateSearch) skip() bool {
+	if s.bound != result.BoundRange || s.at == s.top {
+		return false
+	}
+	s.skipped, s.attempts = s.at, nil
+	return true
 }
 
 // beginConfirmation starts the search with long attempts (confirmations) at the highest rate that a short attempt
