@@ -44,6 +44,7 @@ type heldPoint struct {
 	attempt  int
 	from, to time.Duration
 
+	keyPrefix string
 	entries   []loadgen.Entry
 	telemetry *run.Telemetry // nil unless it may be needed for the diagnosis
 	stats     loadgen.Stats
@@ -230,7 +231,11 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 		checked = loadgen.NewTrace(o.Seed, math.MaxInt)
 		recorder = loadgen.Tee(trace, w, keySample{checked})
 	}
-	generator, err := loadgen.New(o, r.Target, recorder)
+	var target loadgen.Target = r.Target
+	if p.keyPrefix = o.Workload.KeyPrefix; p.confirm && o.Workload.KeyDist == loadgen.KeysSequential {
+		target = wholeState{Target: target, earlier: r.points, seed: o.Seed}
+	}
+	generator, err := loadgen.New(o, target, recorder)
 	if err != nil {
 		return err
 	}

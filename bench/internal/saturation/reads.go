@@ -1,0 +1,44 @@
+package saturation
+
+import (
+	"math/rand/v2"
+
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// wholeState is a target that spreads the reads of an attempt over the keys of all attempts, as one long load would. If
+// an attempt read only its own keys, most of them would be cached, and it would overstate the rate that lasts.
+type wholeState struct {
+	loadgen.Target
+	earlier []*heldPoint
+	seed    uint64
+}
+
+// Submit implements loadgen.Target. Reads of sampled keys stay as they are, because their history is checked.
+func (t wholeState) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+	if op.Kind == loadgen.Get {
+		if key, _ := loadgen.KeyNumber(op.Key); !sampled(key) {
+			t.spread(op)
+		}
+	}
+	t.Target.Submit(op, done)
+}
+
+// spread draws one of the run's operations. If it belongs to an earlier attempt, op reads the key of the next write
+// that is not sampled.
+func (t wholeState) spread(op *loadgen.Op) {
+	operations := op.Seq + 1
+	for _, p := range t.earlier {
+		operations += uint64(len(p.entries))
+	}
+	at := int(rand.NewPCG(t.seed, op.Seq).Uint64() % operations)
+	for _, p := range t.earlier {
+		for ; at < len(p.entries); at++ {
+			if e := &p.entries[at]; e.Kind == loadgen.Set && !sampled(e.Key) {
+				op.Key = []byte(loadgen.Workload{KeyPrefix: p.keyPrefix}.Key(e.Key))
+				return
+			}
+		}
+		at -= len(p.entries)
+	}
+}
