@@ -64,17 +64,33 @@ func TestReadErrorsAreSticky(t *testing.T) {
 			t.Fatal(err)
 		}
 		m = openMem(t, fs) // with an empty cache
-		mustAdd(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error, Count: 1})
+		// All reads fail, because Pebble also reads table statistics in the background.
+		mustAdd(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error})
 		if err := read(m); !errors.Is(err, syscall.EIO) {
 			t.Errorf("%s: got %v, want EIO", what, err)
 		}
 		wantFailed(t, what, m.Failure(), syscall.EIO)
+		fs.Clear()
 		if err := read(m); !errors.Is(err, syscall.EIO) {
 			t.Errorf("%s after the error: got %v, want the same", what, err)
 		}
 		if err := m.Apply(spanOf(100, AppendSet(nil, []byte("k"), nil, 0)), nil); !errors.Is(err, syscall.EIO) {
 			t.Errorf("Apply after %s: got %v, want EIO", what, err)
 		}
+	}
+}
+
+// A background error that arrives while a view opens an iterator must not leak the iterator.
+func TestFailureLeaksNoIterator(t *testing.T) {
+	m := openMem(t, vfs.NewMem())
+	v := mustSnapshot(t, m).(*pebbleView)
+	m.failure.Background(syscall.EIO)
+	if iter, err := v.newIter(); err == nil {
+		_ = iter.Close()
+	}
+	_ = m.report()
+	if err := m.Close(); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -164,12 +164,9 @@ func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byt
 	return next, errors.Join(stopped, err)
 }
 
-func (v *pebbleView) newIter() (iter *pebble.Iterator, err error) {
-	err = v.machine.engine(func() (err error) {
-		iter, err = v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{prefixData}, UpperBound: []byte{prefixEnd}})
-		return err
-	})
-	return iter, err
+// newIter does no I/O. It bypasses Pebble.engine, which can return a background error although the iterator is open.
+func (v *pebbleView) newIter() (*pebble.Iterator, error) {
+	return v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{prefixData}, UpperBound: []byte{prefixEnd}})
 }
 
 // pin opens an iterator to preserve the view across a Restore, which an engine snapshot does not survive. Pebble.mu

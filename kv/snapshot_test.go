@@ -363,8 +363,8 @@ func TestFailedPersistIsSticky(t *testing.T) {
 	for kind, open := range durableMachines(t) {
 		m := open(errorfs.Wrap(base, &broken))
 		mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0))
+		broken.On() // before Snapshot, which starts the flush
 		v := mustSnapshot(t, m)
-		broken.On()
 		first := v.Persist()
 		broken.Off()
 		if second := v.Persist(); !injected(first) || !injected(second) {
