@@ -247,7 +247,7 @@ type subject struct {
 
 	noFailover *result.NoFailover // set if a trial had no failover, so the outage is a lower bound
 	trials     int
-	lowerBound bool // a stored outage was corrected only to a lower bound
+	lowerBound bool // see result.FaultSummary.OutageLowerBound
 
 	runs    stats.Group // per-run values, for a scalar metric such as throughput
 	missing bool        // at least one run did not measure the metric

@@ -25,7 +25,7 @@ type Transport struct {
 	Name string
 	// PayloadBytes is the length of the entry in each append.
 	PayloadBytes int
-	// Links are the fault rules that each endpoint applies to outgoing traffic, and Link is their name. Default none.
+	// Links are optional fault rules that each endpoint applies to outgoing traffic. Link names this set of rules.
 	Links []faults.Rule
 	Link  string
 }

@@ -67,8 +67,8 @@ type increments struct {
 	ops     int64
 }
 
-// gather indexes ops, which are sorted by call. It also returns two INCRs with the same value, or an operation with an
-// invalid value, if there are any. Both are impossible for a correct counter.
+// gather indexes ops, which are sorted by invocation time. It also returns two INCRs with the same value, or an
+// operation with an invalid value, if there are any. Both are impossible for a correct counter.
 func gather(ops []*Op) (in increments, culprits []*Op) {
 	in = increments{took: map[int64]*Op{}, reads: map[int64][]*Op{}}
 	for _, op := range ops {
@@ -99,13 +99,12 @@ func gather(ops []*Op) (in increments, culprits []*Op) {
 }
 
 // checkCounterOrder checks a counter for linearizability and returns the number of operations checked. If it is not
-// linearizable, the culprits are two operations in the wrong order, or one that saw more than the INCRs sent until then
-// can have added, given their replies.
+// linearizable, culprits holds either two operations in the wrong order, or one operation whose value is higher than
+// the INCRs sent before its reply can explain.
 //
-// It visits the values in increasing order.
-// An acknowledged INCR produced the value that it returned. An unanswered INCR may produce
-// one missing value at any time after it was sent. Each value and each read is assigned its earliest possible
-// linearization point. If that point is after the reply, no valid order exists.
+// It visits the values in increasing order. An acknowledged INCR produced the value that it returned. An unanswered
+// INCR may produce one missing value at any time after it was sent. Each value and each read is assigned its earliest
+// possible linearization point. If that point is after the reply, no valid order exists.
 //
 // Porcupine could also decide this, but every unanswered INCR makes its search branch at each step. The greedy
 // assignment is exact: the counter only increases, so the earliest unanswered INCR can always be assigned the lowest

@@ -9,13 +9,13 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// errorGroupsMax bounds the groups of an arm. The rarer ones are counted in one group per outcome.
+// errorGroupsMax is the maximum number of error groups per arm. Rarer errors are merged into one group per outcome.
 const errorGroupsMax = 24
 
-// Errors has the result of [loadgen.Trace.Reasons] for each load.
+// Errors holds the result of [loadgen.Trace.Reasons] for each load.
 type Errors []map[string]loadgen.Reason
 
-// ErrorGroups merges the errors of several loads. steady is the subset of all that belongs to steady phases.
+// ErrorGroups merges the errors of several loads. The argument steady holds only the errors of steady phases.
 func ErrorGroups(all, steady Errors) (groups []result.ErrorGroup) {
 	merged := map[string]result.ErrorGroup{}
 	for _, load := range all {

@@ -38,8 +38,8 @@ func New(e *experiment.Experiment) *Kind {
 // Whole returns false, because the history file already has every operation.
 func (*search) Whole(time.Duration) bool { return false }
 
-// Record counts the operations that were sent during each fault. A run is invalid unless a fault took effect, and a
-// read that was sent after the first fault succeeded.
+// Record counts the operations that were sent during each fault. A run is invalid unless a fault took effect, and at
+// least one successful read was sent after the first fault.
 func (r *search) Record(a *experiment.Arm) {
 	rows := r.kind.coverage[a]
 	rowOf := func(e episode) *result.FaultCoverage {
