@@ -20,20 +20,20 @@ func (l *Links) Dial(
 	if l == nil {
 		return dial(ctx)
 	}
-	who := link{peer: peer, lane: lane}
-	if err := l.awaitLink(ctx, who); err != nil {
+	remote := link{peer: peer, lane: lane}
+	if err := l.awaitLink(ctx, remote); err != nil {
 		return nil, err
 	}
 	conn, err := dial(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return l.wrap(conn, who), nil
+	return l.wrap(conn, remote), nil
 }
 
 // awaitLink waits until one round trip has passed and the link is not cut.
-func (l *Links) awaitLink(ctx context.Context, who link) error {
-	there, back := who, who
+func (l *Links) awaitLink(ctx context.Context, remote link) error {
+	there, back := remote, remote
 	there.direction, back.direction = Out, In
 	var due time.Time
 	if rs := l.inForce.Load(); rs != nil {
@@ -70,7 +70,7 @@ func (l *Links) Accepted(conn net.Conn) net.Conn {
 // would have delayed the handshake. It fails if the read deadline expires or the connection is closed first.
 func Greeted(conn net.Conn, peer raft.NodeID, lane string) error {
 	if c, ok := conn.(*Conn); ok {
-		return c.greeted(peer, lane)
+		return c.awaitHandshake(peer, lane)
 	}
 	return nil
 }

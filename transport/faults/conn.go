@@ -20,8 +20,8 @@ const lingerMax = time.Second
 // for concurrent use.
 type Conn struct {
 	net.Conn
-	links *Links
-	who   atomic.Pointer[link] // peer and lane of the connection; the direction field is unused
+	links  *Links
+	remote atomic.Pointer[link] // peer and lane of the connection; the direction field is unused
 
 	once   sync.Once
 	closed chan struct{} // closed by Close
@@ -38,9 +38,9 @@ type Conn struct {
 	pumping bool // set once the pump goroutine has taken over reading; guarded by in.mu
 }
 
-func (l *Links) wrap(conn net.Conn, who link) *Conn {
+func (l *Links) wrap(conn net.Conn, remote link) *Conn {
 	c := &Conn{Conn: conn, links: l, closed: make(chan struct{}), hung: make(chan struct{})}
-	c.who.Store(&who)
+	c.remote.Store(&remote)
 	return c
 }
 
@@ -48,7 +48,7 @@ func (l *Links) wrap(conn net.Conn, who link) *Conn {
 func (c *Conn) NetConn() net.Conn { return c.Conn }
 
 func (c *Conn) link(d Direction) link {
-	at := *c.who.Load()
+	at := *c.remote.Load()
 	at.direction = d
 	return at
 }
@@ -61,7 +61,7 @@ func (c *Conn) touched(d Direction) *rules {
 	return nil
 }
 
-// hold reports whether buffered data must still be delayed. If so, the caller must wait until the returned time (if not
+// hold returns how long buffered data must still be delayed. The caller must wait until the returned time (if not
 // zero), or until a rule change closes the returned channel. Both results are zero if the data can be delivered now.
 func (c *Conn) hold(d Direction, held delivery) (until time.Time, changed <-chan struct{}) {
 	rs := c.touched(d)
@@ -77,8 +77,8 @@ func (c *Conn) hold(d Direction, held delivery) (until time.Time, changed <-chan
 	return time.Time{}, nil
 }
 
-// onto schedules the delivery of n bytes that are sent now.
-func (c *Conn) onto(d Direction, n int) delivery {
+// schedule plans the delivery of n bytes that are sent now.
+func (c *Conn) schedule(d Direction, n int) delivery {
 	now := time.Now()
 	if rs := c.touched(d); rs != nil {
 		return rs.schedule(c.link(d), n, now)
@@ -86,10 +86,10 @@ func (c *Conn) onto(d Direction, n int) delivery {
 	return delivery{due: now}
 }
 
-// greeted sets the peer and lane, and waits until the handshake that was already read would have arrived.
-func (c *Conn) greeted(peer raft.NodeID, lane string) error {
-	c.who.Store(&link{peer: peer, lane: lane})
-	greeting := c.onto(In, 1)
+// awaitHandshake sets the peer and lane, and waits until the handshake that was already read would have arrived.
+func (c *Conn) awaitHandshake(peer raft.NodeID, lane string) error {
+	c.remote.Store(&link{peer: peer, lane: lane})
+	greeting := c.schedule(In, 1)
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
 	for {
@@ -140,7 +140,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 	}
 	written := 0
 	for part := range slices.Chunk(p, chunkBytes) {
-		if err := c.give(part); err != nil {
+		if err := c.enqueue(part); err != nil {
 			return written, err
 		}
 		written += len(part)
@@ -157,8 +157,8 @@ func (c *Conn) writeBuffers(b *net.Buffers) (int64, error) {
 	return int64(n), err
 }
 
-// give adds part to the outbound buffer, where it stays until its delivery time. It blocks while the buffer is full.
-func (c *Conn) give(part []byte) error {
+// enqueue adds part to the outbound buffer, where it stays until its delivery time. It blocks if the buffer is full.
+func (c *Conn) enqueue(part []byte) error {
 	c.out.mu.Lock()
 	defer c.out.mu.Unlock()
 	for {
@@ -175,7 +175,7 @@ func (c *Conn) give(part []byte) error {
 		}
 		c.out.wait(c.out.orDeadline(time.Time{}), nil, c.closed)
 	}
-	c.out.push(chunk{delivery: c.onto(Out, len(part)), data: bytes.Clone(part)})
+	c.out.push(chunk{delivery: c.schedule(Out, len(part)), data: bytes.Clone(part)})
 	if !c.draining {
 		c.draining, c.stale = true, true
 		_ = c.Conn.SetWriteDeadline(time.Time{}) // as in the kernel, the deadline does not apply to buffered data
@@ -260,10 +260,10 @@ func (c *Conn) startPump(read []byte, err error) {
 // arrived buffers the result of a read until its delivery time. c.in.mu must be held.
 func (c *Conn) arrived(read []byte, err error) {
 	if len(read) > 0 {
-		c.in.push(chunk{delivery: c.onto(In, len(read)), data: bytes.Clone(read)})
+		c.in.push(chunk{delivery: c.schedule(In, len(read)), data: bytes.Clone(read)})
 	}
 	if err != nil {
-		c.in.push(chunk{delivery: c.onto(In, 1), err: err})
+		c.in.push(chunk{delivery: c.schedule(In, 1), err: err})
 	}
 }
 
