@@ -85,9 +85,11 @@ func TestFailureLeaksNoIterator(t *testing.T) {
 	m := openMem(t, vfs.NewMem())
 	v := mustSnapshot(t, m).(*pebbleView)
 	m.failure.Background(syscall.EIO)
-	if iter, err := v.newIter(); err == nil {
-		_ = iter.Close()
+	iter, err := v.newIter()
+	if err != nil {
+		t.Errorf("newIter = %v, with which its callers do not close the iterator", err)
 	}
+	_ = iter.Close()
 	_ = m.report()
 	if err := m.Close(); err != nil {
 		t.Error(err)

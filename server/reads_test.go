@@ -103,6 +103,9 @@ func TestPipelinedReadsKeepTheirPlace(t *testing.T) {
 		}
 		want = append(want, "+OK", "$4", value, "*2", "$4", value)
 		want = append(append(want, old...), "+OK", "$4", value)
+		// A command with over 64 keys is ordered against all keys.
+		lines = append(lines, "SET c 1", "EXISTS"+strings.Repeat(" x", 64)+" c", "DEL c")
+		want = append(want, "+OK", ":1", ":1")
 	}
 	sent := make(chan error, 1)
 	go func() {
