@@ -185,6 +185,9 @@ func metricRows() (rows [][]string) {
 		if m.Secondary {
 			m.Label += " (secondary: a limit covers it only by name)"
 		}
+		if m.Family() == "service" {
+			m.Label += " from the actual send (compare: closed loops only)"
+		}
 		if m.Gated() {
 			rows = append(rows, []string{m.Name, m.Label})
 		}
