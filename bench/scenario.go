@@ -247,10 +247,10 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Saturation.From Rate (saturation.from): First rate, which the cluster should sustain easily. A p99 needs 368
 //     operations within saturation.hold. Default: 1000/s.
 //   - Saturation.To Rate (saturation.to): Maximum rate. A search that reaches it has found no limit. Default: 80000/s.
-//   - Saturation.Growth float64 (saturation.growth): Ratio between consecutive rates until one fails: above 1, at most
-//     10. Default: 1.6.
-//   - Saturation.Refine int (saturation.refine): Bisection steps between the last sustained rate and the first failed
-//     one, 0 to 6. Each step halves the uncertainty of the knee. Default: 3.
+//   - Saturation.Growth float64 (saturation.growth): Ratio between consecutive rates before the bisection: above 1, at
+//     most 10. Default: 1.6.
+//   - Saturation.Refine int (saturation.refine): Bisection steps per step of growth, 0 to 6. Each step halves the
+//     uncertainty of the knee. Default: 3.
 //   - Saturation.Warmup Duration (saturation.warmup): Warm-up at each rate. Default: 500ms.
 //   - Saturation.Hold Duration (saturation.hold): Measured time at each rate of the search. A longer time detects
 //     slowly growing queues and rare stalls. Default: 2s.

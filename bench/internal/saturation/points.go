@@ -61,7 +61,8 @@ func (r *search) saturate(ctx context.Context) error {
 	if err := await.Pause(ctx, r.kind.teardown); err != nil {
 		return err
 	}
-	r.rates, r.kind.teardown = newRateSearch(o), min(time.Duration(o.Confirm), teardownMax)
+	r.kind.teardown = min(time.Duration(o.Confirm), teardownMax)
+	r.rates = newRateSearch(o)
 	for {
 		number, attempt, more := r.rates.next()
 		if !more {
@@ -101,16 +102,19 @@ func (r *search) saturate(ctx context.Context) error {
 	return nil
 }
 
-// learn records the outcome of a short attempt. If confirmations follow, short attempts only choose their first rate,
-// and a miss is not retried. The rate then increases until even the median exceeds the limit: one stall can raise p99
-// at any rate, and confirmations would need minutes to climb from there.
+// learn records the outcome of a short attempt. If confirmations follow, short attempts only choose their first rate.
+// The rate then increases until operations fail or even the median exceeds the limit: one stall can raise p99 at any
+// rate, and confirmations would need minutes to climb from there.
 func (r *search) learn(p *heldPoint) {
+	missed := p.outcome == result.OutcomeMissed
 	switch {
 	case r.Scenario.Saturation.Confirm == 0 || p.outcome == result.OutcomeInvalid:
 		r.rates.learn(p.outcome)
-	case p.outcome == result.OutcomeMissed && r.ofSLO(p.stats.ResponseUs.P50) <= 1 && r.rates.skip():
+	case missed && p.stats.NotOK() == 0 && r.ofSLO(p.stats.ResponseUs.P50) <= 1 && r.rates.skip():
 		p.telemetry = nil
 		return
+	case missed && p.attempt == 1 && r.rates.bound == result.BoundRange && r.rates.skipped <= r.rates.low:
+		r.rates.learn(p.outcome) // retry: the previous rate was held, so this may be one long stall
 	default:
 		r.rates.decide(p.outcome)
 	}
@@ -218,6 +222,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	o.Seed = rand.New(rand.NewPCG(r.Seed, number)).Uint64()
 	// Each attempt has its own keys. They sort after the earlier ones, or a sequential load would cause compactions.
 	o.Workload.KeyPrefix = fmt.Sprintf("%06x.%03d:", loadgen.RunID(r.Seed), number)
+	p.keyPrefix = o.Workload.KeyPrefix
 	w := &window{length: length, slo: time.Duration(r.Scenario.Saturation.SLOP99), slowMax: math.MaxInt}
 	if r.kind.Again > 0 {
 		w.host = r.Host
@@ -232,7 +237,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 		recorder = loadgen.Tee(trace, w, keySample{checked})
 	}
 	var target loadgen.Target = r.Target
-	if p.keyPrefix = o.Workload.KeyPrefix; p.confirm && o.Workload.KeyDist == loadgen.KeysSequential {
+	if r.burst != nil && o.Workload.KeyDist == loadgen.KeysSequential {
 		target = wholeState{Target: target, earlier: r.points, seed: o.Seed}
 	}
 	generator, err := loadgen.New(o, target, recorder)

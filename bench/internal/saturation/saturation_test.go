@@ -336,12 +336,13 @@ func TestOnlyHostEvidenceExcusesAnAttemptAndOnlyForALimitedTime(t *testing.T) {
 
 func TestStallsDoNotEndTheSearchForABurst(t *testing.T) {
 	for name, c := range map[string]struct {
-		stalls         []int   // the attempts with a stall, from 0
+		stalls         []int   // the attempts with a stall, from 0; negated if the stall delays all operations
 		tail, overload float64 // the rates above which p99 and p50 exceed the limit
 		want           float64
 	}{
 		"quiet":            {nil, 40_000, 50_000, 38_100},
 		"first rates":      {[]int{0, 1, 2}, 40_000, 50_000, 38_100},
+		"long stall":       {[]int{-1}, 40_000, 50_000, 38_100},
 		"below the knee":   {[]int{5}, 50_000, 100_000, 45_300},
 		"never overloaded": {nil, 2500, 1e9, 2380},
 		"no rate is held":  {nil, 0, 5000, 0},
@@ -350,16 +351,18 @@ func TestStallsDoNotEndTheSearchForABurst(t *testing.T) {
 		o.SLOP99 = scenario.Duration(10 * ms)
 		r := &search{Run: &run.Run{Scenario: scenario.Scenario{Saturation: &o}}, rates: newRateSearch(&o)}
 		for i := range 15 {
-			number, _, more := r.rates.next()
+			number, attempt, more := r.rates.next()
 			if !more {
 				break
 			}
 			rate := rateOf(&o, number)
 			p := pointOf(func(e *loadgen.Entry) {
-				if rate > c.overload || e.Seq%10 == 0 && (rate > c.tail || slices.Contains(c.stalls, i)) {
+				long := i > 0 && slices.Contains(c.stalls, -i)
+				if rate > c.overload || long || e.Seq%10 == 0 && (rate > c.tail || slices.Contains(c.stalls, i)) {
 					e.Done += 20 * ms
 				}
 			})
+			p.attempt = attempt
 			p.judge(10*ms, 0, nil)
 			r.learn(p)
 		}

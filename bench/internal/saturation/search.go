@@ -12,7 +12,8 @@ import (
 // same outcomes yield the same rates.
 //
 // Noise on a shared host must neither stop the search early nor raise the knee. Therefore, if the first attempt at a
-// rate fails, the rate is tried up to three times and the majority decides.
+// rate fails, the rate is tried up to three times and the majority decides. A caller that confirms the knee
+// afterwards can instead skip a miss, or decide a rate at once.
 //
 // Invariant: low < high. If the outcomes are monotonic in the rate, every sustained rate has an index <= low.
 type rateSearch struct {
@@ -24,7 +25,7 @@ type rateSearch struct {
 	lowered     int // number of failed confirmations
 	lasts       int // index of the highest confirmed rate, or -1
 	// bound is the reason why the rate at index high was not sustained: BoundSystem or BoundGenerator. It is BoundRange
-	// until a rate is missed.
+	// until a miss ends the increase.
 	bound string
 }
 
@@ -151,7 +152,7 @@ func rateOf(o *scenario.Saturation, i int) float64 {
 	return math.Round(rate)
 }
 
-// strideOf returns the number of grid steps by which the rate increases until the first miss.
+// strideOf returns the number of grid steps by which the rate increases before the bisection.
 func strideOf(o *scenario.Saturation) int { return 1 << o.Refine }
 
 // topOf returns the index of the highest rate of the grid.

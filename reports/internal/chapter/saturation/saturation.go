@@ -75,7 +75,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 			"A rate is sustained if p99 is within the limit, 99% of the offered operations are acknowledged in time, none "+
 				"fails or is shed. With saturation.confirm, a second search finds the highest rate that lasts for that "+
 				"long. Without it, a miss is retried, and the best of three attempts counts.",
-			fmt.Sprintf("Each run searches on a new cluster: it raises the rate until one is missed, and then bisects. The "+
+			fmt.Sprintf("Each run searches on a new cluster: it raises the rate beyond the knee, and then bisects. The "+
 				"rates lie on a grid, so the knee is known to within %.0f%%.", 100*(first.Step-1)),
 			"After the search, each run measures fractions of its own knee in a random order."),
 		Anomalies: anomalies(s),
@@ -197,12 +197,21 @@ func anomalies(s *study.Study) (notes []string) {
 			notes = append(notes, fmt.Sprintf("%smissed at %.0f%% of the knee: %s", at, 100*r.Share, r.Why))
 		case r.Phase == result.SaturationSearch && r.Outcome == result.OutcomeHeld && r.Attempt > 1:
 			notes = append(notes, at+"sustained on a retry")
+		case r.Outcome == result.OutcomeMissed && r.Attempt == 1 && heldAbove(r, s.Saturation[i+1:]):
+			notes = append(notes, at+"missed, although a higher rate was sustained later")
 		}
 	}
 	if left := len(notes) - listedMax; left > 0 {
 		notes = append(notes[:listedMax], fmt.Sprintf("%d more attempts are in `%s`.", left, result.SaturationFile))
 	}
 	return notes
+}
+
+// heldAbove reports whether the run of a miss skipped that rate, and sustained a higher one in the later rows.
+func heldAbove(miss *result.SaturationRow, later []result.SaturationRow) bool {
+	return slices.ContainsFunc(later, func(r result.SaturationRow) bool {
+		return r.Arm == miss.Arm && r.Run == miss.Run && r.Outcome == result.OutcomeHeld && r.RatePerS > miss.RatePerS
+	}) && later[0].RatePerS != miss.RatePerS
 }
 
 // repeat counts the outcomes of all attempts at one rate in one run.
