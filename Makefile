@@ -90,7 +90,7 @@ build: ## build bin/raftmark
 	@mkdir -p bin
 	$(GO) build $(TRIMPATH) -buildvcs=$(BUILDVCS) -o $(BIN) ./cmd/raftmark
 
-test: ## run all tests, including 50 simulated minutes (about 8 minutes on 2 cores)
+test: ## run all tests, including 50 simulated minutes (5 to 8 minutes on 2 cores)
 	@echo 'Results appear in package order, so there is no output until the first package has finished.'
 	$(GOTEST) $(TESTFLAGS) $(SCHEDULING) $(FIRST) $(PKG)
 
@@ -204,7 +204,7 @@ mutants: ## run mutation tests of the Raft rules (about 30 minutes); select with
 	$(GO) test -v -count=1 -tags mutants -run '^TestMutants$$' -timeout 2h ./raft/sim/mutants \
 		-mutants '$(MUTANTS)' -out $(CURDIR)/results/mutants.md
 
-bench: build ## measure throughput, batching, pipelining and failover (8 to 10 minutes on 2 cores); select with SCENARIO=failover ARGS="-r 500/s"
+bench: build ## measure throughput, batching, pipelining and failover (about 8 minutes on 2 cores); select with SCENARIO=failover ARGS="-r 500/s"
 	$(BIN) bench $(SCENARIO) $(ARGS)
 
 bench-smoke: build ## run a short first benchmark (under a minute)

@@ -66,8 +66,7 @@ func (o outputs) addResult(t *testing.T, dir string) {
 	o.addCharts(t, filepath.Dir(rendered.Page))
 	d := rendered.Document
 	values := tableValues(slices.Concat(d.First, d.Next), d.Sections)
-	slices.Sort(values)
-	o["table-values"] = strings.Join(slices.Compact(values), "\n") + "\n"
+	o["table-values"] = strings.Join(values, "\n") + "\n"
 
 	r, err := result.Open(dir)
 	if err != nil {
