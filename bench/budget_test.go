@@ -9,12 +9,11 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// The budget is spent at once, so the experiment has one round, in which both clusters run at the same time.
+// The budget is spent at once, so the experiment has one round.
 func TestToyBudget(t *testing.T) {
 	t.Parallel()
 	s := toy(t)
 	s.Faults, s.Budget, s.Axes = nil, scenario.Duration(ms), map[string][]string{"transport": {"tcp", "quic"}}
-	s.Duet = scenario.DuetAuto
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: executable(t), evenly: true,
 		CalibrateEach: 10 * ms,

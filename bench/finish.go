@@ -66,9 +66,6 @@ func (b *bench) summary(interrupted bool, failed error) result.Summary {
 			Safety: result.Safety{Linearizable: result.SafetyUnknown}, Validity: []string{},
 		}
 		b.kind.Summarise(arm, &one)
-		if delete(one.Config, "duet"); arm.Has(finding.Duet) { // a condition for compare, so store what happened
-			one.Config["duet"] = scenario.DuetAuto
-		}
 		findings := slices.Concat(arm.Findings, b.stopped(interrupted, failed), b.storage(arm.Scenario), b.disturbances(),
 			systemFindings(b.manifest.Systems, arm, &one), b.omitted)
 		result.AttributeOverload(findings)

@@ -168,8 +168,6 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //   - Budget Duration (budget): Measure the arms in paired rounds until every comparison is decided or this time has
 //     passed, at most 24h. The first runs rounds measure all arms, if they fit. 0s means exactly runs rounds. Default:
 //     0s.
-//   - Duet string (duet): With a budget, auto runs the arms of a round at the same time if they are local raftmark
-//     nodes under an open loop and use at most 40% of the CPUs. off runs them one after another. Default: off.
 //   - Seed uint64 (seed): Random seed for arrivals, keys, and the order and timing of faults. Default: 1.
 //   - System string (system): System under test. With closed, it can also be floor (the baseline: a replicated log
 //     without Raft) or a system of raftmark-peers; these ignore transport, log, machine, link and raft. With placement

@@ -30,7 +30,6 @@ type benchFlags struct {
 	clients                                            []int
 	runs, trials, maxInflight                          int
 	budget                                             time.Duration
-	duet                                               string
 	seed                                               uint64
 	axes, labels, thresholds                           []string
 	out, progress, profile                             string

@@ -18,19 +18,12 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// overrideBudget applies --budget and --duet. It shortens the runs of a built-in scenario, except for the phases that
-// a flag sets.
+// overrideBudget applies --budget. It shortens the runs of a built-in scenario, except for the phases that a flag sets.
 func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Scenario) error {
-	given := cmd.Flags().Changed
-	if given("budget") {
+	if cmd.Flags().Changed("budget") {
 		s.Budget = bench.Duration(f.budget)
 	}
-	if given("duet") {
-		s.Duet = f.duet
-	}
 	switch {
-	case s.Budget == 0 && given("duet"):
-		return fmt.Errorf("--duet %s: must be left out without --budget", f.duet)
 	case s.Budget > 0 && len(s.Axes) == 0:
 		return fmt.Errorf("--budget %v: needs arms to compare, such as -L transport=tcp,quic", s.Budget)
 	case s.Budget > 0 && bench.BuiltinYAML(name) != nil && s.UseShortRuns():

@@ -28,7 +28,6 @@ func (f *benchFlags) bind(cmd *cobra.Command) {
 	flags.IntVar(&f.runs, "runs", 0, "runs per arm, each on a fresh cluster")
 	flags.DurationVar(&f.budget, "budget", 0,
 		"measure the arms in short paired rounds until each comparison is decided, for at most this long, such as 10m")
-	flags.StringVar(&f.duet, "duet", "off", "with --budget, run arms at the same time if the CPUs have room: auto or off")
 	flags.IntVar(&f.trials, "trials", 0, "trials per fault and run")
 	flags.BoolVar(&f.noFaults, "no-faults", false, "skip the scenario's fault trials")
 	flags.BoolVar(&f.live, "live", false, "serve a read-only page that shows the benchmark as it runs")

@@ -248,8 +248,6 @@ var catalog = []Kind{
 		Advice:  "Raise the container's memory limit."},
 	{Code: SharedHost, Severity: note,
 		Message: "clients and servers share this host"},
-	{Code: Duet, Severity: note,
-		Message: "arms ran at the same time, so each latency includes contention with the others; --duet off avoids that"},
 	{Code: MaintenanceFailed, Severity: invalid,
 		Message: "the maintenance task {task} failed",
 		Advice:  "Correct the task in the system file, or raise its timeout. A failure during a fault is only a warning."},

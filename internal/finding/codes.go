@@ -49,7 +49,6 @@ const (
 	ThermalThrottling        = "thermal-throttling"
 	MemoryLimit              = "memory-limit"
 	SharedHost               = "shared-host"
-	Duet                     = "duet"
 	MaintenanceFailed        = "maintenance-failed"
 	DriverLimit              = "driver-limit"
 	LeaderUnknown            = "leader-unknown"

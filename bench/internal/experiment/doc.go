@@ -3,6 +3,5 @@
 //
 //	EachRun ──ABBA──► arm, run, directory ──► the kind's procedure ──► Arm: trials, timeline, events, findings
 //
-// With a budget, [Experiment.EachRound] continues until [Experiment.Pairs] has no open comparison, and the arms of a
-// round may run at the same time, as a [Duet].
+// With a budget, [Experiment.EachRound] continues until [Experiment.Pairs] has no open comparison.
 package experiment

@@ -65,8 +65,6 @@ type Experiment struct {
 	Deadline time.Duration
 	// Final lists the arms that were still being measured when the budget ran out.
 	Final []string
-	// Duets is set by a kind whose runs can share a [Duet].
-	Duets bool
 }
 
 // ErrAgain is returned by a run that recorded nothing and must be repeated.
@@ -141,21 +139,12 @@ type Arm struct {
 	KeepData bool
 	// SteadyOnly tells the next run to skip its fault trials.
 	SteadyOnly bool
-	// Duet is set while the arm runs at the same time as others.
-	Duet *Duet
-	// crowded is set once a duet of the arm has used too much of the CPUs.
-	crowded bool
-	took    map[bool]time.Duration // length of the last run, by SteadyOnly
+	took       map[bool]time.Duration // length of the last run, by SteadyOnly
 }
 
 // Report adds a finding with the default severity for its code.
 func (a *Arm) Report(code result.FindingCode, run int, values finding.Values) {
 	a.Findings = append(a.Findings, result.NewFinding(code, run, values))
-}
-
-// Has reports whether the arm has a finding with the given code.
-func (a *Arm) Has(code result.FindingCode) bool {
-	return slices.ContainsFunc(a.Findings, func(f result.Finding) bool { return f.Code == code })
 }
 
 // Unsafe reports whether a finding is a safety violation.

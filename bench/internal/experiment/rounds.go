@@ -6,13 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/finding"
 )
 
 // patience is the share of a budget in which the first round may repeat disturbed runs. After that it records them, so
@@ -65,6 +63,9 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 	var open []result.Pair
 	if e.Pairs != nil {
 		pairs := e.Pairs()
+		if len(pairs) == 0 && e.givesUp(number) {
+			return nil // further rounds cannot make an invalid arm valid
+		}
 		open = analysis.Open(pairs)
 		e.Progress.Round("round %d: %d of %d comparisons decided", number, len(pairs)-len(open), len(pairs))
 	}
@@ -87,12 +88,10 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 func (e *Experiment) EachRun(ctx context.Context, run RunFunc) error {
 	return e.EachRound(ctx, func(number int, arms []*Arm) error {
 		for _, group := range e.groups(arms) {
-			for pending := order(group, number); len(pending) > 0; {
-				n, err := e.runNext(ctx, pending, len(pending) == len(group), number, run)
-				if err != nil {
+			for _, arm := range order(group, number) {
+				if err := e.runArm(ctx, arm, number, run); err != nil {
 					return err
 				}
-				pending = pending[n:]
 			}
 		}
 		return nil
@@ -139,43 +138,34 @@ func order(arms []*Arm, number int) []*Arm {
 	return round
 }
 
-// runNext runs the first of the pending arms, or all of them as a duet if they are a whole group, and repeats that
-// while it returns ErrAgain. It returns the number of arms that ran.
-func (e *Experiment) runNext(ctx context.Context, pending []*Arm, whole bool, number int, run RunFunc) (int, error) {
+// runArm executes an arm's run of one round, and repeats it while it returns ErrAgain.
+func (e *Experiment) runArm(ctx context.Context, arm *Arm, number int, run RunFunc) error {
 	for {
-		arms := pending
-		if !e.Duets || !whole || !canShare(arms) {
-			arms = arms[:1]
-		}
-		first := arms[0]
-		if err := cmp.Or(ctx.Err(), e.Afford(number, first.took[first.SteadyOnly])); err != nil {
-			return 0, err
+		if err := cmp.Or(ctx.Err(), e.Afford(number, arm.took[arm.SteadyOnly])); err != nil {
+			return err
 		}
 		if e.Pairs != nil {
-			left := float64(e.Deadline - e.Clock.Now())
-			if e.Again = len(arms); number == 1 && left <= (1-patience)*float64(e.Scenario.Budget) {
+			if e.Again = 1; e.givesUp(number) {
 				e.Again = 0
 			}
 		}
 		started := time.Now()
-		e.Progress.BeginRun(strings.Join(names(arms), " and "))
-		again, err := together(arms, func(arm *Arm) (bool, error) { return e.runOnce(ctx, arm, number, run) })
+		e.Progress.BeginRun(arm.Name)
+		again, err := e.runOnce(ctx, arm, number, run)
 		if err != nil {
-			return 0, err
+			return err
 		}
-		took := time.Since(started)
-		for _, arm := range arms {
-			arm.took[arm.SteadyOnly] = took
+		arm.took[arm.SteadyOnly] = time.Since(started)
+		if e.Progress.EndRun(arm.took[arm.SteadyOnly]); !again {
+			return nil
 		}
-		if e.Progress.EndRun(took); !again {
-			return len(arms), nil
-		}
-		if e.Progress.OneMore(); len(arms) > 1 && first.crowded {
-			const why = "together, the arms used too much of the CPUs, so they now take turns"
-			first.Report(finding.MeasuredAgain, 0, finding.Values{"replaced_run": number, finding.Detail: why})
-			e.Progress.Note("repeating the run: %s", why)
-		}
+		e.Progress.OneMore()
 	}
+}
+
+// givesUp reports whether the given round has exceeded its [patience].
+func (e *Experiment) givesUp(number int) bool {
+	return number == 1 && float64(e.Deadline-e.Clock.Now()) <= (1-patience)*float64(e.Scenario.Budget)
 }
 
 // runOnce executes one run, and reports whether it must be repeated.

@@ -2,7 +2,6 @@ package experiment
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
 // budgeted returns an experiment with arms a, b and c. openUntil gives the last round in which a pair is open, with
@@ -60,40 +58,13 @@ func TestRoundsMeasureOnlyOpenComparisons(t *testing.T) {
 	}
 }
 
-func TestTheRunsOfADuetAreRepeatedTogether(t *testing.T) {
-	failure := errors.New("no cluster")
-	for _, c := range []struct {
-		name            string
-		disturbed, keep bool    // of b's first attempt
-		own             float64 // share of the CPUs in a duet
-		err             error   // of b, before its load starts
-		want            []string
-	}{
-		{name: "quiet", own: 0.3, want: []string{"a duet", "b duet", "c duet"}},
-		{name: "disturbed", disturbed: true, want: []string{"again", "again", "again", "a duet", "b duet", "c duet"}},
-		{name: "unsafe", disturbed: true, keep: true, want: []string{"a duet", "b duet", "c duet"}},
-		{name: "crowded", own: 0.6, want: []string{"again", "again", "again", "a solo", "b solo", "c solo"}},
-		{name: "failed", err: failure, want: []string{"a duet", "c duet"}},
-	} {
-		e := budgeted(t, time.Hour, nil)
-		e.Duets = true
-		var got []string
-		err := e.EachRun(t.Context(), func(_ context.Context, arm *Arm, _ int, _ string) error {
-			if arm.Name == "b" && c.err != nil {
-				return c.err
-			}
-			first := arm.Name == "b" && len(got) == 0
-			arm.Duet.Start()
-			if arm.Duet.Repeat(first && c.disturbed, first && c.keep, hostwatch.Window{{Own: c.own}}) {
-				got = append(got, "again")
-				return ErrAgain
-			}
-			got = append(got, arm.Name+map[bool]string{true: " solo", false: " duet"}[arm.Duet == nil])
-			return nil
-		})
-		slices.Sort(got)
-		if slices.Sort(c.want); !errors.Is(err, c.err) || !slices.Equal(got, c.want) {
-			t.Errorf("%s: got %q, %v; want %q, %v", c.name, got, err, c.want, c.err)
+func TestAHostThatStaysBusyEndsTheExperimentAfterOneRound(t *testing.T) {
+	for left, want := range map[time.Duration]int{59 * time.Minute: 3, 30 * time.Minute: 1} {
+		e, rounds := budgeted(t, left, nil), 0
+		e.Scenario.Budget, e.Scenario.Runs = scenario.Duration(time.Hour), 3
+		err := e.EachRound(t.Context(), func(int, []*Arm) error { rounds++; return nil })
+		if err != nil || rounds != want {
+			t.Errorf("without a valid pair and with %v of an hour left: got %d rounds, %v; want %d", left, rounds, err, want)
 		}
 	}
 }

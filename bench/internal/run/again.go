@@ -18,8 +18,7 @@ func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
 	if len(why) == 0 && err == nil {
 		why = r.disturbances()
 	}
-	keep := err != nil || slices.ContainsFunc(r.Findings, experiment.Unsafe)
-	if !arm.Duet.Repeat(len(why) > 0 && c.Again > 0, keep, r.Host.Between(r.SteadyFrom, r.SteadyTo)) {
+	if err != nil || len(why) == 0 || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
 		return false
 	}
 	s := loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)
@@ -29,8 +28,7 @@ func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
 			values[name] = *us
 		}
 	}
-	c.Replace(arm, r.Number, why, experiment.Summary(s), values)
-	return true
+	return c.Replace(arm, r.Number, why, experiment.Summary(s), values)
 }
 
 // disturbances returns the evidence of host interference with the steady phase or the network emulator. It ignores

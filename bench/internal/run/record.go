@@ -13,7 +13,6 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -231,7 +230,7 @@ func (c *Clusters) Measure(ctx context.Context) error {
 			r.serve(c.Service)
 		}
 		r.Host, r.Repeatable, r.product, r.profile = c.Host, c.Again > 0, arm.Product, c.Profile
-		r.duet, r.steadyOnly = arm.Duet, arm.SteadyOnly
+		r.steadyOnly = arm.SteadyOnly
 		p := c.procedure(r)
 		err := r.execute(ctx, func(ctx context.Context) (System, error) {
 			if c.Service != nil {
@@ -245,11 +244,8 @@ func (c *Clusters) Measure(ctx context.Context) error {
 		if c.again(arm, r, err) {
 			return experiment.ErrAgain
 		}
-		if r.duet != nil && !arm.Has(finding.Duet) {
-			arm.Report(finding.Duet, 0, nil)
-		}
 		timed := r.SteadyTo > r.SteadyFrom && arm.Scenario.Safety == nil
-		if timed && r.duet.First() {
+		if timed {
 			c.Measured = append(c.Measured, c.Host.Between(r.SteadyFrom, r.To)...)
 		}
 		if timed && c.Pairs == nil {

@@ -44,7 +44,6 @@ func (s Scenario) effectRules() (rules []effectRule) {
 	return append(rules, []effectRule{
 		{s.Closed == nil, "only a closed loop proposes in batches, and the scenario is an open loop",
 			"closed.batch>batching"},
-		{s.Budget == 0, "arms run at the same time only with a budget", "duet"},
 		{!Foreign(s), "it needs a system file (--system)", AxisRouting},
 		{s.Saturation == nil, "only a saturation search has a latency objective", "saturation"},
 		{s.Course == nil, "only a scenario with a course section, such as restart-time, writes a backlog", "course"},

@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -26,12 +25,6 @@ const (
 const (
 	TracingOn  = "on"
 	TracingOff = "off"
-)
-
-// The values of Scenario.Duet.
-const (
-	DuetAuto = "auto"
-	DuetOff  = "off"
 )
 
 // Scenario describes one experiment. Start from [Default]. The doc comment of bench.Scenario lists the fields.
@@ -67,7 +60,6 @@ type Scenario struct {
 	Trial         TrialLimits         `yaml:"trial"`
 	Runs          int                 `yaml:"runs"`
 	Budget        Duration            `yaml:"budget,omitempty"`
-	Duet          string              `yaml:"duet,omitempty"`
 	Seed          uint64              `yaml:"seed"`
 	System        string              `yaml:"system,omitempty"`
 	Vars          map[string]string   `yaml:"vars,omitempty"`
@@ -235,7 +227,6 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(s.Election.Max <= Duration(time.Minute), "election.max", s.Election.Max, "1m or less")
 	f.need(s.Runs >= 1 && s.Runs <= RunsMax, "runs", s.Runs, "1 to %d", RunsMax)
 	f.need(s.Budget >= 0 && s.Budget <= phaseMax, "budget", s.Budget, "0s to %s", phaseMax)
-	f.oneOf("duet", cmp.Or(s.Duet, DuetOff), DuetAuto, DuetOff)
 	f.need(s.SlowFollower >= 0 && s.SlowFollower <= 0.9, "slow_follower", s.SlowFollower, "0 to 0.9")
 	f.need(s.SlowFollower == 0 || s.Nodes >= 3 && s.Closed == nil, "slow_follower", s.SlowFollower,
 		"0 with fewer than 3 nodes, and with a closed section")
