@@ -27,8 +27,14 @@ func (f *benchFlags) overrideBudget(cmd *cobra.Command, name string, s *bench.Sc
 	case s.Budget > 0 && len(s.Axes) == 0:
 		return fmt.Errorf("--budget %v: needs arms to compare, such as -L transport=tcp,quic", s.Budget)
 	case s.Budget > 0 && bench.BuiltinYAML(name) != nil && s.UseShortRuns():
-		f.notes = append(f.notes, s.Name+": --budget uses short runs; --warmup and --duration set their length")
-		return errors.Join(f.overrideTimes(cmd, s)...)
+		f.notes = append(f.notes, s.Name+": --budget chooses the length of a run, unless --warmup and --duration set it")
+		if err := errors.Join(f.overrideTimes(cmd, s)...); err != nil {
+			return err
+		}
+	}
+	if s.Budget > 0 && s.Planned() > time.Duration(s.Budget) {
+		f.notes = append(f.notes, fmt.Sprintf("%s: the first round exceeds --budget %v: it takes about %s, and a decision "+
+			"needs about five", s.Name, s.Budget, about(s.Planned())))
 	}
 	return nil
 }
@@ -40,12 +46,13 @@ const budgetAdvised = 10 * time.Minute
 // line that produced the result.
 func printUndecided(out io.Writer, s bench.Scenario, summary result.Summary, args []string) {
 	open := "some comparisons"
+	_, mixed := analysis.ModeledLoss(summary.Arms...)
 	if summary.Sequential != nil {
 		n := len(analysis.Open(summary.Sequential.Pairs))
 		if open = fmt.Sprintf("%d of %s", n, show.Plural(len(summary.Sequential.Pairs), "comparison")); n == 0 {
 			return
 		}
-	} else if !slices.ContainsFunc(summary.Effects, func(e result.Effect) bool {
+	} else if mixed || !slices.ContainsFunc(summary.Effects, func(e result.Effect) bool {
 		return stats.Outcome(e.Outcome) == stats.Inconclusive && !analysis.Key{Name: e.Metric}.Definition().Secondary
 	}) {
 		return

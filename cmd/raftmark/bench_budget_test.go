@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 )
@@ -29,6 +31,21 @@ func TestAnInconclusiveResultPrintsTheNextCommand(t *testing.T) {
 		}
 		if out.String() != c.want {
 			t.Errorf("got %q, want %q", out.String(), c.want)
+		}
+	}
+}
+
+func TestABudgetBelowOneRoundGetsANote(t *testing.T) {
+	for budget, notes := range map[time.Duration]int{20 * time.Second: 1, time.Hour: 0} {
+		s, err := bench.ParseScenario("s.yaml", []byte("name: s\nsteady: 1m\naxes: {transport: [tcp, quic]}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var f benchFlags
+		s.Budget = bench.Duration(budget)
+		err = f.overrideBudget(&cobra.Command{}, "s.yaml", &s)
+		if err != nil || len(f.notes) != notes || s.Planned() < 2*time.Minute {
+			t.Errorf("budget %v: got %q, %v planned, %v; want %d notes", budget, f.notes, s.Planned(), err, notes)
 		}
 	}
 }

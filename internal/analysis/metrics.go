@@ -108,17 +108,21 @@ func Metrics(r *result.Result, arm *result.Arm) []Metric {
 // keptUpMin is the minimum fraction of the offered rate that a run must achieve to count as keeping up.
 const keptUpMin = 0.99
 
+// SteadyRuns returns the steady phase of each run. An arm with a single run stores only its total.
+func SteadyRuns(arm *result.Arm) []result.SteadyRun {
+	if s := arm.Steady; s != nil && len(arm.SteadyRuns) == 0 {
+		return []result.SteadyRun{{
+			AchievedPerS: s.AchievedPerS, ResponseUs: s.ResponseUs, Inflated: s.Inflated, TailMeanUs: s.TailMeanUs,
+		}}
+	}
+	return arm.SteadyRuns
+}
+
 func (ms *metrics) addSteady(r *result.Result, arm *result.Arm) {
 	if arm.Steady == nil {
 		return
 	}
-	runs := arm.SteadyRuns
-	if len(runs) == 0 { // a single run
-		runs = []result.SteadyRun{{
-			AchievedPerS: arm.Steady.AchievedPerS, ResponseUs: arm.Steady.ResponseUs, Inflated: arm.Steady.Inflated,
-			TailMeanUs: arm.Steady.TailMeanUs,
-		}}
-	}
+	runs := SteadyRuns(arm)
 	// Compare throughput only if some arm was overloaded. Otherwise it just equals the offered rate.
 	limited, overloaded, abandoned, byRun := false, false, false, map[int]finding.Values{}
 	for _, f := range r.Summary.Findings {

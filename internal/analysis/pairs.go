@@ -32,6 +32,21 @@ func Conditions(arms []string) map[string]string {
 	return conditions
 }
 
+// ModeledLoss reports whether TCP's packet loss was modeled in any arm, and whether another arm had QUIC's real loss.
+// Such mixed arms are not comparable.
+func ModeledLoss(arms ...result.Arm) (modeled, mixed bool) {
+	quic := false
+	for i := range arms {
+		config := arms[i].Config
+		link, _ := config["link"].(map[string]any)
+		if loss, _ := link["loss"].(float64); loss > 0 {
+			transport, lab := config["transport"], config["placement"] == "netns" || config["placement"] == "testbed"
+			quic, modeled = quic || transport == "quic", modeled || !lab && (transport == "tcp" || transport == "tls")
+		}
+	}
+	return modeled, modeled && quic
+}
+
 // decisive reports whether an experiment with a budget must decide the metric. The mean of the tail stands in for p99,
 // which jumps between two values if about 1% of the operations are delayed.
 func (s *series) decisive() bool {
@@ -39,11 +54,12 @@ func (s *series) decisive() bool {
 }
 
 // Decide completes r.Summary.Sequential. It compares each decisive metric between all valid arms with the same
-// [Conditions], unless both values are only lower bounds.
+// [Conditions], unless both values are only lower bounds, or the arms mix real and [ModeledLoss].
 func Decide(r *result.Result) {
 	var arms []string
+	named := map[string]result.Arm{}
 	for _, arm := range r.Summary.Arms {
-		arms = append(arms, arm.Name)
+		arms, named[arm.Name] = append(arms, arm.Name), arm
 	}
 	conditions, pairs, effects := Conditions(arms), []result.Pair{}, 0
 	var groups [][2]stats.Group
@@ -53,7 +69,8 @@ func Decide(r *result.Result) {
 		for a, from := range s.arms {
 			for b := a + 1; b < len(s.arms); b++ {
 				x, y := s.cells[a].Group, s.cells[b].Group
-				if conditions[from] == conditions[s.arms[b]] && (!x.LowerBound || !y.LowerBound) {
+				_, mixed := ModeledLoss(named[from], named[s.arms[b]])
+				if !mixed && conditions[from] == conditions[s.arms[b]] && (!x.LowerBound || !y.LowerBound) {
 					pairs = append(pairs, result.Pair{Metric: s.Name, At: s.At, From: from, To: s.arms[b]})
 					groups = append(groups, [2]stats.Group{x, y})
 				}

@@ -41,6 +41,12 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 	if stored := r.Summary.Sequential.Pairs[3]; math.Abs(rankings[i].Others[0].Low**stored.High-1) > 1e-9 {
 		t.Errorf("the ranking has %+v, and the stored pair an upper bound of %g", rankings[i], *stored.High)
 	}
+	for i, transport := range []string{"tcp", "quic"} {
+		r.Summary.Arms[2+i].Config = map[string]any{"transport": transport, "link": map[string]any{"loss": 0.01}}
+	}
+	if Decide(r); len(r.Summary.Sequential.Pairs) != 2 {
+		t.Errorf("with modeled loss: got %+v, want only the pairs without loss", r.Summary.Sequential.Pairs)
+	}
 	if got := Conditions([]string{"rtt=1ms,v=a", "rtt=2ms,v=a"}); got != nil {
 		t.Errorf("got the conditions %q, although they are all that varies", got)
 	}

@@ -37,10 +37,13 @@ func (s *Study) compare(name string, payload int64) family {
 	if slices.ContainsFunc(cells, func(c *cell) bool { return c.stack(name).short() || c.stack(reference).short() }) {
 		f.quantile = "p95"
 	}
+	if s.paired() {
+		f.quantile = tailMean
+	}
 	for _, c := range cells {
 		rule := f.Rule
 		if s.paired() { // keep the rule by which the measurement stopped
-			f.quantile, rule.Comparisons = tailMean, c.Summary.Sequential.Comparisons
+			rule.Comparisons = c.Summary.Sequential.Comparisons
 		}
 		f.in[c] = rule.Compare(f.runs(c.stack(reference)), f.runs(c.stack(name)))
 	}

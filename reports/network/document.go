@@ -26,7 +26,9 @@ func (s *Study) details() string {
 			invalid = append(invalid, s.called(c))
 		}
 	}
-	if s.runsMin() < 3 {
+	if s.runsMin() < 3 && s.paired() {
+		text += " A network has fewer than three rounds: repeat the study with a larger `--budget`."
+	} else if s.runsMin() < 3 {
 		text += " There are fewer than three runs per stack: repeat the study with a higher `--runs`."
 	}
 	for _, payload := range s.others() {

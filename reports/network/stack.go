@@ -41,7 +41,7 @@ func newStack(r *result.Result, a *result.Arm) *stack {
 			s.means = m.Group
 		}
 	}
-	for _, r := range a.SteadyRuns {
+	for _, r := range analysis.SteadyRuns(a) {
 		if q := r.ResponseUs.P99; q != nil {
 			s.p99s = append(s.p99s, *q)
 		}
@@ -65,7 +65,7 @@ func newStack(r *result.Result, a *result.Arm) *stack {
 func (s *stack) isQUIC() bool { return strings.HasPrefix(s.name, "quic") }
 
 // short reports whether a run had too few writes for a p99.
-func (s *stack) short() bool { return len(s.p99s) < len(s.SteadyRuns) }
+func (s *stack) short() bool { return len(s.p99s) < max(1, len(s.SteadyRuns)) }
 
 // sustainsRate reports whether the offered rate was achieved. If not, the latencies reflect a growing queue.
 func (s *stack) sustainsRate() bool {

@@ -26,8 +26,8 @@ func TestTailIsOfTheMiddleRun(t *testing.T) {
 		want float64
 	}{{[]float64{160, 14, 13, 14, 15, 14}, 14e3}, {[]float64{14, 14, 160}, 33e3}, {nil, 33e3}} {
 		a := armOf(c.runs...)
-		if got := newStack(&result.Result{}, &a).tail; got != c.want {
-			t.Errorf("runs of %v ms: got %v µs, want %v", c.runs, got, c.want)
+		if got := newStack(&result.Result{}, &a); got.tail != c.want || !got.comparable() {
+			t.Errorf("runs of %v ms: got %v µs, comparable %v; want %v", c.runs, got.tail, got.comparable(), c.want)
 		}
 	}
 }

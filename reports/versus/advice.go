@@ -26,6 +26,8 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 		return "inconclusive: not comparable, because TCP's loss is modeled"
 	case r.BaseMissing != r.NewMissing:
 		return "inconclusive: the sides lack different numbers of values"
+	case r.paired() && !bounded:
+		bench = "a larger bench --budget"
 	case (moreRuns == 0 || needed > stats.MoreRunsMax) && r.drift > driftMin && !bounded:
 		return strings.TrimSuffix("inconclusive: may be drift; try a paired comparison, or "+wider, ", or ")
 	case moreRuns == 0 || needed > stats.MoreRunsMax:
@@ -44,6 +46,9 @@ func (r *Row) inconclusive(moreRuns int, wider string) string {
 	}
 	return "inconclusive: more runs are unlikely to decide it"
 }
+
+// paired reports whether the sides were measured in the same rounds, with a budget.
+func (r *Row) paired() bool { return r.base.Rounds != nil && r.fresh.Rounds != nil }
 
 // percentAbove converts a factor to the next higher whole percentage, such as 1.123 to 13. It returns NaN for NaN.
 func percentAbove(factor float64) float64 { return math.Floor(100*(factor-1)) + 1 }

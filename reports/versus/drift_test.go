@@ -96,6 +96,9 @@ func TestOnlyTheRoundsOfOneResultArePairs(t *testing.T) {
 		if got := verdictOf(t, c, arm, metric); got.Verdict != want {
 			t.Errorf("reversed %v: got %s [%v, %v], want %s", reversed, got.Verdict, got.Low, got.High, want)
 		}
+		if text := c.Text(); reversed && !strings.Contains(text, "--budget") {
+			t.Errorf("an inconclusive pair must advise a larger budget:\n%s", text)
+		}
 	}
 	base := measure(1, 1, false)
 	got := verdictOf(t, compare(t, versus.Options{Floor: base}, base, measure(2, 1.3, false)), arm, metric)

@@ -153,7 +153,7 @@ func (c *Comparison) Sentences() (lines []string) {
 
 // caveats returns the sentences that qualify the table.
 func (c *Comparison) caveats() (lines []string) {
-	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.size() < 2 }) {
+	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.size() < 2 && !r.paired() }) {
 		lines = append(lines, "A single run or trial has no confidence interval. Measure with `--runs 3` or more.")
 	}
 	if slices.ContainsFunc(c.Rows, func(r Row) bool { return r.byFactor }) {

@@ -64,7 +64,8 @@ func (e *Experiment) next(number int, arms []*Arm) []*Arm {
 	if e.Pairs != nil {
 		pairs := e.Pairs()
 		if len(pairs) == 0 && e.givesUp(number) {
-			return nil // further rounds cannot make an invalid arm valid
+			e.Progress.Round("stopping: no two arms are valid and comparable")
+			return nil
 		}
 		open = analysis.Open(pairs)
 		e.Progress.Round("round %d: %d of %d comparisons decided", number, len(pairs)-len(open), len(pairs))

@@ -14,12 +14,12 @@ import (
 // again reports whether a run must be repeated because of host interference. A run with a safety violation is never
 // repeated, and neither is one that failed with err.
 func (c *Clusters) again(arm *experiment.Arm, r *Run, err error) bool {
-	why := r.abandoned
-	if len(why) == 0 && err == nil {
-		why = r.disturbances()
-	}
-	if err != nil || len(why) == 0 || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
+	if err != nil || slices.ContainsFunc(r.Findings, experiment.Unsafe) {
 		return false
+	}
+	why := r.abandoned
+	if len(why) == 0 {
+		why = r.disturbances()
 	}
 	s := loadgen.StatsOf(r.Entries, r.SteadyFrom, r.SteadyTo)
 	values := finding.Values{"achieved_per_s": s.AchievedPerS, "not_ok": s.NotOK()}

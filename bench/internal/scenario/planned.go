@@ -27,14 +27,14 @@ func (s Scenario) Planned(systems ...string) time.Duration {
 	if err != nil {
 		return 0
 	}
-	if s.Budget > 0 && len(arms) > 1 {
-		return time.Duration(s.Budget)
-	}
-	total := calibrationPlanned(arms)
+	var round time.Duration
 	for _, arm := range arms {
-		total += time.Duration(s.Runs) * KindOf(arm.Scenario).planned(arm.Scenario)
+		round += KindOf(arm.Scenario).planned(arm.Scenario)
 	}
-	return total
+	if s.Budget > 0 && len(arms) > 1 { // the first round always runs
+		return max(time.Duration(s.Budget), calibrationPlanned(arms)+round)
+	}
+	return calibrationPlanned(arms) + time.Duration(s.Runs)*round
 }
 
 // TooMany returns a warning if a run is expected to exceed OperationsKeptMax, or else "". Validate limits only the

@@ -227,6 +227,7 @@ func (s Scenario) Validate(others ...string) error {
 	f.need(s.Election.Max <= Duration(time.Minute), "election.max", s.Election.Max, "1m or less")
 	f.need(s.Runs >= 1 && s.Runs <= RunsMax, "runs", s.Runs, "1 to %d", RunsMax)
 	f.need(s.Budget >= 0 && s.Budget <= phaseMax, "budget", s.Budget, "0s to %s", phaseMax)
+	f.need(s.Budget == 0 || s.Safety == nil, "budget", s.Budget, "0s in a safety search, which compares nothing")
 	f.need(s.SlowFollower >= 0 && s.SlowFollower <= 0.9, "slow_follower", s.SlowFollower, "0 to 0.9")
 	f.need(s.SlowFollower == 0 || s.Nodes >= 3 && s.Closed == nil, "slow_follower", s.SlowFollower,
 		"0 with fewer than 3 nodes, and with a closed section")

@@ -43,7 +43,8 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 		return false, err
 	}
 	if !bytes.Equal(has, scenario) {
-		return false, errors.New("it was measured with another plan: choose another directory with --output")
+		return false, errors.New("it was measured with another plan, such as other runs or another budget: " +
+			"choose another directory with --output")
 	}
 	text, err := os.ReadFile(filepath.Join(dir, result.SummaryFile))
 	if err != nil {

@@ -73,17 +73,10 @@ func (a *Arm) Injected() []string {
 // ModeledLoss returns a caution if TCP's packet loss was modeled in any arm, as it is outside the network lab. mixed
 // reports whether another arm had QUIC, whose loss is always real.
 func ModeledLoss(arms []result.Arm) (caution string, mixed bool) {
-	modeled, quic := false, false
-	for i := range arms {
-		config := Flatten(arms[i].Config)
-		if loss, _ := config["link.loss"].(float64); loss > 0 {
-			transport, lab := config["transport"], config["placement"] == "netns" || config["placement"] == "testbed"
-			quic, modeled = quic || transport == "quic", modeled || !lab && (transport == "tcp" || transport == "tls")
-		}
-	}
+	modeled, mixed := analysis.ModeledLoss(arms...)
 	const advice = " The network lab (-L loss=1%, or placement netns) drops real packets."
 	switch {
-	case modeled && quic:
+	case mixed:
 		return "The transports are not comparable under packet loss: TCP's loss is modeled as a stall, and QUIC's is " +
 			"real." + advice, true
 	case modeled:
