@@ -51,6 +51,9 @@ FIRST         = $(if $(filter ./...,$(PKG)),./server ./storage/pebble ./storage/
 # .ci/run sets this to a wrapper of go test that also lists the skipped tests.
 TESTER       ?= $(GO) test
 
+# Every build matches the packages and the published results, which have no cgo. Only the race detector needs it.
+export CGO_ENABLED ?= 0
+
 # The commit is stamped into the program wherever git can say it, whatever GOFLAGS says.
 BUILDVCS     := $(shell git rev-parse HEAD >/dev/null 2>&1 && echo true || echo false)
 # In an unpacked module, only the directory name has the version.
@@ -102,9 +105,11 @@ race: ## run the tests with the race detector, and 500 simulated minutes; select
 	$(GOTEST) -vet=off -run 'Allocates' ./storage/pebble # the invariants allocate, too
 
 # By default, the race detector sleeps for a second when a process exits, and the tests start hundreds.
+# With -exec, the programs that tests build reuse the cache of make build.
 .PHONY: race-tests race-sim
 race-tests:
-	GORACE="atexit_sleep_ms=50 $$GORACE" $(GOTEST) -race $(TESTFLAGS) $(RACEFLAGS) $(FIRST) $(RACED)
+	GORACE="atexit_sleep_ms=50 $$GORACE" CGO_ENABLED=1 $(GOTEST) -race -exec 'env CGO_ENABLED=$(CGO_ENABLED)' \
+		$(TESTFLAGS) $(RACEFLAGS) $(FIRST) $(RACED)
 
 # A simulation has one goroutine and no real timers. At the lowest priority, it runs while the other tests wait.
 race-sim:
@@ -316,7 +321,7 @@ HUGO         ?= $(GO) run github.com/gohugoio/hugo@v0.162.1
 .PHONY: site site-lessons check-site
 site: ## build the manual, the lessons and the published results into bin/site; fails on a broken link (the first run compiles Hugo)
 	rm -rf bin/site
-	CGO_ENABLED=0 $(HUGO) build --config site/hugo.toml --panicOnWarning
+	$(HUGO) build --config site/hugo.toml --panicOnWarning
 	$(MAKE) site-lessons
 	@echo 'open bin/site/index.html'
 
