@@ -123,7 +123,7 @@ func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
 	return all
 }
 
-const numberPattern = `\d+(?:\x{a0}\d{3})*(?:\.\d+)?`
+const numberPattern = `\d+(?:,\d{3})*(?:\.\d+)?`
 
 var (
 	// The groups are: lower bound, start of a range, number, unit, combination of batching and pipelining.
@@ -149,7 +149,7 @@ var (
 )
 
 func numberIn(text string) float64 {
-	x, _ := strconv.ParseFloat(strings.ReplaceAll(text, "\u00a0", ""), 64)
+	x, _ := strconv.ParseFloat(strings.ReplaceAll(text, ",", ""), 64)
 	return x
 }
 
@@ -318,11 +318,11 @@ func TestAgreementCheckRejectsFalseClaims(t *testing.T) {
 	data := storedData{"offered": {{label: "A", x: 22_400}}, "p99": {{label: "A", x: 2340}}, "throughput": {
 		{label: "A", x: 43_099}, {label: "B", rttUs: 1e4, x: 5285}, {label: "C", rttUs: 1e4, x: 84},
 	}, "round trip": {{label: "B", x: 1e4}}}
-	const text = "It commits 84 to 43\u00a0000 ops/s. Throughput: *5300 ops/s* (B). p99 is 2.3 ms at " +
-		"22\u00a0400 ops/s. With a 10 ms round trip, the best arm for throughput is “B”. Load: 22\u00a0400/s."
+	const text = "It commits 84 to 43,000 ops/s. Throughput: *5300 ops/s* (B). p99 is 2.3 ms at " +
+		"22,400 ops/s. With a 10 ms round trip, the best arm for throughput is “B”. Load: 22,400/s."
 	for _, edit := range [][2]string{
 		{"", ""}, {"5300", "5200"}, {"(B)", "(A)"}, {"84 to", "5300 to"}, {"2.3", "2.4"}, {"3 ms", "3 s"},
-		{"p99", "p50"}, {"“B”", "“C”"}, {"With a 10 ms round trip, ", ""}, {"\u00a0400/s", "400/s"}, {"400/s", "547/s"},
+		{"p99", "p50"}, {"“B”", "“C”"}, {"With a 10 ms round trip, ", ""}, {",400/s", "400/s"}, {"400/s", "547/s"},
 	} {
 		altered := strings.Replace(text, edit[0], edit[1], 1)
 		wrong, _ := data.disagreements(altered)

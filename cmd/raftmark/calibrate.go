@@ -45,7 +45,7 @@ detect a disk or hypervisor that ignores flushes but is as slow as a real disk.`
 			}
 			fmt.Fprint(cmd.OutOrStdout(), calibrationTable(c).Text())
 			fmt.Fprintf(cmd.OutOrStdout(), "\nload generator: at most %s operations per second\ndurability class: %s\n",
-				table.Count(int64(c.GeneratorMaxPerS)), c.DurabilityClass)
+				show.Grouped(int64(c.GeneratorMaxPerS)), c.DurabilityClass)
 			fmt.Fprintf(cmd.OutOrStdout(), "storage: %s (file system %s, device %s, write cache %s)\n", c.Storage.Verdict,
 				orUnknown(c.Storage.Filesystem), orUnknown(c.Storage.Device), orUnknown(c.Storage.WriteCache))
 			return nil

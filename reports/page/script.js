@@ -11,9 +11,9 @@
     if (cell.dataset.value) return Number(cell.dataset.value);
     var text = cell.textContent.trim();
     if (cell.classList.contains("missing") || text === "" || text === "—") return null;
-    var number = /^[[(≥><×±+]?\s*([-−]?\d[\d\u00a0]*(?:\.\d+)?(?:e[-+]?\d+)?)\s*(µs|ms|s)?(?![a-z])/.exec(text);
+    var number = /^[[(≥><×±+]?\s*([-−]?\d+(?:[,\u00a0]\d{3})*(?:\.\d+)?(?:e[-+]?\d+)?)\s*(µs|ms|s)?(?![a-z])/.exec(text);
     if (!number) return text.toLowerCase();
-    return Number(number[1].replace(/\u00a0/g, "").replace("−", "-")) * (units[number[2]] || 1);
+    return Number(number[1].replace(/[,\u00a0]/g, "").replace("−", "-")) * (units[number[2]] || 1);
   }
   function compare(a, b) {
     if (typeof a === "number" && typeof b === "number") return a - b;

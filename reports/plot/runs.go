@@ -8,7 +8,6 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // RunRow holds one arm's value for each run, in microseconds. A run without a value is NaN.
@@ -93,7 +92,7 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 			var lane chart.Lane
 			lane.AddRange(chart.Style{Tint: t, Box: true, Alpha: .4}, 0, b.Value)
 			lane.Add(dot(t, 2.5, 1), b.Runs...)
-			value := table.Count(int64(math.Round(chart.Round3(b.Value))))
+			value := show.Grouped(int64(math.Round(chart.Round3(b.Value))))
 			panel.Rows = append(panel.Rows, chart.Row{Label: b.Label, Value: value, Lanes: []chart.Lane{lane}})
 			if len(b.Label) > 20 { // the label would not fit next to the bar on a phone screen
 				rows.Above, rows.Lane, rows.Gap = true, 12, 4

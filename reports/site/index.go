@@ -187,13 +187,13 @@ func safetyCell(r *result.Result) table.Cell {
 	}
 	switch {
 	case lost > 0:
-		return table.Cell{Text: table.Count(lost) + " LOST", Tone: table.Bad}
+		return table.Cell{Text: show.Grouped(lost) + " LOST", Tone: table.Bad}
 	case acked == 0 && len(r.Exchange) > 0:
 		return show.Absent("no writes")
 	case acked == 0:
 		return show.Absent("not checked" + found)
 	default:
-		return show.BadIf(found != "", "0 of "+table.Count(checkable)+" lost"+found)
+		return show.BadIf(found != "", "0 of "+show.Grouped(checkable)+" lost"+found)
 	}
 }
 

@@ -2,6 +2,7 @@ package table
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/internal/view/table"
@@ -45,4 +46,4 @@ func Duration(us float64) string { return show.Duration(us) }
 func Significant(x float64) string { return show.Significant(x) }
 
 // Count formats an integer in groups of three digits with no-break spaces: "1 234 567". Four digits are not grouped.
-func Count(n int64) string { return show.Grouped(n) }
+func Count(n int64) string { return strings.ReplaceAll(show.Grouped(n), ",", "\u00a0") }

@@ -28,7 +28,7 @@ func Significant(x float64) string {
 	}
 }
 
-// Grouped formats an integer in groups of three digits with no-break spaces: "1 234 567". It does not group 4 digits.
+// Grouped formats an integer with thousands separators: "1,234,567". It does not group 4 digits.
 func Grouped(n int64) string {
 	digits := strconv.FormatInt(n, 10)
 	sign := ""
@@ -43,7 +43,7 @@ func Grouped(n int64) string {
 		groups = append([]string{digits[len(digits)-3:]}, groups...)
 		digits = digits[:len(digits)-3]
 	}
-	return sign + strings.Join(append([]string{digits}, groups...), "\u00a0")
+	return sign + strings.Join(append([]string{digits}, groups...), ",")
 }
 
 // scaled formats x in the largest unit in which it rounds to at least 1. Each unit is base times the previous one.

@@ -93,7 +93,7 @@ func TestOddMatrices(t *testing.T) {
 			r := reporttest.Render(t, reporttest.Write(t, m.Write))
 			text := reporttest.Read(t, r.Markdown)
 			for _, text := range []string{r.Headline, text} {
-				reporttest.Contains(t, text, "!NaN", "!+Inf", "!%!", "!e+", "!e-0", "!-9\u00a0223", "!\x1b")
+				reporttest.Contains(t, text, "!NaN", "!+Inf", "!%!", "!e+", "!e-0", "!-9,223", "!\x1b")
 			}
 			reporttest.Contains(t, text, "!<script>", "!<i>", "![x](y)")
 			reporttest.Contains(t, reporttest.Read(t, r.Page), "!<script>x", "!<i>", "!<b>b")

@@ -105,9 +105,9 @@ func dip(all []result.TimelineBin, t result.Trial, windowUs int64) (worst float6
 // BacklogText returns the peak backlog, as a lower bound if operations were shed.
 func (r Recovery) BacklogText() string {
 	if r.Shed {
-		return "≥ " + table.Count(int64(r.Backlog))
+		return "≥ " + show.Grouped(int64(r.Backlog))
 	}
-	return table.Count(int64(r.Backlog))
+	return show.Grouped(int64(r.Backlog))
 }
 
 // Failure describes the trials that did not recover, or returns "" if all trials recovered.

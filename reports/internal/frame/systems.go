@@ -47,7 +47,7 @@ func systemFacts(s *study.Study) []page.Fact {
 		})},
 		{Name: "Client", Value: ofSystems(s, func(o result.System) string {
 			return fmt.Sprintf("%s driver, which alone takes p50 %s, p99 %s and reaches %s ops/s", o.Driver,
-				table.Duration(o.DriverP50Us), table.Duration(o.DriverP99Us), table.Count(int64(o.DriverMaxPerS)))
+				table.Duration(o.DriverP50Us), table.Duration(o.DriverP99Us), show.Grouped(int64(o.DriverMaxPerS)))
 		})},
 		{Name: "Leader", Value: ofSystems(s, func(o result.System) string {
 			if !o.LeaderUnknown || len(s.Kinds) == 0 {

@@ -172,7 +172,7 @@ func violations(safety result.Safety) (parts []string) {
 	if safety.Lost == 1 {
 		parts = append(parts, "1 acknowledged write is lost")
 	} else if safety.Lost > 0 {
-		parts = append(parts, table.Count(safety.Lost)+" acknowledged writes are lost")
+		parts = append(parts, show.Grouped(safety.Lost)+" acknowledged writes are lost")
 	}
 	if safety.Linearizable == result.SafetyViolation {
 		parts = append(parts, "the history is not linearizable")
@@ -245,7 +245,7 @@ func safetyPassed(s *study.Study) string {
 		return "Safety: the history is linearizable; no acknowledged write could be checked individually."
 	}
 	return fmt.Sprintf("Safety: the history is linearizable; %s of %s acknowledged writes could be checked individually, "+
-		"and none was lost.", table.Count(total.Checkable), table.Count(total.Acked))
+		"and none was lost.", show.Grouped(total.Checkable), show.Grouped(total.Acked))
 }
 
 const notChecked = "not checked"
@@ -292,7 +292,7 @@ func LostWrites(s *study.Study) page.Number {
 		return page.Number{}
 	}
 	return page.Number{
-		Name: "Acknowledged writes lost", Value: "*" + table.Count(total.Lost) + "* of " + table.Count(total.Checkable),
+		Name: "Acknowledged writes lost", Value: "*" + show.Grouped(total.Lost) + "* of " + show.Grouped(total.Checkable),
 	}
 }
 

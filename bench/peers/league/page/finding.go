@@ -11,7 +11,6 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/internal/stats"
 	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/table"
 )
 
 // under returns the rows for one fault kind.
@@ -211,7 +210,7 @@ func (l *League) losses() string {
 	var lost, unsure []string
 	for _, name := range l.servers() {
 		if k := l.kept(name); k.lost > 0 {
-			lost = append(lost, fmt.Sprintf("%s lost %s of %s", l.of(name).Title, table.Count(k.lost), table.Count(k.acked)))
+			lost = append(lost, fmt.Sprintf("%s lost %s of %s", l.of(name).Title, show.Grouped(k.lost), show.Grouped(k.acked)))
 		} else if k.unsure {
 			unsure = append(unsure, l.of(name).Title)
 		}
@@ -262,10 +261,10 @@ func (k kept) String() string {
 		if len(k.under) > 2 {
 			under = fmt.Sprintf("under %d of %d faults", len(k.under), k.faults)
 		}
-		return fmt.Sprintf("lost %s of %s, %s", table.Count(k.lost), table.Count(k.acked), under)
+		return fmt.Sprintf("lost %s of %s, %s", show.Grouped(k.lost), show.Grouped(k.acked), under)
 	case k.unsure:
 		return "not all could be checked"
 	default:
-		return "all " + table.Count(k.acked)
+		return "all " + show.Grouped(k.acked)
 	}
 }

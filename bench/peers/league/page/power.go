@@ -60,7 +60,7 @@ func (l *League) lost(server string, s settings, kind string) table.Cell {
 	if r == nil {
 		return table.Of("not measured")
 	}
-	text := fmt.Sprintf("%s of %s in %s", table.Count(r.Lost), table.Count(r.Acked), show.Plural(len(r.WaitsMs), "trial"))
+	text := fmt.Sprintf("%s of %s in %s", show.Grouped(r.Lost), show.Grouped(r.Acked), show.Plural(len(r.WaitsMs), "trial"))
 	if r.Unsure {
 		text += ", not all checked"
 	}

@@ -108,7 +108,7 @@ func (s *courses) opening() (o frame.Opening) {
 			show.Time(1e3*control) + "."}
 	}
 	if failed > 0 {
-		o.Cautions = []string{"Operations that failed, timed out or were shed: " + table.Count(failed) + "."}
+		o.Cautions = []string{"Operations that failed, timed out or were shed: " + show.Grouped(failed) + "."}
 	}
 	o.Numbers = []page.Number{
 		s.Number("p99 before, median of runs", s.p99("before")), s.Number("p99 during, median of runs", s.p99(segment)),

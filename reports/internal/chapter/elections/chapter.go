@@ -93,7 +93,7 @@ func (e *simulated) method() []string {
 		fmt.Sprintf("In the fault-free hours, each server is paused once per %g s on average, for longer than d with "+
 			"probability (%s / d)^%g and at most %s. One message in %s is delayed by %s, with those behind it on its lane. "+
 			"Rates have exact Poisson intervals.", s.PauseEveryS, show.Milliseconds(s.PauseMinMs), s.PauseShape,
-			show.Milliseconds(s.PauseMaxMs), table.Count(int64(s.LossOneIn)), show.Milliseconds(s.LossDelayMs)),
+			show.Milliseconds(s.PauseMaxMs), show.Grouped(int64(s.LossOneIn)), show.Milliseconds(s.LossDelayMs)),
 		"Election Safety and Leader Completeness are checked at every victory. A violation stops the study.",
 	}
 }

@@ -96,7 +96,7 @@ func (p Part) batching(d *page.Document) {
 	}
 	last, text := panels[len(panels)-1], func(b plot.Bar) string { // rounded like the bar's label
 		unit := math.Pow(10, max(0, math.Floor(math.Log10(max(b.Value, 1)))-2))
-		return table.Count(int64(math.Round(b.Value/unit) * unit))
+		return show.Grouped(int64(math.Round(b.Value/unit) * unit))
 	}
 	d.Title = fmt.Sprintf("%s, Raft commits %s ops/s with neither, %s with pipelining, %s with batching and %s with both",
 		last.Title, text(last.Bars[0]), text(last.Bars[1]), text(last.Bars[2]), text(last.Bars[3]))
@@ -190,7 +190,7 @@ func (p Part) recovery(d *page.Document, search Part) {
 		transports = append(transports, a.Settings()["transport"])
 		for i, text := range []string{
 			fmt.Sprint(r.Trials), show.Time(1e3 * *study.Median(a.Outages(result.KindLeaderKill))), show.Time(r.PeakUs), took,
-			r.BacklogText(), fmt.Sprintf("%.0f%%", 100*r.Dip1s), table.Count(r.Unknown),
+			r.BacklogText(), fmt.Sprintf("%.0f%%", 100*r.Dip1s), show.Grouped(r.Unknown),
 		} {
 			t.Rows[i] = append(t.Rows[i], table.Of(text))
 		}

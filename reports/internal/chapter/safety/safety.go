@@ -33,7 +33,7 @@ func Chapter(s *study.Study) frame.Chapter {
 				show.Count(c.ToDeposed))
 		}
 	}
-	title := fmt.Sprintf("no violation was found in %s operations and %s", table.Count(checked),
+	title := fmt.Sprintf("no violation was found in %s operations and %s", show.Grouped(checked),
 		show.Plural(int(faults), "fault"))
 	if slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.DeposedUntested }) {
 		title += ", but the test of a partitioned, deposed leader is missing"

@@ -130,7 +130,7 @@ func opening(s *study.Study, all []search) (o frame.Opening) {
 	atLeast := ""
 	var bounded, unstable, none []string
 	for _, x := range all {
-		name, text := show.Arm(x.Label), table.Count(int64(math.Round(x.sustained)))
+		name, text := show.Arm(x.Label), show.Grouped(int64(math.Round(x.sustained)))
 		if x.Saturation.LowerBound {
 			bounded = append(bounded, name)
 		}
