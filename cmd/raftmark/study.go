@@ -37,7 +37,7 @@ ratios. Finished networks are kept in the output directory, so the same command 
 
   raftmark study --quick        four networks in ten minutes; too few runs to decide most comparisons
   raftmark study                the whole grid, in four hours
-  raftmark study --budget 3h    the whole grid in paired rounds, each network until it is decided or its share is spent
+  raftmark study --budget 3h    only the latency of 128 B writes over QUIC and TLS, each network until it is decided
 
 The command prints the finding and the path of the page. raftmark report DIR renders the page again.
 Only one study at a time can use a directory.
@@ -70,8 +70,8 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 	if f.budget < 0 || f.budget > 24*time.Hour {
 		return exit.Usage(fmt.Errorf("--budget %v: must be 0s to 24h", f.budget))
 	}
-	if plan.Budget = f.budget; f.budget > 0 {
-		plan.Runs = 1
+	if f.budget > 0 {
+		plan = plan.WithBudget(f.budget)
 	}
 	if cmd.Flags().Changed("runs") {
 		if f.runs < 1 || f.runs > 100 {

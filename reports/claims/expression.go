@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -193,7 +192,7 @@ func formatValue(value any, format string) (string, error) {
 	case "ms":
 		return table.Duration(x * 1e3), nil
 	case "count":
-		return show.Grouped(int64(math.Round(x))), nil
+		return table.Count(int64(math.Round(x))), nil
 	case "comma":
 		return comma(int64(math.Round(x))), nil
 	default:

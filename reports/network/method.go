@@ -35,7 +35,10 @@ func (s *Study) method() page.Section {
 		correction,
 		fmt.Sprintf("A run that achieves less than %.0f%% of the offered rate is overloaded: its latency is that of a "+
 			"growing queue. One such run makes its network invalid.", 100*achievedShareMin),
-		"The leader's process is killed, so its kernel still resets connections. A lost host is silent.",
+	}
+	if !s.paired() {
+		items = append(items,
+			"The leader's process is killed, so its kernel still resets connections. A lost host is silent.")
 	}
 	if again := s.again(); len(again) > 0 {
 		items = append(items, "Runs in which the load generator or the network emulator was late were discarded and "+

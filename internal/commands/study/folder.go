@@ -30,10 +30,6 @@ type Folder struct {
 
 // Finished reports whether a cell already has a result for the scenario s that was not invalidated by host noise.
 func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
-	scenario, err := bench.MarshalScenario(s)
-	if err != nil {
-		return false, err
-	}
 	dir := filepath.Join(f.Path, CellsDir, cell)
 	has, err := os.ReadFile(filepath.Join(dir, result.ScenarioFile))
 	if errors.Is(err, os.ErrNotExist) {
@@ -42,8 +38,15 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+	if stored, err := bench.ParseScenario(cell, has); err == nil && s.Budget > 0 {
+		s.Budget = max(s.Budget, stored.Budget) // the cell may have had more than its share
+	}
+	scenario, err := bench.MarshalScenario(s)
+	if err != nil {
+		return false, err
+	}
 	if !bytes.Equal(has, scenario) {
-		return false, errors.New("it was measured with another plan, such as other runs or another budget: " +
+		return false, errors.New("it was measured with another plan, such as other runs or a smaller budget: " +
 			"choose another directory with --output")
 	}
 	text, err := os.ReadFile(filepath.Join(dir, result.SummaryFile))

@@ -1,6 +1,7 @@
 package study
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -15,8 +16,8 @@ type Plan struct {
 	Cells []Cell
 	// Runs is the number of interleaved runs per cell and stack (a transport with its settings).
 	Runs int
-	// Budget, if positive, is shared equally among the cells. Each is then measured until it is decided.
-	Budget time.Duration
+	// share, if positive, is the minimum budget of each cell.
+	share time.Duration
 }
 
 // Cell is one combination of network conditions and load.
@@ -88,6 +89,21 @@ func Quick() Plan {
 	return p
 }
 
+// WithBudget returns a plan that measures each cell until it is decided or its share of the budget is spent. It compares
+// only the latency of small commands over QUIC and TCP, because more stacks or faults would leave too few rounds to
+// decide anything. Cells with little loss come first: they are decided sooner, and leave their time to the others.
+func (p Plan) WithBudget(budget time.Duration) Plan {
+	var cells []Cell
+	for _, c := range p.Cells {
+		if c.Payload == smallBytes {
+			c.Stacks = []string{Cubic, QUIC}
+			cells = append(cells, c)
+		}
+	}
+	slices.SortStableFunc(cells, func(a, b Cell) int { return cmp.Compare(a.Loss, b.Loss) })
+	return Plan{Cells: cells, Runs: 1, share: max(time.Second, budget/time.Duration(len(cells)))}
+}
+
 // Name returns the name of the cell's directory.
 func (c Cell) Name() string {
 	return fmt.Sprintf("%dB-rtt%s-loss%s", c.Payload, c.RoundTrip,
@@ -117,7 +133,8 @@ runs: %d
 // scenario returns the scenario of one of the plan's cells.
 func (p Plan) scenario(c Cell) (bench.Scenario, error) {
 	s, err := c.Scenario(p.Runs)
-	if s.Budget = bench.Duration(p.Budget / time.Duration(len(p.Cells))); err == nil && s.Budget > 0 {
+	if err == nil && p.share > 0 {
+		s.Budget, s.Faults, s.Trial = bench.Duration(p.share), nil, bench.DefaultScenario().Trial
 		s.UseShortRuns()
 	}
 	return s, err

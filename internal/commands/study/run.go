@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftmark/raftmark/bench"
 )
@@ -34,6 +35,7 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	defer unlock()
+	var spare time.Duration // the budget that earlier cells did not use
 	for i, c := range o.Plan.Cells {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -52,11 +54,14 @@ func Run(ctx context.Context, o Options) error {
 		if o.Begin != nil {
 			o.Begin(c, i, len(o.Plan.Cells))
 		}
+		s.Budget += bench.Duration((spare / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
+		began := time.Now()
 		if err := folder.Measure(ctx, c.Name(), bench.Options{
 			Scenario: s, Executable: o.Executable, Report: o.Report, Again: max(1, len(c.Stacks)*o.Plan.Runs/againOneIn),
 		}); err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name(), err)
 		}
+		spare = max(0, spare+o.Plan.share-time.Since(began))
 	}
 	return nil
 }

@@ -63,7 +63,7 @@ func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
 // keep writes a cell as if it had been measured.
 func keep(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 	t.Helper()
-	s, err := c.Scenario(plan.Runs)
+	s, err := plan.scenario(c)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,5 +117,31 @@ func TestCellsOfAnotherPlanAreNotTaken(t *testing.T) {
 	plan.Runs++
 	if err := Run(t.Context(), Options{Dir: dir, Plan: plan}); err == nil || !strings.Contains(err.Error(), "--output") {
 		t.Errorf("got %v, want a hint to another folder", err)
+	}
+}
+
+func TestABudgetGoesToTheMainComparison(t *testing.T) {
+	plan := Full().WithBudget(time.Hour)
+	for _, c := range plan.Cells {
+		s, err := plan.scenario(c)
+		if err = errors.Join(err, s.Validate()); err != nil || len(s.Axes["stack"]) != 2 || len(s.Faults) > 0 ||
+			s.Budget != bench.Duration(3*time.Minute) {
+			t.Errorf("%s: got %v, %v and %v, %v; want two stacks without faults in 3m", c.Name(), s.Axes, s.Faults, s.Budget, err)
+		}
+	}
+}
+
+func TestACellIsFinishedIfItHadAtLeastItsShare(t *testing.T) {
+	dir, stored := t.TempDir(), Quick().WithBudget(time.Hour)
+	c := stored.Cells[0]
+	keep(t, dir, stored, c, "{}")
+	for budget, want := range map[time.Duration]bool{time.Minute: true, time.Hour: true, 2 * time.Hour: false} {
+		s, err := Quick().WithBudget(budget).scenario(c)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := (Folder{Path: dir}).Finished(c.Name(), s); got != want || (err == nil) != want {
+			t.Errorf("budget %v: got %v, %v, want %v", budget, got, err, want)
+		}
 	}
 }
