@@ -83,6 +83,15 @@ func TestClaimHoldsUntilTextOrDataChange(t *testing.T) {
 	}
 }
 
+// Users' documents contain this output, so it must not follow the style of the reports.
+func TestCountKeepsItsSpaces(t *testing.T) {
+	findings, err := newDesk(t, "").says(
+		"<!-- claim: tcp.faults[leader-kill].trials * 2000 count -->12\u00a0000<!-- /claim -->\n")
+	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds {
+		t.Errorf("got %+v, %v", findings, err)
+	}
+}
+
 func TestTemplate(t *testing.T) {
 	d := newDesk(t, "")
 	arm := d.result.Summary.Arms[0]

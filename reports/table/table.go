@@ -43,7 +43,7 @@ func PerSecond(rate float64) Cell { return show.Exact(rate, "/s", show.Rate) }
 func Duration(us float64) string { return show.Duration(us) }
 
 // Significant formats x with three significant digits. It keeps all integer digits, grouped as by [Count].
-func Significant(x float64) string { return show.Significant(x) }
+func Significant(x float64) string { return strings.ReplaceAll(show.Significant(x), ",", "\u00a0") }
 
 // Count formats an integer in groups of three digits with no-break spaces: "1 234 567". Four digits are not grouped.
 func Count(n int64) string { return strings.ReplaceAll(show.Grouped(n), ",", "\u00a0") }

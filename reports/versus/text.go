@@ -74,7 +74,7 @@ func mean(m analysis.Metric) table.Cell {
 	if len(m.Values) == 0 {
 		return show.Missing()
 	}
-	cell := table.Cell{Text: table.Significant(m.Mean()), Exact: strconv.FormatFloat(m.Mean(), 'f', -1, 64)}
+	cell := table.Cell{Text: show.Significant(m.Mean()), Exact: strconv.FormatFloat(m.Mean(), 'f', -1, 64)}
 	switch unit := m.Definition().Unit; {
 	case unit.IsTime():
 		cell = table.Time(m.Mean())

@@ -34,13 +34,13 @@ func (e *Effects) addRows(t *table.Table, c change, rows []row) {
 			r.Low != nil && *r.Low < r.Ratio/wideFactor):
 			interval = show.Absent("very wide")
 		case r.Low != nil && r.High != nil:
-			interval = table.Of(table.Significant(*r.Low) + " – " + table.Significant(*r.High))
+			interval = table.Of(show.Significant(*r.Low) + " – " + show.Significant(*r.High))
 		case r.Low != nil:
-			interval = table.Of("≥ " + table.Significant(*r.Low))
+			interval = table.Of("≥ " + show.Significant(*r.Low))
 		case r.High != nil:
-			interval = table.Of("≤ " + table.Significant(*r.High))
+			interval = table.Of("≤ " + show.Significant(*r.High))
 		}
-		t.Add(table.Of(r.label), table.Of(e.metricLabel(c.key)), table.Of("×"+table.Significant(r.Ratio)), interval,
+		t.Add(table.Of(r.label), table.Of(e.metricLabel(c.key)), table.Of("×"+show.Significant(r.Ratio)), interval,
 			table.Of(c.outcome(r.Estimate)))
 	}
 }

@@ -83,7 +83,7 @@ func (s *Trials) outageTable(kind string) *table.Table {
 		})
 		debts := a.Sample(kind, func(t *result.Trial) (float64, bool) { return t.LatencyDebtOpS, true })
 		if len(outages) > 0 {
-			a.Row(t, show.Observed(outages), p95, show.Observed(leaderless), show.Maybe(study.Median(debts), table.Significant),
+			a.Row(t, show.Observed(outages), p95, show.Observed(leaderless), show.Maybe(study.Median(debts), show.Significant),
 				show.Count(sum.Failed), show.Count(sum.Unknown), show.Count(sum.Shed))
 		}
 	}

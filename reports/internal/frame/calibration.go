@@ -55,7 +55,7 @@ func calibration(s *study.Study) []page.Block {
 		}
 		q, ratio := a.Steady.ResponseUs, show.Missing()
 		if reads, _ := study.Flatten(a.Config)["load.read_share"].(float64); reads < .5 && *a.FloorUs > 0 {
-			ratio = table.Of("×" + table.Significant(*q.P50 / *a.FloorUs))
+			ratio = table.Of("×" + show.Significant(*q.P50 / *a.FloorUs))
 		}
 		a.Row(minimum, show.P50(q), table.Time(*a.FloorUs), ratio)
 		rows = append(rows, plot.CalibrationRow{Label: "estimated minimum, " + a.Label, P50: *a.FloorUs, P99: math.NaN()},

@@ -96,8 +96,8 @@ func overloads(s *study.Study) (lines []string) {
 	for _, a := range s.Arms {
 		if a.Overloaded && a.Steady != nil && a.Steady.AchievedPerS < .99*a.Steady.OfferedPerS {
 			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” achieved %s of the %s ops/s offered. Its latencies are "+
-				"lower bounds.", show.Arm(a.Label), table.Significant(a.Steady.AchievedPerS),
-				table.Significant(a.Rate())))
+				"lower bounds.", show.Arm(a.Label), show.Significant(a.Steady.AchievedPerS),
+				show.Significant(a.Rate())))
 		} else if a.Overloaded {
 			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” did not keep up with the offered load.", show.Arm(a.Label)))
 		}

@@ -221,8 +221,8 @@ func Section(s *study.Study) (page.Section, error) {
 				a.Latency(p.ResponseUs.P50), a.Latency(p.ResponseUs.P99), a.Latency(p.ResponseUs.Max), show.Bad(p.NotOK))
 		}
 		if w := a.Wire; w != nil {
-			a.Row(wire, show.Count(w.Commits), table.Of(table.Significant(w.Messages)), table.Of(table.Significant(w.Bytes)),
-				show.Maybe(w.Segments, table.Significant), table.Of(table.Significant(w.Calls)))
+			a.Row(wire, show.Count(w.Commits), table.Of(show.Significant(w.Messages)), table.Of(show.Significant(w.Bytes)),
+				show.Maybe(w.Segments, show.Significant), table.Of(show.Significant(w.Calls)))
 		}
 	}
 	heat, err := heatFigure(s)

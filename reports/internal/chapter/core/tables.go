@@ -62,7 +62,7 @@ func (l *loops) fullTable(points []point) *table.Table {
 				tail := show.Us(p.P99Us, int(p.N), .99)
 				tail.Text += show.Spread(runs)
 				a.Row(t, clients, table.PerSecond(p.PerS), table.Time(p.P50Us), tail,
-					table.Time(p.CPUUsPerOp), table.Of(table.Significant(p.AllocsPerOp)))
+					table.Time(p.CPUUsPerOp), table.Of(show.Significant(p.AllocsPerOp)))
 			}
 		}
 	}

@@ -79,7 +79,7 @@ func (s *courses) stepsTable() *table.Table {
 			}
 			a.Row(t, table.Of(name), show.Over(took, table.Duration), show.Over(gaps, show.Milliseconds),
 				show.Over(leaderless, show.Milliseconds), quantilesOver(all, .99, study.P99), quantilesOver(all, .5, maximum),
-				show.Over(debts, table.Significant), show.Bad(failed))
+				show.Over(debts, show.Significant), show.Bad(failed))
 		}
 	}
 	return t
@@ -104,7 +104,7 @@ func (s *courses) catchUpTable() *table.Table {
 			rate = table.PerSecond(1e6 * float64(u.Behind) / float64(u.CaughtUpUs-u.StartUs))
 		}
 		c.arm.Row(t, show.Count(c.Run), show.Count(u.Behind), table.PerSecond(u.BacklogPerS),
-			table.Of(table.Significant(float64(u.SnapshotBytes)/(1<<20))+" MiB"), since(u.AnswersUs), since(u.InstalledUs),
+			table.Of(show.Significant(float64(u.SnapshotBytes)/(1<<20))+" MiB"), since(u.AnswersUs), since(u.InstalledUs),
 			since(u.CaughtUpUs), rate)
 	}
 	return t
@@ -122,7 +122,7 @@ func (s *courses) restartsTable() *table.Table {
 			}
 		}
 		if len(entries) > 0 {
-			a.Row(t, show.Count(len(entries)), show.Over(entries, table.Significant), table.Time(*study.Median(open)),
+			a.Row(t, show.Count(len(entries)), show.Over(entries, show.Significant), table.Time(*study.Median(open)),
 				show.Over(open, table.Duration), table.Time(*study.Median(caught)), show.Over(caught, table.Duration))
 		}
 	}

@@ -52,7 +52,7 @@ func (e *simulated) chapter() frame.Chapter {
 		short, long := l.arms[0], l.arms[len(l.arms)-1]
 		if x, y := e.sums(short.Name), e.sums(long.Name); short.PreVote && short != long && x.hours > 0 && y.hours > 0 {
 			c.Lead = append(c.Lead, fmt.Sprintf("Timeouts of %s cause %s spurious elections per hour, compared with %s at %s.",
-				timeouts(short), table.Significant(float64(x.spurious)/x.hours), table.Significant(float64(y.spurious)/y.hours),
+				timeouts(short), show.Significant(float64(x.spurious)/x.hours), show.Significant(float64(y.spurious)/y.hours),
 				timeouts(long)))
 		}
 	}

@@ -138,7 +138,7 @@ func (e *simulated) terms(a *result.ElectionArm) table.Cell {
 	if n == 0 {
 		return show.Missing()
 	}
-	return table.Of(table.Significant(float64(sum) / float64(n)))
+	return table.Of(show.Significant(float64(sum) / float64(n)))
 }
 
 // commits returns the median time until the new leader commits its no-op entry.
@@ -184,11 +184,11 @@ func (e *simulated) steadyTable() *table.Table {
 		if s.hours == 0 {
 			continue
 		}
-		per := func(n int) table.Cell { return table.Of(table.Significant(float64(n) / s.hours)) }
+		per := func(n int) table.Cell { return table.Of(show.Significant(float64(n) / s.hours)) }
 		t.Add(table.Of(timeouts(a)), table.Of(protocolName(a)), e.valueCell(e.crashOf(a), "p50"),
-			table.Of(table.Significant(s.hours)), per(s.elections), poissonCell(s.elections, s.hours), per(s.spurious),
+			table.Of(show.Significant(s.hours)), per(s.elections), poissonCell(s.elections, s.hours), per(s.spurious),
 			poissonCell(s.spurious, s.hours), per(s.campaigns), per(s.preVotes),
-			table.Ofn("%s s/h", table.Significant(s.without/s.hours)))
+			table.Ofn("%s s/h", show.Significant(s.without/s.hours)))
 	}
 	return t
 }
@@ -196,7 +196,7 @@ func (e *simulated) steadyTable() *table.Table {
 // poissonCell returns the 95% confidence interval of a rate per hour.
 func poissonCell(n int, hours float64) table.Cell {
 	low, high := stat.Poisson(n)
-	return table.Ofn("[%s, %s]", table.Significant(low/hours), table.Significant(high/hours))
+	return table.Ofn("[%s, %s]", show.Significant(low/hours), show.Significant(high/hours))
 }
 
 // sensitivityTable shows how election times depend on the simulated network and disk delays.

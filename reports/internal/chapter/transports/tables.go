@@ -62,7 +62,7 @@ func heartbeatTable(s *study.Study) *table.Table {
 }
 
 func duration(m result.Median) table.Cell { return show.Maybe(m.Median, table.Duration) }
-func number(m result.Median) table.Cell   { return show.Maybe(m.Median, table.Significant) }
+func number(m result.Median) table.Cell   { return show.Maybe(m.Median, show.Significant) }
 
 // costs returns collapsed tables of per-message resource usage: one for each number of in-flight messages, and one for
 // streaming.
