@@ -24,7 +24,8 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 		}
 		t.Fatalf("got %v, %v, want published results", published, err)
 	}
-	for _, summary := range published {
+	released, _ := filepath.Glob(filepath.Join("testdata", "ea6dfe55", "*", result.SummaryFile))
+	for _, summary := range append(published, released...) {
 		from := filepath.Dir(summary)
 		t.Run(filepath.Base(from), func(t *testing.T) {
 			t.Parallel()

@@ -37,7 +37,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 	artifacts := t.ArtifactDir()
 	for _, pattern := range []string{
 		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
-		"../bench/result/testdata/*/summary.json", "../docs/network/cells",
+		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
 	} {
 		found, _ := filepath.Glob(pattern) // a downloaded module has nothing below docs
 		for _, path := range found {

@@ -82,7 +82,7 @@ func TestStoredSentencesAreClassified(t *testing.T) {
 }
 
 func TestPublishedSentencesHaveCodes(t *testing.T) {
-	files, _ := filepath.Glob("../../docs/results/*/summary.json")
+	files, _ := filepath.Glob("../../reports/testdata/ea6dfe55/*/summary.json")
 	for _, pattern := range []string{"network", "peers/league"} {
 		cells, _ := filepath.Glob("../../docs/" + pattern + "/cells/*/summary.json")
 		files = append(files, cells...)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/reports/page"
@@ -54,7 +55,8 @@ func (s *pages) overviews() (links page.Links, err error) {
 				return nil, fmt.Errorf("publish %s: %w", f.Name(), err)
 			}
 			links = append(links, page.Link{
-				Href: e.page(), Text: "Overview: " + e.rendered.Document.Title, Note: e.name + " " + e.rendered.Stamp,
+				Href: e.page(), Text: "Overview: " + e.rendered.Document.Title,
+				Note: strings.TrimSpace(e.name + " " + e.rendered.Stamp),
 			})
 		}
 	}
