@@ -37,7 +37,7 @@ ratios. Finished networks are kept in the output directory, so the same command 
 
   raftmark study --quick        four networks in ten minutes; too few runs to decide most comparisons
   raftmark study                the whole grid, in four hours
-  raftmark study --budget 3h    only the latency of 128 B writes over QUIC and TLS, each network until it is decided
+  raftmark study --budget 3h    only QUIC against TLS at 128 B, each network until decided or its share is spent
 
 The command prints the finding and the path of the page. raftmark report DIR renders the page again.
 Only one study at a time can use a directory.

@@ -89,7 +89,7 @@ func Quick() Plan {
 	return p
 }
 
-// WithBudget returns a plan that measures each cell until it is decided or its share of the budget is spent. It compares
+// WithBudget returns a plan that measures each cell until it is decided or its share is spent. It compares
 // only the latency of small commands over QUIC and TCP, because more stacks or faults would leave too few rounds to
 // decide anything. Cells with little loss come first: they are decided sooner, and leave their time to the others.
 func (p Plan) WithBudget(budget time.Duration) Plan {

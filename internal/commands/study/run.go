@@ -54,14 +54,14 @@ func Run(ctx context.Context, o Options) error {
 		if o.Begin != nil {
 			o.Begin(c, i, len(o.Plan.Cells))
 		}
-		s.Budget += bench.Duration((spare / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
+		s.Budget += bench.Duration((max(0, spare) / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
 		began := time.Now()
 		if err := folder.Measure(ctx, c.Name(), bench.Options{
 			Scenario: s, Executable: o.Executable, Report: o.Report, Again: max(1, len(c.Stacks)*o.Plan.Runs/againOneIn),
 		}); err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name(), err)
 		}
-		spare = max(0, spare+o.Plan.share-time.Since(began))
+		spare += o.Plan.share - time.Since(began)
 	}
 	return nil
 }

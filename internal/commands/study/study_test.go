@@ -126,7 +126,7 @@ func TestABudgetGoesToTheMainComparison(t *testing.T) {
 		s, err := plan.scenario(c)
 		if err = errors.Join(err, s.Validate()); err != nil || len(s.Axes["stack"]) != 2 || len(s.Faults) > 0 ||
 			s.Budget != bench.Duration(3*time.Minute) {
-			t.Errorf("%s: got %v, %v and %v, %v; want two stacks without faults in 3m", c.Name(), s.Axes, s.Faults, s.Budget, err)
+			t.Errorf("%s: got %v, %v and %v, %v; want two stacks, no faults and 3m", c.Name(), s.Axes, s.Faults, s.Budget, err)
 		}
 	}
 }

@@ -67,7 +67,8 @@ func (p Part) setup() string {
 	if slices.ContainsFunc(p.Arms, func(a *study.Arm) bool { return len(a.Closed) > 0 }) {
 		where = "At the Raft core, not through the client port"
 		load = strings.Replace(load, "; headline numbers at", ",", 1) + ", one process" +
-			frame.Settings(p.Study, "machine", ", %s state machine")
+			frame.Settings(p.Study, "machine", ", %s state machine") +
+			frame.Settings(p.Study, "closed.duration", ", %s per load")
 	}
 	runs := "%s runs"
 	if p.Setting("runs") == "1" {
@@ -210,6 +211,9 @@ func (p Part) recovery(d *page.Document, search Part) {
 	}
 	d.Title = rate + ", " + cmp.Or(slowest.Failure(), "the median outage is "+p.outages().Range()+
 		", and the median recovery time is "+show.Time(slowest.Us)+map[bool]string{true: " or less"}[len(transports) > 1])
+	if len(transports) > 1 {
+		t.Caption += " The election timeout is random, so a few trials do not rank the transports."
+	}
 	d.First = p.brief(page.Table{Table: t})
 	d.Cautions = slices.DeleteFunc(d.Cautions, func(c string) bool { // already in the title
 		return c == show.Titled(slowest.Failure())+"."
