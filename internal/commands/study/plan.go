@@ -130,12 +130,19 @@ runs: %d
 	return s, s.Axis("stack=" + strings.Join(c.Stacks, ","))
 }
 
+// lossyRoundTrips lengthens the short runs of a network with loss, whose tail comes from few events. Starting and
+// checking a cluster takes about 70 round trips, which would otherwise use most of the budget of a slow network.
+const lossyRoundTrips = 100
+
 // scenario returns the scenario of one of the plan's cells.
 func (p Plan) scenario(c Cell) (bench.Scenario, error) {
 	s, err := c.Scenario(p.Runs)
 	if err == nil && p.share > 0 {
 		s.Budget, s.Faults, s.Trial = bench.Duration(p.share), nil, bench.DefaultScenario().Trial
 		s.UseShortRuns()
+		if c.Loss > 0 {
+			s.Steady += bench.Duration(lossyRoundTrips * c.RoundTrip)
+		}
 	}
 	return s, err
 }
