@@ -72,7 +72,7 @@ func appendValueID(b []byte, run, seq uint64) []byte {
 	return appendDigits(appendDigits(b, run, 6, 16), seq, IDBytes-6, 16)
 }
 
-// scramble is the finalizer of splitmix64: neighbouring inputs give unrelated outputs.
+// scramble is the finalizer of splitmix64: neighboring inputs give unrelated outputs.
 func scramble(x uint64) uint64 {
 	x += 0x9e3779b97f4a7c15
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9

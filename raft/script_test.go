@@ -37,9 +37,9 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// TestScriptsAreListed keeps docs/reference/scripts.md complete, and each script's first paragraph in its place.
+// TestScriptsAreListed checks that the explanation of Raft links each script, and that each begins with a description.
 func TestScriptsAreListed(t *testing.T) {
-	list, err := os.ReadFile("../docs/reference/scripts.md")
+	list, err := os.ReadFile("../docs/explanation/raft.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +54,7 @@ func TestScriptsAreListed(t *testing.T) {
 	for _, path := range paths {
 		name := strings.TrimSuffix(filepath.Base(path), ".txt")
 		if !strings.Contains(string(list), "["+name+"](../../raft/"+path+")") {
-			t.Errorf("docs/reference/scripts.md does not list %s", name)
+			t.Errorf("docs/explanation/raft.md does not list %s", name)
 		}
 		script, err := os.ReadFile(path)
 		if err != nil {

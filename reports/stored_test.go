@@ -38,6 +38,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 	for _, pattern := range []string{
 		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
+		"testdata/ea6dfe55/study/cells",
 	} {
 		found, _ := filepath.Glob(pattern) // a downloaded module has nothing below docs
 		for _, path := range found {

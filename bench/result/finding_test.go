@@ -83,10 +83,8 @@ func TestStoredSentencesAreClassified(t *testing.T) {
 
 func TestPublishedSentencesHaveCodes(t *testing.T) {
 	files, _ := filepath.Glob("../../reports/testdata/ea6dfe55/*/summary.json")
-	for _, pattern := range []string{"network", "peers/league"} {
-		cells, _ := filepath.Glob("../../docs/" + pattern + "/cells/*/summary.json")
-		files = append(files, cells...)
-	}
+	cells, _ := filepath.Glob("../../reports/testdata/ea6dfe55/study/cells/*/summary.json")
+	files = append(files, cells...)
 	if len(files) < 10 {
 		t.Fatalf("found %d summaries", len(files))
 	}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -16,7 +15,14 @@ import (
 
 func TestFindingsAreDocumented(t *testing.T) {
 	placeholder, tables := regexp.MustCompile(`\{(\w+)[^}]*\}`), map[string]string{}
+	first := map[string]string{} // the first code with each fix
 	for _, k := range finding.Catalog() {
+		fix := k.Advice
+		if code := first[fix]; code != "" && fix != "" {
+			fix = "See `" + code + "`."
+		} else {
+			first[fix] = k.Code
+		}
 		mark, severity := "failures", k.Severity
 		if !result.Severity(severity).Fails() {
 			mark = "warnings and notes"
@@ -28,7 +34,7 @@ func TestFindingsAreDocumented(t *testing.T) {
 			tables[mark] = "| code | severity | message | fix |\n| --- | --- | --- | --- |\n"
 		}
 		tables[mark] += fmt.Sprintf("| `%s` | %s | %s | %s |\n", k.Code, severity,
-			placeholder.ReplaceAllString(k.Message, "`$1`"), cmp.Or(k.Advice, "None needed."))
+			placeholder.ReplaceAllString(k.Message, "`$1`"), fix)
 	}
 	holdPage(t, "reference/findings.md", tables)
 }

@@ -114,7 +114,8 @@ func keyOf(f *ast.Field) string { return cmp.Or(tagOf(f, "json"), tagOf(f, "csv"
 
 // specialized matches the structs of which the page lists only the keys.
 var specialized = regexp.MustCompile(`^(Exchange.*|LaneDelay|ConnectCost|Transport.*|Election.*|` +
-	`Course|Segment|Step|CatchUp|Restart|Network|HostNetwork|OpenWork|StageClock|LogWrites|WirePerCommit)$`)
+	`Stage.*|Witness.*|FaultCoverage|Storage|Host|Server|System|OpenPoint|Saturation.+|SteadyStep|SteadyRun|Pair|` +
+	`Course|Segment|Step|CatchUp|Restart|Network|HostNetwork|OpenWork|LogWrites|WirePerCommit)$`)
 
 // conventional matches the keys whose comments only repeat the page's conventions or their own names.
 var conventional = regexp.MustCompile(`^(Quantiles\..*|Steady\.(ok|failed|unknown|shed|.*_per_s|.*_us)|OpenPoint\.n|` +
@@ -123,7 +124,8 @@ var conventional = regexp.MustCompile(`^(Quantiles\..*|Steady\.(ok|failed|unknow
 // goRemarks rewrites the parts of comments that concern only Go programs.
 var goRemarks = strings.NewReplacer(" It is never nil in a result from Open.", "", "nil, and null in JSON,", "null",
 	"the field's name", "the key", "Summary.Findings", "`findings`", " (float64)", "", "; see [StageParts]", "",
-	"; see PhaseNames", " ([phases](faults.md#how-an-outage-is-measured))", "From and To", "`from` and `to`")
+	"; see PhaseNames", " ([phases](faults.md#how-an-outage-is-measured))", "From and To", "`from` and `to`",
+	"PeakMemoryBytes and DiskBytes are", "this and `disk_bytes` are", " It is empty in older results.", "")
 
 // table describes the given structs and those that they contain, except the ones in an earlier table.
 func (s *resultSource) table(queue ...string) string {
@@ -137,6 +139,7 @@ func (s *resultSource) table(queue ...string) string {
 		s.described[name] = true
 		title := cmp.Or(regexp.MustCompile(`(?:row|line) of ([\w./-]+):`).FindString(s.docs[name]), "of "+name+":")
 		_, title, _ = strings.Cut(strings.TrimSuffix(title, ":"), "of ")
+		title = strings.Replace(title, "summaryRow", "summary.csv", 1)
 		var plain, rows []string
 		for _, f := range s.structs[name].Fields.List {
 			key, text := "`"+keyOf(f)+"`", f.Doc.Text()+f.Comment.Text()

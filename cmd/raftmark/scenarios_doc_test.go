@@ -79,7 +79,12 @@ func keyTable() string {
 	var b strings.Builder
 	b.WriteString("| key | unit | default | meaning |\n| --- | --- | --- | --- |\n")
 	for _, e := range scenariodoc.Keys() {
-		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", e.Name, e.Unit, e.Default, e.Meaning)
+		if e.Name == "raft" {
+			e.Meaning += " The keys are those of the [node settings](node-settings.md#raft)."
+		}
+		if !strings.HasPrefix(e.Name, "raft.") {
+			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", e.Name, e.Unit, e.Default, e.Meaning)
+		}
 	}
 	return b.String()
 }

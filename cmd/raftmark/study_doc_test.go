@@ -25,7 +25,6 @@ func TestPublishedStudy(t *testing.T) {
 	title, advice, slowest := s.Finding()
 	holdPage(t, "network/README.md", map[string]string{
 		"finding": "**" + title + ".** " + advice + "\n", "slowest": slowest.Markdown(),
-		"ratios": s.Ratios().Markdown(),
 	})
 	if _, err := s.Write(); err != nil {
 		t.Fatal(err)

@@ -35,7 +35,7 @@ type Ends int
 
 // Values of Ends.
 const (
-	// Rounded extends a linear axis from zero to the next tick, and a log axis to the nearest labelled ticks outside
+	// Rounded extends a linear axis from zero to the next tick, and a log axis to the nearest labeled ticks outside
 	// the data.
 	Rounded Ends = iota
 	// Steps extends a log axis to 1, 2 or 5 times a power of ten, even if the tick there has no label.

@@ -92,13 +92,13 @@ func (f Figure) SVG(Size) []byte {
 		s.markup(nil))
 }
 
-// Inline returns an SVG element for an HTML page. It has no background, and takes its colours from [StyleSheet].
+// Inline returns an SVG element for an HTML page. It has no background, and takes its colors from [StyleSheet].
 func (f Figure) Inline(Size) string {
 	s := f.sheet()
 	return s.element(f.Alt)
 }
 
-// HTML renders the chart as responsive HTML, without the title. Text keeps its size at any width, and colours come from
+// HTML renders the chart as responsive HTML, without the title. Text keeps its size at any width, and colors come from
 // [StyleSheet]. A chart that cannot shrink is placed in a scrollable container.
 func (f Figure) HTML() string {
 	s := NewSheet()

@@ -11,7 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Grid is a heat map with one cell for each combination of two settings. All panels use the same colour scale. They are
+// Grid is a heat map with one cell for each combination of two settings. All panels use the same color scale. They are
 // placed side by side, or stacked on a narrow screen.
 type Grid struct {
 	Across, Up []string // the labels of the columns and the rows

@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// Lines draws series against two numeric axes, in panels that share both scales. The legend lists the labelled series
+// Lines draws series against two numeric axes, in panels that share both scales. The legend lists the labeled series
 // and reference lines.
 type Lines struct {
 	X, Y      Axis // the X label appears below the last panel, the Y label above the first
@@ -21,14 +21,14 @@ type Lines struct {
 	Height    vg.Length // height of each panel
 	Columns   int       // panels per row; only a single column adapts to the width of the page
 	OwnY      bool      // each panel has its own vertical range
-	Markers   bool      // also assign a glyph to each series that has no explicit colour
+	Markers   bool      // also assign a glyph to each series that has no explicit color
 	EndLabels bool      // name each series at its right end instead of in the legend; requires a log x axis
 }
 
 // Panel is one plot of [Lines].
 type Panel struct {
 	Title      string
-	Tint       Tint   // title colour
+	Tint       Tint   // title color
 	Label      string // y axis label of this panel
 	X          *Axis  // if set, overrides the shared x axis; always shows its label
 	Series     []Series
@@ -38,7 +38,7 @@ type Panel struct {
 	Attributes string  // extra HTML attributes of the panel's element
 }
 
-// Series is a line, a set of dots, a set of boxes, or a combination. If Tint is zero, the colour and dash pattern are
+// Series is a line, a set of dots, a set of boxes, or a combination. If Tint is zero, the color and dash pattern are
 // derived from the label. Dots and intervals outside the y range are clamped to it, and lines are clipped.
 type Series struct {
 	Style
@@ -57,7 +57,7 @@ func (s *Series) AddInterval(x, y, low, high float64) {
 	s.Points = append(s.Points, Point{x, y, low, high})
 }
 
-// Strip is a labelled bar of segments that shares the x axis of the panel above it.
+// Strip is a labeled bar of segments that shares the x axis of the panel above it.
 type Strip struct {
 	Label    string
 	Segments []Segment
@@ -139,7 +139,7 @@ func (l Lines) Draw(s *Sheet) {
 	s.inColumns(titles, plots, columns, cmp.Or(l.Height, 220))
 }
 
-// styled returns a copy of the panels in which every series without a colour has a default style.
+// styled returns a copy of the panels in which every series without a color has a default style.
 func (l Lines) styled() []Panel {
 	var labels []string
 	panels := slices.Clone(l.Panels)
@@ -166,7 +166,7 @@ func (l Lines) styled() []Panel {
 	return panels
 }
 
-// patternOf returns the index of the dash pattern and glyph for label i. Labels that share a colour get different
+// patternOf returns the index of the dash pattern and glyph for label i. Labels that share a color get different
 // indexes.
 func patternOf(labels []string, i int) int {
 	var same []int

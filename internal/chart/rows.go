@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// Rows draws dots, intervals and bars in labelled rows, along one numeric axis. The legend lists the labelled items.
+// Rows draws dots, intervals and bars in labeled rows, along one numeric axis. The legend lists the labeled items.
 type Rows struct {
 	X       Axis // the axis label appears below the last panel
 	Panels  []RowPanel
@@ -33,7 +33,7 @@ type RowPanel struct {
 	Rows  []Row
 }
 
-// Row is a labelled group of lanes. All rows of a panel have the same height.
+// Row is a labeled group of lanes. All rows of a panel have the same height.
 type Row struct {
 	Label string
 	Note  string // second line of the label; shown only if the label is left of the row
@@ -45,7 +45,7 @@ type Row struct {
 type Lane struct {
 	Items []Item
 	Text  string // written next to the items, or at the left edge if there are none
-	Tint  Tint   // text colour
+	Tint  Tint   // text color
 }
 
 // Item is a glyph at To, or a bar or line from From to To. Values outside the axis range are clamped to it. An item

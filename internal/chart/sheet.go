@@ -60,7 +60,7 @@ func (s *Sheet) title(title string) { s.Text("title", title, Text(Ink, TextSize+
 // Label adds the y axis label above the next panel.
 func (s *Sheet) Label(label string) { s.Text("unit", label, Text(Muted, TextSize, false), 4) }
 
-// Heading adds a panel's name in the given colour.
+// Heading adds a panel's name in the given color.
 func (s *Sheet) Heading(name string, t Tint) {
 	s.Text("series", show.Arm(name), Text(t, TextSize, true), 2)
 }
@@ -133,7 +133,7 @@ func (s *Sheet) Key(styles ...Style) {
 	}, html: func() string { return keyHTML(entries) }})
 }
 
-// labelled returns the first style with each label.
+// labeled returns the first style with each label.
 func labelled(styles []Style) (entries []Style) {
 	for _, s := range styles {
 		if s.Label != "" && !slices.ContainsFunc(entries, func(e Style) bool { return e.Label == s.Label }) {

@@ -16,10 +16,10 @@ import (
 	"github.com/raftmark/raftmark/internal/chart/svg"
 )
 
-// Tint is a theme colour. The zero value means unset and is rendered as Ink.
+// Tint is a theme color. The zero value means unset and is rendered as Ink.
 type Tint uint8
 
-// The text and line colours, followed by the Okabe–Ito palette in the order in which series use it.
+// The text and line colors, followed by the Okabe–Ito palette in the order in which series use it.
 const (
 	Ink Tint = iota + 1
 	Muted
@@ -36,7 +36,7 @@ const (
 	Sky
 )
 
-// palette holds the CSS name of each colour and its values in light and dark mode. In dark mode, the series colours are
+// palette holds the CSS name of each color and its values in light and dark mode. In dark mode, the series colors are
 // lighter shades of the same hues.
 var palette = [...]struct {
 	name        string
@@ -53,10 +53,10 @@ func rgb(hex uint32) color.NRGBA {
 	return color.NRGBA{R: uint8(hex >> 16), G: uint8(hex >> 8), B: uint8(hex), A: 0xFF}
 }
 
-// Name returns the name of the colour in the style sheet.
+// Name returns the name of the color in the style sheet.
 func (t Tint) Name() string { return palette[max(t, Ink)].name }
 
-// Light returns the light-mode colour. Charts are always drawn with this colour. The style sheet overrides it in dark
+// Light returns the light-mode color. Charts are always drawn with this color. The style sheet overrides it in dark
 // mode.
 func (t Tint) Light() color.NRGBA { return rgb(palette[max(t, Ink)].light) }
 
@@ -66,7 +66,7 @@ func tints() []Tint {
 	return []Tint{Ink, Muted, Rule, Faint, Shade, Danger, Ground, Blue, Vermilion, Green, Purple, Orange, Sky}
 }
 
-// classOf returns the CSS class that StyleSheet defines for a colour, or "" if there is none.
+// classOf returns the CSS class that StyleSheet defines for a color, or "" if there is none.
 func classOf(c color.NRGBA) string {
 	for _, t := range tints() {
 		if t.Light() == (color.NRGBA{R: c.R, G: c.G, B: c.B, A: 0xFF}) {
@@ -76,14 +76,14 @@ func classOf(c color.NRGBA) string {
 	return ""
 }
 
-// SeriesTint returns the colour of series i.
+// SeriesTint returns the color of series i.
 func SeriesTint(i int) Tint {
 	series := [...]Tint{Blue, Vermilion, Green, Purple, Orange, Sky}
 	return series[i%len(series)]
 }
 
-// ArmTint returns the colour of the i-th experiment arm. If the label names a transport, it returns that transport's
-// fixed colour.
+// ArmTint returns the color of the i-th experiment arm. If the label names a transport, it returns that transport's
+// fixed color.
 func ArmTint(i int, label string) Tint {
 	for word := range strings.FieldsFuncSeq(strings.ToLower(label), func(r rune) bool { return !unicode.IsLetter(r) }) {
 		switch word {
@@ -104,14 +104,14 @@ func SeriesDash(i int) []vg.Length {
 	return dashes[i%len(dashes)]
 }
 
-// Alpha returns the colour with an opacity.
+// Alpha returns the color with an opacity.
 func (t Tint) Alpha(a float64) color.NRGBA {
 	c := t.Light()
 	c.A = uint8(a * 0xFF)
 	return c
 }
 
-// Line returns the style of a line in this colour.
+// Line returns the style of a line in this color.
 func (t Tint) Line(width vg.Length, dashes ...vg.Length) draw.LineStyle {
 	return draw.LineStyle{Color: t.Light(), Width: width, Dashes: dashes}
 }
@@ -119,7 +119,7 @@ func (t Tint) Line(width vg.Length, dashes ...vg.Length) draw.LineStyle {
 // contrastMin is the minimum contrast ratio for text (WCAG 2.1, 1.4.3).
 const contrastMin = 4.5
 
-// legible returns t if text in that colour has enough contrast, and otherwise the colour of normal text.
+// legible returns t if text in that color has enough contrast, and otherwise the color of normal text.
 func legible(t Tint) Tint {
 	if contrast(t.Light(), Ground.Light()) < contrastMin || contrast(t.dark(), Ground.dark()) < contrastMin {
 		return Ink
@@ -127,7 +127,7 @@ func legible(t Tint) Tint {
 	return t
 }
 
-// contrast returns the WCAG contrast ratio of two colours.
+// contrast returns the WCAG contrast ratio of two colors.
 func contrast(a, b color.NRGBA) float64 {
 	luminance := func(c color.NRGBA) float64 {
 		part := func(v uint8) float64 {
@@ -176,7 +176,7 @@ func newPlot() *plot.Plot {
 	return p
 }
 
-// SeriesGlyph returns the shape of a series, so that colour is not the only distinction.
+// SeriesGlyph returns the shape of a series, so that color is not the only distinction.
 func SeriesGlyph(i int) draw.GlyphDrawer {
 	shapes := [...]draw.GlyphDrawer{
 		draw.CircleGlyph{}, draw.BoxGlyph{}, draw.PyramidGlyph{}, draw.RingGlyph{},

@@ -2,12 +2,12 @@ package chart
 
 import "testing"
 
-// Words in the colours of some lines could not be read: 2.3 to 1 on white.
+// Words in the colors of some lines could not be read: 2.3 to 1 on white.
 func TestWordsHaveContrast(t *testing.T) {
 	for _, look := range tints() {
 		style := Text(look, TextSize, false)
 		if style.Color == Ground.Light() {
-			t.Errorf("%s: words have the colour of the page", look.Name())
+			t.Errorf("%s: words have the color of the page", look.Name())
 		}
 		for _, words := range tints() {
 			if words.Light() != style.Color {

@@ -22,7 +22,7 @@ func blockNoises() []blockNoise {
 	return []blockNoise{
 		{name: "normal", round: 0.1},
 		{name: "persistent cluster effects", round: 0.02, cluster: 0.05},
-		{name: "stalls and a neighbour", round: 0.05, cluster: 0.01, stalls: 0.1, neighbour: true},
+		{name: "stalls and a neighbor", round: 0.05, cluster: 0.01, stalls: 0.1, neighbour: true},
 		{name: "noisy candidate", round: 0.03, candidate: 0.05},
 	}
 }

@@ -2,6 +2,7 @@ package network
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
@@ -22,8 +23,8 @@ type family struct {
 	in       map[*cell]stats.Comparison
 }
 
-// compare compares a stack with the reference stack in each emulated network whose result is valid and in which both
-// stacks sustained the offered rate.
+// compare compares a stack with the reference stack in each emulated network whose result is valid. The latencies
+// of an overloaded stack are lower bounds, so it can be worse than the other one, but not better or equivalent.
 //
 // The reference is the same in all networks. Picking the fastest TCP stack per network would use the same runs for
 // selection and testing, which biases the ratio and invalidates its confidence interval.
@@ -50,6 +51,26 @@ func (s *Study) compare(name string, payload int64) family {
 	return f
 }
 
+// medians compares QUIC's p50 with the reference's in the valid networks of a [Study.paired] study.
+func (s *Study) medians() family {
+	f := family{quantile: "p50", in: map[*cell]stats.Comparison{}}
+	for _, c := range s.validCells() {
+		if tcp, quic := c.stack(s.plainTCP()), c.stack(quicStack); tcp.comparable() && quic.comparable() {
+			f.in[c] = stats.Rule{Comparisons: c.Summary.Sequential.Comparisons}.Compare(tcp.medians, quic.medians)
+		}
+	}
+	return f
+}
+
+// count returns the number of the given networks with each outcome.
+func (f family) count(cells []*cell) map[stats.Outcome]int {
+	counts := map[stats.Outcome]int{}
+	for _, c := range cells {
+		counts[f.in[c].Outcome]++
+	}
+	return counts
+}
+
 // paired reports whether all networks were measured with a budget.
 func (s *Study) paired() bool {
 	return !slices.ContainsFunc(s.cells, func(c *cell) bool { return c.Summary.Sequential == nil })
@@ -69,20 +90,17 @@ func (f family) runs(st *stack) stats.Group {
 		return st.means
 	}
 	if f.quantile == "p95" {
-		return stats.Group{Values: st.p95s, LowerBound: st.behind > 0}
+		return stats.Group{Values: st.p95s, LowerBound: st.overloaded}
 	}
-	return stats.Group{Values: st.p99s, LowerBound: st.behind > 0}
+	return stats.Group{Values: st.p99s, LowerBound: st.overloaded}
 }
 
-// title returns a headline that counts the networks in which QUIC is better, worse, equivalent or inconclusive.
+// title returns a sentence that counts the networks in which QUIC is better, worse, equivalent or inconclusive.
 func (f family) title() string {
 	if len(f.in) == 0 {
 		return "No valid network has both TCP and QUIC"
 	}
-	counts := map[stats.Outcome]int{}
-	for _, k := range f.in {
-		counts[k.Outcome]++
-	}
+	counts := f.count(slices.Collect(maps.Keys(f.in)))
 	var parts []string
 	for _, outcome := range []stats.Outcome{stats.Better, stats.Worse, stats.Equivalent, stats.Inconclusive} {
 		if n := counts[outcome]; n > 0 {

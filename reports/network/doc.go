@@ -8,6 +8,7 @@
 //
 // The page depends only on the networks whose measurement has finished. Each stack is compared with a reference, the
 // TCP stack that was measured in the most networks, using the test described in package reports/versus. Confidence
-// intervals are corrected for the number of networks. An invalid network is hatched in the chart, listed with the
-// reason, and excluded from all comparisons. If no network is valid, the page is marked INVALID.
+// intervals are corrected for the number of networks or, with a budget, within each network. An overloaded stack is a
+// result. An invalid network is hatched in the chart, listed with the reason, and excluded from all comparisons. If no
+// network is valid, the page is marked INVALID.
 package network

@@ -10,19 +10,24 @@ import (
 )
 
 // Title returns the main finding in one sentence, or Stamp if the study is invalid or unsafe.
-func (s *Study) Title() string { return cmp.Or(s.Stamp, s.compare(quicStack, s.payload).title()) }
+func (s *Study) Title() string {
+	return cmp.Or(s.Stamp, s.recommendation(), s.compare(quicStack, s.payload).title())
+}
 
-// details describes the setup of the main comparison, the significant ratios, and the excluded networks.
+// details counts the outcomes, and describes the setup of the main comparison and the excluded networks.
 func (s *Study) details() string {
-	f := s.compare(quicStack, s.payload)
-	text := fmt.Sprintf("The reference is %s, and writes have %s. The 95%% confidence intervals are corrected for %s.",
-		words(s.plainTCP()), show.Size(int(s.payload)), f.corrected())
-	text += " Inconclusive does not mean equal."
+	f, text := s.compare(quicStack, s.payload), ""
+	if s.recommendation() != "" {
+		text = f.title() + ". "
+	}
+	if s.paired() && s.Stamp == "" {
+		text += "The tail mean is the mean of the slowest 1%. " + s.medians().title() + ". "
+	}
+	text += fmt.Sprintf("Inconclusive does not mean equal. The reference is %s, writes have %s, and the build is %s.",
+		words(s.plainTCP()), show.Size(int(s.payload)), show.Listed(s.builds()))
 	var invalid []string
 	for _, c := range s.cells {
-		if k := f.in[c]; k.Differs() {
-			text += fmt.Sprintf(" At %s, QUIC/TCP is %.2f %s.", c.words(), k.Ratio, k.Bounds())
-		} else if c.stamp != "" {
+		if c.stamp != "" {
 			invalid = append(invalid, s.called(c))
 		}
 	}
@@ -60,6 +65,9 @@ func (s *Study) document() page.Document {
 	extent := []string{
 		show.Plural(len(s.cells), "network"), show.Plural(s.runsMin(), "run") + " of each stack, interleaved",
 	}
+	if s.paired() {
+		extent[1] = "at least " + show.Plural(s.runsMin(), "paired round") + " each"
+	}
 	a := axesOf(s.of(s.payload))
 	if missing := len(a.rtts)*len(a.losses) - len(s.of(s.payload)); missing > 0 {
 		extent = append(extent, fmt.Sprintf("%d not measured yet", missing))
@@ -70,7 +78,7 @@ func (s *Study) document() page.Document {
 	}
 	d.Sections = []page.Section{
 		{ID: "ratios", Title: "Ratios to " + words(s.plainTCP()), Blocks: []page.Block{page.Table{Table: s.Ratios()}}},
-		{ID: "numbers", Title: "Latency, outages and elections", Blocks: numbers},
+		{ID: "numbers", Title: "All measurements", Blocks: numbers},
 	}
 	var invalid page.List
 	for _, c := range s.cells {

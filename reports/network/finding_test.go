@@ -66,14 +66,23 @@ func TestTitle(t *testing.T) {
 		of   resulttest.NetworkOptions
 		want string
 	}{
-		{quicTakes(always(1.005)), "equivalent within 10% in 9 of 9 networks"},
-		{quicTakes(always(1.5)), "worse in 9 of 9 networks"},
-		{quicTakes(where(lossy, .25, 1)), "better in 6 and equivalent within 10% in 3 of 9 networks"},
-		{quicTakes(where(lossy, .5, 1.3)), "better in 6 and worse in 3 of 9 networks"},
-		{few, "inconclusive in 9 of 9 networks"},
-		{busy, "better in 3 and equivalent within 10% in 3 of 6 networks"},
+		{quicTakes(always(1.005)), titlePrefix + "equivalent within 10% in 9 of 9 networks"},
+		{quicTakes(always(1.5)), titlePrefix + "worse in 9 of 9 networks"},
+		{quicTakes(where(lossy, .25, 1)), "QUIC pays off from 1% loss; below that, use TCP"},
+		{quicTakes(where(lossy, .5, 1.3)), "QUIC pays off from 1% loss; below that, use TCP"},
+		{quicTakes(where(lossy, 1, .5)), titlePrefix + "better in 3 and equivalent within 10% in 6 of 9 networks"},
+		{
+			quicTakes(where(func(rtt, loss float64) bool { return 4*loss > rtt }, .5, 1)),
+			"QUIC pays off from 1% loss at 1 ms RTT and from 3% at 10 ms; otherwise, use TCP",
+		},
+		{ // QUIC also wins one network below the threshold
+			quicTakes(where(func(rtt, loss float64) bool { return loss == 3 || loss == 0 && rtt == 1 }, .5, 1)),
+			"QUIC pays off from 3% loss",
+		},
+		{few, titlePrefix + "inconclusive in 9 of 9 networks"},
+		{busy, "QUIC pays off from 3% loss"}, // half of the rest is undecided
 	} {
-		if got := titleOf(t, c.of); got != titlePrefix+c.want {
+		if got := titleOf(t, c.of); got != c.want {
 			t.Errorf("\n got %s\nwant %s", got, c.want)
 		}
 	}
@@ -101,23 +110,49 @@ func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 	}
 }
 
-// A network that is stored as invalid stays invalid, whatever the reason.
-func TestOverloadedNetworksAreInvalid(t *testing.T) {
+// An overloaded transport can lose a comparison, but cannot win or tie one.
+func TestOverloadIsAResult(t *testing.T) {
 	t.Parallel()
-	o := quicTakes(always(.5))
+	for _, c := range []struct {
+		ratio       float64
+		overloaded  []int
+		cell, title string
+	}{
+		{.5, []int{0}, "TCP", "better in 9 of 9"},
+		{.5, []int{1}, "QUIC", "better in 8 and inconclusive in 1 of 9"},
+		{.5, []int{0, 1}, "both", "better in 8 and inconclusive in 1 of 9"},
+		{1, []int{0}, "TCP", "10% in 8 and inconclusive in 1 of 9"},
+	} {
+		o := quicTakes(always(c.ratio))
+		o.Amend = func(rtt, loss float64, s *result.Summary) {
+			for _, arm := range c.overloaded {
+				if rtt == 50 && loss == 3 {
+					s.Verdict, s.Arms[arm].Steady.AchievedPerS = result.VerdictInvalid, 120
+					s.Arms[arm].Validity = []string{"run 2: achieved 120.0/s of 200.0/s offered: below 99 %"}
+				}
+			}
+		}
+		_, html := rendered(t, o)
+		contains(t, html, "✓ Valid", c.title, "50 ms and 3%: "+c.cell, "120/s of 200/s: overloaded")
+	}
+}
+
+// With a budget, the tail mean decides, even where the p99 is equal.
+func TestPairedStudy(t *testing.T) {
+	t.Parallel()
+	o := quicTakes(always(1))
 	o.Amend = func(rtt, loss float64, s *result.Summary) {
-		if rtt == 50 && loss == 3 {
-			s.Verdict, s.Arms[0].SteadyRuns[1].AchievedPerS = result.VerdictInvalid, 190
-			s.Arms[0].Validity = []string{"run 2: achieved 190.0/s of 200.0/s offered: below 99 %"}
+		s.Sequential = &result.Sequential{Comparisons: 2}
+		for i := range s.Arms[0].SteadyRuns {
+			drift := 1e5 * float64(1+i) // only pairing removes it
+			s.Arms[0].SteadyRuns[i].TailMeanUs = drift
+			s.Arms[1].SteadyRuns[i].TailMeanUs = (drift + 100) * where(lossy, .8, 1)(rtt, loss)
 		}
 	}
-	dir, html := rendered(t, o)
-	contains(t, html, "in 8 of 8 networks", "1 of the 9 networks measured (50 ms, 3 % loss)", "achieved 190.0 of")
-	s, err := network.Read(dir)
-	if err != nil {
-		t.Fatal(err)
+	_, html := rendered(t, o)
+	contains(t, html, "QUIC pays off from 1% loss; below that, use TCP", "at least 6 paired rounds",
+		"equivalent within 10% in 9 of 9 networks")
+	if strings.Contains(html, "outage, host lost") {
+		t.Error("a study without faults has a column of outages")
 	}
-	_, _, slowest := s.Finding()
-	contains(t, slowest.Markdown(), "invalid; 1 of 6 overloaded", "invalid; 0 of 6 overloaded")
-	contains(t, s.Ratios().Markdown(), "invalid", "0.50 [0.49, 0.51] better")
 }

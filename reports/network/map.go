@@ -61,6 +61,15 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 			d.Text, d.Notes = fmt.Sprintf("%.2f", k.Ratio), []string{k.Bounds(), string(k.Outcome)}
 			d.Ahead = map[stats.Outcome]plot.Ahead{stats.Better: plot.FirstAhead, stats.Worse: plot.SecondAhead}[k.Outcome]
 		}
+		if !d.Void && (quic.overloaded || tcp.overloaded) {
+			// The ratio depends on the length of the runs, so the cell names the overloaded transport instead.
+			d.Text, d.Notes = "both", []string{"overloaded"}
+			if !quic.overloaded {
+				d.Text = "TCP"
+			} else if !tcp.overloaded {
+				d.Text = "QUIC"
+			}
+		}
 		cells = append(cells, d)
 	}
 	what := fmt.Sprintf("%s latency, writes of %s", f.quantile, show.Size(int(payload)))

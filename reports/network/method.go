@@ -33,8 +33,8 @@ func (s *Study) method() page.Section {
 		"All stacks of a network are measured in interleaved order, each on a fresh cluster." + s.load(),
 		"Each stack is compared with " + words(s.plainTCP()) + " in the same network, by " + rule,
 		correction,
-		fmt.Sprintf("A run that achieves less than %.0f%% of the offered rate is overloaded: its latency is that of a "+
-			"growing queue. One such run makes its network invalid.", 100*achievedShareMin),
+		"A stack is overloaded if any of its runs fell behind the offered rate. Its latencies are then lower bounds, " +
+			"so it can be worse than another stack, but not better or equivalent.",
 	}
 	if !s.paired() {
 		items = append(items,
@@ -43,9 +43,6 @@ func (s *Study) method() page.Section {
 	if again := s.again(); len(again) > 0 {
 		items = append(items, "Runs in which the load generator or the network emulator was late were discarded and "+
 			"repeated: "+show.Listed(again)+".")
-	}
-	if builds := s.builds(); len(builds) > 1 {
-		items = append(items, "The networks were not all measured by one build: "+show.Listed(builds)+".")
 	}
 	return page.Section{
 		ID: "method", Title: "Method",
@@ -64,8 +61,8 @@ func (s *Study) load() string {
 	}
 	heartbeat, low, high := study.Heartbeat(config), study.ElectionMin(config), study.ElectionMax(config)
 	if heartbeat > 0 && low > 0 && high > 0 {
-		text += fmt.Sprintf(" The heartbeat interval is %g ms, and the election timeout %g to %g ms.",
-			heartbeat, low, high)
+		text += fmt.Sprintf(" The heartbeat interval is %g ms, and the election timeout %g to %g ms. Both grow on "+
+			"slower networks.", heartbeat, low, high)
 	}
 	return text
 }

@@ -113,7 +113,7 @@ func TestNetworksThatDoNotHoldAreCounted(t *testing.T) {
 	}
 	_, html := rendered(t, invalid(func(loss float64) bool { return loss == 1 }))
 	contains(t, html, "3 of the 9 networks measured", "not valid",
-		"1 ms, 1 % loss: TCP cubic: run 1: the machine was too busy")
+		"1 ms, 1% loss: TCP cubic: run 1: the machine was too busy")
 	if strings.Contains(html, "✓ Valid") {
 		t.Error("the study is called valid as a whole")
 	}
@@ -138,21 +138,7 @@ func TestALostWriteIsTheTitle(t *testing.T) {
 			s.Verdict, s.Arms[1].Safety.Lost = result.VerdictUnsafe, 2
 		}
 	}})
-	contains(t, html, `<h1 class="bad">UNSAFE</h1>`, "10 ms, 3 % loss: QUIC: 2 acknowledged writes are lost.")
-}
-
-func TestWhoCannotCarryTheRateHasNoRatio(t *testing.T) {
-	t.Parallel()
-	dir, html := rendered(t, resulttest.NetworkOptions{Amend: func(rtt, loss float64, s *result.Summary) {
-		if loss == 3 && rtt == 50 {
-			s.Arms[0].Steady.AchievedPerS = 120
-		}
-	}})
-	contains(t, html, "no ratio", "120/s of 200/s: overloaded")
-	data := reporttest.Read(t, dir, "figures", "quic-over-tcp.csv")
-	if !strings.Contains(data, "50,3,,,,,true") {
-		t.Errorf("the map compares with a queue that grows:\n%s", data)
-	}
+	contains(t, html, `<h1 class="bad">UNSAFE</h1>`, "10 ms, 3% loss: QUIC: 2 acknowledged writes are lost.")
 }
 
 func TestWhatIsNoStudy(t *testing.T) {
@@ -193,7 +179,7 @@ func TestOtherPayloads(t *testing.T) {
 	}
 	contains(t, reporttest.Read(t, page), "12 networks",
 		"better in 9 of 9 networks</h1>",
-		"latency, writes of 16 KiB", "With writes of 16 KiB: QUIC", "worse in 3 of 3 networks", "10 ms, 1 % loss, 16 KiB")
+		"latency, writes of 16 KiB", "With writes of 16 KiB: QUIC", "worse in 3 of 3 networks", "10 ms, 1% loss, 16 KiB")
 	if data := reporttest.Read(t, dir, "figures", "quic-over-tcp-16384B.csv"); strings.Count(data, ",TCP,true") != 3 {
 		t.Errorf("want 3 networks that TCP wins, got\n%s", data)
 	}

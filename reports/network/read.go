@@ -91,7 +91,9 @@ func readCell(dir, name string) (*cell, error) {
 	for _, a := range c.Arms {
 		a.Label = words(strings.TrimPrefix(a.Name, stackKey))
 	}
-	if c.stamp, c.reasons = frame.Judge(c.Study); c.stamp != "" {
+	if c.stamp, c.reasons = frame.Judge(c.Study); c.stamp == frame.StampOverloaded {
+		c.stamp, c.reasons = "", nil // a result; see stack.overloaded
+	} else if c.stamp != "" {
 		c.reasons = c.reasons[:len(c.reasons)-1] // the last reason applies only to a standalone report
 	}
 	for i := range r.Summary.Arms {

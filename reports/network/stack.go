@@ -19,10 +19,10 @@ type stack struct {
 	p99s, p95s stat.Sample
 	// tail is the median p99 over runs, or the p99 of all writes pooled if the runs are too short or too few.
 	tail float64
-	// means holds the mean of the slowest 1% of each run.
-	means stats.Group
-	// behind is the number of runs that did not sustain the offered rate.
-	behind int
+	// means holds the mean of the slowest 1% of each run, and medians its p50.
+	means, medians stats.Group
+	// overloaded is set if any run did not sustain the offered rate.
+	overloaded bool
 }
 
 // stackKey is the prefix of an arm's name.
@@ -31,14 +31,14 @@ const stackKey = "stack="
 // medianRunsMin is the minimum number of runs for which stack.tail is computed as a median over runs.
 const medianRunsMin = 4
 
-// achievedShareMin is the fraction of the offered rate that a stack must achieve.
-const achievedShareMin = .99
-
 func newStack(r *result.Result, a *result.Arm) *stack {
 	s := &stack{Arm: a, name: strings.TrimPrefix(a.Name, stackKey)}
+	s.overloaded = r.Summary.Has(a.Name, result.SeverityOverload)
 	for _, m := range analysis.Metrics(r, a) {
 		if m.Name == analysis.TailMean && m.Missing == 0 {
 			s.means = m.Group
+		} else if m.Name == analysis.ResponseP50 && m.Missing == 0 {
+			s.medians = m.Group
 		}
 	}
 	for _, r := range analysis.SteadyRuns(a) {
@@ -47,9 +47,6 @@ func newStack(r *result.Result, a *result.Arm) *stack {
 		}
 		if q := r.ResponseUs.P95; q != nil {
 			s.p95s = append(s.p95s, *q)
-		}
-		if r.AchievedPerS < achievedShareMin*r.OfferedPerS {
-			s.behind++
 		}
 	}
 	slices.Sort(s.p99s)
@@ -67,13 +64,8 @@ func (s *stack) isQUIC() bool { return strings.HasPrefix(s.name, "quic") }
 // short reports whether a run had too few writes for a p99.
 func (s *stack) short() bool { return len(s.p99s) < max(1, len(s.SteadyRuns)) }
 
-// sustainsRate reports whether the offered rate was achieved. If not, the latencies reflect a growing queue.
-func (s *stack) sustainsRate() bool {
-	return s.Steady != nil && s.Steady.AchievedPerS >= achievedShareMin*s.Steady.OfferedPerS
-}
-
-// comparable reports whether the stack sustained the offered rate and has tail latencies. s may be nil.
-func (s *stack) comparable() bool { return s != nil && s.sustainsRate() && len(s.p99s)+len(s.p95s) > 0 }
+// comparable reports whether the stack has tail latencies. s may be nil.
+func (s *stack) comparable() bool { return s != nil && len(s.p99s)+len(s.p95s) > 0 }
 
 // words returns the display name of a stack.
 func words(name string) string {

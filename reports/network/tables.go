@@ -17,8 +17,8 @@ func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 	return s.Title(), s.details(), s.byStack("", func(c *cell, st *stack) string {
 		switch {
 		case c.stamp != "":
-			return fmt.Sprintf("invalid; %d of %d overloaded", st.behind, len(st.SteadyRuns))
-		case !st.sustainsRate():
+			return "invalid"
+		case st.overloaded:
 			return "overloaded"
 		case st.tail == 0:
 			return ""
@@ -33,7 +33,7 @@ func (s *Study) Ratios() *table.Table {
 		f := s.compare(st.name, c.payload)
 		if k := f.in[c]; k.Ratio > 0 {
 			text := fmt.Sprintf("%s: %.2f %s %s", f.quantile, k.Ratio, k.Bounds(), f.Describe(k, "run"))
-			return strings.TrimPrefix(text, "p99: ")
+			return strings.TrimPrefix(strings.TrimPrefix(text, "p99: "), tailMean+": ")
 		} else if c.stamp != "" {
 			return "invalid"
 		}
@@ -73,9 +73,8 @@ func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.T
 
 // table lists all networks and stacks.
 func (s *Study) table() *table.Table {
-	t := show.Table(
-		"Response times of writes; the p99 is the median of the runs. Outages are medians, or the range of fewer "+
-			"than six trials. Spurious elections happened without a fault.",
+	const latency = "Response times of writes; the p99 is the median of the runs. Spurious elections had no fault."
+	t := show.Table(latency+" Outages are medians, or the range of fewer than six trials.",
 		2, "network", "stack", "p50", "p99", "p99 by run", "throughput", "outage, leader killed",
 		"outage, host lost", "spurious elections", "valid")
 	t.Columns[9].Text = true
@@ -87,6 +86,12 @@ func (s *Study) table() *table.Table {
 			row = append(row, st.steadyCells()...)
 			row = append(row, st.outageCell(result.KindLeaderKill), st.outageCell(result.KindHostLoss), st.spuriousCell())
 			t.Add(append(row, show.BadIf(c.stamp != "", cmp.Or(strings.ToLower(c.stamp), "yes")))...)
+		}
+	}
+	if s.paired() { // no faults, so no outages
+		t.Caption, t.Columns = latency, slices.Delete(t.Columns, 6, 8)
+		for i := range t.Rows {
+			t.Rows[i] = slices.Delete(t.Rows[i], 6, 8)
 		}
 	}
 	return t
@@ -101,7 +106,7 @@ func (s *stack) steadyCells() []table.Cell {
 		runs = table.Of(show.Span(table.Duration(s.p99s[0]), " to ", table.Duration(s.p99s[n-1])))
 	}
 	rate := table.PerSecond(s.Steady.AchievedPerS)
-	if !s.sustainsRate() {
+	if s.overloaded {
 		rate.Text, rate.Tone = rate.Text+" of "+show.Rate(s.Steady.OfferedPerS)+": overloaded", table.Bad
 	}
 	q := s.Steady.ResponseUs
@@ -116,7 +121,7 @@ func (s *stack) steadyCells() []table.Cell {
 func (s *stack) outageCell(kind string) table.Cell {
 	for _, f := range s.Faults {
 		switch q := f.OutageMs; {
-		case f.Kind != kind || q.Min == nil || q.Max == nil || !s.sustainsRate():
+		case f.Kind != kind || q.Min == nil || q.Max == nil || s.overloaded:
 		case q.P50 != nil:
 			return show.Ms(*q.P50)
 		default:

@@ -6,11 +6,11 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-func percent(share float64) string { return fmt.Sprintf("%.3g %%", 100*share) }
+func percent(share float64) string { return fmt.Sprintf("%.3g%%", 100*share) }
 
 func milliseconds(us float64) string { return fmt.Sprintf("%.3g ms", us/1000) }
 
-// words returns the display name of the network, such as "10 ms, 1 % loss".
+// words returns the display name of the network, such as "10 ms, 1% loss".
 func (c *cell) words() string { return milliseconds(c.rttUs) + ", " + percent(c.loss) + " loss" }
 
 // called returns the table label of a network. The label includes the payload size if that differs from the main one.

@@ -42,14 +42,14 @@ type SlowOperation struct {
 	NotOK   bool
 }
 
-// NamedSpan is a labelled time interval.
+// NamedSpan is a labeled time interval.
 type NamedSpan struct {
 	Span
 	Name  string
 	Plain bool
 }
 
-// CourseMark is a labelled point in time. It marks a benchmark command if Order is set, and a cluster event otherwise.
+// CourseMark is a labeled point in time. It marks a benchmark command if Order is set, and a cluster event otherwise.
 type CourseMark struct {
 	AtS   float64
 	Text  string
@@ -118,7 +118,7 @@ func (a axis) at(t float64) float64 {
 
 func (a axis) inCut(t float64) bool { return a.cut != nil && t > a.cut.FromS && t < a.cut.ToS }
 
-// ticks returns about count ticks, labelled with the uncompressed time.
+// ticks returns about count ticks, labeled with the uncompressed time.
 func (a axis) ticks(count int) plot.Ticker {
 	step := chart.NiceStep(a.length / float64(count))
 	end := a.length
@@ -242,7 +242,7 @@ func (a axis) hatchCut(c *draw.Canvas, x, _ func(float64) vg.Length) {
 	}
 }
 
-// strip returns a strip of the spans. Spans with Plain set alternate between two colours, and the others are dark.
+// strip returns a strip of the spans. Spans with Plain set alternate between two colors, and the others are dark.
 func (a axis) strip(label string, spans []NamedSpan) chart.Strip {
 	strip, plains := chart.Strip{Label: label}, 0
 	for _, named := range spans {

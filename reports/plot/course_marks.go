@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// markGroup holds event marks that are too close together to be labelled separately.
+// markGroup holds event marks that are too close together to be labeled separately.
 type markGroup struct {
 	at    float64 // position on the compressed axis
 	text  string

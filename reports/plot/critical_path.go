@@ -40,7 +40,7 @@ const (
 	pathNumbers  = vg.Length(170) // width of the number column
 	pathBoxWidth = vg.Length(74)
 	pathGap      = vg.Length(10)
-	// pathBoxesMax is the maximum number of boxes per kind of wait. A larger count is drawn as a single labelled box.
+	// pathBoxesMax is the maximum number of boxes per kind of wait. A larger count is drawn as a single labeled box.
 	pathBoxesMax = 2
 )
 

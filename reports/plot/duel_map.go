@@ -11,7 +11,7 @@ import (
 // DuelOptions names the two systems and the axes of a [DuelMap].
 type DuelOptions struct {
 	ConfigOptions
-	First, Second string // system names, such as "quic" and "tcp"; transports keep their usual colours
+	First, Second string // system names, such as "quic" and "tcp"; transports keep their usual colors
 }
 
 // Ahead identifies which of two systems is significantly faster.
@@ -68,14 +68,14 @@ func times(ratio float64) string {
 // Border is a line segment in grid coordinates, in which cell 0 extends from 0 to 1.
 type Border struct{ Across0, Up0, Across1, Up1 float64 }
 
-// duelSpan is the latency ratio at which a cell's colour reaches full strength.
+// duelSpan is the latency ratio at which a cell's color reaches full strength.
 const duelSpan = 5
 
 // The range of cell opacities in which text stays readable in light and dark mode.
 const duelPalest, duelDarkest = .16, .6
 
-// DuelMap shows which of two systems is faster in each cell of a grid. A cell has the colour of the faster system, and
-// is darker for a larger ratio. Inconclusive cells have no colour, and invalid cells are hatched. The parameter named
+// DuelMap shows which of two systems is faster in each cell of a grid. A cell has the color of the faster system, and
+// is darker for a larger ratio. Inconclusive cells have no color, and invalid cells are hatched. The parameter named
 // even holds the segments of the break-even line.
 func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 	d := chart.NewData(fmt.Sprintf("Heat map with %s as columns and %s as rows, showing the latency ratio of %s to %s. ",

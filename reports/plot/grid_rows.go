@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// GridRow shows one metric as side-by-side heat maps that share a colour scale.
+// GridRow shows one metric as side-by-side heat maps that share a color scale.
 type GridRow struct {
 	Key    string // name in the CSV, including the unit
 	Title  string

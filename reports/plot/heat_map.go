@@ -69,7 +69,7 @@ func LatencyHeatMap(name string, arms []HeatArm) Figure {
 		})
 }
 
-// heat is the colour scale that all panels share. It holds the maximum count in any cell.
+// heat is the color scale that all panels share. It holds the maximum count in any cell.
 type heat struct{ most int64 }
 
 // level returns the zero-based shade of a count, on a log scale.
@@ -80,7 +80,7 @@ func (h heat) level(count int64) int {
 	return min(heatLevels-1, int(heatLevels*math.Log(float64(count))/math.Log(float64(h.most))))
 }
 
-// shades returns an empty series for each shade, labelled with the range of counts that the shade represents.
+// shades returns an empty series for each shade, labeled with the range of counts that the shade represents.
 func (h heat) shades() []chart.Series {
 	all, from := make([]chart.Series, heatLevels), int64(1)
 	for level := range all {

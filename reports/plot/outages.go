@@ -26,14 +26,14 @@ type Wait struct {
 	Link
 }
 
-// Band is a labelled range of the axis, in milliseconds. It is omitted if High is 0.
+// Band is a labeled range of the axis, in milliseconds. It is omitted if High is 0.
 type Band struct {
 	Low, High float64
 	Label     string
 }
 
 // WaitDots plots outages with one row per arm, a dot per trial and a tick at the median. The median of a small sample
-// is labelled with the sample size.
+// is labeled with the sample size.
 func WaitDots(name, title string, band Band, rows []WaitRow) Figure {
 	d := chart.NewData("One dot per trial, in milliseconds. ", "arm", "wait_ms")
 	d.Linked = true
@@ -90,7 +90,7 @@ func needsLog(outages []float64) bool {
 type CDFArm struct {
 	Label   string
 	Outages stat.Sample
-	// Control marks fault-free trials; they are drawn grey.
+	// Control marks fault-free trials; they are drawn gray.
 	Control bool
 }
 

@@ -74,7 +74,7 @@ type SystemPanel struct {
 }
 
 // Concurrency plots metrics of several systems against the number of concurrent clients, on log-log axes. Each line is
-// labelled at its right end. Colours are assigned to the non-reference lines in the order in which their labels first
+// labeled at its right end. Colours are assigned to the non-reference lines in the order in which their labels first
 // appear.
 func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 	l, styles, next := o.lines(255), map[string]chart.Style{}, 0
@@ -87,7 +87,7 @@ func Concurrency(o PanelOptions, panels []SystemPanel) Figure {
 				style = chart.Style{Tint: chart.Ink, Dash: []vg.Length{5, 4}, Glyph: draw.CrossGlyph{}}
 			} else if !known {
 				style = chart.Style{Tint: chart.ArmTint(next, line.Label), Glyph: chart.SeriesGlyph(next)}
-				if next >= 6 { // the six colours repeat, so vary the dash pattern
+				if next >= 6 { // the six colors repeat, so vary the dash pattern
 					style.Dash = chart.SeriesDash(1 + next/6)
 				}
 				next++

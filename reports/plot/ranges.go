@@ -12,8 +12,8 @@ import (
 type RatioRow struct {
 	Label            string
 	Ratio, Low, High float64
-	HigherIsBetter   bool // swaps the colours for improvement and regression
-	Neutral          bool // avoid red and green, for pages where colours identify transports
+	HigherIsBetter   bool // swaps the colors for improvement and regression
+	Neutral          bool // avoid red and green, for pages where colors identify transports
 }
 
 // RatioPanel is a group of ratios.
@@ -53,7 +53,7 @@ func Ratios(name, title string, panels []RatioPanel, columns int) Figure {
 // ratioReach limits how far a confidence interval extends the axis: by at most this factor on each side of the ratio.
 const ratioReach = 4
 
-// tint returns green for a significant improvement, vermilion for a regression, and grey otherwise.
+// tint returns green for a significant improvement, vermilion for a regression, and gray otherwise.
 func (r RatioRow) tint() chart.Tint {
 	switch {
 	case !(r.Low > 1 || r.High < 1):

@@ -61,7 +61,7 @@ type Bar struct {
 	Label string
 	Value float64
 	Runs  []float64
-	Bound bool // the bar is a reference, such as the baseline, and is drawn grey
+	Bound bool // the bar is a reference, such as the baseline, and is drawn gray
 }
 
 // BarPanel is a group of bars with its own scale.
@@ -70,7 +70,7 @@ type BarPanel struct {
 	Bars  []Bar
 }
 
-// Bars draws labelled bars with a dot per run.
+// Bars draws labeled bars with a dot per run.
 func Bars(name, title, unit string, panels []BarPanel) Figure {
 	d := chart.NewData("One bar per arm. ", "panel", "arm", "run", "value")
 	// The padding leaves space for the values.

@@ -92,7 +92,7 @@ func loadLines(limitUs float64) chart.Lines {
 	}
 }
 
-// level returns a labelled horizontal reference line at us microseconds, or nil if us is not positive.
+// level returns a labeled horizontal reference line at us microseconds, or nil if us is not positive.
 func level(us float64, name string, t chart.Tint, right bool) []chart.Ref {
 	if us <= 0 {
 		return nil

@@ -66,7 +66,7 @@ func (p ScatterPanel) panel() chart.Panel {
 	}
 	for _, outcome := range []string{"ok", "failed", "unknown", "shed"} {
 		s := chart.Series{Style: cross(outcome + ": no response (time of giving up)")}
-		switch outcome { // the colours also differ in brightness
+		switch outcome { // the colors also differ in brightness
 		case "ok":
 			s.Style, s.Dense = chart.Style{Label: outcome, Tint: chart.Muted, Alpha: .75, Glyph: draw.BoxGlyph{}}, true
 		case "failed":

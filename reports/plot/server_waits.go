@@ -40,7 +40,7 @@ type ServerRow struct {
 }
 
 // ServerWaits plots outages on a shared time scale, with a dot per trial and a row per server and configuration. The
-// first fault kind gets a full-width panel with labelled medians. The other kinds appear below it in small panels.
+// first fault kind gets a full-width panel with labeled medians. The other kinds appear below it in small panels.
 func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 	d := chart.NewData("Outages: one dot per trial, one row per system. ",
 		"fault", "server", "settings", "trial_by_length", "wait_ms", "ended", "valid")

@@ -17,7 +17,7 @@ type TimeScale uint8
 const (
 	// TimeLinear draws time to scale.
 	TimeLinear TimeScale = iota
-	// TimeByEvent gives each event its own labelled position and compresses the time between events, so that both a 5 ms
+	// TimeByEvent gives each event its own labeled position and compresses the time between events, so that both a 5 ms
 	// election and the half second after it are visible.
 	TimeByEvent
 	// TimeByRow gives each step of a test script its own row, because scripts have no timestamps.
@@ -94,7 +94,7 @@ const (
 	MarkAnswer
 )
 
-// SpaceMark is a labelled event. If Node is 0, the event belongs to the benchmark, or to the clients if Clients is set.
+// SpaceMark is a labeled event. If Node is 0, the event belongs to the benchmark, or to the clients if Clients is set.
 type SpaceMark struct {
 	Node    uint64
 	Clients bool // draw the mark in the clients' lane
@@ -161,7 +161,7 @@ func milliseconds(ms float64) string {
 }
 
 // terms returns the sorted, distinct Raft terms of the role spans and messages. It ignores log entries, which are
-// labelled with their terms directly.
+// labeled with their terms directly.
 func (d *SpaceTime) terms() []uint64 {
 	var all []uint64
 	for _, r := range d.Roles {
@@ -175,7 +175,7 @@ func (d *SpaceTime) terms() []uint64 {
 	return slices.DeleteFunc(all, func(t uint64) bool { return t == 0 })
 }
 
-// termTint returns the colour of a term. Consecutive terms have different colours.
+// termTint returns the color of a term. Consecutive terms have different colors.
 func termTint(term uint64) chart.Tint {
 	if term == 0 {
 		return chart.Rule

@@ -70,7 +70,7 @@ func (g *spaceTime) roleKey() []chart.Style {
 	terms := g.terms()
 	for i, t := range terms {
 		if i == 6 {
-			key = append(key, chart.Style{Label: "later terms reuse the colours", Tint: chart.Muted, Box: true, Alpha: .3})
+			key = append(key, chart.Style{Label: "later terms reuse the colors", Tint: chart.Muted, Box: true, Alpha: .3})
 			break
 		}
 		key = append(key, chart.Style{Label: "term " + strconv.FormatUint(t, 10), Tint: termTint(t), Box: true})

@@ -99,7 +99,7 @@ func (col *logColumn) key(s *chart.Sheet) {
 		return
 	}
 	key := []chart.Style{
-		{Label: "log entry, labelled with its term", Tint: chart.Muted, Box: true, Alpha: uncommittedAlpha},
+		{Label: "log entry, labeled with its term", Tint: chart.Muted, Box: true, Alpha: uncommittedAlpha},
 		{Label: "known to be committed, up to the black bar", Tint: chart.Muted, Box: true, Alpha: committedAlpha},
 	}
 	if slices.ContainsFunc(col.logs, func(l SpaceLog) bool { return l.First > 0 }) {

@@ -14,11 +14,11 @@ func TestArmsOfOneTransportDifferInDash(t *testing.T) {
 	}
 	html := Spectrum("p", []SpectrumPanel{panel}).HTML()
 	if strings.Contains(html, "s-blue") || !strings.Contains(html, "stroke-dasharray") {
-		t.Error("want QUIC's colour for both arms, and a dashed line")
+		t.Error("want QUIC's color for both arms, and a dashed line")
 	}
 }
 
-// A transport has the same colour on every page, whatever the other arms are.
+// A transport has the same color on every page, whatever the other arms are.
 func TestATransportKeepsItsColour(t *testing.T) {
 	for _, labels := range [][]string{{"tcp", "quic"}, {"tcp", "tls", "quic"}, {"TLS", "QUIC"}, {"quic"}} {
 		for i, label := range labels {

@@ -82,7 +82,7 @@ func (s Span) segment(name string, fill color.Color) chart.Segment {
 func ThroughputTimeline(name string, arms []TimelineArm) Figure {
 	high, offered := ratePeaks(arms)
 	l := timeline(arms, rateAxis("ops/s", high, offered), 155,
-		chart.Style{Label: "acknowledged (coloured)", Tint: chart.Ink})
+		chart.Style{Label: "acknowledged (colored)", Tint: chart.Ink})
 	for i, arm := range arms {
 		notOK := chart.Series{Style: chart.Style{Label: "failed, unknown or shed", Tint: chart.Danger, Box: true}}
 		due := chart.Series{Style: chart.Style{Label: "offered", Tint: chart.Rule, Width: 1.25}}

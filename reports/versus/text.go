@@ -203,7 +203,7 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 		First: []page.Block{page.Figure{
 			Figure: figure, Finding: "Ratio of each metric, new to base",
 			Caption: "Ratios of geometric means, on a logarithmic scale.",
-			How:     "Lower is better, except for throughput. A point is coloured if its interval excludes 1.",
+			How:     "Lower is better, except for throughput. A point is colored if its interval excludes 1.",
 			Not:     "The equivalence margin, which the outcomes in the table take into account.",
 		}, page.Table{Table: c.Table()}},
 		Sections: []page.Section{{ID: "method", Title: "Method", Blocks: []page.Block{page.Paragraph(stats.Method +

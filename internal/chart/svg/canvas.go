@@ -17,14 +17,14 @@ import (
 // TextSize is the default font size.
 const TextSize = vg.Length(13)
 
-// Classes returns the CSS class of a colour, ignoring its alpha, or "" if the page's style sheet has none.
+// Classes returns the CSS class of a color, ignoring its alpha, or "" if the page's style sheet has none.
 type Classes func(color.NRGBA) string
 
 // Canvas is a vg.Canvas that writes SVG elements. It merges consecutive strokes of the same style into one path.
 type Canvas struct {
 	out           strings.Builder
 	width, height vg.Length
-	classes       Classes // if nil, colours are written as literals
+	classes       Classes // if nil, colors are written as literals
 	states        []state
 	open          string // attributes of the open path element, or "" if there is none
 }
@@ -54,7 +54,7 @@ func (p transform) after(q transform) transform {
 	}
 }
 
-// New returns an empty canvas. For inline SVG, classes maps colours to CSS classes. For a standalone file, pass nil.
+// New returns an empty canvas. For inline SVG, classes maps colors to CSS classes. For a standalone file, pass nil.
 func New(width, height vg.Length, classes Classes) *Canvas {
 	v := &Canvas{width: width, height: height, classes: classes, states: []state{{at: transform{a: 1, d: 1}}}}
 	vg.Initialize(v)
@@ -74,7 +74,7 @@ func (v *Canvas) SetLineDash(pattern []vg.Length, offset vg.Length) {
 	v.state().dashes, v.state().offset = pattern, offset
 }
 
-// SetColor sets the drawing colour.
+// SetColor sets the drawing color.
 func (v *Canvas) SetColor(c color.Color) { v.state().color = c }
 
 // Rotate rotates the coordinate system by rad radians.
@@ -178,7 +178,7 @@ func (v *Canvas) end() {
 	}
 }
 
-// paint returns the SVG attributes that set a fill or stroke colour, and whether the colour is opaque.
+// paint returns the SVG attributes that set a fill or stroke color, and whether the color is opaque.
 func (v *Canvas) paint(what string, c color.Color) (attributes string, opaque bool) {
 	n, _ := color.NRGBAModel.Convert(c).(color.NRGBA)
 	class := ""

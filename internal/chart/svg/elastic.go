@@ -131,7 +131,7 @@ func areBoxes(path vg.Path) bool {
 	return true
 }
 
-// cell draws a rectangle as a thick line, which needs half the markup. Rectangles of the same width and colour share a
+// cell draws a rectangle as a thick line, which needs half the markup. Rectangles of the same width and color share a
 // path, and must not overlap.
 func (e *Elastic) cell(box vg.Rectangle) {
 	paint, _ := e.paint("stroke", e.state().color)
@@ -240,7 +240,7 @@ func (w Words) Draw(c vg.Canvas, txt string, style text.Style, pt vg.Point) {
 	w.Handler.Draw(c, txt, style, pt)
 }
 
-// thin sets the class of each centred label that would overlap a neighbour in a narrow container.
+// thin sets the class of each centred label that would overlap a neighbor in a narrow container.
 func (e *Elastic) thin() {
 	lines := map[int][]*elasticWord{}
 	for i := range e.words {

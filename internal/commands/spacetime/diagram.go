@@ -26,8 +26,8 @@ func Script(name string, record chronicle.Record) plot.SpaceTime {
 	}
 	d.To = unit(record.End) + .6
 	d.Title = fmt.Sprintf("Space-time diagram of the script %s, one row per step%s", name, cut)
-	d.Alt = "Each server is a vertical line: colour shows the term, width the role. Arrows are messages. " +
-		"Each change of a log is a row of entries, labelled with their terms."
+	d.Alt = "Each server is a vertical line: color shows the term, width the role. Arrows are messages. " +
+		"Each change of a log is a row of entries, labeled with their terms."
 	for _, r := range record.Rows {
 		d.Rows = append(d.Rows, plot.SpaceRow{At: unit(r.At), Text: r.Text, Command: r.Command})
 	}
@@ -81,7 +81,7 @@ func Seed(record chronicle.Record, p Part) (plot.SpaceTime, error) {
 	left := thinMessages(&d, p.MessagesMax)
 	d.Title = fmt.Sprintf("Space-time diagram of simulation seed %d: %s, %v to %v%s", p.Seed, what,
 		from.Round(time.Millisecond), to.Round(time.Millisecond), left)
-	d.Alt = "Each server is a vertical line: colour shows the term, width the role. Arrows are messages, from " +
+	d.Alt = "Each server is a vertical line: color shows the term, width the role. Arrows are messages, from " +
 		"departure to arrival."
 	return d, nil
 }

@@ -12,7 +12,7 @@ import (
 // Tone is the emphasis of a cell.
 type Tone string
 
-// Values of Tone. A cell's text must convey the same meaning as its tone, because colour alone is not accessible.
+// Values of Tone. A cell's text must convey the same meaning as its tone, because color alone is not accessible.
 const (
 	Plain   Tone = ""
 	Missing Tone = "missing" // not observed, or the sample is too small

@@ -109,7 +109,7 @@ func (e *Effects) Plot() page.Block {
 		Figure: plot.Ratios("effects", "Effect of each axis, with 95% confidence intervals (log scale)", panels, 1),
 		Caption: "A dot is the ratio of the metric after a change to the metric before it, averaged over the other axes. " +
 			"A row that starts with … is the same change at one value of an axis that it interacts with. The intervals are " +
-			"corrected for multiple comparisons. A grey dot has an interval that includes 1, or no interval.",
+			"corrected for multiple comparisons. A gray dot has an interval that includes 1, or no interval.",
 	}
 }
 
@@ -155,7 +155,7 @@ func (e *Effects) ByLoad(groups ...[]analysis.Key) page.Block {
 	return page.Figure{
 		Figure: plot.Ratios("ratio-by-load", show.Titled(main.label())+": ratio at each load (log scale)", panels, 1),
 		Caption: "A dot is the ratio of the second value to the first, with its 95% confidence interval. The intervals " +
-			"are corrected for multiple comparisons. A grey dot has an interval that includes 1, or no interval.",
+			"are corrected for multiple comparisons. A gray dot has an interval that includes 1, or no interval.",
 	}
 }
 
@@ -233,7 +233,7 @@ func LatencyThroughput(s *study.Study, quantile, caption string, points func(*st
 		if a.Overloaded && a.Steady != nil {
 			series.Label += " (overloaded)"
 		}
-		if len(series.Points) > 0 && !a.Baseline() { // each arm keeps the colour that it has in the other charts
+		if len(series.Points) > 0 && !a.Baseline() { // each arm keeps the color that it has in the other charts
 			panel.Series = append(panel.Series, series)
 		}
 	}

@@ -54,7 +54,7 @@ func (e *Effects) pairedPlot() page.Block {
 	return page.Figure{
 		Figure: plot.Ratios("effects", "Ratio of each pair of arms, with 95% confidence intervals (log scale)", panels, 1),
 		Caption: "A dot is the ratio of the second arm to the first, over the rounds that measured both. The intervals " +
-			"are corrected for multiple comparisons. A grey dot has an interval that includes 1, or no interval.",
+			"are corrected for multiple comparisons. A gray dot has an interval that includes 1, or no interval.",
 	}
 }
 

@@ -187,7 +187,7 @@ func (s *Trials) spaceTimeFigures(kind string) (blocks []page.Block) {
 }
 
 func diagram(w *watched, d plot.SpaceTime) page.Figure {
-	caption := fmt.Sprintf("Trial %d of %s, from the nodes' events. Time runs downwards. A line's colour is the node's "+
+	caption := fmt.Sprintf("Trial %d of %s, from the nodes' events. Time runs downwards. A line's color is the node's "+
 		"term and its width the role. Green marks are responses to clients.", w.trial.Trial, w.arm.Label)
 	if us := w.trial.ClockBoundUs; us > 0 {
 		caption += " Each node's timestamps may be off by up to " + table.Duration(float64(us)) + "."

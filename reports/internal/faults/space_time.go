@@ -123,7 +123,7 @@ func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 	if all > marksMax {
 		d.Title += fmt.Sprintf(" (the first %d of %d marks)", marksMax, all)
 	}
-	d.Alt = "A vertical line for each node, its colour the term and its width the role, and one for the clients. " +
+	d.Alt = "A vertical line for each node, its color the term and its width the role, and one for the clients. " +
 		"Times are relative to the fault."
 	return d
 }

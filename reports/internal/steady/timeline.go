@@ -140,7 +140,7 @@ func MaximumTimeline(s *study.Study) page.Block {
 func ThroughputTimeline(s *study.Study) page.Block {
 	return page.Figure{
 		Figure: plot.ThroughputTimeline("throughput-timeline", timelineArms(s, columnsMax)),
-		Caption: "Offered load (grey), acknowledged operations (colour) and errors (red). A drop to zero is an outage, and " +
+		Caption: "Offered load (gray), acknowledged operations (color) and errors (red). A drop to zero is an outage, and " +
 			"the spike after it is the backlog. Outages shorter than a column are not visible.",
 	}
 }

@@ -25,22 +25,17 @@ load:
   read_share: 0.0
   max_inflight: 8192
   timeout: 10s
-warmup: 2s
-steady: 8s
-faults:
-  - kind: leader-kill
-    trials: 1
-  - kind: host-loss
-    trials: 1
+warmup: 1s
+steady: 21s
 trial:
   settle: 500ms
-  watch: 500ms
+  watch: 1s
   recover: 15s
-runs: 6
+runs: 1
+budget: 9m13s
 seed: 1
 system: raftmark
 axes:
   stack:
     - tls/cubic
     - quic
-    - tls/cubic/rto=10ms

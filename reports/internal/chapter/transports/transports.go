@@ -143,7 +143,7 @@ func method() []string {
 	}
 }
 
-// bias returns cautions about aspects of the setup that favour one transport.
+// bias returns cautions about aspects of the setup that favor one transport.
 func bias(s *study.Study) []string {
 	var parts []string
 	for _, a := range armsOf(s) {
@@ -151,7 +151,7 @@ func bias(s *study.Study) []string {
 			parts = append(parts, show.Arm(a.Label)+" is not encrypted.")
 		}
 		if a.Settings()["transport"] == "quic" {
-			parts = append(parts, "Loopback favours TCP, which uses segments of up to 64 KiB there, while QUIC uses "+
+			parts = append(parts, "Loopback favors TCP, which uses segments of up to 64 KiB there, while QUIC uses "+
 				"Ethernet-sized packets.")
 		}
 	}

@@ -37,7 +37,7 @@ func TestQUICIsComparedWithTLS(t *testing.T) {
 	dir := write(t, resulttest.ExchangeOptions{})
 	d := reporttest.Render(t, dir).Document
 	reporttest.Contains(t, d.Lead, "Switching from TLS to QUIC raises p50 latency across all loads", "!inconclusive")
-	reporttest.Contains(t, strings.Join(d.Cautions, " "), "TCP is not encrypted", "Loopback favours TCP")
+	reporttest.Contains(t, strings.Join(d.Cautions, " "), "TCP is not encrypted", "Loopback favors TCP")
 	reporttest.Contains(t, reporttest.Read(t, dir, "report", "figures", "ratio-by-load.csv"),
 		"echo, 1 KiB", "stream, 1 KiB")
 }

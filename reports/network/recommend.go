@@ -1,0 +1,51 @@
+package network
+
+import (
+	"slices"
+
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/show"
+)
+
+// recommendation says from which packet loss on QUIC is better, or returns "" if there is no such threshold. A round
+// trip has one if QUIC is better at that loss and at every higher loss of the study.
+//
+// TCP is recommended for the remaining networks only if QUIC is better in none of them, and most of them are decided.
+func (s *Study) recommendation() string {
+	f, rest := s.compare(quicStack, s.payload), s.of(s.payload)
+	a, from := axesOf(rest), map[float64][]string{}
+	for _, rtt := range a.rtts {
+		threshold := -1.0
+		for _, loss := range slices.Backward(a.losses) {
+			i := slices.IndexFunc(rest, func(c *cell) bool { return c.rttUs == rtt && c.loss == loss })
+			if i < 0 || f.in[rest[i]].Outcome != stats.Better {
+				break
+			}
+			threshold, rest = loss, slices.Delete(rest, i, i+1)
+		}
+		from[threshold] = append(from[threshold], milliseconds(rtt))
+	}
+	var parts []string
+	for _, loss := range a.losses {
+		switch rtts := from[loss]; {
+		case len(rtts) == 0:
+		case len(parts) > 0:
+			parts = append(parts, "from "+percent(loss)+" at "+show.Listed(rtts))
+		case len(rtts) == len(a.rtts) && len(rtts) > 1:
+			parts = append(parts, "from "+percent(loss)+" loss")
+		default:
+			parts = append(parts, "from "+percent(loss)+" loss at "+show.Listed(rtts)+" RTT")
+		}
+	}
+	if len(parts) == 0 || len(rest) == 0 {
+		return ""
+	}
+	text, n := "QUIC pays off "+show.Listed(parts), f.count(rest)
+	switch {
+	case n[stats.Better] > 0 || 2*(n[stats.Worse]+n[stats.Equivalent]) <= len(rest):
+		return text
+	case len(from[-1]) > 0:
+		return text + "; otherwise, use TCP"
+	}
+	return text + "; below that, use TCP"
+}
