@@ -22,7 +22,7 @@ func TestReportOfAStudy(t *testing.T) {
 		code exit.Code
 		says string
 	}{
-		result.VerdictOK:      {exit.OK, "compared with TCP's: better in"},
+		result.VerdictOK:      {exit.OK, "QUIC pays off from 1% loss"},
 		result.VerdictInvalid: {exit.Invalid, "INVALID\n  - "},
 	} {
 		dir := t.TempDir()
