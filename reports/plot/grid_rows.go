@@ -74,5 +74,5 @@ func (c GridCell) shaded() float64 {
 // amount returns an axis value without its unit, because the CSV column name already includes the unit.
 func amount(a ConfigAxis, i int) string {
 	number, _, _ := strings.Cut(a.Values[i], " ")
-	return number
+	return strings.TrimSuffix(number, "%")
 }
