@@ -114,7 +114,8 @@ func keyOf(f *ast.Field) string { return cmp.Or(tagOf(f, "json"), tagOf(f, "csv"
 
 // specialized matches the structs of which the page lists only the keys.
 var specialized = regexp.MustCompile(`^(Exchange.*|LaneDelay|ConnectCost|Transport.*|Election.*|` +
-	`Stage.*|Witness.*|FaultCoverage|Storage|Host|Server|System|OpenPoint|Saturation.+|SteadyStep|SteadyRun|Pair|` +
+	`Stage(Clock|Group)|Witness.*|FaultCoverage|Storage|Host|Server|System|OpenPoint|` +
+	`Saturation(Run|Point|Shares)|SteadyStep|SteadyRun|Pair|` +
 	`Course|Segment|Step|CatchUp|Restart|Network|HostNetwork|OpenWork|LogWrites|WirePerCommit)$`)
 
 // conventional matches the keys whose comments only repeat the page's conventions or their own names.

@@ -42,7 +42,7 @@ ratios. Finished networks are kept in the output directory, so the same command 
 The command prints the finding and the path of the page. raftmark report DIR renders the page again.
 Only one study at a time can use a directory.
 
-Exit codes are those of bench: 5 if no network is valid, 6 if any has a safety violation.`,
+Exit codes are those of bench: 5 if all networks are invalid or overloaded, 6 if any has a safety violation.`,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
 	}

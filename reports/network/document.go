@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// Title returns the main finding in one sentence, or Stamp if the study is invalid or unsafe.
+// Title returns the main finding in one sentence, or Stamp if that is set.
 func (s *Study) Title() string {
 	return cmp.Or(s.Stamp, s.recommendation(), s.compare(quicStack, s.payload).title())
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/network"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -86,6 +87,15 @@ func TestTitle(t *testing.T) {
 			t.Errorf("\n got %s\nwant %s", got, c.want)
 		}
 	}
+	// Below a recommendation, the page still counts the outcomes.
+	for want, o := range map[string]resulttest.NetworkOptions{
+		"better in 6 and equivalent within 10% in 3 of 9 networks": quicTakes(where(lossy, .25, 1)),
+		"better in 6 and worse in 3 of 9 networks":                 quicTakes(where(lossy, .5, 1.3)),
+		"better in 3 and equivalent within 10% in 3 of 6 networks": busy,
+	} {
+		_, html := rendered(t, o)
+		contains(t, html, want)
+	}
 }
 
 // The same runs are significant as the only comparison, and inconclusive as one of nine.
@@ -132,9 +142,33 @@ func TestOverloadIsAResult(t *testing.T) {
 				}
 			}
 		}
-		_, html := rendered(t, o)
+		dir, html := rendered(t, o)
 		contains(t, html, "✓ Valid", c.title, "50 ms and 3%: "+c.cell, "120/s of 200/s: overloaded")
+		contains(t, reporttest.Read(t, dir, "figures", "quic-over-tcp.csv"), "50,3,,,,")
+		o.RoundTripsMs, o.LossPercent = []float64{50}, []float64{3}
+		if got := titleOf(t, o); got != "OVERLOADED" {
+			t.Errorf("with only that network: got %q, want OVERLOADED", got)
+		}
 	}
+}
+
+func TestAnInvalidNetworkHasNoNumbers(t *testing.T) {
+	t.Parallel()
+	o := quicTakes(always(.5))
+	o.Amend = func(rtt, loss float64, s *result.Summary) {
+		if rtt == 50 && loss == 3 {
+			s.Verdict = result.VerdictInvalid
+		}
+	}
+	dir, html := rendered(t, o)
+	contains(t, html, "in 8 of 8 networks", "1 of the 9 networks measured (50 ms, 3% loss)")
+	s, err := network.Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, _, slowest := s.Finding()
+	contains(t, slowest.Markdown(), "invalid")
+	contains(t, s.Ratios().Markdown(), "invalid", "0.50 [0.49, 0.51] better")
 }
 
 // With a budget, the tail mean decides, even where the p99 is equal.

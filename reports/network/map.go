@@ -63,6 +63,7 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 		}
 		if !d.Void && (quic.overloaded || tcp.overloaded) {
 			// The ratio depends on the length of the runs, so the cell names the overloaded transport instead.
+			d.FirstUs, d.SecondUs, d.Estimate = math.NaN(), math.NaN(), plot.RatioRow{}
 			d.Text, d.Notes = "both", []string{"overloaded"}
 			if !quic.overloaded {
 				d.Text = "TCP"

@@ -141,6 +141,20 @@ func TestALostWriteIsTheTitle(t *testing.T) {
 	contains(t, html, `<h1 class="bad">UNSAFE</h1>`, "10 ms, 3% loss: QUIC: 2 acknowledged writes are lost.")
 }
 
+func TestWhoCannotCarryTheRateHasNoRatio(t *testing.T) {
+	t.Parallel()
+	dir, html := rendered(t, resulttest.NetworkOptions{Amend: func(rtt, loss float64, s *result.Summary) {
+		if loss == 3 && rtt == 50 {
+			s.Arms[0].Steady.AchievedPerS = 120
+		}
+	}})
+	contains(t, html, "no ratio", "120/s of 200/s: overloaded")
+	data := reporttest.Read(t, dir, "figures", "quic-over-tcp.csv")
+	if !strings.Contains(data, "50,3,,,,,true") {
+		t.Errorf("the map compares with a queue that grows:\n%s", data)
+	}
+}
+
 func TestWhatIsNoStudy(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -31,7 +31,8 @@ type Study struct {
 	cells []*cell // sorted by payload, loss and round trip
 	// payload is the payload size of the main heat map: the size that was measured in the most networks.
 	payload int64
-	// Stamp is UNSAFE if a safety check failed, INVALID if no network is valid, and otherwise empty. Reasons explains it.
+	// Stamp is UNSAFE if a safety check failed, INVALID if no network is valid, OVERLOADED if every valid network has an
+	// overloaded stack, and otherwise empty. Reasons explains it.
 	Stamp   string
 	Reasons []string
 }
@@ -142,7 +143,7 @@ func readResult(dir string) (*result.Result, error) {
 	return r, err
 }
 
-// judge sets s.Stamp if any network's result is unsafe or if no result is valid.
+// judge sets s.Stamp if any network's result is unsafe, or if all results are invalid or overloaded.
 func (s *Study) judge() {
 	for _, c := range s.cells {
 		if c.stamp == frame.StampUnsafe {
@@ -158,6 +159,10 @@ func (s *Study) judge() {
 				s.of(s.payload)[0].words(), s.of(s.payload)[0].why()),
 			"Do not quote numbers from this page.",
 		}
+	}
+	keptUp := func(c *cell) bool { return c.Summary.Verdict == result.VerdictOK }
+	if s.Stamp == "" && !slices.ContainsFunc(s.validCells(), keptUp) {
+		s.Stamp, s.Reasons = frame.StampOverloaded, []string{"Every valid network has an overloaded stack."}
 	}
 }
 

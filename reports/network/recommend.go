@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/show"
 )
 
-// recommendation says from which packet loss on QUIC is better, or returns "" if there is no such threshold. A round
+// recommendation gives the loss threshold at which QUIC becomes better, or "" if the study has none. A round
 // trip has one if QUIC is better at that loss and at every higher loss of the study.
 //
 // TCP is recommended for the remaining networks only if QUIC is better in none of them, and most of them are decided.

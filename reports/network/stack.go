@@ -64,8 +64,16 @@ func (s *stack) isQUIC() bool { return strings.HasPrefix(s.name, "quic") }
 // short reports whether a run had too few writes for a p99.
 func (s *stack) short() bool { return len(s.p99s) < max(1, len(s.SteadyRuns)) }
 
-// comparable reports whether the stack has tail latencies. s may be nil.
-func (s *stack) comparable() bool { return s != nil && len(s.p99s)+len(s.p95s) > 0 }
+// sustainsRate reports whether the offered rate was achieved. If not, the latencies reflect a growing queue.
+func (s *stack) sustainsRate() bool {
+	const achievedShareMin = .99
+	return !s.overloaded && s.Steady != nil && s.Steady.AchievedPerS >= achievedShareMin*s.Steady.OfferedPerS
+}
+
+// comparable reports whether the stack has tail latencies that are exact, or known to be lower bounds. s may be nil.
+func (s *stack) comparable() bool {
+	return s != nil && (s.sustainsRate() || s.overloaded) && len(s.p99s)+len(s.p95s) > 0
+}
 
 // words returns the display name of a stack.
 func words(name string) string {

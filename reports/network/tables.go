@@ -18,7 +18,7 @@ func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 		switch {
 		case c.stamp != "":
 			return "invalid"
-		case st.overloaded:
+		case !st.sustainsRate():
 			return "overloaded"
 		case st.tail == 0:
 			return ""
@@ -73,7 +73,8 @@ func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.T
 
 // table lists all networks and stacks.
 func (s *Study) table() *table.Table {
-	const latency = "Response times of writes; the p99 is the median of the runs. Spurious elections had no fault."
+	const latency = "Response times of writes; the p99 is the median of the runs. " +
+		"Elections without a fault are spurious."
 	t := show.Table(latency+" Outages are medians, or the range of fewer than six trials.",
 		2, "network", "stack", "p50", "p99", "p99 by run", "throughput", "outage, leader killed",
 		"outage, host lost", "spurious elections", "valid")
@@ -106,7 +107,7 @@ func (s *stack) steadyCells() []table.Cell {
 		runs = table.Of(show.Span(table.Duration(s.p99s[0]), " to ", table.Duration(s.p99s[n-1])))
 	}
 	rate := table.PerSecond(s.Steady.AchievedPerS)
-	if s.overloaded {
+	if !s.sustainsRate() {
 		rate.Text, rate.Tone = rate.Text+" of "+show.Rate(s.Steady.OfferedPerS)+": overloaded", table.Bad
 	}
 	q := s.Steady.ResponseUs
@@ -121,7 +122,7 @@ func (s *stack) steadyCells() []table.Cell {
 func (s *stack) outageCell(kind string) table.Cell {
 	for _, f := range s.Faults {
 		switch q := f.OutageMs; {
-		case f.Kind != kind || q.Min == nil || q.Max == nil || s.overloaded:
+		case f.Kind != kind || q.Min == nil || q.Max == nil || !s.sustainsRate():
 		case q.P50 != nil:
 			return show.Ms(*q.P50)
 		default:

@@ -128,6 +128,10 @@ func TestABudgetGoesToTheMainComparison(t *testing.T) {
 			s.Budget != bench.Duration(3*time.Minute) {
 			t.Errorf("%s: got %v, %v and %v, %v; want two stacks, no faults and 3m", c.Name(), s.Axes, s.Faults, s.Budget, err)
 		}
+		steady := map[string]time.Duration{"128B-rtt150ms-loss0": 6 * time.Second, "128B-rtt150ms-loss3": 21 * time.Second}
+		if want, ok := steady[c.Name()]; ok && s.Steady != bench.Duration(want) {
+			t.Errorf("%s: got runs of %v, want %v", c.Name(), s.Steady, want)
+		}
 	}
 }
 
