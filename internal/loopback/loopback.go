@@ -8,7 +8,9 @@ import (
 	"net"
 	"os"
 	"runtime"
+	"slices"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -66,30 +68,34 @@ func (p *Ports) Close() error {
 // Addresses reserves and returns n addresses that were free for both TCP and UDP at the time of the call.
 func (p *Ports) Addresses(n int) (addresses []string, err error) {
 	rng := rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), uint64(os.Getpid())))
-	var held []io.Closer // listeners stay open until return, to avoid duplicate ports
-	defer func() {
-		for _, h := range held {
-			err = errors.Join(err, h.Close())
-		}
-	}()
 	for tries := 0; len(addresses) < n; tries++ {
 		if tries == n*triesMax {
 			return nil, fmt.Errorf("no free port found from %d to %d", portMin, portMax)
 		}
 		address := fmt.Sprintf("127.0.0.1:%d", portMin+rng.IntN(portMax-portMin))
-		tcp, err := net.Listen("tcp", address)
-		if err != nil {
-			continue
-		}
-		held = append(held, tcp)
-		udp, err := net.ListenPacket("udp", address)
-		if err != nil {
-			continue
-		}
-		held = append(held, udp)
-		if p.claim(address) {
+		if !slices.Contains(addresses, address) && p.reserve(address) {
 			addresses = append(addresses, address)
 		}
 	}
 	return addresses, nil
+}
+
+// reserve claims an address and reports whether it is free. The claim comes first, because binding the port of another
+// cluster, however briefly, can make the start of its node fail.
+func (p *Ports) reserve(address string) bool {
+	if !p.claim(address) {
+		return false
+	}
+	// A child process holds copies of all sockets from fork to exec, which would keep the port bound after the check. On
+	// other systems, package net can take this lock itself.
+	if runtime.GOOS == "linux" {
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
+	tcp, err := net.Listen("tcp", address)
+	if err != nil || tcp.Close() != nil {
+		return false
+	}
+	udp, err := net.ListenPacket("udp", address)
+	return err == nil && udp.Close() == nil
 }
