@@ -19,7 +19,7 @@ const Election = time.Second
 const ShortElection = 150 * time.Millisecond
 
 // Method is the methodology version. Results from different versions are never compared. docs/peers/league/README.md
-// describes each version.
+// describes the current one.
 const Method = 2
 
 // The names of the server configurations.

@@ -31,9 +31,7 @@ func TestPublishedLeague(t *testing.T) {
 	if _, err := l.Write(); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{
-		"README.md", "index.html", page.DataFile, "figures/waits.svg", "figures/waits.csv", "figures/waits-method-1.svg",
-	} {
+	for _, name := range []string{"README.md", "index.html", page.DataFile, "figures/waits.svg", "figures/waits.csv"} {
 		if read(t, dir, name) != read(t, published, name) {
 			t.Errorf("docs/peers/league/%s is not what its rows make of it: raftmark-peers league --draw -o docs/peers/league",
 				name)
