@@ -102,9 +102,12 @@ func DuelMap(o DuelOptions, cells []DuelCell, even []Border) Figure {
 		switch {
 		case c.Void:
 			d.Alt += ", not valid"
+		case math.IsNaN(c.ratio()) && len(c.Notes) > 0:
+			d.Alt += " " + strings.Join(c.Notes, " ")
 		case c.Ahead == NobodyAhead:
 			d.Alt += ", equivalent or inconclusive"
-		default:
+		}
+		if !c.Void && c.Ahead != NobodyAhead {
 			strength := 1.0
 			if r := c.ratio(); !math.IsNaN(r) {
 				strength = min(1, math.Abs(math.Log(r))/math.Log(duelSpan))

@@ -70,6 +70,7 @@ func (l *League) headlineRows() (ranked []*Row, condition string) {
 		{short.has, "With failure detection set to " + show.Timeout(league.ShortElection)},
 		{byDefault.has, "With default timeouts, which differ by server"},
 		{shipped.has, "With shipped settings, which differ by server"},
+		{tuned.has, "With failure detection set to the server's minimum"},
 	} {
 		if ranked = l.ranked(l.rows[0].Fault, c.wanted); len(ranked) > 0 {
 			return ranked, c.condition
@@ -210,7 +211,7 @@ func (l *League) losses() string {
 	var lost, unsure []string
 	for _, name := range l.servers() {
 		if k := l.kept(name); k.lost > 0 {
-			lost = append(lost, fmt.Sprintf("%s lost %s of %s", l.of(name).Title, show.Grouped(k.lost), show.Grouped(k.acked)))
+			lost = append(lost, l.of(name).Title+" "+k.String())
 		} else if k.unsure {
 			unsure = append(unsure, l.of(name).Title)
 		}

@@ -67,6 +67,10 @@ func TestHeadlineComparesEqualTimeouts(t *testing.T) {
 	}
 	wantTexts(t, dir, "only a timeout can detect the failure, it is 1.7 s to 4.0 s.", "Old (timeout not configurable)",
 		"Lease (minimum 20 s)", "at 20 s: 23.0 s", "limited by that timeout: Raft, default timeout, when the leader is frozen.")
+	_, l = made(t, cell{server: "lease", settings: "tuned", waits: around(23000, 20)})
+	if got := l.Finding(); !strings.Contains(got, "server's minimum") || !strings.HasSuffix(got, "23 s (Lease)") {
+		t.Errorf("got the finding %q for a valid row at the server's minimum timeout", got)
+	}
 }
 
 // The first screen names the servers whose durability settings the league changes.
