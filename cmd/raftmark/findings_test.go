@@ -19,7 +19,7 @@ func TestFindingsAreDocumented(t *testing.T) {
 	for _, k := range finding.Catalog() {
 		fix := k.Advice
 		if code := first[fix]; code != "" && fix != "" {
-			fix = "See `" + code + "`."
+			fix = "As for `" + code + "`."
 		} else {
 			first[fix] = k.Code
 		}

@@ -13,13 +13,17 @@ func TestAddressesAreKept(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if there.claim(addresses[0]) {
+	check := func(string) bool {
+		t.Error("somebody else checked a reserved address, which binds it")
+		return true
+	}
+	if there.claim(addresses[0], check) {
 		t.Error("somebody else got the address of a node that is down")
 	}
 	if err := here.Close(); err != nil {
 		t.Error(err)
 	}
-	if !there.claim(addresses[0]) {
+	if !there.claim(addresses[0], free) {
 		t.Error("nobody gets the address afterwards")
 	}
 	if err := there.Close(); err != nil {
@@ -27,19 +31,14 @@ func TestAddressesAreKept(t *testing.T) {
 	}
 }
 
-// repeat calls f in the background until the test ends.
-func repeat(t *testing.T, f func()) {
+func TestAddressIsFreeWhileChildProcessesStart(t *testing.T) {
 	var done sync.WaitGroup
 	t.Cleanup(done.Wait)
 	done.Go(func() {
 		for t.Context().Err() == nil {
-			f()
+			_ = exec.CommandContext(t.Context(), "true").Run()
 		}
 	})
-}
-
-func TestAddressIsFreeWhileChildProcessesStart(t *testing.T) {
-	repeat(t, func() { _ = exec.Command("true").Run() })
 	var p Ports
 	defer func() { _ = p.Close() }()
 	for range 100 {
@@ -54,22 +53,5 @@ func TestAddressIsFreeWhileChildProcessesStart(t *testing.T) {
 			}
 			_ = l.Close()
 		}
-	}
-}
-
-func TestSearchDoesNotBindAReservedAddress(t *testing.T) {
-	var here, there Ports
-	t.Cleanup(func() { _ = here.Close() })
-	addresses, err := here.Addresses(1)
-	if err != nil {
-		t.Fatal(err)
-	}
-	repeat(t, func() { there.reserve(addresses[0]) })
-	for range 2000 {
-		l, err := net.Listen("tcp", addresses[0])
-		if err != nil {
-			t.Fatal(err)
-		}
-		_ = l.Close()
 	}
 }

@@ -31,13 +31,23 @@ type Ports struct {
 }
 
 // claim reserves an address by binding an abstract Unix socket named after it. Such a socket needs no file, and is
-// released when the process exits. Only Linux has them, so claim always succeeds on other systems.
-func (p *Ports) claim(address string) bool {
+// released when the process exits. Only Linux has them, so other systems reserve nothing.
+//
+// The claim is kept only if usable accepts the address. It comes before that check, because binding the port of another
+// cluster, however briefly, can make the start of its node fail.
+func (p *Ports) claim(address string, usable func(address string) bool) bool {
 	if runtime.GOOS != "linux" {
-		return true
+		return usable(address)
 	}
+	// A child process holds copies of all sockets from fork to exec, which would keep the port bound after the check.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	socket, err := net.Listen("unix", "@raftmark "+address)
 	if err != nil {
+		return false
+	}
+	if !usable(address) {
+		_ = socket.Close() // nothing was sent
 		return false
 	}
 	p.mu.Lock()
@@ -49,7 +59,7 @@ func (p *Ports) claim(address string) bool {
 // Keep reserves previously used addresses. It skips those that are already reserved.
 func (p *Ports) Keep(addresses ...string) {
 	for _, address := range addresses {
-		p.claim(address)
+		p.claim(address, func(string) bool { return true })
 	}
 }
 
@@ -73,25 +83,15 @@ func (p *Ports) Addresses(n int) (addresses []string, err error) {
 			return nil, fmt.Errorf("no free port found from %d to %d", portMin, portMax)
 		}
 		address := fmt.Sprintf("127.0.0.1:%d", portMin+rng.IntN(portMax-portMin))
-		if !slices.Contains(addresses, address) && p.reserve(address) {
+		if !slices.Contains(addresses, address) && p.claim(address, free) {
 			addresses = append(addresses, address)
 		}
 	}
 	return addresses, nil
 }
 
-// reserve claims an address and reports whether it is free. The claim comes first, because binding the port of another
-// cluster, however briefly, can make the start of its node fail.
-func (p *Ports) reserve(address string) bool {
-	if !p.claim(address) {
-		return false
-	}
-	// A child process holds copies of all sockets from fork to exec, which would keep the port bound after the check. On
-	// other systems, package net can take this lock itself.
-	if runtime.GOOS == "linux" {
-		syscall.ForkLock.RLock()
-		defer syscall.ForkLock.RUnlock()
-	}
+// free reports whether an address can be bound for both TCP and UDP.
+func free(address string) bool {
 	tcp, err := net.Listen("tcp", address)
 	if err != nil || tcp.Close() != nil {
 		return false

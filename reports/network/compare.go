@@ -55,7 +55,8 @@ func (s *Study) compare(name string, payload int64) family {
 func (s *Study) medians() family {
 	f := family{quantile: "p50", in: map[*cell]stats.Comparison{}}
 	for _, c := range s.validCells() {
-		if tcp, quic := c.stack(s.plainTCP()), c.stack(quicStack); tcp.comparable() && quic.comparable() {
+		tcp, quic := c.stack(s.plainTCP()), c.stack(quicStack)
+		if tcp.comparable() && quic.comparable() && tcp.medians.Values != nil && quic.medians.Values != nil {
 			f.in[c] = stats.Rule{Comparisons: c.Summary.Sequential.Comparisons}.Compare(tcp.medians, quic.medians)
 		}
 	}

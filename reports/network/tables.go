@@ -31,7 +31,9 @@ func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 func (s *Study) Ratios() *table.Table {
 	t := s.byStack(s.plainTCP(), func(c *cell, st *stack) string {
 		f := s.compare(st.name, c.payload)
-		if k := f.in[c]; k.Ratio > 0 {
+		if k := f.in[c]; k.Ratio > 0 && (st.overloaded || c.stack(s.plainTCP()).overloaded) {
+			return string(k.Outcome) + "; no ratio under overload"
+		} else if k.Ratio > 0 {
 			text := fmt.Sprintf("%s: %.2f %s %s", f.quantile, k.Ratio, k.Bounds(), f.Describe(k, "run"))
 			return strings.TrimPrefix(strings.TrimPrefix(text, "p99: "), tailMean+": ")
 		} else if c.stamp != "" {

@@ -31,7 +31,11 @@ func (l *League) figure(name string) plot.Figure {
 		}
 	}
 	for _, server := range servers {
-		o.Servers, o.Versions = append(o.Servers, l.of(server).Title), append(o.Versions, show.Listed(l.versions(server)))
+		versions := l.versions(server)
+		if len(versions) > 1 { // a list would take the width of the panels
+			versions = []string{show.Plural(len(versions), "version")}
+		}
+		o.Servers, o.Versions = append(o.Servers, l.of(server).Title), append(o.Versions, show.Listed(versions))
 	}
 	var panels []plot.ServerPanel
 	for _, kind := range l.faults() {

@@ -220,7 +220,7 @@ func (l *League) losses() string {
 	if len(lost) > 0 {
 		text = "Of the writes that they had acknowledged, " + show.Listed(lost)
 		if len(lost) < len(l.servers()) {
-			text += "; the others lost none"
+			text += "; the others lost none in these rows"
 		}
 	}
 	if len(unsure) > 0 {
@@ -262,7 +262,7 @@ func (k kept) String() string {
 		if len(k.under) > 2 {
 			under = fmt.Sprintf("under %d of %d faults", len(k.under), k.faults)
 		}
-		return fmt.Sprintf("lost %s of %s, %s", show.Grouped(k.lost), show.Grouped(k.acked), under)
+		return fmt.Sprintf("lost %s of %s (all losses %s)", show.Grouped(k.lost), show.Grouped(k.acked), under)
 	case k.unsure:
 		return "not all could be checked"
 	default:

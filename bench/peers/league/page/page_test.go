@@ -40,7 +40,8 @@ func TestWhoWaitsAndWhatWasLost(t *testing.T) {
 	wantTexts(t, dir, title, "1 of 2 servers ran with stricter durability settings than they ship with: Slow Copy.",
 		"sync always",
 		"Slow Copy 3.2.1 (copy 4)",
-		"Of the writes that they had acknowledged, Slow Copy lost 15 of 10,000; the others lost none.",
+		"Of the writes that they had acknowledged, Slow Copy lost 15 of 10,000 (all losses when the leader is killed);",
+		"the others lost none in these rows.",
 		"in the memory of the leader",
 		"raftmark-peers league --servers slow-copy --faults leader-kill --trials 20", "Example")
 	markdown := read(t, dir, "README.md")
