@@ -51,7 +51,7 @@ checksum:
   name_template: SHA256SUMS
 
 snapshot:
-  version_template: "{{ incpatch .Version }}-snapshot{{ if ne .ShortCommit \"none\" }}.{{ .ShortCommit }}{{ end }}"
+  version_template: "{{ incminor .Version }}-snapshot{{ if ne .ShortCommit \"none\" }}.{{ .ShortCommit }}{{ end }}"
 
 changelog:
   disable: true # CHANGELOG.md is written for people
