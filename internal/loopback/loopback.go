@@ -40,6 +40,10 @@ func (p *Ports) claim(address string, usable func(address string) bool) bool {
 		return usable(address)
 	}
 	// A child process holds copies of all sockets from fork to exec, which would keep the port bound after the check.
+	// Package os also forks once without the lock, to test for pidfd support. FindProcess completes that test.
+	if self, err := os.FindProcess(os.Getpid()); err == nil {
+		_ = self.Release() // cannot fail on Linux
+	}
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
 	socket, err := net.Listen("unix", "@raftmark "+address)
