@@ -14,17 +14,17 @@ func TestAddressesAreKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	check := func(string) bool {
-		t.Error("somebody else checked a reserved address, which binds it")
+		t.Error("another cluster checked a reserved address, which binds it")
 		return true
 	}
 	if there.claim(addresses[0], check) {
-		t.Error("somebody else got the address of a node that is down")
+		t.Error("another cluster got the address of a node that is down")
 	}
 	if err := here.Close(); err != nil {
 		t.Error(err)
 	}
 	if !there.claim(addresses[0], free) {
-		t.Error("nobody gets the address afterwards")
+		t.Error("the address is still reserved after Close")
 	}
 	if err := there.Close(); err != nil {
 		t.Error(err)
