@@ -34,10 +34,9 @@ func Main(in io.Reader, out io.Writer) error {
 	k := &supervisor{ended: make(chan struct{}, 1), names: map[int]string{}}
 	children := make(chan os.Signal, 1)
 	signal.Notify(children, syscall.SIGCHLD)
-	go k.reap(children)
-	defer func() { // leave no zombies, which the goroutine may not have reaped yet
-		for pid := 1; pid > 0; {
-			pid, _ = unix.Wait4(-1, nil, unix.WNOHANG, nil)
+	go func() {
+		for range children {
+			k.reap()
 		}
 	}()
 	requests, answers := json.NewDecoder(in), json.NewEncoder(out)
@@ -100,23 +99,21 @@ func (k *supervisor) do(o request) (a answer, err error) {
 	return a, err
 }
 
-// reap waits for exited children, including orphans that the supervisor has adopted.
-func (k *supervisor) reap(children <-chan os.Signal) {
-	for range children {
-		for {
-			var status unix.WaitStatus
-			pid, err := unix.Wait4(-1, &status, unix.WNOHANG, nil)
-			if err != nil || pid <= 0 {
-				break
-			}
-			k.mu.Lock()
-			if name, ok := k.names[pid]; ok {
-				delete(k.names, pid)
-				k.exits = append(k.exits, name+" "+ending(status))
-			}
-			k.pids = slices.DeleteFunc(k.pids, func(p int) bool { return p == pid })
-			k.mu.Unlock()
+// reap collects exited children, including adopted orphans, and reports whether no child is left.
+func (k *supervisor) reap() bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	for {
+		var status unix.WaitStatus
+		pid, err := unix.Wait4(-1, &status, unix.WNOHANG, nil)
+		if pid <= 0 {
+			return errors.Is(err, unix.ECHILD)
 		}
+		if name, ok := k.names[pid]; ok {
+			delete(k.names, pid)
+			k.exits = append(k.exits, name+" "+ending(status))
+		}
+		k.pids = slices.DeleteFunc(k.pids, func(p int) bool { return p == pid })
 		select {
 		case k.ended <- struct{}{}:
 		default:
@@ -210,17 +207,15 @@ const (
 	pollEvery     = time.Millisecond
 )
 
-// kill kills all processes: first the known process groups of the commands, and then any other descendants.
+// kill kills all processes: first the known process groups of the commands, and then any other descendants. It
+// returns when all are reaped, because a server that restarts may mistake a zombie for a running instance.
 func (k *supervisor) kill() error {
 	for _, pid := range k.commands() {
 		_ = syscall.Kill(-pid, syscall.SIGKILL) // the group may no longer exist
 	}
 	return until("end", func() (bool, error) {
-		left, err := descendants()
-		for _, p := range left {
-			_ = syscall.Kill(p.PID, syscall.SIGKILL)
-		}
-		return len(left) == 0, err
+		err := signalAll(syscall.SIGKILL)
+		return k.reap(), err
 	})
 }
 
