@@ -24,32 +24,46 @@ func injected(actions []Action) (faults []Action) {
 			phase = a.Note
 		case result.EventKill, result.EventOrderStop, result.EventPause, result.EventOrderTransfer, result.EventBreakDisk,
 			result.EventCutLinks:
-			faults = append(faults, Action{At: a.At, Note: phase})
+			faults = append(faults, Action{At: a.At, Kind: a.Kind, Node: a.Node, Note: phase})
 		}
 	}
 	return faults
 }
 
-// lossesText groups the lost writes by the fault that followed them, and reports how long before that fault they were
-// sent. Writes lost for lack of replication closely precede the fault, while writes lost for lack of fsync can be much
-// older. It returns "" if there were no faults.
+// lossesText groups the lost writes by the fault in effect, if any, and the next fault: either can be the cause. It
+// reports how long before the next fault they were sent. Writes lost for lack of replication closely precede it, while
+// writes lost for lack of fsync can be much older. It returns "" if there were no faults.
 func lossesText(sent []time.Duration, actions []Action) string {
 	type loss struct {
-		next    string
+		when    string
 		n       int
 		longest time.Duration
 	}
 	var all []loss
 	faults := injected(actions)
+	healed := make([]time.Duration, len(faults)) // 0 for a fault without a healing
+	for i, f := range faults {
+		if k := slices.IndexFunc(actions, func(a Action) bool {
+			return a.At >= f.At && a.Kind == healing(f.Kind) && a.Node == f.Node
+		}); k >= 0 {
+			healed[i] = actions[k].At
+		}
+	}
 	for _, at := range sent {
 		i := slices.IndexFunc(faults, func(f Action) bool { return f.At >= at })
-		next, before := "the end of the run", time.Duration(0)
+		when, before := "before the end of the run", time.Duration(0)
 		if i >= 0 {
-			next, before = faults[i].Note, faults[i].At-at
+			when, before = "before "+faults[i].Note, faults[i].At-at
 		}
-		k := slices.IndexFunc(all, func(l loss) bool { return l.next == next })
+		for k, f := range faults {
+			if f.At < at && at < healed[k] {
+				when = "during " + f.Note + " and " + when
+				break
+			}
+		}
+		k := slices.IndexFunc(all, func(l loss) bool { return l.when == when })
 		if k < 0 {
-			k, all = len(all), append(all, loss{next: next})
+			k, all = len(all), append(all, loss{when: when})
 		}
 		all[k].n++
 		all[k].longest = max(all[k].longest, before)
@@ -60,7 +74,7 @@ func lossesText(sent []time.Duration, actions []Action) string {
 	slices.SortFunc(all, func(a, b loss) int { return b.n - a.n })
 	var parts []string
 	for _, l := range all {
-		text := fmt.Sprintf("%d before %s", l.n, l.next)
+		text := fmt.Sprintf("%d %s", l.n, l.when)
 		if l.longest > 0 {
 			text += fmt.Sprintf(" (by up to %v)", l.longest.Round(time.Millisecond/10))
 		}

@@ -8,8 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Who loses writes is told before which fault they were sent.
-func TestLossesAreToldByTheNextFault(t *testing.T) {
+func TestLossesNameTheCurrentAndTheNextFault(t *testing.T) {
 	const ms = time.Millisecond
 	actions := []Action{
 		{At: 10 * ms, Kind: result.EventPhase, Note: "leader-kill"}, {At: 20 * ms, Kind: result.EventKill},
@@ -22,8 +21,9 @@ func TestLossesAreToldByTheNextFault(t *testing.T) {
 	}{
 		{nil, ""},
 		{[]time.Duration{19 * ms}, "1 before leader-kill (by up to 1ms)"},
-		{[]time.Duration{19 * ms, 25 * ms, 45 * ms, 60 * ms, 12 * ms, 5 * ms}, "" +
-			"3 before leader-kill (by up to 15ms), 2 before leader-shutdown (by up to 25ms), 1 before the end of the run"},
+		{[]time.Duration{25 * ms}, "1 during leader-kill and before leader-shutdown (by up to 25ms)"},
+		{[]time.Duration{19 * ms, 35 * ms, 45 * ms, 60 * ms, 12 * ms, 5 * ms}, "" +
+			"3 before leader-kill (by up to 15ms), 2 before leader-shutdown (by up to 15ms), 1 before the end of the run"},
 	} {
 		if got := lossesText(c.sent, actions); got != c.want {
 			t.Errorf("%v: got %q, want %q", c.sent, got, c.want)
