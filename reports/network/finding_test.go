@@ -145,6 +145,11 @@ func TestOverloadIsAResult(t *testing.T) {
 		dir, html := rendered(t, o)
 		contains(t, html, "✓ Valid", c.title, "50 ms and 3%: "+c.cell, "120/s of 200/s: overloaded")
 		contains(t, reporttest.Read(t, dir, "figures", "quic-over-tcp.csv"), "50,3,,,,")
+		s, err := network.Read(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		contains(t, s.Ratios().Markdown(), "no ratio under overload")
 		o.RoundTripsMs, o.LossPercent = []float64{50}, []float64{3}
 		if got := titleOf(t, o); got != "OVERLOADED" {
 			t.Errorf("with only that network: got %q, want OVERLOADED", got)
