@@ -32,7 +32,7 @@ trial:
   watch: 1s
   recover: 15s
 runs: 1
-budget: 9m15s
+budget: 18m0s
 seed: 1
 system: raftmark
 axes:
