@@ -123,10 +123,11 @@ const clientBoundMax = 1.2
 func (l *League) caveats() []string {
 	timeout := show.Outage(float64(client.SuspectAfter.Milliseconds()))
 	clientText := "The league's client tries other nodes after " + timeout + " without a reply, so it cannot observe a " +
-		"shorter outage if the leader is frozen, loses power or vanishes."
+		"shorter outage if the leader is frozen, is partitioned, loses power or vanishes."
 	var bound []string
 	for _, r := range l.all() {
-		silent := r.Fault == fault.LeaderPause || r.Fault == fault.HostLoss || r.Fault == faultkind.LeaderPowerLoss
+		silent := r.Fault == fault.LeaderPause || r.Fault == fault.HostLoss || r.Fault == fault.LeaderIsolate ||
+			r.Fault == faultkind.LeaderPowerLoss
 		if silent && r.valid() && r.median() <= clientBoundMax*float64(client.SuspectAfter.Milliseconds()) {
 			bound = append(bound, l.called(r)+l.mark(r))
 		}
