@@ -3,6 +3,7 @@ package run
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -41,13 +42,9 @@ func lossesText(sent []time.Duration, actions []Action) string {
 	}
 	var all []loss
 	faults := injected(actions)
-	healed := make([]time.Duration, len(faults)) // 0 for a fault without a healing
+	ends := make([]time.Duration, len(faults))
 	for i, f := range faults {
-		if k := slices.IndexFunc(actions, func(a Action) bool {
-			return a.At >= f.At && a.Kind == healing(f.Kind) && a.Node == f.Node
-		}); k >= 0 {
-			healed[i] = actions[k].At
-		}
+		ends[i] = endOf(f, actions, math.MaxInt64)
 	}
 	for _, at := range sent {
 		i := slices.IndexFunc(faults, func(f Action) bool { return f.At >= at })
@@ -56,7 +53,7 @@ func lossesText(sent []time.Duration, actions []Action) string {
 			when, before = "before "+faults[i].Note, faults[i].At-at
 		}
 		for k, f := range faults {
-			if f.At < at && at < healed[k] {
+			if f.At < at && at < ends[k] {
 				when = "during " + f.Note + " and " + when
 				break
 			}
@@ -95,20 +92,31 @@ func healing(kind string) string {
 	}[kind]
 }
 
+// endOf returns when a fault was healed, or unhealed if it never was. A leadership transfer ends at once.
+func endOf(f Action, actions []Action, unhealed time.Duration) time.Duration {
+	heal := healing(f.Kind)
+	if heal == "" {
+		return f.At
+	}
+	for _, a := range actions {
+		if a.At >= f.At && a.Kind == heal && a.Node == f.Node {
+			return a.At
+		}
+	}
+	return unhealed
+}
+
 // faultIntervals pairs each injection with its healing. A fault that was not healed lasts until endUs.
 func (r *Run) faultIntervals(endUs int64) (all []result.WitnessFault) {
 	actions := slices.Clone(r.Actions)
 	slices.SortStableFunc(actions, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
 	for i, a := range actions {
-		at, heal := (a.At - r.from).Microseconds(), healing(a.Kind)
-		f := result.WitnessFault{Kind: a.Kind, Nodes: []uint64{a.Node}, FromUs: at, ToUs: max(at, endUs)}
-		k := slices.IndexFunc(actions[i:], func(b Action) bool { return heal == "" || b.Kind == heal && b.Node == a.Node })
-		switch {
-		case heal == "" && a.Kind != result.EventOrderTransfer:
+		if healing(a.Kind) == "" && a.Kind != result.EventOrderTransfer {
 			continue
-		case k >= 0: // a leadership transfer ends at once
-			f.ToUs = (actions[i+k].At - r.from).Microseconds()
 		}
+		at := (a.At - r.from).Microseconds()
+		end := endOf(a, actions[i:], max(a.At, r.from+time.Duration(endUs)*time.Microsecond))
+		f := result.WitnessFault{Kind: a.Kind, Nodes: []uint64{a.Node}, FromUs: at, ToUs: (end - r.from).Microseconds()}
 		if slices.Contains(fault.Kinds(), a.Note) {
 			f.Kind = a.Note
 		}

@@ -23,7 +23,8 @@ func TestLossesNameTheCurrentAndTheNextFault(t *testing.T) {
 		{[]time.Duration{19 * ms}, "1 before leader-kill (by up to 1ms)"},
 		{[]time.Duration{25 * ms}, "1 during leader-kill and before leader-shutdown (by up to 25ms)"},
 		{[]time.Duration{19 * ms, 35 * ms, 45 * ms, 60 * ms, 12 * ms, 5 * ms}, "" +
-			"3 before leader-kill (by up to 15ms), 2 before leader-shutdown (by up to 15ms), 1 before the end of the run"},
+			"3 before leader-kill (by up to 15ms), 2 before leader-shutdown (by up to 15ms), " +
+			"1 during leader-shutdown and before the end of the run"},
 	} {
 		if got := lossesText(c.sent, actions); got != c.want {
 			t.Errorf("%v: got %q, want %q", c.sent, got, c.want)
