@@ -123,7 +123,7 @@ const clientBoundMax = 1.2
 func (l *League) caveats() []string {
 	timeout := show.Outage(float64(client.SuspectAfter.Milliseconds()))
 	clientText := "The league's client tries other nodes after " + timeout + " without a reply, so it cannot observe a " +
-		"shorter outage if the leader is frozen, is partitioned, loses power or vanishes."
+		"shorter outage if the leader stops replying without closing its connections."
 	var bound []string
 	for _, r := range l.all() {
 		silent := r.Fault == fault.LeaderPause || r.Fault == fault.HostLoss || r.Fault == fault.LeaderIsolate ||
