@@ -176,9 +176,14 @@ func tryMake(t *testing.T, args []string) {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("make -n %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
-	makefile, err := os.ReadFile(filepath.Join(repository, "Makefile"))
-	if err != nil {
-		t.Fatal(err)
+	included, _ := filepath.Glob(filepath.Join(repository, "mk", "*.mk")) // the pattern is valid
+	var makefile []byte
+	for _, path := range append(included, filepath.Join(repository, "Makefile")) {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		makefile = append(makefile, text...)
 	}
 	for _, arg := range args {
 		// make takes any variable; one that the Makefile does not use is a slip of the documentation.

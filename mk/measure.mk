@@ -1,0 +1,86 @@
+# Measurements of single components and of other systems, profiles and comparisons.
+
+ARMS         ?= kept
+OF           ?=
+ALSO         ?=
+comma        := ,
+REF          ?= main
+ROUNDS       ?= 6
+BENCHTIME    ?= 200ms
+PROPOSERS    ?= 256
+LOG          ?= pebble
+SIZE         ?= 128
+# The packages on the path of every command, each with a benchmark; see docs/measurements/write-path.md.
+HOT          ?= raft raft/progress raft/replica transport/wire storage/pebble kv server/resp loadgen
+BENCH        ?= ^Benchmark(CoreReplicate|Pipeline|Propose|EncodeFrame|DecodeFrame|Append|Apply|Reader|Record)$$
+BENCHSTAT    := $(GO) run golang.org/x/perf/cmd/benchstat@v0.0.0-20230113213139-801c7ef9e5c5
+
+.PHONY: bench-core bench-storage bench-transport bench-redis bench-versus-quorum bench-versus-redis bench-generator
+.PHONY: bench-compare test-overhead ab-campaign profile build-peers bench-peers
+
+bench-core: build ## measure the closed-loop commit throughput of the replicated log with 1 to 1024 proposers
+	$(BIN) bench closed $(ARGS)
+
+bench-storage: ## measure the effect of each Pebble tuning on the log (5 minutes, on an idle host); select others with ARMS=syncs or ARMS=tried
+	@mkdir -p results
+	$(GO) test -count=1 -timeout 10m ./storage/pebble \
+		-tunings $(CURDIR)/results/bench-storage.md -tunings-arms '$(ARMS)'
+
+bench-transport: build ## measure the transports without Raft (4 minutes, on an idle host); docs/measurements/transports.md quotes the published result
+	$(BIN) bench transport -o results/$$(date -u +%Y%m%dT%H%M%SZ)-transport $(ARGS)
+
+bench-redis: build ## compare redis-benchmark with the load generator in alternating closed loops on one cluster (2 minutes, on an idle host)
+	@dir=$$(mktemp -d) && trap '$(BIN) cluster down --dir "$$dir"; rm -rf "$$dir"' EXIT && \
+	$(BIN) cluster up --detach --dir "$$dir" >"$$dir/up.txt" && \
+	targets=$$($(BIN) cluster status --dir "$$dir" | awk '$$1 ~ /^[0-9]+$$/ { printf "%s%s", sep, $$(NF-2); sep = "," }') && \
+	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkBesideRedisBenchmark$$' -benchtime=1x -redis-targets "$$targets"
+
+bench-versus-quorum: build build-peers ## compare write throughput with etcd and with Redis and WAIT (4 minutes, on an idle Linux host)
+	$(GOTEST) -v -count=1 -tags campaign -run '^TestVersusQuorum$$' -timeout 0 ./internal/harness/testbed \
+		-builds $(CURDIR)/$(BIN) -peers $(CURDIR)/bin/raftmark-peers $(ARGS)
+
+bench-versus-redis: build ## run redis-benchmark alternately against raftmark and a Redis primary with two replicas (4 minutes, on an idle Linux host); ALSO=path adds another build
+	$(GOTEST) -v -count=1 -tags campaign -run '^TestVersusRedis$$' -timeout 0 ./internal/harness/testbed \
+		-builds $(CURDIR)/$(BIN)$(if $(ALSO),$(comma)$(abspath $(ALSO))) $(ARGS)
+
+bench-generator: ## measure the maximum rate of the load generator on one core, alone and against a no-op server (1 minute)
+	$(GO) test ./loadgen -run '^$$' -bench '^BenchmarkNullTarget$$' -benchtime=1x
+	$(GO) test ./loadgen/resp -run '^$$' -bench '^BenchmarkGenerator$$' -benchtime=1x
+
+bench-compare: ## compare the write-path benchmarks with REF=main using benchstat, in ROUNDS=6 alternating rounds; HOT=bench BENCH=ClosedLoop measures the whole path
+	@dir=$$(mktemp -d) && trap 'git worktree remove --force "$$dir/tree"; rm -rf "$$dir"' EXIT && \
+	git worktree add --quiet --detach "$$dir/tree" '$(REF)' && mkdir -p results && \
+	for room in $(HOT); do name=$$(echo $$room | tr / -); \
+		test ! -d "$$dir/tree/$$room" || (cd "$$dir/tree" && $(GO) test -c -o "$$dir/old-$$name" ./$$room) || exit 1; \
+		$(GO) test -c -o "$$dir/new-$$name" ./$$room || exit 1; \
+	done && for round in $$(seq $(ROUNDS)); do for room in $(HOT); do for side in old new; do \
+		name=$$side-$$(echo $$room | tr / -); test -x "$$dir/$$name" || continue; \
+		(cd $$room && "$$dir/$$name" -test.run '^$$' -test.bench '$(BENCH)' -test.benchmem -test.benchtime $(BENCHTIME)) \
+			>> "$$dir/$$side.txt" || exit 1; \
+	done; done; done && cp "$$dir/old.txt" results/bench-old.txt && cp "$$dir/new.txt" results/bench-new.txt && \
+	$(BENCHSTAT) old=results/bench-old.txt new=results/bench-new.txt | tee results/bench-compare.txt
+
+test-overhead: build ## measure the cost of telemetry and of the live page with the test of raftmark ab (up to 10 minutes each); select with OF=Telemetry or OF=TheLivePage
+	$(GOTEST) -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/commands/abcluster \
+		-raftmark $(CURDIR)/$(BIN) $(ARGS)
+
+ab-campaign: ## measure the error rates of raftmark ab with injected slowdowns (at most 3 hours); ARGS="-plants tail-only -runs 2 -record 0"; writes results/ab-campaign
+	$(GO) test -v -count=1 -tags campaign -run '^TestCampaign$$' -timeout 0 ./internal/commands/abcampaign \
+		-out $(CURDIR)/results/ab-campaign $(ARGS)
+
+profile: ## profile the closed loop (CPU, allocations, locks, blocking) with LOG=pebble SIZE=128 PROPOSERS=256; writes results/profile
+	@mkdir -p results/profile
+	$(GO) test -c -o results/profile/bench.test ./bench
+	cd bench && for of in cpu:-test.cpuprofile mem:-test.memprofile mutex:-test.mutexprofile block:-test.blockprofile trace:-test.trace; do \
+		../results/profile/bench.test -test.run '^$$' -test.bench '^BenchmarkClosedLoop$$/^system=$(LOG)$$/^size=$(SIZE)$$/^proposers=$(PROPOSERS)$$' \
+			-test.benchtime 3s -test.outputdir ../results/profile "$${of#*:}" "$${of%:*}.out" || exit 1; \
+	done
+	$(GO) tool pprof -top -nodecount 25 results/profile/bench.test results/profile/cpu.out
+	$(GO) tool pprof -top -nodecount 15 -sample_index=alloc_objects results/profile/bench.test results/profile/mem.out
+
+build-peers: ## build bin/raftmark-peers, which measures other Raft libraries and servers
+	@mkdir -p bin
+	cd bench/peers && $(GO) build -trimpath -buildvcs=$(BUILDVCS) -o ../../bin/raftmark-peers ./cmd/raftmark-peers
+
+bench-peers: build-peers ## compare other Raft libraries with raftmark and the baseline (10 minutes, on an idle host); ARGS="--runs 5"
+	bin/raftmark-peers $(ARGS)

@@ -1,0 +1,51 @@
+# The published results, the site and the packages. See docs/how-to/release.md.
+
+DIRS         ?=
+WRITE        ?=
+PUBLISH      ?=
+GORELEASER   := $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
+
+.PHONY: publish verify site site-lessons check-site release-check package test-package
+
+publish: build ## add DIRS="results/A results/B" to docs/results and render its pages; use ARGS=--thin for long runs
+	$(BIN) publish $(DIRS) --pack -o docs/results --title 'raftmark: published results' $(ARGS)
+
+verify: build ## check the numbers in README.md and docs/ against the published results; WRITE=--write updates them
+	$(BIN) verify --quiet $(WRITE) README.md docs/*.md docs/*/*.md
+	$(BIN) publish --check docs/results
+
+HUGO         ?= $(GO) run github.com/gohugoio/hugo@v0.162.1
+
+site: ## build the manual, the lessons and the published results into bin/site; fails on a broken link (the first run compiles Hugo)
+	rm -rf bin/site
+	$(HUGO) build --config site/hugo.toml --panicOnWarning
+	$(MAKE) site-lessons
+	@echo 'open bin/site/index.html'
+
+# The WebAssembly code is gzipped into a script, so that the page needs neither a server nor compression by its host.
+site-lessons: ## build only the lessons, as a static page in bin/site/learn
+	mkdir -p bin/site/learn
+	cp reports/page/style.css internal/harness/clusterview/web/* internal/commands/learn/web/* bin/site/learn
+	GOOS=js GOARCH=wasm $(GO) build -trimpath -ldflags=-s -o bin/lessons.wasm ./internal/commands/learn/wasm
+	{ cat "$$($(GO) env GOROOT)/lib/wasm/wasm_exec.js" && printf 'window.lessonsWasm = "' && \
+		gzip -9n < bin/lessons.wasm | base64 | tr -d '\n' && echo '";'; } > bin/site/learn/engine.js
+	cp "$$($(GO) env GOROOT)/LICENSE" bin/site/learn/GO-LICENSE.txt
+
+check-site: ## type-check the scripts of the site, the results index, the live page and the lessons (needs node and npm)
+	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
+		--moduleDetection force site/assets/search.js reports/site/side_by_side.js
+	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
+		internal/harness/clusterview/web/*.js internal/commands/learn/web/*.js internal/harness/live/web/*.js
+
+release-check: build ## fail if HEAD is slower than REF=v0.1.0, in the transports alone or as a cluster
+	$(GO) test -v -count=1 -tags campaign -run '^TestTransportsKeepTheirSpeed$$' -timeout 0 ./internal/commands/abcampaign -base '$(REF)'
+	$(BIN) ab --base '$(REF)' --new HEAD $(ARGS)
+
+package: ## build archives, deb, rpm, checksums and a Homebrew formula in bin/packages; PUBLISH=yes releases a tag
+	$(GORELEASER) release --clean $(if $(PUBLISH),,--snapshot)
+	$(MAKE) test-package
+	@cd bin/packages && echo 'built in bin/packages:' && ls -lh *.tar.gz *.deb *.rpm SHA256SUMS homebrew/*.rb | \
+		awk '{ printf "  %6s  %s\n", $$5, $$NF }'
+
+test-package: ## unpack the deb from bin/packages and run raftmark bench quick with it (1 minute)
+	RAFTMARK_PACKAGES=$(CURDIR)/bin/packages $(GO) test -v -count=1 -run '^TestPackageMeasures$$' ./cmd/raftmark
