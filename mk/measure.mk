@@ -4,7 +4,6 @@ ARMS         ?= kept
 OF           ?=
 ALSO         ?=
 comma        := ,
-REF          ?= main
 ROUNDS       ?= 6
 BENCHTIME    ?= 200ms
 PROPOSERS    ?= 256
@@ -49,7 +48,7 @@ bench-generator: ## measure the maximum rate of the load generator on one core, 
 
 bench-compare: ## compare the write-path benchmarks with REF=main using benchstat, in ROUNDS=6 alternating rounds; HOT=bench BENCH=ClosedLoop measures the whole path
 	@dir=$$(mktemp -d) && trap 'git worktree remove --force "$$dir/tree"; rm -rf "$$dir"' EXIT && \
-	git worktree add --quiet --detach "$$dir/tree" '$(REF)' && mkdir -p results && \
+	git worktree add --quiet --detach "$$dir/tree" '$(or $(REF),main)' && mkdir -p results && \
 	for room in $(HOT); do name=$$(echo $$room | tr / -); \
 		test ! -d "$$dir/tree/$$room" || (cd "$$dir/tree" && $(GO) test -c -o "$$dir/old-$$name" ./$$room) || exit 1; \
 		$(GO) test -c -o "$$dir/new-$$name" ./$$room || exit 1; \
@@ -58,7 +57,8 @@ bench-compare: ## compare the write-path benchmarks with REF=main using benchsta
 		(cd $$room && "$$dir/$$name" -test.run '^$$' -test.bench '$(BENCH)' -test.benchmem -test.benchtime $(BENCHTIME)) \
 			>> "$$dir/$$side.txt" || exit 1; \
 	done; done; done && cp "$$dir/old.txt" results/bench-old.txt && cp "$$dir/new.txt" results/bench-new.txt && \
-	$(BENCHSTAT) old=results/bench-old.txt new=results/bench-new.txt | tee results/bench-compare.txt
+	$(BENCHSTAT) old=results/bench-old.txt new=results/bench-new.txt > results/bench-compare.txt && \
+	cat results/bench-compare.txt
 
 test-overhead: build ## measure the cost of telemetry and of the live page with the test of raftmark ab (up to 10 minutes each); select with OF=Telemetry or OF=TheLivePage
 	$(GOTEST) -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/commands/abcluster \

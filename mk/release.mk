@@ -5,7 +5,7 @@ WRITE        ?=
 PUBLISH      ?=
 GORELEASER   := $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
 
-.PHONY: publish verify site site-lessons check-site release-check package test-package
+.PHONY: publish verify site site-lessons check-site release-ref release-check package test-package
 
 publish: build ## add DIRS="results/A results/B" to docs/results and render its pages; use ARGS=--thin for long runs
 	$(BIN) publish $(DIRS) --pack -o docs/results --title 'raftmark: published results' $(ARGS)
@@ -37,7 +37,16 @@ check-site: ## type-check the scripts of the site, the results index, the live p
 	npx --yes --package typescript@5.9.3 tsc --noEmit --allowJs --checkJs --strict --skipLibCheck --target es2022 \
 		internal/harness/clusterview/web/*.js internal/commands/learn/web/*.js internal/harness/live/web/*.js
 
-release-check: build ## fail if HEAD is slower than REF=v0.1.0, in the transports alone or as a cluster
+# A commit that is compared with itself always passes. As in raftmark ab, A...B is the merge base.
+release-ref:
+	@test -n '$(REF)' || { echo 'make release-check: REF is not set; name the previous release, such as REF=v0.1.0' >&2; exit 2; }
+	@base=$$($(if $(findstring ...,$(REF)),git merge-base $(wordlist 1,2,$(subst ..., ,$(REF)) HEAD),\
+		git rev-parse -q --verify '$(REF)^{commit}')) || \
+		{ echo 'make release-check: REF=$(REF) is not a commit in this clone' >&2; exit 2; }; \
+	test "$$base" != "$$(git rev-parse HEAD)" || \
+		{ echo 'make release-check: REF=$(REF) is the same commit as HEAD; name the previous release' >&2; exit 2; }
+
+release-check: release-ref build ## fail if HEAD is slower than the previous release, such as REF=v0.1.0, in the transports alone or as a cluster
 	$(GO) test -v -count=1 -tags campaign -run '^TestTransportsKeepTheirSpeed$$' -timeout 0 ./internal/commands/abcampaign -base '$(REF)'
 	$(BIN) ab --base '$(REF)' --new HEAD $(ARGS)
 
