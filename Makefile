@@ -119,8 +119,7 @@ bench: build ## measure throughput, batching, pipelining and failover (about 8 m
 	$(BIN) bench $(SCENARIO) $(ARGS)
 
 bench-smoke: build ## run a short first benchmark (under a minute)
-	@$(BIN) bench quick $(ARGS) || { code=$$?; test $$code -eq 5 || exit $$code; \
-		echo 'cluster, kills and checks worked; only the latencies are no measurement, for the reasons above'; }
+	@bash $(ROOT).ci/smoke $(BIN) $(ARGS)
 
 report: build ## regenerate the report of the result in DIR (default: the newest result of SCENARIO)
 	@test -n "$(DIR)" || { echo "make report: DIR is not set and results/ has none of $(SCENARIO); run make bench" >&2; exit 2; }

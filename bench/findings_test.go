@@ -22,7 +22,7 @@ type judged struct {
 	reasons  int
 	noisy    bool
 	overload bool
-	excused  bool // by late_only in .ci/run
+	excused  bool // by late_only in .ci/smoke
 }
 
 // judge gives the codes to the first of two arms, stores the summary and reads it back.
@@ -51,7 +51,7 @@ func judge(t *testing.T, codes ...result.FindingCode) judged {
 	if got := s.Arms[1].Reasons(); len(got) > 0 {
 		t.Errorf("%s: the other arm has the reasons %q", codes, got)
 	}
-	gate, err := os.ReadFile("../.ci/run")
+	gate, err := os.ReadFile("../.ci/smoke")
 	if err != nil {
 		t.Fatal(err)
 	}
