@@ -32,15 +32,19 @@
 //
 // ea6dfe55-results/probe.json is a copy of a probe that the release published in docs/peers/league/probes.
 //
+// Release dd7037bf has the same samples, except for the overview and the probe, whose formats it did not change. Its
+// results include one of raftmark bench, with a history. Its restored cluster skips log indexes.
+//
 // The archive is compressed twice, because write-ahead logs are preallocated with zeros: 150 MB become 50 KB.
 //
 // # Adding a sample
 //
-// Each release that changes a format needs a sample, recorded with its own binary:
+// Each release needs a sample, recorded with its own binary:
 //
 //	RAFTMARK_RECORD=/path/of/raftmark RAFTMARK_RECORD_AS=COMMIT go test -run 'TestRecord$' ./internal/testkit/stored
 //
-// TestRecordResults, with the same variables, records the results and system files.
+// TestRecordResults, with the same variables, records the results and system files. TestRecordOverview records an
+// overview, and needs an idle host. Add the commit to [All], and what the release reported to formats_test.go.
 //
 // The raftmark binary cannot run a custom state machine, so the own-machine sample is recorded in a checkout of the
 // release:

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/abreport"
@@ -25,7 +26,18 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// The expected values in this file are those that release ea6dfe55 wrote or printed.
+// The expected values in this file are those that the releases wrote or printed.
+
+// eachRecentSample runs test for the releases that also stored a backup, a journal, a restored cluster and results.
+func eachRecentSample(t *testing.T, test func(t *testing.T, sample string)) {
+	t.Parallel()
+	for _, sample := range race.Pick([]string{Third, Fourth}, []string{Fourth}) {
+		t.Run(sample, func(t *testing.T) {
+			t.Parallel()
+			test(t, sample)
+		})
+	}
+}
 
 func sampleFile(t *testing.T, sample, name string) []byte {
 	t.Helper()
@@ -36,28 +48,30 @@ func sampleFile(t *testing.T, sample, name string) []byte {
 	return data
 }
 
-func unpackedResults(t *testing.T) string {
+func unpackedResults(t *testing.T, sample string) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := Unpack(Third+resultsSuffix, dir); err != nil {
+	if err := Unpack(sample+resultsSuffix, dir); err != nil {
 		t.Fatal(err)
 	}
 	return dir
 }
 
-func TestStoredSnapshotIsAReceipt(t *testing.T) {
-	t.Parallel()
-	dir, _ := unpacked(t, Third)
+func TestStoredSnapshotIsAReceipt(t *testing.T) { eachRecentSample(t, snapshotIsAReceipt) }
+
+func snapshotIsAReceipt(t *testing.T, sample string) {
+	dir, _ := unpacked(t, sample)
 	data, err := os.ReadFile(filepath.Join(dir, "node-4", "snapshot", "received.snap"))
 	if err != nil || !bytes.HasPrefix(data, []byte("raftsnap\x02")) {
 		t.Errorf("got %.9q, %v, want a snapshot of version 2 for TestStoredClusterOpensWhole", data, err)
 	}
 }
 
-// The release restored this cluster without an index gap, and its RESTORED files have no source_index.
-func TestStoredRestoredClusterOpensWhole(t *testing.T) {
-	t.Parallel()
-	dir, want := unpacked(t, Third+restoredSuffix)
+// Release ea6dfe55 restored its cluster without an index gap, and its RESTORED files have no source_index.
+func TestStoredRestoredClusterOpensWhole(t *testing.T) { eachRecentSample(t, restoredClusterOpens) }
+
+func restoredClusterOpens(t *testing.T, sample string) {
+	dir, want := unpacked(t, sample+restoredSuffix)
 	node, err := server.Start(server.Config{
 		Cluster: "stored", Node: 3, DataDir: filepath.Join(dir, "node-3"), AdoptCopiedFolder: true,
 		Peers: map[raft.NodeID]server.Peer{3: {Peer: "127.0.0.1:0"}}, Machine: server.MachineMem,
@@ -71,9 +85,10 @@ func TestStoredRestoredClusterOpensWhole(t *testing.T) {
 	opensWhole(t, dir, want)
 }
 
-func TestStoredBackupIsRestored(t *testing.T) {
-	t.Parallel()
-	want, err := ReadWant(Third)
+func TestStoredBackupIsRestored(t *testing.T) { eachRecentSample(t, backupIsRestored) }
+
+func backupIsRestored(t *testing.T, sample string) {
+	want, err := ReadWant(sample)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +96,7 @@ func TestStoredBackupIsRestored(t *testing.T) {
 		Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]server.Peer{1: {Peer: "127.0.0.1:0"}},
 		ClientListener: listen(t), AdminListener: listen(t),
 	}
-	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", Third, backupFile)})
+	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", sample, backupFile)})
 	if err != nil || r.FromCluster != "stored" || r.FromClusterID.String() != want.ClusterID || r.Last.Index != 46 {
 		t.Fatalf("got %+v, %v", r, err)
 	}
@@ -100,11 +115,16 @@ func TestStoredBackupIsRestored(t *testing.T) {
 	}
 }
 
-func TestStoredJournalIsDecoded(t *testing.T) {
-	t.Parallel()
-	j, err := telemetry.Decode(sampleFile(t, Third, journalFile))
-	if err != nil || j.Node != 1 || !slices.Equal(j.Voters, []uint64{1, 2, 3}) || len(j.Series) != 11 ||
-		j.Slowest != 21887398*time.Nanosecond {
+func TestStoredJournalIsDecoded(t *testing.T) { eachRecentSample(t, journalIsDecoded) }
+
+func journalIsDecoded(t *testing.T, sample string) {
+	want := map[string]struct {
+		series  int
+		slowest time.Duration
+	}{Third: {11, 21887398}, Fourth: {12, 14315297}}[sample]
+	j, err := telemetry.Decode(sampleFile(t, sample, journalFile))
+	if err != nil || j.Node != 1 || !slices.Equal(j.Voters, []uint64{1, 2, 3}) || len(j.Series) != want.series ||
+		j.Slowest != want.slowest {
 		t.Fatalf("got %+v, %v", j, err)
 	}
 	// The recorder made 26 writes, and the log then ended at index 29.
@@ -121,9 +141,10 @@ func TestStoredJournalIsDecoded(t *testing.T) {
 	}
 }
 
-func TestStoredSystemFilesAreLoaded(t *testing.T) {
-	t.Parallel()
-	dir := unpackedResults(t)
+func TestStoredSystemFilesAreLoaded(t *testing.T) { eachRecentSample(t, systemFilesAreLoaded) }
+
+func systemFilesAreLoaded(t *testing.T, sample string) {
+	dir := unpackedResults(t, sample)
 	for file, want := range map[string]string{
 		"starter":  "myserver http 1000",
 		"etcd":     "etcd http 1000",
@@ -147,7 +168,7 @@ func TestStoredSystemFilesAreLoaded(t *testing.T) {
 func TestStoredOverviewIsRendered(t *testing.T) {
 	race.SkipSequential(t)
 	t.Parallel()
-	r, err := reports.RenderVectors(filepath.Join(unpackedResults(t), "overview"))
+	r, err := reports.RenderVectors(filepath.Join(unpackedResults(t, Third), "overview"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,9 +180,41 @@ func TestStoredOverviewIsRendered(t *testing.T) {
 	}
 }
 
+func TestStoredResultIsRead(t *testing.T) {
+	race.SkipSequential(t)
+	t.Parallel()
+	dir := filepath.Join(unpackedResults(t, Fourth), "standard")
+	rendered, err := reports.RenderVectors(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	// The outage, the read outage, the p50 and the acknowledged writes.
+	for _, want := range []string{"572 ms", "644 ms", "55.4 ms", "0 of 480"} {
+		if !strings.Contains(rendered.Headline, want) {
+			t.Errorf("no %q in:\n%s", want, rendered.Headline)
+		}
+	}
+	history, err := check.ReadFile(filepath.Join(dir, "history", "run1-transport-tcp.csv.gz"), check.ReadLimits{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(history.Ops) != 1019 {
+		t.Errorf("the history has %d operations, want 1019", len(history.Ops))
+	}
+	all, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
+	if err != nil || len(all) != 1 {
+		t.Fatalf("got %d recordings, %v", len(all), err)
+	}
+	r := all[0]
+	got := []int{r.Offered, r.Completed, r.Reads, r.Requests, len(r.ReadBody), len(r.Links), len(r.Nodes), len(r.Spans)}
+	if want := []int{112, 130, 13, 99, 13, 2, 4, 266}; !slices.Equal(got, want) {
+		t.Errorf("the telemetry has the counts %v, want %v", got, want)
+	}
+}
+
 func TestStoredTelemetryIsRead(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(unpackedResults(t), "overview", "20261227T050901Z-standard")
+	dir := filepath.Join(unpackedResults(t, Third), "overview", "20261227T050901Z-standard")
 	all, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
 	if err != nil || len(all) != 1 {
 		t.Fatalf("got %d recordings, %v", len(all), err)
@@ -194,9 +247,10 @@ func TestStoredProbeIsRead(t *testing.T) {
 	}
 }
 
-func TestStoredComparisonIsRead(t *testing.T) {
-	t.Parallel()
-	dir := filepath.Join(unpackedResults(t), "ab")
+func TestStoredComparisonIsRead(t *testing.T) { eachRecentSample(t, comparisonIsRead) }
+
+func comparisonIsRead(t *testing.T, sample string) {
+	dir := filepath.Join(unpackedResults(t, sample), "ab")
 	data, err := os.ReadFile(filepath.Join(dir, abreport.ReportFile))
 	if err != nil {
 		t.Fatal(err)
@@ -205,7 +259,8 @@ func TestStoredComparisonIsRead(t *testing.T) {
 	var report abreport.Report
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(&report); err != nil || report.Outcome != ab.Inconclusive || len(report.Metrics) != 13 {
+	metrics := map[string]int{Third: 13, Fourth: 19}[sample]
+	if err := decoder.Decode(&report); err != nil || report.Outcome != ab.Inconclusive || len(report.Metrics) != metrics {
 		t.Fatalf("got %+v, %v", report, err)
 	}
 	blocks, err := abreport.ReadRounds(dir)

@@ -23,7 +23,7 @@ const patience = time.Minute
 // eachSample runs test on an unpacked copy of every sample. The samples differ only in their formats, so one is enough
 // for the race detector.
 func eachSample(t *testing.T, test func(t *testing.T, dir string, want Want)) {
-	for _, sample := range race.Pick(All(), []string{Third}) {
+	for _, sample := range race.Pick(All(), []string{Fourth}) {
 		t.Run(sample, func(t *testing.T) {
 			t.Parallel()
 			dir, want := unpacked(t, sample)

@@ -17,7 +17,7 @@ var overviewParts = map[string]string{
 warmup: 200ms
 steady: 1s
 faults: [{kind: leader-kill, trials: 1}]
-trial: {settle: 200ms, watch: 700ms}`,
+trial: {settle: 200ms, watch: 700ms, recovered_p99: 1s}`,
 	"throughput": `load: {lag_tolerance: 50ms}
 saturation: {slo_p99: 200ms, from: 500/s, to: 1000/s, growth: 2, warmup: 100ms, hold: 1s, shares: []}`,
 	"batching-pipelining": `placement: inproc
@@ -30,10 +30,11 @@ faults: [{kind: leader-kill, trials: 1}]
 trial: {settle: 200ms, watch: 700ms, recovery_optional: true}`,
 }
 
-// TestRecordResults records results and system files with another program: see the package comment.
-func TestRecordResults(t *testing.T) {
-	r := newRecorder(t, resultsSuffix)
-	// Results store their command line, so it uses only relative paths.
+// newResultRecorder returns a recorder that has a copy of the program and the files of overviewParts in its directory.
+// Results store their command line, so it uses only relative paths.
+func newResultRecorder(t *testing.T, suffix string) (r *recorder, scenarios []string) {
+	t.Helper()
+	r = newRecorder(t, suffix)
 	program, err := os.ReadFile(r.program)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(r.dir, "raftmark"), program, 0o755)
@@ -42,20 +43,34 @@ func TestRecordResults(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.program = "./raftmark"
+	for name, text := range overviewParts {
+		scenarios = append(scenarios, name+".yaml")
+		r.write(filepath.Join(r.dir, name+".yaml"), "name: "+name+"\ntransport: tcp\nruns: 1\n"+text+"\n")
+	}
+	return r, scenarios
+}
+
+// TestRecordResults records results and system files with another program: see the package comment.
+func TestRecordResults(t *testing.T) {
+	r, scenarios := newResultRecorder(t, resultsSuffix)
 	r.run("system", "init", "starter.yaml")
 	for _, name := range []string{"etcd", "nats", "raftmark", "redis"} {
 		r.run("system", "init", "--from", name, name+".yaml")
 	}
-	overview, drop := []string{"bench", "overview", "--quiet", "--output", "overview"}, []string{"raftmark"}
-	for name, text := range overviewParts {
-		overview, drop = append(overview, name+".yaml"), append(drop, name+".yaml")
-		r.write(filepath.Join(r.dir, name+".yaml"), "name: "+name+"\ntransport: tcp\nruns: 1\n"+text+"\n")
-	}
-	r.measure(overview...)
-	r.measure("ab", "--base", r.program, "--new", r.program, "--budget", "8s", "--rounds", "6", "--turn", "20ms",
-		"--clients", "4", "--cpu-profile", "0s", "--quiet", "--output", "ab")
+	r.measure("standard/summary.json", "bench", "standard.yaml", "--quiet", "--output", "standard")
+	r.measure("ab/ab.json", "ab", "--base", r.program, "--new", r.program, "--budget", "8s", "--rounds", "6",
+		"--turn", "20ms", "--clients", "4", "--cpu-profile", "0s", "--quiet", "--output", "ab")
+	r.keep(append(scenarios, "raftmark", "standard/report")...)
+}
+
+// TestRecordOverview is separate, because raftmark bench overview refuses to run on a busy host.
+func TestRecordOverview(t *testing.T) {
+	r, scenarios := newResultRecorder(t, "-overview")
+	r.measure("overview/overview.json",
+		append([]string{"bench", "overview", "--quiet", "--output", "overview"}, scenarios...)...)
 
 	// The sample stays small without rendered reports, histories, and the part that has the same files as standard.
+	drop := append(scenarios, "raftmark")
 	for _, pattern := range []string{"overview/report", "overview/*/report", "overview/*/history", "overview/*-loaded"} {
 		found, _ := fs.Glob(os.DirFS(r.dir), pattern) // the pattern is valid
 		drop = append(drop, found...)
@@ -63,12 +78,16 @@ func TestRecordResults(t *testing.T) {
 	r.keep(drop...)
 }
 
-// measure runs a benchmark. It accepts an inconclusive or invalid result (exit codes 4 and 5), which is also stored.
-func (r *recorder) measure(args ...string) {
+// measure runs a benchmark, which must write the file want. It accepts an inconclusive or invalid result (exit codes 4
+// and 5), which is also stored.
+func (r *recorder) measure(want string, args ...string) {
 	r.t.Helper()
 	cmd := exec.Command(r.program, args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = r.dir, r.t.Output(), r.t.Output()
 	if err := cmd.Run(); err != nil && !slices.Contains([]int{4, 5}, cmd.ProcessState.ExitCode()) {
+		r.t.Fatalf("%s: %v", args[0], err)
+	}
+	if _, err := os.Stat(filepath.Join(r.dir, want)); err != nil {
 		r.t.Fatalf("%s: %v", args[0], err)
 	}
 }

@@ -19,10 +19,11 @@ const (
 	First  = "e8195fe"
 	Second = "5bacaed7"
 	Third  = "ea6dfe55"
+	Fourth = "dd7037bf"
 )
 
 // All returns the names of all samples, oldest first.
-func All() []string { return []string{First, Second, Third} }
+func All() []string { return []string{First, Second, Third, Fourth} }
 
 const (
 	dataFile = "data.tar.gz.gz"
