@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// Lab skips the test unless this user may create the namespaces and TUN devices of the network lab.
+// Lab skips the test unless this user may create the namespaces and TUN devices of the network lab. See
+// [LabGranted] for how to require the lab.
 func Lab(tb testing.TB) {
 	tb.Helper()
 	cmd := exec.Command("sh", "-c", ":")
@@ -18,8 +19,8 @@ func Lab(tb testing.TB) {
 		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Getuid(), Size: 1}}
 		cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getgid(), Size: 1}}
 	}
-	Granted(tb, "network namespaces", cmd.Run())
+	LabGranted(tb, "network namespaces", cmd.Run())
 	device, err := os.OpenFile("/dev/net/tun", os.O_RDWR, 0)
-	Granted(tb, "TUN devices", err)
+	LabGranted(tb, "TUN devices", err)
 	_ = device.Close() // nothing was written
 }

@@ -2,6 +2,7 @@ package need
 
 import (
 	"errors"
+	"os"
 	"slices"
 	"syscall"
 	"testing"
@@ -25,5 +26,19 @@ func Granted(tb testing.TB, capability string, err error) {
 		tb.Skipf("the host lacks %s: %v", capability, err)
 	} else if err != nil {
 		tb.Fatalf("%s: %v", capability, err)
+	}
+}
+
+// requireLab names the environment variable by which the privileged CI job requires the network lab.
+const requireLab = "RAFTMARK_REQUIRE_LAB"
+
+// LabGranted is [Granted] for a capability that the network lab needs. If RAFTMARK_REQUIRE_LAB is set, a refusal fails
+// the test.
+func LabGranted(tb testing.TB, capability string, err error) {
+	tb.Helper()
+	if err != nil && os.Getenv(requireLab) != "" {
+		tb.Fatalf("%s is set, but the host lacks %s: %v", requireLab, capability, err)
+	} else {
+		Granted(tb, capability, err)
 	}
 }

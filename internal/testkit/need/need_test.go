@@ -20,3 +20,27 @@ func TestOnlyTheErrnoOfARefusalCounts(t *testing.T) {
 		}
 	}
 }
+
+// outcome records whether a test would skip or fail.
+type outcome struct {
+	testing.TB
+	got string
+}
+
+func (o *outcome) Skipf(string, ...any)  { o.got += "skip" }
+func (o *outcome) Fatalf(string, ...any) { o.got += "fail" }
+
+func TestRequiredLabFailsInsteadOfSkipping(t *testing.T) {
+	for _, c := range []struct {
+		required string
+		err      error
+		want     string
+	}{{"", syscall.EPERM, "skip"}, {"1", syscall.EPERM, "fail"}, {"1", nil, ""}} {
+		t.Setenv(requireLab, c.required)
+		o := &outcome{TB: t}
+		LabGranted(o, "TUN devices", c.err)
+		if o.got != c.want {
+			t.Errorf("%s=%q, error %v: got %q, want %q", requireLab, c.required, c.err, o.got, c.want)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -16,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// insideVariable says that this process is in namespaces of its own; refusedVariable says why it is not.
+// insideVariable says that this process is in namespaces of its own; refusedVariable holds the errno if it is not.
 const (
 	insideVariable  = "RAFTMARK_WIRE_INSIDE"
 	refusedVariable = "RAFTMARK_WIRE_REFUSED"
@@ -40,8 +41,8 @@ func TestMain(m *testing.M) {
 			GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}},
 			Pdeathsig:   syscall.SIGKILL,
 		})
-		if need.Refused(err) {
-			err = again(refusedVariable, err.Error(), nil)
+		if errno, ok := errors.AsType[syscall.Errno](err); ok && need.Refused(errno) {
+			err = again(refusedVariable, strconv.Itoa(int(errno)), nil)
 		}
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -79,7 +80,8 @@ func (h host) do(f func()) {
 func startHosts(t testing.TB, n int) []host {
 	t.Helper()
 	if reason := os.Getenv(refusedVariable); reason != "" {
-		t.Skipf("no namespaces here: %s", reason)
+		errno, _ := strconv.Atoi(reason) // TestMain wrote it
+		need.LabGranted(t, "namespaces", syscall.Errno(errno))
 	}
 	var hosts []host
 	for id := 1; id <= n; id++ {
@@ -95,8 +97,8 @@ func startHosts(t testing.TB, n int) []host {
 		t.Cleanup(func() { close(h.calls); <-ended })
 		var err error
 		h.do(func() { h.Device, err = newDevice(id) })
-		if errors.Is(err, errNoDevice) && need.Refused(err) {
-			t.Skip(err)
+		if errors.Is(err, errNoDevice) {
+			need.LabGranted(t, "TUN devices", err)
 		}
 		if err != nil {
 			t.Fatal(err)
