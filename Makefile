@@ -68,7 +68,7 @@ test: ## run all tests, including 50 simulated minutes (5 to 8 minutes on 2 core
 	$(GOTEST) $(TESTFLAGS) $(SCHEDULING) $(FIRST) $(PKG)
 
 # By default, only packages with concurrency run under the race detector. Packages named in PKG always do.
-RACED         = $(if $(filter ./...,$(PKG)),$$(GO='$(GO)' bash .ci/concurrent),$(PKG))
+RACED         = $(if $(filter ./...,$(PKG)),$$(GO='$(GO)' bash $(ROOT).ci/concurrent),'$(PKG)')
 
 race: ## run the tests with the race detector, and 500 simulated minutes; select with PKG=./transport/... RACEFLAGS=-count=3
 	@$(MAKE) --no-print-directory --keep-going -j 2 race-tests race-sim
@@ -77,27 +77,32 @@ race: ## run the tests with the race detector, and 500 simulated minutes; select
 # By default, the race detector sleeps for a second when a process exits, and the tests start hundreds.
 # With -exec, the programs that tests build reuse the cache of make build.
 race-tests:
+	packages=$(RACED) && \
 	GORACE="atexit_sleep_ms=50 $$GORACE" CGO_ENABLED=1 $(GOTEST) -race -exec 'env CGO_ENABLED=$(CGO_ENABLED)' \
-		$(TESTFLAGS) $(RACEFLAGS) $(FIRST) $(RACED)
+		$(TESTFLAGS) $(RACEFLAGS) $(FIRST) $$packages
 
 # A simulation has one goroutine and no real timers. At the lowest priority, it runs while the other tests wait.
 race-sim:
 	nice -n 19 env $(GOTEST) -vet=off -run '^(TestSeeds|TestCrashAtEveryPoint)$$' -timeout 1h ./raft/sim -long
 
-vuln: ## check for known vulnerabilities; only prints a note if the database (GOVULNDB) is unreachable
-	@out=$$(mktemp) && status=0; $(GOVULNCHECK) ./... >$$out 2>&1 || status=$$?; cat $$out; \
-	if [ $$status -ne 0 ] && grep -q 'fetching vulnerabilities' $$out; then \
-		echo 'note: the vulnerability database is unreachable, so nothing was checked'; status=0; \
+# govulncheck has no exit code for an unreachable database. On a host without Internet access, only its message tells.
+# .ci/run names a file in SKIPPED to learn of that case.
+vuln: ## check for known vulnerabilities; skips if the default database is unreachable; GOVULNDB=URL names another one
+	@out=$$(mktemp) && status=0; $(GOVULNCHECK) $(if $(GOVULNDB),-db '$(GOVULNDB)') ./... >$$out 2>&1 || status=$$?; cat $$out; \
+	if [ $$status -ne 0 ] && [ -z '$(GOVULNDB)$(RAFTMARK_REQUIRE_VULNDB)' ] && grep -q 'fetching vulnerabilities' $$out; then \
+		echo 'note: the vulnerability database is unreachable, so nothing was checked' | tee $(if $(SKIPPED),'$(SKIPPED)'); status=0; \
 	fi; rm -f $$out; exit $$status
 
-vet: ## run go vet
-	$(SHARED) $(GO) vet -tags invariants ./...
+vet: ## run go vet with all build tags, also on bench/peers
+	$(SHARED) $(GO) vet -tags invariants,campaign,mutants ./...
+	cd bench/peers && $(SHARED) $(GO) vet -tags invariants ./...
 
 fmt: ## format all Go files
 	gofmt -l -w $$(git ls-files -co --exclude-standard '*.go')
 
-lint: ## run golangci-lint with .golangci.yml
+lint: ## run golangci-lint with .golangci.yml, also on new code in bench/peers
 	$(SHARED) $(GOLANGCI) run ./...
+	cd bench/peers && $(SHARED) $(GOLANGCI) run ./...
 
 # The code is never run, so it needs neither optimization nor debug information, which take a third of the time.
 CROSSFLAGS    = $(TRIMPATH) -gcflags='all=-N -l -dwarf=false' -ldflags=-s

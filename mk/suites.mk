@@ -18,7 +18,7 @@ TARGETS       = grep -rH --include='*_test.go' '^func Fuzz' . | sed -n 's/^\(.*\
 SWEPT         = $(shell grep -rl --include='*_test.go' 'func TestSweep' . | xargs -n 1 dirname | sort -u)
 
 .PHONY: repeat test-storage test-hostile test-memory test-catch-up test-explain test-explain-etcd test-what-if fuzz
-.PHONY: soak mutants lint-workflows test-peers test-peers-quick check-deploy check-page check-live
+.PHONY: soak mutants lint-workflows test-peers test-peers-quick check-systems check-deploy check-page check-live
 
 repeat: ## find flaky tests: run PKG=./... TIMES=20 times under CPU load (hours); logs go to results/repeat
 	$(SHARED) .ci/repeat $(TIMES) $(PKG)
@@ -63,6 +63,7 @@ test-what-if: build ## compare what-if predictions with real runs of 20 settings
 	$(GO) run $(TRIMPATH) ./internal/testkit/whatifcheck $(or $(WHAT_IF_DIR),results/what-if-$(SEED)) $(BIN) $(SEED)
 
 fuzz: ## run each fuzz target for TIME=60s; select with FUZZ=Decode; writes results/fuzz.md
+	@test -n "$$($(TARGETS))" || { echo 'make fuzz: FUZZ=$(FUZZ) matches no fuzz target' >&2; exit 2; }
 	@mkdir -p results; status=0; \
 	printf '| package | target | executions | found | seconds |\n|---|---|---|---|---|\n' > results/fuzz.md; \
 	for at in $$($(TARGETS)); do \
@@ -90,13 +91,17 @@ test-peers: ## vet and test the bench/peers module (3 minutes)
 	cd bench/peers && $(GO) vet ./... && $(GO) mod tidy -diff && $(GO) test -count=1 -timeout 10m ./...
 
 # All packages of that module, except the tests that restart every library and those that mount a FUSE file system.
-PEERS_QUICK   = $$($(GO) list ./... | grep -vE '/bench/peers(/disk)?$$')
+PEERS_QUICK   = $$(echo "$$all" | grep -vE '/bench/peers(/disk)?$$')
 # These depend on deadlines that a busy machine misses. make test-peers runs them.
 PEERS_TIMED   = ^(TestLeaderKilledUnderLoad|TestLoadOfAllKindsVerifies|TestDeadlines)$$
 
 test-peers-quick: ## run the quick tests of bench/peers, which need no installed server
 	@echo 'Skipped, because a busy host misses their deadlines (make test-peers runs them): $(PEERS_TIMED)'
-	cd bench/peers && $(GO) mod tidy -diff && $(GOTEST) $(TESTFLAGS) -skip '$(PEERS_TIMED)' $(PEERS_QUICK)
+	cd bench/peers && $(GO) mod tidy -diff && all=$$($(GO) list ./...) && \
+	$(GOTEST) $(TESTFLAGS) -skip '$(PEERS_TIMED)' $(PEERS_QUICK)
+
+check-systems: build ## run raftmark system check with real etcd, Redis and NATS (1 minute); fetches missing servers; select with ARGS=etcd
+	GO='$(GO)' bash $(ROOT).ci/systems $(BIN) $(ARGS)
 
 check-deploy: ## validate the manifests in deploy/ against the Kubernetes API types (2 minutes the first time)
 	cd deploy/check && $(GO) vet ./... && $(GO) test -count=1 ./...

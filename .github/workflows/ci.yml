@@ -44,18 +44,23 @@ jobs:
           go-version: "1.26"
           check-latest: true
       - run: .ci/run ${{ matrix.steps }}
+        env:
+          RAFTMARK_REQUIRE_VULNDB: 1
 
-  # Mounting a FUSE disk needs root, so the gate skips this positive control on a hosted runner.
-  power-loss:
+  # FUSE disks and the network lab need root on a hosted runner, so the gate skips their tests. Here they cannot skip.
+  privileged:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 25
+    env:
+      AS_ROOT: sudo RAFTMARK_REQUIRE_FUSE=1 RAFTMARK_REQUIRE_LAB=1
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           check-latest: true
-      - run: go test -v -exec 'sudo RAFTMARK_REQUIRE_FUSE=1' -run '^TestPowerLoss' ./cmd/raftmark
+      - run: go test -v -exec "$AS_ROOT" -run '^(TestPowerLoss|TestBenchInTheNetworkLab|TestProbeDelays)' ./cmd/raftmark
+      - run: go test -v -exec "$AS_ROOT" ./internal/harness/netlab/...
 
   macos:
     runs-on: macos-latest

@@ -56,7 +56,7 @@ func TestWorkflowRunsEveryStepOfTheGate(t *testing.T) {
 func TestWorkflowsInstallTheLatestPatchOfGo(t *testing.T) {
 	minor := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(repositoryFile(t, "go.mod"))[1]
 	latest := regexp.MustCompile(`go-version: "` + regexp.QuoteMeta(minor) + `"\s+check-latest: true`)
-	for _, name := range []string{"ci.yml", "release.yml"} {
+	for _, name := range []string{"ci.yml", "release.yml", "scheduled.yml"} {
 		workflow := repositoryFile(t, ".github/workflows/"+name)
 		got, want := len(latest.FindAllString(workflow, -1)), strings.Count(workflow, "actions/setup-go@")
 		if got != want || want == 0 {

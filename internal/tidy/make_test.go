@@ -1,0 +1,198 @@
+package tidy
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// sandbox is a directory in which make runs the repository's Makefile, with shell scripts in place of programs.
+type sandbox struct {
+	t   *testing.T
+	dir string
+}
+
+func newSandbox(t *testing.T) sandbox { return sandbox{t, t.TempDir()} }
+
+// script writes a shell script, and returns the command that runs it.
+func (s sandbox) script(name, text string) string {
+	s.t.Helper()
+	if err := os.WriteFile(filepath.Join(s.dir, name), []byte("#!/bin/sh\n"+text+"\n"), 0o755); err != nil {
+		s.t.Fatal(err)
+	}
+	return "./" + name
+}
+
+// run returns the output of a command and whether it succeeded. The command inherits no settings of make or git.
+func (s sandbox) run(name string, args ...string) (output string, ok bool) {
+	s.t.Helper()
+	cmd := exec.CommandContext(s.t.Context(), name, args...)
+	cmd.Dir = s.dir
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + s.dir, "TMPDIR=" + s.dir}
+	out, err := cmd.CombinedOutput()
+	if err != nil && !errors.As(err, new(*exec.ExitError)) {
+		s.t.Fatal(err)
+	}
+	return string(out), err == nil
+}
+
+// make runs a target without building the program. GO does nothing, unless args set it.
+func (s sandbox) make(args ...string) (output string, ok bool) {
+	s.t.Helper()
+	checkout, err := filepath.Abs(root)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	// make cannot include files from a path with spaces.
+	if err := os.Symlink(checkout, filepath.Join(s.dir, "checkout")); err != nil && !errors.Is(err, os.ErrExist) {
+		s.t.Fatal(err)
+	}
+	return s.run("make", append([]string{"-f", "checkout/Makefile", "-o", "build", "GO=true"}, args...)...)
+}
+
+// Package bench checks that .ci/smoke can read a real summary.
+func TestSmokeTestExcusesOnlyALateGenerator(t *testing.T) {
+	const late = "generator-late"
+	for name, c := range map[string]struct {
+		exit     int
+		findings []string
+		after    string // a shell command that damages the result
+		want     bool
+	}{
+		"valid":                   {want: true},
+		"late":                    {exit: 5, findings: []string{late}, want: true},
+		"no write acknowledged":   {exit: 5, findings: []string{"none-acknowledged"}},
+		"late and no failover":    {exit: 5, findings: []string{late, "no-failover"}},
+		"late and a run error":    {exit: 1, findings: []string{late}},
+		"invalid without finding": {exit: 5},
+		"unsafe":                  {exit: 6},
+		"no report":               {after: "rm -r out/report"},
+		"no summary":              {after: "rm out/summary.json"},
+		"no result":               {after: "exit 0"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSandbox(t)
+			summary := `  "verdict": "ok",`
+			if len(c.findings) > 0 {
+				summary = `  "verdict": "invalid",`
+			}
+			for _, code := range c.findings {
+				summary += fmt.Sprintf("\n      \"code\": %q,\n      \"severity\": \"invalid\",", code)
+			}
+			program := s.script("raftmark", fmt.Sprintf(`mkdir -p out/report; echo page >out/report/index.html
+				echo '%s' >out/summary.json
+				%s
+				echo results: out; exit %d`, summary, c.after, c.exit))
+			if out, ok := s.make("bench-smoke", "BIN="+program); ok != c.want {
+				t.Errorf("make bench-smoke succeeded: %t, want %t\n%s", ok, c.want, out)
+			}
+		})
+	}
+}
+
+func TestReleaseCheckNeedsAnotherCommit(t *testing.T) {
+	s := newSandbox(t)
+	if out, ok := s.run("sh", "-ec", `git init -q; git checkout -qb main
+		git config user.name Test; git config user.email test@example.com
+		git commit -q --allow-empty -m old; git tag -am old v1
+		git commit -q --allow-empty -m new; git tag -am new v2`); !ok {
+		t.Fatal(out)
+	}
+	program := s.script("raftmark", `echo "compared $3"`)
+	for ref, want := range map[string]bool{
+		"": false, "main": false, "v2": false, "v2...HEAD": false, "v9": false, "v1": true, "v1...HEAD": true,
+	} {
+		args := []string{"release-check", "BIN=" + program}
+		if ref != "" {
+			args = append(args, "REF="+ref)
+		}
+		if out, ok := s.make(args...); ok != want || strings.Contains(out, "compared "+ref) != want {
+			t.Errorf("REF=%q: succeeded: %t, want %t\n%s", ref, ok, want, out)
+		}
+	}
+}
+
+func TestVulnSkipsOnlyWithoutTheDefaultDatabase(t *testing.T) {
+	const unreachable = "echo fetching vulnerabilities: no such host; exit 1"
+	for name, c := range map[string]struct{ checker, setting, want string }{
+		"clean":                     {"exit 0", "", "passed"},
+		"vulnerable":                {"exit 3", "", "failed"},
+		"unreachable":               {unreachable, "", "skipped"},
+		"unreachable, but required": {unreachable, "RAFTMARK_REQUIRE_VULNDB=1", "failed"},
+		"named and unreachable":     {unreachable, "GOVULNDB=file:///db", "failed"},
+		"named":                     {`test "$1 $2" = "-db file:///db"`, "GOVULNDB=file:///db", "passed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSandbox(t)
+			out, ok := s.make("vuln", "GOVULNCHECK="+s.script("checker", c.checker), "SKIPPED=skipped", cmp.Or(c.setting, "-s"))
+			got := "passed"
+			if _, err := os.Stat(filepath.Join(s.dir, "skipped")); !ok {
+				got = "failed"
+			} else if err == nil {
+				got = "skipped"
+			}
+			if got != c.want {
+				t.Errorf("make vuln %s, want %s\n%s", got, c.want, out)
+			}
+		})
+	}
+}
+
+// A failed command substitution would otherwise leave go test with fewer packages, which pass.
+func TestTargetsFailIfTheyCannotListTheirTests(t *testing.T) {
+	s := newSandbox(t)
+	if err := os.MkdirAll(filepath.Join(s.dir, "bench", "peers"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	s.script("go", `test "$1" != list`)
+	for _, target := range []string{"race-tests", "test-peers-quick", "fuzz"} {
+		if out, ok := s.make(target, "GO=$(CURDIR)/go"); ok {
+			t.Errorf("make %s succeeded:\n%s", target, out)
+		}
+	}
+}
+
+// go test passes if -run selects nothing, so a renamed test would silently drop out of a target or a workflow.
+func TestSelectedTestsExist(t *testing.T) {
+	tree := repository(t)
+	var declared []string
+	for _, text := range tree.Texts {
+		if strings.HasSuffix(text.Path, "_test.go") && !inTestdata(text.Path) {
+			for _, m := range testFunction.FindAllSubmatch(text.Src, -1) {
+				declared = append(declared, string(m[1]))
+			}
+		}
+	}
+	selection, name := regexp.MustCompile(`[-.](?:run|bench) '([^']*)'`), regexp.MustCompile(`[A-Z]\w+`)
+	variable := regexp.MustCompile(`\$\([A-Z]+\)`)
+	checked := 0
+	for _, text := range tree.Texts {
+		if !slices.Contains([]string{"mk", ".ci", ".github/workflows"}, path.Dir(text.Path)) && text.Path != "Makefile" {
+			continue
+		}
+		for _, m := range selection.FindAllStringSubmatch(string(text.Src), -1) {
+			pattern := variable.ReplaceAllString(m[1], ".*")
+			pattern, _, _ = strings.Cut(strings.ReplaceAll(pattern, "$$", "$"), "/")
+			selects := regexp.MustCompile(pattern)
+			for _, alternative := range name.FindAllString(pattern, -1) {
+				checked++
+				if !slices.ContainsFunc(declared, func(test string) bool {
+					return strings.Contains(test, alternative) && selects.MatchString(test)
+				}) {
+					t.Errorf("%s: %s selects no test with %s", text.Path, m[0], alternative)
+				}
+			}
+		}
+	}
+	if checked == 0 {
+		t.Error("found no selection of tests")
+	}
+}
