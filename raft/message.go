@@ -25,9 +25,9 @@ const (
 	// it behind entries. Commit is min(leader's commit index, follower's matchIndex). Match is the leader's commit index,
 	// or the index of its no-op while that is uncommitted; older versions send 0. Uses Seq.
 	MsgHeartbeat MessageKind = 7
-	// MsgHeartbeatReply answers MsgHeartbeat with the same Seq. The core ignores Match, Commit, Reject and Transfer, so
-	// drivers may use them. Reject means that the sender has no space for more entries. Transfer means that the sender
-	// still accepts commands that free space.
+	// MsgHeartbeatReply answers MsgHeartbeat with the same Seq. The core ignores Last, Match, Commit, Reject and
+	// Transfer, so drivers may use them. Reject means that the sender has no space for more entries. Transfer means that
+	// the sender still accepts commands that free space. Last holds the delays of the sender's disk.
 	MsgHeartbeatReply MessageKind = 8
 	// MsgSnapshot is InstallSnapshot (Figure 13): a chunk of a snapshot for a follower that fell behind the
 	// log. Uses Chunk, Seq. The core ignores Match, in which a driver may announce the size of the snapshot.

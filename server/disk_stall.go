@@ -17,6 +17,12 @@ func (n *Node) diskStall() string {
 		n.config.DiskStallMax)
 }
 
+// writesBlocked reports whether a log write or Apply has stalled. Proposals do not wait for other disk operations.
+func (n *Node) writesBlocked() bool {
+	m := n.replica.Metrics()
+	return max(m.OldestWriteAge, m.ApplyAge) > time.Duration(n.config.DiskStallMax)
+}
+
 // releaseClients runs until the replica stops, and times out the requests that are blocked on a hung disk. If another
 // node has become the leader, it times them out early, so that clients can switch to the new leader.
 func (n *Node) releaseClients() {

@@ -38,7 +38,7 @@ func (n *Node) notReady(s *raft.Status, status *Status, now time.Time) string {
 	case n.quarantine.silent():
 		_, advice := n.quarantine.reason(n.restored.entries(s.LastIndex))
 		return "quarantined: " + advice + n.awaited()
-	case stall != "":
+	case stall != "" && (s.Role != raft.Leader || n.writesBlocked()): // a slow deletion on all nodes leaves one ready
 		return stall
 	case certificate != nil && hasPeers && now.After(certificate.NotAfter):
 		return fmt.Sprintf("its certificate expired at %s: renew it with raftmark certs renew",

@@ -59,8 +59,10 @@
 //
 // # Disk stalls
 //
-// If a log write, a log compaction, Machine.Apply or Options.OldestDiskOperation takes longer than
-// Options.DiskStallMax, the server gives up leadership and does not campaign until the operation completes.
+// If a log write, a log compaction or Machine.Apply takes longer than Options.DiskStallMax, the server does not
+// campaign until the operation completes. A leader gives up leadership if a healthier follower can be elected. If only
+// Options.OldestDiskOperation exceeds the limit, a leader tries a transfer to a healthier follower, but never steps
+// down.
 // View.Persist as a whole has no time limit, but the log grows toward LogBytesMax while Persist blocks.
 //
 // # Requirements for the caller

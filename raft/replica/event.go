@@ -17,8 +17,8 @@ const (
 	EventTermCommitted EventKind = "term_committed"
 	// EventFollower: this node became a follower in Term, or learned of its Leader.
 	EventFollower EventKind = "follower"
-	// EventDiskStall: a disk operation exceeded Options.DiskStallMax. The node cannot be the leader until the operation
-	// completes.
+	// EventDiskStall: a disk operation exceeded Options.DiskStallMax. A leader then transfers leadership if a follower
+	// is healthier.
 	EventDiskStall EventKind = "disk_stall"
 	// EventDiskFull: the disk is full or the log has reached Options.LogBytesMax, so the node rejects commands.
 	EventDiskFull EventKind = "disk_full"

@@ -31,6 +31,7 @@ type loop struct {
 
 	electionMin  time.Duration // minimum election timeout
 	standBackFor time.Duration
+	abstains     bool // set by Replica.Abstain
 
 	changes     []*changeWait
 	transfers   []*transferWait
@@ -179,6 +180,7 @@ func (l *loop) encode() {
 func (l *loop) send(m raft.Message) {
 	l.meter.messagesOut.Add(1)
 	l.sayRoom(&m)
+	l.sayStall(&m)
 	l.journalSend(&m)
 	switch m.Kind {
 	case raft.MsgSnapshot:
@@ -205,6 +207,7 @@ func (l *loop) handOverWrite() {
 	}
 	for i := range task.sends {
 		l.sayRoom(&task.sends[i])
+		l.sayStall(&task.sends[i])
 	}
 	for i := range task.spans {
 		s := &task.spans[i]
@@ -225,6 +228,7 @@ func (l *loop) step(m raft.Message) {
 		return
 	}
 	l.noteRoomOf(&m)
+	l.noteStallOf(&m)
 	if m.Kind == raft.MsgSnapshot && m.Chunk != nil {
 		l.announced = announced{of: m.Chunk.Snapshot.Last, bytes: uint64(m.Match)}
 	}
@@ -233,11 +237,11 @@ func (l *loop) step(m raft.Message) {
 	}
 }
 
-// tick advances the core's time. The core's timers are suspended during a disk stall (see [stall]), and while a server
-// that is out of space waits for another one to be elected (see [space]).
+// tick advances the core's time. The core's timers are suspended while a server that is out of space waits for another
+// one to be elected (see [space]).
 func (l *loop) tick() {
-	stalled := l.stallMax != DiskStallIgnored && l.stall.tick(l)
-	if !stalled && !l.standsBack() {
+	l.tickStall()
+	if !l.standsBack() {
 		l.core.Tick()
 	}
 	l.tickApply()

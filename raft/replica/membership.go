@@ -124,5 +124,8 @@ func (l *loop) outcomeOfChange(w *changeWait) (err error, settled bool) {
 
 // Abstain calls [raft.Core.Abstain]. After Abstain(true) returns nil, this server commits no new proposal.
 func (r *Replica) Abstain(abstains bool) error {
-	return r.command(func(l *loop) { l.core.Abstain(abstains) })
+	return r.command(func(l *loop) {
+		l.abstains = abstains
+		l.updateAbstention()
+	})
 }

@@ -43,13 +43,15 @@ type Options struct {
 	FreesSpace func(command []byte) bool
 
 	// DiskStallMax is the time limit for a log write (from queued to durable) or an Apply call. If an operation exceeds
-	// it, the server gives up leadership and does not campaign until the operation completes. Without this limit, a leader
-	// with a stalled disk would remain the leader but serve no client. With Core.ApplyUnsynced, service would stop only
-	// when the unsynced entries reach Core.UncommittedEntriesMax or Core.UncommittedBytesMax. Default 1 s;
-	// DiskStallIgnored for no limit. A lower value shortens the outage, but brief stalls cause more leader changes.
+	// it, the server does not campaign until the operation completes, and gives up leadership if a healthier follower can
+	// be elected. Without this limit, a leader with a stalled disk would remain the leader but serve no client. With
+	// Core.ApplyUnsynced, service would stop only when the unsynced entries reach Core.UncommittedEntriesMax or
+	// Core.UncommittedBytesMax. Default 1 s; DiskStallIgnored for no limit. A lower value shortens the outage, but brief
+	// stalls cause more leader changes.
 	DiskStallMax time.Duration
 	// OldestDiskOperation, if not nil, returns the age of the oldest file operation in progress, such as a read of the
-	// state machine. DiskStallMax applies to it too. It is called on every tick, and must not block.
+	// state machine. If it exceeds DiskStallMax, a leader tries to transfer leadership to a healthier follower. It is
+	// called on every tick, and must not block.
 	OldestDiskOperation func() time.Duration
 
 	// QueueEntriesMax and QueueBytesMax limit the proposals that wait for the event loop and, separately, the inbound

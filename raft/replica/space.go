@@ -320,11 +320,16 @@ func (l *loop) successorWithRoom() raft.NodeID {
 	if !majority(status.Configuration, func(id raft.NodeID) bool { return id != l.id && known[id] }) {
 		return raft.None
 	}
+	return bestVoter(&status, known)
+}
+
+// bestVoter returns the eligible voter with the highest match index, or None. The priority breaks ties.
+func bestVoter(status *raft.Status, eligible map[raft.NodeID]bool) raft.NodeID {
 	var best raft.PeerStatus
 	var priority uint8
 	for _, p := range status.Peers {
 		m, _ := status.Configuration.Member(p.ID)
-		if !known[p.ID] || !m.Voter {
+		if !eligible[p.ID] || !m.Voter {
 			continue
 		}
 		if best.ID == raft.None || p.Match > best.Match || p.Match == best.Match && m.Priority > priority {

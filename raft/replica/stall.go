@@ -1,35 +1,190 @@
 package replica
 
 import (
+	"time"
+
 	"github.com/raftmark/raftmark/raft"
 )
 
 // Stalled reports whether a disk operation or Machine.Apply currently exceeds Options.DiskStallMax.
 func (r *Replica) Stalled() bool { return r.stalled.Load() }
 
-// stall handles a stall of the server's own disk. A leader transfers leadership if a follower is available, and
-// otherwise steps down. The server does not campaign until the stall ends.
+const (
+	// healthierBy is the factor by which a follower's delay must be below the leader's for the follower to count as
+	// healthier. It exceeds 2 because, on equally slow disks, a queued write waits for up to two fsyncs.
+	healthierBy = 3
+	// slowFileMemory is the minimum time for which a server reports a slow file operation after it has completed. Slow
+	// background operations rarely overlap, so leadership would otherwise circle among equally slow servers.
+	slowFileMemory = 5 * time.Minute
+	// slowFileTransferEvery is the minimum interval between transfers because of slow file operations. Proposals wait
+	// during a transfer, even if it fails.
+	slowFileTransferEvery = 10 * time.Second
+)
+
+// stall handles a stall of the server's own disk. It distinguishes two cases:
+//
+//   - The server is blocked: a log write or Apply exceeds Options.DiskStallMax, so proposals wait. The server does not
+//     campaign. A leader transfers leadership, and steps down if the transfer fails.
+//   - Only another file operation exceeds the limit, such as the deletion of a table. A leader transfers leadership,
+//     but stays the leader if the transfer fails.
+//
+// In both cases the leader acts only if a follower is healthier and could be elected. If all disks are slow, an
+// election would only add an outage. Followers report their delays in heartbeat replies.
 type stall struct {
-	handsOver bool // a leadership transfer is in progress
+	write   time.Duration // age of the oldest log write at the last tick
+	blocked time.Duration // the same, or the age of the Apply call if that is greater
+	file    time.Duration // age of the oldest file operation at the last tick
+	slowest recentMax     // of file
+
+	// Leader state.
+	term       raft.Term
+	followers  map[raft.NodeID]followerDisk // reports of this term
+	handsOver  bool                         // a transfer because of a stall was started in this term
+	transferAt time.Duration                // earliest transfer because of a slow file operation
 }
 
-// tick checks for a disk stall, and reports whether the core's timers must be suspended.
-func (s *stall) tick(l *loop) bool {
-	stalled := max(l.oldestWriteAge(), l.applyAge()) > l.stallMax || l.diskAge != nil && l.diskAge() > l.stallMax
+// followerDisk is the leader's view of a follower's disk.
+type followerDisk struct {
+	heardAt   time.Duration // time of the last report
+	blockedAt time.Duration // time of the last report that was not healthier than the leader; 0 if none
+	slowest   time.Duration // the follower's slowest recent file operation
+}
+
+// recentMax is the maximum of the values of the last one to two periods of slowFileMemory.
+type recentMax struct {
+	current, previous time.Duration
+	began             time.Duration // start of the current period
+}
+
+func (m *recentMax) add(now, value time.Duration) {
+	if now-m.began >= slowFileMemory {
+		*m = recentMax{previous: m.current, began: now}
+	}
+	m.current = max(m.current, value)
+}
+
+func (m *recentMax) get() time.Duration { return max(m.current, m.previous) }
+
+// tickStall checks for a disk stall, and reacts to it.
+func (l *loop) tickStall() {
+	if l.stallMax == DiskStallIgnored {
+		return
+	}
+	s := &l.stall
+	s.write = l.oldestWriteAge()
+	s.blocked = max(s.write, l.applyAge())
+	if l.diskAge != nil {
+		s.file = l.diskAge()
+		s.slowest.add(l.clock(), s.file)
+	}
+	stalled := max(s.blocked, s.file) > l.stallMax
 	if before := l.stalled.Swap(stalled); stalled && !before {
 		l.meter.diskStalls.Add(1)
 		l.report(Event{Kind: EventDiskStall, Term: l.core.Term()})
-		if err := l.transfer(raft.None); err != nil {
-			l.logger.Debug("disk stalled, and leadership transfer failed", "err", err)
+	}
+	if l.core.TransferTo() == raft.None {
+		failed := s.handsOver
+		s.handsOver = false
+		if stalled && l.core.Role() == raft.Leader && s.term == l.core.Term() {
+			l.yieldStalled(failed)
 		}
-		s.handsOver = true // corrected below if the transfer did not start
 	}
-	if !stalled {
-		return false
+	l.updateAbstention()
+}
+
+// isBlocked reports whether a log write or Apply exceeded the limit at the last tick.
+func (l *loop) isBlocked() bool {
+	return l.stallMax != DiskStallIgnored && l.stall.blocked > l.stallMax
+}
+
+// updateAbstention keeps a blocked server from starting an election. Its timers keep running, so that it still votes
+// if the leader fails. A candidate continues, because its own vote may be the slow write.
+func (l *loop) updateAbstention() {
+	role := l.core.Role()
+	l.core.Abstain(l.abstains || l.isBlocked() && role != raft.Leader && role != raft.Candidate)
+}
+
+// yieldStalled moves leadership to a healthier follower, if there is one. failed means that a transfer has just failed.
+func (l *loop) yieldStalled(failed bool) {
+	s, blocked := &l.stall, l.isBlocked()
+	if !blocked && l.clock() < s.transferAt {
+		return
 	}
-	s.handsOver = s.handsOver && l.core.Role() == raft.Leader && l.core.TransferTo() != raft.None
-	if !s.handsOver {
+	to, exists := l.healthierSuccessor(blocked)
+	if !exists {
+		return
+	}
+	if !failed || !blocked {
+		s.transferAt = l.clock() + slowFileTransferEvery
+		err := l.transfer(to)
+		if s.handsOver = err == nil; s.handsOver {
+			return
+		}
+		l.logger.Debug("disk stalled, and leadership transfer failed", "err", err)
+	}
+	if blocked {
 		l.core.StepDown()
 	}
-	return !s.handsOver
+}
+
+// healthierSuccessor returns the target of a transfer, and whether there is one. The target is None if all voters
+// qualify, so that the core picks one.
+func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
+	s, status := &l.stall, l.core.Status()
+	// A report counts only if it is younger than half of the stall, because the follower may have stalled too.
+	since := l.clock() - max(s.blocked, s.file)/2
+	if blocked {
+		since = l.clock() - s.blocked/2
+	}
+	votes := map[raft.NodeID]bool{l.id: s.write <= l.stallMax}
+	healthier, withSpace := map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
+	all := true
+	for _, p := range status.Peers {
+		f := s.followers[p.ID]
+		votes[p.ID] = p.Active && !p.Lost && f.heardAt > since && f.blockedAt <= since
+		healthier[p.ID] = votes[p.ID] && (blocked || f.slowest < s.file/healthierBy && !p.Streams())
+		withSpace[p.ID] = healthier[p.ID] && !l.space.lacksSpace(p.ID, status.Term)
+		all = all && (p.Learner || withSpace[p.ID])
+	}
+	if !majority(status.Configuration, func(id raft.NodeID) bool { return votes[id] }) {
+		return raft.None, false
+	}
+	if to = bestVoter(&status, withSpace); to == raft.None && blocked {
+		to = bestVoter(&status, healthier) // it can at least serve reads
+	}
+	if all {
+		return raft.None, to != raft.None
+	}
+	return to, to != raft.None
+}
+
+// sayStall adds this server's delays to a heartbeat reply, in milliseconds: Last.Index is stall.blocked, and Last.Term
+// is stall.slowest. Older versions send zeros, and therefore count as healthy.
+func (l *loop) sayStall(m *raft.Message) {
+	if m.Kind == raft.MsgHeartbeatReply {
+		s := &l.stall
+		m.Last = raft.EntryID{Index: raft.Index(s.blocked.Milliseconds()), Term: raft.Term(s.slowest.get().Milliseconds())}
+	}
+}
+
+// noteStallOf records the delays in a follower's heartbeat reply.
+func (l *loop) noteStallOf(m *raft.Message) {
+	s := &l.stall
+	if m.Kind != raft.MsgHeartbeatReply || l.core.Role() != raft.Leader || m.Term != l.core.Term() {
+		return
+	}
+	if s.term != m.Term {
+		s.term, s.followers, s.handsOver = m.Term, map[raft.NodeID]followerDisk{}, false
+	}
+	configuration, _ := l.core.Configuration()
+	if _, member := configuration.Member(m.From); !member {
+		return
+	}
+	duration := func(ms uint64) time.Duration { return time.Duration(min(ms, 1<<40)) * time.Millisecond }
+	f := s.followers[m.From]
+	f.heardAt, f.slowest = l.turned, duration(uint64(m.Last.Term))
+	if duration(uint64(m.Last.Index)) > max(s.blocked, l.stallMax)/healthierBy {
+		f.blockedAt = l.turned
+	}
+	s.followers[m.From] = f
 }
