@@ -32,7 +32,7 @@ func TestNearlyFullDiskIsUrgent(t *testing.T) {
 	}
 	defer m.Close()
 	if !m.urgent(compactionCategory) {
-		t.Error("compactions are paced")
+		t.Error("compactions are paced on a nearly full disk, want them to be urgent")
 	}
 }
 
@@ -47,7 +47,7 @@ func TestAscendingKeysAreWrittenOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := m.db.Metrics().Total().TableBytesCompacted; got >= valueBytes {
-		t.Errorf("compactions rewrote %d bytes, want no value of %d", got, valueBytes)
+		t.Errorf("compactions rewrote %d bytes, want less than one value (%d bytes)", got, valueBytes)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestLargeIndexGrowsInOneStep(t *testing.T) {
 	}
 	for i := range keys {
 		if _, found, _ := c.get(fmt.Append(nil, i)); !found {
-			t.Fatalf("key %d is lost", i)
+			t.Fatalf("key %d is missing", i)
 		}
 	}
 	if len(c.slots) != limit/16 {

@@ -53,7 +53,7 @@ func TestCacheAgainstAModel(t *testing.T) {
 					stored, has := engine[string(key)]
 					value, found = []byte(stored), has
 					ch, mark := &change{prefix: prefixData, key: key, value: value, tombstone: !found}, c.mark()
-					if fill := func() { c.fill(ch, mark) }; n < 600 { // it is delayed for long
+					if fill := func() { c.fill(ch, mark) }; n < 600 { // this fill runs many steps later
 						fills = append(fills, fill)
 					} else {
 						fill()

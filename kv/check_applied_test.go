@@ -22,7 +22,7 @@ func TestTruncatedManifestIsRefused(t *testing.T) {
 	cutManifest(t, 1, 2)
 }
 
-// cutManifest first starts the store once per element of starts, and flushes that many tables.
+// cutManifest opens the store once per element of starts and flushes that many tables. It then checks each truncation.
 func cutManifest(t *testing.T, starts ...int) {
 	must := func(err error) {
 		t.Helper()

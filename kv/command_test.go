@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/allocation"
 )
 
-// samples are one command of each form, with its encoding, which is part of the log's format.
+// samples has one command of each form. The golden encodings are part of the log format.
 var samples = []struct {
 	command Command
 	encoded []byte
@@ -50,7 +50,7 @@ func TestCommandEncodingIsStable(t *testing.T) {
 			t.Errorf("decoded %+v, want %+v", got, s.command)
 		}
 		if again := AppendCommand(nil, got); !bytes.Equal(again, s.encoded) {
-			t.Errorf("%v encodes again to %x, want %x", s.command.Op, again, s.encoded)
+			t.Errorf("%v re-encodes to %x, want %x", s.command.Op, again, s.encoded)
 		}
 	}
 }
@@ -84,7 +84,7 @@ func TestCommandDecodeRefuses(t *testing.T) {
 	for says, src := range cases {
 		var c Command
 		if err := c.Decode(src); !errors.Is(err, ErrCommand) || !strings.Contains(err.Error(), strings.TrimSpace(says)) {
-			t.Errorf("Decode(%.20x) = %v, want ErrCommand saying %q", src, err, says)
+			t.Errorf("Decode(%.20x) = %v, want ErrCommand containing %q", src, err, says)
 		}
 	}
 }
@@ -129,15 +129,15 @@ func FuzzCommandDecode(f *testing.F) {
 			}
 			return
 		}
-		// Lengths may have longer forms than the encoder's, so the commands are compared, not the bytes.
+		// The input may have non-minimal varints, so compare the decoded commands instead of the bytes.
 		if err := again.Decode(AppendCommand(nil, c)); err != nil || !reflect.DeepEqual(again, c) {
-			t.Fatalf("decoded %+v, again %+v, %v", c, again, err)
+			t.Fatalf("decoded %+v, but a round trip gives %+v, %v", c, again, err)
 		}
 	})
 }
 
-// keysLimit bounds what decoding allocates: a key takes a slice's header beside its bytes, which are shared, and the
-// list of keys grows by doubling. There are at most KeysMax.
+// keysLimit bounds the allocations of Decode. Each key costs one slice header, because its bytes alias src. The list of
+// keys grows by doubling, up to KeysMax.
 func keysLimit(src []byte) int {
 	const headerBytes = 24
 	return 4*headerBytes*min(len(src), KeysMax) + allocation.Slack
@@ -156,20 +156,20 @@ func FuzzReplyDecode(f *testing.F) {
 			return
 		}
 		if again, err := DecodeReply(AppendReply(nil, r)); err != nil || !reflect.DeepEqual(again, r) {
-			t.Fatalf("decoded %+v, again %+v, %v", r, again, err)
+			t.Fatalf("decoded %+v, but a round trip gives %+v, %v", r, again, err)
 		}
 	})
 }
 
-// elementsLimit bounds what decoding a reply allocates: an element of an array, one byte on the wire, takes as much as
-// a reply, and the array grows by doubling. There are at most KeysMax.
+// elementsLimit bounds the allocations of DecodeReply. An array element can be one byte on the wire, but costs a whole
+// Reply in memory. The array grows by doubling, up to KeysMax.
 func elementsLimit(src []byte) int {
 	const replyBytes = 88
 	return 4*replyBytes*min(len(src), KeysMax) + 2*len(src) + 2*allocation.Slack
 }
 
-// FuzzApply applies arbitrary bytes as commands: no panic, no error, a reply that decodes, and the same on
-// both machines.
+// FuzzApply applies arbitrary bytes as commands. Apply must not panic or fail, and both state machines must return the
+// same well-formed replies.
 func FuzzApply(f *testing.F) {
 	for _, s := range samples {
 		f.Add(s.encoded, AppendSet(nil, []byte("k"), []byte("7"), 0))

@@ -29,20 +29,20 @@ func persisted(m machine) error {
 	return errors.Join(view.Persist(), view.Close())
 }
 
-// wantFailed waits until f says that the disk failed.
+// wantFailed waits until f reports a disk failure, and checks that it matches want.
 func wantFailed(t *testing.T, what string, f *storage.Failure, want error) {
 	t.Helper()
 	select {
 	case <-f.Failed():
 	case <-time.After(time.Minute):
-		t.Fatalf("%s: no failure", what)
+		t.Fatalf("%s: timed out waiting for the failure", what)
 	}
 	if err := f.Get(); !errors.Is(err, want) {
 		t.Errorf("%s: failure %v, want %v", what, err, want)
 	}
 }
 
-// Every error of the disk stops the machine, of a read, too.
+// Any disk error stops the state machine, including a read error.
 func TestReadErrorsAreSticky(t *testing.T) {
 	for what, read := range map[string]func(*Pebble) error{
 		"Read": func(m *Pebble) error { _, err := m.Read(AppendGet(nil, []byte("key-50"))); return err },
@@ -72,7 +72,7 @@ func TestReadErrorsAreSticky(t *testing.T) {
 		wantFailed(t, what, m.Failure(), syscall.EIO)
 		fs.Clear()
 		if err := read(m); !errors.Is(err, syscall.EIO) {
-			t.Errorf("%s after the error: got %v, want the same", what, err)
+			t.Errorf("%s after the fault was cleared: got %v, want EIO", what, err)
 		}
 		if err := m.Apply(spanOf(100, AppendSet(nil, []byte("k"), nil, 0)), nil); !errors.Is(err, syscall.EIO) {
 			t.Errorf("Apply after %s: got %v, want EIO", what, err)
@@ -87,7 +87,7 @@ func TestFailureLeaksNoIterator(t *testing.T) {
 	m.failure.Background(syscall.EIO)
 	iter, err := v.newIter()
 	if err != nil {
-		t.Errorf("newIter = %v, with which its callers do not close the iterator", err)
+		t.Errorf("newIter() = %v, want nil: callers do not close the iterator after an error", err)
 	}
 	_ = iter.Close()
 	_ = m.report()
@@ -96,11 +96,11 @@ func TestFailureLeaksNoIterator(t *testing.T) {
 	}
 }
 
-// Whoever takes a stream or a dump may end it: that says nothing about the disk.
+// The callback of Stream or Dump may abort it with an error. That error must not count as a disk failure.
 func TestEndedStreamsAreNoFailure(t *testing.T) {
 	m := openMem(t, vfs.NewMem())
 	mustApply(t, m, AppendSet(nil, []byte("key"), make([]byte, 1<<20), 0))
-	enough := errors.New("enough")
+	enough := errors.New("aborted")
 	view, err := m.Snapshot()
 	if err != nil {
 		t.Fatal(err)
@@ -117,7 +117,7 @@ func TestEndedStreamsAreNoFailure(t *testing.T) {
 	}
 }
 
-// A write that fails while nobody calls is known at once, and nothing reaches the disk after it.
+// A failed background write is reported immediately, and nothing reaches the disk after it.
 func TestWriteErrorsAreSticky(t *testing.T) {
 	type failing interface {
 		machine
@@ -136,7 +136,7 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 			mustAdd(t, fs, rule, writes)
 			what := fmt.Sprintf("%s: %s %s", kind, rule.Action, rule.Op)
 			if err := persisted(m); err == nil {
-				t.Errorf("%s: persisted", what)
+				t.Errorf("%s: Persist succeeded, want an error", what)
 			}
 			want := error(syscall.ENOSPC)
 			if rule.Op == faultfs.Sync {
@@ -144,14 +144,14 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 			}
 			wantFailed(t, what, m.Failure(), want)
 			if err := persisted(m); !errors.Is(err, want) {
-				t.Errorf("%s: again: got %v, want %v", what, err, want)
+				t.Errorf("%s: second Persist: got %v, want %v", what, err, want)
 			}
 			_ = m.Close()
 			if after := fs.Rules()[1].Matched; after != 0 {
-				t.Errorf("%s: %d more after the error, want none", what, after)
+				t.Errorf("%s: %d disk operations after the error, want none", what, after)
 			}
 			if applied, err := m.Applied(); kind == "pebble" && !errors.Is(err, raft.ErrClosed) {
-				t.Errorf("%s: closed: %d, %v", what, applied, err)
+				t.Errorf("%s: Applied() after Close = %d, %v, want ErrClosed", what, applied, err)
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestLayeredIsAMap changes a layered map at random while views of it are taken, released and settled in parts.
+// TestLayeredIsAMap mutates a layered map at random while it takes and releases views and merges layers incrementally.
 func TestLayeredIsAMap(t *testing.T) {
 	type view struct {
 		base map[string][]byte
@@ -59,6 +59,6 @@ func TestLayeredIsAMap(t *testing.T) {
 		}
 	}
 	if copied == 0 {
-		t.Error("no view was taken while a changed one was open")
+		t.Error("freeze never had to copy the map, so that path is untested")
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// machine is what the tests need of all machines.
+// machine is the interface that all state machine implementations share.
 type machine interface {
 	Applied() (raft.Index, error)
 	Apply(span raft.Span, results [][]byte) error
@@ -51,7 +51,7 @@ func openMem(t testing.TB, fs vfs.FS) *Pebble {
 	return m
 }
 
-// spanOf returns a span after index whose entries carry the commands; an empty one is a no-op of a new term.
+// spanOf returns a span with one entry per command, following the index after. An empty command becomes a no-op entry.
 func spanOf(after raft.Index, commands ...[]byte) raft.Span {
 	s := raft.Span{Prev: raft.EntryID{Term: 1, Index: after}}
 	for _, c := range commands {
@@ -64,7 +64,7 @@ func spanOf(after raft.Index, commands ...[]byte) raft.Span {
 	return s
 }
 
-// mustApply applies the commands as one span and returns the replies; a no-op's is the zero Reply.
+// mustApply applies the commands as one span and returns the replies. A no-op yields the zero Reply.
 func mustApply(t testing.TB, m machine, commands ...[]byte) []Reply {
 	t.Helper()
 	applied, err := m.Applied()
@@ -117,7 +117,7 @@ func failed(s string) Reply {
 }
 func array(r ...Reply) Reply { return Reply{Kind: ReplyArray, Array: r} }
 
-// TestCommands runs one script on each machine, as one span and as a span for each command.
+// TestCommands runs one script on each state machine, both as a single span and with one span per command.
 func TestCommands(t *testing.T) {
 	k, n, a, b := []byte("k"), []byte("n"), []byte("a"), []byte("b")
 	one, two := []byte("one"), []byte("two")
@@ -184,7 +184,7 @@ func TestCommands(t *testing.T) {
 	}
 }
 
-// randomCommand draws a command over few keys, so that commands meet.
+// randomCommand returns a random command. The key space is small, so that commands often touch the same key.
 func randomCommand(rng *rand.Rand) []byte {
 	key := func() []byte { return fmt.Appendf(nil, "key%d", rng.IntN(12)) }
 	value := func() []byte { return bytes.Repeat([]byte{'0' + byte(rng.IntN(3))}, rng.IntN(4)) }
@@ -210,7 +210,7 @@ func randomCommand(rng *rand.Rand) []byte {
 	}
 }
 
-// TestRandomCommandsAgree applies the same commands, cut into spans differently, to both machines.
+// TestRandomCommandsAgree applies the same commands to both state machines, with different span boundaries.
 func TestRandomCommandsAgree(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	onDisk, inMemory := newMachine(t, "pebble"), newMachine(t, "mem")
@@ -229,8 +229,8 @@ func TestRandomCommandsAgree(t *testing.T) {
 	}
 }
 
-// TestCrashKeepsPrefix crashes a machine again and again: what is left is the state at the index that it
-// says, and applying the rest again leads to the state that it had.
+// TestCrashKeepsPrefix crashes a state machine repeatedly. The recovered state must match the applied index that it
+// reports, and replaying the rest of the log must restore the state from before the crash.
 func TestCrashKeepsPrefix(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	fs := vfs.NewCrashableMem()
@@ -246,7 +246,7 @@ func TestCrashKeepsPrefix(t *testing.T) {
 			}
 			mustApply(t, m, commands...)
 			log = append(log, commands...)
-			if i == round { // what is flushed by itself depends on how busy the machine is
+			if i == round { // flush explicitly, because background flushes depend on the load of the host
 				if err := m.flush(); err != nil {
 					t.Fatal(err)
 				}
@@ -300,13 +300,13 @@ func TestCloseFlushes(t *testing.T) {
 	}
 }
 
-// injected reports whether err comes from errorfs, whose errors do not compare.
+// injected reports whether err comes from errorfs. It compares the text, because errors.Is does not match these errors.
 func injected(err error) bool {
 	return err != nil && strings.Contains(err.Error(), errorfs.ErrInjected.Error())
 }
 
-// TestFailedFlushStops fails every write to the disk: commands go on until the engine has to flush, and
-// then nothing does.
+// TestFailedFlushStops fails every disk write. Commands succeed until the first flush, and later calls return its
+// error.
 func TestFailedFlushStops(t *testing.T) {
 	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
 	m := openMem(t, errorfs.Wrap(base, &broken))
@@ -351,7 +351,7 @@ func TestLargeValuesAndReplies(t *testing.T) {
 		}
 		if got := mustApply(t, m, AppendMGet(nil, key, key, key))[0]; got.Kind != ReplyError ||
 			!strings.Contains(got.Text, "exceeds") {
-			t.Errorf("%s: MGET above the cap of replies = %v %q", kind, got.Kind, got.Text)
+			t.Errorf("%s: MGET above the reply size limit = %v %q, want an error", kind, got.Kind, got.Text)
 		}
 	}
 }

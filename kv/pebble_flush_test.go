@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// No way of persisting writes a state whose entries the log does not have.
+// No implementation may persist a state that includes entries which are not yet durable in the log.
 func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 	type guarded interface {
 		machine
@@ -58,14 +58,14 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 				t.Fatal(err)
 			}
 			if applied, err := m.Applied(); applied != 1 || errors.Join(err, m.Close()) != nil {
-				t.Errorf("opened again at %d (%v), want 1", applied, err)
+				t.Errorf("applied index after reopening = %d (%v), want 1", applied, err)
 			}
 		})
 	}
 }
 
-// Each span sets a pair of keys to the same value. Concurrent reads must see whole spans and never an older one, while
-// a state of ten times the cache passes through it.
+// Each span sets a pair of keys to the same value, and the state grows to ten times the cache size. Concurrent reads
+// must see each span atomically and must never go back to an older value.
 func TestReadsOfAStateTenTimesTheCache(t *testing.T) {
 	const padding = 4 << 10
 	pairs := race.Pick(5200, 1100) // under the race detector, twice the cache
@@ -133,7 +133,7 @@ func TestReadsStartTheFlushOfAgingWrites(t *testing.T) {
 		}
 	}
 	if m.lastFlush.index != 1 {
-		t.Errorf("the last flush is of index %d, want 1", m.lastFlush.index)
+		t.Errorf("the last flush is at index %d, want 1", m.lastFlush.index)
 	}
 }
 

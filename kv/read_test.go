@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestReadRepliesAsApply compares a read beside the log with one in it.
+// TestReadRepliesAsApply compares the reply of Read with the reply of the same command applied through the log.
 func TestReadRepliesAsApply(t *testing.T) {
 	for _, kind := range machines {
 		rng := rand.New(rand.NewPCG(21, 22))
@@ -48,16 +48,16 @@ func TestReadRepliesAsApply(t *testing.T) {
 			}
 		}
 		if reads == 0 {
-			t.Error("no reads were drawn")
+			t.Error("the random commands included no reads")
 		}
 		inSession := AppendSession(nil, 2, 1, 1, AppendGet(nil, nil))
 		for _, c := range [][]byte{nil, {1}, {2, 1}, inSession, AppendOpenSession(nil)} {
 			if ReadOnly(c) {
-				t.Errorf("ReadOnly(%x)", c)
+				t.Errorf("ReadOnly(%x) = true, want false", c)
 			}
 		}
 		if got, err := m.Read([]byte{1, byte(OpGet)}); err != nil || ReplyKind(got[0]) != ReplyError {
-			t.Errorf("%s: Read of half a command = %x, %v", kind, got, err)
+			t.Errorf("%s: Read of a truncated command = %x, %v, want an error reply", kind, got, err)
 		}
 		if err := m.Close(); err != nil {
 			t.Fatal(err)
@@ -71,15 +71,15 @@ func TestReadRepliesAsApply(t *testing.T) {
 	}
 }
 
-// TestReadBesideApply reads from other goroutines while pairs of keys change together, views are taken and
-// states restored: each read sees one state, and none older than what was applied before it.
+// TestReadBesideApply reads concurrently with Apply, Snapshot and Restore, while each span updates a pair of keys. Each
+// read must see a consistent state that includes every span applied before the read began.
 func TestReadBesideApply(t *testing.T) {
 	a, b := []byte("a"), []byte("b")
 	for _, kind := range machines {
 		m := newMachine(t, kind)
 		mustApply(t, m, AppendSet(nil, a, make([]byte, 8), 0), AppendSet(nil, b, make([]byte, 8), 0))
 		var mu sync.Mutex
-		applied := uint64(0) // the pair that is there at least
+		applied := uint64(0) // the value of the last applied pair
 		stop := make(chan struct{})
 		var readers sync.WaitGroup
 		for range 3 {

@@ -82,10 +82,10 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 	}
 	_, want, _ := m.Hash()
 	if lacking, total := reclaim(100 << 10); lacking == 0 || total < 40<<20 {
-		t.Errorf("with 100 KiB available: %d bytes lacking, tables of %d; want no compaction", lacking, total)
+		t.Errorf("with 100 KiB available: short by %d bytes, tables total %d; want no compaction", lacking, total)
 	}
 	if lacking, total := reclaim(12 << 20); lacking > 0 || total > 11<<20 {
-		t.Errorf("with 12 MiB available: %d bytes lacking, tables of %d; want 10 MiB", lacking, total)
+		t.Errorf("with 12 MiB available: short by %d bytes, tables total %d; want 10 MiB", lacking, total)
 	}
 	if _, got, _ := m.Hash(); got != want {
 		t.Error("the state changed")
@@ -96,12 +96,12 @@ func TestFreesSpace(t *testing.T) {
 	del, set := AppendDel(nil, []byte("k")), AppendSet(nil, []byte("k"), nil, 0)
 	for _, command := range [][]byte{del, AppendSession(nil, 1, 2, 1, del), AppendOpenSession(nil)} {
 		if !FreesSpace(command) {
-			t.Errorf("%x is refused", command)
+			t.Errorf("FreesSpace(%x) = false, want true", command)
 		}
 	}
 	for _, command := range [][]byte{nil, set, AppendSession(nil, 1, 2, 1, set), {commandVersion, byte(OpSession)}} {
 		if FreesSpace(command) {
-			t.Errorf("%x is accepted", command)
+			t.Errorf("FreesSpace(%x) = true, want false", command)
 		}
 	}
 }

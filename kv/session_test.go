@@ -20,12 +20,12 @@ func isError(r Reply, word string) bool {
 	return r.Kind == ReplyError && strings.HasPrefix(r.Text, word+" ")
 }
 
-// brief returns the beginning of what r is.
+// brief returns a truncated description of r for failure messages.
 func brief(r Reply) string {
 	return fmt.Sprintf("%v %d %.40q %.40q %d", r.Kind, r.Int, r.Bulk, r.Text, len(r.Array))
 }
 
-// TestSessionAppliesOnce is thesis §6.3 in one session.
+// TestSessionAppliesOnce checks the duplicate detection of thesis §6.3 within one session.
 func TestSessionAppliesOnce(t *testing.T) {
 	n, k := []byte("n"), []byte("k")
 	incr := AppendIncr(nil, n)
@@ -76,8 +76,7 @@ func TestSessionAppliesOnce(t *testing.T) {
 	}
 }
 
-// TestSessionFull: a session keeps only so many replies, and what comes above them is not executed until
-// some are acknowledged.
+// A session caches at most SessionRepliesMax replies. It rejects further commands until the client acknowledges some.
 func TestSessionFull(t *testing.T) {
 	m := NewMem()
 	mustApply(t, m, AppendOpenSession(nil))
@@ -88,7 +87,7 @@ func TestSessionFull(t *testing.T) {
 	got := mustApply(t, m, AppendSession(nil, 1, SessionRepliesMax, 0, incr),
 		AppendSession(nil, 1, SessionRepliesMax, 1, incr), AppendSession(nil, 1, SessionRepliesMax, 0, incr))
 	if !isError(got[0], SessionFull) {
-		t.Errorf("one more = %+v, want %s", got[0], SessionFull)
+		t.Errorf("command above the limit = %+v, want %s", got[0], SessionFull)
 	}
 	for _, r := range got[1:] {
 		if !reflect.DeepEqual(r, number(SessionRepliesMax+1)) {
@@ -97,7 +96,8 @@ func TestSessionFull(t *testing.T) {
 	}
 }
 
-// TestSessionsTogetherKeepSoMuch fills what the replies of all sessions may take.
+// Once the cached replies of all sessions reach SessionsBytesMax, a command still executes, but its reply is not
+// cached.
 func TestSessionsTogetherKeepSoMuch(t *testing.T) {
 	m := NewMem()
 	mustApply(t, m, AppendOpenSession(nil))
@@ -105,12 +105,12 @@ func TestSessionsTogetherKeepSoMuch(t *testing.T) {
 	command := AppendSession(nil, 1, 1, 0, AppendIncr(nil, []byte("n")))
 	got := mustApply(t, m, command, command, AppendGet(nil, []byte("n")))
 	if got[0].Int != 1 || !isError(got[1], SessionReplyLost) || string(got[2].Bulk) != "1" {
-		t.Errorf("replies %+v", got)
+		t.Errorf("replies = %+v, want 1, a lost-reply error and 1", got)
 	}
 }
 
-// TestKeptReplyIsNoValue gives a repeated number to a command that reads: the kept reply answers it, and must not be
-// taken for the value of its key.
+// A GET that reuses the sequence number of a SET receives the cached reply of that SET. A later GET in the same span
+// must not mistake that reply for the value of the key.
 func TestKeptReplyIsNoValue(t *testing.T) {
 	k, old := []byte("k"), make([]byte, 2*sharedBytesMin)
 	for _, kind := range machines {
@@ -118,12 +118,12 @@ func TestKeptReplyIsNoValue(t *testing.T) {
 			AppendSession(nil, 1, 1, 0, AppendSet(nil, k, []byte("new"), FlagGet)),
 			AppendSession(nil, 1, 1, 0, AppendGet(nil, k)), AppendGet(nil, k))
 		if len(got[3].Bulk) != len(old) || string(got[4].Bulk) != "new" {
-			t.Errorf("%s: %s, then %s", kind, brief(got[3]), brief(got[4]))
+			t.Errorf("%s: got %s, then %s; want the old value, then the new one", kind, brief(got[3]), brief(got[4]))
 		}
 	}
 }
 
-// TestLeastRecentlyActiveSessionEnds opens one session too many, and nothing of the one that ends is left.
+// Opening more than SessionsMax sessions evicts the least recently active ones and deletes all their records.
 func TestLeastRecentlyActiveSessionEnds(t *testing.T) {
 	for _, kind := range machines {
 		m := newMachine(t, kind)
@@ -138,7 +138,7 @@ func TestLeastRecentlyActiveSessionEnds(t *testing.T) {
 			AppendSession(nil, 3, 1, 1, set), AppendSession(nil, 4, 1, 1, set), AppendSession(nil, 1, 1, 1, set))
 		for i, want := range []bool{false, false, false, false, true, true, false} {
 			if isError(got[i], SessionExpired) != want {
-				t.Errorf("%s: command %d: %+v, want it to have ended: %v", kind, i, got[i], want)
+				t.Errorf("%s: command %d: got %+v, want expired = %v", kind, i, got[i], want)
 			}
 		}
 		records := 0
@@ -151,12 +151,12 @@ func TestLeastRecentlyActiveSessionEnds(t *testing.T) {
 			}
 			return nil
 		}); err != nil || records != SessionsMax+2 {
-			t.Errorf("%s: %d records of sessions, %v, want %d", kind, records, err, SessionsMax+2)
+			t.Errorf("%s: %d session records, %v, want %d", kind, records, err, SessionsMax+2)
 		}
 	}
 }
 
-// sessionModel is a second version of sessions, as simple as can be.
+// sessionModel is a minimal reference implementation of sessions.
 type sessionModel struct {
 	data     *Mem // has no sessions
 	index    uint64
@@ -168,7 +168,7 @@ type modelSession struct {
 	replies         map[uint64]Reply
 }
 
-// apply returns what the reply to command must be, and for an Error its first word.
+// apply returns the expected reply to command or, for a session error, the expected error prefix.
 func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, word string) {
 	m.index++
 	var c Command
@@ -212,7 +212,7 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, word str
 	return r, ""
 }
 
-// client draws the commands of one session: new ones, repeated ones, and in any order.
+// client generates the commands of one session, including retries and out-of-order commands.
 type client struct {
 	id, next, ack uint64
 	commands      map[uint64][]byte
@@ -221,7 +221,7 @@ type client struct {
 func (c *client) draw(rng *rand.Rand) []byte {
 	seq := c.next
 	switch rng.IntN(4) {
-	case 0: // again
+	case 0: // retry
 		if c.next > 0 {
 			seq = c.next - 1 - min(rng.Uint64N(6), c.next-1)
 		}
@@ -240,9 +240,9 @@ func (c *client) draw(rng *rand.Rand) []byte {
 	return AppendSession(nil, c.id, seq, min(c.ack, seq), c.commands[seq])
 }
 
-// exactlyOnce applies random sessions' commands to a machine on Pebble and one in memory, over crashes and
-// restores of their states, each from a stream that passes through carry, and returns how they first differ
-// from the model.
+// exactlyOnce applies random session commands to a Pebble and an in-memory state machine, interleaved with crashes and
+// restores. Each snapshot stream passes through transform before it is restored. The result describes the first
+// difference from the model, or is nil.
 func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, carry func([]byte) []byte) error {
 	fs := vfs.NewCrashableMem()
 	onDisk, inMemory := openMem(t, fs), NewMem()
@@ -275,13 +275,13 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, carry func([]byte) []
 			}
 		}
 		switch rng.IntN(12) {
-		case 0: // The state in memory comes from the disk.
+		case 0: // Restore the in-memory state machine from Pebble.
 			inMemory = NewMem()
 			mustApply(t, inMemory, log[:rng.IntN(len(log))]...)
 			if err := inMemory.Restore(raft.Index(len(log)), bytes.NewReader(carry(streamOf(t, onDisk)))); err != nil {
 				return err
 			}
-		case 1: // The state on the disk, an older one, comes from memory.
+		case 1: // Restore a lagging Pebble state machine from the in-memory one.
 			fs = vfs.NewCrashableMem()
 			onDisk = openMem(t, fs)
 			mustApply(t, onDisk, log[:rng.IntN(len(log))]...)
@@ -323,7 +323,7 @@ func agree(a, b machine) error {
 	return nil
 }
 
-// TestExactlyOnce is invariant I16: a command that is repeated is applied once, also over restores and crashes.
+// TestExactlyOnce checks invariant I16: a retried command is applied once, even across restores and crashes.
 func TestExactlyOnce(t *testing.T) {
 	for seed := range race.Pick[uint64](4, 1) {
 		err := exactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte { return stream })
@@ -333,21 +333,19 @@ func TestExactlyOnce(t *testing.T) {
 	}
 }
 
-// TestExactlyOnceFindsALostSessionTable is the mutant M33: a snapshot without the sessions. The test above
-// finds it.
+// The check of TestExactlyOnce must detect mutant M33, a snapshot that omits the sessions.
 func TestExactlyOnceFindsALostSessionTable(t *testing.T) {
 	for seed := range uint64(4) {
 		err := exactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte {
 			return filterStream(t, stream, func(key []byte) bool { return key[0] == prefixData })
 		})
 		if err == nil {
-			t.Errorf("seed %d: snapshots without sessions make no difference", seed)
+			t.Errorf("seed %d: snapshots without sessions were not detected", seed)
 		}
 	}
 }
 
-// TestSessionsOfFollowersAreTheSame applies sessions' commands without results, as followers do, in spans
-// of other lengths.
+// Followers apply session commands without results and with other span boundaries. They must reach the leader's state.
 func TestSessionsOfFollowersAreTheSame(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	leader, followers := NewMem(), []machine{NewMem(), openMem(t, vfs.NewMem())}

@@ -10,7 +10,6 @@ import (
 	"testing"
 )
 
-// TestWithoutResultsTheStateIsTheSame applies the same spans with and without results.
 func TestWithoutResultsTheStateIsTheSame(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 10))
 	answered := newMachine(t, "mem")
@@ -34,8 +33,7 @@ func TestWithoutResultsTheStateIsTheSame(t *testing.T) {
 	}
 }
 
-// TestReadsWithoutResultsTakeNoMemory reads a large value often where nobody waits, as a follower does: a
-// span of small commands must not become a hundred copies.
+// A follower applies reads without results. Many small reads of a large value must not each allocate a copy of it.
 func TestReadsWithoutResultsTakeNoMemory(t *testing.T) {
 	for _, kind := range machines {
 		m := newMachine(t, kind)
@@ -53,17 +51,17 @@ func TestReadsWithoutResultsTakeNoMemory(t *testing.T) {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&after)
-		// 200 copies would be far more; some are the engine's own work.
+		// The limit allows for the engine's own allocations, and is far below 200 copies.
 		if took := after.TotalAlloc - before.TotalAlloc; took > uint64(16*len(value)) {
-			t.Errorf("%s: took %d KiB for reads that nobody waits for", kind, took>>10)
+			t.Errorf("%s: reads without results allocated %d KiB", kind, took>>10)
 		}
 		if got := mustApply(t, m, AppendGet(nil, k))[0]; len(got.Bulk) != len(value) {
-			t.Errorf("%s: %d bytes are left, want %d", kind, len(got.Bulk), len(value))
+			t.Errorf("%s: the value has %d bytes, want %d", kind, len(got.Bulk), len(value))
 		}
 	}
 }
 
-// TestGetsOfALargeValueShareOneCopy reads a large value often in one span, with writes between.
+// TestGetsOfALargeValueShareOneCopy reads a large value many times in one span, with writes in between.
 func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 	for _, kind := range machines {
 		m := newMachine(t, kind)
@@ -81,8 +79,8 @@ func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&after)
-		if took := after.TotalAlloc - before.TotalAlloc; took > 32<<20 { // 200 copies, and what the engine takes
-			t.Errorf("%s: took %d KiB for two values", kind, took>>10)
+		if took := after.TotalAlloc - before.TotalAlloc; took > 32<<20 { // far below 200 copies, with slack for the engine
+			t.Errorf("%s: allocated %d KiB for two values", kind, took>>10)
 		}
 		var want Reply
 		var c Command

@@ -21,7 +21,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestViewDoesNotChange holds views while commands are applied and a restore replaces everything.
+// TestViewDoesNotChange keeps views open while commands are applied and a restore replaces the whole state.
 func TestViewDoesNotChange(t *testing.T) {
 	for _, kind := range machines {
 		rng := rand.New(rand.NewPCG(11, 12))
@@ -35,7 +35,7 @@ func TestViewDoesNotChange(t *testing.T) {
 		hold := func() {
 			views = append(views, held{mustSnapshot(t, m), streamOf(t, m)})
 			if got, _ := m.Applied(); views[len(views)-1].view.Index() != got {
-				t.Errorf("%s: view of %d, want %d", kind, views[len(views)-1].view.Index(), got)
+				t.Errorf("%s: view is at index %d, want %d", kind, views[len(views)-1].view.Index(), got)
 			}
 		}
 		check := func() {
@@ -47,7 +47,7 @@ func TestViewDoesNotChange(t *testing.T) {
 		}
 		for range 5 {
 			hold()
-			hold() // of the same state
+			hold() // a second view of the same state
 			for range 40 {
 				mustApply(t, m, randomCommand(rng))
 			}
@@ -84,7 +84,7 @@ func TestViewDoesNotChange(t *testing.T) {
 	}
 }
 
-// TestStreamReturnsTheErrorOfWrite, and nothing more is written.
+// Stream returns the first error of its write callback and does not call it again.
 func TestStreamReturnsTheErrorOfWrite(t *testing.T) {
 	full := errors.New("full")
 	for _, kind := range machines {
@@ -100,11 +100,11 @@ func TestStreamReturnsTheErrorOfWrite(t *testing.T) {
 		if !errors.Is(err, full) || calls != 1 {
 			t.Errorf("%s: Stream = %v after %d calls", kind, err, calls)
 		}
-		mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0)) // nothing is broken
+		mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0)) // the state machine still works
 	}
 }
 
-// TestCloseEndsViews closes the machine while a view streams.
+// TestCloseEndsViews closes the state machine while a view is streaming.
 func TestCloseEndsViews(t *testing.T) {
 	m := newMachine(t, "pebble")
 	for i := range 8 {
@@ -124,7 +124,7 @@ func TestCloseEndsViews(t *testing.T) {
 		return nil
 	})
 	if !errors.Is(err, raft.ErrClosed) {
-		t.Errorf("Stream while the machine closes = %v, want ErrClosed", err)
+		t.Errorf("Stream during Close = %v, want ErrClosed", err)
 	}
 	if err := <-closed; err != nil {
 		t.Errorf("Close = %v", err)
@@ -136,19 +136,19 @@ func TestCloseEndsViews(t *testing.T) {
 		t.Errorf("Snapshot after Close = %v, want ErrClosed", err)
 	}
 	if err := m.Restore(1, bytes.NewReader(nil)); err == nil {
-		t.Error("Restore after Close succeeds")
+		t.Error("Restore after Close succeeded")
 	}
 }
 
-// crashEverywhere runs work on the machine in a file system, and gives check what a crash before each of
-// its operations on the disk leaves, and what is there at the end.
+// crashEverywhere opens a state machine and runs prepare and work on it. It calls check with the disk state left by a
+// crash before each write operation of work, and by a crash after work has finished.
 func crashEverywhere[M any](
 	t *testing.T, open func(vfs.FS) M, prepare, work func(M), check func(fs *vfs.MemFS, when string),
 ) {
 	t.Helper()
 	base := &crashfs.FS{MemFS: vfs.NewCrashableMem()}
 	rng := rand.New(rand.NewPCG(13, 14))
-	var mu sync.Mutex // the engine writes from goroutines of its own
+	var mu sync.Mutex // the engine writes from its own goroutines
 	on := false
 	var crashed []*vfs.MemFS
 	fs := errorfs.Wrap(base, errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -180,7 +180,7 @@ func crashEverywhere[M any](
 	check(base.CrashClone(vfs.CrashCloneCfg{}), "afterwards")
 }
 
-// TestCrashDuringRestore: each crash leaves a state that was there before, or the new one.
+// A crash during Restore must leave either an earlier state or the restored one.
 func TestCrashDuringRestore(t *testing.T) {
 	rng := rand.New(rand.NewPCG(15, 16))
 	source := filled(t, "mem", rng, 300)
@@ -222,23 +222,23 @@ func TestCrashDuringRestore(t *testing.T) {
 				t.Fatalf("%s: hash %v at %d, %v", when, hash, applied, err)
 			}
 			if when == "afterwards" && applied != index {
-				t.Errorf("the restored state is not durable: %d", applied)
+				t.Errorf("the restored state is not durable: applied index %d", applied)
 			}
 			if _, err := fs.List(fs.PathJoin("kv", tablesName)); err == nil {
-				t.Errorf("%s: half a restore is left after opening", when)
+				t.Errorf("%s: files of a partial restore remain after opening", when)
 			}
 			outcomes[applied]++
-			mustRestore(t, m, index, stream) // again, as after a crash
+			mustRestore(t, m, index, stream) // retry, as a replica does after a crash
 			if err := m.Close(); err != nil {
 				t.Errorf("%s: %v", when, err)
 			}
 		})
 	if outcomes[40] == 0 || outcomes[index] < 2 {
-		t.Errorf("crashes led to %v; the test shows nothing", outcomes)
+		t.Errorf("crashes per recovered index: %v, want both the old and the restored state", outcomes)
 	}
 }
 
-// TestCrashDuringPersist: after Persist returned, no crash takes Pebble or a machine in memory below it.
+// Once Persist has returned, no crash may roll any state machine back to an earlier index.
 func TestCrashDuringPersist(t *testing.T) {
 	rng := rand.New(rand.NewPCG(17, 18))
 	var log [][]byte
@@ -256,7 +256,7 @@ func TestCrashDuringPersist(t *testing.T) {
 			func(m machine) {
 				late = mustSnapshot(t, m)
 				persist(t, m)
-				if err := late.Persist(); err != nil { // of what is durable already
+				if err := late.Persist(); err != nil { // this state is already durable
 					t.Error(err)
 				}
 			},
@@ -275,7 +275,7 @@ func TestCrashDuringPersist(t *testing.T) {
 	}
 }
 
-// durableMachines returns what opens each kind of machine in a file system.
+// durableMachines returns, for each kind of state machine, a function that opens it on a file system.
 func durableMachines(t *testing.T) map[string]func(vfs.FS) machine {
 	must := func(m machine, err error) machine {
 		if err != nil {
@@ -290,7 +290,7 @@ func durableMachines(t *testing.T) map[string]func(vfs.FS) machine {
 	}
 }
 
-// TestCrashDuringRestoreInMemory is TestCrashDuringRestore of the machines that are in memory.
+// TestCrashDuringRestoreInMemory repeats TestCrashDuringRestore for the in-memory state machines.
 func TestCrashDuringRestoreInMemory(t *testing.T) {
 	source := filled(t, "mem", rand.New(rand.NewPCG(19, 20)), 50)
 	index, _ := source.Applied()
@@ -314,7 +314,7 @@ func TestCrashDuringRestoreInMemory(t *testing.T) {
 	}
 }
 
-// TestMachinesInMemoryKeepWhatWasPersisted uses a folder of the operating system.
+// TestMachinesInMemoryKeepWhatWasPersisted uses the real file system.
 func TestMachinesInMemoryKeepWhatWasPersisted(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	m, err := OpenMem(MemOptions{Dir: dir})
@@ -325,7 +325,7 @@ func TestMachinesInMemoryKeepWhatWasPersisted(t *testing.T) {
 	old := mustSnapshot(t, m)
 	mustApply(t, m, AppendIncr(nil, []byte("n")))
 	persist(t, m)
-	if err := old.Persist(); err != nil { // must not go back
+	if err := old.Persist(); err != nil { // must not overwrite the newer state
 		t.Fatal(err)
 	}
 	again, err := OpenMem(MemOptions{Dir: dir})
@@ -338,7 +338,7 @@ func TestMachinesInMemoryKeepWhatWasPersisted(t *testing.T) {
 	}
 	null, err := OpenNull(MemOptions{Dir: dir})
 	if index, appliedErr := null.Applied(); err != nil || appliedErr != nil || index != 3 {
-		t.Errorf("null in the folder: %d, %v, %v", index, err, appliedErr)
+		t.Errorf("Null in the same directory: applied index %d, %v, %v, want 3", index, err, appliedErr)
 	}
 	path := filepath.Join(dir, statefile.Name)
 	state, err := os.ReadFile(path)
@@ -350,14 +350,14 @@ func TestMachinesInMemoryKeepWhatWasPersisted(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := OpenMem(MemOptions{Dir: dir}); !errors.Is(err, storage.ErrCorrupt) {
-		t.Errorf("OpenMem of a damaged state = %v, want ErrCorrupt", err)
+		t.Errorf("OpenMem of a corrupt state = %v, want ErrCorrupt", err)
 	}
 	if _, err := OpenNull(MemOptions{}); err == nil {
-		t.Error("OpenNull without a folder succeeds")
+		t.Error("OpenNull without a directory succeeded")
 	}
 }
 
-// TestFailedPersistIsSticky: what failed once is not tried again.
+// A failed Persist is not retried, even if the disk has recovered.
 func TestFailedPersistIsSticky(t *testing.T) {
 	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
 	for kind, open := range durableMachines(t) {

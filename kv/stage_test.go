@@ -18,7 +18,7 @@ import (
 
 const stagedPath = "/node/kv/" + stagedName
 
-// follower is a state machine, and the snapshot directory that stages into it.
+// follower combines a state machine with the snapshot directory that stages snapshots into it.
 type follower struct {
 	*Pebble
 	files *snapshot.Folder
@@ -38,7 +38,7 @@ func openFollower(fs vfs.FS) (*follower, error) {
 
 func (f *follower) close() error { return errors.Join(f.Close(), f.files.Close()) }
 
-// chunks returns what a leader sends for a state.
+// chunks returns the snapshot chunks that a leader would send for state.
 func (f *follower) chunks(index raft.Index, state []byte) (chunks []raft.Chunk) {
 	name := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: index}, Configuration: raft.NewConfiguration(1)}
 	var file bytes.Buffer
@@ -101,7 +101,7 @@ func sweepStaging(c *course) *sweep.Subject[raft.Index] {
 						break
 					}
 					chunks := f.chunks(at, c.streams[int(at)])
-					if err := f.store(chunks[:rng.IntN(len(chunks))]); err != nil { // an attempt that breaks off
+					if err := f.store(chunks[:rng.IntN(len(chunks))]); err != nil { // an interrupted transfer
 						return err
 					}
 					number := ledger.Begin(at)
@@ -127,7 +127,7 @@ func sweepStaging(c *course) *sweep.Subject[raft.Index] {
 	}
 }
 
-// TestSweepStaging crashes a follower at, and fails, each disk operation of a staged install.
+// TestSweepStaging injects a crash, and separately an error, at each disk operation of a staged install.
 func TestSweepStaging(t *testing.T) {
 	s := sweep.Start(t, "staged snapshot: crashes and faults")
 	subject := sweepStaging(newCourse(t))
@@ -164,11 +164,11 @@ func TestBadSnapshotIsNotStaged(t *testing.T) {
 		}
 	}
 	if err := errors.Join(f.store(f.chunks(400, state)), f.install()); err != nil {
-		t.Errorf("a valid snapshot after these: %v", err)
+		t.Errorf("a valid snapshot after the invalid ones: %v", err)
 	}
 }
 
-// A replica reads a received snapshot to its end before it discards its log for it.
+// A replica reads a received snapshot in full before it discards its log, so that read must detect corruption.
 func TestCorruptStagedStateIsFoundAfterARestart(t *testing.T) {
 	state := newCourse(t).streams[400]
 	table := tablePath(vfs.NewMem(), stagedPath, 1)

@@ -24,7 +24,7 @@ func mustSnapshot(t testing.TB, m machine) raft.View {
 	return v
 }
 
-// streamOfView returns what v streams.
+// streamOfView returns the complete stream of v.
 func streamOfView(t testing.TB, v raft.View) []byte {
 	t.Helper()
 	var stream []byte
@@ -38,7 +38,7 @@ func streamOfView(t testing.TB, v raft.View) []byte {
 	return stream
 }
 
-// streamOf returns the stream of the present state of m.
+// streamOf returns the stream of the current state of m.
 func streamOf(t testing.TB, m machine) []byte {
 	t.Helper()
 	v := mustSnapshot(t, m)
@@ -92,7 +92,7 @@ func filterStream(t testing.TB, stream []byte, keep func(key []byte) bool) []byt
 	return out
 }
 
-// filled returns a machine with keys, sessions and replies.
+// filled returns a state machine populated with keys, sessions and cached replies.
 func filled(t testing.TB, kind string, rng *rand.Rand, entries int) machine {
 	t.Helper()
 	m := newMachine(t, kind)
@@ -104,7 +104,7 @@ func filled(t testing.TB, kind string, rng *rand.Rand, entries int) machine {
 	return m
 }
 
-// TestStreamRestoresEveryKind carries states between all kinds of machines.
+// TestStreamRestoresEveryKind restores each kind of state machine from the stream of each kind.
 func TestStreamRestoresEveryKind(t *testing.T) {
 	for _, from := range machines {
 		source := filled(t, from, rand.New(rand.NewPCG(1, 2)), 200)
@@ -118,7 +118,7 @@ func TestStreamRestoresEveryKind(t *testing.T) {
 			mustRestore(t, target, index, stream)
 			sameHash(t, source, target)
 			if !bytes.Equal(streamOf(t, target), stream) {
-				t.Errorf("%s restored from %s streams something else", to, from)
+				t.Errorf("%s restored from %s produces a different stream", to, from)
 			}
 			next := AppendSession(nil, 2, 1<<40, 1<<40, AppendIncr(nil, []byte("n")))
 			mustApply(t, target, next)
@@ -133,12 +133,12 @@ func TestStreamRestoresEveryKind(t *testing.T) {
 			t.Errorf("%s restored from null: got %v, want %v", from, err, errNullState)
 		}
 		if !bytes.Equal(streamOf(t, source), stream) {
-			t.Errorf("%s has changed by refusing the state of null", from)
+			t.Errorf("%s changed although it rejected the state of null", from)
 		}
 	}
 }
 
-// TestMalformedStreamLeavesTheState cuts a stream everywhere and flips every one of its bits.
+// TestMalformedStreamLeavesTheState truncates a stream at every offset and flips each of its bits.
 func TestMalformedStreamLeavesTheState(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	source := filled(t, "mem", rng, 8)
@@ -161,18 +161,18 @@ func TestMalformedStreamLeavesTheState(t *testing.T) {
 		}
 		step := 1
 		if kind == "pebble" {
-			step = 7 // each builds a table
+			step = 7 // each attempt builds a table, which is slow
 		}
 		for n := 0; n < len(stream); n += step {
-			refuse(fmt.Sprintf("cut at %d", n), index, stream[:n])
+			refuse(fmt.Sprintf("truncated at %d", n), index, stream[:n])
 		}
 		for bit := 0; bit < 8*len(stream); bit += step {
 			bad := bytes.Clone(stream)
 			bad[bit/8] ^= 1 << (bit % 8)
 			refuse(fmt.Sprintf("bit %d flipped", bit), index, bad)
 		}
-		refuse("a byte more", index, append(bytes.Clone(stream), 0))
-		refuse("another index", index+1, stream)
+		refuse("trailing byte", index, append(bytes.Clone(stream), 0))
+		refuse("wrong index", index+1, stream)
 		broken := io.MultiReader(bytes.NewReader(stream[:len(stream)/2]), iotest.ErrReader(io.ErrClosedPipe))
 		if err := m.Restore(index, broken); !errors.Is(err, io.ErrClosedPipe) || errors.Is(err, ErrStream) {
 			t.Errorf("%s: Restore from a reader that fails = %v", kind, err)
@@ -184,7 +184,7 @@ func TestMalformedStreamLeavesTheState(t *testing.T) {
 	}
 }
 
-// TestStreamRefusesImpossibleRecords gives well-formed streams of states that no machine has.
+// TestStreamRefusesImpossibleRecords restores well-formed streams whose records no state machine could have produced.
 func TestStreamRefusesImpossibleRecords(t *testing.T) {
 	type record struct{ key, value string }
 	session := func(id uint64, value string) record { return record{string(sessionKey(id)), value} }
@@ -220,12 +220,12 @@ func TestStreamRefusesImpossibleRecords(t *testing.T) {
 		}
 		err := NewMem().Restore(100, bytes.NewReader(stream))
 		if !errors.Is(err, ErrStream) || !strings.Contains(err.Error(), strings.TrimSpace(says)) {
-			t.Errorf("Restore = %v, want ErrStream saying %q", err, says)
+			t.Errorf("Restore = %v, want ErrStream containing %q", err, says)
 		}
 	}
 }
 
-// FuzzStream restores arbitrary bytes: no panic, and what is accepted streams as it came.
+// FuzzStream restores arbitrary bytes. It must not panic, and an accepted stream must survive a round trip.
 func FuzzStream(f *testing.F) {
 	f.Add(streamOf(f, filled(f, "mem", rand.New(rand.NewPCG(7, 8)), 20)))
 	f.Add(streamOf(f, NewMem()))
@@ -233,8 +233,8 @@ func FuzzStream(f *testing.F) {
 		m := NewMem()
 		var index raft.Index
 		var err error
-		// The buffer of the stream is there whatever comes, the record at hand grows as it does, by doubling, and a
-		// session takes its record's bytes and a few words.
+		// The stream buffer has a fixed size, the buffer for the current record grows by doubling as data arrives, and each
+		// session costs the size of its record plus a few words.
 		allocation.AtMost(t, 32*len(stream)+3*allocation.Slack, func() {
 			index, _, err = readStream(bytes.NewReader(stream), func([]byte, []byte) error { return nil })
 		})

@@ -16,17 +16,17 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// courseLength is how many commands there are.
+// courseLength is the number of commands in a history.
 const courseLength = 400
 
-// course is a log of commands, and what a machine is after each of them. It is not written to once it was made.
+// course is a log of commands, with the expected state after each one. It is immutable once created.
 type course struct {
 	commands [][]byte
 	hashes   []Hash         // by index
-	streams  map[int][]byte // by index, of every tenth
+	streams  map[int][]byte // by index, for every tenth index
 }
 
-// newCourse runs the commands on a machine in memory.
+// newCourse generates random commands, and records the expected states by applying them to an in-memory state machine.
 func newCourse(t *testing.T) *course {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(11, 12))
@@ -40,7 +40,7 @@ func newCourse(t *testing.T) *course {
 		case n < 8:
 			command = AppendSet(nil, fmt.Appendf(nil, "key%d", rng.IntN(60)),
 				bytes.Repeat([]byte{byte(index)}, rng.IntN(1000)), 0)
-		case n == 8: // some fill the engine's memory
+		case n == 8: // large values, to fill the memtable
 			command = AppendSet(nil, fmt.Appendf(nil, "key%d", rng.IntN(6)),
 				bytes.Repeat([]byte{byte(index)}, 20<<10+rng.IntN(40<<10)), 0)
 		case n == 9 && len(sessions) < 5:
@@ -82,34 +82,34 @@ func streamed(t *testing.T, m machine) []byte {
 	return out.Bytes()
 }
 
-// find returns the index that m is at, which is one of possible, and sees that its state is that of the course.
+// find returns the applied index of m. It checks that the index is in possible and that the state matches the history.
 func (c *course) find(m machine, possible []raft.Index) (raft.Index, error) {
 	at, err := m.Applied()
 	if err != nil {
 		return 0, err
 	}
 	if !slices.Contains(possible, at) {
-		return 0, sweep.Violation("the machine is at %d; %d is durable, and %d later states are possible, up to %d",
+		return 0, sweep.Violation("the applied index is %d; %d is durable, and %d later states are possible, up to %d",
 			at, possible[0], len(possible)-1, possible[len(possible)-1])
 	}
 	return at, c.check(m, at)
 }
 
-// check returns how m differs from the course at index, or nil.
+// check returns an error unless m is at index and has the expected hash.
 func (c *course) check(m machine, index raft.Index) error {
 	at, hash, err := m.Hash()
 	if err != nil {
 		return err
 	}
 	if at != index || hash != c.hashes[index] {
-		return sweep.Violation("at %d the machine has hash %v, says that it is at %d; want %v",
+		return sweep.Violation("at index %d: got hash %v and applied index %d, want hash %v",
 			index, hash, at, c.hashes[index])
 	}
 	return nil
 }
 
-// sweepMachine returns machines on the course as the subject of sweeps; a life has so many steps. A machine that
-// persists when it closes says so.
+// sweepMachine returns a sweep subject that applies c to a state machine, with at most steps operations per run.
+// closePersists tells whether Close makes the state durable.
 func sweepMachine(
 	c *course, steps int, closePersists bool, open func(vfs.FS) (machine, error),
 ) *sweep.Subject[raft.Index] {
@@ -127,7 +127,7 @@ func sweepMachine(
 				return fmt.Errorf("open: %w", err)
 			}
 			at, err := c.find(m, possible)
-			if upto := min(at+3, courseLength); err == nil && at < upto { // the log's next commands lead where they did
+			if upto := min(at+3, courseLength); err == nil && at < upto { // replay the next commands
 				if err = m.Apply(spanOf(at, c.commands[at:upto]...), nil); err == nil {
 					err = c.check(m, upto)
 				}
@@ -143,7 +143,7 @@ func sweepMachine(
 func openSweptPebble(fs vfs.FS) (machine, error) {
 	m, err := OpenPebble(Options{Dir: "/node/kv", MemTableBytes: MemTableBytesMin, CacheBytes: CacheBytesMin, FS: fs})
 	if err != nil {
-		return nil, err // and no nil pointer in an interface
+		return nil, err // avoid a non-nil interface that wraps a nil pointer
 	}
 	return m, nil
 }
@@ -156,7 +156,7 @@ func openSweptMem(fs vfs.FS) (machine, error) {
 	return m, nil
 }
 
-// machineLife is one life of a machine.
+// machineLife drives a state machine through one run, from opening it until it fails or the steps are done.
 type machineLife struct {
 	course        *course
 	open          func() (machine, error)
@@ -166,7 +166,7 @@ type machineLife struct {
 
 	machine machine
 	at      raft.Index
-	number  int // of the state that it is in, in the ledger
+	number  int // the ledger number of the current state
 }
 
 func (l *machineLife) live(steps int) error {
@@ -211,19 +211,19 @@ func (l *machineLife) stop() error {
 	return nil
 }
 
-// done acknowledges the state of that number, unless it is the one that the machine was found in.
+// done marks the state with that ledger number as durable. The state recovered at startup has number -1 and is skipped.
 func (l *machineLife) done(number int) {
 	if number >= 0 {
 		l.ledger.Done(number)
 	}
 }
 
-// stopped sees that a machine that failed persists nothing more, closes it, and returns err, why it failed.
+// stopped checks that the state machine persists nothing after the failure err. It closes it and returns err.
 func (l *machineLife) stopped(err error) error {
 	if l.machine == nil {
 		return err
 	}
-	defer func() { _ = l.machine.Close() }() // may tell of it again
+	defer func() { _ = l.machine.Close() }() // may report the same failure again
 	if sweep.Violated(err) {
 		return err
 	}
@@ -271,7 +271,7 @@ func (l *machineLife) apply() error {
 	return nil
 }
 
-// persist takes a view, applies beside it or not, and makes it durable.
+// persist takes a view and makes it durable. Half of the time, it applies more commands in between.
 func (l *machineLife) persist() (err error) {
 	v, err := l.machine.Snapshot()
 	if err != nil {
@@ -301,12 +301,12 @@ func (l *machineLife) persist() (err error) {
 		return err
 	}
 	if !bytes.Equal(got.Bytes(), stream) {
-		return sweep.Violation("the view of %d streams %d bytes that are not its %d", index, got.Len(), len(stream))
+		return sweep.Violation("the stream of the view at %d (%d bytes) differs from the expected %d bytes", index, got.Len(), len(stream))
 	}
 	return nil
 }
 
-// restore jumps ahead by a snapshot.
+// restore skips ahead by restoring a snapshot.
 func (l *machineLife) restore() error {
 	next := (l.at/10 + 1 + raft.Index(l.rng.IntN(3))) * 10
 	if next > courseLength {
@@ -322,29 +322,29 @@ func (l *machineLife) restore() error {
 	return nil
 }
 
-// TestSweepMachineCrash crashes a machine on Pebble, which has no WAL, before each change that it makes to the disk.
+// TestSweepMachineCrash crashes the Pebble state machine, which has no WAL, before each disk mutation.
 func TestSweepMachineCrash(t *testing.T) {
-	s := sweep.Start(t, "machine on Pebble: crash at every change of the disk")
+	s := sweep.Start(t, "Pebble state machine: crash at every disk mutation")
 	subject := sweepMachine(newCourse(t), s.Pick(6, 40), true, openSweptPebble)
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 }
 
-// TestSweepMachineLives crashes machines on Pebble at random points of several lives, one after the other.
+// TestSweepMachineLives crashes the Pebble state machine at a random point in each of several consecutive runs.
 func TestSweepMachineLives(t *testing.T) {
-	s := sweep.Start(t, "machine on Pebble: several lives")
+	s := sweep.Start(t, "Pebble state machine: repeated crashes")
 	subject := sweepMachine(newCourse(t), 40, true, openSweptPebble)
 	s.Each(s.Pick(race.Pick(6, 2), 200), func(i int) error { return subject.Lives(s, uint64(i), 5) })
 }
 
-// TestSweepMachineFaults fails every operation of a machine on Pebble, one at a time.
+// TestSweepMachineFaults fails each disk operation of the Pebble state machine, one at a time.
 func TestSweepMachineFaults(t *testing.T) {
-	s := sweep.Start(t, "machine on Pebble: every operation fails")
+	s := sweep.Start(t, "Pebble state machine: every operation fails")
 	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweepMachine(newCourse(t), 40, true, openSweptPebble))
 }
 
-// TestSweepMemMachine does all of it to a machine in memory that keeps a file.
+// TestSweepMemMachine runs the same three sweeps on the in-memory state machine with a state file.
 func TestSweepMemMachine(t *testing.T) {
-	s := sweep.Start(t, "machine in memory with a file: crashes and faults")
+	s := sweep.Start(t, "in-memory state machine with a file: crashes and faults")
 	subject := sweepMachine(newCourse(t), 40, false, openSweptMem)
 	s.Each(s.Pick(1, 10), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 	s.Each(s.Pick(race.Pick(6, 2), 100), func(i int) error { return subject.Lives(s, uint64(i), 5) })

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// A flush is counted when the state is made durable, merges when there are tables enough; nothing after Close.
+// Tables counts a flush for each Persist and a merge for each compaction. After Close, it returns zero.
 func TestTablesCountTheEnginesWork(t *testing.T) {
 	m := openMem(t, vfs.NewMem())
 	before := m.Tables()
@@ -32,13 +32,13 @@ func TestTablesCountTheEnginesWork(t *testing.T) {
 		}
 	}
 	if got := m.Tables().Flushes - before.Flushes; got < rounds {
-		t.Errorf("%d flushes after %d times that the state was made durable", got, rounds)
+		t.Errorf("got %d flushes, want at least %d (one per Persist)", got, rounds)
 	}
 	if err := m.db.Compact(t.Context(), []byte{0}, []byte{0xff}, false); err != nil {
 		t.Fatal(err)
 	}
 	if got := m.Tables().Merges - before.Merges; got == 0 {
-		t.Error("no merge after all tables were merged")
+		t.Error("no merge was counted after a full compaction")
 	}
 	if err := m.Close(); err != nil {
 		t.Fatal(err)

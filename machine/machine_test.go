@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// words is a state: the commands so far.
+// words is a state that records all applied commands.
 type words struct{ all []string }
 
 func (w *words) Apply(command []byte) []byte {
@@ -28,7 +28,7 @@ func (w *words) Save() ([]byte, error) { return []byte(strings.Join(w.all, " "))
 func (w *words) Load(saved []byte) error {
 	w.all = strings.Fields(string(saved))
 	if bytes.Contains(saved, []byte("?")) {
-		return errors.New("a word that is none")
+		return errors.New("invalid word")
 	}
 	return nil
 }
@@ -43,7 +43,7 @@ func open(t *testing.T, dir string) (*machine.Machine, *words) {
 	return m, w
 }
 
-// apply applies commands after the last entry, and a no-op before them, and returns their results.
+// apply applies a no-op followed by commands, and returns the results of the commands.
 func apply(t *testing.T, m *machine.Machine, commands ...string) [][]byte {
 	t.Helper()
 	applied, err := m.Applied()
@@ -65,7 +65,7 @@ func expect(t *testing.T, m *machine.Machine, w *words, index raft.Index, state 
 	t.Helper()
 	applied, err := m.Applied()
 	if got := strings.Join(w.all, " "); err != nil || applied != index || got != state {
-		t.Errorf("got %q of %d, %v, want %q of %d", got, applied, err, state, index)
+		t.Errorf("got %q at index %d, %v, want %q at index %d", got, applied, err, state, index)
 	}
 }
 
@@ -90,7 +90,7 @@ func TestWhatWasPersistedIsThereAfterAStart(t *testing.T) {
 	expect(t, m, w, 5, "a b later")
 }
 
-// last is a state that is kept as it is saved: the last command.
+// last is a state that stores only the last command. Its Save returns a slice that aliases the live state.
 type last struct{ text [1]byte }
 
 func (l *last) Apply(command []byte) []byte { copy(l.text[:], command); return nil }
@@ -122,10 +122,10 @@ func TestRestoreIsDurableOrNothing(t *testing.T) {
 	m, w := open(t, dir)
 	apply(t, m, "old")
 	if err := m.Restore(9, strings.NewReader("new ?")); err == nil {
-		t.Error("a state that does not load: got no error")
+		t.Error("Restore of a state that Load rejects succeeded")
 	}
 	if err := m.Restore(9, io.MultiReader(strings.NewReader("half"), broken{})); !errors.Is(err, io.ErrClosedPipe) {
-		t.Errorf("half a state: got %v, want %v", err, io.ErrClosedPipe)
+		t.Errorf("Restore from a failing reader: got %v, want %v", err, io.ErrClosedPipe)
 	}
 	expect(t, m, w, 2, "old")
 	if err := m.Restore(9, strings.NewReader("new words")); err != nil {
