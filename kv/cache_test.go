@@ -10,9 +10,9 @@ import (
 	"testing"
 )
 
-// TestCacheAgainstAModel writes, flushes late, evicts and fills in random order. The cache and the flushed records
+// TestCacheMatchesModel writes, flushes late, evicts and fills in random order. The cache and the flushed records
 // together must always hold the latest value of each key.
-func TestCacheAgainstAModel(t *testing.T) {
+func TestCacheMatchesModel(t *testing.T) {
 	for seed := range uint64(4) {
 		rng := rand.New(rand.NewPCG(seed, 1))
 		c := newCache(256<<10, true)

@@ -55,7 +55,7 @@ func TestCommandEncodingIsStable(t *testing.T) {
 	}
 }
 
-func TestCommandDecodeRefuses(t *testing.T) {
+func TestCommandDecodeRejectsMalformedInput(t *testing.T) {
 	key := bytes.Repeat([]byte("k"), KeyBytesMax+1)
 	cases := map[string][]byte{
 		"0 bytes":                   {},
@@ -81,10 +81,10 @@ func TestCommandDecodeRefuses(t *testing.T) {
 		"1 bytes":                   AppendSession(nil, 1, 1, 1, []byte{1}),
 		"operation 99 ":             AppendSession(nil, 1, 1, 1, []byte{1, 99}),
 	}
-	for says, src := range cases {
+	for wantText, src := range cases {
 		var c Command
-		if err := c.Decode(src); !errors.Is(err, ErrCommand) || !strings.Contains(err.Error(), strings.TrimSpace(says)) {
-			t.Errorf("Decode(%.20x) = %v, want ErrCommand containing %q", src, err, says)
+		if err := c.Decode(src); !errors.Is(err, ErrCommand) || !strings.Contains(err.Error(), strings.TrimSpace(wantText)) {
+			t.Errorf("Decode(%.20x) = %v, want ErrCommand containing %q", src, err, wantText)
 		}
 	}
 }
@@ -182,6 +182,6 @@ func FuzzApply(f *testing.F) {
 				t.Errorf("reply %d: pebble %+v, mem %+v", i, got[i], want[i])
 			}
 		}
-		sameHash(t, onDisk, inMemory)
+		requireSameHash(t, onDisk, inMemory)
 	})
 }

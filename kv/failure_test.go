@@ -21,7 +21,7 @@ func mustAdd(t *testing.T, fs *faultfs.FS, rules ...faultfs.Rule) {
 	}
 }
 
-func persisted(m machine) error {
+func tryPersist(m machine) error {
 	view, err := m.Snapshot()
 	if err != nil {
 		return err
@@ -30,21 +30,21 @@ func persisted(m machine) error {
 }
 
 // wantFailed waits until f reports a disk failure, and checks that it matches want.
-func wantFailed(t *testing.T, what string, f *storage.Failure, want error) {
+func wantFailed(t *testing.T, name string, f *storage.Failure, want error) {
 	t.Helper()
 	select {
 	case <-f.Failed():
 	case <-time.After(time.Minute):
-		t.Fatalf("%s: timed out waiting for the failure", what)
+		t.Fatalf("%s: timed out waiting for the failure", name)
 	}
 	if err := f.Get(); !errors.Is(err, want) {
-		t.Errorf("%s: failure %v, want %v", what, err, want)
+		t.Errorf("%s: failure %v, want %v", name, err, want)
 	}
 }
 
 // Any disk error stops the state machine, including a read error.
 func TestReadErrorsAreSticky(t *testing.T) {
-	for what, read := range map[string]func(*Pebble) error{
+	for name, read := range map[string]func(*Pebble) error{
 		"Read": func(m *Pebble) error { _, err := m.Read(AppendGet(nil, []byte("key-50"))); return err },
 		"Hash": func(m *Pebble) error { _, _, err := m.Hash(); return err },
 		"Stream": func(m *Pebble) error {
@@ -67,15 +67,15 @@ func TestReadErrorsAreSticky(t *testing.T) {
 		// All reads fail, because Pebble also reads table statistics in the background.
 		mustAdd(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error})
 		if err := read(m); !errors.Is(err, syscall.EIO) {
-			t.Errorf("%s: got %v, want EIO", what, err)
+			t.Errorf("%s: got %v, want EIO", name, err)
 		}
-		wantFailed(t, what, m.Failure(), syscall.EIO)
+		wantFailed(t, name, m.Failure(), syscall.EIO)
 		fs.Clear()
 		if err := read(m); !errors.Is(err, syscall.EIO) {
-			t.Errorf("%s after the fault was cleared: got %v, want EIO", what, err)
+			t.Errorf("%s after the fault was cleared: got %v, want EIO", name, err)
 		}
 		if err := m.Apply(spanOf(100, AppendSet(nil, []byte("k"), nil, 0)), nil); !errors.Is(err, syscall.EIO) {
-			t.Errorf("Apply after %s: got %v, want EIO", what, err)
+			t.Errorf("Apply after %s: got %v, want EIO", name, err)
 		}
 	}
 }
@@ -97,20 +97,20 @@ func TestFailureLeaksNoIterator(t *testing.T) {
 }
 
 // The callback of Stream or Dump may abort it with an error. That error must not count as a disk failure.
-func TestEndedStreamsAreNoFailure(t *testing.T) {
+func TestAbortedStreamIsNotADiskFailure(t *testing.T) {
 	m := openMem(t, vfs.NewMem())
 	mustApply(t, m, AppendSet(nil, []byte("key"), make([]byte, 1<<20), 0))
-	enough := errors.New("aborted")
+	errAborted := errors.New("aborted")
 	view, err := m.Snapshot()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := view.Stream(func([]byte) error { return enough }); !errors.Is(err, enough) {
-		t.Errorf("Stream = %v, want %v", err, enough)
+	if err := view.Stream(func([]byte) error { return errAborted }); !errors.Is(err, errAborted) {
+		t.Errorf("Stream = %v, want %v", err, errAborted)
 	}
 	_ = view.Close()
-	if _, err := m.Dump(func(_, _ []byte) error { return enough }); !errors.Is(err, enough) {
-		t.Errorf("Dump = %v, want %v", err, enough)
+	if _, err := m.Dump(func(_, _ []byte) error { return errAborted }); !errors.Is(err, errAborted) {
+		t.Errorf("Dump = %v, want %v", err, errAborted)
 	}
 	if err := m.Failure().Get(); err != nil {
 		t.Errorf("failure %v, want none", err)
@@ -134,24 +134,24 @@ func TestWriteErrorsAreSticky(t *testing.T) {
 			mustApply(t, m, AppendSet(nil, []byte("key"), []byte("value"), 0))
 			writes := faultfs.Rule{Op: rule.Op, Path: "kv/", Action: faultfs.Delay, Delay: 1}
 			mustAdd(t, fs, rule, writes)
-			what := fmt.Sprintf("%s: %s %s", kind, rule.Action, rule.Op)
-			if err := persisted(m); err == nil {
-				t.Errorf("%s: Persist succeeded, want an error", what)
+			name := fmt.Sprintf("%s: %s %s", kind, rule.Action, rule.Op)
+			if err := tryPersist(m); err == nil {
+				t.Errorf("%s: Persist succeeded, want an error", name)
 			}
 			want := error(syscall.ENOSPC)
 			if rule.Op == faultfs.Sync {
 				want = syscall.EIO
 			}
-			wantFailed(t, what, m.Failure(), want)
-			if err := persisted(m); !errors.Is(err, want) {
-				t.Errorf("%s: second Persist: got %v, want %v", what, err, want)
+			wantFailed(t, name, m.Failure(), want)
+			if err := tryPersist(m); !errors.Is(err, want) {
+				t.Errorf("%s: second Persist: got %v, want %v", name, err, want)
 			}
 			_ = m.Close()
 			if after := fs.Rules()[1].Matched; after != 0 {
-				t.Errorf("%s: %d disk operations after the error, want none", what, after)
+				t.Errorf("%s: %d disk operations after the error, want none", name, after)
 			}
 			if applied, err := m.Applied(); kind == "pebble" && !errors.Is(err, raft.ErrClosed) {
-				t.Errorf("%s: Applied() after Close = %d, %v, want ErrClosed", what, applied, err)
+				t.Errorf("%s: Applied() after Close = %d, %v, want ErrClosed", name, applied, err)
 			}
 		}
 	}

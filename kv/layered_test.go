@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestLayeredIsAMap mutates a layered map at random while it takes and releases views and merges layers incrementally.
-func TestLayeredIsAMap(t *testing.T) {
+// TestLayeredMatchesPlainMap mutates a layered map at random while it takes and releases views and merges layers incrementally.
+func TestLayeredMatchesPlainMap(t *testing.T) {
 	type view struct {
 		base map[string][]byte
 		want map[string]string

@@ -93,7 +93,7 @@ func mustApply(t testing.TB, m machine, commands ...[]byte) []Reply {
 	return replies
 }
 
-func sameHash(t testing.TB, a, b machine) {
+func requireSameHash(t testing.TB, a, b machine) {
 	t.Helper()
 	ai, ah, aerr := a.Hash()
 	bi, bh, berr := b.Hash()
@@ -166,20 +166,20 @@ func TestCommands(t *testing.T) {
 	}
 	for _, kind := range machines {
 		t.Run(kind, func(t *testing.T) {
-			together, apart := newMachine(t, kind), newMachine(t, kind)
+			batched, unbatched := newMachine(t, kind), newMachine(t, kind)
 			var commands [][]byte
 			for i, s := range steps {
-				if got := mustApply(t, apart, s.command)[0]; !reflect.DeepEqual(got, s.want) {
+				if got := mustApply(t, unbatched, s.command)[0]; !reflect.DeepEqual(got, s.want) {
 					t.Errorf("step %d: %+v, want %+v", i, got, s.want)
 				}
 				commands = append(commands, s.command)
 			}
-			for i, got := range mustApply(t, together, commands...) {
+			for i, got := range mustApply(t, batched, commands...) {
 				if !reflect.DeepEqual(got, steps[i].want) {
 					t.Errorf("step %d of one span: %+v, want %+v", i, got, steps[i].want)
 				}
 			}
-			sameHash(t, together, apart)
+			requireSameHash(t, batched, unbatched)
 		})
 	}
 }
@@ -225,7 +225,7 @@ func TestRandomCommandsAgree(t *testing.T) {
 				t.Fatalf("%.40q: pebble %+v, mem %+v", c, got[i], want)
 			}
 		}
-		sameHash(t, onDisk, inMemory)
+		requireSameHash(t, onDisk, inMemory)
 	}
 }
 
@@ -266,14 +266,14 @@ func TestCrashKeepsPrefix(t *testing.T) {
 		}
 		model := NewMem()
 		mustApply(t, model, log[:applied]...)
-		sameHash(t, m, model)
+		requireSameHash(t, m, model)
 		for rest := log[applied:]; len(rest) > 0; {
 			n := 1 + rng.IntN(len(rest))
 			mustApply(t, m, rest[:n]...)
 			mustApply(t, model, rest[:n]...)
 			rest = rest[n:]
 		}
-		sameHash(t, m, model)
+		requireSameHash(t, m, model)
 	}
 }
 
@@ -305,9 +305,9 @@ func injected(err error) bool {
 	return err != nil && strings.Contains(err.Error(), errorfs.ErrInjected.Error())
 }
 
-// TestFailedFlushStops fails every disk write. Commands succeed until the first flush, and later calls return its
+// TestFailedFlushStopsStateMachine fails every disk write. Commands succeed until the first flush, and later calls return its
 // error.
-func TestFailedFlushStops(t *testing.T) {
+func TestFailedFlushStopsStateMachine(t *testing.T) {
 	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
 	m := openMem(t, errorfs.Wrap(base, &broken))
 	broken.On()
@@ -356,7 +356,7 @@ func TestLargeValuesAndReplies(t *testing.T) {
 	}
 }
 
-func TestClosed(t *testing.T) {
+func TestCallsAfterCloseReturnErrClosed(t *testing.T) {
 	for _, m := range []machine{newMachine(t, "pebble"), newMachine(t, "mem"), NewNull()} {
 		if err := m.Close(); err != nil {
 			t.Fatal(err)
@@ -382,10 +382,10 @@ func TestNullRepliesOK(t *testing.T) {
 	if got[0].Kind != ReplyOK || got[2].Kind != ReplyOK {
 		t.Errorf("replies %+v, want OK", got)
 	}
-	sameHash(t, m, m)
+	requireSameHash(t, m, m)
 }
 
-func TestOptionsValidateNamesEveryFault(t *testing.T) {
+func TestOptionsValidateReportsEveryError(t *testing.T) {
 	_, err := OpenPebble(Options{MemTableBytes: 1, CacheBytes: -1})
 	for _, f := range []string{"Dir", "MemTableBytes", "CacheBytes"} {
 		if err == nil || !strings.Contains(err.Error(), "kv."+f+": ") {

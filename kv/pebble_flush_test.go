@@ -66,7 +66,7 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 
 // Each span sets a pair of keys to the same value, and the state grows to ten times the cache size. Concurrent reads
 // must see each span atomically and must never go back to an older value.
-func TestReadsOfAStateTenTimesTheCache(t *testing.T) {
+func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 	const padding = 4 << 10
 	pairs := race.Pick(5200, 1100) // under the race detector, twice the cache
 	m, model := openMem(t, vfs.NewMem()), NewMem()
@@ -104,7 +104,7 @@ func TestReadsOfAStateTenTimesTheCache(t *testing.T) {
 	}
 	close(done)
 	readers.Wait()
-	sameHash(t, m, model)
+	requireSameHash(t, m, model)
 }
 
 // noLinksFS is a file system without hard links, such as FAT.
@@ -119,7 +119,7 @@ func TestFlushWithoutHardLinks(t *testing.T) {
 	for _, target := range []machine{m, model} {
 		mustApply(t, target, AppendSet(nil, []byte("k"), []byte("v"), 0))
 	}
-	sameHash(t, m, model)
+	requireSameHash(t, m, model)
 }
 
 // Reads of missing keys fill the cache. The flush of an old write must start before an eviction has to wait for it.

@@ -14,11 +14,11 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestReadRepliesAsApply compares the reply of Read with the reply of the same command applied through the log.
-func TestReadRepliesAsApply(t *testing.T) {
+// TestReadMatchesApply compares the reply of Read with the reply of the same command applied through the log.
+func TestReadMatchesApply(t *testing.T) {
 	for _, kind := range machines {
 		rng := rand.New(rand.NewPCG(21, 22))
-		m := filled(t, kind, rng, 50)
+		m := newPopulatedMachine(t, kind, rng, 50)
 		reads := 0
 		for range 300 {
 			c := randomCommand(rng)
@@ -71,9 +71,9 @@ func TestReadRepliesAsApply(t *testing.T) {
 	}
 }
 
-// TestReadBesideApply reads concurrently with Apply, Snapshot and Restore, while each span updates a pair of keys. Each
+// TestReadConcurrentWithApply reads concurrently with Apply, Snapshot and Restore, while each span updates a pair of keys. Each
 // read must see a consistent state that includes every span applied before the read began.
-func TestReadBesideApply(t *testing.T) {
+func TestReadConcurrentWithApply(t *testing.T) {
 	a, b := []byte("a"), []byte("b")
 	for _, kind := range machines {
 		m := newMachine(t, kind)
@@ -92,7 +92,7 @@ func TestReadBesideApply(t *testing.T) {
 					default:
 					}
 					mu.Lock()
-					least := applied
+					atLeast := applied
 					mu.Unlock()
 					raw, err := m.Read(command)
 					if err != nil {
@@ -101,8 +101,8 @@ func TestReadBesideApply(t *testing.T) {
 					}
 					got, err := DecodeReply(raw)
 					if err != nil || len(got.Array) != 2 || !bytes.Equal(got.Array[0].Bulk, got.Array[1].Bulk) ||
-						binary.BigEndian.Uint64(got.Array[0].Bulk) < least {
-						t.Errorf("%s: read %+v, %v, want a pair of at least %d", kind, got, err, least)
+						binary.BigEndian.Uint64(got.Array[0].Bulk) < atLeast {
+						t.Errorf("%s: read %+v, %v, want a pair of at least %d", kind, got, err, atLeast)
 						return
 					}
 				}

@@ -63,13 +63,13 @@ func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
 
 func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 	m, keys, apply := largeState(t)
-	reclaim := func(available uint64) (lacking, total uint64) {
-		lacking, err := m.Reclaim(t.Context(), func() uint64 { return available })
+	reclaim := func(available uint64) (shortfall, total uint64) {
+		shortfall, err := m.Reclaim(t.Context(), func() uint64 { return available })
 		if err != nil {
 			t.Fatal(err)
 		}
 		total, _ = m.DiskUsage()
-		return lacking, total
+		return shortfall, total
 	}
 	reclaim(1 << 30)
 	for i := 1; i < 4; i++ { // three of every four keys
@@ -81,11 +81,11 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 		t.Errorf("%d bytes count as deleted, want 30 MiB", deleted)
 	}
 	_, want, _ := m.Hash()
-	if lacking, total := reclaim(100 << 10); lacking == 0 || total < 40<<20 {
-		t.Errorf("with 100 KiB available: short by %d bytes, tables total %d; want no compaction", lacking, total)
+	if shortfall, total := reclaim(100 << 10); shortfall == 0 || total < 40<<20 {
+		t.Errorf("with 100 KiB available: short by %d bytes, tables total %d; want no compaction", shortfall, total)
 	}
-	if lacking, total := reclaim(12 << 20); lacking > 0 || total > 11<<20 {
-		t.Errorf("with 12 MiB available: short by %d bytes, tables total %d; want 10 MiB", lacking, total)
+	if shortfall, total := reclaim(12 << 20); shortfall > 0 || total > 11<<20 {
+		t.Errorf("with 12 MiB available: short by %d bytes, tables total %d; want 10 MiB", shortfall, total)
 	}
 	if _, got, _ := m.Hash(); got != want {
 		t.Error("the state changed")

@@ -17,7 +17,7 @@ type limited interface {
 func TestReadWithinMeasuresWithoutBuilding(t *testing.T) {
 	big, small, none := []byte("big"), []byte("small"), []byte("none")
 	for _, kind := range machines {
-		m := filled(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+		m := newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
 		mustApply(t, m, AppendSet(nil, big, make([]byte, 512<<10), 0), AppendSet(nil, small, []byte("v"), 0))
 		l := m.(limited)
 		for _, c := range [][]byte{AppendGet(nil, big), AppendMGet(nil, small, big, none, small, big)} {
@@ -53,7 +53,7 @@ func TestReadWithinMeasuresWithoutBuilding(t *testing.T) {
 func TestLimitRepliesOmitsRepliesOnly(t *testing.T) {
 	k, value := []byte("k"), bytes.Repeat([]byte("v"), 10_000)
 	for _, kind := range machines {
-		free, tight := filled(t, kind, rand.New(rand.NewPCG(1, 1)), 0), filled(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+		free, tight := newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0), newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
 		tight.(limited).LimitReplies(func() int { return 25_000 })
 		mustApply(t, tight, AppendOpenSession(nil), AppendSet(nil, k, value, 0))
 		session := uint64(mustApply(t, free, AppendOpenSession(nil), AppendSet(nil, k, value, 0))[0].Int)

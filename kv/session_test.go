@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-func isError(r Reply, word string) bool {
-	return r.Kind == ReplyError && strings.HasPrefix(r.Text, word+" ")
+func isError(r Reply, errPrefix string) bool {
+	return r.Kind == ReplyError && strings.HasPrefix(r.Text, errPrefix+" ")
 }
 
 // brief returns a truncated description of r for failure messages.
@@ -37,9 +37,9 @@ func TestSessionAppliesOnce(t *testing.T) {
 			t.Fatalf("%s: OpenSession at index 2 = %+v, want its index", kind, got[1])
 		}
 		steps := []struct {
-			command []byte
-			want    Reply
-			word    string
+			command   []byte
+			want      Reply
+			errPrefix string
 		}{
 			{command: AppendSession(nil, 2, 1, 1, incr), want: number(1)},
 			{command: AppendSession(nil, 2, 1, 1, incr), want: number(1)},
@@ -48,14 +48,14 @@ func TestSessionAppliesOnce(t *testing.T) {
 			{command: AppendSession(nil, 2, 3, 1, incr), want: number(2)},
 			{command: AppendSession(nil, 2, 1, 0, incr), want: number(1)},
 			{command: AppendSession(nil, 2, 4, 3, AppendGet(nil, n)), want: bulk("3")},
-			{command: AppendSession(nil, 2, 2, 2, incr), word: SessionStale},
+			{command: AppendSession(nil, 2, 2, 2, incr), errPrefix: SessionStale},
 			{command: AppendSession(nil, 2, 3, 1, incr), want: number(2)},
-			{command: AppendSession(nil, 1, 9, 1, incr), word: SessionExpired},
+			{command: AppendSession(nil, 1, 9, 1, incr), errPrefix: SessionExpired},
 			{command: AppendSession(nil, 2, 5, 3, AppendIncr(nil, k)), want: number(1)},
 			{command: AppendSession(nil, 2, 6, 3, large), want: bulk("1")},
 			{command: AppendSession(nil, 2, 7, 3, AppendSet(nil, k, []byte("small"), FlagGet)),
 				want: bulk(string(make([]byte, SessionReplyBytesMax)))},
-			{command: AppendSession(nil, 2, 7, 3, large), word: SessionReplyLost},
+			{command: AppendSession(nil, 2, 7, 3, large), errPrefix: SessionReplyLost},
 			{command: AppendSession(nil, 2, 6, 3, large), want: bulk("1")},
 			{command: AppendGet(nil, k), want: bulk("small")},
 			{command: AppendSession(nil, 2, 8, 3, AppendIncr(nil, k)),
@@ -69,8 +69,8 @@ func TestSessionAppliesOnce(t *testing.T) {
 		}
 		for i, s := range steps {
 			got := mustApply(t, m, s.command)[0]
-			if s.word != "" && !isError(got, s.word) || s.word == "" && !reflect.DeepEqual(got, s.want) {
-				t.Errorf("%s: step %d: %s, want %s %s", kind, i, brief(got), brief(s.want), s.word)
+			if s.errPrefix != "" && !isError(got, s.errPrefix) || s.errPrefix == "" && !reflect.DeepEqual(got, s.want) {
+				t.Errorf("%s: step %d: %s, want %s %s", kind, i, brief(got), brief(s.want), s.errPrefix)
 			}
 		}
 	}
@@ -98,7 +98,7 @@ func TestSessionFull(t *testing.T) {
 
 // Once the cached replies of all sessions reach SessionsBytesMax, a command still executes, but its reply is not
 // cached.
-func TestSessionsTogetherKeepSoMuch(t *testing.T) {
+func TestTotalSizeOfCachedRepliesIsBounded(t *testing.T) {
 	m := NewMem()
 	mustApply(t, m, AppendOpenSession(nil))
 	m.execute.sessions.bytes = SessionsBytesMax - 1
@@ -111,7 +111,7 @@ func TestSessionsTogetherKeepSoMuch(t *testing.T) {
 
 // A GET that reuses the sequence number of a SET receives the cached reply of that SET. A later GET in the same span
 // must not mistake that reply for the value of the key.
-func TestKeptReplyIsNoValue(t *testing.T) {
+func TestCachedReplyIsNotMistakenForValue(t *testing.T) {
 	k, old := []byte("k"), make([]byte, 2*sharedBytesMin)
 	for _, kind := range machines {
 		got := mustApply(t, newMachine(t, kind), AppendOpenSession(nil), AppendSet(nil, k, old, 0),
@@ -124,7 +124,7 @@ func TestKeptReplyIsNoValue(t *testing.T) {
 }
 
 // Opening more than SessionsMax sessions evicts the least recently active ones and deletes all their records.
-func TestLeastRecentlyActiveSessionEnds(t *testing.T) {
+func TestLeastRecentlyActiveSessionIsEvicted(t *testing.T) {
 	for _, kind := range machines {
 		m := newMachine(t, kind)
 		commands := make([][]byte, SessionsMax)
@@ -169,7 +169,7 @@ type modelSession struct {
 }
 
 // apply returns the expected reply to command or, for a session error, the expected error prefix.
-func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, word string) {
+func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefix string) {
 	m.index++
 	var c Command
 	if len(command) == 0 || c.Decode(command) != nil || c.Session == 0 && c.Op != OpOpenSession {
@@ -243,7 +243,7 @@ func (c *client) draw(rng *rand.Rand) []byte {
 // exactlyOnce applies random session commands to a Pebble and an in-memory state machine, interleaved with crashes and
 // restores. Each snapshot stream passes through transform before it is restored. The result describes the first
 // difference from the model, or is nil.
-func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, carry func([]byte) []byte) error {
+func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte) []byte) error {
 	fs := vfs.NewCrashableMem()
 	onDisk, inMemory := openMem(t, fs), NewMem()
 	model, clients := &sessionModel{data: NewMem()}, []*client{}
@@ -267,10 +267,10 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, carry func([]byte) []
 			mem = append(mem, mustApply(t, inMemory, c)...)
 		}
 		for i, c := range commands {
-			want, word := model.apply(t, c)
+			want, errPrefix := model.apply(t, c)
 			for _, r := range []Reply{got[i], mem[i]} {
-				if word != "" && !isError(r, word) || word == "" && !reflect.DeepEqual(r, want) {
-					return fmt.Errorf("round %d: reply to %x: %s, want %s %s", round, c, brief(r), brief(want), word)
+				if errPrefix != "" && !isError(r, errPrefix) || errPrefix == "" && !reflect.DeepEqual(r, want) {
+					return fmt.Errorf("round %d: reply to %x: %s, want %s %s", round, c, brief(r), brief(want), errPrefix)
 				}
 			}
 		}
@@ -278,14 +278,14 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, carry func([]byte) []
 		case 0: // Restore the in-memory state machine from Pebble.
 			inMemory = NewMem()
 			mustApply(t, inMemory, log[:rng.IntN(len(log))]...)
-			if err := inMemory.Restore(raft.Index(len(log)), bytes.NewReader(carry(streamOf(t, onDisk)))); err != nil {
+			if err := inMemory.Restore(raft.Index(len(log)), bytes.NewReader(transform(streamOf(t, onDisk)))); err != nil {
 				return err
 			}
 		case 1: // Restore a lagging Pebble state machine from the in-memory one.
 			fs = vfs.NewCrashableMem()
 			onDisk = openMem(t, fs)
 			mustApply(t, onDisk, log[:rng.IntN(len(log))]...)
-			if err := onDisk.Restore(raft.Index(len(log)), bytes.NewReader(carry(streamOf(t, inMemory)))); err != nil {
+			if err := onDisk.Restore(raft.Index(len(log)), bytes.NewReader(transform(streamOf(t, inMemory)))); err != nil {
 				return err
 			}
 		case 2:
@@ -304,14 +304,14 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, carry func([]byte) []
 				}
 			}
 		}
-		if err := agree(onDisk, inMemory); err != nil {
+		if err := compareHashes(onDisk, inMemory); err != nil {
 			return fmt.Errorf("round %d: %w", round, err)
 		}
 	}
-	return agree(onDisk, inMemory)
+	return compareHashes(onDisk, inMemory)
 }
 
-func agree(a, b machine) error {
+func compareHashes(a, b machine) error {
 	ai, ah, aerr := a.Hash()
 	bi, bh, berr := b.Hash()
 	if err := errors.Join(aerr, berr); err != nil {
@@ -334,7 +334,7 @@ func TestExactlyOnce(t *testing.T) {
 }
 
 // The check of TestExactlyOnce must detect mutant M33, a snapshot that omits the sessions.
-func TestExactlyOnceFindsALostSessionTable(t *testing.T) {
+func TestExactlyOnceDetectsLostSessionTable(t *testing.T) {
 	for seed := range uint64(4) {
 		err := exactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte {
 			return filterStream(t, stream, func(key []byte) bool { return key[0] == prefixData })
@@ -346,7 +346,7 @@ func TestExactlyOnceFindsALostSessionTable(t *testing.T) {
 }
 
 // Followers apply session commands without results and with other span boundaries. They must reach the leader's state.
-func TestSessionsOfFollowersAreTheSame(t *testing.T) {
+func TestFollowerSessionsMatchLeader(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	leader, followers := NewMem(), []machine{NewMem(), openMem(t, vfs.NewMem())}
 	c := &client{id: 1, commands: map[uint64][]byte{}}
@@ -364,6 +364,6 @@ func TestSessionsOfFollowersAreTheSame(t *testing.T) {
 			}
 			at += n
 		}
-		sameHash(t, leader, m)
+		requireSameHash(t, leader, m)
 	}
 }

@@ -10,22 +10,22 @@ import (
 	"testing"
 )
 
-func TestWithoutResultsTheStateIsTheSame(t *testing.T) {
+func TestApplyWithoutResultsReachesSameState(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 10))
-	answered := newMachine(t, "mem")
-	silent := []machine{newMachine(t, "mem"), newMachine(t, "pebble")}
+	withResults := newMachine(t, "mem")
+	withoutResults := []machine{newMachine(t, "mem"), newMachine(t, "pebble")}
 	for range 300 {
 		commands := make([][]byte, 1+rng.IntN(20))
 		for i := range commands {
 			commands[i] = randomCommand(rng)
 		}
-		applied, _ := answered.Applied()
-		mustApply(t, answered, append(commands, []byte("rubbish"))...)
-		for _, m := range silent {
+		applied, _ := withResults.Applied()
+		mustApply(t, withResults, append(commands, []byte("rubbish"))...)
+		for _, m := range withoutResults {
 			if err := m.Apply(spanOf(applied, append(commands, []byte("rubbish"))...), nil); err != nil {
 				t.Fatal(err)
 			}
-			sameHash(t, answered, m)
+			requireSameHash(t, withResults, m)
 		}
 	}
 	if err := NewNull().Apply(spanOf(0, nil, []byte("rubbish")), nil); err != nil {
@@ -34,7 +34,7 @@ func TestWithoutResultsTheStateIsTheSame(t *testing.T) {
 }
 
 // A follower applies reads without results. Many small reads of a large value must not each allocate a copy of it.
-func TestReadsWithoutResultsTakeNoMemory(t *testing.T) {
+func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 	for _, kind := range machines {
 		m := newMachine(t, kind)
 		k, value := []byte("k"), make([]byte, 1<<20)
@@ -52,8 +52,8 @@ func TestReadsWithoutResultsTakeNoMemory(t *testing.T) {
 		}
 		runtime.ReadMemStats(&after)
 		// The limit allows for the engine's own allocations, and is far below 200 copies.
-		if took := after.TotalAlloc - before.TotalAlloc; took > uint64(16*len(value)) {
-			t.Errorf("%s: reads without results allocated %d KiB", kind, took>>10)
+		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > uint64(16*len(value)) {
+			t.Errorf("%s: reads without results allocated %d KiB", kind, allocated>>10)
 		}
 		if got := mustApply(t, m, AppendGet(nil, k))[0]; len(got.Bulk) != len(value) {
 			t.Errorf("%s: the value has %d bytes, want %d", kind, len(got.Bulk), len(value))
@@ -79,8 +79,8 @@ func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&after)
-		if took := after.TotalAlloc - before.TotalAlloc; took > 32<<20 { // far below 200 copies, with slack for the engine
-			t.Errorf("%s: allocated %d KiB for two values", kind, took>>10)
+		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 32<<20 { // far below 200 copies, with slack for the engine
+			t.Errorf("%s: allocated %d KiB for two values", kind, allocated>>10)
 		}
 		var want Reply
 		var c Command

@@ -52,7 +52,7 @@ func benchSnapshot(b *testing.B, kind string) {
 		apply(func() uint64 { next++; return next })
 	}
 	anyKey := func() uint64 { return rng.Uint64N(keys) }
-	var alone, beside []time.Duration
+	var alone, concurrent []time.Duration
 	var taken, persisted, streamed, closed time.Duration
 	b.ResetTimer()
 	for range b.N {
@@ -77,7 +77,7 @@ func benchSnapshot(b *testing.B, kind string) {
 			done <- err
 		}()
 		for waiting := true; waiting; {
-			beside = append(beside, apply(anyKey))
+			concurrent = append(concurrent, apply(anyKey))
 			select {
 			case err := <-done:
 				if err != nil {
@@ -94,7 +94,7 @@ func benchSnapshot(b *testing.B, kind string) {
 	b.ReportMetric(ms(persisted)/float64(b.N), "ms/persist")
 	b.ReportMetric(ms(streamed)/float64(b.N), "ms/stream")
 	b.ReportMetric(ms(closed)/float64(b.N), "ms/close")
-	for name, sample := range map[string][]time.Duration{"alone": alone, "beside": beside} {
+	for name, sample := range map[string][]time.Duration{"alone": alone, "beside": concurrent} {
 		slices.Sort(sample)
 		b.ReportMetric(ms(sample[len(sample)*99/100]), "ms/apply-"+name+"-p99")
 		b.ReportMetric(ms(sample[len(sample)-1]), "ms/apply-"+name+"-max")

@@ -25,8 +25,8 @@ import (
 func TestViewDoesNotChange(t *testing.T) {
 	for _, kind := range machines {
 		rng := rand.New(rand.NewPCG(11, 12))
-		m := filled(t, kind, rng, 100)
-		other := filled(t, "mem", rng, 400)
+		m := newPopulatedMachine(t, kind, rng, 100)
+		other := newPopulatedMachine(t, "mem", rng, 400)
 		type held struct {
 			view raft.View
 			want []byte
@@ -56,7 +56,7 @@ func TestViewDoesNotChange(t *testing.T) {
 		model := NewMem()
 		applied, _ := m.Applied()
 		mustRestore(t, model, applied, streamOf(t, m))
-		sameHash(t, m, model)
+		requireSameHash(t, m, model)
 		hold()
 		index, _ := other.Applied()
 		mustRestore(t, m, index, streamOf(t, other))
@@ -78,14 +78,14 @@ func TestViewDoesNotChange(t *testing.T) {
 			views = views[1:]
 			mustApply(t, m, AppendIncr(nil, []byte("n")))
 			mustApply(t, other, AppendIncr(nil, []byte("n")))
-			sameHash(t, m, other)
+			requireSameHash(t, m, other)
 			check()
 		}
 	}
 }
 
 // Stream returns the first error of its write callback and does not call it again.
-func TestStreamReturnsTheErrorOfWrite(t *testing.T) {
+func TestStreamStopsAtWriteError(t *testing.T) {
 	full := errors.New("full")
 	for _, kind := range machines {
 		m := newMachine(t, kind)
@@ -104,8 +104,8 @@ func TestStreamReturnsTheErrorOfWrite(t *testing.T) {
 	}
 }
 
-// TestCloseEndsViews closes the state machine while a view is streaming.
-func TestCloseEndsViews(t *testing.T) {
+// TestCloseInvalidatesViews closes the state machine while a view is streaming.
+func TestCloseInvalidatesViews(t *testing.T) {
 	m := newMachine(t, "pebble")
 	for i := range 8 {
 		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, streamPieceBytes), 0))
@@ -140,21 +140,21 @@ func TestCloseEndsViews(t *testing.T) {
 	}
 }
 
-// crashEverywhere opens a state machine and runs prepare and work on it. It calls check with the disk state left by a
+// crashAtEveryWrite opens a state machine and runs prepare and work on it. It calls check with the disk state left by a
 // crash before each write operation of work, and by a crash after work has finished.
-func crashEverywhere[M any](
+func crashAtEveryWrite[M any](
 	t *testing.T, open func(vfs.FS) M, prepare, work func(M), check func(fs *vfs.MemFS, when string),
 ) {
 	t.Helper()
 	base := &crashfs.FS{MemFS: vfs.NewCrashableMem()}
 	rng := rand.New(rand.NewPCG(13, 14))
 	var mu sync.Mutex // the engine writes from its own goroutines
-	on := false
+	recording := false
 	var crashed []*vfs.MemFS
 	fs := errorfs.Wrap(base, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		mu.Lock()
 		defer mu.Unlock()
-		if on && op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
+		if recording && op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
 			for _, percent := range []int{0, 50, 100} {
 				crashed = append(crashed, base.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rng}))
 			}
@@ -163,14 +163,14 @@ func crashEverywhere[M any](
 	}))
 	m := open(fs)
 	prepare(m)
-	watch := func(yes bool) {
+	setRecording := func(enabled bool) {
 		mu.Lock()
 		defer mu.Unlock()
-		on = yes
+		recording = enabled
 	}
-	watch(true)
+	setRecording(true)
 	work(m)
-	watch(false)
+	setRecording(false)
 	if len(crashed) == 0 {
 		t.Fatal("nothing was written")
 	}
@@ -183,7 +183,7 @@ func crashEverywhere[M any](
 // A crash during Restore must leave either an earlier state or the restored one.
 func TestCrashDuringRestore(t *testing.T) {
 	rng := rand.New(rand.NewPCG(15, 16))
-	source := filled(t, "mem", rng, 300)
+	source := newPopulatedMachine(t, "mem", rng, 300)
 	index, hash, err := source.Hash()
 	if err != nil {
 		t.Fatal(err)
@@ -208,7 +208,7 @@ func TestCrashDuringRestore(t *testing.T) {
 	states[index] = hash
 
 	outcomes := map[raft.Index]int{}
-	crashEverywhere(t, func(fs vfs.FS) *Pebble { return openMem(t, fs) },
+	crashAtEveryWrite(t, func(fs vfs.FS) *Pebble { return openMem(t, fs) },
 		func(m *Pebble) {
 			mustApply(t, m, log[:40]...)
 			persist(t, m)
@@ -252,7 +252,7 @@ func TestCrashDuringPersist(t *testing.T) {
 	}
 	for kind, open := range durableMachines(t) {
 		var late raft.View
-		crashEverywhere(t, open, prepare,
+		crashAtEveryWrite(t, open, prepare,
 			func(m machine) {
 				late = mustSnapshot(t, m)
 				persist(t, m)
@@ -268,7 +268,7 @@ func TestCrashDuringPersist(t *testing.T) {
 				}
 				if kind != "null" {
 					mustApply(t, model, log[:applied]...)
-					sameHash(t, m, model)
+					requireSameHash(t, m, model)
 				}
 				_ = m.Close()
 			})
@@ -292,14 +292,14 @@ func durableMachines(t *testing.T) map[string]func(vfs.FS) machine {
 
 // TestCrashDuringRestoreInMemory repeats TestCrashDuringRestore for the in-memory state machines.
 func TestCrashDuringRestoreInMemory(t *testing.T) {
-	source := filled(t, "mem", rand.New(rand.NewPCG(19, 20)), 50)
+	source := newPopulatedMachine(t, "mem", rand.New(rand.NewPCG(19, 20)), 50)
 	index, _ := source.Applied()
 	stream := streamOf(t, source)
 	for kind, open := range durableMachines(t) {
 		if kind == "pebble" {
 			continue
 		}
-		crashEverywhere(t, open, func(m machine) { mustApply(t, m, nil, nil); persist(t, m) },
+		crashAtEveryWrite(t, open, func(m machine) { mustApply(t, m, nil, nil); persist(t, m) },
 			func(m machine) { mustRestore(t, m, index, stream) },
 			func(fs *vfs.MemFS, when string) {
 				m := open(fs)
@@ -308,14 +308,14 @@ func TestCrashDuringRestoreInMemory(t *testing.T) {
 					t.Errorf("%s: %s: applied %d, %v", kind, when, applied, err)
 				}
 				if applied == index && kind == "mem" {
-					sameHash(t, m, source)
+					requireSameHash(t, m, source)
 				}
 			})
 	}
 }
 
-// TestMachinesInMemoryKeepWhatWasPersisted uses the real file system.
-func TestMachinesInMemoryKeepWhatWasPersisted(t *testing.T) {
+// TestInMemoryMachinesRecoverPersistedState uses the real file system.
+func TestInMemoryMachinesRecoverPersistedState(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	m, err := OpenMem(MemOptions{Dir: dir})
 	if err != nil {
@@ -332,7 +332,7 @@ func TestMachinesInMemoryKeepWhatWasPersisted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sameHash(t, m, again)
+	requireSameHash(t, m, again)
 	if got := mustApply(t, again, AppendSession(nil, 1, 1, 1, AppendIncr(nil, []byte("n"))))[0]; got.Int != 1 {
 		t.Errorf("a repeated command after reopening: %+v, want 1", got)
 	}

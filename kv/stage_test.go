@@ -77,7 +77,7 @@ func (f *follower) install() error {
 
 // sweepStaging requires that a snapshot whose last chunk was stored can be installed after any crash: the replica
 // discards its log at that point.
-func sweepStaging(c *course) *sweep.Subject[raft.Index] {
+func sweepStaging(c *history) *sweep.Subject[raft.Index] {
 	start := func(fs vfs.FS, possible []raft.Index, then func(*follower, raft.Index) error) error {
 		f, err := openFollower(fs)
 		if err != nil {
@@ -85,7 +85,7 @@ func sweepStaging(c *course) *sweep.Subject[raft.Index] {
 		}
 		var at raft.Index
 		if err = f.install(); err == nil {
-			at, err = c.find(f.Pebble, possible)
+			at, err = c.checkRecovered(f.Pebble, possible)
 		}
 		if err == nil {
 			err = then(f, at)
@@ -97,7 +97,7 @@ func sweepStaging(c *course) *sweep.Subject[raft.Index] {
 			return start(fs, ledger.Possible(), func(f *follower, at raft.Index) error {
 				ledger.Settle(at)
 				for range 2 {
-					if at += 10 * raft.Index(1+rng.IntN(4)); at > courseLength {
+					if at += 10 * raft.Index(1+rng.IntN(4)); at > historyLength {
 						break
 					}
 					chunks := f.chunks(at, c.streams[int(at)])
@@ -130,7 +130,7 @@ func sweepStaging(c *course) *sweep.Subject[raft.Index] {
 // TestSweepStaging injects a crash, and separately an error, at each disk operation of a staged install.
 func TestSweepStaging(t *testing.T) {
 	s := sweep.Start(t, "staged snapshot: crashes and faults")
-	subject := sweepStaging(newCourse(t))
+	subject := sweepStaging(newHistory(t))
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 3)) })
 	s.Each(s.Pick(race.Pick(3, 1), 100), func(i int) error { return subject.Lives(s, uint64(i), 4) })
 	s.EachFault(1, s.Pick(race.Pick(12, 48), 1), subject)
@@ -147,7 +147,7 @@ func mustOpenFollower(t *testing.T, fs vfs.FS) *follower {
 }
 
 func TestBadSnapshotIsNotStaged(t *testing.T) {
-	state := newCourse(t).streams[400]
+	state := newHistory(t).streams[400]
 	fs := vfs.NewMem()
 	f := mustOpenFollower(t, fs)
 	flipped := f.chunks(400, state)
@@ -170,7 +170,7 @@ func TestBadSnapshotIsNotStaged(t *testing.T) {
 
 // A replica reads a received snapshot in full before it discards its log, so that read must detect corruption.
 func TestCorruptStagedStateIsFoundAfterARestart(t *testing.T) {
-	state := newCourse(t).streams[400]
+	state := newHistory(t).streams[400]
 	table := tablePath(vfs.NewMem(), stagedPath, 1)
 	for name, corrupt := range map[string]func(vfs.FS) error{
 		"missing table": func(fs vfs.FS) error { return fs.Remove(table) },

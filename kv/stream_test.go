@@ -92,8 +92,8 @@ func filterStream(t testing.TB, stream []byte, keep func(key []byte) bool) []byt
 	return out
 }
 
-// filled returns a state machine populated with keys, sessions and cached replies.
-func filled(t testing.TB, kind string, rng *rand.Rand, entries int) machine {
+// newPopulatedMachine returns a state machine populated with keys, sessions and cached replies.
+func newPopulatedMachine(t testing.TB, kind string, rng *rand.Rand, entries int) machine {
 	t.Helper()
 	m := newMachine(t, kind)
 	mustApply(t, m, AppendOpenSession(nil), AppendOpenSession(nil))
@@ -107,16 +107,16 @@ func filled(t testing.TB, kind string, rng *rand.Rand, entries int) machine {
 // TestStreamRestoresEveryKind restores each kind of state machine from the stream of each kind.
 func TestStreamRestoresEveryKind(t *testing.T) {
 	for _, from := range machines {
-		source := filled(t, from, rand.New(rand.NewPCG(1, 2)), 200)
+		source := newPopulatedMachine(t, from, rand.New(rand.NewPCG(1, 2)), 200)
 		index, err := source.Applied()
 		if err != nil {
 			t.Fatal(err)
 		}
 		stream := streamOf(t, source)
 		for _, to := range machines {
-			target := filled(t, to, rand.New(rand.NewPCG(3, 4)), 100)
+			target := newPopulatedMachine(t, to, rand.New(rand.NewPCG(3, 4)), 100)
 			mustRestore(t, target, index, stream)
-			sameHash(t, source, target)
+			requireSameHash(t, source, target)
 			if !bytes.Equal(streamOf(t, target), stream) {
 				t.Errorf("%s restored from %s produces a different stream", to, from)
 			}
@@ -138,25 +138,25 @@ func TestStreamRestoresEveryKind(t *testing.T) {
 	}
 }
 
-// TestMalformedStreamLeavesTheState truncates a stream at every offset and flips each of its bits.
-func TestMalformedStreamLeavesTheState(t *testing.T) {
+// TestMalformedStreamLeavesStateUnchanged truncates a stream at every offset and flips each of its bits.
+func TestMalformedStreamLeavesStateUnchanged(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
-	source := filled(t, "mem", rng, 8)
+	source := newPopulatedMachine(t, "mem", rng, 8)
 	index, _ := source.Applied()
 	stream := streamOf(t, source)
 	for _, kind := range append(machines, "null") {
 		var m machine = NewNull()
 		if kind != "null" {
-			m = filled(t, kind, rng, 20)
+			m = newPopulatedMachine(t, kind, rng, 20)
 		}
 		_, before, err := m.Hash()
 		if err != nil {
 			t.Fatal(err)
 		}
 		applied, _ := m.Applied()
-		refuse := func(what string, index raft.Index, stream []byte) {
+		refuse := func(name string, index raft.Index, stream []byte) {
 			if err := m.Restore(index, bytes.NewReader(stream)); !errors.Is(err, ErrStream) {
-				t.Fatalf("%s: %s: Restore = %v, want ErrStream", kind, what, err)
+				t.Fatalf("%s: %s: Restore = %v, want ErrStream", kind, name, err)
 			}
 		}
 		step := 1
@@ -204,7 +204,7 @@ func TestStreamRefusesImpossibleRecords(t *testing.T) {
 		"two sessions active": {session(7, "\x09\x00"), session(8, "\x09\x00")},
 		"value bytes of":      {{"\x01a", strings.Repeat("x", ValueBytesMax+1)}},
 	}
-	for says, records := range cases {
+	for wantText, records := range cases {
 		var stream []byte
 		w := newStreamWriter(100, func(piece []byte) error {
 			stream = append(stream, piece...)
@@ -219,15 +219,15 @@ func TestStreamRefusesImpossibleRecords(t *testing.T) {
 			t.Fatal(err)
 		}
 		err := NewMem().Restore(100, bytes.NewReader(stream))
-		if !errors.Is(err, ErrStream) || !strings.Contains(err.Error(), strings.TrimSpace(says)) {
-			t.Errorf("Restore = %v, want ErrStream containing %q", err, says)
+		if !errors.Is(err, ErrStream) || !strings.Contains(err.Error(), strings.TrimSpace(wantText)) {
+			t.Errorf("Restore = %v, want ErrStream containing %q", err, wantText)
 		}
 	}
 }
 
 // FuzzStream restores arbitrary bytes. It must not panic, and an accepted stream must survive a round trip.
 func FuzzStream(f *testing.F) {
-	f.Add(streamOf(f, filled(f, "mem", rand.New(rand.NewPCG(7, 8)), 20)))
+	f.Add(streamOf(f, newPopulatedMachine(f, "mem", rand.New(rand.NewPCG(7, 8)), 20)))
 	f.Add(streamOf(f, NewMem()))
 	f.Fuzz(func(t *testing.T, stream []byte) {
 		m := NewMem()
@@ -247,6 +247,6 @@ func FuzzStream(f *testing.F) {
 		mustRestore(t, m, index, stream)
 		again := NewMem()
 		mustRestore(t, again, index, streamOf(t, m))
-		sameHash(t, m, again)
+		requireSameHash(t, m, again)
 	})
 }

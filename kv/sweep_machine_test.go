@@ -16,25 +16,25 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// courseLength is the number of commands in a history.
-const courseLength = 400
+// historyLength is the number of commands in a history.
+const historyLength = 400
 
-// course is a log of commands, with the expected state after each one. It is immutable once created.
-type course struct {
+// history is a log of commands, with the expected state after each one. It is immutable once created.
+type history struct {
 	commands [][]byte
 	hashes   []Hash         // by index
 	streams  map[int][]byte // by index, for every tenth index
 }
 
-// newCourse generates random commands, and records the expected states by applying them to an in-memory state machine.
-func newCourse(t *testing.T) *course {
+// newHistory generates random commands, and records the expected states by applying them to an in-memory state machine.
+func newHistory(t *testing.T) *history {
 	t.Helper()
 	rng := rand.New(rand.NewPCG(11, 12))
-	c := &course{hashes: make([]Hash, 1, courseLength+1), streams: map[int][]byte{}}
+	c := &history{hashes: make([]Hash, 1, historyLength+1), streams: map[int][]byte{}}
 	m := NewMem()
 	_, c.hashes[0], _ = m.Hash()
 	sessions := []uint64{}
-	for index := 1; index <= courseLength; index++ {
+	for index := 1; index <= historyLength; index++ {
 		command := randomCommand(rng)
 		switch n := rng.IntN(20); {
 		case n < 8:
@@ -82,8 +82,8 @@ func streamed(t *testing.T, m machine) []byte {
 	return out.Bytes()
 }
 
-// find returns the applied index of m. It checks that the index is in possible and that the state matches the history.
-func (c *course) find(m machine, possible []raft.Index) (raft.Index, error) {
+// checkRecovered returns the applied index of m. It checks that the index is in possible and that the state matches the history.
+func (c *history) checkRecovered(m machine, possible []raft.Index) (raft.Index, error) {
 	at, err := m.Applied()
 	if err != nil {
 		return 0, err
@@ -96,7 +96,7 @@ func (c *course) find(m machine, possible []raft.Index) (raft.Index, error) {
 }
 
 // check returns an error unless m is at index and has the expected hash.
-func (c *course) check(m machine, index raft.Index) error {
+func (c *history) check(m machine, index raft.Index) error {
 	at, hash, err := m.Hash()
 	if err != nil {
 		return err
@@ -111,23 +111,23 @@ func (c *course) check(m machine, index raft.Index) error {
 // sweepMachine returns a sweep subject that applies c to a state machine, with at most steps operations per run.
 // closePersists tells whether Close makes the state durable.
 func sweepMachine(
-	c *course, steps int, closePersists bool, open func(vfs.FS) (machine, error),
+	c *history, steps int, closePersists bool, open func(vfs.FS) (machine, error),
 ) *sweep.Subject[raft.Index] {
 	return &sweep.Subject[raft.Index]{
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[raft.Index], rng *rand.Rand) error {
-			life := &machineLife{
-				course: c, open: func() (machine, error) { return open(fs) }, closePersists: closePersists,
+			r := &machineRun{
+				history: c, open: func() (machine, error) { return open(fs) }, closePersists: closePersists,
 				ledger: ledger, rng: rng,
 			}
-			return life.live(steps)
+			return r.run(steps)
 		},
 		Check: func(fs vfs.FS, possible []raft.Index) error {
 			m, err := open(fs)
 			if err != nil {
 				return fmt.Errorf("open: %w", err)
 			}
-			at, err := c.find(m, possible)
-			if upto := min(at+3, courseLength); err == nil && at < upto { // replay the next commands
+			at, err := c.checkRecovered(m, possible)
+			if upto := min(at+3, historyLength); err == nil && at < upto { // replay the next commands
 				if err = m.Apply(spanOf(at, c.commands[at:upto]...), nil); err == nil {
 					err = c.check(m, upto)
 				}
@@ -156,9 +156,9 @@ func openSweptMem(fs vfs.FS) (machine, error) {
 	return m, nil
 }
 
-// machineLife drives a state machine through one run, from opening it until it fails or the steps are done.
-type machineLife struct {
-	course        *course
+// machineRun drives a state machine through one run, from opening it until it fails or the steps are done.
+type machineRun struct {
+	history       *history
 	open          func() (machine, error)
 	closePersists bool
 	ledger        *sweep.Ledger[raft.Index]
@@ -169,27 +169,27 @@ type machineLife struct {
 	number  int // the ledger number of the current state
 }
 
-func (l *machineLife) live(steps int) error {
+func (l *machineRun) run(steps int) error {
 	if err := l.start(); err != nil {
 		return err
 	}
-	for i := 0; i < steps && l.at < courseLength; i++ {
+	for i := 0; i < steps && l.at < historyLength; i++ {
 		if err := l.step(); err != nil {
-			return l.stopped(err)
+			return l.checkStopped(err)
 		}
 	}
 	if err := l.stop(); err != nil {
-		return l.stopped(err)
+		return l.checkStopped(err)
 	}
 	return nil
 }
 
-func (l *machineLife) start() error {
+func (l *machineRun) start() error {
 	m, err := l.open()
 	if err != nil {
 		return fmt.Errorf("open: %w", err)
 	}
-	at, err := l.course.find(m, l.ledger.Possible())
+	at, err := l.history.checkRecovered(m, l.ledger.Possible())
 	if err != nil {
 		_ = m.Close()
 		return err
@@ -199,7 +199,7 @@ func (l *machineLife) start() error {
 	return nil
 }
 
-func (l *machineLife) stop() error {
+func (l *machineRun) stop() error {
 	m := l.machine
 	l.machine = nil
 	if err := m.Close(); err != nil {
@@ -212,14 +212,14 @@ func (l *machineLife) stop() error {
 }
 
 // done marks the state with that ledger number as durable. The state recovered at startup has number -1 and is skipped.
-func (l *machineLife) done(number int) {
+func (l *machineRun) done(number int) {
 	if number >= 0 {
 		l.ledger.Done(number)
 	}
 }
 
-// stopped checks that the state machine persists nothing after the failure err. It closes it and returns err.
-func (l *machineLife) stopped(err error) error {
+// checkStopped checks that the state machine persists nothing after the failure err. It closes it and returns err.
+func (l *machineRun) checkStopped(err error) error {
 	if l.machine == nil {
 		return err
 	}
@@ -227,8 +227,8 @@ func (l *machineLife) stopped(err error) error {
 	if sweep.Violated(err) {
 		return err
 	}
-	if next := (l.at/10 + 1) * 10; next <= courseLength {
-		if l.machine.Restore(next, bytes.NewReader(l.course.streams[int(next)])) == nil {
+	if next := (l.at/10 + 1) * 10; next <= historyLength {
+		if l.machine.Restore(next, bytes.NewReader(l.history.streams[int(next)])) == nil {
 			return sweep.Violation("a restore after %w was acknowledged", err)
 		}
 	}
@@ -243,7 +243,7 @@ func (l *machineLife) stopped(err error) error {
 	return err
 }
 
-func (l *machineLife) step() error {
+func (l *machineRun) step() error {
 	switch n := l.rng.IntN(100); {
 	case n < 75:
 		return l.apply()
@@ -252,7 +252,7 @@ func (l *machineLife) step() error {
 	case n < 93:
 		return l.restore()
 	case n < 96:
-		return l.course.check(l.machine, l.at)
+		return l.history.check(l.machine, l.at)
 	default:
 		if err := l.stop(); err != nil {
 			return err
@@ -261,10 +261,10 @@ func (l *machineLife) step() error {
 	}
 }
 
-func (l *machineLife) apply() error {
-	upto := min(l.at+raft.Index(1+l.rng.IntN(8)), courseLength)
+func (l *machineRun) apply() error {
+	upto := min(l.at+raft.Index(1+l.rng.IntN(8)), historyLength)
 	number := l.ledger.Begin(upto)
-	if err := l.machine.Apply(spanOf(l.at, l.course.commands[l.at:upto]...), nil); err != nil {
+	if err := l.machine.Apply(spanOf(l.at, l.history.commands[l.at:upto]...), nil); err != nil {
 		return err
 	}
 	l.at, l.number = upto, number
@@ -272,7 +272,7 @@ func (l *machineLife) apply() error {
 }
 
 // persist takes a view and makes it durable. Half of the time, it applies more commands in between.
-func (l *machineLife) persist() (err error) {
+func (l *machineRun) persist() (err error) {
 	v, err := l.machine.Snapshot()
 	if err != nil {
 		return err
@@ -292,7 +292,7 @@ func (l *machineLife) persist() (err error) {
 		return err
 	}
 	l.done(number)
-	stream := l.course.streams[int(index)]
+	stream := l.history.streams[int(index)]
 	if stream == nil {
 		return nil
 	}
@@ -307,12 +307,12 @@ func (l *machineLife) persist() (err error) {
 }
 
 // restore skips ahead by restoring a snapshot.
-func (l *machineLife) restore() error {
+func (l *machineRun) restore() error {
 	next := (l.at/10 + 1 + raft.Index(l.rng.IntN(3))) * 10
-	if next > courseLength {
+	if next > historyLength {
 		return nil
 	}
-	var stream io.Reader = bytes.NewReader(l.course.streams[int(next)])
+	var stream io.Reader = bytes.NewReader(l.history.streams[int(next)])
 	number := l.ledger.Begin(next)
 	if err := l.machine.Restore(next, stream); err != nil {
 		return err
@@ -325,27 +325,27 @@ func (l *machineLife) restore() error {
 // TestSweepMachineCrash crashes the Pebble state machine, which has no WAL, before each disk mutation.
 func TestSweepMachineCrash(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: crash at every disk mutation")
-	subject := sweepMachine(newCourse(t), s.Pick(6, 40), true, openSweptPebble)
+	subject := sweepMachine(newHistory(t), s.Pick(6, 40), true, openSweptPebble)
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 }
 
-// TestSweepMachineLives crashes the Pebble state machine at a random point in each of several consecutive runs.
-func TestSweepMachineLives(t *testing.T) {
+// TestSweepMachineRepeatedCrashes crashes the Pebble state machine at a random point in each of several consecutive runs.
+func TestSweepMachineRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: repeated crashes")
-	subject := sweepMachine(newCourse(t), 40, true, openSweptPebble)
+	subject := sweepMachine(newHistory(t), 40, true, openSweptPebble)
 	s.Each(s.Pick(race.Pick(6, 2), 200), func(i int) error { return subject.Lives(s, uint64(i), 5) })
 }
 
 // TestSweepMachineFaults fails each disk operation of the Pebble state machine, one at a time.
 func TestSweepMachineFaults(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: every operation fails")
-	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweepMachine(newCourse(t), 40, true, openSweptPebble))
+	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweepMachine(newHistory(t), 40, true, openSweptPebble))
 }
 
 // TestSweepMemMachine runs the same three sweeps on the in-memory state machine with a state file.
 func TestSweepMemMachine(t *testing.T) {
 	s := sweep.Start(t, "in-memory state machine with a file: crashes and faults")
-	subject := sweepMachine(newCourse(t), 40, false, openSweptMem)
+	subject := sweepMachine(newHistory(t), 40, false, openSweptMem)
 	s.Each(s.Pick(1, 10), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 	s.Each(s.Pick(race.Pick(6, 2), 100), func(i int) error { return subject.Lives(s, uint64(i), 5) })
 	s.EachFault(s.Pick(1, 3), s.Pick(race.Pick(8, 32), 1), subject)

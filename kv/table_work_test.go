@@ -11,7 +11,7 @@ import (
 )
 
 // Tables counts a flush for each Persist and a merge for each compaction. After Close, it returns zero.
-func TestTablesCountTheEnginesWork(t *testing.T) {
+func TestTablesCountsFlushesAndMerges(t *testing.T) {
 	m := openMem(t, vfs.NewMem())
 	before := m.Tables()
 	value := bytes.Repeat([]byte{'v'}, 100)

@@ -69,7 +69,7 @@ func expect(t *testing.T, m *machine.Machine, w *words, index raft.Index, state 
 	}
 }
 
-func TestWhatWasPersistedIsThereAfterAStart(t *testing.T) {
+func TestPersistedStateSurvivesRestart(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "new", "machine")
 	m, w := open(t, dir)
 	if got := apply(t, m, "a", "b"); string(got[1]) != "2" {
@@ -97,7 +97,7 @@ func (l *last) Apply(command []byte) []byte { copy(l.text[:], command); return n
 func (l *last) Save() ([]byte, error)       { return l.text[:], nil }
 func (l *last) Load(saved []byte) error     { copy(l.text[:], saved); return nil }
 
-func TestASavedStateIsThatOfItsIndex(t *testing.T) {
+func TestViewIsUnaffectedByLaterApply(t *testing.T) {
 	dir, state := t.TempDir(), &last{}
 	m, err := machine.Open(dir, state)
 	if err != nil {
@@ -117,14 +117,14 @@ func TestASavedStateIsThatOfItsIndex(t *testing.T) {
 	}
 }
 
-func TestRestoreIsDurableOrNothing(t *testing.T) {
+func TestRestoreIsAtomicAndDurable(t *testing.T) {
 	dir := t.TempDir()
 	m, w := open(t, dir)
 	apply(t, m, "old")
 	if err := m.Restore(9, strings.NewReader("new ?")); err == nil {
 		t.Error("Restore of a state that Load rejects succeeded")
 	}
-	if err := m.Restore(9, io.MultiReader(strings.NewReader("half"), broken{})); !errors.Is(err, io.ErrClosedPipe) {
+	if err := m.Restore(9, io.MultiReader(strings.NewReader("half"), failingReader{})); !errors.Is(err, io.ErrClosedPipe) {
 		t.Errorf("Restore from a failing reader: got %v, want %v", err, io.ErrClosedPipe)
 	}
 	expect(t, m, w, 2, "old")
@@ -139,40 +139,40 @@ func TestRestoreIsDurableOrNothing(t *testing.T) {
 	expect(t, m, w, 9, "new words")
 }
 
-type broken struct{}
+type failingReader struct{}
 
-func (broken) Read([]byte) (int, error) { return 0, io.ErrClosedPipe }
+func (failingReader) Read([]byte) (int, error) { return 0, io.ErrClosedPipe }
 
-func TestEveryDamageIsFound(t *testing.T) {
+func TestOpenDetectsEveryCorruption(t *testing.T) {
 	dir := t.TempDir()
 	m, _ := open(t, dir)
 	if err := m.Restore(300, strings.NewReader("state")); err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, "STATE")
-	whole, err := os.ReadFile(path)
+	intact, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := range whole {
-		flipped := bytes.Clone(whole)
+	for i := range intact {
+		flipped := bytes.Clone(intact)
 		flipped[i] ^= 1
-		for what, text := range map[string][]byte{"cut": whole[:i], "flipped": flipped} {
+		for kind, text := range map[string][]byte{"cut": intact[:i], "flipped": flipped} {
 			if err := os.WriteFile(path, text, 0o600); err != nil {
 				t.Fatal(err)
 			}
 			want := storage.ErrCorrupt
-			if i == len("rmstate") && what == "flipped" {
+			if i == len("rmstate") && kind == "flipped" {
 				want = storage.ErrFormat
 			}
 			if _, err := machine.Open(dir, &words{}); !errors.Is(err, want) {
-				t.Errorf("%s at byte %d: got %v, want %v", what, i, err, want)
+				t.Errorf("%s at byte %d: got %v, want %v", kind, i, err, want)
 			}
 		}
 	}
 }
 
-func TestOpenNamesWhatIsMissing(t *testing.T) {
+func TestOpenRejectsEmptyDir(t *testing.T) {
 	if _, err := machine.Open("", &words{}); err == nil || !strings.Contains(err.Error(), `dir = ""`) {
 		t.Errorf("got %v, want it to name dir", err)
 	}
