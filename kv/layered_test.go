@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// TestLayeredMatchesPlainMap mutates a layered map at random while it takes and releases views and merges layers incrementally.
+// TestLayeredMatchesPlainMap mutates a layered map at random while it takes and releases views and merges layers
+// incrementally.
 func TestLayeredMatchesPlainMap(t *testing.T) {
 	type view struct {
 		base map[string][]byte

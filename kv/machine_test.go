@@ -305,8 +305,8 @@ func injected(err error) bool {
 	return err != nil && strings.Contains(err.Error(), errorfs.ErrInjected.Error())
 }
 
-// TestFailedFlushStopsStateMachine fails every disk write. Commands succeed until the first flush, and later calls return its
-// error.
+// TestFailedFlushStopsStateMachine fails every disk write. Commands succeed until the first flush, and later calls
+// return its error.
 func TestFailedFlushStopsStateMachine(t *testing.T) {
 	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
 	m := openMem(t, errorfs.Wrap(base, &broken))

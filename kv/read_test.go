@@ -71,8 +71,8 @@ func TestReadMatchesApply(t *testing.T) {
 	}
 }
 
-// TestReadConcurrentWithApply reads concurrently with Apply, Snapshot and Restore, while each span updates a pair of keys. Each
-// read must see a consistent state that includes every span applied before the read began.
+// TestReadConcurrentWithApply reads concurrently with Apply, Snapshot and Restore, while each span updates a pair of
+// keys. Each read must see a consistent state that includes every span applied before the read began.
 func TestReadConcurrentWithApply(t *testing.T) {
 	a, b := []byte("a"), []byte("b")
 	for _, kind := range machines {

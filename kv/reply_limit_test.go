@@ -53,7 +53,8 @@ func TestReadWithinMeasuresWithoutBuilding(t *testing.T) {
 func TestLimitRepliesOmitsRepliesOnly(t *testing.T) {
 	k, value := []byte("k"), bytes.Repeat([]byte("v"), 10_000)
 	for _, kind := range machines {
-		free, tight := newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0), newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+		free := newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+		tight := newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
 		tight.(limited).LimitReplies(func() int { return 25_000 })
 		mustApply(t, tight, AppendOpenSession(nil), AppendSet(nil, k, value, 0))
 		session := uint64(mustApply(t, free, AppendOpenSession(nil), AppendSet(nil, k, value, 0))[0].Int)

@@ -79,7 +79,7 @@ func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&after)
-		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 32<<20 { // far below 200 copies, with slack for the engine
+		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 32<<20 { // far below 200 copies
 			t.Errorf("%s: allocated %d KiB for two values", kind, allocated>>10)
 		}
 		var want Reply

@@ -82,7 +82,8 @@ func streamed(t *testing.T, m machine) []byte {
 	return out.Bytes()
 }
 
-// checkRecovered returns the applied index of m. It checks that the index is in possible and that the state matches the history.
+// checkRecovered returns the applied index of m. It checks that the index is in possible and that the state matches the
+// history.
 func (c *history) checkRecovered(m machine, possible []raft.Index) (raft.Index, error) {
 	at, err := m.Applied()
 	if err != nil {
@@ -301,7 +302,7 @@ func (l *machineRun) persist() (err error) {
 		return err
 	}
 	if !bytes.Equal(got.Bytes(), stream) {
-		return sweep.Violation("the stream of the view at %d (%d bytes) differs from the expected %d bytes", index, got.Len(), len(stream))
+		return sweep.Violation("wrong stream for the view at %d: got %d bytes, want %d", index, got.Len(), len(stream))
 	}
 	return nil
 }
@@ -329,7 +330,8 @@ func TestSweepMachineCrash(t *testing.T) {
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 }
 
-// TestSweepMachineRepeatedCrashes crashes the Pebble state machine at a random point in each of several consecutive runs.
+// TestSweepMachineRepeatedCrashes crashes the Pebble state machine at a random point in each of several consecutive
+// runs.
 func TestSweepMachineRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: repeated crashes")
 	subject := sweepMachine(newHistory(t), 40, true, openSweptPebble)
