@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// BenchmarkNullTarget measures the generator alone, on one core, against a target that answers at once: what is reached
-// of an offered rate, how late it sends, and what an operation costs. Run it with -benchtime=1x.
+// BenchmarkNullTarget measures the generator alone, on one core, against a target that replies immediately. It reports
+// the achieved rate, the send lag and the cost per operation. Run it with -benchtime=1x.
 func BenchmarkNullTarget(b *testing.B) {
 	mixed := Workload{ReadShare: 0.5, IncrShare: 0.1, CASShare: 0.1, KeyDist: KeysZipfian, Sizes: Sizes{
 		Dist: SizesLognormal, Min: 16, Max: 4096, Median: 128, Sigma: 1,

@@ -8,10 +8,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// A load on a function of one's own: 1,000 calls a second for half a second, whether the function keeps up or not.
+// This example calls a function 1,000 times per second for half a second, whether or not the function keeps up.
 func ExampleTargetFunc() {
 	target := loadgen.TargetFunc(func(ctx context.Context, op *loadgen.Op) error {
-		time.Sleep(2 * time.Millisecond) // what is to be measured, for op.Key and op.Value
+		time.Sleep(2 * time.Millisecond) // the work to measure, which would use op.Key and op.Value
 		return nil
 	})
 	histograms := loadgen.NewHistograms()

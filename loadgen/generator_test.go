@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// delayTarget acknowledges every operation after a while; never, when it is negative.
+// delayTarget acknowledges every operation after a fixed delay, or never if the delay is negative.
 type delayTarget struct {
 	clock clock.Clock
 	after time.Duration
@@ -38,7 +38,7 @@ func (d delayTarget) Close() error {
 	return nil
 }
 
-// Trap T3: the measured phase begins with the rate, not with what the warm-up left behind.
+// Trap T3: the measured phase starts at the configured rate, with no backlog from the warm-up.
 func TestFirstSecondAfterWarmupHasTheRate(t *testing.T) {
 	trace := NewTrace(1, 0)
 	clk := clock.New()
@@ -66,12 +66,12 @@ func TestFirstSecondAfterWarmupHasTheRate(t *testing.T) {
 	}
 	for i := 1; i < len(entries); i++ {
 		if gap := entries[i].Intended - entries[i-1].Intended; gap < 199*time.Microsecond {
-			t.Fatalf("operation %d is intended %v after its predecessor, want 200 µs", i, gap)
+			t.Fatalf("operation %d is scheduled %v after its predecessor, want 200 µs", i, gap)
 		}
 	}
 }
 
-// blockingTarget holds up the pacing itself, which no target should.
+// blockingTarget blocks in Submit and so stalls the generator's pacing, which a real target must not do.
 type blockingTarget struct {
 	delayTarget
 	until time.Duration
@@ -93,7 +93,7 @@ type setFrom func(time.Duration)
 func (setFrom) Record(*Op)                        {}
 func (f setFrom) SetWindow(from, _ time.Duration) { f(from) }
 
-// A generator that was held up sends at once and keeps the intended instants (trap T4).
+// Trap T4: after a stall, the generator sends overdue operations immediately and keeps their intended start times.
 func TestLateOperationsKeepTheirIntendedInstant(t *testing.T) {
 	s, _ := inBubble(t, Options{Rate: 1000, Duration: time.Second}, func(clk clock.Clock) Target {
 		return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 300*time.Millisecond}
@@ -102,15 +102,15 @@ func TestLateOperationsKeepTheirIntendedInstant(t *testing.T) {
 		t.Errorf("offered %d, ok %d, want 1000 each", s.Offered, s.OK)
 	}
 	if p90 := *s.ResponseUs.P90; p90 < 199_000 || p90 > 201_000 || *s.ServiceUs.Max != 1 {
-		t.Errorf("response p90 %v µs, service at most %v µs; want 200000 and none", p90, *s.ServiceUs.Max)
+		t.Errorf("response p90 %v µs, service max %v µs; want 200000 and 1", p90, *s.ServiceUs.Max)
 	}
-	// The first one was in time; the one due a millisecond before the end of the hold-up is late by just the bound.
+	// Two of the 300 are not late: the first one, and the last one, whose lag of 1 ms equals the threshold.
 	if s.Late != 298 || len(s.Invalid()) == 0 {
-		t.Errorf("late %d, invalid %v: the generator's own lateness must show", s.Late, s.Invalid())
+		t.Errorf("late %d, invalid %v; want 298 late operations and an invalid result", s.Late, s.Invalid())
 	}
 }
 
-// Trap T8: what the in-flight cap refuses is counted, and a percentile shows it.
+// Trap T8: operations that the in-flight limit sheds are counted, and they raise the percentiles.
 func TestShedOperationsAreCounted(t *testing.T) {
 	opts := Options{Rate: 2000, Duration: 500 * time.Millisecond, InflightMax: 10, Timeout: 3 * time.Second}
 	s, entries := inBubble(t, opts, func(clk clock.Clock) Target {
@@ -120,7 +120,7 @@ func TestShedOperationsAreCounted(t *testing.T) {
 		t.Errorf("offered %d, ok %d, shed %d", s.Offered, s.OK, s.Shed)
 	}
 	if *s.ResponseUs.P50 < 3_000_000*0.999 {
-		t.Errorf("response p50 is %v µs though 9 of 10 operations were shed: want the timeout", *s.ResponseUs.P50)
+		t.Errorf("response p50 is %v µs although 90 %% of the operations were shed, want the timeout", *s.ResponseUs.P50)
 	}
 	for _, e := range entries {
 		if e.Outcome == Shed && (e.Sent != -1 || e.Dispatched != -1) {
@@ -129,7 +129,7 @@ func TestShedOperationsAreCounted(t *testing.T) {
 	}
 }
 
-// Trap T1: the run ends though the target never says a word.
+// Trap T1: Run returns even if the target never replies.
 func TestRunEndsWhenTheTargetIsStuck(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		clk := clock.New()
@@ -175,10 +175,10 @@ func TestContextEndsARun(t *testing.T) {
 		err = g.Run(ctx)
 		cancel()
 		if want := duration > 0; want != (err != nil) {
-			t.Errorf("duration %v: got error %v, want one: %v", duration, err, want)
+			t.Errorf("duration %v: got error %v, want an error: %v", duration, err, want)
 		}
 		if s := h.Stats(); s.DurationS > 2 || s.OfferedPerS < 980 || s.OfferedPerS > 1020 {
-			t.Errorf("duration %v: %.1f/s in %v s, want 1000/s in 0.2 s or some more", duration, s.OfferedPerS, s.DurationS)
+			t.Errorf("duration %v: %.1f/s for %v s, want 1000/s for about 0.2 s", duration, s.OfferedPerS, s.DurationS)
 		}
 	}
 }
@@ -199,7 +199,7 @@ func TestCountersFollowTheRun(t *testing.T) {
 	deadline := time.Now().Add(time.Minute)
 	for c := g.Counters(); c.LastPerS < 1800 || c.LastP50 < time.Millisecond; c = g.Counters() {
 		if time.Now().After(deadline) {
-			t.Fatalf("after 10 s: %+v", c)
+			t.Fatalf("timed out waiting for the counters to reflect the load: %+v", c)
 		}
 		time.Sleep(10 * time.Millisecond)
 	}

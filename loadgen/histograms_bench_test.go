@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// BenchmarkRecord records one operation that went well.
+// BenchmarkRecord measures the cost of recording one successful operation.
 func BenchmarkRecord(b *testing.B) {
 	h := NewHistograms()
 	op := Op{Outcome: OK, Attempts: 1}

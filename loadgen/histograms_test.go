@@ -14,7 +14,7 @@ func okOp(intended, took time.Duration) *Op {
 	}
 }
 
-// Trap T6: quantiles against exact ones on a million samples.
+// Trap T6: the histogram's quantiles match the exact quantiles of a million samples.
 func TestQuantilesMatchExactOnes(t *testing.T) {
 	h := NewHistograms()
 	random := rand.New(rand.NewPCG(1, 2))
@@ -46,7 +46,7 @@ func TestErrorsNeverImproveAPercentile(t *testing.T) {
 			clean.Record(op)
 			dirty.Record(op)
 		}
-		for i := range 5000 { // each of them quick
+		for i := range 5000 { // fast failures
 			op := okOp(time.Duration(i)*time.Millisecond, 10*time.Microsecond)
 			op.Outcome = outcome
 			dirty.Record(op)
@@ -61,7 +61,7 @@ func TestErrorsNeverImproveAPercentile(t *testing.T) {
 	}
 }
 
-// Trap T5: what is beyond the range is flagged.
+// Trap T5: a latency beyond the histogram's range is capped and counted.
 func TestBeyondTheRangeIsFlagged(t *testing.T) {
 	h := NewHistograms()
 	h.Record(okOp(0, HistogramMax+time.Second))
@@ -82,18 +82,18 @@ func TestNegativeLatencyIsCounted(t *testing.T) {
 		t.Errorf("early %d, negative %d, lag max %v", s.Early, s.Negative, *s.SendLagUs.Max)
 	}
 	if len(s.Invalid()) == 0 {
-		t.Error("an early send is not invalid")
+		t.Error("the result is valid despite an early send")
 	}
 }
 
-// Rule R9: no quantile below its sample.
+// Rule R9: a quantile is reported only if the sample is large enough for it.
 func TestQuantilesNeedTheirSample(t *testing.T) {
 	for _, c := range []struct {
 		q    float64
 		want int
 	}{{0.5, 6}, {0.9, 36}, {0.95, 72}, {0.99, 368}, {0.999, 3688}} {
 		if got := MinimumSample(c.q); got != c.want {
-			t.Errorf("minimum sample of q %v: got %d, want %d", c.q, got, c.want)
+			t.Errorf("MinimumSample(%v) = %d, want %d", c.q, got, c.want)
 		}
 	}
 	h := NewHistograms()
@@ -101,7 +101,7 @@ func TestQuantilesNeedTheirSample(t *testing.T) {
 		h.Record(okOp(0, time.Millisecond))
 	}
 	if q := h.Stats().ResponseUs; q.P99 != nil || q.P95 == nil {
-		t.Errorf("n = 367: p99 %v, p95 %v; want none and one", q.P99, q.P95)
+		t.Errorf("n = 367: p99 %v, p95 %v; want only p95", q.P99, q.P95)
 	}
 	h.Record(okOp(0, time.Millisecond))
 	if q := h.Stats().ResponseUs; q.P99 == nil {
@@ -135,6 +135,6 @@ func TestTraceKeepsToItsCap(t *testing.T) {
 		t.Errorf("kept %d, dropped %d", len(entries), trace.Dropped())
 	}
 	if !slices.IsSortedFunc(entries, func(a, b Entry) int { return int(a.Intended - b.Intended) }) {
-		t.Error("not in order")
+		t.Error("entries are not sorted by intended start")
 	}
 }

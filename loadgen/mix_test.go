@@ -28,7 +28,7 @@ func TestMixHasItsSharesAndHotKeys(t *testing.T) {
 			hot++
 		}
 	}
-	// Nothing was ever seen: every CAS is a SET.
+	// The generator has not seen any value, so every CAS becomes a SET.
 	for kind, want := range map[OpKind]float64{Get: 0.4, Incr: 0.2, Set: 0.4} {
 		if got := float64(kinds[kind]) / n; math.Abs(got-want) > 0.01 {
 			t.Errorf("%v: share %v, want %v", kind, got, want)
@@ -39,7 +39,7 @@ func TestMixHasItsSharesAndHotKeys(t *testing.T) {
 	}
 }
 
-// A CAS expects, byte for byte, what the operation that the generator last saw had written, whatever its length.
+// A CAS expects the exact bytes that the generator last saw for the key, regardless of their length.
 func TestCASExpectsWhatWasSeen(t *testing.T) {
 	w := Workload{
 		CASShare: 0.5, Keys: 50, Preload: true, KeyDist: KeysZipfian, Sizes: Sizes{Dist: SizesUniform, Min: 16, Max: 300},
@@ -75,11 +75,11 @@ func TestCASExpectsWhatWasSeen(t *testing.T) {
 	if cas < 2300 || cas > 2700 {
 		t.Errorf("%d of 5000 are CAS, want half", cas)
 	}
-	// One that comes too late knows nothing until somebody tells.
+	// After a CAS that did not swap, the value of the key is unknown until another operation reveals it.
 	late := Op{Kind: CAS, Key: []byte(w.Key(3)), Outcome: OK}
 	source.seen.learn(&late, source.run)
 	if _, known := source.seen.writer(3); known {
-		t.Error("a value that was not there is still expected")
+		t.Error("the old value is still expected after a failed CAS")
 	}
 	read := Op{Kind: Get, Key: late.Key, Value: source.appendValueOf(nil, 77)}
 	source.seen.learn(&read, source.run)
@@ -95,7 +95,7 @@ func TestLengthsAreDistributedAsNamed(t *testing.T) {
 		"100B..300B": func(s []int) string {
 			return wantNear(s[0], 100, s[n/4], 150, s[n/2], 200, s[3*n/4], 250, s[n-1], 300)
 		},
-		// The quantiles of a lognormal law are median·e^(sigma·z): z of 84.13 % is 1, of 97.72 % 2.
+		// A lognormal quantile is median·e^(sigma·z), where z is 1 at 84.13 % and 2 at 97.72 %.
 		"lognormal(256B,0.5,100KiB)": func(s []int) string {
 			return wantNear(s[n*1587/10_000], 155, s[n/2], 256, s[n*8413/10_000], 422, s[n*9772/10_000], 696)
 		},
@@ -122,7 +122,7 @@ func TestLengthsAreDistributedAsNamed(t *testing.T) {
 		}
 		again, sizesAgain, err := ParseSizes(w.withDefaults(1).PayloadText())
 		if err != nil || again != fixed || sizesAgain.String() != sizes.String() {
-			t.Errorf("%s: written as %s", text, w.PayloadText())
+			t.Errorf("%s: does not round-trip through its text form %s", text, w.PayloadText())
 		}
 	}
 }
@@ -143,7 +143,7 @@ func TestLatestReadsPreferWhatWasWrittenLast(t *testing.T) {
 	for _, preload := range []bool{false, true} {
 		const keys = 1000
 		w := Workload{KeyDist: KeysLatest, ReadShare: 0.9, Keys: keys, ZipfS: 1.2, PayloadBytes: 16, Preload: preload}
-		written := map[uint64]int{} // key to its place in the order of writes
+		written := map[uint64]int{} // maps each key to its position in the write order
 		if preload {
 			for n := range uint64(keys) {
 				written[n] = len(written)
@@ -167,15 +167,15 @@ func TestLatestReadsPreferWhatWasWrittenLast(t *testing.T) {
 				}
 			}
 		}
-		// The law: the sum of k^-1.2 to 10 is 2.47, to 1000 4.34. A write is where it is expected to within the spread of the
-		// mix.
+		// The sum of k^-1.2 is 2.47 for k up to 10 and 4.34 for k up to 1000, so 57 % of the reads should hit the last ten
+		// writes. The generator estimates the position of the latest write, with an error that depends on the mix.
 		if float64(hits) < 0.99*float64(reads) || math.Abs(float64(newest)/float64(reads)-0.57) > 0.03 {
-			t.Errorf("preload %v: of %d reads %d found something and %d one of the last ten", preload, reads, hits, newest)
+			t.Errorf("preload %v: of %d reads, %d hit a written key and %d hit one of the last ten", preload, reads, hits, newest)
 		}
 	}
 }
 
-// storeTarget is a map behind a lock: what every kind of operation does, at once.
+// storeTarget executes every kind of operation synchronously on a mutex-protected map.
 type storeTarget struct {
 	clock clock.Clock
 	mu    sync.Mutex
@@ -215,8 +215,8 @@ func (s *storeTarget) Submit(op *Op, done func(*Op)) {
 
 func (*storeTarget) Close() error { return nil }
 
-// One client after the other: every CAS finds what it expects, every INCR counts, no read finds nothing, and the
-// preload is outside of the figures.
+// The target executes operations serially, so every CAS swaps, every INCR succeeds and every read finds a value. The
+// statistics exclude the preload.
 func TestPreloadThenAllKinds(t *testing.T) {
 	clk := clock.New()
 	target := &storeTarget{clock: clk, store: map[string]string{}}
@@ -250,7 +250,7 @@ func TestPreloadThenAllKinds(t *testing.T) {
 	}
 }
 
-// A preload that could not write everything is not one.
+// Run fails if the preload could not write every key.
 func TestPreloadThatFailsEndsTheRun(t *testing.T) {
 	clk := clock.New()
 	opts := Options{Rate: 10, Duration: time.Second, Timeout: time.Second, Clock: clk, Workload: Workload{Preload: true}}
@@ -268,7 +268,7 @@ func TestPreloadThatFailsEndsTheRun(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if err := g.Run(ctx); err == nil {
-		t.Error("an interrupted preload is no error")
+		t.Error("Run succeeded although the preload was interrupted")
 	}
 }
 

@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// tenaciousTarget answers nothing until it is closed, and nothing at all when it is deaf; but refuses the first write.
+// tenaciousTarget rejects the first write and leaves all others pending. Close fails the pending writes, unless
+// ignoreClose is set.
 type tenaciousTarget struct {
 	refusingTarget
 	deaf    bool
@@ -42,8 +43,8 @@ func (s *tenaciousTarget) Close() error {
 	return nil
 }
 
-// A preload ends though the target never says a word; a second after it was interrupted, when it was. It closes the
-// target then, and keeps the reason of the first write that failed.
+// A preload returns even if the target never replies, and one second after an interruption. It then closes the target,
+// and reports the error of the first failed write.
 func TestPreloadEndsWhenTheTargetIsStuck(t *testing.T) {
 	for name, c := range map[string]struct {
 		keys        int
@@ -53,15 +54,15 @@ func TestPreloadEndsWhenTheTargetIsStuck(t *testing.T) {
 		want        []error
 		says        string
 	}{
-		"interrupted":          {keys: 1000, interrupted: true, most: 2 * time.Second, want: []error{context.Canceled}},
-		"interrupted, at last": {keys: 2, interrupted: true, most: 2 * time.Second, want: []error{context.Canceled}},
-		"interrupted, deaf": {
+		"interrupted":           {keys: 1000, interrupted: true, most: 2 * time.Second, want: []error{context.Canceled}},
+		"interrupted, draining": {keys: 2, interrupted: true, most: 2 * time.Second, want: []error{context.Canceled}},
+		"interrupted, Close ignored": {
 			keys: 2, interrupted: true, deaf: true, most: 3 * time.Second, want: []error{context.Canceled, ErrStuck},
 		},
-		"late": {keys: 2, most: 61 * time.Second, says: "ended failed: no"},
-		"deaf": {keys: 2, deaf: true, most: 62 * time.Second, want: []error{ErrStuck}, says: "ended failed: no"},
-		// The slots are all taken for as long as a write may take, and once more.
-		"many": {keys: 1000, deaf: true, most: 123 * time.Second, want: []error{ErrStuck}, says: "ended failed: no"},
+		"timeout":       {keys: 2, most: 61 * time.Second, says: "ended failed: no"},
+		"Close ignored": {keys: 2, deaf: true, most: 62 * time.Second, want: []error{ErrStuck}, says: "ended failed: no"},
+		// All in-flight slots stay occupied, so the preload waits for two timeouts.
+		"all slots busy": {keys: 1000, deaf: true, most: 123 * time.Second, want: []error{ErrStuck}, says: "ended failed: no"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
@@ -80,9 +81,9 @@ func TestPreloadEndsWhenTheTargetIsStuck(t *testing.T) {
 			began := clk.Now()
 			err = g.Run(ctx)
 			took := clk.Now() - began
-			synctest.Wait() // the target is closed beside the run
+			synctest.Wait() // the target is closed in a separate goroutine
 			if took > c.most || !target.closed {
-				t.Errorf("%s: took %v, target closed: %v; want at most %v, and that it is", name, took, target.closed, c.most)
+				t.Errorf("%s: took %v, target closed: %v; want at most %v and a closed target", name, took, target.closed, c.most)
 			}
 			if err == nil || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("%s: got %v, want %q", name, err, c.says)
@@ -93,7 +94,7 @@ func TestPreloadEndsWhenTheTargetIsStuck(t *testing.T) {
 				}
 			}
 			target.deaf = false
-			_ = target.Close() // ends what waits for its writes
+			_ = target.Close() // releases the goroutines that wait for the pending writes
 			synctest.Wait()
 		})
 	}

@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// Why operations failed is said in the server's words, one line for those that differ in numbers only, and nothing in
-// it can move a terminal's cursor.
+// Failure reasons quote the server's error text. Errors that differ only in numbers are grouped, and control characters
+// are replaced, so that they cannot affect a terminal.
 func TestReasonsAreTheServersWords(t *testing.T) {
 	h := NewHistograms()
 	record := func(outcome Outcome, err error) {
@@ -37,7 +37,7 @@ func TestReasonsAreTheServersWords(t *testing.T) {
 		n += r.N
 	}
 	if got := len(*h.Stats().Reasons); got != reasonsMax || n != 105 {
-		t.Errorf("%d reasons of %d operations, want %d of 105", got, n, reasonsMax)
+		t.Errorf("%d reasons covering %d operations, want %d covering 105", got, n, reasonsMax)
 	}
 	s = Stats{Offered: 7, Reasons: &[]Reason{{Outcome: "failed", Text: "NOAUTH", N: 7}}}
 	if got := strings.Join(s.Invalid(), "\n"); !strings.Contains(got, "acknowledged: NOAUTH") {

@@ -39,7 +39,7 @@ func TestPoissonScheduleHasRateAndSpread(t *testing.T) {
 	}
 }
 
-// allSchedules are one of each kind and spacing, with 200,000/s in the first second in the mean.
+// allSchedules returns one schedule of each kind and spacing. Each averages 200,000/s in its first second.
 func allSchedules() map[string]Options {
 	const k = 200
 	steps := []Step{{1000 * k, 1500 * time.Millisecond}, {3000 * k, time.Second}, {500 * k, time.Second}}
@@ -72,13 +72,13 @@ func TestScheduleIsAFunctionOfTheSeed(t *testing.T) {
 			}
 		}
 		if poisson := strings.Contains(name, "poisson"); poisson && same > 20 || !poisson && same != 1000 {
-			t.Errorf("%s: %d of 1000 instants are the same under another seed", name, same)
+			t.Errorf("%s: %d of 1000 due times are the same with another seed", name, same)
 		}
 	}
 }
 
-// Trap T3: a schedule anchored anew owes nothing from the warm-up before, which was at the first rate, and its first
-// second has the rate within 1 %.
+// Trap T3: the warm-up runs at the initial rate, and no backlog carries over Reanchor. The first second after it is
+// within 1 % of the configured rate.
 func TestFirstSecondOfEachScheduleHasTheRate(t *testing.T) {
 	for name, o := range allSchedules() {
 		s := schedule(o)
@@ -94,7 +94,7 @@ func TestFirstSecondOfEachScheduleHasTheRate(t *testing.T) {
 	}
 }
 
-// countUntil returns how many operations are due in [from, to), and fails when one is due before, or before another.
+// countUntil returns the number of operations due in [from, to). It fails if a due time is before from or out of order.
 func countUntil(t *testing.T, s *Schedule, from, to time.Duration) (n int) {
 	t.Helper()
 	last := from
@@ -112,7 +112,7 @@ func TestStepsFollowEachOther(t *testing.T) {
 	s := schedule(Options{Schedule: ScheduleStep, Steps: []Step{
 		{100, time.Second}, {1000, 2 * time.Second}, {10, time.Second},
 	}})
-	for i, want := range []int{100, 1000, 1000, 10, 10, 10} { // the last rate goes on
+	for i, want := range []int{100, 1000, 1000, 10, 10, 10} { // the last rate continues
 		got := 0
 		for s.lookAhead() < time.Duration(i+1)*time.Second {
 			s.Next()
@@ -124,13 +124,13 @@ func TestStepsFollowEachOther(t *testing.T) {
 	}
 }
 
-// lookAhead returns what Next will.
+// lookAhead returns the next due time without advancing the schedule.
 func (s *Schedule) lookAhead() time.Duration {
 	next := *s
 	return next.Next()
 }
 
-// A ramp is a line: the number of operations due until t is the area under it, to the operation.
+// The rate of a ramp is linear, so the number of operations due by time t equals the area under that line.
 func TestRampIsALine(t *testing.T) {
 	for _, c := range []struct{ from, to float64 }{{100, 5000}, {5000, 100}, {1000, 1000}, {0.5, 2000}} {
 		o := Options{Schedule: ScheduleRamp, Rate: c.from, RampTo: c.to, Duration: 10 * time.Second}
@@ -157,7 +157,7 @@ func TestScheduleFaultsAreNamed(t *testing.T) {
 	second := time.Second
 	for _, c := range []struct {
 		opts Options
-		want string // "" for none
+		want string // empty if the options are valid
 	}{
 		{Options{Schedule: ScheduleStep}, "Steps: 0 given"},
 		{Options{Schedule: ScheduleStep, Steps: []Step{{1, second}}, Rate: 5}, "Rate = 5/s"},

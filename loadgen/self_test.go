@@ -17,7 +17,7 @@ func TestSelfSeesCollectionsAndStepsOfTheWallClock(t *testing.T) {
 	}
 	if self := w.end(); self.GCPauses < 5 || self.GCPauseMaxUs <= 0 || self.GCPauseMaxUs < self.GCPauseP99Us ||
 		len((Stats{Self: &self}).Disturbed()) != 0 {
-		t.Errorf("%+v, %v; want the pauses of 5 collections, and nothing invalid", self, Stats{Self: &self}.Disturbed())
+		t.Errorf("%+v, %v; want the pauses of 5 collections and no disturbance", self, Stats{Self: &self}.Disturbed())
 	}
 	for _, step := range []time.Duration{-time.Second, 50 * time.Millisecond} {
 		w := newSelfWatch(clock.New())
@@ -45,12 +45,12 @@ func TestPausesAreSummedUp(t *testing.T) {
 		var self Self
 		self.pauses(c.counts, edges)
 		if self.GCPauseP99Us != c.p99 || self.GCPauseMaxUs != c.max {
-			t.Errorf("%v: %+v, want p99 %v and at most %v", c.counts, self, c.p99, c.max)
+			t.Errorf("%v: %+v, want p99 %v and max %v", c.counts, self, c.p99, c.max)
 		}
 	}
 }
 
-// Rule R16: each condition that the generator can break is a reason by itself.
+// Rule R16: each validity condition of the generator invalidates the result on its own.
 func TestBrokenConditionsOfTheGeneratorAreInvalid(t *testing.T) {
 	us := func(v float64) *float64 { return &v }
 	good := Stats{
@@ -58,7 +58,7 @@ func TestBrokenConditionsOfTheGeneratorAreInvalid(t *testing.T) {
 		ServiceUs: Quantiles{P50: us(450)}, SendLagUs: Quantiles{N: 1000, P99: us(5000)}, Self: &Self{},
 	}
 	if got := good.Invalid(); len(got) != 0 {
-		t.Fatalf("valid figures: got %q", got)
+		t.Fatalf("valid stats: Invalid() = %q, want no reasons", got)
 	}
 	for _, c := range []struct {
 		breaks func(*Stats)
@@ -73,9 +73,9 @@ func TestBrokenConditionsOfTheGeneratorAreInvalid(t *testing.T) {
 		s := good
 		c.breaks(&s)
 		if got := s.Invalid(); len(got) != 1 || !strings.Contains(got[0], c.want) {
-			t.Errorf("got %q, want %q alone", got, c.want)
+			t.Errorf("got %q, want only %q", got, c.want)
 		}
-		s.Closed = true // which has no schedule to be late for
+		s.Closed = true // a closed loop has no schedule, so send lag does not apply
 		if got := s.Invalid(); strings.Contains(c.want, "send lag") && len(got) != 0 {
 			t.Errorf("closed: got %q", got)
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// stallingTarget answers after a millisecond, but nothing in [from, to): that it answers a millisecond
-// after to.
+// stallingTarget replies after 1 ms, except during the stall [from, to). It sends the delayed replies 1 ms after the
+// stall ends.
 type stallingTarget struct {
 	clock    clock.Clock
 	from, to time.Duration
@@ -31,7 +31,7 @@ func (s stallingTarget) Submit(op *Op, done func(*Op)) {
 
 func (stallingTarget) Close() error { return nil }
 
-// stalled runs opts against a target that stalls for a second from the 4th second on.
+// stalled runs opts against a target that stalls from second 4 to second 5.
 func stalled(t *testing.T, opts Options) (stats Stats, entries []Entry) {
 	t.Helper()
 	return inBubble(t, opts, func(clk clock.Clock) Target {
@@ -40,7 +40,7 @@ func stalled(t *testing.T, opts Options) (stats Stats, entries []Entry) {
 	})
 }
 
-// inBubble runs opts in a bubble of its own time, in which nothing takes time but what waits for it.
+// inBubble runs opts in a synctest bubble, where time advances only while all goroutines are blocked.
 func inBubble(
 	t *testing.T, opts Options, newTarget func(clock.Clock) Target,
 ) (stats Stats, entries []Entry) {
@@ -52,7 +52,7 @@ func inBubble(
 		if err != nil {
 			t.Fatal(err)
 		}
-		g.sleeper = func(clk clock.Clock) (func(time.Duration), func()) { // the system's own sleeps in real time
+		g.sleeper = func(clk clock.Clock) (func(time.Duration), func()) { // the default sleeper uses real time
 			return func(at time.Duration) { time.Sleep(at - clk.Now()) }, func() {}
 		}
 		if err := g.Run(t.Context()); err != nil {
@@ -63,8 +63,8 @@ func inBubble(
 	return stats, entries
 }
 
-// Trap T4: a server stalled for 1 s at 1,000/s delays 1,000 operations of 10,000, by half a second in the
-// mean, and no other one.
+// Trap T4: a server stall of 1 s at 1,000/s delays exactly the 1,000 operations that are due during it, by half a
+// second on average.
 func TestStallDelaysWhatWasDueAndNothingElse(t *testing.T) {
 	stats, entries := stalled(t, Options{Rate: 1000, Duration: 10 * time.Second})
 	var delayed int
@@ -79,7 +79,7 @@ func TestStallDelaysWhatWasDueAndNothingElse(t *testing.T) {
 		t.Errorf("ok %d, delayed %d, want 10000 and 1000", stats.OK, delayed)
 	}
 	if mean := sum / time.Duration(max(1, delayed)); (mean - 501*time.Millisecond).Abs() > 2*time.Millisecond {
-		t.Errorf("they waited %v in the mean, want 501 ms", mean)
+		t.Errorf("mean response time of the delayed operations is %v, want 501 ms", mean)
 	}
 	// 1 % of all operations, those due in the first tenth of the stall, wait for 0.9 s or more.
 	if p50, p99 := *stats.ResponseUs.P50, *stats.ResponseUs.P99; p50 > 1001 || p99 < 895_000 || p99 > 905_000 {
@@ -87,19 +87,19 @@ func TestStallDelaysWhatWasDueAndNothingElse(t *testing.T) {
 	}
 }
 
-// A closed loop on the same server sees the stall once a client, and its percentiles do not: coordinated
-// omission.
+// In a closed loop, the same stall delays only one operation per client, so the percentiles do not show it. This is
+// coordinated omission.
 func TestClosedLoopDoesNotSeeTheStall(t *testing.T) {
 	stats, _ := stalled(t, Options{Closed: true, Clients: 4, Duration: 10 * time.Second})
 	if p999, most := *stats.ResponseUs.P999, *stats.ResponseUs.Max; p999 > 1001 || most < 1_000_000 {
 		t.Errorf("response p99.9 %v µs, max %v µs, want 1000 and above 1000000", p999, most)
 	}
 	if stats.OK < 35_990 || stats.OK > 36_010 {
-		t.Errorf("%d operations, want 36000: none was even tried during the stall", stats.OK)
+		t.Errorf("%d operations, want 36000, with none started during the stall", stats.OK)
 	}
 }
 
-// Whoever interrupts the reading back waits for a second, not for a cluster that is gone.
+// An interrupted ReadBack returns within a second, even if the cluster does not reply.
 func TestReadBackEndsWhenItIsInterrupted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clk := clock.New()
@@ -111,12 +111,12 @@ func TestReadBackEndsWhenItIsInterrupted(t *testing.T) {
 		if took := clk.Now() - began; !errors.Is(err, context.Canceled) || took > time.Second+interruptedDrain {
 			t.Errorf("got %v after %v, want %v after 2 s", err, took, context.Canceled)
 		}
-		time.Sleep(time.Minute) // what is under way ends
+		time.Sleep(time.Minute) // let the operations in flight complete
 	})
 }
 
-// waitingTarget keeps every operation to itself for a while, as one that looks for a leader; the answer takes a
-// millisecond.
+// waitingTarget delays every operation before sending it, like a client that is looking for the leader. The reply then
+// takes 1 ms.
 type waitingTarget struct {
 	clock clock.Clock
 	waits time.Duration
@@ -134,20 +134,20 @@ func (w waitingTarget) Submit(op *Op, done func(*Op)) {
 
 func (waitingTarget) Close() error { return nil }
 
-// What an operation waits for in the target is response, but neither service nor the generator's lag.
+// Time spent waiting in the target counts as response time, but not as service time or send lag.
 func TestWaitingInTheTargetIsNoServiceAndNoLag(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: time.Second}
 	stats, entries := inBubble(t, opts, func(clk clock.Clock) Target {
 		return waitingTarget{clock: clk, waits: 50 * time.Millisecond}
 	})
 	if response, service := *stats.ResponseUs.P50, *stats.ServiceUs.Max; response < 50_900 || service > 1001 {
-		t.Errorf("response p50 %v µs, service at most %v µs, want 51000 and 1000", response, service)
+		t.Errorf("response p50 %v µs, service max %v µs, want 51000 and 1000", response, service)
 	}
 	if stats.OK != 1000 || stats.Late != 0 || *stats.SendLagUs.Max != 1 {
-		t.Errorf("ok %d, late %d, lag at most %v µs, want 1000, none, none", stats.OK, stats.Late, *stats.SendLagUs.Max)
+		t.Errorf("ok %d, late %d, max lag %v µs, want 1000, 0 and 1", stats.OK, stats.Late, *stats.SendLagUs.Max)
 	}
 	again := StatsOf(entries, stats.From, stats.To)
 	if *again.ServiceUs.P50 != *stats.ServiceUs.P50 || *again.SendLagUs.Max != *stats.SendLagUs.Max {
-		t.Errorf("of the entries: %+v, want %+v", again, stats)
+		t.Errorf("StatsOf(entries) = %+v, want %+v", again, stats)
 	}
 }

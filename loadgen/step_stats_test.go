@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// A stall in the second step is in the figures of the second step, and of no other.
+// A stall during the second step appears only in the statistics of that step.
 func TestStepsAreSummedUpByThemselves(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		opts := Options{
@@ -36,7 +36,7 @@ func TestStepsAreSummedUpByThemselves(t *testing.T) {
 			s := got[i]
 			n, delayed := int64(want.Rate*want.For.Seconds()), *s.ResponseUs.Max > 100_000
 			if s.Offered != n || s.OK != n || s.DurationS != want.For.Seconds() || delayed != (i == 1) {
-				t.Errorf("step %d: offered %d in %v s, at most %v µs; want %d in %v", i, s.Offered, s.DurationS,
+				t.Errorf("step %d: offered %d in %v s, max response %v µs; want %d in %v", i, s.Offered, s.DurationS,
 					*s.ResponseUs.Max, n, want.For)
 			}
 		}

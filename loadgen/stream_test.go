@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// A stream hands on every operation, in order, while the run goes on; and counts what could not be kept.
+// A stream delivers every operation in order while the run is in progress, and counts those that the sink rejects.
 func TestStreamHandsEverythingOn(t *testing.T) {
 	const ops = 10*traceChunk + 7
 	full := errors.New("disk full")
@@ -23,16 +23,16 @@ func TestStreamHandsEverythingOn(t *testing.T) {
 		for seq := range uint64(ops) {
 			s.Record(&Op{Seq: seq})
 			if seq == 2*traceChunk {
-				<-during // it does not wait for the end
+				<-during // chunks are delivered before Close
 			}
 		}
 		dropped, err := s.Close()
 		if int(dropped) != ops-room || (err != nil) != (room < ops) || len(kept) != room {
-			t.Errorf("room for %d: %d kept, %d dropped, %v", room, len(kept), dropped, err)
+			t.Errorf("capacity %d: %d kept, %d dropped, %v", room, len(kept), dropped, err)
 		}
 		for i, e := range kept {
 			if e.Seq != uint64(i) {
-				t.Fatalf("operation %d is at %d", e.Seq, i)
+				t.Fatalf("operation %d is at position %d", e.Seq, i)
 			}
 		}
 	}

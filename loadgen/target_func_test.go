@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// plain is a target that notes no instants.
+// plain is a target that sets no timestamps.
 type plain struct{}
 
 func (plain) Submit(op *Op, done func(*Op)) { time.AfterFunc(2*time.Millisecond, func() { done(op) }) }
@@ -28,11 +28,11 @@ func TestInstantsThatATargetLeavesOutAreNoted(t *testing.T) {
 	s := h.Stats()
 	for name, q := range map[string]Quantiles{"response": s.ResponseUs, "service": s.ServiceUs} {
 		if least, ok := q.At(0); !ok || least < 2000 || least > 1e6 {
-			t.Errorf("least %s time: got %v, want 2 ms or a little more", name, q)
+			t.Errorf("minimum %s time: got %v, want 2 ms or a little more", name, q)
 		}
 	}
 	if s.Negative > 0 || s.OK == 0 {
-		t.Errorf("got %v, want operations, and none that ended before it began", s)
+		t.Errorf("got %v, want successful operations and no negative latency", s)
 	}
 	var read []*Op
 	record := recorderFunc(func(op *Op) { read = append(read, op) })
@@ -51,12 +51,12 @@ func TestTargetFuncOutcomes(t *testing.T) {
 		want Outcome
 	}{
 		{"nil", func(context.Context, *Op) error { return nil }, OK},
-		{"an error", func(context.Context, *Op) error { return errors.New("broken") }, Unknown},
-		{"an error that says that nothing was done", func(_ context.Context, op *Op) error {
+		{"error", func(context.Context, *Op) error { return errors.New("broken") }, Unknown},
+		{"error with outcome Failed", func(_ context.Context, op *Op) error {
 			op.Outcome = Failed
 			return errors.New("refused")
 		}, Failed},
-		{"as long as it may take", func(ctx context.Context, _ *Op) error { <-ctx.Done(); return ctx.Err() }, Unknown},
+		{"deadline exceeded", func(ctx context.Context, _ *Op) error { <-ctx.Done(); return ctx.Err() }, Unknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			target, ended := TargetFunc(c.f), make(chan *Op, 1)
@@ -88,6 +88,6 @@ func TestTargetFuncEndsCallsWhenItIsClosed(t *testing.T) {
 func TestStatsAreReadable(t *testing.T) {
 	got, want := fmt.Sprint(Stats{Reasons: &[]Reason{{"failed", "no", 3}}}), `"text":"no"`
 	if !strings.Contains(got, want) {
-		t.Errorf("got %s, want it to have %s", got, want)
+		t.Errorf("got %s, want it to contain %s", got, want)
 	}
 }

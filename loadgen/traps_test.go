@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// failingTarget fails everything that is submitted in [from, to), at once; the rest it answers after a millisecond.
+// failingTarget immediately fails operations submitted in [from, to), and acknowledges all others after 1 ms.
 type failingTarget struct {
 	clock    clock.Clock
 	from, to time.Duration
@@ -29,8 +29,8 @@ func (f failingTarget) Submit(op *Op, done func(*Op)) {
 
 func (failingTarget) Close() error { return nil }
 
-// Trap T2: a second in which every operation fails has no service times, no acknowledged rate, and responses of at
-// least the timeout; the seconds beside it have the figures that they have without it.
+// Trap T2: a second in which every operation fails has no service times, no throughput, and response times of at least
+// the timeout. The statistics of the other seconds match those of a fault-free run.
 func TestSecondOfErrorsLeavesTheOthersAlone(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: 5 * time.Second, Timeout: 3 * time.Second}
 	run := func(broken time.Duration) (Stats, []Entry) {
@@ -47,10 +47,10 @@ func TestSecondOfErrorsLeavesTheOthersAlone(t *testing.T) {
 		got, want := StatsOf(entries, at, at+time.Second), StatsOf(calm, calm[0].Intended+second*time.Second,
 			calm[0].Intended+(second+1)*time.Second)
 		if second == 2 {
-			// The first operation that is answered again takes a millisecond, as does the last one before.
+			// The last operation before the errors takes 1 ms, so it may complete within this second.
 			if got.OK != 0 || got.Failed != 1000 || got.ServiceUs.N != 0 || got.AchievedPerS > 1 ||
 				*got.ResponseUs.P50 < 2_990_000 || *got.FailedUs.Max > 1 {
-				t.Errorf("the second of errors: %+v", got)
+				t.Errorf("the second with errors: %+v", got)
 			}
 			continue
 		}
@@ -61,17 +61,17 @@ func TestSecondOfErrorsLeavesTheOthersAlone(t *testing.T) {
 		}
 	}
 	if whole.OK != 4000 || whole.Failed != 1000 || whole.ServiceUs.N != 4000 || *whole.ServiceUs.Max > 1001 {
-		t.Errorf("in all: ok %d, failed %d, service of %d, at most %v µs", whole.OK, whole.Failed, whole.ServiceUs.N,
+		t.Errorf("total: ok %d, failed %d, %d service times, max %v µs", whole.OK, whole.Failed, whole.ServiceUs.N,
 			*whole.ServiceUs.Max)
 	}
 }
 
-// Trap T3, for every schedule: a warm-up that was held up for most of its time owes nothing to the first second after
-// it, which has the rate within 1 %.
+// Trap T3, for every schedule: even if the generator stalls for most of the warm-up, no backlog carries over. The first
+// measured second is within 1 % of the configured rate.
 func TestFirstSecondAfterAHeldUpWarmupHasTheRate(t *testing.T) {
 	for name, o := range map[string]Options{
 		"const":   {Rate: 5000},
-		"poisson": {Rate: 20_000, Schedule: SchedulePoisson, Seed: 2}, // enough for chance to stay within 1 %
+		"poisson": {Rate: 20_000, Schedule: SchedulePoisson, Seed: 2}, // high enough to keep the variation within 1 %
 		"step":    {Schedule: ScheduleStep, Steps: []Step{{5000, time.Second}, {50_000, 100 * time.Millisecond}}},
 		"ramp":    {Schedule: ScheduleRamp, Rate: 2000, RampTo: 8000},
 	} {

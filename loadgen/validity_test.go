@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// server is a distant one that does one operation after the other.
+// server describes a remote server that executes operations serially.
 type server struct {
-	distance time.Duration // there and back
-	jitter   time.Duration // of it, at most
-	each     time.Duration // what an operation takes; none waits for others when it is 0
+	distance time.Duration // round-trip time
+	jitter   time.Duration // maximum extra round-trip time
+	each     time.Duration // execution time per operation; 0 means no queueing
 }
 
-// queueingTarget is what such a server looks like.
+// queueingTarget simulates a server.
 type queueingTarget struct {
 	server
 	clock clock.Clock
@@ -42,8 +42,8 @@ func (q *queueingTarget) Submit(op *Op, done func(*Op)) {
 
 func (*queueingTarget) Close() error { return nil }
 
-// A rate is held when what was due is answered as fast as it is due, however far away the server is and however short
-// the phase; and it is not held by a server that does 3 % less.
+// A rate is sustained if replies arrive as fast as operations are due, regardless of the round-trip time and the length
+// of the phase. A server that is 3 % too slow does not sustain it.
 func TestHeldRateIsHeld(t *testing.T) {
 	distant := server{distance: 60 * time.Millisecond, jitter: 30 * time.Millisecond}
 	slow := server{distance: 60 * time.Millisecond, each: 1030 * time.Microsecond}
@@ -55,25 +55,25 @@ func TestHeldRateIsHeld(t *testing.T) {
 		server server
 		held   bool
 	}{
-		"a second, far away":        {second, distant, true},
-		"few operations, far away":  {Options{Rate: 50, Duration: time.Second}, distant, true},
-		"steps, far away":           {steps, distant, true},
-		"a ramp, far away":          {ramp, distant, true},
-		"a second, 3 % too slow":    {second, slow, false},
-		"ten seconds, too slow":     {Options{Rate: 1000, Duration: 10 * time.Second}, slow, false},
-		"a warm-up, then too slow":  {Options{Rate: 1000, Warmup: time.Second, Duration: time.Second}, slow, false},
-		"a step that was too quick": {steps, slow, false},
+		"one second, high RTT":     {second, distant, true},
+		"few operations, high RTT": {Options{Rate: 50, Duration: time.Second}, distant, true},
+		"steps, high RTT":          {steps, distant, true},
+		"ramp, high RTT":           {ramp, distant, true},
+		"one second, 3 % too slow": {second, slow, false},
+		"ten seconds, too slow":    {Options{Rate: 1000, Duration: 10 * time.Second}, slow, false},
+		"with warm-up, too slow":   {Options{Rate: 1000, Warmup: time.Second, Duration: time.Second}, slow, false},
+		"one step above capacity":  {steps, slow, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			all := judged(t, c.opts, c.server)
 			if held := len(all) == 0; held != c.held || !held && !strings.Contains(all[0], "below 99%") {
-				t.Errorf("got %q, want held: %v", all, c.held)
+				t.Errorf("got %q, want sustained = %v", all, c.held)
 			}
 		})
 	}
 }
 
-// judged runs opts and returns all reasons against the whole and against its steps.
+// judged runs opts and returns the invalidity reasons of the whole run and of each step.
 func judged(t *testing.T, opts Options, of server) (reasons []string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -98,7 +98,7 @@ func judged(t *testing.T, opts Options, of server) (reasons []string) {
 	return reasons
 }
 
-// nthTarget refuses every n-th operation; all take a millisecond.
+// nthTarget fails every nth operation. All operations take 1 ms.
 type nthTarget struct {
 	clock clock.Clock
 	nth   uint64
@@ -117,7 +117,7 @@ func (r nthTarget) Submit(op *Op, done func(*Op)) {
 
 func (nthTarget) Close() error { return nil }
 
-// One rule for open and closed loops: a phase in which an operation did not end ok is not valid.
+// In both open and closed loops, a single unsuccessful operation invalidates the phase.
 func TestErrorsAreInvalidInEveryLoop(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		opts := Options{Rate: 1000, Duration: time.Second}

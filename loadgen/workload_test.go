@@ -31,7 +31,7 @@ func TestValuesAreUniqueAndNameTheirWriter(t *testing.T) {
 				t.Fatalf("value %q of operation %d has id %x/%d", op.Value, op.Seq, run, seq)
 			}
 			if id := string(op.Value[:IDBytes]); seen[id] || id != FormatValueID(run, seq) {
-				t.Fatalf("id %q seen twice, or not as formatted", id)
+				t.Fatalf("id %q is a duplicate or differs from FormatValueID", id)
 			} else {
 				seen[id] = true
 			}
@@ -44,7 +44,7 @@ func TestOperationIsAFunctionOfSeedAndNumber(t *testing.T) {
 		w := Workload{KeyDist: dist, ReadShare: 0.5}
 		ops := fillAll(t, w, 9, 200)
 		source := newSource(w.withDefaults(9), 9)
-		for seq := len(ops) - 1; seq >= 0; seq-- { // in another order
+		for seq := len(ops) - 1; seq >= 0; seq-- { // in reverse order
 			op := Op{Seq: uint64(seq)}
 			source.fill(&op)
 			want := ops[seq]
@@ -101,7 +101,7 @@ func TestKeysAreDistributedAsNamed(t *testing.T) {
 	for k := 1; k < 8; k++ { // P(k) ~ (1+k)^-s
 		want := math.Pow(1/float64(k+1), 1.5)
 		if got := zipf[k] / zipf[0]; math.Abs(got-want) > 0.1*want+0.005 {
-			t.Errorf("zipfian: key %d has %.4f of key 0, want %.4f", k, got, want)
+			t.Errorf("zipfian: key %d has %.4f times the frequency of key 0, want %.4f", k, got, want)
 		}
 	}
 }
@@ -110,7 +110,7 @@ func TestFaultsNameFieldValueAndBound(t *testing.T) {
 	opts := Options{Rate: -3, Schedule: "sometimes", Workload: Workload{PayloadBytes: 3, ReadShare: 1.5, Keys: -1}}
 	err := opts.WithDefaults().Validate()
 	if err == nil {
-		t.Fatal("no fault found")
+		t.Fatal("Validate() = nil, want an error")
 	}
 	for _, want := range []string{"Rate = -3", "Schedule", "PayloadBytes = 3", "ReadShare = 1.5", "Keys = -1"} {
 		if !strings.Contains(err.Error(), want) {
@@ -122,7 +122,7 @@ func TestFaultsNameFieldValueAndBound(t *testing.T) {
 	}
 }
 
-// The defaults go together: as many operations may be under way as their longest values leave room for.
+// The default in-flight limit shrinks with the maximum value size, so that the defaults are valid for every payload.
 func TestDefaultInflightHasRoomForEveryPayload(t *testing.T) {
 	for text, want := range map[string]int{
 		"128B": 1 << 16, "64B..4KiB": 1 << 16, "lognormal(256B,1.2,64KiB)": 1 << 15, "128B:90,4KiB:9,64KiB:1": 1 << 15,
@@ -134,11 +134,11 @@ func TestDefaultInflightHasRoomForEveryPayload(t *testing.T) {
 		}
 		o := Options{Workload: Workload{PayloadBytes: fixed, Sizes: sizes}}.WithDefaults()
 		if err := o.Validate(); err != nil || o.InflightMax != want {
-			t.Errorf("%s: %d under way, %v; want %d", text, o.InflightMax, err, want)
+			t.Errorf("%s: InflightMax = %d, %v; want %d", text, o.InflightMax, err, want)
 		}
 	}
 	o := Options{InflightMax: 1 << 16, Workload: Workload{PayloadBytes: 1 << 20}}.WithDefaults()
 	if err := o.Validate(); err == nil {
-		t.Error("what was asked for, and has no room, is not refused")
+		t.Error("an explicit InflightMax that exceeds the memory limit was accepted")
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// BenchmarkGenerator measures the generator itself against the null server in the same process: what it reaches, how
-// late it sends, and what an operation costs (the server's share included). Run it with -benchtime=1x.
+// BenchmarkGenerator measures the generator against an in-process server with no delay. It reports the achieved rate,
+// the send lag and the cost per operation, which includes the server's cost. Run it with -benchtime=1x.
 func BenchmarkGenerator(b *testing.B) {
 	for _, rate := range []float64{1000, 5000, 20_000, 50_000, 100_000, 0} {
 		for _, conns := range []int{1, 4} {

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// doOp runs op to its end.
+// doOp submits op and waits for it to complete.
 func doOp(target *Target, op *loadgen.Op, timeout time.Duration) *loadgen.Op {
 	now := target.clock.Now()
 	op.Intended, op.Sent, op.Done, op.Deadline = now, -1, -1, now+timeout
@@ -50,7 +50,7 @@ func TestIncrAndCASReturnWhatTheServerSays(t *testing.T) {
 	wantOutcome(t, doOp(target, &loadgen.Op{Kind: loadgen.Incr, Key: []byte("k")}, 5*time.Second), loadgen.Failed)
 }
 
-// An INCR or CAS whose answer stays away may have happened: it ends unknown, and is sent once.
+// An INCR or CAS that gets no reply may have been applied. Its outcome is Unknown, and it is not resent.
 func TestIncrAndCASAreNotSentAgain(t *testing.T) {
 	for _, kind := range []loadgen.OpKind{loadgen.Incr, loadgen.CAS} {
 		server := startServer(t)

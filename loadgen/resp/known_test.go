@@ -11,13 +11,12 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// The tests of this file try the whole instrument, generator, client library, sockets and histograms, on a server whose
-// latencies are known. On a busy machine everything takes longer, and nothing less: what was injected is a lower
-// bound that always holds; above it, the server's own record says when it answered, and what the machine adds between
-// that and the client is measured for each operation and bounds the difference.
+// These tests check the whole measurement path (generator, client, sockets and histograms) against a server with known
+// latencies. A busy host can only add delay, so the injected latency is always a lower bound. For the upper bound, the
+// tests measure the additional delay of each operation, using the server's own timestamps.
 
-// onKnown offers opts to a server that keeps requests for delay, and returns what was measured, by operation the same
-// as the server wrote down. begin is called just before the load starts.
+// onKnown runs the load opts against a server that delays each request by delay. It returns the statistics, and each
+// operation paired with the server's record of it. If begin is not nil, it is called just before the load starts.
 func onKnown(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, begin func(*resptest.Known)) (
 	loadgen.Stats, []measured,
 ) {
@@ -49,14 +48,14 @@ func onKnown(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay
 	for _, e := range trace.Entries() {
 		exchange, ok := exchanges[loadgen.FormatValueID(trace.Run(), e.Seq)]
 		if !ok || e.Outcome != loadgen.OK {
-			t.Fatalf("operation %d ended %v; the server knows of it: %v", e.Seq, e.Outcome, ok)
+			t.Fatalf("operation %d has outcome %v; recorded by the server: %v", e.Seq, e.Outcome, ok)
 		}
 		all = append(all, measured{e, exchange})
 	}
 	return h.Stats(), all
 }
 
-// measured is one operation as both ends saw it.
+// measured pairs the client's and the server's record of one operation.
 type measured struct {
 	loadgen.Entry
 	server resptest.Exchange
@@ -70,9 +69,9 @@ func exact(sorted []time.Duration, q float64) time.Duration {
 	return sorted[int(math.Ceil(q*float64(len(sorted))))-1]
 }
 
-// highest returns the largest value that quantile q of the sums of injected and added can have, however these two are
-// paired: when all but k sums have less than a time added, the k largest apart, each rank is at most that time above
-// the injected value k ranks higher.
+// highest returns an upper bound on quantile q of injected + added, for any pairing of the two sorted samples. Ignoring
+// the k largest added delays shifts the rank by at most k. So each k gives a bound: the injected value k ranks higher,
+// plus the largest remaining added delay.
 func highest(injected, added []time.Duration, q float64) time.Duration {
 	least := loadgen.Forever
 	rank := int(math.Ceil(q*float64(len(injected)))) - 1
@@ -91,7 +90,7 @@ func sortedBy(all []measured, of func(measured) time.Duration) []time.Duration {
 	return out
 }
 
-// One request at a time: the distribution that is measured is the one that was injected.
+// With one request in flight, the measured latency distribution must match the injected one.
 func TestMeasuredDistributionIsTheInjectedOne(t *testing.T) {
 	const ms = time.Millisecond
 	for name, delay := range map[string]resptest.Delay{
@@ -105,7 +104,7 @@ func TestMeasuredDistributionIsTheInjectedOne(t *testing.T) {
 			stats, all := onKnown(t, opts, 1, delay, nil)
 			for _, m := range all {
 				if m.Sent > m.server.Arrived || m.server.Answered > m.Done || m.held() < m.server.Delay {
-					t.Fatalf("operation %d was measured as shorter than it was: %+v", m.Seq, m)
+					t.Fatalf("operation %d: the measured latency is below the actual one: %+v", m.Seq, m)
 				}
 			}
 			injected := sortedBy(all, func(m measured) time.Duration { return m.server.Delay })
@@ -116,20 +115,20 @@ func TestMeasuredDistributionIsTheInjectedOne(t *testing.T) {
 				got *float64
 			}{{0.5, stats.ServiceUs.P50}, {0.9, stats.ServiceUs.P90}, {0.95, stats.ServiceUs.P95}, {0.99, stats.ServiceUs.P99}} {
 				if c.got == nil {
-					continue // a machine so busy that the sample is too small
+					continue // the host is so busy that the sample is too small
 				}
 				got := time.Duration(*c.got * float64(time.Microsecond))
-				// Histograms round by 0.1 %, and up to whole microseconds.
+				// Histograms have a precision of 0.1 % and round up to whole microseconds.
 				low, high := exact(held, c.q), highest(injected, added, c.q)
-				if c.q == 0.5 { // between the two in the middle
+				if c.q == 0.5 { // the median may lie between the two middle samples
 					high = highest(injected, added, min(1, 0.5+1/float64(len(all))))
 				}
 				if float64(got) < 0.999*float64(low) || float64(got) > 1.001*float64(high)+2000 || low < exact(injected, c.q) {
-					t.Errorf("p%v: measured %v, want %v (held by the server) to %v", c.q*100, got, low, high)
+					t.Errorf("p%v: measured %v, want between %v (time in the server) and %v", c.q*100, got, low, high)
 				}
 			}
 			if median := exact(added, 0.5); median > 20*ms {
-				t.Errorf("the machine added %v in the median: nothing was tried", median)
+				t.Errorf("the host added a median delay of %v, too much for a meaningful comparison", median)
 			}
 			t.Logf("%d operations: p50 %v (injected %v), p95 %v (injected %v), added p50 %v, p95 %v", len(all),
 				exact(sortedBy(all, measured.service), 0.5), exact(injected, 0.5),
@@ -139,9 +138,9 @@ func TestMeasuredDistributionIsTheInjectedOne(t *testing.T) {
 	}
 }
 
-// Trap T4 over real sockets, five times faster: a gap of 0.2 s at 1,000/s delays the 200 operations that were due in
-// it, by 100 ms in the mean, and p99 is near 0.18 s. A closed loop on the same gap, which is what other tools measure,
-// sees nothing of it.
+// Trap T4 over real sockets, with a five times shorter stall. A stall of 0.2 s at 1,000/s delays the 200 operations
+// that are due during it by 100 ms on average, and p99 is about 0.18 s. The percentiles of a closed loop, which other
+// tools measure, do not show the same stall.
 func TestGapIsSeenByTheOpenLoopOnly(t *testing.T) {
 	const ms = time.Millisecond
 	var gap resptest.Gap
@@ -155,17 +154,17 @@ func TestGapIsSeenByTheOpenLoopOnly(t *testing.T) {
 	for _, m := range all {
 		response := m.Done - m.Intended
 		if response < m.server.Answered-m.Intended {
-			t.Fatalf("operation %d: response %v, though it was answered at %v: %+v", m.Seq, response, m.server.Answered, m)
+			t.Fatalf("operation %d: response time %v is too short for a reply sent at %v: %+v", m.Seq, response, m.server.Answered, m)
 		}
 		if m.Intended >= gap.From && m.Intended < gap.To {
 			due++
 			if response < gap.To-m.Intended {
-				t.Fatalf("operation %d was due %v before the end of the gap, and waited %v", m.Seq, gap.To-m.Intended, response)
+				t.Fatalf("operation %d was due %v before the end of the stall, but waited only %v", m.Seq, gap.To-m.Intended, response)
 			}
 		}
 	}
 	if due < 199 || due > 201 || len(all) != 2000 {
-		t.Errorf("%d of %d operations were due in the gap, want 200 of 2000", due, len(all))
+		t.Errorf("%d of %d operations were due during the stall, want 200 of 2000", due, len(all))
 	}
 	if p99 := *stats.ResponseUs.P99; p99 < 179_000 {
 		t.Errorf("response p99 %v µs, want 180000 or more", p99)
@@ -175,10 +174,10 @@ func TestGapIsSeenByTheOpenLoopOnly(t *testing.T) {
 	closed := loadgen.Options{Closed: true, Clients: 4, Duration: time.Second}
 	stats, _ = onKnown(t, closed, 4, resptest.Constant(ms), plan)
 	if n := stats.ServiceUs.N; n > 1000 && *stats.ServiceUs.P99 > 100_000 {
-		t.Errorf("closed loop: p99 %v µs of %d operations, want no trace of the gap", *stats.ServiceUs.P99, n)
+		t.Errorf("closed loop: p99 %v µs of %d operations, want it unaffected by the stall", *stats.ServiceUs.P99, n)
 	}
 	if *stats.ServiceUs.Max < 190_000 {
-		t.Errorf("closed loop: at most %v µs, want the gap once for each client", *stats.ServiceUs.Max)
+		t.Errorf("closed loop: max %v µs, want at least the length of the stall", *stats.ServiceUs.Max)
 	}
 	t.Logf("closed loop: %d operations, max %.0f µs", stats.ServiceUs.N, *stats.ServiceUs.Max)
 }

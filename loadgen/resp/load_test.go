@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// load offers opts to servers and returns the result. The function meanwhile runs concurrently, and stops a run
-// that has no duration.
+// load runs the load opts against addrs and returns the result. If meanwhile is not nil, it runs concurrently. A run
+// without a duration stops when meanwhile returns.
 func load(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*loadgen.Generator)) (
 	loadgen.Stats, []loadgen.Entry,
 ) {
@@ -54,13 +54,14 @@ func waitOffered(g *loadgen.Generator, n int64) {
 	}
 }
 
-// Traps T1 and T2: the server dies for good; the run ends and every operation has an outcome and an instant.
+// Traps T1 and T2: if the server dies permanently, Run still returns, and every operation has an outcome and a
+// completion time.
 func TestRunEndsWhenTheServerDies(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		server := startServer(t)
 		stats, entries := load(t, loadgen.Options{
 			Rate: 2000, Closed: closed, Clients: 4, Timeout: 300 * time.Millisecond,
-			Drain: time.Minute, // a busy machine notices late that an operation has timed out
+			Drain: time.Minute, // a busy host may notice a timeout late
 		}, []string{server.Addr()}, func(g *loadgen.Generator) {
 			// Follow the counters, not the clock: a stall can outlast any fixed duration.
 			for g.Counters().OK == 0 {
@@ -74,13 +75,13 @@ func TestRunEndsWhenTheServerDies(t *testing.T) {
 		}
 		for _, e := range entries {
 			if e.Done < e.Intended {
-				t.Fatalf("operation %d, %v, intended %v, ended %v, deadline %v", e.Seq, e.Outcome, e.Intended, e.Done, e.Deadline)
+				t.Fatalf("operation %d, %v, intended %v, done %v, deadline %v", e.Seq, e.Outcome, e.Intended, e.Done, e.Deadline)
 			}
 		}
 	}
 }
 
-// Trap T2: a time in which everything fails leaves the figures of the rest alone, and adds to the tail only.
+// Trap T2: a burst of errors raises the tail of the response time, and does not affect the other operations.
 func TestErrorBurst(t *testing.T) {
 	server := startServer(t)
 	var writes atomic.Int64
@@ -99,14 +100,14 @@ func TestErrorBurst(t *testing.T) {
 		t.Errorf("ok %d, failed %d, want 800 and 200", stats.OK, stats.Failed)
 	}
 	if *stats.ResponseUs.P90 < 4_990_000 {
-		t.Errorf("response p90 is %v µs though 2 of 10 operations failed: want the timeout", *stats.ResponseUs.P90)
+		t.Errorf("response p90 is %v µs although 20 %% of the operations failed, want the timeout", *stats.ResponseUs.P90)
 	}
 	if *stats.ServiceUs.P50 > 2_000_000 || *stats.FailedUs.P50 > 2_000_000 {
 		t.Errorf("service p50 %v µs, failed p50 %v µs", *stats.ServiceUs.P50, *stats.FailedUs.P50)
 	}
 }
 
-// An outage of the leader is one gap: what was due in it waits, and nothing is written twice.
+// Operations that are due during a leader outage wait for the new leader, and no write is applied twice.
 func TestLoadSurvivesAChangeOfLeader(t *testing.T) {
 	a, b := startServer(t), startServer(t)
 	down := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
@@ -128,9 +129,9 @@ func TestLoadSurvivesAChangeOfLeader(t *testing.T) {
 		_, onB := b.Value(w.Key(e.Key))
 		switch {
 		case onA && onB:
-			t.Fatalf("operation %d (%v) was written on both", e.Seq, e.Outcome)
+			t.Fatalf("operation %d (%v) was written to both servers", e.Seq, e.Outcome)
 		case e.Outcome == loadgen.OK && !onA && !onB:
-			t.Fatalf("operation %d was acknowledged and written nowhere", e.Seq)
+			t.Fatalf("operation %d was acknowledged, but neither server has it", e.Seq)
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// Which servers the two clients are compared on. Without it that is the null server in this process.
+// redisTargets lists the servers on which the two clients are compared. The default is an in-process test server.
 var redisTargets = flag.String("redis-targets", "", "addresses for BenchmarkBesideRedisBenchmark, comma separated")
 
 const (
@@ -28,12 +28,12 @@ const (
 	besideKeys    = 10_000
 )
 
-// figure is what one client measured in one round.
-type figure struct{ perS, p50, p99 float64 } // milliseconds
+// figure is the result of one client in one round.
+type figure struct{ perS, p50, p99 float64 } // latencies are in milliseconds
 
-// BenchmarkBesideRedisBenchmark runs redis-benchmark and our closed loop in turns, A B, B A, on the same server: SETs
-// of 128 B to 10,000 keys. The medians of the rounds and their spread are the metrics. Run it with -benchtime=1x; make
-// bench-redis does, on a cluster.
+// BenchmarkBesideRedisBenchmark alternates redis-benchmark and our closed loop on the same server, in ABBA order. Both
+// send SETs of 128 B to 10,000 keys. It reports the median and the range over the rounds. Run it with -benchtime=1x, or
+// use make bench-redis to run it against a cluster.
 func BenchmarkBesideRedisBenchmark(b *testing.B) {
 	tool, err := exec.LookPath("redis-benchmark")
 	if err != nil {
@@ -43,7 +43,7 @@ func BenchmarkBesideRedisBenchmark(b *testing.B) {
 		b.Run(fmt.Sprintf("clients=%d", clients), func(b *testing.B) {
 			target, addr := besideTarget(b, clients)
 			for range b.N {
-				perS := closedFigure(b, target, clients).perS // and warms everything up
+				perS := closedFigure(b, target, clients).perS // also serves as the warm-up
 				requests := max(1000, int(perS*besideTime.Seconds()))
 				var theirs, ours []figure
 				for round := range besideRounds {
@@ -63,7 +63,7 @@ func BenchmarkBesideRedisBenchmark(b *testing.B) {
 	}
 }
 
-// besideTarget returns our client, with a connection for each of clients, and the leader's address.
+// besideTarget returns a Target with one connection per client, and the leader's address.
 func besideTarget(b *testing.B, clients int) (target *Target, addr string) {
 	addrs := strings.Split(*redisTargets, ",")
 	if *redisTargets == "" {
@@ -117,12 +117,12 @@ func redisFigure(b *testing.B, tool, addr string, clients, requests int) (f figu
 	}
 	rows, err := csv.NewReader(bytes.NewReader(out)).ReadAll()
 	if err != nil || len(rows) != 2 || len(rows[0]) != len(rows[1]) {
-		b.Fatalf("redis-benchmark said %q: %v", out, err)
+		b.Fatalf("cannot parse the output of redis-benchmark %q: %v", out, err)
 	}
 	for column, into := range map[string]*float64{"rps": &f.perS, "p50_latency_ms": &f.p50, "p99_latency_ms": &f.p99} {
 		at := slices.Index(rows[0], column)
 		if at < 0 {
-			b.Fatalf("redis-benchmark has no column %s, but %q", column, rows[0])
+			b.Fatalf("the output of redis-benchmark has no column %s, only %q", column, rows[0])
 		}
 		if *into, err = strconv.ParseFloat(rows[1][at], 64); err != nil {
 			b.Fatal(err)

@@ -20,7 +20,7 @@ import (
 
 const replicaSays = "READONLY You can't write against a read only replica."
 
-// replica answers reads, and no writes.
+// replica serves reads and rejects writes.
 func replica(r resptest.Request) []byte {
 	if string(r.Name) == "GET" {
 		return nil
@@ -28,14 +28,14 @@ func replica(r resptest.Request) []byte {
 	return redcon.AppendError(nil, replicaSays)
 }
 
-// slowly answers as the plain server does, but after the others.
+// slowly sends the default reply after a delay, so that other servers answer first.
 func slowly(resptest.Request) []byte {
 	time.Sleep(30 * time.Millisecond)
 	return nil
 }
 
-// Who leads is whoever takes writes: a replica answers reads, and as a rule before its primary. After a failover the
-// load follows, though nobody names an address.
+// The leader is the server that accepts writes, even though a replica usually answers a read probe first. After a
+// failover, the target finds the new primary without a redirect.
 func TestWritesFindThePrimary(t *testing.T) {
 	one, two := startServer(t), startServer(t)
 	one.Answer(replica)
@@ -53,13 +53,14 @@ func TestWritesFindThePrimary(t *testing.T) {
 	if _, ok := one.Value("k"); !ok || target.Leader() != one.Addr() {
 		t.Errorf("leader %s, want %s", target.Leader(), one.Addr())
 	}
-	// A load that only reads is served by a replica.
+	// A replica can serve a read-only load.
 	target = startTarget(t, Options{Addrs: []string{two.Addr()}})
 	waitReady(t, target)
 	wantOutcome(t, do(target, loadgen.Get, "k", "", 5*time.Second), loadgen.OK)
 }
 
-// A server that can be reached and does not serve says why, in its own words; a password that is missing at once.
+// If a server is reachable but does not serve, the error of WaitReady quotes its reply. A missing password is reported
+// immediately.
 func TestWaitReadyRepeatsWhatTheServerSays(t *testing.T) {
 	for _, c := range []struct {
 		answer  string
@@ -84,7 +85,7 @@ func TestWaitReadyRepeatsWhatTheServerSays(t *testing.T) {
 				if err != nil {
 					return
 				}
-				go func() { // answers every request alike, or hangs up
+				go func() { // sends the same reply to every request, or closes the connection
 					defer sock.Close()
 					for request := make([]byte, 1<<10); ; {
 						if _, err := sock.Read(request); err != nil || c.answer == "" {
@@ -111,7 +112,7 @@ func TestWaitReadyRepeatsWhatTheServerSays(t *testing.T) {
 	}
 }
 
-// The password is given before anything else is asked, on every connection, and does not stand in the settings.
+// The target sends AUTH before any other command, and reports a wrong password.
 func TestPassword(t *testing.T) {
 	server := startServer(t)
 	var known atomic.Int32
@@ -136,7 +137,7 @@ func TestPassword(t *testing.T) {
 	wantOutcome(t, do(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
 }
 
-// Servers that share the keys and do not say how: each operation takes a few requests, and is served.
+// If servers shard the keys without publishing a slot map, each operation succeeds after a few redirects.
 func TestRedirectsMakeNoStorm(t *testing.T) {
 	one, two := startServer(t), startServer(t)
 	owner := func(own, other *resptest.Server, parity byte) resptest.Answer {
@@ -154,7 +155,7 @@ func TestRedirectsMakeNoStorm(t *testing.T) {
 	if stats.OK != 200 || stats.Attempts > 1000 {
 		t.Errorf("%d ok of 200, %d attempts, want at most 1000", stats.OK, stats.Attempts)
 	}
-	// Servers that send everybody away, for ever.
+	// A server that redirects forever must not cause a flood of retries.
 	one.Answer(func(r resptest.Request) []byte {
 		if string(r.Args[0]) == "k" {
 			return redcon.AppendError(nil, "MOVED 1 "+one.Addr())
@@ -167,7 +168,7 @@ func TestRedirectsMakeNoStorm(t *testing.T) {
 	}
 }
 
-// Each key of a Redis Cluster goes to the master that holds its slot, at the first attempt.
+// In a Redis Cluster, the first attempt of each operation goes to the master that owns the slot of its key.
 func TestClusterFollowsTheSlots(t *testing.T) {
 	var servers []*resptest.Server
 	for range 3 {
@@ -182,7 +183,7 @@ func TestClusterFollowsTheSlots(t *testing.T) {
 		}
 		_, port, _ := net.SplitHostPort(server.Addr())
 		slots = redcon.AppendInt(redcon.AppendInt(redcon.AppendArray(slots, 3), int64(i*5000)), int64(last))
-		slots = redcon.AppendBulkString(redcon.AppendArray(slots, 3), "") // it does not know its own address
+		slots = redcon.AppendBulkString(redcon.AppendArray(slots, 3), "") // the node does not know its own address
 		slots = redcon.AppendBulkString(append(slots, ":"+port+"\r\n"...), "id")
 	}
 	for i, server := range servers {
@@ -220,12 +221,12 @@ func TestClusterFollowsTheSlots(t *testing.T) {
 	}
 }
 
-// A server that is no cluster, and does not even say so, is served as one that holds all keys.
+// A standalone server that does not reply to CLUSTER SLOTS is treated as the owner of all keys.
 func TestClusterOfNone(t *testing.T) {
 	server := startServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "CLUSTER" {
-			return []byte{} // silence
+			return []byte{} // no reply
 		}
 		return nil
 	})

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// Who a server is, and whether it is still the same process.
+// A Server reports the role and the program of a node, and detects that the process was replaced.
 func TestServerSaysWhoItIs(t *testing.T) {
 	server, err := resptest.Start()
 	if err != nil {
@@ -22,7 +22,7 @@ func TestServerSaysWhoItIs(t *testing.T) {
 	asked := NewServer(server.Addr(), Options{})
 	defer asked.Close()
 	if asked.Alive(t.Context()) {
-		t.Error("alive before anybody connected")
+		t.Error("Alive() = true before the first connection")
 	}
 	for _, c := range []struct {
 		says string
@@ -48,7 +48,7 @@ func TestServerSaysWhoItIs(t *testing.T) {
 		}
 	}
 	if !asked.Alive(t.Context()) {
-		t.Error("dead while it answers")
+		t.Error("Alive() = false although the server replies")
 	}
 	addr := server.Addr()
 	if err := server.Close(); err != nil {
@@ -60,12 +60,12 @@ func TestServerSaysWhoItIs(t *testing.T) {
 	}
 	defer again.Close()
 	if asked.Alive(t.Context()) {
-		t.Error("another server at the same address was taken for the one that has ended")
+		t.Error("Alive() = true for a new server at the address of the stopped one")
 	}
 }
 
-// A server that was killed while it led and is back as a replica answers reads, with what was true a while ago. Nobody
-// is to follow it, also when its successor does not serve.
+// A primary that is killed and returns as a replica answers reads with stale data. The target must not use it as the
+// leader, even while the new primary is unavailable.
 func TestOldPrimaryIsAskedForAWrite(t *testing.T) {
 	one, two := startServer(t), startServer(t)
 	two.Answer(replica)
@@ -75,9 +75,9 @@ func TestOldPrimaryIsAskedForAWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	two.Answer(nil)
-	for do(target, loadgen.Set, "k", "new", time.Minute).Outcome != loadgen.OK { // it was under way at the end
+	for do(target, loadgen.Set, "k", "new", time.Minute).Outcome != loadgen.OK { // may fail on the old connection
 		if t.Context().Err() != nil {
-			t.Fatal("no write is served")
+			t.Fatal("no write succeeded")
 		}
 	}
 	back, err := resptest.StartAt(one.Addr())
@@ -95,7 +95,7 @@ func TestOldPrimaryIsAskedForAWrite(t *testing.T) {
 		return replica(r)
 	})
 	two.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN for a moment") })
-	go func() { // it serves again once the other one was asked
+	go func() { // the new primary recovers after the old one has been probed
 		<-asked
 		<-asked
 		two.Answer(nil)

@@ -45,13 +45,13 @@ func waitReady(t *testing.T, target *Target) {
 	}
 }
 
-// patiently tries with more and more time until that was enough, which on a busy machine may take longer.
+// patiently calls try with increasing timeouts until it returns true, so that tests also pass on a busy host.
 func patiently(try func(within time.Duration) (enough bool)) {
 	for within := 300 * time.Millisecond; !try(within) && within < time.Minute; within *= 4 {
 	}
 }
 
-// do runs one operation to its end.
+// do submits one operation and waits for it to complete.
 func do(target *Target, kind loadgen.OpKind, key, value string, timeout time.Duration) *loadgen.Op {
 	now := target.clock.Now()
 	op := &loadgen.Op{
@@ -101,7 +101,7 @@ func TestMovedIsFollowedByEverybody(t *testing.T) {
 	if got := target.Leader(); got != leader.Addr() {
 		t.Errorf("leader is %q, want %q", got, leader.Addr())
 	}
-	// The leadership moves the other way: one MOVED is enough for all that come after.
+	// Leadership moves to the other server. One MOVED reply redirects all later operations.
 	leader.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+follower.Addr()) })
 	follower.Answer(nil)
 	op := do(target, loadgen.Set, "k", "w", 5*time.Second)
@@ -114,8 +114,7 @@ func TestMovedIsFollowedByEverybody(t *testing.T) {
 	}
 }
 
-// Service begins with the first attempt: what an operation waits in the client, for somebody to send it to, is not the
-// server's.
+// Service time starts with the first attempt. It excludes the time that an operation waits in the client for a leader.
 func TestWaitingForALeaderIsNotService(t *testing.T) {
 	server := startServer(t)
 	addr := server.Addr()
@@ -136,7 +135,7 @@ func TestWaitingForALeaderIsNotService(t *testing.T) {
 	defer func() { _ = server.Close() }()
 	wantOutcome(t, <-ended, loadgen.OK)
 	if op.Sent < began {
-		t.Errorf("sent %v before there was a server", began-op.Sent)
+		t.Errorf("Sent is %v before the server started", began-op.Sent)
 	}
 }
 
@@ -145,7 +144,7 @@ func TestErrorReplies(t *testing.T) {
 		reply string
 		kind  loadgen.OpKind
 		want  loadgen.Outcome
-		tries int // at most; 0: many
+		tries int // maximum attempts; 0 means several
 	}{
 		{"ERR no such command", loadgen.Set, loadgen.Failed, 1},
 		{"UNKNOWN outcome not known", loadgen.Set, loadgen.Unknown, 1},
@@ -177,7 +176,7 @@ func TestErrorReplies(t *testing.T) {
 	}
 }
 
-// The connection breaks while the answer is awaited: a write is unknown and not sent again, a read is.
+// If the connection breaks while a reply is pending, a write is Unknown and is not resent. A read is retried.
 func TestBrokenConnection(t *testing.T) {
 	server := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}})
@@ -218,8 +217,8 @@ func TestDeadline(t *testing.T) {
 	target := startTarget(t, Options{Addrs: []string{silent.Addr()}})
 	waitReady(t, target)
 	silent.Answer(func(resptest.Request) []byte { return []byte{} })
-	wantOutcome(t, do(target, loadgen.Set, "k", "v", 150*time.Millisecond), loadgen.Unknown) // owed an answer
-	wantOutcome(t, do(target, loadgen.Get, "k", "", 150*time.Millisecond), loadgen.Failed)   // no effect
+	wantOutcome(t, do(target, loadgen.Set, "k", "v", 150*time.Millisecond), loadgen.Unknown) // sent, but no reply
+	wantOutcome(t, do(target, loadgen.Get, "k", "", 150*time.Millisecond), loadgen.Failed)   // a read has no effect
 
 	dead := startServer(t)
 	if err := dead.Close(); err != nil {
@@ -234,11 +233,11 @@ func TestDeadline(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
 	if err := target.WaitReady(ctx); err == nil || !strings.Contains(err.Error(), dead.Addr()) {
-		t.Errorf("got %v, want the address that refuses", err)
+		t.Errorf("got %v, want an error that names the unreachable address", err)
 	}
 }
 
-// A leader that is paused keeps its connections: the others must be asked before its operations time out.
+// A paused leader keeps its connections open. The target must probe the other nodes before its operations time out.
 func TestSilentLeaderIsReplaced(t *testing.T) {
 	paused, other := startServer(t), startServer(t)
 	other.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+paused.Addr()) })
@@ -250,8 +249,8 @@ func TestSilentLeaderIsReplaced(t *testing.T) {
 	wantOutcome(t, do(target, loadgen.Set, "k", "v", 10*time.Second), loadgen.OK)
 }
 
-// After the leader's death the next one is found by asking the others again and again, long before an operation times
-// out.
+// After the leader dies, the target probes the other nodes repeatedly, and finds the new leader long before an
+// operation times out.
 func TestNextLeaderIsFound(t *testing.T) {
 	const electionTakes = 100 * time.Millisecond
 	clk := clock.New()
@@ -269,12 +268,12 @@ func TestNextLeaderIsFound(t *testing.T) {
 		next.Answer(nil)
 	})
 	op := do(target, loadgen.Set, "k", "v", time.Minute)
-	if op.Outcome == loadgen.Unknown { // it was under way when the leader died
+	if op.Outcome == loadgen.Unknown { // it was in flight when the leader died
 		op = do(target, loadgen.Set, "k", "v", time.Minute)
 	}
 	wantOutcome(t, op, loadgen.OK)
 	if late := op.Done - elected; op.Done < killed+electionTakes || late > 10*time.Second {
-		t.Errorf("answered %v after the election, want a few ms, or more on a busy machine", late)
+		t.Errorf("answered %v after the election, want between 0 and 10 s", late)
 	}
 	t.Logf("answered %v after the election", op.Done-elected)
 }
@@ -300,7 +299,7 @@ func TestCloseEndsEverything(t *testing.T) {
 
 func TestWaitingIsBounded(t *testing.T) {
 	target := startTarget(t, Options{Addrs: []string{"127.0.0.1:1"}, WaitingMax: 3})
-	deadline := target.clock.Now() + time.Minute // none passes before all operations are there
+	deadline := target.clock.Now() + time.Minute // no operation expires before all are submitted
 	var mu sync.Mutex
 	outcomes := map[string]int{}
 	var ops sync.WaitGroup
@@ -317,7 +316,7 @@ func TestWaitingIsBounded(t *testing.T) {
 	_ = target.Close()
 	ops.Wait()
 	if outcomes["failed true"] != 7 || outcomes["failed false"] != 3 {
-		t.Errorf("got %v, want 7 overloaded, and 3 that waited to the end", outcomes)
+		t.Errorf("got %v, want 7 rejected with ErrOverload and 3 failed by Close", outcomes)
 	}
 }
 

@@ -99,6 +99,6 @@ func TestBadFilesAreRefused(t *testing.T) {
 		t.Errorf("ycsb-e: got %v", err)
 	}
 	if _, err := Load("/nowhere/w.yaml"); err == nil {
-		t.Error("a file that is not there was read")
+		t.Error("Load of a missing file succeeded")
 	}
 }
