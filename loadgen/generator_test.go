@@ -39,7 +39,7 @@ func (d delayTarget) Close() error {
 }
 
 // Trap T3: the measured phase starts at the configured rate, with no backlog from the warm-up.
-func TestFirstSecondAfterWarmupHasTheRate(t *testing.T) {
+func TestWarmupBacklogDoesNotCarryOver(t *testing.T) {
 	trace := NewTrace(1, 0)
 	clk := clock.New()
 	opts := Options{Rate: 5000, Warmup: 300 * time.Millisecond, Duration: time.Second, Clock: clk}
@@ -94,8 +94,8 @@ func (setFrom) Record(*Op)                        {}
 func (f setFrom) SetWindow(from, _ time.Duration) { f(from) }
 
 // Trap T4: after a stall, the generator sends overdue operations immediately and keeps their intended start times.
-func TestLateOperationsKeepTheirIntendedInstant(t *testing.T) {
-	s, _ := inBubble(t, Options{Rate: 1000, Duration: time.Second}, func(clk clock.Clock) Target {
+func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
+	s, _ := runInBubble(t, Options{Rate: 1000, Duration: time.Second}, func(clk clock.Clock) Target {
 		return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 300*time.Millisecond}
 	})
 	if s.Offered != 1000 || s.OK != 1000 {
@@ -113,7 +113,7 @@ func TestLateOperationsKeepTheirIntendedInstant(t *testing.T) {
 // Trap T8: operations that the in-flight limit sheds are counted, and they raise the percentiles.
 func TestShedOperationsAreCounted(t *testing.T) {
 	opts := Options{Rate: 2000, Duration: 500 * time.Millisecond, InflightMax: 10, Timeout: 3 * time.Second}
-	s, entries := inBubble(t, opts, func(clk clock.Clock) Target {
+	s, entries := runInBubble(t, opts, func(clk clock.Clock) Target {
 		return delayTarget{clock: clk, after: 100 * time.Millisecond}
 	})
 	if s.Offered != 1000 || s.OK+s.Shed != 1000 || s.Shed < 900 {
@@ -130,7 +130,7 @@ func TestShedOperationsAreCounted(t *testing.T) {
 }
 
 // Trap T1: Run returns even if the target never replies.
-func TestRunEndsWhenTheTargetIsStuck(t *testing.T) {
+func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		clk := clock.New()
 		closes := make(chan struct{}, 1)
@@ -155,7 +155,7 @@ func TestRunEndsWhenTheTargetIsStuck(t *testing.T) {
 
 func TestClosedLoopKeepsItsClientsBusy(t *testing.T) {
 	opts := Options{Closed: true, Clients: 8, Duration: 400 * time.Millisecond, Warmup: 50 * time.Millisecond}
-	s, _ := inBubble(t, opts, func(clk clock.Clock) Target {
+	s, _ := runInBubble(t, opts, func(clk clock.Clock) Target {
 		return delayTarget{clock: clk, after: 2 * time.Millisecond}
 	})
 	if s.OK != s.Offered || s.OK != 8*200 {
@@ -163,7 +163,7 @@ func TestClosedLoopKeepsItsClientsBusy(t *testing.T) {
 	}
 }
 
-func TestContextEndsARun(t *testing.T) {
+func TestCanceledContextStopsRun(t *testing.T) {
 	for _, duration := range []time.Duration{0, time.Hour} {
 		clk := clock.New()
 		h := NewHistograms()
@@ -183,7 +183,7 @@ func TestContextEndsARun(t *testing.T) {
 	}
 }
 
-func TestCountersFollowTheRun(t *testing.T) {
+func TestCountersUpdateDuringRun(t *testing.T) {
 	clk := clock.New()
 	g, err := New(Options{Rate: 2000, Clock: clk}, delayTarget{clock: clk, after: time.Millisecond}, NewHistograms())
 	if err != nil {

@@ -15,7 +15,7 @@ func okOp(intended, took time.Duration) *Op {
 }
 
 // Trap T6: the histogram's quantiles match the exact quantiles of a million samples.
-func TestQuantilesMatchExactOnes(t *testing.T) {
+func TestQuantilesMatchExactValues(t *testing.T) {
 	h := NewHistograms()
 	random := rand.New(rand.NewPCG(1, 2))
 	const n = 1_000_000
@@ -62,7 +62,7 @@ func TestErrorsNeverImproveAPercentile(t *testing.T) {
 }
 
 // Trap T5: a latency beyond the histogram's range is capped and counted.
-func TestBeyondTheRangeIsFlagged(t *testing.T) {
+func TestOutOfRangeLatencyIsFlagged(t *testing.T) {
 	h := NewHistograms()
 	h.Record(okOp(0, HistogramMax+time.Second))
 	if s := h.Stats(); s.Capped == 0 || *s.ResponseUs.Max < 0.999*float64(HistogramMax.Microseconds()) {
@@ -87,7 +87,7 @@ func TestNegativeLatencyIsCounted(t *testing.T) {
 }
 
 // Rule R9: a quantile is reported only if the sample is large enough for it.
-func TestQuantilesNeedTheirSample(t *testing.T) {
+func TestQuantilesRequireMinimumSample(t *testing.T) {
 	for _, c := range []struct {
 		q    float64
 		want int
@@ -109,7 +109,7 @@ func TestQuantilesNeedTheirSample(t *testing.T) {
 	}
 }
 
-func TestWindowLeavesOutTheRest(t *testing.T) {
+func TestWindowExcludesOtherOperations(t *testing.T) {
 	trace, h := NewTrace(1, 0), NewHistograms()
 	both := Tee(h, trace)
 	both.(Windowed).SetWindow(time.Second, 2*time.Second)
@@ -125,7 +125,7 @@ func TestWindowLeavesOutTheRest(t *testing.T) {
 	}
 }
 
-func TestTraceKeepsToItsCap(t *testing.T) {
+func TestTraceDropsEntriesAboveLimit(t *testing.T) {
 	trace := NewTrace(1, 100)
 	for i := range 150 {
 		trace.Record(okOp(time.Duration(150-i), 1))

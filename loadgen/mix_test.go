@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-func TestMixHasItsSharesAndHotKeys(t *testing.T) {
+func TestMixMatchesConfiguredShares(t *testing.T) {
 	const n = 100_000
 	w := Workload{ReadShare: 0.4, IncrShare: 0.2, CASShare: 0.1, HotShare: 0.5, Keys: 1000, PayloadBytes: 16}
 	kinds, hot := map[OpKind]int{}, 0
@@ -40,7 +40,7 @@ func TestMixHasItsSharesAndHotKeys(t *testing.T) {
 }
 
 // A CAS expects the exact bytes that the generator last saw for the key, regardless of their length.
-func TestCASExpectsWhatWasSeen(t *testing.T) {
+func TestCASExpectsLastSeenValue(t *testing.T) {
 	w := Workload{
 		CASShare: 0.5, Keys: 50, Preload: true, KeyDist: KeysZipfian, Sizes: Sizes{Dist: SizesUniform, Min: 16, Max: 300},
 	}.withDefaults(8)
@@ -88,7 +88,7 @@ func TestCASExpectsWhatWasSeen(t *testing.T) {
 	}
 }
 
-func TestLengthsAreDistributedAsNamed(t *testing.T) {
+func TestValueSizeDistributions(t *testing.T) {
 	const n = 20_000
 	for text, check := range map[string]func(sorted []int) string{
 		"100B": func(s []int) string { return wantInts(s[0], 100, s[n-1], 100) },
@@ -114,8 +114,8 @@ func TestLengthsAreDistributedAsNamed(t *testing.T) {
 			lengths = append(lengths, len(op.Value))
 		}
 		slices.Sort(lengths)
-		if fault := check(lengths); fault != "" {
-			t.Errorf("%s: %s", text, fault)
+		if diff := check(lengths); diff != "" {
+			t.Errorf("%s: %s", text, diff)
 		}
 		if lengths[n-1] > w.PayloadMax() {
 			t.Errorf("%s: %d bytes, above the maximum of %d", text, lengths[n-1], w.PayloadMax())
@@ -139,7 +139,7 @@ func wantWithin(share float64, pairs []int) string {
 	return ""
 }
 
-func TestLatestReadsPreferWhatWasWrittenLast(t *testing.T) {
+func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 	for _, preload := range []bool{false, true} {
 		const keys = 1000
 		w := Workload{KeyDist: KeysLatest, ReadShare: 0.9, Keys: keys, ZipfS: 1.2, PayloadBytes: 16, Preload: preload}
@@ -160,9 +160,9 @@ func TestLatestReadsPreferWhatWasWrittenLast(t *testing.T) {
 				continue
 			}
 			reads++
-			if place, ok := written[key]; ok {
+			if position, ok := written[key]; ok {
 				hits++
-				if age := len(written) - 1 - place; age < 10 {
+				if age := len(written) - 1 - position; age < 10 {
 					newest++
 				}
 			}
@@ -217,7 +217,7 @@ func (*storeTarget) Close() error { return nil }
 
 // The target executes operations serially, so every CAS swaps, every INCR succeeds and every read finds a value. The
 // statistics exclude the preload.
-func TestPreloadThenAllKinds(t *testing.T) {
+func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 	clk := clock.New()
 	target := &storeTarget{clock: clk, store: map[string]string{}}
 	h, trace := NewHistograms(), NewTrace(1, 0)
@@ -243,15 +243,15 @@ func TestPreloadThenAllKinds(t *testing.T) {
 			t.Fatalf("%+v", e)
 		}
 	}
-	for kind, least := range map[OpKind]int{Get: 200, Set: 300, Incr: 200, CAS: 200} {
-		if kinds[kind] < least {
-			t.Errorf("%d of %v, want at least %d", kinds[kind], kind, least)
+	for kind, atLeast := range map[OpKind]int{Get: 200, Set: 300, Incr: 200, CAS: 200} {
+		if kinds[kind] < atLeast {
+			t.Errorf("%d of %v, want at least %d", kinds[kind], kind, atLeast)
 		}
 	}
 }
 
 // Run fails if the preload could not write every key.
-func TestPreloadThatFailsEndsTheRun(t *testing.T) {
+func TestFailedPreloadAbortsRun(t *testing.T) {
 	clk := clock.New()
 	opts := Options{Rate: 10, Duration: time.Second, Timeout: time.Second, Clock: clk, Workload: Workload{Preload: true}}
 	g, err := New(opts, refusingTarget{clk}, NewHistograms())

@@ -11,58 +11,58 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// tenaciousTarget rejects the first write and leaves all others pending. Close fails the pending writes, unless
+// hangingTarget rejects the first write and leaves all others pending. Close fails the pending writes, unless
 // ignoreClose is set.
-type tenaciousTarget struct {
+type hangingTarget struct {
 	refusingTarget
-	deaf    bool
-	refused bool
-	closed  bool
-	held    []func()
+	ignoreClose bool
+	refused     bool
+	closed      bool
+	pending     []func()
 }
 
-func (s *tenaciousTarget) Submit(op *Op, done func(*Op)) {
+func (s *hangingTarget) Submit(op *Op, done func(*Op)) {
 	refuse := func() { s.refusingTarget.Submit(op, done) }
 	if !s.refused {
 		s.refused = true
 		time.AfterFunc(time.Millisecond, refuse)
 		return
 	}
-	s.held = append(s.held, refuse)
+	s.pending = append(s.pending, refuse)
 }
 
-func (s *tenaciousTarget) Close() error {
+func (s *hangingTarget) Close() error {
 	s.closed = true
-	if s.deaf {
+	if s.ignoreClose {
 		return nil
 	}
-	for _, refuse := range s.held {
+	for _, refuse := range s.pending {
 		refuse()
 	}
-	s.held = nil
+	s.pending = nil
 	return nil
 }
 
 // A preload returns even if the target never replies, and one second after an interruption. It then closes the target,
 // and reports the error of the first failed write.
-func TestPreloadEndsWhenTheTargetIsStuck(t *testing.T) {
+func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 	for name, c := range map[string]struct {
 		keys        int
 		interrupted bool
-		deaf        bool
-		most        time.Duration
+		ignoreClose bool
+		limit       time.Duration
 		want        []error
-		says        string
+		wantText    string
 	}{
-		"interrupted":           {keys: 1000, interrupted: true, most: 2 * time.Second, want: []error{context.Canceled}},
-		"interrupted, draining": {keys: 2, interrupted: true, most: 2 * time.Second, want: []error{context.Canceled}},
+		"interrupted":           {keys: 1000, interrupted: true, limit: 2 * time.Second, want: []error{context.Canceled}},
+		"interrupted, draining": {keys: 2, interrupted: true, limit: 2 * time.Second, want: []error{context.Canceled}},
 		"interrupted, Close ignored": {
-			keys: 2, interrupted: true, deaf: true, most: 3 * time.Second, want: []error{context.Canceled, ErrStuck},
+			keys: 2, interrupted: true, ignoreClose: true, limit: 3 * time.Second, want: []error{context.Canceled, ErrStuck},
 		},
-		"timeout":       {keys: 2, most: 61 * time.Second, says: "ended failed: no"},
-		"Close ignored": {keys: 2, deaf: true, most: 62 * time.Second, want: []error{ErrStuck}, says: "ended failed: no"},
+		"timeout":       {keys: 2, limit: 61 * time.Second, wantText: "ended failed: no"},
+		"Close ignored": {keys: 2, ignoreClose: true, limit: 62 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no"},
 		// All in-flight slots stay occupied, so the preload waits for two timeouts.
-		"all slots busy": {keys: 1000, deaf: true, most: 123 * time.Second, want: []error{ErrStuck}, says: "ended failed: no"},
+		"all slots busy": {keys: 1000, ignoreClose: true, limit: 123 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())
@@ -71,7 +71,7 @@ func TestPreloadEndsWhenTheTargetIsStuck(t *testing.T) {
 				time.AfterFunc(time.Second, cancel)
 			}
 			clk := clock.New()
-			target := &tenaciousTarget{refusingTarget: refusingTarget{clk}, deaf: c.deaf}
+			target := &hangingTarget{refusingTarget: refusingTarget{clk}, ignoreClose: c.ignoreClose}
 			g, err := New(Options{
 				Duration: time.Second, Timeout: time.Minute, Clock: clk, Workload: Workload{Preload: true, Keys: c.keys},
 			}, target, NewHistograms())
@@ -82,18 +82,18 @@ func TestPreloadEndsWhenTheTargetIsStuck(t *testing.T) {
 			err = g.Run(ctx)
 			took := clk.Now() - began
 			synctest.Wait() // the target is closed in a separate goroutine
-			if took > c.most || !target.closed {
-				t.Errorf("%s: took %v, target closed: %v; want at most %v and a closed target", name, took, target.closed, c.most)
+			if took > c.limit || !target.closed {
+				t.Errorf("%s: took %v, target closed: %v; want at most %v and a closed target", name, took, target.closed, c.limit)
 			}
-			if err == nil || !strings.Contains(err.Error(), c.says) {
-				t.Errorf("%s: got %v, want %q", name, err, c.says)
+			if err == nil || !strings.Contains(err.Error(), c.wantText) {
+				t.Errorf("%s: got %v, want %q", name, err, c.wantText)
 			}
 			for _, want := range c.want {
 				if !errors.Is(err, want) {
 					t.Errorf("%s: got %v, want %v", name, err, want)
 				}
 			}
-			target.deaf = false
+			target.ignoreClose = false
 			_ = target.Close() // releases the goroutines that wait for the pending writes
 			synctest.Wait()
 		})

@@ -13,7 +13,7 @@ import (
 
 // Failure reasons quote the server's error text. Errors that differ only in numbers are grouped, and control characters
 // are replaced, so that they cannot affect a terminal.
-func TestReasonsAreTheServersWords(t *testing.T) {
+func TestReasonsQuoteServerErrors(t *testing.T) {
 	h := NewHistograms()
 	record := func(outcome Outcome, err error) {
 		h.Record(&Op{Outcome: outcome, Err: err, Dispatched: -1, Sent: -1})
@@ -26,7 +26,7 @@ func TestReasonsAreTheServersWords(t *testing.T) {
 	record(OK, nil)
 	s := h.Stats()
 	want := "3 failed: MOVED 10 127.0.0.1:7000|1 unknown: connection broken|1 failed: ERR  [2J gone  "
-	if got := joined(*s.Reasons); got != want {
+	if got := joinReasons(*s.Reasons); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	for i := range 100 {
@@ -53,7 +53,7 @@ func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
 	retried := &Op{}
 	retried.NoteLimit(fmt.Errorf("dial: %w", syscall.EMFILE))
 	trace.Record(retried)
-	if got := joined(slices.Collect(maps.Values(trace.Reasons(1, Forever)))); got != "2 failed: no quota for k:0a1" {
+	if got := joinReasons(slices.Collect(maps.Values(trace.Reasons(1, Forever)))); got != "2 failed: no quota for k:0a1" {
 		t.Errorf("got %s", got)
 	}
 	if got := StatsOf(trace.Entries(), 0, 1); got.Limited != 1 || len(got.Disturbed()) != 1 {
@@ -61,7 +61,7 @@ func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
 	}
 }
 
-func joined(all []Reason) string {
+func joinReasons(all []Reason) string {
 	var texts []string
 	for _, r := range all {
 		texts = append(texts, r.String())

@@ -19,7 +19,7 @@ func TestConstScheduleNeverDrifts(t *testing.T) {
 	}
 }
 
-func TestPoissonScheduleHasRateAndSpread(t *testing.T) {
+func TestPoissonScheduleMeanAndDeviation(t *testing.T) {
 	s := schedule(Options{Schedule: SchedulePoisson, Rate: 1000, Seed: 7})
 	const n = 200_000
 	var last time.Duration
@@ -56,7 +56,7 @@ func allSchedules() map[string]Options {
 	}
 }
 
-func TestScheduleIsAFunctionOfTheSeed(t *testing.T) {
+func TestScheduleIsDeterministicPerSeed(t *testing.T) {
 	for name, o := range allSchedules() {
 		a, b := schedule(o), schedule(o)
 		o.Seed = 6
@@ -79,7 +79,7 @@ func TestScheduleIsAFunctionOfTheSeed(t *testing.T) {
 
 // Trap T3: the warm-up runs at the initial rate, and no backlog carries over Reanchor. The first second after it is
 // within 1 % of the configured rate.
-func TestFirstSecondOfEachScheduleHasTheRate(t *testing.T) {
+func TestReanchoredScheduleStartsAtConfiguredRate(t *testing.T) {
 	for name, o := range allSchedules() {
 		s := schedule(o)
 		s.Warm(time.Second)
@@ -108,13 +108,13 @@ func countUntil(t *testing.T, s *Schedule, from, to time.Duration) (n int) {
 	return n
 }
 
-func TestStepsFollowEachOther(t *testing.T) {
+func TestStepScheduleRunsStepsInOrder(t *testing.T) {
 	s := schedule(Options{Schedule: ScheduleStep, Steps: []Step{
 		{100, time.Second}, {1000, 2 * time.Second}, {10, time.Second},
 	}})
 	for i, want := range []int{100, 1000, 1000, 10, 10, 10} { // the last rate continues
 		got := 0
-		for s.lookAhead() < time.Duration(i+1)*time.Second {
+		for s.peek() < time.Duration(i+1)*time.Second {
 			s.Next()
 			got++
 		}
@@ -124,14 +124,14 @@ func TestStepsFollowEachOther(t *testing.T) {
 	}
 }
 
-// lookAhead returns the next due time without advancing the schedule.
-func (s *Schedule) lookAhead() time.Duration {
+// peek returns the next due time without advancing the schedule.
+func (s *Schedule) peek() time.Duration {
 	next := *s
 	return next.Next()
 }
 
 // The rate of a ramp is linear, so the number of operations due by time t equals the area under that line.
-func TestRampIsALine(t *testing.T) {
+func TestRampIsLinear(t *testing.T) {
 	for _, c := range []struct{ from, to float64 }{{100, 5000}, {5000, 100}, {1000, 1000}, {0.5, 2000}} {
 		o := Options{Schedule: ScheduleRamp, Rate: c.from, RampTo: c.to, Duration: 10 * time.Second}
 		s := schedule(o)
@@ -153,7 +153,7 @@ func TestRampIsALine(t *testing.T) {
 	}
 }
 
-func TestScheduleFaultsAreNamed(t *testing.T) {
+func TestScheduleValidationErrors(t *testing.T) {
 	second := time.Second
 	for _, c := range []struct {
 		opts Options

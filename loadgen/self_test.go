@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-func TestSelfSeesCollectionsAndStepsOfTheWallClock(t *testing.T) {
+func TestSelfDetectsGCPausesAndClockSteps(t *testing.T) {
 	w := newSelfWatch(clock.New())
 	w.begin()
 	for range 5 {
@@ -31,7 +31,7 @@ func TestSelfSeesCollectionsAndStepsOfTheWallClock(t *testing.T) {
 	}
 }
 
-func TestPausesAreSummedUp(t *testing.T) {
+func TestGCPauseQuantiles(t *testing.T) {
 	edges := []float64{0, 0.0001, 0.002, 0.1, 1}
 	for _, c := range []struct {
 		counts   []uint64
@@ -51,7 +51,7 @@ func TestPausesAreSummedUp(t *testing.T) {
 }
 
 // Rule R16: each validity condition of the generator invalidates the result on its own.
-func TestBrokenConditionsOfTheGeneratorAreInvalid(t *testing.T) {
+func TestEachViolatedConditionInvalidatesResult(t *testing.T) {
 	us := func(v float64) *float64 { return &v }
 	good := Stats{
 		OK: 1000, Offered: 1000, OfferedPerS: 1000, AchievedPerS: 1000, ResponseUs: Quantiles{P50: us(500)},
@@ -61,8 +61,8 @@ func TestBrokenConditionsOfTheGeneratorAreInvalid(t *testing.T) {
 		t.Fatalf("valid stats: Invalid() = %q, want no reasons", got)
 	}
 	for _, c := range []struct {
-		breaks func(*Stats)
-		want   string
+		violate func(*Stats)
+		want    string
 	}{
 		{func(s *Stats) { s.Self = &Self{ClockStepUs: -20_000} }, "moved by -20 ms"},
 		{func(s *Stats) { s.AchievedPerS = 989 }, "achieved 989.0 of"},
@@ -71,7 +71,7 @@ func TestBrokenConditionsOfTheGeneratorAreInvalid(t *testing.T) {
 		{func(s *Stats) { s.OK = 0 }, "none of"},
 	} {
 		s := good
-		c.breaks(&s)
+		c.violate(&s)
 		if got := s.Invalid(); len(got) != 1 || !strings.Contains(got[0], c.want) {
 			t.Errorf("got %q, want only %q", got, c.want)
 		}

@@ -31,17 +31,17 @@ func (s stallingTarget) Submit(op *Op, done func(*Op)) {
 
 func (stallingTarget) Close() error { return nil }
 
-// stalled runs opts against a target that stalls from second 4 to second 5.
-func stalled(t *testing.T, opts Options) (stats Stats, entries []Entry) {
+// runWithStall runs opts against a target that stalls from second 4 to second 5.
+func runWithStall(t *testing.T, opts Options) (stats Stats, entries []Entry) {
 	t.Helper()
-	return inBubble(t, opts, func(clk clock.Clock) Target {
+	return runInBubble(t, opts, func(clk clock.Clock) Target {
 		now := clk.Now()
 		return stallingTarget{clock: clk, from: now + 4*time.Second, to: now + 5*time.Second}
 	})
 }
 
-// inBubble runs opts in a synctest bubble, where time advances only while all goroutines are blocked.
-func inBubble(
+// runInBubble runs opts in a synctest bubble, where time advances only while all goroutines are blocked.
+func runInBubble(
 	t *testing.T, opts Options, newTarget func(clock.Clock) Target,
 ) (stats Stats, entries []Entry) {
 	t.Helper()
@@ -65,8 +65,8 @@ func inBubble(
 
 // Trap T4: a server stall of 1 s at 1,000/s delays exactly the 1,000 operations that are due during it, by half a
 // second on average.
-func TestStallDelaysWhatWasDueAndNothingElse(t *testing.T) {
-	stats, entries := stalled(t, Options{Rate: 1000, Duration: 10 * time.Second})
+func TestStallDelaysOnlyOperationsDueDuringIt(t *testing.T) {
+	stats, entries := runWithStall(t, Options{Rate: 1000, Duration: 10 * time.Second})
 	var delayed int
 	var sum time.Duration
 	for _, e := range entries {
@@ -89,10 +89,10 @@ func TestStallDelaysWhatWasDueAndNothingElse(t *testing.T) {
 
 // In a closed loop, the same stall delays only one operation per client, so the percentiles do not show it. This is
 // coordinated omission.
-func TestClosedLoopDoesNotSeeTheStall(t *testing.T) {
-	stats, _ := stalled(t, Options{Closed: true, Clients: 4, Duration: 10 * time.Second})
-	if p999, most := *stats.ResponseUs.P999, *stats.ResponseUs.Max; p999 > 1001 || most < 1_000_000 {
-		t.Errorf("response p99.9 %v µs, max %v µs, want 1000 and above 1000000", p999, most)
+func TestClosedLoopPercentilesHideStall(t *testing.T) {
+	stats, _ := runWithStall(t, Options{Closed: true, Clients: 4, Duration: 10 * time.Second})
+	if p999, maximum := *stats.ResponseUs.P999, *stats.ResponseUs.Max; p999 > 1001 || maximum < 1_000_000 {
+		t.Errorf("response p99.9 %v µs, max %v µs, want 1000 and above 1000000", p999, maximum)
 	}
 	if stats.OK < 35_990 || stats.OK > 36_010 {
 		t.Errorf("%d operations, want 36000, with none started during the stall", stats.OK)
@@ -100,7 +100,7 @@ func TestClosedLoopDoesNotSeeTheStall(t *testing.T) {
 }
 
 // An interrupted ReadBack returns within a second, even if the cluster does not reply.
-func TestReadBackEndsWhenItIsInterrupted(t *testing.T) {
+func TestReadBackReturnsWhenInterrupted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		clk := clock.New()
 		ctx, cancel := context.WithCancel(t.Context())
@@ -119,11 +119,11 @@ func TestReadBackEndsWhenItIsInterrupted(t *testing.T) {
 // takes 1 ms.
 type waitingTarget struct {
 	clock clock.Clock
-	waits time.Duration
+	delay time.Duration
 }
 
 func (w waitingTarget) Submit(op *Op, done func(*Op)) {
-	time.AfterFunc(w.waits, func() {
+	time.AfterFunc(w.delay, func() {
 		op.Sent, op.Attempts = w.clock.Now(), 1
 		time.AfterFunc(time.Millisecond, func() {
 			op.Done, op.Outcome = w.clock.Now(), OK
@@ -135,10 +135,10 @@ func (w waitingTarget) Submit(op *Op, done func(*Op)) {
 func (waitingTarget) Close() error { return nil }
 
 // Time spent waiting in the target counts as response time, but not as service time or send lag.
-func TestWaitingInTheTargetIsNoServiceAndNoLag(t *testing.T) {
+func TestWaitInTargetCountsOnlyAsResponseTime(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: time.Second}
-	stats, entries := inBubble(t, opts, func(clk clock.Clock) Target {
-		return waitingTarget{clock: clk, waits: 50 * time.Millisecond}
+	stats, entries := runInBubble(t, opts, func(clk clock.Clock) Target {
+		return waitingTarget{clock: clk, delay: 50 * time.Millisecond}
 	})
 	if response, service := *stats.ResponseUs.P50, *stats.ServiceUs.Max; response < 50_900 || service > 1001 {
 		t.Errorf("response p50 %v µs, service max %v µs, want 51000 and 1000", response, service)

@@ -9,7 +9,7 @@ import (
 )
 
 // A stall during the second step appears only in the statistics of that step.
-func TestStepsAreSummedUpByThemselves(t *testing.T) {
+func TestStepStatsAreSeparatePerStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		opts := Options{
 			Schedule: ScheduleStep, Steps: []Step{{100, time.Second}, {1000, time.Second}, {500, 2 * time.Second}},

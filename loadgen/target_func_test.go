@@ -9,16 +9,18 @@ import (
 	"time"
 )
 
-// plain is a target that sets no timestamps.
-type plain struct{}
+// noTimestampsTarget is a target that sets no timestamps.
+type noTimestampsTarget struct{}
 
-func (plain) Submit(op *Op, done func(*Op)) { time.AfterFunc(2*time.Millisecond, func() { done(op) }) }
-func (plain) Close() error                  { return nil }
+func (noTimestampsTarget) Submit(op *Op, done func(*Op)) {
+	time.AfterFunc(2*time.Millisecond, func() { done(op) })
+}
+func (noTimestampsTarget) Close() error { return nil }
 
-func TestInstantsThatATargetLeavesOutAreNoted(t *testing.T) {
+func TestGeneratorFillsInMissingTimestamps(t *testing.T) {
 	h := NewHistograms()
 	opts := Options{Rate: 500, Duration: 100 * time.Millisecond, Workload: Workload{Keys: 5, Preload: true}}
-	g, err := New(opts, plain{}, h)
+	g, err := New(opts, noTimestampsTarget{}, h)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +29,7 @@ func TestInstantsThatATargetLeavesOutAreNoted(t *testing.T) {
 	}
 	s := h.Stats()
 	for name, q := range map[string]Quantiles{"response": s.ResponseUs, "service": s.ServiceUs} {
-		if least, ok := q.At(0); !ok || least < 2000 || least > 1e6 {
+		if minimum, ok := q.At(0); !ok || minimum < 2000 || minimum > 1e6 {
 			t.Errorf("minimum %s time: got %v, want 2 ms or a little more", name, q)
 		}
 	}
@@ -36,7 +38,7 @@ func TestInstantsThatATargetLeavesOutAreNoted(t *testing.T) {
 	}
 	var read []*Op
 	record := recorderFunc(func(op *Op) { read = append(read, op) })
-	if err := ReadBack(t.Context(), plain{}, []string{"a"}, 0, time.Second, Clock{}, record); err != nil {
+	if err := ReadBack(t.Context(), noTimestampsTarget{}, []string{"a"}, 0, time.Second, Clock{}, record); err != nil {
 		t.Fatal(err)
 	}
 	if took := read[0].Done - read[0].Sent; took < 2*time.Millisecond || took > time.Minute {
@@ -59,9 +61,9 @@ func TestTargetFuncOutcomes(t *testing.T) {
 		{"deadline exceeded", func(ctx context.Context, _ *Op) error { <-ctx.Done(); return ctx.Err() }, Unknown},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			target, ended := TargetFunc(c.f), make(chan *Op, 1)
-			target.Submit(&Op{Dispatched: time.Hour, Deadline: time.Hour + 20*time.Millisecond}, func(op *Op) { ended <- op })
-			if op := <-ended; op.Outcome != c.want || (op.Err == nil) != (c.want == OK) || op.Attempts != 1 {
+			target, completed := TargetFunc(c.f), make(chan *Op, 1)
+			target.Submit(&Op{Dispatched: time.Hour, Deadline: time.Hour + 20*time.Millisecond}, func(op *Op) { completed <- op })
+			if op := <-completed; op.Outcome != c.want || (op.Err == nil) != (c.want == OK) || op.Attempts != 1 {
 				t.Errorf("got %v, %v after %d attempts, want %v after one", op.Outcome, op.Err, op.Attempts, c.want)
 			}
 			if err := target.Close(); err != nil {
@@ -71,21 +73,21 @@ func TestTargetFuncOutcomes(t *testing.T) {
 	}
 }
 
-func TestTargetFuncEndsCallsWhenItIsClosed(t *testing.T) {
+func TestTargetFuncCloseCancelsCalls(t *testing.T) {
 	called := make(chan struct{})
 	target := TargetFunc(func(ctx context.Context, _ *Op) error { close(called); <-ctx.Done(); return ctx.Err() })
-	ended := make(chan *Op, 1)
-	target.Submit(&Op{Deadline: time.Hour}, func(op *Op) { ended <- op })
+	completed := make(chan *Op, 1)
+	target.Submit(&Op{Deadline: time.Hour}, func(op *Op) { completed <- op })
 	<-called
 	if err := target.Close(); err != nil {
 		t.Error(err)
 	}
-	if op := <-ended; op.Outcome != Unknown || !errors.Is(op.Err, context.Canceled) {
+	if op := <-completed; op.Outcome != Unknown || !errors.Is(op.Err, context.Canceled) {
 		t.Errorf("got %v, %v, want unknown and canceled", op.Outcome, op.Err)
 	}
 }
 
-func TestStatsAreReadable(t *testing.T) {
+func TestStatsStringIncludesReasons(t *testing.T) {
 	got, want := fmt.Sprint(Stats{Reasons: &[]Reason{{"failed", "no", 3}}}), `"text":"no"`
 	if !strings.Contains(got, want) {
 		t.Errorf("got %s, want it to contain %s", got, want)

@@ -31,21 +31,21 @@ func (failingTarget) Close() error { return nil }
 
 // Trap T2: a second in which every operation fails has no service times, no throughput, and response times of at least
 // the timeout. The statistics of the other seconds match those of a fault-free run.
-func TestSecondOfErrorsLeavesTheOthersAlone(t *testing.T) {
+func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: 5 * time.Second, Timeout: 3 * time.Second}
-	run := func(broken time.Duration) (Stats, []Entry) {
-		return inBubble(t, opts, func(clk clock.Clock) Target {
+	run := func(burst time.Duration) (Stats, []Entry) {
+		return runInBubble(t, opts, func(clk clock.Clock) Target {
 			from := clk.Now() + 2*time.Second
-			return failingTarget{clock: clk, from: from, to: from + broken}
+			return failingTarget{clock: clk, from: from, to: from + burst}
 		})
 	}
-	_, calm := run(0)
-	whole, entries := run(time.Second)
-	from := whole.From
+	_, faultFree := run(0)
+	total, entries := run(time.Second)
+	from := total.From
 	for second := range time.Duration(5) {
 		at := from + second*time.Second
-		got, want := StatsOf(entries, at, at+time.Second), StatsOf(calm, calm[0].Intended+second*time.Second,
-			calm[0].Intended+(second+1)*time.Second)
+		got, want := StatsOf(entries, at, at+time.Second), StatsOf(faultFree, faultFree[0].Intended+second*time.Second,
+			faultFree[0].Intended+(second+1)*time.Second)
 		if second == 2 {
 			// The last operation before the errors takes 1 ms, so it may complete within this second.
 			if got.OK != 0 || got.Failed != 1000 || got.ServiceUs.N != 0 || got.AchievedPerS > 1 ||
@@ -60,15 +60,15 @@ func TestSecondOfErrorsLeavesTheOthersAlone(t *testing.T) {
 				second, got.OK, *got.ResponseUs.P99, got.Censored, want.OK, *want.ResponseUs.P99)
 		}
 	}
-	if whole.OK != 4000 || whole.Failed != 1000 || whole.ServiceUs.N != 4000 || *whole.ServiceUs.Max > 1001 {
-		t.Errorf("total: ok %d, failed %d, %d service times, max %v µs", whole.OK, whole.Failed, whole.ServiceUs.N,
-			*whole.ServiceUs.Max)
+	if total.OK != 4000 || total.Failed != 1000 || total.ServiceUs.N != 4000 || *total.ServiceUs.Max > 1001 {
+		t.Errorf("total: ok %d, failed %d, %d service times, max %v µs", total.OK, total.Failed, total.ServiceUs.N,
+			*total.ServiceUs.Max)
 	}
 }
 
 // Trap T3, for every schedule: even if the generator stalls for most of the warm-up, no backlog carries over. The first
 // measured second is within 1 % of the configured rate.
-func TestFirstSecondAfterAHeldUpWarmupHasTheRate(t *testing.T) {
+func TestStalledWarmupLeavesNoBacklog(t *testing.T) {
 	for name, o := range map[string]Options{
 		"const":   {Rate: 5000},
 		"poisson": {Rate: 20_000, Schedule: SchedulePoisson, Seed: 2}, // high enough to keep the variation within 1 %
@@ -83,7 +83,7 @@ func TestFirstSecondAfterAHeldUpWarmupHasTheRate(t *testing.T) {
 		if o.Schedule != ScheduleStep {
 			o.Duration = time.Second
 		}
-		stats, entries := inBubble(t, o, func(clk clock.Clock) Target {
+		stats, entries := runInBubble(t, o, func(clk clock.Clock) Target {
 			return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 450*time.Millisecond}
 		})
 		first := StatsOf(entries, stats.From, stats.From+time.Second)

@@ -13,9 +13,9 @@ import (
 
 // server describes a remote server that executes operations serially.
 type server struct {
-	distance time.Duration // round-trip time
-	jitter   time.Duration // maximum extra round-trip time
-	each     time.Duration // execution time per operation; 0 means no queueing
+	rtt    time.Duration // round-trip time
+	jitter time.Duration // maximum extra round-trip time
+	perOp  time.Duration // execution time per operation; 0 means no queueing
 }
 
 // queueingTarget simulates a server.
@@ -25,14 +25,14 @@ type queueingTarget struct {
 
 	mu     sync.Mutex
 	random *rand.Rand
-	free   time.Duration
+	freeAt time.Duration
 }
 
 func (q *queueingTarget) Submit(op *Op, done func(*Op)) {
 	q.mu.Lock()
 	op.Sent, op.Attempts = q.clock.Now(), 1
-	q.free = max(q.free, op.Sent) + q.each
-	wait := q.free - op.Sent + q.distance + time.Duration(float64(q.jitter)*q.random.Float64())
+	q.freeAt = max(q.freeAt, op.Sent) + q.perOp
+	wait := q.freeAt - op.Sent + q.rtt + time.Duration(float64(q.jitter)*q.random.Float64())
 	q.mu.Unlock()
 	time.AfterFunc(wait, func() {
 		op.Done, op.Outcome = q.clock.Now(), OK
@@ -43,17 +43,17 @@ func (q *queueingTarget) Submit(op *Op, done func(*Op)) {
 func (*queueingTarget) Close() error { return nil }
 
 // A rate is sustained if replies arrive as fast as operations are due, regardless of the round-trip time and the length
-// of the phase. A server that is 3 % too slow does not sustain it.
-func TestHeldRateIsHeld(t *testing.T) {
-	distant := server{distance: 60 * time.Millisecond, jitter: 30 * time.Millisecond}
-	slow := server{distance: 60 * time.Millisecond, each: 1030 * time.Microsecond}
+// srv the phase. A server that is 3 % too slow does not sustain it.
+func TestValidityRequiresSustainedRate(t *testing.T) {
+	distant := server{rtt: 60 * time.Millisecond, jitter: 30 * time.Millisecond}
+	slow := server{rtt: 60 * time.Millisecond, perOp: 1030 * time.Microsecond}
 	second := Options{Rate: 1000, Duration: time.Second}
 	ramp := Options{Schedule: ScheduleRamp, Rate: 10, RampTo: 2000, Duration: time.Second}
 	steps := Options{Schedule: ScheduleStep, Steps: []Step{{100, time.Second}, {1000, time.Second}, {300, time.Second}}}
 	for name, c := range map[string]struct {
-		opts   Options
-		server server
-		held   bool
+		opts      Options
+		server    server
+		sustained bool
 	}{
 		"one second, high RTT":     {second, distant, true},
 		"few operations, high RTT": {Options{Rate: 50, Duration: time.Second}, distant, true},
@@ -65,22 +65,22 @@ func TestHeldRateIsHeld(t *testing.T) {
 		"one step above capacity":  {steps, slow, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			all := judged(t, c.opts, c.server)
-			if held := len(all) == 0; held != c.held || !held && !strings.Contains(all[0], "below 99%") {
-				t.Errorf("got %q, want sustained = %v", all, c.held)
+			all := invalidReasons(t, c.opts, c.server)
+			if sustained := len(all) == 0; sustained != c.sustained || !sustained && !strings.Contains(all[0], "below 99%") {
+				t.Errorf("got %q, want sustained = %v", all, c.sustained)
 			}
 		})
 	}
 }
 
-// judged runs opts and returns the invalidity reasons of the whole run and of each step.
-func judged(t *testing.T, opts Options, of server) (reasons []string) {
+// invalidReasons runs opts and returns the invalidity reasons of the whole run and of each step.
+func invalidReasons(t *testing.T, opts Options, srv server) (reasons []string) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		opts.Clock = clock.New()
-		target := &queueingTarget{server: of, clock: opts.Clock, random: rand.New(rand.NewPCG(1, 2))}
-		whole, steps := NewHistograms(), NewStepStats(opts.Steps)
-		g, err := New(opts, target, Tee(whole, steps))
+		target := &queueingTarget{server: srv, clock: opts.Clock, random: rand.New(rand.NewPCG(1, 2))}
+		total, steps := NewHistograms(), NewStepStats(opts.Steps)
+		g, err := New(opts, target, Tee(total, steps))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -90,7 +90,7 @@ func judged(t *testing.T, opts Options, of server) (reasons []string) {
 		if err := g.Run(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		reasons = whole.Stats().Invalid()
+		reasons = total.Stats().Invalid()
 		for _, s := range steps.Stats() {
 			reasons = append(reasons, s.Invalid()...)
 		}
@@ -98,13 +98,13 @@ func judged(t *testing.T, opts Options, of server) (reasons []string) {
 	return reasons
 }
 
-// nthTarget fails every nth operation. All operations take 1 ms.
-type nthTarget struct {
+// failEveryNthTarget fails every nth operation. All operations take 1 ms.
+type failEveryNthTarget struct {
 	clock clock.Clock
 	nth   uint64
 }
 
-func (r nthTarget) Submit(op *Op, done func(*Op)) {
+func (r failEveryNthTarget) Submit(op *Op, done func(*Op)) {
 	op.Sent, op.Attempts = r.clock.Now(), 1
 	time.AfterFunc(time.Millisecond, func() {
 		op.Done, op.Outcome = r.clock.Now(), OK
@@ -115,17 +115,17 @@ func (r nthTarget) Submit(op *Op, done func(*Op)) {
 	})
 }
 
-func (nthTarget) Close() error { return nil }
+func (failEveryNthTarget) Close() error { return nil }
 
 // In both open and closed loops, a single unsuccessful operation invalidates the phase.
-func TestErrorsAreInvalidInEveryLoop(t *testing.T) {
+func TestErrorsInvalidateOpenAndClosedLoops(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		opts := Options{Rate: 1000, Duration: time.Second}
 		if closed {
 			opts = Options{Closed: true, Clients: 1, Duration: time.Second}
 		}
 		for nth, want := range map[uint64]string{5000: "", 900: "1 of 1000 operations were not acknowledged: 1 failed"} {
-			stats, _ := inBubble(t, opts, func(clk clock.Clock) Target { return nthTarget{clock: clk, nth: nth} })
+			stats, _ := runInBubble(t, opts, func(clk clock.Clock) Target { return failEveryNthTarget{clock: clk, nth: nth} })
 			got := strings.Join(stats.Invalid(), "\n")
 			if stats.Closed != closed || !strings.Contains(got, want) || (want == "") != (got == "") {
 				t.Errorf("closed %v, every %dth refused: got %q, want %q", closed, nth, got, want)

@@ -22,7 +22,7 @@ func fillAll(t *testing.T, w Workload, seed uint64, n uint64) []Op {
 	return ops
 }
 
-func TestValuesAreUniqueAndNameTheirWriter(t *testing.T) {
+func TestValuesAreUniqueAndIdentifyTheirWriter(t *testing.T) {
 	seen := map[string]bool{}
 	for _, seed := range []uint64{1, 2} {
 		for _, op := range fillAll(t, Workload{PayloadBytes: 40}, seed, 5000) {
@@ -39,7 +39,7 @@ func TestValuesAreUniqueAndNameTheirWriter(t *testing.T) {
 	}
 }
 
-func TestOperationIsAFunctionOfSeedAndNumber(t *testing.T) {
+func TestOperationDependsOnlyOnSeedAndSeq(t *testing.T) {
 	for _, dist := range []KeyDist{KeysUniform, KeysZipfian, KeysSequential, KeysLatest} {
 		w := Workload{KeyDist: dist, ReadShare: 0.5}
 		ops := fillAll(t, w, 9, 200)
@@ -55,7 +55,7 @@ func TestOperationIsAFunctionOfSeedAndNumber(t *testing.T) {
 	}
 }
 
-func TestSequentialWritesNeverShareAKeyAndReadsFindOne(t *testing.T) {
+func TestSequentialKeysAreWrittenOnceAndReadsHit(t *testing.T) {
 	written := map[string]bool{}
 	reads, hits := 0, 0
 	for _, op := range fillAll(t, Workload{KeyDist: KeysSequential, ReadShare: 0.3}, 3, 10_000) {
@@ -77,7 +77,7 @@ func TestSequentialWritesNeverShareAKeyAndReadsFindOne(t *testing.T) {
 	}
 }
 
-func TestKeysAreDistributedAsNamed(t *testing.T) {
+func TestKeyDistributions(t *testing.T) {
 	const n, keys = 100_000, 100
 	counts := func(dist KeyDist) []float64 {
 		c := make([]float64, keys)
@@ -106,7 +106,7 @@ func TestKeysAreDistributedAsNamed(t *testing.T) {
 	}
 }
 
-func TestFaultsNameFieldValueAndBound(t *testing.T) {
+func TestValidateReportsEveryInvalidField(t *testing.T) {
 	opts := Options{Rate: -3, Schedule: "sometimes", Workload: Workload{PayloadBytes: 3, ReadShare: 1.5, Keys: -1}}
 	err := opts.WithDefaults().Validate()
 	if err == nil {
@@ -123,7 +123,7 @@ func TestFaultsNameFieldValueAndBound(t *testing.T) {
 }
 
 // The default in-flight limit shrinks with the maximum value size, so that the defaults are valid for every payload.
-func TestDefaultInflightHasRoomForEveryPayload(t *testing.T) {
+func TestDefaultInflightMaxFitsEveryPayload(t *testing.T) {
 	for text, want := range map[string]int{
 		"128B": 1 << 16, "64B..4KiB": 1 << 16, "lognormal(256B,1.2,64KiB)": 1 << 15, "128B:90,4KiB:9,64KiB:1": 1 << 15,
 		"64MiB": 32,

@@ -14,13 +14,13 @@ import (
 func doOp(target *Target, op *loadgen.Op, timeout time.Duration) *loadgen.Op {
 	now := target.clock.Now()
 	op.Intended, op.Sent, op.Done, op.Deadline = now, -1, -1, now+timeout
-	ended := make(chan struct{})
-	target.Submit(op, func(*loadgen.Op) { close(ended) })
-	<-ended
+	completed := make(chan struct{})
+	target.Submit(op, func(*loadgen.Op) { close(completed) })
+	<-completed
 	return op
 }
 
-func TestIncrAndCASReturnWhatTheServerSays(t *testing.T) {
+func TestIncrAndCASReturnServerResults(t *testing.T) {
 	server := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}})
 	incr := func() *loadgen.Op {
@@ -51,7 +51,7 @@ func TestIncrAndCASReturnWhatTheServerSays(t *testing.T) {
 }
 
 // An INCR or CAS that gets no reply may have been applied. Its outcome is Unknown, and it is not resent.
-func TestIncrAndCASAreNotSentAgain(t *testing.T) {
+func TestIncrAndCASAreNotResent(t *testing.T) {
 	for _, kind := range []loadgen.OpKind{loadgen.Incr, loadgen.CAS} {
 		server := startServer(t)
 		var arrived atomic.Int64

@@ -15,9 +15,9 @@ import (
 // latencies. A busy host can only add delay, so the injected latency is always a lower bound. For the upper bound, the
 // tests measure the additional delay of each operation, using the server's own timestamps.
 
-// onKnown runs the load opts against a server that delays each request by delay. It returns the statistics, and each
-// operation paired with the server's record of it. If begin is not nil, it is called just before the load starts.
-func onKnown(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, begin func(*resptest.Known)) (
+// runAgainstKnown runs the load opts against a server that delays each request by delay. It returns the statistics, and
+// each operation paired with the server's record of it. If begin is not nil, it is called just before the load starts.
+func runAgainstKnown(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, begin func(*resptest.Known)) (
 	loadgen.Stats, []measured,
 ) {
 	t.Helper()
@@ -61,37 +61,37 @@ type measured struct {
 	server resptest.Exchange
 }
 
-func (m measured) service() time.Duration { return m.Done - m.Sent }
-func (m measured) held() time.Duration    { return m.server.Answered - m.server.Arrived }
+func (m measured) service() time.Duration  { return m.Done - m.Sent }
+func (m measured) inServer() time.Duration { return m.server.Answered - m.server.Arrived }
 
-// exact returns the order statistic of rank ceil(q·n).
-func exact(sorted []time.Duration, q float64) time.Duration {
+// exactQuantile returns the order statistic of rank ceil(q·n).
+func exactQuantile(sorted []time.Duration, q float64) time.Duration {
 	return sorted[int(math.Ceil(q*float64(len(sorted))))-1]
 }
 
-// highest returns an upper bound on quantile q of injected + added, for any pairing of the two sorted samples. Ignoring
-// the k largest added delays shifts the rank by at most k. So each k gives a bound: the injected value k ranks higher,
-// plus the largest remaining added delay.
-func highest(injected, added []time.Duration, q float64) time.Duration {
-	least := loadgen.Forever
+// quantileUpperBound returns an upper bound on quantile q of injected + added, for any pairing of the two sorted
+// samples. Ignoring the k largest added delays shifts the rank by at most k. So each k gives a bound: the injected
+// value k ranks higher, plus the largest remaining added delay.
+func quantileUpperBound(injected, added []time.Duration, q float64) time.Duration {
+	bound := loadgen.Forever
 	rank := int(math.Ceil(q*float64(len(injected)))) - 1
 	for k := 0; rank+k < len(injected); k++ {
-		least = min(least, injected[rank+k]+added[len(added)-1-k])
+		bound = min(bound, injected[rank+k]+added[len(added)-1-k])
 	}
-	return least
+	return bound
 }
 
-func sortedBy(all []measured, of func(measured) time.Duration) []time.Duration {
+func sortedBy(all []measured, metric func(measured) time.Duration) []time.Duration {
 	out := make([]time.Duration, len(all))
 	for i, m := range all {
-		out[i] = of(m)
+		out[i] = metric(m)
 	}
 	slices.Sort(out)
 	return out
 }
 
 // With one request in flight, the measured latency distribution must match the injected one.
-func TestMeasuredDistributionIsTheInjectedOne(t *testing.T) {
+func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 	const ms = time.Millisecond
 	for name, delay := range map[string]resptest.Delay{
 		"constant":    resptest.Constant(3 * ms),
@@ -101,14 +101,14 @@ func TestMeasuredDistributionIsTheInjectedOne(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			opts := loadgen.Options{Closed: true, Clients: 1, Duration: 1800 * ms}
-			stats, all := onKnown(t, opts, 1, delay, nil)
+			stats, all := runAgainstKnown(t, opts, 1, delay, nil)
 			for _, m := range all {
-				if m.Sent > m.server.Arrived || m.server.Answered > m.Done || m.held() < m.server.Delay {
+				if m.Sent > m.server.Arrived || m.server.Answered > m.Done || m.inServer() < m.server.Delay {
 					t.Fatalf("operation %d: the measured latency is below the actual one: %+v", m.Seq, m)
 				}
 			}
 			injected := sortedBy(all, func(m measured) time.Duration { return m.server.Delay })
-			held := sortedBy(all, measured.held)
+			inServer := sortedBy(all, measured.inServer)
 			added := sortedBy(all, func(m measured) time.Duration { return m.service() - m.server.Delay })
 			for _, c := range []struct {
 				q   float64
@@ -119,21 +119,21 @@ func TestMeasuredDistributionIsTheInjectedOne(t *testing.T) {
 				}
 				got := time.Duration(*c.got * float64(time.Microsecond))
 				// Histograms have a precision of 0.1 % and round up to whole microseconds.
-				low, high := exact(held, c.q), highest(injected, added, c.q)
+				low, high := exactQuantile(inServer, c.q), quantileUpperBound(injected, added, c.q)
 				if c.q == 0.5 { // the median may lie between the two middle samples
-					high = highest(injected, added, min(1, 0.5+1/float64(len(all))))
+					high = quantileUpperBound(injected, added, min(1, 0.5+1/float64(len(all))))
 				}
-				if float64(got) < 0.999*float64(low) || float64(got) > 1.001*float64(high)+2000 || low < exact(injected, c.q) {
+				if float64(got) < 0.999*float64(low) || float64(got) > 1.001*float64(high)+2000 || low < exactQuantile(injected, c.q) {
 					t.Errorf("p%v: measured %v, want between %v (time in the server) and %v", c.q*100, got, low, high)
 				}
 			}
-			if median := exact(added, 0.5); median > 20*ms {
+			if median := exactQuantile(added, 0.5); median > 20*ms {
 				t.Errorf("the host added a median delay of %v, too much for a meaningful comparison", median)
 			}
 			t.Logf("%d operations: p50 %v (injected %v), p95 %v (injected %v), added p50 %v, p95 %v", len(all),
-				exact(sortedBy(all, measured.service), 0.5), exact(injected, 0.5),
-				exact(sortedBy(all, measured.service), 0.95), exact(injected, 0.95),
-				exact(added, 0.5), exact(added, 0.95))
+				exactQuantile(sortedBy(all, measured.service), 0.5), exactQuantile(injected, 0.5),
+				exactQuantile(sortedBy(all, measured.service), 0.95), exactQuantile(injected, 0.95),
+				exactQuantile(added, 0.5), exactQuantile(added, 0.95))
 		})
 	}
 }
@@ -141,7 +141,7 @@ func TestMeasuredDistributionIsTheInjectedOne(t *testing.T) {
 // Trap T4 over real sockets, with a five times shorter stall. A stall of 0.2 s at 1,000/s delays the 200 operations
 // that are due during it by 100 ms on average, and p99 is about 0.18 s. The percentiles of a closed loop, which other
 // tools measure, do not show the same stall.
-func TestGapIsSeenByTheOpenLoopOnly(t *testing.T) {
+func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 	const ms = time.Millisecond
 	var gap resptest.Gap
 	plan := func(server *resptest.Known) {
@@ -149,7 +149,7 @@ func TestGapIsSeenByTheOpenLoopOnly(t *testing.T) {
 		gap = resptest.Gap{From: now + 500*ms, To: now + 700*ms}
 		server.SetGap(gap)
 	}
-	stats, all := onKnown(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4, resptest.Constant(ms), plan)
+	stats, all := runAgainstKnown(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4, resptest.Constant(ms), plan)
 	due := 0
 	for _, m := range all {
 		response := m.Done - m.Intended
@@ -172,7 +172,7 @@ func TestGapIsSeenByTheOpenLoopOnly(t *testing.T) {
 	t.Logf("open loop: p50 %.0f µs, p99 %.0f µs", *stats.ResponseUs.P50, *stats.ResponseUs.P99)
 
 	closed := loadgen.Options{Closed: true, Clients: 4, Duration: time.Second}
-	stats, _ = onKnown(t, closed, 4, resptest.Constant(ms), plan)
+	stats, _ = runAgainstKnown(t, closed, 4, resptest.Constant(ms), plan)
 	if n := stats.ServiceUs.N; n > 1000 && *stats.ServiceUs.P99 > 100_000 {
 		t.Errorf("closed loop: p99 %v µs of %d operations, want it unaffected by the stall", *stats.ServiceUs.P99, n)
 	}

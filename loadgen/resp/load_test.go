@@ -30,9 +30,9 @@ func load(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*lo
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	var beside sync.WaitGroup
+	var background sync.WaitGroup
 	if meanwhile != nil {
-		beside.Go(func() {
+		background.Go(func() {
 			if meanwhile(g); opts.Duration == 0 {
 				stop()
 			}
@@ -41,7 +41,7 @@ func load(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*lo
 	if err := g.Run(ctx); err != nil {
 		t.Fatal(err)
 	}
-	beside.Wait()
+	background.Wait()
 	if got := g.Counters(); got.InFlight != 0 || got.OK+got.Failed+got.Unknown+got.Shed != got.Offered {
 		t.Errorf("operations do not add up: %+v", got)
 	}
@@ -56,7 +56,7 @@ func waitOffered(g *loadgen.Generator, n int64) {
 
 // Traps T1 and T2: if the server dies permanently, Run still returns, and every operation has an outcome and a
 // completion time.
-func TestRunEndsWhenTheServerDies(t *testing.T) {
+func TestRunReturnsWhenServerDies(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		server := startServer(t)
 		stats, entries := load(t, loadgen.Options{
@@ -108,7 +108,7 @@ func TestErrorBurst(t *testing.T) {
 }
 
 // Operations that are due during a leader outage wait for the new leader, and no write is applied twice.
-func TestLoadSurvivesAChangeOfLeader(t *testing.T) {
+func TestLoadSurvivesLeaderChange(t *testing.T) {
 	a, b := startServer(t), startServer(t)
 	down := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
 	b.Answer(down)

@@ -22,14 +22,14 @@ import (
 var redisTargets = flag.String("redis-targets", "", "addresses for BenchmarkBesideRedisBenchmark, comma separated")
 
 const (
-	besideRounds  = 5
-	besideTime    = 2 * time.Second
-	besidePayload = 128
-	besideKeys    = 10_000
+	compareRounds   = 5
+	compareDuration = 2 * time.Second
+	comparePayload  = 128
+	compareKeys     = 10_000
 )
 
-// figure is the result of one client in one round.
-type figure struct{ perS, p50, p99 float64 } // latencies are in milliseconds
+// roundResult is the result of one client in one round.
+type roundResult struct{ perS, p50, p99 float64 } // latencies are in milliseconds
 
 // BenchmarkBesideRedisBenchmark alternates redis-benchmark and our closed loop on the same server, in ABBA order. Both
 // send SETs of 128 B to 10,000 keys. It reports the median and the range over the rounds. Run it with -benchtime=1x, or
@@ -41,30 +41,30 @@ func BenchmarkBesideRedisBenchmark(b *testing.B) {
 	}
 	for _, clients := range []int{1, 16, 64} {
 		b.Run(fmt.Sprintf("clients=%d", clients), func(b *testing.B) {
-			target, addr := besideTarget(b, clients)
+			target, addr := compareTarget(b, clients)
 			for range b.N {
-				perS := closedFigure(b, target, clients).perS // also serves as the warm-up
-				requests := max(1000, int(perS*besideTime.Seconds()))
-				var theirs, ours []figure
-				for round := range besideRounds {
+				perS := measureClosedLoop(b, target, clients).perS // also serves as the warm-up
+				requests := max(1000, int(perS*compareDuration.Seconds()))
+				var theirs, ours []roundResult
+				for round := range compareRounds {
 					if round%2 == 0 {
-						theirs = append(theirs, redisFigure(b, tool, addr, clients, requests))
+						theirs = append(theirs, measureRedisBenchmark(b, tool, addr, clients, requests))
 					}
-					ours = append(ours, closedFigure(b, target, clients))
+					ours = append(ours, measureClosedLoop(b, target, clients))
 					if round%2 == 1 {
-						theirs = append(theirs, redisFigure(b, tool, addr, clients, requests))
+						theirs = append(theirs, measureRedisBenchmark(b, tool, addr, clients, requests))
 					}
 				}
-				reportFigures(b, "redis", theirs)
-				reportFigures(b, "ours", ours)
+				reportResults(b, "redis", theirs)
+				reportResults(b, "ours", ours)
 				b.ReportMetric(0, "ns/op")
 			}
 		})
 	}
 }
 
-// besideTarget returns a Target with one connection per client, and the leader's address.
-func besideTarget(b *testing.B, clients int) (target *Target, addr string) {
+// compareTarget returns a Target with one connection per client, and the leader's address.
+func compareTarget(b *testing.B, clients int) (target *Target, addr string) {
 	addrs := strings.Split(*redisTargets, ",")
 	if *redisTargets == "" {
 		server, err := resptest.Start()
@@ -85,11 +85,11 @@ func besideTarget(b *testing.B, clients int) (target *Target, addr string) {
 	return target, target.Leader()
 }
 
-func closedFigure(b *testing.B, target *Target, clients int) figure {
+func measureClosedLoop(b *testing.B, target *Target, clients int) roundResult {
 	h := loadgen.NewHistograms()
 	g, err := loadgen.New(loadgen.Options{
-		Closed: true, Clients: clients, Duration: besideTime, Clock: target.clock, Seed: uint64(target.clock.Now()),
-		Workload: loadgen.Workload{PayloadBytes: besidePayload, Keys: besideKeys},
+		Closed: true, Clients: clients, Duration: compareDuration, Clock: target.clock, Seed: uint64(target.clock.Now()),
+		Workload: loadgen.Workload{PayloadBytes: comparePayload, Keys: compareKeys},
 	}, target, h)
 	if err != nil {
 		b.Fatal(err)
@@ -101,17 +101,17 @@ func closedFigure(b *testing.B, target *Target, clients int) figure {
 	if s.OK != s.Offered || s.ServiceUs.P99 == nil {
 		b.Fatalf("ok %d of %d operations", s.OK, s.Offered)
 	}
-	return figure{perS: s.AchievedPerS, p50: *s.ServiceUs.P50 / 1000, p99: *s.ServiceUs.P99 / 1000}
+	return roundResult{perS: s.AchievedPerS, p50: *s.ServiceUs.P50 / 1000, p99: *s.ServiceUs.P99 / 1000}
 }
 
-func redisFigure(b *testing.B, tool, addr string, clients, requests int) (f figure) {
+func measureRedisBenchmark(b *testing.B, tool, addr string, clients, requests int) (f roundResult) {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
 		b.Fatal(err)
 	}
 	out, err := exec.CommandContext(b.Context(), tool, "-h", host, "-p", port, "-t", "set", "--csv",
-		"-c", strconv.Itoa(clients), "-n", strconv.Itoa(requests), "-d", strconv.Itoa(besidePayload),
-		"-r", strconv.Itoa(besideKeys)).Output()
+		"-c", strconv.Itoa(clients), "-n", strconv.Itoa(requests), "-d", strconv.Itoa(comparePayload),
+		"-r", strconv.Itoa(compareKeys)).Output()
 	if err != nil {
 		b.Fatalf("redis-benchmark: %v\n%s", err, out)
 	}
@@ -131,19 +131,19 @@ func redisFigure(b *testing.B, tool, addr string, clients, requests int) (f figu
 	return f
 }
 
-func reportFigures(b *testing.B, who string, figures []figure) {
-	for unit, of := range map[string]func(figure) float64{
-		"ops/s":  func(f figure) float64 { return f.perS },
-		"p50-ms": func(f figure) float64 { return f.p50 },
-		"p99-ms": func(f figure) float64 { return f.p99 },
+func reportResults(b *testing.B, client string, results []roundResult) {
+	for unit, metric := range map[string]func(roundResult) float64{
+		"ops/s":  func(f roundResult) float64 { return f.perS },
+		"p50-ms": func(f roundResult) float64 { return f.p50 },
+		"p99-ms": func(f roundResult) float64 { return f.p99 },
 	} {
-		values := make([]float64, len(figures))
-		for i, f := range figures {
-			values[i] = of(f)
+		values := make([]float64, len(results))
+		for i, f := range results {
+			values[i] = metric(f)
 		}
 		slices.Sort(values)
-		b.ReportMetric(values[len(values)/2], who+"-"+unit)
-		b.Logf("%s %s: median %.3f, from %.3f to %.3f in %d rounds", who, unit, values[len(values)/2], values[0],
+		b.ReportMetric(values[len(values)/2], client+"-"+unit)
+		b.Logf("%s %s: median %.3f, from %.3f to %.3f in %d rounds", client, unit, values[len(values)/2], values[0],
 			values[len(values)-1], len(values))
 	}
 }

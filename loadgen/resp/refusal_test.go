@@ -18,18 +18,18 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-const replicaSays = "READONLY You can't write against a read only replica."
+const readOnlyError = "READONLY You can't write against a read only replica."
 
 // replica serves reads and rejects writes.
 func replica(r resptest.Request) []byte {
 	if string(r.Name) == "GET" {
 		return nil
 	}
-	return redcon.AppendError(nil, replicaSays)
+	return redcon.AppendError(nil, readOnlyError)
 }
 
-// slowly sends the default reply after a delay, so that other servers answer first.
-func slowly(resptest.Request) []byte {
+// replySlowly sends the default reply after a delay, so that other servers answer first.
+func replySlowly(resptest.Request) []byte {
 	time.Sleep(30 * time.Millisecond)
 	return nil
 }
@@ -39,7 +39,7 @@ func slowly(resptest.Request) []byte {
 func TestWritesFindThePrimary(t *testing.T) {
 	one, two := startServer(t), startServer(t)
 	one.Answer(replica)
-	two.Answer(slowly)
+	two.Answer(replySlowly)
 	target := startTarget(t, Options{Addrs: []string{one.Addr(), two.Addr()}, Writes: true})
 	waitReady(t, target)
 	op := do(target, loadgen.Set, "k", "v", 5*time.Second)
@@ -61,14 +61,14 @@ func TestWritesFindThePrimary(t *testing.T) {
 
 // If a server is reachable but does not serve, the error of WaitReady quotes its reply. A missing password is reported
 // immediately.
-func TestWaitReadyRepeatsWhatTheServerSays(t *testing.T) {
+func TestWaitReadyQuotesServerReply(t *testing.T) {
 	for _, c := range []struct {
-		answer  string
-		refused bool
-		says    string
+		answer   string
+		refused  bool
+		wantText string
 	}{
 		{"-LOADING Redis is loading the dataset in memory\r\n", true, "LOADING Redis is loading"},
-		{"-" + replicaSays + "\r\n", true, replicaSays},
+		{"-" + readOnlyError + "\r\n", true, readOnlyError},
 		{"-NOAUTH Authentication required.\r\n", true, "NOAUTH Authentication required."},
 		{"HTTP/1.1 400 Bad Request\r\n\r\n", false, `not of the Redis protocol: "HTTP/1.1 400`},
 		{"\x15\x03\x01\x00\x02\x02\x46", false, "wants TLS"},
@@ -99,15 +99,15 @@ func TestWaitReadyRepeatsWhatTheServerSays(t *testing.T) {
 			}
 		}()
 		target := startTarget(t, Options{Addrs: []string{listener.Addr().String()}, Writes: true})
-		patiently(func(within time.Duration) bool {
+		withGrowingTimeout(func(within time.Duration) bool {
 			ctx, cancel := context.WithTimeout(t.Context(), within)
 			defer cancel()
 			err = target.WaitReady(ctx)
-			return err == nil || strings.Contains(err.Error(), c.says)
+			return err == nil || strings.Contains(err.Error(), c.wantText)
 		})
-		if err == nil || !strings.Contains(err.Error(), c.says) || errors.Is(err, loadgen.ErrRefused) != c.refused ||
+		if err == nil || !strings.Contains(err.Error(), c.wantText) || errors.Is(err, loadgen.ErrRefused) != c.refused ||
 			!strings.Contains(err.Error(), listener.Addr().String()) {
-			t.Errorf("%q: got %v, want %q", c.answer, err, c.says)
+			t.Errorf("%q: got %v, want %q", c.answer, err, c.wantText)
 		}
 	}
 }
@@ -115,15 +115,15 @@ func TestWaitReadyRepeatsWhatTheServerSays(t *testing.T) {
 // The target sends AUTH before any other command, and reports a wrong password.
 func TestPassword(t *testing.T) {
 	server := startServer(t)
-	var known atomic.Int32
+	var logins atomic.Int32
 	server.Answer(func(r resptest.Request) []byte {
 		switch {
 		case string(r.Name) == "AUTH" && string(bytes.Join(r.Args, []byte(" "))) == "bench s3cret":
-			known.Add(1)
+			logins.Add(1)
 			return redcon.AppendOK(nil)
 		case string(r.Name) == "AUTH":
 			return redcon.AppendError(nil, "WRONGPASS invalid username-password pair or user is disabled.")
-		case known.Load() == 0:
+		case logins.Load() == 0:
 			return redcon.AppendError(nil, "NOAUTH Authentication required.")
 		}
 		return nil
@@ -138,7 +138,7 @@ func TestPassword(t *testing.T) {
 }
 
 // If servers shard the keys without publishing a slot map, each operation succeeds after a few redirects.
-func TestRedirectsMakeNoStorm(t *testing.T) {
+func TestRedirectRetriesAreBounded(t *testing.T) {
 	one, two := startServer(t), startServer(t)
 	owner := func(own, other *resptest.Server, parity byte) resptest.Answer {
 		return func(r resptest.Request) []byte {
@@ -150,8 +150,8 @@ func TestRedirectsMakeNoStorm(t *testing.T) {
 	}
 	one.Answer(owner(one, two, 0))
 	two.Answer(owner(two, one, 1))
-	half := loadgen.Options{Rate: 500, Duration: 400 * time.Millisecond}
-	stats, _ := load(t, half, []string{one.Addr(), two.Addr()}, nil)
+	opts := loadgen.Options{Rate: 500, Duration: 400 * time.Millisecond}
+	stats, _ := load(t, opts, []string{one.Addr(), two.Addr()}, nil)
 	if stats.OK != 200 || stats.Attempts > 1000 {
 		t.Errorf("%d ok of 200, %d attempts, want at most 1000", stats.OK, stats.Attempts)
 	}
@@ -169,7 +169,7 @@ func TestRedirectsMakeNoStorm(t *testing.T) {
 }
 
 // In a Redis Cluster, the first attempt of each operation goes to the master that owns the slot of its key.
-func TestClusterFollowsTheSlots(t *testing.T) {
+func TestClusterRoutesBySlot(t *testing.T) {
 	var servers []*resptest.Server
 	for range 3 {
 		servers = append(servers, startServer(t))
@@ -222,7 +222,7 @@ func TestClusterFollowsTheSlots(t *testing.T) {
 }
 
 // A standalone server that does not reply to CLUSTER SLOTS is treated as the owner of all keys.
-func TestClusterOfNone(t *testing.T) {
+func TestClusterFallsBackToStandaloneServer(t *testing.T) {
 	server := startServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "CLUSTER" {
@@ -240,11 +240,11 @@ func TestClusterOfNone(t *testing.T) {
 	}
 }
 
-func TestWaitReadyOutlastsSlowProbesAndLogins(t *testing.T) {
+func TestWaitReadyToleratesSlowProbesAndLogins(t *testing.T) {
 	for _, password := range []string{"", "password"} {
 		server, loading := startServer(t), startServer(t)
 		loading.Answer(func(resptest.Request) []byte { return []byte("-LOADING\r\n") })
-		server.Answer(slowly)
+		server.Answer(replySlowly)
 		const short = 10 * time.Millisecond
 		target := startTarget(t, Options{Addrs: []string{loading.Addr()}, Password: password, DialTimeout: short})
 		target.replyTimeout.Store(int64(short))

@@ -12,42 +12,42 @@ import (
 )
 
 // A Server reports the role and the program of a node, and detects that the process was replaced.
-func TestServerSaysWhoItIs(t *testing.T) {
+func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	server, err := resptest.Start()
 	if err != nil {
 		t.Fatal(err)
 	}
 	answer := atomic.Pointer[string]{}
 	server.Answer(func(resptest.Request) []byte { return []byte(*answer.Load()) })
-	asked := NewServer(server.Addr(), Options{})
-	defer asked.Close()
-	if asked.Alive(t.Context()) {
+	probed := NewServer(server.Addr(), Options{})
+	defer probed.Close()
+	if probed.Alive(t.Context()) {
 		t.Error("Alive() = true before the first connection")
 	}
 	for _, c := range []struct {
-		says string
-		want Role
+		reply string
+		want  Role
 	}{
 		{"*3\r\n$6\r\nmaster\r\n:7\r\n*0\r\n", Role{Leads: true}},
 		{"*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$9\r\nconnected\r\n:7\r\n", Role{Follows: true}},
 		{"*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:7\r\n", Role{}},
 	} {
-		answer.Store(&c.says)
-		if role, err := asked.Role(t.Context()); err != nil || role != c.want {
-			t.Errorf("%q: got %+v, %v", c.says, role, err)
+		answer.Store(&c.reply)
+		if role, err := probed.Role(t.Context()); err != nil || role != c.want {
+			t.Errorf("%q: got %+v, %v", c.reply, role, err)
 		}
 	}
-	for says, want := range map[string]string{
+	for reply, want := range map[string]string{
 		"redis_version:7.2.4\r\nos:Linux": "redis 7.2.4", "redis_version:7.2.4\r\nserver_name:raftmark": "raftmark",
 		"redis_version:7.2.4\r\nserver_name:valkey\r\nvalkey_version:8.0.1": "valkey 8.0.1",
 	} {
-		bulk := string(redcon.AppendBulkString(nil, says))
+		bulk := string(redcon.AppendBulkString(nil, reply))
 		answer.Store(&bulk)
-		if got := asked.Program(t.Context()); got != want {
+		if got := probed.Program(t.Context()); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	if !asked.Alive(t.Context()) {
+	if !probed.Alive(t.Context()) {
 		t.Error("Alive() = false although the server replies")
 	}
 	addr := server.Addr()
@@ -59,14 +59,14 @@ func TestServerSaysWhoItIs(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer again.Close()
-	if asked.Alive(t.Context()) {
+	if probed.Alive(t.Context()) {
 		t.Error("Alive() = true for a new server at the address of the stopped one")
 	}
 }
 
 // A primary that is killed and returns as a replica answers reads with stale data. The target must not use it as the
 // leader, even while the new primary is unavailable.
-func TestOldPrimaryIsAskedForAWrite(t *testing.T) {
+func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 	one, two := startServer(t), startServer(t)
 	two.Answer(replica)
 	target := startTarget(t, Options{Addrs: []string{one.Addr(), two.Addr()}, Writes: true})
@@ -80,24 +80,24 @@ func TestOldPrimaryIsAskedForAWrite(t *testing.T) {
 			t.Fatal("no write succeeded")
 		}
 	}
-	back, err := resptest.StartAt(one.Addr())
+	restarted, err := resptest.StartAt(one.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer back.Close()
-	back.Put("k", []byte("old"))
-	asked := make(chan struct{}, 1<<10)
-	back.Answer(func(r resptest.Request) []byte {
+	defer restarted.Close()
+	restarted.Put("k", []byte("old"))
+	probed := make(chan struct{}, 1<<10)
+	restarted.Answer(func(r resptest.Request) []byte {
 		select {
-		case asked <- struct{}{}:
+		case probed <- struct{}{}:
 		default:
 		}
 		return replica(r)
 	})
 	two.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN for a moment") })
 	go func() { // the new primary recovers after the old one has been probed
-		<-asked
-		<-asked
+		<-probed
+		<-probed
 		two.Answer(nil)
 	}()
 	op := do(target, loadgen.Get, "k", "", time.Minute)

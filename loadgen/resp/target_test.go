@@ -45,8 +45,8 @@ func waitReady(t *testing.T, target *Target) {
 	}
 }
 
-// patiently calls try with increasing timeouts until it returns true, so that tests also pass on a busy host.
-func patiently(try func(within time.Duration) (enough bool)) {
+// withGrowingTimeout calls try with increasing timeouts until it returns true, so that tests also pass on a busy host.
+func withGrowingTimeout(try func(within time.Duration) (done bool)) {
 	for within := 300 * time.Millisecond; !try(within) && within < time.Minute; within *= 4 {
 	}
 }
@@ -60,9 +60,9 @@ func do(target *Target, kind loadgen.OpKind, key, value string, timeout time.Dur
 	if kind == loadgen.Set {
 		op.Value = []byte(value)
 	}
-	ended := make(chan struct{})
-	target.Submit(op, func(*loadgen.Op) { close(ended) })
-	<-ended
+	completed := make(chan struct{})
+	target.Submit(op, func(*loadgen.Op) { close(completed) })
+	<-completed
 	return op
 }
 
@@ -93,7 +93,7 @@ func TestSetAndGet(t *testing.T) {
 	}
 }
 
-func TestMovedIsFollowedByEverybody(t *testing.T) {
+func TestMovedRedirectsAllLaterOperations(t *testing.T) {
 	leader, follower := startServer(t), startServer(t)
 	follower.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+leader.Addr()) })
 	target := startTarget(t, Options{Addrs: []string{follower.Addr()}}) // the leader is not in the list
@@ -115,25 +115,25 @@ func TestMovedIsFollowedByEverybody(t *testing.T) {
 }
 
 // Service time starts with the first attempt. It excludes the time that an operation waits in the client for a leader.
-func TestWaitingForALeaderIsNotService(t *testing.T) {
+func TestServiceTimeExcludesWaitForLeader(t *testing.T) {
 	server := startServer(t)
 	addr := server.Addr()
 	_ = server.Close()
 	target := startTarget(t, Options{Addrs: []string{addr}})
-	ended := make(chan *loadgen.Op, 1)
+	completed := make(chan *loadgen.Op, 1)
 	now := target.clock.Now()
 	op := &loadgen.Op{
 		Kind: loadgen.Set, Key: []byte("k"), Intended: now, Dispatched: now, Sent: -1, Done: -1,
 		Deadline: now + 10*time.Second,
 	}
-	target.Submit(op, func(op *loadgen.Op) { ended <- op })
+	target.Submit(op, func(op *loadgen.Op) { completed <- op })
 	began := target.clock.Now()
 	server, err := resptest.StartAt(addr)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = server.Close() }()
-	wantOutcome(t, <-ended, loadgen.OK)
+	wantOutcome(t, <-completed, loadgen.OK)
 	if op.Sent < began {
 		t.Errorf("Sent is %v before the server started", began-op.Sent)
 	}
@@ -162,7 +162,7 @@ func TestErrorReplies(t *testing.T) {
 			return redcon.AppendError(nil, c.reply)
 		})
 		var op *loadgen.Op
-		patiently(func(within time.Duration) bool {
+		withGrowingTimeout(func(within time.Duration) bool {
 			op = do(target, c.kind, "k", "v", within)
 			return op.Attempts > 1 || c.tries > 0 && op.Attempts > 0
 		})
@@ -252,7 +252,7 @@ func TestSilentLeaderIsReplaced(t *testing.T) {
 // After the leader dies, the target probes the other nodes repeatedly, and finds the new leader long before an
 // operation times out.
 func TestNextLeaderIsFound(t *testing.T) {
-	const electionTakes = 100 * time.Millisecond
+	const electionTime = 100 * time.Millisecond
 	clk := clock.New()
 	leader, next, third := startServer(t), startServer(t), startServer(t)
 	down := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
@@ -263,7 +263,7 @@ func TestNextLeaderIsFound(t *testing.T) {
 	_ = leader.Close()
 	killed := clk.Now()
 	var elected time.Duration
-	time.AfterFunc(electionTakes, func() {
+	time.AfterFunc(electionTime, func() {
 		elected = clk.Now()
 		next.Answer(nil)
 	})
@@ -272,13 +272,13 @@ func TestNextLeaderIsFound(t *testing.T) {
 		op = do(target, loadgen.Set, "k", "v", time.Minute)
 	}
 	wantOutcome(t, op, loadgen.OK)
-	if late := op.Done - elected; op.Done < killed+electionTakes || late > 10*time.Second {
+	if late := op.Done - elected; op.Done < killed+electionTime || late > 10*time.Second {
 		t.Errorf("answered %v after the election, want between 0 and 10 s", late)
 	}
 	t.Logf("answered %v after the election", op.Done-elected)
 }
 
-func TestCloseEndsEverything(t *testing.T) {
+func TestCloseCompletesAllOperations(t *testing.T) {
 	silent := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{silent.Addr()}})
 	waitReady(t, target)
@@ -297,7 +297,7 @@ func TestCloseEndsEverything(t *testing.T) {
 	wantOutcome(t, do(target, loadgen.Set, "k", "v", time.Minute), loadgen.Failed)
 }
 
-func TestWaitingIsBounded(t *testing.T) {
+func TestWaitQueueIsBounded(t *testing.T) {
 	target := startTarget(t, Options{Addrs: []string{"127.0.0.1:1"}, WaitingMax: 3})
 	deadline := target.clock.Now() + time.Minute // no operation expires before all are submitted
 	var mu sync.Mutex

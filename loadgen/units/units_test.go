@@ -37,7 +37,7 @@ func TestParseSize(t *testing.T) {
 	}
 }
 
-func TestStringsAreRead(t *testing.T) {
+func TestStringRoundTrips(t *testing.T) {
 	for _, r := range []Rate{{PerSecond: 5000}, {PerSecond: 0.25}, {Max: true}} {
 		if got, err := ParseRate(r.String()); err != nil || got != r {
 			t.Errorf("%v: got %v, %v", r, got, err)

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-func TestPresetsHaveTheMixesOfTheirNames(t *testing.T) {
+func TestPresetsMatchYCSBMixes(t *testing.T) {
 	presets, err := Presets()
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func TestPresetsHaveTheMixesOfTheirNames(t *testing.T) {
 	}
 }
 
-func TestFileSaysTheWholeWorkload(t *testing.T) {
+func TestLoadReadsAllFieldsFromFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "w.yaml")
 	text := `
 mix: {get: 0.4, set: 0.3, incr: 0.2, cas: 0.1}
