@@ -120,7 +120,7 @@ func TestShedOperationsAreCounted(t *testing.T) {
 		t.Errorf("offered %d, ok %d, shed %d", s.Offered, s.OK, s.Shed)
 	}
 	if *s.ResponseUs.P50 < 3_000_000*0.999 {
-		t.Errorf("response p50 is %v µs although 90 %% of the operations were shed, want the timeout", *s.ResponseUs.P50)
+		t.Errorf("response p50 is %v µs although 9 of 10 operations were shed, want the timeout", *s.ResponseUs.P50)
 	}
 	for _, e := range entries {
 		if e.Outcome == Shed && (e.Sent != -1 || e.Dispatched != -1) {

@@ -170,7 +170,8 @@ func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 		// The sum of k^-1.2 is 2.47 for k up to 10 and 4.34 for k up to 1000, so 57 % of the reads should hit the last ten
 		// writes. The generator estimates the position of the latest write, with an error that depends on the mix.
 		if float64(hits) < 0.99*float64(reads) || math.Abs(float64(newest)/float64(reads)-0.57) > 0.03 {
-			t.Errorf("preload %v: of %d reads, %d hit a written key and %d hit one of the last ten", preload, reads, hits, newest)
+			t.Errorf("preload %v: of %d reads, %d hit a written key and %d hit one of the last ten",
+				preload, reads, hits, newest)
 		}
 	}
 }

@@ -59,10 +59,14 @@ func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 		"interrupted, Close ignored": {
 			keys: 2, interrupted: true, ignoreClose: true, limit: 3 * time.Second, want: []error{context.Canceled, ErrStuck},
 		},
-		"timeout":       {keys: 2, limit: 61 * time.Second, wantText: "ended failed: no"},
-		"Close ignored": {keys: 2, ignoreClose: true, limit: 62 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no"},
+		"timeout": {keys: 2, limit: 61 * time.Second, wantText: "ended failed: no"},
+		"Close ignored": {
+			keys: 2, ignoreClose: true, limit: 62 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
+		},
 		// All in-flight slots stay occupied, so the preload waits for two timeouts.
-		"all slots busy": {keys: 1000, ignoreClose: true, limit: 123 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no"},
+		"all slots busy": {
+			keys: 1000, ignoreClose: true, limit: 123 * time.Second, want: []error{ErrStuck}, wantText: "ended failed: no",
+		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithCancel(t.Context())

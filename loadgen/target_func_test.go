@@ -62,7 +62,8 @@ func TestTargetFuncOutcomes(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			target, completed := TargetFunc(c.f), make(chan *Op, 1)
-			target.Submit(&Op{Dispatched: time.Hour, Deadline: time.Hour + 20*time.Millisecond}, func(op *Op) { completed <- op })
+			target.Submit(&Op{Dispatched: time.Hour, Deadline: time.Hour + 20*time.Millisecond},
+				func(op *Op) { completed <- op })
 			if op := <-completed; op.Outcome != c.want || (op.Err == nil) != (c.want == OK) || op.Attempts != 1 {
 				t.Errorf("got %v, %v after %d attempts, want %v after one", op.Outcome, op.Err, op.Attempts, c.want)
 			}

@@ -123,7 +123,8 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 				if c.q == 0.5 { // the median may lie between the two middle samples
 					high = quantileUpperBound(injected, added, min(1, 0.5+1/float64(len(all))))
 				}
-				if float64(got) < 0.999*float64(low) || float64(got) > 1.001*float64(high)+2000 || low < exactQuantile(injected, c.q) {
+				if float64(got) < 0.999*float64(low) || float64(got) > 1.001*float64(high)+2000 ||
+					low < exactQuantile(injected, c.q) {
 					t.Errorf("p%v: measured %v, want between %v (time in the server) and %v", c.q*100, got, low, high)
 				}
 			}
@@ -149,17 +150,20 @@ func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 		gap = resptest.Gap{From: now + 500*ms, To: now + 700*ms}
 		server.SetGap(gap)
 	}
-	stats, all := runAgainstKnown(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4, resptest.Constant(ms), plan)
+	stats, all := runAgainstKnown(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4,
+		resptest.Constant(ms), plan)
 	due := 0
 	for _, m := range all {
 		response := m.Done - m.Intended
 		if response < m.server.Answered-m.Intended {
-			t.Fatalf("operation %d: response time %v is too short for a reply sent at %v: %+v", m.Seq, response, m.server.Answered, m)
+			t.Fatalf("operation %d: response time %v is too short for a reply sent at %v: %+v",
+				m.Seq, response, m.server.Answered, m)
 		}
 		if m.Intended >= gap.From && m.Intended < gap.To {
 			due++
 			if response < gap.To-m.Intended {
-				t.Fatalf("operation %d was due %v before the end of the stall, but waited only %v", m.Seq, gap.To-m.Intended, response)
+				t.Fatalf("operation %d was due %v before the end of the stall, but waited only %v",
+					m.Seq, gap.To-m.Intended, response)
 			}
 		}
 	}

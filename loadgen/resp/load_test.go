@@ -100,7 +100,7 @@ func TestErrorBurst(t *testing.T) {
 		t.Errorf("ok %d, failed %d, want 800 and 200", stats.OK, stats.Failed)
 	}
 	if *stats.ResponseUs.P90 < 4_990_000 {
-		t.Errorf("response p90 is %v µs although 20 %% of the operations failed, want the timeout", *stats.ResponseUs.P90)
+		t.Errorf("response p90 is %v µs although 2 of 10 operations failed, want the timeout", *stats.ResponseUs.P90)
 	}
 	if *stats.ServiceUs.P50 > 2_000_000 || *stats.FailedUs.P50 > 2_000_000 {
 		t.Errorf("service p50 %v µs, failed p50 %v µs", *stats.ServiceUs.P50, *stats.FailedUs.P50)
