@@ -65,6 +65,7 @@ type Core struct {
 	patience         int    // election timeouts skipped in favor of higher-priority servers
 	quietUntil       uint64 // votes are denied until this tick, to honor a lease from before the restart
 
+	order      order
 	disconnect disconnect
 	silences   silences
 	lag        lag
@@ -167,6 +168,7 @@ func (c *Core) Tick() {
 	case c.electionElapsed >= c.electionTimeout:
 		c.electionTimedOut()
 	default:
+		c.tickOrder()
 		c.tickDisconnected()
 		c.tickSilence()
 	}

@@ -9,9 +9,9 @@ package raft
 // therefore changes only if a majority has lost the leader.
 //
 // Followers get the hint at almost the same time and would split the vote. A follower with a hint therefore grants a
-// pre-vote to any server that ranks higher (by log, then priority, then ID), and rejects lower-ranked servers. If such
+// pre-vote to any server that ranks higher (see goesBefore), and rejects lower-ranked servers. If such
 // a server rejected this follower earlier, the follower retries its own pre-vote, because the request shows that the
-// sender has now lost the leader too.
+// sender has now lost the leader too. Rejecting is harmless here, unlike in order.go, because the hint expires soon.
 type disconnect struct {
 	ticks int  // ticks until the hint expires; other servers may get theirs slightly later
 	wait  int  // ticks until the next pre-vote
@@ -85,18 +85,4 @@ func (c *Core) preVoteRace(m Message) bool {
 		c.askForPreVotes()
 	}
 	return true
-}
-
-// goesBefore reports whether this server ranks above the sender of m. The sender's log must be at least as up-to-date
-// as this server's.
-func (c *Core) goesBefore(m Message) bool {
-	own, other := c.peer(c.cfg.ID), c.peer(m.From)
-	switch {
-	case c.tail.last() != m.Last || own == nil || other == nil:
-		return false
-	case own.Priority != other.Priority:
-		return own.Priority > other.Priority
-	default:
-		return own.ID > other.ID
-	}
 }

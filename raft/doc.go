@@ -27,6 +27,7 @@
 //
 // The remaining files have no counterpart in the paper:
 //
+//	order.go                order of servers that time out together
 //	disconnect.go           early pre-vote after a broken connection to the leader
 //	silence.go              adaptive election timeout
 //	recovery.go             recovery after losing the end of the log

@@ -32,6 +32,7 @@ func (c *Core) enter(role Role, leader NodeID) {
 	c.verified, c.lag = 0, lag{}
 	c.recovery.seq = 0
 	c.transfer = transfer{}
+	c.order.enter(role, leader)
 	c.failReads()
 }
 
@@ -81,6 +82,8 @@ func (c *Core) electionTimedOut() {
 		c.patience++
 		c.becomeFollower(c.currentTerm, None) // forget the leader, but do not campaign yet
 		c.resetElectionTimer()
+	case c.pausing(c.electionElapsed - c.electionTimeout):
+		// The server that was just granted a pre-vote is about to request votes.
 	default:
 		c.campaign()
 	}
@@ -171,6 +174,7 @@ func (c *Core) handlePreVote(m Message) {
 		c.reply(m, Message{Kind: MsgPreVoteReply, Reject: true})
 		return
 	}
+	c.noteRival(m)
 	c.reply(m, Message{Kind: MsgPreVoteReply, Term: m.Term})
 }
 
@@ -226,7 +230,7 @@ func (c *Core) countVote(from NodeID, v vote) {
 	switch c.tally(granted, rejected) {
 	case quorum.Won:
 		if c.role == PreCandidate {
-			c.becomeCandidate(false)
+			c.wonPreVote()
 		} else {
 			c.becomeLeader()
 		}

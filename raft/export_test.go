@@ -20,3 +20,7 @@ func (c *Core) Held() Held {
 
 // Ticks returns how often Tick was called.
 func (c *Core) Ticks() uint64 { return c.ticks }
+
+// ForgetRivals erases the state of order.go. If it is called after each message, the core behaves like a release that
+// does not order pre-votes.
+func (c *Core) ForgetRivals() { c.order = order{} }

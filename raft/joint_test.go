@@ -170,7 +170,10 @@ func TestNewConfigurationFollowsTheCommittedJointOne(t *testing.T) {
 			changes = changes[:2]
 		}
 		// The joint entry gets everywhere, and no acknowledgement comes back.
-		c.cut = func(m raft.Message) bool { return m.Kind == raft.MsgAppendReply && m.To == 1 }
+		c.cut = func(m raft.Message) bool {
+			rival := m.Kind == raft.MsgPreVote && m.From != successor
+			return rival || m.Kind == raft.MsgAppendReply && m.To == 1
+		}
 		c.change(1, changes...)
 		c.tick(2)
 		if joint, _ := c.core(1).Configuration(); !joint.Joint() || len(finals) > 0 {

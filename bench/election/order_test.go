@@ -1,0 +1,125 @@
+package election
+
+import (
+	"flag"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/raft"
+)
+
+var contests = flag.Int("contests", 300, "leader crashes per case of TestSimultaneousPreVotesNeedOneTerm")
+
+// contest is a leader crash after which several followers may start a pre-vote at about the same time.
+type contest struct {
+	name     string
+	servers  int
+	model    Model
+	timeouts Timeouts
+	aligned  bool // all servers tick at the same instants, as after a host pause
+	twoDown  bool // a follower crashes together with the leader
+	// preferredFails crashes the server with the highest ID as soon as it has sent its pre-vote requests.
+	preferredFails bool
+}
+
+// run returns the time from the leader's crash to the next leader's first commit, and the number of terms that passed.
+func (k contest) run(t *testing.T, seed uint64) (time.Duration, raft.Term) {
+	t.Helper()
+	c, err := newCluster(Arm{
+		Name: k.name, Timeouts: k.timeouts, Protocol: product(), Priorities: Equal, Model: k.model,
+		servers: k.servers, heartbeat: 50 * time.Millisecond,
+	}, vanishTick, seed)
+	if err == nil {
+		err = c.prologue()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.start()
+	if k.aligned {
+		for i := range c.ticks {
+			c.ticks[i].at = 0
+		}
+	}
+	crash := 100*time.Millisecond + uniform(c.rng, 0, 50*time.Millisecond)
+	for c.next() <= crash {
+		c.advance()
+	}
+	term, preferred := c.nodes[0].Seen.Term, &c.nodes[k.servers-1]
+	c.crash(0)
+	if k.twoDown {
+		c.crash(1)
+	}
+	for c.err == nil && c.now < time.Minute {
+		c.advance()
+		if k.preferredFails && preferred.Up() && preferred.Seen.Role == raft.PreCandidate {
+			c.crash(k.servers - 1)
+		}
+		for i := range c.nodes[:c.size] {
+			if n := &c.nodes[i]; n.Leads() && n.Core.TermCommitted() {
+				return c.now - crash, n.Core.Term() - term
+			}
+		}
+	}
+	t.Fatalf("seed %d: no leader after %v: %v", seed, c.now, c.err)
+	return 0, 0
+}
+
+// TestSimultaneousPreVotesNeedOneTerm bounds the share of elections that need a second term. With -v, it prints that
+// share and the outages.
+func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
+	fast := Model{
+		OneWayMin: 50 * time.Microsecond, OneWayMax: 400 * time.Microsecond,
+		SyncMin: 500 * time.Microsecond, SyncMax: 4 * time.Millisecond,
+	}
+	slowDisk, far := fast, fast
+	slowDisk.SyncMax = 40 * time.Millisecond
+	far.OneWayMin, far.OneWayMax = 25*time.Millisecond, 26*time.Millisecond
+	usual, equal := ms(150, 300), ms(150, 150)
+	trials := *contests
+	for _, c := range []struct {
+		contest
+		repeatedMax int           // per 100 elections
+		outageMax   time.Duration // 0 means no bound
+	}{
+		{contest: contest{name: "3 fast", servers: 3, model: fast, timeouts: usual}},
+		{contest: contest{name: "3 fast aligned", servers: 3, model: fast, timeouts: usual, aligned: true}},
+		{contest: contest{name: "3 fast always tied", servers: 3, model: fast, timeouts: equal, aligned: true}},
+		{contest: contest{name: "3 slow disk aligned", servers: 3, model: slowDisk, timeouts: usual, aligned: true}},
+		{contest: contest{name: "3 far", servers: 3, model: far, timeouts: usual}},
+		{contest: contest{name: "5 fast aligned", servers: 5, model: fast, timeouts: usual, aligned: true}, repeatedMax: 1},
+		{contest: contest{name: "5 far", servers: 5, model: far, timeouts: usual}, repeatedMax: 1},
+		{contest: contest{name: "5 far two down", servers: 5, model: far, timeouts: usual, twoDown: true}},
+		{
+			contest:     contest{name: "5 far preferred fails", servers: 5, model: far, timeouts: usual, preferredFails: true},
+			repeatedMax: 1,
+		},
+		{
+			contest: contest{
+				name: "5 fast always tied preferred fails", servers: 5, model: fast, timeouts: equal, aligned: true,
+				preferredFails: true,
+			},
+			outageMax: 190 * time.Millisecond, // one election timeout, one pause of two ticks and four fsyncs
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			outages, repeated := make([]time.Duration, trials), 0
+			for i := range outages {
+				var terms raft.Term
+				if outages[i], terms = c.run(t, uint64(i+1)); terms > 1 {
+					repeated++
+				}
+			}
+			slices.Sort(outages)
+			t.Logf("%d of %d elections needed a second term; outage p50 %d ms, p99 %d ms", repeated, trials,
+				outages[trials/2].Milliseconds(), outages[trials*99/100].Milliseconds())
+			if repeated*100 > c.repeatedMax*trials {
+				t.Errorf("%d of %d elections needed a second term, want at most %d%%", repeated, trials, c.repeatedMax)
+			}
+			if worst := outages[trials-1]; c.outageMax > 0 && worst > c.outageMax {
+				t.Errorf("maximum outage %v, want at most %v", worst, c.outageMax)
+			}
+		})
+	}
+}
