@@ -11,10 +11,9 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// The race detector and the expensive invariants allocate too, so this test is run apart from the others (make race
-// does).
+// The race detector and the invariant checks also allocate, so make race runs this test separately without them.
 
-// TestAppendAllocates guards the price of an append.
+// TestAppendAllocates bounds the number of allocations per append.
 func TestAppendAllocates(t *testing.T) {
 	l, _ := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncIntervalMax)
 	defer l.Close()
@@ -33,6 +32,6 @@ func TestAppendAllocates(t *testing.T) {
 		spans[0].Prev = spans[0].Last()
 	})
 	if got > 6 {
-		t.Errorf("%v allocations in an append, want at most 6", got)
+		t.Errorf("%v allocations per append, want at most 6", got)
 	}
 }

@@ -19,7 +19,7 @@ func snapshotAt(term raft.Term, index raft.Index) raft.Snapshot {
 	}
 }
 
-// appendLarge appends about a third of a memtable in one run of 4 entries, and returns the log's end.
+// appendLarge appends one run of 4 entries that fills about a third of a memtable, and returns the last entry's ID.
 func appendLarge(t *testing.T, l *Log, last raft.EntryID) raft.EntryID {
 	t.Helper()
 	s := testSpan(last, 1, 4)
@@ -36,8 +36,8 @@ func appendLarge(t *testing.T, l *Log, last raft.EntryID) raft.EntryID {
 	return s.Last()
 }
 
-// TestCompactRewritesNothing shows that a log that is compacted again and again keeps a bounded place on
-// disk, and that the engine merges nothing but hard states.
+// TestCompactRewritesNothing checks that a repeatedly compacted log uses bounded disk space, and that Pebble's own
+// compactions rewrite only hard states.
 func TestCompactRewritesNothing(t *testing.T) {
 	fs := vfs.NewMem()
 	l := openTest(t, fs)
@@ -56,7 +56,7 @@ func TestCompactRewritesNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if i == 50 { // and over a restart
+		if i == 50 { // also across a restart
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}
@@ -70,10 +70,10 @@ func TestCompactRewritesNothing(t *testing.T) {
 		t.Fatalf("%d bytes flushed, too few for the test", flushed)
 	}
 	if compacted := m.Total().TableBytesCompacted; compacted*50 > flushed {
-		t.Errorf("compactions wrote %d bytes beside %d flushed, want nearly none\n%s", compacted, flushed, m)
+		t.Errorf("compactions wrote %d bytes for %d flushed, want nearly none\n%s", compacted, flushed, m)
 	}
 	if size := m.Total().TablesSize; size > 5<<20 {
-		t.Errorf("tables have %d bytes for a log of 0.6 MiB and what came since\n%s", size, m)
+		t.Errorf("tables have %d bytes, want at most 5 MiB for a log of about 0.6 MiB\n%s", size, m)
 	}
 	first := l.state.First.Index
 	if got, err := l.Read(first, last.Index, 64<<20); err != nil || got.Last() != last {
@@ -81,7 +81,7 @@ func TestCompactRewritesNothing(t *testing.T) {
 	}
 }
 
-// TestDropLeavesMemtablesAlone shows that a compaction forces no flush.
+// Compacting the log must not force a memtable flush.
 func TestDropLeavesMemtablesAlone(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	defer l.Close()
@@ -98,27 +98,27 @@ func TestDropLeavesMemtablesAlone(t *testing.T) {
 	}
 }
 
-// TestLoadFindsDamageOfCompacted damages a compacted log of the entries 10 to 20 that still has its runs.
+// The log is compacted to (10, 20], but its obsolete runs are still stored. Each case corrupts it and loads it.
 func TestLoadFindsDamageOfCompacted(t *testing.T) {
 	cases := []struct {
 		name   string
 		damage func(db *pebble.DB) error
 		want   error
 	}{
-		{"nothing", func(*pebble.DB) error { return nil }, nil},
-		{"a run of no use lost", func(db *pebble.DB) error { return db.Delete(runKey(1), pebble.Sync) }, nil},
+		{"intact", func(*pebble.DB) error { return nil }, nil},
+		{"obsolete run lost", func(db *pebble.DB) error { return db.Delete(runKey(1), pebble.Sync) }, nil},
 		{"first run lost", func(db *pebble.DB) error { return db.Delete(runKey(9), pebble.Sync) }, storage.ErrCorrupt},
 		{"all runs lost", func(db *pebble.DB) error { return db.DeleteRange(runKey(1), runsEnd(), pebble.Sync) },
 			storage.ErrCorrupt},
 		{"all live runs lost", func(db *pebble.DB) error { return db.DeleteRange(runKey(9), runsEnd(), pebble.Sync) },
 			storage.ErrCorrupt},
-		{"record of first lost", func(db *pebble.DB) error {
+		{"start record lost", func(db *pebble.DB) error {
 			return errors.Join(db.Delete(runKey(1), pebble.Sync), db.Delete(firstKey(), pebble.Sync))
 		}, storage.ErrCorrupt},
-		{"record of a later version", func(db *pebble.DB) error {
+		{"start record with a newer version", func(db *pebble.DB) error {
 			return db.Set(firstKey(), []byte{layoutVersion + 1, 0, 0, 0}, pebble.Sync)
 		}, storage.ErrFormat},
-		{"record cut short", func(db *pebble.DB) error {
+		{"start record truncated", func(db *pebble.DB) error {
 			return db.Set(firstKey(), sealFirst(snapshotAt(1, 10))[:20], pebble.Sync)
 		}, storage.ErrCorrupt},
 	}
@@ -143,7 +143,7 @@ func TestLoadFindsDamageOfCompacted(t *testing.T) {
 	}
 }
 
-// TestFlippedBitOfFirstRecord flips every bit of the record with the configuration.
+// Every bit flip and every truncation of the start record, which stores the configuration, must be detected.
 func TestFlippedBitOfFirstRecord(t *testing.T) {
 	good := sealFirst(snapshotAt(3, 40))
 	if got, err := openFirst(good); err != nil || got.Last != (raft.EntryID{Term: 3, Index: 40}) {
@@ -158,7 +158,7 @@ func TestFlippedBitOfFirstRecord(t *testing.T) {
 	}
 	for size := range good {
 		if got, err := openFirst(good[:size]); !errors.Is(err, storage.ErrCorrupt) {
-			t.Fatalf("cut to %d bytes: %+v, %v", size, got, err)
+			t.Fatalf("truncated to %d bytes: %+v, %v", size, got, err)
 		}
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestFolderWithoutItsLogIsRefused takes the log away, with all that says how far it was durable, and leaves what says
-// whose folder it is: a new log would vote again in a term in which the node has voted.
+// If the log or the watermark is removed but the identity file remains, the directory must be refused. With a new,
+// empty log, the node could vote a second time in the same term.
 func TestFolderWithoutItsLogIsRefused(t *testing.T) {
 	everything := []string{"log", storage.WatermarkName}
 	for _, c := range []struct {
@@ -24,8 +24,8 @@ func TestFolderWithoutItsLogIsRefused(t *testing.T) {
 		{"voted", storage.SyncFsync, true, everything},
 		{"voted, without sync", storage.SyncNone, true, everything},
 		{"only loaded", storage.SyncFsync, false, everything},
-		{"the watermark is left", storage.SyncFsync, true, everything[:1]},
-		{"the watermark of an empty log", storage.SyncFsync, false, everything[1:]},
+		{"log removed, watermark kept", storage.SyncFsync, true, everything[:1]},
+		{"watermark of an empty log removed", storage.SyncFsync, false, everything[1:]},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := testOptions(t.TempDir())
@@ -52,21 +52,21 @@ func TestFolderWithoutItsLogIsRefused(t *testing.T) {
 					var state raft.LogState
 					state, err = l.Load()
 					if err == nil {
-						t.Errorf("the node votes again: %+v", state.HardState)
+						t.Errorf("Load succeeded, so the node could vote twice: %+v", state.HardState)
 					}
 					_ = l.Close()
 				}
 				if !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), "lost its record of votes") ||
 					!strings.Contains(err.Error(), "under a new id") {
-					t.Errorf("got %v, want ErrCorrupt that says what to do", err)
+					t.Errorf("got %v, want ErrCorrupt with recovery advice", err)
 				}
 			}
 		})
 	}
 }
 
-// TestLogThatWasNeverLoadedIsCreatedAgain ends between the creation of the log and that of its watermark: nothing was
-// promised.
+// If the process stops after it creates the log but before it creates the watermark, nothing was acknowledged yet. The
+// log may then be created again.
 func TestLogThatWasNeverLoadedIsCreatedAgain(t *testing.T) {
 	o := testOptions(t.TempDir())
 	l, err := Open(o)

@@ -43,7 +43,7 @@ func testSpan(prev raft.EntryID, term raft.Term, n int) raft.Span {
 	return s
 }
 
-// fill appends runs of 4 entries and returns the log's end.
+// fill appends runs of 4 entries and returns the last entry's ID.
 func fill(t *testing.T, l *Log, runs int) raft.EntryID {
 	t.Helper()
 	var last raft.EntryID
@@ -61,7 +61,7 @@ func fill(t *testing.T, l *Log, runs int) raft.EntryID {
 	return last
 }
 
-// TestLoadFindsDamage changes what is stored, behind the log's back, and loads it.
+// TestLoadFindsDamage corrupts records directly in Pebble, then reopens and loads the log.
 func TestLoadFindsDamage(t *testing.T) {
 	flipped := func(key []byte, offset int) func(db *pebble.DB) error {
 		return func(db *pebble.DB) error {
@@ -94,26 +94,26 @@ func TestLoadFindsDamage(t *testing.T) {
 			return db.Set(runKey(5), []byte{layoutVersion, 2}, pebble.Sync)
 		}, storage.ErrCorrupt},
 		{"run under another key", moved, storage.ErrCorrupt},
-		{"key of no run", func(db *pebble.DB) error { return db.Set([]byte{prefixRun, 9}, nil, pebble.Sync) },
+		{"malformed run key", func(db *pebble.DB) error { return db.Set([]byte{prefixRun, 9}, nil, pebble.Sync) },
 			storage.ErrCorrupt},
 		{"first run lost", func(db *pebble.DB) error { return db.Delete(runKey(1), pebble.Sync) }, storage.ErrCorrupt},
 		{"middle run lost", func(db *pebble.DB) error { return db.Delete(runKey(5), pebble.Sync) }, storage.ErrCorrupt},
 		{"committed tail lost", func(db *pebble.DB) error {
 			return db.DeleteRange(runKey(9), runsEnd(), pebble.Sync)
 		}, storage.ErrCorrupt},
-		{"tail lost that was not committed", func(db *pebble.DB) error {
+		{"uncommitted tail lost", func(db *pebble.DB) error {
 			return db.DeleteRange(runKey(17), runsEnd(), pebble.Sync)
 		}, storage.ErrCorrupt},
 		{"end record", flipped(endKey(), 3), storage.ErrCorrupt},
 		{"end record lost", func(db *pebble.DB) error { return db.Delete(endKey(), pebble.Sync) }, storage.ErrCorrupt},
 		{"hard state", flipped(hardStateKey(), 3), storage.ErrCorrupt},
-		{"hard state cut short", func(db *pebble.DB) error {
+		{"hard state truncated", func(db *pebble.DB) error {
 			return db.Set(hardStateKey(), []byte{layoutVersion}, pebble.Sync)
 		}, storage.ErrCorrupt},
-		{"first entry moved", func(db *pebble.DB) error {
+		{"start record with the wrong term", func(db *pebble.DB) error {
 			return db.Set(firstKey(), sealFirst(raft.Snapshot{Last: raft.EntryID{Term: 2, Index: 6}}), pebble.Sync)
 		}, storage.ErrCorrupt},
-		{"first entry beyond", func(db *pebble.DB) error {
+		{"start record beyond the last entry", func(db *pebble.DB) error {
 			return db.Set(firstKey(), sealFirst(raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 60}}), pebble.Sync)
 		}, storage.ErrCorrupt},
 	}
@@ -138,7 +138,7 @@ func TestLoadFindsDamage(t *testing.T) {
 	}
 }
 
-// TestReadFindsDamage damages a run below a log that is open.
+// TestReadFindsDamage deletes a run directly in Pebble while the log is open.
 func TestReadFindsDamage(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	defer l.Close()
@@ -154,12 +154,11 @@ func TestReadFindsDamage(t *testing.T) {
 	}
 }
 
-// walBlockBytes is Pebble's unit of looking for records: damage in the last block of a WAL is taken for a
-// torn tail.
+// walBlockBytes is the block size of Pebble's WAL. Pebble treats corruption in the last block as a torn write.
 const walBlockBytes = 32 << 10
 
-// TestDamageInsideWAL flips one bit at many places of the live WAL after a crash, before its last block. In
-// a WAL of Pebble's oldest format, everything after the bit would be lost in silence.
+// TestDamageInsideWAL crashes the log and flips one bit of the live WAL, at many offsets before its last block. With
+// Pebble's oldest WAL format, everything after that bit would be lost silently.
 func TestDamageInsideWAL(t *testing.T) {
 	race.SkipSequential(t)
 	for _, primeBytes := range []int{storage.WALPrimeOff, 64 << 10} {
@@ -222,7 +221,7 @@ func largestWAL(t *testing.T, fs vfs.FS) (path string, used int) {
 	for _, name := range names {
 		candidate := fs.PathJoin(storage.LogDir("/node"), name)
 		if strings.HasSuffix(name, ".log") {
-			// In a recycled WAL the rest of what it held before follows, so look for the last entry.
+			// A recycled WAL ends with stale data from its previous use, so search for the last entry.
 			if n := strings.LastIndex(string(readFile(t, fs, candidate)), "of term 1"); n > used {
 				path, used = candidate, n
 			}
@@ -270,9 +269,8 @@ func writeFile(t *testing.T, fs vfs.FS, path string, raw []byte) {
 	}
 }
 
-// TestEveryFailedWriteStops fails the k-th write or sync, and every later one, for every k: the log stops
-// with that error, and after a crash everything acknowledged is there. With primed WALs the log writes to recycled
-// ones.
+// TestEveryFailedWriteStops fails the kth write or sync and all later ones, for increasing k. The log must stop with
+// that error, and every acknowledged entry must survive a crash. With prefilling, the faults also hit recycled WALs.
 func TestEveryFailedWriteStops(t *testing.T) {
 	const runs = 30
 	for _, primeBytes := range []int{storage.WALPrimeOff, 64 << 10} {
@@ -305,7 +303,7 @@ func TestEveryFailedWriteStops(t *testing.T) {
 	}
 }
 
-// runUntilFailure opens a log and appends, and returns what was acknowledged.
+// runUntilFailure opens a log and appends until an error occurs. It returns the last acknowledged entry.
 func runUntilFailure(o storage.Options, fs vfs.FS, runs int) (acknowledged raft.EntryID, err error) {
 	l, err := OpenFS(o, fs)
 	if err != nil {
@@ -317,7 +315,7 @@ func runUntilFailure(o storage.Options, fs vfs.FS, runs int) (acknowledged raft.
 	}
 	filler := make([]byte, 24<<10)
 	for range runs {
-		// Large enough to fill memtables: a failed flush is the engine's own work, and reaches the next append.
+		// The entries are large enough to fill memtables, so background flushes fail too. The next append reports that.
 		s := testSpan(acknowledged, 1, 4)
 		for i := range s.Entries {
 			s.Entries[i].Data = append(s.Entries[i].Data, filler...)

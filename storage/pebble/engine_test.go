@@ -6,11 +6,11 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// Pebble's newest format moves with its updates; ours moves when somebody has thought about it.
+// A Pebble upgrade can add a newer format. EngineFormat must change only after a deliberate review.
 func TestEngineFormatIsPinned(t *testing.T) {
 	const (
-		wrote = 24 // by the first version; raised with EngineFormat
-		seen  = 24 // the newest one of Pebble that somebody has thought about
+		wrote = 24 // the format that raftmark writes; raise it together with EngineFormat
+		seen  = 24 // the newest Pebble format that has been reviewed
 	)
 	if EngineFormat != wrote {
 		t.Errorf("EngineFormat is %d, want %d", EngineFormat, wrote)
@@ -18,13 +18,13 @@ func TestEngineFormatIsPinned(t *testing.T) {
 	if pebble.FormatNewest == seen {
 		return
 	}
-	t.Errorf(`Pebble now offers format %d, the newest that was thought about is %d, stores are written in %d.
-Keeping EngineFormat is safe: set seen to %[1]d, and be done. Raising it is worth it only for something that the new
-format brings, and then
-  1. programs of before refuse every folder that the new one has opened: say so in CHANGELOG.md, and which they are;
-  2. WALs must still end where they were cut off, and say so when they are damaged in the middle: make test-storage;
+	t.Errorf(`Pebble now offers format %d, the newest reviewed format is %d, and stores use format %d.
+Keeping EngineFormat is safe: just set reviewed to %[1]d. Raise EngineFormat only if you need a feature of the new
+format. In that case:
+  1. older releases refuse every directory that the new one has opened: list those releases in CHANGELOG.md;
+  2. a truncated WAL must still be readable, and corruption in its middle must be detected: make test-storage;
   3. syncs must not become slower: make bench-storage;
-  4. docs/explanation/storage.md names the format, and internal/testkit/stored gets a sample of the last version
-     before it.
+  4. update the format in docs/explanation/storage.md, and add a sample of the last release with the old format
+     to internal/testkit/stored.
 `, pebble.FormatNewest, seen, EngineFormat)
 }

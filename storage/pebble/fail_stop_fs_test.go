@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// crampedFS has files that cannot be preallocated.
+// crampedFS creates files whose Preallocate returns err.
 type crampedFS struct {
 	vfs.FS
 	err error
@@ -29,8 +29,7 @@ type crampedFile struct {
 
 func (f crampedFile) Preallocate(int64, int64) error { return f.err }
 
-// TestPreallocationIsAHint shows that only a disk that is broken, not one that has less room than is asked for in
-// advance, stops a node there.
+// A failed preallocation stops the node only after an I/O error, not if space is short or the call is unsupported.
 func TestPreallocationIsAHint(t *testing.T) {
 	for _, c := range []struct {
 		err   error
@@ -46,7 +45,7 @@ func TestPreallocationIsAHint(t *testing.T) {
 		}
 		_ = file.Preallocate(0, 1<<20)
 		if got := failure.Get(); (got != nil) != c.stops {
-			t.Errorf("preallocation failed with %v: the failure is %v, want one: %v", c.err, got, c.stops)
+			t.Errorf("Preallocate returned %v: got failure %v, want a failure: %v", c.err, got, c.stops)
 		}
 		if err := file.Close(); err != nil {
 			t.Fatal(err)

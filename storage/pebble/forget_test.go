@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestCompactedRunsInMemoryNeverReachATable appends far more than a memtable holds, and compacts before it is full.
+// The test appends many memtables' worth of entries, but compacts the log before each memtable is full.
 func TestCompactedRunsInMemoryNeverReachATable(t *testing.T) {
 	written := func(tn tuning) int64 {
 		disk := &countingFS{FS: vfs.NewMem()}
@@ -37,17 +37,17 @@ func TestCompactedRunsInMemoryNeverReachATable(t *testing.T) {
 		return disk.tables.Load()
 	}
 	with, without := written(tuning{}), written(tuning{forgetOff: true})
-	t.Logf("bytes in tables: %d, and %d when nothing is forgotten", with, without)
-	// A flush that comes late takes two memtables at once, and leaves out what the second one deletes of the first.
+	t.Logf("bytes written to tables: %d, or %d with forgetOff", with, without)
+	// A delayed flush merges two memtables, and omits the runs of the first that the second deletes.
 	if appended := int64(400 * 100 * benchDataBytes); without < appended/2 {
-		t.Errorf("%d bytes in tables of %d appended, although nothing was forgotten: this shows nothing", without, appended)
+		t.Errorf("with forgetOff, only %d of %d appended bytes reached tables, too few for the test", without, appended)
 	}
 	if with > without/3 {
-		t.Errorf("%d bytes reached tables, %d when nothing is forgotten", with, without)
+		t.Errorf("%d bytes reached tables, want at most a third of the %d with forgetOff", with, without)
 	}
 }
 
-// TestLargeLogIsNotMerged appends more than the engine's default for one level, with a changing hard state.
+// TestLargeLogIsNotMerged appends more than Pebble's default base level size, with a changing hard state.
 func TestLargeLogIsNotMerged(t *testing.T) {
 	race.SkipSequential(t)
 	disk := &countingFS{FS: vfs.NewMem()}
@@ -73,12 +73,12 @@ func TestLargeLogIsNotMerged(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := disk.tables.Load(); got > bytes*11/10 {
-		t.Errorf("%d bytes written to tables of %d appended: runs are merged", got, bytes)
+		t.Errorf("%d bytes written to tables for %d appended, so compactions rewrote runs", got, bytes)
 	}
 }
 
-// TestForgottenRunsAtEveryBoundary compacts to every index of a log, in memory and partly in tables, in some steps, and
-// opens what a crash leaves.
+// TestForgottenRunsAtEveryBoundary compacts a log in two steps, starting at every index and with every number of runs
+// already flushed. It then reopens the log, both after Close and after a crash.
 func TestForgottenRunsAtEveryBoundary(t *testing.T) {
 	const runs, each = 6, 3
 	for flushed := range runs + 1 {
@@ -142,7 +142,7 @@ func compactTo(t *testing.T, l *Log, index raft.Index) {
 	}
 }
 
-// checkLog checks that the log is (first, last], that all of it can be read, that it can grow, and closes it.
+// checkLog checks that the log covers (first, last], is fully readable and accepts an append. It then closes the log.
 func checkLog(t *testing.T, l *Log, first raft.Index, last raft.EntryID) {
 	t.Helper()
 	if l.state.First.Index != first || l.state.Last != last {

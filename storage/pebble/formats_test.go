@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// A log of another layout is found in the table of its guard, before the engine is opened or the folder is claimed. The
-// other formats are tried in internal/testkit/stored.
+// Open detects a newer layout version in the table with the guard key, before it opens Pebble or claims the directory.
+// internal/testkit/stored tests the other formats.
 func TestLayoutFromTheFutureIsLeftAlone(t *testing.T) {
 	o := storage.Options{Dir: t.TempDir(), Cluster: "c", Node: 1, WALPrimeBytes: storage.WALPrimeOff}
 	l, err := Open(o)
@@ -47,10 +47,10 @@ func TestLayoutFromTheFutureIsLeftAlone(t *testing.T) {
 	_, err = Open(o)
 	var format *storage.FormatError
 	if !errors.As(err, &format) || format.Found != layoutVersion+1 || format.Known != layoutVersion {
-		t.Errorf("got %v, want what was found and what is known", err)
+		t.Errorf("got %v, want a FormatError with the found and the supported version", err)
 	}
 	if after := listing(t, o.Dir); !slices.Equal(before, after) {
-		t.Errorf("the folder has changed: got %q, want %q", after, before)
+		t.Errorf("the directory changed: got %q, want %q", after, before)
 	}
 }
 

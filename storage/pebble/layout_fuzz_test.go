@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzRun decodes arbitrary bytes as a run of the log, as they are and with the checksum put right.
+// FuzzRun decodes arbitrary bytes as a run of the log, both unchanged and with a corrected checksum.
 func FuzzRun(f *testing.F) {
 	entries := []raft.Entry{{Term: 3, Kind: raft.EntryNoop}, {Term: 4, Kind: raft.EntryCommand, Data: []byte("x")}}
 	run := raft.AppendEntries(make([]byte, runHeaderBytes), entries)
@@ -27,12 +27,12 @@ func FuzzRun(f *testing.F) {
 	})
 }
 
-// openRunTwice opens a run, and when that can be done, seals and opens what it says: it is the same.
+// openRunTwice decodes a run and, if that succeeds, checks that it survives a round trip.
 func openRunTwice(t *testing.T, key, value []byte) {
 	var h runHeader
 	var entries []raft.Entry
 	var err error
-	most := 2*(len(value)+len(value)/3*raft.EntryOverheadBytes) + allocation.Slack // as caps count
+	most := 2*(len(value)+len(value)/3*raft.EntryOverheadBytes) + allocation.Slack // same accounting as the size limits
 	allocation.AtMost(t, most, func() {
 		var encoded []byte
 		if h, encoded, err = openRun(key, value); err == nil {
@@ -46,6 +46,6 @@ func openRunTwice(t *testing.T, key, value []byte) {
 	sealRun(h, again)
 	got, _, err := openRun(key, again)
 	if err != nil || got != h || len(again) > len(value) {
-		t.Errorf("run %+v came back as %+v, %v", h, got, err)
+		t.Errorf("run %+v round-trips to %+v, %v", h, got, err)
 	}
 }

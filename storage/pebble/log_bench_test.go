@@ -21,8 +21,8 @@ func benchSpan(prev raft.EntryID, n int) raft.Span {
 	return raft.Span{Prev: prev, Entries: entries, Encoded: raft.AppendEntries(nil, entries)}
 }
 
-// BenchmarkAppend appends entries of 200 bytes, synced: batches of so many entries, so many appends under
-// way at once.
+// BenchmarkAppend measures synced appends of 200-byte entries, for several batch sizes and numbers of appends in
+// flight.
 func BenchmarkAppend(b *testing.B) {
 	for _, prime := range []int{storage.WALPrimeOff, 0} {
 		for _, entries := range []int{1, 64} {
@@ -48,7 +48,7 @@ func benchAppend(b *testing.B, prime, entries, depth int) {
 		wait func() error
 		from time.Time
 	}
-	// Of depth appends under way, one is being waited for and the rest queue.
+	// Up to depth appends are in flight. This goroutine waits for them in order.
 	tokens, queue, done := make(chan struct{}, depth), make(chan pending, depth), make(chan []time.Duration)
 	go func() {
 		var took []time.Duration
@@ -86,7 +86,7 @@ func benchAppend(b *testing.B, prime, entries, depth int) {
 	b.ReportMetric(float64(took[len(took)*99/100].Microseconds()), "p99-us")
 }
 
-// BenchmarkOpen creates a log: the price of priming.
+// BenchmarkOpen measures the creation of a log, with and without WAL prefilling.
 func BenchmarkOpen(b *testing.B) {
 	for _, prime := range []int{storage.WALPrimeOff, 0} {
 		b.Run(fmt.Sprintf("prime=%t", prime == 0), func(b *testing.B) {
@@ -103,8 +103,8 @@ func BenchmarkOpen(b *testing.B) {
 	}
 }
 
-// BenchmarkCompact appends as much as a memtable holds, and compacts all of it but the last entries; what is measured
-// is the compaction, which is one sync of the WAL and, where a table can go, one of the manifest.
+// BenchmarkCompact appends one memtable's worth of entries and compacts all but the last 100. It times only the
+// compaction, which costs one WAL sync, plus one manifest sync if a table can be dropped.
 func BenchmarkCompact(b *testing.B) {
 	o := storage.Options{Dir: b.TempDir(), Cluster: "bench", Node: 1, MemTableBytes: 4 << 20}
 	l, err := Open(o)

@@ -35,12 +35,12 @@ func TestConformanceOnCrashableMemory(t *testing.T) {
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk { return memDisk(vfs.NewCrashableMem(), 0) })
 }
 
-// TestConformancePrimed crashes with recycled WALs.
+// TestConformancePrimed runs the suite with prefilled WALs, so that crashes hit recycled files.
 func TestConformancePrimed(t *testing.T) {
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk { return memDisk(vfs.NewCrashableMem(), 64<<10) })
 }
 
-// testOptions are small, for tests that open often.
+// testOptions returns options with small sizes, so that opening a log is fast.
 func testOptions(dir string) storage.Options {
 	return storage.Options{
 		Dir: dir, Cluster: "test", Node: 1, WALPrimeBytes: storage.WALPrimeOff, MemTableBytes: storage.MemTableBytesMin,
@@ -48,7 +48,7 @@ func testOptions(dir string) storage.Options {
 	}
 }
 
-// memDisk is a disk in memory that can crash and fail.
+// memDisk returns an in-memory disk that supports crashes and injected errors.
 func memDisk(fs *vfs.MemFS, primeBytes int) storagetest.Disk {
 	o := testOptions("/node")
 	if primeBytes > 0 {
@@ -57,17 +57,17 @@ func memDisk(fs *vfs.MemFS, primeBytes int) storagetest.Disk {
 	return sweep.Disk(fs, func(fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) })
 }
 
-// fault injects an error into writes and syncs, from when it is set or after a number of them.
+// fault fails writes and syncs with err, starting after a given number of them.
 type fault struct {
 	mu        sync.Mutex
 	err       error
-	after     int // operations that still succeed
+	after     int // number of operations that succeed first
 	seen      int
-	hitReused int // faults of recycled WALs
+	hitReused int // number of errors injected into recycled WALs
 }
 
-// faultyFS is errorfs with what that leaves out: a file that is opened by ReuseForWrite, as a recycled WAL is, comes
-// back from it without a wrapper, so no write or sync of it would fail.
+// faultyFS extends errorfs to recycled WALs. errorfs does not wrap the file that ReuseForWrite returns, so writes and
+// syncs of that file would never fail.
 type faultyFS struct {
 	*errorfs.FS
 	fault *fault
@@ -85,7 +85,7 @@ func (f *faultyFS) ReuseForWrite(oldname, newname string, category vfs.DiskWrite
 	return errorfs.WrapFile(file, reusedFault{f.fault}), nil
 }
 
-// reusedFault counts what is done to recycled WALs.
+// reusedFault counts the errors injected into recycled WALs.
 type reusedFault struct{ *fault }
 
 func (f reusedFault) MaybeError(op errorfs.Op) error {

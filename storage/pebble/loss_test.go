@@ -14,13 +14,14 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// crashClone returns what a crash leaves: 100 percent is that of the process, less is that of the machine.
+// crashClone returns the disk after a crash that keeps percent of the unsynced data. 100 simulates a process crash, and
+// anything less a power loss.
 func crashClone(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
 }
 
-// writeLog opens a log on fs and appends runs of 4 entries, each waited for; it returns the log, still open, and its
-// end.
+// writeLog opens a log on fs and appends runs of 4 entries, waiting for each. It returns the open log and the last
+// entry's ID.
 func writeLog(t *testing.T, o storage.Options, fs vfs.FS, runs int) (*Log, raft.EntryID) {
 	t.Helper()
 	l, err := OpenFS(o, fs)
@@ -31,10 +32,10 @@ func writeLog(t *testing.T, o storage.Options, fs vfs.FS, runs int) (*Log, raft.
 	return l, fill(t, l, runs)
 }
 
-// TestLostRecordIsFound damages the last record that is synced and has a later sync, and the very last one.
+// TestLostRecordIsFound corrupts each of the last three WAL records in turn. The watermark must reveal the loss.
 func TestLostRecordIsFound(t *testing.T) {
 	o := testOptions("/node")
-	o.WatermarkSyncInterval = storage.WatermarkSyncIntervalMax // the goroutine syncs nothing here
+	o.WatermarkSyncInterval = storage.WatermarkSyncIntervalMax // disables background syncs of the watermark
 	fs := vfs.NewCrashableMem()
 	l, last := writeLog(t, o, fs, 20)
 	defer l.Close()
@@ -46,16 +47,16 @@ func TestLostRecordIsFound(t *testing.T) {
 		flipBit(t, clone, wal, at)
 		got := mustReload(t, o, clone)
 		if got.HardState.Recover != last || got.Last.Index != want-4 {
-			t.Errorf("record %d from the end damaged: %+v, want to recover up to %v", back, got, last)
+			t.Errorf("record %d from the end corrupted: %+v, want to recover up to %v", back, got, last)
 		}
 	}
-	// Of the very last record only the watermark in memory knew: it is taken for a torn tail after a power loss.
+	// A power loss drops the unsynced watermark, so corruption of the last record looks like a torn write.
 	clone := crashClone(fs, 0, 1)
 	wal, _ := largestWAL(t, clone)
 	raw := readFile(t, clone, wal)
 	flipBit(t, clone, wal, strings.LastIndex(string(raw), fmt.Sprintf("entry %d of term 1", last.Index)))
 	if got := mustReload(t, o, clone); got.HardState.Recover != (raft.EntryID{}) || got.Last.Index != last.Index-4 {
-		t.Errorf("last record damaged after a power loss: %+v, want a torn tail", got)
+		t.Errorf("last record corrupted after a power loss: %+v, want it treated as a torn write", got)
 	}
 }
 
@@ -73,7 +74,7 @@ func mustReload(t *testing.T, o storage.Options, fs vfs.FS) raft.LogState {
 	return state
 }
 
-// loseWAL makes every WAL of the log empty.
+// loseWAL overwrites every WAL of the log with zeros.
 func loseWAL(t *testing.T, fs vfs.FS) {
 	t.Helper()
 	names, err := fs.List(storage.LogDir("/node"))
@@ -88,8 +89,8 @@ func loseWAL(t *testing.T, fs vfs.FS) {
 	}
 }
 
-// TestVoteSurvivesLossOfWAL loses the whole WAL after each of some elections, in a crash of the machine that keeps only
-// what was synced, and with a watermark that is synced for votes only.
+// TestVoteSurvivesLossOfWAL simulates a power loss and erases the WAL after each change of term or vote. Background
+// syncs of the watermark are disabled, so it is synced only for those changes.
 func TestVoteSurvivesLossOfWAL(t *testing.T) {
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncIntervalMax
@@ -99,7 +100,7 @@ func TestVoteSurvivesLossOfWAL(t *testing.T) {
 	last := raft.EntryID{}
 	for term := raft.Term(1); term < 12; term++ {
 		for _, vote := range []raft.NodeID{raft.None, raft.NodeID(term%3 + 1)} {
-			if term%2 == 0 { // the log keeps what came before this append
+			if term%2 == 0 { // earlier appends are then in a table and survive
 				if err := l.db.Flush(); err != nil {
 					t.Fatal(err)
 				}
@@ -113,7 +114,7 @@ func TestVoteSurvivesLossOfWAL(t *testing.T) {
 				t.Errorf("term %d, vote %d: after the loss %+v", term, vote, got)
 			}
 			if got.Recover != last && last != (raft.EntryID{}) {
-				t.Errorf("term %d: recovers up to %v, want %v", term, got.Recover, last)
+				t.Errorf("term %d: Recover = %v, want %v", term, got.Recover, last)
 			}
 		}
 		s := testSpan(last, term, 3)
@@ -133,7 +134,8 @@ func mustAppend(t *testing.T, l *Log, hs *raft.HardState, spans ...raft.Span) {
 	}
 }
 
-// lost returns a disk whose log lost everything after its first 10 entries, which are in a table; the log ended in had.
+// lost returns a disk whose log has lost everything after its first 10 entries, which are in a table. had is the last
+// entry before the loss.
 func lost(t *testing.T) (fs *vfs.MemFS, had raft.EntryID) {
 	t.Helper()
 	fs = vfs.NewCrashableMem()
@@ -150,13 +152,13 @@ func lost(t *testing.T) (fs *vfs.MemFS, had raft.EntryID) {
 	return fs, s.Last()
 }
 
-// TestLifeAfterLoss goes on with a log that lost its end: it knows of it until the core says that it has recovered.
+// A log that lost its tail keeps reporting the loss until the Raft core clears HardState.Recover.
 func TestLifeAfterLoss(t *testing.T) {
 	fs, had := lost(t)
 	o := testOptions("/node")
 	ten := raft.EntryID{Term: 2, Index: 10}
 	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: had}, Last: ten}
-	// It loses everything once more, also that it lost something; what it lost first was more.
+	// A second loss also erases the record of the first. Recover must still cover the first loss, which was larger.
 	again := crashClone(fs, 0, 1)
 	l := openTest(t, again)
 	defer l.Close()
@@ -173,7 +175,7 @@ func TestLifeAfterLoss(t *testing.T) {
 		}
 		fs = crashClone(fs, 0, 1)
 	}
-	// It recovers, and that is remembered through another loss.
+	// After recovery, Recover stays cleared, and a new loss reports the new last entry.
 	l = openTest(t, fs)
 	defer l.Close()
 	mustLoad(t, l)
@@ -189,8 +191,7 @@ func TestLifeAfterLoss(t *testing.T) {
 	}
 }
 
-// TestLogRolledBack puts an earlier copy of the log's folder back, beside a watermark that is newer, and the other way
-// round.
+// TestLogRolledBack combines an older copy of the log directory with a newer watermark.
 func TestLogRolledBack(t *testing.T) {
 	o := testOptions("/node")
 	fs := vfs.NewCrashableMem()
@@ -208,17 +209,17 @@ func TestLogRolledBack(t *testing.T) {
 	if hs := got.HardState; hs.Recover != s.Last() || hs.Term != 3 || hs.Vote != 3 || got.Last != early {
 		t.Errorf("log rolled back: %+v, want to recover up to %v", got, s.Last())
 	}
-	// A log folder that is gone is rolled back too.
+	// A missing log directory also counts as a rollback.
 	if err := fs.RemoveAll(storage.LogDir("/node")); err != nil {
 		t.Fatal(err)
 	}
 	got = mustReload(t, o, fs)
 	if hs := got.HardState; hs.Recover != s.Last() || hs.Term != 3 || hs.Vote != 3 || got.Last != (raft.EntryID{}) {
-		t.Errorf("log gone: %+v, want to recover up to %v", got, s.Last())
+		t.Errorf("log removed: %+v, want to recover up to %v", got, s.Last())
 	}
 }
 
-// TestOlderWatermarkIsFine has a watermark that is behind the log, as a power loss leaves it.
+// A watermark that lags behind the log, as it may after a power loss, is not an error.
 func TestOlderWatermarkIsFine(t *testing.T) {
 	o := testOptions("/node")
 	fs := vfs.NewCrashableMem()
@@ -235,16 +236,16 @@ func TestOlderWatermarkIsFine(t *testing.T) {
 	}
 	defer l.Close()
 	if got := mustLoad(t, l); got.HardState.Recover != (raft.EntryID{}) || got.Last.Index != 25 {
-		t.Errorf("%+v, want 25 entries and no alarm", got)
+		t.Errorf("%+v, want 25 entries and no reported loss", got)
 	}
-	// What was loaded is acted on, so it is claimed from now on.
+	// The node acts on the loaded entries, so the watermark must cover them from now on.
 	m, err := watermark.Newest(crashClone(fs, 0, 1), "/node")
 	if err != nil || m != watermark.NewMark(l.end, l.state.HardState) {
-		t.Errorf("after Load the watermark says %+v, %v, want %+v", m, err, l.end)
+		t.Errorf("watermark after Load = %+v, %v, want %+v", m, err, l.end)
 	}
 }
 
-// TestChainCoversWhatIsWritten writes batches that differ in one thing.
+// Batches that differ in any one respect must have different chain hashes.
 func TestChainCoversWhatIsWritten(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	defer l.Close()
@@ -278,13 +279,14 @@ func TestChainCoversWhatIsWritten(t *testing.T) {
 			t.Fatal(err)
 		}
 		if other, ok := seen[e.Chain]; ok {
-			t.Errorf("batches %d and %d have one chain", other, i)
+			t.Errorf("batches %d and %d have the same chain hash", other, i)
 		}
 		seen[e.Chain] = i
 	}
 }
 
-// TestWatermarkOfAnotherHistory has logs that differ in one byte of one entry, and not in what they hold at the end.
+// Two logs have the same final contents, but differed in one byte of an overwritten entry. One must reject the other's
+// watermark.
 func TestWatermarkOfAnotherHistory(t *testing.T) {
 	o := testOptions("/node")
 	var disks []*vfs.MemFS
@@ -302,12 +304,12 @@ func TestWatermarkOfAnotherHistory(t *testing.T) {
 	}
 	writeFile(t, disks[0], testWatermark, readFile(t, disks[1], testWatermark))
 	if _, err := reload(o, disks[0]); !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), "chain") {
-		t.Errorf("Load() with another's watermark = %v, want ErrCorrupt", err)
+		t.Errorf("Load() with the watermark of another log = %v, want ErrCorrupt", err)
 	}
 }
 
-// TestDurabilityClassesMix opens a log of one class with the other: with SyncNone nothing is claimed but what was
-// durable when the log was opened or closed.
+// TestDurabilityClassesMix reopens a log with the other durability class. With SyncNone, the watermark covers only the
+// data that was durable at Open or Close.
 func TestDurabilityClassesMix(t *testing.T) {
 	fsync, none := testOptions("/node"), testOptions("/node")
 	none.Sync = storage.SyncNone
@@ -325,14 +327,14 @@ func TestDurabilityClassesMix(t *testing.T) {
 		for range 20 {
 			mustAppend(t, l, &raft.HardState{Term: 2, Vote: 2}, testSpan(last, 2, 4))
 		}
-		// A crash may lose what was appended with SyncNone: that is no damage.
+		// A crash may lose entries appended with SyncNone. That is not corruption.
 		for _, o := range []storage.Options{fsync, none} {
 			got := mustReload(t, o, crashClone(fs, percent, 1))
 			if got.HardState.Recover != (raft.EntryID{}) || got.Last.Index < last.Index {
-				t.Errorf("%d %%, opened with %s: %+v, want no alarm", percent, o.Sync, got)
+				t.Errorf("%d %%, opened with %s: %+v, want no reported loss", percent, o.Sync, got)
 			}
 		}
-		// A clean end is durable, and so claimed.
+		// Close makes the log durable, so the watermark covers all of it.
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}
@@ -341,13 +343,13 @@ func TestDurabilityClassesMix(t *testing.T) {
 		for range 2 {
 			got := mustReload(t, none, fs)
 			if hs := got.HardState; hs.Term != 2 || hs.Vote != 2 || hs.Recover != (raft.EntryID{Term: 2, Index: 16}) {
-				t.Errorf("loss after a clean end: %+v", got)
+				t.Errorf("loss after a clean shutdown: %+v", got)
 			}
 		}
 	}
 }
 
-// TestOlderLayoutIsRefused opens a store of a layout that was never released.
+// TestOlderLayoutIsRefused opens a store with a layout version that was never released.
 func TestOlderLayoutIsRefused(t *testing.T) {
 	for _, key := range [][]byte{guardKey(), hardStateKey(), endKey()} {
 		fs := vfs.NewMem()
@@ -364,7 +366,7 @@ func TestOlderLayoutIsRefused(t *testing.T) {
 	}
 }
 
-// TestLossIsLogged shows that an operator is told.
+// A lost tail is logged as an error on the first start only.
 func TestLossIsLogged(t *testing.T) {
 	fs, had := lost(t)
 	o := testOptions("/node")
@@ -373,11 +375,11 @@ func TestLossIsLogged(t *testing.T) {
 	mustReload(t, o, fs)
 	if text := out.String(); !strings.Contains(text, "level=ERROR") || !strings.Contains(text, "lost its end") ||
 		!strings.Contains(text, had.String()) {
-		t.Errorf("log of a loss: %s", text)
+		t.Errorf("got %s, want an error that reports the loss", text)
 	}
 	out.Reset()
 	mustReload(t, o, fs)
 	if text := out.String(); strings.Contains(text, "level=ERROR") {
-		t.Errorf("log of the next start: %s", text)
+		t.Errorf("next start: got %s, want no error", text)
 	}
 }

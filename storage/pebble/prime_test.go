@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestPrimedStore: what the engine writes to next was written to before, the memtable is the largest there is, and
-// nothing of it is in the store, neither at once nor when it was opened again.
+// After Prime, prefilled WALs are ready for recycling and the memtable has its full size. The filler data is not in the
+// store, either immediately or after reopening.
 func TestPrimedStore(t *testing.T) {
 	fs := vfs.NewMem()
 	o := &pebble.Options{FS: fs, MemTableSize: storage.MemTableBytesMin, FormatMajorVersion: EngineFormat}
@@ -28,7 +28,7 @@ func TestPrimedStore(t *testing.T) {
 		t.Errorf("memtables of %d bytes, want one of %d", m.MemTable.Size, storage.MemTableBytesMin)
 	}
 	if m.WAL.ObsoletePhysicalSize < 2*storage.MemTableBytesMin {
-		t.Errorf("%d bytes of WALs to be used again, want at least 2 of %d", m.WAL.ObsoletePhysicalSize,
+		t.Errorf("%d bytes of recyclable WALs, want at least 2 WALs of %d", m.WAL.ObsoletePhysicalSize,
 			storage.MemTableBytesMin)
 	}
 	if tables := m.Total().TablesCount; tables != 0 {
@@ -55,7 +55,7 @@ func TestPrimedStore(t *testing.T) {
 	}
 }
 
-// A store that exists opens without prefilling, which then runs concurrently with appends and loses none of them.
+// An existing store opens without prefilling. Prefilling then runs concurrently with appends and loses none of them.
 func TestRestartPrefillsInTheBackground(t *testing.T) {
 	fs, o := vfs.NewMem(), testOptions("/node")
 	o.WALPrimeBytes = 4 * o.MemTableBytes
@@ -67,17 +67,17 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 		}
 		primed := func() bool { return l.db.Metrics().WAL.ObsoletePhysicalSize >= uint64(o.MemTableBytes) }
 		if state, err := l.Load(); err != nil || state.Last != last || primed() != (life == 0) {
-			t.Fatalf("life %d: the log ends at %v (%v), want %v; prefilled: %v", life, state.Last, err, last, primed())
+			t.Fatalf("start %d: the log ends at %v (%v), want %v; prefilled: %v", life, state.Last, err, last, primed())
 		}
 		for range 200 {
 			span := raft.Span{Prev: last, Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: []byte("x")}}}
 			wait, err := l.Append(&raft.HardState{Term: 1}, []raft.Span{span})
 			if err != nil || wait() != nil {
-				t.Fatalf("life %d: append after %v: %v", life, last, errors.Join(err, l.failure.Get()))
+				t.Fatalf("start %d: append after %v: %v", life, last, errors.Join(err, l.failure.Get()))
 			}
 			last = span.Last()
 		}
-		if life == 2 { // the life before is closed while it may still be prefilling
+		if life == 2 { // the previous iteration closes the log while it may still be prefilling
 			if l.priming.Wait(); !primed() {
 				t.Error("not prefilled after the first append")
 			}

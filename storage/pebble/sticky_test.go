@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// A log that cannot be read takes no more writes, and says so to whoever watches it.
+// After a read error, the log rejects writes and reports the error through Failure.
 func TestReadErrorIsSticky(t *testing.T) {
 	o := storage.Options{Dir: "node", Cluster: "test", Node: 1, WALPrimeBytes: storage.WALPrimeOff}
 	fs := faultfs.New(vfs.NewMem())
@@ -48,10 +48,10 @@ func TestReadErrorIsSticky(t *testing.T) {
 	select {
 	case <-l.Failure().Failed():
 	default:
-		t.Error("no failure")
+		t.Error("the read error was not reported through Failure")
 	}
 	if _, err := write(last); !errors.Is(err, syscall.EIO) {
-		t.Errorf("Append after it: %v, want EIO", err)
+		t.Errorf("Append after the read error = %v, want EIO", err)
 	}
 	_ = l.Close()
 	fs.Clear()

@@ -11,9 +11,9 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// TestSweepNoFalseAlarm has the watermark say nothing over many lives without damage.
+// TestSweepNoFalseAlarm checks that the watermark never reports a loss across many crashes without corruption.
 func TestSweepNoFalseAlarm(t *testing.T) {
-	s := sweep.Start(t, "log: no false alarm of the watermark")
+	s := sweep.Start(t, "log: no false alarms from the watermark")
 	alarm := sweep.Alarm{
 		Open:    func(o storage.Options, fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) },
 		Options: testOptions("/node"),

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// damages are what happens to a file from offset on.
+// damages returns functions that corrupt the contents of a file at offset, by name.
 func damages() map[string]func(raw []byte, offset int) []byte {
 	return map[string]func(raw []byte, offset int) []byte{
 		"bit flipped": func(raw []byte, offset int) []byte {
@@ -28,10 +28,10 @@ func damages() map[string]func(raw []byte, offset int) []byte {
 	}
 }
 
-// TestSweepDamageOfLastBlock damages the last block of the WAL, after a crash of the process and after one of the
-// machine. The engine takes it for a torn tail; the watermark knows better.
+// TestSweepDamageOfLastBlock corrupts the last block of the WAL, after a process crash and after a power loss. Pebble
+// treats that as a torn write, so the watermark must detect the loss.
 func TestSweepDamageOfLastBlock(t *testing.T) {
-	s := sweep.Start(t, "log: last block of the WAL damaged")
+	s := sweep.Start(t, "log: last block of the WAL corrupted")
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncAlways
 	fs := vfs.NewCrashableMem()
@@ -63,7 +63,7 @@ func TestSweepDamageOfLastBlock(t *testing.T) {
 	}
 }
 
-// afterDamage opens and loads a damaged log that held had, and says what became of it; that its loss is silent is an
+// afterDamage opens and loads a corrupted log whose state was had, and classifies the outcome. A silent loss is an
 // error.
 func afterDamage(o storage.Options, fs vfs.FS, had raft.LogState) (outcome string, err error) {
 	l, err := OpenFS(o, fs)
@@ -85,14 +85,14 @@ func afterDamage(o storage.Options, fs vfs.FS, had raft.LogState) (outcome strin
 	case hs.Recover == (raft.EntryID{}) && got.Last == had.Last:
 		return "no difference", nil
 	case hs.Recover == (raft.EntryID{}):
-		return "", fmt.Errorf("silent: log ends in %v, want %v", got.Last, had.Last)
+		return "", fmt.Errorf("silent loss: log ends at %v, want %v", got.Last, had.Last)
 	case !hs.Recover.UpToDate(got.Last):
-		return "", fmt.Errorf("recovers up to %v, and the log ends in %v", hs.Recover, got.Last)
+		return "", fmt.Errorf("want Recover (%v) at or after the last entry (%v)", hs.Recover, got.Last)
 	}
 	return "recovers", nil
 }
 
-// TestCrashWhileLossIsRecorded crashes at every change of the disk while a short log is opened for the first time.
+// TestCrashWhileLossIsRecorded crashes before each disk mutation during the first open of a log that lost its tail.
 func TestCrashWhileLossIsRecorded(t *testing.T) {
 	for _, percent := range race.Pick([]int{0, 10, 50, 100}, []int{50}) {
 		fs, had := lost(t)
@@ -123,8 +123,8 @@ func TestCrashWhileLossIsRecorded(t *testing.T) {
 	}
 }
 
-// TestWatermarkIsCreatedOnce crashes at every change of the disk until a new log has its first entry: afterwards there
-// is a watermark or a log without a batch.
+// TestWatermarkIsCreatedOnce crashes before each disk mutation until a new log has its first entry. After each crash,
+// either the watermark exists or the log has no batch.
 func TestWatermarkIsCreatedOnce(t *testing.T) {
 	for _, percent := range race.Pick([]int{0, 50, 100}, []int{50}) {
 		fs := vfs.NewCrashableMem()
@@ -136,7 +136,7 @@ func TestWatermarkIsCreatedOnce(t *testing.T) {
 			crashes++
 			l, err := OpenFS(testOptions("/node"), crashClone(fs, percent, uint64(crashes)))
 			if err != nil {
-				return nil // the engine's own files, which are not the subject
+				return nil // Pebble's own files are incomplete, which this test does not cover
 			}
 			defer l.Close()
 			if state, err := l.Load(); err != nil || state.HardState.Recover != (raft.EntryID{}) {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// scarce finds no descriptor at every eighth operation that needs one.
+// scarce wraps base so that every eighth operation that needs a file descriptor fails with EMFILE.
 func scarce(base vfs.FS) (fs vfs.FS, refused *atomic.Int64) {
 	var calls atomic.Int64
 	refused = new(atomic.Int64)
@@ -30,7 +30,8 @@ func scarce(base vfs.FS) (fs vfs.FS, refused *atomic.Int64) {
 	})), refused
 }
 
-// A log that flushes, compacts, recycles and opens again while descriptors are scarce is slower, and nothing else.
+// A shortage of file descriptors may slow down flushes, compactions, WAL recycling and reopening, but must not fail
+// them.
 func TestConformanceWithScarceDescriptors(t *testing.T) {
 	var sum atomic.Int64
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk {
@@ -41,7 +42,7 @@ func TestConformanceWithScarceDescriptors(t *testing.T) {
 		return storagetest.Disk{Open: func() (storagetest.Log, error) { return OpenFS(o, fdWaitFS{fs}) }}
 	})
 	if sum.Load() < 100 {
-		t.Errorf("got %d operations without a descriptor, want many", sum.Load())
+		t.Errorf("%d operations failed with EMFILE, want at least 100", sum.Load())
 	}
 }
 
@@ -62,10 +63,10 @@ func TestLogWithoutAFileSystemAwaitsDescriptors(t *testing.T) {
 			return
 		}
 	}
-	t.Error("the log is on a file system that takes a want of descriptors for a failure of the disk")
+	t.Error("the default file system lacks fdWaitFS, so EMFILE would count as a disk failure")
 }
 
-// renamedFS has given the file its new name when it finds no descriptor to open it, as the system's does.
+// renamedFS fails ReuseForWrite with EMFILE after it has renamed the file, as the real file system does.
 type renamedFS struct{ vfs.FS }
 
 func (r renamedFS) ReuseForWrite(oldname, newname string, _ vfs.DiskWriteCategory) (vfs.File, error) {
@@ -92,7 +93,7 @@ func TestFileThatWasRenamedIsOpenedUnderItsNewName(t *testing.T) {
 		t.Fatal(err)
 	}
 	if info, err := file.Stat(); err != nil || info.Size() != 4 {
-		t.Errorf("got %v, %v, want what the old file holds", info, err)
+		t.Errorf("got %v, %v, want the size of the old file", info, err)
 	}
 	if err := file.Close(); err != nil {
 		t.Error(err)

@@ -8,14 +8,14 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Flushes and merges are counted as they happen; nothing after Close.
+// Tables counts flushes and merges as they happen. After Close, it returns zero.
 func TestTablesCountTheEnginesWork(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	mustLoad(t, l)
 	before := l.Tables()
 	fill(t, l, 20)
 	if got := l.Tables().Flushes; got != before.Flushes {
-		t.Errorf("%d flushes, want none of an append", got-before.Flushes)
+		t.Errorf("appends caused %d flushes, want none", got-before.Flushes)
 	}
 	if err := l.db.Flush(); err != nil {
 		t.Fatal(err)
@@ -24,7 +24,7 @@ func TestTablesCountTheEnginesWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	if after := l.Tables(); after.Flushes != before.Flushes+1 || after.Merges == before.Merges {
-		t.Errorf("got %+v, was %+v; want a flush more, and a merge", after, before)
+		t.Errorf("got %+v, was %+v; want one more flush and at least one more merge", after, before)
 	}
 	if err := l.Close(); err != nil {
 		t.Fatal(err)

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestTablesOfRunsDoNotOverlap flushes many times with a changing hard state: runs are written to one
-// table, once.
+// TestTablesOfRunsDoNotOverlap flushes many times with a changing hard state. Each run must be written to a table only
+// once.
 func TestTablesOfRunsDoNotOverlap(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	defer l.Close()
@@ -41,11 +41,11 @@ func TestTablesOfRunsDoNotOverlap(t *testing.T) {
 		compacted += level.TableBytesCompacted
 	}
 	if total := m.Total().TableBytesFlushed; compacted*10 > total {
-		t.Errorf("compactions wrote %d bytes beside %d flushed, want nearly none\n%s", compacted, total, m)
+		t.Errorf("compactions wrote %d bytes for %d flushed, want nearly none\n%s", compacted, total, m)
 	}
 }
 
-// TestFirstWALHasNewestFormat shows that a new store is never written to in the old format.
+// TestFirstWALHasNewestFormat checks that a new store never writes entries to a WAL in the old format.
 func TestFirstWALHasNewestFormat(t *testing.T) {
 	fs := vfs.NewMem()
 	l := openTest(t, fs)
@@ -59,7 +59,7 @@ func TestFirstWALHasNewestFormat(t *testing.T) {
 	raw := readFile(t, fs, wal)
 	// A record's header is checksum (4 B), length (2 B), type (1 B); types from 9 on carry sync offsets.
 	if kind := raw[6]; kind < 9 {
-		t.Errorf("first record of %s has type %d, of the old format", wal, kind)
+		t.Errorf("first record of %s has type %d, which belongs to the old format", wal, kind)
 	}
 }
 

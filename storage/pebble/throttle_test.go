@@ -18,7 +18,7 @@ func TestGivingWayPausesAsLongAsTheWork(t *testing.T) {
 		failed := errors.New("failed")
 		for took, want := range map[time.Duration]time.Duration{
 			3 * time.Millisecond: 6 * time.Millisecond,
-			time.Second:          time.Second + throttlePauseMax, // a disk that hangs is not waited for twice
+			time.Second:          time.Second + throttlePauseMax, // the pause is capped, so a disk stall is not doubled
 		} {
 			began := time.Now()
 			err := throttled(func() error { time.Sleep(took); return failed })
@@ -29,7 +29,7 @@ func TestGivingWayPausesAsLongAsTheWork(t *testing.T) {
 	})
 }
 
-// dirtyFS notes the most that was written to a WAL and not yet told to go to the disk.
+// dirtyFS records the maximum number of unsynced bytes in any WAL.
 type dirtyFS struct {
 	vfs.FS
 	most *atomic.Int64
@@ -69,7 +69,7 @@ func (f *dirtyFile) SyncData() error {
 	return f.File.SyncData()
 }
 
-// TestOpeningLeavesNoLumpForTheDisk shows that the files that are filled in advance go to the disk little by little.
+// WAL prefilling must sync in small steps, so that it does not build up a large writeback.
 func TestOpeningLeavesNoLumpForTheDisk(t *testing.T) {
 	most := new(atomic.Int64)
 	l, err := OpenFS(storage.Options{Dir: "/d", Cluster: "test", Node: 1}, dirtyFS{vfs.NewMem(), most})
@@ -78,6 +78,6 @@ func TestOpeningLeavesNoLumpForTheDisk(t *testing.T) {
 	}
 	defer l.Close()
 	if got, limit := most.Load(), int64(4<<20); got == 0 || got > limit {
-		t.Errorf("up to %d bytes were written and not on their way to the disk, want some and at most %d", got, limit)
+		t.Errorf("up to %d bytes were unsynced, want between 1 and %d", got, limit)
 	}
 }

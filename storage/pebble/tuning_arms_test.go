@@ -8,15 +8,15 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// arm is the log with one tuning undone, or with another choice in its place.
+// arm is a variant of the log in which one tuning is disabled or replaced.
 type arm struct {
 	name string
-	// options and disk change the options and the disk as shipped.
+	// options and disk modify the default options and file system.
 	options func(*storage.Options)
 	disk    func(*countingFS)
-	// tune returns the tuning, and what ends it after the log was closed.
+	// tune returns the tuning, and a cleanup function to call after the log is closed.
 	tune func() (tuning, func())
-	// how the log is driven.
+	// how selects the way in which the driver uses the log.
 	how driving
 }
 
@@ -39,13 +39,13 @@ func memTableArm(name string, bytes int) arm {
 
 func primeOff(o *storage.Options) { o.WALPrimeBytes = storage.WALPrimeOff }
 
-// shippedArm is what all others are compared with; againArm is the same once more, and shows what chance does.
+// shippedArm is the reference for all other arms. againArm repeats it to measure the noise (an A/A test).
 const (
 	shippedArm = "as shipped"
 	againArm   = "as shipped, again"
 )
 
-// arms returns the log as shipped, and then all that it is compared with.
+// arms returns the two reference arms, followed by all other arms.
 func arms() []arm {
 	all := []arm{{name: shippedArm}, {name: againArm}}
 	all = append(all, keptArms()...)
@@ -53,11 +53,11 @@ func arms() []arm {
 	return append(all, triedArms()...)
 }
 
-// keptArms undo what is shipped.
+// keptArms returns arms that each disable one shipped tuning.
 func keptArms() []arm {
 	return []arm{
 		tuningArm("format 016, first WAL kept", tuning{reopenOff: true, engine: func(o *pebble.Options) {
-			o.FormatMajorVersion = pebble.FormatVirtualSSTables // compaction needs it; WALs are as in the oldest
+			o.FormatMajorVersion = pebble.FormatVirtualSSTables // needed for compaction; has the oldest WAL format
 		}}),
 		{name: "WALs not primed", options: primeOff},
 		memTableArm("memtable 4 MiB", 4<<20),
@@ -81,7 +81,7 @@ func keptArms() []arm {
 	}
 }
 
-// syncArms are the ways to wait for a sync, see docs/adr/0012-batches-without-waiting.md.
+// syncArms returns alternative ways to wait for a sync; see docs/adr/0012-batches-without-waiting.md.
 func syncArms() []arm {
 	return []arm{
 		{name: "Apply(Sync)", tune: plainApply},
@@ -94,7 +94,7 @@ func syncArms() []arm {
 	}
 }
 
-// triedArms are choices that were tried, and are not shipped.
+// triedArms returns settings that were evaluated but are not shipped.
 func triedArms() []arm {
 	return []arm{
 		engineArm("WALMinSyncInterval 500 µs", func(o *pebble.Options) {

@@ -23,10 +23,10 @@ import (
 )
 
 var (
-	tuningsOut  = flag.String("tunings", "", "file for the table of what each tuning brings")
+	tuningsOut  = flag.String("tunings", "", "output file for the table of each tuning's effect")
 	tuningsFor  = flag.Duration("tunings-for", 270*time.Second, "how long to measure, in whole rounds")
-	tuningsArms = flag.String("tunings-arms", "kept", "kept: the tunings that are shipped, each undone; syncs: the\n"+
-		"ways to wait for a sync; tried: what is not shipped; or a regular expression")
+	tuningsArms = flag.String("tunings-arms", "kept", "kept: disable each shipped tuning in turn; syncs: the\n"+
+		"ways to wait for a sync; tried: settings that are not shipped; or a regular expression")
 )
 
 // Environment of the process that measures one arm.
@@ -36,8 +36,8 @@ const (
 	armFile   = "sample.json"
 )
 
-// TestMain measures the tunings instead of running the tests when it is asked to: with -tunings all arms (make
-// bench-storage), and in the processes that this starts one of them.
+// TestMain runs the tuning benchmark instead of the tests if -tunings is set, as in make bench-storage. The benchmark
+// re-executes the test binary to measure each arm.
 func TestMain(m *testing.M) {
 	flag.Parse()
 	var err error
@@ -55,15 +55,15 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// benchTunings measures the log as shipped and with each tuning undone. Arms are interleaved: each round measures every
-// arm once, in an order of its own, in a process of its own.
+// benchTunings measures the shipped configuration and the selected arms. Arms are interleaved: each round measures
+// every arm once, in random order and in a separate process.
 func benchTunings() error {
 	dir := os.Getenv("RAFTMARK_DIR")
 	if dir == "" {
 		dir = filepath.Dir(*tuningsOut)
 	}
 	if fs, err := notStable(dir); err != nil || fs != "" {
-		return errors.Join(err, fmt.Errorf("%s is on %q: want a file system with a disk under it; set RAFTMARK_DIR", dir, fs))
+		return errors.Join(err, fmt.Errorf("%s is on %q: want a disk-backed file system; set RAFTMARK_DIR", dir, fs))
 	}
 	all, err := chooseArms(*tuningsArms)
 	if err != nil {
@@ -88,7 +88,7 @@ func benchTunings() error {
 	return os.WriteFile(*tuningsOut, []byte(text), 0o644)
 }
 
-// chooseArms returns the log as shipped, twice, and the arms that were asked for.
+// chooseArms returns the two reference arms and the arms that which selects.
 func chooseArms(which string) ([]samples, error) {
 	chosen := []arm{{name: shippedArm}, {name: againArm}}
 	switch which {
@@ -120,11 +120,11 @@ func tuningsPage(all []samples, rounds int, before string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "`make bench-storage`: %d rounds, %s, %d processors, %s; at the end: %s.\n\n", rounds,
 		time.Now().UTC().Format("2006-01-02"), runtime.NumCPU(), before, machine())
-	b.WriteString("The first row: median (least–most) of the rounds. The others: median, and ratio to the first row\n" +
-		"in the same round, as median (least–most); bold when all rounds agree on which is greater, and the\n" +
-		"second row, which differs by chance alone, never had such a ratio.\n\n")
+	b.WriteString("First row: median (min–max) over the rounds. Other rows: median, and the per-round ratio to the\n" +
+		"first row as median (min–max). Bold: all rounds agree on the direction, and the ratio is outside\n" +
+		"the range of the second row, which differs from the first only by noise.\n\n")
 	if rounds < roundsMin {
-		b.WriteString("Fewer than 3 rounds: this resolves nothing.\n\n")
+		b.WriteString("Fewer than 3 rounds: the results are inconclusive.\n\n")
 	}
 	writeTable(&b, all, timeFigures())
 	b.WriteString("\n")
@@ -135,7 +135,7 @@ func tuningsPage(all []samples, rounds int, before string) string {
 // armTimeout bounds the measurement of one arm in one round.
 const armTimeout = 2 * time.Minute
 
-// measureApart measures the arm in a process of its own, so that its memory and its processor time are its own.
+// measureApart measures the arm in a separate process, which isolates its memory and CPU usage.
 func measureApart(name, parent string) (sample, error) {
 	dir, err := os.MkdirTemp(parent, "bench-storage-")
 	if err != nil {
@@ -157,7 +157,7 @@ func measureApart(name, parent string) (sample, error) {
 	return s, json.Unmarshal(text, &s)
 }
 
-// measureHere measures the arm in this process, and leaves the sample in dir.
+// measureHere measures the arm in this process and writes the sample to dir.
 func measureHere(name, dir string) error {
 	all := arms()
 	i := slices.IndexFunc(all, func(a arm) bool { return a.name == name })
@@ -184,7 +184,7 @@ func measureHere(name, dir string) error {
 	return os.WriteFile(filepath.Join(dir, armFile), text, 0o644)
 }
 
-// TestTuningsAtToySize runs every arm in memory, and looks at what must hold of any figures.
+// TestTuningsAtToySize runs every arm in memory with a tiny load, and checks that the results are plausible.
 func TestTuningsAtToySize(t *testing.T) {
 	all := make([]samples, 0, len(arms()))
 	for _, a := range arms() {
@@ -207,7 +207,7 @@ func TestTuningsAtToySize(t *testing.T) {
 			}
 		}
 		if s["pipeline.wal"] < 1 || s["pipeline.wal"] > 2.5 {
-			t.Errorf("%s: %.2f bytes of the WAL a byte of the log", a.name, s["pipeline.wal"])
+			t.Errorf("%s: %.2f WAL bytes per log byte, want 1 to 2.5", a.name, s["pipeline.wal"])
 		}
 		all = append(all, samples{arm: a.name, rounds: []sample{s}})
 	}

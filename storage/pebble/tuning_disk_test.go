@@ -10,7 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// countingFS counts what is written to a file system, and how long the syncs of write-ahead logs take.
+// countingFS counts the bytes written to a file system, and records the duration of each WAL sync.
 type countingFS struct {
 	vfs.FS
 	preallocateOff bool
@@ -19,16 +19,16 @@ type countingFS struct {
 	syncs              atomic.Int64
 
 	mu   sync.Mutex
-	took []time.Duration // of the syncs of write-ahead logs
+	took []time.Duration // durations of the WAL syncs
 }
 
-// counted is a reading of a countingFS.
+// counted is a snapshot of the counters of a countingFS.
 type counted struct {
 	wal, tables, other, syncs int64
 	took                      []time.Duration
 }
 
-// take returns what was counted since the last take.
+// take returns the counters and resets them.
 func (f *countingFS) take() counted {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -11,25 +11,25 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// driving is how a driver uses the log.
+// driving selects how a driver uses the log.
 type driving int
 
 const (
-	// drivingMerged appends all that waits, and waits for it, before it appends again: as raft/replica does.
+	// drivingMerged appends all queued groups and waits for the sync before it appends again, as raft/replica does.
 	drivingMerged driving = iota
-	// drivingPipelined appends all that waits while a sync is under way; another goroutine waits.
+	// drivingPipelined appends all queued groups even while a sync is in flight. Another goroutine waits for the syncs.
 	drivingPipelined
-	// drivingEach is drivingPipelined with one append of each entry.
+	// drivingEach is like drivingPipelined, but with one append per entry.
 	drivingEach
 )
 
-// driver appends groups of entries to the log of a measurement, on goroutines of its own.
+// driver appends groups of entries to the log of a measurement, on its own goroutines.
 //
 //	put ──► queue ──► writer: Append ──► waiter: wait ──► took
 type driver struct {
 	m      *measurement
 	how    driving
-	tokens chan struct{} // one for each group under way; nil: no limit
+	tokens chan struct{} // one per group in flight; nil means no limit
 
 	mu      sync.Mutex
 	arrived *sync.Cond
@@ -38,10 +38,10 @@ type driver struct {
 
 	waits chan waiting
 	done  chan error
-	took  []time.Duration // read it after end
+	took  []time.Duration // valid only after end has returned
 }
 
-// group is what one Ready of the core brings.
+// group represents the entries of one Ready.
 type group struct {
 	from time.Time
 	span *raft.Span
@@ -63,7 +63,7 @@ func newDriver(m *measurement, how driving, depth int) *driver {
 	return d
 }
 
-// put hands over what is due since from.
+// put queues the span s. Its latency is measured starting at from.
 func (d *driver) put(from time.Time, s *raft.Span) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -71,7 +71,7 @@ func (d *driver) put(from time.Time, s *raft.Span) {
 	d.arrived.Signal()
 }
 
-// write appends what waits; an error ends it, and is that of end.
+// write appends the queued groups until end is called. Errors are reported by end.
 func (d *driver) write() {
 	defer close(d.waits)
 	for {
@@ -121,7 +121,7 @@ func (d *driver) append(groups []group) (waiting, error) {
 	return w, err
 }
 
-// wait waits in the order of the appends, and notes how long each group took.
+// wait waits for the appends in order, and records the latency of each group.
 func (d *driver) wait() {
 	var err error
 	for w := range d.waits {
@@ -139,7 +139,7 @@ func (d *driver) wait() {
 	d.done <- err
 }
 
-// end waits for all that was put.
+// end waits for all queued groups to complete.
 func (d *driver) end() error {
 	d.mu.Lock()
 	d.ended = true
@@ -148,10 +148,11 @@ func (d *driver) end() error {
 	return <-d.done
 }
 
-// pacedRate is how many groups of one entry are due a second in the paced phase: about half of what a sync each allows.
+// pacedRate is the number of single-entry groups per second in the paced phase. It is about half of the rate that one
+// sync per group would allow.
 const pacedRate = 2500
 
-// paced puts single entries at random instants, as many clients do, and counts from when each was due.
+// paced submits single entries with Poisson arrivals, as many clients would, and measures latency from the due time.
 func (m *measurement) paced() error {
 	s := makeSpan(1, smallEntryBytes)
 	d := newDriver(m, m.how, 0)
@@ -171,7 +172,7 @@ func (m *measurement) paced() error {
 	return nil
 }
 
-// pipeline keeps some groups under way, and compacts as a replica does.
+// pipeline keeps pipelineDepth groups in flight, and compacts the log as a replica does.
 func (m *measurement) pipeline() error {
 	s := makeSpan(batchEntries, batchEntryBytes)
 	d := newDriver(m, m.how, pipelineDepth)
@@ -200,17 +201,17 @@ func (m *measurement) pipeline() error {
 	return nil
 }
 
-// settle waits until the engine has written the memtables that are full, so that all rounds have written the same.
+// settle waits until Pebble has flushed all full memtables, so that every round writes the same amount.
 func (m *measurement) settle() error {
 	for end := time.Now().Add(time.Minute); m.log.db.Metrics().MemTable.Count > 1; time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			return errors.New("the engine does not flush its memtables")
+			return errors.New("timed out waiting for the memtables to be flushed")
 		}
 	}
 	return nil
 }
 
-// plainApply is Apply with Sync, on the goroutine that appends.
+// plainApply calls Apply with Sync on the appending goroutine.
 func plainApply() (tuning, func()) {
 	return tuning{submit: func(db *pebble.DB, batch *pebble.Batch) (func() error, error) {
 		err := errors.Join(db.Apply(batch, pebble.Sync), batch.Close())
@@ -218,7 +219,7 @@ func plainApply() (tuning, func()) {
 	}}, func() {}
 }
 
-// spansBytes is the size of the spans' encodings.
+// spansBytes returns the total encoded size of spans.
 func spansBytes(spans []raft.Span) (bytes int) {
 	for _, s := range spans {
 		if bytes += len(s.Encoded); s.Encoded == nil {
@@ -228,7 +229,7 @@ func spansBytes(spans []raft.Span) (bytes int) {
 	return bytes
 }
 
-// compactWhenDue compacts the log as a replica does, which keeps some entries.
+// compactWhenDue compacts the log once it has grown by compactBytes. Like a replica, it keeps the newest entries.
 func (m *measurement) compactWhenDue() error {
 	if m.grown < m.compactBytes {
 		return nil

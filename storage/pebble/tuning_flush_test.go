@@ -8,16 +8,16 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// The ways to hand a batch to the engine and to wait for it without ApplyNoSyncWait, see docs/adr/0012.
+// This file has alternatives to ApplyNoSyncWait for submitting a batch and waiting for its sync; see docs/adr/0012.
 
-// flusher syncs on a goroutine of its own: what arrives during a sync shares the next.
+// flusher syncs on its own goroutine. Batches that arrive during one sync share the next.
 type flusher struct {
 	mu      sync.Mutex
-	wake    *sync.Cond // for the goroutine
-	done    *sync.Cond // for waits
+	wake    *sync.Cond // wakes the goroutine
+	done    *sync.Cond // wakes the waiters
 	db      *pebble.DB
 	batches []*pebble.Batch
-	begun   uint64 // batches handed over
+	begun   uint64 // number of submitted batches
 	synced  uint64
 	err     error
 	closed  bool
@@ -54,7 +54,7 @@ func (f *flusher) run() {
 	}
 }
 
-// guarded makes an error of a panic: of a call of an engine that was closed meanwhile, which db.Close cannot wait for.
+// guarded converts a panic into an error. Pebble panics if it is used after Close, which does not wait for these calls.
 func guarded(call func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -92,7 +92,7 @@ func (f *flusher) close() {
 	f.running.Wait()
 }
 
-// mergedApply writes all that waits as one batch, with Apply and Sync: a batch is in the log only when its sync begins.
+// mergedApply merges all queued batches and applies them with Sync. A batch is visible only once its sync begins.
 func mergedApply() (tuning, func()) {
 	f := newFlusher(func(db *pebble.DB, batches []*pebble.Batch) error {
 		first := batches[0]
@@ -107,7 +107,7 @@ func mergedApply() (tuning, func()) {
 	}}, f.close
 }
 
-// logDataSync applies at once without a sync; a goroutine of its own then writes empty records, with Sync.
+// logDataSync applies each batch immediately without a sync. A separate goroutine then syncs an empty record.
 func logDataSync() (tuning, func()) {
 	f := newFlusher(func(db *pebble.DB, _ []*pebble.Batch) error { return db.LogData(nil, pebble.Sync) })
 	return tuning{submit: func(db *pebble.DB, batch *pebble.Batch) (func() error, error) {
@@ -118,8 +118,8 @@ func logDataSync() (tuning, func()) {
 	}}, f.close
 }
 
-// waiterSync is logDataSync without the goroutine: whoever waits first syncs all that is there. Waits are made in
-// order, from one goroutine.
+// waiterSync is like logDataSync, but without the goroutine: the first waiter syncs all applied batches. The wait
+// functions are called in order, from one goroutine.
 func waiterSync() (tuning, func()) {
 	var mu sync.Mutex
 	var begun, synced uint64

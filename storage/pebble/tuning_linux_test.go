@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// notStable names the file system of dir when it keeps files in memory only, or "".
+// notStable returns the type of the file system of dir if it is memory-backed, and "" otherwise.
 func notStable(dir string) (string, error) {
 	var s unix.Statfs_t
 	if err := unix.Statfs(dir, &s); err != nil {
@@ -24,7 +24,7 @@ func notStable(dir string) (string, error) {
 	return "", nil
 }
 
-// peakBytes returns how much memory this process has had at most.
+// peakBytes returns the peak resident memory of this process.
 func peakBytes() (uint64, error) {
 	status, err := os.ReadFile("/proc/self/status")
 	if err != nil {
@@ -38,7 +38,7 @@ func peakBytes() (uint64, error) {
 	return kib << 10, nil
 }
 
-// machine describes what the figures depend on.
+// machine describes the host, for the header of the report.
 func machine() string {
 	var u unix.Utsname
 	if err := unix.Uname(&u); err != nil {

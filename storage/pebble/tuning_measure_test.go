@@ -18,19 +18,20 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// load says how much work one measurement of an arm is.
+// load sets the amount of work in one measurement of an arm.
 type load struct {
-	each          time.Duration // of the phases with one writer
-	pipelineBytes int           // of the phase with a pipeline, at most pipelineFor long
+	each          time.Duration // duration of each single-writer phase
+	pipelineBytes int           // size of the pipelined phase, which also stops after pipelineFor
 	pipelineFor   time.Duration
-	compactBytes  int // after so much, the log is compacted, as a replica does
+	compactBytes  int // the log is compacted each time it has grown by this much
 	prime         bool
 }
 
-// sample is one measurement of an arm. The names of its figures are in figures.
+// sample is one measurement of an arm. timeColumns and costColumns list the reported keys.
 type sample map[string]float64
 
-// Shapes of the appends: one small entry; what comes together under load; so many appends under way at once.
+// Workload parameters: the sizes of small and batched appends, the appends in flight, and the entries kept by
+// compaction.
 const (
 	smallEntryBytes = 128
 	batchEntryBytes = 256
@@ -39,7 +40,7 @@ const (
 	keptEntries     = 4096
 )
 
-// measurement is one arm at work.
+// measurement is the state of one arm while it is measured.
 type measurement struct {
 	load
 	arm
@@ -52,7 +53,7 @@ type measurement struct {
 	out   sample
 }
 
-// measure opens a log in dir on fs, and puts load on it.
+// measure opens a log in dir on fs and runs all phases of the load w.
 func measure(a arm, w load, dir string, fs vfs.FS) (_ sample, err error) {
 	m := &measurement{load: w, arm: a, disk: &countingFS{FS: fs}, hs: raft.HardState{Term: 1, Vote: 1}, out: sample{}}
 	o := storage.Options{Dir: filepath.Join(dir, "node"), Cluster: "bench", Node: 1}
@@ -89,7 +90,7 @@ func measure(a arm, w load, dir string, fs vfs.FS) (_ sample, err error) {
 	return m.out, nil
 }
 
-// makeSpan returns a span whose entries hold chance and zeros in equal parts, so that compressing it halves it.
+// makeSpan returns a span whose entries are half random bytes and half zeros, so that it compresses to half its size.
 func makeSpan(entries, size int) raft.Span {
 	rng := rand.NewChaCha8([32]byte{1})
 	s := raft.Span{Entries: make([]raft.Entry, entries)}
@@ -102,7 +103,7 @@ func makeSpan(entries, size int) raft.Span {
 	return s
 }
 
-// append appends the spans at the log's end, together with the hard state, which names a new commit each time.
+// append appends the spans to the log, together with a hard state whose commit index advances each time.
 func (m *measurement) append(spans []raft.Span) (wait func() error, err error) {
 	if err := m.compactWhenDue(); err != nil {
 		return nil, err
@@ -126,7 +127,7 @@ func (m *measurement) batch() error {
 	return m.oneWriter("batch", &s)
 }
 
-// oneWriter appends and waits, one after the other.
+// oneWriter appends s repeatedly, and waits for each append before it starts the next.
 func (m *measurement) oneWriter(name string, s *raft.Span) error {
 	used := m.start()
 	took := make([]time.Duration, 0, 1<<16)
@@ -154,7 +155,7 @@ func (m *measurement) oneWriter(name string, s *raft.Span) error {
 	return nil
 }
 
-// usage is what the process and the disk have done by, or since, an instant.
+// usage holds the resource counters of the process and the disk, either at the time at or accumulated since then.
 type usage struct {
 	counted
 	at      time.Time
@@ -177,7 +178,7 @@ func (m *measurement) since(u usage) usage {
 	return usage{counted: m.disk.take(), at: u.at, elapsed: elapsed, cpu: cpu - u.cpu, mallocs: memory.Mallocs - u.mallocs}
 }
 
-// processCPU returns the processor time that this process has used.
+// processCPU returns the CPU time that this process has used.
 func processCPU() time.Duration {
 	var u unix.Rusage
 	err := unix.Getrusage(unix.RUSAGE_SELF, &u)
@@ -196,7 +197,7 @@ func quantiles(took []time.Duration) (p50, p99 float64) {
 	return micros(took[len(took)/2]), micros(took[min(len(took)-1, len(took)*99/100)])
 }
 
-// median returns the middle of values, and their least and greatest.
+// median returns the median, minimum and maximum of values.
 func median(values []float64) (mid, least, most float64) {
 	s := slices.SortedFunc(slices.Values(values), cmp.Compare[float64])
 	n := len(s)

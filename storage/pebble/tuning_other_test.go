@@ -8,15 +8,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// notStable cannot tell here.
+// notStable cannot detect memory-backed file systems on this platform.
 func notStable(string) (string, error) { return "", nil }
 
-// peakBytes returns how much memory this process has had at most.
+// peakBytes returns the peak resident memory of this process.
 func peakBytes() (uint64, error) {
 	var u unix.Rusage
 	err := unix.Getrusage(unix.RUSAGE_SELF, &u)
 	return uint64(u.Maxrss), err
 }
 
-// machine describes what the figures depend on.
+// machine describes the host, for the header of the report.
 func machine() string { return runtime.GOOS }

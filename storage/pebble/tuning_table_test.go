@@ -5,23 +5,24 @@ import (
 	"strings"
 )
 
-// figure is one column of a table.
+// figure describes one column of a result table.
 type figure struct {
 	key   string
 	title string
 	form  string
 }
 
-// timeFigures are what a client feels, costFigures what it costs. One writer appends entries of 128 B alone, then 64
-// of 256 B together, and waits for each append; paced, entries of 128 B come at random; in the pipeline, eight groups
-// of 64 entries are under way all the time.
+// timeFigures returns the latency and throughput columns, and costColumns the resource columns. There are four phases.
+// A single writer appends one entry of 128 B at a time, and then 64 entries of 256 B, waiting for each append. In the
+// paced phase, entries of 128 B arrive at random. In the pipelined phase, eight groups of 64 entries are always in
+// flight.
 func timeFigures() []figure {
 	return []figure{
 		{"small.p50", "128 B p50 µs", "%.0f"},
-		{"small.sync", "of it sync", "%.0f"},
+		{"small.sync", "of which sync", "%.0f"},
 		{"small.p99", "p99", "%.0f"},
 		{"batch.p50", "16 KiB p50 µs", "%.0f"},
-		{"batch.sync", "of it sync", "%.0f"},
+		{"batch.sync", "of which sync", "%.0f"},
 		{"batch.p99", "p99", "%.0f"},
 		{"paced.p50", "paced p50 µs", "%.0f"},
 		{"paced.p99", "p99", "%.0f"},
@@ -33,23 +34,23 @@ func timeFigures() []figure {
 
 func costFigures() []figure {
 	return []figure{
-		{"small.cpu", "CPU µs an append, 128 B", "%.1f"},
+		{"small.cpu", "CPU µs per append, 128 B", "%.1f"},
 		{"paced.cpu", "paced", "%.1f"},
-		{"pipeline.cpu", "an entry, pipeline", "%.2f"},
-		{"small.allocs", "allocations an append", "%.1f"},
-		{"small.wal", "WAL bytes a byte, 128 B", "%.2f"},
+		{"pipeline.cpu", "per entry, pipeline", "%.2f"},
+		{"small.allocs", "allocations per append", "%.1f"},
+		{"small.wal", "WAL bytes per byte, 128 B", "%.2f"},
 		{"pipeline.wal", "pipeline", "%.2f"},
 		{"pipeline.tables", "tables", "%.2f"},
-		{"pipeline.syncs", "syncs a batch", "%.2f"},
+		{"pipeline.syncs", "syncs per batch", "%.2f"},
 		{"memory", "peak MiB", "%.0f"},
 		{"open.took", "open ms", "%.0f"},
 	}
 }
 
-// roundsMin is below how many rounds nothing is said to differ.
+// roundsMin is the minimum number of rounds for a difference to be marked as significant.
 const roundsMin = 3
 
-// samples are the measurements of one arm, a round each.
+// samples holds the measurements of one arm, one per round.
 type samples struct {
 	arm    string
 	rounds []sample
@@ -63,7 +64,7 @@ func (s samples) values(key string) []float64 {
 	return values
 }
 
-// ratios divides what s measured by what base measured in the same round.
+// ratios returns the ratio of s to base for each round.
 func (s samples) ratios(base samples, key string) []float64 {
 	var ratios []float64
 	for i, r := range s.rounds {
@@ -74,8 +75,7 @@ func (s samples) ratios(base samples, key string) []float64 {
 	return ratios
 }
 
-// writeTable appends the table of figures; the first of all is what the others are compared with, the
-// second the same once more.
+// writeTable appends a table with the given columns. all[0] is the reference arm, and all[1] is its repeat.
 func writeTable(b *strings.Builder, all []samples, figures []figure) {
 	b.WriteString("| arm |")
 	for _, f := range figures {
@@ -100,9 +100,9 @@ func baseCell(s samples, f figure) string {
 	return fmt.Sprintf(f.form+" ("+f.form+"–"+f.form+")", mid, least, most)
 }
 
-// ratioCell has the median, and the median, least and greatest ratio to base in one round. It is bold when all rounds
-// agree on which is greater, and the ratio is one that again, which differs from base by chance alone, never had; less
-// than 1 % is nothing.
+// ratioCell formats the median of s, and the median, minimum and maximum of its per-round ratio to base. The cell is
+// bold if all rounds agree on the direction, the difference exceeds 1 %, and the ratio is outside the range of again,
+// which differs from base only by noise.
 func ratioCell(s, base, again samples, f figure) string {
 	mid, _, _ := median(s.values(f.key))
 	ratios, chance := s.ratios(base, f.key), again.ratios(base, f.key)

@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// TestConformanceWithoutApplyNoSyncWait runs the suite over the ways to wait for a sync by documented calls alone: what
-// the log would change to if the engine's experimental ones changed, see docs/adr/0012-batches-without-waiting.md.
+// TestConformanceWithoutApplyNoSyncWait runs the suite with the sync strategies that use only documented Pebble calls.
+// They are the fallback if Pebble's experimental calls change; see docs/adr/0012-batches-without-waiting.md.
 func TestConformanceWithoutApplyNoSyncWait(t *testing.T) {
 	for name, tune := range map[string]func() (tuning, func()){
 		"Goroutine": logDataSync, "Waiter": waiterSync,
@@ -35,8 +35,7 @@ func tunedDisk(t *testing.T, fs *vfs.MemFS, tune func() (tuning, func())) storag
 	})
 }
 
-// drained is a log that syncs what is under way before the engine is closed, which does so by itself only for batches
-// of its own.
+// drained is a log that completes pending syncs before it closes Pebble, which waits only for its own batches.
 type drained struct {
 	*Log
 	drain func()

@@ -63,7 +63,7 @@ func TestUnlistedTablesAreSaved(t *testing.T) {
 		out.Reset()
 		use(func(*pebble.DB) error { return nil })
 		if got := strings.Count(out.String(), "/kv/salvage/"); got != len(sets) {
-			t.Fatalf("round %d: the next start names %d sets, want %d:\n%s", round, got, len(sets), &out)
+			t.Fatalf("round %d: the next start logs %d sets, want %d:\n%s", round, got, len(sets), &out)
 		}
 	}
 }

@@ -22,12 +22,12 @@ const testWatermark = "/node/" + storage.WatermarkName
 
 func textLogger(w io.Writer) *slog.Logger { return slog.New(slog.NewTextHandler(w, nil)) }
 
-// watermarkDisk counts the syncs of the watermark, and can hold them up or let them fail.
+// watermarkDisk counts the syncs of the watermark, and can block or fail them.
 type watermarkDisk struct {
 	vfs.FS
 	syncs   atomic.Int64
-	arrived chan struct{} // a sync is held up
-	mu      sync.RWMutex  // locked: syncs are held up
+	arrived chan struct{} // signaled when a sync begins
+	mu      sync.RWMutex  // syncs block while it is write-locked
 	held    bool
 	failing atomic.Bool
 }
@@ -36,7 +36,7 @@ func newWatermarkDisk(base vfs.FS) *watermarkDisk {
 	return &watermarkDisk{FS: base, arrived: make(chan struct{}, 100)}
 }
 
-// hold holds up syncs until release, which the test also defers, so that its end does not wait for them.
+// hold blocks syncs until release is called. Tests also defer release, so that Close cannot hang.
 func (d *watermarkDisk) hold() {
 	d.mu.Lock()
 	d.held = true
@@ -59,7 +59,7 @@ func (d *watermarkDisk) OpenReadWrite(
 	return f, err
 }
 
-// forget forgets the syncs so far.
+// forget discards the signals of earlier syncs.
 func (d *watermarkDisk) forget() {
 	for len(d.arrived) > 0 {
 		<-d.arrived
@@ -72,7 +72,7 @@ func (d *watermarkDisk) awaitSync(t *testing.T) {
 	select {
 	case <-d.arrived:
 	case <-time.After(time.Minute):
-		t.Fatal("the watermark is not synced")
+		t.Fatal("timed out waiting for a sync of the watermark")
 	}
 }
 
@@ -95,7 +95,7 @@ func (f *watermarkDiskFile) SyncData() error {
 	return f.File.SyncData()
 }
 
-// openWatermarkDisk opens a log whose watermark's syncs can be watched, and appends one entry with a vote.
+// openWatermarkDisk opens a log on a watermarkDisk, and appends one run with a vote.
 func openWatermarkDisk(t *testing.T, base vfs.FS, interval time.Duration) (*Log, *watermarkDisk) {
 	t.Helper()
 	disk := newWatermarkDisk(base)
@@ -105,7 +105,7 @@ func openWatermarkDisk(t *testing.T, base vfs.FS, interval time.Duration) (*Log,
 	return l, disk
 }
 
-// TestOnlyVotesWaitForWatermark holds up the syncs of the watermark.
+// While the watermark's syncs are blocked, appends and compactions complete. Changes of term, vote or Recover do not.
 func TestOnlyVotesWaitForWatermark(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	l, disk := openWatermarkDisk(t, fs, storage.WatermarkSyncAlways)
@@ -123,7 +123,7 @@ func TestOnlyVotesWaitForWatermark(t *testing.T) {
 	if err := l.Compact(snapshotAt(1, 20)); err != nil {
 		t.Fatal(err)
 	}
-	disk.awaitSync(t) // nobody waited for it
+	disk.awaitSync(t) // a sync has begun, but no call above waited for it
 	for _, hs := range []raft.HardState{{Term: 2}, {Term: 2, Vote: 3}, {Term: 2, Vote: 3, Recover: last}} {
 		wait, err := l.Append(&hs, nil)
 		if err != nil {
@@ -133,7 +133,7 @@ func TestOnlyVotesWaitForWatermark(t *testing.T) {
 		go func() { done <- wait() }()
 		select {
 		case err := <-done:
-			t.Fatalf("%+v: wait ended (%v) before the watermark was synced", hs, err)
+			t.Fatalf("%+v: wait returned (%v) before the watermark was synced", hs, err)
 		case <-time.After(20 * time.Millisecond):
 		}
 		disk.release()
@@ -142,13 +142,13 @@ func TestOnlyVotesWaitForWatermark(t *testing.T) {
 		}
 		disk.hold()
 		if m, err := watermark.Newest(crashClone(fs, 0, 1), "/node"); err != nil || m.HardState() != hs {
-			t.Errorf("after %+v was acknowledged the disk says %+v, %v", hs, m, err)
+			t.Errorf("after %+v was acknowledged, the durable watermark is %+v, %v", hs, m, err)
 		}
 	}
 	disk.release()
 }
 
-// TestFailedSyncOfWatermarkStops fails it under an acknowledged append, and under a vote.
+// A failed sync of the watermark stops the log, whether it runs in the background or a vote waits for it.
 func TestFailedSyncOfWatermarkStops(t *testing.T) {
 	for _, vote := range []bool{false, true} {
 		l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
@@ -163,16 +163,16 @@ func TestFailedSyncOfWatermarkStops(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err = wait(); vote && !errors.Is(err, syscall.EIO) {
-			t.Errorf("wait of a vote = %v, want EIO", err)
+			t.Errorf("wait for a vote = %v, want EIO", err)
 		}
 		waitForFailure(t, l)
 		syncs := disk.syncs.Load()
 		next := testSpan(raft.EntryID{Term: 1, Index: 4}, 1, 1)
 		if _, err := l.Append(nil, []raft.Span{next}); !errors.Is(err, syscall.EIO) {
-			t.Errorf("append after it = %v, want EIO", err)
+			t.Errorf("Append after the failure = %v, want EIO", err)
 		}
 		if err := l.Compact(snapshotAt(1, 2)); !errors.Is(err, syscall.EIO) {
-			t.Errorf("compaction after it = %v, want EIO", err)
+			t.Errorf("Compact after the failure = %v, want EIO", err)
 		}
 		_ = l.Close()
 		if again := disk.syncs.Load() - syncs; again > 0 {
@@ -181,7 +181,7 @@ func TestFailedSyncOfWatermarkStops(t *testing.T) {
 	}
 }
 
-// TestSyncsOfWatermarkAreRare counts them with a long interval.
+// With the maximum interval, many appends cause at most one sync of the watermark, and Close causes one more.
 func TestSyncsOfWatermarkAreRare(t *testing.T) {
 	l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncIntervalMax)
 	last := raft.EntryID{Term: 1, Index: 4}
@@ -245,7 +245,7 @@ func waitForFailure(t *testing.T, l *Log) {
 	}
 }
 
-// waitForSync waits until the watermark has synced all that was acknowledged.
+// waitForSync waits until the durable watermark covers all acknowledged batches.
 func waitForSync(t *testing.T, l *Log) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
@@ -259,7 +259,7 @@ func waitForSync(t *testing.T, l *Log) {
 	}
 }
 
-// TestWatermarkIsRequired deletes and damages the file of a log that was written to: it is refused, and named.
+// If the watermark of a non-empty log is missing or corrupt, Load fails with an error that names the file.
 func TestWatermarkIsRequired(t *testing.T) {
 	for name, damage := range map[string]func(t *testing.T, fs vfs.FS){
 		"deleted": func(t *testing.T, fs vfs.FS) {
@@ -267,7 +267,7 @@ func TestWatermarkIsRequired(t *testing.T) {
 				t.Fatal(err)
 			}
 		},
-		"damaged in all slots": func(t *testing.T, fs vfs.FS) {
+		"all slots corrupt": func(t *testing.T, fs vfs.FS) {
 			for slot := range 3 {
 				flipBit(t, fs, testWatermark, slot<<12+20)
 			}
