@@ -82,7 +82,7 @@ func TestCompactRewritesNothing(t *testing.T) {
 }
 
 // Compacting the log must not force a memtable flush.
-func TestDropLeavesMemtablesAlone(t *testing.T) {
+func TestCompactDoesNotFlushMemtables(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	defer l.Close()
 	mustLoad(t, l)
@@ -99,11 +99,11 @@ func TestDropLeavesMemtablesAlone(t *testing.T) {
 }
 
 // The log is compacted to (10, 20], but its obsolete runs are still stored. Each case corrupts it and loads it.
-func TestLoadFindsDamageOfCompacted(t *testing.T) {
+func TestLoadDetectsCorruptionInCompactedLog(t *testing.T) {
 	cases := []struct {
-		name   string
-		damage func(db *pebble.DB) error
-		want   error
+		name    string
+		corrupt func(db *pebble.DB) error
+		want    error
 	}{
 		{"intact", func(*pebble.DB) error { return nil }, nil},
 		{"obsolete run lost", func(db *pebble.DB) error { return db.Delete(runKey(1), pebble.Sync) }, nil},
@@ -131,7 +131,7 @@ func TestLoadFindsDamageOfCompacted(t *testing.T) {
 			if err := l.Compact(snapshotAt(1, 10)); err != nil {
 				t.Fatal(err)
 			}
-			if err := errors.Join(c.damage(l.db), l.Close()); err != nil {
+			if err := errors.Join(c.corrupt(l.db), l.Close()); err != nil {
 				t.Fatal(err)
 			}
 			l = openTest(t, fs)
@@ -144,7 +144,7 @@ func TestLoadFindsDamageOfCompacted(t *testing.T) {
 }
 
 // Every bit flip and every truncation of the start record, which stores the configuration, must be detected.
-func TestFlippedBitOfFirstRecord(t *testing.T) {
+func TestCorruptStartRecordIsDetected(t *testing.T) {
 	good := sealFirst(snapshotAt(3, 40))
 	if got, err := openFirst(good); err != nil || got.Last != (raft.EntryID{Term: 3, Index: 40}) {
 		t.Fatalf("openFirst() = %+v, %v", got, err)

@@ -13,7 +13,7 @@ import (
 
 // If the log or the watermark is removed but the identity file remains, the directory must be refused. With a new,
 // empty log, the node could vote a second time in the same term.
-func TestFolderWithoutItsLogIsRefused(t *testing.T) {
+func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
 	everything := []string{"log", storage.WatermarkName}
 	for _, c := range []struct {
 		name   string
@@ -67,7 +67,7 @@ func TestFolderWithoutItsLogIsRefused(t *testing.T) {
 
 // If the process stops after it creates the log but before it creates the watermark, nothing was acknowledged yet. The
 // log may then be created again.
-func TestLogThatWasNeverLoadedIsCreatedAgain(t *testing.T) {
+func TestNeverLoadedLogCanBeRecreated(t *testing.T) {
 	o := testOptions(t.TempDir())
 	l, err := Open(o)
 	if err != nil {

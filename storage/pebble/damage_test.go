@@ -61,8 +61,8 @@ func fill(t *testing.T, l *Log, runs int) raft.EntryID {
 	return last
 }
 
-// TestLoadFindsDamage corrupts records directly in Pebble, then reopens and loads the log.
-func TestLoadFindsDamage(t *testing.T) {
+// TestLoadDetectsCorruption corrupts records directly in Pebble, then reopens and loads the log.
+func TestLoadDetectsCorruption(t *testing.T) {
 	flipped := func(key []byte, offset int) func(db *pebble.DB) error {
 		return func(db *pebble.DB) error {
 			value, closer, err := db.Get(key)
@@ -82,9 +82,9 @@ func TestLoadFindsDamage(t *testing.T) {
 		return errors.Join(db.Set(runKey(9), value, pebble.Sync), closer.Close())
 	}
 	cases := []struct {
-		name   string
-		damage func(db *pebble.DB) error
-		want   error
+		name    string
+		corrupt func(db *pebble.DB) error
+		want    error
 	}{
 		{"first byte of a run", flipped(runKey(5), 0), storage.ErrFormat},
 		{"header of a run", flipped(runKey(5), 17), storage.ErrCorrupt},
@@ -123,7 +123,7 @@ func TestLoadFindsDamage(t *testing.T) {
 			l := openTest(t, fs)
 			mustLoad(t, l)
 			fill(t, l, 5)
-			if err := c.damage(l.db); err != nil {
+			if err := c.corrupt(l.db); err != nil {
 				t.Fatal(err)
 			}
 			if err := l.Close(); err != nil {
@@ -138,8 +138,8 @@ func TestLoadFindsDamage(t *testing.T) {
 	}
 }
 
-// TestReadFindsDamage deletes a run directly in Pebble while the log is open.
-func TestReadFindsDamage(t *testing.T) {
+// TestReadDetectsCorruption deletes a run directly in Pebble while the log is open.
+func TestReadDetectsCorruption(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	defer l.Close()
 	mustLoad(t, l)
@@ -157,9 +157,9 @@ func TestReadFindsDamage(t *testing.T) {
 // walBlockBytes is the block size of Pebble's WAL. Pebble treats corruption in the last block as a torn write.
 const walBlockBytes = 32 << 10
 
-// TestDamageInsideWAL crashes the log and flips one bit of the live WAL, at many offsets before its last block. With
-// Pebble's oldest WAL format, everything after that bit would be lost silently.
-func TestDamageInsideWAL(t *testing.T) {
+// TestCorruptionInsideWALIsDetected crashes the log and flips one bit of the live WAL, at many offsets before its last
+// block. With Pebble's oldest WAL format, everything after that bit would be lost silently.
+func TestCorruptionInsideWALIsDetected(t *testing.T) {
 	race.SkipSequential(t)
 	for _, primeBytes := range []int{storage.WALPrimeOff, 64 << 10} {
 		o := testOptions("/node")
@@ -269,9 +269,9 @@ func writeFile(t *testing.T, fs vfs.FS, path string, raw []byte) {
 	}
 }
 
-// TestEveryFailedWriteStops fails the kth write or sync and all later ones, for increasing k. The log must stop with
+// TestAnyFailedWriteStopsLog fails the kth write or sync and all later ones, for increasing k. The log must stop with
 // that error, and every acknowledged entry must survive a crash. With prefilling, the faults also hit recycled WALs.
-func TestEveryFailedWriteStops(t *testing.T) {
+func TestAnyFailedWriteStopsLog(t *testing.T) {
 	const runs = 30
 	for _, primeBytes := range []int{storage.WALPrimeOff, 64 << 10} {
 		o := testOptions("/node")

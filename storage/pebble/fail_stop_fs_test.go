@@ -11,23 +11,23 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// crampedFS creates files whose Preallocate returns err.
-type crampedFS struct {
+// preallocErrorFS creates files whose Preallocate returns err.
+type preallocErrorFS struct {
 	vfs.FS
 	err error
 }
 
-func (f crampedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+func (f preallocErrorFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := f.FS.Create(name, category)
-	return crampedFile{file, f.err}, err
+	return preallocErrorFile{file, f.err}, err
 }
 
-type crampedFile struct {
+type preallocErrorFile struct {
 	vfs.File
 	err error
 }
 
-func (f crampedFile) Preallocate(int64, int64) error { return f.err }
+func (f preallocErrorFile) Preallocate(int64, int64) error { return f.err }
 
 // A failed preallocation stops the node only after an I/O error, not if space is short or the call is unsupported.
 func TestPreallocationIsAHint(t *testing.T) {
@@ -38,7 +38,7 @@ func TestPreallocationIsAHint(t *testing.T) {
 		{nil, false}, {syscall.ENOSPC, false}, {errors.ErrUnsupported, false}, {syscall.EIO, true},
 	} {
 		failure := storage.NewFailure("log", slog.New(slog.DiscardHandler))
-		fs := NewFailStopFS(crampedFS{vfs.NewMem(), c.err}, failure)
+		fs := NewFailStopFS(preallocErrorFS{vfs.NewMem(), c.err}, failure)
 		file, err := fs.Create("/f", vfs.WriteCategoryUnspecified)
 		if err != nil {
 			t.Fatal(err)

@@ -77,9 +77,9 @@ func TestLargeLogIsNotMerged(t *testing.T) {
 	}
 }
 
-// TestForgottenRunsAtEveryBoundary compacts a log in two steps, starting at every index and with every number of runs
+// TestCompactAtEveryRunBoundary compacts a log in two steps, starting at every index and with every number of runs
 // already flushed. It then reopens the log, both after Close and after a crash.
-func TestForgottenRunsAtEveryBoundary(t *testing.T) {
+func TestCompactAtEveryRunBoundary(t *testing.T) {
 	const runs, each = 6, 3
 	for flushed := range runs + 1 {
 		for first := 1; first <= runs*each; first += race.Pick(1, 8) {

@@ -18,7 +18,7 @@ import (
 
 // Open detects a newer layout version in the table with the guard key, before it opens Pebble or claims the directory.
 // internal/testkit/stored tests the other formats.
-func TestLayoutFromTheFutureIsLeftAlone(t *testing.T) {
+func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 	o := storage.Options{Dir: t.TempDir(), Cluster: "c", Node: 1, WALPrimeBytes: storage.WALPrimeOff}
 	l, err := Open(o)
 	if err != nil {

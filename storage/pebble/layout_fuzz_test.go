@@ -20,9 +20,9 @@ func FuzzRun(f *testing.F) {
 	f.Fuzz(func(t *testing.T, index uint64, value []byte) {
 		key := runKey(raft.Index(index))
 		openRunTwice(t, key, value)
-		if right := bytes.Clone(value); len(right) >= runHeaderBytes {
-			binary.LittleEndian.PutUint32(right[runCRCOffset:], runChecksum(raft.Index(index), right))
-			openRunTwice(t, key, right)
+		if fixed := bytes.Clone(value); len(fixed) >= runHeaderBytes {
+			binary.LittleEndian.PutUint32(fixed[runCRCOffset:], runChecksum(raft.Index(index), fixed))
+			openRunTwice(t, key, fixed)
 		}
 	})
 }
@@ -32,8 +32,8 @@ func openRunTwice(t *testing.T, key, value []byte) {
 	var h runHeader
 	var entries []raft.Entry
 	var err error
-	most := 2*(len(value)+len(value)/3*raft.EntryOverheadBytes) + allocation.Slack // same accounting as the size limits
-	allocation.AtMost(t, most, func() {
+	limit := 2*(len(value)+len(value)/3*raft.EntryOverheadBytes) + allocation.Slack // same accounting as the size limits
+	allocation.AtMost(t, limit, func() {
 		var encoded []byte
 		if h, encoded, err = openRun(key, value); err == nil {
 			entries, err = raft.DecodeEntries(encoded, h.count)

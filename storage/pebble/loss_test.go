@@ -32,8 +32,8 @@ func writeLog(t *testing.T, o storage.Options, fs vfs.FS, runs int) (*Log, raft.
 	return l, fill(t, l, runs)
 }
 
-// TestLostRecordIsFound corrupts each of the last three WAL records in turn. The watermark must reveal the loss.
-func TestLostRecordIsFound(t *testing.T) {
+// TestLostWALRecordIsDetected corrupts each of the last three WAL records in turn. The watermark must reveal the loss.
+func TestLostWALRecordIsDetected(t *testing.T) {
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncIntervalMax // disables background syncs of the watermark
 	fs := vfs.NewCrashableMem()
@@ -134,9 +134,9 @@ func mustAppend(t *testing.T, l *Log, hs *raft.HardState, spans ...raft.Span) {
 	}
 }
 
-// lost returns a disk whose log has lost everything after its first 10 entries, which are in a table. had is the last
-// entry before the loss.
-func lost(t *testing.T) (fs *vfs.MemFS, had raft.EntryID) {
+// diskWithLostTail returns a disk whose log has lost everything after its first 10 entries, which are in a table.
+// preLoss is the last entry before the loss.
+func diskWithLostTail(t *testing.T) (fs *vfs.MemFS, preLoss raft.EntryID) {
 	t.Helper()
 	fs = vfs.NewCrashableMem()
 	l := openTest(t, fs)
@@ -153,17 +153,17 @@ func lost(t *testing.T) (fs *vfs.MemFS, had raft.EntryID) {
 }
 
 // A log that lost its tail keeps reporting the loss until the Raft core clears HardState.Recover.
-func TestLifeAfterLoss(t *testing.T) {
-	fs, had := lost(t)
+func TestLossIsReportedUntilRecovery(t *testing.T) {
+	fs, preLoss := diskWithLostTail(t)
 	o := testOptions("/node")
 	ten := raft.EntryID{Term: 2, Index: 10}
-	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: had}, Last: ten}
+	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: preLoss}, Last: ten}
 	// A second loss also erases the record of the first. Recover must still cover the first loss, which was larger.
 	again := crashClone(fs, 0, 1)
 	l := openTest(t, again)
 	defer l.Close()
 	mustLoad(t, l)
-	mustAppend(t, l, &raft.HardState{Term: 4, Vote: 1, Recover: had}, testSpan(ten, 4, 2))
+	mustAppend(t, l, &raft.HardState{Term: 4, Vote: 1, Recover: preLoss}, testSpan(ten, 4, 2))
 	again = crashClone(again, 100, 1)
 	loseWAL(t, again)
 	if got := mustReload(t, o, again); got.HardState != want.HardState || got.Last != want.Last {
@@ -179,7 +179,7 @@ func TestLifeAfterLoss(t *testing.T) {
 	l = openTest(t, fs)
 	defer l.Close()
 	mustLoad(t, l)
-	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2, Recover: had}, testSpan(ten, 5, 4))
+	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2, Recover: preLoss}, testSpan(ten, 5, 4))
 	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2})
 	if got := mustReload(t, o, crashClone(fs, 0, 1)); got.HardState != (raft.HardState{Term: 5, Vote: 2}) {
 		t.Fatalf("after the recovery %+v", got)
@@ -191,8 +191,8 @@ func TestLifeAfterLoss(t *testing.T) {
 	}
 }
 
-// TestLogRolledBack combines an older copy of the log directory with a newer watermark.
-func TestLogRolledBack(t *testing.T) {
+// TestRolledBackLogIsDetected combines an older copy of the log directory with a newer watermark.
+func TestRolledBackLogIsDetected(t *testing.T) {
 	o := testOptions("/node")
 	fs := vfs.NewCrashableMem()
 	l, early := writeLog(t, o, fs, 20)
@@ -220,7 +220,7 @@ func TestLogRolledBack(t *testing.T) {
 }
 
 // A watermark that lags behind the log, as it may after a power loss, is not an error.
-func TestOlderWatermarkIsFine(t *testing.T) {
+func TestLaggingWatermarkIsAccepted(t *testing.T) {
 	o := testOptions("/node")
 	fs := vfs.NewCrashableMem()
 	l, _ := writeLog(t, o, fs, 5)
@@ -246,7 +246,7 @@ func TestOlderWatermarkIsFine(t *testing.T) {
 }
 
 // Batches that differ in any one respect must have different chain hashes.
-func TestChainCoversWhatIsWritten(t *testing.T) {
+func TestChainHashCoversBatchContents(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	defer l.Close()
 	mustLoad(t, l)
@@ -287,7 +287,7 @@ func TestChainCoversWhatIsWritten(t *testing.T) {
 
 // Two logs have the same final contents, but differed in one byte of an overwritten entry. One must reject the other's
 // watermark.
-func TestWatermarkOfAnotherHistory(t *testing.T) {
+func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 	o := testOptions("/node")
 	var disks []*vfs.MemFS
 	for i := range 2 {
@@ -308,9 +308,9 @@ func TestWatermarkOfAnotherHistory(t *testing.T) {
 	}
 }
 
-// TestDurabilityClassesMix reopens a log with the other durability class. With SyncNone, the watermark covers only the
-// data that was durable at Open or Close.
-func TestDurabilityClassesMix(t *testing.T) {
+// TestReopenWithOtherDurabilityClass reopens a log with the other durability class. With SyncNone, the watermark covers
+// only the data that was durable at Open or Close.
+func TestReopenWithOtherDurabilityClass(t *testing.T) {
 	fsync, none := testOptions("/node"), testOptions("/node")
 	none.Sync = storage.SyncNone
 	for _, percent := range []int{0, 50, 100} {
@@ -368,13 +368,13 @@ func TestOlderLayoutIsRefused(t *testing.T) {
 
 // A lost tail is logged as an error on the first start only.
 func TestLossIsLogged(t *testing.T) {
-	fs, had := lost(t)
+	fs, preLoss := diskWithLostTail(t)
 	o := testOptions("/node")
 	var out strings.Builder
 	o.Logger = textLogger(&out)
 	mustReload(t, o, fs)
 	if text := out.String(); !strings.Contains(text, "level=ERROR") || !strings.Contains(text, "lost its end") ||
-		!strings.Contains(text, had.String()) {
+		!strings.Contains(text, preLoss.String()) {
 		t.Errorf("got %s, want an error that reports the loss", text)
 	}
 	out.Reset()

@@ -13,7 +13,7 @@ import (
 
 // After Prime, prefilled WALs are ready for recycling and the memtable has its full size. The filler data is not in the
 // store, either immediately or after reopening.
-func TestPrimedStore(t *testing.T) {
+func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 	fs := vfs.NewMem()
 	o := &pebble.Options{FS: fs, MemTableSize: storage.MemTableBytesMin, FormatMajorVersion: EngineFormat}
 	db, err := pebble.Open("store", o)
@@ -60,24 +60,24 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 	fs, o := vfs.NewMem(), testOptions("/node")
 	o.WALPrimeBytes = 4 * o.MemTableBytes
 	var last raft.EntryID
-	for life := range 3 {
+	for start := range 3 {
 		l, err := OpenFS(o, fs)
 		if err != nil {
 			t.Fatal(err)
 		}
 		primed := func() bool { return l.db.Metrics().WAL.ObsoletePhysicalSize >= uint64(o.MemTableBytes) }
-		if state, err := l.Load(); err != nil || state.Last != last || primed() != (life == 0) {
-			t.Fatalf("start %d: the log ends at %v (%v), want %v; prefilled: %v", life, state.Last, err, last, primed())
+		if state, err := l.Load(); err != nil || state.Last != last || primed() != (start == 0) {
+			t.Fatalf("start %d: the log ends at %v (%v), want %v; prefilled: %v", start, state.Last, err, last, primed())
 		}
 		for range 200 {
 			span := raft.Span{Prev: last, Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: []byte("x")}}}
 			wait, err := l.Append(&raft.HardState{Term: 1}, []raft.Span{span})
 			if err != nil || wait() != nil {
-				t.Fatalf("start %d: append after %v: %v", life, last, errors.Join(err, l.failure.Get()))
+				t.Fatalf("start %d: append after %v: %v", start, last, errors.Join(err, l.failure.Get()))
 			}
 			last = span.Last()
 		}
-		if life == 2 { // the previous iteration closes the log while it may still be prefilling
+		if start == 2 { // the previous iteration closes the log while it may still be prefilling
 			if l.priming.Wait(); !primed() {
 				t.Error("not prefilled after the first append")
 			}

@@ -31,8 +31,8 @@ func TestSweepLogCrash(t *testing.T) {
 	})
 }
 
-// TestSweepLogLives crashes a log at a random point in each of several consecutive runs.
-func TestSweepLogLives(t *testing.T) {
+// TestSweepLogRepeatedCrashes crashes a log at a random point in each of several consecutive runs.
+func TestSweepLogRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "log: repeated crashes")
 	s.Each(s.Pick(race.Pick(8, 2), 300), func(i int) error {
 		return sweepLog(storage.SyncFsync, i%2 == 1, 60).Lives(s, uint64(i), 5)

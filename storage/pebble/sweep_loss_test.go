@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// damages returns functions that corrupt the contents of a file at offset, by name.
-func damages() map[string]func(raw []byte, offset int) []byte {
+// corruptions returns functions that corrupt the contents of a file at offset, by name.
+func corruptions() map[string]func(raw []byte, offset int) []byte {
 	return map[string]func(raw []byte, offset int) []byte{
 		"bit flipped": func(raw []byte, offset int) []byte {
 			raw[offset] ^= 1 << (offset % 8)
@@ -28,9 +28,9 @@ func damages() map[string]func(raw []byte, offset int) []byte {
 	}
 }
 
-// TestSweepDamageOfLastBlock corrupts the last block of the WAL, after a process crash and after a power loss. Pebble
+// TestSweepLastBlockCorruption corrupts the last block of the WAL, after a process crash and after a power loss. Pebble
 // treats that as a torn write, so the watermark must detect the loss.
-func TestSweepDamageOfLastBlock(t *testing.T) {
+func TestSweepLastBlockCorruption(t *testing.T) {
 	s := sweep.Start(t, "log: last block of the WAL corrupted")
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncAlways
@@ -44,15 +44,15 @@ func TestSweepDamageOfLastBlock(t *testing.T) {
 		raw := readFile(t, crashed, wal)
 		begin := max(used/walBlockBytes-1, 0) * walBlockBytes
 		step := s.Pick(race.Pick(2003, 8009), 61)
-		for name, damage := range damages() {
+		for name, corrupt := range corruptions() {
 			s.Each((used-begin)/step, func(i int) error {
 				offset := used - 1 - i*step
 				clone := crashClone(crashed, 100, 1)
-				writeFile(t, clone, wal, damage(append([]byte(nil), raw...), offset))
+				writeFile(t, clone, wal, corrupt(append([]byte(nil), raw...), offset))
 				s.Clone()
 				s.Fault(name)
-				had := raft.LogState{HardState: raft.HardState{Term: 1, Vote: 1}, Last: last}
-				outcome, err := afterDamage(o, clone, had)
+				want := raft.LogState{HardState: raft.HardState{Term: 1, Vote: 1}, Last: last}
+				outcome, err := loadCorrupted(o, clone, want)
 				if err != nil {
 					return fmt.Errorf("%s at %d of %d, crash with %d %%: %w", name, offset, used, percent, err)
 				}
@@ -63,9 +63,9 @@ func TestSweepDamageOfLastBlock(t *testing.T) {
 	}
 }
 
-// afterDamage opens and loads a corrupted log whose state was had, and classifies the outcome. A silent loss is an
+// loadCorrupted opens and loads a corrupted log whose state was want, and classifies the outcome. A silent loss is an
 // error.
-func afterDamage(o storage.Options, fs vfs.FS, had raft.LogState) (outcome string, err error) {
+func loadCorrupted(o storage.Options, fs vfs.FS, want raft.LogState) (outcome string, err error) {
 	l, err := OpenFS(o, fs)
 	if errors.Is(err, storage.ErrCorrupt) {
 		return "refused", nil
@@ -80,12 +80,12 @@ func afterDamage(o storage.Options, fs vfs.FS, had raft.LogState) (outcome strin
 		return "refused", nil
 	case err != nil:
 		return "", err
-	case hs.Term != had.HardState.Term || hs.Vote != had.HardState.Vote:
-		return "", fmt.Errorf("term %d, vote %d, want %d, %d", hs.Term, hs.Vote, had.HardState.Term, had.HardState.Vote)
-	case hs.Recover == (raft.EntryID{}) && got.Last == had.Last:
+	case hs.Term != want.HardState.Term || hs.Vote != want.HardState.Vote:
+		return "", fmt.Errorf("term %d, vote %d, want %d, %d", hs.Term, hs.Vote, want.HardState.Term, want.HardState.Vote)
+	case hs.Recover == (raft.EntryID{}) && got.Last == want.Last:
 		return "no difference", nil
 	case hs.Recover == (raft.EntryID{}):
-		return "", fmt.Errorf("silent loss: log ends at %v, want %v", got.Last, had.Last)
+		return "", fmt.Errorf("silent loss: log ends at %v, want %v", got.Last, want.Last)
 	case !hs.Recover.UpToDate(got.Last):
 		return "", fmt.Errorf("want Recover (%v) at or after the last entry (%v)", hs.Recover, got.Last)
 	}
@@ -95,7 +95,7 @@ func afterDamage(o storage.Options, fs vfs.FS, had raft.LogState) (outcome strin
 // TestCrashWhileLossIsRecorded crashes before each disk mutation during the first open of a log that lost its tail.
 func TestCrashWhileLossIsRecorded(t *testing.T) {
 	for _, percent := range race.Pick([]int{0, 10, 50, 100}, []int{50}) {
-		fs, had := lost(t)
+		fs, preLoss := diskWithLostTail(t)
 		crashes := 0
 		disk := sweep.NewFS(fs, func(op sweep.Op) *sweep.Fault {
 			if !op.Kind.Changes() {
@@ -109,13 +109,13 @@ func TestCrashWhileLossIsRecorded(t *testing.T) {
 			}
 			defer l.Close()
 			got, err := l.Load()
-			if hs := got.HardState; err != nil || hs != (raft.HardState{Term: 4, Vote: 1, Recover: had}) {
+			if hs := got.HardState; err != nil || hs != (raft.HardState{Term: 4, Vote: 1, Recover: preLoss}) {
 				t.Errorf("%d %%, before %v: %+v, %v", percent, op, got, err)
 			}
 			return nil
 		})
-		if got := mustReload(t, testOptions("/node"), disk); got.HardState.Recover != had {
-			t.Errorf("%+v, want to recover up to %v", got, had)
+		if got := mustReload(t, testOptions("/node"), disk); got.HardState.Recover != preLoss {
+			t.Errorf("%+v, want to recover up to %v", got, preLoss)
 		}
 		if crashes < 10 {
 			t.Errorf("%d crashes, too few for the test", crashes)

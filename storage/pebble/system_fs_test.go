@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// scarce wraps base so that every eighth operation that needs a file descriptor fails with EMFILE.
-func scarce(base vfs.FS) (fs vfs.FS, refused *atomic.Int64) {
+// withScarceFDs wraps base so that every eighth operation that needs a file descriptor fails with EMFILE.
+func withScarceFDs(base vfs.FS) (fs vfs.FS, refused *atomic.Int64) {
 	var calls atomic.Int64
 	refused = new(atomic.Int64)
 	return errorfs.Wrap(base, errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -37,7 +37,7 @@ func TestConformanceWithScarceDescriptors(t *testing.T) {
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk {
 		o := testOptions("/node")
 		o.WALPrimeBytes = 64 << 10
-		fs, refused := scarce(vfs.NewMem())
+		fs, refused := withScarceFDs(vfs.NewMem())
 		t.Cleanup(func() { sum.Add(refused.Load()) })
 		return storagetest.Disk{Open: func() (storagetest.Log, error) { return OpenFS(o, fdWaitFS{fs}) }}
 	})
@@ -46,7 +46,7 @@ func TestConformanceWithScarceDescriptors(t *testing.T) {
 	}
 }
 
-func TestLogWithoutAFileSystemAwaitsDescriptors(t *testing.T) {
+func TestDefaultFSWaitsForDescriptors(t *testing.T) {
 	o := testOptions(t.TempDir())
 	o.WALPrimeBytes = storage.WALPrimeOff
 	l, err := OpenAfter(o, nil, nil)
@@ -76,7 +76,7 @@ func (r renamedFS) ReuseForWrite(oldname, newname string, _ vfs.DiskWriteCategor
 	return nil, &os.PathError{Op: "open", Path: newname, Err: syscall.EMFILE}
 }
 
-func TestFileThatWasRenamedIsOpenedUnderItsNewName(t *testing.T) {
+func TestReuseForWriteRetriesUnderNewName(t *testing.T) {
 	fs := vfs.NewMem()
 	old, err := fs.Create("old", vfs.WriteCategoryUnspecified)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 )
 
 // Tables counts flushes and merges as they happen. After Close, it returns zero.
-func TestTablesCountTheEnginesWork(t *testing.T) {
+func TestTablesCountsFlushesAndMerges(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	mustLoad(t, l)
 	before := l.Tables()

@@ -63,7 +63,7 @@ func TestFirstWALHasNewestFormat(t *testing.T) {
 	}
 }
 
-func TestOpenSaysWhy(t *testing.T) {
+func TestOpenErrors(t *testing.T) {
 	if _, err := Open(storage.Options{}); err == nil {
 		t.Error("Open without options succeeded")
 	}

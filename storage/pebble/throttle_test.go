@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-func TestGivingWayPausesAsLongAsTheWork(t *testing.T) {
+func TestThrottledPausesForDurationOfWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		failed := errors.New("failed")
 		for took, want := range map[time.Duration]time.Duration{
@@ -32,7 +32,7 @@ func TestGivingWayPausesAsLongAsTheWork(t *testing.T) {
 // dirtyFS records the maximum number of unsynced bytes in any WAL.
 type dirtyFS struct {
 	vfs.FS
-	most *atomic.Int64
+	peak *atomic.Int64
 }
 
 func (f dirtyFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
@@ -49,18 +49,18 @@ func (f dirtyFS) watched(name string, file vfs.File) vfs.File {
 	if file == nil || path.Ext(name) != ".log" {
 		return file
 	}
-	return &dirtyFile{File: file, most: f.most}
+	return &dirtyFile{File: file, peak: f.peak}
 }
 
 type dirtyFile struct {
 	vfs.File
 	dirty atomic.Int64
-	most  *atomic.Int64
+	peak  *atomic.Int64
 }
 
 func (f *dirtyFile) Write(p []byte) (int, error) {
 	n, err := f.File.Write(p)
-	f.most.Store(max(f.most.Load(), f.dirty.Add(int64(n))))
+	f.peak.Store(max(f.peak.Load(), f.dirty.Add(int64(n))))
 	return n, err
 }
 
@@ -70,14 +70,14 @@ func (f *dirtyFile) SyncData() error {
 }
 
 // WAL prefilling must sync in small steps, so that it does not build up a large writeback.
-func TestOpeningLeavesNoLumpForTheDisk(t *testing.T) {
-	most := new(atomic.Int64)
-	l, err := OpenFS(storage.Options{Dir: "/d", Cluster: "test", Node: 1}, dirtyFS{vfs.NewMem(), most})
+func TestPrefillBoundsUnsyncedBytes(t *testing.T) {
+	peak := new(atomic.Int64)
+	l, err := OpenFS(storage.Options{Dir: "/d", Cluster: "test", Node: 1}, dirtyFS{vfs.NewMem(), peak})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	if got, limit := most.Load(), int64(4<<20); got == 0 || got > limit {
+	if got, limit := peak.Load(), int64(4<<20); got == 0 || got > limit {
 		t.Errorf("up to %d bytes were unsynced, want between 1 and %d", got, limit)
 	}
 }

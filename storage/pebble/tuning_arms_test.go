@@ -16,8 +16,8 @@ type arm struct {
 	disk    func(*countingFS)
 	// tune returns the tuning, and a cleanup function to call after the log is closed.
 	tune func() (tuning, func())
-	// how selects the way in which the driver uses the log.
-	how driving
+	// mode selects the way in which the driver uses the log.
+	mode driveMode
 }
 
 func engineArm(name string, change func(*pebble.Options)) arm {
@@ -39,22 +39,22 @@ func memTableArm(name string, bytes int) arm {
 
 func primeOff(o *storage.Options) { o.WALPrimeBytes = storage.WALPrimeOff }
 
-// shippedArm is the reference for all other arms. againArm repeats it to measure the noise (an A/A test).
+// shippedArm is the reference for all other arms. repeatArm repeats it to measure the noise (an A/A test).
 const (
 	shippedArm = "as shipped"
-	againArm   = "as shipped, again"
+	repeatArm  = "as shipped, again"
 )
 
 // arms returns the two reference arms, followed by all other arms.
 func arms() []arm {
-	all := []arm{{name: shippedArm}, {name: againArm}}
-	all = append(all, keptArms()...)
+	all := []arm{{name: shippedArm}, {name: repeatArm}}
+	all = append(all, shippedTuningArms()...)
 	all = append(all, syncArms()...)
-	return append(all, triedArms()...)
+	return append(all, rejectedArms()...)
 }
 
-// keptArms returns arms that each disable one shipped tuning.
-func keptArms() []arm {
+// shippedTuningArms returns arms that each disable one shipped tuning.
+func shippedTuningArms() []arm {
 	return []arm{
 		tuningArm("format 016, first WAL kept", tuning{reopenOff: true, engine: func(o *pebble.Options) {
 			o.FormatMajorVersion = pebble.FormatVirtualSSTables // needed for compaction; has the oldest WAL format
@@ -86,16 +86,16 @@ func syncArms() []arm {
 	return []arm{
 		{name: "Apply(Sync)", tune: plainApply},
 		{name: "LogData(Sync) by the waiter", tune: waiterSync},
-		{name: "pipelined", how: drivingPipelined},
-		{name: "pipelined, Apply(Sync) of all that waits", how: drivingPipelined, tune: mergedApply},
-		{name: "pipelined, LogData(Sync)", how: drivingPipelined, tune: logDataSync},
-		{name: "pipelined, LogData(Sync) by the waiter", how: drivingPipelined, tune: waiterSync},
-		{name: "pipelined, one append an entry", how: drivingEach},
+		{name: "pipelined", mode: drivePipelined},
+		{name: "pipelined, Apply(Sync) of all that waits", mode: drivePipelined, tune: mergedApply},
+		{name: "pipelined, LogData(Sync)", mode: drivePipelined, tune: logDataSync},
+		{name: "pipelined, LogData(Sync) by the waiter", mode: drivePipelined, tune: waiterSync},
+		{name: "pipelined, one append an entry", mode: drivePerEntry},
 	}
 }
 
-// triedArms returns settings that were evaluated but are not shipped.
-func triedArms() []arm {
+// rejectedArms returns settings that were evaluated but are not shipped.
+func rejectedArms() []arm {
 	return []arm{
 		engineArm("WALMinSyncInterval 500 µs", func(o *pebble.Options) {
 			o.WALMinSyncInterval = func() time.Duration { return 500 * time.Microsecond }

@@ -43,7 +43,7 @@ func TestMain(m *testing.M) {
 	var err error
 	switch {
 	case os.Getenv(armEnv) != "":
-		err = measureHere(os.Getenv(armEnv), os.Getenv(armDirEnv))
+		err = measureInProcess(os.Getenv(armEnv), os.Getenv(armDirEnv))
 	case *tuningsOut != "":
 		err = benchTunings()
 	default:
@@ -62,19 +62,19 @@ func benchTunings() error {
 	if dir == "" {
 		dir = filepath.Dir(*tuningsOut)
 	}
-	if fs, err := notStable(dir); err != nil || fs != "" {
+	if fs, err := memoryFSType(dir); err != nil || fs != "" {
 		return errors.Join(err, fmt.Errorf("%s is on %q: want a disk-backed file system; set RAFTMARK_DIR", dir, fs))
 	}
 	all, err := chooseArms(*tuningsArms)
 	if err != nil {
 		return err
 	}
-	before, rounds := machine(), 0
+	before, rounds := describeHost(), 0
 	began := time.Now()
 	for took := time.Duration(0); rounds == 0 || time.Since(began)+took < *tuningsFor; rounds++ {
 		from := time.Now()
 		for _, i := range rand.New(rand.NewPCG(uint64(rounds), 0)).Perm(len(all)) {
-			s, err := measureApart(all[i].arm, dir)
+			s, err := measureInSubprocess(all[i].arm, dir)
 			if err != nil {
 				return fmt.Errorf("arm %q: %w", all[i].arm, err)
 			}
@@ -90,14 +90,14 @@ func benchTunings() error {
 
 // chooseArms returns the two reference arms and the arms that which selects.
 func chooseArms(which string) ([]samples, error) {
-	chosen := []arm{{name: shippedArm}, {name: againArm}}
+	chosen := []arm{{name: shippedArm}, {name: repeatArm}}
 	switch which {
 	case "kept":
-		chosen = append(chosen, keptArms()...)
+		chosen = append(chosen, shippedTuningArms()...)
 	case "syncs":
 		chosen = append(chosen, syncArms()...)
 	case "tried":
-		chosen = append(chosen, triedArms()...)
+		chosen = append(chosen, rejectedArms()...)
 	default:
 		only, err := regexp.Compile(which)
 		if err != nil {
@@ -119,24 +119,24 @@ func chooseArms(which string) ([]samples, error) {
 func tuningsPage(all []samples, rounds int, before string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "`make bench-storage`: %d rounds, %s, %d processors, %s; at the end: %s.\n\n", rounds,
-		time.Now().UTC().Format("2006-01-02"), runtime.NumCPU(), before, machine())
+		time.Now().UTC().Format("2006-01-02"), runtime.NumCPU(), before, describeHost())
 	b.WriteString("First row: median (min–max) over the rounds. Other rows: median, and the per-round ratio to the\n" +
 		"first row as median (min–max). Bold: all rounds agree on the direction, and the ratio is outside\n" +
 		"the range of the second row, which differs from the first only by noise.\n\n")
 	if rounds < roundsMin {
 		b.WriteString("Fewer than 3 rounds: the results are inconclusive.\n\n")
 	}
-	writeTable(&b, all, timeFigures())
+	writeTable(&b, all, timeColumns())
 	b.WriteString("\n")
-	writeTable(&b, all, costFigures())
+	writeTable(&b, all, costColumns())
 	return b.String()
 }
 
 // armTimeout bounds the measurement of one arm in one round.
 const armTimeout = 2 * time.Minute
 
-// measureApart measures the arm in a separate process, which isolates its memory and CPU usage.
-func measureApart(name, parent string) (sample, error) {
+// measureInSubprocess measures the arm in a separate process, which isolates its memory and CPU usage.
+func measureInSubprocess(name, parent string) (sample, error) {
 	dir, err := os.MkdirTemp(parent, "bench-storage-")
 	if err != nil {
 		return nil, err
@@ -157,8 +157,8 @@ func measureApart(name, parent string) (sample, error) {
 	return s, json.Unmarshal(text, &s)
 }
 
-// measureHere measures the arm in this process and writes the sample to dir.
-func measureHere(name, dir string) error {
+// measureInProcess measures the arm in this process and writes the sample to dir.
+func measureInProcess(name, dir string) error {
 	all := arms()
 	i := slices.IndexFunc(all, func(a arm) bool { return a.name == name })
 	if i < 0 {
@@ -184,8 +184,8 @@ func measureHere(name, dir string) error {
 	return os.WriteFile(filepath.Join(dir, armFile), text, 0o644)
 }
 
-// TestTuningsAtToySize runs every arm in memory with a tiny load, and checks that the results are plausible.
-func TestTuningsAtToySize(t *testing.T) {
+// TestTuningArmsRunWithTinyLoad runs every arm in memory with a tiny load, and checks that the results are plausible.
+func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 	all := make([]samples, 0, len(arms()))
 	for _, a := range arms() {
 		small := a.options
@@ -201,7 +201,7 @@ func TestTuningsAtToySize(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", a.name, err)
 		}
-		for _, f := range timeFigures() {
+		for _, f := range timeColumns() {
 			if s[f.key] <= 0 {
 				t.Errorf("%s: %s is %v", a.name, f.key, s[f.key])
 			}

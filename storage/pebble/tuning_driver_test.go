@@ -11,16 +11,16 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// driving selects how a driver uses the log.
-type driving int
+// driveMode selects how a driver uses the log.
+type driveMode int
 
 const (
-	// drivingMerged appends all queued groups and waits for the sync before it appends again, as raft/replica does.
-	drivingMerged driving = iota
-	// drivingPipelined appends all queued groups even while a sync is in flight. Another goroutine waits for the syncs.
-	drivingPipelined
-	// drivingEach is like drivingPipelined, but with one append per entry.
-	drivingEach
+	// driveMerged appends all queued groups and waits for the sync before it appends again, as raft/replica does.
+	driveMerged driveMode = iota
+	// drivePipelined appends all queued groups even while a sync is in flight. Another goroutine waits for the syncs.
+	drivePipelined
+	// drivePerEntry is like drivePipelined, but with one append per entry.
+	drivePerEntry
 )
 
 // driver appends groups of entries to the log of a measurement, on its own goroutines.
@@ -28,7 +28,7 @@ const (
 //	put ──► queue ──► writer: Append ──► waiter: wait ──► took
 type driver struct {
 	m      *measurement
-	how    driving
+	mode   driveMode
 	tokens chan struct{} // one per group in flight; nil means no limit
 
 	mu      sync.Mutex
@@ -52,8 +52,8 @@ type waiting struct {
 	waits  []func() error
 }
 
-func newDriver(m *measurement, how driving, depth int) *driver {
-	d := &driver{m: m, how: how, waits: make(chan waiting, 512), done: make(chan error, 1)}
+func newDriver(m *measurement, mode driveMode, depth int) *driver {
+	d := &driver{m: m, mode: mode, waits: make(chan waiting, 512), done: make(chan error, 1)}
 	if depth > 0 {
 		d.tokens = make(chan struct{}, depth)
 	}
@@ -86,7 +86,7 @@ func (d *driver) write() {
 			return
 		}
 		w, err := d.append(groups)
-		if err == nil && d.how == drivingMerged {
+		if err == nil && d.mode == driveMerged {
 			err = w.waits[0]()
 			w.waits = nil
 		}
@@ -101,7 +101,7 @@ func (d *driver) append(groups []group) (waiting, error) {
 	w := waiting{groups: groups}
 	var spans []raft.Span
 	for _, g := range groups {
-		if d.how != drivingEach {
+		if d.mode != drivePerEntry {
 			spans = append(spans, *g.span)
 			continue
 		}
@@ -113,7 +113,7 @@ func (d *driver) append(groups []group) (waiting, error) {
 			w.waits = append(w.waits, wait)
 		}
 	}
-	if d.how == drivingEach {
+	if d.mode == drivePerEntry {
 		return w, nil
 	}
 	wait, err := d.m.append(spans)
@@ -155,7 +155,7 @@ const pacedRate = 2500
 // paced submits single entries with Poisson arrivals, as many clients would, and measures latency from the due time.
 func (m *measurement) paced() error {
 	s := makeSpan(1, smallEntryBytes)
-	d := newDriver(m, m.how, 0)
+	d := newDriver(m, m.mode, 0)
 	rng := rand.New(rand.NewPCG(1, 1))
 	used := m.start()
 	for due := used.at; due.Sub(used.at) < m.each; {
@@ -175,7 +175,7 @@ func (m *measurement) paced() error {
 // pipeline keeps pipelineDepth groups in flight, and compacts the log as a replica does.
 func (m *measurement) pipeline() error {
 	s := makeSpan(batchEntries, batchEntryBytes)
-	d := newDriver(m, m.how, pipelineDepth)
+	d := newDriver(m, m.mode, pipelineDepth)
 	used := m.start()
 	bytes := 0
 	for ; bytes < m.pipelineBytes && time.Since(used.at) < m.pipelineFor; bytes += len(s.Encoded) {

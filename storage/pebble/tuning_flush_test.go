@@ -12,17 +12,17 @@ import (
 
 // flusher syncs on its own goroutine. Batches that arrive during one sync share the next.
 type flusher struct {
-	mu      sync.Mutex
-	wake    *sync.Cond // wakes the goroutine
-	done    *sync.Cond // wakes the waiters
-	db      *pebble.DB
-	batches []*pebble.Batch
-	begun   uint64 // number of submitted batches
-	synced  uint64
-	err     error
-	closed  bool
-	running sync.WaitGroup
-	flush   func(db *pebble.DB, batches []*pebble.Batch) error
+	mu        sync.Mutex
+	wake      *sync.Cond // wakes the goroutine
+	done      *sync.Cond // wakes the waiters
+	db        *pebble.DB
+	batches   []*pebble.Batch
+	submitted uint64 // number of submitted batches
+	synced    uint64
+	err       error
+	closed    bool
+	running   sync.WaitGroup
+	flush     func(db *pebble.DB, batches []*pebble.Batch) error
 }
 
 func newFlusher(flush func(db *pebble.DB, batches []*pebble.Batch) error) *flusher {
@@ -38,24 +38,25 @@ func (f *flusher) run() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for {
-		for f.begun == f.synced && !f.closed {
+		for f.submitted == f.synced && !f.closed {
 			f.wake.Wait()
 		}
-		if f.begun == f.synced {
+		if f.submitted == f.synced {
 			return
 		}
-		upto, batches, db := f.begun, f.batches, f.db
+		upto, batches, db := f.submitted, f.batches, f.db
 		f.batches = nil
 		f.mu.Unlock()
-		err := guarded(func() error { return f.flush(db, batches) })
+		err := recoverPanic(func() error { return f.flush(db, batches) })
 		f.mu.Lock()
 		f.synced, f.err = upto, errors.Join(f.err, err)
 		f.done.Broadcast()
 	}
 }
 
-// guarded converts a panic into an error. Pebble panics if it is used after Close, which does not wait for these calls.
-func guarded(call func() error) (err error) {
+// recoverPanic converts a panic into an error. Pebble panics if it is used after Close, which does not wait for these
+// calls.
+func recoverPanic(call func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("engine: %v", r)
@@ -71,13 +72,13 @@ func (f *flusher) submit(db *pebble.DB, batch *pebble.Batch) func() error {
 	if batch != nil {
 		f.batches = append(f.batches, batch)
 	}
-	f.begun++
-	mine := f.begun
+	f.submitted++
+	seq := f.submitted
 	f.wake.Signal()
 	return func() error {
 		f.mu.Lock()
 		defer f.mu.Unlock()
-		for f.synced < mine {
+		for f.synced < seq {
 			f.done.Wait()
 		}
 		return f.err
@@ -122,16 +123,16 @@ func logDataSync() (tuning, func()) {
 // functions are called in order, from one goroutine.
 func waiterSync() (tuning, func()) {
 	var mu sync.Mutex
-	var begun, synced uint64
+	var submitted, synced uint64
 	var used *pebble.DB
-	syncUpto := func(mine uint64) error {
+	syncUpto := func(seq uint64) error {
 		mu.Lock()
-		upto, db, enough := begun, used, synced >= mine
+		upto, db, covered := submitted, used, synced >= seq
 		mu.Unlock()
-		if enough {
+		if covered {
 			return nil
 		}
-		if err := guarded(func() error { return db.LogData(nil, pebble.Sync) }); err != nil {
+		if err := recoverPanic(func() error { return db.LogData(nil, pebble.Sync) }); err != nil {
 			return err
 		}
 		mu.Lock()
@@ -146,8 +147,8 @@ func waiterSync() (tuning, func()) {
 		mu.Lock()
 		defer mu.Unlock()
 		used = db
-		begun++
-		mine := begun
-		return func() error { return syncUpto(mine) }, nil
-	}}, func() { _ = syncUpto(begun) }
+		submitted++
+		seq := submitted
+		return func() error { return syncUpto(seq) }, nil
+	}}, func() { _ = syncUpto(submitted) }
 }

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// notStable returns the type of the file system of dir if it is memory-backed, and "" otherwise.
-func notStable(dir string) (string, error) {
+// memoryFSType returns the type of the file system of dir if it is memory-backed, and "" otherwise.
+func memoryFSType(dir string) (string, error) {
 	var s unix.Statfs_t
 	if err := unix.Statfs(dir, &s); err != nil {
 		return "", fmt.Errorf("statfs %s: %w", dir, err)
@@ -38,8 +38,8 @@ func peakBytes() (uint64, error) {
 	return kib << 10, nil
 }
 
-// machine describes the host, for the header of the report.
-func machine() string {
+// describeHost describes the host, for the header of the report.
+func describeHost() string {
 	var u unix.Utsname
 	if err := unix.Uname(&u); err != nil {
 		return "Linux"

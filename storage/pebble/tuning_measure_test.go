@@ -198,7 +198,7 @@ func quantiles(took []time.Duration) (p50, p99 float64) {
 }
 
 // median returns the median, minimum and maximum of values.
-func median(values []float64) (mid, least, most float64) {
+func median(values []float64) (mid, minimum, maximum float64) {
 	s := slices.SortedFunc(slices.Values(values), cmp.Compare[float64])
 	n := len(s)
 	return (s[(n-1)/2] + s[n/2]) / 2, s[0], s[n-1]

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// notStable cannot detect memory-backed file systems on this platform.
-func notStable(string) (string, error) { return "", nil }
+// memoryFSType cannot detect memory-backed file systems on this platform.
+func memoryFSType(string) (string, error) { return "", nil }
 
 // peakBytes returns the peak resident memory of this process.
 func peakBytes() (uint64, error) {
@@ -18,5 +18,5 @@ func peakBytes() (uint64, error) {
 	return uint64(u.Maxrss), err
 }
 
-// machine describes the host, for the header of the report.
-func machine() string { return runtime.GOOS }
+// describeHost describes the host, for the header of the report.
+func describeHost() string { return runtime.GOOS }

@@ -5,19 +5,19 @@ import (
 	"strings"
 )
 
-// figure describes one column of a result table.
-type figure struct {
-	key   string
-	title string
-	form  string
+// column describes one column of a result table.
+type column struct {
+	key    string
+	title  string
+	format string
 }
 
-// timeFigures returns the latency and throughput columns, and costColumns the resource columns. There are four phases.
+// timeColumns returns the latency and throughput columns, and costColumns the resource columns. There are four phases.
 // A single writer appends one entry of 128 B at a time, and then 64 entries of 256 B, waiting for each append. In the
 // paced phase, entries of 128 B arrive at random. In the pipelined phase, eight groups of 64 entries are always in
 // flight.
-func timeFigures() []figure {
-	return []figure{
+func timeColumns() []column {
+	return []column{
 		{"small.p50", "128 B p50 µs", "%.0f"},
 		{"small.sync", "of which sync", "%.0f"},
 		{"small.p99", "p99", "%.0f"},
@@ -32,8 +32,8 @@ func timeFigures() []figure {
 	}
 }
 
-func costFigures() []figure {
-	return []figure{
+func costColumns() []column {
+	return []column{
 		{"small.cpu", "CPU µs per append, 128 B", "%.1f"},
 		{"paced.cpu", "paced", "%.1f"},
 		{"pipeline.cpu", "per entry, pipeline", "%.2f"},
@@ -76,15 +76,15 @@ func (s samples) ratios(base samples, key string) []float64 {
 }
 
 // writeTable appends a table with the given columns. all[0] is the reference arm, and all[1] is its repeat.
-func writeTable(b *strings.Builder, all []samples, figures []figure) {
+func writeTable(b *strings.Builder, all []samples, columns []column) {
 	b.WriteString("| arm |")
-	for _, f := range figures {
+	for _, f := range columns {
 		fmt.Fprintf(b, " %s |", f.title)
 	}
-	b.WriteString("\n| --- |" + strings.Repeat(" --- |", len(figures)) + "\n")
+	b.WriteString("\n| --- |" + strings.Repeat(" --- |", len(columns)) + "\n")
 	for i, s := range all {
 		fmt.Fprintf(b, "| %s |", s.arm)
-		for _, f := range figures {
+		for _, f := range columns {
 			if i == 0 {
 				fmt.Fprintf(b, " %s |", baseCell(s, f))
 			} else {
@@ -95,24 +95,24 @@ func writeTable(b *strings.Builder, all []samples, figures []figure) {
 	}
 }
 
-func baseCell(s samples, f figure) string {
-	mid, least, most := median(s.values(f.key))
-	return fmt.Sprintf(f.form+" ("+f.form+"–"+f.form+")", mid, least, most)
+func baseCell(s samples, f column) string {
+	mid, minimum, maximum := median(s.values(f.key))
+	return fmt.Sprintf(f.format+" ("+f.format+"–"+f.format+")", mid, minimum, maximum)
 }
 
 // ratioCell formats the median of s, and the median, minimum and maximum of its per-round ratio to base. The cell is
-// bold if all rounds agree on the direction, the difference exceeds 1 %, and the ratio is outside the range of again,
+// bold if all rounds agree on the direction, the difference exceeds 1 %, and the ratio is outside the range of repeat,
 // which differs from base only by noise.
-func ratioCell(s, base, again samples, f figure) string {
+func ratioCell(s, base, repeat samples, f column) string {
 	mid, _, _ := median(s.values(f.key))
-	ratios, chance := s.ratios(base, f.key), again.ratios(base, f.key)
-	if len(ratios) == 0 || len(chance) == 0 {
-		return fmt.Sprintf(f.form, mid)
+	ratios, noise := s.ratios(base, f.key), repeat.ratios(base, f.key)
+	if len(ratios) == 0 || len(noise) == 0 {
+		return fmt.Sprintf(f.format, mid)
 	}
-	ratio, least, most := median(ratios)
-	cell := fmt.Sprintf(f.form+" ×%.2f (%.2f–%.2f)", mid, ratio, least, most)
-	_, low, high := median(chance)
-	differs := (least > 1 && ratio > max(high, 1.01)) || (most < 1 && ratio < min(low, 0.99))
+	ratio, minimum, maximum := median(ratios)
+	cell := fmt.Sprintf(f.format+" ×%.2f (%.2f–%.2f)", mid, ratio, minimum, maximum)
+	_, low, high := median(noise)
+	differs := (minimum > 1 && ratio > max(high, 1.01)) || (maximum < 1 && ratio < min(low, 0.99))
 	if differs && len(ratios) >= roundsMin {
 		cell = "**" + cell + "**"
 	}

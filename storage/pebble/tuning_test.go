@@ -31,17 +31,17 @@ func tunedDisk(t *testing.T, fs *vfs.MemFS, tune func() (tuning, func())) storag
 		if err != nil {
 			return nil, err
 		}
-		return &drained{l, end}, nil
+		return &drainingLog{l, end}, nil
 	})
 }
 
-// drained is a log that completes pending syncs before it closes Pebble, which waits only for its own batches.
-type drained struct {
+// drainingLog is a log that completes pending syncs before it closes Pebble, which waits only for its own batches.
+type drainingLog struct {
 	*Log
 	drain func()
 }
 
-func (l *drained) Close() error {
+func (l *drainingLog) Close() error {
 	l.drain()
 	return l.Log.Close()
 }

@@ -59,8 +59,8 @@ func (d *watermarkDisk) OpenReadWrite(
 	return f, err
 }
 
-// forget discards the signals of earlier syncs.
-func (d *watermarkDisk) forget() {
+// drainSignals discards the signals of earlier syncs.
+func (d *watermarkDisk) drainSignals() {
 	for len(d.arrived) > 0 {
 		<-d.arrived
 	}
@@ -112,7 +112,7 @@ func TestOnlyVotesWaitForWatermark(t *testing.T) {
 	defer l.Close()
 	defer disk.release()
 	waitForSync(t, l)
-	disk.forget()
+	disk.drainSignals()
 	disk.hold()
 	last := raft.EntryID{Term: 1, Index: 4}
 	for range 50 {
@@ -149,7 +149,7 @@ func TestOnlyVotesWaitForWatermark(t *testing.T) {
 }
 
 // A failed sync of the watermark stops the log, whether it runs in the background or a vote waits for it.
-func TestFailedSyncOfWatermarkStops(t *testing.T) {
+func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 	for _, vote := range []bool{false, true} {
 		l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
 		waitForSync(t, l)
@@ -182,7 +182,7 @@ func TestFailedSyncOfWatermarkStops(t *testing.T) {
 }
 
 // With the maximum interval, many appends cause at most one sync of the watermark, and Close causes one more.
-func TestSyncsOfWatermarkAreRare(t *testing.T) {
+func TestWatermarkSyncsAreRateLimited(t *testing.T) {
 	l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncIntervalMax)
 	last := raft.EntryID{Term: 1, Index: 4}
 	before := disk.syncs.Load()
@@ -208,7 +208,7 @@ func TestWaitsOutstandingAtClose(t *testing.T) {
 	l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
 	defer disk.release()
 	waitForSync(t, l)
-	disk.forget()
+	disk.drainSignals()
 	disk.hold()
 	var waits []func() error
 	for term := raft.Term(2); term < 5; term++ {
@@ -218,13 +218,13 @@ func TestWaitsOutstandingAtClose(t *testing.T) {
 		}
 		waits = append(waits, wait)
 	}
-	ended := make(chan error, len(waits)+1)
-	go func() { ended <- waits[0]() }()
+	results := make(chan error, len(waits)+1)
+	go func() { results <- waits[0]() }()
 	disk.awaitSync(t)
-	go func() { ended <- l.Close() }()
+	go func() { results <- l.Close() }()
 	disk.release()
 	for range 2 {
-		if err := <-ended; err != nil {
+		if err := <-results; err != nil {
 			t.Error(err)
 		}
 	}
@@ -261,7 +261,7 @@ func waitForSync(t *testing.T, l *Log) {
 
 // If the watermark of a non-empty log is missing or corrupt, Load fails with an error that names the file.
 func TestWatermarkIsRequired(t *testing.T) {
-	for name, damage := range map[string]func(t *testing.T, fs vfs.FS){
+	for name, corrupt := range map[string]func(t *testing.T, fs vfs.FS){
 		"deleted": func(t *testing.T, fs vfs.FS) {
 			if err := fs.Remove(testWatermark); err != nil {
 				t.Fatal(err)
@@ -282,7 +282,7 @@ func TestWatermarkIsRequired(t *testing.T) {
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}
-			damage(t, fs)
+			corrupt(t, fs)
 			l = openTest(t, fs)
 			defer l.Close()
 			state, err := l.Load()
