@@ -28,7 +28,7 @@ func mustClaim(t *testing.T, o Options) *Claim {
 	return c
 }
 
-// readAll returns the contents of all files of dir except the lock, which names whoever tried.
+// readAll returns the contents of all files in dir except the lock file, which a refused claim also updates.
 func readAll(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
@@ -62,14 +62,14 @@ func TestClaimCountsIncarnations(t *testing.T) {
 	}
 }
 
-// TestNotedLogIsRememberedForEver says once that there is a log.
+// NoteLog writes only once, and LogCreated returns true in all later incarnations.
 func TestNotedLogIsRememberedForEver(t *testing.T) {
 	o := testOptions(t.TempDir())
 	for life := range 4 {
 		c := mustClaim(t, o)
 		before := readAll(t, o.Dir)
 		if want := life > 1; c.LogCreated() != want {
-			t.Errorf("life %d: LogCreated() = %v, want %v", life, !want, want)
+			t.Errorf("start %d: LogCreated() = %v, want %v", life, !want, want)
 		}
 		if life >= 1 {
 			if err := errors.Join(c.NoteLog(), c.NoteLog()); err != nil || !c.LogCreated() {
@@ -77,13 +77,14 @@ func TestNotedLogIsRememberedForEver(t *testing.T) {
 			}
 		}
 		if changed, want := fmt.Sprint(readAll(t, o.Dir)) != fmt.Sprint(before), life == 1; changed != want {
-			t.Errorf("life %d: files changed: %v, want %v", life, changed, want)
+			t.Errorf("start %d: files changed: %v, want %v", life, changed, want)
 		}
 		c.Close()
 	}
 }
 
-// TestIncarnationWithoutPeersIsBroughtUpToDate claims a folder of the version that wrote PEERS when it met somebody.
+// An older version created PEERS only when it first met a peer. A claim upgrades such a directory, and from then on
+// requires the file.
 func TestIncarnationWithoutPeersIsBroughtUpToDate(t *testing.T) {
 	o := testOptions(t.TempDir())
 	first := mustClaim(t, o).Life()
@@ -109,13 +110,13 @@ func TestIncarnationWithoutPeersIsBroughtUpToDate(t *testing.T) {
 	}
 }
 
-// TestFolderRemembersItsCluster: what is not in the log, also when a later start says something else; a folder from
-// before there was that record has the zero one.
+// The CLUSTER record persists across claims, even if a later claim has different options. A directory from before that
+// record existed yields the zero Cluster.
 func TestFolderRemembersItsCluster(t *testing.T) {
 	o := Options{Dir: t.TempDir(), Cluster: "c", Node: 4, Joins: true}
 	c := mustClaim(t, o)
 	if got, want := c.Cluster(), (Cluster{Joined: true}); got != want {
-		t.Errorf("a new folder remembers %+v, want %+v", got, want)
+		t.Errorf("new directory: Cluster() = %+v, want %+v", got, want)
 	}
 	want := Cluster{ID: 7, Joined: true, Founders: 8, Quiet: 150 * time.Millisecond}
 	if err := errors.Join(c.SetCluster(want), c.Close()); err != nil {
@@ -124,13 +125,13 @@ func TestFolderRemembersItsCluster(t *testing.T) {
 	o.Joins = false
 	c = mustClaim(t, o)
 	if got := c.Cluster(); got != want {
-		t.Errorf("the next claim remembers %+v, want %+v", got, want)
+		t.Errorf("next claim: Cluster() = %+v, want %+v", got, want)
 	}
 	if err := errors.Join(c.Close(), os.Remove(filepath.Join(o.Dir, clusterName))); err != nil {
 		t.Fatal(err)
 	}
 	if got := mustClaim(t, o).Cluster(); got != (Cluster{}) {
-		t.Errorf("a folder without the record remembers %+v, want nothing", got)
+		t.Errorf("without the record: Cluster() = %+v, want the zero value", got)
 	}
 }
 
@@ -139,7 +140,7 @@ func TestDiskIsTheFoldersForEver(t *testing.T) {
 	c := mustClaim(t, o)
 	disk := c.Disk()
 	if disk == 0 || disk == mustClaim(t, other).Disk() {
-		t.Errorf("Disk() = %d, want one that is not 0 and no other folder's", disk)
+		t.Errorf("Disk() = %d, want a unique nonzero ID", disk)
 	}
 	for range 3 {
 		if err := c.Close(); err != nil {
@@ -151,7 +152,7 @@ func TestDiskIsTheFoldersForEver(t *testing.T) {
 	}
 }
 
-// TestOlderFolderIsBroughtUpToDate claims folders as earlier versions wrote them.
+// TestOlderFolderIsBroughtUpToDate claims directories in the formats of earlier versions.
 func TestOlderFolderIsBroughtUpToDate(t *testing.T) {
 	for version, identity := range map[string][]field{
 		identityHeader1: {{"cluster", "demo"}, {"node", "3"}},
@@ -169,17 +170,17 @@ func TestOlderFolderIsBroughtUpToDate(t *testing.T) {
 			l := first.Life()
 			if l.Disk == 0 || version == identityHeader2 && l.Disk != 77 || l.Incarnation != 5 || l.Nonce == 0 ||
 				len(l.Previous) != 0 {
-				t.Fatalf("Life() = %+v, want a disk, the incarnation 5, a nonce and none before", l)
+				t.Fatalf("Life() = %+v, want a disk ID, incarnation 5, a nonce and no previous nonces", l)
 			}
 			first.Close()
 			if next := mustClaim(t, o).Life(); next.Disk != l.Disk || !slices.Equal(next.Previous, []uint64{l.Nonce}) {
-				t.Errorf("the life after %+v is %+v", l, next)
+				t.Errorf("the incarnation after %+v is %+v", l, next)
 			}
 			if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
-				t.Errorf("the folder has no record of peers: %v", err)
+				t.Errorf("OpenPeerLives() after the upgrade = %v", err)
 			}
 			if found, err := readIdentity(o.Dir); err != nil || found.written.system == "" {
-				t.Errorf("the identity is %+v, %v, want it to say where it is", found, err)
+				t.Errorf("the identity is %+v, %v, want it to record the file system", found, err)
 			}
 		})
 	}
@@ -209,7 +210,7 @@ func TestClaimRefusesAndChangesNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, same, ErrCorrupt, "no IDENTITY"},
-		{"lost all but a program's own state", func(t *testing.T, dir string) {
+		{"lost identity, with a custom state machine", func(t *testing.T, dir string) {
 			remove(t, filepath.Join(dir, identityName))
 			if err := os.Mkdir(OwnMachineDir(dir), 0o755); err != nil {
 				t.Fatal(err)
@@ -217,13 +218,13 @@ func TestClaimRefusesAndChangesNothing(t *testing.T) {
 		}, same, ErrCorrupt, "has machine but no IDENTITY"},
 		{"lost peers", func(t *testing.T, dir string) { remove(t, filepath.Join(dir, peersName)) },
 			same, ErrCorrupt, "no PEERS"},
-		{"lost identity, and peers met", func(t *testing.T, dir string) {
+		{"lost identity, with known peers", func(t *testing.T, dir string) {
 			remove(t, filepath.Join(dir, identityName))
 			if err := writeRecordFile(dir, peersName, peersHeader, []field{{"2", "1 2 3"}}); err != nil {
 				t.Fatal(err)
 			}
 		}, same, ErrCorrupt, "no IDENTITY"},
-		{"incarnation of another folder", func(t *testing.T, dir string) {
+		{"incarnation from another directory", func(t *testing.T, dir string) {
 			other := testOptions(filepath.Join(filepath.Dir(dir), "other"))
 			mustClaim(t, other).Close()
 			if err := os.Rename(filepath.Join(other.Dir, incarnationName), filepath.Join(dir, incarnationName)); err != nil {
@@ -247,13 +248,13 @@ func TestClaimRefusesAndChangesNothing(t *testing.T) {
 			c.change(&o)
 			_, err := NewClaim(o)
 			if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.says) {
-				t.Fatalf("NewClaim() = %v, want %v saying %q", err, c.want, c.says)
+				t.Fatalf("NewClaim() = %v, want %v containing %q", err, c.want, c.says)
 			}
 			if strings.Contains(err.Error(), "\n") {
-				t.Errorf("error of several lines: %q", err)
+				t.Errorf("got a multi-line error: %q", err)
 			}
 			if after := readAll(t, o.Dir); fmt.Sprint(after) != fmt.Sprint(before) {
-				t.Errorf("folder changed: %v, was %v", after, before)
+				t.Errorf("directory changed: %v, was %v", after, before)
 			}
 		})
 	}
@@ -291,7 +292,7 @@ func TestClaimLocksWithinProcess(t *testing.T) {
 	_, err := NewClaim(o)
 	if want := fmt.Sprintf("held by process %d", os.Getpid()); !errors.Is(err, ErrLocked) ||
 		!strings.Contains(err.Error(), want) {
-		t.Fatalf("second claim: %v, want ErrLocked saying %q", err, want)
+		t.Fatalf("second claim: %v, want ErrLocked containing %q", err, want)
 	}
 	c.Close()
 	if got := mustClaim(t, o).Incarnation(); got != 2 {
@@ -299,10 +300,10 @@ func TestClaimLocksWithinProcess(t *testing.T) {
 	}
 }
 
-// TestClaimLocksBetweenProcesses starts this test binary again as the holder of the folder, and kills it.
+// TestClaimLocksBetweenProcesses re-executes the test binary to hold the claim, and then kills that process.
 func TestClaimLocksBetweenProcesses(t *testing.T) {
 	if dir := os.Getenv("RAFTMARK_TEST_CLAIM"); dir != "" {
-		defer mustClaim(t, testOptions(dir)).Close() // never, but nobody else keeps the lock's file from being collected
+		defer mustClaim(t, testOptions(dir)).Close() // never runs, but keeps the lock file from being garbage collected
 		fmt.Println("claimed")
 		select {}
 	}
@@ -319,12 +320,12 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 	defer holder.Wait()
 	defer holder.Process.Kill()
 	if line, err := bufio.NewReader(out).ReadString('\n'); line != "claimed\n" {
-		t.Fatalf("holder said %q, %v", line, err)
+		t.Fatalf("holder printed %q, %v", line, err)
 	}
 	_, err = NewClaim(o)
 	if says := fmt.Sprintf("held by process %d, want free", holder.Process.Pid); !errors.Is(err, ErrLocked) ||
 		!strings.Contains(err.Error(), says) {
-		t.Fatalf("claim beside a live process: %v, want ErrLocked saying %q", err, says)
+		t.Fatalf("claim while the holder is running: %v, want ErrLocked containing %q", err, says)
 	}
 	holder.Process.Kill()
 	holder.Wait()
@@ -333,8 +334,8 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 	}
 }
 
-// TestWhatAChildOfTheHolderDoes kills a holder that has started a program. One that was started as programs are does
-// not keep the folder locked; one that was given the open lock does, for as long as it runs.
+// The test kills a lock holder that has started a child process. An ordinary child does not keep the directory locked.
+// A child that inherited the lock's file descriptor does, until it exits.
 func TestWhatAChildOfTheHolderDoes(t *testing.T) {
 	if dir := os.Getenv("RAFTMARK_TEST_CHILD"); dir != "" {
 		c := mustClaim(t, testOptions(dir))
@@ -364,7 +365,7 @@ func TestWhatAChildOfTheHolderDoes(t *testing.T) {
 		holder.Process.Kill()
 		holder.Wait()
 		if err != nil {
-			t.Fatalf("the holder did not say its child: %v", err)
+			t.Fatalf("the holder did not print the PID of its child: %v", err)
 		}
 		child, err := os.FindProcess(pid)
 		if err != nil {
@@ -378,7 +379,7 @@ func TestWhatAChildOfTheHolderDoes(t *testing.T) {
 		_, err = NewClaim(o)
 		says := fmt.Sprintf("held by process %d, which is not visible here", holder.Process.Pid)
 		if !errors.Is(err, ErrLocked) || !strings.Contains(err.Error(), says) {
-			t.Errorf("claim beside a child that inherited the lock: %v, want ErrLocked saying %q", err, says)
+			t.Errorf("claim while a child has the inherited lock: %v, want ErrLocked containing %q", err, says)
 		}
 		child.Kill()
 		for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
@@ -386,7 +387,7 @@ func TestWhatAChildOfTheHolderDoes(t *testing.T) {
 				c.Close()
 				break
 			} else if time.Now().After(end) {
-				t.Fatalf("claim when the child is gone: %v", err)
+				t.Fatalf("claim after the child was killed: %v", err)
 			}
 		}
 	}

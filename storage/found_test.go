@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// An engine that finds damage while it opens goes on, to give back what it holds: Background would end its goroutine.
+// Found must return if Pebble reports corruption while it opens, so that it can release its resources. Background would
+// exit the goroutine instead.
 func TestFoundReturnsWhileTheEngineOpens(t *testing.T) {
 	f := storage.NewFailure("engine", slog.New(slog.DiscardHandler))
 	damage := errors.New("bad checksum")
@@ -21,6 +22,6 @@ func TestFoundReturnsWhileTheEngineOpens(t *testing.T) {
 		return nil
 	})
 	if !errors.Is(err, damage) || !<-returned {
-		t.Errorf("got %v, want the damage, and the engine to go on", err)
+		t.Errorf("got %v, want the corruption error, and Found to return", err)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// copyFolder copies a data folder as cp -a does, into to, which may exist.
+// copyFolder copies the files of a data directory into the directory to, which may already exist.
 func copyFolder(t *testing.T, from, to string) {
 	t.Helper()
 	entries, err := os.ReadDir(from)
@@ -33,22 +33,22 @@ func copyFolder(t *testing.T, from, to string) {
 	}
 }
 
-// needMarks skips a test on a file system where a copy cannot be told.
+// needMarks skips the test if the file system has no stable inode numbers, because copies are then undetectable.
 func needMarks(t *testing.T, dir string) {
 	t.Helper()
 	if now, err := originOfName(dir, identityName); err != nil {
 		t.Fatal(err)
 	} else if folders, files := stableInodes(now.system); !folders || !files {
-		t.Skipf("no lasting inode numbers on %s", now.system)
+		t.Skipf("no stable inode numbers on %s", now.system)
 	}
 }
 
-// Each way to make a folder of another: those that are refused, and those that only move it.
+// A copied or restored directory is refused, but a renamed or symlinked one is accepted.
 func TestCopiedFolderIsRefused(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		make func(t *testing.T, from, to string)
-		says string // "" when it is claimed
+		says string // empty if the claim must succeed
 	}{
 		{"rename", func(t *testing.T, from, to string) {
 			if err := os.Rename(from, to); err != nil {
@@ -61,7 +61,7 @@ func TestCopiedFolderIsRefused(t *testing.T) {
 			}
 		}, ""},
 		{"copy", copyFolder, "the directory is inode"},
-		{"hard links", func(t *testing.T, from, to string) { // cp -al: the files are the same
+		{"hard links", func(t *testing.T, from, to string) { // as cp -al does: the files keep their inodes
 			if err := os.Mkdir(to, 0o755); err != nil {
 				t.Fatal(err)
 			}
@@ -71,7 +71,7 @@ func TestCopiedFolderIsRefused(t *testing.T) {
 				}
 			}
 		}, "the directory is inode"},
-		{"restored in its place", func(t *testing.T, from, to string) {
+		{"replaced by a copy", func(t *testing.T, from, to string) {
 			copyFolder(t, from, to)
 			if err := errors.Join(os.RemoveAll(from), os.Rename(to, from), os.Symlink(from, to)); err != nil {
 				t.Fatal(err)
@@ -102,17 +102,17 @@ func TestCopiedFolderIsRefused(t *testing.T) {
 				return
 			}
 			if !errors.Is(err, ErrCopied) || !strings.Contains(err.Error(), c.says) || strings.Contains(err.Error(), "\n") {
-				t.Fatalf("NewClaim() = %v, want ErrCopied in one line saying %q", err, c.says)
+				t.Fatalf("NewClaim() = %v, want a one-line ErrCopied containing %q", err, c.says)
 			}
 			if after := readAll(t, to); fmt.Sprint(after) != fmt.Sprint(before) {
-				t.Errorf("a refused folder changed: %v, was %v", after, before)
+				t.Errorf("a refused directory changed: %v, was %v", after, before)
 			}
 		})
 	}
 }
 
-// TestFolderRestoredInPlaceIsRefused writes older contents over the files, as cp does: the folder and IDENTITY are what
-// they were, but the incarnation was written to another file.
+// The test overwrites the files with a backup, as cp does. The directory and IDENTITY keep their inodes, but the
+// restored INCARNATION records the inode of an older file.
 func TestFolderRestoredInPlaceIsRefused(t *testing.T) {
 	dir, backup := t.TempDir(), t.TempDir()
 	mustClaim(t, testOptions(dir)).Close()
@@ -140,23 +140,23 @@ func TestAdoptedFolderIsClaimedFromThenOn(t *testing.T) {
 	adopted := mustClaim(t, o)
 	if l := adopted.Life(); adopted.Adoptions() != 1 || l.Disk != original.Disk() ||
 		!slices.Equal(l.Previous, []uint64{original.Life().Nonce}) {
-		t.Errorf("Adoptions() = %d, Life() = %+v, want 1 and the life after %+v", adopted.Adoptions(), l, original.Life())
+		t.Errorf("Adoptions() = %d, Life() = %+v, want 1 and the successor of %+v", adopted.Adoptions(), l, original.Life())
 	}
 	if !strings.Contains(log.String(), "copied data directory adopted") || !strings.Contains(log.String(), "adoptions=1") {
-		t.Errorf("the log says nothing of it: %s", &log)
+		t.Errorf("the adoption was not logged: %s", &log)
 	}
 	adopted.Close()
 	log.Reset()
-	again := mustClaim(t, o) // the permission alone changes nothing
+	again := mustClaim(t, o) // AdoptCopied has no effect on an adopted directory
 	if again.Adoptions() != 1 || log.Len() > 0 {
-		t.Errorf("Adoptions() = %d, want 1; the log says %s", again.Adoptions(), &log)
+		t.Errorf("Adoptions() = %d, want 1 and no log output; got: %s", again.Adoptions(), &log)
 	}
 	again.Close()
 	mustClaim(t, testOptions(to)).Close()
-	mustClaim(t, testOptions(from)).Close() // nothing here knows that there are two now: peers find out
+	mustClaim(t, testOptions(from)).Close() // only peers can detect that two copies are in use
 }
 
-// TestUnknownMarksDoNotDiffer is why a reboot, or a file system without births, is no alarm.
+// An unknown inode or birth time matches any value, so a reboot or a file system without birth times raises no alarm.
 func TestUnknownMarksDoNotDiffer(t *testing.T) {
 	known := mark{inode: 5, born: 7}
 	for _, same := range []mark{known, {}, {inode: 5}, {born: 7}} {
@@ -181,17 +181,17 @@ func TestUnknownMarksDoNotDiffer(t *testing.T) {
 	}
 }
 
-// TestInodesAreComparedWhereTheyLast checks the rule for file systems that tests do not have.
+// TestInodesAreComparedWhereTheyLast covers the file systems that the other tests cannot run on.
 func TestInodesAreComparedWhereTheyLast(t *testing.T) {
 	for system, want := range map[string][2]bool{
 		"ext4": {true, true}, "xfs": {true, true}, "btrfs": {true, true}, "apfs": {true, true}, "nfs": {true, true},
 		"overlay": {false, true}, "0x65735546": {false, false}, "": {false, false},
 	} {
 		if folders, files := stableInodes(system); folders != want[0] || files != want[1] {
-			t.Errorf("lasting(%q) = %v, %v, want %v", system, folders, files, want)
+			t.Errorf("stableInodes(%q) = %v, %v, want %v", system, folders, files, want)
 		}
 	}
 	if (origin{system: "x"}).detectsCopies() || !(origin{file: mark{born: 1}}).detectsCopies() {
-		t.Error("tells() is wrong")
+		t.Error("detectsCopies() must be false for an unknown file system, and true with a birth time")
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 func mustOpenPeers(t *testing.T, dir string) *PeerLives {
 	t.Helper()
-	if err := needPeers(dir, true); err != nil { // a claim has done that
+	if err := needPeers(dir, true); err != nil { // normally done by NewClaim
 		t.Fatal(err)
 	}
 	p, err := OpenPeerLives(dir, slog.New(slog.DiscardHandler))
@@ -24,7 +24,7 @@ func mustOpenPeers(t *testing.T, dir string) *PeerLives {
 	return p
 }
 
-// born returns the first life of a disk.
+// born returns the first incarnation on a disk. Disk 0 stands for an in-memory node.
 func born(disk uint64) Life {
 	if disk == 0 {
 		return Life{}
@@ -58,7 +58,7 @@ func TestPeerIsAdmittedWithOneDisk(t *testing.T) {
 		admit(2, 200, nil)
 		p = mustOpenPeers(t, dir)
 	}
-	admit(4, 0, nil) // a node in memory
+	admit(4, 0, nil) // an in-memory node
 	admit(4, 7, nil)
 	admit(4, 0, ErrOtherDisk)
 	for _, bad := range []Life{{Disk: 5, Incarnation: 1}, {Disk: 5, Nonce: 1}} {
@@ -71,7 +71,7 @@ func TestPeerIsAdmittedWithOneDisk(t *testing.T) {
 	}
 }
 
-// line makes n lives, one after the other.
+// line returns n consecutive incarnations, starting with first.
 func line(first Life, n int) []Life {
 	lives := []Life{first}
 	for range n - 1 {
@@ -80,14 +80,15 @@ func line(first Life, n int) []Life {
 	return lives
 }
 
-// The table of doc.go, what a peer finds: a disk that lived n lives is rolled back to an earlier one, and lives on.
+// The test covers the rollback rows of the table in doc.go: a peer's disk is rolled back to each earlier incarnation,
+// and the peer then restarts repeatedly.
 func TestRolledBackPeerIsRefused(t *testing.T) {
 	const lives = 6
 	failure := NewFailure("peers", slog.New(slog.DiscardHandler))
 	was := line(born(9), lives) // was[i] has incarnation i+1
-	for seen := range was {     // the newest life that was seen
-		for back := range was { // the life that it is rolled back to
-			now := line(was[back], PreviousMax+lives+2)[1:] // each drew another nonce
+	for seen := range was {     // the newest incarnation that this node has seen
+		for back := range was { // the incarnation that the peer is rolled back to
+			now := line(was[back], PreviousMax+lives+2)[1:] // these have new nonces
 			for i, life := range now {
 				newest := peerRecord{disk: 9, incarnation: was[seen].Incarnation, nonce: was[seen].Nonce}
 				p := &PeerLives{failure: failure, seen: map[raft.NodeID]peerRecord{2: newest}}
@@ -96,14 +97,15 @@ func TestRolledBackPeerIsRefused(t *testing.T) {
 					want = ErrRolledBack
 				}
 				if _, err := p.check(2, life, true); !errors.Is(err, want) {
-					t.Fatalf("seen life %d, rolled back to %d, then %d lives: got %v, want %v", seen+1, back+1, i+1, err, want)
+					t.Fatalf("seen incarnation %d, rolled back to %d, then %d restarts: got %v, want %v",
+						seen+1, back+1, i+1, err, want)
 				}
 			}
 		}
 	}
 }
 
-// TestUnseenLivesAreNoAlarm has a peer miss any number of lives, its own restarts in between.
+// A node admits a peer after missing any number of its incarnations, even if the node itself restarts in between.
 func TestUnseenLivesAreNoAlarm(t *testing.T) {
 	dir := t.TempDir()
 	life := born(9)
@@ -111,7 +113,7 @@ func TestUnseenLivesAreNoAlarm(t *testing.T) {
 		p := mustOpenPeers(t, dir)
 		for range 2 {
 			if err := p.Admit(2, life, true); err != nil {
-				t.Fatalf("after %d lives that were missed: %v", missed, err)
+				t.Fatalf("after %d missed incarnations: %v", missed, err)
 			}
 		}
 		for range missed + 1 {
@@ -120,7 +122,7 @@ func TestUnseenLivesAreNoAlarm(t *testing.T) {
 	}
 }
 
-// TestForkedPeerCannotOutliveItsRefusal restarts a node that was rolled back until it has forgotten where it forked.
+// A rolled-back peer stays refused, even after so many restarts that its handshake no longer shows the fork.
 func TestForkedPeerCannotOutliveItsRefusal(t *testing.T) {
 	dir := t.TempDir()
 	was := line(born(9), 3)
@@ -131,23 +133,23 @@ func TestForkedPeerCannotOutliveItsRefusal(t *testing.T) {
 	rolled := line(was[0], 3*PreviousMax)[1:]
 	for i, life := range rolled {
 		if err := p.Admit(2, life, true); !errors.Is(err, ErrRolledBack) {
-			t.Fatalf("Admit in life %d after the rollback = %v, want ErrRolledBack", i+1, err)
+			t.Fatalf("Admit at restart %d after the rollback = %v, want ErrRolledBack", i+1, err)
 		}
 		if i%5 == 0 {
 			p = mustOpenPeers(t, dir)
 		}
 	}
-	for _, life := range line(was[2], 10) { // the one that it was is still known
+	for _, life := range line(was[2], 10) { // the original lineage is still admitted
 		if err := p.Admit(2, life, true); err != nil {
-			t.Fatalf("Admit of the true one: %v", err)
+			t.Fatalf("Admit of the original lineage: %v", err)
 		}
 	}
 	if err := p.Admit(2, rolled[len(rolled)-1], true); !errors.Is(err, ErrRolledBack) {
-		t.Fatalf("Admit of the other one, after the true one = %v, want ErrRolledBack", err)
+		t.Fatalf("Admit of the fork after the original = %v, want ErrRolledBack", err)
 	}
 }
 
-// TestLateGreetingIsRefusedOnly lets a greeting arrive when its process has long ended: that is no fork.
+// A delayed handshake from an earlier incarnation is refused, but does not mark the peer as forked.
 func TestLateGreetingIsRefusedOnly(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
@@ -156,14 +158,14 @@ func TestLateGreetingIsRefusedOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := p.Admit(2, lives[0], true); !errors.Is(err, ErrRolledBack) {
-		t.Errorf("Admit of the life before = %v, want ErrRolledBack", err)
+		t.Errorf("Admit of the previous incarnation = %v, want ErrRolledBack", err)
 	}
 	if err := mustOpenPeers(t, dir).Admit(2, lives[len(lives)-1], true); err != nil {
-		t.Errorf("Admit of one much later = %v", err)
+		t.Errorf("Admit of a much later incarnation = %v", err)
 	}
 }
 
-// TestEachLifeIsSyncedOnce counts how often the file is replaced.
+// PEERS is rewritten once per new incarnation, and once for the first refusal of a fork.
 func TestEachLifeIsSyncedOnce(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
@@ -180,7 +182,7 @@ func TestEachLifeIsSyncedOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		if now.born == 0 {
-			t.Skip("the file system does not say when files were born")
+			t.Skip("the file system does not report birth times")
 		}
 		before := last
 		last = now
@@ -193,7 +195,7 @@ func TestEachLifeIsSyncedOnce(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got, want := changed(), try == 0; got != want {
-				t.Errorf("life %d, greeting %d: PEERS written: %v, want %v", i+1, try+1, got, want)
+				t.Errorf("incarnation %d, handshake %d: PEERS written: %v, want %v", i+1, try+1, got, want)
 			}
 		}
 	}
@@ -203,12 +205,12 @@ func TestEachLifeIsSyncedOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, want := changed(), i == 0; got != want {
-			t.Errorf("refused life %d: PEERS written: %v, want %v", i+1, got, want)
+			t.Errorf("refused incarnation %d: PEERS written: %v, want %v", i+1, got, want)
 		}
 	}
 }
 
-// TestOlderPeersFileIsRead admits any life of the disk that it has.
+// A version 1 PEERS file has only disk IDs, so any incarnation on the recorded disk is admitted.
 func TestOlderPeersFileIsRead(t *testing.T) {
 	dir := t.TempDir()
 	if err := writeRecordFile(dir, peersName, peersHeader1, []field{{"2", "9"}, {"3", "8"}}); err != nil {
@@ -224,25 +226,25 @@ func TestOlderPeersFileIsRead(t *testing.T) {
 	}
 	p = mustOpenPeers(t, dir)
 	if err := p.Admit(2, lives[0], true); !errors.Is(err, ErrRolledBack) {
-		t.Errorf("Admit of the life before = %v, want ErrRolledBack", err)
+		t.Errorf("Admit of the previous incarnation = %v, want ErrRolledBack", err)
 	}
 	if err := p.Admit(3, born(8), false); err != nil {
-		t.Errorf("Admit of a peer that was not seen since = %v", err)
+		t.Errorf("Admit of a peer that has only a version 1 record = %v", err)
 	}
 }
 
-// TestStrangerIsComparedOnly greets before it is a member.
+// The handshake of a non-member is checked against the existing record, but never changes it.
 func TestStrangerIsComparedOnly(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
 	none := readPeersFile(t, dir)
 	for disk := range uint64(3) {
 		if err := p.Admit(2, born(disk), false); err != nil {
-			t.Errorf("Admit(2, %d) of a stranger = %v", disk, err)
+			t.Errorf("Admit(2, %d) of a non-member = %v", disk, err)
 		}
 	}
 	if now := readPeersFile(t, dir); now != none {
-		t.Errorf("a stranger is recorded:\n%s", now)
+		t.Errorf("a non-member was recorded:\n%s", now)
 	}
 	lives := line(born(20), 3)
 	if err := p.Admit(2, lives[1], true); err != nil {
@@ -250,20 +252,20 @@ func TestStrangerIsComparedOnly(t *testing.T) {
 	}
 	before := readPeersFile(t, dir)
 	if err := p.Admit(2, born(21), false); !errors.Is(err, ErrOtherDisk) {
-		t.Errorf("Admit of one that was removed, with another disk = %v, want ErrOtherDisk", err)
+		t.Errorf("Admit of a removed member with another disk = %v, want ErrOtherDisk", err)
 	}
 	if err := p.Admit(2, lives[0].next(), false); !errors.Is(err, ErrRolledBack) {
-		t.Errorf("Admit of one that was removed, rolled back = %v, want ErrRolledBack", err)
+		t.Errorf("Admit of a removed member after a rollback = %v, want ErrRolledBack", err)
 	}
 	if err := p.Admit(2, lives[2], false); err != nil {
-		t.Errorf("Admit of one that was removed, in its next life = %v", err)
+		t.Errorf("Admit of a removed member's next incarnation = %v", err)
 	}
 	if after := readPeersFile(t, dir); after != before {
 		t.Errorf("the record changed to\n%swas\n%s", after, before)
 	}
 }
 
-// TestKnownPeerNeedsNoDisk takes the folder away.
+// Admitting a known incarnation does no I/O, so it succeeds even after the directory is removed.
 func TestKnownPeerNeedsNoDisk(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "node")
 	if err := os.Mkdir(dir, 0o755); err != nil {
@@ -285,11 +287,11 @@ func TestKnownPeerNeedsNoDisk(t *testing.T) {
 	}
 }
 
-// TestFirstErrorOfAWriteIsTheLast makes one write of PEERS fail, and would let the next one succeed.
+// After one failed write of PEERS, every Admit returns that error, even if the next write would succeed.
 func TestFirstErrorOfAWriteIsTheLast(t *testing.T) {
 	first, next := born(20), born(20).next()
 	forked := Life{Disk: 20, Incarnation: 1, Nonce: 5}
-	for name, life := range map[string]Life{"a life to remember": next, "a refusal to remember": forked} {
+	for name, life := range map[string]Life{"new incarnation": next, "forked incarnation": forked} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			p := mustOpenPeers(t, dir)
@@ -303,7 +305,7 @@ func TestFirstErrorOfAWriteIsTheLast(t *testing.T) {
 			}
 			err := p.Admit(2, life, true)
 			if err == nil || errors.Is(err, ErrRolledBack) {
-				t.Fatalf("Admit that cannot write = %v, want another error", err)
+				t.Fatalf("Admit with a failing write = %v, want the write error", err)
 			}
 			select {
 			case <-p.Failure().Failed():
@@ -313,13 +315,13 @@ func TestFirstErrorOfAWriteIsTheLast(t *testing.T) {
 			if err := os.RemoveAll(obstacle); err != nil {
 				t.Fatal(err)
 			}
-			for _, again := range []Life{life, first, born(3)} { // also what needs no write
-				if got := p.Admit(2, again, true); got != err { //nolint:errorlint // the very same
-					t.Errorf("Admit(%+v) after that = %v, want %v", again, got, err)
+			for _, again := range []Life{life, first, born(3)} { // first needs no write
+				if got := p.Admit(2, again, true); got != err { //nolint:errorlint // must be the identical error
+					t.Errorf("Admit(%+v) after the failure = %v, want %v", again, got, err)
 				}
 			}
 			if after := readPeersFile(t, dir); after != before {
-				t.Errorf("written again:\n%s", after)
+				t.Errorf("PEERS was written after the failure:\n%s", after)
 			}
 		})
 	}
@@ -327,7 +329,7 @@ func TestFirstErrorOfAWriteIsTheLast(t *testing.T) {
 
 func TestPeersAreBounded(t *testing.T) {
 	dir := t.TempDir()
-	mustOpenPeers(t, dir) // which creates the file's folder
+	mustOpenPeers(t, dir) // creates the PEERS file
 	full := map[raft.NodeID]peerRecord{}
 	for i := range PeersMax {
 		full[^raft.NodeID(i)] = peerRecord{disk: ^uint64(i), incarnation: ^uint64(0), nonce: ^uint64(0), forked: true}
@@ -361,7 +363,7 @@ func TestDamagedPeersAreFound(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Contains(good, []byte(forkedWord)) {
-		t.Fatalf("nothing is marked in\n%s", good)
+		t.Fatalf("no peer is marked as forked in\n%s", good)
 	}
 	for bit := range len(good) * 8 {
 		bad := bytes.Clone(good)
@@ -387,8 +389,8 @@ func TestDamagedPeersAreFound(t *testing.T) {
 	}
 }
 
-// TestPeersAtTheSameTime lets several connections of many peers ask: of two disks of one peer, one is admitted, and of
-// two lives that both come next, too.
+// TestPeersAtTheSameTime calls Admit concurrently for several peers. Of the conflicting disks or incarnations of one
+// peer, exactly one must be admitted.
 func TestPeersAtTheSameTime(t *testing.T) {
 	const nodes, lives = 4, 3
 	for _, c := range []struct {
@@ -397,7 +399,7 @@ func TestPeersAtTheSameTime(t *testing.T) {
 		want error
 	}{
 		{"disks", func(i int) Life { return born(uint64(i + 1)) }, ErrOtherDisk},
-		{"lives", func(i int) Life { return Life{Disk: 1, Incarnation: 7, Nonce: uint64(i + 1)} }, ErrRolledBack},
+		{"incarnations", func(i int) Life { return Life{Disk: 1, Incarnation: 7, Nonce: uint64(i + 1)} }, ErrRolledBack},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -424,7 +426,7 @@ func TestPeersAtTheSameTime(t *testing.T) {
 					}
 				}
 				if in != 1 {
-					t.Errorf("node %d admitted in %d lives, want 1", node+1, in)
+					t.Errorf("node %d: %d handshakes admitted, want 1", node+1, in)
 				}
 			}
 		})

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzRecords reads arbitrary text as each of the record files of a data folder, as it is and with its checksum put
-// right: no panic, and a record of peers that is accepted is written back as it was read.
+// FuzzRecords parses arbitrary text as each record file of a data directory, both unchanged and with a corrected
+// checksum. Parsing must not panic, and accepted CLUSTER and PEERS records must survive a round trip.
 func FuzzRecords(f *testing.F) {
 	for _, text := range []string{
 		identityHeader + "\ncluster: c\nnode: 1\ndisk: 7\nadoptions: 0\nfile system: 1 2\nfolder: 3 4\nfile: 5 6\n",
@@ -40,7 +40,7 @@ func FuzzRecords(f *testing.F) {
 	})
 }
 
-// rightRecord returns the text as if whoever wrote it had computed its checksum.
+// rightRecord returns text with a valid checksum line.
 func rightRecord(text string) string {
 	body := text
 	if sum := strings.LastIndex(text, "crc32c: "); sum >= 0 {
@@ -62,7 +62,7 @@ func readRecords(t *testing.T, dir, content string) {
 			t.Fatal(err)
 		}
 		if again, err := readCluster(dir); err != nil || again != c {
-			t.Errorf("%+v came back as %+v, %v", c, again, err)
+			t.Errorf("%+v round-trips to %+v, %v", c, again, err)
 		}
 	}
 	seen, err := readPeers(dir)
@@ -70,12 +70,12 @@ func readRecords(t *testing.T, dir, content string) {
 		return
 	}
 	if _, ok := seen[raft.None]; ok {
-		t.Errorf("%q has a node 0", content)
+		t.Errorf("%q was accepted with node ID 0", content)
 	}
 	if err := writePeers(dir, seen); err != nil {
 		t.Fatal(err)
 	}
 	if again, err := readPeers(dir); err != nil || !reflect.DeepEqual(again, seen) {
-		t.Errorf("%+v came back as %+v, %v", seen, again, err)
+		t.Errorf("%+v round-trips to %+v, %v", seen, again, err)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// What statfs says of folders that Docker Desktop and Colima share with a Mac, and of disks of Linux itself.
+// The cases are statfs results for macOS directories shared by Docker Desktop and Colima, and for native Linux disks.
 func TestBlocksAreCountedInFragments(t *testing.T) {
 	for _, c := range []struct {
 		name string

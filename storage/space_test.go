@@ -14,7 +14,7 @@ func TestMeasureSpaceOfAFolderThatIsNotThereYet(t *testing.T) {
 	}
 	later, err := MeasureSpace(filepath.Join(dir, "a", "b"))
 	if err != nil || later.TotalBytes != there.TotalBytes {
-		t.Errorf("got %+v, %v, want that of the parent, %+v", later, err, there)
+		t.Errorf("got %+v, %v, want the space of the parent, %+v", later, err, there)
 	}
 }
 

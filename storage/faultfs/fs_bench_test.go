@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// nothing is a file that does nothing, so that the benchmark shows what this package adds.
+// nothing is a file that discards writes, so that the benchmark measures only the overhead of this package.
 type nothing struct{ vfs.File }
 
 func (nothing) Write(p []byte) (int, error) { return len(p), nil }
@@ -16,8 +16,8 @@ type nothingFS struct{ vfs.FS }
 
 func (nothingFS) Create(string, vfs.DiskWriteCategory) (vfs.File, error) { return nothing{}, nil }
 
-// BenchmarkWrite is one write that the base does in no time: without this package, with it and no rules, and with a
-// rule for other paths.
+// BenchmarkWrite measures one write to a no-op file: unwrapped, wrapped without rules, and wrapped with a rule that
+// does not match.
 func BenchmarkWrite(b *testing.B) {
 	base := nothingFS{vfs.NewMem()}
 	ruled := New(base)
@@ -52,6 +52,6 @@ func TestWritesDoNotAllocate(t *testing.T) {
 	}
 	data := make([]byte, 4096)
 	if n := testing.AllocsPerRun(100, func() { _, _ = file.Write(data) }); n != 0 {
-		t.Errorf("%v allocations a write, want 0", n)
+		t.Errorf("%v allocations per write, want 0", n)
 	}
 }

@@ -28,7 +28,7 @@ func must[T any](v T, err error) func(testing.TB) T {
 	}
 }
 
-// onDisk returns a file system over a folder of the real one, with the folders log and kv.
+// onDisk returns an FS rooted at a temporary directory on the real file system, with the subdirectories log and kv.
 func onDisk(t testing.TB, rules ...Rule) (f *FS, dir string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -45,7 +45,8 @@ func onDisk(t testing.TB, rules ...Rule) (f *FS, dir string) {
 	return f, dir
 }
 
-// operations are all that rules can be for, on paths in the folder log. They can be done once.
+// operations returns every call that a rule can match, by kind and name. Each acts on the log directory and may be
+// called once.
 func operations(t *testing.T, f *FS, dir string) map[Op]map[string]func() error {
 	t.Helper()
 	in := func(name string) string { return filepath.Join(dir, "log", name) }
@@ -66,7 +67,7 @@ func operations(t *testing.T, f *FS, dir string) map[Op]map[string]func() error 
 	second := func(_ any, err error) error { return err }
 	return map[Op]map[string]func() error{
 		Sync: {
-			"Sync": a.Sync, "SyncData": a.SyncData, "folder.Sync": folder.Sync,
+			"Sync": a.Sync, "SyncData": a.SyncData, "dir.Sync": folder.Sync,
 			"SyncTo": func() error { return second(a.SyncTo(1)) },
 		},
 		Write: {
@@ -116,12 +117,12 @@ func TestEveryOperationHasItsKind(t *testing.T) {
 			t.Errorf("rule for %s: %d hits, want %d", failing, got, hits)
 		}
 		if entries := must(os.ReadDir(filepath.Join(dir, "log")))(t); failing == Any && len(entries) != 5 {
-			t.Errorf("operations that failed left %v, want what was there before", entries)
+			t.Errorf("failed operations left %v, want only the original files", entries)
 		}
 	}
 }
 
-// Paths are told relative to the folder of the file system, also when that is made: what it is called is no rule's.
+// Rules match paths relative to the root directory, so they never match the name of the root itself.
 func TestTheFoldersOwnNameIsNoPath(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "log")
 	f := NewIn(nil, dir)
@@ -129,10 +130,10 @@ func TestTheFoldersOwnNameIsNoPath(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := f.MkdirAll(dir, 0o755); err != nil {
-		t.Errorf("a rule for the folder log in %s hit that: %v", dir, err)
+		t.Errorf("a rule for log/ matched the root directory %s: %v", dir, err)
 	}
 	if err := f.MkdirAll(filepath.Join(dir, "log"), 0o755); !errors.Is(err, syscall.EIO) {
-		t.Errorf("MkdirAll of the folder log: %v, want EIO", err)
+		t.Errorf("MkdirAll of the log directory: %v, want EIO", err)
 	}
 }
 
@@ -145,7 +146,7 @@ func TestErrorsAreRealAndNothingIsDone(t *testing.T) {
 	n, err := file.Write([]byte("data"))
 	var path *fs.PathError
 	if n != 0 || !errors.Is(err, syscall.ENOSPC) || !errors.As(err, &path) || path.Path != name || path.Op != "write" {
-		t.Errorf("Write = %d, %v, want no byte and ENOSPC of %s", n, err, name)
+		t.Errorf("Write = %d, %v, want 0 bytes and ENOSPC for %s", n, err, name)
 	}
 	if err := errors.Join(file.Sync(), file.Close()); err != nil {
 		t.Errorf("a rule for kv/ hit log/: %v", err)
@@ -155,7 +156,7 @@ func TestErrorsAreRealAndNothingIsDone(t *testing.T) {
 	}
 	folder := must(f.OpenDir(filepath.Join(dir, "kv")))(t)
 	if err := folder.Sync(); !errors.Is(err, syscall.EIO) {
-		t.Errorf("sync of the folder kv: %v, want EIO", err)
+		t.Errorf("sync of the kv directory: %v, want EIO", err)
 	}
 	_ = folder.Close()
 }
@@ -178,7 +179,7 @@ func TestShortWritesAreHalfDone(t *testing.T) {
 	}
 	_ = file.Close()
 	if data := string(must(os.ReadFile(name))(t)); data != "ABole,12!" {
-		t.Errorf("the file holds %q", data)
+		t.Errorf("the file contains %q", data)
 	}
 }
 
@@ -194,7 +195,7 @@ func TestRulesCount(t *testing.T) {
 			t.Errorf("sync %d: %v, want failure %v", i, err, failed)
 		}
 	}
-	want := []struct{ matched, hits int64 }{{10, 10}, {10, 3}, {8, 8}} // the creation, and what did not fail
+	want := []struct{ matched, hits int64 }{{10, 10}, {10, 3}, {8, 8}} // Create and the 7 successful syncs
 	for i, r := range f.Rules() {
 		if r.Matched != want[i].matched || r.Hits != want[i].hits {
 			t.Errorf("rule %d: %d matched, %d hits, want %+v", i, r.Matched, r.Hits, want[i])
@@ -202,12 +203,12 @@ func TestRulesCount(t *testing.T) {
 	}
 }
 
-// waitWaiting waits until n operations are held up by the first rule.
+// waitWaiting waits until the first rule blocks n operations.
 func waitWaiting(t *testing.T, f *FS, n int64) {
 	t.Helper()
 	for end := time.Now().Add(patience); f.Rules()[0].Waiting != n; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("%d operations wait, want %d", f.Rules()[0].Waiting, n)
+			t.Fatalf("%d operations are blocked, want %d", f.Rules()[0].Waiting, n)
 		}
 	}
 }
@@ -233,10 +234,10 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 			}
 			waitWaiting(t, f, 2)
 			if hits := f.Rules()[0].Hits; hits != 2 {
-				t.Errorf("%d hits while they wait, want 2", hits)
+				t.Errorf("%d hits while blocked, want 2", hits)
 			}
 			release(f)
-			held.Wait() // or the test's own deadline
+			held.Wait() // hangs until the test times out if they are not released
 			if left := f.Rules(); len(left) != 0 {
 				t.Errorf("%s left %v", name, left)
 			}
@@ -298,7 +299,7 @@ func TestRulesComeAndGoDuringUse(t *testing.T) {
 }
 
 func TestPathsAreRelative(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "log", "node") // a folder above has the text, too
+	dir := filepath.Join(t.TempDir(), "log", "node") // an ancestor directory also matches the rule
 	if err := os.MkdirAll(filepath.Join(dir, "kv"), 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -308,11 +309,11 @@ func TestPathsAreRelative(t *testing.T) {
 	}
 	file, err := f.Create(filepath.Join(dir, "kv", "1"), vfs.WriteCategoryUnspecified)
 	if err != nil {
-		t.Fatalf("the rule saw the whole path: %v", err)
+		t.Fatalf("the rule matched the absolute path: %v", err)
 	}
 	_ = file.Close()
 	if err := f.MkdirAll(filepath.Join(dir, "log"), 0o755); !errors.Is(err, syscall.EIO) {
-		t.Errorf("make the folder log: %v, want EIO", err)
+		t.Errorf("MkdirAll of the log directory: %v, want EIO", err)
 	}
 }
 
@@ -378,7 +379,7 @@ func TestUnwrapAndPaths(t *testing.T) {
 	base := vfs.NewMem()
 	f := New(base)
 	if vfs.Root(f) != vfs.FS(base) {
-		t.Error("Root does not find the base")
+		t.Error("vfs.Root does not return the wrapped file system")
 	}
 	if got := f.PathJoin("a", "b"); f.PathDir(got) != "a" || f.PathBase(got) != "b" {
 		t.Errorf("PathJoin = %q", got)

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// disk adapts a log to storagetest: the memory of its newest log is the disk.
+// disk adapts a Log to storagetest.Disk. The most recently opened Log holds the contents of the disk.
 func disk(l *Log) storagetest.Disk {
 	return storagetest.Disk{
 		Open:  func() (storagetest.Log, error) { l = l.Crash(100, 0); return l, nil },
@@ -71,7 +71,7 @@ func TestManualSyncBlocksWaitsAndLosesTheRest(t *testing.T) {
 		go func() { ended <- first() }()
 		synctest.Wait()
 		if len(ended) != 0 {
-			t.Fatal("a wait ended before Sync")
+			t.Fatal("a wait returned before Sync")
 		}
 		if got := mustLoad(t, l.Crash(0, 1)).Last; got != (raft.EntryID{}) {
 			t.Errorf("crash before Sync keeps %v, want nothing", got)
@@ -87,7 +87,7 @@ func TestManualSyncBlocksWaitsAndLosesTheRest(t *testing.T) {
 			t.Errorf("crash between syncs keeps %v, want %v", got, want)
 		}
 		if got, want := mustLoad(t, l.Crash(100, 1)).Last, (raft.EntryID{Term: 2, Index: 5}); got != want {
-			t.Errorf("lucky crash keeps %v, want %v", got, want)
+			t.Errorf("crash without data loss keeps %v, want %v", got, want)
 		}
 		cause := errors.New("broken")
 		l.Fail(cause)
@@ -122,7 +122,7 @@ func TestSyncDelay(t *testing.T) {
 func TestOptionsValidate(t *testing.T) {
 	for _, o := range []Options{{SyncDelay: -1}, {SyncDelay: time.Hour}, {SyncDelay: 1, ManualSync: true}} {
 		if _, err := New(o); err == nil {
-			t.Errorf("New(%+v) accepted it", o)
+			t.Errorf("New(%+v) succeeded, want an error", o)
 		}
 	}
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// openAs opens the log of a data folder as one of a kind, and loads it.
+// openAs opens and loads the log of a data directory as the given kind.
 func openAs(o storage.Options, kind string) (raftLog, raft.LogState, error) {
 	var l raftLog
 	var err error
@@ -46,7 +46,7 @@ func otherKind(kind string) string {
 	return logkind.Pebble
 }
 
-// fillLog writes a log that was compacted, cut and voted in, and returns what it holds.
+// fillLog writes votes and entries, overwrites a suffix and compacts the log. It returns the expected state.
 func fillLog(t *testing.T, l raftLog) logmodel.State {
 	t.Helper()
 	var model logmodel.State
@@ -69,8 +69,8 @@ func fillLog(t *testing.T, l raftLog) logmodel.State {
 	return model.Compact(upto)
 }
 
-// TestConvert moves a log there and back: it holds the same, and each kind refuses the other's folder, and says how
-// to go on.
+// TestConvert converts a log in both directions. The contents must stay the same, and opening the directory as the
+// wrong kind must fail with an error that names the right flag.
 func TestConvert(t *testing.T) {
 	o := testOptions(t.TempDir())
 	l, _, err := openAs(o, logkind.Pebble)
@@ -90,7 +90,7 @@ func TestConvert(t *testing.T) {
 			t.Fatalf("Convert(%s) of a log of kind %s = %v, %v", to, had, changed, err)
 		}
 		if l, _, err := openAs(o, otherKind(to)); err == nil || !strings.Contains(err.Error(), "--log-storage "+to) {
-			t.Errorf("a folder of %s opened as the other kind: %v, %v, want an error with the flag", to, l, err)
+			t.Errorf("a directory of kind %s opened as the other kind: %v, %v, want an error with the flag", to, l, err)
 		}
 		l, state, err := openAs(o, to)
 		if err != nil {
@@ -105,8 +105,8 @@ func TestConvert(t *testing.T) {
 	}
 }
 
-// TestConvertGoesOn builds the states in which release 5bacaed7 could leave a conversion. The node does not start, and
-// the next call completes the conversion.
+// The test builds each state that an interrupted conversion by release 5bacaed7 could leave. The node refuses to start,
+// and the next Convert completes the conversion.
 func TestConvertGoesOn(t *testing.T) {
 	for _, step := range []string{"renamed", "old log gone", "log replaced", "watermark replaced"} {
 		o := testOptions(t.TempDir())
@@ -137,7 +137,7 @@ func TestConvertGoesOn(t *testing.T) {
 		}
 		for _, kind := range []string{logkind.Pebble, logkind.Segments} {
 			if _, _, err := openAs(o, kind); err == nil || !strings.Contains(err.Error(), "convert-log again") {
-				t.Errorf("%s: opened as %s: %v, want an error that says what to do", step, kind, err)
+				t.Errorf("%s: opened as %s: %v, want an error that names the fix", step, kind, err)
 			}
 		}
 		if changed, err := Convert(o, logkind.Segments); err != nil || !changed {
@@ -156,10 +156,10 @@ func TestConvertGoesOn(t *testing.T) {
 	}
 }
 
-// TestSweepConvert crashes before each change that a conversion makes, and fails each change. Afterwards the node is
-// refused or finds its whole log, and a second conversion succeeds and leaves only the new log.
+// TestSweepConvert injects a crash, and separately an error, at each disk mutation of a conversion. Afterwards, the
+// node either refuses to start or has its whole log, and a second conversion succeeds and leaves only the new log.
 func TestSweepConvert(t *testing.T) {
-	s := sweep.Start(t, "convert-log: crash or error at every change of the disk")
+	s := sweep.Start(t, "convert-log: crash or error at every disk mutation")
 	o := testOptions("/node")
 	for _, from := range []string{logkind.Pebble, logkind.Segments} {
 		to, original := otherKind(from), vfs.NewCrashableMem()
@@ -199,7 +199,7 @@ func TestSweepConvert(t *testing.T) {
 				changes++
 				copies := s.Pick(1, 6)
 				if strings.Contains(op.Path, "converting/") && changes%s.Pick(race.Pick(8, 32), 1) != 0 {
-					copies = 0 // the short form samples the staging
+					copies = 0 // a short sweep only samples the staging phase
 				}
 				for i := range copies {
 					clones = append(clones, crashed(live, (changes+i)%3*50, uint64(changes+i)))
@@ -227,7 +227,7 @@ func TestSweepConvert(t *testing.T) {
 	}
 }
 
-// stoppedNode returns the options of a data directory with a closed log of the kind.
+// stoppedNode returns the options of a data directory with a closed log of the given kind, and the log's contents.
 func stoppedNode(t *testing.T, kind string) (storage.Options, logmodel.State) {
 	t.Helper()
 	o := testOptions(t.TempDir())
@@ -312,7 +312,7 @@ func TestRefusedConvertChangesNothing(t *testing.T) {
 	})
 }
 
-// A volume with a Kubernetes fsGroup belongs to root, and the node's user cannot give a directory that owner.
+// With a Kubernetes fsGroup, the volume belongs to root, and the node's user cannot chown a directory to root.
 func TestNewDirectoriesGetTheOwnerOfTheLogFiles(t *testing.T) {
 	o, _ := stoppedNode(t, logkind.Segments)
 	disk, err := newOwnerFS(vfs.Default, o.Dir)

@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// written returns a disk with a closed log of that many segments, and what it held.
+// written returns a disk with a closed log of the given number of segments, and the state of that log.
 func written(t *testing.T, segments int) (*vfs.MemFS, raft.LogState) {
 	t.Helper()
 	fs := vfs.NewCrashableMem()
@@ -65,10 +65,10 @@ func writeFile(t *testing.T, fs vfs.FS, path string, raw []byte) {
 
 func segmentPath(number int) string { return fmt.Sprintf("/node/log/%012d.segment", number) }
 
-// TestSweepDamage changes a byte, zeroes a block or cuts a file at many places of a log of three segments: what is lost
-// is known of, wherever it is.
+// TestSweepDamage flips a bit, zeroes a block or truncates a file at many offsets of a log with three segments. Every
+// loss must be detected.
 func TestSweepDamage(t *testing.T) {
-	s := sweep.Start(t, "log in segments: damage anywhere")
+	s := sweep.Start(t, "segment log: corruption at any offset")
 	fs, had := written(t, 3)
 	for number := 1; number <= 3; number++ {
 		raw := readFile(t, fs, segmentPath(number))
@@ -98,8 +98,8 @@ func TestSweepDamage(t *testing.T) {
 	}
 }
 
-// afterDamage loads a damaged log that held had, and says what became of it. In the last segment that is a loss of the
-// end, before it a log that is refused.
+// afterDamage loads a corrupted log and compares it with the original state. Corruption in the last segment must be
+// reported as a lost tail. Corruption in an earlier segment must cause ErrCorrupt.
 func afterDamage(fs vfs.FS, had raft.LogState, inLast bool) (outcome string, err error) {
 	l, err := OpenFS(testOptions("/node"), fs)
 	if err != nil {
@@ -120,8 +120,8 @@ func afterDamage(fs vfs.FS, had raft.LogState, inLast bool) (outcome string, err
 	return "recovers", nil
 }
 
-// TestLifeAfterLoss goes on with a log that lost its end: it knows of it until the core says that it has recovered, and
-// what is left behind the damage is never taken for a part of it.
+// A log that lost its tail keeps reporting the loss until the Raft core clears HardState.Recover. The records after the
+// corruption never become part of the log again.
 func TestLifeAfterLoss(t *testing.T) {
 	fs, had := written(t, 1)
 	raw := readFile(t, fs, segmentPath(1))
@@ -148,8 +148,8 @@ func TestLifeAfterLoss(t *testing.T) {
 	}
 }
 
-// TestReusedSegmentEndsWhereItWasWritten has segments used again for appends as long as those before, so that right
-// behind the last one stands a whole record of the earlier use.
+// The test recycles segments with appends of a constant size, so that an intact record from the previous use directly
+// follows the last new record. The log must ignore it.
 func TestReusedSegmentEndsWhereItWasWritten(t *testing.T) {
 	fs := vfs.NewMem()
 	o := testOptions("/node")
@@ -175,11 +175,11 @@ func TestReusedSegmentEndsWhereItWasWritten(t *testing.T) {
 	l = openTest(t, fs)
 	defer l.Close()
 	if got := l.contents.state.Last; got != last {
-		t.Errorf("the log ends in %v, want %v", got, last)
+		t.Errorf("the log ends at %v, want %v", got, last)
 	}
 }
 
-// TestSegmentUnderTwoNames has files that a crash left as segments and as spare ones, while they were renamed.
+// A crash during a rename can leave one file with both a segment name and a spare name.
 func TestSegmentUnderTwoNames(t *testing.T) {
 	fs, had := written(t, 3)
 	for number := 1; number <= 2; number++ {
@@ -199,7 +199,7 @@ func TestSegmentUnderTwoNames(t *testing.T) {
 	awaitSupply(t, l)
 }
 
-// awaitSupply returns when the next segment is ready, and no spare ones are left.
+// awaitSupply waits until the next segment is ready and no spare files are left.
 func awaitSupply(t *testing.T, l *Log) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); runtime.Gosched() {
@@ -213,10 +213,10 @@ func awaitSupply(t *testing.T, l *Log) {
 			return
 		}
 	}
-	t.Error("the spare segments are not removed")
+	t.Error("timed out waiting for the spare segments to be removed")
 }
 
-// TestMissingSegmentIsRefused takes each one away but the last, whose loss is one of the end.
+// TestMissingSegmentIsRefused removes each segment except the last, whose removal counts as a lost tail.
 func TestMissingSegmentIsRefused(t *testing.T) {
 	for number := 1; number <= 2; number++ {
 		fs, _ := written(t, 3)
@@ -229,13 +229,12 @@ func TestMissingSegmentIsRefused(t *testing.T) {
 			_ = l.Close()
 		}
 		if !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), "missing") {
-			t.Errorf("without segment %d: %v, want ErrCorrupt that says what is missing", number, err)
+			t.Errorf("without segment %d: %v, want ErrCorrupt that reports a missing segment", number, err)
 		}
 	}
 }
 
-// TestFolderWithoutItsLogIsRefused takes the log away: a new one would vote again in a term in which the node has
-// voted.
+// A directory whose log was removed must be refused. With a new, empty log, the node could vote twice in one term.
 func TestFolderWithoutItsLogIsRefused(t *testing.T) {
 	o := testOptions(t.TempDir())
 	l, err := Open(o)
@@ -251,11 +250,11 @@ func TestFolderWithoutItsLogIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := Open(o); !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), "record of votes") {
-		t.Errorf("got %v, want ErrCorrupt that says what to do", err)
+		t.Errorf("got %v, want ErrCorrupt that reports the lost votes", err)
 	}
 }
 
-// TestLaterFormatIsRefused has a record of a version that is yet to come: nothing is written to such a folder.
+// Open refuses a log that has a record with a newer format version.
 func TestLaterFormatIsRefused(t *testing.T) {
 	o := testOptions(t.TempDir())
 	l, err := Open(o)

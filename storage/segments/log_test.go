@@ -31,19 +31,19 @@ func TestConformanceOnCrashableMemory(t *testing.T) {
 	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opening(0)) })
 }
 
-// TestConformancePrimed crashes with segments that are filled in advance, and used again.
+// TestConformancePrimed runs the suite with prefilled and recycled segments.
 func TestConformancePrimed(t *testing.T) {
 	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opening(64<<10)) })
 }
 
-// testOptions are small, for tests that open often.
+// testOptions returns options with small sizes, so that opening a log is fast.
 func testOptions(dir string) storage.Options {
 	return storage.Options{
 		Dir: dir, Cluster: "test", Node: 1, WALPrimeBytes: storage.WALPrimeOff, MemTableBytes: storage.MemTableBytesMin,
 	}
 }
 
-// opening returns how logs are opened on a disk in memory.
+// opening returns a function that opens a log on a file system, with the given amount of prefilling.
 func opening(primeBytes int) func(fs vfs.FS) (storagetest.Log, error) {
 	o := testOptions("/node")
 	if primeBytes > 0 {
@@ -75,7 +75,7 @@ func mustAppend(t *testing.T, l *Log, hs *raft.HardState, spans ...raft.Span) {
 	}
 }
 
-// testSpan returns n entries of term after prev, of so many bytes.
+// testSpan returns n entries of the given term after prev, each padded to size bytes.
 func testSpan(prev raft.EntryID, term raft.Term, n, size int) raft.Span {
 	s := raft.Span{Prev: prev}
 	for i := range n {
@@ -94,39 +94,40 @@ func mustClose(t *testing.T, l *Log) {
 }
 
 func TestSweepLogCrash(t *testing.T) {
-	s := sweep.Start(t, "log in segments: crash at every change of the disk")
+	s := sweep.Start(t, "segment log: crash at every disk mutation")
 	s.Each(s.Pick(2, 6), func(i int) error {
 		return sweep.Log(opening(i%2*(64<<10)), s.Pick(5, 60), true).EveryPoint(s, uint64(i), s.Pick(1, 5))
 	})
 }
 
-// TestSweepLogLives crashes logs at random points of several lives, one after the other.
+// TestSweepLogLives crashes a log at a random point in each of several consecutive runs.
 func TestSweepLogLives(t *testing.T) {
-	s := sweep.Start(t, "log in segments: several lives")
+	s := sweep.Start(t, "segment log: repeated crashes")
 	s.Each(s.Pick(race.Pick(16, 4), 300), func(i int) error {
 		return sweep.Log(opening(i%2*(64<<10)), 60, true).Lives(s, uint64(i), 5)
 	})
 }
 
-// TestSweepLogUnsynced does so with logs that sync only compactions: what is left is older, and still whole.
+// TestSweepLogUnsynced repeatedly crashes a log that syncs only compactions. The recovered state may be older, but must
+// be consistent.
 func TestSweepLogUnsynced(t *testing.T) {
-	s := sweep.Start(t, "log in segments without syncs: several lives")
+	s := sweep.Start(t, "segment log without syncs: repeated crashes")
 	o := testOptions("/node")
 	o.Sync = storage.SyncNone
 	open := func(fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) }
 	s.Each(s.Pick(race.Pick(8, 2), 100), func(i int) error { return sweep.Log(open, 60, false).Lives(s, uint64(i), 5) })
 }
 
-// TestSweepLogFaults fails every operation of a log, one at a time.
+// TestSweepLogFaults fails each disk operation of a log, one at a time.
 func TestSweepLogFaults(t *testing.T) {
-	s := sweep.Start(t, "log in segments: every operation fails")
+	s := sweep.Start(t, "segment log: every operation fails")
 	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweep.Log(opening(0), 40, true))
 	s.EachFault(1, s.Pick(race.Pick(64, 256), 1), sweep.Log(opening(64<<10), 40, true))
 }
 
-// TestSweepNoFalseAlarm has the watermark say nothing over many lives without damage.
+// TestSweepNoFalseAlarm checks that the watermark never reports a loss across many crashes without corruption.
 func TestSweepNoFalseAlarm(t *testing.T) {
-	s := sweep.Start(t, "log in segments: no false alarm of the watermark")
+	s := sweep.Start(t, "segment log: no false alarms from the watermark")
 	alarm := sweep.Alarm{
 		Open:    func(o storage.Options, fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) },
 		Options: testOptions("/node"),

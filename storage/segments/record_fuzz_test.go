@@ -8,8 +8,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzSegment reads arbitrary bytes as a segment, as they are and with the first record's checksum put right: no panic,
-// no memory but for what is there, and a log whose last entry is where its index ends.
+// FuzzSegment loads arbitrary bytes as a segment, both unchanged and with the first record's checksum corrected.
+// Loading must not panic, its allocations must be proportional to the input, and the index must not extend past the
+// last entry.
 func FuzzSegment(f *testing.F) {
 	b := batch{}
 	state := raft.LogState{Configuration: raft.NewConfiguration(1, 2, 3)}
@@ -45,9 +46,9 @@ func loadArbitrary(t *testing.T, raw []byte) {
 		}
 	})
 	if s.used > int64(len(raw)) {
-		t.Errorf("%d bytes are used of %d", s.used, len(raw))
+		t.Errorf("used = %d, but the input has only %d bytes", s.used, len(raw))
 	}
 	if x := c.index.extents; len(x) > 0 && x[len(x)-1].first > c.state.Last.Index+1 {
-		t.Errorf("an extent from %d on in a log that ends at %v", x[len(x)-1].first, c.state.Last)
+		t.Errorf("an extent starts at %d in a log that ends at %v", x[len(x)-1].first, c.state.Last)
 	}
 }

@@ -36,7 +36,7 @@ func crashed(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
 }
 
-// restart opens, loads and closes a log. Use, unless it is nil, is called while the log is open.
+// restart opens, loads and closes a log. If use is not nil, it is called while the log is open.
 func restart(o storage.Options, fs vfs.FS, kind string, use func(raftLog, raft.LogState)) (raft.LogState, error) {
 	l, err := openKind(o, fs, kind)
 	if err != nil {
@@ -49,7 +49,7 @@ func restart(o storage.Options, fs vfs.FS, kind string, use func(raftLog, raft.L
 	return state, errors.Join(err, l.Close())
 }
 
-// extend appends ten entries of the term, each in a batch of its own. With recovered it clears HardState.Recover.
+// extend appends ten entries of the given term, one per batch. If recovered is set, it clears HardState.Recover.
 func extend(t *testing.T, fs vfs.FS, kind string, term raft.Term, recovered bool) {
 	t.Helper()
 	_, err := restart(testOptions("/node"), fs, kind, func(l raftLog, state raft.LogState) {
@@ -111,8 +111,8 @@ func salvageSets(fs vfs.FS) []string {
 	return sets
 }
 
-// TestSalvageRestoresTheLog corrupts the first append. The log recovers and is written to. The saved files, once
-// repaired, still yield every entry.
+// TestSalvageRestoresTheLog corrupts the first append, lets the log recover and appends to it. After the corrupt file
+// is repaired, the salvaged files must still yield every original entry.
 func TestSalvageRestoresTheLog(t *testing.T) {
 	eachKind(t, func(t *testing.T, kind string) {
 		fs := vfs.NewMem()
@@ -129,7 +129,7 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 		extend(t, fs, kind, 2, true)
 		sets := salvageSets(fs)
 		if len(sets) != 1 || !strings.Contains(out.String(), path.Join(salvageDir, sets[0])) {
-			t.Fatalf("sets %q, want one that the log names:\n%s", sets, &out)
+			t.Fatalf("sets %q, want one, with its path in the log output:\n%s", sets, &out)
 		}
 		restored := vfs.NewMem()
 		if err := restored.MkdirAll("/node/log", 0o755); err != nil {
@@ -151,8 +151,8 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 	})
 }
 
-// TestSalvageSurvivesInterruptedStart crashes before each change that the recovering start makes, and then fails each
-// of its operations. The next start must end up with the corrupt file saved exactly once.
+// TestSalvageSurvivesInterruptedStart crashes before each disk mutation of the start that recovers the log, and then
+// fails each of its salvage operations. After the next start, the corrupt file must have been saved exactly once.
 func TestSalvageSurvivesInterruptedStart(t *testing.T) {
 	eachKind(t, func(t *testing.T, kind string) {
 		fs, o := vfs.NewCrashableMem(), testOptions("/node")
@@ -209,7 +209,7 @@ func TestSalvageWithoutHardLinks(t *testing.T) {
 	})
 }
 
-// TestSalvageIsBounded loses the end repeatedly. A set is removed only after a recovery.
+// TestSalvageIsBounded loses the tail repeatedly. Old salvage sets are removed only after a completed recovery.
 func TestSalvageIsBounded(t *testing.T) {
 	eachKind(t, func(t *testing.T, kind string) {
 		fs, term := vfs.NewMem(), raft.Term(0)
@@ -256,14 +256,14 @@ func TestStartDiscardsNothing(t *testing.T) {
 					after := tree(t, disk, "/node")
 					if err != nil {
 						if refused++; !maps.Equal(before, after) {
-							t.Errorf("%s cut to %d: refused (%v), but files changed", name, keep, err)
+							t.Errorf("%s truncated to %d: refused (%v), but files changed", name, keep, err)
 						}
 						continue
 					}
 					for file, was := range before {
 						if state.Last.Index < 30 && strings.Contains(was, " of term ") &&
 							!slices.Contains(slices.Collect(maps.Values(after)), was) {
-							t.Errorf("%s cut to %d: the log ends at %v, and %s is gone", name, keep, state.Last, file)
+							t.Errorf("%s truncated to %d: the log ends at %v, and %s is gone", name, keep, state.Last, file)
 						}
 					}
 				}

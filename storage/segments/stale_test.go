@@ -14,7 +14,8 @@ import (
 )
 
 // TestBytesAfterTheEndAreIgnored puts a well-formed record after the end of a log, as an old payload in a recycled
-// segment can be. The record counts only if it has this log's chain. A twin with the same history has another.
+// segment could. The record is accepted only if it continues this log's hash chain. A twin log with the same history
+// has a different chain.
 func TestBytesAfterTheEndAreIgnored(t *testing.T) {
 	write := func() (vfs.FS, watermark.End) {
 		fs := vfs.NewMem()

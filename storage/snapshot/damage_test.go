@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// readFile reads a whole snapshot file; what it returns beside an error was verified before that was found.
+// readFile reads a whole snapshot file. On an error, it also returns the data that was verified up to that point.
 func readFile(raw []byte) (raft.Snapshot, []byte, error) {
 	r, s, err := newReader(bytes.NewReader(raw))
 	if err != nil {
@@ -22,7 +22,7 @@ func readFile(raw []byte) (raft.Snapshot, []byte, error) {
 	return s, state, err
 }
 
-// wantDamageFound reads a damaged file: an error, and before it nothing but a prefix of the state.
+// wantDamageFound checks that reading a corrupt file fails, and returns at most a prefix of the state before the error.
 func wantDamageFound(t *testing.T, what string, at int, raw, state []byte) {
 	t.Helper()
 	_, got, err := readFile(raw)
@@ -65,16 +65,16 @@ func TestEveryLostEndIsFound(t *testing.T) {
 			step = 211
 		}
 		for n := 0; n < len(good); n += step {
-			wantDamageFound(t, "cut to", n, good[:n], state)
+			wantDamageFound(t, "truncated to", n, good[:n], state)
 		}
 		for n := max(0, len(good)-2*trailerBytes); n < len(good); n++ {
-			wantDamageFound(t, "cut to", n, good[:n], state)
+			wantDamageFound(t, "truncated to", n, good[:n], state)
 		}
-		wantDamageFound(t, "more than", 1, append(bytes.Clone(good), 0), state)
+		wantDamageFound(t, "trailing bytes:", 1, append(bytes.Clone(good), 0), state)
 	}
 }
 
-// TestBlocksInAnotherPlace exchanges, repeats and drops whole blocks.
+// TestBlocksInAnotherPlace swaps, repeats and drops whole blocks.
 func TestBlocksInAnotherPlace(t *testing.T) {
 	state := stateOf(3 * blockDataBytes)
 	good := fileOf(t, nameAt(7, 30), state)
@@ -90,7 +90,7 @@ func TestBlocksInAnotherPlace(t *testing.T) {
 	}
 }
 
-// TestDamageOfReceivedIsFound damages the file of a received snapshot between two lives of the server.
+// TestDamageOfReceivedIsFound corrupts the file of a received snapshot while the server is stopped.
 func TestDamageOfReceivedIsFound(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	s, state := nameAt(3, 40), stateOf(100_000)
@@ -108,13 +108,13 @@ func TestDamageOfReceivedIsFound(t *testing.T) {
 			_, r, ok, err := mustOpen(t, o).Received()
 			if err == nil {
 				if !ok {
-					t.Fatal("a damaged snapshot is taken for none")
+					t.Fatal("a corrupt snapshot was reported as absent")
 				}
 				_, err = io.Copy(io.Discard, r)
 				_ = r.Close()
 			}
 			if !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
-				t.Fatalf("damage at %d: %v, want ErrCorrupt", at, err)
+				t.Fatalf("corruption at %d: %v, want ErrCorrupt", at, err)
 			}
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// Every error of the disk is sticky, and nothing reaches the disk after it: a sync is never tried again.
+// Every disk error is sticky, and nothing reaches the disk after it. In particular, a failed sync is never retried.
 func TestErrorsOfTheDiskAreSticky(t *testing.T) {
 	s, state := nameAt(1, 10), stateOf(200_000)
 	chunks := chunksOf(s, fileOf(t, s, state), 64<<10)
@@ -34,7 +34,7 @@ func TestErrorsOfTheDiskAreSticky(t *testing.T) {
 		rule       faultfs.Rule
 	}{
 		"sync of incoming":  {nothing, store, faultfs.Rule{Op: faultfs.Sync, Path: "incoming.tmp"}},
-		"sync of a folder":  {nothing, store, faultfs.Rule{Op: faultfs.Sync, Path: "snapshot/", After: 1}},
+		"sync of directory": {nothing, store, faultfs.Rule{Op: faultfs.Sync, Path: "snapshot/", After: 1}},
 		"write of incoming": {nothing, store, faultfs.Rule{Op: faultfs.Write, After: 1}},
 		"rename":            {nothing, store, faultfs.Rule{Op: faultfs.Create, Path: "received.snap"}},
 		"write of created":  {nothing, create, faultfs.Rule{Op: faultfs.Write, After: 1}},
@@ -62,12 +62,12 @@ func TestErrorsOfTheDiskAreSticky(t *testing.T) {
 			select {
 			case <-f.Failure().Failed():
 			default:
-				t.Error("no failure")
+				t.Error("the error was not reported through Failure")
 			}
 			if err := fs.Add(rest); err != nil {
 				t.Fatal(err)
 			}
-			for again, op := range map[string]func(*Folder) error{"the same": c.op, "Store": store, "Create": create} {
+			for again, op := range map[string]func(*Folder) error{"the same call": c.op, "Store": store, "Create": create} {
 				if err := op(f); !errors.Is(err, syscall.EIO) {
 					t.Errorf("%s after the error: got %v, want EIO", again, err)
 				}

@@ -22,7 +22,7 @@ func nameAt(term raft.Term, index raft.Index) raft.Snapshot {
 	}
 }
 
-// stateOf returns n bytes that look like nothing else.
+// stateOf returns n pseudorandom bytes, seeded by n.
 func stateOf(n int) []byte {
 	state := make([]byte, n)
 	rng := rand.NewChaCha8([32]byte{byte(n), byte(n >> 8)})
@@ -30,7 +30,7 @@ func stateOf(n int) []byte {
 	return state
 }
 
-// streamOf gives state in pieces of uneven sizes.
+// streamOf returns a stream that writes state in pieces of varying sizes.
 func streamOf(state []byte) func(write func([]byte) error) error {
 	return func(write func([]byte) error) error {
 		for size := 1; len(state) > 0; size = size*3 + 1 {
@@ -54,7 +54,7 @@ func mustOpen(t *testing.T, o Options) *Folder {
 	return f
 }
 
-// fileOf returns the file of a snapshot.
+// fileOf returns the encoded file of a snapshot.
 func fileOf(t *testing.T, s raft.Snapshot, state []byte) []byte {
 	t.Helper()
 	var out bytes.Buffer
@@ -71,7 +71,7 @@ func fileOf(t *testing.T, s raft.Snapshot, state []byte) []byte {
 	return out.Bytes()
 }
 
-// chunksOf cuts a file.
+// chunksOf splits file into chunks of the given size.
 func chunksOf(s raft.Snapshot, file []byte, size int) []raft.Chunk {
 	var chunks []raft.Chunk
 	for at := 0; at < len(file); at += size {
@@ -127,11 +127,11 @@ func wantFiles(t *testing.T, dir string, want ...string) {
 	}
 }
 
-// TestFromServerToServer sends snapshots of many sizes in chunks of many sizes, and opens the receiver again.
+// TestFromServerToServer transfers snapshots of various sizes in chunks of various sizes, and reopens the receiver.
 func TestFromServerToServer(t *testing.T) {
 	from := mustOpen(t, Options{Dir: filepath.Join(t.TempDir(), "a", "b")})
 	if _, ok := from.Created(); ok {
-		t.Error("a new folder has a created snapshot")
+		t.Error("a new directory has a created snapshot")
 	}
 	o := Options{Dir: t.TempDir()}
 	for i, size := range []int{0, 1, blockDataBytes - 1, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes, 1 << 20} {
@@ -201,7 +201,7 @@ func TestReadOfReplacedSnapshot(t *testing.T) {
 		t.Errorf("Read of the replaced snapshot = %v, want ErrOutOfRange", err)
 	}
 	if !bytes.Equal(first.Data, kept) {
-		t.Error("a chunk that was read changed")
+		t.Error("a previously returned chunk was modified")
 	}
 }
 
@@ -212,7 +212,7 @@ func TestFailedCreateLeavesTheOldOne(t *testing.T) {
 	if err := f.Create(old, streamOf(stateOf(100_000))); err != nil {
 		t.Fatal(err)
 	}
-	cause := errors.New("machine broken")
+	cause := errors.New("state machine failed")
 	bad := nameAt(1, 12)
 	bad.Configuration.Members = append(bad.Configuration.Members, raft.Member{ID: 1})
 	for name, c := range map[string]struct {
@@ -246,12 +246,12 @@ func TestFailedCreateLeavesTheOldOne(t *testing.T) {
 			t.Errorf("%s: Created() = %v, %t, want %v", name, got.Last, ok, old.Last)
 		}
 		if _, err := f.Read(old.Last, 0, 1<<20); err != nil {
-			t.Errorf("%s: Read of the old one: %v", name, err)
+			t.Errorf("%s: Read of the old snapshot: %v", name, err)
 		}
 	}
 }
 
-// TestRotOfCreatedIsFound flips bits of the created file while it is read.
+// TestRotOfCreatedIsFound flips bits in the created file between two reads.
 func TestRotOfCreatedIsFound(t *testing.T) {
 	dir := t.TempDir()
 	f := mustOpen(t, Options{Dir: dir})
@@ -278,7 +278,7 @@ func TestRotOfCreatedIsFound(t *testing.T) {
 			t.Fatalf("Read over a flipped bit at %d = %v, want ErrCorrupt", offset, err)
 		}
 		if _, ok := f.Created(); ok {
-			t.Fatal("a damaged snapshot is still offered")
+			t.Fatal("a corrupt snapshot is still offered")
 		}
 		wantFiles(t, dir)
 	}
@@ -316,7 +316,7 @@ func TestStoreTakesOnlyTheNextChunk(t *testing.T) {
 		}
 	}
 	wantReceived(t, f, a, stateA)
-	// Another one, begun twice, takes its place, but not before it is complete.
+	// A second snapshot, whose transfer restarts twice, replaces the first only once it is complete.
 	fileB := fileOf(t, b, stateA[:50_000])
 	for range 2 {
 		if err := storeAll(f, chunksOf(b, fileB, 10_000)[:2]); err != nil {
@@ -348,7 +348,7 @@ func TestHalfFilesDoNotOutliveOpen(t *testing.T) {
 	wantFiles(t, o.Dir)
 	wantNothingReceived(t, again)
 	if _, ok := again.Created(); ok {
-		t.Error("a created snapshot outlived its process")
+		t.Error("a created snapshot survived a restart")
 	}
 }
 
@@ -376,6 +376,6 @@ func TestOptionsValidate(t *testing.T) {
 		}
 	}
 	if _, err := Open(Options{}); err == nil {
-		t.Error("Open without a folder succeeded")
+		t.Error("Open without a directory succeeded")
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestHostileStreams sends what must not be taken: the folder gives it up at the limit, removes it, and has the
-// snapshot received before.
+// TestHostileStreams sends oversized and malformed snapshots. Store must reject each one within the size limit, remove
+// the partial file, and keep the previously received snapshot.
 func TestHostileStreams(t *testing.T) {
 	o := Options{Dir: t.TempDir(), BytesMax: 150_000}
 	f := mustOpen(t, o)
@@ -29,17 +29,17 @@ func TestHostileStreams(t *testing.T) {
 		chunks []raft.Chunk
 		want   error
 	}{
-		"ten times as large":    {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 10_000), ErrTooLarge},
-		"one chunk too large":   {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 1<<30), ErrTooLarge},
-		"more after the end":    {chunksOf(s, append(bytes.Clone(good), 0), 10_000), storage.ErrCorrupt},
-		"a flipped bit":         {chunksOf(s, flipped, 10_000), storage.ErrCorrupt},
-		"another name":          {chunksOf(s, other, 10_000), storage.ErrCorrupt},
-		"done too early":        {chunksOf(s, good[:50_000], 10_000), storage.ErrCorrupt},
-		"nothing but done":      {[]raft.Chunk{{Snapshot: s, Done: true}}, storage.ErrCorrupt},
-		"two files in one":      {chunksOf(s, again, 9999), ErrTooLarge},
-		"block left out":        {chunksOf(s, short, 9999), storage.ErrCorrupt},
-		"a name of many bytes":  {chunksOf(s, append([]byte(magic), 1, 0xff, 0xff, 0xff, 0x7f), 100), storage.ErrCorrupt},
-		"a file of another age": {chunksOf(s, append([]byte(magic), 9, 0, 0, 0, 0), 100), storage.ErrFormat},
+		"oversized snapshot":  {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 10_000), ErrTooLarge},
+		"one chunk too large": {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 1<<30), ErrTooLarge},
+		"trailing data":       {chunksOf(s, append(bytes.Clone(good), 0), 10_000), storage.ErrCorrupt},
+		"flipped bit":         {chunksOf(s, flipped, 10_000), storage.ErrCorrupt},
+		"mismatched metadata": {chunksOf(s, other, 10_000), storage.ErrCorrupt},
+		"done too early":      {chunksOf(s, good[:50_000], 10_000), storage.ErrCorrupt},
+		"empty final chunk":   {[]raft.Chunk{{Snapshot: s, Done: true}}, storage.ErrCorrupt},
+		"two files in one":    {chunksOf(s, again, 9999), ErrTooLarge},
+		"missing block":       {chunksOf(s, short, 9999), storage.ErrCorrupt},
+		"oversized metadata":  {chunksOf(s, append([]byte(magic), 1, 0xff, 0xff, 0xff, 0x7f), 100), storage.ErrCorrupt},
+		"newer version":       {chunksOf(s, append([]byte(magic), 9, 0, 0, 0, 0), 100), storage.ErrFormat},
 	} {
 		if err := storeAll(f, c.chunks); !errors.Is(err, c.want) {
 			t.Errorf("%s: Store() = %v, want %v", name, err, c.want)
@@ -52,7 +52,7 @@ func TestHostileStreams(t *testing.T) {
 	var err error
 	for n := 0; err == nil; n++ {
 		if n > 20 {
-			t.Fatal("an endless stream is taken")
+			t.Fatal("an endless stream was not rejected")
 		}
 		err = f.Store(endless)
 		endless.Offset += 10_000

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// FuzzRead reads any bytes as a snapshot file: what is accepted is the one encoding of what was read, and everything
-// else is damage.
+// FuzzRead reads arbitrary bytes as a snapshot file. Accepted input must be the canonical encoding of its contents. All
+// other input must fail with ErrCorrupt or ErrFormat.
 func FuzzRead(f *testing.F) {
 	for _, size := range []int{0, 5, 300} {
 		var out bytes.Buffer
@@ -33,8 +33,8 @@ func FuzzRead(f *testing.F) {
 		var s raft.Snapshot
 		var state []byte
 		var err error
-		// Two blocks are there whatever comes, and the name's bytes are taken at their word, up to nameBytesMax; the state
-		// is gathered by doubling, by the test.
+		// The reader always allocates two blocks, and trusts the declared length of the name up to nameBytesMax. The test's
+		// own buffer for the state grows by doubling.
 		most := 6*len(raw) + 2*nameBytesMax + 2*blockBytes + allocation.Slack
 		allocation.AtMost(t, most, func() { s, state, err = readFile(raw) })
 		if err != nil {
@@ -44,12 +44,12 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		if !bytes.Equal(fileOf(t, s, state), raw) {
-			t.Fatal("accepted another encoding than the one")
+			t.Fatal("accepted a non-canonical encoding")
 		}
 	})
 }
 
-// FuzzDecodeName goes past the checksum of the header.
+// FuzzDecodeName fuzzes the metadata decoder directly, because FuzzRead rarely produces a valid header checksum.
 func FuzzDecodeName(f *testing.F) {
 	f.Add(appendName(nil, nameAt(3, 9)))
 	f.Add([]byte{})
@@ -58,7 +58,7 @@ func FuzzDecodeName(f *testing.F) {
 		var err error
 		allocation.AtMost(t, 4*len(raw)+allocation.Slack, func() { s, err = decodeName(raw) })
 		if err == nil && !bytes.Equal(appendName(nil, s), raw) {
-			t.Fatal("accepted another encoding than the one")
+			t.Fatal("accepted a non-canonical encoding")
 		}
 	})
 }

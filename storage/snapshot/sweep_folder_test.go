@@ -23,7 +23,7 @@ type sent struct {
 	file  []byte
 }
 
-// newSent returns snapshots of no block, one, and more than one.
+// newSent returns snapshots with zero, one and several blocks.
 func newSent(t *testing.T) []sent {
 	t.Helper()
 	var all []sent
@@ -35,10 +35,10 @@ func newSent(t *testing.T) []sent {
 	return all
 }
 
-// nothing is the state of a folder without a received snapshot; else it is the number of the snapshot.
+// nothing is the state of a directory without a received snapshot. Any other state is the index of a test snapshot.
 const nothing = -1
 
-// sweepFolder returns folders as the subject of sweeps; what is kept is which snapshot was received.
+// sweepFolder returns a sweep subject for a snapshot directory. Its durable state is the received snapshot.
 func sweepFolder(t *testing.T, steps int) *sweep.Subject[int] {
 	all := newSent(t)
 	open := func(fs vfs.FS) (*Folder, error) { return Open(Options{Dir: "/node/snapshot", FS: fs}) }
@@ -66,7 +66,7 @@ func sweepFolder(t *testing.T, steps int) *sweep.Subject[int] {
 	}
 }
 
-// findReceived reads what f has received, which is one of possible.
+// findReceived verifies the snapshot that f has received and returns its index in all, which must be in possible.
 func findReceived(f *Folder, all []sent, possible []int) (int, error) {
 	name, state, ok, err := f.Received()
 	if err != nil {
@@ -80,16 +80,16 @@ func findReceived(f *Folder, all []sent, possible []int) (int, error) {
 			return 0, err
 		}
 		if found < 0 || !bytes.Equal(read, all[found].state) || !name.Configuration.Equal(all[found].name.Configuration) {
-			return 0, sweep.Violation("received snapshot %v with %d bytes is none that was sent", name.Last, len(read))
+			return 0, sweep.Violation("received snapshot %v with %d bytes was never sent", name.Last, len(read))
 		}
 	}
 	if !slices.Contains(possible, found) {
-		return 0, sweep.Violation("received snapshot %d of %v; possible are %v", found, name.Last, possible)
+		return 0, sweep.Violation("received snapshot %d at %v, want one of %v", found, name.Last, possible)
 	}
 	return found, nil
 }
 
-// folderLife is one life of a folder.
+// folderLife drives a Folder through one run, from opening it until it fails or the steps are done.
 type folderLife struct {
 	sent   []sent
 	open   func() (*Folder, error)
@@ -126,7 +126,7 @@ func (l *folderLife) start() error {
 	return nil
 }
 
-// stopped sees that a folder that failed keeps nothing more, closes it, and returns err, why it failed.
+// stopped checks that the Folder acknowledges nothing after the failure err. It closes the Folder and returns err.
 func (l *folderLife) stopped(err error) error {
 	if errors.Is(err, raft.ErrClosed) || sweep.Violated(err) {
 		return err
@@ -138,7 +138,7 @@ func (l *folderLife) stopped(err error) error {
 	if l.folder.Discard() == nil {
 		return sweep.Violation("a discard after %w was acknowledged", err)
 	}
-	_ = l.folder.Close() // may tell of it again
+	_ = l.folder.Close() // may report the same failure again
 	return err
 }
 
@@ -154,16 +154,16 @@ func (l *folderLife) step() error {
 			l.ledger.Done(state)
 		}
 		return err
-	case n < 60: // the leader goes away in the middle
+	case n < 60: // the transfer is interrupted
 		return storeAll(l.folder, chunks[:l.rng.IntN(len(chunks))])
-	case n < 68: // what was sent is damaged
+	case n < 68: // the snapshot is corrupted in transit
 		last := &chunks[len(chunks)-1]
 		last.Data = slices.Clone(last.Data)
 		last.Data[l.rng.IntN(len(last.Data))] ^= 0x10
 		switch err := storeAll(l.folder, chunks); {
 		case err == nil:
-			return sweep.Violation("a damaged snapshot was received")
-		case l.ledger.Failed(): // it could not be removed, perhaps
+			return sweep.Violation("a corrupt snapshot was accepted")
+		case l.ledger.Failed(): // the removal of the corrupt file may have failed
 			return err
 		case errors.Is(err, storage.ErrCorrupt), errors.Is(err, storage.ErrFormat):
 			return nil
@@ -187,7 +187,7 @@ func (l *folderLife) step() error {
 	}
 }
 
-// create makes a snapshot for followers, which need not survive, and reads it.
+// create creates a snapshot for followers and reads it back. A created snapshot need not survive a crash.
 func (l *folderLife) create(s sent) error {
 	if err := l.folder.Create(s.name, streamOf(s.state)); err != nil {
 		return err
@@ -201,20 +201,21 @@ func (l *folderLife) create(s sent) error {
 		got, done = append(got, c.Data...), c.Done
 	}
 	if !bytes.Equal(got, s.file) {
-		return sweep.Violation("the created snapshot %v has %d bytes that are not its %d", s.name.Last, len(got), len(s.file))
+		return sweep.Violation("wrong data for the created snapshot %v: got %d bytes, want %d",
+			s.name.Last, len(got), len(s.file))
 	}
 	return nil
 }
 
-// TestSweepFolderCrash crashes a folder of snapshots before each change that it makes to the disk.
+// TestSweepFolderCrash crashes a snapshot directory before each disk mutation.
 func TestSweepFolderCrash(t *testing.T) {
-	s := sweep.Start(t, "snapshots: crash at every change of the disk")
+	s := sweep.Start(t, "snapshots: crash at every disk mutation")
 	subject := sweepFolder(t, 30)
 	s.Each(s.Pick(1, 12), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 	s.Each(s.Pick(6, 200), func(i int) error { return subject.Lives(s, uint64(i), 5) })
 }
 
-// TestSweepFolderFaults fails every operation of a folder of snapshots, one at a time.
+// TestSweepFolderFaults fails each disk operation of a snapshot directory, one at a time.
 func TestSweepFolderFaults(t *testing.T) {
 	s := sweep.Start(t, "snapshots: every operation fails")
 	s.EachFault(s.Pick(1, 3), s.Pick(4, 1), sweepFolder(t, 30))

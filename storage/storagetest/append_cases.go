@@ -111,14 +111,14 @@ func testCallerMistakes(s *subject) {
 	s.grow(1, 3, 10)
 	hole := raft.Span{Prev: raft.EntryID{Term: 1, Index: 4}, Entries: spanOf(s.model, 3, 1, 1, 10).Entries}
 	if _, err := s.log.Append(nil, []raft.Span{hole}); !errors.Is(err, raft.ErrOutOfRange) {
-		s.Errorf("Append after a hole = %v, want ErrOutOfRange", err)
+		s.Errorf("Append after a gap = %v, want ErrOutOfRange", err)
 	}
 	other := raft.Span{Prev: raft.EntryID{Term: 2, Index: 3}, Entries: hole.Entries}
 	if _, err := s.log.Append(nil, []raft.Span{other}); err == nil {
 		s.Error("Append after an entry of another term was accepted")
 	}
 	if _, err := s.log.Append(&raft.HardState{Term: 1, Commit: 4}, nil); !errors.Is(err, raft.ErrOutOfRange) {
-		s.Errorf("Append of a commit above the log = %v, want ErrOutOfRange", err)
+		s.Errorf("Append with a commit index beyond the log = %v, want ErrOutOfRange", err)
 	}
 	// A rejected call is not a sticky error.
 	s.grow(1, 1, 10)

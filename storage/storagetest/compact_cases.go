@@ -173,9 +173,9 @@ func testCompactMistakes(s *subject) {
 	later := s.model.Snapshot(4)
 	later.ConfigurationIndex = 5
 	for name, upto := range map[string]raft.Snapshot{
-		"with a bad configuration":   unsorted,
-		"with a later configuration": later,
-		"against committed entries":  logmodel.SnapshotOf(raft.EntryID{Term: 2, Index: 3}),
+		"with a bad configuration":     unsorted,
+		"with a later configuration":   later,
+		"that conflicts with a commit": logmodel.SnapshotOf(raft.EntryID{Term: 2, Index: 3}),
 	} {
 		if err := s.log.Compact(upto); err == nil {
 			s.Errorf("Compact %s was accepted", name)

@@ -83,7 +83,7 @@ func (s *subject) recover(snapshots []logmodel.State) (int, error) {
 			return i, m.Holds(log, readBytesMax)
 		}
 	}
-	return 0, fmt.Errorf("log holds %+v after a crash, which no append made", state)
+	return 0, fmt.Errorf("state %+v after a crash matches no prefix of the appends", state)
 }
 
 // testCrashAgain crashes a second time, during recovery.

@@ -76,7 +76,7 @@ func testClosed(s *subject) {
 			s.Errorf("wait after Close = %v, want nil: Close waits for writes", err)
 		}
 	case <-time.After(10 * time.Second):
-		s.Fatal("a wait does not end after Close")
+		s.Fatal("a wait did not return after Close")
 	}
 	if _, err := log.Append(nil, []raft.Span{spanOf(s.model, 4, 1, 1, 10)}); !errors.Is(err, raft.ErrClosed) {
 		s.Errorf("Append after Close = %v, want ErrClosed", err)

@@ -101,15 +101,15 @@ func (h *history) run(lives int) error {
 			h.class = storage.SyncNone
 		}
 		if err := h.begin(); err != nil {
-			return fmt.Errorf("life %d: %w", life, err)
+			return fmt.Errorf("run %d: %w", life, err)
 		}
 		for step := range 5 + h.rng.IntN(40) {
 			if err := errors.Join(h.step(), h.checkClones()); err != nil {
-				return errors.Join(fmt.Errorf("life %d, step %d: %w", life, step, err), h.log.Close())
+				return errors.Join(fmt.Errorf("run %d, step %d: %w", life, step, err), h.log.Close())
 			}
 		}
 		if err := h.end(); err != nil {
-			return fmt.Errorf("life %d: %w", life, err)
+			return fmt.Errorf("run %d: %w", life, err)
 		}
 	}
 	return nil
@@ -123,10 +123,10 @@ func (h *history) check(fs vfs.FS, acked raft.HardState) (storagetest.Log, raft.
 	}
 	state, err := l.Load()
 	if err == nil && state.HardState.Recover != (raft.EntryID{}) {
-		err = fmt.Errorf("a false alarm: %+v", state)
+		err = fmt.Errorf("false alarm: %+v", state)
 	}
 	if err == nil && state.HardState.Term < acked.Term {
-		err = fmt.Errorf("term %d, %d was acknowledged", state.HardState.Term, acked.Term)
+		err = fmt.Errorf("got term %d, but term %d was acknowledged", state.HardState.Term, acked.Term)
 	}
 	if err != nil {
 		return nil, state, errors.Join(err, l.Close())

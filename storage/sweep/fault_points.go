@@ -24,7 +24,7 @@ func (s *Subject[S]) FaultPoints(seed uint64, step int) ([]FaultPoint, error) {
 	var seen []Kind
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault { seen = append(seen, op.Kind); return nil })
 	if err := s.Live(fs, NewLedger(s.Initial), rand.New(rand.NewPCG(seed, 1))); err != nil {
-		return nil, fmt.Errorf("a life without a fault: %w", err)
+		return nil, fmt.Errorf("fault-free run: %w", err)
 	}
 	var kinds []Kind
 	fs.Quiet(func() { kinds = slices.Clone(seen) })
@@ -77,15 +77,15 @@ func (s *Subject[S]) Fails(sw *Sweep, seed uint64, point FaultPoint) error {
 	case Violated(err):
 		return fmt.Errorf("%s at %v: %w", point.Fault.Name, failed, err)
 	case ledger.Late() > 0:
-		return fmt.Errorf("%s at %v: %d operations begun later were acknowledged", point.Fault.Name, failed, ledger.Late())
+		return fmt.Errorf("%s at %v: %d operations begun after the fault were acknowledged", point.Fault.Name, failed, ledger.Late())
 	case fs.Resyncs() > 0:
-		return fmt.Errorf("%s at %v: synced %d times more", point.Fault.Name, failed, fs.Resyncs())
+		return fmt.Errorf("%s at %v: %d syncs after the failed one", point.Fault.Name, failed, fs.Resyncs())
 	case err == nil && failed.Kind.Changes():
 		return fmt.Errorf("%s at %v: no error was reported", point.Fault.Name, failed)
 	case err == nil:
 		sw.Outcome("read without an error")
 	case !errors.Is(err, point.Fault.Err) && !strings.Contains(err.Error(), point.Fault.Err.Error()):
-		return fmt.Errorf("%s at %v: its error is another: %w", point.Fault.Name, failed, err)
+		return fmt.Errorf("%s at %v: got an unrelated error: %w", point.Fault.Name, failed, err)
 	default:
 		sw.Outcome("stopped")
 	}
@@ -121,7 +121,7 @@ func (s *Sweep) EachFault(lives, step int, subject faulty) {
 	}
 	s.Each(len(all), func(i int) error {
 		if i >= len(all) { // a case selected with RAFTMARK_STORAGE_CASE may be out of range
-			return fmt.Errorf("this time there are %d cases, as many as the engine made operations", len(all))
+			return fmt.Errorf("this run has only %d cases; the count depends on the engine's background work", len(all))
 		}
 		return subject.Fails(s, all[i].seed, all[i].point)
 	})

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// writeAndSync writes data to a new file and syncs it and the folder, and returns the first error.
+// writeAndSync writes data to a new file, syncs the file and its directory, and returns the first error.
 func writeAndSync(fs vfs.FS, name, data string) error {
 	f, err := fs.Create(name, vfs.WriteCategoryUnspecified)
 	if err != nil {
@@ -45,7 +45,7 @@ func contents(t *testing.T, fs vfs.FS, name string) string {
 	return string(data)
 }
 
-// TestEveryOperationFails fails each of the five operations: the error is the fault's, and nothing is skipped.
+// TestEveryOperationFails fails each of the five operations in turn. The injected error must always reach the caller.
 func TestEveryOperationFails(t *testing.T) {
 	var kinds []Kind
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault { kinds = append(kinds, op.Kind); return nil })
@@ -68,7 +68,7 @@ func TestEveryOperationFails(t *testing.T) {
 	}
 }
 
-// TestShortWrite shows that half of a short write is there.
+// TestShortWrite checks that a short write stores half of the data.
 func TestShortWrite(t *testing.T) {
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault {
 		if op.Kind == Write {
@@ -84,7 +84,7 @@ func TestShortWrite(t *testing.T) {
 	}
 }
 
-// TestFailedSyncLosesData shows that a sync after a failed one says that it succeeded, syncs nothing, and is counted.
+// A sync after a failed sync reports success but persists nothing, and Resyncs counts it.
 func TestFailedSyncLosesData(t *testing.T) {
 	disk, failed := vfs.NewCrashableMem(), false
 	fs := NewFS(disk, func(op Op) *Fault {
@@ -109,15 +109,15 @@ func TestFailedSyncLosesData(t *testing.T) {
 		t.Fatalf("second sync: %v", err)
 	}
 	if fs.Resyncs() != 1 {
-		t.Errorf("%d syncs again, want 1", fs.Resyncs())
+		t.Errorf("Resyncs() = %d, want 1", fs.Resyncs())
 	}
 	after := disk.CrashClone(vfs.CrashCloneCfg{RNG: rand.New(rand.NewPCG(0, 0))})
 	if a, b := contents(t, after, "/a"), contents(t, after, "/b"); a != "" || b != "more" {
-		t.Errorf("after a crash: %q and %q, want nothing and more", a, b)
+		t.Errorf("after a crash: %q and %q, want an empty file and \"more\"", a, b)
 	}
 }
 
-// TestLedger follows states from their beginning to their acknowledgement.
+// TestLedger checks the possible states as operations begin and are acknowledged.
 func TestLedger(t *testing.T) {
 	l := NewLedger("a")
 	b, c := l.Begin("b"), l.Begin("c")
@@ -136,12 +136,12 @@ func TestLedger(t *testing.T) {
 	d := l.Begin("d")
 	l.Done(c)
 	if !l.Failed() || l.Late() != 0 {
-		t.Errorf("failed %v, %d late, want none", l.Failed(), l.Late())
+		t.Errorf("Failed() = %v, Late() = %d, want true and 0", l.Failed(), l.Late())
 	}
 	l.Done(d)
 	want("d")
 	if l.Late() != 1 {
-		t.Errorf("%d late, want 1", l.Late())
+		t.Errorf("Late() = %d, want 1", l.Late())
 	}
 	l.Settle("x")
 	want("x")

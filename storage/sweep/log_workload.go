@@ -49,7 +49,7 @@ func loadLog(open func() (storagetest.Log, error), possible []LogState) (storage
 		}
 	}
 	_ = log.Close()
-	return nil, LogState{}, Violation("loaded %+v; acknowledged is %v, and %d later states are possible, up to %v",
+	return nil, LogState{}, Violation("loaded %+v; %v is acknowledged, and %d later states are possible, up to %v",
 		got, possible[0], len(possible)-1, possible[len(possible)-1])
 }
 
@@ -85,7 +85,7 @@ func MemoryLog[L storagetest.Log](
 			reopen := func(vfs.FS) (storagetest.Log, error) { return left, nil }
 			if err := checkLog(reopen, nil, ledger.Possible()); err != nil {
 				sw.Outcome("wrong after a crash")
-				return fmt.Errorf("crash with %d %% of what was not synced: %w", way.percent, err)
+				return fmt.Errorf("crash with %d %% of the unsynced data kept: %w", way.percent, err)
 			}
 			sw.Outcome("as acknowledged")
 		}

@@ -65,7 +65,7 @@ func (s *Subject[S]) check(sw *Sweep, disk *vfs.MemFS, possible []S, ways []cut)
 		sw.Clone()
 		if err := s.Check(way.clone(disk), possible); err != nil {
 			sw.Outcome("wrong after a crash")
-			return fmt.Errorf("crash with %d %% of what was not synced (seed %d): %w", way.percent, way.seed, err)
+			return fmt.Errorf("crash with %d %% of the unsynced data kept (seed %d): %w", way.percent, way.seed, err)
 		}
 		sw.Outcome("as acknowledged")
 	}
@@ -126,12 +126,12 @@ func (s *Subject[S]) Lives(sw *Sweep, seed uint64, lives int) error {
 			}
 		})
 		if Violated(err) || l.next == nil {
-			return fmt.Errorf("life %d, power off at operation %d: %w", life, l.last, err)
+			return fmt.Errorf("run %d, power off at operation %d: %w", life, l.last, err)
 		}
 		sw.Clone()
 		if err := s.Check(l.next.CrashClone(vfs.CrashCloneCfg{}), l.possible); err != nil {
 			sw.Outcome("wrong after a crash")
-			return fmt.Errorf("life %d, power off at operation %d with %d %% of what was not synced: %w",
+			return fmt.Errorf("run %d, power off at operation %d with %d %% of the unsynced data kept: %w",
 				life, l.last, l.way.percent, err)
 		}
 		sw.Outcome("as acknowledged")

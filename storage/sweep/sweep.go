@@ -120,7 +120,7 @@ func (s *Sweep) Each(n int, run func(i int) error) {
 	close(numbers)
 	group.Wait()
 	if began < n && s.late() {
-		s.t.Errorf("the time is up: %d of %d cases were run", began, n)
+		s.t.Errorf("deadline reached: %d of %d cases were run", began, n)
 	}
 }
 

@@ -20,7 +20,7 @@ func someMark(seq uint64) Mark {
 	}
 }
 
-// testSlots returns a file with the marks of the given seqs.
+// testSlots returns the contents of a watermark file with one mark per sequence number.
 func testSlots(seqs ...uint64) []byte {
 	raw := make([]byte, fileBytes)
 	for slot, seq := range seqs {
@@ -35,24 +35,24 @@ func TestMarkIsFoundWhole(t *testing.T) {
 		seqs[slot] = 8
 		w, err := readFile(vfs.NewMemFile(testSlots(seqs...)))
 		if err != nil || w.slot != slot || w.newest != someMark(8) || w.damage != nil {
-			t.Errorf("newest in slot %d: %+v in slot %d, damage %v, %v", slot, w.newest, w.slot, w.damage, err)
+			t.Errorf("newest in slot %d: got %+v in slot %d, corruption %v, %v", slot, w.newest, w.slot, w.damage, err)
 		}
 	}
 }
 
-// TestFlippedBit flips every bit of the newest slot: the one before is used.
+// If any bit of the newest slot is flipped, the previous mark is used.
 func TestFlippedBit(t *testing.T) {
 	for bit := range markBytes * 8 {
 		raw := testSlots(7, 9, 8)
 		raw[markStride+bit/8] ^= 1 << (bit % 8)
 		w, err := readFile(vfs.NewMemFile(raw))
 		if err != nil || w.newest != someMark(8) || !errors.Is(w.damage, storage.ErrCorrupt) {
-			t.Fatalf("bit %d: newest %+v, damage %v, %v", bit, w.newest, w.damage, err)
+			t.Fatalf("bit %d: newest %+v, corruption %v, %v", bit, w.newest, w.damage, err)
 		}
 	}
 }
 
-// TestTornSlotLeavesTheOthers cuts the writing of the newest slot short at every byte, and has garbage in its place.
+// TestTornSlotLeavesTheOthers tears the write of the newest slot at every byte, and then fills that slot with garbage.
 func TestTornSlotLeavesTheOthers(t *testing.T) {
 	old, written := testSlots(7, 6, 8), testSlots(7, 9, 8)
 	for cut := range markBytes {
@@ -60,7 +60,7 @@ func TestTornSlotLeavesTheOthers(t *testing.T) {
 		copy(raw[markStride:], written[markStride:markStride+cut])
 		w, err := readFile(vfs.NewMemFile(raw))
 		if whole := bytes.Equal(raw, written); err != nil || (w.newest != someMark(8)) != whole {
-			t.Fatalf("cut at %d: newest %+v, %v", cut, w.newest, err)
+			t.Fatalf("torn at %d: newest %+v, %v", cut, w.newest, err)
 		}
 	}
 	garbage := bytes.Clone(written)
@@ -78,11 +78,11 @@ func TestFileOfNoUse(t *testing.T) {
 		raw  []byte
 		want error
 	}{
-		"empty":              {nil, storage.ErrCorrupt},
-		"cut short":          {testSlots(7, 8, 9)[:fileBytes-1], storage.ErrCorrupt},
-		"zeros":              {make([]byte, fileBytes), storage.ErrCorrupt},
-		"all damaged":        {bytes.Repeat([]byte("x"), fileBytes), storage.ErrCorrupt},
-		"of a later version": {later, storage.ErrFormat},
+		"empty":             {nil, storage.ErrCorrupt},
+		"truncated":         {testSlots(7, 8, 9)[:fileBytes-1], storage.ErrCorrupt},
+		"zeros":             {make([]byte, fileBytes), storage.ErrCorrupt},
+		"all slots corrupt": {bytes.Repeat([]byte("x"), fileBytes), storage.ErrCorrupt},
+		"newer version":     {later, storage.ErrFormat},
 	} {
 		if w, err := readFile(vfs.NewMemFile(c.raw)); !errors.Is(err, c.want) {
 			t.Errorf("%s: %+v, %v, want %v", name, w.newest, err, c.want)

@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzMark opens arbitrary bytes as a slot of the watermark: what is accepted is the only encoding of what it
-// says, but for bytes that nothing is said with.
+// FuzzMark decodes arbitrary bytes as a watermark slot. An accepted slot must re-encode to the same bytes, ignoring
+// padding.
 func FuzzMark(f *testing.F) {
 	slot := make([]byte, markBytes)
 	Mark{End: End{Seq: 1, Chain: 2, Last: raft.EntryID{Term: 3, Index: 4}}, Term: 5, Vote: 6}.put(slot)
@@ -24,7 +24,7 @@ func FuzzMark(f *testing.F) {
 				again := bytes.Clone(src)
 				m.put(again)
 				if !bytes.Equal(again, src) {
-					t.Errorf("%+v of % x is written as % x", m, src, again)
+					t.Errorf("%+v was decoded from % x, but encodes to % x", m, src, again)
 				}
 			}
 			binary.LittleEndian.PutUint32(src[markCRCOffset:], crc32.Checksum(src[:markCRCOffset], castagnoli))

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// holdingFS holds up the syncs of files while gate is full.
+// holdingFS blocks file syncs while gate is full.
 type holdingFS struct {
 	vfs.FS
 	gate chan struct{}
@@ -36,7 +36,7 @@ func (f *holdingFile) SyncData() error {
 	return f.File.SyncData()
 }
 
-// TestNoSlotInUseIsWritten holds up a sync, and writes many marks beside it: the disk keeps a whole slot.
+// TestNoSlotInUseIsWritten writes several marks while a sync is blocked. One durable slot must always stay intact.
 func TestNoSlotInUseIsWritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fs := vfs.NewCrashableMem()
@@ -52,12 +52,12 @@ func TestNoSlotInUseIsWritten(t *testing.T) {
 				if err := w.Note(someMark(seq), false); err != nil {
 					t.Fatal(err)
 				}
-				synctest.Wait() // the first is being synced from here on
+				synctest.Wait() // the sync of the first mark is now in progress
 			}
 			if w.writing == w.synced || w.writing == w.syncing || w.synced == w.syncing {
 				t.Errorf("round %d: slots synced %d, syncing %d, writing %d", round, w.synced, w.syncing, w.writing)
 			}
-			// What is being written now may be anything after a power loss.
+			// After a power loss, the slot that is being written may contain anything.
 			after := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(uint64(round), 0))})
 			if m, err := Newest(after, "/"); err != nil || m.Seq < durable {
 				t.Errorf("round %d: batch %d, %v, want at least %d", round, m.Seq, err, durable)
@@ -69,12 +69,12 @@ func TestNoSlotInUseIsWritten(t *testing.T) {
 			t.Fatal(err)
 		}
 		if m, err := Newest(fs, "/"); err != nil || m != last {
-			t.Errorf("after Close the file says %+v, %v, want %+v", m, err, last)
+			t.Errorf("newest mark after Close = %+v, %v, want %+v", m, err, last)
 		}
 	})
 }
 
-// openTest returns the watermark of a new log, which is synced as often as the disk allows.
+// openTest returns the watermark of a new log, with WatermarkSyncAlways.
 func openTest(t *testing.T, fs vfs.FS) *Watermark {
 	t.Helper()
 	log := storage.Options{Dir: "/", Sync: storage.SyncFsync, WatermarkSyncInterval: storage.WatermarkSyncAlways}
