@@ -63,21 +63,21 @@ func TestClaimCountsIncarnations(t *testing.T) {
 }
 
 // NoteLog writes only once, and LogCreated returns true in all later incarnations.
-func TestNotedLogIsRememberedForEver(t *testing.T) {
+func TestNoteLogPersistsAcrossClaims(t *testing.T) {
 	o := testOptions(t.TempDir())
-	for life := range 4 {
+	for start := range 4 {
 		c := mustClaim(t, o)
 		before := readAll(t, o.Dir)
-		if want := life > 1; c.LogCreated() != want {
-			t.Errorf("start %d: LogCreated() = %v, want %v", life, !want, want)
+		if want := start > 1; c.LogCreated() != want {
+			t.Errorf("start %d: LogCreated() = %v, want %v", start, !want, want)
 		}
-		if life >= 1 {
+		if start >= 1 {
 			if err := errors.Join(c.NoteLog(), c.NoteLog()); err != nil || !c.LogCreated() {
 				t.Fatalf("NoteLog() = %v, LogCreated() = %v", err, c.LogCreated())
 			}
 		}
-		if changed, want := fmt.Sprint(readAll(t, o.Dir)) != fmt.Sprint(before), life == 1; changed != want {
-			t.Errorf("start %d: files changed: %v, want %v", life, changed, want)
+		if changed, want := fmt.Sprint(readAll(t, o.Dir)) != fmt.Sprint(before), start == 1; changed != want {
+			t.Errorf("start %d: files changed: %v, want %v", start, changed, want)
 		}
 		c.Close()
 	}
@@ -85,7 +85,7 @@ func TestNotedLogIsRememberedForEver(t *testing.T) {
 
 // An older version created PEERS only when it first met a peer. A claim upgrades such a directory, and from then on
 // requires the file.
-func TestIncarnationWithoutPeersIsBroughtUpToDate(t *testing.T) {
+func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	o := testOptions(t.TempDir())
 	first := mustClaim(t, o).Life()
 	remove(t, filepath.Join(o.Dir, lockName))
@@ -112,7 +112,7 @@ func TestIncarnationWithoutPeersIsBroughtUpToDate(t *testing.T) {
 
 // The CLUSTER record persists across claims, even if a later claim has different options. A directory from before that
 // record existed yields the zero Cluster.
-func TestFolderRemembersItsCluster(t *testing.T) {
+func TestClusterRecordPersistsAcrossClaims(t *testing.T) {
 	o := Options{Dir: t.TempDir(), Cluster: "c", Node: 4, Joins: true}
 	c := mustClaim(t, o)
 	if got, want := c.Cluster(), (Cluster{Joined: true}); got != want {
@@ -135,7 +135,7 @@ func TestFolderRemembersItsCluster(t *testing.T) {
 	}
 }
 
-func TestDiskIsTheFoldersForEver(t *testing.T) {
+func TestDiskIDIsUniqueAndStable(t *testing.T) {
 	o, other := testOptions(t.TempDir()), testOptions(t.TempDir())
 	c := mustClaim(t, o)
 	disk := c.Disk()
@@ -152,8 +152,8 @@ func TestDiskIsTheFoldersForEver(t *testing.T) {
 	}
 }
 
-// TestOlderFolderIsBroughtUpToDate claims directories in the formats of earlier versions.
-func TestOlderFolderIsBroughtUpToDate(t *testing.T) {
+// TestClaimUpgradesOlderFormats claims directories in the formats of earlier versions.
+func TestClaimUpgradesOlderFormats(t *testing.T) {
 	for version, identity := range map[string][]field{
 		identityHeader1: {{"cluster", "demo"}, {"node", "3"}},
 		identityHeader2: {{"cluster", "demo"}, {"node", "3"}, {"disk", "77"}},
@@ -186,15 +186,15 @@ func TestOlderFolderIsBroughtUpToDate(t *testing.T) {
 	}
 }
 
-func TestClaimRefusesAndChangesNothing(t *testing.T) {
+func TestRefusedClaimChangesNothing(t *testing.T) {
 	otherCluster, otherNode := func(o *Options) { o.Cluster = "prod" }, func(o *Options) { o.Node = 4 }
 	same := func(*Options) {}
 	cases := []struct {
-		name   string
-		damage func(t *testing.T, dir string)
-		change func(*Options)
-		want   error
-		says   string
+		name     string
+		corrupt  func(t *testing.T, dir string)
+		change   func(*Options)
+		want     error
+		wantText string
 	}{
 		{"cluster", nil, otherCluster, ErrWrongCluster, `cluster: found "demo", want "prod"`},
 		{"node", nil, otherNode, ErrWrongNode, "node: found 3, want 4"},
@@ -241,14 +241,14 @@ func TestClaimRefusesAndChangesNothing(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			o := testOptions(t.TempDir())
 			mustClaim(t, o).Close()
-			if c.damage != nil {
-				c.damage(t, o.Dir)
+			if c.corrupt != nil {
+				c.corrupt(t, o.Dir)
 			}
 			before := readAll(t, o.Dir)
 			c.change(&o)
 			_, err := NewClaim(o)
-			if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.says) {
-				t.Fatalf("NewClaim() = %v, want %v containing %q", err, c.want, c.says)
+			if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.wantText) {
+				t.Fatalf("NewClaim() = %v, want %v containing %q", err, c.want, c.wantText)
 			}
 			if strings.Contains(err.Error(), "\n") {
 				t.Errorf("got a multi-line error: %q", err)
@@ -260,7 +260,7 @@ func TestClaimRefusesAndChangesNothing(t *testing.T) {
 	}
 }
 
-func TestEveryFlippedBitOfIdentityIsFound(t *testing.T) {
+func TestClaimDetectsEveryFlippedBit(t *testing.T) {
 	o := testOptions(t.TempDir())
 	mustClaim(t, o).Close()
 	for _, name := range []string{identityName, incarnationName} {
@@ -323,9 +323,9 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 		t.Fatalf("holder printed %q, %v", line, err)
 	}
 	_, err = NewClaim(o)
-	if says := fmt.Sprintf("held by process %d, want free", holder.Process.Pid); !errors.Is(err, ErrLocked) ||
-		!strings.Contains(err.Error(), says) {
-		t.Fatalf("claim while the holder is running: %v, want ErrLocked containing %q", err, says)
+	if wantText := fmt.Sprintf("held by process %d, want free", holder.Process.Pid); !errors.Is(err, ErrLocked) ||
+		!strings.Contains(err.Error(), wantText) {
+		t.Fatalf("claim while the holder is running: %v, want ErrLocked containing %q", err, wantText)
 	}
 	holder.Process.Kill()
 	holder.Wait()
@@ -336,7 +336,7 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 
 // The test kills a lock holder that has started a child process. An ordinary child does not keep the directory locked.
 // A child that inherited the lock's file descriptor does, until it exits.
-func TestWhatAChildOfTheHolderDoes(t *testing.T) {
+func TestChildProcessKeepsLockOnlyIfInherited(t *testing.T) {
 	if dir := os.Getenv("RAFTMARK_TEST_CHILD"); dir != "" {
 		c := mustClaim(t, testOptions(dir))
 		child := exec.Command("sleep", "600")
@@ -351,7 +351,7 @@ func TestWhatAChildOfTheHolderDoes(t *testing.T) {
 	}
 	for _, inherits := range []string{"", "yes"} {
 		o := testOptions(t.TempDir())
-		holder := exec.Command(os.Args[0], "-test.run=^TestWhatAChildOfTheHolderDoes$")
+		holder := exec.Command(os.Args[0], "-test.run=^TestChildProcessKeepsLockOnlyIfInherited$")
 		holder.Env = append(os.Environ(), "RAFTMARK_TEST_CHILD="+o.Dir, "RAFTMARK_TEST_INHERIT="+inherits)
 		out, err := holder.StdoutPipe()
 		if err != nil {
@@ -377,9 +377,9 @@ func TestWhatAChildOfTheHolderDoes(t *testing.T) {
 			continue
 		}
 		_, err = NewClaim(o)
-		says := fmt.Sprintf("held by process %d, which is not visible here", holder.Process.Pid)
-		if !errors.Is(err, ErrLocked) || !strings.Contains(err.Error(), says) {
-			t.Errorf("claim while a child has the inherited lock: %v, want ErrLocked containing %q", err, says)
+		wantText := fmt.Sprintf("held by process %d, which is not visible here", holder.Process.Pid)
+		if !errors.Is(err, ErrLocked) || !strings.Contains(err.Error(), wantText) {
+			t.Errorf("claim while a child has the inherited lock: %v, want ErrLocked containing %q", err, wantText)
 		}
 		child.Kill()
 		for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
@@ -393,7 +393,7 @@ func TestWhatAChildOfTheHolderDoes(t *testing.T) {
 	}
 }
 
-func TestOptionsValidateNamesEveryFault(t *testing.T) {
+func TestOptionsValidateReportsEveryError(t *testing.T) {
 	o := Options{Sync: "often", MemTableBytes: 1, CacheBytes: -1, WALPrimeBytes: -2, Cluster: "a b"}
 	err := o.WithDefaults().Validate()
 	if err == nil {

@@ -10,18 +10,18 @@ import (
 
 // Found must return if Pebble reports corruption while it opens, so that it can release its resources. Background would
 // exit the goroutine instead.
-func TestFoundReturnsWhileTheEngineOpens(t *testing.T) {
+func TestFailureFoundReturnsDuringOpen(t *testing.T) {
 	f := storage.NewFailure("engine", slog.New(slog.DiscardHandler))
-	damage := errors.New("bad checksum")
+	corruption := errors.New("bad checksum")
 	returned := make(chan bool, 1)
 	err := f.Open(func() error {
 		returns := false
 		defer func() { returned <- returns }()
-		f.Found(damage)
+		f.Found(corruption)
 		returns = true
 		return nil
 	})
-	if !errors.Is(err, damage) || !<-returned {
+	if !errors.Is(err, corruption) || !<-returned {
 		t.Errorf("got %v, want the corruption error, and Found to return", err)
 	}
 }

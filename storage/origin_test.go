@@ -12,8 +12,8 @@ import (
 	"testing"
 )
 
-// copyFolder copies the files of a data directory into the directory to, which may already exist.
-func copyFolder(t *testing.T, from, to string) {
+// copyDir copies the files of a data directory into the directory to, which may already exist.
+func copyDir(t *testing.T, from, to string) {
 	t.Helper()
 	entries, err := os.ReadDir(from)
 	if err != nil {
@@ -33,22 +33,23 @@ func copyFolder(t *testing.T, from, to string) {
 	}
 }
 
-// needMarks skips the test if the file system has no stable inode numbers, because copies are then undetectable.
-func needMarks(t *testing.T, dir string) {
+// requireStableInodes skips the test if the file system has no stable inode numbers, because copies are then
+// undetectable.
+func requireStableInodes(t *testing.T, dir string) {
 	t.Helper()
 	if now, err := originOfName(dir, identityName); err != nil {
 		t.Fatal(err)
-	} else if folders, files := stableInodes(now.system); !folders || !files {
+	} else if dirs, files := stableInodes(now.system); !dirs || !files {
 		t.Skipf("no stable inode numbers on %s", now.system)
 	}
 }
 
 // A copied or restored directory is refused, but a renamed or symlinked one is accepted.
-func TestCopiedFolderIsRefused(t *testing.T) {
+func TestCopiedDirectoryIsRefused(t *testing.T) {
 	for _, c := range []struct {
-		name string
-		make func(t *testing.T, from, to string)
-		says string // empty if the claim must succeed
+		name     string
+		make     func(t *testing.T, from, to string)
+		wantText string // empty if the claim must succeed
 	}{
 		{"rename", func(t *testing.T, from, to string) {
 			if err := os.Rename(from, to); err != nil {
@@ -60,7 +61,7 @@ func TestCopiedFolderIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, ""},
-		{"copy", copyFolder, "the directory is inode"},
+		{"copy", copyDir, "the directory is inode"},
 		{"hard links", func(t *testing.T, from, to string) { // as cp -al does: the files keep their inodes
 			if err := os.Mkdir(to, 0o755); err != nil {
 				t.Fatal(err)
@@ -72,13 +73,13 @@ func TestCopiedFolderIsRefused(t *testing.T) {
 			}
 		}, "the directory is inode"},
 		{"replaced by a copy", func(t *testing.T, from, to string) {
-			copyFolder(t, from, to)
+			copyDir(t, from, to)
 			if err := errors.Join(os.RemoveAll(from), os.Rename(to, from), os.Symlink(from, to)); err != nil {
 				t.Fatal(err)
 			}
 		}, "IDENTITY is inode"},
 		{"a file replaced", func(t *testing.T, from, to string) {
-			copyFolder(t, from, from+".copy")
+			copyDir(t, from, from+".copy")
 			if err := errors.Join(os.Rename(filepath.Join(from+".copy", identityName), filepath.Join(from, identityName)),
 				os.Symlink(from, to)); err != nil {
 				t.Fatal(err)
@@ -89,20 +90,20 @@ func TestCopiedFolderIsRefused(t *testing.T) {
 			parent := t.TempDir()
 			from, to := filepath.Join(parent, "from"), filepath.Join(parent, "to")
 			first := mustClaim(t, testOptions(from))
-			needMarks(t, from)
+			requireStableInodes(t, from)
 			first.Close()
 			c.make(t, from, to)
 			before := readAll(t, to)
 			claim, err := NewClaim(testOptions(to))
-			if c.says == "" {
+			if c.wantText == "" {
 				if err != nil {
 					t.Fatalf("NewClaim() = %v, want nil", err)
 				}
 				claim.Close()
 				return
 			}
-			if !errors.Is(err, ErrCopied) || !strings.Contains(err.Error(), c.says) || strings.Contains(err.Error(), "\n") {
-				t.Fatalf("NewClaim() = %v, want a one-line ErrCopied containing %q", err, c.says)
+			if !errors.Is(err, ErrCopied) || !strings.Contains(err.Error(), c.wantText) || strings.Contains(err.Error(), "\n") {
+				t.Fatalf("NewClaim() = %v, want a one-line ErrCopied containing %q", err, c.wantText)
 			}
 			if after := readAll(t, to); fmt.Sprint(after) != fmt.Sprint(before) {
 				t.Errorf("a refused directory changed: %v, was %v", after, before)
@@ -113,13 +114,13 @@ func TestCopiedFolderIsRefused(t *testing.T) {
 
 // The test overwrites the files with a backup, as cp does. The directory and IDENTITY keep their inodes, but the
 // restored INCARNATION records the inode of an older file.
-func TestFolderRestoredInPlaceIsRefused(t *testing.T) {
+func TestDirectoryRestoredInPlaceIsRefused(t *testing.T) {
 	dir, backup := t.TempDir(), t.TempDir()
 	mustClaim(t, testOptions(dir)).Close()
-	needMarks(t, dir)
-	copyFolder(t, dir, backup)
+	requireStableInodes(t, dir)
+	copyDir(t, dir, backup)
 	mustClaim(t, testOptions(dir)).Close()
-	copyFolder(t, backup, dir)
+	copyDir(t, backup, dir)
 	_, err := NewClaim(testOptions(dir))
 	if !errors.Is(err, ErrCopied) || !strings.Contains(err.Error(), "INCARNATION is inode") ||
 		strings.Contains(err.Error(), "the directory is") {
@@ -127,12 +128,12 @@ func TestFolderRestoredInPlaceIsRefused(t *testing.T) {
 	}
 }
 
-func TestAdoptedFolderIsClaimedFromThenOn(t *testing.T) {
+func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	from, to := t.TempDir(), filepath.Join(t.TempDir(), "to")
 	original := mustClaim(t, testOptions(from))
-	needMarks(t, from)
+	requireStableInodes(t, from)
 	original.Close()
-	copyFolder(t, from, to)
+	copyDir(t, from, to)
 
 	var log bytes.Buffer
 	o := testOptions(to)
@@ -157,7 +158,7 @@ func TestAdoptedFolderIsClaimedFromThenOn(t *testing.T) {
 }
 
 // An unknown inode or birth time matches any value, so a reboot or a file system without birth times raises no alarm.
-func TestUnknownMarksDoNotDiffer(t *testing.T) {
+func TestMarkComparisonAndParsing(t *testing.T) {
 	known := mark{inode: 5, born: 7}
 	for _, same := range []mark{known, {}, {inode: 5}, {born: 7}} {
 		if same.differs(known) || known.differs(same) {
@@ -181,14 +182,14 @@ func TestUnknownMarksDoNotDiffer(t *testing.T) {
 	}
 }
 
-// TestInodesAreComparedWhereTheyLast covers the file systems that the other tests cannot run on.
-func TestInodesAreComparedWhereTheyLast(t *testing.T) {
+// TestStableInodesByFileSystem covers the file systems that the other tests cannot run on.
+func TestStableInodesByFileSystem(t *testing.T) {
 	for system, want := range map[string][2]bool{
 		"ext4": {true, true}, "xfs": {true, true}, "btrfs": {true, true}, "apfs": {true, true}, "nfs": {true, true},
 		"overlay": {false, true}, "0x65735546": {false, false}, "": {false, false},
 	} {
-		if folders, files := stableInodes(system); folders != want[0] || files != want[1] {
-			t.Errorf("stableInodes(%q) = %v, %v, want %v", system, folders, files, want)
+		if dirs, files := stableInodes(system); dirs != want[0] || files != want[1] {
+			t.Errorf("stableInodes(%q) = %v, %v, want %v", system, dirs, files, want)
 		}
 	}
 	if (origin{system: "x"}).detectsCopies() || !(origin{file: mark{born: 1}}).detectsCopies() {

@@ -24,8 +24,8 @@ func mustOpenPeers(t *testing.T, dir string) *PeerLives {
 	return p
 }
 
-// born returns the first incarnation on a disk. Disk 0 stands for an in-memory node.
-func born(disk uint64) Life {
+// firstIncarnation returns the first incarnation on a disk. Disk 0 stands for an in-memory node.
+func firstIncarnation(disk uint64) Life {
 	if disk == 0 {
 		return Life{}
 	}
@@ -41,12 +41,12 @@ func readPeersFile(t *testing.T, dir string) string {
 	return string(raw)
 }
 
-func TestPeerIsAdmittedWithOneDisk(t *testing.T) {
+func TestPeerIsAdmittedOnlyWithItsFirstDisk(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
 	admit := func(node raft.NodeID, disk uint64, want error) {
 		t.Helper()
-		if err := p.Admit(node, born(disk), true); !errors.Is(err, want) {
+		if err := p.Admit(node, firstIncarnation(disk), true); !errors.Is(err, want) {
 			t.Errorf("Admit(%d, %d) = %v, want %v", node, disk, err, want)
 		}
 	}
@@ -66,39 +66,39 @@ func TestPeerIsAdmittedWithOneDisk(t *testing.T) {
 			t.Errorf("Admit(5, %+v) = %v, want another error", bad, err)
 		}
 	}
-	if err := p.Admit(raft.None, born(5), true); err == nil || errors.Is(err, ErrOtherDisk) {
+	if err := p.Admit(raft.None, firstIncarnation(5), true); err == nil || errors.Is(err, ErrOtherDisk) {
 		t.Errorf("Admit(0, 5) = %v, want another error", err)
 	}
 }
 
-// line returns n consecutive incarnations, starting with first.
-func line(first Life, n int) []Life {
-	lives := []Life{first}
+// lineage returns n consecutive incarnations, starting with first.
+func lineage(first Life, n int) []Life {
+	incs := []Life{first}
 	for range n - 1 {
-		lives = append(lives, lives[len(lives)-1].next())
+		incs = append(incs, incs[len(incs)-1].next())
 	}
-	return lives
+	return incs
 }
 
 // The test covers the rollback rows of the table in doc.go: a peer's disk is rolled back to each earlier incarnation,
 // and the peer then restarts repeatedly.
 func TestRolledBackPeerIsRefused(t *testing.T) {
-	const lives = 6
+	const incs = 6
 	failure := NewFailure("peers", slog.New(slog.DiscardHandler))
-	was := line(born(9), lives) // was[i] has incarnation i+1
-	for seen := range was {     // the newest incarnation that this node has seen
-		for back := range was { // the incarnation that the peer is rolled back to
-			now := line(was[back], PreviousMax+lives+2)[1:] // these have new nonces
-			for i, life := range now {
-				newest := peerRecord{disk: 9, incarnation: was[seen].Incarnation, nonce: was[seen].Nonce}
+	original := lineage(firstIncarnation(9), incs) // original[i] has incarnation i+1
+	for seen := range original {                   // the newest incarnation that this node has seen
+		for target := range original { // the incarnation that the peer is rolled back to
+			now := lineage(original[target], PreviousMax+incs+2)[1:] // these have new nonces
+			for i, inc := range now {
+				newest := peerRecord{disk: 9, incarnation: original[seen].Incarnation, nonce: original[seen].Nonce}
 				p := &PeerLives{failure: failure, seen: map[raft.NodeID]peerRecord{2: newest}}
 				var want error
-				if back < seen && life.Incarnation-min(life.Incarnation, was[seen].Incarnation) <= PreviousMax {
+				if target < seen && inc.Incarnation-min(inc.Incarnation, original[seen].Incarnation) <= PreviousMax {
 					want = ErrRolledBack
 				}
-				if _, err := p.check(2, life, true); !errors.Is(err, want) {
+				if _, err := p.check(2, inc, true); !errors.Is(err, want) {
 					t.Fatalf("seen incarnation %d, rolled back to %d, then %d restarts: got %v, want %v",
-						seen+1, back+1, i+1, err, want)
+						seen+1, target+1, i+1, err, want)
 				}
 			}
 		}
@@ -106,41 +106,41 @@ func TestRolledBackPeerIsRefused(t *testing.T) {
 }
 
 // A node admits a peer after missing any number of its incarnations, even if the node itself restarts in between.
-func TestUnseenLivesAreNoAlarm(t *testing.T) {
+func TestPeerIsAdmittedAfterMissedIncarnations(t *testing.T) {
 	dir := t.TempDir()
-	life := born(9)
+	inc := firstIncarnation(9)
 	for missed := range PreviousMax + 4 {
 		p := mustOpenPeers(t, dir)
 		for range 2 {
-			if err := p.Admit(2, life, true); err != nil {
+			if err := p.Admit(2, inc, true); err != nil {
 				t.Fatalf("after %d missed incarnations: %v", missed, err)
 			}
 		}
 		for range missed + 1 {
-			life = life.next()
+			inc = inc.next()
 		}
 	}
 }
 
 // A rolled-back peer stays refused, even after so many restarts that its handshake no longer shows the fork.
-func TestForkedPeerCannotOutliveItsRefusal(t *testing.T) {
+func TestForkedPeerStaysRefused(t *testing.T) {
 	dir := t.TempDir()
-	was := line(born(9), 3)
+	original := lineage(firstIncarnation(9), 3)
 	p := mustOpenPeers(t, dir)
-	if err := p.Admit(2, was[2], true); err != nil {
+	if err := p.Admit(2, original[2], true); err != nil {
 		t.Fatal(err)
 	}
-	rolled := line(was[0], 3*PreviousMax)[1:]
-	for i, life := range rolled {
-		if err := p.Admit(2, life, true); !errors.Is(err, ErrRolledBack) {
+	rolled := lineage(original[0], 3*PreviousMax)[1:]
+	for i, inc := range rolled {
+		if err := p.Admit(2, inc, true); !errors.Is(err, ErrRolledBack) {
 			t.Fatalf("Admit at restart %d after the rollback = %v, want ErrRolledBack", i+1, err)
 		}
 		if i%5 == 0 {
 			p = mustOpenPeers(t, dir)
 		}
 	}
-	for _, life := range line(was[2], 10) { // the original lineage is still admitted
-		if err := p.Admit(2, life, true); err != nil {
+	for _, inc := range lineage(original[2], 10) { // the original lineage is still admitted
+		if err := p.Admit(2, inc, true); err != nil {
 			t.Fatalf("Admit of the original lineage: %v", err)
 		}
 	}
@@ -150,23 +150,23 @@ func TestForkedPeerCannotOutliveItsRefusal(t *testing.T) {
 }
 
 // A delayed handshake from an earlier incarnation is refused, but does not mark the peer as forked.
-func TestLateGreetingIsRefusedOnly(t *testing.T) {
+func TestLateHandshakeIsNotTreatedAsFork(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
-	lives := line(born(9), PreviousMax+9)
-	if err := errors.Join(p.Admit(2, lives[0], true), p.Admit(2, lives[1], true)); err != nil {
+	incs := lineage(firstIncarnation(9), PreviousMax+9)
+	if err := errors.Join(p.Admit(2, incs[0], true), p.Admit(2, incs[1], true)); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Admit(2, lives[0], true); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, incs[0], true); !errors.Is(err, ErrRolledBack) {
 		t.Errorf("Admit of the previous incarnation = %v, want ErrRolledBack", err)
 	}
-	if err := mustOpenPeers(t, dir).Admit(2, lives[len(lives)-1], true); err != nil {
+	if err := mustOpenPeers(t, dir).Admit(2, incs[len(incs)-1], true); err != nil {
 		t.Errorf("Admit of a much later incarnation = %v", err)
 	}
 }
 
 // PEERS is rewritten once per new incarnation, and once for the first refusal of a fork.
-func TestEachLifeIsSyncedOnce(t *testing.T) {
+func TestEachIncarnationIsWrittenOnce(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
 	var last mark
@@ -188,10 +188,10 @@ func TestEachLifeIsSyncedOnce(t *testing.T) {
 		last = now
 		return now != before
 	}
-	lives := line(born(9), 4)
-	for i, life := range lives {
+	incs := lineage(firstIncarnation(9), 4)
+	for i, inc := range incs {
 		for try := range 3 {
-			if err := p.Admit(2, life, true); err != nil {
+			if err := p.Admit(2, inc, true); err != nil {
 				t.Fatal(err)
 			}
 			if got, want := changed(), try == 0; got != want {
@@ -199,9 +199,9 @@ func TestEachLifeIsSyncedOnce(t *testing.T) {
 			}
 		}
 	}
-	forks := line(lives[0], 8)[3:]
-	for i, life := range forks {
-		if err := p.Admit(2, life, true); !errors.Is(err, ErrRolledBack) {
+	forks := lineage(incs[0], 8)[3:]
+	for i, inc := range forks {
+		if err := p.Admit(2, inc, true); !errors.Is(err, ErrRolledBack) {
 			t.Fatal(err)
 		}
 		if got, want := changed(), i == 0; got != want {
@@ -217,47 +217,47 @@ func TestOlderPeersFileIsRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := mustOpenPeers(t, dir)
-	lives := line(born(9), 3)
-	if err := p.Admit(2, born(7), true); !errors.Is(err, ErrOtherDisk) {
+	incs := lineage(firstIncarnation(9), 3)
+	if err := p.Admit(2, firstIncarnation(7), true); !errors.Is(err, ErrOtherDisk) {
 		t.Errorf("Admit with another disk = %v, want ErrOtherDisk", err)
 	}
-	if err := p.Admit(2, lives[1], true); err != nil {
+	if err := p.Admit(2, incs[1], true); err != nil {
 		t.Errorf("Admit = %v", err)
 	}
 	p = mustOpenPeers(t, dir)
-	if err := p.Admit(2, lives[0], true); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, incs[0], true); !errors.Is(err, ErrRolledBack) {
 		t.Errorf("Admit of the previous incarnation = %v, want ErrRolledBack", err)
 	}
-	if err := p.Admit(3, born(8), false); err != nil {
+	if err := p.Admit(3, firstIncarnation(8), false); err != nil {
 		t.Errorf("Admit of a peer that has only a version 1 record = %v", err)
 	}
 }
 
 // The handshake of a non-member is checked against the existing record, but never changes it.
-func TestStrangerIsComparedOnly(t *testing.T) {
+func TestNonMemberIsCheckedButNotRecorded(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
-	none := readPeersFile(t, dir)
+	empty := readPeersFile(t, dir)
 	for disk := range uint64(3) {
-		if err := p.Admit(2, born(disk), false); err != nil {
+		if err := p.Admit(2, firstIncarnation(disk), false); err != nil {
 			t.Errorf("Admit(2, %d) of a non-member = %v", disk, err)
 		}
 	}
-	if now := readPeersFile(t, dir); now != none {
+	if now := readPeersFile(t, dir); now != empty {
 		t.Errorf("a non-member was recorded:\n%s", now)
 	}
-	lives := line(born(20), 3)
-	if err := p.Admit(2, lives[1], true); err != nil {
+	incs := lineage(firstIncarnation(20), 3)
+	if err := p.Admit(2, incs[1], true); err != nil {
 		t.Fatal(err)
 	}
 	before := readPeersFile(t, dir)
-	if err := p.Admit(2, born(21), false); !errors.Is(err, ErrOtherDisk) {
+	if err := p.Admit(2, firstIncarnation(21), false); !errors.Is(err, ErrOtherDisk) {
 		t.Errorf("Admit of a removed member with another disk = %v, want ErrOtherDisk", err)
 	}
-	if err := p.Admit(2, lives[0].next(), false); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, incs[0].next(), false); !errors.Is(err, ErrRolledBack) {
 		t.Errorf("Admit of a removed member after a rollback = %v, want ErrRolledBack", err)
 	}
-	if err := p.Admit(2, lives[2], false); err != nil {
+	if err := p.Admit(2, incs[2], false); err != nil {
 		t.Errorf("Admit of a removed member's next incarnation = %v", err)
 	}
 	if after := readPeersFile(t, dir); after != before {
@@ -266,20 +266,20 @@ func TestStrangerIsComparedOnly(t *testing.T) {
 }
 
 // Admitting a known incarnation does no I/O, so it succeeds even after the directory is removed.
-func TestKnownPeerNeedsNoDisk(t *testing.T) {
+func TestAdmitOfKnownPeerDoesNoIO(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "node")
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
 	p := mustOpenPeers(t, dir)
-	life := born(20)
-	if err := p.Admit(2, life, true); err != nil {
+	inc := firstIncarnation(20)
+	if err := p.Admit(2, inc, true); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Admit(2, life, true); err != nil {
+	if err := p.Admit(2, inc, true); err != nil {
 		t.Errorf("Admit of a known peer = %v", err)
 	}
 	if err := p.Failure().Get(); err != nil {
@@ -288,10 +288,10 @@ func TestKnownPeerNeedsNoDisk(t *testing.T) {
 }
 
 // After one failed write of PEERS, every Admit returns that error, even if the next write would succeed.
-func TestFirstErrorOfAWriteIsTheLast(t *testing.T) {
-	first, next := born(20), born(20).next()
+func TestPeersWriteErrorIsSticky(t *testing.T) {
+	first, next := firstIncarnation(20), firstIncarnation(20).next()
 	forked := Life{Disk: 20, Incarnation: 1, Nonce: 5}
-	for name, life := range map[string]Life{"new incarnation": next, "forked incarnation": forked} {
+	for name, inc := range map[string]Life{"new incarnation": next, "forked incarnation": forked} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			p := mustOpenPeers(t, dir)
@@ -303,7 +303,7 @@ func TestFirstErrorOfAWriteIsTheLast(t *testing.T) {
 			if err := os.MkdirAll(filepath.Join(obstacle, "full"), 0o755); err != nil {
 				t.Fatal(err)
 			}
-			err := p.Admit(2, life, true)
+			err := p.Admit(2, inc, true)
 			if err == nil || errors.Is(err, ErrRolledBack) {
 				t.Fatalf("Admit with a failing write = %v, want the write error", err)
 			}
@@ -315,7 +315,7 @@ func TestFirstErrorOfAWriteIsTheLast(t *testing.T) {
 			if err := os.RemoveAll(obstacle); err != nil {
 				t.Fatal(err)
 			}
-			for _, again := range []Life{life, first, born(3)} { // first needs no write
+			for _, again := range []Life{inc, first, firstIncarnation(3)} { // first needs no write
 				if got := p.Admit(2, again, true); got != err { //nolint:errorlint // must be the identical error
 					t.Errorf("Admit(%+v) after the failure = %v, want %v", again, got, err)
 				}
@@ -338,7 +338,7 @@ func TestPeersAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := mustOpenPeers(t, dir)
-	if err := p.Admit(1, born(1), true); err == nil || errors.Is(err, ErrOtherDisk) {
+	if err := p.Admit(1, firstIncarnation(1), true); err == nil || errors.Is(err, ErrOtherDisk) {
 		t.Errorf("Admit at the bound = %v, want another error", err)
 	}
 	known := Life{Disk: ^uint64(5), Incarnation: ^uint64(0), Nonce: ^uint64(0)}
@@ -347,14 +347,14 @@ func TestPeersAreBounded(t *testing.T) {
 	}
 }
 
-func TestDamagedPeersAreFound(t *testing.T) {
+func TestCorruptPeersFileIsDetected(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
-	lives := line(born(22), 3)
-	if err := errors.Join(p.Admit(2, lives[1], true), p.Admit(11, born(33), true)); err != nil {
+	incs := lineage(firstIncarnation(22), 3)
+	if err := errors.Join(p.Admit(2, incs[1], true), p.Admit(11, firstIncarnation(33), true)); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Admit(2, lives[0].next(), true); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, incs[0].next(), true); !errors.Is(err, ErrRolledBack) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, peersName)
@@ -389,44 +389,44 @@ func TestDamagedPeersAreFound(t *testing.T) {
 	}
 }
 
-// TestPeersAtTheSameTime calls Admit concurrently for several peers. Of the conflicting disks or incarnations of one
-// peer, exactly one must be admitted.
-func TestPeersAtTheSameTime(t *testing.T) {
-	const nodes, lives = 4, 3
+// TestConcurrentAdmitAcceptsOneCandidate calls Admit concurrently for several peers. Of the conflicting disks or
+// incarnations of one peer, exactly one must be admitted.
+func TestConcurrentAdmitAcceptsOneCandidate(t *testing.T) {
+	const nodes, incs = 4, 3
 	for _, c := range []struct {
 		name string
-		life func(i int) Life
+		inc  func(i int) Life
 		want error
 	}{
-		{"disks", func(i int) Life { return born(uint64(i + 1)) }, ErrOtherDisk},
+		{"disks", func(i int) Life { return firstIncarnation(uint64(i + 1)) }, ErrOtherDisk},
 		{"incarnations", func(i int) Life { return Life{Disk: 1, Incarnation: 7, Nonce: uint64(i + 1)} }, ErrRolledBack},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
 			p := mustOpenPeers(t, dir)
-			var admitted [nodes][lives]error
+			var admitted [nodes][incs]error
 			var group sync.WaitGroup
 			for node := range nodes {
-				for i := range lives {
-					group.Go(func() { admitted[node][i] = p.Admit(raft.NodeID(node+1), c.life(i), true) })
+				for i := range incs {
+					group.Go(func() { admitted[node][i] = p.Admit(raft.NodeID(node+1), c.inc(i), true) })
 				}
 			}
 			group.Wait()
 			again := mustOpenPeers(t, dir)
 			for node := range nodes {
-				in := 0
+				count := 0
 				for i, err := range admitted[node] {
 					if err == nil {
-						in++
+						count++
 					} else if !errors.Is(err, c.want) {
 						t.Errorf("Admit(%d, %d) = %v", node+1, i, err)
 					}
-					if later := again.Admit(raft.NodeID(node+1), c.life(i), true); (later == nil) != (err == nil) {
+					if later := again.Admit(raft.NodeID(node+1), c.inc(i), true); (later == nil) != (err == nil) {
 						t.Errorf("Admit(%d, %d) = %v after a restart, was %v", node+1, i, later, err)
 					}
 				}
-				if in != 1 {
-					t.Errorf("node %d: %d handshakes admitted, want 1", node+1, in)
+				if count != 1 {
+					t.Errorf("node %d: %d handshakes admitted, want 1", node+1, count)
 				}
 			}
 		})

@@ -34,14 +34,14 @@ func FuzzRecords(f *testing.F) {
 			_, _ = parseMark(text)
 			_, _ = parseNonces(text)
 		})
-		for _, content := range []string{text, rightRecord(text)} {
+		for _, content := range []string{text, withValidChecksum(text)} {
 			readRecords(t, dir, content)
 		}
 	})
 }
 
-// rightRecord returns text with a valid checksum line.
-func rightRecord(text string) string {
+// withValidChecksum returns text with a valid checksum line.
+func withValidChecksum(text string) string {
 	body := text
 	if sum := strings.LastIndex(text, "crc32c: "); sum >= 0 {
 		body = text[:sum]

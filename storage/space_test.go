@@ -6,15 +6,15 @@ import (
 	"testing"
 )
 
-func TestMeasureSpaceOfAFolderThatIsNotThereYet(t *testing.T) {
+func TestMeasureSpaceOfMissingDirectoryUsesParent(t *testing.T) {
 	dir := t.TempDir()
-	there, err := MeasureSpace(dir)
-	if err != nil || there.FreeBytes == 0 || there.TotalBytes < there.FreeBytes {
-		t.Fatalf("got %+v, %v", there, err)
+	parent, err := MeasureSpace(dir)
+	if err != nil || parent.FreeBytes == 0 || parent.TotalBytes < parent.FreeBytes {
+		t.Fatalf("got %+v, %v", parent, err)
 	}
-	later, err := MeasureSpace(filepath.Join(dir, "a", "b"))
-	if err != nil || later.TotalBytes != there.TotalBytes {
-		t.Errorf("got %+v, %v, want the space of the parent, %+v", later, err, there)
+	missing, err := MeasureSpace(filepath.Join(dir, "a", "b"))
+	if err != nil || missing.TotalBytes != parent.TotalBytes {
+		t.Errorf("got %+v, %v, want the space of the parent, %+v", missing, err, parent)
 	}
 }
 

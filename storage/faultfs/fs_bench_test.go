@@ -7,27 +7,27 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// nothing is a file that discards writes, so that the benchmark measures only the overhead of this package.
-type nothing struct{ vfs.File }
+// nopFile is a file that discards writes, so that the benchmark measures only the overhead of this package.
+type nopFile struct{ vfs.File }
 
-func (nothing) Write(p []byte) (int, error) { return len(p), nil }
+func (nopFile) Write(p []byte) (int, error) { return len(p), nil }
 
-type nothingFS struct{ vfs.FS }
+type nopFS struct{ vfs.FS }
 
-func (nothingFS) Create(string, vfs.DiskWriteCategory) (vfs.File, error) { return nothing{}, nil }
+func (nopFS) Create(string, vfs.DiskWriteCategory) (vfs.File, error) { return nopFile{}, nil }
 
 // BenchmarkWrite measures one write to a no-op file: unwrapped, wrapped without rules, and wrapped with a rule that
 // does not match.
 func BenchmarkWrite(b *testing.B) {
-	base := nothingFS{vfs.NewMem()}
-	ruled := New(base)
-	if err := ruled.Add(Rule{Op: Write, Path: "kv/", Action: Stall}); err != nil {
+	base := nopFS{vfs.NewMem()}
+	withRule := New(base)
+	if err := withRule.Add(Rule{Op: Write, Path: "kv/", Action: Stall}); err != nil {
 		b.Fatal(err)
 	}
 	for _, c := range []struct {
 		name string
 		fs   vfs.FS
-	}{{"base", base}, {"no-rules", New(base)}, {"other-rule", ruled}} {
+	}{{"base", base}, {"no-rules", New(base)}, {"other-rule", withRule}} {
 		b.Run(c.name, func(b *testing.B) {
 			file, err := c.fs.Create(filepath.Join("log", "000001.log"), vfs.WriteCategoryUnspecified)
 			if err != nil {
@@ -45,7 +45,7 @@ func BenchmarkWrite(b *testing.B) {
 }
 
 func TestWritesDoNotAllocate(t *testing.T) {
-	f := New(nothingFS{vfs.NewMem()})
+	f := New(nopFS{vfs.NewMem()})
 	file, err := f.Create("log/1", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		t.Fatal(err)

@@ -16,7 +16,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-const patience = time.Minute
+const waitTimeout = time.Minute
 
 func must[T any](v T, err error) func(testing.TB) T {
 	return func(t testing.TB) T {
@@ -56,28 +56,28 @@ func operations(t *testing.T, f *FS, dir string) map[Op]map[string]func() error 
 		}
 	}
 	unspecified := vfs.WriteCategoryUnspecified
-	a, folder := must(f.OpenReadWrite(in("a"), unspecified))(t), must(f.OpenDir(in("")))(t)
-	t.Cleanup(func() { _ = errors.Join(a.Close(), folder.Close()) })
+	a, dirFile := must(f.OpenReadWrite(in("a"), unspecified))(t), must(f.OpenDir(in("")))(t)
+	t.Cleanup(func() { _ = errors.Join(a.Close(), dirFile.Close()) })
 	opened := func(file vfs.File, err error) error {
 		if err == nil {
 			err = file.Close()
 		}
 		return err
 	}
-	second := func(_ any, err error) error { return err }
+	errOf := func(_ any, err error) error { return err }
 	return map[Op]map[string]func() error{
 		Sync: {
-			"Sync": a.Sync, "SyncData": a.SyncData, "dir.Sync": folder.Sync,
-			"SyncTo": func() error { return second(a.SyncTo(1)) },
+			"Sync": a.Sync, "SyncData": a.SyncData, "dir.Sync": dirFile.Sync,
+			"SyncTo": func() error { return errOf(a.SyncTo(1)) },
 		},
 		Write: {
-			"Write":       func() error { return second(a.Write([]byte("data"))) },
-			"WriteAt":     func() error { return second(a.WriteAt([]byte("data"), 0)) },
+			"Write":       func() error { return errOf(a.Write([]byte("data"))) },
+			"WriteAt":     func() error { return errOf(a.WriteAt([]byte("data"), 0)) },
 			"Preallocate": func() error { return a.Preallocate(0, 4096) },
 		},
 		Read: {
-			"Read":   func() error { return second(a.Read(make([]byte, 1))) },
-			"ReadAt": func() error { return second(a.ReadAt(make([]byte, 1), 0)) },
+			"Read":   func() error { return errOf(a.Read(make([]byte, 1))) },
+			"ReadAt": func() error { return errOf(a.ReadAt(make([]byte, 1), 0)) },
 		},
 		Create: {
 			"Create":        func() error { return opened(f.Create(in("c"), unspecified)) },
@@ -94,7 +94,7 @@ func operations(t *testing.T, f *FS, dir string) map[Op]map[string]func() error 
 	}
 }
 
-func TestEveryOperationHasItsKind(t *testing.T) {
+func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 	for _, failing := range Ops() {
 		f, dir := onDisk(t)
 		calls := operations(t, f, dir)
@@ -123,7 +123,7 @@ func TestEveryOperationHasItsKind(t *testing.T) {
 }
 
 // Rules match paths relative to the root directory, so they never match the name of the root itself.
-func TestTheFoldersOwnNameIsNoPath(t *testing.T) {
+func TestRuleDoesNotMatchRootDirectoryName(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "log")
 	f := NewIn(nil, dir)
 	if err := f.Add(Rule{Op: Create, Path: "log/", Action: Error}); err != nil {
@@ -137,7 +137,7 @@ func TestTheFoldersOwnNameIsNoPath(t *testing.T) {
 	}
 }
 
-func TestErrorsAreRealAndNothingIsDone(t *testing.T) {
+func TestErrorRuleReturnsErrnoAndSkipsOperation(t *testing.T) {
 	f, dir := onDisk(t,
 		Rule{Op: Write, Path: "log/", Action: Error, Error: ENOSPC},
 		Rule{Op: Sync, Path: "kv/", Action: Error})
@@ -154,14 +154,14 @@ func TestErrorsAreRealAndNothingIsDone(t *testing.T) {
 	if data := must(os.ReadFile(name))(t); len(data) != 0 {
 		t.Errorf("%q was written", data)
 	}
-	folder := must(f.OpenDir(filepath.Join(dir, "kv")))(t)
-	if err := folder.Sync(); !errors.Is(err, syscall.EIO) {
+	dirFile := must(f.OpenDir(filepath.Join(dir, "kv")))(t)
+	if err := dirFile.Sync(); !errors.Is(err, syscall.EIO) {
 		t.Errorf("sync of the kv directory: %v, want EIO", err)
 	}
-	_ = folder.Close()
+	_ = dirFile.Close()
 }
 
-func TestShortWritesAreHalfDone(t *testing.T) {
+func TestShortWriteStoresHalfTheData(t *testing.T) {
 	f, dir := onDisk(t, Rule{Op: Write, Action: Short, After: 1, Count: 2})
 	name := filepath.Join(dir, "log", "1")
 	file := must(f.OpenReadWrite(name, vfs.WriteCategoryUnspecified))(t)
@@ -183,7 +183,7 @@ func TestShortWritesAreHalfDone(t *testing.T) {
 	}
 }
 
-func TestRulesCount(t *testing.T) {
+func TestRulesCountMatchesAndHits(t *testing.T) {
 	f, dir := onDisk(t,
 		Rule{Op: Sync, Action: Delay, Delay: Duration(time.Nanosecond)},
 		Rule{Op: Sync, Action: Error, After: 2, Count: 3},
@@ -203,10 +203,10 @@ func TestRulesCount(t *testing.T) {
 	}
 }
 
-// waitWaiting waits until the first rule blocks n operations.
-func waitWaiting(t *testing.T, f *FS, n int64) {
+// waitBlocked waits until the first rule blocks n operations.
+func waitBlocked(t *testing.T, f *FS, n int64) {
 	t.Helper()
-	for end := time.Now().Add(patience); f.Rules()[0].Waiting != n; time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(waitTimeout); f.Rules()[0].Waiting != n; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("%d operations are blocked, want %d", f.Rules()[0].Waiting, n)
 		}
@@ -232,7 +232,7 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 					}
 				})
 			}
-			waitWaiting(t, f, 2)
+			waitBlocked(t, f, 2)
 			if hits := f.Rules()[0].Hits; hits != 2 {
 				t.Errorf("%d hits while blocked, want 2", hits)
 			}
@@ -248,7 +248,7 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 	}
 }
 
-func TestDelayTakesItsTime(t *testing.T) {
+func TestDelayRuleDelaysOperation(t *testing.T) {
 	const delay = 20 * time.Millisecond
 	f, dir := onDisk(t, Rule{Op: Sync, Action: Delay, Delay: Duration(delay), Count: 1})
 	file := must(f.Create(filepath.Join(dir, "1"), vfs.WriteCategoryUnspecified))(t)
@@ -259,7 +259,7 @@ func TestDelayTakesItsTime(t *testing.T) {
 	}
 }
 
-func TestRulesComeAndGoDuringUse(t *testing.T) {
+func TestRulesChangeConcurrentlyWithOperations(t *testing.T) {
 	f := New(vfs.NewMem())
 	stop := make(chan struct{})
 	var users sync.WaitGroup
@@ -317,7 +317,7 @@ func TestPathsAreRelative(t *testing.T) {
 	}
 }
 
-func TestFaultyRulesAreRefused(t *testing.T) {
+func TestInvalidRulesAreRejected(t *testing.T) {
 	for want, r := range map[string]Rule{
 		`op: "", want one of sync, write, read`:             {Action: Stall},
 		`op: "flush", want one of`:                          {Op: "flush", Action: Stall},

@@ -62,15 +62,15 @@ func mustLoad(t *testing.T, l *Log) raft.LogState {
 	return state
 }
 
-func TestManualSyncBlocksWaitsAndLosesTheRest(t *testing.T) {
+func TestManualSyncControlsDurability(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLog(t, Options{ManualSync: true})
 		mustLoad(t, l)
 		first := mustAppend(t, l, span(raft.EntryID{}, 1, 2))
-		ended := make(chan error, 2)
-		go func() { ended <- first() }()
+		done := make(chan error, 2)
+		go func() { done <- first() }()
 		synctest.Wait()
-		if len(ended) != 0 {
+		if len(done) != 0 {
 			t.Fatal("a wait returned before Sync")
 		}
 		if got := mustLoad(t, l.Crash(0, 1)).Last; got != (raft.EntryID{}) {
@@ -79,7 +79,7 @@ func TestManualSyncBlocksWaitsAndLosesTheRest(t *testing.T) {
 		if err := l.Sync(); err != nil {
 			t.Fatal(err)
 		}
-		if err := <-ended; err != nil {
+		if err := <-done; err != nil {
 			t.Fatal(err)
 		}
 		second := mustAppend(t, l, span(raft.EntryID{Term: 1, Index: 1}, 2, 4))

@@ -82,12 +82,12 @@ func TestConvert(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, to := range []string{logkind.Segments, logkind.Segments, logkind.Pebble, logkind.Segments} {
-		had, err := logkind.Of(pebble.SystemFS().List, o.Dir)
+		current, err := logkind.Of(pebble.SystemFS().List, o.Dir)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if changed, err := Convert(o, to); err != nil || changed != (had != to) {
-			t.Fatalf("Convert(%s) of a log of kind %s = %v, %v", to, had, changed, err)
+		if changed, err := Convert(o, to); err != nil || changed != (current != to) {
+			t.Fatalf("Convert(%s) of a log of kind %s = %v, %v", to, current, changed, err)
 		}
 		if l, _, err := openAs(o, otherKind(to)); err == nil || !strings.Contains(err.Error(), "--log-storage "+to) {
 			t.Errorf("a directory of kind %s opened as the other kind: %v, %v, want an error with the flag", to, l, err)
@@ -107,7 +107,7 @@ func TestConvert(t *testing.T) {
 
 // The test builds each state that an interrupted conversion by release 5bacaed7 could leave. The node refuses to start,
 // and the next Convert completes the conversion.
-func TestConvertGoesOn(t *testing.T) {
+func TestConvertResumesInterruptedConversion(t *testing.T) {
 	for _, step := range []string{"renamed", "old log gone", "log replaced", "watermark replaced"} {
 		o := testOptions(t.TempDir())
 		l, _, err := openAs(o, logkind.Pebble)
@@ -164,7 +164,7 @@ func TestSweepConvert(t *testing.T) {
 	for _, from := range []string{logkind.Pebble, logkind.Segments} {
 		to, original := otherKind(from), vfs.NewCrashableMem()
 		extend(t, original, from, 1, false)
-		holds := func(disk vfs.FS, kind string) error {
+		checkContents := func(disk vfs.FS, kind string) error {
 			state, err := restart(o, disk, kind, nil)
 			if err == nil && (state.Last.Index != 10 || state.HardState != raft.HardState{Term: 1}) {
 				err = fmt.Errorf("as %s: %+v, want 10 entries", kind, state)
@@ -179,7 +179,7 @@ func TestSweepConvert(t *testing.T) {
 					continue
 				}
 				outcome = "starts"
-				if err := holds(crashed(disk, 100, 0), kind); err != nil {
+				if err := checkContents(crashed(disk, 100, 0), kind); err != nil {
 					return err
 				}
 			}
@@ -190,7 +190,7 @@ func TestSweepConvert(t *testing.T) {
 			if old, err := logkind.Files(disk.List, "/node/log", from); err != nil || len(old) > 0 {
 				return fmt.Errorf("files of the old log remain: %q, %w", old, err)
 			}
-			return errors.Join(logkind.Check(disk.List, o.Dir, to), holds(disk, to))
+			return errors.Join(logkind.Check(disk.List, o.Dir, to), checkContents(disk, to))
 		}
 		var clones []*vfs.MemFS
 		live, changes := crashed(original, 100, 0), 0
@@ -242,9 +242,9 @@ func stoppedNode(t *testing.T, kind string) (storage.Options, logmodel.State) {
 	return o, model
 }
 
-// TestConvertKeepsPlaceAndOwner converts a log behind a symbolic link, in a directory that holds another file too. The
-// owner differs from the caller only if the test runs as root.
-func TestConvertKeepsPlaceAndOwner(t *testing.T) {
+// TestConvertKeepsLocationAndOwner converts a log behind a symbolic link, in a directory that holds another file too.
+// The owner differs from the caller only if the test runs as root.
+func TestConvertKeepsLocationAndOwner(t *testing.T) {
 	o, model := stoppedNode(t, logkind.Pebble)
 	disk, uid, gid := filepath.Join(t.TempDir(), "disk"), os.Getuid(), os.Getgid()
 	if err := errors.Join(os.Rename(storage.LogDir(o.Dir), disk), os.Symlink(disk, storage.LogDir(o.Dir)),

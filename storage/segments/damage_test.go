@@ -19,8 +19,8 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// written returns a disk with a closed log of the given number of segments, and the state of that log.
-func written(t *testing.T, segments int) (*vfs.MemFS, raft.LogState) {
+// diskWithSegments returns a disk with a closed log of the given number of segments, and the state of that log.
+func diskWithSegments(t *testing.T, segments int) (*vfs.MemFS, raft.LogState) {
 	t.Helper()
 	fs := vfs.NewCrashableMem()
 	l := openTest(t, fs)
@@ -65,16 +65,16 @@ func writeFile(t *testing.T, fs vfs.FS, path string, raw []byte) {
 
 func segmentPath(number int) string { return fmt.Sprintf("/node/log/%012d.segment", number) }
 
-// TestSweepDamage flips a bit, zeroes a block or truncates a file at many offsets of a log with three segments. Every
-// loss must be detected.
-func TestSweepDamage(t *testing.T) {
+// TestSweepCorruption flips a bit, zeroes a block or truncates a file at many offsets of a log with three segments.
+// Every loss must be detected.
+func TestSweepCorruption(t *testing.T) {
 	s := sweep.Start(t, "segment log: corruption at any offset")
-	fs, had := written(t, 3)
+	fs, original := diskWithSegments(t, 3)
 	for number := 1; number <= 3; number++ {
 		raw := readFile(t, fs, segmentPath(number))
 		used := len(strings.TrimRight(string(raw), "\x00"))
 		step := s.Pick(40_009, 2003)
-		for name, damage := range map[string]func(raw []byte, at int) []byte{
+		for name, corrupt := range map[string]func(raw []byte, at int) []byte{
 			"bit flipped": func(raw []byte, at int) []byte { raw[at] ^= 1 << (at % 8); return raw },
 			"4 KiB zeroed": func(raw []byte, at int) []byte {
 				clear(raw[at:min(len(raw), at+4096)])
@@ -85,9 +85,9 @@ func TestSweepDamage(t *testing.T) {
 			s.Each(used/step, func(i int) error {
 				at := used - 1 - i*step
 				clone := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))})
-				writeFile(t, clone, segmentPath(number), damage(append([]byte(nil), raw...), at))
+				writeFile(t, clone, segmentPath(number), corrupt(append([]byte(nil), raw...), at))
 				s.Fault(name)
-				outcome, err := afterDamage(clone, had, number == 3)
+				outcome, err := loadCorrupted(clone, original, number == 3)
 				if err != nil {
 					return fmt.Errorf("%s at %d of segment %d: %w", name, at, number, err)
 				}
@@ -98,9 +98,9 @@ func TestSweepDamage(t *testing.T) {
 	}
 }
 
-// afterDamage loads a corrupted log and compares it with the original state. Corruption in the last segment must be
+// loadCorrupted loads a corrupted log and compares it with the original state. Corruption in the last segment must be
 // reported as a lost tail. Corruption in an earlier segment must cause ErrCorrupt.
-func afterDamage(fs vfs.FS, had raft.LogState, inLast bool) (outcome string, err error) {
+func loadCorrupted(fs vfs.FS, original raft.LogState, inLast bool) (outcome string, err error) {
 	l, err := OpenFS(testOptions("/node"), fs)
 	if err != nil {
 		return "", err
@@ -113,25 +113,25 @@ func afterDamage(fs vfs.FS, had raft.LogState, inLast bool) (outcome string, err
 		return "refused", nil
 	case err != nil || !inLast:
 		return "", fmt.Errorf("Load() = %+v, %w", got, err)
-	case hs.Term != had.HardState.Term || hs.Vote != had.HardState.Vote || hs.Recover != had.Last ||
-		got.Last.Index >= had.Last.Index:
-		return "", fmt.Errorf("Load() = %+v, want to recover up to %v", got, had.Last)
+	case hs.Term != original.HardState.Term || hs.Vote != original.HardState.Vote || hs.Recover != original.Last ||
+		got.Last.Index >= original.Last.Index:
+		return "", fmt.Errorf("Load() = %+v, want to recover up to %v", got, original.Last)
 	}
 	return "recovers", nil
 }
 
 // A log that lost its tail keeps reporting the loss until the Raft core clears HardState.Recover. The records after the
 // corruption never become part of the log again.
-func TestLifeAfterLoss(t *testing.T) {
-	fs, had := written(t, 1)
+func TestLossIsReportedUntilRecovery(t *testing.T) {
+	fs, original := diskWithSegments(t, 1)
 	raw := readFile(t, fs, segmentPath(1))
 	raw[len(strings.TrimRight(string(raw), "\x00"))/2] ^= 1
 	writeFile(t, fs, segmentPath(1), raw)
 	for range 3 {
 		l := openTest(t, fs)
 		state := l.contents.state
-		if hs := state.HardState; hs.Recover != had.Last || hs.Term != 2 || hs.Vote != 3 {
-			t.Fatalf("after the loss: %+v, want to recover up to %v", state, had.Last)
+		if hs := state.HardState; hs.Recover != original.Last || hs.Term != 2 || hs.Vote != 3 {
+			t.Fatalf("after the loss: %+v, want to recover up to %v", state, original.Last)
 		}
 		mustAppend(t, l, nil, testSpan(state.Last, 3, 4, 20<<10))
 		mustClose(t, l)
@@ -150,7 +150,7 @@ func TestLifeAfterLoss(t *testing.T) {
 
 // The test recycles segments with appends of a constant size, so that an intact record from the previous use directly
 // follows the last new record. The log must ignore it.
-func TestReusedSegmentEndsWhereItWasWritten(t *testing.T) {
+func TestStaleRecordsInRecycledSegmentAreIgnored(t *testing.T) {
 	fs := vfs.NewMem()
 	o := testOptions("/node")
 	o.WALPrimeBytes = 4 << 20
@@ -180,8 +180,8 @@ func TestReusedSegmentEndsWhereItWasWritten(t *testing.T) {
 }
 
 // A crash during a rename can leave one file with both a segment name and a spare name.
-func TestSegmentUnderTwoNames(t *testing.T) {
-	fs, had := written(t, 3)
+func TestSegmentLinkedAsSpareIsKept(t *testing.T) {
+	fs, original := diskWithSegments(t, 3)
 	for number := 1; number <= 2; number++ {
 		path := segmentPath(number)
 		if err := fs.Link(path, strings.TrimSuffix(path, logkind.SegmentEnd)+spareEnd); err != nil {
@@ -189,18 +189,18 @@ func TestSegmentUnderTwoNames(t *testing.T) {
 		}
 	}
 	l := openTest(t, fs)
-	awaitSupply(t, l)
+	waitForAllocator(t, l)
 	mustClose(t, l)
 	l = openTest(t, fs)
 	defer l.Close()
-	if err := l.Compact(raft.Snapshot{Last: had.Last, Configuration: raft.NewConfiguration(1, 2, 3)}); err != nil {
+	if err := l.Compact(raft.Snapshot{Last: original.Last, Configuration: raft.NewConfiguration(1, 2, 3)}); err != nil {
 		t.Fatal(err)
 	}
-	awaitSupply(t, l)
+	waitForAllocator(t, l)
 }
 
-// awaitSupply waits until the next segment is ready and no spare files are left.
-func awaitSupply(t *testing.T, l *Log) {
+// waitForAllocator waits until the next segment is ready and no spare files are left.
+func waitForAllocator(t *testing.T, l *Log) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); runtime.Gosched() {
 		l.allocator.mu.Lock()
@@ -219,7 +219,7 @@ func awaitSupply(t *testing.T, l *Log) {
 // TestMissingSegmentIsRefused removes each segment except the last, whose removal counts as a lost tail.
 func TestMissingSegmentIsRefused(t *testing.T) {
 	for number := 1; number <= 2; number++ {
-		fs, _ := written(t, 3)
+		fs, _ := diskWithSegments(t, 3)
 		if err := fs.Remove(segmentPath(number)); err != nil {
 			t.Fatal(err)
 		}
@@ -235,7 +235,7 @@ func TestMissingSegmentIsRefused(t *testing.T) {
 }
 
 // A directory whose log was removed must be refused. With a new, empty log, the node could vote twice in one term.
-func TestFolderWithoutItsLogIsRefused(t *testing.T) {
+func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
 	o := testOptions(t.TempDir())
 	l, err := Open(o)
 	if err != nil {

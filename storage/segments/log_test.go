@@ -28,12 +28,12 @@ func TestConformanceOnDisk(t *testing.T) {
 
 func TestConformanceOnCrashableMemory(t *testing.T) {
 	race.SkipSequential(t)
-	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opening(0)) })
+	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opener(0)) })
 }
 
 // TestConformancePrimed runs the suite with prefilled and recycled segments.
 func TestConformancePrimed(t *testing.T) {
-	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opening(64<<10)) })
+	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opener(64<<10)) })
 }
 
 // testOptions returns options with small sizes, so that opening a log is fast.
@@ -43,8 +43,8 @@ func testOptions(dir string) storage.Options {
 	}
 }
 
-// opening returns a function that opens a log on a file system, with the given amount of prefilling.
-func opening(primeBytes int) func(fs vfs.FS) (storagetest.Log, error) {
+// opener returns a function that opens a log on a file system, with the given amount of prefilling.
+func opener(primeBytes int) func(fs vfs.FS) (storagetest.Log, error) {
 	o := testOptions("/node")
 	if primeBytes > 0 {
 		o.WALPrimeBytes = primeBytes
@@ -96,15 +96,15 @@ func mustClose(t *testing.T, l *Log) {
 func TestSweepLogCrash(t *testing.T) {
 	s := sweep.Start(t, "segment log: crash at every disk mutation")
 	s.Each(s.Pick(2, 6), func(i int) error {
-		return sweep.Log(opening(i%2*(64<<10)), s.Pick(5, 60), true).EveryPoint(s, uint64(i), s.Pick(1, 5))
+		return sweep.Log(opener(i%2*(64<<10)), s.Pick(5, 60), true).EveryPoint(s, uint64(i), s.Pick(1, 5))
 	})
 }
 
-// TestSweepLogLives crashes a log at a random point in each of several consecutive runs.
-func TestSweepLogLives(t *testing.T) {
+// TestSweepLogRepeatedCrashes crashes a log at a random point in each of several consecutive runs.
+func TestSweepLogRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "segment log: repeated crashes")
 	s.Each(s.Pick(race.Pick(16, 4), 300), func(i int) error {
-		return sweep.Log(opening(i%2*(64<<10)), 60, true).Lives(s, uint64(i), 5)
+		return sweep.Log(opener(i%2*(64<<10)), 60, true).Lives(s, uint64(i), 5)
 	})
 }
 
@@ -121,8 +121,8 @@ func TestSweepLogUnsynced(t *testing.T) {
 // TestSweepLogFaults fails each disk operation of a log, one at a time.
 func TestSweepLogFaults(t *testing.T) {
 	s := sweep.Start(t, "segment log: every operation fails")
-	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweep.Log(opening(0), 40, true))
-	s.EachFault(1, s.Pick(race.Pick(64, 256), 1), sweep.Log(opening(64<<10), 40, true))
+	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweep.Log(opener(0), 40, true))
+	s.EachFault(1, s.Pick(race.Pick(64, 256), 1), sweep.Log(opener(64<<10), 40, true))
 }
 
 // TestSweepNoFalseAlarm checks that the watermark never reports a loss across many crashes without corruption.

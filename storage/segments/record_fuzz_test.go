@@ -29,10 +29,10 @@ func FuzzSegment(f *testing.F) {
 			return
 		}
 		if h, ok := openHeader(raw); ok && headerBytes+h.bytes <= len(raw) {
-			right := bytes.Clone(raw)
-			right[0] = formatVersion
-			putChecksum(right[:headerBytes+h.bytes])
-			loadArbitrary(t, right)
+			fixed := bytes.Clone(raw)
+			fixed[0] = formatVersion
+			putChecksum(fixed[:headerBytes+h.bytes])
+			loadArbitrary(t, fixed)
 		}
 	})
 }

@@ -22,22 +22,23 @@ func readFile(raw []byte) (raft.Snapshot, []byte, error) {
 	return s, state, err
 }
 
-// wantDamageFound checks that reading a corrupt file fails, and returns at most a prefix of the state before the error.
-func wantDamageFound(t *testing.T, what string, at int, raw, state []byte) {
+// wantCorruptionDetected checks that reading a corrupt file fails, and returns at most a prefix of the state before the
+// error.
+func wantCorruptionDetected(t *testing.T, name string, at int, raw, state []byte) {
 	t.Helper()
 	_, got, err := readFile(raw)
 	if !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
-		t.Fatalf("%s %d of %d: %v, want ErrCorrupt", what, at, len(raw), err)
+		t.Fatalf("%s %d of %d: %v, want ErrCorrupt", name, at, len(raw), err)
 	}
 	if !bytes.HasPrefix(state, got) {
-		t.Fatalf("%s %d of %d: wrong data before the error", what, at, len(raw))
+		t.Fatalf("%s %d of %d: wrong data before the error", name, at, len(raw))
 	}
 }
 
-func TestEveryFlippedBitIsFound(t *testing.T) {
+func TestEveryFlippedBitIsDetected(t *testing.T) {
 	for _, size := range []int{0, 10, blockDataBytes + 500} {
 		state := stateOf(size)
-		good := fileOf(t, nameAt(7, 30), state)
+		good := fileOf(t, snapshotAt(7, 30), state)
 		step := 1
 		if size > blockDataBytes {
 			step = 997
@@ -45,7 +46,7 @@ func TestEveryFlippedBitIsFound(t *testing.T) {
 		check := func(bit int) {
 			bad := bytes.Clone(good)
 			bad[bit/8] ^= 1 << (bit % 8)
-			wantDamageFound(t, "flipped bit", bit, bad, state)
+			wantCorruptionDetected(t, "flipped bit", bit, bad, state)
 		}
 		for bit := 0; bit < len(good)*8; bit += step {
 			check(bit)
@@ -56,29 +57,29 @@ func TestEveryFlippedBitIsFound(t *testing.T) {
 	}
 }
 
-func TestEveryLostEndIsFound(t *testing.T) {
+func TestEveryTruncationIsDetected(t *testing.T) {
 	for _, size := range []int{0, 10, 2 * blockDataBytes, blockDataBytes + 500} {
 		state := stateOf(size)
-		good := fileOf(t, nameAt(7, 30), state)
+		good := fileOf(t, snapshotAt(7, 30), state)
 		step := 1
 		if size > blockDataBytes {
 			step = 211
 		}
 		for n := 0; n < len(good); n += step {
-			wantDamageFound(t, "truncated to", n, good[:n], state)
+			wantCorruptionDetected(t, "truncated to", n, good[:n], state)
 		}
 		for n := max(0, len(good)-2*trailerBytes); n < len(good); n++ {
-			wantDamageFound(t, "truncated to", n, good[:n], state)
+			wantCorruptionDetected(t, "truncated to", n, good[:n], state)
 		}
-		wantDamageFound(t, "trailing bytes:", 1, append(bytes.Clone(good), 0), state)
+		wantCorruptionDetected(t, "trailing bytes:", 1, append(bytes.Clone(good), 0), state)
 	}
 }
 
-// TestBlocksInAnotherPlace swaps, repeats and drops whole blocks.
-func TestBlocksInAnotherPlace(t *testing.T) {
+// TestMisplacedBlocksAreDetected swaps, repeats and drops whole blocks.
+func TestMisplacedBlocksAreDetected(t *testing.T) {
 	state := stateOf(3 * blockDataBytes)
-	good := fileOf(t, nameAt(7, 30), state)
-	begin := len(encodeHeader(version, appendName(nil, nameAt(7, 30))))
+	good := fileOf(t, snapshotAt(7, 30), state)
+	begin := len(encodeHeader(version, appendName(nil, snapshotAt(7, 30))))
 	block := func(i int) []byte { return good[begin+i*blockBytes : begin+(i+1)*blockBytes] }
 	header, trailer := good[:begin], good[len(good)-trailerBytes:]
 	for i, order := range [][]int{{1, 0, 2}, {0, 2, 1}, {0, 1, 1}, {0, 1}, {0, 1, 2, 2}, {}, {1, 2}} {
@@ -86,14 +87,14 @@ func TestBlocksInAnotherPlace(t *testing.T) {
 		for _, b := range order {
 			bad = append(bad, block(b)...)
 		}
-		wantDamageFound(t, "order", i, append(bad, trailer...), state)
+		wantCorruptionDetected(t, "order", i, append(bad, trailer...), state)
 	}
 }
 
-// TestDamageOfReceivedIsFound corrupts the file of a received snapshot while the server is stopped.
-func TestDamageOfReceivedIsFound(t *testing.T) {
+// TestCorruptReceivedSnapshotIsDetected corrupts the file of a received snapshot while the server is stopped.
+func TestCorruptReceivedSnapshotIsDetected(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
-	s, state := nameAt(3, 40), stateOf(100_000)
+	s, state := snapshotAt(3, 40), stateOf(100_000)
 	good := fileOf(t, s, state)
 	for at := 0; at < len(good); at += 1 + len(good)/50 {
 		for _, cut := range []bool{false, true} {

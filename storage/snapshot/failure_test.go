@@ -12,8 +12,8 @@ import (
 )
 
 // Every disk error is sticky, and nothing reaches the disk after it. In particular, a failed sync is never retried.
-func TestErrorsOfTheDiskAreSticky(t *testing.T) {
-	s, state := nameAt(1, 10), stateOf(200_000)
+func TestDiskErrorsAreSticky(t *testing.T) {
+	s, state := snapshotAt(1, 10), stateOf(200_000)
 	chunks := chunksOf(s, fileOf(t, s, state), 64<<10)
 	store := func(f *Folder) error { return storeAll(f, chunks) }
 	create := func(f *Folder) error { return f.Create(s, streamOf(state)) }
@@ -28,21 +28,21 @@ func TestErrorsOfTheDiskAreSticky(t *testing.T) {
 		}
 		return err
 	}
-	nothing := func(*Folder) error { return nil }
-	for what, c := range map[string]struct {
+	noop := func(*Folder) error { return nil }
+	for name, c := range map[string]struct {
 		before, op func(*Folder) error
 		rule       faultfs.Rule
 	}{
-		"sync of incoming":  {nothing, store, faultfs.Rule{Op: faultfs.Sync, Path: "incoming.tmp"}},
-		"sync of directory": {nothing, store, faultfs.Rule{Op: faultfs.Sync, Path: "snapshot/", After: 1}},
-		"write of incoming": {nothing, store, faultfs.Rule{Op: faultfs.Write, After: 1}},
-		"rename":            {nothing, store, faultfs.Rule{Op: faultfs.Create, Path: "received.snap"}},
-		"write of created":  {nothing, create, faultfs.Rule{Op: faultfs.Write, After: 1}},
+		"sync of incoming":  {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "incoming.tmp"}},
+		"sync of directory": {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "snapshot/", After: 1}},
+		"write of incoming": {noop, store, faultfs.Rule{Op: faultfs.Write, After: 1}},
+		"rename":            {noop, store, faultfs.Rule{Op: faultfs.Create, Path: "received.snap"}},
+		"write of created":  {noop, create, faultfs.Rule{Op: faultfs.Write, After: 1}},
 		"read of created":   {create, read, faultfs.Rule{Op: faultfs.Read}},
 		"read of received":  {store, receive, faultfs.Rule{Op: faultfs.Read}},
 		"remove":            {store, (*Folder).Discard, faultfs.Rule{Op: faultfs.Remove}},
 	} {
-		t.Run(what, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			fs := faultfs.New(vfs.NewMem())
 			f, err := Open(Options{Dir: "snapshot", FS: fs})
 			if err != nil {
@@ -67,9 +67,9 @@ func TestErrorsOfTheDiskAreSticky(t *testing.T) {
 			if err := fs.Add(rest); err != nil {
 				t.Fatal(err)
 			}
-			for again, op := range map[string]func(*Folder) error{"the same call": c.op, "Store": store, "Create": create} {
+			for call, op := range map[string]func(*Folder) error{"the same call": c.op, "Store": store, "Create": create} {
 				if err := op(f); !errors.Is(err, syscall.EIO) {
-					t.Errorf("%s after the error: got %v, want EIO", again, err)
+					t.Errorf("%s after the error: got %v, want EIO", call, err)
 				}
 			}
 			if err := f.Close(); errors.Is(err, raft.ErrClosed) {

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-func nameAt(term raft.Term, index raft.Index) raft.Snapshot {
+func snapshotAt(term raft.Term, index raft.Index) raft.Snapshot {
 	c := raft.NewConfiguration(1, 2, raft.NodeID(index))
 	c.Members[0].Address = "localhost:1"
 	return raft.Snapshot{
@@ -127,15 +127,15 @@ func wantFiles(t *testing.T, dir string, want ...string) {
 	}
 }
 
-// TestFromServerToServer transfers snapshots of various sizes in chunks of various sizes, and reopens the receiver.
-func TestFromServerToServer(t *testing.T) {
+// TestTransferRoundTrip transfers snapshots of various sizes in chunks of various sizes, and reopens the receiver.
+func TestTransferRoundTrip(t *testing.T) {
 	from := mustOpen(t, Options{Dir: filepath.Join(t.TempDir(), "a", "b")})
 	if _, ok := from.Created(); ok {
 		t.Error("a new directory has a created snapshot")
 	}
 	o := Options{Dir: t.TempDir()}
 	for i, size := range []int{0, 1, blockDataBytes - 1, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes, 1 << 20} {
-		s, state := nameAt(3, raft.Index(10+i)), stateOf(size)
+		s, state := snapshotAt(3, raft.Index(10+i)), stateOf(size)
 		if err := from.Create(s, streamOf(state)); err != nil {
 			t.Fatal(err)
 		}
@@ -174,7 +174,7 @@ func TestFromServerToServer(t *testing.T) {
 
 func TestReadOfReplacedSnapshot(t *testing.T) {
 	f := mustOpen(t, Options{Dir: t.TempDir()})
-	old, state := nameAt(1, 10), stateOf(300_000)
+	old, state := snapshotAt(1, 10), stateOf(300_000)
 	if _, err := f.Read(old.Last, 0, 10); !errors.Is(err, raft.ErrOutOfRange) {
 		t.Errorf("Read before Create = %v, want ErrOutOfRange", err)
 	}
@@ -194,7 +194,7 @@ func TestReadOfReplacedSnapshot(t *testing.T) {
 			t.Errorf("Read at %d = %v, want ErrOutOfRange", offset, err)
 		}
 	}
-	if err := f.Create(nameAt(1, 20), streamOf(state)); err != nil {
+	if err := f.Create(snapshotAt(1, 20), streamOf(state)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := f.Read(old.Last, 1000, 1000); !errors.Is(err, raft.ErrOutOfRange) {
@@ -205,32 +205,32 @@ func TestReadOfReplacedSnapshot(t *testing.T) {
 	}
 }
 
-func TestFailedCreateLeavesTheOldOne(t *testing.T) {
+func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 	o := Options{Dir: t.TempDir(), BytesMax: 200_000}
 	f := mustOpen(t, o)
-	old := nameAt(1, 10)
+	old := snapshotAt(1, 10)
 	if err := f.Create(old, streamOf(stateOf(100_000))); err != nil {
 		t.Fatal(err)
 	}
 	cause := errors.New("state machine failed")
-	bad := nameAt(1, 12)
+	bad := snapshotAt(1, 12)
 	bad.Configuration.Members = append(bad.Configuration.Members, raft.Member{ID: 1})
 	for name, c := range map[string]struct {
 		s      raft.Snapshot
 		stream func(write func([]byte) error) error
 		want   error
 	}{
-		"stream fails": {nameAt(1, 11), func(write func([]byte) error) error {
+		"stream fails": {snapshotAt(1, 11), func(write func([]byte) error) error {
 			return errors.Join(write(stateOf(10)), cause)
 		}, cause},
-		"stream never ends": {nameAt(1, 11), func(write func([]byte) error) error {
+		"stream never ends": {snapshotAt(1, 11), func(write func([]byte) error) error {
 			for {
 				if err := write(stateOf(1000)); err != nil {
 					return err
 				}
 			}
 		}, ErrTooLarge},
-		"stream hides the error": {nameAt(1, 11), func(write func([]byte) error) error {
+		"stream hides the error": {snapshotAt(1, 11), func(write func([]byte) error) error {
 			for range 1000 {
 				_ = write(stateOf(1000))
 			}
@@ -251,11 +251,11 @@ func TestFailedCreateLeavesTheOldOne(t *testing.T) {
 	}
 }
 
-// TestRotOfCreatedIsFound flips bits in the created file between two reads.
-func TestRotOfCreatedIsFound(t *testing.T) {
+// TestCorruptCreatedSnapshotIsDetected flips bits in the created file between two reads.
+func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 	dir := t.TempDir()
 	f := mustOpen(t, Options{Dir: dir})
-	s, state := nameAt(1, 10), stateOf(150_000)
+	s, state := snapshotAt(1, 10), stateOf(150_000)
 	for offset := int64(100); offset < 150_000; offset += 20_011 {
 		if err := f.Create(s, streamOf(state)); err != nil {
 			t.Fatal(err)
@@ -284,11 +284,11 @@ func TestRotOfCreatedIsFound(t *testing.T) {
 	}
 }
 
-func TestStoreTakesOnlyTheNextChunk(t *testing.T) {
+func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	f := mustOpen(t, o)
-	a, stateA := nameAt(1, 10), stateOf(100_000)
-	b := nameAt(2, 10)
+	a, stateA := snapshotAt(1, 10), stateOf(100_000)
+	b := snapshotAt(2, 10)
 	chunks := chunksOf(a, fileOf(t, a, stateA), 30_000)
 	refuse := func(c raft.Chunk) {
 		t.Helper()
@@ -331,10 +331,10 @@ func TestStoreTakesOnlyTheNextChunk(t *testing.T) {
 	wantFiles(t, o.Dir, receivedName)
 }
 
-func TestHalfFilesDoNotOutliveOpen(t *testing.T) {
+func TestOpenRemovesPartialAndCreatedFiles(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	f := mustOpen(t, o)
-	s := nameAt(1, 10)
+	s := snapshotAt(1, 10)
 	if err := f.Create(s, streamOf(stateOf(10))); err != nil {
 		t.Fatal(err)
 	}
@@ -352,7 +352,7 @@ func TestHalfFilesDoNotOutliveOpen(t *testing.T) {
 	}
 }
 
-func TestClosed(t *testing.T) {
+func TestCallsAfterCloseReturnErrClosed(t *testing.T) {
 	f := mustOpen(t, Options{Dir: t.TempDir()})
 	if err := f.Close(); err != nil {
 		t.Fatal(err)
@@ -360,7 +360,7 @@ func TestClosed(t *testing.T) {
 	_, readErr := f.Read(raft.EntryID{}, 0, 1)
 	_, _, _, receivedErr := f.Received()
 	for i, err := range []error{
-		f.Create(nameAt(1, 1), streamOf(nil)), readErr, f.Store(raft.Chunk{}), receivedErr, f.Discard(), f.Close(),
+		f.Create(snapshotAt(1, 1), streamOf(nil)), readErr, f.Store(raft.Chunk{}), receivedErr, f.Discard(), f.Close(),
 	} {
 		if !errors.Is(err, raft.ErrClosed) {
 			t.Errorf("call %d after Close = %v, want ErrClosed", i, err)

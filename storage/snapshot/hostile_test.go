@@ -14,15 +14,15 @@ import (
 func TestHostileStreams(t *testing.T) {
 	o := Options{Dir: t.TempDir(), BytesMax: 150_000}
 	f := mustOpen(t, o)
-	old, oldState := nameAt(1, 5), stateOf(1000)
+	old, oldState := snapshotAt(1, 5), stateOf(1000)
 	if err := storeAll(f, chunksOf(old, fileOf(t, old, oldState), 100)); err != nil {
 		t.Fatal(err)
 	}
-	s := nameAt(2, 10)
+	s := snapshotAt(2, 10)
 	good := fileOf(t, s, stateOf(100_000))
 	flipped := bytes.Clone(good)
 	flipped[70_000] ^= 1
-	other := fileOf(t, nameAt(2, 11), stateOf(100_000))
+	other := fileOf(t, snapshotAt(2, 11), stateOf(100_000))
 	again := append(bytes.Clone(good[:len(good)-trailerBytes]), good...)
 	short := append(bytes.Clone(good[:100]), good[100+blockBytes:]...)
 	for name, c := range map[string]struct {

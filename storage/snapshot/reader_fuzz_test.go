@@ -15,7 +15,7 @@ import (
 func FuzzRead(f *testing.F) {
 	for _, size := range []int{0, 5, 300} {
 		var out bytes.Buffer
-		w, err := newWriter(&out, encodeHeader(version, appendName(nil, nameAt(3, 9))), BytesMaxDefault)
+		w, err := newWriter(&out, encodeHeader(version, appendName(nil, snapshotAt(3, 9))), BytesMaxDefault)
 		if err != nil {
 			f.Fatal(err)
 		}
@@ -35,8 +35,8 @@ func FuzzRead(f *testing.F) {
 		var err error
 		// The reader always allocates two blocks, and trusts the declared length of the name up to nameBytesMax. The test's
 		// own buffer for the state grows by doubling.
-		most := 6*len(raw) + 2*nameBytesMax + 2*blockBytes + allocation.Slack
-		allocation.AtMost(t, most, func() { s, state, err = readFile(raw) })
+		limit := 6*len(raw) + 2*nameBytesMax + 2*blockBytes + allocation.Slack
+		allocation.AtMost(t, limit, func() { s, state, err = readFile(raw) })
 		if err != nil {
 			if !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
 				t.Fatalf("%v, want ErrCorrupt or ErrFormat", err)
@@ -51,7 +51,7 @@ func FuzzRead(f *testing.F) {
 
 // FuzzDecodeName fuzzes the metadata decoder directly, because FuzzRead rarely produces a valid header checksum.
 func FuzzDecodeName(f *testing.F) {
-	f.Add(appendName(nil, nameAt(3, 9)))
+	f.Add(appendName(nil, snapshotAt(3, 9)))
 	f.Add([]byte{})
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		var s raft.Snapshot

@@ -16,37 +16,37 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// sent is a snapshot that a leader sends.
-type sent struct {
+// testSnapshot is a snapshot that a leader sends.
+type testSnapshot struct {
 	name  raft.Snapshot
 	state []byte
 	file  []byte
 }
 
-// newSent returns snapshots with zero, one and several blocks.
-func newSent(t *testing.T) []sent {
+// testSnapshots returns snapshots with zero, one and several blocks.
+func testSnapshots(t *testing.T) []testSnapshot {
 	t.Helper()
-	var all []sent
+	var all []testSnapshot
 	for i, size := range []int{0, 900, 5000, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes} {
-		s := sent{name: nameAt(raft.Term(1+i), raft.Index(10*(1+i))), state: stateOf(size)}
+		s := testSnapshot{name: snapshotAt(raft.Term(1+i), raft.Index(10*(1+i))), state: stateOf(size)}
 		s.file = fileOf(t, s.name, s.state)
 		all = append(all, s)
 	}
 	return all
 }
 
-// nothing is the state of a directory without a received snapshot. Any other state is the index of a test snapshot.
-const nothing = -1
+// noSnapshot is the state of a directory without a received snapshot. Any other state is the index of a test snapshot.
+const noSnapshot = -1
 
 // sweepFolder returns a sweep subject for a snapshot directory. Its durable state is the received snapshot.
 func sweepFolder(t *testing.T, steps int) *sweep.Subject[int] {
-	all := newSent(t)
+	all := testSnapshots(t)
 	open := func(fs vfs.FS) (*Folder, error) { return Open(Options{Dir: "/node/snapshot", FS: fs}) }
 	return &sweep.Subject[int]{
-		Initial: nothing,
+		Initial: noSnapshot,
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[int], rng *rand.Rand) error {
-			life := &folderLife{sent: all, open: func() (*Folder, error) { return open(fs) }, ledger: ledger, rng: rng}
-			return life.live(steps)
+			r := &folderRun{sent: all, open: func() (*Folder, error) { return open(fs) }, ledger: ledger, rng: rng}
+			return r.run(steps)
 		},
 		Check: func(fs vfs.FS, possible []int) error {
 			f, err := open(fs)
@@ -67,14 +67,14 @@ func sweepFolder(t *testing.T, steps int) *sweep.Subject[int] {
 }
 
 // findReceived verifies the snapshot that f has received and returns its index in all, which must be in possible.
-func findReceived(f *Folder, all []sent, possible []int) (int, error) {
+func findReceived(f *Folder, all []testSnapshot, possible []int) (int, error) {
 	name, state, ok, err := f.Received()
 	if err != nil {
 		return 0, err
 	}
-	found := nothing
+	found := noSnapshot
 	if ok {
-		found = slices.IndexFunc(all, func(s sent) bool { return s.name.Last == name.Last })
+		found = slices.IndexFunc(all, func(s testSnapshot) bool { return s.name.Last == name.Last })
 		read, err := io.ReadAll(state)
 		if err = errors.Join(err, state.Close()); err != nil {
 			return 0, err
@@ -89,9 +89,9 @@ func findReceived(f *Folder, all []sent, possible []int) (int, error) {
 	return found, nil
 }
 
-// folderLife drives a Folder through one run, from opening it until it fails or the steps are done.
-type folderLife struct {
-	sent   []sent
+// folderRun drives a Folder through one run, from opening it until it fails or the steps are done.
+type folderRun struct {
+	sent   []testSnapshot
 	open   func() (*Folder, error)
 	ledger *sweep.Ledger[int]
 	rng    *rand.Rand
@@ -99,19 +99,19 @@ type folderLife struct {
 	folder *Folder
 }
 
-func (l *folderLife) live(steps int) error {
+func (l *folderRun) run(steps int) error {
 	if err := l.start(); err != nil {
 		return err
 	}
 	for range steps {
 		if err := l.step(); err != nil {
-			return l.stopped(err)
+			return l.checkStopped(err)
 		}
 	}
 	return l.folder.Close()
 }
 
-func (l *folderLife) start() error {
+func (l *folderRun) start() error {
 	f, err := l.open()
 	if err != nil {
 		return fmt.Errorf("open: %w", err)
@@ -126,8 +126,8 @@ func (l *folderLife) start() error {
 	return nil
 }
 
-// stopped checks that the Folder acknowledges nothing after the failure err. It closes the Folder and returns err.
-func (l *folderLife) stopped(err error) error {
+// checkStopped checks that the Folder acknowledges nothing after the failure err. It closes the Folder and returns err.
+func (l *folderRun) checkStopped(err error) error {
 	if errors.Is(err, raft.ErrClosed) || sweep.Violated(err) {
 		return err
 	}
@@ -142,7 +142,7 @@ func (l *folderLife) stopped(err error) error {
 	return err
 }
 
-func (l *folderLife) step() error {
+func (l *folderRun) step() error {
 	number := l.rng.IntN(len(l.sent))
 	s := l.sent[number]
 	chunks := chunksOf(s.name, s.file, 1000+l.rng.IntN(60<<10))
@@ -173,7 +173,7 @@ func (l *folderLife) step() error {
 	case n < 80:
 		return l.create(s)
 	case n < 92:
-		state := l.ledger.Begin(nothing)
+		state := l.ledger.Begin(noSnapshot)
 		err := l.folder.Discard()
 		if err == nil {
 			l.ledger.Done(state)
@@ -188,7 +188,7 @@ func (l *folderLife) step() error {
 }
 
 // create creates a snapshot for followers and reads it back. A created snapshot need not survive a crash.
-func (l *folderLife) create(s sent) error {
+func (l *folderRun) create(s testSnapshot) error {
 	if err := l.folder.Create(s.name, streamOf(s.state)); err != nil {
 		return err
 	}

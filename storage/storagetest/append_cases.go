@@ -107,7 +107,7 @@ func testLargeEntries(s *subject) {
 	s.reopen()
 }
 
-func testCallerMistakes(s *subject) {
+func testInvalidAppend(s *subject) {
 	s.grow(1, 3, 10)
 	hole := raft.Span{Prev: raft.EntryID{Term: 1, Index: 4}, Entries: spanOf(s.model, 3, 1, 1, 10).Entries}
 	if _, err := s.log.Append(nil, []raft.Span{hole}); !errors.Is(err, raft.ErrOutOfRange) {

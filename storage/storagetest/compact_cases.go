@@ -43,8 +43,8 @@ func testCompact(s *subject) {
 	s.reopen()
 }
 
-// testBegins checks that a new log stores the initial configuration only once.
-func testBegins(s *subject) {
+// testInitialConfiguration checks that a new log stores the initial configuration only once.
+func testInitialConfiguration(s *subject) {
 	s.compact(logmodel.SnapshotOf(raft.EntryID{}))
 	s.check()
 	s.reopen()
@@ -56,8 +56,8 @@ func testBegins(s *subject) {
 	s.reopen()
 }
 
-// testBeginsLate stores the initial configuration in a log that an older program wrote without one.
-func testBeginsLate(s *subject) {
+// testLateInitialConfiguration stores the initial configuration in a log that an older program wrote without one.
+func testLateInitialConfiguration(s *subject) {
 	s.grow(1, 6, 10)
 	s.compact(logmodel.SnapshotOf(raft.EntryID{}))
 	s.check()
@@ -66,8 +66,8 @@ func testBeginsLate(s *subject) {
 	s.reopen()
 }
 
-// testCompactNothing compacts at and below the start of the log, with matching and conflicting terms.
-func testCompactNothing(s *subject) {
+// testCompactNoOp compacts at and below the start of the log, with matching and conflicting terms.
+func testCompactNoOp(s *subject) {
 	s.grow(1, 6, 10)
 	s.compact(s.model.Snapshot(4))
 	for _, id := range []raft.EntryID{
@@ -109,8 +109,8 @@ func testCompactThenTruncate(s *subject) {
 	s.reopen()
 }
 
-// testCompactDropsBeyond uses snapshots beyond the end of the log. Each replaces the whole log.
-func testCompactDropsBeyond(s *subject) {
+// testCompactBeyondEnd uses snapshots beyond the end of the log. Each replaces the whole log.
+func testCompactBeyondEnd(s *subject) {
 	s.compact(logmodel.SnapshotOf(raft.EntryID{Term: 3, Index: 10})) // the log is empty
 	s.wantReadError(0, 10, raft.ErrCompacted)
 	s.wantReadError(10, 11, raft.ErrOutOfRange)
@@ -132,8 +132,8 @@ func testCompactDropsBeyond(s *subject) {
 	s.reopen()
 }
 
-// testCompactDropsConflict uses snapshots whose last entry has a different term in the log.
-func testCompactDropsConflict(s *subject) {
+// testCompactWithConflict uses snapshots whose last entry has a different term in the log.
+func testCompactWithConflict(s *subject) {
 	for i, at := range []raft.Index{1, 5, 6, 9, 10} {
 		first := s.model.First().Index
 		s.grow(s.model.Last().Term, 5, 30)
@@ -166,7 +166,7 @@ func testCompactAfterTruncate(s *subject) {
 	}
 }
 
-func testCompactMistakes(s *subject) {
+func testInvalidCompact(s *subject) {
 	s.mustAppend(&raft.HardState{Term: 2, Commit: 3}, spanOf(s.model, 0, 1, 5, 10))
 	unsorted := s.model.Snapshot(4)
 	unsorted.Configuration = raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true}, {ID: 1, Voter: true}}}
@@ -187,8 +187,8 @@ func testCompactMistakes(s *subject) {
 	s.reopen()
 }
 
-// testCompactBesideReads reads during compactions. Each read must return the correct entries or ErrCompacted.
-func testCompactBesideReads(s *subject) {
+// testReadWhileCompacting reads during compactions. Each read must return the correct entries or ErrCompacted.
+func testReadWhileCompacting(s *subject) {
 	s.grow(1, 40, 100)
 	all := s.model
 	var readers sync.WaitGroup

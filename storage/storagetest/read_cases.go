@@ -51,8 +51,8 @@ func testReadLimits(s *subject) {
 	s.wantReadError(100, 200, raft.ErrOutOfRange)
 }
 
-// testReadOwnsNothing checks that the caller may modify the slice that Read returns.
-func testReadOwnsNothing(s *subject) {
+// testReadResultIsOwnedByCaller checks that the caller may modify the slice that Read returns.
+func testReadResultIsOwnedByCaller(s *subject) {
 	s.grow(1, 5, 10)
 	got, err := s.log.Read(0, 5, 1<<20)
 	if err != nil {

@@ -77,7 +77,8 @@ func (s *Subject[S]) Fails(sw *Sweep, seed uint64, point FaultPoint) error {
 	case Violated(err):
 		return fmt.Errorf("%s at %v: %w", point.Fault.Name, failed, err)
 	case ledger.Late() > 0:
-		return fmt.Errorf("%s at %v: %d operations begun after the fault were acknowledged", point.Fault.Name, failed, ledger.Late())
+		return fmt.Errorf("%s at %v: %d operations begun after the fault were acknowledged",
+			point.Fault.Name, failed, ledger.Late())
 	case fs.Resyncs() > 0:
 		return fmt.Errorf("%s at %v: %d syncs after the failed one", point.Fault.Name, failed, fs.Resyncs())
 	case err == nil && failed.Kind.Changes():

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-func someMark(seq uint64) Mark {
+func testMark(seq uint64) Mark {
 	return Mark{
 		End:  End{Seq: seq, Chain: Chain(seq * 31), Last: raft.EntryID{Term: 4, Index: raft.Index(seq)}},
 		Term: 5, Vote: 2, Lost: raft.EntryID{Term: 3, Index: 9},
@@ -24,53 +24,54 @@ func someMark(seq uint64) Mark {
 func testSlots(seqs ...uint64) []byte {
 	raw := make([]byte, fileBytes)
 	for slot, seq := range seqs {
-		someMark(seq).put(raw[slot*markStride:][:markBytes])
+		testMark(seq).put(raw[slot*markStride:][:markBytes])
 	}
 	return raw
 }
 
-func TestMarkIsFoundWhole(t *testing.T) {
+func TestNewestMarkIsFoundInAnySlot(t *testing.T) {
 	for slot := range markSlots {
 		seqs := []uint64{7, 7, 7}
 		seqs[slot] = 8
 		w, err := readFile(vfs.NewMemFile(testSlots(seqs...)))
-		if err != nil || w.slot != slot || w.newest != someMark(8) || w.damage != nil {
+		if err != nil || w.slot != slot || w.newest != testMark(8) || w.damage != nil {
 			t.Errorf("newest in slot %d: got %+v in slot %d, corruption %v, %v", slot, w.newest, w.slot, w.damage, err)
 		}
 	}
 }
 
 // If any bit of the newest slot is flipped, the previous mark is used.
-func TestFlippedBit(t *testing.T) {
+func TestCorruptSlotFallsBackToPreviousMark(t *testing.T) {
 	for bit := range markBytes * 8 {
 		raw := testSlots(7, 9, 8)
 		raw[markStride+bit/8] ^= 1 << (bit % 8)
 		w, err := readFile(vfs.NewMemFile(raw))
-		if err != nil || w.newest != someMark(8) || !errors.Is(w.damage, storage.ErrCorrupt) {
+		if err != nil || w.newest != testMark(8) || !errors.Is(w.damage, storage.ErrCorrupt) {
 			t.Fatalf("bit %d: newest %+v, corruption %v, %v", bit, w.newest, w.damage, err)
 		}
 	}
 }
 
-// TestTornSlotLeavesTheOthers tears the write of the newest slot at every byte, and then fills that slot with garbage.
-func TestTornSlotLeavesTheOthers(t *testing.T) {
+// TestTornSlotFallsBackToPreviousMark tears the write of the newest slot at every byte, and then fills that slot with
+// garbage.
+func TestTornSlotFallsBackToPreviousMark(t *testing.T) {
 	old, written := testSlots(7, 6, 8), testSlots(7, 9, 8)
 	for cut := range markBytes {
 		raw := bytes.Clone(old)
 		copy(raw[markStride:], written[markStride:markStride+cut])
 		w, err := readFile(vfs.NewMemFile(raw))
-		if whole := bytes.Equal(raw, written); err != nil || (w.newest != someMark(8)) != whole {
+		if complete := bytes.Equal(raw, written); err != nil || (w.newest != testMark(8)) != complete {
 			t.Fatalf("torn at %d: newest %+v, %v", cut, w.newest, err)
 		}
 	}
 	garbage := bytes.Clone(written)
 	copy(garbage[markStride:], bytes.Repeat([]byte("raftmark"), markStride/8))
-	if w, err := readFile(vfs.NewMemFile(garbage)); err != nil || w.newest != someMark(8) {
+	if w, err := readFile(vfs.NewMemFile(garbage)); err != nil || w.newest != testMark(8) {
 		t.Errorf("garbage: newest %+v, %v", w.newest, err)
 	}
 }
 
-func TestFileOfNoUse(t *testing.T) {
+func TestUnusableFileIsRejected(t *testing.T) {
 	later := testSlots(7, 8, 9)
 	later[8] = version + 1
 	binary.LittleEndian.PutUint32(later[markCRCOffset:], crc32.Checksum(later[:markCRCOffset], castagnoli))

@@ -12,35 +12,36 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// holdingFS blocks file syncs while gate is full.
-type holdingFS struct {
+// blockingFS blocks file syncs while gate is full.
+type blockingFS struct {
 	vfs.FS
 	gate chan struct{}
 }
 
-type holdingFile struct {
+type blockingFile struct {
 	vfs.File
-	fs *holdingFS
+	fs *blockingFS
 }
 
-func (h *holdingFS) OpenReadWrite(
+func (h *blockingFS) OpenReadWrite(
 	name string, category vfs.DiskWriteCategory, opts ...vfs.OpenOption,
 ) (vfs.File, error) {
 	f, err := h.FS.OpenReadWrite(name, category, opts...)
-	return &holdingFile{f, h}, err
+	return &blockingFile{f, h}, err
 }
 
-func (f *holdingFile) SyncData() error {
+func (f *blockingFile) SyncData() error {
 	f.fs.gate <- struct{}{}
 	defer func() { <-f.fs.gate }()
 	return f.File.SyncData()
 }
 
-// TestNoSlotInUseIsWritten writes several marks while a sync is blocked. One durable slot must always stay intact.
-func TestNoSlotInUseIsWritten(t *testing.T) {
+// TestSyncedAndSyncingSlotsAreNotOverwritten writes several marks while a sync is blocked. One durable slot must always
+// stay intact.
+func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fs := vfs.NewCrashableMem()
-		held := &holdingFS{FS: fs, gate: make(chan struct{}, 1)}
+		held := &blockingFS{FS: fs, gate: make(chan struct{}, 1)}
 		w := openTest(t, held)
 		seq := uint64(0)
 		for round := range 20 {
@@ -49,7 +50,7 @@ func TestNoSlotInUseIsWritten(t *testing.T) {
 			held.gate <- struct{}{}
 			for range 5 {
 				seq++
-				if err := w.Note(someMark(seq), false); err != nil {
+				if err := w.Note(testMark(seq), false); err != nil {
 					t.Fatal(err)
 				}
 				synctest.Wait() // the sync of the first mark is now in progress
@@ -64,7 +65,7 @@ func TestNoSlotInUseIsWritten(t *testing.T) {
 			}
 			<-held.gate
 		}
-		last := someMark(seq + 1)
+		last := testMark(seq + 1)
 		if err := w.Close(&last); err != nil {
 			t.Fatal(err)
 		}
