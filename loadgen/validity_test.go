@@ -43,7 +43,7 @@ func (q *queueingTarget) Submit(op *Op, done func(*Op)) {
 func (*queueingTarget) Close() error { return nil }
 
 // A rate is sustained if replies arrive as fast as operations are due, regardless of the round-trip time and the length
-// srv the phase. A server that is 3 % too slow does not sustain it.
+// of the phase. A server that is 3 % too slow does not sustain it.
 func TestValidityRequiresSustainedRate(t *testing.T) {
 	distant := server{rtt: 60 * time.Millisecond, jitter: 30 * time.Millisecond}
 	slow := server{rtt: 60 * time.Millisecond, perOp: 1030 * time.Microsecond}
