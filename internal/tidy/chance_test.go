@@ -5,21 +5,21 @@ import (
 	"path"
 )
 
-// randPath is the package whose top-level functions draw from a source that nobody seeded.
+// randPath is the package whose top-level functions use the unseeded global source.
 const randPath = "math/rand/v2"
 
-// seeded are the names of math/rand/v2 that carry or make a source with a seed.
+// seeded lists the names in math/rand/v2 that define, create or use a seeded source.
 var seeded = map[string]bool{
 	"Rand": true, "Source": true, "PCG": true, "ChaCha8": true, "Zipf": true,
 	"New": true, "NewPCG": true, "NewChaCha8": true, "NewZipf": true,
 }
 
-// unseeded are directories that may draw from the global source, each with its reason.
+// unseeded maps the directories that may use the global source to the reason.
 var unseeded = map[string]string{
-	"transport/link": "the jitter of reconnects, which real sockets would not repeat anyway",
+	"transport/link": "reconnect jitter; runs on real sockets are not reproducible anyway",
 }
 
-// checkChance finds draws from the global random source: what they decided cannot be run again.
+// checkChance finds uses of the global random source, which make a run irreproducible.
 func checkChance(t *Tree) []Violation {
 	var out []Violation
 	t.eachFile(func(pkg *Package, f *File) {
@@ -35,7 +35,7 @@ func checkChance(t *Tree) []Violation {
 			if x, ok := sel.X.(*ast.Ident); ok && x.Name == name && !seeded[sel.Sel.Name] {
 				out = append(out, Violation{
 					Rule: "chance", Path: f.Path, Line: t.line(sel.Pos()),
-					What: name + "." + sel.Sel.Name + " draws from the global source: a run is repeated from its seed",
+					What: name + "." + sel.Sel.Name + " uses the global source: use a seeded one, so that runs are reproducible",
 				})
 			}
 			return true
@@ -44,7 +44,7 @@ func checkChance(t *Tree) []Violation {
 	return out
 }
 
-// importName returns the name by which f knows the package p, or "" when it does not import it.
+// importName returns the name under which f imports the package p, or "" if f does not import it.
 func importName(f *File, p string) string {
 	for _, spec := range f.AST.Imports {
 		switch {

@@ -19,18 +19,18 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/promise"
 )
 
-// exported is what programs outside of this module can use: everything that a package outside of internal/ exports,
-// and what is in reach of it.
+// exported is the API that other modules can use: everything that a package outside internal/ exports, and the types
+// reachable from it.
 type exported struct {
-	// entries are all names and what each one is, as in "raft.Core.Tick": "pointer method func()".
+	// entries maps each name to its description, as in "raft.Core.Tick": "pointer method func()".
 	entries map[string]string
-	// public are the names by which outsiders know a type: its own, or that of an alias.
+	// public maps a type to its public name: its own, or that of an alias.
 	public map[*types.TypeName]string
-	// aliases are the other names of the same types.
+	// aliases maps the other names of a type to its public name.
 	aliases map[string]string
-	// internal are entries of types that are defined below internal/: they may grow, but not lose what was promised.
+	// internal marks the entries of types defined below internal/. They may gain members, but not lose promised ones.
 	internal map[string]bool
-	// hidden are types that outsiders are given without being able to name them.
+	// hidden lists the types that other modules can receive but cannot name.
 	hidden []*types.TypeName
 }
 
@@ -74,7 +74,7 @@ func describe(packages []*types.Package) *exported {
 	return e
 }
 
-// broken compares them with promises.
+// broken returns an error that lists the differences between the API and the promises.
 func (e *exported) broken(promises promise.Promises) error {
 	now := maps.Clone(e.entries)
 	maps.DeleteFunc(now, func(name, _ string) bool { return e.internal[name] && !promises.Has(name) })
@@ -85,8 +85,8 @@ const promoted = "promoted "
 
 var qualified = regexp.MustCompile(`[\w./-]+\.\w+`)
 
-// kept reports whether a name that was promised as one thing and is another is the same to its users. A type may have
-// moved, if an alias is left where it was, a struct may have become comparable, and a promoted field one of its own.
+// kept reports whether a changed description is compatible with the promised one. A type may move if it leaves an
+// alias, a struct may become comparable, and a promoted field may become a direct field.
 func (e *exported) kept(promised, is string) bool {
 	promised = qualified.ReplaceAllStringFunc(promised, func(name string) string {
 		return cmp.Or(e.aliases[name], name)
@@ -94,7 +94,7 @@ func (e *exported) kept(promised, is string) bool {
 	return promised == is || promised == strings.Replace(is, "comparable ", "", 1) || promised == promoted+is
 }
 
-// compile returns the packages of the module in dir that others may import, in order.
+// compile returns the packages of the module in dir that other modules can import, sorted by path.
 func compile(dir string) ([]*types.Package, error) {
 	list := exec.Command("go", "list", "-export", "-deps", "-f", "{{.ImportPath}}\t{{.Name}}\t{{.Export}}", "./...")
 	list.Dir = dir
@@ -140,10 +140,10 @@ func isInternal(pkg *types.Package) bool {
 	return pkg != nil && strings.Contains(pkg.Path()+"/", "/internal/")
 }
 
-// short is a package's path, from the module's root if it is within.
+// short returns a package's path, relative to the module root if the package belongs to this module.
 func short(pkg *types.Package) string { return strings.TrimPrefix(pkg.Path(), Module+"/") }
 
-// definition returns the name that the type o was defined with: o itself, unless it is an alias; nil if there is none.
+// definition returns the defining name of the type o, resolving aliases. It returns nil if o is not a named type.
 func definition(o types.Object) *types.TypeName {
 	named, ok := types.Unalias(o.Type()).(*types.Named)
 	if _, isType := o.(*types.TypeName); !ok || !isType {
@@ -165,8 +165,8 @@ func (e *exported) add(name string, o types.Object) {
 	}
 }
 
-// addType adds a type with all its fields and methods, promoted ones as well. That an alias stands for a type of
-// another package makes no difference to those who use it, and so makes none here.
+// addType adds a type with all its fields and methods, including promoted ones. An alias is described like the type
+// that it denotes, since its users see no difference.
 func (e *exported) addType(name string, o *types.TypeName) {
 	t := types.Unalias(o.Type())
 	named, ok := t.(*types.Named)
@@ -184,7 +184,7 @@ func (e *exported) addType(name string, o *types.TypeName) {
 		if v, ok := found.(*types.Var); ok {
 			what := "field " + e.text(v.Type())
 			if len(path) > 1 {
-				what = promoted + what // a literal of the struct cannot name it
+				what = promoted + what // a struct literal cannot set it
 			}
 			add("."+field, what)
 		}
@@ -201,8 +201,8 @@ func (e *exported) addType(name string, o *types.TypeName) {
 	}
 }
 
-// kind describes the type below a named one. Fields of a struct are entries of their own: one more breaks nobody, but
-// a struct that can no longer be compared does. One more method of an interface breaks those who implement it.
+// kind describes an underlying type. Struct fields have their own entries, because adding one is compatible. Losing
+// comparability breaks users, and adding a method to an interface breaks its implementations.
 func (e *exported) kind(under types.Type) string {
 	switch under := under.(type) {
 	case *types.Struct:
@@ -227,7 +227,7 @@ func (e *exported) kind(under types.Type) string {
 	return e.text(under)
 }
 
-// fieldNames returns the exported names that t, or what is embedded in it, has fields of.
+// fieldNames returns the names of the exported fields of t and of the types that it embeds.
 func fieldNames(t types.Type, above []types.Type) []string {
 	if p, ok := types.Unalias(t).(*types.Pointer); ok {
 		t = p.Elem()

@@ -16,7 +16,7 @@ import (
 
 // TestExportedNamesAreKept compares what the packages export with what was promised (see package promise).
 func TestExportedNamesAreKept(t *testing.T) {
-	repository(t) // whose files are then those of this test, so that a stored result of it counts only while they stay
+	repository(t) // reads the sources, so that a change to them invalidates the cached test result
 	promises, err := promise.Read(os.DirFS("testdata/exported"))
 	if err != nil {
 		t.Fatal(err)
@@ -31,7 +31,7 @@ func TestExportedNamesAreKept(t *testing.T) {
 	}
 }
 
-// before is a package as it was promised.
+// releasedSource is the package whose API the promises describe.
 const before = `package raft
 type Term uint64
 type Entry struct { Index uint64 }
@@ -51,11 +51,11 @@ func Max[T ~int | ~uint](a, b T) T { return a }
 func (o *Options) Set(t Term) {}
 `
 
-// TestExportedNamesThatUsersMiss changes a package, and wants to be told whenever that can break a user.
+// TestExportedNamesThatUsersMiss changes a package, and checks that every incompatible change or new name is reported.
 func TestExportedNamesThatUsersMiss(t *testing.T) {
 	cases := []struct{ name, old, new, want string }{
-		{"nothing", "", "", ""},
-		{"parameters have other names", "Open(o Options, each func(name string)", "Open(opts Options, f func(n string)",
+		{"no change", "", "", ""},
+		{"renamed parameters", "Open(o Options, each func(name string)", "Open(opts Options, f func(n string)",
 			""},
 		{"a type moves and leaves an alias", "type Term uint64", "type Term = store.Term", ""},
 		{"a struct moves and leaves an alias", "type Entry struct { Index uint64 }", "type Entry = store.Entry", ""},
@@ -64,33 +64,33 @@ func TestExportedNamesThatUsersMiss(t *testing.T) {
 		{"a struct moves and gains a method", "type Entry struct { Index uint64 }", "type Entry = store.Long", ""},
 		{"a struct moves and loses a field", "type Entry struct { Index uint64 }", "type Entry = store.Bare",
 			"raft.Entry.Index: field uint64: gone"},
-		{"a promoted field has its own place", "type base struct { Level int }", "type base struct { deep }\n" +
+		{"a promoted field is embedded more deeply", "type base struct { Level int }", "type base struct { deep }\n" +
 			"type deep struct { Level int }", ""},
-		{"a field more", "Name string;", "Name string; Size int;", "raft.Options.Size: field int: new"},
-		{"a field gone", "Name string;", "", "raft.Options.Name: field string: gone"},
-		{"a field of another type", "Name string;", "Name []byte;",
+		{"added field", "Name string;", "Name string; Size int;", "raft.Options.Size: field int: new"},
+		{"removed field", "Name string;", "", "raft.Options.Name: field string: gone"},
+		{"changed field type", "Name string;", "Name []byte;",
 			"raft.Options: is type struct, and released.txt promises type comparable struct\n" +
 				"raft.Options.Name: is field []byte"},
-		{"a promoted field becomes one of its own", "Name string; base }", "Name string; Level int; base }", ""},
+		{"a promoted field becomes a direct one", "Name string; base }", "Name string; Level int; base }", ""},
 		{"a field becomes a promoted one", "Term Term; Name string; base }\ntype base struct { Level int }",
 			"Term Term; base }\ntype base struct { Level int; Name string }",
 			"raft.Options.Name: is promoted field string, and released.txt promises field string"},
-		{"a promoted field gone", "type base struct { Level int }", "type base struct {}",
+		{"removed promoted field", "type base struct { Level int }", "type base struct {}",
 			"raft.Options.Level: promoted field int: gone"},
 		{"a struct that is no longer comparable", "type base struct {", "type base struct { f func();",
 			"raft.Options: is type struct"},
-		{"another argument", "each func(name string) []byte", "each func(name string) string", "raft.Open: is func"},
-		{"one argument more", "Open(o Options,", "Open(o Options, n int,", "raft.Open: is func"},
-		{"a method of the pointer only", "func (base) Reset", "func (*base) Reset",
+		{"changed parameter type", "each func(name string) []byte", "each func(name string) string", "raft.Open: is func"},
+		{"added parameter", "Open(o Options,", "Open(o Options, n int,", "raft.Open: is func"},
+		{"changed to a pointer receiver", "func (base) Reset", "func (*base) Reset",
 			"raft.Options.Reset: is pointer method func()"},
-		{"an interface that asks for more", "error }\ntype M", "error; Close() }\ntype M",
+		{"added interface method", "error }\ntype M", "error; Close() }\ntype M",
 			"raft.Log: is type interface{Append, Close}\nraft.Log.Close: method func(): new"},
-		{"an interface that others cannot implement", "Apply(Term);", "Apply(Term); Stop();",
+		{"added method of a sealed interface", "Apply(Term);", "Apply(Term); Stop();",
 			"raft.Machine.Stop: method func(): new"},
-		{"a method of a type without a public name", "Done()", "Finish()",
+		{"renamed method of an unexported type", "Done()", "Finish()",
 			"raft.guard.Done: pointer method func(): gone\nraft.guard.Finish"},
-		{"a constant of another type", "TermMax Term", "TermMax uint64", "raft.TermMax: is const uint64"},
-		{"fewer types", "~int | ~uint", "~int", "raft.Max: is func[interface{~int}]($0, $0) $0"},
+		{"changed constant type", "TermMax Term", "TermMax uint64", "raft.TermMax: is const uint64"},
+		{"narrowed constraint", "~int | ~uint", "~int", "raft.Max: is func[interface{~int}]($0, $0) $0"},
 		{"a function that becomes a variable", "func Guard() *guard { return nil }", "var Guard func() *guard",
 			"raft.Guard: is var func()"},
 	}
@@ -125,7 +125,7 @@ func TestExportedNamesThatUsersMiss(t *testing.T) {
 	}
 }
 
-// checked returns the package raft of this source, which may use a package that is not public.
+// checked type-checks source as package raft, which may use the internal package store.
 func checked(t *testing.T, source string) []*types.Package {
 	t.Helper()
 	const store = "package store\ntype Term uint64\ntype Entry struct { Index uint64 }\ntype Bare struct{}\n" +
@@ -148,7 +148,7 @@ func checked(t *testing.T, source string) []*types.Package {
 	return []*types.Package{known[Module+"/raft"]}
 }
 
-// checkedPackages are what an import finds.
+// checkedPackages implements types.Importer with the packages checked so far.
 type checkedPackages map[string]*types.Package
 
 func (p checkedPackages) Import(path string) (*types.Package, error) { return p[path], nil }

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// checkGlobals finds init functions and package-level variables that can change: state that no constructor made and
-// no test can have twice. A variable is taken for a constant when it is initialised where it is declared, is written to
-// nowhere in its package, is not of a type made to change, and is not exported (errors may be).
+// checkGlobals finds init functions and mutable package-level variables, whose state tests cannot isolate. A variable
+// counts as a constant if its declaration initializes it, its package never writes to it, its type is not a channel or
+// from sync or sync/atomic, and it is unexported or an error.
 func checkGlobals(t *Tree) []Violation {
 	var out []Violation
 	for _, dir := range t.Dirs() {
@@ -27,7 +27,7 @@ func checkGlobals(t *Tree) []Violation {
 				switch d := decl.(type) {
 				case *ast.FuncDecl:
 					if d.Recv == nil && d.Name.Name == "init" {
-						report(d.Pos(), "func init: wiring is one plain switch that a reader can follow")
+						report(d.Pos(), "func init: wire components explicitly in a constructor")
 					}
 				case *ast.GenDecl:
 					if d.Tok == token.VAR {
@@ -56,13 +56,13 @@ func checkVars(d *ast.GenDecl, written map[string]bool, report func(token.Pos, s
 			}
 			if what := mutable(name, v.Type, value, written); what != "" {
 				report(name.Pos(), "package-level variable "+name.Name+" "+what+
-					": state belongs to a value that a constructor made")
+					": keep state in a value that a constructor returns")
 			}
 		}
 	}
 }
 
-// embedded reports whether doc holds a go:embed directive: such a variable is a file.
+// embedded reports whether doc contains a go:embed directive.
 func embedded(doc *ast.CommentGroup) bool {
 	if doc == nil {
 		return false
@@ -75,24 +75,24 @@ func embedded(doc *ast.CommentGroup) bool {
 	return false
 }
 
-// mutable returns what makes the variable more than a constant, or "".
+// mutable returns the reason why the variable does not count as a constant, or "".
 func mutable(name *ast.Ident, typ, value ast.Expr, written map[string]bool) string {
 	isError := isErrorValue(value)
 	switch {
 	case written[name.Name]:
 		return "is written to after its declaration"
 	case value == nil:
-		return "has no value where it is declared"
+		return "has no initializer"
 	case changing(typ) || changing(value):
-		return "is of a type made to change"
+		return "has a channel, sync or atomic type"
 	case name.IsExported() && !isError:
-		return "is exported, so that anybody may write to it"
+		return "is exported, so any package can modify it"
 	default:
 		return ""
 	}
 }
 
-// isErrorValue reports whether e makes a sentinel error.
+// isErrorValue reports whether e creates a sentinel error.
 func isErrorValue(e ast.Expr) bool {
 	call, ok := e.(*ast.CallExpr)
 	if !ok {
@@ -102,7 +102,7 @@ func isErrorValue(e ast.Expr) bool {
 	return name == "errors.New" || name == "fmt.Errorf"
 }
 
-// changing reports whether the expression of a type or value names a type that exists to be changed.
+// changing reports whether the expression mentions a channel type, package sync or package atomic.
 func changing(e ast.Expr) bool {
 	if e == nil {
 		return false
@@ -124,9 +124,9 @@ func changing(e ast.Expr) bool {
 	return found
 }
 
-// writtenGlobals returns the names of package-level variables that the package's non-test files assign to, take the
-// address of, or delete from. Local variables that hide a global are told apart by the parser's scopes being
-// rebuilt here: a name declared in the function at hand is not the global.
+// writtenGlobals returns the names of the package-level variables that the package's non-test files assign to, take the
+// address of, or delete from. Shadowing is approximated: a name declared anywhere in a function counts as local in the
+// whole function.
 func writtenGlobals(pkg *Package) map[string]bool {
 	globals := map[string]bool{}
 	for _, f := range pkg.Files {
@@ -214,7 +214,8 @@ func declaredIn(fn *ast.FuncDecl) map[string]bool {
 	return names
 }
 
-// rootName returns the variable that e is a part of: x for x, x.f, x[i] and *x; "" when there is none.
+// rootName returns the variable at the root of e: x for x, x.f, x[i] and *x. It returns "" if there is no such
+// variable.
 func rootName(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:
@@ -232,7 +233,7 @@ func rootName(e ast.Expr) string {
 	}
 }
 
-// checkPanics finds panics and exits outside the two places that may have them.
+// checkPanics finds panics outside internal/invariant, exits outside main.go, and uses of the default logger.
 func checkPanics(t *Tree) []Violation {
 	var out []Violation
 	t.eachFile(func(pkg *Package, f *File) {
@@ -247,13 +248,13 @@ func checkPanics(t *Tree) []Violation {
 			what := ""
 			switch name := types.ExprString(call.Fun); {
 			case name == "panic":
-				what = "bare panic: a programmer's error is invariant.Check's, an operating one is returned"
+				what = "bare panic: use invariant.Check for a programming error, and return any other error"
 			case name == "os.Exit" && path.Base(f.Path) != "main.go":
-				what = "os.Exit outside main.go: return an error, so that what was opened gets closed"
+				what = "os.Exit outside main.go: return an error, so that deferred cleanup runs"
 			case strings.HasPrefix(name, "log.Fatal"):
-				what = name + ": return an error, so that what was opened gets closed"
+				what = name + ": return an error, so that deferred cleanup runs"
 			case name == "slog.Default" || name == "slog.SetDefault":
-				what = name + ": the logger comes from Options"
+				what = name + ": take the logger from Options"
 			}
 			if what != "" {
 				out = append(out, Violation{Rule: "panics", Path: f.Path, Line: t.line(call.Pos()), What: what})

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// imported is one import of one file, its path in the form of the table: "./dir" within the module.
+// imported is one import of one file. As in the import table, a path within this module has the form "./dir".
 type imported struct {
 	path string
 	pos  token.Pos
@@ -27,7 +27,7 @@ func imports(f *File) []imported {
 	return out
 }
 
-// local writes an import path of this module as the table does: "./dir".
+// local converts an import path of this module to the form "./dir".
 func local(p string) string {
 	if p == Module {
 		return "./."
@@ -60,7 +60,7 @@ func checkImports(t *Tree) []Violation {
 	return out
 }
 
-// breaks returns how importing p breaks the law, or "".
+// breaks describes how importing p violates the law, or returns "".
 func (l law) breaks(p string, reach map[string][]string) string {
 	if l.denies(p) {
 		return p
@@ -83,8 +83,8 @@ func (l law) denies(p string) bool {
 	return inDirs(p, l.Deny) && !inDirs(p, l.Except)
 }
 
-// reachability returns for each package of the module, as "./dir", the packages of the module that its non-test
-// files import directly or through others, in order.
+// reachability maps each package of the module, as "./dir", to the sorted packages of the module that its non-test
+// files import directly or transitively.
 func (t *Tree) reachability() map[string][]string {
 	direct := map[string][]string{}
 	t.eachFile(func(pkg *Package, f *File) {

@@ -1,34 +1,34 @@
 package tidy
 
-// law is one row of the import table: files of the packages In import nothing that Deny matches, unless Except does.
+// law is one row of the import table: the packages in In must not import a path that matches Deny but not Except.
 type law struct {
 	Name string
-	// In are directories; "a/..." also stands for everything below a, and "..." for the whole tree.
+	// In lists directories. "a/..." matches a and everything below it, and "..." matches the whole tree.
 	In []string
-	// NotIn are directories that In matches but the law does not.
+	// NotIn lists the directories in In that are exempt.
 	NotIn []string
-	// Deny are import paths, with "/..." as in In; those of this module are written as directories, "./raft/...".
+	// Deny lists import paths, with "/..." as in In. Paths in this module are written as directories: "./raft/...".
 	Deny []string
-	// Only, when not nil, turns the law round: everything that it does not list is denied.
+	// Only, if not nil, is an allowlist: every other import is denied.
 	Only []string
-	// Except are import paths that Deny matches but the law does not.
+	// Except lists the import paths in Deny that are allowed.
 	Except []string
-	// Tests says that the law also binds _test.go files.
+	// Tests applies the law to _test.go files too.
 	Tests bool
-	// Reach says that the law binds what is imported through other packages of this module, too.
+	// Reach applies the law to transitive imports through other packages of this module too.
 	Reach bool
 	Why   string
 }
 
-// pure is what the pure core may import: nothing that has a clock, a file, a socket or a lock. Of math/rand/v2 it may
-// use what has a seed (see checkChance).
+// pure lists the packages that the core may import. None has clocks, files, sockets or locks. From math/rand/v2, the
+// core may use only seeded sources (see checkChance).
 var pure = []string{
 	"bytes", "cmp", "encoding/binary", "errors", "fmt", "hash/crc32", "iter", "math", "math/bits", "math/rand/v2",
 	"slices", "sort", "strconv", "strings",
 	"./internal/invariant", "./internal/valid", "./raft/quorum", "./raft/progress",
 }
 
-// The rooms that several laws are about.
+// Groups of packages that several laws refer to.
 var (
 	systemUnderTest = []string{
 		"./raft/...", "./transport/...", "./storage/...", "./kv/...", "./machine/...", "./server/...",
@@ -46,89 +46,89 @@ var (
 	}
 )
 
-// laws is the import table: L1 to L4 of docs/architecture.md, and the habits of the house that are about imports.
+// laws is the import table: L1 to L4 of docs/architecture.md, and the project's other conventions for imports.
 var laws = []law{
 	{
 		Name: "L1", In: []string{"raft", "raft/quorum", "raft/progress", "internal/valid"}, Only: pure,
-		Why: "the core is pure: time is ticks, chance is injected, and no I/O, lock, log or goroutine is in reach",
+		Why: "the core is pure: it counts ticks, takes a seeded random source, and has no I/O, locks, logs or goroutines",
 	},
 	{
 		Name: "L1", In: []string{"internal/node/simworld"},
 		Only: append([]string{"maps", "time", "./raft", "./raft/chronicle"}, pure...),
-		Why:  "the simulated world is as pure as the core: only the schedules that run it have time, chance and a machine",
+		Why:  "the simulated world is pure, like the core: its schedules supply time, randomness and the state machine",
 	},
 	{
 		Name: "L2", In: append(transports, storages...),
 		Deny: []string{"./raft/replica", "./server/...", "./kv/..."}, Reach: true,
-		Why: "transport and storage know raft's types only; the ports that they fulfil live with the replica, their user",
+		Why: "transport and storage use only raft's types; the replica defines the interfaces that they implement",
 	},
 	{
 		Name: "L2", In: transports, Deny: []string{"./storage/..."}, Reach: true,
-		Why: "transport and storage do not know each other",
+		Why: "transport and storage must not depend on each other",
 	},
 	{
 		Name: "L2", In: storages, Deny: []string{"./transport/..."}, Reach: true,
-		Why: "transport and storage do not know each other",
+		Why: "transport and storage must not depend on each other",
 	},
 	{
 		Name: "L2", In: []string{"raft/replica"},
 		Deny:  []string{"./transport/...", "./storage/...", "./kv/...", "./server/...", "./bench/...", "./loadgen/..."},
 		Reach: true,
-		Why:   "the driver moves the core's outputs through its ports and knows no implementation of them",
+		Why:   "the replica uses transport, storage and the state machine only through its own interfaces",
 	},
 	{
 		Name: "L2", In: []string{"kv/...", "machine/..."},
 		Deny: []string{"./raft/replica", "./transport/...", "./server/..."}, Reach: true,
-		Why: "the state machine fulfils the driver's port and knows neither the driver nor the network",
+		Why: "the state machine must not depend on the replica or the network",
 	},
 	{
 		Name: "L3", In: []string{"loadgen/..."}, Deny: append([]string{"./bench/...", "./reports/..."}, systemUnderTest...),
 		Tests: true, Reach: true,
-		Why: "the load generator is an instrument: it measures any server of the protocol and knows no raft",
+		Why: "the load generator measures any Redis server, so it must not depend on our server, bench or reports",
 	},
 	{
 		Name: "L3", In: []string{"reports/..."},
 		Deny:  append([]string{"./loadgen/...", "./internal/clock"}, systemUnderTest...),
 		Tests: true, Reach: true,
-		Why: "a report is a pure function of a result directory and knows nothing of the system under test",
+		Why: "a report is a pure function of a result directory and must not depend on the system under test",
 	},
 	{
 		Name: "L3", In: []string{"reports/..."},
 		Deny: []string{"./bench/..."}, Except: []string{"./bench/result/..."}, Tests: true,
-		Why: "reports read bench/result, and nothing else of the bench",
+		Why: "reports may import bench/result, but no other package of bench",
 	},
 	{
 		Name: "L3", In: []string{"reports/internal/..."}, Deny: []string{"./reports/internal/chapter/..."},
-		Why: "a chapter is one kind of experiment: only reports knows them all, and none knows another",
+		Why: "a chapter covers one kind of experiment: only package reports may import it",
 	},
 	{
 		Name: "L3", In: []string{"bench/result/..."},
 		Deny:  append([]string{"./loadgen/...", "./reports/..."}, systemUnderTest...),
 		Reach: true,
-		Why:   "the result directory is the border between measuring and reporting; it belongs to neither",
+		Why:   "the result format is the interface between measuring and reporting, and must depend on neither",
 	},
 	{
 		Name: "L3", In: append([]string{"kv/...", "server/..."}, append(transports, storages...)...),
 		Deny: []string{"./bench/...", "./loadgen/...", "./reports/..."}, Reach: true,
-		Why: "the system under test does not know that it is measured",
+		Why: "the system under test must not depend on the code that measures it",
 	},
 	{
 		Name: "kinds", In: []string{"bench/internal/..."}, Deny: experiments,
-		Why: "a kind of experiment is at home in one folder: neither another kind nor what they share knows it, only bench",
+		Why: "a kind of experiment is imported only by package bench, not by other kinds or by shared packages",
 	},
 	{
 		Name: "kinds", In: []string{"bench/internal/scenario"}, Deny: []string{"./bench/internal/..."},
-		Why: "a scenario is data: it runs nothing, and knows nothing of who does",
+		Why: "a scenario is data: it must not depend on the code that runs it",
 	},
 	{
 		Name: "kinds", In: []string{"bench/internal/observe"},
 		Deny: []string{"./bench/internal/...", "./bench/cluster", "os", "net/..."},
-		Why:  "what is computed from records is pure: the same records give the same numbers",
+		Why:  "statistics of records are pure functions: the same records give the same numbers",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"transport/quic"},
 		Deny: []string{"github.com/quic-go/quic-go/..."}, Tests: true,
-		Why: "one package imports quic-go: transport/quic",
+		Why: "only transport/quic may import quic-go",
 	},
 	{
 		Name: "L4", In: []string{"..."},
@@ -138,19 +138,19 @@ var laws = []law{
 			"server/wholetest", "internal/node/pace",
 		},
 		Deny: []string{"github.com/cockroachdb/pebble/v2/..."}, Tests: true,
-		Why: "Pebble is imported by storage/pebble and by kv's store, and its file system, which all parts of a node " +
-			"can be on, by those parts and by what tests them too",
+		Why: "only storage/pebble and kv use Pebble; the node's other storage packages and their test helpers " +
+			"may import it for its file system interface",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"cmd/raftmark", "internal/commands/loadcommand"},
 		Deny: []string{"github.com/spf13/cobra/...", "github.com/spf13/pflag/..."}, Tests: true,
-		Why: "the command line is cmd/raftmark's (flags in, packages called, exit code out), but for the one command that " +
-			"a second program has, too",
+		Why: "only cmd/raftmark parses flags, and loadcommand, the one command that it shares with " +
+			"a second program",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"server/...", "loadgen/resp/..."},
 		Deny: []string{"github.com/tidwall/redcon/..."},
-		Why:  "the Redis protocol is spoken at its two ends: server/resp and loadgen/resp",
+		Why:  "only the server and loadgen/resp speak the Redis protocol",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"internal/harness/natsclient"},
@@ -160,16 +160,16 @@ var laws = []law{
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"server"},
 		Deny: []string{"github.com/prometheus/client_golang/..."},
-		Why:  "metrics leave through the server's admin port",
+		Why:  "only package server exports metrics, on its admin port",
 	},
 	{
 		Name: "L4", In: []string{"..."}, Deny: []string{"github.com/redis/go-redis/v9/..."},
-		Why: "the Redis client library is a second opinion for tests, and not a part of the product",
+		Why: "the Redis client library is only for compatibility tests, and not a part of the product",
 	},
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"reports/...", "internal/chart/...", "internal/stats"},
 		Deny: []string{"gonum.org/v1/plot/...", "gonum.org/v1/gonum/..."}, Tests: true,
-		Why: "only reports and internal/chart draw, and statistics belong in internal/stats",
+		Why: "only reports and internal/chart draw charts, and statistics belong in internal/stats",
 	},
 	{
 		Name: "helpers", In: []string{"internal/..."},
@@ -183,7 +183,7 @@ var laws = []law{
 	{
 		Name: "layers", In: []string{"internal/node/..."},
 		Deny: append([]string{"./internal/analysis/...", "./server/..."}, instrument...),
-		Why:  "internal/node holds parts of the system under test, below the server",
+		Why:  "internal/node contains parts of the system under test, below the server",
 	},
 	{
 		Name: "layers", In: []string{"internal/analysis/..."},
@@ -194,7 +194,7 @@ var laws = []law{
 		Name: "layers", In: []string{"internal/view/...", "internal/chart/..."},
 		Deny:   append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, instrument...),
 		Except: []string{"./bench/result", "./internal/view/..."}, Tests: true,
-		Why: "formats, tables and charts are below reports: they know no page or command",
+		Why: "formats, tables and charts are below reports: they must not depend on pages or commands",
 	},
 	{
 		Name: "layers", In: []string{"internal/view/..."}, Deny: []string{"./internal/chart/..."},
@@ -213,7 +213,7 @@ var laws = []law{
 	{
 		Name: "L4", In: []string{"..."}, NotIn: []string{"bench/check", "raft/sim", "internal/view/witness"},
 		Deny: []string{"github.com/anishathalye/porcupine/..."},
-		Why:  "linearizability is judged in bench/check and in the simulator, and internal/view/witness draws it",
+		Why:  "only bench/check and the simulator check linearizability, and internal/view/witness draws the result",
 	},
 	{
 		Name: "globals", In: []string{"..."}, NotIn: []string{"cmd/raftmark"}, Deny: []string{"log", "flag", "expvar"},
@@ -221,6 +221,6 @@ var laws = []law{
 	},
 	{
 		Name: "globals", In: []string{"..."}, Deny: []string{"math/rand", "unsafe", "C"}, Tests: true,
-		Why: "chance comes from a seeded math/rand/v2 source, and nothing here needs unsafe or C",
+		Why: "use a seeded math/rand/v2 source for randomness; the project uses neither unsafe nor cgo",
 	},
 }

@@ -10,7 +10,7 @@ import (
 // markdownLink matches [text](target) and ![text](target).
 var markdownLink = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 
-// checkLinks finds links of Markdown files to files that are not there.
+// checkLinks finds Markdown links to files that do not exist.
 func checkLinks(t *Tree) []Violation {
 	var out []Violation
 	for _, text := range t.Texts {
@@ -20,13 +20,13 @@ func checkLinks(t *Tree) []Violation {
 		for i, line := range bytes.Split(text.Src, []byte("\n")) {
 			for _, m := range markdownLink.FindAllSubmatch(line, -1) {
 				target, _, _ := strings.Cut(string(m[1]), "#")
-				// What begins with a brace is in the template of a claim, in a comment; the text below it has the link itself.
+				// A target that starts with a brace is in a claim's template. The generated text below it has the real link.
 				if target == "" || strings.Contains(target, "://") || strings.HasPrefix(target, "{") {
 					continue
 				}
 				if !t.has(path.Join(path.Dir(text.Path), target)) {
 					out = append(out, Violation{
-						Rule: "links", Path: text.Path, Line: i + 1, What: "link to " + target + ", which is not there",
+						Rule: "links", Path: text.Path, Line: i + 1, What: "link to " + target + ", which does not exist",
 					})
 				}
 			}

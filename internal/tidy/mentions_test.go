@@ -11,11 +11,11 @@ import (
 var (
 	// testMention matches the name of a test, benchmark or fuzz target in prose.
 	testMention = regexp.MustCompile(`\b(?:Test|Benchmark|Fuzz)[A-Z]\w*\b`)
-	// testFunction matches where one is declared.
+	// testFunction matches the declaration of one.
 	testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Benchmark|Fuzz)[A-Z]\w*)\(`)
 )
 
-// checkMentions finds tests that a Markdown file names and that nobody has: they were renamed, or are gone.
+// checkMentions finds tests that a Markdown file mentions but that do not exist.
 func checkMentions(t *Tree) []Violation {
 	declared := map[string]bool{}
 	for _, text := range t.Texts {
@@ -30,7 +30,7 @@ func checkMentions(t *Tree) []Violation {
 		for _, name := range testMention.FindAll(line, -1) {
 			if !declared[string(name)] {
 				out = append(out, Violation{
-					Rule: "mentions", Path: p, Line: number, What: "names " + string(name) + ", which is not there",
+					Rule: "mentions", Path: p, Line: number, What: "names " + string(name) + ", which does not exist",
 				})
 			}
 		}
@@ -38,7 +38,7 @@ func checkMentions(t *Tree) []Violation {
 	return out
 }
 
-// checkAnchors finds links to headings that are not there, in the same page or in another one.
+// checkAnchors finds links to headings that do not exist, on the same page or on another one.
 func checkAnchors(t *Tree) []Violation {
 	anchors := map[string]map[string]bool{}
 	t.eachProse(func(p string, _ int, line []byte) {
@@ -62,7 +62,7 @@ func checkAnchors(t *Tree) []Violation {
 			}
 			if !anchors[page][part] {
 				out = append(out, Violation{
-					Rule: "anchors", Path: p, Line: number, What: "link to #" + part + ", which is no heading of " + page,
+					Rule: "anchors", Path: p, Line: number, What: "link to #" + part + ", which is not a heading of " + page,
 				})
 			}
 		}
@@ -70,7 +70,7 @@ func checkAnchors(t *Tree) []Violation {
 	return out
 }
 
-// eachProse calls f for every line of the Markdown files outside of code blocks, with its number.
+// eachProse calls f with each line of the Markdown files and its number, skipping code blocks.
 func (t *Tree) eachProse(f func(p string, number int, line []byte)) {
 	for _, text := range t.Texts {
 		if path.Ext(text.Path) != ".md" || inTestdata(text.Path) {
@@ -87,7 +87,7 @@ func (t *Tree) eachProse(f func(p string, number int, line []byte)) {
 	}
 }
 
-// anchor is what a heading is linked by: its letters and digits in lower case, hyphens for spaces.
+// anchor returns the URL fragment of a heading: its letters and digits in lower case, with hyphens for spaces.
 func anchor(title string) string {
 	var b strings.Builder
 	for _, r := range strings.ToLower(strings.TrimSpace(strings.TrimLeft(title, "#"))) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// checkNameable finds exported declarations that speak of a type of an internal package: who uses them from outside
-// cannot write that type down, and go doc names a package that is not theirs to open. An alias makes it nameable.
+// checkNameable finds exported declarations that refer to a type of an internal package. Other modules cannot name such
+// a type, and go doc shows a package that they cannot import. A public alias fixes both problems.
 func checkNameable(t *Tree) []Violation {
 	var out []Violation
 	t.eachFile(func(pkg *Package, f *File) {
@@ -22,7 +22,7 @@ func checkNameable(t *Tree) []Violation {
 				eachTypeOf(what, func(from *ast.Ident, s *ast.SelectorExpr) {
 					if internal[from.Name] {
 						out = append(out, Violation{Rule: "nameable", Path: f.Path, Line: t.line(s.Pos()), What: fmt.Sprintf(
-							"%s speaks of %s.%s, which other modules cannot name: give it an alias in a public package, and use that",
+							"%s refers to %s.%s, which other modules cannot name: give it an alias in a public package, and use that",
 							name, from.Name, s.Sel.Name)})
 					}
 				})
@@ -35,7 +35,7 @@ func checkNameable(t *Tree) []Violation {
 // inside reports whether no other module can import the package in dir.
 func inside(dir string) bool { return strings.Contains("/"+dir+"/", "/internal/") }
 
-// internalImports returns the names by which a file knows internal packages.
+// internalImports returns the names under which a file imports internal packages.
 func internalImports(f *ast.File) map[string]bool {
 	names := map[string]bool{}
 	for _, spec := range f.Imports {
@@ -52,7 +52,7 @@ func internalImports(f *ast.File) map[string]bool {
 	return names
 }
 
-// exportedTypes returns what is written of the types of decl's exported names, but for aliases, which are the remedy.
+// exportedTypes returns the type expressions of decl's exported names. It skips aliases, which are the recommended fix.
 func exportedTypes(decl ast.Decl) map[string]ast.Node {
 	found := map[string]ast.Node{}
 	switch d := decl.(type) {
@@ -92,7 +92,7 @@ func receiver(d *ast.FuncDecl) string {
 	return ""
 }
 
-// eachTypeOf calls f for every type of another package in what, unexported fields of structs left out.
+// eachTypeOf calls f for every type of another package in the node, skipping unexported struct fields.
 func eachTypeOf(what ast.Node, f func(from *ast.Ident, s *ast.SelectorExpr)) {
 	ast.Inspect(what, func(n ast.Node) bool {
 		switch n := n.(type) {

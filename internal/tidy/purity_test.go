@@ -11,12 +11,11 @@ import (
 // pureDirs are the packages of law L1.
 var pureDirs = []string{"raft", "raft/quorum", "raft/progress"}
 
-// mapRangeMark is the comment that allows one range over a map, on its line or the one above; what follows it says
-// why the order has no effect.
+// mapRangeMark is the comment that allows a range over a map on the same line or the next. The text after it must
+// explain why the order has no effect.
 const mapRangeMark = "//tidy:unordered "
 
-// checkPurity finds what makes the core's outputs depend on anything but its inputs: goroutines, channels, and
-// ranges over maps, whose order changes from run to run.
+// checkPurity finds sources of nondeterminism in the core: goroutines, channels and ranges over maps.
 func checkPurity(t *Tree) []Violation {
 	var out []Violation
 	checker := newTypeChecker(t)
@@ -82,8 +81,7 @@ func markedLines(t *Tree, f *File) map[int]bool {
 	return marked
 }
 
-// typeChecker resolves the types of packages of this module. What it cannot resolve stays without a type: the
-// compiler is the judge of that, not this package.
+// typeChecker resolves the types in the packages of this module. It ignores type errors, which the compiler reports.
 type typeChecker struct {
 	tree *Tree
 	std  types.Importer

@@ -8,7 +8,7 @@ type Rule struct {
 	Check func(*Tree) []Violation
 }
 
-// Rules returns all rules. own are paths of the machine at hand that no file may name, such as the checkout's.
+// Rules returns all rules. own lists paths on this host that no file may mention, such as that of the checkout.
 func Rules(own ...string) []Rule {
 	return []Rule{
 		{Name: "imports", Check: checkImports},
@@ -28,7 +28,7 @@ func Rules(own ...string) []Rule {
 	}
 }
 
-// Check applies rules and returns what they found, in order of rule, path and line.
+// Check applies the rules and returns their violations, ordered by rule, path and line.
 func Check(t *Tree, rules []Rule) []Violation {
 	var out []Violation
 	for _, r := range rules {

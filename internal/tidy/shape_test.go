@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 )
 
-// Sizes. Files aim at 400 lines and functions at 25; these are the limits where the build stops.
+// Hard size limits. The guideline is 400 lines per file and 25 per function.
 const (
 	fileLinesMax         = 700
 	functionLinesMax     = 70
@@ -20,7 +20,7 @@ const (
 	docLinesMax          = 120
 )
 
-// checkSizes finds files, functions and lines that have grown too long to be read.
+// checkSizes finds files, functions and lines that are too long.
 func checkSizes(t *Tree) []Violation {
 	var out []Violation
 	t.eachFile(func(_ *Package, f *File) {
@@ -29,13 +29,13 @@ func checkSizes(t *Tree) []Violation {
 		}
 		lines := bytes.Split(bytes.TrimSuffix(f.Src, []byte("\n")), []byte("\n"))
 		if len(lines) > fileLinesMax {
-			report(fileLinesMax, "file of %d lines, at most %d: it has become the file that everything passes through",
+			report(fileLinesMax, "file has %d lines, maximum %d: split it by subject",
 				len(lines), fileLinesMax)
 		}
 		for i, line := range lines {
-			// A link cannot be broken.
+			// A URL cannot be wrapped.
 			if n := columns(line); n > lineColumnsMax && !bytes.Contains(line, []byte("://")) {
-				report(i+1, "line of %d columns, at most %d", n, lineColumnsMax)
+				report(i+1, "line has %d columns, maximum %d", n, lineColumnsMax)
 			}
 		}
 		limit := functionLinesMax
@@ -45,7 +45,7 @@ func checkSizes(t *Tree) []Violation {
 		for _, decl := range f.AST.Decls {
 			if fn, ok := decl.(*ast.FuncDecl); ok {
 				if n := t.line(fn.End()) - t.line(fn.Pos()) + 1; n > limit {
-					report(t.line(fn.Pos()), "function %s of %d lines, at most %d", fn.Name.Name, n, limit)
+					report(t.line(fn.Pos()), "function %s has %d lines, maximum %d", fn.Name.Name, n, limit)
 				}
 			}
 		}
@@ -53,10 +53,10 @@ func checkSizes(t *Tree) []Violation {
 	return out
 }
 
-// columns counts runes; a tab is one, so that an indented line is not blamed for its place.
+// columns counts runes. A tab counts as one, so that indentation costs little.
 func columns(line []byte) int { return utf8.RuneCount(line) }
 
-// checkDocs finds packages without their one doc.go, and package comments elsewhere.
+// checkDocs finds packages without a doc.go, and package comments in other files.
 func checkDocs(t *Tree) []Violation {
 	var out []Violation
 	for _, dir := range t.Dirs() {
@@ -74,19 +74,19 @@ func checkDocs(t *Tree) []Violation {
 			case isDoc:
 				hasDoc = true
 				if n := bytes.Count(f.Src, []byte("\n")); n > docLinesMax {
-					report(docLinesMax, fmt.Sprintf("%d lines, at most %d: the rest belongs in docs/ or beside its code",
+					report(docLinesMax, fmt.Sprintf("%d lines, maximum %d: move details to docs/ or to the code that they describe",
 						n, docLinesMax))
 				}
 				if !strings.HasPrefix(f.AST.Doc.Text(), docStart(f.AST.Name.Name, dir)) {
 					report(t.line(f.AST.Doc.Pos()), "the package comment does not start with "+docStart(f.AST.Name.Name, dir))
 				}
 			case f.AST.Doc != nil:
-				report(t.line(f.AST.Doc.Pos()), "package comment outside doc.go: a package is explained in one place")
+				report(t.line(f.AST.Doc.Pos()), "package comment outside doc.go: move it to doc.go")
 			}
 		}
 		if hasCode && !hasDoc {
 			out = append(out, Violation{
-				Rule: "docs", Path: path.Join(dir, "doc.go"), Line: 1, What: "missing: each package says what it is",
+				Rule: "docs", Path: path.Join(dir, "doc.go"), Line: 1, What: "missing: each package needs a doc.go",
 			})
 		}
 	}
@@ -102,7 +102,7 @@ func docStart(name, dir string) string {
 
 var snakeCase = regexp.MustCompile(`^[a-z0-9]+(_[a-z0-9]+)*\.go$`)
 
-// checkNames finds files named after nothing.
+// checkNames finds file names that are generic or not in snake_case.
 func checkNames(t *Tree) []Violation {
 	var out []Violation
 	t.eachFile(func(pkg *Package, f *File) {
@@ -111,12 +111,12 @@ func checkNames(t *Tree) []Violation {
 		what := ""
 		switch {
 		case !snakeCase.MatchString(base):
-			what = "file names are snake_case: the noun of the main type"
+			what = "file name is not snake_case: name the file after its main type"
 		case stem == "types" && pkg.Dir != "raft":
-			what = "types.go: name the file after the type that it is about"
+			what = "types.go: name the file after its main type"
 		case stem == "util" || stem == "utils" || stem == "common" || stem == "helper" || stem == "helpers" ||
 			stem == "manager" || stem == "misc":
-			what = base + ": a file that anything may go into is one that everything passes through"
+			what = base + " is too generic: name the file after its subject"
 		}
 		if what != "" {
 			out = append(out, Violation{Rule: "names", Path: f.Path, Line: 1, What: what})
@@ -132,7 +132,7 @@ func checkFormat(t *Tree) []Violation {
 		want, err := format.Source(f.Src)
 		if err == nil && !bytes.Equal(want, f.Src) {
 			out = append(out, Violation{
-				Rule: "format", Path: f.Path, Line: firstDifference(f.Src, want), What: "not gofmt's; run make fmt",
+				Rule: "format", Path: f.Path, Line: firstDifference(f.Src, want), What: "not formatted with gofmt: run make fmt",
 			})
 		}
 	})
@@ -147,7 +147,7 @@ func firstDifference(got, want []byte) int {
 	return 1 + bytes.Count(got[:n], []byte("\n"))
 }
 
-// checkText finds words and paths that do not belong into any file. own are paths of the machine at hand.
+// checkText finds markers of unfinished work and host-specific paths. own lists paths on this host.
 func checkText(t *Tree, own []string) []Violation {
 	var out []Violation
 	for _, text := range t.Texts {
@@ -156,14 +156,14 @@ func checkText(t *Tree, own []string) []Violation {
 				out = append(out, Violation{Rule: "text", Path: text.Path, Line: i + 1, What: what})
 			}
 			if m := unfinished.Find(line); m != nil {
-				report(string(m) + ": finish it, or write down why not")
+				report(string(m) + ": finish the work, or document the limitation")
 			}
 			if m := homePath.Find(line); m != nil {
-				report("path of one machine: " + string(m))
+				report("host-specific path: " + string(m))
 			}
 			for _, p := range own {
 				if bytes.Contains(line, []byte(p)) {
-					report("path of this machine: " + p)
+					report("path on this host: " + p)
 				}
 			}
 		}
@@ -172,7 +172,7 @@ func checkText(t *Tree, own []string) []Violation {
 }
 
 var (
-	// The words are put together so that this file does not hold them.
+	// The words are concatenated so that this file does not match the patterns.
 	unfinished = regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME|XX` + `X|HA` + `CK)\b`)
 	homePath   = regexp.MustCompile(`/(home|Users)/[a-z][a-z0-9_.-]*/|/ro` + `ot/[a-z.]`)
 )

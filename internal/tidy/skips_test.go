@@ -47,7 +47,7 @@ func skipsOnText(name string, source []byte) (found []token.Position, err error)
 func TestNoSkipDependsOnText(t *testing.T) {
 	const control = "package p\nfunc f() { if strings.Contains(out, `busy`) { t.Skip(out) } }"
 	if found, err := skipsOnText("control.go", []byte(control)); len(found) != 1 || err != nil {
-		t.Fatalf("the control: got %v and %v, want one position", found, err)
+		t.Fatalf("positive control: got %v and %v, want one position", found, err)
 	}
 	err := filepath.WalkDir(filepath.Join("..", ".."), func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() && entry.Name() != ".." &&
@@ -63,7 +63,7 @@ func TestNoSkipDependsOnText(t *testing.T) {
 		}
 		found, err := skipsOnText(path, source)
 		for _, at := range found {
-			t.Errorf("%v: the test skips on text; decide by a code, as package internal/testkit/need does", at)
+			t.Errorf("%v: the test matches text to decide whether to skip; use an error code, as internal/testkit/need does", at)
 		}
 		return err
 	})

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// root is the repository's, from this package's directory.
+// root is the repository root, relative to this package's directory.
 const root = "../.."
 
 // loadRepository reads the tree once: the race detector makes parsing slow.
@@ -45,7 +45,7 @@ func TestTree(t *testing.T) {
 	}
 }
 
-// machinePaths returns where this checkout and its user's home are.
+// machinePaths returns the paths of this checkout and of the user's home directory.
 func machinePaths(t *testing.T) []string {
 	t.Helper()
 	checkout, err := filepath.Abs(root)
@@ -59,16 +59,16 @@ func machinePaths(t *testing.T) []string {
 	return paths
 }
 
-// TestRulesReport applies each rule to its fixture, a tree that breaks it. The archive's comment lists the violations
-// that must be reported, one a line, and no others: "path:line: a part of what is said". Lines that start with "#"
-// are remarks; what "@repeat" and "{+}" do is said at expand.
+// TestRulesReport applies each rule to its fixture, a tree that violates it. The archive's comment lists exactly the
+// expected violations, one per line, as "path:line: part of the message". Lines that start with "#" are ignored. See
+// expand for "@repeat" and "{+}".
 func TestRulesReport(t *testing.T) {
 	const machine = "/srv/checkouts/raftmark"
 	for _, rule := range Rules(machine) {
 		t.Run(rule.Name, func(t *testing.T) {
 			source, err := os.ReadFile(filepath.Join("testdata", rule.Name+".txtar"))
 			if err != nil {
-				t.Fatalf("each rule has a fixture that breaks it: %v", err)
+				t.Fatalf("every rule needs a fixture that violates it: %v", err)
 			}
 			tree, want := fixture(t, source)
 			got := Check(tree, []Rule{rule})
@@ -80,7 +80,7 @@ func TestRulesReport(t *testing.T) {
 	}
 }
 
-// fixture returns the tree of an archive and the lines of its comment that say what is wanted.
+// fixture returns the tree in an archive and the expected violations from its comment.
 func fixture(t *testing.T, source []byte) (tree *Tree, want []string) {
 	t.Helper()
 	archive := txtar.Parse(expand(source))
@@ -126,11 +126,11 @@ func expand(source []byte) []byte {
 	return []byte(out.String())
 }
 
-// compare wants each line of want to be the place and a part of the text of the violation at its position.
+// compare checks that each violation has the position and contains the text of the corresponding line of want.
 func compare(t *testing.T, got []Violation, want []string) {
 	t.Helper()
 	if len(want) == 0 {
-		t.Fatal("the fixture wants no violation: it shows nothing")
+		t.Fatal("the fixture expects no violation, so it tests nothing")
 	}
 	for i := 0; i < len(got) || i < len(want); i++ {
 		switch {
@@ -148,7 +148,7 @@ func compare(t *testing.T, got []Violation, want []string) {
 	}
 }
 
-// TestLawsHoldInTheRealTree breaks the laws in copies of the repository, and wants that to be noticed.
+// TestLawsHoldInTheRealTree adds a forbidden import to a copy of the repository's tree, and expects a violation.
 func TestLawsHoldInTheRealTree(t *testing.T) {
 	cases := []struct{ dir, imports, want string }{
 		{"raft", "time", "L1: raft imports time"},

@@ -7,11 +7,11 @@ import (
 	"testing"
 )
 
-// trapRow matches a row of the table of traps, and what stands in its last column.
+// trapRow matches a row of the table of traps, and captures its ID and last column.
 var trapRow = regexp.MustCompile(`(?m)^\| (T\d+) \|[^|]*\|([^|]*)\|$`)
 
-// TestEveryTrapHasATest reads the table of traps in docs/explanation/testing.md: each row names a test. That the
-// tests exist is the rule of mentions.
+// TestEveryTrapHasATest checks that each row of the table of traps in docs/explanation/testing.md names a test.
+// checkMentions checks that those tests exist.
 func TestEveryTrapHasATest(t *testing.T) {
 	const page, traps = "docs/explanation/testing.md", 13
 	tests := map[string]int{}

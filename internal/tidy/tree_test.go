@@ -19,14 +19,14 @@ const Module = "github.com/raftmark/raftmark"
 // textBytesMax bounds the size of a file that the text rules read; larger ones are data.
 const textBytesMax = 1 << 20
 
-// Tree is the repository as its rules see it.
+// Tree is the parsed repository that the rules check.
 type Tree struct {
 	Fset *token.FileSet
 	// Packages by directory, relative to the root and slash-separated; the root itself is ".".
 	Packages map[string]*Package
-	// Texts are all text files, Go files of nested modules and fixtures included, by path.
+	// Texts lists all text files by path, including the Go files of nested modules and fixtures.
 	Texts []Text
-	// paths are all files and directories, those that are too large to be read included.
+	// paths contains all files and directories, including files that are too large to read.
 	paths map[string]bool
 }
 
@@ -50,12 +50,12 @@ type Text struct {
 	Src  []byte
 }
 
-// Violation is one place that breaks one rule.
+// Violation is one violation of a rule.
 type Violation struct {
 	Rule string
 	Path string
 	Line int
-	What string // what is there, and why that is not wanted
+	What string // the problem, and its reason or fix
 }
 
 // String returns the form "path:line: rule: what".
@@ -63,8 +63,7 @@ func (v Violation) String() string {
 	return fmt.Sprintf("%s:%d: %s: %s", v.Path, v.Line, v.Rule, v.What)
 }
 
-// Load reads a tree. Skipped are hidden directories except .ci and .github, and what the Makefile produces in bin
-// and results.
+// Load reads a tree. It skips hidden directories except .ci and .github, and the Makefile's output in bin and results.
 func Load(root fs.FS) (*Tree, error) {
 	t := &Tree{Fset: token.NewFileSet(), Packages: map[string]*Package{}, paths: map[string]bool{}}
 	nested := map[string]bool{}
@@ -101,11 +100,11 @@ func skipDir(p string) bool {
 	}
 }
 
-// add takes one file. foreign says that it belongs to a nested module or a testdata directory.
+// add adds one file to the tree. foreign is true if it belongs to a nested module or a testdata directory.
 func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, foreign bool) error {
 	info, err := d.Info()
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // an editor's or a test's file that was there a moment ago
+		return nil // a temporary file of an editor or a test was just removed
 	}
 	if err != nil {
 		return err
@@ -117,7 +116,7 @@ func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, foreign bool) error {
 	if err != nil {
 		return err
 	}
-	encoded := p == "go.sum" || path.Ext(p) == ".hlog" // in base64, where any word can be
+	encoded := p == "go.sum" || path.Ext(p) == ".hlog" // base64 can contain any word
 	if utf8.Valid(src) && !encoded {
 		t.Texts = append(t.Texts, Text{Path: p, Src: src})
 	}
@@ -161,7 +160,7 @@ func (t *Tree) eachFile(f func(*Package, *File)) {
 // line returns the line of pos.
 func (t *Tree) line(pos token.Pos) int { return t.Fset.Position(pos).Line }
 
-// inDirs reports whether dir is one of patterns, where "a/..." also stands for everything below a.
+// inDirs reports whether dir matches one of the patterns. "a/..." matches a and everything below it.
 func inDirs(dir string, patterns []string) bool {
 	for _, p := range patterns {
 		base, below := strings.CutSuffix(p, "/...")

@@ -7,13 +7,12 @@ import (
 	"strings"
 )
 
-// text writes a type as its users depend on it: without the names of parameters, and with the name by which outsiders
-// know each type.
+// text formats a type as its users depend on it: without parameter names, and with the public name of each type.
 func (e *exported) text(t types.Type) string {
 	switch t := types.Unalias(t).(type) {
 	case *types.Basic:
 		if t.Kind() == types.Uint8 {
-			return "byte" // which is the same
+			return "byte" // an alias of uint8
 		}
 		return strings.Replace(t.Name(), "rune", "int32", 1)
 	case *types.Named:
@@ -53,7 +52,7 @@ func (e *exported) text(t types.Type) string {
 	return t.String()
 }
 
-// name returns the name of a type. One that outsiders are given and cannot name is noted: they can call its methods.
+// name returns the name of a type. It queues a type without a public name in hidden, since users can call its methods.
 func (e *exported) name(o *types.TypeName) string {
 	switch {
 	case o.Pkg() == nil:
