@@ -19,8 +19,8 @@ var unseeded = map[string]string{
 	"transport/link": "reconnect jitter; runs on real sockets are not reproducible anyway",
 }
 
-// checkChance finds uses of the global random source, which make a run irreproducible.
-func checkChance(t *Tree) []Violation {
+// checkRandomness finds uses of the global random source, which make a run irreproducible.
+func checkRandomness(t *Tree) []Violation {
 	var out []Violation
 	t.eachFile(func(pkg *Package, f *File) {
 		name := importName(f, randPath)

@@ -78,31 +78,31 @@ func describe(packages []*types.Package) *exported {
 func (e *exported) broken(promises promise.Promises) error {
 	now := maps.Clone(e.entries)
 	maps.DeleteFunc(now, func(name, _ string) bool { return e.internal[name] && !promises.Has(name) })
-	return promises.Broken(now, e.kept)
+	return promises.Broken(now, e.compatible)
 }
 
 const promoted = "promoted "
 
 var qualified = regexp.MustCompile(`[\w./-]+\.\w+`)
 
-// kept reports whether a changed description is compatible with the promised one. A type may move if it leaves an
+// compatible reports whether a changed description is compatible with the promised one. A type may move if it leaves an
 // alias, a struct may become comparable, and a promoted field may become a direct field.
-func (e *exported) kept(promised, is string) bool {
+func (e *exported) compatible(promised, actual string) bool {
 	promised = qualified.ReplaceAllStringFunc(promised, func(name string) string {
 		return cmp.Or(e.aliases[name], name)
 	})
-	return promised == is || promised == strings.Replace(is, "comparable ", "", 1) || promised == promoted+is
+	return promised == actual || promised == strings.Replace(actual, "comparable ", "", 1) || promised == promoted+actual
 }
 
 // compile returns the packages of the module in dir that other modules can import, sorted by path.
 func compile(dir string) ([]*types.Package, error) {
 	list := exec.Command("go", "list", "-export", "-deps", "-f", "{{.ImportPath}}\t{{.Name}}\t{{.Export}}", "./...")
 	list.Dir = dir
-	var complaint bytes.Buffer
-	list.Stderr = &complaint
+	var stderr bytes.Buffer
+	list.Stderr = &stderr
 	out, err := list.Output()
 	if err != nil {
-		return nil, fmt.Errorf("compile %s: %w: %s", dir, err, complaint.Bytes())
+		return nil, fmt.Errorf("compile %s: %w: %s", dir, err, stderr.Bytes())
 	}
 	files := map[string]string{}
 	var paths []string
@@ -228,12 +228,12 @@ func (e *exported) kind(under types.Type) string {
 }
 
 // fieldNames returns the names of the exported fields of t and of the types that it embeds.
-func fieldNames(t types.Type, above []types.Type) []string {
+func fieldNames(t types.Type, visited []types.Type) []string {
 	if p, ok := types.Unalias(t).(*types.Pointer); ok {
 		t = p.Elem()
 	}
 	s, ok := t.Underlying().(*types.Struct)
-	if !ok || slices.ContainsFunc(above, func(a types.Type) bool { return types.Identical(a, t) }) {
+	if !ok || slices.ContainsFunc(visited, func(a types.Type) bool { return types.Identical(a, t) }) {
 		return nil
 	}
 	var names []string
@@ -242,7 +242,7 @@ func fieldNames(t types.Type, above []types.Type) []string {
 			names = append(names, f.Name())
 		}
 		if f.Embedded() {
-			names = append(names, fieldNames(f.Type(), append(above, t))...)
+			names = append(names, fieldNames(f.Type(), append(visited, t))...)
 		}
 	}
 	slices.SortFunc(names, cmp.Compare[string])

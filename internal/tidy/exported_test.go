@@ -32,7 +32,7 @@ func TestExportedNamesAreKept(t *testing.T) {
 }
 
 // releasedSource is the package whose API the promises describe.
-const before = `package raft
+const releasedSource = `package raft
 type Term uint64
 type Entry struct { Index uint64 }
 type Options struct { Term Term; Name string; base }
@@ -51,8 +51,8 @@ func Max[T ~int | ~uint](a, b T) T { return a }
 func (o *Options) Set(t Term) {}
 `
 
-// TestExportedNamesThatUsersMiss changes a package, and checks that every incompatible change or new name is reported.
-func TestExportedNamesThatUsersMiss(t *testing.T) {
+// TestAPIChangesAreReported changes a package, and checks that every incompatible change or new name is reported.
+func TestAPIChangesAreReported(t *testing.T) {
 	cases := []struct{ name, old, new, want string }{
 		{"no change", "", "", ""},
 		{"renamed parameters", "Open(o Options, each func(name string)", "Open(opts Options, f func(n string)",
@@ -95,7 +95,7 @@ func TestExportedNamesThatUsersMiss(t *testing.T) {
 			"raft.Guard: is var func()"},
 	}
 	var released strings.Builder
-	for name, what := range describe(checked(t, before)).entries {
+	for name, what := range describe(typeCheck(t, releasedSource)).entries {
 		released.WriteString(name + ": " + what + "\n")
 	}
 	promises, err := promise.Read(fstest.MapFS{
@@ -106,10 +106,10 @@ func TestExportedNamesThatUsersMiss(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
-			if !strings.Contains(before, c.old) {
+			if !strings.Contains(releasedSource, c.old) {
 				t.Fatalf("%q is not in the package", c.old)
 			}
-			e := describe(checked(t, strings.Replace(before, c.old, c.new, 1)))
+			e := describe(typeCheck(t, strings.Replace(releasedSource, c.old, c.new, 1)))
 			var got []string
 			if err := e.broken(promises); err != nil {
 				got = strings.Split(err.Error(), "\n")
@@ -125,8 +125,8 @@ func TestExportedNamesThatUsersMiss(t *testing.T) {
 	}
 }
 
-// checked type-checks source as package raft, which may use the internal package store.
-func checked(t *testing.T, source string) []*types.Package {
+// typeCheck type-checks source as package raft, which may use the internal package store.
+func typeCheck(t *testing.T, source string) []*types.Package {
 	t.Helper()
 	const store = "package store\ntype Term uint64\ntype Entry struct { Index uint64 }\ntype Bare struct{}\n" +
 		"type Long struct { Index uint64 }\nfunc (Long) Size() int { return 0 }\n"

@@ -83,7 +83,7 @@ func mutable(name *ast.Ident, typ, value ast.Expr, written map[string]bool) stri
 		return "is written to after its declaration"
 	case value == nil:
 		return "has no initializer"
-	case changing(typ) || changing(value):
+	case mentionsSyncType(typ) || mentionsSyncType(value):
 		return "has a channel, sync or atomic type"
 	case name.IsExported() && !isError:
 		return "is exported, so any package can modify it"
@@ -102,8 +102,8 @@ func isErrorValue(e ast.Expr) bool {
 	return name == "errors.New" || name == "fmt.Errorf"
 }
 
-// changing reports whether the expression mentions a channel type, package sync or package atomic.
-func changing(e ast.Expr) bool {
+// mentionsSyncType reports whether the expression mentions a channel type, package sync or package atomic.
+func mentionsSyncType(e ast.Expr) bool {
 	if e == nil {
 		return false
 	}
@@ -155,9 +155,9 @@ func writtenGlobals(pkg *Package) map[string]bool {
 }
 
 func writtenIn(fn *ast.FuncDecl, globals, written map[string]bool) {
-	hidden := declaredIn(fn)
+	shadowed := declaredIn(fn)
 	note := func(e ast.Expr) {
-		if name := rootName(e); globals[name] && !hidden[name] {
+		if name := rootName(e); globals[name] && !shadowed[name] {
 			written[name] = true
 		}
 	}

@@ -21,7 +21,7 @@ type law struct {
 }
 
 // pure lists the packages that the core may import. None has clocks, files, sockets or locks. From math/rand/v2, the
-// core may use only seeded sources (see checkChance).
+// core may use only seeded sources (see checkRandomness).
 var pure = []string{
 	"bytes", "cmp", "encoding/binary", "errors", "fmt", "hash/crc32", "iter", "math", "math/bits", "math/rand/v2",
 	"slices", "sort", "strconv", "strings",

@@ -13,13 +13,13 @@ import (
 func checkNameable(t *Tree) []Violation {
 	var out []Violation
 	t.eachFile(func(pkg *Package, f *File) {
-		if f.Test || f.AST.Name.Name == "main" || inside(pkg.Dir) {
+		if f.Test || f.AST.Name.Name == "main" || isInternalDir(pkg.Dir) {
 			return
 		}
 		internal := internalImports(f.AST)
 		for _, decl := range f.AST.Decls {
-			for name, what := range exportedTypes(decl) {
-				eachTypeOf(what, func(from *ast.Ident, s *ast.SelectorExpr) {
+			for name, node := range exportedTypes(decl) {
+				eachTypeOf(node, func(from *ast.Ident, s *ast.SelectorExpr) {
 					if internal[from.Name] {
 						out = append(out, Violation{Rule: "nameable", Path: f.Path, Line: t.line(s.Pos()), What: fmt.Sprintf(
 							"%s refers to %s.%s, which other modules cannot name: give it an alias in a public package, and use that",
@@ -32,15 +32,15 @@ func checkNameable(t *Tree) []Violation {
 	return out
 }
 
-// inside reports whether no other module can import the package in dir.
-func inside(dir string) bool { return strings.Contains("/"+dir+"/", "/internal/") }
+// isInternalDir reports whether no other module can import the package in dir.
+func isInternalDir(dir string) bool { return strings.Contains("/"+dir+"/", "/internal/") }
 
 // internalImports returns the names under which a file imports internal packages.
 func internalImports(f *ast.File) map[string]bool {
 	names := map[string]bool{}
 	for _, spec := range f.Imports {
 		imported, err := strconv.Unquote(spec.Path.Value)
-		if err != nil || !inside(imported) {
+		if err != nil || !isInternalDir(imported) {
 			continue
 		}
 		name := path.Base(imported)
@@ -93,8 +93,8 @@ func receiver(d *ast.FuncDecl) string {
 }
 
 // eachTypeOf calls f for every type of another package in the node, skipping unexported struct fields.
-func eachTypeOf(what ast.Node, f func(from *ast.Ident, s *ast.SelectorExpr)) {
-	ast.Inspect(what, func(n ast.Node) bool {
+func eachTypeOf(node ast.Node, f func(from *ast.Ident, s *ast.SelectorExpr)) {
+	ast.Inspect(node, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.StructType:
 			for _, field := range n.Fields.List {

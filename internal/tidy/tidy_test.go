@@ -36,7 +36,7 @@ func TestTree(t *testing.T) {
 	if len(tree.Packages) < 5 {
 		t.Fatalf("got %d packages, want the repository", len(tree.Packages))
 	}
-	for _, rule := range Rules(machinePaths(t)...) {
+	for _, rule := range Rules(hostPaths(t)...) {
 		t.Run(rule.Name, func(t *testing.T) {
 			for _, v := range Check(tree, []Rule{rule}) {
 				t.Error(v)
@@ -45,8 +45,8 @@ func TestTree(t *testing.T) {
 	}
 }
 
-// machinePaths returns the paths of this checkout and of the user's home directory.
-func machinePaths(t *testing.T) []string {
+// hostPaths returns the paths of this checkout and of the user's home directory.
+func hostPaths(t *testing.T) []string {
 	t.Helper()
 	checkout, err := filepath.Abs(root)
 	if err != nil {
@@ -59,12 +59,12 @@ func machinePaths(t *testing.T) []string {
 	return paths
 }
 
-// TestRulesReport applies each rule to its fixture, a tree that violates it. The archive's comment lists exactly the
+// TestRulesReportFixtureViolations applies each rule to its fixture, a tree that violates it. The archive's comment lists exactly the
 // expected violations, one per line, as "path:line: part of the message". Lines that start with "#" are ignored. See
 // expand for "@repeat" and "{+}".
-func TestRulesReport(t *testing.T) {
-	const machine = "/srv/checkouts/raftmark"
-	for _, rule := range Rules(machine) {
+func TestRulesReportFixtureViolations(t *testing.T) {
+	const checkoutPath = "/srv/checkouts/raftmark"
+	for _, rule := range Rules(checkoutPath) {
 		t.Run(rule.Name, func(t *testing.T) {
 			source, err := os.ReadFile(filepath.Join("testdata", rule.Name+".txtar"))
 			if err != nil {
@@ -148,8 +148,8 @@ func compare(t *testing.T, got []Violation, want []string) {
 	}
 }
 
-// TestLawsHoldInTheRealTree adds a forbidden import to a copy of the repository's tree, and expects a violation.
-func TestLawsHoldInTheRealTree(t *testing.T) {
+// TestForbiddenImportsAreReportedInRealTree adds a forbidden import to a copy of the repository's tree, and expects a violation.
+func TestForbiddenImportsAreReportedInRealTree(t *testing.T) {
 	cases := []struct{ dir, imports, want string }{
 		{"raft", "time", "L1: raft imports time"},
 		{"raft", "math/rand", "L1: raft imports math/rand"},
@@ -166,7 +166,7 @@ func TestLawsHoldInTheRealTree(t *testing.T) {
 	}
 	for _, c := range cases {
 		t.Run(c.dir+" imports "+c.imports, func(t *testing.T) {
-			tree := with(t, repository(t), c.dir+"/zz_broken.go", "package p\n\nimport _ \""+c.imports+"\"\n")
+			tree := withFile(t, repository(t), c.dir+"/zz_broken.go", "package p\n\nimport _ \""+c.imports+"\"\n")
 			for _, v := range checkImports(tree) {
 				if strings.HasSuffix(v.Path, "zz_broken.go") && strings.Contains(v.What, c.want) {
 					return
@@ -177,8 +177,8 @@ func TestLawsHoldInTheRealTree(t *testing.T) {
 	}
 }
 
-// with returns a copy of the tree that has one more file.
-func with(t *testing.T, tree *Tree, name, src string) *Tree {
+// withFile returns a copy of the tree that has one more file.
+func withFile(t *testing.T, tree *Tree, name, src string) *Tree {
 	t.Helper()
 	parsed, err := parser.ParseFile(tree.Fset, name, src, parser.ParseComments)
 	if err != nil {
