@@ -13,7 +13,7 @@ func Rules(own ...string) []Rule {
 	return []Rule{
 		{Name: "imports", Check: checkImports},
 		{Name: "purity", Check: checkPurity},
-		{Name: "chance", Check: checkRandomness},
+		{Name: "random", Check: checkRandomness},
 		{Name: "globals", Check: checkGlobals},
 		{Name: "panics", Check: checkPanics},
 		{Name: "nameable", Check: checkNameable},

@@ -34,7 +34,7 @@ func checkRandomness(t *Tree) []Violation {
 			}
 			if x, ok := sel.X.(*ast.Ident); ok && x.Name == name && !seeded[sel.Sel.Name] {
 				out = append(out, Violation{
-					Rule: "chance", Path: f.Path, Line: t.line(sel.Pos()),
+					Rule: "random", Path: f.Path, Line: t.line(sel.Pos()),
 					What: name + "." + sel.Sel.Name + " uses the global source: use a seeded one, so that runs are reproducible",
 				})
 			}
