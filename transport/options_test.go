@@ -18,7 +18,7 @@ func TestDefaultsAreValidAndSurviveJSON(t *testing.T) {
 		t.Fatalf("defaults: %v", err)
 	}
 	if o.BackoffMax > 150*time.Millisecond {
-		t.Errorf("BackoffMax = %v, want it below the least election timeout", o.BackoffMax)
+		t.Errorf("BackoffMax = %v, want it below the minimum election timeout", o.BackoffMax)
 	}
 	data, err := json.Marshal(o)
 	if err != nil {
@@ -52,7 +52,7 @@ func TestValidateNamesEveryFault(t *testing.T) {
 	}
 	err = o.WithDefaults().Validate()
 	if err == nil {
-		t.Fatal("no error")
+		t.Fatal("Validate returned nil, want an error")
 	}
 	for _, field := range []string{
 		"Self", "Cluster", "QueueMessagesMax", "QueueBytesMax", "FrameBytesMax", "BatchBytesMax", "DialTimeout",
@@ -61,7 +61,7 @@ func TestValidateNamesEveryFault(t *testing.T) {
 		"ConnectionsPerAddressMax", "Congestion", "AppendStreams", "ReceiveWindowBytes", "RoundTripMax",
 	} {
 		if !strings.Contains(err.Error(), field) {
-			t.Errorf("no fault of %s in:\n%v", field, err)
+			t.Errorf("the error does not mention %s:\n%v", field, err)
 		}
 	}
 }
@@ -88,7 +88,7 @@ func TestPlaintextIsForLoopback(t *testing.T) {
 		}
 	}
 	if err := CheckLoopback("no port"); err == nil {
-		t.Error("CheckLoopback of something else: no error")
+		t.Error("CheckLoopback accepted a malformed address")
 	}
 }
 

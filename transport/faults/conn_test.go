@@ -12,13 +12,13 @@ import (
 	"time"
 )
 
-// patience is for what is expected; calm is how long nothing may happen for it to count as held.
+// waitTimeout bounds the wait for an expected event. Data that does not arrive within quietPeriod counts as held.
 const (
 	patience = time.Minute
 	calm     = 30 * time.Millisecond
 )
 
-// pair returns a connection of node 1 to peer 2 with the links' faults, dialed, and its bare other end.
+// pair dials peer 2 through l, and returns that connection and its other end, which has no faults.
 func pair(t *testing.T, l *Links) (conn, peer net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -76,7 +76,7 @@ func wantRead(t *testing.T, c net.Conn, text string) {
 	}
 }
 
-// wantSilence reads and finds nothing, not even an end.
+// wantSilence checks that a read returns neither data nor EOF.
 func wantSilence(t *testing.T, c net.Conn) {
 	t.Helper()
 	if err := c.SetReadDeadline(time.Now().Add(calm)); err != nil {
@@ -101,7 +101,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for begin := time.Now(); !ok(); time.Sleep(time.Millisecond) {
 		if time.Since(begin) > patience {
-			t.Fatalf("never happened: %s", what)
+			t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }
@@ -113,7 +113,7 @@ func TestNilHasNoFaults(t *testing.T) {
 		t.Errorf("got %T, want the connection itself", conn)
 	}
 	if err := Greeted(peer, 1, "append"); err != nil || l.Active() || len(l.Rules()) != 0 || l.Close() != nil {
-		t.Errorf("nil has faults: %v", err)
+		t.Errorf("nil Links injects faults: %v", err)
 	}
 	buffers := net.Buffers{[]byte("a"), []byte("bc")}
 	if n, err := WriteBuffers(conn, &buffers); n != 3 || err != nil {
@@ -151,7 +151,7 @@ func TestCutHoldsWhatArrives(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := pair(t, l)
 	read := make(chan string, 2)
-	go func() { // waits since before the cut
+	go func() { // starts to read before the cut
 		for range 2 {
 			b := make([]byte, 16)
 			n, err := conn.Read(b)
@@ -161,7 +161,7 @@ func TestCutHoldsWhatArrives(t *testing.T) {
 			read <- string(b[:n])
 		}
 	}()
-	time.Sleep(5 * time.Millisecond) // so that it does, mostly; both ways must hold
+	time.Sleep(5 * time.Millisecond) // usually lets the read block first; the test must pass in either order
 	mustAdd(t, l, Rule{Direction: In, Action: Cut, Name: "cut"})
 	write(t, peer, "late")
 	if err := peer.Close(); err != nil {
@@ -175,14 +175,14 @@ func TestCutHoldsWhatArrives(t *testing.T) {
 	}
 	l.Clear("other")
 	if len(l.Rules()) != 1 {
-		t.Fatal("a rule of another name was cleared")
+		t.Fatal("Clear removed a rule with a different name")
 	}
 	l.Clear("cut")
 	if got := <-read; got != "late" {
-		t.Errorf("read %q, want what was held", got)
+		t.Errorf("read %q, want the held data", got)
 	}
 	if got := <-read; got != "EOF" {
-		t.Errorf("read %q, want the end that was held", got)
+		t.Errorf("read %q, want the held EOF", got)
 	}
 }
 
@@ -195,7 +195,7 @@ func TestRulesAreForOnePeerAndLane(t *testing.T) {
 	write(t, peer, "and back")
 	wantRead(t, conn, "and back")
 	if hits(l) != 0 {
-		t.Errorf("%d hits of rules for others", hits(l))
+		t.Errorf("got %d hits on rules for other peers or lanes, want 0", hits(l))
 	}
 	mustAdd(t, l, Rule{Peer: 2, Direction: Out, Lane: "append", Action: Cut})
 	write(t, conn, "never")
@@ -212,7 +212,7 @@ func TestAcceptedIsCutOnceItIsGreeted(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := Greeted(conn, 2, "append"); !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Fatalf("greeted through a cut: %v", err)
+		t.Fatalf("Greeted during a cut: got %v, want a timeout", err)
 	}
 	if err := conn.SetDeadline(time.Now().Add(patience)); err != nil {
 		t.Fatal(err)
@@ -221,29 +221,29 @@ func TestAcceptedIsCutOnceItIsGreeted(t *testing.T) {
 	go func() { greeted <- Greeted(conn, 2, "append") }()
 	l.Clear("")
 	if err := <-greeted; err != nil {
-		t.Errorf("greeted after the cut: %v", err)
+		t.Errorf("Greeted after the cut: %v", err)
 	}
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
 	go func() { greeted <- Greeted(conn, 2, "append") }()
 	eventually(t, "the cut is hit", func() bool { return hits(l) > 0 })
 	_ = conn.Close()
 	if err := <-greeted; !errors.Is(err, net.ErrClosed) {
-		t.Errorf("greeted on a closed connection: %v", err)
+		t.Errorf("Greeted on a closed connection: got %v, want net.ErrClosed", err)
 	}
 }
 
-// A writer that is held up waits for its deadline, or for Close, and for nothing else.
+// A write that blocks on a full buffer returns only at its deadline or on Close.
 func TestHeldWritesEnd(t *testing.T) {
 	l := newLinks(t, Rule{Direction: Out, Action: Cut})
 	conn, _ := pairUnderCut(t, l)
 	if n, err := conn.Write(make([]byte, HeldBytesMax)); n != HeldBytesMax || err != nil {
-		t.Fatalf("wrote %d, %v, want all that may be held", n, err)
+		t.Fatalf("wrote %d, %v, want HeldBytesMax", n, err)
 	}
 	if err := conn.SetWriteDeadline(time.Now().Add(calm)); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := conn.Write([]byte("more")); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("wrote %d, %v, want a deadline", n, err)
+		t.Errorf("wrote %d, %v, want a timeout", n, err)
 	}
 	if err := conn.SetWriteDeadline(time.Time{}); err != nil {
 		t.Fatal(err)
@@ -252,20 +252,20 @@ func TestHeldWritesEnd(t *testing.T) {
 	go func() { _, err := conn.Write([]byte("more")); done <- err }()
 	select {
 	case err := <-done:
-		t.Fatalf("wrote beyond the bound: %v", err)
+		t.Fatalf("write beyond HeldBytesMax did not block: %v", err)
 	case <-time.After(calm):
 	}
 	_ = conn.Close()
-	if err := <-done; !errors.Is(err, net.ErrClosed) { // it has no deadline any more
-		t.Errorf("held write ended with %v, want it closed", err)
+	if err := <-done; !errors.Is(err, net.ErrClosed) { // the deadline was cleared
+		t.Errorf("blocked write returned %v, want net.ErrClosed", err)
 	}
 }
 
-// What is written after the healing waits for what was held before.
+// Data written after a cut heals must arrive after the held data.
 func TestHealedWritesKeepTheirOrder(t *testing.T) {
 	l := newLinks(t, Rule{Direction: Out, Action: Cut})
 	conn, peer := pairUnderCut(t, l)
-	for _, end := range []net.Conn{conn.(*Conn).NetConn(), peer} { // so that most of it still waits then
+	for _, end := range []net.Conn{conn.(*Conn).NetConn(), peer} { // small buffers keep most of the data held after healing
 		tcp := end.(*net.TCPConn)
 		if err := errors.Join(tcp.SetWriteBuffer(64<<10), tcp.SetReadBuffer(64<<10)); err != nil {
 			t.Fatal(err)
@@ -277,17 +277,17 @@ func TestHealedWritesKeepTheirOrder(t *testing.T) {
 	l.Clear("")
 	written := make(chan error, 1)
 	go func() { _, err := conn.Write([]byte{1}); written <- err }()
-	time.Sleep(5 * time.Millisecond) // so that it would be among the first
+	time.Sleep(5 * time.Millisecond) // gives the write time to overtake, if it can
 	got := make([]byte, HeldBytesMax+1)
 	if _, err := io.ReadFull(peer, got); err != nil || <-written != nil {
 		t.Fatal(err)
 	}
 	if at := bytes.IndexByte(got, 1); at != HeldBytesMax {
-		t.Errorf("what was written last arrived as byte %d", at)
+		t.Errorf("the last byte written arrived at offset %d", at)
 	}
 }
 
-// pairUnderCut connects a pair before it puts the rules of l in force again.
+// pairUnderCut connects a pair with the rules of l suspended, and then restores them.
 func pairUnderCut(t *testing.T, l *Links) (conn, peer net.Conn) {
 	t.Helper()
 	var rules []Rule
@@ -312,7 +312,7 @@ func TestCloseIsNotToldThroughACut(t *testing.T) {
 		l.Clear("")
 		wantRead(t, peer, held)
 		if n, err := peer.Read(make([]byte, 1)); n != 0 || err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
-			t.Errorf("read %d, %v, want the end", n, err)
+			t.Errorf("read %d, %v, want a closed connection", n, err)
 		}
 	}
 }
@@ -326,7 +326,7 @@ func TestCloseWritesWhatIsLate(t *testing.T) {
 	}
 	wantRead(t, peer, "last words")
 	if _, err := peer.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
-		t.Errorf("got %v, want the end", err)
+		t.Errorf("got %v, want EOF", err)
 	}
 }
 
@@ -340,7 +340,7 @@ func TestDialWaitsForItsLink(t *testing.T) {
 		t.Errorf("dialed through a cut: %v", err)
 	}
 	if _, err := l.Dial(t.Context(), 3, "control", dial); !errors.Is(err, io.EOF) {
-		t.Errorf("dial of another: %v", err)
+		t.Errorf("dial of another peer: %v", err)
 	}
 	<-dialed
 	result := make(chan error, 1)
@@ -354,13 +354,13 @@ func TestDialWaitsForItsLink(t *testing.T) {
 	begin := time.Now()
 	_, err := l.Dial(t.Context(), 2, "control", dial)
 	if !errors.Is(err, io.EOF) || time.Since(begin) < 20*time.Millisecond {
-		t.Errorf("dialed after %v, %v, want the delays of both ways", time.Since(begin), err)
+		t.Errorf("dialed after %v, %v, want the delays of both directions", time.Since(begin), err)
 	}
 }
 
-// Delays do not add up: what is written meanwhile is under way, too.
+// Delays do not add up, because later writes are in flight at the same time.
 func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
-	const delay, writes = 100 * time.Millisecond, 100 // far more in all than a busy machine adds
+	const delay, writes = 100 * time.Millisecond, 100 // their product far exceeds the delay on a busy host
 	for _, direction := range []Direction{Out, In} {
 		l := newLinks(t, Rule{Direction: direction, Action: Delay, Delay: Duration(delay), Jitter: Duration(delay / 2)})
 		conn, peer := pairUnderCut(t, l)
@@ -390,7 +390,7 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 		}
 		for i, b := range got {
 			if int(b) != i {
-				t.Fatalf("%s: byte %d overtook: %v", direction, b, got)
+				t.Fatalf("%s: byte %d arrived out of order: %v", direction, b, got)
 			}
 		}
 		if hits(l) == 0 {
@@ -416,7 +416,7 @@ func TestBandwidthSpreadsWhatIsWritten(t *testing.T) {
 	}
 }
 
-// Whatever is in force and for how long, what arrives is a prefix of what was sent, and when all is healed the rest.
+// Under any sequence of rules, the bytes arrive in order, and all arrive once the rules are cleared.
 func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	l := newLinks(t)
@@ -468,6 +468,6 @@ func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 	close(stop)
 	<-changed
 	if err != nil || !bytes.Equal(got, sent) || <-echoed != nil {
-		t.Errorf("%v: what came back is not what was sent", err)
+		t.Errorf("the echo differs from the data sent; read error: %v", err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// wantIdle fails when this process is busy, in every one of many windows of time.
+// wantIdle fails the test if this process uses significant CPU time in each of ten intervals.
 func wantIdle(t *testing.T, what string) {
 	t.Helper()
 	const window, busy = 50 * time.Millisecond, 10 * time.Millisecond
@@ -23,7 +23,7 @@ func wantIdle(t *testing.T, what string) {
 			return
 		}
 	}
-	t.Errorf("%s: %v of processor time or more in each %v: it spins", what, least, window)
+	t.Errorf("%s: busy loop: at least %v of CPU time in every %v", what, least, window)
 }
 
 func cpuTime(t *testing.T) time.Duration {
@@ -35,7 +35,7 @@ func cpuTime(t *testing.T) time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// A deadline is for whoever writes. That what is held outlasts it, as in each cut that is longer, costs nothing.
+// Data stays held past the write deadline in any long cut. The expired deadline must not cause a busy loop.
 func TestHeldWritesRestAfterTheDeadline(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := pair(t, l)
@@ -45,7 +45,7 @@ func TestHeldWritesRestAfterTheDeadline(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantIdle(t, "open")
-	if err := conn.Close(); err != nil { // which parks it
+	if err := conn.Close(); err != nil { // parks the connection until the cut heals
 		t.Fatal(err)
 	}
 	wantIdle(t, "closed")
@@ -53,7 +53,7 @@ func TestHeldWritesRestAfterTheDeadline(t *testing.T) {
 	wantRead(t, peer, "held")
 }
 
-// So for what is read: as much is held as may be, and the reader's deadline has passed.
+// The same applies to reads, when the buffer is full and the read deadline has expired.
 func TestHeldReadsRestAfterTheDeadline(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := pair(t, l)
@@ -64,10 +64,10 @@ func TestHeldReadsRestAfterTheDeadline(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n, err := conn.Read(make([]byte, 1)); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Fatalf("read %d, %v, want a deadline", n, err)
+		t.Fatalf("read %d, %v, want a timeout", n, err)
 	}
 	in := &heldOf(t, conn).in
-	eventually(t, "all that may be is held", func() bool {
+	eventually(t, "the buffer is full", func() bool {
 		in.mu.Lock()
 		defer in.mu.Unlock()
 		return in.bytes+chunkBytes > HeldBytesMax

@@ -39,16 +39,16 @@ func TestFaultyRulesAreRefusedAndNoneIsAdded(t *testing.T) {
 		l := New(c.level, 1)
 		err := l.Add(Rule{Direction: Out, Action: Cut}, c.rule)
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "rules[1].") {
-			t.Errorf("%+v: %v, want %q of the second", c.rule, err, want)
+			t.Errorf("%+v: got %v, want %q for the second rule", c.rule, err, want)
 		}
 		if l.Active() {
-			t.Errorf("%+v: the good rule beside it was added", c.rule)
+			t.Errorf("%+v: the valid rule in the same call was added", c.rule)
 		}
 	}
 	l := newLinks(t)
 	mustAdd(t, l, slices.Repeat([]Rule{{Direction: Out, Action: Cut}}, RulesMax)...)
 	if err := l.Add(Rule{Direction: Out, Action: Cut}); err == nil {
-		t.Error("more rules than the bound")
+		t.Error("Add accepted more than RulesMax rules")
 	}
 	_ = l.Close()
 	if err := l.Add(Rule{Direction: Out, Action: Cut}); !errors.Is(err, ErrClosed) || l.Active() {
@@ -74,7 +74,7 @@ func TestRulesSurviveJSON(t *testing.T) {
 	}
 }
 
-// fates returns what becomes of n datagrams to a peer.
+// fates sends n datagrams to a peer, and returns whether each passes and how long it is delayed.
 func fates(l *Links, peer raft.NodeID, n int) (passed []bool, holds []time.Duration) {
 	for range n {
 		hold, pass := l.Datagram(peer, true, 1200)
@@ -91,17 +91,17 @@ func TestDatagramsAreLostByTheSeed(t *testing.T) {
 		mustAdd(t, l, lossy)
 	}
 	a, _ := fates(first, 2, n)
-	for range 100 { // another link has chances of its own
+	for range 100 { // other links have their own random streams
 		_, _ = second.Datagram(3, true, 1200)
 		_, _ = second.Datagram(2, false, 1200)
 	}
 	b, _ := fates(second, 2, n)
 	c, _ := fates(other, 2, n)
 	if !slices.Equal(a, b) {
-		t.Error("the same seed lost others")
+		t.Error("the same seed dropped different datagrams")
 	}
 	if slices.Equal(a, c) {
-		t.Error("another seed lost the same")
+		t.Error("a different seed dropped the same datagrams")
 	}
 	lost := int64(0)
 	for _, pass := range a {
@@ -126,7 +126,7 @@ func TestDatagramsAreHeldCutAndQueued(t *testing.T) {
 		t.Errorf("held for %v to %v, want about 3 to 7 ms", low, high)
 	}
 	if hold, _ := l.Datagram(2, false, 1200); hold != 0 {
-		t.Errorf("held for %v the other way", hold)
+		t.Errorf("held for %v in the other direction", hold)
 	}
 	mustAdd(t, l, Rule{Name: "cut", Peer: 2, Direction: Both, Action: Cut})
 	for _, c := range []struct {
@@ -140,14 +140,15 @@ func TestDatagramsAreHeldCutAndQueued(t *testing.T) {
 	}
 	l.Clear("")
 	mustAdd(t, l, Rule{Direction: Out, Action: Bandwidth, Bandwidth: 1 << 20})
-	passed, holds := fates(l, 2, 1000) // 1.2 MB at once: 105 ms of bandwidth pass
+	passed, holds := fates(l, 2, 1000) // 1.2 MB in a burst, of which 105 ms worth passes
 	through := slices.Index(passed, false)
 	if through < 80 || through > 150 || holds[through-1] > QueueDelayMax {
-		t.Errorf("%d passed of what is due within %v, the last after %v", through, QueueDelayMax, holds[through-1])
+		t.Errorf("%d datagrams fit into a queue of %v, the last with a delay of %v", through, QueueDelayMax, holds[through-1])
 	}
 }
 
-// A lost packet of a connection waits for a round trip after the next that arrives, or for its retransmission.
+// At connection level, a lost packet is delayed until one round trip after the next packet arrives, or until its
+// retransmission timeout.
 func TestLostPacketOfAConnectionIsSentAgain(t *testing.T) {
 	now := time.Now()
 	at := func(after time.Duration, lost, again bool) chunk {
@@ -160,7 +161,7 @@ func TestLostPacketOfAConnectionIsSentAgain(t *testing.T) {
 	h.push(at(210*time.Millisecond, true, false))
 	h.push(at(600*time.Millisecond, true, true))
 	if due := h.chunks[0].due; !due.Equal(now.Add(200 * time.Millisecond)) {
-		t.Errorf("due %v: noticed by a packet that is lost itself", due.Sub(now))
+		t.Errorf("due after %v: a packet that was lost itself triggered loss detection", due.Sub(now))
 	}
 	h.push(at(50*time.Millisecond, false, false))
 	for i, want := range []time.Duration{60, 60, 600, 50} {
@@ -204,10 +205,10 @@ func TestFlappingCutComesAndGoesBySeed(t *testing.T) {
 	first, second := turns(), turns()
 	for i := range first {
 		if d := (first[i] - second[i]).Abs(); d > 15*time.Millisecond {
-			t.Logf("turn %d at %v and %v: a slow machine, or another seed", i, first[i], second[i])
+			t.Logf("transition %d at %v and %v: a slow host, or a different seed", i, first[i], second[i])
 		}
 		if first[i] < time.Duration(2*(i+1))*time.Millisecond {
-			t.Errorf("turn %d ended after %v", i, first[i])
+			t.Errorf("transition %d came after only %v", i, first[i])
 		}
 	}
 }

@@ -98,10 +98,11 @@ func exchange(t *testing.T, nodes [2]*distantNode) {
 }
 
 // TestLongRoundTrip connects two nodes over a satellite link. With the default options every lane must deliver, but a
-// busy machine may cost a connection. With the options of a node whose election timeout fits the link, none may break.
+// busy host may cause a disconnect. With the options of a node whose election timeout fits the link, there must be no
+// disconnect.
 func TestLongRoundTrip(t *testing.T) {
 	t.Parallel()
-	var cases sync.WaitGroup // they only wait, so all run at once, however few cores there are
+	var cases sync.WaitGroup // the cases mostly sleep, so run them all at once, whatever the CPU count
 	defer cases.Wait()
 	for _, kind := range []string{"tcp", "tls", "quic"} {
 		cases.Go(func() {

@@ -22,7 +22,8 @@ type node interface {
 	Close() error
 }
 
-// pairOf starts nodes 1 and 2 of a kind; node 1 has the faults. What a node hears comes out of its channel.
+// pairOf starts nodes 1 and 2 on the given transport, with faults on node 1. Each node delivers messages to its
+// channel.
 func pairOf(t *testing.T, kind string) (l *faults.Links, nodes [3]node, heard [3]chan raft.Message) {
 	t.Helper()
 	level := faults.ConnectionLevel
@@ -76,12 +77,12 @@ func pairOf(t *testing.T, kind string) (l *faults.Links, nodes [3]node, heard [3
 	return l, nodes, heard
 }
 
-// heartbeat sends one message of a term.
+// heartbeat sends one heartbeat with the given term.
 func heartbeat(n node, from, to raft.NodeID, term raft.Term) {
 	n.Send(raft.Message{Kind: raft.MsgHeartbeat, From: from, To: to, Term: term})
 }
 
-// reaches sends messages of a term until one arrives, and returns how long the one that did took at most.
+// reaches sends heartbeats with the given term until one arrives, and returns the time since the last send.
 func reaches(t *testing.T, n node, from, to raft.NodeID, heard chan raft.Message, term raft.Term) time.Duration {
 	t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
@@ -97,7 +98,7 @@ func reaches(t *testing.T, n node, from, to raft.NodeID, heard chan raft.Message
 		case <-tick.C:
 		}
 	}
-	t.Fatalf("nothing arrives from %d to %d", from, to)
+	t.Fatalf("no message from %d reached %d", from, to)
 	return 0
 }
 
@@ -115,7 +116,7 @@ func TestIsolatedNode(t *testing.T) {
 		if err := l.Add(faults.Rule{Direction: faults.Both, Action: faults.Cut}); err != nil {
 			t.Fatal(err)
 		}
-		// Long enough for each side to notice, hang up, and dial again in vain.
+		// Long enough for each side to detect the cut, disconnect and redial.
 		for end := time.Now().Add(700 * time.Millisecond); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
 			heartbeat(nodes[1], 1, 2, 2)
 			heartbeat(nodes[2], 2, 1, 2)
@@ -123,12 +124,12 @@ func TestIsolatedNode(t *testing.T) {
 		for id := 1; id <= 2; id++ {
 			for len(heard[id]) > 0 {
 				if m := <-heard[id]; m.Term == 2 {
-					t.Fatalf("node %d heard %+v through a cut", id, m)
+					t.Fatalf("node %d received %+v through a cut", id, m)
 				}
 			}
 		}
 		if l.Rules()[0].Hits == 0 {
-			t.Error("nothing met the cut")
+			t.Error("the cut has no hits")
 		}
 		l.Clear("")
 		reaches(t, nodes[1], 1, 2, heard[2], 3)
@@ -136,7 +137,7 @@ func TestIsolatedNode(t *testing.T) {
 	})
 }
 
-// What is cut one way goes on the other way, at least until the sender misses the acknowledgements.
+// A one-way cut leaves the other direction working, at least until its sender runs out of acknowledgments.
 func TestOneWayCut(t *testing.T) {
 	each(t, func(t *testing.T, kind string) {
 		for direction, silent := range map[faults.Direction]raft.NodeID{faults.Out: 1, faults.In: 2} {
@@ -176,7 +177,7 @@ func TestSlowLossyLink(t *testing.T) {
 		}
 		begin := time.Now()
 		if took := reaches(t, nodes[1], 1, 2, heard[2], 2); took > patience || time.Since(begin) < delay {
-			t.Errorf("arrived after %v, want %v at least", time.Since(begin), delay)
+			t.Errorf("arrived after %v, want at least %v", time.Since(begin), delay)
 		}
 		for term := raft.Term(3); term < 100; term++ {
 			heartbeat(nodes[1], 1, 2, term)
@@ -185,11 +186,11 @@ func TestSlowLossyLink(t *testing.T) {
 			select {
 			case m := <-heard[2]:
 				if m.Term < want-1 || m.Term > want {
-					t.Fatalf("term %d after %d: lost or overtaken within a lane", m.Term, want-1)
+					t.Fatalf("term %d after %d: a message was lost or reordered within a lane", m.Term, want-1)
 				}
 				want = m.Term + 1
 			case <-time.After(patience):
-				t.Fatalf("term %d never arrives", want)
+				t.Fatalf("term %d did not arrive", want)
 			}
 		}
 		for _, r := range l.Rules() {
@@ -200,7 +201,7 @@ func TestSlowLossyLink(t *testing.T) {
 	})
 }
 
-// A transport whose links are cut ends at once.
+// Close must return promptly even if the transport's links are cut.
 func TestCloseUnderACut(t *testing.T) {
 	each(t, func(t *testing.T, kind string) {
 		l, nodes, heard := pairOf(t, kind)

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestCertificatesOfOneCluster: a certificate that names the id of its cluster is refused by another one of the same
-// name and authority, once that knows its own id; one without is for any, and a renewed one stays what it was.
+// Once a node knows its cluster ID, it refuses a certificate with another ID, even if the cluster name and CA match. A
+// certificate without an ID is valid in any cluster. Renewal keeps the ID.
 func TestCertificatesOfOneCluster(t *testing.T) {
 	f, err := CreateFolder(t.TempDir(), "c", time.Hour)
 	if err != nil {
@@ -36,14 +36,14 @@ func TestCertificatesOfOneCluster(t *testing.T) {
 		want  Reason
 	}{{0, ours, ""}, {0, theirs, ""}, {7, ours, ""}, {7, theirs, ReasonCluster}, {7, plain, ""}} {
 		if err := plain.OfCluster(c.knows); err != nil {
-			t.Errorf("a certificate for any cluster: %v in cluster %d", err, c.knows)
+			t.Errorf("certificate without a cluster ID: got %v in cluster %d", err, c.knows)
 		}
 		if _, err := plain.verifyPeer(leaf(c.peer)); reasonOf(err) != c.want {
 			t.Errorf("in cluster %d, a certificate for %d: got %v, want %q", c.knows, clusterIDOf(leaf(c.peer)[0]), err, c.want)
 		}
 	}
 	if err := theirs.OfCluster(7); reasonOf(err) != ReasonCluster {
-		t.Errorf("the own certificate is for another cluster: got %v, want %v", err, ReasonCluster)
+		t.Errorf("own certificate with another cluster ID: got %v, want %v", err, ReasonCluster)
 	}
 	if got := clusterIDOf(leaf(issued(2, 0))[0]); got != 7 {
 		t.Errorf("a renewed certificate is for cluster %d, want 7", got)

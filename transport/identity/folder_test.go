@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// A checkout in which somebody makes an authority must not offer its key to the next commit.
+// If a CA is created in a Git checkout, its key must not be committed by accident.
 func TestKeysAreLeftOutOfGit(t *testing.T) {
 	for _, before := range []string{"", "mine\n"} {
 		dir := t.TempDir()
@@ -29,11 +29,12 @@ func TestKeysAreLeftOutOfGit(t *testing.T) {
 		}
 	}
 	if ok, err := filepath.Match("*.key", AuthorityKeyFile); !ok || err != nil {
-		t.Errorf("%s is not left out", AuthorityKeyFile)
+		t.Errorf("%s does not match the ignore pattern", AuthorityKeyFile)
 	}
 }
 
-// TestRotationMayEndAnywhere does the first steps of a rotation, as a crash leaves them, and goes on with the folder.
+// The test applies each prefix of a CA rotation's steps, as a crash would, and checks that the directory remains
+// usable.
 func TestRotationMayEndAnywhere(t *testing.T) {
 	one, two := PeerName("c", 1), PeerName("c", 2)
 	for steps := range 5 {
@@ -66,7 +67,7 @@ func TestRotationMayEndAnywhere(t *testing.T) {
 			want = next.cert
 		}
 		if !after.authority.cert.Equal(want) {
-			t.Errorf("after %d steps: another authority issues", steps)
+			t.Errorf("after %d steps: the wrong CA issues certificates", steps)
 		}
 		_, err = node1.Reread()
 		if _, issueErr := after.Issue(two, time.Hour); err != nil || issueErr != nil {
@@ -88,17 +89,17 @@ func TestRotationMayEndAnywhere(t *testing.T) {
 			t.Errorf("after %d steps: %v", steps, err)
 		}
 		if node1, err := LoadFiles(FilesIn(f.dir, 1)); err != nil || len(node1.current.Load().authorities) != 1 {
-			t.Errorf("after %d steps: %v, want one authority in the end", steps, err)
+			t.Errorf("after %d steps: %v, want only one CA left", steps, err)
 		}
 	}
 }
 
-// TestHolderIsRevokedWithoutItsCertificate loses a node's files, which is when one wants to revoke what it had.
+// Revocation must work when a node's files are lost, since that is a common reason to revoke.
 func TestHolderIsRevokedWithoutItsCertificate(t *testing.T) {
 	one := PeerName("c", 1)
 	for what, spoil := range map[string]func(file string) error{
-		"gone":    os.Remove,
-		"damaged": func(file string) error { return os.WriteFile(file, []byte("-----BEGIN"), 0o600) },
+		"missing": os.Remove,
+		"corrupt": func(file string) error { return os.WriteFile(file, []byte("-----BEGIN"), 0o600) },
 	} {
 		f := folderOf(t, one, one, PeerName("c", 12))
 		if err := spoil(filepath.Join(f.dir, "node-1.crt")); err != nil {
@@ -109,19 +110,19 @@ func TestHolderIsRevokedWithoutItsCertificate(t *testing.T) {
 			t.Fatalf("%s: revoked %v, %v, want two certificates", what, serials, err)
 		}
 		if n, err := f.Revoked(); err != nil || n != 2 {
-			t.Errorf("%s: %d are on the list, %v, want 2", what, n, err)
+			t.Errorf("%s: got %d revoked certificates, %v, want 2", what, n, err)
 		}
 		if again, err := f.RevokeHolder(one); err != nil || len(again) != 0 {
 			t.Errorf("%s: revoked %v again, %v", what, again, err)
 		}
 		if known, err := f.Knows(one); err != nil || !known {
-			t.Errorf("%s: the folder does not know whom it issued to: %v", what, err)
+			t.Errorf("%s: Knows does not report the holder: %v", what, err)
 		}
 		if known, err := f.KnowsSerial(serials[1]); err != nil || !known {
-			t.Errorf("%s: the folder does not know what it issued: %v", what, err)
+			t.Errorf("%s: KnowsSerial does not report the serial number: %v", what, err)
 		}
 	}
 	if _, err := folderOf(t).RevokeHolder(one); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("who was issued nothing: %v, want %v", err, fs.ErrNotExist)
+		t.Errorf("holder without certificates: got %v, want %v", err, fs.ErrNotExist)
 	}
 }

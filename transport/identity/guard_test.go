@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// connected makes a TLS connection and returns both sides' views of it.
+// connected establishes a TLS connection, and returns its state on both sides.
 func connected(t *testing.T, server, client *tls.Config) (serverSide, clientSide tls.ConnectionState) {
 	t.Helper()
 	a, b := pipe(t)
 	dialer := tls.Client(b, client)
 	done := make(chan error, 1)
-	go func() { // reads the ticket, too
+	go func() { // also reads the session ticket
 		err := dialer.Handshake()
 		if err == nil {
 			_, err = dialer.Read(make([]byte, 1))
@@ -42,10 +42,10 @@ func wantEnd(t *testing.T, what string, ended chan error, reason Reason) {
 	select {
 	case err := <-ended:
 		if reasonOf(err) != reason {
-			t.Errorf("%s: ended for %v, want %s", what, err, reason)
+			t.Errorf("%s: closed with %v, want %s", what, err, reason)
 		}
 	case <-time.After(time.Minute):
-		t.Errorf("%s: the connection goes on", what)
+		t.Errorf("%s: the connection is still open", what)
 	}
 }
 
@@ -63,14 +63,14 @@ func TestConnectionsEndWhenTheirPeerIsRevoked(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantEnd(t, "revoked", gone, ReasonRevoked)
-	late, _ := guarded(one, fromTwo) // revoked between the handshake and now
-	wantEnd(t, "revoked already", late, ReasonRevoked)
+	late, _ := guarded(one, fromTwo) // revoked between the handshake and Guard
+	wantEnd(t, "already revoked", late, ReasonRevoked)
 	_, serverErr, _ := handshake(t, one.ServerTLS(plain), two.ClientTLS(plain, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
 		t.Errorf("a new connection: %v, want %s", serverErr, ReasonRevoked)
 	}
 	if len(stays)+len(released)+len(gone) > 0 {
-		t.Error("a connection ended that should not, or twice")
+		t.Error("a connection was closed wrongly, or twice")
 	}
 	release()
 
@@ -80,10 +80,10 @@ func TestConnectionsEndWhenTheirPeerIsRevoked(t *testing.T) {
 	if err := two.Revoke(fingerprint); err != nil {
 		t.Fatal(err)
 	}
-	wantEnd(t, "of the dialer", dialed, ReasonRevoked)
+	wantEnd(t, "dialing side", dialed, ReasonRevoked)
 }
 
-// TestRevokedAuthorityTakesItsCertificatesAlong throws out an authority that was replaced, with all it vouched for.
+// Revoking a replaced CA closes the connections whose certificates it signed.
 func TestRevokedAuthorityTakesItsCertificatesAlong(t *testing.T) {
 	f := folderOf(t, PeerName("c", 1), PeerName("c", 2))
 	id, _ := opened(t, f, time.Hour)
@@ -99,7 +99,7 @@ func TestRevokedAuthorityTakesItsCertificatesAlong(t *testing.T) {
 		func() error { return f.Rotate(AuthorityLifetime) },
 		func() error { _, err := f.Issue(PeerName("c", 1), time.Hour); return err },
 		func() error {
-			_, err := f.Issue(PeerName("c", 2), time.Hour) // or it would be in use
+			_, err := f.Issue(PeerName("c", 2), time.Hour) // otherwise the old CA is still in use
 			return errors.Join(err, f.DropOld())
 		},
 	} {
@@ -109,7 +109,7 @@ func TestRevokedAuthorityTakesItsCertificatesAlong(t *testing.T) {
 		reread(t, id, true)
 	}
 	if len(ended) > 0 {
-		t.Error("a connection ended because its authority is trusted no more")
+		t.Error("dropping the old CA closed a connection")
 	}
 	if err := f.Revoke(Serial(old), "lost its key"); err != nil {
 		t.Fatal(err)
@@ -129,7 +129,7 @@ func TestConnectionsEndWithTheirCertificate(t *testing.T) {
 	ended, release := guarded(one, state)
 	defer release()
 	if len(ended) > 0 {
-		t.Error("ended before its time")
+		t.Error("the connection was closed before the certificate expired")
 	}
 	wantEnd(t, "expired", ended, ReasonExpired)
 	_, serverErr, _ := handshake(t, one.ServerTLS(plain), short.ClientTLS(plain, 1))
@@ -138,7 +138,7 @@ func TestConnectionsEndWithTheirCertificate(t *testing.T) {
 	}
 }
 
-// TestResumedConnectionsAreCheckedAgain resumes sessions, and does not once the certificates have changed.
+// Sessions resume, but not after a revocation.
 func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 	a := authorityOf(t, "c")
 	server, client, other := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
@@ -150,40 +150,40 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 			t.Error("only one side resumed")
 		}
 		if peer, err := PeerOf(accepted); err != nil || peer != from.Node() {
-			t.Errorf("resumed %v: is node %d, %v, want %d", accepted.DidResume, peer, err, from.Node())
+			t.Errorf("resumed %v: got node %d, %v, want %d", accepted.DidResume, peer, err, from.Node())
 		}
 		return accepted.DidResume
 	}
 	if dial(client) || !dial(client) || !dial(client) {
-		t.Error("want the first handshake full, and the others resumed")
+		t.Error("want a full first handshake, and the others resumed")
 	}
 	if dial(other) {
 		t.Error("a session of another node was resumed")
 	}
 	plainly, _ := connected(t, server.ServerTLS(plain), client.ClientTLS(plain, 1))
 	if plainly.DidResume {
-		t.Error("resumed without being asked to")
+		t.Error("resumed although Resumption is off")
 	}
 	if err := server.Revoke(Serial(other.current.Load().pair.Leaf)); err != nil {
 		t.Fatal(err)
 	}
 	if dial(client) {
-		t.Error("resumed with a ticket from before something was revoked")
+		t.Error("resumed with a ticket issued before a revocation")
 	}
 	_, serverErr, _ := handshake(t, server.ServerTLS(resuming), other.ClientTLS(resuming, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
-		t.Errorf("a node that was revoked, with a ticket: %v, want %s", serverErr, ReasonRevoked)
+		t.Errorf("revoked node with a ticket: got %v, want %s", serverErr, ReasonRevoked)
 	}
 	if !dial(client) {
 		t.Error("not resumed with a new ticket")
 	}
 
-	// What the server would accept by its ticket alone is refused when its certificate is not in order any more.
+	// Even with a valid ticket, the server must check the certificate again.
 	hidden := server.current.Load()
 	hidden.revoked[Serial(client.current.Load().pair.Leaf)] = true
 	_, serverErr, _ = handshake(t, server.ServerTLS(resuming), client.ClientTLS(resuming, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
-		t.Errorf("resumed although it is revoked: %v, want %s", serverErr, ReasonRevoked)
+		t.Errorf("revoked certificate with a valid ticket: got %v, want %s", serverErr, ReasonRevoked)
 	}
 }
 
@@ -198,7 +198,7 @@ func TestListOfRevokedCertificates(t *testing.T) {
 	}
 	for _, bad := range []string{"0", "-5", "zz", "sha256:12", "sha256:", "1 2", strings.Repeat("1", 41)} {
 		if _, err := parseRevoked([]byte("1\n" + bad)); err == nil {
-			t.Errorf("%q was taken", bad)
+			t.Errorf("%q was accepted", bad)
 		}
 	}
 }

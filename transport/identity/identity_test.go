@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-var plain = TLSOptions{Protocol: "p"} // a constant in all but name
+var plain = TLSOptions{Protocol: "p"} // never modified
 
 func authorityOf(t *testing.T, cluster string) *Authority {
 	t.Helper()
@@ -38,7 +38,7 @@ func issue(t *testing.T, a *Authority, node raft.NodeID) *Identity {
 	return id
 }
 
-// pipe returns the ends of a connection. One of net.Pipe has no buffers, which TLS needs to be resumed.
+// pipe returns both ends of a TCP connection. net.Pipe has no buffer, which TLS resumption needs.
 func pipe(t *testing.T) (a, b net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -69,7 +69,7 @@ func handshake(t *testing.T, server *tls.Config, client *tls.Config) (peer raft.
 	go func() {
 		conn := tls.Client(b, client)
 		err := conn.Handshake()
-		if err == nil { // the server's verdict comes with the first read
+		if err == nil { // a rejection by the server surfaces on the first read
 			_, err = conn.Read(make([]byte, 1))
 		}
 		done <- err
@@ -102,7 +102,7 @@ func TestStrangersAreRefused(t *testing.T) {
 	a := authorityOf(t, "c")
 	server := issue(t, a, 2)
 	sameName, other := authorityOf(t, "c"), authorityOf(t, "d")
-	// imposter is what node 1 has, with somebody else's certificate.
+	// imposter returns node 1's client configuration with a different certificate.
 	imposter := func(pair tls.Certificate, _ error) *tls.Config {
 		config := issue(t, a, 1).ClientTLS(plain, 2)
 		config.Certificates = []tls.Certificate{pair}
@@ -117,34 +117,34 @@ func TestStrangersAreRefused(t *testing.T) {
 		client *tls.Config
 		reason Reason
 	}{
-		"another authority of the same name": {imposter(sameName.Sign(PeerName("c", 1), soon)), ReasonAuthority},
-		"another cluster":                    {imposter(other.Sign(PeerName("d", 1), soon)), ReasonCluster},
-		"another cluster, our authority":     {imposter(a.Sign(PeerName("d", 1), soon)), ReasonCluster},
-		"no certificate":                     {imposter(tls.Certificate{}, nil), ReasonNone},
-		"a client":                           {imposter(a.Sign(ClientName("c", "ops"), soon)), ReasonRole},
-		"the authority itself": {imposter(tls.Certificate{
+		"another CA, same cluster name": {imposter(sameName.Sign(PeerName("c", 1), soon)), ReasonAuthority},
+		"another cluster":               {imposter(other.Sign(PeerName("d", 1), soon)), ReasonCluster},
+		"another cluster, same CA":      {imposter(a.Sign(PeerName("d", 1), soon)), ReasonCluster},
+		"no certificate":                {imposter(tls.Certificate{}, nil), ReasonNone},
+		"client certificate":            {imposter(a.Sign(ClientName("c", "ops"), soon)), ReasonRole},
+		"CA certificate": {imposter(tls.Certificate{
 			Certificate: [][]byte{a.cert.Raw}, PrivateKey: a.key, Leaf: a.cert}, nil), ReasonRole},
-		"expired":  {imposter(a.Sign(PeerName("c", 1), past)), ReasonExpired},
-		"too soon": {imposter(a.Sign(PeerName("c", 1), future)), ReasonExpired},
-		"TLS 1.2":  {old, ""},
+		"expired":       {imposter(a.Sign(PeerName("c", 1), past)), ReasonExpired},
+		"not yet valid": {imposter(a.Sign(PeerName("c", 1), future)), ReasonExpired},
+		"TLS 1.2":       {old, ""},
 	} {
 		_, serverErr, clientErr := handshake(t, server.ServerTLS(plain), c.client)
 		if serverErr == nil || clientErr == nil || reasonOf(serverErr) != c.reason {
-			t.Errorf("%s: server %v, client %v, want both to fail, for %q", name, serverErr, clientErr, c.reason)
+			t.Errorf("%s: server %v, client %v, want both to fail with reason %q", name, serverErr, clientErr, c.reason)
 		}
 	}
 	_, _, err := handshake(t, server.ServerTLS(plain), issue(t, a, 1).ClientTLS(plain, 3))
 	if !errors.Is(err, ErrIdentity) || reasonOf(err) != ReasonNode {
-		t.Errorf("node 2 in place of 3: client %v, want %v", err, ErrIdentity)
+		t.Errorf("dialed node 3 and reached node 2: got %v, want %v", err, ErrIdentity)
 	}
 	pretender := issue(t, sameName, 2)
 	_, _, err = handshake(t, pretender.ServerTLS(plain), issue(t, a, 1).ClientTLS(plain, 2))
 	if reasonOf(err) != ReasonAuthority {
-		t.Errorf("server of another authority: client %v, want %v", err, ErrIdentity)
+		t.Errorf("server with another CA: got %v, want %v", err, ErrIdentity)
 	}
 }
 
-// TestRoleIsWhatTheNameSays has a client whose certificate may be used for both ends, as other tools issue them.
+// The role comes from the URI, even if the certificate allows both client and server use, as those from other tools do.
 func TestRoleIsWhatTheNameSays(t *testing.T) {
 	a := authorityOf(t, "c")
 	pair, err := a.Sign(PeerName("c", 7), ValidFor(time.Hour))
@@ -184,7 +184,7 @@ func TestFilesBringTheIdentityBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := a.WriteFiles(dir); err == nil || !errors.Is(err, os.ErrExist) {
-		t.Errorf("an authority was replaced: %v", err)
+		t.Errorf("overwriting a CA: got %v, want os.ErrExist", err)
 	}
 	loaded, err := LoadAuthority(dir)
 	if err != nil {
@@ -226,11 +226,11 @@ func TestFilesThatDoNotFitAreRefused(t *testing.T) {
 	}
 	files := FilesIn(dir, 1)
 	for name, change := range map[string]func(*Files){
-		"missing key":       func(f *Files) { f.Key += "x" },
-		"key of another":    func(f *Files) { f.Key = FilesIn(otherDir, 1).Key },
-		"another authority": func(f *Files) { f.Authority = FilesIn(otherDir, 1).Authority },
-		"no certificate":    func(f *Files) { f.Authority = files.Key },
-		"authority as node": func(f *Files) { f.Certificate = files.Authority },
+		"missing key":                        func(f *Files) { f.Key += "x" },
+		"another node's key":                 func(f *Files) { f.Key = FilesIn(otherDir, 1).Key },
+		"another CA":                         func(f *Files) { f.Authority = FilesIn(otherDir, 1).Authority },
+		"no certificate":                     func(f *Files) { f.Authority = files.Key },
+		"CA certificate as node certificate": func(f *Files) { f.Certificate = files.Authority },
 	} {
 		bad := files
 		change(&bad)
@@ -242,14 +242,13 @@ func TestFilesThatDoNotFitAreRefused(t *testing.T) {
 
 func TestNamesThatCannotBeIssued(t *testing.T) {
 	if _, err := NewAuthority(""); err == nil {
-		t.Error("authority of a cluster without a name")
+		t.Error("NewAuthority accepted an empty cluster name")
 	}
 	if _, err := authorityOf(t, "c").Issue(0); err == nil || !strings.Contains(err.Error(), "node id is 0") {
 		t.Errorf("identity of node 0: %v", err)
 	}
 }
 
-// TestRevocationsAtOnceAllCount revokes from many goroutines.
 func TestRevocationsAtOnceAllCount(t *testing.T) {
 	const callers, each = 8, 25
 	id := issue(t, authorityOf(t, "c"), 1)
@@ -265,6 +264,6 @@ func TestRevocationsAtOnceAllCount(t *testing.T) {
 	}
 	all.Wait()
 	if got := id.Status().Revoked; got != callers*each {
-		t.Errorf("%d are revoked, want %d", got, callers*each)
+		t.Errorf("got %d revoked certificates, want %d", got, callers*each)
 	}
 }

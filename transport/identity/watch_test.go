@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// lockedBuffer is a log that may be read while it is written.
+// lockedBuffer is a log buffer that is safe for concurrent use.
 type lockedBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -44,7 +44,7 @@ func folderOf(t *testing.T, nodes ...Name) *Folder {
 	return f
 }
 
-// opened opens node 1 of the folder. It is reread only when the test says so, unless it gives an interval.
+// opened opens the identity of node 1 in f. With a long interval, it reloads only when the test calls Reread.
 func opened(t *testing.T, f *Folder, interval time.Duration) (*Identity, *lockedBuffer) {
 	t.Helper()
 	log := &lockedBuffer{}
@@ -69,7 +69,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); !ok(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("not within 10s: %s", what)
+			t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }
@@ -86,7 +86,7 @@ func meets(t *testing.T, a, b *Identity) bool {
 	return true
 }
 
-// TestAuthorityIsReplacedWithoutRestart rotates the authority while two nodes run, of which one is always ahead.
+// The CA is rotated while two nodes run. One node always reloads before the other.
 func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 	one, two := PeerName("c", 1), PeerName("c", 2)
 	f := folderOf(t, one, two)
@@ -103,7 +103,7 @@ func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 		}
 		for _, id := range []*Identity{a, b} {
 			if !meets(t, a, b) {
-				t.Errorf("%s: the nodes refuse each other before node %d has noticed", what, id.Node())
+				t.Errorf("%s: the nodes refuse each other before node %d has reloaded", what, id.Node())
 			}
 			if _, err := id.Reread(); err != nil {
 				t.Fatalf("%s: node %d: %v", what, id.Node(), err)
@@ -116,17 +116,17 @@ func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 	before := a.Status()
 	step("rotate", func() error { return f.Rotate(AuthorityLifetime) })
 	if n := len(a.Status().Authorities); n != 2 {
-		t.Errorf("%d authorities are trusted, want 2", n)
+		t.Errorf("got %d trusted CAs, want 2", n)
 	}
 	step("renew node 2", func() error { _, err := f.Issue(two, time.Hour); return err })
 	step("renew node 1", func() error { _, err := f.Issue(one, 2*time.Hour); return err })
-	step("drop the old one", f.DropOld)
+	step("drop the old CA", f.DropOld)
 	after := a.Status()
 	if len(after.Authorities) != 1 || after.Authorities[0] == before.Authorities[0] || after.Serial == before.Serial {
-		t.Errorf("was %+v, is %+v, want another authority and certificate", before, after)
+		t.Errorf("before %+v, after %+v, want a different CA and certificate", before, after)
 	}
 	if !after.NotAfter.After(before.NotAfter) || after.Rereads != 3 || after.RereadsFailed != 0 {
-		t.Errorf("is %+v, want a later end than %v and three changes", after, before.NotAfter)
+		t.Errorf("got %+v, want an expiry after %v and three reloads", after, before.NotAfter)
 	}
 }
 
@@ -157,13 +157,13 @@ func TestFilesThatCannotBeUsedChangeNothing(t *testing.T) {
 	}{
 		{"no certificate", func() error { return os.Remove(files.Certificate) }, "no such file"},
 		{"torn", func() error { return os.WriteFile(files.Certificate, []byte("-----BEGIN"), 0o600) }, "PEM"},
-		{"key of another", func() error { return copyFile(other.Key, files.Key) }, "private key does not match"},
+		{"another node's key", func() error { return copyFile(other.Key, files.Key) }, "private key does not match"},
 		{"another node", func() error {
 			return errors.Join(copyFile(other.Key, files.Key), copyFile(other.Certificate, files.Certificate))
 		}, "belongs to node 2"},
 		{"expired", func() error { return writePair(files.Certificate, files.Key, past) }, "expired"},
-		{"no authority", func() error { return os.WriteFile(files.Authority, nil, 0o600) }, "contains no certificate"},
-		{"bad list", func() error { return os.WriteFile(files.Revoked, []byte("# none\nwhat\n"), 0o600) }, "line 2"},
+		{"no CA", func() error { return os.WriteFile(files.Authority, nil, 0o600) }, "contains no certificate"},
+		{"malformed revocation list", func() error { return os.WriteFile(files.Revoked, []byte("# none\nwhat\n"), 0o600) }, "line 2"},
 	} {
 		saved, err := files.read()
 		if err != nil {
@@ -172,7 +172,7 @@ func TestFilesThatCannotBeUsedChangeNothing(t *testing.T) {
 		if err := c.spoil(); err != nil {
 			t.Fatal(err)
 		}
-		for range 3 { // it is the same fault each time
+		for range 3 { // a repeated failure counts once
 			if _, err := id.Reread(); err == nil || !strings.Contains(err.Error(), c.reason) {
 				t.Errorf("%s: %v, want %q", c.name, err, c.reason)
 			}
@@ -182,7 +182,7 @@ func TestFilesThatCannotBeUsedChangeNothing(t *testing.T) {
 			t.Errorf("%s: status %+v, want %d failures and the reason", c.name, s, failed)
 		}
 		if !meets(t, id, peer) {
-			t.Errorf("%s: the node is not what it was", c.name)
+			t.Errorf("%s: the node no longer connects to its peer", c.name)
 		}
 		for name, text := range map[string][]byte{
 			files.Authority: saved.authority, files.Certificate: saved.certificate, files.Key: saved.key,
@@ -194,19 +194,19 @@ func TestFilesThatCannotBeUsedChangeNothing(t *testing.T) {
 		}
 		reread(t, id, false)
 		if s := id.Status(); s.Broken != "" {
-			t.Errorf("%s: still broken once it is as it was: %s", c.name, s.Broken)
+			t.Errorf("%s: still broken after the files were restored: %s", c.name, s.Broken)
 		}
 	}
 	if n := log.count("keeping the old ones"); n != int(failed) {
-		t.Errorf("said %d times that the old ones stay, want %d", n, failed)
+		t.Errorf("logged %d failed reloads, want %d", n, failed)
 	}
 }
 
-// TestRereadingByItself replaces a certificate and its key one after the other, which no node must complain about.
+// A certificate and its key are replaced one after the other. The brief mismatch must not be logged as an error.
 func TestRereadingByItself(t *testing.T) {
 	f := folderOf(t, PeerName("c", 1))
 	id, log := opened(t, f, RereadIntervalMin)
-	slow := 0 // swaps within which there was time to find files that do not fit twice, as on a busy disk
+	slow := 0 // swaps slow enough for two polls to see mismatched files, as on a busy disk
 	for range 20 {
 		before, begun := id.Status().Serial, time.Now()
 		if _, err := f.Issue(PeerName("c", 1), time.Hour); err != nil {
@@ -219,17 +219,17 @@ func TestRereadingByItself(t *testing.T) {
 	}
 	said := log.count("keeping the old ones")
 	if said > slow {
-		t.Errorf("said %d times that files cannot be used, and %d swaps took longer than two looks", said, slow)
+		t.Errorf("logged %d failed reloads, but only %d swaps were slow enough to cause one", said, slow)
 	}
 	if err := os.WriteFile(FilesIn(f.dir, 1).Key, []byte("nothing"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "a broken key is noticed", func() bool { return id.Status().Broken != "" })
+	eventually(t, "the corrupt key is detected", func() bool { return id.Status().Broken != "" })
 	if err := id.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if n := log.count("keeping the old ones") - said; n != 1 {
-		t.Errorf("said %d times that files cannot be used, want once", n)
+		t.Errorf("logged %d failed reloads, want 1", n)
 	}
 }
 
@@ -245,19 +245,19 @@ func TestNodeIsToldThatItsCertificateEnds(t *testing.T) {
 	}
 	id, log := opened(t, f, RereadIntervalMin)
 	if n := log.count("expires soon"); n != 1 {
-		t.Errorf("said %d times that the certificate ends, want once", n)
+		t.Errorf("logged %d expiry warnings, want 1", n)
 	}
 	if err := f.Revoke(Serial(pair.Leaf), "lost"); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it is told that it is revoked", func() bool { return log.count("certificate is revoked") == 1 })
+	eventually(t, "the node logs its own revocation", func() bool { return log.count("certificate is revoked") == 1 })
 	if got := id.Status().Revoked; got != 1 {
-		t.Errorf("%d are revoked, want 1: who is revoked must know of the others that are", got)
+		t.Errorf("got %d revoked certificates, want 1: a revoked node must still load the list", got)
 	}
 }
 
-// TestRevocationDoesNotEndByAccident has the list of revoked certificates vanish, be read half copied, and lose an
-// entry.
+// The revocation list disappears, is read while partly copied, and loses an entry. Only a shorter list that is read
+// twice in a row takes effect.
 func TestRevocationDoesNotEndByAccident(t *testing.T) {
 	f := folderOf(t, PeerName("c", 1))
 	for _, serial := range []string{"abcd01", "abcd02"} {
@@ -280,7 +280,7 @@ func TestRevocationDoesNotEndByAccident(t *testing.T) {
 	revoked := func(what string, want int) {
 		t.Helper()
 		if got := id.Status().Revoked; got != want {
-			t.Errorf("%s: %d are revoked, want %d", what, got, want)
+			t.Errorf("%s: got %d revoked certificates, want %d", what, got, want)
 		}
 	}
 	later := func(what string) {
@@ -301,30 +301,30 @@ func TestRevocationDoesNotEndByAccident(t *testing.T) {
 	}
 	revoked("vanished", 2)
 	if s := id.Status(); s.Broken == "" || s.RereadsFailed != 1 {
-		t.Errorf("vanished: status %+v, want it to be broken, once", s)
+		t.Errorf("vanished: status %+v, want Broken and one failure", s)
 	}
-	for _, half := range []string{"", "abcd01\n", "abcd01\nabcd"} { // each another one: never the second sight
+	for _, half := range []string{"", "abcd01\n", "abcd01\nabcd"} { // all differ, so no content is read twice
 		write(half)
-		later("half copied")
+		later("partial copy")
 	}
 	write(string(full))
 	reread(t, id, false)
 	write("abcd01\nabcd")
-	later("half copied after it was whole")
+	later("partial copy after a complete one")
 	write(string(full) + "abcd03\n")
 	reread(t, id, true)
 	revoked("longer", 3)
 	if n := log.count("has lost entries"); n != 0 {
-		t.Errorf("said %d times that the list has lost entries, want none so far", n)
+		t.Errorf("logged %d warnings about lost entries, want 0", n)
 	}
 	write("abcd03\n")
 	if changed, err := id.Reread(); changed || !errors.Is(err, errShorter) {
 		t.Errorf("shorter: %v, %v, want %v", changed, err, errShorter)
 	}
-	revoked("shorter, first sight", 3)
+	revoked("shorter, first read", 3)
 	reread(t, id, true)
-	revoked("shorter, second sight", 1)
+	revoked("shorter, second read", 1)
 	if n := log.count("level=WARN msg=\"the list of revoked certificates has lost entries"); n != 1 {
-		t.Errorf("warned %d times that the list has lost entries, want once", n)
+		t.Errorf("logged %d warnings about lost entries, want 1", n)
 	}
 }

@@ -33,7 +33,7 @@ func TestACutLinkLosesOneDirection(t *testing.T) {
 			for i := 1; i <= 2; i++ {
 				m := raft.Message{Kind: raft.MsgHeartbeat, From: raft.NodeID(i), To: raft.NodeID(3 - i), Seq: seq}
 				if !nodes[i].Send(m) {
-					t.Errorf("message %d of node %d was not taken", seq, i)
+					t.Errorf("Send refused message %d of node %d", seq, i)
 				}
 			}
 			synctest.Wait()

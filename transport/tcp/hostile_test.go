@@ -21,7 +21,7 @@ func TestHostile(t *testing.T) {
 	})
 }
 
-// idle opens a connection and says nothing.
+// idle opens a connection and sends nothing.
 func idle(target string, from net.IP) (io.Closer, error) { return dial(target, from) }
 
 func dial(target string, from net.IP) (net.Conn, error) {
@@ -29,7 +29,7 @@ func dial(target string, from net.IP) (net.Conn, error) {
 	return dialer.Dial("tcp", target)
 }
 
-// line is a connection on which greeting and frames follow each other.
+// line implements transporttest.Line. One connection carries the handshake and the frames.
 type line struct{ *tls.Conn }
 
 func knock(target string, from net.IP, config *tls.Config) (transporttest.Line, error) {
@@ -64,7 +64,7 @@ func (l line) Greet(hello []byte) (wire.Welcome, error) {
 		return wire.Welcome{}, err
 	}
 	if frame.Kind != wire.KindWelcome {
-		return wire.Welcome{}, fmt.Errorf("%v frame instead of a welcome", frame.Kind)
+		return wire.Welcome{}, fmt.Errorf("%v frame instead of a handshake reply", frame.Kind)
 	}
 	return wire.DecodeWelcome(frame.Payload)
 }
@@ -78,5 +78,5 @@ func (l line) Closed(within time.Duration) bool {
 	return !errors.As(err, &timeout) || !timeout.Timeout()
 }
 
-// Close closes without a farewell, which would wait for what is being written.
+// Close skips the TLS close_notify, which would wait for a write in progress.
 func (l line) Close() error { return l.NetConn().Close() }

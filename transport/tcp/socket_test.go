@@ -48,7 +48,7 @@ func TestSocketIsCounted(t *testing.T) {
 	}}
 	m.Span.Encoded = raft.AppendEntries(nil, m.Span.Entries)
 	if !a.Send(m) {
-		t.Fatal("not taken")
+		t.Fatal("Send refused the message")
 	}
 	<-delivered
 	for a.Metrics().Lanes[transport.LaneAppend].MessagesSent == 0 { // counted when the write has returned
@@ -60,16 +60,16 @@ func TestSocketIsCounted(t *testing.T) {
 	sent, received := a.Metrics().Socket, b.Metrics().Socket
 	bytes := uint64(len(m.Span.Encoded) + wire.HeaderBytes)
 	if got := sent.SendBytes - before.SendBytes; got < bytes || got > bytes+1000 {
-		t.Errorf("sent %d bytes, want %d and a little", got, bytes)
+		t.Errorf("sent %d bytes, want %d plus a small overhead", got, bytes)
 	}
 	if got := received.ReceiveBytes - heard.ReceiveBytes; got < bytes || got > bytes+1000 {
-		t.Errorf("received %d bytes, want %d and a little", got, bytes)
+		t.Errorf("received %d bytes, want %d plus a small overhead", got, bytes)
 	}
 	if got := sent.Sends - before.Sends; got == 0 || got > 20 {
-		t.Errorf("sent with %d calls, want a single one, and probes", got)
+		t.Errorf("got %d write calls, want one plus keep-alives", got)
 	}
 	if received.Receives == heard.Receives {
-		t.Error("received without a call")
+		t.Error("no read call was counted")
 	}
 	if runtime.GOOS != "linux" {
 		return

@@ -68,11 +68,11 @@ func TestListenerOfTheCaller(t *testing.T) {
 	}
 	o.Congestion, o.Listener = "", struct{ net.Listener }{listener}
 	if _, err := tcp.New(o); err == nil || !strings.Contains(err.Error(), "*net.TCPListener") {
-		t.Errorf("of another kind: got %v, want an error that names the kind", err)
+		t.Errorf("wrapped listener: got %v, want an error that names the required type", err)
 	}
 }
 
-// TestBadBytesEndTheConnection plays a hostile dialer at each point of a connection.
+// The test sends invalid data at each stage of a connection.
 func TestBadBytesEndTheConnection(t *testing.T) {
 	delivered := make(chan raft.Message, 10)
 	start := func(greetWithin time.Duration) *tcp.Transport {
@@ -97,16 +97,16 @@ func TestBadBytesEndTheConnection(t *testing.T) {
 		bytes  []byte
 		reason transport.Refusal
 	}{
-		"not ours":           {[]byte("GET / HTTP/1.1\r\n\r\n"), transport.RefusedMalformed},
-		"silence":            {nil, transport.RefusedTimeout},
-		"half a hello":       {hello[:20], transport.RefusedTimeout},
-		"messages first":     {wire.AppendFrame(nil, wire.KindMessages, nil), transport.RefusedMalformed},
-		"later protocol":     {wire.AppendFrame(nil, wire.KindHello, later.Append(nil)), transport.RefusedVersion},
-		"two hellos":         {append(append([]byte{}, hello...), hello...), transport.RefusedMalformed},
-		"a welcome":          {wire.AppendFrame(hello, wire.KindWelcome, agreed.Append(nil)), transport.RefusedMalformed},
-		"broken refusal":     {wire.AppendFrame(hello, wire.KindWelcome, cutOff), transport.RefusedMalformed},
-		"broken message":     {wire.AppendFrame(hello, wire.KindMessages, []byte{1, 2, 3}), transport.RefusedMalformed},
-		"frame over the cap": {append(append([]byte{}, hello...), huge...), transport.RefusedMalformed},
+		"HTTP request":               {[]byte("GET / HTTP/1.1\r\n\r\n"), transport.RefusedMalformed},
+		"silence":                    {nil, transport.RefusedTimeout},
+		"half a hello":               {hello[:20], transport.RefusedTimeout},
+		"messages first":             {wire.AppendFrame(nil, wire.KindMessages, nil), transport.RefusedMalformed},
+		"later protocol":             {wire.AppendFrame(nil, wire.KindHello, later.Append(nil)), transport.RefusedVersion},
+		"two hellos":                 {append(append([]byte{}, hello...), hello...), transport.RefusedMalformed},
+		"unexpected handshake reply": {wire.AppendFrame(hello, wire.KindWelcome, agreed.Append(nil)), transport.RefusedMalformed},
+		"truncated refusal":          {wire.AppendFrame(hello, wire.KindWelcome, cutOff), transport.RefusedMalformed},
+		"malformed message":          {wire.AppendFrame(hello, wire.KindMessages, []byte{1, 2, 3}), transport.RefusedMalformed},
+		"oversized frame":            {append(append([]byte{}, hello...), huge...), transport.RefusedMalformed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			node := patient
@@ -125,10 +125,10 @@ func TestBadBytesEndTheConnection(t *testing.T) {
 			if _, err := conn.Write(c.bytes); err != nil {
 				t.Fatal(err)
 			}
-			_, err = io.Copy(io.Discard, conn) // until the node hangs up
+			_, err = io.Copy(io.Discard, conn) // until the node closes the connection
 			var timeout net.Error
 			if errors.As(err, &timeout) && timeout.Timeout() {
-				t.Errorf("the node did not hang up: %v", err)
+				t.Errorf("the node did not close the connection: %v", err)
 			}
 			deadline := time.Now().Add(time.Minute)
 			for node.Metrics().Refusals[c.reason.String()] == before {

@@ -17,7 +17,7 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 		return m
 	}
 	long, short := chunk(256<<10), chunk(100)
-	both := chunk(5000) // no kind has a long span too, but nothing of the encoding forbids it
+	both := chunk(5000) // no real message also has a long span, but the encoding allows it
 	both.Span = raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 5000)}}}
 	both = decoded(both)
 	mixed := chunk(5000)
@@ -30,7 +30,7 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 	}
 	frame := enc.Frame()
 	if &frame[1][0] != &long.Chunk.Data[0] || &frame[len(frame)-1][0] != &long.Chunk.Data[0] {
-		t.Error("the data of a long chunk were copied")
+		t.Error("the data of a long chunk was copied")
 	}
 	if got := len(frame); got != 10 {
 		t.Errorf("frame of %d slices, want 10", got)
@@ -41,18 +41,18 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 	}
 	got := decodeAll(t, f.Payload)
 	if !reflect.DeepEqual(got, want) {
-		t.Error("messages differ after the wire")
+		t.Error("messages differ after a round trip")
 	}
 	data := got[1].Chunk.Data
 	if at := bytes.Index(f.Payload, data); at < 0 || &f.Payload[at] != &data[0] {
-		t.Error("the data of a chunk were copied while decoding")
+		t.Error("the data of a chunk was copied while decoding")
 	}
 	if !Aliases(&got[1]) {
-		t.Error("Aliases does not know of a chunk's data")
+		t.Error("Aliases = false for a message with chunk data")
 	}
 	reply := example(raft.MsgSnapshotReply)
 	if Aliases(&reply) {
-		t.Error("Aliases says that a reply refers to what it was decoded from")
+		t.Error("Aliases = true for a snapshot reply")
 	}
 }
 
@@ -85,7 +85,7 @@ func TestLargestChunkStaysBelowItsBound(t *testing.T) {
 	}
 	var got raft.Message
 	if _, err := DecodeMessage(src, &got); err != nil || !reflect.DeepEqual(got, m) {
-		t.Errorf("%v, or something else came back", err)
+		t.Errorf("the round trip failed or changed the message: %v", err)
 	}
 }
 
@@ -108,18 +108,18 @@ func TestMalformedChunksAreRefused(t *testing.T) {
 	refuse("heartbeat with a chunk", heartbeat, same)
 
 	bad := example(raft.MsgSnapshot)
-	bad.Chunk.Snapshot.Configuration.LastID = 5 // below a member's
-	refuse("configuration that is not valid", bad, same)
+	bad.Chunk.Snapshot.Configuration.LastID = 5 // below a member's ID
+	refuse("invalid configuration", bad, same)
 	refuse("done 2", example(raft.MsgSnapshotReply), func(src []byte) []byte {
 		src[len(src)-1] = 2
 		return src
 	})
-	refuse("data beyond the end", example(raft.MsgSnapshot), func(src []byte) []byte { return src[:len(src)-1] })
+	refuse("truncated data", example(raft.MsgSnapshot), func(src []byte) []byte { return src[:len(src)-1] })
 
 	var u uvarints
 	u.src = append(u.src, 1, 1, 1, 0xff, 0xff, 0xff, 0xff, 0x0f) // a configuration of 4 GiB
 	if _, err := decodeChunk(&u, raft.MsgSnapshot); !errors.Is(err, ErrFormat) {
-		t.Errorf("claim of a large configuration: %v, want %v", err, ErrFormat)
+		t.Errorf("oversized configuration length: got %v, want %v", err, ErrFormat)
 	}
 	empty := example(raft.MsgSnapshot)
 	*empty.Chunk = raft.Chunk{}

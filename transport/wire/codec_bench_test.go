@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// benchAppend is an AppendEntries with so many entries of 128 bytes, encoded once, as the leader's driver does it.
+// benchAppend returns an AppendEntries with count entries of 128 bytes, encoded in advance as on a leader.
 func benchAppend(count int) raft.Message {
 	m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 7, Commit: 70_000, Seq: 12}
 	m.Span.Prev = raft.EntryID{Term: 7, Index: 70_000}
@@ -19,7 +19,7 @@ func benchAppend(count int) raft.Message {
 	return m
 }
 
-// BenchmarkEncodeFrame makes a frame of one AppendEntries. One operation is one message.
+// BenchmarkEncodeFrame encodes a frame with one AppendEntries. One operation is one message.
 func BenchmarkEncodeFrame(b *testing.B) {
 	for _, count := range []int{1, 64} {
 		b.Run(fmt.Sprintf("entries=%d", count), func(b *testing.B) {

@@ -17,10 +17,10 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// versionRule is what whoever changed a byte is told.
-const versionRule = "These bytes are read by nodes of other builds. If the change is meant: raise FrameVersion for " +
-	"the header, ProtocolVersion for all else; keep reading the old bytes, or raise ProtocolMin so that old nodes are " +
-	"refused by name; then `go test ./transport/wire -update`. See \"Version rule\" in doc.go."
+// versionRule is printed when the encoding changes.
+const versionRule = "Nodes of other builds read these bytes. If the change is intended, raise FrameVersion for " +
+	"the header or ProtocolVersion otherwise. Keep reading the old bytes, or raise ProtocolMin so that old nodes are " +
+	"refused explicitly. Then run `go test ./transport/wire -update`. See \"Versioning\" in doc.go."
 
 func exampleHello() Hello {
 	return Hello{
@@ -61,7 +61,7 @@ func fullMessage(kind raft.MessageKind) raft.Message {
 	return decoded(m)
 }
 
-// zeroMessage has no field set that a message of its kind can be without.
+// zeroMessage has only the fields that a message of its kind requires.
 func zeroMessage(kind raft.MessageKind) raft.Message {
 	m := raft.Message{Kind: kind}
 	if hasChunk(kind) {
@@ -126,7 +126,7 @@ func compareGolden(t *testing.T, name string, frame []byte) {
 	}
 }
 
-// checkNoGoldenIsLeftOver: what a file says is compared with something; those of old protocols are in hello_test.go.
+// checkNoGoldenIsLeftOver checks that every golden file is used. Other tests use the samples of old protocol versions.
 func checkNoGoldenIsLeftOver(t *testing.T, frames map[string][]byte) {
 	t.Helper()
 	paths, err := filepath.Glob(filepath.Join("testdata", "*.golden"))
@@ -136,12 +136,12 @@ func checkNoGoldenIsLeftOver(t *testing.T, frames map[string][]byte) {
 	for _, path := range paths {
 		name := strings.TrimSuffix(filepath.Base(path), ".golden")
 		if _, ok := frames[name]; !ok && !strings.Contains(name, "_of_protocol_") {
-			t.Errorf("%s is compared with nothing", path)
+			t.Errorf("%s is not used by any test", path)
 		}
 	}
 }
 
-// TestGoldenBytesAreRead: the readers take what the files hold, which the writers of other builds may have written.
+// The decoders must accept the golden files, which stand for the output of other builds.
 func TestGoldenBytesAreRead(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for suffix, want := range map[string]raft.Message{
@@ -181,8 +181,7 @@ func goldenFrame(t *testing.T, name string) Frame {
 	return frame
 }
 
-// TestMessagesWithTooManyEntries: entries without data take more memory than bytes on the wire, so that their number
-// is bounded before anything is allocated for them.
+// Empty entries take more memory than wire bytes, so the decoder must check their count before it allocates.
 func TestMessagesWithTooManyEntries(t *testing.T) {
 	for count, want := range map[int]error{raft.MessageEntriesLimit: nil, raft.MessageEntriesLimit + 1: ErrFormat} {
 		m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1}

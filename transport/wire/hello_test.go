@@ -35,7 +35,7 @@ func TestVersionsInCommon(t *testing.T) {
 	}
 }
 
-// TestGreetingsOfOtherVersions keeps the promise of the version rule: whatever the version, it can be told.
+// The head of a handshake must be decodable in every protocol version, so that a node can report a mismatch.
 func TestGreetingsOfOtherVersions(t *testing.T) {
 	for golden, want := range map[string]uint64{
 		"hello_of_protocol_2.golden": 2, "welcome_of_protocol_2.golden": 2,
@@ -43,30 +43,30 @@ func TestGreetingsOfOtherVersions(t *testing.T) {
 	} {
 		head, err := headOf(t, filepath.Join("testdata", golden))
 		if err != nil || head != (Head{Protocol: want, ProtocolMin: want}) || head.Readable() {
-			t.Errorf("%s: got %+v, %v, want protocol %d, which is refused as such", golden, head, err, want)
+			t.Errorf("%s: got %+v, %v, want protocol %d, marked unreadable", golden, head, err, want)
 		}
 	}
 	far := Head{Protocol: ProtocolVersion + 9, ProtocolMin: ProtocolVersion + 1, Required: 1, Optional: 2}
 	unknown := append(far.appendTo(nil), byte(transport.RefusedVersion), 0xff, 0xff)
 	if got, err := DecodeHello(unknown); err != nil || !reflect.DeepEqual(got, Hello{Head: far}) {
-		t.Errorf("hello of versions that are not known: got %+v, %v, want its head", got, err)
+		t.Errorf("hello of an unknown version: got %+v, %v, want its head", got, err)
 	}
 	want := Welcome{Head: far, Refusal: transport.RefusedVersion}
 	if got, err := DecodeWelcome(unknown); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("welcome of versions that are not known: got %+v, %v, want its head and refusal", got, err)
+		t.Errorf("reply of an unknown version: got %+v, %v, want its head and refusal", got, err)
 	}
 	near := Head{Protocol: ProtocolVersion + 1, ProtocolMin: ProtocolVersion}
 	hello := Hello{Head: near, From: 1, To: 2, Cluster: "c"}
 	if got, err := DecodeHello(append(hello.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, hello) {
-		t.Errorf("hello of a later version that speaks this one: got %+v, %v, want %+v", got, err, hello)
+		t.Errorf("hello of a later, compatible version: got %+v, %v, want %+v", got, err, hello)
 	}
 	welcome := Welcome{Head: near, Node: 2, Cluster: "c"}
 	if got, err := DecodeWelcome(append(welcome.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, welcome) {
-		t.Errorf("welcome of a later version that speaks this one: got %+v, %v, want %+v", got, err, welcome)
+		t.Errorf("reply of a later, compatible version: got %+v, %v, want %+v", got, err, welcome)
 	}
 }
 
-// TestGreetingsOfProtocol4: nodes of both versions talk to each other, and those of the earlier one have no standing.
+// A handshake of protocol 4 is still accepted. It has no Standing.
 func TestGreetingsOfProtocol4(t *testing.T) {
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_4").Payload)
 	if want := exampleHello(); err != nil || hello.Protocol != 4 || hello.Cluster != want.Cluster ||
@@ -80,7 +80,7 @@ func TestGreetingsOfProtocol4(t *testing.T) {
 	}
 }
 
-// TestGreetingsOfProtocol5: a node of that version announces no state machine and no addresses.
+// A node of protocol 5 announces no state machine and no addresses.
 func TestGreetingsOfProtocol5(t *testing.T) {
 	want := exampleHello().Standing
 	want.Machine, want.Addresses = "", ""
@@ -94,7 +94,7 @@ func TestGreetingsOfProtocol5(t *testing.T) {
 	}
 }
 
-// TestLongestAnnouncementFits: earlier versions read at most HelloBytesMax bytes of a handshake.
+// Earlier versions read at most HelloBytesMax bytes of a handshake.
 func TestLongestAnnouncementFits(t *testing.T) {
 	h := exampleHello()
 	h.From, h.To, h.LeaseMax = math.MaxUint64, math.MaxUint64, transport.LeaseLimit
@@ -111,7 +111,7 @@ func TestHeadsThatContradictThemselves(t *testing.T) {
 	backwards := Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolVersion + 1}
 	for name, src := range map[string][]byte{
 		"oldest after newest": backwards.appendTo(nil),
-		"nothing":             nil,
+		"empty":               nil,
 		"only a version":      {ProtocolVersion},
 		"no refusal":          Head{Protocol: 99, ProtocolMin: 98}.appendTo(nil),
 	} {

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// FuzzFrames reads arbitrary bytes as a stream of frames, and again with the checksums put right, which shows what is
-// behind them. A frame that is accepted is the only encoding of what it carries.
+// FuzzFrames reads arbitrary bytes as a stream of frames, and again with corrected checksums, to reach the code behind
+// the checksum test. An accepted frame must re-encode to the same bytes.
 func FuzzFrames(f *testing.F) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		m := example(kind)
@@ -20,11 +20,11 @@ func FuzzFrames(f *testing.F) {
 	f.Add(AppendFrame(nil, KindHello, exampleHello().Append(nil)), uint8(0))
 	f.Add(append(AppendFrame(nil, KindWelcome, exampleWelcome().Append(nil)), KeepAlive()...), uint8(200))
 	claim := AppendFrame(nil, KindMessages, make([]byte, 5000))
-	claim[6] = 3 // of 196 608 bytes and more
+	claim[6] = 3 // declares a length of at least 196,608 bytes
 	f.Add(claim, uint8(1))
 	f.Fuzz(func(t *testing.T, stream []byte, step uint8) {
 		if frames := readFrames(t, stream, int(step)); len(frames) > 0 && !bytes.HasPrefix(stream, join(frames)) {
-			t.Errorf("%d frames that were accepted have another encoding", len(frames))
+			t.Errorf("%d accepted frames re-encode to different bytes", len(frames))
 		}
 		right := rightChecksums(stream)
 		for _, frame := range readFrames(t, right, int(step)) {
@@ -35,7 +35,7 @@ func FuzzFrames(f *testing.F) {
 	})
 }
 
-// readFrames reads the stream in reads of at most step bytes, and checks what the reader takes for it.
+// readFrames reads the stream in reads of at most step bytes, and checks the reader's memory use.
 func readFrames(t *testing.T, stream []byte, step int) (frames []Frame) {
 	if step == 0 {
 		step = len(stream) + 1
@@ -60,8 +60,8 @@ func readFrames(t *testing.T, stream []byte, step int) (frames []Frame) {
 	return frames
 }
 
-// framesLimit bounds what reading a stream allocates: the chunk at hand is twice what has arrived, and those before
-// were half as large each. The frames' slice headers are the test's own.
+// framesLimit bounds the allocations for reading a stream. The current chunk is at most twice the bytes received, and
+// each earlier chunk is half the size of the next. The test itself allocates the frames' slice headers.
 func framesLimit(stream []byte) int {
 	const frameBytes = 5 * 40 / HeaderBytes
 	return (4+frameBytes)*len(stream) + 2*allocation.Slack
@@ -74,7 +74,7 @@ func join(frames []Frame) (stream []byte) {
 	return stream
 }
 
-// rightChecksums returns the stream as if whoever sent it had computed its checksums.
+// rightChecksums returns a copy of the stream with correct checksums.
 func rightChecksums(stream []byte) []byte {
 	right := bytes.Clone(stream)
 	for rest := right; len(rest) >= HeaderBytes; {
@@ -89,7 +89,7 @@ func rightChecksums(stream []byte) []byte {
 	return right
 }
 
-// FuzzMessages decodes arbitrary bytes as messages. What decodes must survive being encoded and decoded again.
+// FuzzMessages decodes arbitrary bytes as messages. Every decoded message must survive a round trip.
 func FuzzMessages(f *testing.F) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for _, m := range []raft.Message{example(kind), fullMessage(kind), zeroMessage(kind)} {
@@ -110,22 +110,22 @@ func checkPayload(t *testing.T, payload []byte) {
 			return
 		}
 		if len(rest) >= len(payload) {
-			t.Fatalf("a message of %d bytes in %d", len(payload)-len(rest), len(payload))
+			t.Fatalf("DecodeMessage consumed %d of %d bytes", len(payload)-len(rest), len(payload))
 		}
 		checkAgain(t, m)
 		payload = rest
 	}
 }
 
-// messageLimit bounds what decoding a message allocates: twice what it counts against the caps of queues, where an
-// entry counts raft.EntryOverheadBytes beside its data.
+// messageLimit bounds the allocations for decoding a message: twice its size as queue limits count it, which is the
+// data plus raft.EntryOverheadBytes per entry.
 func messageLimit(payload []byte) int {
 	const entryBytesMin = 3
 	entries := min(len(payload)/entryBytesMin, raft.MessageEntriesLimit)
 	return 2*(len(payload)+entries*raft.EntryOverheadBytes) + allocation.Slack
 }
 
-// FuzzGreetings decodes arbitrary bytes as a hello and as a welcome.
+// FuzzGreetings decodes arbitrary bytes as a handshake and as a handshake reply.
 func FuzzGreetings(f *testing.F) {
 	f.Add(exampleHello().Append(nil))
 	f.Add(exampleWelcome().Append(nil))
@@ -155,14 +155,14 @@ func FuzzGreetings(f *testing.F) {
 func checkAgain(t *testing.T, m raft.Message) {
 	if m.Chunk != nil {
 		if err := m.Chunk.Snapshot.Configuration.Validate(); err != nil {
-			t.Errorf("chunk of a configuration that is not valid: %v", err)
+			t.Errorf("decoded a chunk with an invalid configuration: %v", err)
 		}
 	}
 	if size := len(AppendMessage(nil, &m)); size > SizeBound(&m) {
 		t.Errorf("%+v takes %d bytes, SizeBound = %d", m, size, SizeBound(&m))
 	}
 	if m.Span.Encoded != nil && len(m.Span.Entries) > len(m.Span.Encoded) {
-		t.Errorf("%d entries of %d bytes", len(m.Span.Entries), len(m.Span.Encoded))
+		t.Errorf("decoded %d entries from %d bytes", len(m.Span.Entries), len(m.Span.Encoded))
 	}
 	var again raft.Message
 	rest, err := DecodeMessage(AppendMessage(nil, &m), &again)
@@ -171,7 +171,8 @@ func checkAgain(t *testing.T, m raft.Message) {
 	}
 }
 
-// FuzzRoundTrip builds messages and checks that a frame brings them back, copied or shared.
+// FuzzRoundTrip builds messages and checks that they survive a round trip, whether the encoder copies or shares their
+// data.
 func FuzzRoundTrip(f *testing.F) {
 	f.Add(uint8(5), uint64(1), uint64(2), uint64(3), uint64(4), uint64(5), []byte("data"), uint8(3), true)
 	f.Add(uint8(8), uint64(1)<<63, uint64(200), uint64(1), uint64(2), uint64(127), []byte("state"), uint8(64), false)

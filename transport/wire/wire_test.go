@@ -20,7 +20,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// example returns a message of each kind with the fields that it uses.
+// example returns a message of the given kind, with the fields that the kind uses.
 func example(kind raft.MessageKind) raft.Message {
 	m := raft.Message{Kind: kind, From: 1, To: 300, Term: 7}
 	switch kind {
@@ -69,7 +69,7 @@ func exampleChunk() *raft.Chunk {
 	}
 }
 
-// decoded is what a message looks like after the wire: with the encoding of its entries.
+// decoded returns m as the decoder would: with Span.Encoded set.
 func decoded(m raft.Message) raft.Message {
 	if len(m.Span.Entries) > 0 {
 		m.Span.Encoded = raft.AppendEntries(nil, m.Span.Entries)
@@ -145,14 +145,14 @@ func TestHelloAndWelcomeRoundTrip(t *testing.T) {
 	}
 	longest.Head, longest.Previous = OwnHead(), append(longest.Previous, 0)
 	if _, err := DecodeHello(longest.Append(nil)); !errors.Is(err, ErrFormat) {
-		t.Errorf("hello with %d nonces before its own: %v, want %v", len(longest.Previous), err, ErrFormat)
+		t.Errorf("hello with %d previous nonces: got %v, want %v", len(longest.Previous), err, ErrFormat)
 	}
 	welcome.Address += "y"
 	if _, err := DecodeWelcome(welcome.Append(nil)); !errors.Is(err, ErrFormat) {
 		t.Errorf("welcome with an address of %d bytes: %v, want %v", len(welcome.Address), err, ErrFormat)
 	}
 	if _, err := DecodeHello(append(hello.Append(nil), 0)); !errors.Is(err, ErrFormat) {
-		t.Errorf("hello with a byte more: %v, want %v", err, ErrFormat)
+		t.Errorf("hello with a trailing byte: got %v, want %v", err, ErrFormat)
 	}
 	for n := range src {
 		if _, err := DecodeWelcome(src[:n]); err == nil {
@@ -161,12 +161,12 @@ func TestHelloAndWelcomeRoundTrip(t *testing.T) {
 	}
 }
 
-// exampleHead speaks the version before this one, too, and can do what nobody knows of.
+// exampleHead also supports an older protocol version, and has an unknown optional feature.
 func exampleHead() Head {
 	return Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolMin - 1, Optional: 1 << 40}
 }
 
-// headOf decodes the greeting in a golden file.
+// headOf decodes the handshake in a golden file, and returns its head.
 func headOf(t *testing.T, path string) (Head, error) {
 	t.Helper()
 	text, err := os.ReadFile(path)
@@ -210,7 +210,7 @@ func TestEncoderSharesLongSpansAndCopiesShortOnes(t *testing.T) {
 	}
 	for name, src := range map[string]io.Reader{
 		"whole":  bytes.NewReader(bytes.Join(frame, nil)),
-		"drops":  iotest.OneByteReader(bytes.NewReader(bytes.Join(frame, nil))),
+		"bytes":  iotest.OneByteReader(bytes.NewReader(bytes.Join(frame, nil))),
 		"halves": iotest.HalfReader(bytes.NewReader(bytes.Join(frame, nil))),
 	} {
 		f, err := NewReader(src, 1<<20).Next()
@@ -218,7 +218,7 @@ func TestEncoderSharesLongSpansAndCopiesShortOnes(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		if got := decodeAll(t, f.Payload); !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: messages differ after the wire", name)
+			t.Errorf("%s: messages differ after a round trip", name)
 		}
 	}
 }
@@ -302,11 +302,11 @@ func TestReaderReusesItsChunkWhenNothingIsRetained(t *testing.T) {
 		}
 	})
 	if allocs != 0 {
-		t.Errorf("%v allocations a frame, want 0", allocs)
+		t.Errorf("got %v allocations per frame, want 0", allocs)
 	}
 }
 
-// Long frames that are kept, as those of a busy leader are, take little more memory than they have bytes.
+// Retained long frames, as from a busy leader, use little more memory than their size.
 func TestLongFramesTakeWhatTheyNeed(t *testing.T) {
 	const count = 100
 	for _, longest := range []int{100_000, 1 << 20} {
@@ -366,6 +366,6 @@ func TestReaderDoesNotAllocateOnAClaim(t *testing.T) {
 		}
 	})
 	if got := result.AllocedBytesPerOp(); got > 2*chunkBytesMax {
-		t.Errorf("%d bytes allocated for a claim of 32 MiB, want at most %d", got, 2*chunkBytesMax)
+		t.Errorf("%d bytes allocated for a declared length of 32 MiB, want at most %d", got, 2*chunkBytesMax)
 	}
 }

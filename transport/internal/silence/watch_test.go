@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// TestFirstAnswerTakesARoundTrip has a path whose round trip is longer than the timeout. The answers to the probes
+// TestFirstAnswerTakesARoundTrip uses a path whose round trip is longer than the timeout. The replies to the probes
 // start late and then arrive regularly. When they stop, the timeout alone applies.
 func TestFirstAnswerTakesARoundTrip(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
