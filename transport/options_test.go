@@ -33,7 +33,7 @@ func TestDefaultsAreValidAndSurviveJSON(t *testing.T) {
 	}
 }
 
-func TestValidateNamesEveryFault(t *testing.T) {
+func TestValidateNamesEveryInvalidField(t *testing.T) {
 	authority, err := identity.NewAuthority("other")
 	if err != nil {
 		t.Fatal(err)
@@ -77,7 +77,7 @@ func TestClusterNames(t *testing.T) {
 	}
 }
 
-func TestPlaintextIsForLoopback(t *testing.T) {
+func TestPlaintextRequiresLoopback(t *testing.T) {
 	for address, ok := range map[string]bool{
 		"127.0.0.1:0": true, "127.8.9.10:1": true, "[::1]:1": true, "localhost:1": true,
 		":1": false, "0.0.0.0:1": false, "10.0.0.1:1": false, "[::]:1": false, "example.org:1": false,

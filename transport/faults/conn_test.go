@@ -14,8 +14,8 @@ import (
 
 // waitTimeout bounds the wait for an expected event. Data that does not arrive within quietPeriod counts as held.
 const (
-	patience = time.Minute
-	calm     = 30 * time.Millisecond
+	waitTimeout = time.Minute
+	quietPeriod = 30 * time.Millisecond
 )
 
 // pair dials peer 2 through l, and returns that connection and its other end, which has no faults.
@@ -38,7 +38,7 @@ func pair(t *testing.T, l *Links) (conn, peer net.Conn) {
 	}
 	t.Cleanup(func() { _, _ = conn.Close(), peer.Close() })
 	for _, c := range []net.Conn{conn, peer} {
-		if err := c.SetDeadline(time.Now().Add(patience)); err != nil {
+		if err := c.SetDeadline(time.Now().Add(waitTimeout)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -79,13 +79,13 @@ func wantRead(t *testing.T, c net.Conn, text string) {
 // wantSilence checks that a read returns neither data nor EOF.
 func wantSilence(t *testing.T, c net.Conn) {
 	t.Helper()
-	if err := c.SetReadDeadline(time.Now().Add(calm)); err != nil {
+	if err := c.SetReadDeadline(time.Now().Add(quietPeriod)); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := c.Read(make([]byte, 1)); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatalf("read %d bytes, %v, want nothing", n, err)
 	}
-	if err := c.SetReadDeadline(time.Now().Add(patience)); err != nil {
+	if err := c.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -100,13 +100,13 @@ func hits(l *Links) (sum int64) {
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for begin := time.Now(); !ok(); time.Sleep(time.Millisecond) {
-		if time.Since(begin) > patience {
+		if time.Since(begin) > waitTimeout {
 			t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }
 
-func TestNilHasNoFaults(t *testing.T) {
+func TestNilLinksInjectNoFaults(t *testing.T) {
 	var l *Links
 	conn, peer := pair(t, l)
 	if _, ok := conn.(*net.TCPConn); !ok || l.Accepted(peer) != peer {
@@ -122,7 +122,7 @@ func TestNilHasNoFaults(t *testing.T) {
 	wantRead(t, peer, "abc")
 }
 
-func TestCutHoldsWhatIsWritten(t *testing.T) {
+func TestCutHoldsOutboundData(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := pair(t, l)
 	write(t, conn, "before ")
@@ -147,7 +147,7 @@ func TestCutHoldsWhatIsWritten(t *testing.T) {
 	wantRead(t, peer, "after")
 }
 
-func TestCutHoldsWhatArrives(t *testing.T) {
+func TestCutHoldsInboundData(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := pair(t, l)
 	read := make(chan string, 2)
@@ -171,7 +171,7 @@ func TestCutHoldsWhatArrives(t *testing.T) {
 	select {
 	case got := <-read:
 		t.Fatalf("read %q through a cut", got)
-	case <-time.After(calm):
+	case <-time.After(quietPeriod):
 	}
 	l.Clear("other")
 	if len(l.Rules()) != 1 {
@@ -186,7 +186,7 @@ func TestCutHoldsWhatArrives(t *testing.T) {
 	}
 }
 
-func TestRulesAreForOnePeerAndLane(t *testing.T) {
+func TestRulesMatchPeerAndLane(t *testing.T) {
 	l := newLinks(t,
 		Rule{Peer: 3, Direction: Both, Action: Cut}, Rule{Peer: 2, Direction: Both, Lane: "control", Action: Cut})
 	conn, peer := pair(t, l)
@@ -202,19 +202,19 @@ func TestRulesAreForOnePeerAndLane(t *testing.T) {
 	wantSilence(t, peer)
 }
 
-func TestAcceptedIsCutOnceItIsGreeted(t *testing.T) {
+func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	l := newLinks(t, Rule{Peer: 2, Direction: In, Action: Cut})
 	peer, raw := pair(t, nil)
 	conn := l.Accepted(raw)
 	write(t, peer, "hello")
 	wantRead(t, conn, "hello")
-	if err := conn.SetDeadline(time.Now().Add(calm)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(quietPeriod)); err != nil {
 		t.Fatal(err)
 	}
 	if err := Greeted(conn, 2, "append"); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatalf("Greeted during a cut: got %v, want a timeout", err)
 	}
-	if err := conn.SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
 	greeted := make(chan error, 1)
@@ -233,13 +233,13 @@ func TestAcceptedIsCutOnceItIsGreeted(t *testing.T) {
 }
 
 // A write that blocks on a full buffer returns only at its deadline or on Close.
-func TestHeldWritesEnd(t *testing.T) {
+func TestBlockedWriteReturnsOnDeadlineOrClose(t *testing.T) {
 	l := newLinks(t, Rule{Direction: Out, Action: Cut})
 	conn, _ := pairUnderCut(t, l)
 	if n, err := conn.Write(make([]byte, HeldBytesMax)); n != HeldBytesMax || err != nil {
 		t.Fatalf("wrote %d, %v, want HeldBytesMax", n, err)
 	}
-	if err := conn.SetWriteDeadline(time.Now().Add(calm)); err != nil {
+	if err := conn.SetWriteDeadline(time.Now().Add(quietPeriod)); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := conn.Write([]byte("more")); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
@@ -253,7 +253,7 @@ func TestHeldWritesEnd(t *testing.T) {
 	select {
 	case err := <-done:
 		t.Fatalf("write beyond HeldBytesMax did not block: %v", err)
-	case <-time.After(calm):
+	case <-time.After(quietPeriod):
 	}
 	_ = conn.Close()
 	if err := <-done; !errors.Is(err, net.ErrClosed) { // the deadline was cleared
@@ -300,7 +300,7 @@ func pairUnderCut(t *testing.T, l *Links) (conn, peer net.Conn) {
 	return conn, peer
 }
 
-func TestCloseIsNotToldThroughACut(t *testing.T) {
+func TestPeerSeesCloseOnlyAfterCutHeals(t *testing.T) {
 	for _, held := range []string{"", "held"} {
 		l := newLinks(t, Rule{Direction: Out, Action: Cut})
 		conn, peer := pairUnderCut(t, l)
@@ -317,8 +317,8 @@ func TestCloseIsNotToldThroughACut(t *testing.T) {
 	}
 }
 
-func TestCloseWritesWhatIsLate(t *testing.T) {
-	l := newLinks(t, Rule{Direction: Out, Action: Delay, Delay: Duration(calm)})
+func TestCloseFlushesDelayedData(t *testing.T) {
+	l := newLinks(t, Rule{Direction: Out, Action: Delay, Delay: Duration(quietPeriod)})
 	conn, peer := pair(t, l)
 	write(t, conn, "last words")
 	if err := conn.Close(); err != nil {
@@ -330,11 +330,11 @@ func TestCloseWritesWhatIsLate(t *testing.T) {
 	}
 }
 
-func TestDialWaitsForItsLink(t *testing.T) {
+func TestDialObeysCutAndDelay(t *testing.T) {
 	l := newLinks(t, Rule{Peer: 2, Direction: In, Action: Cut})
 	dialed := make(chan struct{}, 8)
 	dial := func(context.Context) (net.Conn, error) { dialed <- struct{}{}; return nil, io.EOF }
-	ctx, cancel := context.WithTimeout(t.Context(), calm)
+	ctx, cancel := context.WithTimeout(t.Context(), quietPeriod)
 	defer cancel()
 	if _, err := l.Dial(ctx, 2, "control", dial); !errors.Is(err, context.DeadlineExceeded) || len(dialed) != 0 {
 		t.Errorf("dialed through a cut: %v", err)
@@ -399,7 +399,7 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 	}
 }
 
-func TestBandwidthSpreadsWhatIsWritten(t *testing.T) {
+func TestBandwidthLimitsWriteRate(t *testing.T) {
 	const rate, bytes = 1 << 20, 200 << 10
 	l := newLinks(t, Rule{Direction: Out, Action: Bandwidth, Bandwidth: rate})
 	conn, peer := pair(t, l)

@@ -15,15 +15,15 @@ import (
 func wantIdle(t *testing.T, what string) {
 	t.Helper()
 	const window, busy = 50 * time.Millisecond, 10 * time.Millisecond
-	least := time.Hour
+	minimum := time.Hour
 	for range 10 {
 		begin := cpuTime(t)
 		time.Sleep(window)
-		if least = min(least, cpuTime(t)-begin); least < busy {
+		if minimum = min(minimum, cpuTime(t)-begin); minimum < busy {
 			return
 		}
 	}
-	t.Errorf("%s: busy loop: at least %v of CPU time in every %v", what, least, window)
+	t.Errorf("%s: busy loop: at least %v of CPU time in every %v", what, minimum, window)
 }
 
 func cpuTime(t *testing.T) time.Duration {
@@ -36,7 +36,7 @@ func cpuTime(t *testing.T) time.Duration {
 }
 
 // Data stays held past the write deadline in any long cut. The expired deadline must not cause a busy loop.
-func TestHeldWritesRestAfterTheDeadline(t *testing.T) {
+func TestHeldWritesDoNotSpinAfterDeadline(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := pair(t, l)
 	mustAdd(t, l, Rule{Direction: Out, Action: Cut})
@@ -54,26 +54,26 @@ func TestHeldWritesRestAfterTheDeadline(t *testing.T) {
 }
 
 // The same applies to reads, when the buffer is full and the read deadline has expired.
-func TestHeldReadsRestAfterTheDeadline(t *testing.T) {
+func TestHeldReadsDoNotSpinAfterDeadline(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := pair(t, l)
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
 	wrote := make(chan error, 1)
 	go func() { _, err := peer.Write(make([]byte, 2*HeldBytesMax)); wrote <- err }()
-	if err := conn.SetReadDeadline(time.Now().Add(calm)); err != nil {
+	if err := conn.SetReadDeadline(time.Now().Add(quietPeriod)); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := conn.Read(make([]byte, 1)); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatalf("read %d, %v, want a timeout", n, err)
 	}
-	in := &heldOf(t, conn).in
+	in := &asConn(t, conn).in
 	eventually(t, "the buffer is full", func() bool {
 		in.mu.Lock()
 		defer in.mu.Unlock()
 		return in.bytes+chunkBytes > HeldBytesMax
 	})
 	wantIdle(t, "full")
-	if err := conn.SetReadDeadline(time.Now().Add(patience)); err != nil {
+	if err := conn.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
 	l.Clear("")
@@ -85,7 +85,7 @@ func TestHeldReadsRestAfterTheDeadline(t *testing.T) {
 	}
 }
 
-func heldOf(t *testing.T, conn net.Conn) *Conn {
+func asConn(t *testing.T, conn net.Conn) *Conn {
 	t.Helper()
 	c, ok := conn.(*Conn)
 	if !ok {

@@ -14,7 +14,7 @@ import (
 
 const ms = Duration(time.Millisecond)
 
-func TestFaultyRulesAreRefusedAndNoneIsAdded(t *testing.T) {
+func TestAddRejectsInvalidRulesAtomically(t *testing.T) {
 	for want, c := range map[string]struct {
 		level Level
 		rule  Rule
@@ -74,29 +74,29 @@ func TestRulesSurviveJSON(t *testing.T) {
 	}
 }
 
-// fates sends n datagrams to a peer, and returns whether each passes and how long it is delayed.
-func fates(l *Links, peer raft.NodeID, n int) (passed []bool, holds []time.Duration) {
+// sendDatagrams sends n datagrams to a peer, and returns whether each passes and how long it is delayed.
+func sendDatagrams(l *Links, peer raft.NodeID, n int) (passed []bool, delays []time.Duration) {
 	for range n {
 		hold, pass := l.Datagram(peer, true, 1200)
-		passed, holds = append(passed, pass), append(holds, hold)
+		passed, delays = append(passed, pass), append(delays, hold)
 	}
-	return passed, holds
+	return passed, delays
 }
 
-func TestDatagramsAreLostByTheSeed(t *testing.T) {
+func TestDatagramLossIsDeterminedBySeed(t *testing.T) {
 	const n = 10_000
 	lossy := Rule{Direction: Out, Action: Drop, Probability: .01}
 	first, second, other := New(DatagramLevel, 5), New(DatagramLevel, 5), New(DatagramLevel, 6)
 	for _, l := range []*Links{first, second, other} {
 		mustAdd(t, l, lossy)
 	}
-	a, _ := fates(first, 2, n)
+	a, _ := sendDatagrams(first, 2, n)
 	for range 100 { // other links have their own random streams
 		_, _ = second.Datagram(3, true, 1200)
 		_, _ = second.Datagram(2, false, 1200)
 	}
-	b, _ := fates(second, 2, n)
-	c, _ := fates(other, 2, n)
+	b, _ := sendDatagrams(second, 2, n)
+	c, _ := sendDatagrams(other, 2, n)
 	if !slices.Equal(a, b) {
 		t.Error("the same seed dropped different datagrams")
 	}
@@ -114,14 +114,14 @@ func TestDatagramsAreLostByTheSeed(t *testing.T) {
 	}
 }
 
-func TestDatagramsAreHeldCutAndQueued(t *testing.T) {
+func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	l := New(DatagramLevel, 1)
 	if hold, pass := l.Datagram(2, true, 1200); hold != 0 || !pass {
 		t.Errorf("held for %v without rules", hold)
 	}
 	mustAdd(t, l, Rule{Name: "delay", Direction: Out, Action: Delay, Delay: 5 * ms, Jitter: 2 * ms})
-	_, holds := fates(l, 2, 1000)
-	low, high := slices.Min(holds), slices.Max(holds)
+	_, delays := sendDatagrams(l, 2, 1000)
+	low, high := slices.Min(delays), slices.Max(delays)
 	if low < 3*time.Millisecond || high > 7*time.Millisecond || high-low < 3*time.Millisecond {
 		t.Errorf("held for %v to %v, want about 3 to 7 ms", low, high)
 	}
@@ -140,16 +140,16 @@ func TestDatagramsAreHeldCutAndQueued(t *testing.T) {
 	}
 	l.Clear("")
 	mustAdd(t, l, Rule{Direction: Out, Action: Bandwidth, Bandwidth: 1 << 20})
-	passed, holds := fates(l, 2, 1000) // 1.2 MB in a burst, of which 105 ms worth passes
+	passed, delays := sendDatagrams(l, 2, 1000) // 1.2 MB in a burst, of which 105 ms worth passes
 	through := slices.Index(passed, false)
-	if through < 80 || through > 150 || holds[through-1] > QueueDelayMax {
-		t.Errorf("%d datagrams fit into a queue of %v, the last with a delay of %v", through, QueueDelayMax, holds[through-1])
+	if through < 80 || through > 150 || delays[through-1] > QueueDelayMax {
+		t.Errorf("%d datagrams fit into a queue of %v, the last with a delay of %v", through, QueueDelayMax, delays[through-1])
 	}
 }
 
 // At connection level, a lost packet is delayed until one round trip after the next packet arrives, or until its
 // retransmission timeout.
-func TestLostPacketOfAConnectionIsSentAgain(t *testing.T) {
+func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 	now := time.Now()
 	at := func(after time.Duration, lost, again bool) chunk {
 		return chunk{delivery: delivery{
@@ -185,8 +185,8 @@ func TestLostPacketOfAConnectionIsSentAgain(t *testing.T) {
 	}
 }
 
-func TestFlappingCutComesAndGoesBySeed(t *testing.T) {
-	turns := func() (healed []time.Duration) {
+func TestFlappingCutAlternates(t *testing.T) {
+	transitions := func() (healed []time.Duration) {
 		l := newLinks(t, Rule{Direction: Both, Action: Cut, FlapMin: 2 * ms, FlapMax: 20 * ms, Seed: 3})
 		begin, before := time.Now(), false
 		for len(healed) < 4 {
@@ -202,7 +202,7 @@ func TestFlappingCutComesAndGoesBySeed(t *testing.T) {
 		_ = l.Close()
 		return healed
 	}
-	first, second := turns(), turns()
+	first, second := transitions(), transitions()
 	for i := range first {
 		if d := (first[i] - second[i]).Abs(); d > 15*time.Millisecond {
 			t.Logf("transition %d at %v and %v: a slow host, or a different seed", i, first[i], second[i])

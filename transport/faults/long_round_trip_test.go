@@ -78,7 +78,7 @@ func exchange(t *testing.T, nodes [2]*distantNode) {
 	t.Helper()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for begin := time.Now(); time.Since(begin) < patience; <-tick.C {
+	for begin := time.Now(); time.Since(begin) < waitTimeout; <-tick.C {
 		done, now := true, uint64(time.Since(begin))
 		for i, n := range nodes {
 			for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgAppend, raft.MsgSnapshot} {
@@ -94,7 +94,7 @@ func exchange(t *testing.T, nodes [2]*distantNode) {
 			return
 		}
 	}
-	t.Fatalf("not all lanes deliver after %v; node 1:\n%vnode 2:\n%v", patience, nodes[0].metrics(), nodes[1].metrics())
+	t.Fatalf("not all lanes deliver after %v; node 1:\n%vnode 2:\n%v", waitTimeout, nodes[0].metrics(), nodes[1].metrics())
 }
 
 // TestLongRoundTrip connects two nodes over a satellite link. With the default options every lane must deliver, but a

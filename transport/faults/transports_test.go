@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/transport/tcp"
 )
 
-const patience = time.Minute
+const waitTimeout = time.Minute
 
 type node interface {
 	Addr() string
@@ -22,9 +22,9 @@ type node interface {
 	Close() error
 }
 
-// pairOf starts nodes 1 and 2 on the given transport, with faults on node 1. Each node delivers messages to its
+// startPair starts nodes 1 and 2 on the given transport, with faults on node 1. Each node delivers messages to its
 // channel.
-func pairOf(t *testing.T, kind string) (l *faults.Links, nodes [3]node, heard [3]chan raft.Message) {
+func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, received [3]chan raft.Message) {
 	t.Helper()
 	level := faults.ConnectionLevel
 	if kind == "quic" {
@@ -60,7 +60,7 @@ func pairOf(t *testing.T, kind string) (l *faults.Links, nodes [3]node, heard [3
 	t.Cleanup(func() { _ = l.Close() })
 	for id := raft.NodeID(1); id <= 2; id++ {
 		into := make(chan raft.Message, 4096)
-		heard[id] = into
+		received[id] = into
 		deliver := func(m raft.Message) {
 			select {
 			case into <- m:
@@ -74,7 +74,7 @@ func pairOf(t *testing.T, kind string) (l *faults.Links, nodes [3]node, heard [3
 			t.Fatal(err)
 		}
 	}
-	return l, nodes, heard
+	return l, nodes, received
 }
 
 // heartbeat sends one heartbeat with the given term.
@@ -82,16 +82,16 @@ func heartbeat(n node, from, to raft.NodeID, term raft.Term) {
 	n.Send(raft.Message{Kind: raft.MsgHeartbeat, From: from, To: to, Term: term})
 }
 
-// reaches sends heartbeats with the given term until one arrives, and returns the time since the last send.
-func reaches(t *testing.T, n node, from, to raft.NodeID, heard chan raft.Message, term raft.Term) time.Duration {
+// sendUntilReceived sends heartbeats with the given term until one arrives, and returns the time since the last send.
+func sendUntilReceived(t *testing.T, n node, from, to raft.NodeID, received chan raft.Message, term raft.Term) time.Duration {
 	t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
-	for begin := time.Now(); time.Since(begin) < patience; {
+	for begin := time.Now(); time.Since(begin) < waitTimeout; {
 		sent := time.Now()
 		heartbeat(n, from, to, term)
 		select {
-		case m := <-heard:
+		case m := <-received:
 			if m.Term == term {
 				return time.Since(sent)
 			}
@@ -102,17 +102,17 @@ func reaches(t *testing.T, n node, from, to raft.NodeID, heard chan raft.Message
 	return 0
 }
 
-func each(t *testing.T, test func(t *testing.T, kind string)) {
+func forEachTransport(t *testing.T, test func(t *testing.T, kind string)) {
 	for _, kind := range []string{"tcp", "tls", "quic"} {
 		t.Run(kind, func(t *testing.T) { test(t, kind) })
 	}
 }
 
 func TestIsolatedNode(t *testing.T) {
-	each(t, func(t *testing.T, kind string) {
-		l, nodes, heard := pairOf(t, kind)
-		reaches(t, nodes[1], 1, 2, heard[2], 1)
-		reaches(t, nodes[2], 2, 1, heard[1], 1)
+	forEachTransport(t, func(t *testing.T, kind string) {
+		l, nodes, received := startPair(t, kind)
+		sendUntilReceived(t, nodes[1], 1, 2, received[2], 1)
+		sendUntilReceived(t, nodes[2], 2, 1, received[1], 1)
 		if err := l.Add(faults.Rule{Direction: faults.Both, Action: faults.Cut}); err != nil {
 			t.Fatal(err)
 		}
@@ -122,8 +122,8 @@ func TestIsolatedNode(t *testing.T) {
 			heartbeat(nodes[2], 2, 1, 2)
 		}
 		for id := 1; id <= 2; id++ {
-			for len(heard[id]) > 0 {
-				if m := <-heard[id]; m.Term == 2 {
+			for len(received[id]) > 0 {
+				if m := <-received[id]; m.Term == 2 {
 					t.Fatalf("node %d received %+v through a cut", id, m)
 				}
 			}
@@ -132,42 +132,42 @@ func TestIsolatedNode(t *testing.T) {
 			t.Error("the cut has no hits")
 		}
 		l.Clear("")
-		reaches(t, nodes[1], 1, 2, heard[2], 3)
-		reaches(t, nodes[2], 2, 1, heard[1], 3)
+		sendUntilReceived(t, nodes[1], 1, 2, received[2], 3)
+		sendUntilReceived(t, nodes[2], 2, 1, received[1], 3)
 	})
 }
 
 // A one-way cut leaves the other direction working, at least until its sender runs out of acknowledgments.
 func TestOneWayCut(t *testing.T) {
-	each(t, func(t *testing.T, kind string) {
+	forEachTransport(t, func(t *testing.T, kind string) {
 		for direction, silent := range map[faults.Direction]raft.NodeID{faults.Out: 1, faults.In: 2} {
-			l, nodes, heard := pairOf(t, kind)
+			l, nodes, received := startPair(t, kind)
 			other := 3 - silent
-			reaches(t, nodes[1], 1, 2, heard[2], 1)
-			reaches(t, nodes[2], 2, 1, heard[1], 1)
+			sendUntilReceived(t, nodes[1], 1, 2, received[2], 1)
+			sendUntilReceived(t, nodes[2], 2, 1, received[1], 1)
 			if err := l.Add(faults.Rule{Peer: 2, Direction: direction, Action: faults.Cut}); err != nil {
 				t.Fatal(err)
 			}
 			heartbeat(nodes[silent], silent, other, 2)
-			reaches(t, nodes[other], other, silent, heard[silent], 2)
+			sendUntilReceived(t, nodes[other], other, silent, received[silent], 2)
 			select {
-			case m := <-heard[other]:
+			case m := <-received[other]:
 				if m.Term == 2 {
 					t.Errorf("%s: %+v came through a cut", direction, m)
 				}
 			case <-time.After(50 * time.Millisecond):
 			}
 			l.Clear("")
-			reaches(t, nodes[silent], silent, other, heard[other], 3)
+			sendUntilReceived(t, nodes[silent], silent, other, received[other], 3)
 		}
 	})
 }
 
 func TestSlowLossyLink(t *testing.T) {
 	const delay = 10 * time.Millisecond
-	each(t, func(t *testing.T, kind string) {
-		l, nodes, heard := pairOf(t, kind)
-		reaches(t, nodes[1], 1, 2, heard[2], 1)
+	forEachTransport(t, func(t *testing.T, kind string) {
+		l, nodes, received := startPair(t, kind)
+		sendUntilReceived(t, nodes[1], 1, 2, received[2], 1)
 		if err := l.Add(
 			faults.Rule{Direction: faults.Out, Action: faults.Delay, Delay: faults.Duration(delay)},
 			faults.Rule{Direction: faults.Both, Action: faults.Drop, Probability: .1},
@@ -176,7 +176,7 @@ func TestSlowLossyLink(t *testing.T) {
 			t.Fatal(err)
 		}
 		begin := time.Now()
-		if took := reaches(t, nodes[1], 1, 2, heard[2], 2); took > patience || time.Since(begin) < delay {
+		if took := sendUntilReceived(t, nodes[1], 1, 2, received[2], 2); took > waitTimeout || time.Since(begin) < delay {
 			t.Errorf("arrived after %v, want at least %v", time.Since(begin), delay)
 		}
 		for term := raft.Term(3); term < 100; term++ {
@@ -184,12 +184,12 @@ func TestSlowLossyLink(t *testing.T) {
 		}
 		for want := raft.Term(3); want < 100; {
 			select {
-			case m := <-heard[2]:
+			case m := <-received[2]:
 				if m.Term < want-1 || m.Term > want {
 					t.Fatalf("term %d after %d: a message was lost or reordered within a lane", m.Term, want-1)
 				}
 				want = m.Term + 1
-			case <-time.After(patience):
+			case <-time.After(waitTimeout):
 				t.Fatalf("term %d did not arrive", want)
 			}
 		}
@@ -202,10 +202,10 @@ func TestSlowLossyLink(t *testing.T) {
 }
 
 // Close must return promptly even if the transport's links are cut.
-func TestCloseUnderACut(t *testing.T) {
-	each(t, func(t *testing.T, kind string) {
-		l, nodes, heard := pairOf(t, kind)
-		reaches(t, nodes[1], 1, 2, heard[2], 1)
+func TestCloseReturnsDuringCut(t *testing.T) {
+	forEachTransport(t, func(t *testing.T, kind string) {
+		l, nodes, received := startPair(t, kind)
+		sendUntilReceived(t, nodes[1], 1, 2, received[2], 1)
 		if err := l.Add(faults.Rule{Direction: faults.Both, Action: faults.Cut}); err != nil {
 			t.Fatal(err)
 		}

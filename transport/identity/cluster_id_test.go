@@ -10,7 +10,7 @@ import (
 
 // Once a node knows its cluster ID, it refuses a certificate with another ID, even if the cluster name and CA match. A
 // certificate without an ID is valid in any cluster. Renewal keeps the ID.
-func TestCertificatesOfOneCluster(t *testing.T) {
+func TestCertificateIsBoundToClusterID(t *testing.T) {
 	f, err := CreateFolder(t.TempDir(), "c", time.Hour)
 	if err != nil {
 		t.Fatal(err)
@@ -31,15 +31,15 @@ func TestCertificatesOfOneCluster(t *testing.T) {
 	leaf := func(id *Identity) []*x509.Certificate { return []*x509.Certificate{id.current.Load().pair.Leaf} }
 	plain, ours, theirs := issued(1, 0), issued(2, 7), issued(3, 8)
 	for _, c := range []struct {
-		knows uint64
+		ownID uint64
 		peer  *Identity
 		want  Reason
 	}{{0, ours, ""}, {0, theirs, ""}, {7, ours, ""}, {7, theirs, ReasonCluster}, {7, plain, ""}} {
-		if err := plain.OfCluster(c.knows); err != nil {
-			t.Errorf("certificate without a cluster ID: got %v in cluster %d", err, c.knows)
+		if err := plain.OfCluster(c.ownID); err != nil {
+			t.Errorf("certificate without a cluster ID: got %v in cluster %d", err, c.ownID)
 		}
 		if _, err := plain.verifyPeer(leaf(c.peer)); reasonOf(err) != c.want {
-			t.Errorf("in cluster %d, a certificate for %d: got %v, want %q", c.knows, clusterIDOf(leaf(c.peer)[0]), err, c.want)
+			t.Errorf("in cluster %d, a certificate for %d: got %v, want %q", c.ownID, clusterIDOf(leaf(c.peer)[0]), err, c.want)
 		}
 	}
 	if err := theirs.OfCluster(7); reasonOf(err) != ReasonCluster {

@@ -10,7 +10,7 @@ import (
 )
 
 // If a CA is created in a Git checkout, its key must not be committed by accident.
-func TestKeysAreLeftOutOfGit(t *testing.T) {
+func TestKeysAreIgnoredByGit(t *testing.T) {
 	for _, before := range []string{"", "mine\n"} {
 		dir := t.TempDir()
 		ignore := filepath.Join(dir, ".gitignore")
@@ -35,11 +35,11 @@ func TestKeysAreLeftOutOfGit(t *testing.T) {
 
 // The test applies each prefix of a CA rotation's steps, as a crash would, and checks that the directory remains
 // usable.
-func TestRotationMayEndAnywhere(t *testing.T) {
+func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 	one, two := PeerName("c", 1), PeerName("c", 2)
 	for steps := range 5 {
-		f := folderOf(t, one, two)
-		node1, _ := opened(t, f, time.Hour)
+		f := newCertDir(t, one, two)
+		node1, _ := openNode1(t, f, time.Hour)
 		next, err := NewAuthority("c")
 		if err != nil {
 			t.Fatal(err)
@@ -74,7 +74,7 @@ func TestRotationMayEndAnywhere(t *testing.T) {
 			t.Fatalf("after %d steps: %v, %v", steps, err, issueErr)
 		}
 		node2, err := LoadFiles(FilesIn(f.dir, 2))
-		if err != nil || !meets(t, node1, node2) {
+		if err != nil || !canConnect(t, node1, node2) {
 			t.Errorf("after %d steps: the nodes refuse each other: %v", steps, err)
 		}
 		if err := after.Rotate(AuthorityLifetime); err != nil {
@@ -97,12 +97,12 @@ func TestRotationMayEndAnywhere(t *testing.T) {
 // Revocation must work when a node's files are lost, since that is a common reason to revoke.
 func TestHolderIsRevokedWithoutItsCertificate(t *testing.T) {
 	one := PeerName("c", 1)
-	for what, spoil := range map[string]func(file string) error{
+	for what, corrupt := range map[string]func(file string) error{
 		"missing": os.Remove,
 		"corrupt": func(file string) error { return os.WriteFile(file, []byte("-----BEGIN"), 0o600) },
 	} {
-		f := folderOf(t, one, one, PeerName("c", 12))
-		if err := spoil(filepath.Join(f.dir, "node-1.crt")); err != nil {
+		f := newCertDir(t, one, one, PeerName("c", 12))
+		if err := corrupt(filepath.Join(f.dir, "node-1.crt")); err != nil {
 			t.Fatal(err)
 		}
 		serials, err := f.RevokeHolder(one)
@@ -122,7 +122,7 @@ func TestHolderIsRevokedWithoutItsCertificate(t *testing.T) {
 			t.Errorf("%s: KnowsSerial does not report the serial number: %v", what, err)
 		}
 	}
-	if _, err := folderOf(t).RevokeHolder(one); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := newCertDir(t).RevokeHolder(one); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("holder without certificates: got %v, want %v", err, fs.ErrNotExist)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// connected establishes a TLS connection, and returns its state on both sides.
-func connected(t *testing.T, server, client *tls.Config) (serverSide, clientSide tls.ConnectionState) {
+// connectTLS establishes a TLS connection, and returns its state on both sides.
+func connectTLS(t *testing.T, server, client *tls.Config) (serverSide, clientSide tls.ConnectionState) {
 	t.Helper()
 	a, b := pipe(t)
 	dialer := tls.Client(b, client)
@@ -32,12 +32,12 @@ func connected(t *testing.T, server, client *tls.Config) (serverSide, clientSide
 	return accepter.ConnectionState(), dialer.ConnectionState()
 }
 
-func guarded(id *Identity, state tls.ConnectionState) (ended chan error, release func()) {
+func guardConn(id *Identity, state tls.ConnectionState) (ended chan error, release func()) {
 	ended = make(chan error, 2)
 	return ended, id.Guard(state, func(err error) { ended <- err })
 }
 
-func wantEnd(t *testing.T, what string, ended chan error, reason Reason) {
+func wantClosed(t *testing.T, what string, ended chan error, reason Reason) {
 	t.Helper()
 	select {
 	case err := <-ended:
@@ -49,50 +49,50 @@ func wantEnd(t *testing.T, what string, ended chan error, reason Reason) {
 	}
 }
 
-func TestConnectionsEndWhenTheirPeerIsRevoked(t *testing.T) {
-	a := authorityOf(t, "c")
+func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
+	a := newTestAuthority(t, "c")
 	one, two, three := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
-	fromTwo, toOne := connected(t, one.ServerTLS(plain), two.ClientTLS(plain, 1))
-	fromThree, _ := connected(t, one.ServerTLS(plain), three.ClientTLS(plain, 1))
-	gone, toGone := guarded(one, fromTwo)
-	defer toGone()
-	stays, release := guarded(one, fromThree)
-	released, letGo := guarded(one, fromTwo)
-	letGo()
+	fromTwo, toOne := connectTLS(t, one.ServerTLS(plain), two.ClientTLS(plain, 1))
+	fromThree, _ := connectTLS(t, one.ServerTLS(plain), three.ClientTLS(plain, 1))
+	revokedConn, releaseRevoked := guardConn(one, fromTwo)
+	defer releaseRevoked()
+	validConn, release := guardConn(one, fromThree)
+	released, releaseEarly := guardConn(one, fromTwo)
+	releaseEarly()
 	if err := one.Revoke(Serial(two.current.Load().pair.Leaf)); err != nil {
 		t.Fatal(err)
 	}
-	wantEnd(t, "revoked", gone, ReasonRevoked)
-	late, _ := guarded(one, fromTwo) // revoked between the handshake and Guard
-	wantEnd(t, "already revoked", late, ReasonRevoked)
+	wantClosed(t, "revoked", revokedConn, ReasonRevoked)
+	late, _ := guardConn(one, fromTwo) // revoked between the handshake and Guard
+	wantClosed(t, "already revoked", late, ReasonRevoked)
 	_, serverErr, _ := handshake(t, one.ServerTLS(plain), two.ClientTLS(plain, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
 		t.Errorf("a new connection: %v, want %s", serverErr, ReasonRevoked)
 	}
-	if len(stays)+len(released)+len(gone) > 0 {
+	if len(validConn)+len(released)+len(revokedConn) > 0 {
 		t.Error("a connection was closed wrongly, or twice")
 	}
 	release()
 
-	dialed, end := guarded(two, toOne)
+	dialed, end := guardConn(two, toOne)
 	defer end()
 	fingerprint := Fingerprint(one.current.Load().pair.Leaf)
 	if err := two.Revoke(fingerprint); err != nil {
 		t.Fatal(err)
 	}
-	wantEnd(t, "dialing side", dialed, ReasonRevoked)
+	wantClosed(t, "dialing side", dialed, ReasonRevoked)
 }
 
 // Revoking a replaced CA closes the connections whose certificates it signed.
-func TestRevokedAuthorityTakesItsCertificatesAlong(t *testing.T) {
-	f := folderOf(t, PeerName("c", 1), PeerName("c", 2))
-	id, _ := opened(t, f, time.Hour)
+func TestRevokingCARevokesItsCertificates(t *testing.T) {
+	f := newCertDir(t, PeerName("c", 1), PeerName("c", 2))
+	id, _ := openNode1(t, f, time.Hour)
 	two, err := LoadFiles(FilesIn(f.dir, 2))
 	if err != nil {
 		t.Fatal(err)
 	}
-	state, _ := connected(t, id.ServerTLS(plain), two.ClientTLS(plain, 1))
-	ended, release := guarded(id, state)
+	state, _ := connectTLS(t, id.ServerTLS(plain), two.ClientTLS(plain, 1))
+	ended, release := guardConn(id, state)
 	defer release()
 	old := f.authority.cert
 	for _, change := range []func() error{
@@ -115,23 +115,23 @@ func TestRevokedAuthorityTakesItsCertificatesAlong(t *testing.T) {
 		t.Fatal(err)
 	}
 	reread(t, id, true)
-	wantEnd(t, "authority revoked", ended, ReasonRevoked)
+	wantClosed(t, "authority revoked", ended, ReasonRevoked)
 }
 
-func TestConnectionsEndWithTheirCertificate(t *testing.T) {
-	a := authorityOf(t, "c")
+func TestGuardClosesConnectionOnExpiry(t *testing.T) {
+	a := newTestAuthority(t, "c")
 	one := issue(t, a, 1)
 	short, err := a.IssueFor(2, Validity{time.Now().Add(-time.Hour), time.Now().Add(1500 * time.Millisecond)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	state, _ := connected(t, one.ServerTLS(plain), short.ClientTLS(plain, 1))
-	ended, release := guarded(one, state)
+	state, _ := connectTLS(t, one.ServerTLS(plain), short.ClientTLS(plain, 1))
+	ended, release := guardConn(one, state)
 	defer release()
 	if len(ended) > 0 {
 		t.Error("the connection was closed before the certificate expired")
 	}
-	wantEnd(t, "expired", ended, ReasonExpired)
+	wantClosed(t, "expired", ended, ReasonExpired)
 	_, serverErr, _ := handshake(t, one.ServerTLS(plain), short.ClientTLS(plain, 1))
 	if reasonOf(serverErr) != ReasonExpired {
 		t.Errorf("a new connection: %v, want %s", serverErr, ReasonExpired)
@@ -140,12 +140,12 @@ func TestConnectionsEndWithTheirCertificate(t *testing.T) {
 
 // Sessions resume, but not after a revocation.
 func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
-	a := authorityOf(t, "c")
+	a := newTestAuthority(t, "c")
 	server, client, other := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
 	resuming := TLSOptions{Protocol: "p", Resumption: true}
 	dial := func(from *Identity) bool {
 		t.Helper()
-		accepted, dialed := connected(t, server.ServerTLS(resuming), from.ClientTLS(resuming, 1))
+		accepted, dialed := connectTLS(t, server.ServerTLS(resuming), from.ClientTLS(resuming, 1))
 		if accepted.DidResume != dialed.DidResume {
 			t.Error("only one side resumed")
 		}
@@ -160,8 +160,8 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 	if dial(other) {
 		t.Error("a session of another node was resumed")
 	}
-	plainly, _ := connected(t, server.ServerTLS(plain), client.ClientTLS(plain, 1))
-	if plainly.DidResume {
+	withoutResumption, _ := connectTLS(t, server.ServerTLS(plain), client.ClientTLS(plain, 1))
+	if withoutResumption.DidResume {
 		t.Error("resumed although Resumption is off")
 	}
 	if err := server.Revoke(Serial(other.current.Load().pair.Leaf)); err != nil {
@@ -179,16 +179,16 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 	}
 
 	// Even with a valid ticket, the server must check the certificate again.
-	hidden := server.current.Load()
-	hidden.revoked[Serial(client.current.Load().pair.Leaf)] = true
+	loadedState := server.current.Load()
+	loadedState.revoked[Serial(client.current.Load().pair.Leaf)] = true
 	_, serverErr, _ = handshake(t, server.ServerTLS(resuming), client.ClientTLS(resuming, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
 		t.Errorf("revoked certificate with a valid ticket: got %v, want %s", serverErr, ReasonRevoked)
 	}
 }
 
-func TestListOfRevokedCertificates(t *testing.T) {
-	a := authorityOf(t, "c")
+func TestParseRevocationList(t *testing.T) {
+	a := newTestAuthority(t, "c")
 	leaf := func() *x509.Certificate { return issue(t, a, 1).current.Load().pair.Leaf }
 	one, two, three := leaf(), leaf(), leaf()
 	text := "# lost\r\n\n  00" + Serial(one) + " # of node 1\n" + Fingerprint(two) + "\n"

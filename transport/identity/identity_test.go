@@ -20,7 +20,7 @@ import (
 
 var plain = TLSOptions{Protocol: "p"} // never modified
 
-func authorityOf(t *testing.T, cluster string) *Authority {
+func newTestAuthority(t *testing.T, cluster string) *Authority {
 	t.Helper()
 	a, err := NewAuthority(cluster)
 	if err != nil {
@@ -86,8 +86,8 @@ func handshake(t *testing.T, server *tls.Config, client *tls.Config) (peer raft.
 	return peer, serverErr, clientErr
 }
 
-func TestNodesOfOneClusterKnowEachOther(t *testing.T) {
-	a := authorityOf(t, "Orders.eu-1_x")
+func TestNodesOfOneClusterAuthenticateEachOther(t *testing.T) {
+	a := newTestAuthority(t, "Orders.eu-1_x")
 	one, two := issue(t, a, 1), issue(t, a, 1<<63)
 	peer, serverErr, clientErr := handshake(t, two.ServerTLS(plain), one.ClientTLS(plain, 1<<63))
 	if serverErr != nil || clientErr != nil || peer != 1 {
@@ -98,10 +98,10 @@ func TestNodesOfOneClusterKnowEachOther(t *testing.T) {
 	}
 }
 
-func TestStrangersAreRefused(t *testing.T) {
-	a := authorityOf(t, "c")
+func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
+	a := newTestAuthority(t, "c")
 	server := issue(t, a, 2)
-	sameName, other := authorityOf(t, "c"), authorityOf(t, "d")
+	sameName, other := newTestAuthority(t, "c"), newTestAuthority(t, "d")
 	// imposter returns node 1's client configuration with a different certificate.
 	imposter := func(pair tls.Certificate, _ error) *tls.Config {
 		config := issue(t, a, 1).ClientTLS(plain, 2)
@@ -137,16 +137,16 @@ func TestStrangersAreRefused(t *testing.T) {
 	if !errors.Is(err, ErrIdentity) || reasonOf(err) != ReasonNode {
 		t.Errorf("dialed node 3 and reached node 2: got %v, want %v", err, ErrIdentity)
 	}
-	pretender := issue(t, sameName, 2)
-	_, _, err = handshake(t, pretender.ServerTLS(plain), issue(t, a, 1).ClientTLS(plain, 2))
+	wrongCA := issue(t, sameName, 2)
+	_, _, err = handshake(t, wrongCA.ServerTLS(plain), issue(t, a, 1).ClientTLS(plain, 2))
 	if reasonOf(err) != ReasonAuthority {
 		t.Errorf("server with another CA: got %v, want %v", err, ErrIdentity)
 	}
 }
 
 // The role comes from the URI, even if the certificate allows both client and server use, as those from other tools do.
-func TestRoleIsWhatTheNameSays(t *testing.T) {
-	a := authorityOf(t, "c")
+func TestRoleComesFromURI(t *testing.T) {
+	a := newTestAuthority(t, "c")
 	pair, err := a.Sign(PeerName("c", 7), ValidFor(time.Hour))
 	if err != nil {
 		t.Fatal(err)
@@ -177,9 +177,9 @@ func TestRoleIsWhatTheNameSays(t *testing.T) {
 	}
 }
 
-func TestFilesBringTheIdentityBack(t *testing.T) {
+func TestIdentityFilesRoundTrip(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "certs")
-	a := authorityOf(t, "c")
+	a := newTestAuthority(t, "c")
 	if err := a.WriteFiles(dir); err != nil {
 		t.Fatal(err)
 	}
@@ -215,12 +215,12 @@ func TestFilesBringTheIdentityBack(t *testing.T) {
 	}
 }
 
-func TestFilesThatDoNotFitAreRefused(t *testing.T) {
+func TestMismatchedFilesAreRefused(t *testing.T) {
 	dir, otherDir := t.TempDir(), t.TempDir()
-	if err := issue(t, authorityOf(t, "c"), 1).WriteFiles(dir); err != nil {
+	if err := issue(t, newTestAuthority(t, "c"), 1).WriteFiles(dir); err != nil {
 		t.Fatal(err)
 	}
-	other := authorityOf(t, "c")
+	other := newTestAuthority(t, "c")
 	if err := issue(t, other, 1).WriteFiles(otherDir); err != nil {
 		t.Fatal(err)
 	}
@@ -240,18 +240,18 @@ func TestFilesThatDoNotFitAreRefused(t *testing.T) {
 	}
 }
 
-func TestNamesThatCannotBeIssued(t *testing.T) {
+func TestInvalidNamesAreNotIssued(t *testing.T) {
 	if _, err := NewAuthority(""); err == nil {
 		t.Error("NewAuthority accepted an empty cluster name")
 	}
-	if _, err := authorityOf(t, "c").Issue(0); err == nil || !strings.Contains(err.Error(), "node id is 0") {
+	if _, err := newTestAuthority(t, "c").Issue(0); err == nil || !strings.Contains(err.Error(), "node id is 0") {
 		t.Errorf("identity of node 0: %v", err)
 	}
 }
 
-func TestRevocationsAtOnceAllCount(t *testing.T) {
+func TestConcurrentRevocationsAreAllRecorded(t *testing.T) {
 	const callers, each = 8, 25
-	id := issue(t, authorityOf(t, "c"), 1)
+	id := issue(t, newTestAuthority(t, "c"), 1)
 	var all sync.WaitGroup
 	for caller := range callers {
 		all.Go(func() {

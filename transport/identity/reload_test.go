@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// TestReloadRefusesWhatStartupRefuses replaces the certificate of a running node, which has learned its cluster ID
+// TestReloadValidatesLikeStartup replaces the certificate of a running node, which has learned its cluster ID
 // after it started, with certificates that a new process would refuse.
-func TestReloadRefusesWhatStartupRefuses(t *testing.T) {
+func TestReloadValidatesLikeStartup(t *testing.T) {
 	const clusterID = 7
 	self := PeerName("c", 1)
 	issue := func(f *Folder, files Files, name Name, valid Validity) (*x509.Certificate, error) {
@@ -57,9 +57,9 @@ func TestReloadRefusesWhatStartupRefuses(t *testing.T) {
 		}, "want ECDSA"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := folderOf(t, self, PeerName("c", 2))
+			f := newCertDir(t, self, PeerName("c", 2))
 			files := FilesIn(f.dir, 1)
-			id, log := opened(t, f, time.Hour)
+			id, log := openNode1(t, f, time.Hour)
 			peer, err := LoadFiles(FilesIn(f.dir, 2))
 			if err != nil {
 				t.Fatal(err)
@@ -82,7 +82,7 @@ func TestReloadRefusesWhatStartupRefuses(t *testing.T) {
 			if s := id.Status(); s.Serial != working || s.RereadsFailed != 1 || !strings.Contains(s.Broken, c.reason) {
 				t.Errorf("status %+v, want serial %s and one failure because of %q", s, working, c.reason)
 			}
-			if log.count("keeping the old ones") != 1 || !meets(t, id, peer) {
+			if log.count("keeping the old ones") != 1 || !canConnect(t, id, peer) {
 				t.Error("want one error in the log, and a node that still connects to its peer")
 			}
 

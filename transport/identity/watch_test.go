@@ -30,7 +30,7 @@ func (b *lockedBuffer) count(words string) int {
 	return strings.Count(b.text.String(), words)
 }
 
-func folderOf(t *testing.T, nodes ...Name) *Folder {
+func newCertDir(t *testing.T, nodes ...Name) *Folder {
 	t.Helper()
 	f, err := CreateFolder(filepath.Join(t.TempDir(), "tls"), "c", AuthorityLifetime)
 	if err != nil {
@@ -44,8 +44,8 @@ func folderOf(t *testing.T, nodes ...Name) *Folder {
 	return f
 }
 
-// opened opens the identity of node 1 in f. With a long interval, it reloads only when the test calls Reread.
-func opened(t *testing.T, f *Folder, interval time.Duration) (*Identity, *lockedBuffer) {
+// openNode1 opens the identity of node 1 in f. With a long interval, it reloads only when the test calls Reread.
+func openNode1(t *testing.T, f *Folder, interval time.Duration) (*Identity, *lockedBuffer) {
 	t.Helper()
 	log := &lockedBuffer{}
 	id, err := Open(Options{
@@ -74,8 +74,8 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// meets reports whether a and b accept each other in both directions.
-func meets(t *testing.T, a, b *Identity) bool {
+// canConnect reports whether a and b accept each other in both directions.
+func canConnect(t *testing.T, a, b *Identity) bool {
 	t.Helper()
 	for _, pair := range [][2]*Identity{{a, b}, {b, a}} {
 		peer, serverErr, clientErr := handshake(t, pair[0].ServerTLS(plain), pair[1].ClientTLS(plain, pair[0].Node()))
@@ -89,8 +89,8 @@ func meets(t *testing.T, a, b *Identity) bool {
 // The CA is rotated while two nodes run. One node always reloads before the other.
 func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 	one, two := PeerName("c", 1), PeerName("c", 2)
-	f := folderOf(t, one, two)
-	a, _ := opened(t, f, time.Hour)
+	f := newCertDir(t, one, two)
+	a, _ := openNode1(t, f, time.Hour)
 	b, err := Open(Options{Files: FilesIn(f.dir, 2), RereadInterval: time.Hour})
 	if err != nil {
 		t.Fatal(err)
@@ -102,14 +102,14 @@ func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 			t.Fatalf("%s: %v", what, err)
 		}
 		for _, id := range []*Identity{a, b} {
-			if !meets(t, a, b) {
+			if !canConnect(t, a, b) {
 				t.Errorf("%s: the nodes refuse each other before node %d has reloaded", what, id.Node())
 			}
 			if _, err := id.Reread(); err != nil {
 				t.Fatalf("%s: node %d: %v", what, id.Node(), err)
 			}
 		}
-		if !meets(t, a, b) {
+		if !canConnect(t, a, b) {
 			t.Errorf("%s: the nodes refuse each other", what)
 		}
 	}
@@ -130,9 +130,9 @@ func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 	}
 }
 
-func TestFilesThatCannotBeUsedChangeNothing(t *testing.T) {
-	f := folderOf(t, PeerName("c", 1), PeerName("c", 2))
-	id, log := opened(t, f, time.Hour)
+func TestFailedReloadKeepsOldIdentity(t *testing.T) {
+	f := newCertDir(t, PeerName("c", 1), PeerName("c", 2))
+	id, log := openNode1(t, f, time.Hour)
 	peer, err := LoadFiles(FilesIn(f.dir, 2))
 	if err != nil {
 		t.Fatal(err)
@@ -151,9 +151,9 @@ func TestFilesThatCannotBeUsedChangeNothing(t *testing.T) {
 	}
 	failed := uint64(0)
 	for _, c := range []struct {
-		name   string
-		spoil  func() error
-		reason string
+		name    string
+		corrupt func() error
+		reason  string
 	}{
 		{"no certificate", func() error { return os.Remove(files.Certificate) }, "no such file"},
 		{"torn", func() error { return os.WriteFile(files.Certificate, []byte("-----BEGIN"), 0o600) }, "PEM"},
@@ -169,7 +169,7 @@ func TestFilesThatCannotBeUsedChangeNothing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := c.spoil(); err != nil {
+		if err := c.corrupt(); err != nil {
 			t.Fatal(err)
 		}
 		for range 3 { // a repeated failure counts once
@@ -181,7 +181,7 @@ func TestFilesThatCannotBeUsedChangeNothing(t *testing.T) {
 		if s := id.Status(); s.RereadsFailed != failed || !strings.Contains(s.Broken, c.reason) || s.Rereads != 0 {
 			t.Errorf("%s: status %+v, want %d failures and the reason", c.name, s, failed)
 		}
-		if !meets(t, id, peer) {
+		if !canConnect(t, id, peer) {
 			t.Errorf("%s: the node no longer connects to its peer", c.name)
 		}
 		for name, text := range map[string][]byte{
@@ -203,9 +203,9 @@ func TestFilesThatCannotBeUsedChangeNothing(t *testing.T) {
 }
 
 // A certificate and its key are replaced one after the other. The brief mismatch must not be logged as an error.
-func TestRereadingByItself(t *testing.T) {
-	f := folderOf(t, PeerName("c", 1))
-	id, log := opened(t, f, RereadIntervalMin)
+func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
+	f := newCertDir(t, PeerName("c", 1))
+	id, log := openNode1(t, f, RereadIntervalMin)
 	slow := 0 // swaps slow enough for two polls to see mismatched files, as on a busy disk
 	for range 20 {
 		before, begun := id.Status().Serial, time.Now()
@@ -217,9 +217,9 @@ func TestRereadingByItself(t *testing.T) {
 		}
 		eventually(t, "the new certificate is used", func() bool { return id.Status().Serial != before })
 	}
-	said := log.count("keeping the old ones")
-	if said > slow {
-		t.Errorf("logged %d failed reloads, but only %d swaps were slow enough to cause one", said, slow)
+	logged := log.count("keeping the old ones")
+	if logged > slow {
+		t.Errorf("logged %d failed reloads, but only %d swaps were slow enough to cause one", logged, slow)
 	}
 	if err := os.WriteFile(FilesIn(f.dir, 1).Key, []byte("nothing"), 0o600); err != nil {
 		t.Fatal(err)
@@ -228,13 +228,13 @@ func TestRereadingByItself(t *testing.T) {
 	if err := id.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if n := log.count("keeping the old ones") - said; n != 1 {
+	if n := log.count("keeping the old ones") - logged; n != 1 {
 		t.Errorf("logged %d failed reloads, want 1", n)
 	}
 }
 
-func TestNodeIsToldThatItsCertificateEnds(t *testing.T) {
-	f := folderOf(t)
+func TestNodeLogsOwnExpiryAndRevocation(t *testing.T) {
+	f := newCertDir(t)
 	pair, err := f.authority.Sign(PeerName("c", 1), Validity{time.Now().Add(-time.Hour), time.Now().Add(time.Minute)})
 	if err != nil {
 		t.Fatal(err)
@@ -243,7 +243,7 @@ func TestNodeIsToldThatItsCertificateEnds(t *testing.T) {
 	if err := writePair(files.Certificate, files.Key, pair); err != nil {
 		t.Fatal(err)
 	}
-	id, log := opened(t, f, RereadIntervalMin)
+	id, log := openNode1(t, f, RereadIntervalMin)
 	if n := log.count("expires soon"); n != 1 {
 		t.Errorf("logged %d expiry warnings, want 1", n)
 	}
@@ -258,14 +258,14 @@ func TestNodeIsToldThatItsCertificateEnds(t *testing.T) {
 
 // The revocation list disappears, is read while partly copied, and loses an entry. Only a shorter list that is read
 // twice in a row takes effect.
-func TestRevocationDoesNotEndByAccident(t *testing.T) {
-	f := folderOf(t, PeerName("c", 1))
+func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
+	f := newCertDir(t, PeerName("c", 1))
 	for _, serial := range []string{"abcd01", "abcd02"} {
 		if err := f.Revoke(serial, "lost"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	id, log := opened(t, f, time.Hour)
+	id, log := openNode1(t, f, time.Hour)
 	list := FilesIn(f.dir, 1).Revoked
 	full, err := os.ReadFile(list)
 	if err != nil {
@@ -283,7 +283,7 @@ func TestRevocationDoesNotEndByAccident(t *testing.T) {
 			t.Errorf("%s: got %d revoked certificates, want %d", what, got, want)
 		}
 	}
-	later := func(what string) {
+	wantDeferred := func(what string) {
 		t.Helper()
 		if changed, err := id.Reread(); changed || !errors.Is(err, errShorter) {
 			t.Errorf("%s: %v, %v, want %v", what, changed, err, errShorter)
@@ -305,12 +305,12 @@ func TestRevocationDoesNotEndByAccident(t *testing.T) {
 	}
 	for _, half := range []string{"", "abcd01\n", "abcd01\nabcd"} { // all differ, so no content is read twice
 		write(half)
-		later("partial copy")
+		wantDeferred("partial copy")
 	}
 	write(string(full))
 	reread(t, id, false)
 	write("abcd01\nabcd")
-	later("partial copy after a complete one")
+	wantDeferred("partial copy after a complete one")
 	write(string(full) + "abcd03\n")
 	reread(t, id, true)
 	revoked("longer", 3)

@@ -17,7 +17,7 @@ import (
 func TestHostile(t *testing.T) {
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyTCP,
-		Hostile: &transporttest.Hostile{Name: "tls", Protocol: "raftmark/1", Knock: knock, Idle: idle},
+		Hostile: &transporttest.Hostile{Name: "tls", Protocol: "raftmark/1", Knock: dialTLS, Idle: idle},
 	})
 }
 
@@ -29,10 +29,10 @@ func dial(target string, from net.IP) (net.Conn, error) {
 	return dialer.Dial("tcp", target)
 }
 
-// line implements transporttest.Line. One connection carries the handshake and the frames.
-type line struct{ *tls.Conn }
+// rawConn implements transporttest.Line. One connection carries the handshake and the frames.
+type rawConn struct{ *tls.Conn }
 
-func knock(target string, from net.IP, config *tls.Config) (transporttest.Line, error) {
+func dialTLS(target string, from net.IP, config *tls.Config) (transporttest.Line, error) {
 	raw, err := dial(target, from)
 	if err != nil {
 		return nil, err
@@ -44,15 +44,15 @@ func knock(target string, from net.IP, config *tls.Config) (transporttest.Line, 
 		_ = raw.Close()
 		return nil, err
 	}
-	return line{conn}, nil
+	return rawConn{conn}, nil
 }
 
-func (l line) Utter(b []byte) error {
+func (l rawConn) Utter(b []byte) error {
 	_, err := l.Write(b)
 	return err
 }
 
-func (l line) Greet(hello []byte) (wire.Welcome, error) {
+func (l rawConn) Greet(hello []byte) (wire.Welcome, error) {
 	if err := l.Utter(hello); err != nil {
 		return wire.Welcome{}, err
 	}
@@ -69,7 +69,7 @@ func (l line) Greet(hello []byte) (wire.Welcome, error) {
 	return wire.DecodeWelcome(frame.Payload)
 }
 
-func (l line) Closed(within time.Duration) bool {
+func (l rawConn) Closed(within time.Duration) bool {
 	if err := l.SetReadDeadline(time.Now().Add(within)); err != nil {
 		return true
 	}
@@ -79,4 +79,4 @@ func (l line) Closed(within time.Duration) bool {
 }
 
 // Close skips the TLS close_notify, which would wait for a write in progress.
-func (l line) Close() error { return l.NetConn().Close() }
+func (l rawConn) Close() error { return l.NetConn().Close() }

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/transport/tcp"
 )
 
-func TestCongestionControlIsTheKernelsByName(t *testing.T) {
+func TestCongestionControlIsSelectedByName(t *testing.T) {
 	names, err := os.ReadFile("/proc/sys/net/ipv4/tcp_allowed_congestion_control")
 	need.Granted(t, "a list of congestion control algorithms", err)
 	for _, name := range strings.Fields(string(names)) {

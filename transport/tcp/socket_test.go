@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-func TestOptionsThatOnlyQUICHasAreRefused(t *testing.T) {
+func TestQUICOnlyOptionsAreRefused(t *testing.T) {
 	_, err := tcp.New(transport.Options{Self: 1, Cluster: "c", AppendStreams: 2, HeartbeatDatagrams: true})
 	for _, field := range []string{"AppendStreams = 2", "HeartbeatDatagrams = true"} {
 		if err == nil || !strings.Contains(err.Error(), field) {
@@ -21,8 +21,8 @@ func TestOptionsThatOnlyQUICHasAreRefused(t *testing.T) {
 	}
 }
 
-// TestSocketIsCounted sends one message of a known size and compares what both ends counted.
-func TestSocketIsCounted(t *testing.T) {
+// TestSocketMetricsCountTraffic sends one message of a known size and compares what both ends counted.
+func TestSocketMetricsCountTraffic(t *testing.T) {
 	a, b := open(t, transport.Options{Self: 1, Cluster: "c"}), open(t, transport.Options{Self: 2, Cluster: "c"})
 	delivered := make(chan raft.Message, 1)
 	start := func(node *tcp.Transport, peers map[raft.NodeID]string) {
@@ -42,7 +42,7 @@ func TestSocketIsCounted(t *testing.T) {
 		}
 		time.Sleep(time.Millisecond)
 	}
-	before, heard := a.Metrics().Socket, b.Metrics().Socket
+	before, receivedBefore := a.Metrics().Socket, b.Metrics().Socket
 	m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: raft.Span{
 		Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 100<<10)}},
 	}}
@@ -62,19 +62,19 @@ func TestSocketIsCounted(t *testing.T) {
 	if got := sent.SendBytes - before.SendBytes; got < bytes || got > bytes+1000 {
 		t.Errorf("sent %d bytes, want %d plus a small overhead", got, bytes)
 	}
-	if got := received.ReceiveBytes - heard.ReceiveBytes; got < bytes || got > bytes+1000 {
+	if got := received.ReceiveBytes - receivedBefore.ReceiveBytes; got < bytes || got > bytes+1000 {
 		t.Errorf("received %d bytes, want %d plus a small overhead", got, bytes)
 	}
 	if got := sent.Sends - before.Sends; got == 0 || got > 20 {
 		t.Errorf("got %d write calls, want one plus keep-alives", got)
 	}
-	if received.Receives == heard.Receives {
+	if received.Receives == receivedBefore.Receives {
 		t.Error("no read call was counted")
 	}
 	if runtime.GOOS != "linux" {
 		return
 	}
-	if sent.SendSegments <= before.SendSegments || received.ReceiveSegments <= heard.ReceiveSegments {
-		t.Errorf("segments: before %+v, then %+v; at the receiver %+v, then %+v", before, sent, heard, received)
+	if sent.SendSegments <= before.SendSegments || received.ReceiveSegments <= receivedBefore.ReceiveSegments {
+		t.Errorf("segments: before %+v, then %+v; at the receiver %+v, then %+v", before, sent, receivedBefore, received)
 	}
 }

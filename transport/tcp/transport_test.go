@@ -45,7 +45,7 @@ func open(t *testing.T, options transport.Options) *tcp.Transport {
 	return node
 }
 
-func TestOccupiedPortIsNamed(t *testing.T) {
+func TestListenErrorNamesAddress(t *testing.T) {
 	node := open(t, transport.Options{Self: 1, Cluster: "c"})
 	_, err := tcp.New(transport.Options{Self: 2, Cluster: "c", Listen: node.Addr()})
 	if err == nil || !strings.Contains(err.Error(), node.Addr()) {
@@ -53,7 +53,7 @@ func TestOccupiedPortIsNamed(t *testing.T) {
 	}
 }
 
-func TestListenerOfTheCaller(t *testing.T) {
+func TestCallerSuppliedListener(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -73,18 +73,18 @@ func TestListenerOfTheCaller(t *testing.T) {
 }
 
 // The test sends invalid data at each stage of a connection.
-func TestBadBytesEndTheConnection(t *testing.T) {
+func TestInvalidBytesCloseConnection(t *testing.T) {
 	delivered := make(chan raft.Message, 10)
-	start := func(greetWithin time.Duration) *tcp.Transport {
+	start := func(handshakeTimeout time.Duration) *tcp.Transport {
 		node := open(t, transport.Options{
-			Self: 1, Cluster: "c", Peers: map[raft.NodeID]string{2: "127.0.0.1:9"}, HandshakeTimeout: greetWithin,
+			Self: 1, Cluster: "c", Peers: map[raft.NodeID]string{2: "127.0.0.1:9"}, HandshakeTimeout: handshakeTimeout,
 		})
 		if err := node.Start(func(m raft.Message) { delivered <- m }, func(raft.NodeID, bool) {}); err != nil {
 			t.Fatal(err)
 		}
 		return node
 	}
-	hasty, patient := start(200*time.Millisecond), start(time.Minute)
+	shortTimeout, longTimeout := start(200*time.Millisecond), start(time.Minute)
 	good := wire.Hello{Head: wire.OwnHead(), From: 2, To: 1, Incarnation: 1, Cluster: "c"}
 	hello := slices.Clip(wire.AppendFrame(nil, wire.KindHello, good.Append(nil)))
 	later := good
@@ -109,9 +109,9 @@ func TestBadBytesEndTheConnection(t *testing.T) {
 		"oversized frame":            {append(append([]byte{}, hello...), huge...), transport.RefusedMalformed},
 	} {
 		t.Run(name, func(t *testing.T) {
-			node := patient
+			node := longTimeout
 			if c.reason == transport.RefusedTimeout {
-				node = hasty
+				node = shortTimeout
 			}
 			before := node.Metrics().Refusals[c.reason.String()]
 			conn, err := net.Dial("tcp", node.Addr())

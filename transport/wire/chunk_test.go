@@ -57,23 +57,23 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 }
 
 func TestLargestChunkStaysBelowItsBound(t *testing.T) {
-	const most = 1<<64 - 1
+	const maximum = 1<<64 - 1
 	var members []raft.Member
 	for i := range raft.MembersMax {
 		members = append(members, raft.Member{
-			ID: most - raft.MembersMax + raft.NodeID(i+1), Voter: true, Outgoing: true, Priority: 255,
+			ID: maximum - raft.MembersMax + raft.NodeID(i+1), Voter: true, Outgoing: true, Priority: 255,
 			Address: strings.Repeat("a", raft.AddressBytesMax),
 		})
 	}
-	id := raft.EntryID{Term: most, Index: most}
+	id := raft.EntryID{Term: maximum, Index: maximum}
 	m := raft.Message{
-		Kind: raft.MsgSnapshot, From: most, To: most, Term: most, Last: id, Span: raft.Span{Prev: id}, Match: most,
-		Commit: most, Seq: most,
+		Kind: raft.MsgSnapshot, From: maximum, To: maximum, Term: maximum, Last: id, Span: raft.Span{Prev: id}, Match: maximum,
+		Commit: maximum, Seq: maximum,
 		Chunk: &raft.Chunk{
 			Snapshot: raft.Snapshot{
-				Last: id, Configuration: raft.Configuration{Members: members, LastID: most}, ConfigurationIndex: most,
+				Last: id, Configuration: raft.Configuration{Members: members, LastID: maximum}, ConfigurationIndex: maximum,
 			},
-			Offset: most, Done: true, Data: make([]byte, 256<<10),
+			Offset: maximum, Done: true, Data: make([]byte, 256<<10),
 		},
 	}
 	src := AppendMessage(nil, &m)

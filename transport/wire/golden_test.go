@@ -76,12 +76,12 @@ func TestGoldenBytes(t *testing.T) {
 		"welcome":    AppendFrame(nil, KindWelcome, exampleWelcome().Append(nil)),
 		"keep_alive": KeepAlive(),
 	}
-	for name, greeting := range map[string][]byte{
+	for name, handshake := range map[string][]byte{
 		"hello_zero": Hello{Head: OwnHead()}.Append(nil), "welcome_zero": Welcome{Head: OwnHead()}.Append(nil),
 	} {
-		frames[name] = AppendFrame(nil, KindHello, greeting)
+		frames[name] = AppendFrame(nil, KindHello, handshake)
 		frames[name][3] = map[byte]byte{'h': byte(KindHello), 'w': byte(KindWelcome)}[name[0]]
-		frames[name] = rightChecksums(frames[name])
+		frames[name] = fixChecksums(frames[name])
 	}
 	var all Encoder
 	all.Reset()
@@ -97,7 +97,7 @@ func TestGoldenBytes(t *testing.T) {
 		t.Run(name, func(t *testing.T) { compareGolden(t, name, frame) })
 	}
 	if !*update {
-		checkNoGoldenIsLeftOver(t, frames)
+		checkNoUnusedGolden(t, frames)
 	}
 }
 
@@ -126,8 +126,8 @@ func compareGolden(t *testing.T, name string, frame []byte) {
 	}
 }
 
-// checkNoGoldenIsLeftOver checks that every golden file is used. Other tests use the samples of old protocol versions.
-func checkNoGoldenIsLeftOver(t *testing.T, frames map[string][]byte) {
+// checkNoUnusedGolden checks that every golden file is used. Other tests use the samples of old protocol versions.
+func checkNoUnusedGolden(t *testing.T, frames map[string][]byte) {
 	t.Helper()
 	paths, err := filepath.Glob(filepath.Join("testdata", "*.golden"))
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-func TestVersionsInCommon(t *testing.T) {
-	window := func(least, most uint64) Head { return Head{Protocol: most, ProtocolMin: least} }
+func TestVersionNegotiation(t *testing.T) {
+	window := func(minimum, maximum uint64) Head { return Head{Protocol: maximum, ProtocolMin: minimum} }
 	for _, c := range []struct {
 		a, b Head
 		want uint64 // 0: none
@@ -36,7 +36,7 @@ func TestVersionsInCommon(t *testing.T) {
 }
 
 // The head of a handshake must be decodable in every protocol version, so that a node can report a mismatch.
-func TestGreetingsOfOtherVersions(t *testing.T) {
+func TestHandshakeOfOtherVersions(t *testing.T) {
 	for golden, want := range map[string]uint64{
 		"hello_of_protocol_2.golden": 2, "welcome_of_protocol_2.golden": 2,
 		"hello_of_protocol_3.golden": 3, "welcome_of_protocol_3.golden": 3,
@@ -67,7 +67,7 @@ func TestGreetingsOfOtherVersions(t *testing.T) {
 }
 
 // A handshake of protocol 4 is still accepted. It has no Standing.
-func TestGreetingsOfProtocol4(t *testing.T) {
+func TestHandshakeOfProtocol4(t *testing.T) {
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_4").Payload)
 	if want := exampleHello(); err != nil || hello.Protocol != 4 || hello.Cluster != want.Cluster ||
 		hello.Address != want.Address || hello.Standing != (transport.Standing{}) {
@@ -81,7 +81,7 @@ func TestGreetingsOfProtocol4(t *testing.T) {
 }
 
 // A node of protocol 5 announces no state machine and no addresses.
-func TestGreetingsOfProtocol5(t *testing.T) {
+func TestHandshakeOfProtocol5(t *testing.T) {
 	want := exampleHello().Standing
 	want.Machine, want.Addresses = "", ""
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_5").Payload)
@@ -107,7 +107,7 @@ func TestLongestAnnouncementFits(t *testing.T) {
 	}
 }
 
-func TestHeadsThatContradictThemselves(t *testing.T) {
+func TestMalformedHeadsAreRefused(t *testing.T) {
 	backwards := Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolVersion + 1}
 	for name, src := range map[string][]byte{
 		"oldest after newest": backwards.appendTo(nil),

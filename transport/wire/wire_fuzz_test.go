@@ -19,15 +19,15 @@ func FuzzFrames(f *testing.F) {
 	}
 	f.Add(AppendFrame(nil, KindHello, exampleHello().Append(nil)), uint8(0))
 	f.Add(append(AppendFrame(nil, KindWelcome, exampleWelcome().Append(nil)), KeepAlive()...), uint8(200))
-	claim := AppendFrame(nil, KindMessages, make([]byte, 5000))
-	claim[6] = 3 // declares a length of at least 196,608 bytes
-	f.Add(claim, uint8(1))
+	truncated := AppendFrame(nil, KindMessages, make([]byte, 5000))
+	truncated[6] = 3 // declares a length of at least 196,608 bytes
+	f.Add(truncated, uint8(1))
 	f.Fuzz(func(t *testing.T, stream []byte, step uint8) {
 		if frames := readFrames(t, stream, int(step)); len(frames) > 0 && !bytes.HasPrefix(stream, join(frames)) {
 			t.Errorf("%d accepted frames re-encode to different bytes", len(frames))
 		}
-		right := rightChecksums(stream)
-		for _, frame := range readFrames(t, right, int(step)) {
+		fixed := fixChecksums(stream)
+		for _, frame := range readFrames(t, fixed, int(step)) {
 			if frame.Kind == KindMessages {
 				checkPayload(t, frame.Payload)
 			}
@@ -40,13 +40,13 @@ func readFrames(t *testing.T, stream []byte, step int) (frames []Frame) {
 	if step == 0 {
 		step = len(stream) + 1
 	}
-	most := 0
+	maximum := 0
 	allocation.AtMost(t, framesLimit(stream), func() {
 		frames = nil
 		r := NewReader(&stepReader{data: stream, step: step}, transport.FrameBytesLimit)
 		for {
 			frame, err := r.Next()
-			most = max(most, cap(r.chunk))
+			maximum = max(maximum, cap(r.chunk))
 			if err != nil {
 				return
 			}
@@ -54,8 +54,8 @@ func readFrames(t *testing.T, stream []byte, step int) (frames []Frame) {
 			frames = append(frames, frame)
 		}
 	})
-	if limit := 2*len(stream) + allocation.Slack; most > limit {
-		t.Errorf("the reader holds %d bytes for a stream of %d, want at most %d", most, len(stream), limit)
+	if limit := 2*len(stream) + allocation.Slack; maximum > limit {
+		t.Errorf("the reader holds %d bytes for a stream of %d, want at most %d", maximum, len(stream), limit)
 	}
 	return frames
 }
@@ -74,10 +74,10 @@ func join(frames []Frame) (stream []byte) {
 	return stream
 }
 
-// rightChecksums returns a copy of the stream with correct checksums.
-func rightChecksums(stream []byte) []byte {
-	right := bytes.Clone(stream)
-	for rest := right; len(rest) >= HeaderBytes; {
+// fixChecksums returns a copy of the stream with correct checksums.
+func fixChecksums(stream []byte) []byte {
+	fixed := bytes.Clone(stream)
+	for rest := fixed; len(rest) >= HeaderBytes; {
 		h, err := parseHeader(rest, transport.FrameBytesLimit)
 		if err != nil || HeaderBytes+h.length > len(rest) {
 			break
@@ -86,7 +86,7 @@ func rightChecksums(stream []byte) []byte {
 		putHeader(h.kind, frame, h.length, nil)
 		rest = rest[len(frame):]
 	}
-	return right
+	return fixed
 }
 
 // FuzzMessages decodes arbitrary bytes as messages. Every decoded message must survive a round trip.
@@ -112,7 +112,7 @@ func checkPayload(t *testing.T, payload []byte) {
 		if len(rest) >= len(payload) {
 			t.Fatalf("DecodeMessage consumed %d of %d bytes", len(payload)-len(rest), len(payload))
 		}
-		checkAgain(t, m)
+		checkRoundTrip(t, m)
 		payload = rest
 	}
 }
@@ -152,7 +152,7 @@ func FuzzGreetings(f *testing.F) {
 	})
 }
 
-func checkAgain(t *testing.T, m raft.Message) {
+func checkRoundTrip(t *testing.T, m raft.Message) {
 	if m.Chunk != nil {
 		if err := m.Chunk.Snapshot.Configuration.Validate(); err != nil {
 			t.Errorf("decoded a chunk with an invalid configuration: %v", err)

@@ -103,10 +103,10 @@ func TestMessagesOfEachKindRoundTrip(t *testing.T) {
 }
 
 func TestLargestNumbersStayBelowTheOverhead(t *testing.T) {
-	const most = 1<<64 - 1
-	id := raft.EntryID{Term: most, Index: most}
+	const maximum = 1<<64 - 1
+	id := raft.EntryID{Term: maximum, Index: maximum}
 	m := raft.Message{
-		Kind: raft.MsgAppend, From: most, To: most, Term: most, Last: id, Match: most, Commit: most, Seq: most,
+		Kind: raft.MsgAppend, From: maximum, To: maximum, Term: maximum, Last: id, Match: maximum, Commit: maximum, Seq: maximum,
 		Reject: true, Transfer: true, Span: raft.Span{Prev: id},
 	}
 	src := AppendMessage(nil, &m)
@@ -119,7 +119,7 @@ func TestLargestNumbersStayBelowTheOverhead(t *testing.T) {
 	}
 }
 
-func TestHelloAndWelcomeRoundTrip(t *testing.T) {
+func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	hello := Hello{
 		Head: exampleHead(), Lane: 2, From: 1 << 40, To: 2, Incarnation: 1<<64 - 1, Instance: 9, Disk: 7, Nonce: 8,
 		Previous: []uint64{1, 1<<64 - 1}, Cluster: "a.b-c", Address: "host:1",
@@ -307,7 +307,7 @@ func TestReaderReusesItsChunkWhenNothingIsRetained(t *testing.T) {
 }
 
 // Retained long frames, as from a busy leader, use little more memory than their size.
-func TestLongFramesTakeWhatTheyNeed(t *testing.T) {
+func TestLongFramesWasteLittleMemory(t *testing.T) {
 	const count = 100
 	for _, longest := range []int{100_000, 1 << 20} {
 		random := rand.New(rand.NewPCG(1, 2))
@@ -354,13 +354,13 @@ func TestReaderRefusesBadFrames(t *testing.T) {
 	}
 }
 
-func TestReaderDoesNotAllocateOnAClaim(t *testing.T) {
-	claim := AppendFrame(nil, KindMessages, nil)
-	claim[7] = 2 // 32 MiB
+func TestReaderDoesNotAllocateDeclaredLength(t *testing.T) {
+	truncated := AppendFrame(nil, KindMessages, nil)
+	truncated[7] = 2 // 32 MiB
 	result := testing.Benchmark(func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			if _, err := NewReader(bytes.NewReader(claim), 64<<20).Next(); err == nil {
+			if _, err := NewReader(bytes.NewReader(truncated), 64<<20).Next(); err == nil {
 				b.Fatal("no error")
 			}
 		}
