@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestHelmAndKustomizeSayTheSame keeps either from being changed alone.
+// The Helm chart and the Kustomize manifests must not be changed independently.
 func TestHelmAndKustomizeSayTheSame(t *testing.T) {
 	for _, c := range []struct {
 		name    string
@@ -39,7 +39,8 @@ func TestHelmAndKustomizeSayTheSame(t *testing.T) {
 	}
 }
 
-// sameClient makes a pod of the load's: helm test wants one, and not a Job, and has clients that wait for their answers.
+// sameClient removes the intended differences between the load clients: helm test needs a Pod instead of a Job, and its
+// arguments select a closed loop.
 func sameClient(all objects) {
 	const job, pod = "Job raftmark-client", "Pod raftmark-client"
 	if j, ok := all[job].(*batchv1.Job); ok {
@@ -52,7 +53,7 @@ func sameClient(all objects) {
 	}
 }
 
-// lines are those of an object's YAML, in which fields stand in one order.
+// lines returns the lines of an object's YAML, with the fields in a fixed order.
 func lines(t *testing.T, object any) []string {
 	t.Helper()
 	text, err := yaml.Marshal(object)
@@ -79,8 +80,8 @@ func compare(t *testing.T, name string, kustomize, helm []string) {
 	}
 }
 
-// TestPodsAreRestricted asks the code of the API server whether a namespace with the strictest of the three levels of
-// pod security takes the pods.
+// TestPodsAreRestricted uses the API server's admission code to check the pods against the "restricted" Pod Security
+// Standard.
 func TestPodsAreRestricted(t *testing.T) {
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
 	if err != nil {
@@ -94,7 +95,7 @@ func TestPodsAreRestricted(t *testing.T) {
 		}
 		container := pod.Spec.Containers[0]
 		if root := container.SecurityContext.ReadOnlyRootFilesystem; root == nil || !*root {
-			t.Errorf("%s: the root file system can be written", name)
+			t.Errorf("%s: the root file system is writable", name)
 		}
 		if pod.Spec.AutomountServiceAccountToken == nil || *pod.Spec.AutomountServiceAccountToken {
 			t.Errorf("%s: the pod has a token for the API server", name)
@@ -119,7 +120,7 @@ func TestOnlyEvictionsReplaceNodes(t *testing.T) {
 	}
 }
 
-// templates are the pods of all folders.
+// templates returns the pod templates of all Kustomize directories.
 func templates(t *testing.T) map[string]corev1.PodTemplateSpec {
 	t.Helper()
 	pods := map[string]corev1.PodTemplateSpec{}
@@ -132,7 +133,7 @@ func templates(t *testing.T) map[string]corev1.PodTemplateSpec {
 		}
 	}
 	if len(pods) != 4 {
-		t.Fatalf("found %d kinds of pods, want nodes and a load, twice", len(pods))
+		t.Fatalf("found %d pod templates, want 4: nodes and load, for serve and for bench", len(pods))
 	}
 	return pods
 }

@@ -21,10 +21,10 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// objects are what an API server is given, by kind and name.
+// objects maps "kind name" to a decoded Kubernetes object.
 type objects map[string]any
 
-// add decodes a document. A field that its kind does not have is an error, and so is one that comes twice.
+// add decodes a document strictly: unknown and duplicate fields are errors.
 func (o objects) add(document []byte) error {
 	var head struct {
 		metav1.TypeMeta   `json:",inline"`
@@ -48,20 +48,20 @@ func (o objects) add(document []byte) error {
 	case "policy/v1 PodDisruptionBudget":
 		object = new(policyv1.PodDisruptionBudget)
 	default:
-		return fmt.Errorf("%s %s: a kind that this test does not know", head.APIVersion, head.Kind)
+		return fmt.Errorf("%s %s: unknown kind", head.APIVersion, head.Kind)
 	}
 	name := head.Kind + " " + head.Name
 	if err := yaml.UnmarshalStrict(document, object); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if o[name] != nil {
-		return fmt.Errorf("%s: is there twice", name)
+		return fmt.Errorf("%s: duplicate object", name)
 	}
 	o[name] = object
 	return nil
 }
 
-// kustomize renders folders of deploy/kubernetes.
+// kustomize renders directories of deploy/kubernetes.
 func kustomize(t *testing.T, folders ...string) objects {
 	t.Helper()
 	all := objects{}

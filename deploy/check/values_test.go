@@ -9,7 +9,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 )
 
-// values reads them as helm does from a file.
+// values parses text as Helm parses a values file.
 func values(t *testing.T, text string) map[string]any {
 	t.Helper()
 	v, err := loader.LoadValues(strings.NewReader(text))
@@ -36,7 +36,7 @@ settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints:
 		"--set=client.keys_max=1000000", "--set=election_min=300ms", "--set=raft.disconnect_hints=true",
 	} {
 		if args := pod.Containers[0].Args; !slices.Contains(args, want) {
-			t.Errorf("the nodes have no %s: %q", want, args)
+			t.Errorf("the nodes' arguments lack %s: %q", want, args)
 		}
 	}
 	if *set.Spec.Replicas != 5 || pod.Containers[0].Image != "registry.example/raftmark:1" || len(pod.Volumes) != 0 {

@@ -59,9 +59,9 @@ func hostPaths(t *testing.T) []string {
 	return paths
 }
 
-// TestRulesReportFixtureViolations applies each rule to its fixture, a tree that violates it. The archive's comment lists exactly the
-// expected violations, one per line, as "path:line: part of the message". Lines that start with "#" are ignored. See
-// expand for "@repeat" and "{+}".
+// Each rule is applied to its fixture, a tree that violates it. The archive's comment lists exactly the expected
+// violations, one per line, as "path:line: part of the message". Lines that start with "#" are ignored. See expand for
+// "@repeat" and "{+}".
 func TestRulesReportFixtureViolations(t *testing.T) {
 	const checkoutPath = "/srv/checkouts/raftmark"
 	for _, rule := range Rules(checkoutPath) {
@@ -148,7 +148,7 @@ func compare(t *testing.T, got []Violation, want []string) {
 	}
 }
 
-// TestForbiddenImportsAreReportedInRealTree adds a forbidden import to a copy of the repository's tree, and expects a violation.
+// Each case adds a forbidden import to a copy of the repository's tree.
 func TestForbiddenImportsAreReportedInRealTree(t *testing.T) {
 	cases := []struct{ dir, imports, want string }{
 		{"raft", "time", "L1: raft imports time"},

@@ -265,7 +265,7 @@ func TestBlockedWriteReturnsOnDeadlineOrClose(t *testing.T) {
 func TestHealedWritesKeepTheirOrder(t *testing.T) {
 	l := newLinks(t, Rule{Direction: Out, Action: Cut})
 	conn, peer := pairUnderCut(t, l)
-	for _, end := range []net.Conn{conn.(*Conn).NetConn(), peer} { // small buffers keep most of the data held after healing
+	for _, end := range []net.Conn{conn.(*Conn).NetConn(), peer} { // small buffers slow down the flush
 		tcp := end.(*net.TCPConn)
 		if err := errors.Join(tcp.SetWriteBuffer(64<<10), tcp.SetReadBuffer(64<<10)); err != nil {
 			t.Fatal(err)

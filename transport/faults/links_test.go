@@ -143,7 +143,7 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	passed, delays := sendDatagrams(l, 2, 1000) // 1.2 MB in a burst, of which 105 ms worth passes
 	through := slices.Index(passed, false)
 	if through < 80 || through > 150 || delays[through-1] > QueueDelayMax {
-		t.Errorf("%d datagrams fit into a queue of %v, the last with a delay of %v", through, QueueDelayMax, delays[through-1])
+		t.Errorf("%d datagrams fit into a queue of %v, the last delayed by %v", through, QueueDelayMax, delays[through-1])
 	}
 }
 

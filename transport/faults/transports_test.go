@@ -83,7 +83,9 @@ func heartbeat(n node, from, to raft.NodeID, term raft.Term) {
 }
 
 // sendUntilReceived sends heartbeats with the given term until one arrives, and returns the time since the last send.
-func sendUntilReceived(t *testing.T, n node, from, to raft.NodeID, received chan raft.Message, term raft.Term) time.Duration {
+func sendUntilReceived(
+	t *testing.T, n node, from, to raft.NodeID, received chan raft.Message, term raft.Term,
+) time.Duration {
 	t.Helper()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()

@@ -163,7 +163,7 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		}, "belongs to node 2"},
 		{"expired", func() error { return writePair(files.Certificate, files.Key, past) }, "expired"},
 		{"no CA", func() error { return os.WriteFile(files.Authority, nil, 0o600) }, "contains no certificate"},
-		{"malformed revocation list", func() error { return os.WriteFile(files.Revoked, []byte("# none\nwhat\n"), 0o600) }, "line 2"},
+		{"bad list", func() error { return os.WriteFile(files.Revoked, []byte("# none\nwhat\n"), 0o600) }, "line 2"},
 	} {
 		saved, err := files.read()
 		if err != nil {

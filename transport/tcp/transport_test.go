@@ -97,16 +97,16 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 		bytes  []byte
 		reason transport.Refusal
 	}{
-		"HTTP request":               {[]byte("GET / HTTP/1.1\r\n\r\n"), transport.RefusedMalformed},
-		"silence":                    {nil, transport.RefusedTimeout},
-		"half a hello":               {hello[:20], transport.RefusedTimeout},
-		"messages first":             {wire.AppendFrame(nil, wire.KindMessages, nil), transport.RefusedMalformed},
-		"later protocol":             {wire.AppendFrame(nil, wire.KindHello, later.Append(nil)), transport.RefusedVersion},
-		"two hellos":                 {append(append([]byte{}, hello...), hello...), transport.RefusedMalformed},
-		"unexpected handshake reply": {wire.AppendFrame(hello, wire.KindWelcome, agreed.Append(nil)), transport.RefusedMalformed},
-		"truncated refusal":          {wire.AppendFrame(hello, wire.KindWelcome, cutOff), transport.RefusedMalformed},
-		"malformed message":          {wire.AppendFrame(hello, wire.KindMessages, []byte{1, 2, 3}), transport.RefusedMalformed},
-		"oversized frame":            {append(append([]byte{}, hello...), huge...), transport.RefusedMalformed},
+		"HTTP request":      {[]byte("GET / HTTP/1.1\r\n\r\n"), transport.RefusedMalformed},
+		"silence":           {nil, transport.RefusedTimeout},
+		"half a hello":      {hello[:20], transport.RefusedTimeout},
+		"messages first":    {wire.AppendFrame(nil, wire.KindMessages, nil), transport.RefusedMalformed},
+		"later protocol":    {wire.AppendFrame(nil, wire.KindHello, later.Append(nil)), transport.RefusedVersion},
+		"two hellos":        {append(append([]byte{}, hello...), hello...), transport.RefusedMalformed},
+		"unexpected reply":  {wire.AppendFrame(hello, wire.KindWelcome, agreed.Append(nil)), transport.RefusedMalformed},
+		"truncated refusal": {wire.AppendFrame(hello, wire.KindWelcome, cutOff), transport.RefusedMalformed},
+		"bad message":       {wire.AppendFrame(hello, wire.KindMessages, []byte{1, 2, 3}), transport.RefusedMalformed},
+		"oversized frame":   {append(append([]byte{}, hello...), huge...), transport.RefusedMalformed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			node := longTimeout

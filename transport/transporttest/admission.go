@@ -110,7 +110,7 @@ func testIncarnation(e *env) {
 	newest.start(map[raft.NodeID]string{2: b.addr})
 	newest.sendUntilReceived(b, heartbeat(1, 2, 2))
 	before := b.Metrics().Refusals[transport.RefusedStale.String()]
-	e.eventually("the first is refused once the newest is connected", func() bool {
+	e.eventually("the first incarnation is refused once the newest is connected", func() bool {
 		first.Send(heartbeat(1, 2, 3))
 		return b.Metrics().Refusals[transport.RefusedStale.String()] > before+2 && first.Metrics().DialsFailed > 0
 	})

@@ -54,20 +54,20 @@ func testCertificates(e *env) {
 		e.Errorf("%d connections broke because certificates were replaced", now-downs)
 	}
 
-	reread(folder.Revoke(first, "the one that the connections were made with"))
-	e.eventually("the connections with it end", func() bool { return b.Metrics().Refusals["revoked"] > 0 })
+	reread(folder.Revoke(first, "used by the open connections"))
+	e.eventually("the connections with the revoked certificate are closed", func() bool { return b.Metrics().Refusals["revoked"] > 0 })
 	b.drain()
 	a.sendUntilReceived(b, heartbeat(1, 2, 3)) // reconnects with the new certificate
 
-	reread(folder.Revoke(second, "the one in use"))
+	reread(folder.Revoke(second, "the current certificate"))
 	e.eventually("no connection is left", func() bool { return b.connected(1) == 0 && a.connected(2) == 0 })
 	b.drain()
-	e.eventually("the refused side knows", func() bool {
+	e.eventually("the revoked node receives the refusal", func() bool {
 		a.Send(heartbeat(1, 2, unwanted))
 		return a.Metrics().RefusedBy[transport.RefusedIdentity.String()] > 1
 	})
 	if len(b.messages) > 0 {
-		e.Errorf("delivered %+v of a node that is revoked", b.receive())
+		e.Errorf("delivered %+v from a revoked node", b.receive())
 	}
 }
 

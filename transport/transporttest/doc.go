@@ -11,7 +11,7 @@
 //	spans         entry batches of all sizes arrive intact, are not overwritten, and carry their encoding
 //	chunks        256 KiB snapshot chunks arrive on their own lane, and replies on the control lane
 //	dead          Send does not block, and the queue is bounded, if the peer is not listening
-//	stalled       the same holds if the peer does not read the append lane; control messages still pass
+//	stalled       likewise if the peer does not read the append lane; control messages still pass
 //	large         heartbeats pass while large appends are in flight
 //	restart       a restarted peer reconnects promptly in both directions
 //	hints         both sides are told of established and broken connections

@@ -58,13 +58,13 @@ func testDead(e *env) {
 	n := e.open(options)
 	n.start(map[raft.NodeID]string{1: n.addr, 2: nobody})
 	refused := n.flood(5000)
-	e.eventually("attempts to dial fail and the queue is dropped", func() bool {
+	e.eventually("dials fail and the queue is dropped", func() bool {
 		m := n.Metrics()
 		return m.DialsFailed > 0 && m.Lanes[transport.LaneAppend].MessagesQueued == 0
 	})
 	m := n.Metrics()
 	if got := m.Drops["disconnected"] + m.Drops["queue_full"]; got != 5000 || m.Drops["queue_full"] != uint64(refused) {
-		e.Errorf("drops %v, %d sends refused; want each of 5000 messages in one of them", m.Drops, refused)
+		e.Errorf("drops %v, %d sends refused; want 5000 drops, with one queue_full per refused send", m.Drops, refused)
 	}
 }
 
@@ -88,7 +88,7 @@ func testStalled(e *env) {
 	const burst = 2000
 	for round := 0; nodes[0].flood(burst) < burst; round++ {
 		if round == 200 {
-			e.Fatalf("%d messages to a peer that takes none did not fill everything on the way", round*burst)
+			e.Fatalf("%d messages to a stalled peer did not fill the socket buffers and the queue", round*burst)
 		}
 	}
 	for seq := uint64(1); seq <= 20; seq++ {
@@ -105,10 +105,10 @@ func testStalled(e *env) {
 			e.Errorf("close: %v", err)
 		}
 	case <-time.After(patience):
-		e.Errorf("Close did not return within %v while the peer takes nothing", patience)
+		e.Errorf("Close did not return within %v while the peer is stalled", patience)
 	}
 	once.Do(func() { close(release) })
-	e.eventually("the peer notices", func() bool {
+	e.eventually("the peer detects the closed connections", func() bool {
 		ups, downs := nodes[1].heard(1)
 		return ups == downs
 	})
@@ -138,7 +138,7 @@ func testLarge(e *env) {
 		}
 		worst = max(worst, time.Since(begin))
 	}
-	e.Logf("%d appends of 4 MiB, %d heartbeats meanwhile, the slowest took %v", appends, beats, worst)
+	e.Logf("%d appends of 4 MiB, %d concurrent heartbeats, the slowest took %v", appends, beats, worst)
 	if worst > 2*time.Second {
 		e.Errorf("a heartbeat waited %v for large appends", worst)
 	}
@@ -168,7 +168,7 @@ func testRestart(e *env) {
 		nodes[0].sendUntilReceived(nodes[1], heartbeat(1, 2, 1))
 		e.Logf("round %d: heard from the restarted node after %v, reached it after %v", round, towards, time.Since(begin))
 		if took := time.Since(begin); took > 2*time.Second {
-			e.Errorf("round %d: connected again after %v", round, took)
+			e.Errorf("round %d: reconnecting took %v", round, took)
 		}
 		nodes[0].drain()
 	}
@@ -176,7 +176,7 @@ func testRestart(e *env) {
 
 func testHints(e *env) {
 	nodes := e.cluster(2, nil)
-	e.eventually("both sides hear of connections of both directions", func() bool {
+	e.eventually("both sides are notified of the connections in both directions", func() bool {
 		ups1, _ := nodes[0].heard(2)
 		ups2, _ := nodes[1].heard(1)
 		return ups1 >= 4 && ups2 >= 4
@@ -184,7 +184,7 @@ func testHints(e *env) {
 	if err := nodes[1].Close(); err != nil {
 		e.Fatalf("close: %v", err)
 	}
-	e.eventually("the other side hears that every connection broke", func() bool {
+	e.eventually("the other side is notified that every connection broke", func() bool {
 		ups, downs := nodes[0].heard(2)
 		return downs == ups
 	})

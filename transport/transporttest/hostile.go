@@ -165,7 +165,7 @@ func (h *hostile) end() string {
 		h.Errorf("%d connections of the peer broke", downs-h.downs)
 	}
 	if n := h.load.strange.Load(); n > 0 {
-		h.Errorf("%d messages of a hostile party were delivered", n)
+		h.Errorf("%d messages from the attacker were delivered", n)
 	}
 	if m := h.victim.Metrics(); m.GreetingsMost > 64 {
 		h.Errorf("%d handshakes were in progress at once", m.GreetingsMost)
@@ -207,7 +207,7 @@ func (h *hostile) knock(id raft.NodeID) Line {
 	h.Helper()
 	line, err := h.tools.Knock(h.victim.addr, loopback(1), h.certified(id))
 	if err != nil {
-		h.Fatalf("knock: %v", err)
+		h.Fatalf("connect: %v", err)
 	}
 	h.Cleanup(func() { _ = line.Close() })
 	return line
@@ -225,7 +225,7 @@ func (h *hostile) enter(id raft.NodeID, incarnation uint64) Line {
 	if _, err := line.Write(nil); err != nil {
 		h.Fatal(err)
 	}
-	h.eventually("the line is admitted", func() bool {
+	h.eventually("the connection is admitted", func() bool {
 		now, _ := h.victim.heard(id)
 		return now > ups
 	})

@@ -17,14 +17,14 @@ func attackReplay(h *hostile) string {
 	proxy := h.config.Proxy(h, h.victim.addr)
 	honest := h.open(h.options(3))
 	honest.start(map[raft.NodeID]string{victimID: proxy.Addr})
-	h.eventually("the honest node's messages arrive", func() bool {
+	h.eventually("the legitimate node's messages arrive", func() bool {
 		honest.Send(heartbeat(3, victimID, 1))
 		return h.load.strange.Load() > 0
 	})
 	if err := honest.Close(); err != nil {
 		h.Fatal(err)
 	}
-	h.eventually("its connections end", func() bool { return h.victim.connected(3) <= 0 })
+	h.eventually("its connections are closed", func() bool { return h.victim.connected(3) <= 0 })
 	h.load.strange.Store(0) // reset the count, because the messages so far were legitimate
 	times := h.pick(1, 10)
 	connections, bytes := 0, 0
@@ -42,7 +42,7 @@ func attackCrowd(h *hostile) string { return crowd(h, func(int) net.IP { return 
 
 func attackCrowds(h *hostile) string {
 	if runtime.GOOS != "linux" {
-		h.Skip("this machine has one loopback address")
+		h.Skip("this host has only one loopback address")
 	}
 	return crowd(h, func(i int) net.IP { return loopback(1000 + i%4000) })
 }
@@ -86,9 +86,9 @@ func crowd(h *hostile, from func(i int) net.IP) string {
 			}
 		})
 	}
-	h.eventually("the crowd is there", func() bool { return int(tried.Load()) > total/2 })
+	h.eventually("half of the idle connections have been attempted", func() bool { return int(tried.Load()) > total/2 })
 	honest.start(map[raft.NodeID]string{victimID: h.victim.addr})
-	h.eventually("a node of the cluster connects in spite of the crowd", func() bool {
+	h.eventually("a legitimate node connects during the flood", func() bool {
 		return honest.connected(victimID) >= 2
 	})
 	work.Wait()

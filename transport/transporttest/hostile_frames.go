@@ -34,13 +34,13 @@ func attackLengths(h *hostile) string {
 			h.Fatal(err)
 		}
 		if !line.Closed(patience) {
-			h.Errorf("a frame of length %d did not end the connection", length)
+			h.Errorf("a frame of length %d did not close the connection", length)
 		}
 		h.refusedFor(transport.RefusedMalformed, uint64(i+1))
 	}
 	line := h.knock(attackerID)
 	if welcome(line.Greet(header(1 << 31))) {
-		h.Error("a frame of 2 GiB passed for a hello")
+		h.Error("a frame of 2 GiB was accepted as a handshake")
 	}
 	h.refusedFor(transport.RefusedMalformed, uint64(len(lengths)+1))
 	return fmt.Sprintf("%d closed, heap + %d KiB", len(lengths)+1, h.bounded(1<<20))
@@ -70,7 +70,7 @@ func (h *hostile) timed(line Line, begin time.Time, most time.Duration) time.Dur
 	}
 	took := time.Since(begin)
 	if took > most {
-		h.Errorf("closed after %v, want %v at most", took, most)
+		h.Errorf("closed after %v, want at most %v", took, most)
 	}
 	return took.Round(10 * time.Millisecond)
 }
@@ -87,7 +87,7 @@ func attackEndless(h *hostile) string {
 	}
 	growth := h.heapGrowth()
 	if growth > int64(len(lines))<<20 {
-		h.Errorf("%d lines hold %d bytes, at most 1 MiB each allowed", len(lines), growth)
+		h.Errorf("%d connections use %d bytes, want at most 1 MiB each", len(lines), growth)
 	}
 	// The connections are now silent, so the dead peer timeout may close them before the minimum rate check does.
 	var last time.Duration
@@ -146,7 +146,7 @@ func attackSlowFrame(h *hostile) string {
 func attackFrom(h *hostile) string {
 	line := h.knock(attackerID)
 	if welcome(line.Greet(frameOf(h.hello(peerID, 1<<63)))) {
-		h.Error("a hello of another node than the certificate's was welcome")
+		h.Error("a handshake whose node ID differs from the certificate's was accepted")
 	}
 	h.refusedFor(transport.RefusedIdentity, 1)
 	times := h.pick(3, 100)
@@ -158,7 +158,7 @@ func attackFrom(h *hostile) string {
 			h.Fatal(err)
 		}
 		if !line.Closed(patience) {
-			h.Error("a message of another node did not end the connection")
+			h.Error("a message with a forged sender did not close the connection")
 		}
 		h.refusedFor(transport.RefusedFrom, uint64(i+1))
 	}
@@ -183,11 +183,11 @@ func attackVersion(h *hostile) string {
 		line := h.knock(attackerID)
 		answer, err := line.Greet(frameOf(hello))
 		if err != nil || answer.Refusal != c.reason {
-			h.Errorf("head %+v: the hostile side was told %v, %v; want %v", c.head, answer.Refusal, err, c.reason)
+			h.Errorf("head %+v: the attacker received %v, %v; want %v", c.head, answer.Refusal, err, c.reason)
 		}
 		h.refusedFor(c.reason, before+1)
 	}
-	h.eventually("the victim's log says what was refused", func() bool {
+	h.eventually("the victim logs both refusal reasons", func() bool {
 		return h.victim.log.contains("version") && h.victim.log.contains("feature")
 	})
 	return "3 refused, both told why"

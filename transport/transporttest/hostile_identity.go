@@ -61,7 +61,7 @@ func attackCertificates(h *hostile) string {
 		line, err := h.tools.Knock(h.victim.addr, loopback(1), config)
 		if err == nil { // the victim verifies the certificate after the client's TLS handshake completes
 			if welcome(line.Greet(frameOf(c.hello))) {
-				h.Errorf("%s: welcome", c.name)
+				h.Errorf("%s: the handshake was accepted", c.name)
 			}
 			_ = line.Close()
 		}
@@ -117,22 +117,22 @@ func attackTwin(h *hostile) string {
 	first := h.enter(attackerID, 5)
 	second := h.enter(attackerID, 6)
 	if !first.Closed(patience) {
-		h.Error("the connection of an earlier start stayed")
+		h.Error("the connection of an older incarnation stayed open")
 	}
 	stale := h.knock(attackerID)
 	if welcome(stale.Greet(frameOf(h.hello(attackerID, 5)))) {
-		h.Error("an earlier start was welcome")
+		h.Error("an older incarnation was accepted")
 	}
 	h.refusedFor(transport.RefusedStale, 1)
 	twin := h.hello(attackerID, 6)
 	twin.Instance, twin.Address = 60, "127.0.0.1:10"
 	third := h.knock(attackerID)
 	if welcome(third.Greet(frameOf(twin))) {
-		h.Error("a second program of the same start was welcome")
+		h.Error("a second process with the same incarnation was accepted")
 	}
 	h.refusedFor(transport.RefusedDuplicate, 1)
 	if !second.Closed(patience) {
-		h.Error("of two programs of the same start, the first stayed")
+		h.Error("the first of two processes with the same incarnation stayed connected")
 	}
 	return "as bound"
 }
@@ -153,7 +153,7 @@ func attackRemoved(h *hostile) string {
 					continue // refused by the connection limit
 				}
 				if welcome(line.Greet(hello)) {
-					h.Error("a removed node was welcome")
+					h.Error("a removed node was accepted")
 				}
 				_ = line.Close()
 			}

@@ -98,7 +98,7 @@ func testForgotten(e *env) {
 	e.eventually("the peer is forgotten", func() bool { return b.Metrics().LearnedPeers == 0 })
 	before := b.Metrics().Drops["unknown_peer"]
 	if b.Send(heartbeat(2, 1, 2)) || b.Metrics().Drops["unknown_peer"] != before+1 {
-		e.Error("a message to a peer that was forgotten was taken, or not counted")
+		e.Error("a message to a forgotten peer was accepted, or not counted as dropped")
 	}
 }
 
@@ -144,7 +144,7 @@ func testRemovedIsNotLearned(e *env) {
 // refusedBy waits until n has received a refusal for reason.
 func (e *env) refusedBy(n *node, reason transport.Refusal) {
 	e.Helper()
-	e.eventually("the refused side knows why", func() bool { return n.Metrics().RefusedBy[reason.String()] > 0 })
+	e.eventually("the refused node receives the reason", func() bool { return n.Metrics().RefusedBy[reason.String()] > 0 })
 }
 
 // gate implements Options.Admit with a fixed set of disk IDs, and counts its calls.
@@ -216,7 +216,7 @@ func testLife(e *env) {
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedLife)
 	e.refusedBy(a, transport.RefusedLife)
-	e.eventually("both logs say what is wrong", func() bool {
+	e.eventually("both nodes log the reason", func() bool {
 		return a.log.contains("was rolled back or copied") && b.log.contains("a later one was seen")
 	})
 	seen := map[raft.NodeID]bool{}
@@ -229,7 +229,7 @@ func testLife(e *env) {
 			}
 			g.Proposed, g.Protocol = false, 0
 			if want := lives[g.Node]; !reflect.DeepEqual(g, want) {
-				e.Fatalf("heard %+v, want %+v", g, want)
+				e.Fatalf("received %+v, want %+v", g, want)
 			}
 		default:
 		}
@@ -259,7 +259,7 @@ func testDiskAdmitted(e *env) {
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.sendUntilReceived(a, heartbeat(2, 1, 1))
 	if g1.times(2) == 0 || g2.times(1) == 0 {
-		e.Errorf("asked %d and %d times, want both before the first message", g1.times(2), g2.times(1))
+		e.Errorf("Admit was called %d and %d times, want a call on both nodes before the first message", g1.times(2), g2.times(1))
 	}
 }
 
@@ -269,7 +269,7 @@ func testDiskOfHello(e *env) {
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedDisk)
 	e.refusedBy(a, transport.RefusedDisk)
-	e.eventually("both logs say what is wrong", func() bool {
+	e.eventually("both nodes log the reason", func() bool {
 		return a.log.contains("a wiped node must join under a new id") && b.log.contains("with another disk")
 	})
 }
@@ -283,11 +283,11 @@ func testDiskOfWelcome(e *env) {
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedDisk)
 	if n := a.Metrics().Refusals["disk"]; n == 0 {
-		e.Error("the dialer did not count that it refused")
+		e.Error("the dialer did not count its refusal")
 	}
 	e.refusedBy(b, transport.RefusedDisk)
 	if g.times(1) > 0 {
-		e.Error("the dialer was taken for a peer before it had read the welcome")
+		e.Error("the dialer was recorded as a peer before it had accepted the handshake reply")
 	}
 }
 
@@ -297,6 +297,6 @@ func testDiskOfLearned(e *env) {
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedDisk)
 	if n := b.Metrics().LearnedPeers; n != 0 {
-		e.Errorf("%d learned peers, want 0: it was refused for its disk", n)
+		e.Errorf("%d learned peers, want 0, because the node was refused for its disk ID", n)
 	}
 }

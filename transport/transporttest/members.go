@@ -76,7 +76,7 @@ func testAdd(e *env) {
 func testRemove(e *env) {
 	nodes := e.cluster(3, nil)
 	stay := addresses(nodes[0], nodes[1])
-	e.eventually("everybody is connected to node 3 both ways", func() bool {
+	e.eventually("both nodes are connected to node 3 in both directions", func() bool {
 		return nodes[0].connected(3) == 4 && nodes[1].connected(3) == 4
 	})
 	for _, n := range nodes[:2] {
@@ -86,13 +86,13 @@ func testRemove(e *env) {
 		}
 		before := n.Metrics().Drops["unknown_peer"]
 		if n.Send(heartbeat(n.id, 3, unwanted)) {
-			e.Errorf("node %d took a message to a node that was removed", n.id)
+			e.Errorf("node %d accepted a message to a removed node", n.id)
 		}
 		if got := n.Metrics().Drops["unknown_peer"] - before; got != 1 {
 			e.Errorf("node %d counted %d messages to an unknown peer, want 1", n.id, got)
 		}
 	}
-	e.eventually("the removed node is refused, and knows why", func() bool {
+	e.eventually("the removed node is refused, and receives the reason", func() bool {
 		nodes[2].Send(heartbeat(3, 1, unwanted))
 		return nodes[0].Metrics().Refusals["removed"] > 0 && nodes[1].Metrics().Refusals["removed"] > 0 &&
 			nodes[2].Metrics().RefusedBy["removed"] >= 2
@@ -158,7 +158,7 @@ func testChurn(e *env) {
 	}
 	stop()
 	nodes[1].setPeers(all, 0)
-	e.eventually("everybody is connected again", func() bool {
+	e.eventually("all nodes are connected again", func() bool {
 		for _, n := range nodes {
 			for _, other := range nodes {
 				if n != other && n.connected(other.id) < 4 {
@@ -176,7 +176,7 @@ func testChurn(e *env) {
 	// The snapshot lanes connect on demand, so the initial goroutine count does not include them. Allow a few more
 	// goroutines for each of these six connections.
 	const snapshotLanes = 6 * 6
-	e.eventually("the goroutines of removed peers end", func() bool {
+	e.eventually("the goroutines of removed peers exit", func() bool {
 		return runtime.NumGoroutine() <= before+snapshotLanes
 	})
 }
@@ -188,6 +188,6 @@ func testSetPeersOfClosed(e *env) {
 		e.Fatal(err)
 	}
 	if err := n.SetPeers(map[raft.NodeID]string{2: "127.0.0.1:9"}, 0); err == nil {
-		e.Error("the peers of a closed transport were set")
+		e.Error("SetPeers succeeded on a closed transport")
 	}
 }

@@ -65,7 +65,7 @@ func testKinds(e *env) {
 		}
 	}
 	if nodes[0].Send(exampleOf(raft.MsgVote, 1, 9)) {
-		e.Error("a message to an unknown peer was taken")
+		e.Error("Send accepted a message to an unknown peer")
 	}
 	if got := nodes[0].Metrics().Drops["unknown_peer"]; got != 2 {
 		e.Errorf("unknown_peer drops = %d, want 2", got)
@@ -91,11 +91,11 @@ func testOrder(e *env) {
 		m := nodes[1].receive()
 		if e.config.Unordered {
 			if m.Seq == 0 || m.Seq > total || seen[m.Seq] {
-				e.Fatalf("message %d came twice, or was never sent", m.Seq)
+				e.Fatalf("message %d arrived twice, or was never sent", m.Seq)
 			}
 			seen[m.Seq] = true
 		} else if m.Seq != want {
-			e.Fatalf("message %d came in place of %d", m.Seq, want)
+			e.Fatalf("got message %d, want %d", m.Seq, want)
 		}
 		if len(m.Span.Entries) == 1 {
 			data := m.Span.Entries[0].Data
@@ -134,7 +134,7 @@ func testChunks(e *env) {
 		got, kept = append(got, m.Chunk.Data...), append(kept, m)
 	}
 	if !bytes.Equal(got, state) {
-		e.Error("the snapshot was changed on the way")
+		e.Error("the snapshot was corrupted in transit")
 	}
 	for i := range kept {
 		if at := i * size; !bytes.Equal(kept[i].Chunk.Data, state[at:at+size]) {
@@ -201,17 +201,17 @@ func testSpans(e *env) {
 	}
 	for i := range want {
 		if !sameMessage(got[i], want[i]) {
-			e.Errorf("span %d, entries of %d bytes, was changed on the way", i, len(want[i].Span.Entries[0].Data))
+			e.Errorf("span %d, with entries of %d bytes, was corrupted in transit", i, len(want[i].Span.Entries[0].Data))
 		}
 		encoded := got[i].Span.Encoded
 		if encoded != nil && !bytes.Equal(encoded, raft.AppendEntries(nil, want[i].Span.Entries)) {
-			e.Errorf("span %d came with a wrong encoding", i)
+			e.Errorf("span %d arrived with a wrong encoding", i)
 		}
 	}
 	tooLarge := want[0]
 	tooLarge.Span.Entries = []raft.Entry{{Kind: raft.EntryCommand, Data: make([]byte, 17<<20)}}
 	tooLarge.Span.Encoded = nil
 	if nodes[0].Send(tooLarge) {
-		e.Error("a message that does not fit in a frame was taken")
+		e.Error("Send accepted a message that does not fit in a frame")
 	}
 }

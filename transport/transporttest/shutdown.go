@@ -45,12 +45,12 @@ func testClose(e *env) {
 	}
 	stop()
 	if nodes[0].Send(heartbeat(1, 2, 1)) {
-		e.Error("a closed transport took a message")
+		e.Error("a closed transport accepted a message")
 	}
 	if err := nodes[0].Start(func(raft.Message) {}, func(raft.NodeID, bool) {}); err == nil {
 		e.Error("a closed transport was started")
 	}
-	e.eventually("all goroutines end", func() bool { return runtime.NumGoroutine() <= before })
+	e.eventually("all goroutines exit", func() bool { return runtime.NumGoroutine() <= before })
 }
 
 // noise makes the nodes send messages of all kinds to the given IDs until stop is called.

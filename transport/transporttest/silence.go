@@ -11,7 +11,7 @@ import (
 // both nodes close all their connections.
 func testSilence(e *env) {
 	if e.config.Proxy == nil {
-		e.Skip("there is nothing between the nodes")
+		e.Skip("the transport cannot be proxied")
 	}
 	const dead = 500 * time.Millisecond
 	nodes := make([]*node, 2)
@@ -25,7 +25,7 @@ func testSilence(e *env) {
 	nodes[0].start(map[raft.NodeID]string{2: proxies[1].Addr})
 	nodes[1].start(map[raft.NodeID]string{1: proxies[0].Addr})
 	connectAll := func(seq uint64) {
-		e.eventually("all lanes are connected, both ways", func() bool {
+		e.eventually("all lanes are connected in both directions", func() bool {
 			all := true
 			for i, n := range nodes {
 				other := nodes[1-i]
@@ -46,9 +46,9 @@ func testSilence(e *env) {
 	late := watched(func() bool { return time.Since(quiet) >= 3*dead }) // stay idle for three timeouts
 	if after := nodes[0].Metrics().Disconnects + nodes[1].Metrics().Disconnects; after != before {
 		if late < dead/4 {
-			e.Errorf("%d quiet connections broke", after-before)
+			e.Errorf("%d idle connections broke", after-before)
 		} else {
-			e.Logf("%d quiet connections broke, and this process stood still for %v", after-before, late)
+			e.Logf("%d idle connections broke, but this process was paused for %v", after-before, late)
 		}
 		connectAll(3)
 	}
@@ -60,9 +60,9 @@ func testSilence(e *env) {
 		peer := nodes[1-i].id
 		late = max(late, watched(func() bool { return n.connected(peer) == 0 || time.Since(begin) > patience }))
 		took := time.Since(begin)
-		e.Logf("node %d: nothing was connected %v after the freeze; dead peer timeout %v", n.id, took, dead)
+		e.Logf("node %d: all connections were closed %v after the freeze; dead peer timeout %v", n.id, took, dead)
 		if took > 2*dead+looksMax*late {
-			e.Errorf("node %d: all connections were given up after %v, want %v", n.id, took, dead)
+			e.Errorf("node %d: all connections were closed after %v, want about %v", n.id, took, dead)
 		}
 		if m := n.Metrics(); m.DeadPeers == 0 {
 			e.Errorf("node %d counted no dead peer:\n%v", n.id, m)

@@ -231,7 +231,7 @@ func (e *env) cluster(n int, change func(*transport.Options, *node)) []*node {
 			if peer == node {
 				continue
 			}
-			e.eventually(fmt.Sprintf("node %d is connected with node %d, both ways", node.id, peer.id), func() bool {
+			e.eventually(fmt.Sprintf("node %d is connected to node %d in both directions", node.id, peer.id), func() bool {
 				return node.Metrics().Connects >= uint64(2*(n-1)) && node.connected(peer.id) == 4
 			})
 		}
@@ -253,7 +253,7 @@ func (e *env) eventually(what string, ok func() bool) {
 	deadline := time.Now().Add(patience)
 	for !ok() {
 		if time.Now().After(deadline) {
-			e.Fatalf("not within %v: %s", patience, what)
+			e.Fatalf("timed out after %v waiting until %s", patience, what)
 		}
 		time.Sleep(time.Millisecond)
 	}
@@ -284,7 +284,7 @@ func (n *node) push(m raft.Message) {
 	if n.Send(m) {
 		return
 	}
-	n.env.eventually("the queue takes a message", func() bool { return n.Send(m) })
+	n.env.eventually("the queue accepts a message", func() bool { return n.Send(m) })
 }
 
 // pass sends m and returns the message that the destination node receives. It resends m only if a connection of either

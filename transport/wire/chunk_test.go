@@ -57,23 +57,23 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 }
 
 func TestLargestChunkStaysBelowItsBound(t *testing.T) {
-	const maximum = 1<<64 - 1
+	const maxU64 = 1<<64 - 1
 	var members []raft.Member
 	for i := range raft.MembersMax {
 		members = append(members, raft.Member{
-			ID: maximum - raft.MembersMax + raft.NodeID(i+1), Voter: true, Outgoing: true, Priority: 255,
+			ID: maxU64 - raft.MembersMax + raft.NodeID(i+1), Voter: true, Outgoing: true, Priority: 255,
 			Address: strings.Repeat("a", raft.AddressBytesMax),
 		})
 	}
-	id := raft.EntryID{Term: maximum, Index: maximum}
+	id := raft.EntryID{Term: maxU64, Index: maxU64}
 	m := raft.Message{
-		Kind: raft.MsgSnapshot, From: maximum, To: maximum, Term: maximum, Last: id, Span: raft.Span{Prev: id}, Match: maximum,
-		Commit: maximum, Seq: maximum,
+		Kind: raft.MsgSnapshot, From: maxU64, To: maxU64, Term: maxU64, Last: id, Span: raft.Span{Prev: id}, Match: maxU64,
+		Commit: maxU64, Seq: maxU64,
 		Chunk: &raft.Chunk{
 			Snapshot: raft.Snapshot{
-				Last: id, Configuration: raft.Configuration{Members: members, LastID: maximum}, ConfigurationIndex: maximum,
+				Last: id, Configuration: raft.Configuration{Members: members, LastID: maxU64}, ConfigurationIndex: maxU64,
 			},
-			Offset: maximum, Done: true, Data: make([]byte, 256<<10),
+			Offset: maxU64, Done: true, Data: make([]byte, 256<<10),
 		},
 	}
 	src := AppendMessage(nil, &m)

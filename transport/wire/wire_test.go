@@ -103,10 +103,10 @@ func TestMessagesOfEachKindRoundTrip(t *testing.T) {
 }
 
 func TestLargestNumbersStayBelowTheOverhead(t *testing.T) {
-	const maximum = 1<<64 - 1
-	id := raft.EntryID{Term: maximum, Index: maximum}
+	const maxU64 = 1<<64 - 1
+	id := raft.EntryID{Term: maxU64, Index: maxU64}
 	m := raft.Message{
-		Kind: raft.MsgAppend, From: maximum, To: maximum, Term: maximum, Last: id, Match: maximum, Commit: maximum, Seq: maximum,
+		Kind: raft.MsgAppend, From: maxU64, To: maxU64, Term: maxU64, Last: id, Match: maxU64, Commit: maxU64, Seq: maxU64,
 		Reject: true, Transfer: true, Span: raft.Span{Prev: id},
 	}
 	src := AppendMessage(nil, &m)
