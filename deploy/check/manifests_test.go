@@ -17,19 +17,19 @@ import (
 )
 
 // The Helm chart and the Kustomize manifests must not be changed independently.
-func TestHelmAndKustomizeSayTheSame(t *testing.T) {
+func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 	for _, c := range []struct {
-		name    string
-		folders []string
-		values  map[string]any
+		name   string
+		dirs   []string
+		values map[string]any
 	}{
 		{"serve", []string{"serve", "load"}, nil},
 		{"bench", []string{"bench"}, map[string]any{"benchmark": true}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			one, other := kustomize(t, c.folders...), helm(t, c.values)
-			sameClient(one)
-			sameClient(other)
+			one, other := kustomize(t, c.dirs...), helm(t, c.values)
+			normalizeClient(one)
+			normalizeClient(other)
 			names := maps.Clone(one)
 			maps.Copy(names, other)
 			for _, name := range slices.Sorted(maps.Keys(names)) {
@@ -39,9 +39,9 @@ func TestHelmAndKustomizeSayTheSame(t *testing.T) {
 	}
 }
 
-// sameClient removes the intended differences between the load clients: helm test needs a Pod instead of a Job, and its
+// normalizeClient removes the intended differences between the load clients: helm test needs a Pod instead of a Job, and its
 // arguments select a closed loop.
-func sameClient(all objects) {
+func normalizeClient(all objects) {
 	const job, pod = "Job raftmark-client", "Pod raftmark-client"
 	if j, ok := all[job].(*batchv1.Job); ok {
 		delete(all, job)

@@ -62,12 +62,12 @@ func (o objects) add(document []byte) error {
 }
 
 // kustomize renders directories of deploy/kubernetes.
-func kustomize(t *testing.T, folders ...string) objects {
+func kustomize(t *testing.T, dirs ...string) objects {
 	t.Helper()
 	all := objects{}
-	for _, folder := range folders {
+	for _, dir := range dirs {
 		resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).
-			Run(filesys.MakeFsOnDisk(), "../kubernetes/"+folder)
+			Run(filesys.MakeFsOnDisk(), "../kubernetes/"+dir)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -77,7 +77,7 @@ func kustomize(t *testing.T, folders ...string) objects {
 				err = all.add(document)
 			}
 			if err != nil {
-				t.Errorf("%s: %v", folder, err)
+				t.Errorf("%s: %v", dir, err)
 			}
 		}
 	}

@@ -19,7 +19,7 @@ func values(t *testing.T, text string) map[string]any {
 	return v
 }
 
-func TestChartTakesItsValues(t *testing.T) {
+func TestChartAppliesValues(t *testing.T) {
 	const text = `
 image: registry.example/raftmark:1
 replicas: 5
@@ -47,7 +47,7 @@ settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints:
 	}
 }
 
-func TestChartRefusesValues(t *testing.T) {
+func TestChartRefusesInvalidValues(t *testing.T) {
 	for text, want := range map[string]string{
 		"replica: 5":         "replica",
 		"replicas: 0":        "replicas",

@@ -43,9 +43,9 @@ func (e *env) refused(from, to *node, reasons ...transport.Refusal) {
 }
 
 func testWrongCluster(e *env) {
-	stranger := e.options(1)
-	stranger.Cluster = "elsewhere"
-	a, b := e.open(stranger), e.open(e.options(2))
+	foreign := e.options(1)
+	foreign.Cluster = "elsewhere"
+	a, b := e.open(foreign), e.open(e.options(2))
 	b.start(map[raft.NodeID]string{1: a.addr})
 	a.start(map[raft.NodeID]string{2: b.addr})
 	e.refused(a, b, transport.RefusedCluster, transport.RefusedIdentity)

@@ -49,14 +49,14 @@ func testDead(e *env) {
 	if err != nil {
 		e.Fatal(err)
 	}
-	nobody := listener.Addr().String()
+	closedAddr := listener.Addr().String()
 	if err := listener.Close(); err != nil {
 		e.Fatal(err)
 	}
 	options := e.options(1)
 	smallQueues(&options, nil)
 	n := e.open(options)
-	n.start(map[raft.NodeID]string{1: n.addr, 2: nobody})
+	n.start(map[raft.NodeID]string{1: n.addr, 2: closedAddr})
 	refused := n.flood(5000)
 	e.eventually("dials fail and the queue is dropped", func() bool {
 		m := n.Metrics()
@@ -104,8 +104,8 @@ func testStalled(e *env) {
 		if err != nil {
 			e.Errorf("close: %v", err)
 		}
-	case <-time.After(patience):
-		e.Errorf("Close did not return within %v while the peer is stalled", patience)
+	case <-time.After(waitTimeout):
+		e.Errorf("Close did not return within %v while the peer is stalled", waitTimeout)
 	}
 	once.Do(func() { close(release) })
 	e.eventually("the peer detects the closed connections", func() bool {

@@ -142,7 +142,7 @@ func newHostile(e *env) *hostile {
 	h.victim = h.nodes[1]
 	_, h.downs = h.victim.heard(peerID)
 	h.load.start(e, h.nodes[0])
-	h.load.calm(h.pick(200, 3000))
+	h.load.awaitReplies(h.pick(200, 3000))
 	h.heap = heapNow()
 	h.counted = h.victim.Metrics().Refusals
 	return h
@@ -159,12 +159,12 @@ func (h *hostile) pick(sample, all int) int {
 // end checks that the attack did not affect the peers, and returns a summary of the heartbeat latency.
 func (h *hostile) end() string {
 	h.Helper()
-	h.load.calm(h.pick(20, 200)) // check that heartbeats are still answered
+	h.load.awaitReplies(h.pick(20, 200)) // check that heartbeats are still answered
 	before, during := h.load.stop()
 	if _, downs := h.victim.heard(peerID); downs != h.downs {
 		h.Errorf("%d connections of the peer broke", downs-h.downs)
 	}
-	if n := h.load.strange.Load(); n > 0 {
+	if n := h.load.forged.Load(); n > 0 {
 		h.Errorf("%d messages from the attacker were delivered", n)
 	}
 	if m := h.victim.Metrics(); m.GreetingsMost > 64 {
@@ -202,8 +202,8 @@ func (h *hostile) hello(from raft.NodeID, incarnation uint64) wire.Hello {
 
 func frameOf(h wire.Hello) []byte { return wire.AppendFrame(nil, wire.KindHello, h.Append(nil)) }
 
-// knock opens a connection with the certificate of a node.
-func (h *hostile) knock(id raft.NodeID) Line {
+// connect opens a connection with the certificate of a node.
+func (h *hostile) connect(id raft.NodeID) Line {
 	h.Helper()
 	line, err := h.tools.Knock(h.victim.addr, loopback(1), h.certified(id))
 	if err != nil {
@@ -213,13 +213,13 @@ func (h *hostile) knock(id raft.NodeID) Line {
 	return line
 }
 
-// enter opens a connection that the victim admits.
-func (h *hostile) enter(id raft.NodeID, incarnation uint64) Line {
+// connectAdmitted opens a connection that the victim admits.
+func (h *hostile) connectAdmitted(id raft.NodeID, incarnation uint64) Line {
 	h.Helper()
 	ups, _ := h.victim.heard(id)
-	line := h.knock(id)
+	line := h.connect(id)
 	answer, err := line.Greet(frameOf(h.hello(id, incarnation)))
-	if !welcome(answer, err) {
+	if !accepted(answer, err) {
 		h.Fatalf("handshake: %v, %v", answer.Refusal, err)
 	}
 	if _, err := line.Write(nil); err != nil {
@@ -232,8 +232,10 @@ func (h *hostile) enter(id raft.NodeID, incarnation uint64) Line {
 	return line
 }
 
-// welcome reports whether a handshake was accepted.
-func welcome(w wire.Welcome, err error) bool { return err == nil && w.Refusal == transport.RefusedNone }
+// accepted reports whether a handshake was accepted.
+func accepted(w wire.Welcome, err error) bool {
+	return err == nil && w.Refusal == transport.RefusedNone
+}
 
 // loopback returns the n-th loopback address.
 func loopback(n int) net.IP { return net.IPv4(127, byte(n>>16), byte(n>>8), byte(n)) }
@@ -254,8 +256,8 @@ type load struct {
 	node *node
 	end  chan struct{}
 	work sync.WaitGroup
-	// strange counts delivered messages that came from an attacker.
-	strange atomic.Int64
+	// forged counts delivered messages that came from an attacker.
+	forged atomic.Int64
 
 	mu       sync.Mutex
 	sent     map[uint64]time.Time
@@ -269,7 +271,7 @@ func (l *load) receiver(n *node) func(raft.Message) {
 	return func(m raft.Message) {
 		switch {
 		case m.Seq == unwanted || m.From != peerID && m.From != victimID:
-			l.strange.Add(1)
+			l.forged.Add(1)
 		case m.Kind == raft.MsgHeartbeat:
 			m.Kind, m.From, m.To = raft.MsgHeartbeatReply, m.To, m.From
 			n.Send(m)
@@ -318,9 +320,9 @@ func (l *load) start(e *env, n *node) {
 	e.Cleanup(func() { l.stop() })
 }
 
-// calm waits for the given number of additional heartbeat replies. The first call ends the baseline phase: later
+// awaitReplies waits for the given number of additional heartbeat replies. The first call ends the baseline phase: later
 // replies are recorded in l.during.
-func (l *load) calm(answers int) {
+func (l *load) awaitReplies(answers int) {
 	l.node.env.Helper()
 	count := func() int {
 		l.mu.Lock()

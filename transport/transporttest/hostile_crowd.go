@@ -19,13 +19,13 @@ func attackReplay(h *hostile) string {
 	honest.start(map[raft.NodeID]string{victimID: proxy.Addr})
 	h.eventually("the legitimate node's messages arrive", func() bool {
 		honest.Send(heartbeat(3, victimID, 1))
-		return h.load.strange.Load() > 0
+		return h.load.forged.Load() > 0
 	})
 	if err := honest.Close(); err != nil {
 		h.Fatal(err)
 	}
 	h.eventually("its connections are closed", func() bool { return h.victim.connected(3) <= 0 })
-	h.load.strange.Store(0) // reset the count, because the messages so far were legitimate
+	h.load.forged.Store(0) // reset the count, because the messages so far were legitimate
 	times := h.pick(1, 10)
 	connections, bytes := 0, 0
 	for range times {

@@ -29,17 +29,17 @@ func attackLengths(h *hostile) string {
 		if length == 0 {
 			frame = wire.AppendFrame(nil, wire.KindMessages, nil) // valid except for the length
 		}
-		line := h.enter(attackerID, uint64(i+1))
+		line := h.connectAdmitted(attackerID, uint64(i+1))
 		if _, err := line.Write(frame); err != nil {
 			h.Fatal(err)
 		}
-		if !line.Closed(patience) {
+		if !line.Closed(waitTimeout) {
 			h.Errorf("a frame of length %d did not close the connection", length)
 		}
 		h.refusedFor(transport.RefusedMalformed, uint64(i+1))
 	}
-	line := h.knock(attackerID)
-	if welcome(line.Greet(header(1 << 31))) {
+	line := h.connect(attackerID)
+	if accepted(line.Greet(header(1 << 31))) {
 		h.Error("a frame of 2 GiB was accepted as a handshake")
 	}
 	h.refusedFor(transport.RefusedMalformed, uint64(len(lengths)+1))
@@ -60,17 +60,17 @@ func (h *hostile) bounded(bytes int64) int64 {
 // the limit. Unless [HostileLong] is true, it allows ten times the limit, because the host may be busy. This is still
 // no longer than the dead peer timeout (see [Patience]), so a connection that is closed only by that timeout fails the
 // test.
-func (h *hostile) timed(line Line, begin time.Time, most time.Duration) time.Duration {
+func (h *hostile) timed(line Line, begin time.Time, limit time.Duration) time.Duration {
 	h.Helper()
-	if !line.Closed(patience) {
+	if !line.Closed(waitTimeout) {
 		h.Error("the connection was not closed")
 	}
 	if !HostileLong() {
-		most *= 10
+		limit *= 10
 	}
 	took := time.Since(begin)
-	if took > most {
-		h.Errorf("closed after %v, want at most %v", took, most)
+	if took > limit {
+		h.Errorf("closed after %v, want at most %v", took, limit)
 	}
 	return took.Round(10 * time.Millisecond)
 }
@@ -80,7 +80,7 @@ func attackEndless(h *hostile) string {
 	lines := make([]Line, h.pick(4, 16))
 	begin := time.Now()
 	for i := range lines {
-		lines[i] = h.enter(attackerID+raft.NodeID(i), 1)
+		lines[i] = h.connectAdmitted(attackerID+raft.NodeID(i), 1)
 		if _, err := lines[i].Write(append(header(frameBytesMax-wire.HeaderBytes), make([]byte, 1<<10)...)); err != nil {
 			h.Fatal(err)
 		}
@@ -110,7 +110,7 @@ func dribble(write func([]byte) error, data []byte) {
 func attackSlowGreeting(h *hostile) string {
 	hello := frameOf(h.hello(attackerID, 1))
 	begin := time.Now()
-	line := h.knock(attackerID)
+	line := h.connect(attackerID)
 	var work sync.WaitGroup
 	defer work.Wait()
 	work.Go(func() { dribble(line.Utter, hello) })
@@ -126,7 +126,7 @@ func attackSlowFrame(h *hostile) string {
 	begin := time.Now()
 	var lines []Line
 	for i, begun := range [][]byte{header(1 << 20)[:1], header(1 << 20)} {
-		line := h.enter(attackerID+raft.NodeID(i), 1)
+		line := h.connectAdmitted(attackerID+raft.NodeID(i), 1)
 		lines = append(lines, line)
 		work.Go(func() {
 			if _, err := line.Write(begun); err == nil {
@@ -144,20 +144,20 @@ func attackSlowFrame(h *hostile) string {
 
 // attackFrom impersonates another node, first in the handshake and then in a message.
 func attackFrom(h *hostile) string {
-	line := h.knock(attackerID)
-	if welcome(line.Greet(frameOf(h.hello(peerID, 1<<63)))) {
+	line := h.connect(attackerID)
+	if accepted(line.Greet(frameOf(h.hello(peerID, 1<<63)))) {
 		h.Error("a handshake whose node ID differs from the certificate's was accepted")
 	}
 	h.refusedFor(transport.RefusedIdentity, 1)
 	times := h.pick(3, 100)
 	for i := range times {
-		line := h.enter(attackerID, uint64(i+1))
+		line := h.connectAdmitted(attackerID, uint64(i+1))
 		m := heartbeat(peerID, victimID, unwanted)
 		m.Term = 1<<64 - 1
 		if _, err := line.Write(wire.AppendFrame(nil, wire.KindMessages, wire.AppendMessage(nil, &m))); err != nil {
 			h.Fatal(err)
 		}
-		if !line.Closed(patience) {
+		if !line.Closed(waitTimeout) {
 			h.Error("a message with a forged sender did not close the connection")
 		}
 		h.refusedFor(transport.RefusedFrom, uint64(i+1))
@@ -180,7 +180,7 @@ func attackVersion(h *hostile) string {
 		hello := h.hello(attackerID, 1)
 		hello.Head = c.head
 		before := h.refusals(c.reason)
-		line := h.knock(attackerID)
+		line := h.connect(attackerID)
 		answer, err := line.Greet(frameOf(hello))
 		if err != nil || answer.Refusal != c.reason {
 			h.Errorf("head %+v: the attacker received %v, %v; want %v", c.head, answer.Refusal, err, c.reason)

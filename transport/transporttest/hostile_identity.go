@@ -31,22 +31,22 @@ func attackCertificates(h *hostile) string {
 	elsewhere := h.hello(attackerID, 1)
 	elsewhere.Cluster = "elsewhere"
 	other := h.hello(attackerID+1, 1)
-	inOrder := h.hello(attackerID, 1)
+	validHello := h.hello(attackerID, 1)
 	cases := []struct {
 		name   string
 		cert   tls.Certificate
 		hello  wire.Hello
 		reason transport.Refusal
 	}{
-		{"none", tls.Certificate{}, inOrder, transport.RefusedNoCertificate},
-		{"self-signed", selfSigned(h), inOrder, transport.RefusedSelfSigned},
+		{"none", tls.Certificate{}, validHello, transport.RefusedNoCertificate},
+		{"self-signed", selfSigned(h), validHello, transport.RefusedSelfSigned},
 		{"other authority", h.sign(h.authority(clusterName), identity.PeerName(clusterName, attackerID), valid),
-			inOrder, transport.RefusedAuthority},
+			validHello, transport.RefusedAuthority},
 		{"other cluster", h.sign(h.authority("elsewhere"), identity.PeerName("elsewhere", attackerID), valid),
-			inOrder, transport.RefusedCluster},
-		{"client", h.sign(own, identity.ClientName(clusterName, "c"), valid), inOrder, transport.RefusedRole},
-		{"expired", h.sign(own, identity.PeerName(clusterName, attackerID), past), inOrder, transport.RefusedExpired},
-		{"revoked", revoked, inOrder, transport.RefusedRevoked},
+			validHello, transport.RefusedCluster},
+		{"client", h.sign(own, identity.ClientName(clusterName, "c"), valid), validHello, transport.RefusedRole},
+		{"expired", h.sign(own, identity.PeerName(clusterName, attackerID), past), validHello, transport.RefusedExpired},
+		{"revoked", revoked, validHello, transport.RefusedRevoked},
 		{"other cluster in the hello", h.sign(own, identity.PeerName(clusterName, attackerID), valid),
 			elsewhere, transport.RefusedCluster},
 		{"other node in the hello", h.sign(own, identity.PeerName(clusterName, attackerID), valid),
@@ -60,7 +60,7 @@ func attackCertificates(h *hostile) string {
 		}
 		line, err := h.tools.Knock(h.victim.addr, loopback(1), config)
 		if err == nil { // the victim verifies the certificate after the client's TLS handshake completes
-			if welcome(line.Greet(frameOf(c.hello))) {
+			if accepted(line.Greet(frameOf(c.hello))) {
 				h.Errorf("%s: the handshake was accepted", c.name)
 			}
 			_ = line.Close()
@@ -114,24 +114,24 @@ func selfSigned(h *hostile) tls.Certificate {
 
 // attackTwin connects several processes with the same node certificate.
 func attackTwin(h *hostile) string {
-	first := h.enter(attackerID, 5)
-	second := h.enter(attackerID, 6)
-	if !first.Closed(patience) {
+	first := h.connectAdmitted(attackerID, 5)
+	second := h.connectAdmitted(attackerID, 6)
+	if !first.Closed(waitTimeout) {
 		h.Error("the connection of an older incarnation stayed open")
 	}
-	stale := h.knock(attackerID)
-	if welcome(stale.Greet(frameOf(h.hello(attackerID, 5)))) {
+	stale := h.connect(attackerID)
+	if accepted(stale.Greet(frameOf(h.hello(attackerID, 5)))) {
 		h.Error("an older incarnation was accepted")
 	}
 	h.refusedFor(transport.RefusedStale, 1)
 	twin := h.hello(attackerID, 6)
 	twin.Instance, twin.Address = 60, "127.0.0.1:10"
-	third := h.knock(attackerID)
-	if welcome(third.Greet(frameOf(twin))) {
+	third := h.connect(attackerID)
+	if accepted(third.Greet(frameOf(twin))) {
 		h.Error("a second process with the same incarnation was accepted")
 	}
 	h.refusedFor(transport.RefusedDuplicate, 1)
-	if !second.Closed(patience) {
+	if !second.Closed(waitTimeout) {
 		h.Error("the first of two processes with the same incarnation stayed connected")
 	}
 	return "as bound"
@@ -152,7 +152,7 @@ func attackRemoved(h *hostile) string {
 				if err != nil {
 					continue // refused by the connection limit
 				}
-				if welcome(line.Greet(hello)) {
+				if accepted(line.Greet(hello)) {
 					h.Error("a removed node was accepted")
 				}
 				_ = line.Close()

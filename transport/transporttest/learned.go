@@ -13,18 +13,18 @@ import (
 func testLearned(e *env) {
 	e.each([]subcase{
 		{"answered", testAnswered, false},
-		{"made_peer", testMadePeer, false},
-		{"most", testLearnedMost, false},
+		{"made_peer", testLearnedBecomesConfigured, false},
+		{"most", testLearnedLimit, false},
 		{"forgotten", testForgotten, false},
 		{"moved", testLearnedMoved, true},
-		{"address", testUselessAddress, true},
+		{"address", testInvalidAddress, true},
 		{"removed", testRemovedIsNotLearned, false},
 	})
 }
 
-// stranger starts two nodes. The first has the second as a configured peer. The second has no configured peers, so the
+// learnedPair starts two nodes. The first has the second as a configured peer. The second has no configured peers, so the
 // first becomes its learned peer by connecting.
-func (e *env) stranger(change func(*transport.Options)) (a, b *node) {
+func (e *env) learnedPair(change func(*transport.Options)) (a, b *node) {
 	options := e.options(2)
 	if change != nil {
 		change(&options)
@@ -36,7 +36,7 @@ func (e *env) stranger(change func(*transport.Options)) (a, b *node) {
 }
 
 func testAnswered(e *env) {
-	a, b := e.stranger(nil)
+	a, b := e.learnedPair(nil)
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	if b.Metrics().Connects != 0 {
 		e.Error("a learned peer was dialed although nothing was sent to it")
@@ -54,9 +54,9 @@ func testAnswered(e *env) {
 	}
 }
 
-// testMadePeer passes a learned peer to SetPeers. Its connections must stay open.
-func testMadePeer(e *env) {
-	a, b := e.stranger(nil)
+// testLearnedBecomesConfigured passes a learned peer to SetPeers. Its connections must stay open.
+func testLearnedBecomesConfigured(e *env) {
+	a, b := e.learnedPair(nil)
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.push(heartbeat(2, 1, 1))
 	a.receive()
@@ -69,8 +69,8 @@ func testMadePeer(e *env) {
 	e.eventually("every lane in use is connected", func() bool { return b.connected(1) == 4 && a.connected(2) == 4 })
 }
 
-func testLearnedMost(e *env) {
-	a, b := e.stranger(func(o *transport.Options) { o.LearnedPeersMax = 1 })
+func testLearnedLimit(e *env) {
+	a, b := e.learnedPair(func(o *transport.Options) { o.LearnedPeersMax = 1 })
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	third := e.open(e.options(3))
 	third.start(map[raft.NodeID]string{2: b.addr})
@@ -85,7 +85,7 @@ func testLearnedMost(e *env) {
 }
 
 func testForgotten(e *env) {
-	a, b := e.stranger(func(o *transport.Options) { o.LearnedIdleTimeout = 20 * time.Millisecond })
+	a, b := e.learnedPair(func(o *transport.Options) { o.LearnedIdleTimeout = 20 * time.Millisecond })
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	time.Sleep(2 * 20 * time.Millisecond) // a connected peer is not idle
 	if !b.Send(heartbeat(2, 1, 1)) {
@@ -104,7 +104,7 @@ func testForgotten(e *env) {
 
 // testLearnedMoved restarts a learned peer at another address, which it advertises when it connects.
 func testLearnedMoved(e *env) {
-	a, b := e.stranger(nil)
+	a, b := e.learnedPair(nil)
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.push(heartbeat(2, 1, 1))
 	a.receive()
@@ -117,7 +117,7 @@ func testLearnedMoved(e *env) {
 	b.sendUntilReceived(moved, heartbeat(2, 1, 3))
 }
 
-func testUselessAddress(e *env) {
+func testInvalidAddress(e *env) {
 	options := e.options(1)
 	options.Advertise = "127.0.0.1:0"
 	a, b := e.open(options), e.open(e.options(2))
@@ -179,26 +179,26 @@ func (g *gate) times(node raft.NodeID) int {
 func testDisk(e *env) {
 	e.each([]subcase{
 		{"admitted", testDiskAdmitted, false},
-		{"hello", testDiskOfHello, false},
-		{"welcome", testDiskOfWelcome, false},
-		{"learned", testDiskOfLearned, false},
-		{"life", testLife, false},
+		{"hello", testDiskInHandshake, false},
+		{"welcome", testDiskInHandshakeReply, false},
+		{"learned", testDiskOfLearnedPeer, false},
+		{"life", testRolledBackPeer, false},
 	})
 }
 
-// testLife checks that both ends receive the complete handshake, and that Admit can choose the refusal reason.
-func testLife(e *env) {
-	lives := map[raft.NodeID]transport.Greeting{
+// testRolledBackPeer checks that both ends receive the complete handshake, and that Admit can choose the refusal reason.
+func testRolledBackPeer(e *env) {
+	handshakes := map[raft.NodeID]transport.Greeting{
 		1: {Node: 1, Disk: 100, Incarnation: 11, Nonce: 12, Previous: []uint64{13, 14},
 			Standing: transport.Standing{ClusterID: 15, LeaseMax: time.Second}},
 		2: {Node: 2, Disk: 200, Incarnation: 1<<64 - 1, Nonce: 1<<64 - 2, Standing: transport.Standing{Founders: 16}},
 	}
 	heard := make(chan transport.Greeting, 64)
 	open := func(id raft.NodeID, admit func(transport.Greeting) error) *node {
-		options, life := e.options(id), lives[id]
+		options, handshake := e.options(id), handshakes[id]
 		options.Disk, options.Incarnation, options.Nonce, options.Previous =
-			life.Disk, life.Incarnation, life.Nonce, life.Previous
-		options.Standing = func() transport.Standing { return life.Standing }
+			handshake.Disk, handshake.Incarnation, handshake.Nonce, handshake.Previous
+		options.Standing = func() transport.Standing { return handshake.Standing }
 		options.Admit = func(g transport.Greeting) error {
 			select {
 			case heard <- g:
@@ -228,7 +228,7 @@ func testLife(e *env) {
 				e.Errorf("node %d speaks protocol %d, want at least %d", g.Node, g.Protocol, transport.StandingProtocol)
 			}
 			g.Proposed, g.Protocol = false, 0
-			if want := lives[g.Node]; !reflect.DeepEqual(g, want) {
+			if want := handshakes[g.Node]; !reflect.DeepEqual(g, want) {
 				e.Fatalf("received %+v, want %+v", g, want)
 			}
 		default:
@@ -263,7 +263,7 @@ func testDiskAdmitted(e *env) {
 	}
 }
 
-func testDiskOfHello(e *env) {
+func testDiskInHandshake(e *env) {
 	a, b := e.disks(nil, newGate(map[raft.NodeID]uint64{1: 99}))
 	b.start(map[raft.NodeID]string{1: a.addr})
 	a.start(map[raft.NodeID]string{2: b.addr})
@@ -274,9 +274,9 @@ func testDiskOfHello(e *env) {
 	})
 }
 
-// testDiskOfWelcome dials a node with an unexpected disk ID. The dialer must refuse it before sending any message. The
+// testDiskInHandshakeReply dials a node with an unexpected disk ID. The dialer must refuse it before sending any message. The
 // accepting node must not record the dialer as its peer, because the dialer could be a different node with the same ID.
-func testDiskOfWelcome(e *env) {
+func testDiskInHandshakeReply(e *env) {
 	g := newGate(map[raft.NodeID]uint64{1: 100})
 	a, b := e.disks(newGate(map[raft.NodeID]uint64{2: 99}), g)
 	b.start(nil)
@@ -291,7 +291,7 @@ func testDiskOfWelcome(e *env) {
 	}
 }
 
-func testDiskOfLearned(e *env) {
+func testDiskOfLearnedPeer(e *env) {
 	a, b := e.disks(nil, newGate(nil))
 	b.start(nil)
 	a.start(map[raft.NodeID]string{2: b.addr})

@@ -22,8 +22,8 @@ type Proxy struct {
 	closed   bool
 	open     []io.Closer
 	work     sync.WaitGroup
-	// said records the data that each connection sent to the target.
-	said []*record
+	// records records the data that each connection sent to the target.
+	records []*record
 }
 
 // record holds the data sent on one TCP connection or from one UDP address. Each part is the result of one read.
@@ -34,7 +34,7 @@ func (p *Proxy) recording() *record {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	r := &record{}
-	p.said = append(p.said, r)
+	p.records = append(p.records, r)
 	return r
 }
 
@@ -61,7 +61,7 @@ func (p *Proxy) Replay(t testing.TB, target string) (connections, bytes int) {
 				break // the target has closed the connection
 			}
 		}
-		_ = conn.SetReadDeadline(time.Now().Add(patience))
+		_ = conn.SetReadDeadline(time.Now().Add(waitTimeout))
 		if p.network == "udp" {
 			_ = conn.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
 		}
@@ -75,11 +75,11 @@ func (p *Proxy) Replay(t testing.TB, target string) (connections, bytes int) {
 func (p *Proxy) heard() [][][]byte {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	said := make([][][]byte, 0, len(p.said))
-	for _, r := range p.said {
-		said = append(said, slices.Clone(r.parts))
+	records := make([][][]byte, 0, len(p.records))
+	for _, r := range p.records {
+		records = append(records, slices.Clone(r.parts))
 	}
-	return said
+	return records
 }
 
 // Freeze suspends (true) or resumes (false) forwarding.
@@ -160,8 +160,8 @@ func (p *Proxy) join(from net.Conn, target string) {
 		_ = from.Close()
 		return
 	}
-	said := p.recording()
-	p.work.Go(func() { p.pass(from, to, func(b []byte) { p.add(said, b) }) })
+	records := p.recording()
+	p.work.Go(func() { p.pass(from, to, func(b []byte) { p.add(records, b) }) })
 	p.pass(to, from, func([]byte) {})
 }
 
@@ -197,7 +197,7 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 	p.Addr = front.LocalAddr().String()
 	p.work.Go(func() {
 		back := map[string]*net.UDPConn{} // sockets connected to the target, keyed by client address
-		said := map[string]*record{}
+		records := map[string]*record{}
 		buffer := make([]byte, 64<<10)
 		for {
 			n, from, err := front.ReadFromUDP(buffer)
@@ -206,13 +206,13 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 			}
 			to := back[from.String()]
 			if to == nil {
-				if to = p.way(front, from, target); to == nil {
+				if to = p.dialBack(front, from, target); to == nil {
 					return
 				}
 				back[from.String()] = to
-				said[from.String()] = p.recording()
+				records[from.String()] = p.recording()
 			}
-			p.add(said[from.String()], buffer[:n])
+			p.add(records[from.String()], buffer[:n])
 			if !p.frozen.Load() {
 				_, _ = to.Write(buffer[:n])
 			}
@@ -221,8 +221,8 @@ func ProxyUDP(t testing.TB, target string) *Proxy {
 	return p
 }
 
-// way opens a socket to target and forwards the target's replies to the client address.
-func (p *Proxy) way(front *net.UDPConn, from *net.UDPAddr, target string) *net.UDPConn {
+// dialBack opens a socket to target and forwards the target's replies to the client address.
+func (p *Proxy) dialBack(front *net.UDPConn, from *net.UDPAddr, target string) *net.UDPConn {
 	conn, err := net.Dial("udp", target)
 	if err != nil || !p.keep(conn) {
 		return nil

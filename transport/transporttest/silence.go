@@ -58,10 +58,10 @@ func testSilence(e *env) {
 	begin := time.Now()
 	for i, n := range nodes {
 		peer := nodes[1-i].id
-		late = max(late, watched(func() bool { return n.connected(peer) == 0 || time.Since(begin) > patience }))
+		late = max(late, watched(func() bool { return n.connected(peer) == 0 || time.Since(begin) > waitTimeout }))
 		took := time.Since(begin)
 		e.Logf("node %d: all connections were closed %v after the freeze; dead peer timeout %v", n.id, took, dead)
-		if took > 2*dead+looksMax*late {
+		if took > 2*dead+checksMax*late {
 			e.Errorf("node %d: all connections were closed after %v, want about %v", n.id, took, dead)
 		}
 		if m := n.Metrics(); m.DeadPeers == 0 {
@@ -74,9 +74,9 @@ func testSilence(e *env) {
 	connectAll(2)
 }
 
-// looksMax is the maximum number of liveness checks before a transport closes a silent connection. Scheduling delays
+// checksMax is the maximum number of liveness checks before a transport closes a silent connection. Scheduling delays
 // can postpone each check.
-const looksMax = 6
+const checksMax = 6
 
 // watched polls the condition until it is true, and returns the longest scheduling delay observed. A host busy with
 // other tests can delay both a healthy peer's replies and the detection of a dead one.

@@ -60,8 +60,8 @@ func Run(t *testing.T, network func() New, config Config) {
 	}
 }
 
-// patience is the timeout for every wait. Passing tests stay far below it.
-const patience = time.Minute
+// waitTimeout is the timeout for every wait. Passing tests stay far below it.
+const waitTimeout = time.Minute
 
 const clusterName = "conformance"
 
@@ -250,10 +250,10 @@ func addresses(nodes ...*node) map[raft.NodeID]string {
 // eventually polls until ok returns true.
 func (e *env) eventually(what string, ok func() bool) {
 	e.Helper()
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(waitTimeout)
 	for !ok() {
 		if time.Now().After(deadline) {
-			e.Fatalf("timed out after %v waiting until %s", patience, what)
+			e.Fatalf("timed out after %v waiting until %s", waitTimeout, what)
 		}
 		time.Sleep(time.Millisecond)
 	}
@@ -265,8 +265,8 @@ func (n *node) receive() raft.Message {
 	select {
 	case m := <-n.messages:
 		return m
-	case <-time.After(patience):
-		n.env.Fatalf("node %d received nothing within %v; metrics:\n%v", n.id, patience, n.Metrics())
+	case <-time.After(waitTimeout):
+		n.env.Fatalf("node %d received nothing within %v; metrics:\n%v", n.id, waitTimeout, n.Metrics())
 		return raft.Message{}
 	}
 }
@@ -297,7 +297,7 @@ func (n *node) pass(to *node, m raft.Message) raft.Message {
 	}
 	before := changes()
 	n.push(m)
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(waitTimeout)
 	for time.Now().Before(deadline) {
 		select {
 		case got := <-to.messages:
@@ -320,7 +320,7 @@ func (n *node) pass(to *node, m raft.Message) raft.Message {
 // sendUntilReceived resends m until the destination receives a message, because the nodes may not be connected yet.
 func (n *node) sendUntilReceived(to *node, m raft.Message) raft.Message {
 	n.env.Helper()
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(waitTimeout)
 	for time.Now().Before(deadline) {
 		n.Send(m)
 		select {
@@ -329,7 +329,7 @@ func (n *node) sendUntilReceived(to *node, m raft.Message) raft.Message {
 		case <-time.After(5 * time.Millisecond):
 		}
 	}
-	n.env.Fatalf("nothing from node %d arrived at node %d within %v; metrics:\n%v", n.id, to.id, patience, n.Metrics())
+	n.env.Fatalf("nothing from node %d arrived at node %d within %v; metrics:\n%v", n.id, to.id, waitTimeout, n.Metrics())
 	return raft.Message{}
 }
 
