@@ -39,8 +39,8 @@ func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 	}
 }
 
-// normalizeClient removes the intended differences between the load clients: helm test needs a Pod instead of a Job, and its
-// arguments select a closed loop.
+// normalizeClient removes the intended differences between the load clients: helm test needs a Pod instead of a Job,
+// and its arguments select a closed loop.
 func normalizeClient(all objects) {
 	const job, pod = "Job raftmark-client", "Pod raftmark-client"
 	if j, ok := all[job].(*batchv1.Job); ok {

@@ -55,7 +55,7 @@ func testCertificates(e *env) {
 	}
 
 	reread(folder.Revoke(first, "used by the open connections"))
-	e.eventually("the connections with the revoked certificate are closed", func() bool { return b.Metrics().Refusals["revoked"] > 0 })
+	e.eventually("the revoked connections are closed", func() bool { return b.Metrics().Refusals["revoked"] > 0 })
 	b.drain()
 	a.sendUntilReceived(b, heartbeat(1, 2, 3)) // reconnects with the new certificate
 

@@ -59,16 +59,16 @@ func RunHostile(t *testing.T, network func() New, config Config) {
 	}{
 		{"frame lengths", "closed, `malformed`; heap + 1 MiB at most", attackLengths, false},
 		{"frame that never ends", "closed in 3 s, `slow`; heap + 1 MiB each at most", attackEndless, false},
-		{"slow greeting, 4 B/s", "closed in 2.5 s, `timeout`", attackSlowGreeting, true},
+		{"slow handshake, 4 B/s", "closed in 2.5 s, `timeout`", attackSlowGreeting, true},
 		{"slow frame, 4 B/s", "closed in 3 s, `slow`", attackSlowFrame, true},
 		{"certificates", "refused before any message, each by its reason", attackCertificates, false},
-		{"another's name", "dropped, `from` or `identity`", attackFrom, false},
+		{"forged sender", "dropped, `from` or `identity`", attackFrom, false},
 		{"version, feature", "refused, both sides told", attackVersion, false},
 		{"replayed bytes", "nothing delivered", attackReplay, true},
-		{"one id, two programs", "newer start stays; the same start twice: both refused", attackTwin, false},
+		{"duplicate node ID", "newer incarnation stays; equal incarnations: both refused", attackTwin, false},
 		{"removed member floods", "refused, `removed`", attackRemoved, false},
-		{"idle crowd, one address", "at most 64 handshakes; peers can connect", attackCrowd, false},
-		{"idle crowd, many addresses", "at most 64 handshakes; peers can connect", attackCrowds, false},
+		{"idle flood, one address", "at most 64 handshakes; peers can connect", attackCrowd, false},
+		{"idle flood, many addresses", "at most 64 handshakes; peers can connect", attackCrowds, false},
 	} {
 		t.Run(fileName.Replace(p.name), func(t *testing.T) {
 			if p.waits && !HostileLong() {
@@ -320,8 +320,8 @@ func (l *load) start(e *env, n *node) {
 	e.Cleanup(func() { l.stop() })
 }
 
-// awaitReplies waits for the given number of additional heartbeat replies. The first call ends the baseline phase: later
-// replies are recorded in l.during.
+// awaitReplies waits for the given number of additional heartbeat replies. The first call ends the baseline phase:
+// later replies are recorded in l.during.
 func (l *load) awaitReplies(answers int) {
 	l.node.env.Helper()
 	count := func() int {

@@ -134,7 +134,7 @@ func attackTwin(h *hostile) string {
 	if !second.Closed(waitTimeout) {
 		h.Error("the first of two processes with the same incarnation stayed connected")
 	}
-	return "as bound"
+	return "as expected"
 }
 
 // attackRemoved floods the victim with handshakes from a removed node.

@@ -22,8 +22,8 @@ func testLearned(e *env) {
 	})
 }
 
-// learnedPair starts two nodes. The first has the second as a configured peer. The second has no configured peers, so the
-// first becomes its learned peer by connecting.
+// learnedPair starts two nodes. The first has the second as a configured peer. The second has no configured peers, so
+// the first becomes its learned peer by connecting.
 func (e *env) learnedPair(change func(*transport.Options)) (a, b *node) {
 	options := e.options(2)
 	if change != nil {
@@ -186,7 +186,8 @@ func testDisk(e *env) {
 	})
 }
 
-// testRolledBackPeer checks that both ends receive the complete handshake, and that Admit can choose the refusal reason.
+// testRolledBackPeer checks that both ends receive the complete handshake, and that Admit can choose the refusal
+// reason.
 func testRolledBackPeer(e *env) {
 	handshakes := map[raft.NodeID]transport.Greeting{
 		1: {Node: 1, Disk: 100, Incarnation: 11, Nonce: 12, Previous: []uint64{13, 14},
@@ -259,7 +260,7 @@ func testDiskAdmitted(e *env) {
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	b.sendUntilReceived(a, heartbeat(2, 1, 1))
 	if g1.times(2) == 0 || g2.times(1) == 0 {
-		e.Errorf("Admit was called %d and %d times, want a call on both nodes before the first message", g1.times(2), g2.times(1))
+		e.Errorf("Admit was called %d and %d times, want both before the first message", g1.times(2), g2.times(1))
 	}
 }
 
@@ -274,8 +275,9 @@ func testDiskInHandshake(e *env) {
 	})
 }
 
-// testDiskInHandshakeReply dials a node with an unexpected disk ID. The dialer must refuse it before sending any message. The
-// accepting node must not record the dialer as its peer, because the dialer could be a different node with the same ID.
+// testDiskInHandshakeReply dials a node with an unexpected disk ID. The dialer must refuse it before sending any
+// message. The accepting node must not record the dialer as its peer, because the dialer could be a different node with
+// the same ID.
 func testDiskInHandshakeReply(e *env) {
 	g := newGate(map[raft.NodeID]uint64{1: 100})
 	a, b := e.disks(newGate(map[raft.NodeID]uint64{2: 99}), g)
