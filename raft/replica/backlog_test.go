@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// leading returns the loop of a node that leads nodes 2 and 3, whose queues hold so many proposals and bytes.
+// leading returns the loop of a leader with followers 2 and 3, and with the given queue limits.
 func leading(t *testing.T, entriesMax, bytesMax int) *loop {
 	t.Helper()
 	core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, NoPreVote: true}, raft.Boot{})
@@ -22,7 +22,7 @@ func leading(t *testing.T, entriesMax, bytesMax int) *loop {
 	core.Synced(l.ready.Write)
 	l.hear(t, raft.Message{Kind: raft.MsgVoteReply, From: 2})
 	if core.Role() != raft.Leader {
-		t.Fatalf("is %v, want leader", core.Role())
+		t.Fatalf("role is %v, want leader", core.Role())
 	}
 	return l
 }
@@ -63,7 +63,7 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 				}
 			}
 			if l.core.CommitIndex() != l.core.LastIndex() {
-				t.Fatalf("committed %d of %d: the followers should not wait", l.core.CommitIndex(), l.core.LastIndex())
+				t.Fatalf("committed %d of %d: commits must not wait for the leader's disk", l.core.CommitIndex(), l.core.LastIndex())
 			}
 			if len(l.pending) != c.want || len(l.backlog) != c.want || busy != 100-2*c.want {
 				t.Errorf("got %d pending, %d waiting, %d refused; want %d, %d and the rest",
@@ -78,7 +78,7 @@ func TestProposalsAreTakenAgainWhenTheDiskIsBack(t *testing.T) {
 	l.applies = newQueue[applyTask]()
 	l.writes, l.fetches = newQueue[writeTask](), newQueue[raft.Fetch]()
 	for range 4 {
-		l.work.proposals = append(l.work.proposals, &Proposal{Done: func(p *Proposal) { t.Errorf("ended with %v", p.Err) }})
+		l.work.proposals = append(l.work.proposals, &Proposal{Done: func(p *Proposal) { t.Errorf("proposal completed with %v", p.Err) }})
 	}
 	l.propose()
 	l.work.reset()

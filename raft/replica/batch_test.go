@@ -10,7 +10,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// proposeBatch proposes commands at once and returns them when each has its outcome.
+// proposeBatch proposes the commands in one batch, and returns the proposals when all have completed.
 func proposeBatch(n *node, commands ...[]byte) []*replica.Proposal {
 	done := make(chan *replica.Proposal, len(commands))
 	batch := make([]*replica.Proposal, len(commands))
@@ -19,15 +19,14 @@ func proposeBatch(n *node, commands ...[]byte) []*replica.Proposal {
 	}
 	handed := append([]*replica.Proposal(nil), batch...)
 	n.ProposeBatch(handed)
-	clear(handed) // it is the caller's again
+	clear(handed) // the caller may reuse the slice
 	for range batch {
 		<-done
 	}
 	return batch
 }
 
-// TestBatchHasAnOutcomeForEach proposes a batch with a command in it that no log takes: the others are applied in their
-// order, each with its own result.
+// One command of the batch is too large. The others must be applied in order, each with its own result.
 func TestBatchHasAnOutcomeForEach(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()

@@ -11,7 +11,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// receive makes a folder hold a received snapshot of a ledger with the given commands.
+// receive stores a received snapshot of a ledger with the given commands in the node's snapshot directory.
 func (c *cluster) receive(id raft.NodeID, s raft.Snapshot, commands ...string) {
 	c.t.Helper()
 	view := &ledgerView{disk: &ledgerDisk{}, applied: s.Last.Index}
@@ -39,7 +39,7 @@ func (c *cluster) receive(id raft.NodeID, s raft.Snapshot, commands ...string) {
 	}
 }
 
-// The leader's term came with the snapshot, and the power went before it was written anywhere else.
+// The leader's term arrived with the snapshot, and power was lost before the term was written anywhere else.
 func TestStartFinishesAnInstallOfALaterTerm(t *testing.T) {
 	inCluster(t, 0, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		s := raft.Snapshot{
@@ -53,7 +53,7 @@ func TestStartFinishesAnInstallOfALaterTerm(t *testing.T) {
 			t.Errorf("started as %+v with %d commands", got, len(n.ledger.list()))
 		}
 		if len(n.events.of(replica.EventSnapshotInstalled)) != 1 || n.Metrics().SnapshotsInstalled != 1 {
-			t.Errorf("reported %v", n.events.list)
+			t.Errorf("want one installed snapshot, got the events %v", n.events.list)
 		}
 		c.checkDiscarded(9)
 	})
@@ -67,15 +67,15 @@ func TestStartRefusesAMachineThatLacksWhatTheLogForgot(t *testing.T) {
 		}
 		c.await("the log is compacted", func() bool { return leader.Status().FirstIndex > 0 })
 		left := c.crash(1)
-		delete(c.disks, 1) // another machine
+		delete(c.disks, 1) // replace the state machine with an empty one
 		_, err := c.boot(1, left, c.options)
 		if err == nil || !strings.Contains(err.Error(), "the state machine applied up to 0, but the log holds (1.") {
-			t.Errorf("got %v, want it to say what is missing", err)
+			t.Errorf("got %v, want an error that names the missing entries", err)
 		}
 	})
 }
 
-// damageReceived flips a bit near the end of the snapshot that a node received.
+// damageReceived flips a bit at the end of the snapshot that a node received.
 func (c *cluster) damageReceived(id raft.NodeID) {
 	c.t.Helper()
 	path := filepath.Join(c.dirs[id], "received.snap")
@@ -90,7 +90,7 @@ func (c *cluster) damageReceived(id raft.NodeID) {
 }
 
 func TestStartWithADamagedReceivedSnapshot(t *testing.T) {
-	for _, step := range []string{"before the log", "after the log"} {
+	for _, step := range []string{"before log reset", "after log reset"} {
 		t.Run(step, func(t *testing.T) {
 			inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
 				id, _ := c.follower()
@@ -102,17 +102,17 @@ func TestStartWithADamagedReceivedSnapshot(t *testing.T) {
 				left = c.failInstall(id, left, &failure{step: step})
 				c.damageReceived(id)
 				n, err := c.boot(id, left, c.options)
-				if step == "after the log" {
+				if step == "after log reset" {
 					if err == nil {
-						t.Error("started with nothing to start from")
+						t.Error("started with a reset log and a corrupt snapshot")
 					}
 					return
 				}
 				if err != nil {
-					t.Fatalf("the old log is whole, and was not started from: %v", err)
+					t.Fatalf("did not start from the intact old log: %v", err)
 				}
 				if m := n.Metrics(); m.SnapshotsInstalled != 0 {
-					t.Errorf("installed %d snapshots at the start", m.SnapshotsInstalled)
+					t.Errorf("installed %d snapshots at startup, want 0", m.SnapshotsInstalled)
 				}
 				c.awaitLedgers(500)
 				c.checkDiscarded(id)

@@ -12,8 +12,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// flood proposes payload without waiting for answers until the returned function is called, which waits for all of
-// them, and returns how many were taken.
+// flood proposes payload continuously, without waiting for the results. stop waits for all proposals, and returns the
+// number that succeeded.
 func (c *cluster) flood(payload string) (stop func() uint64) {
 	var taken atomic.Uint64
 	var unanswered sync.WaitGroup
@@ -49,7 +49,7 @@ func (c *cluster) flood(payload string) (stop func() uint64) {
 	}
 }
 
-// capped has small caps, each of another size.
+// capped returns options with small queue limits, each of a different size.
 func capped() replica.Options {
 	return replica.Options{
 		Core: raft.Config{
@@ -61,11 +61,11 @@ func capped() replica.Options {
 	}
 }
 
-// checkCaps checks that no queue of a node holds more than its cap and one item.
+// checkCaps checks that no queue of a node exceeds its limit by more than one item.
 func (c *cluster) checkCaps(n *node) {
 	c.t.Helper()
 	o := c.options
-	const item = 4 << 10 // the largest of one item: a message
+	const item = 4 << 10 // the largest item is a message
 	h, s, m := n.Held(), n.Status(), n.Metrics()
 	for _, row := range []struct {
 		name      string
@@ -83,17 +83,17 @@ func (c *cluster) checkCaps(n *node) {
 		{"log", int(m.LogBytes), o.LogBytesMax + o.Core.UncommittedBytesMax + item},
 	} {
 		if row.held > row.cap {
-			c.t.Errorf("node %d: %s: %d, at most %d", s.ID, row.name, row.held, row.cap)
+			c.t.Errorf("node %d: %s: got %d, want at most %d", s.ID, row.name, row.held, row.cap)
 		}
 	}
 	for _, p := range s.Peers {
 		if p.InflightBytes > o.Core.InflightBytesMax+item {
-			c.t.Errorf("node %d: %d bytes on their way to %d, at most %d", s.ID, p.InflightBytes, p.ID, o.Core.InflightBytesMax)
+			c.t.Errorf("node %d: %d bytes in flight to %d, want at most %d", s.ID, p.InflightBytes, p.ID, o.Core.InflightBytesMax)
 		}
 	}
 }
 
-// Whatever is slow or gone, every queue of every node stays within its cap, and the cluster takes what it can.
+// With a slow or unreachable component, all queues stay within their limits, and the cluster still makes progress.
 func TestQueuesStayWithinTheirCaps(t *testing.T) {
 	for _, trouble := range []struct {
 		name  string
@@ -103,13 +103,13 @@ func TestQueuesStayWithinTheirCaps(t *testing.T) {
 			c.cut(follower, false)
 			return func() { c.cut(follower, true) }
 		}},
-		{"the machine of a follower hangs", func(c *cluster, _, follower raft.NodeID) func() {
+		{"a follower's state machine hangs", func(c *cluster, _, follower raft.NodeID) func() {
 			return c.holdMachine(follower)
 		}},
-		{"the machine of the leader hangs", func(c *cluster, leader, _ raft.NodeID) func() {
+		{"the leader's state machine hangs", func(c *cluster, leader, _ raft.NodeID) func() {
 			return c.holdMachine(leader)
 		}},
-		{"the machines persist slowly", func(c *cluster, _, _ raft.NodeID) func() {
+		{"the state machines persist slowly", func(c *cluster, _, _ raft.NodeID) func() {
 			for _, disk := range c.disks {
 				disk.takes(3 * time.Second)
 			}
@@ -134,7 +134,7 @@ func TestQueuesStayWithinTheirCaps(t *testing.T) {
 				}
 				end()
 				if taken := stop(); taken < 50 {
-					t.Errorf("%d commands were taken", taken)
+					t.Errorf("%d commands succeeded, want at least 50", taken)
 				}
 				c.awaitLedgers(50)
 			})
@@ -142,7 +142,7 @@ func TestQueuesStayWithinTheirCaps(t *testing.T) {
 	}
 }
 
-// holdMachine makes a node's machine wait until the returned function is called.
+// holdMachine blocks a node's state machine until the returned function is called.
 func (c *cluster) holdMachine(id raft.NodeID) func() {
 	goOn := make(chan struct{})
 	c.nodes[id].ledger.hold(goOn)

@@ -143,7 +143,7 @@ func TestSnapshotTransferSurvivesLossAndRestart(t *testing.T) {
 		c.await("more chunks arrive", func() bool { return back.Metrics().SnapshotBytesReceived > 2000 })
 		c.cut(id, false)
 		time.Sleep(2 * time.Second)
-		c.mustPropose(leader, "x") // a new snapshot would be another one
+		c.mustPropose(leader, "x") // a new snapshot would now have a different index
 		c.cut(id, true)
 		c.await("the transfer resumes", func() bool { return back.Metrics().SnapshotBytesReceived > 3500 })
 		if m := leader.Metrics(); m.SnapshotsCreated != 1 || m.SnapshotsAborted > 0 {
@@ -211,7 +211,7 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 						leader.Metrics().SnapshotsCreated, m.SnapshotsInstalled, m.SnapshotBytesReceived, c.snapshotBytes(id),
 						back.Room())
 				}
-				c.await("the leader offers another one", func() bool { return leader.Metrics().SnapshotsCreated > 1 })
+				c.await("the leader offers another snapshot", func() bool { return leader.Metrics().SnapshotsCreated > 1 })
 				capacity.Store(math.MaxInt32)
 				began := time.Now()
 				if c.awaitLedgers(500); back.Room() != nil || time.Since(began) > 10*time.Second {

@@ -20,7 +20,7 @@ import (
 	netmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// node is one server and what it runs on.
+// node is one replica with its log, state machine and events.
 type node struct {
 	*replica.Replica
 	log    *logmem.Log
@@ -28,14 +28,14 @@ type node struct {
 	events *events
 }
 
-// stop stops a node, and gives it some time to hand leadership over.
+// stop stops a node, allowing some time for a leadership transfer.
 func (n *node) stop() error {
 	ctx, cancel := context.WithTimeout(context.Background(), 4*electionMin)
 	defer cancel()
 	return n.Stop(ctx)
 }
 
-// events are what a node reported.
+// events records the events that a node reports.
 type events struct {
 	mu   sync.Mutex
 	list []replica.Event
@@ -60,26 +60,26 @@ func (e *events) of(kind replica.EventKind) []replica.Event {
 	return list
 }
 
-// cluster runs replicas on logs and links in memory, in virtual time.
+// cluster runs replicas with in-memory logs and links, in virtual time.
 type cluster struct {
 	t       *testing.T
 	network *netmem.Network
 	logs    logmem.Options
-	options replica.Options // of all nodes; ports and identity are set by start
-	mu      sync.Mutex      // of nodes, for writers beside the test
+	options replica.Options // shared by all nodes; boot sets the dependencies and the ID
+	mu      sync.Mutex      // guards nodes against concurrent writers
 	nodes   map[raft.NodeID]*node
 	disks   map[raft.NodeID]*ledgerDisk
-	dirs    map[raft.NodeID]string // of snapshots
+	dirs    map[raft.NodeID]string // snapshot directories
 	peers   map[raft.NodeID]string
 	starts  uint64
 
-	wrapTransport func(replica.Transport) replica.Transport // of the nodes that start from now on, unless nil
+	wrapTransport func(replica.Transport) replica.Transport // if set, applies to nodes started afterward
 }
 
-// idMax is the largest node id of a test.
+// idMax is the largest node ID that a test may use.
 const idMax = 9
 
-// inCluster runs test with n started nodes, inside a bubble of virtual time.
+// inCluster runs test with n started nodes, in a synctest bubble.
 func inCluster(t *testing.T, n int, logs logmem.Options, core raft.Config, test func(*cluster)) {
 	inClusterOf(t, n, logs, replica.Options{Core: core, TraceOneIn: 1}, test)
 }
@@ -105,7 +105,7 @@ func inClusterOf(t *testing.T, n int, logs logmem.Options, options replica.Optio
 		}
 		defer func() {
 			for _, n := range c.nodes {
-				_ = n.Halt() // some tests have broken it
+				_ = n.Halt() // some tests leave the node failed
 			}
 		}()
 		test(c)
@@ -130,12 +130,12 @@ func (c *cluster) newLog() *logmem.Log {
 	return log
 }
 
-// start boots a node on log, with what its ledger had made durable; the log has the rest.
+// start boots a node from log and from the durable state of its ledger.
 func (c *cluster) start(id raft.NodeID, log *logmem.Log) *node {
 	c.t.Helper()
 	o := c.options
 	if len(o.Core.Voters) == 0 || id > o.Core.Voters[len(o.Core.Voters)-1] {
-		o.Core.Voters = nil // it joins
+		o.Core.Voters = nil // the node joins an existing cluster
 	}
 	n, err := c.boot(id, log, o)
 	if err != nil {
@@ -185,12 +185,12 @@ func (c *cluster) diskOf(id raft.NodeID) *ledgerDisk {
 	return c.disks[id]
 }
 
-// crash ends a node as a power loss does, and returns its log as that leaves it.
+// crash simulates a power loss on a node, and returns the log that survives.
 func (c *cluster) crash(id raft.NodeID) *logmem.Log {
 	c.t.Helper()
 	n := c.nodes[id]
 	c.remove(id)
-	n.log.Fail(errPower) // from now on it promises nothing
+	n.log.Fail(errPower) // no further write is acknowledged
 	_ = n.Halt()
 	return n.log.Crash(0, c.starts)
 }
@@ -201,7 +201,7 @@ func (c *cluster) remove(id raft.NodeID) {
 	c.mu.Unlock()
 }
 
-// leads returns a node that says that it leads, or nil.
+// leads returns a node whose role is leader, or nil.
 func (c *cluster) leads() *node {
 	c.mu.Lock()
 	nodes := slices.Collect(maps.Values(c.nodes))
@@ -214,7 +214,7 @@ func (c *cluster) leads() *node {
 	return nil
 }
 
-// leader waits, in virtual time, for a node that leads and has committed in its term.
+// leader waits, in virtual time, for a leader that has committed an entry in its term.
 func (c *cluster) leader() (raft.NodeID, *node) {
 	c.t.Helper()
 	for range 1000 {
@@ -234,7 +234,7 @@ func (c *cluster) leader() (raft.NodeID, *node) {
 	return raft.None, nil
 }
 
-// follower returns a running node that does not lead.
+// follower returns a running node other than the leader.
 func (c *cluster) follower() (raft.NodeID, *node) {
 	c.t.Helper()
 	leader, _ := c.leader()
@@ -258,7 +258,7 @@ func (c *cluster) mustPropose(n *node, command string) {
 	}
 }
 
-// write proposes to whoever leads, until it is acknowledged. Commands that were acknowledged late may be there twice.
+// write proposes to the current leader until the command is acknowledged. A retry may apply the command twice.
 func (c *cluster) write(command string) error {
 	for range 1000 {
 		if n := c.leads(); n != nil {
@@ -283,14 +283,14 @@ func (c *cluster) await(what string, holds func() bool) {
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	c.t.Fatalf("not within 30 s: %s", what)
+	c.t.Fatalf("timed out after 30 s waiting until %s", what)
 }
 
 // awaitLedgers waits until all running nodes have applied the same n commands, and returns them.
 func (c *cluster) awaitLedgers(n int) [][]byte {
 	c.t.Helper()
 	var first [][]byte
-	c.await(fmt.Sprintf("ledgers meet at %d commands", n), func() bool {
+	c.await(fmt.Sprintf("the ledgers agree on at least %d commands", n), func() bool {
 		equal := true
 		first = nil
 		for _, node := range c.nodes {
@@ -305,7 +305,7 @@ func (c *cluster) awaitLedgers(n int) [][]byte {
 	return first
 }
 
-// cut cuts or mends all links of a node.
+// cut sets all links of a node down or up.
 func (c *cluster) cut(id raft.NodeID, up bool) {
 	for other := range c.nodes {
 		c.network.SetLink(id, other, up)
@@ -313,7 +313,7 @@ func (c *cluster) cut(id raft.NodeID, up bool) {
 	}
 }
 
-// writeUnderLoad has n writers write until the returned function is called, which returns all that was acknowledged.
+// writeUnderLoad runs n writers until stop is called. stop returns all acknowledged commands.
 func (c *cluster) writeUnderLoad(n int) (stop func() []string) {
 	var mu sync.Mutex
 	var acked []string
@@ -346,7 +346,7 @@ func (c *cluster) writeUnderLoad(n int) (stop func() []string) {
 	}
 }
 
-// checkNoneLost checks that every acknowledged command is in the ledgers of all running nodes, which are equal.
+// checkNoneLost checks that the ledgers of all running nodes are equal and contain every acknowledged command.
 func (c *cluster) checkNoneLost(acked []string) {
 	c.t.Helper()
 	there := map[string]bool{}
@@ -355,7 +355,7 @@ func (c *cluster) checkNoneLost(acked []string) {
 	}
 	for _, command := range acked {
 		if !there[command] {
-			c.t.Errorf("%q was acknowledged and is lost", command)
+			c.t.Errorf("%q was acknowledged but is lost", command)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Servers compact for the first time at different places of the log, and from then on in the same rhythm.
+// Each server compacts for the first time at a different log position, and then with the same period.
 func TestCompactionsAreStaggered(t *testing.T) {
 	seen := map[int]raft.NodeID{}
 	for id := raft.NodeID(1); id <= 5; id++ {
@@ -26,17 +26,17 @@ func TestCompactionsAreStaggered(t *testing.T) {
 		early := trigger.due(&pace, whole)
 		pace.since.add(1, 1)
 		if early || !trigger.due(&pace, whole) {
-			t.Errorf("server %d does not compact each MiB after its first compaction", id)
+			t.Errorf("server %d does not compact once per MiB after its first compaction", id)
 		}
 	}
 }
 
-// However short the periods are, followers that are behind are given up only once in a whole one.
+// Even with short periods, compaction stops waiting for lagging followers only once per full period.
 func TestFollowersAreGivenUpOncePerWholePeriod(t *testing.T) {
 	trigger := newCompactionTrigger(Options{SnapshotLogBytes: 800, SnapshotLogEntries: 1000}.WithDefaults())
 	short := trigger.period(true)
 	if short != (logSize{entries: 125, bytes: 100}) || trigger.period(false) != trigger.max {
-		t.Errorf("periods of %+v and %+v", short, trigger.period(false))
+		t.Errorf("got short period %+v and full period %+v", short, trigger.period(false))
 	}
 	pace, whole := compactionPace{}, raft.Index(0)
 	for applied := raft.Index(10); applied <= 300; applied += 10 { // ten entries of ten bytes are a short period
@@ -44,17 +44,17 @@ func TestFollowersAreGivenUpOncePerWholePeriod(t *testing.T) {
 		c := trigger.begin(&pace, applied, short)
 		switch {
 		case applied%80 != 0 && c.waits != waitsForAll:
-			t.Fatalf("at %d followers are given up", applied)
+			t.Fatalf("at %d: compaction does not wait for all followers", applied)
 		case applied%80 == 0:
 			if c.waits != waitsForSome || c.spare != whole {
-				t.Fatalf("at %d: got %+v, want it to spare who has %d", applied, c, whole)
+				t.Fatalf("at %d: got %+v, want it to wait for the followers that have %d", applied, c, whole)
 			}
 			whole = applied
 		}
 	}
 	pace.since.add(80, 800)
 	if c := trigger.begin(&pace, 380, trigger.max); c.waits != waitsForSome || c.spare != whole {
-		t.Errorf("at the end of a whole period: got %+v, want it to spare who has %d", c, whole)
+		t.Errorf("after a full period: got %+v, want it to wait for the followers that have %d", c, whole)
 	}
 }
 

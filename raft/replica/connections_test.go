@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// A lane that breaks alone is no hint that the peer is gone; the last one is. That also holds if a burst of events
-// exceeds the inbox's limit.
+// Only the loss of the last connection to a peer is a hint that the peer is down. This must also work if a burst of
+// events exceeds the inbox's limit.
 func TestOnlyTheLastConnectionIsAHint(t *testing.T) {
 	for _, burst := range []int{0, peerHintsMax - 1, peerHintsMax} {
 		core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, DisconnectHints: true}, raft.Boot{})
@@ -37,11 +37,11 @@ func TestOnlyTheLastConnectionIsAHint(t *testing.T) {
 		hear(0, peerHint{id: 3})
 		hear(burst, down)
 		if core.Leader() != 2 {
-			t.Fatalf("burst of %d: the leader is lost while a connection to it is left", burst)
+			t.Fatalf("burst of %d: the leader was forgotten although a connection to it remains", burst)
 		}
 		hear(burst, down)
 		if core.Leader() != raft.None || core.Role() != raft.PreCandidate {
-			t.Errorf("burst of %d: %v that follows %d, when the last connection broke; want a pre-candidate", burst,
+			t.Errorf("burst of %d: got %v with leader %d after the last connection broke, want a pre-candidate", burst,
 				core.Role(), core.Leader())
 		}
 	}

@@ -1,13 +1,13 @@
 package replica
 
-// Held is what waits in the queues of a replica.
+// Held describes the contents of a replica's queues.
 type Held struct {
 	ProposalBytes, MessageBytes               int
 	WriteBytes, ApplyBytes, StoreBytes        int
 	Fetches, ChunkReads, Compactions, Waiting int
 }
 
-// Held returns what waits in the queues.
+// Held returns the current contents of the queues.
 func (r *Replica) Held() Held {
 	var h Held
 	r.inbox.mu.Lock()

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// gatherer is the loop of a lone leader that is turned by hand; its yields take as long as the test says.
+// gatherer is the loop of a single node, which the test steps manually. Each yield takes a configurable time.
 type gatherer struct {
 	loop
 	takes  time.Duration
@@ -39,11 +39,11 @@ func (g *gatherer) lead(t *testing.T) *gatherer {
 			}
 		}
 	}
-	t.Fatal("a lone server does not lead")
+	t.Fatal("a single server did not become leader")
 	return nil
 }
 
-// turned lets the loop gather before one proposal and what add posts, and take both. It reports whether it yielded.
+// turned queues one proposal and the work from add, lets the loop gather and take them, and reports whether it yielded.
 func (g *gatherer) turned(t *testing.T, add func(*work)) bool {
 	t.Helper()
 	before := g.yields
@@ -61,7 +61,7 @@ func (g *gatherer) turned(t *testing.T, add func(*work)) bool {
 func TestLeaderYieldsOnlyBeforeRequests(t *testing.T) {
 	g := newGatherer(t)
 	if g.turned(t, nil) {
-		t.Error("a follower yielded: it only refuses proposals")
+		t.Error("a follower yielded, although it only refuses proposals")
 	}
 	g.lead(t)
 	message := func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) }
@@ -71,7 +71,7 @@ func TestLeaderYieldsOnlyBeforeRequests(t *testing.T) {
 	before := g.yields
 	g.inbox.post(message)
 	if g.gather(); g.yields > before {
-		t.Error("yielded before a message alone")
+		t.Error("yielded with only a message queued")
 	}
 	g.inbox.read(&Read{})
 	if g.gather(); g.yields == before {
@@ -79,13 +79,13 @@ func TestLeaderYieldsOnlyBeforeRequests(t *testing.T) {
 	}
 }
 
-// TestLongYieldsEnd: where others compute, a yield takes as long as their time slices, and there are next to none.
+// If other goroutines are CPU-bound, a yield lasts for their time slices, so the loop must almost stop yielding.
 func TestLongYieldsEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGatherer(t).lead(t)
 		g.takes = 20 * time.Millisecond
 		if !g.turned(t, nil) || g.turned(t, nil) {
-			t.Error("want one yield, and no other after it was long")
+			t.Error("want one yield, and none right after a long one")
 		}
 		time.Sleep(gatherPauseMin)
 		if !g.turned(t, nil) {
@@ -95,12 +95,12 @@ func TestLongYieldsEnd(t *testing.T) {
 			g.turned(t, nil)
 		}
 		if most := 2 + 5 + int(time.Minute/gatherPauseMax); g.yields > most {
-			t.Errorf("%d yields of %v in a minute, at most %d", g.yields, g.takes, most)
+			t.Errorf("%d yields of %v in a minute, want at most %d", g.yields, g.takes, most)
 		}
 	})
 }
 
-// TestRareLongYieldsCostLittle: once in 500 the machine is busy elsewhere; the loop goes on to gather.
+// If only one yield in 500 is long, the loop must keep gathering.
 func TestRareLongYieldsCostLittle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGatherer(t).lead(t)
@@ -113,7 +113,7 @@ func TestRareLongYieldsCostLittle(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 		if g.yields < turns*8/10 {
-			t.Errorf("%d yields in %d turns, want four in five at least", g.yields, turns)
+			t.Errorf("%d yields in %d iterations, want at least 80%%", g.yields, turns)
 		}
 	})
 }

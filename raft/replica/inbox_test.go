@@ -19,12 +19,12 @@ func TestInboxRefusesAtEntriesCap(t *testing.T) {
 	}
 }
 
-// A batch is taken as far as it fits, from its front.
+// The inbox accepts the longest prefix of a batch that fits.
 func TestInboxTakesAPartOfABatch(t *testing.T) {
 	in := newInbox(3, 1<<20)
 	batch := []*Proposal{{}, {}, {}, {}, {}}
 	if taken, err := in.propose(batch); taken != 3 || !errors.Is(err, ErrBusy) {
-		t.Errorf("took %d of 5, %v, want 3 and ErrBusy", taken, err)
+		t.Errorf("accepted %d of 5, %v, want 3 and ErrBusy", taken, err)
 	}
 	var w work
 	in.take(&w)
@@ -44,7 +44,7 @@ func TestInboxRefusesAtBytesCap(t *testing.T) {
 	var w work
 	in.take(&w)
 	if _, err := in.propose([]*Proposal{{}}); err != nil {
-		t.Errorf("after the loop took everything: %v", err)
+		t.Errorf("after the inbox was drained: %v", err)
 	}
 }
 
@@ -79,7 +79,7 @@ func TestClosedInboxRefusesEverything(t *testing.T) {
 		t.Errorf("got %v, want ErrClosed, which is definite", err)
 	}
 	if in.post(func(*work) { t.Error("posted to a closed inbox") }) {
-		t.Error("a closed inbox took a completion")
+		t.Error("a closed inbox accepted a completion")
 	}
 }
 
@@ -95,6 +95,6 @@ func TestTakeSwapsAndForgets(t *testing.T) {
 	held := w.proposals[:1]
 	in.take(&w)
 	if len(w.proposals) != 0 || held[0] != nil {
-		t.Errorf("the batch before is still held: %v", held)
+		t.Errorf("the previous batch is still referenced: %v", held)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// Answers to reads that a server asked for before it started again must not be taken for those that it asks for now.
+// Each start needs a new incarnation, so that replies to reads from before a restart are not mistaken for current ones.
 func TestStartsDifferWithoutAnIncarnationInTheOptions(t *testing.T) {
 	dir := t.TempDir()
 	for want := uint64(1); want <= 2; want++ {
@@ -28,6 +28,6 @@ func TestStartsDifferWithoutAnIncarnationInTheOptions(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := incarnation(log); got == 0 {
-		t.Error("log in memory: got 0, want the clock's")
+		t.Error("log in memory: got 0, want a value from the clock")
 	}
 }

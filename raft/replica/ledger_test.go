@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// ledger is a state machine that remembers every command, in order. What it holds is lost in a crash, but for what a
-// view made durable, and what was restored.
+// ledger is a state machine that records every command in order. A crash loses everything that was not persisted by a
+// view or restored from a snapshot.
 type ledger struct {
 	disk     *ledgerDisk
 	awaitLog func(raft.Index) error
@@ -22,30 +22,30 @@ type ledger struct {
 	mu       sync.Mutex
 	applied  raft.Index
 	commands [][]byte
-	results  int // made
+	results  int // number of results produced
 	fail     error
-	held     <-chan struct{} // applying waits for its end
+	held     <-chan struct{} // Apply blocks until it is closed
 }
 
 func (l *ledger) AwaitLog(await func(raft.Index) error) { l.awaitLog = await }
 
-// hold makes Apply wait until goOn is closed.
+// hold blocks Apply until the channel is closed.
 func (l *ledger) hold(goOn <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.held = goOn
 }
 
-// ledgerDisk is what a crash leaves of a ledger.
+// ledgerDisk is the state of a ledger that survives a crash.
 type ledgerDisk struct {
 	mu       sync.Mutex
 	applied  raft.Index
 	commands [][]byte
-	slow     time.Duration // that each of persisting, streaming and restoring takes
-	stream   time.Duration // that streaming takes besides
+	slow     time.Duration // duration of each Persist, Stream and Restore
+	stream   time.Duration // additional duration of Stream
 
 	streamable atomic.Bool  // views are streamableViews
-	views      atomic.Int32 // of those, the open ones
+	views      atomic.Int32 // number of open streamableViews
 }
 
 func (d *ledgerDisk) open() *ledger {
@@ -54,7 +54,7 @@ func (d *ledgerDisk) open() *ledger {
 	return &ledger{disk: d, applied: d.applied, commands: d.commands[:len(d.commands):len(d.commands)]}
 }
 
-// takes makes persisting, streaming and restoring take so long.
+// takes sets the duration of each Persist, Stream and Restore.
 func (d *ledgerDisk) takes(slow time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -82,7 +82,7 @@ func (l *ledger) Applied() (raft.Index, error) {
 	return l.applied, nil
 }
 
-// Apply answers each command with its own bytes.
+// Apply returns each command's own bytes as its result.
 func (l *ledger) Apply(span raft.Span, results [][]byte) error {
 	l.mu.Lock()
 	held := l.held

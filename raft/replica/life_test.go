@@ -13,17 +13,17 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// life is what happens to a cluster at random, drawn from a seed, while it is written to and read.
+// life applies seeded random faults and operations to a cluster under load.
 type life struct {
 	*cluster
 	rng     *rand.Rand
 	down    map[raft.NodeID]*logmem.Log // crashed members
-	next    raft.NodeID                 // to be added
-	blocked raft.NodeID                 // whose links are cut
+	next    raft.NodeID                 // ID of the next member to add
+	blocked raft.NodeID                 // member whose links are cut
 }
 
-// TestNothingIsLostWhateverHappens runs a cluster through crashes, partitions, compactions, transfers and changes of
-// its members. Goroutines run as they like, so that a seed says what happens, and not when exactly.
+// The cluster goes through crashes, partitions, compactions, leadership transfers and membership changes. The seed
+// determines the operations but not their exact timing, since goroutines are scheduled freely.
 func TestNothingIsLostWhateverHappens(t *testing.T) {
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
@@ -49,7 +49,7 @@ func TestNothingIsLostWhateverHappens(t *testing.T) {
 	}
 }
 
-// happen does one thing. At most one member is down or cut off at a time.
+// happen performs one random operation. At most one member is down or cut off at a time.
 func (l *life) happen() {
 	whole := len(l.down) == 0 && l.blocked == raft.None
 	ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
@@ -72,7 +72,7 @@ func (l *life) happen() {
 		}
 	case 3:
 		if leader != nil {
-			_ = leader.Transfer(ctx, raft.None) // refused, or not, by the state of things
+			_ = leader.Transfer(ctx, raft.None) // may be refused in the current state
 		}
 	case 4, 5:
 		if leader != nil {
@@ -104,7 +104,7 @@ func (l *life) mend() {
 	}
 }
 
-// change adds, promotes or removes somebody, if that may be.
+// change adds, promotes or removes a member, if possible.
 func (l *life) change(ctx context.Context, leader *node) {
 	now := leader.Status().Configuration
 	learner := slices.IndexFunc(now.Members, func(m raft.Member) bool { return m.Learner })
@@ -125,7 +125,7 @@ func (l *life) change(ctx context.Context, leader *node) {
 	}
 }
 
-// readUnderLoad has readers write, and read what they wrote at any node, until the returned function is called.
+// readUnderLoad runs n clients until stop is called. Each writes a command, and then reads it on every node.
 func (c *cluster) readUnderLoad(n int) (stop func()) {
 	quit := make(chan struct{})
 	var readers sync.WaitGroup
@@ -161,7 +161,7 @@ func (c *cluster) readUnderLoad(n int) (stop func()) {
 	}
 }
 
-// checkSees checks that a read that a node confirms sees a command that was acknowledged.
+// checkSees checks that a successful linearizable read on n observes an acknowledged command.
 func (c *cluster) checkSees(n *node, command string) {
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()

@@ -13,7 +13,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// budgeted are options with a small budget of the log.
+// budgeted returns options with a small limit on the log size.
 func budgeted() replica.Options {
 	return replica.Options{
 		Core:             raft.Config{UncommittedBytesMax: 16 << 10, MessageBytesMax: 4 << 10, TailBytesMax: 4 << 10},
@@ -38,7 +38,7 @@ func TestLogThatCannotBeCompactedStaysInItsBudget(t *testing.T) {
 			time.Sleep(5 * time.Millisecond)
 		}
 		if !errors.Is(err, replica.ErrDiskFull) || !replica.Definite(err) || taken < 32 {
-			t.Fatalf("%d taken, then %v; want ErrDiskFull at the budget of %d bytes", taken, err, o.LogBytesMax)
+			t.Fatalf("%d accepted, then %v; want ErrDiskFull at the budget of %d bytes", taken, err, o.LogBytesMax)
 		}
 		for id, n := range c.nodes {
 			if m := n.Metrics(); m.LogBytes > int64(o.LogBytesMax+o.LogBytesMax/4) || m.LogBytesMax != int64(o.LogBytesMax) {
@@ -48,7 +48,7 @@ func TestLogThatCannotBeCompactedStaysInItsBudget(t *testing.T) {
 		for _, disk := range c.disks {
 			disk.takes(0)
 		}
-		c.await("the machine persists, and the log is compacted", func() bool {
+		c.await("the state machine persists, and the log is compacted", func() bool {
 			_, n := c.leader()
 			_, err := n.ProposeWait(context.Background(), []byte(payload))
 			return err == nil
@@ -57,7 +57,7 @@ func TestLogThatCannotBeCompactedStaysInItsBudget(t *testing.T) {
 	})
 }
 
-// hangingSnapshots store nothing until goOn is closed.
+// hangingSnapshots blocks each Store until its channel is closed.
 type hangingSnapshots struct {
 	replica.Snapshots
 	goOn chan struct{}
@@ -116,10 +116,10 @@ func TestSizeOfTheLogIsKnownAfterAStart(t *testing.T) {
 			}
 		}
 		id, follower := c.follower()
-		check("before a start", follower)
+		check("before a restart", follower)
 		after := c.start(id, c.crash(id))
 		settle()
-		check("after a start", after)
+		check("after a restart", after)
 		log := c.crash(id)
 		_, leader = c.leader()
 		for i := range 500 {

@@ -11,7 +11,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// The chain is over index, term, kind and data of the stored entries: equal on all nodes, and another one for others.
+// The hash chain covers each entry's index, term, kind and data. It is equal on all nodes, and differs between ranges.
 func TestLogChain(t *testing.T) {
 	options := replica.Options{SnapshotKeepEntries: replica.SnapshotKeepNone}
 	inClusterOf(t, 3, logmem.Options{}, options, func(c *cluster) {
@@ -20,7 +20,7 @@ func TestLogChain(t *testing.T) {
 			c.mustPropose(leader, fmt.Sprintf("command %d", i))
 		}
 		upto := leader.Status().CommitIndex
-		c.await("all hold what is committed", func() bool {
+		c.await("all nodes reach the commit index", func() bool {
 			for _, n := range c.nodes {
 				if n.Status().CommitIndex < upto {
 					return false
@@ -39,7 +39,7 @@ func TestLogChain(t *testing.T) {
 		}
 		for _, part := range [][2]raft.Index{{1, upto}, {0, upto - 1}, {0, 0}} {
 			if got, err := leader.LogChain(context.Background(), part[0], part[1]); err != nil || got == want {
-				t.Errorf("(%d, %d]: %v, %v: the same as of all", part[0], part[1], got, err)
+				t.Errorf("(%d, %d]: got %v, %v, want a hash that differs from that of the whole log", part[0], part[1], got, err)
 			}
 		}
 		for _, part := range [][2]raft.Index{{0, upto + 1000}, {2, 1}} {
@@ -51,9 +51,9 @@ func TestLogChain(t *testing.T) {
 			t.Fatal(err)
 		}
 		if first := leader.Status().FirstIndex; first == 0 {
-			t.Error("nothing was compacted: the rest proves nothing")
+			t.Error("the log was not compacted")
 		} else if _, err := leader.LogChain(context.Background(), 0, upto); !errors.Is(err, raft.ErrCompacted) {
-			t.Errorf("below the compacted: %v, want %v", err, raft.ErrCompacted)
+			t.Errorf("compacted range: got %v, want %v", err, raft.ErrCompacted)
 		}
 	})
 }

@@ -7,12 +7,12 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The meter is compared with a log that remembers each entry, through appends, truncations and compactions.
+// The meter is compared with a model that tracks each entry's size, through appends, truncations and compactions.
 func TestLogMeterAgreesWithALogThatCountsEachEntry(t *testing.T) {
 	for seed := range uint64(10) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		var m logMeter
-		var sizes []int // of (first, first+len]
+		var sizes []int // sizes of the entries in (first, first+len]
 		first := raft.Index(0)
 		for step := range 5_000 {
 			last := first + raft.Index(len(sizes))

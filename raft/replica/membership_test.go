@@ -12,7 +12,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// change asks whoever leads for a change, until it is made.
+// change submits a configuration change to the current leader, and retries until it succeeds.
 func (c *cluster) change(changes ...raft.Change) {
 	c.t.Helper()
 	var err error
@@ -29,12 +29,12 @@ func (c *cluster) change(changes ...raft.Change) {
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	c.t.Fatalf("%v is refused: %v", changes, err)
+	c.t.Fatalf("%v is still refused: %v", changes, err)
 }
 
 func (c *cluster) awaitMembers(want string) {
 	c.t.Helper()
-	c.await("members "+want, func() bool {
+	c.await("the members are "+want, func() bool {
 		for _, n := range c.nodes {
 			if s := n.Status(); s.Configuration.String() != want || s.ConfigurationIndex > s.CommitIndex {
 				return false
@@ -58,8 +58,8 @@ func TestClusterGrowsAndMovesUnderLoad(t *testing.T) {
 		c.awaitMembers("1 2 3 4 5")
 		id, old := c.leader()
 		gone := id%3 + 1
-		c.change(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.Remove, ID: gone}) // the leader, too
-		c.await("the removed leader is none any more", func() bool { return old.Status().Role != raft.Leader })
+		c.change(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.Remove, ID: gone}) // includes the leader
+		c.await("the removed leader steps down", func() bool { return old.Status().Role != raft.Leader })
 		for _, removed := range []raft.NodeID{id, gone} {
 			n := c.nodes[removed]
 			c.remove(removed)
@@ -95,7 +95,7 @@ func TestConfigurationsAreReported(t *testing.T) {
 				t.Errorf("node %d reported %v", id, list)
 			}
 			if first := list[0].Configuration.String(); id != 4 && first != "1 2 3" {
-				t.Errorf("node %d reported %v at its start", id, first)
+				t.Errorf("node %d reported %v at startup", id, first)
 			}
 		}
 	})
@@ -138,7 +138,7 @@ func TestChangeThatIsReplacedWasRolledBack(t *testing.T) {
 		go func() {
 			outcome <- old.ChangeConfig(context.Background(), []raft.Change{{Kind: raft.AddLearner, ID: 4, Address: "mem:4"}})
 		}()
-		c.await("another leader", func() bool { now, _ := c.leader(); return now != id })
+		c.await("another node is leader", func() bool { now, _ := c.leader(); return now != id })
 		_, next := c.leader()
 		for range 5 {
 			c.mustPropose(next, "y")
@@ -163,7 +163,7 @@ func TestWipedNodeIsNotTakenForWhoItWas(t *testing.T) {
 		delete(c.disks, id)
 		c.start(id, c.newLog())    // with an empty disk
 		c.mustPropose(leader, "y") // the other two are a majority
-		c.await("the leader sees that it lost what it had", func() bool {
+		c.await("the leader detects that the follower lost its log", func() bool {
 			for _, p := range leader.Status().Peers {
 				if p.ID == id {
 					return p.Lost
@@ -181,7 +181,7 @@ func TestWipedNodeIsNotTakenForWhoItWas(t *testing.T) {
 	})
 }
 
-// proposeUnderLoad has n writers propose at one node until it refuses, and returns with what errors they ended.
+// proposeUnderLoad runs n writers that propose on one node until they fail. The channel receives each writer's error.
 func (c *cluster) proposeUnderLoad(at *node, n int) (outcomes <-chan error) {
 	ended := make(chan error, n)
 	for i := range n {
@@ -197,7 +197,7 @@ func (c *cluster) proposeUnderLoad(at *node, n int) (outcomes <-chan error) {
 	return ended
 }
 
-// removeLeaderUnderLoad has the leader remove itself while writers propose, and returns it and how each of them ended.
+// removeLeaderUnderLoad makes the leader remove itself under load, and returns its ID and the writers' errors.
 func (c *cluster) removeLeaderUnderLoad(writers int) (raft.NodeID, <-chan error) {
 	c.t.Helper()
 	id, leader := c.leader()
@@ -215,7 +215,7 @@ func TestLeaderThatRemovesItselfAnswersAllProposals(t *testing.T) {
 		_, outcomes := c.removeLeaderUnderLoad(writers)
 		for range writers {
 			if err := <-outcomes; !replica.Definite(err) {
-				t.Errorf("got %v from a healthy cluster, want it definite", err)
+				t.Errorf("got %v from a healthy cluster, want a definite error", err)
 			}
 		}
 	})
@@ -226,7 +226,7 @@ func TestRemovedLeaderThatIsCutOffGivesItsProposalsUp(t *testing.T) {
 		const writers = 32
 		id, outcomes := c.removeLeaderUnderLoad(writers)
 		leader := c.nodes[id]
-		c.cut(id, false) // its own removal is committed, and what it proposed after that is not
+		c.cut(id, false) // its removal is committed, but its later proposals are not
 		c.await("the removed leader steps down", func() bool { return leader.Status().Role != raft.Leader })
 		unknown := 0
 		for range writers {
@@ -236,11 +236,11 @@ func TestRemovedLeaderThatIsCutOffGivesItsProposalsUp(t *testing.T) {
 					unknown++
 				}
 			case <-time.After(10 * time.Millisecond):
-				t.Fatal("a proposal is left without an answer")
+				t.Fatal("a proposal did not complete")
 			}
 		}
 		if unknown == 0 {
-			t.Error("nothing was under way")
+			t.Error("no proposal was in flight")
 		}
 	})
 }

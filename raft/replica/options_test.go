@@ -14,9 +14,9 @@ func TestLeaseIsTwoTicksShorterThanAnElectionTimeout(t *testing.T) {
 	const longest = 140 * time.Millisecond
 	for lease, want := range map[time.Duration]bool{0: true, longest: true, longest + 1: false} {
 		o := replica.Options{Core: raft.Config{ID: 1, Voters: []raft.NodeID{1}, LeaseNanos: int64(lease)}}.WithDefaults()
-		got := o.Validate().Error() // it has no ports
+		got := o.Validate().Error() // never nil, since Log and Transport are missing
 		if valid := !strings.Contains(got, "Lease"); valid != want || !valid && !strings.Contains(got, fault) {
-			t.Errorf("a lease of %v: got %v, want it valid: %v", lease, got, want)
+			t.Errorf("lease of %v: got %v, want valid = %v", lease, got, want)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The applier's queue is closed beside the loop: what the loop wants applied in that turn has nobody else to end it.
+// The applier's queue can close while the loop processes a Ready. The loop must then complete those proposals itself.
 func TestProposalsAreCompletedWhenTheApplierEndsDuringATurn(t *testing.T) {
 	l := &loop{Replica: &Replica{applies: newQueue[applyTask]()}}
 	var outcomes []error

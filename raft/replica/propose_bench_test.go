@@ -12,7 +12,7 @@ import (
 	netmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// forgetful is a machine that keeps nothing.
+// forgetful is a state machine that discards all commands.
 type forgetful struct{ ledger }
 
 func (f *forgetful) Apply(span raft.Span, _ [][]byte) error {
@@ -20,7 +20,7 @@ func (f *forgetful) Apply(span raft.Span, _ [][]byte) error {
 	return nil
 }
 
-// BenchmarkPropose commits commands of 100 bytes on three nodes in memory, with so many proposers.
+// BenchmarkPropose commits 100-byte commands on three in-memory nodes, with a varying number of proposers.
 func BenchmarkPropose(b *testing.B) {
 	for _, proposers := range []int{1, 64, 1024} {
 		b.Run(fmt.Sprintf("proposers=%d", proposers), func(b *testing.B) {
@@ -51,7 +51,7 @@ func BenchmarkPropose(b *testing.B) {
 	}
 }
 
-// BenchmarkRead reads at a leader of three nodes in memory, with so many readers.
+// BenchmarkRead reads on the leader of three in-memory nodes, with a varying number of readers.
 func BenchmarkRead(b *testing.B) {
 	for _, readers := range []int{1, 64, 1024} {
 		b.Run(fmt.Sprintf("readers=%d", readers), func(b *testing.B) {

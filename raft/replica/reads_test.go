@@ -55,7 +55,7 @@ func TestReadsSeeWhatWasAcknowledgedBefore(t *testing.T) {
 	}
 }
 
-// readAlong reads a node again and again: each read sees at least what was acknowledged before it.
+// readAlong reads from a node repeatedly, and checks that each read sees all previously acknowledged commands.
 func (c *cluster) readAlong(n *node, acked *atomic.Int64, quit <-chan struct{}) {
 	for {
 		select {
@@ -70,10 +70,10 @@ func (c *cluster) readAlong(n *node, acked *atomic.Int64, quit <-chan struct{}) 
 			return
 		}
 		if applied, _ := n.ledger.Applied(); applied < index {
-			c.t.Errorf("read at %d of a machine that applied %d", index, applied)
+			c.t.Errorf("read index is %d, but the state machine has applied only %d", index, applied)
 		}
 		if got := len(n.ledger.list()); got < before {
-			c.t.Errorf("a read saw %d commands, %d were acknowledged before it", got, before)
+			c.t.Errorf("a read saw %d commands, but %d were acknowledged before it", got, before)
 		}
 		time.Sleep(time.Millisecond)
 	}
@@ -116,7 +116,7 @@ func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
 		if !errors.Is(err, replica.ErrUnconfirmed) || !replica.Definite(err) || took > 2*time.Second {
 			t.Errorf("a leader that is cut off answered a read with %v after %v", err, took)
 		}
-		// The others have a new leader by now, and read.
+		// The other nodes have elected a leader by now, and serve reads.
 		for other, n := range c.nodes {
 			if other != id {
 				if _, err := n.ReadIndex(context.Background()); err != nil {
@@ -126,7 +126,7 @@ func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
 		}
 		c.cut(id, true)
 		if _, err := leader.ReadIndex(context.Background()); err != nil {
-			t.Errorf("after the links are mended: %v", err)
+			t.Errorf("after the partition healed: %v", err)
 		}
 	})
 }
@@ -155,7 +155,7 @@ func TestConfirmingDoesNotWaitForTheMachine(t *testing.T) {
 		follower.Read(&replica.Read{Done: done})
 		follower.Read(&replica.Read{Done: done, ConfirmOnly: true})
 		if q := <-outcomes; !q.ConfirmOnly || q.Err != nil {
-			t.Errorf("got %+v while the machine stands still, want the read that only confirms", q)
+			t.Errorf("got %+v while the state machine is blocked, want the ConfirmOnly read", q)
 		}
 		release()
 		if q := <-outcomes; q.ConfirmOnly || q.Err != nil {

@@ -38,7 +38,7 @@ func TestNoResultsAreMadeWhereNobodyWaits(t *testing.T) {
 		c.awaitLedgers(10)
 		for id, n := range c.nodes {
 			if answered := n.ledger.answered(); (answered > 0) != (n == leader) {
-				t.Errorf("node %d made %d results; only the leader's callers wait", id, answered)
+				t.Errorf("node %d produced %d results, want results only on the leader", id, answered)
 			}
 		}
 	})
@@ -48,7 +48,7 @@ func TestFollowerNamesTheLeader(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "a")
-		time.Sleep(time.Second) // heartbeats reach everybody
+		time.Sleep(time.Second) // let heartbeats reach all followers
 		_, err := c.nodes[id%3+1].ProposeWait(context.Background(), []byte("b"))
 		var notLeader replica.ErrNotLeader
 		if !errors.As(err, &notLeader) || notLeader.Leader != id || !replica.Definite(err) {
@@ -122,14 +122,14 @@ func TestAcknowledgedWritesSurviveTheLeader(t *testing.T) {
 			crashed := leader.log.Crash(50, uint64(round))
 			_ = leader.Halt()
 			delete(c.nodes, id)
-			c.leader() // the others go on without it
+			c.leader() // the others elect a new leader
 			c.start(id, crashed)
 		}
 		c.leader()
 		all := string(bytes.Join(c.awaitLedgers(len(acked)), nil))
 		for command := range acked {
 			if n := bytes.Count([]byte(all), []byte(command)); n != 1 {
-				t.Errorf("%q was acknowledged and is there %d times", command, n)
+				t.Errorf("%q was acknowledged, and was applied %d times", command, n)
 			}
 		}
 	})
@@ -184,7 +184,7 @@ func TestDiskErrorStopsTheNodeAndNotTheCluster(t *testing.T) {
 		broken := errors.New("input/output error")
 		leader.log.Fail(broken)
 		if _, err := leader.ProposeWait(context.Background(), []byte("during")); err == nil {
-			t.Error("acknowledged by a leader that cannot write")
+			t.Error("a leader that cannot write acknowledged a proposal")
 		}
 		<-leader.Done()
 		if !errors.Is(leader.Err(), broken) {
@@ -206,10 +206,10 @@ func TestFailedSyncIsNeverAcknowledged(t *testing.T) {
 			_, err := leader.ProposeWait(context.Background(), []byte("x"))
 			outcome <- err
 		}()
-		synctest.Wait() // appended, and not synced
+		synctest.Wait() // appended, but not synced
 		leader.log.Fail(errors.New("sync failed"))
 		if err := <-outcome; !errors.Is(err, replica.ErrUnknown) {
-			t.Errorf("got %v, want ErrUnknown: nobody knows what the disk kept", err)
+			t.Errorf("got %v, want ErrUnknown: the entry may or may not be durable", err)
 		}
 		<-leader.Done()
 	})
@@ -226,7 +226,7 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 			outcome <- err
 		}()
 		delete(c.nodes, id)
-		stop = c.syncAll() // of the other two
+		stop = c.syncAll() // the other two nodes
 		_, next := c.leader()
 		c.mustPropose(next, "after")
 		if s := leader.Status(); s.Role == raft.Leader || s.Term > next.Status().Term {
@@ -237,7 +237,7 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 		}
 		stop()
 		c.nodes[id] = leader
-		stop = c.syncAll() // the disk is back
+		stop = c.syncAll() // the disk recovers
 		if err := <-outcome; err != nil {
 			t.Errorf("a write that the next leader committed: %v", err)
 		}
@@ -259,11 +259,11 @@ func TestMachineErrorStopsTheNode(t *testing.T) {
 		leader.ledger.mu.Unlock()
 		_, err := leader.ProposeWait(context.Background(), []byte("x"))
 		if !errors.Is(err, replica.ErrUnknown) {
-			t.Errorf("got %v, want ErrUnknown: the entry is committed and not applied", err)
+			t.Errorf("got %v, want ErrUnknown: the entry is committed but not applied", err)
 		}
 		<-leader.Done()
 		if leader.Err() == nil {
-			t.Error("stopped without a reason")
+			t.Error("the node stopped without an error")
 		}
 	})
 }

@@ -13,7 +13,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// compacting are options of nodes that compact their logs often, and send snapshots in many parts.
+// compacting returns options with frequent compactions and small snapshot chunks.
 func compacting() replica.Options {
 	return replica.Options{
 		Core: raft.Config{
@@ -23,14 +23,14 @@ func compacting() replica.Options {
 	}
 }
 
-// A leader that comes back soon finds what it missed in the log of the next one, however often that is compacted. The
-// next one has not heard from it in its term.
+// A former leader that returns soon must catch up from the new leader's log, despite frequent compactions, and although
+// the new leader has not heard from it in its term.
 func TestLogStaysForTheLastLeader(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
 		id, leader := c.leader()
 		for i := range 200 {
 			c.mustPropose(leader, "x")
-			if i%10 == 9 { // or the next leader may have been sent a snapshot, and have nothing before it
+			if i%10 == 9 { // otherwise the next leader may receive a snapshot, and lack the earlier entries
 				c.awaitLedgers(i + 1)
 			}
 		}
@@ -42,13 +42,13 @@ func TestLogStaysForTheLastLeader(t *testing.T) {
 		back := c.start(id, log)
 		c.awaitLedgers(250)
 		if n := back.Metrics().SnapshotsInstalled; n != 0 {
-			t.Errorf("%d snapshots, want none: it was 50 entries behind", n)
+			t.Errorf("%d snapshots, want 0: the node was only 50 entries behind", n)
 		}
 	})
 }
 
-// The log is compacted often, and a snapshot takes longer to be written than the next compaction is away: what comes
-// after it must still be there when it is.
+// Writing a snapshot takes longer than a compaction period. The entries after the snapshot must still be in the log
+// when it is complete.
 func TestShortPeriodsLeaveASnapshotItsTime(t *testing.T) {
 	o := compacting()
 	o.SnapshotLogEntries, o.SnapshotKeepEntries = 400, replica.SnapshotKeepNone
@@ -56,7 +56,7 @@ func TestShortPeriodsLeaveASnapshotItsTime(t *testing.T) {
 		id, _ := c.follower()
 		log := c.crash(id)
 		_, leader := c.leader()
-		for range 900 { // more than a follower is spared for
+		for range 900 { // more entries than compaction retains for a follower
 			c.mustPropose(leader, "x")
 		}
 		disk := c.diskOf(leader.Status().ID)
@@ -85,10 +85,10 @@ func TestLogIsCompacted(t *testing.T) {
 			s, m := n.Status(), n.Metrics()
 			kept, told := s.LastIndex-s.FirstIndex, len(n.events.of(replica.EventCompacted))
 			if kept > 250 || m.Compactions < 5 || told < 5 {
-				t.Errorf("node %d keeps %d entries after %d compactions, with a compaction each 100", id, kept, m.Compactions)
+				t.Errorf("node %d keeps %d entries after %d compactions, with one compaction per 100 entries", id, kept, m.Compactions)
 			}
 			if m.SnapshotsSent+m.CompactionsFailed > 0 {
-				t.Errorf("node %d sent %d snapshots to followers that kept pace; %d compactions failed",
+				t.Errorf("node %d sent %d snapshots to up-to-date followers; %d compactions failed",
 					id, m.SnapshotsSent, m.CompactionsFailed)
 			}
 		}
@@ -96,7 +96,7 @@ func TestLogIsCompacted(t *testing.T) {
 		before := n.ledger.list()
 		left := c.crash(id)
 		if again := c.start(id, left); len(again.ledger.list()) < 700 || len(before) != 1000 {
-			t.Errorf("after a crash the machine holds %d of %d commands", len(again.ledger.list()), len(before))
+			t.Errorf("after a crash the state machine has %d of %d commands", len(again.ledger.list()), len(before))
 		}
 		c.awaitLedgers(1000)
 	})
@@ -143,12 +143,12 @@ func TestStoppedFollowerComesBackBySnapshot(t *testing.T) {
 		acked := stop()
 		c.checkNoneLost(acked)
 		if after := term(); after != before {
-			t.Errorf("term %d became %d: the leader did not keep its followers", before, after)
+			t.Errorf("the term changed from %d to %d, want a stable leader", before, after)
 		}
 		m := back.Metrics()
 		if m.SnapshotBytesReceived < 1000 || len(back.events.of(replica.EventSnapshotInstalled)) == 0 ||
 			len(leader.events.of(replica.EventSnapshotSent)) == 0 {
-			t.Errorf("the way of the snapshot shows in %+v and %v", m, back.events.list)
+			t.Errorf("the snapshot transfer is missing from the metrics %+v or the events %v", m, back.events.list)
 		}
 		c.checkDiscarded(id)
 	})
@@ -181,29 +181,29 @@ func TestNothingWaitsForSlowSnapshots(t *testing.T) {
 		c.await("the snapshot is installed", func() bool { return back.Metrics().SnapshotsInstalled > 0 })
 		c.awaitLedgers(6_000)
 		if now, _ := c.leader(); now != leaderID || len(back.events.of(replica.EventCampaign)) > 0 {
-			t.Errorf("node %d leads after node %d, or the follower campaigned: %v", now, leaderID, back.events.list)
+			t.Errorf("the leader is %d, want %d, and no campaign by the follower: %v", now, leaderID, back.events.list)
 		}
 	})
 }
 
-// checkDiscarded checks that nothing is left of the snapshot that a node installed. It stops the node.
+// checkDiscarded stops a node, and checks that it has removed the snapshot that it installed.
 func (c *cluster) checkDiscarded(id raft.NodeID) {
 	c.t.Helper()
 	synctest.Wait()
 	c.crash(id)
 	files := openFiles(c.t, c.dirs[id])
 	if received, _, ok, err := files.Received(); ok || err != nil {
-		c.t.Errorf("the snapshot of %v is left, err %v", received.Last, err)
+		c.t.Errorf("the snapshot at %v remains, err %v", received.Last, err)
 	}
 	if err := files.Close(); err != nil {
 		c.t.Error(err)
 	}
 }
 
-// failure fails the ports of one node at one step, as if the power went there.
+// failure simulates a power loss at one step of a snapshot's creation or installation.
 type failure struct {
 	step  string
-	after int // parts, for the first step
+	after int // number of chunks to store before failing
 }
 
 var errPower = errors.New("power lost")
@@ -214,11 +214,11 @@ type failingLog struct {
 }
 
 func (l failingLog) Compact(s raft.Snapshot) error {
-	if l.f.step == "before the log" {
+	if l.f.step == "before log reset" {
 		return errPower
 	}
 	err := l.Log.Compact(s)
-	if l.f.step == "after the log" {
+	if l.f.step == "after log reset" {
 		return errors.Join(err, errPower)
 	}
 	return err
@@ -237,7 +237,7 @@ func (s failingFiles) Create(snapshot raft.Snapshot, stream func(write func([]by
 }
 
 func (s failingFiles) Store(c raft.Chunk) error {
-	if s.f.step == "while parts arrive" {
+	if s.f.step == "during transfer" {
 		if s.f.after--; s.f.after < 0 {
 			return errPower
 		}
@@ -246,7 +246,7 @@ func (s failingFiles) Store(c raft.Chunk) error {
 }
 
 func (s failingFiles) Discard() error {
-	if s.f.step == "before it is discarded" {
+	if s.f.step == "before discard" {
 		return errPower
 	}
 	return s.Snapshots.Discard()
@@ -266,14 +266,14 @@ func TestSnapshotThatCannotBeCreatedIsTriedMoreAndMoreSeldom(t *testing.T) {
 		c.start(id, left)
 		time.Sleep(10 * time.Second)
 		if failed := leader.Metrics().SnapshotsAborted; failed < 4 || failed > 10 {
-			t.Errorf("it was tried, and a warning logged, %d times within 10 s", failed)
+			t.Errorf("got %d attempts in 10 s, want 4 to 10", failed)
 		}
 	})
 }
 
 func TestCrashAtEachStepOfAnInstall(t *testing.T) {
 	for _, step := range []string{
-		"while parts arrive", "before the log", "after the log", "before the machine", "before it is discarded", "never",
+		"during transfer", "before log reset", "after log reset", "before restore", "before discard", "never",
 	} {
 		t.Run(step, func(t *testing.T) {
 			inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
@@ -297,14 +297,14 @@ func TestCrashAtEachStepOfAnInstall(t *testing.T) {
 	}
 }
 
-// failInstall starts a node that fails at a step of installing a snapshot, and returns its log as the crash leaves it.
+// failInstall starts a node that fails at a step of installing a snapshot, and returns its log after the crash.
 func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, f *failure) *logmem.Log {
 	c.t.Helper()
 	o := c.options
-	o.SnapshotLogBytes = replica.SnapshotOff // what fails is the snapshot that it is sent
+	o.SnapshotLogBytes = replica.SnapshotOff // so that only the installation compacts the log
 	o.Log = failingLog{Log: log, f: f}
 	machine := c.diskOf(id).open()
-	if f.step == "before the machine" {
+	if f.step == "before restore" {
 		machine.fail = errPower
 	}
 	o.Machine = machine
@@ -314,10 +314,10 @@ func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, f *failure) *logm
 		c.t.Fatal(err)
 	}
 	switch f.step {
-	case "while parts arrive":
-		c.await("parts arrived", func() bool { return n.Metrics().SnapshotsAborted > 0 })
-	case "before it is discarded", "never":
-		c.await("installed", func() bool { return n.Metrics().SnapshotsInstalled > 0 })
+	case "during transfer":
+		c.await("the transfer is aborted", func() bool { return n.Metrics().SnapshotsAborted > 0 })
+	case "before discard", "never":
+		c.await("the snapshot is installed", func() bool { return n.Metrics().SnapshotsInstalled > 0 })
 	default:
 		<-n.Done()
 		if !errors.Is(n.Err(), errPower) {

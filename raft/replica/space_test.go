@@ -12,12 +12,12 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// low is a disk with a little less than its reserve; nearly nothing is left of hollow.
+// Disk states: slightly below the reserve, almost full, and with ample space.
 func low() replica.Disk    { return replica.Disk{Low: true, FreeBytes: 900, ReserveBytes: 1000} }
 func hollow() replica.Disk { return replica.Disk{Low: true, FreeBytes: 10, ReserveBytes: 1000} }
 func roomy() replica.Disk  { return replica.Disk{FreeBytes: 5000, ReserveBytes: 1000} }
 
-// refused checks that a node refuses a proposal for want of room, definitely, and appends nothing.
+// refused checks that a node rejects a proposal with ErrDiskFull, which is definite, and appends nothing.
 func (c *cluster) refused(n *node) {
 	c.t.Helper()
 	before := n.Status().LastIndex
@@ -28,7 +28,7 @@ func (c *cluster) refused(n *node) {
 		c.t.Fatalf("got %v, want ErrDiskFull, which is definite", err)
 	}
 	if after := n.Status().LastIndex; after != before {
-		c.t.Fatalf("refused, and appended: the log ended at %d, now %d", before, after)
+		c.t.Fatalf("a refused proposal was appended: the last index went from %d to %d", before, after)
 	}
 }
 
@@ -46,18 +46,18 @@ func TestLeaderWithoutRoomHandsOverAndIsBackWhenItHasSome(t *testing.T) {
 		next := c.leads()
 		c.nodes[id] = leader
 		if next == nil || len(leader.events.of(replica.EventDiskFull)) != 1 || leader.Room() == nil {
-			t.Fatalf("no other leader two thirds of an election timeout later: %v", leader.events.list)
+			t.Fatalf("no new leader after two thirds of an election timeout: %v", leader.events.list)
 		}
 		for i := range 50 {
 			c.mustPropose(next, fmt.Sprint(i))
 		}
 		settle()
 		if n := len(leader.ledger.list()); n > 5 || leader.Metrics().MessagesNoRoom == 0 {
-			t.Errorf("took %d commands without room", n-1)
+			t.Errorf("applied %d commands on a full disk", n-1)
 		}
 		leader.SetDisk(roomy())
 		if c.awaitLedgers(51); len(leader.events.of(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
-			t.Errorf("has room, and does not say so: %v", leader.events.list)
+			t.Errorf("the node does not report that it has space again: %v", leader.events.list)
 		}
 	})
 }
@@ -72,12 +72,12 @@ func TestClusterWithoutRoomRefusesWritesAndServesReads(t *testing.T) {
 		}
 		settle()
 		if now, _ := c.leader(); now != id {
-			t.Errorf("node %d gave leadership to %d, which has no room either", id, now)
+			t.Errorf("node %d transferred leadership to %d, whose disk is also full", id, now)
 		}
 		c.refused(leader)
 		log := c.crash(id)
 		c.start(id, log).SetDisk(hollow())
-		_, leader = c.leader() // the no-op of the new term is taken
+		_, leader = c.leader() // the new term's no-op is still accepted
 		for id, n := range c.nodes {
 			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 			if _, err := n.ReadIndex(ctx); err != nil {
@@ -97,7 +97,7 @@ func TestClusterWithoutRoomRefusesWritesAndServesReads(t *testing.T) {
 	})
 }
 
-// The followers have room, but what the leader has appended does not become durable there.
+// The followers have space, but their syncs stall, so no transfer target can catch up.
 func TestLeaderWithoutRoomStepsDownWhenItCannotHandOver(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
 	inClusterOf(t, 3, logmem.Options{ManualSync: true}, o, func(c *cluster) {
@@ -111,11 +111,11 @@ func TestLeaderWithoutRoomStepsDownWhenItCannotHandOver(t *testing.T) {
 		settle()
 		settle()
 		if leader.Status().Role == raft.Leader {
-			t.Error("leads on without room, after the others could not take over in an election timeout")
+			t.Error("still leader on a full disk after the transfer timed out")
 		}
 		stop = c.syncAll()
 		if now, _ := c.leader(); now == id || len(leader.events.of(replica.EventLeader)) != 1 {
-			t.Errorf("node %d leads again, before others could", id)
+			t.Errorf("node %d was elected again, ahead of the nodes with space", id)
 		}
 		for _, n := range c.nodes {
 			_ = n.stop()
@@ -124,7 +124,7 @@ func TestLeaderWithoutRoomStepsDownWhenItCannotHandOver(t *testing.T) {
 	})
 }
 
-// A leader elsewhere could not commit anything either, and would not refuse at once.
+// A new leader could not commit anything either, and would not reject proposals promptly.
 func TestLeadershipIsNotHandedOverToAMinority(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
@@ -133,14 +133,14 @@ func TestLeadershipIsNotHandedOverToAMinority(t *testing.T) {
 		leader.SetDisk(low())
 		settle()
 		if now, _ := c.leader(); now != id {
-			t.Errorf("node %d gave leadership to %d, the only one with room", id, now)
+			t.Errorf("node %d transferred leadership to %d, the only node with space", id, now)
 		}
 		c.refused(leader)
 		follower.SetDisk(roomy())
 		settle()
 		now, next := c.leader()
 		if now == id {
-			t.Errorf("node %d leads on, although two have room", id)
+			t.Errorf("node %d is still leader, although two nodes have space", id)
 		}
 		c.mustPropose(next, "after")
 	})
@@ -157,7 +157,7 @@ func TestLeaderWhoseFollowersHaveNoRoomRefusesWrites(t *testing.T) {
 		settle()
 		c.refused(leader)
 		if leader.Room() != nil {
-			t.Errorf("has room, and says %v", leader.Room())
+			t.Errorf("the leader has space, but Room() = %v", leader.Room())
 		}
 		_, follower := c.follower()
 		follower.SetDisk(roomy())
@@ -166,7 +166,7 @@ func TestLeaderWhoseFollowersHaveNoRoomRefusesWrites(t *testing.T) {
 	})
 }
 
-// The followers' room ends before the leader hears of it.
+// The followers run out of space before the leader learns of it.
 func TestWhatIsOnItsWayWhenTheRoomEndsIsCommitted(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
@@ -181,7 +181,7 @@ func TestWhatIsOnItsWayWhenTheRoomEndsIsCommitted(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		if _, err := leader.ProposeWait(ctx, make([]byte, 200)); err == nil {
-			t.Error("more than an eighth of the reserve was on its way, and taken")
+			t.Error("the followers accepted in-flight commands beyond an eighth of the reserve")
 		}
 		for _, n := range c.nodes {
 			n.SetDisk(roomy())
@@ -190,8 +190,8 @@ func TestWhatIsOnItsWayWhenTheRoomEndsIsCommitted(t *testing.T) {
 	})
 }
 
-// The leader of two appended a command that the other does not have, and lost its leadership. Without room anywhere,
-// only this entry of an older term can lead to a term that is committed.
+// The leader of two nodes appends a command that its follower lacks, and loses leadership. With both disks full, a new
+// term can commit only if the follower accepts this entry from an older term.
 func TestEntriesOfOlderTermsAreTakenFromTheLastOfTheRoom(t *testing.T) {
 	inClusterOf(t, 2, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
@@ -200,14 +200,14 @@ func TestEntriesOfOlderTermsAreTakenFromTheLastOfTheRoom(t *testing.T) {
 		c.network.SetLink(id, otherID, false)
 		c.network.SetLink(otherID, id, false)
 		go func() { _, _ = leader.ProposeWait(context.Background(), []byte("left over")) }()
-		c.await("the leader gives up", func() bool { return c.leads() == nil })
+		c.await("the leader steps down", func() bool { return c.leads() == nil })
 		leader.SetDisk(hollow())
 		other.SetDisk(hollow())
 		c.network.SetLink(id, otherID, true)
 		c.network.SetLink(otherID, id, true)
 		time.Sleep(2 * time.Second)
 		if n := len(other.ledger.list()); n > 0 {
-			t.Errorf("took an older term's command, with less than half of the reserve left")
+			t.Errorf("accepted an older term's command with less than half of the reserve left")
 		}
 		leader.SetDisk(low())
 		other.SetDisk(low())
@@ -216,7 +216,7 @@ func TestEntriesOfOlderTermsAreTakenFromTheLastOfTheRoom(t *testing.T) {
 	})
 }
 
-// A follower without room costs its leader a window of messages, once, and not one at each heartbeat.
+// A follower with a full disk costs its leader one window of messages in total, not one window per heartbeat.
 func TestWhatIsNotTakenIsNotSentAgainAndAgain(t *testing.T) {
 	o := replica.Options{Core: raft.Config{InflightMessagesMax: 16, InflightBytesMax: 1 << 20}}
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
@@ -230,7 +230,7 @@ func TestWhatIsNotTakenIsNotSentAgainAndAgain(t *testing.T) {
 		}
 		dropped := follower.Metrics().MessagesNoRoom
 		if dropped == 0 || dropped > rounds+32 {
-			t.Errorf("%d messages for a follower without room in %d heartbeats, want one each, and a window", dropped, rounds)
+			t.Errorf("the follower dropped %d messages in %d heartbeats, want one per heartbeat plus a window", dropped, rounds)
 		}
 		follower.SetDisk(roomy())
 		c.awaitLedgers(4 * rounds)
@@ -245,16 +245,16 @@ func TestLeadershipIsNotHandedOnAgainAtOnce(t *testing.T) {
 		settle()
 		next, other := c.leader()
 		if next == id {
-			t.Fatal("leads on without room")
+			t.Fatal("still leader on a full disk")
 		}
-		c.await("leadership is given back", func() bool { return other.Transfer(context.Background(), id) == nil })
+		c.await("leadership is transferred back", func() bool { return other.Transfer(context.Background(), id) == nil })
 		time.Sleep(20 * time.Second)
 		if now, _ := c.leader(); now != id {
-			t.Errorf("handed over twice within 30 s")
+			t.Errorf("transferred leadership twice within 30 s")
 		}
 		time.Sleep(12 * time.Second)
 		if now, _ := c.leader(); now == id {
-			t.Errorf("still leads without room after 30 s")
+			t.Errorf("still leader on a full disk after 30 s")
 		}
 	})
 }
@@ -275,14 +275,14 @@ func TestServerWithoutRoomCreatesNoSnapshots(t *testing.T) {
 		learner := c.start(3, c.newLog())
 		time.Sleep(3 * time.Second)
 		if n := leader.Metrics().SnapshotsCreated; n > 0 {
-			t.Errorf("%d snapshots were created without room", n)
+			t.Errorf("%d snapshots were created on a full disk", n)
 		}
 		for _, n := range c.nodes {
 			n.SetDisk(roomy())
 		}
 		c.awaitLedgers(300)
 		if leader.Metrics().SnapshotsCreated == 0 || learner.Metrics().SnapshotsInstalled == 0 {
-			t.Error("no snapshot was sent when there was room again")
+			t.Error("no snapshot was sent after space was freed")
 		}
 	})
 }
@@ -299,7 +299,7 @@ func TestServerWithoutRoomTakesNoSnapshot(t *testing.T) {
 		back.SetDisk(low())
 		time.Sleep(3 * time.Second)
 		if m := back.Metrics(); m.SnapshotBytesReceived > 1000 || m.MessagesNoRoom == 0 {
-			t.Errorf("stored %d bytes of a snapshot without room; dropped %d messages",
+			t.Errorf("stored %d bytes of a snapshot on a full disk; dropped %d messages",
 				m.SnapshotBytesReceived, m.MessagesNoRoom)
 		}
 		back.SetDisk(roomy())

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// BenchmarkTrace is what the trace costs three servers for an entry, in batches of so many: all steps, and the readings
-// of the clock that it adds.
+// BenchmarkTrace measures the cost of tracing per entry on three servers, for several batch sizes. It includes all
+// steps and the additional clock readings.
 func BenchmarkTrace(b *testing.B) {
 	for _, batch := range []int{1, 64} {
 		for _, oneIn := range []int{16, 128} {
@@ -24,12 +24,12 @@ func BenchmarkTrace(b *testing.B) {
 	}
 }
 
-// BenchmarkTraceShared is what a leader's steps of a batch of 64 cost when its loop, writer, transport and applier note
-// theirs at once, and somebody reads the traces all the time: they share a lock.
+// BenchmarkTraceShared measures contention on a leader's tracer lock: several goroutines record the steps of a batch of
+// 64 concurrently, while another lists the traces continuously.
 func BenchmarkTraceShared(b *testing.B) {
 	c := newTracedCluster(16)
 	for range 8192 * 16 / 64 {
-		c.commit(64) // a full ring
+		c.commit(64) // fill the ring
 	}
 	t := &c.servers[0]
 	stop, read := make(chan struct{}), make(chan int)
@@ -86,7 +86,7 @@ func (c *tracedCluster) commit(batch int) {
 	c.last = span.LastIndex()
 	now := c.r.clock()
 	for i := range batch {
-		proposed := c.r.clock() // by Propose
+		proposed := c.r.clock() // as in Propose
 		if id := (raft.EntryID{Term: 1, Index: span.Prev.Index + raft.Index(i) + 1}); l.samples(id.Index) {
 			l.mu.Lock()
 			l.lead(1)
@@ -122,7 +122,7 @@ func (c *tracedCluster) commit(batch int) {
 	}
 }
 
-// The trace allocates once, its ring, and nothing for an entry.
+// The tracer allocates its ring once, and nothing per entry.
 func TestTraceAllocatesNothingForAnEntry(t *testing.T) {
 	c := newTracedCluster(1)
 	c.commit(8)

@@ -17,7 +17,7 @@ func traceAt(t *tracer, index raft.Index) (Trace, bool) {
 	return Trace{}, false
 }
 
-// wantTrace fails unless the entry id is traced and was received, written and durable at these instants.
+// wantTrace checks that the entry id is traced, with the given times of receipt, write and fsync.
 func wantTrace(t *testing.T, tr *tracer, id raft.EntryID, received, writing, durable time.Duration) {
 	t.Helper()
 	got, ok := traceAt(tr, id.Index)
@@ -26,7 +26,7 @@ func wantTrace(t *testing.T, tr *tracer, id raft.EntryID, received, writing, dur
 	}
 }
 
-// What replaces entries whose write was noted has a write of its own.
+// Entries that replace already written ones get the times of their own write.
 func TestTraceOfAReplacementHasItsOwnWrite(t *testing.T) {
 	tr := newTestTracer(16)
 	old, replacing := commands(0, 1, 1, 1, 1, 1, 1), commands(3, 2, 2, 2)
@@ -40,8 +40,8 @@ func TestTraceOfAReplacementHasItsOwnWrite(t *testing.T) {
 	}
 }
 
-// An entry that arrives while the one that it replaces is still being written does not get that write's instants. One
-// write may have both.
+// An entry that arrives while the entry that it replaces is being written must not get that write's times, unless one
+// write contains both.
 func TestTraceTakesNoWriteOfTheReplacedEntry(t *testing.T) {
 	tr := newTestTracer(16)
 	old, replacing := commands(1, 1, 1, 1), commands(3, 2)
@@ -61,8 +61,8 @@ func TestTraceTakesNoWriteOfTheReplacedEntry(t *testing.T) {
 	wantTrace(t, both, raft.EntryID{Term: 2, Index: 4}, 2, 3, 4)
 }
 
-// Figure 8: a leader of term 4 replaces an entry of term 3 by one of term 2, whose term is lower, and a shorter log of
-// it drops what was after.
+// Figure 8 of the Raft paper: a leader of term 4 replaces an entry of term 3 with one of term 2, which also truncates
+// the entries after it.
 func TestTraceOfAnEntryThatOneOfALowerTermReplaced(t *testing.T) {
 	tr := newTestTracer(16)
 	tr.received(commands(0, 1, 3, 3, 3), 3, 1)
@@ -80,8 +80,8 @@ func TestTraceOfAnEntryThatOneOfALowerTermReplaced(t *testing.T) {
 	}
 }
 
-// A record that nothing replaced in the ring, because what the log has there is not sampled or no command, goes when
-// the log takes that; and a record of an entry that the core refused is never committed, nor applied.
+// A record is removed when the log stores a different entry at its index, even one that is not traced. The record of an
+// entry that the core refused is never marked as committed or applied.
 func TestTraceOfAnEntryThatIsNotInTheLog(t *testing.T) {
 	tr := newTestTracer(16)
 	tr.received(commands(0, 1, 1, 1, 1), 1, 1)
@@ -101,7 +101,7 @@ func TestTraceOfAnEntryThatIsNotInTheLog(t *testing.T) {
 	}
 }
 
-// A leader has appended what it appends: not what it received before its election, when its no-op goes after that.
+// Appending a new leader's no-op must not set Appended on the entries that it received as a follower.
 func TestTraceOfANewLeaderAppendsOnlyItsOwn(t *testing.T) {
 	tr := newTestTracer(16)
 	tr.received(commands(0, 1, 1, 1), 1, 1)
@@ -120,7 +120,7 @@ func TestTraceOfANewLeaderAppendsOnlyItsOwn(t *testing.T) {
 	}
 }
 
-// A leader's cursors for what it sent go back with the records, too.
+// Truncating the records also rewinds the leader's cursors for appended, sent and acknowledged entries.
 func TestTraceOfALeaderGoesBackWithItsRecords(t *testing.T) {
 	tr := newTestTracer(16)
 	for index := range raft.Index(4) {
@@ -146,7 +146,7 @@ func TestTraceOfALeaderGoesBackWithItsRecords(t *testing.T) {
 	}
 }
 
-// The list is read in pieces, between which the ring goes on: what is overwritten or replaced meanwhile is not in it.
+// The ring is listed in chunks, and may change in between. The list must omit overwritten and replaced records.
 func TestTracesAreListedWhileTheRingGoesOn(t *testing.T) {
 	const kept = 4 * traceListChunk
 	full := func() *tracer {
@@ -167,20 +167,20 @@ func TestTracesAreListedWhileTheRingGoesOn(t *testing.T) {
 		}
 		for i := range want {
 			if list[i].ID != want[i].ID {
-				t.Fatalf("trace %d is of %v, want %v", i, list[i].ID, want[i].ID)
+				t.Fatalf("trace %d belongs to %v, want %v", i, list[i].ID, want[i].ID)
 			}
 		}
 	}
 	tr := full()
 	list, after, at, _ := tr.more(nil, 0, 0)
-	for index := range raft.Index(kept) { // the whole ring
+	for index := range raft.Index(kept) { // overwrite the whole ring
 		tr.received(commands(kept+index, 1), 1, 1)
 	}
 	finish(tr, list, after, at)
 
 	tr = full()
 	list, after, at, _ = tr.more(nil, 0, 0)
-	tr.received(commands(traceListChunk/2, 2), 2, 2) // in the place of what was read
+	tr.received(commands(traceListChunk/2, 2), 2, 2) // replaces records that were already listed
 	finish(tr, list, after, at)
 
 	tr = full()

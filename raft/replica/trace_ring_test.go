@@ -13,7 +13,7 @@ func newTestTracer(kept int) *tracer {
 	return &t
 }
 
-// commands are commands of these terms, after the entry at prev.
+// commands returns a span of commands with the given terms, after index prev.
 func commands(prev raft.Index, terms ...raft.Term) *raft.Span {
 	s := &raft.Span{Prev: raft.EntryID{Term: 1, Index: prev}}
 	for _, term := range terms {
@@ -44,13 +44,13 @@ func TestTraceRingKeepsTheLast(t *testing.T) {
 	}
 }
 
-// Entries that another leader replaced take their traces with them; what comes twice, or late, changes nothing.
+// The traces of replaced entries are removed. Duplicate and late messages change nothing.
 func TestTraceForgetsReplacedEntries(t *testing.T) {
 	tr := newTestTracer(4)
 	tr.received(commands(0, 1, 1, 1, 1, 1, 1), 1, 1)
-	tr.received(commands(3, 2, 2), 2, 2)    // in the place of 4, 5 and 6
-	tr.received(commands(3, 1, 1, 1), 1, 3) // a message of the old leader that was on its way
-	tr.received(commands(3, 2, 2, 2), 2, 4) // sent again, and more
+	tr.received(commands(3, 2, 2), 2, 2)    // replaces 4, 5 and 6
+	tr.received(commands(3, 1, 1, 1), 1, 3) // a delayed message from the old leader
+	tr.received(commands(3, 2, 2, 2), 2, 4) // a retransmission with one more entry
 	want := []Trace{
 		{ID: raft.EntryID{Term: 1, Index: 3}, Received: 1}, {ID: raft.EntryID{Term: 2, Index: 4}, Received: 2},
 		{ID: raft.EntryID{Term: 2, Index: 5}, Received: 2}, {ID: raft.EntryID{Term: 2, Index: 6}, Received: 4},
@@ -66,7 +66,7 @@ func TestTraceForgetsReplacedEntries(t *testing.T) {
 	}
 }
 
-// An acknowledgement of an earlier term, or of an entry that was not sent, is none.
+// An acknowledgment from an earlier term, or for an entry that was not sent, is ignored.
 func TestTraceTakesAcknowledgementsOfItsTermOnly(t *testing.T) {
 	tr := newTestTracer(8)
 	propose := func(index raft.Index) {
@@ -93,7 +93,7 @@ func TestTraceTakesAcknowledgementsOfItsTermOnly(t *testing.T) {
 	}
 }
 
-// One in so many is sampled, and in batches of any one size each place as often as the others.
+// One entry in oneIn is sampled. For any batch size, all positions in a batch are sampled equally often.
 func TestTraceSamplesAreInStepWithNothing(t *testing.T) {
 	const entries, oneIn = 1 << 18, 16
 	for _, batch := range []int{1, 8, 16, 64, 100} {
@@ -111,24 +111,24 @@ func TestTraceSamplesAreInStepWithNothing(t *testing.T) {
 		for _, n := range counts {
 			chi += (float64(n) - expected) * (float64(n) - expected) / expected
 		}
-		// The sum has mean k and variance 2k for k degrees of freedom.
+		// Chi-squared has mean k and variance 2k for k degrees of freedom.
 		if k := float64(batch - 1); chi > k+6*math.Sqrt(2*k)+10 {
-			t.Errorf("batches of %d: the places' counts %v are not even (%.0f for %.0f)", batch, counts, chi, k)
+			t.Errorf("batches of %d: counts per position %v are not uniform (chi-squared %.0f, df %.0f)", batch, counts, chi, k)
 		}
 	}
 	for i := range raft.Index(1000) {
 		if traceHash(i) < traceBound(TraceOff) {
-			t.Fatal("sampled with the trace off")
+			t.Fatal("sampled with tracing off")
 		}
 	}
 }
 
-// The ring is made at once: its size has a bound.
+// The ring is allocated up front, so its size must be bounded.
 func TestTraceOptionsHaveBounds(t *testing.T) {
 	for _, o := range []Options{{TraceOneIn: -2}, {TraceKeptMax: -1}, {TraceKeptMax: TraceKeptLimit + 1}} {
 		err := o.WithDefaults().Validate()
 		if want := "Trace"; err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: got %v, want an error of %s", o, err, want)
+			t.Errorf("%+v: got %v, want an error that mentions %s", o, err, want)
 		}
 	}
 }

@@ -10,10 +10,10 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// instant is the start of a trace's clock on the test's own, which all nodes share.
+// instant converts a time on a replica's trace clock to the test's clock, which all nodes share.
 func instant(r *replica.Replica, at time.Duration) time.Time { return r.Started().Add(at) }
 
-// The way of each proposal, put together from what the servers saw of it, goes forward in time at every step.
+// The steps of each proposal, combined from the traces of all servers, must be in time order.
 func TestTracesOfAllServersAreOneWay(t *testing.T) {
 	const proposals, syncs = 20, time.Millisecond
 	inCluster(t, 3, logmem.Options{SyncDelay: syncs}, raft.Config{}, func(c *cluster) {
@@ -25,7 +25,7 @@ func TestTracesOfAllServersAreOneWay(t *testing.T) {
 		whole := 0
 		for _, tr := range leader.Traces() {
 			if tr.Proposed == replica.NotSeen {
-				t.Errorf("got %+v; what is no proposal has no trace", tr)
+				t.Errorf("got %+v, want traces of proposals only", tr)
 			}
 			whole++
 			inOrder(t, "leader", leader.Replica, tr.Proposed, tr.Batched, tr.Appended, tr.Writing, tr.Durable)
@@ -34,7 +34,7 @@ func TestTracesOfAllServersAreOneWay(t *testing.T) {
 				t.Errorf("got %+v, want batches of one entry, and a write of %v", tr, syncs)
 			}
 			if len(tr.Peers) != 2 {
-				t.Fatalf("%v was sent to %d, want 2", tr.ID, len(tr.Peers))
+				t.Fatalf("%v was sent to %d peers, want 2", tr.ID, len(tr.Peers))
 			}
 			for _, p := range tr.Peers {
 				f := c.nodes[p.ID]
@@ -64,7 +64,7 @@ func inOrder(t *testing.T, who string, r *replica.Replica, steps ...time.Duratio
 	t.Helper()
 	for i, at := range steps {
 		if at == replica.NotSeen || i > 0 && at < steps[i-1] {
-			t.Errorf("%s %d: step %d of %v is before the one before it, or was not seen", who, r.Status().ID, i, steps)
+			t.Errorf("%s %d: step %d of %v is out of order or missing", who, r.Status().ID, i, steps)
 		}
 	}
 }
@@ -78,7 +78,7 @@ func traceOf(r *replica.Replica, id raft.EntryID) (replica.Trace, bool) {
 	return replica.Trace{}, false
 }
 
-// A follower that is cut off has not acknowledged; the others commit without it, and the trace says so.
+// The leader commits without a follower that is cut off, and the trace shows no acknowledgment from that follower.
 func TestTraceOfACommitWithoutAFollower(t *testing.T) {
 	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		leading, leader := c.leader()

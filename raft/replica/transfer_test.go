@@ -52,7 +52,7 @@ func TestTransferThatFailsIsSaid(t *testing.T) {
 		if err := <-outcome; !errors.Is(err, replica.ErrNotTransferred) || !replica.Definite(err) {
 			t.Errorf("got %v, want ErrNotTransferred", err)
 		}
-		c.mustPropose(leader, "after") // it goes on leading
+		c.mustPropose(leader, "after") // it is still the leader
 		if m := leader.Metrics(); m.Transfers != 1 || m.TransfersFailed != 1 {
 			t.Errorf("%d transfers, %d failed; want 1 of 1", m.Transfers, m.TransfersFailed)
 		}
@@ -65,7 +65,7 @@ func TestProposalsDuringATransferHearWhoLeads(t *testing.T) {
 		to := id%3 + 1
 		handed := make(chan error, 1)
 		go func() { handed <- leader.Transfer(context.Background(), to) }()
-		synctest.Wait() // it has begun, and takes a sync
+		synctest.Wait() // the transfer has started, and needs an fsync
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
 		var other replica.ErrNotLeader
 		if !errors.As(err, &other) || other.Leader != to || !replica.Definite(err) {
@@ -88,7 +88,7 @@ func TestProposalsDoNotWaitForASuccessorForEver(t *testing.T) {
 		for now := leader.Status(); now.Role == raft.Leader; now = leader.Status() {
 			time.Sleep(100 * time.Microsecond)
 		}
-		c.cut(id, false) // it has voted, and will not hear who won
+		c.cut(id, false) // it has voted, and will not learn who won
 		begin := time.Now()
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
 		waited := time.Since(begin)
@@ -129,24 +129,24 @@ func TestHandOver(t *testing.T) {
 		}
 		asked := make(chan error, 1)
 		go func() { asked <- leader.Transfer(ctx, id%3+1) }()
-		synctest.Wait() // it has begun, and takes a sync
+		synctest.Wait() // the transfer has started, and needs an fsync
 		if err := errors.Join(leader.HandOver(ctx), <-asked); err != nil {
 			t.Errorf("the leader, during a transfer: %v", err)
 		}
 		if now := c.leads(); now != c.nodes[id%3+1] {
-			t.Error("nobody leads, or not whom it was transferred to")
+			t.Error("the transfer target is not the leader")
 		}
 		id, leader = c.leader()
 		c.cut(id, false)
 		if err := leader.HandOver(ctx); err == nil {
-			t.Error("a leader that is cut off handed over")
+			t.Error("HandOver succeeded on a leader that is cut off")
 		}
 	})
 	inCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, alone := c.leader()
 		c.change(raft.Change{Kind: raft.AddLearner, ID: 2, Address: "mem:2"})
 		if err := alone.HandOver(context.Background()); err != nil {
-			t.Errorf("nobody else has a vote: %v", err)
+			t.Errorf("HandOver without another voter: %v", err)
 		}
 		c.mustPropose(alone, "x")
 	})
@@ -179,7 +179,7 @@ func TestStalledLeaderHandsOver(t *testing.T) {
 			outcome <- err
 		}()
 		c.remove(id)
-		stop = c.syncAll() // of the other two
+		stop = c.syncAll() // the other two nodes
 		time.Sleep(100*time.Millisecond + electionMin/2)
 		next := c.leads()
 		if next == nil || len(leader.events.of(replica.EventTransfer)) != 1 {

@@ -13,7 +13,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// stallingLog is a log whose syncs wait for a value from goOn while stalled is set.
+// stallingLog is a log whose syncs each wait for a value on its channel while stalled is set.
 type stallingLog struct {
 	*logmem.Log
 	stalled atomic.Bool
@@ -30,7 +30,7 @@ func (l *stallingLog) Append(hs *raft.HardState, spans []raft.Span) (func() erro
 	}, err
 }
 
-// withStalledLeader runs test on a cluster whose leader has just lost its disk.
+// withStalledLeader runs test on a cluster whose leader's disk has just stalled.
 func withStalledLeader(t *testing.T, stallMax time.Duration, test func(*cluster, *node, *stallingLog)) {
 	o := replica.Options{Core: raft.Config{ApplyUnsynced: true}, DiskStallMax: stallMax}
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
@@ -69,7 +69,7 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 			done, index := make(chan error, 1), leader.Status().LastIndex
 			go func() { done <- leader.ledger.awaitLog(index) }()
 			if synctest.Wait(); len(done) > 0 {
-				c.t.Fatalf("entry %d may be persisted before the log has it", index)
+				c.t.Fatalf("awaitLog returned before entry %d was durable", index)
 			}
 			return done
 		}

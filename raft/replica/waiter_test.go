@@ -14,8 +14,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// TestWhoGivesUpLeavesNobodyElsesAnswer: proposals of ProposeWait are used again. One that its caller gave up is still
-// the replica's, and used again too early it would answer the next caller, or carry the command of another.
+// ProposeWait reuses proposals. The replica still owns one whose caller has given up. Reusing it too early would give
+// the next caller a wrong result, or propose a wrong command.
 func TestWhoGivesUpLeavesNobodyElsesAnswer(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
@@ -29,7 +29,7 @@ func TestWhoGivesUpLeavesNobodyElsesAnswer(t *testing.T) {
 					data := binary.BigEndian.AppendUint32(nil, uint32(caller*rounds+round))
 					ctx, cancel := context.WithTimeout(c.t.Context(), time.Minute)
 					if round%2 == 0 {
-						cancel() // the answer comes when nobody waits any more
+						cancel() // the result arrives after the caller has given up
 					}
 					result, err := leader.ProposeWait(ctx, data)
 					cancel()
@@ -48,10 +48,10 @@ func TestWhoGivesUpLeavesNobodyElsesAnswer(t *testing.T) {
 		}
 		work.Wait()
 		if given == 0 {
-			t.Error("nobody gave up: nothing was tested")
+			t.Error("no caller gave up, so the test checked nothing")
 		}
 		seen := map[string]int{}
-		c.mustPropose(leader, "the last") // by then all others were applied
+		c.mustPropose(leader, "the last") // all earlier commands are applied before this one
 		for _, command := range c.awaitLedgers(1) {
 			seen[string(command)]++
 		}

@@ -57,6 +57,6 @@ func TestMergeKeepsOrderAndNewestHardState(t *testing.T) {
 	}
 	merged.merge(tasks[1:2])
 	if merged.write != 0 || merged.hardState != nil || len(merged.spans) != 0 || len(merged.sends) != 1 {
-		t.Errorf("the batch before shows in %+v", merged)
+		t.Errorf("state from the previous batch remains in %+v", merged)
 	}
 }
