@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// leading returns the loop of a leader with followers 2 and 3, and with the given queue limits.
-func leading(t *testing.T, entriesMax, bytesMax int) *loop {
+// newLeaderLoop returns the loop of a leader with followers 2 and 3, and with the given queue limits.
+func newLeaderLoop(t *testing.T, entriesMax, bytesMax int) *loop {
 	t.Helper()
 	core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, NoPreVote: true}, raft.Boot{})
 	if err != nil {
@@ -20,14 +20,14 @@ func leading(t *testing.T, entriesMax, bytesMax int) *loop {
 	}
 	core.Ready(&l.ready)
 	core.Synced(l.ready.Write)
-	l.hear(t, raft.Message{Kind: raft.MsgVoteReply, From: 2})
+	l.mustStep(t, raft.Message{Kind: raft.MsgVoteReply, From: 2})
 	if core.Role() != raft.Leader {
 		t.Fatalf("role is %v, want leader", core.Role())
 	}
 	return l
 }
 
-func (l *loop) hear(t *testing.T, m raft.Message) {
+func (l *loop) mustStep(t *testing.T, m raft.Message) {
 	t.Helper()
 	m.To, m.Term = 1, l.core.Term()
 	if err := l.core.Step(m); err != nil {
@@ -47,7 +47,7 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 		{"bytes", 1 << 30, 5 * (size + raft.EntryOverheadBytes), 5},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			l := leading(t, c.entriesMax, c.bytesMax)
+			l := newLeaderLoop(t, c.entriesMax, c.bytesMax)
 			busy := 0
 			for range 100 {
 				l.work.proposals = []*Proposal{{Data: make([]byte, size), Done: func(p *Proposal) {
@@ -59,7 +59,7 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 				l.propose()
 				l.core.Ready(&l.ready)
 				for _, from := range []raft.NodeID{2, 3} {
-					l.hear(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Match: l.core.LastIndex()})
+					l.mustStep(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Match: l.core.LastIndex()})
 				}
 			}
 			if l.core.CommitIndex() != l.core.LastIndex() {
@@ -73,8 +73,8 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 	}
 }
 
-func TestProposalsAreTakenAgainWhenTheDiskIsBack(t *testing.T) {
-	l := leading(t, 2, 1<<20)
+func TestBacklogIsProposedWhenDiskRecovers(t *testing.T) {
+	l := newLeaderLoop(t, 2, 1<<20)
 	l.applies = newQueue[applyTask]()
 	l.writes, l.fetches = newQueue[writeTask](), newQueue[raft.Fetch]()
 	for range 4 {
@@ -84,7 +84,7 @@ func TestProposalsAreTakenAgainWhenTheDiskIsBack(t *testing.T) {
 	l.work.reset()
 	l.core.Ready(&l.ready)
 	l.core.Synced(l.ready.Write)
-	l.hear(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Match: l.core.LastIndex()})
+	l.mustStep(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Match: l.core.LastIndex()})
 	l.ready.SendNow, l.ready.Append, l.ready.Write = nil, nil, 0
 	if l.core.Ready(&l.ready); len(l.ready.Apply) == 0 {
 		t.Fatal("nothing to apply")

@@ -27,7 +27,7 @@ func proposeBatch(n *node, commands ...[]byte) []*replica.Proposal {
 }
 
 // One command of the batch is too large. The others must be applied in order, each with its own result.
-func TestBatchHasAnOutcomeForEach(t *testing.T) {
+func TestProposeBatchCompletesEachProposal(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		commands := make([][]byte, 200)

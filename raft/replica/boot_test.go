@@ -40,7 +40,7 @@ func (c *cluster) receive(id raft.NodeID, s raft.Snapshot, commands ...string) {
 }
 
 // The leader's term arrived with the snapshot, and power was lost before the term was written anywhere else.
-func TestStartFinishesAnInstallOfALaterTerm(t *testing.T) {
+func TestStartFinishesInstallFromLaterTerm(t *testing.T) {
 	inCluster(t, 0, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		s := raft.Snapshot{
 			Last: raft.EntryID{Term: 5, Index: 100}, Configuration: raft.NewConfiguration(1, 2, 3), ConfigurationIndex: 7,
@@ -59,24 +59,24 @@ func TestStartFinishesAnInstallOfALaterTerm(t *testing.T) {
 	})
 }
 
-func TestStartRefusesAMachineThatLacksWhatTheLogForgot(t *testing.T) {
+func TestStartRefusesStateMachineBehindCompactedLog(t *testing.T) {
 	inClusterOf(t, 1, logmem.Options{}, compacting(), func(c *cluster) {
 		_, leader := c.leader()
 		for range 300 {
 			c.mustPropose(leader, "x")
 		}
 		c.await("the log is compacted", func() bool { return leader.Status().FirstIndex > 0 })
-		left := c.crash(1)
+		crashedLog := c.crash(1)
 		delete(c.disks, 1) // replace the state machine with an empty one
-		_, err := c.boot(1, left, c.options)
+		_, err := c.boot(1, crashedLog, c.options)
 		if err == nil || !strings.Contains(err.Error(), "the state machine applied up to 0, but the log holds (1.") {
 			t.Errorf("got %v, want an error that names the missing entries", err)
 		}
 	})
 }
 
-// damageReceived flips a bit at the end of the snapshot that a node received.
-func (c *cluster) damageReceived(id raft.NodeID) {
+// corruptReceived flips a bit at the end of the snapshot that a node received.
+func (c *cluster) corruptReceived(id raft.NodeID) {
 	c.t.Helper()
 	path := filepath.Join(c.dirs[id], "received.snap")
 	b, err := os.ReadFile(path)
@@ -89,19 +89,19 @@ func (c *cluster) damageReceived(id raft.NodeID) {
 	}
 }
 
-func TestStartWithADamagedReceivedSnapshot(t *testing.T) {
+func TestStartWithCorruptReceivedSnapshot(t *testing.T) {
 	for _, step := range []string{"before log reset", "after log reset"} {
 		t.Run(step, func(t *testing.T) {
 			inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
 				id, _ := c.follower()
-				left := c.crash(id)
+				crashedLog := c.crash(id)
 				_, leader := c.leader()
 				for range 500 {
 					c.mustPropose(leader, "x")
 				}
-				left = c.failInstall(id, left, &failure{step: step})
-				c.damageReceived(id)
-				n, err := c.boot(id, left, c.options)
+				crashedLog = c.failInstall(id, crashedLog, &failure{step: step})
+				c.corruptReceived(id)
+				n, err := c.boot(id, crashedLog, c.options)
 				if step == "after log reset" {
 					if err == nil {
 						t.Error("started with a reset log and a corrupt snapshot")

@@ -15,7 +15,7 @@ import (
 // flood proposes payload continuously, without waiting for the results. stop waits for all proposals, and returns the
 // number that succeeded.
 func (c *cluster) flood(payload string) (stop func() uint64) {
-	var taken atomic.Uint64
+	var succeeded atomic.Uint64
 	var unanswered sync.WaitGroup
 	quit := make(chan struct{})
 	var writer sync.WaitGroup
@@ -34,7 +34,7 @@ func (c *cluster) flood(payload string) (stop func() uint64) {
 				unanswered.Add(1)
 				n.Propose(&replica.Proposal{Data: []byte(payload), Done: func(p *replica.Proposal) {
 					if p.Err == nil {
-						taken.Add(1)
+						succeeded.Add(1)
 					}
 					unanswered.Done()
 				}})
@@ -45,7 +45,7 @@ func (c *cluster) flood(payload string) (stop func() uint64) {
 		close(quit)
 		writer.Wait()
 		unanswered.Wait()
-		return taken.Load()
+		return succeeded.Load()
 	}
 }
 
@@ -95,7 +95,7 @@ func (c *cluster) checkCaps(n *node) {
 
 // With a slow or unreachable component, all queues stay within their limits, and the cluster still makes progress.
 func TestQueuesStayWithinTheirCaps(t *testing.T) {
-	for _, trouble := range []struct {
+	for _, fault := range []struct {
 		name  string
 		begin func(c *cluster, leader, follower raft.NodeID) (end func())
 	}{
@@ -104,28 +104,28 @@ func TestQueuesStayWithinTheirCaps(t *testing.T) {
 			return func() { c.cut(follower, true) }
 		}},
 		{"a follower's state machine hangs", func(c *cluster, _, follower raft.NodeID) func() {
-			return c.holdMachine(follower)
+			return c.blockStateMachine(follower)
 		}},
 		{"the leader's state machine hangs", func(c *cluster, leader, _ raft.NodeID) func() {
-			return c.holdMachine(leader)
+			return c.blockStateMachine(leader)
 		}},
 		{"the state machines persist slowly", func(c *cluster, _, _ raft.NodeID) func() {
 			for _, disk := range c.disks {
-				disk.takes(3 * time.Second)
+				disk.setDelay(3 * time.Second)
 			}
 			return func() {
 				for _, disk := range c.disks {
-					disk.takes(0)
+					disk.setDelay(0)
 				}
 			}
 		}},
 	} {
-		t.Run(trouble.name, func(t *testing.T) {
+		t.Run(fault.name, func(t *testing.T) {
 			inClusterOf(t, 3, logmem.Options{SyncDelay: 2 * time.Millisecond}, capped(), func(c *cluster) {
 				leader, _ := c.leader()
 				follower, _ := c.follower()
 				stop := c.flood(strings.Repeat("x", 1000))
-				end := trouble.begin(c, leader, follower)
+				end := fault.begin(c, leader, follower)
 				for range 120 {
 					time.Sleep(7 * time.Millisecond)
 					for _, n := range c.nodes {
@@ -133,8 +133,8 @@ func TestQueuesStayWithinTheirCaps(t *testing.T) {
 					}
 				}
 				end()
-				if taken := stop(); taken < 50 {
-					t.Errorf("%d commands succeeded, want at least 50", taken)
+				if succeeded := stop(); succeeded < 50 {
+					t.Errorf("%d commands succeeded, want at least 50", succeeded)
 				}
 				c.awaitLedgers(50)
 			})
@@ -142,9 +142,9 @@ func TestQueuesStayWithinTheirCaps(t *testing.T) {
 	}
 }
 
-// holdMachine blocks a node's state machine until the returned function is called.
-func (c *cluster) holdMachine(id raft.NodeID) func() {
-	goOn := make(chan struct{})
-	c.nodes[id].ledger.hold(goOn)
-	return func() { close(goOn) }
+// blockStateMachine blocks a node's state machine until the returned function is called.
+func (c *cluster) blockStateMachine(id raft.NodeID) func() {
+	resume := make(chan struct{})
+	c.nodes[id].ledger.hold(resume)
+	return func() { close(resume) }
 }

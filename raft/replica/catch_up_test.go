@@ -107,9 +107,9 @@ func TestOneSnapshotIsEnoughUnderLoad(t *testing.T) {
 		disk.mu.Lock()
 		disk.stream = time.Second
 		disk.mu.Unlock()
-		back := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
+		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
 		var fileBytes int64
-		for i := 0; back.Status().LastApplied+10 < leader.Status().LastApplied; i++ {
+		for i := 0; restarted.Status().LastApplied+10 < leader.Status().LastApplied; i++ {
 			if i == 5000 {
 				c.t.Fatalf("not caught up after %d snapshots", leader.Metrics().SnapshotsCreated)
 			}
@@ -135,17 +135,17 @@ func TestSnapshotTransferSurvivesLossAndRestart(t *testing.T) {
 	inBothModes(t, compacting(), func(c *cluster, _ bool) {
 		id, leader, restart := c.leaveBehind()
 		leaderID := leader.Status().ID
-		back := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
-		c.await("chunks arrive", func() bool { return back.Metrics().SnapshotBytesReceived > 1000 })
+		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
+		c.await("chunks arrive", func() bool { return restarted.Metrics().SnapshotBytesReceived > 1000 })
 		c.network.SetLink(leaderID, id, false)
 		time.Sleep(30 * time.Millisecond)
 		c.network.SetLink(leaderID, id, true)
-		c.await("more chunks arrive", func() bool { return back.Metrics().SnapshotBytesReceived > 2000 })
+		c.await("more chunks arrive", func() bool { return restarted.Metrics().SnapshotBytesReceived > 2000 })
 		c.cut(id, false)
 		time.Sleep(2 * time.Second)
 		c.mustPropose(leader, "x") // a new snapshot would now have a different index
 		c.cut(id, true)
-		c.await("the transfer resumes", func() bool { return back.Metrics().SnapshotBytesReceived > 3500 })
+		c.await("the transfer resumes", func() bool { return restarted.Metrics().SnapshotBytesReceived > 3500 })
 		if m := leader.Metrics(); m.SnapshotsCreated != 1 || m.SnapshotsAborted > 0 {
 			c.t.Errorf("%d snapshots, %d aborted, after chunks were lost; want 1, 0", m.SnapshotsCreated, m.SnapshotsAborted)
 		}
@@ -158,8 +158,8 @@ func TestSnapshotTransferSurvivesLossAndRestart(t *testing.T) {
 func TestAbandonedTransferIsCleanedUpAtBothEnds(t *testing.T) {
 	inBothModes(t, compacting(), func(c *cluster, _ bool) {
 		id, leader, restart := c.leaveBehind()
-		back := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
-		c.await("chunks arrive", func() bool { return back.Metrics().SnapshotBytesReceived > 1000 })
+		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
+		c.await("chunks arrive", func() bool { return restarted.Metrics().SnapshotBytesReceived > 1000 })
 		c.cut(id, false)
 		c.awaitReleased(leader)
 		before := leader.Status().FirstIndex
@@ -195,27 +195,27 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				id, leader, restart := c.leaveBehind()
 				var capacity atomic.Int64
 				capacity.Store(8000)
-				back := restart(func(o *replica.Options) {
+				restarted := restart(func(o *replica.Options) {
 					o.SpareDiskBytes = func() uint64 { return uint64(capacity.Load() - c.snapshotBytes(id)) }
 					if !estimates {
 						c.wrapTransport = func(t replica.Transport) replica.Transport { return withoutEstimate{t} }
 					}
 				})
-				c.await("the follower refuses", func() bool { return errors.Is(back.Room(), replica.ErrDiskFull) })
+				c.await("the follower refuses", func() bool { return errors.Is(restarted.Room(), replica.ErrDiskFull) })
 				c.awaitReleased(leader)
 				time.Sleep(20 * time.Second)
-				m := back.Metrics()
-				if m.SnapshotsInstalled > 0 || back.Room() == nil || c.snapshotBytes(id) > 0 ||
+				m := restarted.Metrics()
+				if m.SnapshotsInstalled > 0 || restarted.Room() == nil || c.snapshotBytes(id) > 0 ||
 					estimates != (m.SnapshotBytesReceived == 0) || leader.Metrics().SnapshotsCreated != 1 {
 					c.t.Errorf("%d snapshots created, %d installed, %d bytes received, %d kept; Room() = %v",
 						leader.Metrics().SnapshotsCreated, m.SnapshotsInstalled, m.SnapshotBytesReceived, c.snapshotBytes(id),
-						back.Room())
+						restarted.Room())
 				}
 				c.await("the leader offers another snapshot", func() bool { return leader.Metrics().SnapshotsCreated > 1 })
 				capacity.Store(math.MaxInt32)
 				began := time.Now()
-				if c.awaitLedgers(500); back.Room() != nil || time.Since(began) > 10*time.Second {
-					c.t.Errorf("caught up %v after space was freed; Room() = %v", time.Since(began), back.Room())
+				if c.awaitLedgers(500); restarted.Room() != nil || time.Since(began) > 10*time.Second {
+					c.t.Errorf("caught up %v after space was freed; Room() = %v", time.Since(began), restarted.Room())
 				}
 			})
 		})
@@ -227,10 +227,10 @@ func TestLeaderWritesNoSnapshotFileIntoItsReserve(t *testing.T) {
 	o.SpareDiskBytes = func() uint64 { return 5 }
 	inBothModes(t, o, func(c *cluster, streams bool) {
 		_, leader, restart := c.leaveBehind()
-		back := restart(func(o *replica.Options) { o.SpareDiskBytes = nil })
+		restarted := restart(func(o *replica.Options) { o.SpareDiskBytes = nil })
 		time.Sleep(3 * time.Second)
 		c.mustPropose(leader, "x")
-		if installed := back.Metrics().SnapshotsInstalled; streams != (installed == 1) {
+		if installed := restarted.Metrics().SnapshotsInstalled; streams != (installed == 1) {
 			c.t.Errorf("%d snapshots installed, want one only with streaming", installed)
 		}
 	})
@@ -248,31 +248,31 @@ func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 		_, leader := c.leader()
 		setAll(replica.Disk{Low: true, FreeBytes: 200, ReserveBytes: 1000})
 		for range 20 { // far more than the grace for commands in flight
-			c.refused(leader)
+			c.wantDiskFull(leader)
 			c.mustPropose(leader, "del"+strings.Repeat("k", 100))
 		}
 		c.awaitLedgers(20)
-		setAll(hollow())
+		setAll(almostFullDisk())
 		if _, err := leader.ProposeWait(context.Background(), []byte("del")); !errors.Is(err, replica.ErrDiskFull) {
 			t.Errorf("with a hundredth of the reserve left: got %v, want ErrDiskFull", err)
 		}
 	})
 }
 
-func TestDeletesAreRefusedUnlessAMajorityTakesThem(t *testing.T) {
+func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 	o := replica.Options{FreesSpace: func(command []byte) bool { return string(command) == "del" }}
 	for _, behind := range []bool{false, true} {
 		inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
 			id, leader := c.leader()
 			_, first := c.follower()
 			if behind { // first has space for deletes, but not for the write that precedes them
-				first.SetDisk(low())
+				first.SetDisk(lowDisk())
 				settle()
 				c.mustPropose(leader, strings.Repeat("x", 500))
 			}
 			for other, n := range c.nodes {
 				if other != id && (n != first || !behind) {
-					n.SetDisk(hollow())
+					n.SetDisk(almostFullDisk())
 				}
 			}
 			settle()
@@ -285,7 +285,7 @@ func TestDeletesAreRefusedUnlessAMajorityTakesThem(t *testing.T) {
 			}
 			for other, n := range c.nodes {
 				if other != id && n != first {
-					n.SetDisk(low())
+					n.SetDisk(lowDisk())
 				}
 			}
 			settle()

@@ -275,10 +275,10 @@ func (c *cluster) write(command string) error {
 }
 
 // await polls in virtual time.
-func (c *cluster) await(what string, holds func() bool) {
+func (c *cluster) await(what string, cond func() bool) {
 	c.t.Helper()
 	for range 3000 {
-		if holds() {
+		if cond() {
 			return
 		}
 		time.Sleep(10 * time.Millisecond)
@@ -349,12 +349,12 @@ func (c *cluster) writeUnderLoad(n int) (stop func() []string) {
 // checkNoneLost checks that the ledgers of all running nodes are equal and contain every acknowledged command.
 func (c *cluster) checkNoneLost(acked []string) {
 	c.t.Helper()
-	there := map[string]bool{}
+	applied := map[string]bool{}
 	for _, command := range c.awaitLedgers(len(acked)) {
-		there[string(command)] = true
+		applied[string(command)] = true
 	}
 	for _, command := range acked {
-		if !there[command] {
+		if !applied[command] {
 			c.t.Errorf("%q was acknowledged but is lost", command)
 		}
 	}

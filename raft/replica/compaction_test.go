@@ -12,8 +12,8 @@ func TestCompactionsAreStaggered(t *testing.T) {
 	for id := raft.NodeID(1); id <= 5; id++ {
 		trigger := newCompactionTrigger(Options{Core: raft.Config{ID: id}, SnapshotLogBytes: 1 << 20}.WithDefaults())
 		pace := compactionPace{}
-		whole := trigger.period(false)
-		for !trigger.due(&pace, whole) {
+		full := trigger.period(false)
+		for !trigger.due(&pace, full) {
 			pace.since.add(1, 1<<10)
 		}
 		first := pace.since.bytes
@@ -21,24 +21,24 @@ func TestCompactionsAreStaggered(t *testing.T) {
 			t.Errorf("server %d compacts after %d KiB, like server %d", id, first>>10, other)
 		}
 		seen[first>>16] = id
-		trigger.begin(&pace, 1, whole)
+		trigger.begin(&pace, 1, full)
 		pace.since.add(1, 1<<20-1)
-		early := trigger.due(&pace, whole)
+		early := trigger.due(&pace, full)
 		pace.since.add(1, 1)
-		if early || !trigger.due(&pace, whole) {
+		if early || !trigger.due(&pace, full) {
 			t.Errorf("server %d does not compact once per MiB after its first compaction", id)
 		}
 	}
 }
 
 // Even with short periods, compaction stops waiting for lagging followers only once per full period.
-func TestFollowersAreGivenUpOncePerWholePeriod(t *testing.T) {
+func TestCompactionSkipsLaggingFollowersOncePerFullPeriod(t *testing.T) {
 	trigger := newCompactionTrigger(Options{SnapshotLogBytes: 800, SnapshotLogEntries: 1000}.WithDefaults())
 	short := trigger.period(true)
 	if short != (logSize{entries: 125, bytes: 100}) || trigger.period(false) != trigger.max {
 		t.Errorf("got short period %+v and full period %+v", short, trigger.period(false))
 	}
-	pace, whole := compactionPace{}, raft.Index(0)
+	pace, full := compactionPace{}, raft.Index(0)
 	for applied := raft.Index(10); applied <= 300; applied += 10 { // ten entries of ten bytes are a short period
 		pace.since.add(10, 100)
 		c := trigger.begin(&pace, applied, short)
@@ -46,19 +46,19 @@ func TestFollowersAreGivenUpOncePerWholePeriod(t *testing.T) {
 		case applied%80 != 0 && c.waits != waitsForAll:
 			t.Fatalf("at %d: compaction does not wait for all followers", applied)
 		case applied%80 == 0:
-			if c.waits != waitsForSome || c.spare != whole {
-				t.Fatalf("at %d: got %+v, want it to wait for the followers that have %d", applied, c, whole)
+			if c.waits != waitsForSome || c.spare != full {
+				t.Fatalf("at %d: got %+v, want it to wait for the followers that have %d", applied, c, full)
 			}
-			whole = applied
+			full = applied
 		}
 	}
 	pace.since.add(80, 800)
-	if c := trigger.begin(&pace, 380, trigger.max); c.waits != waitsForSome || c.spare != whole {
-		t.Errorf("after a full period: got %+v, want it to wait for the followers that have %d", c, whole)
+	if c := trigger.begin(&pace, 380, trigger.max); c.waits != waitsForSome || c.spare != full {
+		t.Errorf("after a full period: got %+v, want it to wait for the followers that have %d", c, full)
 	}
 }
 
-func TestKeptEntriesAreFewWhenTheyAreLarge(t *testing.T) {
+func TestCompactionKeepsFewerLargeEntries(t *testing.T) {
 	trigger := newCompactionTrigger(Options{SnapshotLogBytes: 1 << 20}.WithDefaults())
 	for _, c := range []struct {
 		size logSize

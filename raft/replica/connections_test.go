@@ -9,7 +9,7 @@ import (
 
 // Only the loss of the last connection to a peer is a hint that the peer is down. This must also work if a burst of
 // events exceeds the inbox's limit.
-func TestOnlyTheLastConnectionIsAHint(t *testing.T) {
+func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 	for _, burst := range []int{0, peerHintsMax - 1, peerHintsMax} {
 		core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, DisconnectHints: true}, raft.Boot{})
 		if err != nil {
@@ -21,7 +21,7 @@ func TestOnlyTheLastConnectionIsAHint(t *testing.T) {
 		l := &loop{core: core, Replica: &Replica{
 			logger: slog.New(slog.DiscardHandler), observe: func(Event) {}, inbox: newInbox(1, 1),
 		}}
-		hear := func(burst int, hints ...peerHint) {
+		deliverHints := func(burst int, hints ...peerHint) {
 			for i := range burst {
 				l.inbox.peerHint(3, i%2 == 0)
 			}
@@ -32,14 +32,14 @@ func TestOnlyTheLastConnectionIsAHint(t *testing.T) {
 			l.observePeers()
 		}
 		up, down := peerHint{id: 2, up: true}, peerHint{id: 2}
-		hear(burst, up, up, up, peerHint{id: 3, up: true})
-		hear(0, down)
-		hear(0, peerHint{id: 3})
-		hear(burst, down)
+		deliverHints(burst, up, up, up, peerHint{id: 3, up: true})
+		deliverHints(0, down)
+		deliverHints(0, peerHint{id: 3})
+		deliverHints(burst, down)
 		if core.Leader() != 2 {
 			t.Fatalf("burst of %d: the leader was forgotten although a connection to it remains", burst)
 		}
-		hear(burst, down)
+		deliverHints(burst, down)
 		if core.Leader() != raft.None || core.Role() != raft.PreCandidate {
 			t.Errorf("burst of %d: got %v with leader %d after the last connection broke, want a pre-candidate", burst,
 				core.Role(), core.Leader())

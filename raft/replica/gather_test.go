@@ -11,8 +11,8 @@ import (
 // gatherer is the loop of a single node, which the test steps manually. Each yield takes a configurable time.
 type gatherer struct {
 	loop
-	takes  time.Duration
-	yields int
+	yieldTime time.Duration
+	yields    int
 }
 
 func newGatherer(t *testing.T) *gatherer {
@@ -22,7 +22,7 @@ func newGatherer(t *testing.T) *gatherer {
 		t.Fatal(err)
 	}
 	g := &gatherer{loop: loop{Replica: &Replica{started: time.Now(), inbox: newInbox(1000, 1<<20)}, core: core}}
-	g.gathering.yield = func() { g.yields++; time.Sleep(g.takes) }
+	g.gathering.yield = func() { g.yields++; time.Sleep(g.yieldTime) }
 	return g
 }
 
@@ -43,8 +43,9 @@ func (g *gatherer) lead(t *testing.T) *gatherer {
 	return nil
 }
 
-// turned queues one proposal and the work from add, lets the loop gather and take them, and reports whether it yielded.
-func (g *gatherer) turned(t *testing.T, add func(*work)) bool {
+// iterate queues one proposal and the work from add, lets the loop gather and take them, and reports whether it
+// yielded.
+func (g *gatherer) iterate(t *testing.T, add func(*work)) bool {
 	t.Helper()
 	before := g.yields
 	if _, err := g.inbox.propose([]*Proposal{{}}); err != nil {
@@ -60,12 +61,12 @@ func (g *gatherer) turned(t *testing.T, add func(*work)) bool {
 
 func TestLeaderYieldsOnlyBeforeRequests(t *testing.T) {
 	g := newGatherer(t)
-	if g.turned(t, nil) {
+	if g.iterate(t, nil) {
 		t.Error("a follower yielded, although it only refuses proposals")
 	}
 	g.lead(t)
 	message := func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) }
-	if !g.turned(t, nil) || !g.turned(t, message) {
+	if !g.iterate(t, nil) || !g.iterate(t, message) {
 		t.Error("no yield before a proposal")
 	}
 	before := g.yields
@@ -80,22 +81,22 @@ func TestLeaderYieldsOnlyBeforeRequests(t *testing.T) {
 }
 
 // If other goroutines are CPU-bound, a yield lasts for their time slices, so the loop must almost stop yielding.
-func TestLongYieldsEnd(t *testing.T) {
+func TestLoopBacksOffAfterLongYields(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGatherer(t).lead(t)
-		g.takes = 20 * time.Millisecond
-		if !g.turned(t, nil) || g.turned(t, nil) {
+		g.yieldTime = 20 * time.Millisecond
+		if !g.iterate(t, nil) || g.iterate(t, nil) {
 			t.Error("want one yield, and none right after a long one")
 		}
 		time.Sleep(gatherPauseMin)
-		if !g.turned(t, nil) {
+		if !g.iterate(t, nil) {
 			t.Errorf("no yield %v after a long one", gatherPauseMin)
 		}
 		for began := time.Now(); time.Since(began) < time.Minute; time.Sleep(time.Millisecond) {
-			g.turned(t, nil)
+			g.iterate(t, nil)
 		}
-		if most := 2 + 5 + int(time.Minute/gatherPauseMax); g.yields > most {
-			t.Errorf("%d yields of %v in a minute, want at most %d", g.yields, g.takes, most)
+		if limit := 2 + 5 + int(time.Minute/gatherPauseMax); g.yields > limit {
+			t.Errorf("%d yields of %v in a minute, want at most %d", g.yields, g.yieldTime, limit)
 		}
 	})
 }
@@ -106,10 +107,10 @@ func TestRareLongYieldsCostLittle(t *testing.T) {
 		g := newGatherer(t).lead(t)
 		const turns = 20000
 		for i := range turns {
-			if g.takes = 100 * time.Microsecond; i%500 == 0 {
-				g.takes = gatherLong + 1
+			if g.yieldTime = 100 * time.Microsecond; i%500 == 0 {
+				g.yieldTime = gatherLong + 1
 			}
-			g.turned(t, nil)
+			g.iterate(t, nil)
 			time.Sleep(time.Millisecond)
 		}
 		if g.yields < turns*8/10 {

@@ -9,7 +9,7 @@ import (
 
 func TestProposalsAreHeldOnlyInFastAndBusyRounds(t *testing.T) {
 	const ms = time.Millisecond
-	l := leading(t, 1000, 1<<20)
+	l := newLeaderLoop(t, 1000, 1<<20)
 	l.proposalHold.max = 4 * ms
 	for _, step := range []struct {
 		what            string
@@ -32,7 +32,7 @@ func TestProposalsAreHeldOnlyInFastAndBusyRounds(t *testing.T) {
 		}
 		if step.commit {
 			for _, from := range []raft.NodeID{2, 3} {
-				l.hear(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Match: l.core.LastIndex()})
+				l.mustStep(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Match: l.core.LastIndex()})
 			}
 		}
 		if l.propose(); len(l.backlog) != step.held {

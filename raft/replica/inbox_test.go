@@ -20,7 +20,7 @@ func TestInboxRefusesAtEntriesCap(t *testing.T) {
 }
 
 // The inbox accepts the longest prefix of a batch that fits.
-func TestInboxTakesAPartOfABatch(t *testing.T) {
+func TestInboxAcceptsPrefixOfBatch(t *testing.T) {
 	in := newInbox(3, 1<<20)
 	batch := []*Proposal{{}, {}, {}, {}, {}}
 	if taken, err := in.propose(batch); taken != 3 || !errors.Is(err, ErrBusy) {
@@ -83,7 +83,7 @@ func TestClosedInboxRefusesEverything(t *testing.T) {
 	}
 }
 
-func TestTakeSwapsAndForgets(t *testing.T) {
+func TestInboxTakeReleasesPreviousBatch(t *testing.T) {
 	in := newInbox(10, 1<<20)
 	first := &Proposal{}
 	_, _ = in.propose([]*Proposal{first})

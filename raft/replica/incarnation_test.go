@@ -9,7 +9,7 @@ import (
 )
 
 // Each start needs a new incarnation, so that replies to reads from before a restart are not mistaken for current ones.
-func TestStartsDifferWithoutAnIncarnationInTheOptions(t *testing.T) {
+func TestDefaultIncarnationDiffersPerStart(t *testing.T) {
 	dir := t.TempDir()
 	for want := uint64(1); want <= 2; want++ {
 		log, err := pebble.Open(storage.Options{Dir: dir, Cluster: "test", Node: 1})

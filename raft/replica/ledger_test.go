@@ -30,10 +30,10 @@ type ledger struct {
 func (l *ledger) AwaitLog(await func(raft.Index) error) { l.awaitLog = await }
 
 // hold blocks Apply until the channel is closed.
-func (l *ledger) hold(goOn <-chan struct{}) {
+func (l *ledger) hold(resume <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.held = goOn
+	l.held = resume
 }
 
 // ledgerDisk is the state of a ledger that survives a crash.
@@ -54,8 +54,8 @@ func (d *ledgerDisk) open() *ledger {
 	return &ledger{disk: d, applied: d.applied, commands: d.commands[:len(d.commands):len(d.commands)]}
 }
 
-// takes sets the duration of each Persist, Stream and Restore.
-func (d *ledgerDisk) takes(slow time.Duration) {
+// setDelay sets the duration of each Persist, Stream and Restore.
+func (d *ledgerDisk) setDelay(slow time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.slow = slow

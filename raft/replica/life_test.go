@@ -13,8 +13,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// life applies seeded random faults and operations to a cluster under load.
-type life struct {
+// nemesis applies seeded random faults and operations to a cluster under load.
+type nemesis struct {
 	*cluster
 	rng     *rand.Rand
 	down    map[raft.NodeID]*logmem.Log // crashed members
@@ -24,7 +24,7 @@ type life struct {
 
 // The cluster goes through crashes, partitions, compactions, leadership transfers and membership changes. The seed
 // determines the operations but not their exact timing, since goroutines are scheduled freely.
-func TestNothingIsLostWhateverHappens(t *testing.T) {
+func TestNoWriteIsLostUnderRandomFaults(t *testing.T) {
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
 			o := compacting()
@@ -32,16 +32,16 @@ func TestNothingIsLostWhateverHappens(t *testing.T) {
 				o.Core.LeaseNanos = int64(100 * time.Millisecond)
 			}
 			inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
-				l := &life{
+				l := &nemesis{
 					cluster: c, rng: rand.New(rand.NewPCG(seed, 0)), next: 4, down: map[raft.NodeID]*logmem.Log{},
 				}
 				stop := c.writeUnderLoad(4)
 				stopReads := c.readUnderLoad(2)
 				for range 30 {
-					l.happen()
+					l.step()
 					time.Sleep(time.Duration(l.rng.IntN(200)) * time.Millisecond)
 				}
-				l.mend()
+				l.heal()
 				stopReads()
 				c.checkNoneLost(stop())
 			})
@@ -49,26 +49,26 @@ func TestNothingIsLostWhateverHappens(t *testing.T) {
 	}
 }
 
-// happen performs one random operation. At most one member is down or cut off at a time.
-func (l *life) happen() {
-	whole := len(l.down) == 0 && l.blocked == raft.None
+// step performs one random operation. At most one member is down or cut off at a time.
+func (l *nemesis) step() {
+	healthy := len(l.down) == 0 && l.blocked == raft.None
 	ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
 	defer cancel()
 	leader := l.leads()
 	switch l.rng.IntN(8) {
 	case 0, 1:
-		if whole {
+		if healthy {
 			id := l.member()
 			l.down[id] = l.crash(id)
 		} else {
-			l.mend()
+			l.heal()
 		}
 	case 2:
-		if whole {
+		if healthy {
 			l.blocked = l.member()
 			l.cut(l.blocked, false)
 		} else {
-			l.mend()
+			l.heal()
 		}
 	case 3:
 		if leader != nil {
@@ -84,7 +84,7 @@ func (l *life) happen() {
 }
 
 // member returns a running node.
-func (l *life) member() raft.NodeID {
+func (l *nemesis) member() raft.NodeID {
 	var ids []raft.NodeID
 	for id := range l.nodes {
 		ids = append(ids, id)
@@ -93,7 +93,7 @@ func (l *life) member() raft.NodeID {
 	return ids[l.rng.IntN(len(ids))]
 }
 
-func (l *life) mend() {
+func (l *nemesis) heal() {
 	for id, log := range l.down {
 		l.start(id, log)
 	}
@@ -105,7 +105,7 @@ func (l *life) mend() {
 }
 
 // change adds, promotes or removes a member, if possible.
-func (l *life) change(ctx context.Context, leader *node) {
+func (l *nemesis) change(ctx context.Context, leader *node) {
 	now := leader.Status().Configuration
 	learner := slices.IndexFunc(now.Members, func(m raft.Member) bool { return m.Learner })
 	switch {
@@ -169,7 +169,7 @@ func (c *cluster) checkSees(n *node, command string) {
 		return
 	}
 	list := n.ledger.list()
-	if !slices.ContainsFunc(list, func(there []byte) bool { return string(there) == command }) {
+	if !slices.ContainsFunc(list, func(applied []byte) bool { return string(applied) == command }) {
 		c.t.Errorf("node %d confirmed a read that does not see %q", n.Status().ID, command)
 	}
 }

@@ -25,20 +25,20 @@ func TestLogThatCannotBeCompactedStaysInItsBudget(t *testing.T) {
 	o := budgeted()
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
 		for _, disk := range c.disks {
-			disk.takes(20 * time.Second)
+			disk.setDelay(20 * time.Second)
 		}
 		_, leader := c.leader()
 		payload := strings.Repeat("x", 1000)
 		var err error
-		taken := 0
-		for err == nil && taken < 500 {
+		accepted := 0
+		for err == nil && accepted < 500 {
 			if _, err = leader.ProposeWait(context.Background(), []byte(payload)); err == nil {
-				taken++
+				accepted++
 			}
 			time.Sleep(5 * time.Millisecond)
 		}
-		if !errors.Is(err, replica.ErrDiskFull) || !replica.Definite(err) || taken < 32 {
-			t.Fatalf("%d accepted, then %v; want ErrDiskFull at the budget of %d bytes", taken, err, o.LogBytesMax)
+		if !errors.Is(err, replica.ErrDiskFull) || !replica.Definite(err) || accepted < 32 {
+			t.Fatalf("%d accepted, then %v; want ErrDiskFull at the budget of %d bytes", accepted, err, o.LogBytesMax)
 		}
 		for id, n := range c.nodes {
 			if m := n.Metrics(); m.LogBytes > int64(o.LogBytesMax+o.LogBytesMax/4) || m.LogBytesMax != int64(o.LogBytesMax) {
@@ -46,48 +46,48 @@ func TestLogThatCannotBeCompactedStaysInItsBudget(t *testing.T) {
 			}
 		}
 		for _, disk := range c.disks {
-			disk.takes(0)
+			disk.setDelay(0)
 		}
 		c.await("the state machine persists, and the log is compacted", func() bool {
 			_, n := c.leader()
 			_, err := n.ProposeWait(context.Background(), []byte(payload))
 			return err == nil
 		})
-		c.awaitLedgers(taken)
+		c.awaitLedgers(accepted)
 	})
 }
 
 // hangingSnapshots blocks each Store until its channel is closed.
 type hangingSnapshots struct {
 	replica.Snapshots
-	goOn chan struct{}
+	resume chan struct{}
 }
 
 func (s hangingSnapshots) Store(c raft.Chunk) error {
-	<-s.goOn
+	<-s.resume
 	return s.Snapshots.Store(c)
 }
 
-func TestBudgetOfTheLogDoesNotWaitForASnapshotOnItsWay(t *testing.T) {
+func TestLogBudgetOverridesSnapshotInFlight(t *testing.T) {
 	o := budgeted()
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
 		id, _ := c.follower()
-		left := c.crash(id)
+		crashedLog := c.crash(id)
 		_, leader := c.leader()
 		payload := strings.Repeat("x", 1000)
 		for range 100 {
 			c.mustPropose(leader, payload)
 			time.Sleep(5 * time.Millisecond)
 		}
-		goOn := make(chan struct{})
+		resume := make(chan struct{})
 		o := c.options
-		o.Snapshots = hangingSnapshots{Snapshots: openFiles(t, c.dirs[id]), goOn: goOn}
-		if _, err := c.boot(id, left, o); err != nil {
+		o.Snapshots = hangingSnapshots{Snapshots: openFiles(t, c.dirs[id]), resume: resume}
+		if _, err := c.boot(id, crashedLog, o); err != nil {
 			t.Fatal(err)
 		}
 		for i := range 500 {
 			if _, err := leader.ProposeWait(context.Background(), []byte(payload)); err != nil {
-				close(goOn)
+				close(resume)
 				t.Fatalf("proposal %d, while a snapshot is being sent: %v", i, err)
 			}
 			time.Sleep(5 * time.Millisecond)
@@ -95,12 +95,12 @@ func TestBudgetOfTheLogDoesNotWaitForASnapshotOnItsWay(t *testing.T) {
 		if m := leader.Metrics(); m.LogBytes > int64(o.LogBytesMax) || m.SnapshotsCreated == 0 {
 			t.Errorf("the log has %d bytes of %d, %d snapshots created", m.LogBytes, o.LogBytesMax, m.SnapshotsCreated)
 		}
-		close(goOn)
+		close(resume)
 		c.awaitLedgers(600)
 	})
 }
 
-func TestSizeOfTheLogIsKnownAfterAStart(t *testing.T) {
+func TestLogSizeIsKnownAfterRestart(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
 		_, leader := c.leader()
 		for i := range 350 {

@@ -8,7 +8,7 @@ import (
 )
 
 // The meter is compared with a model that tracks each entry's size, through appends, truncations and compactions.
-func TestLogMeterAgreesWithALogThatCountsEachEntry(t *testing.T) {
+func TestLogMeterMatchesExactModel(t *testing.T) {
 	for seed := range uint64(10) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		var m logMeter

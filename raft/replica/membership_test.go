@@ -44,7 +44,7 @@ func (c *cluster) awaitMembers(want string) {
 	})
 }
 
-func TestClusterGrowsAndMovesUnderLoad(t *testing.T) {
+func TestMembershipChangesUnderLoad(t *testing.T) {
 	o := compacting()
 	inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 		c.leader()
@@ -129,7 +129,7 @@ func TestImpossibleChangesAreRefused(t *testing.T) {
 	})
 }
 
-func TestChangeThatIsReplacedWasRolledBack(t *testing.T) {
+func TestReplacedConfigChangeReturnsErrRolledBack(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, old := c.leader()
 		c.mustPropose(old, "x")
@@ -151,7 +151,7 @@ func TestChangeThatIsReplacedWasRolledBack(t *testing.T) {
 	})
 }
 
-func TestWipedNodeIsNotTakenForWhoItWas(t *testing.T) {
+func TestWipedNodeIsDetectedAndReplaced(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, _ := c.follower()
 		_, leader := c.leader()
@@ -221,7 +221,7 @@ func TestLeaderThatRemovesItselfAnswersAllProposals(t *testing.T) {
 	})
 }
 
-func TestRemovedLeaderThatIsCutOffGivesItsProposalsUp(t *testing.T) {
+func TestIsolatedRemovedLeaderFailsItsProposals(t *testing.T) {
 	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		const writers = 32
 		id, outcomes := c.removeLeaderUnderLoad(writers)

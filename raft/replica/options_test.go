@@ -10,12 +10,12 @@ import (
 )
 
 func TestLeaseIsTwoTicksShorterThanAnElectionTimeout(t *testing.T) {
-	const fault = "Core.LeaseNanos: 140000001; want at most 140000000, (ElectionTicksMin 30 - 2) * TickInterval 5ms"
+	const wantError = "Core.LeaseNanos: 140000001; want at most 140000000, (ElectionTicksMin 30 - 2) * TickInterval 5ms"
 	const longest = 140 * time.Millisecond
 	for lease, want := range map[time.Duration]bool{0: true, longest: true, longest + 1: false} {
 		o := replica.Options{Core: raft.Config{ID: 1, Voters: []raft.NodeID{1}, LeaseNanos: int64(lease)}}.WithDefaults()
 		got := o.Validate().Error() // never nil, since Log and Transport are missing
-		if valid := !strings.Contains(got, "Lease"); valid != want || !valid && !strings.Contains(got, fault) {
+		if valid := !strings.Contains(got, "Lease"); valid != want || !valid && !strings.Contains(got, wantError) {
 			t.Errorf("lease of %v: got %v, want valid = %v", lease, got, want)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // The applier's queue can close while the loop processes a Ready. The loop must then complete those proposals itself.
-func TestProposalsAreCompletedWhenTheApplierEndsDuringATurn(t *testing.T) {
+func TestProposalsCompleteWhenApplierExitsDuringReady(t *testing.T) {
 	l := &loop{Replica: &Replica{applies: newQueue[applyTask]()}}
 	var outcomes []error
 	l.pending = []*Proposal{{

@@ -12,10 +12,10 @@ import (
 	netmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// forgetful is a state machine that discards all commands.
-type forgetful struct{ ledger }
+// discardMachine is a state machine that discards all commands.
+type discardMachine struct{ ledger }
 
-func (f *forgetful) Apply(span raft.Span, _ [][]byte) error {
+func (f *discardMachine) Apply(span raft.Span, _ [][]byte) error {
 	f.applied = span.LastIndex()
 	return nil
 }
@@ -100,7 +100,7 @@ func startInMemory(b *testing.B) *replica.Replica {
 		}
 		r, err := replica.Start(replica.Options{
 			Core: raft.Config{ID: id, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 200}, Log: log, Transport: link,
-			Machine: &forgetful{ledger{disk: &ledgerDisk{}}}, Snapshots: openFiles(b, b.TempDir()),
+			Machine: &discardMachine{ledger{disk: &ledgerDisk{}}}, Snapshots: openFiles(b, b.TempDir()),
 			Observe: func(e replica.Event) {
 				if e.Kind == replica.EventTermCommitted {
 					elected <- id

@@ -14,7 +14,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-func TestReadsSeeWhatWasAcknowledgedBefore(t *testing.T) {
+func TestReadsSeeAcknowledgedWrites(t *testing.T) {
 	for name, core := range map[string]raft.Config{
 		"read index": {},
 		"lease":      {LeaseNanos: int64(100 * time.Millisecond)},
@@ -40,7 +40,7 @@ func TestReadsSeeWhatWasAcknowledgedBefore(t *testing.T) {
 					}
 				})
 				for _, n := range c.nodes {
-					running.Go(func() { c.readAlong(n, &acked, quit) })
+					running.Go(func() { c.readRepeatedly(n, &acked, quit) })
 				}
 				time.Sleep(200 * time.Millisecond)
 				close(quit)
@@ -55,8 +55,8 @@ func TestReadsSeeWhatWasAcknowledgedBefore(t *testing.T) {
 	}
 }
 
-// readAlong reads from a node repeatedly, and checks that each read sees all previously acknowledged commands.
-func (c *cluster) readAlong(n *node, acked *atomic.Int64, quit <-chan struct{}) {
+// readRepeatedly reads from a node repeatedly, and checks that each read sees all previously acknowledged commands.
+func (c *cluster) readRepeatedly(n *node, acked *atomic.Int64, quit <-chan struct{}) {
 	for {
 		select {
 		case <-quit:
@@ -79,7 +79,7 @@ func (c *cluster) readAlong(n *node, acked *atomic.Int64, quit <-chan struct{}) 
 	}
 }
 
-func TestReadsOfOneTurnShareARound(t *testing.T) {
+func TestQueuedReadsShareHeartbeatRound(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		const n = 1000
@@ -131,7 +131,7 @@ func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
 	})
 }
 
-func TestReadsRideOverAnElection(t *testing.T) {
+func TestReadsAreRetriedAcrossElection(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "x")
@@ -144,11 +144,11 @@ func TestReadsRideOverAnElection(t *testing.T) {
 	})
 }
 
-func TestConfirmingDoesNotWaitForTheMachine(t *testing.T) {
+func TestConfirmOnlyReadDoesNotWaitForStateMachine(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		id, follower := c.follower()
-		release := c.holdMachine(id)
+		release := c.blockStateMachine(id)
 		c.mustPropose(leader, "x")
 		outcomes := make(chan *replica.Read, 2)
 		done := func(q *replica.Read) { outcomes <- q }
@@ -205,7 +205,7 @@ func TestSharedReadsCountTowardTheLimit(t *testing.T) {
 	})
 }
 
-func TestStopEndsReads(t *testing.T) {
+func TestHaltFailsPendingReads(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.cut(id, false)

@@ -29,7 +29,7 @@ func TestEveryNodeAppliesTheSameCommandsInOrder(t *testing.T) {
 	})
 }
 
-func TestNoResultsAreMadeWhereNobodyWaits(t *testing.T) {
+func TestFollowersProduceNoResults(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		for i := range 10 {
@@ -109,7 +109,7 @@ func (c *cluster) syncAll() (stop func()) {
 	return func() { close(quit); ended.Wait() }
 }
 
-func TestAcknowledgedWritesSurviveTheLeader(t *testing.T) {
+func TestAcknowledgedWritesSurviveLeaderCrash(t *testing.T) {
 	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		acked := map[string]bool{}
 		for round := range 5 {
@@ -135,7 +135,7 @@ func TestAcknowledgedWritesSurviveTheLeader(t *testing.T) {
 	})
 }
 
-func TestGroupCommitMergesWhatWaits(t *testing.T) {
+func TestGroupCommitMergesConcurrentWrites(t *testing.T) {
 	const proposers = 64
 	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
@@ -251,7 +251,7 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 	})
 }
 
-func TestMachineErrorStopsTheNode(t *testing.T) {
+func TestStateMachineErrorStopsTheNode(t *testing.T) {
 	inCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		leader.ledger.mu.Lock()
@@ -300,7 +300,7 @@ func TestStopCompletesEveryProposalOnce(t *testing.T) {
 	})
 }
 
-func TestDeposedLeaderDoesNotAnswerForWhatWasReplaced(t *testing.T) {
+func TestDeposedLeaderDoesNotAcknowledgeReplacedEntry(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, old := c.leader()
 		for other := range c.nodes {

@@ -25,7 +25,7 @@ func compacting() replica.Options {
 
 // A former leader that returns soon must catch up from the new leader's log, despite frequent compactions, and although
 // the new leader has not heard from it in its term.
-func TestLogStaysForTheLastLeader(t *testing.T) {
+func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
 		id, leader := c.leader()
 		for i := range 200 {
@@ -39,9 +39,9 @@ func TestLogStaysForTheLastLeader(t *testing.T) {
 		for range 50 {
 			c.mustPropose(next, "x")
 		}
-		back := c.start(id, log)
+		restarted := c.start(id, log)
 		c.awaitLedgers(250)
-		if n := back.Metrics().SnapshotsInstalled; n != 0 {
+		if n := restarted.Metrics().SnapshotsInstalled; n != 0 {
 			t.Errorf("%d snapshots, want 0: the node was only 50 entries behind", n)
 		}
 	})
@@ -49,7 +49,7 @@ func TestLogStaysForTheLastLeader(t *testing.T) {
 
 // Writing a snapshot takes longer than a compaction period. The entries after the snapshot must still be in the log
 // when it is complete.
-func TestShortPeriodsLeaveASnapshotItsTime(t *testing.T) {
+func TestCompactionRetainsEntriesAfterSlowSnapshot(t *testing.T) {
 	o := compacting()
 	o.SnapshotLogEntries, o.SnapshotKeepEntries = 400, replica.SnapshotKeepNone
 	inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
@@ -63,11 +63,11 @@ func TestShortPeriodsLeaveASnapshotItsTime(t *testing.T) {
 		disk.mu.Lock()
 		disk.stream = 100 * time.Millisecond
 		disk.mu.Unlock()
-		back := c.start(id, log)
+		restarted := c.start(id, log)
 		for range 300 {
 			c.mustPropose(leader, "x")
 		}
-		if n := back.Metrics().SnapshotsInstalled; n != 1 {
+		if n := restarted.Metrics().SnapshotsInstalled; n != 1 {
 			t.Errorf("%d snapshots installed under load, want 1; %d created", n, leader.Metrics().SnapshotsCreated)
 		}
 		c.awaitLedgers(1200)
@@ -83,8 +83,8 @@ func TestLogIsCompacted(t *testing.T) {
 		c.awaitLedgers(1000)
 		for id, n := range c.nodes {
 			s, m := n.Status(), n.Metrics()
-			kept, told := s.LastIndex-s.FirstIndex, len(n.events.of(replica.EventCompacted))
-			if kept > 250 || m.Compactions < 5 || told < 5 {
+			kept, reported := s.LastIndex-s.FirstIndex, len(n.events.of(replica.EventCompacted))
+			if kept > 250 || m.Compactions < 5 || reported < 5 {
 				t.Errorf("node %d keeps %d entries after %d compactions, with one compaction per 100 entries", id, kept, m.Compactions)
 			}
 			if m.SnapshotsSent+m.CompactionsFailed > 0 {
@@ -94,8 +94,8 @@ func TestLogIsCompacted(t *testing.T) {
 		}
 		id, n := c.follower()
 		before := n.ledger.list()
-		left := c.crash(id)
-		if again := c.start(id, left); len(again.ledger.list()) < 700 || len(before) != 1000 {
+		crashedLog := c.crash(id)
+		if again := c.start(id, crashedLog); len(again.ledger.list()) < 700 || len(before) != 1000 {
 			t.Errorf("after a crash the state machine has %d of %d commands", len(again.ledger.list()), len(before))
 		}
 		c.awaitLedgers(1000)
@@ -128,60 +128,60 @@ func TestCompactOnDemand(t *testing.T) {
 	})
 }
 
-func TestStoppedFollowerComesBackBySnapshot(t *testing.T) {
+func TestStoppedFollowerCatchesUpBySnapshot(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, compacting(), func(c *cluster) {
 		term := func() raft.Term { _, l := c.leader(); return l.Status().Term }
 		id, _ := c.follower()
-		left := c.crash(id)
+		crashedLog := c.crash(id)
 		before := term()
 		stop := c.writeUnderLoad(8)
 		_, leader := c.leader()
 		c.await("the log is compacted", func() bool { return leader.Status().FirstIndex > 500 })
-		back := c.start(id, left)
-		c.await("the snapshot is installed", func() bool { return back.Metrics().SnapshotsInstalled > 0 })
+		restarted := c.start(id, crashedLog)
+		c.await("the snapshot is installed", func() bool { return restarted.Metrics().SnapshotsInstalled > 0 })
 		time.Sleep(100 * time.Millisecond)
 		acked := stop()
 		c.checkNoneLost(acked)
 		if after := term(); after != before {
 			t.Errorf("the term changed from %d to %d, want a stable leader", before, after)
 		}
-		m := back.Metrics()
-		if m.SnapshotBytesReceived < 1000 || len(back.events.of(replica.EventSnapshotInstalled)) == 0 ||
+		m := restarted.Metrics()
+		if m.SnapshotBytesReceived < 1000 || len(restarted.events.of(replica.EventSnapshotInstalled)) == 0 ||
 			len(leader.events.of(replica.EventSnapshotSent)) == 0 {
-			t.Errorf("the snapshot transfer is missing from the metrics %+v or the events %v", m, back.events.list)
+			t.Errorf("the snapshot transfer is missing from the metrics %+v or the events %v", m, restarted.events.list)
 		}
 		c.checkDiscarded(id)
 	})
 }
 
-func TestNothingWaitsForSlowSnapshots(t *testing.T) {
+func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, compacting(), func(c *cluster) {
 		id, _ := c.follower()
-		left := c.crash(id)
+		crashedLog := c.crash(id)
 		leaderID, leader := c.leader()
 		for _, n := range []raft.NodeID{1, 2, 3} {
 			c.diskOf(n).slow = time.Second
 		}
-		back := (*node)(nil)
+		restarted := (*node)(nil)
 		slowest := time.Duration(0)
 		for i := range 6_000 {
 			begin := time.Now()
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
 			slowest = max(slowest, time.Since(begin))
-			if back == nil && i%100 == 0 && leader.Status().FirstIndex > 500 {
-				back = c.start(id, left)
+			if restarted == nil && i%100 == 0 && leader.Status().FirstIndex > 500 {
+				restarted = c.start(id, crashedLog)
 			}
 		}
-		if back == nil {
+		if restarted == nil {
 			t.Fatal("the log was not compacted")
 		}
 		if m := leader.Metrics(); slowest > 10*time.Millisecond || m.Compactions < 2 || m.SnapshotsSent == 0 {
 			t.Errorf("a commit took %v during %d compactions and %d snapshots", slowest, m.Compactions, m.SnapshotsSent)
 		}
-		c.await("the snapshot is installed", func() bool { return back.Metrics().SnapshotsInstalled > 0 })
+		c.await("the snapshot is installed", func() bool { return restarted.Metrics().SnapshotsInstalled > 0 })
 		c.awaitLedgers(6_000)
-		if now, _ := c.leader(); now != leaderID || len(back.events.of(replica.EventCampaign)) > 0 {
-			t.Errorf("the leader is %d, want %d, and no campaign by the follower: %v", now, leaderID, back.events.list)
+		if now, _ := c.leader(); now != leaderID || len(restarted.events.of(replica.EventCampaign)) > 0 {
+			t.Errorf("the leader is %d, want %d, and no campaign by the follower: %v", now, leaderID, restarted.events.list)
 		}
 	})
 }
@@ -252,18 +252,18 @@ func (s failingFiles) Discard() error {
 	return s.Snapshots.Discard()
 }
 
-func TestSnapshotThatCannotBeCreatedIsTriedMoreAndMoreSeldom(t *testing.T) {
+func TestFailedSnapshotCreationBacksOff(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
 		f := &failure{step: "creating"}
 		_, leader := c.leaderWith(func(o *replica.Options, id raft.NodeID, _ *logmem.Log) {
 			o.Snapshots = failingFiles{Snapshots: openFiles(t, c.dirs[id]), f: f}
 		})
 		id, _ := c.follower()
-		left := c.crash(id)
+		crashedLog := c.crash(id)
 		for range 500 {
 			c.mustPropose(leader, "x")
 		}
-		c.start(id, left)
+		c.start(id, crashedLog)
 		time.Sleep(10 * time.Second)
 		if failed := leader.Metrics().SnapshotsAborted; failed < 4 || failed > 10 {
 			t.Errorf("got %d attempts in 10 s, want 4 to 10", failed)
@@ -278,17 +278,17 @@ func TestCrashAtEachStepOfAnInstall(t *testing.T) {
 		t.Run(step, func(t *testing.T) {
 			inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
 				id, _ := c.follower()
-				left := c.crash(id)
+				crashedLog := c.crash(id)
 				_, leader := c.leader()
 				for i := range 500 {
 					c.mustPropose(leader, fmt.Sprintf("%04d", i))
 				}
 				f := &failure{step: step, after: 5}
-				left = c.failInstall(id, left, f)
-				back := c.start(id, left)
+				crashedLog = c.failInstall(id, crashedLog, f)
+				restarted := c.start(id, crashedLog)
 				c.mustPropose(leader, "last")
 				c.awaitLedgers(501)
-				if s := back.Status(); s.FirstIndex == 0 {
+				if s := restarted.Status(); s.FirstIndex == 0 {
 					t.Errorf("the log still begins at the first entry: %+v", s)
 				}
 				c.checkDiscarded(id)

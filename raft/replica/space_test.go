@@ -13,12 +13,12 @@ import (
 )
 
 // Disk states: slightly below the reserve, almost full, and with ample space.
-func low() replica.Disk    { return replica.Disk{Low: true, FreeBytes: 900, ReserveBytes: 1000} }
-func hollow() replica.Disk { return replica.Disk{Low: true, FreeBytes: 10, ReserveBytes: 1000} }
-func roomy() replica.Disk  { return replica.Disk{FreeBytes: 5000, ReserveBytes: 1000} }
+func lowDisk() replica.Disk        { return replica.Disk{Low: true, FreeBytes: 900, ReserveBytes: 1000} }
+func almostFullDisk() replica.Disk { return replica.Disk{Low: true, FreeBytes: 10, ReserveBytes: 1000} }
+func ampleDisk() replica.Disk      { return replica.Disk{FreeBytes: 5000, ReserveBytes: 1000} }
 
-// refused checks that a node rejects a proposal with ErrDiskFull, which is definite, and appends nothing.
-func (c *cluster) refused(n *node) {
+// wantDiskFull checks that a node rejects a proposal with ErrDiskFull, which is definite, and appends nothing.
+func (c *cluster) wantDiskFull(n *node) {
 	c.t.Helper()
 	before := n.Status().LastIndex
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -35,12 +35,12 @@ func (c *cluster) refused(n *node) {
 // settle lets a few rounds of heartbeats pass.
 func settle() { time.Sleep(200 * time.Millisecond) }
 
-func TestLeaderWithoutRoomHandsOverAndIsBackWhenItHasSome(t *testing.T) {
+func TestLeaderWithFullDiskTransfersAndRecovers(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "before")
 		settle()
-		leader.SetDisk(low())
+		leader.SetDisk(lowDisk())
 		time.Sleep(2 * electionMin / 3)
 		c.remove(id)
 		next := c.leads()
@@ -55,28 +55,28 @@ func TestLeaderWithoutRoomHandsOverAndIsBackWhenItHasSome(t *testing.T) {
 		if n := len(leader.ledger.list()); n > 5 || leader.Metrics().MessagesNoRoom == 0 {
 			t.Errorf("applied %d commands on a full disk", n-1)
 		}
-		leader.SetDisk(roomy())
+		leader.SetDisk(ampleDisk())
 		if c.awaitLedgers(51); len(leader.events.of(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
 			t.Errorf("the node does not report that it has space again: %v", leader.events.list)
 		}
 	})
 }
 
-func TestClusterWithoutRoomRefusesWritesAndServesReads(t *testing.T) {
+func TestClusterWithFullDisksRefusesWritesAndServesReads(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "before")
 		c.awaitLedgers(1)
 		for _, n := range c.nodes {
-			n.SetDisk(hollow())
+			n.SetDisk(almostFullDisk())
 		}
 		settle()
 		if now, _ := c.leader(); now != id {
 			t.Errorf("node %d transferred leadership to %d, whose disk is also full", id, now)
 		}
-		c.refused(leader)
+		c.wantDiskFull(leader)
 		log := c.crash(id)
-		c.start(id, log).SetDisk(hollow())
+		c.start(id, log).SetDisk(almostFullDisk())
 		_, leader = c.leader() // the new term's no-op is still accepted
 		for id, n := range c.nodes {
 			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
@@ -86,9 +86,9 @@ func TestClusterWithoutRoomRefusesWritesAndServesReads(t *testing.T) {
 			cancel()
 		}
 		settle()
-		c.refused(leader)
+		c.wantDiskFull(leader)
 		for _, n := range c.nodes {
-			n.SetDisk(roomy())
+			n.SetDisk(ampleDisk())
 		}
 		settle()
 		_, leader = c.leader()
@@ -98,7 +98,7 @@ func TestClusterWithoutRoomRefusesWritesAndServesReads(t *testing.T) {
 }
 
 // The followers have space, but their syncs stall, so no transfer target can catch up.
-func TestLeaderWithoutRoomStepsDownWhenItCannotHandOver(t *testing.T) {
+func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
 	inClusterOf(t, 3, logmem.Options{ManualSync: true}, o, func(c *cluster) {
 		stop := c.syncAll()
@@ -107,7 +107,7 @@ func TestLeaderWithoutRoomStepsDownWhenItCannotHandOver(t *testing.T) {
 		stop()
 		leader.Propose(&replica.Proposal{Data: []byte("x"), Done: func(*replica.Proposal) {}})
 		time.Sleep(10 * time.Millisecond)
-		leader.SetDisk(low())
+		leader.SetDisk(lowDisk())
 		settle()
 		settle()
 		if leader.Status().Role == raft.Leader {
@@ -125,18 +125,18 @@ func TestLeaderWithoutRoomStepsDownWhenItCannotHandOver(t *testing.T) {
 }
 
 // A new leader could not commit anything either, and would not reject proposals promptly.
-func TestLeadershipIsNotHandedOverToAMinority(t *testing.T) {
+func TestNoTransferIfOnlyMinorityHasSpace(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		_, follower := c.follower()
-		follower.SetDisk(low())
-		leader.SetDisk(low())
+		follower.SetDisk(lowDisk())
+		leader.SetDisk(lowDisk())
 		settle()
 		if now, _ := c.leader(); now != id {
 			t.Errorf("node %d transferred leadership to %d, the only node with space", id, now)
 		}
-		c.refused(leader)
-		follower.SetDisk(roomy())
+		c.wantDiskFull(leader)
+		follower.SetDisk(ampleDisk())
 		settle()
 		now, next := c.leader()
 		if now == id {
@@ -146,34 +146,34 @@ func TestLeadershipIsNotHandedOverToAMinority(t *testing.T) {
 	})
 }
 
-func TestLeaderWhoseFollowersHaveNoRoomRefusesWrites(t *testing.T) {
+func TestLeaderRefusesWritesIfFollowerDisksAreFull(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		for other, n := range c.nodes {
 			if other != id {
-				n.SetDisk(low())
+				n.SetDisk(lowDisk())
 			}
 		}
 		settle()
-		c.refused(leader)
+		c.wantDiskFull(leader)
 		if leader.Room() != nil {
 			t.Errorf("the leader has space, but Room() = %v", leader.Room())
 		}
 		_, follower := c.follower()
-		follower.SetDisk(roomy())
+		follower.SetDisk(ampleDisk())
 		settle()
 		c.mustPropose(leader, "two of three have room")
 	})
 }
 
 // The followers run out of space before the leader learns of it.
-func TestWhatIsOnItsWayWhenTheRoomEndsIsCommitted(t *testing.T) {
+func TestInFlightCommandsCommitWhenDisksFill(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		settle()
 		for other, n := range c.nodes {
 			if other != id {
-				n.SetDisk(low())
+				n.SetDisk(lowDisk())
 			}
 		}
 		time.Sleep(time.Millisecond)
@@ -184,7 +184,7 @@ func TestWhatIsOnItsWayWhenTheRoomEndsIsCommitted(t *testing.T) {
 			t.Error("the followers accepted in-flight commands beyond an eighth of the reserve")
 		}
 		for _, n := range c.nodes {
-			n.SetDisk(roomy())
+			n.SetDisk(ampleDisk())
 		}
 		c.awaitLedgers(2)
 	})
@@ -192,7 +192,7 @@ func TestWhatIsOnItsWayWhenTheRoomEndsIsCommitted(t *testing.T) {
 
 // The leader of two nodes appends a command that its follower lacks, and loses leadership. With both disks full, a new
 // term can commit only if the follower accepts this entry from an older term.
-func TestEntriesOfOlderTermsAreTakenFromTheLastOfTheRoom(t *testing.T) {
+func TestOlderTermEntriesMayUseHalfOfReserve(t *testing.T) {
 	inClusterOf(t, 2, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		otherID, other := c.follower()
@@ -201,27 +201,27 @@ func TestEntriesOfOlderTermsAreTakenFromTheLastOfTheRoom(t *testing.T) {
 		c.network.SetLink(otherID, id, false)
 		go func() { _, _ = leader.ProposeWait(context.Background(), []byte("left over")) }()
 		c.await("the leader steps down", func() bool { return c.leads() == nil })
-		leader.SetDisk(hollow())
-		other.SetDisk(hollow())
+		leader.SetDisk(almostFullDisk())
+		other.SetDisk(almostFullDisk())
 		c.network.SetLink(id, otherID, true)
 		c.network.SetLink(otherID, id, true)
 		time.Sleep(2 * time.Second)
 		if n := len(other.ledger.list()); n > 0 {
 			t.Errorf("accepted an older term's command with less than half of the reserve left")
 		}
-		leader.SetDisk(low())
-		other.SetDisk(low())
+		leader.SetDisk(lowDisk())
+		other.SetDisk(lowDisk())
 		c.leader()
 		c.awaitLedgers(1)
 	})
 }
 
 // A follower with a full disk costs its leader one window of messages in total, not one window per heartbeat.
-func TestWhatIsNotTakenIsNotSentAgainAndAgain(t *testing.T) {
+func TestLeaderDoesNotFloodFollowerWithFullDisk(t *testing.T) {
 	o := replica.Options{Core: raft.Config{InflightMessagesMax: 16, InflightBytesMax: 1 << 20}}
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
 		_, follower := c.follower()
-		follower.SetDisk(low())
+		follower.SetDisk(lowDisk())
 		_, leader := c.leader()
 		const rounds = 100
 		for i := range 4 * rounds {
@@ -232,16 +232,16 @@ func TestWhatIsNotTakenIsNotSentAgainAndAgain(t *testing.T) {
 		if dropped == 0 || dropped > rounds+32 {
 			t.Errorf("the follower dropped %d messages in %d heartbeats, want one per heartbeat plus a window", dropped, rounds)
 		}
-		follower.SetDisk(roomy())
+		follower.SetDisk(ampleDisk())
 		c.awaitLedgers(4 * rounds)
 	})
 }
 
-func TestLeadershipIsNotHandedOnAgainAtOnce(t *testing.T) {
+func TestFullDiskTransfersAreRateLimited(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		settle()
-		leader.SetDisk(low())
+		leader.SetDisk(lowDisk())
 		settle()
 		next, other := c.leader()
 		if next == id {
@@ -259,7 +259,7 @@ func TestLeadershipIsNotHandedOnAgainAtOnce(t *testing.T) {
 	})
 }
 
-func TestServerWithoutRoomCreatesNoSnapshots(t *testing.T) {
+func TestServerWithFullDiskCreatesNoSnapshot(t *testing.T) {
 	inClusterOf(t, 2, logmem.Options{}, compacting(), func(c *cluster) {
 		_, leader := c.leader()
 		if err := leader.ChangeConfig(context.Background(), []raft.Change{{Kind: raft.AddLearner, ID: 3}}); err != nil {
@@ -269,7 +269,7 @@ func TestServerWithoutRoomCreatesNoSnapshots(t *testing.T) {
 			c.mustPropose(leader, fmt.Sprint(i))
 		}
 		for _, n := range c.nodes {
-			n.SetDisk(low())
+			n.SetDisk(lowDisk())
 		}
 		settle()
 		learner := c.start(3, c.newLog())
@@ -278,7 +278,7 @@ func TestServerWithoutRoomCreatesNoSnapshots(t *testing.T) {
 			t.Errorf("%d snapshots were created on a full disk", n)
 		}
 		for _, n := range c.nodes {
-			n.SetDisk(roomy())
+			n.SetDisk(ampleDisk())
 		}
 		c.awaitLedgers(300)
 		if leader.Metrics().SnapshotsCreated == 0 || learner.Metrics().SnapshotsInstalled == 0 {
@@ -287,7 +287,7 @@ func TestServerWithoutRoomCreatesNoSnapshots(t *testing.T) {
 	})
 }
 
-func TestServerWithoutRoomTakesNoSnapshot(t *testing.T) {
+func TestServerWithFullDiskAcceptsNoSnapshot(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
 		id, _ := c.follower()
 		left := c.crash(id)
@@ -296,13 +296,13 @@ func TestServerWithoutRoomTakesNoSnapshot(t *testing.T) {
 			c.mustPropose(leader, fmt.Sprint(i))
 		}
 		back := c.start(id, left)
-		back.SetDisk(low())
+		back.SetDisk(lowDisk())
 		time.Sleep(3 * time.Second)
 		if m := back.Metrics(); m.SnapshotBytesReceived > 1000 || m.MessagesNoRoom == 0 {
 			t.Errorf("stored %d bytes of a snapshot on a full disk; dropped %d messages",
 				m.SnapshotBytesReceived, m.MessagesNoRoom)
 		}
-		back.SetDisk(roomy())
+		back.SetDisk(ampleDisk())
 		c.awaitLedgers(300)
 	})
 }

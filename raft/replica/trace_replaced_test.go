@@ -42,7 +42,7 @@ func TestTraceOfAReplacementHasItsOwnWrite(t *testing.T) {
 
 // An entry that arrives while the entry that it replaces is being written must not get that write's times, unless one
 // write contains both.
-func TestTraceTakesNoWriteOfTheReplacedEntry(t *testing.T) {
+func TestTraceIgnoresWriteOfReplacedEntry(t *testing.T) {
 	tr := newTestTracer(16)
 	old, replacing := commands(1, 1, 1, 1), commands(3, 2)
 	tr.received(old, 1, 1)
@@ -63,7 +63,7 @@ func TestTraceTakesNoWriteOfTheReplacedEntry(t *testing.T) {
 
 // Figure 8 of the Raft paper: a leader of term 4 replaces an entry of term 3 with one of term 2, which also truncates
 // the entries after it.
-func TestTraceOfAnEntryThatOneOfALowerTermReplaced(t *testing.T) {
+func TestTraceOfEntryReplacedByLowerTerm(t *testing.T) {
 	tr := newTestTracer(16)
 	tr.received(commands(0, 1, 3, 3, 3), 3, 1)
 	replacing := commands(1, 2)
@@ -102,7 +102,7 @@ func TestTraceOfAnEntryThatIsNotInTheLog(t *testing.T) {
 }
 
 // Appending a new leader's no-op must not set Appended on the entries that it received as a follower.
-func TestTraceOfANewLeaderAppendsOnlyItsOwn(t *testing.T) {
+func TestTraceMarksOnlyLeadersOwnEntriesAppended(t *testing.T) {
 	tr := newTestTracer(16)
 	tr.received(commands(0, 1, 1, 1), 1, 1)
 	tr.lead(2)
@@ -121,7 +121,7 @@ func TestTraceOfANewLeaderAppendsOnlyItsOwn(t *testing.T) {
 }
 
 // Truncating the records also rewinds the leader's cursors for appended, sent and acknowledged entries.
-func TestTraceOfALeaderGoesBackWithItsRecords(t *testing.T) {
+func TestTraceTruncationRewindsLeaderCursors(t *testing.T) {
 	tr := newTestTracer(16)
 	for index := range raft.Index(4) {
 		tr.lead(1)
@@ -147,7 +147,7 @@ func TestTraceOfALeaderGoesBackWithItsRecords(t *testing.T) {
 }
 
 // The ring is listed in chunks, and may change in between. The list must omit overwritten and replaced records.
-func TestTracesAreListedWhileTheRingGoesOn(t *testing.T) {
+func TestTracesAreListedWhileRingChanges(t *testing.T) {
 	const kept = 4 * traceListChunk
 	full := func() *tracer {
 		tr := newTestTracer(kept)

@@ -27,7 +27,7 @@ func traces(t *tracer) []Trace {
 	return list
 }
 
-func TestTraceRingKeepsTheLast(t *testing.T) {
+func TestTraceRingKeepsNewestRecords(t *testing.T) {
 	tr := newTestTracer(3)
 	tr.received(commands(0, 1, 1, 1, 1, 1, 1, 1, 1), 1, 7)
 	list, after := tr.list()
@@ -67,7 +67,7 @@ func TestTraceForgetsReplacedEntries(t *testing.T) {
 }
 
 // An acknowledgment from an earlier term, or for an entry that was not sent, is ignored.
-func TestTraceTakesAcknowledgementsOfItsTermOnly(t *testing.T) {
+func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 	tr := newTestTracer(8)
 	propose := func(index raft.Index) {
 		tr.lead(2)
@@ -94,7 +94,7 @@ func TestTraceTakesAcknowledgementsOfItsTermOnly(t *testing.T) {
 }
 
 // One entry in oneIn is sampled. For any batch size, all positions in a batch are sampled equally often.
-func TestTraceSamplesAreInStepWithNothing(t *testing.T) {
+func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
 	const entries, oneIn = 1 << 18, 16
 	for _, batch := range []int{1, 8, 16, 64, 100} {
 		counts, total := make([]int, batch), 0

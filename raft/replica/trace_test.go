@@ -14,7 +14,7 @@ import (
 func instant(r *replica.Replica, at time.Duration) time.Time { return r.Started().Add(at) }
 
 // The steps of each proposal, combined from the traces of all servers, must be in time order.
-func TestTracesOfAllServersAreOneWay(t *testing.T) {
+func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 	const proposals, syncs = 20, time.Millisecond
 	inCluster(t, 3, logmem.Options{SyncDelay: syncs}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
@@ -22,12 +22,12 @@ func TestTracesOfAllServersAreOneWay(t *testing.T) {
 			c.mustPropose(leader, "x")
 		}
 		synctest.Wait()
-		whole := 0
+		traced := 0
 		for _, tr := range leader.Traces() {
 			if tr.Proposed == replica.NotSeen {
 				t.Errorf("got %+v, want traces of proposals only", tr)
 			}
-			whole++
+			traced++
 			inOrder(t, "leader", leader.Replica, tr.Proposed, tr.Batched, tr.Appended, tr.Writing, tr.Durable)
 			inOrder(t, "leader", leader.Replica, tr.Appended, tr.Committed, tr.Applied, tr.Answered)
 			if tr.Batch != 1 || tr.Written < 1 || tr.Durable-tr.Writing < syncs {
@@ -53,18 +53,18 @@ func TestTracesOfAllServersAreOneWay(t *testing.T) {
 			}
 		}
 		for id, n := range c.nodes {
-			if all := n.Traces(); whole != proposals || len(all) != whole {
-				t.Errorf("got the traces of %d proposals, and %d at node %d; want %d", whole, len(all), id, proposals)
+			if all := n.Traces(); traced != proposals || len(all) != traced {
+				t.Errorf("got the traces of %d proposals, and %d at node %d; want %d", traced, len(all), id, proposals)
 			}
 		}
 	})
 }
 
-func inOrder(t *testing.T, who string, r *replica.Replica, steps ...time.Duration) {
+func inOrder(t *testing.T, role string, r *replica.Replica, steps ...time.Duration) {
 	t.Helper()
 	for i, at := range steps {
 		if at == replica.NotSeen || i > 0 && at < steps[i-1] {
-			t.Errorf("%s %d: step %d of %v is out of order or missing", who, r.Status().ID, i, steps)
+			t.Errorf("%s %d: step %d of %v is out of order or missing", role, r.Status().ID, i, steps)
 		}
 	}
 }
@@ -81,8 +81,8 @@ func traceOf(r *replica.Replica, id raft.EntryID) (replica.Trace, bool) {
 // The leader commits without a follower that is cut off, and the trace shows no acknowledgment from that follower.
 func TestTraceOfACommitWithoutAFollower(t *testing.T) {
 	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
-		leading, leader := c.leader()
-		silent := leading%3 + 1
+		leaderID, leader := c.leader()
+		silent := leaderID%3 + 1
 		c.cut(silent, false)
 		c.mustPropose(leader, "x")
 		synctest.Wait()
@@ -99,7 +99,7 @@ func TestTraceOfACommitWithoutAFollower(t *testing.T) {
 	})
 }
 
-func TestNoTraceWhenItIsOff(t *testing.T) {
+func TestTraceOffRecordsNothing(t *testing.T) {
 	options := replica.Options{TraceOneIn: replica.TraceOff}
 	inClusterOf(t, 3, logmem.Options{}, options, func(c *cluster) {
 		_, leader := c.leader()

@@ -38,7 +38,7 @@ func TestLeadershipIsTransferredUnderLoad(t *testing.T) {
 	})
 }
 
-func TestTransferThatFailsIsSaid(t *testing.T) {
+func TestFailedTransferIsReported(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		to := id%3 + 1
@@ -59,31 +59,31 @@ func TestTransferThatFailsIsSaid(t *testing.T) {
 	})
 }
 
-func TestProposalsDuringATransferHearWhoLeads(t *testing.T) {
+func TestProposalsDuringTransferAreRedirected(t *testing.T) {
 	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		to := id%3 + 1
-		handed := make(chan error, 1)
-		go func() { handed <- leader.Transfer(context.Background(), to) }()
+		transferred := make(chan error, 1)
+		go func() { transferred <- leader.Transfer(context.Background(), to) }()
 		synctest.Wait() // the transfer has started, and needs an fsync
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
 		var other replica.ErrNotLeader
 		if !errors.As(err, &other) || other.Leader != to || !replica.Definite(err) {
 			t.Errorf("a proposal during the transfer to %d: got %v", to, err)
 		}
-		if err := <-handed; err != nil {
+		if err := <-transferred; err != nil {
 			t.Error(err)
 		}
 	})
 }
 
-func TestProposalsDoNotWaitForASuccessorForEver(t *testing.T) {
+func TestProposalsTimeOutWaitingForNewLeader(t *testing.T) {
 	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		limited, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
-		handed := make(chan error, 1)
-		go func() { handed <- leader.Transfer(limited, id%3+1) }()
+		transferred := make(chan error, 1)
+		go func() { transferred <- leader.Transfer(limited, id%3+1) }()
 		synctest.Wait()
 		for now := leader.Status(); now.Role == raft.Leader; now = leader.Status() {
 			time.Sleep(100 * time.Microsecond)
@@ -95,11 +95,11 @@ func TestProposalsDoNotWaitForASuccessorForEver(t *testing.T) {
 		if !errors.Is(err, raft.ErrNotLeader) || !replica.Definite(err) || waited < electionMin/2 || waited > 2*electionMin {
 			t.Errorf("a proposal during the election: got %v after %v", err, waited)
 		}
-		<-handed
+		<-transferred
 	})
 }
 
-func TestStopOfALeaderHandsOver(t *testing.T) {
+func TestStopTransfersLeadership(t *testing.T) {
 	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "x")
@@ -152,7 +152,7 @@ func TestHandOver(t *testing.T) {
 	})
 }
 
-func TestStopDoesNotWaitForSuccessorsThatAreGone(t *testing.T) {
+func TestStopDoesNotWaitForUnreachableFollowers(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.cut(id, false)
@@ -167,7 +167,7 @@ func TestStopDoesNotWaitForSuccessorsThatAreGone(t *testing.T) {
 	})
 }
 
-func TestStalledLeaderHandsOver(t *testing.T) {
+func TestStalledLeaderTransfersLeadership(t *testing.T) {
 	o := replica.Options{DiskStallMax: 100 * time.Millisecond}
 	inClusterOf(t, 3, logmem.Options{ManualSync: true}, o, func(c *cluster) {
 		stop := c.syncAll()

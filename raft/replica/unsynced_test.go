@@ -17,14 +17,14 @@ import (
 type stallingLog struct {
 	*logmem.Log
 	stalled atomic.Bool
-	goOn    chan struct{}
+	resume  chan struct{}
 }
 
 func (l *stallingLog) Append(hs *raft.HardState, spans []raft.Span) (func() error, error) {
 	wait, err := l.Log.Append(hs, spans)
 	return func() error {
 		if l.stalled.Load() {
-			<-l.goOn
+			<-l.resume
 		}
 		return wait()
 	}, err
@@ -34,8 +34,8 @@ func (l *stallingLog) Append(hs *raft.HardState, spans []raft.Span) (func() erro
 func withStalledLeader(t *testing.T, stallMax time.Duration, test func(*cluster, *node, *stallingLog)) {
 	o := replica.Options{Core: raft.Config{ApplyUnsynced: true}, DiskStallMax: stallMax}
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
-		disk := &stallingLog{goOn: make(chan struct{})}
-		defer close(disk.goOn)
+		disk := &stallingLog{resume: make(chan struct{})}
+		defer close(disk.resume)
 		_, leader := c.leaderWith(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) { disk.Log, o.Log = log, disk })
 		c.mustPropose(leader, "before")
 		synctest.Wait()
@@ -44,7 +44,7 @@ func withStalledLeader(t *testing.T, stallMax time.Duration, test func(*cluster,
 	})
 }
 
-func TestLeaderWithAStalledDiskAnswersUntilItHandsOver(t *testing.T) {
+func TestLeaderWithStalledDiskServesUntilTransfer(t *testing.T) {
 	withStalledLeader(t, 100*time.Millisecond, func(c *cluster, leader *node, _ *stallingLog) {
 		for i := 0; ; i++ {
 			began := time.Now()
@@ -74,7 +74,7 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 			return done
 		}
 		first, second := awaitLast("first"), awaitLast("second")
-		disk.goOn <- struct{}{}
+		disk.resume <- struct{}{}
 		if err := <-first; err != nil {
 			c.t.Errorf("after the sync: %v", err)
 		}

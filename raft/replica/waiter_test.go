@@ -16,13 +16,13 @@ import (
 
 // ProposeWait reuses proposals. The replica still owns one whose caller has given up. Reusing it too early would give
 // the next caller a wrong result, or propose a wrong command.
-func TestWhoGivesUpLeavesNobodyElsesAnswer(t *testing.T) {
+func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		const callers, rounds = 8, 50
 		var work sync.WaitGroup
 		var mu sync.Mutex
-		given := 0
+		canceled := 0
 		for caller := range callers {
 			work.Go(func() {
 				for round := range rounds {
@@ -36,7 +36,7 @@ func TestWhoGivesUpLeavesNobodyElsesAnswer(t *testing.T) {
 					switch {
 					case errors.Is(err, replica.ErrUnknown):
 						mu.Lock()
-						given++
+						canceled++
 						mu.Unlock()
 					case err != nil:
 						t.Errorf("command %x: %v", data, err)
@@ -47,7 +47,7 @@ func TestWhoGivesUpLeavesNobodyElsesAnswer(t *testing.T) {
 			})
 		}
 		work.Wait()
-		if given == 0 {
+		if canceled == 0 {
 			t.Error("no caller gave up, so the test checked nothing")
 		}
 		seen := map[string]int{}

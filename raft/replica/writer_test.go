@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-func TestAnInstallComesBetweenWhatWasAskedForBeforeAndAfterIt(t *testing.T) {
+func TestMergeKeepsInstallOrderedWithWrites(t *testing.T) {
 	in := func(write raft.WriteID) writeTask { return writeTask{write: write, install: &install{}} }
 	plain := func(write raft.WriteID) writeTask { return writeTask{write: write} }
 	rest := []writeTask{plain(1), plain(2), in(3), plain(4), in(5), in(6), plain(7)}
