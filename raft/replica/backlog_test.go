@@ -63,7 +63,7 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 				}
 			}
 			if l.core.CommitIndex() != l.core.LastIndex() {
-				t.Fatalf("committed %d of %d: commits must not wait for the leader's disk", l.core.CommitIndex(), l.core.LastIndex())
+				t.Fatalf("committed %d of %d, want all despite the leader's disk", l.core.CommitIndex(), l.core.LastIndex())
 			}
 			if len(l.pending) != c.want || len(l.backlog) != c.want || busy != 100-2*c.want {
 				t.Errorf("got %d pending, %d waiting, %d refused; want %d, %d and the rest",
@@ -78,7 +78,7 @@ func TestBacklogIsProposedWhenDiskRecovers(t *testing.T) {
 	l.applies = newQueue[applyTask]()
 	l.writes, l.fetches = newQueue[writeTask](), newQueue[raft.Fetch]()
 	for range 4 {
-		l.work.proposals = append(l.work.proposals, &Proposal{Done: func(p *Proposal) { t.Errorf("proposal completed with %v", p.Err) }})
+		l.work.proposals = append(l.work.proposals, &Proposal{Done: func(p *Proposal) { t.Errorf("got %v", p.Err) }})
 	}
 	l.propose()
 	l.work.reset()

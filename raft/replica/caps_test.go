@@ -88,7 +88,7 @@ func (c *cluster) checkCaps(n *node) {
 	}
 	for _, p := range s.Peers {
 		if p.InflightBytes > o.Core.InflightBytesMax+item {
-			c.t.Errorf("node %d: %d bytes in flight to %d, want at most %d", s.ID, p.InflightBytes, p.ID, o.Core.InflightBytesMax)
+			c.t.Errorf("node %d: %d bytes in flight to %d, limit %d", s.ID, p.InflightBytes, p.ID, o.Core.InflightBytesMax)
 		}
 	}
 }

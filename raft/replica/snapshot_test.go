@@ -85,7 +85,7 @@ func TestLogIsCompacted(t *testing.T) {
 			s, m := n.Status(), n.Metrics()
 			kept, reported := s.LastIndex-s.FirstIndex, len(n.events.of(replica.EventCompacted))
 			if kept > 250 || m.Compactions < 5 || reported < 5 {
-				t.Errorf("node %d keeps %d entries after %d compactions, with one compaction per 100 entries", id, kept, m.Compactions)
+				t.Errorf("node %d keeps %d entries after %d compactions with a period of 100", id, kept, m.Compactions)
 			}
 			if m.SnapshotsSent+m.CompactionsFailed > 0 {
 				t.Errorf("node %d sent %d snapshots to up-to-date followers; %d compactions failed",
