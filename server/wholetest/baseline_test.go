@@ -19,23 +19,23 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// victim is the node whose folder is damaged.
+// victim is the node whose data directory is corrupted.
 const victim raft.NodeID = 2
 
-// files are what a file system holds, by path. Folders end in a slash.
+// files is the content of a file system, by path. Directory paths end in a slash.
 type files map[string][]byte
 
-// baseline is a cluster that ended after a history that left something of everything: entries, a truncated suffix,
-// compactions, a snapshot that the victim made and one that it got, votes.
+// baseline is the uncorrupted state of a stopped cluster. Its history includes entries, a truncated suffix,
+// compactions, votes, a snapshot that the victim created and one that it received.
 type baseline struct {
 	name  string
-	kept  bool              // the victim's log is in segments
-	files files             // of all nodes
-	want  map[string]string // keys and the ids of their values
-	state state             // of the victim
+	kept  bool              // the victim uses the segment log
+	files files             // all nodes' files
+	want  map[string]string // the expected value ID of each key
+	state state             // the victim's state
 }
 
-// baselineOptions make small folders in which all of that is.
+// baselineOptions returns options that trigger compactions and snapshots with little data.
 func baselineOptions() replica.Options {
 	o := replica.Options{
 		DiskStallMax: replica.DiskStallIgnored, TraceOneIn: replica.TraceOff,
@@ -45,15 +45,15 @@ func baselineOptions() replica.Options {
 	return o
 }
 
-// history of a baseline, which is told by its steps.
+// story runs the scripted history of a baseline, and records the acknowledged writes.
 type story struct {
 	*cluster
 	want map[string]string
 	next int
 }
 
-// newBaseline runs a cluster and stops it. With killed the power of all fails while the victim has a received snapshot
-// that it has not installed yet; the disks are left as they are, nothing that was written is lost.
+// newBaseline runs a cluster and stops it. If killed is set, all nodes stop while the victim has received a snapshot
+// but not installed it. No written data is lost in either case.
 func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	b.name, b.kept = "stopped", inSegments
 	d := newDisk(vfs.NewCrashableMem(), 100, 1)
@@ -86,10 +86,10 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	return b, err
 }
 
-// segments says that the victim's log is kept as the baseline has it, and the others' on Pebble.
+// segments reports whether a node uses the segment log. Only the victim may; the others use Pebble.
 func (b *baseline) segments(id raft.NodeID) bool { return b.kept && id == victim }
 
-// afterReceived picks the operation after the first snapshot that the victim receives has its name, durably.
+// afterReceived selects the first operation after the victim's first received snapshot has been durably renamed.
 func afterReceived() func(errorfs.Op) bool {
 	var named, durable atomic.Bool
 	return func(op errorfs.Op) bool {
@@ -115,9 +115,9 @@ func (s *story) tell() error {
 		func() error { return s.write(30) },
 		func() error { return s.truncate(victim) },
 		func() error { return s.lead(1) },
-		func() error { return s.skip(victim) }, // it gets a snapshot
+		func() error { return s.skip(victim) }, // the victim receives a snapshot
 		func() error { return s.lead(victim) },
-		func() error { return s.skip(3) }, // it makes one
+		func() error { return s.skip(3) }, // the victim creates a snapshot
 		func() error { return s.lead(1) },
 		func() error { return s.write(30) },
 		func() error { return s.compactAt(victim) },
@@ -137,16 +137,16 @@ func inOrder(steps ...func() error) error {
 	return nil
 }
 
-// lead has a node lead.
+// lead transfers leadership to a node.
 func (s *story) lead(id raft.NodeID) error {
-	return s.await(fmt.Sprintf("node %d leads", id), func() bool {
+	return s.await(fmt.Sprintf("node %d is leader", id), func() bool {
 		n := s.leader()
 		if n == nil || n.id == id {
 			return n != nil
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), attempt)
 		defer cancel()
-		_ = n.Transfer(ctx, id) // it is looked at again
+		_ = n.Transfer(ctx, id) // retried on the next poll
 		return false
 	})
 }
@@ -157,7 +157,7 @@ func (s *story) write(n int) error {
 		s.next++
 		id, value := s.history.newValue(100 + s.next%60)
 		key := fmt.Sprintf("key%03d", s.next)
-		if err := s.await("a write", func() bool {
+		if err := s.await("a write is acknowledged", func() bool {
 			leader := s.leader()
 			if leader == nil {
 				return false
@@ -176,7 +176,7 @@ func (s *story) write(n int) error {
 	return nil
 }
 
-// truncate has the leader id append what it cannot commit, and lose it to another leader.
+// truncate makes the leader id append entries that it cannot commit, and that a new leader then overwrites.
 func (s *story) truncate(id raft.NodeID) error {
 	n := s.node(id)
 	s.link(id, false)
@@ -186,14 +186,14 @@ func (s *story) truncate(id raft.NodeID) error {
 		_, _ = n.ProposeWait(ctx, kv.AppendSet(nil, []byte("nobody"), []byte("knows"), 0))
 	}
 	had := n.Status().LastIndex
-	if err := s.await("another leader", func() bool { l := s.leader(); return l != nil && l.id != id }); err != nil {
+	if err := s.await("another node is leader", func() bool { l := s.leader(); return l != nil && l.id != id }); err != nil {
 		return err
 	}
 	if err := s.write(2); err != nil {
 		return err
 	}
 	s.link(id, true)
-	if err := s.await("the old leader follows", func() bool {
+	if err := s.await("the old leader catches up", func() bool {
 		return n.Status().CommitIndex >= s.leader().Status().CommitIndex
 	}); err != nil {
 		return err
@@ -204,7 +204,7 @@ func (s *story) truncate(id raft.NodeID) error {
 	return nil
 }
 
-// skip cuts a follower off until what it lacks is neither in the log nor in memory.
+// skip cuts a follower off until the leader has discarded the entries that it needs, and waits for the snapshot.
 func (s *story) skip(id raft.NodeID) error {
 	installed := s.seen.count()
 	s.link(id, false)
@@ -233,13 +233,13 @@ func (s *story) compactAt(id raft.NodeID) error {
 	return s.node(id).Compact(context.Background())
 }
 
-// vote has the others lead in turn until the victim's last vote is for one of them.
+// vote alternates leadership between the other nodes until the victim's last vote is for one of them.
 func (s *story) vote() error {
 	for _, id := range []raft.NodeID{3, 1, 3, 1} {
 		if err := s.lead(id); err != nil {
 			return err
 		}
-		if err := s.await("the victim follows", func() bool { return s.node(victim).Status().Leader == id }); err != nil {
+		if err := s.await("the victim knows the leader", func() bool { return s.node(victim).Status().Leader == id }); err != nil {
 			return err
 		}
 		if s.node(victim).Status().Vote == id {
@@ -311,6 +311,6 @@ func writeAll(fs vfs.FS, name string, data []byte) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(bytes.Clone(data)) // some builds of it write to what they are given
+	_, err = f.Write(bytes.Clone(data)) // in some builds, Write modifies its argument
 	return errors.Join(err, f.Sync(), f.Close())
 }

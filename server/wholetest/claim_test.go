@@ -13,18 +13,18 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// claimed is a folder with everything that a claim keeps in it: these files are on the real file system, always.
+// claimed is a data directory with all identity files. These files are always on the real file system.
 type claimed struct {
 	dir  string
-	life storage.Life // the last one
-	peer storage.Life // of node 1, as it was seen
+	life storage.Life // the latest incarnation
+	peer storage.Life // node 1's recorded incarnation
 }
 
 func claimOptions(dir string) storage.Options {
 	return storage.Options{Dir: dir, Cluster: "whole", Node: victim}
 }
 
-// newClaimed returns a folder after three lives.
+// newClaimed returns a data directory that has been claimed three times.
 func newClaimed(dir string) (c claimed, err error) {
 	c = claimed{dir: dir, peer: storage.Life{Disk: 77, Incarnation: 5, Nonce: 99, Previous: []uint64{98, 97}}}
 	for range 3 {
@@ -50,14 +50,14 @@ func newClaimed(dir string) (c claimed, err error) {
 	return c, errors.Join(lives.Admit(1, c.peer, true), lives.Admit(3, other, true))
 }
 
-// claimNamed is what an error must have in it, to say which of these files is damaged.
+// claimNamed matches errors that name the corrupt identity file.
 var claimNamed = regexp.MustCompile(`identity|incarnation|IDENTITY|INCARNATION|PEERS`)
 
-// reclaim claims the folder again, and says what came of it.
+// reclaim claims the directory again, and returns the outcome.
 func (c *claimed) reclaim() (outcome string, err error) {
 	refusal := func(err error) (string, error) {
 		if !claimNamed.MatchString(err.Error()) {
-			return "", fmt.Errorf("an error that does not say what is damaged: %w", err)
+			return "the error does not name the corrupt file: %w", fmt.Errorf("an error that does not say what is damaged: %w", err)
 		}
 		return refused, nil
 	}
@@ -69,7 +69,7 @@ func (c *claimed) reclaim() (outcome string, err error) {
 	now := claim.Life()
 	if now.Disk != c.life.Disk || now.Incarnation != c.life.Incarnation+1 || len(now.Previous) == 0 ||
 		now.Previous[0] != c.life.Nonce {
-		return "", fmt.Errorf("silent: life %+v follows %+v", now, c.life)
+		return "silent corruption: incarnation %+v follows %+v", fmt.Errorf("silent: life %+v follows %+v", now, c.life)
 	}
 	lives, err := storage.OpenPeerLives(c.dir, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -79,17 +79,17 @@ func (c *claimed) reclaim() (outcome string, err error) {
 		{Disk: 79, Incarnation: 9, Nonce: 1}, {Disk: c.peer.Disk, Incarnation: 4, Nonce: 98},
 	} {
 		if lives.Admit(1, stranger, true) == nil {
-			return "", errors.New("silent: another life of a peer is admitted")
+			return "silent corruption: a wiped or rolled-back peer is admitted", errors.New("silent: another life of a peer is admitted")
 		}
 	}
 	if err := lives.Admit(1, c.peer, true); err != nil {
-		return "", fmt.Errorf("silent: a peer is not the one that it was: %w", err)
+		return "silent corruption: a known peer is refused: %w", fmt.Errorf("silent: a peer is not the one that it was: %w", err)
 	}
 	return equal, nil
 }
 
-// damageClaim does number i of what is done to a file of a claim in place: a copy would be refused for that alone. It
-// returns false when there is no such number.
+// damageClaim applies the i-th corruption to an identity file. It modifies the file in place, because a copy would be
+// refused in any case. ok is false if i is out of range.
 func damageClaim(name string, i int) (what string, ok bool, err error) {
 	data, err := os.ReadFile(name)
 	if err != nil {
@@ -117,7 +117,7 @@ func writeInPlace(name string, data []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// TestSweepClaimCorruption damages what says whose folder it is, and whom the node has met.
+// TestSweepClaimCorruption corrupts the files that record the node's identity and its peers' incarnations.
 func TestSweepClaimCorruption(t *testing.T) {
 	s := sweep.Start(t, "node: damaged identity, incarnation, peers, lock")
 	table := &table{counts: map[string]map[string]int{}}
@@ -162,7 +162,7 @@ func TestSweepClaimCorruption(t *testing.T) {
 	table.publish(t, s.Long(), "corruption-claim.md")
 }
 
-// TestSwappedIdentity puts the identity of another node in place.
+// TestSwappedIdentity replaces the IDENTITY file with that of another node.
 func TestSwappedIdentity(t *testing.T) {
 	c, err := newClaimed(filepath.Join(t.TempDir(), "data"))
 	if err != nil {

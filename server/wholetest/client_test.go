@@ -15,19 +15,19 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// hotKeys is how many keys are written again and again; the others are written once, so that the loss of each single
-// write shows.
+// hotKeys is the number of keys that are overwritten repeatedly. All other keys are written once, so that each lost
+// write is detected.
 const hotKeys = 4
 
-// client writes and reads, one operation at a time, as what a client of the server does.
+// client writes and reads one operation at a time, like a client of the server.
 type client struct {
 	c      *cluster
 	rng    *rand.Rand
-	leader raft.NodeID // as far as it knows
-	large  bool        // some values are
+	leader raft.NodeID // the last known leader
+	large  bool        // some values are large
 }
 
-// run works until stop is closed.
+// run issues operations until stop is closed.
 func (cl *client) run(stop <-chan struct{}) {
 	for {
 		select {
@@ -46,7 +46,7 @@ func (cl *client) run(stop <-chan struct{}) {
 	}
 }
 
-// pick returns the node to ask, or nil.
+// pick returns the node for the next request, or nil.
 func (cl *client) pick() *node {
 	nodes := cl.c.running()
 	if len(nodes) == 0 {
@@ -58,7 +58,7 @@ func (cl *client) pick() *node {
 	return nodes[cl.rng.IntN(len(nodes))]
 }
 
-// heed learns from an error who leads, and waits a little.
+// heed takes the leader hint from an error, and backs off briefly.
 func (cl *client) heed(err error) {
 	if err == nil {
 		return
@@ -71,10 +71,10 @@ func (cl *client) heed(err error) {
 	time.Sleep(time.Duration(1+cl.rng.IntN(10)) * time.Millisecond)
 }
 
-// attempt is how long a client waits for an answer.
+// attempt is the timeout of one request.
 const attempt = 500 * time.Millisecond
 
-// key returns what to write a value of size to. Large ones are written over: the state stays small.
+// key returns the key for a value of the given size. Large values go to hot keys, to keep the state small.
 func (cl *client) key(once string, size int) string {
 	if size > smallMax || cl.rng.IntN(2) == 0 {
 		return fmt.Sprintf("hot%d", cl.rng.IntN(hotKeys))
@@ -82,7 +82,7 @@ func (cl *client) key(once string, size int) string {
 	return "once" + once
 }
 
-// smallMax is the size of most values, at most.
+// smallMax is the maximum size of a small value.
 const smallMax = 200
 
 func (cl *client) size() int {
@@ -108,7 +108,7 @@ func (cl *client) write() {
 	switch {
 	case err == nil:
 		if r, bad := kv.DecodeReply(reply); bad != nil || r.Kind != kv.ReplyOK {
-			cl.c.faults.addf("a write was answered %v, %v", r, bad)
+			cl.c.faults.addf("unexpected reply to a write: %v, %v", r, bad)
 		}
 		op.Outcome = loadgen.OK
 	case replica.Definite(err):
@@ -131,7 +131,7 @@ func (cl *client) read() {
 	cl.heed(cl.c.readKeys(ctx, n, []string{fmt.Sprintf("hot%d", cl.rng.IntN(hotKeys))}, false))
 }
 
-// readKeys reads keys linearizably at n, and notes what it saw.
+// readKeys reads keys linearizably on n, and records the results in the history.
 func (c *cluster) readKeys(ctx context.Context, n *node, keys []string, final bool) error {
 	h, dark := c.history, &c.disk.dark
 	sent := h.call()
@@ -152,7 +152,7 @@ func (c *cluster) readKeys(ctx context.Context, n *node, keys []string, final bo
 		case r.Kind == kv.ReplyBulk:
 			op.Value = idOf(r.Bulk)
 		default:
-			return fmt.Errorf("a read was answered %v", r)
+			return fmt.Errorf("unexpected reply to a read: %v", r)
 		}
 		h.done(op, func() bool { return !dark.Load() })
 	}

@@ -23,23 +23,23 @@ import (
 	netmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// idMax is the largest node id of a test.
+// idMax is the largest node ID that a test may use.
 const idMax = 16
 
-// node is one server of one life.
+// node is one incarnation of a server.
 type node struct {
 	*replica.Replica
 	id      raft.NodeID
 	log     replica.Log
 	machine *kv.Pebble
-	loaded  raft.LogState // as the life found it
+	loaded  raft.LogState // the log's state at startup
 }
 
-// inBubble runs f in a bubble of virtual time, from any goroutine.
+// inBubble runs f in a synctest bubble. It may be called from any goroutine.
 func inBubble(t *testing.T, f func() error) error {
-	err := errors.New("the bubble ended early")
+	err := errors.New("the synctest bubble exited early")
 	done := make(chan struct{})
-	go func() { // not here: what fails in a bubble ends the goroutine that made it
+	go func() { // a failure in the bubble exits the calling goroutine, so use a new one
 		defer close(done)
 		synctest.Test(t, func(*testing.T) { err = f() })
 	}()
@@ -47,7 +47,7 @@ func inBubble(t *testing.T, f func() error) error {
 	return err
 }
 
-// faults are what was wrong, from any goroutine.
+// faults collects errors from any goroutine.
 type faults struct {
 	mu   sync.Mutex
 	list []error
@@ -59,30 +59,30 @@ func (f *faults) addf(format string, args ...any) {
 	f.list = append(f.list, fmt.Errorf(format, args...))
 }
 
-// err returns all of them as one.
+// err joins the collected errors.
 func (f *faults) err() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return errors.Join(f.list...)
 }
 
-// cluster runs nodes on one disk. It lives in a bubble of virtual time, through all lives.
+// cluster runs nodes on one shared disk. It stays in one synctest bubble across power losses.
 type cluster struct {
 	faults  faults
 	network *netmem.Network
 	peers   map[raft.NodeID]string
-	voters  int // that it begins with: 1 to voters
+	voters  int // the initial voters are 1 to voters
 	options replica.Options
 	history *history
 	disk    *disk
 	seen    sightings
-	// segments says whose logs are in segments; the others are on Pebble.
+	// segments reports whether a node uses the segment log instead of Pebble.
 	segments func(raft.NodeID) bool
 
 	mu     sync.Mutex
 	nodes  map[raft.NodeID]*node
 	starts uint64               // the incarnation of the last start, of any node
-	known  map[raft.NodeID]bool // nodes that are to run; the others were removed, or never were
+	known  map[raft.NodeID]bool // nodes that should run: added and not removed
 }
 
 func newCluster(voters int, options replica.Options, d *disk) *cluster {
@@ -100,14 +100,14 @@ func newCluster(voters int, options replica.Options, d *disk) *cluster {
 	return c
 }
 
-// sightings are what observers of the nodes saw, of all lives.
+// sightings counts the events of all nodes across restarts.
 type sightings struct {
 	mu        sync.Mutex
 	leaders   map[raft.Term]raft.NodeID
 	installed int
 	compacted int
 	elections int
-	twice     []string // two leaders in a term
+	twice     []string // terms with two leaders
 }
 
 func (s *sightings) observe(id raft.NodeID, e replica.Event) {
@@ -128,10 +128,10 @@ func (s *sightings) observe(id raft.NodeID, e replica.Event) {
 	}
 }
 
-// folder is a node's data folder.
+// folder returns a node's data directory.
 func folder(id raft.NodeID) string { return fmt.Sprintf("/node%d", id) }
 
-// storageOptions are small, so that a cluster costs little.
+// storageOptions returns minimal sizes, to keep a cluster cheap.
 func storageOptions(id raft.NodeID) storage.Options {
 	return storage.Options{
 		Dir: folder(id), Cluster: "whole", Node: id, MemTableBytes: storage.MemTableBytesMin,
@@ -139,7 +139,7 @@ func storageOptions(id raft.NodeID) storage.Options {
 	}
 }
 
-// parts are the stored ones of a node.
+// parts are a node's storage components.
 type parts struct {
 	log       replica.Log
 	machine   *kv.Pebble
@@ -157,20 +157,20 @@ func openLog(id raft.NodeID, fs vfs.FS, inSegments bool) (replica.Log, error) {
 		return l, nil
 	}
 	l, err := pebble.OpenFS(storageOptions(id), fs)
-	if err != nil { // a nil pointer would be a log
+	if err != nil { // avoid a typed nil in the interface
 		return nil, err
 	}
 	return l, nil
 }
 
-// openParts opens what a node has on fs.
+// openParts opens a node's storage on fs.
 func openParts(id raft.NodeID, fs vfs.FS, inSegments bool) (p parts, err error) {
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, p.close())
 		}
 	}()
-	if err := pebble.MakeDir(fs, folder(id)); err != nil { // as the claim does
+	if err := pebble.MakeDir(fs, folder(id)); err != nil { // as storage.NewClaim does
 		return p, err
 	}
 	if p.log, err = openLog(id, fs, inSegments); err != nil {
@@ -202,7 +202,7 @@ func (p *parts) close() error {
 	return errors.Join(errs...)
 }
 
-// start starts a node on the disk of this life.
+// start starts a node on the current disk.
 func (c *cluster) start(id raft.NodeID) error {
 	p, err := openParts(id, c.disk.fs, c.segments(id))
 	if err != nil {
@@ -211,7 +211,7 @@ func (c *cluster) start(id raft.NodeID) error {
 	return c.run(id, p)
 }
 
-// run starts a replica on parts, which it owns from now on.
+// run starts a replica, which takes ownership of p.
 func (c *cluster) run(id raft.NodeID, p parts) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -232,7 +232,7 @@ func (c *cluster) run(id raft.NodeID, p parts) error {
 	o.Log, o.Machine, o.Snapshots, o.Transport = p.log, p.machine, p.snapshots, link
 	dark := &c.disk.dark
 	o.Observe = func(e replica.Event) {
-		if !dark.Load() { // else the next life may not know of it
+		if !dark.Load() { // an event after the power loss may not be durable
 			c.seen.observe(id, e)
 		}
 	}
@@ -245,7 +245,7 @@ func (c *cluster) run(id raft.NodeID, p parts) error {
 	return nil
 }
 
-// startAll starts all nodes that are to run.
+// startAll starts all nodes in c.known.
 func (c *cluster) startAll() error {
 	c.mu.Lock()
 	ids := slices.Sorted(maps.Keys(c.known))
@@ -258,7 +258,7 @@ func (c *cluster) startAll() error {
 	return nil
 }
 
-// halt ends a node as a kill of its process does.
+// halt stops a node as if its process were killed.
 func (c *cluster) halt(id raft.NodeID) error {
 	c.mu.Lock()
 	n := c.nodes[id]
@@ -270,7 +270,7 @@ func (c *cluster) halt(id raft.NodeID) error {
 	return n.Halt()
 }
 
-// haltAll ends all nodes.
+// haltAll halts all nodes.
 func (c *cluster) haltAll() error {
 	var errs []error
 	for _, n := range c.running() {
@@ -281,7 +281,7 @@ func (c *cluster) haltAll() error {
 	return errors.Join(errs...)
 }
 
-// running returns the nodes that run, by id.
+// running returns the running nodes, sorted by ID.
 func (c *cluster) running() []*node {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -295,7 +295,7 @@ func (c *cluster) node(id raft.NodeID) *node {
 	return c.nodes[id]
 }
 
-// leader returns the node that leads and can answer, or nil.
+// leader returns the latest leader that has committed an entry in its term, or nil.
 func (c *cluster) leader() (best *node) {
 	var bestTerm raft.Term
 	for _, n := range c.running() {
@@ -306,7 +306,7 @@ func (c *cluster) leader() (best *node) {
 	return best
 }
 
-// link cuts or mends all links of a node.
+// link sets all links of a node down or up.
 func (c *cluster) link(id raft.NodeID, up bool) {
 	for other := range c.peers {
 		if other != id {
@@ -316,14 +316,14 @@ func (c *cluster) link(id raft.NodeID, up bool) {
 	}
 }
 
-// mend mends all links.
+// mend restores all links.
 func (c *cluster) mend() {
 	for id := range c.peers {
 		c.link(id, true)
 	}
 }
 
-// awaitMax is how long, in virtual time, something that must happen may take.
+// awaitMax is the timeout of await, in virtual time.
 const awaitMax = time.Minute
 
 // await polls in virtual time.
@@ -334,9 +334,9 @@ func (c *cluster) await(what string, holds func() bool) error {
 		}
 		for _, n := range c.running() {
 			if err := n.Err(); err != nil {
-				return fmt.Errorf("%s: node %d stopped: %w", what, n.id, err)
+				return fmt.Errorf("waiting until %s: node %d stopped: %w", what, n.id, err)
 			}
 		}
 	}
-	return fmt.Errorf("%s: not within %v", what, awaitMax)
+	return fmt.Errorf("waiting until %s: timed out after %v", what, awaitMax)
 }

@@ -19,28 +19,28 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// The outcomes of a damage that are right.
+// The acceptable outcomes of a corruption.
 const (
-	refused  = "refused"        // at the start, with an error that names what
-	stops    = "stops later"    // by itself, with such an error
-	repaired = "repaired"       // it differed, and is equal to the others at the end
-	equal    = "no difference"  // the bytes are not in use
-	lostEnd  = "lost its end"   // repaired, and it did not vote before
-	dropped  = "drops the file" // a received snapshot that is made again
+	refused  = "refused"        // at startup, with an error that names the component
+	stops    = "stops later"    // while running, with such an error
+	repaired = "repaired"       // the state differed, and matched the other nodes in the end
+	equal    = "no difference"  // the corrupt bytes are unused
+	lostEnd  = "lost its end"   // the log's tail was lost, and repaired before the node voted
+	dropped  = "drops the file" // a received snapshot is discarded and sent again
 )
 
-func panicOn(err error) { invariant.Check(err == nil, "file system in memory: %v", err) }
+func panicOn(err error) { invariant.Check(err == nil, "in-memory file system: %v", err) }
 
-// state is what a node holds before it runs.
+// state is a node's stored state before it starts.
 type state struct {
 	log      raft.LogState
 	entries  []raft.Entry // (log.First, log.Last]
 	applied  raft.Index
 	hash     kv.Hash
-	received string // the snapshot that is to be installed, and whether it can be read
+	received string // the snapshot awaiting installation, or why it cannot be read
 }
 
-// state reads all of it.
+// state reads the complete stored state.
 func (p *parts) state() (s state, err error) {
 	s.log = p.loaded
 	for at := s.log.First.Index; at < s.log.Last.Index; {
@@ -57,40 +57,40 @@ func (p *parts) state() (s state, err error) {
 	name, stream, ok, err := p.snapshots.Received()
 	if err != nil {
 		s.received = "unreadable"
-		return s, nil //nolint:nilerr // the replica is to say what it makes of it
+		return s, nil // the replica decides how to handle it
 	}
 	if ok {
 		s.received = name.Last.String()
 		if _, err := io.Copy(io.Discard, stream); err != nil {
-			s.received = "damaged"
+			s.received = "corrupt"
 		}
 		err = stream.Close()
 	}
 	return s, err
 }
 
-// compare returns how s differs from what it was before the damage, "" when it does not, or an error when it differs
-// and nothing says so.
+// compare returns how s differs from the state before the corruption, or "" if it is equal. It returns an error for a
+// difference that the node has not detected.
 func (s *state) compare(before *state) (difference string, err error) {
 	now, then := s.log.HardState, before.log.HardState
 	lost := now.Recover != (raft.EntryID{})
 	switch {
 	case now.Term < then.Term || now.Term == then.Term && now.Vote != then.Vote && then.Vote != raft.None:
-		return "", fmt.Errorf("silent: a vote is forgotten: %+v, was %+v", now, then)
+		return "silent corruption: lost vote: got %+v, was %+v", fmt.Errorf("silent: a vote is forgotten: %+v, was %+v", now, then)
 	case !lost && (s.log.First != before.log.First || s.log.ConfigurationIndex != before.log.ConfigurationIndex ||
 		!s.log.Configuration.Equal(before.log.Configuration)):
-		return "", fmt.Errorf("silent: the log begins with %+v, did with %+v", s.log, before.log)
+		return "silent corruption: the log begins with %+v, was %+v", fmt.Errorf("silent: the log begins with %+v, did with %+v", s.log, before.log)
 	case s.log.Last != before.log.Last && !lost:
-		return "", fmt.Errorf("silent: the log ends at %v, did at %v", s.log.Last, before.log.Last)
+		return "silent corruption: the log ends at %v, was %v", fmt.Errorf("silent: the log ends at %v, did at %v", s.log.Last, before.log.Last)
 	case lost && !now.Recover.UpToDate(before.log.Last):
-		return "", fmt.Errorf("silent: the log says that it ended at %v, did at %v", now.Recover, before.log.Last)
+		return "silent corruption: the recovery point is %v, but the log ended at %v", fmt.Errorf("silent: the log says that it ended at %v, did at %v", now.Recover, before.log.Last)
 	case s.applied > before.applied:
-		return "", fmt.Errorf("silent: applied %d, was %d", s.applied, before.applied)
+		return "silent corruption: applied %d, was %d", fmt.Errorf("silent: applied %d, was %d", s.applied, before.applied)
 	case s.applied == before.applied && s.hash != before.hash:
-		return "", fmt.Errorf("silent: the state as of %d is %v, was %v", s.applied, s.hash, before.hash)
+		return "silent corruption: the state at %d is %v, was %v", fmt.Errorf("silent: the state as of %d is %v, was %v", s.applied, s.hash, before.hash)
 	}
 	if at, ok := sameAt(s.log.First.Index, s.entries, before.log.First.Index, before.entries, lost); !ok {
-		return "", fmt.Errorf("silent: entry %d differs", at)
+		return "silent corruption: entry %d differs", fmt.Errorf("silent: entry %d differs", at)
 	}
 	switch {
 	case lost:
@@ -103,8 +103,8 @@ func (s *state) compare(before *state) (difference string, err error) {
 	return "", nil
 }
 
-// sameAt compares entries that come after an index each, where they overlap; otherwise it returns where they differ.
-// With lost those of another term may: they had been truncated when the end was lost that replaced them.
+// sameAt compares two runs of entries, which follow aAfter and bAfter, where they overlap. It returns the first index
+// that differs. If lost is set, entries of different terms may differ: losing the tail can undo a truncation.
 func sameAt(
 	aAfter raft.Index, a []raft.Entry, bAfter raft.Index, b []raft.Entry, lost bool,
 ) (at raft.Index, ok bool) {
@@ -121,17 +121,17 @@ func sameEntry(a, b *raft.Entry) bool {
 	return a.Term == b.Term && a.Kind == b.Kind && bytes.Equal(a.Data, b.Data)
 }
 
-// named is what an error must have in it, to say what is damaged.
+// named matches errors that name the corrupt component.
 var named = regexp.MustCompile(`raft log|load the log|load log|the log |state machine|snapshot|WATERMARK|watermark`)
 
 func checkNamed(err error) error {
 	if !named.MatchString(err.Error()) {
-		return fmt.Errorf("an error that does not say what is damaged: %w", err)
+		return fmt.Errorf("the error does not name the corrupt component: %w", err)
 	}
 	return nil
 }
 
-// TestSweepCorruption damages the folder of a node, one thing at a time.
+// TestSweepCorruption applies one corruption at a time to a node's data directory.
 func TestSweepCorruption(t *testing.T) {
 	table := &table{counts: map[string]map[string]int{}}
 	s := sweep.Start(t, "node: damaged files of a stopped or killed node")
@@ -147,7 +147,7 @@ func TestSweepCorruption(t *testing.T) {
 			t.Fatal(err)
 		}
 		list := damages(b.files)
-		t.Logf("%s, log in segments %v: %s, %d kinds of damage", b.name, b.kept, b.describe(), len(list))
+		t.Logf("%s, segment log %v: %s, %d corruptions", b.name, b.kept, b.describe(), len(list))
 		for _, d := range list {
 			all = append(all, one{&b, d})
 		}
@@ -170,10 +170,10 @@ func TestSweepCorruption(t *testing.T) {
 	table.publish(t, s.Long(), "corruption.md")
 }
 
-// rejoinOneIn says how many of the nodes that show no difference run with the others: each costs a cluster.
+// One in rejoinOneIn of the nodes that show no difference also rejoins the cluster, which is expensive.
 const rejoinOneIn = 4
 
-// describe says what is in the victim's folder.
+// describe summarizes the victim's data directory.
 func (b *baseline) describe() string {
 	bytes, count := 0, 0
 	for name, data := range b.files {
@@ -187,17 +187,17 @@ func (b *baseline) describe() string {
 		b.state.received)
 }
 
-// try damages the victim's folder, and says how that ends.
+// try corrupts the victim's data directory, and returns the outcome.
 func (b *baseline) try(t *testing.T, number int, d damage) (outcome string, err error) {
 	all := maps.Clone(b.files)
 	d.do(all)
-	// Not in a bubble at first: an engine that refuses to open leaves goroutines behind.
+	// The first open is outside a bubble, because Pebble leaks goroutines when it fails to open.
 	difference, outcome, err := b.look(all.load())
 	if outcome != "" || err != nil {
 		return outcome, err
 	}
 	if difference == "" && number%rejoinOneIn != 0 {
-		return equal, nil // all was read
+		return equal, nil // the complete state was read and compared
 	}
 	err = inBubble(t, func() (err error) {
 		c := newCluster(3, baselineOptions(), newDisk(vfs.NewCrashableMem(), 0, 2))
@@ -209,7 +209,7 @@ func (b *baseline) try(t *testing.T, number int, d damage) (outcome string, err 
 	return outcome, err
 }
 
-// look opens the victim's folder, and compares what it holds with what it held.
+// look opens the victim's data directory, and compares its state with the baseline.
 func (b *baseline) look(fs vfs.FS) (difference, outcome string, err error) {
 	p, err := openParts(victim, fs, b.kept)
 	if err != nil {
@@ -224,7 +224,7 @@ func (b *baseline) look(fs vfs.FS) (difference, outcome string, err error) {
 	return difference, "", errors.Join(err, closeErr)
 }
 
-// rejoin runs the damaged node with the others.
+// rejoin runs the corrupted node with the other nodes.
 func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err error) {
 	if err := c.start(victim); err != nil {
 		return refused, checkNamed(err)
@@ -253,7 +253,7 @@ func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err er
 		return "", err
 	}
 	if s := v.Status(); s.Recover != (raft.EntryID{}) {
-		return "", fmt.Errorf("equal to the others, and does not vote yet: %+v", s)
+		return "the victim has caught up, but is still recovering: %+v", fmt.Errorf("equal to the others, and does not vote yet: %+v", s)
 	}
 	if err := errors.Join(sameEntries(c), b.checkKeys(v)); err != nil {
 		return "", err
@@ -264,7 +264,7 @@ func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err er
 	return difference, nil
 }
 
-// checkKeys compares all acknowledged writes with what n holds.
+// checkKeys checks that n has all acknowledged writes.
 func (b *baseline) checkKeys(n *node) error {
 	for _, key := range slices.Sorted(maps.Keys(b.want)) {
 		reply, err := n.machine.Read(kv.AppendGet(nil, []byte(key)))
@@ -276,7 +276,7 @@ func (b *baseline) checkKeys(n *node) error {
 			return err
 		}
 		if got := idOf(r.Bulk); got != b.want[key] {
-			return fmt.Errorf("silent: %s is %q, acknowledged was %q", key, got, b.want[key])
+			return fmt.Errorf("silent corruption: %s is %q, want the acknowledged %q", key, got, b.want[key])
 		}
 	}
 	return nil
@@ -289,7 +289,7 @@ func sameEntries(c *cluster) error {
 		s := n.Status()
 		for at := s.FirstIndex; at < s.LastIndex; {
 			span, err := n.log.Read(at, s.LastIndex, 1<<20)
-			if errors.Is(err, raft.ErrCompacted) { // meanwhile
+			if errors.Is(err, raft.ErrCompacted) { // compacted concurrently
 				at++
 				continue
 			}
@@ -300,7 +300,7 @@ func sameEntries(c *cluster) error {
 				at++
 				other, ok := logs[at]
 				if ok && !sameEntry(&other, &e) {
-					return fmt.Errorf("silent: entry %d of node %d differs from that of another", at, n.id)
+					return fmt.Errorf("silent corruption: entry %d of node %d differs from another node's", at, n.id)
 				}
 				logs[at] = e
 			}

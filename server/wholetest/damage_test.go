@@ -10,22 +10,22 @@ import (
 	"strings"
 )
 
-// Rasters of the damage.
+// Spacing of the corruptions within a file.
 const (
 	flipEvery   = 64
 	zeroEvery   = 4 << 10
 	truncations = 16
 )
 
-// damage is one thing that is done to the victim's folder.
+// damage is one corruption of the victim's data directory.
 type damage struct {
-	kind string // of the file, see kindOf
+	kind string // kind of file; see kindOf
 	what string // flip, zero, truncate, delete, swap
 	text string
 	do   func(files)
 }
 
-// kindOf sorts the files of a data folder for the table.
+// kindOf classifies a file for the results table.
 func kindOf(name string) string {
 	name = strings.TrimPrefix(name, folder(victim)+"/")
 	dir, base := path.Split(name)
@@ -40,7 +40,7 @@ func kindOf(name string) string {
 	return dir + base
 }
 
-// damages returns all that is done to one file or two, in order of the names.
+// damages returns all corruptions of one or two files, in order of file name.
 func damages(all files) []damage {
 	var list []damage
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool {
@@ -57,10 +57,10 @@ func damages(all files) []damage {
 		}
 		for _, id := range []string{"1", "3"} {
 			other := strings.Replace(name, folder(victim), "/node"+id, 1)
-			// Note: another node's whole write-ahead log, or segment, is not noticed when that node has written more.
+			// Skip a whole write-ahead log or segment from another node: it is undetectable if that node has written more.
 			whole := kindOf(name) == "log/write-ahead log" || kindOf(name) == "log/segment"
 			if data, ok := all[other]; ok && !bytes.Equal(data, all[name]) && !whole {
-				// The other node keeps its file, because only the victim is damaged.
+				// The other node keeps its file, because only the victim is corrupted.
 				list = append(list, damage{kindOf(name), "swap", name + " for " + other, func(f files) { f[name] = f[other] }})
 			}
 		}

@@ -14,30 +14,30 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/crashfs"
 )
 
-// disk is what all nodes of one life are on: one crashable file system, so that one clone of it cuts all of them at one
-// instant.
+// disk is the crashable file system that all nodes share until the next power loss. One clone of it captures all nodes
+// at the same instant.
 type disk struct {
 	mem *crashfs.FS
 	fs  vfs.FS // mem, with every operation counted
 
-	ops   atomic.Int64 // operations that write, since the life began
-	cutAt atomic.Int64 // the power fails at this one; 0: when powerLoss is called
-	// cutOn, when not nil, fails the power at the first operation that it picks. It is called concurrently.
+	ops   atomic.Int64 // number of write operations so far
+	cutAt atomic.Int64 // the operation at which the power fails, or 0
+	// cutOn, if not nil, cuts the power at the first operation for which it returns true. It is called concurrently.
 	cutOn   func(op errorfs.Op) bool
-	percent int // of what is not synced that survives
+	percent int // share of the unsynced data that survives
 	seed    uint64
-	// syncMax is how long a sync of a log may take, in virtual time: what is acknowledged meanwhile, is too early.
+	// syncMax is the maximum duration of a log sync, in virtual time. Slow syncs expose early acknowledgments.
 	syncMax time.Duration
 	rngMu   sync.Mutex
 	rng     *rand.Rand
 
 	once  sync.Once
-	dark  atomic.Bool   // what is acknowledged from now on may be lost
-	cut   chan struct{} // closed when clone is there
+	dark  atomic.Bool   // set at the power loss; later acknowledgments may be lost
+	cut   chan struct{} // closed once clone is set
 	clone *vfs.MemFS
 }
 
-// newDisk returns a disk with what mem holds.
+// newDisk returns a disk backed by mem.
 func newDisk(mem *vfs.MemFS, percent int, seed uint64) *disk {
 	d := &disk{
 		mem: &crashfs.FS{MemFS: mem}, percent: percent, seed: seed, cut: make(chan struct{}),
@@ -47,7 +47,7 @@ func newDisk(mem *vfs.MemFS, percent int, seed uint64) *disk {
 	return d
 }
 
-// cutAfter lets the power fail at so many operations from now.
+// cutAfter schedules a power loss after the given number of operations.
 func (d *disk) cutAfter(operations int) { d.cutAt.Store(d.ops.Load() + int64(operations)) }
 
 // before is called before each operation.
@@ -62,8 +62,8 @@ func (d *disk) before(op errorfs.Op) error {
 	return nil
 }
 
-// takeTime lets a group sync of a log take its time. Other syncs take none: the engine holds mutexes meanwhile, and
-// virtual time stands still while somebody waits for one.
+// takeTime delays the sync of a log's group commit. Other syncs are not delayed: Pebble holds mutexes during them, and
+// virtual time does not advance while a goroutine waits for a mutex.
 func (d *disk) takeTime(op errorfs.Op) {
 	switch op.Kind {
 	case errorfs.OpFileSync, errorfs.OpFileSyncData, errorfs.OpFileSyncTo:
@@ -80,7 +80,7 @@ func (d *disk) takeTime(op errorfs.Op) {
 	time.Sleep(takes)
 }
 
-// inFlushLoop reports whether it is called by the engine's goroutine that syncs a log, which holds no mutex.
+// inFlushLoop reports whether the caller is Pebble's WAL flush goroutine, which holds no mutex while it syncs.
 func inFlushLoop() bool {
 	var callers [32]uintptr
 	frames := runtime.CallersFrames(callers[:runtime.Callers(2, callers[:])])
@@ -95,9 +95,8 @@ func inFlushLoop() bool {
 	}
 }
 
-// powerLoss takes the clone that the next life begins with. What was acknowledged before is durable on it, if the
-// cluster is right: the flag is up before the clone is taken, so that nothing counts that is not in it. What this life
-// goes on to write is seen by nobody.
+// powerLoss takes the clone from which the cluster restarts. The clone must contain every write that counts as
+// acknowledged, so the flag is set before the clone is taken. Later writes to this disk are discarded.
 func (d *disk) powerLoss() {
 	d.once.Do(func() {
 		d.dark.Store(true)

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// history is what the clients of all lives saw. Its clock counts calls and returns: virtual time stands still while
-// nodes work, and would make everything concurrent.
+// history records the clients' operations across all restarts. Its logical clock counts calls and returns, because
+// virtual time does not advance while nodes compute, and would make all operations look concurrent.
 type history struct {
 	mu     sync.Mutex
 	clock  time.Duration
@@ -21,7 +21,7 @@ type history struct {
 	acked  int
 }
 
-// call notes the beginning of an operation, and returns when that was.
+// call returns the logical start time of a new operation.
 func (h *history) call() time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -29,8 +29,8 @@ func (h *history) call() time.Duration {
 	return h.clock
 }
 
-// done notes the end of an operation. sure says whether it counts as acknowledged; it is asked inside, so that nothing
-// that a power loss may have cut off is.
+// done records the end of an operation. sure reports whether a success counts as acknowledged. It is called under the
+// lock, so that no success after a power loss counts.
 func (h *history) done(op check.Op, sure func() bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -38,7 +38,7 @@ func (h *history) done(op check.Op, sure func() bool) {
 	op.Done, op.Seq = h.clock, uint64(len(h.ops))
 	if op.Outcome == loadgen.OK && !sure() {
 		if op.Kind == loadgen.Get {
-			return // it may have seen what is lost
+			return // it may have seen a write that is now lost
 		}
 		op.Outcome = loadgen.Unknown
 	}
@@ -48,7 +48,7 @@ func (h *history) done(op check.Op, sure func() bool) {
 	h.ops = append(h.ops, op)
 }
 
-// newValue returns a value that nobody wrote, of about size bytes, and its id.
+// newValue returns a unique value of about size bytes, and its ID.
 func (h *history) newValue(size int) (id, value string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -57,10 +57,10 @@ func (h *history) newValue(size int) (id, value string) {
 	return id, valueOf(id, size)
 }
 
-// valueOf returns the value with an id. It says all of its bytes, so that a reader finds any other.
+// valueOf returns the value with an ID. The ID determines every byte, so that a reader detects corruption.
 func valueOf(id string, size int) string { return id + ":" + strings.Repeat(id[:1], size) }
 
-// idOf returns the id of a value that was read, "" for nothing, or foreign when nobody wrote it like this.
+// idOf returns the ID of a value that was read: "" for nil, and check.ForeignValue if no client wrote that value.
 func idOf(value []byte) string {
 	if value == nil {
 		return ""
@@ -73,7 +73,7 @@ func idOf(value []byte) string {
 	return check.ForeignValue
 }
 
-// snapshot returns what there is so far.
+// snapshot returns a copy of the history so far.
 func (h *history) snapshot() *check.History {
 	h.mu.Lock()
 	defer h.mu.Unlock()

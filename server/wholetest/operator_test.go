@@ -8,18 +8,18 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// operator disturbs a cluster: links that break, nodes that are killed and come back, leaders that change, members that
-// come and go, compactions.
+// operator disturbs a cluster with partitions, kills and restarts, leadership transfers, membership changes and
+// compactions.
 type operator struct {
 	c       *cluster
 	rng     *rand.Rand
-	members bool // it changes the membership too
+	members bool // also change the membership
 	lastID  raft.NodeID
 
 	changes, kills int
 }
 
-// run works until stop is closed.
+// run injects faults until stop is closed.
 func (o *operator) run(stop <-chan struct{}) {
 	for {
 		pause := time.NewTimer(time.Duration(5+o.rng.IntN(60)) * time.Millisecond)
@@ -54,7 +54,7 @@ func (o *operator) any() *node {
 	return nodes[o.rng.IntN(len(nodes))]
 }
 
-// isolate cuts a node off for a while; the leader, if there is one, every second time.
+// isolate cuts a node off for a while. Half of the time it picks the leader, if there is one.
 func (o *operator) isolate() {
 	n := o.any()
 	if leader := o.c.leader(); leader != nil && o.rng.IntN(2) == 0 {
@@ -76,11 +76,11 @@ func (o *operator) within(do func(context.Context)) {
 
 func (o *operator) transfer() {
 	if n := o.c.leader(); n != nil {
-		o.within(func(ctx context.Context) { _ = n.Transfer(ctx, raft.None) }) // where it goes does not matter
+		o.within(func(ctx context.Context) { _ = n.Transfer(ctx, raft.None) }) // the outcome does not matter
 	}
 }
 
-// kill ends the process of a node, and starts it again: the disk has its power all the time.
+// kill halts a node and restarts it, without a power loss.
 func (o *operator) kill() {
 	n := o.any()
 	if n == nil {
@@ -139,7 +139,7 @@ func (o *operator) join(leader *node) {
 		err = leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.AddLearner, ID: o.lastID, Address: o.c.peers[o.lastID]}})
 	})
 	if err != nil {
-		return // should it come to be a member later, it is one that never ran
+		return // if the change commits later, the learner never runs
 	}
 	o.changes++
 	if err := o.c.start(o.lastID); err != nil {
@@ -147,7 +147,7 @@ func (o *operator) join(leader *node) {
 	}
 }
 
-// remove makes changes after which a node is no member, and ends that when they are sure to be committed.
+// remove applies changes that remove node id, and halts the node once they are known to be committed.
 func (o *operator) remove(leader *node, changes []raft.Change, id raft.NodeID) {
 	var err error
 	o.within(func(ctx context.Context) { err = leader.ChangeConfig(ctx, changes) })
@@ -156,7 +156,7 @@ func (o *operator) remove(leader *node, changes []raft.Change, id raft.NodeID) {
 	}
 	o.changes++
 	if err := o.c.halt(id); err != nil {
-		o.c.faults.addf("end removed node %d: %v", id, err)
+		o.c.faults.addf("halt removed node %d: %v", id, err)
 	}
 	o.c.mu.Lock()
 	delete(o.c.known, id)

@@ -18,20 +18,20 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// livesOfCourse is how often the power of one cluster fails.
+// livesOfCourse is the number of power losses per cluster.
 const livesOfCourse = 5
 
-// startOperations is about how many operations the start of a node takes.
+// startOperations is the approximate number of disk operations in a node's startup.
 const startOperations = 80
 
-// shape is what a course is like, drawn from its seed.
+// shape holds the parameters of a scenario, derived from its seed.
 type shape struct {
 	voters, clients int
 	members         bool // the membership changes
 	snapshots       bool // the log is compacted early, so that followers need snapshots
 	large           bool // some values are large, so that memtables are flushed and logs rotate
-	calm            bool // nobody disturbs
-	operations      int  // of the disk, up to which the power fails
+	calm            bool // no faults except the power loss
+	operations      int  // maximum number of disk operations before the power fails
 }
 
 func newShape(rng *rand.Rand) shape {
@@ -66,7 +66,7 @@ func runCourse(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	rng := rand.New(rand.NewPCG(seed, 0x50))
 	c := &course{shape: newShape(rng), rng: rng, sweep: s}
 	c.cluster = newCluster(c.shape.voters, c.shape.options(), nil)
-	c.segments = func(id raft.NodeID) bool { return (seed+uint64(id))%2 == 0 } // they need not have the same kind
+	c.segments = func(id raft.NodeID) bool { return (seed+uint64(id))%2 == 0 } // mix both log implementations
 	c.operator = &operator{c: c.cluster, rng: rand.New(rand.NewPCG(seed, 0x0b)), members: c.shape.members}
 	if err := inBubble(t, c.run); err != nil {
 		return fmt.Errorf("%+v: %w", c.shape, err)
@@ -81,7 +81,7 @@ func runCourse(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	return nil
 }
 
-// course is one cluster through its lives.
+// course takes one cluster through several power losses.
 type course struct {
 	*cluster
 	shape    shape
@@ -102,7 +102,7 @@ func (c *course) run() error {
 	return c.faults.err()
 }
 
-// life runs the cluster on mem until the power fails, and returns what that leaves.
+// life runs the cluster on mem until the power fails, and returns the file system that survives.
 func (c *course) life(mem *vfs.MemFS) *vfs.MemFS {
 	percent := []int{0, 10, 50, 100}[c.rng.IntN(4)]
 	d := newDisk(mem, percent, c.rng.Uint64())
@@ -121,7 +121,7 @@ func (c *course) life(mem *vfs.MemFS) *vfs.MemFS {
 	d.cutAfter(1 + c.rng.IntN(c.shape.operations))
 	for _, n := range c.running() {
 		if lost := n.loaded.HardState.Recover; lost != (raft.EntryID{}) {
-			c.faults.addf("node %d says that its disk lost %v: nothing is damaged", n.id, lost)
+			c.faults.addf("node %d reports losing entries up to %v, although nothing is corrupt", n.id, lost)
 		}
 	}
 	if c.rng.IntN(2) == 0 && c.faults.err() == nil {
@@ -145,7 +145,7 @@ func (c *course) life(mem *vfs.MemFS) *vfs.MemFS {
 	working.Wait()
 	c.mend()
 	if err := c.haltAll(); err != nil {
-		c.faults.addf("end of a life: %v", err)
+		c.faults.addf("halt after the power loss: %v", err)
 	}
 	c.sweep.Clone()
 	c.sweep.Fault(fmt.Sprintf("unsynced data kept %d %%", percent))
@@ -154,7 +154,7 @@ func (c *course) life(mem *vfs.MemFS) *vfs.MemFS {
 
 // check reads all keys that were ever written, unless the power fails meanwhile.
 func (c *course) check(final bool) {
-	err := c.await("all keys read", func() bool {
+	err := c.await("all keys are read", func() bool {
 		if c.disk.dark.Load() {
 			return true
 		}
@@ -171,7 +171,7 @@ func (c *course) check(final bool) {
 	}
 }
 
-// end starts the cluster on mem for a last time, and compares what is there with what must be.
+// end starts the cluster on mem a final time, and verifies its state.
 func (c *course) end(mem *vfs.MemFS) {
 	c.disk = newDisk(mem, 0, c.rng.Uint64())
 	err := c.startAll()
@@ -191,7 +191,7 @@ func (c *course) end(mem *vfs.MemFS) {
 	}
 }
 
-// count adds what was exercised to the row of the table.
+// count adds the exercised faults and the outcomes to the sweep's table.
 func (c *course) count() {
 	for name, n := range map[string]int{
 		"kill of a node": c.operator.kills, "membership change": c.operator.changes,
@@ -210,10 +210,10 @@ func (c *course) count() {
 	}
 }
 
-// converge waits until all members have applied the same entries, one of them new, and compares their states.
+// converge commits a new entry, and waits until all members have applied it and have equal states.
 func (c *cluster) converge() error {
 	var last raft.Index
-	err := c.await("one more entry", func() bool {
+	err := c.await("a new entry commits", func() bool {
 		n := c.leader()
 		if n == nil {
 			return false
@@ -228,14 +228,14 @@ func (c *cluster) converge() error {
 		return err
 	}
 	var differ error
-	err = c.await("equal states", func() bool {
+	err = c.await("the states are equal", func() bool {
 		differ = c.sameStates(last)
 		return differ == nil
 	})
 	return errors.Join(err, differ)
 }
 
-// sameStates returns nil when all members run, have applied last, and hold one state.
+// sameStates returns nil if all members are running, have applied last, and have the same state.
 func (c *cluster) sameStates(last raft.Index) error {
 	leader := c.leader()
 	if leader == nil {
@@ -246,7 +246,7 @@ func (c *cluster) sameStates(last raft.Index) error {
 	for i, m := range leader.Status().Configuration.Members {
 		n := c.node(m.ID)
 		if n == nil {
-			return fmt.Errorf("member %d does not run", m.ID)
+			return fmt.Errorf("member %d is not running", m.ID)
 		}
 		index, hash, err := n.machine.Hash()
 		if err != nil {
@@ -256,7 +256,7 @@ func (c *cluster) sameStates(last raft.Index) error {
 			first, want = index, hash
 		}
 		if index < last || index != first || hash != want {
-			return fmt.Errorf("node %d: state %v of %d, another is %v of %d; want at least %d", m.ID, hash, index, want, first,
+			return fmt.Errorf("node %d: state %v at %d, another node has %v at %d; want index >= %d", m.ID, hash, index, want, first,
 				last)
 		}
 	}

@@ -12,10 +12,10 @@ import (
 	"testing"
 )
 
-// table counts how damages of the kinds of files ended.
+// table counts the outcomes of corruptions per kind of file.
 type table struct {
 	mu     sync.Mutex
-	counts map[string]map[string]int // kind, outcome
+	counts map[string]map[string]int // by kind, then by outcome
 }
 
 func (t *table) add(kind, outcome string) {
@@ -27,7 +27,7 @@ func (t *table) add(kind, outcome string) {
 	t.counts[kind][outcome]++
 }
 
-// String is the table in Markdown.
+// String formats the table as Markdown.
 func (t *table) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -48,7 +48,7 @@ func (t *table) String() string {
 	return out.String()
 }
 
-// had reports whether something ended so.
+// had reports whether any corruption had the outcome.
 func (t *table) had(outcome string) bool {
 	for _, counts := range t.counts {
 		if counts[outcome] > 0 {
@@ -58,7 +58,7 @@ func (t *table) had(outcome string) bool {
 	return false
 }
 
-// publish logs the table, and writes it to the file name in results/ when all was swept and nothing was silent.
+// publish logs the table. After a full sweep without failures, it also writes the table to results/name.
 func (t *table) publish(tb testing.TB, long bool, name string) {
 	tb.Helper()
 	tb.Log("\n" + t.String())

@@ -15,35 +15,35 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// tailBytes is how much of the end of a write-ahead log is zeroed.
+// tailBytes is the number of bytes zeroed at the end of a write-ahead log.
 const tailBytes = 4 << 10
 
-// lostTail is a cluster of three whose power failed, and the victim's disk with zeros at the end of its log.
+// lostTail is a three-node cluster after a power loss, with the end of the victim's log zeroed.
 type lostTail struct {
 	*story
 	files files
-	last  raft.EntryID // acknowledged, and on the victim and one other node only
-	keep  raft.NodeID  // that one
-	third raft.NodeID  // does not have it
+	last  raft.EntryID // the last acknowledged entry, stored on only two nodes
+	keep  raft.NodeID  // the node other than the victim that has last
+	third raft.NodeID  // the node that lacks last
 }
 
-// newLostTail writes acknowledged entries while a node is cut off, so that the victim's disk is one of two that have
-// them, and cuts the power. The state machine has persisted nothing: it applies the log again.
+// newLostTail commits entries while a node is cut off, so that only the victim and one other node have them, and then
+// cuts the power. The state machine has persisted nothing, so it will replay the log.
 func newLostTail(c *cluster) (l *lostTail, err error) {
 	l = &lostTail{story: &story{cluster: c, want: map[string]string{}}, keep: 1, third: 3}
 	err = inOrder(
 		c.startAll,
 		func() error { return l.lead(l.keep) },
 		func() error { return l.write(90) },
-		func() error { // without a hash, which would flush the state machine
-			return c.await("the third has all", func() bool {
+		func() error { // avoid a state hash, which would flush the state machine
+			return c.await("the third node has all entries", func() bool {
 				return c.node(l.third).Status().DurableIndex == c.node(l.keep).Status().LastIndex
 			})
 		},
-		// Fewer than the zeros will cost the victim: it ends before the third then.
+		// Write fewer entries than the zeroing destroys, so that the victim's log ends before the third node's.
 		func() error { c.link(l.third, false); return l.write(8) },
 		func() error {
-			return c.await("the victim has all", func() bool {
+			return c.await("the victim has all entries", func() bool {
 				s := c.node(victim).Status()
 				leader := c.node(l.keep).Status()
 				return s.DurableIndex == leader.LastIndex && s.CommitIndex == leader.LastIndex
@@ -53,7 +53,7 @@ func newLostTail(c *cluster) (l *lostTail, err error) {
 	if err != nil {
 		return l, errors.Join(err, c.haltAll())
 	}
-	time.Sleep(time.Second) // the watermark is synced in between
+	time.Sleep(time.Second) // let the watermark be synced
 	l.last = raft.EntryID{Term: c.node(victim).Status().Term, Index: c.node(victim).Status().LastIndex}
 	c.disk.powerLoss()
 	c.mend()
@@ -82,7 +82,7 @@ func (l *lostTail) zeroTail() error {
 	return nil
 }
 
-// boot starts nodes on what is left.
+// boot starts nodes on the files that survived the power loss.
 func (l *lostTail) boot(ids ...raft.NodeID) error {
 	if l.disk.clone != nil {
 		l.disk = newDisk(vfs.NewCrashableMem(), 0, l.disk.seed)
@@ -96,21 +96,21 @@ func (l *lostTail) boot(ids ...raft.NodeID) error {
 	return nil
 }
 
-// recovers reports what the victim lost: zero when it votes.
+// recovers returns the entry that the victim must recover before it votes, or zero.
 func (l *lostTail) recovers() raft.EntryID { return l.node(victim).Status().Recover }
 
-// comesBack boots all: the victim does not vote at first, and does in the end.
+// comesBack starts all nodes. The victim must not vote until it has caught up, and must vote afterward.
 func (l *lostTail) comesBack() error {
 	if err := l.boot(victim); err != nil {
 		return err
 	}
 	if got := l.node(victim).loaded.HardState.Recover; got != l.last {
-		return fmt.Errorf("the log lost its end and says %v, want %v", got, l.last)
+		return fmt.Errorf("the recovery point is %v, want %v", got, l.last)
 	}
 	time.Sleep(5 * time.Second)
 	held := l.node(victim).loaded.HardState
 	if s := l.node(victim).Status(); s.Recover != l.last || s.Role != raft.Follower || s.Term != held.Term {
-		return fmt.Errorf("alone it is %+v, want a follower that recovers", s)
+		return fmt.Errorf("alone, the victim's status is %+v, want a recovering follower", s)
 	}
 	if err := l.boot(l.third, l.keep); err != nil {
 		return err
@@ -125,11 +125,11 @@ func (l *lostTail) comesBack() error {
 	if err := b.checkKeys(l.node(victim)); err != nil {
 		return err
 	}
-	return l.lead(victim) // it may stand, too
+	return l.lead(victim) // it may also campaign again
 }
 
-// staysSilent boots the victim with the node that does not have what was acknowledged: together they are a majority,
-// and must not elect.
+// staysSilent starts the victim and the node that lacks the acknowledged entries. They form a majority, but must not
+// elect a leader.
 func (l *lostTail) staysSilent() error {
 	if err := l.boot(victim, l.third); err != nil {
 		return err
@@ -138,14 +138,14 @@ func (l *lostTail) staysSilent() error {
 		time.Sleep(100 * time.Millisecond)
 		for _, n := range l.running() {
 			if s := n.Status(); s.Role == raft.Leader || s.CommitIndex > l.last.Index {
-				return fmt.Errorf("node %d is elected by a server that forgot: %+v", n.id, s)
+				return fmt.Errorf("node %d was elected with the vote of a node that lost entries: %+v", n.id, s)
 			}
 		}
 	}
 	if l.recovers() != l.last {
-		return fmt.Errorf("it says that it lost %v, want %v", l.recovers(), l.last)
+		return fmt.Errorf("the recovery point is %v, want %v", l.recovers(), l.last)
 	}
-	// The one that has everything comes back: they go on, and nothing is lost.
+	// Once the node with all entries returns, the cluster must resume without losing a write.
 	if err := errors.Join(l.boot(l.keep), l.converge()); err != nil {
 		return err
 	}
@@ -157,7 +157,7 @@ func (l *lostTail) staysSilent() error {
 	return l.await("the victim votes again", func() bool { return l.recovers() == raft.EntryID{} })
 }
 
-// crashesAgain loses power while it recovers: it still knows that it does.
+// crashesAgain restarts the victim during its recovery. The recovery point must survive the restart.
 func (l *lostTail) crashesAgain() error {
 	if err := l.boot(victim); err != nil {
 		return err
@@ -169,7 +169,7 @@ func (l *lostTail) crashesAgain() error {
 		return err
 	}
 	if l.recovers() != l.last {
-		return fmt.Errorf("after another start it says that it lost %v, want %v", l.recovers(), l.last)
+		return fmt.Errorf("after another restart the recovery point is %v, want %v", l.recovers(), l.last)
 	}
 	if err := errors.Join(l.boot(l.third), l.boot(l.keep), l.converge()); err != nil {
 		return err
@@ -192,8 +192,8 @@ func TestSweepLostTail(t *testing.T) {
 		course := courses[i%len(courses)]
 		err := inBubble(t, func() error {
 			o := baselineOptions()
-			o.SnapshotLogEntries = 1 << 20 // the log keeps all
-			o.Core.NoPreVote = i%2 == 1    // else nobody asks for the vote that matters
+			o.SnapshotLogEntries = 1 << 20 // never compact the log
+			o.Core.NoPreVote = i%2 == 1    // with PreVote, no real vote would be requested
 			c := newCluster(3, o, newDisk(vfs.NewCrashableMem(), i%5*25, uint64(i)))
 			c.segments = func(raft.NodeID) bool { return i/len(courses)%2 == 1 }
 			l, err := newLostTail(c)
