@@ -28,11 +28,11 @@ type files map[string][]byte
 // baseline is the uncorrupted state of a stopped cluster. Its history includes entries, a truncated suffix,
 // compactions, votes, a snapshot that the victim created and one that it received.
 type baseline struct {
-	name  string
-	kept  bool              // the victim uses the segment log
-	files files             // all nodes' files
-	want  map[string]string // the expected value ID of each key
-	state state             // the victim's state
+	name        string
+	useSegments bool              // the victim uses the segment log
+	files       files             // all nodes' files
+	want        map[string]string // the expected value ID of each key
+	state       state             // the victim's state
 }
 
 // baselineOptions returns options that trigger compactions and snapshots with little data.
@@ -45,8 +45,8 @@ func baselineOptions() replica.Options {
 	return o
 }
 
-// story runs the scripted history of a baseline, and records the acknowledged writes.
-type story struct {
+// script runs the scripted history of a baseline, and records the acknowledged writes.
+type script struct {
 	*cluster
 	want map[string]string
 	next int
@@ -55,16 +55,16 @@ type story struct {
 // newBaseline runs a cluster and stops it. If killed is set, all nodes stop while the victim has received a snapshot
 // but not installed it. No written data is lost in either case.
 func newBaseline(killed, inSegments bool) (b baseline, err error) {
-	b.name, b.kept = "stopped", inSegments
+	b.name, b.useSegments = "stopped", inSegments
 	d := newDisk(vfs.NewCrashableMem(), 100, 1)
 	if killed {
 		b.name = "killed"
 		d.cutOn = afterReceived()
 	}
-	s := &story{cluster: newCluster(3, baselineOptions(), d), want: map[string]string{}}
+	s := &script{cluster: newCluster(3, baselineOptions(), d), want: map[string]string{}}
 	s.segments = b.segments
-	err = s.tell()
-	if err = errors.Join(err, s.haltAll(), s.faults.err()); err != nil {
+	err = s.runSteps()
+	if err = errors.Join(err, s.haltAll(), s.failures.err()); err != nil {
 		return b, err
 	}
 	left := d.mem.MemFS
@@ -78,7 +78,7 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	if b.files, err = dump(left, "/"); err != nil {
 		return b, err
 	}
-	p, err := openParts(victim, b.files.load(), b.kept)
+	p, err := openParts(victim, b.files.load(), b.useSegments)
 	if err == nil {
 		b.state, err = p.state()
 		err = errors.Join(err, p.close())
@@ -87,7 +87,7 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 }
 
 // segments reports whether a node uses the segment log. Only the victim may; the others use Pebble.
-func (b *baseline) segments(id raft.NodeID) bool { return b.kept && id == victim }
+func (b *baseline) segments(id raft.NodeID) bool { return b.useSegments && id == victim }
 
 // afterReceived selects the first operation after the victim's first received snapshot has been durably renamed.
 func afterReceived() func(errorfs.Op) bool {
@@ -97,7 +97,7 @@ func afterReceived() func(errorfs.Op) bool {
 			return true
 		}
 		switch {
-		case !strings.HasPrefix(op.Path, folder(victim)+"/snapshot"):
+		case !strings.HasPrefix(op.Path, dataDir(victim)+"/snapshot"):
 		case op.Kind == errorfs.OpRename && strings.Contains(op.Path, "incoming"):
 			named.Store(true)
 		case op.Kind == errorfs.OpFileSync && named.Load():
@@ -107,17 +107,17 @@ func afterReceived() func(errorfs.Op) bool {
 	}
 }
 
-// tell runs the history.
-func (s *story) tell() error {
-	return inOrder(
+// runSteps runs the history.
+func (s *script) runSteps() error {
+	return runInOrder(
 		s.startAll,
 		func() error { return s.lead(victim) },
 		func() error { return s.write(30) },
 		func() error { return s.truncate(victim) },
 		func() error { return s.lead(1) },
-		func() error { return s.skip(victim) }, // the victim receives a snapshot
+		func() error { return s.forceSnapshot(victim) }, // the victim receives a snapshot
 		func() error { return s.lead(victim) },
-		func() error { return s.skip(3) }, // the victim creates a snapshot
+		func() error { return s.forceSnapshot(3) }, // the victim creates a snapshot
 		func() error { return s.lead(1) },
 		func() error { return s.write(30) },
 		func() error { return s.compactAt(victim) },
@@ -128,7 +128,7 @@ func (s *story) tell() error {
 	)
 }
 
-func inOrder(steps ...func() error) error {
+func runInOrder(steps ...func() error) error {
 	for i, step := range steps {
 		if err := step(); err != nil {
 			return fmt.Errorf("step %d: %w", i, err)
@@ -138,13 +138,13 @@ func inOrder(steps ...func() error) error {
 }
 
 // lead transfers leadership to a node.
-func (s *story) lead(id raft.NodeID) error {
+func (s *script) lead(id raft.NodeID) error {
 	return s.await(fmt.Sprintf("node %d is leader", id), func() bool {
 		n := s.leader()
 		if n == nil || n.id == id {
 			return n != nil
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), attempt)
+		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 		defer cancel()
 		_ = n.Transfer(ctx, id) // retried on the next poll
 		return false
@@ -152,7 +152,7 @@ func (s *story) lead(id raft.NodeID) error {
 }
 
 // write writes n keys.
-func (s *story) write(n int) error {
+func (s *script) write(n int) error {
 	for range n {
 		s.next++
 		id, value := s.history.newValue(100 + s.next%60)
@@ -162,14 +162,14 @@ func (s *story) write(n int) error {
 			if leader == nil {
 				return false
 			}
-			ctx, cancel := context.WithTimeout(context.Background(), attempt)
+			ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 			defer cancel()
 			_, err := leader.ProposeWait(ctx, kv.AppendSet(nil, []byte(key), []byte(value), 0))
 			return err == nil
 		}); err != nil {
 			return err
 		}
-		if !s.disk.dark.Load() {
+		if !s.disk.powerLost.Load() {
 			s.want[key] = id
 		}
 	}
@@ -177,7 +177,7 @@ func (s *story) write(n int) error {
 }
 
 // truncate makes the leader id append entries that it cannot commit, and that a new leader then overwrites.
-func (s *story) truncate(id raft.NodeID) error {
+func (s *script) truncate(id raft.NodeID) error {
 	n := s.node(id)
 	s.link(id, false)
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
@@ -204,8 +204,9 @@ func (s *story) truncate(id raft.NodeID) error {
 	return nil
 }
 
-// skip cuts a follower off until the leader has discarded the entries that it needs, and waits for the snapshot.
-func (s *story) skip(id raft.NodeID) error {
+// forceSnapshot cuts a follower off until the leader has discarded the entries that it needs, and waits for the
+// snapshot.
+func (s *script) forceSnapshot(id raft.NodeID) error {
 	installed := s.seen.count()
 	s.link(id, false)
 	for {
@@ -219,22 +220,22 @@ func (s *story) skip(id raft.NodeID) error {
 	}
 	s.link(id, true)
 	return s.await("a snapshot is installed", func() bool {
-		return s.seen.count() > installed || s.disk.dark.Load()
+		return s.seen.count() > installed || s.disk.powerLost.Load()
 	})
 }
 
-func (s *sightings) count() int {
+func (s *eventCounts) count() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.installed
 }
 
-func (s *story) compactAt(id raft.NodeID) error {
+func (s *script) compactAt(id raft.NodeID) error {
 	return s.node(id).Compact(context.Background())
 }
 
 // vote alternates leadership between the other nodes until the victim's last vote is for one of them.
-func (s *story) vote() error {
+func (s *script) vote() error {
 	for _, id := range []raft.NodeID{3, 1, 3, 1} {
 		if err := s.lead(id); err != nil {
 			return err

@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// claimed is a data directory with all identity files. These files are always on the real file system.
-type claimed struct {
+// claimedDir is a data directory with all identity files. These files are always on the real file system.
+type claimedDir struct {
 	dir  string
 	life storage.Life // the latest incarnation
 	peer storage.Life // node 1's recorded incarnation
@@ -25,8 +25,8 @@ func claimOptions(dir string) storage.Options {
 }
 
 // newClaimed returns a data directory that has been claimed three times.
-func newClaimed(dir string) (c claimed, err error) {
-	c = claimed{dir: dir, peer: storage.Life{Disk: 77, Incarnation: 5, Nonce: 99, Previous: []uint64{98, 97}}}
+func newClaimed(dir string) (c claimedDir, err error) {
+	c = claimedDir{dir: dir, peer: storage.Life{Disk: 77, Incarnation: 5, Nonce: 99, Previous: []uint64{98, 97}}}
 	for range 3 {
 		claim, err := storage.NewClaim(claimOptions(dir))
 		if err != nil {
@@ -54,7 +54,7 @@ func newClaimed(dir string) (c claimed, err error) {
 var claimNamed = regexp.MustCompile(`identity|incarnation|IDENTITY|INCARNATION|PEERS`)
 
 // reclaim claims the directory again, and returns the outcome.
-func (c *claimed) reclaim() (outcome string, err error) {
+func (c *claimedDir) reclaim() (outcome string, err error) {
 	refusal := func(err error) (string, error) {
 		if !claimNamed.MatchString(err.Error()) {
 			return "the error does not name the corrupt file: %w", fmt.Errorf("an error that does not say what is damaged: %w", err)
@@ -75,10 +75,10 @@ func (c *claimed) reclaim() (outcome string, err error) {
 	if err != nil {
 		return refusal(err)
 	}
-	for _, stranger := range []storage.Life{
+	for _, invalidPeer := range []storage.Life{
 		{Disk: 79, Incarnation: 9, Nonce: 1}, {Disk: c.peer.Disk, Incarnation: 4, Nonce: 98},
 	} {
-		if lives.Admit(1, stranger, true) == nil {
+		if lives.Admit(1, invalidPeer, true) == nil {
 			return "silent corruption: a wiped or rolled-back peer is admitted", errors.New("silent: another life of a peer is admitted")
 		}
 	}
@@ -88,21 +88,21 @@ func (c *claimed) reclaim() (outcome string, err error) {
 	return equal, nil
 }
 
-// damageClaim applies the i-th corruption to an identity file. It modifies the file in place, because a copy would be
+// corruptClaim applies the i-th corruption to an identity file. It modifies the file in place, because a copy would be
 // refused in any case. ok is false if i is out of range.
-func damageClaim(name string, i int) (what string, ok bool, err error) {
+func corruptClaim(name string, i int) (what string, ok bool, err error) {
 	data, err := os.ReadFile(name)
 	if err != nil {
 		return "", false, err
 	}
-	list := damagesOf(name, data)
+	list := corruptionsOf(name, data)
 	if i >= len(list) {
 		return "", false, nil
 	}
 	d := list[i]
 	all := files{name: data}
 	d.do(all)
-	if after, there := all[name]; there {
+	if after, exists := all[name]; exists {
 		return d.what, true, writeInPlace(name, after)
 	}
 	return d.what, true, os.Remove(name)
@@ -135,7 +135,7 @@ func TestSweepClaimCorruption(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for number := range damagesOf(kind, data) {
+		for number := range corruptionsOf(kind, data) {
 			all = append(all, one{kind, number})
 		}
 	}
@@ -146,7 +146,7 @@ func TestSweepClaimCorruption(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		what, ok, err := damageClaim(filepath.Join(c.dir, kind), number)
+		what, ok, err := corruptClaim(filepath.Join(c.dir, kind), number)
 		if err != nil || !ok {
 			return err
 		}

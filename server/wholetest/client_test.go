@@ -58,8 +58,8 @@ func (cl *client) pick() *node {
 	return nodes[cl.rng.IntN(len(nodes))]
 }
 
-// heed takes the leader hint from an error, and backs off briefly.
-func (cl *client) heed(err error) {
+// handleError takes the leader hint from an error, and backs off briefly.
+func (cl *client) handleError(err error) {
 	if err == nil {
 		return
 	}
@@ -71,8 +71,8 @@ func (cl *client) heed(err error) {
 	time.Sleep(time.Duration(1+cl.rng.IntN(10)) * time.Millisecond)
 }
 
-// attempt is the timeout of one request.
-const attempt = 500 * time.Millisecond
+// requestTimeout is the timeout of one request.
+const requestTimeout = 500 * time.Millisecond
 
 // key returns the key for a value of the given size. Large values go to hot keys, to keep the state small.
 func (cl *client) key(once string, size int) string {
@@ -95,20 +95,20 @@ func (cl *client) size() int {
 func (cl *client) write() {
 	n := cl.pick()
 	if n == nil {
-		cl.heed(replica.ErrBusy)
+		cl.handleError(replica.ErrBusy)
 		return
 	}
-	h, dark := cl.c.history, &cl.c.disk.dark
+	h, powerLost := cl.c.history, &cl.c.disk.powerLost
 	size := cl.size()
 	id, value := h.newValue(size)
 	op := check.Op{Kind: loadgen.Set, Key: cl.key(id, size), Value: id, Sent: h.call()}
-	ctx, cancel := context.WithTimeout(context.Background(), attempt)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	reply, err := n.ProposeWait(ctx, kv.AppendSet(nil, []byte(op.Key), []byte(value), 0))
 	cancel()
 	switch {
 	case err == nil:
 		if r, bad := kv.DecodeReply(reply); bad != nil || r.Kind != kv.ReplyOK {
-			cl.c.faults.addf("unexpected reply to a write: %v, %v", r, bad)
+			cl.c.failures.addf("unexpected reply to a write: %v, %v", r, bad)
 		}
 		op.Outcome = loadgen.OK
 	case replica.Definite(err):
@@ -116,24 +116,24 @@ func (cl *client) write() {
 	default:
 		op.Outcome = loadgen.Unknown
 	}
-	h.done(op, func() bool { return !dark.Load() })
-	cl.heed(err)
+	h.done(op, func() bool { return !powerLost.Load() })
+	cl.handleError(err)
 }
 
 func (cl *client) read() {
 	n := cl.pick()
 	if n == nil {
-		cl.heed(replica.ErrBusy)
+		cl.handleError(replica.ErrBusy)
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), attempt)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
-	cl.heed(cl.c.readKeys(ctx, n, []string{fmt.Sprintf("hot%d", cl.rng.IntN(hotKeys))}, false))
+	cl.handleError(cl.c.readKeys(ctx, n, []string{fmt.Sprintf("hot%d", cl.rng.IntN(hotKeys))}, false))
 }
 
 // readKeys reads keys linearizably on n, and records the results in the history.
 func (c *cluster) readKeys(ctx context.Context, n *node, keys []string, final bool) error {
-	h, dark := c.history, &c.disk.dark
+	h, powerLost := c.history, &c.disk.powerLost
 	sent := h.call()
 	if _, err := n.ReadIndex(ctx); err != nil {
 		return err
@@ -154,7 +154,7 @@ func (c *cluster) readKeys(ctx context.Context, n *node, keys []string, final bo
 		default:
 			return fmt.Errorf("unexpected reply to a read: %v", r)
 		}
-		h.done(op, func() bool { return !dark.Load() })
+		h.done(op, func() bool { return !powerLost.Load() })
 	}
 	return nil
 }

@@ -47,20 +47,20 @@ func inBubble(t *testing.T, f func() error) error {
 	return err
 }
 
-// faults collects errors from any goroutine.
-type faults struct {
+// failures collects errors from any goroutine.
+type failures struct {
 	mu   sync.Mutex
 	list []error
 }
 
-func (f *faults) addf(format string, args ...any) {
+func (f *failures) addf(format string, args ...any) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.list = append(f.list, fmt.Errorf(format, args...))
 }
 
 // err joins the collected errors.
-func (f *faults) err() error {
+func (f *failures) err() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return errors.Join(f.list...)
@@ -68,14 +68,14 @@ func (f *faults) err() error {
 
 // cluster runs nodes on one shared disk. It stays in one synctest bubble across power losses.
 type cluster struct {
-	faults  faults
-	network *netmem.Network
-	peers   map[raft.NodeID]string
-	voters  int // the initial voters are 1 to voters
-	options replica.Options
-	history *history
-	disk    *disk
-	seen    sightings
+	failures failures
+	network  *netmem.Network
+	peers    map[raft.NodeID]string
+	voters   int // the initial voters are 1 to voters
+	options  replica.Options
+	history  *history
+	disk     *disk
+	seen     eventCounts
 	// segments reports whether a node uses the segment log instead of Pebble.
 	segments func(raft.NodeID) bool
 
@@ -89,7 +89,7 @@ func newCluster(voters int, options replica.Options, d *disk) *cluster {
 	c := &cluster{
 		network: netmem.NewNetwork(), peers: map[raft.NodeID]string{}, voters: voters, options: options,
 		history: &history{}, disk: d, nodes: map[raft.NodeID]*node{}, known: map[raft.NodeID]bool{},
-		seen: sightings{leaders: map[raft.Term]raft.NodeID{}}, segments: func(raft.NodeID) bool { return false },
+		seen: eventCounts{leaders: map[raft.Term]raft.NodeID{}}, segments: func(raft.NodeID) bool { return false },
 	}
 	for id := raft.NodeID(1); id <= idMax; id++ {
 		c.peers[id] = fmt.Sprintf("mem:%d", id)
@@ -100,24 +100,24 @@ func newCluster(voters int, options replica.Options, d *disk) *cluster {
 	return c
 }
 
-// sightings counts the events of all nodes across restarts.
-type sightings struct {
-	mu        sync.Mutex
-	leaders   map[raft.Term]raft.NodeID
-	installed int
-	compacted int
-	elections int
-	twice     []string // terms with two leaders
+// eventCounts counts the events of all nodes across restarts.
+type eventCounts struct {
+	mu               sync.Mutex
+	leaders          map[raft.Term]raft.NodeID
+	installed        int
+	compacted        int
+	elections        int
+	duplicateLeaders []string // terms with two leaders
 }
 
-func (s *sightings) observe(id raft.NodeID, e replica.Event) {
+func (s *eventCounts) observe(id raft.NodeID, e replica.Event) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch e.Kind {
 	case replica.EventLeader:
 		s.elections++
 		if other, ok := s.leaders[e.Term]; ok {
-			s.twice = append(s.twice, fmt.Sprintf("term %d: nodes %d and %d", e.Term, other, id))
+			s.duplicateLeaders = append(s.duplicateLeaders, fmt.Sprintf("term %d: nodes %d and %d", e.Term, other, id))
 		}
 		s.leaders[e.Term] = id
 	case replica.EventSnapshotInstalled:
@@ -128,13 +128,13 @@ func (s *sightings) observe(id raft.NodeID, e replica.Event) {
 	}
 }
 
-// folder returns a node's data directory.
-func folder(id raft.NodeID) string { return fmt.Sprintf("/node%d", id) }
+// dataDir returns a node's data directory.
+func dataDir(id raft.NodeID) string { return fmt.Sprintf("/node%d", id) }
 
 // storageOptions returns minimal sizes, to keep a cluster cheap.
 func storageOptions(id raft.NodeID) storage.Options {
 	return storage.Options{
-		Dir: folder(id), Cluster: "whole", Node: id, MemTableBytes: storage.MemTableBytesMin,
+		Dir: dataDir(id), Cluster: "whole", Node: id, MemTableBytes: storage.MemTableBytesMin,
 		CacheBytes: storage.CacheBytesMin, WALPrimeBytes: storage.WALPrimeOff,
 	}
 }
@@ -170,7 +170,7 @@ func openParts(id raft.NodeID, fs vfs.FS, inSegments bool) (p parts, err error) 
 			err = errors.Join(err, p.close())
 		}
 	}()
-	if err := pebble.MakeDir(fs, folder(id)); err != nil { // as storage.NewClaim does
+	if err := pebble.MakeDir(fs, dataDir(id)); err != nil { // as storage.NewClaim does
 		return p, err
 	}
 	if p.log, err = openLog(id, fs, inSegments); err != nil {
@@ -180,11 +180,11 @@ func openParts(id raft.NodeID, fs vfs.FS, inSegments bool) (p parts, err error) 
 		return p, err
 	}
 	if p.machine, err = kv.OpenPebble(kv.Options{
-		Dir: storage.MachineDir(folder(id)), MemTableBytes: kv.MemTableBytesMin, CacheBytes: kv.CacheBytesMin, FS: fs,
+		Dir: storage.MachineDir(dataDir(id)), MemTableBytes: kv.MemTableBytesMin, CacheBytes: kv.CacheBytesMin, FS: fs,
 	}); err != nil {
 		return p, err
 	}
-	p.snapshots, err = snapshot.Open(snapshot.Options{Dir: storage.SnapshotDir(folder(id)), FS: fs})
+	p.snapshots, err = snapshot.Open(snapshot.Options{Dir: storage.SnapshotDir(dataDir(id)), FS: fs})
 	return p, err
 }
 
@@ -230,9 +230,9 @@ func (c *cluster) run(id raft.NodeID, p parts) error {
 		}
 	}
 	o.Log, o.Machine, o.Snapshots, o.Transport = p.log, p.machine, p.snapshots, link
-	dark := &c.disk.dark
+	powerLost := &c.disk.powerLost
 	o.Observe = func(e replica.Event) {
-		if !dark.Load() { // an event after the power loss may not be durable
+		if !powerLost.Load() { // an event after the power loss may not be durable
 			c.seen.observe(id, e)
 		}
 	}
@@ -316,8 +316,8 @@ func (c *cluster) link(id raft.NodeID, up bool) {
 	}
 }
 
-// mend restores all links.
-func (c *cluster) mend() {
+// heal restores all links.
+func (c *cluster) heal() {
 	for id := range c.peers {
 		c.link(id, true)
 	}
@@ -327,9 +327,9 @@ func (c *cluster) mend() {
 const awaitMax = time.Minute
 
 // await polls in virtual time.
-func (c *cluster) await(what string, holds func() bool) error {
+func (c *cluster) await(what string, cond func() bool) error {
 	for end := time.Now().Add(awaitMax); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
-		if holds() {
+		if cond() {
 			return nil
 		}
 		for _, n := range c.running() {

@@ -21,12 +21,12 @@ import (
 
 // The acceptable outcomes of a corruption.
 const (
-	refused  = "refused"        // at startup, with an error that names the component
-	stops    = "stops later"    // while running, with such an error
-	repaired = "repaired"       // the state differed, and matched the other nodes in the end
-	equal    = "no difference"  // the corrupt bytes are unused
-	lostEnd  = "lost its end"   // the log's tail was lost, and repaired before the node voted
-	dropped  = "drops the file" // a received snapshot is discarded and sent again
+	refused     = "refused"        // at startup, with an error that names the component
+	stops       = "stops later"    // while running, with such an error
+	repaired    = "repaired"       // the state differed, and matched the other nodes in the end
+	equal       = "no difference"  // the corrupt bytes are unused
+	lostLogTail = "lost its end"   // the log's tail was lost, and repaired before the node voted
+	dropped     = "drops the file" // a received snapshot is discarded and sent again
 )
 
 func panicOn(err error) { invariant.Check(err == nil, "in-memory file system: %v", err) }
@@ -94,7 +94,7 @@ func (s *state) compare(before *state) (difference string, err error) {
 	}
 	switch {
 	case lost:
-		return lostEnd, nil
+		return lostLogTail, nil
 	case s.received != before.received:
 		return dropped, nil
 	case s.applied < before.applied:
@@ -137,7 +137,7 @@ func TestSweepCorruption(t *testing.T) {
 	s := sweep.Start(t, "node: damaged files of a stopped or killed node")
 	type one struct {
 		base *baseline
-		damage
+		corruption
 	}
 	var all []one
 	for i := range 4 {
@@ -146,8 +146,8 @@ func TestSweepCorruption(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		list := damages(b.files)
-		t.Logf("%s, segment log %v: %s, %d corruptions", b.name, b.kept, b.describe(), len(list))
+		list := corruptions(b.files)
+		t.Logf("%s, segment log %v: %s, %d corruptions", b.name, b.useSegments, b.describe(), len(list))
 		for _, d := range list {
 			all = append(all, one{&b, d})
 		}
@@ -158,7 +158,7 @@ func TestSweepCorruption(t *testing.T) {
 	}
 	s.Each((len(all)+stride-1)/stride, func(i int) error {
 		o := all[i*stride]
-		outcome, err := o.base.try(t, i, o.damage)
+		outcome, err := o.base.try(t, i, o.corruption)
 		if err != nil {
 			return fmt.Errorf("%s node, %s %s: %w", o.base.name, o.what, o.text, err)
 		}
@@ -177,7 +177,7 @@ const rejoinOneIn = 4
 func (b *baseline) describe() string {
 	bytes, count := 0, 0
 	for name, data := range b.files {
-		if strings.HasPrefix(name, folder(victim)) && !strings.HasSuffix(name, "/") {
+		if strings.HasPrefix(name, dataDir(victim)) && !strings.HasSuffix(name, "/") {
 			bytes += len(data)
 			count++
 		}
@@ -188,11 +188,11 @@ func (b *baseline) describe() string {
 }
 
 // try corrupts the victim's data directory, and returns the outcome.
-func (b *baseline) try(t *testing.T, number int, d damage) (outcome string, err error) {
+func (b *baseline) try(t *testing.T, number int, d corruption) (outcome string, err error) {
 	all := maps.Clone(b.files)
 	d.do(all)
 	// The first open is outside a bubble, because Pebble leaks goroutines when it fails to open.
-	difference, outcome, err := b.look(all.load())
+	difference, outcome, err := b.inspect(all.load())
 	if outcome != "" || err != nil {
 		return outcome, err
 	}
@@ -204,14 +204,14 @@ func (b *baseline) try(t *testing.T, number int, d damage) (outcome string, err 
 		c.starts, c.segments = 1000, b.segments
 		c.disk.fs = all.load()
 		outcome, err = b.rejoin(c, difference)
-		return errors.Join(err, c.faults.err())
+		return errors.Join(err, c.failures.err())
 	})
 	return outcome, err
 }
 
-// look opens the victim's data directory, and compares its state with the baseline.
-func (b *baseline) look(fs vfs.FS) (difference, outcome string, err error) {
-	p, err := openParts(victim, fs, b.kept)
+// inspect opens the victim's data directory, and compares its state with the baseline.
+func (b *baseline) inspect(fs vfs.FS) (difference, outcome string, err error) {
+	p, err := openParts(victim, fs, b.useSegments)
 	if err != nil {
 		return "", refused, checkNamed(err)
 	}

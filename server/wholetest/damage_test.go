@@ -17,8 +17,8 @@ const (
 	truncations = 16
 )
 
-// damage is one corruption of the victim's data directory.
-type damage struct {
+// corruption is one corruption of the victim's data directory.
+type corruption struct {
 	kind string // kind of file; see kindOf
 	what string // flip, zero, truncate, delete, swap
 	text string
@@ -27,7 +27,7 @@ type damage struct {
 
 // kindOf classifies a file for the results table.
 func kindOf(name string) string {
-	name = strings.TrimPrefix(name, folder(victim)+"/")
+	name = strings.TrimPrefix(name, dataDir(victim)+"/")
 	dir, base := path.Split(name)
 	for _, k := range []struct{ pattern, name string }{
 		{`^\d+\.log$`, "write-ahead log"}, {`^\d+\.sst$`, "table"}, {`^MANIFEST-`, "MANIFEST"}, {`^OPTIONS-`, "OPTIONS"},
@@ -40,38 +40,38 @@ func kindOf(name string) string {
 	return dir + base
 }
 
-// damages returns all corruptions of one or two files, in order of file name.
-func damages(all files) []damage {
-	var list []damage
+// corruptions returns all corruptions of one or two files, in order of file name.
+func corruptions(all files) []corruption {
+	var list []corruption
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool {
-		return !strings.HasPrefix(name, folder(victim)+"/") || strings.HasSuffix(name, "/")
+		return !strings.HasPrefix(name, dataDir(victim)+"/") || strings.HasSuffix(name, "/")
 	})
 	for i, name := range names {
-		list = append(list, damagesOf(name, all[name])...)
+		list = append(list, corruptionsOf(name, all[name])...)
 		for _, other := range names[i+1:] {
 			if kindOf(other) == kindOf(name) && !bytes.Equal(all[name], all[other]) {
-				list = append(list, damage{kindOf(name), "swap", name + " and " + other, func(f files) {
+				list = append(list, corruption{kindOf(name), "swap", name + " and " + other, func(f files) {
 					f[name], f[other] = f[other], f[name]
 				}})
 			}
 		}
 		for _, id := range []string{"1", "3"} {
-			other := strings.Replace(name, folder(victim), "/node"+id, 1)
+			other := strings.Replace(name, dataDir(victim), "/node"+id, 1)
 			// Skip a whole write-ahead log or segment from another node: it is undetectable if that node has written more.
 			whole := kindOf(name) == "log/write-ahead log" || kindOf(name) == "log/segment"
 			if data, ok := all[other]; ok && !bytes.Equal(data, all[name]) && !whole {
 				// The other node keeps its file, because only the victim is corrupted.
-				list = append(list, damage{kindOf(name), "swap", name + " for " + other, func(f files) { f[name] = f[other] }})
+				list = append(list, corruption{kindOf(name), "swap", name + " for " + other, func(f files) { f[name] = f[other] }})
 			}
 		}
 	}
 	return list
 }
 
-func damagesOf(name string, data []byte) []damage {
-	var list []damage
+func corruptionsOf(name string, data []byte) []corruption {
+	var list []corruption
 	add := func(what, text string, do func(data []byte) []byte) {
-		list = append(list, damage{kindOf(name), what, text + " of " + name, func(f files) {
+		list = append(list, corruption{kindOf(name), what, text + " of " + name, func(f files) {
 			f[name] = do(bytes.Clone(f[name]))
 		}})
 	}
@@ -92,6 +92,6 @@ func damagesOf(name string, data []byte) []damage {
 			add("truncate", fmt.Sprintf("all from byte %d", size), func(d []byte) []byte { return d[:size] })
 		}
 	}
-	list = append(list, damage{kindOf(name), "delete", name, func(f files) { delete(f, name) }})
+	list = append(list, corruption{kindOf(name), "delete", name, func(f files) { delete(f, name) }})
 	return list
 }

@@ -31,10 +31,10 @@ type disk struct {
 	rngMu   sync.Mutex
 	rng     *rand.Rand
 
-	once  sync.Once
-	dark  atomic.Bool   // set at the power loss; later acknowledgments may be lost
-	cut   chan struct{} // closed once clone is set
-	clone *vfs.MemFS
+	once      sync.Once
+	powerLost atomic.Bool   // set at the power loss; later acknowledgments may be lost
+	cut       chan struct{} // closed once clone is set
+	clone     *vfs.MemFS
 }
 
 // newDisk returns a disk backed by mem.
@@ -55,23 +55,23 @@ func (d *disk) before(op errorfs.Op) error {
 	if op.Kind.ReadOrWrite() != errorfs.OpIsWrite {
 		return nil
 	}
-	d.takeTime(op)
+	d.delaySync(op)
 	if d.ops.Add(1) == d.cutAt.Load() || d.cutOn != nil && d.cutOn(op) {
 		d.powerLoss()
 	}
 	return nil
 }
 
-// takeTime delays the sync of a log's group commit. Other syncs are not delayed: Pebble holds mutexes during them, and
+// delaySync delays the sync of a log's group commit. Other syncs are not delayed: Pebble holds mutexes during them, and
 // virtual time does not advance while a goroutine waits for a mutex.
-func (d *disk) takeTime(op errorfs.Op) {
+func (d *disk) delaySync(op errorfs.Op) {
 	switch op.Kind {
 	case errorfs.OpFileSync, errorfs.OpFileSyncData, errorfs.OpFileSyncTo:
 	default:
 		return
 	}
 	ofLog := strings.HasSuffix(op.Path, ".log") && inFlushLoop() || strings.HasSuffix(op.Path, ".segment")
-	if d.syncMax == 0 || d.dark.Load() || !ofLog {
+	if d.syncMax == 0 || d.powerLost.Load() || !ofLog {
 		return
 	}
 	d.rngMu.Lock()
@@ -99,7 +99,7 @@ func inFlushLoop() bool {
 // acknowledged, so the flag is set before the clone is taken. Later writes to this disk are discarded.
 func (d *disk) powerLoss() {
 	d.once.Do(func() {
-		d.dark.Store(true)
+		d.powerLost.Store(true)
 		d.clone = d.mem.CrashClone(vfs.CrashCloneCfg{
 			UnsyncedDataPercent: d.percent, RNG: rand.New(rand.NewPCG(d.seed, 0xc1)),
 		})

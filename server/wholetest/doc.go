@@ -22,7 +22,7 @@
 //
 //  1. All nodes share one file system, so that one clone captures all of them at the same instant.
 //  2. Time is virtual, so elections take no real time. The storage engine must not sleep while it holds a mutex, so
-//     only the fsyncs of the log's group commits are delayed; see disk.takeTime.
+//     only the fsyncs of the log's group commits are delayed; see disk.delaySync.
 //  3. Histories use a logical clock that counts calls and returns, because computation takes no virtual time.
 //  4. If an operation is acknowledged after the power loss began, a write has an unknown outcome and a read is omitted.
 //

@@ -31,12 +31,12 @@ func (h *history) call() time.Duration {
 
 // done records the end of an operation. sure reports whether a success counts as acknowledged. It is called under the
 // lock, so that no success after a power loss counts.
-func (h *history) done(op check.Op, sure func() bool) {
+func (h *history) done(op check.Op, acknowledged func() bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.clock++
 	op.Done, op.Seq = h.clock, uint64(len(h.ops))
-	if op.Outcome == loadgen.OK && !sure() {
+	if op.Outcome == loadgen.OK && !acknowledged() {
 		if op.Kind == loadgen.Get {
 			return // it may have seen a write that is now lost
 		}

@@ -46,7 +46,7 @@ func (o *operator) run(stop <-chan struct{}) {
 	}
 }
 
-func (o *operator) any() *node {
+func (o *operator) randomNode() *node {
 	nodes := o.c.running()
 	if len(nodes) == 0 {
 		return nil
@@ -56,7 +56,7 @@ func (o *operator) any() *node {
 
 // isolate cuts a node off for a while. Half of the time it picks the leader, if there is one.
 func (o *operator) isolate() {
-	n := o.any()
+	n := o.randomNode()
 	if leader := o.c.leader(); leader != nil && o.rng.IntN(2) == 0 {
 		n = leader
 	}
@@ -68,37 +68,37 @@ func (o *operator) isolate() {
 	o.c.link(n.id, true)
 }
 
-func (o *operator) within(do func(context.Context)) {
-	ctx, cancel := context.WithTimeout(context.Background(), attempt)
+func (o *operator) withTimeout(do func(context.Context)) {
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	do(ctx)
 }
 
 func (o *operator) transfer() {
 	if n := o.c.leader(); n != nil {
-		o.within(func(ctx context.Context) { _ = n.Transfer(ctx, raft.None) }) // the outcome does not matter
+		o.withTimeout(func(ctx context.Context) { _ = n.Transfer(ctx, raft.None) }) // the outcome does not matter
 	}
 }
 
 // kill halts a node and restarts it, without a power loss.
 func (o *operator) kill() {
-	n := o.any()
+	n := o.randomNode()
 	if n == nil {
 		return
 	}
 	if err := o.c.halt(n.id); err != nil {
-		o.c.faults.addf("kill node %d: %v", n.id, err)
+		o.c.failures.addf("kill node %d: %v", n.id, err)
 	}
 	time.Sleep(time.Duration(o.rng.IntN(100)) * time.Millisecond)
 	if err := o.c.start(n.id); err != nil {
-		o.c.faults.addf("after a kill: %v", err)
+		o.c.failures.addf("after a kill: %v", err)
 	}
 	o.kills++
 }
 
 func (o *operator) compact() {
-	if n := o.any(); n != nil {
-		o.within(func(ctx context.Context) { _ = n.Compact(ctx) }) // it may have nothing to compact
+	if n := o.randomNode(); n != nil {
+		o.withTimeout(func(ctx context.Context) { _ = n.Compact(ctx) }) // it may have nothing to compact
 	}
 }
 
@@ -135,7 +135,7 @@ func (o *operator) changeMembers() {
 func (o *operator) join(leader *node) {
 	o.lastID++
 	var err error
-	o.within(func(ctx context.Context) {
+	o.withTimeout(func(ctx context.Context) {
 		err = leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.AddLearner, ID: o.lastID, Address: o.c.peers[o.lastID]}})
 	})
 	if err != nil {
@@ -143,20 +143,20 @@ func (o *operator) join(leader *node) {
 	}
 	o.changes++
 	if err := o.c.start(o.lastID); err != nil {
-		o.c.faults.addf("join: %v", err)
+		o.c.failures.addf("join: %v", err)
 	}
 }
 
 // remove applies changes that remove node id, and halts the node once they are known to be committed.
 func (o *operator) remove(leader *node, changes []raft.Change, id raft.NodeID) {
 	var err error
-	o.within(func(ctx context.Context) { err = leader.ChangeConfig(ctx, changes) })
-	if err != nil || o.c.disk.dark.Load() {
+	o.withTimeout(func(ctx context.Context) { err = leader.ChangeConfig(ctx, changes) })
+	if err != nil || o.c.disk.powerLost.Load() {
 		return
 	}
 	o.changes++
 	if err := o.c.halt(id); err != nil {
-		o.c.faults.addf("halt removed node %d: %v", id, err)
+		o.c.failures.addf("halt removed node %d: %v", id, err)
 	}
 	o.c.mu.Lock()
 	delete(o.c.known, id)

@@ -18,8 +18,8 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// livesOfCourse is the number of power losses per cluster.
-const livesOfCourse = 5
+// powerLosses is the number of power losses per cluster.
+const powerLosses = 5
 
 // startOperations is the approximate number of disk operations in a node's startup.
 const startOperations = 80
@@ -30,14 +30,14 @@ type shape struct {
 	members         bool // the membership changes
 	snapshots       bool // the log is compacted early, so that followers need snapshots
 	large           bool // some values are large, so that memtables are flushed and logs rotate
-	calm            bool // no faults except the power loss
+	faultFree       bool // no faults except the power loss
 	operations      int  // maximum number of disk operations before the power fails
 }
 
 func newShape(rng *rand.Rand) shape {
 	s := shape{
 		voters: 3, clients: 2 + rng.IntN(6), members: rng.IntN(3) == 0, snapshots: rng.IntN(2) == 0,
-		large: rng.IntN(4) == 0, calm: rng.IntN(4) == 0, operations: 1 << (6 + rng.IntN(7)),
+		large: rng.IntN(4) == 0, faultFree: rng.IntN(4) == 0, operations: 1 << (6 + rng.IntN(7)),
 	}
 	if rng.IntN(4) == 0 {
 		s.voters = 5
@@ -59,12 +59,12 @@ func (s shape) options() replica.Options {
 // TestSweepPowerLoss runs clusters through several power losses each.
 func TestSweepPowerLoss(t *testing.T) {
 	s := sweep.Start(t, "cluster: power loss of all nodes at one instant")
-	s.Each(s.Pick(8, 400), func(i int) error { return runCourse(t, s, uint64(i)) })
+	s.Each(s.Pick(8, 400), func(i int) error { return runScenario(t, s, uint64(i)) })
 }
 
-func runCourse(t *testing.T, s *sweep.Sweep, seed uint64) error {
+func runScenario(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	rng := rand.New(rand.NewPCG(seed, 0x50))
-	c := &course{shape: newShape(rng), rng: rng, sweep: s}
+	c := &scenario{shape: newShape(rng), rng: rng, sweep: s}
 	c.cluster = newCluster(c.shape.voters, c.shape.options(), nil)
 	c.segments = func(id raft.NodeID) bool { return (seed+uint64(id))%2 == 0 } // mix both log implementations
 	c.operator = &operator{c: c.cluster, rng: rand.New(rand.NewPCG(seed, 0x0b)), members: c.shape.members}
@@ -81,8 +81,8 @@ func runCourse(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	return nil
 }
 
-// course takes one cluster through several power losses.
-type course struct {
+// scenario takes one cluster through several power losses.
+type scenario struct {
 	*cluster
 	shape    shape
 	rng      *rand.Rand
@@ -90,20 +90,20 @@ type course struct {
 	sweep    *sweep.Sweep
 }
 
-func (c *course) run() error {
+func (c *scenario) run() error {
 	mem := vfs.NewCrashableMem()
-	for range livesOfCourse {
-		mem = c.life(mem)
-		if err := c.faults.err(); err != nil {
+	for range powerLosses {
+		mem = c.runUntilPowerLoss(mem)
+		if err := c.failures.err(); err != nil {
 			return err
 		}
 	}
-	c.end(mem)
-	return c.faults.err()
+	c.verifyFinalState(mem)
+	return c.failures.err()
 }
 
-// life runs the cluster on mem until the power fails, and returns the file system that survives.
-func (c *course) life(mem *vfs.MemFS) *vfs.MemFS {
+// runUntilPowerLoss runs the cluster on mem until the power fails, and returns the file system that survives.
+func (c *scenario) runUntilPowerLoss(mem *vfs.MemFS) *vfs.MemFS {
 	percent := []int{0, 10, 50, 100}[c.rng.IntN(4)]
 	d := newDisk(mem, percent, c.rng.Uint64())
 	d.syncMax = []time.Duration{0, time.Millisecond, 8 * time.Millisecond}[c.rng.IntN(3)]
@@ -112,19 +112,19 @@ func (c *course) life(mem *vfs.MemFS) *vfs.MemFS {
 		d.cutAfter(1 + c.rng.IntN(startOperations*c.shape.voters))
 	}
 	if err := c.startAll(); err != nil {
-		c.faults.addf("start: %w", err)
+		c.failures.addf("start: %w", err)
 		d.powerLoss()
 	}
-	if d.dark.Load() {
+	if d.powerLost.Load() {
 		c.sweep.Fault("while nodes started")
 	}
 	d.cutAfter(1 + c.rng.IntN(c.shape.operations))
 	for _, n := range c.running() {
 		if lost := n.loaded.HardState.Recover; lost != (raft.EntryID{}) {
-			c.faults.addf("node %d reports losing entries up to %v, although nothing is corrupt", n.id, lost)
+			c.failures.addf("node %d reports losing entries up to %v, although nothing is corrupt", n.id, lost)
 		}
 	}
-	if c.rng.IntN(2) == 0 && c.faults.err() == nil {
+	if c.rng.IntN(2) == 0 && c.failures.err() == nil {
 		c.check(false)
 	}
 	stop := make(chan struct{})
@@ -133,7 +133,7 @@ func (c *course) life(mem *vfs.MemFS) *vfs.MemFS {
 		cl := &client{c: c.cluster, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 1)), large: c.shape.large}
 		working.Go(func() { cl.run(stop) })
 	}
-	if !c.shape.calm {
+	if !c.shape.faultFree {
 		working.Go(func() { c.operator.run(stop) })
 	}
 	select {
@@ -143,9 +143,9 @@ func (c *course) life(mem *vfs.MemFS) *vfs.MemFS {
 	}
 	close(stop)
 	working.Wait()
-	c.mend()
+	c.heal()
 	if err := c.haltAll(); err != nil {
-		c.faults.addf("halt after the power loss: %v", err)
+		c.failures.addf("halt after the power loss: %v", err)
 	}
 	c.sweep.Clone()
 	c.sweep.Fault(fmt.Sprintf("unsynced data kept %d %%", percent))
@@ -153,46 +153,46 @@ func (c *course) life(mem *vfs.MemFS) *vfs.MemFS {
 }
 
 // check reads all keys that were ever written, unless the power fails meanwhile.
-func (c *course) check(final bool) {
+func (c *scenario) check(final bool) {
 	err := c.await("all keys are read", func() bool {
-		if c.disk.dark.Load() {
+		if c.disk.powerLost.Load() {
 			return true
 		}
 		n := c.leader()
 		if n == nil {
 			return false
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), attempt)
+		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 		defer cancel()
 		return c.readKeys(ctx, n, c.history.writtenKeys(), final) == nil
 	})
 	if err != nil {
-		c.faults.addf("%w", err)
+		c.failures.addf("%w", err)
 	}
 }
 
-// end starts the cluster on mem a final time, and verifies its state.
-func (c *course) end(mem *vfs.MemFS) {
+// verifyFinalState starts the cluster on mem a final time, and verifies its state.
+func (c *scenario) verifyFinalState(mem *vfs.MemFS) {
 	c.disk = newDisk(mem, 0, c.rng.Uint64())
 	err := c.startAll()
 	if err == nil {
 		err = c.converge()
 	}
 	if err != nil {
-		c.faults.addf("at the end: %v", err)
+		c.failures.addf("at the end: %v", err)
 	} else {
 		c.check(true)
 	}
 	if err := c.haltAll(); err != nil {
-		c.faults.addf("at the end: %v", err)
+		c.failures.addf("at the end: %v", err)
 	}
-	for _, twice := range c.seen.twice {
-		c.faults.addf("two elections won in %s", twice)
+	for _, duplicateLeaders := range c.seen.duplicateLeaders {
+		c.failures.addf("two elections won in %s", duplicateLeaders)
 	}
 }
 
 // count adds the exercised faults and the outcomes to the sweep's table.
-func (c *course) count() {
+func (c *scenario) count() {
 	for name, n := range map[string]int{
 		"kill of a node": c.operator.kills, "membership change": c.operator.changes,
 	} {
@@ -218,7 +218,7 @@ func (c *cluster) converge() error {
 		if n == nil {
 			return false
 		}
-		ctx, cancel := context.WithTimeout(context.Background(), attempt)
+		ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 		defer cancel()
 		_, err := n.ProposeWait(ctx, kv.AppendGet(nil, []byte("end")))
 		last = n.Status().LastIndex

@@ -20,32 +20,32 @@ const tailBytes = 4 << 10
 
 // lostTail is a three-node cluster after a power loss, with the end of the victim's log zeroed.
 type lostTail struct {
-	*story
-	files files
-	last  raft.EntryID // the last acknowledged entry, stored on only two nodes
-	keep  raft.NodeID  // the node other than the victim that has last
-	third raft.NodeID  // the node that lacks last
+	*script
+	files    files
+	last     raft.EntryID // the last acknowledged entry, stored on only two nodes
+	upToDate raft.NodeID  // the node other than the victim that has last
+	lagging  raft.NodeID  // the node that lacks last
 }
 
 // newLostTail commits entries while a node is cut off, so that only the victim and one other node have them, and then
 // cuts the power. The state machine has persisted nothing, so it will replay the log.
 func newLostTail(c *cluster) (l *lostTail, err error) {
-	l = &lostTail{story: &story{cluster: c, want: map[string]string{}}, keep: 1, third: 3}
-	err = inOrder(
+	l = &lostTail{script: &script{cluster: c, want: map[string]string{}}, upToDate: 1, lagging: 3}
+	err = runInOrder(
 		c.startAll,
-		func() error { return l.lead(l.keep) },
+		func() error { return l.lead(l.upToDate) },
 		func() error { return l.write(90) },
 		func() error { // avoid a state hash, which would flush the state machine
 			return c.await("the third node has all entries", func() bool {
-				return c.node(l.third).Status().DurableIndex == c.node(l.keep).Status().LastIndex
+				return c.node(l.lagging).Status().DurableIndex == c.node(l.upToDate).Status().LastIndex
 			})
 		},
 		// Write fewer entries than the zeroing destroys, so that the victim's log ends before the third node's.
-		func() error { c.link(l.third, false); return l.write(8) },
+		func() error { c.link(l.lagging, false); return l.write(8) },
 		func() error {
 			return c.await("the victim has all entries", func() bool {
 				s := c.node(victim).Status()
-				leader := c.node(l.keep).Status()
+				leader := c.node(l.upToDate).Status()
 				return s.DurableIndex == leader.LastIndex && s.CommitIndex == leader.LastIndex
 			})
 		},
@@ -56,7 +56,7 @@ func newLostTail(c *cluster) (l *lostTail, err error) {
 	time.Sleep(time.Second) // let the watermark be synced
 	l.last = raft.EntryID{Term: c.node(victim).Status().Term, Index: c.node(victim).Status().LastIndex}
 	c.disk.powerLoss()
-	c.mend()
+	c.heal()
 	if err := c.haltAll(); err != nil {
 		return l, err
 	}
@@ -68,7 +68,7 @@ func newLostTail(c *cluster) (l *lostTail, err error) {
 
 // zeroTail zeroes the last bytes of the victim's newest write-ahead log.
 func (l *lostTail) zeroTail() error {
-	prefix := folder(victim) + "/log/"
+	prefix := dataDir(victim) + "/log/"
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(l.files)), func(name string) bool {
 		return !strings.HasPrefix(name, prefix) || len(l.files[name]) == 0 ||
 			!strings.HasSuffix(name, ".log") && !strings.HasSuffix(name, ".segment")
@@ -96,11 +96,11 @@ func (l *lostTail) boot(ids ...raft.NodeID) error {
 	return nil
 }
 
-// recovers returns the entry that the victim must recover before it votes, or zero.
-func (l *lostTail) recovers() raft.EntryID { return l.node(victim).Status().Recover }
+// recoveryPoint returns the entry that the victim must recover before it votes, or zero.
+func (l *lostTail) recoveryPoint() raft.EntryID { return l.node(victim).Status().Recover }
 
-// comesBack starts all nodes. The victim must not vote until it has caught up, and must vote afterward.
-func (l *lostTail) comesBack() error {
+// votesAfterCatchUp starts all nodes. The victim must not vote until it has caught up, and must vote afterward.
+func (l *lostTail) votesAfterCatchUp() error {
 	if err := l.boot(victim); err != nil {
 		return err
 	}
@@ -112,13 +112,13 @@ func (l *lostTail) comesBack() error {
 	if s := l.node(victim).Status(); s.Recover != l.last || s.Role != raft.Follower || s.Term != held.Term {
 		return fmt.Errorf("alone, the victim's status is %+v, want a recovering follower", s)
 	}
-	if err := l.boot(l.third, l.keep); err != nil {
+	if err := l.boot(l.lagging, l.upToDate); err != nil {
 		return err
 	}
 	if err := errors.Join(l.converge(), sameEntries(l.cluster)); err != nil {
 		return err
 	}
-	if err := l.await("the victim votes again", func() bool { return l.recovers() == raft.EntryID{} }); err != nil {
+	if err := l.await("the victim votes again", func() bool { return l.recoveryPoint() == raft.EntryID{} }); err != nil {
 		return err
 	}
 	b := baseline{want: l.want}
@@ -128,10 +128,10 @@ func (l *lostTail) comesBack() error {
 	return l.lead(victim) // it may also campaign again
 }
 
-// staysSilent starts the victim and the node that lacks the acknowledged entries. They form a majority, but must not
+// electsNoLeader starts the victim and the node that lacks the acknowledged entries. They form a majority, but must not
 // elect a leader.
-func (l *lostTail) staysSilent() error {
-	if err := l.boot(victim, l.third); err != nil {
+func (l *lostTail) electsNoLeader() error {
+	if err := l.boot(victim, l.lagging); err != nil {
 		return err
 	}
 	for range 100 {
@@ -142,11 +142,11 @@ func (l *lostTail) staysSilent() error {
 			}
 		}
 	}
-	if l.recovers() != l.last {
-		return fmt.Errorf("the recovery point is %v, want %v", l.recovers(), l.last)
+	if l.recoveryPoint() != l.last {
+		return fmt.Errorf("the recovery point is %v, want %v", l.recoveryPoint(), l.last)
 	}
 	// Once the node with all entries returns, the cluster must resume without losing a write.
-	if err := errors.Join(l.boot(l.keep), l.converge()); err != nil {
+	if err := errors.Join(l.boot(l.upToDate), l.converge()); err != nil {
 		return err
 	}
 	for _, n := range l.running() {
@@ -154,11 +154,11 @@ func (l *lostTail) staysSilent() error {
 			return err
 		}
 	}
-	return l.await("the victim votes again", func() bool { return l.recovers() == raft.EntryID{} })
+	return l.await("the victim votes again", func() bool { return l.recoveryPoint() == raft.EntryID{} })
 }
 
-// crashesAgain restarts the victim during its recovery. The recovery point must survive the restart.
-func (l *lostTail) crashesAgain() error {
+// restartsDuringRecovery restarts the victim during its recovery. The recovery point must survive the restart.
+func (l *lostTail) restartsDuringRecovery() error {
 	if err := l.boot(victim); err != nil {
 		return err
 	}
@@ -168,46 +168,46 @@ func (l *lostTail) crashesAgain() error {
 	if err := l.start(victim); err != nil {
 		return err
 	}
-	if l.recovers() != l.last {
-		return fmt.Errorf("after another restart the recovery point is %v, want %v", l.recovers(), l.last)
+	if l.recoveryPoint() != l.last {
+		return fmt.Errorf("after another restart the recovery point is %v, want %v", l.recoveryPoint(), l.last)
 	}
-	if err := errors.Join(l.boot(l.third), l.boot(l.keep), l.converge()); err != nil {
+	if err := errors.Join(l.boot(l.lagging), l.boot(l.upToDate), l.converge()); err != nil {
 		return err
 	}
-	return l.await("the victim votes again", func() bool { return l.recovers() == raft.EntryID{} })
+	return l.await("the victim votes again", func() bool { return l.recoveryPoint() == raft.EntryID{} })
 }
 
 // TestSweepLostTail zeroes the end of a live write-ahead log.
 func TestSweepLostTail(t *testing.T) {
 	s := sweep.Start(t, "cluster: the end of a live write-ahead log is zeroed")
-	courses := []struct {
+	scenarios := []struct {
 		name string
 		run  func(*lostTail) error
 	}{
-		{"votes only after it caught up", (*lostTail).comesBack},
-		{"elects nobody without the others", (*lostTail).staysSilent},
-		{"remembers over another start", (*lostTail).crashesAgain},
+		{"votes only after it caught up", (*lostTail).votesAfterCatchUp},
+		{"elects nobody without the others", (*lostTail).electsNoLeader},
+		{"remembers over another start", (*lostTail).restartsDuringRecovery},
 	}
-	s.Each(s.Pick(2*len(courses), 20*len(courses)), func(i int) error {
-		course := courses[i%len(courses)]
+	s.Each(s.Pick(2*len(scenarios), 20*len(scenarios)), func(i int) error {
+		scenario := scenarios[i%len(scenarios)]
 		err := inBubble(t, func() error {
 			o := baselineOptions()
 			o.SnapshotLogEntries = 1 << 20 // never compact the log
 			o.Core.NoPreVote = i%2 == 1    // with PreVote, no real vote would be requested
 			c := newCluster(3, o, newDisk(vfs.NewCrashableMem(), i%5*25, uint64(i)))
-			c.segments = func(raft.NodeID) bool { return i/len(courses)%2 == 1 }
+			c.segments = func(raft.NodeID) bool { return i/len(scenarios)%2 == 1 }
 			l, err := newLostTail(c)
 			if err == nil {
-				err = errors.Join(course.run(l), l.haltAll())
+				err = errors.Join(scenario.run(l), l.haltAll())
 			}
-			return errors.Join(err, l.faults.err())
+			return errors.Join(err, l.failures.err())
 		})
 		if err != nil {
-			return fmt.Errorf("%s: %w", course.name, err)
+			return fmt.Errorf("%s: %w", scenario.name, err)
 		}
 		s.Clone()
 		s.Fault("last 4 KiB zeroed")
-		s.Outcome(course.name)
+		s.Outcome(scenario.name)
 		return nil
 	})
 }
