@@ -186,7 +186,7 @@ func (s *script) truncate(id raft.NodeID) error {
 		_, _ = n.ProposeWait(ctx, kv.AppendSet(nil, []byte("nobody"), []byte("knows"), 0))
 	}
 	had := n.Status().LastIndex
-	if err := s.await("another node is leader", func() bool { l := s.leader(); return l != nil && l.id != id }); err != nil {
+	if err := s.await("the leader changes", func() bool { l := s.leader(); return l != nil && l.id != id }); err != nil {
 		return err
 	}
 	if err := s.write(2); err != nil {
@@ -240,7 +240,7 @@ func (s *script) vote() error {
 		if err := s.lead(id); err != nil {
 			return err
 		}
-		if err := s.await("the victim knows the leader", func() bool { return s.node(victim).Status().Leader == id }); err != nil {
+		if err := s.await("the victim follows", func() bool { return s.node(victim).Status().Leader == id }); err != nil {
 			return err
 		}
 		if s.node(victim).Status().Vote == id {

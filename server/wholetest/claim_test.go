@@ -57,7 +57,7 @@ var claimNamed = regexp.MustCompile(`identity|incarnation|IDENTITY|INCARNATION|P
 func (c *claimedDir) reclaim() (outcome string, err error) {
 	refusal := func(err error) (string, error) {
 		if !claimNamed.MatchString(err.Error()) {
-			return "the error does not name the corrupt file: %w", fmt.Errorf("an error that does not say what is damaged: %w", err)
+			return "", fmt.Errorf("the error does not name the corrupt file: %w", err)
 		}
 		return refused, nil
 	}
@@ -69,7 +69,7 @@ func (c *claimedDir) reclaim() (outcome string, err error) {
 	now := claim.Life()
 	if now.Disk != c.life.Disk || now.Incarnation != c.life.Incarnation+1 || len(now.Previous) == 0 ||
 		now.Previous[0] != c.life.Nonce {
-		return "silent corruption: incarnation %+v follows %+v", fmt.Errorf("silent: life %+v follows %+v", now, c.life)
+		return "", fmt.Errorf("silent corruption: incarnation %+v follows %+v", now, c.life)
 	}
 	lives, err := storage.OpenPeerLives(c.dir, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -79,11 +79,11 @@ func (c *claimedDir) reclaim() (outcome string, err error) {
 		{Disk: 79, Incarnation: 9, Nonce: 1}, {Disk: c.peer.Disk, Incarnation: 4, Nonce: 98},
 	} {
 		if lives.Admit(1, invalidPeer, true) == nil {
-			return "silent corruption: a wiped or rolled-back peer is admitted", errors.New("silent: another life of a peer is admitted")
+			return "", errors.New("silent corruption: a wiped or rolled-back peer is admitted")
 		}
 	}
 	if err := lives.Admit(1, c.peer, true); err != nil {
-		return "silent corruption: a known peer is refused: %w", fmt.Errorf("silent: a peer is not the one that it was: %w", err)
+		return "", fmt.Errorf("silent corruption: a known peer is refused: %w", err)
 	}
 	return equal, nil
 }
@@ -119,7 +119,7 @@ func writeInPlace(name string, data []byte) error {
 
 // TestSweepClaimCorruption corrupts the files that record the node's identity and its peers' incarnations.
 func TestSweepClaimCorruption(t *testing.T) {
-	s := sweep.Start(t, "node: damaged identity, incarnation, peers, lock")
+	s := sweep.Start(t, "node: corrupt identity, incarnation, peers, lock")
 	table := &table{counts: map[string]map[string]int{}}
 	first, err := newClaimed(filepath.Join(t.TempDir(), "data"))
 	if err != nil {

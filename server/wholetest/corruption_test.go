@@ -25,7 +25,7 @@ const (
 	stops       = "stops later"    // while running, with such an error
 	repaired    = "repaired"       // the state differed, and matched the other nodes in the end
 	equal       = "no difference"  // the corrupt bytes are unused
-	lostLogTail = "lost its end"   // the log's tail was lost, and repaired before the node voted
+	lostLogTail = "lost log tail"  // the log's tail was lost, and repaired before the node voted
 	dropped     = "drops the file" // a received snapshot is discarded and sent again
 )
 
@@ -76,21 +76,21 @@ func (s *state) compare(before *state) (difference string, err error) {
 	lost := now.Recover != (raft.EntryID{})
 	switch {
 	case now.Term < then.Term || now.Term == then.Term && now.Vote != then.Vote && then.Vote != raft.None:
-		return "silent corruption: lost vote: got %+v, was %+v", fmt.Errorf("silent: a vote is forgotten: %+v, was %+v", now, then)
+		return "", fmt.Errorf("silent corruption: lost vote: got %+v, was %+v", now, then)
 	case !lost && (s.log.First != before.log.First || s.log.ConfigurationIndex != before.log.ConfigurationIndex ||
 		!s.log.Configuration.Equal(before.log.Configuration)):
-		return "silent corruption: the log begins with %+v, was %+v", fmt.Errorf("silent: the log begins with %+v, did with %+v", s.log, before.log)
+		return "", fmt.Errorf("silent corruption: the log begins with %+v, was %+v", s.log, before.log)
 	case s.log.Last != before.log.Last && !lost:
-		return "silent corruption: the log ends at %v, was %v", fmt.Errorf("silent: the log ends at %v, did at %v", s.log.Last, before.log.Last)
+		return "", fmt.Errorf("silent corruption: the log ends at %v, was %v", s.log.Last, before.log.Last)
 	case lost && !now.Recover.UpToDate(before.log.Last):
-		return "silent corruption: the recovery point is %v, but the log ended at %v", fmt.Errorf("silent: the log says that it ended at %v, did at %v", now.Recover, before.log.Last)
+		return "", fmt.Errorf("silent corruption: the recovery point is %v, but the log ended at %v", now.Recover, before.log.Last)
 	case s.applied > before.applied:
-		return "silent corruption: applied %d, was %d", fmt.Errorf("silent: applied %d, was %d", s.applied, before.applied)
+		return "", fmt.Errorf("silent corruption: applied %d, was %d", s.applied, before.applied)
 	case s.applied == before.applied && s.hash != before.hash:
-		return "silent corruption: the state at %d is %v, was %v", fmt.Errorf("silent: the state as of %d is %v, was %v", s.applied, s.hash, before.hash)
+		return "", fmt.Errorf("silent corruption: the state at %d is %v, was %v", s.applied, s.hash, before.hash)
 	}
 	if at, ok := sameAt(s.log.First.Index, s.entries, before.log.First.Index, before.entries, lost); !ok {
-		return "silent corruption: entry %d differs", fmt.Errorf("silent: entry %d differs", at)
+		return "", fmt.Errorf("silent corruption: entry %d differs", at)
 	}
 	switch {
 	case lost:
@@ -134,7 +134,7 @@ func checkNamed(err error) error {
 // TestSweepCorruption applies one corruption at a time to a node's data directory.
 func TestSweepCorruption(t *testing.T) {
 	table := &table{counts: map[string]map[string]int{}}
-	s := sweep.Start(t, "node: damaged files of a stopped or killed node")
+	s := sweep.Start(t, "node: corrupt files of a stopped or killed node")
 	type one struct {
 		base *baseline
 		corruption
@@ -253,7 +253,7 @@ func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err er
 		return "", err
 	}
 	if s := v.Status(); s.Recover != (raft.EntryID{}) {
-		return "the victim has caught up, but is still recovering: %+v", fmt.Errorf("equal to the others, and does not vote yet: %+v", s)
+		return "", fmt.Errorf("the victim has caught up, but is still recovering: %+v", s)
 	}
 	if err := errors.Join(sameEntries(c), b.checkKeys(v)); err != nil {
 		return "", err

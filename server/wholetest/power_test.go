@@ -256,7 +256,7 @@ func (c *cluster) sameStates(last raft.Index) error {
 			first, want = index, hash
 		}
 		if index < last || index != first || hash != want {
-			return fmt.Errorf("node %d: state %v at %d, another node has %v at %d; want index >= %d", m.ID, hash, index, want, first,
+			return fmt.Errorf("node %d: state %v at %d, another has %v at %d; want at least %d", m.ID, hash, index, want, first,
 				last)
 		}
 	}

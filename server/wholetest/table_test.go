@@ -34,7 +34,7 @@ func (t *table) String() string {
 	outcomes := slices.DeleteFunc([]string{refused, stops, lostLogTail, dropped, repaired, equal},
 		func(outcome string) bool { return !t.had(outcome) })
 	var out strings.Builder
-	fmt.Fprintf(&out, "| file | damages | %s | silent |\n|---|--:|%s\n", strings.Join(outcomes, " | "),
+	fmt.Fprintf(&out, "| file | corruptions | %s | silent |\n|---|--:|%s\n", strings.Join(outcomes, " | "),
 		strings.Repeat("--:|", len(outcomes)+1))
 	for _, kind := range slices.Sorted(maps.Keys(t.counts)) {
 		sum := 0

@@ -185,8 +185,8 @@ func TestSweepLostTail(t *testing.T) {
 		run  func(*lostTail) error
 	}{
 		{"votes only after it caught up", (*lostTail).votesAfterCatchUp},
-		{"elects nobody without the others", (*lostTail).electsNoLeader},
-		{"remembers over another start", (*lostTail).restartsDuringRecovery},
+		{"elects no leader without the lost entries", (*lostTail).electsNoLeader},
+		{"keeps recovering after a restart", (*lostTail).restartsDuringRecovery},
 	}
 	s.Each(s.Pick(2*len(scenarios), 20*len(scenarios)), func(i int) error {
 		scenario := scenarios[i%len(scenarios)]
