@@ -83,7 +83,7 @@ func (s *state) compare(before *state) (difference string, err error) {
 	case s.log.Last != before.log.Last && !lost:
 		return "", fmt.Errorf("silent corruption: the log ends at %v, was %v", s.log.Last, before.log.Last)
 	case lost && !now.Recover.UpToDate(before.log.Last):
-		return "", fmt.Errorf("silent corruption: the recovery point is %v, but the log ended at %v", now.Recover, before.log.Last)
+		return "", fmt.Errorf("silent corruption: recovery point %v, but the log ended at %v", now.Recover, before.log.Last)
 	case s.applied > before.applied:
 		return "", fmt.Errorf("silent corruption: applied %d, was %d", s.applied, before.applied)
 	case s.applied == before.applied && s.hash != before.hash:

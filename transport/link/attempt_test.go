@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// line is a connection that takes everything.
+// line is an outgoing connection that discards all messages.
 type line struct {
 	incarnation uint64
 	once        sync.Once
@@ -28,7 +28,7 @@ func (l *line) Close() error {
 	return nil
 }
 
-// dialer is node 1, whose attempts to reach node 2 end after so long, or never, and are counted.
+// dialer starts node 1 with a fake dial function that counts its attempts. takes gives the duration of each attempt.
 func dialer(t *testing.T, takes func(attempt int64) time.Duration) (n *Node, attempts *atomic.Int64) {
 	t.Helper()
 	attempts = new(atomic.Int64)
@@ -58,9 +58,9 @@ func end(n *Node) {
 	n.Wait()
 }
 
-// TestNodesThatStartTogether has the peer connect while it is being dialed. It may have admitted the attempts that are
-// under way: to give them up would break quiet connections of both nodes. An attempt takes three round trips: of
-// 150 ms over an ocean, and of 800 ms over a satellite.
+// The peer connects while it is being dialed. It may already have admitted the attempts in progress, so canceling them
+// would break idle connections of both nodes. An attempt takes three round trips: of 150 ms across an ocean, or of 800
+// ms over a satellite.
 func TestNodesThatStartTogether(t *testing.T) {
 	for _, takes := range []time.Duration{10 * time.Millisecond, 450 * time.Millisecond, 2400 * time.Millisecond} {
 		synctest.Test(t, func(t *testing.T) {
@@ -72,14 +72,14 @@ func TestNodesThatStartTogether(t *testing.T) {
 			}
 			time.Sleep(10 * time.Second)
 			if m := n.Metrics(); attempts.Load() != 2 || m.Connects != 2 || m.Disconnects != 0 {
-				t.Errorf("attempts of %v: %d, %d connects, %d disconnects; want one for each of two lanes, and none broken",
+				t.Errorf("attempts of %v: got %d, %d connects, %d disconnects; want one per lane (2), and no disconnect",
 					takes, attempts.Load(), m.Connects, m.Disconnects)
 			}
 		})
 	}
 }
 
-// TestAttemptsThatHang has the peer come back while attempts from before hang, as after a cut that is healed.
+// The peer returns while earlier dial attempts still hang, as after a cut heals.
 func TestAttemptsThatHang(t *testing.T) {
 	const freshFor = attemptRoundTrips * time.Second // the default RoundTripMax
 	for name, c := range map[string]struct{ age, within time.Duration }{
@@ -102,14 +102,14 @@ func TestAttemptsThatHang(t *testing.T) {
 				time.Sleep(c.within)
 				synctest.Wait()
 				if m := n.Metrics(); m.Connects != 2 {
-					t.Errorf("%d lanes are connected %v after the peer was back, want 2", m.Connects, c.within)
+					t.Errorf("%d lanes are connected %v after the peer returned, want 2", m.Connects, c.within)
 				}
 			})
 		})
 	}
 }
 
-// TestAttemptThatHangsOnAFastPath: the earlier connections were made at once, so the wait is not that of a slow path.
+// The earlier connections were fast, so a hanging attempt must not get the grace period of a slow path.
 func TestAttemptThatHangsOnAFastPath(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := dialer(t, func(attempt int64) time.Duration {
@@ -127,12 +127,12 @@ func TestAttemptThatHangsOnAFastPath(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		if m := n.Metrics(); m.Connects != 4 {
-			t.Errorf("%d connects a second after the peer was back, want 4", m.Connects)
+			t.Errorf("%d connects one second after the peer returned, want 4", m.Connects)
 		}
 	})
 }
 
-// TestAttemptThatReachedAnOlderLife has a newer process of the peer connect before the older one has answered.
+// A newer incarnation of the peer connects before the older one has answered the dial.
 func TestAttemptThatReachedAnOlderLife(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := dialer(t, func(int64) time.Duration { return 10 * time.Millisecond })
@@ -143,13 +143,12 @@ func TestAttemptThatReachedAnOlderLife(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		if m := n.Metrics(); m.Connects != 0 {
-			t.Errorf("%d lanes are connected with a life that is over", m.Connects)
+			t.Errorf("%d lanes are connected to a stale incarnation", m.Connects)
 		}
 	})
 }
 
-// TestReplacedConnectionIsCountedAtOnce looks at the counts between the end of a connection's time and the end of the
-// goroutine that reads from it.
+// A replaced connection counts as disconnected immediately, before its reader goroutine exits, and only once.
 func TestReplacedConnectionIsCountedAtOnce(t *testing.T) {
 	n, _ := accepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
@@ -165,7 +164,7 @@ func TestReplacedConnectionIsCountedAtOnce(t *testing.T) {
 		do   func()
 		want uint64
 	}{
-		{"replaced", func() {}, 1}, {"the first was left", first.leave, 1}, {"the second was left", second.leave, 2},
+		{"replaced", func() {}, 1}, {"first released", first.leave, 1}, {"second released", second.leave, 2},
 	} {
 		step.do()
 		if m := n.Metrics(); m.Accepts != 2 || m.Disconnects != step.want {
@@ -174,7 +173,7 @@ func TestReplacedConnectionIsCountedAtOnce(t *testing.T) {
 	}
 }
 
-// probed is a connection that notes when something was written.
+// probed is a connection that records the time of each write.
 type probed struct {
 	line
 	mu    sync.Mutex
@@ -190,8 +189,8 @@ func (p *probed) Probe() error {
 	return nil
 }
 
-// TestQuietConnectionIsProbedInTime has a message fall at each phase between two probes: never is a peer left without a
-// sign for longer than a quarter of the time after which it gives this node up.
+// Messages fall at every phase between two probes. The gap between writes must never exceed a quarter of the dead peer
+// timeout.
 func TestQuietConnectionIsProbedInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := &probed{line: line{incarnation: 5, done: make(chan struct{})}}

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// enter has count connections come from an address and returns those that may stay, and why the last may not.
+// enter opens count connections from an address, and returns the admitted ones and the last refusal reason.
 func enter(
 	d *connLimiter, o *transport.Options, address string, count int,
 ) (visits []*Visit, refused transport.Refusal) {
@@ -30,7 +30,7 @@ func TestOneAddressHasItsShareOfGreetings(t *testing.T) {
 	d := &connLimiter{}
 	visits, refused := enter(d, o, "192.0.2.1", 10)
 	if len(visits) != 4 || refused != transport.RefusedAddressCrowd {
-		t.Fatalf("%d stay, %v; want 4, %v", len(visits), refused, transport.RefusedAddressCrowd)
+		t.Fatalf("got %d admitted, %v; want 4, %v", len(visits), refused, transport.RefusedAddressCrowd)
 	}
 	if other, _ := enter(d, o, "192.0.2.2", 1); len(other) != 1 {
 		t.Error("another address was refused")
@@ -39,21 +39,21 @@ func TestOneAddressHasItsShareOfGreetings(t *testing.T) {
 	visits[0].Greeted() // counts once
 	more, refused := enter(d, o, "192.0.2.1", 1)
 	if len(more) != 1 || refused != transport.RefusedNone {
-		t.Errorf("after one was greeted %d more stay, %v", len(more), refused)
+		t.Errorf("after one handshake completed: got %d more admitted, %v; want 1", len(more), refused)
 	}
 	more[0].Greeted()
 	if more, refused := enter(d, o, "192.0.2.1", 1); len(more) != 0 || refused != transport.RefusedAddressCrowd {
-		t.Errorf("with 5 connections %d more stay, %v", len(more), refused)
+		t.Errorf("with 5 connections: got %d more admitted, %v; want 0", len(more), refused)
 	}
 	for _, v := range append(visits, more...) {
 		v.Leave()
 		v.Leave() // counts once
 	}
 	if handshakes, most := d.count(); handshakes != 1 || most != 5 {
-		t.Errorf("%d greetings, at most %d; want 1 and 5", handshakes, most)
+		t.Errorf("got %d handshakes and a peak of %d, want 1 and 5", handshakes, most)
 	}
 	if len(d.addressCounts) != 1 {
-		t.Errorf("remembers %v, want the one address that is connected", d.addressCounts)
+		t.Errorf("got the counts %v, want only the connected address", d.addressCounts)
 	}
 }
 
@@ -69,15 +69,15 @@ func TestStrangersLeaveRoomForPeers(t *testing.T) {
 		stay += len(visits)
 	}
 	if stay != 6 {
-		t.Errorf("%d strangers stay, want 6 of 8", stay)
+		t.Errorf("%d unknown addresses were admitted, want 6 of 8", stay)
 	}
 	for _, address := range []string{"192.0.2.1", "192.0.2.9"} {
 		if visits, refused := enter(d, o, address, 1); len(visits) != 1 {
-			t.Errorf("%s, where a peer is: %v", address, refused)
+			t.Errorf("peer address %s was refused: %v", address, refused)
 		}
 	}
 	if visits, refused := enter(d, o, "2001:db8::2", 1); len(visits) != 0 || refused != transport.RefusedCrowd {
-		t.Errorf("the ninth greeting: %d stay, %v", len(visits), refused)
+		t.Errorf("ninth handshake: got %d admitted, %v; want a refusal", len(visits), refused)
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// accepter is node 1, which dials nobody, with node 2 as its peer.
+// accepter starts node 1 with peer 2. Its own dials never complete.
 func accepter(t *testing.T, change func(*transport.Options)) (*Node, *lockedLog) {
 	t.Helper()
 	log := &lockedLog{}
@@ -62,7 +62,7 @@ func (l *lockedLog) contains(words string) bool {
 	return strings.Contains(l.text.String(), words)
 }
 
-// helloOf is what node 2 says in one of its processes.
+// helloOf returns the handshake of one process of node 2.
 func helloOf(incarnation, instance uint64, lane transport.Lane) wire.Hello {
 	return wire.Hello{
 		Head: wire.OwnHead(), Lane: lane, From: 2, To: 1, Incarnation: incarnation, Instance: instance, Cluster: "c",
@@ -82,27 +82,27 @@ func TestGreetingsThatAreRefused(t *testing.T) {
 	n, _ := accepter(t, func(o *transport.Options) { o.Identity = own })
 	good := helloOf(1, 1, 0)
 	if err := n.CheckHello(good, 2); err != nil {
-		t.Fatalf("a good one: %v", err)
+		t.Fatalf("valid handshake: %v", err)
 	}
 	for name, c := range map[string]struct {
 		change        func(*wire.Hello)
 		authenticated raft.NodeID
 		reason        transport.Refusal
 	}{
-		"of an earlier version": {func(h *wire.Hello) {
+		"earlier version": {func(h *wire.Hello) {
 			h.Head = wire.Head{Protocol: 3, ProtocolMin: 1}
 		}, 2, transport.RefusedVersion},
-		"of a later version": {func(h *wire.Hello) {
+		"later version": {func(h *wire.Hello) {
 			h.Head = wire.Head{Protocol: 9, ProtocolMin: 7}
 		}, 2, transport.RefusedVersion},
-		"requires the unknown":    {func(h *wire.Hello) { h.Required = 1 << 63 }, 2, transport.RefusedFeature},
-		"of another cluster":      {func(h *wire.Hello) { h.Cluster = "d" }, 2, transport.RefusedCluster},
-		"to another node":         {func(h *wire.Hello) { h.To = 3 }, 2, transport.RefusedNode},
-		"from this node":          {func(h *wire.Hello) { h.From = 1 }, 1, transport.RefusedSelf},
-		"with another's name":     {func(h *wire.Hello) { h.From = 3 }, 2, transport.RefusedIdentity},
-		"without a certificate":   {func(*wire.Hello) {}, raft.None, transport.RefusedIdentity},
-		"certificate of another":  {func(*wire.Hello) {}, 3, transport.RefusedIdentity},
-		"of nobody, who has none": {func(h *wire.Hello) { h.From = raft.None }, raft.None, transport.RefusedUnknownPeer},
+		"unknown required feature": {func(h *wire.Hello) { h.Required = 1 << 63 }, 2, transport.RefusedFeature},
+		"another cluster":          {func(h *wire.Hello) { h.Cluster = "d" }, 2, transport.RefusedCluster},
+		"to another node":          {func(h *wire.Hello) { h.To = 3 }, 2, transport.RefusedNode},
+		"from this node":           {func(h *wire.Hello) { h.From = 1 }, 1, transport.RefusedSelf},
+		"forged node ID":           {func(h *wire.Hello) { h.From = 3 }, 2, transport.RefusedIdentity},
+		"without a certificate":    {func(*wire.Hello) {}, raft.None, transport.RefusedIdentity},
+		"wrong certificate":        {func(*wire.Hello) {}, 3, transport.RefusedIdentity},
+		"no ID or certificate":     {func(h *wire.Hello) { h.From = raft.None }, raft.None, transport.RefusedUnknownPeer},
 	} {
 		h := good
 		c.change(&h)
@@ -111,13 +111,13 @@ func TestGreetingsThatAreRefused(t *testing.T) {
 		}
 	}
 	for name, change := range map[string]func(*wire.Hello){
-		"an optional feature": func(h *wire.Hello) { h.Optional = 1<<64 - 1 },
-		"a wider window":      func(h *wire.Hello) { h.Head = wire.Head{Protocol: 1 << 40} },
+		"an optional feature":   func(h *wire.Hello) { h.Optional = 1<<64 - 1 },
+		"a wider version range": func(h *wire.Hello) { h.Head = wire.Head{Protocol: 1 << 40} },
 	} {
 		h := good
 		change(&h)
 		if err := n.CheckHello(h, 2); err != nil {
-			t.Errorf("%s: %v, want none", name, err)
+			t.Errorf("%s: got %v, want nil", name, err)
 		}
 	}
 }
@@ -126,7 +126,7 @@ func TestWelcomesThatAreRefused(t *testing.T) {
 	n, _ := accepter(t, nil)
 	good := wire.Welcome{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
 	if err := n.CheckWelcome(good, 2); err != nil {
-		t.Fatalf("a good one: %v", err)
+		t.Fatalf("valid reply: %v", err)
 	}
 	for name, c := range map[string]struct {
 		change func(*wire.Welcome)
@@ -161,7 +161,7 @@ func TestWelcomesThatAreRefused(t *testing.T) {
 	}
 }
 
-// admitted admits a process and returns its connection.
+// admitted is an inbound connection that the node has admitted.
 type admitted struct {
 	closed chan struct{}
 	leave  func()
@@ -196,22 +196,22 @@ func TestOneProcessMayConnectAgain(t *testing.T) {
 	if err != nil {
 		t.Fatalf("another lane of the same process: %v", err)
 	}
-	second, err := admit(n, helloOf(5, 50, 0)) // the first one's end has not been noticed
+	second, err := admit(n, helloOf(5, 50, 0)) // the first connection still looks open
 	if err != nil || !first.isClosed() || lane.isClosed() {
-		t.Fatalf("the same process again: %v; the first closed %v, another lane %v, want only the first",
+		t.Fatalf("reconnect of the same process: %v; old connection closed %v, other lane closed %v, want true, false",
 			err, first.isClosed(), lane.isClosed())
 	}
 	second.leave()
 	lane.leave()
-	if _, err := admit(n, helloOf(5, 51, 0)); err != nil { // a transport without a disk, say
-		t.Errorf("another process of the incarnation once the first is gone: %v", err)
+	if _, err := admit(n, helloOf(5, 51, 0)); err != nil { // for example, a transport without a disk
+		t.Errorf("new process with the same incarnation, after the first disconnected: %v", err)
 	}
 	if log.contains("two processes") {
-		t.Error("an alarm about nothing")
+		t.Error("logged a false duplicate alarm")
 	}
 }
 
-// TestTwoProcessesOfOneIncarnation has two processes that are the same node: neither may go on, until one is gone.
+// If two processes have the same node ID and incarnation, both are refused until one of them stops.
 func TestTwoProcessesOfOneIncarnation(t *testing.T) {
 	n, log := accepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
@@ -226,28 +226,28 @@ func TestTwoProcessesOfOneIncarnation(t *testing.T) {
 	}
 	duplicate("the second", helloOf(5, 51, 1))
 	if !first.isClosed() {
-		t.Error("the first stays connected")
+		t.Error("the first process is still connected")
 	}
 	first.leave()
 	duplicate("the first again", helloOf(5, 50, 0))
 	duplicate("the second again", helloOf(5, 51, 1))
 	moved := helloOf(5, 50, 0)
-	moved.Address = "127.0.0.1:3" // the same process twice, as of a machine that was cloned
+	moved.Address = "127.0.0.1:3" // same instance at two addresses, as with a cloned VM
 	duplicate("the first at another address", moved)
 	if !log.contains("level=ERROR") || !log.contains("two processes are the same node") {
-		t.Error("no alarm")
+		t.Error("the duplicate was not logged as an error")
 	}
 	newer, err := admit(n, helloOf(6, 60, 0))
 	if err != nil {
 		t.Fatalf("a newer incarnation: %v", err)
 	}
 	if _, err := admit(n, helloOf(5, 50, 1)); transport.OwnReasonOf(err) != transport.RefusedStale {
-		t.Errorf("the first beside a newer incarnation: %v, want %v", err, transport.RefusedStale)
+		t.Errorf("the first process after a newer incarnation: got %v, want %v", err, transport.RefusedStale)
 	}
 	newer.leave()
 }
 
-// TestDuplicateIsOverWhenOneIsLeft lets the time pass in which a process that was refused counts as alive.
+// A refused process counts as alive only for a limited time. After that, the other one is admitted.
 func TestDuplicateIsOverWhenOneIsLeft(t *testing.T) {
 	n, _ := accepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
@@ -267,11 +267,11 @@ func TestDuplicateIsOverWhenOneIsLeft(t *testing.T) {
 	}
 	p.mu.Unlock()
 	if _, err := admit(n, helloOf(5, 50, 0)); err != nil {
-		t.Errorf("the first, once the second has not been heard of for long: %v", err)
+		t.Errorf("the first process, after the second has long been silent: %v", err)
 	}
 }
 
-// TestTwoProcessesInBothDirections has one process that dials, and finds another one where it dials itself.
+// One process of the peer dials this node, and a different one answers this node's dial.
 func TestTwoProcessesInBothDirections(t *testing.T) {
 	n, _ := accepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
@@ -290,6 +290,6 @@ func TestTwoProcessesInBothDirections(t *testing.T) {
 		t.Errorf("another process: %v, want %v", err, transport.RefusedDuplicate)
 	}
 	if !first.isClosed() {
-		t.Error("the one that dialed stays connected")
+		t.Error("the process that dialed is still connected")
 	}
 }

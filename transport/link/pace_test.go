@@ -13,8 +13,8 @@ import (
 
 const paceTestRate = 16 << 10
 
-// paced runs a test with a paced reader and the other end of its connection, in a time of its own. What the reader
-// answers is counted.
+// paced runs test in virtual time, with a paced reader and the other end of its connection. answers closes the
+// connection, and returns the number of keep-alives that the reader sent back.
 func paced(t *testing.T, test func(t *testing.T, r *wire.Reader, peer net.Conn, answers func() int)) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := net.Pipe()
@@ -36,11 +36,11 @@ func paced(t *testing.T, test func(t *testing.T, r *wire.Reader, peer net.Conn, 
 			return <-answers
 		})
 		_, _ = here.Close(), there.Close()
-		time.Sleep(2 * time.Hour) // whoever still writes notices
+		time.Sleep(2 * time.Hour) // let the remaining writers see the close
 	})
 }
 
-// drip writes data in pieces, one each pause.
+// drip writes data in pieces, with a pause after each.
 func drip(conn io.Writer, data []byte, piece int, pause time.Duration) {
 	for len(data) > 0 {
 		n := min(piece, len(data))
@@ -70,14 +70,14 @@ func TestSlowFramesAreRefused(t *testing.T) {
 				_, err := r.Next()
 				took := time.Since(begin)
 				if transport.ReasonOf(err) != transport.RefusedSlow || took < c.least || took > c.most {
-					t.Errorf("%v after %v, want a refusal as slow after %v to %v", err, took, c.least, c.most)
+					t.Errorf("got %v after %v, want RefusedSlow after %v to %v", err, took, c.least, c.most)
 				}
 			})
 		})
 	}
 }
 
-// TestFramesThatAreFastEnoughArrive has frames at just the rate, and pauses between them that are no one's fault.
+// Frames arrive at exactly the minimum rate. Idle time between frames must not count against the peer.
 func TestFramesThatAreFastEnoughArrive(t *testing.T) {
 	frame := wire.AppendFrame(nil, wire.KindMessages, make([]byte, 256<<10))
 	paced(t, func(t *testing.T, r *wire.Reader, peer net.Conn, answers func() int) {
@@ -86,7 +86,7 @@ func TestFramesThatAreFastEnoughArrive(t *testing.T) {
 			for range 3 {
 				drip(peer, frame, paceTestRate/10, 100*time.Millisecond)
 				time.Sleep(time.Hour)
-				// The begin of the next comes with the end of this one.
+				// The start of the next frame arrives together with the end of this one.
 				drip(peer, append(wire.KeepAlive(), frame[:100]...), 1000, time.Second)
 				drip(peer, frame[100:], paceTestRate/2, 100*time.Millisecond)
 			}
@@ -96,15 +96,15 @@ func TestFramesThatAreFastEnoughArrive(t *testing.T) {
 				t.Fatalf("frame %d after %v: %v", i, time.Since(begin), err)
 			}
 		}
-		// At most each eighth of the dead peer timeout, and for each of six frames of many seconds again and again:
-		// what comes each 100 ms is answered every other time.
+		// The reader answers at most once per eighth of the dead peer timeout, throughout each of the six long frames. Data
+		// that arrives every 100 ms is therefore answered every second time.
 		if got, busy := answers(), 3*(16+1+4)*answersPerTimeout; got > busy || got < busy/2 {
 			t.Errorf("%d answers, want somewhat less than %d", got, busy)
 		}
 	})
 }
 
-// TestOwnPauseIsNotThePeersFault has a deadline fire a minute late, as after a stop of this process, and then in time.
+// A deadline first fires a minute late, as after a SIGSTOP of this process, and then fires on time.
 func TestOwnPauseIsNotThePeersFault(t *testing.T) {
 	here, there := net.Pipe()
 	defer func() { _, _ = here.Close(), there.Close() }()
@@ -117,18 +117,18 @@ func TestOwnPauseIsNotThePeersFault(t *testing.T) {
 	s := &pacedSource{src: here, reader: r, rate: paceTestRate, begun: now.Add(-time.Minute)}
 	s.armed = s.deadline(r.Buffered())
 	if err := s.expired(now); err != nil || !s.armed.After(now) {
-		t.Fatalf("after a stop of this process: %v, the next deadline is %v from now", err, s.armed.Sub(now))
+		t.Fatalf("after a pause of this process: %v, the next deadline is %v from now", err, s.armed.Sub(now))
 	}
 	if err := s.expired(s.armed); err != nil {
-		t.Fatalf("when that passed, too: %v, want a last read", err)
+		t.Fatalf("at the next deadline: got %v, want a final read", err)
 	}
 	if err := s.expired(s.armed); transport.ReasonOf(err) != transport.RefusedSlow {
-		t.Errorf("after that read: %v, want a refusal as slow", err)
+		t.Errorf("after the final read: got %v, want RefusedSlow", err)
 	}
 }
 
-// TestWhatWaitsIsReadBeforeAPeerIsSlow has a deadline fire in time while the rest of the frame is there to be read, as
-// after a stop of this process that was not long enough to show.
+// A deadline fires on time while the rest of the frame is ready to be read, as after a pause of this process that is
+// too short to detect.
 func TestWhatWaitsIsReadBeforeAPeerIsSlow(t *testing.T) {
 	here, there := net.Pipe()
 	defer func() { _, _ = here.Close(), there.Close() }()
@@ -144,19 +144,19 @@ func TestWhatWaitsIsReadBeforeAPeerIsSlow(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := s.expired(s.armed); err != nil {
-		t.Fatalf("at the deadline: %v, want a last read", err)
+		t.Fatalf("at the deadline: got %v, want a final read", err)
 	}
-	s.armed = time.Now().Add(time.Minute) // a busy machine may need more than graceRead
+	s.armed = time.Now().Add(time.Minute) // a busy host may need more than graceRead
 	if err := here.SetReadDeadline(s.armed); err != nil {
 		t.Fatal(err)
 	}
 	go func() { _, _ = there.Write(frame[5:]) }()
 	p := make([]byte, 100)
 	if n, err := s.Read(p); n != len(frame)-5 || err != nil {
-		t.Errorf("the last read: %d bytes, %v; want %d", n, err, len(frame)-5)
+		t.Errorf("final read: got %d bytes, %v; want %d", n, err, len(frame)-5)
 	}
 	if err := s.expired(time.Now()); transport.ReasonOf(err) != transport.RefusedSlow {
-		t.Errorf("when the same frame needs another: %v, want a refusal as slow", err)
+		t.Errorf("second deadline in the same frame: got %v, want RefusedSlow", err)
 	}
 }
 
@@ -182,7 +182,7 @@ func TestFrameMayStallForTwoRoundTrips(t *testing.T) {
 	})
 }
 
-// TestEachProbeIsAnswered has probes that come early, as those of a ticker that was late before.
+// Some probes arrive early, as from a ticker whose previous tick was late.
 func TestEachProbeIsAnswered(t *testing.T) {
 	const probes = 40
 	paced(t, func(t *testing.T, r *wire.Reader, peer net.Conn, answers func() int) {
@@ -203,7 +203,7 @@ func TestEachProbeIsAnswered(t *testing.T) {
 	})
 }
 
-// TestFrameThatBeganWithTheGreeting has a reader that holds part of a frame before it is paced.
+// The reader has already buffered part of a frame, along with the handshake, when pacing starts.
 func TestFrameThatBeganWithTheGreeting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		here, there := net.Pipe()

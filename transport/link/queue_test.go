@@ -19,15 +19,15 @@ func TestQueueKeepsItsCapsUntilReleased(t *testing.T) {
 		return ok
 	}
 	if !put(60) || put(41) || !put(40) || put(1) {
-		t.Error("the cap in bytes is not 100")
+		t.Error("the byte limit is not 100")
 	}
 	taken := q.Take(Batch{})
 	if len(taken.Messages) != 2 || put(1) {
-		t.Errorf("took %d messages, and taking them made room", len(taken.Messages))
+		t.Errorf("took %d messages, want 2, and no free capacity before Release", len(taken.Messages))
 	}
 	q.Release(1, 60)
 	if first, second, third := put(1), put(1), put(1); !first || !second || third {
-		t.Error("the cap in messages is not 3")
+		t.Error("the message limit is not 3")
 	}
 	if n := q.Drop(); n != 2 {
 		t.Errorf("dropped %d, want 2", n)
@@ -82,7 +82,7 @@ func TestBackoffDoublesUpToItsMost(t *testing.T) {
 	for _, nominal := range []time.Duration{10, 20, 40, 80, 100, 100} {
 		nominal *= time.Millisecond
 		if got := b.pause(); got > nominal || got < nominal*4/5 {
-			t.Errorf("pause %v, want %v less up to a fifth", got, nominal)
+			t.Errorf("got pause %v, want 80 to 100 percent of %v", got, nominal)
 		}
 	}
 	b.reset()

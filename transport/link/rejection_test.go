@@ -10,16 +10,16 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// TestDoubtIsOverWhenAllPeersAccept has a peer refuse this node for its disk, again and again until it is gone, and
-// another process take its place.
+// A peer refuses this node because of its disk ID and then disappears. It remains listed until a new process of that
+// peer accepts this node.
 func TestDoubtIsOverWhenAllPeersAccept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, _ := dialer(t, func(int64) time.Duration { return time.Hour }) // node 2 is only heard of
+		n, _ := dialer(t, func(int64) time.Duration { return time.Hour }) // dials to node 2 hang
 		defer end(n)
 		check := func(what string, want ...raft.NodeID) {
 			t.Helper()
 			if got := n.Doubters(); !slices.Equal(got, want) {
-				t.Errorf("%s: doubters %v, want %v", what, got, want)
+				t.Errorf("%s: Doubters() = %v, want %v", what, got, want)
 			}
 		}
 		accept := func(incarnation uint64) {
@@ -31,29 +31,29 @@ func TestDoubtIsOverWhenAllPeersAccept(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		check("before anything was heard", 2)
+		check("before any handshake", 2)
 		accept(5)
 		check("accepted")
 		time.Sleep(time.Second)
 		_ = n.RefusedBy(2, transport.RefusedDisk)
 		check("refused by the peer", raft.None, 2)
 		time.Sleep(time.Hour)
-		check("the peer is gone", 2) // it may be away, and know what this node has forgotten
+		check("the peer is gone", 2) // it may only be unreachable, and still have data that this node has lost
 		accept(6)
 		check("another process accepts")
 
 		_ = n.RefusedBy(9, transport.RefusedLife)
-		check("refused by a stranger", raft.None)
+		check("refused by a non-member", raft.None)
 		time.Sleep(n.refusalHold())
-		check("the stranger is gone")
+		check("the non-member is gone")
 		_ = n.RefusedBy(2, transport.RefusedCluster)
 		check("refused for another reason")
 		n.Reconnect()
-		check("all are to greet anew", 2)
+		check("after Reconnect", 2)
 	})
 }
 
-// TestAcceptedBeforeTheRefusal has a peer say that it accepts this node on a connection from before it refused it.
+// An acceptance on a connection that predates a refusal must not cancel the refusal.
 func TestAcceptedBeforeTheRefusal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := dialer(t, func(int64) time.Duration { return time.Hour })
@@ -68,7 +68,7 @@ func TestAcceptedBeforeTheRefusal(t *testing.T) {
 		}
 		time.Sleep(time.Hour)
 		if got := n.Doubters(); !slices.Equal(got, []raft.NodeID{2}) {
-			t.Errorf("doubters %v, want node 2", got)
+			t.Errorf("Doubters() = %v, want node 2", got)
 		}
 	})
 }

@@ -1,4 +1,4 @@
 package quic
 
-// Vanish closes the socket under everything, as the death of the process would: nobody is told.
+// Vanish closes the UDP socket without notifying the peers, as a crash of the process would.
 func (t *Transport) Vanish() error { return t.socket.Close() }

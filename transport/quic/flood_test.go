@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/transport/quic"
 )
 
-// initial returns a packet that begins a handshake as far as can be seen without decrypting it.
+// initial returns a packet with a valid Initial header and a random payload.
 func initial(t *testing.T) []byte {
 	t.Helper()
 	packet := make([]byte, 1200)
@@ -20,15 +20,15 @@ func initial(t *testing.T) []byte {
 	}
 	packet[0] = 0xc3                     // long header, Initial
 	copy(packet[1:], []byte{0, 0, 0, 1}) // version 1
-	packet[5] = 8                        // of the destination's id, which is random
-	packet[14] = 8                       // of the source's
+	packet[5] = 8                        // length of the random destination ID
+	packet[14] = 8                       // length of the source ID
 	packet[23] = 0                       // no token
-	packet[24], packet[25] = 0x44, 0x96  // the rest: 1174 bytes
+	packet[24], packet[25] = 0x44, 0x96  // remaining length: 1174 bytes
 	return packet
 }
 
-// TestFloodOfInitialsMeetsRetry begins thousands of handshakes that never go on: the node asks for proofs of their
-// address, holds little, and a peer can still connect.
+// The test starts thousands of handshakes that never continue. The node must answer with Retry packets, use little
+// memory, and still accept its peer.
 func TestFloodOfInitialsMeetsRetry(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the heap in use depends on it
 	p := newPair(t)
@@ -43,7 +43,7 @@ func TestFloodOfInitialsMeetsRetry(t *testing.T) {
 	}
 	defer func() { _ = flood.Close() }()
 	packets := 0
-	deadline := time.Now().Add(time.Minute) // a busy node loses most of what comes at once
+	deadline := time.Now().Add(time.Minute) // a busy node drops most packets of a burst
 	for ; packets < 5000 || a.Retries() < 500 && time.Now().Before(deadline); packets++ {
 		if _, err := flood.Write(initial(t)); err != nil {
 			t.Fatal(err)
@@ -56,13 +56,13 @@ func TestFloodOfInitialsMeetsRetry(t *testing.T) {
 	runtime.ReadMemStats(&after)
 	grown := int64(after.HeapInuse) - int64(before.HeapInuse)
 	m := a.Metrics()
-	t.Logf("%d packets: %d asked for a proof, at most %d greetings, heap grew by %d KiB", packets, a.Retries(),
+	t.Logf("%d packets: %d Retries, at most %d handshakes, heap grew by %d KiB", packets, a.Retries(),
 		m.GreetingsMost, grown>>10)
 	if a.Retries() < 500 {
-		t.Errorf("%d of %d handshakes were asked for a proof of their address", a.Retries(), packets)
+		t.Errorf("only %d of %d handshakes got a Retry", a.Retries(), packets)
 	}
 	if m.GreetingsMost > 16 {
-		t.Errorf("%d handshakes were under way, want at most 12 with forged addresses", m.GreetingsMost)
+		t.Errorf("%d handshakes were in progress, want at most 16", m.GreetingsMost)
 	}
 	if grown > 16<<20 {
 		t.Errorf("the heap grew by %d MiB", grown>>20)

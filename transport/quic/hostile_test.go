@@ -29,7 +29,7 @@ func TestHostile(t *testing.T) {
 	})
 }
 
-// deaf is a socket that hears nothing, so that a handshake goes no further than its first packets.
+// deaf is a socket that discards all input, so that a handshake stops after its first packets.
 type deaf struct {
 	net.PacketConn
 	socket *net.UDPConn
@@ -43,19 +43,19 @@ func (d deaf) ReadFrom(b []byte) (int, net.Addr, error) {
 	}
 }
 
-// What quic-go looks for before it complains.
+// quic-go logs a warning unless the socket has these methods.
 func (d deaf) SetReadBuffer(n int) error             { return d.socket.SetReadBuffer(n) }
 func (d deaf) SetWriteBuffer(n int) error            { return d.socket.SetWriteBuffer(n) }
 func (d deaf) SyscallConn() (syscall.RawConn, error) { return d.socket.SyscallConn() }
 
-// idle sends the first packet of a handshake from a socket of its own, and nothing more.
+// idle sends only the first packet of a handshake, from a new socket.
 func idle(target string, from net.IP) (io.Closer, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Millisecond)
 	defer cancel()
 	return begin(ctx, target, from)
 }
 
-// begin begins a handshake and gives it up when ctx ends. The socket stays open.
+// begin starts a handshake, and abandons it when ctx is done. The socket stays open.
 func begin(ctx context.Context, target string, from net.IP) (io.Closer, error) {
 	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: from})
 	if err != nil {
@@ -69,12 +69,12 @@ func begin(ctx context.Context, target string, from net.IP) (io.Closer, error) {
 	_, err = dialer.Dial(ctx, udp, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"raftmark/1"}}, nil)
 	_ = dialer.Close()
 	if ctx.Err() == nil {
-		return nil, errors.Join(fmt.Errorf("a deaf dialer got through: %w", err), socket.Close())
+		return nil, errors.Join(fmt.Errorf("the dial returned before its context was done: %w", err), socket.Close())
 	}
 	return socket, nil
 }
 
-// line is a connection with a stream for the greeting, and one for a lane.
+// line implements transporttest.Line, with one stream for the handshake and one for a lane.
 type line struct {
 	transport *quicgo.Transport
 	conn      *quicgo.Conn
@@ -130,12 +130,12 @@ func (l *line) Greet(hello []byte) (wire.Welcome, error) {
 		return wire.Welcome{}, err
 	}
 	if frame.Kind != wire.KindWelcome {
-		return wire.Welcome{}, fmt.Errorf("%v frame instead of a welcome", frame.Kind)
+		return wire.Welcome{}, fmt.Errorf("%v frame instead of a handshake reply", frame.Kind)
 	}
 	return wire.DecodeWelcome(frame.Payload)
 }
 
-// Write writes on the lane's stream, which begins with the hello, too.
+// Write writes to the lane's stream, which also begins with the handshake.
 func (l *line) Write(b []byte) (int, error) {
 	if l.lane == nil {
 		stream, err := l.conn.OpenUniStream()
@@ -161,7 +161,7 @@ func (l *line) Closed(within time.Duration) bool {
 
 func (l *line) Close() error { return l.conn.CloseWithError(0, "") }
 
-// TestGarbageIsDropped sends datagrams that are nothing at all, from many sockets, beside a handshake that works.
+// Random datagrams from many sockets must not prevent the nodes from connecting.
 func TestGarbageIsDropped(t *testing.T) {
 	p := newPair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
@@ -183,8 +183,8 @@ func TestGarbageIsDropped(t *testing.T) {
 	p.reach(2, 1, 2)
 }
 
-// TestHostileInitials floods a node with first packets of handshakes, each of its own, from many addresses, as if those
-// were forged: whoever sends them does not hear the answers.
+// TestHostileInitials floods a node with distinct Initial packets from many addresses. As with forged addresses, the
+// sender never reads the replies.
 func TestHostileInitials(t *testing.T) {
 	packets, duration := 300, 300*time.Millisecond
 	if transporttest.HostileLong() {
@@ -207,7 +207,7 @@ func TestHostileInitials(t *testing.T) {
 			for n := i; time.Now().Before(end); n++ {
 				from := &net.UDPAddr{IP: net.IPv4(127, 0, 1, byte(1+n%200))}
 				if runtime.GOOS != "linux" {
-					from = nil // there is one loopback address
+					from = nil // only one loopback address is available
 				}
 				conn, err := net.DialUDP("udp", from, net.UDPAddrFromAddrPort(netip.MustParseAddrPort(b.Addr())))
 				if err != nil {
@@ -231,21 +231,21 @@ func TestHostileInitials(t *testing.T) {
 	growth := int64(heapNow()) - int64(heap)
 	m := b.Metrics()
 	if b.Retries() == 0 {
-		t.Error("no address had to be proved")
+		t.Error("the node sent no Retry")
 	}
 	if m.Disconnects != disconnects {
 		t.Errorf("%d connections of the peer broke", m.Disconnects-disconnects)
 	}
 	if growth > 16<<20 || m.GreetingsMost > 64 {
-		t.Errorf("the heap grew by %d bytes, %d greetings at once", growth, m.GreetingsMost)
+		t.Errorf("the heap grew by %d bytes, with %d concurrent handshakes", growth, m.GreetingsMost)
 	}
 	transporttest.WriteRow(t, "forged Initials, many addresses", "quic", "Retry asked for; heap + 16 MiB at most",
-		fmt.Sprintf("%.0f/s, %d Retries, %d greetings at most, heap + %d KiB",
+		fmt.Sprintf("%.0f/s, %d Retries, at most %d handshakes, heap + %d KiB",
 			float64(sent.Load())/duration.Seconds(), b.Retries(), m.GreetingsMost, max(0, growth)>>10),
 		fmt.Sprintf("the slowest heartbeat took %v", worst.Round(10*time.Microsecond)))
 }
 
-// initials returns first packets of so many handshakes.
+// initials returns the first packets of count handshakes.
 func initials(t *testing.T, count int) [][]byte {
 	t.Helper()
 	sink, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})

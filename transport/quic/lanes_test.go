@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/transport/transporttest"
 )
 
-// connected opens and starts both nodes and waits until they have heard each other.
+// connected opens and starts both nodes, and waits until each has received a message from the other.
 func (p *pair) connected(change func(*transport.Options)) {
 	p.t.Helper()
 	for id := 1; id <= 2; id++ {
@@ -59,11 +59,11 @@ func TestAppendsAreSpreadOverStreams(t *testing.T) {
 				continue
 			}
 			if got[m.Seq] || len(m.Span.Entries) != 1 || len(m.Span.Entries[0].Data) != len(data) {
-				t.Fatalf("append %d came twice, or changed", m.Seq)
+				t.Fatalf("append %d is a duplicate or corrupt", m.Seq)
 			}
 			got[m.Seq] = true
 		case <-time.After(time.Minute):
-			t.Fatalf("%d of %d appends came; metrics:\n%v", len(got), appends, p.nodes[2].Metrics())
+			t.Fatalf("%d of %d appends arrived; metrics:\n%v", len(got), appends, p.nodes[2].Metrics())
 		}
 	}
 	if m := p.nodes[2].Metrics(); m.Disconnects > 0 {
@@ -71,7 +71,7 @@ func TestAppendsAreSpreadOverStreams(t *testing.T) {
 	}
 }
 
-// TestHeartbeatDatagramsPassAStalledControlLane stalls the stream of the control lane with a vote that is not taken.
+// The receiver blocks on a vote, which stalls the control lane's stream. Only heartbeats in datagrams get through.
 func TestHeartbeatDatagramsPassAStalledControlLane(t *testing.T) {
 	for _, datagrams := range []bool{true, false} {
 		p := newPair(t)
@@ -92,7 +92,7 @@ func TestHeartbeatDatagramsPassAStalledControlLane(t *testing.T) {
 			time.Sleep(time.Millisecond)
 		}
 		passed, within := false, 300*time.Millisecond
-		if datagrams { // a busy machine may need longer
+		if datagrams { // a busy host may need longer
 			within = time.Minute
 		}
 		for deadline := time.Now().Add(within); time.Now().Before(deadline) && !passed; {
@@ -109,8 +109,8 @@ func TestHeartbeatDatagramsPassAStalledControlLane(t *testing.T) {
 	}
 }
 
-// TestFullAppendWindowDelaysNoHeartbeat fills the flow-control window of the append stream: the peer takes nothing of
-// it. The connection's window must have room for the others, or no heartbeat arrives.
+// The peer stops reading the append stream, which fills its flow-control window. The connection's window must have
+// capacity left for the other streams, or no heartbeat arrives.
 func TestFullAppendWindowDelaysNoHeartbeat(t *testing.T) {
 	p := newPair(t)
 	release := make(chan struct{})
@@ -135,7 +135,7 @@ func TestFullAppendWindowDelaysNoHeartbeat(t *testing.T) {
 	t.Logf("the slowest of 50 heartbeats took %v while the append window was full", worst)
 }
 
-// TestLongFrameIsGivenTheTimeOfItsBytes has an append that the peer takes after WriteTimeout: BodyRateMin allows it.
+// The peer reads a long append only after WriteTimeout. BodyRateMin extends the deadline enough for it.
 func TestLongFrameIsGivenTheTimeOfItsBytes(t *testing.T) {
 	const timeout = 200 * time.Millisecond
 	p := newPair(t)
@@ -159,7 +159,7 @@ func TestLongFrameIsGivenTheTimeOfItsBytes(t *testing.T) {
 				continue
 			}
 		case <-deadline:
-			t.Fatalf("the append did not come; metrics:\n%v", p.nodes[1].Metrics())
+			t.Fatalf("the append did not arrive; metrics:\n%v", p.nodes[1].Metrics())
 		}
 		break
 	}
@@ -171,10 +171,10 @@ func TestLongFrameIsGivenTheTimeOfItsBytes(t *testing.T) {
 func TestWhatQUICCannotDoIsRefused(t *testing.T) {
 	_, err := quic.New(transport.Options{Self: 1, Cluster: "c", Congestion: "bbr"})
 	if !errors.Is(err, transport.ErrIdentityRequired) || !strings.Contains(err.Error(), "Congestion") {
-		t.Errorf("New: %v, want both faults", err)
+		t.Errorf("New: got %v, want both validation errors", err)
 	}
 	_, err = quic.New(transport.Options{Self: 1, Cluster: "c", Listener: &net.TCPListener{}})
 	if err == nil || !strings.Contains(err.Error(), "Listener") {
-		t.Errorf("New with a listener: %v, want a fault of it", err)
+		t.Errorf("New with a listener: got %v, want an error that names Listener", err)
 	}
 }

@@ -7,8 +7,7 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// TestReturnIsResumedUnlessTheCertificateChanged restarts a node's transport with the identity that it had, and with a
-// new one.
+// A node's transport restarts, first with the same identity and then with a new one.
 func TestReturnIsResumedUnlessTheCertificateChanged(t *testing.T) {
 	authority, err := identity.NewAuthority("pair")
 	if err != nil {
@@ -39,10 +38,10 @@ func TestReturnIsResumedUnlessTheCertificateChanged(t *testing.T) {
 		took += p.reach(1, 2, seq+1)
 		after := p.ids[1].Handshakes()
 		full, resumed = after.Done-before.Done-(after.Resumed-before.Resumed), after.Resumed-before.Resumed
-		t.Logf("connected again both ways after %v: %d handshakes in full, %d resumed", took, full, resumed)
+		t.Logf("reconnected in both directions after %v: %d full handshakes, %d resumed", took, full, resumed)
 		return full, resumed
 	}
-	for round := 0; ; round++ { // who has not dialed before, or was too quick, has no ticket
+	for round := 0; ; round++ { // the dialer may not have received a ticket yet
 		if _, resumed := restart(); resumed > 0 {
 			break
 		}
@@ -54,6 +53,6 @@ func TestReturnIsResumedUnlessTheCertificateChanged(t *testing.T) {
 		t.Fatal(err)
 	}
 	if full, _ := restart(); full == 0 {
-		t.Error("every session was resumed although the certificate is another")
+		t.Error("every session was resumed although the certificate changed")
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// segmentMark says that a send is to be divided into datagrams of that size.
+// segmentMark returns the UDP_SEGMENT control message that splits a send into datagrams of the given size.
 func segmentMark(size int) []byte {
 	mark := make([]byte, 24)
 	binary.NativeEndian.PutUint64(mark, 16+2)

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// The wrapper must offer all that quic-go looks for in a *net.UDPConn.
+// The wrapper must have all methods of *net.UDPConn that quic-go uses.
 var _ quicgo.OOBCapablePacketConn = (*socket)(nil)
 
 func open(t *testing.T) *socket {
@@ -31,10 +31,10 @@ func open(t *testing.T) *socket {
 	return s
 }
 
-// TestSegmentsAreSentTogether moves 4 MiB over quic-go on two wrapped sockets and counts.
+// The test sends 4 MiB with quic-go between two wrapped sockets, and checks their counters.
 func TestSegmentsAreSentTogether(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Log("segmentation offload is Linux's; the counters are checked for one datagram a call")
+		t.Log("segmentation offload requires Linux; expecting one datagram per call")
 	}
 	authority, err := identity.NewAuthority("gso")
 	if err != nil {
@@ -65,10 +65,10 @@ func TestSegmentsAreSentTogether(t *testing.T) {
 		t.Fatal(err)
 	}
 	if runtime.GOOS == "linux" && (!status.GSO || !conn.ConnectionState().GSO) {
-		t.Errorf("GSO: the system says %v, quic-go %v; want both", status.GSO, conn.ConnectionState().GSO)
+		t.Errorf("GSO: the kernel reports %v, quic-go %v; want both true", status.GSO, conn.ConnectionState().GSO)
 	}
 	if runtime.GOOS == "linux" && !status.GRO {
-		t.Error("datagrams that arrive together are not joined")
+		t.Error("GRO is off")
 	}
 	if status.ReceiveBufferBytes < 64<<10 || status.SendBufferBytes < 64<<10 {
 		t.Errorf("buffers: %+v", status)
@@ -100,12 +100,12 @@ func TestSegmentsAreSentTogether(t *testing.T) {
 		t.Errorf("sender %+v, receiver %+v: want at least %d bytes", sent, received, total)
 	}
 	if runtime.GOOS == "linux" && (sent.SendSegments < 2*sent.Sends || received.ReceiveSegments < 2*received.Receives) {
-		t.Errorf("%d segments in %d sends, %d in %d receives: want several a call",
+		t.Errorf("%d segments in %d sends, %d in %d receives: want several per call",
 			sent.SendSegments, sent.Sends, received.ReceiveSegments, received.Receives)
 	}
 }
 
-// TestTemporaryErrorsEndNoRead has quic-go see none but the deadline that it has set itself.
+// The socket retries temporary read errors. The only timeout that quic-go sees is that of its own deadline.
 func TestTemporaryErrorsEndNoRead(t *testing.T) {
 	s := open(t)
 	failed := func(err error) error {
@@ -117,7 +117,7 @@ func TestTemporaryErrorsEndNoRead(t *testing.T) {
 	}
 	s.wake()
 	if err := past(); !s.again(err) {
-		t.Errorf("%v of wake ends the reading", err)
+		t.Errorf("%v from wake is not retried", err)
 	}
 	for err, want := range map[error]bool{
 		failed(syscall.EINTR): true, failed(syscall.EBADF): false, net.ErrClosed: false,
@@ -130,11 +130,11 @@ func TestTemporaryErrorsEndNoRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := past(); s.again(err) {
-		t.Errorf("%v of quic-go does not end the reading", err)
+		t.Errorf("%v from quic-go's deadline is retried", err)
 	}
 }
 
-// TestJoinedDatagramsAreSplit sends seven datagrams with one call and reads them four at a time.
+// The test sends seven datagrams with one call, and reads them four at a time.
 func TestJoinedDatagramsAreSplit(t *testing.T) {
 	from, to := open(t), open(t)
 	address, ok := to.LocalAddr().(*net.UDPAddr)
@@ -174,7 +174,7 @@ func TestJoinedDatagramsAreSplit(t *testing.T) {
 	}
 }
 
-// sendJoined sends data as datagrams of one size, with one call where the system can.
+// sendJoined sends data as datagrams of one size, with a single call if the OS supports it.
 func sendJoined(s *socket, data []byte, size int, to *net.UDPAddr) error {
 	if oob := segmentMark(size); oob != nil {
 		_, _, err := s.WriteMsgUDP(data, oob, to)
@@ -188,7 +188,7 @@ func sendJoined(s *socket, data []byte, size int, to *net.UDPAddr) error {
 	return nil
 }
 
-// toll is a gate that loses or holds what goes in one direction.
+// toll is a gate that drops or delays the datagrams in one direction.
 type toll struct {
 	outgoing bool
 	hold     time.Duration
@@ -237,12 +237,12 @@ func TestGateHoldsAndLosesDatagrams(t *testing.T) {
 		if _, _, err := from.WriteMsgUDP([]byte("lost"), nil, address); err != nil {
 			t.Fatal(err)
 		}
-		for !outgoing && gate.passed.Load() < 4 { // it is lost by the one who reads
+		for !outgoing && gate.passed.Load() < 4 { // inbound datagrams are dropped during a read
 			if err := to.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
 				t.Fatal(err)
 			}
 			if n, err := to.ReadBatch(messages(), 0); err == nil {
-				t.Fatalf("%d datagrams arrived that were to be lost", n)
+				t.Fatalf("%d datagrams arrived, want all dropped", n)
 			}
 		}
 		gate.lose.Store(false)

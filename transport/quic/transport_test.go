@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/transport/transporttest"
 )
 
-// nowhere is an address that nobody answers at: the discard port.
+// nowhere is an address without a listener: the discard port.
 const nowhere = "127.0.0.1:9"
 
 type pair struct {
@@ -20,7 +20,7 @@ type pair struct {
 	ids       [3]*identity.Identity
 	delivered [3]chan raft.Message
 	nodes     [3]*quic.Transport
-	stall     [3]func(raft.Message) // may hold up a delivery
+	stall     [3]func(raft.Message) // optional hook that can block a delivery
 }
 
 func newPair(t *testing.T) *pair {
@@ -68,11 +68,11 @@ func (p *pair) start(id int, peer string) {
 	}
 }
 
-// reachMax is half of a pair's DeadPeerTimeout: whoever is reached within it, on however busy a machine, was not first
-// given up for its silence.
+// reachMax is half of a pair's DeadPeerTimeout. A node that is reached within it was not first declared dead, even on a
+// busy host.
 const reachMax = 15 * time.Second
 
-// reach sends heartbeats every few milliseconds until one with this seq arrives, and returns after how long.
+// reach sends heartbeats every few milliseconds until one with this seq arrives, and returns the elapsed time.
 func (p *pair) reach(from, to int, seq uint64) time.Duration {
 	p.t.Helper()
 	begin := time.Now()
@@ -106,7 +106,7 @@ func TestNodeThatVanishedIsReachedAgainWhenItDials(t *testing.T) {
 	p.start(2, a.Addr())
 	towards := p.reach(2, 1, 3)
 	took := p.reach(1, 2, 4)
-	t.Logf("heard from it after %v, reached it after another %v", towards, took)
+	t.Logf("received from the restarted node after %v, reached it after another %v", towards, took)
 }
 
 func TestNodeThatVanishedIsReachedAgainByStatelessReset(t *testing.T) {
@@ -119,7 +119,7 @@ func TestNodeThatVanishedIsReachedAgainByStatelessReset(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.open(2, 2, b.Addr())
-	p.start(2, nowhere) // so that it cannot tell
+	p.start(2, nowhere) // so that it cannot announce its restart by dialing
 	t.Logf("reached after %v", p.reach(1, 2, 2))
 }
 
