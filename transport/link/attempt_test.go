@@ -12,30 +12,31 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// line is an outgoing connection that discards all messages.
-type line struct {
+// fakeConn is an outgoing connection that discards all messages.
+type fakeConn struct {
 	incarnation uint64
 	once        sync.Once
 	done        chan struct{}
 }
 
-func (l *line) Write([]raft.Message) (int, error) { return 0, nil }
-func (l *line) Done() <-chan struct{}             { return l.done }
-func (l *line) Incarnation() uint64               { return l.incarnation }
+func (l *fakeConn) Write([]raft.Message) (int, error) { return 0, nil }
+func (l *fakeConn) Done() <-chan struct{}             { return l.done }
+func (l *fakeConn) Incarnation() uint64               { return l.incarnation }
 
-func (l *line) Close() error {
+func (l *fakeConn) Close() error {
 	l.once.Do(func() { close(l.done) })
 	return nil
 }
 
-// dialer starts node 1 with a fake dial function that counts its attempts. takes gives the duration of each attempt.
-func dialer(t *testing.T, takes func(attempt int64) time.Duration) (n *Node, attempts *atomic.Int64) {
+// startDialer starts node 1 with a fake dial function that counts its attempts. takes gives the duration of each
+// attempt.
+func startDialer(t *testing.T, dialTime func(attempt int64) time.Duration) (n *Node, attempts *atomic.Int64) {
 	t.Helper()
 	attempts = new(atomic.Int64)
 	dial := func(ctx context.Context, _ *Peer, _ transport.Lane) (Outgoing, error) {
 		select {
-		case <-time.After(takes(attempts.Add(1))):
-			return &line{incarnation: 5, done: make(chan struct{})}, nil
+		case <-time.After(dialTime(attempts.Add(1))):
+			return &fakeConn{incarnation: 5, done: make(chan struct{})}, nil
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -53,7 +54,7 @@ func dialer(t *testing.T, takes func(attempt int64) time.Duration) (n *Node, att
 	return n, attempts
 }
 
-func end(n *Node) {
+func stopNode(n *Node) {
 	n.Shutdown()
 	n.Wait()
 }
@@ -61,26 +62,26 @@ func end(n *Node) {
 // The peer connects while it is being dialed. It may already have admitted the attempts in progress, so canceling them
 // would break idle connections of both nodes. An attempt takes three round trips: of 150 ms across an ocean, or of 800
 // ms over a satellite.
-func TestNodesThatStartTogether(t *testing.T) {
-	for _, takes := range []time.Duration{10 * time.Millisecond, 450 * time.Millisecond, 2400 * time.Millisecond} {
+func TestInboundConnectionKeepsDialsInProgress(t *testing.T) {
+	for _, dialTime := range []time.Duration{10 * time.Millisecond, 450 * time.Millisecond, 2400 * time.Millisecond} {
 		synctest.Test(t, func(t *testing.T) {
-			n, attempts := dialer(t, func(int64) time.Duration { return takes })
-			defer end(n)
-			time.Sleep(takes / 2)
+			n, attempts := startDialer(t, func(int64) time.Duration { return dialTime })
+			defer stopNode(n)
+			time.Sleep(dialTime / 2)
 			if _, err := admit(n, helloOf(5, 50, transport.LaneControl)); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(10 * time.Second)
 			if m := n.Metrics(); attempts.Load() != 2 || m.Connects != 2 || m.Disconnects != 0 {
 				t.Errorf("attempts of %v: got %d, %d connects, %d disconnects; want one per lane (2), and no disconnect",
-					takes, attempts.Load(), m.Connects, m.Disconnects)
+					dialTime, attempts.Load(), m.Connects, m.Disconnects)
 			}
 		})
 	}
 }
 
 // The peer returns while earlier dial attempts still hang, as after a cut heals.
-func TestAttemptsThatHang(t *testing.T) {
+func TestHangingDialsAreRetriedWhenPeerReturns(t *testing.T) {
 	const freshFor = attemptRoundTrips * time.Second // the default RoundTripMax
 	for name, c := range map[string]struct{ age, within time.Duration }{
 		"old":   {10 * time.Second, time.Millisecond},
@@ -88,13 +89,13 @@ func TestAttemptsThatHang(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				n, _ := dialer(t, func(attempt int64) time.Duration {
+				n, _ := startDialer(t, func(attempt int64) time.Duration {
 					if attempt <= 2 {
 						return time.Hour
 					}
 					return 0
 				})
-				defer end(n)
+				defer stopNode(n)
 				time.Sleep(c.age)
 				if _, err := admit(n, helloOf(5, 50, transport.LaneControl)); err != nil {
 					t.Fatal(err)
@@ -110,15 +111,15 @@ func TestAttemptsThatHang(t *testing.T) {
 }
 
 // The earlier connections were fast, so a hanging attempt must not get the grace period of a slow path.
-func TestAttemptThatHangsOnAFastPath(t *testing.T) {
+func TestHangingDialIsRetriedSoonOnFastPath(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, _ := dialer(t, func(attempt int64) time.Duration {
+		n, _ := startDialer(t, func(attempt int64) time.Duration {
 			if attempt == 3 || attempt == 4 {
 				return time.Hour
 			}
 			return time.Millisecond
 		})
-		defer end(n)
+		defer stopNode(n)
 		time.Sleep(time.Second)
 		n.Reconnect()
 		synctest.Wait()
@@ -133,10 +134,10 @@ func TestAttemptThatHangsOnAFastPath(t *testing.T) {
 }
 
 // A newer incarnation of the peer connects before the older one has answered the dial.
-func TestAttemptThatReachedAnOlderLife(t *testing.T) {
+func TestDialToOlderIncarnationIsDiscarded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, _ := dialer(t, func(int64) time.Duration { return 10 * time.Millisecond })
-		defer end(n)
+		n, _ := startDialer(t, func(int64) time.Duration { return 10 * time.Millisecond })
+		defer stopNode(n)
 		time.Sleep(5 * time.Millisecond)
 		if _, err := admit(n, helloOf(6, 60, transport.LaneControl)); err != nil {
 			t.Fatal(err)
@@ -150,7 +151,7 @@ func TestAttemptThatReachedAnOlderLife(t *testing.T) {
 
 // A replaced connection counts as disconnected immediately, before its reader goroutine exits, and only once.
 func TestReplacedConnectionIsCountedAtOnce(t *testing.T) {
-	n, _ := accepter(t, nil)
+	n, _ := startAccepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
@@ -173,16 +174,16 @@ func TestReplacedConnectionIsCountedAtOnce(t *testing.T) {
 	}
 }
 
-// probed is a connection that records the time of each write.
-type probed struct {
-	line
+// recordingConn is a connection that records the time of each write.
+type recordingConn struct {
+	fakeConn
 	mu    sync.Mutex
 	times []time.Time
 }
 
-func (p *probed) Write([]raft.Message) (int, error) { return 0, p.Probe() }
+func (p *recordingConn) Write([]raft.Message) (int, error) { return 0, p.Probe() }
 
-func (p *probed) Probe() error {
+func (p *recordingConn) Probe() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.times = append(p.times, time.Now())
@@ -191,9 +192,9 @@ func (p *probed) Probe() error {
 
 // Messages fall at every phase between two probes. The gap between writes must never exceed a quarter of the dead peer
 // timeout.
-func TestQuietConnectionIsProbedInTime(t *testing.T) {
+func TestIdleConnectionIsProbedInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		out := &probed{line: line{incarnation: 5, done: make(chan struct{})}}
+		out := &recordingConn{fakeConn: fakeConn{incarnation: 5, done: make(chan struct{})}}
 		dial := func(ctx context.Context, _ *Peer, lane transport.Lane) (Outgoing, error) {
 			if lane == transport.LaneControl {
 				return out, nil
@@ -211,7 +212,7 @@ func TestQuietConnectionIsProbedInTime(t *testing.T) {
 		if err := n.Start(func(raft.Message) {}, func(raft.NodeID, bool) {}); err != nil {
 			t.Fatal(err)
 		}
-		defer end(n)
+		defer stopNode(n)
 		for range 100 {
 			time.Sleep(1013 * time.Millisecond)
 			n.Send(raft.Message{Kind: raft.MsgHeartbeat, From: 1, To: 2})
@@ -224,8 +225,8 @@ func TestQuietConnectionIsProbedInTime(t *testing.T) {
 				t.Fatalf("nothing was written for %v, want at most 200ms", gap)
 			}
 		}
-		if most := 101*1013/200 + 101; len(out.times) > most {
-			t.Errorf("%d writes, want at most %d", len(out.times), most)
+		if limit := 101*1013/200 + 101; len(out.times) > limit {
+			t.Errorf("%d writes, want at most %d", len(out.times), limit)
 		}
 	})
 }

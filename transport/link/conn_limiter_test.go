@@ -25,7 +25,7 @@ func enter(
 	return visits, refused
 }
 
-func TestOneAddressHasItsShareOfGreetings(t *testing.T) {
+func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 5}
 	d := &connLimiter{}
 	visits, refused := enter(d, o, "192.0.2.1", 10)
@@ -49,27 +49,27 @@ func TestOneAddressHasItsShareOfGreetings(t *testing.T) {
 		v.Leave()
 		v.Leave() // counts once
 	}
-	if handshakes, most := d.count(); handshakes != 1 || most != 5 {
-		t.Errorf("got %d handshakes and a peak of %d, want 1 and 5", handshakes, most)
+	if handshakes, peak := d.count(); handshakes != 1 || peak != 5 {
+		t.Errorf("got %d handshakes and a peak of %d, want 1 and 5", handshakes, peak)
 	}
 	if len(d.addressCounts) != 1 {
 		t.Errorf("got the counts %v, want only the connected address", d.addressCounts)
 	}
 }
 
-func TestStrangersLeaveRoomForPeers(t *testing.T) {
+func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 100}
 	d := &connLimiter{}
 	d.expect(map[raft.NodeID]string{1: "192.0.2.1:7000", 2: "example.org:7000", 3: "[2001:db8::1]:7000"})
 	known, _ := enter(d, o, "192.0.2.9", 1)
 	known[0].Greeted()
-	stay := 0
+	admittedCount := 0
 	for i := range 100 {
 		visits, _ := enter(d, o, fmt.Sprintf("198.51.100.%d", i), 1)
-		stay += len(visits)
+		admittedCount += len(visits)
 	}
-	if stay != 6 {
-		t.Errorf("%d unknown addresses were admitted, want 6 of 8", stay)
+	if admittedCount != 6 {
+		t.Errorf("%d unknown addresses were admitted, want 6 of 8", admittedCount)
 	}
 	for _, address := range []string{"192.0.2.1", "192.0.2.9"} {
 		if visits, refused := enter(d, o, address, 1); len(visits) != 1 {
@@ -81,7 +81,7 @@ func TestStrangersLeaveRoomForPeers(t *testing.T) {
 	}
 }
 
-func TestAddressesThatShare(t *testing.T) {
+func TestAddressesAreGroupedForLimits(t *testing.T) {
 	for remote, want := range map[net.Addr]string{
 		&net.TCPAddr{IP: net.IPv4(192, 0, 2, 1), Port: 5}:                  "192.0.2.1",
 		&net.UDPAddr{IP: net.ParseIP("::ffff:192.0.2.1")}:                  "192.0.2.1",

@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// accepter starts node 1 with peer 2. Its own dials never complete.
-func accepter(t *testing.T, change func(*transport.Options)) (*Node, *lockedLog) {
+// startAccepter starts node 1 with peer 2. Its own dials never complete.
+func startAccepter(t *testing.T, change func(*transport.Options)) (*Node, *lockedLog) {
 	t.Helper()
 	log := &lockedLog{}
 	o := transport.Options{
@@ -27,11 +27,11 @@ func accepter(t *testing.T, change func(*transport.Options)) (*Node, *lockedLog)
 	if change != nil {
 		change(&o)
 	}
-	nobody := func(ctx context.Context, _ *Peer, _ transport.Lane) (Outgoing, error) {
+	neverDial := func(ctx context.Context, _ *Peer, _ transport.Lane) (Outgoing, error) {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}
-	n, err := NewNode(o, nobody, func(string) error { return nil })
+	n, err := NewNode(o, neverDial, func(string) error { return nil })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +70,7 @@ func helloOf(incarnation, instance uint64, lane transport.Lane) wire.Hello {
 	}
 }
 
-func TestGreetingsThatAreRefused(t *testing.T) {
+func TestInvalidHandshakesAreRefused(t *testing.T) {
 	authority, err := identity.NewAuthority("c")
 	if err != nil {
 		t.Fatal(err)
@@ -79,7 +79,7 @@ func TestGreetingsThatAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, _ := accepter(t, func(o *transport.Options) { o.Identity = own })
+	n, _ := startAccepter(t, func(o *transport.Options) { o.Identity = own })
 	good := helloOf(1, 1, 0)
 	if err := n.CheckHello(good, 2); err != nil {
 		t.Fatalf("valid handshake: %v", err)
@@ -122,8 +122,8 @@ func TestGreetingsThatAreRefused(t *testing.T) {
 	}
 }
 
-func TestWelcomesThatAreRefused(t *testing.T) {
-	n, _ := accepter(t, nil)
+func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
+	n, _ := startAccepter(t, nil)
 	good := wire.Welcome{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
 	if err := n.CheckWelcome(good, 2); err != nil {
 		t.Fatalf("valid reply: %v", err)
@@ -186,8 +186,8 @@ func (a *admitted) isClosed() bool {
 	}
 }
 
-func TestOneProcessMayConnectAgain(t *testing.T) {
-	n, log := accepter(t, nil)
+func TestSameProcessMayReconnect(t *testing.T) {
+	n, log := startAccepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
@@ -212,8 +212,8 @@ func TestOneProcessMayConnectAgain(t *testing.T) {
 }
 
 // If two processes have the same node ID and incarnation, both are refused until one of them stops.
-func TestTwoProcessesOfOneIncarnation(t *testing.T) {
-	n, log := accepter(t, nil)
+func TestDuplicateProcessesAreBothRefused(t *testing.T) {
+	n, log := startAccepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
@@ -248,8 +248,8 @@ func TestTwoProcessesOfOneIncarnation(t *testing.T) {
 }
 
 // A refused process counts as alive only for a limited time. After that, the other one is admitted.
-func TestDuplicateIsOverWhenOneIsLeft(t *testing.T) {
-	n, _ := accepter(t, nil)
+func TestDuplicateRefusalExpires(t *testing.T) {
+	n, _ := startAccepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
@@ -272,8 +272,8 @@ func TestDuplicateIsOverWhenOneIsLeft(t *testing.T) {
 }
 
 // One process of the peer dials this node, and a different one answers this node's dial.
-func TestTwoProcessesInBothDirections(t *testing.T) {
-	n, _ := accepter(t, nil)
+func TestDuplicateIsDetectedAcrossDirections(t *testing.T) {
+	n, _ := startAccepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)

@@ -17,12 +17,12 @@ const paceTestRate = 16 << 10
 // connection, and returns the number of keep-alives that the reader sent back.
 func paced(t *testing.T, test func(t *testing.T, r *wire.Reader, peer net.Conn, answers func() int)) {
 	synctest.Test(t, func(t *testing.T) {
-		here, there := net.Pipe()
-		r := wire.NewReader(here, 1<<20)
+		local, remote := net.Pipe()
+		r := wire.NewReader(local, 1<<20)
 		pace(r, &transport.Options{BodyRateMin: paceTestRate, DeadPeerTimeout: time.Second})
 		answers := make(chan int, 1)
 		go func() {
-			count, answer := 0, wire.NewReader(there, 0)
+			count, answer := 0, wire.NewReader(remote, 0)
 			for {
 				if _, err := answer.Next(); err != nil {
 					answers <- count
@@ -31,11 +31,11 @@ func paced(t *testing.T, test func(t *testing.T, r *wire.Reader, peer net.Conn, 
 				count++
 			}
 		}()
-		test(t, r, there, func() int {
-			_ = here.Close()
+		test(t, r, remote, func() int {
+			_ = local.Close()
 			return <-answers
 		})
-		_, _ = here.Close(), there.Close()
+		_, _ = local.Close(), remote.Close()
 		time.Sleep(2 * time.Hour) // let the remaining writers see the close
 	})
 }
@@ -55,9 +55,9 @@ func drip(conn io.Writer, data []byte, piece int, pause time.Duration) {
 func TestSlowFramesAreRefused(t *testing.T) {
 	frame := wire.AppendFrame(nil, wire.KindMessages, make([]byte, 256<<10))
 	for name, c := range map[string]struct {
-		piece       int
-		pause       time.Duration
-		least, most time.Duration
+		piece            int
+		pause            time.Duration
+		minTime, maxTime time.Duration
 	}{
 		"header":       {1, time.Second, 2 * time.Second, 2100 * time.Millisecond},
 		"body":         {wire.HeaderBytes, 100 * time.Millisecond, 2 * time.Second, 2100 * time.Millisecond},
@@ -69,8 +69,8 @@ func TestSlowFramesAreRefused(t *testing.T) {
 				begin := time.Now()
 				_, err := r.Next()
 				took := time.Since(begin)
-				if transport.ReasonOf(err) != transport.RefusedSlow || took < c.least || took > c.most {
-					t.Errorf("got %v after %v, want RefusedSlow after %v to %v", err, took, c.least, c.most)
+				if transport.ReasonOf(err) != transport.RefusedSlow || took < c.minTime || took > c.maxTime {
+					t.Errorf("got %v after %v, want RefusedSlow after %v to %v", err, took, c.minTime, c.maxTime)
 				}
 			})
 		})
@@ -105,16 +105,16 @@ func TestFramesThatAreFastEnoughArrive(t *testing.T) {
 }
 
 // A deadline first fires a minute late, as after a SIGSTOP of this process, and then fires on time.
-func TestOwnPauseIsNotThePeersFault(t *testing.T) {
-	here, there := net.Pipe()
-	defer func() { _, _ = here.Close(), there.Close() }()
-	r := wire.NewReader(here, 1<<20)
-	go func() { _, _ = there.Write(append(wire.KeepAlive(), wire.KeepAlive()[:5]...)) }()
+func TestLocalPauseDoesNotCountAgainstPeer(t *testing.T) {
+	local, remote := net.Pipe()
+	defer func() { _, _ = local.Close(), remote.Close() }()
+	r := wire.NewReader(local, 1<<20)
+	go func() { _, _ = remote.Write(append(wire.KeepAlive(), wire.KeepAlive()[:5]...)) }()
 	if _, err := r.Next(); err != nil {
 		t.Fatal(err)
 	}
 	now := time.Now()
-	s := &pacedSource{src: here, reader: r, rate: paceTestRate, begun: now.Add(-time.Minute)}
+	s := &pacedSource{src: local, reader: r, rate: paceTestRate, begun: now.Add(-time.Minute)}
 	s.armed = s.deadline(r.Buffered())
 	if err := s.expired(now); err != nil || !s.armed.After(now) {
 		t.Fatalf("after a pause of this process: %v, the next deadline is %v from now", err, s.armed.Sub(now))
@@ -129,17 +129,17 @@ func TestOwnPauseIsNotThePeersFault(t *testing.T) {
 
 // A deadline fires on time while the rest of the frame is ready to be read, as after a pause of this process that is
 // too short to detect.
-func TestWhatWaitsIsReadBeforeAPeerIsSlow(t *testing.T) {
-	here, there := net.Pipe()
-	defer func() { _, _ = here.Close(), there.Close() }()
-	r := wire.NewReader(here, 1<<20)
+func TestBufferedDataIsReadBeforeRefusingSlowPeer(t *testing.T) {
+	local, remote := net.Pipe()
+	defer func() { _, _ = local.Close(), remote.Close() }()
+	r := wire.NewReader(local, 1<<20)
 	frame := wire.KeepAlive()
-	go func() { _, _ = there.Write(append(wire.KeepAlive(), frame[:5]...)) }()
+	go func() { _, _ = remote.Write(append(wire.KeepAlive(), frame[:5]...)) }()
 	if _, err := r.Next(); err != nil {
 		t.Fatal(err)
 	}
 	begun := time.Now().Add(-frameGrace - 100*time.Millisecond)
-	s := &pacedSource{src: here, reader: r, rate: paceTestRate, grace: frameGrace, begun: begun, after: r.Buffered()}
+	s := &pacedSource{src: local, reader: r, rate: paceTestRate, grace: frameGrace, begun: begun, after: r.Buffered()}
 	if err := s.set(s.deadline(r.Buffered())); err != nil {
 		t.Fatal(err)
 	}
@@ -147,10 +147,10 @@ func TestWhatWaitsIsReadBeforeAPeerIsSlow(t *testing.T) {
 		t.Fatalf("at the deadline: got %v, want a final read", err)
 	}
 	s.armed = time.Now().Add(time.Minute) // a busy host may need more than graceRead
-	if err := here.SetReadDeadline(s.armed); err != nil {
+	if err := local.SetReadDeadline(s.armed); err != nil {
 		t.Fatal(err)
 	}
-	go func() { _, _ = there.Write(frame[5:]) }()
+	go func() { _, _ = remote.Write(frame[5:]) }()
 	p := make([]byte, 100)
 	if n, err := s.Read(p); n != len(frame)-5 || err != nil {
 		t.Errorf("final read: got %d bytes, %v; want %d", n, err, len(frame)-5)
@@ -164,16 +164,16 @@ func TestWhatWaitsIsReadBeforeAPeerIsSlow(t *testing.T) {
 func TestFrameMayStallForTwoRoundTrips(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const roundTrip = 3 * time.Second
-		here, there := net.Pipe()
-		defer func() { _, _ = here.Close(), there.Close() }()
-		r := wire.NewReader(here, 1<<20)
+		local, remote := net.Pipe()
+		defer func() { _, _ = local.Close(), remote.Close() }()
+		r := wire.NewReader(local, 1<<20)
 		pace(r, &transport.Options{BodyRateMin: paceTestRate, DeadPeerTimeout: time.Minute, RoundTripMax: roundTrip})
-		go func() { _, _ = io.Copy(io.Discard, there) }()
+		go func() { _, _ = io.Copy(io.Discard, remote) }()
 		go func() {
 			frame := wire.KeepAlive()
-			_, _ = there.Write(frame[:5])
+			_, _ = remote.Write(frame[:5])
 			time.Sleep(2*roundTrip - time.Millisecond)
-			_, _ = there.Write(frame[5:])
+			_, _ = remote.Write(frame[5:])
 		}()
 		if _, err := r.Next(); err != nil {
 			t.Error(err)
@@ -204,24 +204,24 @@ func TestEachProbeIsAnswered(t *testing.T) {
 }
 
 // The reader has already buffered part of a frame, along with the handshake, when pacing starts.
-func TestFrameThatBeganWithTheGreeting(t *testing.T) {
+func TestPacingStartsWithPartlyBufferedFrame(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		here, there := net.Pipe()
-		greeting, frame := wire.KeepAlive(), wire.AppendFrame(nil, wire.KindMessages, make([]byte, 1000))
+		local, remote := net.Pipe()
+		handshake, frame := wire.KeepAlive(), wire.AppendFrame(nil, wire.KindMessages, make([]byte, 1000))
 		go func() {
-			drip(there, append(greeting, frame[:20]...), 100, time.Second)
-			drip(there, frame[20:], 100, 100*time.Millisecond)
+			drip(remote, append(handshake, frame[:20]...), 100, time.Second)
+			drip(remote, frame[20:], 100, 100*time.Millisecond)
 		}()
-		r := wire.NewReader(here, 1<<20)
+		r := wire.NewReader(local, 1<<20)
 		if _, err := r.Next(); err != nil {
 			t.Fatal(err)
 		}
 		pace(r, &transport.Options{BodyRateMin: paceTestRate, DeadPeerTimeout: time.Second})
-		go func() { _, _ = io.Copy(io.Discard, there) }()
+		go func() { _, _ = io.Copy(io.Discard, remote) }()
 		if _, err := r.Next(); err != nil {
 			t.Error(err)
 		}
-		_, _ = here.Close(), there.Close()
+		_, _ = local.Close(), remote.Close()
 		time.Sleep(time.Hour)
 	})
 }

@@ -12,10 +12,10 @@ import (
 
 // A peer refuses this node because of its disk ID and then disappears. It remains listed until a new process of that
 // peer accepts this node.
-func TestDoubtIsOverWhenAllPeersAccept(t *testing.T) {
+func TestRejectionEndsWhenAllPeersAccept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, _ := dialer(t, func(int64) time.Duration { return time.Hour }) // dials to node 2 hang
-		defer end(n)
+		n, _ := startDialer(t, func(int64) time.Duration { return time.Hour }) // dials to node 2 hang
+		defer stopNode(n)
 		check := func(what string, want ...raft.NodeID) {
 			t.Helper()
 			if got := n.Doubters(); !slices.Equal(got, want) {
@@ -54,10 +54,10 @@ func TestDoubtIsOverWhenAllPeersAccept(t *testing.T) {
 }
 
 // An acceptance on a connection that predates a refusal must not cancel the refusal.
-func TestAcceptedBeforeTheRefusal(t *testing.T) {
+func TestStaleAcceptanceDoesNotCancelRefusal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		n, _ := dialer(t, func(int64) time.Duration { return time.Hour })
-		defer end(n)
+		n, _ := startDialer(t, func(int64) time.Duration { return time.Hour })
+		defer stopNode(n)
 		if _, err := admit(n, helloOf(5, 50, transport.LaneControl)); err != nil {
 			t.Fatal(err)
 		}

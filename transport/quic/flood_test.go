@@ -29,7 +29,7 @@ func initial(t *testing.T) []byte {
 
 // The test starts thousands of handshakes that never continue. The node must answer with Retry packets, use little
 // memory, and still accept its peer.
-func TestFloodOfInitialsMeetsRetry(t *testing.T) {
+func TestFloodOfInitialsTriggersRetry(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the heap in use depends on it
 	p := newPair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
@@ -72,7 +72,7 @@ func TestFloodOfInitialsMeetsRetry(t *testing.T) {
 	p.reach(1, 2, 2)
 }
 
-func TestStatusSaysWhatTheSystemGrants(t *testing.T) {
+func TestStatusReportsSocketSettings(t *testing.T) {
 	p := newPair(t)
 	status, err := p.open(1, 1, "").Status()
 	if err != nil {

@@ -25,17 +25,17 @@ import (
 func TestHostile(t *testing.T) {
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyUDP,
-		Hostile: &transporttest.Hostile{Name: "quic", Protocol: "raftmark/1", Knock: knock, Idle: idle},
+		Hostile: &transporttest.Hostile{Name: "quic", Protocol: "raftmark/1", Knock: dialQUIC, Idle: idle},
 	})
 }
 
-// deaf is a socket that discards all input, so that a handshake stops after its first packets.
-type deaf struct {
+// sendOnlyConn is a socket that discards all input, so that a handshake stops after its first packets.
+type sendOnlyConn struct {
 	net.PacketConn
 	socket *net.UDPConn
 }
 
-func (d deaf) ReadFrom(b []byte) (int, net.Addr, error) {
+func (d sendOnlyConn) ReadFrom(b []byte) (int, net.Addr, error) {
 	for {
 		if _, _, err := d.PacketConn.ReadFrom(b); err != nil {
 			return 0, nil, err
@@ -44,19 +44,19 @@ func (d deaf) ReadFrom(b []byte) (int, net.Addr, error) {
 }
 
 // quic-go logs a warning unless the socket has these methods.
-func (d deaf) SetReadBuffer(n int) error             { return d.socket.SetReadBuffer(n) }
-func (d deaf) SetWriteBuffer(n int) error            { return d.socket.SetWriteBuffer(n) }
-func (d deaf) SyscallConn() (syscall.RawConn, error) { return d.socket.SyscallConn() }
+func (d sendOnlyConn) SetReadBuffer(n int) error             { return d.socket.SetReadBuffer(n) }
+func (d sendOnlyConn) SetWriteBuffer(n int) error            { return d.socket.SetWriteBuffer(n) }
+func (d sendOnlyConn) SyscallConn() (syscall.RawConn, error) { return d.socket.SyscallConn() }
 
 // idle sends only the first packet of a handshake, from a new socket.
 func idle(target string, from net.IP) (io.Closer, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Millisecond)
 	defer cancel()
-	return begin(ctx, target, from)
+	return startHandshake(ctx, target, from)
 }
 
-// begin starts a handshake, and abandons it when ctx is done. The socket stays open.
-func begin(ctx context.Context, target string, from net.IP) (io.Closer, error) {
+// startHandshake starts a handshake, and abandons it when ctx is done. The socket stays open.
+func startHandshake(ctx context.Context, target string, from net.IP) (io.Closer, error) {
 	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: from})
 	if err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func begin(ctx context.Context, target string, from net.IP) (io.Closer, error) {
 	if err != nil {
 		return nil, errors.Join(err, socket.Close())
 	}
-	dialer := &quicgo.Transport{Conn: deaf{socket, socket}}
+	dialer := &quicgo.Transport{Conn: sendOnlyConn{socket, socket}}
 	_, err = dialer.Dial(ctx, udp, &tls.Config{InsecureSkipVerify: true, NextProtos: []string{"raftmark/1"}}, nil)
 	_ = dialer.Close()
 	if ctx.Err() == nil {
@@ -74,16 +74,16 @@ func begin(ctx context.Context, target string, from net.IP) (io.Closer, error) {
 	return socket, nil
 }
 
-// line implements transporttest.Line, with one stream for the handshake and one for a lane.
-type line struct {
+// rawConn implements transporttest.Line, with one stream for the handshake and one for a lane.
+type rawConn struct {
 	transport *quicgo.Transport
 	conn      *quicgo.Conn
-	greeting  *quicgo.Stream
+	handshake *quicgo.Stream
 	lane      *quicgo.SendStream
 	hello     []byte
 }
 
-func knock(target string, from net.IP, config *tls.Config) (transporttest.Line, error) {
+func dialQUIC(target string, from net.IP, config *tls.Config) (transporttest.Line, error) {
 	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: from})
 	if err != nil {
 		return nil, err
@@ -94,12 +94,12 @@ func knock(target string, from net.IP, config *tls.Config) (transporttest.Line, 
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	l := &line{transport: &quicgo.Transport{Conn: socket}}
+	l := &rawConn{transport: &quicgo.Transport{Conn: socket}}
 	l.conn, err = l.transport.Dial(ctx, udp, config, &quicgo.Config{
 		KeepAlivePeriod: 100 * time.Millisecond, EnableDatagrams: true,
 	})
 	if err == nil {
-		l.greeting, err = l.conn.OpenStreamSync(ctx)
+		l.handshake, err = l.conn.OpenStreamSync(ctx)
 	}
 	if err != nil {
 		return nil, errors.Join(err, l.transport.Close(), socket.Close())
@@ -112,20 +112,20 @@ func knock(target string, from net.IP, config *tls.Config) (transporttest.Line, 
 	return l, nil
 }
 
-func (l *line) Utter(b []byte) error {
-	_, err := l.greeting.Write(b)
+func (l *rawConn) Utter(b []byte) error {
+	_, err := l.handshake.Write(b)
 	return err
 }
 
-func (l *line) Greet(hello []byte) (wire.Welcome, error) {
+func (l *rawConn) Greet(hello []byte) (wire.Welcome, error) {
 	l.hello = hello
 	if err := l.Utter(hello); err != nil {
 		return wire.Welcome{}, err
 	}
-	if err := l.greeting.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
+	if err := l.handshake.SetReadDeadline(time.Now().Add(time.Minute)); err != nil {
 		return wire.Welcome{}, err
 	}
-	frame, err := wire.NewReader(l.greeting, wire.HelloBytesMax).Next()
+	frame, err := wire.NewReader(l.handshake, wire.HelloBytesMax).Next()
 	if err != nil {
 		return wire.Welcome{}, err
 	}
@@ -136,7 +136,7 @@ func (l *line) Greet(hello []byte) (wire.Welcome, error) {
 }
 
 // Write writes to the lane's stream, which also begins with the handshake.
-func (l *line) Write(b []byte) (int, error) {
+func (l *rawConn) Write(b []byte) (int, error) {
 	if l.lane == nil {
 		stream, err := l.conn.OpenUniStream()
 		if err != nil {
@@ -150,7 +150,7 @@ func (l *line) Write(b []byte) (int, error) {
 	return l.lane.Write(b)
 }
 
-func (l *line) Closed(within time.Duration) bool {
+func (l *rawConn) Closed(within time.Duration) bool {
 	select {
 	case <-l.conn.Context().Done():
 		return true
@@ -159,7 +159,7 @@ func (l *line) Closed(within time.Duration) bool {
 	}
 }
 
-func (l *line) Close() error { return l.conn.CloseWithError(0, "") }
+func (l *rawConn) Close() error { return l.conn.CloseWithError(0, "") }
 
 // Random datagrams from many sockets must not prevent the nodes from connecting.
 func TestGarbageIsDropped(t *testing.T) {
@@ -259,7 +259,7 @@ func initials(t *testing.T, count int) [][]byte {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		var work sync.WaitGroup
 		work.Go(func() {
-			if c, err := begin(ctx, sink.LocalAddr().String(), net.IPv4(127, 0, 0, 1)); err == nil {
+			if c, err := startHandshake(ctx, sink.LocalAddr().String(), net.IPv4(127, 0, 0, 1)); err == nil {
 				_ = c.Close()
 			}
 		})

@@ -136,22 +136,22 @@ func TestFullAppendWindowDelaysNoHeartbeat(t *testing.T) {
 }
 
 // The peer reads a long append only after WriteTimeout. BodyRateMin extends the deadline enough for it.
-func TestLongFrameIsGivenTheTimeOfItsBytes(t *testing.T) {
+func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 	const timeout = 200 * time.Millisecond
 	p := newPair(t)
 	release := make(chan struct{})
-	let := sync.OnceFunc(func() { close(release) })
+	unblock := sync.OnceFunc(func() { close(release) })
 	p.stall[2] = func(m raft.Message) {
 		if m.Kind == raft.MsgAppend {
 			<-release
 		}
 	}
 	p.connected(func(o *transport.Options) { o.ReceiveWindowBytes, o.WriteTimeout = 64<<10, timeout })
-	t.Cleanup(let) // before the nodes are closed, which waits for deliveries
+	t.Cleanup(unblock) // before the nodes are closed, which waits for deliveries
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 512<<10)}}}
 	p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: 1 << 20})
 	p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: 1<<20 + 1, Span: span})
-	time.AfterFunc(3*timeout, let)
+	time.AfterFunc(3*timeout, unblock)
 	for deadline := time.After(time.Minute); ; {
 		select {
 		case m := <-p.delivered[2]:
@@ -168,7 +168,7 @@ func TestLongFrameIsGivenTheTimeOfItsBytes(t *testing.T) {
 	}
 }
 
-func TestWhatQUICCannotDoIsRefused(t *testing.T) {
+func TestUnsupportedOptionsAreRefused(t *testing.T) {
 	_, err := quic.New(transport.Options{Self: 1, Cluster: "c", Congestion: "bbr"})
 	if !errors.Is(err, transport.ErrIdentityRequired) || !strings.Contains(err.Error(), "Congestion") {
 		t.Errorf("New: got %v, want both validation errors", err)

@@ -8,7 +8,7 @@ import (
 )
 
 // A node's transport restarts, first with the same identity and then with a new one.
-func TestReturnIsResumedUnlessTheCertificateChanged(t *testing.T) {
+func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 	authority, err := identity.NewAuthority("pair")
 	if err != nil {
 		t.Fatal(err)

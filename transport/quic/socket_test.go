@@ -106,7 +106,7 @@ func TestSegmentsAreSentTogether(t *testing.T) {
 }
 
 // The socket retries temporary read errors. The only timeout that quic-go sees is that of its own deadline.
-func TestTemporaryErrorsEndNoRead(t *testing.T) {
+func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 	s := open(t)
 	failed := func(err error) error {
 		return &net.OpError{Op: "read", Net: "udp", Err: os.NewSyscallError("recvmsg", err)}
@@ -188,17 +188,17 @@ func sendJoined(s *socket, data []byte, size int, to *net.UDPAddr) error {
 	return nil
 }
 
-// toll is a gate that drops or delays the datagrams in one direction.
-type toll struct {
+// testGate is a gate that drops or delays the datagrams in one direction.
+type testGate struct {
 	outgoing bool
 	hold     time.Duration
 	lose     atomic.Bool
 	passed   atomic.Int64
 }
 
-func (g *toll) Active() bool { return true }
+func (g *testGate) Active() bool { return true }
 
-func (g *toll) Datagram(_ raft.NodeID, outgoing bool, _ int) (time.Duration, bool) {
+func (g *testGate) Datagram(_ raft.NodeID, outgoing bool, _ int) (time.Duration, bool) {
 	if outgoing != g.outgoing {
 		return 0, true
 	}
@@ -206,9 +206,9 @@ func (g *toll) Datagram(_ raft.NodeID, outgoing bool, _ int) (time.Duration, boo
 	return g.hold, !g.lose.Load()
 }
 
-func TestGateHoldsAndLosesDatagrams(t *testing.T) {
+func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 	for _, outgoing := range []bool{true, false} {
-		gate := &toll{outgoing: outgoing, hold: 30 * time.Millisecond}
+		gate := &testGate{outgoing: outgoing, hold: 30 * time.Millisecond}
 		from, to := open(t), open(t)
 		if outgoing {
 			from.gate = gate

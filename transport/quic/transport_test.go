@@ -92,7 +92,7 @@ func (p *pair) reach(from, to int, seq uint64) time.Duration {
 	return 0
 }
 
-func TestNodeThatVanishedIsReachedAgainWhenItDials(t *testing.T) {
+func TestCrashedNodeIsReachedAgainWhenItDials(t *testing.T) {
 	p := newPair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
@@ -109,7 +109,7 @@ func TestNodeThatVanishedIsReachedAgainWhenItDials(t *testing.T) {
 	t.Logf("received from the restarted node after %v, reached it after another %v", towards, took)
 }
 
-func TestNodeThatVanishedIsReachedAgainByStatelessReset(t *testing.T) {
+func TestCrashedNodeIsReachedAgainByStatelessReset(t *testing.T) {
 	p := newPair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
