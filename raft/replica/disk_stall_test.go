@@ -12,7 +12,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// hangingLog is a log whose compactions hang until goOn is closed.
+// hangingLog is a log whose compactions block until its channel is closed.
 type hangingLog struct {
 	*logmem.Log
 	goOn chan struct{}
@@ -23,7 +23,7 @@ func (l hangingLog) Compact(s raft.Snapshot) error {
 	return l.Log.Compact(s)
 }
 
-// leaderWith starts a follower anew with some ports of its own, and makes it lead.
+// leaderWith restarts a follower with options that configure changes, and transfers leadership to it.
 func (c *cluster) leaderWith(ports func(*replica.Options, raft.NodeID, *logmem.Log)) (raft.NodeID, *node) {
 	c.t.Helper()
 	id, _ := c.follower()
@@ -35,7 +35,7 @@ func (c *cluster) leaderWith(ports func(*replica.Options, raft.NodeID, *logmem.L
 		c.t.Fatal(err)
 	}
 	_, leader := c.leader()
-	c.await("leadership moves", func() bool { return leader.Transfer(context.Background(), id) == nil })
+	c.await("leadership is transferred", func() bool { return leader.Transfer(context.Background(), id) == nil })
 	c.leader()
 	return id, n
 }
@@ -57,7 +57,7 @@ func TestLeaderWhoseCompactionHangsHandsOver(t *testing.T) {
 		next := c.leads()
 		c.nodes[id] = leader
 		if stalls := leader.events.of(replica.EventDiskStall); next == nil || len(stalls) != 1 {
-			t.Errorf("no leader half an election timeout after the stall, or none is reported: %v", leader.events.list)
+			t.Errorf("want a new leader and one stall event half an election timeout after the stall: %v", leader.events.list)
 		}
 		release()
 		if err := <-compacted; err != nil {
@@ -88,7 +88,7 @@ func TestFollowerWhoseInstallHangsIsStalled(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.await("the stall is noticed", func() bool { return len(back.events.of(replica.EventDiskStall)) == 1 })
+		c.await("the stall is detected", func() bool { return len(back.events.of(replica.EventDiskStall)) == 1 })
 		release()
 		c.awaitLedgers(500)
 	})
@@ -104,20 +104,20 @@ func TestLeaderWhoseMachineHangsHandsOver(t *testing.T) {
 		leader.Propose(&replica.Proposal{Data: []byte("held"), Done: func(*replica.Proposal) {}})
 		time.Sleep(100*time.Millisecond + electionMin/2)
 		if age := leader.Metrics().ApplyAge; age < 100*time.Millisecond {
-			t.Errorf("the machine has been at it for %v, want at least 100ms", age)
+			t.Errorf("ApplyAge = %v, want at least 100ms", age)
 		}
 		c.remove(id)
 		next := c.leads()
 		c.nodes[id] = leader
 		if next == nil || leader.Metrics().DiskStalls != 1 {
-			t.Errorf("no leader half an election timeout after the stall, or it is not counted: %v", leader.events.list)
+			t.Errorf("want a new leader and one counted stall half an election timeout after the stall: %v", leader.events.list)
 		}
 		close(goOn)
 		c.awaitLedgers(2)
 	})
 }
 
-// The second write waits for the first, and is older than its own sync.
+// A write's age counts from when it is queued, so that of the second write includes its wait for the first.
 func TestAgeOfAWriteBeginsWhenItIsHandedOver(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
 	inClusterOf(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
@@ -127,7 +127,7 @@ func TestAgeOfAWriteBeginsWhenItIsHandedOver(t *testing.T) {
 		stop()
 		age := func() time.Duration { return leader.Metrics().OldestWriteAge.Round(time.Millisecond) }
 		if got := age(); got != 0 {
-			t.Errorf("nothing is written, and the oldest write is %v old", got)
+			t.Errorf("OldestWriteAge = %v without a pending write, want 0", got)
 		}
 		propose := func(text string) {
 			leader.Propose(&replica.Proposal{Data: []byte(text), Done: func(*replica.Proposal) {}})
@@ -151,7 +151,7 @@ func TestAgeOfAWriteBeginsWhenItIsHandedOver(t *testing.T) {
 	})
 }
 
-// A write waits behind a compaction that began after it was handed over.
+// A write that waits behind a compaction keeps its own age, even if the compaction started after it was queued.
 func TestAgeOfAWriteThatWaitsForACompaction(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored, SnapshotKeepEntries: replica.SnapshotKeepNone}
 	inClusterOf(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
@@ -175,7 +175,7 @@ func TestAgeOfAWriteThatWaitsForACompaction(t *testing.T) {
 		compacted := make(chan error, 1)
 		go func() { compacted <- leader.Compact(context.Background()) }()
 		propose("second")
-		_ = leader.log.Sync() // of the first; the second goes with the compaction
+		_ = leader.log.Sync() // syncs the first write; the second is batched with the compaction
 		time.Sleep(10 * time.Millisecond)
 		propose("third")
 		time.Sleep(300 * time.Millisecond)
