@@ -15,22 +15,22 @@ import (
 // hangingLog is a log whose compactions block until its channel is closed.
 type hangingLog struct {
 	*logmem.Log
-	goOn chan struct{}
+	resume chan struct{}
 }
 
 func (l hangingLog) Compact(s raft.Snapshot) error {
-	<-l.goOn
+	<-l.resume
 	return l.Log.Compact(s)
 }
 
-// leaderWith restarts a follower with options that configure changes, and transfers leadership to it.
-func (c *cluster) leaderWith(ports func(*replica.Options, raft.NodeID, *logmem.Log)) (raft.NodeID, *node) {
+// leaderWith restarts a follower with modified options, and transfers leadership to it.
+func (c *cluster) leaderWith(configure func(*replica.Options, raft.NodeID, *logmem.Log)) (raft.NodeID, *node) {
 	c.t.Helper()
 	id, _ := c.follower()
-	left := c.crash(id)
+	crashedLog := c.crash(id)
 	o := c.options
-	ports(&o, id, left)
-	n, err := c.boot(id, left, o)
+	configure(&o, id, crashedLog)
+	n, err := c.boot(id, crashedLog, o)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -40,14 +40,14 @@ func (c *cluster) leaderWith(ports func(*replica.Options, raft.NodeID, *logmem.L
 	return id, n
 }
 
-func TestLeaderWhoseCompactionHangsHandsOver(t *testing.T) {
+func TestLeaderTransfersIfCompactionHangs(t *testing.T) {
 	o := replica.Options{DiskStallMax: 100 * time.Millisecond, SnapshotKeepEntries: replica.SnapshotKeepNone}
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
-		goOn := make(chan struct{})
-		release := sync.OnceFunc(func() { close(goOn) })
+		resume := make(chan struct{})
+		release := sync.OnceFunc(func() { close(resume) })
 		defer release()
 		id, leader := c.leaderWith(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
-			o.Log = hangingLog{Log: log, goOn: goOn}
+			o.Log = hangingLog{Log: log, resume: resume}
 		})
 		c.mustPropose(leader, "before")
 		compacted := make(chan error, 1)
@@ -74,33 +74,33 @@ func TestFollowerWhoseInstallHangsIsStalled(t *testing.T) {
 	o.DiskStallMax = 100 * time.Millisecond
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
 		id, _ := c.follower()
-		left := c.crash(id)
+		crashedLog := c.crash(id)
 		_, leader := c.leader()
 		for i := range 500 {
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
 		}
-		goOn := make(chan struct{})
-		release := sync.OnceFunc(func() { close(goOn) })
+		resume := make(chan struct{})
+		release := sync.OnceFunc(func() { close(resume) })
 		defer release()
 		o := c.options
-		o.Log = hangingLog{Log: left, goOn: goOn}
-		back, err := c.boot(id, left, o)
+		o.Log = hangingLog{Log: crashedLog, resume: resume}
+		restarted, err := c.boot(id, crashedLog, o)
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.await("the stall is detected", func() bool { return len(back.events.of(replica.EventDiskStall)) == 1 })
+		c.await("the stall is detected", func() bool { return len(restarted.events.of(replica.EventDiskStall)) == 1 })
 		release()
 		c.awaitLedgers(500)
 	})
 }
 
-func TestLeaderWhoseMachineHangsHandsOver(t *testing.T) {
+func TestLeaderTransfersIfStateMachineHangs(t *testing.T) {
 	o := replica.Options{DiskStallMax: 100 * time.Millisecond}
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "before")
-		goOn := make(chan struct{})
-		leader.ledger.hold(goOn)
+		resume := make(chan struct{})
+		leader.ledger.hold(resume)
 		leader.Propose(&replica.Proposal{Data: []byte("held"), Done: func(*replica.Proposal) {}})
 		time.Sleep(100*time.Millisecond + electionMin/2)
 		if age := leader.Metrics().ApplyAge; age < 100*time.Millisecond {
@@ -112,13 +112,13 @@ func TestLeaderWhoseMachineHangsHandsOver(t *testing.T) {
 		if next == nil || leader.Metrics().DiskStalls != 1 {
 			t.Errorf("want a new leader and one counted stall half an election timeout after the stall: %v", leader.events.list)
 		}
-		close(goOn)
+		close(resume)
 		c.awaitLedgers(2)
 	})
 }
 
 // A write's age counts from when it is queued, so that of the second write includes its wait for the first.
-func TestAgeOfAWriteBeginsWhenItIsHandedOver(t *testing.T) {
+func TestWriteAgeStartsWhenQueued(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
 	inClusterOf(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
 		stop := c.syncAll()
@@ -152,13 +152,13 @@ func TestAgeOfAWriteBeginsWhenItIsHandedOver(t *testing.T) {
 }
 
 // A write that waits behind a compaction keeps its own age, even if the compaction started after it was queued.
-func TestAgeOfAWriteThatWaitsForACompaction(t *testing.T) {
+func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored, SnapshotKeepEntries: replica.SnapshotKeepNone}
 	inClusterOf(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
-		goOn := make(chan struct{})
+		resume := make(chan struct{})
 		log := c.crash(1)
 		o := c.options
-		o.Log = hangingLog{Log: log, goOn: goOn}
+		o.Log = hangingLog{Log: log, resume: resume}
 		leader, err := c.boot(1, log, o)
 		if err != nil {
 			t.Fatal(err)
@@ -184,7 +184,7 @@ func TestAgeOfAWriteThatWaitsForACompaction(t *testing.T) {
 		if age := leader.Metrics().OldestWriteAge; age < 400*time.Millisecond || age > 450*time.Millisecond {
 			t.Errorf("the third write is %v old, want 410ms", age)
 		}
-		close(goOn)
+		close(resume)
 		stop = c.syncAll()
 		if err := <-compacted; err != nil {
 			t.Error(err)
