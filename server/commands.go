@@ -8,9 +8,9 @@ import (
 )
 
 // commands implements the Redis commands of the client port. Writes go through the log (commands_write.go,
-// commands_data.go, commands_session.go), and reads go to the state machine (commands_read.go). Other commands are
-// answered immediately (commands_connection.go, commands_command.go, commands_cluster.go, commands_transaction.go).
-// commands_table.go lists all commands.
+// commands_data.go, commands_session.go), and reads go to the state machine (commands_read.go, commands_order.go).
+// Other commands are answered immediately (commands_connection.go, commands_command.go, commands_cluster.go,
+// commands_transaction.go). commands_table.go lists all commands.
 type commands struct {
 	node  *Node
 	rows  []command

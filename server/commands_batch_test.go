@@ -55,7 +55,7 @@ func TestLargeReadsAreRecordedWithAndWithoutTheCache(t *testing.T) {
 		n.commands.appendRead(nil, b.command(i), resp.RESP2, 1<<20)
 	}
 	expect("a large and a small uncached GET", 1)
-	b.appendCached(nil, n.commands.limited.(*kv.Pebble), resp.RESP2, 0, 1<<20)
+	b.appendCached(nil, n.commands.limited.(*kv.Pebble), resp.RESP2, b.reads, 1<<20)
 	expect("a cached GET", 2)
 }
 

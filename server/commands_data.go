@@ -27,33 +27,6 @@ type request struct {
 	session  bool
 }
 
-// footprintsMax bounds the memory that orders one request. A command with more keys counts as accessing all keys.
-const footprintsMax = 64
-
-// appendFootprints appends the keys that the command accesses, which the connection uses to order its requests.
-func (k *command) appendFootprints(dst []resp.Footprint, args [][]byte) []resp.Footprint {
-	keys := k.keysOf(args)
-	if len(keys) > footprintsMax {
-		return append(dst, resp.Footprint{})
-	}
-	for _, key := range keys {
-		dst = append(dst, resp.FootprintOf(key))
-	}
-	return dst
-}
-
-// footprints is small enough to be inlined, so that a single key needs no allocation.
-func (k *command) footprints(args [][]byte) []resp.Footprint {
-	return k.appendFootprints(make([]resp.Footprint, 0, 1), args)
-}
-
-// awaitReads waits for the connection's earlier reads of the command's keys.
-func (k *command) awaitReads(c *resp.Conn, args [][]byte) {
-	for _, key := range k.footprints(args) {
-		c.AwaitLate(key)
-	}
-}
-
 // serveKeys serves a key-value command.
 func (s *commands) serveKeys(c *resp.Conn, row *command, args [][]byte) {
 	if row.reads && s.node.config.Reads != ReadsLog {
@@ -65,9 +38,8 @@ func (s *commands) serveKeys(c *resp.Conn, row *command, args [][]byte) {
 	case r.refusal != "":
 		c.ReplyError(r.refusal)
 	case !row.reads && !r.values:
-		s.write(c, r.data, row.footprints(args))
+		s.write(c, r.data)
 	default:
-		row.awaitReads(c, args)
 		s.propose(c, r)
 	}
 }
@@ -90,17 +62,23 @@ func (s *commands) propose(c *resp.Conn, r request) {
 	o.call.ReadOnly = r.read.data != nil
 	o.proposal.Data = r.data
 	o.proposal.Done = o.done
+	if o.call.ReadOnly {
+		// A logged read may be re-executed later (see op.stale), so no earlier reply may be built at its position.
+		c.AwaitLate(resp.Footprint{})
+	}
 	begin := c.Begin
 	if r.values {
 		begin = c.BeginRead
 	}
 	if begin(&o.call, o, len(r.data)+r.reserved) {
+		o.proposal.Barrier = earlierReads(c)
 		s.node.replica.Propose(&o.proposal)
 	}
 }
 
 // done runs on a replica goroutine. The reply is built later, on the connection's goroutine.
 func (o *op) done(p *replica.Proposal) {
+	abandonEarlierReads(p)
 	size := len(p.Result)
 	if size > 0 { // Complete treats 0 as a rejection
 		size = max(1, size-o.reserved)

@@ -10,14 +10,17 @@ import (
 )
 
 // readBatch holds consecutive reads of a pipeline, which the local state machine serves without a log entry. They share
-// a read index, which is requested after the last of them has arrived. They execute after the connection's earlier
-// replies are built, so they see its earlier writes. Later writes to the same keys wait in resp.Conn.AwaitLate.
+// a read index, which is requested after the last of them has arrived. commands_order.go describes when they are
+// evaluated.
 type readBatch struct {
 	call     resp.Call
 	read     replica.Read
 	commands *commands
+	conn     *resp.Conn
+	protocol resp.Protocol
 	data     []byte // the concatenated reads: the key of a GET, or another encoded command
 	reads    []batchedRead
+	order    readOrder
 }
 
 // batchedRead locates a read in readBatch.data.
@@ -58,23 +61,26 @@ func (s *commands) read(c *resp.Conn, row *command, args [][]byte) {
 	open, sizeHint := c.OpenBatch(size)
 	b, ok := open.(*readBatch)
 	if !ok {
-		b = &readBatch{call: resp.Call{ReadOnly: true}, commands: s}
+		b = &readBatch{commands: s, conn: c, protocol: c.Protocol()}
+		b.call.ReadOnly, b.call.BuildsEarly = true, true
 		b.data, b.reads = make([]byte, 0, sizeHint*min(len(data), readBytesGuess)), make([]batchedRead, 0, sizeHint)
 	}
 	begin := len(b.data)
 	b.data = append(b.data, data...)
 	b.reads = append(b.reads, batchedRead{begin: uint32(begin), end: uint32(len(b.data)), keys: uint32(keys)})
-	c.Join(&b.call, b, size, row.footprints(args)...)
+	c.Join(&b.call, b, size, resp.Footprint{})
 }
 
-// Start implements resp.Batch. The state machine is read later, on the connection's goroutine.
+// Start implements resp.Batch. The state machine is read later.
 func (b *readBatch) Start() {
+	b.enqueue()
 	b.read.Count, b.read.Done = len(b.reads), func(*replica.Read) { b.call.Complete(0) }
 	b.commands.node.replica.Read(&b.read)
 }
 
 // AppendExpired implements resp.Batch. A read has no side effects, so the client can safely retry it.
 func (b *readBatch) AppendExpired(dst []byte, _ resp.Protocol) []byte {
+	b.order.finish()
 	text := "TRYAGAIN read not confirmed within " + b.commands.node.expiredAfter() + notExecuted
 	for range b.reads {
 		dst = resp.AppendError(dst, text)
@@ -82,14 +88,12 @@ func (b *readBatch) AppendExpired(dst []byte, _ resp.Protocol) []byte {
 	return dst
 }
 
-// AppendReplies implements resp.Batch.
-func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) (out []byte, n, need int) {
+// evaluate appends the replies to the first n of b.reads[from:to] from the current state. limit and need are as for
+// resp.Batch.AppendReplies.
+func (b *readBatch) evaluate(dst []byte, p resp.Protocol, from, to, limit int) (out []byte, n, need int) {
 	s := b.commands
-	if b.read.Err != nil {
-		return resp.AppendError(dst, s.refusal(b.read.Err, b.command(from).data)), 1, 0
-	}
 	if m, ok := s.limited.(*kv.Pebble); ok {
-		if out, n = b.appendCached(dst, m, p, from, limit); n > 0 {
+		if out, n = b.appendCached(dst, m, p, b.reads[from:to], limit); n > 0 {
 			return out, n, 0
 		}
 	}
@@ -102,10 +106,12 @@ func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) 
 // cachedReadsMax is the number of GETs that share one acquisition of the cache's lock.
 const cachedReadsMax = 16
 
-// appendCached answers the next n reads, which are GETs of cached keys whose replies fit in limit bytes together.
-func (b *readBatch) appendCached(dst []byte, m *kv.Pebble, p resp.Protocol, from, limit int) (out []byte, n int) {
+// appendCached answers the first n reads, which are GETs of cached keys whose replies fit in limit bytes together.
+func (b *readBatch) appendCached(
+	dst []byte, m *kv.Pebble, p resp.Protocol, reads []batchedRead, limit int,
+) (out []byte, n int) {
 	keys := make([][]byte, 0, cachedReadsMax)
-	for _, r := range b.reads[from:min(len(b.reads), from+cachedReadsMax)] {
+	for _, r := range reads[:min(len(reads), cachedReadsMax)] {
 		if r.keys > 0 {
 			break
 		}

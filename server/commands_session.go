@@ -50,6 +50,5 @@ func (s *commands) sessionDo(c *resp.Conn, args [][]byte) {
 	r.data = kv.AppendSession(room(r.data), id, seq, ack, r.data)
 	r.session = true
 	r.values = true // a retry gets the cached reply, which may be large
-	row.awaitReads(c, args)
 	s.propose(c, r)
 }

@@ -23,7 +23,7 @@
 //
 // The node serves GET, SET (NX, XX, GET), DEL, EXISTS, INCR, MGET, CAS and SESSION, and the connection and topology
 // commands that client libraries need. All key-value commands are linearizable. An acknowledged write is durable on a
-// quorum and applied on this node. In a pipeline, a read sees all earlier writes, and no later write to its keys.
+// quorum and applied on this node. A connection's commands take effect in the order sent, also in a pipeline.
 //
 // Writes go through the log, and [Config.Reads] selects how reads are served. After READONLY, a follower serves the
 // connection's reads with ReadIndex, so they stay linearizable. READONLY has no effect with [ReadsLog].

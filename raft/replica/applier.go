@@ -127,7 +127,7 @@ func (a *applier) apply(t *applyTask) error {
 		}
 		began := a.clock()
 		a.applyBegan.Store(max(1, int64(began)))
-		err := a.machine.Apply(span, wanted)
+		err := a.applySpan(span, wanted, t.waiting)
 		a.applyBegan.Store(0)
 		if err != nil {
 			return err

@@ -19,6 +19,10 @@ type Proposal struct {
 	// is committed, durable on a majority and applied locally, and Result holds its result. If [Definite] is true for Err,
 	// the command was not and will not be applied. After any other error the outcome is unknown.
 	Done func(*Proposal)
+	// Barrier, if not nil, runs just before this server applies the command. If the server applies the command without
+	// running it, as part of a snapshot or after its entry was overwritten and restored, Done has reported ErrUnknown
+	// before.
+	Barrier Barrier
 
 	Result []byte
 	Err    error

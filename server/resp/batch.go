@@ -36,8 +36,8 @@ func (c *Conn) OpenBatch(bytes int) (b Batch, sizeHint int) {
 // batch begins before the next request that does not join it, or before the connection reads from its socket.
 //
 // If call.ReadOnly is set, the batch begins as in [Conn.BeginLate], and the request reads keys. Otherwise it begins as
-// in [Conn.Begin] after [Conn.AwaitLate], the request changes keys, and its reply must be small. keys must not
-// be empty; the zero Footprint stands for all keys.
+// in [Conn.Begin] after [Conn.AwaitLate], the request changes keys, and its reply must be small. The zero Footprint
+// stands for all keys. A write without keys waits for no read; see Call.BuildsEarly.
 func (c *Conn) Join(call *Call, b Batch, bytes int, keys ...Footprint) {
 	if c.open != call {
 		c.flush()

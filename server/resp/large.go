@@ -46,8 +46,8 @@ func (call *Call) Stale() bool { return call.number <= call.conn.repeatedAt }
 // countedReplyBytes is the size above which a reply counts in [Server.ReplyBytesAvailable].
 const countedReplyBytes = 4 << 10
 
-// builtReplies counts the bytes of large replies to BeginRead calls that are complete but not yet written. These
-// replies may exceed the estimate that BeginRead reserved.
+// builtReplies counts the bytes of large replies that are built but not yet written: those to complete BeginRead calls,
+// and those passed to [Call.Charge]. These replies may exceed the estimate that was reserved for them.
 type builtReplies struct {
 	all  *atomic.Int64 // total of all connections
 	held int           // guarded by the connection's mutex
@@ -61,7 +61,8 @@ func (b *builtReplies) add(n int) {
 }
 
 // ReplyBytesAvailable returns how many more bytes the handler may allocate for large replies to [Conn.BeginRead] calls
-// before it completes them. The total is twice InflightBytesAllMax, which leaves a margin for underestimated replies.
+// before it completes them, or for [Call.Charge]. The total is twice InflightBytesAllMax, which leaves a margin for
+// underestimated replies.
 func (s *Server) ReplyBytesAvailable() int {
 	return max(0, 2*s.o.InflightBytesAllMax-int(s.built.Load()))
 }
@@ -95,6 +96,7 @@ func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need
 	}
 	if need == 0 {
 		call.answered += n
+		call.replyBytes += len(out) - len(buf)
 	}
 	return out, need
 }

@@ -25,6 +25,8 @@ type lateCalls struct {
 	// counts covers reads[:counted]. Only writes extend it, so a pipeline of reads does not pay for it.
 	counts  map[Footprint]int
 	counted int
+	// unreserved counts the requests with Call.BuildsEarly for whose replies no later call has reserved memory.
+	unreserved int
 }
 
 // remove removes the n oldest keys.
@@ -77,6 +79,24 @@ func (c *Conn) awaitLate(changes ...Footprint) {
 	}
 }
 
+// Charge counts the replies that the handler has built early (see Call.BuildsEarly) against the memory limits, until
+// they are sent. It never blocks, and may be called from any goroutine after Batch.Start.
+func (call *Call) Charge(bytes int) {
+	c := call.conn
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.broken || call.released {
+		return
+	}
+	call.bytes += bytes
+	c.inflight += bytes
+	c.retake(call)
+	if bytes > countedReplyBytes {
+		call.built += bytes
+		c.built.add(bytes)
+	}
+}
+
 // rendered records that the replies to the given calls are built, though not necessarily written. It skips a
 // batch that has replies left to build.
 func (c *Conn) rendered(calls []*Call) {
@@ -90,9 +110,16 @@ func (c *Conn) rendered(calls []*Call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, call := range calls {
-		if call.late && call.answered == call.requests {
-			c.late.remove(call.keys) // replies are built in order
-			call.late = false
+		if !call.late || call.answered < call.requests {
+			continue
+		}
+		c.late.remove(call.keys) // replies are built in order
+		call.late = false
+		if call.BuildsEarly {
+			c.learn(call.replyBytes / call.requests)
+			if call.number == c.begun {
+				c.late.unreserved -= call.requests
+			}
 		}
 	}
 	c.late.rendered.Broadcast()

@@ -1,0 +1,136 @@
+package server
+
+import (
+	"sync"
+	"sync/atomic"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/raft/replica"
+	"github.com/raftmark/raftmark/server/resp"
+)
+
+// A connection's commands take effect in the order sent. Its writes enter the log in that order. Its reads have no log
+// entry, and are evaluated at the earlier of two points:
+//
+//   - The connection evaluates a read once its read index is applied and the earlier replies are built, so the read
+//     sees the earlier writes (readBatch.AppendReplies).
+//   - The applier evaluates it just before the connection's next write, which has the read as its replica.Barrier
+//     (readBatch.Run). That write was appended after the read arrived and is committed, so no read index is needed.
+//
+// The read thus sees nothing that happened after a later write of its connection, to any key. No write waits for an
+// earlier read. If the replica loses track of a write, it may apply it without the barrier, so the reads before that
+// write fail unless they are already evaluated (abandonEarlierReads).
+
+// readOrder is the progress of a readBatch, which the connection and the applier share.
+type readOrder struct {
+	// previous is the connection's previous batch, until that batch and all earlier ones are finished.
+	previous  atomic.Pointer[readBatch]
+	finished  atomic.Bool // no read is left to evaluate
+	abandoned atomic.Bool // a later write may be applied at any time
+
+	mu    sync.Mutex // held while reads are evaluated, so that the applier cannot pass them
+	next  int        // the first read that the connection has not answered
+	early [][]byte   // the replies to the last reads of the batch, built by Run
+}
+
+func (o *readOrder) finish() {
+	o.finished.Store(true)
+	o.previous.Store(nil)
+}
+
+// enqueue makes b the latest batch of its connection.
+func (b *readBatch) enqueue() {
+	if previous, ok := earlierReads(b.conn).(*readBatch); ok {
+		b.order.previous.Store(previous)
+	}
+	b.conn.State = b
+}
+
+// earlierReads returns the barrier for the connection's next write, or nil if all earlier reads are evaluated.
+func earlierReads(c *resp.Conn) replica.Barrier {
+	if b, ok := c.State.(*readBatch); ok && b.Pending() {
+		return b
+	}
+	c.State = nil
+	return nil
+}
+
+// abandonEarlierReads fails the unevaluated reads before a proposal that has an unknown outcome. It does not block.
+func abandonEarlierReads(p *replica.Proposal) {
+	if p.Err == nil || replica.Definite(p.Err) {
+		return
+	}
+	b, _ := p.Barrier.(*readBatch)
+	for b != nil && !b.order.abandoned.Load() {
+		b.order.abandoned.Store(true)
+		b = b.order.previous.Load()
+	}
+}
+
+// abandonedRead is the error for a read that could have seen a later write.
+const abandonedRead = "TRYAGAIN a later write of this pipeline has an unknown outcome" + notExecuted
+
+// AppendReplies implements resp.Batch.
+func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) (out []byte, n, need int) {
+	o := &b.order
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if i := from - (len(b.reads) - len(o.early)); i >= 0 {
+		out, o.early[i] = append(dst, o.early[i]...), nil
+		return out, 1, 0
+	}
+	if b.read.Err != nil {
+		out, n = resp.AppendError(dst, b.commands.refusal(b.read.Err, b.command(from).data)), 1
+	} else if out, n, need = b.evaluate(dst, p, from, len(b.reads), limit); o.abandoned.Load() { // it may be set during evaluate
+		out, n, need = resp.AppendError(dst, abandonedRead), 1, 0
+	}
+	if o.next = from + n; o.next == len(b.reads) {
+		b.data = nil // an idle connection keeps its last batch
+		o.finish()
+	}
+	return out, n, need
+}
+
+// Pending implements replica.Barrier.
+func (b *readBatch) Pending() bool { return !b.order.finished.Load() }
+
+// Run implements replica.Barrier. It builds the replies to all unevaluated reads up to the end of b, oldest first.
+func (b *readBatch) Run() {
+	o := &b.order
+	if previous := o.previous.Load(); previous != nil && previous.Pending() {
+		previous.Run()
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !b.Pending() {
+		return
+	}
+	available, size := b.commands.node.clients.ReplyBytesAvailable(), 0
+	o.early = make([][]byte, len(b.reads)-o.next)
+	for i := range o.early {
+		o.early[i] = b.earlyReply(o.next+i, available-size)
+		size += len(o.early[i])
+	}
+	b.call.Charge(size)
+	b.data = nil
+	o.finish()
+}
+
+// unlimitedReplyBytes is the size up to which an early reply is built even if memory is low, as for a logged read.
+const unlimitedReplyBytes = 4 << 10
+
+// earlyReply evaluates read number i. The applier cannot wait for memory, so a reply that exceeds the available bytes
+// becomes an error.
+func (b *readBatch) earlyReply(i, available int) []byte {
+	if b.order.abandoned.Load() {
+		return resp.AppendError(nil, abandonedRead)
+	}
+	reply, _, need := b.evaluate(nil, b.protocol, i, i+1, unlimitedReplyBytes)
+	if need > 0 && need > available {
+		return resp.AppendError(nil, kv.ReplyOmitted+notExecuted)
+	}
+	if need > 0 {
+		reply, _, _ = b.evaluate(nil, b.protocol, i, i+1, need)
+	}
+	return reply
+}

@@ -1,0 +1,247 @@
+package server
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/raft"
+	"github.com/raftmark/raftmark/raft/replica"
+	transportmem "github.com/raftmark/raftmark/transport/mem"
+)
+
+// blockingBarrier is a replica.Barrier that runs a function.
+type blockingBarrier func()
+
+func (blockingBarrier) Pending() bool { return true }
+func (b blockingBarrier) Run()        { b() }
+
+// blockApply blocks the leader's applier, and returns a function that releases it.
+func blockApply(t *testing.T, leader *Node) (release func()) {
+	t.Helper()
+	blocked, released := make(chan struct{}), make(chan struct{})
+	release = sync.OnceFunc(func() { close(released) })
+	t.Cleanup(release)
+	leader.replica.Propose(&replica.Proposal{
+		Data: kv.AppendIncr(nil, []byte("blocker")), Done: func(*replica.Proposal) {},
+		Barrier: blockingBarrier(func() { close(blocked); <-released }),
+	})
+	<-blocked
+	return release
+}
+
+// sayAndCommit sends a pipeline, and waits until the given number of its commands are committed.
+func (c *conn) sayAndCommit(leader *Node, entries raft.Index, lines ...string) {
+	c.t.Helper()
+	want := leader.replica.Status().LastIndex + entries
+	c.say(lines...)
+	eventually(c.t, "the pipeline is committed", func() bool { return leader.replica.Status().CommitIndex >= want })
+}
+
+// startLeader starts a cluster, and returns its leader once only clients add entries to the log.
+func startLeader(t *testing.T, change func(*Config)) *Node {
+	t.Helper()
+	leader, _ := leaderOf(startCluster(t, 3, change))
+	eventually(t, "the cluster ID is in the log", func() bool { return leader.Status().ClusterID != 0 })
+	return leader
+}
+
+func (c *conn) expectPrefix(prefix string) {
+	c.t.Helper()
+	if line, err := c.r.ReadString('\n'); err != nil || !strings.HasPrefix(line, prefix) {
+		c.t.Fatalf("got %q, %v, want a reply that starts with %q", line, err, prefix)
+	}
+}
+
+// A client reads data and then releases a lock. The next holder of the lock changes the data, which the first client
+// must not see. Both pipelines commit while nothing is applied, so no write has waited for a read.
+func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
+	for _, mode := range []string{ReadsIndex, ReadsLease, ReadsLog} {
+		for _, storage := range []string{StorageMem, StoragePebble} {
+			t.Run(mode+"/"+storage, func(t *testing.T) {
+				leader := startLeader(t, func(c *Config) { c.Reads, c.LogStorage = mode, storage })
+				first, second := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+				session, entries := first.openSession(), raft.Index(2)
+				if mode == ReadsLog {
+					entries += 2
+				}
+				for round := range 12 {
+					unlock := [][]string{
+						{"DEL lock", ":1"},
+						{"SET lock free GET", "$4", "held"},
+						{fmt.Sprintf("SESSION DO %s %d 0 DEL lock", session, round+1), ":1"},
+					}[round%3]
+					first.say("SET lock held")
+					first.expect("+OK")
+					release := blockApply(t, leader)
+					first.sayAndCommit(leader, entries, "SET data old", "GET data", "MGET data lock", unlock[0])
+					second.sayAndCommit(leader, 1, "SET data new")
+					release()
+					first.expect("+OK", "$3", "old", "*2", "$3", "old", "$4", "held")
+					first.expect(unlock[1:]...)
+					second.expect("+OK")
+				}
+			})
+		}
+	}
+}
+
+// The barrier covers all earlier batches of reads, and does not depend on a write that is rejected.
+func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
+	leader := startLeader(t, func(c *Config) {
+		c.Client.ValueBytesMax, c.Client.KeyBytesMax = 100, 100
+	})
+	c := dial(t, leader.ClientAddr())
+	c.say("HELLO 3")
+	c.say("SET k old", "GET k", "ECHO end")
+	for line := ""; line != "end\r\n"; {
+		var err error
+		if line, err = c.r.ReadString('\n'); err != nil {
+			t.Fatal(err)
+		}
+	}
+	release := blockApply(t, leader)
+	lines := []string{"SET x 1"}
+	for range 150 { // three batches
+		lines = append(lines, "GET k")
+	}
+	c.sayAndCommit(leader, 3, append(lines, "GET none", "SET k "+strings.Repeat("v", 101), "SET k new", "SET none 1")...)
+	release()
+	c.expect("+OK")
+	for range 150 {
+		c.expect("$3", "old")
+	}
+	c.expect("_")
+	c.expectPrefix("-ERR value too large")
+	c.expect("+OK", "+OK")
+}
+
+// A logged read whose reply was omitted is re-executed on a newer state. The plain read after it must not have been
+// evaluated on an older one, at the position of the next logged read.
+func TestPlainReadFollowsReexecutedRead(t *testing.T) {
+	leader := startLeader(t, nil)
+	c, other := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+	c.say("SET data " + strings.Repeat("o", 10_000))
+	c.expect("+OK")
+	do := "SESSION DO " + c.openSession()
+	leader.commands.limited.LimitReplies(func() int { return 0 })
+	release := blockApply(t, leader)
+	c.sayAndCommit(leader, 1, do+" 1 0 GET data", "EXISTS flag", do+" 2 0 EXISTS other")
+	other.sayAndCommit(leader, 2, "SET flag 1", "SET data new")
+	release()
+	if c.bulk() == "new" {
+		c.expect(":1", ":0")
+	}
+}
+
+// deafTransport drops the messages to node 1 while deaf is set.
+type deafTransport struct {
+	*transportmem.Transport
+	deaf *atomic.Bool
+}
+
+func (d deafTransport) Send(m raft.Message) bool {
+	return m.To == 1 && d.deaf.Load() || d.Transport.Send(m)
+}
+
+// A leader replicates a write, but hears no reply. Its successor commits the write, and confirms the read before it.
+func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
+	for _, via := range []string{"log", "snapshot"} {
+		t.Run(via, func(t *testing.T) {
+			var deaf atomic.Bool
+			nodes := startCluster(t, 3, func(c *Config) {
+				c.PeerTransport = deafTransport{c.PeerTransport.(*transportmem.Transport), &deaf}
+				c.Raft.SnapshotKeepEntries, c.Raft.TailBytesMax = -1, 1 // no compacted entry stays in memory
+			})
+			eventually(t, "the cluster ID is in the log", func() bool { return nodes[1].Status().ClusterID != 0 })
+			c := dial(t, nodes[1].ClientAddr())
+			c.say("SET k old")
+			c.expect("+OK")
+			deaf.Store(true)
+			write := nodes[1].replica.Status().LastIndex + 1
+			c.say("GET k", "SET k new")
+			eventually(t, "the followers have the write", func() bool {
+				return nodes[2].replica.Status().LastIndex >= write && nodes[3].replica.Status().LastIndex >= write
+			})
+			status := nodes[2].replica.Status()
+			nodes[1].config.PeerTransport.Send(raft.Message{Kind: raft.MsgTimeoutNow, From: 1, To: 2, Term: status.Term})
+			eventually(t, "node 2 is the leader", func() bool { return nodes[2].Status().IsLeader() })
+			successor := dial(t, nodes[2].ClientAddr())
+			successor.say("SET x 1")
+			successor.expect("+OK")
+			if via == "snapshot" {
+				if err := nodes[2].replica.Compact(t.Context()); err != nil {
+					t.Fatal(err)
+				}
+			}
+			deaf.Store(false)
+			if next, _ := c.r.Peek(1); via == "log" && string(next) != "-" { // on a slow host, the read times out
+				c.expect("$3", "old")
+			} else {
+				c.expectPrefix("-TRYAGAIN")
+			}
+			c.expectPrefix(map[string]string{"log": "+OK", "snapshot": "-UNKNOWN"}[via])
+		})
+	}
+}
+
+// Replies that are built before a write are bounded. If the connection expects them to be large, the write waits.
+func TestEarlyRepliesAreBounded(t *testing.T) {
+	const limit, reads = 64 << 10, 40
+	value := strings.Repeat("v", 10_000)
+	leader := startLeader(t, func(c *Config) { c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = limit, limit })
+	c := dial(t, leader.ClientAddr())
+	c.say("SET large "+value, "GET none")
+	c.expect("+OK", "$-1")
+	pipeline := []string{"SET x 1"}
+	for range reads {
+		pipeline = append(pipeline, "GET large")
+	}
+	pipeline = append(pipeline, "SET x 2")
+
+	release := blockApply(t, leader)
+	c.sayAndCommit(leader, 2, pipeline...) // the connection expects small replies
+	release()
+	c.expect("+OK")
+	for range reads {
+		if next, _ := c.r.Peek(1); string(next) == "-" { // the connection may evaluate any number before the applier
+			c.expect("-" + kv.ReplyOmitted + notExecuted)
+		} else {
+			c.expectBulk(value)
+		}
+	}
+	c.expect("+OK")
+
+	for range 10 {
+		c.say("GET large")
+		c.expectBulk(value)
+		c.say(pipeline...)
+		c.expect("+OK")
+		for range reads {
+			c.expectBulk(value)
+		}
+		c.expect("+OK")
+	}
+	eventually(t, "all memory is released", func() bool {
+		return leader.clients.InflightBytes() == 0 && leader.clients.ReplyBytesAvailable() == 2*limit
+	})
+}
+
+func TestEarlyReplyIsRejectedWithoutMemory(t *testing.T) {
+	n := startCluster(t, 1, nil)[1]
+	c := dial(t, n.ClientAddr())
+	c.say("SET large "+strings.Repeat("v", 10_000), "SET small v")
+	c.expect("+OK", "+OK")
+	b := &readBatch{commands: n.commands, data: []byte("largesmall"), reads: []batchedRead{{end: 5}, {begin: 5, end: 10}}}
+	for _, test := range []struct {
+		read, available int
+		want            string
+	}{{0, 9_000, "-" + kv.ReplyOmitted}, {0, 11_000, "$10000\r\n"}, {1, -1, "$1\r\nv"}} {
+		if got := string(b.earlyReply(test.read, test.available)); !strings.HasPrefix(got, test.want) {
+			t.Errorf("read %d with %d bytes available: got %.50q, want %q", test.read, test.available, got, test.want)
+		}
+	}
+}
