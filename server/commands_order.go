@@ -81,8 +81,11 @@ func (b *readBatch) AppendReplies(dst []byte, p resp.Protocol, from, limit int) 
 	}
 	if b.read.Err != nil {
 		out, n = resp.AppendError(dst, b.commands.refusal(b.read.Err, b.command(from).data)), 1
-	} else if out, n, need = b.evaluate(dst, p, from, len(b.reads), limit); o.abandoned.Load() { // it may be set during evaluate
-		out, n, need = resp.AppendError(dst, abandonedRead), 1, 0
+	} else {
+		out, n, need = b.evaluate(dst, p, from, len(b.reads), limit)
+		if o.abandoned.Load() { // checked afterwards, because the write may be applied during evaluate
+			out, n, need = resp.AppendError(dst, abandonedRead), 1, 0
+		}
 	}
 	if o.next = from + n; o.next == len(b.reads) {
 		b.data = nil // an idle connection keeps its last batch

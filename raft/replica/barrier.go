@@ -2,9 +2,9 @@ package replica
 
 import "github.com/raftmark/raftmark/raft"
 
-// Barrier is work that must see the state machine at the position of a [Proposal] in the log: after all earlier entries,
-// and before the proposal's own. A read that arrived before the proposal was submitted is linearizable at that position,
-// as if it had its own entry there. Several proposals may share a Barrier.
+// Barrier is work that must see the state machine at the position of a [Proposal] in the log: after all earlier
+// entries, and before the proposal's own. A read that arrived before the proposal was submitted is linearizable at that
+// position, as if it had its own entry there. Several proposals may share a Barrier.
 //
 // Both methods are called on the goroutine that applies entries, so they delay all later commands.
 type Barrier interface {

@@ -44,7 +44,8 @@
 //
 // All queued reads share one ReadIndex request, and thus one heartbeat round or one message to the leader. The lease
 // clock is read after the reads are dequeued. A read completes when the local state machine has applied its index.
-// Rejected or lost requests are retried until Options.ReadTimeout.
+// Rejected or lost requests are retried until Options.ReadTimeout. A read that must not see a later proposal of the
+// same client is evaluated in that proposal's [Barrier].
 //
 // # Disk space
 //
