@@ -83,7 +83,7 @@ func trialOf(t *testing.T, r *result.Result, kind string) (result.Trial, result.
 func checkBrokenDisks(t *testing.T, r *result.Result) {
 	t.Helper()
 	stall, summary := trialOf(t, r, fault.LeaderDiskStall)
-	// When the leader gives way is held by TestLeaderWhoseCompactionHangsHandsOver and its neighbors, in virtual time: on
+	// When the leader gives way is held by TestLeaderTransfersIfCompactionHangs and its neighbors, in virtual time: on
 	// a busy machine the sync that hangs began long before the rule was in force, or an election was under way.
 	if stall.CommitUs < stall.InjectUs || stall.ElectUs < stall.InjectUs || stall.OutageMs <= 0 {
 		t.Errorf("got %+v, want a new leader after the disk hangs", stall)
