@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// Rule R20: what is not durable is said before the findings, in each caption and on the console; what is, is not.
+// Rule R20: a result that is not durable carries a warning before the findings, in each caption and on the console. A
+// durable result carries none.
 func TestNobodyMissesThatAResultIsNotDurable(t *testing.T) {
 	for _, c := range []struct {
 		name       string
@@ -33,7 +34,7 @@ func TestNobodyMissesThatAResultIsNotDurable(t *testing.T) {
 			page, text := reporttest.Read(t, rendered.Page), reporttest.Read(t, rendered.Markdown)
 			if c.want == "" {
 				if strings.Contains(page+text+rendered.Headline, "NOT DURABLE") {
-					t.Error("a result on an honest disk is called not durable")
+					t.Error("a result on stable storage is marked NOT DURABLE")
 				}
 				if !strings.Contains(rendered.Headline, "fsync on a majority") {
 					t.Errorf("got %q, want the durability class among the conditions", rendered.Headline)
@@ -44,14 +45,14 @@ func TestNobodyMissesThatAResultIsNotDurable(t *testing.T) {
 				t.Errorf("got %q on the console, want %q", rendered.Headline, c.want)
 			}
 			if at := strings.Index(text, show.Words(c.want)); at < 0 || at > strings.Index(text, "## Verdict") {
-				t.Errorf("the report does not say %q before its findings", c.want)
+				t.Errorf("the report lacks %q before its findings", c.want)
 			}
 			if at := strings.Index(page, `role="alert"`); at < 0 || at > strings.Index(page, "<h1") {
 				t.Error("the page has no alert before its findings")
 			}
 			figures := strings.Count(page, "<figure")
 			if got := strings.Count(page, "NOT DURABLE: "); figures == 0 || got < figures {
-				t.Errorf("got %d captions of %d figures that say it", got, figures)
+				t.Errorf("got %d captions with the warning, want one for each of %d charts", got, figures)
 			}
 		})
 	}

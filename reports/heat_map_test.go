@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// rowsOf reads the data of a figure, without the header.
+// rowsOf returns the CSV rows of a chart, without the header.
 func rowsOf(t *testing.T, dir, name string) [][]string {
 	t.Helper()
 	text := reporttest.Read(t, dir, result.ReportDir, "figures", name+".csv")
@@ -23,7 +23,7 @@ func rowsOf(t *testing.T, dir, name string) [][]string {
 	return rows[1:]
 }
 
-// The heat map has all operations, each once, and the scatter those of the worst trials.
+// The heat map counts every operation once, and the scatter plot shows the operations of the worst trials.
 func TestHeatMapAndScatterHaveTheOperations(t *testing.T) {
 	dir := reporttest.WriteTrials(t, reporttest.Small())
 	reporttest.Render(t, dir)
@@ -47,14 +47,14 @@ func TestHeatMapAndScatterHaveTheOperations(t *testing.T) {
 		got += count
 	}
 	if got != want {
-		t.Errorf("the heat map has %d operations, the result %d", got, want)
+		t.Errorf("the heat map has %d operations, want %d", got, want)
 	}
 	panels := map[string]int{}
 	for _, row := range rowsOf(t, dir, "scatter-leader-kill") {
 		panels[row[0]]++
 	}
 	if len(panels) != 2 {
-		t.Errorf("got panels %v, want one an arm", panels)
+		t.Errorf("got panels %v, want one per arm", panels)
 	}
 	if err := os.Remove(filepath.Join(dir, result.ChecksumsFile)); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// trustOf returns the part of the first screen that says where the result was measured.
+// conditionsOf returns the part of the first screen that states where the result was measured.
 func trustOf(t *testing.T, names ...string) string {
 	t.Helper()
 	o := reporttest.Small()
@@ -18,7 +18,7 @@ func trustOf(t *testing.T, names ...string) string {
 	return regexp.MustCompile(`(?s)<p class="trust">.*?</dl>`).FindString(page)
 }
 
-// onHosts returns the Markdown of a small report of nodes on hosts.
+// markdownForHosts returns the Markdown of a small report whose nodes ran on the named hosts.
 func onHosts(t *testing.T, names ...string) string {
 	t.Helper()
 	o := reporttest.Small()
@@ -30,7 +30,7 @@ func wantAll(t *testing.T, page string, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if !strings.Contains(page, text) {
-			t.Errorf("the page does not say %q", text)
+			t.Errorf("the page does not contain %q", text)
 		}
 	}
 }
@@ -39,12 +39,12 @@ func wantNone(t *testing.T, page string, texts ...string) {
 	t.Helper()
 	for _, text := range texts {
 		if i := strings.Index(page, text); i >= 0 {
-			t.Errorf("the page says %q", page[max(0, i-60):min(len(page), i+len(text)+60)])
+			t.Errorf("the page contains unwanted text: %q", page[max(0, i-60):min(len(page), i+len(text)+60)])
 		}
 	}
 }
 
-// A page of several hosts says nothing that is only true of one, and nobody's login.
+// The page of a multi-host run omits statements that only apply to a single host, and omits login names.
 func TestPageOfSeveralHosts(t *testing.T) {
 	page := onHosts(t, "me@vm1", "me@vm2", "vm3")
 	wantAll(t, page, "The nodes ran on 3 hosts",
@@ -54,14 +54,14 @@ func TestPageOfSeveralHosts(t *testing.T) {
 	wantNone(t, page, "me@", "one machine", "single host", "share one host", "Clients and servers share", "this host",
 		"this machine", "one monotonic clock", "All nodes read one clock", "acknowledgement: back")
 	wantAll(t, trustOf(t, "me@vm1", "me@vm2", "vm3"), "processes on 3 hosts", "times include these hosts")
-	// In what they differ is a column.
+	// A property that differs between the hosts gets a column.
 	if !regexp.MustCompile(`\| node \| host \| file system \| +fsync`).MatchString(page) ||
 		!regexp.MustCompile(`\| +3 +\| vm3 +\| xfs `).MatchString(page) {
 		t.Error("the page has no table of the hosts with their file systems")
 	}
 }
 
-// One machine that plays three hosts is one machine.
+// Three host entries that name the same host count as one host.
 func TestPageOfOneHostThatPlaysThree(t *testing.T) {
 	page := onHosts(t, "local", "local", "local")
 	wantAll(t, trustOf(t, "local", "local", "local"), "processes on one 2-core host", "compare ratios")
@@ -78,7 +78,7 @@ func TestPageOfALoadGeneratorBesideANode(t *testing.T) {
 	wantNone(t, page, "load generator share")
 }
 
-// What the clocks cannot tell is left out, and the page says of how much.
+// Phases that are shorter than the clock uncertainty are omitted, and the page reports how many.
 func TestPhasesThatTheClocksCannotTell(t *testing.T) {
 	o := reporttest.Small()
 	o.Hosts = []string{"vm1", "vm2", "vm3"}
@@ -94,11 +94,10 @@ func TestPhasesThatTheClocksCannotTell(t *testing.T) {
 		"Each node's timestamps may be off by up to 30.0 ms")
 	wantNone(t, page, "lasting leader is elected")
 	if own := onHosts(t, o.Hosts...); !strings.Contains(own, "lasting leader is elected") {
-		t.Error("with good clocks elections are not timed either")
+		t.Error("the election phase is missing even with accurate clocks")
 	}
 }
 
-// The same result on one machine has none of it.
 func TestPageOfOneMachineHasNoHosts(t *testing.T) {
 	page := reporttest.Read(t, reportOf(t, reporttest.Small()).dir, result.ReportDir, "report.md")
 	wantAll(t, page, "processes on one 2-core host", "one monotonic clock", "All nodes read one clock")

@@ -17,10 +17,10 @@ func TestALoneArmHasNoColumn(t *testing.T) {
 	}
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
 	if !strings.Contains(text, "\n| segment |") || strings.Contains(text, "| transport | segment") {
-		t.Error("the table of the segments has a column for the only arm")
+		t.Error("the segment table has an arm column, although there is only one arm")
 	}
 	if two := reporttest.Read(t, reportOf(t, reporttest.Small()).Markdown); !strings.Contains(two,
 		"| transport | latency") {
-		t.Error("two arms are not told apart")
+		t.Error("the table of two arms has no arm column")
 	}
 }

@@ -15,14 +15,15 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-var pagesDir = flag.String("pages", "", "`folder` for the pages that make check-page opens in a browser")
+var pagesDir = flag.String("`directory` for the pages that make check-page opens in a browser", "", "`folder` for the pages that make check-page opens in a browser")
 
 var (
 	boxLabel = regexp.MustCompile(`<section class="scroll"[^>]* aria-label="([^"]+)"`)
-	repeated = regexp.MustCompile(` \(\d+\)$`) // the page could not tell it from another
+	repeated = regexp.MustCompile(` \(\d+\)$`) // the suffix that the page adds to a duplicate label
 )
 
-// TestPagesForTheBrowser renders one page of each kind. Without -pages it only shows that each can be rendered.
+// TestPagesForTheBrowser renders one page of each kind. Without -pages, it discards them after checking the table
+// labels.
 func TestPagesForTheBrowser(t *testing.T) {
 	t.Parallel()
 	dir := *pagesDir

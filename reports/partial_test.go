@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// A number that only one of two arms has is not that of both.
+// If only one of two arms has a value, the verdict names that arm.
 func TestANumberOfOneArmSaysWhose(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
@@ -17,11 +17,11 @@ func TestANumberOfOneArmSaysWhose(t *testing.T) {
 	o.Amend = func(s *result.Summary, _ *[]result.Trial) { s.Arms[1].Steady.ResponseUs.P50 = nil }
 	verdict := strings.Join(reporttest.Render(t, reporttest.WriteTrials(t, o)).Verdict, "\n")
 	if !strings.Contains(verdict, "ms (TCP) at 100 ops/s") {
-		t.Errorf("the median of tcp is told as that of all:\n%s", verdict)
+		t.Errorf("the verdict does not attribute the median to TCP:\n%s", verdict)
 	}
 }
 
-// What was not checked is not called safe.
+// The verdict must not claim safety for writes that were not checked.
 func TestSafetyClaimsWhatWasChecked(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -30,11 +30,11 @@ func TestSafetyClaimsWhatWasChecked(t *testing.T) {
 		want  string
 		first bool
 	}{
-		{"some writes were written over", func(s *result.Summary) { s.Arms[0].Safety.Checkable -= 100 },
+		{"some writes overwritten", func(s *result.Summary) { s.Arms[0].Safety.Checkable -= 100 },
 			"could be checked individually, and none was lost", false},
-		{"all were", func(s *result.Summary) { s.Arms[0].Safety.Checkable, s.Arms[1].Safety.Checkable = 0, 0 },
+		{"all writes overwritten", func(s *result.Summary) { s.Arms[0].Safety.Checkable, s.Arms[1].Safety.Checkable = 0, 0 },
 			"no acknowledged write could be checked individually", false},
-		{"the runner knows better", func(s *result.Summary) { s.Verdict = result.VerdictUnsafe }, "UNSAFE", true},
+		{"unsafe verdict from runner", func(s *result.Summary) { s.Verdict = result.VerdictUnsafe }, "UNSAFE", true},
 	} {
 		o := reporttest.Small()
 		o.Amend = func(s *result.Summary, _ *[]result.Trial) { c.amend(s) }

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/table"
 )
 
-// pageBytesMax is for a standard run: a page is read over slow lines, too.
+// pageBytesMax limits the page of a standard run, so that it loads over slow connections.
 const pageBytesMax = 300_000
 
 // The results that earlier releases stored render with the numbers of their summaries.

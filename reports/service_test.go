@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// A page of a service says what clients saw, and claims nothing about nodes that nobody told.
+// The page of an external service reports what the clients observed, and claims nothing about the nodes' internals.
 func TestPageOfAService(t *testing.T) {
 	o := reporttest.Small()
 	o.Arms, o.Service = []string{"system=service"}, []string{"10.0.0.1:6379", "10.0.0.2:6379", "10.0.0.3:6379"}

@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// many has more kinds of faults than a page shows in the open, and more arms than a sentence lists.
+// manyArmsAndFaults returns options with more fault kinds than a page shows expanded, and more arms than a sentence
+// lists.
 func many() resulttest.Options {
 	return resulttest.Options{
 		Arms: []string{"transport=tcp", "transport=tls", "transport=quic", "transport=udp"}, Trials: 6, Noops: 1, RatePS: 50,
@@ -28,7 +29,7 @@ func TestAPageStaysShort(t *testing.T) {
 	reporttest.Contains(t, verdict, "across 5 fault types", "Without faults", "none was lost")
 }
 
-// What is wrong with the data comes before what was measured with them.
+// Safety violations come before any measurement.
 func TestLostWritesAreTheFirstSentence(t *testing.T) {
 	t.Parallel()
 	o := many()
@@ -39,23 +40,23 @@ func TestLostWritesAreTheFirstSentence(t *testing.T) {
 	}
 }
 
-// With many kinds of faults the page has one picture and one table of all of them, and the figures of each are closed
-// until they are asked for. With few, all are open.
+// With many fault kinds, the page has one overview chart and table, and the charts of each kind are collapsed. With few
+// kinds, all charts are expanded.
 func TestManyKindsHaveAnOverview(t *testing.T) {
 	rendered := reportOf(t, many())
 	html := reporttest.Read(t, rendered.Page)
 	overview, first := strings.Index(html, `id="fig-outages-by-fault"`), strings.Index(html, "<figure")
 	if overview < 0 || overview > first+60 {
-		t.Error("the overview is not the first figure")
+		t.Error("the overview is not the first chart")
 	}
 	for _, kind := range []string{"leader-pause", "power-loss", "follower-kill", "flapping"} {
 		if !strings.Contains(html, `<a href="#`+kind+`">`+kind+`</a>`) || !strings.Contains(html, `id="`+kind+`"`) {
-			t.Errorf("nothing leads to the section of %s", kind)
+			t.Errorf("the section of %s or the link to it is missing", kind)
 		}
 	}
 	box := strings.Index(html, `<details class="figures">`)
 	if figure := strings.Index(html, `id="fig-overlay-leader-pause"`); box < 0 || figure < box {
-		t.Error("the figures of leader-pause are not in a closed box")
+		t.Error("the charts of leader-pause are not collapsed")
 	}
 	if got, want := len(rowsOf(t, rendered.dir, "outages-by-fault")), 4*(5*6+1); got != want {
 		t.Errorf("the overview has %d trials, want %d", got, want)
@@ -63,20 +64,20 @@ func TestManyKindsHaveAnOverview(t *testing.T) {
 	few := reporttest.Read(t, reportOf(t, reporttest.Small()).Page)
 	if strings.Index(few, "fig-overlay-leader-kill") > strings.Index(few, `<details class="figures">`) ||
 		strings.Contains(few, "fig-outages-by-fault") {
-		t.Error("the figures of a single kind are closed, or have an overview")
+		t.Error("with a single fault kind, want expanded charts and no overview")
 	}
 }
 
-// Readers see short names; programs that read the data beside the figures find those of the other files.
+// The report shows short labels. The charts' CSV files use the full arm names, like the other files of the result.
 func TestDataHaveTheNamesOfArms(t *testing.T) {
 	rendered := reportOf(t, reporttest.Small())
 	if text := reporttest.Read(t, rendered.Markdown); strings.Contains(text, "transport=tcp") {
-		t.Error("the report calls an arm by the name of the schema")
+		t.Error("the report shows a full arm name, want the short label")
 	}
 	for _, name := range []string{"outage-cdf-leader-kill", "latency-heat-map", "percentiles"} {
 		if data := reporttest.Read(t, rendered.dir, "report", "figures", name+".csv"); !strings.Contains(data,
 			"transport=tcp,") {
-			t.Errorf("%s.csv does not have the names of the arms", name)
+			t.Errorf("%s.csv lacks the full arm names", name)
 		}
 	}
 }

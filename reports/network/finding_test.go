@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// quicTakes makes a study in which TCP takes 100 ms, and QUIC so many times as long.
+// quicTakes returns a study in which TCP's p99 is 100 ms, and QUIC's is that multiplied by ratio.
 func quicTakes(ratio func(rtt, loss float64) float64) resulttest.NetworkOptions {
 	return resulttest.NetworkOptions{P99Ms: func(stack string, rtt, loss float64) float64 {
 		if stack == "quic" {
@@ -21,12 +21,12 @@ func quicTakes(ratio func(rtt, loss float64) float64) resulttest.NetworkOptions 
 	}}
 }
 
-// always is the same in all networks.
+// always returns the same ratio for every network.
 func always(ratio float64) func(rtt, loss float64) float64 {
 	return func(float64, float64) float64 { return ratio }
 }
 
-// where is one ratio in some networks, and another in the rest.
+// where returns ratio for the networks that match the predicate, and rest for the others.
 func where(is func(rtt, loss float64) bool, ratio, rest float64) func(rtt, loss float64) float64 {
 	return func(rtt, loss float64) float64 {
 		if is(rtt, loss) {
@@ -192,6 +192,6 @@ func TestPairedStudy(t *testing.T) {
 	contains(t, html, "QUIC pays off from 1% loss; below that, use TCP", "at least 6 paired rounds",
 		"equivalent within 10% in 9 of 9 networks")
 	if strings.Contains(html, "outage, host lost") {
-		t.Error("a study without faults has a column of outages")
+		t.Error("a study without faults has an outage column")
 	}
 }

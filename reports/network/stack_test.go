@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// armOf makes an arm whose runs have these 99th percentiles, in milliseconds, and 33 ms all together.
+// armOf returns an arm whose runs have the given p99 values in milliseconds, and whose pooled p99 is 33 ms.
 func armOf(runsMs ...float64) result.Arm {
 	together := 33e3
 	a := result.Arm{Steady: &result.Steady{
@@ -19,7 +19,7 @@ func armOf(runsMs ...float64) result.Arm {
 	return a
 }
 
-// One run with a bad moment does not decide what a stack is like.
+// A single outlier run must not determine the tail latency of a stack.
 func TestTailIsOfTheMiddleRun(t *testing.T) {
 	for _, c := range []struct {
 		runs []float64

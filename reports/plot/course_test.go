@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/chart"
 )
 
-// Whatever the marks, no label lies on another one, nor on the line of a later mark.
+// For random marks, no label overlaps another label or the line of a later mark.
 func TestLabelsOfMarksDoNotOverlap(t *testing.T) {
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 1))
@@ -31,14 +31,14 @@ func checkLabels(t *testing.T, s *chart.Sheet, groups []*markGroup) {
 	t.Helper()
 	for i, g := range groups {
 		if right := g.left + g.width; right > s.Width-2*chart.Margin-markLeft+1 {
-			t.Errorf("%q reaches out of the picture: %v", g.text, right)
+			t.Errorf("%q extends beyond the chart, to %v", g.text, right)
 		}
 		for _, later := range groups[i+1:] {
 			if later.left > g.left+g.width {
-				continue // it begins where this label has ended
+				continue // the later label starts to the right of this one
 			}
 			if top := later.lane + len(later.lines); g.lane < top {
-				t.Errorf("%q (lane %d) lies on %q (up to lane %d)", g.text, g.lane, later.text, top)
+				t.Errorf("%q (lane %d) overlaps %q (up to lane %d)", g.text, g.lane, later.text, top)
 			}
 		}
 	}

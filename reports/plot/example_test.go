@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// A figure of a stored result: how long clients waited after each kill of the leader, as SVG and as CSV.
+// This example charts the outage after each leader kill in a stored result, and writes the chart as SVG and CSV.
 func ExampleOutageCDF() {
 	stored, err := result.Open("../../bench/result/testdata/standard")
 	if err != nil {

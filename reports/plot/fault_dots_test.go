@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// An outage of nothing has no place on a log axis, and the caption speaks of the dashed line: neither may be missing.
+// A zero outage has no position on a log axis, but must still be drawn. The dashed line of the election timeout must be
+// visible too, because the caption refers to it.
 func TestLogAxesHaveAllOutagesAndTheElectionTimeout(t *testing.T) {
 	dashed := regexp.MustCompile(`stroke-dasharray="3 3" d="M([\d.]+) `)
 	nothing, long := stat.Sorted([]float64{0, 0, 4, 5, 6, 7}), stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
@@ -22,7 +23,7 @@ func TestLogAxesHaveAllOutagesAndTheElectionTimeout(t *testing.T) {
 	} {
 		svg := string(f.SVG(Wide))
 		if strings.Contains(svg, "NaN") || strings.Contains(svg, "Inf") {
-			t.Errorf("%s has places that are none", f.Name)
+			t.Errorf("%s has NaN or infinite coordinates", f.Name)
 		}
 		if at := dashed.FindStringSubmatch(svg); at == nil {
 			t.Errorf("%s does not show the election timeout", f.Name)
@@ -32,7 +33,7 @@ func TestLogAxesHaveAllOutagesAndTheElectionTimeout(t *testing.T) {
 	}
 }
 
-// Kinds whose medians are equal keep their order: a comparison that calls each the later one has no order at all.
+// The sort must be stable, and its comparison must treat equal medians as equal.
 func TestKindsOfOneMedianKeepTheirOrder(t *testing.T) {
 	var rows []FaultRow
 	for _, kind := range strings.Fields("a b c d e f g h i j k l m n o p") {

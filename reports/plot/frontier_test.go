@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Two crashes of a setting have no median, and so no dot: the axes are drawn all the same.
+// A setting with only two crashes has no median and therefore no point. The axes are still drawn.
 func TestAFrontierWithoutPointsHasAxes(t *testing.T) {
 	lines := []FrontierLine{{Label: "as in the paper"}}
 	f := Frontier("frontier", "title", [2]FrontierPanel{{Title: "all", Lines: lines}, {Title: "needless", Lines: lines}})

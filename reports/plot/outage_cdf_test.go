@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// One outage of half a minute must not press those of a quarter of a second into the edge of the picture.
+// A single 30 s outage must not squeeze the 250 ms outages against the edge of the chart.
 func TestTheAxisOfOutagesFitsThem(t *testing.T) {
 	near := []float64{150, 180, 200, 210, 250, 300}
 	for _, c := range []struct {
@@ -18,7 +18,7 @@ func TestTheAxisOfOutagesFitsThem(t *testing.T) {
 			{Label: "noop", Outages: stat.Sorted([]float64{9}), Control: true}}
 		svg := string(OutageCDF("cdf", "leader-kill", arms, 150).SVG(Wide))
 		if strings.Contains(svg, "log scale") != c.log || strings.Contains(svg, "(log)") != c.log {
-			t.Errorf("longest outage %g ms: want a log axis that says so: %t", c.longest, c.log)
+			t.Errorf("longest outage %g ms: want labeled log axis = %t", c.longest, c.log)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// What a reader must not miss of a row is beside its dots: what was lost, that it does not hold, that it did not end.
+// Each row is annotated with its caveats: lost writes, an invalid result, or an outage that did not end.
 func TestServerWaitsSayWhatARowIsWorth(t *testing.T) {
 	o := ServerOptions{
 		Name: "waits", Title: "waits", Servers: []string{"one", "two"}, Settings: []string{"default", "tuned"},
@@ -32,12 +32,12 @@ func TestServerWaitsSayWhatARowIsWorth(t *testing.T) {
 		for _, drawn := range []string{string(f.SVG(Wide)), f.HTML()} {
 			for _, want := range c.has {
 				if !strings.Contains(drawn, want) {
-					t.Errorf("%s: the drawing has no %q", name, want)
+					t.Errorf("%s: the chart does not contain %q", name, want)
 				}
 			}
 			for _, wrong := range c.hasNot {
 				if strings.Contains(drawn, wrong) {
-					t.Errorf("%s: the drawing has %q", name, wrong)
+					t.Errorf("%s: the chart contains unwanted %q", name, wrong)
 				}
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// The intervals are those of the usual tables (Garwood 1936).
+// The expected intervals come from the standard tables (Garwood 1936).
 func TestPoissonInterval(t *testing.T) {
 	for _, c := range []struct {
 		n         int

@@ -14,7 +14,7 @@ func TestRankSum(t *testing.T) {
 		{[]float64{1, 2, 3}, []float64{4, 5, 6}, 2.0 / 20},
 		{[]float64{1, 4, 5}, []float64{2, 3, 6}, 1},
 		{[]float64{1, 1, 1}, []float64{1, 1, 1}, 1},
-		{[]float64{1, 2, 4}, []float64{3, 5, 6}, 4.0 / 20}, // of 20 sums, 6 and 7 and their mirrors are as far out
+		{[]float64{1, 2, 4}, []float64{3, 5, 6}, 4.0 / 20}, // 4 of the 20 rank sums are as extreme: 6, 7, 14, 15
 	} {
 		for _, pair := range [][2][]float64{{c.a, c.b}, {c.b, c.a}} {
 			got, ok := RankSum(Sorted(pair[0]), Sorted(pair[1]))
@@ -24,7 +24,7 @@ func TestRankSum(t *testing.T) {
 		}
 	}
 	if _, ok := RankSum(nil, Sorted([]float64{1})); ok {
-		t.Error("got an answer for an empty sample")
+		t.Error("got a p-value for an empty sample")
 	}
 }
 

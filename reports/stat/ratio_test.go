@@ -6,17 +6,17 @@ import (
 	"testing"
 )
 
-// The critical values are those of the usual tables of the rank sum test, two-sided at 5 %: one more lies outside.
+// The expected counts are the tabulated critical values of the two-sided rank-sum test at 5%, plus one.
 func TestOutsideIsTheTable(t *testing.T) {
 	for _, c := range []struct{ n, m, want int }{{3, 3, 0}, {4, 4, 1}, {5, 5, 3}, {6, 6, 6}, {10, 10, 24}, {20, 20, 128}} {
 		if got := outside(c.n, c.m, tail); got != c.want {
-			t.Errorf("%d and %d values: %d, want %d", c.n, c.m, got, c.want)
+			t.Errorf("%d and %d values: got %d, want %d", c.n, c.m, got, c.want)
 		}
 	}
 }
 
-// The interval covers the true factor as often as it says, for counted and for large samples, and the test is as
-// strict.
+// The interval has its nominal coverage, and the test its nominal false positive rate, both with the exact distribution
+// and with the large-sample approximation.
 func TestRatioIntervalCovers(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, c := range []struct{ n, m, rounds int }{{6, 6, 2000}, {12, 8, 1000}, {40, 40, 400}} {
@@ -42,10 +42,10 @@ func TestRatioIntervalCovers(t *testing.T) {
 			}
 		}
 		if share := float64(covered) / float64(c.rounds); share < .93 {
-			t.Errorf("%d and %d: %.3f covered, want .95", c.n, c.m, share)
+			t.Errorf("%d and %d values: got coverage %.3f, want .95", c.n, c.m, share)
 		}
 		if share := float64(alarms) / float64(c.rounds); share > .075 {
-			t.Errorf("%d and %d: %.3f false alarms, want at most .05", c.n, c.m, share)
+			t.Errorf("%d and %d values: got false positive rate %.3f, want at most .05", c.n, c.m, share)
 		}
 	}
 }
@@ -53,13 +53,13 @@ func TestRatioIntervalCovers(t *testing.T) {
 func TestRatioIsTheFactor(t *testing.T) {
 	got, ok := Ratio(Sample{1, 2, 4}, Sample{3, 6, 12})
 	if !ok || math.Abs(got-3) > 1e-9 {
-		t.Errorf("%v, %v: want 3", got, ok)
+		t.Errorf("got %v, %v, want 3", got, ok)
 	}
 	if _, ok := Ratio(nil, Sample{1}); ok {
-		t.Error("a ratio of nothing")
+		t.Error("got a ratio for an empty sample")
 	}
 	if _, _, ok := RatioInterval(Sample{1, 2, 3}, Sample{4, 5, 6}); ok {
-		t.Error("3 and 3 values have an interval")
+		t.Error("got an interval for two samples of 3 values")
 	}
 }
 
@@ -72,12 +72,12 @@ func TestApproximationIsTheExactTestOfLargeSamples(t *testing.T) {
 		}
 		exact, _ := RankSum(Sorted(a), Sorted(b))
 		if got := approximateRankSum(Sorted(a), Sorted(b)); math.Abs(got-exact) > .01+.1*exact {
-			t.Errorf("%v, exactly %v", got, exact)
+			t.Errorf("got p = %v, want about the exact value %v", got, exact)
 		}
 	}
 }
 
-// With as many values as it asks for, the test finds the factor in about 80 of 100 cases.
+// With the sample size that SampleFor returns, the test has a power of about 80%.
 func TestSampleForIsEnough(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 6))
 	draw := func(n int, factor float64) Sample {
@@ -89,14 +89,14 @@ func TestSampleForIsEnough(t *testing.T) {
 	}
 	n, ok := SampleFor(1.1, draw(1000, 1), 1)
 	if !ok || n < 15 || n > 22 {
-		t.Fatalf("%d, %v: want about 18", n, ok)
+		t.Fatalf("got %d, %v, want about 18", n, ok)
 	}
-	for tests, least := range map[int]int{1: 4, 3: 5, 8: 6, 100: 8} { // of 924 orders of 6 and 6, 2 are extreme
+	for tests, least := range map[int]int{1: 4, 3: 5, 8: 6, 100: 8} { // with 6 and 6 values, 2 of 924 orders are extreme
 		if got, _ := SampleFor(10, draw(1000, 1), tests); got != least {
-			t.Errorf("one of %d tests: %d, want %d, which the test needs to say anything", tests, got, least)
+			t.Errorf("one of %d tests: got %d, want %d, the minimum for a significant result", tests, got, least)
 		}
 		if got, _ := SampleFor(1.1, draw(1000, 1), tests); tests > 1 && got <= n {
-			t.Errorf("one of %d tests: %d, want more than %d", tests, got, n)
+			t.Errorf("one of %d tests: got %d, want more than %d", tests, got, n)
 		}
 	}
 	found := 0
@@ -106,6 +106,6 @@ func TestSampleForIsEnough(t *testing.T) {
 		}
 	}
 	if found < 370 || found > 440 {
-		t.Errorf("found %d of 500 times", found)
+		t.Errorf("detected the factor in %d of 500 samples, want about 400", found)
 	}
 }

@@ -41,7 +41,7 @@ func TestQuantileIsSaidFromTheMinimumOn(t *testing.T) {
 	}
 }
 
-// The ranks are those of the usual tables of distribution-free intervals of the median.
+// The expected ranks come from the standard tables of distribution-free confidence intervals for the median.
 func TestIntervalOfTheMedian(t *testing.T) {
 	for _, c := range []struct{ n, low, high int }{{6, 1, 6}, {10, 2, 9}, {12, 3, 10}, {20, 6, 15}, {100, 40, 61}} {
 		low, high, ok := upTo(c.n).Interval(.5)
@@ -77,7 +77,7 @@ func TestIntervalCoversTheTrueQuantile(t *testing.T) {
 			}
 		}
 		if share := float64(covered) / rounds; share < .94 {
-			t.Errorf("q=%v n=%d: covered %.3f, want at least .95 or nearly", c.q, c.n, share)
+			t.Errorf("q=%v n=%d: got coverage %.3f, want about .95 or more", c.q, c.n, share)
 		}
 	}
 }
@@ -91,7 +91,7 @@ func TestDisjoint(t *testing.T) {
 		t.Errorf("far apart: got %v %v", disjoint, ok)
 	}
 	if disjoint, ok := stat.Disjoint(low, low, .5); disjoint || !ok {
-		t.Errorf("the same: got %v %v", disjoint, ok)
+		t.Errorf("identical samples: got %v %v", disjoint, ok)
 	}
 	if _, ok := stat.Disjoint(low, upTo(5), .5); ok {
 		t.Error("too small: got ok")

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// onHosts puts a result on three hosts, whose last one change has had.
+// onHosts adds three hosts to a result, and applies change to the last one.
 func onHosts(r *result.Result, change func(*result.Host)) *result.Result {
 	for node := range uint64(3) {
 		h := result.Host{Name: fmt.Sprintf("vm%d", node), Node: node + 1, Program: strings.Repeat("a", 64)}
@@ -23,7 +23,7 @@ func onHosts(r *result.Result, change func(*result.Host)) *result.Result {
 	return r
 }
 
-// What one of three hosts is may make all of a difference.
+// A difference in just one of three hosts may explain the whole difference between two results.
 func TestHostsAreHeldEqual(t *testing.T) {
 	l := newLab(t)
 	same := func(*result.Host) {}
@@ -42,7 +42,7 @@ func TestHostsAreHeldEqual(t *testing.T) {
 		_, err := versus.Compare(base, []*result.Result{onHosts(l.result(2, 6, 1), change)}, versus.Options{})
 		var conditions *versus.ConditionsError
 		if !errors.As(err, &conditions) || !strings.Contains(err.Error(), text) {
-			t.Errorf("got %v, want a refusal that says %q", err, text)
+			t.Errorf("got %v, want a ConditionsError containing %q", err, text)
 		}
 	}
 	other := onHosts(l.result(2, 6, 1), same)
@@ -52,7 +52,7 @@ func TestHostsAreHeldEqual(t *testing.T) {
 		t.Errorf("got %v, want a refusal for the load generator's network", err)
 	}
 	if _, err := versus.Compare(base, []*result.Result{l.result(2, 6, 1)}, versus.Options{}); err == nil {
-		t.Error("three hosts are compared with one machine")
+		t.Error("got no error for comparing three hosts with one")
 	}
 	for text, change := range map[string]func(h){
 		"node 3's kernel":  func(h h) { h.Environment.Kernel = "6.2.0" },
@@ -60,11 +60,11 @@ func TestHostsAreHeldEqual(t *testing.T) {
 	} {
 		c := compare(t, versus.Options{}, base, onHosts(l.result(2, 6, 1), change))
 		if !strings.Contains(c.Text(), text) {
-			t.Errorf("software that is another one is not said: want %q in\n%s", text, c.Text())
+			t.Errorf("a software difference is not reported: want %q in\n%s", text, c.Text())
 		}
 	}
 	text := compare(t, versus.Options{}, base, onHosts(l.result(2, 6, 1), same)).Text()
 	if strings.Contains(strings.ReplaceAll(text, "drift of the host", ""), "host") {
-		t.Errorf("equal hosts are said to differ:\n%s", text)
+		t.Errorf("identical hosts are reported as different:\n%s", text)
 	}
 }

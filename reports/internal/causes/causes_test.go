@@ -34,6 +34,6 @@ func TestFirstScreenNamesTheCause(t *testing.T) {
 		t.Errorf("the first screen does not name the disk:\n%s", rendered.Headline)
 	}
 	if !strings.Contains(reporttest.Read(t, rendered.Markdown), "log write and fsync") {
-		t.Error("the report has no evidence")
+		t.Error("the report lacks the evidence for the cause")
 	}
 }

@@ -38,14 +38,14 @@ func TestTwoSettingsAreAMap(t *testing.T) {
 	}
 }
 
-// A map of what is no grid would put arms into cells that are not theirs.
+// If the arms do not form a grid, a map would put them into the wrong cells.
 func TestWhatIsNoGridHasNoMap(t *testing.T) {
 	for name, arms := range map[string][]string{
-		"one setting": {"nodes=1", "nodes=2", "nodes=3", "nodes=4", "nodes=5", "nodes=6"},
-		"few":         pairs([]string{"1", "4"}, []string{"4", "64"}),
-		"a row":       pairs([]string{"1"}, []string{"1", "2", "3", "4", "5", "6"}),
-		"other keys":  append(pairs([]string{"1", "4", "64"}, []string{"4", "64"}), "nodes=3,transport=tcp"),
-		"names":       {"a=x,b=1", "a=y,b=1", "a=x,b=2", "a=y,b=2", "a=x,b=3", "a=y,b=3"},
+		"one setting":  {"nodes=1", "nodes=2", "nodes=3", "nodes=4", "nodes=5", "nodes=6"},
+		"too few arms": pairs([]string{"1", "4"}, []string{"4", "64"}),
+		"single row":   pairs([]string{"1"}, []string{"1", "2", "3", "4", "5", "6"}),
+		"other keys":   append(pairs([]string{"1", "4", "64"}, []string{"4", "64"}), "nodes=3,transport=tcp"),
+		"non-numeric":  {"a=x,b=1", "a=y,b=1", "a=x,b=2", "a=y,b=2", "a=x,b=3", "a=y,b=3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

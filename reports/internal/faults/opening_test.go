@@ -29,7 +29,7 @@ func made(arms ...outages) *Trials {
 
 func six(ms float64) []float64 { return []float64{ms - 3, ms - 2, ms, ms, ms + 2, ms + 3} }
 
-// A title has no number that is true of no arm, and claims nothing that was not tried.
+// Every number in a title belongs to some arm, and the title mentions only faults that were injected.
 func TestTitleIsTrueOfEachArm(t *testing.T) {
 	const kill, slow, start = result.KindLeaderKill, result.KindFollowerSlow, "kill the leader, and the median outage is "
 	for want, arms := range map[string][]outages{
@@ -51,7 +51,8 @@ func TestTitleIsTrueOfEachArm(t *testing.T) {
 	}
 }
 
-// An outage that is mostly a setting is called so, also next to an arm with hints and among other faults.
+// If the election timeout dominates an outage, the lead says so, even if the result also has an arm with hints or other
+// faults.
 func TestTheTimeoutIsNamed(t *testing.T) {
 	const kill, want = result.KindLeaderKill, "The election timeout, a setting, accounts for 90% of the outage "
 	hinted := made(outages{kill: six(217)}, outages{kill: six(18)})
@@ -64,12 +65,12 @@ func TestTheTimeoutIsNamed(t *testing.T) {
 	}
 }
 
-// The median trial of two different arms together would be typical of neither.
+// The median trial of two pooled arms would be typical of neither.
 func TestTheMedianTrialBelongsToTheSlowerArm(t *testing.T) {
 	s := made(outages{result.KindLeaderKill: six(217)}, outages{result.KindLeaderKill: six(18)})
 	s.watchMedianAndWorst()
 	i := slices.IndexFunc(s.watching, func(w *watched) bool { return w.rank == medianRank })
 	if w := s.watching[i]; w.n != 6 || w.arm.Label != "tcp" || w.trial.OutageMs != 217 {
-		t.Errorf("got trial %d of %s, of %d", w.trial.Trial, w.arm.Label, w.n)
+		t.Errorf("got trial %d of %s with n = %d, want the median of the 6 TCP trials", w.trial.Trial, w.arm.Label, w.n)
 	}
 }

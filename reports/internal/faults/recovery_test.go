@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// 1,000 ops/s meet an outage from 2.0 to 2.3 s, and the backlog drains in the next bin.
+// Under a load of 1,000 ops/s, an outage lasts from 2.0 to 2.3 s, and the backlog drains in the next bin.
 func TestRecoveryFromAKnownTimeline(t *testing.T) {
 	const kind = result.KindLeaderKill
 	r := &result.Result{Summary: result.Summary{Arms: []result.Arm{{Name: "a"}}}, Trials: []result.Trial{

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// A condition is true of all arms, and a setting that the report has never heard of is shown too.
+// Each condition covers all arms. Settings that are unknown to the report are shown too.
 func TestConditionsFollowFromTheConfiguration(t *testing.T) {
 	r := &result.Result{}
 	r.Manifest.Environment.CPUs = 2

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Names are what somebody typed, and one machine may have several.
+// Host names are user input, so one host may appear under several names.
 func TestWhoStandsWhere(t *testing.T) {
 	for _, c := range []struct {
 		clients  string
@@ -37,7 +37,7 @@ func TestWhoStandsWhere(t *testing.T) {
 	}
 	one := Of(&result.Manifest{})
 	if one.Several() || one.Apart() || !one.Table().Empty() || one.Named("me@vm1") != "me@vm1" {
-		t.Errorf("got %+v, want one machine and nothing to say", one)
+		t.Errorf("got %+v, want a single host and no host table", one)
 	}
 }
 

@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// The way to a follower took 70 µs and seems to take -20, and the way back 160: only their sum is known.
+// The trip to the follower takes 70 µs, but clock error makes it appear as -20 µs and the return trip as 160 µs. Only
+// their sum is reliable, so the two stages are merged.
 func TestWaysThatTheClocksCannotTellApart(t *testing.T) {
 	group := result.StageGroup{Group: "all", N: 100, ByLeader: .5, TotalUs: 570}
 	for _, name := range result.StageParts() {
@@ -22,22 +23,22 @@ func TestWaysThatTheClocksCannotTellApart(t *testing.T) {
 	got := groupsOf(s, s.Arms[0])[0]
 	names := partNames(s)
 	if len(got.Parts) != len(names) || residual(got) != 0 {
-		t.Fatalf("got %d parts for %d names, and %v µs left over", len(got.Parts), len(names), residual(got))
+		t.Fatalf("got %d parts for %d names, and a residual of %v µs", len(got.Parts), len(names), residual(got))
 	}
 	for i, p := range got.Parts {
 		if p.Name != names[i] || p.MeanUs < 0 {
-			t.Errorf("got %+v in the place of %s", p, names[i])
+			t.Errorf("got %+v, want %s with a non-negative mean", p, names[i])
 		}
 		if p.Name == partNetwork && p.MeanUs != 140 {
-			t.Errorf("got %v µs both ways, want 140", p.MeanUs)
+			t.Errorf("got a round trip of %v µs, want 140", p.MeanUs)
 		}
 	}
 	if len(group.Parts) != len(result.StageParts()) || r.Summary.Arms[0].StageGroups[0].Parts[5].MeanUs != -20 {
-		t.Error("the result itself was changed")
+		t.Error("groupsOf modified the result")
 	}
 	r.Summary.Arms[0].StageClock.ErrorUs = 1
 	r.Summary.Arms[0].StageGroups[0].Parts[5].MeanUs = 70
 	if s := study.New(r); len(partNames(s)) != len(result.StageParts()) {
-		t.Error("with good clocks the two ways are not told apart")
+		t.Error("the two directions are merged even with accurate clocks")
 	}
 }

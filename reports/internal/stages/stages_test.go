@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// The section on stages says what the slow ones wait for, and its table adds up.
+// The stages section shows where slow operations wait, and the stages add up to the total.
 func TestStagesSayWhatMakesTheSlowSlow(t *testing.T) {
 	dir := reporttest.WriteTrials(t, reporttest.Small())
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)

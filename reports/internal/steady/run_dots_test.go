@@ -19,7 +19,7 @@ func TestEachRunIsADot(t *testing.T) {
 	reporttest.Golden(t, *update, "run-to-run.golden.svg", reporttest.Read(t, dir, "report", "figures", "run-to-run.svg"))
 	data := reporttest.Read(t, dir, "report", "figures", "run-to-run.csv")
 	if got, want := strings.Count(data, "\n"), 1+2*2*6; got != want {
-		t.Errorf("got %d lines of data, want %d: a head, and one for each metric, arm and run\n%s", got, want, data)
+		t.Errorf("got %d CSV lines, want %d: a header, and one per metric, arm and run\n%s", got, want, data)
 	}
 	for _, metric := range []string{"p50", "p99"} { // short names, for programs that read them
 		if !strings.Contains(data, "\n"+metric+",") {
@@ -32,7 +32,7 @@ func TestALoneSettingDiffersFromNone(t *testing.T) {
 	dir := reporttest.WriteTrials(t, resulttest.Options{Arms: []string{"transport=tcp"}, Trials: 2, Noops: 1, Runs: 2})
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
 	if !strings.Contains(text, "run-to-run.svg") || strings.Contains(text, "## Effects") {
-		t.Error("want the runs of a lone setting, and no word of others")
+		t.Error("want a run-to-run chart and no Effects section for a single arm")
 	}
 }
 
@@ -40,7 +40,7 @@ func TestOneRunHasNoSpread(t *testing.T) {
 	dir := reporttest.WriteTrials(t, resulttest.Options{Trials: 2, Noops: 1, Runs: 1})
 	reporttest.Render(t, dir)
 	if _, err := os.Stat(filepath.Join(dir, "report", "figures", "run-to-run.svg")); !os.IsNotExist(err) {
-		t.Errorf("got %v, want no figure of a single run", err)
+		t.Errorf("got %v, want no chart for a single run", err)
 	}
 	if strings.Contains(reporttest.Read(t, dir, "report", "figures", "percentiles.csv"), "lowest run") {
 		t.Error("a single run has a band")

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/study"
 )
 
-// A bin of 10 ms has too few operations for a p99: what is drawn is the slowest one, and is called so.
+// A 10 ms bin has too few operations for a p99, so the chart draws the maximum and labels it as such.
 func TestColumnsDrawTheSlowestOperation(t *testing.T) {
 	a := &study.Arm{Bins: []result.TimelineBin{
 		{StartUs: 0, WidthUs: 10_000, OK: 15, P50Us: 900, P99Us: -1, MaxUs: 4000},
@@ -17,12 +17,12 @@ func TestColumnsDrawTheSlowestOperation(t *testing.T) {
 	}}
 	got := column(a, 0, 3)
 	if got.HighUs != 7000 || got.MidUs < 900 || got.MidUs > 1000 {
-		t.Errorf("got %+v, want the slowest, 7 ms, above a median of about 1 ms", got)
+		t.Errorf("got %+v, want a maximum of 7 ms and a median of about 1 ms", got)
 	}
 }
 
-// Trap T10: a time without completions is drawn as zero acknowledged operations, with no response time: neither left
-// out nor joined across. So is a time without bins, where nothing is known.
+// Trap T10: a period without completions is drawn with zero throughput and no response time. It is neither skipped nor
+// interpolated. A period without bins has no data, and is drawn as a gap.
 func TestOutageIsDrawnAndNotJoinedAcross(t *testing.T) {
 	bin := func(start, ok int64) result.TimelineBin {
 		b := result.TimelineBin{StartUs: start, WidthUs: 10_000, Offered: 10, OK: ok, P50Us: 900, P99Us: -1, MaxUs: 4000}
@@ -42,16 +42,16 @@ func TestOutageIsDrawnAndNotJoinedAcross(t *testing.T) {
 	at := 0.0
 	for i, p := range points {
 		if math.Abs(p.StartS-at) > 1e-9 {
-			t.Errorf("column %d starts at %v s, want %v: no time may be left out", i, p.StartS, at)
+			t.Errorf("column %d starts at %v s, want %v, where the previous one ends", i, p.StartS, at)
 		}
 		at = p.StartS + p.WidthS
 	}
 	for _, i := range []int{1, 2} {
 		if p := points[i]; p.OKPS != 0 || p.OfferedPS != 1000 || !math.IsNaN(p.MidUs) || !math.IsNaN(p.HighUs) {
-			t.Errorf("in the outage: %+v, want 1000/s offered, none acknowledged, no response time", p)
+			t.Errorf("during the outage: got %+v, want 1000/s offered, none acknowledged, no response time", p)
 		}
 	}
 	if gap := points[4]; !math.IsNaN(gap.OKPS) || !math.IsNaN(gap.OfferedPS) || !math.IsNaN(gap.MidUs) {
-		t.Errorf("where nothing was recorded: %+v, want nothing drawn", gap)
+		t.Errorf("unrecorded period: got %+v, want NaN values", gap)
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Rules R3 and R5: however an operation ended without an answer, and however quickly, it cannot improve a percentile of
-// the figures, and it is not left out. As a dot it stands where its client knew, not at a timeout that nobody waited
-// for.
+// Rules R3 and R5: an unanswered operation counts as infinitely slow, however quickly it failed, so it is never omitted
+// and cannot improve a percentile. A scatter plot shows it at the time when its client gave up, not at the nominal
+// timeout.
 func TestOperationsWithoutAnAnswerAreNoWaits(t *testing.T) {
 	none := math.Inf(1)
 	for _, c := range []struct {
@@ -36,6 +36,6 @@ func TestOperationsWithoutAnAnswerAreNoWaits(t *testing.T) {
 	}
 	line := Percentiles(&l.Response)
 	if last := line[len(line)-1]; last.Q > .8 || last.Q < .75 || last.Us != 1000 {
-		t.Errorf("20 of 100 without an answer: the line ends at %+v, want 1000 µs at 0.8 or just before", last)
+		t.Errorf("20 of 100 unanswered: the line ends at %+v, want 1000 µs at 0.8 or just before", last)
 	}
 }

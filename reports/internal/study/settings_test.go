@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestSystemIsNamedWhereItTells: beside the floor one system goes without its name, and two keep theirs.
+// If a single system is compared with the baseline, labels omit its name. With two systems, labels name both.
 func TestSystemIsNamedWhereItTells(t *testing.T) {
 	for _, c := range []struct {
 		systems []string
@@ -30,7 +30,7 @@ func TestSystemIsNamedWhereItTells(t *testing.T) {
 			got = append(got, a.Label)
 		}
 		if !slices.Equal(got, c.want) {
-			t.Errorf("%v: %q, want %q", c.systems, got, c.want)
+			t.Errorf("%v: got %q, want %q", c.systems, got, c.want)
 		}
 	}
 }

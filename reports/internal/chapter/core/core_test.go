@@ -25,7 +25,7 @@ func TestClosedGolden(t *testing.T) {
 	reporttest.Golden(t, *update, "closed-throughput.golden.svg",
 		reporttest.Read(t, dir, "report", "figures", "closed-throughput.svg"))
 	html := reporttest.Read(t, rendered.Page)
-	t.Run("needs nothing from elsewhere", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
+	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
 }
 
 func TestSaturatedLoopShowsTheClientsThatRan(t *testing.T) {
@@ -36,7 +36,7 @@ func TestSaturatedLoopShowsTheClientsThatRan(t *testing.T) {
 	reporttest.Contains(t, text, " 9 |", "! 32 |", "throughput (up to 32 clients", "!(32 clients")
 }
 
-// A setting that is off by default is said wherever it decides how long clients waited; the default stands first.
+// Disconnect hints are off by default, so every outage that they affect is labeled. The default is listed first.
 func TestHintsAreSaidBesideOtherLibraries(t *testing.T) {
 	for _, test := range []struct {
 		options     resulttest.ClosedOptions
@@ -52,12 +52,12 @@ func TestHintsAreSaidBesideOtherLibraries(t *testing.T) {
 			t.Errorf("%+v: want %q and not %q in the report", test.options, test.want, test.never)
 		}
 		if said := strings.Contains(text, "off by default"); said != test.options.Hints {
-			t.Errorf("%+v: that hints are off by default: got %v", test.options, said)
+			t.Errorf("%+v: the report mentions that hints are off by default: got %v", test.options, said)
 		}
 		plain, hinted := strings.Index(rendered.Headline, "\nraftmark  "), strings.Index(rendered.Headline, "\nraftmark "+
 			"with hints ")
 		if (hinted >= 0) != test.options.Hints || test.options.Default && (plain < 0 || plain > hinted) {
-			t.Errorf("%+v: the rows are\n%s", test.options, rendered.Headline)
+			t.Errorf("%+v: wrong or misordered rows:\n%s", test.options, rendered.Headline)
 		}
 	}
 }
@@ -69,7 +69,7 @@ func TestEffectsCompareEverySystem(t *testing.T) {
 		"raftmark → etcd-raft (raftmark with hints)", "throughput across all loads", "Safety: not checked")
 }
 
-// The index quotes a title and the lines of a verdict without the report, so both carry their conditions.
+// The index quotes the title and the verdict without the report, so both must state their conditions.
 func TestClaimsCarryTheirConditions(t *testing.T) {
 	const (
 		inProcess = "stopped in-process, which is not a crash"
@@ -99,7 +99,8 @@ func TestClaimsCarryTheirConditions(t *testing.T) {
 	}
 }
 
-// What a tail may be is said beside it, and a cliff is called one; what the nodes did meanwhile stands below.
+// The report shows the tail ratio with its limit and labels an excess as a cliff. It also lists the nodes' background
+// work.
 func TestACliffIsSaid(t *testing.T) {
 	calm := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
 	steep := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
@@ -110,7 +111,7 @@ func TestACliffIsSaid(t *testing.T) {
 			t.Errorf("want %q and not %q in the report", want[0], want[1])
 		}
 		if !strings.Contains(text, "Background work of all nodes") {
-			t.Error("the report does not say what the nodes did")
+			t.Error("the report lacks the nodes' background work")
 		}
 	}
 }
@@ -126,23 +127,23 @@ func TestBaselineIsAReferenceAndNotALimit(t *testing.T) {
 	}
 }
 
-// Latencies of a rate that did not hold are those of a queue: they are not shown.
+// At a rate that was not sustained, latency only measures the queue length, so it is not shown.
 func TestLatenciesOfARateThatDidNotHoldAreNotShown(t *testing.T) {
 	text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
 	if !strings.Contains(text, "NO (0 of 3 runs): achieved 6000.0/s of 20000.0/s offered: below 99 %") {
-		t.Error("a rate that did not hold is not called invalid")
+		t.Error("an unsustained rate is not marked as invalid")
 	}
 	if strings.Contains(text, "433 ms") || strings.Contains(text, "877 ms") {
-		t.Error("the report shows latencies of a rate that did not hold")
+		t.Error("the report shows the latencies of an unsustained rate")
 	}
 }
 
-// TestBatchesAreSaid: a rate of commands in batches is not one of commands that come alone.
+// The throughput of batched commands is not comparable to that of single commands, so the report states the batch size.
 func TestBatchesAreSaid(t *testing.T) {
 	for batch, want := range map[int]bool{0: false, 100: true} {
 		text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Batch: batch})).Markdown)
 		if got := strings.Contains(text, "commands of 128 B in batches of 100"); got != want {
-			t.Errorf("batch of %d: said %v, want %v", batch, got, want)
+			t.Errorf("batch of %d: batch size shown: got %v, want %v", batch, got, want)
 		}
 	}
 }

@@ -22,24 +22,24 @@ func TestCourseGolden(t *testing.T) {
 		rendered := reporttest.Render(t, dir)
 		reporttest.Golden(t, *update, o.Kind+".headline.golden.txt", rendered.Headline)
 		reporttest.Golden(t, *update, o.Kind+".golden.md", reporttest.Read(t, rendered.Markdown))
-		if o.Kind == "snapshot-catch-up" { // it has all there is: marks, a cut, segments
+		if o.Kind == "snapshot-catch-up" { // this chart has every element: marks, an axis break and segments
 			reporttest.Golden(t, *update, o.Kind+".golden.svg",
 				reporttest.Read(t, dir, "report", "figures", "course-snapshot-catch-up-run-1.svg"))
 		}
 	}
 }
 
-// The picture of a course must leave the backlog out, and say so.
+// The chart of the scenario cuts the backlog phase out of the time axis, and labels the break.
 func TestCourseLeavesTheBacklogOut(t *testing.T) {
 	dir := write(t, resulttest.CourseOptions{Kind: "snapshot-catch-up"})
 	reporttest.Render(t, dir)
 	svg := reporttest.Read(t, dir, "report", "figures", "course-snapshot-catch-up-run-1.svg")
 	for _, want := range []string{"hatched: 1.0 million entries in 4 s", "kill follower 2", "start follower 2"} {
 		if !strings.Contains(svg, want) {
-			t.Errorf("the picture has no %q", want)
+			t.Errorf("the chart does not contain %q", want)
 		}
 	}
 	if strings.Contains(svg, ">7<") {
-		t.Error("the picture has a tick at 7 s, which is cut out")
+		t.Error("the chart has a tick at 7 s, inside the axis break")
 	}
 }

@@ -27,10 +27,11 @@ func TestSaturationGolden(t *testing.T) {
 	reporttest.Golden(t, *update, "saturation.golden.md", reporttest.Read(t, rendered.Markdown))
 	reporttest.Golden(t, *update, "saturation.golden.svg", reporttest.Read(t, dir, "report", "figures", "saturation.svg"))
 	html := reporttest.Read(t, rendered.Page)
-	t.Run("needs nothing from elsewhere", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
+	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
 }
 
-// A search that the generator ended found no limit of the system, so its knee is a lower bound wherever it appears.
+// A search that the load generator limited did not find the system's limit, so its knee is a lower bound wherever it
+// appears.
 func TestAKneeThatTheGeneratorBoundedIsALowerBound(t *testing.T) {
 	rendered := reporttest.Render(t, write(t, resulttest.SaturationOptions{LateGenerator: true}))
 	reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), "with QUIC, so that knee is a lower bound",
@@ -47,7 +48,7 @@ func TestALimitIsStableWhenEachRepeatBelowItHeld(t *testing.T) {
 		"Switching from TCP to QUIC lowers maximum throughput", "8389 ops/s TCP · 5243 ops/s QUIC", "!not stable", "!≥")
 	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{Unstable: true})).Headline,
 		"The limit is not stable", "8389 ops/s TCP · 3277 ops/s QUIC")
-	// A miss bounds the sustained rate from above, even if the load generator ended another search.
+	// A missed rate bounds the sustained rate from above, even if the load generator limited another search.
 	both := reporttest.Render(t, write(t, resulttest.SaturationOptions{Unstable: true, LateGenerator: true})).Document
 	reporttest.Contains(t, both.Title+both.Numbers[0].Value, "!at least", "!≥")
 }
@@ -63,11 +64,12 @@ func TestAResultWithoutAKneeIsStamped(t *testing.T) {
 		t.Errorf("got stamp %q, reasons %q", rendered.Stamp, rendered.Reasons)
 	}
 	if text := reporttest.Read(t, rendered.Markdown); !strings.Contains(text, "No rate was sustained") {
-		t.Error("the findings do not say that no rate was held")
+		t.Error("the findings do not state that no rate was sustained")
 	}
 }
 
-// What does not fit is refused: a row of no arm, an outcome that does not exist, a knee above the rate that was missed.
+// Validation rejects inconsistent data, such as a row of an unknown arm, an unknown outcome, or a knee above the missed
+// rate.
 func TestBrokenSearchesAreRefused(t *testing.T) {
 	knee, next := 900.0, 800.0
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Arms: []result.Arm{{

@@ -28,8 +28,8 @@ func TestExchangeGolden(t *testing.T) {
 			reporttest.Read(t, dir, "report", "figures", name+".svg"))
 	}
 	html := reporttest.Read(t, rendered.Page)
-	t.Run("needs nothing from elsewhere", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
-	t.Run("is usable without eyes", func(t *testing.T) { reporttest.Accessible(t, html) })
+	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
+	t.Run("accessible", func(t *testing.T) { reporttest.Accessible(t, html) })
 }
 
 // QUIC is compared with the other encrypted transport, across all loads and at each size.

@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// The band ends where the shortest run has too few operations, and lies around what all runs together have.
+// The band spans the lowest to the highest run. It ends at the last percentile for which the shortest run has enough
+// operations.
 func TestBandIsFromTheLowestToTheHighestRun(t *testing.T) {
 	a := &armSpectrum{}
 	for run, n := range []int{1000, 100, 1000} {
@@ -25,7 +26,7 @@ func TestBandIsFromTheLowestToTheHighestRun(t *testing.T) {
 	}
 	for _, r := range band {
 		if r.LowUs < 100 || r.LowUs > 101 || r.HighUs < 300 || r.HighUs > 301 {
-			t.Errorf("got %+v, want from the first run to the third", r)
+			t.Errorf("got %+v, want a band from the first run to the third", r)
 		}
 	}
 	if runBand(a.runs[:1]) != nil {
@@ -33,8 +34,8 @@ func TestBandIsFromTheLowestToTheHighestRun(t *testing.T) {
 	}
 }
 
-// The operations that a kill cuts off were due before it and ended before the process was gone; those of the panel of
-// faults include them.
+// The operations that a kill interrupts are due before it, and fail before the process has exited. The fault panel must
+// include them, so its window starts at the command.
 func TestOperationsUnderWayAtAFaultAreInItsPanel(t *testing.T) {
 	a := &study.Arm{Trials: map[string][]result.Trial{
 		"leader-kill":   {{CommandUs: 1_000_000, InjectUs: 1_005_000, EndUs: 3_000_000}},

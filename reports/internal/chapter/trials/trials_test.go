@@ -11,8 +11,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// An injected delay is in the title, and the calibration's fsync time is not passed off as that of the run. The key
-// numbers are medians of the runs, however large the pooled tail is.
+// The title states the injected delay, and the calibration's fsync time is labeled as excluding it. The key numbers are
+// medians of the runs, however large the pooled tail is.
 func TestSlowDiskWithoutTrials(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
