@@ -12,7 +12,7 @@ import (
 
 // Rule R20: a result that is not durable carries a warning before the findings, in each caption and on the console. A
 // durable result carries none.
-func TestNobodyMissesThatAResultIsNotDurable(t *testing.T) {
+func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 	for _, c := range []struct {
 		name       string
 		durability result.Durability

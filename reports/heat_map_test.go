@@ -24,7 +24,7 @@ func rowsOf(t *testing.T, dir, name string) [][]string {
 }
 
 // The heat map counts every operation once, and the scatter plot shows the operations of the worst trials.
-func TestHeatMapAndScatterHaveTheOperations(t *testing.T) {
+func TestHeatMapAndScatterPlotData(t *testing.T) {
 	dir := reporttest.WriteTrials(t, reporttest.Small())
 	reporttest.Render(t, dir)
 	r, err := result.Open(dir)

@@ -10,7 +10,7 @@ import (
 )
 
 // conditionsOf returns the part of the first screen that states where the result was measured.
-func trustOf(t *testing.T, names ...string) string {
+func conditionsOf(t *testing.T, names ...string) string {
 	t.Helper()
 	o := reporttest.Small()
 	o.Hosts = names
@@ -19,7 +19,7 @@ func trustOf(t *testing.T, names ...string) string {
 }
 
 // markdownForHosts returns the Markdown of a small report whose nodes ran on the named hosts.
-func onHosts(t *testing.T, names ...string) string {
+func markdownForHosts(t *testing.T, names ...string) string {
 	t.Helper()
 	o := reporttest.Small()
 	o.Hosts = names
@@ -45,15 +45,15 @@ func wantNone(t *testing.T, page string, texts ...string) {
 }
 
 // The page of a multi-host run omits statements that only apply to a single host, and omits login names.
-func TestPageOfSeveralHosts(t *testing.T) {
-	page := onHosts(t, "me@vm1", "me@vm2", "vm3")
+func TestMultiHostPage(t *testing.T) {
+	page := markdownForHosts(t, "me@vm1", "me@vm2", "vm3")
 	wantAll(t, page, "The nodes ran on 3 hosts",
 		"processor 4 × Example CPU", "socket buffers up to 208 KiB", "MTU 1500", "limits none",
 		"known to within 190 µs in all trials",
 		"--hosts vm1,vm2,vm3", "swapped 3 pages (host vm1)", "to the follower and back", "may be apart by up to 190 µs")
 	wantNone(t, page, "me@", "one machine", "single host", "share one host", "Clients and servers share", "this host",
 		"this machine", "one monotonic clock", "All nodes read one clock", "acknowledgement: back")
-	wantAll(t, trustOf(t, "me@vm1", "me@vm2", "vm3"), "processes on 3 hosts", "times include these hosts")
+	wantAll(t, conditionsOf(t, "me@vm1", "me@vm2", "vm3"), "processes on 3 hosts", "times include these hosts")
 	// A property that differs between the hosts gets a column.
 	if !regexp.MustCompile(`\| node \| host \| file system \| +fsync`).MatchString(page) ||
 		!regexp.MustCompile(`\| +3 +\| vm3 +\| xfs `).MatchString(page) {
@@ -62,24 +62,24 @@ func TestPageOfSeveralHosts(t *testing.T) {
 }
 
 // Three host entries that name the same host count as one host.
-func TestPageOfOneHostThatPlaysThree(t *testing.T) {
-	page := onHosts(t, "local", "local", "local")
-	wantAll(t, trustOf(t, "local", "local", "local"), "processes on one 2-core host", "compare ratios")
+func TestRepeatedHostCountsOnce(t *testing.T) {
+	page := markdownForHosts(t, "local", "local", "local")
+	wantAll(t, conditionsOf(t, "local", "local", "local"), "processes on one 2-core host", "compare ratios")
 	wantAll(t, page, "the load generator share one host with 2 CPUs")
 	wantNone(t, page, "3 hosts")
 }
 
-func TestPageOfALoadGeneratorBesideANode(t *testing.T) {
-	wantAll(t, onHosts(t, "local", "vm2", "vm3"), "The nodes ran on 3 hosts",
+func TestPageStatesLoadGeneratorPlacement(t *testing.T) {
+	wantAll(t, markdownForHosts(t, "local", "vm2", "vm3"), "The nodes ran on 3 hosts",
 		"The load generator and node 1 share a host")
-	page := onHosts(t, "vm1", "vm1", "vm1")
+	page := markdownForHosts(t, "vm1", "vm1", "vm1")
 	wantAll(t, page, "the load generator has its own")
-	wantAll(t, trustOf(t, "vm1", "vm1", "vm1"), "processes on one host", "compare ratios")
+	wantAll(t, conditionsOf(t, "vm1", "vm1", "vm1"), "processes on one host", "compare ratios")
 	wantNone(t, page, "load generator share")
 }
 
 // Phases that are shorter than the clock uncertainty are omitted, and the page reports how many.
-func TestPhasesThatTheClocksCannotTell(t *testing.T) {
+func TestPhasesBelowClockUncertaintyAreOmitted(t *testing.T) {
 	o := reporttest.Small()
 	o.Hosts = []string{"vm1", "vm2", "vm3"}
 	o.Amend = func(_ *result.Summary, trials *[]result.Trial) {
@@ -93,12 +93,12 @@ func TestPhasesThatTheClocksCannotTell(t *testing.T) {
 	wantAll(t, page, "12 values shorter than the uncertainty of the hosts' clocks",
 		"Each node's timestamps may be off by up to 30.0 ms")
 	wantNone(t, page, "lasting leader is elected")
-	if own := onHosts(t, o.Hosts...); !strings.Contains(own, "lasting leader is elected") {
+	if own := markdownForHosts(t, o.Hosts...); !strings.Contains(own, "lasting leader is elected") {
 		t.Error("the election phase is missing even with accurate clocks")
 	}
 }
 
-func TestPageOfOneMachineHasNoHosts(t *testing.T) {
+func TestSingleHostPageOmitsHostDetails(t *testing.T) {
 	page := reporttest.Read(t, reportOf(t, reporttest.Small()).dir, result.ReportDir, "report.md")
 	wantAll(t, page, "processes on one 2-core host", "one monotonic clock", "All nodes read one clock")
 	wantNone(t, page, "The hosts of the nodes", "clock within")

@@ -10,7 +10,7 @@ import (
 )
 
 // A single arm is named once, and not in each row of each table.
-func TestALoneArmHasNoColumn(t *testing.T) {
+func TestSingleArmHasNoColumn(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.WriteCourse(dir, resulttest.CourseOptions{Kind: "members", Runs: 2}); err != nil {
 		t.Fatal(err)

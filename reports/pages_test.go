@@ -32,7 +32,7 @@ func TestPagesForTheBrowser(t *testing.T) {
 	}
 	two := reporttest.Small()
 	two.Trials, two.Runs = 12, 3
-	faults := many()
+	faults := manyArmsAndFaults()
 	faults.Arms, faults.Trials = nil, 2
 	invalid := reporttest.Small()
 	invalid.Verdict = result.VerdictInvalid

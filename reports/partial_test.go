@@ -10,7 +10,7 @@ import (
 )
 
 // If only one of two arms has a value, the verdict names that arm.
-func TestANumberOfOneArmSaysWhose(t *testing.T) {
+func TestVerdictAttributesValueToItsArm(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
 	o.Trials = 6
@@ -22,10 +22,10 @@ func TestANumberOfOneArmSaysWhose(t *testing.T) {
 }
 
 // The verdict must not claim safety for writes that were not checked.
-func TestSafetyClaimsWhatWasChecked(t *testing.T) {
+func TestVerdictClaimsOnlyCheckedSafety(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		about string
+		name  string
 		amend func(*result.Summary)
 		want  string
 		first bool
@@ -44,15 +44,15 @@ func TestSafetyClaimsWhatWasChecked(t *testing.T) {
 			safety = verdict[0]
 		}
 		if !strings.Contains(safety, c.want) || strings.Contains(safety, "no acknowledged write was lost") {
-			t.Errorf("%s: got %q", c.about, safety)
+			t.Errorf("%s: got %q", c.name, safety)
 		}
 	}
 }
 
 // The title gives the size of the smallest sample behind it.
-func TestTheOverviewIsOfWhatWasTried(t *testing.T) {
+func TestOverviewReportsSmallestSample(t *testing.T) {
 	t.Parallel()
-	o := many()
+	o := manyArmsAndFaults()
 	o.Amend = func(s *result.Summary, trials *[]result.Trial) {
 		*trials = slices.DeleteFunc(*trials, func(t result.Trial) bool {
 			return t.Kind == result.KindLeaderPause && t.Trial > 2 || t.Kind == result.KindFlapping && t.Arm == s.Arms[0].Name
@@ -75,9 +75,9 @@ func TestTheOverviewIsOfWhatWasTried(t *testing.T) {
 	reporttest.Contains(t, verdict, "across 5 fault types (n = 2)")
 }
 
-func TestALoneArmIsNotComparedInTheOverview(t *testing.T) {
+func TestOverviewOfSingleArmHasNoComparison(t *testing.T) {
 	t.Parallel()
-	o := many()
+	o := manyArmsAndFaults()
 	o.Arms = o.Arms[:1]
 	text := reporttest.Read(t, reporttest.Render(t, reporttest.WriteTrials(t, o)).Markdown)
 	reporttest.Contains(t, text, "\n| fault ", "!## Effects", "!inconclusive (")

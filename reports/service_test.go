@@ -8,7 +8,7 @@ import (
 )
 
 // The page of an external service reports what the clients observed, and claims nothing about the nodes' internals.
-func TestPageOfAService(t *testing.T) {
+func TestExternalServicePage(t *testing.T) {
 	o := reporttest.Small()
 	o.Arms, o.Service = []string{"system=service"}, []string{"10.0.0.1:6379", "10.0.0.2:6379", "10.0.0.3:6379"}
 	dir := reportOf(t, o).dir

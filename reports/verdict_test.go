@@ -11,7 +11,7 @@ import (
 
 // manyArmsAndFaults returns options with more fault kinds than a page shows expanded, and more arms than a sentence
 // lists.
-func many() resulttest.Options {
+func manyArmsAndFaults() resulttest.Options {
 	return resulttest.Options{
 		Arms: []string{"transport=tcp", "transport=tls", "transport=quic", "transport=udp"}, Trials: 6, Noops: 1, RatePS: 50,
 		SteadyS: 2,
@@ -20,8 +20,8 @@ func many() resulttest.Options {
 }
 
 // The verdict and the list of sections stay short, however many arms and faults there are.
-func TestAPageStaysShort(t *testing.T) {
-	rendered := reportOf(t, many())
+func TestPageStaysShort(t *testing.T) {
+	rendered := reportOf(t, manyArmsAndFaults())
 	verdict := strings.Join(rendered.Verdict, "\n")
 	if d := rendered.Document; len(verdict) > 1000 || len(d.Sections) > 8 || len(d.First) > 4 {
 		t.Errorf("got %d sections, %d charts and the verdict:\n%s", len(d.Sections), len(d.First), verdict)
@@ -30,9 +30,9 @@ func TestAPageStaysShort(t *testing.T) {
 }
 
 // Safety violations come before any measurement.
-func TestLostWritesAreTheFirstSentence(t *testing.T) {
+func TestVerdictStartsWithLostWrites(t *testing.T) {
 	t.Parallel()
-	o := many()
+	o := manyArmsAndFaults()
 	o.Verdict = result.VerdictUnsafe
 	if got := reporttest.Render(t, reporttest.WriteTrials(t, o)).Verdict; !strings.Contains(got[0],
 		"writes are lost") || len(got) > 5 {
@@ -43,7 +43,7 @@ func TestLostWritesAreTheFirstSentence(t *testing.T) {
 // With many fault kinds, the page has one overview chart and table, and the charts of each kind are collapsed. With few
 // kinds, all charts are expanded.
 func TestManyKindsHaveAnOverview(t *testing.T) {
-	rendered := reportOf(t, many())
+	rendered := reportOf(t, manyArmsAndFaults())
 	html := reporttest.Read(t, rendered.Page)
 	overview, first := strings.Index(html, `id="fig-outages-by-fault"`), strings.Index(html, "<figure")
 	if overview < 0 || overview > first+60 {
@@ -69,7 +69,7 @@ func TestManyKindsHaveAnOverview(t *testing.T) {
 }
 
 // The report shows short labels. The charts' CSV files use the full arm names, like the other files of the result.
-func TestDataHaveTheNamesOfArms(t *testing.T) {
+func TestChartDataUsesFullArmNames(t *testing.T) {
 	rendered := reportOf(t, reporttest.Small())
 	if text := reporttest.Read(t, rendered.Markdown); strings.Contains(text, "transport=tcp") {
 		t.Error("the report shows a full arm name, want the short label")

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/reports/label"
 )
 
-func TestWhatArmsAreCalled(t *testing.T) {
+func TestArmLabels(t *testing.T) {
 	for _, c := range []struct {
 		about string
 		names []string

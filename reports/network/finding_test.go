@@ -27,9 +27,9 @@ func always(ratio float64) func(rtt, loss float64) float64 {
 }
 
 // where returns ratio for the networks that match the predicate, and rest for the others.
-func where(is func(rtt, loss float64) bool, ratio, rest float64) func(rtt, loss float64) float64 {
+func where(matches func(rtt, loss float64) bool, ratio, rest float64) func(rtt, loss float64) float64 {
 	return func(rtt, loss float64) float64 {
-		if is(rtt, loss) {
+		if matches(rtt, loss) {
 			return ratio
 		}
 		return rest
@@ -64,8 +64,8 @@ func TestTitle(t *testing.T) {
 		}
 	}
 	for _, c := range []struct {
-		of   resulttest.NetworkOptions
-		want string
+		options resulttest.NetworkOptions
+		want    string
 	}{
 		{quicTakes(always(1.005)), titlePrefix + "equivalent within 10% in 9 of 9 networks"},
 		{quicTakes(always(1.5)), titlePrefix + "worse in 9 of 9 networks"},
@@ -83,7 +83,7 @@ func TestTitle(t *testing.T) {
 		{few, titlePrefix + "inconclusive in 9 of 9 networks"},
 		{busy, "QUIC pays off from 3% loss"}, // half of the rest is undecided
 	} {
-		if got := titleOf(t, c.of); got != c.want {
+		if got := titleOf(t, c.options); got != c.want {
 			t.Errorf("\n got %s\nwant %s", got, c.want)
 		}
 	}
@@ -157,7 +157,7 @@ func TestOverloadIsAResult(t *testing.T) {
 	}
 }
 
-func TestAnInvalidNetworkHasNoNumbers(t *testing.T) {
+func TestInvalidNetworkHasNoNumbers(t *testing.T) {
 	t.Parallel()
 	o := quicTakes(always(.5))
 	o.Amend = func(rtt, loss float64, s *result.Summary) {

@@ -8,9 +8,9 @@ import (
 
 // armOf returns an arm whose runs have the given p99 values in milliseconds, and whose pooled p99 is 33 ms.
 func armOf(runsMs ...float64) result.Arm {
-	together := 33e3
+	pooled := 33e3
 	a := result.Arm{Steady: &result.Steady{
-		OfferedPerS: 200, AchievedPerS: 200, ResponseUs: result.Quantiles{P99: &together},
+		OfferedPerS: 200, AchievedPerS: 200, ResponseUs: result.Quantiles{P99: &pooled},
 	}}
 	for _, ms := range runsMs {
 		us := ms * 1e3
@@ -20,7 +20,7 @@ func armOf(runsMs ...float64) result.Arm {
 }
 
 // A single outlier run must not determine the tail latency of a stack.
-func TestTailIsOfTheMiddleRun(t *testing.T) {
+func TestTailIsMedianOfRuns(t *testing.T) {
 	for _, c := range []struct {
 		runs []float64
 		want float64

@@ -9,7 +9,7 @@ import (
 )
 
 // For random marks, no label overlaps another label or the line of a later mark.
-func TestLabelsOfMarksDoNotOverlap(t *testing.T) {
+func TestMarkLabelsDoNotOverlap(t *testing.T) {
 	for seed := range uint64(200) {
 		random := rand.New(rand.NewPCG(seed, 1))
 		a := axis{length: 40}
@@ -44,7 +44,7 @@ func checkLabels(t *testing.T, s *chart.Sheet, groups []*markGroup) {
 	}
 }
 
-func TestAxisLeavesACutOut(t *testing.T) {
+func TestAxisSkipsCutSpan(t *testing.T) {
 	a := newAxis(CourseRun{LengthS: 110, Cut: &NamedSpan{Span: Span{FromS: 5, ToS: 95}}})
 	if a.length != 21 || a.at(5) != 5 || a.at(95) != 6 || a.at(110) != 21 {
 		t.Errorf("got length %v, %v %v %v; want 21, 5 6 21", a.length, a.at(5), a.at(95), a.at(110))

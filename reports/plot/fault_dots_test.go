@@ -13,13 +13,13 @@ import (
 // visible too, because the caption refers to it.
 func TestLogAxesHaveAllOutagesAndTheElectionTimeout(t *testing.T) {
 	dashed := regexp.MustCompile(`stroke-dasharray="3 3" d="M([\d.]+) `)
-	nothing, long := stat.Sorted([]float64{0, 0, 4, 5, 6, 7}), stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
+	nearZero, long := stat.Sorted([]float64{0, 0, 4, 5, 6, 7}), stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
 	for _, f := range []Figure{
-		FaultDots("dots", []string{"a"}, []FaultRow{{Kind: "noop", Outages: []stat.Sample{nothing}, Control: true},
+		FaultDots("dots", []string{"a"}, []FaultRow{{Kind: "noop", Outages: []stat.Sample{nearZero}, Control: true},
 			{Kind: "leader-kill", Outages: []stat.Sample{long}}}, 150),
 		FaultDots("long", []string{"a"}, []FaultRow{{Kind: "leader-kill", Outages: []stat.Sample{long}}}, 150),
 		OutageCDF("cdf", "leader-kill", []CDFArm{{Label: "a", Outages: long}}, 150),
-		OutageCDF("control", "leader-kill", []CDFArm{{Label: "a", Outages: long}, {Outages: nothing, Control: true}}, 150),
+		OutageCDF("control", "leader-kill", []CDFArm{{Label: "a", Outages: long}, {Outages: nearZero, Control: true}}, 150),
 	} {
 		svg := string(f.SVG(Wide))
 		if strings.Contains(svg, "NaN") || strings.Contains(svg, "Inf") {
@@ -34,7 +34,7 @@ func TestLogAxesHaveAllOutagesAndTheElectionTimeout(t *testing.T) {
 }
 
 // The sort must be stable, and its comparison must treat equal medians as equal.
-func TestKindsOfOneMedianKeepTheirOrder(t *testing.T) {
+func TestKindsWithEqualMediansKeepTheirOrder(t *testing.T) {
 	var rows []FaultRow
 	for _, kind := range strings.Fields("a b c d e f g h i j k l m n o p") {
 		rows = append(rows, FaultRow{Kind: kind, Outages: []stat.Sample{{5}}})

@@ -6,7 +6,7 @@ import (
 )
 
 // A setting with only two crashes has no median and therefore no point. The axes are still drawn.
-func TestAFrontierWithoutPointsHasAxes(t *testing.T) {
+func TestFrontierWithoutPointsHasAxes(t *testing.T) {
 	lines := []FrontierLine{{Label: "as in the paper"}}
 	f := Frontier("frontier", "title", [2]FrontierPanel{{Title: "all", Lines: lines}, {Title: "needless", Lines: lines}})
 	if svg := f.SVG(Wide); !strings.Contains(string(svg), "100") {

@@ -8,7 +8,7 @@ import (
 )
 
 // A single 30 s outage must not squeeze the 250 ms outages against the edge of the chart.
-func TestTheAxisOfOutagesFitsThem(t *testing.T) {
+func TestOutageCDFUsesLogAxisForWideRange(t *testing.T) {
 	near := []float64{150, 180, 200, 210, 250, 300}
 	for _, c := range []struct {
 		longest float64

@@ -8,7 +8,7 @@ import (
 )
 
 // Each row is annotated with its caveats: lost writes, an invalid result, or an outage that did not end.
-func TestServerWaitsSayWhatARowIsWorth(t *testing.T) {
+func TestServerWaitsAnnotatesRows(t *testing.T) {
 	o := ServerOptions{
 		Name: "waits", Title: "waits", Servers: []string{"one", "two"}, Settings: []string{"default", "tuned"},
 	}

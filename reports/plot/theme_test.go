@@ -19,7 +19,7 @@ func TestArmsOfOneTransportDifferInDash(t *testing.T) {
 }
 
 // A transport has the same color on every page, whatever the other arms are.
-func TestATransportKeepsItsColour(t *testing.T) {
+func TestTransportKeepsItsColor(t *testing.T) {
 	for _, labels := range [][]string{{"tcp", "quic"}, {"tcp", "tls", "quic"}, {"TLS", "QUIC"}, {"quic"}} {
 		for i, label := range labels {
 			want := map[string]string{"tcp": "blue", "quic": "vermilion", "tls": "green"}[strings.ToLower(label)]

@@ -7,7 +7,7 @@ import (
 )
 
 // The expected counts are the tabulated critical values of the two-sided rank-sum test at 5%, plus one.
-func TestOutsideIsTheTable(t *testing.T) {
+func TestOutsideMatchesCriticalValues(t *testing.T) {
 	for _, c := range []struct{ n, m, want int }{{3, 3, 0}, {4, 4, 1}, {5, 5, 3}, {6, 6, 6}, {10, 10, 24}, {20, 20, 128}} {
 		if got := outside(c.n, c.m, tail); got != c.want {
 			t.Errorf("%d and %d values: got %d, want %d", c.n, c.m, got, c.want)
@@ -50,7 +50,7 @@ func TestRatioIntervalCovers(t *testing.T) {
 	}
 }
 
-func TestRatioIsTheFactor(t *testing.T) {
+func TestRatioEstimatesScaleFactor(t *testing.T) {
 	got, ok := Ratio(Sample{1, 2, 4}, Sample{3, 6, 12})
 	if !ok || math.Abs(got-3) > 1e-9 {
 		t.Errorf("got %v, %v, want 3", got, ok)
@@ -63,7 +63,7 @@ func TestRatioIsTheFactor(t *testing.T) {
 	}
 }
 
-func TestApproximationIsTheExactTestOfLargeSamples(t *testing.T) {
+func TestApproximateRankSumMatchesExactTest(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	for range 50 {
 		var a, b []float64
@@ -78,7 +78,7 @@ func TestApproximationIsTheExactTestOfLargeSamples(t *testing.T) {
 }
 
 // With the sample size that SampleFor returns, the test has a power of about 80%.
-func TestSampleForIsEnough(t *testing.T) {
+func TestSampleForReachesTargetPower(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 6))
 	draw := func(n int, factor float64) Sample {
 		values := make([]float64, n)
@@ -91,9 +91,9 @@ func TestSampleForIsEnough(t *testing.T) {
 	if !ok || n < 15 || n > 22 {
 		t.Fatalf("got %d, %v, want about 18", n, ok)
 	}
-	for tests, least := range map[int]int{1: 4, 3: 5, 8: 6, 100: 8} { // with 6 and 6 values, 2 of 924 orders are extreme
-		if got, _ := SampleFor(10, draw(1000, 1), tests); got != least {
-			t.Errorf("one of %d tests: got %d, want %d, the minimum for a significant result", tests, got, least)
+	for tests, minimum := range map[int]int{1: 4, 3: 5, 8: 6, 100: 8} { // with 6 and 6 values, 2 of 924 orders are extreme
+		if got, _ := SampleFor(10, draw(1000, 1), tests); got != minimum {
+			t.Errorf("one of %d tests: got %d, want %d, the minimum for a significant result", tests, got, minimum)
 		}
 		if got, _ := SampleFor(1.1, draw(1000, 1), tests); tests > 1 && got <= n {
 			t.Errorf("one of %d tests: got %d, want more than %d", tests, got, n)

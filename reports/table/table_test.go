@@ -21,7 +21,7 @@ func sample() *table.Table {
 	return t
 }
 
-func TestForms(t *testing.T) {
+func TestTableGolden(t *testing.T) {
 	for name, got := range map[string]string{
 		"table.golden.txt": sample().Text(), "table.golden.md": sample().Markdown(), "table.golden.html": sample().HTML(),
 	} {

@@ -32,7 +32,7 @@ func suggested(t *testing.T, text, prefix string) (value int) {
 	return value
 }
 
-func TestAGrossDifferenceNeedsNoInterval(t *testing.T) {
+func TestHugeDifferenceNeedsNoInterval(t *testing.T) {
 	l := newLab(t)
 	for _, c := range []struct {
 		factor float64
@@ -60,7 +60,7 @@ func TestAGrossDifferenceNeedsNoInterval(t *testing.T) {
 	}
 }
 
-func TestTheSuggestedFlagsDecide(t *testing.T) {
+func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	l := newLab(t)
 	c := compare(t, versus.Options{}, l.result(1, 3, 1), l.result(2, 3, 1))
 	gate, lines := check(t, c, "response.p50", .02)

@@ -24,7 +24,7 @@ func onHosts(r *result.Result, change func(*result.Host)) *result.Result {
 }
 
 // A difference in just one of three hosts may explain the whole difference between two results.
-func TestHostsAreHeldEqual(t *testing.T) {
+func TestCompareChecksEveryHost(t *testing.T) {
 	l := newLab(t)
 	same := func(*result.Host) {}
 	base := onHosts(l.result(1, 6, 1), same)

@@ -75,7 +75,7 @@ func TestOverloadIsAResultWithLowerBounds(t *testing.T) {
 	}
 }
 
-func TestOddMatrices(t *testing.T) {
+func TestUnusualMatricesRenderCleanly(t *testing.T) {
 	const eight, switches = "=1,2,4,8,16,32,64,128", "batching=on,off"
 	for name, m := range map[string]reporttest.Matrix{
 		"one level":        {Axes: []string{"transport=tcp"}, Runs: 3},

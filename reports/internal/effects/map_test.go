@@ -14,16 +14,16 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-func pairs(ups, acrosses []string) (arms []string) {
-	for _, up := range ups {
-		for _, across := range acrosses {
-			arms = append(arms, fmt.Sprintf("inflight_messages_max=%s,message_entries_max=%s", up, across))
+func pairs(rowValues, columnValues []string) (arms []string) {
+	for _, row := range rowValues {
+		for _, column := range columnValues {
+			arms = append(arms, fmt.Sprintf("inflight_messages_max=%s,message_entries_max=%s", row, column))
 		}
 	}
 	return arms
 }
 
-func TestTwoSettingsAreAMap(t *testing.T) {
+func TestTwoNumericAxesProduceMap(t *testing.T) {
 	t.Parallel()
 	arms := pairs([]string{"1", "4", "64"}, []string{"4", "4096"})
 	dir := reporttest.WriteTrials(t, resulttest.Options{Arms: arms, Trials: 2, Noops: 1, RatePS: 200, SteadyS: 3, Runs: 3})
@@ -39,7 +39,7 @@ func TestTwoSettingsAreAMap(t *testing.T) {
 }
 
 // If the arms do not form a grid, a map would put them into the wrong cells.
-func TestWhatIsNoGridHasNoMap(t *testing.T) {
+func TestMapRequiresGrid(t *testing.T) {
 	for name, arms := range map[string][]string{
 		"one setting":  {"nodes=1", "nodes=2", "nodes=3", "nodes=4", "nodes=5", "nodes=6"},
 		"too few arms": pairs([]string{"1", "4"}, []string{"4", "64"}),

@@ -12,11 +12,11 @@ import (
 // outages holds the outages of trials in milliseconds, by kind.
 type outages map[string][]float64
 
-func made(arms ...outages) *Trials {
+func newTrials(arms ...outages) *Trials {
 	s := &study.Study{Result: &result.Result{}, Kinds: []string{result.KindLeaderKill, result.KindFollowerSlow, "meteor"}}
-	for i, of := range arms {
+	for i, byKind := range arms {
 		a := &study.Arm{Label: []string{"tcp", "quic"}[i], Trials: map[string][]result.Trial{}}
-		for kind, all := range of {
+		for kind, all := range byKind {
 			for at, ms := range all {
 				a.Trials[kind] = append(a.Trials[kind],
 					result.Trial{Kind: kind, Trial: at + 1, OutageMs: ms, DetectUs: int64(900 * ms)})
@@ -27,25 +27,25 @@ func made(arms ...outages) *Trials {
 	return &Trials{Study: s}
 }
 
-func six(ms float64) []float64 { return []float64{ms - 3, ms - 2, ms, ms, ms + 2, ms + 3} }
+func sixAround(ms float64) []float64 { return []float64{ms - 3, ms - 2, ms, ms, ms + 2, ms + 3} }
 
 // Every number in a title belongs to some arm, and the title mentions only faults that were injected.
 func TestTitleIsTrueOfEachArm(t *testing.T) {
 	const kill, slow, start = result.KindLeaderKill, result.KindFollowerSlow, "kill the leader, and the median outage is "
 	for want, arms := range map[string][]outages{
-		start + "206 ms":                                {{kill: six(206)}},
-		start + "60 to 217 ms":                          {{kill: six(217)}, {kill: six(60)}},
-		start + "217 ms (TCP)":                          {{kill: six(217)}, {}},
+		start + "206 ms":                                {{kill: sixAround(206)}},
+		start + "60 to 217 ms":                          {{kill: sixAround(217)}, {kill: sixAround(60)}},
+		start + "217 ms (TCP)":                          {{kill: sixAround(217)}, {}},
 		start + "190 ms to 2.1 s (n = 1)":               {{kill: {180, 200}}, {kill: {2100}}},
-		"inject meteor, and the median outage is 20 ms": {{"meteor": six(20)}},
+		"inject meteor, and the median outage is 20 ms": {{"meteor": sixAround(20)}},
 		"": {{}},
-		"the median outage is 9.0 to 206 ms across 2 fault types": {{kill: six(206), slow: six(9)}},
+		"the median outage is 9.0 to 206 ms across 2 fault types": {{kill: sixAround(206), slow: sixAround(9)}},
 	} {
-		if got := made(arms...).Opening().Title; got != want {
+		if got := newTrials(arms...).Opening().Title; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	s := made(outages{kill: six(206), "meteor": six(206)})
+	s := newTrials(outages{kill: sixAround(206), "meteor": sixAround(206)})
 	if got := s.timeoutShare(kill); !strings.Contains(got, "90%") || s.timeoutShare("meteor") != "" {
 		t.Errorf("got %q, want 90%% for a kill and nothing for an unknown fault", got)
 	}
@@ -53,11 +53,11 @@ func TestTitleIsTrueOfEachArm(t *testing.T) {
 
 // If the election timeout dominates an outage, the lead says so, even if the result also has an arm with hints or other
 // faults.
-func TestTheTimeoutIsNamed(t *testing.T) {
+func TestLeadAttributesOutageToElectionTimeout(t *testing.T) {
 	const kill, want = result.KindLeaderKill, "The election timeout, a setting, accounts for 90% of the outage "
-	hinted := made(outages{kill: six(217)}, outages{kill: six(18)})
+	hinted := newTrials(outages{kill: sixAround(217)}, outages{kill: sixAround(18)})
 	hinted.Arms[1].Config = map[string]any{"system": "raftmark", "raft": map[string]any{"disconnect_hints": true}}
-	several := made(outages{kill: six(217), result.KindFollowerSlow: six(9)})
+	several := newTrials(outages{kill: sixAround(217), result.KindFollowerSlow: sixAround(9)})
 	for end, s := range map[string]*Trials{"without hints.": hinted, "after leader-kill.": several} {
 		if got := s.Opening().Lead[0]; got != want+end {
 			t.Errorf("got %q, want %q", got, want+end)
@@ -66,8 +66,8 @@ func TestTheTimeoutIsNamed(t *testing.T) {
 }
 
 // The median trial of two pooled arms would be typical of neither.
-func TestTheMedianTrialBelongsToTheSlowerArm(t *testing.T) {
-	s := made(outages{result.KindLeaderKill: six(217)}, outages{result.KindLeaderKill: six(18)})
+func TestMedianTrialBelongsToSlowerArm(t *testing.T) {
+	s := newTrials(outages{result.KindLeaderKill: sixAround(217)}, outages{result.KindLeaderKill: sixAround(18)})
 	s.watchMedianAndWorst()
 	i := slices.IndexFunc(s.watching, func(w *watched) bool { return w.rank == medianRank })
 	if w := s.watching[i]; w.n != 6 || w.arm.Label != "tcp" || w.trial.OutageMs != 217 {

@@ -8,7 +8,7 @@ import (
 )
 
 // Each kind of fault has its own phases and caveats, and not those of a killed leader.
-func TestPagesOfTheOtherFaults(t *testing.T) {
+func TestPageMatchesFaultKind(t *testing.T) {
 	const timeout, elect, share = "to the first election timeout", "lasting leader is elected", "accounts for"
 	for kind, phrases := range map[string][]string{
 		result.KindLeaderDiskSlow:   {"while leader-disk-slow lasted", "at the affected leader", "!outage-cdf", "!" + elect},

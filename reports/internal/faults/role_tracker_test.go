@@ -7,7 +7,7 @@ import (
 )
 
 // If an event kind were renamed only in the writer, it would silently disappear from the diagrams.
-func TestRoleTrackerKnowsEveryKindOfEvent(t *testing.T) {
+func TestRoleTrackerHandlesEveryEventKind(t *testing.T) {
 	for _, kind := range result.EventKinds() {
 		l := newRoleTracker([]result.Event{{Node: 1, TimeUs: 1, Kind: result.EventStart}}, 0, 10, 0)
 		if !l.take(&result.Event{Node: 1, TimeUs: 5, Kind: kind, Term: 2}) {

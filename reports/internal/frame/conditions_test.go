@@ -36,7 +36,7 @@ func TestConditionsFollowFromTheConfiguration(t *testing.T) {
 	}
 }
 
-func TestSystemFileDoesNotSpeakForRunningServers(t *testing.T) {
+func TestSystemFileDoesNotDescribeRunningServers(t *testing.T) {
 	r := &result.Result{}
 	r.Manifest.Service = []result.Server{{Node: 1}}
 	r.Manifest.Systems = []result.System{{Name: "etcd", Vars: map[string]string{"election_timeout": "1000"}}}

@@ -3,7 +3,7 @@ package frame
 import "testing"
 
 // The page counts the trials that ran, so the planned number could contradict it.
-func TestAQuestionCountsNoPlannedTrials(t *testing.T) {
+func TestDescriptionOmitsPlannedTrialCount(t *testing.T) {
 	const scenario = "name: failures\ndescription: Every fault on five processes, TCP and QUIC, with 6 trials an arm, " +
 		"4 of " +
 		"those made of several steps. All else is as usual.\n"

@@ -8,13 +8,13 @@ import (
 )
 
 // Host names are user input, so one host may appear under several names.
-func TestWhoStandsWhere(t *testing.T) {
+func TestPlacementFromHostNames(t *testing.T) {
 	for _, c := range []struct {
-		clients  string
-		nodes    []string
-		machines int
-		shared   []uint64
-		called   string
+		clients     string
+		nodes       []string
+		machines    int
+		shared      []uint64
+		clientsName string
 	}{
 		{"", []string{"vm1", "vm2", "vm3"}, 3, nil, ""},
 		{"local", []string{"me@vm1", "vm1", "you@vm2"}, 2, nil, ""},
@@ -30,7 +30,7 @@ func TestWhoStandsWhere(t *testing.T) {
 			m.Hosts = append(m.Hosts, result.Host{Name: c.clients})
 		}
 		h := Of(&m)
-		if h.Machines != c.machines || !slices.Equal(h.Shared, c.shared) || h.ClientsName() != c.called || len(h.All) != 3 {
+		if h.Machines != c.machines || !slices.Equal(h.Shared, c.shared) || h.ClientsName() != c.clientsName || len(h.All) != 3 {
 			t.Errorf("%v, clients on %q: got %d machines, shared by %v, clients on %q", c.nodes, c.clients, h.Machines,
 				h.Shared, h.ClientsName())
 		}
@@ -41,7 +41,7 @@ func TestWhoStandsWhere(t *testing.T) {
 	}
 }
 
-func TestSeveralNamesForOneMachine(t *testing.T) {
+func TestAliasesCountAsOneHost(t *testing.T) {
 	h := Of(&result.Manifest{Hosts: []result.Host{
 		{Name: "a", Node: 1, Machine: "x"}, {Name: "ssh://me@b:22", Node: 2, Machine: "x"},
 		{Name: "c", Node: 3, Machine: "y"}, {Name: "local", Machine: "y"},

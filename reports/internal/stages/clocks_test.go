@@ -9,7 +9,7 @@ import (
 
 // The trip to the follower takes 70 µs, but clock error makes it appear as -20 µs and the return trip as 160 µs. Only
 // their sum is reliable, so the two stages are merged.
-func TestWaysThatTheClocksCannotTellApart(t *testing.T) {
+func TestClockErrorMergesNetworkStages(t *testing.T) {
 	group := result.StageGroup{Group: "all", N: 100, ByLeader: .5, TotalUs: 570}
 	for _, name := range result.StageParts() {
 		us := map[string]float64{result.PartToFollower: -20, result.PartFollowerSync: 430, result.PartAck: 160}[name]

@@ -8,7 +8,7 @@ import (
 )
 
 // The stages section shows where slow operations wait, and the stages add up to the total.
-func TestStagesSayWhatMakesTheSlowSlow(t *testing.T) {
+func TestStagesExplainSlowOperations(t *testing.T) {
 	dir := reporttest.WriteTrials(t, reporttest.Small())
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
 	for _, want := range []string{

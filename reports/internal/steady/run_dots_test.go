@@ -28,7 +28,7 @@ func TestEachRunIsADot(t *testing.T) {
 	}
 }
 
-func TestALoneSettingDiffersFromNone(t *testing.T) {
+func TestSingleArmHasRunChartButNoEffects(t *testing.T) {
 	dir := reporttest.WriteTrials(t, resulttest.Options{Arms: []string{"transport=tcp"}, Trials: 2, Noops: 1, Runs: 2})
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
 	if !strings.Contains(text, "run-to-run.svg") || strings.Contains(text, "## Effects") {

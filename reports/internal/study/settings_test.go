@@ -8,7 +8,7 @@ import (
 )
 
 // If a single system is compared with the baseline, labels omit its name. With two systems, labels name both.
-func TestSystemIsNamedWhereItTells(t *testing.T) {
+func TestLabelNamesSystemOnlyIfAmbiguous(t *testing.T) {
 	for _, c := range []struct {
 		systems []string
 		want    []string

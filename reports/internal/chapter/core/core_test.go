@@ -37,10 +37,10 @@ func TestSaturatedLoopShowsTheClientsThatRan(t *testing.T) {
 }
 
 // Disconnect hints are off by default, so every outage that they affect is labeled. The default is listed first.
-func TestHintsAreSaidBesideOtherLibraries(t *testing.T) {
+func TestLibraryComparisonLabelsHints(t *testing.T) {
 	for _, test := range []struct {
-		options     resulttest.ClosedOptions
-		want, never string
+		options        resulttest.ClosedOptions
+		want, unwanted string
 	}{
 		{resulttest.ClosedOptions{}, "ms** (raftmark) to", " with hints"},
 		{resulttest.ClosedOptions{Hints: true}, "**6.9 ms** (raftmark with hints) to", "ms** (raftmark) to **4"},
@@ -48,11 +48,11 @@ func TestHintsAreSaidBesideOtherLibraries(t *testing.T) {
 	} {
 		rendered := reporttest.Render(t, write(t, test.options))
 		text := reporttest.Read(t, rendered.Markdown)
-		if !strings.Contains(text, test.want) || strings.Contains(text, test.never) {
-			t.Errorf("%+v: want %q and not %q in the report", test.options, test.want, test.never)
+		if !strings.Contains(text, test.want) || strings.Contains(text, test.unwanted) {
+			t.Errorf("%+v: want %q and not %q in the report", test.options, test.want, test.unwanted)
 		}
-		if said := strings.Contains(text, "off by default"); said != test.options.Hints {
-			t.Errorf("%+v: the report mentions that hints are off by default: got %v", test.options, said)
+		if mentioned := strings.Contains(text, "off by default"); mentioned != test.options.Hints {
+			t.Errorf("%+v: the report mentions that hints are off by default: got %v", test.options, mentioned)
 		}
 		plain, hinted := strings.Index(rendered.Headline, "\nraftmark  "), strings.Index(rendered.Headline, "\nraftmark "+
 			"with hints ")
@@ -77,8 +77,8 @@ func TestClaimsCarryTheirConditions(t *testing.T) {
 		unpaired  = "does not measure raftmark without hints"
 	)
 	for _, test := range []struct {
-		options resulttest.ClosedOptions
-		said    map[string]bool
+		options   resulttest.ClosedOptions
+		mentioned map[string]bool
 	}{
 		{resulttest.ClosedOptions{}, map[string]bool{inProcess: true, offered: false, unpaired: false}},
 		{resulttest.ClosedOptions{Hints: true}, map[string]bool{inProcess: true, offered: true, unpaired: true}},
@@ -86,7 +86,7 @@ func TestClaimsCarryTheirConditions(t *testing.T) {
 	} {
 		rendered := reporttest.Render(t, write(t, test.options))
 		d := rendered.Document
-		for phrase, want := range test.said {
+		for phrase, want := range test.mentioned {
 			for _, text := range []string{strings.Join(d.Cautions, " "), strings.Join(rendered.Verdict, " ")} {
 				if strings.Contains(text, phrase) != want {
 					t.Errorf("%+v: contains %q: want %v in %q", test.options, phrase, want, text)
@@ -101,11 +101,11 @@ func TestClaimsCarryTheirConditions(t *testing.T) {
 
 // The report shows the tail ratio with its limit and labels an excess as a cliff. It also lists the nodes' background
 // work.
-func TestACliffIsSaid(t *testing.T) {
-	calm := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
-	steep := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
+func TestLatencyCliffIsReported(t *testing.T) {
+	normal := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
+	cliff := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
 	for text, want := range map[string][2]string{
-		calm: {"1.33, at most 3", "a cliff"}, steep: {"5.33, a cliff: above 3", "at most 3"},
+		normal: {"1.33, at most 3", "a cliff"}, cliff: {"5.33, a cliff: above 3", "at most 3"},
 	} {
 		if !strings.Contains(text, want[0]) || strings.Contains(text, want[1]) {
 			t.Errorf("want %q and not %q in the report", want[0], want[1])
@@ -128,7 +128,7 @@ func TestBaselineIsAReferenceAndNotALimit(t *testing.T) {
 }
 
 // At a rate that was not sustained, latency only measures the queue length, so it is not shown.
-func TestLatenciesOfARateThatDidNotHoldAreNotShown(t *testing.T) {
+func TestUnsustainedRateHidesLatencies(t *testing.T) {
 	text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
 	if !strings.Contains(text, "NO (0 of 3 runs): achieved 6000.0/s of 20000.0/s offered: below 99 %") {
 		t.Error("an unsustained rate is not marked as invalid")
@@ -139,7 +139,7 @@ func TestLatenciesOfARateThatDidNotHoldAreNotShown(t *testing.T) {
 }
 
 // The throughput of batched commands is not comparable to that of single commands, so the report states the batch size.
-func TestBatchesAreSaid(t *testing.T) {
+func TestBatchSizeIsReported(t *testing.T) {
 	for batch, want := range map[int]bool{0: false, 100: true} {
 		text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Batch: batch})).Markdown)
 		if got := strings.Contains(text, "commands of 128 B in batches of 100"); got != want {

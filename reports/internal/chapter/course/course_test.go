@@ -30,7 +30,7 @@ func TestCourseGolden(t *testing.T) {
 }
 
 // The chart of the scenario cuts the backlog phase out of the time axis, and labels the break.
-func TestCourseLeavesTheBacklogOut(t *testing.T) {
+func TestScenarioChartOmitsBacklogPhase(t *testing.T) {
 	dir := write(t, resulttest.CourseOptions{Kind: "snapshot-catch-up"})
 	reporttest.Render(t, dir)
 	svg := reporttest.Read(t, dir, "report", "figures", "course-snapshot-catch-up-run-1.svg")

@@ -96,7 +96,7 @@ func TestOmissionsAndWarningsAreOnThePage(t *testing.T) {
 	reporttest.Contains(t, r.Document.Lead, "!warning")
 }
 
-func TestBadPartsLeaveTheOthers(t *testing.T) {
+func TestFailedPartsDoNotHideValidParts(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{Standard: result.VerdictInvalid}.Write)
 	if err := os.RemoveAll(filepath.Join(dir, "..", "a-failover-loaded")); err != nil {

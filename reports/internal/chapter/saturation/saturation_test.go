@@ -32,7 +32,7 @@ func TestSaturationGolden(t *testing.T) {
 
 // A search that the load generator limited did not find the system's limit, so its knee is a lower bound wherever it
 // appears.
-func TestAKneeThatTheGeneratorBoundedIsALowerBound(t *testing.T) {
+func TestGeneratorLimitedKneeIsLowerBound(t *testing.T) {
 	rendered := reporttest.Render(t, write(t, resulttest.SaturationOptions{LateGenerator: true}))
 	reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), "with QUIC, so that knee is a lower bound",
 		"the generator was late: send lag p99 90000 µs", "QUIC (knee: a lower bound)")
@@ -43,7 +43,7 @@ func TestAKneeThatTheGeneratorBoundedIsALowerBound(t *testing.T) {
 }
 
 // The end of a search is not a stable limit if a lower rate fails afterwards.
-func TestALimitIsStableWhenEachRepeatBelowItHeld(t *testing.T) {
+func TestLimitIsStableOnlyIfLowerRatesAreSustained(t *testing.T) {
 	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{})).Headline,
 		"Switching from TCP to QUIC lowers maximum throughput", "8389 ops/s TCP · 5243 ops/s QUIC", "!not stable", "!≥")
 	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{Unstable: true})).Headline,
@@ -53,12 +53,12 @@ func TestALimitIsStableWhenEachRepeatBelowItHeld(t *testing.T) {
 	reporttest.Contains(t, both.Title+both.Numbers[0].Value, "!at least", "!≥")
 }
 
-func TestOneRunDecidesNothing(t *testing.T) {
+func TestSingleRunIsUnconfirmed(t *testing.T) {
 	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{Runs: 1})).Headline,
 		"unconfirmed: one run per arm", "!/s [")
 }
 
-func TestAResultWithoutAKneeIsStamped(t *testing.T) {
+func TestResultWithoutKneeIsStamped(t *testing.T) {
 	rendered := reporttest.Render(t, write(t, resulttest.SaturationOptions{NoKnee: true}))
 	if rendered.Stamp == "" || len(rendered.Reasons) < 2 {
 		t.Errorf("got stamp %q, reasons %q", rendered.Stamp, rendered.Reasons)
@@ -70,7 +70,7 @@ func TestAResultWithoutAKneeIsStamped(t *testing.T) {
 
 // Validation rejects inconsistent data, such as a row of an unknown arm, an unknown outcome, or a knee above the missed
 // rate.
-func TestBrokenSearchesAreRefused(t *testing.T) {
+func TestInconsistentSearchIsRejected(t *testing.T) {
 	knee, next := 900.0, 800.0
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Arms: []result.Arm{{
 		Name: "a", Saturation: &result.Saturation{

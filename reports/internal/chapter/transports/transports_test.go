@@ -43,13 +43,13 @@ func TestQUICIsComparedWithTLS(t *testing.T) {
 }
 
 // An exceeded limit appears in the cautions and in its row. It does not invalidate the result.
-func TestABoundThatWasNotHeldIsSaid(t *testing.T) {
-	held := reporttest.Render(t, write(t, resulttest.ExchangeOptions{}))
+func TestExceededHeartbeatLimitIsReported(t *testing.T) {
+	onTime := reporttest.Render(t, write(t, resulttest.ExchangeOptions{}))
 	late := reporttest.Render(t, write(t, resulttest.ExchangeOptions{Late: true}))
 	for _, c := range []struct {
 		rendered reports.Rendered
 		want     bool
-	}{{held, false}, {late, true}} {
+	}{{onTime, false}, {late, true}} {
 		text := reporttest.Read(t, c.rendered.Markdown)
 		if got := strings.Contains(text, "heartbeats EXCEED the limit"); got != c.want {
 			t.Errorf("finding: got %v, want %v", got, c.want)
@@ -63,7 +63,7 @@ func TestABoundThatWasNotHeldIsSaid(t *testing.T) {
 	}
 }
 
-func TestAnInvalidExchangeIsStamped(t *testing.T) {
+func TestInvalidExchangeIsStamped(t *testing.T) {
 	rendered := reporttest.Render(t, write(t, resulttest.ExchangeOptions{Verdict: result.VerdictInvalid}))
 	reasons := strings.Join(rendered.Reasons, " ")
 	if rendered.Stamp != reports.StampInvalid || !strings.Contains(reasons, "other pro") {
@@ -72,7 +72,7 @@ func TestAnInvalidExchangeIsStamped(t *testing.T) {
 }
 
 // Missing counters are omitted, and five runs have no interval.
-func TestWhatWasNotCountedIsNotMadeUp(t *testing.T) {
+func TestMissingCountersAndIntervalsAreOmitted(t *testing.T) {
 	dir := write(t, resulttest.ExchangeOptions{Uncounted: true, Runs: 5})
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
 	reporttest.Contains(t, text, "Cost per message", "!| bytes | segments", "!ms [", "!µs [")

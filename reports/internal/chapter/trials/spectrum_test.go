@@ -12,7 +12,7 @@ import (
 
 // The band spans the lowest to the highest run. It ends at the last percentile for which the shortest run has enough
 // operations.
-func TestBandIsFromTheLowestToTheHighestRun(t *testing.T) {
+func TestBandSpansLowestToHighestRun(t *testing.T) {
 	a := &armSpectrum{}
 	for run, n := range []int{1000, 100, 1000} {
 		for i := range n {
@@ -36,7 +36,7 @@ func TestBandIsFromTheLowestToTheHighestRun(t *testing.T) {
 
 // The operations that a kill interrupts are due before it, and fail before the process has exited. The fault panel must
 // include them, so its window starts at the command.
-func TestOperationsUnderWayAtAFaultAreInItsPanel(t *testing.T) {
+func TestFaultPanelIncludesInFlightOperations(t *testing.T) {
 	a := &study.Arm{Trials: map[string][]result.Trial{
 		"leader-kill":   {{CommandUs: 1_000_000, InjectUs: 1_005_000, EndUs: 3_000_000}},
 		result.KindNoOp: {{CommandUs: 5_000_000, InjectUs: 5_000_000, EndUs: 6_000_000}},
