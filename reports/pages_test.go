@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-var pagesDir = flag.String("`directory` for the pages that make check-page opens in a browser", "", "`folder` for the pages that make check-page opens in a browser")
+var pagesDir = flag.String("pages", "", "`directory` for the pages that make check-page opens in a browser")
 
 var (
 	boxLabel = regexp.MustCompile(`<section class="scroll"[^>]* aria-label="([^"]+)"`)
