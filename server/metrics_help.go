@@ -30,7 +30,7 @@ disk_no_room 1 while the node rejects writes because the disk or the log is full
 disk_reserve_bytes The disk_reserve setting; 0 if it is off.
 disk_total_bytes Size of the file system of the data directory.
 events_dropped_total Events that were not written to events.jsonl.
-log_lines_dropped_total Log lines that were dropped because the log output was blocked.
+log_lines_dropped_total Log lines that were dropped because the log output was blocked or failed.
 identity_broken 1 while the certificate files on disk cannot be loaded.
 identity_not_after_seconds Expiry of the node's certificate, in Unix time.
 identity_rereads_failed_total Failed reloads of the certificate files.

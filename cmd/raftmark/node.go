@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/logqueue"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
@@ -144,6 +145,7 @@ func (f *nodeFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+	interrupt.OutlivePipes()
 	level := slog.LevelInfo
 	if f.verbose {
 		level = slog.LevelDebug

@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/probe/view"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/interrupt"
 )
 
 // probeMax is the maximum --duration of raftmark probe.
@@ -69,6 +70,7 @@ func (f *probeFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+	interrupt.OutlivePipes()
 	entered, code, noLab := bench.EnterLab()
 	if entered && code != 0 {
 		return exit.Error{Code: exit.Code(code)} // the child has printed the error

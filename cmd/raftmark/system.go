@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
@@ -64,6 +65,7 @@ func (f *systemCheckFlags) run(cmd *cobra.Command, name string) error {
 	if err != nil {
 		return exit.Usage(err)
 	}
+	interrupt.OutlivePipes()
 	dir, err := os.MkdirTemp("", "raftmark-check-")
 	if err == nil {
 		err = os.Chmod(dir, 0o755) // a server may run as another user

@@ -42,7 +42,7 @@ func Flush(l *slog.Logger) bool {
 	}
 }
 
-// Dropped returns the number of records of l that were dropped.
+// Dropped returns the number of records of l that were dropped, or that the output failed to write.
 func Dropped(l *slog.Logger) uint64 {
 	q := queueOf(l)
 	if q == nil {
@@ -50,7 +50,7 @@ func Dropped(l *slog.Logger) uint64 {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.dropped
+	return q.dropped + q.failed
 }
 
 func queueOf(l *slog.Logger) *queue {
@@ -99,6 +99,7 @@ type queue struct {
 	mu                sync.Mutex
 	entries           []entry
 	dropped, reported uint64
+	failed            uint64        // records that the output did not accept, as after its reader has exited
 	warned            bool          // the last record was a drop warning; prevents two in a row
 	drained           chan struct{} // closed when drain returns; nil if it is not running
 	writingSince      time.Time
@@ -106,7 +107,11 @@ type queue struct {
 
 func (q *queue) drain() {
 	for e, ok := q.next(); ok; e, ok = q.next() {
-		_ = e.output.Handle(context.Background(), e.record) // slog.Logger ignores this error too
+		if e.output.Handle(context.Background(), e.record) != nil {
+			q.mu.Lock()
+			q.failed++
+			q.mu.Unlock()
+		}
 	}
 }
 
