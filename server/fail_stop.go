@@ -20,7 +20,7 @@ const (
 	PartSnapshots = "snapshots"
 	PartEvents    = "events"
 	PartPeers     = "peers" // the file that records the peers' disk IDs and incarnation numbers
-	// PartData is the data directory as a whole, if the component is not known.
+	// PartData is the data directory as a whole: it was lost, or the component is not known.
 	PartData = "data"
 )
 
@@ -76,6 +76,7 @@ func (n *Node) diskParts() []diskPart {
 		part string
 		of   any
 	}{
+		{PartData, n.dataDir}, // first, because its loss causes the failures of the others
 		{PartLog, n.log}, {PartMachine, n.machine}, {PartSnapshots, n.snapshots}, {PartEvents, n.recorder},
 		{PartPeers, n.gate},
 	} {

@@ -32,6 +32,7 @@ type Node struct {
 	recorder *recorder
 	commands *commands
 	room     *diskSpace
+	dataDir  *dataDir
 	files    *descriptorGuard
 	clients  *resp.Server // nil without a client port
 	admin    *http.Server // nil without an admin port
@@ -150,6 +151,15 @@ func (n *Node) open() (err error) {
 	if n.recorder, err = openRecorder(n.config, p.watch); err != nil {
 		return failing(PartEvents, errors.Join(err, p.close()))
 	}
+	if n.dataDir, err = openDataDir(n.config); err != nil {
+		n.recorder.close()
+		return failing(PartData, errors.Join(err, p.close()))
+	}
+	defer func() {
+		if err != nil {
+			n.dataDir.close()
+		}
+	}()
 	o := n.config.replicaOptions()
 	o.Log, o.Transport, o.Machine, o.Snapshots = p.log, n.reach, p.machine, p.snapshots
 	o.Logger, o.Observe = n.config.Logger.With("node", uint64(n.config.Node)), n.observe
@@ -197,6 +207,7 @@ func (n *Node) serve() error {
 	}
 	n.serving.Go(n.watchReplica)
 	n.watchDisk()
+	n.serving.Go(n.watchDataDir)
 	n.serving.Go(n.watchDiskSpace)
 	n.serving.Go(n.watchDeletes)
 	n.serving.Go(n.followMembers)
@@ -294,6 +305,7 @@ func (n *Node) shutDown(ctx context.Context, endClients func()) {
 			_ = n.admin.Close()
 		}
 		n.serving.Wait()
+		n.dataDir.close()
 		n.telemetry.Close()
 		n.recorder.close()
 		if err != nil {
