@@ -157,8 +157,8 @@ type Config struct {
 	// TickInterval is the resolution of the Raft timers. The heartbeat interval and the election timeouts are rounded
 	// to it. A lower value causes more wake-ups. Default: 5ms.
 	TickInterval time.Duration `yaml:"tick_interval" json:"tick_interval_ns"`
-	// DiskStallMax is how long a disk operation may take before the node steps down and stops campaigning until it
-	// completes. It is at least one tick, or off. A lower value shortens the outage if the leader's disk hangs, but
+	// DiskStallMax is how long a disk operation may take before a leader transfers leadership to a healthier
+	// follower. It is at least one tick, or off. A lower value shortens the outage if the leader's disk hangs, but
 	// causes more leader changes on a disk with latency spikes. Default: 1s.
 	DiskStallMax StallLimit `yaml:"disk_stall_max,omitempty" json:"disk_stall_max"`
 	// DiskReserve is the disk space to keep free, or off. Below it, the node rejects writes with DISKFULL, accepts no
@@ -211,6 +211,8 @@ type Config struct {
 	// are nodes on loopback addresses, the node then sets GOMAXPROCS to 1, except during background work.
 	OwnsProcess bool `yaml:"-" json:"-"`
 	// Logger receives lifecycle events; nil discards them. A bounded queue keeps a slow Logger from blocking the node.
+	// The package does not change signal handling. If Logger writes to standard output or error, catch SIGPIPE with
+	// signal.Notify. Otherwise Go terminates the process at the first line after the reader of that pipe has exited.
 	Logger *slog.Logger `yaml:"-" json:"-"`
 
 	// known is the membership that the data directory stores for the start of the log. It is empty on a node that is
