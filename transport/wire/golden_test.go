@@ -157,7 +157,7 @@ func TestGoldenBytesAreRead(t *testing.T) {
 		t.Errorf("hello: read %+v, %v; %s", h, err, versionRule)
 	}
 	if w, err := DecodeWelcome(goldenFrame(t, "welcome").Payload); err != nil || !reflect.DeepEqual(w, exampleWelcome()) {
-		t.Errorf("welcome: read %+v, %v; %s", w, err, versionRule)
+		t.Errorf("handshake reply: read %+v, %v; %s", w, err, versionRule)
 	}
 	if f := goldenFrame(t, "keep_alive"); f.Kind != KindKeepAlive || len(f.Payload) > 0 {
 		t.Errorf("keep-alive: read %+v; %s", f, versionRule)

@@ -76,7 +76,7 @@ func TestHandshakeOfProtocol4(t *testing.T) {
 	welcome, err := DecodeWelcome(goldenFrame(t, "welcome_of_protocol_4").Payload)
 	if want := exampleWelcome(); err != nil || welcome.Protocol != 4 || welcome.Address != want.Address ||
 		welcome.Standing != (transport.Standing{}) {
-		t.Errorf("welcome: read %+v, %v", welcome, err)
+		t.Errorf("handshake reply: read %+v, %v", welcome, err)
 	}
 }
 
@@ -90,7 +90,7 @@ func TestHandshakeOfProtocol5(t *testing.T) {
 	}
 	welcome, err := DecodeWelcome(goldenFrame(t, "welcome_of_protocol_5").Payload)
 	if err != nil || welcome.Protocol != 5 || welcome.Address != exampleWelcome().Address {
-		t.Errorf("welcome: read %+v, %v", welcome, err)
+		t.Errorf("handshake reply: read %+v, %v", welcome, err)
 	}
 }
 
@@ -116,7 +116,7 @@ func TestMalformedHeadsAreRefused(t *testing.T) {
 		"no refusal":          Head{Protocol: 99, ProtocolMin: 98}.appendTo(nil),
 	} {
 		if got, err := DecodeWelcome(src); !errors.Is(err, ErrFormat) {
-			t.Errorf("welcome, %s: got %+v, %v, want %v", name, got, err, ErrFormat)
+			t.Errorf("handshake reply, %s: got %+v, %v, want %v", name, got, err, ErrFormat)
 		}
 	}
 	if got, err := DecodeHello(backwards.appendTo(nil)); !errors.Is(err, ErrFormat) {

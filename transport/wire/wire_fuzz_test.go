@@ -146,7 +146,7 @@ func FuzzGreetings(f *testing.F) {
 		if err == nil && w.Readable() {
 			encoded := w.Append(nil)
 			if again, err := DecodeWelcome(encoded); err != nil || !reflect.DeepEqual(again, w) || len(encoded) > len(src) {
-				t.Errorf("welcome %+v came back as %+v, %v", w, again, err)
+				t.Errorf("handshake reply %+v came back as %+v, %v", w, again, err)
 			}
 		}
 	})

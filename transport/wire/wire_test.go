@@ -134,7 +134,7 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	}
 	src := welcome.Append(nil)
 	if got, err := DecodeWelcome(src); err != nil || !reflect.DeepEqual(got, welcome) {
-		t.Errorf("welcome: got %+v, %v, want %+v", got, err, welcome)
+		t.Errorf("handshake reply: got %+v, %v, want %+v", got, err, welcome)
 	}
 	longest := Hello{
 		Head: Head{Protocol: 1<<64 - 1, ProtocolMin: 1<<64 - 1, Required: 1<<64 - 1, Optional: 1<<64 - 1},
@@ -149,14 +149,14 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	}
 	welcome.Address += "y"
 	if _, err := DecodeWelcome(welcome.Append(nil)); !errors.Is(err, ErrFormat) {
-		t.Errorf("welcome with an address of %d bytes: %v, want %v", len(welcome.Address), err, ErrFormat)
+		t.Errorf("handshake reply with an address of %d bytes: %v, want %v", len(welcome.Address), err, ErrFormat)
 	}
 	if _, err := DecodeHello(append(hello.Append(nil), 0)); !errors.Is(err, ErrFormat) {
 		t.Errorf("hello with a trailing byte: got %v, want %v", err, ErrFormat)
 	}
 	for n := range src {
 		if _, err := DecodeWelcome(src[:n]); err == nil {
-			t.Errorf("welcome decoded from %d of %d bytes", n, len(src))
+			t.Errorf("handshake reply decoded from %d of %d bytes", n, len(src))
 		}
 	}
 }
