@@ -76,7 +76,7 @@
 // The first disk error in any component stops the node (fail-stop). Nothing is retried, because an fsync can succeed
 // after a failed one although the data is lost. The cause appears in the log, the storage_failed event, the metric
 // raftmark_storage_failed, /healthz and the [StorageError] of [Node.Wait]. The node abandons a hung disk operation
-// after two seconds.
+// after two seconds. A data directory that is removed, renamed, replaced or unmounted counts as a disk error.
 //
 // # Caller requirements
 //
@@ -84,6 +84,7 @@
 //  2. Exit the process if Wait returns an error.
 //  3. Never restart a node with [StorageMem] under the same ID while its cluster runs: it has lost its vote. That
 //     storage exists to measure the cost of the disk.
+//  4. Catch SIGPIPE if [Config.Logger] writes to standard output or error. The package leaves signals alone.
 //
 // # Invariants
 //
