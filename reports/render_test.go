@@ -275,19 +275,21 @@ func TestWhatIsMissingIsMarked(t *testing.T) {
 	}
 }
 
-func TestForeignFilesInTheReportFolderAreKept(t *testing.T) {
+func TestRenderKeepsUserFilesInReportDirectory(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.WriteTrials(t, reporttest.Small())
 	reporttest.Render(t, dir)
-	mine := filepath.Join(dir, result.ReportDir, "notes.txt")
-	if err := os.WriteFile(mine, []byte("mine"), 0o644); err != nil {
-		t.Fatal(err)
+	names := []string{"notes.txt", "figures/sketch.svg", "figures/extra.csv"}
+	for _, name := range names {
+		if err := os.WriteFile(filepath.Join(dir, result.ReportDir, name), []byte("mine"), 0o644); err != nil {
+			t.Fatal(err)
+		}
 	}
-	if _, err := reports.Render(dir); err == nil || !strings.Contains(err.Error(), "notes.txt") {
-		t.Errorf("got %v, want an error that names notes.txt", err)
-	}
-	if got := reporttest.Read(t, mine); got != "mine" {
-		t.Errorf("got %q", got)
+	reporttest.Render(t, dir)
+	for _, name := range names {
+		if got := reporttest.Read(t, dir, result.ReportDir, name); got != "mine" {
+			t.Errorf("%s: got %q, want the user's text", name, got)
+		}
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/redact"
 )
@@ -140,30 +141,30 @@ func (r *Result) redactFiles() (changed bool, err error) {
 }
 
 // rewrite replaces files with those that the functions write to w. It adds none, as a published copy may omit some.
-func (r *Result) rewrite(w *Writer, writes []func() error) (err error) {
-	if w.dir, err = os.MkdirTemp(r.Dir, ".redacted-*"); err != nil {
-		return err
-	}
-	defer os.RemoveAll(w.dir)
-	for _, write := range writes {
-		if err := write(); err != nil {
+// The files and their checksums are replaced together, so that an interruption cannot make the result corrupt.
+func (r *Result) rewrite(w *Writer, writes []func() error) error {
+	return atomicfile.ReplaceFiles(r.Dir, func(fresh string) error {
+		w.dir = fresh
+		for _, write := range writes {
+			if err := write(); err != nil {
+				return err
+			}
+		}
+		for name := range w.checksums {
+			if _, err := os.Stat(filepath.Join(r.Dir, name)); !errors.Is(err, fs.ErrNotExist) {
+				continue
+			}
+			if err := os.Remove(filepath.Join(fresh, name)); err != nil {
+				return err
+			}
+		}
+		sums, err := readChecksums(r.Dir)
+		if sums == nil || err != nil {
 			return err
 		}
-	}
-	for name := range w.checksums {
-		if _, err := os.Stat(filepath.Join(r.Dir, name)); errors.Is(err, fs.ErrNotExist) {
-			continue
+		for name, sum := range sums {
+			sums[name] = cmp.Or(w.checksums[name], sum)
 		}
-		if err := os.Rename(filepath.Join(w.dir, name), filepath.Join(r.Dir, name)); err != nil {
-			return err
-		}
-	}
-	sums, err := readChecksums(r.Dir)
-	if sums == nil || err != nil {
-		return err
-	}
-	for name, sum := range sums {
-		sums[name] = cmp.Or(w.checksums[name], sum)
-	}
-	return writeChecksums(r.Dir, sums)
+		return writeChecksums(fresh, sums)
+	})
 }

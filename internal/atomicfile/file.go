@@ -45,10 +45,9 @@ type File struct {
 // Create creates a new temporary file in the directory of path.
 func Create(path string, o Options) (*File, error) {
 	dir, name := filepath.Split(path)
-	random := rand.Text()[:12]
-	temporary := "." + name + ".tmp-" + random
+	temporary := temporaryName(name)
 	if o.Visible {
-		temporary = name + "." + random + ".part"
+		temporary = name + "." + rand.Text()[:12] + ".part"
 	}
 	mode := fs.FileMode(0o644)
 	if o.Mode != 0 {
@@ -106,31 +105,4 @@ func Write(path string, data []byte, o Options) error {
 		return err
 	}
 	return f.Commit()
-}
-
-// CreateDir calls fill on an empty temporary directory with mode 0755, then renames it to path, which must not exist.
-// Nothing is synced.
-func CreateDir(path string, fill func(dir string) error) error {
-	dir, err := os.MkdirTemp(filepath.Dir(path), "."+filepath.Base(path)+"-*")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	if err := os.Chmod(dir, 0o755); err != nil {
-		return err
-	}
-	if err := fill(dir); err != nil {
-		return err
-	}
-	return os.Rename(dir, path)
-}
-
-// ReplaceDir is like [CreateDir], but removes path once fill has succeeded. For a moment, path does not exist.
-func ReplaceDir(path string, fill func(dir string) error) error {
-	return CreateDir(path, func(dir string) error {
-		if err := fill(dir); err != nil {
-			return err
-		}
-		return os.RemoveAll(path)
-	})
 }

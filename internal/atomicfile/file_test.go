@@ -81,13 +81,30 @@ func TestDirectories(t *testing.T) {
 		}
 	}
 	check(t, CreateDir(path, fill("a", nil)))
-	if CreateDir(path, fill("b", nil)) == nil || ReplaceDir(path, fill("b", fs.ErrInvalid)) == nil {
+	if CreateDir(path, fill("b", nil)) == nil || ReplaceFiles(path, fill("b", fs.ErrInvalid)) == nil {
 		t.Error("want an error for an existing directory, and for a failed fill")
 	}
 	wantOnly(t, filepath.Join(path, "a"), "a")
-	check(t, ReplaceDir(path, fill("c", nil)))
-	wantOnly(t, filepath.Join(path, "c"), "c")
+	check(t, os.WriteFile(filepath.Join(path, "a"), []byte("old"), 0o644))
+	check(t, ReplaceFiles(path, fill("a", nil)))
+	wantOnly(t, filepath.Join(path, "a"), "a")
 	if entries, _ := os.ReadDir(filepath.Dir(path)); len(entries) != 1 {
 		t.Errorf("temporary directories remain: %v", entries)
 	}
+}
+
+func TestRecoverCompletesReplacementAndDeletesLeftovers(t *testing.T) {
+	dir := t.TempDir()
+	path := filepath.Join(dir, "a")
+	check(t, os.WriteFile(path, []byte("old"), 0o644))
+	check(t, CreateDir(filepath.Join(dir, pendingDir), func(fresh string) error {
+		return os.WriteFile(filepath.Join(fresh, "a"), []byte("new"), 0o644)
+	}))
+	file, err := Create(path, Options{})
+	check(t, err)
+	defer file.Abort()
+	_, err = TempDir(path)
+	check(t, err)
+	check(t, Recover(dir))
+	wantOnly(t, path, "new")
 }
