@@ -36,6 +36,9 @@ Publishing into an existing site adds results and keeps the existing ones. Witho
 regenerates the pages. The same results always produce the same files. A result that records no commit,
 or was measured with uncommitted changes, is published with a warning.
 
+Only files that raftmark wrote are replaced, so SITE can be a git checkout with its own README.md.
+If another publish is writing to SITE, this one waits.
+
 --check verifies that no file has changed and that every result is readable.
 
 Exit codes: 0 success; 1 the site could not be written; 2 invalid arguments, or DIR is not a result, is

@@ -9,38 +9,42 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/outdir"
 )
 
-// moduleFile excludes a site from the enclosing Go module. It is not part of the site.
-const moduleFile = "go.mod"
-
-// checksumsFile lists the checksums of all other files of a site.
+// checksumsFile lists the checksums of the other files of a site; see covered.
 const checksumsFile = result.ChecksumsFile
 
-// Check lists the changed, missing and unlisted files of a site, and its unreadable results. It returns an error if it
-// cannot read the site.
+// Check lists the changed, missing and unlisted files of a site, and its unreadable results. It ignores the user's
+// files outside the results. It returns an error if it cannot read the site.
 func Check(dir string) (problems []string, err error) {
 	listed, err := readSums(dir)
 	if err != nil {
 		return nil, err
 	}
-	found, err := sums(dir)
+	found, err := covered(dir)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(listed)) {
-		switch sum, ok := found[name]; {
-		case !ok:
+		if hidden(name) { // earlier releases also listed the files of .git
+			continue
+		}
+		switch sum, err := checksum.File(filepath.Join(dir, filepath.FromSlash(name))); {
+		case errors.Is(err, fs.ErrNotExist):
 			problems = append(problems, name+": missing, but listed in "+checksumsFile)
+		case err != nil:
+			return nil, err
 		case sum != listed[name]:
 			problems = append(problems, name+": changed since it was published")
 		}
 	}
-	for _, name := range slices.Sorted(maps.Keys(found)) {
+	for _, name := range found {
 		if _, ok := listed[name]; !ok {
 			problems = append(problems, name+": not listed in "+checksumsFile)
 		}
@@ -91,34 +95,53 @@ func readSums(dir string) (checksum.List, error) {
 }
 
 func writeSums(dir string) error {
-	all, err := sums(dir)
+	names, err := covered(dir)
 	if err != nil {
 		return err
+	}
+	all := checksum.List{}
+	for _, name := range names {
+		if all[name], err = checksum.File(filepath.Join(dir, filepath.FromSlash(name))); err != nil {
+			return err
+		}
 	}
 	var b bytes.Buffer
 	_ = all.Write(&b) // writes to a bytes.Buffer cannot fail
 	return writeFile(filepath.Join(dir, checksumsFile), b.Bytes())
 }
 
-// sums returns the checksums of the files below dir, except SHA256SUMS itself, by slash-separated path.
-func sums(dir string) (checksum.List, error) {
-	all := checksum.List{}
-	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() {
-			return err
+// covered returns the sorted, slash-separated paths of the files that the checksums of a site cover: the generated
+// pages, and the contents of the results and overviews.
+func covered(site string) (names []string, err error) {
+	addPage := func(dir, markdown string) {
+		for _, name := range outdir.Files(filepath.Join(site, dir), markdown) {
+			names = append(names, filepath.ToSlash(filepath.Join(dir, name)))
 		}
-		name, err := filepath.Rel(dir, path)
-		if err != nil || name == checksumsFile || name == moduleFile {
-			return err
-		}
-		if !entry.Type().IsRegular() {
-			return fmt.Errorf("%s is not a regular file", path)
-		}
-		all[filepath.ToSlash(name)], err = checksum.File(path)
-		return err
-	})
-	return all, err
+	}
+	addPage(".", markdownFile)
+	addPage(trendsDir, markdownFile)
+	for _, pair := range pairsIn(site) {
+		addPage(pairDir(pair), compareFile)
+	}
+	dirs, err := dataDirs(site)
+	for _, dir := range dirs {
+		err = errors.Join(err, fs.WalkDir(os.DirFS(site), dir, func(name string, entry fs.DirEntry, err error) error {
+			if err != nil || entry.IsDir() || hidden(name) {
+				return err
+			}
+			if !entry.Type().IsRegular() {
+				return fmt.Errorf("%s is not a regular file", filepath.Join(site, name))
+			}
+			names = append(names, name)
+			return nil
+		}))
+	}
+	slices.Sort(names)
+	return names, err
 }
+
+// hidden reports whether any element of a slash-separated path starts with a dot.
+func hidden(name string) bool { return strings.Contains("/"+name, "/.") }
 
 // writeFile replaces a file atomically, unless it already has that content.
 func writeFile(path string, data []byte) error {

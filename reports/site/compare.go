@@ -1,16 +1,16 @@
 package site
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
@@ -21,11 +21,7 @@ const between = ".."
 // compare writes the requested comparison pages, regenerates the existing ones, and returns their entries for the
 // index.
 func (s *pages) compare() ([]page.Block, error) {
-	dir := filepath.Join(s.dir, compareDir)
-	pairs, err := pairsIn(dir)
-	if err != nil {
-		return nil, err
-	}
+	pairs := pairsIn(s.dir)
 	asked := map[[2]string]bool{}
 	for _, pair := range s.options.Compare {
 		asked[pair] = true
@@ -37,11 +33,11 @@ func (s *pages) compare() ([]page.Block, error) {
 	var links page.Links
 	var gaps page.List
 	for _, pair := range pairs {
-		title, err := s.comparePair(dir, pair)
+		title, err := s.comparePair(pair)
 		switch {
 		case err == nil:
 			links = append(links, page.Link{
-				Href: compareDir + "/" + pair[0] + between + pair[1] + "/" + pageFile, Text: title,
+				Href: pairDir(pair) + "/" + pageFile, Text: title,
 				Note: pair[1] + " compared with " + pair[0],
 			})
 		case asked[pair]:
@@ -60,23 +56,24 @@ func (s *pages) compare() ([]page.Block, error) {
 	return blocks, nil
 }
 
-func pairsIn(dir string) ([][2]string, error) {
-	dirs, err := os.ReadDir(dir)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	var pairs [][2]string
+// pairDir returns the directory of a comparison, relative to the site.
+func pairDir(pair [2]string) string { return compareDir + "/" + pair[0] + between + pair[1] }
+
+// pairsIn returns the comparisons that a site has pages for.
+func pairsIn(site string) (pairs [][2]string) {
+	dirs, _ := os.ReadDir(filepath.Join(site, compareDir)) // it may be missing, or be a file of the user
 	for _, f := range dirs {
-		if base, fresh, ok := strings.Cut(f.Name(), between); ok && base != "" && !strings.HasPrefix(base, ".") {
-			pairs = append(pairs, [2]string{base, fresh})
+		base, fresh, ok := strings.Cut(f.Name(), between)
+		pair := [2]string{base, fresh}
+		if ok && base != "" && !hidden(base) && len(outdir.Files(filepath.Join(site, pairDir(pair)), compareFile)) > 0 {
+			pairs = append(pairs, pair)
 		}
 	}
-	return pairs, err
+	return pairs
 }
 
 // comparePair writes or replaces the comparison page for two results, and returns its title.
-func (s *pages) comparePair(dir string, pair [2]string) (title string, err error) {
-	to := filepath.Join(dir, pair[0]+between+pair[1])
+func (s *pages) comparePair(pair [2]string) (title string, err error) {
 	base, err := s.named(pair[0])
 	if err != nil {
 		return "", err
@@ -89,23 +86,13 @@ func (s *pages) comparePair(dir string, pair [2]string) (title string, err error
 	if err != nil {
 		return "", err
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return "", err
-	}
-	scratch, err := os.MkdirTemp(s.dir, ".compare-*")
-	if err != nil {
-		return "", err
-	}
-	defer os.RemoveAll(scratch)
-	made := filepath.Join(scratch, "page")
-	if _, err := c.WritePage(made); err != nil {
-		return "", err
-	}
-	d, _ := c.Document()
-	if err := errors.Join(writeDocument(made, "compare.md", "../..", d), os.RemoveAll(to)); err != nil {
-		return "", err
-	}
-	return d.Title, os.Rename(made, to)
+	d, figure := c.Document()
+	return d.Title, outdir.Update(filepath.Join(s.dir, pairDir(pair)), func(fresh string) error {
+		if err := plot.Write(filepath.Join(fresh, figuresDir), []plot.Figure{figure}); err != nil {
+			return err
+		}
+		return writeDocument(fresh, compareFile, "../..", d)
+	})
 }
 
 func (s *pages) named(name string) (*result.Result, error) {

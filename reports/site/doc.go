@@ -4,7 +4,7 @@
 //	SITE/NAME/                         the files of a result, and its regenerated report
 //	SITE/trends/index.html             metrics over commits
 //	SITE/compare/BASE..NEW/index.html  the comparisons of Options.Compare
-//	SITE/SHA256SUMS                    checksums of all files, in the format of sha256sum(1)
+//	SITE/SHA256SUMS                    checksums of these files, in the format of sha256sum(1)
 //
 // Example:
 //
@@ -21,5 +21,8 @@
 //  4. All links are relative and no external resources are loaded, so the site works under any URL path and offline.
 //  5. A trend connects only results with the same scenario, host, storage, durability and configuration. An invalid
 //     result, or a value with too few samples, leaves a gap.
-//  6. Directories that are not results are left unchanged, but are covered by SHA256SUMS.
+//  6. Only files that raftmark wrote are replaced or deleted. The user's README.md, SHA256SUMS or trends page is kept,
+//     with a warning. A directory with the user's index.html is rejected.
+//  7. Concurrent calls for one directory run one after the other. An interrupted call loses nothing, and the next call
+//     cleans up after it.
 package site

@@ -16,7 +16,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports"
+	"github.com/raftmark/raftmark/reports/internal/frame"
 )
 
 // entry is a result directory in the site.
@@ -70,14 +72,36 @@ func read(dir string) ([]*entry, error) {
 	return entries, nil
 }
 
-// looksLikeResult reports whether dir contains any of the files that every result has.
+// looksLikeResult reports whether dir is a result, even a corrupt one. The names of its files do not suffice, because
+// a web site may have its own manifest.json or SHA256SUMS.
 func looksLikeResult(dir string) bool {
+	exists := false
 	for _, name := range []string{result.ManifestFile, result.SummaryFile, result.ChecksumsFile} {
-		if _, err := os.Lstat(filepath.Join(dir, name)); err == nil {
+		path := filepath.Join(dir, name)
+		if name != result.ChecksumsFile && outdir.Generated(path) {
 			return true
 		}
+		if _, err := os.Lstat(path); err == nil {
+			exists = true
+		}
 	}
-	return false
+	return exists && hasReport(dir)
+}
+
+func hasReport(dir string) bool {
+	return outdir.Generated(filepath.Join(dir, result.ReportDir, frame.MarkdownFile))
+}
+
+// dataDirs returns the names of the results and overviews of a site.
+func dataDirs(site string) (names []string, err error) {
+	all, err := os.ReadDir(site)
+	for _, f := range all {
+		dir := filepath.Join(site, f.Name())
+		if f.IsDir() && !strings.HasPrefix(f.Name(), ".") && (looksLikeResult(dir) || looksLikeOverview(dir)) {
+			names = append(names, f.Name())
+		}
+	}
+	return names, err
 }
 
 // openFully opens a result and also validates the files that result.Open does not read.

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/page"
 )
@@ -19,6 +21,8 @@ const (
 	markdownFile = "README.md"
 	trendsDir    = "trends"
 	compareDir   = "compare"
+	compareFile  = "compare.md"
+	figuresDir   = "figures"
 )
 
 // pages writes the pages of a site.
@@ -26,6 +30,7 @@ type pages struct {
 	dir     string
 	options Options
 	entries []*entry // sorted by the write method: newest first, unreadable results last
+	kept    []string // a warning for each file of the user that was kept in place of a generated one
 }
 
 func (s *pages) write() error {
@@ -54,7 +59,25 @@ func (s *pages) write() error {
 	if err != nil {
 		return err
 	}
-	return writeDocument(s.dir, markdownFile, "", s.index(overviews, comparisons, trends))
+	markdown := s.unlessForeign(markdownFile, "the index has no Markdown version")
+	if err := writeDocument(s.dir, markdown, "", s.index(overviews, comparisons, trends)); err != nil {
+		return err
+	}
+	if s.unlessForeign(checksumsFile, "the site cannot be verified") == "" {
+		return nil
+	}
+	return writeSums(s.dir)
+}
+
+// unlessForeign returns the base name of a file of the site. If the user's own file has that name, it returns "" and
+// adds a warning with the consequence.
+func (s *pages) unlessForeign(name, consequence string) string {
+	path := filepath.Join(s.dir, name)
+	if _, err := os.Lstat(path); err != nil || !outdir.Foreign(path) {
+		return filepath.Base(name)
+	}
+	s.kept = append(s.kept, fmt.Sprintf("kept %s, which raftmark did not write: %s", path, consequence))
+	return ""
 }
 
 // report regenerates the report of an entry, with a link to the index.
@@ -70,13 +93,17 @@ func (s *pages) report(e *entry) (err error) {
 	return writeDocument(dir, markdown, "../..", e.rendered.Document)
 }
 
-// writeDocument writes a page and its Markdown version. index is the relative path from dir to the site's root.
+// writeDocument writes a page and, unless markdown is empty, its Markdown version. index is the relative path from dir
+// to the site's root. The caller has checked that both files may be replaced.
 func writeDocument(dir, markdown, index string, d page.Document) error {
 	d.Index = index
-	if err := writeFile(filepath.Join(dir, pageFile), []byte(page.HTML(d))); err != nil {
+	if err := writeFile(filepath.Join(dir, pageFile), []byte(page.HTML(d))); err != nil || markdown == "" {
 		return err
 	}
 	// The Markdown version links to the Markdown reports.
 	text := strings.ReplaceAll(page.Markdown(d), "/"+result.ReportDir+"/"+pageFile+")", "/"+result.ReportDir+"/report.md)")
+	if markdown == markdownFile {
+		text += "\n" + outdir.Marker + "\n"
+	}
 	return writeFile(filepath.Join(dir, markdown), []byte(text))
 }

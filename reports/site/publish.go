@@ -4,13 +4,17 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis/overview"
+	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/checksum"
+	"github.com/raftmark/raftmark/internal/outdir"
 )
 
 // Options configure Publish.
@@ -35,16 +39,17 @@ type Published struct {
 	// Damaged has the name and the error of each result that is no longer readable.
 	Damaged []string
 	// Warnings lists the results that cannot be traced to an exact source commit, or whose arm names may have a
-	// secret. They are still published.
+	// secret. They are still published. It also lists the user's files that were kept in place of generated ones.
 	Warnings []string
 }
 
 // ErrSource is wrapped by errors about an unusable result or site directory.
 var ErrSource = errors.New("cannot publish")
 
-// Publish adds results to the site in the directory out, which it creates if needed, and regenerates all pages.
+// Publish adds results to the site in the directory out, which it creates if needed, and regenerates all pages. If
+// another Publish is writing to the site, it waits.
 func Publish(out string, dirs []string, o Options) (*Published, error) {
-	dirs, overviews, err := splitOverviews(out, dirs)
+	dirs, overviews, err := splitOverviews(dirs)
 	if err != nil {
 		return nil, err
 	}
@@ -52,8 +57,16 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(out, 0o755); err != nil {
+	unlock, err := outdir.Lock(out, true)
+	if err != nil {
 		return nil, fmt.Errorf("create site: %w", err)
+	}
+	defer unlock()
+	if err := recoverSite(out); err != nil {
+		return nil, fmt.Errorf("clean up after an interrupted publish: %w", err)
+	}
+	if err := checkConflicts(out, dirs, names, overviews); err != nil {
+		return nil, err
 	}
 	p := &Published{Page: filepath.Join(out, pageFile)}
 	for i, dir := range dirs {
@@ -96,7 +109,43 @@ func Publish(out string, dirs []string, o Options) (*Published, error) {
 		}
 	}
 	p.Results = len(entries) - len(p.Damaged)
-	return p, writeSums(out)
+	p.Warnings = append(p.Warnings, s.kept...)
+	return p, nil
+}
+
+// recoverSite completes or deletes what an interrupted Publish left behind. The caller holds the lock.
+func recoverSite(site string) error {
+	if err := atomicfile.Recover(site); err != nil {
+		return err
+	}
+	names, err := dataDirs(site)
+	dirs := []string{trendsDir}
+	for _, name := range names {
+		dirs = append(dirs, name, filepath.Join(name, result.ReportDir))
+	}
+	comparisons, _ := fs.Glob(os.DirFS(site), compareDir+"/*"+between+"*") // the pattern is valid
+	for _, dir := range append(dirs, comparisons...) {
+		err = errors.Join(err, atomicfile.Recover(filepath.Join(site, dir)))
+	}
+	return err
+}
+
+// checkConflicts rejects the results and overviews whose names the site already uses for something else.
+func checkConflicts(out string, dirs, names []string, overviews map[string]overview.Index) error {
+	var errs []error
+	for i, dir := range dirs {
+		if _, err := sameResult(dir, filepath.Join(out, names[i])); err != nil {
+			errs = append(errs, fmt.Errorf("%w: %s: %w", ErrSource, dir, err))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(overviews)) {
+		dir := filepath.Join(out, name)
+		there, err := overview.Read(dir)
+		if looksLikeResult(dir) || (overview.Is(dir) && (err != nil || !maps.Equal(there.Parts, overviews[name].Parts))) {
+			errs = append(errs, fmt.Errorf("%w: the site already has a different result named %s", ErrSource, name))
+		}
+	}
+	return errors.Join(errs...)
 }
 
 // untraceable returns why readers cannot rebuild the program that measured a result, or "" if they can.
@@ -119,7 +168,7 @@ func validateAll(out string, dirs []string) (names []string, err error) {
 	}
 	seen := map[string]string{}
 	for _, dir := range dirs {
-		name, err := validateResult(out, dir)
+		name, err := validateResult(dir)
 		if other, twice := seen[name]; err == nil && twice {
 			err = fmt.Errorf("has the same name as %s", other)
 		}
@@ -133,7 +182,7 @@ func validateAll(out string, dirs []string) (names []string, err error) {
 	return names, errors.Join(errs...)
 }
 
-func validateResult(out, dir string) (name string, err error) {
+func validateResult(dir string) (name string, err error) {
 	full, err := filepath.Abs(dir)
 	if err != nil {
 		return "", err
@@ -142,29 +191,20 @@ func validateResult(out, dir string) (name string, err error) {
 	if err := checkName(name); err != nil {
 		return "", err
 	}
-	if _, err := openFully(dir); err != nil {
-		return "", err
-	}
-	_, err = sameResult(dir, filepath.Join(out, name))
+	_, err = openFully(dir)
 	return name, err
 }
 
-// madeHere is the footer text that identifies pages written by any release of raftmark.
-const madeHere = "Made by <code>raftmark</code>"
-
 // checkSite refuses to overwrite a result or an index page that raftmark did not write.
 func checkSite(out string) error {
-	if _, err := os.Stat(filepath.Join(out, result.ManifestFile)); err == nil {
+	if outdir.Generated(filepath.Join(out, result.ManifestFile)) {
 		return fmt.Errorf("%w: %s is a result directory: choose another directory for the site", ErrSource, out)
 	}
-	data, err := os.ReadFile(filepath.Join(out, pageFile))
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
+	if info, err := os.Stat(out); err == nil && info.IsDir() && outdir.Foreign(filepath.Join(out, pageFile)) {
+		return fmt.Errorf("%w: %s contains an %s that raftmark did not write: publish into a subdirectory, such as %s",
+			ErrSource, out, pageFile, filepath.Join(out, "benchmarks"))
 	}
-	if err == nil && !strings.Contains(string(data), madeHere) {
-		err = fmt.Errorf("%w: %s contains an %s that raftmark did not write", ErrSource, out, pageFile)
-	}
-	return err
+	return nil
 }
 
 // omittedWhenThin reports whether Options.Thin omits the file: per-operation data, profiles and summary exports.

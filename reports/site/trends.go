@@ -2,15 +2,16 @@ package site
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/page"
@@ -56,16 +57,21 @@ func (s *pages) trends() (int, error) {
 		}
 		d.Sections, figures, count = append(d.Sections, section), append(figures, drawn...), count+configurations
 	}
-	if err := os.RemoveAll(dir); err != nil || len(figures) == 0 {
-		return 0, err
+	if len(figures) == 0 {
+		return 0, outdir.Remove(dir, markdownFile)
 	}
-	if err := os.Mkdir(dir, 0o755); err != nil {
-		return 0, err
+	markdown := s.unlessForeign(filepath.Join(trendsDir, markdownFile), "the trends have no Markdown version")
+	err := outdir.Update(dir, func(fresh string) error {
+		if err := plot.WriteVectors(filepath.Join(fresh, figuresDir), figures); err != nil {
+			return err
+		}
+		return writeDocument(fresh, markdown, "..", d)
+	})
+	if errors.Is(err, outdir.ErrForeign) {
+		s.kept = append(s.kept, "the site has no trends: "+err.Error())
+		return 0, outdir.Remove(dir, markdownFile)
 	}
-	if err := plot.WriteVectors(filepath.Join(dir, "figures"), figures); err != nil {
-		return 0, err
-	}
-	return count, writeDocument(dir, markdownFile, "..", d)
+	return count, err
 }
 
 // families groups the readable results by scenario and host. The entries must be sorted newest first.

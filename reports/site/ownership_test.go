@@ -1,0 +1,225 @@
+package site_test
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/outdir"
+	"github.com/raftmark/raftmark/reports/resulttest"
+	"github.com/raftmark/raftmark/reports/site"
+)
+
+const userText = "my own words\n"
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func writeUserFiles(t *testing.T, dir string, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		path := filepath.Join(dir, name)
+		must(t, errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(userText), 0o644)))
+	}
+}
+
+func wantUserFiles(t *testing.T, dir string, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		if got, err := os.ReadFile(filepath.Join(dir, name)); string(got) != userText {
+			t.Errorf("%s: got %.40q, %v, want the user's text", name, got, err)
+		}
+	}
+}
+
+func wantVerified(t *testing.T, dir string) {
+	t.Helper()
+	if problems, err := site.Check(dir); err != nil || len(problems) > 0 {
+		t.Errorf("check: %q, %v", problems, err)
+	}
+}
+
+// series returns n results of one scenario, named a, b and so on. Two of them make a trend.
+func series(t *testing.T, n int) (dirs []string) {
+	t.Helper()
+	home := t.TempDir()
+	for i := range n {
+		dirs = append(dirs, makeResult(t, home, string(rune('a'+i)), resulttest.Options{Seed: uint64(i + 1)}, nth(i)))
+	}
+	return dirs
+}
+
+// wantSiteOf compares a site with one to which the results were published in a single call.
+func wantSiteOf(t *testing.T, dir string, results ...string) {
+	t.Helper()
+	want := t.TempDir()
+	publish(t, want, site.Options{}, results...)
+	if read(t, dir, "SHA256SUMS") != read(t, want, "SHA256SUMS") {
+		t.Errorf("the site differs from a new one:\n%s\nwant\n%s", read(t, dir, "SHA256SUMS"), read(t, want, "SHA256SUMS"))
+	}
+	wantVerified(t, dir)
+}
+
+func TestPublishKeepsUserFiles(t *testing.T) {
+	t.Parallel()
+	out, results := t.TempDir(), series(t, 2)
+	mine := []string{
+		"README.md", "CNAME", ".git/HEAD", "manifest.json", "trends/notes.txt", "trends/README.md", "trends/figures/own.svg",
+		"compare/a..b/notes.txt", "compare/x..y/index.html", "app/manifest.json", "downloads/SHA256SUMS",
+		"talk/overview.json",
+	}
+	writeUserFiles(t, out, mine...)
+	must(t, os.Symlink("CNAME", filepath.Join(out, "link")))
+	publish(t, out, site.Options{}, results[0])
+	mine = append(mine, "a/report/notes.txt", "a/report/figures/own.svg")
+	writeUserFiles(t, out, mine...)
+	p := publish(t, out, site.Options{Compare: [][2]string{{"a", "b"}}}, results[1])
+	wantUserFiles(t, out, mine...)
+	kept := "kept " + filepath.Join(out, "README.md")
+	if p.Results != 2 || len(p.Damaged) > 0 || !strings.Contains(strings.Join(p.Warnings, "\n"), kept) {
+		t.Errorf("got %+v, want 2 results and the warning %q", p, kept)
+	}
+	index := read(t, out, "index.html")
+	if !strings.Contains(index, `href="trends/index.html"`) || strings.Contains(index, "Cannot compare") {
+		t.Error("the index must link to the trends, and must not list the user's directory as a comparison")
+	}
+	for _, name := range []string{"README.md", "CNAME", ".git/HEAD"} {
+		must(t, os.Remove(filepath.Join(out, name)))
+	}
+	wantVerified(t, out)
+
+	must(t, os.RemoveAll(filepath.Join(out, "b")))
+	publish(t, out, site.Options{})
+	wantUserFiles(t, out, mine[3:]...)
+	if left, _ := filepath.Glob(filepath.Join(out, "trends", "*", "trend-*")); len(left) > 0 {
+		t.Errorf("obsolete trends remain: %v", left)
+	}
+}
+
+func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
+	t.Parallel()
+	out := t.TempDir()
+	publish(t, out, site.Options{}, series(t, 2)...)
+	mine := []string{"README.md", "SHA256SUMS", "trends/index.html"}
+	writeUserFiles(t, out, mine...)
+	warnings := strings.Join(publish(t, out, site.Options{}).Warnings, "\n")
+	wantUserFiles(t, out, mine...)
+	for _, name := range mine {
+		if !strings.Contains(warnings, filepath.Join(out, name)) {
+			t.Errorf("no warning names %s: %s", name, warnings)
+		}
+	}
+	if strings.Contains(read(t, out, "index.html"), `href="trends/`) {
+		t.Error("the index links to the user's page as if it had the trends")
+	}
+}
+
+// Earlier releases wrote no marker into README.md, and listed every file in SHA256SUMS.
+func TestPublishUpdatesSiteOfEarlierRelease(t *testing.T) {
+	t.Parallel()
+	out, results := t.TempDir(), series(t, 3)
+	publish(t, out, site.Options{}, results[:2]...)
+	for _, name := range []string{"README.md", "trends/README.md"} {
+		text := strings.TrimSuffix(read(t, out, name), "\n"+outdir.Marker+"\n")
+		must(t, os.WriteFile(filepath.Join(out, name), []byte(text), 0o644))
+	}
+	writeUserFiles(t, out, "CNAME", ".git/HEAD")
+	var sums []byte
+	must(t, fs.WalkDir(os.DirFS(out), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && name != "SHA256SUMS" {
+			sums = fmt.Appendf(sums, "%x  %s\n", sha256.Sum256([]byte(read(t, out, name))), name)
+		}
+		return err
+	}))
+	must(t, os.WriteFile(filepath.Join(out, "SHA256SUMS"), sums, 0o644))
+	must(t, os.RemoveAll(filepath.Join(out, ".git")))
+	wantVerified(t, out)
+	if p := publish(t, out, site.Options{}, results[2]); strings.Contains(strings.Join(p.Warnings, "\n"), out) {
+		t.Errorf("got warnings about the site's files: %q", p.Warnings)
+	}
+	wantUserFiles(t, out, "CNAME")
+	wantSiteOf(t, out, results...)
+}
+
+func TestConcurrentPublishesAllAddTheirResults(t *testing.T) {
+	t.Parallel()
+	out, results := filepath.Join(t.TempDir(), "site"), series(t, 4)
+	var wg sync.WaitGroup
+	for _, dir := range results {
+		wg.Go(func() {
+			if _, err := site.Publish(out, []string{dir}, site.Options{}); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	wg.Wait()
+	wantSiteOf(t, out, results...)
+}
+
+func TestPublishCleansUpAfterInterruption(t *testing.T) {
+	t.Parallel()
+	out, results := t.TempDir(), series(t, 2)
+	publish(t, out, site.Options{}, results...)
+	var leftovers []string
+	for _, name := range []string{"c", "a/report/update", "trends/update"} {
+		dir, err := atomicfile.TempDir(filepath.Join(out, name))
+		must(t, err)
+		leftovers = append(leftovers, dir)
+	}
+	// A redaction was interrupted before it had moved the manifest into place.
+	pending := filepath.Join(out, "a", ".raftmark-pending")
+	must(t, errors.Join(os.Mkdir(pending, 0o755),
+		os.Rename(filepath.Join(out, "a", "manifest.json"), filepath.Join(pending, "manifest.json"))))
+	publish(t, out, site.Options{}, results...)
+	for _, dir := range append(leftovers, pending) {
+		if _, err := os.Stat(dir); err == nil {
+			t.Errorf("%s remains", dir)
+		}
+	}
+	wantSiteOf(t, out, results...)
+}
+
+func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+	home, results := t.TempDir(), series(t, 3)
+	git := func(dir string, args ...string) error {
+		cmd := exec.Command("git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, args...)...)
+		cmd.Dir = dir
+		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "GIT_CONFIG_NOSYSTEM=1", "GIT_EDITOR=true"}
+		if output, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("git %v: %w: %s", args, err, output)
+		}
+		return nil
+	}
+	commit := func(dir, result string) {
+		publish(t, dir, site.Options{}, result)
+		must(t, errors.Join(git(dir, "add", "-A"), git(dir, "commit", "-m", "Add a result")))
+	}
+	first, second := filepath.Join(home, "first"), filepath.Join(home, "second")
+	must(t, git(home, "init", first))
+	commit(first, results[0])
+	must(t, git(home, "clone", first, second))
+	commit(first, results[1])
+	commit(second, results[2])
+	if git(second, "pull", "--rebase") == nil {
+		t.Fatal("the rebase has no conflict")
+	}
+	publish(t, second, site.Options{})
+	must(t, errors.Join(git(second, "add", "-A"), git(second, "rebase", "--continue")))
+	wantSiteOf(t, second, results...)
+}
