@@ -18,14 +18,13 @@ import (
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
 
 const (
 	clusterDirDefault = "raftmark-cluster"
-	// clusterOutput is the log file of the process that supervises a cluster started with --detach.
-	clusterOutput = "cluster.log"
 	// clusterPoll is the interval at which the nodes are polled.
 	clusterPoll = 200 * time.Millisecond
 	// clusterRestartDelay is the delay before an exited node is restarted. It gives the user time to observe the failover.
@@ -90,6 +89,11 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 			if err := o.WithDefaults().Validate(); err != nil {
 				return exit.Usage(saved.explain(err))
 			}
+			if err := localcluster.Prepare(o.Dir); errors.Is(err, outdir.ErrForeign) {
+				return exit.Usage(err)
+			} else if err != nil {
+				return err
+			}
 			if !detach {
 				return clusterUp(cmd, o, saved, page)
 			}
@@ -118,9 +122,6 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 
 // clusterUp runs the cluster until the command's context is done. If page is set, it also serves the live dashboard.
 func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page bool) error {
-	if err := os.MkdirAll(o.Dir, 0o755); err != nil {
-		return fmt.Errorf("create cluster directory: %w", err)
-	}
 	release, ok, err := localcluster.Lock(o.Dir)
 	if err != nil {
 		return err
@@ -235,9 +236,6 @@ func portOf(n localcluster.Node) string {
 
 // clusterDetach starts a process that runs the cluster, and returns when the cluster is up.
 func clusterDetach(cmd *cobra.Command, dir string) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return fmt.Errorf("create cluster directory: %w", err)
-	}
 	if _, running, err := localcluster.Running(dir); err != nil || running {
 		if running {
 			err = fmt.Errorf("a cluster is already running in %s; see raftmark cluster status", dir)
@@ -248,7 +246,7 @@ func clusterDetach(cmd *cobra.Command, dir string) error {
 	if err != nil {
 		return fmt.Errorf("find this program: %w", err)
 	}
-	output, err := os.Create(filepath.Join(dir, clusterOutput))
+	output, err := os.Create(filepath.Join(dir, localcluster.LogFile))
 	if err != nil {
 		return err
 	}
@@ -281,7 +279,7 @@ func awaitDetached(cmd *cobra.Command, dir string, child *exec.Cmd, ended <-chan
 	for {
 		select {
 		case <-ended:
-			text, _ := os.ReadFile(filepath.Join(dir, clusterOutput)) // on error, only the exit code is reported
+			text, _ := os.ReadFile(filepath.Join(dir, localcluster.LogFile)) // on error, only the exit code is reported
 			fmt.Fprint(cmd.ErrOrStderr(), string(text))
 			return exit.Error{Code: exit.Code(max(1, child.ProcessState.ExitCode()))}
 		case <-cmd.Context().Done():

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/raft/sim"
 )
 
@@ -242,18 +243,18 @@ func printSimFailure(w io.Writer, f *simFlags, r sim.Result) error {
 }
 
 func writeSimRegression(w io.Writer, dir string, r sim.Result) error {
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	name := filepath.Join(dir, fmt.Sprintf("seed_%d.txt", r.Options.Seed))
-	file, err := os.Create(name)
+	name := fmt.Sprintf("seed_%d.txt", r.Options.Seed)
+	err := outdir.Update(dir, func(fresh string) error {
+		file, err := os.Create(filepath.Join(fresh, name))
+		if err != nil {
+			return err
+		}
+		what, _, _ := strings.Cut(r.Violation.Error(), "\n")
+		return errors.Join(r.Options.WriteText(file, what), file.Close())
+	})
 	if err != nil {
 		return err
 	}
-	what, _, _ := strings.Cut(r.Violation.Error(), "\n")
-	if err := errors.Join(r.Options.WriteText(file, what), file.Close()); err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(w, "written to %s\n", name)
+	_, err = fmt.Fprintf(w, "written to %s\n", filepath.Join(dir, name))
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/study"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports"
 	"github.com/raftmark/raftmark/reports/network"
 )
@@ -89,7 +90,7 @@ func (f *studyFlags) run(cmd *cobra.Command) error {
 		},
 	})
 	show.clear()
-	if errors.Is(err, study.ErrLocked) {
+	if errors.Is(err, study.ErrLocked) || errors.Is(err, outdir.ErrForeign) {
 		return exit.Usage(err)
 	}
 	drawn := drawStudy(cmd, f.dir)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/commands/spacetime"
 	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/raft/chronicle"
 	"github.com/raftmark/raftmark/raft/rafttest"
@@ -161,7 +162,7 @@ func (f *traceFlags) run(cmd *cobra.Command, args []string) error {
 	if out == "" {
 		out = "."
 	}
-	if err := plot.Write(out, figures); err != nil {
+	if err := outdir.Update(out, func(fresh string) error { return plot.Write(fresh, figures) }); err != nil {
 		return fmt.Errorf("write the diagram: %w", err)
 	}
 	for _, figure := range figures {

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/cluster"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/commands/study"
+	"github.com/raftmark/raftmark/internal/outdir"
 )
 
 const (
@@ -91,8 +92,8 @@ func (o Options) measure(ctx context.Context, c Cell) (err error) {
 	if err != nil {
 		return err
 	}
-	dir := filepath.Join(o.Dir, serversDir)
-	if err := os.RemoveAll(dir); err != nil {
+	dir, err := outdir.Scratch(filepath.Join(o.Dir, serversDir))
+	if err != nil {
 		return err
 	}
 	options := cluster.Options{Product: c.Product, Dir: dir, Election: c.election(), Disks: c.Disks(), Hosts: c.Hosts()}
@@ -107,12 +108,13 @@ func (o Options) measure(ctx context.Context, c Cell) (err error) {
 	return os.RemoveAll(dir)
 }
 
-// keepLogs hard-links the log files of one directory into another.
+// keepLogs hard-links the log files of one directory into another, in place of those with the same names.
 func keepLogs(from, to string) error {
 	entries, err := os.ReadDir(from)
-	err = errors.Join(err, os.RemoveAll(to), os.MkdirAll(to, 0o755))
+	err = errors.Join(err, os.MkdirAll(to, 0o755))
 	for _, e := range entries {
 		if filepath.Ext(e.Name()) == ".log" {
+			_ = os.Remove(filepath.Join(to, e.Name())) // if this fails, so does Link
 			err = errors.Join(err, os.Link(filepath.Join(from, e.Name()), filepath.Join(to, e.Name())))
 		}
 	}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/outdir"
 )
 
 const (
@@ -66,8 +68,12 @@ func (f Folder) Finished(cell string, s bench.Scenario) (bool, error) {
 // Measure runs a cell in a working directory, and moves it to the finished cells if it completes. The files of a failed
 // cell, including the node logs, stay until the next cell starts. Measure overrides o.Dir.
 func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error {
-	dir, home := filepath.Join(f.Path, unfinishedDir), filepath.Join(f.Path, CellsDir, cell)
-	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o755), os.MkdirAll(filepath.Dir(home), 0o755)); err != nil {
+	scratch, err := outdir.Scratch(filepath.Join(f.Path, unfinishedDir))
+	if err != nil {
+		return err
+	}
+	dir, home := filepath.Join(scratch, cell), filepath.Join(f.Path, CellsDir, cell)
+	if err := errors.Join(os.MkdirAll(dir, 0o755), os.MkdirAll(filepath.Dir(home), 0o755)); err != nil {
 		return err
 	}
 	o.Dir = dir
@@ -76,22 +82,35 @@ func (f Folder) Measure(ctx context.Context, cell string, o bench.Options) error
 		return err
 	}
 	if outcome.Interrupted {
-		return errors.Join(context.Cause(ctx), os.RemoveAll(dir))
+		return errors.Join(context.Cause(ctx), os.RemoveAll(scratch))
 	}
 	kept := append([]string{result.SummaryFile, result.ManifestFile, result.ScenarioFile}, f.Kept...)
-	if err := keepOnly(dir, kept); err != nil {
+	if err := store(dir, home, kept); err != nil {
 		return err
 	}
-	return errors.Join(os.RemoveAll(home), os.Rename(dir, home))
+	return os.RemoveAll(scratch)
 }
 
-// keepOnly removes everything from dir except the named entries.
-func keepOnly(dir string, names []string) error {
-	entries, err := os.ReadDir(dir)
-	for _, e := range entries {
-		if !slices.Contains(names, e.Name()) {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
+// store moves those of the named files that dir has to home, all at once. Other files in home stay.
+func store(dir, home string, names []string) error {
+	move := func(fresh string) error {
+		for _, name := range names {
+			err := os.Rename(filepath.Join(dir, name), filepath.Join(fresh, name))
+			if err != nil && !errors.Is(err, os.ErrNotExist) {
+				return err
+			}
 		}
+		return nil
 	}
-	return err
+	if _, err := os.Stat(home); err == nil {
+		return atomicfile.ReplaceFiles(home, move)
+	}
+	fresh, err := atomicfile.TempDir(dir) // not among the cells, where a leftover would be read as one
+	if err == nil {
+		err = move(fresh)
+	}
+	if err != nil {
+		return err
+	}
+	return os.Rename(fresh, home)
 }

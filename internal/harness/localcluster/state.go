@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/raft"
 )
@@ -21,7 +22,9 @@ import (
 // File names in the directory of a local cluster.
 const (
 	StateFile = "cluster.json"
-	lockFile  = "cluster.lock"
+	// LogFile is the output of a supervisor that runs in the background.
+	LogFile  = "cluster.log"
+	lockFile = "cluster.lock"
 )
 
 // stateVersion is the newest supported version of the state file; see package textfile.
@@ -80,6 +83,25 @@ func (s State) write(dir string) error {
 	return nil
 }
 
+// Prepare creates dir and marks it as a cluster directory, with the lock file. If dir has never held a cluster and has
+// files that a cluster would overwrite, the error wraps [outdir.ErrForeign].
+func Prepare(dir string) error {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return fmt.Errorf("create cluster directory: %w", err)
+	}
+	// A restored cluster has data, but no lock file yet.
+	if data, _ := fs.Glob(os.DirFS(dir), "node-*/data"); len(data) == 0 && !exists(dir, lockFile) {
+		if err := outdir.CheckUnused(dir, StateFile, SettingsFile, LogFile, "node-*/node.yaml"); err != nil {
+			return err
+		}
+	}
+	file, err := os.OpenFile(filepath.Join(dir, lockFile), os.O_RDWR|os.O_CREATE, 0o644)
+	if err != nil {
+		return fmt.Errorf("open cluster lock: %w", err)
+	}
+	return file.Close()
+}
+
 // Lock locks the cluster directory. The supervisor holds the lock while the cluster runs, which distinguishes a current
 // state file from one that a crash left behind. ok is false if another process holds the lock.
 func Lock(dir string) (release func(), ok bool, err error) {
@@ -120,7 +142,7 @@ func Read(dir string) (s State, ok bool, err error) {
 // Running returns the state of the cluster in dir, and whether that cluster is running.
 func Running(dir string) (s State, running bool, err error) {
 	s, ok, err := Read(dir)
-	if err != nil || !ok {
+	if err != nil || !ok || !exists(dir, lockFile) { // Lock would create the file, which marks a cluster directory
 		return s, false, err
 	}
 	release, free, err := Lock(dir)

@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/outdir"
 )
 
 // leagueFlags holds the flags of the league command, which compares the failover times of real servers. It measures a
@@ -151,7 +152,7 @@ func (f *leagueFlags) run(cmd *cobra.Command) error {
 		here, lab = lab, nil
 	}
 	failed, err := f.measure(cmd, here)
-	if errors.Is(err, study.ErrLocked) {
+	if errors.Is(err, study.ErrLocked) || errors.Is(err, outdir.ErrForeign) {
 		return exit.Usage(err)
 	}
 	if err == nil {

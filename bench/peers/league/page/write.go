@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/raftmark/raftmark/internal/atomicfile"
+	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
@@ -23,28 +24,22 @@ const (
 // Write renders the page into the results directory and returns its path. It also regenerates the marked sections of an
 // existing README.md. All other files that it writes are fully generated.
 func (l *League) Write() (path string, err error) {
-	text, err := l.data()
-	if err == nil {
-		err = plot.WriteVectors(filepath.Join(l.dir, figuresDir), l.figures())
-	}
-	if err == nil {
-		err = replace(filepath.Join(l.dir, DataFile), text)
-	}
+	err = outdir.Update(l.dir, func(fresh string) error {
+		text, err := l.data()
+		if err != nil {
+			return err
+		}
+		return errors.Join(plot.WriteVectors(filepath.Join(fresh, figuresDir), l.figures()),
+			os.WriteFile(filepath.Join(fresh, DataFile), text, 0o644),
+			os.WriteFile(filepath.Join(fresh, pageFile), []byte(page.HTML(l.document())), 0o644))
+	})
 	if err == nil {
 		err = l.fillReadme()
-	}
-	path = filepath.Join(l.dir, pageFile)
-	if err == nil {
-		err = replace(path, []byte(page.HTML(l.document())))
 	}
 	if err != nil {
 		return "", fmt.Errorf("write the page of the league: %w", err)
 	}
-	return path, nil
-}
-
-func replace(path string, text []byte) error {
-	return atomicfile.Write(path, text, atomicfile.Options{})
+	return filepath.Join(l.dir, pageFile), nil
 }
 
 // data encodes league.json, with one row per line.
@@ -88,5 +83,5 @@ func (l *League) fillReadme() error {
 	if err != nil {
 		return err
 	}
-	return replace(path, l.Fill(text))
+	return atomicfile.Write(path, l.Fill(text), atomicfile.Options{})
 }

@@ -1,0 +1,59 @@
+package study
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/internal/outdir"
+)
+
+func writeText(t *testing.T, path, text string) string {
+	t.Helper()
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func wantText(t *testing.T, path, want string) {
+	t.Helper()
+	if got, err := os.ReadFile(path); string(got) != want {
+		t.Errorf("%s: got %q, %v, want %q", path, got, err, want)
+	}
+}
+
+func TestStudyRefusesDirectoryWithUserIndexPage(t *testing.T) {
+	dir := t.TempDir()
+	writeText(t, filepath.Join(dir, "index.html"), "mine")
+	if err := Run(t.Context(), Options{Dir: dir}); !errors.Is(err, outdir.ErrForeign) {
+		t.Errorf("got %v, want %v", err, outdir.ErrForeign)
+	}
+}
+
+func TestMeasureKeepsUserDirectoryNamedUnfinished(t *testing.T) {
+	f := Folder{Path: t.TempDir()}
+	notes := writeText(t, filepath.Join(f.Path, unfinishedDir, "notes.txt"), "mine")
+	if err := f.Measure(t.Context(), "cell", bench.Options{Scenario: bench.Scenario{Runs: -1}}); err == nil {
+		t.Fatal("an invalid scenario was measured")
+	}
+	wantText(t, notes, "mine")
+}
+
+func TestRepeatedCellKeepsUserFiles(t *testing.T) {
+	home := filepath.Join(t.TempDir(), "cell")
+	for _, text := range []string{"first", "second"} {
+		dir := t.TempDir()
+		writeText(t, filepath.Join(dir, "summary.json"), text)
+		if err := store(dir, home, []string{"summary.json", "absent.csv"}); err != nil {
+			t.Fatal(err)
+		}
+		wantText(t, filepath.Join(home, "summary.json"), text)
+		if text == "first" {
+			writeText(t, filepath.Join(home, "notes.txt"), "mine")
+		}
+	}
+	wantText(t, filepath.Join(home, "notes.txt"), "mine")
+}
