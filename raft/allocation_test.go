@@ -9,10 +9,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The race detector allocates too, so these tests are not run with it.
+// The race detector allocates, so these tests do not run with it.
 
-// TestReplicationAllocatesNothingPerEntry guards what the benchmark measures: all slices of the way are
-// used again.
+// Replication reuses every slice on its path. This guards what BenchmarkCoreReplicate measures.
 func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
 	n := newTrio(t, raft.Config{TailEntriesMax: 64})
 	entries, data := make([]raft.Entry, 1), make([]byte, 128)
@@ -25,27 +24,27 @@ func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
 		step()
 	}
 	if got := testing.AllocsPerRun(5000, step); got > 0 {
-		t.Errorf("%v allocations for each entry in three cores, want 0", got)
+		t.Errorf("got %v allocations per entry in three cores, want 0", got)
 	}
 }
 
-// TestDecodeConfigurationAllocatesWithItsInput: what is allocated is bounded by what came, not by what it says.
+// The allocation is bounded by the size of the input, not by the lengths that the input claims.
 func TestDecodeConfigurationAllocatesWithItsInput(t *testing.T) {
 	for name, src := range map[string][]byte{
-		"64 members": {1, 64, 64}, "an endless address": {1, 1, 1, 1, 1, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
-		"endless members": {1, 1, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
+		"64 members": {1, 64, 64}, "huge address length": {1, 1, 1, 1, 1, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
+		"huge member count": {1, 1, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
 	} {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		const runs = 1000
 		for range runs {
 			if _, err := raft.DecodeConfiguration(src); err == nil {
-				t.Fatalf("%s: decoded", name)
+				t.Fatalf("%s: got no error", name)
 			}
 		}
 		runtime.ReadMemStats(&after)
 		if got := (after.TotalAlloc - before.TotalAlloc) / runs; got > uint64(2*len(src)+4096) {
-			t.Errorf("%s: %d bytes are allocated for %d", name, got, len(src))
+			t.Errorf("%s: allocated %d bytes for an input of %d", name, got, len(src))
 		}
 	}
 }

@@ -12,8 +12,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestConfigurationEncodingIsFixed: logs on disk, snapshots and servers of other versions depend on these
-// bytes.
+// Stored logs, snapshots and servers of other versions depend on these exact bytes.
 func TestConfigurationEncodingIsFixed(t *testing.T) {
 	c := raft.Configuration{LastID: 300, Members: []raft.Member{
 		{ID: 1, Voter: true, Outgoing: true, Priority: 2, Address: "a:1"}, {ID: 200, Learner: true, Outgoing: true},
@@ -29,7 +28,7 @@ func TestConfigurationEncodingIsFixed(t *testing.T) {
 	}
 }
 
-// drawConfiguration draws a valid one.
+// drawConfiguration returns a random valid configuration.
 func drawConfiguration(rng *rand.Rand) raft.Configuration {
 	var c raft.Configuration
 	id := raft.NodeID(0)
@@ -65,21 +64,21 @@ func TestConfigurationsRoundTrip(t *testing.T) {
 func TestDecodeConfigurationRefusesWhatIsMalformed(t *testing.T) {
 	good := raft.NewConfiguration(1, 2, 3).AppendTo(nil)
 	for _, c := range []struct{ name, hex, want string }{
-		{"nothing", "", "truncated"},
+		{"empty input", "", "truncated"},
 		{"version 0", "000000", "version 0, want 1 or 2"},
 		{"version 3", "030000", "version 3, want 1 or 2"},
 		{"version 2 without its ID", "0200000000000000000000", "without a cluster ID"},
 		{"too many members", "014141", "65 members, at most 64"},
-		{"a count of 64 bits", "0101ffffffffffffffffff01", "members, at most 64"},
-		{"a count of more than 64 bits", "0101ffffffffffffffffff7f", "truncated"},
-		{"members that are not there", "010303010100", "truncated"},
-		{"an unknown flag", "010101" + "01080000", "flags 0x8"},
-		{"an address longer than the rest", "010101" + "01010002" + "61", "truncated"},
-		{"an address of 64 bits", "010101" + "010100" + "ffffffffffffffffff01", "truncated"},
+		{"64-bit count", "0101ffffffffffffffffff01", "members, at most 64"},
+		{"count overflows 64 bits", "0101ffffffffffffffffff7f", "truncated"},
+		{"missing members", "010303010100", "truncated"},
+		{"unknown flag", "010101" + "01080000", "flags 0x8"},
+		{"address longer than the input", "010101" + "01010002" + "61", "truncated"},
+		{"64-bit address length", "010101" + "010100" + "ffffffffffffffffff01", "truncated"},
 		{"bytes after the last member", "010101" + "01010000" + "ff", "1 bytes after the last member"},
 		{"out of order", "010202" + "02010000" + "01010000", "1 after 2"},
 		{"no voter", "010101" + "01040000", "none of the 1 is a voter"},
-		{"an ID above the last", "010101" + "02010000", "LastID: 1 is below the member 2"},
+		{"ID above LastID", "010101" + "02010000", "LastID: 1 is below the member 2"},
 	} {
 		src, err := hex.DecodeString(c.hex)
 		if err != nil {
@@ -111,17 +110,17 @@ func FuzzDecodeConfiguration(f *testing.F) {
 		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { c, err = raft.DecodeConfiguration(src) })
 		if err != nil {
 			if !errors.Is(err, raft.ErrConfigurationEncoding) || len(c.Members) > 0 {
-				t.Fatalf("got %v and %v, want ErrConfigurationEncoding and nothing", c, err)
+				t.Fatalf("got %v and %v, want ErrConfigurationEncoding and no members", c, err)
 			}
 			return
 		}
 		if err := c.Validate(); err != nil {
 			t.Fatalf("decoded %+v, which is invalid: %v", c, err)
 		}
-		// A varint has longer forms, so src need not come back; what it says must.
+		// Varints have non-canonical forms, so the bytes need not round-trip, but the value must.
 		encoded := c.AppendTo(nil)
 		if again, err := raft.DecodeConfiguration(encoded); err != nil || !again.Equal(c) || len(encoded) > len(src) {
-			t.Fatalf("%+v came back as %+v (%v)", c, again, err)
+			t.Fatalf("round trip of %+v: got %+v (%v)", c, again, err)
 		}
 		if c.IsVoter(math.MaxUint64) && c.LastID != math.MaxUint64 {
 			t.Fatalf("%+v has a member above its last ID", c)

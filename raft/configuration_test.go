@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// roster is a configuration as the paper has it: sets.
+// setModel is a reference model of a configuration. It uses plain sets, as the paper does.
 type roster struct {
 	voters, learners map[raft.NodeID]bool
 	lastID           raft.NodeID
@@ -22,8 +22,7 @@ func (r roster) clone() roster {
 	return roster{voters: maps.Clone(r.voters), learners: maps.Clone(r.learners), lastID: r.lastID}
 }
 
-// with makes changes to a copy of r, or returns the first refusal. Its checks are in the order that the
-// changes are.
+// with applies the changes in order to a copy of r, or returns the first error.
 func (r roster) with(changes []raft.Change) (roster, error) {
 	next := r.clone()
 	named := map[raft.NodeID]bool{}
@@ -64,7 +63,7 @@ func (r roster) with(changes []raft.Change) (roster, error) {
 	return next, nil
 }
 
-// is compares a final configuration with the sets.
+// matches reports whether a non-joint configuration equals the model.
 func (r roster) is(c raft.Configuration) bool {
 	voters, learners := map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
 	for _, m := range c.Members {
@@ -94,10 +93,9 @@ func drawChanges(rng *rand.Rand, lastID raft.NodeID) []raft.Change {
 
 var refusals = []error{raft.ErrBadChange, raft.ErrMember, raft.ErrIDUsed, raft.ErrNotMember}
 
-// TestChangesAgainstSets makes random changes, one after the other, to a configuration and to plain sets.
-// What one refuses for a reason the other does; what comes of it is the same; joint exactly when more than
-// one voter changes; and quorums of one step and the next always have a server in common (§6, thesis §4.1:
-// no disjoint majorities).
+// TestChangesAgainstSets applies a random sequence of changes to a configuration and to the model. Both must reject the
+// same changes with the same error, and otherwise reach the same result. The result is joint exactly if more than one
+// voter changes. The quorums of consecutive configurations always intersect (§6, thesis §4.1: no disjoint majorities).
 func TestChangesAgainstSets(t *testing.T) {
 	rng := rand.New(rand.NewPCG(11, 12))
 	taken, joint := 0, 0
@@ -144,7 +142,7 @@ func TestChangesAgainstSets(t *testing.T) {
 		}
 	}
 	if taken < 5000 || joint < 500 {
-		t.Errorf("%d changes were taken, %d of them joint: the test has lost its teeth", taken, joint)
+		t.Errorf("too little coverage: %d changes accepted, %d of them joint", taken, joint)
 	}
 }
 
@@ -160,12 +158,12 @@ func checkJoint(t *testing.T, old, next roster, c raft.Configuration) {
 		m, ok := c.Member(id)
 		if want := old.voters[id] || next.voters[id] || next.learners[id]; ok != want ||
 			m.ID != map[bool]raft.NodeID{true: id}[ok] {
-			t.Fatalf("joint %v of %+v and %+v: member %d is there: %v", c, old, next, id, ok)
+			t.Fatalf("joint %v of %+v and %+v: member %d is present: %v", c, old, next, id, ok)
 		}
 	}
 }
 
-// decides reports whether a set of servers is a quorum of a configuration, counted one by one.
+// isQuorum reports whether a bit set of servers is a quorum of a configuration, by counting.
 func decides(c raft.Configuration, set uint64) bool {
 	next, old, voters, outgoing := 0, 0, 0, 0
 	for _, m := range c.Members {
@@ -182,7 +180,7 @@ func decides(c raft.Configuration, set uint64) bool {
 	return 2*next > voters && (outgoing == 0 || 2*old > outgoing)
 }
 
-// quorumsMeet tries all quorums of two configurations against each other.
+// checkQuorumsIntersect checks that every quorum of a intersects every quorum of b.
 func quorumsMeet(t *testing.T, a, b raft.Configuration) {
 	t.Helper()
 	var ids []raft.NodeID
@@ -201,13 +199,12 @@ func quorumsMeet(t *testing.T, a, b raft.Configuration) {
 			rest |= (^bits >> i & 1) << id
 		}
 		if decides(a, set) && decides(b, rest) {
-			t.Fatalf("%b decides in %v while %b decides in %v", set, a, rest, b)
+			t.Fatalf("disjoint quorums: %b in %v, and %b in %v", set, a, rest, b)
 		}
 	}
 }
 
-// TestChangeKeepsWhatItDoesNotName: addresses and priorities of the others stay, through the joint
-// configuration too.
+// A change keeps the addresses and priorities that it does not modify, including during the joint phase.
 func TestChangeKeepsWhatItDoesNotName(t *testing.T) {
 	c := raft.NewConfiguration(1, 2, 3)
 	for i := range c.Members {
@@ -222,7 +219,7 @@ func TestChangeKeepsWhatItDoesNotName(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, want := next.String(), "1 2 3 → +2 3 +4"; got != want || c.String() != before {
-		t.Errorf("got %q, and the one before is now %q; want %q and %q", got, c, want, before)
+		t.Errorf("got %q and receiver %q, want %q and %q", got, c, want, before)
 	}
 	want := []raft.Member{
 		{ID: 2, Learner: true, Priority: 2, Address: "host2:1"}, {ID: 3, Voter: true, Priority: 9, Address: "host3:1"},
@@ -232,11 +229,11 @@ func TestChangeKeepsWhatItDoesNotName(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	if m, _ := next.Member(1); m.Address != "host1:1" || m.Priority != 1 {
-		t.Errorf("the one that goes is %+v: it must still be reached", m)
+		t.Errorf("outgoing member: got %+v, want its address and priority kept", m)
 	}
 }
 
-// TestChangeRefusalsNameTheirReason: each sentinel of With, with the server and the bound in its text.
+// With returns one sentinel error per cause. The message names the server and the violated bound.
 func TestChangeRefusalsNameTheirReason(t *testing.T) {
 	members := raft.NewConfiguration(1, 2, 3)
 	members, err := members.With([]raft.Change{{Kind: raft.AddLearner, ID: 7}})
@@ -263,7 +260,7 @@ func TestChangeRefusalsNameTheirReason(t *testing.T) {
 		is      error
 		want    string
 	}{
-		{"nothing", members, nil, raft.ErrBadChange, "changes nothing"},
+		{"no changes", members, nil, raft.ErrBadChange, "changes nothing"},
 		{"joint", joint, []raft.Change{{Kind: raft.Remove, ID: 3}}, raft.ErrChangePending, "1 2 3 → 3 is joint"},
 		{"no kind", members, []raft.Change{{ID: 1}}, raft.ErrBadChange, "ChangeKind(0) 1 of 1 2 3"},
 		{"kind 8", members, []raft.Change{{Kind: 8, ID: 1}}, raft.ErrBadChange, "ChangeKind(8) 1"},
@@ -272,15 +269,15 @@ func TestChangeRefusalsNameTheirReason(t *testing.T) {
 			"server 2 twice"},
 		{"member", members, []raft.Change{{Kind: raft.AddLearner, ID: 3}}, raft.ErrMember, "add learner 3"},
 		{"removed before", members, []raft.Change{{Kind: raft.AddLearner, ID: 7}}, raft.ErrIDUsed, "want an ID above 7"},
-		{"below one removed", members, []raft.Change{{Kind: raft.AddLearner, ID: 5}}, raft.ErrIDUsed, "add learner 5"},
-		{"nobody", members, []raft.Change{{Kind: raft.AddLearner}}, raft.ErrIDUsed, "add learner 0"},
+		{"below a removed ID", members, []raft.Change{{Kind: raft.AddLearner, ID: 5}}, raft.ErrIDUsed, "add learner 5"},
+		{"ID 0", members, []raft.Change{{Kind: raft.AddLearner}}, raft.ErrIDUsed, "add learner 0"},
 		{"not a member", members, []raft.Change{{Kind: raft.Remove, ID: 9}}, raft.ErrNotMember,
 			"remove 9; the members are 1 2 3"},
 		{"promote a voter", members, []raft.Change{{Kind: raft.Promote, ID: 2}}, raft.ErrBadChange, "promote 2 of 1 2 3"},
 		{"no voter left", members, []raft.Change{
 			{Kind: raft.Demote, ID: 1}, {Kind: raft.Remove, ID: 2}, {Kind: raft.Remove, ID: 3},
 		}, raft.ErrBadChange, "voter"},
-		{"a long address", members, []raft.Change{{Kind: raft.AddLearner, ID: 8, Address: strings.Repeat("x", 1025)}},
+		{"long address", members, []raft.Change{{Kind: raft.AddLearner, ID: 8, Address: strings.Repeat("x", 1025)}},
 			raft.ErrBadChange, "address of 8 has 1025 bytes; want at most 1024"},
 		{"too many", many, []raft.Change{{Kind: raft.AddLearner, ID: 99}}, raft.ErrBadChange, "65 servers; want at most 64"},
 	} {
@@ -290,13 +287,13 @@ func TestChangeRefusalsNameTheirReason(t *testing.T) {
 		}
 		for _, other := range refusals {
 			if !errors.Is(other, c.is) && errors.Is(err, other) {
-				t.Errorf("%s: got %v, which is %v as well", c.name, err, other)
+				t.Errorf("%s: got %v, which also matches %v", c.name, err, other)
 			}
 		}
 	}
 }
 
-// TestChangeLeavesNoEmptyCluster: the last member cannot be removed; nobody would be left to commit even that.
+// The last member cannot be removed, because no server would be left to commit the removal.
 func TestChangeLeavesNoEmptyCluster(t *testing.T) {
 	for _, kind := range []raft.ChangeKind{raft.Remove, raft.Demote} {
 		next, err := raft.NewConfiguration(1).With([]raft.Change{{Kind: kind, ID: 1}})
@@ -328,7 +325,7 @@ func TestConfigurationTellsWhoIsWhat(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if !c.Equal(c) || c.Equal(c.Left()) || c.Equal(raft.Configuration{Members: c.Members, LastID: 10}) {
-		t.Error("Equal is not equality")
+		t.Error("Equal must be true only for identical configurations")
 	}
 }
 
@@ -348,11 +345,11 @@ func TestConfigurationNamesEachFault(t *testing.T) {
 	}
 	both := raft.Configuration{Members: []raft.Member{{Voter: true}, {ID: 7}}}
 	if err := both.Validate(); err == nil || strings.Count(err.Error(), "\n") < 2 {
-		t.Errorf("got %v, want all faults at once", err)
+		t.Errorf("got %v, want all validation errors at once", err)
 	}
 }
 
-// TestClusterIsNamedOnce: the ID is in every configuration that comes after it, joint ones too, and never another one.
+// The cluster ID is set once, and all later configurations inherit it, including joint ones.
 func TestClusterIsNamedOnce(t *testing.T) {
 	named, err := raft.NewConfiguration(1, 2, 3).With([]raft.Change{{Kind: raft.NameCluster, ClusterID: 7}})
 	if err != nil || named.ClusterID != 7 || named.Joint() || named.String() != "1 2 3" {
@@ -363,6 +360,6 @@ func TestClusterIsNamedOnce(t *testing.T) {
 		t.Errorf("joint %+v (%v), then %+v: want both of cluster 7", joint, err, joint.Left())
 	}
 	if _, err := named.With([]raft.Change{{Kind: raft.NameCluster, ClusterID: 8}}); !errors.Is(err, raft.ErrBadChange) {
-		t.Errorf("named again: got %v, want %v", err, raft.ErrBadChange)
+		t.Errorf("second cluster ID: got %v, want %v", err, raft.ErrBadChange)
 	}
 }

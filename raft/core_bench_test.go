@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// trio is three cores whose messages, writes and applies are done at once, in the cheapest way: what is
-// measured is the cores.
+// trio is three cores with a minimal driver that delivers, persists and applies immediately, so that a benchmark
+// measures only the cores.
 type trio struct {
 	cores [3]*raft.Core
 	ready raft.Ready
@@ -34,7 +34,7 @@ func newTrio(tb testing.TB, cfg raft.Config) *trio {
 	return n
 }
 
-// settle pays all debts until there are none.
+// settle delivers messages and processes each Ready until no work is left.
 func (n *trio) settle(tb testing.TB) {
 	for busy := true; busy; {
 		busy = false
@@ -69,8 +69,8 @@ func (n *trio) pay(core *raft.Core) {
 	}
 }
 
-// BenchmarkCoreReplicate is the whole life of an entry in three cores: proposed, sent, written,
-// acknowledged, committed, applied. The tail is bounded, so that memory does not grow with the run.
+// BenchmarkCoreReplicate measures the full path of an entry through three cores: propose, send, write, acknowledge,
+// commit and apply. The tail is bounded, so memory does not grow during the run.
 func BenchmarkCoreReplicate(b *testing.B) {
 	for _, batch := range []int{1, 16, 256} {
 		b.Run(fmt.Sprintf("batch=%d", batch), func(b *testing.B) {
@@ -84,7 +84,7 @@ func BenchmarkCoreReplicate(b *testing.B) {
 					entries[i] = raft.Entry{Data: data}
 				}
 				if got := n.cores[0].Propose(entries); got != batch {
-					b.Fatalf("took %d of %d", got, batch)
+					b.Fatalf("accepted %d of %d", got, batch)
 				}
 				n.settle(b)
 			}

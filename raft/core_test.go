@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/raft/rafttest"
 )
 
-// leading returns a core that has just committed the no-op of term 1 as the only voter.
+// newSoleLeader returns a sole voter that has just committed the no-op of term 1.
 func leading(t *testing.T, cfg raft.Config) *lone {
 	t.Helper()
 	cfg.ID, cfg.Voters = 1, []raft.NodeID{1}
@@ -40,7 +40,7 @@ func TestProposeAtTheCapTakesAPrefix(t *testing.T) {
 		name            string
 		cfg             raft.Config
 		offered, taken  int
-		offeredAndTaken int // in a second call, without anything committed in between
+		offeredAndTaken int // accepted in a second call, with no commit in between
 	}{
 		{"entries", raft.Config{UncommittedEntriesMax: 5}, 7, 5, 0},
 		{"entries, in two calls", raft.Config{UncommittedEntriesMax: 5}, 3, 3, 2},
@@ -52,10 +52,10 @@ func TestProposeAtTheCapTakesAPrefix(t *testing.T) {
 		entries := commands(c.offered, 10)
 		entries[0].Data[0] = 'a'
 		if got := l.core.Propose(entries); got != c.taken {
-			t.Errorf("%s: took %d of %d, want %d", c.name, got, c.offered, c.taken)
+			t.Errorf("%s: accepted %d of %d, want %d", c.name, got, c.offered, c.taken)
 		}
 		if got := l.core.Propose(commands(7, 10)); got != c.offeredAndTaken {
-			t.Errorf("%s: then took %d of 7, want %d", c.name, got, c.offeredAndTaken)
+			t.Errorf("%s: second call accepted %d of 7, want %d", c.name, got, c.offeredAndTaken)
 		}
 		l.pay()
 		want := raft.Index(1 + c.taken + c.offeredAndTaken)
@@ -66,7 +66,7 @@ func TestProposeAtTheCapTakesAPrefix(t *testing.T) {
 			t.Errorf("%s: got log %v, want the first proposal at index 2", c.name, l.log)
 		}
 		if got := l.core.Propose(commands(1, 10)); got != 1 {
-			t.Errorf("%s: took %d of 1 when all is committed, want 1", c.name, got)
+			t.Errorf("%s: accepted %d of 1 after everything was committed, want 1", c.name, got)
 		}
 	}
 }
@@ -74,7 +74,7 @@ func TestProposeAtTheCapTakesAPrefix(t *testing.T) {
 func TestProposeTakesNothingWithoutLeadership(t *testing.T) {
 	l := newLone(t, raft.Config{}, raft.Boot{})
 	if got := l.core.Propose(commands(3, 1)); got != 0 || l.core.LastIndex() != 0 {
-		t.Errorf("a follower took %d proposals, its log ends at %d; want 0 and 0", got, l.core.LastIndex())
+		t.Errorf("a follower accepted %d proposals and its log ends at %d, want 0 and 0", got, l.core.LastIndex())
 	}
 }
 
@@ -85,7 +85,7 @@ func TestTailIsBounded(t *testing.T) {
 			l.core.Propose(commands(7, 10))
 			l.pay()
 			if s := l.core.Status(); s.TailEntries > 8 {
-				t.Fatalf("%d committed entries of %d bytes in memory, at most 8", s.TailEntries, s.TailBytes)
+				t.Fatalf("%d committed entries (%d bytes) in memory, want at most 8", s.TailEntries, s.TailBytes)
 			}
 		}
 		if got, want := l.applied, raft.Index(701); got != want {
@@ -94,8 +94,7 @@ func TestTailIsBounded(t *testing.T) {
 	}
 }
 
-// TestFollowerTakesNoMoreThanItsCap: a leader with a larger cap than the follower's cannot fill the
-// follower's memory.
+// A leader with a larger cap than its follower must not be able to fill the follower's memory.
 func TestFollowerTakesNoMoreThanItsCap(t *testing.T) {
 	l := newLone(t, raft.Config{UncommittedEntriesMax: 4}, raft.Boot{})
 	entries := []raft.Entry{{Term: 1, Kind: raft.EntryNoop}}
@@ -111,12 +110,12 @@ func TestFollowerTakesNoMoreThanItsCap(t *testing.T) {
 		t.Errorf("the follower holds %d uncommitted entries, want %d", got, want)
 	}
 	if sent := l.take(); len(sent) != 1 || sent[0].Reject || sent[0].Match != 4 {
-		t.Errorf("got answers %+v, want one that says match 4", sent)
+		t.Errorf("got replies %+v, want one with match 4", sent)
 	}
 }
 
-// A cap that was lowered does not keep the log from being committed: what earlier leaders left is taken, and the no-op
-// of the term that commits it (§5.4.2).
+// Lowering the cap must not block commitment. The follower accepts the entries of earlier terms beyond the cap, and the
+// no-op of the current term that commits them (§5.4.2).
 func TestLoweredCapTakesWhatEarlierLeadersLeft(t *testing.T) {
 	l := newLone(t, raft.Config{UncommittedEntriesMax: 4, UncommittedBytesMax: 100}, raft.Boot{})
 	prev := raft.EntryID{}
@@ -132,15 +131,15 @@ func TestLoweredCapTakesWhatEarlierLeadersLeft(t *testing.T) {
 	}
 }
 
-// A leader whose disk hangs, and has too much to do already, does not keep others from knowing that another one leads.
+// A leader with a stalled disk and a full write queue still steps down when it hears from a newer leader.
 func TestLeaderWithAFullDiskGivesWay(t *testing.T) {
-	const most = 300 // writes under way
+	const most = 300 // pending writes
 	l := newLone(t, raft.Config{ElectionTicksMin: electionTicks, UncommittedEntriesMax: most}, raft.Boot{})
 	l.lead(t, 3)
 	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: 1})
 	for range most {
 		l.core.Propose(entriesOf(1))
-		l.core.Ready(&raft.Ready{}) // a write of its own each, and none is ever done
+		l.core.Ready(&raft.Ready{}) // one write per entry, and none completes
 	}
 	term := l.core.Term()
 	far := raft.EntryID{Term: term, Index: 999}
@@ -161,8 +160,8 @@ func TestLeaderWithAFullDiskGivesWay(t *testing.T) {
 	}
 }
 
-// TestTruncationIsAlwaysWritten: a follower over its cap that removes entries takes at least one in their
-// place, so that the disk never holds a longer log than the core.
+// A follower that truncates its log appends at least one entry, even above its cap. Otherwise the log on disk would be
+// longer than the one in the core.
 func TestTruncationIsAlwaysWritten(t *testing.T) {
 	terms := []raft.Entry{{Term: 1, Kind: raft.EntryCommand}, {Term: 1, Kind: raft.EntryCommand}}
 	boot := raft.Boot{
@@ -183,8 +182,8 @@ func TestTruncationIsAlwaysWritten(t *testing.T) {
 	}
 }
 
-// TestTruncationBeforeTheWrite: what was removed before it was handed over is not written at all, and what
-// was handed over is not touched.
+// Entries that are truncated before a Ready has returned them are never written. Entries that a Ready has returned are
+// not modified.
 func TestTruncationBeforeTheWrite(t *testing.T) {
 	l := newLone(t, raft.Config{}, raft.Boot{})
 	give := func(term raft.Term, prev raft.EntryID, terms ...raft.Term) {
@@ -209,14 +208,14 @@ func TestTruncationBeforeTheWrite(t *testing.T) {
 	}
 }
 
-// TestSentEntriesNeverChange: a leader that lost its term and overwrites its log leaves what it sent as it
-// was, since a transport may still hold it.
+// A deposed leader that overwrites its log must not modify the entries that it has sent, because the transport may
+// still refer to them.
 func TestSentEntriesNeverChange(t *testing.T) {
 	l := server(t, 3)
 	l.lead(t, 3)
 	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
 	for range 3 {
-		l.core.Propose(commands(1, 1)) // one by one, so that the log has room behind its end
+		l.core.Propose(commands(1, 1)) // one at a time, so that the log's array has spare capacity
 		l.pay()
 	}
 	sent := l.take()
@@ -234,11 +233,11 @@ func TestSentEntriesNeverChange(t *testing.T) {
 		}
 	}
 	if len(sent) != 3 {
-		t.Errorf("got %d messages, want 3 to the follower that answered", len(sent))
+		t.Errorf("got %d messages, want 3 to the follower that replied", len(sent))
 	}
 }
 
-// TestOwnVoteCountsWhenDurable: the completion of an earlier write is not that of the vote.
+// A candidate counts its own vote only when that vote is durable. The completion of an earlier write is not enough.
 func TestOwnVoteCountsWhenDurable(t *testing.T) {
 	cfg := raft.Config{ID: 1, Voters: []raft.NodeID{1, 2}, ElectionTicksMin: 5, NoPreVote: true}
 	core, err := raft.New(cfg, raft.Boot{})
@@ -259,16 +258,16 @@ func TestOwnVoteCountsWhenDurable(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := core.Role(); got != raft.Candidate {
-		t.Errorf("%v when term 1 is durable, in term 2; want a candidate", got)
+		t.Errorf("got %v in term 2 with only term 1 durable, want a candidate", got)
 	}
 	core.Synced(2)
 	if got := core.Role(); got != raft.Leader {
-		t.Errorf("%v when the vote of term 2 is durable; want a leader", got)
+		t.Errorf("got %v with the vote of term 2 durable, want a leader", got)
 	}
 }
 
-// TestSlowDiskDelaysElection: a candidate whose disk is slower than the election timeout does not begin
-// again and again, which would never end.
+// A candidate whose disk is slower than the election timeout waits for its vote to be durable. If it restarted the
+// election instead, it would never win.
 func TestSlowDiskDelaysElection(t *testing.T) {
 	l := newLone(t, raft.Config{Voters: []raft.NodeID{1}, ElectionTicksMin: 5}, raft.Boot{})
 	var r raft.Ready
@@ -277,11 +276,11 @@ func TestSlowDiskDelaysElection(t *testing.T) {
 		l.core.Ready(&r)
 	}
 	if got := l.core.Term(); got != 1 {
-		t.Errorf("term %d while the vote of term 1 is being written; want 1", got)
+		t.Errorf("got term %d while the vote of term 1 is being written, want 1", got)
 	}
 	l.core.Synced(1)
 	if got := l.core.Role(); got != raft.Leader {
-		t.Errorf("%v when the vote is durable; want a leader", got)
+		t.Errorf("got %v with a durable vote, want a leader", got)
 	}
 }
 
@@ -329,7 +328,7 @@ func TestConfigNamesEachFault(t *testing.T) {
 		{"not a voter", func(c *raft.Config) { c.Voters = []raft.NodeID{2, 3} },
 			[]string{"ID: 1 is not one of the servers 2 3"}},
 		{"negative lease", func(c *raft.Config) { c.LeaseNanos = -1 }, []string{"LeaseNanos: -1; want at least 0"}},
-		{"lease without denial", func(c *raft.Config) { c.LeaseNanos, c.NoCheckQuorum = 5, true },
+		{"lease without check quorum", func(c *raft.Config) { c.LeaseNanos, c.NoCheckQuorum = 5, true },
 			[]string{"LeaseNanos: 5 with NoCheckQuorum"}},
 		{"voter 0", func(c *raft.Config) { c.Voters = []raft.NodeID{1, 0} }, []string{"Members: 0 is not a valid server ID"}},
 		{"twice", func(c *raft.Config) { c.Voters = []raft.NodeID{1, 2, 2} }, []string{"Members: 2 is listed twice"}},
@@ -351,7 +350,7 @@ func TestConfigNamesEachFault(t *testing.T) {
 		c.change(&cfg)
 		_, err := raft.New(cfg, raft.Boot{})
 		if err == nil {
-			t.Errorf("%s: taken without an error", c.name)
+			t.Errorf("%s: got no error", c.name)
 			continue
 		}
 		for _, want := range c.want {
@@ -398,12 +397,12 @@ func TestBootRefusesStorageThatContradictsItself(t *testing.T) {
 		boot := good
 		change(&boot)
 		if _, err := raft.New(cfg, boot); err == nil {
-			t.Errorf("%s: booted without an error", name)
+			t.Errorf("%s: got no error", name)
 		}
 	}
 }
 
-// TestFetchErrorIsTriedAgain: entries that cannot be read now are asked for again at a later heartbeat.
+// If entries cannot be read from disk, the leader fetches them again at a later heartbeat.
 func TestFetchErrorIsTriedAgain(t *testing.T) {
 	c, err := rafttest.New(rafttest.Options{Config: raft.Config{TailEntriesMax: 1}})
 	if err != nil {

@@ -7,17 +7,17 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// crowd is a few lone cores with a network between them that loses nothing but what cut says, and keeps order.
+// testCluster connects test nodes by a network that preserves order and drops only the messages that cut selects.
 type crowd struct {
 	t     *testing.T
 	cfg   raft.Config
 	ids   []raft.NodeID
 	nodes map[raft.NodeID]*lone
-	cut   func(m raft.Message) bool // true: the message is lost
-	seen  func(m raft.Message)      // when not nil, is told of each message that is sent
+	cut   func(m raft.Message) bool // returns true to drop the message
+	seen  func(m raft.Message)      // if not nil, called for each message sent
 }
 
-// newCrowd returns servers that begin with all of them as voters.
+// newTestCluster returns a cluster in which all the given servers are voters.
 func newCrowd(t *testing.T, cfg raft.Config, ids ...raft.NodeID) *crowd {
 	t.Helper()
 	if cfg.ElectionTicksMin == 0 {
@@ -39,7 +39,7 @@ func (c *crowd) start(id raft.NodeID, voters []raft.NodeID) {
 	c.ids = append(c.ids, id)
 }
 
-// join starts a server that knows nobody, and adds it as a learner.
+// join starts a server with an empty configuration, and adds it as a learner.
 func (c *crowd) join(leader, id raft.NodeID) {
 	c.t.Helper()
 	c.start(id, []raft.NodeID{})
@@ -47,7 +47,7 @@ func (c *crowd) join(leader, id raft.NodeID) {
 	c.settle()
 }
 
-// change changes the configuration at a leader that must take it.
+// change proposes a configuration change, and fails the test if the leader rejects it.
 func (c *crowd) change(leader raft.NodeID, changes ...raft.Change) {
 	c.t.Helper()
 	if err := c.nodes[leader].core.ChangeConfig(changes); err != nil {
@@ -57,13 +57,13 @@ func (c *crowd) change(leader raft.NodeID, changes ...raft.Change) {
 
 func (c *crowd) heal() { c.cut = func(raft.Message) bool { return false } }
 
-// isolate cuts servers off from all others, and not from each other.
+// isolate partitions the given servers from the rest. They can still reach each other.
 func (c *crowd) isolate(ids ...raft.NodeID) {
 	c.cut = func(m raft.Message) bool { return slices.Contains(ids, m.From) != slices.Contains(ids, m.To) }
 }
 
-// settle pays all debts and delivers all messages until nobody has anything to say. Messages that are
-// refused are counted by their receivers.
+// settle processes each Ready and delivers all messages until the cluster is idle. It ignores errors from Step, which
+// the receivers count in Status.Dropped.
 func (c *crowd) settle() {
 	c.t.Helper()
 	for range 100_000 {
@@ -84,10 +84,10 @@ func (c *crowd) settle() {
 			}
 		}
 	}
-	c.t.Fatal("they never stop talking")
+	c.t.Fatal("the cluster does not become idle")
 }
 
-// tick lets time pass at the servers named, or at all, and settles after each tick.
+// tick ticks the given servers n times, and settles after each tick. Without IDs, it ticks all servers.
 func (c *crowd) tick(n int, ids ...raft.NodeID) {
 	c.t.Helper()
 	if len(ids) == 0 {
@@ -101,7 +101,7 @@ func (c *crowd) tick(n int, ids ...raft.NodeID) {
 	}
 }
 
-// elect makes a server the leader, when all have forgotten the one before.
+// elect makes a server the leader. It first lets the other followers time out on the previous leader.
 func (c *crowd) elect(id raft.NodeID) *raft.Core {
 	c.t.Helper()
 	core := c.nodes[id].core
@@ -109,7 +109,7 @@ func (c *crowd) elect(id raft.NodeID) *raft.Core {
 		if core.Role() == raft.Leader {
 			return core
 		}
-		for _, other := range c.ids { // up to where they would help, and no farther
+		for _, other := range c.ids { // tick only until they would grant a vote
 			for range electionTicks {
 				if o := c.nodes[other].core; other != id && o.Role() == raft.Follower && o.Leader() != raft.None {
 					o.Tick()
@@ -128,23 +128,23 @@ func (c *crowd) elect(id raft.NodeID) *raft.Core {
 	return nil
 }
 
-// propose gives commands to a leader that must take them.
+// propose proposes n commands, and fails the test unless the leader accepts all of them.
 func (c *crowd) propose(leader raft.NodeID, n int) {
 	c.t.Helper()
 	if got := c.nodes[leader].core.Propose(commands(n, 1)); got != n {
-		c.t.Fatalf("server %d took %d of %d commands", leader, got, n)
+		c.t.Fatalf("server %d accepted %d of %d commands", leader, got, n)
 	}
 }
 
 func (c *crowd) core(id raft.NodeID) *raft.Core { return c.nodes[id].core }
 
-// configuration returns the one that counts at a server, in words.
+// configuration returns a server's current configuration as a string.
 func (c *crowd) configuration(id raft.NodeID) string {
 	configuration, _ := c.core(id).Configuration()
 	return configuration.String()
 }
 
-// sameLogs fails unless the servers hold the same log, all of it committed.
+// requireSameLogs checks that the servers have the same log, fully committed and applied.
 func (c *crowd) sameLogs(ids ...raft.NodeID) {
 	c.t.Helper()
 	for _, id := range ids {
@@ -152,7 +152,7 @@ func (c *crowd) sameLogs(ids ...raft.NodeID) {
 		last := first.core.LastIndex()
 		if l.core.LastIndex() != last || l.core.CommitIndex() != last || l.applied != last ||
 			l.id(last) != first.id(last) {
-			c.t.Errorf("server %d has %+v; want all of the log of %d, up to %d", id, l.core.Status(), ids[0], last)
+			c.t.Errorf("server %d: got %+v, want the full log of server %d, up to %d", id, l.core.Status(), ids[0], last)
 		}
 	}
 }

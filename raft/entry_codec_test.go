@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestEntryEncodingIsFixed: logs on disk and servers of other versions depend on these bytes.
+// Stored logs and servers of other versions depend on these exact bytes.
 func TestEntryEncodingIsFixed(t *testing.T) {
 	entries := []raft.Entry{
 		{Term: 1, Kind: raft.EntryNoop},
@@ -40,7 +40,7 @@ func TestEntriesRoundTrip(t *testing.T) {
 		prefix := []byte("before")
 		encoded := raft.AppendEntries(prefix, entries)
 		if !bytes.HasPrefix(encoded, prefix) {
-			t.Fatal("AppendEntries wrote over what was there")
+			t.Fatal("AppendEntries overwrote the prefix")
 		}
 		got, err := raft.DecodeEntries(encoded[len(prefix):], len(entries))
 		if err != nil {
@@ -71,19 +71,19 @@ func TestDecodeEntriesRefusesWhatIsMalformed(t *testing.T) {
 		count     int
 		want      string
 	}{
-		{"a negative count", "020100", -1, "count -1"},
+		{"negative count", "020100", -1, "count -1"},
 		{"more entries than could fit", "020100", 2, "count 2 in 3 bytes"},
-		{"a count that would be a huge allocation", "020100", math.MaxInt, "count"},
-		{"bytes and no entries", "020100", 0, "3 bytes after the last entry"},
+		{"huge count", "020100", math.MaxInt, "count"},
+		{"bytes with count 0", "020100", 0, "3 bytes after the last entry"},
 		{"bytes after the last entry", "020100ff", 1, "1 bytes after the last entry"},
 		{"kind 0", "000100", 1, "kind 0"},
 		{"kind 4", "040100", 1, "kind 4"},
-		{"a term without an end", "02ffffff", 1, "term"},
-		{"a term of more than 64 bits", "02ffffffffffffffffff7f00", 1, "term"},
-		{"data longer than the rest", "01010261", 1, "data length 2"},
+		{"unterminated term", "02ffffff", 1, "term"},
+		{"term overflows 64 bits", "02ffffffffffffffffff7f00", 1, "term"},
+		{"data longer than the input", "01010261", 1, "data length 2"},
 		{"data longer than allowed", "0101818080047f7f7f", 1, "data length 8388609"},
-		{"a length of 64 bits", "0101ffffffffffffffffff01", 1, "data length 18446744073709551615"},
-		{"no length", "010101", 1, "data length 1"},
+		{"64-bit length", "0101ffffffffffffffffff01", 1, "data length 18446744073709551615"},
+		{"missing data", "010101", 1, "data length 1"},
 	} {
 		src, err := hex.DecodeString(c.hex)
 		if err != nil {
@@ -101,7 +101,7 @@ func TestDecodeEntriesRefusesWhatIsMalformed(t *testing.T) {
 	}
 }
 
-// TestDecodedDataEndsWithItsEntry: appending to one entry's data must not overwrite the next entry.
+// Appending to the data of one entry must not overwrite the next entry.
 func TestDecodedDataEndsWithItsEntry(t *testing.T) {
 	src := raft.AppendEntries(nil, []raft.Entry{
 		{Term: 1, Kind: raft.EntryCommand, Data: []byte("abc")}, {Term: 1, Kind: raft.EntryCommand, Data: []byte("def")},
@@ -127,7 +127,7 @@ func FuzzDecodeEntries(f *testing.F) {
 	f.Fuzz(func(t *testing.T, src []byte, count int) {
 		var entries []raft.Entry
 		var err error
-		most := 2*(len(src)+min(max(count, 0), len(src)/3)*raft.EntryOverheadBytes) + allocation.Slack // as caps count
+		most := 2*(len(src)+min(max(count, 0), len(src)/3)*raft.EntryOverheadBytes) + allocation.Slack // like Entry.Size
 		allocation.AtMost(t, most, func() { entries, err = raft.DecodeEntries(src, count) })
 		if err != nil {
 			if !errors.Is(err, raft.ErrEntryEncoding) || entries != nil {
@@ -138,7 +138,7 @@ func FuzzDecodeEntries(f *testing.F) {
 		if len(entries) != count {
 			t.Fatalf("got %d entries, want %d", len(entries), count)
 		}
-		// A varint has longer forms, so src need not come back; what it says must.
+		// Varints have non-canonical forms, so the bytes need not round-trip, but the values must.
 		again, err := raft.DecodeEntries(raft.AppendEntries(nil, entries), count)
 		if err != nil {
 			t.Fatal(err)

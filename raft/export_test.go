@@ -1,13 +1,13 @@
 package raft
 
-// Held is what a core holds in memory, for tests.
+// Held describes a core's memory usage, for tests.
 type Held struct {
 	UncommittedBytes, DiskBytes, ApplyBytes int
 	Reads                                   int
-	Inflight                                int // messages, to the follower with the most
+	Inflight                                int // maximum number of messages in flight to one follower
 }
 
-// Held returns what the core holds.
+// Held returns the core's memory usage.
 func (c *Core) Held() Held {
 	held := Held{
 		UncommittedBytes: c.uncommittedBytes, DiskBytes: c.disk.bytes, ApplyBytes: c.applyBytes, Reads: c.reads.len(),

@@ -11,9 +11,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestStepTakesAnyMessage gives cores what no correct server sends: members that lie about everything,
-// strangers, numbers at the ends of their ranges. Agreement cannot survive lying members, but the process
-// must.
+// TestStepTakesAnyMessage sends messages that no correct server would send: arbitrary content from members, messages
+// from non-members, and extreme values. Raft does not guarantee agreement with Byzantine members, but the core must not
+// panic.
 func TestStepTakesAnyMessage(t *testing.T) {
 	seeds := uint64(2000)
 	if testing.Short() || race.Enabled {
@@ -29,7 +29,7 @@ func TestStepTakesAnyMessage(t *testing.T) {
 		}
 	}
 	if dropped == 0 {
-		t.Error("nothing was dropped: the garbage is not bad enough")
+		t.Error("no message was dropped, so the generator produces no invalid messages")
 	}
 }
 
@@ -75,9 +75,10 @@ func stepGarbage(t *testing.T, seed uint64) (dropped uint64) {
 			err := l.core.Step(m)
 			after := l.core.Status()
 			if stranger && (err == nil || after.Term != before.Term || after.LastIndex != before.LastIndex) {
-				t.Fatalf("a message from %d, which is no other member, was taken: %+v", m.From, m)
+				t.Fatalf("accepted a message from %d, which is not a peer: %+v", m.From, m)
 			}
-			// Three more: a message may make it leader, with a no-op, and commit a configuration that asks for the next.
+			// Allow three more entries: a message may elect the server, which appends a no-op, and commit a configuration that
+			// triggers the next one.
 			if m.Kind != raft.MsgSnapshot && after.LastIndex > before.LastIndex+raft.Index(len(m.Span.Entries))+3 {
 				t.Fatalf("the log grew from %d to %d by a message of %d entries",
 					before.LastIndex, after.LastIndex, len(m.Span.Entries))
@@ -87,19 +88,19 @@ func stepGarbage(t *testing.T, seed uint64) (dropped uint64) {
 	return l.core.Status().Dropped
 }
 
-// isStranger reports whether the sender is nobody whom the core may listen to.
+// isInvalidSender reports whether the core must reject m because of its sender.
 func isStranger(c *raft.Core, m raft.Message) bool {
 	configuration, _ := c.Configuration()
 	_, member := configuration.Member(m.From)
 	switch m.Kind {
 	case raft.MsgPreVote, raft.MsgVote, raft.MsgAppend, raft.MsgHeartbeat, raft.MsgSnapshot, raft.MsgTimeoutNow:
-		return m.From == 1 || m.From == raft.None // requests are taken from those that this server has not heard of yet
+		return m.From == 1 || m.From == raft.None // requests from unknown servers are accepted
 	default:
 		return m.From == 1 || m.From == raft.None || (!member && m.From != c.Leader())
 	}
 }
 
-// garbage draws a message; most of its numbers are near what the core would find plausible.
+// randomMessage returns a random message. Most of its numbers are close to plausible values.
 func garbage(rng *rand.Rand, c *raft.Core) raft.Message {
 	number := func(near uint64) uint64 {
 		switch rng.IntN(12) {

@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// hostile is one core among hostile peers, with an honest disk and machine that get as far as the program lets them.
+// hostile is one core with hostile peers. Its disk and state machine are correct, but make progress only when the fuzz
+// program says so.
 type hostile struct {
 	t    *testing.T
 	in   []byte
@@ -17,12 +18,12 @@ type hostile struct {
 	cfg  raft.Config
 	core *raft.Core
 
-	// What was handed over. Invariant: a span or a write that is durable was handed over before all that are not.
+	// The work that the core has requested. Invariant: spans and writes become durable in the order of the requests.
 	base    raft.EntryID // the log begins after it
 	entries []raft.Entry
 	writes  []hostileWrite
 	applies []raft.Apply
-	restore []raft.Snapshot // they take the place of what the machine holds, before what is in applies
+	restore []raft.Snapshot // snapshots that replace the state machine's contents before applies
 	fetches []raft.Fetch
 	reads   []raft.ReadChunk
 	stores  []raft.StoreChunk
@@ -31,11 +32,11 @@ type hostile struct {
 	durable raft.Index
 	applied raft.Index
 
-	sent     []raft.Message // the latest
-	last     raft.Message   // given to the core
-	did      any            // printed when something is wrong
+	sent     []raft.Message // most recent messages sent
+	last     raft.Message   // last message passed to Step
+	did      any            // last action, for failure messages
 	seq      uint64         // of the latest message sent
-	accepted uint64         // bytes of the snapshot that comes in
+	accepted uint64         // bytes received of the incoming snapshot
 	token    uint64
 	steps    int
 	ticked   uint64
@@ -53,7 +54,7 @@ type hostileWrite struct {
 	sends int // messages that wait for it
 }
 
-// sentMax bounds the messages that an honest answer can be given to.
+// sentMax limits how many sent messages are kept for answerHonestly.
 const sentMax = 64
 
 func newHostile(t *testing.T, program []byte) *hostile {
@@ -70,7 +71,7 @@ func newHostile(t *testing.T, program []byte) *hostile {
 		h.cfg.LeaseNanos = 1
 	}
 	if shape&8 != 0 {
-		h.cfg.Voters = nil // it joins
+		h.cfg.Voters = nil // a joining server
 	}
 	h.begin(raft.Boot{})
 	return h
@@ -105,7 +106,7 @@ func (h *hostile) bytes(n int) []byte {
 	return b
 }
 
-// number draws any number; most are close to near.
+// number decodes a number from the program. Any value is possible, but most are close to near.
 func (h *hostile) number(near uint64) uint64 {
 	b := h.byte()
 	small := uint64(b >> 4)
@@ -133,7 +134,7 @@ func (h *hostile) number(near uint64) uint64 {
 	}
 }
 
-// size draws a number of bytes.
+// size decodes a payload size from the program.
 func (h *hostile) size() int {
 	return []int{0, 1, 10, 100, 128, 512, 1000, 8000}[h.byte()%8]
 }
@@ -147,7 +148,7 @@ func (h *hostile) hearsLeader() bool {
 		h.ticked-h.heardAt < uint64(h.cfg.ElectionTicksMin)
 }
 
-// owed takes what the core owes, as obligation 1 says: after any call.
+// handleReady collects all pending work from the core. Driver obligation 1 requires this after every call.
 func (h *hostile) owed() {
 	var r raft.Ready
 	for h.core.Ready(&r) {
@@ -171,7 +172,7 @@ func (h *hostile) take(r *raft.Ready) {
 			h.t.Fatalf("after %+v: an append after %v to a log of (%v, %d]", h.did, s.Prev, h.base, h.end())
 		}
 		if s.Prev.Index < h.commit && h.end() > s.Prev.Index && s.Prev.Index < h.end() {
-			h.t.Fatalf("after %+v: entries after %d removed, %d is committed", h.did, s.Prev.Index, h.commit)
+			h.t.Fatalf("after %+v: truncated the log after %d, but %d is committed", h.did, s.Prev.Index, h.commit)
 		}
 		h.durable = min(h.durable, s.Prev.Index)
 		for i := range h.writes {
@@ -220,7 +221,7 @@ func (h *hostile) sync(n int) {
 	h.owed()
 }
 
-// apply applies all that was handed over, and restores before it.
+// apply restores any pending snapshot, and then applies all pending entries.
 func (h *hostile) apply() {
 	if n := len(h.restore); n > 0 && len(h.writes) == 0 {
 		h.applied = h.restore[n-1].Last.Index
@@ -229,11 +230,11 @@ func (h *hostile) apply() {
 		h.owed()
 	}
 	if len(h.restore) > 0 {
-		return // the log must begin anew first
+		return // the log must be reset first
 	}
 	for _, a := range h.applies {
 		if a.Span.Prev.Index != h.applied || a.Upto < h.applied || a.Upto > h.end() {
-			h.t.Fatalf("after %+v: applies (%d, %d], the machine is at %d, the log ends at %d",
+			h.t.Fatalf("after %+v: applies (%d, %d], the state machine is at %d, the log ends at %d",
 				h.did, a.Span.Prev.Index, a.Upto, h.applied, h.end())
 		}
 		h.applied = a.Upto
@@ -295,7 +296,7 @@ func (h *hostile) readChunk(ok bool) {
 // snapshotStreamBytes is the length of the snapshots that the core sends.
 const snapshotStreamBytes = 2000
 
-// settle pays all debts, a few rounds of it.
+// settle completes all pending work, for a few rounds.
 func (h *hostile) settle() {
 	for range 4 {
 		h.sync(len(h.writes))
@@ -320,8 +321,8 @@ func (h *hostile) compact(force bool) {
 	}
 }
 
-// restart has the core begin again from what is durable; only when nothing is under way, so that the log handed over
-// is the one on disk.
+// restart restarts the core from its durable state. It does nothing if work is pending, because then the log in
+// h.entries may differ from the one on disk.
 func (h *hostile) restart() {
 	h.settle()
 	if len(h.writes)+len(h.restore)+len(h.applies)+len(h.stores) > 0 || h.base.Index > 0 {

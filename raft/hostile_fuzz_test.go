@@ -7,14 +7,15 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzHostilePeer runs a program, which the bytes are, against one core of a cluster of three: what the other two, and
-// strangers, send it, and how far its own disk and machine get. Every field of a message is free. The transport vouches
-// for who sends, so that a member lies in content only. Agreement does not survive lying members; what must is
+// FuzzHostilePeer interprets its input as a program, and runs it against one core of a three-server cluster. The
+// program chooses the messages from peers and non-members, and the progress of the core's disk and state machine. Every
+// message field is arbitrary. The transport authenticates senders, so a member can only lie about content. Raft does
+// not guarantee agreement with Byzantine members, but these properties must hold:
 //
-//   - the process: nothing panics, and what the core asks of its disk is possible;
-//   - its promises: terms and the commit index never fall, a term has one vote, nothing committed is removed;
-//   - its memory: every bound holds, however long its disk hangs (see bounds);
-//   - its term, against servers that are no members, as long as it hears a leader, and against removed ones always.
+//   - Nothing panics, and every disk operation that the core requests is valid.
+//   - Term and commit index never decrease, there is one vote per term, and no committed entry is removed.
+//   - Memory stays within every bound, however long the disk stalls (see bounds).
+//   - Non-members cannot change the term while the core hears from a leader, and removed servers never can.
 func FuzzHostilePeer(f *testing.F) {
 	for _, program := range hostileSeeds() {
 		f.Add(program)
@@ -37,7 +38,7 @@ const (
 	stepsMax = 4 << 10
 )
 
-// The operations of a program; opMessage and all above it are one message.
+// The opcodes of a program. Every value from opMessage upward sends one message.
 const (
 	opTick byte = iota
 	opTimeout
@@ -90,7 +91,7 @@ func (h *hostile) operation() {
 		h.token++
 		h.core.ReadIndex(h.token)
 	case opTransfer:
-		_ = h.core.Transfer(raft.NodeID(h.byte() % 6)) // it may refuse
+		_ = h.core.Transfer(raft.NodeID(h.byte() % 6)) // errors are expected
 	case opChange:
 		one := raft.Change{Kind: raft.ChangeKind(h.byte() % 7), ID: raft.NodeID(h.number(4))}
 		other := raft.Change{Kind: raft.ChangeKind(h.byte() % 7), ID: 3}
@@ -110,7 +111,7 @@ func (h *hostile) operation() {
 	h.owed()
 }
 
-// step gives the core a message and looks at what it did to it.
+// step passes a message to the core and checks its effect.
 func (h *hostile) step(m raft.Message) {
 	h.steps++
 	h.did = m
@@ -125,21 +126,21 @@ func (h *hostile) step(m raft.Message) {
 		after.CommitIndex == before.CommitIndex && after.Role == before.Role
 	switch {
 	case err != nil && !untouched:
-		h.t.Fatalf("a message was refused (%v), and changed the core:\n%+v\n%+v", err, before, after)
+		h.t.Fatalf("a rejected message (%v) changed the core:\n%+v\n%+v", err, before, after)
 	case (m.From == before.ID || m.From == raft.None || (removed && !member && !follows)) && err == nil:
-		h.t.Fatalf("taken from %d, which cannot be a peer of %v", m.From, before.Configuration)
+		h.t.Fatalf("accepted a message from %d, which cannot be a peer in %v", m.From, before.Configuration)
 	case !member && !follows && heard && !untouched:
-		h.t.Fatalf("a server that is no member of %v moved one that hears %d:\n%+v\n%+v",
+		h.t.Fatalf("a non-member of %v changed the state of a server that follows %d:\n%+v\n%+v",
 			before.Configuration, before.Leader, before, after)
 	}
 	if m.Kind == raft.MsgAppend || m.Kind == raft.MsgHeartbeat || m.Kind == raft.MsgSnapshot {
-		if err == nil && after.Leader == m.From && m.Term == after.Term && !full { // else it may have been lost
+		if err == nil && after.Leader == m.From && m.Term == after.Term && !full { // if full, it may be dropped
 			h.heardAt = h.ticked
 		}
 	}
 }
 
-// repeat gives the core the last message again and again, with what change says counted up.
+// repeat resends the last message many times. The bits of change select the fields to increment.
 func (h *hostile) repeat(times int, change byte) {
 	m := h.last
 	for i := 0; i < times && h.steps < stepsMax; i++ {
@@ -177,7 +178,7 @@ func (h *hostile) repeat(times int, change byte) {
 	}
 }
 
-// answerHonestly answers the latest message that the core sent, as a follower or a voter would.
+// answerHonestly replies to a recently sent message as a correct follower or voter would.
 func (h *hostile) answerHonestly(back int) {
 	if len(h.sent) == 0 {
 		return
@@ -207,7 +208,7 @@ func (h *hostile) answerHonestly(back int) {
 	h.step(m)
 }
 
-// message draws a message; each of its numbers is free, and most are near what the core would find plausible.
+// message decodes a message from the program. Its numbers are arbitrary, but most are close to plausible values.
 func (h *hostile) message(op byte) raft.Message {
 	m := raft.Message{
 		Kind: raft.MessageKind(op % 17), From: h.sender(), To: 1, Term: raft.Term(h.number(uint64(h.core.Term()))),
@@ -261,7 +262,7 @@ func (h *hostile) span(last, commit uint64, now raft.Term) raft.Span {
 	index := raft.Index(h.number(near))
 	prev := raft.EntryID{Index: index}
 	if term, ok := h.core.TermAt(index); ok && shape&0x40 == 0 {
-		prev.Term = term // so that it is taken
+		prev.Term = term // pass the consistency check
 	} else {
 		prev.Term = raft.Term(h.number(uint64(h.core.Term())))
 	}
@@ -286,7 +287,7 @@ func (h *hostile) span(last, commit uint64, now raft.Term) raft.Span {
 	return s
 }
 
-// configuration draws an encoded configuration, or something else in its place.
+// configuration returns an encoded configuration, or arbitrary bytes.
 func (h *hostile) configuration(what byte) []byte {
 	if what&0x10 != 0 {
 		return h.bytes(int(h.byte() % 32))

@@ -6,22 +6,22 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Numbers of a program: what is there, and one more.
+// Operands of hostile.number: the current value, and the current value plus one.
 const hostileNear, hostileNext = 0x0a, 0x8a
 
-// hostileSeeds are programs that reach the states of a core, so that what the fuzzer makes of them does too. The later
-// ones each press against one bound: hundreds of messages come while the disk hangs.
+// hostileSeeds returns programs that reach the main states of a core, as starting points for the fuzzer. The later ones
+// each stress one bound, by sending hundreds of messages while the disk is stalled.
 func hostileSeeds() map[string][]byte {
 	const near, next = hostileNear, hostileNext
 	lead := []byte{opTimeout, opHonest, 0, opSync, 1, opHonest, 0, opHonest, 1, opSettle}
 	leadAtOnce := []byte{opTimeout, opSync, 1, opHonest, 0, opSettle}
-	// Messages: kind and operation, sender, term, flags; then what the flags say is there.
+	// A message is encoded as opcode and kind, sender, term and flags, followed by the fields that the flags select.
 	heartbeat := []byte{0x18, 2, near, 8, near}
 	follow := []byte{0x5a, 2, next, 2 | 8, 3, near, 0x43, 0x42, 0x60, 2, next}
 	config := []byte{0x5a, 2, near, 2 | 8, 1, near, 0x44, 0x0f, 0, next}
 	vote := []byte{0x14, 2, next, 1, near, near}
-	stale := []byte{0x14, 2, near, 1, 0, 0} // a vote that is refused, with an answer that waits for the disk
-	// Entries of a term before the one that they come in, eight at a time.
+	stale := []byte{0x14, 2, near, 1, 0, 0} // a rejected vote request, whose reply waits for the disk
+	// Eight entries of a term older than the message's.
 	older := []byte{0x5a, 2, next, 2, 8, near, 1, 1, 1, 1, 1, 1, 1, 1}
 	snapshot := []byte{0x1a, 2, next, 64, 1, 0, 1, 3, near, near, 0, 1}
 	return map[string][]byte{
@@ -51,7 +51,7 @@ func program(shape byte, parts ...[]byte) []byte {
 	return out
 }
 
-// TestHostileProgramsReachWhatTheyAreFor: a program is bytes, and a change of its language makes others of them.
+// The seeds are raw bytes, so a change to the program encoding could silently alter what they do.
 func TestHostileProgramsReachWhatTheyAreFor(t *testing.T) {
 	for name, reached := range map[string]func(h *hostile) bool{
 		"lead":       func(h *hostile) bool { return h.core.Role() == raft.Leader && h.core.FirstIndex() > 0 },
@@ -65,13 +65,13 @@ func TestHostileProgramsReachWhatTheyAreFor(t *testing.T) {
 			h.operation()
 		}
 		if !reached(h) {
-			t.Errorf("%s: ended as %+v", name, h.core.Status())
+			t.Errorf("%s: unexpected final state %+v", name, h.core.Status())
 		}
 	}
 }
 
-// TestStrangersDoNotDisturb: a server that hears a leader takes no newer term from one that it does not know, whatever
-// it says that it is; afterwards it does, as its own configuration may be the older one (thesis §4.1).
+// A server that hears from a leader ignores a newer term from an unknown server, whatever the message kind. Once the
+// leader is silent, it accepts the term, because its own configuration may be outdated (thesis §4.1).
 func TestStrangersDoNotDisturb(t *testing.T) {
 	for _, m := range []raft.Message{
 		{Kind: raft.MsgHeartbeat}, {Kind: raft.MsgAppend}, {Kind: raft.MsgVote, Transfer: true},
@@ -81,23 +81,23 @@ func TestStrangersDoNotDisturb(t *testing.T) {
 		m.From, m.To, m.Term = 9, 1, 77
 		before := l.core.Status()
 		if err := l.core.Step(m); err != nil {
-			t.Errorf("%v: %v; want it ignored: it may be of a member that is not known here yet", m.Kind, err)
+			t.Errorf("%v: got %v, want no error: the sender may be a member that is not known yet", m.Kind, err)
 		}
 		if after := l.core.Status(); after.Term != before.Term || after.Leader != before.Leader {
-			t.Errorf("%v: in term %d after leader %d; want term %d and leader %d as before", m.Kind, after.Term,
+			t.Errorf("%v: got term %d and leader %d, want the unchanged term %d and leader %d", m.Kind, after.Term,
 				after.Leader, before.Term, before.Leader)
 		}
 		for range 20 {
 			l.core.Tick()
 		}
 		if err := l.core.Step(m); err != nil || l.core.Term() != 77 {
-			t.Errorf("%v when no leader was heard for long: %v, and term %d; want 77", m.Kind, err, l.core.Term())
+			t.Errorf("%v after the leader fell silent: got %v and term %d, want term 77", m.Kind, err, l.core.Term())
 		}
 	}
 }
 
-// aheadOf3 returns a leader of two others, of which 3 has not answered in its term, and a log of 20 of which little is
-// in memory.
+// newLeaderAheadOf3 returns the leader of three servers, with 20 commands that are mostly no longer in memory. Server 3
+// has not replied in this term.
 func aheadOf3(t *testing.T) *lone {
 	t.Helper()
 	l := newLone(t, raft.Config{TailEntriesMax: 1, MessageEntriesMax: 1}, raft.Boot{})
@@ -110,7 +110,7 @@ func aheadOf3(t *testing.T) *lone {
 	return l
 }
 
-// unpaid takes what the core owes now, and pays nothing.
+// discardReady takes all pending work without performing it, and counts the requested disk reads.
 func (l *lone) unpaid() (fetches, chunks int) {
 	var r raft.Ready
 	for l.core.Ready(&r) {
@@ -119,8 +119,8 @@ func (l *lone) unpaid() (fetches, chunks int) {
 	return fetches, chunks
 }
 
-// TestDebtsOfAFollowerAreFew: for a follower that changes its mind about what it needs faster than the disk reads it,
-// not more is read.
+// A follower may change what it needs faster than the leader's disk can read it. The number of pending reads for that
+// follower must stay bounded.
 func TestDebtsOfAFollowerAreFew(t *testing.T) {
 	l, total := aheadOf3(t), 0
 	for range 100 {
@@ -131,7 +131,7 @@ func TestDebtsOfAFollowerAreFew(t *testing.T) {
 		total += fetches
 	}
 	if total == 0 || total > 4 {
-		t.Errorf("%d fetches under way for a follower, want 1 to 4", total)
+		t.Errorf("got %d pending fetches for one follower, want 1 to 4", total)
 	}
 
 	l, total = aheadOf3(t), 0
@@ -144,14 +144,14 @@ func TestDebtsOfAFollowerAreFew(t *testing.T) {
 		total += chunks
 		done := raft.Message{Kind: raft.MsgSnapshotReply, From: 3, Term: 1, Match: 0, Seq: i}
 		done.Chunk = &raft.Chunk{Done: true}
-		l.step(t, done) // so that the next one is begun
+		l.step(t, done) // start the next snapshot
 	}
 	if total == 0 || total > 4 {
-		t.Errorf("%d chunks of snapshots read for a follower, want 1 to 4", total)
+		t.Errorf("got %d snapshot chunk reads for one follower, want 1 to 4", total)
 	}
 }
 
-// TestChunksAreSentAgainOnceAMessage: a follower that refuses what was never sent has nothing sent again.
+// Rejections of messages that were never sent must not cause retransmissions.
 func TestChunksAreSentAgainOnceAMessage(t *testing.T) {
 	l := aheadOf3(t)
 	l.compact(t, 18)
@@ -181,21 +181,21 @@ func (l *lone) step(t *testing.T, m raft.Message) {
 	t.Helper()
 	m.To = 1
 	if err := l.core.Step(m); err != nil {
-		t.Fatalf("%+v was refused: %v", m, err)
+		t.Fatalf("Step(%+v): %v", m, err)
 	}
 }
 
-// TestLongEntriesOfALiarAreBounded: a leader that has every entry committed at once, or that sends those of terms long
-// gone, fills the memory no further than to a limit, whether this server's disk hangs or not.
+// A malicious leader sends large entries that are either committed immediately or belong to an old term. The follower's
+// memory stays bounded, whether or not its disk is stalled.
 func TestLongEntriesOfALiarAreBounded(t *testing.T) {
-	const most, size = 4*(16<<20) + raft.EntryDataBytesMax, 1 << 20 // a cap below the default counts as that
+	const most, size = 4*(16<<20) + raft.EntryDataBytesMax, 1 << 20 // a lower cap counts as the default
 	data := make([]byte, size)
 	for _, c := range []struct {
 		name   string
 		hangs  bool
 		commit raft.Index
 	}{
-		{"older, on a disk that hangs", true, 0}, {"older", false, 0}, {"committed, on a disk that hangs", true, 1 << 40},
+		{"old term, stalled disk", true, 0}, {"old term", false, 0}, {"committed, stalled disk", true, 1 << 40},
 	} {
 		l := newLone(t, raft.Config{UncommittedBytesMax: 1 << 20}, raft.Boot{})
 		prev := raft.EntryID{}

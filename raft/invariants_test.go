@@ -2,7 +2,8 @@ package raft
 
 import "testing"
 
-// A short tail is read at each call; a long one costs no more a call than a short one, and is read all the same.
+// A short tail is checked on every call. A long tail is still checked, but less often, so that the cost per call stays
+// bounded.
 func TestDeepChecksOfALongTailAreSpaced(t *testing.T) {
 	for _, entries := range []int{0, 1, deepEntries, deepEntries + 1, 100 * deepEntries} {
 		var d deepChecks
@@ -14,11 +15,11 @@ func TestDeepChecksOfALongTailAreSpaced(t *testing.T) {
 			}
 		}
 		if reads == 0 || reads*entries > calls*deepEntries {
-			t.Errorf("%d entries: read %d times in %d calls, want at least once and %d entries a call at most",
+			t.Errorf("%d entries: checked %d times in %d calls, want at least once and at most %d entries per call",
 				entries, reads, calls, deepEntries)
 		}
 		if entries <= deepEntries && reads != calls {
-			t.Errorf("%d entries: read %d times in %d calls, want each time", entries, reads, calls)
+			t.Errorf("%d entries: checked %d times in %d calls, want every time", entries, reads, calls)
 		}
 	}
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The claims of §6 about the joint phase.
+// These tests check the rules of §6 for joint consensus.
 
-// drawJoint draws halves of up to five servers each; server 1 is in at least one of them.
+// drawJoint returns random old and new voter sets from servers 1 to 6. Server 1 is in at least one of them.
 func drawJoint(rng *rand.Rand) (old, next []raft.NodeID) {
 	for len(old) == 0 || len(next) == 0 || (old[0] != 1 && next[0] != 1) {
 		old, next = nil, nil
@@ -36,7 +36,7 @@ func others(c raft.Configuration) []raft.NodeID {
 }
 
 // §6: "Agreement (for elections and entry commitment) requires separate majorities from both the old and new
-// configurations." Elections: random halves, random votes, against counting.
+// configurations." This test compares elections with random voter sets and random votes against a direct count.
 func TestJointElectionNeedsBothMajorities(t *testing.T) {
 	rng := rand.New(rand.NewPCG(17, 18))
 	won, lost := 0, 0
@@ -68,15 +68,16 @@ func TestJointElectionNeedsBothMajorities(t *testing.T) {
 			lost++
 		}
 		if got := l.core.Role(); got != want {
-			t.Fatalf("%v, yes %b, no %b: %v, want %v", c, yes, no, got, want)
+			t.Fatalf("%v, yes %b, no %b: got %v, want %v", c, yes, no, got, want)
 		}
 	}
 	if won < 300 || lost < 300 {
-		t.Errorf("%d elections won, %d lost: the test has lost its teeth", won, lost)
+		t.Errorf("too little coverage: %d elections won, %d lost", won, lost)
 	}
 }
 
-// The same for commitment: random acknowledgements, against the largest index that both halves have.
+// The same rule for commitment: after random acknowledgements, the commit index is the largest index that a majority of
+// each half has.
 func TestJointCommitNeedsBothMajorities(t *testing.T) {
 	rng := rand.New(rand.NewPCG(19, 20))
 	committed := 0
@@ -84,7 +85,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 		old, next := drawJoint(rng)
 		c := jointOf(old, next)
 		if len(others(c)) == 0 {
-			continue // it has committed all before anybody is asked
+			continue // a sole voter commits everything without acknowledgements
 		}
 		l := serverIn(t, c)
 		l.standWith(t, others(c))
@@ -127,27 +128,27 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 		}
 	}
 	if committed < 300 {
-		t.Errorf("%d committed anything: the test has lost its teeth", committed)
+		t.Errorf("too little coverage: only %d runs committed an entry", committed)
 	}
 }
 
-// The votes of a candidate count only in the half that it is in (scylladb#10618): outgoing, it cannot win
-// C_new alone.
+// A candidate's own vote counts only in the half that it belongs to (scylladb#10618). An outgoing voter cannot win
+// C_new with it.
 func TestCandidateVotesOnlyWhereItIsAMember(t *testing.T) {
 	l := serverIn(t, jointOf([]raft.NodeID{1}, []raft.NodeID{2}))
 	l.standWith(t, []raft.NodeID{2})
 	if got := l.core.Role(); got != raft.Candidate {
-		t.Errorf("%v with its own vote; server 2 alone is the new configuration", got)
+		t.Errorf("got %v with only its own vote, want a candidate: C_new consists of server 2", got)
 	}
 	l.get(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 1})
 	if got := l.core.Role(); got != raft.Leader {
-		t.Errorf("%v with both votes, want a leader", got)
+		t.Errorf("got %v with both votes, want a leader", got)
 	}
 }
 
-// §6: "Once C_old,new has been committed [...] it is now safe for the leader to create a log entry
-// describing C_new": not before, by this leader or the next, and once. "Log entries are replicated to all
-// servers in both configurations."
+// §6: "Once C_old,new has been committed [...] it is now safe for the leader to create a log entry describing C_new".
+// This leader or its successor appends C_new exactly once, and no earlier. "Log entries are replicated to all servers
+// in both configurations."
 func TestNewConfigurationFollowsTheCommittedJointOne(t *testing.T) {
 	for _, successor := range []raft.NodeID{1, 2, 4} {
 		c := newCrowd(t, raft.Config{}, 1, 2, 3)
@@ -169,7 +170,7 @@ func TestNewConfigurationFollowsTheCommittedJointOne(t *testing.T) {
 		if successor == 2 {
 			changes = changes[:2]
 		}
-		// The joint entry gets everywhere, and no acknowledgement comes back.
+		// All servers receive the joint entry, but their acknowledgements are dropped.
 		c.cut = func(m raft.Message) bool {
 			rival := m.Kind == raft.MsgPreVote && m.From != successor
 			return rival || m.Kind == raft.MsgAppendReply && m.To == 1
@@ -177,7 +178,7 @@ func TestNewConfigurationFollowsTheCommittedJointOne(t *testing.T) {
 		c.change(1, changes...)
 		c.tick(2)
 		if joint, _ := c.core(1).Configuration(); !joint.Joint() || len(finals) > 0 {
-			t.Fatalf("the joint entry is not committed: got %q, and %v sent the final one", joint, finals)
+			t.Fatalf("before the joint entry is committed: got %q, and C_new sent by %v; want joint and none", joint, finals)
 		}
 		if successor != 1 {
 			c.elect(successor)
@@ -186,7 +187,7 @@ func TestNewConfigurationFollowsTheCommittedJointOne(t *testing.T) {
 		c.tick(2 * electionTicks)
 		want := map[bool]string{true: "1 2 3 4 5", false: "1 4 5"}[successor == 2]
 		if got := c.configuration(successor); got != want || c.core(successor).Role() != raft.Leader {
-			t.Errorf("led by %d: got %q, want %q", successor, got, want)
+			t.Errorf("leader %d: got %q, want %q", successor, got, want)
 		}
 		configs := 0
 		for _, e := range c.nodes[successor].log {
@@ -195,7 +196,7 @@ func TestNewConfigurationFollowsTheCommittedJointOne(t *testing.T) {
 			}
 		}
 		if configs != 4 || len(finals) != 1 || finals[successor] == 0 {
-			t.Errorf("led by %d: %d configurations in the log, final ones sent by %v; want 4, by %d",
+			t.Errorf("leader %d: got %d configurations in the log, and C_new sent by %v; want 4, sent by %d",
 				successor, configs, finals, successor)
 		}
 		c.sameLogs(1, 4, 5)

@@ -6,9 +6,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The tests of this file are claims of thesis §6.4.1 (using clocks to reduce messaging for read-only queries).
+// These tests check the rules of thesis §6.4.1 (using clocks to reduce messaging for read-only queries).
 
-// leasing returns a leader of three that holds a lease of 100 from time 1000 on, at time 1000.
+// newLeaseHolder returns the leader of three servers at time 1000, with a lease that lasts until 1100.
 func leasing(t *testing.T) *lone {
 	t.Helper()
 	l := reading(t, raft.Config{LeaseNanos: 100}, 3)
@@ -17,7 +17,7 @@ func leasing(t *testing.T) *lone {
 	return l
 }
 
-// beat lets a heartbeat's time pass and returns its round.
+// heartbeat ticks for one heartbeat interval, and returns the Seq of the heartbeats sent.
 func (l *lone) beat(t *testing.T) uint64 {
 	t.Helper()
 	for range electionTicks / 3 {
@@ -27,7 +27,7 @@ func (l *lone) beat(t *testing.T) uint64 {
 	return round(t, l.take(), 2)
 }
 
-// atOnce reports whether a read is answered without a message.
+// readsLocally reports whether a read is served without sending a message.
 func (l *lone) atOnce(token uint64) bool {
 	l.reads = nil
 	l.core.ReadIndex(token)
@@ -35,15 +35,15 @@ func (l *lone) atOnce(token uint64) bool {
 	return len(l.reads) == 1 && l.reads[0].Err == nil && l.reads[0].Token == token && len(l.take()) == 0
 }
 
-// "Once the leader's heartbeats were acknowledged by a majority of the cluster, the leader would extend its
-// lease to start + election timeout / clock drift bound": from when they were sent, not from when they were
-// answered.
+// "Once the leader's heartbeats were acknowledged by a majority of the cluster, the leader would extend its lease to
+// start + election timeout / clock drift bound". The start is when the heartbeats were sent, not when they were
+// acknowledged.
 func TestLeaseBeginsWhenItsHeartbeatsAreSent(t *testing.T) {
 	l := reading(t, raft.Config{LeaseNanos: 100}, 3)
 	l.core.SetClock(1000)
 	seq := l.beat(t)
 	if l.atOnce(1) {
-		t.Fatal("a lease before anybody answered")
+		t.Fatal("got a lease before any follower replied")
 	}
 	l.core.SetClock(1090)
 	l.answer(t, 2, seq)
@@ -56,21 +56,21 @@ func TestLeaseBeginsWhenItsHeartbeatsAreSent(t *testing.T) {
 	}
 	l.core.SetClock(1100)
 	if l.atOnce(4) {
-		t.Error("a lease of 100 from 1000 is trusted at 1100")
+		t.Error("a lease of 100 that started at 1000 is still valid at 1100")
 	}
 }
 
-// A clock that is told to go back does not: a lease never grows by it.
+// The core ignores a clock that goes backward, so that it cannot extend a lease.
 func TestLeaseIgnoresAClockThatGoesBack(t *testing.T) {
 	l := leasing(t)
 	l.core.SetClock(1100)
 	l.core.SetClock(1001)
 	if l.atOnce(1) {
-		t.Error("the clock went back, and the lease came back")
+		t.Error("an expired lease became valid again after the clock went backward")
 	}
 }
 
-// A lease is renewed by the heartbeats that are sent anyway, and by any round that a majority answers.
+// Any round of heartbeats that a majority acknowledges renews the lease, including the periodic ones.
 func TestHeartbeatsRenewTheLease(t *testing.T) {
 	l := leasing(t)
 	for now := int64(1050); now < 3000; now += 50 {
@@ -85,29 +85,28 @@ func TestHeartbeatsRenewTheLease(t *testing.T) {
 	}
 }
 
-// Off by default: a clock is trusted by choice only.
+// Leases rely on clocks, so they must be enabled explicitly.
 func TestNoLeaseByDefault(t *testing.T) {
 	l := reading(t, raft.Config{}, 3)
 	l.core.SetClock(1000)
 	l.answer(t, 2, l.beat(t))
 	if l.atOnce(1) {
-		t.Error("a read was answered without a round")
+		t.Error("a read was served without a round of heartbeats")
 	}
 }
 
-// §8 holds under a lease too: nothing is read before an entry of the term is committed.
+// §8 also applies with a lease: the leader serves no read before it has committed an entry of its term.
 func TestNoLeaseBeforeTheNoopIsCommitted(t *testing.T) {
 	l := newLone(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
 	l.lead(t, 3)
 	l.core.SetClock(1000)
 	l.answer(t, 2, l.beat(t))
 	if l.atOnce(1) {
-		t.Error("a read before the term has committed anything")
+		t.Error("a read was served before an entry of the term was committed")
 	}
 }
 
-// "the leader's lease [...] leadership transfer": a lease says that nobody else leads, and TimeoutNow asks
-// another to.
+// A lease assumes that no other server becomes leader. TimeoutNow asks another server to do that, so it ends the lease.
 func TestTransferEndsTheLease(t *testing.T) {
 	l := leasing(t)
 	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
@@ -117,7 +116,7 @@ func TestTransferEndsTheLease(t *testing.T) {
 	l.pay()
 	one(t, l.take(), raft.MsgTimeoutNow)
 	if l.atOnce(1) {
-		t.Error("a lease after another was told to campaign")
+		t.Error("the lease is still valid after TimeoutNow was sent")
 	}
 	for range electionTicks {
 		l.core.Tick()
@@ -127,14 +126,14 @@ func TestTransferEndsTheLease(t *testing.T) {
 	l.core.SetClock(1010)
 	l.answer(t, 3, l.beat(t))
 	if l.core.Role() != raft.Leader || l.core.TransferTo() != raft.None {
-		t.Fatalf("got %+v, want a leader that has given the transfer up", l.core.Status())
+		t.Fatalf("got %+v, want a leader that has aborted the transfer", l.core.Status())
 	}
 	if l.atOnce(2) {
-		t.Error("the TimeoutNow may be still on its way: no lease in this term any more")
+		t.Error("got a new lease in this term, although TimeoutNow may still be in flight")
 	}
 }
 
-// A transfer that has not sent TimeoutNow has asked nobody yet.
+// Until TimeoutNow is sent, no server has been asked to campaign, so the lease stays valid.
 func TestLeaseOutlivesATransferThatNeverBegan(t *testing.T) {
 	l := leasing(t)
 	l.core.Propose(commands(1, 1))
@@ -144,35 +143,35 @@ func TestLeaseOutlivesATransferThatNeverBegan(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !l.atOnce(1) {
-		t.Error("the successor's log is not complete, it was told nothing, and the lease is gone")
+		t.Error("the lease ended while the target was still catching up, before TimeoutNow was sent")
 	}
 }
 
-// A lease needs the promise of every voter: while one has not given it, reads go through a round of heartbeats, and
-// when all have, only what they answered since counts.
+// A lease is safe only if every voter honors it. While the driver reports that one does not, reads need a round of
+// heartbeats. Afterward, only heartbeats sent since then can start a lease.
 func TestLeaseThatAVoterDoesNotBear(t *testing.T) {
 	l := leasing(t)
 	l.core.TrustLeases(false)
 	l.answer(t, 2, l.beat(t))
 	if l.atOnce(1) {
-		t.Error("a lease that is not trusted")
+		t.Error("the lease is used although leases are not trusted")
 	}
 	l.take()
 	seq := l.beat(t)
 	l.core.TrustLeases(true)
 	l.answer(t, 3, seq)
 	if l.atOnce(2) {
-		t.Error("trusted again on an answer to what was sent before")
+		t.Error("a heartbeat sent while leases were not trusted started a lease")
 	}
 	l.take()
 	l.core.SetClock(1010)
 	l.answer(t, 3, l.beat(t))
 	if !l.atOnce(3) {
-		t.Error("no lease from a round since all have promised")
+		t.Error("no lease from a round sent after leases were trusted again")
 	}
 }
 
-// A lease is of one leadership: it does not come back with the next.
+// A lease belongs to one term, and does not carry over if the leader is reelected.
 func TestLeaseEndsWithTheLeadership(t *testing.T) {
 	l := leasing(t)
 	l.core.StepDown()
@@ -185,8 +184,9 @@ func TestLeaseEndsWithTheLeadership(t *testing.T) {
 	}
 }
 
-// The promise that a lease rests on (thesis §4.2.3) outlives a crash: a server that starts again may have
-// given it just before. The leader's own wish is an exception (thesis §3.10): it trusts no lease then.
+// A lease relies on the followers' promise not to vote (thesis §4.2.3). A restarted server may have made that promise
+// just before its crash, so it must keep it. A leadership transfer is the exception (thesis §3.10), because the leader
+// gives up its lease first.
 func TestRestartedServerKeepsTheLeasesPromise(t *testing.T) {
 	boot := raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3}}}
 	for _, lease := range []int64{0, 100} {
@@ -196,15 +196,15 @@ func TestRestartedServerKeepsTheLeasesPromise(t *testing.T) {
 		}
 		sent := l.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 4})
 		if voted := len(sent) == 1 && !sent[0].Reject; voted != (lease == 0) {
-			t.Errorf("lease %d: votes %d ticks after its start: %v", lease, electionTicks-1, voted)
+			t.Errorf("lease %d: %d ticks after the restart, got vote granted = %v", lease, electionTicks-1, voted)
 		}
 		sent = l.get(t, raft.Message{Kind: raft.MsgPreVote, From: 3, Term: 6})
 		if willing := len(sent) == 1 && !sent[0].Reject; willing != (lease == 0) {
-			t.Errorf("lease %d: is willing to vote %d ticks after its start: %v", lease, electionTicks-1, willing)
+			t.Errorf("lease %d: %d ticks after the restart, got pre-vote granted = %v", lease, electionTicks-1, willing)
 		}
 		if sent = l.get(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 7, Transfer: true}); len(sent) != 1 ||
 			sent[0].Reject {
-			t.Errorf("lease %d: got %+v, want a vote for the leader's choice", lease, sent)
+			t.Errorf("lease %d: got %+v, want a vote for the transfer target", lease, sent)
 		}
 	}
 	l := newLone(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, boot)
@@ -213,16 +213,16 @@ func TestRestartedServerKeepsTheLeasesPromise(t *testing.T) {
 	}
 	l.take()
 	if sent := l.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 5}); len(sent) != 1 || sent[0].Reject {
-		t.Errorf("got %+v, want a vote when the time is over", sent)
+		t.Errorf("got %+v, want a vote after the promise has expired", sent)
 	}
 	fresh := newLone(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
 	if sent := fresh.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}); len(sent) != 1 || sent[0].Reject {
-		t.Errorf("got %+v from a server that never promised anything, want a vote", sent)
+		t.Errorf("got %+v from a new server, want a vote", sent)
 	}
 }
 
-// A server's own vote is one, too: it does not stand while it keeps a promise that is longer than its election timeout,
-// from a start with other settings.
+// The promise also covers a server's vote for itself. If earlier settings made the promise longer than the election
+// timeout, the server does not campaign until it expires.
 func TestRestartedServerDoesNotStandBeforeItsPromiseEnds(t *testing.T) {
 	for _, noPreVote := range []bool{false, true} {
 		l := newLone(t, raft.Config{
@@ -232,16 +232,16 @@ func TestRestartedServerDoesNotStandBeforeItsPromiseEnds(t *testing.T) {
 			l.core.Tick()
 		}
 		if role := l.core.Status().Role; role != raft.Follower {
-			t.Errorf("no pre-vote %v: it is a %v too early", noPreVote, role)
+			t.Errorf("NoPreVote %v: became %v before the promise expired", noPreVote, role)
 		}
 		l.core.Tick()
 		if role := l.core.Status().Role; role == raft.Follower {
-			t.Errorf("no pre-vote %v: it does not stand when the promise has ended", noPreVote)
+			t.Errorf("NoPreVote %v: did not campaign after the promise expired", noPreVote)
 		}
 	}
 }
 
-// A lease of a majority: of both, in a joint configuration, and without learners (see
+// A lease needs a majority. In a joint configuration it needs both majorities, and learners do not count (see
 // TestLearnersCountNowhere).
 func TestLeaseNeedsAMajority(t *testing.T) {
 	l := reading(t, raft.Config{LeaseNanos: 100}, 5)
@@ -253,17 +253,17 @@ func TestLeaseNeedsAMajority(t *testing.T) {
 	seq := round(t, l.take(), 4)
 	l.answer(t, 2, seq)
 	if l.atOnce(1) {
-		t.Error("a lease of two of five")
+		t.Error("got a lease from two of five servers")
 	}
 	l.reads = nil
 	l.answer(t, 3, seq)
 	if !l.atOnce(2) {
-		t.Error("no lease of three of five")
+		t.Error("got no lease from three of five servers")
 	}
 }
 
-// The promise holds against any message but the leader's own: a late answer of a newer term, from an election that this
-// server has forgotten, moves no follower that hears its leader, and it votes for nobody.
+// Only the leader can release a follower from its promise. A stray message with a newer term, such as a late reply from
+// an earlier election, neither changes the follower's term nor lets it vote.
 func TestStrayMessagesBreakNoPromise(t *testing.T) {
 	for _, stray := range []raft.Message{
 		{Kind: raft.MsgPreVoteReply, Reject: true}, {Kind: raft.MsgVoteReply, Reject: true}, {Kind: raft.MsgVoteReply},
@@ -278,12 +278,12 @@ func TestStrayMessagesBreakNoPromise(t *testing.T) {
 		for _, term := range []raft.Term{7, 8} {
 			for _, m := range l.get(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: term}) {
 				if m.Kind == raft.MsgVoteReply && !m.Reject {
-					t.Errorf("%v of term 7, just after the leader was heard: voted in term %d", stray.Kind, term)
+					t.Errorf("%v of term 7, just after a heartbeat: voted in term %d", stray.Kind, term)
 				}
 			}
 		}
 		if s := l.core.Status(); s.Term != 5 || s.Leader != 2 {
-			t.Errorf("%v of term 7: now in term %d under %d, want 5 under 2", stray.Kind, s.Term, s.Leader)
+			t.Errorf("%v of term 7: got term %d and leader %d, want term 5 and leader 2", stray.Kind, s.Term, s.Leader)
 		}
 	}
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The tests of this file are rules that only progress depends on: no agreement is lost without them, and a
-// cluster stands still, or is disturbed without need.
+// These tests check liveness rules. Without them, Raft would still be safe, but a cluster could stall or hold spurious
+// elections.
 
-// appends returns the AppendEntries to a server among what was sent.
+// appends returns the AppendEntries messages in sent that are addressed to the given server.
 func appends(sent []raft.Message, to raft.NodeID) []raft.Message {
 	return slices.DeleteFunc(slices.Clone(sent), func(m raft.Message) bool {
 		return m.Kind != raft.MsgAppend ||
@@ -20,8 +20,8 @@ func appends(sent []raft.Message, to raft.NodeID) []raft.Message {
 	})
 }
 
-// thesis §9.6: a server that was cut off "does not [...] disrupt the cluster when it rejoins": no term
-// grows while a majority hears its leader, whoever is cut off, for however long, and in which direction.
+// thesis §9.6: a partitioned server "does not [...] disrupt the cluster when it rejoins". No term increases while a
+// majority hears from the leader, regardless of the members, duration and direction of the partition.
 func TestPartitionedServersInflateNoTerm(t *testing.T) {
 	for seed := range uint64(30) {
 		rng := rand.New(rand.NewPCG(seed, 41))
@@ -48,15 +48,15 @@ func TestPartitionedServersInflateNoTerm(t *testing.T) {
 		c.tick(electionTicks)
 		for _, id := range ids {
 			if s := c.core(id).Status(); s.Term != term || s.Leader != 1 {
-				t.Fatalf("seed %d: server %d is in term %d under %d, want %d under 1", seed, id, s.Term, s.Leader, term)
+				t.Fatalf("seed %d: server %d has term %d and leader %d, want term %d and leader 1", seed, id, s.Term, s.Leader, term)
 			}
 		}
 		c.sameLogs(ids...)
 	}
 }
 
-// §5.3: "the leader retries AppendEntries RPCs indefinitely". Whichever one message is lost, all servers
-// agree a few heartbeats later, by the same leader.
+// §5.3: "the leader retries AppendEntries RPCs indefinitely". After the loss of any single message, all logs converge
+// within a few heartbeats, without a new election.
 func TestAnyOneLostMessageIsMadeGood(t *testing.T) {
 	for lost := range 60 {
 		c := newCrowd(t, raft.Config{MessageEntriesMax: 2, InflightMessagesMax: 2, AdaptiveWindow: lost%2 == 0}, 1, 2, 3)
@@ -80,8 +80,8 @@ func TestAnyOneLostMessageIsMadeGood(t *testing.T) {
 	}
 }
 
-// The same when all that is in flight is lost, at any depth of the pipeline: a full window does not wedge
-// (etcd's replicate_pause), and nothing is sent twice to a follower that is only slow.
+// The leader also recovers if all messages in flight are lost, at any pipeline depth: a full window does not block
+// replication forever (etcd's replicate_pause). A follower that is merely slow receives no entry twice.
 func TestLostWindowIsMadeGood(t *testing.T) {
 	for _, window := range []int{1, 2, 64} {
 		l := reading(t, raft.Config{InflightMessagesMax: window, MessageEntriesMax: 1}, 3)
@@ -91,8 +91,8 @@ func TestLostWindowIsMadeGood(t *testing.T) {
 		if len(first) != min(window, 5) {
 			t.Fatalf("window of %d: %d messages in flight", window, len(first))
 		}
-		// Slow: two heartbeats are answered before the entries are on its disk. It is asked, and given
-		// nothing twice.
+		// Slow follower: it replies to two heartbeats before the entries are durable. The leader probes it with an empty
+		// AppendEntries, and resends nothing.
 		var asked []raft.Message
 		for range 2 {
 			for range electionTicks / 3 {
@@ -108,10 +108,10 @@ func TestLostWindowIsMadeGood(t *testing.T) {
 			}
 		}
 		if len(asked) == 0 || len(asked[0].Span.Entries) > 0 {
-			t.Fatalf("window of %d: a follower that is silent about its window got %+v, want an empty AppendEntries", window,
+			t.Fatalf("window of %d: got %+v for a follower that acknowledged nothing, want an empty AppendEntries", window,
 				asked)
 		}
-		// Lost: it refuses what follows, and gets all again.
+		// Lost window: the follower rejects the probe, and the leader resends from the first entry.
 		sent := l.get(t, raft.Message{
 			Kind: raft.MsgAppendReply, From: 2, Term: 1, Seq: asked[0].Seq, Reject: true,
 			Match: asked[0].Span.Prev.Index, Last: raft.EntryID{Term: 1, Index: 1},
@@ -123,8 +123,8 @@ func TestLostWindowIsMadeGood(t *testing.T) {
 	}
 }
 
-// (M53, M61) A window that is full admits nothing, and the moment that a place is free the next message
-// leaves: nobody waits for a tick.
+// (M53, M61) A full window blocks new messages. As soon as an acknowledgement frees a slot, the leader sends the next
+// message, without waiting for a tick.
 func TestAcknowledgementOpensTheWindow(t *testing.T) {
 	l := reading(t, raft.Config{InflightMessagesMax: 2, MessageEntriesMax: 1}, 3)
 	l.core.Propose(commands(9, 1))
@@ -140,7 +140,7 @@ func TestAcknowledgementOpensTheWindow(t *testing.T) {
 	}
 }
 
-// (M54) One acknowledgement ends the probing: the entries then follow each other without waiting.
+// (M54) One acknowledgement ends the probe state. After that, entries are pipelined.
 func TestProbeEndsWithAnAcknowledgement(t *testing.T) {
 	l := server(t, 3, 1, 1, 1)
 	l.lead(t, 3)
@@ -163,7 +163,7 @@ func TestProbeEndsWithAnAcknowledgement(t *testing.T) {
 	}
 }
 
-// (M59) There is no batch that waits for company: a lone command leaves with the next Ready.
+// (M59) The core never waits to fill a batch: a single command is sent with the next Ready.
 func TestLoneCommandLeavesAtOnce(t *testing.T) {
 	l := reading(t, raft.Config{}, 3)
 	l.core.Propose(commands(1, 1))
@@ -174,8 +174,7 @@ func TestLoneCommandLeavesAtOnce(t *testing.T) {
 	}
 }
 
-// (M60) A pipeline whose messages change places, as when a connection is made anew, loses nothing and
-// stores nothing out of order.
+// (M60) If pipelined messages are reordered, as after a reconnect, no entry is lost or stored out of order.
 func TestReorderedPipelineConverges(t *testing.T) {
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 43))
@@ -209,8 +208,8 @@ func TestReorderedPipelineConverges(t *testing.T) {
 	}
 }
 
-// (B13) A server that is silent is sent heartbeats as often as the others, for ever: it must not time out
-// when it is back.
+// (B13) The leader never backs off its heartbeats to a silent server. Otherwise that server would time out when it
+// returns.
 func TestHeartbeatsToTheDeadNeverSlowDown(t *testing.T) {
 	l := reading(t, raft.Config{}, 3)
 	beats := map[raft.NodeID]int{}
@@ -231,7 +230,7 @@ func TestHeartbeatsToTheDeadNeverSlowDown(t *testing.T) {
 	}
 }
 
-// (B12) Any contact with the leader counts, also a chunk of a snapshot that is refused.
+// (B12) Any message from the leader resets the election timer, even a snapshot chunk that the follower rejects.
 func TestRefusedChunksKeepAFollower(t *testing.T) {
 	l := server(t, 3, 1)
 	for i := range uint64(20) {
@@ -242,7 +241,7 @@ func TestRefusedChunksKeepAFollower(t *testing.T) {
 			Kind: raft.MsgSnapshot, From: 2, Term: 1, Seq: i, Chunk: chunkOf(snapshotUpto(1, 9), 5+i, "x", false),
 		})
 		if m := one(t, sent, raft.MsgSnapshotReply); !m.Reject || m.Chunk.Offset != 0 || l.core.Leader() != 2 {
-			t.Fatalf("got %+v under %d, want a refusal from 0 on, under 2", m, l.core.Leader())
+			t.Fatalf("got %+v and leader %d, want a rejection at offset 0 and leader 2", m, l.core.Leader())
 		}
 	}
 }
@@ -255,7 +254,7 @@ func TestRemovedServerStandsUntilItsRemovalIsCommitted(t *testing.T) {
 		c := newCrowd(t, raft.Config{}, 1, 2)
 		c.elect(1)
 		c.isolate(1)
-		c.change(1, raft.Change{Kind: change, ID: 1}) // and 2, whose log is shorter now, cannot win
+		c.change(1, raft.Change{Kind: change, ID: 1}) // server 2 now has the shorter log and cannot win
 		c.settle()
 		c.core(1).StepDown()
 		c.heal()
@@ -266,43 +265,43 @@ func TestRemovedServerStandsUntilItsRemovalIsCommitted(t *testing.T) {
 			}
 		}
 		if s := c.core(2).Status(); s.Role != raft.Leader || s.ConfigurationIndex > s.CommitIndex {
-			t.Errorf("%v: got %+v, want server 2 to lead what the other has committed", change, s)
+			t.Errorf("%v: got %+v, want server 2 as leader, with the change committed", change, s)
 		}
 		if s := c.core(1).Status(); s.Role == raft.Leader || c.configuration(1) != c.configuration(2) {
-			t.Errorf("%v: got %+v, want it gone", change, s)
+			t.Errorf("%v: got %+v, want server 1 to have stepped down, with the same configuration", change, s)
 		}
 		term := c.core(1).Term()
 		c.isolate(1)
 		c.tick(5*electionTicks, 1)
 		if got := c.core(1).Role(); got != raft.Follower || c.core(1).Term() != term {
-			t.Errorf("%v: %v in term %d when all is over, want a follower in %d", change, got, c.core(1).Term(), term)
+			t.Errorf("%v: got %v in term %d after the change was committed, want a follower in term %d", change, got, c.core(1).Term(), term)
 		}
 	}
 }
 
-// A leader whose driver says that its disk hangs goes, keeps its vote, and does not come back before others
-// had a turn.
+// The driver calls StepDown if the leader's disk stalls. The leader becomes a follower, keeps its vote, and waits for
+// an election timeout so that another server can campaign first.
 func TestStepDownMakesAFollower(t *testing.T) {
 	l := reading(t, raft.Config{}, 3)
 	l.core.StepDown()
 	if s := l.core.Status(); s.Role != raft.Follower || s.Leader != raft.None || s.Term != 1 || s.Vote != 1 {
-		t.Errorf("got %+v, want a follower of nobody that voted for itself", s)
+		t.Errorf("got %+v, want a follower without a leader that voted for itself", s)
 	}
 	for range electionTicks - 1 {
 		l.core.Tick()
 	}
 	if got := l.core.Role(); got != raft.Follower {
-		t.Errorf("%v after less than an election timeout", got)
+		t.Errorf("got %v before an election timeout has passed, want a follower", got)
 	}
 	before := l.core.Status()
 	l.core.StepDown()
 	if after := l.core.Status(); after.Role != before.Role || after.Term != before.Term {
-		t.Errorf("a follower stepped down to %+v", after)
+		t.Errorf("StepDown changed a follower to %+v", after)
 	}
 }
 
-// A server that refuses what it has acknowledged is not who it was: its disk was replaced. For the rest of the term it
-// counts for nothing, neither for entries nor for reads, and gets neither entries nor leadership.
+// A follower that rejects entries that it has acknowledged must have lost its disk. For the rest of the term, it counts
+// toward neither commits nor reads, receives no entries, and cannot be a transfer target.
 func TestServerThatLostItsDiskCountsForNothing(t *testing.T) {
 	l := reading(t, raft.Config{}, 5)
 	ack := func(from raft.NodeID) {
@@ -314,10 +313,10 @@ func TestServerThatLostItsDiskCountsForNothing(t *testing.T) {
 	refusal := raft.Message{
 		Kind: raft.MsgAppendReply, From: 2, Term: 1, Reject: true, Match: 4, Last: raft.EntryID{Term: 1, Index: 1},
 	}
-	for _, stale := range []uint64{0, 1} { // of a message that was sent before it acknowledged, or of an older term
+	for _, stale := range []uint64{0, 1} { // rejections of a message sent before the acknowledgement, or in an older term
 		refusal.Seq = stale
 		if l.get(t, refusal); l.core.Status().Peers[0].Lost {
-			t.Fatalf("a stale refusal, number %d, was taken for a lost disk", stale)
+			t.Fatalf("a stale rejection with Seq %d was treated as a lost disk", stale)
 		}
 	}
 	l.core.Propose(commands(1, 1))
@@ -325,31 +324,31 @@ func TestServerThatLostItsDiskCountsForNothing(t *testing.T) {
 	refusal.Seq = appends(l.take(), 2)[0].Seq
 	l.get(t, refusal)
 	if p := l.core.Status().Peers[0]; !p.Lost {
-		t.Fatalf("got %+v, want it lost", p)
+		t.Fatalf("got %+v, want Lost", p)
 	}
 	ack(3)
 	if got := l.core.CommitIndex(); got != 1 {
-		t.Errorf("committed %d on this leader, one other, and one that has lost it, of five", got)
+		t.Errorf("committed %d, want 1: of five servers, only the leader and server 3 still have the entries", got)
 	}
 	l.reads = nil
 	seq := l.read(t, 1, 4)
 	l.answer(t, 2, seq)
 	if got := l.answer(t, 3, seq); len(got) > 0 {
-		t.Errorf("got %+v: the one that forgot its promises has none to keep", got)
+		t.Errorf("got %+v, want no read: the server that lost its disk must not count", got)
 	}
 	if got := l.answer(t, 4, seq); tokens(got) != "[1]" {
 		t.Errorf("got %+v, want the read", got)
 	}
 	if err := l.core.Transfer(2); !errors.Is(err, raft.ErrNoQuorum) {
-		t.Errorf("transfer to it: got %v, want %v", err, raft.ErrNoQuorum)
+		t.Errorf("transfer to the lost server: got %v, want %v", err, raft.ErrNoQuorum)
 	}
 	l.core.Propose(commands(1, 1))
 	l.pay()
 	if sent := appends(l.take(), 2); len(sent) > 0 {
-		t.Errorf("it was sent %+v", sent)
+		t.Errorf("sent %+v to the lost server, want nothing", sent)
 	}
 	ack(4)
 	if got := l.core.CommitIndex(); got != 4 {
-		t.Errorf("committed %d, want 4 on three that have it", got)
+		t.Errorf("committed %d, want 4, which three servers have", got)
 	}
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// lone is one core whose debts are paid at once, and whose peers do not exist.
+// testNode is one core with an in-memory driver that completes all work immediately. It has no peers: the test supplies
+// the incoming messages and inspects the outgoing ones.
 type lone struct {
 	core     *raft.Core
 	base     raft.EntryID // the log begins after it
@@ -15,15 +16,15 @@ type lone struct {
 	sent     []raft.Message
 	applied  raft.Index
 	reads    []raft.Read
-	chunks   []byte          // of the snapshot that is coming in
-	restore  []raft.Snapshot // those that took the place of the log
-	keep     int             // so many of the next chunks are read and not handed back; they are in held
+	chunks   []byte          // data of the incoming snapshot
+	restore  []raft.Snapshot // snapshots that replaced the log
+	keep     int             // number of upcoming chunk reads to defer into heldReads
 	held     []raft.ReadChunk
-	stall    bool // chunks that come in are not stored, and are in unstored
+	stall    bool // if set, incoming chunks are queued in unstored
 	unstored []raft.StoreChunk
 }
 
-// machineState is what a snapshot of any lone core's machine holds.
+// machineState is the content of every snapshot that a testNode creates.
 const machineState = "the state"
 
 func newLone(t *testing.T, cfg raft.Config, boot raft.Boot) *lone {
@@ -41,7 +42,7 @@ func newLone(t *testing.T, cfg raft.Config, boot raft.Boot) *lone {
 	return &lone{core: core, applied: boot.Applied}
 }
 
-// pay pays all debts, except that there is nobody to send to.
+// handleReady processes each Ready until no work is pending. Outgoing messages are collected in sent.
 func (l *lone) pay() {
 	var r raft.Ready
 	for l.core.Ready(&r) {
@@ -53,7 +54,7 @@ func (l *lone) pay() {
 		}
 		for _, s := range r.Append {
 			if n := s.Prev.Index - l.base.Index; int(n) < len(l.log) {
-				l.log = l.log[:n:n] // others may hold what was behind
+				l.log = l.log[:n:n] // copy on append: the truncated entries may still be referenced
 			}
 			l.log = append(l.log, s.Entries...)
 		}
@@ -87,7 +88,7 @@ func (l *lone) pay() {
 	}
 }
 
-// store pays with a chunk that is on disk now, or with an error when there is a gap before it.
+// store completes a chunk write. It reports an error if there is a gap before the chunk.
 func (l *lone) store(s raft.StoreChunk) {
 	if s.Chunk.Offset > uint64(len(l.chunks)) {
 		l.core.ChunkStored(s, raft.ErrOutOfRange)
@@ -97,7 +98,7 @@ func (l *lone) store(s raft.StoreChunk) {
 	l.core.ChunkStored(s, nil)
 }
 
-// readChunk pays with a piece of a snapshot as of the last entry applied.
+// readChunk completes a chunk read, from a snapshot at the last applied entry.
 func (l *lone) readChunk(r raft.ReadChunk) {
 	if l.keep > 0 {
 		l.keep--
@@ -120,7 +121,7 @@ func (l *lone) readChunk(r raft.ReadChunk) {
 	}, nil)
 }
 
-// id names the entry at index, which is in the log or what it begins after.
+// id returns the ID of the entry at index, which must be in the log or be its base.
 func (l *lone) id(index raft.Index) raft.EntryID {
 	if index == l.base.Index {
 		return l.base
@@ -128,7 +129,7 @@ func (l *lone) id(index raft.Index) raft.EntryID {
 	return raft.EntryID{Term: l.log[index-l.base.Index-1].Term, Index: index}
 }
 
-// compact forgets the log up to an index, as after a snapshot of the machine.
+// compact discards the log up to an index, as after a snapshot of the state machine.
 func (l *lone) compact(t *testing.T, upto raft.Index) raft.Snapshot {
 	t.Helper()
 	s, ok := l.core.Compact(l.id(upto))
@@ -139,7 +140,7 @@ func (l *lone) compact(t *testing.T, upto raft.Index) raft.Snapshot {
 	return s
 }
 
-// take returns what was sent since the last call.
+// takeSent returns the messages sent since the last call.
 func (l *lone) take() []raft.Message {
 	sent := l.sent
 	l.sent = nil

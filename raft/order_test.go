@@ -12,14 +12,15 @@ import (
 // orderPause is the pause of order.go in ticks, for the timeouts of package rafttest.
 const orderPause = 2
 
-// rivalry is a cluster without a leader. All election timeouts are 10 ticks, so all servers start a pre-vote at once.
+// tiedCluster is a cluster without a leader. All election timeouts are 10 ticks, so all servers start a pre-vote at
+// once.
 type rivalry struct {
 	*rafttest.Cluster
 	t         *testing.T
-	unordered []raft.NodeID // servers that behave like a release without the order
+	unordered []raft.NodeID // servers that behave like a release without pre-vote ordering
 }
 
-// newRivalry starts the servers. If members is not zero, it is the uncommitted configuration in each log.
+// newTiedCluster starts the servers. If members is not zero, it is the uncommitted configuration in each log.
 func newRivalry(t *testing.T, nodes int, members raft.Configuration, unordered ...raft.NodeID) *rivalry {
 	t.Helper()
 	o := rafttest.Options{Nodes: nodes, Config: raft.Config{ElectionTicksMax: 10}, Disks: map[raft.NodeID]rafttest.Disk{}}

@@ -26,7 +26,7 @@ func TestLeaderRetriesAppends(t *testing.T) {
 		}
 	}
 	if retries < 40 {
-		t.Errorf("%d retries while the follower answered %d heartbeats", retries, 50)
+		t.Errorf("got %d retries for %d heartbeat replies, want at least 40", retries, 50)
 	}
 }
 
@@ -43,15 +43,15 @@ func TestFollowerMakesItsLogTheLeaders(t *testing.T) {
 		match   raft.Index
 		refused bool
 	}{
-		{"appends", []raft.Term{1}, raft.EntryID{Term: 1, Index: 1}, []raft.Term{1, 2}, "[1 1 2]", 3, false},
-		{"from nothing", nil, raft.EntryID{}, []raft.Term{1, 2}, "[1 2]", 2, false},
+		{"append", []raft.Term{1}, raft.EntryID{Term: 1, Index: 1}, []raft.Term{1, 2}, "[1 1 2]", 3, false},
+		{"empty log", nil, raft.EntryID{}, []raft.Term{1, 2}, "[1 2]", 2, false},
 		{"gap", []raft.Term{1}, raft.EntryID{Term: 1, Index: 2}, []raft.Term{2}, "[1]", 2, true},
-		{"other term before", []raft.Term{1, 1}, raft.EntryID{Term: 2, Index: 2}, []raft.Term{2}, "[1 1]", 2, true},
+		{"previous term differs", []raft.Term{1, 1}, raft.EntryID{Term: 2, Index: 2}, []raft.Term{2}, "[1 1]", 2, true},
 		{"conflict", []raft.Term{1, 1, 1}, raft.EntryID{Term: 1, Index: 1}, []raft.Term{2}, "[1 2]", 2, false},
 		{"conflict in the middle", []raft.Term{1, 1, 1, 1}, raft.EntryID{}, []raft.Term{1, 1, 2}, "[1 1 2]", 3, false},
-		{"has it all", []raft.Term{1, 2, 2}, raft.EntryID{Term: 1, Index: 1}, []raft.Term{2}, "[1 2 2]", 2, false},
-		// A message that was sent before others and comes after them must not remove what those brought.
-		{"late copy of an earlier one", []raft.Term{1, 2, 2, 2}, raft.EntryID{}, []raft.Term{1, 2}, "[1 2 2 2]", 2, false},
+		{"duplicate", []raft.Term{1, 2, 2}, raft.EntryID{Term: 1, Index: 1}, []raft.Term{2}, "[1 2 2]", 2, false},
+		// A delayed message must not truncate the entries that later messages have appended.
+		{"delayed message", []raft.Term{1, 2, 2, 2}, raft.EntryID{}, []raft.Term{1, 2}, "[1 2 2 2]", 2, false},
 		{"without entries", []raft.Term{1, 2, 2}, raft.EntryID{Term: 1, Index: 1}, nil, "[1 2 2]", 1, false},
 	} {
 		l := server(t, 3, c.log...)
@@ -70,8 +70,8 @@ func TestFollowerMakesItsLogTheLeaders(t *testing.T) {
 	}
 }
 
-// Figure 2: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)".
-// What follows the last new entry in the follower's log may be of another leader.
+// Figure 2: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)". The
+// follower's entries after the last new one may come from another leader.
 func TestFollowerCommitsWhatItSharesWithTheLeader(t *testing.T) {
 	for _, c := range []struct {
 		entries []raft.Term
@@ -89,7 +89,7 @@ func TestFollowerCommitsWhatItSharesWithTheLeader(t *testing.T) {
 	}
 }
 
-// §5.2: a heartbeat tells no follower to commit more than it is known to share with its leader.
+// §5.2: a heartbeat has no consistency check, so its commit index must not exceed the follower's match index.
 func TestHeartbeatCommitsWhatWasAcknowledged(t *testing.T) {
 	l := server(t, 3, 1, 1)
 	l.lead(t, 3)
@@ -127,8 +127,8 @@ func TestLeaderCommitsOnAMajority(t *testing.T) {
 	}
 }
 
-// §5.3: acknowledgements come late, twice, and out of order: matchIndex never falls (Figure 2: "increases
-// monotonically"), and one of an older term counts nothing.
+// §5.3: acknowledgements may be delayed, duplicated or reordered. matchIndex never decreases (Figure 2: "increases
+// monotonically"), and an acknowledgement from an older term is ignored.
 func TestStaleAcknowledgementsChangeNothing(t *testing.T) {
 	l := server(t, 3, 1, 1)
 	l.lead(t, 3)
@@ -145,15 +145,15 @@ func TestStaleAcknowledgementsChangeNothing(t *testing.T) {
 	ack(2, 2, true)
 	ack(2, 1, true)
 	if got, want := match(), raft.Index(3); got != want {
-		t.Errorf("late answers set match to %d, want %d", got, want)
+		t.Errorf("late replies set match to %d, want %d", got, want)
 	}
 	ack(2, 99, false)
 	if got, want := match(), raft.Index(3); got != want {
-		t.Errorf("an acknowledgement of what was never sent set match to %d, want %d", got, want)
+		t.Errorf("an acknowledgement beyond the log set match to %d, want %d", got, want)
 	}
 }
 
-// thesis §10.2.1 (pipelining): nextIndex runs ahead of the acknowledgements, and does not count as one.
+// thesis §10.2.1 (pipelining): sending advances nextIndex, but only an acknowledgement advances matchIndex.
 func TestSendingIsNotMatching(t *testing.T) {
 	l := server(t, 3)
 	l.lead(t, 3)
@@ -164,12 +164,12 @@ func TestSendingIsNotMatching(t *testing.T) {
 		t.Errorf("got match %d, next %d; want 1, 5", p.Match, p.Next)
 	}
 	if got, want := l.core.CommitIndex(), raft.Index(1); got != want {
-		t.Errorf("committed %d, want %d: nobody acknowledged more", got, want)
+		t.Errorf("committed %d, want %d: no follower acknowledged more", got, want)
 	}
 }
 
-// §5.4.1: "Raft determines which of two logs is more up-to-date by comparing the index and term of the last
-// entries in the logs." The voter denies its vote when its own is more up-to-date.
+// §5.4.1: "Raft determines which of two logs is more up-to-date by comparing the index and term of the last entries in
+// the logs." A voter denies its vote if its own log is more up-to-date.
 func TestVotesGoToUpToDateLogs(t *testing.T) {
 	for _, c := range []struct {
 		own  []raft.Term
@@ -189,7 +189,7 @@ func TestVotesGoToUpToDateLogs(t *testing.T) {
 			l := server(t, 3, c.own...)
 			sent := l.get(t, raft.Message{Kind: kind, From: 2, Term: 7, Last: c.last})
 			if len(sent) != 1 || sent[0].Reject == c.want {
-				t.Errorf("%v with a log up to %v, own log %v: got %+v, want yes: %v", kind, c.last, c.own, sent, c.want)
+				t.Errorf("%v with a log up to %v, own log %v: got %+v, want granted = %v", kind, c.last, c.own, sent, c.want)
 			}
 		}
 	}
@@ -204,13 +204,13 @@ func TestLeaderCommitsOnlyCurrentTerm(t *testing.T) {
 		l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 2})
 	}
 	if got := l.core.CommitIndex(); got != 0 {
-		t.Errorf("committed %d: entry 2.2 is on all servers, and of an older term", got)
+		t.Errorf("committed %d, want 0: entry 2.2 is on all servers, but belongs to an older term", got)
 	}
 	for id := raft.NodeID(2); id <= 3; id++ {
 		l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 3})
 	}
 	if got, want := l.core.CommitIndex(), raft.Index(3); got != want {
-		t.Errorf("committed %d, want %d with all before it", got, want)
+		t.Errorf("committed %d, want %d, which includes the older entries", got, want)
 	}
 }
 
@@ -219,19 +219,19 @@ func TestTermBeginsWithANoop(t *testing.T) {
 	l := server(t, 3, 1)
 	l.lead(t, 3)
 	if last := l.log[len(l.log)-1]; len(l.log) != 2 || last.Kind != raft.EntryNoop || last.Term != 2 {
-		t.Errorf("the log of a new leader of term 2 is %+v, want one no-op more", l.log)
+		t.Errorf("the new leader of term 2 has log %+v, want a no-op appended", l.log)
 	}
 	if l.core.TermCommitted() {
-		t.Error("the no-op counts as committed before anybody has it")
+		t.Error("the no-op is committed before any follower has it")
 	}
 	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
 	if !l.core.TermCommitted() {
-		t.Error("the no-op is durable on two of three and not committed")
+		t.Error("the no-op is durable on two of three servers, but not committed")
 	}
 }
 
-// thesis §4.2.3: "if a server receives a RequestVote request within the minimum election timeout of hearing
-// from a current leader, it does not update its term or grant its vote." A leader is such a server itself.
+// thesis §4.2.3: "if a server receives a RequestVote request within the minimum election timeout of hearing from a
+// current leader, it does not update its term or grant its vote." This also applies to the leader itself.
 func TestServerThatHearsALeaderHelpsNoCandidate(t *testing.T) {
 	for _, lead := range []bool{false, true} {
 		l := server(t, 3)
@@ -247,7 +247,7 @@ func TestServerThatHearsALeaderHelpsNoCandidate(t *testing.T) {
 		}
 		ask.Kind = raft.MsgPreVote
 		if sent := l.get(t, ask); len(sent) != 1 || !sent[0].Reject || l.core.Term() != 1 {
-			t.Errorf("leader %v, PreVote: got %+v and term %d, want a refusal and term 1", lead, sent, l.core.Term())
+			t.Errorf("leader %v, PreVote: got %+v and term %d, want a rejection and term 1", lead, sent, l.core.Term())
 		}
 		if lead {
 			continue
@@ -258,7 +258,7 @@ func TestServerThatHearsALeaderHelpsNoCandidate(t *testing.T) {
 		l.take()
 		ask.Kind = raft.MsgVote
 		if sent := l.get(t, ask); len(sent) != 1 || sent[0].Reject {
-			t.Errorf("RequestVote %d ticks after the leader was heard: got %+v, want a vote", electionTicks, sent)
+			t.Errorf("RequestVote %d ticks after the last heartbeat: got %+v, want a vote", electionTicks, sent)
 		}
 	}
 }
@@ -280,7 +280,7 @@ func TestLeaderWithoutAMajorityStepsDown(t *testing.T) {
 			}
 		}
 		if got, want := l.core.Role() == raft.Leader, answering >= 2; got != want {
-			t.Errorf("%d of 4 followers answer: leads %v, want %v", answering, got, want)
+			t.Errorf("%d of 4 followers reply: got leader = %v, want %v", answering, got, want)
 		}
 	}
 }
@@ -294,14 +294,14 @@ func TestPreVoteInflatesNoTerm(t *testing.T) {
 		l.pay()
 	}
 	if got := l.core.Term(); got != 1 {
-		t.Errorf("a server that nobody answers is in term %d, want 1", got)
+		t.Errorf("an isolated server is in term %d, want 1", got)
 	}
 	voter := server(t, 3, 1)
 	reply := one(t, voter.get(t, raft.Message{
 		Kind: raft.MsgPreVote, From: 2, Term: 9, Last: raft.EntryID{Term: 1, Index: 1},
 	}), raft.MsgPreVoteReply)
 	if s := voter.core.Status(); reply.Reject || reply.Term != 9 || s.Term != 1 || s.Vote != raft.None {
-		t.Errorf("got %+v, term %d, vote %d; want yes for term 9, and term 1 without a vote", reply, s.Term, s.Vote)
+		t.Errorf("got %+v, term %d, vote %d; want a pre-vote granted for term 9, and term 1 without a vote", reply, s.Term, s.Vote)
 	}
 }
 
@@ -313,7 +313,7 @@ func TestPromisesWaitForTheDisk(t *testing.T) {
 		want raft.MessageKind
 	}{
 		{"vote", raft.Message{Kind: raft.MsgVote, Term: 2, Last: raft.EntryID{Term: 1, Index: 1}}, raft.MsgVoteReply},
-		{"refused vote of a new term", raft.Message{Kind: raft.MsgVote, Term: 2}, raft.MsgVoteReply},
+		{"rejected vote in a new term", raft.Message{Kind: raft.MsgVote, Term: 2}, raft.MsgVoteReply},
 		{"append", raft.Message{Kind: raft.MsgAppend, Term: 2, Span: raft.Span{
 			Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2),
 		}}, raft.MsgAppendReply},
@@ -330,7 +330,7 @@ func TestPromisesWaitForTheDisk(t *testing.T) {
 		if len(r.SendAfterSync) != 1 || r.SendAfterSync[0].Kind != c.want || r.HardState.Term != 2 {
 			t.Errorf("%s: got %+v, want %v after term 2 is durable", c.name, r, c.want)
 		}
-		// An answer that needs no write of its own waits for the earlier ones.
+		// A reply that needs no write of its own still waits for the earlier writes.
 		if c.want == raft.MsgAppendReply {
 			again := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{
 				Prev: raft.EntryID{Term: 2, Index: 2},
@@ -339,15 +339,15 @@ func TestPromisesWaitForTheDisk(t *testing.T) {
 				t.Fatal(err)
 			}
 			if !l.core.Ready(&r) || len(r.SendNow) != 0 || len(r.SendAfterSync) != 1 || r.Write != 0 {
-				t.Errorf("an AppendEntries without entries: got %+v, want an answer that waits", r)
+				t.Errorf("empty AppendEntries: got %+v, want a reply in SendAfterSync", r)
 			}
 		}
 	}
 }
 
-// thesis §10.2.1: "The leader can write to its disk in parallel with replicating to the followers", and
-// counts itself only when it has: "the leader may even commit an entry before it has been written to its own
-// disk".
+// thesis §10.2.1: "The leader can write to its disk in parallel with replicating to the followers". It counts itself
+// toward the majority only when its write is durable, so "the leader may even commit an entry before it has been
+// written to its own disk".
 func TestLeaderWritesInParallel(t *testing.T) {
 	l := server(t, 3)
 	l.lead(t, 3)
@@ -356,14 +356,14 @@ func TestLeaderWritesInParallel(t *testing.T) {
 	l.core.Propose(commands(1, 1))
 	var r raft.Ready
 	if !l.core.Ready(&r) || len(r.SendNow) != 2 || len(r.Append) != 1 || len(r.SendAfterSync) != 0 {
-		t.Fatalf("got %+v, want two AppendEntries now beside the write", r)
+		t.Fatalf("got %+v, want two AppendEntries sent concurrently with the write", r)
 	}
 	ack := raft.Message{Kind: raft.MsgAppendReply, From: 2, To: 1, Term: 1, Match: 2}
 	if err := l.core.Step(ack); err != nil {
 		t.Fatal(err)
 	}
 	if got := l.core.CommitIndex(); got != 1 {
-		t.Errorf("committed %d: durable on one of three servers only, the leader's own write is under way", got)
+		t.Errorf("committed %d, want 1: the entry is durable on one follower, and the leader's write is pending", got)
 	}
 	ack.From = 3
 	if err := l.core.Step(ack); err != nil {
@@ -375,7 +375,7 @@ func TestLeaderWritesInParallel(t *testing.T) {
 	write := r.Write
 	l.core.Ready(&r)
 	if len(r.Apply) != 0 {
-		t.Errorf("got %+v to apply, and the leader's own log does not have it yet", r.Apply)
+		t.Errorf("got %+v to apply before the leader's own write is durable", r.Apply)
 	}
 	l.core.Synced(write)
 	if !l.core.Ready(&r) || len(r.Apply) != 1 || r.Apply[0].Upto != 2 {

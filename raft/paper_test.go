@@ -7,12 +7,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The tests of this file are claims of the paper and of the thesis about one server, in their order. Each
-// drives one core by hand; the claims about clusters are in testdata and in random_test.go.
+// These tests check the rules that the paper and the thesis state for a single server, in the order of those texts.
+// Each drives one core directly. The scripts in testdata and random_test.go check the rules for clusters.
 
 const electionTicks = 10
 
-// server returns server 1 of voters, with a log of the given terms on disk, in the last of them.
+// newServer returns server 1 of a cluster with the given number of voters. Its log has one entry per element of terms,
+// and its current term is the last of them.
 func server(t *testing.T, voters int, terms ...raft.Term) *lone {
 	t.Helper()
 	cfg := raft.Config{ElectionTicksMin: electionTicks}
@@ -30,18 +31,18 @@ func server(t *testing.T, voters int, terms ...raft.Term) *lone {
 	return l
 }
 
-// get gives a message to the server, pays its debts, and returns what it sends.
+// recv delivers a message to the server, processes the resulting work, and returns the messages that it sends.
 func (l *lone) get(t *testing.T, m raft.Message) []raft.Message {
 	t.Helper()
 	m.To = l.core.Status().ID
 	if err := l.core.Step(m); err != nil {
-		t.Fatalf("%+v was refused: %v", m, err)
+		t.Fatalf("Step(%+v): %v", m, err)
 	}
 	l.pay()
 	return l.take()
 }
 
-// stand lets the election timeout pass and answers yes to what is asked before the election.
+// campaign makes the server a candidate: it ticks until the election timeout, and grants the pre-vote.
 func (l *lone) stand(t *testing.T, voters int) {
 	t.Helper()
 	term := l.core.Term()
@@ -56,11 +57,11 @@ func (l *lone) stand(t *testing.T, voters int) {
 		l.get(t, raft.Message{Kind: raft.MsgPreVoteReply, From: raft.NodeID(id), Term: term + 1})
 	}
 	if l.core.Role() == raft.PreCandidate || l.core.Term() != term+1 {
-		t.Fatalf("%v in term %d, want a candidate in term %d", l.core.Role(), l.core.Term(), term+1)
+		t.Fatalf("got %v in term %d, want a candidate in term %d", l.core.Role(), l.core.Term(), term+1)
 	}
 }
 
-// lead makes the server the leader of the next term.
+// becomeLeader makes the server the leader of the next term.
 func (l *lone) lead(t *testing.T, voters int) {
 	t.Helper()
 	l.stand(t, voters)
@@ -68,7 +69,7 @@ func (l *lone) lead(t *testing.T, voters int) {
 		l.get(t, raft.Message{Kind: raft.MsgVoteReply, From: raft.NodeID(id), Term: l.core.Term()})
 	}
 	if l.core.Role() != raft.Leader {
-		t.Fatalf("%v, want a leader", l.core.Role())
+		t.Fatalf("got %v, want a leader", l.core.Role())
 	}
 	l.take()
 }
@@ -128,7 +129,7 @@ func TestRequestsOfAnOlderTermAreRefused(t *testing.T) {
 			Span: raft.Span{Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(4)},
 		})
 		if len(sent) != 1 || !sent[0].Reject || sent[0].Term != 5 {
-			t.Errorf("%v of term 4 in term 5: got %+v, want a refusal of term 5", kind, sent)
+			t.Errorf("%v of term 4 in term 5: got %+v, want a rejection with term 5", kind, sent)
 		}
 		s := l.core.Status()
 		if s.Term != 5 || s.Leader != raft.None || s.CommitIndex != 0 || s.Vote != raft.None || l.terms() != "[1 5]" {
@@ -137,7 +138,7 @@ func TestRequestsOfAnOlderTermAreRefused(t *testing.T) {
 	}
 }
 
-// §5.2: "When servers start up, they begin as followers", also one that led before it crashed.
+// §5.2: "When servers start up, they begin as followers". This includes a server that was the leader before it crashed.
 func TestServersBeginAsFollowers(t *testing.T) {
 	boot := raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3, Vote: 1}}}
 	l := newLone(t, raft.Config{}, boot)
@@ -151,7 +152,7 @@ func TestHeartbeatsKeepAFollower(t *testing.T) {
 	for _, m := range []raft.Message{
 		{Kind: raft.MsgHeartbeat, From: 2, Term: 1},
 		{Kind: raft.MsgAppend, From: 2, Term: 1},
-		// A refused one, too: the leader is there.
+		// A rejected AppendEntries also shows that the leader is alive.
 		{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{Prev: raft.EntryID{Term: 1, Index: 9}}},
 	} {
 		l := server(t, 3)
@@ -167,9 +168,8 @@ func TestHeartbeatsKeepAFollower(t *testing.T) {
 	}
 }
 
-// §5.2: "To begin an election, a follower increments its current term [...] votes for itself and issues
-// RequestVote RPCs in parallel to each of the other servers." The thesis (§9.6) asks before; so there are two
-// rounds.
+// §5.2: "To begin an election, a follower increments its current term [...] votes for itself and issues RequestVote
+// RPCs in parallel to each of the other servers." With pre-vote (thesis §9.6), the election takes two rounds.
 func TestElectionTimeoutBeginsAnElection(t *testing.T) {
 	l := server(t, 3, 1, 4)
 	for range 2 * electionTicks {
@@ -182,7 +182,7 @@ func TestElectionTimeoutBeginsAnElection(t *testing.T) {
 		}
 	}
 	if s := l.core.Status(); s.Term != 4 || s.Vote != raft.None {
-		t.Errorf("asking before an election changed term and vote to %d and %d", s.Term, s.Vote)
+		t.Errorf("the pre-vote changed term and vote to %d and %d", s.Term, s.Vote)
 	}
 	sent := l.get(t, raft.Message{Kind: raft.MsgPreVoteReply, From: 2, Term: 5})
 	if s := l.core.Status(); s.Term != 5 || s.Vote != 1 || s.Role != raft.Candidate {
@@ -212,11 +212,11 @@ func TestMajorityOfVotesWins(t *testing.T) {
 			reply := raft.Message{Kind: raft.MsgVoteReply, From: raft.NodeID(i + 2), Term: 1, Reject: i >= c.yes}
 			if l.core.Role() == raft.Candidate {
 				l.get(t, reply)
-				l.get(t, reply) // a copy counts once
+				l.get(t, reply) // a duplicate counts once
 			}
 		}
 		if got := l.core.Role(); got != c.want {
-			t.Errorf("%d of %d others say yes, %d no: %v, want %v", c.yes, c.voters-1, c.no, got, c.want)
+			t.Errorf("%d of %d peers grant, %d reject: got %v, want %v", c.yes, c.voters-1, c.no, got, c.want)
 		}
 	}
 }
@@ -229,20 +229,20 @@ func TestOneVoteATerm(t *testing.T) {
 		return !one(t, l.get(t, m), raft.MsgVoteReply).Reject
 	}
 	if !ask(2, 1) {
-		t.Error("the first to ask in term 1 was refused")
+		t.Error("the first request in term 1 was rejected")
 	}
 	if ask(3, 1) {
-		t.Error("two votes in term 1")
+		t.Error("granted two votes in term 1")
 	}
 	if !ask(2, 1) {
-		t.Error("the same candidate asks again, as the answer was lost, and is refused")
+		t.Error("a repeated request from the same candidate was rejected")
 	}
 	if !ask(3, 2) {
-		t.Error("the vote of term 1 binds in term 2")
+		t.Error("the vote in term 1 prevented a vote in term 2")
 	}
 }
 
-// §5.2, and Figure 2 (votedFor): a server that gives up within a term has still voted in it.
+// §5.2 and Figure 2 (votedFor): a server that steps down within a term keeps its vote for that term.
 func TestStepDownKeepsTheVote(t *testing.T) {
 	for _, role := range []raft.Role{raft.Candidate, raft.Leader} {
 		l := server(t, 3)
@@ -251,23 +251,23 @@ func TestStepDownKeepsTheVote(t *testing.T) {
 			l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		} else {
 			l.lead(t, 3)
-			for range 2 * electionTicks { // nobody answers
+			for range 2 * electionTicks { // no follower replies
 				l.core.Tick()
 			}
 			l.pay()
 		}
 		for range electionTicks {
-			l.core.Tick() // so that it hears no leader
+			l.core.Tick() // so that it no longer believes in a current leader
 		}
 		l.take()
 		if s := l.core.Status(); s.Role == role || s.Term != 1 || s.Vote != 1 {
-			t.Fatalf("a %v gives up: got %+v, want a vote for itself in term 1", role, s)
+			t.Fatalf("%v stepped down: got %+v, want a vote for itself in term 1", role, s)
 		}
 		l.core.Step(raft.Message{Kind: raft.MsgVote, From: 3, To: 1, Term: 1, Last: raft.EntryID{Term: 1, Index: 9}})
 		l.pay()
 		for _, m := range l.take() {
 			if m.Kind == raft.MsgVoteReply && !m.Reject {
-				t.Errorf("a %v of term 1 gave up and voted for another in term 1", role)
+				t.Errorf("a %v of term 1 stepped down and voted for another server in the same term", role)
 			}
 		}
 	}
@@ -289,8 +289,8 @@ func TestCandidateFollowsALeaderOfItsTerm(t *testing.T) {
 	}
 }
 
-// §5.2: "Raft uses randomized election timeouts to ensure that split votes are rare [...] chosen randomly
-// from a fixed interval." Each is drawn anew.
+// §5.2: "Raft uses randomized election timeouts to ensure that split votes are rare [...] chosen randomly from a fixed
+// interval." The server draws a new timeout each time.
 func TestElectionTimeoutsAreRandom(t *testing.T) {
 	l := server(t, 3)
 	seen := map[int]int{}
@@ -313,8 +313,8 @@ func TestElectionTimeoutsAreRandom(t *testing.T) {
 	}
 }
 
-// Figure 2: an election is put off by hearing the leader and by granting a vote, and by nothing else. What another
-// candidate cannot win, or this one has lost, would otherwise hold up who can win.
+// Figure 2: only a message from the leader or a granted vote resets the election timer. Otherwise a candidate that
+// cannot win, or a lost election, would delay the servers that can win.
 func TestOnlyLeadersAndGrantedVotesPutOffAnElection(t *testing.T) {
 	const before = electionTicks - 1 // no timeout is shorter than electionTicks
 	for _, c := range []struct {
@@ -324,7 +324,7 @@ func TestOnlyLeadersAndGrantedVotesPutOffAnElection(t *testing.T) {
 	}{
 		{"heartbeat", raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 4}, true},
 		{"granted vote", raft.Message{Kind: raft.MsgVote, From: 2, Term: 5, Last: raft.EntryID{Term: 4, Index: 2}}, true},
-		{"refused vote", raft.Message{Kind: raft.MsgVote, From: 2, Term: 5, Last: raft.EntryID{Term: 1, Index: 1}}, false},
+		{"rejected vote", raft.Message{Kind: raft.MsgVote, From: 2, Term: 5, Last: raft.EntryID{Term: 1, Index: 1}}, false},
 		{"reply of a newer term", raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 5, Reject: true}, false},
 		{"pre-vote", raft.Message{Kind: raft.MsgPreVote, From: 2, Term: 5, Last: raft.EntryID{Term: 4, Index: 2}}, false},
 	} {
@@ -344,18 +344,18 @@ func TestOnlyLeadersAndGrantedVotesPutOffAnElection(t *testing.T) {
 				l.core.Tick()
 				ticks++
 			}
-			if ticks >= electionTicks { // a whole timeout from the event, and not what was left of one
+			if ticks >= electionTicks { // a full timeout since the event, not the remainder of the earlier one
 				put++
 			}
 		}
-		// Of timeouts from electionTicks to twice that, hardly any has as much left.
+		// Without a reset, few of the timeouts, which range from electionTicks to twice that, have this much left.
 		if c.delay && put != rounds || !c.delay && put > rounds/4 {
-			t.Errorf("%s: %d of %d elections were put off", c.name, put, rounds)
+			t.Errorf("%s: the timer was reset in %d of %d runs", c.name, put, rounds)
 		}
 	}
 }
 
-// §9.3 of the paper rests on servers drawing differently: the same seed gives different servers different timeouts.
+// §9.3 relies on servers having different timeouts, so they must differ even if the servers share a seed.
 func TestServersDrawDifferentTimeouts(t *testing.T) {
 	first := func(id raft.NodeID) (ticks [20]int) {
 		l := newLone(t, raft.Config{ID: id, ElectionTicksMin: 100, Seed: 1}, raft.Boot{})
@@ -371,7 +371,7 @@ func TestServersDrawDifferentTimeouts(t *testing.T) {
 		return ticks
 	}
 	if first(1) == first(2) || first(2) == first(3) {
-		t.Error("two servers draw the same election timeouts: they would stand at the same time for ever")
+		t.Error("two servers draw the same election timeouts, so they would always campaign at the same time")
 	}
 	if again := first(1); again != first(1) {
 		t.Error("the same server draws different timeouts from the same seed")

@@ -4,26 +4,26 @@ import (
 	"fmt"
 )
 
-// heal ends all faults and demands progress within a bounded number of ticks: a leader that has committed in
-// its term, a new proposal committed and applied everywhere, and equal logs.
+// heal stops all faults and requires progress within a bounded number of ticks: a leader commits in its term, a new
+// proposal is committed and applied everywhere, and the logs converge.
 func (s *schedule) heal() error {
 	s.c.HealAll()
 	for _, id := range s.ids {
 		s.c.Restart(id)
 	}
-	if err := s.await("a leader that has committed in its term", func() bool {
+	if err := s.await("leader that has committed in its term", func() bool {
 		l := s.c.Leader()
 		return l != nil && l.Core().TermCommitted()
 	}); err != nil {
 		return err
 	}
-	if err := s.await("room for a proposal", func() bool {
+	if err := s.await("capacity for a proposal", func() bool {
 		l := s.c.Leader()
 		return l != nil && s.c.Propose(l.ID(), "last words") == 1
 	}); err != nil {
 		return err
 	}
-	return s.await("equal logs, all applied", s.converged)
+	return s.await("convergence of logs and state machines", s.converged)
 }
 
 func (s *schedule) converged() bool {
@@ -45,9 +45,9 @@ func (s *schedule) converged() bool {
 	return true
 }
 
-// await ticks all nodes, with an idle network and disk in between, until done says so.
+// await ticks all nodes and settles the cluster after each tick, until done returns true.
 func (s *schedule) await(what string, done func() bool) error {
-	// 20 of the longest election timeouts. A server that takes one entry at a time, and lacks all, needs more.
+	// Allow 20 maximum election timeouts, plus time for an empty server to catch up one entry at a time.
 	ticksMax := 600 + 4*int(s.c.Committed())
 	for range ticksMax {
 		s.c.Settle()

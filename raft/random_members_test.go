@@ -5,9 +5,9 @@ import (
 	"github.com/raftmark/raftmark/raft/rafttest"
 )
 
-// The actions of random schedules about membership, snapshots, reads and transfers.
+// This file has the random schedules' actions for membership changes, snapshots, reads and transfers.
 
-// asked returns the node that a request goes to: mostly the leader.
+// target returns the node that receives a request, which is usually the leader.
 func (s *schedule) asked() *rafttest.Node {
 	if l := s.c.Leader(); l != nil && s.rng.IntN(4) > 0 {
 		return l
@@ -15,7 +15,7 @@ func (s *schedule) asked() *rafttest.Node {
 	return s.node()
 }
 
-// change asks for one to three changes of membership, sensible or not.
+// change requests one to three membership changes, which may be invalid.
 func (s *schedule) change() {
 	n := s.asked()
 	if !n.Up() {
@@ -43,7 +43,7 @@ func (s *schedule) drawChange(now raft.Configuration) raft.Change {
 	case m.Learner:
 		change.Kind = []raft.ChangeKind{raft.Promote, raft.Promote, raft.Promote, raft.Remove}[s.rng.IntN(4)]
 	default:
-		// A name is given once: who is removed does not come back. Demoting, though, can go on for ever.
+		// A removed ID cannot be reused, so prefer demotion, which can be repeated indefinitely.
 		change.Kind = []raft.ChangeKind{raft.Demote, raft.Demote, raft.Reprioritize, raft.Remove}[s.rng.IntN(4)]
 		if change.Kind == raft.Remove && s.rng.IntN(3) > 0 {
 			change.Kind = raft.Demote
@@ -81,7 +81,7 @@ func (s *schedule) compact() {
 	}
 }
 
-// chunk pays debts of parts of snapshots, and now and then fails to.
+// chunk completes a pending write or read of a snapshot chunk, occasionally with an error.
 func (s *schedule) chunk() {
 	var err error
 	if s.rng.IntN(20) == 0 {

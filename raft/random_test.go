@@ -18,9 +18,8 @@ var (
 	seedFlag  = flag.Uint64("seed", 0, "run only the random schedule of this seed, and print what happens")
 )
 
-// TestRandomSchedules runs clusters whose limits, faults and order of events are drawn from a seed, with the
-// checker of package rafttest on; at the end all faults stop, and the cluster must elect a leader, agree and
-// commit.
+// TestRandomSchedules runs clusters whose limits, faults and event order are derived from a seed, under the invariant
+// checker of package rafttest. At the end, all faults stop, and the cluster must elect a leader, commit and converge.
 func TestRandomSchedules(t *testing.T) {
 	if *seedFlag != 0 {
 		runSeed(t, *seedFlag, 20_000, func(line string) { t.Log(line) })
@@ -70,18 +69,18 @@ func runSeed(t *testing.T, seed uint64, steps int, trace func(string)) (sum tota
 	return s.sum
 }
 
-// schedule is one cluster and the chances of what happens to it.
+// schedule is one cluster and the weighted actions that are applied to it.
 type schedule struct {
 	c       *rafttest.Cluster
 	rng     *rand.Rand
 	ids     []raft.NodeID
 	actions []action
 	weights int
-	newest  int                 // in how many of 4 deliveries the newest message is taken, so that old ones linger
-	slow    map[raft.NodeID]int // one write in so many attempts becomes durable
+	newest  int                 // n of 4 deliveries pick the newest message, which delays older ones
+	slow    map[raft.NodeID]int // one in n attempts to persist succeeds
 	next    int
-	lease   bool  // all nodes' time passes at once
-	clock   int64 // of all, with leases
+	lease   bool  // if set, all nodes tick together
+	clock   int64 // shared clock, for leases
 	sum     totals
 	leader  map[raft.Term]bool
 }
@@ -91,7 +90,7 @@ type action struct {
 	do     func(*schedule)
 }
 
-// tickNanos is what clocks show between two ticks, where leases are on.
+// tickNanos is the duration of a tick if leases are enabled.
 const tickNanos = 1000
 
 var errInjected = errors.New("injected read error")
@@ -148,7 +147,7 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 	return s, nil
 }
 
-// drawConfig returns limits that are often as small as they can be.
+// drawConfig returns a random Config whose limits are often at their minimum.
 func drawConfig(rng *rand.Rand, seed uint64) raft.Config {
 	tiny := func(values ...int) int { return values[rng.IntN(len(values))] }
 	cfg := raft.Config{
@@ -185,7 +184,7 @@ func (s *schedule) step() {
 
 func (s *schedule) node() *rafttest.Node { return s.c.Node(s.ids[s.rng.IntN(len(s.ids))]) }
 
-// tick lets time pass at one node; with leases, whose safety rests on clocks, at all of them.
+// tick ticks one node. With leases, whose safety depends on clocks, it ticks all nodes.
 func (s *schedule) tick() {
 	if !s.lease {
 		s.c.Tick(s.node().ID())
@@ -222,7 +221,7 @@ func (s *schedule) reorder() {
 	}
 }
 
-// count notes a message that will make its receiver remove entries.
+// countTruncation counts message i if it will make its receiver truncate its log.
 func (s *schedule) count(i int) {
 	m := s.c.Packet(i)
 	if m.Kind != raft.MsgAppend {

@@ -2,7 +2,7 @@ package raft_test
 
 import "testing"
 
-// totals count what the schedules reached: a random test that never meets its own faults proves nothing.
+// totals counts the events that the schedules reached. A random test that never triggers its faults proves nothing.
 type totals struct {
 	Leaders, Committed, Crashes, Restarts, Fetches, Truncations, Duplicates, Drops int
 	Changes, Joint, Compactions, Chunks, Installs, Transfers, Reads                int
@@ -41,7 +41,7 @@ func (s *totals) check(t *testing.T, seeds int) {
 		{"chunks stored", s.Chunks}, {"installs", s.Installs}, {"transfers", s.Transfers}, {"safe reads", s.Reads},
 	} {
 		if c.count < max(1, seeds/30) {
-			t.Errorf("only %d %s in all schedules: the test has lost its teeth", c.count, c.name)
+			t.Errorf("too little coverage: only %d %s in all schedules", c.count, c.name)
 		}
 	}
 }

@@ -11,11 +11,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The tests of this file are claims of §8 of the paper and §6.4 of the thesis about reads that make no log
-// entry.
+// These tests check the rules of §8 of the paper and §6.4 of the thesis for reads that bypass the log.
 
-// reading returns the leader of term 1 of some voters, whose no-op is committed and whose followers have
-// nothing in flight.
+// newLeader returns the leader of term 1 in a cluster with the given number of voters. Its no-op is committed, and no
+// messages are in flight.
 func reading(t *testing.T, cfg raft.Config, voters int) *lone {
 	t.Helper()
 	cfg.ElectionTicksMin = electionTicks
@@ -31,7 +30,7 @@ func reading(t *testing.T, cfg raft.Config, voters int) *lone {
 	return l
 }
 
-// round returns the Seq of the heartbeats among what was sent, which must be one round to all others.
+// roundSeq returns the Seq of the heartbeats in sent, which must be exactly one round to all other servers.
 func round(t *testing.T, sent []raft.Message, others int) uint64 {
 	t.Helper()
 	seqs := map[uint64]int{}
@@ -49,7 +48,7 @@ func round(t *testing.T, sent []raft.Message, others int) uint64 {
 	return 0
 }
 
-// read asks for a read and returns the round that it began.
+// read requests a read and returns the Seq of the round of heartbeats that it started.
 func (l *lone) read(t *testing.T, token uint64, others int) uint64 {
 	t.Helper()
 	l.core.ReadIndex(token)
@@ -57,7 +56,7 @@ func (l *lone) read(t *testing.T, token uint64, others int) uint64 {
 	return round(t, l.take(), others)
 }
 
-// answer gives the leader an answer to a round of heartbeats, and returns the reads answered.
+// ackRound delivers a heartbeat reply to the leader, and returns the reads that it completes.
 func (l *lone) answer(t *testing.T, from raft.NodeID, seq uint64) []raft.Read {
 	t.Helper()
 	l.reads = nil
@@ -89,7 +88,7 @@ func TestReadWaitsForTheNoop(t *testing.T) {
 	}
 	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 2, Match: 2})
 	if len(l.reads) > 0 {
-		t.Fatalf("got %+v: the round has begun only now", l.reads)
+		t.Fatalf("got %+v, want no read: the round of heartbeats has only just started", l.reads)
 	}
 	l.core.ReadIndex(2)
 	l.pay()
@@ -116,21 +115,21 @@ func TestReadNeedsARoundOfHeartbeats(t *testing.T) {
 			seq := round(t, l.take(), voters-1)
 			for len(l.reads) == 0 && answers < voters-1 {
 				answers++
-				l.answer(t, raft.NodeID(answers+1), seq-1) // and something old
+				l.answer(t, raft.NodeID(answers+1), seq-1) // a stale reply
 				if len(l.reads) > 0 {
-					t.Errorf("%d voters: an old answer counted", voters)
+					t.Errorf("%d voters: a stale reply confirmed the read", voters)
 				}
 				l.answer(t, raft.NodeID(answers+1), seq)
 			}
 		}
 		if want := voters / 2; answers != want {
-			t.Errorf("%d voters: answered after %d others, want %d", voters, answers, want)
+			t.Errorf("%d voters: confirmed after %d replies, want %d", voters, answers, want)
 		}
 	}
 }
 
-// thesis §6.4, step 2 and 3: the index is the commit index when the round begins, and the round begins
-// after the read: an answer to an earlier round, or a copy of one, confirms nothing (etcd#20418).
+// thesis §6.4, steps 2 and 3: the read index is the commit index when the round starts, and the round starts after the
+// read arrives. A reply to an earlier round, or a duplicate of one, does not confirm the read (etcd#20418).
 func TestLateAnswersConfirmNoLaterRead(t *testing.T) {
 	l := reading(t, raft.Config{}, 5)
 	first := l.read(t, 1, 4)
@@ -139,7 +138,7 @@ func TestLateAnswersConfirmNoLaterRead(t *testing.T) {
 	l.take()
 	second := l.read(t, 2, 4)
 	if second <= first {
-		t.Fatalf("the round of the second read is %d, of the first %d", second, first)
+		t.Fatalf("the second read has round %d, want more than the first read's %d", second, first)
 	}
 	for range 3 {
 		l.answer(t, 2, first)
@@ -149,7 +148,7 @@ func TestLateAnswersConfirmNoLaterRead(t *testing.T) {
 	}
 	for id := raft.NodeID(2); id <= 5; id++ {
 		if got := l.answer(t, id, first); len(got) > 0 {
-			t.Errorf("copies of answers to the first round: got %+v", got)
+			t.Errorf("duplicate replies to the first round: got %+v, want no read", got)
 		}
 	}
 	l.answer(t, 4, second)
@@ -158,7 +157,7 @@ func TestLateAnswersConfirmNoLaterRead(t *testing.T) {
 	}
 }
 
-// An answer to anything that was sent after the read serves: its sender followed this leader then.
+// A reply to any message sent after the read confirms it, because its sender still followed this leader at that time.
 func TestAnyLaterAnswerConfirmsARead(t *testing.T) {
 	l := reading(t, raft.Config{}, 3)
 	l.read(t, 1, 2)
@@ -174,15 +173,15 @@ func TestAnyLaterAnswerConfirmsARead(t *testing.T) {
 	if got := tokens(l.reads); got != "[1]" {
 		t.Errorf("got %s, want [1]", got)
 	}
-	// But not one that this leader never sent.
+	// A reply to a message that the leader never sent does not.
 	l.read(t, 2, 2)
 	if got := l.answer(t, 2, 1<<40); len(got) > 0 {
-		t.Errorf("an answer to what was never sent: got %+v", got)
+		t.Errorf("reply with an unknown Seq: got %+v, want no read", got)
 	}
 }
 
-// An answer to a leader of an older term names no message: the number is of another term, and might be one
-// of this one's.
+// A reply to a request from an older term carries no Seq. Otherwise the leader of the current term could mistake it for
+// one of its own sequence numbers.
 func TestAnswersToOlderTermsConfirmNothing(t *testing.T) {
 	for _, kind := range []raft.MessageKind{raft.MsgAppend, raft.MsgHeartbeat, raft.MsgSnapshot} {
 		l := server(t, 3, 1, 5)
@@ -194,13 +193,13 @@ func TestAnswersToOlderTermsConfirmNothing(t *testing.T) {
 		}
 		reply := one(t, l.get(t, m), raft.MsgAppendReply)
 		if reply.Seq != 0 || !reply.Reject || reply.Term != 5 {
-			t.Errorf("%v: got %+v, want a refusal of term 5 without a number", kind, reply)
+			t.Errorf("%v: got %+v, want a rejection with term 5 and no Seq", kind, reply)
 		}
 	}
 }
 
-// thesis §6.4: "the leader can use a single round of heartbeats to satisfy any number of queries"; and
-// while rounds are under way more wait for the next, so that the number of rounds is bounded.
+// thesis §6.4: "the leader can use a single round of heartbeats to satisfy any number of queries". While rounds are in
+// flight, further reads wait for the next one, so the number of rounds is bounded.
 func TestReadsShareRounds(t *testing.T) {
 	l := reading(t, raft.Config{}, 3)
 	beats := 0
@@ -216,7 +215,7 @@ func TestReadsShareRounds(t *testing.T) {
 		}
 	}
 	if beats < 1 || beats > 4 {
-		t.Errorf("%d rounds under way for 1000 reads, want at most 4", beats)
+		t.Errorf("got %d rounds in flight for 1000 reads, want at most 4", beats)
 	}
 	for range 5 {
 		l.core.Tick()
@@ -232,7 +231,7 @@ func TestReadsShareRounds(t *testing.T) {
 	}
 }
 
-// A read that is asked for at a server without followers is its own majority.
+// A sole voter is its own majority, so it needs no round of heartbeats.
 func TestOneServerReadsAtOnce(t *testing.T) {
 	l := reading(t, raft.Config{}, 1)
 	l.core.ReadIndex(3)
@@ -242,7 +241,7 @@ func TestOneServerReadsAtOnce(t *testing.T) {
 	}
 }
 
-// §6: a round of a joint configuration is one in both halves.
+// §6: in a joint configuration, a read needs a majority of both halves.
 func TestJointReadNeedsBothMajorities(t *testing.T) {
 	c := newCrowd(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
@@ -262,7 +261,7 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	c.settle()
 	c.tick(electionTicks/3, 1)
 	if got := tokens(c.nodes[1].reads); got != "[1]" {
-		t.Errorf("got %s, want [1], which both halves have answered", got)
+		t.Errorf("got %s, want [1], which both halves have confirmed", got)
 	}
 	c.heal()
 	c.tick(electionTicks, 1)
@@ -271,7 +270,7 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	}
 }
 
-// thesis §6.4: a leader that is deposed answers no reads; whoever asked is told, once.
+// thesis §6.4: a deposed leader serves no reads. It fails each pending read exactly once.
 func TestDeposedLeaderFailsItsReads(t *testing.T) {
 	for name, depose := range map[string]func(*lone){
 		"newer term": func(l *lone) { l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2}) },
@@ -280,7 +279,7 @@ func TestDeposedLeaderFailsItsReads(t *testing.T) {
 				l.core.Tick()
 			}
 		},
-		"its driver": func(l *lone) { l.core.StepDown() },
+		"StepDown": func(l *lone) { l.core.StepDown() },
 	} {
 		l := reading(t, raft.Config{}, 3)
 		l.read(t, 1, 2)
@@ -290,13 +289,13 @@ func TestDeposedLeaderFailsItsReads(t *testing.T) {
 		l.pay()
 		if len(l.reads) != 2 || !errors.Is(l.reads[0].Err, raft.ErrNotLeader) ||
 			!errors.Is(l.reads[1].Err, raft.ErrNotLeader) {
-			t.Errorf("%s: got %+v, want both refused", name, l.reads)
+			t.Errorf("%s: got %+v, want both reads rejected", name, l.reads)
 		}
 		told := slices.ContainsFunc(l.take(), func(m raft.Message) bool {
 			return m.Kind == raft.MsgReadIndexReply && m.To == 3 && m.Seq == 77 && m.Reject
 		})
-		if name == "its driver" && !told {
-			t.Errorf("%s: the follower that asked was not told", name)
+		if name == "StepDown" && !told {
+			t.Errorf("%s: the follower that forwarded a read got no rejection", name)
 		}
 	}
 }
@@ -313,7 +312,7 @@ func TestFollowerReadsThroughItsLeader(t *testing.T) {
 	if got := c.nodes[2].reads; len(got) != 1 || got[0].Err != nil || got[0].Token != 5 || got[0].Index != 4 {
 		t.Fatalf("got %+v, want token 5 at 4", got)
 	}
-	// The answer brings the commit index with it: the read need not wait for the next heartbeat.
+	// The reply carries the commit index, so the read need not wait for the next heartbeat.
 	if got := c.core(2).CommitIndex(); got != 4 {
 		t.Errorf("committed %d at the follower, want 4", got)
 	}
@@ -321,22 +320,23 @@ func TestFollowerReadsThroughItsLeader(t *testing.T) {
 	c.core(3).ReadIndex(6)
 	c.tick(1, 3)
 	if got := c.nodes[3].reads; len(got) > 0 {
-		t.Errorf("without its leader: got %+v so soon", got)
+		t.Errorf("leader isolated: got %+v before the timeout", got)
 	}
 	c.tick(electionTicks, 3)
 	if got := c.nodes[3].reads; len(got) != 1 || !errors.Is(got[0].Err, raft.ErrNotLeader) {
-		t.Errorf("without its leader: got %+v, want a refusal within an election timeout", got)
+		t.Errorf("leader isolated: got %+v, want a rejection within an election timeout", got)
 	}
 }
 
-// The question or the answer may be lost while the leader is heard: the read is failed, for its caller to ask again.
+// A forwarded read or its reply may be lost while heartbeats still arrive. The read then fails, so that the caller can
+// retry.
 func TestForwardedReadExpires(t *testing.T) {
 	l := server(t, 3, 1)
 	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 	l.core.ReadIndex(1)
 	for tick := 1; tick <= electionTicks; tick++ {
 		if l.pay(); len(l.reads) > 0 {
-			t.Fatalf("tick %d: got %+v, want an answer waited for", tick, l.reads)
+			t.Fatalf("tick %d: got %+v, want the read still pending", tick, l.reads)
 		}
 		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		l.core.Tick()
@@ -344,11 +344,11 @@ func TestForwardedReadExpires(t *testing.T) {
 	l.pay()
 	if len(l.reads) != 1 || !errors.Is(l.reads[0].Err, raft.ErrNotLeader) ||
 		!strings.Contains(l.reads[0].Err.Error(), "server 2 does not answer") {
-		t.Errorf("got %+v, want it failed after an election timeout", l.reads)
+		t.Errorf("got %+v, want the read to fail after an election timeout", l.reads)
 	}
 }
 
-// The follower takes no more of the leader's commit index than it is known to share with it.
+// The follower adopts the leader's commit index only as far as its log is known to match the leader's.
 func TestReadAnswerCommitsOnlyWhatIsShared(t *testing.T) {
 	l := server(t, 3, 1, 1, 1)
 	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: raft.Span{Prev: l.id(1)}})
@@ -357,7 +357,7 @@ func TestReadAnswerCommitsOnlyWhatIsShared(t *testing.T) {
 	m := one(t, l.take(), raft.MsgReadIndex)
 	answer := raft.Message{Kind: raft.MsgReadIndexReply, From: 2, Term: 2, Commit: 3, Seq: m.Seq}
 	for name, wrong := range map[string]raft.Message{
-		"another number": {Kind: raft.MsgReadIndexReply, From: 2, Term: 2, Commit: 3, Seq: m.Seq + 1},
+		"wrong Seq":      {Kind: raft.MsgReadIndexReply, From: 2, Term: 2, Commit: 3, Seq: m.Seq + 1},
 		"not the leader": {Kind: raft.MsgReadIndexReply, From: 3, Term: 2, Commit: 3, Seq: m.Seq},
 	} {
 		if l.get(t, wrong); len(l.reads) > 0 {
@@ -371,7 +371,8 @@ func TestReadAnswerCommitsOnlyWhatIsShared(t *testing.T) {
 	}
 }
 
-// Reads are numbered anew by each life of a server: an answer to an earlier one confirms nothing.
+// Each incarnation of a server uses distinct read sequence numbers, so a reply to an earlier incarnation confirms
+// nothing.
 func TestReadNumbersNeverComeAgain(t *testing.T) {
 	seen := map[uint64]bool{}
 	for life := range uint64(3) {
@@ -383,13 +384,13 @@ func TestReadNumbersNeverComeAgain(t *testing.T) {
 		l.pay()
 		for _, m := range l.take() {
 			if seen[m.Seq] {
-				t.Errorf("number %d was used in two lives", m.Seq)
+				t.Errorf("Seq %d was used in two incarnations", m.Seq)
 			}
 			seen[m.Seq] = true
 		}
 	}
 	if len(seen) != 15 {
-		t.Errorf("%d numbers, want 15", len(seen))
+		t.Errorf("got %d distinct sequence numbers, want 15", len(seen))
 	}
 }
 
@@ -403,12 +404,12 @@ func TestReadRefusals(t *testing.T) {
 	l.pay()
 	if len(l.reads) != 2 || !errors.Is(l.reads[0].Err, raft.ErrNotLeader) || l.reads[0].Token != 1 ||
 		!strings.Contains(l.reads[0].Err.Error(), "no leader is known") {
-		t.Fatalf("got %+v, want token 1 refused for want of a leader", l.reads)
+		t.Fatalf("got %+v, want token 1 rejected because there is no leader", l.reads)
 	}
 	if r := l.reads[1]; r.Token != 4 || !errors.Is(r.Err, raft.ErrBusy) || !strings.Contains(r.Err.Error(), "limit is 2") {
-		t.Errorf("got %+v, want token 4 refused with the cap", r)
+		t.Errorf("got %+v, want token 4 rejected with ErrBusy and the limit", r)
 	}
-	// A leader at its cap refuses followers, too.
+	// Reads forwarded by followers count toward the leader's limit.
 	l = reading(t, raft.Config{ReadsMax: 2}, 3)
 	for seq := uint64(1); seq <= 3; seq++ {
 		l.get(t, raft.Message{Kind: raft.MsgReadIndex, From: 2, Term: 1, Seq: seq})
@@ -418,16 +419,16 @@ func TestReadRefusals(t *testing.T) {
 	if len(l.reads) != 1 || !errors.Is(l.reads[0].Err, raft.ErrBusy) {
 		t.Errorf("got %+v, want %v", l.reads, raft.ErrBusy)
 	}
-	// And a follower that is asked by another.
+	// A follower rejects a read that another follower forwards to it.
 	l = server(t, 3)
 	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 	if m := one(t, l.get(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 4}),
 		raft.MsgReadIndexReply); !m.Reject || m.Seq != 4 {
-		t.Errorf("got %+v, want a refusal of 4", m)
+		t.Errorf("got %+v, want a rejection with Seq 4", m)
 	}
 }
 
-// A network that takes longer than many heartbeats delays reads by that time, and no more.
+// A round trip of many heartbeat intervals delays a read by that round trip, and no longer.
 func TestSlowNetworkAnswersReads(t *testing.T) {
 	l := newLone(t, raft.Config{ElectionTicksMin: 30, HeartbeatTicks: 1, LeaseNanos: 1 << 40}, raft.Boot{})
 	l.lead(t, 3)
@@ -450,21 +451,21 @@ func TestSlowNetworkAnswersReads(t *testing.T) {
 		}
 		late = late[1:]
 		if len(l.reads) != 1 {
-			t.Fatalf("tick %d: reads %v, and the heartbeats of 25 ticks before were answered", tick, l.reads)
+			t.Fatalf("tick %d: got reads %v, want one, confirmed by the heartbeats sent 25 ticks earlier", tick, l.reads)
 		}
 	}
 	if l.core.Role() != raft.Leader || !l.atOnce(2) {
-		t.Errorf("%v, want a leader with a lease, which any round that was answered gives", l.core.Role())
+		t.Errorf("got %v, want a leader with a lease from the acknowledged rounds", l.core.Role())
 	}
 }
 
-// TestReadsAgainstAModel drives a leader of five with random answers, late, copied and lost: each token is
-// answered once; none before a majority answered something that was sent after it was asked for; none below
-// what was committed then.
+// TestReadsAgainstAModel drives the leader of five servers with randomly delayed, duplicated and lost replies. Each
+// read completes exactly once. It succeeds only after a majority has acknowledged a message sent after the request, and
+// its index is at least the commit index at the time of the request.
 func TestReadsAgainstAModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(23, 24))
 	type asked struct {
-		sent   uint64 // the last Seq when it was asked for
+		sent   uint64 // last Seq sent before the request
 		commit raft.Index
 	}
 	confirmed := 0
@@ -520,7 +521,7 @@ func TestReadsAgainstAModel(t *testing.T) {
 					}
 				}
 				if a := waiting[r.Token]; after < 2 || r.Index < a.commit {
-					t.Fatalf("token %d, asked for after %d at commit index %d, was answered with %d when %v had been answered",
+					t.Fatalf("token %d, requested after Seq %d at commit index %d, got index %d with acknowledgements %v",
 						r.Token, a.sent, a.commit, r.Index, acked)
 				}
 				confirmed++
@@ -539,6 +540,6 @@ func TestReadsAgainstAModel(t *testing.T) {
 		}
 	}
 	if confirmed < 1000 {
-		t.Errorf("%d reads were confirmed: the test has lost its teeth", confirmed)
+		t.Errorf("too little coverage: only %d reads were confirmed", confirmed)
 	}
 }

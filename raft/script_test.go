@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/raft/rafttest"
 )
 
-// TestScripts runs the scenarios of testdata; package rafttest explains their language. After a change that is meant,
-// run it with -rewrite and read the difference.
+// TestScripts runs the scripts in testdata. Package rafttest documents their language. After an intended change, run
+// the test with -rewrite and review the diff.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		if !strings.HasSuffix(path, ".txt") {
@@ -61,7 +61,7 @@ func TestScriptsAreListed(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !strings.HasPrefix(string(script), "# ") {
-			t.Errorf("%s does not open with a paragraph on what it shows", path)
+			t.Errorf("%s does not start with a comment that describes it", path)
 		}
 	}
 }

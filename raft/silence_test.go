@@ -7,18 +7,18 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The tests of this file are the rules of raft.Config.AdaptiveTimeout. Heartbeats come every tick, and leaders are
-// given up after 4 silent ones at the earliest, after 100 to 200 by the timeouts.
+// These tests check raft.Config.AdaptiveTimeout. The leader sends a heartbeat every tick. A follower suspects it after
+// at least 4 missed heartbeats, whereas the regular election timeout is 100 to 200 ticks.
 const (
 	patientTicks = 100
-	windowTicks  = 1024 // the first one, in which nothing is known yet
+	windowTicks  = 1024 // the first observation window, during which the regular timeout applies
 )
 
 func adaptive() raft.Config {
 	return raft.Config{ElectionTicksMin: patientTicks, HeartbeatTicks: 1, AdaptiveTimeout: true}
 }
 
-// newAdaptive returns three servers under leader 1 that have observed it for a while.
+// newAdaptive returns three servers whose followers have observed leader 1 for a full window.
 func newAdaptive(t *testing.T) *crowd {
 	t.Helper()
 	c := newCrowd(t, adaptive(), 1, 2, 3)
@@ -35,7 +35,7 @@ func newAdaptive(t *testing.T) *crowd {
 	return c
 }
 
-// lostAfter returns after how many ticks of the followers alone one of them has no leader any more.
+// ticksUntilSuspected ticks only the followers, and returns the number of ticks until one of them suspects the leader.
 func (c *crowd) lostAfter(most int) int {
 	for n := range most {
 		if c.core(2).Leader() != 1 || c.core(3).Leader() != 1 {
@@ -51,7 +51,7 @@ func TestVanishedLeaderIsReplacedAfterFourHeartbeats(t *testing.T) {
 	c := newAdaptive(t)
 	c.isolate(1)
 	if n := c.lostAfter(patientTicks); n != 4 {
-		t.Errorf("the leader is lost after %d ticks; want 4", n)
+		t.Errorf("the leader is suspected after %d ticks; want 4", n)
 	}
 	c.settle()
 	if c.core(3).Role() != raft.Leader || c.core(3).Term() != 2 {
@@ -59,38 +59,38 @@ func TestVanishedLeaderIsReplacedAfterFourHeartbeats(t *testing.T) {
 	}
 }
 
-// thesis §9.6: whoever still hears the leader refuses, so that what one server observes changes no term.
+// thesis §9.6: servers that still hear from the leader reject the pre-vote, so one server's suspicion changes no term.
 func TestSilenceForOneChangesNothing(t *testing.T) {
 	c := newAdaptive(t)
 	c.isolate(3)
 	c.tick(patientTicks / 2)
 	if c.core(3).Leader() != raft.None {
-		t.Fatal("server 3 follows a leader that it has not heard for 50 heartbeats")
+		t.Fatal("server 3 still follows the leader after 50 missed heartbeats")
 	}
 	c.heal()
 	c.tick(2)
 	for id := range raft.NodeID(3) {
 		if s := c.core(id + 1).Status(); s.Term != 1 || s.Leader != 1 {
-			t.Errorf("server %d is in term %d under %d; want 1 under 1", id+1, s.Term, s.Leader)
+			t.Errorf("server %d has term %d and leader %d; want term 1 and leader 1", id+1, s.Term, s.Leader)
 		}
 	}
 }
 
 func TestLeadersAreWaitedForTwiceAsLongAsTheyPaused(t *testing.T) {
 	c := newAdaptive(t)
-	c.tick(3, 2, 3) // not long enough to be missed
+	c.tick(3, 2, 3) // too short to raise suspicion
 	c.tick(1, 1)
 	c.tick(3, 2, 3)
 	c.tick(1, 1)
 	if n := c.lostAfter(patientTicks); n != 6 {
-		t.Errorf("after pauses of 3 ticks the leader is lost after %d; want 6", n)
+		t.Errorf("after pauses of 3 ticks, the leader is suspected after %d; want 6", n)
 	}
 }
 
-// A leader that was replaced for a pause says so when it goes on: next time it is waited for.
+// If a leader was replaced because it paused, the followers learn that when it resumes, and wait longer the next time.
 func TestPauseThatCostAnElectionIsRemembered(t *testing.T) {
 	c := newAdaptive(t)
-	var missed []raft.Message // what waits for the leader until it goes on
+	var missed []raft.Message // messages queued for the paused leader
 	c.cut = func(m raft.Message) bool {
 		if m.To == 1 {
 			missed = append(missed, m)
@@ -116,12 +116,12 @@ func TestPauseThatCostAnElectionIsRemembered(t *testing.T) {
 	}
 }
 
-// What is not known is left to the timeouts: after a start, and with leaders that pause for half of them.
+// The regular election timeout applies after a start, and if the leader pauses for half of that timeout.
 func TestTimeoutsDecideWhereObservationDoesNot(t *testing.T) {
 	fresh := newCrowd(t, adaptive(), 1, 2, 3)
 	fresh.elect(1)
 	if n := fresh.lostAfter(3 * patientTicks); n < patientTicks-1 {
-		t.Errorf("a leader that nobody has observed is lost after %d ticks; want at least %d", n, patientTicks-1)
+		t.Errorf("a leader that was never observed is suspected after %d ticks; want at least %d", n, patientTicks-1)
 	}
 	c := newAdaptive(t)
 	for _, pause := range []int{3, 5, 9, 17, 33, 50} {
@@ -129,22 +129,23 @@ func TestTimeoutsDecideWhereObservationDoesNot(t *testing.T) {
 		c.tick(1, 1)
 	}
 	if n := c.lostAfter(3 * patientTicks); n < patientTicks {
-		t.Errorf("a leader that paused for 50 ticks is lost after %d; want at least %d", n, patientTicks)
+		t.Errorf("a leader that paused for 50 ticks is suspected after %d; want at least %d", n, patientTicks)
 	}
 }
 
-// A bad start is forgotten when the servers have run for a few times as long.
+// A pause shortly after the start is forgotten once the servers have run several times as long.
 func TestPausesAreForgotten(t *testing.T) {
 	c := newAdaptive(t)
 	c.tick(3, 2, 3)
 	c.tick(1, 1)
 	c.tick(30 * windowTicks)
 	if n := c.lostAfter(patientTicks); n != 4 {
-		t.Errorf("long after a pause of 3 ticks the leader is lost after %d; want 4", n)
+		t.Errorf("long after a pause of 3 ticks, the leader is suspected after %d; want 4", n)
 	}
 }
 
-// Followers that observed different pauses agree at the latest when the more patient one would help any candidate.
+// If the followers have observed different pauses, they still elect a leader, at the latest after the minimum election
+// timeout.
 func TestDifferentObservationsAgree(t *testing.T) {
 	c := newAdaptive(t)
 	for _, pause := range []int{3, 5, 9, 17, 33, 50} {
@@ -158,12 +159,13 @@ func TestDifferentObservationsAgree(t *testing.T) {
 	}
 }
 
-// thesis §6.4.1: a lease assumes that a voter denies its vote for the minimum election timeout. One that gives leaders
-// up earlier does not, so it bears none; nor does anything keep it from disturbing without pre-vote and the check.
+// thesis §6.4.1: a lease assumes that voters deny their votes for the minimum election timeout. AdaptiveTimeout breaks
+// that assumption, so it excludes leases. It also requires pre-vote and check quorum, without which an early suspicion
+// would disrupt the cluster.
 func TestAdaptiveTimeoutBearsNoLease(t *testing.T) {
 	for name, change := range map[string]func(*raft.Config){
 		"a lease": func(c *raft.Config) { c.LeaseNanos = 1 }, "no pre-vote": func(c *raft.Config) { c.NoPreVote = true },
-		"no check of the quorum": func(c *raft.Config) { c.NoCheckQuorum = true },
+		"no check quorum": func(c *raft.Config) { c.NoCheckQuorum = true },
 	} {
 		cfg := adaptive()
 		cfg.ID, cfg.Voters = 1, []raft.NodeID{1}
@@ -172,7 +174,7 @@ func TestAdaptiveTimeoutBearsNoLease(t *testing.T) {
 		}
 		change(&cfg)
 		if _, err := raft.New(cfg, raft.Boot{}); err == nil || !strings.Contains(err.Error(), "AdaptiveTimeout") {
-			t.Errorf("with %s: got %v; want a fault of AdaptiveTimeout", name, err)
+			t.Errorf("with %s: got %v; want an error about AdaptiveTimeout", name, err)
 		}
 	}
 }

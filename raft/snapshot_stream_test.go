@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// stream is a leader that sends a snapshot to server 3 over a network and to a disk that a seed has spoilt.
+// stream is a cluster whose leader sends a snapshot to server 3, with random network and disk faults.
 type stream struct {
 	*crowd
 	rng      *rand.Rand
@@ -18,9 +18,9 @@ type stream struct {
 	restarts int
 }
 
-// TestSnapshotStreamAgainstFaults: chunks and answers are lost, copied and reordered, the follower's disk
-// stalls, and it forgets what it had when it starts again. What is on its way never exceeds its bounds, and
-// when all that ends the follower is brought back, with the very bytes of the snapshot.
+// TestSnapshotStreamAgainstFaults drops, duplicates and reorders chunks and replies, stalls the follower's disk, and
+// restarts the follower, which loses its partial snapshot. The data in flight must stay within its bounds. After the
+// faults stop, the follower must catch up and have the exact bytes of the snapshot.
 func TestSnapshotStreamAgainstFaults(t *testing.T) {
 	seeds, restored, restarts := uint64(300), 0, 0
 	if testing.Short() || race.Enabled {
@@ -43,11 +43,11 @@ func TestSnapshotStreamAgainstFaults(t *testing.T) {
 		restarts += s.restarts
 	}
 	if restarts < int(seeds) || restored == 0 {
-		t.Errorf("%d restarts, %d snapshots restored under faults: the test has lost its teeth", restarts, restored)
+		t.Errorf("too little coverage: %d restarts, %d snapshots restored under faults", restarts, restored)
 	}
 }
 
-// collect pays all debts and takes what was sent. Servers 1 and 2 have a network without faults.
+// collect processes each Ready and queues the messages from and to server 3. Servers 1 and 2 have a reliable link.
 func (s *stream) collect() {
 	for quiet := false; !quiet; {
 		quiet = true
@@ -79,7 +79,7 @@ func (s *stream) disturb() {
 			s.restart()
 		}
 	case 3:
-		if s.rng.IntN(4) == 0 { // the leader compacts what it may
+		if s.rng.IntN(4) == 0 { // the leader compacts as far as it can
 			if c, ok := s.nodes[1].core.Compact(s.nodes[1].id(s.nodes[1].applied)); ok {
 				n := s.nodes[1]
 				n.log, n.base = slices.Clone(n.log[c.Last.Index-n.base.Index:]), c.Last
@@ -102,16 +102,16 @@ func (s *stream) disturb() {
 		m := s.flying[i]
 		fate := s.rng.IntN(10)
 		if fate > 0 {
-			s.flying = slices.Delete(s.flying, i, i+1) // else it comes again
+			s.flying = slices.Delete(s.flying, i, i+1) // otherwise it is duplicated
 		}
-		if fate > 1 { // else it is lost
+		if fate > 1 { // otherwise it is dropped
 			_ = s.nodes[m.To].core.Step(m)
 		}
 	}
 	s.collect()
 }
 
-// restart is what a crash leaves of server 3: its log, and nothing of a snapshot that had not come completely.
+// restart crashes and restarts server 3. It keeps its log, and loses any partially received snapshot.
 func (s *stream) restart() {
 	s.restarts++
 	old := s.nodes[3]
@@ -142,7 +142,7 @@ func (s *stream) bounded(t *testing.T, seed uint64) {
 		unstored += len(c.Chunk.Data)
 	}
 	if unstored > 2*room {
-		t.Fatalf("seed %d: %d bytes wait for the follower's disk, at most %d", seed, unstored, 2*room)
+		t.Fatalf("seed %d: %d bytes wait for the follower's disk, want at most %d", seed, unstored, 2*room)
 	}
 	if p := s.nodes[1].core.Status(); p.Role == raft.Leader {
 		for _, m := range s.flying {
@@ -157,7 +157,7 @@ func (s *stream) bounded(t *testing.T, seed uint64) {
 	}
 }
 
-// finish ends all faults, and demands the follower back.
+// finish stops all faults, and requires the follower to catch up.
 func (s *stream) finish(t *testing.T, seed uint64) {
 	t.Helper()
 	l := s.nodes[3]
@@ -188,13 +188,13 @@ func (s *stream) finish(t *testing.T, seed uint64) {
 			return
 		}
 	}
-	t.Fatalf("seed %d (chunks of %d, window %d, %d restarts): server 3 was not brought back: %v; leader %+v",
+	t.Fatalf("seed %d (chunks of %d, window %d, %d restarts): server 3 did not catch up: %v; leader %+v",
 		seed, s.cfg.SnapshotChunkBytes, s.cfg.SnapshotInflightBytes, s.restarts, l.core.Status(),
 		fmt.Sprintf("%+v", s.nodes[1].core.Status()))
 }
 
-// A follower whose disk stalls is sent no more than fits, also when chunks were lost before: what it
-// refuses for want of room is not sent again and again as fast as the network goes.
+// A follower with a stalled disk is sent no more than it can buffer, even after chunks were lost. Chunks that it
+// rejects for lack of capacity are not resent in a tight loop.
 func TestStalledDiskIsNotFlooded(t *testing.T) {
 	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 2})
 	c.heal()
@@ -209,8 +209,8 @@ func TestStalledDiskIsNotFlooded(t *testing.T) {
 		lost[m.Chunk.Offset] = true
 		return !again && (m.Chunk.Offset == 1 || m.Chunk.Offset == 2)
 	}
-	c.tick(20 * electionTicks) // settles after each tick, or fails when they never stop talking
+	c.tick(20 * electionTicks) // fails if the cluster never becomes idle
 	if chunks < 3 || chunks > 20 {
-		t.Errorf("%d chunks were sent to a disk that stores none, and takes two", chunks)
+		t.Errorf("sent %d chunks to a stalled follower with capacity for two, want 3 to 20", chunks)
 	}
 }

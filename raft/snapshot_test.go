@@ -10,12 +10,11 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The tests of this file are claims of §7 of the paper and steps of Figure 13, and what the chunks between
-// them do.
+// These tests check the rules of §7 of the paper, the steps of Figure 13, and the transfer of snapshot chunks.
 
 var errDisk = errors.New("disk on fire")
 
-// snapshotUpto names a snapshot of three servers.
+// snapshotUpto returns the metadata of a snapshot of a three-server cluster.
 func snapshotUpto(term raft.Term, index raft.Index) raft.Snapshot {
 	return raft.Snapshot{
 		Last: raft.EntryID{Term: term, Index: index}, Configuration: raft.NewConfiguration(1, 2, 3),
@@ -26,15 +25,15 @@ func chunkOf(s raft.Snapshot, offset uint64, data string, done bool) *raft.Chunk
 	return &raft.Chunk{Snapshot: s, Offset: offset, Data: []byte(data), Done: done}
 }
 
-// §7: "Each server takes snapshots independently, covering just the committed entries in its log", which
-// the machine has applied. "Raft also includes [...] the last included index [and] the last included term".
+// §7: "Each server takes snapshots independently, covering just the committed entries in its log", which the state
+// machine has applied. "Raft also includes [...] the last included index [and] the last included term".
 func TestCompactForgetsWhatIsApplied(t *testing.T) {
 	l := leading(t, raft.Config{})
 	l.core.Propose(commands(5, 1))
 	l.pay()
 	last := raft.EntryID{Term: 1, Index: 6}
 	for name, id := range map[string]raft.EntryID{
-		"nothing": {}, "beyond the log": {Term: 1, Index: 7}, "far beyond": {Term: 1, Index: 1 << 60},
+		"zero ID": {}, "beyond the log": {Term: 1, Index: 7}, "far beyond": {Term: 1, Index: 1 << 60},
 	} {
 		if s, ok := l.core.Compact(id); ok || l.core.FirstIndex() != 0 {
 			t.Errorf("%s: got %+v", name, s)
@@ -45,20 +44,20 @@ func TestCompactForgetsWhatIsApplied(t *testing.T) {
 		t.Errorf("got %+v, log from %d; want a snapshot up to 4", s, l.core.FirstIndex())
 	}
 	if _, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 4}); ok {
-		t.Error("the same again is something to do")
+		t.Error("compacting to the same index again succeeded, want a no-op")
 	}
 	if _, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 3}); ok {
-		t.Error("less is something to do")
+		t.Error("compacting to a lower index succeeded, want a no-op")
 	}
 	if s, ok := l.core.Compact(last); !ok || s.Last != last {
-		t.Errorf("got %+v and %v, want all of it", s, ok)
+		t.Errorf("got %+v and %v, want the whole log compacted", s, ok)
 	}
 	if n := l.core.Propose(commands(1, 1)); n != 1 || l.core.LastIndex() != 7 {
-		t.Errorf("took %d, log up to %d; want the log to go on", n, l.core.LastIndex())
+		t.Errorf("accepted %d, log up to %d; want 1 and 7", n, l.core.LastIndex())
 	}
 }
 
-// Committed is not applied: what the machine does not hold must stay in the log.
+// Entries that are committed but not yet applied must stay in the log.
 func TestCompactNeverOvertakesTheMachine(t *testing.T) {
 	l := leading(t, raft.Config{})
 	l.core.Propose(commands(3, 1))
@@ -72,12 +71,12 @@ func TestCompactNeverOvertakesTheMachine(t *testing.T) {
 		t.Fatalf("got %+v, want 4 committed and 1 applied", s)
 	}
 	if _, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 2}); ok {
-		t.Error("entry 2 is forgotten, and no machine holds it")
+		t.Error("compacted entry 2 before it was applied")
 	}
 }
 
-// §7: "To enable cluster membership changes, the snapshot also includes the latest configuration in the log
-// as of last included index": not a later one, and with the index that it came by.
+// §7: "To enable cluster membership changes, the snapshot also includes the latest configuration in the log as of last
+// included index". It must not include a later one, and it also records the index of that configuration.
 func TestSnapshotHoldsTheConfigurationAsOfItsIndex(t *testing.T) {
 	rng := rand.New(rand.NewPCG(31, 32))
 	for range 300 {
@@ -118,7 +117,7 @@ func TestSnapshotOfAnOlderTermIsRefused(t *testing.T) {
 		Kind: raft.MsgSnapshot, From: 2, Term: 4, Chunk: chunkOf(snapshotUpto(4, 9), 0, machineState, true),
 	}), raft.MsgAppendReply)
 	if !reply.Reject || reply.Term != 5 || l.core.Leader() != raft.None || len(l.chunks) > 0 {
-		t.Errorf("got %+v, leader %d, %d bytes stored; want a refusal of term 5 and nothing", reply, l.core.Leader(),
+		t.Errorf("got %+v, leader %d, %d bytes stored; want a rejection with term 5 and no effect", reply, l.core.Leader(),
 			len(l.chunks))
 	}
 }
@@ -129,7 +128,7 @@ func TestSnapshotOfAnOlderTermIsRefused(t *testing.T) {
 // configuration)."
 func TestSnapshotReplacesALogThatLacksIt(t *testing.T) {
 	for name, terms := range map[string][]raft.Term{
-		"nothing": nil, "a shorter log": {1, 1}, "a conflicting suffix": {1, 1, 2, 2, 2, 2, 2, 2},
+		"an empty log": nil, "a shorter log": {1, 1}, "a conflicting suffix": {1, 1, 2, 2, 2, 2, 2, 2},
 	} {
 		l := server(t, 3, terms...)
 		s := snapshotUpto(3, 6)
@@ -141,11 +140,11 @@ func TestSnapshotReplacesALogThatLacksIt(t *testing.T) {
 			m := one(t, sent, raft.MsgSnapshotReply)
 			switch {
 			case i < 2 && (m.Chunk.Done || m.Chunk.Offset != offset+uint64(len(part)) || m.Reject || m.Seq != uint64(i+1)):
-				t.Errorf("%s, chunk %d: got %+v %+v, want word of what is stored", name, i, m, m.Chunk)
+				t.Errorf("%s, chunk %d: got %+v %+v, want an acknowledgement of the stored bytes", name, i, m, m.Chunk)
 			case i < 2 && len(l.restore) > 0:
-				t.Errorf("%s: restored from a part", name)
+				t.Errorf("%s: restored an incomplete snapshot", name)
 			case i == 2 && (!m.Chunk.Done || m.Match != 6 || m.Chunk.Snapshot.Last != s.Last):
-				t.Errorf("%s: got %+v %+v, want all of it, up to 6", name, m, m.Chunk)
+				t.Errorf("%s: got %+v %+v, want Done with match 6", name, m, m.Chunk)
 			}
 		}
 		st := l.core.Status()
@@ -158,7 +157,7 @@ func TestSnapshotReplacesALogThatLacksIt(t *testing.T) {
 		if st.Configuration.String() != "1 2 4" || st.ConfigurationIndex != 5 {
 			t.Errorf("%s: got configuration %v from %d, want 1 2 4 from 5", name, st.Configuration, st.ConfigurationIndex)
 		}
-		// The log goes on from there.
+		// The log continues after the snapshot.
 		l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 4, Span: raft.Span{Prev: s.Last, Entries: entriesOf(4)}})
 		if got, want := l.terms(), "[4]"; got != want || l.core.LastIndex() != 7 {
 			t.Errorf("%s: then got log %s up to %d, want %s up to 7", name, got, l.core.LastIndex(), want)
@@ -166,9 +165,9 @@ func TestSnapshotReplacesALogThatLacksIt(t *testing.T) {
 	}
 }
 
-// Figure 13, 6: "If existing log entry has same index and term as snapshot's last included entry, retain
-// log entries following it and reply." §7: "log entries covered by the snapshot are deleted but entries
-// following the snapshot are still valid and must be retained." The machine is left alone too.
+// Figure 13, 6: "If existing log entry has same index and term as snapshot's last included entry, retain log entries
+// following it and reply." §7: "log entries covered by the snapshot are deleted but entries following the snapshot are
+// still valid and must be retained." The state machine is not reset either.
 func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
 	l := server(t, 3, 1, 1, 1, 1)
 	m := one(t, l.get(t, raft.Message{
@@ -176,15 +175,15 @@ func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
 	}), raft.MsgSnapshotReply)
 	s := l.core.Status()
 	if len(l.restore) != 0 || l.terms() != "[1 1 1 1]" || s.LastIndex != 4 || s.CommitIndex != 3 {
-		t.Errorf("got %+v, restored %v; want the log as it was, 3 of it committed", s, l.restore)
+		t.Errorf("got %+v, restored %v; want an unchanged log and commit index 3", s, l.restore)
 	}
 	if !m.Chunk.Done || m.Match != 3 || m.Seq != 3 {
-		t.Errorf("got %+v %+v, want word that it needs no more", m, m.Chunk)
+		t.Errorf("got %+v %+v, want Done with match 3", m, m.Chunk)
 	}
 }
 
-// Figure 13, 5: "discard any existing or partial snapshot with a smaller index": and an old one changes
-// nothing.
+// Figure 13, 5: "discard any existing or partial snapshot with a smaller index". Conversely, a snapshot that is older
+// than the commit index has no effect.
 func TestOldSnapshotChangesNothing(t *testing.T) {
 	l := server(t, 3, 1, 1, 1)
 	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 3, Span: raft.Span{Prev: l.id(3)}})
@@ -194,9 +193,9 @@ func TestOldSnapshotChangesNothing(t *testing.T) {
 	}), raft.MsgSnapshotReply)
 	if fmt.Sprint(l.core.Status()) != fmt.Sprint(before) || len(l.restore)+len(l.chunks) > 0 || !m.Chunk.Done ||
 		m.Match != 3 {
-		t.Errorf("got %+v, answered %+v; want nothing changed, and 3", l.core.Status(), m)
+		t.Errorf("got %+v, reply %+v; want no change, and Done with match 3", l.core.Status(), m)
 	}
-	// A newer one in the middle of another takes its place.
+	// A newer snapshot replaces a partially received one.
 	l.get(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, "abc", false)})
 	l.get(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
 		Chunk: chunkOf(snapshotUpto(1, 12), 0, machineState, true)})
@@ -205,7 +204,7 @@ func TestOldSnapshotChangesNothing(t *testing.T) {
 	}
 }
 
-// A snapshot is no election: vote and term stay (dragonboat#94), and the leader is heard (§5.2).
+// Installing a snapshot keeps the term and the vote (dragonboat#94), and each chunk resets the election timer (§5.2).
 func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 	l := server(t, 3, 1)
 	l.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: l.id(1)})
@@ -224,11 +223,11 @@ func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 	}
 	if m := one(t, l.get(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: raft.EntryID{Term: 9, Index: 9}}),
 		raft.MsgVoteReply); !m.Reject {
-		t.Error("a second vote in term 2")
+		t.Error("granted a second vote in term 2")
 	}
 }
 
-// A candidate takes a snapshot of its term's leader, as it takes entries (nebula#1769).
+// A candidate accepts a snapshot from the leader of its term, just as it accepts entries (nebula#1769).
 func TestCandidateTakesASnapshot(t *testing.T) {
 	l := server(t, 3, 1)
 	l.stand(t, 3)
@@ -239,7 +238,7 @@ func TestCandidateTakesASnapshot(t *testing.T) {
 	}
 }
 
-// The machine must be done with what it was given before it is replaced, and the log is replaced with it.
+// A snapshot replaces the state machine and the log together, and only after the pending entries have been applied.
 func TestSnapshotWaitsForTheMachine(t *testing.T) {
 	l := server(t, 3, 1, 1)
 	step := func(m raft.Message) {
@@ -262,19 +261,20 @@ func TestSnapshotWaitsForTheMachine(t *testing.T) {
 	}
 	l.core.ChunkStored(r.StoreChunks[0], nil)
 	if l.core.Ready(&r); r.Restore != nil || len(r.Apply) > 0 {
-		t.Fatalf("got %+v: the machine is still busy, and what comes is to be replaced", r)
+		t.Fatalf("got %+v, want neither Restore nor Apply while the state machine is busy", r)
 	}
 	l.core.Applied(2)
 	l.core.Ready(&r)
 	if r.Restore == nil || r.Write == 0 || len(r.SendAfterSync) != 1 || len(r.SendNow) != 0 {
-		t.Fatalf("got %+v, want the snapshot restored, and an answer when that is durable", r)
+		t.Fatalf("got %+v, want the snapshot restored, and a reply after the sync", r)
 	}
 	if m := r.SendAfterSync[0]; m.Kind != raft.MsgSnapshotReply || m.Match != 9 {
-		t.Errorf("got %+v, want word of 9", m)
+		t.Errorf("got %+v, want a snapshot reply with match 9", m)
 	}
 }
 
-// behind returns a crowd of three in which server 3 lacks what the leader has compacted.
+// newLaggingCluster returns three servers, of which server 3 is isolated and lacks entries that the leader has
+// compacted.
 func behind(t *testing.T, cfg raft.Config) *crowd {
 	t.Helper()
 	cfg.TailEntriesMax = 1
@@ -300,13 +300,13 @@ func TestFollowerBehindTheLogIsSentASnapshot(t *testing.T) {
 		}
 		c.sameLogs(1, 2, 3)
 		if p := c.core(1).Status().Peers[1]; p.State != "replicate" {
-			t.Errorf("afterwards server 3 is sent to in state %s, want replicate", p.State)
+			t.Errorf("server 3 is in state %s after the snapshot, want replicate", p.State)
 		}
 	}
 }
 
-// A snapshot is for a follower that is there: it is neither made nor read for one that is not heard, and
-// given up for one that is heard no more.
+// The leader neither creates nor reads a snapshot for an unreachable follower, and it aborts a transfer if the follower
+// becomes unreachable.
 func TestNoSnapshotForTheDead(t *testing.T) {
 	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	chunks := 0
@@ -328,15 +328,15 @@ func TestNoSnapshotForTheDead(t *testing.T) {
 	c.isolate(3)
 	c.tick(3*electionTicks, 1, 2)
 	if p := c.core(1).Status().Peers[1]; p.State == "snapshot" {
-		t.Errorf("got %+v: a snapshot for a server that went", p)
+		t.Errorf("got %+v, want the transfer to the unreachable server aborted", p)
 	}
 	c.heal()
 	c.tick(3 * electionTicks)
 	c.sameLogs(1, 2, 3)
 }
 
-// (M55) A follower that is slow is brought back while the leader goes on, takes snapshots and compacts: its
-// transfer is not begun anew by any of that.
+// (M55) A slow follower catches up while the leader keeps appending, taking snapshots and compacting. None of that
+// restarts the snapshot transfer.
 func TestSnapshotTransferIsNotBegunAnew(t *testing.T) {
 	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	begins := 0
@@ -346,7 +346,7 @@ func TestSnapshotTransferIsNotBegunAnew(t *testing.T) {
 		}
 	}
 	slow := 0
-	c.cut = func(m raft.Message) bool { // one chunk in a heartbeat or two
+	c.cut = func(m raft.Message) bool { // deliver one chunk every one or two heartbeats
 		if m.Kind != raft.MsgSnapshot || len(m.Chunk.Data) == 0 {
 			return false
 		}
@@ -370,7 +370,7 @@ func TestSnapshotTransferIsNotBegunAnew(t *testing.T) {
 	c.sameLogs(1, 2, 3)
 }
 
-// A leader keeps the entries after the snapshot that it is sending, so that the follower can go on from it.
+// The leader keeps the entries after the snapshot that it is sending, so that the follower can continue from it.
 func TestCompactKeepsWhatASnapshotNeeds(t *testing.T) {
 	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	of := c.core(1).FirstIndex()
@@ -380,16 +380,16 @@ func TestCompactKeepsWhatASnapshotNeeds(t *testing.T) {
 	c.propose(1, 5)
 	c.settle()
 	if s, ok := c.core(1).Compact(c.nodes[1].id(c.nodes[1].applied)); ok {
-		t.Errorf("compacted up to %v while a snapshot up to %d is on its way", s.Last, of)
+		t.Errorf("compacted up to %v while a snapshot up to %d is in flight", s.Last, of)
 	}
 	c.heal()
 	c.tick(3 * electionTicks)
 	if _, ok := c.core(1).Compact(c.nodes[1].id(c.nodes[1].applied)); !ok {
-		t.Error("the follower is back, and the log cannot be compacted")
+		t.Error("the log cannot be compacted, although the follower has caught up")
 	}
 }
 
-// A log without room does not wait for the follower, which gets another snapshot.
+// If the log is out of space, compaction does not wait for the follower, which then gets another snapshot.
 func TestForceCompactKeepsNothing(t *testing.T) {
 	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	c.heal()
@@ -408,8 +408,8 @@ func TestForceCompactKeepsNothing(t *testing.T) {
 	c.sameLogs(1, 2, 3)
 }
 
-// A read of the snapshot that fails is tried again at the next sign of life, from the begin: not at once,
-// and not never.
+// If reading the snapshot fails, the leader starts over at the follower's next reply. It neither retries immediately
+// nor gives up.
 func TestUnreadableSnapshotIsTriedAgain(t *testing.T) {
 	c := behind(t, raft.Config{})
 	l := c.nodes[1]
@@ -430,8 +430,8 @@ func TestUnreadableSnapshotIsTriedAgain(t *testing.T) {
 	c.sameLogs(1, 2, 3)
 }
 
-// A chunk that is not what was asked for, of another snapshot, from another place, or too old, is never
-// sent on.
+// The leader never sends a chunk that does not match its read request: one of another snapshot, at another offset, or
+// too old.
 func TestWrongChunksAreNotSent(t *testing.T) {
 	for name, spoil := range map[string]func(r *raft.ReadChunk, c *raft.Chunk){
 		"older than the log":  func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 20 },
@@ -439,7 +439,7 @@ func TestWrongChunksAreNotSent(t *testing.T) {
 		"from another offset": func(_ *raft.ReadChunk, c *raft.Chunk) { c.Offset = 1 },
 		"of another term":     func(r *raft.ReadChunk, _ *raft.Chunk) { r.Term = 7 },
 		"for another server":  func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 2 },
-		"for nobody":          func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 9 },
+		"for a non-member":    func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 9 },
 		"of another request":  func(r *raft.ReadChunk, _ *raft.Chunk) { r.Of.Index = 5 },
 	} {
 		c := behind(t, raft.Config{})
@@ -448,7 +448,7 @@ func TestWrongChunksAreNotSent(t *testing.T) {
 		c.heal()
 		c.tick(electionTicks)
 		if len(l.held) != 1 {
-			t.Fatalf("%s: %d chunks were asked for, want 1", name, len(l.held))
+			t.Fatalf("%s: got %d chunk reads, want 1", name, len(l.held))
 		}
 		r := l.held[0]
 		chunk := chunkOf(raft.Snapshot{Last: l.base, Configuration: raft.NewConfiguration(1, 2, 3)}, 0, machineState, true)
@@ -462,12 +462,12 @@ func TestWrongChunksAreNotSent(t *testing.T) {
 		l.core.ChunkRead(r, *chunk, nil)
 		c.settle()
 		if sent > 0 {
-			t.Errorf("%s: was sent", name)
+			t.Errorf("%s: the chunk was sent", name)
 		}
 	}
 }
 
-// A chunk that cannot be stored begins the snapshot anew; the answer says so.
+// If a chunk cannot be stored, the follower's reply asks the leader to restart the transfer.
 func TestUnstorableSnapshotBeginsAnew(t *testing.T) {
 	l := server(t, 3)
 	s := snapshotUpto(1, 9)
@@ -491,17 +491,16 @@ func TestUnstorableSnapshotBeginsAnew(t *testing.T) {
 		l.core.Ready(&r)
 		m := one(t, append(r.SendNow, r.SendAfterSync...), raft.MsgSnapshotReply)
 		if !m.Reject || m.Chunk.Offset != 0 || m.Chunk.Done || m.Seq != 4 || r.Restore != nil {
-			t.Errorf("done %v: got %+v %+v, want a refusal from 0 on", done, m, m.Chunk)
+			t.Errorf("done %v: got %+v %+v, want a rejection at offset 0", done, m, m.Chunk)
 		}
-		l.core.ChunkStored(stored, nil) // late, of the attempt that failed
+		l.core.ChunkStored(stored, nil) // a late completion from the failed attempt
 		if l.core.Ready(&r); r.Restore != nil {
-			t.Errorf("done %v: restored what could not be stored", done)
+			t.Errorf("done %v: restored a snapshot that could not be stored", done)
 		}
 	}
 }
 
-// A snapshot whose leader was deposed while it was being stored is good all the same: what is in it is
-// committed.
+// A snapshot stays valid if its leader is deposed while it is being stored, because it contains only committed entries.
 func TestSnapshotOutlivesItsLeader(t *testing.T) {
 	l := server(t, 3, 1)
 	if err := l.core.Step(raft.Message{
@@ -516,13 +515,13 @@ func TestSnapshotOutlivesItsLeader(t *testing.T) {
 	l.core.ChunkStored(store, nil)
 	l.pay()
 	if sent := l.take(); len(l.restore) != 1 || l.core.CommitIndex() != 9 || len(sent) > 0 {
-		t.Errorf("restored %v, committed %d, told %+v; want it restored, and nobody told", l.restore, l.core.CommitIndex(),
+		t.Errorf("restored %v, committed %d, sent %+v; want it restored, and no reply", l.restore, l.core.CommitIndex(),
 			sent)
 	}
 }
 
-// Figure 13, 6, when the entries come while the snapshot is being stored: the log has caught up, and
-// nothing is replaced.
+// Figure 13, 6: if the entries arrive while the snapshot is being stored, the log has caught up, and nothing is
+// replaced.
 func TestSnapshotThatWasOvertakenReplacesNothing(t *testing.T) {
 	l := server(t, 3, 1)
 	l.stall = true
@@ -538,9 +537,9 @@ func TestSnapshotThatWasOvertakenReplacesNothing(t *testing.T) {
 	l.pay()
 	m := one(t, l.take(), raft.MsgSnapshotReply)
 	if s := l.core.Status(); len(l.restore) > 0 || l.terms() != "[1 1 1 1]" || s.CommitIndex != 3 || s.LastIndex != 4 {
-		t.Errorf("got %+v, restored %v; want the log as it was, 3 of it committed", s, l.restore)
+		t.Errorf("got %+v, restored %v; want an unchanged log and commit index 3", s, l.restore)
 	}
 	if !m.Chunk.Done || m.Match != 3 {
-		t.Errorf("got %+v %+v, want word that it needs no more", m, m.Chunk)
+		t.Errorf("got %+v %+v, want Done with match 3", m, m.Chunk)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// tailModel is a tail as one slice, beside one in chunks, and the spans that were handed out.
+// tailModel compares a chunked tail with a plain slice, and records the spans that the tail has returned.
 type tailModel struct {
 	t       *testing.T
 	rng     *rand.Rand
@@ -29,7 +29,7 @@ func (m *tailModel) id(index Index) EntryID {
 	return EntryID{Term: m.entries[index-m.prev.Index-1].Term, Index: index}
 }
 
-// upTo returns a random index of [from, to].
+// randomIndex returns a random index in [from, to].
 func (m *tailModel) upTo(from, to Index) Index { return from + Index(m.rng.IntN(int(to-from)+1)) }
 
 func (m *tailModel) append() {
@@ -41,7 +41,7 @@ func (m *tailModel) append() {
 	m.entries = slices.Concat(m.entries, entries)
 }
 
-// truncate drops uncommitted entries, often exactly from the beginning of a chunk on.
+// truncate drops uncommitted entries, often exactly at a chunk boundary.
 func (m *tailModel) truncate() {
 	m.term++
 	to := m.upTo(m.commit, m.last())
@@ -66,7 +66,7 @@ func (m *tailModel) forget() {
 	m.prev, m.entries = m.id(m.prev.Index+Index(n)), m.entries[n:]
 }
 
-// read takes a span, and a message, which is as long as the limits allow.
+// read requests a span and a message. The message must be as long as the limits allow.
 func (m *tailModel) read() {
 	after := m.upTo(m.prev.Index, m.last())
 	upto := m.upTo(after, m.last())
@@ -103,7 +103,7 @@ func (m *tailModel) check() {
 	}
 }
 
-// TestTailAgainstModel: a list of chunks behaves as one slice, and what was handed out never changes.
+// The chunked tail behaves like a single slice, and the spans that it has returned never change.
 func TestTailAgainstModel(t *testing.T) {
 	for seed := range uint64(40) {
 		m := &tailModel{t: t, rng: rand.New(rand.NewPCG(seed, 1)), term: 1}
@@ -127,7 +127,7 @@ func TestTailAgainstModel(t *testing.T) {
 	}
 }
 
-// TestTruncatedEntriesAreReleased: a leader that has entries replaced again and again fills no memory (L7).
+// A leader that repeatedly overwrites entries must not be able to fill the follower's memory (L7).
 func TestTruncatedEntriesAreReleased(t *testing.T) {
 	var l tail
 	for term := Term(1); term <= 100; term++ {
@@ -143,6 +143,6 @@ func TestTruncatedEntriesAreReleased(t *testing.T) {
 		held += c.bytes
 	}
 	if held > 2*l.bytes {
-		t.Errorf("%d KiB are held for %d KiB counted", held>>10, l.bytes>>10)
+		t.Errorf("%d KiB retained for %d KiB counted, want at most twice as much", held>>10, l.bytes>>10)
 	}
 }

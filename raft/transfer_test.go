@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The tests of this file are claims of thesis §3.10 (leadership transfer), and of what picks a leader.
+// These tests check the rules of thesis §3.10 (leadership transfer), and election priorities.
 
 func kinds(sent []raft.Message) map[raft.MessageKind]int {
 	n := map[raft.MessageKind]int{}
@@ -29,7 +29,7 @@ func TestTransferCompletesTheLogFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n := l.core.Propose(commands(1, 1)); n != 0 || l.core.TransferTo() != 2 {
-		t.Errorf("took %d commands, transfers to %d; want none from the first moment on, and 2", n, l.core.TransferTo())
+		t.Errorf("accepted %d commands, transfer target %d; want 0 and 2", n, l.core.TransferTo())
 	}
 	l.pay()
 	if got := kinds(l.take()); got[raft.MsgTimeoutNow] > 0 || got[raft.MsgAppend] != 2 {
@@ -38,7 +38,7 @@ func TestTransferCompletesTheLogFirst(t *testing.T) {
 	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 3})
 	if got := kinds(l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
 		Match: 2})); got[raft.MsgTimeoutNow] > 0 {
-		t.Error("TimeoutNow to a server that lacks an entry")
+		t.Error("sent TimeoutNow to a server that lacks an entry")
 	}
 	sent := l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 3})
 	if m := one(t, sent, raft.MsgTimeoutNow); m.To != 2 || m.Term != 1 {
@@ -46,7 +46,7 @@ func TestTransferCompletesTheLogFirst(t *testing.T) {
 	}
 	if got := kinds(l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
 		Match: 3})); got[raft.MsgTimeoutNow] > 0 {
-		t.Error("TimeoutNow twice")
+		t.Error("sent TimeoutNow twice")
 	}
 	l.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: raft.EntryID{Term: 1, Index: 3}, Transfer: true})
 	if s := l.core.Status(); s.Role != raft.Follower || s.TransferTo != raft.None || s.Vote != 2 {
@@ -54,9 +54,8 @@ func TestTransferCompletesTheLogFirst(t *testing.T) {
 	}
 }
 
-// "This request has the same effect as the target server's election timer firing: the target server starts
-// a new election (incrementing its term and becoming a candidate)." It does not ask before (§9.6), and does
-// not wait.
+// "This request has the same effect as the target server's election timer firing: the target server starts a new
+// election (incrementing its term and becoming a candidate)." It skips the pre-vote (§9.6), and does not wait.
 func TestTimeoutNowBeginsAnElection(t *testing.T) {
 	l := server(t, 3, 1)
 	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
@@ -65,21 +64,21 @@ func TestTimeoutNowBeginsAnElection(t *testing.T) {
 		t.Errorf("got %+v, want a candidate in term 2", s)
 	}
 	if got := kinds(sent); got[raft.MsgVote] != 2 || len(got) != 1 {
-		t.Fatalf("sent %v, want RequestVote to two", got)
+		t.Fatalf("sent %v, want RequestVote to both peers", got)
 	}
 	for _, m := range sent {
 		if !m.Transfer {
-			t.Errorf("%+v does not say that the leader wants it: whoever hears the leader will refuse", m)
+			t.Errorf("%+v lacks the Transfer flag, so servers that hear from the leader would ignore it", m)
 		}
 	}
-	// The next try is its own.
+	// If that election fails, the next one is a regular election.
 	for range 6 * electionTicks {
 		l.core.Tick()
 		l.pay()
 	}
 	for _, m := range l.take() {
 		if m.Transfer || m.Kind == raft.MsgVote {
-			t.Errorf("an election later: got %+v, want pre-votes", m)
+			t.Errorf("next election: got %+v, want pre-votes", m)
 		}
 	}
 }
@@ -101,12 +100,12 @@ func TestTimeoutNowOfOthersIsIgnored(t *testing.T) {
 	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
 	if err := l.core.Step(raft.Message{Kind: raft.MsgTimeoutNow, From: 3, To: 1, Term: 2}); err == nil ||
 		l.core.Role() != raft.Follower {
-		t.Errorf("not the leader: got %v and %v, want it refused", err, l.core.Role())
+		t.Errorf("TimeoutNow from a non-leader: got %v and %v, want an error and a follower", err, l.core.Role())
 	}
 	alone := server(t, 3, 1)
 	alone.get(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
 	if got := alone.core.Role(); got != raft.Follower {
-		t.Errorf("a server that follows nobody: %v, want a follower", got)
+		t.Errorf("server without a leader: got %v, want a follower", got)
 	}
 }
 
@@ -122,18 +121,17 @@ func TestTransferPassesTheLeadersLease(t *testing.T) {
 			t.Errorf("with the flag %v: got %+v", transfer, sent)
 		}
 	}
-	// The flag is no way around the election restriction.
+	// The flag does not bypass the election restriction.
 	l := server(t, 3, 1, 1)
 	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 	if m := one(t, l.get(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: l.id(1), Transfer: true}),
 		raft.MsgVoteReply); !m.Reject {
-		t.Error("a vote for a shorter log")
+		t.Error("granted a vote to a candidate with a shorter log")
 	}
 }
 
-// "If leadership transfer does not complete after about an election timeout, the prior leader aborts the
-// transfer and resumes accepting client requests": when the target cannot be brought up to date, and when
-// TimeoutNow is lost.
+// "If leadership transfer does not complete after about an election timeout, the prior leader aborts the transfer and
+// resumes accepting client requests". Here, either the target cannot catch up, or TimeoutNow is lost.
 func TestTransferThatFailsIsGivenUp(t *testing.T) {
 	for _, lost := range []raft.MessageKind{raft.MsgAppend, raft.MsgTimeoutNow} {
 		c := newCrowd(t, raft.Config{}, 1, 2, 3)
@@ -153,15 +151,15 @@ func TestTransferThatFailsIsGivenUp(t *testing.T) {
 			ticks++
 		}
 		if ticks != electionTicks || c.core(1).Role() != raft.Leader {
-			t.Errorf("without %v: %v, took commands again after %d ticks; want %d", lost, c.core(1).Role(), ticks, electionTicks)
+			t.Errorf("%v lost: got %v, accepting commands after %d ticks; want %d", lost, c.core(1).Role(), ticks, electionTicks)
 		}
 		c.heal()
 		if err := c.core(1).Transfer(3); err != nil {
-			t.Errorf("without %v, a second try: %v", lost, err)
+			t.Errorf("%v lost, second transfer: %v", lost, err)
 		}
 		c.settle()
 		if c.core(3).Role() != raft.Leader {
-			t.Errorf("without %v, the second try: server 3 is %v", lost, c.core(3).Role())
+			t.Errorf("%v lost, second transfer: server 3 is %v, want leader", lost, c.core(3).Role())
 		}
 	}
 }
@@ -184,7 +182,7 @@ func TestTransferNeedsNoElectionTimeout(t *testing.T) {
 	c.sameLogs(3, 1, 2)
 }
 
-// None asks for the best: the highest priority, then the longest log.
+// A transfer to None picks the voter with the highest priority, and among those the one with the longest log.
 func TestTransferToTheBest(t *testing.T) {
 	for _, c := range []struct {
 		name       string
@@ -194,7 +192,7 @@ func TestTransferToTheBest(t *testing.T) {
 	}{
 		{"the longest log", nil, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 3},
 		{"priority", map[raft.NodeID]uint8{4: 9}, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 4},
-		{"of equal priority", map[raft.NodeID]uint8{4: 9, 2: 9}, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 2},
+		{"equal priority", map[raft.NodeID]uint8{4: 9, 2: 9}, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 2},
 		{"never a learner", map[raft.NodeID]uint8{5: 9}, map[raft.NodeID]raft.Index{2: 1, 3: 1, 4: 2, 5: 3}, 4},
 	} {
 		configuration := with(t, raft.NewConfiguration(1, 2, 3, 4), raft.Change{Kind: raft.AddLearner, ID: 5})
@@ -235,12 +233,12 @@ func TestTransferRefusals(t *testing.T) {
 		}
 	}
 	refused("at a follower", 2, 3, raft.ErrNotLeader, "transfer leadership to 3")
-	refused("to a stranger", 1, 9, raft.ErrNotMember, "the members are 1 2 3 4 +5")
+	refused("to a non-member", 1, 9, raft.ErrNotMember, "the members are 1 2 3 4 +5")
 	refused("to itself", 1, 1, raft.ErrNotVoter, "it is already the leader")
 	refused("to a learner", 1, 5, raft.ErrNotVoter, "the members are 1 2 3 4 +5")
-	refused("to one that is not heard", 1, 4, raft.ErrNoQuorum, "is unreachable")
+	refused("to an unreachable server", 1, 4, raft.ErrNoQuorum, "is unreachable")
 	if got := c.core(1); got.TransferTo() != raft.None || got.LastIndex() != last || got.Role() != raft.Leader {
-		t.Errorf("refusals changed the leader to %+v", got.Status())
+		t.Errorf("rejected transfers changed the leader to %+v", got.Status())
 	}
 	c.cut = func(raft.Message) bool { return true }
 	c.propose(1, 1)
@@ -250,19 +248,19 @@ func TestTransferRefusals(t *testing.T) {
 	refused("twice", 1, 3, raft.ErrTransferring, "to 2")
 	if err := c.core(1).ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 6}}); !errors.Is(err,
 		raft.ErrTransferring) {
-		t.Errorf("a change while leadership is handed over: got %v, want %v", err, raft.ErrTransferring)
+		t.Errorf("ChangeConfig during a transfer: got %v, want %v", err, raft.ErrTransferring)
 	}
 	alone := newCrowd(t, raft.Config{}, 1)
 	alone.elect(1)
 	if err := alone.core(1).Transfer(raft.None); !errors.Is(err, raft.ErrNoQuorum) {
-		t.Errorf("of one server, to whoever is best: got %v, want %v", err, raft.ErrNoQuorum)
+		t.Errorf("transfer to None in a one-server cluster: got %v, want %v", err, raft.ErrNoQuorum)
 	}
 	if err := c.core(2).ChangeConfig(nil); !errors.Is(err, raft.ErrNotLeader) {
 		t.Errorf("a change at a follower: got %v, want %v", err, raft.ErrNotLeader)
 	}
 }
 
-// prioritized returns three servers of which only server 3 has a high priority, and 2 a middle one.
+// prioritized returns one of three servers. Server 3 has the highest priority, and server 1 the lowest.
 func prioritized(t *testing.T, own raft.NodeID) *lone {
 	t.Helper()
 	c := raft.NewConfiguration(1, 2, 3)
@@ -271,8 +269,8 @@ func prioritized(t *testing.T, own raft.NodeID) *lone {
 		Bootstrap: c}, raft.Boot{})
 }
 
-// Election priority with decay: a server lets as many election timeouts more pass as there are higher
-// priorities, once; then it stands as any other, for those above it may be gone.
+// Election priority decays. A server first waits one extra election timeout per higher priority. After that, it
+// campaigns like any other server, because the preferred servers may be down.
 func TestPriorityDecays(t *testing.T) {
 	for id, want := range map[raft.NodeID]int{3: 1, 2: 2, 1: 3} {
 		l := prioritized(t, id)
@@ -281,37 +279,37 @@ func TestPriorityDecays(t *testing.T) {
 			for l.pay(); len(l.take()) == 0; l.pay() {
 				l.core.Tick()
 				if ticks++; ticks > 10*electionTicks {
-					t.Fatalf("server %d never stands", id)
+					t.Fatalf("server %d never campaigns", id)
 				}
 			}
 			return ticks / electionTicks
 		}
 		if got := timeouts(); got != want {
-			t.Errorf("server %d stands after %d election timeouts, want %d", id, got, want)
+			t.Errorf("server %d campaigns after %d election timeouts, want %d", id, got, want)
 		}
 		if got := timeouts(); got != 1 {
-			t.Errorf("server %d stands again after %d election timeouts, want 1", id, got)
+			t.Errorf("server %d campaigns again after %d election timeouts, want 1", id, got)
 		}
-		// A leader that is heard gives those of higher priority their turn again.
+		// Hearing from a leader restores the extra wait.
 		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
 		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
 		l.take()
 		if got := timeouts(); got != want {
-			t.Errorf("after a leader, server %d stands after %d election timeouts, want %d", id, got, want)
+			t.Errorf("after a heartbeat, server %d campaigns after %d election timeouts, want %d", id, got, want)
 		}
 	}
 }
 
-// Priority is patience only: it never stands in the way of a vote, or of the leader's wish.
+// Priority only delays campaigning. It never blocks a vote or a leadership transfer.
 func TestPriorityDeniesNoVote(t *testing.T) {
 	l := prioritized(t, 3)
 	if m := one(t, l.get(t, raft.Message{Kind: raft.MsgVote, From: 1, Term: 1}), raft.MsgVoteReply); m.Reject {
-		t.Error("a server of high priority refused its vote to one of low priority")
+		t.Error("a high-priority server rejected a low-priority candidate")
 	}
 	low := prioritized(t, 1)
 	low.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 1})
 	sent := low.get(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 1})
 	if !slices.ContainsFunc(sent, func(m raft.Message) bool { return m.Kind == raft.MsgVote }) {
-		t.Errorf("got %+v: a server of low priority waits although the leader wants it", sent)
+		t.Errorf("got %+v, want a low-priority server to campaign immediately after TimeoutNow", sent)
 	}
 }

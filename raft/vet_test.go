@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// voter returns server 1 of three, a follower of 2 in term 5, whose log is 1 1 5 5 with three entries
-// committed.
+// newFollowerOf2 returns server 1 of three, which follows server 2 in term 5. Its log has the terms 1 1 5 5, and three
+// entries are committed.
 func voter(t *testing.T) *lone {
 	t.Helper()
 	l := server(t, 3, 1, 1, 5, 5)
@@ -18,8 +18,7 @@ func voter(t *testing.T) *lone {
 	return l
 }
 
-// TestImpossibleMessagesAreDroppedAndCounted: what no correct server sends changes nothing but the count of
-// such.
+// A message that no correct server would send changes nothing except Status.Dropped.
 func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 	span := func(prev raft.EntryID, entries ...raft.Entry) raft.Span {
 		return raft.Span{Prev: prev, Entries: entries}
@@ -36,34 +35,34 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 		name, want string
 		m          raft.Message
 	}{
-		{"for another", "for 2 delivered to 1", raft.Message{Kind: raft.MsgHeartbeat, From: 3, To: 2, Term: 5}},
+		{"wrong recipient", "for 2 delivered to 1", raft.Message{Kind: raft.MsgHeartbeat, From: 3, To: 2, Term: 5}},
 		{"kind 0", "kind MessageKind(0)", raft.Message{From: 2, Term: 5}},
 		{"kind 15", "kind MessageKind(15)", raft.Message{Kind: 15, From: 2, Term: 5}},
 		{"kind 255", "kind MessageKind(255)", raft.Message{Kind: 255, From: 2, Term: 5}},
 		{"term 0", "term 0; want 1 to", raft.Message{Kind: raft.MsgVote, From: 3}},
-		{"last term", "term 18446744073709551615", raft.Message{Kind: raft.MsgVote, From: 3, Term: math.MaxUint64}},
-		{"beyond the terms", fmt.Sprint(uint64(1)<<62 + 1), raft.Message{Kind: raft.MsgAppendReply, From: 3,
+		{"maximum term", "term 18446744073709551615", raft.Message{Kind: raft.MsgVote, From: 3, Term: math.MaxUint64}},
+		{"term out of range", fmt.Sprint(uint64(1)<<62 + 1), raft.Message{Kind: raft.MsgAppendReply, From: 3,
 			Term: 1<<62 + 1}},
 		{"from itself", "from 1, which is not a peer in 1 2 3", raft.Message{Kind: raft.MsgVote, From: 1, Term: 6}},
-		{"from nobody", "from 0, which is not a peer", raft.Message{Kind: raft.MsgHeartbeat, Term: 5}},
-		{"an answer of a stranger", "from 9, which is no", raft.Message{Kind: raft.MsgVoteReply, From: 9, Term: 5}},
-		{"a newer term of a stranger's answer", "from 9", raft.Message{Kind: raft.MsgAppendReply, From: 9, Term: 99,
+		{"from ID 0", "from 0, which is not a peer", raft.Message{Kind: raft.MsgHeartbeat, Term: 5}},
+		{"reply from a non-member", "from 9, which is no", raft.Message{Kind: raft.MsgVoteReply, From: 9, Term: 5}},
+		{"newer term in a non-member's reply", "from 9", raft.Message{Kind: raft.MsgAppendReply, From: 9, Term: 99,
 			Reject: true}},
-		{"a read of a stranger", "from 9", raft.Message{Kind: raft.MsgReadIndex, From: 9, Term: 5}},
-		{"a read's answer of a stranger", "from 9", raft.Message{Kind: raft.MsgReadIndexReply, From: 9, Term: 5}},
+		{"read from a non-member", "from 9", raft.Message{Kind: raft.MsgReadIndex, From: 9, Term: 5}},
+		{"read reply from a non-member", "from 9", raft.Message{Kind: raft.MsgReadIndexReply, From: 9, Term: 5}},
 		{"two leaders, append", "from 3 in term 5, whose leader is 2", raft.Message{Kind: raft.MsgAppend, From: 3, Term: 5,
 			Span: span(at(5, 4))}},
 		{"two leaders, heartbeat", "whose leader is 2", raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 5}},
 		{"two leaders, snapshot", "whose leader is 2", raft.Message{Kind: raft.MsgSnapshot, From: 3, Term: 5,
 			Chunk: chunkOf(good, 0, "x", true)}},
 		{"two leaders, transfer", "whose leader is 2", raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 5}},
-		{"a far index", fmt.Sprint(uint64(1)<<62 + 1), raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
+		{"index out of range", fmt.Sprint(uint64(1)<<62 + 1), raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(at(5, 1<<62+1))}},
-		{"the last index", "AppendEntries after", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
+		{"maximum index", "AppendEntries after", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(at(5, math.MaxUint64), entriesOf(5)...)}},
-		{"falling terms", "term 1 after term 5", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5, Span: span(at(5, 4),
+		{"decreasing terms", "term 1 after term 5", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5, Span: span(at(5, 4),
 			entriesOf(5, 1)...)}},
-		{"a term below the one before", "term 4 after term 5", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
+		{"a term below the previous one", "term 4 after term 5", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(at(5, 4), entriesOf(4)...)}},
 		{"an entry of term 0", "term 0 after term 0", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(raft.EntryID{}, entriesOf(0)...)}},
@@ -71,9 +70,9 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 			Term: 5, Span: span(at(5, 4), entriesOf(6)...)}},
 		{"a previous entry of a later term", "of term 5 with an entry of term 6", raft.Message{Kind: raft.MsgAppend,
 			From: 2, Term: 5, Span: span(at(6, 4))}},
-		{"against what is committed", "with 4.3 where 5.3 is committed", raft.Message{Kind: raft.MsgAppend, From: 2,
+		{"conflict with committed entry", "with 4.3 where 5.3 is committed", raft.Message{Kind: raft.MsgAppend, From: 2,
 			Term: 5, Span: span(at(1, 2), entriesOf(4, 5)...)}},
-		{"against it, in a newer term", "with 4.3 where 5.3 is committed", raft.Message{Kind: raft.MsgAppend, From: 3,
+		{"same conflict, newer term", "with 4.3 where 5.3 is committed", raft.Message{Kind: raft.MsgAppend, From: 3,
 			Term: 7, Span: span(at(1, 2), entriesOf(4, 5)...)}},
 		{"no configuration", "with entry 5: malformed configuration", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(at(5, 4), config(nil))}},
@@ -86,11 +85,11 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 				config(raft.Configuration{LastID: 1, Members: []raft.Member{{ID: 1, Learner: true}}}.AppendTo(nil)))}},
 		{"a snapshot without a chunk", "InstallSnapshot without a chunk", raft.Message{Kind: raft.MsgSnapshot, From: 2,
 			Term: 5}},
-		{"an answer without a chunk", "InstallSnapshotReply without a chunk", raft.Message{Kind: raft.MsgSnapshotReply,
+		{"a reply without a chunk", "InstallSnapshotReply without a chunk", raft.Message{Kind: raft.MsgSnapshotReply,
 			From: 2, Term: 5}},
-		{"a snapshot of nothing", "up to 5.0", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
+		{"a snapshot at index 0", "up to 5.0", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
 			Chunk: bad(func(s *raft.Snapshot) { s.Last.Index = 0 })}},
-		{"a snapshot far away", "up to 5.18446744073709551615", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
+		{"maximum snapshot index", "up to 5.18446744073709551615", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
 			Chunk: bad(func(s *raft.Snapshot) { s.Last.Index = math.MaxUint64 })}},
 		{"a snapshot of term 0", "up to 0.9", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
 			Chunk: bad(func(s *raft.Snapshot) { s.Last.Term = 0 })}},
@@ -100,9 +99,9 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 			Term: 5, Chunk: bad(func(s *raft.Snapshot) { s.ConfigurationIndex = 10 })}},
 		{"a snapshot without a configuration", "without a configuration", raft.Message{Kind: raft.MsgSnapshot, From: 2,
 			Term: 5, Chunk: bad(func(s *raft.Snapshot) { s.Configuration = raft.Configuration{} })}},
-		{"a snapshot with a wrong one", "listed twice", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
+		{"invalid snapshot configuration", "listed twice", raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5,
 			Chunk: bad(func(s *raft.Snapshot) { s.Configuration = raft.NewConfiguration(1, 1) })}},
-		{"a chunk that ends before it begins", "1 bytes at 18446744073709551615 overflows",
+		{"chunk offset overflows", "1 bytes at 18446744073709551615 overflows",
 			raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5, Chunk: chunkOf(good, math.MaxUint64, "x", false)}},
 	} {
 		l := voter(t)
@@ -125,22 +124,22 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 	}
 }
 
-// What comes late, twice, or before its turn is no fault: it is answered or ignored, and never counted.
+// A message that is delayed, duplicated or early is valid. It is answered or ignored, and not counted as dropped.
 func TestPossibleMessagesAreNotCounted(t *testing.T) {
 	for name, m := range map[string]raft.Message{
 		"a gap": {Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: raft.Span{Prev: raft.EntryID{Term: 5, Index: 9}}},
-		"commit beyond the end": {Kind: raft.MsgAppend, From: 2, Term: 5, Commit: 1 << 40,
+		"commit beyond the log": {Kind: raft.MsgAppend, From: 2, Term: 5, Commit: 1 << 40,
 			Span: raft.Span{Prev: raft.EntryID{Term: 5, Index: 4}}},
-		"a heartbeat beyond it": {Kind: raft.MsgHeartbeat, From: 2, Term: 5, Commit: 1 << 60},
-		"a conflict below it": {Kind: raft.MsgAppend, From: 2, Term: 5,
+		"heartbeat beyond the log": {Kind: raft.MsgHeartbeat, From: 2, Term: 5, Commit: 1 << 60},
+		"conflicting previous entry": {Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: raft.Span{Prev: raft.EntryID{Term: 4, Index: 4}}},
-		"an older leader":        {Kind: raft.MsgAppend, From: 3, Term: 4},
-		"an answer never asked":  {Kind: raft.MsgAppendReply, From: 3, Term: 5, Match: 99},
-		"a vote never asked for": {Kind: raft.MsgVoteReply, From: 3, Term: 5},
-		"a chunk out of turn": {Kind: raft.MsgSnapshot, From: 2, Term: 5, Chunk: chunkOf(snapshotUpto(5, 9), 7, "x",
+		"an older leader":          {Kind: raft.MsgAppend, From: 3, Term: 4},
+		"unsolicited append reply": {Kind: raft.MsgAppendReply, From: 3, Term: 5, Match: 99},
+		"unsolicited vote reply":   {Kind: raft.MsgVoteReply, From: 3, Term: 5},
+		"out-of-order chunk": {Kind: raft.MsgSnapshot, From: 2, Term: 5, Chunk: chunkOf(snapshotUpto(5, 9), 7, "x",
 			true)},
-		"a candidate's vote": {Kind: raft.MsgVote, From: 9, Term: 9},
+		"non-member's vote request": {Kind: raft.MsgVote, From: 9, Term: 9},
 	} {
 		l := voter(t)
 		l.get(t, m)
@@ -150,7 +149,7 @@ func TestPossibleMessagesAreNotCounted(t *testing.T) {
 	}
 }
 
-// TestLeaderCountsWhatWasNeverSent: an acknowledgement beyond the log moves nothing and is counted.
+// An acknowledgement beyond the end of the log has no effect, and is counted as dropped.
 func TestLeaderCountsWhatWasNeverSent(t *testing.T) {
 	l := reading(t, raft.Config{}, 3)
 	for _, m := range []raft.Message{
@@ -165,7 +164,7 @@ func TestLeaderCountsWhatWasNeverSent(t *testing.T) {
 	}
 }
 
-// TestStrangersRaiseNoTerms: neither an answer nor a message out of range moves a server to another term.
+// A message whose term is out of range does not change the server's term, whatever its kind.
 func TestStrangersRaiseNoTerms(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for _, term := range []raft.Term{1<<62 + 1, math.MaxUint64} {

@@ -41,7 +41,7 @@ func TestScriptIsRecorded(t *testing.T) {
 	for _, m := range r.Messages {
 		fates[m.Fate]++
 		if m.Fate == chronicle.Received && m.Ended <= m.Sent {
-			t.Errorf("%v from %d to %d arrived at %d, left at %d", m.Kind, m.From, m.To, m.Ended, m.Sent)
+			t.Errorf("%v from %d to %d: arrived at %d, want after it was sent at %d", m.Kind, m.From, m.To, m.Ended, m.Sent)
 		}
 	}
 	if fates[chronicle.Lost] != 1 || fates[chronicle.Received] < 10 {
@@ -57,7 +57,7 @@ func TestScriptIsRecorded(t *testing.T) {
 		last = step.At
 	}
 	if !led || !down {
-		t.Errorf("1 led: %v, 3 went down: %v, want both", led, down)
+		t.Errorf("recorded that 1 became leader: %v, that 3 crashed: %v; want both", led, down)
 	}
 	commands := 0
 	for _, row := range r.Rows {
@@ -73,12 +73,12 @@ func TestScriptIsRecorded(t *testing.T) {
 func TestNoScriptIsAnError(t *testing.T) {
 	for _, text := range []string{"", "# nothing\n", "cluster\n", "----\n", "dance\n----\n"} {
 		if err := rafttest.RunScript(&rafttest.Script{}, strings.NewReader(text)); err == nil {
-			t.Errorf("%q was taken for a script", text)
+			t.Errorf("RunScript(%q) succeeded, want an error", text)
 		}
 	}
 }
 
-// TestRecordingChangesNothing compares a run with its record and without.
+// TestRecordingChangesNothing compares a run with a recorder and one without.
 func TestRecordingChangesNothing(t *testing.T) {
 	o := sim.Options{Seed: 7, Duration: 2 * time.Second}
 	plain, err := sim.Run(o)
@@ -91,7 +91,7 @@ func TestRecordingChangesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	if plain.Hash != recorded.Hash {
-		t.Errorf("hash: got %#x with a record, want %#x", recorded.Hash, plain.Hash)
+		t.Errorf("hash: got %#x with a recorder, want %#x", recorded.Hash, plain.Hash)
 	}
 	r := o.Chronicle.Record()
 	received := int64(0)

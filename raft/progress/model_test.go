@@ -7,19 +7,19 @@ import (
 	"testing"
 )
 
-// model is a leader with one follower, a network between them that a seed has spoilt, and nothing else: the
-// entries (prev, last] that messages carry, and whether the follower has them.
+// model simulates a leader, one follower, and a network with random faults. It tracks only indexes: the range (prev,
+// last] that each message carries, and the end of the follower's log.
 type model struct {
 	t        *testing.T
 	seed     uint64
 	rng      *rand.Rand
 	p        Progress
-	last     uint64 // of the leader's log
-	has      uint64 // of it, the follower
-	fastest  uint64 // another follower
+	last     uint64 // last index of the leader's log
+	has      uint64 // last index that the follower has
+	fastest  uint64 // match index of the fastest follower
 	adaptive bool
-	entries  uint64 // of a message, at most
-	bytes    int    // of an entry
+	entries  uint64 // maximum entries per message
+	bytes    int    // bytes per entry
 
 	requests []request
 	answers  []answer
@@ -53,7 +53,7 @@ func newModel(t *testing.T, seed uint64) *model {
 	return m
 }
 
-// send is what a leader does at each turn.
+// send sends as many requests as flow control allows.
 func (m *model) send() {
 	if m.p.Ask {
 		m.requests = append(m.requests, request{m.p.Next - 1, m.p.Next - 1})
@@ -70,7 +70,7 @@ func (m *model) send() {
 	}
 }
 
-// bounded checks what holds after each message.
+// checkBounds checks the invariants that must hold after each message.
 func (m *model) bounded() {
 	m.t.Helper()
 	w := &m.p.Window
@@ -78,9 +78,9 @@ func (m *model) bounded() {
 	case w.Len() > w.Limit() && !m.adaptive, w.Limit() < 1, w.Limit() > m.messagesMax:
 		m.t.Fatalf("seed %d: %d messages in flight, limit %d of %d", m.seed, w.Len(), w.Limit(), m.messagesMax)
 	case w.Len() > m.messagesMax:
-		m.t.Fatalf("seed %d: %d messages in flight, at most %d", m.seed, w.Len(), m.messagesMax)
+		m.t.Fatalf("seed %d: %d messages in flight, want at most %d", m.seed, w.Len(), m.messagesMax)
 	case w.Len() > 1 && w.Bytes() >= m.bytesMax+int(m.entries)*m.bytes:
-		m.t.Fatalf("seed %d: %d bytes in flight, at most %d and a message", m.seed, w.Bytes(), m.bytesMax)
+		m.t.Fatalf("seed %d: %d bytes in flight, want at most %d plus one message", m.seed, w.Bytes(), m.bytesMax)
 	case m.p.Match > m.has:
 		m.t.Fatalf("seed %d: match %d, the follower has %d", m.seed, m.p.Match, m.has)
 	case m.p.Next > m.last+1 || m.p.Next <= m.p.Match:
@@ -112,7 +112,7 @@ func (m *model) take(a answer) {
 	m.bounded()
 }
 
-// disturb does one thing that a bad network does.
+// randomStep appends entries, adds a heartbeat reply, or delivers, drops, duplicates or reorders one message.
 func (m *model) disturb() {
 	switch m.rng.IntN(8) {
 	case 0:
@@ -153,9 +153,9 @@ func (m *model) draw(n int) (i, of int) {
 
 func (m *model) keep() bool { return m.rng.IntN(6) > 0 }
 
-// TestFlowControlAgainstFaults: with messages lost, copied and reordered in both directions, fixed and
-// adaptive windows keep their bounds, what counts as matched is what the follower has, and when the faults
-// end all of the log arrives within a few heartbeats: nothing wedges.
+// TestFlowControlAgainstFaults drops, duplicates and reorders messages in both directions. Fixed and adaptive windows
+// must stay within their bounds, and the match index must never exceed the follower's log. After the faults stop, the
+// follower must catch up within a few heartbeats.
 func TestFlowControlAgainstFaults(t *testing.T) {
 	full := 0
 	for seed := range uint64(3000) {
@@ -163,7 +163,7 @@ func TestFlowControlAgainstFaults(t *testing.T) {
 		for range 300 {
 			m.disturb()
 		}
-		if m.rng.IntN(2) == 0 { // all that is on its way is lost
+		if m.rng.IntN(2) == 0 { // drop all messages in flight
 			m.requests, m.answers = nil, nil
 		}
 		for range 6 {
@@ -183,34 +183,34 @@ func TestFlowControlAgainstFaults(t *testing.T) {
 			}
 		}
 		if m.p.Match != m.last || m.has != m.last || !m.p.Window.Empty() {
-			t.Fatalf("seed %d: wedged: match %d, the follower has %d of %d: %+v", seed, m.p.Match, m.has, m.last, m.p)
+			t.Fatalf("seed %d: replication is stuck: match %d, the follower has %d of %d: %+v", seed, m.p.Match, m.has, m.last, m.p)
 		}
 		full += m.full
 	}
 	if full < 1000 {
-		t.Errorf("windows were full %d times: the test has lost its teeth", full)
+		t.Errorf("too little coverage: windows were full only %d times", full)
 	}
 }
 
-// TestAdaptiveWindowMoves: wide while the follower lags, down again by one message each time that it keeps
-// pace, at the floor after a refusal; never above the maximum, however often it is widened.
+// An adaptive window doubles while the follower lags, shrinks by one message each time that it keeps up, and drops to
+// the minimum after a rejection. It never exceeds the maximum.
 func TestAdaptiveWindowMoves(t *testing.T) {
 	p := New(0, 32, 1<<20)
 	p.Window.MakeAdaptive()
 	if got := p.Window.Limit(); got != 4 {
-		t.Errorf("begins with %d messages, want 4", got)
+		t.Errorf("initial limit: got %d messages, want 4", got)
 	}
 	p.Accepted(0)
 	for _, want := range []int{8, 16, 32, 32} {
 		p.Adapt(9)
 		if got := p.Window.Limit(); got != want {
-			t.Errorf("lags: %d messages, want %d", got, want)
+			t.Errorf("lagging: got %d messages, want %d", got, want)
 		}
 	}
 	for want := 31; want >= 4; want-- {
 		p.Adapt(0)
 		if got := p.Window.Limit(); got != want {
-			t.Errorf("keeps pace: %d messages, want %d", got, want)
+			t.Errorf("keeping up: got %d messages, want %d", got, want)
 		}
 	}
 	p.Adapt(0)
@@ -218,13 +218,13 @@ func TestAdaptiveWindowMoves(t *testing.T) {
 	p.Sent(1, 1)
 	p.Sent(2, 1)
 	if p.Rejected(1, 0); p.Window.Limit() != 4 {
-		t.Errorf("refused: %d messages, want 4", p.Window.Limit())
+		t.Errorf("after a rejection: got %d messages, want 4", p.Window.Limit())
 	}
 	fixed := New(0, 32, 1<<20)
 	fixed.Accepted(0)
 	for _, fastest := range []uint64{9, 0} {
 		if fixed.Adapt(fastest); fixed.Window.Limit() != 32 {
-			t.Errorf("a fixed window moved to %d messages, want 32", fixed.Window.Limit())
+			t.Errorf("a fixed window changed to %d messages, want 32", fixed.Window.Limit())
 		}
 	}
 	for _, most := range []int{1, 3, 4, 5, math.MaxInt - 1, math.MaxInt} {
@@ -241,8 +241,7 @@ func TestAdaptiveWindowMoves(t *testing.T) {
 	}
 }
 
-// TestNarrowedWindowWaits: a window that has more in flight than it may now is full, and opens when that is
-// so no more.
+// A window that shrinks below the number of messages in flight stays full until enough of them are acknowledged.
 func TestNarrowedWindowWaits(t *testing.T) {
 	w := NewWindow(16, 1<<20)
 	w.MakeAdaptive()
@@ -260,8 +259,8 @@ func TestNarrowedWindowWaits(t *testing.T) {
 	}
 }
 
-// TestSnapshotStateSendsNothing: in state Snapshot there is no entry to send, and an acknowledgement does
-// not end it; its leader decides when the log reaches again.
+// In state Snapshot, no entries are sent. An acknowledgement does not end the state: the leader decides when
+// replication from the log can resume.
 func TestSnapshotStateSendsNothing(t *testing.T) {
 	p := replicating(5, 9)
 	p.Sent(12, 1)
@@ -271,7 +270,7 @@ func TestSnapshotStateSendsNothing(t *testing.T) {
 	}
 	p.Heard()
 	if p.Ask || p.Rejected(8, 3) || p.State != Snapshot {
-		t.Errorf("got %+v, want no question and no probe", p)
+		t.Errorf("got %+v, want neither Ask nor a probe", p)
 	}
 	if !p.Accepted(20) || p.State != Snapshot || p.Match != 20 || p.Next != 21 {
 		t.Errorf("got %+v, want match 20", p)
@@ -281,8 +280,8 @@ func TestSnapshotStateSendsNothing(t *testing.T) {
 	}
 }
 
-// A leader that has not heard from a follower in its term knows no match. To begin at the start of the log would mean a
-// snapshot for everybody who comes back after an outage.
+// The leader has no match index for a follower that has not replied in this term. If it probed from the start of the
+// log, every follower that returns after an outage would get a snapshot.
 func TestProbeIsRepeatedWhereItWas(t *testing.T) {
 	p := New(100, 1, 1)
 	p.Sent(100, 0)
@@ -294,13 +293,13 @@ func TestProbeIsRepeatedWhereItWas(t *testing.T) {
 func TestRecentlyActiveLooksBackOneCheck(t *testing.T) {
 	p := New(0, 1, 1)
 	if p.RecentlyActive() || p.CheckActive() {
-		t.Error("active before it was heard")
+		t.Error("active before any reply")
 	}
 	p.Heard()
 	if !p.RecentlyActive() || !p.CheckActive() || !p.RecentlyActive() {
-		t.Error("heard, and not active at the check and after it")
+		t.Error("after a reply: want active both at the check and after it")
 	}
 	if p.CheckActive() || p.RecentlyActive() {
-		t.Error("silent for a whole check, and still active")
+		t.Error("still active after a whole check interval without a reply")
 	}
 }

@@ -16,7 +16,7 @@ func BenchmarkPipeline(b *testing.B) {
 		}
 		acked++
 		if !p.Accepted(acked) {
-			b.Fatalf("%d was not news: match %d", acked, p.Match)
+			b.Fatalf("acknowledgement %d was treated as stale: match %d", acked, p.Match)
 		}
 	}
 	if p.State != Replicate || sent-acked >= window {

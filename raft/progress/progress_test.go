@@ -26,7 +26,7 @@ func TestWindowIsBoundedInMessagesAndBytes(t *testing.T) {
 func TestOneMessageAlwaysFits(t *testing.T) {
 	w := NewWindow(8, 1)
 	if w.Full() {
-		t.Fatal("an empty window is full: it would wedge")
+		t.Fatal("an empty window is full, so replication would stall")
 	}
 	w.Add(9, 1<<20)
 	if got, want := w.Last(), uint64(9); got != want {
@@ -99,7 +99,7 @@ func TestRejectionFallsBackToProbe(t *testing.T) {
 	p.Sent(12, 5)
 	p.Sent(13, 5)
 	if !p.Rejected(12, 11) {
-		t.Fatal("the refusal of a message in flight was taken as stale")
+		t.Fatal("the rejection of a message in flight was treated as stale")
 	}
 	if p.State != Probe || p.Next != 12 || !p.Window.Empty() {
 		t.Errorf("got %+v, want probe at 12 with an empty window", p)
@@ -111,12 +111,12 @@ func TestStaleRejectionsChangeNothing(t *testing.T) {
 	p.Sent(12, 5)
 	for _, rejected := range []uint64{3, 11, 13, 1 << 60} {
 		if p.Rejected(rejected, 0) {
-			t.Errorf("the refusal at %d was taken as news", rejected)
+			t.Errorf("the stale rejection at %d was not ignored", rejected)
 		}
 	}
 	probe := New(10, 4, 1<<20)
 	if probe.Rejected(9, 3) {
-		t.Error("a refusal of another probe was taken as news")
+		t.Error("the rejection of another probe was not ignored")
 	}
 }
 
@@ -125,7 +125,7 @@ func TestRejectionNeverGoesBelowMatch(t *testing.T) {
 	p.Sent(15, 5)
 	p.Rejected(14, 2)
 	if p.Next != 12 {
-		t.Errorf("got next %d, want 12: what is matched stays matched", p.Next)
+		t.Errorf("got next %d, want 12, just above the match index", p.Next)
 	}
 }
 
@@ -137,16 +137,16 @@ func TestLostWindowIsAskedAbout(t *testing.T) {
 	}
 	p.Heard()
 	if !p.Ask {
-		t.Error("the window is full, nothing was acknowledged for a whole heartbeat, and nobody asks")
+		t.Error("Ask is not set after a heartbeat interval with a full window and no acknowledgement")
 	}
 	p.Sent(0, 0)
 	if p.Ask {
-		t.Error("asked and still asking")
+		t.Error("Ask is still set after the empty AppendEntries was sent")
 	}
 	p.Accepted(13)
 	p.Heard()
 	if p.Ask {
-		t.Error("acknowledgements flow, and still it asks")
+		t.Error("Ask is set although acknowledgements arrive")
 	}
 }
 
@@ -157,11 +157,11 @@ func TestAcknowledgementEndsTheReadThatItOvertakes(t *testing.T) {
 	p.Fetching = true // the entries from 12 on
 	p.Accepted(15)    // late
 	if p.Fetching || !p.CanSend() {
-		t.Errorf("got %+v: waits for entries that it will not be given", p)
+		t.Errorf("got %+v, want the obsolete fetch canceled", p)
 	}
 	p.Fetching = true // those from 16 on
-	p.Accepted(15)    // again
+	p.Accepted(15)    // duplicate
 	if !p.Fetching {
-		t.Error("an acknowledgement that is no news ended a read")
+		t.Error("a duplicate acknowledgement canceled a fetch")
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// committedByCounting is the definition, word for word: the largest position p such that more than half of the
-// voters have reached p.
+// committedByCounting implements the definition directly: the largest position p such that more than half of the voters
+// have reached p.
 func committedByCounting(positions []uint64) uint64 {
 	best := uint64(0)
 	for _, p := range positions {
@@ -46,7 +46,7 @@ func TestTallyIsDecidedWhenNothingCanChangeIt(t *testing.T) {
 				switch {
 				case 2*granted > voters:
 					want = Won
-				case 2*(voters-rejected) <= voters: // even if all the others said yes
+				case 2*(voters-rejected) <= voters: // even if all remaining voters grant their vote
 					want = Lost
 				}
 				if got := Tally(granted, rejected, voters); got != want {
@@ -67,7 +67,7 @@ func TestTwoMajoritiesShareAVoter(t *testing.T) {
 
 func TestEmptyHalfNeverDecides(t *testing.T) {
 	if got := Committed(nil); got != math.MaxUint64 {
-		t.Errorf("Committed(nil) = %d, want the largest", got)
+		t.Errorf("Committed(nil) = %d, want MaxUint64", got)
 	}
 	if got := JointCommitted(Committed(nil), 7); got != 7 {
 		t.Errorf("an empty half moved the commit index to %d, want 7", got)
@@ -90,13 +90,13 @@ func TestJointNeedsBothHalves(t *testing.T) {
 	}
 }
 
-// half is one half of a joint configuration: bit i says that server i votes in it.
+// half is one half of a joint configuration: bit i is set if server i votes in it.
 type half uint
 
 func drawHalf(rng *rand.Rand, servers int) half { return half(rng.Uint64N(1 << servers)) }
 
-// wins reports whether the servers of a set are more than half of those of h, counted one by one. Nobody is asked in an
-// empty half.
+// hasMajority reports whether set contains more than half of the servers in h, by counting. An empty half always has a
+// majority.
 func (h half) wins(set uint) bool {
 	in, all := 0, 0
 	for i := range 16 {
@@ -116,8 +116,8 @@ func (h half) count(set uint) int {
 	return n
 }
 
-// outcome is the definition of a joint vote (§6), by trying all answers of those who have not answered: won when it is
-// won already, lost when no answers win it.
+// outcome implements the definition of a joint vote (§6) by enumerating the outstanding replies. The vote is won if it
+// has both majorities, and lost if no combination of the outstanding replies can win it.
 func outcome(old, next half, servers int, yes, no uint) Result {
 	wins := func(set uint) bool { return old.wins(set) && next.wins(set) }
 	if wins(yes) {
@@ -131,7 +131,7 @@ func outcome(old, next half, servers int, yes, no uint) Result {
 	return Lost
 }
 
-// TestJointVoteEqualsItsDefinition: every pair of halves of up to seven servers that was drawn, and every answer.
+// TestJointVoteEqualsItsDefinition uses random halves of up to seven servers, and random votes.
 func TestJointVoteEqualsItsDefinition(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	for range 200_000 {
@@ -146,7 +146,7 @@ func TestJointVoteEqualsItsDefinition(t *testing.T) {
 	}
 }
 
-// TestJointCommittedEqualsItsDefinition: the largest position that more than half of each half has reached.
+// The joint commit index is the largest position that a majority of each half has reached.
 func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 10))
 	for range 200_000 {

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// All faults are told, by the order of the nodes: the same call has the same answer.
+// Validate reports all errors in the order of the node IDs, so its message is deterministic.
 func TestFaultsOfDisksAreInOrder(t *testing.T) {
 	o := Options{Nodes: 3, Disks: map[raft.NodeID]Disk{}}
 	want := ""
@@ -22,7 +22,7 @@ func TestFaultsOfDisksAreInOrder(t *testing.T) {
 	}
 }
 
-// A message that somebody changes under way is a breach, as is what package simworld breaks by hand.
+// Modifying a message in flight is a violation. The tests of package simworld cover the other rules.
 func TestMessagesNeverChange(t *testing.T) {
 	c, err := New(Options{})
 	if err != nil {
@@ -39,11 +39,11 @@ func TestMessagesNeverChange(t *testing.T) {
 	}
 	c.Settle()
 	if err := c.Err(); err == nil || !strings.HasPrefix(err.Error(), string(simworld.RuleUnchanged)) {
-		t.Errorf("got %v, want a breach of %q", err, simworld.RuleUnchanged)
+		t.Errorf("got %v, want a violation of %q", err, simworld.RuleUnchanged)
 	}
 }
 
-// TestSameCallsGiveTheSameRun compares two traces of one run.
+// TestSameCallsGiveTheSameRun compares the traces of two runs with identical calls.
 func TestSameCallsGiveTheSameRun(t *testing.T) {
 	run := func() string {
 		var b strings.Builder
@@ -62,9 +62,9 @@ func TestSameCallsGiveTheSameRun(t *testing.T) {
 	}
 	first := run()
 	if !strings.Contains(first, "commits up to 100") {
-		t.Error("little happened in this run")
+		t.Error("the run committed too few entries to be a useful test")
 	}
 	if run() != first {
-		t.Error("the same calls gave another run")
+		t.Error("identical calls produced different traces")
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/internal/node/simworld"
 )
 
-// TestEndOfARunSeesBreaches breaks by hand what is looked at when all trouble has ended: that there is progress, and
-// what clients saw. Package simworld does the same for what is looked at after each event.
+// TestEndOfARunSeesBreaches injects violations of the properties that are checked at the end of a run: liveness and the
+// clients' history. Package simworld tests the checks that run after each event.
 func TestEndOfARunSeesBreaches(t *testing.T) {
 	ended := func(w *world, wrong func(*op)) {
 		w.clients.ended = true
@@ -26,7 +26,7 @@ func TestEndOfARunSeesBreaches(t *testing.T) {
 		make func(w *world)
 	}{
 		{simworld.RuleLiveness, "no leader ever", func(w *world) {
-			w.await("a miracle", time.Millisecond, func() bool { return false })
+			w.await("an impossible condition", time.Millisecond, func() bool { return false })
 		}},
 		{simworld.RuleOnce, "a command is executed twice", func(w *world) {
 			ended(w, func(o *op) {
@@ -52,17 +52,18 @@ func TestEndOfARunSeesBreaches(t *testing.T) {
 			w.nextArrival()
 			w.runUntil(time.Second)
 			if w.Check.Violation != nil || w.leader() == nil || w.Check.Committed() < 20 {
-				t.Fatalf("got violation %v, %d committed; want a quiet cluster", w.Check.Violation, w.Check.Committed())
+				t.Fatalf("got violation %v, %d committed; want a healthy cluster", w.Check.Violation, w.Check.Committed())
 			}
 			w.guarded(func() { c.make(w) })
 			if v := w.Check.Violation; v == nil || v.Rule != string(c.rule) {
-				t.Errorf("got %v, want a breach of %q", v, c.rule)
+				t.Errorf("got %v, want a violation of %q", v, c.rule)
 			}
 		})
 	}
 }
 
-// TestCoverageRefusesNoTrouble makes runs without trouble, and ones whose trouble does nothing: neither is a proof.
+// The coverage report must flag runs without faults, and runs whose fault injectors do nothing, because neither proves
+// anything.
 func TestCoverageRefusesNoTrouble(t *testing.T) {
 	calm := CampaignOptions{Seeds: 4, Run: Options{Duration: 2 * time.Second, Without: classesAll}}
 	sum, err := Campaign(t.Context(), calm, time.Now)
@@ -71,21 +72,21 @@ func TestCoverageRefusesNoTrouble(t *testing.T) {
 	}
 	for _, want := range []string{"partitions", "crashes", "messages duplicated", "class loss", "snapshots installed"} {
 		if missing := strings.Join(sum.Coverage.Missing(), ","); !strings.Contains(missing, want) {
-			t.Errorf("%q is not among what was never exercised: %s", want, missing)
+			t.Errorf("%q is not reported as missing: %s", want, missing)
 		}
 	}
 	o := Options{Seed: 1}.WithDefaults()
 	p := drawPlan(o)
 	p.classes, p.duration = classesAll, 2*time.Second
 	idle := newWorld(o, p)
-	idle.healed = true // every injector is off, although the plan has them all
+	idle.healed = true // disables every injector, although the plan includes all of them
 	idle.guarded(idle.runPhases)
 	if missing := idle.cov.Missing(); len(missing) == 0 {
-		t.Error("a run whose trouble does nothing counts as one with trouble")
+		t.Error("a run with disabled injectors has full coverage")
 	}
 }
 
-// TestCheckersCount shows that a run whose checkers are off is refused, like one whose trouble is.
+// The coverage report must also flag a run whose checkers are disabled.
 func TestCheckersCount(t *testing.T) {
 	o := Options{Seed: 1}.WithDefaults()
 	w := newWorld(o, scriptedPlan(1))
@@ -93,11 +94,11 @@ func TestCheckersCount(t *testing.T) {
 	w.guarded(w.runPhases)
 	w.result(o)
 	if missing := strings.Join(w.cov.Missing(), ","); w.Check.Violation != nil || !strings.Contains(missing, "checks") {
-		t.Errorf("got %v, missing %s; want the checks among them", w.Check.Violation, missing)
+		t.Errorf("got %v, missing %s; want the checks reported as missing", w.Check.Violation, missing)
 	}
 }
 
-// TestEveryTroubleHappens makes one run with every class of trouble, often, and wants each of them counted.
+// TestEveryTroubleHappens enables every fault class at a high rate, and expects each one to be counted.
 func TestEveryTroubleHappens(t *testing.T) {
 	o := Options{Seed: 2}.WithDefaults()
 	p := scriptedPlan(2)
@@ -117,11 +118,11 @@ func TestEveryTroubleHappens(t *testing.T) {
 		"connections reset": c.Resets, "links clogged": c.Clogs, "one-way cuts": c.Cuts, "partitions": c.Partitions,
 		"flapping links": c.Flaps, "crashes": c.Crashes, "full-cluster crashes": c.CrashesAll, "disk stalls": c.Stalls,
 		"syncs failed": c.DiskErrors, "freezes": c.Freezes, "clock drifts": c.Drifts, "disks lost": c.Wipes,
-		"changes asked for": c.ChangesSimple + c.ChangesJoint + c.ChangesRefused, "transfers": c.Transfers,
+		"changes requested": c.ChangesSimple + c.ChangesJoint + c.ChangesRefused, "transfers": c.Transfers,
 		"writes lost": c.LostWrites, "states persisted": c.Persists,
 	} {
 		if count == 0 {
-			t.Errorf("no %s in three minutes of all troubles", name)
+			t.Errorf("no %s in three minutes with all fault classes", name)
 		}
 	}
 }

@@ -15,10 +15,10 @@ import (
 )
 
 var (
-	longFlag    = flag.Bool("long", false, "ten times as many runs, and a crash at every point, not at a sample")
+	longFlag    = flag.Bool("long", false, "do ten times as many runs, and crash at every point instead of a sample")
 	seedsFlag   = flag.Int("seeds", 50, "simulated runs")
-	fromFlag    = flag.Uint64("from", 1, "seed of the first one")
-	secondsFlag = flag.Float64("seconds", 60, "virtual seconds of each")
+	fromFlag    = flag.Uint64("from", 1, "seed of the first run")
+	secondsFlag = flag.Float64("seconds", 60, "virtual seconds per run")
 )
 
 // A simulation allocates quickly but keeps little, so fewer collections save a sixth of its CPU time.
@@ -27,8 +27,8 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// TestSeeds is the gate: no violation in many runs, which must have exercised every class of trouble when they are as
-// many as those of make race.
+// TestSeeds is the main simulation test: no run may report a violation. With 100 or more seeds, as in make race, the
+// runs must also exercise every fault class.
 func TestSeeds(t *testing.T) {
 	o := CampaignOptions{
 		From: *fromFlag, Seeds: *seedsFlag, Run: Options{Duration: time.Duration(*secondsFlag * float64(time.Second))},
@@ -65,7 +65,7 @@ func reportFailure(t *testing.T, f Result) {
 		strings.Join(small.Tail, "\n"), small.Options.Command())
 }
 
-// TestSameSeedSameRun is the simulator's own promise: a run depends on its options alone.
+// A run depends only on its options.
 func TestSameSeedSameRun(t *testing.T) {
 	for seed := range race.Pick[uint64](20, 2) {
 		o := Options{Seed: 100 + seed, Duration: 5 * time.Second}
@@ -73,7 +73,7 @@ func TestSameSeedSameRun(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if seed%2 == 0 { // a trace changes nothing
+		if seed%2 == 0 { // tracing must not affect the run
 			o.Trace = func(string) {}
 		}
 		second, err := Run(o)
@@ -86,7 +86,7 @@ func TestSameSeedSameRun(t *testing.T) {
 	}
 }
 
-// TestRegressions runs again what once failed.
+// TestRegressions replays runs that once failed.
 func TestRegressions(t *testing.T) {
 	race.SkipSequential(t)
 	files, err := filepath.Glob("testdata/regressions/*.txt")
@@ -117,8 +117,8 @@ func TestRegressions(t *testing.T) {
 	}
 }
 
-// TestCrashAtEveryPoint crashes a scripted history of 200 operations at every point where something becomes durable:
-// before, in the middle and after; one server and all.
+// TestCrashAtEveryPoint runs a scripted history of 200 operations, and injects a crash before, during and after each
+// durable write, on one server and on all.
 func TestCrashAtEveryPoint(t *testing.T) {
 	calm, points := RunCrashPoint(7, CrashPoint{}, nil)
 	if calm.Violation != nil {

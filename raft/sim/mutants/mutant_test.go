@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-// root is the project's root, from this folder.
+// root is the repository root, relative to this directory.
 const root = "../../.."
 
-// TestEachMutantFindsItsPlace: a change of the code takes its mutants along.
+// Every mutant must still apply to the source, so a change to the code has to update its mutants.
 func TestEachMutantFindsItsPlace(t *testing.T) {
 	all, err := All()
 	if err != nil {
@@ -17,7 +17,7 @@ func TestEachMutantFindsItsPlace(t *testing.T) {
 	names := map[string]bool{}
 	for _, m := range all {
 		if names[m.Name] || m.Rule == "" || len(m.Edits) == 0 {
-			t.Errorf("mutant %q: named twice, or says nothing", m.Name)
+			t.Errorf("mutant %q: duplicate name, or no rule or edits", m.Name)
 		}
 		names[m.Name] = true
 		if _, err := m.Apply(root); err != nil {
@@ -25,9 +25,9 @@ func TestEachMutantFindsItsPlace(t *testing.T) {
 		}
 	}
 	if len(all) < 40 {
-		t.Errorf("%d mutants; want 40 and more", len(all))
+		t.Errorf("got %d mutants, want at least 40", len(all))
 	}
 	if _, err := (Mutant{Name: "lost", Edits: []Edit{{"raft/core.go", "no such text", ""}}}).Apply(root); err == nil {
-		t.Errorf("a mutant without a place in %s was applied", filepath.Join(root, "raft/core.go"))
+		t.Errorf("applied a mutant whose text does not occur in %s", filepath.Join(root, "raft/core.go"))
 	}
 }

@@ -22,19 +22,19 @@ import (
 )
 
 var (
-	only    = flag.String("mutants", "", "names of the mutants to run, with commas; default all")
+	only    = flag.String("mutants", "", "comma-separated names of the mutants to run; default all")
 	seeds   = flag.Uint64("seeds", 500, "simulated runs that a mutant may survive")
 	seconds = flag.Float64("seconds", 60, "virtual seconds of a run")
 	out     = flag.String("out", "", "file for the table, as Markdown")
-	workers = flag.Int("workers", 2, "mutants at once")
+	workers = flag.Int("workers", 2, "number of mutants to test concurrently")
 )
 
-// verdict is what became of one mutant.
+// verdict is the outcome of testing one mutant.
 type verdict struct {
 	mutant Mutant
-	seeds  uint64 // simulated runs until one noticed; 0: none did
+	seeds  uint64 // simulated runs until the first violation; 0 if there was none
 	limit  uint64 // maximum number of simulated runs
-	rule   string // that it broke
+	rule   string // the violation that the simulator reported
 	tests  []string
 	err    error
 	took   time.Duration
@@ -42,7 +42,7 @@ type verdict struct {
 
 func (v *verdict) killed() bool { return v.seeds > 0 || len(v.tests) > 0 }
 
-// ok reports whether the mutant was killed by what must kill it.
+// ok reports whether the mutant was killed. A safety mutant that is not scripted must be killed by the simulator.
 func (v *verdict) ok() bool {
 	if v.mutant.Class == Safety && !v.mutant.Scripted {
 		return v.seeds > 0
@@ -50,7 +50,7 @@ func (v *verdict) ok() bool {
 	return v.killed()
 }
 
-// TestMutants breaks each rule, and demands that it is noticed.
+// TestMutants applies each mutant, and requires that a test or the simulator detects it.
 func TestMutants(t *testing.T) {
 	all, err := All()
 	if err != nil {
@@ -93,7 +93,7 @@ func TestMutants(t *testing.T) {
 	}
 }
 
-// killerMax bounds what a row says of how the simulator noticed.
+// killerMax limits the length of the simulator's message in a table row.
 const killerMax = 120
 
 const tableHead = "| Mutant | Breaks | Rule broken on purpose | Seeds to kill | What the simulator said | Tests " +
@@ -120,7 +120,7 @@ func row(v *verdict) string {
 	return fmt.Sprintf("| %s | %v | %s | %s | %s | %s |", v.mutant.Name, v.mutant.Class, v.mutant.Rule, n, killer, tests)
 }
 
-// judge lets simulated runs and tests look for a mutant.
+// judge runs the tests and the simulator against a mutant.
 func judge(t *testing.T, m Mutant) (v verdict) {
 	v.mutant = m
 	overlay, err := writeOverlay(t.TempDir(), m)
@@ -141,7 +141,7 @@ func judge(t *testing.T, m Mutant) (v verdict) {
 	return v
 }
 
-// writeOverlay writes the changed files and the list of them that the compiler takes.
+// writeOverlay writes the mutated files and the compiler's overlay file, and returns the path of the latter.
 func writeOverlay(dir string, m Mutant) (string, error) {
 	changed, err := m.Apply(root)
 	if err != nil {
@@ -198,7 +198,7 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 	return tests, nil
 }
 
-// simulate builds the simulator with the mutant in it and runs seeds until one notices.
+// simulate builds the simulator with the mutant, and runs seeds until one reports a violation.
 func simulate(
 	ctx context.Context, dir, overlay string, limit uint64, within time.Duration,
 ) (n uint64, rule string, err error) {
@@ -215,7 +215,7 @@ func simulate(
 		fmt.Sprintf("-seeds=%d", limit), fmt.Sprintf("-seconds=%g", *seconds))
 	output, err := cmd.CombinedOutput()
 	if bounded.Err() != nil && ctx.Err() == nil {
-		return 0, "timed out", nil // some mutants make a storm of messages
+		return 0, "timed out", nil // some mutants cause a message storm
 	}
 	if err != nil {
 		return 0, "", fmt.Errorf("simulate: %w\n%s", err, output)
@@ -233,12 +233,12 @@ const simulateMax = 10 * time.Minute
 // shortened divides both limits of the simulation if the tests are enough to kill the mutant.
 const shortened = 20
 
-// probed is what a probe that noticed says.
+// probed matches the output of a probe that found a violation.
 var probed = regexp.MustCompile(`(?m)^noticed after (\d+) seeds: (.*)$`)
 
-var probe = flag.Bool("probe", false, "be the probe: run seeds until one notices")
+var probe = flag.Bool("probe", false, "run as the probe: simulate seeds until one reports a violation")
 
-// TestMain is the probe when TestMutants runs it so, in a mutant.
+// TestMain runs the probe instead of the tests if TestMutants starts a mutated binary with -probe.
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if !*probe {
