@@ -29,7 +29,7 @@ func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
 }
 
 // The allocation is bounded by the size of the input, not by the lengths that the input claims.
-func TestDecodeConfigurationAllocatesWithItsInput(t *testing.T) {
+func TestDecodeConfigurationAllocatesInProportionToInput(t *testing.T) {
 	for name, src := range map[string][]byte{
 		"64 members": {1, 64, 64}, "huge address length": {1, 1, 1, 1, 1, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
 		"huge member count": {1, 1, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},

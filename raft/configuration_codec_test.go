@@ -61,7 +61,7 @@ func TestConfigurationsRoundTrip(t *testing.T) {
 	}
 }
 
-func TestDecodeConfigurationRefusesWhatIsMalformed(t *testing.T) {
+func TestDecodeConfigurationRejectsMalformedInput(t *testing.T) {
 	good := raft.NewConfiguration(1, 2, 3).AppendTo(nil)
 	for _, c := range []struct{ name, hex, want string }{
 		{"empty input", "", "truncated"},

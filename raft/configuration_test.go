@@ -13,30 +13,30 @@ import (
 )
 
 // setModel is a reference model of a configuration. It uses plain sets, as the paper does.
-type roster struct {
+type setModel struct {
 	voters, learners map[raft.NodeID]bool
 	lastID           raft.NodeID
 }
 
-func (r roster) clone() roster {
-	return roster{voters: maps.Clone(r.voters), learners: maps.Clone(r.learners), lastID: r.lastID}
+func (r setModel) clone() setModel {
+	return setModel{voters: maps.Clone(r.voters), learners: maps.Clone(r.learners), lastID: r.lastID}
 }
 
 // with applies the changes in order to a copy of r, or returns the first error.
-func (r roster) with(changes []raft.Change) (roster, error) {
+func (r setModel) with(changes []raft.Change) (setModel, error) {
 	next := r.clone()
 	named := map[raft.NodeID]bool{}
 	for _, c := range changes {
 		member := r.voters[c.ID] || r.learners[c.ID]
 		switch {
 		case named[c.ID]:
-			return roster{}, raft.ErrBadChange
+			return setModel{}, raft.ErrBadChange
 		case c.Kind == raft.AddLearner && member:
-			return roster{}, raft.ErrMember
+			return setModel{}, raft.ErrMember
 		case c.Kind == raft.AddLearner && c.ID <= r.lastID:
-			return roster{}, raft.ErrIDUsed
+			return setModel{}, raft.ErrIDUsed
 		case c.Kind != raft.AddLearner && !member:
-			return roster{}, raft.ErrNotMember
+			return setModel{}, raft.ErrNotMember
 		}
 		named[c.ID] = true
 		switch {
@@ -54,17 +54,17 @@ func (r roster) with(changes []raft.Change) (roster, error) {
 			delete(next.learners, c.ID)
 		case c.Kind == raft.Reprioritize:
 		default:
-			return roster{}, raft.ErrBadChange
+			return setModel{}, raft.ErrBadChange
 		}
 	}
 	if len(changes) == 0 || len(next.voters) == 0 {
-		return roster{}, raft.ErrBadChange
+		return setModel{}, raft.ErrBadChange
 	}
 	return next, nil
 }
 
 // matches reports whether a non-joint configuration equals the model.
-func (r roster) is(c raft.Configuration) bool {
+func (r setModel) matches(c raft.Configuration) bool {
 	voters, learners := map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
 	for _, m := range c.Members {
 		if m.Voter {
@@ -91,63 +91,63 @@ func drawChanges(rng *rand.Rand, lastID raft.NodeID) []raft.Change {
 	return changes
 }
 
-var refusals = []error{raft.ErrBadChange, raft.ErrMember, raft.ErrIDUsed, raft.ErrNotMember}
+var changeErrors = []error{raft.ErrBadChange, raft.ErrMember, raft.ErrIDUsed, raft.ErrNotMember}
 
-// TestChangesAgainstSets applies a random sequence of changes to a configuration and to the model. Both must reject the
+// TestChangesMatchSetModel applies a random sequence of changes to a configuration and to the model. Both must reject the
 // same changes with the same error, and otherwise reach the same result. The result is joint exactly if more than one
 // voter changes. The quorums of consecutive configurations always intersect (§6, thesis §4.1: no disjoint majorities).
-func TestChangesAgainstSets(t *testing.T) {
+func TestChangesMatchSetModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(11, 12))
-	taken, joint := 0, 0
+	accepted, joint := 0, 0
 	for range 2000 {
 		n := 1 + rng.IntN(5)
 		var ids []raft.NodeID
-		sets := roster{voters: map[raft.NodeID]bool{}, learners: map[raft.NodeID]bool{}, lastID: raft.NodeID(n)}
+		model := setModel{voters: map[raft.NodeID]bool{}, learners: map[raft.NodeID]bool{}, lastID: raft.NodeID(n)}
 		for id := range n {
 			ids = append(ids, raft.NodeID(id+1))
-			sets.voters[raft.NodeID(id+1)] = true
+			model.voters[raft.NodeID(id+1)] = true
 		}
 		configuration := raft.NewConfiguration(ids...)
 		for range 20 {
-			changes := drawChanges(rng, sets.lastID)
+			changes := drawChanges(rng, model.lastID)
 			next, err := configuration.With(changes)
-			want, refusal := sets.with(changes)
-			if refusal != nil || err != nil {
-				if !errors.Is(err, refusal) || refusal == nil || len(next.Members) != 0 {
-					t.Fatalf("%v with %v: got %v and %v, want %v", configuration, changes, next, err, refusal)
+			want, wantErr := model.with(changes)
+			if wantErr != nil || err != nil {
+				if !errors.Is(err, wantErr) || wantErr == nil || len(next.Members) != 0 {
+					t.Fatalf("%v with %v: got %v and %v, want %v", configuration, changes, next, err, wantErr)
 				}
 				continue
 			}
-			taken++
+			accepted++
 			changed := 0
 			for id := range want.lastID + 1 {
-				if sets.voters[id] != want.voters[id] {
+				if model.voters[id] != want.voters[id] {
 					changed++
 				}
 			}
 			if next.Joint() != (changed > 1) {
 				t.Fatalf("%v with %v: got %v; %d voters change", configuration, changes, next, changed)
 			}
-			quorumsMeet(t, configuration, next)
+			checkQuorumsIntersect(t, configuration, next)
 			if next.Joint() {
 				joint++
-				checkJoint(t, sets, want, next)
-				quorumsMeet(t, next, next.Left())
+				checkJoint(t, model, want, next)
+				checkQuorumsIntersect(t, next, next.Left())
 				next = next.Left()
 			}
-			if err := next.Validate(); err != nil || !want.is(next) {
+			if err := next.Validate(); err != nil || !want.matches(next) {
 				t.Fatalf("%v with %v: got %v (%v), want %+v", configuration, changes, next, err, want)
 			}
-			configuration, sets = next, want
+			configuration, model = next, want
 		}
 	}
-	if taken < 5000 || joint < 500 {
-		t.Errorf("too little coverage: %d changes accepted, %d of them joint", taken, joint)
+	if accepted < 5000 || joint < 500 {
+		t.Errorf("too little coverage: %d changes accepted, %d of them joint", accepted, joint)
 	}
 }
 
 // checkJoint compares the halves of a joint configuration with the old and the new voters.
-func checkJoint(t *testing.T, old, next roster, c raft.Configuration) {
+func checkJoint(t *testing.T, old, next setModel, c raft.Configuration) {
 	t.Helper()
 	for _, m := range c.Members {
 		if m.Outgoing != old.voters[m.ID] || m.Voter != next.voters[m.ID] || m.Learner != next.learners[m.ID] {
@@ -164,7 +164,7 @@ func checkJoint(t *testing.T, old, next roster, c raft.Configuration) {
 }
 
 // isQuorum reports whether a bit set of servers is a quorum of a configuration, by counting.
-func decides(c raft.Configuration, set uint64) bool {
+func isQuorum(c raft.Configuration, set uint64) bool {
 	next, old, voters, outgoing := 0, 0, 0, 0
 	for _, m := range c.Members {
 		in := int(set >> m.ID & 1)
@@ -181,7 +181,7 @@ func decides(c raft.Configuration, set uint64) bool {
 }
 
 // checkQuorumsIntersect checks that every quorum of a intersects every quorum of b.
-func quorumsMeet(t *testing.T, a, b raft.Configuration) {
+func checkQuorumsIntersect(t *testing.T, a, b raft.Configuration) {
 	t.Helper()
 	var ids []raft.NodeID
 	for id := range raft.NodeID(64) {
@@ -198,14 +198,14 @@ func quorumsMeet(t *testing.T, a, b raft.Configuration) {
 			set |= bits >> i & 1 << id
 			rest |= (^bits >> i & 1) << id
 		}
-		if decides(a, set) && decides(b, rest) {
+		if isQuorum(a, set) && isQuorum(b, rest) {
 			t.Fatalf("disjoint quorums: %b in %v, and %b in %v", set, a, rest, b)
 		}
 	}
 }
 
 // A change keeps the addresses and priorities that it does not modify, including during the joint phase.
-func TestChangeKeepsWhatItDoesNotName(t *testing.T) {
+func TestChangePreservesOtherMemberFields(t *testing.T) {
 	c := raft.NewConfiguration(1, 2, 3)
 	for i := range c.Members {
 		c.Members[i].Address, c.Members[i].Priority = fmt.Sprintf("host%d:1", i+1), uint8(i+1)
@@ -234,7 +234,7 @@ func TestChangeKeepsWhatItDoesNotName(t *testing.T) {
 }
 
 // With returns one sentinel error per cause. The message names the server and the violated bound.
-func TestChangeRefusalsNameTheirReason(t *testing.T) {
+func TestChangeErrorsStateTheCause(t *testing.T) {
 	members := raft.NewConfiguration(1, 2, 3)
 	members, err := members.With([]raft.Change{{Kind: raft.AddLearner, ID: 7}})
 	if err != nil {
@@ -255,9 +255,9 @@ func TestChangeRefusalsNameTheirReason(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name    string
-		of      raft.Configuration
+		base    raft.Configuration
 		changes []raft.Change
-		is      error
+		wantErr error
 		want    string
 	}{
 		{"no changes", members, nil, raft.ErrBadChange, "changes nothing"},
@@ -281,12 +281,12 @@ func TestChangeRefusalsNameTheirReason(t *testing.T) {
 			raft.ErrBadChange, "address of 8 has 1025 bytes; want at most 1024"},
 		{"too many", many, []raft.Change{{Kind: raft.AddLearner, ID: 99}}, raft.ErrBadChange, "65 servers; want at most 64"},
 	} {
-		_, err := c.of.With(c.changes)
-		if !errors.Is(err, c.is) || !strings.Contains(fmt.Sprint(err), c.want) {
-			t.Errorf("%s: got %v, want %v with %q", c.name, err, c.is, c.want)
+		_, err := c.base.With(c.changes)
+		if !errors.Is(err, c.wantErr) || !strings.Contains(fmt.Sprint(err), c.want) {
+			t.Errorf("%s: got %v, want %v with %q", c.name, err, c.wantErr, c.want)
 		}
-		for _, other := range refusals {
-			if !errors.Is(other, c.is) && errors.Is(err, other) {
+		for _, other := range changeErrors {
+			if !errors.Is(other, c.wantErr) && errors.Is(err, other) {
 				t.Errorf("%s: got %v, which also matches %v", c.name, err, other)
 			}
 		}
@@ -294,7 +294,7 @@ func TestChangeRefusalsNameTheirReason(t *testing.T) {
 }
 
 // The last member cannot be removed, because no server would be left to commit the removal.
-func TestChangeLeavesNoEmptyCluster(t *testing.T) {
+func TestChangeCannotRemoveLastVoter(t *testing.T) {
 	for _, kind := range []raft.ChangeKind{raft.Remove, raft.Demote} {
 		next, err := raft.NewConfiguration(1).With([]raft.Change{{Kind: kind, ID: 1}})
 		if !errors.Is(err, raft.ErrBadChange) {
@@ -303,19 +303,19 @@ func TestChangeLeavesNoEmptyCluster(t *testing.T) {
 	}
 }
 
-func TestConfigurationTellsWhoIsWhat(t *testing.T) {
+func TestConfigurationMemberQueries(t *testing.T) {
 	c := raft.Configuration{LastID: 9, Members: []raft.Member{
 		{ID: 2, Outgoing: true}, {ID: 3, Voter: true, Outgoing: true}, {ID: 5, Learner: true}, {ID: 8, Voter: true},
 	}}
 	if err := c.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	for id, want := range map[raft.NodeID]struct{ voter, removed bool }{
+	for id, want := range map[raft.NodeID]struct{ isVoter, removed bool }{
 		1: {false, true}, 2: {true, false}, 3: {true, false}, 5: {false, false}, 7: {false, true}, 8: {true, false},
 		9: {false, true}, 10: {false, false},
 	} {
-		if got := c.IsVoter(id); got != want.voter {
-			t.Errorf("server %d is a voter: %v, want %v", id, got, want.voter)
+		if got := c.IsVoter(id); got != want.isVoter {
+			t.Errorf("server %d is a voter: %v, want %v", id, got, want.isVoter)
 		}
 		if got := c.Removed(id); got != want.removed {
 			t.Errorf("server %d was removed: %v, want %v", id, got, want.removed)
@@ -329,7 +329,7 @@ func TestConfigurationTellsWhoIsWhat(t *testing.T) {
 	}
 }
 
-func TestConfigurationNamesEachFault(t *testing.T) {
+func TestConfigurationValidateReportsEachError(t *testing.T) {
 	for want, c := range map[string]raft.Configuration{
 		"0 is not a valid server ID": {LastID: 1, Members: []raft.Member{{Voter: true}}},
 		"1 after 2; want ascending":  {LastID: 2, Members: []raft.Member{{ID: 2, Voter: true}, {ID: 1, Voter: true}}},
@@ -350,7 +350,7 @@ func TestConfigurationNamesEachFault(t *testing.T) {
 }
 
 // The cluster ID is set once, and all later configurations inherit it, including joint ones.
-func TestClusterIsNamedOnce(t *testing.T) {
+func TestClusterIDIsSetOnce(t *testing.T) {
 	named, err := raft.NewConfiguration(1, 2, 3).With([]raft.Change{{Kind: raft.NameCluster, ClusterID: 7}})
 	if err != nil || named.ClusterID != 7 || named.Joint() || named.String() != "1 2 3" {
 		t.Fatalf("got %+v and %v, want 1 2 3 of cluster 7", named, err)

@@ -47,13 +47,13 @@ func (n *trio) settle(tb testing.TB) {
 			n.inbox[i] = n.inbox[i][:0]
 			for core.Ready(&n.ready) {
 				busy = true
-				n.pay(core)
+				n.handleReady(core)
 			}
 		}
 	}
 }
 
-func (n *trio) pay(core *raft.Core) {
+func (n *trio) handleReady(core *raft.Core) {
 	r := &n.ready
 	for _, sends := range [2][]raft.Message{r.SendNow, r.SendAfterSync} {
 		for i := range sends {

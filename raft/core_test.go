@@ -13,13 +13,13 @@ import (
 )
 
 // newSoleLeader returns a sole voter that has just committed the no-op of term 1.
-func leading(t *testing.T, cfg raft.Config) *lone {
+func newSoleLeader(t *testing.T, cfg raft.Config) *testNode {
 	t.Helper()
 	cfg.ID, cfg.Voters = 1, []raft.NodeID{1}
-	l := newLone(t, cfg, raft.Boot{})
+	l := newTestNode(t, cfg, raft.Boot{})
 	for l.core.Role() != raft.Leader {
 		l.core.Tick()
-		l.pay()
+		l.handleReady()
 	}
 	if got, want := l.core.CommitIndex(), raft.Index(1); got != want {
 		t.Fatalf("got commit index %d, want %d", got, want)
@@ -35,12 +35,12 @@ func commands(n, size int) []raft.Entry {
 	return entries
 }
 
-func TestProposeAtTheCapTakesAPrefix(t *testing.T) {
+func TestProposeAcceptsPrefixUpToCap(t *testing.T) {
 	for _, c := range []struct {
-		name            string
-		cfg             raft.Config
-		offered, taken  int
-		offeredAndTaken int // accepted in a second call, with no commit in between
+		name              string
+		cfg               raft.Config
+		offered, accepted int
+		acceptedLater     int // accepted in a second call, with no commit in between
 	}{
 		{"entries", raft.Config{UncommittedEntriesMax: 5}, 7, 5, 0},
 		{"entries, in two calls", raft.Config{UncommittedEntriesMax: 5}, 3, 3, 2},
@@ -48,17 +48,17 @@ func TestProposeAtTheCapTakesAPrefix(t *testing.T) {
 		{"one entry larger than the cap", raft.Config{UncommittedBytesMax: 1}, 7, 1, 0},
 		{"no cap reached", raft.Config{}, 7, 7, 7},
 	} {
-		l := leading(t, c.cfg)
+		l := newSoleLeader(t, c.cfg)
 		entries := commands(c.offered, 10)
 		entries[0].Data[0] = 'a'
-		if got := l.core.Propose(entries); got != c.taken {
-			t.Errorf("%s: accepted %d of %d, want %d", c.name, got, c.offered, c.taken)
+		if got := l.core.Propose(entries); got != c.accepted {
+			t.Errorf("%s: accepted %d of %d, want %d", c.name, got, c.offered, c.accepted)
 		}
-		if got := l.core.Propose(commands(7, 10)); got != c.offeredAndTaken {
-			t.Errorf("%s: second call accepted %d of 7, want %d", c.name, got, c.offeredAndTaken)
+		if got := l.core.Propose(commands(7, 10)); got != c.acceptedLater {
+			t.Errorf("%s: second call accepted %d of 7, want %d", c.name, got, c.acceptedLater)
 		}
-		l.pay()
-		want := raft.Index(1 + c.taken + c.offeredAndTaken)
+		l.handleReady()
+		want := raft.Index(1 + c.accepted + c.acceptedLater)
 		if got := l.core.CommitIndex(); got != want {
 			t.Errorf("%s: committed %d, want %d", c.name, got, want)
 		}
@@ -71,8 +71,8 @@ func TestProposeAtTheCapTakesAPrefix(t *testing.T) {
 	}
 }
 
-func TestProposeTakesNothingWithoutLeadership(t *testing.T) {
-	l := newLone(t, raft.Config{}, raft.Boot{})
+func TestFollowerRejectsProposals(t *testing.T) {
+	l := newTestNode(t, raft.Config{}, raft.Boot{})
 	if got := l.core.Propose(commands(3, 1)); got != 0 || l.core.LastIndex() != 0 {
 		t.Errorf("a follower accepted %d proposals and its log ends at %d, want 0 and 0", got, l.core.LastIndex())
 	}
@@ -80,10 +80,10 @@ func TestProposeTakesNothingWithoutLeadership(t *testing.T) {
 
 func TestTailIsBounded(t *testing.T) {
 	for _, cfg := range []raft.Config{{TailEntriesMax: 8}, {TailBytesMax: 8 * (10 + raft.EntryOverheadBytes)}} {
-		l := leading(t, cfg)
+		l := newSoleLeader(t, cfg)
 		for range 100 {
 			l.core.Propose(commands(7, 10))
-			l.pay()
+			l.handleReady()
 			if s := l.core.Status(); s.TailEntries > 8 {
 				t.Fatalf("%d committed entries (%d bytes) in memory, want at most 8", s.TailEntries, s.TailBytes)
 			}
@@ -95,8 +95,8 @@ func TestTailIsBounded(t *testing.T) {
 }
 
 // A leader with a larger cap than its follower must not be able to fill the follower's memory.
-func TestFollowerTakesNoMoreThanItsCap(t *testing.T) {
-	l := newLone(t, raft.Config{UncommittedEntriesMax: 4}, raft.Boot{})
+func TestFollowerCapsUncommittedEntries(t *testing.T) {
+	l := newTestNode(t, raft.Config{UncommittedEntriesMax: 4}, raft.Boot{})
 	entries := []raft.Entry{{Term: 1, Kind: raft.EntryNoop}}
 	for range 9 {
 		entries = append(entries, raft.Entry{Term: 1, Kind: raft.EntryCommand})
@@ -105,39 +105,39 @@ func TestFollowerTakesNoMoreThanItsCap(t *testing.T) {
 	if err := l.core.Step(m); err != nil {
 		t.Fatal(err)
 	}
-	l.pay()
+	l.handleReady()
 	if got, want := l.core.LastIndex(), raft.Index(4); got != want {
 		t.Errorf("the follower holds %d uncommitted entries, want %d", got, want)
 	}
-	if sent := l.take(); len(sent) != 1 || sent[0].Reject || sent[0].Match != 4 {
+	if sent := l.takeSent(); len(sent) != 1 || sent[0].Reject || sent[0].Match != 4 {
 		t.Errorf("got replies %+v, want one with match 4", sent)
 	}
 }
 
 // Lowering the cap must not block commitment. The follower accepts the entries of earlier terms beyond the cap, and the
 // no-op of the current term that commits them (§5.4.2).
-func TestLoweredCapTakesWhatEarlierLeadersLeft(t *testing.T) {
-	l := newLone(t, raft.Config{UncommittedEntriesMax: 4, UncommittedBytesMax: 100}, raft.Boot{})
+func TestLoweredCapAdmitsEntriesOfEarlierTerms(t *testing.T) {
+	l := newTestNode(t, raft.Config{UncommittedEntriesMax: 4, UncommittedBytesMax: 100}, raft.Boot{})
 	prev := raft.EntryID{}
 	for range 40 {
 		span := raft.Span{Prev: prev, Entries: entriesOf(slices.Repeat([]raft.Term{1}, 10)...)}
-		l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: span})
+		l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: span})
 		prev = span.Last()
 	}
 	noop := raft.Span{Prev: prev, Entries: []raft.Entry{{Term: 2, Kind: raft.EntryNoop}}}
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: noop})
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: noop})
 	if got := l.core.LastIndex(); got != 401 {
 		t.Errorf("the log ends at %d, want 401", got)
 	}
 }
 
 // A leader with a stalled disk and a full write queue still steps down when it hears from a newer leader.
-func TestLeaderWithAFullDiskGivesWay(t *testing.T) {
-	const most = 300 // pending writes
-	l := newLone(t, raft.Config{ElectionTicksMin: electionTicks, UncommittedEntriesMax: most}, raft.Boot{})
-	l.lead(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: 1})
-	for range most {
+func TestLeaderWithFullWriteQueueStepsDown(t *testing.T) {
+	const limit = 300 // pending writes
+	l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, UncommittedEntriesMax: limit}, raft.Boot{})
+	l.becomeLeader(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: 1})
+	for range limit {
 		l.core.Propose(entriesOf(1))
 		l.core.Ready(&raft.Ready{}) // one write per entry, and none completes
 	}
@@ -168,7 +168,7 @@ func TestTruncationIsAlwaysWritten(t *testing.T) {
 		Log:  raft.LogState{HardState: raft.HardState{Term: 1}, Last: raft.EntryID{Term: 1, Index: 2}},
 		Tail: raft.Span{Entries: terms},
 	}
-	l := newLone(t, raft.Config{UncommittedEntriesMax: 1}, boot)
+	l := newTestNode(t, raft.Config{UncommittedEntriesMax: 1}, boot)
 	l.log = slices.Clone(terms)
 	m := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{
 		Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2, 2),
@@ -176,7 +176,7 @@ func TestTruncationIsAlwaysWritten(t *testing.T) {
 	if err := l.core.Step(m); err != nil {
 		t.Fatal(err)
 	}
-	l.pay()
+	l.handleReady()
 	if got, want := l.terms(), "[1 2]"; got != want || l.core.LastIndex() != 2 {
 		t.Errorf("on disk %s and in memory %d entries, want %s and 2", got, l.core.LastIndex(), want)
 	}
@@ -184,9 +184,9 @@ func TestTruncationIsAlwaysWritten(t *testing.T) {
 
 // Entries that are truncated before a Ready has returned them are never written. Entries that a Ready has returned are
 // not modified.
-func TestTruncationBeforeTheWrite(t *testing.T) {
-	l := newLone(t, raft.Config{}, raft.Boot{})
-	give := func(term raft.Term, prev raft.EntryID, terms ...raft.Term) {
+func TestTruncatedPendingEntriesAreNotWritten(t *testing.T) {
+	l := newTestNode(t, raft.Config{}, raft.Boot{})
+	deliver := func(term raft.Term, prev raft.EntryID, terms ...raft.Term) {
 		t.Helper()
 		m := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: term}
 		m.Span = raft.Span{Prev: prev, Entries: entriesOf(terms...)}
@@ -194,9 +194,9 @@ func TestTruncationBeforeTheWrite(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	give(1, raft.EntryID{}, 1, 1, 1)
-	give(1, raft.EntryID{Term: 1, Index: 3}, 1, 1)
-	give(2, raft.EntryID{Term: 1, Index: 2}, 2)
+	deliver(1, raft.EntryID{}, 1, 1, 1)
+	deliver(1, raft.EntryID{Term: 1, Index: 3}, 1, 1)
+	deliver(2, raft.EntryID{Term: 1, Index: 2}, 2)
 	var r raft.Ready
 	l.core.Ready(&r)
 	var got []string
@@ -211,15 +211,15 @@ func TestTruncationBeforeTheWrite(t *testing.T) {
 // A deposed leader that overwrites its log must not modify the entries that it has sent, because the transport may
 // still refer to them.
 func TestSentEntriesNeverChange(t *testing.T) {
-	l := server(t, 3)
-	l.lead(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+	l := newServer(t, 3)
+	l.becomeLeader(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
 	for range 3 {
 		l.core.Propose(commands(1, 1)) // one at a time, so that the log's array has spare capacity
-		l.pay()
+		l.handleReady()
 	}
-	sent := l.take()
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2, Span: raft.Span{
+	sent := l.takeSent()
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2, Span: raft.Span{
 		Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2, 2, 2),
 	}})
 	if got, want := l.terms(), "[1 2 2 2]"; got != want {
@@ -269,7 +269,7 @@ func TestOwnVoteCountsWhenDurable(t *testing.T) {
 // A candidate whose disk is slower than the election timeout waits for its vote to be durable. If it restarted the
 // election instead, it would never win.
 func TestSlowDiskDelaysElection(t *testing.T) {
-	l := newLone(t, raft.Config{Voters: []raft.NodeID{1}, ElectionTicksMin: 5}, raft.Boot{})
+	l := newTestNode(t, raft.Config{Voters: []raft.NodeID{1}, ElectionTicksMin: 5}, raft.Boot{})
 	var r raft.Ready
 	for range 100 {
 		l.core.Tick()
@@ -284,13 +284,13 @@ func TestSlowDiskDelaysElection(t *testing.T) {
 	}
 }
 
-func TestLargestLimitsAreNoLimits(t *testing.T) {
-	const most = math.MaxInt
+func TestMaximumLimitsDoNotOverflow(t *testing.T) {
+	const limit = math.MaxInt
 	cfg := raft.Config{
 		ElectionTicksMin: 10, ElectionTicksMax: 20, MessageEntriesMax: raft.MessageEntriesLimit,
-		MessageBytesMax: most, InflightMessagesMax: most,
-		InflightBytesMax: most, UncommittedEntriesMax: most, UncommittedBytesMax: most, TailEntriesMax: most,
-		TailBytesMax: most, ApplyBytesMax: most,
+		MessageBytesMax: limit, InflightMessagesMax: limit,
+		InflightBytesMax: limit, UncommittedEntriesMax: limit, UncommittedBytesMax: limit, TailEntriesMax: limit,
+		TailBytesMax: limit, ApplyBytesMax: limit,
 	}
 	c, err := rafttest.New(rafttest.Options{Config: cfg})
 	if err != nil {
@@ -313,7 +313,7 @@ func TestLargestLimitsAreNoLimits(t *testing.T) {
 	}
 }
 
-func TestConfigNamesEachFault(t *testing.T) {
+func TestConfigValidationReportsEachError(t *testing.T) {
 	good := raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}}
 	if err := good.WithDefaults().Validate(); err != nil {
 		t.Fatalf("the defaults are invalid: %v", err)
@@ -373,7 +373,7 @@ func TestWithDefaultsChangesACopy(t *testing.T) {
 	}
 }
 
-func TestBootRefusesStorageThatContradictsItself(t *testing.T) {
+func TestNewRejectsInconsistentBootState(t *testing.T) {
 	entries := []raft.Entry{{Term: 1, Kind: raft.EntryNoop}, {Term: 2, Kind: raft.EntryNoop}}
 	good := raft.Boot{
 		Log: raft.LogState{
@@ -403,7 +403,7 @@ func TestBootRefusesStorageThatContradictsItself(t *testing.T) {
 }
 
 // If entries cannot be read from disk, the leader fetches them again at a later heartbeat.
-func TestFetchErrorIsTriedAgain(t *testing.T) {
+func TestLeaderRetriesFailedFetch(t *testing.T) {
 	c, err := rafttest.New(rafttest.Options{Config: raft.Config{TailEntriesMax: 1}})
 	if err != nil {
 		t.Fatal(err)

@@ -8,22 +8,22 @@ import (
 )
 
 // testCluster connects test nodes by a network that preserves order and drops only the messages that cut selects.
-type crowd struct {
+type testCluster struct {
 	t     *testing.T
 	cfg   raft.Config
 	ids   []raft.NodeID
-	nodes map[raft.NodeID]*lone
+	nodes map[raft.NodeID]*testNode
 	cut   func(m raft.Message) bool // returns true to drop the message
 	seen  func(m raft.Message)      // if not nil, called for each message sent
 }
 
 // newTestCluster returns a cluster in which all the given servers are voters.
-func newCrowd(t *testing.T, cfg raft.Config, ids ...raft.NodeID) *crowd {
+func newTestCluster(t *testing.T, cfg raft.Config, ids ...raft.NodeID) *testCluster {
 	t.Helper()
 	if cfg.ElectionTicksMin == 0 {
 		cfg.ElectionTicksMin = electionTicks
 	}
-	c := &crowd{t: t, cfg: cfg, nodes: map[raft.NodeID]*lone{}}
+	c := &testCluster{t: t, cfg: cfg, nodes: map[raft.NodeID]*testNode{}}
 	for _, id := range ids {
 		c.start(id, ids)
 	}
@@ -31,16 +31,16 @@ func newCrowd(t *testing.T, cfg raft.Config, ids ...raft.NodeID) *crowd {
 	return c
 }
 
-func (c *crowd) start(id raft.NodeID, voters []raft.NodeID) {
+func (c *testCluster) start(id raft.NodeID, voters []raft.NodeID) {
 	c.t.Helper()
 	cfg := c.cfg
 	cfg.ID, cfg.Voters, cfg.Seed = id, voters, uint64(id)
-	c.nodes[id] = newLone(c.t, cfg, raft.Boot{})
+	c.nodes[id] = newTestNode(c.t, cfg, raft.Boot{})
 	c.ids = append(c.ids, id)
 }
 
 // join starts a server with an empty configuration, and adds it as a learner.
-func (c *crowd) join(leader, id raft.NodeID) {
+func (c *testCluster) join(leader, id raft.NodeID) {
 	c.t.Helper()
 	c.start(id, []raft.NodeID{})
 	c.change(leader, raft.Change{Kind: raft.AddLearner, ID: id})
@@ -48,29 +48,29 @@ func (c *crowd) join(leader, id raft.NodeID) {
 }
 
 // change proposes a configuration change, and fails the test if the leader rejects it.
-func (c *crowd) change(leader raft.NodeID, changes ...raft.Change) {
+func (c *testCluster) change(leader raft.NodeID, changes ...raft.Change) {
 	c.t.Helper()
 	if err := c.nodes[leader].core.ChangeConfig(changes); err != nil {
 		c.t.Fatalf("%v: %v", changes, err)
 	}
 }
 
-func (c *crowd) heal() { c.cut = func(raft.Message) bool { return false } }
+func (c *testCluster) heal() { c.cut = func(raft.Message) bool { return false } }
 
 // isolate partitions the given servers from the rest. They can still reach each other.
-func (c *crowd) isolate(ids ...raft.NodeID) {
+func (c *testCluster) isolate(ids ...raft.NodeID) {
 	c.cut = func(m raft.Message) bool { return slices.Contains(ids, m.From) != slices.Contains(ids, m.To) }
 }
 
 // settle processes each Ready and delivers all messages until the cluster is idle. It ignores errors from Step, which
 // the receivers count in Status.Dropped.
-func (c *crowd) settle() {
+func (c *testCluster) settle() {
 	c.t.Helper()
 	for range 100_000 {
 		var sent []raft.Message
 		for _, id := range c.ids {
-			c.nodes[id].pay()
-			sent = append(sent, c.nodes[id].take()...)
+			c.nodes[id].handleReady()
+			sent = append(sent, c.nodes[id].takeSent()...)
 		}
 		if len(sent) == 0 {
 			return
@@ -88,7 +88,7 @@ func (c *crowd) settle() {
 }
 
 // tick ticks the given servers n times, and settles after each tick. Without IDs, it ticks all servers.
-func (c *crowd) tick(n int, ids ...raft.NodeID) {
+func (c *testCluster) tick(n int, ids ...raft.NodeID) {
 	c.t.Helper()
 	if len(ids) == 0 {
 		ids = c.ids
@@ -102,7 +102,7 @@ func (c *crowd) tick(n int, ids ...raft.NodeID) {
 }
 
 // elect makes a server the leader. It first lets the other followers time out on the previous leader.
-func (c *crowd) elect(id raft.NodeID) *raft.Core {
+func (c *testCluster) elect(id raft.NodeID) *raft.Core {
 	c.t.Helper()
 	core := c.nodes[id].core
 	for range 50 {
@@ -129,23 +129,23 @@ func (c *crowd) elect(id raft.NodeID) *raft.Core {
 }
 
 // propose proposes n commands, and fails the test unless the leader accepts all of them.
-func (c *crowd) propose(leader raft.NodeID, n int) {
+func (c *testCluster) propose(leader raft.NodeID, n int) {
 	c.t.Helper()
 	if got := c.nodes[leader].core.Propose(commands(n, 1)); got != n {
 		c.t.Fatalf("server %d accepted %d of %d commands", leader, got, n)
 	}
 }
 
-func (c *crowd) core(id raft.NodeID) *raft.Core { return c.nodes[id].core }
+func (c *testCluster) core(id raft.NodeID) *raft.Core { return c.nodes[id].core }
 
 // configuration returns a server's current configuration as a string.
-func (c *crowd) configuration(id raft.NodeID) string {
+func (c *testCluster) configuration(id raft.NodeID) string {
 	configuration, _ := c.core(id).Configuration()
 	return configuration.String()
 }
 
 // requireSameLogs checks that the servers have the same log, fully committed and applied.
-func (c *crowd) sameLogs(ids ...raft.NodeID) {
+func (c *testCluster) requireSameLogs(ids ...raft.NodeID) {
 	c.t.Helper()
 	for _, id := range ids {
 		l, first := c.nodes[id], c.nodes[ids[0]]

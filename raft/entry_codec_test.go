@@ -62,7 +62,7 @@ func sameEntries(t *testing.T, got, want []raft.Entry) {
 	}
 }
 
-func TestDecodeEntriesRefusesWhatIsMalformed(t *testing.T) {
+func TestDecodeEntriesRejectsMalformedInput(t *testing.T) {
 	good := raft.AppendEntries(nil, []raft.Entry{
 		{Term: 7, Kind: raft.EntryCommand, Data: []byte("abc")}, {Term: 7, Kind: raft.EntryNoop},
 	})
@@ -102,7 +102,7 @@ func TestDecodeEntriesRefusesWhatIsMalformed(t *testing.T) {
 }
 
 // Appending to the data of one entry must not overwrite the next entry.
-func TestDecodedDataEndsWithItsEntry(t *testing.T) {
+func TestDecodedEntryDataHasNoSpareCapacity(t *testing.T) {
 	src := raft.AppendEntries(nil, []raft.Entry{
 		{Term: 1, Kind: raft.EntryCommand, Data: []byte("abc")}, {Term: 1, Kind: raft.EntryCommand, Data: []byte("def")},
 	})
@@ -127,8 +127,8 @@ func FuzzDecodeEntries(f *testing.F) {
 	f.Fuzz(func(t *testing.T, src []byte, count int) {
 		var entries []raft.Entry
 		var err error
-		most := 2*(len(src)+min(max(count, 0), len(src)/3)*raft.EntryOverheadBytes) + allocation.Slack // like Entry.Size
-		allocation.AtMost(t, most, func() { entries, err = raft.DecodeEntries(src, count) })
+		limit := 2*(len(src)+min(max(count, 0), len(src)/3)*raft.EntryOverheadBytes) + allocation.Slack // like Entry.Size
+		allocation.AtMost(t, limit, func() { entries, err = raft.DecodeEntries(src, count) })
 		if err != nil {
 			if !errors.Is(err, raft.ErrEntryEncoding) || entries != nil {
 				t.Fatalf("got %v and %d entries, want ErrEntryEncoding and none", err, len(entries))

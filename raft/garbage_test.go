@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestStepTakesAnyMessage sends messages that no correct server would send: arbitrary content from members, messages
+// TestStepSurvivesArbitraryMessages sends messages that no correct server would send: arbitrary content from members, messages
 // from non-members, and extreme values. Raft does not guarantee agreement with Byzantine members, but the core must not
 // panic.
-func TestStepTakesAnyMessage(t *testing.T) {
+func TestStepSurvivesArbitraryMessages(t *testing.T) {
 	seeds := uint64(2000)
 	if testing.Short() || race.Enabled {
 		seeds = 200
@@ -38,13 +38,13 @@ func stepGarbage(t *testing.T, seed uint64) (dropped uint64) {
 	var m raft.Message
 	defer func() {
 		if p := recover(); p != nil {
-			t.Fatalf("%v, at %+v\n%s\ngo test ./raft -tags invariants -run TestStepTakesAnyMessage -seed=%d",
+			t.Fatalf("%v, at %+v\n%s\ngo test ./raft -tags invariants -run TestStepSurvivesArbitraryMessages -seed=%d",
 				p, m, debug.Stack(), seed)
 		}
 	}()
 	rng := rand.New(rand.NewPCG(seed, 1))
 	lease := int64(rng.IntN(2))
-	l := newLone(t, raft.Config{
+	l := newTestNode(t, raft.Config{
 		ElectionTicksMin: 3, NoCheckQuorum: lease == 0 && rng.IntN(2) == 0, NoPreVote: rng.IntN(2) == 0, Seed: seed,
 		UncommittedEntriesMax: 1 + rng.IntN(20), TailEntriesMax: 1 + rng.IntN(20), MessageEntriesMax: 1 + rng.IntN(5),
 		InflightMessagesMax: 1 + rng.IntN(3),
@@ -67,14 +67,14 @@ func stepGarbage(t *testing.T, seed uint64) (dropped uint64) {
 		case 1:
 			l.core.Propose([]raft.Entry{{Data: []byte("x")}, {Data: []byte("y")}})
 		case 2, 3:
-			l.pay()
+			l.handleReady()
 		default:
-			m = garbage(rng, l.core)
-			stranger := isStranger(l.core, m)
+			m = randomMessage(rng, l.core)
+			invalidSender := isInvalidSender(l.core, m)
 			before := l.core.Status()
 			err := l.core.Step(m)
 			after := l.core.Status()
-			if stranger && (err == nil || after.Term != before.Term || after.LastIndex != before.LastIndex) {
+			if invalidSender && (err == nil || after.Term != before.Term || after.LastIndex != before.LastIndex) {
 				t.Fatalf("accepted a message from %d, which is not a peer: %+v", m.From, m)
 			}
 			// Allow three more entries: a message may elect the server, which appends a no-op, and commit a configuration that
@@ -89,7 +89,7 @@ func stepGarbage(t *testing.T, seed uint64) (dropped uint64) {
 }
 
 // isInvalidSender reports whether the core must reject m because of its sender.
-func isStranger(c *raft.Core, m raft.Message) bool {
+func isInvalidSender(c *raft.Core, m raft.Message) bool {
 	configuration, _ := c.Configuration()
 	_, member := configuration.Member(m.From)
 	switch m.Kind {
@@ -101,7 +101,7 @@ func isStranger(c *raft.Core, m raft.Message) bool {
 }
 
 // randomMessage returns a random message. Most of its numbers are close to plausible values.
-func garbage(rng *rand.Rand, c *raft.Core) raft.Message {
+func randomMessage(rng *rand.Rand, c *raft.Core) raft.Message {
 	number := func(near uint64) uint64 {
 		switch rng.IntN(12) {
 		case 0:

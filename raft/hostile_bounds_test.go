@@ -6,21 +6,21 @@ import "github.com/raftmark/raftmark/raft"
 const hostileMessageBytes = 8 * (8000 + raft.EntryOverheadBytes)
 
 // checkInvariants runs after every call, and checks the core's monotonic state and its memory bounds.
-func (h *hostile) look() {
+func (h *hostile) checkInvariants() {
 	s := h.core.Status()
 	h.ticked = max(h.ticked, h.core.Ticks())
 	switch {
 	case s.Term < h.term:
-		h.t.Fatalf("after %+v: term decreased from %d to %d", h.did, h.term, s.Term)
+		h.t.Fatalf("after %+v: term decreased from %d to %d", h.lastAction, h.term, s.Term)
 	case s.Term == h.term && h.vote != raft.None && s.Vote != h.vote:
-		h.t.Fatalf("after %+v: vote in term %d changed from %d to %d", h.did, s.Term, h.vote, s.Vote)
+		h.t.Fatalf("after %+v: vote in term %d changed from %d to %d", h.lastAction, s.Term, h.vote, s.Vote)
 	case s.CommitIndex < h.commit:
-		h.t.Fatalf("after %+v: commit index decreased from %d to %d", h.did, h.commit, s.CommitIndex)
+		h.t.Fatalf("after %+v: commit index decreased from %d to %d", h.lastAction, h.commit, s.CommitIndex)
 	}
 	h.term, h.vote, h.commit = s.Term, s.Vote, s.CommitIndex
 	for _, b := range h.bounds(&s) {
-		if b.held > b.most {
-			h.t.Fatalf("after %+v: %d %s, want at most %d:\n%+v", h.did, b.held, b.what, b.most, s)
+		if b.held > b.limit {
+			h.t.Fatalf("after %+v: %d %s, want at most %d:\n%+v", h.lastAction, b.held, b.what, b.limit, s)
 		}
 	}
 }
@@ -34,8 +34,8 @@ func (h *hostile) waiting() (n int) {
 }
 
 type hostileBound struct {
-	what       string
-	held, most int
+	what        string
+	held, limit int
 }
 
 // bounds returns the core's usage and limit for each resource (L7, I20). The limits on entries allow for one more

@@ -32,19 +32,19 @@ type hostile struct {
 	durable raft.Index
 	applied raft.Index
 
-	sent     []raft.Message // most recent messages sent
-	last     raft.Message   // last message passed to Step
-	did      any            // last action, for failure messages
-	seq      uint64         // of the latest message sent
-	accepted uint64         // bytes received of the incoming snapshot
-	token    uint64
-	steps    int
-	ticked   uint64
-	heardAt  uint64
-	starts   uint64
-	term     raft.Term
-	vote     raft.NodeID
-	commit   raft.Index
+	sent       []raft.Message // most recent messages sent
+	last       raft.Message   // last message passed to Step
+	lastAction any            // last action, for failure messages
+	seq        uint64         // of the latest message sent
+	accepted   uint64         // bytes received of the incoming snapshot
+	token      uint64
+	steps      int
+	ticked     uint64
+	heardAt    uint64
+	starts     uint64
+	term       raft.Term
+	vote       raft.NodeID
+	commit     raft.Index
 }
 
 type hostileWrite struct {
@@ -73,11 +73,11 @@ func newHostile(t *testing.T, program []byte) *hostile {
 	if shape&8 != 0 {
 		h.cfg.Voters = nil // a joining server
 	}
-	h.begin(raft.Boot{})
+	h.start(raft.Boot{})
 	return h
 }
 
-func (h *hostile) begin(boot raft.Boot) {
+func (h *hostile) start(boot raft.Boot) {
 	h.starts++
 	h.cfg.Incarnation = h.starts
 	core, err := raft.New(h.cfg, boot)
@@ -149,15 +149,15 @@ func (h *hostile) hearsLeader() bool {
 }
 
 // handleReady collects all pending work from the core. Driver obligation 1 requires this after every call.
-func (h *hostile) owed() {
+func (h *hostile) handleReady() {
 	var r raft.Ready
 	for h.core.Ready(&r) {
-		h.take(&r)
+		h.record(&r)
 	}
-	h.look()
+	h.checkInvariants()
 }
 
-func (h *hostile) take(r *raft.Ready) {
+func (h *hostile) record(r *raft.Ready) {
 	h.sent = append(append(h.sent, r.SendNow...), r.SendAfterSync...)
 	for i := range h.sent {
 		h.seq = max(h.seq, h.sent[i].Seq)
@@ -169,10 +169,10 @@ func (h *hostile) take(r *raft.Ready) {
 	}
 	for _, s := range r.Append {
 		if s.Prev.Index < h.base.Index || s.Prev != h.id(s.Prev.Index) {
-			h.t.Fatalf("after %+v: an append after %v to a log of (%v, %d]", h.did, s.Prev, h.base, h.end())
+			h.t.Fatalf("after %+v: an append after %v to a log of (%v, %d]", h.lastAction, s.Prev, h.base, h.end())
 		}
 		if s.Prev.Index < h.commit && h.end() > s.Prev.Index && s.Prev.Index < h.end() {
-			h.t.Fatalf("after %+v: truncated the log after %d, but %d is committed", h.did, s.Prev.Index, h.commit)
+			h.t.Fatalf("after %+v: truncated the log after %d, but %d is committed", h.lastAction, s.Prev.Index, h.commit)
 		}
 		h.durable = min(h.durable, s.Prev.Index)
 		for i := range h.writes {
@@ -203,7 +203,7 @@ func (h *hostile) id(index raft.Index) raft.EntryID {
 		return h.base
 	}
 	if index < h.base.Index || index > h.end() {
-		h.t.Fatalf("after %+v: entry %d of a log of (%v, %d]", h.did, index, h.base, h.end())
+		h.t.Fatalf("after %+v: entry %d of a log of (%v, %d]", h.lastAction, index, h.base, h.end())
 	}
 	return raft.EntryID{Term: h.entries[index-h.base.Index-1].Term, Index: index}
 }
@@ -218,7 +218,7 @@ func (h *hostile) sync(n int) {
 	h.durable, h.hard = max(h.durable, w.upto), w.hard
 	h.writes = slices.Delete(h.writes, 0, n)
 	h.core.Synced(w.id)
-	h.owed()
+	h.handleReady()
 }
 
 // apply restores any pending snapshot, and then applies all pending entries.
@@ -227,7 +227,7 @@ func (h *hostile) apply() {
 		h.applied = h.restore[n-1].Last.Index
 		h.restore = nil
 		h.core.Applied(h.applied)
-		h.owed()
+		h.handleReady()
 	}
 	if len(h.restore) > 0 {
 		return // the log must be reset first
@@ -235,13 +235,13 @@ func (h *hostile) apply() {
 	for _, a := range h.applies {
 		if a.Span.Prev.Index != h.applied || a.Upto < h.applied || a.Upto > h.end() {
 			h.t.Fatalf("after %+v: applies (%d, %d], the state machine is at %d, the log ends at %d",
-				h.did, a.Span.Prev.Index, a.Upto, h.applied, h.end())
+				h.lastAction, a.Span.Prev.Index, a.Upto, h.applied, h.end())
 		}
 		h.applied = a.Upto
 	}
 	h.applies = nil
 	h.core.Applied(h.applied)
-	h.owed()
+	h.handleReady()
 }
 
 func (h *hostile) fetch(ok bool) {
@@ -256,7 +256,7 @@ func (h *hostile) fetch(ok bool) {
 			err = nil
 		}
 		h.core.Fetched(f, span, err)
-		h.owed()
+		h.handleReady()
 	}
 }
 
@@ -269,7 +269,7 @@ func (h *hostile) store(ok bool) {
 			err = raft.ErrOutOfRange
 		}
 		h.core.ChunkStored(s, err)
-		h.owed()
+		h.handleReady()
 	}
 }
 
@@ -289,7 +289,7 @@ func (h *hostile) readChunk(ok bool) {
 			h.core.ChunkRead(r, raft.Chunk{Snapshot: snapshot, Offset: r.Offset, Data: make([]byte, n),
 				Done: r.Offset+n == snapshotStreamBytes}, nil)
 		}
-		h.owed()
+		h.handleReady()
 	}
 }
 
@@ -341,5 +341,5 @@ func (h *hostile) restart() {
 		}
 	}
 	h.fetches, h.reads, h.sent = nil, nil, nil
-	h.begin(boot)
+	h.start(boot)
 }

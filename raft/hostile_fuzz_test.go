@@ -60,17 +60,17 @@ const (
 )
 
 func (h *hostile) operation() {
-	h.did = h.at
+	h.lastAction = h.at
 	switch op := h.byte(); op {
 	case opTick:
 		for range 1 + h.byte()%8 {
 			h.core.Tick()
-			h.owed()
+			h.handleReady()
 		}
 	case opTimeout:
 		for range 40 {
 			h.core.Tick()
-			h.owed()
+			h.handleReady()
 		}
 	case opSync:
 		h.sync(1 + int(h.byte()%4))
@@ -93,9 +93,9 @@ func (h *hostile) operation() {
 	case opTransfer:
 		_ = h.core.Transfer(raft.NodeID(h.byte() % 6)) // errors are expected
 	case opChange:
-		one := raft.Change{Kind: raft.ChangeKind(h.byte() % 7), ID: raft.NodeID(h.number(4))}
-		other := raft.Change{Kind: raft.ChangeKind(h.byte() % 7), ID: 3}
-		_ = h.core.ChangeConfig([]raft.Change{one, other}[:1+h.byte()%2])
+		first := raft.Change{Kind: raft.ChangeKind(h.byte() % 7), ID: raft.NodeID(h.number(4))}
+		second := raft.Change{Kind: raft.ChangeKind(h.byte() % 7), ID: 3}
+		_ = h.core.ChangeConfig([]raft.Change{first, second}[:1+h.byte()%2])
 	case opCompact:
 		h.compact(h.byte()%2 == 0)
 	case opHonest:
@@ -108,13 +108,13 @@ func (h *hostile) operation() {
 		h.last = h.message(op)
 		h.step(h.last)
 	}
-	h.owed()
+	h.handleReady()
 }
 
 // step passes a message to the core and checks its effect.
 func (h *hostile) step(m raft.Message) {
 	h.steps++
-	h.did = m
+	h.lastAction = m
 	before := h.core.Status()
 	removed := before.Committed.Removed(m.From)
 	_, member := before.Configuration.Member(m.From)
@@ -171,7 +171,7 @@ func (h *hostile) repeat(times int, change byte) {
 			m.Reject = !m.Reject
 		}
 		h.step(m)
-		h.owed()
+		h.handleReady()
 		if change&128 != 0 {
 			h.sync(len(h.writes))
 		}
@@ -269,17 +269,17 @@ func (h *hostile) span(last, commit uint64, now raft.Term) raft.Span {
 	s := raft.Span{Prev: prev}
 	term := prev.Term
 	for range shape % 9 {
-		what := h.byte()
-		if what&0x80 != 0 {
+		bits := h.byte()
+		if bits&0x80 != 0 {
 			term = raft.Term(h.number(uint64(h.core.Term())))
-		} else if what&0x40 != 0 {
+		} else if bits&0x40 != 0 {
 			term = now
 		}
-		e := raft.Entry{Term: term, Kind: raft.EntryKind(what % 5)}
+		e := raft.Entry{Term: term, Kind: raft.EntryKind(bits % 5)}
 		switch {
 		case e.Kind == raft.EntryConfig:
-			e.Data = h.configuration(what)
-		case what&0x20 != 0:
+			e.Data = h.configuration(bits)
+		case bits&0x20 != 0:
 			e.Data = make([]byte, h.size())
 		}
 		s.Entries = append(s.Entries, e)
@@ -288,8 +288,8 @@ func (h *hostile) span(last, commit uint64, now raft.Term) raft.Span {
 }
 
 // configuration returns an encoded configuration, or arbitrary bytes.
-func (h *hostile) configuration(what byte) []byte {
-	if what&0x10 != 0 {
+func (h *hostile) configuration(bits byte) []byte {
+	if bits&0x10 != 0 {
 		return h.bytes(int(h.byte() % 32))
 	}
 	return h.drawConfiguration().AppendTo(nil)

@@ -13,8 +13,8 @@ const hostileNear, hostileNext = 0x0a, 0x8a
 // each stress one bound, by sending hundreds of messages while the disk is stalled.
 func hostileSeeds() map[string][]byte {
 	const near, next = hostileNear, hostileNext
-	lead := []byte{opTimeout, opHonest, 0, opSync, 1, opHonest, 0, opHonest, 1, opSettle}
-	leadAtOnce := []byte{opTimeout, opSync, 1, opHonest, 0, opSettle}
+	elect := []byte{opTimeout, opHonest, 0, opSync, 1, opHonest, 0, opHonest, 1, opSettle}
+	electDirectly := []byte{opTimeout, opSync, 1, opHonest, 0, opSettle}
 	// A message is encoded as opcode and kind, sender, term and flags, followed by the fields that the flags select.
 	heartbeat := []byte{0x18, 2, near, 8, near}
 	follow := []byte{0x5a, 2, next, 2 | 8, 3, near, 0x43, 0x42, 0x60, 2, next}
@@ -25,9 +25,9 @@ func hostileSeeds() map[string][]byte {
 	older := []byte{0x5a, 2, next, 2, 8, near, 1, 1, 1, 1, 1, 1, 1, 1}
 	snapshot := []byte{0x1a, 2, next, 64, 1, 0, 1, 3, near, near, 0, 1}
 	return map[string][]byte{
-		"lead":        program(0, lead, []byte{opPropose, 3, opHonest, 0, opSettle, opHonest, 0, opSettle, opCompact, 0}),
-		"lead, read":  program(1, leadAtOnce, []byte{opPropose, 3, opHonest, 0, opReadIndex, opHonest, 0, opTransfer, 2}),
-		"lead, grow":  program(2, lead, []byte{opHonest, 0, opSettle, opChange, 1, near, 2, 0, opHonest, 0, opSettle}),
+		"lead":        program(0, elect, []byte{opPropose, 3, opHonest, 0, opSettle, opHonest, 0, opSettle, opCompact, 0}),
+		"lead, read":  program(1, electDirectly, []byte{opPropose, 3, opHonest, 0, opReadIndex, opHonest, 0, opTransfer, 2}),
+		"lead, grow":  program(2, elect, []byte{opHonest, 0, opSettle, opChange, 1, near, 2, 0, opHonest, 0, opSettle}),
 		"follow":      program(0, follow, heartbeat, []byte{opSettle, opRepeat, 8, 4}),
 		"join":        program(8, follow, config, []byte{opSettle, opRepeat, 8, 4, opRestart}),
 		"take":        program(4, snapshot, []byte{opStore, 1, opRepeat, 6, 16, opSettle}),
@@ -52,7 +52,7 @@ func program(shape byte, parts ...[]byte) []byte {
 }
 
 // The seeds are raw bytes, so a change to the program encoding could silently alter what they do.
-func TestHostileProgramsReachWhatTheyAreFor(t *testing.T) {
+func TestHostileSeedsReachIntendedStates(t *testing.T) {
 	for name, reached := range map[string]func(h *hostile) bool{
 		"lead":       func(h *hostile) bool { return h.core.Role() == raft.Leader && h.core.FirstIndex() > 0 },
 		"lead, grow": func(h *hostile) bool { return len(h.core.Status().Configuration.Members) == 4 },
@@ -72,12 +72,12 @@ func TestHostileProgramsReachWhatTheyAreFor(t *testing.T) {
 
 // A server that hears from a leader ignores a newer term from an unknown server, whatever the message kind. Once the
 // leader is silent, it accepts the term, because its own configuration may be outdated (thesis §4.1).
-func TestStrangersDoNotDisturb(t *testing.T) {
+func TestUnknownServerCannotDisruptFollower(t *testing.T) {
 	for _, m := range []raft.Message{
 		{Kind: raft.MsgHeartbeat}, {Kind: raft.MsgAppend}, {Kind: raft.MsgVote, Transfer: true},
 		{Kind: raft.MsgSnapshot, Chunk: chunkOf(snapshotUpto(5, 9), 0, "x", true)}, {Kind: raft.MsgTimeoutNow},
 	} {
-		l := voter(t)
+		l := newFollowerOf2(t)
 		m.From, m.To, m.Term = 9, 1, 77
 		before := l.core.Status()
 		if err := l.core.Step(m); err != nil {
@@ -98,20 +98,20 @@ func TestStrangersDoNotDisturb(t *testing.T) {
 
 // newLeaderAheadOf3 returns the leader of three servers, with 20 commands that are mostly no longer in memory. Server 3
 // has not replied in this term.
-func aheadOf3(t *testing.T) *lone {
+func newLeaderAheadOf3(t *testing.T) *testNode {
 	t.Helper()
-	l := newLone(t, raft.Config{TailEntriesMax: 1, MessageEntriesMax: 1}, raft.Boot{})
-	l.lead(t, 2)
+	l := newTestNode(t, raft.Config{TailEntriesMax: 1, MessageEntriesMax: 1}, raft.Boot{})
+	l.becomeLeader(t, 2)
 	for range 20 {
 		l.core.Propose(commands(1, 1))
-		l.pay()
-		l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: l.core.LastIndex()})
+		l.handleReady()
+		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: l.core.LastIndex()})
 	}
 	return l
 }
 
 // discardReady takes all pending work without performing it, and counts the requested disk reads.
-func (l *lone) unpaid() (fetches, chunks int) {
+func (l *testNode) discardReady() (fetches, chunks int) {
 	var r raft.Ready
 	for l.core.Ready(&r) {
 		fetches, chunks = fetches+len(r.Fetch), chunks+len(r.ReadChunks)
@@ -121,26 +121,26 @@ func (l *lone) unpaid() (fetches, chunks int) {
 
 // A follower may change what it needs faster than the leader's disk can read it. The number of pending reads for that
 // follower must stay bounded.
-func TestDebtsOfAFollowerAreFew(t *testing.T) {
-	l, total := aheadOf3(t), 0
+func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
+	l, total := newLeaderAheadOf3(t), 0
 	for range 100 {
 		next := l.core.Status().Peers[1].Next
 		l.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true, Match: next - 1,
 			Last: raft.EntryID{Term: 1, Index: 1}, Seq: 1})
-		fetches, _ := l.unpaid()
+		fetches, _ := l.discardReady()
 		total += fetches
 	}
 	if total == 0 || total > 4 {
 		t.Errorf("got %d pending fetches for one follower, want 1 to 4", total)
 	}
 
-	l, total = aheadOf3(t), 0
+	l, total = newLeaderAheadOf3(t), 0
 	l.compact(t, 18)
 	l.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
 	l.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,
 		Match: l.core.Status().Peers[1].Next - 1, Seq: 1})
 	for i := range uint64(100) {
-		_, chunks := l.unpaid()
+		_, chunks := l.discardReady()
 		total += chunks
 		done := raft.Message{Kind: raft.MsgSnapshotReply, From: 3, Term: 1, Match: 0, Seq: i}
 		done.Chunk = &raft.Chunk{Done: true}
@@ -152,17 +152,17 @@ func TestDebtsOfAFollowerAreFew(t *testing.T) {
 }
 
 // Rejections of messages that were never sent must not cause retransmissions.
-func TestChunksAreSentAgainOnceAMessage(t *testing.T) {
-	l := aheadOf3(t)
+func TestBogusRejectionsDoNotResendChunks(t *testing.T) {
+	l := newLeaderAheadOf3(t)
 	l.compact(t, 18)
 	l.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
 	l.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,
 		Match: l.core.Status().Peers[1].Next - 1, Seq: 1})
-	l.pay()
+	l.handleReady()
 	sent := 0
 	for i := range uint64(100) {
 		last := raft.Snapshot{}
-		for _, m := range l.take() {
+		for _, m := range l.takeSent() {
 			if m.Kind == raft.MsgSnapshot {
 				sent++
 				last = m.Chunk.Snapshot
@@ -170,14 +170,14 @@ func TestChunksAreSentAgainOnceAMessage(t *testing.T) {
 		}
 		l.step(t, raft.Message{Kind: raft.MsgSnapshotReply, From: 3, Term: 1, Reject: true, Seq: 1<<40 + i,
 			Chunk: &raft.Chunk{Snapshot: last, Offset: i % 2}})
-		l.pay()
+		l.handleReady()
 	}
 	if sent == 0 || sent > 4 {
 		t.Errorf("%d chunks were sent, want 1 to 4", sent)
 	}
 }
 
-func (l *lone) step(t *testing.T, m raft.Message) {
+func (l *testNode) step(t *testing.T, m raft.Message) {
 	t.Helper()
 	m.To = 1
 	if err := l.core.Step(m); err != nil {
@@ -187,32 +187,32 @@ func (l *lone) step(t *testing.T, m raft.Message) {
 
 // A malicious leader sends large entries that are either committed immediately or belong to an old term. The follower's
 // memory stays bounded, whether or not its disk is stalled.
-func TestLongEntriesOfALiarAreBounded(t *testing.T) {
-	const most, size = 4*(16<<20) + raft.EntryDataBytesMax, 1 << 20 // a lower cap counts as the default
+func TestMaliciousLeaderCannotExhaustMemory(t *testing.T) {
+	const limit, size = 4*(16<<20) + raft.EntryDataBytesMax, 1 << 20 // a lower cap counts as the default
 	data := make([]byte, size)
 	for _, c := range []struct {
-		name   string
-		hangs  bool
-		commit raft.Index
+		name    string
+		stalled bool
+		commit  raft.Index
 	}{
 		{"old term, stalled disk", true, 0}, {"old term", false, 0}, {"committed, stalled disk", true, 1 << 40},
 	} {
-		l := newLone(t, raft.Config{UncommittedBytesMax: 1 << 20}, raft.Boot{})
+		l := newTestNode(t, raft.Config{UncommittedBytesMax: 1 << 20}, raft.Boot{})
 		prev := raft.EntryID{}
 		for range 100 {
 			entries := []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}}
 			l.step(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Commit: c.commit,
 				Span: raft.Span{Prev: prev, Entries: entries}})
 			prev = raft.EntryID{Term: 1, Index: l.core.LastIndex()}
-			if c.hangs {
-				l.unpaid()
+			if c.stalled {
+				l.discardReady()
 			} else {
-				l.pay()
+				l.handleReady()
 			}
 		}
 		held := l.core.Held()
-		if got := max(held.UncommittedBytes, held.DiskBytes); got < most-2*size || got > most+2*size {
-			t.Errorf("%s: %d bytes held, want about %d", c.name, got, most)
+		if got := max(held.UncommittedBytes, held.DiskBytes); got < limit-2*size || got > limit+2*size {
+			t.Errorf("%s: %d bytes held, want about %d", c.name, got, limit)
 		}
 	}
 }

@@ -4,7 +4,7 @@ import "testing"
 
 // A short tail is checked on every call. A long tail is still checked, but less often, so that the cost per call stays
 // bounded.
-func TestDeepChecksOfALongTailAreSpaced(t *testing.T) {
+func TestDeepChecksOfLongTailAreAmortized(t *testing.T) {
 	for _, entries := range []int{0, 1, deepEntries, deepEntries + 1, 100 * deepEntries} {
 		var d deepChecks
 		const calls = 1000

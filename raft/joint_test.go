@@ -43,27 +43,27 @@ func TestJointElectionNeedsBothMajorities(t *testing.T) {
 	for range 3000 {
 		old, next := drawJoint(rng)
 		c := jointOf(old, next)
-		l := serverIn(t, c)
-		l.standWith(t, others(c))
+		l := newServerIn(t, c)
+		l.campaignWith(t, others(c))
 		yes, no := uint64(1)<<1, uint64(0)
 		for _, id := range others(c) {
-			answer := rng.IntN(3)
-			if answer == 0 || l.core.Role() != raft.Candidate {
+			choice := rng.IntN(3)
+			if choice == 0 || l.core.Role() != raft.Candidate {
 				continue
 			}
-			if answer == 1 {
+			if choice == 1 {
 				yes |= 1 << id
 			} else {
 				no |= 1 << id
 			}
-			l.get(t, raft.Message{Kind: raft.MsgVoteReply, From: id, Term: l.core.Term(), Reject: answer == 2})
+			l.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: id, Term: l.core.Term(), Reject: choice == 2})
 		}
 		want := raft.Candidate
 		switch {
-		case decides(c, yes):
+		case isQuorum(c, yes):
 			want = raft.Leader
 			won++
-		case !decides(c, ^no):
+		case !isQuorum(c, ^no):
 			want = raft.Follower
 			lost++
 		}
@@ -87,15 +87,15 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 		if len(others(c)) == 0 {
 			continue // a sole voter commits everything without acknowledgements
 		}
-		l := serverIn(t, c)
-		l.standWith(t, others(c))
+		l := newServerIn(t, c)
+		l.campaignWith(t, others(c))
 		for _, id := range others(c) {
 			if l.core.Role() == raft.Candidate {
-				l.get(t, raft.Message{Kind: raft.MsgVoteReply, From: id, Term: 1})
+				l.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: id, Term: 1})
 			}
 		}
 		l.core.Propose(commands(5, 1))
-		l.pay()
+		l.handleReady()
 		match := map[raft.NodeID]raft.Index{1: 6}
 		for _, id := range others(c) {
 			match[id] = raft.Index(rng.IntN(7))
@@ -116,7 +116,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 					set |= 1 << id
 				}
 			}
-			if decides(c, set) {
+			if isQuorum(c, set) {
 				want = index
 			}
 		}
@@ -134,13 +134,13 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 
 // A candidate's own vote counts only in the half that it belongs to (scylladb#10618). An outgoing voter cannot win
 // C_new with it.
-func TestCandidateVotesOnlyWhereItIsAMember(t *testing.T) {
-	l := serverIn(t, jointOf([]raft.NodeID{1}, []raft.NodeID{2}))
-	l.standWith(t, []raft.NodeID{2})
+func TestOwnVoteCountsOnlyInOwnHalf(t *testing.T) {
+	l := newServerIn(t, jointOf([]raft.NodeID{1}, []raft.NodeID{2}))
+	l.campaignWith(t, []raft.NodeID{2})
 	if got := l.core.Role(); got != raft.Candidate {
 		t.Errorf("got %v with only its own vote, want a candidate: C_new consists of server 2", got)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 1})
+	l.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 1})
 	if got := l.core.Role(); got != raft.Leader {
 		t.Errorf("got %v with both votes, want a leader", got)
 	}
@@ -149,9 +149,9 @@ func TestCandidateVotesOnlyWhereItIsAMember(t *testing.T) {
 // §6: "Once C_old,new has been committed [...] it is now safe for the leader to create a log entry describing C_new".
 // This leader or its successor appends C_new exactly once, and no earlier. "Log entries are replicated to all servers
 // in both configurations."
-func TestNewConfigurationFollowsTheCommittedJointOne(t *testing.T) {
+func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 	for _, successor := range []raft.NodeID{1, 2, 4} {
-		c := newCrowd(t, raft.Config{}, 1, 2, 3)
+		c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 		c.elect(1)
 		for _, id := range []raft.NodeID{4, 5} {
 			c.join(1, id)
@@ -199,6 +199,6 @@ func TestNewConfigurationFollowsTheCommittedJointOne(t *testing.T) {
 			t.Errorf("leader %d: got %d configurations in the log, and C_new sent by %v; want 4, sent by %d",
 				successor, configs, finals, successor)
 		}
-		c.sameLogs(1, 4, 5)
+		c.requireSameLogs(1, 4, 5)
 	}
 }

@@ -9,13 +9,13 @@ import (
 // TestLagIsMeasuredInTime: a follower that keeps up with a busy leader has a small lag however many entries it misses,
 // and one that receives heartbeats but no entries falls behind.
 func TestLagIsMeasuredInTime(t *testing.T) {
-	l := newLone(t, raft.Config{}, raft.Boot{})
+	l := newTestNode(t, raft.Config{}, raft.Boot{})
 	step := func(m raft.Message) {
 		m.To = 1
 		if err := l.core.Step(m); err != nil {
 			t.Fatal(err)
 		}
-		l.pay()
+		l.handleReady()
 	}
 	heartbeat := func(term raft.Term, commit raft.Index) {
 		l.core.Tick()
@@ -55,12 +55,12 @@ func TestLagIsMeasuredInTime(t *testing.T) {
 
 // TestAbstainingSoleVoterCommitsNothing: a sole voter needs no peer, so cutting its connections would not stop it.
 func TestAbstainingSoleVoterCommitsNothing(t *testing.T) {
-	l := newLone(t, raft.Config{Voters: []raft.NodeID{1}}, raft.Boot{})
+	l := newTestNode(t, raft.Config{Voters: []raft.NodeID{1}}, raft.Boot{})
 	for _, abstains := range []bool{false, true, false} {
 		l.core.Abstain(abstains)
 		for range 1000 {
 			l.core.Tick()
-			l.pay()
+			l.handleReady()
 		}
 		if took := l.core.Propose([]raft.Entry{{Data: []byte("x")}}); (took == 0) != abstains {
 			t.Errorf("abstains %v: took %d proposals", abstains, took)

@@ -9,77 +9,77 @@ import (
 // These tests check the rules of thesis §6.4.1 (using clocks to reduce messaging for read-only queries).
 
 // newLeaseHolder returns the leader of three servers at time 1000, with a lease that lasts until 1100.
-func leasing(t *testing.T) *lone {
+func newLeaseHolder(t *testing.T) *testNode {
 	t.Helper()
-	l := reading(t, raft.Config{LeaseNanos: 100}, 3)
+	l := newLeader(t, raft.Config{LeaseNanos: 100}, 3)
 	l.core.SetClock(1000)
-	l.answer(t, 2, l.beat(t))
+	l.ackRound(t, 2, l.heartbeat(t))
 	return l
 }
 
 // heartbeat ticks for one heartbeat interval, and returns the Seq of the heartbeats sent.
-func (l *lone) beat(t *testing.T) uint64 {
+func (l *testNode) heartbeat(t *testing.T) uint64 {
 	t.Helper()
 	for range electionTicks / 3 {
 		l.core.Tick()
 	}
-	l.pay()
-	return round(t, l.take(), 2)
+	l.handleReady()
+	return roundSeq(t, l.takeSent(), 2)
 }
 
 // readsLocally reports whether a read is served without sending a message.
-func (l *lone) atOnce(token uint64) bool {
+func (l *testNode) readsLocally(token uint64) bool {
 	l.reads = nil
 	l.core.ReadIndex(token)
-	l.pay()
-	return len(l.reads) == 1 && l.reads[0].Err == nil && l.reads[0].Token == token && len(l.take()) == 0
+	l.handleReady()
+	return len(l.reads) == 1 && l.reads[0].Err == nil && l.reads[0].Token == token && len(l.takeSent()) == 0
 }
 
 // "Once the leader's heartbeats were acknowledged by a majority of the cluster, the leader would extend its lease to
 // start + election timeout / clock drift bound". The start is when the heartbeats were sent, not when they were
 // acknowledged.
-func TestLeaseBeginsWhenItsHeartbeatsAreSent(t *testing.T) {
-	l := reading(t, raft.Config{LeaseNanos: 100}, 3)
+func TestLeaseStartsWhenHeartbeatsAreSent(t *testing.T) {
+	l := newLeader(t, raft.Config{LeaseNanos: 100}, 3)
 	l.core.SetClock(1000)
-	seq := l.beat(t)
-	if l.atOnce(1) {
+	seq := l.heartbeat(t)
+	if l.readsLocally(1) {
 		t.Fatal("got a lease before any follower replied")
 	}
 	l.core.SetClock(1090)
-	l.answer(t, 2, seq)
-	if !l.atOnce(2) {
+	l.ackRound(t, 2, seq)
+	if !l.readsLocally(2) {
 		t.Error("no lease at 1090 from heartbeats sent at 1000")
 	}
 	l.core.SetClock(1099)
-	if !l.atOnce(3) {
+	if !l.readsLocally(3) {
 		t.Error("no lease at 1099")
 	}
 	l.core.SetClock(1100)
-	if l.atOnce(4) {
+	if l.readsLocally(4) {
 		t.Error("a lease of 100 that started at 1000 is still valid at 1100")
 	}
 }
 
 // The core ignores a clock that goes backward, so that it cannot extend a lease.
-func TestLeaseIgnoresAClockThatGoesBack(t *testing.T) {
-	l := leasing(t)
+func TestLeaseIgnoresBackwardClock(t *testing.T) {
+	l := newLeaseHolder(t)
 	l.core.SetClock(1100)
 	l.core.SetClock(1001)
-	if l.atOnce(1) {
+	if l.readsLocally(1) {
 		t.Error("an expired lease became valid again after the clock went backward")
 	}
 }
 
 // Any round of heartbeats that a majority acknowledges renews the lease, including the periodic ones.
 func TestHeartbeatsRenewTheLease(t *testing.T) {
-	l := leasing(t)
+	l := newLeaseHolder(t)
 	for now := int64(1050); now < 3000; now += 50 {
 		l.core.SetClock(now)
-		seq := l.beat(t)
+		seq := l.heartbeat(t)
 		l.core.SetClock(now + 20)
-		l.answer(t, 3, seq)
+		l.ackRound(t, 3, seq)
 		l.core.SetClock(now + 99)
-		if !l.atOnce(uint64(now)) {
+		if !l.readsLocally(uint64(now)) {
 			t.Fatalf("no lease at %d from heartbeats at %d", now+99, now)
 		}
 	}
@@ -87,99 +87,99 @@ func TestHeartbeatsRenewTheLease(t *testing.T) {
 
 // Leases rely on clocks, so they must be enabled explicitly.
 func TestNoLeaseByDefault(t *testing.T) {
-	l := reading(t, raft.Config{}, 3)
+	l := newLeader(t, raft.Config{}, 3)
 	l.core.SetClock(1000)
-	l.answer(t, 2, l.beat(t))
-	if l.atOnce(1) {
+	l.ackRound(t, 2, l.heartbeat(t))
+	if l.readsLocally(1) {
 		t.Error("a read was served without a round of heartbeats")
 	}
 }
 
 // §8 also applies with a lease: the leader serves no read before it has committed an entry of its term.
 func TestNoLeaseBeforeTheNoopIsCommitted(t *testing.T) {
-	l := newLone(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
-	l.lead(t, 3)
+	l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
+	l.becomeLeader(t, 3)
 	l.core.SetClock(1000)
-	l.answer(t, 2, l.beat(t))
-	if l.atOnce(1) {
+	l.ackRound(t, 2, l.heartbeat(t))
+	if l.readsLocally(1) {
 		t.Error("a read was served before an entry of the term was committed")
 	}
 }
 
 // A lease assumes that no other server becomes leader. TimeoutNow asks another server to do that, so it ends the lease.
 func TestTransferEndsTheLease(t *testing.T) {
-	l := leasing(t)
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+	l := newLeaseHolder(t)
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
 	if err := l.core.Transfer(2); err != nil {
 		t.Fatal(err)
 	}
-	l.pay()
-	one(t, l.take(), raft.MsgTimeoutNow)
-	if l.atOnce(1) {
+	l.handleReady()
+	requireOne(t, l.takeSent(), raft.MsgTimeoutNow)
+	if l.readsLocally(1) {
 		t.Error("the lease is still valid after TimeoutNow was sent")
 	}
 	for range electionTicks {
 		l.core.Tick()
 	}
-	l.pay()
-	l.take()
+	l.handleReady()
+	l.takeSent()
 	l.core.SetClock(1010)
-	l.answer(t, 3, l.beat(t))
+	l.ackRound(t, 3, l.heartbeat(t))
 	if l.core.Role() != raft.Leader || l.core.TransferTo() != raft.None {
 		t.Fatalf("got %+v, want a leader that has aborted the transfer", l.core.Status())
 	}
-	if l.atOnce(2) {
+	if l.readsLocally(2) {
 		t.Error("got a new lease in this term, although TimeoutNow may still be in flight")
 	}
 }
 
 // Until TimeoutNow is sent, no server has been asked to campaign, so the lease stays valid.
-func TestLeaseOutlivesATransferThatNeverBegan(t *testing.T) {
-	l := leasing(t)
+func TestLeaseStaysValidUntilTimeoutNowIsSent(t *testing.T) {
+	l := newLeaseHolder(t)
 	l.core.Propose(commands(1, 1))
-	l.pay()
-	l.take()
+	l.handleReady()
+	l.takeSent()
 	if err := l.core.Transfer(2); err != nil {
 		t.Fatal(err)
 	}
-	if !l.atOnce(1) {
+	if !l.readsLocally(1) {
 		t.Error("the lease ended while the target was still catching up, before TimeoutNow was sent")
 	}
 }
 
 // A lease is safe only if every voter honors it. While the driver reports that one does not, reads need a round of
 // heartbeats. Afterward, only heartbeats sent since then can start a lease.
-func TestLeaseThatAVoterDoesNotBear(t *testing.T) {
-	l := leasing(t)
+func TestLeaseIsSuspendedWhileNotTrusted(t *testing.T) {
+	l := newLeaseHolder(t)
 	l.core.TrustLeases(false)
-	l.answer(t, 2, l.beat(t))
-	if l.atOnce(1) {
+	l.ackRound(t, 2, l.heartbeat(t))
+	if l.readsLocally(1) {
 		t.Error("the lease is used although leases are not trusted")
 	}
-	l.take()
-	seq := l.beat(t)
+	l.takeSent()
+	seq := l.heartbeat(t)
 	l.core.TrustLeases(true)
-	l.answer(t, 3, seq)
-	if l.atOnce(2) {
+	l.ackRound(t, 3, seq)
+	if l.readsLocally(2) {
 		t.Error("a heartbeat sent while leases were not trusted started a lease")
 	}
-	l.take()
+	l.takeSent()
 	l.core.SetClock(1010)
-	l.answer(t, 3, l.beat(t))
-	if !l.atOnce(3) {
+	l.ackRound(t, 3, l.heartbeat(t))
+	if !l.readsLocally(3) {
 		t.Error("no lease from a round sent after leases were trusted again")
 	}
 }
 
 // A lease belongs to one term, and does not carry over if the leader is reelected.
 func TestLeaseEndsWithTheLeadership(t *testing.T) {
-	l := leasing(t)
+	l := newLeaseHolder(t)
 	l.core.StepDown()
-	l.take()
-	l.lead(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
-	l.take()
-	if l.atOnce(1) {
+	l.takeSent()
+	l.becomeLeader(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
+	l.takeSent()
+	if l.readsLocally(1) {
 		t.Error("the lease of term 1 is trusted in term 2")
 	}
 }
@@ -187,45 +187,45 @@ func TestLeaseEndsWithTheLeadership(t *testing.T) {
 // A lease relies on the followers' promise not to vote (thesis §4.2.3). A restarted server may have made that promise
 // just before its crash, so it must keep it. A leadership transfer is the exception (thesis §3.10), because the leader
 // gives up its lease first.
-func TestRestartedServerKeepsTheLeasesPromise(t *testing.T) {
+func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 	boot := raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3}}}
 	for _, lease := range []int64{0, 100} {
-		l := newLone(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: lease}, boot)
+		l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: lease}, boot)
 		for range electionTicks - 1 {
 			l.core.Tick()
 		}
-		sent := l.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 4})
+		sent := l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 4})
 		if voted := len(sent) == 1 && !sent[0].Reject; voted != (lease == 0) {
 			t.Errorf("lease %d: %d ticks after the restart, got vote granted = %v", lease, electionTicks-1, voted)
 		}
-		sent = l.get(t, raft.Message{Kind: raft.MsgPreVote, From: 3, Term: 6})
+		sent = l.recv(t, raft.Message{Kind: raft.MsgPreVote, From: 3, Term: 6})
 		if willing := len(sent) == 1 && !sent[0].Reject; willing != (lease == 0) {
 			t.Errorf("lease %d: %d ticks after the restart, got pre-vote granted = %v", lease, electionTicks-1, willing)
 		}
-		if sent = l.get(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 7, Transfer: true}); len(sent) != 1 ||
+		if sent = l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 7, Transfer: true}); len(sent) != 1 ||
 			sent[0].Reject {
 			t.Errorf("lease %d: got %+v, want a vote for the transfer target", lease, sent)
 		}
 	}
-	l := newLone(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, boot)
+	l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, boot)
 	for range electionTicks {
 		l.core.Tick()
 	}
-	l.take()
-	if sent := l.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 5}); len(sent) != 1 || sent[0].Reject {
+	l.takeSent()
+	if sent := l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 5}); len(sent) != 1 || sent[0].Reject {
 		t.Errorf("got %+v, want a vote after the promise has expired", sent)
 	}
-	fresh := newLone(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
-	if sent := fresh.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}); len(sent) != 1 || sent[0].Reject {
+	fresh := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
+	if sent := fresh.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}); len(sent) != 1 || sent[0].Reject {
 		t.Errorf("got %+v from a new server, want a vote", sent)
 	}
 }
 
 // The promise also covers a server's vote for itself. If earlier settings made the promise longer than the election
 // timeout, the server does not campaign until it expires.
-func TestRestartedServerDoesNotStandBeforeItsPromiseEnds(t *testing.T) {
+func TestRestartedServerDoesNotCampaignDuringLease(t *testing.T) {
 	for _, noPreVote := range []bool{false, true} {
-		l := newLone(t, raft.Config{
+		l := newTestNode(t, raft.Config{
 			ElectionTicksMin: electionTicks, QuietTicks: 5 * electionTicks, NoPreVote: noPreVote,
 		}, raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3}}})
 		for range 5*electionTicks - 1 {
@@ -242,41 +242,41 @@ func TestRestartedServerDoesNotStandBeforeItsPromiseEnds(t *testing.T) {
 }
 
 // A lease needs a majority. In a joint configuration it needs both majorities, and learners do not count (see
-// TestLearnersCountNowhere).
+// TestLearnersDoNotCountTowardQuorum).
 func TestLeaseNeedsAMajority(t *testing.T) {
-	l := reading(t, raft.Config{LeaseNanos: 100}, 5)
+	l := newLeader(t, raft.Config{LeaseNanos: 100}, 5)
 	l.core.SetClock(1000)
 	for range electionTicks / 3 {
 		l.core.Tick()
 	}
-	l.pay()
-	seq := round(t, l.take(), 4)
-	l.answer(t, 2, seq)
-	if l.atOnce(1) {
+	l.handleReady()
+	seq := roundSeq(t, l.takeSent(), 4)
+	l.ackRound(t, 2, seq)
+	if l.readsLocally(1) {
 		t.Error("got a lease from two of five servers")
 	}
 	l.reads = nil
-	l.answer(t, 3, seq)
-	if !l.atOnce(2) {
+	l.ackRound(t, 3, seq)
+	if !l.readsLocally(2) {
 		t.Error("got no lease from three of five servers")
 	}
 }
 
 // Only the leader can release a follower from its promise. A stray message with a newer term, such as a late reply from
 // an earlier election, neither changes the follower's term nor lets it vote.
-func TestStrayMessagesBreakNoPromise(t *testing.T) {
+func TestStrayMessagesDoNotBreakLeasePromise(t *testing.T) {
 	for _, stray := range []raft.Message{
 		{Kind: raft.MsgPreVoteReply, Reject: true}, {Kind: raft.MsgVoteReply, Reject: true}, {Kind: raft.MsgVoteReply},
 		{Kind: raft.MsgAppendReply, Reject: true}, {Kind: raft.MsgHeartbeatReply}, {Kind: raft.MsgTimeoutNow},
 		{Kind: raft.MsgReadIndex}, {Kind: raft.MsgReadIndexReply},
 		{Kind: raft.MsgSnapshotReply, Chunk: &raft.Chunk{}},
 	} {
-		l := newLone(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 5}, raft.Boot{})
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 5, Seq: 1})
+		l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 5}, raft.Boot{})
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 5, Seq: 1})
 		stray.From, stray.Term = 3, 7
-		l.get(t, stray)
+		l.recv(t, stray)
 		for _, term := range []raft.Term{7, 8} {
-			for _, m := range l.get(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: term}) {
+			for _, m := range l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: term}) {
 				if m.Kind == raft.MsgVoteReply && !m.Reject {
 					t.Errorf("%v of term 7, just after a heartbeat: voted in term %d", stray.Kind, term)
 				}

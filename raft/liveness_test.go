@@ -22,22 +22,22 @@ func appends(sent []raft.Message, to raft.NodeID) []raft.Message {
 
 // thesis §9.6: a partitioned server "does not [...] disrupt the cluster when it rejoins". No term increases while a
 // majority hears from the leader, regardless of the members, duration and direction of the partition.
-func TestPartitionedServersInflateNoTerm(t *testing.T) {
+func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 	for seed := range uint64(30) {
 		rng := rand.New(rand.NewPCG(seed, 41))
 		n := 3 + 2*rng.IntN(2)
 		ids := []raft.NodeID{1, 2, 3, 4, 5}[:n]
-		c := newCrowd(t, raft.Config{}, ids...)
+		c := newTestCluster(t, raft.Config{}, ids...)
 		c.elect(1)
 		term := c.core(1).Term()
 		for range 20 {
-			away := ids[1 : 1+n/2]
+			partitioned := ids[1 : 1+n/2]
 			if rng.IntN(2) == 0 {
-				away = ids[n-n/2:]
+				partitioned = ids[n-n/2:]
 			}
 			both, in := rng.IntN(3) > 0, rng.IntN(2) == 0
 			c.cut = func(m raft.Message) bool {
-				from, to := slices.Contains(away, m.From), slices.Contains(away, m.To)
+				from, to := slices.Contains(partitioned, m.From), slices.Contains(partitioned, m.To)
 				return from != to && (both || to == in)
 			}
 			c.tick(1 + rng.IntN(5*electionTicks))
@@ -51,15 +51,15 @@ func TestPartitionedServersInflateNoTerm(t *testing.T) {
 				t.Fatalf("seed %d: server %d has term %d and leader %d, want term %d and leader 1", seed, id, s.Term, s.Leader, term)
 			}
 		}
-		c.sameLogs(ids...)
+		c.requireSameLogs(ids...)
 	}
 }
 
 // §5.3: "the leader retries AppendEntries RPCs indefinitely". After the loss of any single message, all logs converge
 // within a few heartbeats, without a new election.
-func TestAnyOneLostMessageIsMadeGood(t *testing.T) {
+func TestClusterRecoversFromAnySingleLostMessage(t *testing.T) {
 	for lost := range 60 {
-		c := newCrowd(t, raft.Config{MessageEntriesMax: 2, InflightMessagesMax: 2, AdaptiveWindow: lost%2 == 0}, 1, 2, 3)
+		c := newTestCluster(t, raft.Config{MessageEntriesMax: 2, InflightMessagesMax: 2, AdaptiveWindow: lost%2 == 0}, 1, 2, 3)
 		c.elect(1)
 		c.tick(electionTicks)
 		n := 0
@@ -70,7 +70,7 @@ func TestAnyOneLostMessageIsMadeGood(t *testing.T) {
 		}
 		c.core(1).ReadIndex(1)
 		c.tick(4 * (electionTicks / 3))
-		c.sameLogs(1, 2, 3)
+		c.requireSameLogs(1, 2, 3)
 		if len(c.nodes[1].reads) != 1 || c.nodes[1].reads[0].Err != nil || c.core(1).Term() != 1 {
 			t.Errorf("message %d was lost: reads %+v in term %d", lost+1, c.nodes[1].reads, c.core(1).Term())
 		}
@@ -82,39 +82,39 @@ func TestAnyOneLostMessageIsMadeGood(t *testing.T) {
 
 // The leader also recovers if all messages in flight are lost, at any pipeline depth: a full window does not block
 // replication forever (etcd's replicate_pause). A follower that is merely slow receives no entry twice.
-func TestLostWindowIsMadeGood(t *testing.T) {
+func TestLeaderResendsLostWindow(t *testing.T) {
 	for _, window := range []int{1, 2, 64} {
-		l := reading(t, raft.Config{InflightMessagesMax: window, MessageEntriesMax: 1}, 3)
+		l := newLeader(t, raft.Config{InflightMessagesMax: window, MessageEntriesMax: 1}, 3)
 		l.core.Propose(commands(5, 1))
-		l.pay()
-		first := appends(l.take(), 2)
+		l.handleReady()
+		first := appends(l.takeSent(), 2)
 		if len(first) != min(window, 5) {
 			t.Fatalf("window of %d: %d messages in flight", window, len(first))
 		}
 		// Slow follower: it replies to two heartbeats before the entries are durable. The leader probes it with an empty
 		// AppendEntries, and resends nothing.
-		var asked []raft.Message
+		var probes []raft.Message
 		for range 2 {
 			for range electionTicks / 3 {
 				l.core.Tick()
 			}
-			l.pay()
-			for _, m := range l.take() {
+			l.handleReady()
+			for _, m := range l.takeSent() {
 				if m.To == 2 && m.Kind == raft.MsgHeartbeat {
-					asked = append(asked, appends(l.get(t, raft.Message{
+					probes = append(probes, appends(l.recv(t, raft.Message{
 						Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq,
 					}), 2)...)
 				}
 			}
 		}
-		if len(asked) == 0 || len(asked[0].Span.Entries) > 0 {
+		if len(probes) == 0 || len(probes[0].Span.Entries) > 0 {
 			t.Fatalf("window of %d: got %+v for a follower that acknowledged nothing, want an empty AppendEntries", window,
-				asked)
+				probes)
 		}
 		// Lost window: the follower rejects the probe, and the leader resends from the first entry.
-		sent := l.get(t, raft.Message{
-			Kind: raft.MsgAppendReply, From: 2, Term: 1, Seq: asked[0].Seq, Reject: true,
-			Match: asked[0].Span.Prev.Index, Last: raft.EntryID{Term: 1, Index: 1},
+		sent := l.recv(t, raft.Message{
+			Kind: raft.MsgAppendReply, From: 2, Term: 1, Seq: probes[0].Seq, Reject: true,
+			Match: probes[0].Span.Prev.Index, Last: raft.EntryID{Term: 1, Index: 1},
 		})
 		again := appends(sent, 2)
 		if len(again) != 1 || again[0].Span.Prev.Index != 1 || len(again[0].Span.Entries) != 1 {
@@ -126,14 +126,14 @@ func TestLostWindowIsMadeGood(t *testing.T) {
 // (M53, M61) A full window blocks new messages. As soon as an acknowledgement frees a slot, the leader sends the next
 // message, without waiting for a tick.
 func TestAcknowledgementOpensTheWindow(t *testing.T) {
-	l := reading(t, raft.Config{InflightMessagesMax: 2, MessageEntriesMax: 1}, 3)
+	l := newLeader(t, raft.Config{InflightMessagesMax: 2, MessageEntriesMax: 1}, 3)
 	l.core.Propose(commands(9, 1))
-	l.pay()
-	if got := len(appends(l.take(), 2)); got != 2 {
+	l.handleReady()
+	if got := len(appends(l.takeSent(), 2)); got != 2 {
 		t.Fatalf("%d messages in flight, want 2", got)
 	}
 	for match := raft.Index(2); match <= 8; match++ {
-		sent := appends(l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: match}), 2)
+		sent := appends(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: match}), 2)
 		if len(sent) != 1 || sent[0].Span.LastIndex() != match+2 {
 			t.Fatalf("acknowledged %d: got %+v, want entry %d", match, sent, match+2)
 		}
@@ -142,30 +142,30 @@ func TestAcknowledgementOpensTheWindow(t *testing.T) {
 
 // (M54) One acknowledgement ends the probe state. After that, entries are pipelined.
 func TestProbeEndsWithAnAcknowledgement(t *testing.T) {
-	l := server(t, 3, 1, 1, 1)
-	l.lead(t, 3)
-	refuse := func(index raft.Index, hint raft.EntryID) []raft.Message {
-		return appends(l.get(t, raft.Message{
+	l := newServer(t, 3, 1, 1, 1)
+	l.becomeLeader(t, 3)
+	reject := func(index raft.Index, hint raft.EntryID) []raft.Message {
+		return appends(l.recv(t, raft.Message{
 			Kind: raft.MsgAppendReply, From: 2, Term: 2, Reject: true, Match: index, Last: hint, Seq: 1,
 		}), 2)
 	}
-	sent := refuse(3, raft.EntryID{Term: 1, Index: 1})
+	sent := reject(3, raft.EntryID{Term: 1, Index: 1})
 	if len(sent) != 1 || sent[0].Span.Prev.Index != 1 || l.core.Status().Peers[0].State != "probe" {
 		t.Fatalf("got %+v, want a probe after entry 1", sent)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 4})
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 4})
 	for i := range 3 {
 		l.core.Propose(commands(1, 1))
-		l.pay()
-		if got := len(appends(l.take(), 2)); got != 1 || l.core.Status().Peers[0].State != "replicate" {
+		l.handleReady()
+		if got := len(appends(l.takeSent(), 2)); got != 1 || l.core.Status().Peers[0].State != "replicate" {
 			t.Errorf("command %d: %d messages in state %s", i, got, l.core.Status().Peers[0].State)
 		}
 	}
 }
 
 // (M59) The core never waits to fill a batch: a single command is sent with the next Ready.
-func TestLoneCommandLeavesAtOnce(t *testing.T) {
-	l := reading(t, raft.Config{}, 3)
+func TestSingleCommandIsSentImmediately(t *testing.T) {
+	l := newLeader(t, raft.Config{}, 3)
 	l.core.Propose(commands(1, 1))
 	var r raft.Ready
 	l.core.Ready(&r)
@@ -178,7 +178,7 @@ func TestLoneCommandLeavesAtOnce(t *testing.T) {
 func TestReorderedPipelineConverges(t *testing.T) {
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 43))
-		c := newCrowd(t, raft.Config{MessageEntriesMax: 1, InflightMessagesMax: 1 + rng.IntN(8)}, 1, 2, 3)
+		c := newTestCluster(t, raft.Config{MessageEntriesMax: 1, InflightMessagesMax: 1 + rng.IntN(8)}, 1, 2, 3)
 		c.elect(1)
 		var late []raft.Message
 		c.cut = func(m raft.Message) bool {
@@ -201,7 +201,7 @@ func TestReorderedPipelineConverges(t *testing.T) {
 		}
 		c.heal()
 		c.tick(electionTicks)
-		c.sameLogs(1, 2, 3)
+		c.requireSameLogs(1, 2, 3)
 		if t.Failed() || c.core(1).Term() != 1 {
 			t.Fatalf("seed %d, term %d", seed, c.core(1).Term())
 		}
@@ -210,17 +210,17 @@ func TestReorderedPipelineConverges(t *testing.T) {
 
 // (B13) The leader never backs off its heartbeats to a silent server. Otherwise that server would time out when it
 // returns.
-func TestHeartbeatsToTheDeadNeverSlowDown(t *testing.T) {
-	l := reading(t, raft.Config{}, 3)
+func TestHeartbeatsToSilentFollowerDoNotBackOff(t *testing.T) {
+	l := newLeader(t, raft.Config{}, 3)
 	beats := map[raft.NodeID]int{}
 	for range 100 * electionTicks {
 		l.core.Tick()
-		l.pay()
-		for _, m := range l.take() {
+		l.handleReady()
+		for _, m := range l.takeSent() {
 			if m.Kind == raft.MsgHeartbeat {
 				beats[m.To]++
 				if m.To == 2 {
-					l.get(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
+					l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
 				}
 			}
 		}
@@ -231,16 +231,16 @@ func TestHeartbeatsToTheDeadNeverSlowDown(t *testing.T) {
 }
 
 // (B12) Any message from the leader resets the election timer, even a snapshot chunk that the follower rejects.
-func TestRefusedChunksKeepAFollower(t *testing.T) {
-	l := server(t, 3, 1)
+func TestRejectedChunksResetElectionTimer(t *testing.T) {
+	l := newServer(t, 3, 1)
 	for i := range uint64(20) {
 		for range electionTicks - 1 {
 			l.core.Tick()
 		}
-		sent := l.get(t, raft.Message{
+		sent := l.recv(t, raft.Message{
 			Kind: raft.MsgSnapshot, From: 2, Term: 1, Seq: i, Chunk: chunkOf(snapshotUpto(1, 9), 5+i, "x", false),
 		})
-		if m := one(t, sent, raft.MsgSnapshotReply); !m.Reject || m.Chunk.Offset != 0 || l.core.Leader() != 2 {
+		if m := requireOne(t, sent, raft.MsgSnapshotReply); !m.Reject || m.Chunk.Offset != 0 || l.core.Leader() != 2 {
 			t.Fatalf("got %+v and leader %d, want a rejection at offset 0 and leader 2", m, l.core.Leader())
 		}
 	}
@@ -249,9 +249,9 @@ func TestRefusedChunksKeepAFollower(t *testing.T) {
 // thesis §4.2.2: "a server that is not part of its own latest configuration should still start new
 // elections, as it might still be needed until the C_new entry is committed. [...] It does not count its
 // own vote in elections unless it is part of its latest configuration."
-func TestRemovedServerStandsUntilItsRemovalIsCommitted(t *testing.T) {
+func TestRemovedServerCampaignsUntilRemovalIsCommitted(t *testing.T) {
 	for _, change := range []raft.ChangeKind{raft.Remove, raft.Demote} {
-		c := newCrowd(t, raft.Config{}, 1, 2)
+		c := newTestCluster(t, raft.Config{}, 1, 2)
 		c.elect(1)
 		c.isolate(1)
 		c.change(1, raft.Change{Kind: change, ID: 1}) // server 2 now has the shorter log and cannot win
@@ -281,8 +281,8 @@ func TestRemovedServerStandsUntilItsRemovalIsCommitted(t *testing.T) {
 
 // The driver calls StepDown if the leader's disk stalls. The leader becomes a follower, keeps its vote, and waits for
 // an election timeout so that another server can campaign first.
-func TestStepDownMakesAFollower(t *testing.T) {
-	l := reading(t, raft.Config{}, 3)
+func TestStepDownRevertsLeaderToFollower(t *testing.T) {
+	l := newLeader(t, raft.Config{}, 3)
 	l.core.StepDown()
 	if s := l.core.Status(); s.Role != raft.Follower || s.Leader != raft.None || s.Term != 1 || s.Vote != 1 {
 		t.Errorf("got %+v, want a follower without a leader that voted for itself", s)
@@ -302,27 +302,27 @@ func TestStepDownMakesAFollower(t *testing.T) {
 
 // A follower that rejects entries that it has acknowledged must have lost its disk. For the rest of the term, it counts
 // toward neither commits nor reads, receives no entries, and cannot be a transfer target.
-func TestServerThatLostItsDiskCountsForNothing(t *testing.T) {
-	l := reading(t, raft.Config{}, 5)
+func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
+	l := newLeader(t, raft.Config{}, 5)
 	ack := func(from raft.NodeID) {
-		l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Term: 1, Match: 4})
+		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: from, Term: 1, Match: 4})
 	}
 	l.core.Propose(commands(3, 1))
-	l.pay()
+	l.handleReady()
 	ack(2)
-	refusal := raft.Message{
+	rejection := raft.Message{
 		Kind: raft.MsgAppendReply, From: 2, Term: 1, Reject: true, Match: 4, Last: raft.EntryID{Term: 1, Index: 1},
 	}
 	for _, stale := range []uint64{0, 1} { // rejections of a message sent before the acknowledgement, or in an older term
-		refusal.Seq = stale
-		if l.get(t, refusal); l.core.Status().Peers[0].Lost {
+		rejection.Seq = stale
+		if l.recv(t, rejection); l.core.Status().Peers[0].Lost {
 			t.Fatalf("a stale rejection with Seq %d was treated as a lost disk", stale)
 		}
 	}
 	l.core.Propose(commands(1, 1))
-	l.pay()
-	refusal.Seq = appends(l.take(), 2)[0].Seq
-	l.get(t, refusal)
+	l.handleReady()
+	rejection.Seq = appends(l.takeSent(), 2)[0].Seq
+	l.recv(t, rejection)
 	if p := l.core.Status().Peers[0]; !p.Lost {
 		t.Fatalf("got %+v, want Lost", p)
 	}
@@ -332,19 +332,19 @@ func TestServerThatLostItsDiskCountsForNothing(t *testing.T) {
 	}
 	l.reads = nil
 	seq := l.read(t, 1, 4)
-	l.answer(t, 2, seq)
-	if got := l.answer(t, 3, seq); len(got) > 0 {
+	l.ackRound(t, 2, seq)
+	if got := l.ackRound(t, 3, seq); len(got) > 0 {
 		t.Errorf("got %+v, want no read: the server that lost its disk must not count", got)
 	}
-	if got := l.answer(t, 4, seq); tokens(got) != "[1]" {
+	if got := l.ackRound(t, 4, seq); tokens(got) != "[1]" {
 		t.Errorf("got %+v, want the read", got)
 	}
 	if err := l.core.Transfer(2); !errors.Is(err, raft.ErrNoQuorum) {
 		t.Errorf("transfer to the lost server: got %v, want %v", err, raft.ErrNoQuorum)
 	}
 	l.core.Propose(commands(1, 1))
-	l.pay()
-	if sent := appends(l.take(), 2); len(sent) > 0 {
+	l.handleReady()
+	if sent := appends(l.takeSent(), 2); len(sent) > 0 {
 		t.Errorf("sent %+v to the lost server, want nothing", sent)
 	}
 	ack(4)

@@ -9,25 +9,25 @@ import (
 
 // testNode is one core with an in-memory driver that completes all work immediately. It has no peers: the test supplies
 // the incoming messages and inspects the outgoing ones.
-type lone struct {
-	core     *raft.Core
-	base     raft.EntryID // the log begins after it
-	log      []raft.Entry
-	sent     []raft.Message
-	applied  raft.Index
-	reads    []raft.Read
-	chunks   []byte          // data of the incoming snapshot
-	restore  []raft.Snapshot // snapshots that replaced the log
-	keep     int             // number of upcoming chunk reads to defer into heldReads
-	held     []raft.ReadChunk
-	stall    bool // if set, incoming chunks are queued in unstored
-	unstored []raft.StoreChunk
+type testNode struct {
+	core       *raft.Core
+	base       raft.EntryID // the log begins after it
+	log        []raft.Entry
+	sent       []raft.Message
+	applied    raft.Index
+	reads      []raft.Read
+	chunks     []byte          // data of the incoming snapshot
+	restore    []raft.Snapshot // snapshots that replaced the log
+	deferReads int             // number of upcoming chunk reads to defer into heldReads
+	heldReads  []raft.ReadChunk
+	stall      bool // if set, incoming chunks are queued in unstored
+	unstored   []raft.StoreChunk
 }
 
 // machineState is the content of every snapshot that a testNode creates.
 const machineState = "the state"
 
-func newLone(t *testing.T, cfg raft.Config, boot raft.Boot) *lone {
+func newTestNode(t *testing.T, cfg raft.Config, boot raft.Boot) *testNode {
 	t.Helper()
 	if cfg.ID == raft.None {
 		cfg.ID = 1
@@ -39,11 +39,11 @@ func newLone(t *testing.T, cfg raft.Config, boot raft.Boot) *lone {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &lone{core: core, applied: boot.Applied}
+	return &testNode{core: core, applied: boot.Applied}
 }
 
 // handleReady processes each Ready until no work is pending. Outgoing messages are collected in sent.
-func (l *lone) pay() {
+func (l *testNode) handleReady() {
 	var r raft.Ready
 	for l.core.Ready(&r) {
 		l.sent = append(append(l.sent, r.SendNow...), r.SendAfterSync...)
@@ -89,7 +89,7 @@ func (l *lone) pay() {
 }
 
 // store completes a chunk write. It reports an error if there is a gap before the chunk.
-func (l *lone) store(s raft.StoreChunk) {
+func (l *testNode) store(s raft.StoreChunk) {
 	if s.Chunk.Offset > uint64(len(l.chunks)) {
 		l.core.ChunkStored(s, raft.ErrOutOfRange)
 		return
@@ -99,10 +99,10 @@ func (l *lone) store(s raft.StoreChunk) {
 }
 
 // readChunk completes a chunk read, from a snapshot at the last applied entry.
-func (l *lone) readChunk(r raft.ReadChunk) {
-	if l.keep > 0 {
-		l.keep--
-		l.held = append(l.held, r)
+func (l *testNode) readChunk(r raft.ReadChunk) {
+	if l.deferReads > 0 {
+		l.deferReads--
+		l.heldReads = append(l.heldReads, r)
 		return
 	}
 	of := r.Of
@@ -122,7 +122,7 @@ func (l *lone) readChunk(r raft.ReadChunk) {
 }
 
 // id returns the ID of the entry at index, which must be in the log or be its base.
-func (l *lone) id(index raft.Index) raft.EntryID {
+func (l *testNode) id(index raft.Index) raft.EntryID {
 	if index == l.base.Index {
 		return l.base
 	}
@@ -130,7 +130,7 @@ func (l *lone) id(index raft.Index) raft.EntryID {
 }
 
 // compact discards the log up to an index, as after a snapshot of the state machine.
-func (l *lone) compact(t *testing.T, upto raft.Index) raft.Snapshot {
+func (l *testNode) compact(t *testing.T, upto raft.Index) raft.Snapshot {
 	t.Helper()
 	s, ok := l.core.Compact(l.id(upto))
 	if !ok {
@@ -141,7 +141,7 @@ func (l *lone) compact(t *testing.T, upto raft.Index) raft.Snapshot {
 }
 
 // takeSent returns the messages sent since the last call.
-func (l *lone) take() []raft.Message {
+func (l *testNode) takeSent() []raft.Message {
 	sent := l.sent
 	l.sent = nil
 	return sent

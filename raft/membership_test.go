@@ -12,9 +12,9 @@ import (
 // These tests check the rules of §6 of the paper and chapter 4 of the thesis, in the order of those texts.
 
 // newServerIn returns server 1 of a cluster that is bootstrapped with configuration c.
-func serverIn(t *testing.T, c raft.Configuration) *lone {
+func newServerIn(t *testing.T, c raft.Configuration) *testNode {
 	t.Helper()
-	return newLone(t, raft.Config{ElectionTicksMin: electionTicks, Bootstrap: c}, raft.Boot{})
+	return newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, Bootstrap: c}, raft.Boot{})
 }
 
 // with returns the result of applying the changes to c.
@@ -53,24 +53,24 @@ func configEntry(term raft.Term, c raft.Configuration) raft.Entry {
 }
 
 // campaignWith ticks until the server starts an election, and grants its pre-vote on behalf of the others.
-func (l *lone) standWith(t *testing.T, others []raft.NodeID) {
+func (l *testNode) campaignWith(t *testing.T, others []raft.NodeID) {
 	t.Helper()
 	for range 2*electionTicks + 1 {
 		if l.core.Role() == raft.Follower {
 			l.core.Tick()
 		}
 	}
-	l.pay()
+	l.handleReady()
 	term := l.core.Term() + 1
 	for _, id := range others {
 		if l.core.Role() == raft.PreCandidate {
-			l.get(t, raft.Message{Kind: raft.MsgPreVoteReply, From: id, Term: term})
+			l.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: id, Term: term})
 		}
 	}
-	l.take()
+	l.takeSent()
 }
 
-func (l *lone) configuration() string {
+func (l *testNode) configuration() string {
 	c, _ := l.core.Configuration()
 	return c.String()
 }
@@ -78,8 +78,8 @@ func (l *lone) configuration() string {
 // §6: "Once a given server adds the new configuration entry to its log, it uses that configuration for all
 // future decisions (a server always uses the latest configuration in its log, regardless of whether the
 // entry is committed)."
-func TestConfigurationCountsAsSoonAsItIsAppended(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3)
+func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	c.join(1, 4)
 	c.isolate(1)
@@ -88,15 +88,15 @@ func TestConfigurationCountsAsSoonAsItIsAppended(t *testing.T) {
 		t.Errorf("leader: got %q at %d, committed %d; want 1 2 3 4, not committed",
 			s.Configuration, s.ConfigurationIndex, s.CommitIndex)
 	}
-	l := server(t, 3, 1)
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
+	l := newServer(t, 3, 1)
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
 		Prev: l.id(1), Entries: []raft.Entry{configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5))},
 	}})
 	if got, want := l.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("follower: got %q, want %q", got, want)
 	}
-	l.standWith(t, []raft.NodeID{2, 3}) // with its own pre-vote, three of five
-	l.get(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 2})
+	l.campaignWith(t, []raft.NodeID{2, 3}) // with its own pre-vote, three of five
+	l.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 2})
 	if got := l.core.Role(); got != raft.Candidate {
 		t.Errorf("got %v with two of five votes, want a candidate", got)
 	}
@@ -104,17 +104,17 @@ func TestConfigurationCountsAsSoonAsItIsAppended(t *testing.T) {
 
 // thesis §4.1: "a server must be prepared to fall back to the previous configuration in its log". Configuration entries
 // can be truncated like any others, even several in a row.
-func TestRemovedConfigurationNoLongerCounts(t *testing.T) {
-	l := server(t, 3, 1)
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{Prev: l.id(1), Entries: []raft.Entry{
+func TestTruncationRevertsConfiguration(t *testing.T) {
+	l := newServer(t, 3, 1)
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{Prev: l.id(1), Entries: []raft.Entry{
 		configEntry(1, raft.NewConfiguration(1, 2, 3, 4)), {Term: 1, Kind: raft.EntryCommand},
 		configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5)),
 	}}})
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2, Span: raft.Span{Prev: l.id(3), Entries: entriesOf(2)}})
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 3, Term: 2, Span: raft.Span{Prev: l.id(3), Entries: entriesOf(2)}})
 	if got, want := l.configuration(), "1 2 3 4"; got != want {
 		t.Errorf("after truncating the second configuration: got %q, want %q", got, want)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3, Span: raft.Span{Prev: l.id(1), Entries: entriesOf(3)}})
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3, Span: raft.Span{Prev: l.id(1), Entries: entriesOf(3)}})
 	if got, want := l.configuration(), "1 2 3"; got != want {
 		t.Errorf("after truncating both configurations: got %q, want %q", got, want)
 	}
@@ -125,7 +125,7 @@ func TestRemovedConfigurationNoLongerCounts(t *testing.T) {
 
 // After a restart, a server uses the latest configuration in its log, whether or not it is committed (raft-dev: a new
 // leader must adopt it).
-func TestConfigurationsOutliveARestart(t *testing.T) {
+func TestConfigurationSurvivesRestart(t *testing.T) {
 	log := []raft.Entry{
 		{Term: 1, Kind: raft.EntryNoop}, configEntry(1, raft.NewConfiguration(1, 2, 3, 4)),
 		configEntry(1, raft.NewConfiguration(1, 2, 3, 4, 5)),
@@ -138,19 +138,19 @@ func TestConfigurationsOutliveARestart(t *testing.T) {
 			{Index: 3, Configuration: raft.NewConfiguration(1, 2, 3, 4, 5)},
 		},
 	}
-	l := newLone(t, raft.Config{}, boot)
+	l := newTestNode(t, raft.Config{}, boot)
 	l.log = log
 	if got, want := l.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: raft.Span{Prev: l.id(2), Entries: entriesOf(2)}})
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: raft.Span{Prev: l.id(2), Entries: entriesOf(2)}})
 	if got, want := l.configuration(), "1 2 3 4"; got != want {
 		t.Errorf("after truncating the uncommitted entry: got %q, want %q", got, want)
 	}
 	boot.Log.First, boot.Applied = raft.EntryID{Term: 1, Index: 2}, 2
 	boot.Log.Configuration, boot.Log.ConfigurationIndex = raft.NewConfiguration(1, 7), 2
 	boot.Configurations = nil
-	if l = newLone(t, raft.Config{}, boot); l.configuration() != "1 7" {
+	if l = newTestNode(t, raft.Config{}, boot); l.configuration() != "1 7" {
 		t.Errorf("got %q, want 1 7, the configuration of the compacted prefix", l.configuration())
 	}
 }
@@ -159,13 +159,13 @@ func TestConfigurationsOutliveARestart(t *testing.T) {
 // follower state) once it has committed the C_new log entry. [...] there will be a period of time (while it is
 // committing C_new) when the leader is managing a cluster that does not include itself; it replicates log entries but
 // does not count itself in majorities." It then transfers leadership (thesis §4.2.2, §3.10).
-func TestLeaderThatRemovesItself(t *testing.T) {
+func TestRemovedLeaderTransfersLeadership(t *testing.T) {
 	for _, changes := range [][]raft.Change{
 		{{Kind: raft.Remove, ID: 1}},
 		{{Kind: raft.Demote, ID: 1}},
 		{{Kind: raft.Remove, ID: 1}, {Kind: raft.Remove, ID: 4}}, // joint
 	} {
-		c := newCrowd(t, raft.Config{}, 1, 2, 3, 4)
+		c := newTestCluster(t, raft.Config{}, 1, 2, 3, 4)
 		c.elect(1)
 		c.isolate(1, 2)
 		c.change(1, changes...)
@@ -200,14 +200,14 @@ func TestLeaderThatRemovesItself(t *testing.T) {
 
 // thesis §4.2.2: the leader steps down when its removal is committed, not when an earlier entry is.
 func TestLeaderStaysUntilItsRemovalIsCommitted(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3)
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	leader := c.core(1)
 	c.propose(1, 1)
 	c.change(1, raft.Change{Kind: raft.Remove, ID: 1})
-	c.nodes[1].pay()
+	c.nodes[1].handleReady()
 	for _, id := range []raft.NodeID{2, 3} {
-		c.nodes[1].get(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 1, Match: 2})
+		c.nodes[1].recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 1, Match: 2})
 	}
 	if leader.Role() != raft.Leader || leader.CommitIndex() != 2 || leader.TransferTo() != raft.None {
 		t.Errorf("got %+v, want a leader that has committed the entries before its removal", leader.Status())
@@ -220,8 +220,8 @@ func TestLeaderStaysUntilItsRemovalIsCommitted(t *testing.T) {
 // §6: "servers disregard RequestVote RPCs when they believe a current leader exists [...] if a server receives a
 // RequestVote RPC within the minimum election timeout of hearing from a current leader, it does not update its term or
 // grant its vote." This applies to leaders, followers and learners, and also to requests from unknown servers.
-func TestStrangersCannotDeposeALeader(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3)
+func TestVoteRequestsCannotDeposeActiveLeader(t *testing.T) {
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	c.join(1, 4)
 	for _, id := range c.ids {
@@ -230,7 +230,7 @@ func TestStrangersCannotDeposeALeader(t *testing.T) {
 				continue
 			}
 			before := c.core(id).Status()
-			sent := c.nodes[id].get(t, raft.Message{Kind: raft.MsgVote, From: from, Term: 7,
+			sent := c.nodes[id].recv(t, raft.Message{Kind: raft.MsgVote, From: from, Term: 7,
 				Last: raft.EntryID{Term: 6, Index: 99}})
 			after := c.core(id).Status()
 			if len(sent) > 0 || after.Term != before.Term || after.Role != before.Role || after.Leader != before.Leader {
@@ -243,7 +243,7 @@ func TestStrangersCannotDeposeALeader(t *testing.T) {
 // thesis §4.1: "Raft [...] allows only one server to be added or removed from the cluster at once". A change is
 // rejected until the previous one is committed, or, after a joint change, until the joint phase has ended.
 func TestOneChangeAtATime(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3)
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	c.isolate(1)
 	c.change(1, raft.Change{Kind: raft.AddLearner, ID: 4})
@@ -264,9 +264,9 @@ func TestOneChangeAtATime(t *testing.T) {
 		!strings.Contains(err.Error(), "→") {
 		t.Errorf("got %v, want %v naming the joint configuration", err, raft.ErrChangePending)
 	}
-	c.nodes[1].pay()
+	c.nodes[1].handleReady()
 	last := c.core(1).LastIndex()
-	c.nodes[1].get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: last})
+	c.nodes[1].recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: last})
 	if err := c.core(1).ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 6}}); err != nil {
 		// Server 1 alone is a majority of C_new, so C_new is committed as soon as it is durable.
 		t.Errorf("after the joint phase: got %v, %+v", err, c.core(1).Status())
@@ -275,19 +275,19 @@ func TestOneChangeAtATime(t *testing.T) {
 
 // The fix for the bug in thesis §4.1 (raft-dev, 2015): "a leader may not append a new configuration entry until it has
 // committed an entry from its current term".
-func TestNoChangeBeforeTheTermHasCommitted(t *testing.T) {
-	l := server(t, 3, 1)
-	l.lead(t, 3)
+func TestChangeRequiresCommitInCurrentTerm(t *testing.T) {
+	l := newServer(t, 3, 1)
+	l.becomeLeader(t, 3)
 	change := []raft.Change{{Kind: raft.AddLearner, ID: 4}}
 	err := l.core.ChangeConfig(change)
 	if !errors.Is(err, raft.ErrTermNotCommitted) || l.core.LastIndex() != 2 {
 		t.Errorf("got %v and a log up to %d, want %v and 2", err, l.core.LastIndex(), raft.ErrTermNotCommitted)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 1})
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 1})
 	if err := l.core.ChangeConfig(change); !errors.Is(err, raft.ErrTermNotCommitted) {
 		t.Errorf("an entry of an older term is on a majority: got %v, want %v", err, raft.ErrTermNotCommitted)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
 	if err := l.core.ChangeConfig(change); err != nil {
 		t.Errorf("the no-op is committed: got %v", err)
 	}
@@ -296,16 +296,16 @@ func TestNoChangeBeforeTheTermHasCommitted(t *testing.T) {
 // thesis §4.1: "A server accepts AppendEntries requests from a leader that is not part of the server's latest
 // configuration", and "A server also grants its vote to a candidate that is not part of the server's latest
 // configuration". The reason is that the server's own configuration may be outdated.
-func TestRequestsAreProcessedWithoutTheConfiguration(t *testing.T) {
-	l := server(t, 3, 1)
-	sent := l.get(t, raft.Message{Kind: raft.MsgAppend, From: 9, Term: 2,
+func TestRequestsFromNonMembersAreProcessed(t *testing.T) {
+	l := newServer(t, 3, 1)
+	sent := l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 9, Term: 2,
 		Span: raft.Span{Prev: l.id(1), Entries: entriesOf(2)}})
-	if m := one(t, sent, raft.MsgAppendReply); m.Reject || m.To != 9 || m.Match != 2 || l.core.Leader() != 9 {
+	if m := requireOne(t, sent, raft.MsgAppendReply); m.Reject || m.To != 9 || m.Match != 2 || l.core.Leader() != 9 {
 		t.Errorf("got %+v and leader %d, want entry 2 accepted from leader 9", m, l.core.Leader())
 	}
 	for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote} {
-		voter := server(t, 3, 1)
-		sent = voter.get(t, raft.Message{Kind: kind, From: 9, Term: 2, Last: voter.id(1)})
+		follower := newServer(t, 3, 1)
+		sent = follower.recv(t, raft.Message{Kind: kind, From: 9, Term: 2, Last: follower.id(1)})
 		if len(sent) != 1 || sent[0].Reject || sent[0].To != 9 {
 			t.Errorf("%v from a non-member: got %+v, want it granted", kind, sent)
 		}
@@ -314,45 +314,45 @@ func TestRequestsAreProcessedWithoutTheConfiguration(t *testing.T) {
 
 // thesis §4.2.1: a learner receives the log, and never campaigns. It must still vote when asked, because an entry that
 // it has not received yet may have promoted it (raft-rs#57, etcd#10998).
-func TestLearnersVoteWhenAskedAndNeverStand(t *testing.T) {
+func TestLearnerVotesButNeverCampaigns(t *testing.T) {
 	c := with(t, raft.NewConfiguration(2, 3), raft.Change{Kind: raft.AddLearner, ID: 4})
 	cfg := raft.Config{ID: 4, ElectionTicksMin: electionTicks, Bootstrap: c}
-	l := newLone(t, cfg, raft.Boot{})
+	l := newTestNode(t, cfg, raft.Boot{})
 	for range 10 * electionTicks {
 		l.core.Tick()
 	}
-	l.pay()
-	if s := l.core.Status(); s.Role != raft.Follower || s.Term != 0 || len(l.take()) != 0 {
+	l.handleReady()
+	if s := l.core.Status(); s.Role != raft.Follower || s.Term != 0 || len(l.takeSent()) != 0 {
 		t.Errorf("learner without a leader: got %+v, want a silent follower in term 0", s)
 	}
-	if m := one(t, l.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}), raft.MsgVoteReply); m.Reject {
+	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 1}), raft.MsgVoteReply); m.Reject {
 		t.Error("a learner rejected a vote request")
 	}
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	if sent := l.get(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) > 0 ||
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	if sent := l.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) > 0 ||
 		l.core.Role() != raft.Follower {
 		t.Errorf("learner after TimeoutNow: got %v that sent %+v, want a silent follower", l.core.Role(), sent)
 	}
-	nobody := newLone(t, raft.Config{ID: 7, Voters: []raft.NodeID{}, ElectionTicksMin: electionTicks}, raft.Boot{})
+	joining := newTestNode(t, raft.Config{ID: 7, Voters: []raft.NodeID{}, ElectionTicksMin: electionTicks}, raft.Boot{})
 	for range 10 * electionTicks {
-		nobody.core.Tick()
+		joining.core.Tick()
 	}
-	nobody.pay()
-	if got := nobody.core.Role(); got != raft.Follower || len(nobody.take()) > 0 {
+	joining.handleReady()
+	if got := joining.core.Role(); got != raft.Follower || len(joining.takeSent()) > 0 {
 		t.Errorf("server with an empty configuration: got %v, want a silent follower", got)
 	}
 }
 
 // thesis §4.2.1: "a new server joins the cluster as a non-voting member: the leader replicates log entries
 // to it, but it is not yet counted towards majorities for voting or commitment purposes".
-func TestLearnersCountNowhere(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3)
+func TestLearnersDoNotCountTowardQuorum(t *testing.T) {
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	for _, id := range []raft.NodeID{4, 5} {
 		c.join(1, id)
 	}
 	c.tick(electionTicks)
-	c.sameLogs(1, 2, 3, 4, 5)
+	c.requireSameLogs(1, 2, 3, 4, 5)
 	before := c.core(1).CommitIndex()
 	c.isolate(1, 4, 5)
 	c.propose(1, 1)
@@ -375,8 +375,8 @@ func TestLearnersCountNowhere(t *testing.T) {
 }
 
 // thesis §4.2.1: "the leader [...] waits for the new server to catch up" before it promotes that server.
-func TestPromotionWaitsForTheLog(t *testing.T) {
-	c := newCrowd(t, raft.Config{PromoteLagMax: 5}, 1, 2, 3)
+func TestPromotionRequiresCaughtUpLearner(t *testing.T) {
+	c := newTestCluster(t, raft.Config{PromoteLagMax: 5}, 1, 2, 3)
 	c.elect(1)
 	c.join(1, 4)
 	c.isolate(4)
@@ -400,7 +400,7 @@ func TestPromotionWaitsForTheLog(t *testing.T) {
 	if got, want := c.configuration(1), "1 2 3 4"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	silent := newCrowd(t, raft.Config{}, 1, 2, 3)
+	silent := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	silent.elect(1)
 	silent.join(1, 4)
 	silent.isolate(4)
@@ -411,8 +411,8 @@ func TestPromotionWaitsForTheLog(t *testing.T) {
 }
 
 // thesis §4.4 (availability): a change is rejected unless a majority of the new configuration is reachable.
-func TestChangeLeavesAMajorityThatIsHeard(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3)
+func TestChangeRequiresReachableMajority(t *testing.T) {
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	c.isolate(3)
 	c.tick(3 * electionTicks)
@@ -429,9 +429,9 @@ func TestChangeLeavesAMajorityThatIsHeard(t *testing.T) {
 
 // thesis §4.2.3: "servers that are not in C_new [...] will not receive heartbeats, so they will time out and start new
 // elections". They must not disrupt the cluster, even without pre-vote and however high their term gets.
-func TestRemovedServerDisturbsNobody(t *testing.T) {
+func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 	for _, noPreVote := range []bool{false, true} {
-		c := newCrowd(t, raft.Config{NoPreVote: noPreVote}, 1, 2, 3, 4)
+		c := newTestCluster(t, raft.Config{NoPreVote: noPreVote}, 1, 2, 3, 4)
 		c.elect(1)
 		c.cut = func(m raft.Message) bool { return m.To == 4 } // server 4 never learns of its removal
 		c.change(1, raft.Change{Kind: raft.Remove, ID: 4})
@@ -470,9 +470,9 @@ func TestRemovedServerDisturbsNobody(t *testing.T) {
 }
 
 // Messages from a removed server are accepted until its removal is committed, because it may be needed for that commit.
-func TestServerIsHeardUntilItsRemovalIsCommitted(t *testing.T) {
-	l := server(t, 3, 1)
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
+func TestRemovedServerIsAcceptedUntilRemovalIsCommitted(t *testing.T) {
+	l := newServer(t, 3, 1)
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
 		Prev: l.id(1), Entries: []raft.Entry{configEntry(1, raft.Configuration{
 			Members: []raft.Member{{ID: 1, Voter: true}, {ID: 2, Voter: true}}, LastID: 3,
 		})},
@@ -481,11 +481,11 @@ func TestServerIsHeardUntilItsRemovalIsCommitted(t *testing.T) {
 	for range electionTicks {
 		l.core.Tick()
 	}
-	l.take()
-	if m := one(t, l.get(t, vote), raft.MsgVoteReply); m.Reject {
+	l.takeSent()
+	if m := requireOne(t, l.recv(t, vote), raft.MsgVoteReply); m.Reject {
 		t.Error("server 3 was rejected, although its removal is not committed")
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3, Span: raft.Span{Prev: l.id(2)}, Commit: 2})
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 3, Span: raft.Span{Prev: l.id(2)}, Commit: 2})
 	vote.Term = 4
 	if err := l.core.Step(vote); err == nil || l.core.Term() != 3 {
 		t.Errorf("got %v and term %d, want an error and term 3: the removal of server 3 is committed", err, l.core.Term())
@@ -494,20 +494,20 @@ func TestServerIsHeardUntilItsRemovalIsCommitted(t *testing.T) {
 
 // The current leader is an exception to thesis §4.2.3: its followers still accept its messages after its removal is
 // committed, so that it can transfer leadership.
-func TestRemovedLeaderIsFollowedUntilItGoes(t *testing.T) {
-	l := server(t, 3, 1)
+func TestRemovedLeaderIsFollowedUntilItStepsDown(t *testing.T) {
+	l := newServer(t, 3, 1)
 	without := raft.Configuration{Members: []raft.Member{{ID: 1, Voter: true}, {ID: 3, Voter: true}}, LastID: 3}
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 2, Span: raft.Span{
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 2, Span: raft.Span{
 		Prev: l.id(1), Entries: []raft.Entry{configEntry(1, without)},
 	}})
 	if got := l.core.CommitIndex(); got != 2 {
 		t.Fatalf("committed %d, want the removal of the leader, at 2", got)
 	}
-	m := one(t, l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1, Seq: 5}), raft.MsgHeartbeatReply)
+	m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1, Seq: 5}), raft.MsgHeartbeatReply)
 	if m.Seq != 5 {
 		t.Errorf("got %+v, want a reply to the outgoing leader", m)
 	}
-	if sent := l.get(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) != 1 ||
+	if sent := l.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1}); len(sent) != 1 ||
 		sent[0].Kind != raft.MsgVote {
 		t.Errorf("got %+v, want an immediate RequestVote to the remaining voter", sent)
 	}
@@ -515,25 +515,25 @@ func TestRemovedLeaderIsFollowedUntilItGoes(t *testing.T) {
 
 // thesis §4.2.1: a new server must catch up before it becomes a voter. A learner that has never replied is not
 // promoted, however short the log is.
-func TestUnheardLearnerIsNotPromoted(t *testing.T) {
-	l := server(t, 3)
-	l.lead(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: l.core.LastIndex()})
-	l.pay()
+func TestSilentLearnerIsNotPromoted(t *testing.T) {
+	l := newServer(t, 3)
+	l.becomeLeader(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: l.core.LastIndex()})
+	l.handleReady()
 	if err := l.core.ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 4}}); err != nil {
 		t.Fatal(err)
 	}
-	l.pay()
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: l.core.LastIndex()})
+	l.handleReady()
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: l.core.Term(), Match: l.core.LastIndex()})
 	promote := []raft.Change{{Kind: raft.Promote, ID: 4}}
 	if err := l.core.ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
 		t.Errorf("learner that never replied: got %v, want ErrNotCaughtUp", err)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 4, Term: l.core.Term(), Seq: 1})
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 4, Term: l.core.Term(), Seq: 1})
 	if err := l.core.ChangeConfig(promote); !errors.Is(err, raft.ErrNotCaughtUp) {
 		t.Errorf("learner with an unknown log: got %v, want ErrNotCaughtUp", err)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 4, Term: l.core.Term(), Match: l.core.LastIndex()})
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 4, Term: l.core.Term(), Match: l.core.LastIndex()})
 	if err := l.core.ChangeConfig(promote); err != nil {
 		t.Errorf("learner that has caught up: got %v", err)
 	}

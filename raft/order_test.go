@@ -14,14 +14,14 @@ const orderPause = 2
 
 // tiedCluster is a cluster without a leader. All election timeouts are 10 ticks, so all servers start a pre-vote at
 // once.
-type rivalry struct {
+type tiedCluster struct {
 	*rafttest.Cluster
 	t         *testing.T
 	unordered []raft.NodeID // servers that behave like a release without pre-vote ordering
 }
 
 // newTiedCluster starts the servers. If members is not zero, it is the uncommitted configuration in each log.
-func newRivalry(t *testing.T, nodes int, members raft.Configuration, unordered ...raft.NodeID) *rivalry {
+func newTiedCluster(t *testing.T, nodes int, members raft.Configuration, unordered ...raft.NodeID) *tiedCluster {
 	t.Helper()
 	o := rafttest.Options{Nodes: nodes, Config: raft.Config{ElectionTicksMax: 10}, Disks: map[raft.NodeID]rafttest.Disk{}}
 	for id := range raft.NodeID(nodes) {
@@ -40,11 +40,11 @@ func newRivalry(t *testing.T, nodes int, members raft.Configuration, unordered .
 			t.Error(err)
 		}
 	})
-	return &rivalry{Cluster: c, t: t, unordered: unordered}
+	return &tiedCluster{Cluster: c, t: t, unordered: unordered}
 }
 
 // deliver delivers the oldest message on the link of packet i, because links preserve order.
-func (r *rivalry) deliver(i int) {
+func (r *tiedCluster) deliver(i int) {
 	m, oldest := r.Packet(i), 0
 	for r.Packet(oldest).From != m.From || r.Packet(oldest).To != m.To {
 		oldest++
@@ -56,7 +56,7 @@ func (r *rivalry) deliver(i int) {
 }
 
 // settle delivers all messages and completes all writes.
-func (r *rivalry) settle() {
+func (r *tiedCluster) settle() {
 	for busy := true; busy; busy = r.Packets() > 0 {
 		for r.Packets() > 0 {
 			r.deliver(0)
@@ -68,14 +68,14 @@ func (r *rivalry) settle() {
 }
 
 // tick ticks all servers once, and delivers nothing.
-func (r *rivalry) tick() {
+func (r *tiedCluster) tick() {
 	for _, n := range r.Nodes() {
 		r.Tick(n.ID())
 	}
 }
 
 // elect returns the next leader and the number of ticks until its election.
-func (r *rivalry) elect() (leader raft.NodeID, ticks int) {
+func (r *tiedCluster) elect() (leader raft.NodeID, ticks int) {
 	r.t.Helper()
 	for r.settle(); r.Leader() == nil; r.settle() {
 		if ticks++; ticks > 100 {
@@ -86,11 +86,11 @@ func (r *rivalry) elect() (leader raft.NodeID, ticks int) {
 	return r.Leader().ID(), ticks
 }
 
-// TestRivalsNeverSplitTheVote interleaves ticks, messages and fsyncs at random, with the smallest possible quorum.
-func TestRivalsNeverSplitTheVote(t *testing.T) {
+// TestSimultaneousPreVotesNeverSplitTheVote interleaves ticks, messages and fsyncs at random, with the smallest possible quorum.
+func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 	for seed := range uint64(500) {
 		rng := rand.New(rand.NewPCG(seed, 78))
-		r := newRivalry(t, 3, raft.Configuration{})
+		r := newTiedCluster(t, 3, raft.Configuration{})
 		r.Crash(1, 0, 0)
 		for range 7 {
 			r.tick()
@@ -157,7 +157,7 @@ func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := newRivalry(t, c.nodes, c.members, c.unordered...)
+			r := newTiedCluster(t, c.nodes, c.members, c.unordered...)
 			for _, id := range c.down {
 				r.Crash(id, 0, 0)
 			}
@@ -183,7 +183,7 @@ func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 // A lower-ranked server of an older release does not give way, so a tie splits the vote as it does in that release. The
 // next election succeeds.
 func TestOlderReleaseCanStillSplitTheVote(t *testing.T) {
-	r := newRivalry(t, 3, raft.Configuration{}, 2)
+	r := newTiedCluster(t, 3, raft.Configuration{}, 2)
 	r.Crash(1, 0, 0)
 	r.Timeout(2)
 	r.Timeout(3)
@@ -198,7 +198,7 @@ func TestOlderReleaseCanStillSplitTheVote(t *testing.T) {
 
 // Server 3 cannot receive, and requests pre-votes during each pause and each pre-vote of server 2.
 func TestPersistentRivalDelaysAnElectionByBoundedTime(t *testing.T) {
-	r := newRivalry(t, 3, raft.Configuration{})
+	r := newTiedCluster(t, 3, raft.Configuration{})
 	r.Cut(1, 3)
 	r.Cut(2, 3)
 	const ticksMax = 10 + orderPause + 2*(2*orderPause) // the timeout, its pause, and two repeated pre-votes

@@ -9,17 +9,17 @@ import (
 // §5.3: "If followers crash or run slowly, or if network packets are lost, the leader retries AppendEntries RPCs
 // indefinitely."
 func TestLeaderRetriesAppends(t *testing.T) {
-	l := server(t, 3)
-	l.lead(t, 3)
+	l := newServer(t, 3)
+	l.becomeLeader(t, 3)
 	retries := 0
 	for i := range 50 * electionTicks {
 		l.core.Tick()
-		l.pay()
+		l.handleReady()
 		if i%electionTicks == 0 {
 			l.core.Step(raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, To: 1, Term: 1})
-			l.pay()
+			l.handleReady()
 		}
-		for _, m := range l.take() {
+		for _, m := range l.takeSent() {
 			if m.Kind == raft.MsgAppend && m.To == 2 {
 				retries++
 			}
@@ -33,15 +33,15 @@ func TestLeaderRetriesAppends(t *testing.T) {
 // §5.3: "If the follower does not find an entry in its log with the same index and term, then it refuses the
 // new entries", and: "If an existing entry conflicts with a new one [...] delete the existing entry and all
 // that follow it" (Figure 2).
-func TestFollowerMakesItsLogTheLeaders(t *testing.T) {
+func TestFollowerEnforcesLogMatching(t *testing.T) {
 	for _, c := range []struct {
-		name    string
-		log     []raft.Term
-		prev    raft.EntryID
-		entries []raft.Term
-		want    string
-		match   raft.Index
-		refused bool
+		name     string
+		log      []raft.Term
+		prev     raft.EntryID
+		entries  []raft.Term
+		want     string
+		match    raft.Index
+		rejected bool
 	}{
 		{"append", []raft.Term{1}, raft.EntryID{Term: 1, Index: 1}, []raft.Term{1, 2}, "[1 1 2]", 3, false},
 		{"empty log", nil, raft.EntryID{}, []raft.Term{1, 2}, "[1 2]", 2, false},
@@ -54,12 +54,12 @@ func TestFollowerMakesItsLogTheLeaders(t *testing.T) {
 		{"delayed message", []raft.Term{1, 2, 2, 2}, raft.EntryID{}, []raft.Term{1, 2}, "[1 2 2 2]", 2, false},
 		{"without entries", []raft.Term{1, 2, 2}, raft.EntryID{Term: 1, Index: 1}, nil, "[1 2 2]", 1, false},
 	} {
-		l := server(t, 3, c.log...)
-		reply := one(t, l.get(t, raft.Message{
+		l := newServer(t, 3, c.log...)
+		reply := requireOne(t, l.recv(t, raft.Message{
 			Kind: raft.MsgAppend, From: 2, Term: 5, Span: raft.Span{Prev: c.prev, Entries: entriesOf(c.entries...)},
 		}), raft.MsgAppendReply)
-		if reply.Reject != c.refused || reply.Match != c.match {
-			t.Errorf("%s: got reject %v at %d, want %v at %d", c.name, reply.Reject, reply.Match, c.refused, c.match)
+		if reply.Reject != c.rejected || reply.Match != c.match {
+			t.Errorf("%s: got reject %v at %d, want %v at %d", c.name, reply.Reject, reply.Match, c.rejected, c.match)
 		}
 		if got := l.terms(); got != c.want {
 			t.Errorf("%s: got log %s, want %s", c.name, got, c.want)
@@ -72,7 +72,7 @@ func TestFollowerMakesItsLogTheLeaders(t *testing.T) {
 
 // Figure 2: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)". The
 // follower's entries after the last new one may come from another leader.
-func TestFollowerCommitsWhatItSharesWithTheLeader(t *testing.T) {
+func TestFollowerCommitsOnlyUpToLastNewEntry(t *testing.T) {
 	for _, c := range []struct {
 		entries []raft.Term
 		commit  raft.Index
@@ -80,9 +80,9 @@ func TestFollowerCommitsWhatItSharesWithTheLeader(t *testing.T) {
 	}{
 		{[]raft.Term{1}, 1, 1}, {[]raft.Term{1}, 9, 1}, {[]raft.Term{1, 1}, 1, 1}, {[]raft.Term{1, 1}, 3, 2}, {nil, 3, 0},
 	} {
-		l := server(t, 3, 1, 1, 1)
+		l := newServer(t, 3, 1, 1, 1)
 		span := raft.Span{Entries: entriesOf(c.entries...)}
-		l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: span, Commit: c.commit})
+		l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: span, Commit: c.commit})
 		if got := l.core.CommitIndex(); got != c.want {
 			t.Errorf("%d entries, leader's commit index %d: committed %d, want %d", len(c.entries), c.commit, got, c.want)
 		}
@@ -90,16 +90,16 @@ func TestFollowerCommitsWhatItSharesWithTheLeader(t *testing.T) {
 }
 
 // §5.2: a heartbeat has no consistency check, so its commit index must not exceed the follower's match index.
-func TestHeartbeatCommitsWhatWasAcknowledged(t *testing.T) {
-	l := server(t, 3, 1, 1)
-	l.lead(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 3})
-	l.take()
+func TestHeartbeatCommitIndexIsCappedByMatch(t *testing.T) {
+	l := newServer(t, 3, 1, 1)
+	l.becomeLeader(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 3})
+	l.takeSent()
 	for range electionTicks / 3 {
 		l.core.Tick()
 	}
-	l.pay()
-	for _, m := range l.take() {
+	l.handleReady()
+	for _, m := range l.takeSent() {
 		if want := map[raft.NodeID]raft.Index{2: 3, 3: 0}[m.To]; m.Kind == raft.MsgHeartbeat && m.Commit != want {
 			t.Errorf("heartbeat to %d with commit index %d, want %d", m.To, m.Commit, want)
 		}
@@ -110,8 +110,8 @@ func TestHeartbeatCommitsWhatWasAcknowledged(t *testing.T) {
 // the servers."
 func TestLeaderCommitsOnAMajority(t *testing.T) {
 	for voters := 1; voters <= 5; voters++ {
-		l := server(t, voters)
-		l.lead(t, voters)
+		l := newServer(t, voters)
+		l.becomeLeader(t, voters)
 		for others := range voters {
 			want := raft.Index(0)
 			if 2*(others+1) > voters {
@@ -121,7 +121,7 @@ func TestLeaderCommitsOnAMajority(t *testing.T) {
 				t.Errorf("durable on %d of %d servers: committed %d, want %d", others+1, voters, got, want)
 			}
 			if others+1 < voters {
-				l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: raft.NodeID(others + 2), Term: 1, Match: 1})
+				l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: raft.NodeID(others + 2), Term: 1, Match: 1})
 			}
 		}
 	}
@@ -129,12 +129,12 @@ func TestLeaderCommitsOnAMajority(t *testing.T) {
 
 // §5.3: acknowledgements may be delayed, duplicated or reordered. matchIndex never decreases (Figure 2: "increases
 // monotonically"), and an acknowledgement from an older term is ignored.
-func TestStaleAcknowledgementsChangeNothing(t *testing.T) {
-	l := server(t, 3, 1, 1)
-	l.lead(t, 3)
+func TestLeaderIgnoresStaleAcknowledgements(t *testing.T) {
+	l := newServer(t, 3, 1, 1)
+	l.becomeLeader(t, 3)
 	match := func() raft.Index { return l.core.Status().Peers[0].Match }
 	ack := func(term raft.Term, index raft.Index, reject bool) {
-		l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: term, Match: index, Reject: reject})
+		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: term, Match: index, Reject: reject})
 	}
 	ack(1, 2, false)
 	if got := match(); got != 0 {
@@ -154,12 +154,12 @@ func TestStaleAcknowledgementsChangeNothing(t *testing.T) {
 }
 
 // thesis §10.2.1 (pipelining): sending advances nextIndex, but only an acknowledgement advances matchIndex.
-func TestSendingIsNotMatching(t *testing.T) {
-	l := server(t, 3)
-	l.lead(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+func TestSendingDoesNotAdvanceMatchIndex(t *testing.T) {
+	l := newServer(t, 3)
+	l.becomeLeader(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
 	l.core.Propose(commands(3, 1))
-	l.pay()
+	l.handleReady()
 	if p := l.core.Status().Peers[0]; p.Match != 1 || p.Next != 5 {
 		t.Errorf("got match %d, next %d; want 1, 5", p.Match, p.Next)
 	}
@@ -170,7 +170,7 @@ func TestSendingIsNotMatching(t *testing.T) {
 
 // §5.4.1: "Raft determines which of two logs is more up-to-date by comparing the index and term of the last entries in
 // the logs." A voter denies its vote if its own log is more up-to-date.
-func TestVotesGoToUpToDateLogs(t *testing.T) {
+func TestVoteRequiresUpToDateLog(t *testing.T) {
 	for _, c := range []struct {
 		own  []raft.Term
 		last raft.EntryID
@@ -186,8 +186,8 @@ func TestVotesGoToUpToDateLogs(t *testing.T) {
 		{[]raft.Term{2}, raft.EntryID{}, false},
 	} {
 		for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote} {
-			l := server(t, 3, c.own...)
-			sent := l.get(t, raft.Message{Kind: kind, From: 2, Term: 7, Last: c.last})
+			l := newServer(t, 3, c.own...)
+			sent := l.recv(t, raft.Message{Kind: kind, From: 2, Term: 7, Last: c.last})
 			if len(sent) != 1 || sent[0].Reject == c.want {
 				t.Errorf("%v with a log up to %v, own log %v: got %+v, want granted = %v", kind, c.last, c.own, sent, c.want)
 			}
@@ -198,16 +198,16 @@ func TestVotesGoToUpToDateLogs(t *testing.T) {
 // §5.4.2: "Raft never commits log entries from previous terms by counting replicas. Only log entries from the
 // leader's current term are committed by counting replicas."
 func TestLeaderCommitsOnlyCurrentTerm(t *testing.T) {
-	l := server(t, 5, 1, 2)
-	l.lead(t, 5)
+	l := newServer(t, 5, 1, 2)
+	l.becomeLeader(t, 5)
 	for id := raft.NodeID(2); id <= 5; id++ {
-		l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 2})
+		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 2})
 	}
 	if got := l.core.CommitIndex(); got != 0 {
 		t.Errorf("committed %d, want 0: entry 2.2 is on all servers, but belongs to an older term", got)
 	}
 	for id := raft.NodeID(2); id <= 3; id++ {
-		l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 3})
+		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 3})
 	}
 	if got, want := l.core.CommitIndex(), raft.Index(3); got != want {
 		t.Errorf("committed %d, want %d, which includes the older entries", got, want)
@@ -215,16 +215,16 @@ func TestLeaderCommitsOnlyCurrentTerm(t *testing.T) {
 }
 
 // §8: "each leader commit[s] a blank no-op entry into the log at the start of its term."
-func TestTermBeginsWithANoop(t *testing.T) {
-	l := server(t, 3, 1)
-	l.lead(t, 3)
+func TestNewLeaderAppendsNoop(t *testing.T) {
+	l := newServer(t, 3, 1)
+	l.becomeLeader(t, 3)
 	if last := l.log[len(l.log)-1]; len(l.log) != 2 || last.Kind != raft.EntryNoop || last.Term != 2 {
 		t.Errorf("the new leader of term 2 has log %+v, want a no-op appended", l.log)
 	}
 	if l.core.TermCommitted() {
 		t.Error("the no-op is committed before any follower has it")
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
 	if !l.core.TermCommitted() {
 		t.Error("the no-op is durable on two of three servers, but not committed")
 	}
@@ -232,32 +232,32 @@ func TestTermBeginsWithANoop(t *testing.T) {
 
 // thesis §4.2.3: "if a server receives a RequestVote request within the minimum election timeout of hearing from a
 // current leader, it does not update its term or grant its vote." This also applies to the leader itself.
-func TestServerThatHearsALeaderHelpsNoCandidate(t *testing.T) {
-	for _, lead := range []bool{false, true} {
-		l := server(t, 3)
-		if lead {
-			l.lead(t, 3)
+func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
+	for _, isLeader := range []bool{false, true} {
+		l := newServer(t, 3)
+		if isLeader {
+			l.becomeLeader(t, 3)
 		} else {
-			l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+			l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		}
 		ask := raft.Message{From: 3, Term: 2, Last: raft.EntryID{Term: 1, Index: 9}}
 		ask.Kind = raft.MsgVote
-		if sent := l.get(t, ask); len(sent) != 0 || l.core.Term() != 1 {
-			t.Errorf("leader %v, RequestVote: got %+v and term %d, want nothing and term 1", lead, sent, l.core.Term())
+		if sent := l.recv(t, ask); len(sent) != 0 || l.core.Term() != 1 {
+			t.Errorf("leader %v, RequestVote: got %+v and term %d, want nothing and term 1", isLeader, sent, l.core.Term())
 		}
 		ask.Kind = raft.MsgPreVote
-		if sent := l.get(t, ask); len(sent) != 1 || !sent[0].Reject || l.core.Term() != 1 {
-			t.Errorf("leader %v, PreVote: got %+v and term %d, want a rejection and term 1", lead, sent, l.core.Term())
+		if sent := l.recv(t, ask); len(sent) != 1 || !sent[0].Reject || l.core.Term() != 1 {
+			t.Errorf("leader %v, PreVote: got %+v and term %d, want a rejection and term 1", isLeader, sent, l.core.Term())
 		}
-		if lead {
+		if isLeader {
 			continue
 		}
 		for range electionTicks {
 			l.core.Tick()
 		}
-		l.take()
+		l.takeSent()
 		ask.Kind = raft.MsgVote
-		if sent := l.get(t, ask); len(sent) != 1 || sent[0].Reject {
+		if sent := l.recv(t, ask); len(sent) != 1 || sent[0].Reject {
 			t.Errorf("RequestVote %d ticks after the last heartbeat: got %+v, want a vote", electionTicks, sent)
 		}
 	}
@@ -267,11 +267,11 @@ func TestServerThatHearsALeaderHelpsNoCandidate(t *testing.T) {
 // heartbeats to a majority of its cluster."
 func TestLeaderWithoutAMajorityStepsDown(t *testing.T) {
 	for answering := range 4 {
-		l := server(t, 5)
-		l.lead(t, 5)
+		l := newServer(t, 5)
+		l.becomeLeader(t, 5)
 		for range 5 * electionTicks {
 			l.core.Tick()
-			l.pay()
+			l.handleReady()
 			for i := range answering {
 				m := raft.Message{Kind: raft.MsgHeartbeatReply, From: raft.NodeID(2 + i), To: 1, Term: l.core.Term()}
 				if err := l.core.Step(m); err != nil {
@@ -287,26 +287,26 @@ func TestLeaderWithoutAMajorityStepsDown(t *testing.T) {
 
 // thesis §9.6: "the Pre-Vote phase [...] a candidate only increments its term if it first learns from a
 // majority of the cluster that they would be willing to grant the candidate their votes."
-func TestPreVoteInflatesNoTerm(t *testing.T) {
-	l := server(t, 3, 1)
+func TestPreVoteDoesNotIncreaseTerm(t *testing.T) {
+	l := newServer(t, 3, 1)
 	for range 100 * electionTicks {
 		l.core.Tick()
-		l.pay()
+		l.handleReady()
 	}
 	if got := l.core.Term(); got != 1 {
 		t.Errorf("an isolated server is in term %d, want 1", got)
 	}
-	voter := server(t, 3, 1)
-	reply := one(t, voter.get(t, raft.Message{
+	follower := newServer(t, 3, 1)
+	reply := requireOne(t, follower.recv(t, raft.Message{
 		Kind: raft.MsgPreVote, From: 2, Term: 9, Last: raft.EntryID{Term: 1, Index: 1},
 	}), raft.MsgPreVoteReply)
-	if s := voter.core.Status(); reply.Reject || reply.Term != 9 || s.Term != 1 || s.Vote != raft.None {
+	if s := follower.core.Status(); reply.Reject || reply.Term != 9 || s.Term != 1 || s.Vote != raft.None {
 		t.Errorf("got %+v, term %d, vote %d; want a pre-vote granted for term 9, and term 1 without a vote", reply, s.Term, s.Vote)
 	}
 }
 
 // Figure 2: "Persistent state on all servers: (Updated on stable storage before responding to RPCs)".
-func TestPromisesWaitForTheDisk(t *testing.T) {
+func TestRepliesWaitForDurableState(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		m    raft.Message
@@ -318,7 +318,7 @@ func TestPromisesWaitForTheDisk(t *testing.T) {
 			Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(2),
 		}}, raft.MsgAppendReply},
 	} {
-		l := server(t, 3, 1)
+		l := newServer(t, 3, 1)
 		c.m.From, c.m.To = 2, 1
 		if err := l.core.Step(c.m); err != nil {
 			t.Fatal(err)
@@ -349,10 +349,10 @@ func TestPromisesWaitForTheDisk(t *testing.T) {
 // toward the majority only when its write is durable, so "the leader may even commit an entry before it has been
 // written to its own disk".
 func TestLeaderWritesInParallel(t *testing.T) {
-	l := server(t, 3)
-	l.lead(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 1})
+	l := newServer(t, 3)
+	l.becomeLeader(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 1})
 	l.core.Propose(commands(1, 1))
 	var r raft.Ready
 	if !l.core.Ready(&r) || len(r.SendNow) != 2 || len(r.Append) != 1 || len(r.SendAfterSync) != 0 {
@@ -385,9 +385,9 @@ func TestLeaderWritesInParallel(t *testing.T) {
 
 // Figure 3, Leader Append-Only: "a leader never overwrites or deletes entries in its log; it only appends new
 // entries."
-func TestLeaderRefusesAppendsOfItsTerm(t *testing.T) {
-	l := server(t, 3, 1)
-	l.lead(t, 3)
+func TestLeaderRejectsAppendEntriesInOwnTerm(t *testing.T) {
+	l := newServer(t, 3, 1)
+	l.becomeLeader(t, 3)
 	err := l.core.Step(raft.Message{
 		Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{Entries: entriesOf(2)},
 	})

@@ -14,7 +14,7 @@ const electionTicks = 10
 
 // newServer returns server 1 of a cluster with the given number of voters. Its log has one entry per element of terms,
 // and its current term is the last of them.
-func server(t *testing.T, voters int, terms ...raft.Term) *lone {
+func newServer(t *testing.T, voters int, terms ...raft.Term) *testNode {
 	t.Helper()
 	cfg := raft.Config{ElectionTicksMin: electionTicks}
 	for id := range voters {
@@ -26,24 +26,24 @@ func server(t *testing.T, voters int, terms ...raft.Term) *lone {
 		boot.Log.HardState.Term = term
 	}
 	boot.Log.Last = boot.Tail.Last()
-	l := newLone(t, cfg, boot)
+	l := newTestNode(t, cfg, boot)
 	l.log = append(l.log, boot.Tail.Entries...)
 	return l
 }
 
 // recv delivers a message to the server, processes the resulting work, and returns the messages that it sends.
-func (l *lone) get(t *testing.T, m raft.Message) []raft.Message {
+func (l *testNode) recv(t *testing.T, m raft.Message) []raft.Message {
 	t.Helper()
 	m.To = l.core.Status().ID
 	if err := l.core.Step(m); err != nil {
 		t.Fatalf("Step(%+v): %v", m, err)
 	}
-	l.pay()
-	return l.take()
+	l.handleReady()
+	return l.takeSent()
 }
 
 // campaign makes the server a candidate: it ticks until the election timeout, and grants the pre-vote.
-func (l *lone) stand(t *testing.T, voters int) {
+func (l *testNode) campaign(t *testing.T, voters int) {
 	t.Helper()
 	term := l.core.Term()
 	for range 10 * electionTicks {
@@ -52,9 +52,9 @@ func (l *lone) stand(t *testing.T, voters int) {
 		}
 		l.core.Tick()
 	}
-	l.pay()
+	l.handleReady()
 	for id := 2; id <= voters && l.core.Role() == raft.PreCandidate; id++ {
-		l.get(t, raft.Message{Kind: raft.MsgPreVoteReply, From: raft.NodeID(id), Term: term + 1})
+		l.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: raft.NodeID(id), Term: term + 1})
 	}
 	if l.core.Role() == raft.PreCandidate || l.core.Term() != term+1 {
 		t.Fatalf("got %v in term %d, want a candidate in term %d", l.core.Role(), l.core.Term(), term+1)
@@ -62,19 +62,19 @@ func (l *lone) stand(t *testing.T, voters int) {
 }
 
 // becomeLeader makes the server the leader of the next term.
-func (l *lone) lead(t *testing.T, voters int) {
+func (l *testNode) becomeLeader(t *testing.T, voters int) {
 	t.Helper()
-	l.stand(t, voters)
+	l.campaign(t, voters)
 	for id := 2; id <= voters && l.core.Role() == raft.Candidate; id++ {
-		l.get(t, raft.Message{Kind: raft.MsgVoteReply, From: raft.NodeID(id), Term: l.core.Term()})
+		l.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: raft.NodeID(id), Term: l.core.Term()})
 	}
 	if l.core.Role() != raft.Leader {
 		t.Fatalf("got %v, want a leader", l.core.Role())
 	}
-	l.take()
+	l.takeSent()
 }
 
-func (l *lone) terms() string {
+func (l *testNode) terms() string {
 	var terms []raft.Term
 	for _, e := range l.log {
 		terms = append(terms, e.Term)
@@ -82,7 +82,7 @@ func (l *lone) terms() string {
 	return fmt.Sprint(terms)
 }
 
-func one(t *testing.T, sent []raft.Message, kind raft.MessageKind) raft.Message {
+func requireOne(t *testing.T, sent []raft.Message, kind raft.MessageKind) raft.Message {
 	t.Helper()
 	if len(sent) != 1 || sent[0].Kind != kind {
 		t.Fatalf("got %+v, want one %v", sent, kind)
@@ -99,19 +99,19 @@ func entriesOf(terms ...raft.Term) []raft.Entry {
 }
 
 // §5.1: "If a candidate or leader discovers that its term is out of date, it immediately reverts to follower state."
-func TestNewerTermMakesAFollower(t *testing.T) {
+func TestNewerTermRevertsServerToFollower(t *testing.T) {
 	for _, role := range []raft.Role{raft.Follower, raft.Candidate, raft.Leader} {
 		for _, kind := range []raft.MessageKind{
 			raft.MsgAppend, raft.MsgAppendReply, raft.MsgHeartbeat, raft.MsgHeartbeatReply, raft.MsgVoteReply,
 		} {
-			l := server(t, 3, 1)
+			l := newServer(t, 3, 1)
 			switch role {
 			case raft.Candidate:
-				l.stand(t, 3)
+				l.campaign(t, 3)
 			case raft.Leader:
-				l.lead(t, 3)
+				l.becomeLeader(t, 3)
 			}
-			l.get(t, raft.Message{Kind: kind, From: 2, Term: 7, Reject: true})
+			l.recv(t, raft.Message{Kind: kind, From: 2, Term: 7, Reject: true})
 			if s := l.core.Status(); s.Role != raft.Follower || s.Term != 7 || s.Vote != raft.None {
 				t.Errorf("%v after %v of term 7: %v in term %d, vote %d; want a follower in term 7 that has not voted",
 					role, kind, s.Role, s.Term, s.Vote)
@@ -121,10 +121,10 @@ func TestNewerTermMakesAFollower(t *testing.T) {
 }
 
 // §5.1: "If a server receives a request with a stale term number, it rejects the request."
-func TestRequestsOfAnOlderTermAreRefused(t *testing.T) {
+func TestStaleTermRequestsAreRejected(t *testing.T) {
 	for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote, raft.MsgAppend, raft.MsgHeartbeat} {
-		l := server(t, 3, 1, 5)
-		sent := l.get(t, raft.Message{
+		l := newServer(t, 3, 1, 5)
+		sent := l.recv(t, raft.Message{
 			Kind: kind, From: 2, Term: 4, Last: raft.EntryID{Term: 4, Index: 9}, Commit: 2,
 			Span: raft.Span{Prev: raft.EntryID{Term: 1, Index: 1}, Entries: entriesOf(4)},
 		})
@@ -139,23 +139,23 @@ func TestRequestsOfAnOlderTermAreRefused(t *testing.T) {
 }
 
 // §5.2: "When servers start up, they begin as followers". This includes a server that was the leader before it crashed.
-func TestServersBeginAsFollowers(t *testing.T) {
+func TestServersStartAsFollowers(t *testing.T) {
 	boot := raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3, Vote: 1}}}
-	l := newLone(t, raft.Config{}, boot)
+	l := newTestNode(t, raft.Config{}, boot)
 	if s := l.core.Status(); s.Role != raft.Follower || s.Leader != raft.None || s.Vote != 1 {
 		t.Errorf("got %+v, want a follower without a leader that remembers its vote", s)
 	}
 }
 
 // §5.2: "A server remains in follower state as long as it receives valid RPCs from a leader or candidate."
-func TestHeartbeatsKeepAFollower(t *testing.T) {
+func TestLeaderMessagesPreventElection(t *testing.T) {
 	for _, m := range []raft.Message{
 		{Kind: raft.MsgHeartbeat, From: 2, Term: 1},
 		{Kind: raft.MsgAppend, From: 2, Term: 1},
 		// A rejected AppendEntries also shows that the leader is alive.
 		{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{Prev: raft.EntryID{Term: 1, Index: 9}}},
 	} {
-		l := server(t, 3)
+		l := newServer(t, 3)
 		for range 20 {
 			for range electionTicks - 1 {
 				l.core.Tick()
@@ -163,20 +163,20 @@ func TestHeartbeatsKeepAFollower(t *testing.T) {
 			if got := l.core.Role(); got != raft.Follower {
 				t.Fatalf("with %v every %d ticks: %v, want a follower", m.Kind, electionTicks-1, got)
 			}
-			l.get(t, m)
+			l.recv(t, m)
 		}
 	}
 }
 
 // §5.2: "To begin an election, a follower increments its current term [...] votes for itself and issues RequestVote
 // RPCs in parallel to each of the other servers." With pre-vote (thesis §9.6), the election takes two rounds.
-func TestElectionTimeoutBeginsAnElection(t *testing.T) {
-	l := server(t, 3, 1, 4)
+func TestElectionTimeoutStartsElection(t *testing.T) {
+	l := newServer(t, 3, 1, 4)
 	for range 2 * electionTicks {
 		l.core.Tick()
 	}
-	l.pay()
-	for i, m := range l.take() {
+	l.handleReady()
+	for i, m := range l.takeSent() {
 		if want := (raft.EntryID{Term: 4, Index: 2}); m.Kind != raft.MsgPreVote || m.Term != 5 || m.Last != want {
 			t.Errorf("message %d: got %+v, want a pre-vote for term 5 with a log up to %v", i, m, want)
 		}
@@ -184,7 +184,7 @@ func TestElectionTimeoutBeginsAnElection(t *testing.T) {
 	if s := l.core.Status(); s.Term != 4 || s.Vote != raft.None {
 		t.Errorf("the pre-vote changed term and vote to %d and %d", s.Term, s.Vote)
 	}
-	sent := l.get(t, raft.Message{Kind: raft.MsgPreVoteReply, From: 2, Term: 5})
+	sent := l.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: 2, Term: 5})
 	if s := l.core.Status(); s.Term != 5 || s.Vote != 1 || s.Role != raft.Candidate {
 		t.Errorf("got %+v, want a candidate in term 5 that voted for itself", s)
 	}
@@ -206,13 +206,13 @@ func TestMajorityOfVotesWins(t *testing.T) {
 		{4, 1, 0, raft.Candidate}, {4, 2, 0, raft.Leader}, {4, 1, 2, raft.Follower},
 		{5, 1, 2, raft.Candidate}, {5, 2, 2, raft.Leader}, {5, 1, 3, raft.Follower},
 	} {
-		l := server(t, c.voters)
-		l.stand(t, c.voters)
+		l := newServer(t, c.voters)
+		l.campaign(t, c.voters)
 		for i := range c.yes + c.no {
 			reply := raft.Message{Kind: raft.MsgVoteReply, From: raft.NodeID(i + 2), Term: 1, Reject: i >= c.yes}
 			if l.core.Role() == raft.Candidate {
-				l.get(t, reply)
-				l.get(t, reply) // a duplicate counts once
+				l.recv(t, reply)
+				l.recv(t, reply) // a duplicate counts once
 			}
 		}
 		if got := l.core.Role(); got != c.want {
@@ -222,22 +222,22 @@ func TestMajorityOfVotesWins(t *testing.T) {
 }
 
 // §5.2: "Each server will vote for at most one candidate in a given term, on a first-come-first-served basis."
-func TestOneVoteATerm(t *testing.T) {
-	l := server(t, 3)
-	ask := func(from raft.NodeID, term raft.Term) bool {
+func TestOneVotePerTerm(t *testing.T) {
+	l := newServer(t, 3)
+	requestVote := func(from raft.NodeID, term raft.Term) bool {
 		m := raft.Message{Kind: raft.MsgVote, From: from, Term: term}
-		return !one(t, l.get(t, m), raft.MsgVoteReply).Reject
+		return !requireOne(t, l.recv(t, m), raft.MsgVoteReply).Reject
 	}
-	if !ask(2, 1) {
+	if !requestVote(2, 1) {
 		t.Error("the first request in term 1 was rejected")
 	}
-	if ask(3, 1) {
+	if requestVote(3, 1) {
 		t.Error("granted two votes in term 1")
 	}
-	if !ask(2, 1) {
+	if !requestVote(2, 1) {
 		t.Error("a repeated request from the same candidate was rejected")
 	}
-	if !ask(3, 2) {
+	if !requestVote(3, 2) {
 		t.Error("the vote in term 1 prevented a vote in term 2")
 	}
 }
@@ -245,27 +245,27 @@ func TestOneVoteATerm(t *testing.T) {
 // §5.2 and Figure 2 (votedFor): a server that steps down within a term keeps its vote for that term.
 func TestStepDownKeepsTheVote(t *testing.T) {
 	for _, role := range []raft.Role{raft.Candidate, raft.Leader} {
-		l := server(t, 3)
+		l := newServer(t, 3)
 		if role == raft.Candidate {
-			l.stand(t, 3)
-			l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+			l.campaign(t, 3)
+			l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		} else {
-			l.lead(t, 3)
+			l.becomeLeader(t, 3)
 			for range 2 * electionTicks { // no follower replies
 				l.core.Tick()
 			}
-			l.pay()
+			l.handleReady()
 		}
 		for range electionTicks {
 			l.core.Tick() // so that it no longer believes in a current leader
 		}
-		l.take()
+		l.takeSent()
 		if s := l.core.Status(); s.Role == role || s.Term != 1 || s.Vote != 1 {
 			t.Fatalf("%v stepped down: got %+v, want a vote for itself in term 1", role, s)
 		}
 		l.core.Step(raft.Message{Kind: raft.MsgVote, From: 3, To: 1, Term: 1, Last: raft.EntryID{Term: 1, Index: 9}})
-		l.pay()
-		for _, m := range l.take() {
+		l.handleReady()
+		for _, m := range l.takeSent() {
 			if m.Kind == raft.MsgVoteReply && !m.Reject {
 				t.Errorf("a %v of term 1 stepped down and voted for another server in the same term", role)
 			}
@@ -276,12 +276,12 @@ func TestStepDownKeepsTheVote(t *testing.T) {
 // §5.2: "If the leader's term [...] is at least as large as the candidate's current term, then the candidate
 // recognizes the leader as legitimate and returns to follower state. If the term in the RPC is smaller [...]
 // continues in candidate state."
-func TestCandidateFollowsALeaderOfItsTerm(t *testing.T) {
+func TestCandidateRecognizesLegitimateLeader(t *testing.T) {
 	for term, want := range map[raft.Term]raft.Role{1: raft.Candidate, 2: raft.Follower, 3: raft.Follower} {
 		for _, kind := range []raft.MessageKind{raft.MsgAppend, raft.MsgHeartbeat} {
-			l := server(t, 3, 1)
-			l.stand(t, 3)
-			l.get(t, raft.Message{Kind: kind, From: 2, Term: term})
+			l := newServer(t, 3, 1)
+			l.campaign(t, 3)
+			l.recv(t, raft.Message{Kind: kind, From: 2, Term: term})
 			if got := l.core.Role(); got != want {
 				t.Errorf("candidate of term 2 after %v of term %d: %v, want %v", kind, term, got, want)
 			}
@@ -292,10 +292,10 @@ func TestCandidateFollowsALeaderOfItsTerm(t *testing.T) {
 // §5.2: "Raft uses randomized election timeouts to ensure that split votes are rare [...] chosen randomly from a fixed
 // interval." The server draws a new timeout each time.
 func TestElectionTimeoutsAreRandom(t *testing.T) {
-	l := server(t, 3)
+	l := newServer(t, 3)
 	seen := map[int]int{}
 	for range 1000 {
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: l.core.Term() + 1})
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: l.core.Term() + 1})
 		ticks := 0
 		for l.core.Role() == raft.Follower {
 			l.core.Tick()
@@ -315,7 +315,7 @@ func TestElectionTimeoutsAreRandom(t *testing.T) {
 
 // Figure 2: only a message from the leader or a granted vote resets the election timer. Otherwise a candidate that
 // cannot win, or a lost election, would delay the servers that can win.
-func TestOnlyLeadersAndGrantedVotesPutOffAnElection(t *testing.T) {
+func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 	const before = electionTicks - 1 // no timeout is shorter than electionTicks
 	for _, c := range []struct {
 		name  string
@@ -328,29 +328,29 @@ func TestOnlyLeadersAndGrantedVotesPutOffAnElection(t *testing.T) {
 		{"reply of a newer term", raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 5, Reject: true}, false},
 		{"pre-vote", raft.Message{Kind: raft.MsgPreVote, From: 2, Term: 5, Last: raft.EntryID{Term: 4, Index: 2}}, false},
 	} {
-		put := 0
+		resets := 0
 		const rounds = 200
 		for seed := range uint64(rounds) {
 			boot := raft.Boot{Tail: raft.Span{Entries: []raft.Entry{{Term: 1}, {Term: 4}}}}
 			boot.Log.HardState.Term, boot.Log.Last = 4, boot.Tail.Last()
-			l := newLone(t, raft.Config{ElectionTicksMin: electionTicks, Seed: seed}, boot)
+			l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, Seed: seed}, boot)
 			l.log = append(l.log, boot.Tail.Entries...)
 			for range before {
 				l.core.Tick()
 			}
-			l.get(t, c.event)
+			l.recv(t, c.event)
 			ticks := 0
 			for l.core.Role() == raft.Follower {
 				l.core.Tick()
 				ticks++
 			}
 			if ticks >= electionTicks { // a full timeout since the event, not the remainder of the earlier one
-				put++
+				resets++
 			}
 		}
 		// Without a reset, few of the timeouts, which range from electionTicks to twice that, have this much left.
-		if c.delay && put != rounds || !c.delay && put > rounds/4 {
-			t.Errorf("%s: the timer was reset in %d of %d runs", c.name, put, rounds)
+		if c.delay && resets != rounds || !c.delay && resets > rounds/4 {
+			t.Errorf("%s: the timer was reset in %d of %d runs", c.name, resets, rounds)
 		}
 	}
 }
@@ -358,7 +358,7 @@ func TestOnlyLeadersAndGrantedVotesPutOffAnElection(t *testing.T) {
 // §9.3 relies on servers having different timeouts, so they must differ even if the servers share a seed.
 func TestServersDrawDifferentTimeouts(t *testing.T) {
 	first := func(id raft.NodeID) (ticks [20]int) {
-		l := newLone(t, raft.Config{ID: id, ElectionTicksMin: 100, Seed: 1}, raft.Boot{})
+		l := newTestNode(t, raft.Config{ID: id, ElectionTicksMin: 100, Seed: 1}, raft.Boot{})
 		for i := range ticks {
 			m := raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, To: id, Term: l.core.Term() + 1}
 			if err := l.core.Step(m); err != nil {

@@ -8,7 +8,7 @@ import (
 // This file has the random schedules' actions for membership changes, snapshots, reads and transfers.
 
 // target returns the node that receives a request, which is usually the leader.
-func (s *schedule) asked() *rafttest.Node {
+func (s *schedule) target() *rafttest.Node {
 	if l := s.c.Leader(); l != nil && s.rng.IntN(4) > 0 {
 		return l
 	}
@@ -17,14 +17,14 @@ func (s *schedule) asked() *rafttest.Node {
 
 // change requests one to three membership changes, which may be invalid.
 func (s *schedule) change() {
-	n := s.asked()
+	n := s.target()
 	if !n.Up() {
 		return
 	}
-	now, _ := n.Core().Configuration()
+	current, _ := n.Core().Configuration()
 	var changes []raft.Change
 	for range 1 + s.rng.IntN(3) {
-		changes = append(changes, s.drawChange(now))
+		changes = append(changes, s.drawChange(current))
 	}
 	if s.c.Change(n.ID(), changes...) != nil {
 		return
@@ -35,9 +35,9 @@ func (s *schedule) change() {
 	}
 }
 
-func (s *schedule) drawChange(now raft.Configuration) raft.Change {
+func (s *schedule) drawChange(current raft.Configuration) raft.Change {
 	change := raft.Change{ID: s.node().ID(), Priority: uint8(s.rng.IntN(3))}
-	switch m, ok := now.Member(change.ID); {
+	switch m, ok := current.Member(change.ID); {
 	case !ok:
 		change.Kind = raft.AddLearner
 	case m.Learner:
@@ -57,7 +57,7 @@ func (s *schedule) transfer() {
 	if s.rng.IntN(3) > 0 {
 		to = s.node().ID()
 	}
-	if s.c.Transfer(s.asked().ID(), to) == nil {
+	if s.c.Transfer(s.target().ID(), to) == nil {
 		s.sum.Transfers++
 	}
 }
@@ -67,7 +67,7 @@ func (s *schedule) read() {
 		s.c.Read(s.node().ID())
 		return
 	}
-	s.c.Read(s.asked().ID())
+	s.c.Read(s.target().ID())
 }
 
 func (s *schedule) compact() {

@@ -114,7 +114,7 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 		s.slow[n.ID()] = []int{1, 1, 1, 10}[rng.IntN(4)]
 	}
 	// A fault class is off, rare or frequent in a whole run.
-	fault := func(most int) int { return []int{0, 1, most}[rng.IntN(3)] }
+	fault := func(weightMax int) int { return []int{0, 1, weightMax}[rng.IntN(3)] }
 	s.actions = []action{
 		{20 + rng.IntN(200), (*schedule).tick},
 		{200, (*schedule).deliver},
@@ -209,20 +209,20 @@ func (s *schedule) deliver() {
 	if s.rng.IntN(4) < s.newest {
 		i = n - 1
 	}
-	s.count(i)
+	s.countTruncation(i)
 	s.c.Deliver(i)
 }
 
 func (s *schedule) reorder() {
 	if n := s.c.Packets(); n > 0 {
 		i := s.rng.IntN(n)
-		s.count(i)
+		s.countTruncation(i)
 		s.c.Deliver(i)
 	}
 }
 
 // countTruncation counts message i if it will make its receiver truncate its log.
-func (s *schedule) count(i int) {
+func (s *schedule) countTruncation(i int) {
 	m := s.c.Packet(i)
 	if m.Kind != raft.MsgAppend {
 		return

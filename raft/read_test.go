@@ -15,23 +15,23 @@ import (
 
 // newLeader returns the leader of term 1 in a cluster with the given number of voters. Its no-op is committed, and no
 // messages are in flight.
-func reading(t *testing.T, cfg raft.Config, voters int) *lone {
+func newLeader(t *testing.T, cfg raft.Config, voters int) *testNode {
 	t.Helper()
 	cfg.ElectionTicksMin = electionTicks
 	for id := range voters {
 		cfg.Voters = append(cfg.Voters, raft.NodeID(id+1))
 	}
-	l := newLone(t, cfg, raft.Boot{})
-	l.lead(t, voters)
+	l := newTestNode(t, cfg, raft.Boot{})
+	l.becomeLeader(t, voters)
 	for id := 2; id <= voters; id++ {
-		l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: raft.NodeID(id), Term: 1, Match: 1})
+		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: raft.NodeID(id), Term: 1, Match: 1})
 	}
-	l.take()
+	l.takeSent()
 	return l
 }
 
 // roundSeq returns the Seq of the heartbeats in sent, which must be exactly one round to all other servers.
-func round(t *testing.T, sent []raft.Message, others int) uint64 {
+func roundSeq(t *testing.T, sent []raft.Message, others int) uint64 {
 	t.Helper()
 	seqs := map[uint64]int{}
 	for _, m := range sent {
@@ -49,18 +49,18 @@ func round(t *testing.T, sent []raft.Message, others int) uint64 {
 }
 
 // read requests a read and returns the Seq of the round of heartbeats that it started.
-func (l *lone) read(t *testing.T, token uint64, others int) uint64 {
+func (l *testNode) read(t *testing.T, token uint64, others int) uint64 {
 	t.Helper()
 	l.core.ReadIndex(token)
-	l.pay()
-	return round(t, l.take(), others)
+	l.handleReady()
+	return roundSeq(t, l.takeSent(), others)
 }
 
 // ackRound delivers a heartbeat reply to the leader, and returns the reads that it completes.
-func (l *lone) answer(t *testing.T, from raft.NodeID, seq uint64) []raft.Read {
+func (l *testNode) ackRound(t *testing.T, from raft.NodeID, seq uint64) []raft.Read {
 	t.Helper()
 	l.reads = nil
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: from, Term: l.core.Term(), Seq: seq})
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: from, Term: l.core.Term(), Seq: seq})
 	return l.reads
 }
 
@@ -77,26 +77,26 @@ func tokens(reads []raft.Read) string {
 // §8: "a leader must have the latest information on which entries are committed. [...] Raft handles this by
 // having each leader commit a blank no-op entry into the log at the start of its term."
 func TestReadWaitsForTheNoop(t *testing.T) {
-	l := server(t, 3, 1)
-	l.lead(t, 3)
+	l := newServer(t, 3, 1)
+	l.becomeLeader(t, 3)
 	l.core.ReadIndex(1)
 	for seq := range uint64(20) {
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 2, Seq: seq})
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 2, Seq: seq})
 	}
 	if len(l.reads) > 0 {
 		t.Fatalf("got %+v before an entry of the term was committed", l.reads)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 2, Match: 2})
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 2, Match: 2})
 	if len(l.reads) > 0 {
 		t.Fatalf("got %+v, want no read: the round of heartbeats has only just started", l.reads)
 	}
 	l.core.ReadIndex(2)
-	l.pay()
+	l.handleReady()
 	var last uint64
-	for _, m := range l.take() {
+	for _, m := range l.takeSent() {
 		last = max(last, m.Seq)
 	}
-	l.answer(t, 2, last)
+	l.ackRound(t, 2, last)
 	if got := tokens(l.reads); got != "[1 2]" || l.reads[0].Index != 2 {
 		t.Errorf("got %+v, want both reads at 2", l.reads)
 	}
@@ -107,19 +107,19 @@ func TestReadWaitsForTheNoop(t *testing.T) {
 // read-only requests."
 func TestReadNeedsARoundOfHeartbeats(t *testing.T) {
 	for voters := 1; voters <= 5; voters++ {
-		l := reading(t, raft.Config{}, voters)
+		l := newLeader(t, raft.Config{}, voters)
 		l.core.ReadIndex(7)
-		l.pay()
+		l.handleReady()
 		answers := 0
 		if voters > 1 {
-			seq := round(t, l.take(), voters-1)
+			seq := roundSeq(t, l.takeSent(), voters-1)
 			for len(l.reads) == 0 && answers < voters-1 {
 				answers++
-				l.answer(t, raft.NodeID(answers+1), seq-1) // a stale reply
+				l.ackRound(t, raft.NodeID(answers+1), seq-1) // a stale reply
 				if len(l.reads) > 0 {
 					t.Errorf("%d voters: a stale reply confirmed the read", voters)
 				}
-				l.answer(t, raft.NodeID(answers+1), seq)
+				l.ackRound(t, raft.NodeID(answers+1), seq)
 			}
 		}
 		if want := voters / 2; answers != want {
@@ -130,68 +130,68 @@ func TestReadNeedsARoundOfHeartbeats(t *testing.T) {
 
 // thesis §6.4, steps 2 and 3: the read index is the commit index when the round starts, and the round starts after the
 // read arrives. A reply to an earlier round, or a duplicate of one, does not confirm the read (etcd#20418).
-func TestLateAnswersConfirmNoLaterRead(t *testing.T) {
-	l := reading(t, raft.Config{}, 5)
+func TestStaleRepliesDoNotConfirmLaterRead(t *testing.T) {
+	l := newLeader(t, raft.Config{}, 5)
 	first := l.read(t, 1, 4)
 	l.core.Propose(commands(1, 1))
-	l.pay()
-	l.take()
+	l.handleReady()
+	l.takeSent()
 	second := l.read(t, 2, 4)
 	if second <= first {
 		t.Fatalf("the second read has round %d, want more than the first read's %d", second, first)
 	}
 	for range 3 {
-		l.answer(t, 2, first)
+		l.ackRound(t, 2, first)
 	}
-	if got := l.answer(t, 3, first); tokens(got) != "[1]" || got[0].Index != 1 {
+	if got := l.ackRound(t, 3, first); tokens(got) != "[1]" || got[0].Index != 1 {
 		t.Errorf("got %+v, want the first read at 1", got)
 	}
 	for id := raft.NodeID(2); id <= 5; id++ {
-		if got := l.answer(t, id, first); len(got) > 0 {
+		if got := l.ackRound(t, id, first); len(got) > 0 {
 			t.Errorf("duplicate replies to the first round: got %+v, want no read", got)
 		}
 	}
-	l.answer(t, 4, second)
-	if got := l.answer(t, 5, second); tokens(got) != "[2]" {
+	l.ackRound(t, 4, second)
+	if got := l.ackRound(t, 5, second); tokens(got) != "[2]" {
 		t.Errorf("got %+v, want the second read", got)
 	}
 }
 
 // A reply to any message sent after the read confirms it, because its sender still followed this leader at that time.
-func TestAnyLaterAnswerConfirmsARead(t *testing.T) {
-	l := reading(t, raft.Config{}, 3)
+func TestReplyToAnyLaterMessageConfirmsRead(t *testing.T) {
+	l := newLeader(t, raft.Config{}, 3)
 	l.read(t, 1, 2)
 	l.core.Propose(commands(1, 1))
-	l.pay()
+	l.handleReady()
 	var seq uint64
-	for _, m := range l.take() {
+	for _, m := range l.takeSent() {
 		if m.Kind == raft.MsgAppend {
 			seq = m.Seq
 		}
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 2, Seq: seq})
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 2, Seq: seq})
 	if got := tokens(l.reads); got != "[1]" {
 		t.Errorf("got %s, want [1]", got)
 	}
 	// A reply to a message that the leader never sent does not.
 	l.read(t, 2, 2)
-	if got := l.answer(t, 2, 1<<40); len(got) > 0 {
+	if got := l.ackRound(t, 2, 1<<40); len(got) > 0 {
 		t.Errorf("reply with an unknown Seq: got %+v, want no read", got)
 	}
 }
 
 // A reply to a request from an older term carries no Seq. Otherwise the leader of the current term could mistake it for
 // one of its own sequence numbers.
-func TestAnswersToOlderTermsConfirmNothing(t *testing.T) {
+func TestReplyToStaleTermHasNoSeq(t *testing.T) {
 	for _, kind := range []raft.MessageKind{raft.MsgAppend, raft.MsgHeartbeat, raft.MsgSnapshot} {
-		l := server(t, 3, 1, 5)
+		l := newServer(t, 3, 1, 5)
 		m := raft.Message{Kind: kind, From: 2, Term: 4, Seq: 9}
 		if kind == raft.MsgSnapshot {
 			m.Chunk = &raft.Chunk{Snapshot: raft.Snapshot{
 				Last: raft.EntryID{Term: 4, Index: 9}, Configuration: raft.NewConfiguration(1, 2, 3),
 			}}
 		}
-		reply := one(t, l.get(t, m), raft.MsgAppendReply)
+		reply := requireOne(t, l.recv(t, m), raft.MsgAppendReply)
 		if reply.Seq != 0 || !reply.Reject || reply.Term != 5 {
 			t.Errorf("%v: got %+v, want a rejection with term 5 and no Seq", kind, reply)
 		}
@@ -201,13 +201,13 @@ func TestAnswersToOlderTermsConfirmNothing(t *testing.T) {
 // thesis §6.4: "the leader can use a single round of heartbeats to satisfy any number of queries". While rounds are in
 // flight, further reads wait for the next one, so the number of rounds is bounded.
 func TestReadsShareRounds(t *testing.T) {
-	l := reading(t, raft.Config{}, 3)
+	l := newLeader(t, raft.Config{}, 3)
 	beats := 0
 	for token := range uint64(1000) {
 		l.core.ReadIndex(token)
 		if token%10 == 0 {
-			l.pay()
-			for _, m := range l.take() {
+			l.handleReady()
+			for _, m := range l.takeSent() {
 				if m.Kind == raft.MsgHeartbeat && m.To == 2 {
 					beats++
 				}
@@ -219,10 +219,10 @@ func TestReadsShareRounds(t *testing.T) {
 	}
 	for range 5 {
 		l.core.Tick()
-		l.pay()
-		for _, m := range l.take() {
+		l.handleReady()
+		for _, m := range l.takeSent() {
 			if m.Kind == raft.MsgHeartbeat && m.To == 2 {
-				l.get(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
+				l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
 			}
 		}
 	}
@@ -232,10 +232,10 @@ func TestReadsShareRounds(t *testing.T) {
 }
 
 // A sole voter is its own majority, so it needs no round of heartbeats.
-func TestOneServerReadsAtOnce(t *testing.T) {
-	l := reading(t, raft.Config{}, 1)
+func TestSoleVoterReadsImmediately(t *testing.T) {
+	l := newLeader(t, raft.Config{}, 1)
 	l.core.ReadIndex(3)
-	l.pay()
+	l.handleReady()
 	if got := tokens(l.reads); got != "[3]" || l.reads[0].Index != 1 {
 		t.Errorf("got %+v, want the read at 1", l.reads)
 	}
@@ -243,7 +243,7 @@ func TestOneServerReadsAtOnce(t *testing.T) {
 
 // §6: in a joint configuration, a read needs a majority of both halves.
 func TestJointReadNeedsBothMajorities(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3)
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	c.join(1, 4)
 	c.join(1, 5)
@@ -272,26 +272,26 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 
 // thesis §6.4: a deposed leader serves no reads. It fails each pending read exactly once.
 func TestDeposedLeaderFailsItsReads(t *testing.T) {
-	for name, depose := range map[string]func(*lone){
-		"newer term": func(l *lone) { l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2}) },
-		"no quorum": func(l *lone) {
+	for name, depose := range map[string]func(*testNode){
+		"newer term": func(l *testNode) { l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2}) },
+		"no quorum": func(l *testNode) {
 			for range 3 * electionTicks {
 				l.core.Tick()
 			}
 		},
-		"StepDown": func(l *lone) { l.core.StepDown() },
+		"StepDown": func(l *testNode) { l.core.StepDown() },
 	} {
-		l := reading(t, raft.Config{}, 3)
+		l := newLeader(t, raft.Config{}, 3)
 		l.read(t, 1, 2)
 		l.core.ReadIndex(2) // not in a round yet
-		l.get(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 77})
+		l.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 77})
 		depose(l)
-		l.pay()
+		l.handleReady()
 		if len(l.reads) != 2 || !errors.Is(l.reads[0].Err, raft.ErrNotLeader) ||
 			!errors.Is(l.reads[1].Err, raft.ErrNotLeader) {
 			t.Errorf("%s: got %+v, want both reads rejected", name, l.reads)
 		}
-		told := slices.ContainsFunc(l.take(), func(m raft.Message) bool {
+		told := slices.ContainsFunc(l.takeSent(), func(m raft.Message) bool {
 			return m.Kind == raft.MsgReadIndexReply && m.To == 3 && m.Seq == 77 && m.Reject
 		})
 		if name == "StepDown" && !told {
@@ -303,7 +303,7 @@ func TestDeposedLeaderFailsItsReads(t *testing.T) {
 // thesis §6.4: "followers [...] issue a request to the leader that just asked for the current readIndex;
 // the leader would execute steps 1–3".
 func TestFollowerReadsThroughItsLeader(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3)
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	c.propose(1, 3)
 	c.settle()
@@ -331,17 +331,17 @@ func TestFollowerReadsThroughItsLeader(t *testing.T) {
 // A forwarded read or its reply may be lost while heartbeats still arrive. The read then fails, so that the caller can
 // retry.
 func TestForwardedReadExpires(t *testing.T) {
-	l := server(t, 3, 1)
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	l := newServer(t, 3, 1)
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 	l.core.ReadIndex(1)
 	for tick := 1; tick <= electionTicks; tick++ {
-		if l.pay(); len(l.reads) > 0 {
+		if l.handleReady(); len(l.reads) > 0 {
 			t.Fatalf("tick %d: got %+v, want the read still pending", tick, l.reads)
 		}
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		l.core.Tick()
 	}
-	l.pay()
+	l.handleReady()
 	if len(l.reads) != 1 || !errors.Is(l.reads[0].Err, raft.ErrNotLeader) ||
 		!strings.Contains(l.reads[0].Err.Error(), "server 2 does not answer") {
 		t.Errorf("got %+v, want the read to fail after an election timeout", l.reads)
@@ -349,23 +349,23 @@ func TestForwardedReadExpires(t *testing.T) {
 }
 
 // The follower adopts the leader's commit index only as far as its log is known to match the leader's.
-func TestReadAnswerCommitsOnlyWhatIsShared(t *testing.T) {
-	l := server(t, 3, 1, 1, 1)
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: raft.Span{Prev: l.id(1)}})
+func TestReadReplyCommitsOnlyMatchingEntries(t *testing.T) {
+	l := newServer(t, 3, 1, 1, 1)
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: raft.Span{Prev: l.id(1)}})
 	l.core.ReadIndex(1)
-	l.pay()
-	m := one(t, l.take(), raft.MsgReadIndex)
-	answer := raft.Message{Kind: raft.MsgReadIndexReply, From: 2, Term: 2, Commit: 3, Seq: m.Seq}
+	l.handleReady()
+	m := requireOne(t, l.takeSent(), raft.MsgReadIndex)
+	reply := raft.Message{Kind: raft.MsgReadIndexReply, From: 2, Term: 2, Commit: 3, Seq: m.Seq}
 	for name, wrong := range map[string]raft.Message{
 		"wrong Seq":      {Kind: raft.MsgReadIndexReply, From: 2, Term: 2, Commit: 3, Seq: m.Seq + 1},
 		"not the leader": {Kind: raft.MsgReadIndexReply, From: 3, Term: 2, Commit: 3, Seq: m.Seq},
 	} {
-		if l.get(t, wrong); len(l.reads) > 0 {
+		if l.recv(t, wrong); len(l.reads) > 0 {
 			t.Errorf("%s: got %+v", name, l.reads)
 		}
 	}
-	l.get(t, answer)
-	l.get(t, answer)
+	l.recv(t, reply)
+	l.recv(t, reply)
 	if len(l.reads) != 1 || l.reads[0].Index != 3 || l.core.CommitIndex() != 1 {
 		t.Errorf("got %+v and commit index %d, want one read at 3, and 1", l.reads, l.core.CommitIndex())
 	}
@@ -373,16 +373,16 @@ func TestReadAnswerCommitsOnlyWhatIsShared(t *testing.T) {
 
 // Each incarnation of a server uses distinct read sequence numbers, so a reply to an earlier incarnation confirms
 // nothing.
-func TestReadNumbersNeverComeAgain(t *testing.T) {
+func TestReadSeqIsUniqueAcrossIncarnations(t *testing.T) {
 	seen := map[uint64]bool{}
-	for life := range uint64(3) {
-		l := newLone(t, raft.Config{Incarnation: life}, raft.Boot{})
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	for incarnation := range uint64(3) {
+		l := newTestNode(t, raft.Config{Incarnation: incarnation}, raft.Boot{})
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		for token := range uint64(5) {
 			l.core.ReadIndex(token)
 		}
-		l.pay()
-		for _, m := range l.take() {
+		l.handleReady()
+		for _, m := range l.takeSent() {
 			if seen[m.Seq] {
 				t.Errorf("Seq %d was used in two incarnations", m.Seq)
 			}
@@ -394,14 +394,14 @@ func TestReadNumbersNeverComeAgain(t *testing.T) {
 	}
 }
 
-func TestReadRefusals(t *testing.T) {
-	l := newLone(t, raft.Config{ReadsMax: 2}, raft.Boot{})
+func TestReadIndexErrors(t *testing.T) {
+	l := newTestNode(t, raft.Config{ReadsMax: 2}, raft.Boot{})
 	l.core.ReadIndex(1)
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 	for token := uint64(2); token <= 4; token++ {
 		l.core.ReadIndex(token)
 	}
-	l.pay()
+	l.handleReady()
 	if len(l.reads) != 2 || !errors.Is(l.reads[0].Err, raft.ErrNotLeader) || l.reads[0].Token != 1 ||
 		!strings.Contains(l.reads[0].Err.Error(), "no leader is known") {
 		t.Fatalf("got %+v, want token 1 rejected because there is no leader", l.reads)
@@ -410,43 +410,43 @@ func TestReadRefusals(t *testing.T) {
 		t.Errorf("got %+v, want token 4 rejected with ErrBusy and the limit", r)
 	}
 	// Reads forwarded by followers count toward the leader's limit.
-	l = reading(t, raft.Config{ReadsMax: 2}, 3)
+	l = newLeader(t, raft.Config{ReadsMax: 2}, 3)
 	for seq := uint64(1); seq <= 3; seq++ {
-		l.get(t, raft.Message{Kind: raft.MsgReadIndex, From: 2, Term: 1, Seq: seq})
+		l.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 2, Term: 1, Seq: seq})
 	}
 	l.core.ReadIndex(9)
-	l.pay()
+	l.handleReady()
 	if len(l.reads) != 1 || !errors.Is(l.reads[0].Err, raft.ErrBusy) {
 		t.Errorf("got %+v, want %v", l.reads, raft.ErrBusy)
 	}
 	// A follower rejects a read that another follower forwards to it.
-	l = server(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	if m := one(t, l.get(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 4}),
+	l = newServer(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 4}),
 		raft.MsgReadIndexReply); !m.Reject || m.Seq != 4 {
 		t.Errorf("got %+v, want a rejection with Seq 4", m)
 	}
 }
 
 // A round trip of many heartbeat intervals delays a read by that round trip, and no longer.
-func TestSlowNetworkAnswersReads(t *testing.T) {
-	l := newLone(t, raft.Config{ElectionTicksMin: 30, HeartbeatTicks: 1, LeaseNanos: 1 << 40}, raft.Boot{})
-	l.lead(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
-	l.take()
+func TestReadsCompleteOnSlowNetwork(t *testing.T) {
+	l := newTestNode(t, raft.Config{ElectionTicksMin: 30, HeartbeatTicks: 1, LeaseNanos: 1 << 40}, raft.Boot{})
+	l.becomeLeader(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
+	l.takeSent()
 	l.core.ReadIndex(1)
-	l.pay()
+	l.handleReady()
 	var late [][]raft.Message
 	for tick := range 100 {
 		l.core.Tick()
-		l.pay()
-		late = append(late, l.take())
+		l.handleReady()
+		late = append(late, l.takeSent())
 		if len(late) <= 25 {
 			continue
 		}
 		for _, m := range late[0] {
 			if m.To == 2 && m.Kind == raft.MsgHeartbeat {
-				l.get(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
+				l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
 			}
 		}
 		late = late[1:]
@@ -454,7 +454,7 @@ func TestSlowNetworkAnswersReads(t *testing.T) {
 			t.Fatalf("tick %d: got reads %v, want one, confirmed by the heartbeats sent 25 ticks earlier", tick, l.reads)
 		}
 	}
-	if l.core.Role() != raft.Leader || !l.atOnce(2) {
+	if l.core.Role() != raft.Leader || !l.readsLocally(2) {
 		t.Errorf("got %v, want a leader with a lease from the acknowledged rounds", l.core.Role())
 	}
 }
@@ -464,49 +464,49 @@ func TestSlowNetworkAnswersReads(t *testing.T) {
 // its index is at least the commit index at the time of the request.
 func TestReadsAgainstAModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(23, 24))
-	type asked struct {
+	type request struct {
 		sent   uint64 // last Seq sent before the request
 		commit raft.Index
 	}
 	confirmed := 0
 	for range 300 {
-		l := reading(t, raft.Config{ReadsMax: 1 + rng.IntN(30)}, 5)
-		waiting, answered := map[uint64]asked{}, map[uint64]int{}
+		l := newLeader(t, raft.Config{ReadsMax: 1 + rng.IntN(30)}, 5)
+		waiting, answered := map[uint64]request{}, map[uint64]int{}
 		var sent uint64
-		var flying []raft.Message
+		var inFlight []raft.Message
 		acked := map[raft.NodeID]uint64{}
 		for token := range uint64(200) {
 			switch rng.IntN(6) {
 			case 0, 1:
-				waiting[token] = asked{sent: sent, commit: l.core.CommitIndex()}
+				waiting[token] = request{sent: sent, commit: l.core.CommitIndex()}
 				l.core.ReadIndex(token)
 			case 2:
 				l.core.Propose(commands(1, 1))
 			case 3:
 				l.core.Tick()
 			default:
-				if len(flying) == 0 {
+				if len(inFlight) == 0 {
 					break
 				}
-				i := rng.IntN(len(flying))
-				m := flying[i]
+				i := rng.IntN(len(inFlight))
+				m := inFlight[i]
 				reply := raft.Message{Kind: raft.MsgHeartbeatReply, From: m.To, Term: 1, Seq: m.Seq}
 				if m.Kind == raft.MsgAppend {
 					reply.Kind, reply.Match = raft.MsgAppendReply, m.Span.LastIndex()
 				}
 				acked[m.To] = max(acked[m.To], m.Seq)
-				l.get(t, reply)
-				flying = append(flying, l.take()...)
+				l.recv(t, reply)
+				inFlight = append(inFlight, l.takeSent()...)
 				if rng.IntN(4) > 0 {
-					flying = slices.Delete(flying, i, i+1)
+					inFlight = slices.Delete(inFlight, i, i+1)
 				}
 			}
-			l.pay()
-			for _, m := range l.take() {
+			l.handleReady()
+			for _, m := range l.takeSent() {
 				sent = max(sent, m.Seq)
-				flying = append(flying, m)
+				inFlight = append(inFlight, m)
 			}
-			for _, m := range flying {
+			for _, m := range inFlight {
 				sent = max(sent, m.Seq)
 			}
 			for _, r := range l.reads {
@@ -529,7 +529,7 @@ func TestReadsAgainstAModel(t *testing.T) {
 			l.reads = nil
 		}
 		l.core.StepDown()
-		l.pay()
+		l.handleReady()
 		for _, r := range l.reads {
 			answered[r.Token]++
 		}

@@ -10,19 +10,19 @@ import (
 // These tests check raft.Config.AdaptiveTimeout. The leader sends a heartbeat every tick. A follower suspects it after
 // at least 4 missed heartbeats, whereas the regular election timeout is 100 to 200 ticks.
 const (
-	patientTicks = 100
-	windowTicks  = 1024 // the first observation window, during which the regular timeout applies
+	regularTimeout = 100
+	windowTicks    = 1024 // the first observation window, during which the regular timeout applies
 )
 
 func adaptive() raft.Config {
-	return raft.Config{ElectionTicksMin: patientTicks, HeartbeatTicks: 1, AdaptiveTimeout: true}
+	return raft.Config{ElectionTicksMin: regularTimeout, HeartbeatTicks: 1, AdaptiveTimeout: true}
 }
 
 // newAdaptive returns three servers whose followers have observed leader 1 for a full window.
-func newAdaptive(t *testing.T) *crowd {
+func newAdaptive(t *testing.T) *testCluster {
 	t.Helper()
-	c := newCrowd(t, adaptive(), 1, 2, 3)
-	for range 2 * patientTicks {
+	c := newTestCluster(t, adaptive(), 1, 2, 3)
+	for range 2 * regularTimeout {
 		if c.core(1).Role() == raft.Leader {
 			break
 		}
@@ -36,21 +36,21 @@ func newAdaptive(t *testing.T) *crowd {
 }
 
 // ticksUntilSuspected ticks only the followers, and returns the number of ticks until one of them suspects the leader.
-func (c *crowd) lostAfter(most int) int {
-	for n := range most {
+func (c *testCluster) ticksUntilSuspected(limit int) int {
+	for n := range limit {
 		if c.core(2).Leader() != 1 || c.core(3).Leader() != 1 {
 			return n
 		}
 		c.core(2).Tick()
 		c.core(3).Tick()
 	}
-	return most
+	return limit
 }
 
-func TestVanishedLeaderIsReplacedAfterFourHeartbeats(t *testing.T) {
+func TestSilentLeaderIsReplacedAfterFourHeartbeats(t *testing.T) {
 	c := newAdaptive(t)
 	c.isolate(1)
-	if n := c.lostAfter(patientTicks); n != 4 {
+	if n := c.ticksUntilSuspected(regularTimeout); n != 4 {
 		t.Errorf("the leader is suspected after %d ticks; want 4", n)
 	}
 	c.settle()
@@ -60,10 +60,10 @@ func TestVanishedLeaderIsReplacedAfterFourHeartbeats(t *testing.T) {
 }
 
 // thesis §9.6: servers that still hear from the leader reject the pre-vote, so one server's suspicion changes no term.
-func TestSilenceForOneChangesNothing(t *testing.T) {
+func TestSingleSuspicionDoesNotDisruptLeader(t *testing.T) {
 	c := newAdaptive(t)
 	c.isolate(3)
-	c.tick(patientTicks / 2)
+	c.tick(regularTimeout / 2)
 	if c.core(3).Leader() != raft.None {
 		t.Fatal("server 3 still follows the leader after 50 missed heartbeats")
 	}
@@ -76,19 +76,19 @@ func TestSilenceForOneChangesNothing(t *testing.T) {
 	}
 }
 
-func TestLeadersAreWaitedForTwiceAsLongAsTheyPaused(t *testing.T) {
+func TestAdaptiveTimeoutIsTwiceTheLongestPause(t *testing.T) {
 	c := newAdaptive(t)
 	c.tick(3, 2, 3) // too short to raise suspicion
 	c.tick(1, 1)
 	c.tick(3, 2, 3)
 	c.tick(1, 1)
-	if n := c.lostAfter(patientTicks); n != 6 {
+	if n := c.ticksUntilSuspected(regularTimeout); n != 6 {
 		t.Errorf("after pauses of 3 ticks, the leader is suspected after %d; want 6", n)
 	}
 }
 
 // If a leader was replaced because it paused, the followers learn that when it resumes, and wait longer the next time.
-func TestPauseThatCostAnElectionIsRemembered(t *testing.T) {
+func TestPauseThatCausedElectionIsRemembered(t *testing.T) {
 	c := newAdaptive(t)
 	var missed []raft.Message // messages queued for the paused leader
 	c.cut = func(m raft.Message) bool {
@@ -117,19 +117,19 @@ func TestPauseThatCostAnElectionIsRemembered(t *testing.T) {
 }
 
 // The regular election timeout applies after a start, and if the leader pauses for half of that timeout.
-func TestTimeoutsDecideWhereObservationDoesNot(t *testing.T) {
-	fresh := newCrowd(t, adaptive(), 1, 2, 3)
+func TestAdaptiveTimeoutFallsBackToRegularTimeout(t *testing.T) {
+	fresh := newTestCluster(t, adaptive(), 1, 2, 3)
 	fresh.elect(1)
-	if n := fresh.lostAfter(3 * patientTicks); n < patientTicks-1 {
-		t.Errorf("a leader that was never observed is suspected after %d ticks; want at least %d", n, patientTicks-1)
+	if n := fresh.ticksUntilSuspected(3 * regularTimeout); n < regularTimeout-1 {
+		t.Errorf("a leader that was never observed is suspected after %d ticks; want at least %d", n, regularTimeout-1)
 	}
 	c := newAdaptive(t)
 	for _, pause := range []int{3, 5, 9, 17, 33, 50} {
 		c.tick(pause, 2, 3)
 		c.tick(1, 1)
 	}
-	if n := c.lostAfter(3 * patientTicks); n < patientTicks {
-		t.Errorf("a leader that paused for 50 ticks is suspected after %d; want at least %d", n, patientTicks)
+	if n := c.ticksUntilSuspected(3 * regularTimeout); n < regularTimeout {
+		t.Errorf("a leader that paused for 50 ticks is suspected after %d; want at least %d", n, regularTimeout)
 	}
 }
 
@@ -139,30 +139,30 @@ func TestPausesAreForgotten(t *testing.T) {
 	c.tick(3, 2, 3)
 	c.tick(1, 1)
 	c.tick(30 * windowTicks)
-	if n := c.lostAfter(patientTicks); n != 4 {
+	if n := c.ticksUntilSuspected(regularTimeout); n != 4 {
 		t.Errorf("long after a pause of 3 ticks, the leader is suspected after %d; want 4", n)
 	}
 }
 
 // If the followers have observed different pauses, they still elect a leader, at the latest after the minimum election
 // timeout.
-func TestDifferentObservationsAgree(t *testing.T) {
+func TestFollowersWithDifferentTimeoutsElectLeader(t *testing.T) {
 	c := newAdaptive(t)
 	for _, pause := range []int{3, 5, 9, 17, 33, 50} {
 		c.tick(pause, 2)
 		c.tick(1, 1)
 	}
 	c.isolate(1)
-	c.tick(patientTicks+1, 2, 3)
+	c.tick(regularTimeout+1, 2, 3)
 	if c.core(2).Leader() != 3 {
-		t.Errorf("server 2 follows %d after %d silent ticks; want 3", c.core(2).Leader(), patientTicks+1)
+		t.Errorf("server 2 follows %d after %d silent ticks; want 3", c.core(2).Leader(), regularTimeout+1)
 	}
 }
 
 // thesis §6.4.1: a lease assumes that voters deny their votes for the minimum election timeout. AdaptiveTimeout breaks
 // that assumption, so it excludes leases. It also requires pre-vote and check quorum, without which an early suspicion
 // would disrupt the cluster.
-func TestAdaptiveTimeoutBearsNoLease(t *testing.T) {
+func TestAdaptiveTimeoutRejectsIncompatibleSettings(t *testing.T) {
 	for name, change := range map[string]func(*raft.Config){
 		"a lease": func(c *raft.Config) { c.LeaseNanos = 1 }, "no pre-vote": func(c *raft.Config) { c.NoPreVote = true },
 		"no check quorum": func(c *raft.Config) { c.NoCheckQuorum = true },

@@ -12,9 +12,9 @@ import (
 
 // stream is a cluster whose leader sends a snapshot to server 3, with random network and disk faults.
 type stream struct {
-	*crowd
+	*testCluster
 	rng      *rand.Rand
-	flying   []raft.Message
+	inFlight []raft.Message
 	restarts int
 }
 
@@ -30,13 +30,13 @@ func TestSnapshotStreamAgainstFaults(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 33))
 		s := &stream{rng: rng}
 		chunk := 1 + rng.IntN(4)
-		s.crowd = behind(t, raft.Config{
+		s.testCluster = newLaggingCluster(t, raft.Config{
 			SnapshotChunkBytes: chunk, SnapshotInflightBytes: 1 + rng.IntN(9), AdaptiveWindow: rng.IntN(2) == 0,
 		})
 		s.nodes[3].stall = true
 		for range 400 {
-			s.disturb()
-			s.bounded(t, seed)
+			s.randomStep()
+			s.checkBounds(t, seed)
 		}
 		restored += len(s.nodes[3].restore)
 		s.finish(t, seed)
@@ -52,10 +52,10 @@ func (s *stream) collect() {
 	for quiet := false; !quiet; {
 		quiet = true
 		for _, id := range s.ids {
-			s.nodes[id].pay()
-			for _, m := range s.nodes[id].take() {
+			s.nodes[id].handleReady()
+			for _, m := range s.nodes[id].takeSent() {
 				if m.From == 3 || m.To == 3 {
-					s.flying = append(s.flying, m)
+					s.inFlight = append(s.inFlight, m)
 					continue
 				}
 				quiet = false
@@ -65,7 +65,7 @@ func (s *stream) collect() {
 	}
 }
 
-func (s *stream) disturb() {
+func (s *stream) randomStep() {
 	l := s.nodes[3]
 	switch s.rng.IntN(12) {
 	case 0:
@@ -92,17 +92,17 @@ func (s *stream) disturb() {
 			l.store(c)
 		}
 	default:
-		if len(s.flying) == 0 {
+		if len(s.inFlight) == 0 {
 			break
 		}
 		i := 0
 		if s.rng.IntN(3) == 0 {
-			i = s.rng.IntN(len(s.flying))
+			i = s.rng.IntN(len(s.inFlight))
 		}
-		m := s.flying[i]
+		m := s.inFlight[i]
 		fate := s.rng.IntN(10)
 		if fate > 0 {
-			s.flying = slices.Delete(s.flying, i, i+1) // otherwise it is duplicated
+			s.inFlight = slices.Delete(s.inFlight, i, i+1) // otherwise it is duplicated
 		}
 		if fate > 1 { // otherwise it is dropped
 			_ = s.nodes[m.To].core.Step(m)
@@ -129,23 +129,23 @@ func (s *stream) restart() {
 	}
 	cfg := s.cfg
 	cfg.ID, cfg.Voters, cfg.Incarnation = 3, []raft.NodeID{1, 2, 3}, uint64(s.restarts)
-	l := newLone(s.t, cfg, boot)
+	l := newTestNode(s.t, cfg, boot)
 	l.base, l.log, l.stall, l.restore = old.base, old.log, true, old.restore
 	s.nodes[3] = l
 }
 
-func (s *stream) bounded(t *testing.T, seed uint64) {
+func (s *stream) checkBounds(t *testing.T, seed uint64) {
 	t.Helper()
-	room := s.cfg.SnapshotInflightBytes + s.cfg.SnapshotChunkBytes
+	capacity := s.cfg.SnapshotInflightBytes + s.cfg.SnapshotChunkBytes
 	unstored := 0
 	for _, c := range s.nodes[3].unstored {
 		unstored += len(c.Chunk.Data)
 	}
-	if unstored > 2*room {
-		t.Fatalf("seed %d: %d bytes wait for the follower's disk, want at most %d", seed, unstored, 2*room)
+	if unstored > 2*capacity {
+		t.Fatalf("seed %d: %d bytes wait for the follower's disk, want at most %d", seed, unstored, 2*capacity)
 	}
 	if p := s.nodes[1].core.Status(); p.Role == raft.Leader {
-		for _, m := range s.flying {
+		for _, m := range s.inFlight {
 			end := uint64(0)
 			if m.Kind == raft.MsgSnapshot {
 				end = m.Chunk.Offset + uint64(len(m.Chunk.Data))
@@ -167,9 +167,9 @@ func (s *stream) finish(t *testing.T, seed uint64) {
 	}
 	for range 40 * electionTicks {
 		s.collect()
-		for len(s.flying) > 0 {
-			m := s.flying[0]
-			s.flying = s.flying[1:]
+		for len(s.inFlight) > 0 {
+			m := s.inFlight[0]
+			s.inFlight = s.inFlight[1:]
 			_ = s.nodes[m.To].core.Step(m)
 			s.collect()
 		}
@@ -196,7 +196,7 @@ func (s *stream) finish(t *testing.T, seed uint64) {
 // A follower with a stalled disk is sent no more than it can buffer, even after chunks were lost. Chunks that it
 // rejects for lack of capacity are not resent in a tight loop.
 func TestStalledDiskIsNotFlooded(t *testing.T) {
-	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 2})
+	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 2})
 	c.heal()
 	c.nodes[3].stall = true
 	lost, chunks := map[uint64]bool{}, 0

@@ -27,10 +27,10 @@ func chunkOf(s raft.Snapshot, offset uint64, data string, done bool) *raft.Chunk
 
 // §7: "Each server takes snapshots independently, covering just the committed entries in its log", which the state
 // machine has applied. "Raft also includes [...] the last included index [and] the last included term".
-func TestCompactForgetsWhatIsApplied(t *testing.T) {
-	l := leading(t, raft.Config{})
+func TestCompactDiscardsAppliedEntries(t *testing.T) {
+	l := newSoleLeader(t, raft.Config{})
 	l.core.Propose(commands(5, 1))
-	l.pay()
+	l.handleReady()
 	last := raft.EntryID{Term: 1, Index: 6}
 	for name, id := range map[string]raft.EntryID{
 		"zero ID": {}, "beyond the log": {Term: 1, Index: 7}, "far beyond": {Term: 1, Index: 1 << 60},
@@ -58,8 +58,8 @@ func TestCompactForgetsWhatIsApplied(t *testing.T) {
 }
 
 // Entries that are committed but not yet applied must stay in the log.
-func TestCompactNeverOvertakesTheMachine(t *testing.T) {
-	l := leading(t, raft.Config{})
+func TestCompactKeepsUnappliedEntries(t *testing.T) {
+	l := newSoleLeader(t, raft.Config{})
 	l.core.Propose(commands(3, 1))
 	var r raft.Ready
 	for l.core.Ready(&r) {
@@ -77,10 +77,10 @@ func TestCompactNeverOvertakesTheMachine(t *testing.T) {
 
 // §7: "To enable cluster membership changes, the snapshot also includes the latest configuration in the log as of last
 // included index". It must not include a later one, and it also records the index of that configuration.
-func TestSnapshotHoldsTheConfigurationAsOfItsIndex(t *testing.T) {
+func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 	rng := rand.New(rand.NewPCG(31, 32))
 	for range 300 {
-		l := server(t, 3)
+		l := newServer(t, 3)
 		at := map[raft.Index]raft.ConfigurationAt{0: {Configuration: raft.NewConfiguration(1, 2, 3)}}
 		now := at[0]
 		for index := raft.Index(1); index <= 20; index++ {
@@ -89,7 +89,7 @@ func TestSnapshotHoldsTheConfigurationAsOfItsIndex(t *testing.T) {
 				now = raft.ConfigurationAt{Index: index, Configuration: raft.NewConfiguration(1, 2, raft.NodeID(3+index))}
 				e = configEntry(1, now.Configuration)
 			}
-			l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: index, Span: raft.Span{
+			l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: index, Span: raft.Span{
 				Prev: l.id(index - 1), Entries: []raft.Entry{e},
 			}})
 			at[index] = now
@@ -111,9 +111,9 @@ func TestSnapshotHoldsTheConfigurationAsOfItsIndex(t *testing.T) {
 }
 
 // Figure 13, 1: "Reply immediately if term < currentTerm".
-func TestSnapshotOfAnOlderTermIsRefused(t *testing.T) {
-	l := server(t, 3, 1, 5)
-	reply := one(t, l.get(t, raft.Message{
+func TestStaleTermSnapshotIsRejected(t *testing.T) {
+	l := newServer(t, 3, 1, 5)
+	reply := requireOne(t, l.recv(t, raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, Term: 4, Chunk: chunkOf(snapshotUpto(4, 9), 0, machineState, true),
 	}), raft.MsgAppendReply)
 	if !reply.Reject || reply.Term != 5 || l.core.Leader() != raft.None || len(l.chunks) > 0 {
@@ -126,18 +126,18 @@ func TestSnapshotOfAnOlderTermIsRefused(t *testing.T) {
 // snapshot file at given offset. Reply and wait for more data chunks if done is false. Save snapshot file
 // [...] Discard the entire log. Reset state machine using snapshot contents (and load snapshot's cluster
 // configuration)."
-func TestSnapshotReplacesALogThatLacksIt(t *testing.T) {
+func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 	for name, terms := range map[string][]raft.Term{
 		"an empty log": nil, "a shorter log": {1, 1}, "a conflicting suffix": {1, 1, 2, 2, 2, 2, 2, 2},
 	} {
-		l := server(t, 3, terms...)
+		l := newServer(t, 3, terms...)
 		s := snapshotUpto(3, 6)
 		s.Configuration, s.ConfigurationIndex = raft.NewConfiguration(1, 2, 4), 5
 		for i, part := range []string{"the ", "sta", "te"} {
 			offset := []uint64{0, 4, 7}[i]
-			sent := l.get(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 4, Seq: uint64(i + 1),
+			sent := l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 4, Seq: uint64(i + 1),
 				Chunk: chunkOf(s, offset, part, i == 2)})
-			m := one(t, sent, raft.MsgSnapshotReply)
+			m := requireOne(t, sent, raft.MsgSnapshotReply)
 			switch {
 			case i < 2 && (m.Chunk.Done || m.Chunk.Offset != offset+uint64(len(part)) || m.Reject || m.Seq != uint64(i+1)):
 				t.Errorf("%s, chunk %d: got %+v %+v, want an acknowledgement of the stored bytes", name, i, m, m.Chunk)
@@ -158,7 +158,7 @@ func TestSnapshotReplacesALogThatLacksIt(t *testing.T) {
 			t.Errorf("%s: got configuration %v from %d, want 1 2 4 from 5", name, st.Configuration, st.ConfigurationIndex)
 		}
 		// The log continues after the snapshot.
-		l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 4, Span: raft.Span{Prev: s.Last, Entries: entriesOf(4)}})
+		l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 4, Span: raft.Span{Prev: s.Last, Entries: entriesOf(4)}})
 		if got, want := l.terms(), "[4]"; got != want || l.core.LastIndex() != 7 {
 			t.Errorf("%s: then got log %s up to %d, want %s up to 7", name, got, l.core.LastIndex(), want)
 		}
@@ -169,8 +169,8 @@ func TestSnapshotReplacesALogThatLacksIt(t *testing.T) {
 // following it and reply." §7: "log entries covered by the snapshot are deleted but entries following the snapshot are
 // still valid and must be retained." The state machine is not reset either.
 func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
-	l := server(t, 3, 1, 1, 1, 1)
-	m := one(t, l.get(t, raft.Message{
+	l := newServer(t, 3, 1, 1, 1, 1)
+	m := requireOne(t, l.recv(t, raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: 3, Chunk: chunkOf(snapshotUpto(1, 3), 0, machineState, true),
 	}), raft.MsgSnapshotReply)
 	s := l.core.Status()
@@ -184,11 +184,11 @@ func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
 
 // Figure 13, 5: "discard any existing or partial snapshot with a smaller index". Conversely, a snapshot that is older
 // than the commit index has no effect.
-func TestOldSnapshotChangesNothing(t *testing.T) {
-	l := server(t, 3, 1, 1, 1)
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 3, Span: raft.Span{Prev: l.id(3)}})
+func TestOutdatedSnapshotIsIgnored(t *testing.T) {
+	l := newServer(t, 3, 1, 1, 1)
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 3, Span: raft.Span{Prev: l.id(3)}})
 	before := l.core.Status()
-	m := one(t, l.get(t, raft.Message{
+	m := requireOne(t, l.recv(t, raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 2), 0, machineState, true),
 	}), raft.MsgSnapshotReply)
 	if fmt.Sprint(l.core.Status()) != fmt.Sprint(before) || len(l.restore)+len(l.chunks) > 0 || !m.Chunk.Done ||
@@ -196,8 +196,8 @@ func TestOldSnapshotChangesNothing(t *testing.T) {
 		t.Errorf("got %+v, reply %+v; want no change, and Done with match 3", l.core.Status(), m)
 	}
 	// A newer snapshot replaces a partially received one.
-	l.get(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, "abc", false)})
-	l.get(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
+	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, "abc", false)})
+	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
 		Chunk: chunkOf(snapshotUpto(1, 12), 0, machineState, true)})
 	if len(l.restore) != 1 || l.restore[0].Last.Index != 12 || string(l.chunks) != machineState {
 		t.Errorf("restored %+v with %q, want the newer one", l.restore, l.chunks)
@@ -206,13 +206,13 @@ func TestOldSnapshotChangesNothing(t *testing.T) {
 
 // Installing a snapshot keeps the term and the vote (dragonboat#94), and each chunk resets the election timer (§5.2).
 func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
-	l := server(t, 3, 1)
-	l.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: l.id(1)})
+	l := newServer(t, 3, 1)
+	l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: l.id(1)})
 	for offset := range uint64(len(machineState)) {
 		for range electionTicks - 1 {
 			l.core.Tick()
 		}
-		l.get(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: offset, Chunk: chunkOf(
+		l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: offset, Chunk: chunkOf(
 			snapshotUpto(2, 9), offset, machineState[offset:offset+1], int(offset) == len(machineState)-1)})
 		if s := l.core.Status(); s.Role != raft.Follower || s.Term != 2 || s.Vote != 2 || s.Leader != 2 {
 			t.Fatalf("after chunk %d: got %+v, want a follower of 2 that voted for it", offset, s)
@@ -221,17 +221,17 @@ func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 	if len(l.restore) != 1 {
 		t.Errorf("restored %+v", l.restore)
 	}
-	if m := one(t, l.get(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: raft.EntryID{Term: 9, Index: 9}}),
+	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: raft.EntryID{Term: 9, Index: 9}}),
 		raft.MsgVoteReply); !m.Reject {
 		t.Error("granted a second vote in term 2")
 	}
 }
 
 // A candidate accepts a snapshot from the leader of its term, just as it accepts entries (nebula#1769).
-func TestCandidateTakesASnapshot(t *testing.T) {
-	l := server(t, 3, 1)
-	l.stand(t, 3)
-	l.get(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2,
+func TestCandidateAcceptsSnapshot(t *testing.T) {
+	l := newServer(t, 3, 1)
+	l.campaign(t, 3)
+	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2,
 		Chunk: chunkOf(snapshotUpto(1, 9), 0, machineState, true)})
 	if len(l.restore) != 1 || l.core.Role() != raft.Follower || l.core.Leader() != 2 {
 		t.Errorf("restored %+v, %v of %d; want a follower of 2 that restored", l.restore, l.core.Role(), l.core.Leader())
@@ -239,8 +239,8 @@ func TestCandidateTakesASnapshot(t *testing.T) {
 }
 
 // A snapshot replaces the state machine and the log together, and only after the pending entries have been applied.
-func TestSnapshotWaitsForTheMachine(t *testing.T) {
-	l := server(t, 3, 1, 1)
+func TestRestoreWaitsForPendingApplies(t *testing.T) {
+	l := newServer(t, 3, 1, 1)
 	step := func(m raft.Message) {
 		t.Helper()
 		m.From, m.To, m.Term = 2, 1, 1
@@ -275,10 +275,10 @@ func TestSnapshotWaitsForTheMachine(t *testing.T) {
 
 // newLaggingCluster returns three servers, of which server 3 is isolated and lacks entries that the leader has
 // compacted.
-func behind(t *testing.T, cfg raft.Config) *crowd {
+func newLaggingCluster(t *testing.T, cfg raft.Config) *testCluster {
 	t.Helper()
 	cfg.TailEntriesMax = 1
-	c := newCrowd(t, cfg, 1, 2, 3)
+	c := newTestCluster(t, cfg, 1, 2, 3)
 	c.elect(1)
 	c.isolate(3)
 	c.propose(1, 20)
@@ -289,16 +289,16 @@ func behind(t *testing.T, cfg raft.Config) *crowd {
 
 // §7: "the leader must occasionally send snapshots to followers that lag behind. This happens when the
 // leader has already discarded the next log entry that it needs to send to a follower."
-func TestFollowerBehindTheLogIsSentASnapshot(t *testing.T) {
+func TestLeaderSendsSnapshotToLaggingFollower(t *testing.T) {
 	for _, chunk := range []int{1, 4, 100} {
-		c := behind(t, raft.Config{SnapshotChunkBytes: chunk, SnapshotInflightBytes: 2 * chunk})
+		c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: chunk, SnapshotInflightBytes: 2 * chunk})
 		c.heal()
 		c.propose(1, 5)
 		c.tick(3 * electionTicks)
 		if l := c.nodes[3]; len(l.restore) != 1 || string(l.chunks) != machineState {
 			t.Errorf("chunks of %d bytes: restored %+v with %q", chunk, l.restore, l.chunks)
 		}
-		c.sameLogs(1, 2, 3)
+		c.requireSameLogs(1, 2, 3)
 		if p := c.core(1).Status().Peers[1]; p.State != "replicate" {
 			t.Errorf("server 3 is in state %s after the snapshot, want replicate", p.State)
 		}
@@ -307,8 +307,8 @@ func TestFollowerBehindTheLogIsSentASnapshot(t *testing.T) {
 
 // The leader neither creates nor reads a snapshot for an unreachable follower, and it aborts a transfer if the follower
 // becomes unreachable.
-func TestNoSnapshotForTheDead(t *testing.T) {
-	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
+func TestNoSnapshotForUnreachableFollower(t *testing.T) {
+	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	chunks := 0
 	c.seen = func(m raft.Message) {
 		if m.Kind == raft.MsgSnapshot {
@@ -332,17 +332,17 @@ func TestNoSnapshotForTheDead(t *testing.T) {
 	}
 	c.heal()
 	c.tick(3 * electionTicks)
-	c.sameLogs(1, 2, 3)
+	c.requireSameLogs(1, 2, 3)
 }
 
 // (M55) A slow follower catches up while the leader keeps appending, taking snapshots and compacting. None of that
 // restarts the snapshot transfer.
-func TestSnapshotTransferIsNotBegunAnew(t *testing.T) {
-	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
-	begins := 0
+func TestCompactionDoesNotRestartSnapshotTransfer(t *testing.T) {
+	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
+	starts := 0
 	c.seen = func(m raft.Message) {
 		if m.Kind == raft.MsgSnapshot && m.Chunk.Offset == 0 {
-			begins++
+			starts++
 		}
 	}
 	slow := 0
@@ -362,25 +362,25 @@ func TestSnapshotTransferIsNotBegunAnew(t *testing.T) {
 			l.log, l.base = slices.Clone(l.log[s.Last.Index-l.base.Index:]), s.Last
 		}
 	}
-	if len(c.nodes[3].restore) != 1 || begins > 3 { // its first chunk is lost twice
-		t.Errorf("restored %d times, the first chunk was sent %d times; want once, and 3", len(c.nodes[3].restore), begins)
+	if len(c.nodes[3].restore) != 1 || starts > 3 { // its first chunk is lost twice
+		t.Errorf("restored %d times, the first chunk was sent %d times; want once, and 3", len(c.nodes[3].restore), starts)
 	}
 	c.heal()
 	c.tick(electionTicks)
-	c.sameLogs(1, 2, 3)
+	c.requireSameLogs(1, 2, 3)
 }
 
 // The leader keeps the entries after the snapshot that it is sending, so that the follower can continue from it.
-func TestCompactKeepsWhatASnapshotNeeds(t *testing.T) {
-	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
-	of := c.core(1).FirstIndex()
+func TestCompactKeepsEntriesAfterSnapshotInFlight(t *testing.T) {
+	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
+	snapshotIndex := c.core(1).FirstIndex()
 	c.heal()
 	c.cut = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshotReply }
 	c.tick(electionTicks, 1, 2)
 	c.propose(1, 5)
 	c.settle()
 	if s, ok := c.core(1).Compact(c.nodes[1].id(c.nodes[1].applied)); ok {
-		t.Errorf("compacted up to %v while a snapshot up to %d is in flight", s.Last, of)
+		t.Errorf("compacted up to %v while a snapshot up to %d is in flight", s.Last, snapshotIndex)
 	}
 	c.heal()
 	c.tick(3 * electionTicks)
@@ -390,8 +390,8 @@ func TestCompactKeepsWhatASnapshotNeeds(t *testing.T) {
 }
 
 // If the log is out of space, compaction does not wait for the follower, which then gets another snapshot.
-func TestForceCompactKeepsNothing(t *testing.T) {
-	c := behind(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
+func TestForceCompactIgnoresSnapshotInFlight(t *testing.T) {
+	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	c.heal()
 	c.cut = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshotReply }
 	c.tick(electionTicks, 1, 2)
@@ -405,35 +405,35 @@ func TestForceCompactKeepsNothing(t *testing.T) {
 	l.log, l.base = slices.Clone(l.log[s.Last.Index-l.base.Index:]), s.Last
 	c.heal()
 	c.tick(4 * electionTicks)
-	c.sameLogs(1, 2, 3)
+	c.requireSameLogs(1, 2, 3)
 }
 
 // If reading the snapshot fails, the leader starts over at the follower's next reply. It neither retries immediately
 // nor gives up.
-func TestUnreadableSnapshotIsTriedAgain(t *testing.T) {
-	c := behind(t, raft.Config{})
+func TestLeaderRetriesFailedSnapshotRead(t *testing.T) {
+	c := newLaggingCluster(t, raft.Config{})
 	l := c.nodes[1]
-	l.keep = 3
+	l.deferReads = 3
 	c.heal()
 	tries := 0
 	for range 10 * electionTicks {
 		c.tick(1)
-		for _, r := range l.held {
+		for _, r := range l.heldReads {
 			tries++
 			l.core.ChunkRead(r, raft.Chunk{}, errDisk)
 		}
-		l.held = nil
+		l.heldReads = nil
 	}
 	if tries != 3 || len(c.nodes[3].restore) != 1 {
 		t.Errorf("after %d failures server 3 restored %d times, want 3 and once", tries, len(c.nodes[3].restore))
 	}
-	c.sameLogs(1, 2, 3)
+	c.requireSameLogs(1, 2, 3)
 }
 
 // The leader never sends a chunk that does not match its read request: one of another snapshot, at another offset, or
 // too old.
 func TestWrongChunksAreNotSent(t *testing.T) {
-	for name, spoil := range map[string]func(r *raft.ReadChunk, c *raft.Chunk){
+	for name, corrupt := range map[string]func(r *raft.ReadChunk, c *raft.Chunk){
 		"older than the log":  func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 20 },
 		"not committed":       func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 99 },
 		"from another offset": func(_ *raft.ReadChunk, c *raft.Chunk) { c.Offset = 1 },
@@ -442,17 +442,17 @@ func TestWrongChunksAreNotSent(t *testing.T) {
 		"for a non-member":    func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 9 },
 		"of another request":  func(r *raft.ReadChunk, _ *raft.Chunk) { r.Of.Index = 5 },
 	} {
-		c := behind(t, raft.Config{})
+		c := newLaggingCluster(t, raft.Config{})
 		l := c.nodes[1]
-		l.keep = 1
+		l.deferReads = 1
 		c.heal()
 		c.tick(electionTicks)
-		if len(l.held) != 1 {
-			t.Fatalf("%s: got %d chunk reads, want 1", name, len(l.held))
+		if len(l.heldReads) != 1 {
+			t.Fatalf("%s: got %d chunk reads, want 1", name, len(l.heldReads))
 		}
-		r := l.held[0]
+		r := l.heldReads[0]
 		chunk := chunkOf(raft.Snapshot{Last: l.base, Configuration: raft.NewConfiguration(1, 2, 3)}, 0, machineState, true)
-		spoil(&r, chunk)
+		corrupt(&r, chunk)
 		sent := 0
 		c.seen = func(m raft.Message) {
 			if m.Kind == raft.MsgSnapshot {
@@ -468,8 +468,8 @@ func TestWrongChunksAreNotSent(t *testing.T) {
 }
 
 // If a chunk cannot be stored, the follower's reply asks the leader to restart the transfer.
-func TestUnstorableSnapshotBeginsAnew(t *testing.T) {
-	l := server(t, 3)
+func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
+	l := newServer(t, 3)
 	s := snapshotUpto(1, 9)
 	step := func(chunk *raft.Chunk, seq uint64) raft.Ready {
 		t.Helper()
@@ -489,7 +489,7 @@ func TestUnstorableSnapshotBeginsAnew(t *testing.T) {
 		stored := r.StoreChunks[0]
 		l.core.ChunkStored(stored, errDisk)
 		l.core.Ready(&r)
-		m := one(t, append(r.SendNow, r.SendAfterSync...), raft.MsgSnapshotReply)
+		m := requireOne(t, append(r.SendNow, r.SendAfterSync...), raft.MsgSnapshotReply)
 		if !m.Reject || m.Chunk.Offset != 0 || m.Chunk.Done || m.Seq != 4 || r.Restore != nil {
 			t.Errorf("done %v: got %+v %+v, want a rejection at offset 0", done, m, m.Chunk)
 		}
@@ -501,8 +501,8 @@ func TestUnstorableSnapshotBeginsAnew(t *testing.T) {
 }
 
 // A snapshot stays valid if its leader is deposed while it is being stored, because it contains only committed entries.
-func TestSnapshotOutlivesItsLeader(t *testing.T) {
-	l := server(t, 3, 1)
+func TestSnapshotIsInstalledAfterLeaderChange(t *testing.T) {
+	l := newServer(t, 3, 1)
 	if err := l.core.Step(raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, To: 1, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, machineState, true),
 	}); err != nil {
@@ -511,10 +511,10 @@ func TestSnapshotOutlivesItsLeader(t *testing.T) {
 	var r raft.Ready
 	l.core.Ready(&r)
 	store := r.StoreChunks[0]
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 2})
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 2})
 	l.core.ChunkStored(store, nil)
-	l.pay()
-	if sent := l.take(); len(l.restore) != 1 || l.core.CommitIndex() != 9 || len(sent) > 0 {
+	l.handleReady()
+	if sent := l.takeSent(); len(l.restore) != 1 || l.core.CommitIndex() != 9 || len(sent) > 0 {
 		t.Errorf("restored %v, committed %d, sent %+v; want it restored, and no reply", l.restore, l.core.CommitIndex(),
 			sent)
 	}
@@ -522,20 +522,20 @@ func TestSnapshotOutlivesItsLeader(t *testing.T) {
 
 // Figure 13, 6: if the entries arrive while the snapshot is being stored, the log has caught up, and nothing is
 // replaced.
-func TestSnapshotThatWasOvertakenReplacesNothing(t *testing.T) {
-	l := server(t, 3, 1)
+func TestSnapshotIsDiscardedIfLogCatchesUp(t *testing.T) {
+	l := newServer(t, 3, 1)
 	l.stall = true
-	l.get(t, raft.Message{
+	l.recv(t, raft.Message{
 		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 3), 0, machineState, true),
 	})
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
 		Prev: l.id(1), Entries: entriesOf(1, 1, 1),
 	}})
 	for _, c := range l.unstored {
 		l.store(c)
 	}
-	l.pay()
-	m := one(t, l.take(), raft.MsgSnapshotReply)
+	l.handleReady()
+	m := requireOne(t, l.takeSent(), raft.MsgSnapshotReply)
 	if s := l.core.Status(); len(l.restore) > 0 || l.terms() != "[1 1 1 1]" || s.CommitIndex != 3 || s.LastIndex != 4 {
 		t.Errorf("got %+v, restored %v; want an unchanged log and commit index 3", s, l.restore)
 	}

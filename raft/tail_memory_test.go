@@ -18,21 +18,21 @@ func heapInUse() int {
 
 // The tail's heap usage stays close to the bytes that it accounts for (L7): while it fills, while entries pass through
 // it, and at the end. An array that is only resliced from the front would retain the data of all evicted entries.
-func TestForgottenEntriesAreReleased(t *testing.T) {
+func TestEvictedEntriesAreReleased(t *testing.T) {
 	const kept, batch = 8192, 500 // batch does not divide kept, so samples hit all offsets of an array
-	l := leading(t, raft.Config{TailEntriesMax: kept})
+	l := newSoleLeader(t, raft.Config{TailEntriesMax: kept})
 	before := heapInUse()
-	for round := range 4 * kept / batch {
+	for i := range 4 * kept / batch {
 		l.core.Propose(commands(batch, 1024))
-		l.pay()
+		l.handleReady()
 		l.base, l.log, l.sent = l.id(l.core.LastIndex()), nil, nil // drop the driver's references, leaving only the core's
-		if round%3 != 0 {
+		if i%3 != 0 {
 			continue
 		}
 		held, counted := heapInUse()-before, l.core.Status().TailBytes
 		// The first chunk may be retained for a single entry (see raft.Config). The other terms cover the arrays themselves.
 		if limit := counted + batch*1200 + counted/10 + 128<<10; held > limit {
-			t.Fatalf("round %d: %d KiB in use for %d KiB counted, want at most %d", round, held>>10, counted>>10, limit>>10)
+			t.Fatalf("round %d: %d KiB in use for %d KiB counted, want at most %d", i, held>>10, counted>>10, limit>>10)
 		}
 	}
 	if s := l.core.Status(); s.TailEntries != kept {

@@ -30,7 +30,9 @@ func (m *tailModel) id(index Index) EntryID {
 }
 
 // randomIndex returns a random index in [from, to].
-func (m *tailModel) upTo(from, to Index) Index { return from + Index(m.rng.IntN(int(to-from)+1)) }
+func (m *tailModel) randomIndex(from, to Index) Index {
+	return from + Index(m.rng.IntN(int(to-from)+1))
+}
 
 func (m *tailModel) append() {
 	entries := make([]Entry, 1+m.rng.IntN([]int{3, 40, 1500}[m.rng.IntN(3)]))
@@ -44,7 +46,7 @@ func (m *tailModel) append() {
 // truncate drops uncommitted entries, often exactly at a chunk boundary.
 func (m *tailModel) truncate() {
 	m.term++
-	to := m.upTo(m.commit, m.last())
+	to := m.randomIndex(m.commit, m.last())
 	for _, c := range m.tail.chunks {
 		if c.prev >= m.commit && m.rng.IntN(2) == 0 {
 			to = c.prev
@@ -68,8 +70,8 @@ func (m *tailModel) forget() {
 
 // read requests a span and a message. The message must be as long as the limits allow.
 func (m *tailModel) read() {
-	after := m.upTo(m.prev.Index, m.last())
-	upto := m.upTo(after, m.last())
+	after := m.randomIndex(m.prev.Index, m.last())
+	upto := m.randomIndex(after, m.last())
 	entriesMax, bytesMax := 1+m.rng.IntN(3000), m.rng.IntN(1<<20)
 	n, bytes := 0, 0
 	for rest := m.entries[after-m.prev.Index : upto-m.prev.Index]; n < min(len(rest), entriesMax); n++ {
@@ -114,7 +116,7 @@ func TestTailAgainstModel(t *testing.T) {
 		steps := []func(){m.append, m.append, m.truncate, m.forget, m.read, m.read}
 		for range 120 {
 			steps[m.rng.IntN(len(steps))]()
-			m.commit = m.upTo(m.commit, m.last())
+			m.commit = m.randomIndex(m.commit, m.last())
 			m.check()
 		}
 		for _, h := range m.handed {

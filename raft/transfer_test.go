@@ -22,8 +22,8 @@ func kinds(sent []raft.Message) map[raft.MessageKind]int {
 
 // "1. The prior leader stops accepting new client requests. 2. The prior leader fully updates the target
 // server's log to match its own [...] 3. The prior leader sends a TimeoutNow request to the target server."
-func TestTransferCompletesTheLogFirst(t *testing.T) {
-	l := reading(t, raft.Config{}, 3)
+func TestTransferCatchesUpTargetFirst(t *testing.T) {
+	l := newLeader(t, raft.Config{}, 3)
 	l.core.Propose(commands(2, 1))
 	if err := l.core.Transfer(2); err != nil {
 		t.Fatal(err)
@@ -31,24 +31,24 @@ func TestTransferCompletesTheLogFirst(t *testing.T) {
 	if n := l.core.Propose(commands(1, 1)); n != 0 || l.core.TransferTo() != 2 {
 		t.Errorf("accepted %d commands, transfer target %d; want 0 and 2", n, l.core.TransferTo())
 	}
-	l.pay()
-	if got := kinds(l.take()); got[raft.MsgTimeoutNow] > 0 || got[raft.MsgAppend] != 2 {
+	l.handleReady()
+	if got := kinds(l.takeSent()); got[raft.MsgTimeoutNow] > 0 || got[raft.MsgAppend] != 2 {
 		t.Errorf("sent %v, want the entries and no TimeoutNow", got)
 	}
-	l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 3})
-	if got := kinds(l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
+	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 3})
+	if got := kinds(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
 		Match: 2})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow to a server that lacks an entry")
 	}
-	sent := l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 3})
-	if m := one(t, sent, raft.MsgTimeoutNow); m.To != 2 || m.Term != 1 {
+	sent := l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 3})
+	if m := requireOne(t, sent, raft.MsgTimeoutNow); m.To != 2 || m.Term != 1 {
 		t.Errorf("got %+v, want TimeoutNow to 2 in term 1", m)
 	}
-	if got := kinds(l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
+	if got := kinds(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
 		Match: 3})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow twice")
 	}
-	l.get(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: raft.EntryID{Term: 1, Index: 3}, Transfer: true})
+	l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: raft.EntryID{Term: 1, Index: 3}, Transfer: true})
 	if s := l.core.Status(); s.Role != raft.Follower || s.TransferTo != raft.None || s.Vote != 2 {
 		t.Errorf("got %+v, want a follower that votes for its successor", s)
 	}
@@ -56,10 +56,10 @@ func TestTransferCompletesTheLogFirst(t *testing.T) {
 
 // "This request has the same effect as the target server's election timer firing: the target server starts a new
 // election (incrementing its term and becoming a candidate)." It skips the pre-vote (§9.6), and does not wait.
-func TestTimeoutNowBeginsAnElection(t *testing.T) {
-	l := server(t, 3, 1)
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	sent := l.get(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
+func TestTimeoutNowStartsElection(t *testing.T) {
+	l := newServer(t, 3, 1)
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	sent := l.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
 	if s := l.core.Status(); s.Role != raft.Candidate || s.Term != 2 || s.Vote != 1 {
 		t.Errorf("got %+v, want a candidate in term 2", s)
 	}
@@ -74,9 +74,9 @@ func TestTimeoutNowBeginsAnElection(t *testing.T) {
 	// If that election fails, the next one is a regular election.
 	for range 6 * electionTicks {
 		l.core.Tick()
-		l.pay()
+		l.handleReady()
 	}
-	for _, m := range l.take() {
+	for _, m := range l.takeSent() {
 		if m.Transfer || m.Kind == raft.MsgVote {
 			t.Errorf("next election: got %+v, want pre-votes", m)
 		}
@@ -84,26 +84,26 @@ func TestTimeoutNowBeginsAnElection(t *testing.T) {
 }
 
 // Only the leader that a server follows can tell it to campaign.
-func TestTimeoutNowOfOthersIsIgnored(t *testing.T) {
+func TestTimeoutNowFromNonLeaderIsIgnored(t *testing.T) {
 	for name, m := range map[string]raft.Message{
 		"older term": {Kind: raft.MsgTimeoutNow, From: 2, Term: 1},
 		"newer term": {Kind: raft.MsgTimeoutNow, From: 3, Term: 3},
 	} {
-		l := server(t, 3, 1, 2)
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
-		l.get(t, m)
+		l := newServer(t, 3, 1, 2)
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
+		l.recv(t, m)
 		if s := l.core.Status(); s.Role != raft.Follower || s.Vote != raft.None {
 			t.Errorf("%s: got %+v, want a follower", name, s)
 		}
 	}
-	l := server(t, 3, 1, 2)
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
+	l := newServer(t, 3, 1, 2)
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 2})
 	if err := l.core.Step(raft.Message{Kind: raft.MsgTimeoutNow, From: 3, To: 1, Term: 2}); err == nil ||
 		l.core.Role() != raft.Follower {
 		t.Errorf("TimeoutNow from a non-leader: got %v and %v, want an error and a follower", err, l.core.Role())
 	}
-	alone := server(t, 3, 1)
-	alone.get(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
+	alone := newServer(t, 3, 1)
+	alone.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 2, Term: 1})
 	if got := alone.core.Role(); got != raft.Follower {
 		t.Errorf("server without a leader: got %v, want a follower", got)
 	}
@@ -112,19 +112,19 @@ func TestTimeoutNowOfOthersIsIgnored(t *testing.T) {
 // thesis §4.2.3: "the leadership transfer mechanism [...] In this case, a server should process the
 // RequestVote request even when it believes a current cluster leader exists. Those RequestVote requests can
 // include a special flag."
-func TestTransferPassesTheLeadersLease(t *testing.T) {
+func TestTransferFlagOverridesActiveLeader(t *testing.T) {
 	for _, transfer := range []bool{false, true} {
-		l := server(t, 3, 1)
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-		sent := l.get(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: l.id(1), Transfer: transfer})
+		l := newServer(t, 3, 1)
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+		sent := l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: l.id(1), Transfer: transfer})
 		if voted := len(sent) == 1 && !sent[0].Reject; voted != transfer {
 			t.Errorf("with the flag %v: got %+v", transfer, sent)
 		}
 	}
 	// The flag does not bypass the election restriction.
-	l := server(t, 3, 1, 1)
-	l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
-	if m := one(t, l.get(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: l.id(1), Transfer: true}),
+	l := newServer(t, 3, 1, 1)
+	l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
+	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: l.id(1), Transfer: true}),
 		raft.MsgVoteReply); !m.Reject {
 		t.Error("granted a vote to a candidate with a shorter log")
 	}
@@ -132,9 +132,9 @@ func TestTransferPassesTheLeadersLease(t *testing.T) {
 
 // "If leadership transfer does not complete after about an election timeout, the prior leader aborts the transfer and
 // resumes accepting client requests". Here, either the target cannot catch up, or TimeoutNow is lost.
-func TestTransferThatFailsIsGivenUp(t *testing.T) {
+func TestTransferAbortsAfterElectionTimeout(t *testing.T) {
 	for _, lost := range []raft.MessageKind{raft.MsgAppend, raft.MsgTimeoutNow} {
-		c := newCrowd(t, raft.Config{}, 1, 2, 3)
+		c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 		c.elect(1)
 		c.cut = func(m raft.Message) bool { return m.Kind == lost && (m.To == 2 || m.From == 2) }
 		c.propose(1, 1)
@@ -165,7 +165,7 @@ func TestTransferThatFailsIsGivenUp(t *testing.T) {
 }
 
 func TestTransferNeedsNoElectionTimeout(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3)
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	c.propose(1, 5)
 	if err := c.core(1).Transfer(3); err != nil {
@@ -179,11 +179,11 @@ func TestTransferNeedsNoElectionTimeout(t *testing.T) {
 		t.Errorf("the others follow %d and %d, want 3", c.core(1).Leader(), c.core(2).Leader())
 	}
 	c.tick(electionTicks)
-	c.sameLogs(3, 1, 2)
+	c.requireSameLogs(3, 1, 2)
 }
 
 // A transfer to None picks the voter with the highest priority, and among those the one with the longest log.
-func TestTransferToTheBest(t *testing.T) {
+func TestTransferToNonePicksBestVoter(t *testing.T) {
 	for _, c := range []struct {
 		name       string
 		priorities map[raft.NodeID]uint8
@@ -199,17 +199,17 @@ func TestTransferToTheBest(t *testing.T) {
 		for i := range configuration.Members {
 			configuration.Members[i].Priority = c.priorities[configuration.Members[i].ID]
 		}
-		l := serverIn(t, configuration)
+		l := newServerIn(t, configuration)
 		for l.core.Role() == raft.Follower {
 			l.core.Tick()
 		}
-		l.pay()
-		l.lead(t, 4)
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 5, Term: 1, Seq: 1})
+		l.handleReady()
+		l.becomeLeader(t, 4)
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 5, Term: 1, Seq: 1})
 		l.core.Propose(commands(3, 1))
-		l.pay()
+		l.handleReady()
 		for id, match := range c.match {
-			l.get(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 1, Match: match})
+			l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 1, Match: match})
 		}
 		if err := l.core.Transfer(raft.None); err != nil || l.core.TransferTo() != c.want {
 			t.Errorf("%s: got %v and %d, want %d", c.name, err, l.core.TransferTo(), c.want)
@@ -217,26 +217,26 @@ func TestTransferToTheBest(t *testing.T) {
 	}
 }
 
-func TestTransferRefusals(t *testing.T) {
-	c := newCrowd(t, raft.Config{}, 1, 2, 3, 4)
+func TestTransferErrors(t *testing.T) {
+	c := newTestCluster(t, raft.Config{}, 1, 2, 3, 4)
 	c.elect(1)
 	c.join(1, 5)
 	c.isolate(4)
 	c.tick(3 * electionTicks)
 	last := c.core(1).LastIndex()
-	refused := func(name string, by, to raft.NodeID, is error, words string) {
+	wantError := func(name string, by, to raft.NodeID, wantErr error, wantText string) {
 		t.Helper()
 		err := c.core(by).Transfer(to)
-		if !errors.Is(err, is) || !strings.Contains(fmt.Sprint(err), words) ||
+		if !errors.Is(err, wantErr) || !strings.Contains(fmt.Sprint(err), wantText) ||
 			!strings.Contains(fmt.Sprint(err), fmt.Sprint(to)) {
-			t.Errorf("%s: got %v, want %v with %q", name, err, is, words)
+			t.Errorf("%s: got %v, want %v with %q", name, err, wantErr, wantText)
 		}
 	}
-	refused("at a follower", 2, 3, raft.ErrNotLeader, "transfer leadership to 3")
-	refused("to a non-member", 1, 9, raft.ErrNotMember, "the members are 1 2 3 4 +5")
-	refused("to itself", 1, 1, raft.ErrNotVoter, "it is already the leader")
-	refused("to a learner", 1, 5, raft.ErrNotVoter, "the members are 1 2 3 4 +5")
-	refused("to an unreachable server", 1, 4, raft.ErrNoQuorum, "is unreachable")
+	wantError("at a follower", 2, 3, raft.ErrNotLeader, "transfer leadership to 3")
+	wantError("to a non-member", 1, 9, raft.ErrNotMember, "the members are 1 2 3 4 +5")
+	wantError("to itself", 1, 1, raft.ErrNotVoter, "it is already the leader")
+	wantError("to a learner", 1, 5, raft.ErrNotVoter, "the members are 1 2 3 4 +5")
+	wantError("to an unreachable server", 1, 4, raft.ErrNoQuorum, "is unreachable")
 	if got := c.core(1); got.TransferTo() != raft.None || got.LastIndex() != last || got.Role() != raft.Leader {
 		t.Errorf("rejected transfers changed the leader to %+v", got.Status())
 	}
@@ -245,12 +245,12 @@ func TestTransferRefusals(t *testing.T) {
 	if err := c.core(1).Transfer(2); err != nil {
 		t.Fatal(err)
 	}
-	refused("twice", 1, 3, raft.ErrTransferring, "to 2")
+	wantError("twice", 1, 3, raft.ErrTransferring, "to 2")
 	if err := c.core(1).ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 6}}); !errors.Is(err,
 		raft.ErrTransferring) {
 		t.Errorf("ChangeConfig during a transfer: got %v, want %v", err, raft.ErrTransferring)
 	}
-	alone := newCrowd(t, raft.Config{}, 1)
+	alone := newTestCluster(t, raft.Config{}, 1)
 	alone.elect(1)
 	if err := alone.core(1).Transfer(raft.None); !errors.Is(err, raft.ErrNoQuorum) {
 		t.Errorf("transfer to None in a one-server cluster: got %v, want %v", err, raft.ErrNoQuorum)
@@ -261,11 +261,11 @@ func TestTransferRefusals(t *testing.T) {
 }
 
 // prioritized returns one of three servers. Server 3 has the highest priority, and server 1 the lowest.
-func prioritized(t *testing.T, own raft.NodeID) *lone {
+func prioritized(t *testing.T, own raft.NodeID) *testNode {
 	t.Helper()
 	c := raft.NewConfiguration(1, 2, 3)
 	c.Members[1].Priority, c.Members[2].Priority = 5, 200
-	return newLone(t, raft.Config{ID: own, ElectionTicksMin: electionTicks, ElectionTicksMax: electionTicks,
+	return newTestNode(t, raft.Config{ID: own, ElectionTicksMin: electionTicks, ElectionTicksMax: electionTicks,
 		Bootstrap: c}, raft.Boot{})
 }
 
@@ -276,7 +276,7 @@ func TestPriorityDecays(t *testing.T) {
 		l := prioritized(t, id)
 		timeouts := func() int {
 			ticks := 0
-			for l.pay(); len(l.take()) == 0; l.pay() {
+			for l.handleReady(); len(l.takeSent()) == 0; l.handleReady() {
 				l.core.Tick()
 				if ticks++; ticks > 10*electionTicks {
 					t.Fatalf("server %d never campaigns", id)
@@ -291,9 +291,9 @@ func TestPriorityDecays(t *testing.T) {
 			t.Errorf("server %d campaigns again after %d election timeouts, want 1", id, got)
 		}
 		// Hearing from a leader restores the extra wait.
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
-		l.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
-		l.take()
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
+		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, Term: 1})
+		l.takeSent()
 		if got := timeouts(); got != want {
 			t.Errorf("after a heartbeat, server %d campaigns after %d election timeouts, want %d", id, got, want)
 		}
@@ -301,14 +301,14 @@ func TestPriorityDecays(t *testing.T) {
 }
 
 // Priority only delays campaigning. It never blocks a vote or a leadership transfer.
-func TestPriorityDeniesNoVote(t *testing.T) {
+func TestPriorityDoesNotRestrictVotes(t *testing.T) {
 	l := prioritized(t, 3)
-	if m := one(t, l.get(t, raft.Message{Kind: raft.MsgVote, From: 1, Term: 1}), raft.MsgVoteReply); m.Reject {
+	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 1, Term: 1}), raft.MsgVoteReply); m.Reject {
 		t.Error("a high-priority server rejected a low-priority candidate")
 	}
 	low := prioritized(t, 1)
-	low.get(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 1})
-	sent := low.get(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 1})
+	low.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 1})
+	sent := low.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 1})
 	if !slices.ContainsFunc(sent, func(m raft.Message) bool { return m.Kind == raft.MsgVote }) {
 		t.Errorf("got %+v, want a low-priority server to campaign immediately after TimeoutNow", sent)
 	}

@@ -11,10 +11,10 @@ import (
 
 // newFollowerOf2 returns server 1 of three, which follows server 2 in term 5. Its log has the terms 1 1 5 5, and three
 // entries are committed.
-func voter(t *testing.T) *lone {
+func newFollowerOf2(t *testing.T) *testNode {
 	t.Helper()
-	l := server(t, 3, 1, 1, 5, 5)
-	l.get(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5, Commit: 3, Span: raft.Span{Prev: l.id(4)}})
+	l := newServer(t, 3, 1, 1, 5, 5)
+	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5, Commit: 3, Span: raft.Span{Prev: l.id(4)}})
 	return l
 }
 
@@ -104,7 +104,7 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 		{"chunk offset overflows", "1 bytes at 18446744073709551615 overflows",
 			raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 5, Chunk: chunkOf(good, math.MaxUint64, "x", false)}},
 	} {
-		l := voter(t)
+		l := newFollowerOf2(t)
 		before := l.core.Status()
 		if c.m.To == raft.None {
 			c.m.To = 1
@@ -117,15 +117,15 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 		if got, want := fmt.Sprintf("%+v", l.core.Status()), fmt.Sprintf("%+v", before); got != want {
 			t.Errorf("%s: changed the server to\n%s, want\n%s", c.name, got, want)
 		}
-		l.pay()
-		if sent := l.take(); len(sent) > 0 || len(l.chunks) > 0 || l.terms() != "[1 1 5 5]" {
+		l.handleReady()
+		if sent := l.takeSent(); len(sent) > 0 || len(l.chunks) > 0 || l.terms() != "[1 1 5 5]" {
 			t.Errorf("%s: sent %+v, log %s", c.name, sent, l.terms())
 		}
 	}
 }
 
 // A message that is delayed, duplicated or early is valid. It is answered or ignored, and not counted as dropped.
-func TestPossibleMessagesAreNotCounted(t *testing.T) {
+func TestValidMessagesAreNotCountedAsDropped(t *testing.T) {
 	for name, m := range map[string]raft.Message{
 		"a gap": {Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: raft.Span{Prev: raft.EntryID{Term: 5, Index: 9}}},
@@ -141,8 +141,8 @@ func TestPossibleMessagesAreNotCounted(t *testing.T) {
 			true)},
 		"non-member's vote request": {Kind: raft.MsgVote, From: 9, Term: 9},
 	} {
-		l := voter(t)
-		l.get(t, m)
+		l := newFollowerOf2(t)
+		l.recv(t, m)
 		if s := l.core.Status(); s.Dropped != 0 || s.CommitIndex > s.LastIndex || s.LastIndex != 4 || s.Term != 5 {
 			t.Errorf("%s: got %+v", name, s)
 		}
@@ -150,14 +150,14 @@ func TestPossibleMessagesAreNotCounted(t *testing.T) {
 }
 
 // An acknowledgement beyond the end of the log has no effect, and is counted as dropped.
-func TestLeaderCountsWhatWasNeverSent(t *testing.T) {
-	l := reading(t, raft.Config{}, 3)
+func TestLeaderDropsAcknowledgementBeyondLog(t *testing.T) {
+	l := newLeader(t, raft.Config{}, 3)
 	for _, m := range []raft.Message{
 		{Kind: raft.MsgAppendReply, Match: 2}, {Kind: raft.MsgAppendReply, Match: math.MaxUint64},
 		{Kind: raft.MsgSnapshotReply, Match: 1 << 62, Chunk: &raft.Chunk{Done: true}},
 	} {
 		m.From, m.Term = 2, 1
-		l.get(t, m)
+		l.recv(t, m)
 	}
 	if s := l.core.Status(); s.Dropped != 3 || s.Peers[0].Match != 1 || s.CommitIndex != 1 {
 		t.Errorf("got %+v, want match and commit index 1, and 3 dropped", s)
@@ -165,10 +165,10 @@ func TestLeaderCountsWhatWasNeverSent(t *testing.T) {
 }
 
 // A message whose term is out of range does not change the server's term, whatever its kind.
-func TestStrangersRaiseNoTerms(t *testing.T) {
+func TestOutOfRangeTermsAreRejected(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for _, term := range []raft.Term{1<<62 + 1, math.MaxUint64} {
-			l := voter(t)
+			l := newFollowerOf2(t)
 			err := l.core.Step(raft.Message{Kind: kind, From: 3, To: 1, Term: term, Chunk: chunkOf(snapshotUpto(5, 9), 0, "",
 				false)})
 			if err == nil || l.core.Term() != 5 {

@@ -70,7 +70,7 @@ func TestScriptIsRecorded(t *testing.T) {
 	}
 }
 
-func TestNoScriptIsAnError(t *testing.T) {
+func TestMalformedScriptIsRejected(t *testing.T) {
 	for _, text := range []string{"", "# nothing\n", "cluster\n", "----\n", "dance\n----\n"} {
 		if err := rafttest.RunScript(&rafttest.Script{}, strings.NewReader(text)); err == nil {
 			t.Errorf("RunScript(%q) succeeded, want an error", text)
@@ -78,8 +78,8 @@ func TestNoScriptIsAnError(t *testing.T) {
 	}
 }
 
-// TestRecordingChangesNothing compares a run with a recorder and one without.
-func TestRecordingChangesNothing(t *testing.T) {
+// TestRecordingDoesNotAffectRun compares a run with a recorder and one without.
+func TestRecordingDoesNotAffectRun(t *testing.T) {
 	o := sim.Options{Seed: 7, Duration: 2 * time.Second}
 	plain, err := sim.Run(o)
 	if err != nil {

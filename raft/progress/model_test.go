@@ -22,7 +22,7 @@ type model struct {
 	bytes    int    // bytes per entry
 
 	requests []request
-	answers  []answer
+	replies  []reply
 
 	bytesMax    int
 	messagesMax int
@@ -31,10 +31,10 @@ type model struct {
 
 type request struct{ prev, last uint64 }
 
-type answer struct {
+type reply struct {
 	match, hint uint64
 	reject      bool
-	beat        bool
+	heartbeat   bool
 }
 
 func newModel(t *testing.T, seed uint64) *model {
@@ -63,7 +63,7 @@ func (m *model) send() {
 		r := request{prev: m.p.Next - 1, last: min(m.last, m.p.Next-1+m.entries)}
 		m.requests = append(m.requests, r)
 		m.p.Sent(r.last, int(r.last-r.prev)*m.bytes)
-		m.bounded()
+		m.checkBounds()
 	}
 	if m.p.State == Replicate && m.p.Window.Full() {
 		m.full++
@@ -71,7 +71,7 @@ func (m *model) send() {
 }
 
 // checkBounds checks the invariants that must hold after each message.
-func (m *model) bounded() {
+func (m *model) checkBounds() {
 	m.t.Helper()
 	w := &m.p.Window
 	switch {
@@ -90,16 +90,16 @@ func (m *model) bounded() {
 
 func (m *model) receive(r request) {
 	if r.prev > m.has {
-		m.answers = append(m.answers, answer{match: r.prev, hint: m.has, reject: true})
+		m.replies = append(m.replies, reply{match: r.prev, hint: m.has, reject: true})
 		return
 	}
 	m.has = max(m.has, r.last)
-	m.answers = append(m.answers, answer{match: r.last})
+	m.replies = append(m.replies, reply{match: r.last})
 }
 
-func (m *model) take(a answer) {
+func (m *model) handleReply(a reply) {
 	switch {
-	case a.beat:
+	case a.heartbeat:
 		m.p.Heard()
 	case a.reject:
 		m.p.Rejected(a.match, a.hint)
@@ -109,21 +109,21 @@ func (m *model) take(a answer) {
 			m.p.Adapt(m.fastest)
 		}
 	}
-	m.bounded()
+	m.checkBounds()
 }
 
 // randomStep appends entries, adds a heartbeat reply, or delivers, drops, duplicates or reorders one message.
-func (m *model) disturb() {
+func (m *model) randomStep() {
 	switch m.rng.IntN(8) {
 	case 0:
 		m.last += m.rng.Uint64N(4)
 		m.fastest = max(m.fastest, m.last-m.rng.Uint64N(min(m.last, 3)+1))
 	case 1:
-		m.answers = append(m.answers, answer{beat: true})
+		m.replies = append(m.replies, reply{heartbeat: true})
 	case 2, 3, 4:
 		if i, n := m.draw(len(m.requests)); n > 0 {
 			r := m.requests[i]
-			if m.keep() {
+			if m.deliverOnce() {
 				m.requests = slices.Delete(m.requests, i, i+1)
 			}
 			if m.rng.IntN(5) > 0 {
@@ -131,13 +131,13 @@ func (m *model) disturb() {
 			}
 		}
 	default:
-		if i, n := m.draw(len(m.answers)); n > 0 {
-			a := m.answers[i]
-			if m.keep() {
-				m.answers = slices.Delete(m.answers, i, i+1)
+		if i, n := m.draw(len(m.replies)); n > 0 {
+			a := m.replies[i]
+			if m.deliverOnce() {
+				m.replies = slices.Delete(m.replies, i, i+1)
 			}
 			if m.rng.IntN(5) > 0 {
-				m.take(a)
+				m.handleReply(a)
 			}
 		}
 	}
@@ -151,7 +151,7 @@ func (m *model) draw(n int) (i, of int) {
 	return m.rng.IntN(n), n
 }
 
-func (m *model) keep() bool { return m.rng.IntN(6) > 0 }
+func (m *model) deliverOnce() bool { return m.rng.IntN(6) > 0 }
 
 // TestFlowControlAgainstFaults drops, duplicates and reorders messages in both directions. Fixed and adaptive windows
 // must stay within their bounds, and the match index must never exceed the follower's log. After the faults stop, the
@@ -161,23 +161,23 @@ func TestFlowControlAgainstFaults(t *testing.T) {
 	for seed := range uint64(3000) {
 		m := newModel(t, seed)
 		for range 300 {
-			m.disturb()
+			m.randomStep()
 		}
 		if m.rng.IntN(2) == 0 { // drop all messages in flight
-			m.requests, m.answers = nil, nil
+			m.requests, m.replies = nil, nil
 		}
 		for range 6 {
-			m.answers = append(m.answers, answer{beat: true})
-			for len(m.requests)+len(m.answers) > 0 {
+			m.replies = append(m.replies, reply{heartbeat: true})
+			for len(m.requests)+len(m.replies) > 0 {
 				for len(m.requests) > 0 {
 					r := m.requests[0]
 					m.requests = m.requests[1:]
 					m.receive(r)
 				}
-				if len(m.answers) > 0 {
-					a := m.answers[0]
-					m.answers = m.answers[1:]
-					m.take(a)
+				if len(m.replies) > 0 {
+					a := m.replies[0]
+					m.replies = m.replies[1:]
+					m.handleReply(a)
 				}
 				m.send()
 			}
@@ -194,7 +194,7 @@ func TestFlowControlAgainstFaults(t *testing.T) {
 
 // An adaptive window doubles while the follower lags, shrinks by one message each time that it keeps up, and drops to
 // the minimum after a rejection. It never exceeds the maximum.
-func TestAdaptiveWindowMoves(t *testing.T) {
+func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 	p := New(0, 32, 1<<20)
 	p.Window.MakeAdaptive()
 	if got := p.Window.Limit(); got != 4 {
@@ -227,22 +227,22 @@ func TestAdaptiveWindowMoves(t *testing.T) {
 			t.Errorf("a fixed window changed to %d messages, want 32", fixed.Window.Limit())
 		}
 	}
-	for _, most := range []int{1, 3, 4, 5, math.MaxInt - 1, math.MaxInt} {
-		w := NewWindow(most, 1)
+	for _, limit := range []int{1, 3, 4, 5, math.MaxInt - 1, math.MaxInt} {
+		w := NewWindow(limit, 1)
 		w.MakeAdaptive()
 		for range 100 {
-			if w.Widen(); w.Limit() < 1 || w.Limit() > most || w.Full() {
-				t.Fatalf("a window of at most %d messages was widened to %d", most, w.Limit())
+			if w.Widen(); w.Limit() < 1 || w.Limit() > limit || w.Full() {
+				t.Fatalf("a window of at most %d messages was widened to %d", limit, w.Limit())
 			}
 		}
-		if w.Limit() != most {
-			t.Errorf("widened to %d messages, want %d", w.Limit(), most)
+		if w.Limit() != limit {
+			t.Errorf("widened to %d messages, want %d", w.Limit(), limit)
 		}
 	}
 }
 
 // A window that shrinks below the number of messages in flight stays full until enough of them are acknowledged.
-func TestNarrowedWindowWaits(t *testing.T) {
+func TestNarrowedWindowStaysFullUntilDrained(t *testing.T) {
 	w := NewWindow(16, 1<<20)
 	w.MakeAdaptive()
 	w.Widen()
@@ -282,7 +282,7 @@ func TestSnapshotStateSendsNothing(t *testing.T) {
 
 // The leader has no match index for a follower that has not replied in this term. If it probed from the start of the
 // log, every follower that returns after an outage would get a snapshot.
-func TestProbeIsRepeatedWhereItWas(t *testing.T) {
+func TestProbeIsRetriedAtSameIndex(t *testing.T) {
 	p := New(100, 1, 1)
 	p.Sent(100, 0)
 	if p.FallBack(); p.Next != 101 || !p.CanSend() {

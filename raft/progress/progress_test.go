@@ -106,7 +106,7 @@ func TestRejectionFallsBackToProbe(t *testing.T) {
 	}
 }
 
-func TestStaleRejectionsChangeNothing(t *testing.T) {
+func TestStaleRejectionsAreIgnored(t *testing.T) {
 	p := replicating(11, 10)
 	p.Sent(12, 5)
 	for _, rejected := range []uint64{3, 11, 13, 1 << 60} {
@@ -129,7 +129,7 @@ func TestRejectionNeverGoesBelowMatch(t *testing.T) {
 	}
 }
 
-func TestLostWindowIsAskedAbout(t *testing.T) {
+func TestStalledWindowTriggersEmptyAppend(t *testing.T) {
 	p := replicating(11, 10)
 	p.Heard()
 	for i := uint64(12); !p.Window.Full(); i++ {
@@ -150,7 +150,7 @@ func TestLostWindowIsAskedAbout(t *testing.T) {
 	}
 }
 
-func TestAcknowledgementEndsTheReadThatItOvertakes(t *testing.T) {
+func TestAcknowledgementCancelsObsoleteFetch(t *testing.T) {
 	p := replicating(11, 20)
 	p.Sent(15, 5)
 	p.Rejected(14, 11)

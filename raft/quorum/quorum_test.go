@@ -38,7 +38,7 @@ func TestCommittedEqualsItsDefinition(t *testing.T) {
 	}
 }
 
-func TestTallyIsDecidedWhenNothingCanChangeIt(t *testing.T) {
+func TestTallyDecidesAsSoonAsOutcomeIsCertain(t *testing.T) {
 	for voters := 1; voters <= 9; voters++ {
 		for granted := 0; granted <= voters; granted++ {
 			for rejected := 0; granted+rejected <= voters; rejected++ {
@@ -65,7 +65,7 @@ func TestTwoMajoritiesShareAVoter(t *testing.T) {
 	}
 }
 
-func TestEmptyHalfNeverDecides(t *testing.T) {
+func TestEmptyHalfIsNeutral(t *testing.T) {
 	if got := Committed(nil); got != math.MaxUint64 {
 		t.Errorf("Committed(nil) = %d, want MaxUint64", got)
 	}
@@ -97,7 +97,7 @@ func drawHalf(rng *rand.Rand, servers int) half { return half(rng.Uint64N(1 << s
 
 // hasMajority reports whether set contains more than half of the servers in h, by counting. An empty half always has a
 // majority.
-func (h half) wins(set uint) bool {
+func (h half) hasMajority(set uint) bool {
 	in, all := 0, 0
 	for i := range 16 {
 		if h>>i&1 == 1 {
@@ -119,12 +119,12 @@ func (h half) count(set uint) int {
 // outcome implements the definition of a joint vote (§6) by enumerating the outstanding replies. The vote is won if it
 // has both majorities, and lost if no combination of the outstanding replies can win it.
 func outcome(old, next half, servers int, yes, no uint) Result {
-	wins := func(set uint) bool { return old.wins(set) && next.wins(set) }
-	if wins(yes) {
+	hasMajority := func(set uint) bool { return old.hasMajority(set) && next.hasMajority(set) }
+	if hasMajority(yes) {
 		return Won
 	}
 	for set := range uint(1 << servers) {
-		if set&yes == yes && set&no == 0 && wins(set) {
+		if set&yes == yes && set&no == 0 && hasMajority(set) {
 			return Pending
 		}
 	}
@@ -157,13 +157,13 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 		}
 		old, next := drawHalf(rng, servers), drawHalf(rng, servers)|1
 		reached := func(h half) uint64 {
-			var of []uint64
+			var members []uint64
 			for i, p := range positions {
 				if h>>i&1 == 1 {
-					of = append(of, p)
+					members = append(members, p)
 				}
 			}
-			return Committed(of)
+			return Committed(members)
 		}
 		want := uint64(0)
 		for p := range uint64(8) {
@@ -173,7 +173,7 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 					set |= 1 << i
 				}
 			}
-			if old.wins(set) && next.wins(set) {
+			if old.hasMajority(set) && next.hasMajority(set) {
 				want = p
 			}
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 // Validate reports all errors in the order of the node IDs, so its message is deterministic.
-func TestFaultsOfDisksAreInOrder(t *testing.T) {
+func TestDiskValidationErrorsAreOrdered(t *testing.T) {
 	o := Options{Nodes: 3, Disks: map[raft.NodeID]Disk{}}
 	want := ""
 	for id := raft.NodeID(4); id < 14; id++ {
@@ -23,7 +23,7 @@ func TestFaultsOfDisksAreInOrder(t *testing.T) {
 }
 
 // Modifying a message in flight is a violation. The tests of package simworld cover the other rules.
-func TestMessagesNeverChange(t *testing.T) {
+func TestCheckerDetectsModifiedMessage(t *testing.T) {
 	c, err := New(Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -43,8 +43,8 @@ func TestMessagesNeverChange(t *testing.T) {
 	}
 }
 
-// TestSameCallsGiveTheSameRun compares the traces of two runs with identical calls.
-func TestSameCallsGiveTheSameRun(t *testing.T) {
+// TestClusterIsDeterministic compares the traces of two runs with identical calls.
+func TestClusterIsDeterministic(t *testing.T) {
 	run := func() string {
 		var b strings.Builder
 		c, err := New(Options{Nodes: 5, Trace: func(line string) { b.WriteString(line + "\n") }})

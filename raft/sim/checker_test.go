@@ -8,9 +8,9 @@ import (
 	"github.com/raftmark/raftmark/internal/node/simworld"
 )
 
-// TestEndOfARunSeesBreaches injects violations of the properties that are checked at the end of a run: liveness and the
+// TestFinalChecksDetectViolations injects violations of the properties that are checked at the end of a run: liveness and the
 // clients' history. Package simworld tests the checks that run after each event.
-func TestEndOfARunSeesBreaches(t *testing.T) {
+func TestFinalChecksDetectViolations(t *testing.T) {
 	ended := func(w *world, wrong func(*op)) {
 		w.clients.ended = true
 		for _, o := range w.clients.ops {
@@ -64,9 +64,9 @@ func TestEndOfARunSeesBreaches(t *testing.T) {
 
 // The coverage report must flag runs without faults, and runs whose fault injectors do nothing, because neither proves
 // anything.
-func TestCoverageRefusesNoTrouble(t *testing.T) {
-	calm := CampaignOptions{Seeds: 4, Run: Options{Duration: 2 * time.Second, Without: classesAll}}
-	sum, err := Campaign(t.Context(), calm, time.Now)
+func TestCoverageFlagsRunsWithoutFaults(t *testing.T) {
+	faultFree := CampaignOptions{Seeds: 4, Run: Options{Duration: 2 * time.Second, Without: classesAll}}
+	sum, err := Campaign(t.Context(), faultFree, time.Now)
 	if err != nil || len(sum.Failures) > 0 {
 		t.Fatal(err, sum.Failures)
 	}
@@ -87,7 +87,7 @@ func TestCoverageRefusesNoTrouble(t *testing.T) {
 }
 
 // The coverage report must also flag a run whose checkers are disabled.
-func TestCheckersCount(t *testing.T) {
+func TestCoverageFlagsDisabledCheckers(t *testing.T) {
 	o := Options{Seed: 1}.WithDefaults()
 	w := newWorld(o, scriptedPlan(1))
 	w.Check.Off = true
@@ -98,8 +98,8 @@ func TestCheckersCount(t *testing.T) {
 	}
 }
 
-// TestEveryTroubleHappens enables every fault class at a high rate, and expects each one to be counted.
-func TestEveryTroubleHappens(t *testing.T) {
+// TestEveryFaultClassOccurs enables every fault class at a high rate, and expects each one to be counted.
+func TestEveryFaultClassOccurs(t *testing.T) {
 	o := Options{Seed: 2}.WithDefaults()
 	p := scriptedPlan(2)
 	p.classes, p.duration, p.servers, p.every = classesAll, 3*time.Minute, 5, map[Class]time.Duration{}

@@ -7,7 +7,7 @@ import (
 )
 
 // timedOp returns an operation on key 1, a register, with start and end times in seconds. Key 0 is a counter.
-func at(kind opKind, from, to int, result outcome) *op {
+func timedOp(kind opKind, from, to int, result outcome) *op {
 	return &op{
 		kind: kind, key: 1, call: time.Duration(from) * time.Second, back: time.Duration(to) * time.Second,
 		result: result, done: true,
@@ -15,25 +15,25 @@ func at(kind opKind, from, to int, result outcome) *op {
 }
 
 func set(value int64, from, to int, result outcome) *op {
-	o := at(opSet, from, to, result)
+	o := timedOp(opSet, from, to, result)
 	o.value = value
 	return o
 }
 
 func get(value int64, from, to int) *op {
-	o := at(opGet, from, to, ok)
+	o := timedOp(opGet, from, to, ok)
 	o.got = value
 	return o
 }
 
 func cas(old, value, wrote int64, from, to int, result outcome) *op {
-	o := at(opCAS, from, to, result)
+	o := timedOp(opCAS, from, to, result)
 	o.old, o.value, o.got = old, value, wrote
 	return o
 }
 
 func incr(count int64, from, to int, result outcome) *op {
-	o := at(opIncr, from, to, result)
+	o := timedOp(opIncr, from, to, result)
 	o.key, o.got = 0, count
 	return o
 }
@@ -94,7 +94,7 @@ func TestHistories(t *testing.T) {
 }
 
 // A Porcupine check that times out must not count as a pass.
-func TestUndecidedIsNoPass(t *testing.T) {
+func TestCheckerTimeoutIsNotAPass(t *testing.T) {
 	var ops []*op
 	for i := range int64(40) {
 		ops = append(ops, set(i+1, 0, 100, ok), get(i+1, 0, 100))

@@ -120,11 +120,11 @@ func TestRegressions(t *testing.T) {
 // TestCrashAtEveryPoint runs a scripted history of 200 operations, and injects a crash before, during and after each
 // durable write, on one server and on all.
 func TestCrashAtEveryPoint(t *testing.T) {
-	calm, points := RunCrashPoint(7, CrashPoint{}, nil)
-	if calm.Violation != nil {
-		t.Fatal(calm.Violation)
+	faultFree, points := RunCrashPoint(7, CrashPoint{}, nil)
+	if faultFree.Violation != nil {
+		t.Fatal(faultFree.Violation)
 	}
-	if c := calm.Coverage; c.Outcomes[ok] < 100 || c.Compactions == 0 || c.SnapshotsInstalled == 0 {
+	if c := faultFree.Coverage; c.Outcomes[ok] < 100 || c.Compactions == 0 || c.SnapshotsInstalled == 0 {
 		t.Fatalf("the history has %d operations, %d compactions, %d installed snapshots; want at least 100, 1, 1",
 			c.Outcomes[ok], c.Compactions, c.SnapshotsInstalled)
 	}

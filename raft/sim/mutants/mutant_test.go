@@ -9,7 +9,7 @@ import (
 const root = "../../.."
 
 // Every mutant must still apply to the source, so a change to the code has to update its mutants.
-func TestEachMutantFindsItsPlace(t *testing.T) {
+func TestEveryMutantApplies(t *testing.T) {
 	all, err := All()
 	if err != nil {
 		t.Fatal(err)
