@@ -93,9 +93,10 @@ func drawChanges(rng *rand.Rand, lastID raft.NodeID) []raft.Change {
 
 var changeErrors = []error{raft.ErrBadChange, raft.ErrMember, raft.ErrIDUsed, raft.ErrNotMember}
 
-// TestChangesMatchSetModel applies a random sequence of changes to a configuration and to the model. Both must reject the
-// same changes with the same error, and otherwise reach the same result. The result is joint exactly if more than one
-// voter changes. The quorums of consecutive configurations always intersect (§6, thesis §4.1: no disjoint majorities).
+// TestChangesMatchSetModel applies a random sequence of changes to a configuration and to the model. Both must reject
+// the same changes with the same error, and otherwise reach the same result. The result is joint exactly if more than
+// one voter changes. The quorums of consecutive configurations always intersect (§6, thesis §4.1: no disjoint
+// majorities).
 func TestChangesMatchSetModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(11, 12))
 	accepted, joint := 0, 0

@@ -11,9 +11,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestStepSurvivesArbitraryMessages sends messages that no correct server would send: arbitrary content from members, messages
-// from non-members, and extreme values. Raft does not guarantee agreement with Byzantine members, but the core must not
-// panic.
+// TestStepSurvivesArbitraryMessages sends messages that no correct server would send: arbitrary content from members,
+// messages from non-members, and extreme values. Raft does not guarantee agreement with Byzantine members, but the core
+// must not panic.
 func TestStepSurvivesArbitraryMessages(t *testing.T) {
 	seeds := uint64(2000)
 	if testing.Short() || race.Enabled {

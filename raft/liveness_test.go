@@ -48,7 +48,8 @@ func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 		c.tick(electionTicks)
 		for _, id := range ids {
 			if s := c.core(id).Status(); s.Term != term || s.Leader != 1 {
-				t.Fatalf("seed %d: server %d has term %d and leader %d, want term %d and leader 1", seed, id, s.Term, s.Leader, term)
+				t.Fatalf("seed %d: server %d has term %d and leader %d, want term %d and leader 1",
+					seed, id, s.Term, s.Leader, term)
 			}
 		}
 		c.requireSameLogs(ids...)
@@ -59,7 +60,8 @@ func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 // within a few heartbeats, without a new election.
 func TestClusterRecoversFromAnySingleLostMessage(t *testing.T) {
 	for lost := range 60 {
-		c := newTestCluster(t, raft.Config{MessageEntriesMax: 2, InflightMessagesMax: 2, AdaptiveWindow: lost%2 == 0}, 1, 2, 3)
+		c := newTestCluster(t,
+			raft.Config{MessageEntriesMax: 2, InflightMessagesMax: 2, AdaptiveWindow: lost%2 == 0}, 1, 2, 3)
 		c.elect(1)
 		c.tick(electionTicks)
 		n := 0
@@ -274,7 +276,8 @@ func TestRemovedServerCampaignsUntilRemovalIsCommitted(t *testing.T) {
 		c.isolate(1)
 		c.tick(5*electionTicks, 1)
 		if got := c.core(1).Role(); got != raft.Follower || c.core(1).Term() != term {
-			t.Errorf("%v: got %v in term %d after the change was committed, want a follower in term %d", change, got, c.core(1).Term(), term)
+			t.Errorf("%v: got %v in term %d after the change was committed, want a follower in term %d",
+				change, got, c.core(1).Term(), term)
 		}
 	}
 }

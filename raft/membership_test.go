@@ -181,7 +181,8 @@ func TestRemovedLeaderTransfersLeadership(t *testing.T) {
 		c.tick(1, 1)
 		c.tick(electionTicks)
 		if s := leader.Status(); s.Role == raft.Leader || s.CommitIndex < 2 {
-			t.Errorf("%v: got %v with commit index %d, want a follower whose removal is committed", changes, s.Role, s.CommitIndex)
+			t.Errorf("%v: got %v with commit index %d, want a follower whose removal is committed",
+				changes, s.Role, s.CommitIndex)
 		}
 		successor := raft.None
 		for _, id := range []raft.NodeID{2, 3} {
@@ -463,7 +464,8 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 			err := c.core(id).Step(raft.Message{Kind: raft.MsgVote, From: 4, To: id, Term: 99,
 				Last: raft.EntryID{Term: 98, Index: 99}})
 			if err == nil || c.core(id).Term() > 20 {
-				t.Errorf("server %d accepted a RequestVote of term 99 from a removed server: %v, term %d", id, err, c.core(id).Term())
+				t.Errorf("server %d accepted a RequestVote of term 99 from a removed server: %v, term %d",
+					id, err, c.core(id).Term())
 			}
 		}
 	}

@@ -86,7 +86,8 @@ func (r *tiedCluster) elect() (leader raft.NodeID, ticks int) {
 	return r.Leader().ID(), ticks
 }
 
-// TestSimultaneousPreVotesNeverSplitTheVote interleaves ticks, messages and fsyncs at random, with the smallest possible quorum.
+// TestSimultaneousPreVotesNeverSplitTheVote interleaves ticks, messages and fsyncs at random, with the smallest
+// possible quorum.
 func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 	for seed := range uint64(500) {
 		rng := rand.New(rand.NewPCG(seed, 78))

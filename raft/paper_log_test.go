@@ -301,7 +301,8 @@ func TestPreVoteDoesNotIncreaseTerm(t *testing.T) {
 		Kind: raft.MsgPreVote, From: 2, Term: 9, Last: raft.EntryID{Term: 1, Index: 1},
 	}), raft.MsgPreVoteReply)
 	if s := follower.core.Status(); reply.Reject || reply.Term != 9 || s.Term != 1 || s.Vote != raft.None {
-		t.Errorf("got %+v, term %d, vote %d; want a pre-vote granted for term 9, and term 1 without a vote", reply, s.Term, s.Vote)
+		t.Errorf("got %+v, term %d, vote %d; want a pre-vote granted for term 9, and term 1 without a vote",
+			reply, s.Term, s.Vote)
 	}
 }
 

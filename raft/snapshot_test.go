@@ -221,7 +221,8 @@ func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 	if len(l.restore) != 1 {
 		t.Errorf("restored %+v", l.restore)
 	}
-	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: raft.EntryID{Term: 9, Index: 9}}),
+	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2,
+		Last: raft.EntryID{Term: 9, Index: 9}}),
 		raft.MsgVoteReply); !m.Reject {
 		t.Error("granted a second vote in term 2")
 	}

@@ -183,7 +183,8 @@ func TestFlowControlAgainstFaults(t *testing.T) {
 			}
 		}
 		if m.p.Match != m.last || m.has != m.last || !m.p.Window.Empty() {
-			t.Fatalf("seed %d: replication is stuck: match %d, the follower has %d of %d: %+v", seed, m.p.Match, m.has, m.last, m.p)
+			t.Fatalf("seed %d: replication is stuck: match %d, the follower has %d of %d: %+v",
+				seed, m.p.Match, m.has, m.last, m.p)
 		}
 		full += m.full
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/internal/node/simworld"
 )
 
-// TestFinalChecksDetectViolations injects violations of the properties that are checked at the end of a run: liveness and the
-// clients' history. Package simworld tests the checks that run after each event.
+// TestFinalChecksDetectViolations injects violations of the properties that are checked at the end of a run: liveness
+// and the clients' history. Package simworld tests the checks that run after each event.
 func TestFinalChecksDetectViolations(t *testing.T) {
 	ended := func(w *world, wrong func(*op)) {
 		w.clients.ended = true

@@ -30,7 +30,8 @@ func TestPlacementFromHostNames(t *testing.T) {
 			m.Hosts = append(m.Hosts, result.Host{Name: c.clients})
 		}
 		h := Of(&m)
-		if h.Machines != c.machines || !slices.Equal(h.Shared, c.shared) || h.ClientsName() != c.clientsName || len(h.All) != 3 {
+		if h.Machines != c.machines || !slices.Equal(h.Shared, c.shared) || h.ClientsName() != c.clientsName ||
+			len(h.All) != 3 {
 			t.Errorf("%v, clients on %q: got %d machines, shared by %v, clients on %q", c.nodes, c.clients, h.Machines,
 				h.Shared, h.ClientsName())
 		}
