@@ -98,9 +98,9 @@ func TestSyntheticMatrices(t *testing.T) {
 			found++
 		}
 	}
-	t.Logf("of %d matrices, %d claim an absent effect and %d rank the planted one first", matrices, claimed, found)
+	t.Logf("of %d matrices, %d report a false effect and %d rank the injected effect first", matrices, claimed, found)
 	if claimed > matrices*5/100 || found < matrices*95/100 {
-		t.Error("want at most 5% and at least 95%")
+		t.Error("want false effects in at most 5% and detection in at least 95%")
 	}
 }
 
@@ -119,7 +119,7 @@ func TestFindingsDecideWhatIsCompared(t *testing.T) {
 			t.Errorf("%s arms were compared: %v", severity, effects)
 		}
 	}
-	// Overloaded arms bound their latency from below. The other arms bound their throughput from below.
+	// The latency of an overloaded arm is a lower bound, and so is the throughput of the other arms.
 	effects, best := with(result.SeverityOverload)
 	for _, e := range effects[:3] {
 		if e.Axis != "b" || e.Low == nil || *e.Low < 5 || e.High != nil {

@@ -39,7 +39,7 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 	_, rankings := EffectsAmong(r, func(arm string) bool { return strings.HasPrefix(arm, "loss=1%") })
 	i := slices.IndexFunc(rankings, func(k Ranking) bool { return k.Name == TailMean })
 	if stored := r.Summary.Sequential.Pairs[3]; math.Abs(rankings[i].Others[0].Low**stored.High-1) > 1e-9 {
-		t.Errorf("the ranking has %+v, and the stored pair an upper bound of %g", rankings[i], *stored.High)
+		t.Errorf("got ranking %+v, want it to match the stored pair's upper bound of %g", rankings[i], *stored.High)
 	}
 	for i, transport := range []string{"tcp", "quic"} {
 		r.Summary.Arms[2+i].Config = map[string]any{"transport": transport, "link": map[string]any{"loss": 0.01}}
@@ -48,6 +48,6 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 		t.Errorf("with modeled loss: got %+v, want only the pairs without loss", r.Summary.Sequential.Pairs)
 	}
 	if got := Conditions([]string{"rtt=1ms,v=a", "rtt=2ms,v=a"}); got != nil {
-		t.Errorf("got the conditions %q, although they are all that varies", got)
+		t.Errorf("got conditions %q, want none if no other axis varies", got)
 	}
 }

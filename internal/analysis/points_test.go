@@ -35,7 +35,7 @@ func acrossSizes(random *rand.Rand, factor, runNoise float64) (all result.Effect
 	return all
 }
 
-// Noise that all points of a run share must not pass for an effect, as it would if the points were the unit.
+// Noise that all points of a run share must not count as an effect. It would if points were independent samples.
 func TestEffectAcrossLoadPoints(t *testing.T) {
 	const results = 40
 	random, claimed, found := rand.New(rand.NewPCG(5, 6)), 0, 0
@@ -48,6 +48,6 @@ func TestEffectAcrossLoadPoints(t *testing.T) {
 		}
 	}
 	if claimed > 1 || found < results-1 {
-		t.Errorf("of %d results, %d claim an absent effect and %d find the planted one", results, claimed, found)
+		t.Errorf("of %d results, %d report a false effect and %d detect the injected effect", results, claimed, found)
 	}
 }

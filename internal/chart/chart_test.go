@@ -59,7 +59,7 @@ func TestTickLabels(t *testing.T) {
 	}
 }
 
-// Measurements include zeros, gaps and operations without a reply, and a result may have none at all.
+// Measurements can include zeros, NaN and infinite latencies (operations without a reply), or can be empty.
 func TestPrimitivesDrawAnyValues(t *testing.T) {
 	for _, values := range [][]float64{nil, {0}, {5}, {0, 5, math.NaN(), math.Inf(1), 7}, {5, math.Inf(1)}} {
 		for _, log := range []bool{false, true} {
@@ -106,7 +106,7 @@ func TestLinesDeriveTheirData(t *testing.T) {
 	}
 }
 
-// checkApart checks that centred labels, given as positions and texts from left to right, do not touch.
+// checkApart checks that centered labels, given as positions and texts from left to right, do not overlap.
 func checkApart(t *testing.T, where string, at []float64, labels []string) {
 	t.Helper()
 	style := Text(Muted, TextSize, false)

@@ -6,14 +6,14 @@ import (
 	"testing"
 )
 
-// The nodes yield to who starts them, who may have been started with nice(1); and nobody but root takes a process above
-// the priority that it inherited.
+// A child's niceness is relative to the parent's, because the parent may have been started with nice(1). Only root can
+// raise the priority of a process above the inherited one.
 func TestNodesAreNicerThanWhoStartsThem(t *testing.T) {
 	for _, c := range []struct{ own, niceness, want int }{
 		{0, 10, 10}, {-5, 10, 5}, {5, 10, 15}, {15, 10, 19}, {19, 10, 19},
 	} {
 		if got := nicer(c.own, c.niceness); got != c.want || got < c.own {
-			t.Errorf("%d more than %d: got %d, want %d", c.niceness, c.own, got, c.want)
+			t.Errorf("increment %d on niceness %d: got %d, want %d", c.niceness, c.own, got, c.want)
 		}
 	}
 	own, err := niceValue(0)
@@ -30,7 +30,7 @@ func TestNodesAreNicerThanWhoStartsThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _, _ = input.Close(), child.Wait() }()
-	for _, step := range []int{3, 0} { // 0 leaves it as it is
+	for _, step := range []int{3, 0} { // 0 leaves the priority unchanged
 		if err := LowerPriority(child.Process.Pid, step); err != nil {
 			t.Fatal(err)
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A shell reads the words that were given, whatever they are made of.
+// The shell must parse the quoted text back into the original words, even if they contain special characters.
 func TestQuote(t *testing.T) {
 	words := []string{"plain-1.example:7000", "", "two words", "it's", `a "b" $HOME`, "x;echo y", "*", "a\nb"}
 	out, err := exec.Command("sh", "-c", "printf '%s|' "+Quote(words...)).Output()

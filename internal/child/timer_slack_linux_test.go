@@ -29,10 +29,10 @@ func TestNodesHaveTimerSlack(t *testing.T) {
 		t.Fatal(err)
 	}
 	if out.String() != "500000\n" {
-		t.Errorf("a process has %q ns, want 500000", out.String())
+		t.Errorf("got a timer slack of %q ns in the child, want 500000", out.String())
 	}
 	if after, err := sleep.Slack(); err != nil || after != before {
-		t.Errorf("who started it has %d ns, before %d: %v", after, before, err)
+		t.Errorf("got a timer slack of %d ns in the parent, want the previous %d (%v)", after, before, err)
 	}
 }
 

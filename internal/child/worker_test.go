@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// TestMain is a child when it is started with what that does when it is told something.
+// TestMain acts as a worker process if its only argument is a mode. The mode selects the response to each request.
 func TestMain(m *testing.M) {
 	if len(os.Args) != 2 || strings.HasPrefix(os.Args[1], "-") {
 		os.Exit(m.Run())
@@ -64,7 +64,7 @@ func TestAChildThatDiedSaysWhy(t *testing.T) {
 		t.Errorf("got %v, want %q", err, want)
 	}
 	if err := c.Close(); err == nil || !strings.Contains(err.Error(), "exit status 3: the device is gone") {
-		t.Errorf("close: got %v, want why it is gone", err)
+		t.Errorf("close: got %v, want the exit status and stderr", err)
 	}
 }
 
@@ -79,6 +79,6 @@ func TestAChildThatDoesNotAnswerIsKilled(t *testing.T) {
 		t.Errorf("got %v, want %v", err, enough)
 	}
 	if err := c.Close(); err == nil || !strings.Contains(err.Error(), "killed") {
-		t.Errorf("close: got %v, want that it was killed", err)
+		t.Errorf("close: got %v, want an error that reports the kill", err)
 	}
 }

@@ -20,10 +20,10 @@ func TestAwaitTriesAgainForWantOfADescriptorOnly(t *testing.T) {
 		return len(left), err
 	}
 	if got, err := Await(open); got != 1 || err != nil {
-		t.Errorf("got %d, %v, want the third answer", got, err)
+		t.Errorf("got %d, %v, want the result of the third attempt", got, err)
 	}
 	if _, err := Await(open); !errors.Is(err, syscall.EIO) {
-		t.Errorf("got %v, want the error of the disk", err)
+		t.Errorf("got %v, want EIO", err)
 	}
 }
 
@@ -46,20 +46,20 @@ func TestInUseCountsWhatIsOpened(t *testing.T) {
 	}
 }
 
-// Whatever the limit is, what is kept for the node holds its tables and some files more; and from LimitMin on there is
-// room for clients beside the 31 that a node has open.
+// For any limit, the budget reserves descriptors for the node's tables and transient files. From LimitMin upward, it
+// leaves descriptors for clients in addition to the 31 that a node has open.
 func TestBudgetKeepsWhatTheNodeNeeds(t *testing.T) {
 	for limit := 1; limit < 1<<17; limit = limit*5/4 + 1 {
 		b := BudgetOf(limit)
 		if b.Admin > limit-2*b.Tables-transientFiles+2 || b.Clients > b.Admin || b.Tables < 1 {
-			t.Errorf("of %d: got %+v", limit, b)
+			t.Errorf("limit %d: got %+v", limit, b)
 		}
 		if limit >= LimitMin && b.Clients <= 31 {
-			t.Errorf("of %d: got %+v, want room for clients", limit, b)
+			t.Errorf("limit %d: got %+v, want descriptors for clients", limit, b)
 		}
 	}
 	if b := BudgetOf(1024); b != (Budget{Limit: 1024, Clients: 784, Admin: 816, Tables: 64}) {
-		t.Errorf("of 1024: got %+v", b)
+		t.Errorf("limit 1024: got %+v", b)
 	}
 }
 
@@ -69,7 +69,7 @@ func TestBoundRefusesWhatLiesAbove(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
-	// The listener knows its bound before anybody connects: this one is above all that is open.
+	// This bound is above all open descriptors, so the connection is accepted.
 	free, err := net.Dial("tcp", l.Addr().String())
 	if err != nil {
 		t.Fatal(err)
@@ -97,10 +97,10 @@ func TestBoundRefusesWhatLiesAbove(t *testing.T) {
 	defer func() { _ = late.Close() }()
 	<-refused
 	if text, err := io.ReadAll(late); string(text) != "full" {
-		t.Errorf("got %q, %v, want to be told and closed", text, err)
+		t.Errorf("got %q, %v, want the rejection message and then EOF", text, err)
 	}
 	_ = l.Close()
 	if err := <-ended; !errors.Is(err, net.ErrClosed) {
-		t.Errorf("got %v, want that the listener is closed", err)
+		t.Errorf("got %v, want net.ErrClosed", err)
 	}
 }

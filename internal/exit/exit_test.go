@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The code of an error is its own, however often it was wrapped; only one without words is not printed.
+// An error keeps its exit code when it is wrapped. Only an Error without a cause counts as already reported.
 func TestCodesAndWords(t *testing.T) {
 	for _, c := range []struct {
 		err  error
@@ -22,7 +22,7 @@ func TestCodesAndWords(t *testing.T) {
 		{fmt.Errorf("load: %w", Error{Code: Storage, Err: io.EOF}), Storage, false},
 	} {
 		if Of(c.err) != c.code || Said(c.err) != c.said {
-			t.Errorf("%v: got code %d, said %v; want %d, %v", c.err, Of(c.err), Said(c.err), c.code, c.said)
+			t.Errorf("%v: got code %d, Said %v; want %d, %v", c.err, Of(c.err), Said(c.err), c.code, c.said)
 		}
 	}
 	if err := Usage(io.EOF); !errors.Is(err, io.EOF) || err.Error() != "EOF" {

@@ -6,12 +6,12 @@ import (
 	"testing"
 )
 
-// A row that lacks a word leaves a hole in a sentence of a report.
+// Reports build sentences from these fields, so none may be empty.
 func TestEveryRowIsComplete(t *testing.T) {
 	seen := map[string]bool{}
 	for _, k := range append(table[:len(table):len(table)], leaderStop) {
 		if k.Name == "" || seen[k.Name] || k.Does == "" || k.Order == "" || k.Election == "" {
-			t.Errorf("%q: want a name of its own, what it does, and whether an election follows: %+v", k.Name, k)
+			t.Errorf("%q: want a unique Name, and non-empty Does, Order and Election: %+v", k.Name, k)
 		}
 		seen[k.Name] = true
 	}

@@ -22,7 +22,7 @@ func TestEveryMessageParsesToItsCodeAndValues(t *testing.T) {
 	seen := map[string]bool{Other: true}
 	for _, k := range catalog[:len(catalog)-1] {
 		if seen[k.Code] || (k.Advice == "") != (k.Severity == note) {
-			t.Errorf("%s is listed twice, or is a note with advice, or needs advice", k.Code)
+			t.Errorf("%s: want a unique code, and advice unless it is a note", k.Code)
 		}
 		seen[k.Code] = true
 		want := examples(k.Message)

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// childVariable tells this test binary to be the program that is tried.
+// childVariable makes this test binary act as the program under test.
 const childVariable = "RAFTMARK_TEST_INTERRUPT"
 
 func TestMain(m *testing.M) {
@@ -27,15 +27,15 @@ func TestMain(m *testing.M) {
 	if !errors.Is(err, syscall.EPIPE) {
 		os.Exit(3)
 	}
-	_ = syscall.Kill(os.Getpid(), syscall.SIGHUP) // the shell's
+	_ = syscall.Kill(os.Getpid(), syscall.SIGHUP) // as the shell would send it
 	os.Exit(7)
 }
 
-// A program whose terminal closes, and whose reader ended first, comes to its own end.
+// A program must still shut down gracefully if its terminal closes after the reader of its output has exited.
 func TestProgramOutlivesItsTerminalAndItsReader(t *testing.T) {
 	for _, sent := range []syscall.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM} {
-		if signal.Ignored(sent) { // the tests run under nohup, where a program goes on when its terminal closes
-			t.Logf("%v is ignored here: not tried", sent)
+		if signal.Ignored(sent) { // for example, under nohup
+			t.Logf("skipping %v, which this process ignores", sent)
 			continue
 		}
 		program := exec.Command(os.Args[0])

@@ -49,9 +49,9 @@ func TestMangleOverwritesInCheckedBuildsOnly(t *testing.T) {
 	after := bytes.Clone(before)
 	Mangle(after)
 	if changed := !bytes.Equal(before, after); changed != Enabled {
-		t.Errorf("mangled: got %v, want %v as Enabled", changed, Enabled)
+		t.Errorf("buffer changed: got %v, want %v (Enabled)", changed, Enabled)
 	}
 	if Enabled && bytes.ContainsAny(after, "released") {
-		t.Errorf("got %q, want nothing of what was there", after)
+		t.Errorf("got %q, want none of the original bytes", after)
 	}
 }

@@ -60,7 +60,7 @@ func TestOutputThatKeepsFallingBehindStillGetsLines(t *testing.T) {
 			synctest.Wait()
 		}
 		if n := strings.Count(out.text.String(), "msg=event"); n < 5 {
-			t.Errorf("%d of 10 lines are not warnings, want at least 5", n)
+			t.Errorf("got %d event lines among the 10 written, want at least 5", n)
 		}
 		close(out.open)
 	})

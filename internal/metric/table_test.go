@@ -182,7 +182,7 @@ func checkCompare(t *testing.T, m metric.Metric) {
 	t.Helper()
 	same, worse := synthetic(""), synthetic(m.Family())
 	if gate(t, same, m.Name) != versus.GateHeld || gate(t, worse, m.Name) != versus.GateFailed {
-		t.Error("compare: a limit on the metric does not tell a regression from none")
+		t.Error("compare: a limit on the metric does not distinguish a regression from no change")
 	}
 	if got := gate(t, worse, ""); (got == versus.GateHeld) != m.Secondary {
 		t.Errorf("compare: got gate %d for a limit without a name, which covers only primary metrics", got)

@@ -8,10 +8,10 @@ import (
 func TestSharedProcessHasOnePUnlessItBorrows(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
 	if t.Setenv("GOMAXPROCS", "3"); Share(3) != nil {
-		t.Error("limited although the user has set GOMAXPROCS")
+		t.Error("GOMAXPROCS was limited although the user set it")
 	}
 	if t.Setenv("GOMAXPROCS", ""); Share(2) != nil {
-		t.Error("limited although there are more CPUs than nodes")
+		t.Error("GOMAXPROCS was limited although there are more CPUs than nodes")
 	}
 	l := Share(3)
 	disk := Blocking{Limiter: l}

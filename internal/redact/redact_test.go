@@ -10,13 +10,13 @@ import (
 	"testing"
 )
 
-// unmark returns a text with its secrets, which «» marks, and with masks in their place.
+// unmark takes a text whose secrets are enclosed in «», and returns the plain text and its expected redaction.
 func unmark(marked string) (text, want string) {
 	text = strings.NewReplacer("«", "", "»", "").Replace(marked)
 	return text, regexp.MustCompile(`«[^»]*»`).ReplaceAllString(marked, Mask)
 }
 
-// In each command, «» marks what is removed.
+// In each command, «» encloses the parts that must be redacted.
 func TestUsualForms(t *testing.T) {
 	for _, marked := range []string{
 		`redis-cli -p 1 -a «hunter2» shutdown`, `./stop.sh -a «'two words'»; true`, `redis-cli -a «'it'\''s'» ping`,

@@ -29,12 +29,12 @@ type config struct {
 
 func TestPass(t *testing.T) {
 	to := struct {
-		inner   // a field of the same name within is not at the top of from
+		inner   // its field Most has no counterpart at the top level of the source
 		Streams int
 		Pause   time.Duration
 		Room    int
 		Name    string
-		Link    []string // something else than a string
+		Link    []string // incompatible with the source's string
 		Other   int
 		hidden  int
 	}{Streams: 1, Name: "kept", Other: 3}
@@ -45,7 +45,7 @@ func TestPass(t *testing.T) {
 	}
 }
 
-// One field of a section says nothing of the others.
+// Setting one field of a nested struct leaves its other fields unchanged.
 func TestPassKeepsTheRestOfASection(t *testing.T) {
 	type limits struct{ Least, Most int }
 	to := struct{ Given, New limits }{Given: limits{Least: 1, Most: 2}}
@@ -71,7 +71,7 @@ func TestSet(t *testing.T) {
 	}
 }
 
-// Half of the seeds that a node draws, and shows, are above what a signed number holds.
+// Half of the random seeds that a node generates and prints exceed the maximum int64.
 func TestSetTakesTheLargestSeed(t *testing.T) {
 	var c struct {
 		Seed uint64 `yaml:"seed"`
@@ -97,7 +97,7 @@ func TestSetRefuses(t *testing.T) {
 		}
 	}
 	if err := Set(&config{}, "pause", "soon", false); err == nil || !strings.HasPrefix(err.Error(), `pause: "soon", `) {
-		t.Errorf("got %v, want an error of pause", err)
+		t.Errorf("got %v, want an error that names pause", err)
 	}
 	for _, text := range []string{"x", "2.5", "[1]", "{a: 1}", "1 2"} {
 		c := config{Streams: 9}

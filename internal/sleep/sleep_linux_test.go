@@ -10,11 +10,11 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// The pacing thread asks for the shortest time slice, and gives the thread back as it was.
+// The pacer requests the minimum time slice for its thread, and release restores the thread's settings.
 func TestPacingThreadHasShortSlices(t *testing.T) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	slice := func() time.Duration { // 0 where all threads have the same: before Linux 6.12, and in some sandboxes
+	slice := func() time.Duration { // 0 without per-thread slices: before Linux 6.12, and in some sandboxes
 		attributes, err := unix.SchedGetAttr(0, 0)
 		if err != nil {
 			return 0
@@ -32,9 +32,9 @@ func TestPacingThreadHasShortSlices(t *testing.T) {
 	}
 	release()
 	if got, _ := Slack(); got != slack {
-		t.Errorf("afterwards the timer slack is %v, it was %v", got, slack)
+		t.Errorf("after release: got a timer slack of %v, want %v", got, slack)
 	}
 	if got := slice(); got != before {
-		t.Errorf("afterwards the slice is %v, it was %v", got, before)
+		t.Errorf("after release: got a slice of %v, want %v", got, before)
 	}
 }

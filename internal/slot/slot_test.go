@@ -2,7 +2,7 @@ package slot
 
 import "testing"
 
-// The slots are those of the Redis Cluster specification, its reference and redis-server.
+// The expected slots come from the Redis Cluster specification, its reference implementation and redis-server.
 func TestOf(t *testing.T) {
 	for key, want := range map[string]int{
 		"123456789": 0x31c3, "foo": 12182, "{foo}bar": 12182, "a{foo}{b}": 12182,
@@ -14,7 +14,7 @@ func TestOf(t *testing.T) {
 	}
 }
 
-// BenchmarkOf is what a Redis Cluster of several masters adds to the sending of each operation.
+// BenchmarkOf measures the per-operation cost of routing to a Redis Cluster with several masters.
 func BenchmarkOf(b *testing.B) {
 	key := []byte("a1b2c3:000000000004")
 	for b.Loop() {

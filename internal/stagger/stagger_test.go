@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Any nodes of a cluster are apart by at least a third of what they would be if they had the period evenly among them.
+// Any two nodes of a cluster are at least a third as far apart as with even spacing over the period.
 func TestSharesAreApart(t *testing.T) {
 	const nodesMax = 9
 	for first := uint64(1); first < 100; first++ {
@@ -13,7 +13,7 @@ func TestSharesAreApart(t *testing.T) {
 			for a := first; a < first+nodes; a++ {
 				for b := a + 1; b < first+nodes; b++ {
 					apart := math.Abs(Share(a) - Share(b))
-					apart = min(apart, 1-apart) // a period follows the other
+					apart = min(apart, 1-apart) // the period wraps around
 					if apart < 1/float64(3*nodes) {
 						t.Fatalf("nodes %d and %d of %d: %.3f apart", a, b, nodes, apart)
 					}

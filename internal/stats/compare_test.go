@@ -15,7 +15,7 @@ func logNormal(sigma float64) noise {
 	return func(r *rand.Rand) float64 { return math.Exp(sigma * r.NormFloat64()) }
 }
 
-// disturbed is a quiet host on which one run in ten is slowed by up to a half.
+// disturbed models a quiet host on which one run in ten is up to 50% slower.
 func disturbed(r *rand.Rand) float64 {
 	if r.IntN(10) == 0 {
 		return logNormal(.05)(r) * (1 + r.Float64()/2)
@@ -60,7 +60,7 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 			t.Logf("%s, %d runs: coverage %.1f%%, false positives %.1f%%", c.name, n, 100.*float64(covered)/repeats,
 				100.*float64(claimed)/repeats)
 			if float64(covered) < c.coverage*repeats || float64(claimed) > (1-c.coverage)*repeats {
-				t.Errorf("%s, %d runs: covered %d and claimed %d of %d", c.name, n, covered, claimed, repeats)
+				t.Errorf("%s, %d runs: %d covered and %d false positives of %d", c.name, n, covered, claimed, repeats)
 			}
 		}
 	}

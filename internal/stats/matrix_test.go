@@ -61,7 +61,7 @@ func TestPlantedEffects(t *testing.T) {
 			claimed++
 		}
 	}
-	t.Logf("largest effect first and significant: %d of %d; claims without an effect: %d", first, matrices, claimed)
+	t.Logf("largest effect first and significant: %d of %d; false positives: %d", first, matrices, claimed)
 	if first < matrices*95/100 || claimed > matrices*5/100 {
 		t.Fail()
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Of an even number it is the middle of the two in the middle, not the lower one.
+// The median of an even number of values is the mean of the two middle values, not the lower one.
 func TestMedianOfAnEvenNumber(t *testing.T) {
 	for _, c := range []struct {
 		sorted []float64
@@ -21,6 +21,6 @@ func TestMedianOfAnEvenNumber(t *testing.T) {
 		}
 	}
 	if got := Median([]time.Duration{time.Second, 2 * time.Second}); got != 1500*time.Millisecond {
-		t.Errorf("of 1 s and 2 s: got %v, want 1.5 s", got)
+		t.Errorf("median of 1 s and 2 s: got %v, want 1.5 s", got)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// untilDecided simulates an experiment that looks after every round. The host drifts by 50% between rounds, and each
-// run has 10% noise of its own.
+// untilDecided simulates an experiment that tests for a decision after every round. The host drifts by 50% between
+// rounds, and each run has 10% independent noise.
 func untilDecided(random *rand.Rand, rule Rule, factor float64, rounds int) (c Comparison, a, b Group) {
 	for round := 1; round <= rounds && (round == 1 || c.Outcome == Inconclusive); round++ {
 		host := 0.5 * random.NormFloat64()

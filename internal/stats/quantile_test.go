@@ -6,7 +6,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
-// What a histogram says is what the sorted sample says, for every size of the sample.
+// The histogram's quantiles equal those of the sorted sample, for every sample size.
 func TestInHistogramIsTheExactQuantile(t *testing.T) {
 	h := hdrhistogram.New(1, 10_000, 4)
 	var sorted []float64
@@ -19,7 +19,7 @@ func TestInHistogramIsTheExactQuantile(t *testing.T) {
 			t.Fatalf("median of 1 to %d: got %v, want %v", n, got, want)
 		}
 		for _, perMille := range []int{900, 950, 990, 999} {
-			want := (n*perMille + 999) / 1000 // at least so many of n are at or below it
+			want := (n*perMille + 999) / 1000 // the nearest rank
 			if got := InHistogram(h, float64(perMille)/1000); got != float64(want) {
 				t.Fatalf("%d per mille of 1 to %d: got %v, want %d", perMille, n, got, want)
 			}

@@ -48,7 +48,7 @@ func (n blockNoise) block(r *rand.Rand, effect float64) Block {
 	return NewBlock(arms[0][:], arms[1][:], arms[2][:])
 }
 
-// looks is the number of blocks that the budget of a simulated experiment allows.
+// looks is the number of interim analyses, one per block, that the budget of a simulated experiment allows.
 const looks = 30
 
 // stopsWith returns the share of experiments in which some look has the wanted outcome.
@@ -95,7 +95,7 @@ func TestGrossRuleKeepsItsShareOfFalseAlarms(t *testing.T) {
 	for range experiments {
 		var blocks []Block
 		for len(blocks) == 0 || blocks[len(blocks)-1].Effect > 0 { // after a block below 0, the rule cannot apply
-			// So much noise that grossRatioMin does not help.
+			// The noise is so large that grossRatioMin has no effect.
 			a, b, c := 100*r.NormFloat64(), 100*r.NormFloat64(), 100*r.NormFloat64()
 			if blocks = append(blocks, Block{c - (a+b)/2, a - b}); NewSequence(blocks).gross(0, metrics) {
 				alarms++
@@ -127,7 +127,7 @@ func TestLastLookDecidesOnANoisyHost(t *testing.T) {
 	passes, caught := n.stopsWith(GatePass, 0, limit, 400), n.stopsWith(GateRegression, math.Log(1.2), limit, 400)
 	t.Logf("identical builds pass in %.1f%%, and a slowdown of 20%% is detected in %.1f%%", 100*passes, 100*caught)
 	if passes < 0.95 || caught < 0.93 {
-		t.Error("want at least 95 and 93 in 100")
+		t.Error("want a pass rate of at least 0.95 and a detection rate of at least 0.93")
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 )
 
-// On a terminal a line never wraps, however much there is to say, so that the next one can take its place.
+// On a terminal, a long line is truncated instead of wrapped, so that the next line can overwrite it.
 func TestLineFitsTheTerminal(t *testing.T) {
 	var out bytes.Buffer
 	l := New(&out, false)
@@ -30,7 +30,7 @@ func TestLineFitsTheTerminal(t *testing.T) {
 	}
 }
 
-// Without a terminal there are no escapes, and a day has some hundred lines, not 86,400.
+// Without a terminal, the output has no escape sequences, and a day produces a few hundred lines instead of 86,400.
 func TestPlainLinesThinOut(t *testing.T) {
 	var out bytes.Buffer
 	l := New(&out, false)

@@ -15,7 +15,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// saved returns text as Windows saves it: with \r\n, in UTF-16.
+// saved encodes text as Windows does: in UTF-16 with CRLF.
 func saved(text string, order binary.AppendByteOrder, mark bool) []byte {
 	var raw []byte
 	if mark {
@@ -30,14 +30,14 @@ func saved(text string, order binary.AppendByteOrder, mark bool) []byte {
 func TestTextIsTheSameHoweverItWasSaved(t *testing.T) {
 	const want = "name: Größe\ndescription: |\n  one\n\n  two\n"
 	for form, raw := range map[string][]byte{
-		"as it is":                       []byte(want),
-		"with a byte order mark":         []byte("\ufeff" + want),
-		"with Windows line ends":         []byte(strings.ReplaceAll(want, "\n", "\r\n")),
-		"with those of old Macs":         []byte(strings.ReplaceAll(want, "\n", "\r")),
-		"UTF-16 as Windows saves it":     saved(want, binary.LittleEndian, true),
-		"UTF-16 without a mark":          saved(want, binary.LittleEndian, false),
-		"UTF-16 in the other byte order": saved(want, binary.BigEndian, true),
-		"that without a mark":            saved(want, binary.BigEndian, false),
+		"plain UTF-8":                     []byte(want),
+		"with a byte order mark":          []byte("\ufeff" + want),
+		"CRLF line endings":               []byte(strings.ReplaceAll(want, "\n", "\r\n")),
+		"CR line endings":                 []byte(strings.ReplaceAll(want, "\n", "\r")),
+		"UTF-16LE with a byte order mark": saved(want, binary.LittleEndian, true),
+		"UTF-16LE":                        saved(want, binary.LittleEndian, false),
+		"UTF-16BE with a byte order mark": saved(want, binary.BigEndian, true),
+		"UTF-16BE":                        saved(want, binary.BigEndian, false),
 	} {
 		if got, err := Document(raw, 1); err != nil || string(got) != want {
 			t.Errorf("%s: got %q, %v", form, got, err)
@@ -76,7 +76,7 @@ func TestOneDocument(t *testing.T) {
 	}
 }
 
-// multiplied is a scenario of 315 bytes whose aliases stand for 3^20 values and more.
+// multiplied returns a YAML bomb: at most 315 bytes whose nested aliases expand exponentially.
 func multiplied() string {
 	text := "a: &a [x,x,x,x,x,x,x,x,x]\n"
 	for name := 'b'; len(text)+len("b: &b [*a,*a,*a,*a,*a,*a,*a,*a,*a]\n") <= 315; name++ {
@@ -91,20 +91,20 @@ func TestFilesBeyondABoundAreRefusedAtOnce(t *testing.T) {
 		want error
 		line int
 	}{
-		"aliases that multiply": {multiplied(), errMultiplied, 0},
-		"an alias of itself":    {"a: &a [*a]\n", errMultiplied, 0},
-		"a merge that multiplies": {
+		"nested aliases":  {multiplied(), errMultiplied, 0},
+		"recursive alias": {"a: &a [*a]\n", errMultiplied, 0},
+		"repeated merge keys": {
 			"a: &a {b: [" + strings.Repeat("1,", 200) + "]}\nc:\n" + strings.Repeat("- <<: *a\n", 60), errMultiplied, 0,
 		},
-		"200 kB of opened brackets": {strings.Repeat("[", 200_000), errTooLong, 0},
-		"100 kB of opened brackets": {"a: 1\nb: " + strings.Repeat("[", 100_000), errTooNested, 2},
-		"lists in lists":            {strings.Repeat("- ", 60_000), errTooNested, 1},
-		"maps in maps":              {strings.Repeat("{a: ", 30_000), errTooNested, 1},
-		"anchors of anchors":        {"a: " + strings.Repeat("&a ", 40_000), errTooNested, 1},
-		"many values":               {"a: [" + strings.Repeat("1,", 15_000) + "]", errTooMany, 0},
-		"very many values":          {strings.Repeat("- 1\n", 30_000), errTooMany, 0},
-		"a code page":               {"a: 1\nb: K\xf6ln\n", errNotUnicode, 2},
-		"bytes":                     {"a: 1\x00\n", errNotUnicode, 1},
+		"200 kB of opening brackets": {strings.Repeat("[", 200_000), errTooLong, 0},
+		"100 kB of opening brackets": {"a: 1\nb: " + strings.Repeat("[", 100_000), errTooNested, 2},
+		"nested lists":               {strings.Repeat("- ", 60_000), errTooNested, 1},
+		"nested maps":                {strings.Repeat("{a: ", 30_000), errTooNested, 1},
+		"nested anchors":             {"a: " + strings.Repeat("&a ", 40_000), errTooNested, 1},
+		"many values":                {"a: [" + strings.Repeat("1,", 15_000) + "]", errTooMany, 0},
+		"very many values":           {strings.Repeat("- 1\n", 30_000), errTooMany, 0},
+		"Latin-1 text":               {"a: 1\nb: K\xf6ln\n", errNotUnicode, 2},
+		"NUL byte":                   {"a: 1\x00\n", errNotUnicode, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var before, after runtime.MemStats
@@ -116,7 +116,7 @@ func TestFilesBeyondABoundAreRefusedAtOnce(t *testing.T) {
 				t.Errorf("got %#v, want %v in line %d", err, c.want, c.line)
 			}
 			if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 100 {
-				t.Errorf("took %d MiB, want at most 100", took)
+				t.Errorf("allocated %d MiB, want at most 100", took)
 			}
 		})
 	}
@@ -126,7 +126,7 @@ func TestFilesBeyondABoundAreRefusedAtOnce(t *testing.T) {
 	}
 }
 
-// A file of 120 MB is not read to its end: what is too long is known after BytesMax.
+// Read stops after BytesMax, instead of reading all 120 MB.
 func TestLongFileIsNotRead(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "long.yaml")
 	if err := os.WriteFile(name, []byte("description: long\n"), 0o600); err != nil {
@@ -146,11 +146,11 @@ func TestLongFileIsNotRead(t *testing.T) {
 		t.Errorf("got %v, want %v", err, errTooLong)
 	}
 	if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 2 {
-		t.Errorf("took %d MiB, want at most 2", took)
+		t.Errorf("allocated %d MiB, want at most 2", took)
 	}
 }
 
-// FuzzDocument: whatever the file has, its decoder is not given more than it can bear.
+// FuzzDocument checks that decoding any accepted document takes bounded time and memory.
 func FuzzDocument(f *testing.F) {
 	for _, text := range []string{
 		"a: 1\n", multiplied(), "a: &a {b: *a}\n", "[[[{a: ", "? - !!x &y z\n", "---\n...\n%Y\n",
@@ -162,16 +162,16 @@ func FuzzDocument(f *testing.F) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		begun := time.Now()
-		endless := time.AfterFunc(10*time.Second, func() { panic(fmt.Sprintf("no end with %q", raw)) })
+		endless := time.AfterFunc(10*time.Second, func() { panic(fmt.Sprintf("timed out on %q", raw)) })
 		defer endless.Stop()
 		text, err := Document(raw, 1)
 		if err == nil {
 			var decoded any
-			_ = yaml.Unmarshal(text, &decoded) // it may be no YAML
+			_ = yaml.Unmarshal(text, &decoded) // the text may be invalid YAML
 		}
 		runtime.ReadMemStats(&after)
 		if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 100 {
-			t.Errorf("%d bytes took %d MiB in %v", len(raw), took, time.Since(begun))
+			t.Errorf("%d bytes of input allocated %d MiB in %v", len(raw), took, time.Since(begun))
 		}
 	})
 }

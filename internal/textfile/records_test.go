@@ -11,11 +11,11 @@ func TestRowsAreBounded(t *testing.T) {
 		text string
 		ok   bool
 	}{
-		"short rows":           {strings.Repeat("1,\"a\nb\",3\n", RecordBytesMax), true},
-		"the longest":          {long + "\n" + long + "\n", true},
-		"one byte more":        {"1\nx" + long + "\n", false},
-		"one without an end":   {strings.Repeat("x", 2*RecordBytesMax), false},
-		"lines within a quote": {"1,\"" + strings.Repeat("x\n", RecordBytesMax), false},
+		"short rows":         {strings.Repeat("1,\"a\nb\",3\n", RecordBytesMax), true},
+		"maximum length":     {long + "\n" + long + "\n", true},
+		"one byte too long":  {"1\nx" + long + "\n", false},
+		"unterminated row":   {strings.Repeat("x", 2*RecordBytesMax), false},
+		"unterminated quote": {"1,\"" + strings.Repeat("x\n", RecordBytesMax), false},
 	} {
 		for _, step := range []int{7, 4096, len(c.text)} {
 			var r Records

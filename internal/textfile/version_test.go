@@ -10,8 +10,8 @@ func TestVersion(t *testing.T) {
 		"node: 1\nversion: 1\n":          "",
 		"version: 2\n":                   "",
 		`{"pid": 3, "version": 2}`:       "",
-		"raft:\n  version: 9\n":          "", // not at the top
-		"version: [\n":                   "", // whoever reads the rest says that it is no YAML
+		"raft:\n  version: 9\n":          "", // not a top-level key
+		"version: [\n":                   "", // the decoder reports the syntax error later
 		"- version: 9\n":                 "",
 		"node: 1\nversion: 3\nnew: x\n":  "version: found 3, this raftmark reads versions 1 to 2" + newer,
 		"{\n\"pid\": 3, \"version\": 7}": "version: found 7, this raftmark reads versions 1 to 2" + newer,
@@ -30,7 +30,7 @@ func TestVersion(t *testing.T) {
 			t.Errorf("%q: got %q, want %q", text, err, want)
 		}
 		if refused, ok := err.(*Error); !ok || refused.Line != 2 { //nolint:errorlint // Document wraps nothing
-			t.Errorf("%q: got line of %#v, want 2", text, err)
+			t.Errorf("%q: got %#v, want line 2", text, err)
 		}
 	}
 }

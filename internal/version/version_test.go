@@ -11,7 +11,7 @@ const (
 	pseudo = "v0.0.0-20261221205442-4c592127d5ae"
 )
 
-// TestOf is for what TestEveryWayOfBuilding cannot build: other gits, other programs.
+// TestOf covers the cases that TestEveryWayOfBuilding cannot build: other git versions and third-party programs.
 func TestOf(t *testing.T) {
 	stamped := func(path, version string) *debug.BuildInfo {
 		return &debug.BuildInfo{Main: debug.Module{Path: path, Version: version}, Settings: []debug.BuildSetting{
@@ -24,19 +24,19 @@ func TestOf(t *testing.T) {
 		info                *debug.BuildInfo
 		want                Build
 	}{
-		{"nothing known", here, archive, &debug.BuildInfo{}, Build{Version: "(devel)"}},
-		{"a trimmed path in a module below this one", modulePath + "@v0.0.0/internal/version/version.go", archive,
+		{"no build information", here, archive, &debug.BuildInfo{}, Build{Version: "(devel)"}},
+		{"nested module with a trimmed path", modulePath + "@v0.0.0/internal/version/version.go", archive,
 			stamped(modulePath+"/bench/peers", pseudo), Build{Version: pseudo, Commit: hash, Dirty: true}},
-		{"a module below this one", here, archive, stamped(modulePath+"/bench/peers", pseudo+"+dirty"),
+		{"nested module", here, archive, stamped(modulePath+"/bench/peers", pseudo+"+dirty"),
 			Build{Version: pseudo + "+dirty", Commit: hash, Dirty: true}},
-		{"somebody else's program, a copy of the sources beside it", here, archive, stamped("example.com/theirs", "v7.0.0"),
+		{"third-party program with a local copy of the sources", here, archive, stamped("example.com/theirs", "v7.0.0"),
 			Build{Version: "(devel)"}},
-		{"somebody else's program", "/go/pkg/mod/" + modulePath + "@v1.2.3/internal/version/version.go", archive,
+		{"third-party program", "/go/pkg/mod/" + modulePath + "@v1.2.3/internal/version/version.go", archive,
 			stamped("example.com/theirs", "v7.0.0"), Build{Version: "v1.2.3", Commit: "v1.2.3"}},
-		{"an archive of a git that describes nothing", here,
+		{"archive from a git without describe support", here,
 			"commit " + hash + "\ntime 1797886482\ntag %(describe:tags=true,match=v*)\n", stamped(modulePath, ""),
 			Build{Version: pseudo, Commit: hash}},
-		{"an archive of a tree, which has no commit", here, "commit \ntime \ntag \n", &debug.BuildInfo{},
+		{"archive of a tree, without a commit", here, "commit \ntime \ntag \n", &debug.BuildInfo{},
 			Build{Version: "(devel)"}},
 	} {
 		c.want.Go = runtime.Version()

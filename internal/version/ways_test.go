@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// program prints what it was built from.
+// program prints its version information.
 const program = `package main
 
 import (
@@ -22,8 +22,8 @@ import (
 func main() { _ = json.NewEncoder(os.Stdout).Encode(version.Of()) }
 `
 
-// workshop is a repository with this package and a small program, and the environment to build it in. Without a
-// network, the module comes from that repository, and the one that it needs from what this test was built with.
+// workshop is a repository with this package and a small program, and an offline build environment. The module comes
+// from that repository, and its dependency comes from the module cache of this test.
 type workshop struct {
 	*testing.T
 	root, repository string
@@ -76,7 +76,7 @@ func (w *workshop) run(dir, name string, args ...string) string {
 	return string(out)
 }
 
-// commit commits everything and returns the hash, and the pseudo-version without what stands before the time.
+// commit commits all files, and returns the hash and the pseudo-version's time and hash suffix.
 func (w *workshop) commit() (hash, suffix string) {
 	w.Helper()
 	w.run(w.repository, "git", "add", ".")
@@ -86,7 +86,8 @@ func (w *workshop) commit() (hash, suffix string) {
 	return hash, suffix
 }
 
-// expect builds the program in dir, or installs the version of it that is given instead, and compares what it says.
+// expect builds the program and checks the version that it reports. from is a source directory, or a version for go
+// install.
 func (w *workshop) expect(way, from string, want Build, flags ...string) {
 	w.Helper()
 	if filepath.IsAbs(from) {
@@ -106,7 +107,7 @@ func (w *workshop) expect(way, from string, want Build, flags ...string) {
 	}
 }
 
-// archived returns the folder with the sources of a revision, as git archives them.
+// archived extracts a git archive of the revision, and returns the directory.
 func (w *workshop) archived(revision string) string {
 	w.Helper()
 	dir := filepath.Join(w.root, "archives", revision)
@@ -116,7 +117,7 @@ func (w *workshop) archived(revision string) string {
 	return dir
 }
 
-// TestEveryWayOfBuilding builds a program in each way that a user has, from before, at and after a release.
+// TestEveryWayOfBuilding builds a program by each supported method, before, at and after a release.
 func TestEveryWayOfBuilding(t *testing.T) {
 	t.Setenv("TZ", "UTC")
 	w := newWorkshop(t)
@@ -128,7 +129,7 @@ func TestEveryWayOfBuilding(t *testing.T) {
 	w.expect("go install", "main", short)
 	cached := filepath.Join(w.root, "cache", modulePath+"@"+before.Version)
 	w.expect("the module's zip, unpacked", cached, short)
-	w.expect("nothing to know it from", cached, Build{Version: unknown}, "-trimpath")
+	w.expect("the module's zip with -trimpath", cached, Build{Version: unknown}, "-trimpath")
 
 	w.run(w.repository, "git", "tag", "v0.3.0")
 	release := Build{Version: "v0.3.0", Commit: first}
@@ -142,10 +143,10 @@ func TestEveryWayOfBuilding(t *testing.T) {
 	after := Build{Version: "v0.3.1-0." + suffix, Commit: second}
 	w.expect("a checkout after a release", w.repository, after)
 
-	// Sources that lie in another repository are not of its commit.
+	// Sources inside an unrelated repository must not report that repository's commit.
 	w.run(w.root, "git", "init", "-q")
 	w.run(w.root, "git", "commit", "-q", "--allow-empty", "-m", "theirs")
 	w.expect("an archive in another repository", w.archived(second), after)
 	w.expect("a zip in another repository", cached, short)
-	w.expect("the same, its folder forgotten", cached, Build{Version: unknown}, "-trimpath")
+	w.expect("a zip in another repository with -trimpath", cached, Build{Version: unknown}, "-trimpath")
 }

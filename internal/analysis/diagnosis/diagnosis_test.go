@@ -14,11 +14,11 @@ import (
 
 const ms = time.Millisecond
 
-// costs are those of one synthetic commit.
+// costs lists the stage durations of one synthetic commit.
 type costs struct{ lag, window, transit, fsync, apply time.Duration }
 
-// synthetic observes 1000 writes, one per second, through leader 1 and follower 2. change sets the costs of each, and
-// can add marks to the follower's journal; both nodes retransmit.
+// synthetic returns a recording of 1000 writes, one per second, through leader 1 and follower 2. change sets the costs
+// of each write, and can add marks to the follower's journal. Retransmission marks are added to both journals.
 func synthetic(change func(i int, c *costs, during func(telemetry.Kind, uint64, time.Duration))) Recording {
 	series := map[seriesKey][]telemetry.Mark{}
 	o := Observation{From: time.Second, To: 1001 * time.Second}
@@ -71,7 +71,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 	always := func(change func(*costs)) func(int, *costs, marker) {
 		return func(_ int, c *costs, _ marker) { change(c) }
 	}
-	// stalls makes 1% of the fsyncs slow, and marks one write in every so many.
+	// stalls makes 1% of the fsyncs slow, and adds a mark of the given kind to write i if i%every == 0.
 	stalls := func(kind telemetry.Kind, amount time.Duration, every int) func(int, *costs, marker) {
 		return func(i int, c *costs, during marker) {
 			if i%100 == 0 {
@@ -235,7 +235,7 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// A leader that replied before its own write ended has waited for the second follower, and not for its disk.
+// If the leader replies before its own write completes, it waited for the second follower and not for its own disk.
 func TestUnsyncedApplyHasNoLeaderWriteOnItsPath(t *testing.T) {
 	marks := func(at, until Micros) []mark { return []mark{{term: 1, index: 1, at: at, until: until}} }
 	for written, want := range map[Micros]struct{ quorum, writer uint64 }{250: {2, 1}, 20_000: {3, 0}} {
@@ -254,7 +254,7 @@ func TestUnsyncedApplyHasNoLeaderWriteOnItsPath(t *testing.T) {
 			}
 		}
 		if c.Quorum != want.quorum || writer != want.writer {
-			t.Errorf("leader's write ends at %d: quorum by %d, a write of node %d; want %+v", written, c.Quorum, writer, want)
+			t.Errorf("leader's write done at %d: got quorum node %d, writer %d; want %+v", written, c.Quorum, writer, want)
 		}
 	}
 }

@@ -17,8 +17,8 @@ func codesOf(d Diagnosis) (codes []Code) {
 	return codes
 }
 
-// The files are observations of a real cluster by explain --admin --save or by a benchmark, without their
-// slowest requests.
+// The files were recorded on a real cluster, by explain --admin --save or by a benchmark. Their slowest requests were
+// removed.
 func TestRecordedIncidents(t *testing.T) {
 	for name, want := range map[string]struct {
 		codes []Code

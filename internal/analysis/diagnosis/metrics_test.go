@@ -107,13 +107,13 @@ func TestMetricsOfOneAlteredMember(t *testing.T) {
 		{"wrong address", "", fail(0, false)},
 		{"removed peer", "nothing", add(scraped.PeersConnected, -1, 0)},
 		{"full", "db-size (node 2)", add(scraped.DatabaseSize, 2<<30, 0)},
-		{"collects", "gc (node 2)", add(scraped.GC, 0, 0.3)},
-		{"waits", "cpu (node 2)", add(scraped.RunQueue, 0, 2)},
+		{"GC pauses", "gc (node 2)", add(scraped.GC, 0, 0.3)},
+		{"run-queue wait", "cpu (node 2)", add(scraped.RunQueue, 0, 2)},
 		{"shares a small host", "nothing", add(scraped.RunQueue, 0, 0.7)},
-		{"elects", "election", add(scraped.LeaderChanges, 0, 1)},
+		{"leader changes", "election", add(scraped.LeaderChanges, 0, 1)},
 		{"applies late", "apply (node 2)", add(scraped.AppliedIndex, -50, 0)},
 		{"distant", "link-delay (to node 2)", add(scraped.CommitIndex, -3, 0)},
-		{"probed", "link-delay (to node 2)", func(s *scraped.Scrape) {
+		{"slow peer round trip", "link-delay (to node 2)", func(s *scraped.Scrape) {
 			s.Values[scraped.PeerRoundTrip] = scraped.Value{Sum: s.At / 10, Count: s.At}
 		}},
 	} {

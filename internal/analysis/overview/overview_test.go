@@ -28,11 +28,11 @@ func TestUnexpectedFiles(t *testing.T) {
 		t.Error("read an index above the size limit")
 	}
 	if Is(dir) {
-		t.Error("took a result for an overview")
+		t.Error("a result directory was recognized as an overview")
 	}
 }
 
-// Rendering writes into the parts, so an index must not lead anywhere but into or next to its directory.
+// Rendering writes into the directories of the parts, so Read must accept only plain directory names for them.
 func FuzzRead(f *testing.F) {
 	for _, name := range []string{"a", "", ".", "..", "../a", "/a", "a/b"} {
 		f.Add(`{"schema": "raftmark.overview/1", "parts": {"standard": "` + name +

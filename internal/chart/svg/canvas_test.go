@@ -20,7 +20,7 @@ func pathOf(points ...vg.Point) vg.Path {
 	return path
 }
 
-// Each case says what is drawn on 100 × 100 units, counted from below, and the SVG, which is counted from above.
+// Each case draws on a canvas of 100 × 100 units. The canvas's y axis points up, and the SVG's y axis points down.
 func TestCanvasIsShortAndExact(t *testing.T) {
 	box := pathOf(at(10, 10), at(20, 10), at(20, 15), at(10, 15))
 	box.Close()
@@ -31,29 +31,29 @@ func TestCanvasIsShortAndExact(t *testing.T) {
 		name, want string
 		draw       func(v *Canvas)
 	}{
-		{"steps in one direction are one", `<path class="s-blue" d="M0 100h30v-10l.5-.5.5 1"/>`, func(v *Canvas) {
+		{"collinear segments are merged", `<path class="s-blue" d="M0 100h30v-10l.5-.5.5 1"/>`, func(v *Canvas) {
 			v.Stroke(pathOf(at(0, 0), at(10, 0), at(30, 0), at(30, 10), at(30.5, 10.5), at(31, 9.5)))
 		}},
-		{"a way back is kept", `<path class="s-blue" d="M0 100h30-10"/>`, func(v *Canvas) {
+		{"reversal is kept", `<path class="s-blue" d="M0 100h30-10"/>`, func(v *Canvas) {
 			v.Stroke(pathOf(at(0, 0), at(30, 0), at(20, 0)))
 		}},
-		{"rounding does not add up", `<path class="s-blue" d="M0 100l.3-.3.4-.4.3-.3"/>`, func(v *Canvas) {
+		{"rounding errors do not accumulate", `<path class="s-blue" d="M0 100l.3-.3.4-.4.3-.3"/>`, func(v *Canvas) {
 			v.Stroke(pathOf(at(0, 0), at(.34, .34), at(.68, .68), at(1.02, 1.02)))
 		}},
-		{"lines of one look are one path", `<path class="s-blue" d="M0 100h10M0 90h10"/>`, func(v *Canvas) {
+		{"lines of one style share a path", `<path class="s-blue" d="M0 100h10M0 90h10"/>`, func(v *Canvas) {
 			v.Stroke(pathOf(at(0, 0), at(10, 0)))
 			v.Stroke(pathOf(at(0, 10), at(10, 10)))
 		}},
-		{"translucent lines are not", `<path class="s-blue" stroke-opacity=".5" d="M0 100h10"/>
+		{"translucent lines stay separate", `<path class="s-blue" stroke-opacity=".5" d="M0 100h10"/>
 <path class="s-blue" stroke-opacity=".5" d="M0 90h10"/>`, func(v *Canvas) {
 			v.SetColor(color.NRGBA{B: 0xFF, A: 0x80})
 			v.Stroke(pathOf(at(0, 0), at(10, 0)))
 			v.Stroke(pathOf(at(0, 10), at(10, 10)))
 		}},
-		{"the last side of a box is closed", `<path class="f-blue" d="M10 90h10v-5h-10z"/>`, func(v *Canvas) { v.Fill(box) }},
-		{"a circle is two halves", `<path class="f-blue" d="M53 50a3 3 0 0 0-6 0 3 3 0 0 0 6 0"/>`,
+		{"box ends with closepath", `<path class="f-blue" d="M10 90h10v-5h-10z"/>`, func(v *Canvas) { v.Fill(box) }},
+		{"circle uses two arcs", `<path class="f-blue" d="M53 50a3 3 0 0 0-6 0 3 3 0 0 0 6 0"/>`,
 			func(v *Canvas) { v.Fill(circle) }},
-		{"what is moved and turned", `<path class="s-blue" d="M10 100v-5"/>`, func(v *Canvas) {
+		{"translation and rotation", `<path class="s-blue" d="M10 100v-5"/>`, func(v *Canvas) {
 			v.Push()
 			v.Translate(at(10, 0))
 			v.Rotate(math.Pi / 2)

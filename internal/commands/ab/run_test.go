@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// modeled is a build whose operations report the latency of a model, so that no result depends on the host's speed.
+// modelled is a fake build that computes its latencies, so that no result depends on the host's speed.
 type modelled struct {
 	fsyncsPerWrite  int64
 	started, closed atomic.Int64

@@ -53,7 +53,7 @@ func newWorld(seed uint64, f flaw) *world {
 	return w
 }
 
-// serve returns a batch of entries that arrives at the given time.
+// serve simulates a batch of entries that arrives at the given time, and returns it as one operation.
 func (w *world) serve(arm Arm, at, work time.Duration, entries int) operation {
 	start, before := at, w.entries[arm]
 	if w.entries[arm] += entries; arm == New {
@@ -74,7 +74,7 @@ func (w *world) serve(arm Arm, at, work time.Duration, entries int) operation {
 	return operation{Span: hostwatch.Span{From: at, To: end}}
 }
 
-// closed simulates a closed loop in which one operation stands for a batch of entries.
+// closed simulates a closed loop in which one operation represents a batch of entries.
 func (w *world) closed(work time.Duration, operations, entries int) (p Phase) {
 	for range DefaultRounds {
 		var r Round

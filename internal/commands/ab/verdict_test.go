@@ -83,7 +83,7 @@ func TestDecide(t *testing.T) {
 		{"extra fsync", synthetic(3, always(Fsyncs, 2)), ten, Regression, Fsyncs, Regression, true},
 		{"ignored", synthetic(6, always(Fsyncs, 2)), ignoring, Pass, Fsyncs, Ignored, true},
 		{"own limit", synthetic(6, always(Fsyncs, 2)), named(Fsyncs, 1.5), Pass, Fsyncs, Pass, true},
-		{"below the floor", synthetic(6, always(Allocations, 9)), ten, Pass, Allocations, Pass, true},
+		{"below the minimum change", synthetic(6, always(Allocations, 9)), ten, Pass, Allocations, Pass, true},
 		{"suspected count", synthetic(6, always(Fsyncs, 1.11)), ten, Inconclusive, Fsyncs, Suspected, false},
 		{"noisy tail", synthetic(6, noisyTail), ten, Pass, ServiceP99, Inconclusive, true},
 		{"required tail", synthetic(6, noisyTail), named(ServiceP99, 0.1), Inconclusive, ServiceP99, Inconclusive, false},

@@ -95,7 +95,7 @@ func TestMergeBaseAndShallowClone(t *testing.T) {
 		}
 	}
 	if _, err := shallow.Resolve(t.Context(), "HEAD^"); err == nil || !strings.Contains(err.Error(), "--unshallow") {
-		t.Errorf("got %v, want the way to deepen the clone", err)
+		t.Errorf("got %v, want a hint to deepen the clone", err)
 	}
 }
 
@@ -158,7 +158,7 @@ func TestInterruptEndsTheBuildAndItsChildren(t *testing.T) {
 		defer close(closed)
 		pipe, _ := os.Open(fifo) // returns when the child runs
 		cancel()
-		_, _ = pipe.Read(make([]byte, 1)) // returns when the child is gone
+		_, _ = pipe.Read(make([]byte, 1)) // returns when the child has exited
 		_ = pipe.Close()
 	}()
 	if _, err := made(ctx, t, b, "HEAD"); err == nil || ctx.Err() == nil {

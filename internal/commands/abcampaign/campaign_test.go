@@ -28,7 +28,7 @@ import (
 
 var (
 	out       = flag.String("out", "", "directory for builds and results; complete runs in it are reused")
-	only      = flag.String("plants", "", "names of the plants, with commas; default all")
+	only      = flag.String("plants", "", "comma-separated names of the plants; default all")
 	record    = flag.Duration("record", 8*time.Minute, "duration of the recording of each plant; 0 for only real runs")
 	runs      = flag.Int("runs", 10, "real runs per plant")
 	budget    = flag.Duration("budget", ab.DefaultBudget, "budget of a real or resampled comparison")
@@ -36,7 +36,7 @@ var (
 	limit     = flag.Duration("limit", 170*time.Minute, "time after which no further real run starts")
 )
 
-// series is the comparisons of one plant.
+// series holds the comparisons of one plant with the base.
 type series struct {
 	plant      mutants.Mutant
 	executable string
@@ -74,7 +74,7 @@ func TestCampaign(t *testing.T) {
 			save(t, text)
 		}
 	}
-	// The plants take turns, so that each has about as many runs if the time is up.
+	// Interleave the plants, so that they have similar numbers of runs if the time limit is reached.
 	for run := 1; run <= *runs; run++ {
 		for _, s := range all {
 			if time.Since(began) < *limit {
@@ -162,10 +162,10 @@ func (s *series) compare(t *testing.T, base, name string, args ...string) abrepo
 	return r
 }
 
-// resampled records the plant once, and returns its rows.
+// resampled records the plant once, and returns its table rows.
 func (s *series) resampled(t *testing.T, base string) string {
 	duration := *record
-	if s.plant.Name == "extra-fsync" || s.plant.Name == "apply-sleep" { // a few blocks decide
+	if s.plant.Name == "extra-fsync" || s.plant.Name == "apply-sleep" { // a few blocks suffice
 		duration /= 3
 	}
 	whole := s.compare(t, base, "recording", "--full", "--budget", duration.String())
@@ -180,7 +180,7 @@ func (s *series) resampled(t *testing.T, base string) string {
 	limits := ab.Limits{All: s.limit}
 	rows := fmt.Sprintf("| %s | %s %s\n", s.plant.Name, start, rates(s.limit, resample(blocks, limits, false)))
 	if strings.HasPrefix(s.plant.Name, "slower-") {
-		// Only the throughput changes by the planted amount. The other metrics change more, and are easier to decide.
+		// Only the throughput changes by the injected amount. The other metrics change more, and are easier to decide.
 		limits.Ignored = slices.DeleteFunc(ab.MetricNames(), func(name string) bool { return name == ab.Throughput })
 		rows += fmt.Sprintf("| %s, throughput only | %s %s\n", s.plant.Name, start,
 			rates(s.limit, resample(blocks, limits, false)))

@@ -9,7 +9,7 @@ import (
 
 const root = "../../.."
 
-// plants returns the new builds. The first has no change.
+// plants returns the builds under test. Each has one injected regression, except the first, which is unchanged.
 func plants() []mutants.Mutant {
 	return []mutants.Mutant{
 		{Name: "identical"}, slowdown(5), slowdown(10), slowdown(20),

@@ -19,8 +19,8 @@ import (
 )
 
 var (
-	baseRevision = flag.String("base", "", "revision with which TestTransportsKeepTheirSpeed compares")
-	newRevision  = flag.String("new", "HEAD", "revision that it tests")
+	baseRevision = flag.String("base", "", "base revision for TestTransportsKeepTheirSpeed")
+	newRevision  = flag.String("new", "HEAD", "revision under test")
 )
 
 // TestTransportsKeepTheirSpeed applies the test of raftmark ab to the transports alone. Raft batches its entries, so a

@@ -28,7 +28,7 @@ var (
 	budget     = flag.Duration("budget", ab.DefaultBudget, "maximum time for measuring")
 )
 
-// watched is a cluster with the live page of a benchmark, which works only during the cluster's own turns.
+// watched is a cluster with a benchmark's live page, which is active only during the cluster's own turns.
 type watched struct {
 	*raftmark
 	t      *testing.T
@@ -38,7 +38,7 @@ type watched struct {
 }
 
 // Observe implements ab.Observer. A turn lasts about a second. In that time, the page polls the nodes twice, and a
-// browser fetches the state once. The page diagnoses one second in ten, and this does so more often.
+// browser fetches the state once. The real page runs a diagnosis for one second in ten; this test runs it more often.
 func (w *watched) Observe() (loadgen.Recorder, func()) {
 	stopWatching, stopMeasuring := w.board.Watch(w.Cluster, false), w.board.Measure()
 	w.turns++
@@ -114,7 +114,7 @@ func TestOverheadOfTelemetry(t *testing.T) {
 	})
 }
 
-// compare requires that a default cluster with an addition passes against a base with the given setting.
+// compare checks that a default cluster, wrapped by add, passes against a base with the given setting.
 func compare(t *testing.T, o ab.Options, baseSetting string, add func(*raftmark) ab.Cluster) {
 	base, baseErr := NewPlan(DefaultScenario, "", []string{baseSetting})
 	plan, err := NewPlan(DefaultScenario, "", nil)
@@ -132,7 +132,7 @@ func compare(t *testing.T, o ab.Options, baseSetting string, add func(*raftmark)
 	o.Dir, o.Workload, o.Timeout = t.TempDir(), plan.Workload(), time.Duration(plan.Scenario.Load.Timeout)
 	o.Open = ab.DefaultOpen
 	o.Clients, o.Seed, o.Budget, o.Limits.All = ab.DefaultClients, 1, *budget, ab.DefaultLimit
-	// The addition's own requests to the admin port would count as the cost of commits.
+	// The wrapper's own requests to the admin port would count as the cost of commits.
 	o.Limits.Ignored = []string{ab.Allocations, ab.AllocatedBytes, ab.Syscalls, ab.WrittenBytes}
 	o.Progress = func(v ab.Verdict, elapsed time.Duration) { t.Log(abreport.Progress(v, elapsed)) }
 	result, err := ab.Run(t.Context(), o)

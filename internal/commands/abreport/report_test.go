@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/abbuild"
 )
 
-// result has a noisy p99, and the given median latency of the new build in each block. That of the base is 100 µs.
+// result returns blocks with a noisy p99 and the given median latencies of the new build. The base's median is 100 µs.
 func result(p50s ...float64) (r ab.Result) {
 	for i, p50 := range p50s {
 		p := ab.Phase{Rounds: make([]ab.Round, 1)}

@@ -55,7 +55,7 @@ func TestTheShortestAcceptableTimeoutIsAdvised(t *testing.T) {
 	}
 }
 
-// The estimates must fall with the timeout by themselves, before makeMonotone corrects them.
+// The raw estimates must decrease as the timeout grows, even before makeMonotone corrects them.
 func TestSpuriousElectionsFallWithTheTimeout(t *testing.T) {
 	o := Options{Network: Network{RoundTrip: ms}, Pauses: pausesOf(t, "120ms/1h,400ms/6h")}
 	before := math.Inf(1)

@@ -182,7 +182,7 @@ func TestActionChangesOnlyTheFuture(t *testing.T) {
 	if slices.ContainsFunc(acted[8:], func(f frame) bool { return f.Say != "" }) {
 		t.Error("the story continues after the reader's action")
 	}
-	// The held timers run again, so another node takes over.
+	// The action resumes the paused timers, so another node becomes leader.
 	if end := summary(acted[len(acted)-1]); !strings.HasPrefix(end, "d") || !strings.Contains(end, " l") {
 		t.Errorf("ends in %s, want node 1 down and another leader", end)
 	}
@@ -235,7 +235,7 @@ func TestCodeLinksNameFunctions(t *testing.T) {
 	}
 }
 
-// checkAnswer fails if a query is not deterministic, is unbounded, or violates safety without the prepared disks.
+// checkAnswer fails if a query yields too many frames, or violates safety in any scene except direct-switch.
 func checkAnswer(t *testing.T, query string) {
 	var a answer
 	a.Lessons = lessons()

@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// The command asks its destination, with what the flags mean, before anything is opened: every fault is one error, a
-// usage error.
+// The command passes the parsed flags to Destination.Check before it opens the target. All validation errors are
+// combined into one usage error.
 func TestCheckAsksTheDestination(t *testing.T) {
 	var reach Reach
 	var load loadgen.Options

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// gone is a reader that ended after some writes.
+// gone is a pipe whose reader exits after a number of writes.
 type gone struct{ left int }
 
 func (g *gone) Write(b []byte) (int, error) {
@@ -19,7 +19,7 @@ func (g *gone) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// Figures whose reader is gone are in a file, all of them, and somebody is told where.
+// If the reader exits, the complete output is saved to a file, and a note reports the path.
 func TestFiguresOutliveTheirReader(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var notes bytes.Buffer
@@ -31,18 +31,18 @@ func TestFiguresOutliveTheirReader(t *testing.T) {
 	}
 	text, err := os.ReadFile(out.file.Name())
 	if err != nil || string(text) != "p50 1ms\np99 2ms\nVALID\n" || !strings.Contains(notes.String(), out.file.Name()) {
-		t.Errorf("got %q, %v; said %q", text, err, notes.String())
+		t.Errorf("got %q, %v; notes: %q", text, err, notes.String())
 	}
-	// Another run of the same terminal ends with it, and keeps its own.
+	// A second run that loses the same terminal gets its own file.
 	other := &fallbackWriter{to: &gone{}, notes: &notes, dirs: []string{"."}}
 	if _, err := other.Write([]byte("p50 5ms\n")); err != nil || other.file.Name() == out.file.Name() {
-		t.Errorf("both are in %s, %v", out.file.Name(), err)
+		t.Errorf("both runs wrote to %s, %v", out.file.Name(), err)
 	}
-	// Nowhere to write to: then they are said.
+	// If no directory is writable, the output is appended to the notes.
 	notes.Reset()
 	k := &fallbackWriter{to: &gone{}, notes: &notes, dirs: []string{"/nowhere"}, all: []byte("p50 1ms\n")}
 	k.keep(errors.New("broken pipe"))
 	if !strings.HasSuffix(notes.String(), "\np50 1ms\n") {
-		t.Errorf("said %q", notes.String())
+		t.Errorf("got notes %q, want them to end with the output", notes.String())
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// forgetful takes operations and never says what became of them, not even when it is closed.
+// forgetful is a target that accepts operations and never completes them, even when it is closed.
 type forgetful struct{ first func() }
 
 func (f forgetful) Submit(*loadgen.Op, func(*loadgen.Op)) { f.first() }
@@ -23,8 +23,8 @@ func (forgetful) WaitReady(context.Context) error         { return nil }
 func (forgetful) Leader() string                          { return "" }
 func (forgetful) Settings() any                           { return nil }
 
-// Operations that never ended are in no history, and may have been applied: no check may take it for whole. Nor may it
-// find the history of another run while this one goes on, or when it was killed.
+// Operations that never completed are missing from the history but may have been applied, so the history must be marked
+// incomplete. The file must not contain an earlier run's history during this run, because this run may be killed.
 func TestHistoryWithoutWhatNeverEnded(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "h.csv.gz")
 	if err := (&check.History{Ops: make([]check.Op, 3)}).WriteFile(path); err != nil {
@@ -55,11 +55,11 @@ func TestHistoryWithoutWhatNeverEnded(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if h := history(); h.Dropped != 10 {
-		t.Errorf("got %+v, want 10 operations that are missing", h)
+		t.Errorf("got %+v, want 10 dropped operations", h)
 	}
 }
 
-// A disk that is too small is announced; a pipe needs none.
+// A history that will not fit on the disk causes a warning, unless the path is not a regular file.
 func TestRoomForTheHistory(t *testing.T) {
 	f := &loadFlags{opts: loadgen.Options{
 		Schedule: loadgen.ScheduleRamp, Rate: 1, RampTo: 1e9, Duration: 1e5 * time.Hour,
@@ -73,7 +73,7 @@ func TestRoomForTheHistory(t *testing.T) {
 		h.warnIfDiskFull(f, &notes)
 		h.end()
 		if got := strings.Contains(notes.String(), "it will be incomplete"); got != want {
-			t.Errorf("%s: said %q", path, notes.String())
+			t.Errorf("%s: got notes %q", path, notes.String())
 		}
 	}
 }

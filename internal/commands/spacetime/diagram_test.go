@@ -36,13 +36,13 @@ func TestTheLongestFailoverIsDrawn(t *testing.T) {
 	}
 	if len(d.Messages) != 5 || d.Messages[0].Family != plot.FamilyVote ||
 		!strings.HasSuffix(d.Title, "omitted: 5 heartbeats") {
-		t.Errorf("got %d messages, %q; want the votes, and who is left out", len(d.Messages), d.Title)
+		t.Errorf("got %d messages, %q; want the votes, and a title that lists the omitted messages", len(d.Messages), d.Title)
 	}
 }
 
 func TestAPartBehindTheEndIsRefused(t *testing.T) {
 	_, err := Seed(record(), Part{From: time.Minute, MessagesMax: 1})
 	if err == nil || !strings.Contains(err.Error(), "3s") {
-		t.Errorf("got %v, want the end of the run", err)
+		t.Errorf("got %v, want an error that states the duration of the run", err)
 	}
 }

@@ -56,7 +56,7 @@ func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
 		cancel(stop)
 	}})
 	if err == nil || len(begun) != 1 || begun[0] != plan.Cells[3].Name() {
-		t.Errorf("begun: %v, %v; want the last cell, and an error", begun, err)
+		t.Errorf("started cells: %v, %v; want the last cell, and an error", begun, err)
 	}
 }
 
@@ -86,13 +86,13 @@ func TestACellOfABusyMachineIsMeasuredAgain(t *testing.T) {
 		`{"arms": [{"validity": ["run 1: the wire was late: the machine was too busy"]}]}`)
 	again := false
 	ctx, cancel := context.WithCancel(t.Context())
-	_ = Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) { again = true; cancel() }}) // it is broken off
+	_ = Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) { again = true; cancel() }}) // canceled early
 	if !again {
-		t.Error("a cell that the machine was too busy for is finished")
+		t.Error("a cell that was invalid because of a busy host was not measured again")
 	}
 }
 
-// Notes say what was on its way to be a fault; and what was lost beside a busy machine is not measured away.
+// Notes and warnings do not invalidate a cell. A cell that lost writes is kept, even if the host was busy.
 func TestACellThatHoldsIsFinished(t *testing.T) {
 	for _, summary := range []string{
 		`{"arms": [{"validity": ["note: measured again: run 1: the generator was late",
@@ -103,7 +103,7 @@ func TestACellThatHoldsIsFinished(t *testing.T) {
 		plan.Cells = plan.Cells[:1]
 		keep(t, dir, plan, plan.Cells[0], summary)
 		err := Run(t.Context(), Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) {
-			t.Errorf("it is measured again: %s", summary)
+			t.Errorf("the cell was measured again: %s", summary)
 		}})
 		if err != nil {
 			t.Error(err)
@@ -116,7 +116,7 @@ func TestCellsOfAnotherPlanAreNotTaken(t *testing.T) {
 	keep(t, dir, plan, plan.Cells[0], "{}")
 	plan.Runs++
 	if err := Run(t.Context(), Options{Dir: dir, Plan: plan}); err == nil || !strings.Contains(err.Error(), "--output") {
-		t.Errorf("got %v, want a hint to another folder", err)
+		t.Errorf("got %v, want a hint to use another directory", err)
 	}
 }
 

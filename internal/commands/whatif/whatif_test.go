@@ -28,7 +28,7 @@ func TestPredictionsMatchQueueingTheory(t *testing.T) {
 		"no fsync":        {baseline(2000, Path{RoundTrips: 1}), 30_000},
 		"no round trip":   {baseline(2000, Path{Serial: 1, GroupCommit: true}), 15_000},
 		"two on one disk": {baseline(2000, Path{Serial: 2, GroupCommit: true}), 30_000},
-		"one fsync each ": {baseline(10, Path{Serial: 1}), 10_000},
+		"no group commit": {baseline(10, Path{Serial: 1}), 10_000},
 	} {
 		p, err := Predict(c.b, Hardware{FsyncUs: 10_000, RTTUs: 30_000})
 		if err != nil || math.Abs(p.MedianUs-300-c.wantUs) > 600 || p.OtherUs != 300 ||

@@ -74,7 +74,7 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 	for _, request := range []string{
 		fmt.Sprintf("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$%d\r\n%s\r\n", len(value), value), "GET k\r\n",
 	} {
-		for reply := "-"; reply[0] == '-'; { // it fails until the election
+		for reply := "-"; reply[0] == '-'; { // requests fail until a leader is elected
 			fmt.Fprint(conn, request)
 			if reply, err = replies.ReadString('\n'); err != nil {
 				t.Fatal(err)
@@ -89,7 +89,7 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 	}
 }
 
-// The state machine outweighs the delays of a busy host.
+// The state machine is slow enough to dominate the delays of a busy host.
 func TestClusterWithASlowStateMachine(t *testing.T) {
 	node := start(t, server.Config{
 		OpenMachine: func(string) (replica.Machine, error) { return slowMachine{kv.NewNull()}, nil },
@@ -99,7 +99,7 @@ func TestClusterWithASlowStateMachine(t *testing.T) {
 	go func() {
 		defer close(done)
 		for t.Context().Err() == nil {
-			_, _ = node.Replica().ProposeWait(t.Context(), []byte("x")) // it fails until the election
+			_, _ = node.Replica().ProposeWait(t.Context(), []byte("x")) // fails until a leader is elected
 		}
 	}()
 	var d diagnosis.Diagnosis

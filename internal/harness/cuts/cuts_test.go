@@ -18,9 +18,9 @@ func TestCutsCloseWaysBetweenNodes(t *testing.T) {
 			fault.LinkCut{Send: true, Receive: true},
 			[]wire.Way{{From: 2, To: 1}, {From: 1, To: 2}, {From: 2, To: 3}, {From: 3, To: 2}},
 		},
-		"what it sends": {fault.LinkCut{Send: true}, []wire.Way{{From: 2, To: 1}, {From: 2, To: 3}}},
-		"what it hears": {fault.LinkCut{Receive: true}, []wire.Way{{From: 1, To: 2}, {From: 3, To: 2}}},
-		"one peer":      {fault.LinkCut{Peer: 3, Send: true, Receive: true}, []wire.Way{{From: 2, To: 3}, {From: 3, To: 2}}},
+		"outbound": {fault.LinkCut{Send: true}, []wire.Way{{From: 2, To: 1}, {From: 2, To: 3}}},
+		"inbound":  {fault.LinkCut{Receive: true}, []wire.Way{{From: 1, To: 2}, {From: 3, To: 2}}},
+		"one peer": {fault.LinkCut{Peer: 3, Send: true, Receive: true}, []wire.Way{{From: 2, To: 3}, {From: 3, To: 2}}},
 	} {
 		if got := waysOf(2, members, []fault.LinkCut{row.cut}); !slices.Equal(got, row.want) {
 			t.Errorf("%s: got %v, want %v", name, got, row.want)
@@ -31,6 +31,6 @@ func TestCutsCloseWaysBetweenNodes(t *testing.T) {
 func TestWithoutALabNothingIsCut(t *testing.T) {
 	var none *Cuts
 	if none.Has(1) || none.Heal(1) != nil {
-		t.Error("got a cut, want none to heal")
+		t.Error("a nil Cuts reports a cut, or fails to heal")
 	}
 }

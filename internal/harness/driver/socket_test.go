@@ -51,7 +51,7 @@ func TestHTTPRepliesAreBoundedInSum(t *testing.T) {
 	o.Usage.replies.Add(repliesBytesMax)
 	if small, err := echo(1), echo(2*smallReplyBytes); small != nil || !errors.Is(err, syscall.ENOMEM) ||
 		product.IsRefused(err) {
-		t.Errorf("got %v for a small reply and %v for a large one, want only an unknown outcome of the latter", small, err)
+		t.Errorf("got %v for a small reply and %v for a large one, want nil and an indefinite ENOMEM", small, err)
 	}
 }
 

@@ -57,7 +57,7 @@ func TestPinnedClientsStayWithTheirNode(t *testing.T) {
 			t.Errorf("got %v, want %v", got, want)
 		}
 		if !p.AnsweredSince(from, 1) || p.AnsweredSince(c.clock.Now(), 1) {
-			t.Error("AnsweredSince does not follow the reads of node 1")
+			t.Error("AnsweredSince does not reflect the reads of node 1")
 		}
 		if !p.WroteSince(from, 1) || p.WroteSince(from, 3) {
 			t.Error("WroteSince does not attribute the writes to node 3")

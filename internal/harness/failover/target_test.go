@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// fake is three nodes, each of which answers as the test says.
+// fake is a cluster whose nodes respond with functions that the test sets.
 type fake struct {
 	mu    sync.Mutex
 	does  map[int]func(ctx context.Context) error // by node
@@ -44,7 +44,7 @@ func (c *fakeConn) Do(ctx context.Context, _ *loadgen.Op) error {
 	return does(ctx)
 }
 
-func (*fakeConn) Close() error { return errors.New("the node had ended it") }
+func (*fakeConn) Close() error { return errors.New("the node already closed the connection") }
 
 func serves(context.Context) error  { return nil }
 func refuses(context.Context) error { return product.Refused(errors.New("not the leader")) }
@@ -70,7 +70,7 @@ func start(t *testing.T, does ...func(context.Context) error) (*fake, *Target, l
 	return f, target, clk
 }
 
-// do has the target write, and returns when that has ended.
+// do submits a write and waits for it to complete.
 func do(target *Target, clk loadgen.Clock, within time.Duration) *loadgen.Op {
 	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("k"), Deadline: clk.Now() + within}
 	done := make(chan struct{})
@@ -88,17 +88,17 @@ func TestStaysWithWhoAcknowledges(t *testing.T) {
 		}
 	}
 	if f.mu.Lock(); slices.ContainsFunc(f.asked, func(n int) bool { return n != 2 }) {
-		t.Errorf("asked %v, want only node 2", f.asked)
+		t.Errorf("got requests to nodes %v, want only node 2", f.asked)
 	}
 	f.mu.Unlock()
-	f.set(2, refuses) // it hands over
+	f.set(2, refuses) // leadership moves to node 3
 	f.set(3, serves)
 	if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts < 2 {
 		t.Errorf("got %v after %d attempts, %v; want the new leader found", op.Outcome, op.Attempts, op.Err)
 	}
 }
 
-// A write that may have been applied is not made again, and the next ones go to somebody else.
+// A write that may have been applied is not retried, and later writes go to another node.
 func TestLeaderThatFallsSilent(t *testing.T) {
 	f, target, clk := start(t, refuses, serves, refuses)
 	f.set(2, hangs)
@@ -113,7 +113,7 @@ func TestLeaderThatFallsSilent(t *testing.T) {
 			break
 		}
 		if clk.Now()-began > 30*time.Second {
-			t.Fatal("nobody else was asked")
+			t.Fatal("no write succeeded on another node")
 		}
 	}
 	if err := target.Close(); err != nil {
@@ -122,12 +122,12 @@ func TestLeaderThatFallsSilent(t *testing.T) {
 	<-waiting
 }
 
-// ending is a context at its deadline, of which nobody was told yet.
+// ending is a context that has reached its deadline but is not canceled yet.
 type ending struct{ context.Context }
 
 func (ending) Deadline() (time.Time, bool) { return time.Now(), true }
 
-// Libraries that give up by themselves at the deadline have not heard of the node either.
+// A client library may enforce the deadline itself. Its timeout error does not count as a response from the node.
 func TestTimeoutOfALibraryIsNoAnswer(t *testing.T) {
 	f := &fake{does: map[int]func(context.Context) error{1: func(context.Context) error { return errors.New("timeout") }}}
 	clk := loadgen.NewClock()
@@ -135,14 +135,14 @@ func TestTimeoutOfALibraryIsNoAnswer(t *testing.T) {
 	c := classOf(&loadgen.Op{})
 	e.health[c] = health{pending: 1, since: clk.Now() - time.Hour}
 	if err := e.do(ending{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent(c) {
-		t.Errorf("got %v, and the node silent: %t", err, e.silent(c))
+		t.Errorf("after a timeout: got %v and silent = %t, want an error and true", err, e.silent(c))
 	}
 	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); err == nil || e.silent(c) {
-		t.Errorf("got an answer, %v, and the node silent: %t", err, e.silent(c))
+		t.Errorf("after an error reply: got %v and silent = %t, want an error and false", err, e.silent(c))
 	}
 }
 
-// A request that failed on the way to a node that is gone is made again; one that may have arrived is not.
+// After a connection failure, a request is retried only if it was not sent.
 func TestNodeThatIsGone(t *testing.T) {
 	for sent, want := range map[bool]loadgen.Outcome{false: loadgen.OK, true: loadgen.Unknown} {
 		f, target, clk := start(t, serves)
@@ -169,11 +169,11 @@ func TestNobodyServes(t *testing.T) {
 	f, target, clk := start(t, serves)
 	f.set(1, refuses)
 	if op := do(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil || op.Attempts < 2 {
-		t.Errorf("got %v after %d attempts, %v; want failed, and why", op.Outcome, op.Attempts, op.Err)
+		t.Errorf("got %v after %d attempts, %v; want Failed with an error, after retries", op.Outcome, op.Attempts, op.Err)
 	}
 }
 
-// Those who wait for a leader leave the nodes the time to elect one.
+// Retries are rate-limited across operations, so that they do not overload the nodes during an election.
 func TestManyWaitForALeader(t *testing.T) {
 	const operations = 500
 	f, target, clk := start(t, serves)
@@ -191,8 +191,8 @@ func TestManyWaitForALeader(t *testing.T) {
 	}
 }
 
-// Nodes that hold operations until there is a leader are asked as soon as there may be one, whatever they owe, and not
-// only the one that is gone and refuses at once.
+// Some nodes block operations until a leader is elected. The client must keep trying them despite their pending
+// operations, and not only the failed node, which refuses immediately.
 func TestNodesThatHoldOperations(t *testing.T) {
 	f, target, clk := start(t, serves, refuses, refuses)
 	f.set(2, hangs)
@@ -205,7 +205,7 @@ func TestNodesThatHoldOperations(t *testing.T) {
 		return target.nodes[1].silent(writes) && target.nodes[2].silent(writes)
 	})
 	if err != nil || !hold {
-		t.Fatalf("the nodes hold no operations: %v", err)
+		t.Fatalf("no operations are blocked on nodes 2 and 3: %v", err)
 	}
 	f.set(2, serves)
 	served, err := await.Until(t.Context(), time.Minute, func() bool {

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// TestMain is also the disk's process.
+// TestMain also serves as the disk's process.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == program.Disk {
 		if err := fusedisk.Main(os.Stdin, os.Stdout); err != nil {
@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// lab is a disk that loses power, and comes back.
+// lab is a test fixture with a disk that can lose power and restart.
 type lab struct {
 	t       testing.TB
 	options fusedisk.Options
@@ -36,7 +36,7 @@ func newLab(t testing.TB) *lab {
 	dir := t.TempDir()
 	l := &lab{t: t, options: fusedisk.Options{
 		Folder: filepath.Join(dir, "backing"), Mount: filepath.Join(dir, "data"),
-		Commit: time.Hour, Writeback: time.Hour, // the tests say when
+		Commit: time.Hour, Writeback: time.Hour, // the tests trigger both explicitly
 	}}
 	l.start()
 	t.Cleanup(func() {
@@ -117,6 +117,6 @@ func TestWhatWasWrittenBackSurvivesAPowerLoss(t *testing.T) {
 	l.want("log", "old")
 	l.must(l.Stall())
 	if err := l.WriteBack(); err == nil {
-		t.Error("a disk that hangs has written back")
+		t.Error("WriteBack succeeded on a stalled disk")
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 )
 
-// waiting waits until so many operations hang.
+// waiting waits until want operations are blocked.
 func (l *lab) waiting(want int) fusedisk.Counts {
 	l.t.Helper()
 	for deadline := time.Now().Add(20 * time.Second); ; {
@@ -18,7 +18,7 @@ func (l *lab) waiting(want int) fusedisk.Counts {
 			return c
 		}
 		if time.Now().After(deadline) {
-			l.t.Fatalf("got %d operations that wait, want %d", c.Waiting, want)
+			l.t.Fatalf("got %d blocked operations, want %d", c.Waiting, want)
 		}
 	}
 }
@@ -27,7 +27,7 @@ func TestAStalledSyncGoesOnAfterHeal(t *testing.T) {
 	l := newLab(t)
 	f, other := l.open("log", os.O_RDWR|os.O_CREATE), l.open("other", os.O_RDWR|os.O_CREATE)
 	l.must(l.Stall())
-	_, err := f.WriteString("text") // no sync waits yet
+	_, err := f.WriteString("text") // succeeds, because no sync is blocked yet
 	l.must(err)
 	synced, written := make(chan error, 1), make(chan error, 1)
 	go func() { synced <- f.Sync() }()
@@ -38,13 +38,13 @@ func TestAStalledSyncGoesOnAfterHeal(t *testing.T) {
 	}()
 	c := l.waiting(2)
 	if c.HeldSyncs != 1 || c.HeldWrites != 1 {
-		t.Errorf("got %+v, want a sync and a write that were held", c)
+		t.Errorf("got %+v, want one held sync and one held write", c)
 	}
 	select {
 	case err := <-synced:
-		t.Errorf("the sync ended while the disk hung: %v", err)
+		t.Errorf("the sync returned during the stall: %v", err)
 	case err := <-written:
-		t.Errorf("the write ended while the disk hung: %v", err)
+		t.Errorf("the write returned during the stall: %v", err)
 	default:
 	}
 	l.must(l.Heal())
@@ -71,11 +71,11 @@ func TestASlowSync(t *testing.T) {
 	l.must(l.Heal())
 	l.must(<-synced)
 	if c := l.waiting(0); c.Syncs != 2 || c.HeldSyncs != 2 {
-		t.Errorf("got %+v, want 2 syncs that were held", c)
+		t.Errorf("got %+v, want 2 held syncs", c)
 	}
 }
 
-// TestACutInAStall: the sync that waits fails, and what it was to save is gone.
+// A power cut during a stall fails the blocked sync, and discards the unsynced data.
 func TestACutInAStall(t *testing.T) {
 	l := newLab(t)
 	f := l.open("log", os.O_RDWR|os.O_CREATE)
@@ -88,7 +88,7 @@ func TestACutInAStall(t *testing.T) {
 	l.waiting(1)
 	l.must(l.Cut())
 	if err := <-synced; err == nil {
-		t.Error("a sync ended well without power")
+		t.Error("the sync succeeded after the power cut")
 	}
 	l.powerLoss()
 	l.want("log", "")
@@ -102,10 +102,10 @@ func TestCloseInAStall(t *testing.T) {
 	go func() { synced <- f.Sync() }()
 	l.waiting(1)
 	l.must(l.Close())
-	<-synced // well or not
+	<-synced // the sync must return, with or without an error
 }
 
-// TestLinuxWritesBack: without any sync, a disk has names and data some time later.
+// As on Linux, directory entries and data eventually become durable without a sync.
 func TestLinuxWritesBack(t *testing.T) {
 	l := newLab(t)
 	l.must(l.Close())
@@ -118,10 +118,10 @@ func TestLinuxWritesBack(t *testing.T) {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatal("it is never written back")
+			t.Fatal("the file was never written back")
 		}
 		l.must(os.WriteFile(l.path("file"), []byte("text"), 0o600))
-		for range 1000 { // some time
+		for range 1000 { // gives the writeback time to run
 			_, err := l.Counts()
 			l.must(err)
 		}

@@ -13,14 +13,14 @@ import (
 	"testing"
 )
 
-// world is a file system without a power supply: names of files, and their content by file.
+// world is one state of a file system: the file ID of each name, and the content of each file.
 type world struct {
 	names map[string]int
 	data  map[int]string
 }
 
-// model is what a power loss takes, in its dumbest form: the world as it is, the world as it is on disk, and what is in
-// the journal between them.
+// model is a minimal reference model of a power loss: the live state, the durable state, and the journal of uncommitted
+// changes.
 type model struct {
 	live, durable world
 	journal       []func(*world)
@@ -33,13 +33,13 @@ func newModel() *model {
 	return &model{live: empty(), durable: empty()}
 }
 
-// change changes names, now and when the journal is written.
+// change applies a directory change to the live state, and appends it to the journal.
 func (m *model) change(do func(*world)) {
 	do(&m.live)
 	m.journal = append(m.journal, do)
 }
 
-// flush has the data that a file has now become durable with the journal.
+// flush makes the file's current data durable at the next journal commit.
 func (m *model) flush(file int) {
 	content := m.live.data[file]
 	m.journal = append(m.journal, func(w *world) { w.data[file] = content })
@@ -53,7 +53,7 @@ func (m *model) sync(file int) {
 	m.durable.data[file] = m.live.data[file]
 }
 
-// step does something by chance to a file system and to the model.
+// step applies a random operation to the file system and to the model.
 func (m *model) step(r *rand.Rand, dir string) error {
 	name, other := fmt.Sprint(r.IntN(5)), fmt.Sprint(r.IntN(5))
 	path := filepath.Join(dir, name)
@@ -77,7 +77,7 @@ func (m *model) step(r *rand.Rand, dir string) error {
 		m.flush(file)
 		return os.Truncate(path, int64(size))
 	case kind == 5:
-		if replaced, replaces := m.live.names[other]; !replaces || replaced != file { // two links to one file stay
+		if replaced, replaces := m.live.names[other]; !replaces || replaced != file { // no-op for links to one file
 			m.change(func(w *world) { w.names[other] = w.names[name]; delete(w.names, name) })
 			if replaces {
 				m.flush(file)
@@ -116,7 +116,7 @@ func with(path string, do func(*os.File) error) error {
 	return errors.Join(do(f), f.Close())
 }
 
-// compare says how a folder differs from a world.
+// compare returns an error if dir differs from w.
 func (w world) compare(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -137,7 +137,7 @@ func (w world) compare(dir string) error {
 			return err
 		}
 		if want := w.data[file]; string(got) != want {
-			return fmt.Errorf("%s: got %d bytes, want %d, and these", name, len(got), len(want))
+			return fmt.Errorf("%s: content differs: got %d bytes, want %d", name, len(got), len(want))
 		}
 	}
 	return nil
@@ -162,12 +162,12 @@ func TestAPowerLossTakesWhatTheModelSays(t *testing.T) {
 			t.Errorf("seed %d, after the power loss: %v\n%q", seed, err, m.log)
 		}
 		if _, err := os.Stat(l.path("new")); err == nil || errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("after the power loss: got %v, want an error of the disk", err)
+			t.Errorf("after the power loss: got %v, want an I/O error", err)
 		}
 	}
 }
 
-// restartEmpty starts the disk again on an empty folder.
+// restartEmpty restarts the disk on an empty directory.
 func (l *lab) restartEmpty() {
 	l.t.Helper()
 	l.must(errors.Join(l.Close(), os.RemoveAll(l.options.Folder)))

@@ -40,7 +40,7 @@ func (l *lab) process() (cmd *exec.Cmd, in io.WriteCloser, out *os.File) {
 	return cmd, in, out
 }
 
-// TestADiskEndsWithItsInput: the system closes it when who started the disk is gone, however that ended.
+// The kernel closes the process's stdin when the parent exits for any reason.
 func TestADiskEndsWithItsInput(t *testing.T) {
 	l := newLab(t)
 	l.must(l.Close())
@@ -51,7 +51,7 @@ func TestADiskEndsWithItsInput(t *testing.T) {
 	_, err := out.Read(make([]byte, 100))
 	l.must(err)
 	if !l.mounted() {
-		t.Error("a disk that has answered is not mounted")
+		t.Error("the disk is not mounted after its reply")
 	}
 	l.must(os.WriteFile(l.path("file"), []byte("text"), 0o600))
 	used := l.open("file", os.O_RDWR)
@@ -61,13 +61,13 @@ func TestADiskEndsWithItsInput(t *testing.T) {
 		t.Error("the disk left its mount behind")
 	}
 	if err := used.Sync(); err == nil {
-		t.Error("a sync ended well without a disk")
+		t.Error("a sync succeeded after the disk's process exited")
 	}
 	l.start()
 	l.want("file", "text")
 }
 
-// TestNobodyHearsADisk: who started it is gone before it answers.
+// The parent exits before the disk's process replies.
 func TestNobodyHearsADisk(t *testing.T) {
 	l := newLab(t)
 	l.must(l.Close())
@@ -83,16 +83,16 @@ func TestAKilledDiskIsCleanedUp(t *testing.T) {
 	l := newLab(t)
 	l.must(os.WriteFile(l.path("file"), []byte("text"), 0o600))
 	if _, err := fusedisk.Start(t.Context(), l.options); err == nil || !strings.Contains(err.Error(), "in use") {
-		t.Errorf("a second disk at the same place: got %v", err)
+		t.Errorf("second disk on the same paths: got %v", err)
 	}
 	l.must(syscall.Kill(diskProcess(t, l.options), syscall.SIGKILL))
 	for deadline := time.Now().Add(20 * time.Second); l.Heal() == nil; {
 		if time.Now().After(deadline) {
-			t.Fatal("a killed disk answers")
+			t.Fatal("the killed disk still responds")
 		}
 	}
 	if !l.mounted() {
-		t.Fatal("a killed disk has left no mount: there is nothing to clean up")
+		t.Fatal("the killed disk left no stale mount to clean up")
 	}
 	dead := l.Disk
 	l.start()
@@ -103,7 +103,7 @@ func TestAKilledDiskIsCleanedUp(t *testing.T) {
 	}
 }
 
-// diskProcess returns the process of a disk, which is a child of this one.
+// diskProcess returns the PID of the disk's process, which is a child of this one.
 func diskProcess(t *testing.T, o fusedisk.Options) int {
 	t.Helper()
 	lists, err := filepath.Glob("/proc/self/task/*/children")
@@ -126,7 +126,7 @@ func diskProcess(t *testing.T, o fusedisk.Options) int {
 			}
 		}
 	}
-	t.Fatalf("no process of %+v", o)
+	t.Fatalf("found no process for %+v", o)
 	return 0
 }
 

@@ -46,7 +46,7 @@ func TestLocks(t *testing.T) {
 	}
 }
 
-// TestFileWithoutName: servers write to temporary files that they have removed.
+// Servers write to temporary files that they have already unlinked.
 func TestFileWithoutName(t *testing.T) {
 	l := newLab(t)
 	f := l.open("temporary", os.O_RDWR|os.O_CREATE)
@@ -62,7 +62,7 @@ func TestFileWithoutName(t *testing.T) {
 
 func TestSocketsAndSpace(t *testing.T) {
 	l := newLab(t)
-	t.Chdir(l.options.Mount) // a socket's path is short
+	t.Chdir(l.options.Mount) // socket paths have a length limit
 	listener, err := net.Listen("unix", "socket")
 	l.must(err)
 	conn, err := net.Dial("unix", "socket")
@@ -75,14 +75,14 @@ func TestSocketsAndSpace(t *testing.T) {
 	}
 }
 
-// TestAnotherUser runs programs as PostgreSQL runs: not as who mounted the disk.
+// Servers such as PostgreSQL run as a different user from the one that mounted the disk.
 func TestAnotherUser(t *testing.T) {
 	l := newLab(t)
 	if os.Getuid() != 0 {
-		t.Skip("only root can be another user")
+		t.Skip("only root can switch users")
 	}
 	const user = 65534
-	l.must(os.Chmod(filepath.Dir(filepath.Dir(l.options.Mount)), 0o711)) // the test's own folder
+	l.must(os.Chmod(filepath.Dir(filepath.Dir(l.options.Mount)), 0o711)) // the parent of t.TempDir
 	l.must(os.Mkdir(l.path("own"), 0o700))
 	l.must(os.Chown(l.path("own"), user, user))
 	l.must(os.Mkdir(l.path("other"), 0o700))
@@ -98,11 +98,11 @@ func TestAnotherUser(t *testing.T) {
 	}
 	l.must(as("umask 027; echo text > own/file; chmod 600 own/file; mkdir own/folder; mv own/file own/folder"))
 	if err := as("echo text > other/file"); err == nil {
-		t.Error("a user writes to the folder of another")
+		t.Error("the user can write to another user's directory")
 	}
 	info, err := os.Stat(l.path("own/folder"))
 	l.must(err)
 	if st := info.Sys().(*syscall.Stat_t); st.Uid != user || st.Gid != user || info.Mode().Perm() != 0o750 {
-		t.Errorf("a folder of %d: got %d:%d, %v", user, st.Uid, st.Gid, info.Mode())
+		t.Errorf("directory created by user %d: got %d:%d, %v", user, st.Uid, st.Gid, info.Mode())
 	}
 }

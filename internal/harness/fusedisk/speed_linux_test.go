@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// BenchmarkAppend is what a log does: a write to a preallocated file, and fdatasync. It does so in turn on the disk and
-// in a folder beside it, so that what else the machine does meets both, and reports their medians.
+// BenchmarkAppend measures a log append: a write to a preallocated file, then fdatasync. It alternates between the FUSE
+// disk and a plain directory, so that host noise affects both equally, and reports both medians.
 func BenchmarkAppend(b *testing.B) {
 	const logBytes = 64 << 20
 	l := newLab(b)

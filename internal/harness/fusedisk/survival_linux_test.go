@@ -50,7 +50,7 @@ func (l *lab) writeWith(name string, flags int) error {
 	return err
 }
 
-// mapped maps the first bytes of a file, to be written.
+// mapped returns a writable mapping of the first bytes of a file.
 func mapped(f *os.File) ([]byte, error) {
 	if err := f.Truncate(int64(len("durable"))); err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func TestWhatIsNoSyncDoesNotSurvive(t *testing.T) {
 	l.want("mapped", "old text")
 }
 
-// A mapped file shows what is written to it, as bbolt needs it.
+// bbolt requires that writes to a file are visible through its memory mapping.
 func TestReadersThroughMemorySeeWrites(t *testing.T) {
 	l := newLab(t)
 	f := l.open("db", os.O_RDWR|os.O_CREATE)
@@ -100,7 +100,7 @@ func TestNamesSurviveInOrder(t *testing.T) {
 	l.must(os.WriteFile(l.path("a/b/file"), nil, 0o600))
 	l.must(os.Symlink("c/b", l.path("link")))
 	l.must(os.Rename(l.path("a"), l.path("c")))
-	l.must(l.open("another file", os.O_CREATE|os.O_RDWR).Sync()) // which makes all before it durable
+	l.must(l.open("another file", os.O_CREATE|os.O_RDWR).Sync()) // commits all earlier directory changes
 	l.must(os.Remove(l.path("c/b/file")))
 	l.must(os.Remove(l.path("c/b")))
 	l.must(os.Mkdir(l.path("c/b"), 0o700))
@@ -118,12 +118,12 @@ func TestNamesSurviveInOrder(t *testing.T) {
 	}
 	for _, name := range []string{"a", "d", "c/late"} {
 		if _, err := os.Stat(l.path(name)); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("%s: got %v, want that it does not exist", name, err)
+			t.Errorf("%s: got %v, want fs.ErrNotExist", name, err)
 		}
 	}
 }
 
-// TestSyncOfAFolder: what was made in it is durable, its data is not.
+// Syncing a directory makes its entries durable, but not the data of its files.
 func TestSyncOfAFolder(t *testing.T) {
 	l := newLab(t)
 	l.must(os.WriteFile(l.path("file"), []byte("text"), 0o600))
@@ -134,7 +134,7 @@ func TestSyncOfAFolder(t *testing.T) {
 	l.want("file", "")
 }
 
-// TestReplacingByRename writes a file as editors do that forget to sync: there is the old content, or the new.
+// Some editors replace a file by rename without a sync. A power loss must leave either the old or the new content.
 func TestReplacingByRename(t *testing.T) {
 	for want, sync := range map[string]bool{"old": false, "new": true} {
 		l := newLab(t)

@@ -14,7 +14,7 @@ import (
 
 const ms = time.Millisecond
 
-// record returns 20 s of samples, each of 100 ms and amended by change.
+// record returns 20 s of samples of 100 ms each, modified by change.
 func record(change func(i int, s *Sample)) *Meter {
 	m := &Meter{}
 	for i := range 200 {
@@ -90,7 +90,7 @@ func TestLagIsTheGeneratorsUnlessTheHostPaused(t *testing.T) {
 		lag, p50, p99 float64 // the service time is 1 ms at p50, and 20 ms at p99
 		want          string
 	}{
-		{"small against the tail", nil, 1400, 1000, 21_400, ""},
+		{"small compared with the tail", nil, 1400, 1000, 21_400, ""},
 		{"inflates the tail", nil, 8000, 1000, 28_000, finding.LatencyInflated},
 		{"inflates the median", nil, 8000, 4000, 28_000, finding.GeneratorLate},
 		{"host pauses", paused, 8000, 4000, 28_000, ""},

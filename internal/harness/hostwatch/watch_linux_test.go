@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// To the meter, SIGSTOP is a pause of its host: it neither runs nor waits for a CPU.
+// The meter sees SIGSTOP as a host pause, because it neither runs nor waits for a CPU.
 func TestMeterSeesAPause(t *testing.T) {
 	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
 		t.Skip("the kernel has no scheduler statistics")
@@ -62,6 +62,6 @@ func TestOnlyOtherProcessesAreCounted(t *testing.T) {
 	})
 	parent.sample()
 	if _, other := parent.byProcess[spin.Process.Pid]; !counted || other || parent.own == 0 {
-		t.Errorf("counted by a stranger: %v, by its parent: %v; want true and false", counted, other)
+		t.Errorf("counted by an unrelated process: %v, by its parent: %v; want true and false", counted, other)
 	}
 }

@@ -22,7 +22,7 @@ import (
 
 const ms = time.Millisecond
 
-// acknowledge records an operation that took 2 ms for every 10 ms in [from, to].
+// acknowledge records one operation with a latency of 2 ms every 10 ms in [from, to].
 func acknowledge(m *meter, from, to time.Duration) {
 	for at := from; at <= to; at += 10 * ms {
 		m.record(&loadgen.Op{Intended: at - 2*ms, Done: at}, at)

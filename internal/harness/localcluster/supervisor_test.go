@@ -19,7 +19,7 @@ func post(contentType string) *http.Request {
 	return r
 }
 
-// The state file is removed after stop: a request that is under way must not write it again.
+// The state file is removed after stop, so a request in progress must not write it again.
 func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	dir := t.TempDir()
 	k, stop, err := keep(&cluster.Cluster{}, dir, State{})
@@ -44,7 +44,7 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	}()
 	stop()
 	if answer.Code != http.StatusOK || answer.Body.Len() == 0 {
-		t.Errorf("after stop: got %d, %q, want that the request was answered", answer.Code, answer.Body)
+		t.Errorf("after stop: got %d, %q, want a complete response", answer.Code, answer.Body)
 	}
 	if err := os.Remove(filepath.Join(dir, StateFile)); err != nil {
 		t.Fatal(err)
@@ -69,7 +69,7 @@ func TestSupervisorReadsJSONOnly(t *testing.T) {
 		}
 		_ = r.Body.Close()
 		if r.StatusCode != http.StatusUnsupportedMediaType {
-			t.Errorf("%s of a form of a browser: got %s", path, r.Status)
+			t.Errorf("%s with the content type of a browser form: got %s", path, r.Status)
 		}
 	}
 }

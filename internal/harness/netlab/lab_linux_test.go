@@ -22,7 +22,7 @@ import (
 // refusedEnv holds the error of Enter. It fails the tests, unless the host lacks a capability.
 const refusedEnv = "RAFTMARK_LAB_REFUSED"
 
-// TestMain runs the tests in a lab, and this binary as its wire.
+// TestMain runs the tests inside a lab. This binary also serves as the lab's packet relay.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == program.Wire {
 		if err := wire.Main(os.Stdin, os.Stdout); err != nil {
@@ -43,7 +43,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// open opens a lab for the test, or skips the test if the host cannot have one.
+// open opens a lab, or skips the test if the host does not support labs.
 func open(t *testing.T, o Options) *Lab {
 	t.Helper()
 	need.Lab(t)
@@ -81,12 +81,11 @@ func TestHostsAreAsFarApartAsTheirLinks(t *testing.T) {
 			t.Fatalf("from %d to %d: %v, %v", c.from, c.to, times, err)
 		}
 		if least := slices.Min(times); least < c.want {
-			t.Errorf("from %d to %d: a round trip took %v, and its links take %v", c.from, c.to, least, c.want)
+			t.Errorf("from %d to %d: got a round trip of %v, want at least %v", c.from, c.to, least, c.want)
 		}
 	}
 }
 
-// TestAPortBelongsToItsHost has the same port on two hosts.
 func TestAPortBelongsToItsHost(t *testing.T) {
 	l := open(t, Options{Hosts: 2})
 	var listeners []net.Listener
@@ -104,7 +103,7 @@ func TestAPortBelongsToItsHost(t *testing.T) {
 		go func() {
 			conn, err := listener.Accept()
 			if err != nil {
-				return // the client has told
+				return // the client reports the failure
 			}
 			fmt.Fprintf(conn, "host %d", i+1)
 			_ = conn.Close()
@@ -115,7 +114,7 @@ func TestAPortBelongsToItsHost(t *testing.T) {
 		}
 		said, err := io.ReadAll(conn)
 		if want := fmt.Sprintf("host %d", i+1); string(said) != want || err != nil {
-			t.Errorf("%q, %v answered, want %q", said, err, want)
+			t.Errorf("got %q, %v, want %q", said, err, want)
 		}
 		_ = conn.Close()
 		_ = listener.Close()
@@ -160,7 +159,7 @@ func TestACutHostIsDialledFromInside(t *testing.T) {
 	}
 }
 
-// TestTheLeastRetransmissionTimeout reads it from a connection: with a short round trip, TCP waits for it.
+// With a short round trip, a connection's RTO is close to the configured minimum.
 func TestTheLeastRetransmissionTimeout(t *testing.T) {
 	for _, c := range []struct{ set, least, most time.Duration }{
 		{0, 200 * time.Millisecond, time.Second}, {10 * time.Millisecond, 10 * time.Millisecond, 199 * time.Millisecond},
@@ -190,7 +189,7 @@ func TestTheLeastRetransmissionTimeout(t *testing.T) {
 			t.Fatal(err, infoErr)
 		}
 		if rto := time.Duration(info.Rto) * time.Microsecond; rto < c.least || rto > c.most {
-			t.Errorf("RetransmitMin %v: the kernel waits for %v, want %v to %v", c.set, rto, c.least, c.most)
+			t.Errorf("RetransmitMin %v: got an RTO of %v, want %v to %v", c.set, rto, c.least, c.most)
 		}
 		_, _ = conn.Close(), listener.Close()
 		if err := l.Close(); err != nil {
@@ -217,7 +216,7 @@ func TestOptionsNameWhatIsWrong(t *testing.T) {
 	}
 }
 
-// TestAHostThatForgetsSendsNothingLater has a host vanish with something in its kernel that its peer never got.
+// The host fails while its kernel has data that the peer never received. That data must not be retransmitted.
 func TestAHostThatForgetsSendsNothingLater(t *testing.T) {
 	l := open(t, Options{Hosts: 1})
 	listener, err := net.Listen("tcp4", l.Addr(ClientHost).String()+":0")

@@ -19,13 +19,13 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-// TestTCPIsAsFastAsItsLossesLetIt downloads through a wire that loses packets, and compares with the formula of Mathis,
-// Semke, Mahdavi and Ott for a sender that adds a packet to its window in each round trip, and halves it at a loss:
+// This test compares a download over a lossy link with the formula of Mathis, Semke, Mahdavi and Ott. The formula
+// models a sender that grows its window by one packet per round trip, and halves it after a loss:
 //
-//	packets a second = C / (round trip * sqrt(share of packets that are lost))
+//	packets per second = C / (round trip * sqrt(loss rate))
 //
-// C is sqrt(3/2) when losses come at even distances, and 1.31 when each packet is lost or not by itself. Linux stays a
-// tenth below it, for its window does not grow while a loss is repaired.
+// C is sqrt(3/2) for periodic losses, and 1.31 for independent losses. Linux is about 10% slower, because its window
+// does not grow during loss recovery.
 func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 	const (
 		delay, loss = 25 * time.Millisecond, 0.01
@@ -45,9 +45,9 @@ func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 		}
 		defer func() { _ = conns[i].Close() }()
 	}
-	download(t, conns, time.Second) // until the windows have forgotten how they began
-	// A busy host lengthens the round trip, so a slow download counts only if the wire was punctual. The windows need
-	// time to recover from an earlier stall, so one miss does not decide.
+	download(t, conns, time.Second) // lets the congestion windows reach steady state
+	// A busy host lengthens the round trip, so a slow download counts only if the relay was on time. The windows need time
+	// to recover from an earlier stall, so one miss does not fail the test.
 	misses, lateMax := 0, float64((delay / 10).Microseconds())
 	for end := time.Now().Add(3 * time.Minute); misses < 3 && !t.Failed() && time.Now().Before(end); {
 		r, took := measuredDownload(t, l, conns)
@@ -72,7 +72,7 @@ func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
 			misses++
 		}
 	}
-	t.Errorf("no download was within %.0f%% of the formula; %d were punctual", 100*tolerance, misses)
+	t.Errorf("no download was within %.0f%% of the formula; the relay was on time for %d", 100*tolerance, misses)
 }
 
 // measuredDownload returns the traffic and the duration of one download.
@@ -90,8 +90,7 @@ func measuredDownload(t *testing.T, l *Lab, conns []net.Conn) (wire.Report, time
 	return after.Sub(before), took
 }
 
-// sendFrom has a host send without end to whoever connects to the address, with the congestion control that the formula
-// is about.
+// sendFrom starts a server on the host that streams data to every client. It uses Reno, which the formula models.
 func sendFrom(t *testing.T, l *Lab, host int) (address string) {
 	t.Helper()
 	reno := net.ListenConfig{Control: func(_, _ string, raw syscall.RawConn) error {
@@ -131,7 +130,7 @@ type endless struct{}
 // Read implements io.Reader.
 func (endless) Read(b []byte) (int, error) { return len(b), nil }
 
-// download reads from all connections for some time, and returns for how long.
+// download reads from all connections for d, and returns the elapsed time.
 func download(t *testing.T, conns []net.Conn, d time.Duration) time.Duration {
 	t.Helper()
 	began := time.Now()
@@ -143,7 +142,7 @@ func download(t *testing.T, conns []net.Conn, d time.Duration) time.Duration {
 				_, err = io.Copy(io.Discard, c)
 			}
 			if !errors.Is(err, os.ErrDeadlineExceeded) {
-				t.Errorf("a download ended: %v", err)
+				t.Errorf("download stopped early: %v", err)
 			}
 		})
 	}

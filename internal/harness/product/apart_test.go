@@ -29,6 +29,6 @@ func TestApart(t *testing.T) {
 	close(ended)
 	<-late
 	if !errors.Is(err, context.Canceled) || string(op.Key) != "k" || string(op.Value) != "v of k" {
-		t.Errorf("got %v, %q and %q of a request that went on after the context", err, op.Key, op.Value)
+		t.Errorf("got %v, key %q and value %q; want context.Canceled and an unchanged operation", err, op.Key, op.Value)
 	}
 }

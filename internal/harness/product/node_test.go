@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// A node answers a question, and one that keeps silent ends with the context.
+// Ask returns the node's reply. If the node does not reply, Ask returns when the context is canceled.
 func TestAsk(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -40,9 +40,9 @@ func TestAsk(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { <-asked; cancel() }()
 	if got, err := n.Ask(ctx, 1, "ruok"); err == nil {
-		t.Errorf("got %q of a node that says nothing, want an error", got)
+		t.Errorf("got %q from an unresponsive node, want an error", got)
 	}
 	if _, err := n.Ask(ctx, 1, "srvr"); !errors.Is(err, context.Canceled) {
-		t.Errorf("got %v after the end of the context", err)
+		t.Errorf("got %v, want context.Canceled", err)
 	}
 }

@@ -18,13 +18,13 @@ func TestUntil(t *testing.T) {
 			return nil
 		}
 		if err := Until(t.Context(), try); err != nil || time.Since(began) != 2*tryEvery {
-			t.Errorf("got %v after %v, want the third try after %v", err, time.Since(began), 2*tryEvery)
+			t.Errorf("got %v after %v, want success on the third attempt, after %v", err, time.Since(began), 2*tryEvery)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		err := Until(ctx, func() error { return refused })
 		if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, refused) {
-			t.Errorf("got %v, want the end of the context and the last failure", err)
+			t.Errorf("got %v, want the context's error and the last failure", err)
 		}
 	})
 }

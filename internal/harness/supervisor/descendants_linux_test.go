@@ -23,7 +23,7 @@ var _ = func() bool {
 	return true
 }()
 
-// Such a process still holds its ports, so a restart must wait for it.
+// A process whose main thread has exited still holds its ports, so a restart must wait for it.
 func TestProcessLivesUntilItsLastThreadExits(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), os.Args[0])
 	cmd.Env = append(os.Environ(), exitMainThread+"=1")

@@ -32,8 +32,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// server starts a node whose one command leaves a process behind that is no child of it any more, in a session of its
-// own, as servers do. It returns the ids of both.
+// server starts a node whose script spawns a daemon: an orphaned process in its own session. It returns the PIDs of the
+// daemon and of the script.
 func server(t *testing.T, script string) (n *Node, pids []int) {
 	t.Helper()
 	dir := t.TempDir()
@@ -64,7 +64,7 @@ func pidIn(t *testing.T, file string) (pid int) {
 		return err == nil
 	})
 	if err != nil || !found {
-		t.Fatalf("no process told its id in %s: %v", file, err)
+		t.Fatalf("no process wrote its ID to %s: %v", file, err)
 	}
 	return pid
 }
@@ -74,13 +74,13 @@ func lives(pid int) bool { return syscall.Kill(pid, 0) == nil }
 func TestKillEndsAllThatRuns(t *testing.T) {
 	n, pids := server(t, leaves+"exec sleep 600")
 	if !lives(pids[0]) || !lives(pids[1]) {
-		t.Fatalf("processes %v do not run", pids)
+		t.Fatalf("processes %v are not running", pids)
 	}
 	if err := n.Kill(); err != nil {
 		t.Fatal(err)
 	}
 	if lives(pids[0]) || lives(pids[1]) {
-		t.Errorf("of the processes %v some still run", pids)
+		t.Errorf("some of the processes %v are still running", pids)
 	}
 	if running, err := n.Running(); running != 0 || err != nil {
 		t.Errorf("got %d running, %v", running, err)
@@ -91,11 +91,11 @@ func TestKillEndsAllThatRuns(t *testing.T) {
 func TestCloseEndsAllThatRuns(t *testing.T) {
 	n, pids := server(t, leaves+"exec sleep 600")
 	if err := n.Close(); err != nil || lives(pids[0]) || lives(pids[1]) {
-		t.Errorf("got %v, and of the processes %v some still run", err, pids)
+		t.Errorf("got %v, want no error and the processes %v to have exited", err, pids)
 	}
 }
 
-// If the parent is killed during an order, the supervisor's answer meets a closed pipe.
+// If the parent is killed during a request, the supervisor writes its reply to a closed pipe.
 func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
 	dir, cmd := t.TempDir(), exec.Command(os.Args[0], program.Keep)
 	in, out, err := child.Pipes(cmd)
@@ -125,7 +125,7 @@ func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
 func TestPause(t *testing.T) {
 	n, pids := server(t, leaves+"exec sleep 600")
 	if paused, err := n.Paused(); paused || err != nil {
-		t.Fatalf("got paused %v, %v before", paused, err)
+		t.Fatalf("before Pause: got paused %v, %v", paused, err)
 	}
 	if err := n.Pause(); err != nil {
 		t.Fatal(err)
@@ -139,11 +139,11 @@ func TestPause(t *testing.T) {
 		t.Fatal(err)
 	}
 	if paused, err := n.Paused(); paused || err != nil {
-		t.Errorf("got paused %v, %v after", paused, err)
+		t.Errorf("after Resume: got paused %v, %v", paused, err)
 	}
 }
 
-// A server that ends in order has done its last work; one that does not end is killed, and that is said.
+// Stop lets a server shut down gracefully. If the server does not exit in time, Stop kills it and returns an error.
 func TestStop(t *testing.T) {
 	n, pids := server(t, `trap 'echo over >>last; exit' TERM; `+leaves+`while :; do sleep 0.01; done`)
 	dir := filepath.Dir(n.log)
@@ -151,12 +151,12 @@ func TestStop(t *testing.T) {
 		t.Errorf("got %v, process %d still runs: %v", err, pids[0], lives(pids[0]))
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, "last")); string(text) != "over\n" {
-		t.Errorf("got %q, %v, want the server's last word", text, err)
+		t.Errorf("got %q, %v, want the output of the SIGTERM handler", text, err)
 	}
 	n, pids = server(t, `trap '' TERM; `+leaves+`while :; do sleep 0.01; done`)
 	if err := n.Stop(50 * time.Millisecond); err == nil || !strings.Contains(err.Error(), "did not exit within") ||
 		lives(pids[1]) {
-		t.Errorf("got %v, want it to say that the server did not end, and the server gone", err)
+		t.Errorf("got %v, want a timeout error and a killed server", err)
 	}
 }
 
@@ -172,7 +172,7 @@ func TestStartSaysWhatIsMissing(t *testing.T) {
 
 func TestUserOwnsItsFolder(t *testing.T) {
 	if os.Getuid() != 0 {
-		t.Skip("only root can run a server as somebody else")
+		t.Skip("only root can run a server as another user")
 	}
 	dir := t.TempDir()
 	if err := os.Chmod(filepath.Dir(dir), 0o755); err != nil {

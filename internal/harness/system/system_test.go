@@ -55,7 +55,7 @@ func (s *stoppable) Stop(ctx context.Context, node uint64) (commanded, gone time
 	return s.Kill(ctx, node)
 }
 
-// Exactly the faults whose abilities a system has are accepted, and each of them runs.
+// Check accepts exactly the faults that the system has the abilities for, and each accepted fault runs.
 func TestSupportedFaultsRun(t *testing.T) {
 	clk := clock.New()
 	for want, s := range map[string]System{

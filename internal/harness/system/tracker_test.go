@@ -10,13 +10,13 @@ import (
 func TestNewestClaimWins(t *testing.T) {
 	var c Tracker
 	for i, step := range []struct {
-		say          []uint64 // that they lead; all others say that they do not
+		say          []uint64 // the nodes that claim to be the leader
 		silent       uint64
 		leader, term uint64
 	}{
 		{nil, 0, 0, 0},
 		{[]uint64{1}, 0, 1, 1},
-		{[]uint64{1, 2}, 0, 2, 2}, // 1 is cut off, and does not know
+		{[]uint64{1, 2}, 0, 2, 2}, // node 1 is partitioned, and its claim is stale
 		{[]uint64{1, 2}, 0, 2, 2},
 		{[]uint64{1}, 2, 0, 2},
 		{[]uint64{2}, 1, 2, 2},
@@ -25,7 +25,7 @@ func TestNewestClaimWins(t *testing.T) {
 		{[]uint64{1}, 2, 1, 3},
 		{[]uint64{1, 3}, 0, 3, 4},
 		{[]uint64{1}, 2, 0, 4},
-		{[]uint64{1}, 0, 1, 5}, // it was no stale claim
+		{[]uint64{1}, 0, 1, 5}, // all nodes responded, so the claim is not stale
 	} {
 		states := make([]*product.State, 3)
 		for i := range states {

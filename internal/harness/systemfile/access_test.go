@@ -33,8 +33,8 @@ const (
 	respKV   = "write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
 )
 
-// mutualTLS returns the configuration of a server that requires a client certificate, and the key tls of a client
-// with and without one. The files have a byte order mark and CRLF.
+// mutualTLS returns the configuration of a server that requires a client certificate, and a system file's tls entry
+// with and without one. The PEM files have a byte order mark and CRLF.
 func mutualTLS(t *testing.T) (server *tls.Config, withCert, withoutCert string) {
 	public, private, err := ed25519.GenerateKey(nil)
 	must(0, err)(t)
@@ -102,7 +102,7 @@ func answerRESP(raw net.Conn) {
 	}
 }
 
-// patient repeats the operations that a slow handshake refuses.
+// patient retries operations that time out during a slow handshake.
 type patient struct{ product.Conn }
 
 func (p patient) Do(ctx context.Context, op *loadgen.Op) error {
@@ -113,7 +113,7 @@ func (p patient) Do(ctx context.Context, op *loadgen.Op) error {
 	}
 }
 
-// checkCAS expects that the key k has the value of set.
+// checkCAS requires that the key k has the value that set writes.
 func checkCAS(t *testing.T, conn product.Conn) {
 	for _, want := range []bool{true, false} {
 		op := &loadgen.Op{Kind: loadgen.CAS, Key: []byte("k"), Old: []byte("v\x00"), Value: []byte("w"), Swapped: !want}

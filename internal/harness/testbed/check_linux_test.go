@@ -47,7 +47,7 @@ func checkFaulty(t *testing.T, f *faulty) (steps []Step, err error) {
 		Title: "x", Nodes: 1, Ports: 1,
 		Version: func(context.Context) (string, error) { return product.VersionUnknown, nil },
 		New: func(p product.Place) (product.Cluster, error) {
-			if l, err := net.Listen("tcp", p.Nodes[0].Address(0)); err == nil { // it only shortens the first step
+			if l, err := net.Listen("tcp", p.Nodes[0].Address(0)); err == nil { // only speeds up the first step
 				t.Cleanup(func() { _ = l.Close() })
 			}
 			return f, nil

@@ -21,7 +21,7 @@ import (
 )
 
 var (
-	builds = flag.String("builds", "", "raftmark executables to compare with Redis, with commas")
+	builds = flag.String("builds", "", "comma-separated raftmark executables to compare with Redis")
 	rounds = flag.Int("rounds", 5, "fresh clusters of each system, interleaved")
 )
 

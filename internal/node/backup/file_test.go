@@ -63,7 +63,7 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
-// The sample is never rewritten: it is what version 1 looks like.
+// The sample defines the version 1 format. Never regenerate it.
 func TestReadsVersion1(t *testing.T) {
 	file, err := os.ReadFile("testdata/version-1.backup")
 	if err != nil {

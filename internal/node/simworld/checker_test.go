@@ -6,7 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// calm returns a cluster of three that pays all debts at once, with some committed entries, its leader and a follower.
+// calm returns a fault-free three-node cluster with some committed entries, its leader and a follower. The nodes
+// process each Ready immediately.
 func calm(t *testing.T) (w *World, leader, follower *Node) {
 	t.Helper()
 	var messages []raft.Message
@@ -43,7 +44,7 @@ func calm(t *testing.T) (w *World, leader, follower *Node) {
 	return w, leader, w.Node(2)
 }
 
-// payAll pays what a core owes until nothing is left.
+// payAll processes the node's Ready until no work is pending.
 func payAll(w *World, n *Node) {
 	for n.Core.Ready(&n.Ready) {
 		w.Take(n)
@@ -63,35 +64,35 @@ func payAll(w *World, n *Node) {
 	w.Check.Bounded(n)
 }
 
-// breach is an invariant that is broken by hand.
+// breach is a deliberate violation of one invariant.
 type breach struct {
 	rule Rule
 	name string
 	make func(w *World, leader, follower *Node)
 }
 
-// next returns a span that a server may put after its log.
+// next returns a span that appends e to the node's log.
 func next(n *Node, e raft.Entry) []raft.Span {
 	return []raft.Span{{Prev: n.Log.Last(), Entries: []raft.Entry{e}}}
 }
 
-// configure lets a server put a configuration into its log.
+// configure reports to the checker that the node appends a configuration entry.
 func configure(w *World, n *Node, c raft.Configuration) {
 	w.Check.appends(n, next(n, raft.Entry{Term: n.Core.Term(), Kind: raft.EntryConfig, Data: c.AppendTo(nil)}))
 }
 
 func logBreaches() []breach {
 	return []breach{
-		{RuleElectionSafety, "two leaders of a term", func(w *World, l, f *Node) { w.Check.elected(f, l.Core.Term()) }},
-		{RuleElectionSafety, "a leader without a vote", func(w *World, l, _ *Node) {
+		{RuleElectionSafety, "two leaders in one term", func(w *World, l, f *Node) { w.Check.elected(f, l.Core.Term()) }},
+		{RuleElectionSafety, "leader is not a voter", func(w *World, l, _ *Node) {
 			l.Log.Configurations[0].Configuration = raft.NewConfiguration(2, 3)
 			w.Check.elected(l, l.Core.Term())
 		}},
-		{RuleElectionSafety, "a leader that a minority voted for", func(w *World, _, f *Node) { w.Check.elected(f, 7) }},
-		{RuleAppendOnly, "a leader writes over its log", func(w *World, l, _ *Node) {
+		{RuleElectionSafety, "leader elected by a minority", func(w *World, _, f *Node) { w.Check.elected(f, 7) }},
+		{RuleAppendOnly, "leader overwrites its log", func(w *World, l, _ *Node) {
 			w.Check.appends(l, []raft.Span{{Prev: l.Log.ID(5), Entries: []raft.Entry{{Term: 9, Kind: raft.EntryNoop}}}})
 		}},
-		{RuleAppendOnly, "a leader's log gets shorter", func(w *World, l, _ *Node) {
+		{RuleAppendOnly, "leader's log shrinks", func(w *World, l, _ *Node) {
 			l.Seen.Last = l.Core.LastIndex() + 5
 			w.Check.Observe(l)
 		}},
@@ -99,36 +100,36 @@ func logBreaches() []breach {
 			w.Check.appends(l, next(l, raft.Entry{Term: 1, Data: []byte("a")}))
 			w.Check.appends(f, next(f, raft.Entry{Term: 1, Data: []byte("b")}))
 		}},
-		{RuleLogMatching, "a gap", func(w *World, _, f *Node) {
+		{RuleLogMatching, "gap in the log", func(w *World, _, f *Node) {
 			prev := raft.EntryID{Term: 1, Index: f.Log.LastIndex() + 7}
 			w.Check.appends(f, []raft.Span{{Prev: prev, Entries: []raft.Entry{{Term: 9}}}})
 		}},
-		{RuleLeaderCompleteness, "a leader lacks what was committed", func(w *World, l, f *Node) {
+		{RuleLeaderCompleteness, "leader lacks a committed entry", func(w *World, l, f *Node) {
 			f.Log.Truncate(w.Check.Committed() - 1)
 			for _, n := range w.Nodes {
 				w.Check.votes[ballot{n.ID, 9}] = f.ID
 			}
 			w.Check.elected(f, 9)
 		}},
-		{RuleStateMachineSafety, "another entry is committed", func(w *World, l, _ *Node) {
+		{RuleStateMachineSafety, "different entry committed", func(w *World, l, _ *Node) {
 			w.Check.committed[l.Core.CommitIndex()-1].sum++
 			l.Seen.Commit--
 			w.Check.Observe(l)
 		}},
-		{RuleStateMachineSafety, "a follower removes what it committed", func(w *World, _, f *Node) {
+		{RuleStateMachineSafety, "follower overwrites a committed entry", func(w *World, _, f *Node) {
 			w.Check.appends(f, []raft.Span{{Prev: f.Log.ID(5), Entries: []raft.Entry{{Term: 9}}}})
 		}},
-		{RuleStateMachineSafety, "another entry is applied", func(w *World, l, f *Node) {
+		{RuleStateMachineSafety, "different entry applied", func(w *World, l, f *Node) {
 			span := f.Log.Span(f.Applied-1, f.Applied)
 			span.Entries[0].Data = []byte("y")
 			f.Applied--
 			w.Check.applies(f, span, f.Applied+1)
 		}},
-		{RuleOwnTerm, "an entry of an older term is counted", func(w *World, l, _ *Node) {
+		{RuleOwnTerm, "entry of an older term committed by counting replicas", func(w *World, l, _ *Node) {
 			w.Check.committed = w.Check.committed[:10]
 			w.Check.commits(l, Observed{Role: raft.Leader, Term: l.Core.Term() + 1, Commit: l.Core.CommitIndex()})
 		}},
-		{RuleDurableQuorum, "two of three disks do not have it", func(w *World, l, _ *Node) {
+		{RuleDurableQuorum, "committed entry durable on only one of three nodes", func(w *World, l, _ *Node) {
 			w.Check.committed = w.Check.committed[:10]
 			for _, n := range w.Nodes {
 				if n != l {
@@ -137,7 +138,7 @@ func logBreaches() []breach {
 			}
 			w.Check.commits(l, l.Observed())
 		}},
-		{RuleAcknowledged, "an answer before the commit", func(w *World, l, _ *Node) {
+		{RuleAcknowledged, "reply before the commit", func(w *World, l, _ *Node) {
 			w.Check.Acknowledges(l, w.Check.Committed()+1)
 		}},
 	}
@@ -150,7 +151,7 @@ func promiseBreaches() []breach {
 			w.Check.Sends(f, &raft.Message{Kind: raft.MsgVoteReply, From: f.ID, To: 1, Term: 4})
 			w.Check.Sends(f, &raft.Message{Kind: raft.MsgVoteReply, From: f.ID, To: 3, Term: 4})
 		}},
-		{RuleVotes, "a term that falls", func(w *World, l, _ *Node) {
+		{RuleVotes, "term decreases", func(w *World, l, _ *Node) {
 			l.Seen.Term = l.Core.Term() + 1
 			w.Check.Observe(l)
 		}},
@@ -165,36 +166,36 @@ func promiseBreaches() []breach {
 		{RulePromises, "a leader whose term is not durable", func(w *World, l, f *Node) {
 			w.Check.Sends(l, &raft.Message{Kind: raft.MsgHeartbeat, From: l.ID, To: f.ID, Term: 9})
 		}},
-		{RuleOrder, "a commit index that falls", func(w *World, l, _ *Node) {
+		{RuleOrder, "commit index decreases", func(w *World, l, _ *Node) {
 			l.Seen.Commit = l.Core.CommitIndex() + 1
 			w.Check.Observe(l)
 		}},
-		{RuleSameState, "another state at the same index", func(w *World, l, _ *Node) {
+		{RuleSameState, "different state at the same index", func(w *World, l, _ *Node) {
 			w.Check.states[l.Applied] = "another"
 			w.Check.SameState(l)
 		}},
 		{RuleSameState, "an entry is applied again", func(w *World, _, f *Node) {
 			w.Check.applies(f, f.Log.Span(f.Applied-1, f.Applied), f.Applied)
 		}},
-		{RuleMatch, "a follower lost what it acknowledged", func(w *World, l, f *Node) {
+		{RuleMatch, "follower lost acknowledged entries", func(w *World, l, f *Node) {
 			f.Disk.Log.Truncate(1)
 			w.Check.Followers(l)
 		}},
-		{RuleTerms, "a candidate whom nobody wanted", func(w *World, _, f *Node) {
+		{RuleTerms, "campaign without a pre-vote quorum", func(w *World, _, f *Node) {
 			f.Disk.Hard.Term, f.Disk.Hard.Vote = 9, f.ID
 			w.Check.Sends(f, &raft.Message{Kind: raft.MsgVote, From: f.ID, To: 1, Term: 9})
 		}},
-		{RuleBounded, "a message beyond its cap", func(w *World, l, f *Node) {
+		{RuleBounded, "message exceeds its limit", func(w *World, l, f *Node) {
 			l.Config.MessageEntriesMax = 1
 			w.Check.Sends(l, &raft.Message{
 				Kind: raft.MsgAppend, From: l.ID, To: f.ID, Term: l.Core.Term(), Span: l.Log.Span(0, 2),
 			})
 		}},
-		{RuleBounded, "more in memory than the caps", func(w *World, l, _ *Node) {
+		{RuleBounded, "in-memory log exceeds its limits", func(w *World, l, _ *Node) {
 			l.Config.TailEntriesMax, l.Config.UncommittedEntriesMax = -slackEntries, -1
 			w.Check.Bounded(l)
 		}},
-		{RuleReadIndex, "a read before what was committed", func(w *World, l, _ *Node) {
+		{RuleReadIndex, "read index below the commit index", func(w *World, l, _ *Node) {
 			w.Check.Asked(l, 1)
 			w.Check.Answered(l, &raft.Read{Token: 1, Index: 1})
 		}},
@@ -208,10 +209,10 @@ func promiseBreaches() []breach {
 
 func membershipBreaches() []breach {
 	return []breach{
-		{RuleConfigurations, "two voters at once", func(w *World, l, _ *Node) {
+		{RuleConfigurations, "two voters added at once", func(w *World, l, _ *Node) {
 			configure(w, l, raft.NewConfiguration(1, 2, 3, 4, 5))
 		}},
-		{RuleConfigurations, "a change before the term has committed anything", func(w *World, l, _ *Node) {
+		{RuleConfigurations, "change before a commit in the current term", func(w *World, l, _ *Node) {
 			l.Log.Entries[l.Core.CommitIndex()-1].Term--
 			configure(w, l, raft.NewConfiguration(1, 2, 3, 4))
 		}},
@@ -221,50 +222,50 @@ func membershipBreaches() []breach {
 			w.Check.Off = false
 			configure(w, l, raft.NewConfiguration(1, 2, 3, 4, 5))
 		}},
-		{RuleConfigurations, "a name is given twice", func(w *World, l, _ *Node) {
+		{RuleConfigurations, "node ID reused", func(w *World, l, _ *Node) {
 			l.Log.Configurations[0].Configuration.LastID = 4
 			configure(w, l, raft.NewConfiguration(1, 2, 3, 4))
 		}},
-		{RuleMembership, "a core uses other members than its log has", func(w *World, _, f *Node) {
+		{RuleMembership, "core's membership differs from its log", func(w *World, _, f *Node) {
 			f.Log.Configurations[0].Configuration = raft.NewConfiguration(1, 2)
 			w.Check.Observe(f)
 		}},
-		{RuleMembership, "a start with the members of the settings", func(w *World, _, f *Node) {
+		{RuleMembership, "restart with the bootstrap membership instead of the log's", func(w *World, _, f *Node) {
 			w.Crash(f, 0)
 			f.Disk.Log.Configurations[0].Configuration = raft.NewConfiguration(f.ID)
-			_ = w.Start(f, f.Config) // the checker sees it
+			_ = w.Start(f, f.Config) // the checker records the violation
 		}},
-		{RuleClusterID, "a cluster with another id", func(w *World, l, _ *Node) {
+		{RuleClusterID, "cluster ID changes", func(w *World, l, _ *Node) {
 			named := raft.ConfigurationAt{Index: 1, Configuration: raft.NewConfiguration(1, 2, 3)}
 			named.Configuration.ClusterID = 7
 			w.Check.configured(named)
 			w.Check.configured(raft.ConfigurationAt{Index: 2, Configuration: raft.NewConfiguration(1, 2, 3)})
 		}},
-		{RuleStateMachineSafety, "a snapshot of what is not committed", func(w *World, l, _ *Node) {
+		{RuleStateMachineSafety, "snapshot of uncommitted entries", func(w *World, l, _ *Node) {
 			w.Check.named(l, raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 99}})
 		}},
-		{RuleConfigurations, "a snapshot with another configuration", func(w *World, l, _ *Node) {
+		{RuleConfigurations, "snapshot with the wrong configuration", func(w *World, l, _ *Node) {
 			w.Check.named(l, raft.Snapshot{Last: l.Log.ID(l.Applied), Configuration: raft.NewConfiguration(1)})
 		}},
-		{RuleMatch, "an install removes what agrees with it", func(w *World, l, f *Node) {
+		{RuleMatch, "snapshot install discards a matching log", func(w *World, l, f *Node) {
 			f.Seen.Commit = 4
 			w.Check.installs(f, raft.Snapshot{Last: f.Log.ID(5), Configuration: raft.NewConfiguration(1, 2, 3)})
 		}},
-		{RuleOrder, "the log is forgotten before the state is durable", func(w *World, l, f *Node) {
+		{RuleOrder, "log compacted before the state is durable", func(w *World, l, f *Node) {
 			w.Check.compacts(f, raft.Snapshot{Last: f.Log.ID(5), Configuration: raft.NewConfiguration(1, 2, 3)})
 		}},
 	}
 }
 
-// TestCheckerSeesBreaches breaks each invariant by hand, behind the cores' backs, and demands that its checker, and no
-// other, says so first. A checker that sees nothing would let every run pass.
+// Each case violates one invariant directly, bypassing the Raft cores. The first reported violation must name that
+// rule. A checker that detects nothing would let every simulation pass.
 func TestCheckerSeesBreaches(t *testing.T) {
 	for _, c := range append(append(logBreaches(), promiseBreaches()...), membershipBreaches()...) {
 		t.Run(string(c.rule)+" "+c.name, func(t *testing.T) {
 			w, leader, follower := calm(t)
 			c.make(w, leader, follower)
 			if v := w.Check.Violation; v == nil || v.Rule != string(c.rule) {
-				t.Errorf("got %v, want a breach of %q", v, c.rule)
+				t.Errorf("got %v, want a violation of %q", v, c.rule)
 			}
 		})
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// recorder is a testing.TB that keeps what would fail it.
+// recorder is a testing.TB that records errors instead of failing.
 type recorder struct {
 	testing.TB
 	errors []string
@@ -34,8 +34,8 @@ func TestAtMostFindsWhatIsAllocated(t *testing.T) {
 		{"one large object", 1 << 20, Slack, false, true},
 		{"one large object within its limit", 1 << 20, 1<<20 + Slack, false, false},
 		{"many small objects", 100 << 10, Slack, true, true},
-		{"little", 1 << 10, 4 << 10, false, false},
-		{"little, above a small limit", 16 << 10, 4 << 10, true, true},
+		{"small allocation", 1 << 10, 4 << 10, false, false},
+		{"small allocations above a small limit", 16 << 10, 4 << 10, true, true},
 	} {
 		r := &recorder{TB: t}
 		AtMost(r, c.limit, func() {

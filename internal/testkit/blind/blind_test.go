@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 )
 
-// Each sample is the telemetry of a benchmark with one plant. Its directory is named after the cause.
+// Each sample is the telemetry of a benchmark with one injected cause. Its directory is named after the cause.
 func TestRecordedRunsAreNamed(t *testing.T) {
 	samples, err := os.ReadDir("testdata")
 	if err != nil {

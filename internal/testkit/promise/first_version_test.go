@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/transport/mem"
 )
 
-// keys is a recorder of a user's own: an interface that asks for more would break it.
+// keys is a user-defined recorder. Adding a method to the Recorder interface would break it.
 type keys struct {
 	mu   sync.Mutex
 	seen map[string]bool
@@ -31,8 +31,8 @@ func (k *keys) Record(op *loadgen.Op) {
 	k.seen[string(op.Key)] = true
 }
 
-// TestProgramForTheFirstVersion is a program as the documentation of the first version, e8195fe, teaches it. It is not
-// edited: that it is built and passes is the promise.
+// This program follows the documentation of the first release, e8195fe. Do not change its code: the compatibility
+// promise is that it still compiles and passes.
 func TestProgramForTheFirstVersion(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
@@ -90,7 +90,7 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	}
 }
 
-// TestMachineForTheFirstVersion is the same for the state machine alone.
+// Like the previous test, this one follows the first release's documentation, but uses only the state machine.
 func TestMachineForTheFirstVersion(t *testing.T) {
 	machine, err := kv.OpenPebble(kv.Options{Dir: t.TempDir()})
 	if err != nil {

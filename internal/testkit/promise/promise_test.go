@@ -18,7 +18,7 @@ func TestLaterReleaseIsPromised(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := p.Broken(nil, nil); err == nil || err.Error() != "a: one: gone, and released-abc.txt promises it" {
-		t.Errorf("got %v, want that a is gone", err)
+		t.Errorf("got %v, want an error that reports the removal of a", err)
 	}
 }
 
@@ -52,7 +52,7 @@ func TestBroken(t *testing.T) {
 	}
 	alike := func(promised, is string) bool { return strings.EqualFold(promised, is) }
 	if err := p.Broken(map[string]string{"a": "ONE", "b": "two", "c": "three"}, alike); err != nil {
-		t.Errorf("got %v, want what the caller takes for the same to be kept", err)
+		t.Errorf("got %v, want no error for descriptions that the callback accepts", err)
 	}
 }
 

@@ -39,7 +39,7 @@ func startUserCluster(t *testing.T, founders ...raft.NodeID) *userCluster {
 	return c
 }
 
-// start passes the same voters at every start of a founder, and none to a node that joins.
+// start passes the same voters at every start of an initial member, and none to a node that joins.
 func (c *userCluster) start(id raft.NodeID) {
 	c.t.Helper()
 	if c.disks[id] == nil {
@@ -98,7 +98,7 @@ func (c *userCluster) onAny(what string, try func(context.Context, *replica.Repl
 	c.t.Fatalf("%s: %v", what, err)
 }
 
-// write has some commands acknowledged, and waits until every running node has applied all that ever were.
+// write commits some commands, and waits until every running node has applied all acknowledged commands.
 func (c *userCluster) write() {
 	c.t.Helper()
 	for range 10 {
@@ -137,7 +137,7 @@ func (c *userCluster) compactAll() {
 func (c *userCluster) change(kind raft.ChangeKind, id raft.NodeID, want string) {
 	c.t.Helper()
 	c.onAny(fmt.Sprint(kind, " ", id), func(ctx context.Context, r *replica.Replica) error {
-		if r.Status().Committed.String() == want { // by an attempt with an unknown outcome
+		if r.Status().Committed.String() == want { // an earlier attempt with an unknown outcome succeeded
 			return nil
 		}
 		return r.ChangeConfig(ctx, []raft.Change{{Kind: kind, ID: id}})

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// userDisk is what survives the restart of one node.
+// userDisk is the state that survives a node's restart.
 type userDisk struct {
 	mu       sync.Mutex
 	log      raft.LogState
@@ -196,7 +196,7 @@ type userState struct {
 	Commands []string
 }
 
-// userMachine keeps nothing across a restart but what a view has persisted or Restore has received.
+// Across a restart, userMachine keeps only the state that a view persisted or Restore received.
 type userMachine struct {
 	t     *testing.T
 	disk  *userDisk

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// converse sends commands to a client port, one after the other, and returns the last reply: its line, or of a string
-// its bytes. An error that was replied is an error.
+// converse sends commands to a client port sequentially, and returns the last reply: the content of a bulk string, or
+// else the reply line. It returns an error reply as an error.
 func converse(address string, commands ...string) (reply string, err error) {
 	conn, err := net.Dial("tcp", address)
 	if err != nil {
@@ -45,7 +45,7 @@ func converse(address string, commands ...string) (reply string, err error) {
 	return reply, nil
 }
 
-// nodeStatus is what these tests ask of /status.
+// nodeStatus has the fields of /status that these tests use.
 type nodeStatus struct {
 	Ready bool `json:"ready"`
 	Raft  struct {
@@ -56,7 +56,7 @@ type nodeStatus struct {
 	ClusterID string `json:"cluster_id"`
 }
 
-// statusOf returns the status of the node with that admin port, or nothing when it does not answer.
+// statusOf returns the status of the node at the admin address, or the zero value if the node does not respond.
 func statusOf(address string) (s nodeStatus) {
 	response, err := http.Get("http://" + address + "/status?hash=1")
 	if err != nil {

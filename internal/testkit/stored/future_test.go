@@ -22,7 +22,7 @@ import (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// record returns a record file of package storage with another version in its first line.
+// record returns a function that sets the version of a record file of package storage to 9.
 func record(name string) func(t *testing.T, old []byte) []byte {
 	return func(t *testing.T, old []byte) []byte {
 		t.Helper()
@@ -36,7 +36,7 @@ func record(name string) func(t *testing.T, old []byte) []byte {
 	}
 }
 
-// watermark returns the file with another version in each slot.
+// watermark returns the file with version 9 in each slot.
 func watermark(_ *testing.T, old []byte) []byte {
 	changed := bytes.Clone(old)
 	for slot := 0; slot < len(changed); slot += 4096 {
@@ -46,12 +46,12 @@ func watermark(_ *testing.T, old []byte) []byte {
 	return changed
 }
 
-// file returns a file with that text.
+// file returns a function that replaces a file's content with text.
 func file(text string) func(*testing.T, []byte) []byte {
 	return func(*testing.T, []byte) []byte { return []byte(text) }
 }
 
-// newerState returns a whole snapshot of a state that is of another version.
+// newerState returns a valid snapshot file whose state has a newer version.
 func newerState(t *testing.T, _ []byte) []byte {
 	t.Helper()
 	dir := t.TempDir()
@@ -72,7 +72,7 @@ func newerState(t *testing.T, _ []byte) []byte {
 	return text
 }
 
-// contents returns a checksum of each file in dir but the lock, which names the last process that had it.
+// contents returns a checksum of each file in dir except LOCK, which records the last process that held it.
 func contents(t *testing.T, dir string) map[string]uint32 {
 	t.Helper()
 	sums := map[string]uint32{}
@@ -93,8 +93,8 @@ func contents(t *testing.T, dir string) map[string]uint32 {
 	return sums
 }
 
-// A node that refuses its data leaves them as they were, so that the program that wrote them can go on with them. The
-// layout of the log, which only the engine can write, has its own test in storage/pebble.
+// A node that refuses data in a newer format must leave it unchanged, so that the newer release can still use it. Only
+// the engine can write the log's layout, so that case is tested in storage/pebble.
 func TestDataFromTheFutureAreLeftAlone(t *testing.T) {
 	race.SkipSequential(t)
 	dir, _ := unpacked(t, First)
@@ -135,7 +135,7 @@ func TestDataFromTheFutureAreLeftAlone(t *testing.T) {
 				}
 			}
 			if len(after) < len(before) {
-				t.Errorf("%d files are left of %d", len(after), len(before))
+				t.Errorf("got %d files, want %d", len(after), len(before))
 			}
 			if err = os.Remove(path); !missing {
 				err = os.WriteFile(path, old, 0o644)
@@ -145,7 +145,7 @@ func TestDataFromTheFutureAreLeftAlone(t *testing.T) {
 			}
 		})
 	}
-	// That was all that kept it from starting.
+	// With the original files restored, the node starts.
 	c := configuration(t, dir, 4, mem.NewNetwork())
 	c.AdoptCopiedFolder = true
 	node, err := server.Start(c)
@@ -164,12 +164,12 @@ func checkRefused(t *testing.T, dir string, known int) {
 	node, err := server.Start(c)
 	if err == nil {
 		_ = node.Abort()
-		t.Fatal("started")
+		t.Fatal("the node started, want an error")
 	}
 	if !errors.Is(err, storage.ErrFormat) || strings.Contains(err.Error(), "\n") ||
 		!strings.Contains(err.Error(), fmt.Sprintf("this raftmark reads up to %d;", known)) ||
 		!strings.Contains(err.Error(), "start the newer one that wrote it") {
-		t.Errorf("got %q, want one line with what was found, %d, and what reads it", err, known)
+		t.Errorf("got %q, want one line with the supported version %d and a hint to use the newer release", err, known)
 	}
 	t.Log(err)
 }

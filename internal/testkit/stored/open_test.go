@@ -45,8 +45,8 @@ func unpacked(t *testing.T, sample string) (dir string, want Want) {
 	return dir, want
 }
 
-// configuration reads the stored configuration of a node. Only its network is another one: the addresses in it are
-// those of the cluster's log, too, and need not be free here.
+// configuration reads a node's stored configuration, and substitutes an in-memory network. The stored addresses also
+// appear in the cluster's log, and may be in use on this host.
 func configuration(t *testing.T, dir string, id uint64, network *mem.Network) server.Config {
 	t.Helper()
 	c, err := server.ReadConfig(filepath.Join(dir, "node-"+strconv.FormatUint(id, 10)+".yaml"))
@@ -96,12 +96,12 @@ func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(patience); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("not within %v: %s", patience, what)
+			t.Fatalf("timed out after %v waiting until %s", patience, what)
 		}
 	}
 }
 
-// checkState compares what the nodes have with what the program of the sample said.
+// checkState compares the nodes' state with the state that the sample's release reported.
 func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 	t.Helper()
 	for id, node := range nodes {
@@ -123,7 +123,7 @@ func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 
 func leader(t *testing.T, nodes map[uint64]*server.Node) (address string) {
 	t.Helper()
-	until(t, "somebody leads", func() bool {
+	until(t, "a leader is elected", func() bool {
 		for _, node := range nodes {
 			if node.Status().IsLeader() {
 				address = node.ClientAddr()
@@ -149,7 +149,7 @@ func opensWhole(t *testing.T, dir string, want Want) {
 	for _, r := range want.Replies {
 		check(r.Command, r.Reply)
 	}
-	for key, value := range want.Keys { // they tell whether the session's commands were executed again
+	for key, value := range want.Keys { // these show whether the session's commands were executed again
 		check("GET "+key, value)
 	}
 	for _, key := range want.Gone {
@@ -162,14 +162,14 @@ func opensWhole(t *testing.T, dir string, want Want) {
 		}
 	}
 
-	// From now on the folders are at home, and need no adoption.
+	// The directories have been adopted, so a restart needs no adoption.
 	nodes = startAll(t, dir, want, false)
 	address = leader(t, nodes)
 	check("GET key-00", "today")
 	check("GET last", want.Keys["last"])
 }
 
-// Nodes of today accept each other's stored certificates, and the authority issues more of them.
+// Current nodes accept each other's stored certificates, and the stored CA can issue new ones.
 func TestStoredCertificatesAreAccepted(t *testing.T) { eachSample(t, certificatesAreAccepted) }
 
 func certificatesAreAccepted(t *testing.T, dir string, want Want) {

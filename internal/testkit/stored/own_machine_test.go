@@ -57,7 +57,7 @@ func TestStoredOwnMachineOpensWhole(t *testing.T) {
 	propose(t, startOwnMachine(t, dir), "d", "abcd")
 }
 
-// TestRecordOwnMachine records the sample with the library as it is checked out: see the package comment.
+// TestRecordOwnMachine records the sample with the checked-out library. See the package comment.
 func TestRecordOwnMachine(t *testing.T) {
 	as := os.Getenv("RAFTMARK_RECORD_LIBRARY_AS")
 	if as == "" {

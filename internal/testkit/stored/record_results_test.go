@@ -11,7 +11,7 @@ import (
 
 const resultsSuffix = "-results"
 
-// overviewParts replace the scenarios of an overview with very short ones. Their measurements mean nothing.
+// overviewParts replace the scenarios of an overview with very short ones. Their measurements are not meaningful.
 var overviewParts = map[string]string{
 	"standard": `load: {rate: 100/s, key_dist: sequential, lag_tolerance: 50ms}
 warmup: 200ms
@@ -50,7 +50,7 @@ func newResultRecorder(t *testing.T, suffix string) (r *recorder, scenarios []st
 	return r, scenarios
 }
 
-// TestRecordResults records results and system files with another program: see the package comment.
+// TestRecordResults records results and system files with a released binary. See the package comment.
 func TestRecordResults(t *testing.T) {
 	r, scenarios := newResultRecorder(t, resultsSuffix)
 	r.run("system", "init", "starter.yaml")

@@ -27,7 +27,7 @@ const (
 	restoredSuffix = "-restored"
 )
 
-// TestRecord makes a sample with another program: see the package comment.
+// TestRecord records a sample with a released binary. See the package comment.
 func TestRecord(t *testing.T) {
 	r := newRecorder(t, "")
 	r.configure()
@@ -100,13 +100,13 @@ func (r *recorder) restore(backup string, want Want) {
 	r.keepWant(want)
 }
 
-// recorder runs nodes of a program in a folder.
+// recorder runs the nodes of a released binary in a directory.
 type recorder struct {
 	t       *testing.T
 	program string
 	dir     string
 	to      string // the sample's directory
-	ports   [5]int // of the peers, by id; client and admin ports follow
+	ports   [5]int // peer ports by node ID; the client and admin ports follow each
 	nodes   map[int]*exec.Cmd
 }
 
@@ -117,7 +117,7 @@ func (r *recorder) write(path, text string) {
 	}
 }
 
-// run runs the program to its end.
+// run runs the program to completion, and returns its output.
 func (r *recorder) run(args ...string) string {
 	r.t.Helper()
 	cmd := exec.Command(r.program, args...)
@@ -134,7 +134,7 @@ func (r *recorder) address(id, kind int) string {
 	return net.JoinHostPort("127.0.0.1", strconv.Itoa(r.ports[id]+kind))
 }
 
-// configure makes certificates and configurations.
+// configure creates the certificates and configuration files.
 func (r *recorder) configure() {
 	r.run("certs", "init", "--cluster", "stored", "--dir", "tls", "--ca-days", "36500")
 	r.run("certs", "issue", "1", "2", "3", "4", "--dir", "tls", "--days", "36000")
@@ -185,7 +185,7 @@ func (r *recorder) start(id int, config string) {
 	r.nodes[id] = cmd
 }
 
-// stop ends a node and returns its exit code, -1 after a signal.
+// stop sends the signal, if any, and waits for the node to exit. It returns the exit code, or -1 after a fatal signal.
 func (r *recorder) stop(id int, signal os.Signal) int {
 	r.t.Helper()
 	cmd := r.nodes[id]
@@ -214,14 +214,14 @@ func (r *recorder) until(what string, ok func() bool) {
 	r.t.Helper()
 	for end := time.Now().Add(2 * time.Minute); !ok(); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
-			r.t.Fatalf("not in time: %s", what)
+			r.t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }
 
 func (r *recorder) lead(id int) {
 	r.t.Helper()
-	r.until("all are ready", func() bool {
+	r.until("all nodes are ready", func() bool {
 		for node := range r.nodes {
 			if !r.status(node).Ready {
 				return false
@@ -235,7 +235,7 @@ func (r *recorder) lead(id int) {
 	r.until("the new leader is ready", func() bool { s := r.status(id); return s.Ready && s.Raft.Role == "leader" })
 }
 
-// say sends commands to node 1, which leads, and returns the last reply as it was sent.
+// say sends commands to node 1, the leader, and returns the last reply.
 func (r *recorder) say(commands ...string) string {
 	r.t.Helper()
 	reply, err := converse(r.address(1, 1), commands...)
@@ -245,7 +245,7 @@ func (r *recorder) say(commands ...string) string {
 	return reply
 }
 
-// live is the life that the package comment tells.
+// live runs the cluster through the history that the package comment describes.
 func (r *recorder) live() (want Want) {
 	for id := 1; id <= 3; id++ {
 		r.start(id, fmt.Sprintf("node-%d.yaml", id))
@@ -287,13 +287,13 @@ func (r *recorder) live() (want Want) {
 		set(fmt.Sprintf("key-%02d", 10+i), fmt.Sprintf("second-%d", i))
 	}
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
-	r.stop(1, os.Interrupt) // it would send what it still has in memory
+	r.stop(1, os.Interrupt) // the restart drops the entries that it could still send from memory
 	r.start(1, "node-1.yaml")
 	r.lead(1)
 	set("last", "after-the-snapshot")
 	r.start(4, "faulty-4.yaml")
 	if code := r.stop(4, nil); code != 74 {
-		r.t.Fatalf("node 4 ended with code %d, want one of its disk", code)
+		r.t.Fatalf("node 4 exited with code %d, want 74 (storage error)", code)
 	}
 	want.Members = []uint64{1, 2, 4}
 	want.StateHash, want.ClusterID = r.status(1).Hash, r.status(1).ClusterID
@@ -329,8 +329,8 @@ func (r *recorder) keep(without ...string) {
 	r.t.Logf("%s: %d bytes", path, packed.Len())
 }
 
-// confirm starts the program again on what was kept: it is what that program can go on with. It also
-// takes the backup.
+// confirm restarts the released binary on the archived data, to check that the data is usable. It also takes the
+// backup.
 func (r *recorder) confirm(want Want) {
 	for _, id := range []int{1, 2, 4} {
 		r.start(id, fmt.Sprintf("node-%d.yaml", id))

@@ -59,7 +59,7 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 	})
 }
 
-// The first version had no cluster ID. Its node 2 survives, at the address of the new node 2, which is not running.
+// The first release had no cluster ID. Its node 2 survives at the address of the new node 2, which is not running.
 func TestSurvivorWithoutClusterIDStaysOut(t *testing.T) {
 	t.Parallel()
 	dir, _ := unpacked(t, First)

@@ -10,7 +10,7 @@ import (
 
 var delays = []int64{20_000, 70_000}
 
-// noisy returns rounds of a busy host: its latency drifts, has an exponential part, and sometimes stalls.
+// noisy returns rounds from a simulated busy host, whose latency has drift, exponential noise and occasional stalls.
 func noisy(random *rand.Rand, of Delayed, latency func(delayUs int64) int64) Count {
 	c := Count{Of: of}
 	for range 20 {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// fate is what schedule said of a packet.
+// fate is the result of schedule for one packet.
 type fate struct {
 	due time.Duration
 	ok  bool
@@ -28,7 +28,7 @@ func send(d *direction, n int, gap time.Duration) []fate {
 	return fates
 }
 
-// near fails the test unless got is within some standard errors of want.
+// near fails the test unless got is within five standard errors of want.
 func near(t *testing.T, what string, got, want, standardError float64) {
 	t.Helper()
 	if math.Abs(got-want) > 5*standardError || math.IsNaN(got) {
@@ -52,11 +52,11 @@ func TestLossHasItsShareAndItsBursts(t *testing.T) {
 			}
 			before = f.ok
 		}
-		// A chain of two states forgets by this factor with each packet; what it remembers widens the error of the mean.
+		// This is the lag-1 autocorrelation of the two-state Markov chain. It increases the standard error of the mean.
 		memory := 1 - 1/c.inARow - c.loss/(1-c.loss)/c.inARow
 		spread := math.Sqrt(c.loss * (1 - c.loss) * (1 + memory) / (1 - memory) / n)
-		near(t, "share that is lost", lost/n, c.loss, spread)
-		near(t, "lost in a row", lost/bursts, c.inARow, math.Sqrt(c.inARow*(c.inARow-1)/bursts))
+		near(t, "loss rate", lost/n, c.loss, spread)
+		near(t, "mean burst length", lost/bursts, c.inARow, math.Sqrt(c.inARow*(c.inARow-1)/bursts))
 	}
 	for loss, want := range map[float64]int{0: 10, 1: 0} {
 		got := 0
@@ -72,15 +72,15 @@ func TestLossHasItsShareAndItsBursts(t *testing.T) {
 }
 
 func TestRateAndQueueBoundWhatPasses(t *testing.T) {
-	const rate, queue = 1_500_000, 15_000 // a packet a millisecond, and ten that wait
+	const rate, queue = 1_500_000, 15_000 // one packet per millisecond, and a queue of ten
 	d := newDirection(Link{Delay: time.Second, Rate: rate, Queue: queue}, 1)
 	var passed []time.Duration
-	for i, f := range send(d, 10_000, time.Millisecond/2) { // twice as fast
+	for i, f := range send(d, 10_000, time.Millisecond/2) { // twice the link's rate
 		if f.ok {
 			passed = append(passed, f.due)
 			waited := f.due - time.Second - time.Duration(i)*time.Millisecond/2
 			if waited < time.Millisecond || waited > 11*time.Millisecond {
-				t.Fatalf("packet %d: %v in the queue and on the line, want 1 to 11 ms", i, waited)
+				t.Fatalf("packet %d: queueing and transmission took %v, want 1 to 11 ms", i, waited)
 			}
 		}
 	}
@@ -90,7 +90,7 @@ func TestRateAndQueueBoundWhatPasses(t *testing.T) {
 		}
 	}
 	if got := d.traffic.Queue.Packets; got != int64(10_000-len(passed)) || len(passed) < 5000 || len(passed) > 5011 {
-		t.Errorf("%d passed and %d found the queue full, want half of 10000 each", len(passed), got)
+		t.Errorf("%d passed and %d were dropped by the queue, want half of 10000 each", len(passed), got)
 	}
 }
 
@@ -99,7 +99,7 @@ func TestJitterKeepsTheOrder(t *testing.T) {
 	link := Link{Delay: delay, Jitter: jitter}
 	close := send(newDirection(link, 3), n, 10*time.Microsecond)
 	if !slices.IsSortedFunc(close, func(a, b fate) int { return int(a.due - b.due) }) {
-		t.Error("packets in quick succession overtake each other")
+		t.Error("jitter reordered closely spaced packets")
 	}
 	const gap = 2*jitter + 1
 	least, most, sum := time.Duration(math.MaxInt64), time.Duration(0), time.Duration(0)
@@ -108,9 +108,9 @@ func TestJitterKeepsTheOrder(t *testing.T) {
 		least, most, sum = min(least, took), max(most, took), sum+took
 	}
 	if least < delay-jitter || least > delay-jitter*99/100 || most > delay+jitter || most < delay+jitter*99/100 {
-		t.Errorf("packets far apart take %v to %v, want %v ± %v", least, most, delay, jitter)
+		t.Errorf("widely spaced packets took %v to %v, want %v ± %v", least, most, delay, jitter)
 	}
-	near(t, "their mean", float64(sum)/n, float64(delay), float64(jitter)/math.Sqrt(3*n))
+	near(t, "mean delay", float64(sum)/n, float64(delay), float64(jitter)/math.Sqrt(3*n))
 }
 
 func TestReorderedPacketsOvertake(t *testing.T) {
@@ -125,19 +125,19 @@ func TestReorderedPacketsOvertake(t *testing.T) {
 			t.Fatalf("packet %d takes %v, want 0 or 1 ms", i, f.due-sent)
 		}
 	}
-	near(t, "share that overtakes", overtook/n, share, math.Sqrt(share*(1-share)/n))
+	near(t, "reordered fraction", overtook/n, share, math.Sqrt(share*(1-share)/n))
 }
 
 func TestASeedDecidesForEachPacketOfEachPair(t *testing.T) {
 	link := Link{Delay: time.Millisecond, Jitter: time.Millisecond, Loss: 0.5, Burst: 3, Reorder: 0.1}
 	want := send(newDirection(link, 9), 1000, time.Second)
 	if got := send(newDirection(link, 9), 1000, time.Second); !slices.Equal(got, want) {
-		t.Error("the same seed decides otherwise")
+		t.Error("the same seed gave different results")
 	}
 	if got := send(newDirection(link, 10), 1000, time.Second); slices.Equal(got, want) {
-		t.Error("another seed decides alike")
+		t.Error("different seeds gave the same results")
 	}
-	// What chance does to the nth packet does not depend on the fate of those before it.
+	// The random outcome for the nth packet does not depend on the outcomes for earlier packets.
 	late := newDirection(link, 9)
 	late.cut = true
 	send(late, 500, time.Second)
@@ -150,7 +150,7 @@ func TestASeedDecidesForEachPacketOfEachPair(t *testing.T) {
 			t.Fatalf("packet %d is lost in one run and not in the other", 500+i)
 		}
 	}
-	// Two pairs with one seed have nothing in common.
+	// Two directions with the same seed are independent.
 	const n = 100_000
 	there, back := newDirection(lossOnly, 9), &direction{way: Way{From: 2, To: 1}}
 	back.change(lossOnly.WithDefaults(), 9)
@@ -160,10 +160,10 @@ func TestASeedDecidesForEachPacketOfEachPair(t *testing.T) {
 			both++
 		}
 	}
-	near(t, "share that both lose", both/n, 0.25, math.Sqrt(0.25*0.75/n))
+	near(t, "fraction lost in both directions", both/n, 0.25, math.Sqrt(0.25*0.75/n))
 }
 
-// Whoever heals a slow link does not wait for what it had in its queue.
+// After a slow link is changed, new packets do not wait behind its old queue.
 func TestAChangedLinkBeginsAnew(t *testing.T) {
 	d := newDirection(Link{Delay: time.Second, Rate: RateMin}, 1)
 	send(d, 40, 0)
@@ -174,7 +174,7 @@ func TestAChangedLinkBeginsAnew(t *testing.T) {
 	slow := Link{Rate: 1_500_000}.WithDefaults()
 	d.change(slow, 1)
 	send(d, 3, 0)
-	d.change(slow, 1) // which is none
+	d.change(slow, 1) // an identical link keeps the queue
 	if due, ok := d.schedule(0, 1500); !ok || due != 4*time.Millisecond {
 		t.Errorf("after the same link again: got %v, %v, want 4ms", due, ok)
 	}

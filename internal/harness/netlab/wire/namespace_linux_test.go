@@ -17,14 +17,14 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// insideVariable says that this process is in namespaces of its own; refusedVariable holds the errno if it is not.
+// insideVariable is set if this process runs in its own namespaces. refusedVariable holds the errno if that failed.
 const (
 	insideVariable  = "RAFTMARK_WIRE_INSIDE"
 	refusedVariable = "RAFTMARK_WIRE_REFUSED"
 )
 
-// TestMain runs the tests in a user and a network namespace, where anybody may make devices. It is also the wire's
-// process.
+// TestMain runs the tests in new user and network namespaces, where creating devices needs no privileges. It also
+// serves as the relay process.
 func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) > 1 && os.Args[1] == program.Wire:
@@ -51,9 +51,9 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// again runs this process once more.
+// again re-executes this binary with an additional environment variable.
 func again(variable, value string, attributes *syscall.SysProcAttr) error {
-	runtime.LockOSThread() // the child is killed when the thread that started it ends
+	runtime.LockOSThread() // the child is killed when the thread that started it exits
 	defer runtime.UnlockOSThread()
 	c := exec.Command("/proc/self/exe", os.Args[1:]...)
 	c.Args[0] = os.Args[0]
@@ -63,20 +63,20 @@ func again(variable, value string, attributes *syscall.SysProcAttr) error {
 	return c.Run()
 }
 
-// host is a network namespace with a device, and the thread that is in it.
+// host is a network namespace with a device, and a thread that runs in the namespace.
 type host struct {
 	Device
 	calls chan func()
 }
 
-// do calls f on the host's thread: sockets that f makes are the host's.
+// do calls f on the host's thread, so sockets that f creates belong to the host's namespace.
 func (h host) do(f func()) {
 	done := make(chan struct{})
 	h.calls <- func() { defer close(done); f() }
 	<-done
 }
 
-// startHosts makes hosts 1 to n, with addresses on both networks.
+// startHosts creates hosts 1 to n, each with a device and an address.
 func startHosts(t testing.TB, n int) []host {
 	t.Helper()
 	if reason := os.Getenv(refusedVariable); reason != "" {
@@ -89,7 +89,7 @@ func startHosts(t testing.TB, n int) []host {
 		ended := make(chan struct{})
 		go func() {
 			defer close(ended)
-			runtime.LockOSThread() // for good: nobody else may get a thread that is elsewhere
+			runtime.LockOSThread() // never unlocked: no other goroutine may run in this namespace
 			for f := range h.calls {
 				f()
 			}
@@ -109,9 +109,9 @@ func startHosts(t testing.TB, n int) []host {
 	return hosts
 }
 
-var errNoDevice = errors.New("no TUN device to be had")
+var errNoDevice = errors.New("TUN devices are unavailable")
 
-// newDevice moves the thread to a new network namespace, and makes a device there.
+// newDevice moves the thread to a new network namespace, and creates a device there.
 func newDevice(id int) (Device, error) {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return Device{}, fmt.Errorf("%w: %w", errNoDevice, err)
@@ -132,7 +132,7 @@ func newDevice(id int) (Device, error) {
 	return d, addresses(id)
 }
 
-// addresses gives eth0 its address on each network.
+// addresses assigns the host's address to eth0, and brings up eth0 and lo.
 func addresses(id int) (err error) {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
@@ -149,14 +149,14 @@ func addresses(id int) (err error) {
 	}
 	up := func(r *unix.Ifreq) { r.SetUint16(unix.IFF_UP | unix.IFF_RUNNING) }
 	set("lo", unix.SIOCSIFFLAGS, up)
-	address := func(r *unix.Ifreq) { _ = r.SetInet4Addr([]byte{10, 77, 0, byte(id)}) } // it has 4 bytes
+	address := func(r *unix.Ifreq) { _ = r.SetInet4Addr([]byte{10, 77, 0, byte(id)}) } // cannot fail with 4 bytes
 	set("eth0", unix.SIOCSIFADDR, address)
 	set("eth0", unix.SIOCSIFNETMASK, func(r *unix.Ifreq) { _ = r.SetInet4Addr([]byte{255, 255, 255, 0}) })
 	set("eth0", unix.SIOCSIFFLAGS, up)
 	return err
 }
 
-// address returns a host's address with a port that a listener has.
+// address returns the host's IP address with the listener's port.
 func address(host int, listener string) string {
 	return fmt.Sprintf("10.77.0.%d%s", host, listener[strings.LastIndexByte(listener, ':'):])
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// startLab makes n hosts and the wire between them.
+// startLab creates n hosts and the wire between them.
 func startLab(t testing.TB, n int, plan Plan) (*Wire, []host) {
 	t.Helper()
 	hosts := startHosts(t, n)
@@ -30,7 +30,7 @@ func startLab(t testing.TB, n int, plan Plan) (*Wire, []host) {
 	return w, hosts
 }
 
-// serve has a host answer connections until the test's end, and returns its listener's address.
+// serve handles connections on the host until the test ends, and returns the listener's address.
 func serve(t testing.TB, h host, answer func(net.Conn)) string {
 	t.Helper()
 	var l net.Listener
@@ -52,7 +52,7 @@ func serve(t testing.TB, h host, answer func(net.Conn)) string {
 	return l.Addr().String()
 }
 
-func echo(c net.Conn) { _, _ = io.Copy(c, struct{ io.Reader }{c}) } // it ends with the connection
+func echo(c net.Conn) { _, _ = io.Copy(c, struct{ io.Reader }{c}) } // returns when the connection closes
 
 func (h host) dial(address string, limit time.Duration) (c net.Conn, err error) {
 	h.do(func() { c, err = net.DialTimeout("tcp4", address, limit) })
@@ -69,7 +69,7 @@ func dial(t testing.TB, h host, address string) net.Conn {
 	return c
 }
 
-// roundTrips returns how long n of them take, one after the other, sorted.
+// roundTrips returns the sorted durations of n sequential round trips.
 func roundTrips(t testing.TB, c net.Conn, n int) []time.Duration {
 	t.Helper()
 	b, times := make([]byte, 128), make([]time.Duration, n)
@@ -114,7 +114,7 @@ func TestTCPGoesThroughTheWire(t *testing.T) {
 	}
 }
 
-// BenchmarkRoundTrip says by how much round trips take longer than the delays of the wire.
+// BenchmarkRoundTrip measures how much round trips exceed the configured delay.
 func BenchmarkRoundTrip(b *testing.B) {
 	for _, delay := range []time.Duration{0, time.Millisecond, 5 * time.Millisecond, 25 * time.Millisecond} {
 		b.Run("delay="+delay.String(), func(b *testing.B) {
@@ -139,7 +139,7 @@ func BenchmarkRoundTrip(b *testing.B) {
 	}
 }
 
-// BenchmarkDownload says how much one TCP connection carries.
+// BenchmarkDownload measures the throughput of one TCP connection.
 func BenchmarkDownload(b *testing.B) {
 	for _, delay := range []time.Duration{0, time.Millisecond, 10 * time.Millisecond} {
 		b.Run("delay="+delay.String(), func(b *testing.B) {
@@ -150,7 +150,7 @@ func BenchmarkDownload(b *testing.B) {
 					b.Fatal(err)
 				}
 			}
-			download(32) // the window has to open
+			download(32) // lets the congestion window grow
 			before, err := w.Report()
 			if err != nil {
 				b.Fatal(err)
@@ -164,7 +164,7 @@ func BenchmarkDownload(b *testing.B) {
 	}
 }
 
-// send1MB sends that again and again, until the connection ends.
+// send1MB writes 1 MiB buffers until the connection closes.
 func send1MB(c net.Conn) {
 	for b := make([]byte, 1<<20); ; {
 		if _, err := c.Write(b); err != nil {
@@ -173,7 +173,7 @@ func send1MB(c net.Conn) {
 	}
 }
 
-// reportWire adds what the wire says of itself.
+// reportWire reports the relay's lateness and CPU usage as benchmark metrics.
 func reportWire(b *testing.B, w *Wire, before Report) {
 	b.Helper()
 	after, err := w.Report()

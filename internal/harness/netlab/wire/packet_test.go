@@ -26,25 +26,25 @@ func TestThePoolIsBoundedAndUsedAgain(t *testing.T) {
 		t.Fatalf("got %v and %v, want copies of both", a, b)
 	}
 	if got := p.take(large); got != nil {
-		t.Error("bytesMax does not hold")
+		t.Error("the pool exceeded bytesMax")
 	}
 	c := p.take(small)
 	if got := p.take(small); c == nil || got != nil {
-		t.Error("packetsMax does not hold")
+		t.Error("the pool exceeded packetsMax")
 	}
 	p.give(a)
 	if got := p.take(small[:1]); got != a || len(got.data) != 1 {
-		t.Error("a free packet is not used again")
+		t.Error("a free packet was not reused")
 	}
 	p.give(a)
 	p.give(b)
 	p.give(c)
 	if p.take(large) != b || p.take(large) != nil {
-		t.Error("want one large packet, which was free")
+		t.Error("want the free large packet, and no second one")
 	}
 	p.give(b)
 	p.bytesMax = 64 << 10
 	if p.take(make([]byte, packetBytesMax)) == nil || p.packets != 1 || p.bytes != packetBytesMax {
-		t.Errorf("free packets of other sizes are in the way: %d packets, %d bytes", p.packets, p.bytes)
+		t.Errorf("free packets of other sizes were not released: %d packets, %d bytes", p.packets, p.bytes)
 	}
 }

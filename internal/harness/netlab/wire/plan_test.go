@@ -57,7 +57,7 @@ func TestTheLastPairThatSpeaksOfTwoHostsCounts(t *testing.T) {
 func TestTheDefaultQueueHoldsATenthOfASecond(t *testing.T) {
 	for rate, want := range map[int64]int{0: 0, 1000: QueueLeast, 12_500_000: 1_250_000, math.MaxInt64: QueueMax} {
 		if got := (Link{Rate: rate}).WithDefaults().Queue; got != want {
-			t.Errorf("at %d bytes a second: got %d, want %d", rate, got, want)
+			t.Errorf("at %d bytes per second: got %d, want %d", rate, got, want)
 		}
 	}
 }

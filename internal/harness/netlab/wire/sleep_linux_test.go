@@ -11,15 +11,15 @@ func TestASleeperLearnsHowLateItWakesUp(t *testing.T) {
 		s.learn(30*time.Microsecond + time.Duration(i%21)*time.Microsecond)
 	}
 	if s.medianLate < 38*time.Microsecond || s.medianLate > 42*time.Microsecond {
-		t.Errorf("usually: got %v, want about 40 µs", s.medianLate)
+		t.Errorf("median lateness: got %v, want about 40 µs", s.medianLate)
 	}
 	if s.minLate < 30*time.Microsecond || s.minLate > 32*time.Microsecond {
-		t.Errorf("at least: got %v, want 30 µs and a little", s.minLate)
+		t.Errorf("minimum lateness: got %v, want 30 to 32 µs", s.minLate)
 	}
 	if s.learn(time.Microsecond); s.minLate != time.Microsecond {
-		t.Errorf("after 1 µs: got at least %v", s.minLate)
+		t.Errorf("minimum lateness: got %v, want 1 µs", s.minLate)
 	}
-	for range 10_000 { // somebody else's turn
+	for range 10_000 { // as if another process had the CPU
 		s.learn(time.Second)
 	}
 	if s.medianLate != lateMax || s.minLate != lateMax {

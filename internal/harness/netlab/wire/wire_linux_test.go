@@ -12,10 +12,10 @@ import (
 
 const self = "/proc/self/exe" // see TestMain
 
-// ends are hosts without a network of their own: what is written to an end is what the host sends.
+// ends holds one socket per simulated host. A packet written to a socket is sent by that host.
 type ends []int
 
-// startWire starts a wire between hosts 1 to n, whose devices are sockets that keep packets apart as TUN devices do.
+// startWire starts a wire between hosts 1 to n. Their devices are sockets that, like TUN, preserve packet boundaries.
 func startWire(t *testing.T, n int, plan Plan) (*Wire, ends) {
 	t.Helper()
 	var devices []Device
@@ -27,7 +27,7 @@ func startWire(t *testing.T, n int, plan Plan) (*Wire, ends) {
 		}
 		t.Cleanup(func() { _ = unix.Close(pair[0]) })
 		file := os.NewFile(uintptr(pair[1]), "device")
-		defer func() { _ = file.Close() }() // the wire has its own
+		defer func() { _ = file.Close() }() // the relay has its own descriptor
 		devices, e = append(devices, Device{Host: host, File: file}), append(e, pair[0])
 		patience := unix.NsecToTimeval(int64(10 * time.Second))
 		if err := unix.SetsockoptTimeval(pair[0], unix.SOL_SOCKET, unix.SO_RCVTIMEO, &patience); err != nil {
@@ -46,7 +46,7 @@ func startWire(t *testing.T, n int, plan Plan) (*Wire, ends) {
 	return w, e
 }
 
-// ip returns a packet of 100 bytes on a network of the lab.
+// ip returns a 100-byte IPv4 packet between two hosts of the lab.
 func ip(from, to int, text string) []byte {
 	b := make([]byte, 100)
 	b[0] = 0x45
@@ -62,7 +62,7 @@ func (e ends) send(t *testing.T, from int, packet []byte) {
 	}
 }
 
-// next returns the text of the next packet that a host gets.
+// next returns the payload of the next packet that the host receives.
 func (e ends) next(t *testing.T, host int) string {
 	t.Helper()
 	b := make([]byte, packetBytesMax)
@@ -76,7 +76,7 @@ func (e ends) next(t *testing.T, host int) string {
 	return strings.TrimRight(string(b[20:n]), "\x00")
 }
 
-// untilCounted returns the first report in which so many packets have passed or are lost.
+// untilCounted returns the first report in which the given number of packets have been delivered or dropped.
 func untilCounted(t *testing.T, w *Wire, packets int64) Report {
 	t.Helper()
 	for deadline := time.Now().Add(10 * time.Second); ; {
@@ -138,7 +138,7 @@ func TestACutHoldsAtOnceAndUntilItIsHealed(t *testing.T) {
 	e.send(t, 2, ip(2, 3, "from a host that is cut off"))
 	e.send(t, 1, ip(1, 3, "between others"))
 	if got := e.next(t, 3); got != "between others" {
-		t.Errorf("got %q, want what others send", got)
+		t.Errorf("got %q, want the packet between the other hosts", got)
 	}
 	if r := untilCounted(t, w, 3); r.All.Cut.Packets != 2 {
 		t.Errorf("got %+v, want 2 packets cut", r.All)
@@ -147,13 +147,13 @@ func TestACutHoldsAtOnceAndUntilItIsHealed(t *testing.T) {
 	e.send(t, 1, ip(1, 2, "the way that is cut"))
 	e.send(t, 2, ip(2, 1, "the way back"))
 	if got := e.next(t, 1); got != "the way back" {
-		t.Errorf("got %q, want the way back open", got)
+		t.Errorf("got %q, want the packet in the reverse direction", got)
 	}
 	untilCounted(t, w, 5)
 	execute(w.Cut())
 	e.send(t, 1, ip(1, 2, "healed"))
 	if got := e.next(t, 2); got != "healed" {
-		t.Errorf("got %q, want what came after the cut", got)
+		t.Errorf("got %q, want the packet sent after the heal", got)
 	}
 }
 
@@ -177,14 +177,14 @@ func TestWhatIsLostIsCountedByItsCause(t *testing.T) {
 		t.Errorf("got %+v, want %+v", r.All, want)
 	}
 	if r.Strange.Packets != 2 {
-		t.Errorf("got %+v strange packets, want 2", r.Strange)
+		t.Errorf("got %+v unroutable packets, want 2", r.Strange)
 	}
 	if err := w.Set(Plan{}); err != nil {
 		t.Fatal(err)
 	}
 	e.send(t, 1, ip(1, 2, "not lost"))
 	if got := e.next(t, 2); got != "not lost" {
-		t.Errorf("got %q after another plan", got)
+		t.Errorf("got %q after changing the plan", got)
 	}
 	after := untilCounted(t, w, 6).Sub(r)
 	if len(after.Pairs) == 0 {
@@ -207,7 +207,7 @@ func TestWhatFindsNoRoomIsCounted(t *testing.T) {
 		r.take(0, ip(1, 2, ""), 0)
 	}
 	if got := r.directions[1].traffic.Room; got != (Count{3, 300}) || len(r.waiting) != 2 {
-		t.Errorf("%d wait and %+v found no room, want 2 and 3", len(r.waiting), got)
+		t.Errorf("got %d queued packets and %+v dropped, want 2 and 3", len(r.waiting), got)
 	}
 }
 
@@ -237,13 +237,13 @@ func TestBadOrdersAreRefused(t *testing.T) {
 	}
 	w, _ := startWire(t, 2, Plan{})
 	if err := w.Set(Plan{All: Link{Rate: -1}}); err == nil || !strings.HasPrefix(err.Error(), "All.Rate: -1, want") {
-		t.Errorf("got %v, want the fault of the plan", err)
+		t.Errorf("got %v, want a validation error for the plan", err)
 	}
 	if err := w.CutWays(Way{From: 2, To: 2}); err == nil || !strings.HasPrefix(err.Error(), "Ways[0].To: 2, must differ") {
-		t.Errorf("got %v, want the fault of the way", err)
+		t.Errorf("got %v, want a validation error for the direction", err)
 	}
 	if _, err := w.Report(); err != nil {
-		t.Errorf("the wire is gone after them: %v", err)
+		t.Errorf("the relay failed after the invalid requests: %v", err)
 	}
 	if err := Main(strings.NewReader(`{"report":true}`), &strings.Builder{}); err == nil {
 		t.Error("a report before the start: got no error")
