@@ -88,23 +88,23 @@ func matrix(random *rand.Rand, runs int, factor float64) *result.Result {
 
 func TestSyntheticMatrices(t *testing.T) {
 	const matrices = 200
-	random, claimed, found := rand.New(rand.NewPCG(1, 2)), 0, 0
+	random, spurious, found := rand.New(rand.NewPCG(1, 2)), 0, 0
 	for i := range matrices {
 		if _, best := Effects(matrix(random, 3+i%4, 1)); len(best) > 0 {
-			claimed++
+			spurious++
 		}
 		effects, _ := Effects(matrix(random, 3+i%4, 1.5))
 		if e := effects[0]; e.Axis == "b" && e.To == "1" && e.Outcome == string(stats.Worse) {
 			found++
 		}
 	}
-	t.Logf("of %d matrices, %d report a false effect and %d rank the injected effect first", matrices, claimed, found)
-	if claimed > matrices*5/100 || found < matrices*95/100 {
+	t.Logf("of %d matrices, %d report a false effect and %d rank the injected effect first", matrices, spurious, found)
+	if spurious > matrices*5/100 || found < matrices*95/100 {
 		t.Error("want false effects in at most 5% and detection in at least 95%")
 	}
 }
 
-func TestFindingsDecideWhatIsCompared(t *testing.T) {
+func TestFindingsExcludeOrBoundArms(t *testing.T) {
 	with := func(severity result.Severity) ([]result.Effect, []result.Best) {
 		r := matrix(rand.New(rand.NewPCG(3, 4)), 4, 10)
 		for _, arm := range r.Summary.Arms {

@@ -38,16 +38,16 @@ func acrossSizes(random *rand.Rand, factor, runNoise float64) (all result.Effect
 // Noise that all points of a run share must not count as an effect. It would if points were independent samples.
 func TestEffectAcrossLoadPoints(t *testing.T) {
 	const results = 40
-	random, claimed, found := rand.New(rand.NewPCG(5, 6)), 0, 0
+	random, spurious, found := rand.New(rand.NewPCG(5, 6)), 0, 0
 	for range results {
 		if acrossSizes(random, 1, 0.3).Outcome != string(stats.Inconclusive) {
-			claimed++
+			spurious++
 		}
 		if e := acrossSizes(random, 1.3, 0); e.Outcome == string(stats.Worse) && math.Abs(e.Ratio-1.3) < 0.15 {
 			found++
 		}
 	}
-	if claimed > 1 || found < results-1 {
-		t.Errorf("of %d results, %d report a false effect and %d detect the injected effect", results, claimed, found)
+	if spurious > 1 || found < results-1 {
+		t.Errorf("of %d results, %d report a false effect and %d detect the injected effect", results, spurious, found)
 	}
 }

@@ -106,8 +106,8 @@ func TestLinesDeriveTheirData(t *testing.T) {
 	}
 }
 
-// checkApart checks that centered labels, given as positions and texts from left to right, do not overlap.
-func checkApart(t *testing.T, where string, at []float64, labels []string) {
+// checkNoOverlap checks that centered labels, given as positions and texts from left to right, do not overlap.
+func checkNoOverlap(t *testing.T, where string, at []float64, labels []string) {
 	t.Helper()
 	style := Text(Muted, TextSize, false)
 	for i := 1; i < len(at); i++ {
@@ -141,7 +141,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 					at, labels = append(at, number(l[1])/100*(width-number(m[1])-number(m[2]))), append(labels, l[3])
 				}
 			}
-			checkApart(t, fmt.Sprintf("%s at %g px", name, width), at, labels)
+			checkNoOverlap(t, fmt.Sprintf("%s at %g px", name, width), at, labels)
 			if len(labels) == 0 || width == 1080 && len(labels) < 7 {
 				t.Errorf("%s at %g px: got only the labels %q", name, width, labels)
 			}
@@ -159,7 +159,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 					at, labels = append(at, float64(middle)), append(labels, l.String)
 				}
 			}
-			checkApart(t, fmt.Sprintf("%s in %d columns", name, rows.Columns), at, labels)
+			checkNoOverlap(t, fmt.Sprintf("%s in %d columns", name, rows.Columns), at, labels)
 			if len(labels) < 2 {
 				t.Errorf("%s in %d columns: got only the labels %q", name, rows.Columns, labels)
 			}

@@ -8,7 +8,7 @@ import (
 
 // A child's niceness is relative to the parent's, because the parent may have been started with nice(1). Only root can
 // raise the priority of a process above the inherited one.
-func TestNodesAreNicerThanWhoStartsThem(t *testing.T) {
+func TestLowerPriorityIsRelativeToParent(t *testing.T) {
 	for _, c := range []struct{ own, niceness, want int }{
 		{0, 10, 10}, {-5, 10, 5}, {5, 10, 15}, {15, 10, 19}, {19, 10, 19},
 	} {

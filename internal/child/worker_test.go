@@ -27,13 +27,13 @@ func TestMain(m *testing.M) {
 	}
 }
 
-func start(t *testing.T, does string) *Worker {
+func start(t *testing.T, mode string) *Worker {
 	t.Helper()
-	own, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := StartWorker("the child", exec.Command(own, does))
+	c, err := StartWorker("the child", exec.Command(executable, mode))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +41,7 @@ func start(t *testing.T, does string) *Worker {
 	return c
 }
 
-func TestAChildAnswersUntilItIsClosed(t *testing.T) {
+func TestWorkerRepliesUntilClosed(t *testing.T) {
 	c := start(t, "repeat")
 	for want := range 3 {
 		got := -1
@@ -57,7 +57,7 @@ func TestAChildAnswersUntilItIsClosed(t *testing.T) {
 	}
 }
 
-func TestAChildThatDiedSaysWhy(t *testing.T) {
+func TestWorkerExitReportsStatusAndStderr(t *testing.T) {
 	c := start(t, "die")
 	const want = "exit status 3: the device is gone"
 	if err := c.Tell(t.Context(), 0, 1, new(int)); err == nil || err.Error() != "the child exited: "+want {
@@ -68,15 +68,15 @@ func TestAChildThatDiedSaysWhy(t *testing.T) {
 	}
 }
 
-func TestAChildThatDoesNotAnswerIsKilled(t *testing.T) {
+func TestUnresponsiveWorkerIsKilled(t *testing.T) {
 	c := start(t, "nothing")
 	ctx, cancel := context.WithCancelCause(t.Context())
-	enough := errors.New("enough")
-	told := make(chan error, 1)
-	go func() { told <- c.Tell(ctx, 0, 1, new(int)) }()
-	cancel(enough)
-	if err := <-told; !errors.Is(err, enough) {
-		t.Errorf("got %v, want %v", err, enough)
+	errCanceled := errors.New("enough")
+	result := make(chan error, 1)
+	go func() { result <- c.Tell(ctx, 0, 1, new(int)) }()
+	cancel(errCanceled)
+	if err := <-result; !errors.Is(err, errCanceled) {
+		t.Errorf("got %v, want %v", err, errCanceled)
 	}
 	if err := c.Close(); err == nil || !strings.Contains(err.Error(), "killed") {
 		t.Errorf("close: got %v, want an error that reports the kill", err)

@@ -13,7 +13,7 @@ func TestTwoClocksAgree(t *testing.T) {
 	}
 }
 
-func TestNowIsTheMachinesClock(t *testing.T) {
+func TestNowMatchesHostMonotonicClock(t *testing.T) {
 	c := New()
 	before := machineMonotonic()
 	got := c.Now()

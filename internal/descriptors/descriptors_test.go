@@ -9,15 +9,15 @@ import (
 	"testing"
 )
 
-func TestAwaitTriesAgainForWantOfADescriptorOnly(t *testing.T) {
-	left := []error{
+func TestAwaitRetriesOnlyOnDescriptorExhaustion(t *testing.T) {
+	remaining := []error{
 		&os.PathError{Op: "open", Path: "a", Err: syscall.EMFILE}, &os.PathError{Op: "open", Path: "a", Err: syscall.ENFILE},
 		nil, syscall.EIO,
 	}
 	open := func() (int, error) {
-		err := left[0]
-		left = left[1:]
-		return len(left), err
+		err := remaining[0]
+		remaining = remaining[1:]
+		return len(remaining), err
 	}
 	if got, err := Await(open); got != 1 || err != nil {
 		t.Errorf("got %d, %v, want the result of the third attempt", got, err)
@@ -27,7 +27,7 @@ func TestAwaitTriesAgainForWantOfADescriptorOnly(t *testing.T) {
 	}
 }
 
-func TestInUseCountsWhatIsOpened(t *testing.T) {
+func TestInUseCountsOpenDescriptors(t *testing.T) {
 	limit, err := Limit()
 	if err != nil || limit < LimitMin {
 		t.Fatalf("got %d, %v", limit, err)
@@ -48,7 +48,7 @@ func TestInUseCountsWhatIsOpened(t *testing.T) {
 
 // For any limit, the budget reserves descriptors for the node's tables and transient files. From LimitMin upward, it
 // leaves descriptors for clients in addition to the 31 that a node has open.
-func TestBudgetKeepsWhatTheNodeNeeds(t *testing.T) {
+func TestBudgetReservesDescriptorsForNode(t *testing.T) {
 	for limit := 1; limit < 1<<17; limit = limit*5/4 + 1 {
 		b := BudgetOf(limit)
 		if b.Admin > limit-2*b.Tables-transientFiles+2 || b.Clients > b.Admin || b.Tables < 1 {
@@ -63,44 +63,44 @@ func TestBudgetKeepsWhatTheNodeNeeds(t *testing.T) {
 	}
 }
 
-func TestBoundRefusesWhatLiesAbove(t *testing.T) {
+func TestBoundRejectsConnectionsAboveLimit(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
 	// This bound is above all open descriptors, so the connection is accepted.
-	free, err := net.Dial("tcp", l.Addr().String())
+	allowed, err := net.Dial("tcp", l.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = free.Close() }()
+	defer func() { _ = allowed.Close() }()
 	first, err := Bound(l, 1<<30, nil).Accept()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = first.Close() }()
 	refused := make(chan struct{})
-	none := Bound(l, 1, func(c net.Conn) {
+	full := Bound(l, 1, func(c net.Conn) {
 		_, _ = c.Write([]byte("full"))
 		close(refused)
 	})
-	ended := make(chan error, 1)
+	acceptErr := make(chan error, 1)
 	go func() {
-		_, err := none.Accept()
-		ended <- err
+		_, err := full.Accept()
+		acceptErr <- err
 	}()
-	late, err := net.Dial("tcp", l.Addr().String())
+	rejected, err := net.Dial("tcp", l.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = late.Close() }()
+	defer func() { _ = rejected.Close() }()
 	<-refused
-	if text, err := io.ReadAll(late); string(text) != "full" {
+	if text, err := io.ReadAll(rejected); string(text) != "full" {
 		t.Errorf("got %q, %v, want the rejection message and then EOF", text, err)
 	}
 	_ = l.Close()
-	if err := <-ended; !errors.Is(err, net.ErrClosed) {
+	if err := <-acceptErr; !errors.Is(err, net.ErrClosed) {
 		t.Errorf("got %v, want net.ErrClosed", err)
 	}
 }

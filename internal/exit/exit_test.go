@@ -8,11 +8,11 @@ import (
 )
 
 // An error keeps its exit code when it is wrapped. Only an Error without a cause counts as already reported.
-func TestCodesAndWords(t *testing.T) {
+func TestExitCodesAndMessages(t *testing.T) {
 	for _, c := range []struct {
-		err  error
-		code Code
-		said bool
+		err      error
+		code     Code
+		reported bool
 	}{
 		{nil, OK, true},
 		{io.EOF, RunError, false},
@@ -21,8 +21,8 @@ func TestCodesAndWords(t *testing.T) {
 		{fmt.Errorf("load: %w", Error{Code: Unsafe}), Unsafe, true},
 		{fmt.Errorf("load: %w", Error{Code: Storage, Err: io.EOF}), Storage, false},
 	} {
-		if Of(c.err) != c.code || Said(c.err) != c.said {
-			t.Errorf("%v: got code %d, Said %v; want %d, %v", c.err, Of(c.err), Said(c.err), c.code, c.said)
+		if Of(c.err) != c.code || Said(c.err) != c.reported {
+			t.Errorf("%v: got code %d, Said %v; want %d, %v", c.err, Of(c.err), Said(c.err), c.code, c.reported)
 		}
 	}
 	if err := Usage(io.EOF); !errors.Is(err, io.EOF) || err.Error() != "EOF" {

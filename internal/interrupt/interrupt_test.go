@@ -47,9 +47,9 @@ func TestProgramOutlivesItsTerminalAndItsReader(t *testing.T) {
 		if err := program.Start(); err != nil {
 			t.Fatal(err)
 		}
-		said := make([]byte, 16)
-		if n, err := stdout.Read(said); err != nil || !strings.HasPrefix(string(said[:n]), "ready") {
-			t.Fatalf("got %q, %v", said[:n], err)
+		output := make([]byte, 16)
+		if n, err := stdout.Read(output); err != nil || !strings.HasPrefix(string(output[:n]), "ready") {
+			t.Fatalf("got %q, %v", output[:n], err)
 		}
 		_ = stdout.Close()
 		if err := program.Process.Signal(sent); err != nil {

@@ -31,7 +31,7 @@ func recovered(f func()) (value any) {
 	return nil
 }
 
-func TestCheckOfNumbersAllocatesNothingWhenItHolds(t *testing.T) {
+func TestPassingCheckAllocatesNothing(t *testing.T) {
 	last := uint64(1 << 40) // too large for the runtime's table of small values
 	allocations := testing.AllocsPerRun(100, func() {
 		last++

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestAddressesAreKept(t *testing.T) {
+func TestAddressesStayReservedUntilClose(t *testing.T) {
 	var here, there Ports
 	addresses, err := here.Addresses(1)
 	if err != nil {

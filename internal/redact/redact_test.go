@@ -17,7 +17,7 @@ func unmark(marked string) (text, want string) {
 }
 
 // In each command, «» encloses the parts that must be redacted.
-func TestUsualForms(t *testing.T) {
+func TestCommonSecretFormsAreRedacted(t *testing.T) {
 	for _, marked := range []string{
 		`redis-cli -p 1 -a «hunter2» shutdown`, `./stop.sh -a «'two words'»; true`, `redis-cli -a «'it'\''s'» ping`,
 		`ssh h "redis-cli -a «hunter2»" && echo "done"`, `ssh h "redis-cli -a «\"two words\"» ping"`,

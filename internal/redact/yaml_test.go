@@ -9,8 +9,8 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// planted is a system file in which «» marks the secrets.
-const planted = `version: 1 # the old one had password=«s01»
+// markedSystemFile is a system file in which «» marks the secrets.
+const markedSystemFile = `version: 1 # the old one had password=«s01»
 name: raftmark
 vars:
   key_dist: zipf
@@ -62,9 +62,9 @@ credentials: {user: me, password_env: LOGIN}
 tls: {key: client.key}
 `
 
-func TestYAMLLosesOnlyItsSecrets(t *testing.T) {
+func TestYAMLRedactsOnlySecrets(t *testing.T) {
 	t.Setenv("DEPLOY_TOKEN", "from-environment")
-	text, want := unmark(planted)
+	text, want := unmark(markedSystemFile)
 	for _, text := range []string{text, want} {
 		if got := string(New().WithYAML([]byte(text)).YAML([]byte(text))); got != want {
 			t.Errorf("got\n%s\nwant\n%s", got, want)
@@ -80,7 +80,7 @@ func TestYAMLLosesOnlyItsSecrets(t *testing.T) {
 	}
 }
 
-func TestScenarioLosesSecretsOnlyInFreeText(t *testing.T) {
+func TestScenarioIsRedactedOnlyInFreeText(t *testing.T) {
 	r := New("raftmark")
 	for _, c := range [][2]string{
 		{"{system: raftmark, description: a raftmark}", "{system: raftmark, description: a REDACTED}"},
@@ -106,7 +106,7 @@ func TestScenarioLosesSecretsOnlyInFreeText(t *testing.T) {
 }
 
 func FuzzYAML(f *testing.F) {
-	text, _ := unmark(planted)
+	text, _ := unmark(markedSystemFile)
 	for _, seed := range []string{
 		text, "", "a: [", "b: \"\\x41\\u00e9 --token 'x\"", "c: x --token  \n  y\r\n", "d: >\n  token=a  \n\n  b\n",
 		"e: [{token: 1.5}, [--token, !!str x]]", "f: x --token \"a, b\"#", "? [g]\n: h",

@@ -46,7 +46,7 @@ func TestPass(t *testing.T) {
 }
 
 // Setting one field of a nested struct leaves its other fields unchanged.
-func TestPassKeepsTheRestOfASection(t *testing.T) {
+func TestPassMergesNestedStructs(t *testing.T) {
 	type limits struct{ Least, Most int }
 	to := struct{ Given, New limits }{Given: limits{Least: 1, Most: 2}}
 	Pass(&to, struct{ Given, New limits }{Given: limits{Most: 3}, New: limits{Least: 4}})
@@ -72,7 +72,7 @@ func TestSet(t *testing.T) {
 }
 
 // Half of the random seeds that a node generates and prints exceed the maximum int64.
-func TestSetTakesTheLargestSeed(t *testing.T) {
+func TestSetAcceptsMaximumUint64(t *testing.T) {
 	var c struct {
 		Seed uint64 `yaml:"seed"`
 	}
@@ -83,7 +83,7 @@ func TestSetTakesTheLargestSeed(t *testing.T) {
 	}
 }
 
-func TestSetRefuses(t *testing.T) {
+func TestSetRejectsInvalidInput(t *testing.T) {
 	for _, c := range []struct{ key, text, want string }{
 		{"stream", "2", "stream: unknown node setting"},
 		{"inner.least", "2", "inner.least: unknown node setting"},

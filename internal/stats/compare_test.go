@@ -47,20 +47,20 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 		for _, n := range []int{3, 5, 12} {
 			const repeats = 2000
 			r := rand.New(rand.NewPCG(1, uint64(n)))
-			covered, claimed := 0, 0
+			covered, falsePositives := 0, 0
 			for range repeats {
 				base := draw(r, n, 100, c.a)
 				if got := (Rule{}).Compare(base, draw(r, n, 150, c.b)); got.Low <= 1.5 && 1.5 <= got.High {
 					covered++
 				}
 				if (Rule{}).Compare(base, draw(r, n, 100, c.b)).Differs() {
-					claimed++
+					falsePositives++
 				}
 			}
 			t.Logf("%s, %d runs: coverage %.1f%%, false positives %.1f%%", c.name, n, 100.*float64(covered)/repeats,
-				100.*float64(claimed)/repeats)
-			if float64(covered) < c.coverage*repeats || float64(claimed) > (1-c.coverage)*repeats {
-				t.Errorf("%s, %d runs: %d covered and %d false positives of %d", c.name, n, covered, claimed, repeats)
+				100.*float64(falsePositives)/repeats)
+			if float64(covered) < c.coverage*repeats || float64(falsePositives) > (1-c.coverage)*repeats {
+				t.Errorf("%s, %d runs: %d covered and %d false positives of %d", c.name, n, covered, falsePositives, repeats)
 			}
 		}
 	}
@@ -118,7 +118,7 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
-func TestMoreRunsDecide(t *testing.T) {
+func TestMoreRunsEstimatesRequiredSampleSize(t *testing.T) {
 	a, b := Group{Values: []float64{80, 100, 125}}, Group{Values: []float64{96, 120, 150}}
 	n := 3 + Rule{}.Compare(a, b).MoreRuns
 	// The half-width t·0.223·√(2/n) falls below ln 1.2 at n = 13.

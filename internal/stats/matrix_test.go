@@ -35,7 +35,7 @@ func effectsOf(cells []Cell) []Effect {
 func TestPlantedEffects(t *testing.T) {
 	const matrices = 200
 	r := rand.New(rand.NewPCG(40, 1))
-	first, claimed := 0, 0
+	first, falsePositives := 0, 0
 	for range matrices {
 		sizes := make([]int, 2+r.IntN(2))
 		planted := make([]float64, len(sizes))
@@ -58,11 +58,11 @@ func TestPlantedEffects(t *testing.T) {
 		}
 		null := effectsOf(factorial(r, sizes, spread, func([]int) float64 { return 1000 }))
 		if slices.ContainsFunc(null, func(e Effect) bool { return e.Differs() || len(e.Given) > 0 }) {
-			claimed++
+			falsePositives++
 		}
 	}
-	t.Logf("largest effect first and significant: %d of %d; false positives: %d", first, matrices, claimed)
-	if first < matrices*95/100 || claimed > matrices*5/100 {
+	t.Logf("largest effect first and significant: %d of %d; false positives: %d", first, matrices, falsePositives)
+	if first < matrices*95/100 || falsePositives > matrices*5/100 {
 		t.Fail()
 	}
 }
@@ -139,7 +139,7 @@ func TestOppositeEffectsAreNotEquivalent(t *testing.T) {
 	}
 }
 
-func TestLowerBoundIsNotTheLowest(t *testing.T) {
+func TestLowerBoundDoesNotRankFirst(t *testing.T) {
 	m := NewMatrix([]Cell{
 		{[]string{"a"}, Group{Values: []float64{9, 10, 11}, LowerBound: true}},
 		{[]string{"b"}, Group{Values: []float64{19, 20, 21}}},

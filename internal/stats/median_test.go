@@ -7,7 +7,7 @@ import (
 )
 
 // The median of an even number of values is the mean of the two middle values, not the lower one.
-func TestMedianOfAnEvenNumber(t *testing.T) {
+func TestMedianOfEvenCount(t *testing.T) {
 	for _, c := range []struct {
 		sorted []float64
 		want   float64

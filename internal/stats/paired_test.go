@@ -24,10 +24,10 @@ func TestPairedRoundsMayStopAtAnyTime(t *testing.T) {
 	const experiments = 200
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, c := range []struct {
-		name           string
-		factor, margin float64
-		outcome        Outcome
-		least, most    int
+		name             string
+		factor, margin   float64
+		outcome          Outcome
+		wantMin, wantMax int
 	}{
 		{"identical arms differ", 1, 1e-9, Worse, 0, experiments / 40},
 		{"identical arms are equivalent", 1, 0, Equivalent, experiments * 9 / 10, experiments},
@@ -45,8 +45,8 @@ func TestPairedRoundsMayStopAtAnyTime(t *testing.T) {
 				t.Fatalf("%s: p = %g contradicts %s", c.name, p, got.Bounds())
 			}
 		}
-		if n < c.least || n > c.most {
-			t.Errorf("%s in %d of %d experiments, want %d to %d", c.name, n, experiments, c.least, c.most)
+		if n < c.wantMin || n > c.wantMax {
+			t.Errorf("%s in %d of %d experiments, want %d to %d", c.name, n, experiments, c.wantMin, c.wantMax)
 		}
 	}
 }

@@ -88,7 +88,7 @@ func TestSequenceErrorRatesUnderRepeatedLooks(t *testing.T) {
 	}
 }
 
-func TestGrossRuleKeepsItsShareOfFalseAlarms(t *testing.T) {
+func TestGrossRuleStaysWithinFalseAlarmBudget(t *testing.T) {
 	race.SkipSequential(t)
 	const experiments, metrics = 200_000, 13
 	r, alarms := rand.New(rand.NewPCG(3, 4)), 0

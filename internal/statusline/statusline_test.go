@@ -31,7 +31,7 @@ func TestLineFitsTheTerminal(t *testing.T) {
 }
 
 // Without a terminal, the output has no escape sequences, and a day produces a few hundred lines instead of 86,400.
-func TestPlainLinesThinOut(t *testing.T) {
+func TestPlainLinesBecomeLessFrequent(t *testing.T) {
 	var out bytes.Buffer
 	l := New(&out, false)
 	at := l.started

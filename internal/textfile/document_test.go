@@ -15,8 +15,8 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// saved encodes text as Windows does: in UTF-16 with CRLF.
-func saved(text string, order binary.AppendByteOrder, mark bool) []byte {
+// encodeUTF16 encodes text as Windows does: in UTF-16 with CRLF.
+func encodeUTF16(text string, order binary.AppendByteOrder, mark bool) []byte {
 	var raw []byte
 	if mark {
 		text = "\ufeff" + text
@@ -27,17 +27,17 @@ func saved(text string, order binary.AppendByteOrder, mark bool) []byte {
 	return raw
 }
 
-func TestTextIsTheSameHoweverItWasSaved(t *testing.T) {
+func TestDocumentNormalizesEncodings(t *testing.T) {
 	const want = "name: Größe\ndescription: |\n  one\n\n  two\n"
 	for form, raw := range map[string][]byte{
 		"plain UTF-8":                     []byte(want),
 		"with a byte order mark":          []byte("\ufeff" + want),
 		"CRLF line endings":               []byte(strings.ReplaceAll(want, "\n", "\r\n")),
 		"CR line endings":                 []byte(strings.ReplaceAll(want, "\n", "\r")),
-		"UTF-16LE with a byte order mark": saved(want, binary.LittleEndian, true),
-		"UTF-16LE":                        saved(want, binary.LittleEndian, false),
-		"UTF-16BE with a byte order mark": saved(want, binary.BigEndian, true),
-		"UTF-16BE":                        saved(want, binary.BigEndian, false),
+		"UTF-16LE with a byte order mark": encodeUTF16(want, binary.LittleEndian, true),
+		"UTF-16LE":                        encodeUTF16(want, binary.LittleEndian, false),
+		"UTF-16BE with a byte order mark": encodeUTF16(want, binary.BigEndian, true),
+		"UTF-16BE":                        encodeUTF16(want, binary.BigEndian, false),
 	} {
 		if got, err := Document(raw, 1); err != nil || string(got) != want {
 			t.Errorf("%s: got %q, %v", form, got, err)
@@ -70,14 +70,14 @@ func TestOneDocument(t *testing.T) {
 		"a: 1\n---\na: 2\n": 3, "a: 1\n...\na: 2\n": 3, "---\n---\na: 1\n": 3, "---\n# nothing\n---\n\na: 1\n": 5,
 	} {
 		_, err := Document([]byte(text), 1)
-		if fault := (*Error)(nil); !errors.As(err, &fault) || !errors.Is(err, errDocuments) || fault.Line != line {
+		if fileErr := (*Error)(nil); !errors.As(err, &fileErr) || !errors.Is(err, errDocuments) || fileErr.Line != line {
 			t.Errorf("%q: got %#v, want a second document in line %d", text, err, line)
 		}
 	}
 }
 
-// multiplied returns a YAML bomb: at most 315 bytes whose nested aliases expand exponentially.
-func multiplied() string {
+// aliasBomb returns a YAML bomb: at most 315 bytes whose nested aliases expand exponentially.
+func aliasBomb() string {
 	text := "a: &a [x,x,x,x,x,x,x,x,x]\n"
 	for name := 'b'; len(text)+len("b: &b [*a,*a,*a,*a,*a,*a,*a,*a,*a]\n") <= 315; name++ {
 		text += string(name) + ": &" + string(name) + " [" + strings.Repeat("*"+string(name-1)+",", 9) + "]\n"
@@ -85,13 +85,13 @@ func multiplied() string {
 	return text
 }
 
-func TestFilesBeyondABoundAreRefusedAtOnce(t *testing.T) {
+func TestFilesExceedingLimitsAreRejectedEarly(t *testing.T) {
 	for name, c := range map[string]struct {
 		text string
 		want error
 		line int
 	}{
-		"nested aliases":  {multiplied(), errMultiplied, 0},
+		"nested aliases":  {aliasBomb(), errMultiplied, 0},
 		"recursive alias": {"a: &a [*a]\n", errMultiplied, 0},
 		"repeated merge keys": {
 			"a: &a {b: [" + strings.Repeat("1,", 200) + "]}\nc:\n" + strings.Repeat("- <<: *a\n", 60), errMultiplied, 0,
@@ -111,12 +111,12 @@ func TestFilesBeyondABoundAreRefusedAtOnce(t *testing.T) {
 			runtime.ReadMemStats(&before)
 			_, err := Document([]byte(c.text), 1)
 			runtime.ReadMemStats(&after)
-			var fault *Error
-			if !errors.As(err, &fault) || !errors.Is(err, c.want) || fault.Line != c.line {
+			var fileErr *Error
+			if !errors.As(err, &fileErr) || !errors.Is(err, c.want) || fileErr.Line != c.line {
 				t.Errorf("got %#v, want %v in line %d", err, c.want, c.line)
 			}
-			if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 100 {
-				t.Errorf("allocated %d MiB, want at most 100", took)
+			if allocated := (after.TotalAlloc - before.TotalAlloc) >> 20; allocated > 100 {
+				t.Errorf("allocated %d MiB, want at most 100", allocated)
 			}
 		})
 	}
@@ -145,33 +145,33 @@ func TestLongFileIsNotRead(t *testing.T) {
 	if !errors.Is(err, errTooLong) || !strings.Contains(err.Error(), "128 KiB") {
 		t.Errorf("got %v, want %v", err, errTooLong)
 	}
-	if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 2 {
-		t.Errorf("allocated %d MiB, want at most 2", took)
+	if allocated := (after.TotalAlloc - before.TotalAlloc) >> 20; allocated > 2 {
+		t.Errorf("allocated %d MiB, want at most 2", allocated)
 	}
 }
 
 // FuzzDocument checks that decoding any accepted document takes bounded time and memory.
 func FuzzDocument(f *testing.F) {
 	for _, text := range []string{
-		"a: 1\n", multiplied(), "a: &a {b: *a}\n", "[[[{a: ", "? - !!x &y z\n", "---\n...\n%Y\n",
+		"a: 1\n", aliasBomb(), "a: &a {b: *a}\n", "[[[{a: ", "? - !!x &y z\n", "---\n...\n%Y\n",
 	} {
 		f.Add([]byte(text))
 	}
-	f.Add(saved("a: [1, 2]\n", binary.LittleEndian, true))
+	f.Add(encodeUTF16("a: [1, 2]\n", binary.LittleEndian, true))
 	f.Fuzz(func(t *testing.T, raw []byte) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		begun := time.Now()
-		endless := time.AfterFunc(10*time.Second, func() { panic(fmt.Sprintf("timed out on %q", raw)) })
-		defer endless.Stop()
+		watchdog := time.AfterFunc(10*time.Second, func() { panic(fmt.Sprintf("timed out on %q", raw)) })
+		defer watchdog.Stop()
 		text, err := Document(raw, 1)
 		if err == nil {
 			var decoded any
 			_ = yaml.Unmarshal(text, &decoded) // the text may be invalid YAML
 		}
 		runtime.ReadMemStats(&after)
-		if took := (after.TotalAlloc - before.TotalAlloc) >> 20; took > 100 {
-			t.Errorf("%d bytes of input allocated %d MiB in %v", len(raw), took, time.Since(begun))
+		if allocated := (after.TotalAlloc - before.TotalAlloc) >> 20; allocated > 100 {
+			t.Errorf("%d bytes of input allocated %d MiB in %v", len(raw), allocated, time.Since(begun))
 		}
 	})
 }

@@ -30,7 +30,7 @@ type settings struct {
 	Limits  `yaml:",inline"`
 }
 
-func TestUnmarshalRefusesWhatTheDecoderMisreads(t *testing.T) {
+func TestUnmarshalRejectsInputThatDecoderMisreads(t *testing.T) {
 	const notAName = ": a key must be the name of a setting"
 	for _, c := range []struct {
 		text string
@@ -67,11 +67,11 @@ func TestUnmarshalRefusesWhatTheDecoderMisreads(t *testing.T) {
 		{"closed: &x {<<: *x}", 0, errMultiplied.Error()},
 	} {
 		err := Unmarshal([]byte(c.text), &settings{})
-		var fault *Error
+		var fileErr *Error
 		if c.want == "" && err == nil {
 			continue
 		}
-		if !errors.As(err, &fault) || fault.Line != c.line || fault.Error() != c.want {
+		if !errors.As(err, &fileErr) || fileErr.Line != c.line || fileErr.Error() != c.want {
 			t.Errorf("%q: got %v, want line %d: %s", c.text, err, c.line, c.want)
 		}
 	}

@@ -11,7 +11,7 @@ const (
 	pseudo = "v0.0.0-20261221205442-4c592127d5ae"
 )
 
-// TestOf covers the cases that TestEveryWayOfBuilding cannot build: other git versions and third-party programs.
+// TestOf covers the cases that TestVersionForEachBuildMethod cannot build: other git versions and third-party programs.
 func TestOf(t *testing.T) {
 	stamped := func(path, version string) *debug.BuildInfo {
 		return &debug.BuildInfo{Main: debug.Module{Path: path, Version: version}, Settings: []debug.BuildSetting{

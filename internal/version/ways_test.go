@@ -22,16 +22,16 @@ import (
 func main() { _ = json.NewEncoder(os.Stdout).Encode(version.Of()) }
 `
 
-// workshop is a repository with this package and a small program, and an offline build environment. The module comes
+// buildEnv is a repository with this package and a small program, and an offline build environment. The module comes
 // from that repository, and its dependency comes from the module cache of this test.
-type workshop struct {
+type buildEnv struct {
 	*testing.T
 	root, repository string
 	env              []string
 }
 
-func newWorkshop(t *testing.T) *workshop {
-	w := &workshop{T: t, root: t.TempDir()}
+func newBuildEnv(t *testing.T) *buildEnv {
+	w := &buildEnv{T: t, root: t.TempDir()}
 	w.repository = filepath.Join(w.root, modulePath)
 	w.write(filepath.Join(w.root, "gitconfig"), "[user]\n\tname = test\n\temail = test@example.com\n"+
 		"[url \"file://"+w.root+"/\"]\n\tinsteadOf = https://\n")
@@ -53,7 +53,7 @@ func newWorkshop(t *testing.T) *workshop {
 	return w
 }
 
-func (w *workshop) write(name, text string) {
+func (w *buildEnv) write(name, text string) {
 	w.Helper()
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 		w.Fatal(err)
@@ -63,7 +63,7 @@ func (w *workshop) write(name, text string) {
 	}
 }
 
-func (w *workshop) run(dir, name string, args ...string) string {
+func (w *buildEnv) run(dir, name string, args ...string) string {
 	w.Helper()
 	cmd := exec.CommandContext(w.Context(), name, args...)
 	cmd.Dir, cmd.Env = dir, w.env
@@ -77,7 +77,7 @@ func (w *workshop) run(dir, name string, args ...string) string {
 }
 
 // commit commits all files, and returns the hash and the pseudo-version's time and hash suffix.
-func (w *workshop) commit() (hash, suffix string) {
+func (w *buildEnv) commit() (hash, suffix string) {
 	w.Helper()
 	w.run(w.repository, "git", "add", ".")
 	w.run(w.repository, "git", "commit", "-q", "--allow-empty", "-m", "a step")
@@ -88,7 +88,7 @@ func (w *workshop) commit() (hash, suffix string) {
 
 // expect builds the program and checks the version that it reports. from is a source directory, or a version for go
 // install.
-func (w *workshop) expect(way, from string, want Build, flags ...string) {
+func (w *buildEnv) expect(method, from string, want Build, flags ...string) {
 	w.Helper()
 	if filepath.IsAbs(from) {
 		w.run(from, "go", append(append([]string{"build", "-o", w.root + "/bin/"}, flags...), "./cmd/say")...)
@@ -100,15 +100,15 @@ func (w *workshop) expect(way, from string, want Build, flags ...string) {
 		w.Fatal(err)
 	}
 	if got.Go == "" {
-		w.Errorf("%s: no toolchain", way)
+		w.Errorf("%s: no toolchain", method)
 	}
 	if got.Go = ""; got != want {
-		w.Errorf("%s: got %+v, want %+v", way, got, want)
+		w.Errorf("%s: got %+v, want %+v", method, got, want)
 	}
 }
 
 // archived extracts a git archive of the revision, and returns the directory.
-func (w *workshop) archived(revision string) string {
+func (w *buildEnv) archived(revision string) string {
 	w.Helper()
 	dir := filepath.Join(w.root, "archives", revision)
 	w.write(filepath.Join(dir, "README"), "")
@@ -117,10 +117,10 @@ func (w *workshop) archived(revision string) string {
 	return dir
 }
 
-// TestEveryWayOfBuilding builds a program by each supported method, before, at and after a release.
-func TestEveryWayOfBuilding(t *testing.T) {
+// TestVersionForEachBuildMethod builds a program by each supported method, before, at and after a release.
+func TestVersionForEachBuildMethod(t *testing.T) {
 	t.Setenv("TZ", "UTC")
-	w := newWorkshop(t)
+	w := newBuildEnv(t)
 	first, suffix := w.commit()
 	before := Build{Version: "v0.0.0-" + suffix, Commit: first}
 	short := Build{Version: before.Version, Commit: first[:12]}

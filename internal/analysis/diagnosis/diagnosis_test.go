@@ -144,7 +144,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 	}
 }
 
-func TestWindowThatIsFullBecauseOfLossIsNotBlamed(t *testing.T) {
+func TestWindowStallCausedByLossIsAttributedToLoss(t *testing.T) {
 	r := synthetic(func(int, *costs, func(telemetry.Kind, uint64, time.Duration)) {})
 	for i := range r.Tail {
 		q := &r.Tail[i]

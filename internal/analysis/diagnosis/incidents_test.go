@@ -68,7 +68,7 @@ func TestHealthPrecedesLatency(t *testing.T) {
 	}
 }
 
-func TestBackpressureIsNotTheClient(t *testing.T) {
+func TestBackpressureIsNotAttributedToClient(t *testing.T) {
 	r := synthetic(func(_ int, c *costs, _ func(telemetry.Kind, uint64, time.Duration)) {
 		c.lag, c.apply = 500*ms, 20*ms
 	})
@@ -102,7 +102,7 @@ func TestWritesThatTimeOutAreTraced(t *testing.T) {
 	}
 }
 
-func TestElectionIsSeenWithoutTheJournalsOfTheLeaders(t *testing.T) {
+func TestElectionIsDetectedFromFollowerJournals(t *testing.T) {
 	follower := func(node uint64, terms ...uint64) Journal {
 		s := telemetry.Series{Kind: telemetry.Received}
 		for i, term := range terms {
@@ -122,7 +122,7 @@ func TestElectionIsSeenWithoutTheJournalsOfTheLeaders(t *testing.T) {
 	}
 }
 
-func TestTimelineDatesPausesAndSizesQueues(t *testing.T) {
+func TestTimelineDerivesPausesMessagesAndMembers(t *testing.T) {
 	at := func(index uint64, us Micros) mark { return mark{1, index, us, us} }
 	line := &timeline{
 		measured: map[uint64][]telemetry.Kind{1: nil, 2: nil}, voters: []uint64{1, 2, 3},

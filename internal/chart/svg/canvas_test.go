@@ -21,7 +21,7 @@ func pathOf(points ...vg.Point) vg.Path {
 }
 
 // Each case draws on a canvas of 100 × 100 units. The canvas's y axis points up, and the SVG's y axis points down.
-func TestCanvasIsShortAndExact(t *testing.T) {
+func TestCanvasWritesCompactPaths(t *testing.T) {
 	box := pathOf(at(10, 10), at(20, 10), at(20, 15), at(10, 15))
 	box.Close()
 	var circle vg.Path

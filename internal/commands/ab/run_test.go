@@ -95,7 +95,7 @@ func TestRunStopsAtTheFirstDecision(t *testing.T) {
 	}
 }
 
-func TestRunBlamesTheBuildThatFails(t *testing.T) {
+func TestRunReportsWhichBuildFailed(t *testing.T) {
 	base, broken := &modelled{fsyncsPerWrite: 1}, errors.New("broken")
 	o := toyOptions(t, base.start, func(context.Context, string) (Cluster, error) { return nil, broken })
 	_, err := Run(t.Context(), o)
@@ -129,7 +129,7 @@ func (c failingTasks) Maintain(context.Context, string) error {
 	return operationsBefore(c.preloaded.Load())
 }
 
-func TestPreloadPrecedesMaintenanceWhoseFailureStopsTheRun(t *testing.T) {
+func TestMaintenanceFailureAfterPreloadStopsRun(t *testing.T) {
 	const keys = 50_000
 	start := func(context.Context, string) (Cluster, error) {
 		return failingTasks{&modelledCluster{modelled: &modelled{fsyncsPerWrite: 1}}}, nil

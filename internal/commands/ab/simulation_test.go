@@ -145,7 +145,7 @@ func TestSimulatedComparisons(t *testing.T) {
 	}
 }
 
-func TestOnlyARecordedPauseExcusesAStall(t *testing.T) {
+func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 	pause := hostwatch.Span{From: 100 * ms, To: 500 * ms}
 	for _, paused := range [][]hostwatch.Span{nil, {{From: 200 * ms, To: 500 * ms}, pause}} {
 		w := newWorld(1, flaw{})

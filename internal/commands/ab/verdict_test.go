@@ -100,7 +100,7 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-func TestConcludeDecidesWhatDecideCannot(t *testing.T) {
+func TestConcludeResolvesBorderlineResult(t *testing.T) {
 	blocks, limits := synthetic(30, always(ServiceP50, 1.092)), Limits{All: 0.1}
 	if a, b := Decide(blocks, limits), Conclude(blocks, limits); a.Outcome != Inconclusive || b.Outcome != Pass {
 		t.Errorf("got %+v, then %+v; want inconclusive, then a pass", rowOf(a, ServiceP50), rowOf(b, ServiceP50))
@@ -129,7 +129,7 @@ func TestCompareStagesNamesTheLargestIncrease(t *testing.T) {
 	}
 }
 
-func TestLimitsRejectWhatCannotGate(t *testing.T) {
+func TestLimitsRejectInvalidSettings(t *testing.T) {
 	for want, l := range map[string]Limits{
 		`"fsync", want one of`:  {Named: map[string]float64{"fsync": 0}},
 		`--ignore: "p99"`:       {Ignored: []string{"p99"}},

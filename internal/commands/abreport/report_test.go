@@ -35,11 +35,11 @@ func result(p50s ...float64) (r ab.Result) {
 	return r
 }
 
-func TestReportSaysWhatIsEstablished(t *testing.T) {
+func TestReportDescribesEachOutcome(t *testing.T) {
 	for _, c := range []struct {
 		result           ab.Result
 		failure          error
-		says             []string
+		wantTexts        []string
 		failures, errors int
 	}{
 		{result(100, 100, 100), nil, []string{
@@ -61,7 +61,7 @@ func TestReportSaysWhatIsEstablished(t *testing.T) {
 	} {
 		setup := Setup{Base: abbuild.Build{Cgo: "enabled"}, New: abbuild.Build{Name: "<b>|@all*a://b", Cgo: "disabled"}}
 		r, dir := New(setup, c.result, c.failure), t.TempDir()
-		for _, want := range c.says {
+		for _, want := range c.wantTexts {
 			if !strings.Contains(r.Text(), want) {
 				t.Errorf("want %q in:\n%s", want, r.Text())
 			}
@@ -78,14 +78,14 @@ func TestReportSaysWhatIsEstablished(t *testing.T) {
 		}
 		if err := xml.Unmarshal(read(JUnitFile), &junit); err != nil || junit.Suite.Failures != c.failures ||
 			junit.Suite.Errors != c.errors || len(junit.Suite.Cases) != len(r.Metrics)+c.errors {
-			t.Errorf("%s: want %d failures and %d errors (%v):\n%s", c.says[0], c.failures, c.errors, err, read(JUnitFile))
+			t.Errorf("%s: want %d failures and %d errors (%v):\n%s", c.wantTexts[0], c.failures, c.errors, err, read(JUnitFile))
 		}
 		var stored Report
 		if err := json.Unmarshal(read(ReportFile), &stored); err != nil || stored.Text() != r.Text() {
-			t.Errorf("%s: the stored report differs (%v):\n%s", c.says[0], err, stored.Text())
+			t.Errorf("%s: the stored report differs (%v):\n%s", c.wantTexts[0], err, stored.Text())
 		}
 		if blocks, err := ReadRounds(dir); err != nil || !reflect.DeepEqual(blocks, c.result.Blocks) {
-			t.Errorf("%s: the stored rounds differ (%v)", c.says[0], err)
+			t.Errorf("%s: the stored rounds differ (%v)", c.wantTexts[0], err)
 		}
 		if markdown := string(read(MarkdownFile)); !strings.Contains(markdown, `new: &lt;b&gt;\|@&#8203;all\*a\://b`) {
 			t.Errorf("the build's name is not escaped:\n%s", markdown)

@@ -103,7 +103,7 @@ func TestTheEstimateAgreesWithAContinuousSimulation(t *testing.T) {
 	}
 }
 
-func TestMeasuredPausesKeepTheRareAssumedOnes(t *testing.T) {
+func TestMeasuredPausesRetainRareDefaults(t *testing.T) {
 	var h pauseHistogram
 	for _, pause := range []time.Duration{ms, 6 * ms, 9 * ms, 70 * ms, time.Hour} {
 		h.add(pause)
@@ -158,7 +158,7 @@ func TestASmallDifferenceSelectsNoTransport(t *testing.T) {
 	}
 }
 
-func TestALabThatIsRefusedIsSaid(t *testing.T) {
+func TestUnavailableLabIsReported(t *testing.T) {
 	o := Options{Network: Network{RoundTrip: time.Second}, Trials: 2, Needless: 1e9}
 	o.Transports = func(context.Context, Network) ([]Transport, error) { return nil, errors.New("no namespaces here") }
 	a, err := For(t.Context(), o)
@@ -167,14 +167,14 @@ func TestALabThatIsRefusedIsSaid(t *testing.T) {
 	}
 }
 
-func TestTheWindowHoldsWhatTheLinkHolds(t *testing.T) {
+func TestWindowAdviceCoversBandwidthDelayProduct(t *testing.T) {
 	a := Answer{Options: Options{Network: Network{RoundTrip: 100 * ms, Bandwidth: 1e9}}}
 	if got, want := a.window(), "Window: set raft.inflight_bytes_max: 100000000,"; !strings.HasPrefix(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
-func TestMeasureTakesARefusalForARoundTrip(t *testing.T) {
+func TestMeasureCountsRefusedConnectionAsRoundTrip(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -194,7 +194,7 @@ func TestMeasureTakesARefusalForARoundTrip(t *testing.T) {
 	}
 }
 
-func TestNetworksAreBounded(t *testing.T) {
+func TestOutOfRangeNetworkIsRejected(t *testing.T) {
 	for want, n := range map[string]Network{
 		"--rtt: 0s, want 100µs to 2s":                    {},
 		"--jitter: 2ms, want 0s to the round trip (1ms)": {RoundTrip: ms, Jitter: 2 * ms},

@@ -33,7 +33,7 @@ func ask(t testing.TB, query string) (a answer) {
 }
 
 // explained returns the frames of a scene that have an explanation, and all frames.
-func explained(t *testing.T, id string) (said, all []frame) {
+func explained(t *testing.T, id string) (narrated, all []frame) {
 	t.Helper()
 	a := ask(t, "scene="+id)
 	if a.Error != "" {
@@ -55,13 +55,13 @@ func summary(f frame) string {
 	return strings.Join(words, " ")
 }
 
-func TestStoriesEnd(t *testing.T) {
+func TestStoriesRunToCompletion(t *testing.T) {
 	for _, c := range scenes() {
-		said, all := explained(t, c.ID)
+		narrated, all := explained(t, c.ID)
 		want := len(slices.DeleteFunc(slices.Clone(c.story), func(b beat) bool { return b.say == "" }))
 		last := all[len(all)-1]
-		if len(said) != want || last.Say == "" || all[0].Say == "" {
-			t.Errorf("%s: %d of %d explanations in %d steps; ends in %s", c.ID, len(said), want, len(all), summary(last))
+		if len(narrated) != want || last.Say == "" || all[0].Say == "" {
+			t.Errorf("%s: %d of %d explanations in %d steps; ends in %s", c.ID, len(narrated), want, len(all), summary(last))
 		}
 		if last.Violation != "" && c.ID != "direct-switch" {
 			t.Errorf("%s: %s", c.ID, last.Violation)
@@ -78,7 +78,7 @@ func TestStoriesEnd(t *testing.T) {
 }
 
 // Each row is the state that an explanation describes.
-func TestStoriesShowTheirPoint(t *testing.T) {
+func TestStoryStatesMatchExplanations(t *testing.T) {
 	for _, c := range []struct {
 		scene       string
 		explanation int
@@ -108,23 +108,23 @@ func TestStoriesShowTheirPoint(t *testing.T) {
 		{"joint-consensus", 3, "l2:112/2 f2:11/2 f2:111/2 f2:111/2 c2:111/2"},
 		{"joint-consensus", 6, "l2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5"},
 	} {
-		if said, _ := explained(t, c.scene); summary(said[c.explanation]) != c.want {
-			t.Errorf("%s: %q\n got %s\nwant %s", c.scene, said[c.explanation].Say, summary(said[c.explanation]), c.want)
+		if narrated, _ := explained(t, c.scene); summary(narrated[c.explanation]) != c.want {
+			t.Errorf("%s: %q\n got %s\nwant %s", c.scene, narrated[c.explanation].Say, summary(narrated[c.explanation]), c.want)
 		}
 	}
 }
 
-func TestFigure8LeaderKnowsOfAMajority(t *testing.T) {
-	said, _ := explained(t, "figure-8")
-	if c := said[4].Nodes; c[2].Progress.Match != 2 || c[3].Progress.Match != 2 || c[0].Commit != 1 {
+func TestFigure8LeaderDoesNotCommitOldEntryOnMajority(t *testing.T) {
+	narrated, _ := explained(t, "figure-8")
+	if c := narrated[4].Nodes; c[2].Progress.Match != 2 || c[3].Progress.Match != 2 || c[0].Commit != 1 {
 		t.Errorf("got %+v, %+v and commit %d; want matches of 2 and no commit", c[2].Progress, c[3].Progress, c[0].Commit)
 	}
 }
 
 func TestVoteIsSplit(t *testing.T) {
-	said, all := explained(t, "split-vote")
+	narrated, all := explained(t, "split-vote")
 	var votes []raft.NodeID
-	for _, n := range said[2].Nodes {
+	for _, n := range narrated[2].Nodes {
 		votes = append(votes, n.Vote)
 	}
 	if !slices.Equal(votes, []raft.NodeID{1, 1, 4, 4, 0}) {
@@ -151,8 +151,8 @@ func TestBatchingAndPipeliningAreFaster(t *testing.T) {
 		"stop-and-wait": "42 steps and 12 messages", "batching": "14 steps and 4 messages",
 		"pipelining": "12 steps and 12 messages",
 	} {
-		if said, _ := explained(t, id); !strings.Contains(said[1].Say, want) {
-			t.Errorf("%s: %q, want %s", id, said[1].Say, want)
+		if narrated, _ := explained(t, id); !strings.Contains(narrated[1].Say, want) {
+			t.Errorf("%s: %q, want %s", id, narrated[1].Say, want)
 		}
 	}
 }
@@ -172,7 +172,7 @@ func TestElectionTimersRunDown(t *testing.T) {
 	}
 }
 
-func TestActionChangesOnlyTheFuture(t *testing.T) {
+func TestActionLeavesEarlierFramesUnchanged(t *testing.T) {
 	story, acted := ask(t, "scene=figure-7").Frames, ask(t, "scene=figure-7&do=8.crash.1").Frames
 	for step := range 8 {
 		if summary(story[step]) != summary(acted[step]) || story[step].Say != acted[step].Say {

@@ -14,17 +14,17 @@ import (
 
 // The command passes the parsed flags to Destination.Check before it opens the target. All validation errors are
 // combined into one usage error.
-func TestCheckAsksTheDestination(t *testing.T) {
+func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 	var reach Reach
 	var load loadgen.Options
-	own := ""
-	fault := errors.New("no way there")
+	customFlag := ""
+	checkErr := errors.New("no way there")
 	cmd := New(Destination{
 		AddressFlag: "somewhere", AddressUsage: "addresses",
-		Bind: func(cmd *cobra.Command) { cmd.Flags().StringVar(&own, "own", "", "of this destination") },
+		Bind: func(cmd *cobra.Command) { cmd.Flags().StringVar(&customFlag, "own", "", "of this destination") },
 		Check: func(r Reach, l loadgen.Options) error {
 			reach, load = r, l
-			return fault
+			return checkErr
 		},
 		Open: func(Reach) (Target, error) { return nil, io.ErrUnexpectedEOF },
 	})
@@ -37,15 +37,15 @@ func TestCheckAsksTheDestination(t *testing.T) {
 		!strings.Contains(err.Error(), "--hot-share = 2") || strings.Contains(err.Error(), "\n") {
 		t.Errorf("got %v", err)
 	}
-	if strings.Join(reach.Addrs, " ") != "a:1 b:2" || reach.Conns != 3 || reach.Clock != load.Clock || own != "x" ||
+	if strings.Join(reach.Addrs, " ") != "a:1 b:2" || reach.Conns != 3 || reach.Clock != load.Clock || customFlag != "x" ||
 		load.Rate != 7 || load.Workload.IncrShare != 1 {
-		t.Errorf("got %+v, %+v, %q", reach, load, own)
+		t.Errorf("got %+v, %+v, %q", reach, load, customFlag)
 	}
 	err = cmd.Args(cmd, []string{"c:3"})
 	if exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), "--somewhere") {
 		t.Errorf("got %v", err)
 	}
-	fault = nil
+	checkErr = nil
 	if err := cmd.ParseFlags([]string{"--hot-share", "0"}); err != nil {
 		t.Fatal(err)
 	}

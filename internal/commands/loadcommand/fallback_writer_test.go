@@ -9,10 +9,10 @@ import (
 	"testing"
 )
 
-// gone is a pipe whose reader exits after a number of writes.
-type gone struct{ left int }
+// brokenPipe is a pipe whose reader exits after a number of writes.
+type brokenPipe struct{ left int }
 
-func (g *gone) Write(b []byte) (int, error) {
+func (g *brokenPipe) Write(b []byte) (int, error) {
 	if g.left--; g.left < 0 {
 		return 0, syscall.EPIPE
 	}
@@ -20,10 +20,10 @@ func (g *gone) Write(b []byte) (int, error) {
 }
 
 // If the reader exits, the complete output is saved to a file, and a note reports the path.
-func TestFiguresOutliveTheirReader(t *testing.T) {
+func TestOutputIsSavedAfterBrokenPipe(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var notes bytes.Buffer
-	out := &fallbackWriter{to: &gone{left: 1}, notes: &notes, dirs: []string{"/nowhere", "."}}
+	out := &fallbackWriter{to: &brokenPipe{left: 1}, notes: &notes, dirs: []string{"/nowhere", "."}}
 	for _, text := range []string{"p50 1ms\n", "p99 2ms\n", "VALID\n"} {
 		if _, err := out.Write([]byte(text)); err != nil {
 			t.Fatal(err)
@@ -34,13 +34,13 @@ func TestFiguresOutliveTheirReader(t *testing.T) {
 		t.Errorf("got %q, %v; notes: %q", text, err, notes.String())
 	}
 	// A second run that loses the same terminal gets its own file.
-	other := &fallbackWriter{to: &gone{}, notes: &notes, dirs: []string{"."}}
+	other := &fallbackWriter{to: &brokenPipe{}, notes: &notes, dirs: []string{"."}}
 	if _, err := other.Write([]byte("p50 5ms\n")); err != nil || other.file.Name() == out.file.Name() {
 		t.Errorf("both runs wrote to %s, %v", out.file.Name(), err)
 	}
 	// If no directory is writable, the output is appended to the notes.
 	notes.Reset()
-	k := &fallbackWriter{to: &gone{}, notes: &notes, dirs: []string{"/nowhere"}, all: []byte("p50 1ms\n")}
+	k := &fallbackWriter{to: &brokenPipe{}, notes: &notes, dirs: []string{"/nowhere"}, all: []byte("p50 1ms\n")}
 	k.keep(errors.New("broken pipe"))
 	if !strings.HasSuffix(notes.String(), "\np50 1ms\n") {
 		t.Errorf("got notes %q, want them to end with the output", notes.String())

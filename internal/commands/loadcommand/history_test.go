@@ -14,18 +14,18 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// forgetful is a target that accepts operations and never completes them, even when it is closed.
-type forgetful struct{ first func() }
+// unresponsiveTarget is a target that accepts operations and never completes them, even when it is closed.
+type unresponsiveTarget struct{ first func() }
 
-func (f forgetful) Submit(*loadgen.Op, func(*loadgen.Op)) { f.first() }
-func (forgetful) Close() error                            { return nil }
-func (forgetful) WaitReady(context.Context) error         { return nil }
-func (forgetful) Leader() string                          { return "" }
-func (forgetful) Settings() any                           { return nil }
+func (f unresponsiveTarget) Submit(*loadgen.Op, func(*loadgen.Op)) { f.first() }
+func (unresponsiveTarget) Close() error                            { return nil }
+func (unresponsiveTarget) WaitReady(context.Context) error         { return nil }
+func (unresponsiveTarget) Leader() string                          { return "" }
+func (unresponsiveTarget) Settings() any                           { return nil }
 
 // Operations that never completed are missing from the history but may have been applied, so the history must be marked
 // incomplete. The file must not contain an earlier run's history during this run, because this run may be killed.
-func TestHistoryWithoutWhatNeverEnded(t *testing.T) {
+func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "h.csv.gz")
 	if err := (&check.History{Ops: make([]check.Op, 3)}).WriteFile(path); err != nil {
 		t.Fatal(err)
@@ -38,7 +38,7 @@ func TestHistoryWithoutWhatNeverEnded(t *testing.T) {
 		}
 		return h
 	}
-	target := forgetful{first: sync.OnceFunc(func() {
+	target := unresponsiveTarget{first: sync.OnceFunc(func() {
 		if h := history(); len(h.Ops) != 0 || h.Dropped == 0 {
 			t.Errorf("during the run: got %+v", h)
 		}
@@ -60,7 +60,7 @@ func TestHistoryWithoutWhatNeverEnded(t *testing.T) {
 }
 
 // A history that will not fit on the disk causes a warning, unless the path is not a regular file.
-func TestRoomForTheHistory(t *testing.T) {
+func TestHistoryWarnsAboutDiskSpace(t *testing.T) {
 	f := &loadFlags{opts: loadgen.Options{
 		Schedule: loadgen.ScheduleRamp, Rate: 1, RampTo: 1e9, Duration: 1e5 * time.Hour,
 	}.WithDefaults()}

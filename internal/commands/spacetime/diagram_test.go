@@ -40,7 +40,7 @@ func TestTheLongestFailoverIsDrawn(t *testing.T) {
 	}
 }
 
-func TestAPartBehindTheEndIsRefused(t *testing.T) {
+func TestRangeAfterEndOfRunIsRejected(t *testing.T) {
 	_, err := Seed(record(), Part{From: time.Minute, MessagesMax: 1})
 	if err == nil || !strings.Contains(err.Error(), "3s") {
 		t.Errorf("got %v, want an error that states the duration of the run", err)

@@ -13,11 +13,11 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-func TestEachCellIsAScenarioOfItsOwn(t *testing.T) {
+func TestEachCellHasValidScenario(t *testing.T) {
 	for name, c := range map[string]struct {
-		plan  Plan
-		cells int
-		most  time.Duration
+		plan        Plan
+		cells       int
+		maxDuration time.Duration
 	}{"quick": {Quick(), 4, 10 * time.Minute}, "full": {Full(), 26, 5 * time.Hour}} {
 		names, planned := map[string]bool{}, time.Duration(0)
 		for _, cell := range c.plan.Cells {
@@ -34,8 +34,8 @@ func TestEachCellIsAScenarioOfItsOwn(t *testing.T) {
 			planned += s.Planned()
 			names[cell.Name()] = true
 		}
-		if len(names) != c.cells || planned > c.most || planned < c.most/2 {
-			t.Errorf("%s: %d cells that take %v, want %d in %v", name, len(names), planned, c.cells, c.most)
+		if len(names) != c.cells || planned > c.maxDuration || planned < c.maxDuration/2 {
+			t.Errorf("%s: %d cells that take %v, want %d in %v", name, len(names), planned, c.cells, c.maxDuration)
 		}
 	}
 }
@@ -43,25 +43,25 @@ func TestEachCellIsAScenarioOfItsOwn(t *testing.T) {
 func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
 	dir, plan := t.TempDir(), Quick()
 	for _, c := range plan.Cells[:3] {
-		keep(t, dir, plan, c, "{}")
+		writeCell(t, dir, plan, c, "{}")
 	}
 	stop := errors.New("enough")
 	ctx, cancel := context.WithCancelCause(t.Context())
-	var begun []string
+	var started []string
 	err := Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(c Cell, finished, cells int) {
-		begun = append(begun, c.Name())
+		started = append(started, c.Name())
 		if finished != 3 || cells != 4 {
 			t.Errorf("%d of %d cells are finished, want 3 of 4", finished, cells)
 		}
 		cancel(stop)
 	}})
-	if err == nil || len(begun) != 1 || begun[0] != plan.Cells[3].Name() {
-		t.Errorf("started cells: %v, %v; want the last cell, and an error", begun, err)
+	if err == nil || len(started) != 1 || started[0] != plan.Cells[3].Name() {
+		t.Errorf("started cells: %v, %v; want the last cell, and an error", started, err)
 	}
 }
 
-// keep writes a cell as if it had been measured.
-func keep(t *testing.T, dir string, plan Plan, c Cell, summary string) {
+// writeCell writes a cell as if it had been measured.
+func writeCell(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 	t.Helper()
 	s, err := plan.scenario(c)
 	if err != nil {
@@ -79,10 +79,10 @@ func keep(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 	}
 }
 
-func TestACellOfABusyMachineIsMeasuredAgain(t *testing.T) {
+func TestCellFromBusyHostIsMeasuredAgain(t *testing.T) {
 	dir, plan := t.TempDir(), Quick()
 	plan.Cells = plan.Cells[:1]
-	keep(t, dir, plan, plan.Cells[0],
+	writeCell(t, dir, plan, plan.Cells[0],
 		`{"arms": [{"validity": ["run 1: the wire was late: the machine was too busy"]}]}`)
 	again := false
 	ctx, cancel := context.WithCancel(t.Context())
@@ -93,7 +93,7 @@ func TestACellOfABusyMachineIsMeasuredAgain(t *testing.T) {
 }
 
 // Notes and warnings do not invalidate a cell. A cell that lost writes is kept, even if the host was busy.
-func TestACellThatHoldsIsFinished(t *testing.T) {
+func TestValidOrUnsafeCellIsNotMeasuredAgain(t *testing.T) {
 	for _, summary := range []string{
 		`{"arms": [{"validity": ["note: measured again: run 1: the generator was late",
 			"warning: host-loss trial 1: the generator was late"]}]}`,
@@ -101,7 +101,7 @@ func TestACellThatHoldsIsFinished(t *testing.T) {
 	} {
 		dir, plan := t.TempDir(), Quick()
 		plan.Cells = plan.Cells[:1]
-		keep(t, dir, plan, plan.Cells[0], summary)
+		writeCell(t, dir, plan, plan.Cells[0], summary)
 		err := Run(t.Context(), Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) {
 			t.Errorf("the cell was measured again: %s", summary)
 		}})
@@ -111,16 +111,16 @@ func TestACellThatHoldsIsFinished(t *testing.T) {
 	}
 }
 
-func TestCellsOfAnotherPlanAreNotTaken(t *testing.T) {
+func TestCellsFromDifferentPlanAreRejected(t *testing.T) {
 	dir, plan := t.TempDir(), Quick()
-	keep(t, dir, plan, plan.Cells[0], "{}")
+	writeCell(t, dir, plan, plan.Cells[0], "{}")
 	plan.Runs++
 	if err := Run(t.Context(), Options{Dir: dir, Plan: plan}); err == nil || !strings.Contains(err.Error(), "--output") {
 		t.Errorf("got %v, want a hint to use another directory", err)
 	}
 }
 
-func TestABudgetGoesToTheMainComparison(t *testing.T) {
+func TestBudgetIsSpentOnMainComparison(t *testing.T) {
 	plan := Full().WithBudget(time.Hour)
 	for _, c := range plan.Cells {
 		s, err := plan.scenario(c)
@@ -135,10 +135,10 @@ func TestABudgetGoesToTheMainComparison(t *testing.T) {
 	}
 }
 
-func TestACellIsFinishedIfItHadAtLeastItsShare(t *testing.T) {
+func TestCellIsFinishedIfStoredBudgetSuffices(t *testing.T) {
 	dir, stored := t.TempDir(), Quick().WithBudget(time.Hour)
 	c := stored.Cells[0]
-	keep(t, dir, stored, c, "{}")
+	writeCell(t, dir, stored, c, "{}")
 	for budget, want := range map[time.Duration]bool{time.Minute: true, time.Hour: true, 2 * time.Hour: false} {
 		s, err := Quick().WithBudget(budget).scenario(c)
 		if err != nil {

@@ -49,7 +49,7 @@ func TestWaitingForTheLeadersDiskTakesLonger(t *testing.T) {
 	}
 }
 
-func TestRefusals(t *testing.T) {
+func TestPredictRejectsUnsupportedBaselines(t *testing.T) {
 	busy, narrow, miscalibrated := baseline(100, Raftmark()), baseline(4000, Raftmark()), baseline(100, Raftmark())
 	busy.MedianUs, narrow.Window, miscalibrated.FsyncUs = 50_000, 64, 20_000
 	for want, b := range map[error]Baseline{
@@ -105,7 +105,7 @@ func FuzzParseChange(f *testing.F) {
 }
 
 // A change of the model needs a new validation: make test-what-if with a new seed.
-func TestPublishedValidationIsOfThisModel(t *testing.T) {
+func TestPublishedValidationMatchesCurrentModel(t *testing.T) {
 	v, err := Published()
 	if err != nil || len(v.Cases) < 20 {
 		t.Fatalf("got %d cases and %v, want at least 20", len(v.Cases), err)

@@ -69,7 +69,7 @@ func (s statuses) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), err
 }
 
-func TestWrongGuessOfAnAdminAddressIsNotAFailedMember(t *testing.T) {
+func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 	of := func(node, leader uint64, peerPort int) (s status) {
 		s.Node, s.Raft.Leader, s.UptimeNs = node, leader, time.Hour
 		for id := raft.NodeID(1); id <= 4; id++ {

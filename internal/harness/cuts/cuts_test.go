@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
 )
 
-func TestCutsCloseWaysBetweenNodes(t *testing.T) {
+func TestLinkCutsMapToDirections(t *testing.T) {
 	members := []uint64{1, 2, 3}
 	for name, row := range map[string]struct {
 		cut  fault.LinkCut
@@ -28,7 +28,7 @@ func TestCutsCloseWaysBetweenNodes(t *testing.T) {
 	}
 }
 
-func TestWithoutALabNothingIsCut(t *testing.T) {
+func TestNilCutsIsNoOp(t *testing.T) {
 	var none *Cuts
 	if none.Has(1) || none.Heal(1) != nil {
 		t.Error("a nil Cuts reports a cut, or fails to heal")

@@ -35,7 +35,7 @@ func TestErrorCodesOfAWrite(t *testing.T) {
 	}
 }
 
-func TestRepliesAreBoundedInSum(t *testing.T) {
+func TestTotalReplySizeIsBounded(t *testing.T) {
 	usage := new(Usage)
 	read := func(text string) error {
 		_, err := readRESP(bufio.NewReader(strings.NewReader(text)), usage)

@@ -34,7 +34,7 @@ func serveTLS(t *testing.T, handler http.HandlerFunc) (*httptest.Server, Options
 	return s, Options{Address: s.Listener.Addr().String(), TLS: trust, Usage: new(Usage)}
 }
 
-func TestHTTPRepliesAreBoundedInSum(t *testing.T) {
+func TestTotalHTTPReplySizeIsBounded(t *testing.T) {
 	_, o := serveTLS(t, func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // the client sees any error
 		_, _ = w.Write(body)

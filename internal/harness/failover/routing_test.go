@@ -116,7 +116,7 @@ func TestRoutingFollowsTheLeader(t *testing.T) {
 	}
 }
 
-func TestWritesLeaveALeaderThatOnlyReads(t *testing.T) {
+func TestWritesFailOverFromReadOnlyLeader(t *testing.T) {
 	fails := func(context.Context) error { return errors.New("no quorum") }
 	for name, write := range map[string]func(context.Context) error{"hangs": hangs, "refuses": refuses, "fails": fails} {
 		for _, routing := range []string{product.RouteLeader, product.RouteAny} {

@@ -14,7 +14,7 @@ import (
 func TestFirstWriteMayBeSlow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		slow := func(ctx context.Context) error { return await.Pause(ctx, 5*time.Second) }
-		f := &fake{does: map[int]func(context.Context) error{1: slow}}
+		f := &fake{reply: map[int]func(context.Context) error{1: slow}}
 		target := New([]product.Node{{ID: 1}}, f.dial, loadgen.NewClock())
 		defer func() { _ = target.Close() }()
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)

@@ -16,15 +16,15 @@ import (
 
 // fake is a cluster whose nodes respond with functions that the test sets.
 type fake struct {
-	mu    sync.Mutex
-	does  map[int]func(ctx context.Context) error // by node
-	asked []int
+	mu       sync.Mutex
+	reply    map[int]func(ctx context.Context) error // by node
+	requests []int
 }
 
-func (f *fake) set(node int, does func(context.Context) error) {
+func (f *fake) set(node int, reply func(context.Context) error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.does[node], f.asked = does, nil
+	f.reply[node], f.requests = reply, nil
 }
 
 func (f *fake) dial(_ context.Context, n product.Node) (product.Conn, error) {
@@ -38,10 +38,10 @@ type fakeConn struct {
 
 func (c *fakeConn) Do(ctx context.Context, _ *loadgen.Op) error {
 	c.fake.mu.Lock()
-	c.fake.asked = append(c.fake.asked, c.node)
-	does := c.fake.does[c.node]
+	c.fake.requests = append(c.fake.requests, c.node)
+	reply := c.fake.reply[c.node]
 	c.fake.mu.Unlock()
-	return does(ctx)
+	return reply(ctx)
 }
 
 func (*fakeConn) Close() error { return errors.New("the node already closed the connection") }
@@ -53,12 +53,12 @@ func hangs(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func start(t *testing.T, does ...func(context.Context) error) (*fake, *Target, loadgen.Clock) {
+func start(t *testing.T, reply ...func(context.Context) error) (*fake, *Target, loadgen.Clock) {
 	t.Helper()
-	f := &fake{does: map[int]func(context.Context) error{}}
+	f := &fake{reply: map[int]func(context.Context) error{}}
 	var nodes []product.Node
-	for i, d := range does {
-		f.does[i+1] = d
+	for i, d := range reply {
+		f.reply[i+1] = d
 		nodes = append(nodes, product.Node{ID: i + 1})
 	}
 	clk := loadgen.NewClock()
@@ -79,7 +79,7 @@ func do(target *Target, clk loadgen.Clock, within time.Duration) *loadgen.Op {
 	return op
 }
 
-func TestStaysWithWhoAcknowledges(t *testing.T) {
+func TestClientStaysWithAcknowledgingNode(t *testing.T) {
 	f, target, clk := start(t, refuses, serves, refuses)
 	f.set(2, serves)
 	for range 20 {
@@ -87,8 +87,8 @@ func TestStaysWithWhoAcknowledges(t *testing.T) {
 			t.Fatalf("got %v after %d attempts, %v", op.Outcome, op.Attempts, op.Err)
 		}
 	}
-	if f.mu.Lock(); slices.ContainsFunc(f.asked, func(n int) bool { return n != 2 }) {
-		t.Errorf("got requests to nodes %v, want only node 2", f.asked)
+	if f.mu.Lock(); slices.ContainsFunc(f.requests, func(n int) bool { return n != 2 }) {
+		t.Errorf("got requests to nodes %v, want only node 2", f.requests)
 	}
 	f.mu.Unlock()
 	f.set(2, refuses) // leadership moves to node 3
@@ -99,7 +99,7 @@ func TestStaysWithWhoAcknowledges(t *testing.T) {
 }
 
 // A write that may have been applied is not retried, and later writes go to another node.
-func TestLeaderThatFallsSilent(t *testing.T) {
+func TestClientLeavesUnresponsiveLeader(t *testing.T) {
 	f, target, clk := start(t, refuses, serves, refuses)
 	f.set(2, hangs)
 	if op := do(target, clk, 2*SuspectAfter); op.Outcome != loadgen.Unknown || op.Attempts != 1 {
@@ -122,19 +122,19 @@ func TestLeaderThatFallsSilent(t *testing.T) {
 	<-waiting
 }
 
-// ending is a context that has reached its deadline but is not canceled yet.
-type ending struct{ context.Context }
+// atDeadline is a context that has reached its deadline but is not canceled yet.
+type atDeadline struct{ context.Context }
 
-func (ending) Deadline() (time.Time, bool) { return time.Now(), true }
+func (atDeadline) Deadline() (time.Time, bool) { return time.Now(), true }
 
 // A client library may enforce the deadline itself. Its timeout error does not count as a response from the node.
-func TestTimeoutOfALibraryIsNoAnswer(t *testing.T) {
-	f := &fake{does: map[int]func(context.Context) error{1: func(context.Context) error { return errors.New("timeout") }}}
+func TestLibraryTimeoutIsNotAResponse(t *testing.T) {
+	f := &fake{reply: map[int]func(context.Context) error{1: func(context.Context) error { return errors.New("timeout") }}}
 	clk := loadgen.NewClock()
 	e := &endpoint{clock: clk, conn: &connection{&fakeConn{f, 1}}}
 	c := classOf(&loadgen.Op{})
 	e.health[c] = health{pending: 1, since: clk.Now() - time.Hour}
-	if err := e.do(ending{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent(c) {
+	if err := e.do(atDeadline{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent(c) {
 		t.Errorf("after a timeout: got %v and silent = %t, want an error and true", err, e.silent(c))
 	}
 	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); err == nil || e.silent(c) {
@@ -143,7 +143,7 @@ func TestTimeoutOfALibraryIsNoAnswer(t *testing.T) {
 }
 
 // After a connection failure, a request is retried only if it was not sent.
-func TestNodeThatIsGone(t *testing.T) {
+func TestOnlyUnsentRequestIsRetriedAfterConnectionFailure(t *testing.T) {
 	for sent, want := range map[bool]loadgen.Outcome{false: loadgen.OK, true: loadgen.Unknown} {
 		f, target, clk := start(t, serves)
 		first := true
@@ -165,7 +165,7 @@ func TestNodeThatIsGone(t *testing.T) {
 	}
 }
 
-func TestNobodyServes(t *testing.T) {
+func TestOperationFailsIfAllNodesRefuse(t *testing.T) {
 	f, target, clk := start(t, serves)
 	f.set(1, refuses)
 	if op := do(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil || op.Attempts < 2 {
@@ -174,7 +174,7 @@ func TestNobodyServes(t *testing.T) {
 }
 
 // Retries are rate-limited across operations, so that they do not overload the nodes during an election.
-func TestManyWaitForALeader(t *testing.T) {
+func TestRetriesAreRateLimitedWithoutLeader(t *testing.T) {
 	const operations = 500
 	f, target, clk := start(t, serves)
 	f.set(1, refuses)
@@ -186,14 +186,14 @@ func TestManyWaitForALeader(t *testing.T) {
 	all.Wait()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if most := operations + 1 + int((clk.Now()-began)/pause); len(f.asked) > most {
-		t.Errorf("%d operations made %d requests in %v, want at most %d", operations, len(f.asked), clk.Now()-began, most)
+	if limit := operations + 1 + int((clk.Now()-began)/pause); len(f.requests) > limit {
+		t.Errorf("%d operations made %d requests in %v, want at most %d", operations, len(f.requests), clk.Now()-began, limit)
 	}
 }
 
 // Some nodes block operations until a leader is elected. The client must keep trying them despite their pending
 // operations, and not only the failed node, which refuses immediately.
-func TestNodesThatHoldOperations(t *testing.T) {
+func TestClientRetriesNodesWithBlockedOperations(t *testing.T) {
 	f, target, clk := start(t, serves, refuses, refuses)
 	f.set(2, hangs)
 	f.set(3, hangs)
@@ -201,10 +201,10 @@ func TestNodesThatHoldOperations(t *testing.T) {
 	for range 20 {
 		target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Hour}, func(*loadgen.Op) {})
 	}
-	hold, err := await.Until(t.Context(), time.Minute, func() bool {
+	blocked, err := await.Until(t.Context(), time.Minute, func() bool {
 		return target.nodes[1].silent(writes) && target.nodes[2].silent(writes)
 	})
-	if err != nil || !hold {
+	if err != nil || !blocked {
 		t.Fatalf("no operations are blocked on nodes 2 and 3: %v", err)
 	}
 	f.set(2, serves)
@@ -249,10 +249,10 @@ func TestWaitReadyReportsEachNode(t *testing.T) {
 	f, target, _ := start(t, serves, refuses)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	var asked [2]int
+	var requests [2]int
 	for i, err := range []error{refuses(ctx), errors.New("unknown command")} {
 		f.set(i+1, func(context.Context) error {
-			if asked[i]++; min(asked[0], asked[1]) > 1 {
+			if requests[i]++; min(requests[0], requests[1]) > 1 {
 				cancel()
 			}
 			return err

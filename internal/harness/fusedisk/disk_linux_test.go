@@ -93,7 +93,7 @@ func (l *lab) want(name, content string) {
 	}
 }
 
-func TestWhatIsSyncedSurvivesAPowerLoss(t *testing.T) {
+func TestSyncedDataSurvivesPowerLoss(t *testing.T) {
 	l := newLab(t)
 	f := l.open("log", os.O_RDWR|os.O_CREATE)
 	_, err := f.WriteString("synced")
@@ -107,7 +107,7 @@ func TestWhatIsSyncedSurvivesAPowerLoss(t *testing.T) {
 	l.want("log", "synced")
 }
 
-func TestWhatWasWrittenBackSurvivesAPowerLoss(t *testing.T) {
+func TestWrittenBackDataSurvivesPowerLoss(t *testing.T) {
 	l := newLab(t)
 	l.must(os.WriteFile(l.path("log"), []byte("old"), 0o600))
 	l.must(l.WriteBack())

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 )
 
-// waiting waits until want operations are blocked.
-func (l *lab) waiting(want int) fusedisk.Counts {
+// awaitBlocked waits until want operations are blocked.
+func (l *lab) awaitBlocked(want int) fusedisk.Counts {
 	l.t.Helper()
 	for deadline := time.Now().Add(20 * time.Second); ; {
 		c, err := l.Counts()
@@ -23,7 +23,7 @@ func (l *lab) waiting(want int) fusedisk.Counts {
 	}
 }
 
-func TestAStalledSyncGoesOnAfterHeal(t *testing.T) {
+func TestStalledSyncResumesAfterHeal(t *testing.T) {
 	l := newLab(t)
 	f, other := l.open("log", os.O_RDWR|os.O_CREATE), l.open("other", os.O_RDWR|os.O_CREATE)
 	l.must(l.Stall())
@@ -31,12 +31,12 @@ func TestAStalledSyncGoesOnAfterHeal(t *testing.T) {
 	l.must(err)
 	synced, written := make(chan error, 1), make(chan error, 1)
 	go func() { synced <- f.Sync() }()
-	l.waiting(1)
+	l.awaitBlocked(1)
 	go func() {
 		_, err := other.WriteString("behind it")
 		written <- err
 	}()
-	c := l.waiting(2)
+	c := l.awaitBlocked(2)
 	if c.HeldSyncs != 1 || c.HeldWrites != 1 {
 		t.Errorf("got %+v, want one held sync and one held write", c)
 	}
@@ -54,29 +54,29 @@ func TestAStalledSyncGoesOnAfterHeal(t *testing.T) {
 	l.want("log", "text")
 }
 
-func TestASlowSync(t *testing.T) {
+func TestSlowDelaysSync(t *testing.T) {
 	const delay = 50 * time.Millisecond
 	l := newLab(t)
 	f := l.open("log", os.O_RDWR|os.O_CREATE)
 	l.must(l.Slow(delay))
-	begun := time.Now()
+	began := time.Now()
 	l.must(f.Sync())
-	if took := time.Since(begun); took < delay {
+	if took := time.Since(began); took < delay {
 		t.Errorf("a sync took %v, want at least %v", took, delay)
 	}
 	l.must(l.Slow(time.Hour))
 	synced := make(chan error, 1)
 	go func() { synced <- f.Sync() }()
-	l.waiting(1)
+	l.awaitBlocked(1)
 	l.must(l.Heal())
 	l.must(<-synced)
-	if c := l.waiting(0); c.Syncs != 2 || c.HeldSyncs != 2 {
+	if c := l.awaitBlocked(0); c.Syncs != 2 || c.HeldSyncs != 2 {
 		t.Errorf("got %+v, want 2 held syncs", c)
 	}
 }
 
 // A power cut during a stall fails the blocked sync, and discards the unsynced data.
-func TestACutInAStall(t *testing.T) {
+func TestPowerCutDuringStall(t *testing.T) {
 	l := newLab(t)
 	f := l.open("log", os.O_RDWR|os.O_CREATE)
 	l.must(f.Sync())
@@ -85,7 +85,7 @@ func TestACutInAStall(t *testing.T) {
 	l.must(l.Stall())
 	synced := make(chan error, 1)
 	go func() { synced <- f.Sync() }()
-	l.waiting(1)
+	l.awaitBlocked(1)
 	l.must(l.Cut())
 	if err := <-synced; err == nil {
 		t.Error("the sync succeeded after the power cut")
@@ -94,19 +94,19 @@ func TestACutInAStall(t *testing.T) {
 	l.want("log", "")
 }
 
-func TestCloseInAStall(t *testing.T) {
+func TestCloseDuringStall(t *testing.T) {
 	l := newLab(t)
 	f := l.open("log", os.O_RDWR|os.O_CREATE)
 	l.must(l.Stall())
 	synced := make(chan error, 1)
 	go func() { synced <- f.Sync() }()
-	l.waiting(1)
+	l.awaitBlocked(1)
 	l.must(l.Close())
 	<-synced // the sync must return, with or without an error
 }
 
 // As on Linux, directory entries and data eventually become durable without a sync.
-func TestLinuxWritesBack(t *testing.T) {
+func TestBackgroundWritebackPersistsData(t *testing.T) {
 	l := newLab(t)
 	l.must(l.Close())
 	l.options.Commit, l.options.Writeback = time.Millisecond, time.Millisecond

@@ -13,8 +13,8 @@ import (
 	"testing"
 )
 
-// world is one state of a file system: the file ID of each name, and the content of each file.
-type world struct {
+// fsState is one state of a file system: the file ID of each name, and the content of each file.
+type fsState struct {
 	names map[string]int
 	data  map[int]string
 }
@@ -22,19 +22,19 @@ type world struct {
 // model is a minimal reference model of a power loss: the live state, the durable state, and the journal of uncommitted
 // changes.
 type model struct {
-	live, durable world
-	journal       []func(*world)
+	live, durable fsState
+	journal       []func(*fsState)
 	files         int
 	log           []string
 }
 
 func newModel() *model {
-	empty := func() world { return world{map[string]int{}, map[int]string{}} }
+	empty := func() fsState { return fsState{map[string]int{}, map[int]string{}} }
 	return &model{live: empty(), durable: empty()}
 }
 
 // change applies a directory change to the live state, and appends it to the journal.
-func (m *model) change(do func(*world)) {
+func (m *model) change(do func(*fsState)) {
 	do(&m.live)
 	m.journal = append(m.journal, do)
 }
@@ -42,7 +42,7 @@ func (m *model) change(do func(*world)) {
 // flush makes the file's current data durable at the next journal commit.
 func (m *model) flush(file int) {
 	content := m.live.data[file]
-	m.journal = append(m.journal, func(w *world) { w.data[file] = content })
+	m.journal = append(m.journal, func(w *fsState) { w.data[file] = content })
 }
 
 func (m *model) sync(file int) {
@@ -64,13 +64,13 @@ func (m *model) step(r *rand.Rand, dir string) error {
 	case !exists:
 		m.files++
 		created := m.files
-		m.change(func(w *world) { w.names[name], w.data[created] = created, "" })
+		m.change(func(w *fsState) { w.names[name], w.data[created] = created, "" })
 		return os.WriteFile(path, nil, 0o600)
 	case kind < 3:
 		return m.write(r, path, file)
 	case kind == 3:
 		m.sync(file)
-		return with(path, (*os.File).Sync)
+		return withFile(path, (*os.File).Sync)
 	case kind == 4:
 		size := r.IntN(3 * 4096)
 		m.live.data[file] = (m.live.data[file] + strings.Repeat("\x00", size))[:size]
@@ -78,20 +78,20 @@ func (m *model) step(r *rand.Rand, dir string) error {
 		return os.Truncate(path, int64(size))
 	case kind == 5:
 		if replaced, replaces := m.live.names[other]; !replaces || replaced != file { // no-op for links to one file
-			m.change(func(w *world) { w.names[other] = w.names[name]; delete(w.names, name) })
+			m.change(func(w *fsState) { w.names[other] = w.names[name]; delete(w.names, name) })
 			if replaces {
 				m.flush(file)
 			}
 		}
 		return os.Rename(path, filepath.Join(dir, other))
 	case kind == 6:
-		m.change(func(w *world) { delete(w.names, name) })
+		m.change(func(w *fsState) { delete(w.names, name) })
 		return os.Remove(path)
 	}
 	if _, taken := m.live.names[other]; taken {
 		return nil
 	}
-	m.change(func(w *world) { w.names[other] = w.names[name] })
+	m.change(func(w *fsState) { w.names[other] = w.names[name] })
 	return os.Link(path, filepath.Join(dir, other))
 }
 
@@ -102,13 +102,13 @@ func (m *model) write(r *rand.Rand, path string, file int) error {
 		at = len(was)
 	}
 	m.live.data[file] = was[:at] + text + was[min(len(was), at+len(text)):]
-	return with(path, func(f *os.File) error {
+	return withFile(path, func(f *os.File) error {
 		_, err := f.WriteAt([]byte(text), int64(at))
 		return err
 	})
 }
 
-func with(path string, do func(*os.File) error) error {
+func withFile(path string, do func(*os.File) error) error {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err
@@ -117,7 +117,7 @@ func with(path string, do func(*os.File) error) error {
 }
 
 // compare returns an error if dir differs from w.
-func (w world) compare(dir string) error {
+func (w fsState) compare(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
@@ -143,7 +143,7 @@ func (w world) compare(dir string) error {
 	return nil
 }
 
-func TestAPowerLossTakesWhatTheModelSays(t *testing.T) {
+func TestDiskMatchesPowerLossModel(t *testing.T) {
 	const seeds, steps = 30, 120
 	l := newLab(t)
 	for seed := range uint64(seeds) {

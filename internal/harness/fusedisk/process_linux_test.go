@@ -41,7 +41,7 @@ func (l *lab) process() (cmd *exec.Cmd, in io.WriteCloser, out *os.File) {
 }
 
 // The kernel closes the process's stdin when the parent exits for any reason.
-func TestADiskEndsWithItsInput(t *testing.T) {
+func TestDiskExitsWhenStdinCloses(t *testing.T) {
 	l := newLab(t)
 	l.must(l.Close())
 	if l.mounted() {
@@ -68,7 +68,7 @@ func TestADiskEndsWithItsInput(t *testing.T) {
 }
 
 // The parent exits before the disk's process replies.
-func TestNobodyHearsADisk(t *testing.T) {
+func TestDiskUnmountsIfParentExitsEarly(t *testing.T) {
 	l := newLab(t)
 	l.must(l.Close())
 	cmd, in, out := l.process()
@@ -130,7 +130,7 @@ func diskProcess(t *testing.T, o fusedisk.Options) int {
 	return 0
 }
 
-func TestStartSaysWhatIsWrong(t *testing.T) {
+func TestStartRejectsInvalidOptions(t *testing.T) {
 	dir := t.TempDir()
 	for _, c := range []struct {
 		o    fusedisk.Options

@@ -47,7 +47,7 @@ func TestLocks(t *testing.T) {
 }
 
 // Servers write to temporary files that they have already unlinked.
-func TestFileWithoutName(t *testing.T) {
+func TestUnlinkedFile(t *testing.T) {
 	l := newLab(t)
 	f := l.open("temporary", os.O_RDWR|os.O_CREATE)
 	l.must(os.Remove(l.path("temporary")))
@@ -76,7 +76,7 @@ func TestSocketsAndSpace(t *testing.T) {
 }
 
 // Servers such as PostgreSQL run as a different user from the one that mounted the disk.
-func TestAnotherUser(t *testing.T) {
+func TestAccessByAnotherUser(t *testing.T) {
 	l := newLab(t)
 	if os.Getuid() != 0 {
 		t.Skip("only root can switch users")

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func TestEachKindOfSyncIsOne(t *testing.T) {
+func TestEachSyncMethodIsDurableAndCountedOnce(t *testing.T) {
 	l := newLab(t)
 	for name, write := range map[string]func(f *os.File) error{
 		"fdatasync": func(f *os.File) error {
@@ -58,7 +58,7 @@ func mapped(f *os.File) ([]byte, error) {
 	return unix.Mmap(int(f.Fd()), 0, len("durable"), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 }
 
-func TestWhatIsNoSyncDoesNotSurvive(t *testing.T) {
+func TestSyncFileRangeAndMunmapAreNotDurable(t *testing.T) {
 	l := newLab(t)
 	f := l.open("log", os.O_RDWR|os.O_CREATE)
 	_, err := f.WriteString("old text")
@@ -78,7 +78,7 @@ func TestWhatIsNoSyncDoesNotSurvive(t *testing.T) {
 }
 
 // bbolt requires that writes to a file are visible through its memory mapping.
-func TestReadersThroughMemorySeeWrites(t *testing.T) {
+func TestMappedReadsSeeWrites(t *testing.T) {
 	l := newLab(t)
 	f := l.open("db", os.O_RDWR|os.O_CREATE)
 	l.must(f.Truncate(1 << 16))
@@ -94,7 +94,7 @@ func TestReadersThroughMemorySeeWrites(t *testing.T) {
 	}
 }
 
-func TestNamesSurviveInOrder(t *testing.T) {
+func TestDirectoryChangesPersistInOrder(t *testing.T) {
 	l := newLab(t)
 	l.must(os.MkdirAll(l.path("a/b"), 0o755))
 	l.must(os.WriteFile(l.path("a/b/file"), nil, 0o600))
@@ -124,12 +124,12 @@ func TestNamesSurviveInOrder(t *testing.T) {
 }
 
 // Syncing a directory makes its entries durable, but not the data of its files.
-func TestSyncOfAFolder(t *testing.T) {
+func TestDirectorySyncPersistsOnlyEntries(t *testing.T) {
 	l := newLab(t)
 	l.must(os.WriteFile(l.path("file"), []byte("text"), 0o600))
-	folder, err := os.Open(l.options.Mount)
+	dir, err := os.Open(l.options.Mount)
 	l.must(err)
-	l.must(errors.Join(folder.Sync(), folder.Close()))
+	l.must(errors.Join(dir.Sync(), dir.Close()))
 	l.powerLoss()
 	l.want("file", "")
 }

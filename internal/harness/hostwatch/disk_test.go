@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-func TestDiskStallIsAWaitThatTheWritesCannotExplain(t *testing.T) {
+func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 	const from = 500 * ms
 	for _, c := range []struct {
 		name                             string

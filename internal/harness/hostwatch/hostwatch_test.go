@@ -82,7 +82,7 @@ func TestBurstOfStealIsAStallUnlessItIsThrottling(t *testing.T) {
 	}
 }
 
-func TestLagIsTheGeneratorsUnlessTheHostPaused(t *testing.T) {
+func TestLagIsAttributedToGeneratorUnlessHostPaused(t *testing.T) {
 	paused := record(func(_ int, s *Sample) { s.Pauses = []Span{{s.To - 8*ms, s.To}} })
 	for _, c := range []struct {
 		name          string

@@ -54,11 +54,11 @@ func TestOnlyOtherProcessesAreCounted(t *testing.T) {
 		t.Fatal("no /proc, or no shell")
 	}
 	defer func() { _, _ = spin.Process.Kill(), spin.Wait() }()
-	parent, stranger := usage{proc: proc, root: os.Getpid()}, usage{proc: proc, root: -1}
-	stranger.sample()
+	parent, unrelated := usage{proc: proc, root: os.Getpid()}, usage{proc: proc, root: -1}
+	unrelated.sample()
 	counted, _ := await.Until(t.Context(), time.Minute, func() bool {
-		share, _ := stranger.sample()
-		return share > 0 && stranger.byProcess[spin.Process.Pid] > 0
+		share, _ := unrelated.sample()
+		return share > 0 && unrelated.byProcess[spin.Process.Pid] > 0
 	})
 	parent.sample()
 	if _, other := parent.byProcess[spin.Process.Pid]; !counted || other || parent.own == 0 {

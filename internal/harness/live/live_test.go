@@ -208,7 +208,7 @@ func TestStalledBrowserBlocksNothing(t *testing.T) {
 	s.Close()
 }
 
-func TestNoBoardIsNeeded(t *testing.T) {
+func TestNilBoardIsNoOp(t *testing.T) {
 	b := From(context.Background())
 	b.Watch(nil, true)()
 	b.ClearCluster()

@@ -26,21 +26,21 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	begun, goOn := make(chan struct{}), make(chan struct{})
+	started, release := make(chan struct{}), make(chan struct{})
 	handler := k.serve(func(context.Context, Node) (Node, error) {
-		close(begun)
-		<-goOn
+		close(started)
+		<-release
 		return Node{}, nil
 	})
 	answer := httptest.NewRecorder()
 	go handler(answer, post("application/json"))
-	<-begun
+	<-started
 	go func() {
 		for k.begin() { // until stop has begun
 			k.serving.Done()
 			runtime.Gosched()
 		}
-		close(goOn)
+		close(release)
 	}()
 	stop()
 	if answer.Code != http.StatusOK || answer.Body.Len() == 0 {

@@ -47,14 +47,14 @@ func TestMain(m *testing.M) {
 func open(t *testing.T, o Options) *Lab {
 	t.Helper()
 	need.Lab(t)
-	if why := os.Getenv(refusedEnv); why != "" {
-		t.Fatal(why)
+	if reason := os.Getenv(refusedEnv); reason != "" {
+		t.Fatal(reason)
 	}
-	own, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Executable = own
+	o.Executable = executable
 	l, err := Open(o)
 	if err != nil {
 		t.Fatal(err)
@@ -67,7 +67,7 @@ func open(t *testing.T, o Options) *Lab {
 	return l
 }
 
-func TestHostsAreAsFarApartAsTheirLinks(t *testing.T) {
+func TestRoundTripIncludesLinkDelays(t *testing.T) {
 	const near, far = 2 * time.Millisecond, 20 * time.Millisecond
 	l := open(t, Options{Hosts: 3, Plan: wire.Plan{
 		All: wire.Link{Delay: near}, Pairs: []wire.Pair{{To: 3, Link: wire.Link{Delay: far}}},
@@ -80,13 +80,13 @@ func TestHostsAreAsFarApartAsTheirLinks(t *testing.T) {
 		if err != nil || len(times) == 0 {
 			t.Fatalf("from %d to %d: %v, %v", c.from, c.to, times, err)
 		}
-		if least := slices.Min(times); least < c.want {
-			t.Errorf("from %d to %d: got a round trip of %v, want at least %v", c.from, c.to, least, c.want)
+		if minimum := slices.Min(times); minimum < c.want {
+			t.Errorf("from %d to %d: got a round trip of %v, want at least %v", c.from, c.to, minimum, c.want)
 		}
 	}
 }
 
-func TestAPortBelongsToItsHost(t *testing.T) {
+func TestHostsCanListenOnSamePort(t *testing.T) {
 	l := open(t, Options{Hosts: 2})
 	var listeners []net.Listener
 	for host := 1; host <= 2; host++ { // the same port on both
@@ -112,9 +112,9 @@ func TestAPortBelongsToItsHost(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		said, err := io.ReadAll(conn)
-		if want := fmt.Sprintf("host %d", i+1); string(said) != want || err != nil {
-			t.Errorf("got %q, %v, want %q", said, err, want)
+		reply, err := io.ReadAll(conn)
+		if want := fmt.Sprintf("host %d", i+1); string(reply) != want || err != nil {
+			t.Errorf("got %q, %v, want %q", reply, err, want)
 		}
 		_ = conn.Close()
 		_ = listener.Close()
@@ -140,7 +140,7 @@ func TestAProcessStartsOnItsHost(t *testing.T) {
 	}
 }
 
-func TestACutHostIsDialledFromInside(t *testing.T) {
+func TestPartitionedHostIsReachableOnlyLocally(t *testing.T) {
 	l := open(t, Options{Hosts: 2})
 	if err := l.Wire.Cut(1); err != nil {
 		t.Fatal(err)
@@ -160,8 +160,8 @@ func TestACutHostIsDialledFromInside(t *testing.T) {
 }
 
 // With a short round trip, a connection's RTO is close to the configured minimum.
-func TestTheLeastRetransmissionTimeout(t *testing.T) {
-	for _, c := range []struct{ set, least, most time.Duration }{
+func TestRetransmitMinSetsRTO(t *testing.T) {
+	for _, c := range []struct{ set, minimum, maximum time.Duration }{
 		{0, 200 * time.Millisecond, time.Second}, {10 * time.Millisecond, 10 * time.Millisecond, 199 * time.Millisecond},
 	} {
 		l := open(t, Options{Hosts: 1, RetransmitMin: c.set})
@@ -188,8 +188,8 @@ func TestTheLeastRetransmissionTimeout(t *testing.T) {
 		}); err != nil || infoErr != nil {
 			t.Fatal(err, infoErr)
 		}
-		if rto := time.Duration(info.Rto) * time.Microsecond; rto < c.least || rto > c.most {
-			t.Errorf("RetransmitMin %v: got an RTO of %v, want %v to %v", c.set, rto, c.least, c.most)
+		if rto := time.Duration(info.Rto) * time.Microsecond; rto < c.minimum || rto > c.maximum {
+			t.Errorf("RetransmitMin %v: got an RTO of %v, want %v to %v", c.set, rto, c.minimum, c.maximum)
 		}
 		_, _ = conn.Close(), listener.Close()
 		if err := l.Close(); err != nil {
@@ -198,7 +198,7 @@ func TestTheLeastRetransmissionTimeout(t *testing.T) {
 	}
 }
 
-func TestOptionsNameWhatIsWrong(t *testing.T) {
+func TestOpenRejectsInvalidOptions(t *testing.T) {
 	for _, c := range []struct {
 		options Options
 		want    string
@@ -217,7 +217,7 @@ func TestOptionsNameWhatIsWrong(t *testing.T) {
 }
 
 // The host fails while its kernel has data that the peer never received. That data must not be retransmitted.
-func TestAHostThatForgetsSendsNothingLater(t *testing.T) {
+func TestForgetDiscardsUnsentData(t *testing.T) {
 	l := open(t, Options{Hosts: 1})
 	listener, err := net.Listen("tcp4", l.Addr(ClientHost).String()+":0")
 	if err != nil {
@@ -249,7 +249,7 @@ func TestAHostThatForgetsSendsNothingLater(t *testing.T) {
 	_, _ = ours.Close(), listener.Close()
 }
 
-func TestKernelThatCannotForgetIsNamed(t *testing.T) {
+func TestCanForgetNamesMissingKernelOption(t *testing.T) {
 	open(t, Options{Hosts: 1})
 	err := canForget(func(_, _ net.Addr) error { return unix.EOPNOTSUPP })
 	if err == nil || !strings.Contains(err.Error(), "CONFIG_INET_DIAG_DESTROY") {

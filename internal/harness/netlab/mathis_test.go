@@ -26,7 +26,7 @@ import (
 //
 // C is sqrt(3/2) for periodic losses, and 1.31 for independent losses. Linux is about 10% slower, because its window
 // does not grow during loss recovery.
-func TestTCPIsAsFastAsItsLossesLetIt(t *testing.T) {
+func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 	const (
 		delay, loss = 25 * time.Millisecond, 0.01
 		connections = 12
@@ -116,7 +116,7 @@ func sendFrom(t *testing.T, l *Lab, host int) (address string) {
 				return
 			}
 			go func() {
-				_, _ = io.Copy(c, endless{}) // until the client closes
+				_, _ = io.Copy(c, endlessReader{}) // until the client closes
 				_ = c.Close()
 			}()
 		}
@@ -124,11 +124,11 @@ func sendFrom(t *testing.T, l *Lab, host int) (address string) {
 	return listener.Addr().String()
 }
 
-// endless is a reader of zeros.
-type endless struct{}
+// endlessReader is a reader of zeros.
+type endlessReader struct{}
 
 // Read implements io.Reader.
-func (endless) Read(b []byte) (int, error) { return len(b), nil }
+func (endlessReader) Read(b []byte) (int, error) { return len(b), nil }
 
 // download reads from all connections for d, and returns the elapsed time.
 func download(t *testing.T, conns []net.Conn, d time.Duration) time.Duration {

@@ -51,7 +51,7 @@ func server(t *testing.T, script string) (n *Node, pids []int) {
 	return n, pids
 }
 
-const leaves = `setsid sh -c 'sleep 600 & echo $! >left.new; mv left.new left' & wait; ` +
+const spawnDaemon = `setsid sh -c 'sleep 600 & echo $! >left.new; mv left.new left' & wait; ` +
 	`echo $$ >own.new; mv own.new own; `
 
 func pidIn(t *testing.T, file string) (pid int) {
@@ -69,17 +69,17 @@ func pidIn(t *testing.T, file string) (pid int) {
 	return pid
 }
 
-func lives(pid int) bool { return syscall.Kill(pid, 0) == nil }
+func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
 
-func TestKillEndsAllThatRuns(t *testing.T) {
-	n, pids := server(t, leaves+"exec sleep 600")
-	if !lives(pids[0]) || !lives(pids[1]) {
+func TestKillTerminatesAllDescendants(t *testing.T) {
+	n, pids := server(t, spawnDaemon+"exec sleep 600")
+	if !alive(pids[0]) || !alive(pids[1]) {
 		t.Fatalf("processes %v are not running", pids)
 	}
 	if err := n.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if lives(pids[0]) || lives(pids[1]) {
+	if alive(pids[0]) || alive(pids[1]) {
 		t.Errorf("some of the processes %v are still running", pids)
 	}
 	if running, err := n.Running(); running != 0 || err != nil {
@@ -88,15 +88,15 @@ func TestKillEndsAllThatRuns(t *testing.T) {
 }
 
 // Remaining processes exit with the supervisor, and therefore with the program that started it.
-func TestCloseEndsAllThatRuns(t *testing.T) {
-	n, pids := server(t, leaves+"exec sleep 600")
-	if err := n.Close(); err != nil || lives(pids[0]) || lives(pids[1]) {
+func TestCloseTerminatesAllDescendants(t *testing.T) {
+	n, pids := server(t, spawnDaemon+"exec sleep 600")
+	if err := n.Close(); err != nil || alive(pids[0]) || alive(pids[1]) {
 		t.Errorf("got %v, want no error and the processes %v to have exited", err, pids)
 	}
 }
 
 // If the parent is killed during a request, the supervisor writes its reply to a closed pipe.
-func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
+func TestServersExitIfReplyCannotBeSent(t *testing.T) {
 	dir, cmd := t.TempDir(), exec.Command(os.Args[0], program.Keep)
 	in, out, err := child.Pipes(cmd)
 	if err != nil {
@@ -104,7 +104,7 @@ func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
 	}
 	requests := json.NewEncoder(in)
 	err = requests.Encode(request{Start: &Options{
-		Commands: []product.Command{{Program: "sh", Args: []string{"-c", leaves + "exec sleep 600"}}},
+		Commands: []product.Command{{Program: "sh", Args: []string{"-c", spawnDaemon + "exec sleep 600"}}},
 		Dir:      dir, Log: filepath.Join(dir, "log"),
 	}})
 	if err = errors.Join(err, json.NewDecoder(out).Decode(new(answer))); err != nil {
@@ -114,16 +114,16 @@ func TestServersEndIfTheAnswerCannotBeSent(t *testing.T) {
 	if err := errors.Join(out.Close(), requests.Encode(request{}), in.Close()); err != nil {
 		t.Fatal(err)
 	}
-	ended := cmd.Wait()
+	waitErr := cmd.Wait()
 	for _, pid := range pids {
 		if syscall.Kill(pid, syscall.SIGKILL) == nil {
-			t.Errorf("process %d outlived the supervisor: %v", pid, ended)
+			t.Errorf("process %d outlived the supervisor: %v", pid, waitErr)
 		}
 	}
 }
 
 func TestPause(t *testing.T) {
-	n, pids := server(t, leaves+"exec sleep 600")
+	n, pids := server(t, spawnDaemon+"exec sleep 600")
 	if paused, err := n.Paused(); paused || err != nil {
 		t.Fatalf("before Pause: got paused %v, %v", paused, err)
 	}
@@ -145,22 +145,22 @@ func TestPause(t *testing.T) {
 
 // Stop lets a server shut down gracefully. If the server does not exit in time, Stop kills it and returns an error.
 func TestStop(t *testing.T) {
-	n, pids := server(t, `trap 'echo over >>last; exit' TERM; `+leaves+`while :; do sleep 0.01; done`)
+	n, pids := server(t, `trap 'echo over >>last; exit' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
 	dir := filepath.Dir(n.log)
-	if err := n.Stop(time.Minute); err != nil || lives(pids[0]) {
-		t.Errorf("got %v, process %d still runs: %v", err, pids[0], lives(pids[0]))
+	if err := n.Stop(time.Minute); err != nil || alive(pids[0]) {
+		t.Errorf("got %v, process %d still runs: %v", err, pids[0], alive(pids[0]))
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, "last")); string(text) != "over\n" {
 		t.Errorf("got %q, %v, want the output of the SIGTERM handler", text, err)
 	}
-	n, pids = server(t, `trap '' TERM; `+leaves+`while :; do sleep 0.01; done`)
+	n, pids = server(t, `trap '' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
 	if err := n.Stop(50 * time.Millisecond); err == nil || !strings.Contains(err.Error(), "did not exit within") ||
-		lives(pids[1]) {
+		alive(pids[1]) {
 		t.Errorf("got %v, want a timeout error and a killed server", err)
 	}
 }
 
-func TestStartSaysWhatIsMissing(t *testing.T) {
+func TestStartReportsMissingProgram(t *testing.T) {
 	dir := t.TempDir()
 	_, err := Start(Options{
 		Commands: []product.Command{{Program: "no-such-server"}}, Dir: dir, Log: filepath.Join(dir, "log"),
@@ -170,7 +170,7 @@ func TestStartSaysWhatIsMissing(t *testing.T) {
 	}
 }
 
-func TestUserOwnsItsFolder(t *testing.T) {
+func TestServerRunsAsConfiguredUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can run a server as another user")
 	}

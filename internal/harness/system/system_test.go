@@ -97,7 +97,7 @@ func TestCheckNamesTheFaultAndTheReason(t *testing.T) {
 }
 
 // Chaos can draw any fault that is not a sequence and needs no special placement.
-func TestChaosNeedsWhatItsFaultsNeed(t *testing.T) {
+func TestChaosRequiresAbilitiesOfItsFaults(t *testing.T) {
 	chaos, _ := faultkind.Find(fault.Chaos)
 	for _, name := range fault.Kinds() {
 		k, _ := faultkind.Find(name)

@@ -10,7 +10,7 @@ import (
 func TestNewestClaimWins(t *testing.T) {
 	var c Tracker
 	for i, step := range []struct {
-		say          []uint64 // the nodes that claim to be the leader
+		claimants    []uint64 // the nodes that claim to be the leader
 		silent       uint64
 		leader, term uint64
 	}{
@@ -30,7 +30,7 @@ func TestNewestClaimWins(t *testing.T) {
 		states := make([]*product.State, 3)
 		for i := range states {
 			if node := uint64(i + 1); node != step.silent {
-				states[i] = &product.State{Leads: slices.Contains(step.say, node)}
+				states[i] = &product.State{Leads: slices.Contains(step.claimants, node)}
 			}
 		}
 		if leader := c.leader(states); leader != step.leader || c.term != step.term {

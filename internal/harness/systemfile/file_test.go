@@ -114,7 +114,7 @@ start: sh -c 'exec "$@"' sh {{v}} {{others " "}}-p {{id}}{{end}} {{if not first}
 	}
 }
 
-func TestCommandsAsPeopleWriteThem(t *testing.T) {
+func TestCommonCommandSyntax(t *testing.T) {
 	place := product.Place{Nodes: []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1}}}}
 	for text, want := range map[string]string{
 		"start: |\n  x -a \\\n    -b '\\'":                        `-a|-b|\`,
@@ -155,7 +155,7 @@ func TestConditionsNeedNoSpaces(t *testing.T) {
 	}
 }
 
-func TestFilesAsEditorsSaveThem(t *testing.T) {
+func TestWindowsEncodingsAreAccepted(t *testing.T) {
 	for _, name := range Builtin() {
 		want := must(Load(name))(t)
 		windows := "\ufeff" + strings.ReplaceAll(string(want.text), "\n", "\r\n")
@@ -190,7 +190,7 @@ func TestReplyWithoutDelimitersIsQuoted(t *testing.T) {
 	}
 }
 
-func TestErrorLosesSecretsOfAFileWithoutCredentials(t *testing.T) {
+func TestErrorIsRedactedWithoutCredentials(t *testing.T) {
 	b := &binding{session: &session{}, secrets: redact.Redactor{}.With("made-up-secret")}
 	if err := b.hideError(errors.New("bad made-up-secret")); err.Error() != "bad "+redact.Mask {
 		t.Errorf("got %v", err)

@@ -76,7 +76,7 @@ func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
 	}
 }
 
-func TestWrongPasswordEndsTheRunOnlyOnARunningCluster(t *testing.T) {
+func TestWrongPasswordIsFatalOnlyOnRunningCluster(t *testing.T) {
 	t.Setenv("LOGIN", "hunter3")
 	server := httptest.NewServer(&guarded{})
 	defer server.Close()

@@ -20,12 +20,12 @@ func serve(t *testing.T, handler http.HandlerFunc) string {
 
 func TestDownloadWaitsForANodeThatCanServe(t *testing.T) {
 	file := encode(t, testHeader, pattern(3*frameBytes), 1000)
-	var asked atomic.Int32
+	var requests atomic.Int32
 	var progress int64
 	d := Download{Timeout: time.Minute, Progress: func(n int64) { progress = n }, Admins: []string{
 		serve(t, http.NotFound),
 		serve(t, func(w http.ResponseWriter, _ *http.Request) {
-			if asked.Add(1) == 1 {
+			if requests.Add(1) == 1 {
 				http.Error(w, `{"error": "no leader"}`, http.StatusServiceUnavailable)
 				return
 			}

@@ -91,7 +91,7 @@ func TestDetectsEveryTruncationAndBitFlip(t *testing.T) {
 	}
 }
 
-func TestRefusals(t *testing.T) {
+func TestReaderRejectsInvalidFiles(t *testing.T) {
 	file := encode(t, testHeader, pattern(2*frameBytes), 1000)
 	const frame, empty = lengthBytes + frameBytes + sumBytes, lengthBytes + sumBytes
 	first := len(file) - empty - 2*frame

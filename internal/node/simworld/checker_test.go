@@ -6,27 +6,27 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// calm returns a fault-free three-node cluster with some committed entries, its leader and a follower. The nodes
+// steadyCluster returns a fault-free three-node cluster with some committed entries, its leader and a follower. The nodes
 // process each Ready immediately.
-func calm(t *testing.T) (w *World, leader, follower *Node) {
+func steadyCluster(t *testing.T) (w *World, leader, follower *Node) {
 	t.Helper()
 	var messages []raft.Message
-	began := raft.NewConfiguration(1, 2, 3)
-	w = New(began, NewSums, func(_ *Node, m *raft.Message) { messages = append(messages, *m) })
+	bootstrap := raft.NewConfiguration(1, 2, 3)
+	w = New(bootstrap, NewSums, func(_ *Node, m *raft.Message) { messages = append(messages, *m) })
 	for id := range raft.NodeID(3) {
-		w.Add(&Node{}, began)
-		if err := w.Start(w.Node(id+1), raft.Config{ID: id + 1, Bootstrap: began, ElectionTicksMin: 10}); err != nil {
+		w.Add(&Node{}, bootstrap)
+		if err := w.Start(w.Node(id+1), raft.Config{ID: id + 1, Bootstrap: bootstrap, ElectionTicksMin: 10}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	settle := func(n *Node) {
-		payAll(w, n)
+		drainReady(w, n)
 		for len(messages) > 0 {
 			m := messages[0]
 			messages = messages[1:]
 			to := w.Node(m.To)
 			w.Receive(to, &m, SumMessage(&m))
-			payAll(w, to)
+			drainReady(w, to)
 		}
 	}
 	leader = w.Node(1)
@@ -44,8 +44,8 @@ func calm(t *testing.T) (w *World, leader, follower *Node) {
 	return w, leader, w.Node(2)
 }
 
-// payAll processes the node's Ready until no work is pending.
-func payAll(w *World, n *Node) {
+// drainReady processes the node's Ready until no work is pending.
+func drainReady(w *World, n *Node) {
 	for n.Core.Ready(&n.Ready) {
 		w.Take(n)
 		for len(n.Disk.Writes) > 0 {
@@ -64,8 +64,8 @@ func payAll(w *World, n *Node) {
 	w.Check.Bounded(n)
 }
 
-// breach is a deliberate violation of one invariant.
-type breach struct {
+// violationCase is a deliberate violation of one invariant.
+type violationCase struct {
 	rule Rule
 	name string
 	make func(w *World, leader, follower *Node)
@@ -81,8 +81,8 @@ func configure(w *World, n *Node, c raft.Configuration) {
 	w.Check.appends(n, next(n, raft.Entry{Term: n.Core.Term(), Kind: raft.EntryConfig, Data: c.AppendTo(nil)}))
 }
 
-func logBreaches() []breach {
-	return []breach{
+func logViolations() []violationCase {
+	return []violationCase{
 		{RuleElectionSafety, "two leaders in one term", func(w *World, l, f *Node) { w.Check.elected(f, l.Core.Term()) }},
 		{RuleElectionSafety, "leader is not a voter", func(w *World, l, _ *Node) {
 			l.Log.Configurations[0].Configuration = raft.NewConfiguration(2, 3)
@@ -144,8 +144,8 @@ func logBreaches() []breach {
 	}
 }
 
-func promiseBreaches() []breach {
-	return []breach{
+func protocolViolations() []violationCase {
+	return []violationCase{
 		{RuleVotes, "two votes in a term", func(w *World, _, f *Node) {
 			f.Disk.Hard.Term = 5
 			w.Check.Sends(f, &raft.Message{Kind: raft.MsgVoteReply, From: f.ID, To: 1, Term: 4})
@@ -207,8 +207,8 @@ func promiseBreaches() []breach {
 	}
 }
 
-func membershipBreaches() []breach {
-	return []breach{
+func membershipViolations() []violationCase {
+	return []violationCase{
 		{RuleConfigurations, "two voters added at once", func(w *World, l, _ *Node) {
 			configure(w, l, raft.NewConfiguration(1, 2, 3, 4, 5))
 		}},
@@ -259,10 +259,10 @@ func membershipBreaches() []breach {
 
 // Each case violates one invariant directly, bypassing the Raft cores. The first reported violation must name that
 // rule. A checker that detects nothing would let every simulation pass.
-func TestCheckerSeesBreaches(t *testing.T) {
-	for _, c := range append(append(logBreaches(), promiseBreaches()...), membershipBreaches()...) {
+func TestCheckerDetectsViolations(t *testing.T) {
+	for _, c := range append(append(logViolations(), protocolViolations()...), membershipViolations()...) {
 		t.Run(string(c.rule)+" "+c.name, func(t *testing.T) {
-			w, leader, follower := calm(t)
+			w, leader, follower := steadyCluster(t)
 			c.make(w, leader, follower)
 			if v := w.Check.Violation; v == nil || v.Rule != string(c.rule) {
 				t.Errorf("got %v, want a violation of %q", v, c.rule)

@@ -19,7 +19,7 @@ func (r *recorder) Errorf(format string, args ...any) {
 	r.errors = append(r.errors, fmt.Sprintf(format, args...))
 }
 
-func TestAtMostFindsWhatIsAllocated(t *testing.T) {
+func TestAtMostDetectsExcessAllocation(t *testing.T) {
 	if race.Enabled {
 		t.Log("nothing is counted under the race detector")
 		return

@@ -12,7 +12,7 @@ import (
 )
 
 // Each sample is the telemetry of a benchmark with one injected cause. Its directory is named after the cause.
-func TestRecordedRunsAreNamed(t *testing.T) {
+func TestRecordedRunsAreDiagnosedCorrectly(t *testing.T) {
 	samples, err := os.ReadDir("testdata")
 	if err != nil {
 		t.Fatal(err)

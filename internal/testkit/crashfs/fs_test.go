@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-func TestClonesBesideLinks(t *testing.T) {
+func TestCrashCloneConcurrentWithLink(t *testing.T) {
 	fs := &FS{MemFS: vfs.NewCrashableMem()}
 	file, err := fs.Create("a", vfs.WriteCategoryUnspecified)
 	if err != nil {

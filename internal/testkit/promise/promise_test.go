@@ -56,7 +56,7 @@ func TestBroken(t *testing.T) {
 	}
 }
 
-func TestReadRefuses(t *testing.T) {
+func TestReadRejectsInvalidFiles(t *testing.T) {
 	cases := []struct{ released, additions, want string }{
 		{"a\n", "", `released.txt:1: want "name: what it is": "a"`},
 		{"a: one\n", "a: one\n", `additions.txt:1: no remark above it says who needs it: "a: one"`},

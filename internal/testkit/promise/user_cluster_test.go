@@ -14,18 +14,18 @@ import (
 
 // userCluster runs replicas on the ports of user_ports_test.go. Like them, it compiles and passes at e8195fe.
 type userCluster struct {
-	t        *testing.T
-	founders []raft.NodeID
-	network  userNetwork
-	disks    map[raft.NodeID]*userDisk
-	machines map[raft.NodeID]*userMachine
-	running  map[raft.NodeID]*replica.Replica
-	written  []string // the acknowledged commands
+	t             *testing.T
+	initialVoters []raft.NodeID
+	network       userNetwork
+	disks         map[raft.NodeID]*userDisk
+	machines      map[raft.NodeID]*userMachine
+	running       map[raft.NodeID]*replica.Replica
+	written       []string // the acknowledged commands
 }
 
-func startUserCluster(t *testing.T, founders ...raft.NodeID) *userCluster {
+func startUserCluster(t *testing.T, initialVoters ...raft.NodeID) *userCluster {
 	c := &userCluster{
-		t: t, founders: founders, disks: map[raft.NodeID]*userDisk{}, machines: map[raft.NodeID]*userMachine{},
+		t: t, initialVoters: initialVoters, disks: map[raft.NodeID]*userDisk{}, machines: map[raft.NodeID]*userMachine{},
 		running: map[raft.NodeID]*replica.Replica{},
 	}
 	t.Cleanup(func() {
@@ -33,7 +33,7 @@ func startUserCluster(t *testing.T, founders ...raft.NodeID) *userCluster {
 			c.stop(id)
 		}
 	})
-	for _, id := range founders {
+	for _, id := range initialVoters {
 		c.start(id)
 	}
 	return c
@@ -46,8 +46,8 @@ func (c *userCluster) start(id raft.NodeID) {
 		c.disks[id] = &userDisk{}
 	}
 	disk, core := c.disks[id], raft.Config{ID: id, SnapshotChunkBytes: 64}
-	if slices.Contains(c.founders, id) {
-		core.Voters = c.founders
+	if slices.Contains(c.initialVoters, id) {
+		core.Voters = c.initialVoters
 	}
 	persisted := userState{disk.state.Index, slices.Clone(disk.state.Commands)}
 	c.machines[id] = &userMachine{t: c.t, disk: disk, state: persisted}

@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// converse sends commands to a client port sequentially, and returns the last reply: the content of a bulk string, or
+// sendCommands sends commands to a client port sequentially, and returns the last reply: the content of a bulk string, or
 // else the reply line. It returns an error reply as an error.
-func converse(address string, commands ...string) (reply string, err error) {
+func sendCommands(address string, commands ...string) (reply string, err error) {
 	conn, err := net.Dial("tcp", address)
 	if err != nil {
 		return "", err

@@ -57,18 +57,18 @@ func unpackedResults(t *testing.T, sample string) string {
 	return dir
 }
 
-func TestStoredSnapshotIsAReceipt(t *testing.T) { eachRecentSample(t, snapshotIsAReceipt) }
+func TestStoredSnapshotHasVersion2(t *testing.T) { eachRecentSample(t, snapshotHasVersion2) }
 
-func snapshotIsAReceipt(t *testing.T, sample string) {
+func snapshotHasVersion2(t *testing.T, sample string) {
 	dir, _ := unpacked(t, sample)
 	data, err := os.ReadFile(filepath.Join(dir, "node-4", "snapshot", "received.snap"))
 	if err != nil || !bytes.HasPrefix(data, []byte("raftsnap\x02")) {
-		t.Errorf("got %.9q, %v, want a snapshot of version 2 for TestStoredClusterOpensWhole", data, err)
+		t.Errorf("got %.9q, %v, want a snapshot of version 2 for TestStoredClusterOpensIntact", data, err)
 	}
 }
 
 // Release ea6dfe55 restored its cluster without an index gap, and its RESTORED files have no source_index.
-func TestStoredRestoredClusterOpensWhole(t *testing.T) { eachRecentSample(t, restoredClusterOpens) }
+func TestStoredRestoredClusterOpensIntact(t *testing.T) { eachRecentSample(t, restoredClusterOpens) }
 
 func restoredClusterOpens(t *testing.T, sample string) {
 	dir, want := unpacked(t, sample+restoredSuffix)
@@ -82,7 +82,7 @@ func restoredClusterOpens(t *testing.T, sample string) {
 	if !strings.Contains(fmt.Sprint(err), "was restored with machine pebble") {
 		t.Errorf("got %v, want an error that names the state machine in RESTORED", err)
 	}
-	opensWhole(t, dir, want)
+	checkOpensIntact(t, dir, want)
 }
 
 func TestStoredBackupIsRestored(t *testing.T) { eachRecentSample(t, backupIsRestored) }
@@ -109,7 +109,7 @@ func backupIsRestored(t *testing.T, sample string) {
 		want.Replies = append(want.Replies, Reply{"GET " + key, value})
 	}
 	for _, r := range want.Replies {
-		if got, err := converse(address, r.Command); err != nil || got != r.Reply {
+		if got, err := sendCommands(address, r.Command); err != nil || got != r.Reply {
 			t.Errorf("%s: got %.80q, %v, want %.80q", r.Command, got, err, r.Reply)
 		}
 	}

@@ -55,13 +55,13 @@ func file(text string) func(*testing.T, []byte) []byte {
 func newerState(t *testing.T, _ []byte) []byte {
 	t.Helper()
 	dir := t.TempDir()
-	folder, err := snapshot.Open(snapshot.Options{Dir: dir})
+	store, err := snapshot.Open(snapshot.Options{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = folder.Close() }()
+	defer func() { _ = store.Close() }()
 	of := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 9}, Configuration: raft.NewConfiguration(1)}
-	err = folder.Create(of, func(write func([]byte) error) error { return write([]byte("raftmark\x09and something")) })
+	err = store.Create(of, func(write func([]byte) error) error { return write([]byte("raftmark\x09and something")) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,14 +95,14 @@ func contents(t *testing.T, dir string) map[string]uint32 {
 
 // A node that refuses data in a newer format must leave it unchanged, so that the newer release can still use it. Only
 // the engine can write the log's layout, so that case is tested in storage/pebble.
-func TestDataFromTheFutureAreLeftAlone(t *testing.T) {
+func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 	race.SkipSequential(t)
 	dir, _ := unpacked(t, First)
 	const marker = "marker.format-version.000012.099"
 	for _, c := range []struct {
-		file   string
-		change func(t *testing.T, old []byte) []byte
-		known  int
+		file      string
+		change    func(t *testing.T, old []byte) []byte
+		supported int
 	}{
 		{"IDENTITY", record("identity"), 3},
 		{"INCARNATION", record("incarnation"), 3},
@@ -127,7 +127,7 @@ func TestDataFromTheFutureAreLeftAlone(t *testing.T) {
 				t.Fatal(err)
 			}
 			before := contents(t, filepath.Join(dir, "node-4"))
-			checkRefused(t, dir, c.known)
+			checkRefused(t, dir, c.supported)
 			after := contents(t, filepath.Join(dir, "node-4"))
 			for name, sum := range after {
 				if was, ok := before[name]; !ok || was != sum {
@@ -157,7 +157,7 @@ func TestDataFromTheFutureAreLeftAlone(t *testing.T) {
 	}
 }
 
-func checkRefused(t *testing.T, dir string, known int) {
+func checkRefused(t *testing.T, dir string, supported int) {
 	t.Helper()
 	c := configuration(t, dir, 4, mem.NewNetwork())
 	c.AdoptCopiedFolder = true
@@ -167,9 +167,9 @@ func checkRefused(t *testing.T, dir string, known int) {
 		t.Fatal("the node started, want an error")
 	}
 	if !errors.Is(err, storage.ErrFormat) || strings.Contains(err.Error(), "\n") ||
-		!strings.Contains(err.Error(), fmt.Sprintf("this raftmark reads up to %d;", known)) ||
+		!strings.Contains(err.Error(), fmt.Sprintf("this raftmark reads up to %d;", supported)) ||
 		!strings.Contains(err.Error(), "start the newer one that wrote it") {
-		t.Errorf("got %q, want one line with the supported version %d and a hint to use the newer release", err, known)
+		t.Errorf("got %q, want one line with the supported version %d and a hint to use the newer release", err, supported)
 	}
 	t.Log(err)
 }

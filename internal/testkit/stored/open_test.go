@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/transport/mem"
 )
 
-const patience = time.Minute
+const waitTimeout = time.Minute
 
 // eachSample runs test on an unpacked copy of every sample. The samples differ only in their formats, so one is enough
 // for the race detector.
@@ -94,9 +94,9 @@ func startAll(t *testing.T, dir string, want Want, adopt bool) map[uint64]*serve
 
 func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for end := time.Now().Add(patience); !ok(); time.Sleep(2 * time.Millisecond) {
+	for end := time.Now().Add(waitTimeout); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("timed out after %v waiting until %s", patience, what)
+			t.Fatalf("timed out after %v waiting until %s", waitTimeout, what)
 		}
 	}
 }
@@ -134,15 +134,15 @@ func leader(t *testing.T, nodes map[uint64]*server.Node) (address string) {
 	return address
 }
 
-func TestStoredClusterOpensWhole(t *testing.T) { eachSample(t, opensWhole) }
+func TestStoredClusterOpensIntact(t *testing.T) { eachSample(t, checkOpensIntact) }
 
-func opensWhole(t *testing.T, dir string, want Want) {
+func checkOpensIntact(t *testing.T, dir string, want Want) {
 	nodes := startAll(t, dir, want, true)
 	checkState(t, nodes, want)
 	address := leader(t, nodes)
 	check := func(command, wantReply string) {
 		t.Helper()
-		if got, err := converse(address, command); err != nil || got != wantReply {
+		if got, err := sendCommands(address, command); err != nil || got != wantReply {
 			t.Errorf("%s: got %.80q, %v, want %.80q", command, got, err, wantReply)
 		}
 	}
@@ -174,12 +174,12 @@ func TestStoredCertificatesAreAccepted(t *testing.T) { eachSample(t, certificate
 
 func certificatesAreAccepted(t *testing.T, dir string, want Want) {
 	files := filepath.Join(dir, "tls")
-	folder, err := identity.OpenFolder(files)
+	certs, err := identity.OpenFolder(files)
 	if err != nil {
 		t.Fatal(err)
 	}
 	const added = 5
-	if err := folder.IssueMissing([]raft.NodeID{added}, time.Hour); err != nil {
+	if err := certs.IssueMissing([]raft.NodeID{added}, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	ids := map[raft.NodeID]*identity.Identity{}

@@ -48,7 +48,7 @@ func propose(t *testing.T, node *server.Node, command, want string) {
 	}
 }
 
-func TestStoredOwnMachineOpensWhole(t *testing.T) {
+func TestStoredCustomMachineOpensIntact(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	if err := Unpack(ownMachineSample, dir); err != nil {

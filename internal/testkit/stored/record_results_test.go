@@ -60,7 +60,7 @@ func TestRecordResults(t *testing.T) {
 	r.measure("standard/summary.json", "bench", "standard.yaml", "--quiet", "--output", "standard")
 	r.measure("ab/ab.json", "ab", "--base", r.program, "--new", r.program, "--budget", "8s", "--rounds", "6",
 		"--turn", "20ms", "--clients", "4", "--cpu-profile", "0s", "--quiet", "--output", "ab")
-	r.keep(append(scenarios, "raftmark", "standard/report")...)
+	r.archiveExcept(append(scenarios, "raftmark", "standard/report")...)
 }
 
 // TestRecordOverview is separate, because raftmark bench overview refuses to run on a busy host.
@@ -75,7 +75,7 @@ func TestRecordOverview(t *testing.T) {
 		found, _ := fs.Glob(os.DirFS(r.dir), pattern) // the pattern is valid
 		drop = append(drop, found...)
 	}
-	r.keep(drop...)
+	r.archiveExcept(drop...)
 }
 
 // measure runs a benchmark, which must write the file want. It accepts an inconclusive or invalid result (exit codes 4

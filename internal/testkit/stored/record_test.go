@@ -31,10 +31,10 @@ const (
 func TestRecord(t *testing.T) {
 	r := newRecorder(t, "")
 	r.configure()
-	want := r.live()
-	r.keep("node-3", "node-3.yaml", "faulty-4.yaml", "tls/node-3.crt", "tls/node-3.key")
+	want := r.runHistory()
+	r.archiveExcept("node-3", "node-3.yaml", "faulty-4.yaml", "tls/node-3.crt", "tls/node-3.key")
 	r.confirm(want)
-	r.keepWant(want)
+	r.saveWant(want)
 	r.write(filepath.Join(r.to, "cluster.json"), r.clusterState())
 	newRecorder(t, restoredSuffix).restore(filepath.Join(r.to, backupFile), want)
 }
@@ -58,7 +58,7 @@ func newRecorder(t *testing.T, suffix string) *recorder {
 	return r
 }
 
-func (r *recorder) keepWant(want Want) {
+func (r *recorder) saveWant(want Want) {
 	r.t.Helper()
 	text, err := json.MarshalIndent(want, "", "  ")
 	if err != nil {
@@ -67,8 +67,8 @@ func (r *recorder) keepWant(want Want) {
 	r.write(filepath.Join(r.to, wantFile), string(text)+"\n")
 }
 
-// keepJournal stores the telemetry journal of node 1.
-func (r *recorder) keepJournal() {
+// saveJournal stores the telemetry journal of node 1.
+func (r *recorder) saveJournal() {
 	r.t.Helper()
 	response, err := http.Get("http://" + r.address(1, 2) + "/telemetry?after_ns=0")
 	if err != nil {
@@ -90,14 +90,14 @@ func (r *recorder) restore(backup string, want Want) {
 	}
 	r.start(1, "node-1.yaml")
 	r.start(2, "node-2.yaml")
-	r.lead(1)
-	r.say("SET restored yes")
+	r.makeLeader(1)
+	r.send("SET restored yes")
 	want.Keys["restored"], want.Members = "yes", []uint64{1, 2, 3}
 	want.StateHash, want.ClusterID = r.status(1).Hash, r.status(1).ClusterID
 	r.stop(2, os.Interrupt)
 	r.stop(1, os.Interrupt)
-	r.keep("node-4.yaml", "faulty-4.yaml", "tls")
-	r.keepWant(want)
+	r.archiveExcept("node-4.yaml", "faulty-4.yaml", "tls")
+	r.saveWant(want)
 }
 
 // recorder runs the nodes of a released binary in a directory.
@@ -219,7 +219,7 @@ func (r *recorder) until(what string, ok func() bool) {
 	}
 }
 
-func (r *recorder) lead(id int) {
+func (r *recorder) makeLeader(id int) {
 	r.t.Helper()
 	r.until("all nodes are ready", func() bool {
 		for node := range r.nodes {
@@ -235,44 +235,44 @@ func (r *recorder) lead(id int) {
 	r.until("the new leader is ready", func() bool { s := r.status(id); return s.Ready && s.Raft.Role == "leader" })
 }
 
-// say sends commands to node 1, the leader, and returns the last reply.
-func (r *recorder) say(commands ...string) string {
+// send sends commands to node 1, the leader, and returns the last reply.
+func (r *recorder) send(commands ...string) string {
 	r.t.Helper()
-	reply, err := converse(r.address(1, 1), commands...)
+	reply, err := sendCommands(r.address(1, 1), commands...)
 	if err != nil {
 		r.t.Fatalf("%q: %q, %v", commands, reply, err)
 	}
 	return reply
 }
 
-// live runs the cluster through the history that the package comment describes.
-func (r *recorder) live() (want Want) {
+// runHistory runs the cluster through the history that the package comment describes.
+func (r *recorder) runHistory() (want Want) {
 	for id := 1; id <= 3; id++ {
 		r.start(id, fmt.Sprintf("node-%d.yaml", id))
 	}
-	r.lead(1)
+	r.makeLeader(1)
 	want.Keys = map[string]string{}
 	set := func(key, value string) {
-		r.say("SET " + key + " " + value)
+		r.send("SET " + key + " " + value)
 		want.Keys[key] = value
 	}
-	r.keepJournal() // the node records only after a first request
+	r.saveJournal() // the node records only after a first request
 	for i := range 20 {
 		set(fmt.Sprintf("key-%02d", i), fmt.Sprintf("first-%d", i))
 	}
 	set("large", strings.Repeat("0123456789abcdef", 512))
-	session := strings.TrimPrefix(r.say("SESSION OPEN"), ":")
+	session := strings.TrimPrefix(r.send("SESSION OPEN"), ":")
 	want.Session = session
 	for seq, command := range []string{"INCR counter", "INCR counter", "SET once-only value", "DEL key-03 key-04"} {
 		sent := fmt.Sprintf("SESSION DO %s %d 1 %s", session, seq+1, command)
-		want.Replies = append(want.Replies, Reply{Command: sent, Reply: r.say(sent)})
+		want.Replies = append(want.Replies, Reply{Command: sent, Reply: r.send(sent)})
 	}
 	want.Replies = want.Replies[1:] // the first one is acknowledged
 	want.Keys["counter"], want.Keys["once-only"] = "2", "value"
 	delete(want.Keys, "key-03")
 	delete(want.Keys, "key-04")
 	want.Gone = []string{"key-03", "key-04"}
-	r.keepJournal()
+	r.saveJournal()
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
 
 	r.start(4, "node-4.yaml")
@@ -281,7 +281,7 @@ func (r *recorder) live() (want Want) {
 		"--node-admin", r.address(4, 2), "--admin", r.address(1, 2))
 	r.run("ctl", "members", "remove", "3", "--admin", r.address(1, 2))
 	r.stop(3, os.Interrupt)
-	r.lead(1)
+	r.makeLeader(1)
 	r.stop(4, os.Interrupt)
 	for i := range 10 {
 		set(fmt.Sprintf("key-%02d", 10+i), fmt.Sprintf("second-%d", i))
@@ -289,7 +289,7 @@ func (r *recorder) live() (want Want) {
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
 	r.stop(1, os.Interrupt) // the restart drops the entries that it could still send from memory
 	r.start(1, "node-1.yaml")
-	r.lead(1)
+	r.makeLeader(1)
 	set("last", "after-the-snapshot")
 	r.start(4, "faulty-4.yaml")
 	if code := r.stop(4, nil); code != 74 {
@@ -310,8 +310,8 @@ func (r *recorder) live() (want Want) {
 	return want
 }
 
-// keep removes the given parts, and writes the archive of the rest.
-func (r *recorder) keep(without ...string) {
+// archiveExcept removes the given parts, and writes the archive of the rest.
+func (r *recorder) archiveExcept(without ...string) {
 	r.t.Helper()
 	path := filepath.Join(r.to, dataFile)
 	for _, part := range without {

@@ -48,7 +48,7 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 			node := start(t, c)
 			address := leader(t, map[uint64]*server.Node{1: node})
 			// Node 4 has this value in its received snapshot only.
-			if got, err := converse(address, "GET key-19"); err != nil || got != want.Keys["key-19"] {
+			if got, err := sendCommands(address, "GET key-19"); err != nil || got != want.Keys["key-19"] {
 				t.Errorf("node %d: got %q, %v, want %q", id, got, err, want.Keys["key-19"])
 			}
 			if got := statusOf(node.AdminAddr()).Hash; id != 4 && got != want.StateHash {
@@ -60,7 +60,7 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 }
 
 // The first release had no cluster ID. Its node 2 survives at the address of the new node 2, which is not running.
-func TestSurvivorWithoutClusterIDStaysOut(t *testing.T) {
+func TestSurvivorWithoutClusterIDIsRejected(t *testing.T) {
 	t.Parallel()
 	dir, _ := unpacked(t, First)
 	listeners, peers := map[raft.NodeID]net.Listener{}, map[raft.NodeID]server.Peer{}
@@ -88,7 +88,7 @@ func TestSurvivorWithoutClusterIDStaysOut(t *testing.T) {
 		return survivor.Status().Transport.RefusedBy[transport.RefusedCluster.String()] > 0
 	})
 	until(t, "the new cluster accepts a write", func() bool {
-		_, err := converse(leader(t, nodes), "SET restored yes")
+		_, err := sendCommands(leader(t, nodes), "SET restored yes")
 		return err == nil
 	})
 	for id, node := range nodes {

@@ -10,7 +10,7 @@ func TestLiteralHasNoMarkupLinkOrMention(t *testing.T) {
 	}
 }
 
-func TestTextStaysText(t *testing.T) {
+func TestTextAndCellEscapeMarkup(t *testing.T) {
 	for _, c := range []struct{ text, want, cell string }{
 		{"<img src=x>", "&lt;img src=x>", "&lt;img src=x>"},
 		{`\[a](b)`, `\\\[a\](b)`, `\\[a\](b)`},

@@ -67,7 +67,7 @@ func TestParallelWorkDoesNotLowerTheCount(t *testing.T) {
 	}
 }
 
-func TestNoWholeNumberIsClaimedWithoutSupport(t *testing.T) {
+func TestNonlinearOrFractionalCountIsNotRounded(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	timer := probeOf(noisy(random, Fsyncs, func(d int64) int64 { return min(d, 1) * 35_000 })).Write().Count(Fsyncs)
 	if _, ok := timer.Whole(); ok || timer.Linear() {

@@ -18,7 +18,7 @@ func read(t *testing.T, path string) string {
 	return string(data)
 }
 
-func TestPageShowsOnlyWhatWasMeasured(t *testing.T) {
+func TestPageShowsOnlyMeasuredValues(t *testing.T) {
 	p := &record.Probe{
 		Title: "<b>db", Version: "1.0", DelaysUs: []int64{20_000, 50_000}, Notes: []string{"Round trips were not measured."},
 		PowerLoss: &record.PowerLoss{Acknowledged: 100, Checked: 3},

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// fate is the result of schedule for one packet.
-type fate struct {
+// outcome is the result of schedule for one packet.
+type outcome struct {
 	due time.Duration
 	ok  bool
 }
@@ -20,12 +20,12 @@ func newDirection(link Link, seed uint64) *direction {
 }
 
 // send schedules n packets of 1500 bytes, one every gap.
-func send(d *direction, n int, gap time.Duration) []fate {
-	fates := make([]fate, n)
-	for i := range fates {
-		fates[i].due, fates[i].ok = d.schedule(time.Duration(i)*gap, 1500)
+func send(d *direction, n int, gap time.Duration) []outcome {
+	outcomes := make([]outcome, n)
+	for i := range outcomes {
+		outcomes[i].due, outcomes[i].ok = d.schedule(time.Duration(i)*gap, 1500)
 	}
-	return fates
+	return outcomes
 }
 
 // near fails the test unless got is within five standard errors of want.
@@ -36,9 +36,9 @@ func near(t *testing.T, what string, got, want, standardError float64) {
 	}
 }
 
-func TestLossHasItsShareAndItsBursts(t *testing.T) {
+func TestLossRateAndBurstLength(t *testing.T) {
 	const n = 400_000
-	for _, c := range []struct{ loss, burst, inARow float64 }{
+	for _, c := range []struct{ loss, burst, meanBurst float64 }{
 		{0.01, 0, 1 / 0.99}, {0.3, 1, 1 / 0.7}, {0.3, 1.2, 1 / 0.7}, {0.01, 5, 5}, {0.2, 20, 20}, {0.6, 4, 4},
 	} {
 		var lost, bursts float64
@@ -53,10 +53,10 @@ func TestLossHasItsShareAndItsBursts(t *testing.T) {
 			before = f.ok
 		}
 		// This is the lag-1 autocorrelation of the two-state Markov chain. It increases the standard error of the mean.
-		memory := 1 - 1/c.inARow - c.loss/(1-c.loss)/c.inARow
-		spread := math.Sqrt(c.loss * (1 - c.loss) * (1 + memory) / (1 - memory) / n)
+		correlation := 1 - 1/c.meanBurst - c.loss/(1-c.loss)/c.meanBurst
+		spread := math.Sqrt(c.loss * (1 - c.loss) * (1 + correlation) / (1 - correlation) / n)
 		near(t, "loss rate", lost/n, c.loss, spread)
-		near(t, "mean burst length", lost/bursts, c.inARow, math.Sqrt(c.inARow*(c.inARow-1)/bursts))
+		near(t, "mean burst length", lost/bursts, c.meanBurst, math.Sqrt(c.meanBurst*(c.meanBurst-1)/bursts))
 	}
 	for loss, want := range map[float64]int{0: 10, 1: 0} {
 		got := 0
@@ -71,7 +71,7 @@ func TestLossHasItsShareAndItsBursts(t *testing.T) {
 	}
 }
 
-func TestRateAndQueueBoundWhatPasses(t *testing.T) {
+func TestRateAndQueueLimitThroughput(t *testing.T) {
 	const rate, queue = 1_500_000, 15_000 // one packet per millisecond, and a queue of ten
 	d := newDirection(Link{Delay: time.Second, Rate: rate, Queue: queue}, 1)
 	var passed []time.Duration
@@ -98,17 +98,17 @@ func TestJitterKeepsTheOrder(t *testing.T) {
 	const n, delay, jitter = 20_000, 10 * time.Millisecond, 4 * time.Millisecond
 	link := Link{Delay: delay, Jitter: jitter}
 	close := send(newDirection(link, 3), n, 10*time.Microsecond)
-	if !slices.IsSortedFunc(close, func(a, b fate) int { return int(a.due - b.due) }) {
+	if !slices.IsSortedFunc(close, func(a, b outcome) int { return int(a.due - b.due) }) {
 		t.Error("jitter reordered closely spaced packets")
 	}
 	const gap = 2*jitter + 1
-	least, most, sum := time.Duration(math.MaxInt64), time.Duration(0), time.Duration(0)
+	minimum, maximum, sum := time.Duration(math.MaxInt64), time.Duration(0), time.Duration(0)
 	for i, f := range send(newDirection(link, 3), n, gap) {
 		took := f.due - time.Duration(i)*gap
-		least, most, sum = min(least, took), max(most, took), sum+took
+		minimum, maximum, sum = min(minimum, took), max(maximum, took), sum+took
 	}
-	if least < delay-jitter || least > delay-jitter*99/100 || most > delay+jitter || most < delay+jitter*99/100 {
-		t.Errorf("widely spaced packets took %v to %v, want %v ± %v", least, most, delay, jitter)
+	if minimum < delay-jitter || minimum > delay-jitter*99/100 || maximum > delay+jitter || maximum < delay+jitter*99/100 {
+		t.Errorf("widely spaced packets took %v to %v, want %v ± %v", minimum, maximum, delay, jitter)
 	}
 	near(t, "mean delay", float64(sum)/n, float64(delay), float64(jitter)/math.Sqrt(3*n))
 }
@@ -128,7 +128,7 @@ func TestReorderedPacketsOvertake(t *testing.T) {
 	near(t, "reordered fraction", overtook/n, share, math.Sqrt(share*(1-share)/n))
 }
 
-func TestASeedDecidesForEachPacketOfEachPair(t *testing.T) {
+func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 	link := Link{Delay: time.Millisecond, Jitter: time.Millisecond, Loss: 0.5, Burst: 3, Reorder: 0.1}
 	want := send(newDirection(link, 9), 1000, time.Second)
 	if got := send(newDirection(link, 9), 1000, time.Second); !slices.Equal(got, want) {
@@ -164,7 +164,7 @@ func TestASeedDecidesForEachPacketOfEachPair(t *testing.T) {
 }
 
 // After a slow link is changed, new packets do not wait behind its old queue.
-func TestAChangedLinkBeginsAnew(t *testing.T) {
+func TestChangingLinkResetsQueue(t *testing.T) {
 	d := newDirection(Link{Delay: time.Second, Rate: RateMin}, 1)
 	send(d, 40, 0)
 	d.change(Link{Delay: time.Millisecond}, 1)

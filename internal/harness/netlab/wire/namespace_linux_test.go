@@ -35,14 +35,14 @@ func TestMain(m *testing.M) {
 	case os.Getenv(insideVariable) != "" || os.Getenv(refusedVariable) != "":
 		os.Exit(m.Run())
 	default:
-		err := again(insideVariable, "yes", &syscall.SysProcAttr{
+		err := reexec(insideVariable, "yes", &syscall.SysProcAttr{
 			Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET,
 			UidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getuid(), Size: 1}},
 			GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}},
 			Pdeathsig:   syscall.SIGKILL,
 		})
 		if errno, ok := errors.AsType[syscall.Errno](err); ok && need.Refused(errno) {
-			err = again(refusedVariable, strconv.Itoa(int(errno)), nil)
+			err = reexec(refusedVariable, strconv.Itoa(int(errno)), nil)
 		}
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -51,8 +51,8 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// again re-executes this binary with an additional environment variable.
-func again(variable, value string, attributes *syscall.SysProcAttr) error {
+// reexec re-executes this binary with an additional environment variable.
+func reexec(variable, value string, attributes *syscall.SysProcAttr) error {
 	runtime.LockOSThread() // the child is killed when the thread that started it exits
 	defer runtime.UnlockOSThread()
 	c := exec.Command("/proc/self/exe", os.Args[1:]...)
@@ -129,11 +129,11 @@ func newDevice(id int) (Device, error) {
 	if err := unix.IoctlIfreq(device, unix.TUNSETIFF, request); err != nil {
 		return d, fmt.Errorf("%w: %w", errNoDevice, err)
 	}
-	return d, addresses(id)
+	return d, configureInterfaces(id)
 }
 
-// addresses assigns the host's address to eth0, and brings up eth0 and lo.
-func addresses(id int) (err error) {
+// configureInterfaces assigns the host's address to eth0, and brings up eth0 and lo.
+func configureInterfaces(id int) (err error) {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return err

@@ -92,8 +92,8 @@ func TestTCPGoesThroughTheWire(t *testing.T) {
 	w, hosts := startLab(t, 2, Plan{All: Link{Delay: delay}})
 	port := serve(t, hosts[1], echo)
 	c := dial(t, hosts[0], address(2, port))
-	if least := roundTrips(t, c, 20)[0]; least < 2*delay {
-		t.Errorf("a round trip takes %v, want %v or more", least, 2*delay)
+	if minimum := roundTrips(t, c, 20)[0]; minimum < 2*delay {
+		t.Errorf("a round trip takes %v, want %v or more", minimum, 2*delay)
 	}
 	if err := w.Cut(2); err != nil {
 		t.Fatal(err)

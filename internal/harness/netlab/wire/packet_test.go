@@ -18,7 +18,7 @@ func TestPacketsLeaveWhenDueAndInOrder(t *testing.T) {
 	}
 }
 
-func TestThePoolIsBoundedAndUsedAgain(t *testing.T) {
+func TestPoolIsBoundedAndReusesPackets(t *testing.T) {
 	small, large := []byte("small"), bytes.Repeat([]byte("large"), 1000)
 	p := pool{packetsMax: 3, bytesMax: 16 << 10}
 	a, b := p.take(small), p.take(large)

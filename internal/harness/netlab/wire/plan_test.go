@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestAFaultNamesFieldValueAndBound(t *testing.T) {
+func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 	for _, c := range []struct {
 		plan Plan
 		want string
@@ -39,7 +39,7 @@ func TestAFaultNamesFieldValueAndBound(t *testing.T) {
 	}
 }
 
-func TestTheLastPairThatSpeaksOfTwoHostsCounts(t *testing.T) {
+func TestLastMatchingPairWins(t *testing.T) {
 	link := func(rate int64) Link { return Link{Rate: rate, Queue: 1} }
 	p := Plan{All: link(1), Pairs: []Pair{
 		{From: 1, Link: link(2)}, {To: 2, Link: link(3)}, {From: 3, To: 2, Link: link(4)},
@@ -54,7 +54,7 @@ func TestTheLastPairThatSpeaksOfTwoHostsCounts(t *testing.T) {
 	}
 }
 
-func TestTheDefaultQueueHoldsATenthOfASecond(t *testing.T) {
+func TestDefaultQueueHolds100Milliseconds(t *testing.T) {
 	for rate, want := range map[int64]int{0: 0, 1000: QueueLeast, 12_500_000: 1_250_000, math.MaxInt64: QueueMax} {
 		if got := (Link{Rate: rate}).WithDefaults().Queue; got != want {
 			t.Errorf("at %d bytes per second: got %d, want %d", rate, got, want)
@@ -62,7 +62,7 @@ func TestTheDefaultQueueHoldsATenthOfASecond(t *testing.T) {
 	}
 }
 
-func TestAPlanIsTheSameAfterItsWayAsJSON(t *testing.T) {
+func TestPlanJSONRoundTrip(t *testing.T) {
 	link := Link{Delay: 1, Jitter: 1, Reorder: 0.1, Loss: 0.2, Burst: 3, Rate: 4000, Queue: 5}
 	want := Plan{All: link, Seed: math.MaxUint64}
 	want.Pairs = []Pair{{From: 6, To: 7, Link: link}}

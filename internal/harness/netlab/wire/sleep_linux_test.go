@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestASleeperLearnsHowLateItWakesUp(t *testing.T) {
+func TestSleeperEstimatesWakeupLatency(t *testing.T) {
 	s := &sleeper{}
 	for i := range 1000 { // 30 to 50 µs
 		s.learn(30*time.Microsecond + time.Duration(i%21)*time.Microsecond)

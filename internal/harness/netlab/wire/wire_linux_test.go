@@ -12,14 +12,14 @@ import (
 
 const self = "/proc/self/exe" // see TestMain
 
-// ends holds one socket per simulated host. A packet written to a socket is sent by that host.
-type ends []int
+// hostSockets holds one socket per simulated host. A packet written to a socket is sent by that host.
+type hostSockets []int
 
 // startWire starts a wire between hosts 1 to n. Their devices are sockets that, like TUN, preserve packet boundaries.
-func startWire(t *testing.T, n int, plan Plan) (*Wire, ends) {
+func startWire(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 	t.Helper()
 	var devices []Device
-	var e ends
+	var e hostSockets
 	for host := 1; host <= n; host++ {
 		pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
 		if err != nil {
@@ -29,8 +29,8 @@ func startWire(t *testing.T, n int, plan Plan) (*Wire, ends) {
 		file := os.NewFile(uintptr(pair[1]), "device")
 		defer func() { _ = file.Close() }() // the relay has its own descriptor
 		devices, e = append(devices, Device{Host: host, File: file}), append(e, pair[0])
-		patience := unix.NsecToTimeval(int64(10 * time.Second))
-		if err := unix.SetsockoptTimeval(pair[0], unix.SOL_SOCKET, unix.SO_RCVTIMEO, &patience); err != nil {
+		timeout := unix.NsecToTimeval(int64(10 * time.Second))
+		if err := unix.SetsockoptTimeval(pair[0], unix.SOL_SOCKET, unix.SO_RCVTIMEO, &timeout); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -55,7 +55,7 @@ func ip(from, to int, text string) []byte {
 	return b
 }
 
-func (e ends) send(t *testing.T, from int, packet []byte) {
+func (e hostSockets) send(t *testing.T, from int, packet []byte) {
 	t.Helper()
 	if _, err := unix.Write(e[from-1], packet); err != nil {
 		t.Fatal(err)
@@ -63,7 +63,7 @@ func (e ends) send(t *testing.T, from int, packet []byte) {
 }
 
 // next returns the payload of the next packet that the host receives.
-func (e ends) next(t *testing.T, host int) string {
+func (e hostSockets) next(t *testing.T, host int) string {
 	t.Helper()
 	b := make([]byte, packetBytesMax)
 	n, err := unix.Read(e[host-1], b)
@@ -125,7 +125,7 @@ func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 	}
 }
 
-func TestACutHoldsAtOnceAndUntilItIsHealed(t *testing.T) {
+func TestCutAppliesImmediatelyUntilHealed(t *testing.T) {
 	w, e := startWire(t, 3, Plan{All: Link{Delay: 30 * time.Millisecond}})
 	execute := func(err error) {
 		t.Helper()
@@ -157,7 +157,7 @@ func TestACutHoldsAtOnceAndUntilItIsHealed(t *testing.T) {
 	}
 }
 
-func TestWhatIsLostIsCountedByItsCause(t *testing.T) {
+func TestDropsAreCountedByCause(t *testing.T) {
 	w, e := startWire(t, 4, Plan{
 		All:   Link{Delay: time.Millisecond},
 		Pairs: []Pair{{To: 2, Link: Link{Loss: 1}}, {To: 3, Link: Link{Rate: RateMin, Queue: 1}}},
@@ -192,7 +192,7 @@ func TestWhatIsLostIsCountedByItsCause(t *testing.T) {
 	}
 }
 
-func TestWhatFindsNoRoomIsCounted(t *testing.T) {
+func TestPoolExhaustionDropsAreCounted(t *testing.T) {
 	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	if err != nil {
 		t.Fatal(err)
@@ -211,7 +211,7 @@ func TestWhatFindsNoRoomIsCounted(t *testing.T) {
 	}
 }
 
-func TestBadOrdersAreRefused(t *testing.T) {
+func TestInvalidRequestsAreRejected(t *testing.T) {
 	null, err := os.Open(os.DevNull)
 	if err != nil {
 		t.Fatal(err)
