@@ -15,7 +15,7 @@ func TestTextHasSufficientContrast(t *testing.T) {
 			}
 			light, dark := contrast(textTint.Light(), Ground.Light()), contrast(textTint.dark(), Ground.dark())
 			if min(light, dark) < 4.5 {
-				t.Errorf("%s: text color %s has a contrast of %.1f (light) and %.1f (dark)", tint.Name(), textTint.Name(), light, dark)
+				t.Errorf("%s: text color %s has contrast %.1f (light), %.1f (dark)", tint.Name(), textTint.Name(), light, dark)
 			}
 		}
 	}

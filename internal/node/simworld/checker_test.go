@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// steadyCluster returns a fault-free three-node cluster with some committed entries, its leader and a follower. The nodes
-// process each Ready immediately.
+// steadyCluster returns a fault-free three-node cluster with some committed entries, its leader and a follower. The
+// nodes process each Ready immediately.
 func steadyCluster(t *testing.T) (w *World, leader, follower *Node) {
 	t.Helper()
 	var messages []raft.Message

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// sendCommands sends commands to a client port sequentially, and returns the last reply: the content of a bulk string, or
-// else the reply line. It returns an error reply as an error.
+// sendCommands sends commands to a client port sequentially, and returns the last reply: the content of a bulk string,
+// or else the reply line. An error reply becomes a Go error.
 func sendCommands(address string, commands ...string) (reply string, err error) {
 	conn, err := net.Dial("tcp", address)
 	if err != nil {
