@@ -49,7 +49,7 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 	})
 }
 
-func TestOutputThatKeepsFallingBehindStillGetsLines(t *testing.T) {
+func TestSlowOutputStillReceivesLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := &blockedOutput{open: make(chan struct{})}
 		l := Wrap(slog.New(slog.NewTextHandler(out, nil)))

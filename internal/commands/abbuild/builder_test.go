@@ -33,7 +33,7 @@ func repository(t *testing.T, command string) *Builder {
 	return b
 }
 
-func built(ctx context.Context, t *testing.T, b *Builder, name string) (Build, error) {
+func buildRevision(ctx context.Context, t *testing.T, b *Builder, name string) (Build, error) {
 	build, err := b.Resolve(ctx, name)
 	if err == nil {
 		err = b.Make(ctx, &build, filepath.Join(t.TempDir(), "log"))
@@ -44,12 +44,12 @@ func built(ctx context.Context, t *testing.T, b *Builder, name string) (Build, e
 func TestRevisionsAreBuiltAsCommitted(t *testing.T) {
 	b := repository(t, `install server "$RAFTMARK_OUTPUT"`)
 	for name, want := range map[string]string{"HEAD^": "one\n", "HEAD": "two\n", "@": "two\n"} {
-		build, err := built(t.Context(), t, b, name)
+		build, err := buildRevision(t.Context(), t, b, name)
 		text, _ := os.ReadFile(build.Path)
 		if err != nil || string(text) != want || b.Uncommitted(t.Context(), build) != (name != "HEAD^") {
 			t.Errorf("%s: got %q, %v; want %q, with uncommitted changes only at HEAD", name, text, err, want)
 		}
-		if file, err := built(t.Context(), t, b, build.Path); err != nil || file.Commit != "" || file.SHA256 != build.SHA256 {
+		if file, err := buildRevision(t.Context(), t, b, build.Path); err != nil || file.Commit != "" || file.SHA256 != build.SHA256 {
 			t.Errorf("%s as a file: got %+v, %v", name, file, err)
 		}
 	}
@@ -72,13 +72,13 @@ func TestSubmodulesAreCheckedOutAtTheirRecordedCommits(t *testing.T) {
 		g submodule -q add "$LIB" lib; g submodule -q update --init --recursive; g commit -qm lib
 		g -C lib/inner checkout -q HEAD^; g -C lib commit -qam older; g commit -qm older lib`)
 	for name, want := range map[string]string{"HEAD^": "two\n", "HEAD": "one\n"} {
-		build, err := built(t.Context(), t, b, name)
+		build, err := buildRevision(t.Context(), t, b, name)
 		if text, _ := os.ReadFile(build.Path); err != nil || string(text) != want || build.Notes != nil {
 			t.Errorf("%s: got %q, %v, %q; want %q", name, text, err, build.Notes, want)
 		}
 	}
 	shell(t, b.Repository, `g submodule -q deinit -f lib; g commit -q --allow-empty -m empty`)
-	if _, err := built(t.Context(), t, b, "HEAD"); err == nil || !strings.Contains(err.Error(), "lacks the submodule lib") {
+	if _, err := buildRevision(t.Context(), t, b, "HEAD"); err == nil || !strings.Contains(err.Error(), "lacks the submodule lib") {
 		t.Errorf("got %v, want the missing submodule named", err)
 	}
 }
@@ -106,7 +106,7 @@ func TestVariablesOfAGitHookDoNotReachTheWorktree(t *testing.T) {
 	t.Setenv("GIT_DIR", filepath.Dir(index))
 	t.Setenv("GIT_WORK_TREE", b.Repository)
 	before, _ := os.ReadFile(index)
-	_, err := built(t.Context(), t, b, "HEAD^")
+	_, err := buildRevision(t.Context(), t, b, "HEAD^")
 	if after, _ := os.ReadFile(index); err != nil || string(after) != string(before) {
 		t.Errorf("got %v, want an unchanged index", err)
 	}
@@ -124,7 +124,7 @@ func TestAmbiguousAndReplacedExecutablesAreErrors(t *testing.T) {
 	if _, err := b.Resolve(t.Context(), "HEAD"); err == nil || !strings.Contains(err.Error(), "./HEAD or HEAD~0") {
 		t.Errorf("got %v, want both spellings", err)
 	}
-	build, err := built(t.Context(), t, b, "./HEAD")
+	build, err := buildRevision(t.Context(), t, b, "./HEAD")
 	if err != nil || build.Verify() != nil {
 		t.Fatalf("got %v and %v", err, build.Verify())
 	}
@@ -139,7 +139,7 @@ func TestBuildErrorsReportCause(t *testing.T) {
 		"HEAD^": "exit status 7: no compiler", "HEAD": "did not create an executable", "--all": "neither an executable",
 		filepath.Join(b.Repository, "server"): "is not executable",
 	} {
-		if _, err := built(t.Context(), t, b, name); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := buildRevision(t.Context(), t, b, name); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", name, err, want)
 		}
 	}
@@ -161,7 +161,7 @@ func TestInterruptKillsBuildAndItsChildren(t *testing.T) {
 		_, _ = pipe.Read(make([]byte, 1)) // returns when the child has exited
 		_ = pipe.Close()
 	}()
-	if _, err := built(ctx, t, b, "HEAD"); err == nil || ctx.Err() == nil {
+	if _, err := buildRevision(ctx, t, b, "HEAD"); err == nil || ctx.Err() == nil {
 		t.Fatalf("got %v, want an interrupted build", err)
 	}
 	<-closed

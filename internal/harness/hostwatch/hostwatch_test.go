@@ -25,7 +25,7 @@ func record(change func(i int, s *Sample)) *Meter {
 	return m
 }
 
-func TestPausesHaveASizeAndAPeriod(t *testing.T) {
+func TestFindingReportsPauseLengthAndPeriod(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, periodic := range []bool{true, false} {
 		w := record(func(_ int, s *Sample) {

@@ -114,7 +114,7 @@ func TestFailedCaptureDoesNotShowTheReply(t *testing.T) {
 	}
 }
 
-func TestRunningClusterLacksTheCapturesOfSteps(t *testing.T) {
+func TestAttachRejectsValuesCapturedBySteps(t *testing.T) {
 	const text = "write: {http: 'PUT /{{t}}'}\nread: {http: GET /}\nform: [{http: GET /, capture: {t: body}}]"
 	_, _, err := parse(t, head+text).Attach(nil, []string{"127.0.0.1:1"})
 	if err == nil || !strings.HasPrefix(err.Error(), "s.yaml:3: write: the value t is captured") {

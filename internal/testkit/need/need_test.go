@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestOnlyTheErrnoOfARefusalCounts(t *testing.T) {
+func TestRefusedMatchesOnlyCapabilityErrnos(t *testing.T) {
 	for err, want := range map[error]bool{
 		&fs.PathError{Op: "open", Path: "/dev/net/tun", Err: syscall.EACCES}: true,
 		errors.New(syscall.EPERM.Error()):                                    false,
