@@ -49,7 +49,8 @@ func TestRevisionsAreBuiltAsCommitted(t *testing.T) {
 		if err != nil || string(text) != want || b.Uncommitted(t.Context(), build) != (name != "HEAD^") {
 			t.Errorf("%s: got %q, %v; want %q, with uncommitted changes only at HEAD", name, text, err, want)
 		}
-		if file, err := buildRevision(t.Context(), t, b, build.Path); err != nil || file.Commit != "" || file.SHA256 != build.SHA256 {
+		if file, err := buildRevision(t.Context(), t, b, build.Path); err != nil || file.Commit != "" ||
+			file.SHA256 != build.SHA256 {
 			t.Errorf("%s as a file: got %+v, %v", name, file, err)
 		}
 	}
@@ -78,7 +79,8 @@ func TestSubmodulesAreCheckedOutAtTheirRecordedCommits(t *testing.T) {
 		}
 	}
 	shell(t, b.Repository, `g submodule -q deinit -f lib; g commit -q --allow-empty -m empty`)
-	if _, err := buildRevision(t.Context(), t, b, "HEAD"); err == nil || !strings.Contains(err.Error(), "lacks the submodule lib") {
+	if _, err := buildRevision(t.Context(), t, b, "HEAD"); err == nil ||
+		!strings.Contains(err.Error(), "lacks the submodule lib") {
 		t.Errorf("got %v, want the missing submodule named", err)
 	}
 }
