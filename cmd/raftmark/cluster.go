@@ -18,9 +18,11 @@ import (
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
+	"github.com/raftmark/raftmark/storage"
 )
 
 const (
@@ -122,6 +124,7 @@ is refused. A saved setting is dropped if it does not apply to the new transport
 
 // clusterUp runs the cluster until the command's context is done. If page is set, it also serves the live dashboard.
 func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page bool) error {
+	interrupt.OutlivePipes()
 	release, ok, err := localcluster.Lock(o.Dir)
 	if err != nil {
 		return err
@@ -175,7 +178,7 @@ func clusterUp(cmd *cobra.Command, o cluster.Options, saved savedSettings, page 
 
 // superviseNodes restarts nodes that have exited, until ctx is done.
 func superviseNodes(ctx context.Context, w io.Writer, c *cluster.Cluster) {
-	due := map[*cluster.Node]time.Time{}
+	due, lost := map[*cluster.Node]time.Time{}, map[*cluster.Node]bool{}
 	tick := time.NewTicker(clusterPoll)
 	defer tick.Stop()
 	for {
@@ -188,17 +191,31 @@ func superviseNodes(ctx context.Context, w io.Writer, c *cluster.Cluster) {
 			at, waits := due[n]
 			switch {
 			case n.Running() || n.Failure() == nil: // running, or not started yet
+			case lostItsLog(n):
+				if !lost[n] {
+					fmt.Fprintf(w, "raftmark: node %d is not restarted while %s is missing: put it back, or replace the node\n",
+						n.ID(), storage.LogDir(n.DataDir()))
+				}
+				lost[n] = true
 			case !waits:
 				fmt.Fprintf(w, "raftmark: node %d exited: %v; restarting it in %v\n", n.ID(), n.Failure(), clusterRestartDelay)
 				due[n] = time.Now().Add(clusterRestartDelay)
 			case time.Now().After(at):
 				delete(due, n)
+				delete(lost, n)
 				if err := n.Restart(ctx); err != nil && ctx.Err() == nil {
 					fmt.Fprintf(w, "raftmark: %v\n", err)
 				}
 			}
 		}
 	}
+}
+
+// lostItsLog reports whether the node's durable log is gone. If all nodes restarted without theirs, they would form an
+// empty cluster.
+func lostItsLog(n *cluster.Node) bool {
+	_, err := os.Stat(storage.LogDir(n.DataDir()))
+	return errors.Is(err, os.ErrNotExist) && n.Config().LogStorage != server.StorageMem
 }
 
 // printClusterHelp prints the nodes' addresses and example commands.

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/localcluster"
+	"github.com/raftmark/raftmark/server"
+)
+
+func TestLocalClusterSurvivesItsReader(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	p := startUnread(t, dir, "cluster", "up", "-n", "1", "--set", "wal_prime_bytes=-1")
+	var admin string
+	p.awaitWhileRunning(t, "the cluster is up", func() bool {
+		state, ok, _ := localcluster.Read(filepath.Join(dir, clusterDirDefault))
+		if ok {
+			admin = state.Nodes[0].Admin
+		}
+		return ok
+	})
+	b := &brokenNode{t: t, config: server.Config{AdminListen: admin}}
+	if err := syscall.Kill(b.status().PID, syscall.SIGKILL); err != nil {
+		t.Fatal(err)
+	}
+	ready := func() bool { return strings.HasPrefix(readiness(server.Peer{Admin: admin}), "ok") }
+	p.awaitWhileRunning(t, "the node is down", func() bool { return !ready() })
+	p.awaitWhileRunning(t, "the node is restarted", ready)
+}
+
+// A restart would create an empty cluster in place of the lost one.
+func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	t.Cleanup(func() { program(t, dir, 0, nil, "cluster", "down") })
+	program(t, dir, 0, nil, "cluster", "up", "-n", "1", "--detach", "--set", "wal_prime_bytes=-1")
+	data := filepath.Join(dir, clusterDirDefault, "node-1", "data")
+	if err := os.Rename(data, data+".old"); err != nil {
+		t.Fatal(err)
+	}
+	soon(t, "the supervisor reports the loss", func() bool {
+		text, _ := os.ReadFile(filepath.Join(dir, clusterDirDefault, localcluster.LogFile))
+		return strings.Contains(string(text), "node 1 is not restarted")
+	})
+	if err := os.Rename(data+".old", data); err != nil {
+		t.Fatal(err)
+	}
+	soon(t, "the node is restarted with its data", func() bool {
+		code, _, _ := raftmarkRun(t.Context(), "cluster", "status", "--dir", filepath.Join(dir, clusterDirDefault))
+		return code == 0
+	})
+}
