@@ -86,6 +86,7 @@ func Compare(base *result.Result, news []*result.Result, o Options) (*Comparison
 		if err := c.accept(fresh, differences(base, fresh, pairs)); err != nil {
 			return nil, err
 		}
+		c.checkCalibrations(base, fresh, pairs)
 		changed := changeTexts(append(variables(base, fresh, pairs), versions(base, fresh)...))
 		unchanged, first := len(changed) == 0, len(c.Rows)
 		if unchanged {
@@ -177,9 +178,6 @@ func (c *Comparison) rule(r *Row) stats.Rule {
 	}
 	if r.Floor > 0 && !c.interleaved {
 		rule.Speedup = r.Floor
-	}
-	if r.host > 0 {
-		rule.Speedup = max(rule.Speedup, 1/r.host-1)
 	}
 	return rule
 }
@@ -283,8 +281,8 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair) {
 			row.Floor, floorError = max(aa.Ratio, 1/aa.Ratio)-1, aa.High/aa.Ratio-1
 		}
 		if !c.interleaved {
-			host, fixedUs := hostChange(base, fresh, p.base)
-			row.allowForDrift(host, fixedUs, floorError)
+			_, fixedUs := hostChange(base, fresh, p.base)
+			row.allowForDrift(fixedUs, floorError)
 		}
 		c.Rows = append(c.Rows, row)
 	}

@@ -65,7 +65,9 @@ func differences(base, other *result.Result, pairs []pair) []change {
 	all.compare("microseconds of timer slack", a.TimerSlackUs, b.TimerSlackUs)
 	all.compare("file system", a.Filesystem, b.Filesystem)
 	all.compare("placement", a.Placement, b.Placement)
-	all.compare("storage", base.Manifest.Storage, other.Manifest.Storage)
+	if hasStorage(base) != hasStorage(other) {
+		all.compare("storage", base.Manifest.Storage, other.Manifest.Storage)
+	}
 	all.compareHosts(base, other, hosts.Condition)
 	all.compareService(base, other, condition)
 	return append(all, armDifferences(base, other, pairs, condition)...)

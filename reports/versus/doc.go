@@ -14,8 +14,8 @@
 //
 // The host drifts between two results, and the runs of one result cannot reveal that. The interval is therefore widened
 // by 50% (in a latency, of the part that is not injected delay), or by 5% for counts and the metrics of faults.
-// Options.Floor, a repeat of the base (an A/A test), can lower or raise that allowance, and the stored calibrations can
-// raise it. The arms of one result are interleaved, so they have no drift.
+// Options.Floor, a repeat of the base (an A/A test), can lower or raise that allowance. A difference between the stored
+// calibrations is only a warning. The arms of one result are interleaved, so they have no drift.
 //
 // Results that were measured under different conditions are rejected with a [ConditionsError], unless Options.Anyway is
 // set. The conditions are the hosts, the durability class and all scenario keys except the settings under test. The

@@ -3,6 +3,8 @@ package versus
 import (
 	"fmt"
 	"math"
+	"path/filepath"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/metric"
@@ -25,8 +27,8 @@ const (
 
 // hostChange estimates from the calibrations by which factor the host became slower for an arm: the change in its
 // minimum latency that the fsync and loopback times explain. It omits the calibrated transports, because they are code
-// under test. The factor is 0 if the change is unknown or within calibrationSpread. fixedUs is the rest of the minimum
-// latency: mainly injected delays, which do not drift.
+// under test. The factor is 0 if the change is unknown or within calibrationSpread. fixedUs is the rest of the base's
+// minimum latency: mainly injected delays, which do not drift.
 func hostChange(base, fresh *result.Result, arm *result.Arm) (factor, fixedUs float64) {
 	cost := func(r *result.Result) float64 {
 		switch c := r.Calibration; {
@@ -48,12 +50,41 @@ func hostChange(base, fresh *result.Result, arm *result.Arm) (factor, fixedUs fl
 	return factor, fixedUs
 }
 
-// allowForDrift sets the drift of a row that compares two results. host and fixedUs come from hostChange. Calibrations
-// are brief and miss some causes of drift, so they can only increase the allowance. floorError is the half-width of the
-// confidence interval of r.Floor.
-func (r *Row) allowForDrift(host, fixedUs, floorError float64) {
-	followsHost := !r.base.OfFault() && r.base.Definition().Unit != metric.Count
-	if r.drift = driftMin; followsHost {
+// checkCalibrations warns if the calibrations of two results differ. A calibration is brief, and differs between
+// consecutive results on one host, so a difference never changes an outcome.
+func (c *Comparison) checkCalibrations(base, other *result.Result, pairs []pair) {
+	name, host := filepath.Base(other.Dir), 1.0
+	for _, p := range pairs {
+		if factor, _ := hostChange(base, other, p.base); factor > 0 && max(factor, 1/factor) > max(host, 1/host) {
+			host = factor
+		}
+	}
+	if host != 1 {
+		c.Warnings = append(c.Warnings, fmt.Sprintf("the host's calibrated latency changed by %s in %s, which may cause "+
+			"or hide a difference", percentChange(host), name))
+	}
+	if was, now := storageClass(base), storageClass(other); was != now && hasStorage(base) == hasStorage(other) {
+		c.Warnings = append(c.Warnings, fmt.Sprintf("the calibration rates the storage of %s as %s, not %s", name, now, was))
+	}
+}
+
+// storageClass returns the storage verdict without its reason, which can contain a measured time.
+func storageClass(r *result.Result) string {
+	for _, class := range []string{result.StorageHonest, result.StorageSuspicious, result.StorageUnstable} {
+		if strings.HasPrefix(r.Manifest.Storage, class) {
+			return class
+		}
+	}
+	return "unknown"
+}
+
+// hasStorage reports whether the host is configured to persist data. The other storage classes depend on timing.
+func hasStorage(r *result.Result) bool { return storageClass(r) != result.StorageUnstable }
+
+// allowForDrift sets the drift of a row that compares two results. fixedUs comes from hostChange. floorError is the
+// half-width of the confidence interval of r.Floor.
+func (r *Row) allowForDrift(fixedUs, floorError float64) {
+	if r.drift = driftMin; !r.base.OfFault() && r.base.Definition().Unit != metric.Count {
 		r.drift = assumedDrift
 		if us := r.base.Mean(); r.base.Definition().Unit.IsTime() && !r.secondary() && us > fixedUs { // a latency
 			r.drift = max(driftMin, assumedDrift*(1-fixedUs/us))
@@ -63,33 +94,22 @@ func (r *Row) allowForDrift(host, fixedUs, floorError float64) {
 		bound := repeatFactor*max(0, r.Floor-floorError) + hiddenFactor*floorError
 		r.drift = max(driftMin, r.Floor, min(r.drift, bound, repeatFactor*r.Floor))
 	}
-	if followsHost && host > 0 {
-		r.host, r.drift = host, max(r.drift, host-1, 1/host-1)
-	}
 }
 
 // driftSentences describes what is known about the drift between the results, and how to avoid it.
 func (c *Comparison) driftSentences() []string {
-	host, assumed, found := 0.0, false, false
+	assumed, found := false, false
 	for i := range c.Rows {
 		r := &c.Rows[i]
 		found, assumed = found || r.drift > 0, assumed || r.drift > 0 && math.IsNaN(r.Floor)
-		if r.host > 0 && (host == 0 || max(r.host, 1/r.host) > max(host, 1/host)) {
-			host = r.host
-		}
 	}
 	if !found || c.interleaved {
 		return nil
 	}
 	text := "The drift of the host is estimated from one repeat of the base"
 	if assumed {
-		text = "The drift of the host between the results is unknown (`--noise-floor` estimates it)"
-	}
-	if host > 0 {
-		text += fmt.Sprintf("; its calibrated latency changed by %s", percentChange(host))
-	}
-	if assumed {
-		text += ". A limit that passes assumes that there was no drift"
+		text = "The drift of the host between the results is unknown (`--noise-floor` estimates it). " +
+			"A limit that passes assumes that there was no drift"
 	}
 	return []string{text + ".", "The intervals include the drift, which more runs do not reduce. For a paired " +
 		"comparison, use `raftmark ab` (builds) or `raftmark bench -L` (settings)."}

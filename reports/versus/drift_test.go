@@ -106,3 +106,18 @@ func TestOnlyTheRoundsOfOneResultArePairs(t *testing.T) {
 		t.Errorf("two results: got %s [%v, %v], want an unpaired interval", got.Verdict, got.Low, got.High)
 	}
 }
+
+func TestTimedStorageVerdictsDoNotPreventAComparison(t *testing.T) {
+	l := newLab(t)
+	base, fresh := l.result(1, 6, 1), l.result(2, 6, 1)
+	base.Manifest.Storage = result.StorageSuspicious + ": the median time was 9µs"
+	for storage, warnings := range map[string]int{
+		result.StorageSuspicious + ": the median time was 11µs": 0, result.StorageHonest: 1,
+	} {
+		fresh.Manifest.Storage = storage
+		c := compare(t, versus.Options{}, base, fresh)
+		if gate, lines := check(t, c, "response.p50", .1); gate != versus.GateHeld || len(c.Warnings) != warnings {
+			t.Errorf("%s: got gate %v, %s, and the warnings %q", storage, gate, lines, c.Warnings)
+		}
+	}
+}

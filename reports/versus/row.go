@@ -44,7 +44,6 @@ type Row struct {
 
 	base, fresh analysis.Metric
 	drift       float64 // see stats.Rule
-	host        float64 // see hostChange; 0 if the metric does not follow the speed of the host
 	runs        int     // number of runs per side; the minimum if the sides differ
 	identical   bool    // both sides are the same measurement
 	mixedLoss   bool    // the packet loss was modeled on one side and real on the other

@@ -146,7 +146,7 @@ func TestDriftIsNoDifference(t *testing.T) {
 	}
 }
 
-func TestCalibrationsRevealDrift(t *testing.T) {
+func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 	l := newLab(t)
 	on := func(host float64, r *result.Result) *result.Result {
 		r.Calibration.RTTUs.P50, r.Calibration.FsyncUs.P50 = new(50*host), new(500*host)
@@ -160,10 +160,12 @@ func TestCalibrationsRevealDrift(t *testing.T) {
 		want         string
 	}{
 		{1, 2, versus.GateFailed, ""},
-		{2, 2, versus.GateUnknown, "+100%"}, // the host explains the change
+		{2, 2, versus.GateFailed, "+100%"},
+		{.5, 2, versus.GateFailed, "-50%"},
+		{2, 1, versus.GateHeld, "+100%"},
 		{1, 1, versus.GateHeld, ""},
-		{.85, 1, versus.GateHeld, ""},       // within the spread of calibrations
-		{.5, 1, versus.GateUnknown, "-50%"}, // the host may hide a regression
+		{.85, 1, versus.GateHeld, ""}, // within the spread of calibrations
+		{.77, 1, versus.GateHeld, "-23%"},
 	} {
 		got := compare(t, versus.Options{}, on(1, l.result(1, 6, 1)), on(c.host, l.result(2, 6, c.factor)))
 		gate, lines := check(t, got, "response.p50", .1)
