@@ -397,7 +397,7 @@ func TestOtherFilesAreRefused(t *testing.T) {
 		_ = w.Close()
 		return &b
 	}
-	head := "# raftmark.history/1 dropped=0\n" + strings.Join(fileColumns(), ",") + "\n"
+	head := "# raftmark.history/1 dropped=0\n" + strings.Join(fileColumns(false), ",") + "\n"
 	for in, want := range map[string]string{
 		"":                                 "not a raftmark.history/1",
 		"# raftmark.history/2 dropped=0\n": "history/2",

@@ -9,7 +9,8 @@
 //	if report := check.LostWrites(history); report.Lost > 0 { ... }
 //	result := check.Linearizable(history, time.Minute)
 //
-// [SameLogs] compares the log and state hashes that the nodes reported.
+// [SameLogs] compares the log and state hashes that the nodes reported. [PipelineOrder] checks the order within a
+// connection, in a separate history of pipelined commands.
 //
 // # Outcomes of operations
 //

@@ -29,7 +29,8 @@ import (
 //	17,set,a1b2c3:000000000004,a1b2c30000000011,1030211,1031877,ok
 //
 // The value of an incr, and of a counter's final read, is the count. The value of a cas is "old>new". A cas whose
-// comparison failed has the kind cas-refused.
+// comparison failed has the kind cas-refused. A history of pipelined commands also has the columns round and
+// connection.
 const (
 	fileSchema  = "raftmark.history/1"
 	kindFinal   = "final"
@@ -39,10 +40,14 @@ const (
 // ErrNotHistory is returned for a file that is not a history or has an unsupported version.
 var ErrNotHistory = errors.New("not a " + fileSchema + " file")
 
-const keyColumn = 2
+const keyColumn, roundColumn, connectionColumn = 2, 7, 8
 
-func fileColumns() []string {
-	return []string{"seq", "kind", "key", "value", "sent_us", "done_us", "outcome"}
+func fileColumns(pipelined bool) []string {
+	columns := []string{"seq", "kind", "key", "value", "sent_us", "done_us", "outcome"}
+	if pipelined {
+		return append(columns, "round", "connection")
+	}
+	return columns
 }
 
 // WriteFile writes h to path.
@@ -69,7 +74,7 @@ func (h *History) Write(w io.Writer) error {
 		return err
 	}
 	table := csv.NewWriter(zipped)
-	if err := table.Write(fileColumns()); err != nil {
+	if err := table.Write(fileColumns(h.Pipelined())); err != nil {
 		return err
 	}
 	for i := range h.Ops {
@@ -84,10 +89,14 @@ func (h *History) Write(w io.Writer) error {
 // row returns the operation as a CSV row.
 func (op *Op) row() []string {
 	kind, value := op.columns()
-	return []string{
+	row := []string{
 		strconv.FormatUint(op.Seq, 10), kind, op.Key, value,
 		microseconds(op.Sent, 0), microseconds(op.Done, time.Microsecond-1), op.Outcome.String(),
 	}
+	if op.Round > 0 {
+		return append(row, fmt.Sprint(op.Round), fmt.Sprint(op.Connection))
+	}
+	return row
 }
 
 // columns returns the contents of the kind and value columns.
@@ -217,7 +226,6 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 		return nil, 0, fmt.Errorf("%w: it begins with %.40q", ErrNotHistory, first)
 	}
 	table := csv.NewReader(text)
-	table.FieldsPerRecord = len(fileColumns())
 	table.ReuseRecord = true
 	strs := map[string]string{} // interns keys and IDs, which repeat often
 	for row := 0; ; row++ {
@@ -231,11 +239,13 @@ func read(r io.Reader, limits ReadLimits, p part, count bool) (h *History, ops i
 		case err != nil:
 			return nil, 0, err
 		case row == 0:
-			if got, want := strings.Join(record, ","), strings.Join(fileColumns(), ","); got != want {
+			pipelined := len(record) > roundColumn
+			if got, want := strings.Join(record, ","), strings.Join(fileColumns(pipelined), ","); got != want {
 				return nil, 0, fmt.Errorf("%w: columns %s, want %s", ErrNotHistory, got, want)
 			}
 			continue
-		case !p.has(record[keyColumn]):
+		case len(record) > roundColumn && !p.has(record[roundColumn]),
+			len(record) <= roundColumn && !p.has(record[keyColumn]):
 			continue
 		}
 		ops++
@@ -272,7 +282,7 @@ func parseRow(record []string, strs map[string]string) (op Op, err error) {
 	number := func(column int) int64 {
 		n, err := strconv.ParseInt(record[column], 10, 64)
 		if err != nil {
-			faults = append(faults, fmt.Errorf("%s = %q: want a number", fileColumns()[column], record[column]))
+			faults = append(faults, fmt.Errorf("%s = %q: want a number", fileColumns(true)[column], record[column]))
 		}
 		return n
 	}
@@ -292,6 +302,16 @@ func parseRow(record []string, strs map[string]string) (op Op, err error) {
 		return s
 	}
 	op = Op{Seq: uint64(number(0)), Key: text(2), Value: text(3), Sent: instant(4), Done: instant(5)}
+	ordinal := func(column int) uint32 {
+		n, err := strconv.ParseUint(record[column], 10, 32)
+		if err != nil || n == 0 {
+			faults = append(faults, fmt.Errorf("%s = %q: want a number from 1", fileColumns(true)[column], record[column]))
+		}
+		return uint32(n)
+	}
+	if len(record) > roundColumn {
+		op.Round, op.Connection = ordinal(roundColumn), ordinal(connectionColumn)
+	}
 	known := false
 	for outcome := loadgen.OK; outcome <= loadgen.Shed; outcome++ {
 		if record[6] == outcome.String() {

@@ -22,6 +22,8 @@ type Op struct {
 	Sent    time.Duration
 	Done    time.Duration
 	Outcome loadgen.Outcome
+	// Round and Connection count from 1 for a pipelined command, and are otherwise 0. See [PipelineOrder].
+	Round, Connection uint32
 }
 
 // ForeignValue represents a value that was read but never written during the run.

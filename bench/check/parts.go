@@ -23,7 +23,8 @@ func (p part) has(key string) bool {
 
 // EachPart reads the history at path and passes it to f. A history with more than limits.OpsMax operations is
 // partitioned by key, and f is called once per part. All checks are per key, so the results of the parts can be added.
-// Operations are dropped only if a single key exceeds the limit. Each part rereads the file.
+// Operations are dropped only if a single key exceeds the limit. Each part rereads the file. In a history of pipelined
+// commands, the round takes the place of the key.
 func EachPart(path string, limits ReadLimits, f func(*History) error) error {
 	limits = limits.WithDefaults()
 	if err := limits.Validate(); err != nil {
@@ -38,7 +39,7 @@ func eachPart(path string, limits ReadLimits, p part, f func(*History) error) er
 	if err != nil {
 		return err
 	}
-	if ops <= int64(limits.OpsMax) || !h.hasTwoKeys() {
+	if ops <= int64(limits.OpsMax) || !h.divisible() {
 		return f(h)
 	}
 	h = nil                                              // free the history before reading the smaller parts
@@ -52,8 +53,10 @@ func eachPart(path string, limits ReadLimits, p part, f func(*History) error) er
 	return nil
 }
 
-func (h *History) hasTwoKeys() bool {
-	return slices.ContainsFunc(h.Ops, func(op Op) bool { return op.Key != h.Ops[0].Key })
+func (h *History) divisible() bool {
+	return slices.ContainsFunc(h.Ops, func(op Op) bool {
+		return op.Round != h.Ops[0].Round || op.Round == 0 && op.Key != h.Ops[0].Key
+	})
 }
 
 // readPart reads one part and returns its total number of operations in the file.

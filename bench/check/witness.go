@@ -22,14 +22,19 @@ func witness(kind string, ops []*Op) *result.Witness {
 	}
 	w := &result.Witness{Kind: kind, Key: ops[0].Key}
 	for _, op := range slices.SortedStableFunc(slices.Values(ops), byCall) {
-		stored := result.WitnessOp{
-			Seq: op.Seq, Node: op.Node, Value: op.Value, Old: op.Old, Outcome: op.Outcome.String(),
-			SentUs: op.Sent.Microseconds(), DoneUs: (max(op.Sent, op.Done) + time.Microsecond - 1).Microseconds(),
-		}
-		stored.Kind, _ = op.columns()
-		w.Ops = append(w.Ops, stored)
+		w.Ops = append(w.Ops, op.stored())
 	}
 	return w
+}
+
+// stored returns op as part of a witness.
+func (op *Op) stored() result.WitnessOp {
+	stored := result.WitnessOp{
+		Seq: op.Seq, Node: op.Node, Value: op.Value, Old: op.Old, Outcome: op.Outcome.String(),
+		SentUs: op.Sent.Microseconds(), DoneUs: (max(op.Sent, op.Done) + time.Microsecond - 1).Microseconds(),
+	}
+	stored.Kind, _ = op.columns()
+	return stored
 }
 
 // explain returns a witness for a key that is not linearizable.

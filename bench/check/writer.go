@@ -84,7 +84,7 @@ func (w *Writer) begin() error {
 	if err := w.header(w.buffered, missing); err != nil {
 		return err
 	}
-	return w.member().Write(fileColumns())
+	return w.member().Write(fileColumns(false))
 }
 
 // member returns the CSV writer of the current gzip member.

@@ -276,7 +276,12 @@ type Safety struct {
 	Logs string `json:"logs,omitempty"`
 	// LogEntries counts the entries whose chain hashes were compared. Compacted entries are covered by the state hash.
 	LogEntries int64 `json:"log_entries,omitempty"`
-	// Witness is the evidence of the first lost write, or else of the first violation of linearizability.
+	// PipelineOrder says whether the pipelined commands of each connection took effect in the order sent: ok, violation
+	// or unknown. It is empty unless a safety search tested a system that promises this order.
+	PipelineOrder string `json:"pipeline_order,omitempty"`
+	PipelinedOps  int64  `json:"pipelined_ops,omitempty"` // commands checked for that order
+	// Witness is the evidence of the first lost write, or else of the first violation of linearizability, or else of the
+	// order of a pipeline.
 	Witness *Witness `json:"witness,omitempty"`
 }
 
@@ -287,6 +292,8 @@ type FaultCoverage struct {
 	Failovers    int64  `json:"failovers"`    // times that another node took over from its target
 	Acknowledged int64  `json:"acknowledged"` // operations that were sent during the fault, and succeeded
 	ToDeposed    int64  `json:"to_deposed"`   // operations that were sent to the target after a failover
+	// Pipelined counts the commands that were sent during the fault, and checked for their order within a connection.
+	Pipelined int64 `json:"pipelined,omitempty"`
 }
 
 // The outcomes of a safety check.
@@ -298,7 +305,8 @@ const (
 
 // Violated reports whether any check found a violation.
 func (s Safety) Violated() bool {
-	return s.Lost > 0 || s.Linearizable == SafetyViolation || s.Logs == SafetyViolation
+	return s.Lost > 0 || s.Linearizable == SafetyViolation || s.Logs == SafetyViolation ||
+		s.PipelineOrder == SafetyViolation
 }
 
 // Manifest is the content of manifest.json. It records how a result was produced, in enough detail to reproduce it.

@@ -99,7 +99,7 @@ func (a Arm) validate(at string) error {
 		faults = append(faults, q.validate(at+".stages_us."+name))
 	}
 	for _, verdict := range []struct{ name, is string }{
-		{"linearizable", a.Safety.Linearizable}, {"logs", a.Safety.Logs},
+		{"linearizable", a.Safety.Linearizable}, {"logs", a.Safety.Logs}, {"pipeline_order", a.Safety.PipelineOrder},
 	} {
 		switch verdict.is {
 		case "", SafetyOK, SafetyViolation, SafetyUnknown:

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/view/witness"
 )
@@ -34,6 +35,7 @@ func newCheckCommand() *cobra.Command {
 Lost writes: each key's final value must come from a write that no later acknowledged write should have replaced.
 Linearizability: each key must behave like a register whose operations take effect between their start and their end.
 A key to which the same value is written more than once takes longer to check.
+Pipeline order (for the pipelines of bench safety): a connection's commands must take effect in the order sent.
 Log agreement (directories only): all nodes of a run must have the same log entries and the same state.
 
 In a directory, the files must match their checksums. The verdict is unknown if final reads or a node's log are
@@ -90,6 +92,8 @@ type checkReport struct {
 	FinalReads   int               `json:"final_reads"`
 	LostWrites   *check.LostReport `json:"lost_writes"` // nil if keys were not read back after the load
 	Linearizable check.Result      `json:"linearizable"`
+	// PipelineOrder replaces the other checks in a history of pipelined commands.
+	PipelineOrder *check.Result `json:"pipeline_order,omitempty"`
 }
 
 func (f *checkFlags) history(path string) (checkReport, error) {
@@ -99,6 +103,11 @@ func (f *checkFlags) history(path string) (checkReport, error) {
 	err := check.EachPart(path, f.limits, func(part *check.History) error {
 		report.Operations += len(part.Ops)
 		report.Dropped = max(report.Dropped, part.Dropped)
+		if part.Pipelined() {
+			report.PipelineOrder = cmp.Or(report.PipelineOrder, &check.Result{Verdict: check.VerdictOK})
+			report.PipelineOrder.Add(check.PipelineOrder(part))
+			return nil
+		}
 		for i := range part.Ops {
 			if part.Ops[i].Final {
 				report.FinalReads++
@@ -121,6 +130,9 @@ func (f *checkFlags) history(path string) (checkReport, error) {
 }
 
 func (r checkReport) verdict() check.Verdict {
+	if r.PipelineOrder != nil {
+		return r.PipelineOrder.Verdict
+	}
 	if r.LostWrites == nil {
 		return r.Linearizable.Verdict
 	}
@@ -129,6 +141,10 @@ func (r checkReport) verdict() check.Verdict {
 
 func (r checkReport) print(w io.Writer) error {
 	fmt.Fprintf(w, "%d operations, %d of them final reads, %d not recorded\n", r.Operations, r.FinalReads, r.Dropped)
+	if o := r.PipelineOrder; o != nil {
+		fmt.Fprintf(w, "pipeline order: %s: %d of %d commands checked\n", o.Verdict, o.Checked, o.Ops)
+		return printWitness(w, o.Witness)
+	}
 	if l := r.LostWrites; l != nil {
 		fmt.Fprintf(w, "lost writes: %s: %d acknowledged, lost: %d, phantom: %d, keys: %d, unread: %d\n",
 			l.Verdict(), l.Acked, l.Lost, l.Phantom, l.Keys, l.Unread)
@@ -148,6 +164,10 @@ func (r checkReport) print(w io.Writer) error {
 	if r.LostWrites != nil {
 		proof = cmp.Or(r.LostWrites.Witness, proof)
 	}
+	return cmp.Or(err, printWitness(w, proof))
+}
+
+func printWitness(w io.Writer, proof *result.Witness) (err error) {
 	if proof != nil {
 		_, err = fmt.Fprintf(w, "witness: %s\n  %s\n", witness.Claim(proof), strings.Join(witness.Lines(proof), "\n  "))
 	}

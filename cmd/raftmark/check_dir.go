@@ -74,7 +74,7 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 func (r *dirReport) add(one checkReport) {
 	r.Histories = append(r.Histories, one)
 	r.Verdict = check.Worse(r.Verdict, one.verdict())
-	if one.LostWrites == nil && one.Operations > 0 {
+	if one.LostWrites == nil && one.PipelineOrder == nil && one.Operations > 0 {
 		r.miss("%s has no final reads: its run was aborted, or its state machine stores nothing", one.History)
 	}
 }

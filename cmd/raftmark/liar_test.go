@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -23,6 +24,7 @@ const (
 	honest       = "honest"
 	lieForgets   = "forgets"    // every 40th SET is answered OK, and another key is written
 	lieReadsPast = "reads-past" // every 40th GET is answered as if its key had never been written
+	liePipelines = "pipelines"  // every pipelined GET of a safety search misses the earlier writes
 	lieEvery     = 40
 )
 
@@ -34,7 +36,7 @@ func startLying() error {
 		return nil // no node of a cluster
 	}
 	var lie string
-	for _, name := range []string{lieForgets, lieReadsPast} {
+	for _, name := range []string{lieForgets, lieReadsPast, liePipelines} {
 		if strings.Contains(os.Args[at], "/"+name+"/") {
 			lie = name
 		}
@@ -103,8 +105,10 @@ func lieTo(client net.Conn, to, lie string, count *atomic.Int64) {
 			return
 		}
 		name := strings.ToUpper(string(command.Args[0]))
-		lies := lie == lieForgets && name == "SET" || lie == lieReadsPast && name == "GET"
-		if lies && !strings.HasPrefix(string(command.Args[1]), "raftmark:") && count.Add(1)%lieEvery == 0 {
+		lies := lie == lieForgets && name == "SET" || lie == lieReadsPast && name == "GET" ||
+			lie == liePipelines && name == "GET" && strings.HasPrefix(string(command.Args[1]), "pipeline:")
+		if lies && !strings.HasPrefix(string(command.Args[1]), "raftmark:") &&
+			(lie == liePipelines || count.Add(1)%lieEvery == 0) {
 			command.Args[1] = []byte("nobody's")
 		}
 		out := redcon.AppendArray(nil, len(command.Args))
@@ -170,6 +174,29 @@ func TestBenchOfALiarIsUnsafe(t *testing.T) {
 				damageHistories(t, filepath.Join(results, "history"))
 			}
 		})
+	}
+}
+
+func TestSafetySearchReportsAPipelineOutOfOrder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts processes and takes many seconds")
+	}
+	t.Setenv(lieEnv, "1")
+	dir := filepath.Join(t.TempDir(), liePipelines)
+	scenario, results := dir+".yaml", filepath.Join(dir, "result")
+	text := primeKey + "name: lie\nnodes: 1\nload: {rate: 100/s, keys: 8, read_share: 0.5, timeout: 5s}\nwarmup: 0s\n" +
+		"steady: 2s\nsafety: {duration: 1ms}\nfaults: [{kind: power-loss}]\ntrial: {watch: 200ms, recover: 2m}\n"
+	if err := errors.Join(os.Mkdir(dir, 0o755), os.WriteFile(scenario, []byte(text), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	for _, output := range []string{
+		wantRun(t, int(exit.Unsafe), "[pipeline-reordered]", "bench", "-q", "-o", results, scenario),
+		wantRun(t, int(exit.Unsafe), "pipeline order: violation", "check", results),
+	} {
+		if !strings.Contains(output, "read no value") || !strings.Contains(output, "; it missed the write of #") ||
+			strings.Contains(output, "not linearizable") || strings.Contains(output, "linearizable: violation") {
+			t.Errorf("want only a witness of a pipelined read, got\n%s", output)
+		}
 	}
 }
 

@@ -175,6 +175,8 @@ func safetyCell(r *result.Result) table.Cell {
 		switch {
 		case safety.Linearizable == result.SafetyViolation:
 			return table.Cell{Text: "NOT LINEARIZABLE", Tone: table.Bad}
+		case safety.PipelineOrder == result.SafetyViolation:
+			return table.Cell{Text: "PIPELINE REORDERED", Tone: table.Bad}
 		case safety.Logs == result.SafetyViolation:
 			return table.Cell{Text: "LOGS DIFFER", Tone: table.Bad}
 		case safety.Logs == result.SafetyUnknown:

@@ -6,19 +6,25 @@ import (
 
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/failover"
+	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
 // Pinned calls do while clients that are pinned to every node replace the run's client. The final reads use the run's
-// own client again.
-func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned) error) (err error) {
-	own := r.Target
+// own client again. do also receives the description of the system.
+func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned, *product.Product) error) (err error) {
+	own, described := r.Target, r.product
 	target, ok := own.(*failover.Target)
 	if !ok { // the client of raftmark's own nodes follows redirects, unlike the one that their system file describes
 		file, loadErr := systemfile.Load(scenario.SystemRaftmark)
 		if loadErr != nil {
 			return loadErr
+		}
+		p, productErr := file.Product(nil)
+		if described = &p; productErr != nil {
+			return productErr
 		}
 		cluster, nodes, attachErr := file.Attach(nil, r.Nodes().ClientAddrs())
 		if attachErr != nil {
@@ -30,9 +36,20 @@ func (r *Run) Pinned(ctx context.Context, do func(*failover.Pinned) error) (err 
 	pinned := target.Pinned()
 	r.Target = pinned
 	failure := r.cancelOnClientFailure(ctx, r.cancel)
-	err = do(pinned)
+	err = do(pinned, described)
 	r.Target = own
 	return errors.Join(including(err, failure()), pinned.Close())
+}
+
+// AddPipelines records the history of a search's pipelined commands, and the result of checking their order.
+func (r *Run) AddPipelines(history *check.History, order check.Result) {
+	if len(history.Ops) == 0 {
+		r.safety.PipelineOrder = result.SafetyUnknown
+		return
+	}
+	r.loads = append(r.loads, &load{part: "pipelines", history: history})
+	r.safety.Witness = r.locate(order.Witness)
+	r.safety.PipelineOrder, r.safety.PipelinedOps = string(order.Verdict), order.Checked
 }
 
 // checkUnfinished checks the history of a safety search that failed before its final reads. A node that crashes or

@@ -46,6 +46,9 @@ func (r *Run) checkSafety(ctx context.Context) error {
 // checkLoads stops at the first error, because the remaining reads would fail too.
 func (r *Run) checkLoads(ctx context.Context) error {
 	for _, l := range r.loads {
+		if l.history != nil {
+			continue // pipelined commands are checked during the run
+		}
 		if err := r.checkLoad(ctx, l); err != nil {
 			return err
 		}
@@ -172,10 +175,15 @@ func (r *Run) judge(name string, lost check.LostReport, linear check.Result) {
 
 // sumOf combines the results of two checks, keeping the worse verdicts.
 func sumOf(a, b result.Safety) result.Safety {
+	witness := a.Witness
+	if witness == nil || witness.Kind == result.WitnessPipeline && b.Witness != nil && b.Witness.Kind != witness.Kind {
+		witness = b.Witness // lost writes and stale reads are more severe, and can cause the wrong order
+	}
 	return result.Safety{
 		Acked: a.Acked + b.Acked, Checkable: a.Checkable + b.Checkable, Lost: a.Lost + b.Lost,
 		CheckedOps: a.CheckedOps + b.CheckedOps, Linearizable: worseOf(a.Linearizable, b.Linearizable),
-		Logs: worseOf(a.Logs, b.Logs), LogEntries: a.LogEntries + b.LogEntries, Witness: cmp.Or(a.Witness, b.Witness),
+		Logs: worseOf(a.Logs, b.Logs), LogEntries: a.LogEntries + b.LogEntries, Witness: witness,
+		PipelineOrder: worseOf(a.PipelineOrder, b.PipelineOrder), PipelinedOps: a.PipelinedOps + b.PipelinedOps,
 	}
 }
 

@@ -56,11 +56,11 @@ func (r *search) Record(a *experiment.Arm) {
 		if op.Outcome == loadgen.OK && !op.Kind.Writes() && len(r.episodes) > 0 && op.Sent >= r.episodes[0].from {
 			reads++
 		}
-		at := sort.Search(len(r.episodes), func(i int) bool { return r.episodes[i].to > op.Sent })
-		if at == len(r.episodes) || op.Sent < r.episodes[at].from || op.Outcome == loadgen.Shed {
+		e, ok := r.episodeAt(op.Sent)
+		if !ok || op.Outcome == loadgen.Shed {
 			continue
 		}
-		e, row := r.episodes[at], rowOf(r.episodes[at])
+		row := rowOf(e)
 		if e.failover > 0 && op.Sent >= e.failover && r.clients.NodeOf(op.Seq) == e.node {
 			row.ToDeposed++
 		}
@@ -68,9 +68,23 @@ func (r *search) Record(a *experiment.Arm) {
 			row.Acknowledged++
 		}
 	}
+	for _, round := range r.order.checked {
+		if e, ok := r.episodeAt(round.sent); ok {
+			rowOf(e).Pipelined += round.commands
+		}
+	}
 	if reads == 0 { // each fault is preceded by an acknowledged write
 		r.Report(finding.SafetyUntested, finding.Values{"faults": len(r.episodes), "reads": reads})
 	}
+}
+
+// episodeAt returns the episode that was in progress at the given time, if any.
+func (r *search) episodeAt(at time.Duration) (episode, bool) {
+	i := sort.Search(len(r.episodes), func(i int) bool { return r.episodes[i].to > at })
+	if i == len(r.episodes) || at < r.episodes[i].from {
+		return episode{}, false
+	}
+	return r.episodes[i], true
 }
 
 // Summarise adds the coverage to the cluster's summary, and drops the findings that concern only timing.
@@ -92,6 +106,11 @@ func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
 	if len(missed) > 0 {
 		arm.Report(finding.LeftOut, 0,
 			finding.Values{"what": strings.Join(missed, ", "), finding.Detail: "it ended before they took effect"})
+	}
+	if arm.Product != nil && !arm.Product.Ordered {
+		arm.Report(finding.LeftOut, 0, finding.Values{
+			"what": "the order within a connection", finding.Detail: "the system file does not promise it with the key ordered",
+		})
 	}
 	if arm.Scenario.Nodes >= 3 && !slices.ContainsFunc(sum.Coverage, testedDeposed) {
 		arm.Report(finding.DeposedUntested, 0, nil)

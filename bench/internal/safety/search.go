@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/failover"
+	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
 const (
@@ -57,13 +58,28 @@ type search struct {
 	kind     *Kind
 	clients  *failover.Pinned
 	episodes []episode
+	order    pipelines
 }
 
 // Do injects the faults after the steady phase, under the same load.
 func (r *search) Do(ctx context.Context) error {
-	return r.Pinned(ctx, func(clients *failover.Pinned) error {
-		r.clients = clients
-		return r.UnderLoad(ctx, r.rounds)
+	return r.Pinned(ctx, func(clients *failover.Pinned, system *product.Product) error {
+		if r.clients = clients; !system.Ordered {
+			return r.UnderLoad(ctx, r.rounds)
+		}
+		nodes, err := clients.Pipeliners(ctx)
+		if err != nil {
+			return err
+		}
+		r.order.seed, r.order.clock, r.order.timeout = r.Seed, r.Clock, time.Duration(r.Scenario.Load.Timeout)
+		err = r.order.during(ctx, nodes, func() error { return r.UnderLoad(ctx, r.rounds) })
+		r.AddPipelines(&r.order.history, r.order.result)
+		if len(r.order.checked) == 0 {
+			r.Report(finding.PipelineUntested, nil)
+		} else if r.order.wrong > 0 {
+			r.Report(finding.PipelineReordered, finding.Values{"wrong": r.order.wrong, "rounds": len(r.order.checked)})
+		}
+		return err
 	})
 }
 

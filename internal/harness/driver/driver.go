@@ -84,6 +84,12 @@ type Sender interface {
 	Send(ctx context.Context, r Request) (Reply, error)
 }
 
+// Pipeliner is the [Sender] of a RESP client.
+type Pipeliner interface {
+	// Pipeline writes all requests at once. It returns the replies that arrived, and an error for the other requests.
+	Pipeline(ctx context.Context, requests []Request) ([]Reply, error)
+}
+
 // Client manages the connections to one port of a node. It is safe for concurrent use.
 type Client interface {
 	// With passes a Sender to the callback use. For RESP, all requests through that Sender share one connection.

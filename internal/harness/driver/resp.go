@@ -97,7 +97,7 @@ type respConn struct {
 	mu      sync.Mutex
 	out     []byte
 	pending []chan respResult
-	waiting int // number of pending requests whose callers are still waiting
+	waiting int // number of callers that are waiting for replies
 }
 
 type respResult struct {
@@ -174,7 +174,18 @@ func handshakeRESP(conn net.Conn, o Options) (net.Conn, *bufio.Reader, error) {
 }
 
 func (c *respConn) Send(ctx context.Context, r Request) (Reply, error) {
-	done := make(chan respResult, 1)
+	var reply [1]Reply
+	_, err := c.exchange(ctx, []Request{r}, reply[:0])
+	return reply[0], err
+}
+
+func (c *respConn) Pipeline(ctx context.Context, requests []Request) ([]Reply, error) {
+	return c.exchange(ctx, requests, nil)
+}
+
+// exchange sends the requests, and appends their replies until the first error.
+func (c *respConn) exchange(ctx context.Context, requests []Request, replies []Reply) ([]Reply, error) {
+	done := make(chan respResult, len(requests))
 	c.mu.Lock()
 	err := context.Cause(c.open)
 	if err == nil && (len(c.pending) >= pendingMax || len(c.out) >= pendingBytesMax) {
@@ -182,28 +193,34 @@ func (c *respConn) Send(ctx context.Context, r Request) (Reply, error) {
 	}
 	if err != nil {
 		c.mu.Unlock()
-		return Reply{}, product.Refused(err)
+		return nil, product.Refused(err)
 	}
-	c.out, c.pending = appendCommand(c.out, r.Args), append(c.pending, done)
+	for _, r := range requests {
+		c.out, c.pending = appendCommand(c.out, r.Args), append(c.pending, done)
+	}
 	c.waiting++
 	c.mu.Unlock()
 	select {
 	case c.wake <- struct{}{}:
 	default:
 	}
-	var result respResult
 	abandoned := false
-	select {
-	case result = <-done:
-	case <-ctx.Done():
-		result.err, abandoned = fmt.Errorf("no reply from %s: %w", c.address, context.Cause(ctx)), true
+	for err == nil && len(replies) < len(requests) {
+		select {
+		case result := <-done:
+			if err = result.err; err == nil {
+				replies = append(replies, result.reply)
+			}
+		case <-ctx.Done():
+			err, abandoned = fmt.Errorf("no reply from %s: %w", c.address, context.Cause(ctx)), true
+		}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.waiting--; abandoned && c.waiting == 0 { // reconnect, or a blocked command would delay later requests
-		c.fail(result.err)
+		c.fail(err)
 	}
-	return result.reply, result.err
+	return replies, err
 }
 
 func (c *respConn) write(conn net.Conn) {

@@ -37,6 +37,18 @@ func (t *Target) Pinned() *Pinned {
 	return p
 }
 
+// Pipeliners returns a new client for each node of an ordered product. The caller closes them.
+func (p *Pinned) Pipeliners(ctx context.Context) (all []product.Pipeliner, err error) {
+	for _, e := range p.nodes[:p.n] {
+		conn, err := e.dial(ctx, e.node)
+		if err != nil {
+			return nil, err // the earlier clients connect on demand, so they hold no resources
+		}
+		all = append(all, conn.(product.Pipeliner))
+	}
+	return all, nil
+}
+
 // NodeOf returns the node that receives the operation with the given sequence number.
 func (p *Pinned) NodeOf(seq uint64) uint64 { return seq%uint64(p.n) + 1 }
 

@@ -26,6 +26,9 @@ type Product struct {
 	Promise string
 	// Durable is set if acknowledged writes must survive a power loss of all nodes.
 	Durable bool
+	// Ordered is set if the pipelined commands of a connection must take effect in the order sent. A [Conn] of such a
+	// product is a [Pipeliner].
+	Ordered bool
 	// Tuned briefly lists the settings that the benchmark changes so that a failed leader is detected within
 	// Place.Election. It is empty if the server has no such settings, in which case only its defaults are measured.
 	Tuned string
@@ -124,4 +127,12 @@ type Conn interface {
 	Do(ctx context.Context, op *loadgen.Op) error
 	// Close closes the connection, and fails the requests in flight.
 	Close() error
+}
+
+// Pipeliner is a [Conn] that can send operations without waiting for the replies to earlier ones.
+type Pipeliner interface {
+	Conn
+	// Pipelines sends each list of operations once, on its own connection, and sets their outcomes. Both connections are
+	// open before the first operation is sent, so that a restart of the node cannot separate the two lists.
+	Pipelines(ctx context.Context, a, b []*loadgen.Op)
 }

@@ -55,6 +55,7 @@ type compiled struct {
 	root                     *ast.File
 	operations               map[loadgen.OpKind]*operation
 	definite, durable        *expr.Expr
+	ordered                  *expr.Expr
 	leader, ready            *request
 	leads, follows, caughtUp *expr.Expr
 	ca, cert, key            *template
@@ -188,6 +189,7 @@ func (c *compiler) node() {
 	s := &c.spec
 	c.promise, c.renewal = c.template("promise", s.Promise, forFile), c.template("renewal", s.Renewal, forFile)
 	c.durable = c.condition("durable", s.Durable, forFile)
+	c.ordered = c.condition("ordered", s.Ordered, forFile)
 	c.serverVersion = c.command("server_version", s.ServerVersion, forFile)
 	clear(c.used) // these keys only describe the system
 	c.env = map[string]*template{}

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"github.com/raftmark/raftmark/internal/harness/driver"
@@ -36,13 +38,14 @@ type conn struct {
 // Observe implements [product.Observable].
 func (c *conn) Observe(see func(request, reply string)) { c.see = c.scope.sanitized(see) }
 
-func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
+// prepare renders the first request of an operation.
+func (c *conn) prepare(ctx context.Context, op *loadgen.Op) (x exchange, err error) {
 	o, s := c.scope.operations[op.Kind], c.scope
 	if o == nil {
-		return product.Fatal(product.Refused(fmt.Errorf("%s has no request for %v operations", s.source, op.Kind)))
+		return x, product.Fatal(product.Refused(fmt.Errorf("%s has no request for %v operations", s.source, op.Kind)))
 	}
 	if s.key = string(op.Key); o.rawKey && strings.ContainsFunc(s.key, needsEscape) {
-		return product.Fatal(product.Refused(fmt.Errorf("%s: %s: the key %.60q needs escaping: use a key prefix of "+
+		return x, product.Fatal(product.Refused(fmt.Errorf("%s: %s: the key %.60q needs escaping: use a key prefix of "+
 			"letters, digits and -_.:/, or the filter url, json or base64", s.source, o.request.field, s.key)))
 	}
 	if op.Kind.Writes() && o.request.kind == kindHTTP {
@@ -51,12 +54,17 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 		s.value, s.old = string(op.Value), string(op.Old)
 	}
 	if err := c.login(ctx, o.request, s.node); err != nil {
-		return err
+		return x, err
 	}
-	x, err := o.request.prepare(s)
+	return o.request.prepare(s)
+}
+
+func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
+	x, err := c.prepare(ctx, op)
 	if err != nil {
 		return err
 	}
+	o := c.scope.operations[op.Kind]
 	err = c.With(ctx, func(to driver.Sender) error {
 		err := x.send(ctx, to)
 		if err == nil && !c.unchecked {
@@ -79,6 +87,49 @@ func (c *conn) Do(ctx context.Context, op *loadgen.Op) error {
 		err = driver.WithStatus(err, x.reply.Status)
 	}
 	return x.failure(err)
+}
+
+// Pipelines implements [product.Pipeliner] for RESP. It omits the follow-up ("then") requests, because waiting for
+// their replies would serialize the pipeline.
+func (c *conn) Pipelines(ctx context.Context, a, b []*loadgen.Op) {
+	for _, op := range slices.Concat(a, b) {
+		op.Outcome = loadgen.Failed // unless it is sent
+	}
+	_ = c.With(ctx, func(first driver.Sender) error { // an error means that nothing was sent
+		return c.With(ctx, func(second driver.Sender) error {
+			var both sync.WaitGroup
+			both.Go(func() { c.pipeline(ctx, first.(driver.Pipeliner), a) })
+			both.Go(func() { c.pipeline(ctx, second.(driver.Pipeliner), b) })
+			both.Wait()
+			return nil
+		})
+	})
+}
+
+// pipeline sends the operations, and updates their outcomes.
+func (c *conn) pipeline(ctx context.Context, to driver.Pipeliner, ops []*loadgen.Op) {
+	exchanges, requests := make([]exchange, len(ops)), make([]driver.Request, len(ops))
+	for i, op := range ops {
+		x, err := c.prepare(ctx, op)
+		if err != nil {
+			return
+		}
+		exchanges[i], requests[i] = x, x.sent
+	}
+	replies, unanswered := to.Pipeline(ctx, requests)
+	for i, op := range ops {
+		err := unanswered
+		if i < len(replies) {
+			if err = exchanges[i].receive(replies[i]); err == nil {
+				err = c.scope.operations[op.Kind].apply(&exchanges[i], op)
+			}
+		}
+		if err == nil {
+			op.Outcome = loadgen.OK
+		} else if op.Kind.Writes() && !product.IsRefused(err) {
+			op.Outcome = loadgen.Unknown
+		}
+	}
 }
 
 func needsEscape(r rune) bool {

@@ -73,6 +73,9 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 			return product.Product{}, fmt.Errorf("%s: durable: %w", f.source, err)
 		}
 	}
+	if p.Ordered, err = f.isOrdered(s); err != nil {
+		return product.Product{}, fmt.Errorf("%s: ordered: %w", f.Position("ordered"), err)
+	}
 	renewal, err := f.renewal.render(s)
 	if err != nil || renewal == "" {
 		return p, err
@@ -82,6 +85,18 @@ func (f *File) Product(vars map[string]string) (product.Product, error) {
 		return product.Product{}, fmt.Errorf("%s: %.60q, want a duration from 0 to %v", f.renewal.at, renewal, renewalMax)
 	}
 	return p, nil
+}
+
+// isOrdered evaluates the key "ordered".
+func (f *File) isOrdered(s scope) (bool, error) {
+	if f.ordered == nil {
+		return false, nil
+	}
+	ordered, err := f.ordered.True(s)
+	if ordered && (f.client != nil || !f.spec.Write.RESP.given()) {
+		return false, errors.New("true, but only resp requests can be pipelined: remove the key")
+	}
+	return ordered, err
 }
 
 // programs returns the programs that the file runs, except for those in a node's directory, and their positions.

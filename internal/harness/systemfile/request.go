@@ -106,6 +106,11 @@ func (x *exchange) send(ctx context.Context, to driver.Sender) error {
 	if err != nil {
 		return err
 	}
+	return x.receive(got)
+}
+
+// receive stores the reply.
+func (x *exchange) receive(got driver.Reply) error {
 	x.reply = &reply{Reply: got, kind: x.request.kind}
 	if x.request.needsLogin && x.token != nil && x.is(x.expired) {
 		x.token.expired.Store(true)

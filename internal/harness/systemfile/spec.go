@@ -19,6 +19,7 @@ type spec struct {
 	Title         string              `yaml:"title" doc:"The name in reports."`
 	Promise       string              `yaml:"promise" doc:"What an acknowledged write has reached."`
 	Durable       string              `yaml:"durable" doc:"True if acknowledged writes must survive a power loss."`
+	Ordered       string              `yaml:"ordered" doc:"True if pipelined commands take effect in the order sent."`
 	Install       string              `yaml:"install" doc:"How to install missing programs."`
 	Requires      []string            `yaml:"requires" doc:"Programs that scripts and requests run."`
 	ServerVersion commandSpec         `yaml:"server_version" doc:"A command that prints the server's version."`

@@ -12,10 +12,11 @@ import (
 )
 
 // Porcupine returns Porcupine's page for the witness, which shows how far each order of the operations gets. It returns
-// nil if the witness has an INCR, because the operations then do not determine the value before it.
+// nil if the witness has an INCR, because the operations then do not determine the value before it. It also
+// returns nil for a pipeline, because Porcupine does not model connections.
 func Porcupine(w *result.Witness) []byte {
 	const opsMax = 16 // a stored witness can have any size, and the search is exponential
-	if w.Kind == result.WitnessCounter || len(w.Ops) > opsMax ||
+	if w.Kind == result.WitnessCounter || w.Kind == result.WitnessPipeline || len(w.Ops) > opsMax ||
 		slices.ContainsFunc(w.Ops, func(op result.WitnessOp) bool { return op.Kind == "incr" }) {
 		return nil
 	}

@@ -16,6 +16,8 @@ func Claim(w *result.Witness) string {
 	switch {
 	case w.Kind == result.WitnessLost:
 		return "an acknowledged write to " + key + " is lost"
+	case w.Kind == result.WitnessPipeline:
+		return fmt.Sprintf("each of these %d pipelined commands must precede the next, and the last the first", len(w.Ops))
 	case len(w.Ops) == 1:
 		return "no write to " + key + " explains this reply"
 	}
@@ -27,6 +29,9 @@ func Lines(w *result.Witness) (lines []string) {
 	for i, op := range w.Ops {
 		var during, after []string
 		for _, f := range w.Faults {
+			if i > 0 && w.Kind == result.WitnessPipeline {
+				break // the commands share one interval
+			}
 			if f.FromUs <= op.DoneUs && op.SentUs <= f.ToUs {
 				during = append(during, Fault(f))
 			} else if i > 0 && f.FromUs > w.Ops[i-1].DoneUs && f.ToUs < op.SentUs {
@@ -40,9 +45,23 @@ func Lines(w *result.Witness) (lines []string) {
 		if len(during) > 0 {
 			line += ", during " + show.Listed(show.Distinct(during...))
 		}
+		if w.Kind == result.WitnessPipeline {
+			line += "; " + precedence(op, w.Ops[(i+1)%len(w.Ops)])
+		}
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// precedence states why a pipelined command must take effect before the next one.
+func precedence(op, next result.WitnessOp) string {
+	switch {
+	case op.Kind == "set" && next.Kind == "get" && op.Value == next.Value:
+		return fmt.Sprintf("command #%d read it", next.Seq)
+	case op.Connection == next.Connection && op.Seq < next.Seq:
+		return fmt.Sprintf("it was sent before command #%d", next.Seq)
+	}
+	return fmt.Sprintf("it missed the write of #%d", next.Seq)
 }
 
 // Interval formats two times with the resolution of the history, because their order is the evidence.
@@ -61,6 +80,13 @@ func Fault(f result.WitnessFault) string {
 
 // Op describes an operation and its reply.
 func Op(w *result.Witness, op result.WitnessOp) string {
+	if w.Kind == result.WitnessPipeline {
+		return fmt.Sprintf("connection %d, command #%d, key %q: %s", op.Connection, op.Seq, op.Key, reply(w, op))
+	}
+	return reply(w, op)
+}
+
+func reply(w *result.Witness, op result.WitnessOp) string {
 	node, value := "the server", name(w, op.Value)
 	if op.Node > 0 {
 		node = fmt.Sprint("node ", op.Node)

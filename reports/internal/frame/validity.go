@@ -177,6 +177,9 @@ func violations(safety result.Safety) (parts []string) {
 	if safety.Linearizable == result.SafetyViolation {
 		parts = append(parts, "the history is not linearizable")
 	}
+	if safety.PipelineOrder == result.SafetyViolation {
+		parts = append(parts, "pipelined commands took effect out of order")
+	}
 	if safety.Logs == result.SafetyViolation {
 		parts = append(parts, "the nodes do not hold the same log or state")
 	}
@@ -296,22 +299,26 @@ func LostWrites(s *study.Study) page.Number {
 	}
 }
 
+// SafetyCell formats the outcome of a safety check.
+func SafetyCell(outcome string) table.Cell {
+	return map[string]table.Cell{
+		result.SafetyOK: {Text: "ok", Tone: table.Good}, result.SafetyViolation: {Text: "VIOLATION", Tone: table.Bad},
+		result.SafetyUnknown: {Text: "not decided", Tone: table.Bad}, "": {Text: "not checked", Tone: table.Missing},
+	}[outcome]
+}
+
 func safetyTable(s *study.Study) *table.Table {
 	t := s.Table("Safety checks. A write is checkable if the final reads would reveal its loss; only the linearizability "+
 		"check covers overwritten writes. Logs are compared by chain hashes.", 0,
 		"acknowledged writes", "checkable", "lost", "operations checked", "linearizable", "log entries compared", "logs")
-	cells := map[string]table.Cell{
-		result.SafetyOK: {Text: "ok", Tone: table.Good}, result.SafetyViolation: {Text: "VIOLATION", Tone: table.Bad},
-		result.SafetyUnknown: {Text: "not decided", Tone: table.Bad}, "": {Text: "not checked", Tone: table.Missing},
-	}
 	for _, a := range s.Arms {
 		if c := a.Safety; linearizable(c) != "" || c.Logs != "" || c.Lost > 0 {
-			history := cells[linearizable(c)]
+			history := SafetyCell(linearizable(c))
 			if c.Linearizable == result.SafetyOK && len(SafetyGaps(&s.Summary, a.Name)) > 0 {
 				history = table.Cell{Text: "incomplete", Tone: table.Bad}
 			}
 			a.Row(t, show.Count(c.Acked), show.Count(c.Checkable), show.Bad(c.Lost), show.Count(c.CheckedOps),
-				history, show.Count(c.LogEntries), cells[c.Logs])
+				history, show.Count(c.LogEntries), SafetyCell(c.Logs))
 		}
 	}
 	return t

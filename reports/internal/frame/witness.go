@@ -27,6 +27,10 @@ func witnesses(s *study.Study) (blocks []page.Block, texts []string) {
 		title += ": " + witness.Claim(w)
 		lines := witness.Lines(w)
 		texts = append(texts, title+"\n  "+strings.Join(lines, "\n  "))
+		if w.Kind == result.WitnessPipeline { // the commands overlap, so a chart of their times shows nothing
+			blocks = append(blocks, page.Paragraph(title+"."), page.Code(strings.Join(lines, "\n")))
+			continue
+		}
 		data := chart.NewData(strings.Join(lines, ". ")+".", "event", "sent_us", "done_us")
 		data.Page = witness.Porcupine(w)
 		rows := witnessRows(w, data)

@@ -5,6 +5,7 @@ server_version: "{{raftmark}} version"
 vars: {election_timeout: 150, durability: {default: hardened, one_of: [hardened, shipped, none]}} # it ships hardened
 promise: '{{if durability == "none"}}written without fsync on{{else}}synced to the disks of{{end}} a majority'
 durable: durability != "none"
+ordered: true
 renewal: "{{if election_timeout == 150}}50{{else}}{{election_timeout | div 10}}{{end}}ms"
 ports: [client, peer, admin]
 start: >

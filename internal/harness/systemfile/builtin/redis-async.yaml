@@ -9,6 +9,7 @@ promise: >
   {{if durability == "hardened"}}synced by{{else if durability == "none"}}written without fsync by{{else}}in the memory of{{end}}
   the primary alone; replication is asynchronous
 durable: durability == "hardened"
+ordered: true
 renewal: 10s # repl-ping-replica-period
 start: >
   redis-server --bind {{host}} --port {{client.port}} --protected-mode no --repl-diskless-sync-delay 0

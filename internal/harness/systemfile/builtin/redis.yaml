@@ -15,6 +15,7 @@ promise: >
   {{else if confirm == "wait"}}synced by the primary, and received by one replica
   {{else}}synced by the primary and one replica; before Redis 7.2 the replica has only received it{{end}}
 durable: durability == "hardened"
+ordered: true
 renewal: "{{if election_timeout < 1000}}{{election_timeout}}{{else}}1000{{end}}ms" # Sentinel's ping period
 ports: [client, sentinel]
 files: # Both servers rewrite their files to record the current primary.

@@ -21,16 +21,25 @@ func Is(s *study.Study) bool {
 func Chapter(s *study.Study) frame.Chapter {
 	t := s.Table("Faults. The operations were sent while the fault was active. A failover is a write that another node "+
 		"acknowledged; from then on, the fault's target counts as deposed.", 1,
-		"fault", "injected", "failovers", "operations acknowledged", "sent to the deposed node")
+		"fault", "injected", "failovers", "operations acknowledged", "sent to the deposed node", "pipelined commands checked")
+	order := s.Table("Order within a connection. Two connections to the same node pipeline reads and writes on shared "+
+		"keys, before, during and after the faults.", 0, "pipelined commands checked", "order")
 	var faults, checked int64
 	for _, a := range s.Arms {
 		checked += a.Safety.CheckedOps
+		pipelined := func(n int64) table.Cell {
+			if a.Safety.PipelineOrder == "" {
+				return show.Missing()
+			}
+			return show.Count(n)
+		}
+		a.Row(order, pipelined(a.Safety.PipelinedOps), frame.SafetyCell(a.Safety.PipelineOrder))
 		for _, c := range a.Coverage {
 			if faults += c.Injected; c.Injected == 0 {
 				continue // a note lists these faults
 			}
 			a.Row(t, table.Of(c.Fault), show.Count(c.Injected), show.Count(c.Failovers), show.Count(c.Acknowledged),
-				show.Count(c.ToDeposed))
+				show.Count(c.ToDeposed), pipelined(c.Pipelined))
 		}
 	}
 	title := fmt.Sprintf("no violation was found in %s operations and %s", show.Grouped(checked),
@@ -44,7 +53,7 @@ func Chapter(s *study.Study) frame.Chapter {
 		title = "the search for safety violations is inconclusive"
 	}
 	return frame.Chapter{
-		Opening: frame.Opening{Title: title}, Question: "Is the history linearizable?", Tables: []*table.Table{t},
+		Opening: frame.Opening{Title: title}, Question: "Is the history linearizable?", Tables: []*table.Table{t, order},
 		Load: frame.Settings(s, "load.rate", "%s from clients pinned to every node", "load.keys", "%s contended keys",
 			"load.read_share", "read share %s", "safety.cas_share", "CAS share %s", "seed", "seed %s"),
 		Method: []string{"Each operation is sent once, to a fixed node, so refusals by followers are expected. Half of " +

@@ -1,0 +1,127 @@
+package safety
+
+import (
+	"context"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/check"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// model is a server that interleaves two pipelines at random, and rejects, abandons and delays some of the commands.
+type model struct {
+	product.Conn
+	random *rand.Rand
+	// bug reorders the commands of one connection, or of the interleaved round if merged is set. It may be nil.
+	bug    func([]*loadgen.Op)
+	merged bool
+}
+
+func (m model) Pipelines(_ context.Context, a, b []*loadgen.Op) {
+	queues := [][]*loadgen.Op{slices.Clone(a), slices.Clone(b)}
+	if m.bug != nil && !m.merged {
+		m.bug(queues[0])
+	}
+	var order []*loadgen.Op
+	for len(order) < len(a)+len(b) {
+		if q := &queues[m.random.IntN(2)]; len(*q) > 0 {
+			order, *q = append(order, (*q)[0]), (*q)[1:]
+		}
+	}
+	if m.merged {
+		m.bug(order)
+	}
+	state := map[string][]byte{}
+	for len(order) > 0 {
+		op, fate := order[0], m.random.IntN(8)
+		switch order = order[1:]; {
+		case op.Outcome == loadgen.Unknown: // a delayed write
+		case fate == 0:
+			op.Outcome = loadgen.Failed
+			continue
+		case fate < 3 && op.Kind.Writes():
+			if op.Outcome = loadgen.Unknown; fate == 1 {
+				order = slices.Insert(order, m.random.IntN(len(order)+1), op)
+			}
+			continue
+		}
+		if op.Kind.Writes() {
+			state[string(op.Key)] = op.Value
+		} else {
+			op.Value = state[string(op.Key)]
+		}
+	}
+}
+
+func runRounds(t *testing.T, m model, rounds int) *pipelines {
+	p := &pipelines{seed: 1, clock: clock.New(), timeout: time.Minute}
+	m.random = rand.New(rand.NewPCG(1, 2))
+	for range rounds {
+		p.round(t.Context(), m, 1)
+	}
+	return p
+}
+
+func TestPipelinesPassAServerThatKeepsTheOrder(t *testing.T) {
+	const rounds = 5000
+	if p := runRounds(t, model{}, rounds); p.result.Verdict != check.VerdictOK || p.result.Checked < 10*rounds {
+		t.Errorf("got %+v and the witness %+v, want ok", p.result, p.result.Witness)
+	}
+}
+
+func TestPipelinesCatchEveryKindOfReordering(t *testing.T) {
+	first := func(kind loadgen.OpKind) func([]*loadgen.Op) {
+		return func(ops []*loadgen.Op) {
+			rest := slices.DeleteFunc(slices.Clone(ops), func(op *loadgen.Op) bool { return op.Kind == kind })
+			copy(ops[len(slices.DeleteFunc(ops, func(op *loadgen.Op) bool { return op.Kind != kind })):], rest)
+		}
+	}
+	swap := func(kind loadgen.OpKind) func([]*loadgen.Op) {
+		return func(ops []*loadgen.Op) {
+			for i := 0; i+1 < len(ops); i += 2 {
+				if ops[i].Kind == kind && ops[i+1].Kind == kind {
+					ops[i], ops[i+1] = ops[i+1], ops[i]
+				}
+			}
+		}
+	}
+	// A read waits for later writes, except those of its own connection to its key, so no single key shows the anomaly.
+	lateAcrossKeys := func(ops []*loadgen.Op) {
+		for i := range len(ops) - 1 {
+			if ops[i].Kind == loadgen.Get && ops[i+1].Kind == loadgen.Set && string(ops[i].Key) != string(ops[i+1].Key) {
+				ops[i], ops[i+1] = ops[i+1], ops[i]
+			}
+		}
+	}
+	for name, m := range map[string]model{
+		"a read sees a later write":                    {bug: first(loadgen.Set), merged: true},
+		"a read sees it only through the other client": {bug: lateAcrossKeys},
+		"a read misses an earlier write":               {bug: first(loadgen.Get)},
+		"writes are reordered":                         {bug: swap(loadgen.Set)},
+		"reads are reordered":                          {bug: swap(loadgen.Get)},
+	} {
+		p := runRounds(t, m, 3000)
+		t.Logf("%s: %d rounds", name, p.wrong)
+		if w := p.result.Witness; p.wrong == 0 || w == nil || len(w.Ops) < 2 || len(w.Ops) > 6 {
+			t.Errorf("%s: got %d violations and the witness %+v", name, p.wrong, w)
+		}
+	}
+}
+
+func TestPipelinesCountNoRoundWithoutAWrite(t *testing.T) {
+	refuseWrites := func(ops []*loadgen.Op) {
+		for i, op := range ops {
+			if op.Kind.Writes() {
+				op.Outcome, ops[i] = loadgen.Failed, &loadgen.Op{}
+			}
+		}
+	}
+	if p := runRounds(t, model{bug: refuseWrites, merged: true}, 10); len(p.checked) > 0 || len(p.history.Ops) > 0 {
+		t.Errorf("got %d checked rounds, want none", len(p.checked))
+	}
+}

@@ -1,0 +1,81 @@
+package systemfile
+
+import (
+	"bufio"
+	"io"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+const orderedFile = `version: 1
+name: store
+ordered: true
+write: {resp: "SET {{key}} {{value}}", then: [{resp: WAIT 1 0}]}
+read: {resp: "GET {{key}}"}
+definite: error matches "^MOVED"
+`
+
+func TestPipelinesClassifyEachReply(t *testing.T) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	go func() {
+		for {
+			client, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			go func() { // replies only after the last command, and leaves two commands unanswered
+				defer client.Close()
+				for in := bufio.NewScanner(client); in.Scan() && in.Text() != "last"; {
+				}
+				_, _ = io.WriteString(client, "+OK\r\n-MOVED 0 other\r\n-UNKNOWN\r\n$1\r\nv\r\n-UNKNOWN\r\n")
+			}()
+		}
+	}()
+	var lists [2][]*loadgen.Op
+	for i := range lists {
+		for _, kind := range []loadgen.OpKind{loadgen.Set, loadgen.Set, loadgen.Set, loadgen.Get, loadgen.Get, loadgen.Set} {
+			lists[i] = append(lists[i], &loadgen.Op{Kind: kind, Key: []byte("k"), Value: []byte("x")})
+		}
+		lists[i] = append(lists[i], &loadgen.Op{Key: []byte("last")})
+	}
+	cluster, nodes, err := parse(t, orderedFile).Attach(nil, []string{listener.Addr().String()})
+	must(0, err)(t)
+	defer cluster.Close()
+	conn := must(cluster.Dial(t.Context(), nodes[0]))(t).(product.Pipeliner)
+	for _, want := range []string{"ok failed unknown ok failed unknown failed", strings.Repeat("failed ", 6) + "failed"} {
+		conn.Pipelines(t.Context(), lists[0], lists[1])
+		for _, ops := range lists {
+			var got []string
+			for _, op := range ops {
+				got = append(got, op.Outcome.String())
+			}
+			if strings.Join(got, " ") != want || string(ops[3].Value) != "v" {
+				t.Errorf("got %v and the value %q, want %s and v", got, ops[3].Value, want)
+			}
+		}
+		_ = conn.Close() // nothing is sent afterwards
+	}
+}
+
+func TestOrderedIsOptionalAndNeedsRESP(t *testing.T) {
+	const overHTTP = "version: 1\nname: store\n" +
+		"write: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
+	for text, want := range map[string]string{
+		orderedFile: "ordered", strings.Replace(orderedFile, "ordered: true\n", "", 1): "unordered",
+		overHTTP + "ordered: false": "unordered", overHTTP + "ordered: true": ":5: ordered: true, but only resp",
+	} {
+		p, err := parse(t, text).Product(nil)
+		got := map[bool]string{true: "ordered", false: "unordered"}[p.Ordered]
+		if err == nil && got != want || err != nil && (want[0] != ':' || !strings.Contains(err.Error(), want)) {
+			t.Errorf("got %s and %v, want %s for\n%s", got, err, want, text)
+		}
+	}
+}
