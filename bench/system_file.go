@@ -169,7 +169,8 @@ func (d *described) resolve(service *Service) (err error) {
 	return errors.Join(errs...)
 }
 
-// fit checks that this host can run the systems and inject the faults. It returns what a safety search leaves out.
+// fit checks that this host can run the systems and inject the faults. It removes the optional parts that it cannot,
+// and returns a finding for each.
 func (o *Options) fit(ctx context.Context, all descriptions) (omitted []result.Finding, err error) {
 	if omitted, err = o.fitSafety(ctx, all); err != nil || o.Scenario.Placement != PlacementTestbed {
 		return omitted, err
@@ -179,11 +180,17 @@ func (o *Options) fit(ctx context.Context, all descriptions) (omitted []result.F
 			return nil, err
 		}
 	}
-	kinds := faultKinds(o.Scenario)
-	if o.Scenario.SyncDelay > 0 {
-		kinds = append(kinds, testbed.SyncDelay)
+	if delay := o.Scenario.SyncDelay; delay > 0 {
+		if err := testbed.ProbeDisk(ctx); err != nil { // the result must describe only what was applied
+			omitted = append(omitted, result.NewFinding(finding.SyncDelayIgnored, 0,
+				finding.Values{"delay": delay.String(), finding.Detail: err}))
+			o.Scenario.SyncDelay = 0
+			for i := range all {
+				all[i].arm.Scenario.SyncDelay = 0
+			}
+		}
 	}
-	return omitted, testbed.Unavailable(ctx, kinds)
+	return omitted, testbed.Unavailable(ctx, faultKinds(o.Scenario))
 }
 
 // planned returns the time to add to [Scenario.Planned] for these systems. Each trial adds the random delay before its
@@ -203,6 +210,11 @@ func (all descriptions) planned() (more time.Duration) {
 // describeSystems copies the system files into the result, calibrates their client drivers, and adds each arm's system
 // to the manifest.
 func (b *bench) describeSystems(ctx context.Context) error {
+	for _, f := range b.omitted {
+		if f.Severity == result.SeverityWarning {
+			b.Progress.Note("%s", f.Line())
+		}
+	}
 	drivers := map[string]systemfile.Calibration{}
 	for i, d := range b.systems {
 		s, p := d.arm.Scenario, d.product

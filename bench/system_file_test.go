@@ -1,12 +1,16 @@
 package bench
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/run"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/supervisor"
 )
 
 func TestLoadNearTheDriversLimitIsAWarning(t *testing.T) {
@@ -38,5 +42,36 @@ func TestRunningServersDoNotGetTheSettingsOfTheFile(t *testing.T) {
 	}
 	if p := all[0].product; p.Promise != "" || p.Renewal != time.Second {
 		t.Errorf("got the promise %q and the renewal period %v, want none and 1s", p.Promise, p.Renewal)
+	}
+}
+
+func TestSyncDelayWithoutFUSEIsLeftOutWithAWarning(t *testing.T) {
+	if err := supervisor.Available(); err != nil {
+		t.Skip(err)
+	}
+	file := filepath.Join(t.TempDir(), "store.yaml")
+	text := "version: 1\nname: store\nstart: sh {{client.port}}\nwrite: {resp: 'SET {{key}} {{value}}'}\n" +
+		"read: {resp: 'GET {{key}}'}\n"
+	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("TMPDIR", file) // not a directory, so no disk can be mounted there
+	s, _ := OnTestbed(DefaultScenario(), "store")
+	s.Faults, s.SyncDelay = nil, Duration(5*time.Millisecond)
+	o := Options{Scenario: s, SystemFiles: []string{file}}
+	systems, err := o.describe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	omitted, err := o.fit(t.Context(), systems)
+	if err != nil || len(omitted) != 1 || omitted[0].Code != finding.SyncDelayIgnored || omitted[0].Severity.Fails() {
+		t.Fatalf("got %v and %v, want only a warning", omitted, err)
+	}
+	if _, stored := config(o.Scenario)["sync_delay"]; stored || run.OnDisks(systems[0].arm.Scenario) {
+		t.Error("the result would claim a delay or FUSE disks")
+	}
+	o.Scenario.Faults = []FaultPlan{{Kind: "power-loss", Trials: 1}}
+	if _, err := o.fit(t.Context(), systems); err == nil {
+		t.Error("got no error for a power loss without FUSE")
 	}
 }

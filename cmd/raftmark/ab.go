@@ -68,6 +68,9 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 	if err != nil {
 		return exit.Usage(exit.OneLine(err))
 	}
+	if warning := plan.Fit(ctx); warning != "" {
+		cmd.PrintErrf("warning: %s\n", warning)
+	}
 	builder := &abbuild.Builder{Command: cmp.Or(f.build, abbuild.DefaultCommand)}
 	defer func() {
 		if err := builder.Close(); err != nil {

@@ -25,3 +25,22 @@ func TestPlanRejectsAFileThatRunsNeitherBuild(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanLeavesOutSyncDelayWithoutFUSE(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "slow.yaml")
+	if err := os.WriteFile(path, []byte("name: slow\nsync_delay: 5ms\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("TMPDIR", path) // a file, so no disk can be mounted below it
+	for system, applied := range map[string]bool{"raftmark": false, "": true} {
+		p, err := NewPlan(path, system, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		warning := p.Fit(t.Context())
+		if p.Scenario.SyncDelay > 0 != applied || (warning == "") != applied ||
+			strings.Contains(strings.Join(p.Notes, " "), "sync_delay 5ms was left out") == applied {
+			t.Errorf("system %q: got sync_delay %v, warning %q and notes %q", system, p.Scenario.SyncDelay, warning, p.Notes)
+		}
+	}
+}

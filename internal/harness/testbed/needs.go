@@ -60,9 +60,6 @@ func Installed(p product.Product) error {
 	return product.Locate(p, missing[0], errors.New(text))
 }
 
-// SyncDelay stands for a delayed fsync among the fault kinds of [Unavailable].
-const SyncDelay = "sync_delay"
-
 // Unavailable returns an error that lists which of the given fault kinds this process cannot inject, and why. If a kind
 // needs a FUSE disk, Unavailable tries to mount one.
 func Unavailable(ctx context.Context, kinds []string) error {
@@ -71,7 +68,7 @@ func Unavailable(ctx context.Context, kinds []string) error {
 		of    func(kind string) bool
 		probe func() error
 	}{
-		{func(kind string) bool { return NeedsDisks(kind) || kind == SyncDelay }, func() error { return probeDisk(ctx) }},
+		{NeedsDisks, func() error { return ProbeDisk(ctx) }},
 		{NeedsHosts, netlab.Ready},
 		{func(kind string) bool { return fault.Of(kind).Lab && netlab.Inside() }, netlab.CanForget},
 	} {
@@ -86,7 +83,8 @@ func Unavailable(ctx context.Context, kinds []string) error {
 	return errors.Join(errs...)
 }
 
-func probeDisk(ctx context.Context) error {
+// ProbeDisk returns an error if this process cannot mount a FUSE disk.
+func ProbeDisk(ctx context.Context) error {
 	dir, err := os.MkdirTemp("", "raftmark-disk-")
 	if err != nil {
 		return err
