@@ -21,7 +21,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// report is a fixture with its report, which tests of the same options share: they only read it.
+// report is a fixture with its rendered report. Tests with equal options share it, and must not modify it.
 type report struct {
 	reports.Rendered
 	dir string
@@ -29,7 +29,7 @@ type report struct {
 }
 
 var (
-	sharedDir string   // of all shared reports
+	sharedDir string   // parent directory of all shared reports
 	shared    sync.Map // func() report, by options
 )
 
@@ -44,11 +44,11 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// reportOf renders what nobody has asked for before. The options must not amend anything.
+// reportOf returns the shared report for the options, and renders it on first use. o.Amend must be nil.
 func reportOf(t *testing.T, o resulttest.Options) report {
 	t.Helper()
 	if o.Amend != nil {
-		t.Fatal("functions cannot be told apart: use write and render")
+		t.Fatal("options with Amend cannot be cached: use reporttest.WriteTrials and reporttest.Render")
 	}
 	once, _ := shared.LoadOrStore(fmt.Sprintf("%+v", o), sync.OnceValue(func() report {
 		r := report{}
@@ -96,7 +96,7 @@ func TestTheSameFilesGiveTheSameBytes(t *testing.T) {
 		render func(t *testing.T, dir string) reports.Rendered
 	}{
 		{reporttest.WriteTrials(t, reporttest.Small()), reporttest.Render},
-		{exchange, reporttest.RenderAll}, // it has few figures: pixels take long
+		{exchange, reporttest.RenderAll}, // it has few charts, and rasterizing is slow
 	} {
 		c.render(t, c.dir)
 		first := files(t, c.dir)
@@ -119,11 +119,11 @@ func TestThePage(t *testing.T) {
 	for _, run := range []string{"✓ Valid", "seed 1", "commit <code>", "Acknowledged writes lost",
 		`<nav aria-label="Contents">`} {
 		if !strings.Contains(html, run) {
-			t.Errorf("the page has no %q", run)
+			t.Errorf("the page does not contain %q", run)
 		}
 	}
-	t.Run("needs nothing from elsewhere", func(t *testing.T) { reporttest.SelfContained(t, shared.dir, html) })
-	t.Run("is usable without eyes", func(t *testing.T) { reporttest.Accessible(t, html) })
+	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, shared.dir, html) })
+	t.Run("accessible", func(t *testing.T) { reporttest.Accessible(t, html) })
 }
 
 func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
@@ -151,7 +151,7 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 			}
 			for _, found := range []string{"✓ Valid", "the median outage is", "Outages in "} {
 				if strings.Contains(text, found) {
-					t.Errorf("%s: a result that does not hold says %q", path, found)
+					t.Errorf("%s: the report of an invalid or unsafe result contains %q", path, found)
 				}
 			}
 		}
@@ -173,7 +173,7 @@ func TestALostWriteStampsAgainstTheVerdict(t *testing.T) {
 	}
 }
 
-// Neither a check that was not finished nor one that another check contradicts is a pass.
+// A check does not pass if it is incomplete or if another check contradicts it.
 func TestOnlyAFinishedCheckPasses(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -230,15 +230,15 @@ func TestADamagedResultGivesNoReport(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := reports.Render(dir); !errors.Is(err, reports.ErrResult) || !strings.Contains(err.Error(), name) {
-			t.Errorf("%s cut: got %v, want ErrResult that names it", name, err)
+			t.Errorf("%s truncated: got %v, want ErrResult that names it", name, err)
 		}
 		if _, err := os.Stat(filepath.Join(dir, result.ReportDir)); !errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("%s cut: a report was written", name)
+			t.Errorf("%s truncated: a report was written", name)
 		}
 	}
 }
 
-// Records that the page does not need are read all the same.
+// Rendering also validates the records that the page does not use.
 func TestADamageThatNobodySeesGivesNoReport(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{result.OpsFile, result.IntervalsFile} {
@@ -322,11 +322,11 @@ func TestHundredTrialsRenderInTime(t *testing.T) {
 	}
 	t.Logf("rendered in %v, page of %d KiB", took.Round(time.Millisecond), info.Size()/1024)
 	if took > 10*time.Second {
-		t.Errorf("rendered in %v of one core, want at most 10 s", took)
+		t.Errorf("rendering took %v of CPU time, want at most 10 s", took)
 	}
 }
 
-// cpuTime is what this process has had of the cores. Unlike the clock it does not count what others do meanwhile.
+// cpuTime returns the CPU time of this process. Unlike wall-clock time, it does not depend on other processes.
 func cpuTime(t *testing.T) time.Duration {
 	t.Helper()
 	var usage unix.Rusage

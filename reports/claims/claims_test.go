@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// desk is a folder with a site that has a small result called run, and a text beside it.
+// fixture is a site directory with a small result called run and a Markdown file.
 type desk struct {
 	t      *testing.T
 	dir    string
@@ -48,7 +48,7 @@ func (d *desk) write(text string) string {
 
 const head = "<!-- claims:\nrun = run\ntcp = run.arms[transport=tcp]\n-->\n"
 
-// says checks the text and returns the findings.
+// check runs claims.Check on the text, after the header that defines the sources.
 func (d *desk) says(text string) ([]claims.Finding, error) {
 	return claims.Check([]string{d.write(head + text)})
 }
@@ -62,24 +62,24 @@ func TestClaimHoldsUntilTextOrDataChange(t *testing.T) {
 	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds || findings[0].Line != 5 {
 		t.Fatalf("got %+v, %v", findings, err)
 	}
-	findings, err = d.says(strings.Replace(right, " ms", "0 ms", 1)) // outside of the marks: not bound
+	findings, err = d.says(strings.Replace(right, " ms", "0 ms", 1)) // outside the markers, so not checked
 	if err != nil || findings[0].State != claims.Holds {
-		t.Errorf("got %+v, %v, want only what is between the marks to count", findings, err)
+		t.Errorf("got %+v, %v, want only the text between the markers to be checked", findings, err)
 	}
 	wrong := strings.Replace(right, "<!-- /claim", "1<!-- /claim", 1)
 	findings, err = d.says(wrong)
 	if err != nil || findings[0].State != claims.Parted || !strings.Contains(findings[0].Why, "the text says") {
-		t.Fatalf("got %+v, %v, want it parted", findings, err)
+		t.Fatalf("got %+v, %v, want a mismatch", findings, err)
 	}
 	file := d.write(head + wrong)
 	if changed, err := claims.Write([]string{file}); err != nil || len(changed) != 1 {
 		t.Fatalf("write: got %v, %v", changed, err)
 	}
 	if data, _ := os.ReadFile(file); string(data) != head+right {
-		t.Errorf("written: got %q, want %q", data, head+right)
+		t.Errorf("file after Write: got %q, want %q", data, head+right)
 	}
 	if changed, err := claims.Write([]string{file}); err != nil || len(changed) != 0 {
-		t.Errorf("written again: got %v, %v, want nothing", changed, err)
+		t.Errorf("second Write: got %v, %v, want no changes", changed, err)
 	}
 }
 
@@ -105,13 +105,13 @@ func TestTemplate(t *testing.T) {
 	}
 	for i, line := range []int{13, 13, 14} {
 		if findings[i].State != claims.Holds || findings[i].Line != line {
-			t.Errorf("value %d: got %+v, want it to hold in line %d", i, findings[i], line)
+			t.Errorf("value %d: got %+v, want a match on line %d", i, findings[i], line)
 		}
 	}
 	other := strings.Replace(body, "| 6", "| 7", 1)
 	findings, err = d.says("<!-- claim:\n" + template + "\n-->\n" + other + "\n<!-- /claim -->\n")
 	if err != nil || findings[1].State != claims.Parted || findings[0].State != claims.Holds || findings[1].Line != 13 {
-		t.Errorf("got %+v, %v, want the second value parted", findings, err)
+		t.Errorf("got %+v, %v, want a mismatch in the second value", findings, err)
 	}
 }
 
@@ -125,7 +125,7 @@ func TestRepeatedLines(t *testing.T) {
 	}
 	for i, f := range findings {
 		if f.State != claims.Holds || f.Line != findings[0].Line+i {
-			t.Errorf("value %d: got %+v, want it to hold, a line after the one before", i, f)
+			t.Errorf("value %d: got %+v, want a match on the next line", i, f)
 		}
 	}
 	for _, line := range []string{"$n in: | {1 %d} |", "$n in 1 2", "$1 in 1: | {1 %d} |", "$n: | {1 %d} |"} {
@@ -194,11 +194,11 @@ func TestBrokenClaims(t *testing.T) {
 	} {
 		findings, err := d.says(text + "\n")
 		if !errors.Is(err, claims.ErrQuery) || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: got %+v, %v, want a broken claim that says %q", text, findings, err, says)
+			t.Errorf("%s: got %+v, %v, want ErrQuery containing %q", text, findings, err, says)
 		}
 		file := d.write(head + text + "\n")
 		if _, err := claims.Write([]string{file}); err == nil {
-			t.Errorf("%s: written all the same", text)
+			t.Errorf("%s: Write succeeded, want an error", text)
 		}
 		if data, _ := os.ReadFile(file); string(data) != head+text+"\n" {
 			t.Errorf("%s: the file was changed to %q", text, data)
@@ -212,25 +212,25 @@ func TestResultThatDoesNotHoldIsNotQuoted(t *testing.T) {
 		quote := "<!-- claim: tcp.name -->transport=tcp<!-- /claim -->\n"
 		findings, err := d.says(quote)
 		if err != nil || findings[0].State != claims.Parted || !strings.Contains(findings[0].Why, string(verdict)) {
-			t.Errorf("%s: got %+v, %v, want it parted", verdict, findings, err)
+			t.Errorf("%s: got %+v, %v, want a mismatch", verdict, findings, err)
 		}
 		if _, err := claims.Write([]string{d.write(head + quote)}); !errors.Is(err, claims.ErrQuery) {
-			t.Errorf("%s: got %v, want it not written", verdict, err)
+			t.Errorf("%s: Write returned %v, want ErrQuery", verdict, err)
 		}
 		said := strings.Replace(head, "run = run", "run = run (invalid)", 1)
 		findings, err = claims.Check([]string{d.write(said + quote)})
 		if err != nil || findings[0].State != claims.Holds {
-			t.Errorf("%s, and the text says so: got %+v, %v", verdict, findings, err)
+			t.Errorf("%s, declared as invalid: got %+v, %v, want a match", verdict, findings, err)
 		}
 	}
 	d := newDesk(t, "")
 	said := strings.Replace(head, "run = run", "run = run (invalid)", 1)
 	if _, err := claims.Check([]string{d.write(said)}); err == nil {
-		t.Error("a result that holds was called invalid, and nobody minded")
+		t.Error("got no error for a valid result that is declared as invalid")
 	}
 }
 
-// The verdict of a summary may be of an older program than the checks whose findings stand beside it.
+// The verdict may come from an older release that ignored the log comparison stored in the same summary.
 func TestResultWithDifferentLogsIsNotQuoted(t *testing.T) {
 	d := newDesk(t, "")
 	path := filepath.Join(d.dir, "run", result.SummaryFile)
@@ -245,7 +245,7 @@ func TestResultWithDifferentLogsIsNotQuoted(t *testing.T) {
 	}
 	findings, err := d.says("<!-- claim: tcp.name -->transport=tcp<!-- /claim -->\n")
 	if err != nil || findings[0].State != claims.Parted || !strings.Contains(findings[0].Why, "unsafe") {
-		t.Errorf("got %+v, %v, want it parted", findings, err)
+		t.Errorf("got %+v, %v, want a mismatch", findings, err)
 	}
 }
 
@@ -270,10 +270,10 @@ func TestSectionOfAReportIsVouchedFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := claims.Check([]string{file}); err == nil || !strings.Contains(err.Error(), "changed since") {
-		t.Errorf("the report was changed: got %v", err)
+		t.Errorf("modified report: got %v, want a checksum error", err)
 	}
 	if _, err := d.says("<!-- claim: run.report[Weather] -->x<!-- /claim -->"); err == nil {
-		t.Error("a section that is not there was found")
+		t.Error("got no error for a missing section")
 	}
 }
 
@@ -297,13 +297,13 @@ func TestTemplatesInAFileBeside(t *testing.T) {
 	file := d.write(strings.Replace(right, "6", "7", 1))
 	findings, err := claims.Check([]string{file})
 	if err != nil || len(findings) != 3 || findings[0].State != claims.Parted || findings[2].State != claims.Holds {
-		t.Fatalf("got %+v, %v, want the first of three parted", findings, err)
+		t.Fatalf("got %+v, %v, want three findings, of which the first is a mismatch", findings, err)
 	}
 	if _, err := claims.Write([]string{file}); err != nil {
 		t.Fatal(err)
 	}
 	if data, _ := os.ReadFile(file); string(data) != right {
-		t.Errorf("written: got %q, want %q", data, right)
+		t.Errorf("file after Write: got %q, want %q", data, right)
 	}
 	for text, says := range map[string]string{
 		strings.Replace(templates, "[table]", "[tables]", 1): "has no template [table]",
@@ -313,7 +313,7 @@ func TestTemplatesInAFileBeside(t *testing.T) {
 	} {
 		write(text)
 		if _, err := claims.Check([]string{file}); !errors.Is(err, claims.ErrQuery) || !strings.Contains(err.Error(), says) {
-			t.Errorf("got %v, want an error that says %q", err, says)
+			t.Errorf("got %v, want an error containing %q", err, says)
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// rendered makes a study and its page.
+// renderStudy writes a study and renders its page.
 func rendered(t *testing.T, o resulttest.NetworkOptions) (dir, html string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -38,7 +38,7 @@ func contains(t *testing.T, html string, all ...string) {
 	html = strings.ReplaceAll(html, "\u00a0", " ")
 	for _, want := range all {
 		if !strings.Contains(html, want) {
-			t.Errorf("the page has no %q", want)
+			t.Errorf("the page does not contain %q", want)
 		}
 	}
 }
@@ -53,7 +53,7 @@ func TestTheMap(t *testing.T) {
 	}
 }
 
-// The page is made from the networks only, and nothing else in the folder is touched.
+// The page depends only on the networks' results, and rendering leaves other files in the directory untouched.
 func TestRenderedAgainItIsTheSame(t *testing.T) {
 	t.Parallel()
 	dir, first := rendered(t, resulttest.NetworkOptions{})
@@ -69,14 +69,14 @@ func TestRenderedAgainItIsTheSame(t *testing.T) {
 		t.Error("the page differs when it is rendered again")
 	}
 	if reporttest.Read(t, note) != "mine" {
-		t.Error("a file of somebody else has changed")
+		t.Error("rendering modified a foreign file")
 	}
 	if hidden, err := filepath.Glob(filepath.Join(dir, ".*")); err != nil || len(hidden) > 0 {
-		t.Errorf("left behind: %v, %v", hidden, err)
+		t.Errorf("got leftover temporary files %v, %v", hidden, err)
 	}
 }
 
-// What is not measured yet stays empty, and is counted.
+// Networks that are not measured yet stay empty, and the page counts them.
 func TestPartOfAStudy(t *testing.T) {
 	t.Parallel()
 	o := resulttest.NetworkOptions{}
@@ -115,7 +115,7 @@ func TestNetworksThatDoNotHoldAreCounted(t *testing.T) {
 	contains(t, html, "3 of the 9 networks measured", "not valid",
 		"1 ms, 1% loss: TCP cubic: run 1: the machine was too busy")
 	if strings.Contains(html, "✓ Valid") {
-		t.Error("the study is called valid as a whole")
+		t.Error("the whole study is marked as valid")
 	}
 	_, html = rendered(t, invalid(func(float64) bool { return true }))
 	contains(t, html, `<h1 class="bad">INVALID</h1>`, "No network is valid, of 9 measured")
@@ -151,7 +151,7 @@ func TestWhoCannotCarryTheRateHasNoRatio(t *testing.T) {
 	contains(t, html, "no ratio", "120/s of 200/s: overloaded")
 	data := reporttest.Read(t, dir, "figures", "quic-over-tcp.csv")
 	if !strings.Contains(data, "50,3,,,,,true") {
-		t.Errorf("the map compares with a queue that grows:\n%s", data)
+		t.Errorf("the map has a ratio for an overloaded network:\n%s", data)
 	}
 }
 
@@ -169,14 +169,14 @@ func TestWhatIsNoStudy(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := network.Render(dir); err == nil || !strings.Contains(err.Error(), cut) {
-		t.Errorf("got %v, want an error of %s", err, cut)
+		t.Errorf("got %v, want an error that names %s", err, cut)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "index.html")); !os.IsNotExist(err) {
 		t.Errorf("got %v, want no page", err)
 	}
 }
 
-// Writes of another size have a map of their own, and do not decide.
+// Other payload sizes get their own map, and do not affect the title.
 func TestOtherPayloads(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

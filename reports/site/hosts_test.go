@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// Results of several hosts are published, checked and followed over commits, and those of other hosts apart.
+// Multi-host results can be published and checked. A trend includes only the results whose hosts have the same
+// settings.
 func TestResultsOfSeveralHosts(t *testing.T) {
 	home := t.TempDir()
 	on := resulttest.Options{Hosts: []string{"me@vm1", "me@vm2", "vm3"}}
@@ -25,17 +26,17 @@ func TestResultsOfSeveralHosts(t *testing.T) {
 		t.Errorf("the site has problems: %q, %v", problems, err)
 	}
 	if page := read(t, out, "index.html"); !strings.Contains(page, "3 hosts, the first 4 × Example") {
-		t.Error("the index does not say that there were three hosts")
+		t.Error("the index does not mention the three hosts")
 	}
 	trends := read(t, out, "trends", "README.md")
 	if !strings.Contains(trends, "congestion control cubic,") || strings.Contains(trends, "bbr") {
-		t.Errorf("want one trend, of the two results whose hosts were set alike:\n%.2000s", trends)
+		t.Errorf("want one trend, with the two results whose hosts have the same settings:\n%.2000s", trends)
 	}
 	for _, page := range []string{"index.html", "a/report/index.html", "compare/a..b/index.html"} {
 		if text, err := filepath.Glob(filepath.Join(out, page)); err != nil || len(text) != 1 {
 			t.Errorf("there is no %s", page)
 		} else if strings.Contains(read(t, out, page), "me@") {
-			t.Errorf("%s says who logged in", page)
+			t.Errorf("%s contains a login name", page)
 		}
 	}
 }

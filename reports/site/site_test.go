@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// make writes a result with a manifest that change has had.
+// makeResult writes a result, and applies change to its manifest if change is not nil.
 func makeResult(t *testing.T, dir, name string, o resulttest.Options, change func(*result.Manifest)) string {
 	t.Helper()
 	path := filepath.Join(dir, name)
@@ -63,7 +63,7 @@ func read(t *testing.T, parts ...string) string {
 	return string(data)
 }
 
-// nth is the manifest of the n-th of several results of one scenario.
+// nth returns a manifest change that gives the n-th result of a scenario its own commit and time.
 func nth(n int) func(*result.Manifest) {
 	return func(m *result.Manifest) {
 		m.Commit = strings.Repeat(string(rune('a'+n)), 40)
@@ -84,11 +84,11 @@ func TestSiteIsAFunctionOfItsResults(t *testing.T) {
 	}
 	publish(t, twice, compare, a, b)
 	if p := publish(t, twice, site.Options{}, b); p.Results != 2 || len(p.Added) != 0 {
-		t.Errorf("again: got %+v, want the two results that are there", p)
+		t.Errorf("republished: got %+v, want the two existing results and none added", p)
 	}
 	sums := read(t, once, result.ChecksumsFile)
 	if sums != read(t, twice, result.ChecksumsFile) {
-		t.Error("the same results, published in two ways, gave two sites")
+		t.Error("publishing the same results in a different order produced a different site")
 	}
 	for _, name := range []string{
 		"index.html", "README.md", "a/report/index.html", "trends/index.html", "compare/a..b/index.html",
@@ -125,7 +125,7 @@ func TestLinksLeadSomewhereAndNotOut(t *testing.T) {
 			}
 			to := filepath.Join(filepath.Dir(path), m[1])
 			if _, err := os.Stat(to); err != nil || !strings.HasPrefix(to, out) {
-				t.Errorf("%s leads to %s: %v", path, m[1], err)
+				t.Errorf("%s has the broken or external link %s: %v", path, m[1], err)
 			}
 		}
 		return nil
@@ -151,7 +151,7 @@ func TestCheckFindsEachChange(t *testing.T) {
 			"report.md: changed",
 		},
 		"missing": {func(out string) error { return os.Remove(filepath.Join(out, "README.md")) }, "README.md: missing"},
-		"more":    {func(out string) error { return os.WriteFile(filepath.Join(out, "a/x"), nil, 0o644) }, "a/x: not listed"},
+		"extra":   {func(out string) error { return os.WriteFile(filepath.Join(out, "a/x"), nil, 0o644) }, "a/x: not listed"},
 	} {
 		out := filepath.Join(t.TempDir(), "site")
 		publish(t, out, site.Options{}, a)
@@ -175,19 +175,19 @@ func TestDamagedLaterIsAMarkedGap(t *testing.T) {
 	}
 	p := publish(t, out, site.Options{})
 	if p.Results != 1 || len(p.Damaged) != 1 || !strings.Contains(p.Damaged[0], "a: summary.json") {
-		t.Errorf("got %+v, want a damaged one", p)
+		t.Errorf("got %+v, want one valid and one corrupt result", p)
 	}
 	index := read(t, out, "index.html")
 	for _, says := range []string{"CORRUPT", "cannot be read: summary.json", "Cannot compare b with a"} {
 		if !strings.Contains(index, says) {
-			t.Errorf("the index does not say %q", says)
+			t.Errorf("the index does not contain %q", says)
 		}
 	}
 	if strings.Contains(index, `href="a/`) || strings.Contains(index, `href="compare/`) || strings.Contains(index, out) {
-		t.Error("the index leads to what is damaged, or says where it lies")
+		t.Error("the index links to the corrupt result, or contains its local path")
 	}
 	if problems, err := site.Check(out); err != nil || len(problems) == 0 {
-		t.Errorf("check: %q, %v, want the damage", problems, err)
+		t.Errorf("check: got %q, %v, want the corruption reported", problems, err)
 	}
 }
 
@@ -227,7 +227,7 @@ func TestEveryResultHasACard(t *testing.T) {
 	}
 }
 
-// A result is called by what was run, unless another one was called so, too.
+// The index labels a result with its scenario name, or with its directory name if another result has the same scenario.
 func TestResultsAreCalledByWhatWasRun(t *testing.T) {
 	home := t.TempDir()
 	out := filepath.Join(home, "site")
@@ -239,7 +239,7 @@ func TestResultsAreCalledByWhatWasRun(t *testing.T) {
 	index := read(t, out, "index.html")
 	for _, name := range []string{"alone", "2-twice", "3-twice"} {
 		if !strings.Contains(index, `/report/index.html">`+name+`</a></th>`) {
-			t.Errorf("no result is called %s", name)
+			t.Errorf("no result is labeled %s", name)
 		}
 	}
 }
@@ -267,14 +267,14 @@ func TestTrendJoinsOnlyWhatIsAlike(t *testing.T) {
 	}
 	if len(rows) != 3 || !strings.HasPrefix(rows[0], "aaaaaaa,\"transport=tcp, fsync\"") ||
 		!strings.HasPrefix(rows[1], "eeeeeee,\"transport=tcp, fsync\"") || !strings.Contains(rows[2], "transport=tcp, mem") {
-		t.Errorf("got %q, want both of fsync in one line, mem in another, and nothing of the invalid one", rows)
+		t.Errorf("got %q, want one series with both fsync results, one with mem, and no invalid result", rows)
 	}
 	page := read(t, out, "trends", "index.html")
 	if strings.Contains(page, "transport=tcp") || !strings.Contains(page, ">TCP, fsync<") {
-		t.Error("the page calls an arm by the name of the schema")
+		t.Error("the page shows a full arm name, want the short label")
 	}
 	if strings.Contains(page, "another") || !strings.Contains(page, ">INVALID<") {
-		t.Error("the page joins what is of another machine, or does not say what it leaves out")
+		t.Error("the trend includes a result from another host, or the page does not list the excluded result")
 	}
 }
 
@@ -295,13 +295,13 @@ func TestWhatIsNotPublished(t *testing.T) {
 		o    site.Options
 		says string
 	}{
-		"nothing":         {filepath.Join(home, "n1"), nil, site.Options{}, "no result"},
-		"no result":       {filepath.Join(home, "n2"), []string{t.TempDir()}, site.Options{}, "manifest.json is missing"},
-		"somebody's page": {mine, []string{a}, site.Options{}, "raftmark did not write"},
-		"into a result":   {a, []string{a}, site.Options{}, "is a result"},
-		"namesake":        {full, []string{namesake}, site.Options{}, "a different result named a"},
-		"twice":           {filepath.Join(home, "n3"), []string{a, namesake}, site.Options{}, "has the same name as"},
-		"strange name": {
+		"no arguments":   {filepath.Join(home, "n1"), nil, site.Options{}, "no result"},
+		"not a result":   {filepath.Join(home, "n2"), []string{t.TempDir()}, site.Options{}, "manifest.json is missing"},
+		"foreign index":  {mine, []string{a}, site.Options{}, "raftmark did not write"},
+		"into a result":  {a, []string{a}, site.Options{}, "is a result"},
+		"name in use":    {full, []string{namesake}, site.Options{}, "a different result named a"},
+		"duplicate name": {filepath.Join(home, "n3"), []string{a, namesake}, site.Options{}, "has the same name as"},
+		"invalid name": {
 			filepath.Join(home, "n4"), []string{makeResult(t, home, "x y", resulttest.Options{}, nil)}, site.Options{},
 			"letters",
 		},
@@ -317,12 +317,12 @@ func TestWhatIsNotPublished(t *testing.T) {
 		}
 	}
 	if problems, err := site.Check(full); err != nil || len(problems) > 0 {
-		t.Errorf("the site was changed by what was refused: %q, %v", problems, err)
+		t.Errorf("a rejected publish changed the site: %q, %v", problems, err)
 	}
 }
 
-// A thin copy has a page, can be published again, and is the same result as the whole one; histories come along when
-// they are asked for.
+// A thin copy keeps its page, and counts as the same result if the full one is published again. Histories are copied
+// only on request.
 func TestThinResultsKeepTheirPage(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nil)
@@ -334,7 +334,7 @@ func TestThinResultsKeepTheirPage(t *testing.T) {
 	publish(t, whole, site.Options{}, a)
 	publish(t, lean, site.Options{Thin: true, Histories: true}, a)
 	if p := publish(t, lean, site.Options{}, a); len(p.Added) != 0 || p.Results != 1 {
-		t.Errorf("the whole result is another one than its thin copy: %+v", p)
+		t.Errorf("the full result was added next to its thin copy: %+v", p)
 	}
 	for name, want := range map[string]bool{
 		"timeline.csv": false, "timeline.csv.gz": true, "ops.csv.gz": false, "trials.csv": true, "history/logs.csv": true,
@@ -343,13 +343,13 @@ func TestThinResultsKeepTheirPage(t *testing.T) {
 			t.Errorf("%s is in the thin copy: %v, want %v", name, err == nil, want)
 		}
 		if _, err := os.Stat(filepath.Join(whole, "a", "history")); err == nil {
-			t.Error("histories were published without being asked for")
+			t.Error("histories were published without Options.Histories")
 		}
 	}
 	figure := "fig-slowest"
 	if !strings.Contains(read(t, whole, "a/report/index.html"), figure) ||
 		!strings.Contains(read(t, lean, "a/report/index.html"), figure) {
-		t.Error("the timeline is not drawn from the packed file")
+		t.Error("the timeline is not drawn from the compressed file")
 	}
 	if err := os.WriteFile(filepath.Join(lean, "go.mod"), []byte("module results\n"), 0o644); err != nil {
 		t.Fatal(err)
@@ -368,15 +368,14 @@ func TestForeignFilesAreLeftBehind(t *testing.T) {
 	out := filepath.Join(home, "site")
 	publish(t, out, site.Options{}, a)
 	if _, err := os.Stat(filepath.Join(out, "a", "notes.txt")); err == nil {
-		t.Error("a file that is not of the result was published")
+		t.Error("a file that does not belong to the result was published")
 	}
 	if strings.Contains(read(t, out, "a/report/index.html"), ".png\"") {
-		t.Error("the report leads to pictures that were left out")
+		t.Error("the report links to PNG files that were not published")
 	}
 }
 
-// Nodes that hold different logs are as loud on the index as a history that is not linearizable; so is what was not
-// decided.
+// The index flags diverged logs as prominently as a non-linearizable history. It also shows undecided checks.
 func TestSafetyOnTheIndex(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
 		{`"logs": "ok"`, `"logs": "violation"`, ">LOGS DIFFER<"},
@@ -394,12 +393,12 @@ func TestSafetyOnTheIndex(t *testing.T) {
 		}
 		publish(t, filepath.Join(home, "site"), site.Options{}, dir)
 		if page := read(t, home, "site", "index.html"); !strings.Contains(page, c.want) {
-			t.Errorf("%s: the index does not say %q", c.to, c.want)
+			t.Errorf("%s: the index does not contain %q", c.to, c.want)
 		}
 	}
 }
 
-// The index counts as unlost what could be checked, as the report does.
+// Like the report, the index relates lost writes to the writes that could be checked.
 func TestTheIndexCountsWhatWasChecked(t *testing.T) {
 	home := t.TempDir()
 	dir := makeResult(t, home, "a", resulttest.Options{Amend: func(s *result.Summary, _ *[]result.Trial) {
@@ -407,6 +406,6 @@ func TestTheIndexCountsWhatWasChecked(t *testing.T) {
 	}}, nil)
 	publish(t, filepath.Join(home, "site"), site.Options{}, dir)
 	if page := read(t, home, "site", "index.html"); !strings.Contains(page, ">0 of 42 lost<") {
-		t.Error("the index does not say that 42 writes could be checked")
+		t.Error("the index does not report 42 checked writes")
 	}
 }
