@@ -86,7 +86,7 @@ func files(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-func TestTheSameFilesGiveTheSameBytes(t *testing.T) {
+func TestRenderIsDeterministic(t *testing.T) {
 	t.Parallel()
 	exchange := reporttest.Write(t, func(dir string) error {
 		return resulttest.WriteExchange(dir, resulttest.ExchangeOptions{})
@@ -113,7 +113,7 @@ func TestTheSameFilesGiveTheSameBytes(t *testing.T) {
 	}
 }
 
-func TestThePage(t *testing.T) {
+func TestPageContent(t *testing.T) {
 	shared := reportOf(t, reporttest.Small())
 	html := reporttest.Read(t, shared.Page)
 	for _, run := range []string{"✓ Valid", "seed 1", "commit <code>", "Acknowledged writes lost",
@@ -158,7 +158,7 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 	}
 }
 
-func TestALostWriteStampsAgainstTheVerdict(t *testing.T) {
+func TestLostWriteOverridesStoredVerdict(t *testing.T) {
 	o := reporttest.Small()
 	o.Verdict = result.VerdictUnsafe
 	dir := reporttest.WriteTrials(t, o)
@@ -174,7 +174,7 @@ func TestALostWriteStampsAgainstTheVerdict(t *testing.T) {
 }
 
 // A check does not pass if it is incomplete or if another check contradicts it.
-func TestOnlyAFinishedCheckPasses(t *testing.T) {
+func TestOnlyCompletedSafetyCheckPasses(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		from, to string
@@ -218,7 +218,7 @@ func TestFewTrialsGiveAnObservedMedian(t *testing.T) {
 	reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), "!outage p95")
 }
 
-func TestADamagedResultGivesNoReport(t *testing.T) {
+func TestRenderRejectsTruncatedResult(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{result.TrialsFile, result.OpsFile, result.SummaryFile, result.TimelineFile} {
 		dir := reporttest.WriteTrials(t, reporttest.Small())
@@ -239,7 +239,7 @@ func TestADamagedResultGivesNoReport(t *testing.T) {
 }
 
 // Rendering also validates the records that the page does not use.
-func TestADamageThatNobodySeesGivesNoReport(t *testing.T) {
+func TestRenderRejectsCorruptUnusedRecords(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{result.OpsFile, result.IntervalsFile} {
 		dir := reporttest.Write(t, func(dir string) error {
@@ -256,7 +256,7 @@ func TestADamageThatNobodySeesGivesNoReport(t *testing.T) {
 	}
 }
 
-func TestWhatIsMissingIsMarked(t *testing.T) {
+func TestReportNotesMissingFiles(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.WriteTrials(t, reporttest.Small())
 	for _, name := range []string{result.ChecksumsFile, result.OpsFile, result.EventsFile, result.TimelineFile} {
@@ -293,7 +293,7 @@ func TestRenderKeepsUserFilesInReportDirectory(t *testing.T) {
 	}
 }
 
-func TestAnEmptySummaryIsInvalid(t *testing.T) {
+func TestEmptySummaryIsInvalid(t *testing.T) {
 	dir := t.TempDir()
 	w, err := result.Create(dir)
 	if err != nil {

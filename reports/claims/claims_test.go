@@ -15,68 +15,68 @@ import (
 )
 
 // fixture is a site directory with a small result called run and a Markdown file.
-type desk struct {
+type fixture struct {
 	t      *testing.T
 	dir    string
 	result *result.Result
 }
 
-func newDesk(t *testing.T, verdict result.Verdict) *desk {
+func newFixture(t *testing.T, verdict result.Verdict) *fixture {
 	t.Helper()
-	d := &desk{t: t, dir: t.TempDir()}
-	run := filepath.Join(d.dir, "run")
+	fx := &fixture{t: t, dir: t.TempDir()}
+	run := filepath.Join(fx.dir, "run")
 	if err := resulttest.Write(run, resulttest.Options{
 		Trials: 6, Noops: 1, RatePS: 50, SteadyS: 8, Verdict: verdict,
 	}); err != nil {
 		t.Fatal(err)
 	}
 	var err error
-	if d.result, err = result.Open(run); err != nil {
+	if fx.result, err = result.Open(run); err != nil {
 		t.Fatal(err)
 	}
-	return d
+	return fx
 }
 
-func (d *desk) write(text string) string {
-	d.t.Helper()
-	file := filepath.Join(d.dir, "text.md")
+func (fx *fixture) write(text string) string {
+	fx.t.Helper()
+	file := filepath.Join(fx.dir, "text.md")
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
-		d.t.Fatal(err)
+		fx.t.Fatal(err)
 	}
 	return file
 }
 
-const head = "<!-- claims:\nrun = run\ntcp = run.arms[transport=tcp]\n-->\n"
+const header = "<!-- claims:\nrun = run\ntcp = run.arms[transport=tcp]\n-->\n"
 
 // check runs claims.Check on the text, after the header that defines the sources.
-func (d *desk) says(text string) ([]claims.Finding, error) {
-	return claims.Check([]string{d.write(head + text)})
+func (fx *fixture) check(text string) ([]claims.Finding, error) {
+	return claims.Check([]string{fx.write(header + text)})
 }
 
-func TestClaimHoldsUntilTextOrDataChange(t *testing.T) {
-	d := newDesk(t, "")
-	p50 := *d.result.Summary.Arms[0].Steady.ResponseUs.P50
+func TestCheckDetectsMismatchAndWriteFixesIt(t *testing.T) {
+	fx := newFixture(t, "")
+	p50 := *fx.result.Summary.Arms[0].Steady.ResponseUs.P50
 	right := fmt.Sprintf("p50 is <!-- claim: tcp.steady.response_us.p50 / 1000 %%.2f -->%.2f<!-- /claim --> ms\n",
 		p50/1000)
-	findings, err := d.says(right)
+	findings, err := fx.check(right)
 	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds || findings[0].Line != 5 {
 		t.Fatalf("got %+v, %v", findings, err)
 	}
-	findings, err = d.says(strings.Replace(right, " ms", "0 ms", 1)) // outside the markers, so not checked
+	findings, err = fx.check(strings.Replace(right, " ms", "0 ms", 1)) // outside the markers, so not checked
 	if err != nil || findings[0].State != claims.Holds {
 		t.Errorf("got %+v, %v, want only the text between the markers to be checked", findings, err)
 	}
 	wrong := strings.Replace(right, "<!-- /claim", "1<!-- /claim", 1)
-	findings, err = d.says(wrong)
+	findings, err = fx.check(wrong)
 	if err != nil || findings[0].State != claims.Parted || !strings.Contains(findings[0].Why, "the text says") {
 		t.Fatalf("got %+v, %v, want a mismatch", findings, err)
 	}
-	file := d.write(head + wrong)
+	file := fx.write(header + wrong)
 	if changed, err := claims.Write([]string{file}); err != nil || len(changed) != 1 {
 		t.Fatalf("write: got %v, %v", changed, err)
 	}
-	if data, _ := os.ReadFile(file); string(data) != head+right {
-		t.Errorf("file after Write: got %q, want %q", data, head+right)
+	if data, _ := os.ReadFile(file); string(data) != header+right {
+		t.Errorf("file after Write: got %q, want %q", data, header+right)
 	}
 	if changed, err := claims.Write([]string{file}); err != nil || len(changed) != 0 {
 		t.Errorf("second Write: got %v, %v, want no changes", changed, err)
@@ -85,7 +85,7 @@ func TestClaimHoldsUntilTextOrDataChange(t *testing.T) {
 
 // Users' documents contain this output, so it must not follow the style of the reports.
 func TestCountKeepsItsSpaces(t *testing.T) {
-	findings, err := newDesk(t, "").says(
+	findings, err := newFixture(t, "").check(
 		"<!-- claim: tcp.faults[leader-kill].trials * 2000 count -->12\u00a0000<!-- /claim -->\n")
 	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds {
 		t.Errorf("got %+v, %v", findings, err)
@@ -93,13 +93,13 @@ func TestCountKeepsItsSpaces(t *testing.T) {
 }
 
 func TestTemplate(t *testing.T) {
-	d := newDesk(t, "")
-	arm := d.result.Summary.Arms[0]
+	fx := newFixture(t, "")
+	arm := fx.result.Summary.Arms[0]
 	template := "| a | b |\n| --- | --- |\n" +
 		"| {tcp.name} | {tcp.faults[leader-kill].trials} |\n| {tcp.safety.acked comma} | 1 |"
 	body := fmt.Sprintf("| a | b |\n| --- | --- |\n| transport=tcp | 6 |\n| %d,%03d | 1 |",
 		arm.Safety.Acked/1000, arm.Safety.Acked%1000)
-	findings, err := d.says("<!-- claim:\n" + template + "\n-->\n" + body + "\n<!-- /claim -->\n")
+	findings, err := fx.check("<!-- claim:\n" + template + "\n-->\n" + body + "\n<!-- /claim -->\n")
 	if err != nil || len(findings) != 3 {
 		t.Fatalf("got %+v, %v", findings, err)
 	}
@@ -109,17 +109,17 @@ func TestTemplate(t *testing.T) {
 		}
 	}
 	other := strings.Replace(body, "| 6", "| 7", 1)
-	findings, err = d.says("<!-- claim:\n" + template + "\n-->\n" + other + "\n<!-- /claim -->\n")
+	findings, err = fx.check("<!-- claim:\n" + template + "\n-->\n" + other + "\n<!-- /claim -->\n")
 	if err != nil || findings[1].State != claims.Parted || findings[0].State != claims.Holds || findings[1].Line != 13 {
 		t.Errorf("got %+v, %v, want a mismatch in the second value", findings, err)
 	}
 }
 
 func TestRepeatedLines(t *testing.T) {
-	d := newDesk(t, "")
+	fx := newFixture(t, "")
 	template := "| at | rest |\n$n in 1 64: $to in add sub: | $n $to $name | {$n * 2 %d} |\nend"
 	body := "| at | rest |\n| 1 add $name | 2 |\n| 1 sub $name | 2 |\n| 64 add $name | 128 |\n| 64 sub $name | 128 |\nend"
-	findings, err := d.says("<!-- claim:\n" + template + "\n-->\n" + body + "\n<!-- /claim -->\n")
+	findings, err := fx.check("<!-- claim:\n" + template + "\n-->\n" + body + "\n<!-- /claim -->\n")
 	if err != nil || len(findings) != 4 {
 		t.Fatalf("got %+v, %v", findings, err)
 	}
@@ -129,16 +129,16 @@ func TestRepeatedLines(t *testing.T) {
 		}
 	}
 	for _, line := range []string{"$n in: | {1 %d} |", "$n in 1 2", "$1 in 1: | {1 %d} |", "$n: | {1 %d} |"} {
-		if _, err := d.says("<!-- claim:\n" + line + "\n-->\nx\n<!-- /claim -->\n"); err == nil {
+		if _, err := fx.check("<!-- claim:\n" + line + "\n-->\nx\n<!-- /claim -->\n"); err == nil {
 			t.Errorf("%q: got no error", line)
 		}
 	}
 }
 
 func TestExpressions(t *testing.T) {
-	d := newDesk(t, "")
+	fx := newFixture(t, "")
 	worst, silent, kills := 0.0, 0.0, 0
-	for _, trial := range d.result.Trials {
+	for _, trial := range fx.result.Trials {
 		if trial.Arm == "transport=tcp" && trial.Kind == "leader-kill" {
 			worst, silent, kills = max(worst, trial.OutageMs), max(silent, trial.LeaderlessMs), kills+1
 		}
@@ -160,16 +160,16 @@ func TestExpressions(t *testing.T) {
 		"1200 us":       "1.20 ms",
 		"1.5 ms":        "1.50 ms",
 	} {
-		findings, err := d.says("<!-- claim: " + expression + " -->" + want + "<!-- /claim -->\n")
+		findings, err := fx.check("<!-- claim: " + expression + " -->" + want + "<!-- /claim -->\n")
 		if err != nil || findings[0].State != claims.Holds {
 			t.Errorf("%s: got %+v, %v, want %q", expression, findings, err, want)
 		}
 	}
 }
 
-func TestBrokenClaims(t *testing.T) {
-	d := newDesk(t, "")
-	for text, says := range map[string]string{
+func TestMalformedClaimsAreRejected(t *testing.T) {
+	fx := newFixture(t, "")
+	for text, wantText := range map[string]string{
 		"<!-- claim: tcp.steady.respons_us.p50 us -->1<!-- /claim -->":            "no field respons_us",
 		"<!-- claim: run.arms[transport=udp].name -->1<!-- /claim -->":            "there is no field transport",
 		"<!-- claim: run.arms[name=transport=udp].name -->1<!-- /claim -->":       "a list of 0",
@@ -192,76 +192,76 @@ func TestBrokenClaims(t *testing.T) {
 		"no mark at all":                                                          "no claim in any of the files",
 		"```\n<!-- claim: run.verdict -->not ok<!-- /claim -->\n```":              "no claim in any of the files",
 	} {
-		findings, err := d.says(text + "\n")
-		if !errors.Is(err, claims.ErrQuery) || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: got %+v, %v, want ErrQuery containing %q", text, findings, err, says)
+		findings, err := fx.check(text + "\n")
+		if !errors.Is(err, claims.ErrQuery) || !strings.Contains(err.Error(), wantText) {
+			t.Errorf("%s: got %+v, %v, want ErrQuery containing %q", text, findings, err, wantText)
 		}
-		file := d.write(head + text + "\n")
+		file := fx.write(header + text + "\n")
 		if _, err := claims.Write([]string{file}); err == nil {
 			t.Errorf("%s: Write succeeded, want an error", text)
 		}
-		if data, _ := os.ReadFile(file); string(data) != head+text+"\n" {
+		if data, _ := os.ReadFile(file); string(data) != header+text+"\n" {
 			t.Errorf("%s: the file was changed to %q", text, data)
 		}
 	}
 }
 
-func TestResultThatDoesNotHoldIsNotQuoted(t *testing.T) {
+func TestInvalidResultCannotBeQuotedUnlessDeclared(t *testing.T) {
 	for _, verdict := range []result.Verdict{result.VerdictInvalid, result.VerdictUnsafe} {
-		d := newDesk(t, verdict)
+		fx := newFixture(t, verdict)
 		quote := "<!-- claim: tcp.name -->transport=tcp<!-- /claim -->\n"
-		findings, err := d.says(quote)
+		findings, err := fx.check(quote)
 		if err != nil || findings[0].State != claims.Parted || !strings.Contains(findings[0].Why, string(verdict)) {
 			t.Errorf("%s: got %+v, %v, want a mismatch", verdict, findings, err)
 		}
-		if _, err := claims.Write([]string{d.write(head + quote)}); !errors.Is(err, claims.ErrQuery) {
+		if _, err := claims.Write([]string{fx.write(header + quote)}); !errors.Is(err, claims.ErrQuery) {
 			t.Errorf("%s: Write returned %v, want ErrQuery", verdict, err)
 		}
-		said := strings.Replace(head, "run = run", "run = run (invalid)", 1)
-		findings, err = claims.Check([]string{d.write(said + quote)})
+		declared := strings.Replace(header, "run = run", "run = run (invalid)", 1)
+		findings, err = claims.Check([]string{fx.write(declared + quote)})
 		if err != nil || findings[0].State != claims.Holds {
 			t.Errorf("%s, declared as invalid: got %+v, %v, want a match", verdict, findings, err)
 		}
 	}
-	d := newDesk(t, "")
-	said := strings.Replace(head, "run = run", "run = run (invalid)", 1)
-	if _, err := claims.Check([]string{d.write(said)}); err == nil {
+	fx := newFixture(t, "")
+	declared := strings.Replace(header, "run = run", "run = run (invalid)", 1)
+	if _, err := claims.Check([]string{fx.write(declared)}); err == nil {
 		t.Error("got no error for a valid result that is declared as invalid")
 	}
 }
 
 // The verdict may come from an older release that ignored the log comparison stored in the same summary.
 func TestResultWithDifferentLogsIsNotQuoted(t *testing.T) {
-	d := newDesk(t, "")
-	path := filepath.Join(d.dir, "run", result.SummaryFile)
+	fx := newFixture(t, "")
+	path := filepath.Join(fx.dir, "run", result.SummaryFile)
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	data = []byte(strings.Replace(string(data), `"logs": "ok"`, `"logs": "violation"`, 1))
 	if err := errors.Join(os.WriteFile(path, data, 0o644),
-		os.Remove(filepath.Join(d.dir, "run", result.ChecksumsFile))); err != nil {
+		os.Remove(filepath.Join(fx.dir, "run", result.ChecksumsFile))); err != nil {
 		t.Fatal(err)
 	}
-	findings, err := d.says("<!-- claim: tcp.name -->transport=tcp<!-- /claim -->\n")
+	findings, err := fx.check("<!-- claim: tcp.name -->transport=tcp<!-- /claim -->\n")
 	if err != nil || findings[0].State != claims.Parted || !strings.Contains(findings[0].Why, "unsafe") {
 		t.Errorf("got %+v, %v, want a mismatch", findings, err)
 	}
 }
 
-func TestSectionOfAReportIsVouchedFor(t *testing.T) {
-	d := newDesk(t, "")
-	if _, err := site.Publish(d.dir, nil, site.Options{}); err != nil {
+func TestQuotedReportSectionIsChecksummed(t *testing.T) {
+	fx := newFixture(t, "")
+	if _, err := site.Publish(fx.dir, nil, site.Options{}); err != nil {
 		t.Fatal(err)
 	}
-	file := d.write(head + "<!-- claim:\n{run.report[Verdict]}\n-->\nx\n<!-- /claim -->\n")
+	file := fx.write(header + "<!-- claim:\n{run.report[Verdict]}\n-->\nx\n<!-- /claim -->\n")
 	if _, err := claims.Write([]string{file}); err != nil {
 		t.Fatal(err)
 	}
 	if data, _ := os.ReadFile(file); !strings.Contains(string(data), "Without faults") {
 		t.Errorf("got %q, want the verdict", data)
 	}
-	report := filepath.Join(d.dir, "run", "report", "report.md")
+	report := filepath.Join(fx.dir, "run", "report", "report.md")
 	data, err := os.ReadFile(report)
 	if err != nil {
 		t.Fatal(err)
@@ -272,14 +272,14 @@ func TestSectionOfAReportIsVouchedFor(t *testing.T) {
 	if _, err := claims.Check([]string{file}); err == nil || !strings.Contains(err.Error(), "changed since") {
 		t.Errorf("modified report: got %v, want a checksum error", err)
 	}
-	if _, err := d.says("<!-- claim: run.report[Weather] -->x<!-- /claim -->"); err == nil {
+	if _, err := fx.check("<!-- claim: run.report[Weather] -->x<!-- /claim -->"); err == nil {
 		t.Error("got no error for a missing section")
 	}
 }
 
-func TestTemplatesInAFileBeside(t *testing.T) {
-	d := newDesk(t, "")
-	figures := filepath.Join(d.dir, "pages", "figures.txt")
+func TestTemplatesInSeparateFile(t *testing.T) {
+	fx := newFixture(t, "")
+	figures := filepath.Join(fx.dir, "pages", "figures.txt")
 	if err := os.Mkdir(filepath.Dir(figures), 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -294,7 +294,7 @@ func TestTemplatesInAFileBeside(t *testing.T) {
 	write(templates)
 	right := "after <!-- claim: pages/figures.txt#kills -->6<!-- /claim --> kills\n" +
 		"<!-- claim: pages/figures.txt#table -->\n| [transport=tcp](run/report) |\n<!-- /claim -->\n"
-	file := d.write(strings.Replace(right, "6", "7", 1))
+	file := fx.write(strings.Replace(right, "6", "7", 1))
 	findings, err := claims.Check([]string{file})
 	if err != nil || len(findings) != 3 || findings[0].State != claims.Parted || findings[2].State != claims.Holds {
 		t.Fatalf("got %+v, %v, want three findings, of which the first is a mismatch", findings, err)
@@ -305,15 +305,15 @@ func TestTemplatesInAFileBeside(t *testing.T) {
 	if data, _ := os.ReadFile(file); string(data) != right {
 		t.Errorf("file after Write: got %q, want %q", data, right)
 	}
-	for text, says := range map[string]string{
+	for text, wantText := range map[string]string{
 		strings.Replace(templates, "[table]", "[tables]", 1): "has no template [table]",
 		strings.Replace(templates, "[table]", "[kills]", 1):  "duplicate template [kills]",
 		strings.Replace(templates, "../run", "../walk", 1):   "no such file",
 		"run\n": "is not NAME = PATH",
 	} {
 		write(text)
-		if _, err := claims.Check([]string{file}); !errors.Is(err, claims.ErrQuery) || !strings.Contains(err.Error(), says) {
-			t.Errorf("got %v, want an error containing %q", err, says)
+		if _, err := claims.Check([]string{file}); !errors.Is(err, claims.ErrQuery) || !strings.Contains(err.Error(), wantText) {
+			t.Errorf("got %v, want an error containing %q", err, wantText)
 		}
 	}
 }

@@ -93,7 +93,7 @@ func TestTitle(t *testing.T) {
 		"better in 6 and worse in 3 of 9 networks":                 quicTakes(where(lossy, .5, 1.3)),
 		"better in 3 and equivalent within 10% in 3 of 6 networks": busy,
 	} {
-		_, html := rendered(t, o)
+		_, html := renderStudy(t, o)
 		contains(t, html, want)
 	}
 }
@@ -109,7 +109,7 @@ func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 			}
 		}
 	}
-	_, html := rendered(t, o)
+	_, html := renderStudy(t, o)
 	contains(t, html, "inconclusive in 9 of 9 networks", "Inconclusive does not mean equal", "more runs needed")
 	if strings.Contains(html, "no difference") {
 		t.Error(`the page says "no difference" of an inconclusive comparison`)
@@ -142,7 +142,7 @@ func TestOverloadIsAResult(t *testing.T) {
 				}
 			}
 		}
-		dir, html := rendered(t, o)
+		dir, html := renderStudy(t, o)
 		contains(t, html, "✓ Valid", c.title, "50 ms and 3%: "+c.cell, "120/s of 200/s: overloaded")
 		contains(t, reporttest.Read(t, dir, "figures", "quic-over-tcp.csv"), "50,3,,,,")
 		s, err := network.Read(dir)
@@ -165,7 +165,7 @@ func TestInvalidNetworkHasNoNumbers(t *testing.T) {
 			s.Verdict = result.VerdictInvalid
 		}
 	}
-	dir, html := rendered(t, o)
+	dir, html := renderStudy(t, o)
 	contains(t, html, "in 8 of 8 networks", "1 of the 9 networks measured (50 ms, 3% loss)")
 	s, err := network.Read(dir)
 	if err != nil {
@@ -188,7 +188,7 @@ func TestPairedStudy(t *testing.T) {
 			s.Arms[1].SteadyRuns[i].TailMeanUs = (drift + 100) * where(lossy, .8, 1)(rtt, loss)
 		}
 	}
-	_, html := rendered(t, o)
+	_, html := renderStudy(t, o)
 	contains(t, html, "QUIC pays off from 1% loss; below that, use TCP", "at least 6 paired rounds",
 		"equivalent within 10% in 9 of 9 networks")
 	if strings.Contains(html, "outage, host lost") {

@@ -17,7 +17,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the golden files")
 
 // renderStudy writes a study and renders its page.
-func rendered(t *testing.T, o resulttest.NetworkOptions) (dir, html string) {
+func renderStudy(t *testing.T, o resulttest.NetworkOptions) (dir, html string) {
 	t.Helper()
 	dir = t.TempDir()
 	if err := resulttest.WriteNetworks(dir, o); err != nil {
@@ -43,9 +43,9 @@ func contains(t *testing.T, html string, all ...string) {
 	}
 }
 
-func TestTheMap(t *testing.T) {
+func TestNetworkMapGolden(t *testing.T) {
 	t.Parallel()
-	dir, html := rendered(t, resulttest.NetworkOptions{})
+	dir, html := renderStudy(t, resulttest.NetworkOptions{})
 	contains(t, html, "✓ Valid", "9 networks", "6 runs of each stack", "corrected for 9 comparisons",
 		"<code>raftmark report DIR</code>")
 	for _, name := range []string{"quic-over-tcp.svg", "quic-over-tcp.csv"} {
@@ -54,9 +54,9 @@ func TestTheMap(t *testing.T) {
 }
 
 // The page depends only on the networks' results, and rendering leaves other files in the directory untouched.
-func TestRenderedAgainItIsTheSame(t *testing.T) {
+func TestRenderIsIdempotent(t *testing.T) {
 	t.Parallel()
-	dir, first := rendered(t, resulttest.NetworkOptions{})
+	dir, first := renderStudy(t, resulttest.NetworkOptions{})
 	note := filepath.Join(dir, "figures", "note.txt")
 	if err := os.WriteFile(note, []byte("mine"), 0o600); err != nil {
 		t.Fatal(err)
@@ -77,7 +77,7 @@ func TestRenderedAgainItIsTheSame(t *testing.T) {
 }
 
 // Networks that are not measured yet stay empty, and the page counts them.
-func TestPartOfAStudy(t *testing.T) {
+func TestIncompleteStudy(t *testing.T) {
 	t.Parallel()
 	o := resulttest.NetworkOptions{}
 	dir := t.TempDir()
@@ -98,11 +98,11 @@ func TestPartOfAStudy(t *testing.T) {
 
 func TestOneNetwork(t *testing.T) {
 	t.Parallel()
-	_, html := rendered(t, resulttest.NetworkOptions{RoundTripsMs: []float64{10}, LossPercent: []float64{1}, Runs: 2})
+	_, html := renderStudy(t, resulttest.NetworkOptions{RoundTripsMs: []float64{10}, LossPercent: []float64{1}, Runs: 2})
 	contains(t, html, "1 network ", "fewer than three runs per stack")
 }
 
-func TestNetworksThatDoNotHoldAreCounted(t *testing.T) {
+func TestInvalidNetworksAreCounted(t *testing.T) {
 	t.Parallel()
 	invalid := func(wanted func(loss float64) bool) resulttest.NetworkOptions {
 		return resulttest.NetworkOptions{Amend: func(_, loss float64, s *result.Summary) {
@@ -111,19 +111,19 @@ func TestNetworksThatDoNotHoldAreCounted(t *testing.T) {
 			}
 		}}
 	}
-	_, html := rendered(t, invalid(func(loss float64) bool { return loss == 1 }))
+	_, html := renderStudy(t, invalid(func(loss float64) bool { return loss == 1 }))
 	contains(t, html, "3 of the 9 networks measured", "not valid",
 		"1 ms, 1% loss: TCP cubic: run 1: the machine was too busy")
 	if strings.Contains(html, "✓ Valid") {
 		t.Error("the whole study is marked as valid")
 	}
-	_, html = rendered(t, invalid(func(float64) bool { return true }))
+	_, html = renderStudy(t, invalid(func(float64) bool { return true }))
 	contains(t, html, `<h1 class="bad">INVALID</h1>`, "No network is valid, of 9 measured")
 }
 
-func TestRunsThatWereMadeOnceMoreAreCounted(t *testing.T) {
+func TestRepeatedRunsAreCounted(t *testing.T) {
 	t.Parallel()
-	_, html := rendered(t, resulttest.NetworkOptions{Amend: func(rtt, _ float64, s *result.Summary) {
+	_, html := renderStudy(t, resulttest.NetworkOptions{Amend: func(rtt, _ float64, s *result.Summary) {
 		if rtt == 10 {
 			s.Arms[0].Validity = append(s.Arms[0].Validity, result.MeasuredAgain+"run 1: the generator was late")
 		}
@@ -131,9 +131,9 @@ func TestRunsThatWereMadeOnceMoreAreCounted(t *testing.T) {
 	contains(t, html, "repeated: 3 with TCP cubic.", "✓ Valid")
 }
 
-func TestALostWriteIsTheTitle(t *testing.T) {
+func TestLostWriteMakesTitleUnsafe(t *testing.T) {
 	t.Parallel()
-	_, html := rendered(t, resulttest.NetworkOptions{Amend: func(rtt, loss float64, s *result.Summary) {
+	_, html := renderStudy(t, resulttest.NetworkOptions{Amend: func(rtt, loss float64, s *result.Summary) {
 		if rtt == 10 && loss == 3 {
 			s.Verdict, s.Arms[1].Safety.Lost = result.VerdictUnsafe, 2
 		}
@@ -141,9 +141,9 @@ func TestALostWriteIsTheTitle(t *testing.T) {
 	contains(t, html, `<h1 class="bad">UNSAFE</h1>`, "10 ms, 3% loss: QUIC: 2 acknowledged writes are lost.")
 }
 
-func TestWhoCannotCarryTheRateHasNoRatio(t *testing.T) {
+func TestOverloadedStackHasNoRatio(t *testing.T) {
 	t.Parallel()
-	dir, html := rendered(t, resulttest.NetworkOptions{Amend: func(rtt, loss float64, s *result.Summary) {
+	dir, html := renderStudy(t, resulttest.NetworkOptions{Amend: func(rtt, loss float64, s *result.Summary) {
 		if loss == 3 && rtt == 50 {
 			s.Arms[0].Steady.AchievedPerS = 120
 		}
@@ -155,7 +155,7 @@ func TestWhoCannotCarryTheRateHasNoRatio(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoStudy(t *testing.T) {
+func TestRenderRejectsMissingOrCorruptStudy(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	if _, err := network.Render(dir); !errors.Is(err, network.ErrNotStudy) {

@@ -12,7 +12,7 @@ import (
 
 // Multi-host results can be published and checked. A trend includes only the results whose hosts have the same
 // settings.
-func TestResultsOfSeveralHosts(t *testing.T) {
+func TestPublishMultiHostResults(t *testing.T) {
 	home := t.TempDir()
 	on := resulttest.Options{Hosts: []string{"me@vm1", "me@vm2", "vm3"}}
 	a, b := makeResult(t, home, "a", on, nth(0)), makeResult(t, home, "b", on, nth(1))

@@ -72,7 +72,7 @@ func nth(n int) func(*result.Manifest) {
 	}
 }
 
-func TestSiteIsAFunctionOfItsResults(t *testing.T) {
+func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nth(0))
 	b := makeResult(t, home, "b", resulttest.Options{Seed: 2}, nth(1))
@@ -104,7 +104,7 @@ func TestSiteIsAFunctionOfItsResults(t *testing.T) {
 
 var link = regexp.MustCompile(`(?:href|src)="([^"#]+)"`)
 
-func TestLinksLeadSomewhereAndNotOut(t *testing.T) {
+func TestLinksResolveWithinSite(t *testing.T) {
 	home := t.TempDir()
 	out := filepath.Join(home, "site")
 	publish(t, out, site.Options{Compare: [][2]string{{"a", "b"}}}, makeResult(t, home, "a", resulttest.Options{}, nth(0)),
@@ -139,8 +139,8 @@ func TestCheckFindsEachChange(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nil)
 	for name, c := range map[string]struct {
-		do   func(out string) error
-		says string
+		do       func(out string) error
+		wantText string
 	}{
 		"data": {
 			func(out string) error { return os.Truncate(filepath.Join(out, "a/trials.csv"), 99) },
@@ -159,13 +159,13 @@ func TestCheckFindsEachChange(t *testing.T) {
 			t.Fatal(err)
 		}
 		problems, err := site.Check(out)
-		if err != nil || !strings.Contains(strings.Join(problems, "\n"), c.says) {
-			t.Errorf("%s: got %q, %v, want %q", name, problems, err, c.says)
+		if err != nil || !strings.Contains(strings.Join(problems, "\n"), c.wantText) {
+			t.Errorf("%s: got %q, %v, want %q", name, problems, err, c.wantText)
 		}
 	}
 }
 
-func TestDamagedLaterIsAMarkedGap(t *testing.T) {
+func TestIndexMarksCorruptResult(t *testing.T) {
 	home := t.TempDir()
 	out := filepath.Join(home, "site")
 	publish(t, out, site.Options{Compare: [][2]string{{"a", "b"}}}, makeResult(t, home, "a", resulttest.Options{}, nil),
@@ -178,9 +178,9 @@ func TestDamagedLaterIsAMarkedGap(t *testing.T) {
 		t.Errorf("got %+v, want one valid and one corrupt result", p)
 	}
 	index := read(t, out, "index.html")
-	for _, says := range []string{"CORRUPT", "cannot be read: summary.json", "Cannot compare b with a"} {
-		if !strings.Contains(index, says) {
-			t.Errorf("the index does not contain %q", says)
+	for _, wantText := range []string{"CORRUPT", "cannot be read: summary.json", "Cannot compare b with a"} {
+		if !strings.Contains(index, wantText) {
+			t.Errorf("the index does not contain %q", wantText)
 		}
 	}
 	if strings.Contains(index, `href="a/`) || strings.Contains(index, `href="compare/`) || strings.Contains(index, out) {
@@ -228,14 +228,14 @@ func TestEveryResultHasACard(t *testing.T) {
 }
 
 // The index labels a result with its scenario name, or with its directory name if another result has the same scenario.
-func TestResultsAreCalledByWhatWasRun(t *testing.T) {
+func TestIndexLabelsResultsByScenario(t *testing.T) {
 	home := t.TempDir()
 	out := filepath.Join(home, "site")
-	call := func(name string) func(*result.Manifest) { return func(m *result.Manifest) { m.Name = name } }
+	named := func(name string) func(*result.Manifest) { return func(m *result.Manifest) { m.Name = name } }
 	publish(t, out, site.Options{},
-		makeResult(t, home, "1-alone", resulttest.Options{}, call("alone")),
-		makeResult(t, home, "2-twice", resulttest.Options{Seed: 2}, call("twice")),
-		makeResult(t, home, "3-twice", resulttest.Options{Seed: 3}, call("twice")))
+		makeResult(t, home, "1-alone", resulttest.Options{}, named("alone")),
+		makeResult(t, home, "2-twice", resulttest.Options{Seed: 2}, named("twice")),
+		makeResult(t, home, "3-twice", resulttest.Options{Seed: 3}, named("twice")))
 	index := read(t, out, "index.html")
 	for _, name := range []string{"alone", "2-twice", "3-twice"} {
 		if !strings.Contains(index, `/report/index.html">`+name+`</a></th>`) {
@@ -244,7 +244,7 @@ func TestResultsAreCalledByWhatWasRun(t *testing.T) {
 	}
 }
 
-func TestTrendJoinsOnlyWhatIsAlike(t *testing.T) {
+func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 	home := t.TempDir()
 	out := filepath.Join(home, "site")
 	other := func(n int, change func(*result.Manifest)) func(*result.Manifest) {
@@ -278,7 +278,7 @@ func TestTrendJoinsOnlyWhatIsAlike(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotPublished(t *testing.T) {
+func TestPublishRejectsInvalidInput(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nil)
 	mine := filepath.Join(home, "mine")
@@ -288,19 +288,19 @@ func TestWhatIsNotPublished(t *testing.T) {
 	}
 	full := filepath.Join(home, "full")
 	publish(t, full, site.Options{}, a)
-	namesake := makeResult(t, t.TempDir(), "a", resulttest.Options{Seed: 9}, nil)
+	sameName := makeResult(t, t.TempDir(), "a", resulttest.Options{Seed: 9}, nil)
 	for name, c := range map[string]struct {
-		out  string
-		dirs []string
-		o    site.Options
-		says string
+		out      string
+		dirs     []string
+		o        site.Options
+		wantText string
 	}{
 		"no arguments":   {filepath.Join(home, "n1"), nil, site.Options{}, "no result"},
 		"not a result":   {filepath.Join(home, "n2"), []string{t.TempDir()}, site.Options{}, "manifest.json is missing"},
 		"foreign index":  {mine, []string{a}, site.Options{}, "raftmark did not write"},
 		"into a result":  {a, []string{a}, site.Options{}, "is a result"},
-		"name in use":    {full, []string{namesake}, site.Options{}, "a different result named a"},
-		"duplicate name": {filepath.Join(home, "n3"), []string{a, namesake}, site.Options{}, "has the same name as"},
+		"name in use":    {full, []string{sameName}, site.Options{}, "a different result named a"},
+		"duplicate name": {filepath.Join(home, "n3"), []string{a, sameName}, site.Options{}, "has the same name as"},
 		"invalid name": {
 			filepath.Join(home, "n4"), []string{makeResult(t, home, "x y", resulttest.Options{}, nil)}, site.Options{},
 			"letters",
@@ -312,8 +312,8 @@ func TestWhatIsNotPublished(t *testing.T) {
 		"no such pair": {full, nil, site.Options{Compare: [][2]string{{"a", "z"}}}, "no result named z"},
 	} {
 		_, err := site.Publish(c.out, c.dirs, c.o)
-		if !errors.Is(err, site.ErrSource) || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: got %v, want %q", name, err, c.says)
+		if !errors.Is(err, site.ErrSource) || !strings.Contains(err.Error(), c.wantText) {
+			t.Errorf("%s: got %v, want %q", name, err, c.wantText)
 		}
 	}
 	if problems, err := site.Check(full); err != nil || len(problems) > 0 {
@@ -330,36 +330,36 @@ func TestThinResultsKeepTheirPage(t *testing.T) {
 		os.WriteFile(filepath.Join(a, "history", "logs.csv"), []byte("arm,run\n"), 0o644)); err != nil {
 		t.Fatal(err)
 	}
-	whole, lean := filepath.Join(home, "whole"), filepath.Join(home, "thin")
-	publish(t, whole, site.Options{}, a)
-	publish(t, lean, site.Options{Thin: true, Histories: true}, a)
-	if p := publish(t, lean, site.Options{}, a); len(p.Added) != 0 || p.Results != 1 {
+	fullSite, thin := filepath.Join(home, "whole"), filepath.Join(home, "thin")
+	publish(t, fullSite, site.Options{}, a)
+	publish(t, thin, site.Options{Thin: true, Histories: true}, a)
+	if p := publish(t, thin, site.Options{}, a); len(p.Added) != 0 || p.Results != 1 {
 		t.Errorf("the full result was added next to its thin copy: %+v", p)
 	}
 	for name, want := range map[string]bool{
 		"timeline.csv": false, "timeline.csv.gz": true, "ops.csv.gz": false, "trials.csv": true, "history/logs.csv": true,
 	} {
-		if _, err := os.Stat(filepath.Join(lean, "a", name)); (err == nil) != want {
+		if _, err := os.Stat(filepath.Join(thin, "a", name)); (err == nil) != want {
 			t.Errorf("%s is in the thin copy: %v, want %v", name, err == nil, want)
 		}
-		if _, err := os.Stat(filepath.Join(whole, "a", "history")); err == nil {
+		if _, err := os.Stat(filepath.Join(fullSite, "a", "history")); err == nil {
 			t.Error("histories were published without Options.Histories")
 		}
 	}
 	figure := "fig-slowest"
-	if !strings.Contains(read(t, whole, "a/report/index.html"), figure) ||
-		!strings.Contains(read(t, lean, "a/report/index.html"), figure) {
+	if !strings.Contains(read(t, fullSite, "a/report/index.html"), figure) ||
+		!strings.Contains(read(t, thin, "a/report/index.html"), figure) {
 		t.Error("the timeline is not drawn from the compressed file")
 	}
-	if err := os.WriteFile(filepath.Join(lean, "go.mod"), []byte("module results\n"), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join(thin, "go.mod"), []byte("module results\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if problems, err := site.Check(lean); err != nil || len(problems) > 0 {
+	if problems, err := site.Check(thin); err != nil || len(problems) > 0 {
 		t.Errorf("check: %q, %v", problems, err)
 	}
 }
 
-func TestForeignFilesAreLeftBehind(t *testing.T) {
+func TestPublishSkipsForeignFiles(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nil)
 	if err := os.WriteFile(filepath.Join(a, "notes.txt"), []byte("secret"), 0o644); err != nil {
@@ -399,7 +399,7 @@ func TestSafetyOnTheIndex(t *testing.T) {
 }
 
 // Like the report, the index relates lost writes to the writes that could be checked.
-func TestTheIndexCountsWhatWasChecked(t *testing.T) {
+func TestIndexCountsCheckedWrites(t *testing.T) {
 	home := t.TempDir()
 	dir := makeResult(t, home, "a", resulttest.Options{Amend: func(s *result.Summary, _ *[]result.Trial) {
 		s.Arms[0].Safety.Checkable, s.Arms[1].Safety.Checkable = 30, 12
