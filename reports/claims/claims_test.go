@@ -312,7 +312,8 @@ func TestTemplatesInSeparateFile(t *testing.T) {
 		"run\n": "is not NAME = PATH",
 	} {
 		write(text)
-		if _, err := claims.Check([]string{file}); !errors.Is(err, claims.ErrQuery) || !strings.Contains(err.Error(), wantText) {
+		if _, err := claims.Check([]string{file}); !errors.Is(err, claims.ErrQuery) ||
+			!strings.Contains(err.Error(), wantText) {
 			t.Errorf("got %v, want an error containing %q", err, wantText)
 		}
 	}
