@@ -23,7 +23,8 @@ type tiedCluster struct {
 // newTiedCluster starts the servers. If members is not zero, it is the uncommitted configuration in each log.
 func newTiedCluster(t *testing.T, nodes int, members raft.Configuration, unordered ...raft.NodeID) *tiedCluster {
 	t.Helper()
-	o := rafttest.Options{Nodes: nodes, Config: raft.Config{ElectionTicksMax: 10}, Disks: map[raft.NodeID]rafttest.Disk{}}
+	o := rafttest.Options{Nodes: nodes, Config: raft.Config{ElectionTicksMax: 10}}
+	o.Disks = map[raft.NodeID]rafttest.Disk{}
 	for id := range raft.NodeID(nodes) {
 		disk := rafttest.Disk{HardState: raft.HardState{Term: 1}, Terms: []raft.Term{1}}
 		if !members.IsZero() {
