@@ -27,6 +27,7 @@ type Peer struct {
 	mu       sync.Mutex
 	address  string
 	incoming [transport.LaneCount]*incoming
+	failures dialFailures
 	// answered is the remote process that accepted the last dial. duplicates lists the processes refused as duplicates.
 	answered   process
 	duplicates []duplicateProcess

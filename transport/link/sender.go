@@ -112,6 +112,7 @@ func (s *sender) connect() (Outgoing, error) {
 	if err == nil {
 		s.out, s.took = out, time.Since(s.begun)
 		p.noteAccepted(s.begun)
+		p.failures = dialFailures{}
 		select {
 		case <-s.kicked: // discard a pending redial signal, since the sender is now connected
 		default:
@@ -134,6 +135,7 @@ func (s *sender) failed(err error) {
 	n.Dropped(transport.DropDisconnected, s.queue.Drop())
 	n.options.Logger.Debug("not connected", "node", n.options.Self, "peer", s.peer.id, "lane", s.lane.String(),
 		"err", err)
+	s.warnUnreachable(err)
 }
 
 // rest waits for the backoff before the next attempt, or until s.kicked is signaled. err is the last attempt's error.

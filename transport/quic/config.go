@@ -20,6 +20,10 @@ const streamsMax = transport.LaneCount - 1 + transport.AppendStreamsMax
 // reader keeps up.
 const streamWindowFirst = 1 << 20
 
+// packetBytesFirst is the initial UDP payload size: the minimum that a path must carry (RFC 9000 §14). Path MTU
+// discovery raises it after the handshake. quic-go's default of 1280 does not fit a VPN with an MTU of 1280.
+const packetBytesFirst = 1200
+
 // quietBufferWarning is the environment variable that suppresses quic-go's buffer size warning. New logs its own
 // warning, and [Status] reports the granted sizes.
 const quietBufferWarning = "QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING"
@@ -74,6 +78,7 @@ func (t *Transport) config() *quicgo.Config {
 		MaxStreamReceiveWindow:         window,
 		InitialConnectionReceiveWindow: (streamsMax + 1) * first,
 		MaxConnectionReceiveWindow:     (streamsMax + 1) * window,
+		InitialPacketSize:              packetBytesFirst,
 		MaxIncomingStreams:             1,
 		MaxIncomingUniStreams:          streamsMax,
 		EnableDatagrams:                true,

@@ -45,6 +45,8 @@
 // (QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING, unless already set) and logs its own. [Transport.Status] reports the granted
 // sizes.
 //
+// Packets start at 1200 bytes. Each node then discovers the path MTU of its direction (RFC 8899).
+//
 // # Heartbeats as datagrams
 //
 // With Options.HeartbeatDatagrams, heartbeats and their replies that fit in a packet are not retransmitted, and bypass

@@ -41,7 +41,7 @@ type outgoing struct {
 func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.Lane) (link.Outgoing, error) {
 	c, err := t.connection(ctx, peer)
 	if err != nil {
-		return nil, err
+		return nil, dialError{err}
 	}
 	o := &outgoing{
 		conn: c.Conn, incarnation: c.incarnation,
@@ -61,6 +61,19 @@ func (t *Transport) dial(ctx context.Context, peer *link.Peer, lane transport.La
 		}
 	}
 	return o, nil
+}
+
+// dialError is a failure to connect. UDP reports no errors, so most causes look like a timeout.
+type dialError struct{ error }
+
+// Unwrap returns the cause.
+func (e dialError) Unwrap() error { return e.error }
+
+// LikelyCauses explains the failure in the warning about an unreachable peer.
+func (dialError) LikelyCauses() string {
+	return fmt.Sprintf("the peer is not running, has another address or does not use quic, a firewall blocks UDP, "+
+		"the path drops UDP payloads of %d bytes (MTU), or the round trip is longer than election_min allows",
+		packetBytesFirst)
 }
 
 // connect dials the peer and performs the handshake.
