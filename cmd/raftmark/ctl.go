@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/adminhttp"
+	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
 	"github.com/raftmark/raftmark/raft"
@@ -29,6 +30,9 @@ import (
 const (
 	askTimeout   = 2 * time.Second
 	adminDefault = "127.0.0.1:7201"
+	// startupDefault limits the wait for nodes that do not answer, unless --timeout is given. Otherwise, a wrong address
+	// would take a command's whole default timeout, which can be an hour.
+	startupDefault = 10 * time.Second
 )
 
 func newCtlCommand() *cobra.Command {
@@ -89,8 +93,16 @@ func (f *ctlFlags) client(cmd *cobra.Command) (*control.Client, context.Context,
 	if f.timeout <= 0 {
 		return nil, nil, nil, exit.Usage(fmt.Errorf("--timeout: %v, want more than 0", f.timeout))
 	}
-	ctx, cancel := context.WithTimeout(cmd.Context(), f.timeout)
+	ctx, cancel := context.WithTimeout(f.context(cmd), f.timeout)
 	return control.New(admins...), ctx, cancel, nil
+}
+
+// context returns the command's context, in which requests wait for nodes that are still starting.
+func (f *ctlFlags) context(cmd *cobra.Command) context.Context {
+	if cmd.Flags().Changed("timeout") {
+		return adminhttp.WithStartup(cmd.Context(), f.timeout)
+	}
+	return adminhttp.WithStartup(cmd.Context(), startupDefault)
 }
 
 // addresses returns the admin addresses to contact.
@@ -131,17 +143,23 @@ func (f *ctlFlags) do(cmd *cobra.Command, request func(context.Context, *control
 }
 
 // onEach sends a request to each node listed in --admin, one at a time. It continues after an error and returns all
-// errors.
+// errors. It retries the nodes that did not accept a connection, but never a request that a node may have received.
 func (f *ctlFlags) onEach(cmd *cobra.Command, request func(context.Context, *control.Client, string) error) error {
 	admins, err := f.addresses(cmd)
 	if err != nil {
 		return err
 	}
 	return f.do(cmd, func(ctx context.Context, c *control.Client) error {
-		var errs []error
-		for _, admin := range admins {
-			if err := request(ctx, c, admin); err != nil {
-				errs = append(errs, fmt.Errorf("%s: %w", admin, err))
+		errs := make([]error, len(admins))
+		retry := func(err error) bool { return adminhttp.NotSent(err) && adminhttp.Starting(ctx, err) }
+		for first := true; first || slices.ContainsFunc(errs, retry) && await.Pause(ctx, await.Every) == nil; first = false {
+			for i, admin := range admins {
+				if !first && !retry(errs[i]) {
+					continue
+				}
+				if errs[i] = request(ctx, c, admin); errs[i] != nil {
+					errs[i] = fmt.Errorf("%s: %w", admin, errs[i])
+				}
 			}
 		}
 		return exit.OneLine(errors.Join(errs...))

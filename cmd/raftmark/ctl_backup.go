@@ -57,9 +57,9 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 	report := cmd.OutOrStdout()
 	if path == "-" {
 		path, report = "standard output", cmd.ErrOrStderr()
-		h, size, err = d.To(cmd.Context(), cmd.OutOrStdout())
+		h, size, err = d.To(f.context(cmd), cmd.OutOrStdout())
 	} else {
-		h, size, err = d.ToFile(cmd.Context(), path)
+		h, size, err = d.ToFile(f.context(cmd), path)
 	}
 	endProgress()
 	if errors.Is(err, backup.ErrUnreachable) {

@@ -48,10 +48,10 @@ func newKeyCommands(f *ctlFlags) []*cobra.Command {
 	return []*cobra.Command{get, set}
 }
 
-// operate finds the leader and executes one operation on it.
+// operate finds the leader and executes one operation on it. The client repeats a write only if it was not applied.
 func (f *ctlFlags) operate(cmd *cobra.Command, op *loadgen.Op) error {
 	return f.do(cmd, func(ctx context.Context, c *control.Client) error {
-		now, err := c.Members(ctx)
+		now, err := c.AwaitMembers(ctx)
 		if err != nil {
 			return err
 		}

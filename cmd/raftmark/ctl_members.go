@@ -38,7 +38,7 @@ membership change can be in progress at a time.`,
 		asJSON := c.Flags().Bool("json", false, "print the full membership as JSON")
 		c.RunE = func(cmd *cobra.Command, _ []string) error {
 			return f.do(cmd, func(ctx context.Context, c *control.Client) error {
-				now, err := c.Members(ctx)
+				now, err := c.AwaitMembers(ctx)
 				return printMembers(cmd.OutOrStdout(), &now, err, *asJSON)
 			})
 		}

@@ -16,6 +16,8 @@ import (
 // The maximum sizes of a response body that is read into memory.
 const bodyBytesMax, errorBytesMax = 64 << 20, 1 << 20
 
+var errNotAdminPort = errors.New("this is not an admin port; raftmark cluster status lists them")
+
 // StatusError is a response with a status other than 200 OK.
 type StatusError struct {
 	Code   int
@@ -82,7 +84,7 @@ func Open(ctx context.Context, client *http.Client, method, address, path string
 		// net/http has no error type for a malformed response, so assume one if the connection itself did not fail.
 		var network net.Error
 		if replied.Load() && ctx.Err() == nil && !errors.As(err, &network) && !errors.Is(err, io.ErrUnexpectedEOF) {
-			err = fmt.Errorf("%w: this is not an admin port; raftmark cluster status lists them", err)
+			err = fmt.Errorf("%w: %w", err, errNotAdminPort)
 		}
 		return nil, TransportError{err}
 	}

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/raftmark/raftmark/internal/adminhttp"
@@ -89,6 +88,8 @@ func (c *Client) AwaitMembers(ctx context.Context) (server.MembersAnswer, error)
 type seen struct {
 	server.MembersAnswer
 	from string
+	// starting is set if no node responded, but one may still be starting; see adminhttp.Starting.
+	starting bool
 }
 
 func (c *Client) look(ctx context.Context) (seen, error) {
@@ -131,6 +132,7 @@ func (c *Client) look(ctx context.Context) (seen, error) {
 		}
 	}
 	if best.Node == raft.None {
+		best.starting = slices.ContainsFunc(errs, func(err error) bool { return adminhttp.Starting(ctx, err) })
 		return best, fmt.Errorf("%w: %s", ErrNoAnswer, oneLine(errors.Join(errs...)))
 	}
 	return best, fmt.Errorf("%w: reported by node %d in term %d", ErrNoLeader, best.Node, best.Term)
@@ -326,7 +328,7 @@ func (c *Client) leaderWithin(ctx context.Context) (seen, error) {
 		if lastErr != nil && err != nil && ctx.Err() != nil {
 			return last, lastErr
 		}
-		if err == nil || errors.Is(err, ErrNoAnswer) {
+		if err == nil || errors.Is(err, ErrNoAnswer) && !now.starting {
 			return now, err
 		}
 		last, lastErr = now, err
@@ -336,7 +338,7 @@ func (c *Client) leaderWithin(ctx context.Context) (seen, error) {
 	}
 }
 
-// atLeader sends a request to the leader, and retries after transient rejections.
+// atLeader sends a request to the leader, and retries after transient rejections and failures to connect.
 func (c *Client) atLeader(ctx context.Context, path string, body func(server.ClusterID) any, into any) error {
 	for {
 		now, err := c.leaderWithin(ctx)
@@ -344,7 +346,7 @@ func (c *Client) atLeader(ctx context.Context, path string, body func(server.Clu
 			return err
 		}
 		err = c.call(ctx, now.from, http.MethodPost, path, body(now.ClusterID), into)
-		if !isTransient(err) || pause(ctx) != nil {
+		if !isTransient(err) && !adminhttp.NotSent(err) || pause(ctx) != nil {
 			return err
 		}
 	}
@@ -380,10 +382,10 @@ func ask[T any](ctx context.Context, c *Client, address, method, path string, bo
 }
 
 // call makes one request. If there is no response, the error wraps ErrUnknown, unless the request is a GET or the
-// connection was refused.
+// connection could not be opened.
 func (c *Client) call(ctx context.Context, address, method, path string, body, into any) error {
 	err := adminhttp.Call(ctx, c.http, method, address, path, body, into)
-	if errors.As(err, new(adminhttp.TransportError)) && method != http.MethodGet && !errors.Is(err, syscall.ECONNREFUSED) {
+	if errors.As(err, new(adminhttp.TransportError)) && method != http.MethodGet && !adminhttp.NotSent(err) {
 		return fmt.Errorf("%w: %w", ErrUnknown, err)
 	}
 	var status *adminhttp.StatusError

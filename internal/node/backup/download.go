@@ -121,17 +121,19 @@ func (d Download) run(ctx context.Context, rewind func(received int64) (io.Write
 				temporary = temporary || rejected.Code == http.StatusServiceUnavailable
 			}
 			t.cancel(nil)
+			temporary = temporary || failed[admin] == nil && adminhttp.Starting(ctx, err)
 			reasons = append(reasons, fmt.Sprintf("%s: %v", admin, err))
 		}
 		switch why := strings.Join(reasons, "; "); {
 		case ctx.Err() != nil:
 			return Header{}, 0, context.Cause(ctx)
+		case temporary && time.Now().Before(end):
+			time.Sleep(retryPause)
 		case !answered:
 			return Header{}, 0, fmt.Errorf("%w: %s", ErrUnreachable, why)
-		case !temporary || time.Now().After(end):
+		default:
 			return Header{}, 0, errors.New(why)
 		}
-		time.Sleep(retryPause)
 	}
 }
 

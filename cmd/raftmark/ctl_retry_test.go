@@ -1,0 +1,93 @@
+package main
+
+import (
+	"encoding/json"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/exit"
+	"github.com/raftmark/raftmark/internal/loopback"
+	"github.com/raftmark/raftmark/server"
+)
+
+// startingNode is an admin port that drops its first two requests, has no leader for two more, and then leads. It
+// counts the requests that change something, and drops them too.
+func startingNode(t *testing.T, client string) (address string, changes *atomic.Int32) {
+	var requests atomic.Int32
+	changes = new(atomic.Int32)
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		answer, n := server.MembersAnswer{Node: 1}, requests.Add(1)
+		answer.Members = []server.Member{{ID: 1, Peer: server.Peer{Client: client}}}
+		switch {
+		case r.Method != http.MethodGet && !strings.HasPrefix(r.URL.Path, "/backup"):
+			changes.Add(1)
+			panic(http.ErrAbortHandler)
+		case n <= 2:
+			panic(http.ErrAbortHandler)
+		case r.URL.Path != "/members":
+			http.Error(w, "reached the node", http.StatusBadRequest)
+			return
+		case n > 4:
+			answer.Leader = 1
+		}
+		_ = json.NewEncoder(w).Encode(answer)
+	}))
+	t.Cleanup(node.Close)
+	return node.Listener.Addr().String(), changes
+}
+
+func TestCtlWaitsForLeaderAndSendsChangesOnce(t *testing.T) {
+	store := loadServer(t)
+	store.Put("old", []byte("value"))
+	for _, c := range []struct {
+		command, says string
+		code          exit.Code
+		changes       int32
+	}{
+		{"set k v", "OK", 0, 0}, {"get old", "value", 0, 0}, {"members", "NODE", 0, 0},
+		{"backup " + filepath.Join(t.TempDir(), "b"), "reached the node", exit.RunError, 0},
+		{"members remove 2", "outcome unknown", exit.RunError, 1}, {"transfer", "outcome unknown", exit.RunError, 1},
+		{"snapshot", "outcome unknown", exit.RunError, 1},
+		{"faults add --op sync --stall", "outcome unknown", exit.RunError, 1},
+	} {
+		t.Run(strings.Fields(c.command)[0], func(t *testing.T) {
+			admin, changes := startingNode(t, store.Addr())
+			wantRun(t, int(c.code), c.says, strings.Fields("ctl "+c.command+" --timeout 1m --admin "+admin)...)
+			if got := changes.Load(); got != c.changes {
+				t.Errorf("the node received %d changes, want %d", got, c.changes)
+			}
+		})
+	}
+}
+
+func TestCtlRetriesNodeThatDoesNotListenYet(t *testing.T) {
+	var ports loopback.Ports
+	t.Cleanup(func() { _ = ports.Close() })
+	late, err := ports.Addresses(1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantRun(t, int(exit.RunError), "no node answers", "ctl", "set", "k", "v", "--timeout", "100ms", "--admin", late[0])
+
+	var requests atomic.Int32
+	var node http.Server
+	node.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		if requests.Add(1) == 1 { // the late node has refused a connection by now, because it is listed first
+			if l, err := net.Listen("tcp", late[0]); err == nil {
+				go func() { _ = node.Serve(l) }()
+			}
+		}
+		_ = json.NewEncoder(w).Encode(server.SnapshotAnswer{})
+	})
+	early := httptest.NewServer(node.Handler)
+	t.Cleanup(func() { early.Close(); _ = node.Close() })
+	wantRun(t, 0, "compacted", "ctl", "snapshot", "--admin", late[0]+","+early.Listener.Addr().String())
+	if got := requests.Load(); got != 2 {
+		t.Errorf("got %d requests, want one per node", got)
+	}
+}
