@@ -6,6 +6,8 @@ import (
 	"os"
 	"os/exec"
 	"syscall"
+
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // Pipes starts a process in its own process group, so that Ctrl-C reaches only the parent, and returns its standard
@@ -22,7 +24,7 @@ func Pipes(cmd *exec.Cmd) (in io.WriteCloser, out *os.File, err error) {
 		return nil, nil, errors.Join(err, in.Close(), cmd.Stdin.(io.Closer).Close())
 	}
 	cmd.Stdout = theirs
-	err = cmd.Start()
+	err = program.Pin(cmd).Start()
 	_ = theirs.Close() // the child has its own copy
 	if err != nil {
 		return nil, nil, errors.Join(err, out.Close())

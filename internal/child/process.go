@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"syscall"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // Spec describes a process to start.
@@ -43,7 +45,7 @@ func Start(s Spec, start func(*exec.Cmd) error) (*Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	cmd := exec.Command(s.Program, s.Args...)
+	cmd := program.Pin(exec.Command(s.Program, s.Args...))
 	cmd.Stdout, cmd.Stderr = output, output
 	cmd.Env = append(os.Environ(), s.Env...) // if a variable is repeated, the last value wins
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}

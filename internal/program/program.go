@@ -2,7 +2,6 @@ package program
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"slices"
 )
@@ -23,7 +22,7 @@ const (
 var ErrStartedAsNode = errors.New("this executable was started as a node but does not implement the node " +
 	"command: specify one that does, such as raftmark")
 
-// Own returns the path of this program.
+// Own is like [Path], but returns [ErrStartedAsNode] in a child process.
 func Own() (string, error) {
 	if len(os.Args) > 1 {
 		switch command := os.Args[1]; {
@@ -32,9 +31,5 @@ func Own() (string, error) {
 			return "", ErrStartedAsNode
 		}
 	}
-	path, err := os.Executable()
-	if err != nil {
-		return "", fmt.Errorf("find this executable: %w", err)
-	}
-	return path, nil
+	return Path()
 }

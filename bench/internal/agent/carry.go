@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"os/exec"
 	"path"
 	"sync"
@@ -15,6 +14,7 @@ import (
 	"github.com/hashicorp/yamux"
 
 	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // If the load generator runs on a remote host (the load host), the whole benchmark runs there. It connects to the other
@@ -27,7 +27,7 @@ import (
 // attach runs a process with its stdin and stdout connected to the call's stream. Its stderr goes to attachedLog.
 func (s *server) attach(call *stream, spec child.Spec) error {
 	if spec.Program == "" {
-		own, err := os.Executable()
+		own, err := program.Path()
 		if err != nil {
 			return call.answer(nil, err)
 		}
@@ -40,7 +40,7 @@ func (s *server) attach(call *stream, spec child.Spec) error {
 	defer func() { _ = words.Close() }()
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	cmd := exec.CommandContext(ctx, spec.Program, spec.Args...)
+	cmd := program.Pin(exec.CommandContext(ctx, spec.Program, spec.Args...))
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = call, words, &syscall.SysProcAttr{Setpgid: true}
 	in, err := cmd.StdinPipe()
 	if err != nil {
@@ -198,7 +198,7 @@ func Carried(
 	if err != nil {
 		return err
 	}
-	own, err := os.Executable()
+	own, err := program.Path()
 	if err != nil {
 		return err
 	}

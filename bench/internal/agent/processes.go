@@ -3,12 +3,12 @@ package agent
 import (
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // started identifies a process on the host.
@@ -43,7 +43,7 @@ func (s *server) run(spec child.Spec) (p *child.Process, err error) {
 		return nil, errors.New("the agent is shutting down")
 	}
 	if spec.Program == "" {
-		spec.Program, err = os.Executable()
+		spec.Program, err = program.Path()
 	} else {
 		_, err = s.within(spec.Program)
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/version"
 )
 
@@ -195,7 +196,10 @@ func with[In any](call *stream, r request, do func(*stream, In) error) error {
 }
 
 func (s *server) hello() (Hello, error) {
-	own, err := os.Executable()
+	own, err := program.Path()
+	if err == nil {
+		own, err = program.Image(own)
+	}
 	if err != nil {
 		return Hello{}, err
 	}

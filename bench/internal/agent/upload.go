@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // build is a raftmark executable for one platform.
@@ -36,9 +37,12 @@ func (o Options) builds() ([]build, error) {
 		}
 		all = append(all, build{file: file, platform: platform})
 	}
-	all = append(all, build{file: o.Program, platform: runtime.GOOS + "/" + runtime.GOARCH})
+	own, err := program.Image(o.Program)
+	if err != nil {
+		return nil, err
+	}
+	all = append(all, build{file: own, platform: runtime.GOOS + "/" + runtime.GOARCH})
 	for i := range all {
-		var err error
 		if all[i].hash, err = checksum.File(all[i].file); err != nil {
 			return nil, err
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/internal/version"
 )
@@ -108,16 +109,24 @@ func (b *Builder) Make(ctx context.Context, build *Build, log string) (err error
 		}
 		build.Path = b.built[build.Commit]
 	}
-	if info, err := buildinfo.ReadFile(build.Path); err == nil {
+	image, err := program.Image(build.Path)
+	if err != nil {
+		return err
+	}
+	if info, err := buildinfo.ReadFile(image); err == nil {
 		build.Cgo = version.Cgo(info)
 	}
-	build.SHA256, err = checksum.File(build.Path)
+	build.SHA256, err = checksum.File(image)
 	return err
 }
 
 // Verify returns an error if the executable has changed since [Builder.Make].
 func (b Build) Verify() error {
-	sum, err := checksum.File(b.Path)
+	image, err := program.Image(b.Path)
+	if err != nil {
+		return err
+	}
+	sum, err := checksum.File(image)
 	if err == nil && sum != b.SHA256 {
 		return fmt.Errorf("%s was replaced during the comparison; compare a copy of it", b.Name)
 	}

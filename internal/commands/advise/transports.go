@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // transportsScenario measures commit latency over each transport in interleaved runs.
@@ -26,9 +27,9 @@ runs: 4
 axes: {transport: [tls, quic]}
 `
 
-// Lab returns a function that benchmarks the transports on an emulated network. program is the path of the raftmark
-// executable that runs the scenario. The results are written to a temporary directory.
-func Lab(program string) func(context.Context, Network) ([]Transport, error) {
+// Lab returns a function that benchmarks the transports on an emulated network. executable is the path of the
+// raftmark that runs the scenario. The results are written to a temporary directory.
+func Lab(executable string) func(context.Context, Network) ([]Transport, error) {
 	return func(ctx context.Context, n Network) (all []Transport, err error) {
 		dir, err := os.MkdirTemp("", "raftmark-advise-")
 		if err != nil {
@@ -40,7 +41,7 @@ func Lab(program string) func(context.Context, Network) ([]Transport, error) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			return nil, err
 		}
-		cmd := exec.CommandContext(ctx, program, "bench", file, "-o", out, "-q")
+		cmd := program.Pin(exec.CommandContext(ctx, executable, "bench", file, "-o", out, "-q"))
 		cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // lets raftmark stop its children
 		cmd.WaitDelay = time.Minute
 		said, runErr := cmd.CombinedOutput()

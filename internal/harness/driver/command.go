@@ -11,6 +11,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // Command runs each request as a process. It implements [Client].
@@ -49,7 +51,7 @@ func (c Command) Send(ctx context.Context, r Request) (Reply, error) {
 
 // command returns a command that runs in its own process group. The group is killed when ctx is done.
 func (c Command) command(ctx context.Context, args []string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
+	cmd := program.Pin(exec.CommandContext(ctx, args[0], args[1:]...))
 	cmd.Dir, cmd.Env = c.Dir, append(os.Environ(), c.Env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Credential: c.User}
 	killWithParent(cmd.SysProcAttr)

@@ -13,6 +13,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // insideEnv is the environment variable that names the network namespace in which [Enter] was called.
@@ -68,11 +70,11 @@ func checkDevice() error {
 // Enter re-executes this program in new namespaces, with the same arguments and standard streams. It forwards signals
 // to the child, and returns its exit code.
 func Enter() (code int, err error) {
-	path, err := os.Executable()
+	path, err := program.Path()
 	if err != nil {
 		return 0, err
 	}
-	cmd := exec.Command(path, os.Args[1:]...)
+	cmd := program.Pin(exec.Command(path, os.Args[1:]...))
 	cmd.Args[0] = os.Args[0]
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	here, err := os.Readlink(threadNamespace)

@@ -6,13 +6,15 @@ import (
 	"os/exec"
 	"regexp"
 	"strings"
+
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // Missing returns the programs that the server needs but that are not installed on this host.
 func (p Product) Missing() (missing []string) {
-	for _, program := range p.Programs {
-		if _, err := exec.LookPath(program); err != nil {
-			missing = append(missing, program)
+	for _, name := range p.Programs {
+		if _, err := program.LookPath(name); err != nil {
+			missing = append(missing, name)
 		}
 	}
 	return missing

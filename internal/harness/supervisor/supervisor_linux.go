@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"os/signal"
 	"os/user"
 	"path/filepath"
@@ -21,6 +20,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // Main runs the supervisor process. It serves requests until its input is closed, and then kills the node's processes.
@@ -154,7 +154,7 @@ func (k *supervisor) start(o Options) error {
 }
 
 func (k *supervisor) startOne(c product.Command, o Options, files []*os.File) error {
-	path, err := exec.LookPath(c.Program)
+	path, err := program.LookPath(c.Program)
 	if err != nil {
 		return err
 	}

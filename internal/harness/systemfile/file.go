@@ -15,6 +15,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/token"
 
+	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/internal/textfile"
 	"github.com/raftmark/raftmark/loadgen"
@@ -38,6 +39,8 @@ type File struct {
 	// server and build are set by WithServer: server is the name of the server program in the file's commands, and build
 	// is the path of the executable that replaces it.
 	server, build string
+	// watch covers all clusters of the file, so that every arm and run starts the same programs.
+	watch *program.Watch
 	compiled
 }
 
@@ -75,7 +78,7 @@ func Parse(path string, raw []byte) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &File{source: path, here: here}
+	f := &File{source: path, here: here, watch: new(program.Watch)}
 	if f.text, err = textfile.Document(raw, formatVersion); err == nil {
 		err = textfile.Unmarshal(f.text, &f.spec)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile/expr"
+	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
@@ -220,7 +220,7 @@ func (b *binding) address(n product.Node, port int) (string, error) {
 // raftmarkProgram locates raftmark. It tries the current executable, then that executable's directory, and then PATH.
 func raftmarkProgram() string {
 	const name = "raftmark"
-	own, err := os.Executable()
+	own, err := program.Path()
 	if err != nil {
 		return name
 	}

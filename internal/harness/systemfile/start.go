@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/harness/driver"
 	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // plan holds the rendered files and commands of a node.
@@ -66,6 +68,27 @@ func (c *cluster) environment(s scope) (env []string, err error) {
 	return env, nil
 }
 
+// checkPrograms returns an error if one of the file's programs has changed since an earlier start. This program is
+// exempt, because its running image is started, unless a script or a wrapper starts it by its path.
+func (c *cluster) checkPrograms(p plan) error {
+	own, _ := program.Path() // after an error, the path is empty and passes the check
+	names, _ := c.programs(c.sample(c.vars))
+	names = slices.DeleteFunc(names, func(name string) bool { return name == own })
+	indirect := slices.Clone(p.files)
+	for _, process := range p.processes {
+		indirect = append(indirect, process.Args...)
+	}
+	if slices.ContainsFunc(indirect, regexp.MustCompile(regexp.QuoteMeta(own)+`($|[\s"'])`).MatchString) {
+		names = append(names, own)
+	}
+	for _, name := range names {
+		if err := c.watch.Check(name); err != nil {
+			return fmt.Errorf("%s: %w", c.source, err)
+		}
+	}
+	return nil
+}
+
 // Commands implements [product.Cluster]. It writes the node's files, and runs the init commands before the first start
 // and after the directory was wiped.
 func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
@@ -74,6 +97,9 @@ func (c *cluster) Commands(n product.Node) ([]product.Command, error) {
 	s.firstStart = c.starts[n.ID] == 0
 	c.mu.Unlock()
 	p, err := c.plan(s)
+	if err == nil {
+		err = c.checkPrograms(p)
+	}
 	if err != nil {
 		return nil, err
 	}

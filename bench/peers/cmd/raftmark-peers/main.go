@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
+	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/reports"
 )
 
@@ -35,6 +36,7 @@ type flags struct {
 }
 
 func main() {
+	program.RestoreName()
 	os.Exit(int(run(context.Background(), os.Args[1:], os.Stdout, os.Stderr)))
 }
 

@@ -3,13 +3,13 @@ package nats
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"runtime/debug"
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/peers/league/internal/embedded"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // Product returns the definition of NATS JetStream, loaded from its embedded YAML description.
@@ -30,7 +30,7 @@ func with(durability string) product.Product {
 // process, so that raftmark need not be installed.
 func file() *systemfile.File {
 	f := embedded.File("nats")
-	own, err := os.Executable()
+	own, err := program.Path()
 	if info, ok := debug.ReadBuildInfo(); err != nil || !ok || !strings.HasSuffix(info.Path, "/cmd/raftmark-peers") {
 		return f
 	}

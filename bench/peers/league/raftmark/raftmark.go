@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/peers/league/internal/embedded"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
+	"github.com/raftmark/raftmark/internal/program"
 )
 
 // Product returns the definition of raftmark, loaded from its embedded YAML description.
@@ -23,7 +24,7 @@ func Product() product.Product {
 }
 
 func version(ctx context.Context, binary string) (string, error) {
-	out, err := exec.CommandContext(ctx, binary, "version").Output()
+	out, err := program.Pin(exec.CommandContext(ctx, binary, "version")).Output()
 	if err != nil {
 		return "", fmt.Errorf("%s version: %w", binary, err)
 	}

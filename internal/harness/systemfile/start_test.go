@@ -1,0 +1,43 @@
+package systemfile
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/program"
+)
+
+func TestStartDetectsReplacedServer(t *testing.T) {
+	dir := t.TempDir()
+	file, err := Parse(filepath.Join(dir, "mine.yaml"), []byte(
+		"version: 1\nname: mine\nports: [client]\nstart: ./server {{client}}\n"+
+			"write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	startArm := func(server string) error {
+		if err := os.WriteFile(filepath.Join(dir, "server"), []byte(server), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		p, err := file.Product(nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		node := product.Node{ID: 1, Dir: t.TempDir(), Ports: []int{1}}
+		c, err := p.New(product.Place{Nodes: []product.Node{node}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = c.Commands(node)
+		return errors.Join(err, c.Close())
+	}
+	if err := errors.Join(startArm("a build"), startArm("a build")); err != nil {
+		t.Fatal(err)
+	}
+	if err := startArm("another build"); !errors.Is(err, program.ErrChanged) {
+		t.Errorf("got %v, want %v", err, program.ErrChanged)
+	}
+}
