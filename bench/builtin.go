@@ -41,6 +41,7 @@ func Builtin() ([]Scenario, error) {
 
 // BuiltinYAML returns the file of a built-in scenario, including its comments, or nil if the name is unknown.
 func BuiltinYAML(name string) []byte {
+	name = strings.ToLower(name)
 	text, _ := scenarioFiles.ReadFile(scenarioDir + "/" + name + ".yaml") // the only possible error is an unknown name
 	return text
 }

@@ -55,6 +55,9 @@ func (t *Threshold) parse() (err error) {
 	if t.name, err = analysis.ParseSelector(parts[1]); err != nil {
 		return err
 	}
+	if !strings.Contains(parts[1], "=") { // the value of a load point can have a unit
+		t.Text = strings.ToLower(parts[1]) + t.Text[len(parts[1]):]
+	}
 	t.above = parts[2] == ">"
 	m := t.name.Definition()
 	switch at := t.name.At; {

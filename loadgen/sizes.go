@@ -55,10 +55,10 @@ type WeightedSize struct {
 // For a fixed size, it returns that size and empty Sizes.
 func ParseSizes(text string) (fixed int, sizes Sizes, err error) {
 	text = strings.TrimSpace(text)
-	inner, isLognormal := strings.CutPrefix(text, "lognormal(")
+	name, inner, isCall := strings.Cut(text, "(")
 	low, high, isRange := strings.Cut(text, "..")
 	switch {
-	case isLognormal:
+	case isCall && strings.EqualFold(name, string(SizesLognormal)):
 		sizes, err = parseLognormal(inner)
 	case isRange:
 		sizes.Dist = SizesUniform

@@ -3,6 +3,7 @@ package server
 import (
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/raftmark/raftmark/internal/quantity"
 )
@@ -43,7 +44,7 @@ func (l ByteLimit) MarshalText() ([]byte, error) { return []byte(l.String()), ni
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (l *ByteLimit) UnmarshalText(text []byte) error {
-	if string(text) == bytesOff {
+	if strings.EqualFold(string(text), bytesOff) {
 		*l = BytesOff
 		return nil
 	}

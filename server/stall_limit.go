@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/raftmark/raftmark/raft/replica"
@@ -29,7 +30,7 @@ func (l StallLimit) MarshalText() ([]byte, error) { return []byte(l.String()), n
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (l *StallLimit) UnmarshalText(text []byte) error {
-	if string(text) == stallOff {
+	if strings.EqualFold(string(text), stallOff) {
 		*l = StallOff
 		return nil
 	}

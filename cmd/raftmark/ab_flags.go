@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/commands/ab"
 	"github.com/raftmark/raftmark/internal/commands/abbuild"
 	"github.com/raftmark/raftmark/internal/commands/abcluster"
@@ -74,6 +75,9 @@ func (f *abFlags) plan(args []string) (plan abcluster.Plan, err error) {
 func (f *abFlags) parseLimits() error {
 	limits := &f.options.Limits
 	limits.All, limits.Named = ab.DefaultLimit, map[string]float64{}
+	for i, name := range limits.Ignored {
+		limits.Ignored[i] = choice.Match(name, ab.MetricNames()...)
+	}
 	for _, text := range f.limits {
 		l, err := versus.ParseLimit(text)
 		if err != nil {
@@ -82,7 +86,7 @@ func (f *abFlags) parseLimits() error {
 		if l.Metric == "" {
 			limits.All = l.Most
 		} else {
-			limits.Named[l.Metric] = l.Most
+			limits.Named[choice.Match(l.Metric, ab.MetricNames()...)] = l.Most
 		}
 	}
 	return nil

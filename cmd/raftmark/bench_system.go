@@ -50,7 +50,7 @@ func systemAsScenario(name string) error {
 func (f *benchFlags) systemAxis(s *bench.Scenario) error {
 	for i, axis := range f.axes {
 		list, ok := strings.CutPrefix(axis, "system=")
-		if !ok || s.Closed != nil || list == bench.SystemRaftmark {
+		if !ok || s.Closed != nil || strings.EqualFold(list, bench.SystemRaftmark) {
 			continue
 		}
 		if len(f.system.names) > 0 {
@@ -88,6 +88,7 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 		}
 		files = append(files, file)
 	}
+	f.spellVariables(s, files)
 	ownLoss := slices.ContainsFunc(files, func(file *systemfile.File) bool { _, ok := file.Vars()["loss"]; return ok })
 	for i, axis := range f.axes {
 		if isLoss(axis) && !ownLoss { // a variable of that name takes precedence over the shorthand
@@ -118,6 +119,31 @@ func (f *benchFlags) onSystems(cmd *cobra.Command, name string, s *bench.Scenari
 		}
 	}
 	return nil
+}
+
+// spellVariables gives the values of variables with one_of the spelling of their system file, in s and in the flags.
+func (f *benchFlags) spellVariables(s *bench.Scenario, files []*systemfile.File) {
+	spell := func(key string, values []string) []string {
+		for i := range values {
+			for _, file := range files {
+				values[i] = file.Spelling(strings.TrimPrefix(key, "vars."), values[i])
+			}
+		}
+		return values
+	}
+	for _, flags := range [][]string{f.axes, f.system.set} {
+		for i, flag := range flags {
+			if key, list, ok := strings.Cut(flag, "="); ok {
+				flags[i] = key + "=" + strings.Join(spell(key, strings.Split(list, ",")), ",")
+			}
+		}
+	}
+	for key, values := range s.Axes {
+		spell(key, values)
+	}
+	for key, value := range s.Vars {
+		s.Vars[key] = spell(key, []string{value})[0]
+	}
 }
 
 // onTestbed changes the scenario to run on the systems that files describe. Settings that do not apply to those systems

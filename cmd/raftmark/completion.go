@@ -1,7 +1,6 @@
 package main
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -10,12 +9,6 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/fault"
 )
-
-// choice matches a list of values, such as "tcp, tls or quic", at the start of a flag's help text or after a colon.
-var choice = regexp.MustCompile(`^(?:[^:]*: )?([\w-]+(?:, [\w-]+)*),? or ([\w-]+)(?:$|[:;,])`)
-
-// remark matches a parenthesized remark, which may follow any value in such a list.
-var remark = regexp.MustCompile(` \([^)]*\)`)
 
 // addCompletions derives shell completions from the help texts of cmd and all its subcommands.
 func addCompletions(cmd *cobra.Command) {
@@ -33,7 +26,7 @@ func addCompletions(cmd *cobra.Command) {
 
 // valuesOf returns the completion function for a flag's value.
 func valuesOf(f *pflag.Flag) cobra.CompletionFunc {
-	switch words := choice.FindStringSubmatch(remark.ReplaceAllString(f.Usage, "")); {
+	switch values := choicesOf(f); {
 	case f.Name == "axis":
 		return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			keys := bench.AxisKeys()
@@ -48,8 +41,7 @@ func valuesOf(f *pflag.Flag) cobra.CompletionFunc {
 			kinds = append(kinds, cobra.CompletionWithDesc(string(kind), fault.Describe(kind)))
 		}
 		return cobra.FixedCompletions(kinds, cobra.ShellCompDirectiveNoFileComp)
-	case words != nil:
-		values := append(strings.Split(words[1], ", "), words[2])
+	case values != nil:
 		return cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)
 	case strings.Contains(f.Usage, "directory") || strings.Contains(f.Usage, "DIR"):
 		return cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs)

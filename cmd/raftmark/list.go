@@ -53,6 +53,9 @@ metrics, scripts, or all.
   raftmark list scenarios quick > mine.yaml`,
 		Args: wantArguments(0, 2, "raftmark list: got %d arguments, want a topic or 'scenarios NAME'"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			for i := range args {
+				args[i] = strings.ToLower(args[i])
+			}
 			if len(args) == 2 && args[0] == listScripts {
 				return printScript(cmd.OutOrStdout(), args[1])
 			} else if len(args) == 2 {

@@ -32,7 +32,11 @@ var selectorForm = regexp.MustCompile(`^([a-z_]+)(?:\.([a-z0-9.]+))?(?:\[([^\]]+
 
 // ParseSelector parses a name such as response.p99, outage, outage.p95[leader-kill] or throughput[proposers=64].
 func ParseSelector(text string) (Selector, error) {
-	parts := selectorForm.FindStringSubmatch(text)
+	canonical := strings.ToLower(text)
+	if name, value, ok := strings.Cut(text, "="); ok { // the value of a load point can have a unit
+		canonical = strings.ToLower(name) + "=" + value
+	}
+	parts := selectorForm.FindStringSubmatch(canonical)
 	if parts == nil {
 		return Selector{}, fmt.Errorf("%q is not a valid metric name (examples: response.p99, outage[leader-kill])", text)
 	}

@@ -2,6 +2,7 @@ package quantity
 
 import (
 	"math"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -46,11 +47,12 @@ func FormatBytes(n int) string {
 	return strconv.Itoa(n) + " B"
 }
 
-// BytesPerSecond parses a bandwidth, which is a number of bytes with or without /s.
+// BytesPerSecond parses a bandwidth, which is a number of bytes with or without a period such as /s.
 func BytesPerSecond(text string) (perS float64, ok bool) {
-	number, unit := cutUnit(strings.TrimSuffix(strings.TrimSpace(text), "/s"))
+	amount, seconds, known := cutPeriod(text)
+	number, unit := cutUnit(amount)
 	perS, ok = Number(number)
-	return perS * float64(unit), ok
+	return perS * float64(unit) / seconds, ok && known
 }
 
 // cutUnit removes the unit from text, and returns the number and the unit's size in bytes.
@@ -69,19 +71,31 @@ func cutUnit(text string) (number string, bytes int64) {
 	return text, 1
 }
 
+// cutPeriod removes a period such as /s or /min from text, and returns its length. ok is false for an unknown period.
+func cutPeriod(text string) (amount string, seconds float64, ok bool) {
+	amount, per, divided := strings.Cut(text, "/")
+	switch strings.ToLower(strings.TrimSpace(per)) {
+	case "s", "sec", "second":
+		return amount, 1, true
+	case "m", "min", "minute":
+		return amount, time.Minute.Seconds(), true
+	case "h", "hr", "hour":
+		return amount, time.Hour.Seconds(), true
+	}
+	return amount, 1, !divided
+}
+
+// operations matches the optional word after the number of a rate, as in "5k ops/s" or "5000 rps".
+var operations = regexp.MustCompile(`(?i)\s*(ops?|reqs?|([rq]ps))?\s*$`)
+
 // PerSecond parses a rate.
 func PerSecond(text string) (perS float64, ok bool) {
-	number, per, divided := strings.Cut(text, "/")
-	number, seconds := strings.TrimSpace(number), 1.0
-	switch strings.TrimSpace(per) {
-	case "s":
-	case "m":
-		seconds = time.Minute.Seconds()
-	default:
-		if divided {
-			return 0, false
-		}
+	number, seconds, ok := cutPeriod(text)
+	word := operations.FindStringSubmatch(number)
+	if !ok || word[2] != "" && number != text { // rps and qps include their period
+		return 0, false
 	}
+	number = strings.TrimSuffix(number, word[0])
 	factor := 1.0
 	switch {
 	case strings.HasSuffix(number, "k"), strings.HasSuffix(number, "K"):

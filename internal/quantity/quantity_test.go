@@ -25,12 +25,16 @@ func TestBytes(t *testing.T) {
 func TestPerSecond(t *testing.T) {
 	for text, want := range map[string]float64{
 		"5000": 5000, "5_000/s": 5000, "5k/s": 5000, "5K": 5000, "0.5M/s": 5e5, "300/m": 5, " 1e3 / s ": 1000, "0/s": 0,
+		"300/min": 5, "300/MIN": 5, "6k/minute": 100, "7200/h": 2, "5/sec": 5, "5k ops/s": 5000,
+		"60 req/min": 1, "5K RPS": 5000,
 	} {
 		if got, ok := PerSecond(text); !ok || got != want {
 			t.Errorf("%q: got %v, %v, want %v", text, got, ok, want)
 		}
 	}
-	for _, text := range []string{"", "/s", "k/s", "5000/", "5000/h", "5000/s/s", "5kk/s", "+Inf", "NaN", "max"} {
+	for _, text := range []string{
+		"", "/s", "k/s", "5000/", "5000/d", "5 rps/min", "ops/s", "5000/s/s", "5kk/s", "+Inf", "NaN", "max",
+	} {
 		if got, ok := PerSecond(text); ok {
 			t.Errorf("%q: got %v, want none", text, got)
 		}

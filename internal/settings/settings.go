@@ -11,6 +11,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/quantity"
 	"github.com/raftmark/raftmark/internal/textfile"
 )
@@ -61,6 +62,7 @@ func Set(to any, key, text string, once bool) error {
 		reason, _, _ := strings.Cut(yaml.FormatError(err, false, false), "\n")
 		return fmt.Errorf("%s: %q, %s", key, text, reason)
 	}
+	choice.Normalize(to)
 	return nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
 
+	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/quantity"
 )
 
@@ -28,7 +29,8 @@ var ErrEmpty = errors.New("the file is empty")
 //   - a non-string key in a struct, which makes the decoder skip the whole struct;
 //   - a fraction in an integer field, which the decoder truncates.
 //
-// A field with the tag unit:"share" also accepts a percentage: 1% is 0.01.
+// A field with the tag unit:"share" also accepts a percentage: 1% is 0.01. A field with the tag choice accepts
+// any letter case; see [choice.Normalize].
 func Unmarshal(text []byte, into any) error {
 	tokens := lexer.Tokenize(string(text))
 	if err := checkCommas(tokens); err != nil {
@@ -52,7 +54,11 @@ func Unmarshal(text []byte, into any) error {
 		if err := w.walk(body, field{typ: reflect.TypeOf(into)}); err != nil {
 			return err
 		}
-		return yaml.NodeToValue(body, into, yaml.Strict())
+		if err := yaml.NodeToValue(body, into, yaml.Strict()); err != nil {
+			return err
+		}
+		choice.Normalize(into)
+		return nil
 	}
 	return ErrEmpty
 }

@@ -17,10 +17,10 @@ type Rate struct {
 // RateMax is the maximum rate that ParseRate accepts.
 const RateMax = 1e7
 
-// ParseRate parses a rate such as 5000, 5_000/s, 5k/s, 1M/s, 300/m or max.
+// ParseRate parses a rate such as 5000, 5_000/s, 5k/s, 1M/s, 300/min or max.
 func ParseRate(s string) (Rate, error) {
 	text := strings.TrimSpace(s)
-	if text == "max" {
+	if strings.EqualFold(text, "max") {
 		return Rate{Max: true}, nil
 	}
 	value, ok := quantity.PerSecond(text)

@@ -8,13 +8,13 @@ import (
 func TestParseRate(t *testing.T) {
 	for in, want := range map[string]Rate{
 		"5000": {PerSecond: 5000}, "5000/s": {PerSecond: 5000}, "5k/s": {PerSecond: 5000}, "0.5/s": {PerSecond: 0.5},
-		"300/m": {PerSecond: 5}, "max": {Max: true}, " 1e3/s ": {PerSecond: 1000},
+		"300/m": {PerSecond: 5}, "max": {Max: true}, "MAX": {Max: true}, " 1e3/s ": {PerSecond: 1000},
 	} {
 		if got, err := ParseRate(in); err != nil || got != want {
 			t.Errorf("%q: got %+v, %v, want %+v", in, got, err, want)
 		}
 	}
-	for _, in := range []string{"", "0", "-1/s", "fast", "5000/", "5000/h", "NaN", "+Inf", "1e9/s", "/s", "max/s"} {
+	for _, in := range []string{"", "0", "-1/s", "fast", "5000/", "5000/d", "NaN", "+Inf", "1e9/s", "/s", "max/s"} {
 		if got, err := ParseRate(in); err == nil || !strings.Contains(err.Error(), "at most 1e+07") {
 			t.Errorf("%q: got %+v, %v, want an error with the bound", in, got, err)
 		}

@@ -33,12 +33,12 @@ type document struct {
 	Description string   `yaml:"description"`
 	Mix         *mix     `yaml:"mix"`
 	Keys        *int     `yaml:"keys"`
-	KeyDist     *string  `yaml:"key_dist"`
+	KeyDist     *string  `yaml:"key_dist" choice:"lower"`
 	ZipfS       *float64 `yaml:"zipf_s"`
 	HotShare    float64  `yaml:"hot_share" unit:"share"`
 	Preload     bool     `yaml:"preload"`
 	Sizes       *string  `yaml:"sizes"`
-	Filler      *string  `yaml:"filler"`
+	Filler      *string  `yaml:"filler" choice:"lower"`
 }
 
 type mix struct {
@@ -93,7 +93,7 @@ func Load(name string) (loadgen.Workload, error) {
 	}
 	names := make([]string, len(presets))
 	for i, preset := range presets {
-		if names[i] = preset.Name; preset.Name == name {
+		if names[i] = preset.Name; strings.EqualFold(preset.Name, name) {
 			return preset.Workload, nil
 		}
 	}

@@ -83,7 +83,7 @@ func ParseClasses(text string) (Class, error) {
 		}
 		found := false
 		for _, one := range classesAll.List() {
-			if className(one) == name {
+			if strings.EqualFold(className(one), name) {
 				c |= one
 				found = true
 			}

@@ -86,15 +86,15 @@ func (d *Duration) UnmarshalText(text []byte) error {
 // Rule selects operations and the fault to apply to them.
 type Rule struct {
 	// Op is the kind of operation. Required.
-	Op Op `json:"op" yaml:"op"`
+	Op Op `json:"op" yaml:"op" choice:"lower"`
 	// Path is a substring that the path must contain. Empty matches all paths.
 	Path string `json:"path,omitempty" yaml:"path,omitempty"`
 	// Action is the fault to inject. Required.
-	Action Action `json:"action" yaml:"action"`
+	Action Action `json:"action" yaml:"action" choice:"lower"`
 	// Delay is the added latency. Required for action Delay, and invalid otherwise.
 	Delay Duration `json:"delay,omitzero" yaml:"delay,omitempty"`
 	// Error is EIO or ENOSPC, and is valid only for actions Error and Short. Default: EIO, or ENOSPC for Short.
-	Error string `json:"error,omitempty" yaml:"error,omitempty"`
+	Error string `json:"error,omitempty" yaml:"error,omitempty" choice:"EIO,ENOSPC"`
 	// After is the number of matching operations to skip first. Default 0.
 	After int64 `json:"after,omitempty" yaml:"after,omitempty"`
 	// Count is the number of operations to affect. Default 0: unlimited.

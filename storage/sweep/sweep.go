@@ -59,7 +59,7 @@ func Start(t *testing.T, what string) *Sweep {
 }
 
 // Long reports whether to run all cases instead of a sample.
-func (s *Sweep) Long() bool { return os.Getenv(lengthVariable) == "long" }
+func (s *Sweep) Long() bool { return strings.EqualFold(os.Getenv(lengthVariable), "long") }
 
 // Pick returns its first argument if the sweep runs a sample, and its second if it runs all cases.
 func (s *Sweep) Pick(sample, long int) int {

@@ -82,11 +82,11 @@ type Rule struct {
 	// Peer is the node at the other end. Default 0: all peers.
 	Peer raft.NodeID `json:"peer,omitempty" yaml:"peer,omitempty"`
 	// Direction is out, in or both. Required.
-	Direction Direction `json:"direction" yaml:"direction"`
+	Direction Direction `json:"direction" yaml:"direction" choice:"lower"`
 	// Lane is control, append or snapshot. It is valid only at connection level. Default: all lanes.
-	Lane string `json:"lane,omitempty" yaml:"lane,omitempty"`
+	Lane string `json:"lane,omitempty" yaml:"lane,omitempty" choice:"lower"`
 	// Action is the fault to inject. Required.
-	Action Action `json:"action" yaml:"action"`
+	Action Action `json:"action" yaml:"action" choice:"lower"`
 	// Delay is the added latency, at most DelayMax. Required for action Delay, and invalid otherwise.
 	Delay Duration `json:"delay,omitzero" yaml:"delay,omitempty"`
 	// Jitter is the maximum deviation from Delay, uniformly distributed and at most Delay. Default 0.

@@ -101,7 +101,7 @@ func WriteRow(t testing.TB, party, name, bound, measured, meanwhile string) {
 }
 
 // HostileLong reports whether to run the full versions of the attacks instead of the short ones.
-func HostileLong() bool { return os.Getenv("RAFTMARK_HOSTILE") == "long" }
+func HostileLong() bool { return strings.EqualFold(os.Getenv("RAFTMARK_HOSTILE"), "long") }
 
 // Patience returns the DeadPeerTimeout for nodes under attack. Short runs use a long timeout, because a busy host may
 // stall a connection for longer than the default. Full runs use the default.

@@ -114,7 +114,7 @@ func (s *Scenario) Set(key, text string) error {
 		if s.Node == nil {
 			s.Node = map[string]string{}
 		}
-		s.Node[setting] = text
+		s.Node[setting] = nodeSpelling(setting, text)
 		return nil
 	}
 	target, ok := setters(s)[key]
@@ -128,6 +128,7 @@ func (s *Scenario) Set(key, text string) error {
 	if err := setText(target, text); err != nil {
 		return &FieldError{Field: "axes." + key, Value: quoted(text), Bound: err.Error()}
 	}
+	s.normalizeFields()
 	if key == axisRTT || key == axisLoss {
 		key = sameKey(key)
 	}
@@ -216,7 +217,7 @@ func (s *Scenario) Axis(text string) error {
 	if s.Axes == nil {
 		s.Axes = map[string][]string{}
 	}
-	s.Axes[key] = values
+	s.Axes[key] = s.axisSpelling(key, values)
 	return nil
 }
 
@@ -225,7 +226,7 @@ func expand(s Scenario) ([]Arm, error) {
 	arms := []Arm{{Scenario: s.Clone()}}
 	arms[0].Scenario.Axes = nil
 	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
-		values := s.Axes[key]
+		values := s.axisSpelling(key, s.Axes[key])
 		if len(values) == 0 {
 			return nil, &FieldError{Field: "axes." + key, Value: "empty", Bound: "a list of one value or more"}
 		}
@@ -342,7 +343,7 @@ func (d durabilityAxis) UnmarshalText(text []byte) error {
 	if onDisk == server.StorageMem {
 		onDisk = server.StoragePebble
 	}
-	switch result.Durability(text) {
+	switch result.Durability(strings.ToLower(string(text))) {
 	case result.DurabilityFsync:
 		d.scenario.Log, d.scenario.Sync = onDisk, string(storage.SyncFsync)
 	case result.DurabilityNone:

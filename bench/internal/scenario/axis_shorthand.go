@@ -37,7 +37,7 @@ func parseSwitch(text string) (on, ok bool) {
 	case "off":
 		return false, true
 	}
-	on, err := strconv.ParseBool(text)
+	on, err := strconv.ParseBool(strings.ToLower(text))
 	return on, err == nil
 }
 

@@ -17,7 +17,7 @@ import (
 // Link holds the network conditions of one direction of a link, so a round trip takes twice the delay. Package
 // transport/faults explains how each transport emulates them.
 type Link struct {
-	Profile   string    `yaml:"profile,omitempty"`
+	Profile   string    `yaml:"profile,omitempty" choice:"lower"`
 	Delay     Duration  `yaml:"delay,omitempty"`
 	Jitter    Duration  `yaml:"jitter,omitempty"`
 	Loss      float64   `yaml:"loss,omitempty" unit:"share"`
@@ -111,7 +111,7 @@ func (l Link) String() string {
 // Tuning holds settings that only some transports support. The field names match those of server.Config. Validation
 // rejects a setting that the selected transport does not support.
 type Tuning struct {
-	Congestion         string `yaml:"congestion,omitempty"`
+	Congestion         string `yaml:"congestion,omitempty" choice:"lower"`
 	AppendStreams      int    `yaml:"append_streams,omitempty"`
 	HeartbeatDatagrams bool   `yaml:"heartbeat_datagrams,omitempty"`
 }

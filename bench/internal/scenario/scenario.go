@@ -31,21 +31,21 @@ const (
 type Scenario struct {
 	Name          string `yaml:"name"`
 	Description   string `yaml:"description,omitempty"`
-	Placement     string `yaml:"placement"`
+	Placement     string `yaml:"placement" choice:"lower"`
 	Nodes         int    `yaml:"nodes"`
-	Transport     string `yaml:"transport"`
+	Transport     string `yaml:"transport" choice:"lower"`
 	Tuning        `yaml:",inline"`
-	Log           string              `yaml:"log"`
-	Sync          string              `yaml:"sync"`
+	Log           string              `yaml:"log" choice:"lower"`
+	Sync          string              `yaml:"sync" choice:"lower"`
 	RequireStable bool                `yaml:"require_stable,omitempty"`
-	Machine       string              `yaml:"machine"`
+	Machine       string              `yaml:"machine" choice:"lower"`
 	Heartbeat     Duration            `yaml:"heartbeat"`
 	Election      Election            `yaml:"election"`
 	Tick          Duration            `yaml:"tick,omitempty"`
 	DiskStallMax  StallLimit          `yaml:"disk_stall_max"`
 	DiskDelay     Duration            `yaml:"disk_delay,omitempty"`
 	SyncDelay     Duration            `yaml:"sync_delay,omitempty"`
-	Tracing       string              `yaml:"tracing,omitempty"`
+	Tracing       string              `yaml:"tracing,omitempty" choice:"lower"`
 	Link          Link                `yaml:"link,omitempty"`
 	Links         []PairLink          `yaml:"links,omitempty"`
 	ClientLink    Link                `yaml:"client_link,omitempty"`
@@ -63,7 +63,7 @@ type Scenario struct {
 	Seed          uint64              `yaml:"seed"`
 	System        string              `yaml:"system,omitempty"`
 	Vars          map[string]string   `yaml:"vars,omitempty"`
-	Routing       string              `yaml:"routing,omitempty"`
+	Routing       string              `yaml:"routing,omitempty" choice:"leader,follower,all"`
 	Closed        *Closed             `yaml:"closed,omitempty"`
 	Open          *Open               `yaml:"open,omitempty"`
 	Stops         *Stops              `yaml:"stops,omitempty"`

@@ -13,7 +13,7 @@ type stackAxis struct{ scenario *Scenario }
 
 // UnmarshalText sets the transport and replaces its tuning.
 func (a stackAxis) UnmarshalText(text []byte) error {
-	transport, rest, _ := strings.Cut(string(text), "/")
+	transport, rest, _ := strings.Cut(strings.ToLower(string(text)), "/")
 	tuning, retransmit := Tuning{}, Duration(0)
 	for part := range strings.SplitSeq(rest, "/") {
 		least, isTimeout := strings.CutPrefix(part, "rto=")

@@ -32,7 +32,7 @@ func (s Scenario) plannedTrials() time.Duration {
 
 // FaultPlan requests trials of one fault.
 type FaultPlan struct {
-	Kind   string `yaml:"kind"`
+	Kind   string `yaml:"kind" choice:"lower"`
 	Trials int    `yaml:"trials"`
 }
 
@@ -121,7 +121,7 @@ func (s *Scenario) UseProfile(name string) error {
 	var names []string
 	for _, p := range Profiles() {
 		names = append(names, p.Name)
-		if p.Name != name {
+		if !strings.EqualFold(p.Name, name) {
 			continue
 		}
 		if len(s.Faults) == 0 {

@@ -35,7 +35,7 @@ const (
 // ParsePauses reads "quiet", "busy", or a list such as "50ms/1m,200ms/1h": 50 ms once per minute, 200 ms once per hour.
 func ParsePauses(text string) (Pauses, error) {
 	p, list := Pauses{Source: "given by --pauses"}, text
-	switch text {
+	switch strings.ToLower(text) {
 	case "quiet":
 		p.Source, list = "assumed, for a quiet host", quietHost
 	case "busy":

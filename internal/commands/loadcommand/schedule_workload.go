@@ -107,6 +107,7 @@ func applyMix(w *loadgen.Workload, text string) error {
 	shares := map[string]*float64{"get": &w.ReadShare, "set": &set, "incr": &w.IncrShare, "cas": &w.CASShare}
 	for part := range strings.SplitSeq(text, ",") {
 		name, value, _ := strings.Cut(strings.TrimSpace(part), "=")
+		name = strings.ToLower(name)
 		share, known := shares[name]
 		if !known {
 			return fmt.Errorf("--mix: %q: want get, set, incr and cas, each once, such as get=0.5,set=0.5", part)

@@ -3,6 +3,7 @@ package spacetime
 import (
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/raft/testdata"
 )
 
@@ -17,6 +18,7 @@ func BuiltinNames() (names []string) {
 
 // Builtin returns the text of a built-in script, or nil if the name is unknown.
 func Builtin(name string) []byte {
+	name = choice.Match(name, BuiltinNames()...)
 	text, _ := testdata.Scripts.ReadFile(name + ".txt") // fails only for a missing file
 	return text
 }

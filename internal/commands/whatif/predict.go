@@ -30,7 +30,7 @@ type Change struct{ Fsync, RTT *time.Duration }
 func ParseChange(text string) (c Change, err error) {
 	for part := range strings.SplitSeq(text, ",") {
 		key, value, _ := strings.Cut(strings.TrimSpace(part), "=")
-		field := map[string]**time.Duration{"fsync": &c.Fsync, "rtt": &c.RTT}[key]
+		field := map[string]**time.Duration{"fsync": &c.Fsync, "rtt": &c.RTT}[strings.ToLower(key)]
 		if field == nil || *field != nil {
 			return c, fmt.Errorf("%.40q, want fsync=DURATION, rtt=DURATION or both, each once", part)
 		}

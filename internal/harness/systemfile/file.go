@@ -15,6 +15,7 @@ import (
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/token"
 
+	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/redact"
 	"github.com/raftmark/raftmark/internal/textfile"
@@ -64,6 +65,9 @@ func Load(nameOrPath string) (*File, error) {
 	}
 	raw, err := textfile.Read(nameOrPath)
 	if errors.Is(err, fs.ErrNotExist) {
+		if name := choice.Match(nameOrPath, Builtin()...); name != nameOrPath { // a file of that name takes precedence
+			return Load(name)
+		}
 		return nil, fmt.Errorf("system %q is neither a file nor one of %s", nameOrPath, strings.Join(Builtin(), ", "))
 	}
 	if err != nil {
@@ -192,12 +196,18 @@ func (f *File) Supports(kind loadgen.OpKind) bool {
 // HasCAS reports whether the file has a cas request. A client process may or may not implement one.
 func (f *File) HasCAS() bool { return f.operations[loadgen.CAS] != nil }
 
+// Spelling returns the value in a variable's one_of that equals value in any letter case, or else value.
+func (f *File) Spelling(name, value string) string {
+	return choice.Match(value, f.spec.Vars[name].oneOf...)
+}
+
 // resolve returns the defaults, overridden by vars.
 func (f *File) resolve(vars map[string]string) (map[string]string, error) {
 	all := f.Vars()
 	for _, name := range slices.Sorted(maps.Keys(vars)) {
 		v, ok := f.spec.Vars[name]
-		switch value := vars[name]; {
+		value := f.Spelling(name, vars[name])
+		switch {
 		case !ok && len(all) == 0:
 			return nil, fmt.Errorf("%s: unknown variable %q: the file has no vars", f.source, name)
 		case !ok:
@@ -208,7 +218,7 @@ func (f *File) resolve(vars map[string]string) (map[string]string, error) {
 		case v.oneOf == nil && wholeNumber.MatchString(v.value) && !wholeNumber.MatchString(value):
 			return nil, fmt.Errorf("%s: %s: %q, want a whole number such as %s", f.source, name, value, v.value)
 		}
-		all[name] = vars[name]
+		all[name] = value
 	}
 	return all, nil
 }

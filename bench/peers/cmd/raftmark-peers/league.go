@@ -88,6 +88,11 @@ shipped settings, which do not promise to keep them, are reported and do not cha
 }
 
 func (f *leagueFlags) plan(out io.Writer) (league.Plan, error) {
+	for _, names := range [][]string{f.servers, f.faults, f.settings} {
+		for i := range names {
+			names[i] = strings.ToLower(names[i])
+		}
+	}
 	if f.quick {
 		f.faults, f.trials = []string{league.Faults()[0]}, 3
 	}

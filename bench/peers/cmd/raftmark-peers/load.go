@@ -2,6 +2,7 @@ package main
 
 import (
 	"github.com/spf13/cobra"
+	"strings"
 
 	"github.com/raftmark/raftmark/bench/peers/etcdclient"
 	"github.com/raftmark/raftmark/internal/commands/loadcommand"
@@ -12,6 +13,7 @@ import (
 func newLoadCommand() *cobra.Command {
 	at := etcdclient.AtLeader
 	options := func(reach loadcommand.Reach) etcdclient.Options {
+		at := strings.ToLower(at)
 		return etcdclient.Options{Addrs: reach.Addrs, Conns: reach.Conns, Clock: reach.Clock, At: at}.WithDefaults()
 	}
 	return loadcommand.New(loadcommand.Destination{

@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/peers"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/program"
@@ -138,6 +139,9 @@ func (f *flags) scenario() (bench.Scenario, error) {
 		s.Stops = &bench.Stops{
 			Trials: (f.trials + f.runs - 1) / max(1, f.runs), Rate: 1000, Settle: bench.Duration(300 * time.Millisecond),
 		}
+	}
+	for i, name := range f.systems {
+		f.systems[i] = choice.Match(name, names()...)
 	}
 	s.System = f.systems[0]
 	if len(f.systems) > 1 {

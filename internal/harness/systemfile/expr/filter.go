@@ -14,7 +14,7 @@ import (
 type filter func(value string) (result string, ok bool, err error)
 
 func (p *parser) filter() (filter, error) {
-	switch name := p.next(); name {
+	switch name := p.next(); strings.ToLower(name) {
 	case "base64":
 		return encoder(base64.StdEncoding.EncodeToString), nil
 	case "hex":

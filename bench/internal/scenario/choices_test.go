@@ -1,0 +1,91 @@
+package scenario
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/choice"
+	"github.com/raftmark/raftmark/server"
+)
+
+func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
+	for of, free := range map[reflect.Type]string{
+		reflect.TypeFor[Scenario](): "axes description maintenance name node system vars",
+		reflect.TypeFor[server.Config](): "admin admin_listen client client_listen cluster data_dir name path peer " +
+			"peer_listen tls_dir",
+	} {
+		if got := strings.Join(choice.Untagged(of), " "); got != free {
+			t.Errorf("%v: the keys without a choice tag are\n%s, but the free text is\n%s", of, got, free)
+		}
+	}
+}
+
+func TestAxesAcceptAnyCase(t *testing.T) {
+	covered := map[string]bool{}
+	for _, axis := range []string{
+		"transport=tcp,quic", "log=pebble,segments", "machine=pebble,null", "sync=fsync,none", "tracing=on,off",
+		"durability=fsync,mem", "stack=tls/cubic/rto=10ms,quic/datagrams", "schedule=const,poisson", "batching=on,off",
+		"key_dist=uniform,zipfian", "congestion=cubic,reno", "link.profile=lan,wan", "disk_stall_max=off,1s",
+		"routing=leader,all", "system=raftmark,floor", "heartbeat_datagrams=true,false", "node.reads=index,lease",
+	} {
+		key, values, _ := strings.Cut(axis, "=")
+		covered[key] = true
+		single, _, _ := strings.Cut(values, ",")
+		for _, values := range []string{values, single} {
+			lower, upper := Default(), Default()
+			if err := lower.Axis(key + "=" + values); err != nil {
+				t.Fatal(err)
+			}
+			capitals := strings.ReplaceAll(strings.ToUpper(values), "1S", "1s") // units are case-sensitive
+			if err := upper.Axis(key + "=" + capitals); err != nil || !reflect.DeepEqual(upper, lower) {
+				t.Errorf("%s=%s: got %+v and %v, want %+v", key, capitals, upper, err, lower)
+			}
+		}
+	}
+	for key, target := range setters(&Scenario{}) {
+		if _, isText := target.(*string); isText && !covered[key] && key != "load.maintenance" {
+			t.Errorf("the axis %s is missing from this test", key)
+		}
+	}
+}
+
+func TestFileAcceptsChoicesInAnyCase(t *testing.T) {
+	const file = "name: Mine\nplacement: PROCESS\nlog: SEGMENTS\nload: {key_dist: ZIPFIAN}\n" +
+		"faults: [{kind: LEADER-KILL}]\nnode: {reads: LEASE}\naxes: {transport: [TCP, QUIC], rate: [1K]}\n"
+	got, err := Parse("upper.yaml", []byte(file))
+	want, wantErr := Parse("lower.yaml", []byte(strings.NewReplacer("mine", "Mine", "1k", "1K").Replace(
+		strings.ToLower(file))))
+	if err != nil || wantErr != nil || !reflect.DeepEqual(got, want) {
+		t.Fatalf("got %+v and %v, want %+v and %v", got, err, want, wantErr)
+	}
+	if arms, err := Arms(got); err != nil || got.Name != "Mine" || arms[0].Name != "rate=1K,transport=tcp" {
+		t.Errorf("got %+v and %v", arms, err)
+	}
+	got.Axes["transport"] = []string{"tcp", "TCP"}
+	if _, err := Arms(got); err == nil || !strings.Contains(err.Error(), "listed once") {
+		t.Errorf("tcp and TCP: got %v, want a duplicate", err)
+	}
+}
+
+func TestFreeTextKeepsItsCase(t *testing.T) {
+	s := Default()
+	for _, key := range []string{"vars.mode", "node.tls_dir", "load.maintenance"} {
+		if err := s.Axis(key + "=Big,big"); err != nil || s.Axes[key][0] != "Big" {
+			t.Errorf("%s: got %v and %v", key, s.Axes[key], err)
+		}
+	}
+}
+
+func TestNodeConfigurationAcceptsChoicesInAnyCase(t *testing.T) {
+	c, err := server.ParseConfig([]byte("cluster: Mine\ntransport: QUIC\nmachine: MyStore\nsync: None\n" +
+		"disk_faults: [{op: SYNC, action: Error, error: eio, path: Log}]\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	rule := c.DiskFaults[0]
+	got := []string{c.Cluster, c.Transport, c.Machine, string(c.Sync), string(rule.Op), rule.Error, rule.Path}
+	if want := "Mine quic MyStore none sync EIO Log"; strings.Join(got, " ") != want {
+		t.Errorf("got %v, want %s", got, want)
+	}
+}

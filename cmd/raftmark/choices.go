@@ -1,0 +1,58 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/choice"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/storage/faultfs"
+)
+
+// choiceList matches a list of values, such as "tcp, tls or quic", at the start of a flag's help text or after a colon.
+var choiceList = regexp.MustCompile(`^(?:[^:]*: )?([\w-]+(?:, [\w-]+)*),? or ([\w-]+)(?:$|[:;,])`)
+
+// remark matches a parenthesized remark, which may follow any value in such a list.
+var remark = regexp.MustCompile(` \([^)]*\)`)
+
+// choicesOf returns the fixed choices of a flag, or nil. Most flags list them in their help text.
+func choicesOf(f *pflag.Flag) []string {
+	switch words := choiceList.FindStringSubmatch(remark.ReplaceAllString(f.Usage, "")); {
+	case f.Value.Type() != "string":
+		return nil
+	case f.Name == "kind":
+		return fault.Kinds()
+	case f.Name == "error":
+		return []string{faultfs.EIO, faultfs.ENOSPC}
+	case f.Name == "from":
+		return systemfile.Builtin()
+	case words != nil:
+		return append(strings.Split(words[1], ", "), words[2])
+	}
+	return nil
+}
+
+// acceptAnyCase makes the flags of cmd and all its subcommands accept their fixed choices in any letter case.
+func acceptAnyCase(cmd *cobra.Command) {
+	cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if names := choicesOf(f); names != nil {
+			f.Value = choiceValue{f.Value, names}
+		}
+	})
+	for _, sub := range cmd.Commands() {
+		acceptAnyCase(sub)
+	}
+}
+
+// choiceValue stores the canonical spelling of a choice. The command validates the value.
+type choiceValue struct {
+	pflag.Value
+	names []string
+}
+
+// Set implements pflag.Value.
+func (v choiceValue) Set(text string) error { return v.Value.Set(choice.Match(text, v.names...)) }

@@ -1,0 +1,70 @@
+package main
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// The text flags for which choicesOf finds nothing. Those in ownParser have choices that their parser accepts in any
+// letter case.
+const (
+	ownParser = "axis ignore max-regression mix only pauses payload rate script set system " +
+		"threshold what-if without workload"
+	freeText = "admin arm bandwidth base build client cluster compare config data-dir dir duration endpoint " +
+		"flap history host-program hosts kill kubectl label leader-of load-host name new node-admin " +
+		"noise-floor output password-file path peer probe ramp save ssh start steps stop targets " +
+		"timeout title tls-dir to token trace user warmup"
+)
+
+func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
+	listed := strings.Fields(ownParser + " " + freeText)
+	var visit func(*cobra.Command)
+	visit = func(cmd *cobra.Command) {
+		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			if _, alias := f.Value.(aliasValue); alias || !strings.HasPrefix(f.Value.Type(), "string") {
+				return
+			}
+			names := choicesOf(f)
+			if names == nil && !slices.Contains(listed, f.Name) {
+				t.Errorf("%s --%s has no choices: list them in its help, or list the flag in this test",
+					cmd.CommandPath(), f.Name)
+			}
+			for _, name := range names {
+				for _, given := range []string{strings.ToUpper(name), strings.ToLower(name)} {
+					if err := f.Value.Set(given); err != nil || f.Value.String() != name {
+						t.Errorf("%s --%s %s: got %s and %v, want %s", cmd.CommandPath(), f.Name, given, f.Value, err, name)
+					}
+				}
+			}
+		})
+		for _, sub := range cmd.Commands() {
+			visit(sub)
+		}
+	}
+	visit(newRootCommand())
+}
+
+func TestCapitalsGiveTheSameOutput(t *testing.T) {
+	out := t.TempDir()
+	for _, command := range []string{
+		"bench QUICK --dry-run -L transport=TCP,QUIC --profile PAPER --schedule CONST --rate 60000/MIN",
+		"bench quick --dry-run -L stack=TLS/CUBIC,QUIC -L node.reads=LEASE --threshold OUTAGE.P95[LEADER-KILL]<1s",
+		"bench quick --dry-run --system RAFTMARK -L durability=HARDENED,NONE",
+		"list SCENARIOS QUICK", "list AXES", "system init --from ETCD -",
+	} {
+		run := func(command string) string {
+			args := strings.Fields(command)
+			if args[0] == "bench" { // the default name contains the time
+				args = append(args, "-o", out)
+			}
+			return wantRun(t, 0, "", args...)
+		}
+		if got, want := run(command), run(strings.ReplaceAll(strings.ToLower(command), " -l ", " -L ")); got != want {
+			t.Errorf("%s: got\n%s\nwant\n%s", command, got, want)
+		}
+	}
+}
