@@ -26,7 +26,7 @@ func TestTheGateUsesTheNoiseFloor(t *testing.T) {
 	}{
 		{1.02, 1, versus.GateHeld},
 		{1.2, 1, versus.GateUnknown},   // the measured drift may hide a regression
-		{1.02, 1.3, versus.GateFailed}, // the spread of the runs explains the floor
+		{1.02, 1.3, versus.GateFailed}, // the run-to-run spread explains the noise floor
 	} {
 		got := compare(t, versus.Options{Floor: l.result(1, 8, c.floor)}, l.result(1, 8, 1), l.result(1, 8, c.factor+.001))
 		gate, lines := check(t, got, "response.p50", .1)

@@ -11,22 +11,23 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// heavy is run-to-run noise as shared machines have it: on a log scale, Student's distribution with 3 degrees of
-// freedom, whose spread is sigma, and every tenth run disturbed by up to as much again.
+// heavyTailedNoise models the run-to-run noise of a shared host. On a log scale, it follows Student's t distribution
+// with 3 degrees of freedom and standard deviation sigma. One run in ten is disturbed by up to another sigma.
 func heavy(random *rand.Rand, sigma float64) float64 {
 	squares := 0.0
 	for range 3 {
 		x := random.NormFloat64()
 		squares += x * x
 	}
-	noise := sigma * random.NormFloat64() / math.Sqrt(squares) // the variance of the quotient, times 3, is 3
+	noise := sigma * random.NormFloat64() / math.Sqrt(squares) // the quotient has variance 1
 	if random.IntN(10) == 0 {
 		noise += sigma * random.Float64()
 	}
 	return math.Exp(noise)
 }
 
-// noisy gives a result's arms that many runs of the noise, all values times factor, and its trials outages of theirs.
+// noisy returns a copy of base with the given number of noisy runs per arm and with noisy outages, all scaled by
+// factor.
 func noisy(base *result.Result, random *rand.Rand, runs int, sigma, factor float64) *result.Result {
 	r := *base
 	r.Summary.Arms = append([]result.Arm{}, base.Summary.Arms...)
@@ -35,7 +36,7 @@ func noisy(base *result.Result, random *rand.Rand, runs int, sigma, factor float
 		arm := &r.Summary.Arms[i]
 		arm.SteadyRuns = nil
 		for n := range runs {
-			// The quantiles of a run go together: what disturbs it disturbs both.
+			// The quantiles of a run are correlated: a disturbance affects both.
 			whole := factor * heavy(random, sigma)
 			p50, p99 := 1000*whole, 4000*whole*heavy(random, sigma/2)
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
@@ -50,10 +51,10 @@ func noisy(base *result.Result, random *rand.Rand, runs int, sigma, factor float
 	return &r
 }
 
-const simulatedSigma = .06 // a spread of 6 % between runs of the same
+const simulatedSigma = .06 // 6% standard deviation between runs of identical code
 
-// Two results of the same are not told apart, in any metric of any arm, at least 95 times in 100 (rule R17): with few
-// runs and with many, and noise that has heavy tails. The seed is fixed: this is a proof, no lottery.
+// Rule R17: with heavy-tailed noise, at most 5% of A/A comparisons report a difference in any metric of any arm, for
+// few runs and for many. The seed is fixed, so the test is deterministic.
 func TestTheSameCannotBeResolvedWithHeavyTails(t *testing.T) {
 	base := newLab(t).result(1, 5, 1)
 	for _, c := range []struct{ runs, pairs int }{{3, 200}, {10, 200}, {100, 50}} {
@@ -70,15 +71,16 @@ func TestTheSameCannotBeResolvedWithHeavyTails(t *testing.T) {
 				}
 			}
 		}
-		t.Logf("%d runs: %d of %d pairs of the same are told apart, %d metrics each", c.runs, alarms, c.pairs, rows)
+		t.Logf("%d runs: %d of %d A/A pairs differ, with %d metrics each", c.runs, alarms, c.pairs, rows)
 		if 20*alarms > c.pairs {
-			t.Errorf("%d runs: %d of %d pairs of the same are told apart, want at most 5 in 100", c.runs, alarms, c.pairs)
+			t.Errorf("%d runs: %d of %d A/A pairs differ, want at most 5 in 100", c.runs, alarms, c.pairs)
 		}
 	}
 }
 
-// A true shift of twice the noise is found, with its sign, at least 75 times in 100 with 10 runs, and always with 100.
-// The test is corrected for 8 metrics. The shift comes on top of the 5% drift allowed for on a steady host.
+// A true shift of twice the noise is detected, with the right sign, in at least 75% of comparisons with 10 runs, and
+// always with 100. The test is corrected for 8 metrics. The shift is in addition to the 5% drift allowed for on a
+// steady host.
 func TestATrueShiftIsFound(t *testing.T) {
 	base := newLab(t).result(1, 5, 1)
 	const metric = "response p50"
@@ -95,15 +97,15 @@ func TestATrueShiftIsFound(t *testing.T) {
 			case versus.Worse:
 				found++
 			case versus.Better:
-				t.Errorf("%d runs: a shift up is called %s", c.runs, got.Verdict)
+				t.Errorf("%d runs: an increase in latency got the verdict %s", c.runs, got.Verdict)
 			}
 			if c.runs == 5 && got.Verdict == versus.CannotResolve && got.Needed > 0 && got.Needed < 6 {
-				t.Errorf("5 runs: a hint of %d values, want more", got.Needed)
+				t.Errorf("5 runs: got a suggested sample size of %d, want more", got.Needed)
 			}
 		}
 		t.Logf("%d runs: a shift of twice the noise was found in %d of %d pairs", c.runs, found, c.pairs)
 		if found < c.least || found > c.most {
-			t.Errorf("%d runs: found %d times in %d, want %d to %d", c.runs, found, c.pairs, c.least, c.most)
+			t.Errorf("%d runs: detected in %d of %d pairs, want %d to %d", c.runs, found, c.pairs, c.least, c.most)
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// lab makes results that are like each other.
+// lab generates results that were measured under identical conditions.
 type lab struct {
 	t   *testing.T
 	dir string
@@ -31,7 +31,8 @@ func newLab(t *testing.T) lab {
 	return lab{t, dir}
 }
 
-// result returns one of that many runs, whose latencies are times factor; latencies and outages spread by chance.
+// result returns a result with the given number of runs and with latencies scaled by factor. Latencies and outages have
+// random noise.
 func (l lab) result(seed uint64, runs int, factor float64) *result.Result {
 	l.t.Helper()
 	r, err := result.Open(l.dir)
@@ -76,11 +77,11 @@ func verdictOf(t *testing.T, c *versus.Comparison, arm, metric string) versus.Ro
 			return r
 		}
 	}
-	t.Fatalf("no row of %s, %s", arm, metric)
+	t.Fatalf("no row for %s, %s", arm, metric)
 	return versus.Row{}
 }
 
-// Two results of the same say nothing, nearly always: at 5 %, over all metrics together.
+// An A/A comparison reports a difference at most 5% of the time, over all metrics together.
 func TestTheSameCannotBeResolved(t *testing.T) {
 	l := newLab(t)
 	alarms := 0
@@ -94,12 +95,12 @@ func TestTheSameCannotBeResolved(t *testing.T) {
 			}
 		}
 	}
-	if alarms > 5 { // 2 of 40 are expected, 6 are 1 in 70
-		t.Errorf("%d of %d pairs of the same are told apart", alarms, pairs)
+	if alarms > 5 { // 2 of 40 are expected, and 6 or more have a probability of 1 in 70
+		t.Errorf("%d of %d A/A pairs differ, want at most 5", alarms, pairs)
 	}
 }
 
-// Who divides the two numbers that stand in a row gets the ratio beside them.
+// The change shown in a row equals the ratio of the two values in that row.
 func TestRatioAgreesWithTheNumbersBesideIt(t *testing.T) {
 	l := newLab(t)
 	c := compare(t, versus.Options{}, l.result(1, 6, 1), l.result(2, 6, 1.2))
@@ -118,7 +119,7 @@ func TestRatioAgreesWithTheNumbersBesideIt(t *testing.T) {
 	}
 }
 
-// Results of one commit, one after the other on one machine, were 2.8 % apart, with p = 0.03.
+// Consecutive results of one commit on one host have differed by 2.8%, with p = 0.03.
 func TestDriftOfAMachineIsNoDifference(t *testing.T) {
 	l := newLab(t)
 	base, fresh := l.result(1, 40, 1), l.result(2, 40, 1.03)
@@ -146,7 +147,7 @@ func TestARegressionIsSeenWithItsSize(t *testing.T) {
 	}
 }
 
-// A difference that two results of the same have too is none; nor is one that does not matter.
+// A difference is not reported if it is within the A/A noise floor or below the threshold.
 func TestFloorAndThresholdHideSmallDifferences(t *testing.T) {
 	l := newLab(t)
 	base, fresh := l.result(1, 8, 1), l.result(2, 8, 1.2)
@@ -158,12 +159,12 @@ func TestFloorAndThresholdHideSmallDifferences(t *testing.T) {
 	}{
 		{"unknown drift", versus.Options{}, versus.CannotResolve},
 		{"a steady host", versus.Options{Floor: l.result(1, 8, 1.005)}, versus.Worse},
-		{"a floor as large", versus.Options{Floor: l.result(3, 8, 1.3)}, versus.CannotResolve},
-		{"a threshold below", versus.Options{Floor: base, Threshold: .05}, versus.Worse},
-		{"a threshold above", versus.Options{Floor: base, Threshold: .4}, versus.Same},
+		{"noise floor as large", versus.Options{Floor: l.result(3, 8, 1.3)}, versus.CannotResolve},
+		{"threshold below the difference", versus.Options{Floor: base, Threshold: .05}, versus.Worse},
+		{"threshold above the difference", versus.Options{Floor: base, Threshold: .4}, versus.Same},
 	} {
 		if got := verdictOf(t, compare(t, c.o, base, fresh), arm, metric); got.Verdict != c.want {
-			t.Errorf("%s: %s, want %s", c.name, got.Verdict, c.want)
+			t.Errorf("%s: got %s, want %s", c.name, got.Verdict, c.want)
 		}
 	}
 }
@@ -197,16 +198,16 @@ func TestOtherConditionsAreRefused(t *testing.T) {
 		_, err := versus.Compare(base, []*result.Result{fresh}, versus.Options{})
 		var conditions *versus.ConditionsError
 		if !errors.As(err, &conditions) || !strings.Contains(err.Error(), field) {
-			t.Errorf("%s: %v, want a refusal that names it", field, err)
+			t.Errorf("%s: got %v, want a ConditionsError that names it", field, err)
 		}
 		c := compare(t, versus.Options{Anyway: true}, base, fresh)
 		if len(c.Warnings) != 1 || !strings.Contains(c.Text(), "WARNING: ") {
-			t.Errorf("%s, anyway: warnings %q", field, c.Warnings)
+			t.Errorf("%s, with Anyway: got warnings %q, want one", field, c.Warnings)
 		}
 	}
 }
 
-// The gate can fail, and does not hold what it cannot know (trap T11).
+// The gate can fail, and an inconclusive comparison does not pass it (trap T11).
 func TestGate(t *testing.T) {
 	l := newLab(t)
 	base := l.result(1, 8, 1)
@@ -237,16 +238,16 @@ func TestGate(t *testing.T) {
 	}
 	_, _, err := compare(t, versus.Options{}, base, base).Check([]versus.Limit{{Metric: "respnse p99", Most: .1}})
 	if !errors.Is(err, versus.ErrNoSuchMetric) {
-		t.Errorf("a limit of nothing: %v, want %v", err, versus.ErrNoSuchMetric)
+		t.Errorf("limit on an unknown metric: got %v, want %v", err, versus.ErrNoSuchMetric)
 	}
 	for _, bad := range []string{"", "10", "x%", "-1%", "response p99", "1001%", "NaN%"} {
 		if _, err := versus.ParseLimit(bad); err == nil {
-			t.Errorf("%q is taken for a limit", bad)
+			t.Errorf("ParseLimit(%q) succeeded, want an error", bad)
 		}
 	}
 }
 
-// What is missing is no small value, and a result that does not hold lets no limit hold.
+// Missing data must not count as a small value, and an invalid result passes no limit.
 func TestWhatIsMissingResolvesNothing(t *testing.T) {
 	l := newLab(t)
 	limit := []versus.Limit{{Most: 9}}
@@ -265,20 +266,19 @@ func TestWhatIsMissingResolvesNothing(t *testing.T) {
 		change(fresh)
 		c := compare(t, versus.Options{}, base, fresh)
 		if gate, lines, err := c.Check(limit); gate != versus.GateUnknown || len(lines) == 0 || err != nil {
-			t.Errorf("%s: %v %q %v, want unknown", name, gate, lines, err)
+			t.Errorf("%s: got %v %q %v, want GateUnknown", name, gate, lines, err)
 		}
 	}
 	fresh := l.result(2, 8, 1)
 	if gate, lines, err := compare(t, versus.Options{}, base, fresh).Check(limit); gate != versus.GateHeld || err != nil {
-		t.Errorf("nothing is missing: %v %q %v, want held", gate, lines, err)
+		t.Errorf("complete data: got %v %q %v, want GateHeld", gate, lines, err)
 	}
 	fresh.Summary.Verdict = result.VerdictUnsafe
 	if c := compare(t, versus.Options{}, base, fresh); len(c.Unsafe) != 1 {
-		t.Errorf("unsafe: %q", c.Unsafe)
+		t.Errorf("got Unsafe = %q, want one entry", c.Unsafe)
 	}
 }
 
-// A floor of another machine is none.
 func TestFloorIsOfTheSame(t *testing.T) {
 	l := newLab(t)
 	floor := l.result(3, 8, 1)
@@ -286,7 +286,7 @@ func TestFloorIsOfTheSame(t *testing.T) {
 	_, err := versus.Compare(l.result(1, 8, 1), []*result.Result{l.result(2, 8, 1)}, versus.Options{Floor: floor})
 	var conditions *versus.ConditionsError
 	if !errors.As(err, &conditions) {
-		t.Errorf("%v, want a refusal", err)
+		t.Errorf("got %v, want a ConditionsError", err)
 	}
 }
 
@@ -299,11 +299,11 @@ func TestArmsOfOneResult(t *testing.T) {
 	}
 	row := verdictOf(t, c, "transport=quic", "outage after leader-kill")
 	if len(row.BaseValues) != 12 || len(row.NewValues) != 12 {
-		t.Errorf("%d and %d outages", len(row.BaseValues), len(row.NewValues))
+		t.Errorf("got %d and %d outages, want 12 each", len(row.BaseValues), len(row.NewValues))
 	}
 	r.Summary.Arms = r.Summary.Arms[:1]
 	if _, err := versus.CompareArms(r, versus.Options{}); err == nil {
-		t.Error("one arm alone is compared")
+		t.Error("got no error for a single arm")
 	}
 }
 
@@ -321,11 +321,11 @@ func TestPageIsWrittenOnce(t *testing.T) {
 	}
 	for _, want := range []string{"worse", "inconclusive", "response.p50", "<svg"} {
 		if !strings.Contains(string(text), want) {
-			t.Errorf("the page has no %q", want)
+			t.Errorf("the page does not contain %q", want)
 		}
 	}
 	if _, err := c.WritePage(dir); err == nil {
-		t.Error("a folder that exists is written to")
+		t.Error("got no error for an existing directory")
 	}
 }
 
@@ -367,11 +367,12 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 	c = compare(t, versus.Options{Floor: closed(1, 20000), Threshold: .2}, closed(1, 20000), closed(2, 10000))
 	got = verdictOf(t, c, "transport=tcp", "service p50, 64 proposers of 128 B")
 	if got.Verdict != versus.Same {
-		t.Errorf("the same service times: %s", got.Verdict)
+		t.Errorf("equal service times: got %s", got.Verdict)
 	}
 }
 
-// A knee that the system itself set is compared; one that the generator or the range ended is only a bound.
+// A knee that the system caused is compared. If the load generator or the search range ended the search, the knee is
+// only a lower bound.
 func TestKneesAreCompared(t *testing.T) {
 	l := newLab(t)
 	knees := func(seed uint64, bound string, perS float64) *result.Result {
@@ -390,7 +391,7 @@ func TestKneesAreCompared(t *testing.T) {
 	base := knees(1, result.BoundSystem, 20_000)
 	row := verdictOf(t, compare(t, versus.Options{}, base, knees(2, result.BoundSystem, 10_000)), "transport=tcp", metric)
 	if row.Ratio < 1.9 || row.Ratio > 2.1 {
-		t.Errorf("half the rate is a ratio of %.2f, want 2", row.Ratio)
+		t.Errorf("half the rate: got ratio %.2f, want 2", row.Ratio)
 	}
 	for perS, want := range map[float64]versus.Verdict{10_000: versus.CannotResolve, 40_000: versus.Better} {
 		c := compare(t, versus.Options{}, base, knees(3, result.BoundGenerator, perS))
