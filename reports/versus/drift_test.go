@@ -18,7 +18,7 @@ func compareArms(t *testing.T, o versus.Options, r *result.Result) *versus.Compa
 	return c
 }
 
-func TestTheGateUsesTheNoiseFloor(t *testing.T) {
+func TestGateUsesNoiseFloor(t *testing.T) {
 	l := newLab(t)
 	for _, c := range []struct {
 		floor, factor float64
@@ -55,7 +55,7 @@ func TestInjectedDelayDoesNotDrift(t *testing.T) {
 	}
 }
 
-func TestModeledLossDecidesNothing(t *testing.T) {
+func TestModeledLossIsInconclusive(t *testing.T) {
 	l := newLab(t)
 	for _, factor := range []float64{.01, 1, 2} {
 		for placement, decided := range map[string]bool{"netns": true, "process": false} {
@@ -77,7 +77,7 @@ func TestModeledLossDecidesNothing(t *testing.T) {
 	}
 }
 
-func TestOnlyTheRoundsOfOneResultArePairs(t *testing.T) {
+func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 	const rounds, arm, metric = 12, "transport=quic", "response p50"
 	l := newLab(t)
 	// The host varies by a factor of 9 over the rounds, and the second arm is 30% slower.

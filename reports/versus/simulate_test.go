@@ -13,7 +13,7 @@ import (
 
 // heavyTailedNoise models the run-to-run noise of a shared host. On a log scale, it follows Student's t distribution
 // with 3 degrees of freedom and standard deviation sigma. One run in ten is disturbed by up to another sigma.
-func heavy(random *rand.Rand, sigma float64) float64 {
+func heavyTailedNoise(random *rand.Rand, sigma float64) float64 {
 	squares := 0.0
 	for range 3 {
 		x := random.NormFloat64()
@@ -37,15 +37,15 @@ func noisy(base *result.Result, random *rand.Rand, runs int, sigma, factor float
 		arm.SteadyRuns = nil
 		for n := range runs {
 			// The quantiles of a run are correlated: a disturbance affects both.
-			whole := factor * heavy(random, sigma)
-			p50, p99 := 1000*whole, 4000*whole*heavy(random, sigma/2)
+			whole := factor * heavyTailedNoise(random, sigma)
+			p50, p99 := 1000*whole, 4000*whole*heavyTailedNoise(random, sigma/2)
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
 				Run: n + 1, ResponseUs: result.Quantiles{N: 1000, P50: &p50, P99: &p99},
 			})
 		}
 	}
 	for i := range r.Trials {
-		r.Trials[i].OutageMs = 150 * (1 + random.Float64()) * heavy(random, sigma) * factor
+		r.Trials[i].OutageMs = 150 * (1 + random.Float64()) * heavyTailedNoise(random, sigma) * factor
 		r.Trials[i].LeaderlessMs = r.Trials[i].OutageMs * (1 - .1*random.Float64())
 	}
 	return &r
@@ -55,7 +55,7 @@ const simulatedSigma = .06 // 6% standard deviation between runs of identical co
 
 // Rule R17: with heavy-tailed noise, at most 5% of A/A comparisons report a difference in any metric of any arm, for
 // few runs and for many. The seed is fixed, so the test is deterministic.
-func TestTheSameCannotBeResolvedWithHeavyTails(t *testing.T) {
+func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 	base := newLab(t).result(1, 5, 1)
 	for _, c := range []struct{ runs, pairs int }{{3, 200}, {10, 200}, {100, 50}} {
 		random := rand.New(rand.NewPCG(17, uint64(c.runs)))
@@ -81,10 +81,10 @@ func TestTheSameCannotBeResolvedWithHeavyTails(t *testing.T) {
 // A true shift of twice the noise is detected, with the right sign, in at least 75% of comparisons with 10 runs, and
 // always with 100. The test is corrected for 8 metrics. The shift is in addition to the 5% drift allowed for on a
 // steady host.
-func TestATrueShiftIsFound(t *testing.T) {
+func TestTrueShiftIsDetected(t *testing.T) {
 	base := newLab(t).result(1, 5, 1)
 	const metric = "response p50"
-	for _, c := range []struct{ runs, pairs, least, most int }{
+	for _, c := range []struct{ runs, pairs, minFound, maxFound int }{
 		{5, 100, 30, 100}, {10, 100, 75, 100}, {20, 100, 90, 100}, {100, 40, 40, 40},
 	} {
 		random := rand.New(rand.NewPCG(19, uint64(c.runs)))
@@ -104,14 +104,14 @@ func TestATrueShiftIsFound(t *testing.T) {
 			}
 		}
 		t.Logf("%d runs: a shift of twice the noise was found in %d of %d pairs", c.runs, found, c.pairs)
-		if found < c.least || found > c.most {
-			t.Errorf("%d runs: detected in %d of %d pairs, want %d to %d", c.runs, found, c.pairs, c.least, c.most)
+		if found < c.minFound || found > c.maxFound {
+			t.Errorf("%d runs: detected in %d of %d pairs, want %d to %d", c.runs, found, c.pairs, c.minFound, c.maxFound)
 		}
 	}
 }
 
 // Two results differ by a drift of 15% (one standard deviation), which all runs of a result share.
-func TestDriftIsNoDifference(t *testing.T) {
+func TestDriftIsNotReportedAsDifference(t *testing.T) {
 	const pairs, runs, drift = 200, 6, .15
 	base := newLab(t).result(1, runs, 1)
 	base.Summary.Arms = base.Summary.Arms[:1]

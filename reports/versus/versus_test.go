@@ -82,7 +82,7 @@ func verdictOf(t *testing.T, c *versus.Comparison, arm, metric string) versus.Ro
 }
 
 // An A/A comparison reports a difference at most 5% of the time, over all metrics together.
-func TestTheSameCannotBeResolved(t *testing.T) {
+func TestFalsePositiveRate(t *testing.T) {
 	l := newLab(t)
 	alarms := 0
 	const pairs = 40
@@ -101,7 +101,7 @@ func TestTheSameCannotBeResolved(t *testing.T) {
 }
 
 // The change shown in a row equals the ratio of the two values in that row.
-func TestRatioAgreesWithTheNumbersBesideIt(t *testing.T) {
+func TestRatioMatchesRowValues(t *testing.T) {
 	l := newLab(t)
 	c := compare(t, versus.Options{}, l.result(1, 6, 1), l.result(2, 6, 1.2))
 	table := c.Table()
@@ -120,7 +120,7 @@ func TestRatioAgreesWithTheNumbersBesideIt(t *testing.T) {
 }
 
 // Consecutive results of one commit on one host have differed by 2.8%, with p = 0.03.
-func TestDriftOfAMachineIsNoDifference(t *testing.T) {
+func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 	l := newLab(t)
 	base, fresh := l.result(1, 40, 1), l.result(2, 40, 1.03)
 	for floor, want := range map[*result.Result]versus.Verdict{nil: versus.CannotResolve, base: versus.Same} {
@@ -132,7 +132,7 @@ func TestDriftOfAMachineIsNoDifference(t *testing.T) {
 	}
 }
 
-func TestARegressionIsSeenWithItsSize(t *testing.T) {
+func TestChangeIsDetectedWithItsMagnitude(t *testing.T) {
 	l := newLab(t)
 	base := l.result(1, 8, 1)
 	for _, c := range []struct {
@@ -169,7 +169,7 @@ func TestFloorAndThresholdHideSmallDifferences(t *testing.T) {
 	}
 }
 
-func TestThreeRunsDecideAndOneDoesNot(t *testing.T) {
+func TestThreeRunsAreConclusiveButOneIsNot(t *testing.T) {
 	l := newLab(t)
 	for runs, want := range map[int]versus.Verdict{1: versus.CannotResolve, 3: versus.Worse} {
 		c := compare(t, versus.Options{}, l.result(1, runs, 1), l.result(2, runs, 3))
@@ -180,7 +180,7 @@ func TestThreeRunsDecideAndOneDoesNot(t *testing.T) {
 	}
 }
 
-func TestOtherConditionsAreRefused(t *testing.T) {
+func TestCompareRejectsDifferentConditions(t *testing.T) {
 	l := newLab(t)
 	base := l.result(1, 6, 1)
 	for field, change := range map[string]func(*result.Result){
@@ -248,7 +248,7 @@ func TestGate(t *testing.T) {
 }
 
 // Missing data must not count as a small value, and an invalid result passes no limit.
-func TestWhatIsMissingResolvesNothing(t *testing.T) {
+func TestMissingDataLeavesGateUnknown(t *testing.T) {
 	l := newLab(t)
 	limit := []versus.Limit{{Most: 9}}
 	base := l.result(1, 8, 1)
@@ -279,7 +279,7 @@ func TestWhatIsMissingResolvesNothing(t *testing.T) {
 	}
 }
 
-func TestFloorIsOfTheSame(t *testing.T) {
+func TestCompareRejectsNoiseFloorFromOtherHost(t *testing.T) {
 	l := newLab(t)
 	floor := l.result(3, 8, 1)
 	floor.Manifest.Environment.CPUModel = "another"
