@@ -102,10 +102,10 @@ func answerRESP(raw net.Conn) {
 	}
 }
 
-// patient retries operations that time out during a slow handshake.
-type patient struct{ product.Conn }
+// retryingConn retries operations that time out during a slow handshake.
+type retryingConn struct{ product.Conn }
 
-func (p patient) Do(ctx context.Context, op *loadgen.Op) error {
+func (p retryingConn) Do(ctx context.Context, op *loadgen.Op) error {
 	for {
 		if err := p.Conn.Do(ctx, op); !product.IsRefused(err) || !errors.Is(err, context.DeadlineExceeded) {
 			return err

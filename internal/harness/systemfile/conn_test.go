@@ -49,7 +49,7 @@ func dial(t *testing.T, text, target string) product.Conn {
 	must(0, err)(t)
 	conn := must(cluster.Dial(t.Context(), nodes[0]))(t)
 	t.Cleanup(func() { _, _ = conn.Close(), cluster.Close() })
-	return patient{conn}
+	return retryingConn{conn}
 }
 
 func set(t *testing.T, conn product.Conn, key string) error {
@@ -124,7 +124,7 @@ func TestKeyCannotLeaveThePath(t *testing.T) {
 	checkRead(t, conn, "a#2", "")
 }
 
-func TestPythonClientOfThePage(t *testing.T) {
+func TestDocumentedPythonClient(t *testing.T) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("python3 is not installed")
 	}
@@ -141,7 +141,7 @@ func TestPythonClientOfThePage(t *testing.T) {
 	}
 }
 
-func TestBrokenClientProcessEndsTheRun(t *testing.T) {
+func TestBrokenClientProcessIsFatal(t *testing.T) {
 	for script, want := range map[string]string{
 		"echo oops >&2; exit 3":      `exited unexpectedly (exit status 3); stderr: "oops"`,
 		"echo hello; exec sleep 600": `printed "hello"`,
@@ -188,7 +188,7 @@ leader: {http: GET /status, leads: json.typo}
 	conn, got := must(c.Dial(t.Context(), nodes[0]))(t), ""
 	defer func() { _, _ = conn.Close(), c.Close() }()
 	conn.(product.Observable).Observe(func(request, reply string) { got = request + ", " + reply })
-	checkRead(t, patient{conn}, "k", "")
+	checkRead(t, retryingConn{conn}, "k", "")
 	request, reply := c.(product.LeaderQuerier).LeaderQuery(t.Context(), nodes[0])
 	if got != `GET /k, HTTP 200 {"kvs":[]}` || request != "GET /status" || reply != `HTTP 200 {"kvs":[]}` {
 		t.Errorf("got %q for the read, and %q, %q for the leader", got, request, reply)

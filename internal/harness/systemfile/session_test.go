@@ -53,7 +53,7 @@ func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
 	var conn product.Conn
 	var all sync.WaitGroup
 	for i := range 8 {
-		conn = patient{must(c.Dial(t.Context(), nodes[i%2]))(t)}
+		conn = retryingConn{must(c.Dial(t.Context(), nodes[i%2]))(t)}
 		own := conn
 		t.Cleanup(func() { _ = own.Close() })
 		all.Go(func() { checkRead(t, own, "k", "") })
