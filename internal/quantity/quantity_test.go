@@ -17,7 +17,7 @@ func TestBytes(t *testing.T) {
 		"", "B", "1.5B", "1,000", "1_", "_1", "1__0", "64kb", "64K", "64 KB/s", "NaN", "1e300", "8589934592GiB", "many", "٣",
 	} {
 		if got, ok := Bytes(text); ok {
-			t.Errorf("%q: got %d, want none", text, got)
+			t.Errorf("%q: got %d, want it rejected", text, got)
 		}
 	}
 }
@@ -36,7 +36,7 @@ func TestPerSecond(t *testing.T) {
 		"", "/s", "k/s", "5000/", "5000/d", "5 rps/min", "ops/s", "5000/s/s", "5kk/s", "+Inf", "NaN", "max",
 	} {
 		if got, ok := PerSecond(text); ok {
-			t.Errorf("%q: got %v, want none", text, got)
+			t.Errorf("%q: got %v, want it rejected", text, got)
 		}
 	}
 }
@@ -48,7 +48,7 @@ func TestBytesPerSecond(t *testing.T) {
 		}
 	}
 	if got, ok := BytesPerSecond("100mb/s"); ok {
-		t.Errorf("100mb/s: got %v, want none: it may mean bits", got)
+		t.Errorf("100mb/s: got %v, want it rejected because it may mean bits", got)
 	}
 }
 
@@ -57,6 +57,6 @@ func TestWhole(t *testing.T) {
 		t.Errorf("got %d, %v, want 1000", got, ok)
 	}
 	if got, ok := Whole("1.5"); ok {
-		t.Errorf("1.5: got %d, want none", got)
+		t.Errorf("1.5: got %d, want it rejected", got)
 	}
 }
