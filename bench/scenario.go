@@ -41,7 +41,7 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 //     timeouts are scaled up until election.min covers this many round trips of the slowest link. Default: 10.
 //   - Tick Duration (tick): Resolution of the heartbeat and the election timeouts, from 1ms to heartbeat. A shorter
 //     tick costs more wakeups. Default: 5ms.
-//   - DiskStallMax StallLimit (disk_stall_max): A node whose log write takes longer steps down and does not campaign.
+//   - DiskStallMax StallLimit (disk_stall_max): A leader whose disk operation takes longer yields to a healthier node.
 //     The value off disables this. Default: 1s.
 //   - DiskDelay Duration (disk_delay): Latency added to each of the leader's log fsyncs during the fault
 //     leader-disk-slow. Default: 20ms.

@@ -119,7 +119,7 @@ func addTimeFlags(cmd *cobra.Command, heartbeat, electionMin, electionMax *time.
 // addStallFlag adds --disk-stall-max.
 func addStallFlag(cmd *cobra.Command, limit *server.StallLimit) {
 	cmd.Flags().TextVar(limit, "disk-stall-max", server.DefaultDiskStallMax,
-		"maximum duration of a disk operation before the leader steps down, or off")
+		"maximum duration of a disk operation before leadership moves to a healthier node, or off")
 }
 
 // addSpaceFlags adds the disk space flags.
