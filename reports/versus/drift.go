@@ -19,7 +19,7 @@ const (
 	// repeatFactor turns one observed difference into a 95% bound. It is Student's t with one degree of freedom.
 	repeatFactor = 12.7
 	// hiddenFactor replaces repeatFactor for the part of a difference that the spread of the runs explains. That spread
-	// can also hide drift, so the factor is not 0. It is chosen by simulation; see TestDriftIsNoDifference.
+	// can also hide drift, so the factor is not 0. It is chosen by simulation; see TestDriftIsNotReportedAsDifference.
 	hiddenFactor = 4
 	// calibrationSpread is the assumed difference between two brief calibrations of an unchanged host.
 	calibrationSpread = 0.25
