@@ -1,6 +1,7 @@
 package reports_test
 
 import (
+	"archive/zip"
 	"crypto/sha256"
 	"encoding/csv"
 	"errors"
@@ -35,10 +36,19 @@ type outputs map[string]string
 // and after the change, and compare the two directories.
 func TestStoredResultsKeepTheirData(t *testing.T) {
 	artifacts := t.ArtifactDir()
+	study := filepath.Join(t.TempDir(), "study")
+	if archive, err := zip.OpenReader("testdata/ea6dfe55/study.zip"); !errors.Is(err, os.ErrNotExist) {
+		if err == nil {
+			err = errors.Join(os.CopyFS(study, archive), archive.Close())
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
 	for _, pattern := range []string{
 		"../docs/results/*/summary.json", "../cmd/raftmark/testdata/result-*/summary.json",
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
-		"testdata/ea6dfe55/study/cells",
+		filepath.Join(study, "cells"),
 	} {
 		found, _ := filepath.Glob(pattern) // a downloaded module has nothing below docs
 		for _, path := range found {

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"archive/zip"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -82,8 +83,17 @@ func TestStoredSentencesAreClassified(t *testing.T) {
 }
 
 func TestPublishedSentencesHaveCodes(t *testing.T) {
-	files, _ := filepath.Glob("../../reports/testdata/ea6dfe55/*/summary.json")
-	cells, _ := filepath.Glob("../../reports/testdata/ea6dfe55/study/cells/*/summary.json")
+	const release = "../../reports/testdata/ea6dfe55"
+	study, err := zip.OpenReader(release + "/study.zip")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	if err := errors.Join(os.CopyFS(dir, study), study.Close()); err != nil {
+		t.Fatal(err)
+	}
+	files, _ := filepath.Glob(release + "/*/summary.json")
+	cells, _ := filepath.Glob(filepath.Join(dir, "cells", "*", SummaryFile))
 	files = append(files, cells...)
 	if len(files) < 10 {
 		t.Fatalf("found %d summaries", len(files))
