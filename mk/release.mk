@@ -3,12 +3,14 @@
 DIRS         ?=
 WRITE        ?=
 PUBLISH      ?=
+SITE_TITLE   := raftmark: published results
 GORELEASER   := $(GO) run github.com/goreleaser/goreleaser/v2@v2.17.0
 
 .PHONY: publish verify site site-lessons check-site release-ref release-check package test-package
 
-publish: build ## add DIRS="results/A results/B" to docs/results and render its pages; use ARGS=--thin for long runs
-	$(BIN) publish $(DIRS) --pack -o docs/results --title 'raftmark: published results' $(ARGS)
+publish: build ## add DIRS="results/A results/B" to docs/results and render their Markdown reports; use ARGS=--thin for long runs
+	$(BIN) publish $(DIRS) --pack -o docs/results --title '$(SITE_TITLE)' $(ARGS)
+	site/prune-results.sh docs/results
 
 verify: build ## check the numbers in README.md and docs/ against the published results; WRITE=--write updates them
 	$(BIN) verify --quiet $(WRITE) README.md docs/*.md docs/*/*.md
@@ -16,9 +18,15 @@ verify: build ## check the numbers in README.md and docs/ against the published 
 
 HUGO         ?= $(GO) run github.com/gohugoio/hugo@v0.162.1
 
-site: ## build the manual, the lessons and the published results into bin/site; fails on a broken link (the first run compiles Hugo)
+# Hugo reads a temporary copy of the tree, because rendering the results changes committed files. It needs the whole
+# tree to check the links to source files.
+SITE_SOURCES  = $(filter-out bin results raftmark-cluster raftmark-data . .. .git,$(wildcard * .*))
+
+site: build ## build the manual, the lessons and the published results into bin/site; fails on a broken link (the first run compiles Hugo)
 	rm -rf bin/site
-	$(HUGO) build --config site/hugo.toml --panicOnWarning
+	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && cp -R $(SITE_SOURCES) "$$dir" && \
+	$(BIN) publish -o "$$dir/docs/results" --title '$(SITE_TITLE)' && \
+	$(HUGO) build --source "$$dir" --config site/hugo.toml --destination '$(CURDIR)/bin/site' --panicOnWarning
 	$(MAKE) site-lessons
 	@echo 'open bin/site/index.html'
 

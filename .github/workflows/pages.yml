@@ -16,14 +16,14 @@ concurrency:
 jobs:
   build:
     runs-on: ubuntu-latest
-    timeout-minutes: 20
+    timeout-minutes: 25
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           check-latest: true
-      - run: make site
+      - run: make site # also builds raftmark, which renders the pages of docs/results
       - uses: actions/upload-pages-artifact@v4
         with:
           path: bin/site
