@@ -36,7 +36,7 @@ func (p *failingPeer) dial(context.Context, *Peer, transport.Lane) (Outgoing, er
 	if p.err != nil {
 		return nil, fmt.Errorf("dial node 2: %w", p.err)
 	}
-	return &line{incarnation: 5, done: make(chan struct{})}, nil
+	return &fakeConn{incarnation: 5, done: make(chan struct{})}, nil
 }
 
 // fail lets dials fail with err for a duration of virtual time, and returns the warnings of that period.
@@ -65,7 +65,7 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer end(n)
+		defer stopNode(n)
 		for _, c := range []struct {
 			err      error
 			lasts    time.Duration
