@@ -40,7 +40,7 @@ func awaitAddresses(t *testing.T, nodes map[raft.NodeID]*Node, want map[raft.Nod
 	})
 }
 
-// TestMovedThenAdded: the log begins with addresses where no node is any more, and a new node replays it.
+// The log starts with addresses that the nodes have since left, and a new node replays it.
 func TestMovedThenAdded(t *testing.T) {
 	t.Parallel()
 	nodes, _ := startTCP(t, 2)
@@ -63,7 +63,7 @@ func TestMovedThenAdded(t *testing.T) {
 	}
 }
 
-// TestMemberMovesByItself: only the settings of the node that moves change. A learner sends no message of its own.
+// Only the settings of the node that moves change. It is a learner, so it never initiates a Raft message.
 func TestMemberMovesByItself(t *testing.T) {
 	t.Parallel()
 	nodes, peers := startTCP(t, 1)
@@ -76,7 +76,7 @@ func TestMemberMovesByItself(t *testing.T) {
 	awaitAddresses(t, nodes, peers)
 }
 
-// TestAddressOfARemovedMemberIsHarmless: the log begins with an address that plaintext TCP must not dial.
+// The log starts with an address that plaintext TCP must not dial.
 func TestAddressOfARemovedMemberIsHarmless(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1)}
 	began := c.founders()
@@ -96,15 +96,14 @@ func TestAddressOfARemovedMemberIsHarmless(t *testing.T) {
 	awaitLeader(t, map[raft.NodeID]*Node{1: onTCP(t, c)})
 }
 
-// TestPromotionNeedsConnectionsToTheVoters: the learner has caught up with the leader, but has a wrong address of the
-// other voter.
+// The learner has caught up with the leader, but has a wrong address for node 2.
 func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	nodes, _ := startTCP(t, 3)
 	more := freshPeers(t, 4, 5)
 	change(t, nodes, MemberChange{Op: "priority", ID: 1, Peer: Peer{Priority: 1}})
 	eventually(t, "node 1 leads", func() bool {
 		if leader := awaitLeader(t, nodes); leader != nodes[1] {
-			_ = leader.replica.Transfer(t.Context(), 1) // tried again
+			_ = leader.replica.Transfer(t.Context(), 1) // retried on failure
 		}
 		return nodes[1].Status().IsLeader()
 	})
@@ -122,7 +121,7 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 		return strings.Contains(err.Error(), "and node 2 (")
 	})
 	awaitNotReady(t, nodes[4], "voters [2] in one direction only")
-	abort(t, nodes[2]) // a voter that is down does not stand in the way of its replacement
+	abort(t, nodes[2]) // a voter that is down must not block its replacement
 	delete(nodes, 2)
 	if got := change(t, nodes, promote).Configuration; got != "1 2 3 4" {
 		t.Errorf("members %s, want 1 2 3 4", got)

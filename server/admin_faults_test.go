@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// alone starts a cluster of one node, on disk.
+// alone starts a single-node cluster with its log on disk.
 func alone(t *testing.T, change func(*Config)) *Node {
 	t.Helper()
 	nodes := startCluster(t, 1, func(c *Config) {
@@ -51,7 +51,7 @@ func adminCall(t *testing.T, n *Node, method, path, body string) (status int, te
 	return response.StatusCode, string(answer)
 }
 
-// client returns a Redis client that asks once.
+// client returns a Redis client that does not retry.
 func client(t *testing.T, n *Node) *redis.Client {
 	t.Helper()
 	c := redis.NewClient(&redis.Options{
@@ -84,7 +84,7 @@ func TestNoFaultsUnlessEnabled(t *testing.T) {
 	}
 }
 
-// A stalled disk acknowledges nothing; when it is let go, everything.
+// No write is acknowledged while the disk is stalled. Pending writes complete once the stall is cleared.
 func TestStallOfTheDiskThroughTheAdminPort(t *testing.T) {
 	n := alone(t, withFaults)
 	c := client(t, n)
@@ -101,10 +101,10 @@ func TestStallOfTheDiskThroughTheAdminPort(t *testing.T) {
 	}
 	answered := make(chan error, 1)
 	go func() { answered <- c.Set(t.Context(), "during", "2", 0).Err() }()
-	eventually(t, "a sync waits", func() bool { r := rulesOf(t, n)[0]; return r.Hits > 0 && r.Waiting > 0 })
+	eventually(t, "a sync is stalled", func() bool { r := rulesOf(t, n)[0]; return r.Hits > 0 && r.Waiting > 0 })
 	select {
 	case err := <-answered:
-		t.Fatalf("answered while the disk stalls: %v", err)
+		t.Fatalf("SET returned during the stall: %v", err)
 	case <-time.After(50 * time.Millisecond):
 	}
 	if status, text := adminCall(t, n, http.MethodDelete, "/faults/disk", ""); status != http.StatusOK {
@@ -133,11 +133,10 @@ func TestFaultyFaultsAreRefused(t *testing.T) {
 		}
 	}
 	if rules := rulesOf(t, n); len(rules) != 0 {
-		t.Errorf("refused rules left %v", rules)
+		t.Errorf("got the rules %v after invalid requests, want none", rules)
 	}
 }
 
-// A node that is told to stop does so while its disk stalls.
 func TestStopLetsGoWhatIsStalled(t *testing.T) {
 	n := alone(t, withFaults)
 	if err := n.faults.Add(faultfs.Rule{Op: faultfs.Sync, Action: faultfs.Stall}); err != nil {
@@ -145,7 +144,7 @@ func TestStopLetsGoWhatIsStalled(t *testing.T) {
 	}
 	c := client(t, n)
 	go func() { _ = c.Set(t.Context(), "key", "value", 0).Err() }()
-	eventually(t, "a sync waits", func() bool { return n.faults.Rules()[0].Waiting > 0 })
+	eventually(t, "a sync is stalled", func() bool { return n.faults.Rules()[0].Waiting > 0 })
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	stopped := make(chan error, 1)
@@ -156,6 +155,6 @@ func TestStopLetsGoWhatIsStalled(t *testing.T) {
 			t.Error(err)
 		}
 	case <-ctx.Done():
-		t.Fatal("the node does not stop")
+		t.Fatal("the node did not stop")
 	}
 }

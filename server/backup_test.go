@@ -21,7 +21,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// setKey has one of the nodes acknowledge a write. It fails only if ctx ends.
+// setKey retries a write on each node until one acknowledges it. It fails only if ctx is done.
 func setKey(ctx context.Context, key, value string, nodes ...*Node) error {
 	for ctx.Err() == nil {
 		for _, n := range nodes {
@@ -143,7 +143,7 @@ func TestBackupNeedsAQuorum(t *testing.T) {
 	}
 }
 
-// bulk is a state that does not fit in the buffers of a socket.
+// bulk is a state machine whose snapshot does not fit in the socket buffers.
 type bulk struct{ tally }
 
 func (*bulk) Save() ([]byte, error) { return make([]byte, 24<<20), nil }
@@ -173,7 +173,7 @@ func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 	}
 }
 
-// startBackupSource starts a cluster of one node, and waits until it leads.
+// startBackupSource starts a single-node cluster, and waits until the node is the leader.
 func startBackupSource(t *testing.T, c Config) *Node {
 	t.Helper()
 	c.WALPrimeBytes = storage.WALPrimeOff

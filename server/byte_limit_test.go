@@ -26,7 +26,7 @@ func TestByteLimitIsWrittenAsTextInConfigurations(t *testing.T) {
 	for _, text := range []string{"much", "-1", "-1MiB", "1.5B", "9223372036854775807GiB", ""} {
 		var l ByteLimit
 		if err := l.UnmarshalText([]byte(text)); err == nil || !strings.Contains(err.Error(), "or off") {
-			t.Errorf("%q: got %v, %v, want an error that says what is possible", text, l, err)
+			t.Errorf("%q: got %v, %v, want an error that lists the valid values", text, l, err)
 		}
 	}
 }

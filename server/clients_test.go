@@ -11,8 +11,8 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// TestClientLibraries plays the sessions of testdata/clients again: what the libraries sent, byte by byte, when they
-// connected, wrote and read keys, and sent a pipeline. The answers are in the files.
+// TestClientLibraries replays the sessions in testdata/clients. Each file has the exact bytes that a client library
+// sent to connect, write, read and pipeline, and the expected replies.
 func TestClientLibraries(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, _ := leaderOf(nodes)
@@ -62,12 +62,12 @@ func (c *conn) replay(lines string, names *strings.Replacer) string {
 		if err != nil {
 			c.t.Fatalf("after %q: %v", requests, err)
 		}
-		text, _, _ := strings.Cut(fmt.Sprint(reply), "process_id:") // INFO goes on with what no two nodes share
+		text, _, _ := strings.Cut(fmt.Sprint(reply), "process_id:") // the rest of INFO differs per node
 		text = changing.ReplaceAllString(names.Replace(text), "$1 ...")
 		fmt.Fprintf(&out, "%.600s\n", strings.NewReplacer("\r\n", "|", "\n", "|").Replace(text))
 	}
 	return out.String()
 }
 
-// changing is what differs from run to run.
+// changing matches the values that differ between runs.
 var changing = regexp.MustCompile(`(\bid|replication-offset|_epoch:) ?\d+`)

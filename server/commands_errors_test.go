@@ -15,14 +15,14 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// sentAgain are the errors after which client libraries send a command again by themselves.
+// sentAgain lists the error codes on which client libraries retry automatically.
 var sentAgain = map[string]bool{
 	"ASK": true, "CLUSTERDOWN": true, "LOADING": true, "MASTERDOWN": true, "MOVED": true, "NOREPLICAS": true,
 	"READONLY": true, "TRYAGAIN": true,
 }
 
-// A command of which nobody knows whether it was executed is not sent again for its error, and one that was not is not
-// said to be unknown.
+// A command with an unknown outcome must not get a retryable error. A command that was not executed must not be
+// reported as unknown.
 func TestErrorsAreTrueForRetries(t *testing.T) {
 	n := &Node{config: Config{Node: 1, Peers: map[raft.NodeID]Peer{1: {}, 2: {Client: "h:1"}}}}
 	n.members.Store(&members{configuration: n.config.initialMembers(), peers: n.config.Peers})
@@ -35,21 +35,21 @@ func TestErrorsAreTrueForRetries(t *testing.T) {
 		text := s.refusal(err, nil)
 		code, _, _ := strings.Cut(text, " ")
 		if code == "UNKNOWN" || code != "MOVED" && !strings.HasSuffix(text, notExecuted) {
-			t.Errorf("%v is answered %q: it was not executed", err, text)
+			t.Errorf("%v: got %q, want a reply that reports the command as not executed", err, text)
 		}
 		unknown := fmt.Errorf("%w: %w", replica.ErrUnknown, err)
 		text = s.refusal(unknown, nil)
 		if code, _, _ = strings.Cut(text, " "); sentAgain[code] || strings.Contains(text, notExecuted) {
-			t.Errorf("%v is answered %q: it may have been executed", unknown, text)
+			t.Errorf("%v: got %q, want a non-retryable reply, because the command may have been executed", unknown, text)
 		}
 	}
 	expired := (&op{commands: s}).Expired()
 	if code, _, _ := strings.Cut(expired, " "); code != "UNKNOWN" {
-		t.Errorf("a command that takes too long is answered %q", expired)
+		t.Errorf("expired command: got %q, want UNKNOWN", expired)
 	}
 }
 
-// The page for users has a row for each error, which says the same of the outcome.
+// The manual has a row for each error code, which states whether the command was executed.
 func TestErrorsAreDocumented(t *testing.T) {
 	page, err := os.ReadFile("../docs/how-to/connect-a-client.md")
 	if err != nil {
@@ -69,8 +69,7 @@ func TestErrorsAreDocumented(t *testing.T) {
 	}
 }
 
-// A leader that has lost its followers answers before go-redis loses patience, and with an error for which it does not
-// send the command again.
+// A leader that has lost its followers replies before go-redis times out, with an error that go-redis does not retry.
 func TestUnknownOutcomeIsToldOnceAndInTime(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) {
 		c.Raft.NoCheckQuorum, c.Client.RequestTimeout = true, 0 // the default
@@ -95,15 +94,15 @@ func TestUnknownOutcomeIsToldOnceAndInTime(t *testing.T) {
 		t.Errorf("INCR without a majority: got %v, want UNKNOWN", err)
 	}
 	if sent := leader.commands.served.Load() - before; sent != 1 {
-		t.Errorf("it was sent %d times, want once", sent)
+		t.Errorf("the command was sent %d times, want once", sent)
 	}
-	const jedis = 2 * time.Second // gives up first
+	const jedis = 2 * time.Second // the shortest default timeout of the client libraries
 	if timeout := leader.config.Client.RequestTimeout; timeout >= jedis || time.Since(begin) < timeout {
-		t.Errorf("it was answered after %v, want %v, which is less than %v", time.Since(begin), timeout, jedis)
+		t.Errorf("got the reply after %v, want the timeout %v, which must be below %v", time.Since(begin), timeout, jedis)
 	}
 	once := redis.NewClient(&redis.Options{Addr: leader.ClientAddr(), MaxRetries: -1})
 	defer func() { _ = once.Close() }()
 	if err := once.Get(ctx, "n").Err(); err == nil || strings.HasPrefix(err.Error(), "UNKNOWN ") {
-		t.Errorf("GET without a majority: got %v, want an error that says that it may be sent again", err)
+		t.Errorf("GET without a majority: got %v, want a retryable error", err)
 	}
 }

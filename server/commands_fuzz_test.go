@@ -17,9 +17,8 @@ import (
 	transportmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// FuzzClient sends arbitrary bytes to the client port of a node that leads alone. Whatever they are, each of its
-// replies is one of the protocol, the connection ends when the client has no more to say, and the node serves others as
-// before.
+// FuzzClient sends arbitrary bytes to the client port of a single-node cluster. Every reply must be valid RESP, the
+// node must close the connection after the client's EOF, and it must still serve other clients.
 func FuzzClient(f *testing.F) {
 	for _, program := range []string{
 		"PING\r\n", "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n*2\r\n$3\r\nGET\r\n$1\r\nk\r\n",
@@ -41,7 +40,7 @@ func FuzzClient(f *testing.F) {
 		c := dialFuzz(t, address)
 		defer func() { _ = c.Close() }()
 		go func() {
-			_, _ = c.Write(requests) // the node may hang up first
+			_, _ = c.Write(requests) // the node may close the connection first
 			_ = c.(*net.TCPConn).CloseWrite()
 		}()
 		replies := bufio.NewReader(c)
@@ -60,12 +59,12 @@ func FuzzClient(f *testing.F) {
 			t.Fatal(err)
 		}
 		if line, err := bufio.NewReader(other).ReadString('\n'); line != "+PONG\r\n" {
-			t.Fatalf("another client hears %q, %v after %.200q", line, err, requests)
+			t.Fatalf("PING from another client: got %q, %v after %.200q", line, err, requests)
 		}
 	})
 }
 
-// isReset reports whether the node hung up with bytes of the client's unread.
+// isReset reports whether the node reset the connection, which happens if it closes with unread input.
 func isReset(err error) bool {
 	var op *net.OpError
 	return errors.As(err, &op) && !op.Timeout()
@@ -83,7 +82,7 @@ func dialFuzz(t *testing.T, address string) net.Conn {
 	return c
 }
 
-// startAlone runs a node that is its whole cluster, in memory, and returns its client port.
+// startAlone starts an in-memory single-node cluster, and returns its client address.
 func startAlone(f testing.TB) string {
 	f.Helper()
 	peers := map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1"}}
@@ -112,23 +111,23 @@ func startAlone(f testing.TB) string {
 	return clients.Addr().String()
 }
 
-// skipReply reads one reply and checks its form, independently of the package that writes it.
+// skipReply reads one reply and checks its syntax, without using package resp.
 func skipReply(r *bufio.Reader, depth int) error {
 	line, err := r.ReadString('\n')
 	if err != nil {
 		if line != "" && errors.Is(err, io.EOF) {
-			return fmt.Errorf("a reply is cut off after %.60q", line)
+			return fmt.Errorf("reply truncated after %.60q", line)
 		}
 		return err
 	}
 	if !strings.HasSuffix(line, "\r\n") || len(line) < 3 || depth > 8 {
-		return fmt.Errorf("%.60q is no reply", line)
+		return fmt.Errorf("%.60q is not a valid reply", line)
 	}
 	body := line[1 : len(line)-2]
 	switch line[0] {
 	case '+', '-':
 		if strings.ContainsAny(body, "\r\n") {
-			return fmt.Errorf("%.60q has a line end in it", line)
+			return fmt.Errorf("%.60q contains a line break", line)
 		}
 		return nil
 	case '_':
@@ -136,7 +135,7 @@ func skipReply(r *bufio.Reader, depth int) error {
 	}
 	n, err := strconv.Atoi(body)
 	if err != nil {
-		return fmt.Errorf("%.60q is no reply", line)
+		return fmt.Errorf("%.60q is not a valid reply", line)
 	}
 	switch {
 	case line[0] == ':' || n == -1:
@@ -144,7 +143,7 @@ func skipReply(r *bufio.Reader, depth int) error {
 	case line[0] == '$' && n >= 0:
 		text := make([]byte, n+2)
 		if _, err := io.ReadFull(r, text); err != nil || !bytes.HasSuffix(text, []byte("\r\n")) {
-			return fmt.Errorf("a bulk of %d bytes is cut off: %w", n, errors.Join(err, io.ErrUnexpectedEOF))
+			return fmt.Errorf("bulk string of %d bytes is truncated: %w", n, errors.Join(err, io.ErrUnexpectedEOF))
 		}
 		return nil
 	case (line[0] == '*' || line[0] == '%' || line[0] == '~') && n >= 0:
@@ -158,5 +157,5 @@ func skipReply(r *bufio.Reader, depth int) error {
 		}
 		return nil
 	}
-	return fmt.Errorf("%.60q is no reply", line)
+	return fmt.Errorf("%.60q is not a valid reply", line)
 }

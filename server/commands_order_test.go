@@ -147,7 +147,8 @@ func (d deafTransport) Send(m raft.Message) bool {
 	return m.To == 1 && d.deaf.Load() || d.Transport.Send(m)
 }
 
-// A leader replicates a write, but hears no reply. Its successor commits the write, and confirms the read before it.
+// The leader replicates a write, but receives no replies. Its successor commits the write, and confirms the read that
+// precedes it in the pipeline.
 func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 	for _, via := range []string{"log", "snapshot"} {
 		t.Run(via, func(t *testing.T) {

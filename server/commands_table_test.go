@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// The rows of Redis 7.0.15, as COMMAND INFO has them: arity, flags, first and last key and step, and the flags of the
-// keys. Redis has no CAS and no SESSION.
+// redisRows is the COMMAND INFO output of Redis 7.0.15: arity, flags, first key, last key, step and key flags. Redis
+// has no CAS or SESSION command.
 var redisRows = map[string]string{
 	"get":             "2 [readonly fast] 1 1 1 [RO access]",
 	"set":             "-3 [write denyoom] 1 1 1 [RW access update variable_flags]",
@@ -61,7 +61,7 @@ func TestCommandTableIsThatOfRedis(t *testing.T) {
 	}
 }
 
-// What COMMAND names is what is served, and the other way round.
+// COMMAND lists exactly the commands that the node serves.
 func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
 	nodes := startCluster(t, 1, nil)
 	c := dial(t, nodes[1].ClientAddr())
@@ -71,7 +71,7 @@ func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
 	}
 	for _, info := range all {
 		row := info.([]any)
-		if row[1] == -1 { // any number of arguments will do
+		if row[1] == -1 { // accepts any number of arguments
 			continue
 		}
 		want := fmt.Sprintf("-ERR wrong number of arguments for '%v' command", row[0])
@@ -103,7 +103,7 @@ func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
 	}
 }
 
-// inline sends an inline command, and returns its reply: an int, nil, a list, a text, or an error with its "-".
+// inline sends an inline command, and returns its reply: an int, nil, a list, a string, or an error with its "-".
 func inline(t *testing.T, c *conn, command string) any {
 	t.Helper()
 	c.say(command)
@@ -114,7 +114,7 @@ func inline(t *testing.T, c *conn, command string) any {
 	return reply
 }
 
-// readReply reads a reply of either protocol; a map is a list of its keys and values.
+// readReply reads a RESP2 or RESP3 reply. It returns a map as a flat list of keys and values.
 func readReply(r *bufio.Reader) (any, error) {
 	line, err := r.ReadString('\n')
 	if err != nil || len(line) < 3 {

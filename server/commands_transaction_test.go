@@ -10,7 +10,7 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// wire returns commands as client libraries send them.
+// wire encodes commands as RESP arrays, as client libraries do.
 func wire(commands ...string) string {
 	var b strings.Builder
 	for _, command := range commands {
@@ -23,7 +23,7 @@ func wire(commands ...string) string {
 	return b.String()
 }
 
-// send writes the bytes as they are.
+// send writes text unmodified.
 func (c *conn) send(text string) {
 	c.t.Helper()
 	if _, err := io.WriteString(c, text); err != nil {
@@ -31,8 +31,7 @@ func (c *conn) send(text string) {
 	}
 }
 
-// What a client is told has failed was not executed, whatever it does with MULTI; and afterwards the connection serves
-// as before.
+// Transactions are rejected without executing any of their commands, and the connection remains usable.
 func TestTransactionsExecuteNothing(t *testing.T) {
 	address := startAlone(t)
 	for _, c := range []struct {
@@ -40,7 +39,7 @@ func TestTransactionsExecuteNothing(t *testing.T) {
 		commands []string
 		want     []string
 	}{
-		{"in one go, as redis-py, go-redis and ioredis do", []string{"MULTI", "SET from 0", "SET to 100", "EXEC"},
+		{"one write, as in redis-py, go-redis and ioredis", []string{"MULTI", "SET from 0", "SET to 100", "EXEC"},
 			[]string{"+OK", "-" + transactionRefusal, "-" + transactionRefusal, "-" + transactionAborted}},
 		{"discarded", []string{"MULTI", "SET from 0", "DISCARD", "EXISTS from"},
 			[]string{"+OK", "-" + transactionRefusal, "+OK", ":0"}},
@@ -50,7 +49,7 @@ func TestTransactionsExecuteNothing(t *testing.T) {
 		}},
 		{"in a session", []string{"MULTI", "SESSION OPEN", "SESSION DO 1 1 1 SET from 0", "exec"},
 			[]string{"+OK", "-" + transactionRefusal, "-" + transactionRefusal, "-" + transactionAborted}},
-		{"what no command is", []string{"multi", "NONSENSE", "MULTI", "WATCH from", "EXEC"}, []string{
+		{"unknown and nested commands", []string{"multi", "NONSENSE", "MULTI", "WATCH from", "EXEC"}, []string{
 			"+OK", "-" + transactionRefusal, "-ERR MULTI calls can not be nested", "-ERR WATCH inside MULTI is not allowed",
 			"-" + transactionAborted,
 		}},
@@ -83,7 +82,7 @@ func TestTransactionOfGoRedis(t *testing.T) {
 	}
 }
 
-// A command of more keys than can be served is refused in one line, and what follows on the connection is served.
+// A command with too many keys gets a single error, and later commands on the connection are served.
 func TestHundredThousandKeysAreRefused(t *testing.T) {
 	client := dial(t, startAlone(t))
 	keys := strings.Repeat(" key:1", 100_000)

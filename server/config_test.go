@@ -36,8 +36,8 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 	}{
 		{"no nodes", func(c *Config) { c.Peers = nil }, []string{"peers: 0 nodes, want 1 to 15"}},
 		{"no id", func(c *Config) { c.Node = 0 }, []string{"node: 0, want at least 1"}},
-		{"a stranger", func(c *Config) { c.Node = 7 }, []string{"node: 7 is not one of the peers [1 2]"}},
-		{"no folder", func(c *Config) { c.DataDir = "" }, []string{"data_dir: empty"}},
+		{"not among the peers", func(c *Config) { c.Node = 7 }, []string{"node: 7 is not one of the peers [1 2]"}},
+		{"no data directory", func(c *Config) { c.DataDir = "" }, []string{"data_dir: empty"}},
 		{"cluster name", func(c *Config) { c.Cluster = "a/b" }, []string{`cluster: "a/b"`}},
 		{"heartbeat too slow", func(c *Config) { c.Heartbeat = 150 * time.Millisecond },
 			[]string{"heartbeat: 150ms, want less than election_min 150ms"}},
@@ -55,12 +55,12 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 			[]string{"transport: mem works within one process only"}},
 		{"no certificates", func(c *Config) { c.Transport = TransportQUIC },
 			[]string{"tls_dir: empty, want a certificate directory when transport is quic"}},
-		{"machine outlives log", func(c *Config) { c.LogStorage, c.Machine = StorageMem, MachinePebble },
+		{"durable state, log in memory", func(c *Config) { c.LogStorage, c.Machine = StorageMem, MachinePebble },
 			[]string{"machine: pebble needs a durable log"}},
 		{"sync", func(c *Config) { c.Sync = "maybe" }, []string{`sync: "maybe", want one of fsync, none`}},
-		{"open to the world", func(c *Config) { c.ClientListen, c.AdminListen = "0.0.0.0:7001", ":7201" },
+		{"wildcard listen addresses", func(c *Config) { c.ClientListen, c.AdminListen = "0.0.0.0:7001", ":7201" },
 			[]string{`client_listen: "0.0.0.0:7001", want a loopback`, `admin_listen: ":7201", want host:port`}},
-		{"address twice", func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:7101"} },
+		{"duplicate address", func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:7101"} },
 			[]string{`peers.2.peer: "127.0.0.1:7101" is also peers.1.peer`}},
 		{"no peer address", func(c *Config) { c.Peers[2] = Peer{} }, []string{"peers.2.peer: empty, want host:port"}},
 		{"port", func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:70000"} },
@@ -76,13 +76,13 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 			[]string{"raft: InflightMessagesMax: -1; want at least 1"}},
 		{"messages longer than a frame", func(c *Config) { c.Raft.MessageBytesMax = 32 << 20 },
 			[]string{"raft.message_bytes_max: 33554432, want at most 8388608"}},
-		{"what only tcp can do", func(c *Config) { c.Transport, c.TLSDir, c.Congestion = TransportQUIC, "d", "cubic" },
+		{"TCP-only option", func(c *Config) { c.Transport, c.TLSDir, c.Congestion = TransportQUIC, "d", "cubic" },
 			[]string{`congestion: "cubic", want none unless transport is tcp or tls`}},
-		{"what only quic can do", func(c *Config) { c.AppendStreams, c.HeartbeatDatagrams = 2, true },
+		{"QUIC-only options", func(c *Config) { c.AppendStreams, c.HeartbeatDatagrams = 2, true },
 			[]string{"append_streams: 2, want 1 unless transport is quic", "heartbeat_datagrams: true"}},
 		{"dead peer timeout", func(c *Config) { c.DeadPeerTimeout = time.Hour },
 			[]string{"dead_peer_timeout: 1h0m0s, want 20ms to 1m0s"}},
-		{"all faults at once", func(c *Config) { c.DataDir, c.Transport, c.Heartbeat = "", "x", time.Hour },
+		{"several errors", func(c *Config) { c.DataDir, c.Transport, c.Heartbeat = "", "x", time.Hour },
 			[]string{"data_dir", "transport", "heartbeat"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -91,14 +91,14 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 			err := config.WithDefaults().Validate()
 			for _, want := range c.want {
 				if err == nil || !strings.Contains(err.Error(), want) {
-					t.Errorf("got %v, want it to say %q", err, want)
+					t.Errorf("got %v, want an error containing %q", err, want)
 				}
 			}
 		})
 	}
 }
 
-// A listener for the other nodes takes the place of an address. What it excludes is found before the disk is touched.
+// PeerListener replaces the peer address. Validate reports the options that conflict with it, before any disk access.
 func TestPeerListenerIsTheAddress(t *testing.T) {
 	l := listen(t)
 	defer func() { _ = l.Close() }()
@@ -115,7 +115,7 @@ func TestPeerListenerIsTheAddress(t *testing.T) {
 	}
 }
 
-// A configuration that passed must not fail when the client port is opened, after the disk was.
+// Limits that pass validation must not fail later, when the client port is opened after the storage.
 func TestValidClientLimitsAreServed(t *testing.T) {
 	c := validConfig("d")
 	c.Client.KeysMax, c.Client.KeyBytesMax, c.Client.ValueBytesMax = keysLimit, keyBytesLimit, valueBytesLimit
@@ -131,7 +131,7 @@ func TestValidClientLimitsAreServed(t *testing.T) {
 func TestConfigRoundTrips(t *testing.T) {
 	want := validConfig("/data/1").WithDefaults()
 	if want.TraceOneIn != replica.TraceOneInDefault {
-		t.Errorf("got one trace in %d, want the default said", want.TraceOneIn)
+		t.Errorf("TraceOneIn = %d, want the default filled in", want.TraceOneIn)
 	}
 	want.Logger = nil
 	want.Raft.InflightMessagesMax = 7
@@ -140,7 +140,7 @@ func TestConfigRoundTrips(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(text), "heartbeat: 50ms") {
-		t.Errorf("durations are not readable:\n%s", text)
+		t.Errorf("durations are not encoded as text:\n%s", text)
 	}
 	file := filepath.Join(t.TempDir(), "node.yaml")
 	if err := os.WriteFile(file, text, 0o644); err != nil {
@@ -168,7 +168,7 @@ func TestConfigFileOfVersionOne(t *testing.T) {
 		c.Heartbeat != 20*time.Millisecond {
 		t.Errorf("got %+v, %v", c, err)
 	}
-	// Without a version it is read by programs that do not know the key.
+	// Encode omits the version, so that releases that do not know the key can read the file.
 	if text, err := (Config{Node: 2}).Encode(); err != nil || strings.Contains(string(text), "version") {
 		t.Errorf("got %s, %v, want no version", text, err)
 	}
@@ -182,7 +182,7 @@ func TestConfigFileFaultsAreOneLine(t *testing.T) {
 		{"fraction", "node: 1\nappend_streams: 2.5\n", "line 2: append_streams: 2.5, want a whole number"},
 		{"empty", "", "empty"},
 		{"not YAML", "a: [", ""},
-		{"of the future", "version: 2\nnodes: 1\n", "version: found 2, this raftmark reads version 1"},
+		{"newer version", "version: 2\nnodes: 1\n", "version: found 2, this raftmark reads version 1"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, err := ParseConfig([]byte(c.text))
@@ -193,7 +193,7 @@ func TestConfigFileFaultsAreOneLine(t *testing.T) {
 	}
 }
 
-// A segment of TCP that was lost is repeated after 200ms at the earliest, which must not look like a dead peer.
+// TCP retransmits a lost segment after 200ms at the earliest. That delay must not look like a dead peer.
 func TestDefaultDeadPeerTimeoutOutlastsALostSegment(t *testing.T) {
 	for electionMin, want := range map[time.Duration]time.Duration{
 		0:                      500 * time.Millisecond,
@@ -219,7 +219,7 @@ func TestTimesBecomeTicks(t *testing.T) {
 	}
 }
 
-// Followers wait for the rounded timeout, so the lease is measured by that.
+// Followers use the election timeout rounded to ticks, so the rounded value bounds the lease.
 func TestLeaseIsBoundByTicks(t *testing.T) {
 	for _, c := range []struct {
 		electionMin, lease time.Duration
@@ -251,7 +251,7 @@ func TestStartRefusesTheFolderOfAnother(t *testing.T) {
 	}
 	_, err = Start(validConfig(dir))
 	if !IsConfig(err) || !strings.Contains(err.Error(), `found "other", want "test"`) {
-		t.Errorf("got %v, want the configuration's fault, naming both clusters", err)
+		t.Errorf("got %v, want a configuration error that names both clusters", err)
 	}
 }
 

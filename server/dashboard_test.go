@@ -87,7 +87,7 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 		"raftmark_ready": "{{peer}}", "rate(raftmark_raft_term[1m])": "", "label_values(raftmark_ready, node)": "",
 	} {
 		if s.check(query, legend) == nil {
-			t.Errorf("the wrong query %s with the legend %q passes", query, legend)
+			t.Errorf("the invalid query %s with the legend %q was accepted", query, legend)
 		}
 	}
 	var dashboard struct {

@@ -36,7 +36,7 @@ func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
 	own := c.Peers[c.Node]
 	c.Cluster, c.Sync, c.WALPrimeBytes, c.EnableFaults = "test", storage.SyncNone, storage.WALPrimeOff, true
 	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
-	c.ElectionMin, c.Client.RequestTimeout = time.Second, patience // no request ends by its timeout
+	c.ElectionMin, c.Client.RequestTimeout = time.Second, patience // no request times out
 	c.Logger = slog.New(slog.NewTextHandler(output, nil))
 	n, err := Start(c)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// auction is a state of one's own: a command is a bid, and its result the highest one so far.
+// auction is a custom state machine. A command is a bid, and its result is the highest bid so far.
 type auction struct{ highest int }
 
 func (a *auction) Apply(bid []byte) []byte {
@@ -35,8 +35,8 @@ func (a *auction) Load(saved []byte) (err error) {
 	return err
 }
 
-// propose gives the command to whoever leads; the others refuse it. It tries again after any error, because a bid that
-// is made twice does no harm.
+// propose tries each node until the leader accepts the command. It retries after any error, because a duplicate bid is
+// harmless.
 func propose(ctx context.Context, nodes []*server.Node, command string) (result string, err error) {
 	for ctx.Err() == nil {
 		_, _ = nodes[0].Replica().ReadIndex(ctx) // waits for a leader
@@ -49,7 +49,7 @@ func propose(ctx context.Context, nodes []*server.Node, command string) (result 
 	return "", ctx.Err()
 }
 
-// Three nodes over TCP, with their logs on disk and a state machine of one's own.
+// This example runs three nodes over TCP, with logs on disk and a custom state machine.
 func ExampleStart() {
 	dir, err := os.MkdirTemp("", "auction")
 	if err != nil {
@@ -74,7 +74,7 @@ func ExampleStart() {
 			node, err := server.Start(server.Config{
 				Node: raft.NodeID(i + 1), Peers: peers, PeerListener: listeners[i],
 				DataDir:       filepath.Join(dir, strconv.Itoa(i+1)),
-				WALPrimeBytes: storage.WALPrimeOff, // nodes that live for long leave this out: it makes their log faster
+				WALPrimeBytes: storage.WALPrimeOff, // omit for long-running nodes: priming makes the log faster
 				OpenMachine:   func(dir string) (replica.Machine, error) { return machine.Open(dir, &auction{}) },
 			})
 			if err != nil {

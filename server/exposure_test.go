@@ -28,13 +28,13 @@ func TestPlaintextOutsideOfLoopback(t *testing.T) {
 		faults  []string
 		exposed []string
 	}{
-		"tcp":              {base(TransportTCP, false), []string{`peer_listen: "0.0.0.0:7101", want a loopback`}, nil},
-		"tcp, insecure":    {base(TransportTCP, true), nil, []string{"peer port 0.0.0.0:7101", "node 2 at 192.0.2.2:7101"}},
-		"tls":              {base(TransportTLS, false), nil, nil},
-		"quic":             {base(TransportQUIC, false), nil, nil},
-		"tls, all":         {everywhere(base(TransportTLS, false)), []string{"client_listen: ", "admin_listen: "}, nil},
-		"tls, insecure":    {everywhere(base(TransportTLS, true)), nil, []string{"client port 0.0.0.0:7001", "admin port"}},
-		"breaking by HTTP": {faulty, []string{"admin_listen: "}, nil},
+		"tcp":             {base(TransportTCP, false), []string{`peer_listen: "0.0.0.0:7101", want a loopback`}, nil},
+		"tcp, insecure":   {base(TransportTCP, true), nil, []string{"peer port 0.0.0.0:7101", "node 2 at 192.0.2.2:7101"}},
+		"tls":             {base(TransportTLS, false), nil, nil},
+		"quic":            {base(TransportQUIC, false), nil, nil},
+		"tls, all":        {everywhere(base(TransportTLS, false)), []string{"client_listen: ", "admin_listen: "}, nil},
+		"tls, insecure":   {everywhere(base(TransportTLS, true)), nil, []string{"client port 0.0.0.0:7001", "admin port"}},
+		"fault injection": {faulty, []string{"admin_listen: "}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			text := ""
@@ -42,11 +42,11 @@ func TestPlaintextOutsideOfLoopback(t *testing.T) {
 				text = err.Error()
 			}
 			if got, want := strings.Count(text, "_listen"), len(test.faults); got != want || want == 0 && text != "" {
-				t.Errorf("%d faults, want %d: %s", got, want, text)
+				t.Errorf("got %d validation errors, want %d: %s", got, want, text)
 			}
 			for _, want := range test.faults {
 				if !strings.Contains(text, want) {
-					t.Errorf("faults are %q, want one with %q", text, want)
+					t.Errorf("got the errors %q, want one with %q", text, want)
 				}
 			}
 			if test.faults != nil {
@@ -54,18 +54,18 @@ func TestPlaintextOutsideOfLoopback(t *testing.T) {
 			}
 			exposed := test.config.exposures()
 			if len(exposed) != len(test.exposed) {
-				t.Fatalf("exposed are %q, want %q", exposed, test.exposed)
+				t.Fatalf("got the exposures %q, want %q", exposed, test.exposed)
 			}
 			for i, want := range test.exposed {
 				if !strings.Contains(exposed[i], want) {
-					t.Errorf("exposed are %q, want %q", exposed, test.exposed)
+					t.Errorf("got the exposures %q, want %q", exposed, test.exposed)
 				}
 			}
 		})
 	}
 }
 
-// TestInsecureNodeSaysSo starts a node with a peer that may be anywhere.
+// The node has a plaintext peer outside of loopback.
 func TestInsecureNodeSaysSo(t *testing.T) {
 	log := &lockedBuffer{}
 	c := Config{
@@ -79,9 +79,9 @@ func TestInsecureNodeSaysSo(t *testing.T) {
 	}
 	defer func() { _ = n.Abort() }()
 	if got := n.Status().Insecure; len(got) != 1 || !strings.Contains(got[0], "nowhere.invalid:7101: plaintext") {
-		t.Errorf("status says %q, want the other node", got)
+		t.Errorf("Status().Insecure = %q, want the peer's address", got)
 	}
 	if log.count("nowhere.invalid:7101: plaintext") != 1 {
-		t.Error("no warning at the start")
+		t.Error("want one warning at startup")
 	}
 }

@@ -28,22 +28,22 @@ func mustAdd(t *testing.T, n *Node, rules ...faultfs.Rule) {
 	}
 }
 
-// wantEnded waits for the end of the node, and wants it to be the fault of the disk under part.
+// wantEnded waits for the node to stop, and checks that the cause is the storage error want in the given part.
 func wantEnded(t *testing.T, n *Node, part string, want error) {
 	t.Helper()
 	select {
 	case <-n.Done():
 	case <-time.After(patience):
-		t.Fatal("the node does not end")
+		t.Fatal("the node did not stop")
 	}
 	err := n.Wait()
 	var disk StorageError
 	if !errors.As(err, &disk) || disk.Part != part || !errors.Is(err, want) || !IsStorage(err) {
-		t.Errorf("ended with %v, want %v under the %s", err, want, part)
+		t.Errorf("the node stopped with %v, want %v in part %s", err, want, part)
 	}
 }
 
-// eventsOf returns the events of the kind that are in the node's file.
+// eventsOf returns the events of the given kind from the node's event file.
 func eventsOf(t *testing.T, dir string, kind replica.EventKind) (found []EventRecord) {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join(dir, EventsFile))
@@ -73,7 +73,7 @@ func compact(t *testing.T, n *Node) error {
 	return nil
 }
 
-// The first error of the disk ends the node, under whatever part, whether somebody waits for it or not.
+// The first disk error stops the node, in any part of the storage, whether or not a client waits for the operation.
 func TestFirstErrorOfTheDiskEndsTheNode(t *testing.T) {
 	createSnapshot := func(t *testing.T, n *Node) error {
 		t.Helper()
@@ -84,21 +84,21 @@ func TestFirstErrorOfTheDiskEndsTheNode(t *testing.T) {
 	}
 	for what, c := range map[string]struct {
 		rule faultfs.Rule
-		do   func(*testing.T, *Node) error // nil: nothing is done that meets the error
+		do   func(*testing.T, *Node) error // triggers the error
 		part string
 		want error
 	}{
-		"sync of the log": {
+		"log sync": {
 			faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Error}, set, PartLog, syscall.EIO,
 		},
-		"short write of the log": {
+		"short log write": {
 			faultfs.Rule{Op: faultfs.Write, Path: "log/", Action: faultfs.Short}, set, PartLog, syscall.ENOSPC,
 		},
-		"write of the machine": {
+		"state machine write": {
 			faultfs.Rule{Op: faultfs.Write, Path: "kv/", Action: faultfs.Error, Error: faultfs.ENOSPC}, compact, PartMachine,
 			syscall.ENOSPC,
 		},
-		"write of a snapshot": {
+		"snapshot write": {
 			faultfs.Rule{Op: faultfs.Write, Path: "snapshot/", Action: faultfs.Error}, createSnapshot, PartSnapshots,
 			syscall.EIO,
 		},
@@ -113,14 +113,14 @@ func TestFirstErrorOfTheDiskEndsTheNode(t *testing.T) {
 			if err := set(t, n); err != nil {
 				t.Fatal(err)
 			}
-			c.rule.Count = 1 // a second try would succeed, and be seen by the second rule
+			c.rule.Count = 1 // a retry would succeed, and match the second rule
 			mustAdd(t, n, c.rule, faultfs.Rule{Op: c.rule.Op, Path: c.rule.Path, Action: faultfs.Delay, Delay: 1})
 			if err := c.do(t, n); err == nil {
-				t.Error("what met the error was acknowledged")
+				t.Error("the operation succeeded despite the disk error")
 			}
 			wantEnded(t, n, c.part, c.want)
 			if rules := n.faults.Rules(); rules[0].Hits != 1 || rules[1].Matched != 0 {
-				t.Errorf("%d errors, and %d more after the first, want none: it is never tried again",
+				t.Errorf("got %d errors and %d retries, want one error and no retry",
 					rules[0].Hits, rules[1].Matched)
 			}
 			failed := eventsOf(t, n.config.DataDir, EventStorageFailed)
@@ -135,17 +135,18 @@ func TestFirstErrorOfTheDiskEndsTheNode(t *testing.T) {
 	}
 }
 
-// The watermark is synced when nobody waits for it.
+// The watermark is synced in the background, so no client waits for it.
 func TestErrorInTheBackgroundEndsTheNode(t *testing.T) {
 	n := alone(t, withFaults)
 	mustAdd(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "WATERMARK", Action: faultfs.Error})
 	if err := set(t, n); err != nil {
-		t.Logf("set: %v", err) // either way is right
+		t.Logf("set: %v", err) // may or may not fail
 	}
 	wantEnded(t, n, PartLog, syscall.EIO)
 }
 
-// A call that hangs in the disk does not keep a node that failed from ending; until then it says that it is not well.
+// A hung disk operation does not prevent a failed node from stopping. Until it stops, the node reports itself
+// unhealthy.
 func TestHungDiskDoesNotKeepAFailedNode(t *testing.T) {
 	t.Parallel()
 	n := alone(t, withFaults)
@@ -153,7 +154,7 @@ func TestHungDiskDoesNotKeepAFailedNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	if status, text := adminCall(t, n, http.MethodGet, "/healthz", ""); status != http.StatusOK {
-		t.Errorf("/healthz of a node that is well = %d, %s", status, text)
+		t.Errorf("/healthz of a healthy node = %d, %s", status, text)
 	}
 	mustAdd(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
 	go func() { _ = client(t, n).Set(t.Context(), "key", "never acknowledged", 0).Err() }()
@@ -175,26 +176,26 @@ func TestHungDiskDoesNotKeepAFailedNode(t *testing.T) {
 	_, metrics := adminCall(t, n, http.MethodGet, "/metrics", "")
 	for _, want := range []string{`raftmark_storage_failed{part="machine"} 1`, `raftmark_storage_failed{part="log"} 0`} {
 		if !strings.Contains(metrics, want) {
-			t.Errorf("/metrics without %s", want)
+			t.Errorf("/metrics lacks %s", want)
 		}
 	}
 	wantEnded(t, n, PartMachine, syscall.EIO)
 	if took := time.Since(began); took < failGrace/2 {
-		t.Errorf("it ended after %v, so that nothing hung", took)
+		t.Errorf("the node stopped after %v, too early to have waited for the hung sync", took)
 	}
 	again := make(chan struct{})
 	go func() { n.shutDown(t.Context(), func() {}); close(again) }()
 	select {
 	case <-again:
 	case <-time.After(time.Minute):
-		t.Error("who stops a node that has been given up waits for its disk")
+		t.Error("shutDown of a failed node blocks on the hung disk")
 	}
 	if n.faults.Rules()[0].Waiting == 0 {
-		t.Error("the sync does not hang any more")
+		t.Error("the sync is no longer hung")
 	}
-	// What was left behind goes on with the folder when its disk returns, until it has closed all.
+	// Once the disk recovers, the abandoned goroutines keep using the directory until they have closed the storage.
 	n.faults.Clear()
-	eventually(t, "nobody has the folder", func() bool {
+	eventually(t, "the data directory is unlocked", func() bool {
 		claim, err := storage.NewClaim(storage.Options{Dir: n.config.DataDir, Cluster: n.config.Cluster, Node: 1})
 		if err != nil {
 			return false
@@ -212,10 +213,10 @@ func TestFaultsFromTheStartEndIt(t *testing.T) {
 		DiskFaults: []faultfs.Rule{{Op: faultfs.Sync, Path: "kv/", Action: faultfs.Error}},
 	}
 	if _, err := Start(c); !IsStorage(err) || !errors.Is(err, syscall.EIO) || !strings.Contains(err.Error(), PartMachine) {
-		t.Errorf("Start = %v, want EIO under the machine", err)
+		t.Errorf("Start = %v, want EIO in the state machine", err)
 	}
 	c.EnableFaults = false
 	if _, err := Start(c); !IsConfig(err) || !strings.Contains(err.Error(), "disk_faults: 1 rules, want none unless") {
-		t.Errorf("faults that are not enabled: %v", err)
+		t.Errorf("disk_faults without enable_faults: got %v, want a configuration error", err)
 	}
 }

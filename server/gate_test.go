@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// claimedDir returns a data folder of node 1 as a node finds it when its gate opens.
+// claimedDir returns a locked data directory of node 1, in the state that openGate expects.
 func claimedDir(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -36,7 +36,7 @@ func readFile(t *testing.T, name string) string {
 	return string(text)
 }
 
-// What is remembered of peers is on the disk like all else: its first error ends the node.
+// An error while writing the PEERS file stops the node, like any other disk error.
 func TestErrorOfWritingPeersEndsTheNode(t *testing.T) {
 	n := alone(t, nil)
 	obstacle := filepath.Join(n.config.DataDir, "PEERS.tmp")
@@ -45,24 +45,24 @@ func TestErrorOfWritingPeersEndsTheNode(t *testing.T) {
 	}
 	by := transport.Greeting{Node: 1, Disk: 9, Incarnation: 1, Nonce: 5}
 	if err := n.gate.admitHandshake(by); err == nil {
-		t.Error("a peer that cannot be remembered is admitted")
+		t.Error("the peer was admitted although it could not be recorded")
 	}
 	if err := os.RemoveAll(obstacle); err != nil {
 		t.Fatal(err)
 	}
 	if err := n.gate.admitHandshake(by); err == nil {
-		t.Error("it is tried again")
+		t.Error("the failed write was retried")
 	}
 	wantEnded(t, n, PartPeers, syscall.ENOTEMPTY)
 	if list := n.gate.list(); len(list) > 0 {
-		t.Errorf("the peer is called refused: %+v", list)
+		t.Errorf("the peer is listed as refused: %+v", list)
 	}
 	if failed := eventsOf(t, n.config.DataDir, EventStorageFailed); len(failed) != 1 || failed[0].Part != PartPeers {
 		t.Errorf("events %+v, want one with the part", failed)
 	}
 }
 
-// Without PEERS a node would take a member that was rolled back for who it was.
+// Without PEERS, a node could not detect that a member was rolled back.
 func TestNodeWithoutItsPeersDoesNotStart(t *testing.T) {
 	n := alone(t, nil)
 	config := n.Config()
@@ -79,7 +79,7 @@ func TestNodeWithoutItsPeersDoesNotStart(t *testing.T) {
 	}
 }
 
-// stalledRecord is a record on a disk that hangs whenever it is to be written.
+// stalledRecord is a record whose disk writes block until resume is closed.
 type stalledRecord struct {
 	record
 
@@ -94,7 +94,7 @@ func (r stalledRecord) Admit(node raft.NodeID, life storage.Life, member bool) e
 	return r.record.Admit(node, life, member)
 }
 
-// A disk that hangs under PEERS keeps nobody from what the gate says: /status and /metrics ask it.
+// The gate must respond while a write to PEERS hangs, because /status and /metrics query it.
 func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 	members := func(ids ...raft.NodeID) (c raft.Configuration) {
 		for _, id := range ids {
@@ -104,8 +104,8 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 	}
 	life := storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}
 	for name, do := range map[string]func(*gate) error{
-		"a member greets":             func(g *gate) error { return g.admit(2, life) },
-		"a stranger becomes a member": func(g *gate) error { return g.follow(members(1, 2, 3)) },
+		"handshake of a member":       func(g *gate) error { return g.admit(2, life) },
+		"non-member becomes a member": func(g *gate) error { return g.follow(members(1, 2, 3)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			g, err := openGate(Config{
@@ -125,13 +125,13 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 			answered := make(chan struct{})
 			go func() {
 				_ = g.list()
-				_ = g.admit(4, life) // a stranger, of whom nothing is written
+				_ = g.admit(4, life) // a non-member, which is not written to disk
 				close(answered)
 			}()
 			select {
 			case <-answered:
 			case <-time.After(patience):
-				t.Error("the gate does not answer")
+				t.Error("the gate is blocked")
 			}
 			close(stalled.resume)
 			if err := <-done; err != nil {
@@ -141,7 +141,7 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 	}
 }
 
-// One that becomes a member while it is admitted as a stranger is recorded.
+// A node that becomes a member while it is being admitted as a non-member is recorded.
 func TestStrangerThatBecomesAMemberMeanwhileIsRecorded(t *testing.T) {
 	c := Config{Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}}, Logger: slog.New(slog.DiscardHandler)}
 	g, err := openGate(c)
@@ -158,14 +158,14 @@ func TestStrangerThatBecomesAMemberMeanwhileIsRecorded(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 3 1 4\n") {
-		t.Errorf("it is not recorded:\n%s", text)
+		t.Errorf("node 3 is not in PEERS:\n%s", text)
 	}
 	if len(g.nonMembers) > 0 {
-		t.Errorf("strangers %+v, want none", g.nonMembers)
+		t.Errorf("got the non-members %+v, want none", g.nonMembers)
 	}
 }
 
-// joiningRecord makes a stranger a member when it has admitted it.
+// joiningRecord calls join right after it has admitted a non-member.
 type joiningRecord struct {
 	record
 
@@ -180,8 +180,8 @@ func (r joiningRecord) Admit(node raft.NodeID, life storage.Life, member bool) e
 	return err
 }
 
-// TestWhoOnlyProposesIsNotRemembered has a process that stayed behind dial a new cluster on its old ports: it greets as
-// a member, refuses this node, and must not take the place of the member who comes later.
+// A leftover process of an old cluster dials a new cluster on the same ports. It presents a member's ID and then
+// refuses this node, so its handshake is only proposed. It must not displace the real member, which connects later.
 func TestWhoOnlyProposesIsNotRemembered(t *testing.T) {
 	c := Config{
 		Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}, 3: {}}, Logger: slog.New(slog.DiscardHandler),
@@ -195,10 +195,10 @@ func TestWhoOnlyProposesIsNotRemembered(t *testing.T) {
 		greeting transport.Greeting
 		refusal  transport.Refusal
 	}{
-		{"left behind", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true}, 0},
-		{"the member", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4, Proposed: true}, 0},
-		{"the member, agreed", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4}, 0},
-		{"left behind, again", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true},
+		{"leftover process", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true}, 0},
+		{"member, proposed", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4, Proposed: true}, 0},
+		{"member, agreed", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4}, 0},
+		{"leftover process again", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true},
 			transport.RefusedDisk},
 	} {
 		if err := g.admitHandshake(step.greeting); transport.OwnReasonOf(err) != step.refusal {
@@ -209,14 +209,14 @@ func TestWhoOnlyProposesIsNotRemembered(t *testing.T) {
 		t.Errorf("the member is not recorded:\n%s", text)
 	}
 	if refused := g.list(); len(refused) != 1 || refused[0].Disk != 7 {
-		t.Errorf("refused %+v, want the one that was left behind", refused)
+		t.Errorf("got the refused peers %+v, want only the leftover process", refused)
 	}
-	// Another line of lives is remembered when it is refused, by whoever it was proposed.
+	// A forked incarnation is recorded when it is refused, even if its handshake was only proposed.
 	proposal := transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}
 	if err := g.admitHandshake(proposal); err == nil {
 		t.Error("a copy was admitted")
 	}
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 9 1 4 forked\n") {
-		t.Errorf("the copy is not remembered:\n%s", text)
+		t.Errorf("the copy is not recorded:\n%s", text)
 	}
 }

@@ -24,8 +24,8 @@ import (
 	"github.com/raftmark/raftmark/transport/transporttest"
 )
 
-// These are the rows of docs/explanation/security.md that need whole nodes: what clients notice of it. A sample runs
-// with all tests, all of it with RAFTMARK_HOSTILE=long.
+// These tests cover the rows of docs/explanation/security.md that need complete nodes, and measure the effect on
+// clients. A short version runs by default, and the full one with RAFTMARK_HOSTILE=long.
 
 func pick[T any](sample, all T) T {
 	if transporttest.HostileLong() {
@@ -34,7 +34,7 @@ func pick[T any](sample, all T) T {
 	return sample
 }
 
-// besieged is a cluster whose authority the test has, under the load of a few clients.
+// besieged is a cluster under light client load. The test owns its certificate authority.
 type besieged struct {
 	t         *testing.T
 	transport string
@@ -46,7 +46,7 @@ type besieged struct {
 	load      *pressure
 }
 
-// besiege starts a cluster of three and its load, and measures it at peace.
+// besiege starts a three-node cluster and its load, and measures the latency before the attack.
 func besiege(t *testing.T, name string) *besieged {
 	t.Helper()
 	b := &besieged{t: t, transport: name, nodes: map[raft.NodeID]*Node{}, peers: freshPeers(t, 1, 3)}
@@ -80,7 +80,7 @@ func (b *besieged) identity(id raft.NodeID) *identity.Identity {
 	return issued
 }
 
-// describe returns what the nodes say of themselves, a line each.
+// describe returns the status of each node, one per line.
 func (b *besieged) describe() string {
 	var lines []string
 	for _, id := range slices.Sorted(maps.Keys(b.nodes)) {
@@ -93,7 +93,7 @@ func (b *besieged) describe() string {
 	return strings.Join(lines, "\n")
 }
 
-// held ends the load and checks that the leader and its term are those of before, then adds a row to the table.
+// held stops the load, checks that the leader and term are unchanged, and adds a row to the results table.
 func (b *besieged) held(party, bound, measured string) {
 	b.t.Helper()
 	b.load.await(pick(50, 500))
@@ -101,7 +101,7 @@ func (b *besieged) held(party, bound, measured string) {
 	for id, n := range b.nodes {
 		s := n.Status()
 		if s.Raft.Term != b.term || s.IsLeader() != (n == b.leader) {
-			b.t.Errorf("node %d: term %d, leads %v; before, the term was %d", id, s.Raft.Term, s.IsLeader(), b.term)
+			b.t.Errorf("node %d: term %d, leader %v; want term %d and the same leader", id, s.Raft.Term, s.IsLeader(), b.term)
 		}
 	}
 	before, during := b.load.latencies()
@@ -109,15 +109,15 @@ func (b *besieged) held(party, bound, measured string) {
 		fmt.Sprintf("commit p99 %v, before %v", during, before))
 }
 
-// pressure is clients that write as fast as they are answered, several requests at a time each. They go where they are
-// sent: a cluster that is pressed hard may hand over.
+// pressure is a set of closed-loop clients that pipeline writes. They follow redirects, because an overloaded leader
+// may transfer its leadership.
 type pressure struct {
 	leader atomic.Pointer[string]
 	wg     sync.WaitGroup
 	stop   chan struct{}
 	once   sync.Once
 	acked  atomic.Int64
-	others atomic.Int64 // answers that are errors
+	others atomic.Int64 // error replies
 
 	mu    sync.Mutex
 	times [2][]time.Duration // before and after next
@@ -144,7 +144,7 @@ func press(t *testing.T, address string, clients, pipeline int) *pressure {
 	return p
 }
 
-// client is one connection, until it breaks.
+// client sends writes on one connection until it fails or is redirected.
 func (p *pressure) client(address, key string, pipeline int) {
 	c, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {
@@ -206,14 +206,14 @@ func (p *pressure) end() {
 	p.wg.Wait()
 }
 
-// rate returns how many answers a second come during that time.
+// rate returns the acknowledged writes per second over the given duration.
 func (p *pressure) rate(during time.Duration) float64 {
 	begin, before := time.Now(), p.acked.Load()
 	time.Sleep(during)
 	return float64(p.acked.Load()-before) / time.Since(begin).Seconds()
 }
 
-// latencies returns the ninety-ninth percentiles of both phases.
+// latencies returns the p99 latency of each phase.
 func (p *pressure) latencies() (before, during time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -227,7 +227,7 @@ func (p *pressure) latencies() (before, during time.Duration) {
 	return out[0], out[1]
 }
 
-// outsider is a transport with the cluster's certificate of a node that is no member.
+// outsider returns a transport for a non-member that has a valid cluster certificate.
 func (b *besieged) outsider(id raft.NodeID) replica.Transport {
 	b.t.Helper()
 	o := transport.Options{
@@ -270,7 +270,7 @@ func (b *besieged) refusals(reason transport.Refusal) uint64 {
 	return total
 }
 
-// A node that is no member, with a certificate of the cluster, campaigns in the last term that there is.
+// A non-member with a valid cluster certificate campaigns in the maximum term.
 func TestHostileVotesOfAnOutsider(t *testing.T) {
 	overEncrypted(t, func(t *testing.T, name string) {
 		b := besiege(t, name)
@@ -302,7 +302,7 @@ func TestHostileVotesOfAnOutsider(t *testing.T) {
 	})
 }
 
-// A member that was removed goes on campaigning: it is refused at the door.
+// A removed member keeps campaigning. The members refuse its handshakes.
 func TestHostileRemovedMember(t *testing.T) {
 	overEncrypted(t, func(t *testing.T, name string) {
 		b := besiege(t, name)
@@ -323,7 +323,7 @@ func TestHostileRemovedMember(t *testing.T) {
 			programs = append(programs, b.outsider(removed))
 		}
 		begin, before := time.Now(), b.refusals(transport.RefusedRemoved)
-		met := func() bool { // on a busy machine connections take their time
+		met := func() bool { // connecting can be slow on a busy host
 			return b.refusals(transport.RefusedRemoved) > before || time.Since(begin) > 10*time.Second
 		}
 		for rounds := 0; rounds < pick(200, 10_000) || !met(); rounds++ {
@@ -336,14 +336,14 @@ func TestHostileRemovedMember(t *testing.T) {
 		}
 		refused := b.refusals(transport.RefusedRemoved) - before
 		if refused == 0 {
-			t.Error("nobody refused the removed member")
+			t.Error("no node refused the removed member")
 		}
 		b.held("removed member floods votes", "refused, `removed`; terms and leader unchanged",
 			fmt.Sprintf("%d refused in %v", refused, time.Since(begin).Round(100*time.Millisecond)))
 	})
 }
 
-// Strangers connect to the leader's peer port and say nothing.
+// Unauthenticated peers connect to the leader's peer port and send nothing.
 func TestHostileIdleConnections(t *testing.T) {
 	b := besiege(t, TransportTLS)
 	var open []net.Conn
@@ -371,10 +371,10 @@ func TestHostileIdleConnections(t *testing.T) {
 	}
 	m := b.leader.Status().Transport
 	if m.GreetingsMost > 64 {
-		t.Errorf("%d greetings at once", m.GreetingsMost)
+		t.Errorf("got %d concurrent handshakes, want at most 64", m.GreetingsMost)
 	}
-	b.held("idle connections at the leader", "64 greetings at most; leader unchanged",
-		fmt.Sprintf("%d opened, %d greetings at most", total-failed, m.GreetingsMost))
+	b.held("idle connections at the leader", "at most 64 handshakes; leader unchanged",
+		fmt.Sprintf("%d opened, at most %d handshakes", total-failed, m.GreetingsMost))
 }
 
 // Clients offer ten times what the cluster can commit.
@@ -392,8 +392,8 @@ func TestHostileClients(t *testing.T) {
 	goodput := flood.rate(pick(time.Second/2, time.Minute))
 	flood.end()
 
-	// The rates of a sample are those of a moment, beside the tests of other packages: it looks at whether the cluster
-	// serves in the flood and after it, and the whole run at how well.
+	// The short version measures briefly, while other packages' tests run. It therefore checks only that the cluster
+	// serves clients during and after the overload. The full version also checks the rates.
 	begin := time.Now()
 	after, recovered := press(t, address, 16, 1), 0.0
 	for least := pick(0.1, 0.9); recovered < least*peak && time.Since(begin) < 2*patience; {
@@ -413,7 +413,7 @@ func TestHostileClients(t *testing.T) {
 	b.load = press(t, address, 4, 1)
 	b.load.next()
 	b.load.mu.Lock()
-	b.load.times[0] = before // of the clients that were there at peace
+	b.load.times[0] = before // the latencies from before the overload
 	b.load.mu.Unlock()
 	b.held("clients offer ten times the capacity", "goodput at least 80 %, recovery in 5 s", measured)
 }

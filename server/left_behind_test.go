@@ -7,9 +7,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestNodeLeftBehind has one node of an old cluster stay on its ports while a new cluster of the same name is made on
-// them. The new nodes cannot tell it from a member that knows what they have forgotten, and are silent while it is
-// there. They take part when the new cluster is complete, without being started again.
+// One node of an old cluster keeps running while a new cluster with the same name starts on the same ports. The new
+// nodes cannot distinguish it from a member that reports them as wiped, so they quarantine themselves. Once the new
+// cluster is complete, they leave quarantine without a restart.
 func TestNodeLeftBehind(t *testing.T) {
 	t.Parallel()
 	old, peers := startTCP(t, 3)
@@ -23,7 +23,7 @@ func TestNodeLeftBehind(t *testing.T) {
 		}
 		nodes[id] = start(id)
 	}
-	eventually(t, "both are silent, and say whom they wait for", func() bool {
+	eventually(t, "both nodes are quarantined and waiting for node 3", func() bool {
 		for _, n := range nodes {
 			if text := n.Status().NotReady; !n.quarantined.Load() || !strings.HasSuffix(text, "waiting for [3]") {
 				return false
@@ -35,9 +35,9 @@ func TestNodeLeftBehind(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodes[3] = start(3)
-	eventually(t, "nobody is silent", func() bool { return !nodes[1].quarantined.Load() && !nodes[2].quarantined.Load() })
+	eventually(t, "no quarantine", func() bool { return !nodes[1].quarantined.Load() && !nodes[2].quarantined.Load() })
 	awaitLeader(t, nodes)
-	eventually(t, "all are ready", func() bool {
+	eventually(t, "all nodes are ready", func() bool {
 		for _, n := range nodes {
 			if s := n.Status(); !s.Ready || n.quarantined.Load() || len(s.Refused) > 0 {
 				return false

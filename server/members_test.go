@@ -28,11 +28,11 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// onTCP starts node id on TCP, on a log on disk that is not synced, so that it can be started again.
+// onTCP starts a node over TCP, with an unsynced log on disk so that it can be restarted.
 func onTCP(t *testing.T, c Config) *Node {
 	t.Helper()
 	c.Cluster, c.Sync, c.Machine = "test", storage.SyncNone, cmp.Or(c.Machine, MachineMem)
-	c.ElectionMin, c.Heartbeat = 300*time.Millisecond, 30*time.Millisecond // a busy machine
+	c.ElectionMin, c.Heartbeat = 300*time.Millisecond, 30*time.Millisecond // tolerates a busy host
 	c.Client.RequestTimeout = patience
 	own := c.Peers[c.Node]
 	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
@@ -50,7 +50,7 @@ func onTCP(t *testing.T, c Config) *Node {
 	return n
 }
 
-// freshPeers returns addresses for nodes from to to, which were free a moment ago.
+// freshPeers returns currently free addresses for the node IDs in [from, to].
 func freshPeers(t *testing.T, from, to raft.NodeID) map[raft.NodeID]Peer {
 	t.Helper()
 	peers := map[raft.NodeID]Peer{}
@@ -59,7 +59,7 @@ func freshPeers(t *testing.T, from, to raft.NodeID) map[raft.NodeID]Peer {
 		for i := range addresses {
 			l := listenBelow(t)
 			addresses[i] = l.Addr().String()
-			defer func() { _ = l.Close() }() // all are found before the first is free again
+			defer func() { _ = l.Close() }() // keeps all ports open until the return, so that they are distinct
 		}
 		peers[id] = Peer{Peer: addresses[0], Client: addresses[1], Admin: addresses[2]}
 	}
@@ -72,8 +72,7 @@ var (
 	portsUsed atomic.Int64
 )
 
-// listenBelow listens on a port below those that systems hand out to outgoing connections, so that it stays
-// free.
+// listenBelow listens on a port below the ephemeral range, so that no outgoing connection takes it later.
 func listenBelow(t *testing.T) net.Listener {
 	t.Helper()
 	for range 1000 {
@@ -98,14 +97,14 @@ func startTCP(t *testing.T, n raft.NodeID) (nodes map[raft.NodeID]*Node, peers m
 
 func awaitLeader(t *testing.T, nodes map[raft.NodeID]*Node) (leader *Node) {
 	t.Helper()
-	eventually(t, "a node leads", func() bool {
+	eventually(t, "a node is the leader", func() bool {
 		leader, _ = leaderOf(nodes)
 		return leader != nil
 	})
 	return leader
 }
 
-// ask makes a request to an admin port; into takes the answer when that is 200.
+// ask posts body to an admin port. It decodes a 200 response into into, and returns any other as an AdminError.
 func ask(t *testing.T, address, path string, body, into any) error {
 	t.Helper()
 	text, err := json.Marshal(body)
@@ -134,7 +133,7 @@ func ask(t *testing.T, address, path string, body, into any) error {
 	return refused
 }
 
-// change asks whoever leads, until it is not refused for a reason that passes.
+// change sends a membership change to the leader, and retries after transient errors.
 func change(t *testing.T, nodes map[raft.NodeID]*Node, changes ...MemberChange) MembersAnswer {
 	t.Helper()
 	var answer MembersAnswer
@@ -153,8 +152,7 @@ func change(t *testing.T, nodes map[raft.NodeID]*Node, changes ...MemberChange) 
 	return answer
 }
 
-// writer writes numbers 1, 2, ... under keys of their own until it is stopped, and remembers which were
-// acknowledged.
+// writer writes the numbers 1, 2, ... to separate keys until it is stopped, and records the acknowledged ones.
 type writer struct {
 	addresses []string
 	stop      context.CancelFunc
@@ -180,7 +178,7 @@ func startWriter(t *testing.T, peers map[raft.NodeID]Peer, clients int) *writer 
 	return w
 }
 
-// run is one client: it goes where MOVED sends it, and to the next node when it is not answered.
+// run is one client. It follows MOVED, and tries the next node after a failure.
 func (w *writer) run(ctx context.Context) {
 	var c net.Conn
 	var r *bufio.Reader
@@ -244,7 +242,7 @@ func (w *writer) count() int {
 	return len(w.acked)
 }
 
-// end stops the writer and checks that node has all that was acknowledged.
+// end stops the writer, and checks that node has every acknowledged write.
 func (w *writer) end(t *testing.T, node *Node) {
 	t.Helper()
 	w.stop()
@@ -264,8 +262,8 @@ func (w *writer) end(t *testing.T, node *Node) {
 	}
 }
 
-// A cluster of three grows to five and shrinks to three others, its leader among those that go, while
-// clients write.
+// While clients write, the cluster grows from three nodes to five, and then removes the original three, including the
+// leader.
 func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 	nodes, peers := startTCP(t, 3)
 	more := freshPeers(t, 4, 6)
@@ -276,7 +274,7 @@ func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 		nodes[id] = onTCP(t, Config{Node: id, DataDir: t.TempDir(), Join: true, Peers: map[raft.NodeID]Peer{id: p}})
 		s := nodes[id].Status()
 		if s.Ready || !strings.Contains(s.NotReady, "waiting to be added") || s.Raft.Role != "joining" {
-			t.Errorf("a node that waits: got %q, %q", s.Raft.Role, s.NotReady)
+			t.Errorf("joining node: got role %q, not ready %q", s.Raft.Role, s.NotReady)
 		}
 	}
 	change(t, nodes, MemberChange{Op: "add", ID: 4, Peer: more[4]}, MemberChange{Op: "add", ID: 5, Peer: more[5]})
@@ -299,9 +297,9 @@ func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 		t.Errorf("got the members %+v", s.Raft.Members)
 	}
 	if all := shard(t, leader).Nodes; len(all) != 3 || int64(portOf(t, leader.ClientAddr())) != all[0].Port {
-		t.Errorf("CLUSTER SHARDS: got %+v, want the three that are left, the leader first", all)
+		t.Errorf("CLUSTER SHARDS: got %+v, want the three remaining nodes, the leader first", all)
 	}
-	eventually(t, "the removed nodes know it", func() bool {
+	eventually(t, "the old nodes report their removal", func() bool {
 		for _, n := range old {
 			if s := n.Status(); !s.Removed || s.Ready {
 				return false
@@ -313,18 +311,18 @@ func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 	if err := ask(t, leader.AdminAddr(), "/members", MembersRequest{Changes: []MemberChange{
 		{Op: "add", ID: 2, Peer: peers[2]},
 	}}, nil); err == nil || !strings.Contains(err.Error(), "id was already used") {
-		t.Errorf("an id twice: got %v", err)
+		t.Errorf("reused ID: got %v", err)
 	}
 }
 
-// findsTheOthers wants clients that know only nodes that were removed to find the cluster.
+// findsTheOthers checks that a client that knows only removed nodes is redirected to the cluster.
 func findsTheOthers(t *testing.T, removed map[raft.NodeID]*Node, leader *Node) {
 	t.Helper()
 	var known []string
 	for id, n := range removed {
 		known = append(known, n.ClientAddr())
 		seen := map[string]bool{}
-		eventually(t, fmt.Sprintf("removed node %d sends clients to each voter", id), func() bool {
+		eventually(t, fmt.Sprintf("removed node %d redirects to several voters", id), func() bool {
 			c := dial(t, n.ClientAddr())
 			defer func() { _ = c.Close() }()
 			c.say("GET k")
@@ -341,14 +339,14 @@ func findsTheOthers(t *testing.T, removed map[raft.NodeID]*Node, leader *Node) {
 	r := redis.NewClusterClient(&redis.ClusterOptions{Addrs: known})
 	defer func() { _ = r.Close() }()
 	if err := r.Set(context.Background(), "k", "v", 0).Err(); err != nil {
-		t.Errorf("a client that knows %v: %v", known, err)
+		t.Errorf("client with the seed addresses %v: %v", known, err)
 	}
 }
 
 func (w *writer) awaitMore(t *testing.T, n int) {
 	t.Helper()
 	want := w.count() + n
-	eventually(t, "writes go on", func() bool { return w.count() >= want })
+	eventually(t, "more writes are acknowledged", func() bool { return w.count() >= want })
 }
 
 func shard(t *testing.T, n *Node) redis.ClusterShard {
@@ -371,8 +369,8 @@ func portOf(t *testing.T, address string) int {
 	return a.Port
 }
 
-// A node that joins when the log no longer has its beginning gets a snapshot, on every kind of machine, and both have
-// their state again after a start.
+// A node that joins after the log was compacted receives a snapshot, with every kind of state machine. Both nodes
+// recover their state after a restart.
 func TestJoinsBySnapshot(t *testing.T) {
 	t.Parallel()
 	for _, machine := range []string{MachinePebble, MachineMem, MachineNull} {
@@ -407,7 +405,7 @@ func TestJoinsBySnapshot(t *testing.T) {
 			nodes = map[raft.NodeID]*Node{1: start(1, dirs[0]), 2: start(2, dirs[1])}
 			awaitLeader(t, nodes)
 			var hashes [2]stateHash
-			eventually(t, "both have one state", func() bool {
+			eventually(t, "both nodes have the same state", func() bool {
 				for i := range hashes {
 					var err error
 					if hashes[i], err = nodes[raft.NodeID(i+1)].stateHash(); err != nil {
@@ -420,12 +418,12 @@ func TestJoinsBySnapshot(t *testing.T) {
 	}
 }
 
-// A node that lost its disk has forgotten whom it voted for, and what it acknowledged.
+// A node that lost its disk has forgotten its vote and the entries that it acknowledged.
 func TestWipedNodeIsRefused(t *testing.T) {
 	nodes, peers := startTCP(t, 3)
 	_, follower := leaderOf(nodes)
 	id, config := follower.config.Node, follower.Config()
-	eventually(t, "all nodes know each other's disk", func() bool {
+	eventually(t, "all peers have recorded the follower's disk", func() bool {
 		for other, n := range nodes {
 			text, err := os.ReadFile(filepath.Join(n.Config().DataDir, "PEERS"))
 			if err != nil || other != id && !strings.Contains(string(text), fmt.Sprintf("\n%d: ", id)) {
@@ -442,7 +440,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 	}
 	delete(nodes, id)
 	wiped := onTCP(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
-	eventually(t, "it says why it is not ready", func() bool {
+	eventually(t, "the wiped node reports why it is not ready", func() bool {
 		return strings.Contains(wiped.Status().NotReady, "must join under a new id")
 	})
 	if code, text := fetch(t, wiped, "/readyz"); code != http.StatusServiceUnavailable ||
@@ -452,7 +450,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 	if refusals := wiped.Status().Transport.RefusedBy["disk"]; refusals == 0 {
 		t.Error("/status of the wiped node has no refusal")
 	}
-	eventually(t, "one of the others says whom it refuses, and the wiped node has turned silent", func() bool {
+	eventually(t, "a peer reports the refusal, and the wiped node is quarantined", func() bool {
 		refusals := 0
 		for _, n := range nodes {
 			for _, refused := range n.Status().Refused {
@@ -464,11 +462,11 @@ func TestWipedNodeIsRefused(t *testing.T) {
 		return refusals > 0 && wiped.quarantined.Load()
 	})
 	if s := wiped.Status(); s.Raft.Role == raft.Leader.String() || s.Raft.CommitIndex > 0 {
-		t.Errorf("the wiped node takes part: %+v", s.Raft)
+		t.Errorf("the wiped node participates in Raft: %+v", s.Raft)
 	}
 }
 
-// The cluster goes on at once when its leader is told to stop, long before any election timeout.
+// A leader that is stopped transfers its leadership, so writes resume long before an election timeout.
 func TestStoppedLeaderHandsOver(t *testing.T) {
 	const electionMin = 20 * time.Second
 	nodes := startCluster(t, 3, func(c *Config) { c.ElectionMin = electionMin })
@@ -488,7 +486,7 @@ func TestStoppedLeaderHandsOver(t *testing.T) {
 	gap := w.gap
 	w.mu.Unlock()
 	if gap > electionMin/3 {
-		t.Errorf("%v without a write, want far below the least election timeout %v", gap, electionMin)
+		t.Errorf("got an outage of %v, want far less than the minimum election timeout %v", gap, electionMin)
 	}
 	w.end(t, awaitLeader(t, nodes))
 }
@@ -532,7 +530,7 @@ func TestAdminRefusals(t *testing.T) {
 	}
 	_ = r.Body.Close()
 	if r.StatusCode != http.StatusUnsupportedMediaType {
-		t.Errorf("a form of a browser: got %s", r.Status)
+		t.Errorf("POST with text/plain, as a browser form sends: got %s, want 415", r.Status)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// What the log has as the address of a member, it has for ever.
+// An address in the log is permanent, so it is validated before it is proposed.
 func TestUnusableAddressesAreRefused(t *testing.T) {
 	nodes, peers := startTCP(t, 1)
 	free := freshPeers(t, 2, 2)[2]
@@ -46,7 +46,7 @@ func TestUnusableAddressesAreRefused(t *testing.T) {
 	}
 }
 
-// A configuration that is not committed may be rolled back: the members of both are peers, and the node itself is none.
+// An uncommitted configuration may be rolled back, so the members of both are peers, except for the node itself.
 func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 	member := func(id raft.NodeID, address string) raft.Member {
 		return raft.Member{ID: id, Voter: true, Address: Peer{Peer: address}.Encode()}
@@ -59,13 +59,13 @@ func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 		Committed:     raft.Configuration{Members: []raft.Member{own, second}, LastID: 2},
 		Configuration: raft.Configuration{Members: []raft.Member{own, third, fourth}, LastID: 4},
 	})
-	want := map[raft.NodeID]string{2: "127.0.0.1:2", 3: "127.0.0.1:3"} // the last one is not on the loopback network
+	want := map[raft.NodeID]string{2: "127.0.0.1:2", 3: "127.0.0.1:3"} // node 4 is not on loopback
 	if !maps.Equal(peers, want) || removedUpTo != 2 {
 		t.Errorf("got %v, removed up to %d, want %v, 2", peers, removedUpTo, want)
 	}
 }
 
-// Whoever greets under an id that is nobody's yet takes it from nobody.
+// A handshake with an ID that is not yet a member's does not reserve that ID.
 func TestDiskIsRecordedWhenANodeBecomesAMember(t *testing.T) {
 	c := Config{
 		Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}}, Logger: slog.New(slog.DiscardHandler),
@@ -89,7 +89,7 @@ func TestDiskIsRecordedWhenANodeBecomesAMember(t *testing.T) {
 	admit(3, 30, nil)
 	admit(3, 31, nil)
 	if now := readFile(t, filepath.Join(c.DataDir, "PEERS")); now != none {
-		t.Errorf("a stranger is recorded:\n%s", now)
+		t.Errorf("a non-member was recorded:\n%s", now)
 	}
 	admit(2, 20, nil)
 	admit(2, 21, storage.ErrOtherDisk)
@@ -97,7 +97,7 @@ func TestDiskIsRecordedWhenANodeBecomesAMember(t *testing.T) {
 		admit(node, 1, nil)
 	}
 	if n := len(g.nonMembers); n > nonMembersMax {
-		t.Errorf("%d strangers are remembered, want at most %d", n, nonMembersMax)
+		t.Errorf("%d non-members are tracked, want at most %d", n, nonMembersMax)
 	}
 	admit(3, 32, nil)
 	member := func(id raft.NodeID) raft.Member { return raft.Member{ID: id, Voter: true} }

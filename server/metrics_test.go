@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Prometheus takes the rate of a counter over restarts, of a gauge not. The names are older than the types: a few
-// counts lack the _total that all others end in.
+// Prometheus corrects a rate for restarts only if the metric is a counter. A few counters lack the suffix _total,
+// because their names were released before they had types.
 func TestMetricsThatCountAreCounters(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
 	status, text := adminCall(t, n, http.MethodGet, "/metrics", "")
@@ -42,6 +42,6 @@ func TestMetricsThatCountAreCounters(t *testing.T) {
 		}
 	}
 	if types["clients_connected"] != "gauge" || types["descriptors_in_use"] != "gauge" {
-		t.Errorf("got %v, want what is in use as gauges", types)
+		t.Errorf("got %v, want clients_connected and descriptors_in_use as gauges", types)
 	}
 }

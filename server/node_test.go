@@ -26,8 +26,8 @@ import (
 
 const patience = time.Minute
 
-// startCluster runs n nodes in this process, on memory, and returns them when all are ready. Who leads goes on to lead
-// on a busy machine: what looks at what comes after a leader asks for soonElected.
+// startCluster starts n in-memory nodes in this process, and returns them once all are ready. The election timeout is
+// long, so that the leader is stable on a busy host. Tests that need a failover pass soonElected.
 func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*Node {
 	t.Helper()
 	network, links := transportmem.NewNetwork(), map[raft.NodeID]*transportmem.Transport{}
@@ -48,7 +48,7 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 			ElectionMin: 5 * time.Second, WALPrimeBytes: race.WALPrimeBytesSmall,
 		}
 		c.Client.RequestTimeout = patience
-		if n == 1 { // has nobody to wait for
+		if n == 1 { // a single node needs no stable leader
 			c.Heartbeat, c.ElectionMin = 10*time.Millisecond, 20*time.Millisecond
 		}
 		links[id] = link
@@ -78,14 +78,14 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 
 func soonElected(c *Config) { c.ElectionMin = 600 * time.Millisecond }
 
-// elect has node 1 stand for election at once, instead of after an election timeout: it is told so as by a leader that
-// hands over, which node 2 plays.
+// elect makes node 1 campaign without waiting for an election timeout. It sends MsgTimeoutNow from node 2, as in a
+// leadership transfer.
 func elect(t *testing.T, node *Node, link *transportmem.Transport) {
 	t.Helper()
 	next := time.Now()
-	eventually(t, "node 1 leads", func() bool {
+	eventually(t, "node 1 is the leader", func() bool {
 		s := node.Status()
-		if now := time.Now(); !s.IsLeader() && now.After(next) { // the links may not have been there yet
+		if now := time.Now(); !s.IsLeader() && now.After(next) { // resends: the links may not be up yet
 			for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgTimeoutNow} {
 				link.Send(raft.Message{Kind: kind, From: 2, To: 1, Term: s.Raft.Term + 1})
 			}
@@ -116,7 +116,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(patience); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("not within %v: %s", patience, what)
+			t.Fatalf("timed out after %v waiting for: %s", patience, what)
 		}
 	}
 }
@@ -132,7 +132,7 @@ func leaderOf(nodes map[raft.NodeID]*Node) (leader, follower *Node) {
 	return leader, follower
 }
 
-// conn is a raw connection: what is sent and what comes back, line by line.
+// conn is a raw, line-oriented client connection.
 type conn struct {
 	t *testing.T
 	net.Conn
@@ -201,7 +201,7 @@ func TestCommands(t *testing.T) {
 		c.expect(strings.Split(row.want, "|")...)
 	}
 	if _, err := c.r.ReadByte(); !errors.Is(err, io.EOF) {
-		t.Errorf("after QUIT: got %v, want the end", err)
+		t.Errorf("after QUIT: got %v, want EOF", err)
 	}
 }
 
@@ -276,7 +276,7 @@ func TestFollowerRedirectsAndClusterClientFollows(t *testing.T) {
 	checkDescriptions(t, leader, follower)
 }
 
-// checkDescriptions looks at what nodes say about themselves.
+// checkDescriptions checks the replies to ROLE, INFO and CLUSTER NODES.
 func checkDescriptions(t *testing.T, leader, follower *Node) {
 	t.Helper()
 	ctx := context.Background()
@@ -395,7 +395,7 @@ func TestAdminPort(t *testing.T) {
 	checkLogChains(t, leader, follower)
 }
 
-// checkLogChains asks two nodes for the chain over what both have committed.
+// checkLogChains checks that two nodes report the same hash chain for their committed entries.
 func checkLogChains(t *testing.T, nodes ...*Node) {
 	t.Helper()
 	path := fmt.Sprintf("/log/chain?after=0&upto=%d", nodes[1].Status().Raft.LastApplied)

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// tally is a program's own state: how many commands there were.
+// tally is a custom state machine that counts commands.
 type tally struct{ n int }
 
 func (c *tally) Apply([]byte) []byte   { c.n++; return fmt.Append(nil, c.n) }
@@ -28,7 +28,7 @@ func (c *tally) Load(saved []byte) error {
 	return err
 }
 
-// lone is a node of its own cluster, with or without a machine of its own.
+// lone returns the configuration of a single-node cluster. If own is set, it uses tally as the state machine.
 func lone(dir string, own bool) Config {
 	c := Config{
 		Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}}, WALPrimeBytes: storage.WALPrimeOff,
@@ -52,17 +52,17 @@ func TestOwnMachineOutlivesANode(t *testing.T) {
 		awaitRead(t, n.Replica())
 		result, err := n.Replica().ProposeWait(t.Context(), []byte("count"))
 		if want := fmt.Sprint(life + 1); err != nil || string(result) != want {
-			t.Errorf("life %d: got %q, %v, want %s", life, result, err, want)
+			t.Errorf("incarnation %d: got %q, %v, want %s", life, result, err, want)
 		}
 		if got, want := fmt.Sprint(n.Status()), `"transport":{"Lanes":`; !strings.Contains(got, want) {
-			t.Errorf("status prints as %s, want it to have %s", got, want)
+			t.Errorf("got the status %s, want it to contain %s", got, want)
 		}
-		if err := n.Replica().Compact(t.Context()); err != nil { // from here on the log lacks what the machine has
+		if err := n.Replica().Compact(t.Context()); err != nil { // the state machine now has the only copy
 			t.Error(err)
 		}
 		response, err := http.Get("http://" + n.AdminAddr() + "/status?hash=1")
 		if err != nil || response.StatusCode != http.StatusInternalServerError {
-			t.Errorf("hash of a state that the node does not know: got %v, %v, want an error", response, err)
+			t.Errorf("hash of a custom state machine: got %v, %v, want an error", response, err)
 		} else {
 			_ = response.Body.Close()
 		}
@@ -72,7 +72,7 @@ func TestOwnMachineOutlivesANode(t *testing.T) {
 	}
 }
 
-// A machine that is new to a log would take the commands in it for its own, or miss those that are there no more.
+// Another kind of state machine would misinterpret the commands in the log, and miss the compacted ones.
 func TestDataFolderKeepsItsKindOfMachine(t *testing.T) {
 	for _, own := range []bool{true, false} {
 		dir := t.TempDir()
@@ -88,12 +88,12 @@ func TestDataFolderKeepsItsKindOfMachine(t *testing.T) {
 			want = "belongs to a node with a program's own state machine"
 		}
 		if _, err := Start(lone(dir, !own)); !IsConfig(err) || !strings.Contains(err.Error(), want) {
-			t.Errorf("first own: %v, then the other: got %v, want %q", own, err, want)
+			t.Errorf("switch of the state machine (custom first: %v): got %v, want %q", own, err, want)
 		}
 	}
 }
 
-// What a newer program has saved is refused before anything is written, so that it can go on with the folder.
+// State saved by a newer version is refused before anything is written, so that version can still use the directory.
 func TestOwnMachineOfTheFutureIsLeftAlone(t *testing.T) {
 	dir := t.TempDir()
 	n, err := Start(lone(dir, true))
@@ -112,7 +112,7 @@ func TestOwnMachineOfTheFutureIsLeftAlone(t *testing.T) {
 		t.Errorf("got %v, want %v", err, storage.ErrFormat)
 	}
 	if after, err := os.ReadFile(incarnations); err != nil || !bytes.Equal(after, before) {
-		t.Errorf("got %s, %v, want the folder as it was: %s", after, err, before)
+		t.Errorf("got %s, %v, want the file unchanged: %s", after, err, before)
 	}
 }
 
@@ -143,7 +143,7 @@ func TestWhatAnOwnMachineExcludes(t *testing.T) {
 	}
 }
 
-// A node that comes when the log was compacted gets the state as a snapshot.
+// A node that starts after the log was compacted receives the state as a snapshot.
 func TestOwnMachineGetsASnapshot(t *testing.T) {
 	t.Parallel()
 	peers, listeners := map[raft.NodeID]Peer{}, map[raft.NodeID]net.Listener{}
@@ -155,7 +155,7 @@ func TestOwnMachineGetsASnapshot(t *testing.T) {
 	start := func(id raft.NodeID) *replica.Replica {
 		c := lone(t.TempDir(), true)
 		c.Node, c.Peers, c.PeerListener, c.Raft.SnapshotKeepEntries = id, peers, listeners[id], replica.SnapshotKeepNone
-		c.Raft.TailBytesMax = 1 << 10 // what the leader has in memory, it sends
+		c.Raft.TailBytesMax = 1 << 10 // otherwise the leader would send the entries from memory
 		c.OpenMachine = func(dir string) (replica.Machine, error) {
 			states[id] = &tally{}
 			return statemachine.Open(dir, states[id])
@@ -192,7 +192,7 @@ func TestOwnMachineGetsASnapshot(t *testing.T) {
 	}
 }
 
-// awaitRead waits until the replica's machine has what is committed.
+// awaitRead waits until the replica has applied all committed entries.
 func awaitRead(t *testing.T, r *replica.Replica) {
 	t.Helper()
 	for deadline := time.Now().Add(patience); ; {

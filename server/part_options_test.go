@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// TestSettingsReachTheirParts gives each limit a value of its own, and looks for it in the options of the parts: one
-// that is called otherwise there, and that nobody hands on, would be without effect.
+// TestSettingsReachTheirParts gives each limit a distinct value, and looks for it in the components' options. A setting
+// that is not passed on would have no effect.
 func TestSettingsReachTheirParts(t *testing.T) {
 	c := validConfig("d").WithDefaults()
-	own := []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"} // the node looks at these itself
+	own := []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"} // the node enforces these itself
 	numbered(&c.Raft, 1000)
 	numbered(&c.Client, 2000)
 	o := c.replicaOptions()
@@ -43,7 +43,7 @@ func TestTransportAllowsForTheRoundTripOfTheElectionTimeout(t *testing.T) {
 	}
 }
 
-// numbered gives each field of a struct another value, from first on.
+// numbered sets the integer fields of a struct to distinct values, starting at first, and the boolean ones to true.
 func numbered(of any, first int64) {
 	for i, v := 0, reflect.ValueOf(of).Elem(); i < v.NumField(); i++ {
 		if f := v.Field(i); f.Kind() == reflect.Bool {
@@ -54,7 +54,7 @@ func numbered(of any, first int64) {
 	}
 }
 
-// wantPassed wants each field of from, but for own, to be in one of the parts.
+// wantPassed checks that each field of from, except those in own, has the same value in one of the parts.
 func wantPassed(t *testing.T, from any, own []string, parts ...any) {
 	t.Helper()
 	v := reflect.ValueOf(from)
@@ -66,7 +66,7 @@ func wantPassed(t *testing.T, from any, own []string, parts ...any) {
 				got.Convert(v.Field(i).Type()).Interface() == v.Field(i).Interface()
 		})
 		if passed == slices.Contains(own, name) {
-			t.Errorf("%s: handed on %t, want %t", name, passed, !passed)
+			t.Errorf("%s: passed on %t, want %t", name, passed, !passed)
 		}
 	}
 }

@@ -9,17 +9,17 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// brokenListener is a port that cannot be served.
+// brokenListener is a listener whose Accept always fails.
 type brokenListener struct{ net.Listener }
 
 var errBroken = errors.New("this port is broken")
 
 func (brokenListener) Accept() (net.Conn, error) { return nil, errBroken }
 
-// A port may fail while the node still starts: it ends then, and leaves neither port open.
+// If a listener fails during startup, the node stops and closes both ports.
 func TestNodeEndsWithAPortThatFailsAtOnce(t *testing.T) {
 	for _, broken := range []string{"client", "admin"} {
-		for range 20 { // the order of the goroutines decides
+		for range 20 { // the outcome depends on goroutine scheduling
 			client, admin := listen(t), listen(t)
 			c := Config{
 				Cluster: "test", Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
@@ -37,15 +37,15 @@ func TestNodeEndsWithAPortThatFailsAtOnce(t *testing.T) {
 			select {
 			case <-n.Done():
 			case <-time.After(patience):
-				t.Fatalf("%s port broken: the node does not end", broken)
+				t.Fatalf("%s port broken: the node did not stop", broken)
 			}
 			if err := n.Wait(); !errors.Is(err, errBroken) || IsStorage(err) {
-				t.Errorf("%s port broken: ended with %v, want %v", broken, err, errBroken)
+				t.Errorf("%s port broken: stopped with %v, want %v", broken, err, errBroken)
 			}
 			for _, l := range []net.Listener{client, admin} {
 				if conn, err := net.Dial("tcp", l.Addr().String()); err == nil {
 					_ = conn.Close()
-					t.Errorf("%s port broken: %v still answers", broken, l.Addr())
+					t.Errorf("%s port broken: %v is still open", broken, l.Addr())
 				}
 			}
 		}

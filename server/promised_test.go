@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/promise"
 )
 
-// TestRoutesAndCommandsAreKept compares what both ports answer to with what was promised (see package promise).
+// TestRoutesAndCommandsAreKept checks that all released routes and commands still exist (see package promise).
 func TestRoutesAndCommandsAreKept(t *testing.T) {
 	promises, err := promise.Read(os.DirFS("testdata/promised"))
 	if err != nil {
@@ -34,7 +34,7 @@ func TestRoutesAndCommandsAreKept(t *testing.T) {
 	}
 }
 
-// routes returns the patterns that the sources give to the admin port: a http.ServeMux does not tell them.
+// routes parses the source for the admin port's patterns, because an http.ServeMux cannot list them.
 func routes(t *testing.T) []string {
 	t.Helper()
 	names, err := filepath.Glob("*.go")

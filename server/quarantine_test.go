@@ -9,7 +9,7 @@ import (
 	transportmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// countedTransport counts how often it is asked.
+// countedTransport counts the calls to Metrics and TimesRefused.
 type countedTransport struct {
 	*transportmem.Transport
 	metrics, refused atomic.Int64
@@ -25,8 +25,8 @@ func (c *countedTransport) TimesRefused(reason transport.Refusal) uint64 {
 	return c.Transport.TimesRefused(reason)
 }
 
-// A node looks for refusals at each heartbeat. It must not take the transport's metrics for that: with TCP they are a
-// system call for each connection.
+// A node checks for refusals on each heartbeat. It must not call Metrics for that, because with TCP that costs one
+// system call per connection.
 func TestNodeThatNobodyAsksTakesNoMetrics(t *testing.T) {
 	var counted []*countedTransport
 	startCluster(t, 3, func(c *Config) {
@@ -37,15 +37,15 @@ func TestNodeThatNobodyAsksTakesNoMetrics(t *testing.T) {
 		one := &countedTransport{Transport: link}
 		counted, c.PeerTransport = append(counted, one), one
 	})
-	before := make(map[*countedTransport]int64) // the wait for readiness asked for the status
+	before := make(map[*countedTransport]int64) // startCluster's readiness check called Metrics
 	for _, c := range counted {
 		before[c] = c.metrics.Load()
 	}
 	for id, c := range counted {
 		looked := c.refused.Load()
-		eventually(t, "the node has looked ten times", func() bool { return c.refused.Load() >= looked+10 })
+		eventually(t, "the node has checked for refusals ten times", func() bool { return c.refused.Load() >= looked+10 })
 		if n := c.metrics.Load() - before[c]; n > 0 {
-			t.Errorf("node %d took the metrics %d times, want never", raft.NodeID(id+1), n)
+			t.Errorf("node %d called Metrics %d times, want 0", raft.NodeID(id+1), n)
 		}
 	}
 }

@@ -33,11 +33,11 @@ func TestNotReadyWhileBehind(t *testing.T) {
 	c.expect("+OK")
 	awaitNotReady(t, follower, "catching up")
 	blocked.Store(0)
-	eventually(t, "it is ready again", func() bool { return follower.Status().Ready })
+	eventually(t, "the follower is ready again", func() bool { return follower.Status().Ready })
 }
 
-// TestWipedFounderAcknowledgesNothing: node 1 began alone, so its flags make it a cluster of its own when its data
-// directory is gone. With late, it has drawn a new cluster ID before its former peer is back.
+// Node 1 founded the cluster alone, so its flags create a new cluster once its data directory is gone. If late is set,
+// it generates a new cluster ID before its former peer returns.
 func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 	t.Parallel()
 	for _, late := range []bool{false, true} {
@@ -53,11 +53,11 @@ func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 		}
 		wiped := onTCP(t, Config{Node: 1, DataDir: t.TempDir(), Peers: peers})
 		if late {
-			eventually(t, "it has a new cluster ID", func() bool { return wiped.ClusterID() != 0 })
+			eventually(t, "the wiped node has a new cluster ID", func() bool { return wiped.ClusterID() != 0 })
 			nodes[2] = joinTCP(t, 2, nodes[2].config.DataDir, second)
 		}
 		awaitNotReady(t, wiped, map[bool]string{false: "quarantined: ", true: "If this node lost its data"}[late])
-		eventually(t, "it is quarantined", wiped.quarantined.Load)
+		eventually(t, "the wiped node is quarantined", wiped.quarantined.Load)
 		abort(t, nodes[2])
 		wiped.claims.last.Store(nil) // as if the claims had stopped long ago
 		if s := wiped.replica.Status(); s.Role != raft.Follower || wiped.cleared() {
@@ -76,13 +76,13 @@ func TestNodeGrownByEditingPeersKeepsItsData(t *testing.T) {
 	peers := freshPeers(t, 1, 3)
 	first := onTCP(t, Config{Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: peers[1]}})
 	mustSetKey(t, "k", "v", first)
-	eventually(t, "it has a cluster ID", func() bool { return first.ClusterID() != 0 })
+	eventually(t, "node 1 has a cluster ID", func() bool { return first.ClusterID() != 0 })
 	abort(t, first)
 	nodes := map[raft.NodeID]*Node{}
 	for id, dir := range []string{first.config.DataDir, t.TempDir(), t.TempDir()} {
 		nodes[raft.NodeID(id+1)] = onTCP(t, Config{Node: raft.NodeID(id + 1), DataDir: dir, Peers: peers})
 	}
-	eventually(t, "it is quarantined", nodes[1].quarantined.Load)
+	eventually(t, "node 1 is quarantined", nodes[1].quarantined.Load)
 	awaitNotReady(t, nodes[1], fmt.Sprintf("its %d entries may be the only copy", nodes[1].replica.Status().LastIndex))
 	abort(t, nodes[2], nodes[3])
 	nodes = map[raft.NodeID]*Node{1: nodes[1]}
@@ -117,7 +117,7 @@ func TestOtherMachineIsRefused(t *testing.T) {
 	null := onTCP(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers, Machine: MachineNull})
 	awaitNotReady(t, null, "different state machines")
 	if last := null.replica.Status().LastIndex; last != 0 {
-		t.Errorf("the null node has taken %d entries", last)
+		t.Errorf("the null node accepted %d entries", last)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/kv"
 )
 
-// A read is not in the log, and sees all that was answered before.
+// A read sees all acknowledged writes. It is appended to the log only with ReadsLog.
 func TestReadsAtTheLeader(t *testing.T) {
 	for _, mode := range []string{ReadsIndex, ReadsLog, ReadsLease} {
 		t.Run(mode, func(t *testing.T) {
@@ -20,7 +20,7 @@ func TestReadsAtTheLeader(t *testing.T) {
 			c := dial(t, leader.ClientAddr())
 			c.say("SET k v")
 			c.expect("+OK")
-			eventually(t, "the log has the cluster's id, after which nothing but commands is in it", func() bool {
+			eventually(t, "the cluster ID is in the log", func() bool {
 				return leader.Status().ClusterID != 0
 			})
 			before := leader.Status().Raft.LastIndex
@@ -65,7 +65,7 @@ func (c *conn) bulk() string {
 	return string(text[:length])
 }
 
-// After READONLY a follower serves reads, and they see what the leader answered before.
+// After READONLY, a follower serves reads, which see all writes that the leader has acknowledged.
 func TestFollowerReads(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, follower := leaderOf(nodes)
@@ -134,7 +134,7 @@ func TestSessions(t *testing.T) {
 		c.expect(strings.Split(want, "|")...)
 	}
 	do("1 0 INCR n", ":1")
-	do("1 0 INCR n", ":1") // the same once more
+	do("1 0 INCR n", ":1") // a retry
 	do("2 0 incr n", ":2")
 	do("3 0 SET k v", "+OK")
 	do("4 0 GET k", "$1|v")
@@ -153,7 +153,7 @@ func TestSessions(t *testing.T) {
 	f.expect(fmt.Sprintf("-MOVED %d %s", slot.Of([]byte("n")), leader.ClientAddr()))
 }
 
-// A read that nobody confirms is refused, and definitely not answered from old state.
+// A read that no quorum confirms fails. It is never answered from stale state.
 func TestReadWithoutAQuorumFails(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 300 * time.Millisecond })
 	leader, follower := leaderOf(nodes)

@@ -119,7 +119,7 @@ func TestRestoreToALogOnItsOwnDisk(t *testing.T) {
 		}
 		n, _ := restoreLone(t, c, from)
 		if onDisk, _ := entriesOf(disk); keysOf(t, n)["k"] != "v" || len(onDisk) == 0 {
-			t.Errorf("%s: got %v, and %v on the log's disk", log, keysOf(t, n), onDisk)
+			t.Errorf("%s: got %v, and %v on the log disk", log, keysOf(t, n), onDisk)
 		}
 		c.DataDir = t.TempDir()
 		if err := os.Symlink(disk, storage.LogDir(c.DataDir)); err != nil {

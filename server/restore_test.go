@@ -44,7 +44,7 @@ func fingerprint(t *testing.T, path string) string {
 	return fmt.Sprintf("%x", sum.Sum(nil))
 }
 
-// restoreLone restores a cluster of one node, checks that the source is unchanged, and starts the node.
+// restoreLone restores a single-node cluster, checks that the source is unchanged, and starts the node.
 func restoreLone(t *testing.T, c Config, o RestoreOptions) (*Node, Restored) {
 	t.Helper()
 	before := fingerprint(t, o.From)
@@ -101,7 +101,7 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 					Prev: s.Last, Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryCommand, Data: set}},
 				}
 			})
-			// The log is on a disk of its own.
+			// The log is on a separate disk.
 			link, disk := storage.LogDir(c.DataDir), filepath.Join(t.TempDir(), "log")
 			if err := errors.Join(os.Rename(link, disk), os.Symlink(disk, link)); err != nil {
 				t.Fatal(err)
@@ -129,7 +129,7 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 	}
 }
 
-// Such a node cannot start, but it may be all that is left.
+// Such a node cannot start, but it may be the only surviving copy.
 func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 	t.Parallel()
 	c := lone(t.TempDir(), false)

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// lockedBuffer is a log that may be read while it is written.
+// lockedBuffer is a log output that is safe for concurrent use.
 type lockedBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -36,10 +36,10 @@ func (b *lockedBuffer) count(words string) int {
 	return strings.Count(b.text.String(), words)
 }
 
-// newestLife waits until all nodes remember life incarnation of node id.
+// newestLife waits until all other nodes have recorded the given incarnation of node id.
 func newestLife(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID, incarnation int) {
 	t.Helper()
-	eventually(t, fmt.Sprintf("all nodes remember life %d of node %d", incarnation, id), func() bool {
+	eventually(t, fmt.Sprintf("all nodes record incarnation %d of node %d", incarnation, id), func() bool {
 		for other, n := range nodes {
 			text, err := os.ReadFile(filepath.Join(n.Config().DataDir, "PEERS"))
 			if other == id || err != nil {
@@ -59,8 +59,8 @@ func newestLife(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID, incar
 	})
 }
 
-// A node that comes back as it was before its last life has forgotten what it promised in that: it is refused, says so
-// and is silent, and the others go on.
+// A node that is rolled back to an earlier incarnation has lost its later votes and acknowledgements. Its peers refuse
+// it and keep serving. It reports the reason and quarantines itself.
 func TestRolledBackNodeIsRefused(t *testing.T) {
 	nodes, peers := startTCP(t, 3)
 	_, follower := leaderOf(nodes)
@@ -89,30 +89,30 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	restored.ClientListener, restored.AdminListener = nil, nil
 	if _, err := Start(restored); !IsConfig(err) || !errors.Is(err, storage.ErrCopied) ||
 		!strings.Contains(err.Error(), "--adopt-copied-dir") || !strings.Contains(err.Error(), "with a new ID") {
-		t.Fatalf("start on a restored folder: %v, want ErrCopied and the ways out", err)
+		t.Fatalf("Start on a copied directory: got %v, want ErrCopied with both remedies", err)
 	}
 	var log lockedBuffer
 	rolled := onTCP(t, Config{
 		Node: id, DataDir: config.DataDir, Peers: peers, AdoptCopiedFolder: true,
 		Logger: slog.New(slog.NewTextHandler(&log, nil)),
 	})
-	eventually(t, "it says why it is not ready", func() bool {
+	eventually(t, "/readyz reports the rollback", func() bool {
 		code, text := fetch(t, rolled, "/readyz")
 		return code == http.StatusServiceUnavailable && strings.Contains(text, "was rolled back or copied")
 	})
-	eventually(t, "it is silent", func() bool { return log.count("node quarantined") == 1 })
+	eventually(t, "the node is quarantined", func() bool { return log.count("node quarantined") == 1 })
 	if rolled.quarantine.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
-		t.Error("it still says something")
+		t.Error("the quarantined node sent a message")
 	}
 	s := rolled.Status()
 	if s.Adoptions != 1 || s.Transport.RefusedBy["life"] == 0 || s.Raft.Role == raft.Leader.String() {
-		t.Errorf("status of the one that was rolled back: %d adoptions, refused %v, %s",
+		t.Errorf("status of the rolled-back node: %d adoptions, refused by %v, role %s",
 			s.Adoptions, s.Transport.RefusedBy, s.Raft.Role)
 	}
 	if log.count("copied data directory adopted") != 1 {
-		t.Error("the log does not say that the folder was adopted")
+		t.Error("the adoption of the directory was not logged")
 	}
-	eventually(t, "one of the others says whom it refuses", func() bool {
+	eventually(t, "a peer reports the refusal", func() bool {
 		for _, n := range nodes {
 			for _, refused := range n.Status().Refused {
 				if refused.Node == id && strings.Contains(refused.Err, "does not descend from 2") {
@@ -127,16 +127,16 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	_, metrics := fetch(t, rolled, "/metrics")
 	for _, want := range []string{`raftmark_transport_refused_by_total{reason="life"}`, "raftmark_adoptions 1\n"} {
 		if !strings.Contains(metrics, want) {
-			t.Errorf("no %s in the metrics of the one that is refused", want)
+			t.Errorf("the metrics of the refused node lack %s", want)
 		}
 	}
 	w := startWriter(t, peers, 1)
 	before := w.count()
-	eventually(t, "the others go on", func() bool { return w.count() > before+10 })
+	eventually(t, "the other nodes acknowledge writes", func() bool { return w.count() > before+10 })
 	w.end(t, awaitLeader(t, nodes))
 }
 
-// TestGateLogsChangesOnly refuses a peer again and again.
+// Repeated refusals of the same peer are logged once per incarnation.
 func TestGateLogsChangesOnly(t *testing.T) {
 	var log lockedBuffer
 	g, err := openGate(Config{
@@ -150,7 +150,7 @@ func TestGateLogsChangesOnly(t *testing.T) {
 		t.Helper()
 		err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 20, Incarnation: incarnation, Nonce: nonce})
 		if got := transport.ReasonOf(err); got != want {
-			t.Errorf("greeted by incarnation %d with nonce %d: %v, want %v", incarnation, nonce, err, want)
+			t.Errorf("handshake of incarnation %d with nonce %d: got %v, want %v", incarnation, nonce, err, want)
 		}
 	}
 	greet(7, 70, transport.RefusedNone)
@@ -166,7 +166,7 @@ func TestGateLogsChangesOnly(t *testing.T) {
 	}
 	greet(7, 70, transport.RefusedNone)
 	if n := log.count("peer admitted again"); n != 1 || len(g.list()) != 0 {
-		t.Errorf("%d lines about its admission, want 1; refused: %+v", n, g.list())
+		t.Errorf("got %d log lines about the readmission, want 1; refused: %+v", n, g.list())
 	}
 	greet(7, 0, transport.RefusedUndecided)
 	if err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 21, Incarnation: 8, Nonce: 1}); transport.ReasonOf(err) !=
@@ -175,7 +175,7 @@ func TestGateLogsChangesOnly(t *testing.T) {
 	}
 }
 
-// TestGateRecordsTheLastLifeOfAStranger that becomes a member.
+// When a non-member becomes a member, the gate records its latest incarnation.
 func TestGateRecordsTheLastLifeOfAStranger(t *testing.T) {
 	c := Config{Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}}, Logger: slog.New(slog.DiscardHandler)}
 	g, err := openGate(c)
@@ -197,9 +197,9 @@ func TestGateRecordsTheLastLifeOfAStranger(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := g.admit(3, first); !errors.Is(err, storage.ErrRolledBack) {
-		t.Errorf("its first life: %v, want ErrRolledBack", err)
+		t.Errorf("first incarnation: got %v, want ErrRolledBack", err)
 	}
 	if err := g.admit(3, second); err != nil {
-		t.Errorf("its second life: %v", err)
+		t.Errorf("second incarnation: %v", err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// TestWhoIsOfThisCluster: what two nodes say of their cluster when they greet decides whether they talk.
+// The cluster ID and initial voters in a handshake decide whether the peer is accepted.
 func TestWhoIsOfThisCluster(t *testing.T) {
 	greets := func(s transport.Standing) transport.Greeting {
 		return transport.Greeting{Node: 2, Protocol: transport.StandingProtocol, Standing: s}
@@ -25,21 +25,21 @@ func TestWhoIsOfThisCluster(t *testing.T) {
 		by   transport.Greeting
 		want transport.Refusal
 	}{
-		{"neither knows", transport.Standing{}, greets(transport.Standing{}), transport.RefusedNone},
-		{"the other does not yet", transport.Standing{ClusterID: 7}, greets(transport.Standing{}), transport.RefusedNone},
-		{"this one does not know yet", transport.Standing{}, greets(transport.Standing{ClusterID: 7}),
+		{"neither has a cluster ID", transport.Standing{}, greets(transport.Standing{}), transport.RefusedNone},
+		{"peer has no cluster ID", transport.Standing{ClusterID: 7}, greets(transport.Standing{}), transport.RefusedNone},
+		{"node has no cluster ID", transport.Standing{}, greets(transport.Standing{ClusterID: 7}),
 			transport.RefusedNone},
-		{"the same", transport.Standing{ClusterID: 7}, greets(transport.Standing{ClusterID: 7}), transport.RefusedNone},
-		{"another", transport.Standing{ClusterID: 7}, greets(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
-		{"an earlier version, before there is an id", transport.Standing{Founders: 3}, old, transport.RefusedNone},
-		{"an earlier version, which cannot read it", transport.Standing{ClusterID: 7}, old, transport.RefusedVersion},
-		{"founds with others", transport.Standing{Founders: 3}, greets(transport.Standing{Founders: 4}),
+		{"same ID", transport.Standing{ClusterID: 7}, greets(transport.Standing{ClusterID: 7}), transport.RefusedNone},
+		{"other ID", transport.Standing{ClusterID: 7}, greets(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
+		{"older protocol, no cluster ID", transport.Standing{Founders: 3}, old, transport.RefusedNone},
+		{"older protocol, with a cluster ID", transport.Standing{ClusterID: 7}, old, transport.RefusedVersion},
+		{"different initial voters", transport.Standing{Founders: 3}, greets(transport.Standing{Founders: 4}),
 			transport.RefusedCluster},
-		{"founds with others what has begun", transport.Standing{ClusterID: 7, Founders: 3},
+		{"new peer with different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
 			greets(transport.Standing{Founders: 4}), transport.RefusedCluster},
-		{"was there, and has other settings now", transport.Standing{ClusterID: 7, Founders: 3},
+		{"same cluster ID, different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
 			greets(transport.Standing{ClusterID: 7, Founders: 4}), transport.RefusedNone},
-		{"founds what has begun", transport.Standing{ClusterID: 7}, greets(transport.Standing{Founders: 4}),
+		{"new peer, node has no initial voters", transport.Standing{ClusterID: 7}, greets(transport.Standing{Founders: 4}),
 			transport.RefusedNone},
 	} {
 		s := newSettingsCheck(Config{Node: 1}.WithDefaults(), storage.Cluster{})
@@ -50,8 +50,7 @@ func TestWhoIsOfThisCluster(t *testing.T) {
 	}
 }
 
-// TestFoundersOfTwoClustersDoNotMix: a node that is to begin a cluster with others than two that have begun theirs
-// takes nothing from these, though it does not know yet which its own is.
+// A node with different initial voters accepts no entries from a running cluster, even before it has a cluster ID.
 func TestFoundersOfTwoClustersDoNotMix(t *testing.T) {
 	t.Parallel()
 	peers := freshPeers(t, 1, 5)
@@ -60,18 +59,18 @@ func TestFoundersOfTwoClustersDoNotMix(t *testing.T) {
 	delete(three, 5)
 	first := onTCP(t, Config{Node: 1, DataDir: t.TempDir(), Peers: three})
 	onTCP(t, Config{Node: 2, DataDir: t.TempDir(), Peers: three})
-	eventually(t, "two of three have an id", func() bool { return first.ClusterID() != 0 })
+	eventually(t, "nodes 1 and 2 have a cluster ID", func() bool { return first.ClusterID() != 0 })
 	odd := onTCP(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
-	eventually(t, "both refuse the one that was given five", func() bool {
+	eventually(t, "node 3, which has five initial voters, is refused", func() bool {
 		return odd.timesRefused(transport.RefusedCluster) >= 2 || odd.ClusterID() != 0
 	})
 	if s := odd.replica.Status(); s.LastIndex != 0 || odd.ClusterID() != 0 {
-		t.Errorf("it has taken %d entries of cluster %v", s.LastIndex, odd.ClusterID())
+		t.Errorf("node 3 accepted %d entries of cluster %v", s.LastIndex, odd.ClusterID())
 	}
 }
 
-// TestLeaseNeedsEverybody: a node that keeps still for less than a leader's lease costs the lease, not the connection,
-// and both values are named, until it is started again with the same settings.
+// If a node withholds its vote for less than the leader's lease, the lease is disabled, but the node stays connected.
+// The status reports both values until the node restarts with matching settings.
 func TestLeaseNeedsEverybody(t *testing.T) {
 	peers := freshPeers(t, 1, 3)
 	nodes := map[raft.NodeID]*Node{}
@@ -91,17 +90,17 @@ func TestLeaseNeedsEverybody(t *testing.T) {
 			})
 		}
 	}
-	eventually(t, "nodes 1 and 2 name node 3, which promises nothing", disputed(true))
+	eventually(t, "nodes 1 and 2 report that node 3 has no lease", disputed(true))
 	awaitLeader(t, nodes)
 	if err := nodes[3].Abort(); err != nil {
 		t.Fatal(err)
 	}
 	start(3, odd, ReadsLease)
-	eventually(t, "all agree", disputed(false))
+	eventually(t, "no lease mismatch is reported", disputed(false))
 }
 
-// TestStrangersOfTheSameName: nodes of another cluster with the same name and ids, at an address that a member had, are
-// refused, and what is known of the member stays.
+// A node of another cluster with the same name and node IDs takes over a member's address. It is refused, and both
+// clusters keep their members.
 func TestStrangersOfTheSameName(t *testing.T) {
 	t.Parallel()
 	ours, peers := startTCP(t, 3)
@@ -117,20 +116,20 @@ func TestStrangersOfTheSameName(t *testing.T) {
 			return true
 		}
 	}
-	eventually(t, "ours have an id", named(ours))
+	eventually(t, "our cluster has an ID", named(ours))
 	folders := map[raft.NodeID]string{}
 	for id := range theirs {
 		folders[id] = t.TempDir()
 		nonMembers[id] = onTCP(t, Config{Node: id, DataDir: folders[id], Peers: theirs})
 	}
-	eventually(t, "theirs have an id", named(nonMembers))
+	eventually(t, "their cluster has an ID", named(nonMembers))
 	if err := errors.Join(ours[3].Abort(), nonMembers[3].Abort()); err != nil {
 		t.Fatal(err)
 	}
 	delete(ours, 3)
-	theirs[3] = peers[3] // given away
+	theirs[3] = peers[3] // their node 3 takes over the address of ours
 	nonMembers[3] = onTCP(t, Config{Node: 3, DataDir: folders[3], Peers: theirs})
-	eventually(t, "ours refuse node 3 of theirs", func() bool {
+	eventually(t, "our nodes refuse their node 3", func() bool {
 		var refused uint64
 		for _, n := range ours {
 			m := n.Status().Transport
@@ -144,12 +143,11 @@ func TestStrangersOfTheSameName(t *testing.T) {
 		}
 	}
 	if a, b := ours[1].ClusterID(), nonMembers[1].ClusterID(); a == b {
-		t.Errorf("both clusters are %v", a)
+		t.Errorf("both clusters have the ID %v", a)
 	}
 }
 
-// TestPromiseOutlivesTheSettings: a node that promised a leader to keep still does so after a start with other
-// settings.
+// A node that promised to withhold its vote for a lease keeps that promise after a restart without leases.
 func TestPromiseOutlivesTheSettings(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Reads: ReadsLease}
 	n := onTCP(t, c)
@@ -160,7 +158,7 @@ func TestPromiseOutlivesTheSettings(t *testing.T) {
 	c.Reads = ReadsIndex
 	n = onTCP(t, c)
 	if got := time.Duration(n.quietTicks()) * n.config.TickInterval; got < promised || promised == 0 {
-		t.Errorf("it keeps still for %v, and promised %v", got, promised)
+		t.Errorf("the node withholds its vote for %v, want at least %v", got, promised)
 	}
-	eventually(t, fmt.Sprint("the promise is forgotten after ", promised), n.quietSettled)
+	eventually(t, fmt.Sprint("the promise expires after ", promised), n.quietSettled)
 }

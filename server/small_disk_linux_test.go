@@ -27,8 +27,8 @@ const (
 	cannotMount = 77
 )
 
-// TestSmallDisk runs a node on a real file system of 96 MiB, in a name space of its own, for which nobody needs to be
-// root where the kernel allows that.
+// TestSmallDisk runs a node on a real 96 MiB file system in a user namespace. It needs no root privileges if the kernel
+// allows unprivileged namespaces.
 func TestSmallDisk(t *testing.T) {
 	t.Parallel()
 	if dir := os.Getenv(smallDiskEnv); dir != "" {
@@ -69,13 +69,13 @@ func TestSmallDisk(t *testing.T) {
 	case !errors.As(err, &exit):
 		need.Granted(t, "user namespaces", err)
 	case exit.ExitCode() == cannotMount:
-		t.Skipf("no small disk: a user name space may not mount here: %s", output)
+		t.Skipf("cannot mount a tmpfs in a user namespace: %s", output)
 	default:
 		t.Fatalf("%v\n%s", err, output)
 	}
 }
 
-// onSmallDisk starts a cluster of one node in dir.
+// onSmallDisk starts a single-node cluster in dir.
 func onSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error) {
 	t.Helper()
 	c := Config{
@@ -88,11 +88,11 @@ func onSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error) {
 		return nil, err
 	}
 	t.Cleanup(func() { _ = n.Abort() })
-	eventually(t, "the node leads", func() bool { return n.Status().IsLeader() })
+	eventually(t, "the node is the leader", func() bool { return n.Status().IsLeader() })
 	return n, nil
 }
 
-// fillUpTo leaves so many bytes free on the file system of dir, and returns what frees them.
+// fillUpTo fills the file system of dir until free bytes remain, and returns a function that releases the space.
 func fillUpTo(t *testing.T, dir string, free uint64) (release func()) {
 	t.Helper()
 	name := filepath.Join(dir, "filler")
@@ -121,7 +121,7 @@ func fillUpTo(t *testing.T, dir string, free uint64) (release func()) {
 	}
 }
 
-// refusedOnSmallDisk: writes are refused before the disk is full, and taken when there is room again.
+// refusedOnSmallDisk checks that writes are refused before the disk is full, and accepted once space is freed.
 func refusedOnSmallDisk(t *testing.T, dir string) {
 	const reserve = 16 << 20
 	n, err := onSmallDisk(t, dir, reserve)
@@ -166,7 +166,7 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 	release = fillUpTo(t, dir, reserve/4)
 	eventually(t, "writes are refused", func() bool { return strings.HasPrefix(set("again"), "-DISKFULL ") })
 	release()
-	eventually(t, "writes are taken again", func() bool { return set("after") == "+OK\r\n" })
+	eventually(t, "writes are accepted again", func() bool { return set("after") == "+OK\r\n" })
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}
@@ -219,8 +219,8 @@ func compactionOnSmallDisk(t *testing.T, dir string) {
 	must(n.Abort())
 }
 
-// failedOnSmallDisk: without a reserve a write meets the end of the disk, and ends the node; what was acknowledged is
-// there when it is started with some room.
+// failedOnSmallDisk checks that without a reserve, ENOSPC stops the node. All acknowledged writes survive a restart
+// once space is freed.
 func failedOnSmallDisk(t *testing.T, dir string) {
 	n, err := onSmallDisk(t, dir, BytesOff)
 	if err != nil {
@@ -241,10 +241,10 @@ func failedOnSmallDisk(t *testing.T, dir string) {
 	select {
 	case <-n.Done():
 	case <-time.After(patience):
-		t.Fatal("a node whose disk is full goes on")
+		t.Fatal("the node did not stop on a full disk")
 	}
 	if err := n.Wait(); !errors.Is(err, syscall.ENOSPC) {
-		t.Errorf("ended with %v, want the error of the disk", err)
+		t.Errorf("the node stopped with %v, want ENOSPC", err)
 	} else {
 		t.Log(err)
 	}
@@ -260,7 +260,7 @@ func failedOnSmallDisk(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 	}
-	t.Logf("%d values were acknowledged before the disk was full, and are there", acknowledged)
+	t.Logf("read back all %d values that were acknowledged before the disk was full", acknowledged)
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// loneConfig is a cluster of one node that keeps its state on Pebble.
+// loneConfig returns the configuration of a single-node cluster that keeps its state in Pebble.
 func loneConfig(dir string, measure func(string) (storage.Space, error)) Config {
 	return Config{
 		Cluster: "test", Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
@@ -31,7 +31,7 @@ func startLone(t *testing.T, c Config) *Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Abort() })
-	eventually(t, "the node leads", func() bool { return n.Status().IsLeader() })
+	eventually(t, "the node is the leader", func() bool { return n.Status().IsLeader() })
 	return n
 }
 
@@ -63,7 +63,7 @@ func TestLeftoversDoNotKeepANodeFromStarting(t *testing.T) {
 		}
 	}
 	if _, err := Start(c); !errors.Is(err, storage.ErrLocked) || left() != len(leftovers) {
-		t.Fatalf("a second process: got %v, and %d files of the first are left; want ErrLocked, and all", err, left())
+		t.Fatalf("second Start: got %v with %d files left; want ErrLocked and no file removed", err, left())
 	}
 	if err := running.Abort(); err != nil {
 		t.Fatal(err)

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// fill is a file system of 10 MiB, of which so much is free.
+// fill is a fake 10 MiB file system with adjustable free space.
 type fill struct{ free atomic.Uint64 }
 
 func (f *fill) measure(string) (storage.Space, error) {
@@ -39,7 +39,7 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 		}
 		return true
 	})
-	eventually(t, "a leader refuses a write for want of room", func() bool {
+	eventually(t, "the leader refuses a write with DISKFULL", func() bool {
 		leader, _ = leaderOf(nodes)
 		if leader == nil {
 			return false
@@ -56,12 +56,12 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 	c.expect("$6", "before")
 	checkDiskStatus(t, leader)
 	f.free.Store(1<<20 + 100) // within the hysteresis
-	eventually(t, "it is measured again", func() bool { return leader.Status().Disk.FreeBytes == 1<<20+100 })
+	eventually(t, "the free space is measured again", func() bool { return leader.Status().Disk.FreeBytes == 1<<20+100 })
 	if s := leader.Status().Disk; !s.Low {
 		t.Errorf("not low: %+v", s)
 	}
 	f.free.Store(2 << 20)
-	eventually(t, "writes are taken again", func() bool {
+	eventually(t, "writes are accepted again", func() bool {
 		leader, _ = leaderOf(nodes)
 		if leader == nil {
 			return false
@@ -114,7 +114,7 @@ func TestLowDiskIsLeftAQuarterAboveTheReserve(t *testing.T) {
 	r.observe(storage.Space{FreeBytes: 1}, nil)
 	r.observe(storage.Space{}, errors.New("no such disk"))
 	if s := r.status(); !s.Low || s.Err != "no such disk" || s.FreeBytes != 1 {
-		t.Errorf("got %+v, want what was known before, and the error", s)
+		t.Errorf("got %+v, want the previous measurement and the error", s)
 	}
 }
 
@@ -135,11 +135,11 @@ func TestStartIsRefusedWithTooLittleRoom(t *testing.T) {
 	}
 	for _, want := range []string{"524287 bytes free", dir, "want 524288 to start", "disk_reserve 1MiB"} {
 		if !strings.Contains(err.Error(), want) {
-			t.Errorf("got %q, want it to say %q", err, want)
+			t.Errorf("got %q, want it to contain %q", err, want)
 		}
 	}
 	if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the data folder was touched: %v", err)
+		t.Errorf("the data directory was created: %v", err)
 	}
 	f.free.Store(1 << 19)
 	if n, err = Start(c); err != nil {
@@ -151,7 +151,7 @@ func TestStartIsRefusedWithTooLittleRoom(t *testing.T) {
 	}
 }
 
-// A file system that does not answer must not keep the node from ending.
+// A hung measurement of the free space must not prevent the node from stopping.
 func TestRoomThatCannotBeMeasuredKeepsNothingFromEnding(t *testing.T) {
 	hang := make(chan struct{})
 	defer close(hang)
@@ -173,7 +173,7 @@ func TestRoomThatCannotBeMeasuredKeepsNothingFromEnding(t *testing.T) {
 			t.Error(err)
 		}
 	case <-time.After(patience):
-		t.Fatal("the node does not end while its disk hangs")
+		t.Fatal("the node did not stop while the measurement hung")
 	}
 }
 
@@ -190,16 +190,16 @@ func TestDiskConfigIsChecked(t *testing.T) {
 		"disk_reserve: 1000, want at least 1MiB, or off", "log_bytes_max: -2, want more than 0, or off",
 	} {
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want it to say %q", err, want)
+			t.Errorf("got %v, want an error containing %q", err, want)
 		}
 	}
 	c = Config{LogStorage: StorageMem}.WithDefaults()
 	if c.DiskReserve != BytesOff {
-		t.Errorf("a log in memory has a reserve of %v on the disk", c.DiskReserve)
+		t.Errorf("got the disk reserve %v for a log in memory, want off", c.DiskReserve)
 	}
 	c = Config{LogStorage: StorageMem, DiskReserve: 5 << 20}.WithDefaults()
 	if got := fmt.Sprint(c.DiskReserve); got != "5MiB" {
-		t.Errorf("got %v, want what was asked for", got)
+		t.Errorf("got %v, want the configured 5MiB", got)
 	}
 }
 

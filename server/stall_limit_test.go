@@ -26,7 +26,7 @@ func TestStallLimitIsWrittenAsTextInConfigurations(t *testing.T) {
 	for _, text := range []string{"soon", "-1s", "1", ""} {
 		var l StallLimit
 		if err := l.UnmarshalText([]byte(text)); err == nil || !strings.Contains(err.Error(), "or off") {
-			t.Errorf("%q: got %v, %v, want an error that says what is possible", text, l, err)
+			t.Errorf("%q: got %v, %v, want an error that lists the valid values", text, l, err)
 		}
 	}
 	if got := (Config{}).WithDefaults().DiskStallMax; got != DefaultDiskStallMax {

@@ -16,19 +16,19 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// started is one row of the table in docs/reference/startup.md: what a node makes of its data folder and of its
+// started is one row of the table in docs/reference/startup.md: how a node starts, given its data directory and its
 // settings.
 type started struct {
 	folder, settings, outcome string
 
 	set     func(*Config)
-	members string // by its own word; "" when it waits to be added
+	members string // as the node reports them; "" if it waits to be added
 	leads   bool
-	says    string // in its log, or "" for no warning
-	err     error  // it refuses to start
+	says    string // the expected warning, or "" for none
+	err     error  // the expected error from Start
 }
 
-// folder is a data folder, in which each row is a start after the one before: none changes what the next one finds.
+// folder is a data directory on which the rows run in order. No row changes the state that the next one finds.
 type folder struct {
 	make func(t *testing.T, c Config)
 	rows []started
@@ -96,19 +96,19 @@ func folders(peers map[raft.NodeID]Peer) []folder {
 	}
 }
 
-// founded makes the folder of a node that has led.
+// founded creates the data directory of a node that has been the leader.
 func founded(set func(*Config)) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		set(&c)
 		n := onTCP(t, c)
-		eventually(t, "it has named its cluster", func() bool { return n.ClusterID() != 0 })
+		eventually(t, "the node has a cluster ID", func() bool { return n.ClusterID() != 0 })
 		if err := n.Abort(); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// served makes the data directory of node 1 after it was the leader, or a follower, of nodes 1 to 3.
+// served creates the data directory of node 1 after it was the leader, or a follower, of nodes 1 to 3.
 func served(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]}
@@ -119,7 +119,7 @@ func served(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config) {
 		}
 		eventually(t, "node 1 has had its role", func() bool {
 			if from.leads() {
-				_ = from.replica.Transfer(t.Context(), to.config.Node) // tried again
+				_ = from.replica.Transfer(t.Context(), to.config.Node) // retried on failure
 			}
 			return to.leads() && n.ClusterID() != 0
 		})
@@ -129,8 +129,8 @@ func served(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config) {
 	}
 }
 
-// beforeRemembering makes the folder of a node that has met another, and cast that vote, before logs remembered what
-// their cluster began with.
+// beforeRemembering creates a data directory in the old format, which does not record the initial members. The node has
+// connected to a peer and cast the given vote.
 func beforeRemembering(vote raft.NodeID) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) { writeOlderLog(t, c, vote) }
 }
@@ -185,7 +185,7 @@ func TestFailedFirstStartDecidesNothing(t *testing.T) {
 	}
 }
 
-// TestStarts has every row of the table happen.
+// TestStarts runs every row of the table.
 func TestStarts(t *testing.T) {
 	t.Parallel()
 	peers := freshPeers(t, 1, 5)
@@ -205,7 +205,7 @@ func (row started) happens(t *testing.T, c Config) {
 	if row.err != nil {
 		c.Cluster, c.PeerListen = "test", c.Peers[c.Node].Peer
 		if n, err := Start(c); !errors.Is(err, row.err) {
-			t.Errorf("started %v, %v; want %v", n, err, row.err)
+			t.Errorf("Start = %v, %v; want %v", n, err, row.err)
 		}
 		return
 	}
@@ -218,11 +218,11 @@ func (row started) happens(t *testing.T, c Config) {
 		t.Error(err)
 	}
 	if strings.Contains(said.String(), whoDecides) != (row.says != "") {
-		t.Errorf("it says %q, want %q", said.String(), row.says)
+		t.Errorf("got the log %q, want %q", said.String(), row.says)
 	}
 }
 
-// TestStartsAreDocumented holds the table in the docs to the rows that are tested.
+// TestStartsAreDocumented checks that the table in the manual has every tested row.
 func TestStartsAreDocumented(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join("..", "docs", "reference", "startup.md"))
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// Who asks a follower for the slots right after the leader died is never sent back to the dead one, in which the
-// follower still believes; and soon nothing sends clients there to read.
+// Right after the leader dies, a follower still considers it the leader, but must not name it as such in CLUSTER SLOTS.
+// Soon afterwards, the dead node is no longer offered as a read replica either.
 func TestTopologyIsThatOfALivingLeader(t *testing.T) {
 	nodes := startCluster(t, 3, soonElected)
 	leader, _ := leaderOf(nodes)
@@ -26,10 +26,10 @@ func TestTopologyIsThatOfALivingLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range survivors {
-		eventually(t, "CLUSTER SLOTS has another leader, and nothing of the dead one", func() bool {
+		eventually(t, "CLUSTER SLOTS names a new leader and omits the dead node", func() bool {
 			ranges, ok := inline(t, c, "CLUSTER SLOTS").([]any)
 			if !ok {
-				return false // CLUSTERDOWN: a machine under load takes its time to elect
+				return false // CLUSTERDOWN: the election can be slow on a busy host
 			}
 			if first := fmt.Sprint(ranges[0].([]any)[2]); strings.Contains(first, dead) {
 				t.Fatalf("CLUSTER SLOTS names the dead leader: %v", ranges)
@@ -44,15 +44,15 @@ func TestTopologyIsThatOfALivingLeader(t *testing.T) {
 	}
 }
 
-// Without an answer of a leader none is named: not when that is awaited for longer than a request may take, and not
-// when too many wait for one already.
+// The reply names no leader unless the leader confirms it. Here the confirmation fails because too many are pending,
+// and then because it times out.
 func TestTopologyNamesNoLeaderWithoutItsAnswer(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 100 * time.Millisecond })
 	leader, follower := leaderOf(nodes)
 	busy := &topology{commands: newCommands(leader), form: slotsOf}
 	busy.read.Err = raft.ErrBusy
 	if got := string(busy.AppendReply(nil, resp.RESP2)); got != "-"+noLeader+"\r\n" {
-		t.Errorf("too many ask: got %q, want %s", got, noLeader)
+		t.Errorf("too many pending reads: got %q, want %s", got, noLeader)
 	}
 	for _, n := range nodes {
 		if n != follower {
@@ -66,7 +66,7 @@ func TestTopologyNamesNoLeaderWithoutItsAnswer(t *testing.T) {
 	}
 }
 
-// A node of ::1 is written as Redis writes it, wherever clients read it.
+// All replies format IPv6 hosts as Redis does, without brackets.
 func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	_, follower := leaderOf(nodes)
@@ -76,7 +76,7 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 	}
 	status := follower.Replica().Status()
 	c := dial(t, follower.ClientAddr())
-	// ask asks for what these peers make of an answer. The node may note its members once more meanwhile.
+	// ask sends a command with the IPv6 peers installed. It retries, because the node may overwrite its members.
 	ask := func(command, want string) (got string) {
 		for range 10 {
 			now := *follower.members.Load()

@@ -15,13 +15,13 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// port is an admin port of our own: what it answers, one after the other, the last one again and again.
+// port is a fake admin port. It answers POST requests from a list, and repeats the last answer.
 type port struct {
 	*httptest.Server
 	members server.MembersAnswer
-	answers []any // of POST: a server.AdminError is refused, 0 breaks the connection
+	answers []any // for POST: a server.AdminError is sent as an error, and 0 aborts the connection
 	asked   []string
-	onGet   func() // before a GET is answered
+	onGet   func() // called before a GET is answered
 }
 
 func newPort(t *testing.T, members server.MembersAnswer, answers ...any) *port {
@@ -67,7 +67,7 @@ func TestFindsTheLeaderThroughAnyNode(t *testing.T) {
 	follower := newPort(t, answerOf(1, 2, 3, server.Member{ID: 2, Peer: server.Peer{Admin: leader.address()}}))
 	got, err := New(follower.address()).Change(t.Context(), server.MemberChange{Op: "remove", ID: 1})
 	if err != nil || got.Node != 2 || len(leader.asked) != 1 || len(follower.asked) != 0 {
-		t.Errorf("got %+v, %v; the leader was asked %v, the follower %v", got, err, leader.asked, follower.asked)
+		t.Errorf("got %+v, %v; requests to the leader %v, to the follower %v", got, err, leader.asked, follower.asked)
 	}
 }
 
@@ -75,7 +75,7 @@ func TestPassingRefusalsAreTriedAgain(t *testing.T) {
 	p := newPort(t, answerOf(1, 1, 1), server.AdminError{Code: server.CodeTermNotCommitted, Err: "soon"},
 		server.AdminError{Code: server.CodeNotLeader, Err: "not me"}, answerOf(1, 1, 1))
 	if _, err := New(p.address()).Change(t.Context(), server.MemberChange{}); err != nil || len(p.asked) != 3 {
-		t.Errorf("got %v after %v, want the third try to do it", err, p.asked)
+		t.Errorf("got %v after %v, want success on the third attempt", err, p.asked)
 	}
 }
 
@@ -85,7 +85,7 @@ func TestAddGoesOnWhereItWasInterrupted(t *testing.T) {
 	told := 0
 	err := New(p.address()).Add(t.Context(), server.MemberChange{ID: 4}, func(server.MembersAnswer) { told++ })
 	if err != nil || told != 2 || !slices.Equal(p.asked, []string{"/members", "/members", "/members"}) {
-		t.Errorf("got %v after %v, told %d times, want three promotions and no addition", err, p.asked, told)
+		t.Errorf("got %v after %v and %d progress calls, want three promotions and no addition", err, p.asked, told)
 	}
 }
 
@@ -94,7 +94,7 @@ func TestLearnerKeepsItsAddress(t *testing.T) {
 	p := newPort(t, answerOf(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner, Peer: has}), answerOf(1, 1, 1))
 	c := New(p.address())
 	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 4, Peer: has}); err != nil || len(p.asked) != 0 {
-		t.Errorf("the same addresses: got %v after %v, want that nothing is asked for", err, p.asked)
+		t.Errorf("the same addresses: got %v after %v, want no request", err, p.asked)
 	}
 	other := server.MemberChange{ID: 4, Peer: server.Peer{Peer: "127.0.0.1:7105"}}
 	for _, add := range []func() error{
@@ -111,7 +111,8 @@ func TestLearnerKeepsItsAddress(t *testing.T) {
 	}
 }
 
-// A member whose cluster has no id yet is no stranger, whose data folder would have to be removed.
+// A member that has no cluster ID yet must not be mistaken for a node of another cluster, whose data directory would
+// have to be removed.
 func TestMemberIsNoStranger(t *testing.T) {
 	voter := newPort(t, server.MembersAnswer{Node: 2, Leader: 1, Membership: server.Membership{Configuration: "1 2"}})
 	at := server.Peer{Admin: voter.address()}
@@ -131,7 +132,7 @@ func TestWhatIsNotAnswered(t *testing.T) {
 	}
 	unsure := newPort(t, answerOf(1, 1, 1), server.AdminError{Code: server.CodeUnknown, Err: "timed out"})
 	if _, err := New(unsure.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
-		t.Errorf("a node that does not know: got %v, want %v", err, ErrUnknown)
+		t.Errorf("unknown outcome: got %v, want %v", err, ErrUnknown)
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -142,14 +143,14 @@ func TestWhatIsNotAnswered(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := New(gone).Change(t.Context()); !errors.Is(err, ErrNoAnswer) || errors.Is(err, ErrUnknown) {
-		t.Errorf("nobody there: got %v, want %v", err, ErrNoAnswer)
+		t.Errorf("closed port: got %v, want %v", err, ErrNoAnswer)
 	}
 	alone := newPort(t, answerOf(1, raft.None, 7))
 	ctx, cancel := context.WithCancel(t.Context())
 	looks := 0
 	alone.onGet = func() {
 		if looks++; looks == 2 {
-			cancel() // in the middle of a look: the one before it is the answer
+			cancel() // during the second poll, so the result of the first is returned
 		}
 	}
 	if _, err := New(alone.address()).Change(ctx); !errors.Is(err, ErrNoLeader) {

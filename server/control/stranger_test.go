@@ -12,7 +12,7 @@ import (
 	transportmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// clusterOf is a cluster of real nodes on one network, whose admin ports are on the loopback network.
+// clusterOf is a cluster of real nodes on an in-memory network, with admin ports on loopback.
 type clusterOf struct {
 	network *transportmem.Network
 	peers   map[raft.NodeID]server.Peer
@@ -31,7 +31,7 @@ func (c *clusterOf) start(t *testing.T, id raft.NodeID) *server.Node {
 	n, err := server.Start(server.Config{
 		Cluster: "same", Node: id, DataDir: t.TempDir(), Peers: c.peers, AdminListen: c.peers[id].Admin,
 		Transport: server.TransportMem, PeerTransport: link, LogStorage: server.StorageMem,
-		ElectionMin: 300 * time.Millisecond, Heartbeat: 30 * time.Millisecond, // a busy machine
+		ElectionMin: 300 * time.Millisecond, Heartbeat: 30 * time.Millisecond, // tolerates a busy host
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +40,7 @@ func (c *clusterOf) start(t *testing.T, id raft.NodeID) *server.Node {
 	return n
 }
 
-// admins returns a cluster whose nodes are to have these admin ports.
+// admins returns a cluster, not yet started, with the given admin addresses.
 func admins(addresses ...string) *clusterOf {
 	c := &clusterOf{network: transportmem.NewNetwork(), peers: map[raft.NodeID]server.Peer{}}
 	for i, a := range addresses {
@@ -63,13 +63,13 @@ func await(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("not within 10s: %s", what)
+			t.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }
 
-// TestStrangerAtTheAddressOfAMember: who leads another cluster at the address of a member is not taken for the leader,
-// whether the cluster that is meant has an id by then or not.
+// The leader of another cluster listens on a member's admin address. The client must not take it for the target
+// cluster's leader, whether or not the target cluster has an ID yet.
 func TestStrangerAtTheAddressOfAMember(t *testing.T) {
 	for _, named := range []bool{false, true} {
 		own, other := freePort(t), freePort(t)
@@ -77,17 +77,17 @@ func TestStrangerAtTheAddressOfAMember(t *testing.T) {
 		n := meant.start(t, 1)
 		if named {
 			second := meant.start(t, 2)
-			await(t, "the cluster has an id", func() bool { return n.ClusterID() != 0 })
+			await(t, "the cluster has an ID", func() bool { return n.ClusterID() != 0 })
 			if err := second.Abort(); err != nil {
 				t.Fatal(err)
 			}
-			await(t, "nobody leads it", func() bool { return n.Status().Raft.Leader == raft.None })
+			await(t, "the cluster has no leader", func() bool { return n.Status().Raft.Leader == raft.None })
 		}
 		foreign := admins(other).start(t, 1)
-		await(t, "the stranger leads", func() bool { return foreign.Status().IsLeader() && foreign.ClusterID() != 0 })
+		await(t, "the foreign node leads", func() bool { return foreign.Status().IsLeader() && foreign.ClusterID() != 0 })
 		got, err := New(own).Members(t.Context())
 		if !errors.Is(err, ErrNoLeader) || got.Configuration != "1 2" {
-			t.Errorf("named %v: got the members %q, %v; want those of the node that was named, and %v",
+			t.Errorf("cluster ID assigned %v: got the members %q, %v; want those of the given node, and %v",
 				named, got.Configuration, err, ErrNoLeader)
 		}
 		if err := errors.Join(n.Abort(), foreign.Abort()); err != nil {

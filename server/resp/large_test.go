@@ -20,7 +20,7 @@ import (
 type sized struct {
 	bytes  int
 	grows  int           // added to bytes after the first measurement
-	exists bool          // it is appended whatever the limit
+	exists bool          // the reply is already built, so it is appended regardless of the limit
 	built  *atomic.Int64 // counts the bytes of the replies built, if not nil
 }
 
@@ -76,8 +76,8 @@ func ask(t *testing.T, c net.Conn, format string, args ...any) string {
 	return line
 }
 
-// Reads that a cut connection no longer builds are followed by writes that were executed. Only the last error may say
-// that nothing follows.
+// When a connection is cut, its skipped reads may be followed by writes that were executed. Only the last error may
+// claim that no later command was executed.
 func TestCutPipelineTellsWhatWasExecuted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &store{}
@@ -87,7 +87,7 @@ func TestCutPipelineTellsWhatWasExecuted(t *testing.T) {
 		got, err := io.ReadAll(c)
 		before, rest, _ := strings.Cut(string(got), "-ERR unread_bytes_max")
 		if err != nil || strings.Count(rest, "\n") != 1 || !strings.HasSuffix(rest, "ones were not executed\r\n") {
-			t.Fatalf("got %.300q, %v after the limit, want the end", rest, err)
+			t.Fatalf("got %.300q, %v after the limit error, want EOF", rest, err)
 		}
 		if answered := int64(strings.Count(before, ":1\r\n")); answered != h.counter.Load() {
 			t.Errorf("%d writes were answered before the limit, %d executed", answered, h.counter.Load())

@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// BenchmarkReader parses SET with a key of 16 bytes, 64 of them in one piece as a pipelining client sends them. One
-// operation is one request.
+// BenchmarkReader parses SET requests with 16-byte keys, pipelined 64 at a time. One operation is one request.
 func BenchmarkReader(b *testing.B) {
 	for _, size := range []int{128, 4096} {
 		b.Run(fmt.Sprintf("value=%d", size), func(b *testing.B) {

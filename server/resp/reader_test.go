@@ -44,10 +44,10 @@ func TestReaderRefuses(t *testing.T) {
 	o := Options{RequestBytesMax: 16, ArgsMax: 3}.WithDefaults()
 	for _, c := range []struct{ name, in, want string }{
 		{"bulk length near 2^63", "*1\r\n$9223372036854775807\r\n", "invalid bulk length"},
-		{"bulk beyond what is skipped", "*1\r\n$536870913\r\n", "invalid bulk length"},
+		{"bulk too long to skip", "*1\r\n$536870913\r\n", "invalid bulk length"},
 		{"negative bulk", "*1\r\n$-1\r\n", "invalid bulk length"},
 		{"huge array", "*1000000000\r\n", "invalid multibulk length"},
-		{"array beyond what is skipped", "*1048577\r\n", "invalid multibulk length"},
+		{"array too long to skip", "*1048577\r\n", "invalid multibulk length"},
 		{"negative array", "*-1\r\n", "invalid multibulk length"},
 		{"no dollar", "*1\r\n:3\r\n", "expected '$'"},
 		{"no line end", "*1\r\n$1\r\nkxx", "not followed by a line end"},
@@ -102,7 +102,7 @@ func FuzzReader(f *testing.F) {
 	f.Add([]byte("*1\r\n$900000\r\nxyz"))
 	f.Fuzz(func(t *testing.T, in []byte) {
 		o := Options{RequestBytesMax: 1 << 20, ArgsMax: 8}.WithDefaults()
-		// The buffer is there whatever comes; a request is gathered by doubling, and each refusal is an error.
+		// The buffer has a fixed size, a request's storage grows by doubling, and each rejection allocates an error.
 		most := 6*len(in) + 200*strings.Count(string(in), "\n") + LineBytesMax + 2*allocation.Slack
 		allocation.AtMost(t, most, func() {
 			r := newReader(bytes.NewReader(in), o)

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// BenchmarkServer has a client send requests over loopback, some in one piece, and read their replies. One operation is
+// BenchmarkServer sends requests over loopback, with and without pipelining, and reads the replies. One operation is
 // one request.
 func BenchmarkServer(b *testing.B) {
 	for _, pipelined := range []int{1, 64} {

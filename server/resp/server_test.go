@@ -16,9 +16,9 @@ import (
 	"time"
 )
 
-// lab is a handler whose calls are completed by the test: HOLD x and READ x wait, LATE k x is a late call
-// that reads the key k, AFTER k x waits for the late calls that read k, and then waits like HOLD; anything
-// else echoes its last argument.
+// lab is a handler whose calls the test completes. HOLD x, READ x and TAKE BYTES x stay pending. LATE k x is a late
+// call that reads the key k. AFTER k x waits for the late calls that read k, and then acts like HOLD. Any other command
+// echoes its last argument.
 type lab struct {
 	mu   sync.Mutex
 	held map[string]*held
@@ -60,7 +60,7 @@ func (l *lab) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// footprintOf is that of a key, or of everything for "*".
+// footprintOf returns the footprint of a key, or of all keys for "*".
 func footprintOf(key []byte) Footprint {
 	if string(key) == "*" {
 		return Footprint{}
@@ -144,7 +144,7 @@ func TestRepliesLeaveInTheOrderOfRequests(t *testing.T) {
 		names[i] = <-l.news
 	}
 	go func() {
-		for i := len(names) - 1; i >= 0; i-- { // the last request is answered first
+		for i := len(names) - 1; i >= 0; i-- { // completes the last request first
 			l.complete(names[i])
 		}
 	}()
@@ -160,7 +160,7 @@ func TestConnectionIsNotReadAboveItsLimit(t *testing.T) {
 	}
 	select {
 	case name := <-l.news:
-		t.Fatalf("%s was begun above the limit", name)
+		t.Fatalf("request %s started despite the limit", name)
 	case <-time.After(20 * time.Millisecond):
 	}
 	l.complete("a")
@@ -185,12 +185,12 @@ func (l *lab) wantNoNews(t *testing.T) {
 	t.Helper()
 	select {
 	case name := <-l.news:
-		t.Fatalf("%s was begun above the limit", name)
+		t.Fatalf("request %s started despite the limit", name)
 	case <-time.After(20 * time.Millisecond):
 	}
 }
 
-// Small requests that read much are limited by what they will hold, not by what they hold.
+// A read counts toward the in-flight limit with the expected size of its reply, not the size of its request.
 func TestReadsTakeRoomForTheirReplies(t *testing.T) {
 	l := newLab()
 	_, c, r := start(t, l, Options{InflightBytesMax: 1700})
@@ -201,7 +201,7 @@ func TestReadsTakeRoomForTheirReplies(t *testing.T) {
 	say(t, c, "READ a\r\nREAD b\r\nREAD c\r\nHOLD d\r\n")
 	l.wantNews(t, "a", "b")
 	l.wantNoNews(t)
-	l.completeWith("b", 10) // less than expected, though it has to wait for a
+	l.completeWith("b", 10) // smaller than estimated: frees memory, although the reply waits for a
 	l.wantNews(t, "c", "d")
 	l.completeWith("a", 800)
 	l.complete("c") // refused
@@ -214,7 +214,7 @@ func TestReadsTakeRoomForTheirReplies(t *testing.T) {
 	expect(t, r, "+held e", "+held f")
 }
 
-// Connections together hold no more than the limit of all; who waits is served in the order of coming.
+// All connections share one in-flight limit. Waiting requests are served in FIFO order.
 func TestConnectionsShareALimit(t *testing.T) {
 	const k = freeBytes + 1 // large enough to count
 	l := newLab()
@@ -230,7 +230,7 @@ func TestConnectionsShareALimit(t *testing.T) {
 	l.wantNews(t, "b")
 	take(2, 90, "c")
 	l.wantNoNews(t)
-	take(3, 60, "d") // it would fit, but c was there before
+	take(3, 60, "d") // would fit, but c is ahead in the queue
 	l.wantNoNews(t)
 	if held := s.InflightBytes(); held != 180*k {
 		t.Errorf("%d bytes are held, want %d", held, 180*k)
@@ -238,14 +238,14 @@ func TestConnectionsShareALimit(t *testing.T) {
 	l.complete("a")
 	got := []string{<-l.news, <-l.news}
 	if slices.Sort(got); !slices.Equal(got, []string{"c", "d"}) {
-		t.Fatalf("%v were begun, want c and d", got)
+		t.Fatalf("got the started requests %v, want c and d", got)
 	}
-	say(t, dial(t, s), "TAKE 1 small\r\n") // on a connection with nothing under way
+	say(t, dial(t, s), "TAKE 1 small\r\n") // on a connection with nothing in flight
 	l.wantNews(t, "small")
 	for _, name := range []string{"b", "c", "d"} {
 		l.complete(name)
 	}
-	take(0, 1000, "e") // more than all: when it is alone
+	take(0, 1000, "e") // exceeds the shared limit, so it runs alone
 	l.wantNews(t, "e")
 	take(1, 1, "f")
 	l.wantNoNews(t)
@@ -253,13 +253,13 @@ func TestConnectionsShareALimit(t *testing.T) {
 	l.wantNews(t, "f")
 	take(2, 1000, "g")
 	l.wantNoNews(t)
-	s.Close() // nobody waits any more
+	s.Close() // releases the waiting request
 	if held := s.InflightBytes(); held != 0 {
-		t.Errorf("%d bytes are held by nobody", held)
+		t.Errorf("%d bytes are held after Close, want 0", held)
 	}
 }
 
-// Before the first reply nobody knows how large they are.
+// The size of replies is unknown until the first one, so only a few reads start before it.
 func TestFirstReadsAreFew(t *testing.T) {
 	l := newLab()
 	_, c, r := start(t, l, Options{InflightBytesMax: 1700})
@@ -294,7 +294,7 @@ func TestTooLargeKeepsTheConnectionAndNonsenseDoesNot(t *testing.T) {
 	expect(t, r, "-ERR request too large: 104 bytes, at most 32; this attempt was not executed", "+y",
 		"-ERR Protocol error: invalid bulk length")
 	if _, err := r.ReadByte(); !errors.Is(err, io.EOF) {
-		t.Errorf("got %v, want the end of the connection", err)
+		t.Errorf("got %v, want EOF", err)
 	}
 }
 
@@ -337,7 +337,7 @@ func TestLullBeginsAfterTheLastRequest(t *testing.T) {
 		}()
 		s.Lull(context.Background(), 10*time.Millisecond)
 		if took := time.Since(begin); took != 50*time.Millisecond {
-			t.Errorf("the last request was after 40 ms, the lull of 10 ms ended after %v", took)
+			t.Errorf("Lull returned after %v, want 50 ms: 10 ms after the last request", took)
 		}
 		s.Lull(context.Background(), 10*time.Millisecond)
 		if took := time.Since(begin); took != 60*time.Millisecond {
@@ -347,7 +347,7 @@ func TestLullBeginsAfterTheLastRequest(t *testing.T) {
 		defer cancel()
 		s.Lull(ctx, 10*time.Millisecond)
 		if took := time.Since(begin); took != 61*time.Millisecond {
-			t.Errorf("it did not end with its context, but after %v", took-60*time.Millisecond)
+			t.Errorf("Lull returned after %v, want 1 ms, when its context expires", took-60*time.Millisecond)
 		}
 	})
 }
@@ -367,12 +367,12 @@ func TestLullWaitsForWhatIsUnderWay(t *testing.T) {
 		begin := time.Now()
 		s.Lull(context.Background(), 10*time.Millisecond)
 		if took := time.Since(begin); took != 40*time.Millisecond {
-			t.Errorf("the answer came after 30 ms, the lull of 10 ms ended after %v", took)
+			t.Errorf("Lull returned after %v, want 40 ms: 10 ms after the reply", took)
 		}
 	})
 }
 
-// startOnPipe starts a server with one client, for a bubble of synctest.
+// startOnPipe starts a server with one client on a net.Pipe, for use in a synctest bubble.
 func startOnPipe(t *testing.T, h Handler, o Options) (*Server, net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -419,21 +419,21 @@ func TestOptionsNameEveryFault(t *testing.T) {
 	}
 }
 
-// What begins after a late call, and changes what that reads, waits until its reply is made.
+// A write waits until the replies to earlier late calls that read its key are built.
 func TestLateCallsDoNotSeeWhatComesAfter(t *testing.T) {
 	for _, c := range []struct {
 		name, late, after string
 		waits             bool
 	}{
 		{"the same key", "k", "k", true}, {"another key", "k", "other", false}, {"all keys", "k", "*", true},
-		{"of all keys", "*", "k", true},
+		{"read of all keys", "*", "k", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLab()
 			_, conn, r := start(t, l, Options{})
 			say(t, conn, "HOLD first\r\nLATE "+c.late+" read\r\nAFTER "+c.after+" write\r\n")
 			l.wantNews(t, "first", "read")
-			l.complete("read") // it is not its turn yet
+			l.complete("read") // its reply still waits for the first request
 			if c.waits {
 				l.wantNoNews(t)
 			} else {
@@ -456,6 +456,6 @@ func TestWaitForLateCallsEndsWithTheConnection(t *testing.T) {
 	say(t, conn, "LATE k read\r\nAFTER k write\r\n")
 	l.wantNews(t, "read")
 	l.wantNoNews(t)
-	s.Close() // hangs, if the reader still waits
+	s.Close() // hangs if the reader is still waiting
 	l.complete("read")
 }

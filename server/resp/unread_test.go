@@ -48,7 +48,7 @@ func TestLongPipelineIsWrittenBeforeAReplyIsRead(t *testing.T) {
 	}
 }
 
-// small are limits that tests reach soon.
+// small has limits that a test reaches quickly.
 var small = Options{
 	InflightRequestsMax: 10, UnreadBytesMax: writeBatchBytes, UnreadBytesAllMax: writeBatchBytes + 1<<10,
 }
@@ -56,18 +56,18 @@ var small = Options{
 const tooMuchUnread = "-ERR unread_bytes_max: 65536 bytes of replies are unread; " +
 	"this command and all later ones were not executed"
 
-// Beyond the limit each command that was executed is answered, and the first that was not says why.
+// At the limit, every executed command gets its reply, and the first unexecuted one gets an error that names the limit.
 func TestTooMuchUnreadEndsWithTheLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &counting{lab: newLab()}
 		s, c := startOnPipe(t, l, small)
 		requests, replies := pings(50_000)
 		begin := time.Now()
-		if _, err := c.Write(requests); err != nil { // and the rest of them is taken, too
+		if _, err := c.Write(requests); err != nil { // the server also drains the requests after the limit
 			t.Fatal(err)
 		}
 		if took := time.Since(begin); took < DefaultWriteTimeout || took > 3*DefaultWriteTimeout {
-			t.Errorf("it was cut after %v, want about %v", took, DefaultWriteTimeout)
+			t.Errorf("the connection was cut after %v, want about %v", took, DefaultWriteTimeout)
 		}
 		got, err := io.ReadAll(c)
 		if err != nil {
@@ -75,19 +75,19 @@ func TestTooMuchUnreadEndsWithTheLimit(t *testing.T) {
 		}
 		answered, found := strings.CutSuffix(string(got), tooMuchUnread+"\r\n")
 		if !found || !bytes.HasPrefix(replies, []byte(answered)) {
-			t.Fatalf("got %d bytes that end in %q, want replies, and the limit", len(got), got[max(0, len(got)-200):])
+			t.Fatalf("got %d bytes that end in %q, want replies, then the limit error", len(got), got[max(0, len(got)-200):])
 		}
 		if n := strings.Count(answered, "\n"); n != l.served {
 			t.Errorf("%d commands were executed, %d answered", l.served, n)
 		}
 		synctest.Wait()
 		if held := s.unreadBytes(); held != 0 {
-			t.Errorf("%d bytes are held by nobody", held)
+			t.Errorf("%d bytes are still held, want 0", held)
 		}
 	})
 }
 
-// counting counts the requests whose replies have a place in the queue.
+// counting counts the requests that Begin accepts.
 type counting struct {
 	*lab
 	served int
@@ -101,7 +101,7 @@ func (l *counting) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// soon completes each request a moment after it began, as a disk does.
+// soon completes each request after 1 ms, like a disk.
 type soon struct{}
 
 func (soon) Serve(c *Conn, args [][]byte) {
@@ -111,7 +111,7 @@ func (soon) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// A client that reads slowly is waited for, and what it asked for meanwhile has as much time as ever.
+// The server waits for a slow reader, and that wait does not count toward the timeout of its requests.
 func TestSlowReaderIsServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, c := startOnPipe(t, soon{}, small)
@@ -130,7 +130,7 @@ func TestSlowReaderIsServed(t *testing.T) {
 	})
 }
 
-// At the limit of all connections who takes nothing makes room for the others; below it nobody is cut.
+// At the shared limit, a client that does not read is cut to free memory for others. Below the limit, no client is cut.
 func TestUnreadOfAllConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, idle := startOnPipe(t, newLab(), small)
@@ -155,7 +155,7 @@ func TestUnreadOfAllConnections(t *testing.T) {
 	})
 }
 
-// Reads are not made any more when nobody takes them, and a client that goes on to take nothing is given up.
+// The server stops building replies for a client that does not read, and eventually closes its connection.
 func TestCutConnectionEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLab()
@@ -167,12 +167,12 @@ func TestCutConnectionEnds(t *testing.T) {
 			t.Errorf("%d connections are open, want none", open)
 		}
 		if held := s.unreadBytes() + s.InflightBytes(); held != 0 {
-			t.Errorf("%d bytes are held by nobody", held)
+			t.Errorf("%d bytes are still held, want 0", held)
 		}
 	})
 }
 
-// megabytes answers each request late, with a megabyte.
+// megabytes answers each request with a late reply of 1 MiB.
 type megabytes struct {
 	text []byte
 	made atomic.Int64
@@ -190,8 +190,7 @@ func (m *megabytes) Serve(c *Conn, _ [][]byte) {
 	}
 }
 
-// Replies that are made late hold memory, too, before a client has read them: of all connections together no more than
-// the limit.
+// Late replies also hold memory until the client reads them, and count toward the shared limit.
 func TestLateRepliesShareTheLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := &megabytes{text: bytes.Repeat([]byte("x"), 1<<20)}
@@ -208,12 +207,12 @@ func TestLateRepliesShareTheLimit(t *testing.T) {
 				}
 			}
 		}
-		ask(true) // now it knows how large they are
+		ask(true) // the server learns the reply size
 		m.made.Store(0)
 		ask(false)
 		synctest.Wait()
 		if made := m.made.Load(); made < 1 || made > 4 {
-			t.Errorf("%d replies of 1 MiB are there, want at most 4", made)
+			t.Errorf("%d replies of 1 MiB were built, want 1 to 4", made)
 		}
 		for _, c := range clients {
 			go func() {
@@ -246,7 +245,7 @@ func TestShutdownWaitsForUnreadReplies(t *testing.T) {
 	})
 }
 
-// What a client has sent after the request that ended its connection does not take the replies before that from it.
+// Unread input after a protocol error must not reset the connection, which would discard the earlier replies.
 func TestRepliesBeforeTheEndArrive(t *testing.T) {
 	_, c, r := start(t, newLab(), Options{})
 	requests, want := pings(1000)
@@ -258,16 +257,16 @@ func TestRepliesBeforeTheEndArrive(t *testing.T) {
 	}
 	var op *net.OpError
 	if _, err := r.ReadByte(); errors.As(err, &op) {
-		t.Errorf("got %v, want the end", err)
+		t.Errorf("got %v, want EOF", err)
 	}
 }
 
-// fills are two requests whose replies are more than small allows to be unread.
+// fills returns two requests whose replies exceed the unread limit of small.
 func fills() string {
 	return strings.Repeat("*2\r\n$4\r\nPING\r\n$60000\r\n"+strings.Repeat("x", 60_000)+"\r\n", 2)
 }
 
-// Who reads nothing holds the room of its requests, and the others hear of it before they lose patience.
+// A client that does not read holds the in-flight budget. Other clients get an error within the request timeout.
 func TestNoRoomForARequestIsSaidInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := small
@@ -282,12 +281,12 @@ func TestNoRoomForARequestIsSaidInTime(t *testing.T) {
 		go func() { _, _ = io.WriteString(other, "TAKE 300000 a\r\nPING b\r\n") }()
 		expect(t, r, "-"+noRoom+DefaultRequestTimeout.String()+"; this attempt was not executed", "+b")
 		if took := time.Since(begin); took != DefaultRequestTimeout {
-			t.Errorf("it heard so after %v, want %v", took, DefaultRequestTimeout)
+			t.Errorf("got the error after %v, want %v", took, DefaultRequestTimeout)
 		}
 	})
 }
 
-// What waited for room before it began has only the rest of its time.
+// The time that a request waits for memory counts toward its timeout.
 func TestWaitingForRoomCounts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLab()
@@ -303,17 +302,17 @@ func TestWaitingForRoomCounts(t *testing.T) {
 		expect(t, bufio.NewReader(first), "+held first")
 		expect(t, bufio.NewReader(other), "-UNKNOWN outcome not known: timed out")
 		if took := time.Since(begin); took != DefaultRequestTimeout {
-			t.Errorf("it was answered after %v, want %v", took, DefaultRequestTimeout)
+			t.Errorf("got the reply after %v, want %v", took, DefaultRequestTimeout)
 		}
 	})
 }
 
-// halfClosed is a pipe that one side can end, as a socket.
+// halfClosed is a pipe that has CloseWrite, like a socket.
 type halfClosed struct{ net.Conn }
 
 func (halfClosed) CloseWrite() error { return nil }
 
-// A client that was cut, has read all, and then neither asks nor closes, does not keep its connection.
+// The server closes a cut connection even if the client reads all replies and then stays idle.
 func TestCutClientThatStaysIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := startOnPipe(t, newLab(), small)
@@ -326,12 +325,13 @@ func TestCutClientThatStaysIsClosed(t *testing.T) {
 		expect(t, bufio.NewReader(c), reply, reply, tooMuchUnread)
 		time.Sleep(time.Minute)
 		if open, _, _ := s.Connections(); open != 1 {
-			t.Errorf("%d connections are open after a minute, want only the other", open)
+			t.Errorf("%d connections are open after a minute, want 1", open)
 		}
 	})
 }
 
-// mixed answers some requests at once, and others soon: GET late, SET in its turn.
+// mixed answers GET and MGET as late calls, and GETSET and SET as ordinary calls, after 1 ms. It answers other requests
+// immediately.
 type mixed struct{}
 
 func (mixed) Serve(c *Conn, args [][]byte) {
@@ -355,7 +355,7 @@ func (mixed) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// Whenever clients go, and whether they have read or not, nothing is left of them.
+// A closed connection releases all its memory, regardless of when it closes and how much the client has read.
 func TestNothingIsHeldForWhoIsGone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := Options{
