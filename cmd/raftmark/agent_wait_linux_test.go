@@ -13,7 +13,8 @@ import (
 	"time"
 )
 
-// waitsEnv makes TestWaitAsFirst the process that waits: it reaps all children, which the other tests want themselves.
+// waitsEnv makes the test binary act as the init process. That needs a separate process, because it reaps all children,
+// including those of other tests.
 const waitsEnv = "RAFTMARK_TEST_WAITS"
 
 func TestWaitAsFirst(t *testing.T) {
@@ -42,28 +43,28 @@ func TestWaitAsFirst(t *testing.T) {
 			break
 		}
 		if time.Now().After(end) {
-			t.Fatalf("process %s has ended and nobody reaps it", orphan)
+			t.Fatalf("the orphan %s was not reaped", orphan)
 		}
 	}
 	if err := first.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	if err := first.Wait(); err != nil {
-		t.Errorf("it was told to end: %v", err)
+		t.Errorf("exit after SIGTERM: %v", err)
 	}
 }
 
-// waitAboveOrphans starts a shell that ends before what it has started, and prints the id of that.
+// waitAboveOrphans runs as the init process. It starts a shell that leaves an orphan, and prints the orphan's PID.
 func waitAboveOrphans(t *testing.T) {
 	ctx, stop := signal.NotifyContext(t.Context(), syscall.SIGTERM)
 	defer stop()
-	time.AfterFunc(time.Minute, func() { os.Exit(1) }) // whoever started this is gone
+	time.AfterFunc(time.Minute, func() { os.Exit(1) }) // in case the parent test has died
 	shell := exec.Command("sh", "-c", "sleep 0.2 >&2 & echo $!")
 	shell.Stdout = os.Stdout
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}
 	if err := runAsInit(ctx); err != nil || !errors.Is(ctx.Err(), context.Canceled) {
-		t.Errorf("got %v before the end", err)
+		t.Errorf("runAsInit returned %v, want nil after SIGTERM", err)
 	}
 }

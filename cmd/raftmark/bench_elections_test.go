@@ -18,11 +18,11 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// The study at toy size, twice: its numbers, and the report's figures, are the same bytes, and the tables are those in
-// testdata.
+// Two runs of a small study, with different numbers of workers, produce identical data and charts. The tables match the
+// golden file.
 func TestElectionsRepeatByteByByte(t *testing.T) {
 	if race.Enabled {
-		t.Skip("a minute of simulation; package election has its workers raced")
+		t.Skip("too slow with the race detector, which covers the workers in package election")
 	}
 	var dirs []string
 	var headline string
@@ -65,7 +65,7 @@ func TestElectionsRepeatByteByByte(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// A run is that of one processor architecture: floating point draws times.
+	// The output depends on the CPU architecture, because random times are drawn with floating-point arithmetic.
 	if want := readFile(t, golden); runtime.GOARCH == "amd64" && headline != string(want) {
 		t.Errorf("got\n%s\nwant\n%s", headline, want)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// A flag that would change nothing is refused before anything runs, and the reason is said.
+// A flag that would have no effect is rejected, with the reason, before anything runs.
 func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 	race.SkipSequential(t)
 	for _, c := range []struct{ args, says string }{
@@ -53,7 +53,7 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 	}
 }
 
-// The scenario has a delay and a loss of its own.
+// The scenario sets its own delay and loss.
 func TestAProfileReplacesTheLinkOfAScenario(t *testing.T) {
 	f := benchFlags{axes: []string{"link.loss=0", "link.profile=ocean"}}
 	s, err := f.scenario(&cobra.Command{}, "network")

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// TestCertificatesOfACluster goes through the life of a folder of certificates, as an operator would.
+// TestCertificatesOfACluster follows an operator through the lifecycle of a certificate directory.
 func TestCertificatesOfACluster(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
 	certs := func(code exit.Code, says string, args ...string) string {
@@ -18,7 +18,7 @@ func TestCertificatesOfACluster(t *testing.T) {
 		var stdout, stderr strings.Builder
 		got := run(t.Context(), append([]string{"certs", "--dir", dir}, args...), &stdout, &stderr)
 		if text := stdout.String() + stderr.String(); exit.Code(got) != code || !strings.Contains(text, says) {
-			t.Fatalf("certs %s: exit code %d, want %d; said %q, want %q",
+			t.Fatalf("certs %s: exit code %d, want %d; output %q, want %q",
 				strings.Join(args, " "), got, code, text, says)
 		}
 		return stdout.String()
@@ -46,12 +46,12 @@ func TestCertificatesOfACluster(t *testing.T) {
 	}
 	certs(exit.OK, "raftmark://orders/peer/2", "renew", "2")
 	if said := certs(exit.OK, "revoked", "revoke", "2"); strings.Count(said, "revoked\n") != 2 {
-		t.Errorf("revoke said %q, want the certificate before the renewal, too", said)
+		t.Errorf("revoke printed %q, want both the old and the renewed certificate", said)
 	}
 	certs(exit.UsageError, "already revoked", "revoke", "2")
 	certs(exit.UsageError, "want a serial number", "revoke", "not-a-number")
 	if _, err := identity.LoadFiles(identity.FilesIn(dir, 2)); err == nil {
-		t.Error("a node may use a certificate that is revoked")
+		t.Error("a revoked certificate was loaded")
 	}
 	certs(exit.OK, "certificates reloaded", "rotate")
 	certs(exit.UsageError, "are in use", "rotate", "--finish")
@@ -61,7 +61,7 @@ func TestCertificatesOfACluster(t *testing.T) {
 	certs(exit.OK, "raftmark://orders/peer/2", "renew", "2")
 	shown := certs(exit.OK, "cluster orders, 2 revoked", "show")
 	if lines := strings.Split(shown, "\n"); len(lines) != 7 || strings.Count(shown, " ok ") != 4 {
-		t.Errorf("shown is\n%s\nwant an authority, two nodes and a client, all in order", shown)
+		t.Errorf("show printed\n%s\nwant an authority, two nodes and a client, all ok", shown)
 	}
 	certs(exit.RunError, "belong to cluster", "--cluster", "another")
 	certsRevokeWhatThereIs(t, dir, certs)
@@ -74,7 +74,7 @@ func TestCertificatesOfACluster(t *testing.T) {
 	}
 }
 
-// certsRevokeWhatThereIs names by digits, and by mistake, what is to be revoked. The folder had its authority replaced.
+// certsRevokeWhatThereIs checks revoke with numeric and mistyped arguments. The authority in dir has been rotated.
 func certsRevokeWhatThereIs(t *testing.T, dir string, certs func(exit.Code, string, ...string) string) {
 	t.Helper()
 	list := func() string {
@@ -90,9 +90,9 @@ func certsRevokeWhatThereIs(t *testing.T, dir string, certs func(exit.Code, stri
 		certs(exit.UsageError, mistyped, "revoke", mistyped)
 	}
 	if list() != before {
-		t.Errorf("what there is not was revoked:\n%s", list())
+		t.Errorf("an unknown certificate was revoked:\n%s", list())
 	}
-	const long = "1234567890123456789" // more digits than ids have as a rule
+	const long = "1234567890123456789" // more digits than a typical node ID
 	certs(exit.OK, "peer/"+long, "issue", long)
 	if err := os.Remove(filepath.Join(dir, "node-"+long+".crt")); err != nil {
 		t.Fatal(err)
@@ -100,7 +100,7 @@ func certsRevokeWhatThereIs(t *testing.T, dir string, certs func(exit.Code, stri
 	said := certs(exit.OK, "peer/"+long+": serial", "revoke", long)
 	fields := strings.Fields(said)
 	if len(fields) < 3 || !strings.Contains(list(), fields[2]+" # ") {
-		t.Errorf("said %q, the list is\n%s", said, list())
+		t.Errorf("revoke printed %q, but the revocation list is\n%s", said, list())
 	}
 	issued, err := os.ReadFile(filepath.Join(dir, "issued.txt"))
 	if err != nil {
@@ -108,8 +108,8 @@ func certsRevokeWhatThereIs(t *testing.T, dir string, certs func(exit.Code, stri
 	}
 	_, line, _ := strings.Cut(string(issued), "/authority ")
 	if fields = strings.Fields(line); len(fields) == 0 {
-		t.Fatalf("no authority is among\n%s", issued)
+		t.Fatalf("issued.txt lists no authority:\n%s", issued)
 	}
-	certs(exit.OK, fields[0]+": revoked", "revoke", fields[0]) // the one that was replaced
+	certs(exit.OK, fields[0]+": revoked", "revoke", fields[0]) // the authority from before the rotation
 	certs(exit.OK, ": revoked", "revoke", "sha256:"+strings.Repeat("ab", 32))
 }

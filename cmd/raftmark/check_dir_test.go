@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// A result without its histories is one that was published: what was safe cannot be decided again.
+// A published result has no histories by default, so its safety cannot be checked again.
 func TestCheckSaysThatHistoriesWereNotPublished(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
@@ -23,7 +23,7 @@ func TestCheckSaysThatHistoriesWereNotPublished(t *testing.T) {
 	wantRun(t, int(exit.CannotResolve), "were not published", "check", dir)
 }
 
-// Histories that were packed to be published are decided as they were before.
+// Packed, published histories give the same verdict as the originals.
 func TestCheckDecidesPublishedHistories(t *testing.T) {
 	race.SkipSequential(t)
 	dir, site := filepath.Join(t.TempDir(), "one"), filepath.Join(t.TempDir(), "site")

@@ -14,7 +14,7 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
-// A cluster starts with its saved settings. A flag replaces one for good, but only if the nodes accept it.
+// A cluster starts with its saved settings. A flag replaces one permanently, but only if the nodes accept it.
 func TestClusterRemembersItsSettings(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -23,8 +23,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// programEnv makes this test binary the program itself: clusters of processes need one. Its value is a file that the
-// test binary has locked, see endWith.
+// programEnv makes this test binary act as raftmark, for tests that start processes. Its value is the path of a file
+// that the parent test has locked; see endWith.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
 // primeFlag sets [race.WALPrimeBytes] on a command line. primeKey sets [race.WALPrimeBytesSmall] in a scenario file.
@@ -59,17 +59,17 @@ func runLocked(m *testing.M) int {
 		return 1
 	}
 	flag.Parse()
-	// The tests with processes mostly wait: more of them run beside each other than there are processors.
+	// Tests that start processes mostly wait, so run more of them in parallel than there are CPUs.
 	if f := flag.Lookup("test.parallel"); f.Value.String() == f.DefValue {
 		_ = f.Value.Set("4")
 	}
 	code := m.Run()
-	_ = file.Close() // and not before, which would give up the lock
+	_ = file.Close() // closing releases the lock, so it must come last
 	return code
 }
 
-// endWith ends this process, as an interrupt would, when the test binary is gone: the lock goes with it, whoever killed
-// it. A detached cluster would run on.
+// endWith sends SIGTERM to this process once the parent test has exited, however it exited. It detects that by the
+// release of the lock. Otherwise a detached cluster would keep running.
 func endWith(locked string) {
 	if file, err := os.Open(locked); err == nil {
 		defer func() { _ = file.Close() }()
@@ -82,7 +82,7 @@ func endWith(locked string) {
 	os.Exit(int(exit.RunError))
 }
 
-// program runs the program in a folder, as a process of its own, and wants an exit code and words in what it prints.
+// program runs raftmark as a separate process in dir, and checks its exit code and output.
 func program(t *testing.T, dir string, want int, says []string, args ...string) string {
 	t.Helper()
 	self, err := os.Executable()
@@ -106,7 +106,7 @@ func program(t *testing.T, dir string, want int, says []string, args ...string) 
 	return string(out)
 }
 
-// What the README shows of a local cluster, in its order.
+// The test follows the README's commands for a local cluster.
 func TestClusterGrowsAndShrinks(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -134,7 +134,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	status := run(0, "follower|leader", "cluster status")
 	run(0, "members 2 3 4", "ctl members list")
 
-	// A node that is killed is shown with what is known of it.
+	// The status of a killed node still shows its ID and ports.
 	var victim []string
 	for line := range strings.Lines(status) {
 		if fields := strings.Fields(line); len(fields) > 2 && fields[1] == "follower" {
@@ -148,7 +148,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Who looks after the nodes would start it again, which is sooner than a busy machine has asked all of them.
+	// Pause the supervisor. On a busy host, it could restart the node before the status command has queried it.
 	state, ok, err := localcluster.Read(filepath.Join(dir, "raftmark-cluster"))
 	if err != nil || !ok {
 		t.Fatalf("no state of the cluster: %v", err)
@@ -158,7 +158,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		t.Fatal(err)
 	}
 	if hint := run(1, "unreachable", "ctl status"); strings.Contains(hint, "raftmark cluster up") {
-		t.Errorf("two of three nodes answer, and one is told to start a cluster:\n%s", hint)
+		t.Errorf("two of three nodes respond, but the output suggests starting a cluster:\n%s", hint)
 	}
 	killed := run(1, "unreachable", "cluster status")
 	for line := range strings.Lines(killed) {
@@ -170,7 +170,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	}
 }
 
-// A test that is killed cannot clean up: what it started must end by itself.
+// A killed test cannot clean up, so the processes that it started must exit on their own.
 func TestAbortedTestLeavesNothing(t *testing.T) {
 	const abortedEnv = "RAFTMARK_TEST_ABORTED"
 	if dir := os.Getenv(abortedEnv); dir != "" {
@@ -216,12 +216,12 @@ func TestAbortedTestLeavesNothing(t *testing.T) {
 			break
 		}
 		if time.Now().After(end) {
-			t.Fatalf("10s after the test was killed: the keeper runs: %v, its node: %v", running, answers)
+			t.Fatalf("a minute after the test was killed: supervisor running %v, node running %v", running, answers)
 		}
 	}
 }
 
-// A cluster that detaches starts a process that does not, however the flag was written.
+// The child of a detaching cluster must not detach again, however the flag was spelled.
 func TestDetachedClusterIsStartedOnce(t *testing.T) {
 	for _, flags := range []string{
 		"--detach", "--detach=true", "--detach=1", "--detach=t", "--detach=TRUE", "--detach -n 1 --detach=T",
@@ -233,13 +233,13 @@ func TestDetachedClusterIsStartedOnce(t *testing.T) {
 			t.Fatalf("%s: %v", flags, err)
 		}
 		if again, err := up.Flags().GetBool("detach"); err != nil || again || len(up.Flags().Args()) > 0 {
-			t.Errorf("%s: it detaches again: %v, %v, arguments %q", flags, again, err, up.Flags().Args())
+			t.Errorf("%s: the child would detach again: %v, %v, arguments %q", flags, again, err, up.Flags().Args())
 		}
 	}
 }
 
-// What is started stands with the data, whatever number is asked for; a folder that was deleted is no reason to begin
-// anew beside the others, nor to give a node an empty disk.
+// The stored data determines the members, regardless of -n. If a node's directory was deleted, the cluster neither
+// bootstraps again nor starts that node with an empty disk.
 func TestClusterKeepsItsMembers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -262,7 +262,7 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 	run(0, "members 1 2 3 4", "ctl members")
 	run(0, "node 2 is removed", "cluster remove 2")
 	run(0, "node 5  redis", "cluster add")
-	for _, gone := range []string{"1", "3"} { // with them all that the cluster began with
+	for _, gone := range []string{"1", "3"} { // removes the last of the initial members
 		run(0, "is removed and stopped", "cluster remove "+gone)
 		if err := os.RemoveAll(filepath.Join(dir, clusterDirDefault, "node-"+gone)); err != nil {
 			t.Fatal(err)

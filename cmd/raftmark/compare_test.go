@@ -66,8 +66,8 @@ func TestCompareExitCodes(t *testing.T) {
 	}
 }
 
-// TestGateSeesAKnownRegression makes every outage of a stored result longer by half: the gate has to fail on it, and
-// not on another result of what the base is one of.
+// The test makes every outage of a stored result 50% longer. The gate must fail on that result, but not on a repeat run
+// of the base.
 func TestGateSeesAKnownRegression(t *testing.T) {
 	race.SkipSequential(t)
 	home := t.TempDir()
@@ -80,7 +80,7 @@ func TestGateSeesAKnownRegression(t *testing.T) {
 		}
 	}
 	edit(t, slower, result.TrialsFile, func(data []byte) []byte { return scaleColumn(t, data, "outage_ms", 1.5) })
-	if err := os.Remove(filepath.Join(slower, result.ChecksumsFile)); err != nil { // it is of before the edit
+	if err := os.Remove(filepath.Join(slower, result.ChecksumsFile)); err != nil { // the edit has invalidated it
 		t.Fatal(err)
 	}
 	const limit = "outage after leader-kill=10%"

@@ -8,12 +8,12 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// TestCompletions asks as the scripts of the shells do.
+// TestCompletions requests completions as the shell scripts do.
 func TestCompletions(t *testing.T) {
 	race.SkipSequential(t)
 	for _, c := range []struct {
 		line string // the last word is the one to complete
-		want string // words among the answers; with "only" no others
+		want string // the expected completions; if only is set, there must be no others
 		only bool
 	}{
 		{"cl", "cluster", true},
@@ -39,7 +39,7 @@ func TestCompletions(t *testing.T) {
 		var got []string
 		for line := range strings.Lines(stdout) {
 			word, _, _ := strings.Cut(strings.TrimSpace(line), "\t")
-			// The shell leaves out what does not begin as the word does.
+			// The shell filters the completions by prefix.
 			if !strings.HasPrefix(word, ":") && strings.HasPrefix(word, words[len(words)-1]) {
 				got = append(got, word)
 			}

@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// startingNode is an admin port that drops its first two requests, has no leader for two more, and then leads. It
-// counts the requests that change something, and drops them too.
+// startingNode is an admin port that drops its first two requests, reports no leader for two more, and then reports
+// itself as the leader. It counts the mutating requests, and drops them too.
 func startingNode(t *testing.T, client string) (address string, changes *atomic.Int32) {
 	var requests atomic.Int32
 	changes = new(atomic.Int32)

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// TestCtlTimeoutsAreAsHelpSays runs each command down to the point at which it would begin.
+// The test replaces each command's action, and checks the timeout that it would get.
 func TestCtlTimeoutsAreAsHelpSays(t *testing.T) {
 	for command, want := range map[string]time.Duration{
 		"transfer": 10 * time.Second, "snapshot": time.Minute, "members": 5 * time.Second, "members list": 5 * time.Second,
@@ -47,7 +47,7 @@ func TestCtlTimeoutsAreAsHelpSays(t *testing.T) {
 	}
 }
 
-// TestCtlSaysThatAPortIsNoAdminPort asks a port that speaks RESP.
+// The test passes the address of a RESP port as --admin.
 func TestCtlSaysThatAPortIsNoAdminPort(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -72,7 +72,7 @@ func TestCtlSaysThatAPortIsNoAdminPort(t *testing.T) {
 		code, _, stderr := raftmarkRun(t.Context(), args...)
 		if code != int(exit.RunError) || !strings.Contains(stderr, "is not an admin port") ||
 			strings.Count(stderr, "\n") != 1 {
-			t.Errorf("%v: got exit code %d and %q, want %d and what is wrong with the port", args, code, stderr, exit.RunError)
+			t.Errorf("%v: got exit code %d and %q, want %d and one line about the port", args, code, stderr, exit.RunError)
 		}
 	}
 }

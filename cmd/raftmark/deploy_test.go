@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// podArguments returns the arguments of the container in a manifest of deploy/kubernetes, as node 2 has them.
+// podArguments returns the container arguments of a manifest in deploy/kubernetes, expanded for node 2.
 func podArguments(t *testing.T, file string) []string {
 	t.Helper()
 	text, err := os.ReadFile("../../deploy/kubernetes/" + file)
@@ -38,8 +38,7 @@ func podArguments(t *testing.T, file string) []string {
 	return args
 }
 
-// TestManifestsHaveFlagsThatThereAre gives the commands in the manifests of Kubernetes one more flag, a wrong one: that
-// alone is what they object to.
+// The test appends one invalid flag to the command of each Kubernetes manifest. That flag must be the only error.
 func TestManifestsHaveFlagsThatThereAre(t *testing.T) {
 	for _, c := range []struct{ file, wrong, want string }{
 		{"serve/node.yaml", "--heartbeat=1s", "heartbeat: 1s, want less than election_min 150ms"},

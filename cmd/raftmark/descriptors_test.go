@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// startLimited starts the node with so many file descriptors.
+// startLimited starts the node with the given file descriptor limit.
 func (b *brokenNode) startLimited(descriptors int) {
 	b.t.Helper()
 	b.process = startProcess(b.t, b.config, "sh", "-c", fmt.Sprintf(`ulimit -n %d; exec "$0" "$@"`, descriptors))
@@ -32,8 +32,8 @@ func (b *brokenNode) status() (s server.Status) {
 	return s
 }
 
-// Clients that forget to close their connections take what they can, on either port. The node keeps what its files
-// need, says so to the others, and serves them when the first are gone.
+// Clients leak connections on both ports. The node reserves descriptors for its files, refuses further clients with an
+// error, and accepts clients again once the idle connections are closed.
 func TestIdleConnectionsLeaveTheNodeItsFiles(t *testing.T) {
 	const limit = 128
 	b := newBrokenNode(t)
@@ -63,15 +63,15 @@ func TestIdleConnectionsLeaveTheNodeItsFiles(t *testing.T) {
 				t.Errorf("%s: got %q, %v, want a refusal", port, got, err)
 			}
 		}
-		for i := range 20 { // each opens files, of machine and log
+		for i := range 20 { // each round opens files of the state machine and the log
 			if got := say(fmt.Sprintf("SET k%d v", i)); got != "+OK" {
-				t.Fatalf("beside %d idle connections: got %q\n%s", len(idle), got, &b.process.stderr)
+				t.Fatalf("with %d idle connections: got %q\n%s", len(idle), got, &b.process.stderr)
 			}
 			b.compact()
 		}
 	})
 	release()
-	soon(t, "others are served", func() bool { return b.write(1) == 1 })
+	soon(t, "a new client is served", func() bool { return b.write(1) == 1 })
 	s := b.status().Descriptors
 	if s.Limit != limit || s.InUse < 20 || s.InUse >= limit || s.Kept < 16 || s.Refused < 2*limit {
 		t.Errorf("got %+v", s)

@@ -17,14 +17,14 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// repository is the root, from this package's directory.
+// repository is the repository root, relative to this package.
 const repository = "../.."
 
 // ourPaths are the paths by which the documentation runs raftmark.
 var ourPaths = []string{"bin/raftmark", "./bin/raftmark", "./raftmark-base", "./raftmark-new"}
 
-// foreign are programs in the documentation that are not of this module: they are not run, and need not be installed.
-// What is shown of raftmark-peers is tried in its own module.
+// foreign lists the documented programs from outside this module. They are not run, and need not be installed. The
+// commands of raftmark-peers are checked in its own module.
 var foreign = map[string]bool{
 	"raftmark-peers": true, "bin/raftmark-peers": true,
 	"docker": true, "kubectl": true, "helm": true, "apt": true, "dnf": true, "tar": true, "sha256sum": true,
@@ -32,17 +32,16 @@ var foreign = map[string]bool{
 	"xargs": true, "export": true, "deploy/rollout": true,
 }
 
-// TestDocumentedCommands tries every command that the documentation shows: each line that starts with "$ " in a console
-// block of a Markdown file, or in a package comment.
+// TestDocumentedCommands checks every command that the documentation shows: each line that starts with "$ " in a
+// console block of a Markdown file, or in a package comment.
 //
 //	raftmark ...    parsed by the real command tree: command, flags, number of arguments. A scenario that is named is
-//	                loaded, an axis is applied to it. What ends at once (help, version, list) is run.
+//	                loaded, and its axes are applied. Only help, version and list are run.
 //	make ...        run with -n, so that the target and its variables must exist
 //	go ...          its packages must exist
 //	.ci/run ...     the file and its steps must exist
 //
-// The long ones are not run to their end here: make bench and make test are what continuous integration runs, at toy
-// size and in full.
+// Long-running commands are not run here. CI runs make bench at a reduced size, and make test in full.
 func TestDocumentedCommands(t *testing.T) {
 	race.SkipSequential(t)
 	commands := documentedCommands(t)
@@ -57,7 +56,7 @@ func TestDocumentedCommands(t *testing.T) {
 	}
 	for _, want := range []string{"make", "raftmark"} {
 		if !seen[want] {
-			t.Errorf("no documented command starts with %q: the search has lost its way", want)
+			t.Errorf("found no documented command that starts with %q; the extraction may be broken", want)
 		}
 	}
 }
@@ -74,11 +73,11 @@ func tryCommand(t *testing.T, words []string) {
 	case name == ".ci/run":
 		tryGate(t, args)
 	case !foreign[name]:
-		t.Errorf("nobody knows how to try %q", name)
+		t.Errorf("no check exists for the program %q", name)
 	}
 }
 
-// tryRaftmark parses args as the program would, and runs what ends at once.
+// tryRaftmark parses args as the program would, and runs the commands that exit immediately.
 func tryRaftmark(t *testing.T, args []string) {
 	t.Helper()
 	cmd, rest, err := newRootCommand().Find(args)
@@ -107,7 +106,7 @@ func tryRaftmark(t *testing.T, args []string) {
 		}
 		tryScenarios(t, positional, withoutSystemVars(t, systems, axes))
 	}
-	// Nothing else is run: other commands speak to ports, at which somebody may listen.
+	// No other command is run, because it might connect to a port that an unrelated process listens on.
 	if help || cmd.CommandPath() == "raftmark list" || cmd.Name() == "help" || !cmd.HasParent() {
 		var stdout, stderr strings.Builder
 		if code := run(t.Context(), args, &stdout, &stderr); code != 0 || stdout.Len() == 0 {
@@ -186,7 +185,7 @@ func tryMake(t *testing.T, args []string) {
 		makefile = append(makefile, text...)
 	}
 	for _, arg := range args {
-		// make takes any variable; one that the Makefile does not use is a slip of the documentation.
+		// make accepts any variable, so one that the Makefile does not use is an error in the documentation.
 		if name, _, ok := strings.Cut(arg, "="); ok && !strings.Contains(string(makefile), "$("+name+")") {
 			t.Errorf("the Makefile does not use %s", name)
 		}
@@ -207,7 +206,7 @@ func tryGo(t *testing.T, args []string) {
 		found = true
 		dir = strings.TrimSuffix(strings.TrimSuffix(dir, "..."), "/")
 		if info, err := os.Stat(filepath.Join(repository, dir)); err != nil || !info.IsDir() {
-			t.Errorf("no package folder %s", arg)
+			t.Errorf("no package directory %s", arg)
 		}
 	}
 	if !found {
@@ -228,7 +227,7 @@ func tryGate(t *testing.T, steps []string) {
 	}
 }
 
-// documented is one command line and where it stands.
+// documented is one command line and the file that contains it.
 type documented struct{ place, text string }
 
 // documentedCommands returns all command lines of Markdown files and package comments.
@@ -245,7 +244,7 @@ func documentedCommands(t *testing.T) []documented {
 			case "console":
 				commands = append(commands, commandsOfBlock(path, block.lines)...)
 			case "sh", "bash", "shell", "zsh":
-				t.Errorf("%s: a block of %s is not tried; write it as console, each command after \"$ \"", path, block.language)
+				t.Errorf("%s: a block of %s is not checked; write it as console, each command after \"$ \"", path, block.language)
 			}
 		}
 	})
@@ -292,7 +291,7 @@ func TestDocumentedScenarios(t *testing.T) {
 		}
 	})
 	if found == 0 {
-		t.Error("no scenario is documented: the search has lost its way")
+		t.Error("found no documented scenario; the extraction may be broken")
 	}
 }
 
@@ -315,11 +314,11 @@ func TestDocumentedNodes(t *testing.T) {
 		}
 	})
 	if found == 0 {
-		t.Error("no configuration of a node is documented: the search has lost its way")
+		t.Error("found no documented node configuration; the extraction may be broken")
 	}
 }
 
-// TestReadmeIsOneScreen holds README.md to a length at which its first commands are found: the rest belongs in docs/.
+// TestReadmeIsOneScreen limits the length of README.md, so that its commands are easy to find. Details belong in docs/.
 func TestReadmeIsOneScreen(t *testing.T) {
 	const linesMax = 130
 	text, err := os.ReadFile(filepath.Join(repository, "README.md"))
@@ -412,8 +411,8 @@ func commandsOfComment(path, text string) []documented {
 	return commandsOfBlock(path, lines)
 }
 
-// simpleCommands splits a command line at pipes, && and ;, drops remarks, variables and redirections, and returns the
-// words of each command. The paths of our program are written as its name.
+// simpleCommands splits a command line at pipes, && and ;, drops comments, variables and redirections, and returns the
+// words of each command. It replaces each of ourPaths with "raftmark".
 func simpleCommands(text string) [][]string {
 	var commands [][]string
 	var current []string

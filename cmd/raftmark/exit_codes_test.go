@@ -70,7 +70,7 @@ func TestEveryExitCodeIsSeen(t *testing.T) {
 			select {
 			case <-b.process.exited:
 			case <-time.After(time.Minute):
-				t.Fatalf("the node does not end:\n%s", &b.process.stderr)
+				t.Fatalf("the node did not exit:\n%s", &b.process.stderr)
 			}
 			return b.process.cmd.ProcessState.ExitCode()
 		}},
@@ -101,7 +101,7 @@ func codeOf(ctx context.Context, args ...string) int {
 	return code
 }
 
-// answering is a server that gives one answer to all commands of a name, and does the others.
+// answering returns a server that gives a fixed reply to the named command, and executes all others.
 func answering(t *testing.T, name string, answer []byte) *resptest.Server {
 	server := loadServer(t)
 	server.Answer(func(r resptest.Request) []byte {

@@ -27,7 +27,7 @@ func TestExplainAResultOfAnEarlierRelease(t *testing.T) {
 		t.Fatalf("got exit code %d, %v:\n%s%s", code, err, &out, &notes)
 	}
 	if !strings.Contains(notes.String(), "Only stage samples") {
-		t.Errorf("got %q, want a note on what is missing", &notes)
+		t.Errorf("got %q, want a note about the missing data", &notes)
 	}
 }
 

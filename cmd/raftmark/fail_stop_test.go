@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// brokenNode is a node that is a cluster of its own, in a process of its own, whose disk is going to fail.
+// brokenNode is a single-node cluster in a separate process, with fault injection enabled.
 type brokenNode struct {
 	t       *testing.T
 	config  server.Config
@@ -36,7 +36,7 @@ func newBrokenNode(t *testing.T) *brokenNode {
 	return b
 }
 
-// move gives the node ports that are free.
+// move assigns free ports to the node.
 func (b *brokenNode) move() {
 	b.t.Helper()
 	peers := freeNodes(b.t, 1)
@@ -44,12 +44,12 @@ func (b *brokenNode) move() {
 	b.config.ClientListen, b.config.AdminListen = peers[1].Client, peers[1].Admin
 }
 
-// start starts the node. Tests beside this one may have been faster at a port.
+// start starts the node. It retries on other ports if a concurrent test has taken one.
 func (b *brokenNode) start() {
 	b.t.Helper()
 	for ready := false; !ready; {
 		b.process = startProcess(b.t, b.config)
-		soon(b.t, "the node is ready, or ends", func() bool {
+		soon(b.t, "the node is ready or has exited", func() bool {
 			select {
 			case <-b.process.exited:
 				return true
@@ -59,7 +59,7 @@ func (b *brokenNode) start() {
 			return ready
 		})
 		if !ready && !b.process.said(syscall.EADDRINUSE.Error()) {
-			b.t.Fatalf("the node ended at its start:\n%s", b.process.stderr.String())
+			b.t.Fatalf("the node exited during startup:\n%s", b.process.stderr.String())
 		}
 		if !ready {
 			b.move()
@@ -67,7 +67,7 @@ func (b *brokenNode) start() {
 	}
 }
 
-// say sends a command and returns the reply, a line or a value, or what keeps it from coming.
+// say sends a command, and returns the reply line, the bulk value, or the text of the I/O error.
 func (b *brokenNode) say(c net.Conn, r *bufio.Reader, command string) string {
 	if _, err := fmt.Fprintf(c, "%s\r\n", command); err != nil {
 		return err.Error()
@@ -82,7 +82,7 @@ func (b *brokenNode) say(c net.Conn, r *bufio.Reader, command string) string {
 	return strings.TrimSpace(line)
 }
 
-// converse connects and talks until talk returns. A node whose disk failed may be gone before: each reply says so.
+// converse connects to the node and calls talk. If the node has already exited, every reply is the dial error.
 func (b *brokenNode) converse(talk func(say func(command string) string)) {
 	b.t.Helper()
 	c, err := net.Dial("tcp", b.config.ClientListen)
@@ -96,7 +96,7 @@ func (b *brokenNode) converse(talk func(say func(command string) string)) {
 	talk(func(command string) string { return b.say(c, r, command) })
 }
 
-// write writes n keys that are new, until one is not acknowledged, and returns how many were.
+// write writes up to n new keys, stops at the first failure, and returns the number of acknowledged writes.
 func (b *brokenNode) write(n int) (acked int) {
 	b.converse(func(say func(string) string) {
 		for ; acked < n; acked++ {
@@ -110,14 +110,14 @@ func (b *brokenNode) write(n int) (acked int) {
 	return acked
 }
 
-// breakDisk adds a rule by the command line.
+// breakDisk adds a disk fault rule with raftmark ctl.
 func (b *brokenNode) breakDisk(flags string) {
 	b.t.Helper()
 	args := append(strings.Fields("ctl faults add --admin "+b.config.AdminListen), strings.Fields(flags)...)
 	wantRun(b.t, 0, "HITS", args...)
 }
 
-// compact has the machine made durable; what becomes of it shows elsewhere.
+// compact requests a snapshot, which flushes the state machine. Callers check the outcome by other means.
 func (b *brokenNode) compact() {
 	r, err := http.Post("http://"+b.config.AdminListen+"/snapshot", "application/json", strings.NewReader("{}"))
 	if err == nil {
@@ -125,25 +125,25 @@ func (b *brokenNode) compact() {
 	}
 }
 
-// wantFailed waits for the end of the process, and wants it to be the disk's fault.
+// wantFailed waits for the process to exit, and checks that it reports a storage error in the given part.
 func (b *brokenNode) wantFailed(part, reason string) {
 	b.t.Helper()
 	select {
 	case <-b.process.exited:
 	case <-time.After(time.Minute):
-		b.t.Fatalf("the node does not end:\n%s", &b.process.stderr)
+		b.t.Fatalf("the node did not exit:\n%s", &b.process.stderr)
 	}
 	if code := b.process.cmd.ProcessState.ExitCode(); code != int(exit.Storage) {
 		b.t.Errorf("exit code %d, want %d", code, exit.Storage)
 	}
 	for _, want := range []string{"storage failed: " + part, reason} {
 		if !b.process.said(want) {
-			b.t.Errorf("it did not say %q:\n%s", want, &b.process.stderr)
+			b.t.Errorf("the output lacks %q:\n%s", want, &b.process.stderr)
 		}
 	}
 }
 
-// wantEvent wants the node to have recorded why it stopped.
+// wantEvent checks that the node has recorded why it stopped.
 func (b *brokenNode) wantEvent(part string) {
 	b.t.Helper()
 	events, err := os.ReadFile(filepath.Join(b.config.DataDir, server.EventsFile))
@@ -153,7 +153,7 @@ func (b *brokenNode) wantEvent(part string) {
 	}
 }
 
-// wantAll starts the node on a disk that is well and wants every acknowledged write to be there.
+// wantAll restarts the node without faults, and checks that it has every acknowledged write.
 func (b *brokenNode) wantAll() {
 	b.t.Helper()
 	b.config.EnableFaults, b.config.DiskFaults = false, nil
@@ -167,35 +167,35 @@ func (b *brokenNode) wantAll() {
 	})
 	b.process.end(b.t, syscall.SIGTERM)
 	if code := b.process.cmd.ProcessState.ExitCode(); code != 0 {
-		b.t.Errorf("a node that is well and told to stop: exit code %d", code)
+		b.t.Errorf("healthy node after SIGTERM: got exit code %d, want 0", code)
 	}
 }
 
-// The first error of the disk ends the process with a code of its own; nothing is acknowledged after it, and nothing
-// that was acknowledged is lost.
+// The first disk error terminates the process with a dedicated exit code. No write is acknowledged after the error, and
+// no acknowledged write is lost.
 func TestFailingDiskEndsTheProcess(t *testing.T) {
 	writes := func(b *brokenNode) {
 		if n := b.write(1); n != 0 {
-			b.t.Error("a write was acknowledged that the log could not hold")
+			b.t.Error("a write was acknowledged despite the log error")
 		}
 	}
 	for what, c := range map[string]struct {
 		flags, part, reason string
 		do                  func(*brokenNode)
 	}{
-		"sync of the log":        {"--op sync --path log/ --error EIO", "log", "input/output error", writes},
-		"write of the log":       {"--op write --path log/ --error ENOSPC", "log", "no space left on device", writes},
-		"short write of the log": {"--op write --path log/ --short", "log", "no space left on device", writes},
-		"sync of the machine": {
+		"log sync":        {"--op sync --path log/ --error EIO", "log", "input/output error", writes},
+		"log write":       {"--op write --path log/ --error ENOSPC", "log", "no space left on device", writes},
+		"short log write": {"--op write --path log/ --short", "log", "no space left on device", writes},
+		"state machine sync": {
 			"--op sync --path kv/ --error EIO", "machine", "input/output error", (*brokenNode).compact,
 		},
-		"write of the machine": {
+		"state machine write": {
 			"--op write --path kv/ --error ENOSPC", "machine", "no space left on device", (*brokenNode).compact,
 		},
-		"short write of the machine": {
+		"short state machine write": {
 			"--op write --path kv/ --short", "machine", "no space left on device", (*brokenNode).compact,
 		},
-		"read of the machine": {"--op read --path kv/ --error EIO", "machine", "input/output error", func(b *brokenNode) {
+		"read of the state": {"--op read --path kv/ --error EIO", "machine", "input/output error", func(b *brokenNode) {
 			b.converse(func(say func(string) string) {
 				if got := say("GET key-0"); strings.HasPrefix(got, "value") {
 					b.t.Errorf("GET = %s on a disk that cannot be read", got)
@@ -229,7 +229,7 @@ func TestFailingDiskEndsTheProcess(t *testing.T) {
 	}
 }
 
-// A log that cannot be read keeps the node from starting, with the same code.
+// An unreadable log makes the start fail with the exit code for storage errors.
 func TestUnreadableLogEndsTheStart(t *testing.T) {
 	t.Parallel()
 	b := newBrokenNode(t)
@@ -244,7 +244,7 @@ func TestUnreadableLogEndsTheStart(t *testing.T) {
 	b.wantAll()
 }
 
-// A sync that hangs for ever does not keep a process whose disk failed from ending.
+// A sync that hangs forever does not prevent the process from exiting after a disk error.
 func TestHungSyncDoesNotKeepTheProcess(t *testing.T) {
 	t.Parallel()
 	b := newBrokenNode(t)

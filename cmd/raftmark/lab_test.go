@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// TestBenchInTheNetworkLab has a leader's machine vanish on a network with delay and loss.
+// The leader's host is lost on a network with delay and packet loss.
 func TestBenchInTheNetworkLab(t *testing.T) {
 	need.Lab(t)
 	dir := t.TempDir()
@@ -36,18 +36,18 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	if openErr != nil {
 		t.Fatalf("%v\n%v\n%s", openErr, err, said)
 	}
-	arm := r.Summary.Arms[0] // a busy machine is no fault here: only what holds on any is asked for
+	arm := r.Summary.Arms[0] // the checks below must also pass on a busy host
 	if r.Summary.Verdict == result.VerdictUnsafe || len(arm.Faults) != 1 || arm.Faults[0].Trials != 1 {
 		t.Errorf("verdict %s, faults %+v\n%s", r.Summary.Verdict, arm.Faults, said)
 	}
 	if len(arm.Network) != 1 {
-		t.Fatalf("%d networks, want one a run\n%s", len(arm.Network), said)
+		t.Fatalf("%d networks, want one per run\n%s", len(arm.Network), said)
 	}
 	n := arm.Network[0]
 	if n.ConfiguredRTTUs != 8000 || n.RTTUs.Min == nil || *n.RTTUs.Min < 8000 || n.LostByChance == 0 || n.LostToCut == 0 {
-		t.Errorf("got %+v, want a round trip of 8 ms, and losses by chance and to the cut", n)
+		t.Errorf("got %+v, want an RTT of 8 ms, random packet loss, and packet loss from the cut link", n)
 	}
 	if p50 := arm.Steady.ResponseUs.P50; p50 == nil || *p50 < 8000 {
-		t.Errorf("half of the commits took %v us or less, and a round trip takes 8000", p50)
+		t.Errorf("got a p50 of %v us, want at least the RTT of 8000 us", p50)
 	}
 }

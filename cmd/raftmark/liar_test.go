@@ -17,23 +17,23 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// lieEnv makes those nodes of this test binary lie to their clients whose folder has the name of a lie in its path.
-// Behind the lie is a real node.
+// lieEnv puts a faulty proxy in front of each node whose directory path contains one of the fault names below. The node
+// behind the proxy is real.
 const (
 	lieEnv       = "RAFTMARK_TEST_LIES"
 	honest       = "honest"
-	lieForgets   = "forgets"    // every 40th SET is answered OK, and another key is written
+	lieForgets   = "forgets"    // every 40th SET is acknowledged, but written to another key
 	lieReadsPast = "reads-past" // every 40th GET is answered as if its key had never been written
 	liePipelines = "pipelines"  // every pipelined GET of a safety search misses the earlier writes
 	lieEvery     = 40
 )
 
-// startLying puts a liar before the client port of the node that this process is about to be: the node listens
-// elsewhere.
+// startLying starts the faulty proxy on the client port of the node that this process is about to run, and moves the
+// node to another port.
 func startLying() error {
 	at := slices.Index(os.Args, "--config") + 1
 	if at == 0 || at == len(os.Args) {
-		return nil // no node of a cluster
+		return nil // not a cluster node
 	}
 	var lie string
 	for _, name := range []string{lieForgets, lieReadsPast, liePipelines} {
@@ -42,7 +42,7 @@ func startLying() error {
 		}
 	}
 	if lie == "" {
-		return nil // an honest one
+		return nil // no fault is selected
 	}
 	text, err := os.ReadFile(os.Args[at])
 	if err != nil {
@@ -83,10 +83,10 @@ func startLying() error {
 			go lieTo(client, to, lie, &count)
 		}
 	}()
-	return spare.Close() // the node takes its place
+	return spare.Close() // frees the port for the node
 }
 
-// lieTo hands on what a client says, but for the lie; the answers come from the node as they are.
+// lieTo forwards a client's commands to the node, and changes the key of some. It forwards the replies unchanged.
 func lieTo(client net.Conn, to, lie string, count *atomic.Int64) {
 	defer func() { _ = client.Close() }()
 	node, err := net.Dial("tcp", to)
@@ -121,7 +121,7 @@ func lieTo(client net.Conn, to, lie string, count *atomic.Int64) {
 	}
 }
 
-// lyingScenario is a second of load: writes to keys of their own, or reads and writes of a few.
+// lyingScenario is one second of load: either writes to unique keys, or reads and writes of a few keys.
 const lyingScenario = `name: lie
 nodes: 3
 load: {rate: 400/s, key_dist: %s, read_share: %v}
@@ -130,8 +130,8 @@ steady: 1s
 runs: 1
 `
 
-// A benchmark of a cluster that forgets a write, or that answers from the past, ends with exit code 6, whatever its
-// figures; and so does raftmark check on what it left behind. One of the same cluster when it is honest does not.
+// If a cluster loses a write or serves a stale read, bench exits with code 6, regardless of the measurements. So does
+// raftmark check on the result. Without the fault, neither does.
 func TestBenchOfALiarIsUnsafe(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
@@ -140,7 +140,7 @@ func TestBenchOfALiarIsUnsafe(t *testing.T) {
 	for _, c := range []struct {
 		lie, keys string
 		reads     float64
-		want      []exit.Code // exit.Invalid: the figures of a busy machine
+		want      []exit.Code // a busy host can cause exit.Invalid
 		says      string
 	}{
 		{honest, "uniform, keys: 20", .5, []exit.Code{exit.OK, exit.Invalid}, "linearizable: ok"},
@@ -148,7 +148,7 @@ func TestBenchOfALiarIsUnsafe(t *testing.T) {
 		{lieReadsPast, "uniform, keys: 20", .5, []exit.Code{exit.Unsafe}, "linearizable: violation"},
 	} {
 		t.Run(c.lie, func(t *testing.T) {
-			t.Parallel() // most of the time of each is calibration
+			t.Parallel() // each subtest spends most of its time calibrating
 			dir := t.TempDir()
 			scenario, results := filepath.Join(dir, "lie.yaml"), filepath.Join(dir, c.lie, "result")
 			if err := os.Mkdir(filepath.Dir(results), 0o755); err != nil {
@@ -200,7 +200,7 @@ func TestSafetySearchReportsAPipelineOutOfOrder(t *testing.T) {
 	}
 }
 
-// damageHistories takes away and changes what a check needs, and wants it noticed.
+// damageHistories removes and corrupts the files that check needs, and verifies that check notices.
 func damageHistories(t *testing.T, folder string) {
 	t.Helper()
 	read := func(name string) string {

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// Within a section the descriptions are in one column, however long the names are.
+// Within a section, the descriptions are aligned, regardless of the length of the names.
 func TestListIsAligned(t *testing.T) {
 	race.SkipSequential(t)
 	column := 0

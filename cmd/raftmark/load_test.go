@@ -49,7 +49,7 @@ func TestLoadVerifiesAndCheckAgrees(t *testing.T) {
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
 	args := []string{"load", "--targets", server.Addr(), "-r", "1000/s", "-d", "400ms", "-w", "100ms", "-q",
 		"--keys", "50", "--read-share", "0.3", "--verify", "--history", history}
-	// The figures may be invalid on a busy machine; the safety verdict may not.
+	// A busy host may invalidate the measurements, but must not affect the safety verdict.
 	code, stdout, stderr := raftmarkRun(t.Context(), args...)
 	if code != int(exit.OK) && code != int(exit.Invalid) || !strings.Contains(stdout, "lost: 0, phantom: 0") {
 		t.Fatalf("got exit code %d\n%s%s", code, stdout, stderr)
@@ -57,8 +57,8 @@ func TestLoadVerifiesAndCheckAgrees(t *testing.T) {
 	wantRun(t, int(exit.OK), "linearizable: ok", "check", history)
 }
 
-// Operations of all kinds, in steps, on keys that were preloaded: all of it is checked. The keys are many, so that few
-// operations of one overlap when the machine stalls: no search could order those.
+// The check covers all operation types, with a stepped rate and preloaded keys. There are many keys, so that few
+// operations on one key overlap if the host stalls. Otherwise the linearizability search would not finish.
 func TestLoadOfAllKindsVerifiesAndCheckAgrees(t *testing.T) {
 	server := loadServer(t)
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
@@ -73,7 +73,7 @@ func TestLoadOfAllKindsVerifiesAndCheckAgrees(t *testing.T) {
 	wantRun(t, int(exit.OK), "linearizable: ok", "check", history)
 }
 
-// A run that is repeated with its seed, on a server that still has its keys, has lost nothing: registers and counters.
+// Repeating a run with the same seed, on a server that still has the keys, reports no lost writes or increments.
 func TestLoadOfOneSeedTwice(t *testing.T) {
 	server := loadServer(t)
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
@@ -88,7 +88,7 @@ func TestLoadOfOneSeedTwice(t *testing.T) {
 	}
 }
 
-// A server that wants a password gets the one of the environment, or says that it wants one before the load begins.
+// The password comes from a file or the environment. If it is missing, load reports that before it starts.
 func TestLoadGivesItsPassword(t *testing.T) {
 	server := loadServer(t)
 	var known atomic.Bool
@@ -119,7 +119,7 @@ func TestLoadGivesItsPassword(t *testing.T) {
 	}
 }
 
-// An INCR that was answered and counted nowhere is a lost write.
+// An INCR that was acknowledged but not applied is a lost write.
 func TestLoadFindsLostIncrements(t *testing.T) {
 	server := loadServer(t)
 	var incrs atomic.Int64
@@ -138,7 +138,7 @@ func TestLoadFindsLostWrites(t *testing.T) {
 	var sets atomic.Int64
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" && sets.Add(1)%100 == 0 {
-			return redcon.AppendOK(nil) // and nothing stored
+			return redcon.AppendOK(nil) // acknowledged, but not stored
 		}
 		return nil
 	})
@@ -169,17 +169,17 @@ func TestLoadSaysInvalid(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &report); err != nil {
 		t.Fatal(err)
 	}
-	if len(report.Invalid) == 0 || report.Stats.Censored != 200 { // more than one reason on a busy machine
+	if len(report.Invalid) == 0 || report.Stats.Censored != 200 { // a busy host can add more reasons
 		t.Errorf("%+v", report)
 	}
 }
 
-// Trap T8: what the in-flight cap refuses stands in the headline, and the figures are not valid.
+// Trap T8: operations shed by the in-flight limit appear in the headline, and invalidate the result.
 func TestLoadShowsWhatItShed(t *testing.T) {
 	server := loadServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" {
-			return []byte{} // silence
+			return []byte{} // no reply
 		}
 		return nil
 	})
@@ -190,7 +190,7 @@ func TestLoadShowsWhatItShed(t *testing.T) {
 	}
 }
 
-// A step that does not hold is named, though in the figures of all steps it does not show.
+// An invalid step is reported, even if the totals over all steps are valid.
 func TestLoadJudgesEachStep(t *testing.T) {
 	server := loadServer(t)
 	var sets atomic.Int64
@@ -203,11 +203,11 @@ func TestLoadJudgesEachStep(t *testing.T) {
 	stdout := wantRun(t, int(exit.Invalid), "INVALID: step 2: none of 2 operations was acknowledged", "load",
 		"--targets", server.Addr(), "--conns", "1", "--steps", "2000/s:500ms,20/s:100ms", "-w", "0s", "-q") // in order
 	if strings.Contains(stdout, "INVALID: none") || strings.Contains(stdout, "INVALID: achieved") {
-		t.Errorf("the figures of all steps show it, too: the test proves nothing\n%s", stdout)
+		t.Errorf("the totals are also invalid, so the test does not isolate the step\n%s", stdout)
 	}
 }
 
-// What the help prints as examples runs.
+// The examples in the help are valid.
 func TestLoadExamplesRun(t *testing.T) {
 	flags := func(args []string) error {
 		cmd := newLoadCommand()

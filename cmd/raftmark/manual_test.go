@@ -10,8 +10,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// TestManualNamesEverything looks for each command and flag that --help shows, and for lines of text that a formatter
-// would take for requests.
+// The man page must have every command and flag that --help shows, and no text line that roff would take for a request.
 func TestManualNamesEverything(t *testing.T) {
 	root := newRootCommand()
 	page := manual(root)
@@ -23,12 +22,12 @@ func TestManualNamesEverything(t *testing.T) {
 			}
 			_, section, found := strings.Cut(page, "\n.SS "+roff(sub.CommandPath()))
 			if !found {
-				t.Errorf("no section of %s", sub.CommandPath())
+				t.Errorf("no section for %s", sub.CommandPath())
 			}
 			section, _, _ = strings.Cut(section, "\n.SS ")
 			sub.NonInheritedFlags().VisitAll(func(f *pflag.Flag) {
 				if !f.Hidden && f.Name != "help" && !strings.Contains(section, roff("--"+f.Name)+`\fR`) {
-					t.Errorf("%s: nothing of --%s", sub.CommandPath(), f.Name)
+					t.Errorf("%s: --%s is missing", sub.CommandPath(), f.Name)
 				}
 			})
 			look(sub)
@@ -38,7 +37,7 @@ func TestManualNamesEverything(t *testing.T) {
 	known := []string{"TH", "SH", "SS", "TP", "PP", "EX", "EE", "B", "I", "RI", "BR", "nr", "ad"}
 	for line := range strings.Lines(page) {
 		if request, is := strings.CutPrefix(line, "."); is && !slices.Contains(known, strings.Fields(request + " ")[0]) {
-			t.Errorf("a request of no macro: %q", line)
+			t.Errorf("unknown roff request: %q", line)
 		}
 	}
 }
@@ -49,8 +48,8 @@ func TestRoffLeavesTextAsItWas(t *testing.T) {
 	}
 }
 
-// TestManualIsWellFormed asks mandoc, where it is installed, for anything worse than long lines. The page has no date:
-// the same sources give the same page.
+// TestManualIsWellFormed lints the page with mandoc, if it is installed. The warning about the missing date is ignored:
+// the page omits the date to be reproducible.
 func TestManualIsWellFormed(t *testing.T) {
 	mandoc, err := exec.LookPath("mandoc")
 	if err != nil {
@@ -58,7 +57,7 @@ func TestManualIsWellFormed(t *testing.T) {
 	}
 	cmd := exec.CommandContext(t.Context(), mandoc, "-T", "lint", "-W", "warning")
 	cmd.Stdin = strings.NewReader(manual(newRootCommand()))
-	out, _ := cmd.CombinedOutput() // the exit code says that there was a warning
+	out, _ := cmd.CombinedOutput() // any warning makes the exit code nonzero
 	for line := range strings.Lines(string(out)) {
 		if !strings.Contains(line, "missing date") {
 			t.Error(line)

@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// TestNetworkPage holds the table of docs/how-to/emulate-a-network.md to the profiles of links; -update rewrites it.
+// TestNetworkPage checks the tables of docs/how-to/emulate-a-network.md against the link profiles. -update rewrites
+// them.
 func TestNetworkPage(t *testing.T) {
 	var profiles, sources strings.Builder
 	profiles.WriteString("| profile | what it is | one way |\n| --- | --- | --- |\n")
@@ -16,7 +17,7 @@ func TestNetworkPage(t *testing.T) {
 	for _, p := range bench.LinkProfiles() {
 		fmt.Fprintf(&profiles, "| `%s` | %s | %s |\n", p.Name, p.About, p.Link)
 		for _, source := range p.Sources {
-			if source.Says != "assumed" { // the page says that of all values
+			if source.Says != "assumed" { // the page states that all other values are assumed
 				fmt.Fprintf(&sources, "| `%s` | %s | %s |\n", p.Name, source.Values, source.Says)
 			}
 		}

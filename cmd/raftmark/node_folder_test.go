@@ -26,10 +26,10 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// nodeProcess is one node in a process of its own.
+// nodeProcess is a node that runs in a separate process.
 type nodeProcess struct {
 	cmd    *exec.Cmd
-	exited chan struct{} // closed when the process has ended
+	exited chan struct{} // closed when the process has exited
 	mu     sync.Mutex
 	stderr bytes.Buffer
 }
@@ -46,16 +46,16 @@ func (p *nodeProcess) said(words string) bool {
 	return bytes.Contains(p.stderr.Bytes(), []byte(words))
 }
 
-// startNode runs the program as the node of c, whose configuration is put beside the data folder.
+// startNode runs the node of c as a process. Its configuration file is written next to the data directory.
 func startNode(t *testing.T, c server.Config) *nodeProcess {
 	t.Helper()
 	own := c.Peers[c.Node]
 	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
-	c.Sync, c.Machine = storage.SyncNone, server.MachineMem // the processes are killed, the machine is not
+	c.Sync, c.Machine = storage.SyncNone, server.MachineMem // only processes crash, so fsync is not needed
 	return startProcess(t, c)
 }
 
-// startProcess runs the program as a node, by way of the command under when there is one.
+// startProcess runs raftmark as a node, wrapped in the command under if that is given.
 func startProcess(t *testing.T, c server.Config, under ...string) *nodeProcess {
 	t.Helper()
 	text, err := c.Encode()
@@ -73,14 +73,14 @@ func startProcess(t *testing.T, c server.Config, under ...string) *nodeProcess {
 		t.Fatal(err)
 	}
 	go func() {
-		_ = p.cmd.Wait() // the exit code is asked for by whoever needs it
+		_ = p.cmd.Wait() // the tests read ProcessState
 		close(p.exited)
 	}()
 	t.Cleanup(func() { p.end(t, syscall.SIGKILL) })
 	return p
 }
 
-// end sends the process a signal and waits for its end.
+// end sends a signal to the process, and waits for it to exit.
 func (p *nodeProcess) end(t *testing.T, signal os.Signal) {
 	t.Helper()
 	if err := p.cmd.Process.Signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) {
@@ -89,18 +89,18 @@ func (p *nodeProcess) end(t *testing.T, signal os.Signal) {
 	<-p.exited
 }
 
-// soon polls until ok holds.
+// soon polls until ok returns true, for at most a minute.
 func soon(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("not within a minute: %s", what)
+			t.Fatalf("timed out after a minute waiting for: %s", what)
 		}
 	}
 }
 
-// freeNodes returns addresses for n nodes which were free a moment ago: below the ports that systems hand out, and
-// those that clusters take.
+// freeNodes returns currently free addresses for n nodes. The ports are below the ephemeral range and below those that
+// local clusters use.
 func freeNodes(t *testing.T, n int) map[raft.NodeID]server.Peer {
 	t.Helper()
 	var addresses []string
@@ -147,14 +147,14 @@ func wrote(peers map[raft.NodeID]server.Peer, value string) bool {
 	return false
 }
 
-// What an operator may do to a data folder by mistake, to a cluster of processes: a copy does not start, an older state
-// that is put back does not start either, and when it is insisted on, the others refuse it and go on.
+// The test makes an operator's mistakes on a cluster of processes. A copied data directory does not start, nor does one
+// that was rolled back. If the operator forces the start, the peers refuse the node and keep serving.
 func TestCopiedAndRestoredFoldersOfProcesses(t *testing.T) {
 	dir, peers := t.TempDir(), freeNodes(t, 3)
 	config := func(id raft.NodeID) server.Config {
 		return server.Config{
 			Node: id, DataDir: filepath.Join(dir, fmt.Sprint("node-", id)), Peers: peers,
-			Heartbeat: 30 * time.Millisecond, ElectionMin: 300 * time.Millisecond, // a busy machine
+			Heartbeat: 30 * time.Millisecond, ElectionMin: 300 * time.Millisecond, // tolerates a busy host
 		}
 	}
 	nodes := map[raft.NodeID]*nodeProcess{}
@@ -170,7 +170,7 @@ func TestCopiedAndRestoredFoldersOfProcesses(t *testing.T) {
 	}
 	ready()
 
-	// A copy of a node that was stopped.
+	// Copy the directory of a stopped node.
 	victim := config(3)
 	nodes[3].end(t, syscall.SIGTERM)
 	copied := victim
@@ -180,7 +180,7 @@ func TestCopiedAndRestoredFoldersOfProcesses(t *testing.T) {
 	}
 	refusedToStart(t, copied, "the directory is inode")
 
-	// The original goes on living, twice, and is then put back to what it was.
+	// Run the original twice more, and then roll it back to the copy.
 	for range 2 {
 		nodes[3] = startNode(t, victim)
 		ready()
@@ -189,31 +189,31 @@ func TestCopiedAndRestoredFoldersOfProcesses(t *testing.T) {
 	overwrite(t, victim.DataDir, copied.DataDir)
 	refusedToStart(t, victim, "INCARNATION is inode")
 
-	// Somebody insists.
+	// Force the start.
 	victim.AdoptCopiedFolder = true
 	rolled := startNode(t, victim)
-	soon(t, "it says that it is refused", func() bool {
+	soon(t, "/readyz reports the rollback", func() bool {
 		return strings.Contains(readiness(peers[3]), "was rolled back or copied")
 	})
-	soon(t, "the logs say so", func() bool {
+	soon(t, "the nodes log the adoption, quarantine and refusal", func() bool {
 		return rolled.said("copied data directory adopted") && rolled.said("node quarantined") &&
 			(nodes[1].said("peer refused") || nodes[2].said("peer refused"))
 	})
 	delete(peers, 3)
-	soon(t, "the others go on", func() bool { return wrote(peers, "after") })
+	soon(t, "the other nodes acknowledge a write", func() bool { return wrote(peers, "after") })
 	for id, peer := range peers {
 		soon(t, fmt.Sprintf("node %d stays ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
 	}
 }
 
-// refusedToStart starts the node of c and wants it to end with the exit code of a wrong configuration, saying why.
+// refusedToStart starts the node of c, and checks that it exits with a usage error that explains the cause.
 func refusedToStart(t *testing.T, c server.Config, found string) {
 	t.Helper()
 	p := startNode(t, c)
 	select {
 	case <-p.exited:
 	case <-time.After(time.Minute):
-		t.Fatal("a node on a copied folder runs")
+		t.Fatal("the node started on a copied directory")
 	}
 	if code := p.cmd.ProcessState.ExitCode(); code != int(exit.UsageError) {
 		t.Errorf("got exit code %d, want %d", code, exit.UsageError)
@@ -228,7 +228,7 @@ func refusedToStart(t *testing.T, c server.Config, found string) {
 	}
 }
 
-// overwrite makes the files of dir those of backup, as cp does: those that are in both keep their inodes.
+// overwrite replaces the files of dir with those of backup. As with cp, existing files keep their inodes.
 func overwrite(t *testing.T, dir, backup string) {
 	t.Helper()
 	for name := range filesOf(t, dir) {

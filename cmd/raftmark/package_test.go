@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// TestPackageMeasures does with the Debian package for this processor what a user does first. make test-package says
-// where it is.
+// TestPackageMeasures installs the Debian package for this architecture, and runs a user's first benchmark. make
+// test-package sets the package directory.
 func TestPackageMeasures(t *testing.T) {
 	packages := os.Getenv("RAFTMARK_PACKAGES")
 	if packages == "" {
@@ -23,7 +23,7 @@ func TestPackageMeasures(t *testing.T) {
 	}
 	dpkg, err := exec.LookPath("dpkg")
 	if err != nil {
-		t.Skip("a Debian package is installed with dpkg, which is not here")
+		t.Skip("dpkg is not installed")
 	}
 	found, err := filepath.Glob(filepath.Join(packages, "*_"+runtime.GOARCH+".deb"))
 	if err != nil || len(found) != 1 {
@@ -58,11 +58,11 @@ func TestPackageMeasures(t *testing.T) {
 		t.Fatal(err)
 	}
 	if manifest.Version == "" || !strings.HasPrefix(string(version), "raftmark "+manifest.Version+",") {
-		t.Errorf("the manifest says version %q, the program %q", manifest.Version, version)
+		t.Errorf("the manifest has version %q, but the program prints %q", manifest.Version, version)
 	}
 }
 
-// installPackage installs a package below root, as if that were a system with nothing on it, and looks for its files.
+// installPackage installs a package into the empty root directory, and checks its files.
 func installPackage(t *testing.T, dpkg, root, file string) {
 	t.Helper()
 	for _, dir := range []string{"info", "updates"} {

@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// TestCommandsAndKeysAreKept compares commands, flags, and the keys and names of files with what was promised (see
-// package promise).
+// TestCommandsAndKeysAreKept checks that all released commands, flags, file keys and names still exist (see package
+// promise).
 func TestCommandsAndKeysAreKept(t *testing.T) {
 	promises, err := promise.Read(os.DirFS("testdata/promised"))
 	if err != nil {
@@ -55,7 +55,7 @@ func TestCommandsAndKeysAreKept(t *testing.T) {
 	}
 }
 
-// addCommands adds a command, its flags, and the same of its subcommands.
+// addCommands adds a command and its flags, and recursively its subcommands.
 func addCommands(to map[string]string, cmd *cobra.Command) {
 	path := cmd.CommandPath()
 	to[path] = "command"
@@ -81,7 +81,7 @@ func addCommands(to map[string]string, cmd *cobra.Command) {
 
 var marshaler = reflect.TypeFor[encoding.TextMarshaler]()
 
-// addKeys adds the keys that a type has in a file. Those of a list are those of its elements.
+// addKeys adds the keys of a type's encoded form. For a list, it adds the keys of the element type.
 func addKeys(to map[string]string, prefix, tag string, of reflect.Type, above []reflect.Type) {
 	for of.Kind() == reflect.Pointer || of.Kind() == reflect.Slice || of.Kind() == reflect.Map {
 		of = of.Elem()

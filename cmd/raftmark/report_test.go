@@ -34,7 +34,7 @@ func TestReportExitCodes(t *testing.T) {
 		}
 		stamp := strings.ToUpper(string(verdict))
 		if verdict != result.VerdictOK && !strings.HasPrefix(stdout.String(), stamp) {
-			t.Errorf("%s: got %q, want the stamp first", verdict, stdout.String())
+			t.Errorf("%s: got %q, want the verdict first", verdict, stdout.String())
 		}
 	}
 }

@@ -31,7 +31,7 @@ func TestScenariosPage(t *testing.T) {
 	}
 }
 
-// holdPage holds the tables of a page of the manual, by their marks, to what the program has.
+// holdPage compares the marked tables of a manual page with the generated ones. -update rewrites them.
 func holdPage(t *testing.T, name string, tables map[string]string) {
 	t.Helper()
 	page := filepath.Join(repository, "docs", name)
@@ -48,7 +48,7 @@ func holdPage(t *testing.T, name string, tables map[string]string) {
 			t.Fatalf("the page has no %s and %s", begin, end)
 		}
 		if old != table && !*update {
-			t.Errorf("the %s of docs/%s are not those of the program: go test ./cmd/raftmark -run %s -update",
+			t.Errorf("the %s of docs/%s are out of date: go test ./cmd/raftmark -run %s -update",
 				mark, name, t.Name())
 		}
 		text = head + begin + table + end + tail

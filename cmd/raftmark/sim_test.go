@@ -30,19 +30,19 @@ func TestSimOfOneSeedRepeats(t *testing.T) {
 	}
 	_, traced, _ := runSim(t, "--seed", "3", "--seconds", "2", "--trace")
 	if !strings.Contains(traced, "is leader in term") {
-		t.Error("the trace of 2 seconds tells of no leader")
+		t.Error("the 2-second trace shows no leader")
 	}
 }
 
-// TestSimRefusesWhatProvesNothing runs too little: it exercises not everything. Of few runs that is no surprise.
+// The runs are too short to exercise every rule. That is an error with many seeds, but only a note with few.
 func TestSimRefusesWhatProvesNothing(t *testing.T) {
 	code, _, stderr := runSim(t, "--seeds", "100", "--seconds", "0.1")
 	if code != int(exit.Invalid) || !strings.Contains(stderr, "never exercised") {
-		t.Errorf("got exit code %d and %q; want %d and what was never exercised", code, stderr, exit.Invalid)
+		t.Errorf("got exit code %d and %q; want %d and the coverage gaps", code, stderr, exit.Invalid)
 	}
 	code, _, stderr = runSim(t, "--seeds", "1", "--seconds", "0.2")
 	if code != 0 || !strings.Contains(stderr, "note: 1 runs") || !strings.Contains(stderr, "never exercised") {
-		t.Errorf("got exit code %d and %q; want 0 and a note of what was never exercised", code, stderr)
+		t.Errorf("got exit code %d and %q; want 0 and a note on the coverage gaps", code, stderr)
 	}
 }
 
@@ -52,12 +52,12 @@ func TestSimRefusesBadFlags(t *testing.T) {
 		{"--seeds", "0"}, {"--trace"}, {"--seed", "3", "--seeds", "5"}, {"--seed", "3", "--from", "5"},
 	} {
 		if code, _, stderr := runSim(t, args...); code != int(exit.UsageError) || stderr == "" {
-			t.Errorf("%v: got exit code %d and %q, want %d and why", args, code, stderr, exit.UsageError)
+			t.Errorf("%v: got exit code %d and %q, want %d and an error message", args, code, stderr, exit.UsageError)
 		}
 	}
 }
 
-// TestSimWritesRegression prints a failure that did not happen.
+// TestSimWritesRegression prints a fabricated failure, and reads back its regression file.
 func TestSimWritesRegression(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "regressions")
 	want := sim.Options{Seed: 9, Without: sim.Crash | sim.Torn}.WithDefaults()

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/network"
 )
 
-// TestPublishedStudy holds docs/network to the networks that were measured: its README, which -update rewrites, and the
-// page and the figures, which raftmark report docs/network does.
+// TestPublishedStudy checks docs/network against the stored measurements. -update rewrites its README, and raftmark
+// report docs/network rewrites the page and the charts.
 func TestPublishedStudy(t *testing.T) {
 	race.SkipSequential(t)
 	published, dir := filepath.Join(repository, "docs", "network"), t.TempDir()
@@ -44,7 +44,7 @@ func TestPublishedStudy(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got, err := os.ReadFile(filepath.Join(published, relative)); err != nil || !bytes.Equal(got, want) {
-				t.Errorf("docs/network/%s is not what the networks make of it, %v: raftmark report docs/network", relative, err)
+				t.Errorf("docs/network/%s is out of date (%v): run raftmark report docs/network", relative, err)
 			}
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// The folder of a study is drawn again by report, which says what was found and where.
+// report renders a study directory again, and prints the finding and the path of the page.
 func TestReportOfAStudy(t *testing.T) {
 	race.SkipSequential(t)
 	for verdict, want := range map[result.Verdict]struct {
@@ -43,7 +43,7 @@ func TestReportOfAStudy(t *testing.T) {
 	}
 }
 
-// A study keeps too little of a network for a page: who asks for one is told where to look.
+// A study stores too little data to report on a single network, so the error points to the study's report.
 func TestReportOfOneNetworkOfAStudy(t *testing.T) {
 	race.SkipSequential(t)
 	dir := t.TempDir()
@@ -57,6 +57,6 @@ func TestReportOfOneNetworkOfAStudy(t *testing.T) {
 	code, _, stderr := raftmarkRun(t.Context(), "report", filepath.Join(dir, study.CellsDir, networks[0].Name()))
 	if code != int(exit.UsageError) || !strings.HasSuffix(stderr, ": raftmark report "+dir+"\n") ||
 		strings.Count(stderr, "\n") != 1 {
-		t.Errorf("got exit code %d and %q, want %d and the study in one line", code, stderr, exit.UsageError)
+		t.Errorf("got exit code %d and %q, want %d and one line that names the study", code, stderr, exit.UsageError)
 	}
 }

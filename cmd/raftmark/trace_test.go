@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// trace runs raftmark trace and returns the data file of its first figure.
+// trace runs raftmark trace, and returns its output and the data file of its first chart.
 func trace(t *testing.T, args ...string) (printed, data string) {
 	t.Helper()
 	out := t.TempDir()
@@ -29,7 +29,7 @@ func trace(t *testing.T, args ...string) (printed, data string) {
 		for _, extension := range []string{".svg", ".png"} {
 			info, err := os.Stat(strings.TrimSuffix(name, ".csv") + extension)
 			if err != nil || info.Size() == 0 {
-				t.Errorf("no %s beside %s: %v", extension, name, err)
+				t.Errorf("no %s file for %s: %v", extension, name, err)
 			}
 		}
 	}
@@ -57,7 +57,7 @@ func TestTraceOfAScript(t *testing.T) {
 	wants(t, "data", data, "message,1,3,", "PreVote", ",rejected", "role,1,", "leader", "timeout 1")
 	_, again := trace(t, "--script", path)
 	if again != data {
-		t.Error("drawn again, the data differ")
+		t.Error("a second run produced different data")
 	}
 }
 
@@ -85,11 +85,11 @@ func TestTraceOfATrial(t *testing.T) {
 	wants(t, "title", printed, "of quic, the median outage of 3 trials", "the longest outage of 6 trials")
 	wants(t, "data", data, "role,", "killed", "answer,")
 	if strings.Contains(data, "message,") {
-		t.Error("a message was drawn that nobody recorded")
+		t.Error("the chart has a message, but the trial recorded none")
 	}
 	printed, _ = trace(t, dir, "--trial", "2", "--arm", "transport=quic")
 	wants(t, "title", printed, "trial 2 of quic")
-	printed, _ = trace(t, dir, "--trial", "2", "--arm", "quic") // as the report calls it
+	printed, _ = trace(t, dir, "--trial", "2", "--arm", "quic") // the arm's name in the report
 	wants(t, "title", printed, "trial 2 of quic")
 }
 

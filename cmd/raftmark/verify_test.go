@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// texts are the files of the repository that may quote figures.
+// texts returns the files of the repository that may quote measurements.
 func texts(t *testing.T) []string {
 	t.Helper()
 	files := []string{"../../README.md"}
@@ -31,10 +31,11 @@ func texts(t *testing.T) []string {
 	return files
 }
 
-// TestFiguresInTextsAreOfResults holds README and docs to the published results, and these to their checksums.
+// The test checks the numbers in the README and the manual against the published results, and those against their
+// checksums.
 func TestFiguresInTextsAreOfResults(t *testing.T) {
 	race.SkipSequential(t)
-	// Only a downloaded module, which is no checkout, comes without them.
+	// Only a downloaded module, as opposed to a Git checkout, may lack the results.
 	if _, err := os.Lstat("../../.git"); errors.Is(err, fs.ErrNotExist) {
 		if _, err := os.Stat("../../docs/results"); errors.Is(err, fs.ErrNotExist) {
 			t.Skip("a downloaded module has no published results")
@@ -53,7 +54,7 @@ func TestFiguresInTextsAreOfResults(t *testing.T) {
 	}
 	for _, name := range []string{"README.md", "throughput.md", "failover.md", "transports.md"} {
 		if !quoting[name] {
-			t.Errorf("%s quotes figures, and binds none of them", name)
+			t.Errorf("%s quotes measurements, but has no claim markers", name)
 		}
 	}
 	problems, err := site.Check("../../docs/results")
@@ -62,7 +63,7 @@ func TestFiguresInTextsAreOfResults(t *testing.T) {
 	}
 }
 
-// TestDamagedResults gives each command one result with one damage after the other. None may print a figure of it.
+// The test corrupts a result in several ways. Every command must reject it, and print none of its numbers.
 func TestDamagedResults(t *testing.T) {
 	race.SkipSequential(t)
 	whole := filepath.Join(t.TempDir(), "run")
@@ -92,7 +93,7 @@ func TestDamagedResults(t *testing.T) {
 				{"publish", dir, "-o", filepath.Join(home, "site")}, {"verify", text}, {"verify", "--write", text},
 			} {
 				if c.onlyReaders && args[0] != "report" && args[0] != "publish" {
-					continue // what is damaged is not what they read
+					continue // the other commands do not read the corrupt file
 				}
 				var stdout, stderr bytes.Buffer
 				got := run(t.Context(), args, &stdout, &stderr)
@@ -102,18 +103,18 @@ func TestDamagedResults(t *testing.T) {
 			}
 			for _, made := range []string{filepath.Join(dir, result.ReportDir), filepath.Join(home, "site")} {
 				if _, err := os.Stat(made); err == nil {
-					t.Errorf("%s was made", made)
+					t.Errorf("%s was created", made)
 				}
 			}
 		})
 	}
 }
 
-// damage is one way in which a result's folder can be wrong.
+// damage is one way to corrupt a result directory.
 type damage struct {
 	name, says string
 	do         func(t *testing.T, dir string)
-	// onlyReaders: only who reads the operations can notice.
+	// onlyReaders is set if only commands that read the operations can detect the corruption.
 	onlyReaders bool
 }
 
@@ -134,7 +135,7 @@ func damages() []damage {
 	}
 	replaced := func(name, old, fresh string) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
-			remove(result.ChecksumsFile)(t, dir) // so that the file itself has to be noticed
+			remove(result.ChecksumsFile)(t, dir) // otherwise the checksum would catch the change
 			edit(t, dir, name, func(data []byte) []byte {
 				if !bytes.Contains(data, []byte(old)) {
 					t.Fatalf("%s has no %q", name, old)
@@ -154,22 +155,22 @@ func damages() []damage {
 		{name: "no summary", says: "summary.json is missing", do: remove(result.SummaryFile)},
 		{name: "trials missing", says: "trials.csv: missing", do: remove(result.TrialsFile)},
 		{name: "trials missing, no sums", says: "trials", do: remove(result.TrialsFile, result.ChecksumsFile)},
-		{name: "summary cut", says: "summary.json", do: cut(result.SummaryFile)},
-		{name: "summary cut, no sums", says: "summary.json", do: unsummed(cut(result.SummaryFile))},
-		{name: "trials cut", says: "trials.csv: truncated or changed", do: cut(result.TrialsFile)},
-		{name: "trials cut, no sums", says: "trials.csv", do: unsummed(cut(result.TrialsFile))},
-		{name: "timeline cut, no sums", says: "timeline.csv", do: unsummed(cut(result.TimelineFile))},
-		{name: "events cut, no sums", says: "events.jsonl", do: unsummed(cut(result.EventsFile))},
-		{name: "ops cut", says: "ops.csv.gz: truncated or changed", do: cut(result.OpsFile)},
-		{name: "ops cut, no sums", says: "ops.csv.gz", do: unsummed(cut(result.OpsFile)), onlyReaders: true},
-		{name: "one bit", says: "summary.json", do: func(t *testing.T, dir string) {
+		{name: "summary truncated", says: "summary.json", do: cut(result.SummaryFile)},
+		{name: "summary truncated, no sums", says: "summary.json", do: unsummed(cut(result.SummaryFile))},
+		{name: "trials truncated", says: "trials.csv: truncated or changed", do: cut(result.TrialsFile)},
+		{name: "trials truncated, no sums", says: "trials.csv", do: unsummed(cut(result.TrialsFile))},
+		{name: "timeline truncated, no sums", says: "timeline.csv", do: unsummed(cut(result.TimelineFile))},
+		{name: "events truncated, no sums", says: "events.jsonl", do: unsummed(cut(result.EventsFile))},
+		{name: "ops truncated", says: "ops.csv.gz: truncated or changed", do: cut(result.OpsFile)},
+		{name: "ops truncated, no sums", says: "ops.csv.gz", do: unsummed(cut(result.OpsFile)), onlyReaders: true},
+		{name: "bit flip", says: "summary.json", do: func(t *testing.T, dir string) {
 			edit(t, dir, result.SummaryFile, func(data []byte) []byte { data[len(data)/2] ^= 1; return data })
 		}},
-		{name: "summary of tomorrow", says: "raftmark.summary/2",
+		{name: "newer summary schema", says: "raftmark.summary/2",
 			do: replaced(result.SummaryFile, "raftmark.summary/1", "raftmark.summary/2")},
-		{name: "manifest of tomorrow", says: "raftmark.manifest/9",
+		{name: "newer manifest schema", says: "raftmark.manifest/9",
 			do: replaced(result.ManifestFile, "raftmark.manifest/1", "raftmark.manifest/9")},
-		{name: "schema of somebody else", says: "k6.summary/1",
+		{name: "schema of another tool", says: "k6.summary/1",
 			do: replaced(result.SummaryFile, "raftmark.summary/1", "k6.summary/1")},
 		{name: "trials of another run", says: "trials.csv",
 			do: replaced(result.TrialsFile, "transport=tcp", "transport=udp")},

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// While the nodes of a cluster are replaced one after the other, ctl status says which have been.
+// During a rolling upgrade, ctl status shows the version of each node.
 func TestStatusNamesVersions(t *testing.T) {
 	node := func(id raft.NodeID, version string) answer {
 		return answer{status: server.Status{Node: id, Version: version}}
