@@ -20,6 +20,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/localcluster"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/outdir"
+	own "github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 	"github.com/raftmark/raftmark/storage"
@@ -259,16 +260,16 @@ func clusterDetach(cmd *cobra.Command, dir string) error {
 		}
 		return err
 	}
-	self, err := os.Executable()
+	self, err := own.Path()
 	if err != nil {
-		return fmt.Errorf("find this program: %w", err)
+		return err
 	}
 	output, err := os.Create(filepath.Join(dir, localcluster.LogFile))
 	if err != nil {
 		return err
 	}
 	defer func() { _ = output.Close() }()
-	child := exec.Command(self, attached(os.Args[1:])...)
+	child := own.Pin(exec.Command(self, attached(os.Args[1:])...))
 	child.Stdout, child.Stderr = output, output
 	child.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := child.Start(); err != nil {
