@@ -32,7 +32,7 @@ var (
 	identifier  = regexp.MustCompile(`^[a-z][a-z0-9_]{0,39}$`)
 	envName     = regexp.MustCompile(`^[A-Za-z_]\w*$`)
 	wholeNumber = regexp.MustCompile(`^-?\d+$`)
-	httpLine    = regexp.MustCompile(`^([A-Z]+) +(/.*)$`)
+	httpLine    = regexp.MustCompile(`^([A-Za-z]+) +(/.*)$`)
 	shebang     = regexp.MustCompile(`^#!.*sh\b`)
 	headerName  = regexp.MustCompile(`^[\w-]+$`)
 )
@@ -375,7 +375,7 @@ func (c *compiler) request(field string, s requestSpec, names use) *request {
 	case kindHTTP:
 		parts := httpLine.FindStringSubmatch(strings.TrimSpace(s.HTTP))
 		if c.check(parts != nil, field+".http", "%.60q, want a method and a path, such as GET /status", s.HTTP) {
-			r.method, r.path = parts[1], c.template(field+".http", parts[2], names)
+			r.method, r.path = strings.ToUpper(parts[1]), c.template(field+".http", parts[2], names)
 		}
 		r.body, r.headers = c.template(field+".body", s.Body, names), map[string]*template{}
 		for _, name := range slices.Sorted(maps.Keys(s.Headers)) {

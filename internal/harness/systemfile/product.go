@@ -202,7 +202,7 @@ func (f *File) Attach(vars map[string]string, targets []string) (product.Cluster
 	nodes, secure := make([]product.Node, len(targets)), 0
 	for i, target := range targets {
 		scheme, address, ok := strings.Cut(target, "://")
-		switch {
+		switch scheme = strings.ToLower(scheme); {
 		case !ok:
 			address = target
 		case scheme == "https" || scheme == "rediss":

@@ -1,0 +1,43 @@
+package systemfile
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/choice"
+)
+
+func TestChoicesAcceptAnyCase(t *testing.T) {
+	f, err := Parse("mine.yaml", []byte(`version: 1
+name: mine
+title: Mine
+vars: {mode: {default: Fast, one_of: [Fast, Safe]}, label: x}
+ports: [client]
+start: server {{client}} {{mode}} {{label}}
+form: [{http: post /Join, for: OTHERS, to: First}]
+write: {http: "put /{{key | URL}}", body: "{{value}}"}
+read: {http: "Get /{{key}}"}
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	vars, err := f.resolve(map[string]string{"mode": "SAFE", "label": "Big"})
+	got := []string{f.spec.Title, vars["mode"], vars["label"], f.form[0].request.method, f.form[0].nodes}
+	if want := "Mine Safe Big POST others"; err != nil || strings.Join(got, " ") != want {
+		t.Errorf("got %v and %v, want %s", got, err, want)
+	}
+	if f, err := Load("ETCD"); err != nil || f.Name != "etcd" {
+		t.Errorf("ETCD: %v", err)
+	}
+}
+
+func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
+	const free = "advice body ca capture caught_up cert definite durable env expired follows headers http if " +
+		"install key labels leads limit message metric missing name ok ordered password_env password_file " +
+		"path ping port ports promise renewal requires server_name source swapped text timeout title " +
+		"tls_env user value"
+	if got := strings.Join(choice.Untagged(reflect.TypeFor[spec]()), " "); got != free {
+		t.Errorf("the keys without a choice tag are\n%s, but the free text is\n%s", got, free)
+	}
+}
