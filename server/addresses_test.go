@@ -41,7 +41,7 @@ func awaitAddresses(t *testing.T, nodes map[raft.NodeID]*Node, want map[raft.Nod
 }
 
 // The log starts with addresses that the nodes have since left, and a new node replays it.
-func TestMovedThenAdded(t *testing.T) {
+func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
 	t.Parallel()
 	nodes, _ := startTCP(t, 2)
 	peers := freshPeers(t, 1, 3)
@@ -64,30 +64,30 @@ func TestMovedThenAdded(t *testing.T) {
 }
 
 // Only the settings of the node that moves change. It is a learner, so it never initiates a Raft message.
-func TestMemberMovesByItself(t *testing.T) {
+func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 	t.Parallel()
 	nodes, peers := startTCP(t, 1)
-	places := freshPeers(t, 2, 3)
-	nodes[2] = joinTCP(t, 2, t.TempDir(), places[2])
-	change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: places[2]})
+	addrs := freshPeers(t, 2, 3)
+	nodes[2] = joinTCP(t, 2, t.TempDir(), addrs[2])
+	change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: addrs[2]})
 	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
 	abort(t, nodes[2])
-	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, places[3]), places[3]
+	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, addrs[3]), addrs[3]
 	awaitAddresses(t, nodes, peers)
 }
 
 // The log starts with an address that plaintext TCP must not dial.
 func TestAddressOfARemovedMemberIsHarmless(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1)}
-	began := c.founders()
-	began.Members, began.LastID = append(began.Members, raft.Member{ID: 2, Voter: true, Address: "peer=gone.invalid:1"}), 2
-	now := raft.Configuration{Members: began.Members[:1], LastID: 2}
+	first := c.founders()
+	first.Members, first.LastID = append(first.Members, raft.Member{ID: 2, Voter: true, Address: "peer=gone.invalid:1"}), 2
+	now := raft.Configuration{Members: first.Members[:1], LastID: 2}
 	log, err := pebble.Open(storage.Options{Dir: c.DataDir, Cluster: "test", Node: 1, Sync: storage.SyncNone})
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, err = log.Load()
-	err = errors.Join(err, log.Compact(raft.Snapshot{Configuration: began}))
+	err = errors.Join(err, log.Compact(raft.Snapshot{Configuration: first}))
 	wait, appendErr := log.Append(&raft.HardState{Term: 1, Commit: 1},
 		[]raft.Span{{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryConfig, Data: now.AppendTo(nil)}}}})
 	if err := errors.Join(err, appendErr, wait(), log.Close()); err != nil {
@@ -114,7 +114,7 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	promote := MemberChange{Op: "promote", ID: 4}
 	eventually(t, "the refusal names node 2", func() bool {
 		request := MembersRequest{Changes: []MemberChange{promote}}
-		err := ask(t, awaitLeader(t, nodes).AdminAddr(), "/members", request, &MembersAnswer{})
+		err := postJSON(t, awaitLeader(t, nodes).AdminAddr(), "/members", request, &MembersAnswer{})
 		if err == nil {
 			t.Fatal("node 4 was promoted")
 		}
@@ -145,30 +145,30 @@ func TestWorkingAddressIsKept(t *testing.T) {
 	}
 }
 
-// TestAddressOfTheOperatorIsKept: node 2 is added with the client address of a proxy on its own host.
-func TestAddressOfTheOperatorIsKept(t *testing.T) {
+// TestAddressSetByOperatorIsKept: node 2 is added with the client address of a proxy on its own host.
+func TestAddressSetByOperatorIsKept(t *testing.T) {
 	t.Parallel()
 	nodes, peers := startTCP(t, 1)
-	places := freshPeers(t, 2, 3)
-	nodes[2] = joinTCP(t, 2, t.TempDir(), places[2])
-	change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: Peer{Peer: places[2].Peer, Client: "127.0.0.1:1"}})
-	peers[2] = Peer{Client: "127.0.0.1:1"}.or(places[2])
+	addrs := freshPeers(t, 2, 3)
+	nodes[2] = joinTCP(t, 2, t.TempDir(), addrs[2])
+	change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: Peer{Peer: addrs[2].Peer, Client: "127.0.0.1:1"}})
+	peers[2] = Peer{Client: "127.0.0.1:1"}.or(addrs[2])
 	awaitAddresses(t, nodes, peers) // with the admin address that node 2 announced
 
 	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
 	abort(t, nodes[2])
-	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, places[3]), Peer{Client: "127.0.0.1:1"}.or(places[3])
+	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, addrs[3]), Peer{Client: "127.0.0.1:1"}.or(addrs[3])
 	awaitAddresses(t, nodes, peers)
 
 	eventually(t, "the move is settled", func() bool { return nodes[1].settingsCheck.announced()[2].former == nil })
-	change(t, nodes, MemberChange{Op: "address", ID: 2, Peer: Peer{Client: places[2].Client}})
-	peers[2] = Peer{Client: places[2].Client}.or(places[3])
+	change(t, nodes, MemberChange{Op: "address", ID: 2, Peer: Peer{Client: addrs[2].Client}})
+	peers[2] = Peer{Client: addrs[2].Client}.or(addrs[3])
 	awaitAddresses(t, nodes, peers)
 	eventually(t, "both nodes redirect to the new address", func() bool {
 		return nodes[1].peerOf(2) == peers[2] && nodes[2].peerOf(2) == peers[2]
 	})
 	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}
-	if err := ask(t, nodes[1].AdminAddr(), "/members", request, &MembersAnswer{}); err == nil {
+	if err := postJSON(t, nodes[1].AdminAddr(), "/members", request, &MembersAnswer{}); err == nil {
 		t.Error("an address that the leader's settings prescribe was changed")
 	}
 }
@@ -178,7 +178,7 @@ func TestFollowerRedirectsAnAddressChange(t *testing.T) {
 	_, follower := leaderOf(startCluster(t, 3, nil))
 	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}
 	var refused AdminError
-	err := ask(t, follower.AdminAddr(), "/members", request, &MembersAnswer{})
+	err := postJSON(t, follower.AdminAddr(), "/members", request, &MembersAnswer{})
 	if !errors.As(err, &refused) || refused.Code != CodeNotLeader {
 		t.Errorf("got %v, want the code %s", err, CodeNotLeader)
 	}

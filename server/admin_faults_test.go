@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// alone starts a single-node cluster with its log on disk.
-func alone(t *testing.T, change func(*Config)) *Node {
+// startSingle starts a single-node cluster with its log on disk.
+func startSingle(t *testing.T, change func(*Config)) *Node {
 	t.Helper()
 	nodes := startCluster(t, 1, func(c *Config) {
 		c.LogStorage = StoragePebble
@@ -32,7 +32,7 @@ func withFaults(c *Config) { c.EnableFaults = true }
 // adminCall makes a request to the admin port.
 func adminCall(t *testing.T, n *Node, method, path, body string) (status int, text string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, method, "http://"+n.AdminAddr()+path, strings.NewReader(body))
 	if err != nil {
@@ -55,7 +55,7 @@ func adminCall(t *testing.T, n *Node, method, path, body string) (status int, te
 func client(t *testing.T, n *Node) *redis.Client {
 	t.Helper()
 	c := redis.NewClient(&redis.Options{
-		Addr: n.ClientAddr(), MaxRetries: -1, ReadTimeout: patience, WriteTimeout: patience, DisableIdentity: true,
+		Addr: n.ClientAddr(), MaxRetries: -1, ReadTimeout: waitLimit, WriteTimeout: waitLimit, DisableIdentity: true,
 	})
 	t.Cleanup(func() { _ = c.Close() })
 	return c
@@ -72,7 +72,7 @@ func rulesOf(t *testing.T, n *Node) []faultfs.RuleState {
 }
 
 func TestNoFaultsUnlessEnabled(t *testing.T) {
-	n := alone(t, nil)
+	n := startSingle(t, nil)
 	for path, method := range map[string]string{"/faults": http.MethodGet, "/faults/disk": http.MethodPost} {
 		status, text := adminCall(t, n, method, path, `{"rules":[{"op":"sync","action":"stall"}]}`)
 		if status != http.StatusNotFound || !strings.Contains(text, "--enable-faults") {
@@ -85,8 +85,8 @@ func TestNoFaultsUnlessEnabled(t *testing.T) {
 }
 
 // No write is acknowledged while the disk is stalled. Pending writes complete once the stall is cleared.
-func TestStallOfTheDiskThroughTheAdminPort(t *testing.T) {
-	n := alone(t, withFaults)
+func TestAdminPortInjectsDiskStall(t *testing.T) {
+	n := startSingle(t, withFaults)
 	c := client(t, n)
 	if err := c.Set(t.Context(), "before", "1", 0).Err(); err != nil {
 		t.Fatal(err)
@@ -118,8 +118,8 @@ func TestStallOfTheDiskThroughTheAdminPort(t *testing.T) {
 	}
 }
 
-func TestFaultyFaultsAreRefused(t *testing.T) {
-	n := alone(t, withFaults)
+func TestInvalidFaultRulesAreRejected(t *testing.T) {
+	n := startSingle(t, withFaults)
 	for want, body := range map[string]string{
 		"rules[0].op":                 `{"rules":[{"op":"flush","action":"stall"}]}`,
 		"rules[1].delay: 0s, want":    `{"rules":[{"op":"sync","action":"stall"},{"op":"sync","action":"delay"}]}`,
@@ -137,15 +137,15 @@ func TestFaultyFaultsAreRefused(t *testing.T) {
 	}
 }
 
-func TestStopLetsGoWhatIsStalled(t *testing.T) {
-	n := alone(t, withFaults)
+func TestStopReleasesInjectedStall(t *testing.T) {
+	n := startSingle(t, withFaults)
 	if err := n.faults.Add(faultfs.Rule{Op: faultfs.Sync, Action: faultfs.Stall}); err != nil {
 		t.Fatal(err)
 	}
 	c := client(t, n)
 	go func() { _ = c.Set(t.Context(), "key", "value", 0).Err() }()
 	eventually(t, "a sync is stalled", func() bool { return n.faults.Rules()[0].Waiting > 0 })
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
 	defer cancel()
 	stopped := make(chan error, 1)
 	go func() { stopped <- n.Stop(ctx) }()

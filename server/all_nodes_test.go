@@ -223,7 +223,7 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 		}
 	}
 	abort(t, tr.all()...)
-	n, _ := restoreLone(t, lone(t.TempDir(), false), RestoreOptions{From: tr.configs[1].DataDir})
+	n, _ := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: tr.configs[1].DataDir})
 	if got := keysOf(t, n); got["before"] != "v" {
 		t.Errorf("restored %v", got)
 	}
@@ -241,7 +241,7 @@ func TestIsolationOfAllNodesEnds(t *testing.T) {
 	t.Parallel()
 	var isolated atomic.Bool
 	tr := &trio{t: t, nodes: startCluster(t, 3, func(c *Config) {
-		soonElected(c)
+		fastElections(c)
 		c.PeerTransport = filteredTransport{c.PeerTransport, func(raft.Message) bool { return !isolated.Load() }}
 	})}
 	isolated.Store(true)

@@ -36,7 +36,7 @@ func setKey(ctx context.Context, key, value string, nodes ...*Node) error {
 
 func mustSetKey(t *testing.T, key, value string, nodes ...*Node) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)
 	defer cancel()
 	if err := setKey(ctx, key, value, nodes...); err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ func keysOf(t *testing.T, n *Node) map[string]string {
 func download(t *testing.T, n *Node) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "backup")
-	d := backup.Download{Admins: []string{n.AdminAddr()}, Timeout: patience}
+	d := backup.Download{Admins: []string{n.AdminAddr()}, Timeout: waitLimit}
 	if _, _, err := d.ToFile(t.Context(), path); err != nil {
 		t.Fatal(err)
 	}
@@ -144,13 +144,13 @@ func TestBackupNeedsAQuorum(t *testing.T) {
 }
 
 // bulk is a state machine whose snapshot does not fit in the socket buffers.
-type bulk struct{ tally }
+type bulk struct{ countMachine }
 
 func (*bulk) Save() ([]byte, error) { return make([]byte, 24<<20), nil }
 
 func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 	t.Parallel()
-	c := lone(t.TempDir(), false)
+	c := oneNode(t.TempDir(), false)
 	c.AdminListener = listen(t)
 	c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &bulk{}) }
 	n := startBackupSource(t, c)

@@ -31,7 +31,7 @@ func TestByteLimitIsWrittenAsTextInConfigurations(t *testing.T) {
 	}
 }
 
-func TestByteLimitIsWrittenInTheGreatestUnit(t *testing.T) {
+func TestByteLimitUsesTheLargestUnit(t *testing.T) {
 	for want, l := range map[string]ByteLimit{
 		"off": BytesOff, "0": 0, "1023": 1023, "1KiB": 1 << 10, "1025KiB": 1<<20 + 1<<10,
 		"256MiB": 256 << 20, "2GiB": 2 << 30,

@@ -57,7 +57,7 @@ func refusedUnchanged(t *testing.T, c Config, dir, text string) {
 
 func TestFailedStartKeepsTheState(t *testing.T) {
 	t.Parallel()
-	c := lone(t.TempDir(), false)
+	c := oneNode(t.TempDir(), false)
 	runAndCompact(t, c)
 	dir := storage.MachineDir(c.DataDir)
 	if err := os.Truncate(filepath.Join(dir, "MANIFEST-000001"), 39); err != nil { // the end of the first record
@@ -82,7 +82,7 @@ func TestFailedStartKeepsTheState(t *testing.T) {
 func TestLogInMemoryRefusesADurableDirectory(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{StoragePebble, StorageSegments} {
-		c := lone(t.TempDir(), false)
+		c := oneNode(t.TempDir(), false)
 		c.LogStorage = kind
 		runAndCompact(t, c)
 		c.LogStorage = StorageMem

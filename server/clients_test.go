@@ -63,11 +63,11 @@ func (c *conn) replay(lines string, names *strings.Replacer) string {
 			c.t.Fatalf("after %q: %v", requests, err)
 		}
 		text, _, _ := strings.Cut(fmt.Sprint(reply), "process_id:") // the rest of INFO differs per node
-		text = changing.ReplaceAllString(names.Replace(text), "$1 ...")
+		text = volatile.ReplaceAllString(names.Replace(text), "$1 ...")
 		fmt.Fprintf(&out, "%.600s\n", strings.NewReplacer("\r\n", "|", "\n", "|").Replace(text))
 	}
 	return out.String()
 }
 
-// changing matches the values that differ between runs.
-var changing = regexp.MustCompile(`(\bid|replication-offset|_epoch:) ?\d+`)
+// volatile matches the values that differ between runs.
+var volatile = regexp.MustCompile(`(\bid|replication-offset|_epoch:) ?\d+`)

@@ -15,11 +15,11 @@ func TestBatchedCommandsHaveTheirOwnReplies(t *testing.T) {
 	n := startCluster(t, 1, func(c *Config) { c.LogStorage = StoragePebble })[1]
 	c, large := dial(t, n.ClientAddr()), strings.Repeat("v", 100_000)
 	c.sendArray("SET", "large", large)
-	c.say("SET a x", "INCR a", "SET a y NX", "INCR n", "INCR n", "SET gone 1", "DEL gone")
+	c.sendLines("SET a x", "INCR a", "SET a y NX", "INCR n", "INCR n", "SET gone 1", "DEL gone")
 	c.expect("+OK", "+OK", "-ERR value is not an integer or out of range", "$-1", ":1", ":2", "+OK", ":1")
 
 	before, timed := n.Status().Metrics.Reads, n.replica.Latencies().Read.Count
-	c.say("GET a", "GET large", "EXISTS a n", "GET n", "GET gone", "SET n 3", "GET none", "HELLO 3")
+	c.sendLines("GET a", "GET large", "EXISTS a n", "GET n", "GET gone", "SET n 3", "GET none", "HELLO 3")
 	c.expect("$1", "x", "$100000", large, ":2", "$1", "2", "$-1", "+OK", "$-1") // still RESP2
 	if reads, timed := n.Status().Metrics.Reads-before, n.replica.Latencies().Read.Count-timed; reads < 6 || timed < 6 {
 		t.Errorf("counted %d reads and %d latencies, want 6", reads, timed)
@@ -79,7 +79,7 @@ func TestBatchesNeedAQuorum(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 100 * time.Millisecond })
 	_, _ = nodes[2].Abort(), nodes[3].Abort()
 	c := dial(t, nodes[1].ClientAddr())
-	c.say("GET a", "GET b", "GET c", "SET a 1", "SET b 1", "PING")
+	c.sendLines("GET a", "GET b", "GET c", "SET a 1", "SET b 1", "PING")
 	for i := range 5 {
 		if line, err := c.r.ReadString('\n'); err != nil || line[0] != '-' {
 			t.Fatalf("reply %d: got %q, %v, want an error", i, line, err)

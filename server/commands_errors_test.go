@@ -15,15 +15,15 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// sentAgain lists the error codes on which client libraries retry automatically.
-var sentAgain = map[string]bool{
+// retriedCodes lists the error codes on which client libraries retry automatically.
+var retriedCodes = map[string]bool{
 	"ASK": true, "CLUSTERDOWN": true, "LOADING": true, "MASTERDOWN": true, "MOVED": true, "NOREPLICAS": true,
 	"READONLY": true, "TRYAGAIN": true,
 }
 
 // A command with an unknown outcome must not get a retryable error. A command that was not executed must not be
 // reported as unknown.
-func TestErrorsAreTrueForRetries(t *testing.T) {
+func TestErrorCodesAreSafeForClientRetries(t *testing.T) {
 	n := &Node{config: Config{Node: 1, Peers: map[raft.NodeID]Peer{1: {}, 2: {Client: "h:1"}}}}
 	n.members.Store(&members{configuration: n.config.initialMembers(), peers: n.config.Peers})
 	s := newCommands(n)
@@ -39,7 +39,7 @@ func TestErrorsAreTrueForRetries(t *testing.T) {
 		}
 		unknown := fmt.Errorf("%w: %w", replica.ErrUnknown, err)
 		text = s.refusal(unknown, nil)
-		if code, _, _ = strings.Cut(text, " "); sentAgain[code] || strings.Contains(text, notExecuted) {
+		if code, _, _ = strings.Cut(text, " "); retriedCodes[code] || strings.Contains(text, notExecuted) {
 			t.Errorf("%v: got %q, want a non-retryable reply, because the command may have been executed", unknown, text)
 		}
 	}
@@ -70,7 +70,7 @@ func TestErrorsAreDocumented(t *testing.T) {
 }
 
 // A leader that has lost its followers replies before go-redis times out, with an error that go-redis does not retry.
-func TestUnknownOutcomeIsToldOnceAndInTime(t *testing.T) {
+func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) {
 		c.Raft.NoCheckQuorum, c.Client.RequestTimeout = true, 0 // the default
 	})

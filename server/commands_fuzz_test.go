@@ -35,7 +35,7 @@ func FuzzClient(f *testing.F) {
 	} {
 		f.Add([]byte(program))
 	}
-	address := startAlone(f)
+	address := startInMemory(f)
 	f.Fuzz(func(t *testing.T, requests []byte) {
 		c := dialFuzz(t, address)
 		defer func() { _ = c.Close() }()
@@ -76,14 +76,14 @@ func dialFuzz(t *testing.T, address string) net.Conn {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(waitLimit)); err != nil {
 		t.Fatal(err)
 	}
 	return c
 }
 
-// startAlone starts an in-memory single-node cluster, and returns its client address.
-func startAlone(f testing.TB) string {
+// startInMemory starts an in-memory single-node cluster, and returns its client address.
+func startInMemory(f testing.TB) string {
 	f.Helper()
 	peers := map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1"}}
 	link, err := transportmem.NewNetwork().Transport(
@@ -103,7 +103,7 @@ func startAlone(f testing.TB) string {
 		f.Fatal(err)
 	}
 	f.Cleanup(func() { _ = node.Abort() })
-	for end := time.Now().Add(patience); !node.Status().Ready; time.Sleep(2 * time.Millisecond) {
+	for end := time.Now().Add(waitLimit); !node.Status().Ready; time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
 			f.Fatal("the node is not ready")
 		}

@@ -33,11 +33,11 @@ func blockApply(t *testing.T, leader *Node) (release func()) {
 	return release
 }
 
-// sayAndCommit sends a pipeline, and waits until the given number of its commands are committed.
-func (c *conn) sayAndCommit(leader *Node, entries raft.Index, lines ...string) {
+// sendAndCommit sends a pipeline, and waits until the given number of its commands are committed.
+func (c *conn) sendAndCommit(leader *Node, entries raft.Index, lines ...string) {
 	c.t.Helper()
 	want := leader.replica.Status().LastIndex + entries
-	c.say(lines...)
+	c.sendLines(lines...)
 	eventually(c.t, "the pipeline is committed", func() bool { return leader.replica.Status().CommitIndex >= want })
 }
 
@@ -74,11 +74,11 @@ func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
 						{"SET lock free GET", "$4", "held"},
 						{fmt.Sprintf("SESSION DO %s %d 0 DEL lock", session, round+1), ":1"},
 					}[round%3]
-					first.say("SET lock held")
+					first.sendLines("SET lock held")
 					first.expect("+OK")
 					release := blockApply(t, leader)
-					first.sayAndCommit(leader, entries, "SET data old", "GET data", "MGET data lock", unlock[0])
-					second.sayAndCommit(leader, 1, "SET data new")
+					first.sendAndCommit(leader, entries, "SET data old", "GET data", "MGET data lock", unlock[0])
+					second.sendAndCommit(leader, 1, "SET data new")
 					release()
 					first.expect("+OK", "$3", "old", "*2", "$3", "old", "$4", "held")
 					first.expect(unlock[1:]...)
@@ -95,8 +95,8 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 		c.Client.ValueBytesMax, c.Client.KeyBytesMax = 100, 100
 	})
 	c := dial(t, leader.ClientAddr())
-	c.say("HELLO 3")
-	c.say("SET k old", "GET k", "ECHO end")
+	c.sendLines("HELLO 3")
+	c.sendLines("SET k old", "GET k", "ECHO end")
 	for line := ""; line != "end\r\n"; {
 		var err error
 		if line, err = c.r.ReadString('\n'); err != nil {
@@ -108,7 +108,7 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 	for range 150 { // three batches
 		lines = append(lines, "GET k")
 	}
-	c.sayAndCommit(leader, 3, append(lines, "GET none", "SET k "+strings.Repeat("v", 101), "SET k new", "SET none 1")...)
+	c.sendAndCommit(leader, 3, append(lines, "GET none", "SET k "+strings.Repeat("v", 101), "SET k new", "SET none 1")...)
 	release()
 	c.expect("+OK")
 	for range 150 {
@@ -124,27 +124,27 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 func TestPlainReadFollowsReexecutedRead(t *testing.T) {
 	leader := startLeader(t, nil)
 	c, other := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
-	c.say("SET data " + strings.Repeat("o", 10_000))
+	c.sendLines("SET data " + strings.Repeat("o", 10_000))
 	c.expect("+OK")
 	do := "SESSION DO " + c.openSession()
 	leader.commands.limited.LimitReplies(func() int { return 0 })
 	release := blockApply(t, leader)
-	c.sayAndCommit(leader, 1, do+" 1 0 GET data", "EXISTS flag", do+" 2 0 EXISTS other")
-	other.sayAndCommit(leader, 2, "SET flag 1", "SET data new")
+	c.sendAndCommit(leader, 1, do+" 1 0 GET data", "EXISTS flag", do+" 2 0 EXISTS other")
+	other.sendAndCommit(leader, 2, "SET flag 1", "SET data new")
 	release()
 	if c.bulk() == "new" {
 		c.expect(":1", ":0")
 	}
 }
 
-// deafTransport drops the messages to node 1 while deaf is set.
-type deafTransport struct {
+// droppingTransport drops the messages to node 1 while deaf is set.
+type droppingTransport struct {
 	*transportmem.Transport
-	deaf *atomic.Bool
+	dropping *atomic.Bool
 }
 
-func (d deafTransport) Send(m raft.Message) bool {
-	return m.To == 1 && d.deaf.Load() || d.Transport.Send(m)
+func (d droppingTransport) Send(m raft.Message) bool {
+	return m.To == 1 && d.dropping.Load() || d.Transport.Send(m)
 }
 
 // The leader replicates a write, but receives no replies. Its successor commits the write, and confirms the read that
@@ -152,18 +152,18 @@ func (d deafTransport) Send(m raft.Message) bool {
 func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 	for _, via := range []string{"log", "snapshot"} {
 		t.Run(via, func(t *testing.T) {
-			var deaf atomic.Bool
+			var dropping atomic.Bool
 			nodes := startCluster(t, 3, func(c *Config) {
-				c.PeerTransport = deafTransport{c.PeerTransport.(*transportmem.Transport), &deaf}
+				c.PeerTransport = droppingTransport{c.PeerTransport.(*transportmem.Transport), &dropping}
 				c.Raft.SnapshotKeepEntries, c.Raft.TailBytesMax = -1, 1 // no compacted entry stays in memory
 			})
 			eventually(t, "the cluster ID is in the log", func() bool { return nodes[1].Status().ClusterID != 0 })
 			c := dial(t, nodes[1].ClientAddr())
-			c.say("SET k old")
+			c.sendLines("SET k old")
 			c.expect("+OK")
-			deaf.Store(true)
+			dropping.Store(true)
 			write := nodes[1].replica.Status().LastIndex + 1
-			c.say("GET k", "SET k new")
+			c.sendLines("GET k", "SET k new")
 			eventually(t, "the followers have the write", func() bool {
 				return nodes[2].replica.Status().LastIndex >= write && nodes[3].replica.Status().LastIndex >= write
 			})
@@ -171,14 +171,14 @@ func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 			nodes[1].config.PeerTransport.Send(raft.Message{Kind: raft.MsgTimeoutNow, From: 1, To: 2, Term: status.Term})
 			eventually(t, "node 2 is the leader", func() bool { return nodes[2].Status().IsLeader() })
 			successor := dial(t, nodes[2].ClientAddr())
-			successor.say("SET x 1")
+			successor.sendLines("SET x 1")
 			successor.expect("+OK")
 			if via == "snapshot" {
 				if err := nodes[2].replica.Compact(t.Context()); err != nil {
 					t.Fatal(err)
 				}
 			}
-			deaf.Store(false)
+			dropping.Store(false)
 			if next, _ := c.r.Peek(1); via == "log" && string(next) != "-" { // on a slow host, the read times out
 				c.expect("$3", "old")
 			} else {
@@ -195,7 +195,7 @@ func TestEarlyRepliesAreBounded(t *testing.T) {
 	value := strings.Repeat("v", 10_000)
 	leader := startLeader(t, func(c *Config) { c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = limit, limit })
 	c := dial(t, leader.ClientAddr())
-	c.say("SET large "+value, "GET none")
+	c.sendLines("SET large "+value, "GET none")
 	c.expect("+OK", "$-1")
 	pipeline := []string{"SET x 1"}
 	for range reads {
@@ -204,7 +204,7 @@ func TestEarlyRepliesAreBounded(t *testing.T) {
 	pipeline = append(pipeline, "SET x 2")
 
 	release := blockApply(t, leader)
-	c.sayAndCommit(leader, 2, pipeline...) // the connection expects small replies
+	c.sendAndCommit(leader, 2, pipeline...) // the connection expects small replies
 	release()
 	c.expect("+OK")
 	for range reads {
@@ -217,9 +217,9 @@ func TestEarlyRepliesAreBounded(t *testing.T) {
 	c.expect("+OK")
 
 	for range 10 {
-		c.say("GET large")
+		c.sendLines("GET large")
 		c.expectBulk(value)
-		c.say(pipeline...)
+		c.sendLines(pipeline...)
 		c.expect("+OK")
 		for range reads {
 			c.expectBulk(value)
@@ -234,7 +234,7 @@ func TestEarlyRepliesAreBounded(t *testing.T) {
 func TestEarlyReplyIsRejectedWithoutMemory(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
 	c := dial(t, n.ClientAddr())
-	c.say("SET large "+strings.Repeat("v", 10_000), "SET small v")
+	c.sendLines("SET large "+strings.Repeat("v", 10_000), "SET small v")
 	c.expect("+OK", "+OK")
 	b := &readBatch{commands: n.commands, data: []byte("largesmall"), reads: []batchedRead{{end: 5}, {begin: 5, end: 10}}}
 	for _, test := range []struct {

@@ -28,7 +28,7 @@ func (c *conn) expectBulk(want string) {
 
 func (c *conn) openSession() (id string) {
 	c.t.Helper()
-	c.say("SESSION OPEN")
+	c.sendLines("SESSION OPEN")
 	line, err := c.r.ReadString('\n')
 	if err != nil || line[0] != ':' {
 		c.t.Fatalf("got %q, %v, want a session", line, err)
@@ -51,17 +51,17 @@ func TestRepliesAboveTheLimitsAreServed(t *testing.T) {
 			c.expect("+OK")
 			session := c.openSession()
 			for _, line := range []string{"GET k", "SESSION DO " + session + " 1 0 GET k"} {
-				c.say(line)
+				c.sendLines(line)
 				c.expectBulk(value)
 			}
-			c.say("MGET k none k")
+			c.sendLines("MGET k none k")
 			c.expect("*3")
 			c.expectBulk(value)
 			c.expect("$-1")
 			c.expectBulk(value)
 			c.sendArray("ECHO", value)
 			c.expectBulk(value)
-			c.say("SET k small GET")
+			c.sendLines("SET k small GET")
 			c.expectBulk(value)
 		})
 	}
@@ -77,7 +77,7 @@ func TestOmittedReplies(t *testing.T) {
 	session := c.openSession()
 	leader.commands.limited.LimitReplies(func() int { return 0 })
 
-	c.say("SET k other NX GET", "SESSION DO "+session+" 1 0 SET k other NX GET")
+	c.sendLines("SET k other NX GET", "SESSION DO "+session+" 1 0 SET k other NX GET")
 	c.expect("-"+kv.ReplyOmitted+notExecuted,
 		"-UNKNOWN no memory for the reply: send it again with the same sequence number")
 
@@ -85,7 +85,7 @@ func TestOmittedReplies(t *testing.T) {
 	served := leader.commands.served.Load()
 	begun := make(chan struct{})
 	leader.commands.limited.LimitReplies(func() int { <-begun; return 0 })
-	c.say("GET k", "SET k later", "PING", "PING")
+	c.sendLines("GET k", "SET k later", "PING", "PING")
 	eventually(t, "the pipeline has begun", func() bool { return leader.commands.served.Load() == served+4 })
 	close(begun)
 	c.expect("-"+kv.ReplyOmitted+notExecuted, "+OK", "+PONG", "+PONG")
@@ -119,9 +119,9 @@ func TestReadOnlyPipelineIsRepeatedInOrder(t *testing.T) {
 	session := c.openSession()
 
 	served := leader.commands.served.Load()
-	c.say("GET k", "GET flag", "EXISTS flag", "SESSION DO "+session+" 1 0 GET k", "SESSION DO 999999 1 0 GET flag", "PING")
+	c.sendLines("GET k", "GET flag", "EXISTS flag", "SESSION DO "+session+" 1 0 GET k", "SESSION DO 999999 1 0 GET flag", "PING")
 	eventually(t, "the reads are proposed", func() bool { return leader.commands.served.Load() == served+6 })
-	writer.say("SET flag set")
+	writer.sendLines("SET flag set")
 	writer.sendArray("SET", "k", later)
 	writer.expect("+OK", "+OK")
 	release()
@@ -139,7 +139,7 @@ func TestOldValueIsReserved(t *testing.T) {
 	value := strings.Repeat("v", 500_000)
 	leader, _ := leaderOf(startCluster(t, 3, nil))
 	c := dial(t, leader.ClientAddr())
-	c.say("SET k v GET") // the connection now expects small replies
+	c.sendLines("SET k v GET") // the connection now expects small replies
 	c.expect("$-1")
 	c.sendArray("SET", "k", value)
 	c.expect("+OK")
@@ -152,7 +152,7 @@ func TestOldValueIsReserved(t *testing.T) {
 		}
 		return 0
 	})
-	c.say("SET k v GET")
+	c.sendLines("SET k v GET")
 	c.expectBulk(value)
 	if got := <-reserved; got < int64(len(value)) {
 		t.Errorf("%d bytes were reserved before Apply, want at least %d", got, len(value))

@@ -43,7 +43,7 @@ var redisRows = map[string]string{
 	"cluster|keyslot": "3 [stale] 0 0 0 []",
 }
 
-func TestCommandTableIsThatOfRedis(t *testing.T) {
+func TestCommandTableMatchesRedis(t *testing.T) {
 	nodes := startCluster(t, 1, nil)
 	c := dial(t, nodes[1].ClientAddr())
 	for _, hello := range []string{"HELLO 2", "HELLO 3"} {
@@ -83,7 +83,7 @@ func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
 	if !slices.Contains(names, any("cluster|slots")) || !slices.Contains(names, any("get")) {
 		t.Errorf("COMMAND LIST: got %v", names)
 	}
-	for say, want := range map[string]string{
+	for command, want := range map[string]string{
 		"COMMAND INFO nosuch get|x":                "[<nil> <nil>]",
 		"COMMAND LIST FILTERBY PATTERN *get":       "[get mget config|get]",
 		"COMMAND LIST FILTERBY ACLCAT read":        "[]",
@@ -97,8 +97,8 @@ func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
 		"COMMAND GETKEYS NOSUCH a":                 "-ERR Invalid command specified",
 		"COMMAND DOCS nosuch echo":                 "[echo [summary Returns the argument group connection]]",
 	} {
-		if got := fmt.Sprint(inline(t, c, say)); got != want {
-			t.Errorf("%s: got %s, want %s", say, got, want)
+		if got := fmt.Sprint(inline(t, c, command)); got != want {
+			t.Errorf("%s: got %s, want %s", command, got, want)
 		}
 	}
 }
@@ -106,7 +106,7 @@ func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
 // inline sends an inline command, and returns its reply: an int, nil, a list, a string, or an error with its "-".
 func inline(t *testing.T, c *conn, command string) any {
 	t.Helper()
-	c.say(command)
+	c.sendLines(command)
 	reply, err := readReply(c.r)
 	if err != nil {
 		t.Fatalf("%s: %v", command, err)

@@ -33,7 +33,7 @@ func (c *conn) send(text string) {
 
 // Transactions are rejected without executing any of their commands, and the connection remains usable.
 func TestTransactionsExecuteNothing(t *testing.T) {
-	address := startAlone(t)
+	address := startInMemory(t)
 	for _, c := range []struct {
 		name     string
 		commands []string
@@ -63,8 +63,8 @@ func TestTransactionsExecuteNothing(t *testing.T) {
 	}
 }
 
-func TestTransactionOfGoRedis(t *testing.T) {
-	client := redis.NewClient(&redis.Options{Addr: startAlone(t), PoolSize: 1})
+func TestGoRedisTransactionIsAborted(t *testing.T) {
+	client := redis.NewClient(&redis.Options{Addr: startInMemory(t), PoolSize: 1})
 	defer func() { _ = client.Close() }()
 	ctx := context.Background()
 	for range 3 { // on the same connection
@@ -84,7 +84,7 @@ func TestTransactionOfGoRedis(t *testing.T) {
 
 // A command with too many keys gets a single error, and later commands on the connection are served.
 func TestHundredThousandKeysAreRefused(t *testing.T) {
-	client := dial(t, startAlone(t))
+	client := dial(t, startInMemory(t))
 	keys := strings.Repeat(" key:1", 100_000)
 	client.send(wire("SET key:1 v"))
 	client.expect("+OK")

@@ -30,9 +30,9 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 		t.Fatalf("the valid configuration: %v", err)
 	}
 	for _, c := range []struct {
-		name  string
-		spoil func(*Config)
-		want  []string
+		name   string
+		mutate func(*Config)
+		want   []string
 	}{
 		{"no nodes", func(c *Config) { c.Peers = nil }, []string{"peers: 0 nodes, want 1 to 15"}},
 		{"no id", func(c *Config) { c.Node = 0 }, []string{"node: 0, want at least 1"}},
@@ -87,7 +87,7 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			config := validConfig("d")
-			c.spoil(&config)
+			c.mutate(&config)
 			err := config.WithDefaults().Validate()
 			for _, want := range c.want {
 				if err == nil || !strings.Contains(err.Error(), want) {
@@ -99,7 +99,7 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 }
 
 // PeerListener replaces the peer address. Validate reports the options that conflict with it, before any disk access.
-func TestPeerListenerIsTheAddress(t *testing.T) {
+func TestPeerListenerReplacesPeerAddress(t *testing.T) {
 	l := listen(t)
 	defer func() { _ = l.Close() }()
 	c := Config{Node: 4, DataDir: "d", Join: true, PeerListener: l}.WithDefaults()
@@ -163,7 +163,7 @@ func TestConfigRoundTrips(t *testing.T) {
 	}
 }
 
-func TestConfigFileOfVersionOne(t *testing.T) {
+func TestConfigFileAcceptsVersionOne(t *testing.T) {
 	if c, err := ParseConfig([]byte("version: 1\nnode: 2\nheartbeat: 20ms\n")); err != nil || c.Node != 2 ||
 		c.Heartbeat != 20*time.Millisecond {
 		t.Errorf("got %+v, %v", c, err)
@@ -174,7 +174,7 @@ func TestConfigFileOfVersionOne(t *testing.T) {
 	}
 }
 
-func TestConfigFileFaultsAreOneLine(t *testing.T) {
+func TestConfigFileErrorsAreOneLine(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"unknown key", "node: 1\nhartbeat: 5ms\n", "hartbeat"},
 		{"wrong type", "node: one\n", "Config.Node"},
@@ -209,7 +209,7 @@ func TestDefaultDeadPeerTimeoutOutlastsALostSegment(t *testing.T) {
 	}
 }
 
-func TestTimesBecomeTicks(t *testing.T) {
+func TestDurationsAreRoundedToTicks(t *testing.T) {
 	c := validConfig("d")
 	c.TickInterval, c.Heartbeat = 10*time.Millisecond, 44*time.Millisecond
 	c.ElectionMin, c.ElectionMax = 100*time.Millisecond, 255*time.Millisecond
@@ -240,7 +240,7 @@ func TestLeaseIsBoundByTicks(t *testing.T) {
 	}
 }
 
-func TestStartRefusesTheFolderOfAnother(t *testing.T) {
+func TestStartRefusesDirectoryOfAnotherCluster(t *testing.T) {
 	dir := t.TempDir()
 	claim, err := storage.NewClaim(storage.Options{Dir: dir, Cluster: "other", Node: 1})
 	if err != nil {

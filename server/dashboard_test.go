@@ -73,7 +73,7 @@ func (s scrape) check(query, legend string) error {
 func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 	leader, _ := leaderOf(startCluster(t, 3, nil))
 	c := dial(t, leader.ClientAddr())
-	c.say("SET a 1", "SET b 2", "GET a")
+	c.sendLines("SET a 1", "SET b 2", "GET a")
 	c.expect("+OK", "+OK", "$1", "1")
 	_, text := fetch(t, leader, "/metrics")
 	for _, kind := range []string{"proposal", "read", "sync", "apply"} {

@@ -36,7 +36,7 @@ func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
 	own := c.Peers[c.Node]
 	c.Cluster, c.Sync, c.WALPrimeBytes, c.EnableFaults = "test", storage.SyncNone, storage.WALPrimeOff, true
 	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
-	c.ElectionMin, c.Client.RequestTimeout = time.Second, patience // no request times out
+	c.ElectionMin, c.Client.RequestTimeout = time.Second, waitLimit // no request times out
 	c.Logger = slog.New(slog.NewTextHandler(output, nil))
 	n, err := Start(c)
 	if err != nil {
@@ -80,7 +80,7 @@ func (s *stallClients) untilServedElsewhere(t *testing.T, nodes map[raft.NodeID]
 	for id, n := range nodes {
 		clients[id] = client(t, n)
 	}
-	for at, i, end := from, 0, time.Now().Add(patience); time.Now().Before(end); i++ {
+	for at, i, end := from, 0, time.Now().Add(waitLimit); time.Now().Before(end); i++ {
 		value := ""
 		if key != "cold" && i%2 == 1 {
 			value = fmt.Sprintf("%d-%d", time.Since(s.began), i)
@@ -94,7 +94,7 @@ func (s *stallClients) untilServedElsewhere(t *testing.T, nodes map[raft.NodeID]
 	}
 }
 
-func TestHungOperationOfALeaderHoldsNoClient(t *testing.T) {
+func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		rule               faultfs.Rule
@@ -144,7 +144,7 @@ func TestHungOperationOfALeaderHoldsNoClient(t *testing.T) {
 				!strings.Contains(text, "its disk is hung") || !strings.Contains(text, test.rule.Path) {
 				t.Errorf("/readyz = %d, %s", status, text)
 			}
-			if r := check.Linearizable(&check.History{Ops: clients.ops}, patience); r.Verdict != "ok" || r.Ops < 5 {
+			if r := check.Linearizable(&check.History{Ops: clients.ops}, waitLimit); r.Verdict != "ok" || r.Ops < 5 {
 				t.Errorf("got %+v", r)
 			}
 			leader.faults.Clear()

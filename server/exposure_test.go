@@ -25,7 +25,7 @@ func TestPlaintextOutsideOfLoopback(t *testing.T) {
 	faulty.EnableFaults = true
 	for name, test := range map[string]struct {
 		config  Config
-		faults  []string
+		errs    []string
 		exposed []string
 	}{
 		"tcp":             {base(TransportTCP, false), []string{`peer_listen: "0.0.0.0:7101", want a loopback`}, nil},
@@ -41,15 +41,15 @@ func TestPlaintextOutsideOfLoopback(t *testing.T) {
 			if err := test.config.Validate(); err != nil {
 				text = err.Error()
 			}
-			if got, want := strings.Count(text, "_listen"), len(test.faults); got != want || want == 0 && text != "" {
+			if got, want := strings.Count(text, "_listen"), len(test.errs); got != want || want == 0 && text != "" {
 				t.Errorf("got %d validation errors, want %d: %s", got, want, text)
 			}
-			for _, want := range test.faults {
+			for _, want := range test.errs {
 				if !strings.Contains(text, want) {
 					t.Errorf("got the errors %q, want one with %q", text, want)
 				}
 			}
-			if test.faults != nil {
+			if test.errs != nil {
 				return
 			}
 			exposed := test.config.exposures()
@@ -66,7 +66,7 @@ func TestPlaintextOutsideOfLoopback(t *testing.T) {
 }
 
 // The node has a plaintext peer outside of loopback.
-func TestInsecureNodeSaysSo(t *testing.T) {
+func TestInsecureNodeReportsItsExposure(t *testing.T) {
 	log := &lockedBuffer{}
 	c := Config{
 		Node: 1, DataDir: t.TempDir(), LogStorage: StorageMem, Insecure: true, PeerListen: "127.0.0.1:0",

@@ -11,7 +11,7 @@ import (
 )
 
 // Writes to /dev/full fail as on a full disk.
-func TestEventFileThatIsFullEndsTheNode(t *testing.T) {
+func TestEventFileWriteErrorStopsTheNode(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Symlink("/dev/full", filepath.Join(dir, EventsFile)); err != nil {
 		t.Fatal(err)
@@ -26,5 +26,5 @@ func TestEventFileThatIsFullEndsTheNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Abort() })
-	wantEnded(t, n, PartEvents, syscall.ENOSPC)
+	wantStorageFailure(t, n, PartEvents, syscall.ENOSPC)
 }

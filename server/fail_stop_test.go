@@ -28,12 +28,12 @@ func mustAdd(t *testing.T, n *Node, rules ...faultfs.Rule) {
 	}
 }
 
-// wantEnded waits for the node to stop, and checks that the cause is the storage error want in the given part.
-func wantEnded(t *testing.T, n *Node, part string, want error) {
+// wantStorageFailure waits for the node to stop, and checks that the cause is the storage error want in the given part.
+func wantStorageFailure(t *testing.T, n *Node, part string, want error) {
 	t.Helper()
 	select {
 	case <-n.Done():
-	case <-time.After(patience):
+	case <-time.After(waitLimit):
 		t.Fatal("the node did not stop")
 	}
 	err := n.Wait()
@@ -74,7 +74,7 @@ func compact(t *testing.T, n *Node) error {
 }
 
 // The first disk error stops the node, in any part of the storage, whether or not a client waits for the operation.
-func TestFirstErrorOfTheDiskEndsTheNode(t *testing.T) {
+func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 	createSnapshot := func(t *testing.T, n *Node) error {
 		t.Helper()
 		name := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 1}, Configuration: raft.NewConfiguration(1)}
@@ -106,7 +106,7 @@ func TestFirstErrorOfTheDiskEndsTheNode(t *testing.T) {
 		t.Run(what, func(t *testing.T) {
 			t.Parallel()
 			var log lockedBuffer
-			n := alone(t, func(c *Config) {
+			n := startSingle(t, func(c *Config) {
 				withFaults(c)
 				c.Logger = slog.New(slog.NewTextHandler(&log, nil))
 			})
@@ -118,7 +118,7 @@ func TestFirstErrorOfTheDiskEndsTheNode(t *testing.T) {
 			if err := c.do(t, n); err == nil {
 				t.Error("the operation succeeded despite the disk error")
 			}
-			wantEnded(t, n, c.part, c.want)
+			wantStorageFailure(t, n, c.part, c.want)
 			if rules := n.faults.Rules(); rules[0].Hits != 1 || rules[1].Matched != 0 {
 				t.Errorf("got %d errors and %d retries, want one error and no retry",
 					rules[0].Hits, rules[1].Matched)
@@ -136,20 +136,20 @@ func TestFirstErrorOfTheDiskEndsTheNode(t *testing.T) {
 }
 
 // The watermark is synced in the background, so no client waits for it.
-func TestErrorInTheBackgroundEndsTheNode(t *testing.T) {
-	n := alone(t, withFaults)
+func TestBackgroundDiskErrorStopsTheNode(t *testing.T) {
+	n := startSingle(t, withFaults)
 	mustAdd(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "WATERMARK", Action: faultfs.Error})
 	if err := set(t, n); err != nil {
 		t.Logf("set: %v", err) // may or may not fail
 	}
-	wantEnded(t, n, PartLog, syscall.EIO)
+	wantStorageFailure(t, n, PartLog, syscall.EIO)
 }
 
 // A hung disk operation does not prevent a failed node from stopping. Until it stops, the node reports itself
 // unhealthy.
-func TestHungDiskDoesNotKeepAFailedNode(t *testing.T) {
+func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 	t.Parallel()
-	n := alone(t, withFaults)
+	n := startSingle(t, withFaults)
 	if err := set(t, n); err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +179,7 @@ func TestHungDiskDoesNotKeepAFailedNode(t *testing.T) {
 			t.Errorf("/metrics lacks %s", want)
 		}
 	}
-	wantEnded(t, n, PartMachine, syscall.EIO)
+	wantStorageFailure(t, n, PartMachine, syscall.EIO)
 	if took := time.Since(began); took < failGrace/2 {
 		t.Errorf("the node stopped after %v, too early to have waited for the hung sync", took)
 	}
@@ -204,7 +204,7 @@ func TestHungDiskDoesNotKeepAFailedNode(t *testing.T) {
 	})
 }
 
-func TestFaultsFromTheStartEndIt(t *testing.T) {
+func TestConfiguredDiskFaultFailsStart(t *testing.T) {
 	network := listen(t)
 	defer func() { _ = network.Close() }()
 	c := Config{

@@ -37,8 +37,8 @@ func readFile(t *testing.T, name string) string {
 }
 
 // An error while writing the PEERS file stops the node, like any other disk error.
-func TestErrorOfWritingPeersEndsTheNode(t *testing.T) {
-	n := alone(t, nil)
+func TestPeersFileWriteErrorStopsTheNode(t *testing.T) {
+	n := startSingle(t, nil)
 	obstacle := filepath.Join(n.config.DataDir, "PEERS.tmp")
 	if err := os.MkdirAll(filepath.Join(obstacle, "full"), 0o755); err != nil {
 		t.Fatal(err)
@@ -53,7 +53,7 @@ func TestErrorOfWritingPeersEndsTheNode(t *testing.T) {
 	if err := n.gate.admitHandshake(by); err == nil {
 		t.Error("the failed write was retried")
 	}
-	wantEnded(t, n, PartPeers, syscall.ENOTEMPTY)
+	wantStorageFailure(t, n, PartPeers, syscall.ENOTEMPTY)
 	if list := n.gate.list(); len(list) > 0 {
 		t.Errorf("the peer is listed as refused: %+v", list)
 	}
@@ -63,8 +63,8 @@ func TestErrorOfWritingPeersEndsTheNode(t *testing.T) {
 }
 
 // Without PEERS, a node could not detect that a member was rolled back.
-func TestNodeWithoutItsPeersDoesNotStart(t *testing.T) {
-	n := alone(t, nil)
+func TestStartFailsWithoutPeersFile(t *testing.T) {
+	n := startSingle(t, nil)
 	config := n.Config()
 	if err := n.Stop(t.Context()); err != nil {
 		t.Fatal(err)
@@ -86,12 +86,12 @@ type stalledRecord struct {
 	entered, resume chan struct{}
 }
 
-func (r stalledRecord) Admit(node raft.NodeID, life storage.Life, member bool) error {
+func (r stalledRecord) Admit(node raft.NodeID, incarnation storage.Life, member bool) error {
 	if member {
 		r.entered <- struct{}{}
 		<-r.resume
 	}
-	return r.record.Admit(node, life, member)
+	return r.record.Admit(node, incarnation, member)
 }
 
 // The gate must respond while a write to PEERS hangs, because /status and /metrics query it.
@@ -102,9 +102,9 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 		}
 		return c
 	}
-	life := storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}
+	incarnation := storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}
 	for name, do := range map[string]func(*gate) error{
-		"handshake of a member":       func(g *gate) error { return g.admit(2, life) },
+		"handshake of a member":       func(g *gate) error { return g.admit(2, incarnation) },
 		"non-member becomes a member": func(g *gate) error { return g.follow(members(1, 2, 3)) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -114,7 +114,7 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if err := g.admit(3, life); err != nil {
+			if err := g.admit(3, incarnation); err != nil {
 				t.Fatal(err)
 			}
 			stalled := stalledRecord{record: g.incarnations, entered: make(chan struct{}), resume: make(chan struct{})}
@@ -125,12 +125,12 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 			answered := make(chan struct{})
 			go func() {
 				_ = g.list()
-				_ = g.admit(4, life) // a non-member, which is not written to disk
+				_ = g.admit(4, incarnation) // a non-member, which is not written to disk
 				close(answered)
 			}()
 			select {
 			case <-answered:
-			case <-time.After(patience):
+			case <-time.After(waitLimit):
 				t.Error("the gate is blocked")
 			}
 			close(stalled.resume)
@@ -142,7 +142,7 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 }
 
 // A node that becomes a member while it is being admitted as a non-member is recorded.
-func TestStrangerThatBecomesAMemberMeanwhileIsRecorded(t *testing.T) {
+func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
 	c := Config{Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}}, Logger: slog.New(slog.DiscardHandler)}
 	g, err := openGate(c)
 	if err != nil {
@@ -172,8 +172,8 @@ type joiningRecord struct {
 	join func()
 }
 
-func (r joiningRecord) Admit(node raft.NodeID, life storage.Life, member bool) error {
-	err := r.record.Admit(node, life, member)
+func (r joiningRecord) Admit(node raft.NodeID, incarnation storage.Life, member bool) error {
+	err := r.record.Admit(node, incarnation, member)
 	if !member {
 		r.join()
 	}
@@ -182,7 +182,7 @@ func (r joiningRecord) Admit(node raft.NodeID, life storage.Life, member bool) e
 
 // A leftover process of an old cluster dials a new cluster on the same ports. It presents a member's ID and then
 // refuses this node, so its handshake is only proposed. It must not displace the real member, which connects later.
-func TestWhoOnlyProposesIsNotRemembered(t *testing.T) {
+func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 	c := Config{
 		Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}, 3: {}}, Logger: slog.New(slog.DiscardHandler),
 	}

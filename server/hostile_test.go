@@ -34,8 +34,8 @@ func pick[T any](sample, all T) T {
 	return sample
 }
 
-// besieged is a cluster under light client load. The test owns its certificate authority.
-type besieged struct {
+// loadedCluster is a cluster under light client load. The test owns its certificate authority.
+type loadedCluster struct {
 	t         *testing.T
 	transport string
 	authority *identity.Authority
@@ -43,13 +43,13 @@ type besieged struct {
 	peers     map[raft.NodeID]Peer
 	leader    *Node
 	term      raft.Term
-	load      *pressure
+	load      *writeLoad
 }
 
-// besiege starts a three-node cluster and its load, and measures the latency before the attack.
-func besiege(t *testing.T, name string) *besieged {
+// startLoaded starts a three-node cluster and its load, and measures the latency before the attack.
+func startLoaded(t *testing.T, name string) *loadedCluster {
 	t.Helper()
-	b := &besieged{t: t, transport: name, nodes: map[raft.NodeID]*Node{}, peers: freshPeers(t, 1, 3)}
+	b := &loadedCluster{t: t, transport: name, nodes: map[raft.NodeID]*Node{}, peers: freshPeers(t, 1, 3)}
 	var err error
 	if b.authority, err = identity.NewAuthority("test"); err != nil {
 		t.Fatal(err)
@@ -64,14 +64,14 @@ func besiege(t *testing.T, name string) *besieged {
 		})
 	}
 	b.leader = awaitLeader(t, b.nodes)
-	b.load = press(t, b.leader.ClientAddr(), 4, 1)
+	b.load = startLoad(t, b.leader.ClientAddr(), 4, 1)
 	b.load.await(pick(200, 5000))
 	b.term = b.leader.Status().Raft.Term
-	b.load.next()
+	b.load.nextPhase()
 	return b
 }
 
-func (b *besieged) identity(id raft.NodeID) *identity.Identity {
+func (b *loadedCluster) identity(id raft.NodeID) *identity.Identity {
 	b.t.Helper()
 	issued, err := b.authority.Issue(id)
 	if err != nil {
@@ -81,7 +81,7 @@ func (b *besieged) identity(id raft.NodeID) *identity.Identity {
 }
 
 // describe returns the status of each node, one per line.
-func (b *besieged) describe() string {
+func (b *loadedCluster) describe() string {
 	var lines []string
 	for _, id := range slices.Sorted(maps.Keys(b.nodes)) {
 		line, err := json.Marshal(b.nodes[id].Status())
@@ -93,8 +93,8 @@ func (b *besieged) describe() string {
 	return strings.Join(lines, "\n")
 }
 
-// held stops the load, checks that the leader and term are unchanged, and adds a row to the results table.
-func (b *besieged) held(party, bound, measured string) {
+// checkStable stops the load, checks that the leader and term are unchanged, and adds a row to the results table.
+func (b *loadedCluster) checkStable(party, bound, measured string) {
 	b.t.Helper()
 	b.load.await(pick(50, 500))
 	b.load.end()
@@ -109,24 +109,24 @@ func (b *besieged) held(party, bound, measured string) {
 		fmt.Sprintf("commit p99 %v, before %v", during, before))
 }
 
-// pressure is a set of closed-loop clients that pipeline writes. They follow redirects, because an overloaded leader
+// writeLoad is a set of closed-loop clients that pipeline writes. They follow redirects, because an overloaded leader
 // may transfer its leadership.
-type pressure struct {
-	leader atomic.Pointer[string]
-	wg     sync.WaitGroup
-	stop   chan struct{}
-	once   sync.Once
-	acked  atomic.Int64
-	others atomic.Int64 // error replies
+type writeLoad struct {
+	leader       atomic.Pointer[string]
+	wg           sync.WaitGroup
+	stop         chan struct{}
+	once         sync.Once
+	acked        atomic.Int64
+	errorReplies atomic.Int64 // error replies
 
 	mu    sync.Mutex
 	times [2][]time.Duration // before and after next
 	phase int
 }
 
-func press(t *testing.T, address string, clients, pipeline int) *pressure {
+func startLoad(t *testing.T, address string, clients, pipeline int) *writeLoad {
 	t.Helper()
-	p := &pressure{stop: make(chan struct{})}
+	p := &writeLoad{stop: make(chan struct{})}
 	p.leader.Store(&address)
 	t.Cleanup(p.end)
 	for i := range clients {
@@ -145,7 +145,7 @@ func press(t *testing.T, address string, clients, pipeline int) *pressure {
 }
 
 // client sends writes on one connection until it fails or is redirected.
-func (p *pressure) client(address, key string, pipeline int) {
+func (p *writeLoad) client(address, key string, pipeline int) {
 	c, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {
 		time.Sleep(time.Millisecond)
@@ -161,7 +161,7 @@ func (p *pressure) client(address, key string, pipeline int) {
 		default:
 		}
 		begin := time.Now()
-		_ = c.SetDeadline(begin.Add(patience))
+		_ = c.SetDeadline(begin.Add(waitLimit))
 		if _, err := io.WriteString(c, requests); err != nil {
 			return
 		}
@@ -174,7 +174,7 @@ func (p *pressure) client(address, key string, pipeline int) {
 				p.acked.Add(1)
 				continue
 			}
-			p.others.Add(1)
+			p.errorReplies.Add(1)
 			if to := strings.Fields(line); len(to) == 3 && to[0] == "-MOVED" {
 				p.leader.Store(&to[2])
 				return
@@ -187,34 +187,34 @@ func (p *pressure) client(address, key string, pipeline int) {
 	}
 }
 
-func (p *pressure) await(answers int) {
+func (p *writeLoad) await(answers int) {
 	until := p.acked.Load() + int64(answers)
-	for end := time.Now().Add(2 * patience); p.acked.Load() < until && time.Now().Before(end); {
+	for end := time.Now().Add(2 * waitLimit); p.acked.Load() < until && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
 }
 
-// next begins the second phase.
-func (p *pressure) next() {
+// nextPhase begins the second phase.
+func (p *writeLoad) nextPhase() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.phase = 1
 }
 
-func (p *pressure) end() {
+func (p *writeLoad) end() {
 	p.once.Do(func() { close(p.stop) })
 	p.wg.Wait()
 }
 
 // rate returns the acknowledged writes per second over the given duration.
-func (p *pressure) rate(during time.Duration) float64 {
+func (p *writeLoad) rate(during time.Duration) float64 {
 	begin, before := time.Now(), p.acked.Load()
 	time.Sleep(during)
 	return float64(p.acked.Load()-before) / time.Since(begin).Seconds()
 }
 
 // latencies returns the p99 latency of each phase.
-func (p *pressure) latencies() (before, during time.Duration) {
+func (p *writeLoad) latencies() (before, during time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var out [2]time.Duration
@@ -228,7 +228,7 @@ func (p *pressure) latencies() (before, during time.Duration) {
 }
 
 // outsider returns a transport for a non-member that has a valid cluster certificate.
-func (b *besieged) outsider(id raft.NodeID) replica.Transport {
+func (b *loadedCluster) outsider(id raft.NodeID) replica.Transport {
 	b.t.Helper()
 	o := transport.Options{
 		Self: id, Cluster: "test", Identity: b.identity(id), Disk: 1, Nonce: 1, Peers: map[raft.NodeID]string{},
@@ -260,7 +260,7 @@ func overEncrypted(t *testing.T, test func(t *testing.T, name string)) {
 	}
 }
 
-func (b *besieged) refusals(reason transport.Refusal) uint64 {
+func (b *loadedCluster) refusals(reason transport.Refusal) uint64 {
 	total := uint64(0)
 	for _, n := range b.nodes {
 		if m := n.Status().Transport; m != nil {
@@ -271,9 +271,9 @@ func (b *besieged) refusals(reason transport.Refusal) uint64 {
 }
 
 // A non-member with a valid cluster certificate campaigns in the maximum term.
-func TestHostileVotesOfAnOutsider(t *testing.T) {
+func TestHostileVotesFromNonMember(t *testing.T) {
 	overEncrypted(t, func(t *testing.T, name string) {
-		b := besiege(t, name)
+		b := startLoaded(t, name)
 		const outsider raft.NodeID = 9
 		from := b.outsider(outsider)
 		sent, rounds := 0, pick(300, 20_000)
@@ -298,14 +298,14 @@ func TestHostileVotesOfAnOutsider(t *testing.T) {
 		if received() == 0 {
 			t.Error("nothing was received")
 		}
-		b.held("votes of an outsider, term 2^64-1", "terms and leader unchanged", fmt.Sprintf("%d messages", sent))
+		b.checkStable("votes of an outsider, term 2^64-1", "terms and leader unchanged", fmt.Sprintf("%d messages", sent))
 	})
 }
 
 // A removed member keeps campaigning. The members refuse its handshakes.
 func TestHostileRemovedMember(t *testing.T) {
 	overEncrypted(t, func(t *testing.T, name string) {
-		b := besiege(t, name)
+		b := startLoaded(t, name)
 		var removed raft.NodeID
 		for id, n := range b.nodes {
 			if n != b.leader {
@@ -323,10 +323,10 @@ func TestHostileRemovedMember(t *testing.T) {
 			programs = append(programs, b.outsider(removed))
 		}
 		begin, before := time.Now(), b.refusals(transport.RefusedRemoved)
-		met := func() bool { // connecting can be slow on a busy host
+		done := func() bool { // connecting can be slow on a busy host
 			return b.refusals(transport.RefusedRemoved) > before || time.Since(begin) > 10*time.Second
 		}
-		for rounds := 0; rounds < pick(200, 10_000) || !met(); rounds++ {
+		for rounds := 0; rounds < pick(200, 10_000) || !done(); rounds++ {
 			for _, p := range programs {
 				for to := range b.peers {
 					p.Send(raft.Message{Kind: raft.MsgVote, From: removed, To: to, Term: 1 << 40})
@@ -338,14 +338,14 @@ func TestHostileRemovedMember(t *testing.T) {
 		if refused == 0 {
 			t.Error("no node refused the removed member")
 		}
-		b.held("removed member floods votes", "refused, `removed`; terms and leader unchanged",
+		b.checkStable("removed member floods votes", "refused, `removed`; terms and leader unchanged",
 			fmt.Sprintf("%d refused in %v", refused, time.Since(begin).Round(100*time.Millisecond)))
 	})
 }
 
 // Unauthenticated peers connect to the leader's peer port and send nothing.
 func TestHostileIdleConnections(t *testing.T) {
-	b := besiege(t, TransportTLS)
+	b := startLoaded(t, TransportTLS)
 	var open []net.Conn
 	defer func() {
 		for _, c := range open {
@@ -355,7 +355,7 @@ func TestHostileIdleConnections(t *testing.T) {
 	total, failed := pick(300, 10_000), 0
 	target := b.peers[b.leader.Status().Node].Peer
 	for i := range total {
-		dialer := net.Dialer{Timeout: patience}
+		dialer := net.Dialer{Timeout: waitLimit}
 		if runtime.GOOS == "linux" { // a few hundred addresses
 			dialer.LocalAddr = &net.TCPAddr{IP: net.IPv4(127, 0, byte(1+i%4), byte(1+i%100))}
 		}
@@ -373,21 +373,21 @@ func TestHostileIdleConnections(t *testing.T) {
 	if m.GreetingsMost > 64 {
 		t.Errorf("got %d concurrent handshakes, want at most 64", m.GreetingsMost)
 	}
-	b.held("idle connections at the leader", "at most 64 handshakes; leader unchanged",
+	b.checkStable("idle connections at the leader", "at most 64 handshakes; leader unchanged",
 		fmt.Sprintf("%d opened, at most %d handshakes", total-failed, m.GreetingsMost))
 }
 
 // Clients offer ten times what the cluster can commit.
 func TestHostileClients(t *testing.T) {
-	b := besiege(t, TransportTLS)
+	b := startLoaded(t, TransportTLS)
 	b.load.end()
 	address := b.leader.ClientAddr()
-	usual := press(t, address, 16, 1)
+	usual := startLoad(t, address, 16, 1)
 	usual.await(100)
 	peak := usual.rate(pick(time.Second/2, 5*time.Second))
 	usual.end()
 
-	flood := press(t, address, 160, 16)
+	flood := startLoad(t, address, 160, 16)
 	flood.await(100)
 	goodput := flood.rate(pick(time.Second/2, time.Minute))
 	flood.end()
@@ -395,25 +395,25 @@ func TestHostileClients(t *testing.T) {
 	// The short version measures briefly, while other packages' tests run. It therefore checks only that the cluster
 	// serves clients during and after the overload. The full version also checks the rates.
 	begin := time.Now()
-	after, recovered := press(t, address, 16, 1), 0.0
-	for least := pick(0.1, 0.9); recovered < least*peak && time.Since(begin) < 2*patience; {
+	after, recovered := startLoad(t, address, 16, 1), 0.0
+	for minimum := pick(0.1, 0.9); recovered < minimum*peak && time.Since(begin) < 2*waitLimit; {
 		recovered = after.rate(100 * time.Millisecond)
 	}
 	took := time.Since(begin)
 	after.end()
 	measured := fmt.Sprintf("peak %.0f/s, goodput %.0f/s (%.0f %%), %d errors, recovered in %v",
-		peak, goodput, 100*goodput/peak, flood.others.Load(), took.Round(100*time.Millisecond))
-	if least := pick(0.1, 0.8); goodput < least*peak {
-		t.Errorf("%s: want %.0f %%", measured, 100*least)
+		peak, goodput, 100*goodput/peak, flood.errorReplies.Load(), took.Round(100*time.Millisecond))
+	if minimum := pick(0.1, 0.8); goodput < minimum*peak {
+		t.Errorf("%s: want %.0f %%", measured, 100*minimum)
 	}
-	if most := pick(patience, 5*time.Second); took > most {
-		t.Errorf("%s: want %v at most\n%s", measured, most, b.describe())
+	if maximum := pick(waitLimit, 5*time.Second); took > maximum {
+		t.Errorf("%s: want %v at most\n%s", measured, maximum, b.describe())
 	}
 	before := b.load.times[0]
-	b.load = press(t, address, 4, 1)
-	b.load.next()
+	b.load = startLoad(t, address, 4, 1)
+	b.load.nextPhase()
 	b.load.mu.Lock()
 	b.load.times[0] = before // the latencies from before the overload
 	b.load.mu.Unlock()
-	b.held("clients offer ten times the capacity", "goodput at least 80 %, recovery in 5 s", measured)
+	b.checkStable("clients offer ten times the capacity", "goodput at least 80 %, recovery in 5 s", measured)
 }

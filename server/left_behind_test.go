@@ -10,11 +10,11 @@ import (
 // One node of an old cluster keeps running while a new cluster with the same name starts on the same ports. The new
 // nodes cannot distinguish it from a member that reports them as wiped, so they quarantine themselves. Once the new
 // cluster is complete, they leave quarantine without a restart.
-func TestNodeLeftBehind(t *testing.T) {
+func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 	t.Parallel()
 	old, peers := startTCP(t, 3)
-	newestLife(t, old, 1, 1)
-	newestLife(t, old, 2, 1)
+	awaitIncarnation(t, old, 1, 1)
+	awaitIncarnation(t, old, 2, 1)
 	start := func(id raft.NodeID) *Node { return onTCP(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers}) }
 	nodes := map[raft.NodeID]*Node{}
 	for _, id := range []raft.NodeID{1, 2} {

@@ -24,7 +24,7 @@ func linkRulesOf(t *testing.T, text string) []linkfaults.RuleState {
 }
 
 func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
-	n := alone(t, func(c *Config) {
+	n := startSingle(t, func(c *Config) {
 		overTCP(c)
 		c.LinkFaults = []linkfaults.Rule{{
 			Name: "arm", Direction: linkfaults.Out, Action: linkfaults.Delay, Delay: linkfaults.Duration(5e6),
@@ -70,14 +70,14 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 	}
 }
 
-func TestNoLinkFaultsUnlessEnabledAndThere(t *testing.T) {
+func TestLinkFaultsNeedFlagAndTransportSupport(t *testing.T) {
 	body := `{"rules":[{"direction":"both","action":"cut"}]}`
-	off := alone(t, func(c *Config) { overTCP(c); c.EnableFaults = false })
+	off := startSingle(t, func(c *Config) { overTCP(c); c.EnableFaults = false })
 	if status, text := adminCall(t, off, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
 		!strings.Contains(text, "--enable-faults") || off.links != nil {
 		t.Errorf("without the flag: %d, %s", status, text)
 	}
-	inMemory := alone(t, withFaults)
+	inMemory := startSingle(t, withFaults)
 	if status, text := adminCall(t, inMemory, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
 		!strings.Contains(text, "transport mem does not support link faults") {
 		t.Errorf("in memory: %d, %s", status, text)

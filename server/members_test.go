@@ -33,7 +33,7 @@ func onTCP(t *testing.T, c Config) *Node {
 	t.Helper()
 	c.Cluster, c.Sync, c.Machine = "test", storage.SyncNone, cmp.Or(c.Machine, MachineMem)
 	c.ElectionMin, c.Heartbeat = 300*time.Millisecond, 30*time.Millisecond // tolerates a busy host
-	c.Client.RequestTimeout = patience
+	c.Client.RequestTimeout = waitLimit
 	own := c.Peers[c.Node]
 	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
 	var n *Node
@@ -57,7 +57,7 @@ func freshPeers(t *testing.T, from, to raft.NodeID) map[raft.NodeID]Peer {
 	for id := from; id <= to; id++ {
 		var addresses [3]string
 		for i := range addresses {
-			l := listenBelow(t)
+			l := listenLowPort(t)
 			addresses[i] = l.Addr().String()
 			defer func() { _ = l.Close() }() // keeps all ports open until the return, so that they are distinct
 		}
@@ -66,14 +66,14 @@ func freshPeers(t *testing.T, from, to raft.NodeID) map[raft.NodeID]Peer {
 	return peers
 }
 
-// listenBelow takes the ports in this order, so that parallel tests never get the port of a stopped node.
+// listenLowPort takes the ports in this order, so that parallel tests never get the port of a stopped node.
 var (
 	portOrder = rand.Perm(4000)
 	portsUsed atomic.Int64
 )
 
-// listenBelow listens on a port below the ephemeral range, so that no outgoing connection takes it later.
-func listenBelow(t *testing.T) net.Listener {
+// listenLowPort listens on a port below the ephemeral range, so that no outgoing connection takes it later.
+func listenLowPort(t *testing.T) net.Listener {
 	t.Helper()
 	for range 1000 {
 		port := 6000 + portOrder[int(portsUsed.Add(1))%len(portOrder)]
@@ -104,8 +104,8 @@ func awaitLeader(t *testing.T, nodes map[raft.NodeID]*Node) (leader *Node) {
 	return leader
 }
 
-// ask posts body to an admin port. It decodes a 200 response into into, and returns any other as an AdminError.
-func ask(t *testing.T, address, path string, body, into any) error {
+// postJSON posts body to an admin port. It decodes a 200 response into into, and returns any other as an AdminError.
+func postJSON(t *testing.T, address, path string, body, into any) error {
 	t.Helper()
 	text, err := json.Marshal(body)
 	if err != nil {
@@ -138,7 +138,7 @@ func change(t *testing.T, nodes map[raft.NodeID]*Node, changes ...MemberChange) 
 	t.Helper()
 	var answer MembersAnswer
 	eventually(t, fmt.Sprint(changes), func() bool {
-		err := ask(t, awaitLeader(t, nodes).AdminAddr(), "/members", MembersRequest{Changes: changes}, &answer)
+		err := postJSON(t, awaitLeader(t, nodes).AdminAddr(), "/members", MembersRequest{Changes: changes}, &answer)
 		var refused AdminError
 		if errors.As(err, &refused) && (refused.Code == CodeNotLeader || refused.Code == CodeNotCaughtUp ||
 			refused.Code == CodeTermNotCommitted || refused.Code == CodeTransferring) {
@@ -160,7 +160,7 @@ type writer struct {
 	next      atomic.Int64
 	mu        sync.Mutex
 	acked     []int64
-	gap       time.Duration // the longest time without an acknowledgement
+	outage    time.Duration // the longest time without an acknowledgement
 	last      time.Time
 }
 
@@ -200,7 +200,7 @@ func (w *writer) run(ctx context.Context) {
 		}
 		n := w.next.Add(1)
 		fmt.Fprintf(c, "SET n%d %d\r\n", n, n)
-		_ = c.SetReadDeadline(time.Now().Add(patience))
+		_ = c.SetReadDeadline(time.Now().Add(waitLimit))
 		line, err := r.ReadString('\n')
 		if line == "+OK\r\n" {
 			w.ack(n)
@@ -232,7 +232,7 @@ func (w *writer) ack(n int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.acked = append(w.acked, n)
-	w.gap = max(w.gap, time.Since(w.last))
+	w.outage = max(w.outage, time.Since(w.last))
 	w.last = time.Now()
 }
 
@@ -267,9 +267,9 @@ func (w *writer) end(t *testing.T, node *Node) {
 func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 	nodes, peers := startTCP(t, 3)
 	more := freshPeers(t, 4, 6)
-	everybody := maps.Clone(peers)
-	maps.Copy(everybody, more)
-	w := startWriter(t, everybody, 4)
+	allPeers := maps.Clone(peers)
+	maps.Copy(allPeers, more)
+	w := startWriter(t, allPeers, 4)
 	for id, p := range more {
 		nodes[id] = onTCP(t, Config{Node: id, DataDir: t.TempDir(), Join: true, Peers: map[raft.NodeID]Peer{id: p}})
 		s := nodes[id].Status()
@@ -307,16 +307,16 @@ func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 		}
 		return true
 	})
-	findsTheOthers(t, old, leader)
-	if err := ask(t, leader.AdminAddr(), "/members", MembersRequest{Changes: []MemberChange{
+	checkRemovedNodesRedirect(t, old, leader)
+	if err := postJSON(t, leader.AdminAddr(), "/members", MembersRequest{Changes: []MemberChange{
 		{Op: "add", ID: 2, Peer: peers[2]},
 	}}, nil); err == nil || !strings.Contains(err.Error(), "id was already used") {
 		t.Errorf("reused ID: got %v", err)
 	}
 }
 
-// findsTheOthers checks that a client that knows only removed nodes is redirected to the cluster.
-func findsTheOthers(t *testing.T, removed map[raft.NodeID]*Node, leader *Node) {
+// checkRemovedNodesRedirect checks that a client that knows only removed nodes is redirected to the cluster.
+func checkRemovedNodesRedirect(t *testing.T, removed map[raft.NodeID]*Node, leader *Node) {
 	t.Helper()
 	var known []string
 	for id, n := range removed {
@@ -325,7 +325,7 @@ func findsTheOthers(t *testing.T, removed map[raft.NodeID]*Node, leader *Node) {
 		eventually(t, fmt.Sprintf("removed node %d redirects to several voters", id), func() bool {
 			c := dial(t, n.ClientAddr())
 			defer func() { _ = c.Close() }()
-			c.say("GET k")
+			c.sendLines("GET k")
 			line, err := c.r.ReadString('\n')
 			if err != nil {
 				t.Fatal(err)
@@ -385,11 +385,11 @@ func TestJoinsBySnapshot(t *testing.T) {
 			nodes := map[raft.NodeID]*Node{1: start(1, dirs[0])}
 			c := dial(t, awaitLeader(t, nodes).ClientAddr())
 			for range 100 {
-				c.say("SET k v")
+				c.sendLines("SET k v")
 				c.expect("+OK")
 			}
 			var compacted SnapshotAnswer
-			err := ask(t, nodes[1].AdminAddr(), "/snapshot", struct{}{}, &compacted)
+			err := postJSON(t, nodes[1].AdminAddr(), "/snapshot", struct{}{}, &compacted)
 			if err != nil || compacted.FirstIndex < 100 {
 				t.Fatalf("snapshot: got %+v, %v", compacted, err)
 			}
@@ -467,7 +467,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 }
 
 // A leader that is stopped transfers its leadership, so writes resume long before an election timeout.
-func TestStoppedLeaderHandsOver(t *testing.T) {
+func TestStoppedLeaderTransfersLeadership(t *testing.T) {
 	const electionMin = 20 * time.Second
 	nodes := startCluster(t, 3, func(c *Config) { c.ElectionMin = electionMin })
 	peers := map[raft.NodeID]Peer{}
@@ -483,10 +483,10 @@ func TestStoppedLeaderHandsOver(t *testing.T) {
 	delete(nodes, leader.config.Node)
 	w.awaitMore(t, 50)
 	w.mu.Lock()
-	gap := w.gap
+	outage := w.outage
 	w.mu.Unlock()
-	if gap > electionMin/3 {
-		t.Errorf("got an outage of %v, want far less than the minimum election timeout %v", gap, electionMin)
+	if outage > electionMin/3 {
+		t.Errorf("got an outage of %v, want far less than the minimum election timeout %v", outage, electionMin)
 	}
 	w.end(t, awaitLeader(t, nodes))
 }
@@ -517,7 +517,7 @@ func TestAdminRefusals(t *testing.T) {
 		{leader, "/transfer", TransferRequest{To: 9}, "not_member", "not a member"},
 		{leader, "/transfer", TransferRequest{To: leader.config.Node}, "not_voter", "it is already the leader"},
 	} {
-		err := ask(t, c.node.AdminAddr(), c.path, c.body, nil)
+		err := postJSON(t, c.node.AdminAddr(), c.path, c.body, nil)
 		var refused AdminError
 		if !errors.As(err, &refused) || refused.Code != c.code || !strings.Contains(refused.Err, c.want) ||
 			refused.Leader != leader.config.Node {
@@ -539,17 +539,17 @@ func TestTransferAndSnapshotOnDemand(t *testing.T) {
 	leader, follower := leaderOf(nodes)
 	c := dial(t, leader.ClientAddr())
 	for range 20 {
-		c.say("INCR n")
+		c.sendLines("INCR n")
 	}
 	for i := range 20 {
 		c.expect(fmt.Sprintf(":%d", i+1))
 	}
 	var compacted SnapshotAnswer
-	if err := ask(t, leader.AdminAddr(), "/snapshot", struct{}{}, &compacted); err != nil || compacted.FirstIndex < 20 {
+	if err := postJSON(t, leader.AdminAddr(), "/snapshot", struct{}{}, &compacted); err != nil || compacted.FirstIndex < 20 {
 		t.Errorf("snapshot: got %+v, %v", compacted, err)
 	}
 	var now MembersAnswer
-	if err := ask(t, leader.AdminAddr(), "/transfer", TransferRequest{To: follower.config.Node}, &now); err != nil {
+	if err := postJSON(t, leader.AdminAddr(), "/transfer", TransferRequest{To: follower.config.Node}, &now); err != nil {
 		t.Fatal(err)
 	}
 	if now.Leader != follower.config.Node {

@@ -34,7 +34,7 @@ func TestUnusableAddressesAreRefused(t *testing.T) {
 		{with(func(p *Peer) { p.Client = peers[1].Admin }), "is an address of node 1"},
 		{with(func(p *Peer) { p.Client = p.Peer }), "is an address of node 2"},
 	} {
-		err := ask(t, nodes[1].AdminAddr(), "/members",
+		err := postJSON(t, nodes[1].AdminAddr(), "/members",
 			MembersRequest{Changes: []MemberChange{{Op: "add", ID: 2, Peer: c.peer}}}, nil)
 		var refused AdminError
 		if !errors.As(err, &refused) || refused.Code != codeBadRequest || !strings.Contains(refused.Err, c.want) {
@@ -80,8 +80,8 @@ func TestDiskIsRecordedWhenANodeBecomesAMember(t *testing.T) {
 	g := open()
 	admit := func(node raft.NodeID, disk uint64, want error) {
 		t.Helper()
-		life := storage.Life{Disk: disk, Incarnation: 1, Nonce: disk}
-		if err := g.admit(node, life); !errors.Is(err, want) {
+		incarnation := storage.Life{Disk: disk, Incarnation: 1, Nonce: disk}
+		if err := g.admit(node, incarnation); !errors.Is(err, want) {
 			t.Errorf("node %d with disk %d: got %v, want %v", node, disk, err, want)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 // Prometheus corrects a rate for restarts only if the metric is a counter. A few counters lack the suffix _total,
 // because their names were released before they had types.
-func TestMetricsThatCountAreCounters(t *testing.T) {
+func TestMetricTypesMatchTheirNames(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
 	status, text := adminCall(t, n, http.MethodGet, "/metrics", "")
 	if status != http.StatusOK {

@@ -24,10 +24,10 @@ import (
 	transportmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-const patience = time.Minute
+const waitLimit = time.Minute
 
 // startCluster starts n in-memory nodes in this process, and returns them once all are ready. The election timeout is
-// long, so that the leader is stable on a busy host. Tests that need a failover pass soonElected.
+// long, so that the leader is stable on a busy host. Tests that need a failover pass fastElections.
 func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*Node {
 	t.Helper()
 	network, links := transportmem.NewNetwork(), map[raft.NodeID]*transportmem.Transport{}
@@ -47,7 +47,7 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 			LogStorage: StorageMem, ClientListener: clients[id], AdminListener: listen(t),
 			ElectionMin: 5 * time.Second, WALPrimeBytes: race.WALPrimeBytesSmall,
 		}
-		c.Client.RequestTimeout = patience
+		c.Client.RequestTimeout = waitLimit
 		if n == 1 { // a single node needs no stable leader
 			c.Heartbeat, c.ElectionMin = 10*time.Millisecond, 20*time.Millisecond
 		}
@@ -76,7 +76,7 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 	return nodes
 }
 
-func soonElected(c *Config) { c.ElectionMin = 600 * time.Millisecond }
+func fastElections(c *Config) { c.ElectionMin = 600 * time.Millisecond }
 
 // elect makes node 1 campaign without waiting for an election timeout. It sends MsgTimeoutNow from node 2, as in a
 // leadership transfer.
@@ -114,9 +114,9 @@ func listen(t *testing.T) net.Listener {
 
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for end := time.Now().Add(patience); !ok(); time.Sleep(2 * time.Millisecond) {
+	for end := time.Now().Add(waitLimit); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("timed out after %v waiting for: %s", patience, what)
+			t.Fatalf("timed out after %v waiting for: %s", waitLimit, what)
 		}
 	}
 }
@@ -146,13 +146,13 @@ func dial(t *testing.T, address string) *conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	if err := c.SetDeadline(time.Now().Add(patience)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(waitLimit)); err != nil {
 		t.Fatal(err)
 	}
 	return &conn{t: t, Conn: c, r: bufio.NewReader(c)}
 }
 
-func (c *conn) say(lines ...string) {
+func (c *conn) sendLines(lines ...string) {
 	c.t.Helper()
 	if _, err := io.WriteString(c, strings.Join(lines, "\r\n")+"\r\n"); err != nil {
 		c.t.Fatal(err)
@@ -173,7 +173,7 @@ func TestCommands(t *testing.T) {
 	nodes := startCluster(t, 1, func(c *Config) { c.Client.ValueBytesMax, c.Client.KeyBytesMax = 1000, 20 })
 	c := dial(t, nodes[1].ClientAddr())
 	long, key := strings.Repeat("v", 1001), strings.Repeat("k", 21)
-	for _, row := range []struct{ say, want string }{
+	for _, row := range []struct{ command, want string }{
 		{"PING", "+PONG"}, {"ping hi", "$2|hi"}, {"ECHO x", "$1|x"}, {"SELECT 0", "+OK"},
 		{"SELECT 1", "-ERR SELECT is not allowed in cluster mode"},
 		{"GET a", "$-1"}, {"SET a 1", "+OK"}, {"get a", "$1|1"}, {"SET a 2 NX", "$-1"}, {"SET a 2 XX", "+OK"},
@@ -197,7 +197,7 @@ func TestCommands(t *testing.T) {
 		{"CLIENT NOSUCH x", "-ERR unknown subcommand 'NOSUCH' of client"},
 		{"HELLO 4", "-NOPROTO unsupported protocol version"}, {"QUIT", "+OK"},
 	} {
-		c.say(row.say)
+		c.sendLines(row.command)
 		c.expect(strings.Split(row.want, "|")...)
 	}
 	if _, err := c.r.ReadByte(); !errors.Is(err, io.EOF) {
@@ -208,10 +208,10 @@ func TestCommands(t *testing.T) {
 func TestRESP3(t *testing.T) {
 	nodes := startCluster(t, 1, nil)
 	c := dial(t, nodes[1].ClientAddr())
-	c.say("HELLO 3")
+	c.sendLines("HELLO 3")
 	c.expect("%7", "$6", "server", "$8", "raftmark", "$7", "version", "$5", redisVersion, "$5", "proto", ":3",
 		"$2", "id", ":1", "$4", "mode", "$7", "cluster", "$4", "role", "$6", "master", "$7", "modules", "*0")
-	c.say("CLIENT GETNAME", "GET nothing", "MGET nothing", "CONFIG GET save")
+	c.sendLines("CLIENT GETNAME", "GET nothing", "MGET nothing", "CONFIG GET save")
 	c.expect("_", "_", "*1", "_", "%1", "$4", "save", "$0", "")
 }
 
@@ -239,11 +239,11 @@ func TestFollowerRedirectsAndClusterClientFollows(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, follower := leaderOf(nodes)
 	c := dial(t, follower.ClientAddr())
-	c.say("GET foo", "SET foo bar", "PING")
+	c.sendLines("GET foo", "SET foo bar", "PING")
 	moved := "-MOVED 12182 " + leader.ClientAddr()
 	c.expect(moved, moved, "+PONG")
 
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
 	defer cancel()
 	client := redis.NewClusterClient(&redis.ClusterOptions{Addrs: []string{follower.ClientAddr()}})
 	defer func() { _ = client.Close() }()
@@ -301,7 +301,7 @@ func checkDescriptions(t *testing.T, leader, follower *Node) {
 }
 
 func TestNoLeader(t *testing.T) {
-	nodes := startCluster(t, 3, soonElected)
+	nodes := startCluster(t, 3, fastElections)
 	leader, follower := leaderOf(nodes)
 	for _, n := range nodes {
 		if n != follower {
@@ -313,7 +313,7 @@ func TestNoLeader(t *testing.T) {
 	_ = leader
 	eventually(t, "the survivor knows no leader", func() bool { return follower.Status().Raft.Leader == raft.None })
 	c := dial(t, follower.ClientAddr())
-	c.say("GET foo", "CLUSTER SLOTS")
+	c.sendLines("GET foo", "CLUSTER SLOTS")
 	c.expect("-CLUSTERDOWN no leader"+notExecuted, "-CLUSTERDOWN no leader")
 	if code, _ := fetch(t, follower, "/readyz"); code != http.StatusServiceUnavailable {
 		t.Errorf("/readyz: got %d, want %d", code, http.StatusServiceUnavailable)
@@ -366,7 +366,7 @@ func TestAdminPort(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, follower := leaderOf(nodes)
 	c := dial(t, leader.ClientAddr())
-	c.say("SET k v")
+	c.sendLines("SET k v")
 	c.expect("+OK")
 	for path, want := range map[string]string{
 		"/healthz": "ok", "/readyz": "ok", "/metrics": "\nraftmark_raft_is_leader 1\n", "/debug/pprof/": "goroutine",
@@ -450,9 +450,9 @@ func TestEventsAreRecorded(t *testing.T) {
 func TestStopIsGraceful(t *testing.T) {
 	nodes := startCluster(t, 1, nil)
 	c := dial(t, nodes[1].ClientAddr())
-	c.say("SET k v")
+	c.sendLines("SET k v")
 	c.expect("+OK")
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
 	defer cancel()
 	if err := nodes[1].Stop(ctx); err != nil {
 		t.Errorf("Stop: %v", err)

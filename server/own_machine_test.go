@@ -18,32 +18,32 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// tally is a custom state machine that counts commands.
-type tally struct{ n int }
+// countMachine is a custom state machine that counts commands.
+type countMachine struct{ n int }
 
-func (c *tally) Apply([]byte) []byte   { c.n++; return fmt.Append(nil, c.n) }
-func (c *tally) Save() ([]byte, error) { return fmt.Append(nil, c.n), nil }
-func (c *tally) Load(saved []byte) error {
+func (c *countMachine) Apply([]byte) []byte   { c.n++; return fmt.Append(nil, c.n) }
+func (c *countMachine) Save() ([]byte, error) { return fmt.Append(nil, c.n), nil }
+func (c *countMachine) Load(saved []byte) error {
 	_, err := fmt.Sscan(string(saved), &c.n)
 	return err
 }
 
-// lone returns the configuration of a single-node cluster. If own is set, it uses tally as the state machine.
-func lone(dir string, own bool) Config {
+// oneNode returns the configuration of a single-node cluster. If own is set, it uses tally as the state machine.
+func oneNode(dir string, custom bool) Config {
 	c := Config{
 		Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}}, WALPrimeBytes: storage.WALPrimeOff,
 	}
-	if own {
-		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &tally{}) }
+	if custom {
+		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &countMachine{}) }
 	}
 	return c
 }
 
-func TestOwnMachineOutlivesANode(t *testing.T) {
+func TestCustomStateMachineSurvivesRestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	for life := range 3 {
-		c := lone(dir, true)
+	for run := range 3 {
+		c := oneNode(dir, true)
 		c.AdminListener = listen(t)
 		n, err := Start(c)
 		if err != nil {
@@ -51,8 +51,8 @@ func TestOwnMachineOutlivesANode(t *testing.T) {
 		}
 		awaitRead(t, n.Replica())
 		result, err := n.Replica().ProposeWait(t.Context(), []byte("count"))
-		if want := fmt.Sprint(life + 1); err != nil || string(result) != want {
-			t.Errorf("incarnation %d: got %q, %v, want %s", life, result, err, want)
+		if want := fmt.Sprint(run + 1); err != nil || string(result) != want {
+			t.Errorf("incarnation %d: got %q, %v, want %s", run, result, err, want)
 		}
 		if got, want := fmt.Sprint(n.Status()), `"transport":{"Lanes":`; !strings.Contains(got, want) {
 			t.Errorf("got the status %s, want it to contain %s", got, want)
@@ -73,10 +73,10 @@ func TestOwnMachineOutlivesANode(t *testing.T) {
 }
 
 // Another kind of state machine would misinterpret the commands in the log, and miss the compacted ones.
-func TestDataFolderKeepsItsKindOfMachine(t *testing.T) {
-	for _, own := range []bool{true, false} {
+func TestStartRefusesAnotherKindOfStateMachine(t *testing.T) {
+	for _, custom := range []bool{true, false} {
 		dir := t.TempDir()
-		n, err := Start(lone(dir, own))
+		n, err := Start(oneNode(dir, custom))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -84,19 +84,19 @@ func TestDataFolderKeepsItsKindOfMachine(t *testing.T) {
 			t.Error(err)
 		}
 		want := "belongs to a node with the state machine of package kv"
-		if own {
+		if custom {
 			want = "belongs to a node with a program's own state machine"
 		}
-		if _, err := Start(lone(dir, !own)); !IsConfig(err) || !strings.Contains(err.Error(), want) {
-			t.Errorf("switch of the state machine (custom first: %v): got %v, want %q", own, err, want)
+		if _, err := Start(oneNode(dir, !custom)); !IsConfig(err) || !strings.Contains(err.Error(), want) {
+			t.Errorf("switch of the state machine (custom first: %v): got %v, want %q", custom, err, want)
 		}
 	}
 }
 
 // State saved by a newer version is refused before anything is written, so that version can still use the directory.
-func TestOwnMachineOfTheFutureIsLeftAlone(t *testing.T) {
+func TestNewerCustomStateIsRefusedUnchanged(t *testing.T) {
 	dir := t.TempDir()
-	n, err := Start(lone(dir, true))
+	n, err := Start(oneNode(dir, true))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,7 +108,7 @@ func TestOwnMachineOfTheFutureIsLeftAlone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Start(lone(dir, true)); !errors.Is(err, storage.ErrFormat) {
+	if _, err := Start(oneNode(dir, true)); !errors.Is(err, storage.ErrFormat) {
 		t.Errorf("got %v, want %v", err, storage.ErrFormat)
 	}
 	if after, err := os.ReadFile(incarnations); err != nil || !bytes.Equal(after, before) {
@@ -116,13 +116,13 @@ func TestOwnMachineOfTheFutureIsLeftAlone(t *testing.T) {
 	}
 }
 
-func TestOwnMachineThatDoesNotOpen(t *testing.T) {
+func TestStartReportsOpenMachineFailure(t *testing.T) {
 	broken := errors.New("broken")
 	for _, c := range []struct {
 		err  error
 		want string
 	}{{broken, "open state machine: broken"}, {nil, "Config.OpenMachine returned nil"}} {
-		config := lone(t.TempDir(), true)
+		config := oneNode(t.TempDir(), true)
 		config.OpenMachine = func(string) (replica.Machine, error) { return nil, c.err }
 		if _, err := Start(config); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want %q", err, c.want)
@@ -130,8 +130,8 @@ func TestOwnMachineThatDoesNotOpen(t *testing.T) {
 	}
 }
 
-func TestWhatAnOwnMachineExcludes(t *testing.T) {
-	c := lone("data", true)
+func TestCustomStateMachineRejectsConflictingSettings(t *testing.T) {
+	c := oneNode("data", true)
 	c.Machine, c.LogStorage, c.ClientListen = MachineMem, StorageMem, "127.0.0.1:7001"
 	err := c.WithDefaults().Validate()
 	for _, want := range []string{
@@ -144,20 +144,20 @@ func TestWhatAnOwnMachineExcludes(t *testing.T) {
 }
 
 // A node that starts after the log was compacted receives the state as a snapshot.
-func TestOwnMachineGetsASnapshot(t *testing.T) {
+func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 	t.Parallel()
 	peers, listeners := map[raft.NodeID]Peer{}, map[raft.NodeID]net.Listener{}
 	for id := raft.NodeID(1); id <= 3; id++ {
 		listeners[id] = listen(t)
 		peers[id] = Peer{Peer: listeners[id].Addr().String()}
 	}
-	states := map[raft.NodeID]*tally{}
+	states := map[raft.NodeID]*countMachine{}
 	start := func(id raft.NodeID) *replica.Replica {
-		c := lone(t.TempDir(), true)
+		c := oneNode(t.TempDir(), true)
 		c.Node, c.Peers, c.PeerListener, c.Raft.SnapshotKeepEntries = id, peers, listeners[id], replica.SnapshotKeepNone
 		c.Raft.TailBytesMax = 1 << 10 // otherwise the leader would send the entries from memory
 		c.OpenMachine = func(dir string) (replica.Machine, error) {
-			states[id] = &tally{}
+			states[id] = &countMachine{}
 			return statemachine.Open(dir, states[id])
 		}
 		n, err := Start(c)
@@ -168,7 +168,7 @@ func TestOwnMachineGetsASnapshot(t *testing.T) {
 		return n.Replica()
 	}
 	early := []*replica.Replica{start(1), start(2)}
-	large, deadline := make([]byte, 1<<20), time.Now().Add(patience)
+	large, deadline := make([]byte, 1<<20), time.Now().Add(waitLimit)
 	for done := 0; done < 5; {
 		for _, r := range early {
 			if _, err := r.ProposeWait(t.Context(), large); err == nil {
@@ -195,7 +195,7 @@ func TestOwnMachineGetsASnapshot(t *testing.T) {
 // awaitRead waits until the replica has applied all committed entries.
 func awaitRead(t *testing.T, r *replica.Replica) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; {
+	for deadline := time.Now().Add(waitLimit); ; {
 		_, err := r.ReadIndex(t.Context())
 		if err == nil {
 			return

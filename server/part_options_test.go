@@ -7,13 +7,13 @@ import (
 	"time"
 )
 
-// TestSettingsReachTheirParts gives each limit a distinct value, and looks for it in the components' options. A setting
+// TestSettingsReachComponentOptions gives each limit a distinct value, and looks for it in the components' options. A setting
 // that is not passed on would have no effect.
-func TestSettingsReachTheirParts(t *testing.T) {
+func TestSettingsReachComponentOptions(t *testing.T) {
 	c := validConfig("d").WithDefaults()
 	own := []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"} // the node enforces these itself
-	numbered(&c.Raft, 1000)
-	numbered(&c.Client, 2000)
+	setDistinctValues(&c.Raft, 1000)
+	setDistinctValues(&c.Client, 2000)
 	o := c.replicaOptions()
 	wantPassed(t, c.Raft, []string{"AwaitLeaderSync"}, o.Core, o)
 	if o.Core.ApplyUnsynced || !validConfig("d").WithDefaults().replicaOptions().Core.ApplyUnsynced {
@@ -33,7 +33,7 @@ func TestSettingsReachTheirParts(t *testing.T) {
 	}
 }
 
-func TestTransportAllowsForTheRoundTripOfTheElectionTimeout(t *testing.T) {
+func TestRoundTripMaxFollowsElectionTimeout(t *testing.T) {
 	for electionMin, want := range map[time.Duration]time.Duration{
 		150 * time.Millisecond: time.Second, 2 * time.Second: 2 * time.Second, time.Minute: 3 * time.Second,
 	} {
@@ -43,8 +43,8 @@ func TestTransportAllowsForTheRoundTripOfTheElectionTimeout(t *testing.T) {
 	}
 }
 
-// numbered sets the integer fields of a struct to distinct values, starting at first, and the boolean ones to true.
-func numbered(of any, first int64) {
+// setDistinctValues sets the integer fields of a struct to distinct values, starting at first, and the boolean ones to true.
+func setDistinctValues(of any, first int64) {
 	for i, v := 0, reflect.ValueOf(of).Elem(); i < v.NumField(); i++ {
 		if f := v.Field(i); f.Kind() == reflect.Bool {
 			f.SetBool(true)

@@ -17,7 +17,7 @@ var errBroken = errors.New("this port is broken")
 func (brokenListener) Accept() (net.Conn, error) { return nil, errBroken }
 
 // If a listener fails during startup, the node stops and closes both ports.
-func TestNodeEndsWithAPortThatFailsAtOnce(t *testing.T) {
+func TestListenerFailureAtStartupStopsTheNode(t *testing.T) {
 	for _, broken := range []string{"client", "admin"} {
 		for range 20 { // the outcome depends on goroutine scheduling
 			client, admin := listen(t), listen(t)
@@ -36,7 +36,7 @@ func TestNodeEndsWithAPortThatFailsAtOnce(t *testing.T) {
 			}
 			select {
 			case <-n.Done():
-			case <-time.After(patience):
+			case <-time.After(waitLimit):
 				t.Fatalf("%s port broken: the node did not stop", broken)
 			}
 			if err := n.Wait(); !errors.Is(err, errBroken) || IsStorage(err) {

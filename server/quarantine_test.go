@@ -27,7 +27,7 @@ func (c *countedTransport) TimesRefused(reason transport.Refusal) uint64 {
 
 // A node checks for refusals on each heartbeat. It must not call Metrics for that, because with TCP that costs one
 // system call per connection.
-func TestNodeThatNobodyAsksTakesNoMetrics(t *testing.T) {
+func TestIdleNodeDoesNotPollTransportMetrics(t *testing.T) {
 	var counted []*countedTransport
 	startCluster(t, 3, func(c *Config) {
 		link, ok := c.PeerTransport.(*transportmem.Transport)
@@ -42,8 +42,8 @@ func TestNodeThatNobodyAsksTakesNoMetrics(t *testing.T) {
 		before[c] = c.metrics.Load()
 	}
 	for id, c := range counted {
-		looked := c.refused.Load()
-		eventually(t, "the node has checked for refusals ten times", func() bool { return c.refused.Load() >= looked+10 })
+		checks := c.refused.Load()
+		eventually(t, "the node has checked for refusals ten times", func() bool { return c.refused.Load() >= checks+10 })
 		if n := c.metrics.Load() - before[c]; n > 0 {
 			t.Errorf("node %d called Metrics %d times, want 0", raft.NodeID(id+1), n)
 		}

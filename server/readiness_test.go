@@ -25,11 +25,11 @@ func awaitNotReady(t *testing.T, n *Node, reason string) {
 // TestNotReadyWhileBehind: the follower receives heartbeats, but no entries.
 func TestNotReadyWhileBehind(t *testing.T) {
 	var blocked atomic.Uint64
-	nodes := startCluster(t, 3, func(c *Config) { c.PeerTransport = &losesAppends{c.PeerTransport, &blocked} })
+	nodes := startCluster(t, 3, func(c *Config) { c.PeerTransport = &appendDropper{c.PeerTransport, &blocked} })
 	leader, follower := leaderOf(nodes)
 	blocked.Store(uint64(follower.config.Node))
 	c := dial(t, leader.ClientAddr())
-	c.say("SET k v")
+	c.sendLines("SET k v")
 	c.expect("+OK")
 	awaitNotReady(t, follower, "catching up")
 	blocked.Store(0)
@@ -64,7 +64,7 @@ func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 			t.Errorf("late %v: role %v, cleared %v", late, s.Role, wiped.cleared())
 		}
 		c := dial(t, wiped.ClientAddr())
-		c.say("SET k v")
+		c.sendLines("SET k v")
 		c.expect("-CLUSTERDOWN no leader; this attempt was not executed")
 		abort(t, wiped)
 	}
@@ -106,7 +106,7 @@ func TestNotReadyNamesTheCertificate(t *testing.T) {
 	}
 }
 
-func TestOtherMachineIsRefused(t *testing.T) {
+func TestPeerWithOtherStateMachineIsRefused(t *testing.T) {
 	t.Parallel()
 	peers := freshPeers(t, 1, 3)
 	nodes := map[raft.NodeID]*Node{}
@@ -128,7 +128,7 @@ func TestNullMachineRefusesADirectoryWithKeys(t *testing.T) {
 		c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Machine: machine}
 		n := awaitLeader(t, map[raft.NodeID]*Node{1: onTCP(t, c)})
 		client := dial(t, n.ClientAddr())
-		client.say("SET k v")
+		client.sendLines("SET k v")
 		client.expect("+OK")
 		if err := errors.Join(n.replica.Compact(t.Context()), n.Abort()); err != nil {
 			t.Fatal(err)
@@ -159,12 +159,12 @@ func TestCompatibleMachines(t *testing.T) {
 	}
 }
 
-// losesAppends drops the entries for one node.
-type losesAppends struct {
+// appendDropper drops the entries for one node.
+type appendDropper struct {
 	replica.Transport
 	to *atomic.Uint64
 }
 
-func (l *losesAppends) Send(m raft.Message) bool {
+func (l *appendDropper) Send(m raft.Message) bool {
 	return (m.Kind != raft.MsgAppend || uint64(m.To) != l.to.Load()) && l.Transport.Send(m)
 }

@@ -18,14 +18,14 @@ func TestReadsAtTheLeader(t *testing.T) {
 			nodes := startCluster(t, 3, func(c *Config) { c.Reads = mode })
 			leader, follower := leaderOf(nodes)
 			c := dial(t, leader.ClientAddr())
-			c.say("SET k v")
+			c.sendLines("SET k v")
 			c.expect("+OK")
 			eventually(t, "the cluster ID is in the log", func() bool {
 				return leader.Status().ClusterID != 0
 			})
 			before := leader.Status().Raft.LastIndex
 			for range 20 {
-				c.say("GET k", "MGET k none", "EXISTS k k")
+				c.sendLines("GET k", "MGET k none", "EXISTS k k")
 				c.expect("$1", "v", "*2", "$1", "v", "$-1", ":2")
 			}
 			s := leader.Status()
@@ -35,13 +35,13 @@ func TestReadsAtTheLeader(t *testing.T) {
 			if s.Reads != mode || s.Config.Lease > 0 != (mode == ReadsLease) {
 				t.Errorf("/status: got reads %q, lease %v", s.Reads, s.Config.Lease)
 			}
-			c.say("INFO raft")
+			c.sendLines("INFO raft")
 			if text := c.bulk(); !strings.Contains(text, "reads:"+mode+"\r\n") ||
 				!strings.Contains(text, fmt.Sprintf("lease_ms:%d\r\n", s.Config.Lease.Milliseconds())) {
 				t.Errorf("INFO: got %q", text)
 			}
 			f := dial(t, follower.ClientAddr())
-			f.say("GET k")
+			f.sendLines("GET k")
 			f.expect(fmt.Sprintf("-MOVED %d %s", slot.Of([]byte("k")), leader.ClientAddr()))
 		})
 	}
@@ -70,17 +70,17 @@ func TestFollowerReads(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, follower := leaderOf(nodes)
 	w, r := dial(t, leader.ClientAddr()), dial(t, follower.ClientAddr())
-	r.say("READONLY")
+	r.sendLines("READONLY")
 	r.expect("+OK")
 	for i := range 50 {
 		value := fmt.Sprint(i)
-		w.say("SET k " + value)
+		w.sendLines("SET k " + value)
 		w.expect("+OK")
-		r.say("GET k")
+		r.sendLines("GET k")
 		r.expect(fmt.Sprintf("$%d", len(value)), value)
 	}
 	moved := fmt.Sprintf("-MOVED %d %s", slot.Of([]byte("k")), leader.ClientAddr())
-	r.say("SET k x", "READWRITE", "GET k")
+	r.sendLines("SET k x", "READWRITE", "GET k")
 	r.expect(moved, "+OK", moved)
 	if got := follower.Status().Metrics; got.Reads < 50 {
 		t.Errorf("the follower counted %d reads, want 50", got.Reads)
@@ -88,7 +88,7 @@ func TestFollowerReads(t *testing.T) {
 }
 
 // A read in a pipeline sees the writes before it and none of those after it.
-func TestPipelinedReadsKeepTheirPlace(t *testing.T) {
+func TestPipelinedReadsKeepTheirOrder(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, _ := leaderOf(nodes)
 	c := dial(t, leader.ClientAddr())
@@ -122,7 +122,7 @@ func TestSessions(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, follower := leaderOf(nodes)
 	c := dial(t, leader.ClientAddr())
-	c.say("SESSION OPEN")
+	c.sendLines("SESSION OPEN")
 	line, err := c.r.ReadString('\n')
 	if err != nil || line[0] != ':' {
 		t.Fatalf("SESSION OPEN: got %q, %v", line, err)
@@ -130,7 +130,7 @@ func TestSessions(t *testing.T) {
 	id := strings.TrimSpace(line[1:])
 	do := func(rest, want string) {
 		t.Helper()
-		c.say("SESSION DO " + id + " " + rest)
+		c.sendLines("SESSION DO " + id + " " + rest)
 		c.expect(strings.Split(want, "|")...)
 	}
 	do("1 0 INCR n", ":1")
@@ -144,12 +144,12 @@ func TestSessions(t *testing.T) {
 	do("x 0 INCR n", "-ERR SESSION DO: seq 'x' is not a number")
 	do("6 0 PING", "-ERR SESSION DO: 'PING' is not a key-value command")
 	do("6 0 INCR", "-ERR wrong number of arguments for 'incr' command")
-	c.say("SESSION DO 4711 1 0 INCR n", "SESSION", "SESSION CLOSE 1", "GET n")
+	c.sendLines("SESSION DO 4711 1 0 INCR n", "SESSION", "SESSION CLOSE 1", "GET n")
 	c.expect("-"+kv.SessionExpired+" session 4711 is unknown or has ended",
 		"-ERR wrong number of arguments for 'session' command",
 		"-ERR unknown subcommand 'CLOSE' of session", "$1", "2")
 	f := dial(t, follower.ClientAddr())
-	f.say("SESSION DO " + id + " 9 0 INCR n")
+	f.sendLines("SESSION DO " + id + " 9 0 INCR n")
 	f.expect(fmt.Sprintf("-MOVED %d %s", slot.Of([]byte("n")), leader.ClientAddr()))
 }
 
@@ -158,7 +158,7 @@ func TestReadWithoutAQuorumFails(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 300 * time.Millisecond })
 	leader, follower := leaderOf(nodes)
 	c := dial(t, follower.ClientAddr())
-	c.say("READONLY")
+	c.sendLines("READONLY")
 	c.expect("+OK")
 	for _, n := range nodes {
 		if n != follower {
@@ -166,7 +166,7 @@ func TestReadWithoutAQuorumFails(t *testing.T) {
 		}
 	}
 	began := time.Now()
-	c.say("GET k")
+	c.sendLines("GET k")
 	line, err := c.r.ReadString('\n')
 	if err != nil || !strings.HasPrefix(line, "-CLUSTERDOWN") && !strings.HasPrefix(line, "-TRYAGAIN") {
 		t.Errorf("got %q, %v after %v, want a refusal", line, err, time.Since(began))

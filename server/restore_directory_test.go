@@ -18,7 +18,7 @@ import (
 // stoppedNode returns the settings of a stopped node that has applied and persisted k=v.
 func stoppedNode(t *testing.T, log, machine string) Config {
 	t.Helper()
-	c := lone(t.TempDir(), false)
+	c := oneNode(t.TempDir(), false)
 	c.LogStorage, c.Machine = log, machine
 	n := startBackupSource(t, c)
 	mustSetKey(t, "k", "v", n)
@@ -30,7 +30,7 @@ func stoppedNode(t *testing.T, log, machine string) Config {
 
 func TestFirstStartNeedsThePeersOfTheRestore(t *testing.T) {
 	t.Parallel()
-	c := lone(t.TempDir(), false)
+	c := oneNode(t.TempDir(), false)
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: stoppedNode(t, "", "").DataDir}); err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestRestoreWithoutPeersOrWatermark(t *testing.T) {
 			if err := os.Remove(filepath.Join(from, name)); err != nil {
 				t.Fatal(err)
 			}
-			n, r := restoreLone(t, lone(t.TempDir(), false), RestoreOptions{From: from})
+			n, r := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: from})
 			if got := keysOf(t, n); got["k"] != "v" || r.LogTruncated != (name == storage.WatermarkName) {
 				t.Errorf("%s without %s: got %v, %+v", log, name, got, r)
 			}
@@ -71,9 +71,9 @@ func TestRestoreWithoutPeersOrWatermark(t *testing.T) {
 	}
 }
 
-func TestRestoreSaysOnceWhatIsWrongWithADirectory(t *testing.T) {
+func TestRestoreReportsDirectoryErrorOnce(t *testing.T) {
 	t.Parallel()
-	for says, change := range map[string]func(dir string) error{
+	for wantText, change := range map[string]func(dir string) error{
 		"is null":         func(string) error { return nil },
 		"want 12288":      func(dir string) error { return os.Truncate(filepath.Join(dir, storage.WatermarkName), 1) },
 		"was interrupted": func(dir string) error { return os.Mkdir(filepath.Join(dir, restoringName), 0o700) },
@@ -86,14 +86,14 @@ func TestRestoreSaysOnceWhatIsWrongWithADirectory(t *testing.T) {
 		if err := change(from); err != nil {
 			t.Fatal(err)
 		}
-		target := lone(t.TempDir(), false)
+		target := oneNode(t.TempDir(), false)
 		_, err := Restore(t.Context(), target, RestoreOptions{From: from})
 		has := func(s string) bool { return strings.Contains(err.Error(), s) }
-		if err == nil || strings.Count(err.Error(), says) != 1 ||
+		if err == nil || strings.Count(err.Error(), wantText) != 1 ||
 			slices.ContainsFunc([]string{"\n", "remove", "empty the", target.DataDir}, has) {
-			t.Errorf("got %q, want %q once", err, says)
+			t.Errorf("got %q, want %q once", err, wantText)
 		}
-		if says == "is null" && errors.Is(err, storage.ErrCorrupt) {
+		if wantText == "is null" && errors.Is(err, storage.ErrCorrupt) {
 			t.Errorf("got %v", err)
 		}
 	}
@@ -103,7 +103,7 @@ func TestRestoreToALogOnItsOwnDisk(t *testing.T) {
 	t.Parallel()
 	from := RestoreOptions{From: backUpToFile(t, startBackupSource(t, stoppedNode(t, "", "")))}
 	for _, log := range []string{StoragePebble, StorageSegments} {
-		c, disk := lone(t.TempDir(), false), t.TempDir()
+		c, disk := oneNode(t.TempDir(), false), t.TempDir()
 		c.LogStorage = log
 		err := errors.Join(os.Symlink(disk, storage.LogDir(c.DataDir)), os.Mkdir(filepath.Join(disk, "lost+found"), 0o700))
 		if err != nil {
@@ -117,7 +117,7 @@ func TestRestoreToALogOnItsOwnDisk(t *testing.T) {
 		if !errors.Is(err, context.Canceled) || len(inData) != 1 || len(inLog) != 1 {
 			t.Fatalf("got %v, and left %v and %v", err, inData, inLog)
 		}
-		n, _ := restoreLone(t, c, from)
+		n, _ := restoreSingle(t, c, from)
 		if onDisk, _ := entriesOf(disk); keysOf(t, n)["k"] != "v" || len(onDisk) == 0 {
 			t.Errorf("%s: got %v, and %v on the log disk", log, keysOf(t, n), onDisk)
 		}
@@ -153,20 +153,20 @@ func TestRestoreDuringAStagedInstall(t *testing.T) {
 		view, err := leader.Snapshot()
 		must(err)
 		sent := raft.Snapshot{Last: span.Last(), Configuration: state.Configuration}
-		folder, err := snapshot.Open(snapshot.Options{Dir: storage.SnapshotDir(c.DataDir), Stager: stagerOf(p.machine)})
+		snapshots, err := snapshot.Open(snapshot.Options{Dir: storage.SnapshotDir(c.DataDir), Stager: stagerOf(p.machine)})
 		must(err)
-		must(folder.Create(sent, view.Stream))
-		chunk, err := folder.Read(sent.Last, 0, 1<<20)
+		must(snapshots.Create(sent, view.Stream))
+		chunk, err := snapshots.Read(sent.Last, 0, 1<<20)
 		must(err)
-		must(folder.Store(chunk))
+		must(snapshots.Store(chunk))
 		if logReplaced {
 			must(p.log.Compact(sent))
 		}
-		must(errors.Join(view.Close(), folder.Close(), p.close()))
+		must(errors.Join(view.Close(), snapshots.Close(), p.close()))
 		if !hasFile(c.DataDir, "kv/staged/*.sst") || !hasFile(c.DataDir, "snapshot/received.snap") {
 			t.Fatal("the snapshot is not staged")
 		}
-		n, r := restoreLone(t, lone(t.TempDir(), false), RestoreOptions{From: c.DataDir})
+		n, r := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: c.DataDir})
 		if got := keysOf(t, n); got["k"] != "new" || r.Last != sent.Last {
 			t.Errorf("log replaced %t: got %v, %+v", logReplaced, got, r)
 		}

@@ -44,8 +44,8 @@ func fingerprint(t *testing.T, path string) string {
 	return fmt.Sprintf("%x", sum.Sum(nil))
 }
 
-// restoreLone restores a single-node cluster, checks that the source is unchanged, and starts the node.
-func restoreLone(t *testing.T, c Config, o RestoreOptions) (*Node, Restored) {
+// restoreSingle restores a single-node cluster, checks that the source is unchanged, and starts the node.
+func restoreSingle(t *testing.T, c Config, o RestoreOptions) (*Node, Restored) {
 	t.Helper()
 	before := fingerprint(t, o.From)
 	r, err := Restore(t.Context(), c, o)
@@ -84,7 +84,7 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 	for log, machine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
 		t.Run(log, func(t *testing.T) {
 			t.Parallel()
-			c := lone(t.TempDir(), false)
+			c := oneNode(t.TempDir(), false)
 			c.LogStorage, c.Machine, c.Raft.SnapshotKeepEntries = log, machine, -1
 			old := startBackupSource(t, c)
 			mustSetKey(t, "compacted", "1", old)
@@ -110,9 +110,9 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 
 			want := map[string]string{"compacted": "1", "committed": "2"}
 			for _, last := range []raft.Index{committed, committed + 1} {
-				target := lone(t.TempDir(), false)
+				target := oneNode(t.TempDir(), false)
 				target.LogStorage = log
-				n, r := restoreLone(t, target, RestoreOptions{From: c.DataDir, CommittedOnly: last == committed})
+				n, r := restoreSingle(t, target, RestoreOptions{From: c.DataDir, CommittedOnly: last == committed})
 				if r.Last.Index != last || r.Committed != committed || r.LogEnd != committed+1 || r.LogTruncated ||
 					r.FromClusterID != old.ClusterID() || r.ClusterID != n.ClusterID() || r.ClusterID == old.ClusterID() {
 					t.Errorf("got %+v, want index %d", r, last)
@@ -132,7 +132,7 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 // Such a node cannot start, but it may be the only surviving copy.
 func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 	t.Parallel()
-	c := lone(t.TempDir(), false)
+	c := oneNode(t.TempDir(), false)
 	old := startBackupSource(t, c)
 	mustSetKey(t, "k", "v", old)
 	if err := old.replica.Compact(t.Context()); err != nil { // persists the state, and keeps these few entries
@@ -143,15 +143,15 @@ func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 		return raft.HardState{Term: s.Last.Term, Recover: s.Last},
 			raft.Span{Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryNoop}}}
 	})
-	n, r := restoreLone(t, lone(t.TempDir(), false), RestoreOptions{From: c.DataDir})
+	n, r := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: c.DataDir})
 	if got := keysOf(t, n); got["k"] != "v" || !r.LogTruncated {
 		t.Errorf("got %v, %+v", got, r)
 	}
 }
 
-func TestRestoreOwnMachine(t *testing.T) {
+func TestRestoreCustomStateMachine(t *testing.T) {
 	t.Parallel()
-	old := startBackupSource(t, lone(t.TempDir(), true))
+	old := startBackupSource(t, oneNode(t.TempDir(), true))
 	count := func(n *Node, want string) {
 		t.Helper()
 		if got, err := n.replica.ProposeWait(t.Context(), []byte("x")); err != nil || string(got) != want {
@@ -163,10 +163,10 @@ func TestRestoreOwnMachine(t *testing.T) {
 	count(old, "2")
 	_ = old.Abort()
 	for from, want := range map[string]string{file: "2", old.config.DataDir: "3"} {
-		if _, err := Restore(t.Context(), lone(t.TempDir(), false), RestoreOptions{From: from}); !IsConfig(err) {
+		if _, err := Restore(t.Context(), oneNode(t.TempDir(), false), RestoreOptions{From: from}); !IsConfig(err) {
 			t.Errorf("%s into the key-value store: got %v", from, err)
 		}
-		n, _ := restoreLone(t, lone(t.TempDir(), true), RestoreOptions{From: from})
+		n, _ := restoreSingle(t, oneNode(t.TempDir(), true), RestoreOptions{From: from})
 		count(n, want)
 	}
 }
@@ -192,15 +192,15 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 					lost = append(lost, do(n, kv.AppendOpenSession(nil)).Int)
 				}
 			}
-			old := startBackupSource(t, lone(t.TempDir(), false))
+			old := startBackupSource(t, oneNode(t.TempDir(), false))
 			inherited := do(old, kv.AppendOpenSession(nil)).Int
 			do(old, incr(inherited))
 			file := backUpToFile(t, old)
 			openSessions(old)
 			for i := range 3 { // the same backup twice, then a backup of the second restored cluster
-				c := lone(t.TempDir(), false)
+				c := oneNode(t.TempDir(), false)
 				c.LogStorage, c.Machine = log, machine
-				n, _ := restoreLone(t, c, RestoreOptions{From: file, Token: fmt.Sprint(i)})
+				n, _ := restoreSingle(t, c, RestoreOptions{From: file, Token: fmt.Sprint(i)})
 				if i == 1 {
 					file = backUpToFile(t, n)
 				}
@@ -224,33 +224,33 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
 	t.Parallel()
 	type wrapper struct{ *statemachine.Machine }
-	from := RestoreOptions{From: backUpToFile(t, startBackupSource(t, lone(t.TempDir(), true))), Token: "token"}
-	known, other := lone(t.TempDir(), true), lone(t.TempDir(), true)
+	from := RestoreOptions{From: backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), true))), Token: "token"}
+	known, other := oneNode(t.TempDir(), true), oneNode(t.TempDir(), true)
 	other.OpenMachine = func(dir string) (replica.Machine, error) {
-		m, err := statemachine.Open(dir, &tally{})
+		m, err := statemachine.Open(dir, &countMachine{})
 		return wrapper{m}, err
 	}
-	skipped, r := restoreLone(t, known, from)
-	dense, _ := restoreLone(t, other, from)
+	skipped, r := restoreSingle(t, known, from)
+	dense, _ := restoreSingle(t, other, from)
 	a, b := skipped.Status().Raft.LastIndex-r.Last.Index, dense.Status().Raft.LastIndex-r.Last.Index
 	if a < 1<<36 || b > 10 || skipped.ClusterID() == dense.ClusterID() {
 		t.Errorf("got gaps %d and %d, cluster IDs %v and %v", a, b, skipped.ClusterID(), dense.ClusterID())
 	}
 }
 
-// namedTally is a state machine that names its kind.
-type namedTally struct {
-	tally
+// namedCounter is a state machine that names its kind.
+type namedCounter struct {
+	countMachine
 	kind string
 }
 
-func (s *namedTally) Kind() string { return s.kind }
+func (s *namedCounter) Kind() string { return s.kind }
 
-func TestRestoreComparesTheKindsOfOwnMachines(t *testing.T) {
+func TestRestoreComparesCustomStateMachineKinds(t *testing.T) {
 	t.Parallel()
 	of := func(dir, kind string) Config {
-		c := lone(dir, true)
-		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &namedTally{kind: kind}) }
+		c := oneNode(dir, true)
+		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &namedCounter{kind: kind}) }
 		return c
 	}
 	from, dir := RestoreOptions{From: backUpToFile(t, startBackupSource(t, of(t.TempDir(), "a")))}, t.TempDir()
@@ -272,7 +272,7 @@ func TestRestoreComparesTheKindsOfOwnMachines(t *testing.T) {
 
 func TestRestoreRefusals(t *testing.T) {
 	t.Parallel()
-	running := startBackupSource(t, lone(t.TempDir(), false))
+	running := startBackupSource(t, oneNode(t.TempDir(), false))
 	mustSetKey(t, "k", "v", running)
 	good := backUpToFile(t, running)
 	changed := func(change func([]byte) []byte) string {
@@ -288,7 +288,7 @@ func TestRestoreRefusals(t *testing.T) {
 		from   string
 		change func(*Config)
 		is     error
-		says   string
+		text   string
 	}{
 		{from: changed(func(b []byte) []byte { return b[:len(b)-1] }), is: backup.ErrTruncated},
 		{from: changed(func(b []byte) []byte { b[len(b)-20]++; return b }), is: backup.ErrCorrupt},
@@ -296,25 +296,25 @@ func TestRestoreRefusals(t *testing.T) {
 		{from: changed(func(b []byte) []byte { return b[1:] }), is: backup.ErrNotBackup},
 		{from: running.config.DataDir, is: backup.ErrRunning},
 		{from: good + ".missing", is: fs.ErrNotExist},
-		{from: t.TempDir(), says: "no IDENTITY"},
-		{from: inside, change: func(c *Config) { c.DataDir = filepath.Join(inside, "a", "b") }, says: "inside the source"},
-		{from: good, change: func(c *Config) { c.DataDir = running.config.DataDir }, says: "not empty"},
-		{from: good, change: func(c *Config) { c.Machine = MachineNull }, says: kv.Kind},
-		{from: good, change: func(c *Config) { c.OpenMachine = lone("", true).OpenMachine }, says: kv.Kind},
-		{from: good, change: func(c *Config) { c.LogStorage = StorageMem }, says: "log_storage: mem"},
-		{from: good, change: func(c *Config) { c.Join = true }, says: "join: set"},
-		{from: good, change: func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:0"} }, says: "token: empty"},
-		{from: good, change: func(c *Config) { c.Node = 2 }, says: "not one of the peers"},
+		{from: t.TempDir(), text: "no IDENTITY"},
+		{from: inside, change: func(c *Config) { c.DataDir = filepath.Join(inside, "a", "b") }, text: "inside the source"},
+		{from: good, change: func(c *Config) { c.DataDir = running.config.DataDir }, text: "not empty"},
+		{from: good, change: func(c *Config) { c.Machine = MachineNull }, text: kv.Kind},
+		{from: good, change: func(c *Config) { c.OpenMachine = oneNode("", true).OpenMachine }, text: kv.Kind},
+		{from: good, change: func(c *Config) { c.LogStorage = StorageMem }, text: "log_storage: mem"},
+		{from: good, change: func(c *Config) { c.Join = true }, text: "join: set"},
+		{from: good, change: func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:0"} }, text: "token: empty"},
+		{from: good, change: func(c *Config) { c.Node = 2 }, text: "not one of the peers"},
 	} {
 		parent := t.TempDir()
-		target := lone(filepath.Join(parent, "z", "y", "data"), false)
+		target := oneNode(filepath.Join(parent, "z", "y", "data"), false)
 		if c.change != nil {
 			c.change(&target)
 		}
 		_, err := Restore(t.Context(), target, RestoreOptions{From: c.from})
-		if err == nil || c.is != nil && !errors.Is(err, c.is) || !strings.Contains(err.Error(), c.says) ||
+		if err == nil || c.is != nil && !errors.Is(err, c.is) || !strings.Contains(err.Error(), c.text) ||
 			strings.Contains(err.Error(), "\n") {
-			t.Errorf("got %q, want one line with %v %q", err, c.is, c.says)
+			t.Errorf("got %q, want one line with %v %q", err, c.is, c.text)
 		}
 		if left, _ := os.ReadDir(parent); len(left) > 0 {
 			t.Errorf("%v: left %v", err, left)
@@ -325,8 +325,8 @@ func TestRestoreRefusals(t *testing.T) {
 
 func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startBackupSource(t, lone(t.TempDir(), false)))
-	c := lone(t.TempDir(), false)
+	file := backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), false)))
+	c := oneNode(t.TempDir(), false)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	crashed := filepath.Join(t.TempDir(), "crashed")
@@ -343,31 +343,31 @@ func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 	checkNoStart(t, c, "interrupted")
 }
 
-func checkNoStart(t *testing.T, c Config, says string) {
+func checkNoStart(t *testing.T, c Config, text string) {
 	t.Helper()
 	before := fingerprint(t, c.DataDir)
 	n, err := Start(c)
 	if err == nil {
 		_ = n.Abort()
 	}
-	if err == nil || !strings.Contains(err.Error(), says) || fingerprint(t, c.DataDir) != before {
-		t.Errorf("got %v, want %q and an unchanged directory", err, says)
+	if err == nil || !strings.Contains(err.Error(), text) || fingerprint(t, c.DataDir) != before {
+		t.Errorf("got %v, want %q and an unchanged directory", err, text)
 	}
 }
 
 func TestRestoredDataKeepsItsStateMachine(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startBackupSource(t, lone(t.TempDir(), false)))
-	c := lone(t.TempDir(), false)
+	file := backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), false)))
+	c := oneNode(t.TempDir(), false)
 	c.Machine = MachineMem // whose file the null state machine would read as an empty state
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: file}); err != nil {
 		t.Fatal(err)
 	}
-	null, forgetful := c, c
-	null.Machine, forgetful.LogStorage = MachineNull, StorageMem
+	null, inMemory := c, c
+	null.Machine, inMemory.LogStorage = MachineNull, StorageMem
 	checkNoStart(t, null, "restored with machine mem")
-	checkNoStart(t, lone(c.DataDir, true), "restored with machine mem")
-	checkNoStart(t, forgetful, "would ignore the restored data")
+	checkNoStart(t, oneNode(c.DataDir, true), "restored with machine mem")
+	checkNoStart(t, inMemory, "would ignore the restored data")
 	later := []byte(`{"version": 2, "machine": 7}`)
 	if err := os.WriteFile(filepath.Join(c.DataDir, restoredName), later, 0o644); err != nil {
 		t.Fatal(err)
@@ -412,7 +412,7 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 // A survivor may run an earlier version, which refuses nothing itself.
 func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startBackupSource(t, lone(t.TempDir(), false)))
+	file := backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), false)))
 	n := onTCP(t, restoreTCP(t, 1, freshPeers(t, 1, 2), file, "token"))
 	for _, id := range []raft.NodeID{2, 3} { // a founder's ID, and one that is not a member's
 		by := transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Nonce: 1}

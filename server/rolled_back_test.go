@@ -36,8 +36,8 @@ func (b *lockedBuffer) count(words string) int {
 	return strings.Count(b.text.String(), words)
 }
 
-// newestLife waits until all other nodes have recorded the given incarnation of node id.
-func newestLife(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID, incarnation int) {
+// awaitIncarnation waits until all other nodes have recorded the given incarnation of node id.
+func awaitIncarnation(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID, incarnation int) {
 	t.Helper()
 	eventually(t, fmt.Sprintf("all nodes record incarnation %d of node %d", incarnation, id), func() bool {
 		for other, n := range nodes {
@@ -65,7 +65,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	nodes, peers := startTCP(t, 3)
 	_, follower := leaderOf(nodes)
 	id, config := follower.config.Node, follower.Config()
-	newestLife(t, nodes, id, 1)
+	awaitIncarnation(t, nodes, id, 1)
 	stop := func(n *Node) {
 		t.Helper()
 		if err := n.Stop(context.Background()); err != nil {
@@ -79,7 +79,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodes[id] = onTCP(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
-	newestLife(t, nodes, id, 2)
+	awaitIncarnation(t, nodes, id, 2)
 	stop(nodes[id])
 	if err := errors.Join(os.RemoveAll(config.DataDir), os.CopyFS(config.DataDir, os.DirFS(backup))); err != nil {
 		t.Fatal(err)
@@ -146,29 +146,29 @@ func TestGateLogsChangesOnly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	greet := func(incarnation, nonce uint64, want transport.Refusal) {
+	handshake := func(incarnation, nonce uint64, want transport.Refusal) {
 		t.Helper()
 		err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 20, Incarnation: incarnation, Nonce: nonce})
 		if got := transport.ReasonOf(err); got != want {
 			t.Errorf("handshake of incarnation %d with nonce %d: got %v, want %v", incarnation, nonce, err, want)
 		}
 	}
-	greet(7, 70, transport.RefusedNone)
+	handshake(7, 70, transport.RefusedNone)
 	for range 3 {
-		greet(7, 71, transport.RefusedLife)
+		handshake(7, 71, transport.RefusedLife)
 	}
-	greet(6, 60, transport.RefusedLife)
+	handshake(6, 60, transport.RefusedLife)
 	if list := g.list(); len(list) != 1 || list[0].Count != 4 || list[0].Incarnation != 6 || list[0].Disk != 20 {
 		t.Errorf("refused: %+v, want one in incarnation 6, four times", list)
 	}
 	if n := log.count("peer refused"); n != 2 {
 		t.Errorf("%d lines about refusals, want one for each incarnation", n)
 	}
-	greet(7, 70, transport.RefusedNone)
+	handshake(7, 70, transport.RefusedNone)
 	if n := log.count("peer admitted again"); n != 1 || len(g.list()) != 0 {
 		t.Errorf("got %d log lines about the readmission, want 1; refused: %+v", n, g.list())
 	}
-	greet(7, 0, transport.RefusedUndecided)
+	handshake(7, 0, transport.RefusedUndecided)
 	if err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 21, Incarnation: 8, Nonce: 1}); transport.ReasonOf(err) !=
 		transport.RefusedDisk {
 		t.Errorf("another disk: %v, want %v", err, transport.RefusedDisk)
@@ -176,7 +176,7 @@ func TestGateLogsChangesOnly(t *testing.T) {
 }
 
 // When a non-member becomes a member, the gate records its latest incarnation.
-func TestGateRecordsTheLastLifeOfAStranger(t *testing.T) {
+func TestGateRecordsLatestIncarnationOfNewMember(t *testing.T) {
 	c := Config{Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}}, Logger: slog.New(slog.DiscardHandler)}
 	g, err := openGate(c)
 	if err != nil {
@@ -184,8 +184,8 @@ func TestGateRecordsTheLastLifeOfAStranger(t *testing.T) {
 	}
 	first := storage.Life{Disk: 30, Incarnation: 1, Nonce: 11}
 	second := storage.Life{Disk: 30, Incarnation: 2, Nonce: 12, Previous: []uint64{11}}
-	for _, life := range []storage.Life{first, second} {
-		if err := g.admit(3, life); err != nil {
+	for _, inc := range []storage.Life{first, second} {
+		if err := g.admit(3, inc); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 )
 
 // The cluster ID and initial voters in a handshake decide whether the peer is accepted.
-func TestWhoIsOfThisCluster(t *testing.T) {
-	greets := func(s transport.Standing) transport.Greeting {
+func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
+	hello := func(s transport.Standing) transport.Greeting {
 		return transport.Greeting{Node: 2, Protocol: transport.StandingProtocol, Standing: s}
 	}
 	old := transport.Greeting{Node: 2, Protocol: transport.StandingProtocol - 1}
@@ -25,21 +25,21 @@ func TestWhoIsOfThisCluster(t *testing.T) {
 		by   transport.Greeting
 		want transport.Refusal
 	}{
-		{"neither has a cluster ID", transport.Standing{}, greets(transport.Standing{}), transport.RefusedNone},
-		{"peer has no cluster ID", transport.Standing{ClusterID: 7}, greets(transport.Standing{}), transport.RefusedNone},
-		{"node has no cluster ID", transport.Standing{}, greets(transport.Standing{ClusterID: 7}),
+		{"neither has a cluster ID", transport.Standing{}, hello(transport.Standing{}), transport.RefusedNone},
+		{"peer has no cluster ID", transport.Standing{ClusterID: 7}, hello(transport.Standing{}), transport.RefusedNone},
+		{"node has no cluster ID", transport.Standing{}, hello(transport.Standing{ClusterID: 7}),
 			transport.RefusedNone},
-		{"same ID", transport.Standing{ClusterID: 7}, greets(transport.Standing{ClusterID: 7}), transport.RefusedNone},
-		{"other ID", transport.Standing{ClusterID: 7}, greets(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
+		{"same ID", transport.Standing{ClusterID: 7}, hello(transport.Standing{ClusterID: 7}), transport.RefusedNone},
+		{"other ID", transport.Standing{ClusterID: 7}, hello(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
 		{"older protocol, no cluster ID", transport.Standing{Founders: 3}, old, transport.RefusedNone},
 		{"older protocol, with a cluster ID", transport.Standing{ClusterID: 7}, old, transport.RefusedVersion},
-		{"different initial voters", transport.Standing{Founders: 3}, greets(transport.Standing{Founders: 4}),
+		{"different initial voters", transport.Standing{Founders: 3}, hello(transport.Standing{Founders: 4}),
 			transport.RefusedCluster},
 		{"new peer with different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
-			greets(transport.Standing{Founders: 4}), transport.RefusedCluster},
+			hello(transport.Standing{Founders: 4}), transport.RefusedCluster},
 		{"same cluster ID, different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
-			greets(transport.Standing{ClusterID: 7, Founders: 4}), transport.RefusedNone},
-		{"new peer, node has no initial voters", transport.Standing{ClusterID: 7}, greets(transport.Standing{Founders: 4}),
+			hello(transport.Standing{ClusterID: 7, Founders: 4}), transport.RefusedNone},
+		{"new peer, node has no initial voters", transport.Standing{ClusterID: 7}, hello(transport.Standing{Founders: 4}),
 			transport.RefusedNone},
 	} {
 		s := newSettingsCheck(Config{Node: 1}.WithDefaults(), storage.Cluster{})
@@ -51,7 +51,7 @@ func TestWhoIsOfThisCluster(t *testing.T) {
 }
 
 // A node with different initial voters accepts no entries from a running cluster, even before it has a cluster ID.
-func TestFoundersOfTwoClustersDoNotMix(t *testing.T) {
+func TestNodeWithOtherInitialVotersIsRefused(t *testing.T) {
 	t.Parallel()
 	peers := freshPeers(t, 1, 5)
 	three := maps.Clone(peers)
@@ -60,33 +60,33 @@ func TestFoundersOfTwoClustersDoNotMix(t *testing.T) {
 	first := onTCP(t, Config{Node: 1, DataDir: t.TempDir(), Peers: three})
 	onTCP(t, Config{Node: 2, DataDir: t.TempDir(), Peers: three})
 	eventually(t, "nodes 1 and 2 have a cluster ID", func() bool { return first.ClusterID() != 0 })
-	odd := onTCP(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
+	outlier := onTCP(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
 	eventually(t, "node 3, which has five initial voters, is refused", func() bool {
-		return odd.timesRefused(transport.RefusedCluster) >= 2 || odd.ClusterID() != 0
+		return outlier.timesRefused(transport.RefusedCluster) >= 2 || outlier.ClusterID() != 0
 	})
-	if s := odd.replica.Status(); s.LastIndex != 0 || odd.ClusterID() != 0 {
-		t.Errorf("node 3 accepted %d entries of cluster %v", s.LastIndex, odd.ClusterID())
+	if s := outlier.replica.Status(); s.LastIndex != 0 || outlier.ClusterID() != 0 {
+		t.Errorf("node 3 accepted %d entries of cluster %v", s.LastIndex, outlier.ClusterID())
 	}
 }
 
 // If a node withholds its vote for less than the leader's lease, the lease is disabled, but the node stays connected.
 // The status reports both values until the node restarts with matching settings.
-func TestLeaseNeedsEverybody(t *testing.T) {
+func TestLeaseMismatchIsReported(t *testing.T) {
 	peers := freshPeers(t, 1, 3)
 	nodes := map[raft.NodeID]*Node{}
 	start := func(id raft.NodeID, dir, reads string) {
 		nodes[id] = onTCP(t, Config{Node: id, DataDir: dir, Peers: peers, Reads: reads})
 	}
-	odd := t.TempDir()
+	outlier := t.TempDir()
 	start(1, t.TempDir(), ReadsLease)
 	start(2, t.TempDir(), ReadsLease)
-	start(3, odd, ReadsIndex)
+	start(3, outlier, ReadsIndex)
 	disputed := func(want bool) func() bool {
 		return func() bool {
 			return !slices.ContainsFunc([]*Node{nodes[1], nodes[2]}, func(n *Node) bool {
 				s := n.Status()
-				named := LeaseDispute{Node: 3, Lease: s.Config.Lease}
-				return len(s.LeaseDisputes) > 0 != want || want && s.LeaseDisputes[0] != named
+				haveID := LeaseDispute{Node: 3, Lease: s.Config.Lease}
+				return len(s.LeaseDisputes) > 0 != want || want && s.LeaseDisputes[0] != haveID
 			})
 		}
 	}
@@ -95,18 +95,18 @@ func TestLeaseNeedsEverybody(t *testing.T) {
 	if err := nodes[3].Abort(); err != nil {
 		t.Fatal(err)
 	}
-	start(3, odd, ReadsLease)
+	start(3, outlier, ReadsLease)
 	eventually(t, "no lease mismatch is reported", disputed(false))
 }
 
 // A node of another cluster with the same name and node IDs takes over a member's address. It is refused, and both
 // clusters keep their members.
-func TestStrangersOfTheSameName(t *testing.T) {
+func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 	t.Parallel()
 	ours, peers := startTCP(t, 3)
 	theirs := freshPeers(t, 1, 3)
 	nonMembers := map[raft.NodeID]*Node{}
-	named := func(nodes map[raft.NodeID]*Node) func() bool {
+	haveID := func(nodes map[raft.NodeID]*Node) func() bool {
 		return func() bool {
 			for _, n := range nodes {
 				if n.ClusterID() == 0 {
@@ -116,19 +116,19 @@ func TestStrangersOfTheSameName(t *testing.T) {
 			return true
 		}
 	}
-	eventually(t, "our cluster has an ID", named(ours))
-	folders := map[raft.NodeID]string{}
+	eventually(t, "our cluster has an ID", haveID(ours))
+	dirs := map[raft.NodeID]string{}
 	for id := range theirs {
-		folders[id] = t.TempDir()
-		nonMembers[id] = onTCP(t, Config{Node: id, DataDir: folders[id], Peers: theirs})
+		dirs[id] = t.TempDir()
+		nonMembers[id] = onTCP(t, Config{Node: id, DataDir: dirs[id], Peers: theirs})
 	}
-	eventually(t, "their cluster has an ID", named(nonMembers))
+	eventually(t, "their cluster has an ID", haveID(nonMembers))
 	if err := errors.Join(ours[3].Abort(), nonMembers[3].Abort()); err != nil {
 		t.Fatal(err)
 	}
 	delete(ours, 3)
 	theirs[3] = peers[3] // their node 3 takes over the address of ours
-	nonMembers[3] = onTCP(t, Config{Node: 3, DataDir: folders[3], Peers: theirs})
+	nonMembers[3] = onTCP(t, Config{Node: 3, DataDir: dirs[3], Peers: theirs})
 	eventually(t, "our nodes refuse their node 3", func() bool {
 		var refused uint64
 		for _, n := range ours {
@@ -148,7 +148,7 @@ func TestStrangersOfTheSameName(t *testing.T) {
 }
 
 // A node that promised to withhold its vote for a lease keeps that promise after a restart without leases.
-func TestPromiseOutlivesTheSettings(t *testing.T) {
+func TestLeasePromiseSurvivesSettingsChange(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Reads: ReadsLease}
 	n := onTCP(t, c)
 	promised := n.config.quiet()

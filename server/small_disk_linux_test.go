@@ -82,7 +82,7 @@ func onSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error) {
 		Cluster: "test", Node: 1, DataDir: filepath.Join(dir, "data"), DiskReserve: reserve,
 		Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}}, ClientListener: listen(t),
 	}
-	c.Client.RequestTimeout = patience
+	c.Client.RequestTimeout = waitLimit
 	n, err := Start(c)
 	if err != nil {
 		return nil, err
@@ -129,11 +129,11 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	c := dial(t, n.ClientAddr())
-	c.say("SET k before")
+	c.sendLines("SET k before")
 	c.expect("+OK")
 	release := fillUpTo(t, dir, reserve/32)
 	set := func(value string) string {
-		c.say("SET k " + value)
+		c.sendLines("SET k " + value)
 		line, err := c.r.ReadString('\n')
 		if err != nil {
 			t.Fatal(err)
@@ -148,7 +148,7 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 		}
 		return strings.HasPrefix(line, "-DISKFULL ")
 	})
-	c.say("GET k")
+	c.sendLines("GET k")
 	c.expect(fmt.Sprintf("$%d", len(acknowledged)), acknowledged)
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
@@ -161,7 +161,7 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	c = dial(t, n.ClientAddr())
-	c.say("GET k")
+	c.sendLines("GET k")
 	c.expect(fmt.Sprintf("$%d", len(acknowledged)), acknowledged)
 	release = fillUpTo(t, dir, reserve/4)
 	eventually(t, "writes are refused", func() bool { return strings.HasPrefix(set("again"), "-DISKFULL ") })
@@ -214,7 +214,7 @@ func compactionOnSmallDisk(t *testing.T, dir string) {
 	n, err = onSmallDisk(t, dir, reserve)
 	must(err)
 	c := dial(t, n.ClientAddr())
-	c.say("GET k0")
+	c.sendLines("GET k0")
 	c.expect(fmt.Sprintf("$%d", 256<<10))
 	must(n.Abort())
 }
@@ -240,7 +240,7 @@ func failedOnSmallDisk(t *testing.T, dir string) {
 	}
 	select {
 	case <-n.Done():
-	case <-time.After(patience):
+	case <-time.After(waitLimit):
 		t.Fatal("the node did not stop on a full disk")
 	}
 	if err := n.Wait(); !errors.Is(err, syscall.ENOSPC) {
@@ -254,7 +254,7 @@ func failedOnSmallDisk(t *testing.T, dir string) {
 	}
 	c := dial(t, n.ClientAddr())
 	for i := range acknowledged {
-		c.say(fmt.Sprintf("GET k%d", i))
+		c.sendLines(fmt.Sprintf("GET k%d", i))
 		c.expect(fmt.Sprintf("$%d", len(value)))
 		if _, err := io.CopyN(io.Discard, c.r, int64(len(value)+2)); err != nil {
 			t.Fatal(err)
@@ -267,7 +267,7 @@ func failedOnSmallDisk(t *testing.T, dir string) {
 }
 
 func proposeSet(n *Node, key, value string) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitLimit)
 	defer cancel()
 	return n.Replica().ProposeWait(ctx, encodeSet([][]byte{nil, []byte(key), []byte(value)}).data)
 }

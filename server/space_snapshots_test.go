@@ -15,17 +15,17 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// loneConfig returns the configuration of a single-node cluster that keeps its state in Pebble.
-func loneConfig(dir string, measure func(string) (storage.Space, error)) Config {
+// spaceConfig returns the configuration of a single-node cluster that keeps its state in Pebble.
+func spaceConfig(dir string, measure func(string) (storage.Space, error)) Config {
 	return Config{
 		Cluster: "test", Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
 		DiskReserve: 1 << 20, measureSpace: measure,
 	}
 }
 
-func startLone(t *testing.T, c Config) *Node {
+func startWithPorts(t *testing.T, c Config) *Node {
 	t.Helper()
-	c.ClientListener, c.AdminListener, c.Client.RequestTimeout = listen(t), listen(t), patience
+	c.ClientListener, c.AdminListener, c.Client.RequestTimeout = listen(t), listen(t), waitLimit
 	n, err := Start(c)
 	if err != nil {
 		t.Fatal(err)
@@ -49,13 +49,13 @@ func TestLeftoversDoNotKeepANodeFromStarting(t *testing.T) {
 		}
 		return n
 	}
-	c := loneConfig(dir, func(string) (storage.Space, error) {
+	c := spaceConfig(dir, func(string) (storage.Space, error) {
 		if left() > 0 {
 			return storage.Space{TotalBytes: 10 << 20}, nil
 		}
 		return storage.Space{FreeBytes: 5 << 20, TotalBytes: 10 << 20}, nil
 	})
-	running := startLone(t, c)
+	running := startWithPorts(t, c)
 	for _, name := range leftovers {
 		path := filepath.Join(dir, name)
 		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, nil, 0o600)); err != nil {
@@ -68,14 +68,14 @@ func TestLeftoversDoNotKeepANodeFromStarting(t *testing.T) {
 	if err := running.Abort(); err != nil {
 		t.Fatal(err)
 	}
-	startLone(t, c)
+	startWithPorts(t, c)
 }
 
 func TestDeletesFreeAFullDisk(t *testing.T) {
 	t.Parallel()
-	var f fill
+	var f fakeDisk
 	f.free.Store(8 << 20)
-	n := startLone(t, loneConfig(t.TempDir(), f.measure))
+	n := startWithPorts(t, spaceConfig(t.TempDir(), f.measure))
 	for i := range 8 {
 		if _, err := n.Replica().ProposeWait(t.Context(),
 			kv.AppendSet(nil, fmt.Appendf(nil, "k%d", i), make([]byte, 256<<10), 0)); err != nil {
@@ -98,28 +98,28 @@ func TestDeletesFreeAFullDisk(t *testing.T) {
 	if tables := reclaim(); tables < 2<<20 {
 		t.Fatalf("tables of %d bytes, want 2 MiB", tables)
 	}
-	c.say("DEL k0 k1")
+	c.sendLines("DEL k0 k1")
 	c.expect(":2")
 	if tables := reclaim(); tables > 1600<<10 {
 		t.Errorf("tables of %d bytes after a request to reclaim, want 1.5 MiB", tables)
 	}
 
 	f.free.Store(1<<20 - 1)
-	ask := func(command string) string {
-		c.say(command)
+	query := func(command string) string {
+		c.sendLines(command)
 		line, err := c.r.ReadString('\n')
 		if err != nil {
 			t.Fatal(err)
 		}
 		return strings.TrimSpace(line)
 	}
-	eventually(t, "writes are refused", func() bool { return strings.HasPrefix(ask("SET k v"), "-DISKFULL ") })
-	session := strings.TrimPrefix(ask("SESSION OPEN"), ":")
+	eventually(t, "writes are refused", func() bool { return strings.HasPrefix(query("SET k v"), "-DISKFULL ") })
+	session := strings.TrimPrefix(query("SESSION OPEN"), ":")
 	for command, want := range map[string]string{
 		"DEL k2 k3 k4": ":3", "SESSION DO " + session + " 1 1 DEL k5 k6": ":2",
 		"SESSION DO " + session + " 2 1 SET k v": "-DISKFULL ",
 	} {
-		if got := ask(command); !strings.HasPrefix(got, want) {
+		if got := query(command); !strings.HasPrefix(got, want) {
 			t.Errorf("%s on a full disk: got %q, want %q", command, got, want)
 		}
 	}
@@ -146,15 +146,15 @@ func TestReclaimDue(t *testing.T) {
 // The follower is left behind while its disk is full. Then it has space for commands, but not for the snapshot.
 func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 	t.Parallel()
-	fills := map[raft.NodeID]*fill{1: {}, 2: {}, 3: {}}
+	disks := map[raft.NodeID]*fakeDisk{1: {}, 2: {}, 3: {}}
 	nodes := startCluster(t, 3, func(c *Config) {
-		fills[c.Node].free.Store(8 << 20)
-		c.DiskReserve, c.measureSpace = 1<<20, fills[c.Node].measure
+		disks[c.Node].free.Store(8 << 20)
+		c.DiskReserve, c.measureSpace = 1<<20, disks[c.Node].measure
 		c.LogStorage, c.Machine = StoragePebble, MachinePebble
 		c.Raft.SnapshotKeepEntries, c.Raft.TailBytesMax = -1, 64<<10
 	})
 	leader, follower := leaderOf(nodes)
-	free := &fills[follower.config.Node].free
+	free := &disks[follower.config.Node].free
 	free.Store(1000)
 	eventually(t, "the disk is low", func() bool { return follower.Status().Disk.NoRoom != "" })
 	for i := range 8 {

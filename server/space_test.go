@@ -15,20 +15,20 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// fill is a fake 10 MiB file system with adjustable free space.
-type fill struct{ free atomic.Uint64 }
+// fakeDisk is a fake 10 MiB file system with adjustable free space.
+type fakeDisk struct{ free atomic.Uint64 }
 
-func (f *fill) measure(string) (storage.Space, error) {
+func (f *fakeDisk) measure(string) (storage.Space, error) {
 	return storage.Space{FreeBytes: f.free.Load(), TotalBytes: 10 << 20}, nil
 }
 
 func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
-	var f fill
+	var f fakeDisk
 	f.free.Store(2 << 20)
 	nodes := startCluster(t, 3, func(c *Config) { c.DiskReserve, c.measureSpace = 1<<20, f.measure })
 	leader, _ := leaderOf(nodes)
 	c := dial(t, leader.ClientAddr())
-	c.say("SET k before")
+	c.sendLines("SET k before")
 	c.expect("+OK")
 	f.free.Store(1000)
 	eventually(t, "all disks are low", func() bool {
@@ -45,14 +45,14 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 			return false
 		}
 		c = dial(t, leader.ClientAddr())
-		c.say("SET k after")
+		c.sendLines("SET k after")
 		line, err := c.r.ReadString('\n')
 		if err != nil || line == "+OK\r\n" {
 			t.Fatalf("got %q, %v", line, err)
 		}
 		return line == "-DISKFULL disk full: 1000 bytes free, reserve 1048576; this attempt was not executed\r\n"
 	})
-	c.say("GET k")
+	c.sendLines("GET k")
 	c.expect("$6", "before")
 	checkDiskStatus(t, leader)
 	f.free.Store(1<<20 + 100) // within the hysteresis
@@ -67,7 +67,7 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 			return false
 		}
 		c = dial(t, leader.ClientAddr())
-		c.say("SET k after")
+		c.sendLines("SET k after")
 		line, err := c.r.ReadString('\n')
 		return err == nil && line == "+OK\r\n"
 	})
@@ -100,7 +100,7 @@ func checkDiskStatus(t *testing.T, n *Node) {
 	}
 }
 
-func TestLowDiskIsLeftAQuarterAboveTheReserve(t *testing.T) {
+func TestLowDiskStateHasHysteresis(t *testing.T) {
 	r := diskSpace{reserve: 1000}
 	for _, step := range []struct {
 		free uint64
@@ -118,9 +118,9 @@ func TestLowDiskIsLeftAQuarterAboveTheReserve(t *testing.T) {
 	}
 }
 
-func TestStartIsRefusedWithTooLittleRoom(t *testing.T) {
+func TestStartFailsWithTooLittleDiskSpace(t *testing.T) {
 	dir := t.TempDir() + "/node"
-	var f fill
+	var f fakeDisk
 	c := Config{
 		Cluster: "test", Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
 		DiskReserve: 1 << 20, measureSpace: f.measure,
@@ -152,7 +152,7 @@ func TestStartIsRefusedWithTooLittleRoom(t *testing.T) {
 }
 
 // A hung measurement of the free space must not prevent the node from stopping.
-func TestRoomThatCannotBeMeasuredKeepsNothingFromEnding(t *testing.T) {
+func TestHungSpaceMeasurementDoesNotBlockAbort(t *testing.T) {
 	hang := make(chan struct{})
 	defer close(hang)
 	var first atomic.Bool
@@ -172,7 +172,7 @@ func TestRoomThatCannotBeMeasuredKeepsNothingFromEnding(t *testing.T) {
 		if err != nil {
 			t.Error(err)
 		}
-	case <-time.After(patience):
+	case <-time.After(waitLimit):
 		t.Fatal("the node did not stop while the measurement hung")
 	}
 }

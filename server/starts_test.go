@@ -16,27 +16,27 @@ import (
 	"github.com/raftmark/raftmark/storage/pebble"
 )
 
-// started is one row of the table in docs/reference/startup.md: how a node starts, given its data directory and its
+// startCase is one row of the table in docs/reference/startup.md: how a node starts, given its data directory and its
 // settings.
-type started struct {
-	folder, settings, outcome string
+type startCase struct {
+	dir, settings, outcome string
 
 	set     func(*Config)
 	members string // as the node reports them; "" if it waits to be added
 	leads   bool
-	says    string // the expected warning, or "" for none
+	warning string // the expected warning, or "" for none
 	err     error  // the expected error from Start
 }
 
 // folder is a data directory on which the rows run in order. No row changes the state that the next one finds.
-type folder struct {
+type dirFixture struct {
 	make func(t *testing.T, c Config)
-	rows []started
+	rows []startCase
 }
 
-const whoDecides = "configured membership ignored"
+const ignoredWarning = "configured membership ignored"
 
-func folders(peers map[raft.NodeID]Peer) []folder {
+func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 	self := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1]} }
 	all := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]} }
 	other := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1], 4: peers[4], 5: peers[5]} }
@@ -49,55 +49,55 @@ func folders(peers map[raft.NodeID]Peer) []folder {
 			}
 		}
 	}
-	nothing := func(*testing.T, Config) {}
-	const voter, waits, alone = "voter among 1, 2 and 3", "waiting to be added", "single-node cluster"
+	emptyDir := func(*testing.T, Config) {}
+	const voter, waits, single = "voter among 1, 2 and 3", "waiting to be added", "single-node cluster"
 	const older = "from `e8195fe`, never compacted"
-	olderRows := []started{
+	olderRows := []startCase{
 		{older, "`--join`", "Refused: the log does not name the members.",
 			join, "", false, "", replica.ErrNoMembers},
 		{older, "`--peer` for itself, or none", "Refused, if it has ever met another member.",
 			self, "", false, "", replica.ErrNoMembers},
 		{older, "`--peer` for 1, 2 and 3", "Records them permanently.", all, "1 2 3", false, "", nil},
 		{older, "later: `--peer` for itself, or none", "Resumes with a warning.",
-			self, "1 2 3", false, whoDecides, nil},
+			self, "1 2 3", false, ignoredWarning, nil},
 	}
-	voterRows := []started{
+	voterRows := []startCase{
 		{voter, "unchanged", "Resumes.", all, "1 2 3", false, "", nil},
 		{voter, "`--peer` for itself, or none", "Resumes with a warning.",
-			self, "1 2 3", false, whoDecides, nil},
-		{voter, "`--peer` for others", "Resumes with a warning.", other, "1 2 3", false, whoDecides, nil},
-		{voter, "`--join`", "Resumes with a warning.", join, "1 2 3", false, whoDecides, nil},
+			self, "1 2 3", false, ignoredWarning, nil},
+		{voter, "`--peer` for others", "Resumes with a warning.", other, "1 2 3", false, ignoredWarning, nil},
+		{voter, "`--join`", "Resumes with a warning.", join, "1 2 3", false, ignoredWarning, nil},
 		{voter, "another `--id`", "Refused.",
 			func(c *Config) { other(c); c.Node = 4 }, "", false, "", storage.ErrWrongNode},
 	}
-	return []folder{
-		{nothing, []started{{"new", "`--peer` for 1, 2 and 3", "Becomes an initial voter.",
+	return []dirFixture{
+		{emptyDir, []startCase{{"new", "`--peer` for 1, 2 and 3", "Becomes an initial voter.",
 			all, "1 2 3", false, "", nil}}},
-		{nothing, []started{{"new", "`--peer` for itself, or none", "Becomes a single-node cluster.",
+		{emptyDir, []startCase{{"new", "`--peer` for itself, or none", "Becomes a single-node cluster.",
 			self, "1", true, "", nil}}},
-		{nothing, []started{{"new", "`--join`", "Waits to be added.", join, "", false, "", nil}}},
+		{emptyDir, []startCase{{"new", "`--join`", "Waits to be added.", join, "", false, "", nil}}},
 		{starts(all), voterRows},
-		{served(peers, true), voterRows},
-		{served(peers, false), voterRows},
-		{starts(join), []started{
+		{afterServing(peers, true), voterRows},
+		{afterServing(peers, false), voterRows},
+		{starts(join), []startCase{
 			{waits, "`--peer` for 1, 2 and 3", "Keeps waiting, with a warning.",
-				all, "", false, whoDecides, nil},
-			{waits, "`--peer` for itself, or none", "Keeps waiting, with a warning.", self, "", false, whoDecides, nil},
+				all, "", false, ignoredWarning, nil},
+			{waits, "`--peer` for itself, or none", "Keeps waiting, with a warning.", self, "", false, ignoredWarning, nil},
 		}},
-		{founded(self), []started{
-			{alone, "`--join`", "Stays alone. To join a cluster, start with a new data directory.",
-				join, "1", true, whoDecides, nil},
-			{alone, "`--peer` for 1, 2 and 3", "Stays alone. To grow, use `raftmark ctl members add`.",
-				all, "1", true, whoDecides, nil},
+		{afterFounding(self), []startCase{
+			{single, "`--join`", "Stays alone. To join a cluster, start with a new data directory.",
+				join, "1", true, ignoredWarning, nil},
+			{single, "`--peer` for 1, 2 and 3", "Stays alone. To grow, use `raftmark ctl members add`.",
+				all, "1", true, ignoredWarning, nil},
 		}},
-		{beforeRemembering(1), olderRows},
-		{beforeRemembering(2), olderRows},
-		{beforeRemembering(raft.None), olderRows},
+		{oldFormatDir(1), olderRows},
+		{oldFormatDir(2), olderRows},
+		{oldFormatDir(raft.None), olderRows},
 	}
 }
 
-// founded creates the data directory of a node that has been the leader.
-func founded(set func(*Config)) func(*testing.T, Config) {
+// afterFounding creates the data directory of a node that has been the leader.
+func afterFounding(set func(*Config)) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		set(&c)
 		n := onTCP(t, c)
@@ -108,8 +108,8 @@ func founded(set func(*Config)) func(*testing.T, Config) {
 	}
 }
 
-// served creates the data directory of node 1 after it was the leader, or a follower, of nodes 1 to 3.
-func served(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config) {
+// afterServing creates the data directory of node 1 after it was the leader, or a follower, of nodes 1 to 3.
+func afterServing(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]}
 		n, other := onTCP(t, c), onTCP(t, Config{Node: 2, DataDir: t.TempDir(), Peers: c.Peers})
@@ -129,9 +129,9 @@ func served(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config) {
 	}
 }
 
-// beforeRemembering creates a data directory in the old format, which does not record the initial members. The node has
+// oldFormatDir creates a data directory in the old format, which does not record the initial members. The node has
 // connected to a peer and cast the given vote.
-func beforeRemembering(vote raft.NodeID) func(*testing.T, Config) {
+func oldFormatDir(vote raft.NodeID) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) { writeOlderLog(t, c, vote) }
 }
 
@@ -155,8 +155,8 @@ func writeOlderLog(t *testing.T, c Config, vote raft.NodeID) {
 	}
 }
 
-// TestFailedFirstStartDecidesNothing: the first start that succeeds decides whether a node founds or joins a cluster.
-func TestFailedFirstStartDecidesNothing(t *testing.T) {
+// TestFailedFirstStartDoesNotFixBootstrapMode: the first start that succeeds decides whether a node founds or joins a cluster.
+func TestFailedFirstStartDoesNotFixBootstrapMode(t *testing.T) {
 	taken := listen(t)
 	defer func() { _ = taken.Close() }()
 	failures := map[string]func(*Config){
@@ -185,22 +185,22 @@ func TestFailedFirstStartDecidesNothing(t *testing.T) {
 	}
 }
 
-// TestStarts runs every row of the table.
-func TestStarts(t *testing.T) {
+// TestStartupTable runs every row of the table.
+func TestStartupTable(t *testing.T) {
 	t.Parallel()
 	peers := freshPeers(t, 1, 5)
-	for _, f := range folders(peers) {
+	for _, f := range startFixtures(peers) {
 		base := Config{Node: 1, DataDir: t.TempDir()}
 		f.make(t, base)
 		for _, row := range f.rows {
-			t.Run(row.folder+", "+row.settings, func(t *testing.T) { row.happens(t, base) })
+			t.Run(row.dir+", "+row.settings, func(t *testing.T) { row.run(t, base) })
 		}
 	}
 }
 
-func (row started) happens(t *testing.T, c Config) {
-	var said bytes.Buffer
-	c.Logger = slog.New(slog.NewTextHandler(&said, &slog.HandlerOptions{Level: slog.LevelWarn}))
+func (row startCase) run(t *testing.T, c Config) {
+	var logged bytes.Buffer
+	c.Logger = slog.New(slog.NewTextHandler(&logged, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	row.set(&c)
 	if row.err != nil {
 		c.Cluster, c.PeerListen = "test", c.Peers[c.Node].Peer
@@ -217,20 +217,20 @@ func (row started) happens(t *testing.T, c Config) {
 	if err := n.Abort(); err != nil {
 		t.Error(err)
 	}
-	if strings.Contains(said.String(), whoDecides) != (row.says != "") {
-		t.Errorf("got the log %q, want %q", said.String(), row.says)
+	if strings.Contains(logged.String(), ignoredWarning) != (row.warning != "") {
+		t.Errorf("got the log %q, want %q", logged.String(), row.warning)
 	}
 }
 
-// TestStartsAreDocumented checks that the table in the manual has every tested row.
-func TestStartsAreDocumented(t *testing.T) {
+// TestStartupTableIsDocumented checks that the table in the manual has every tested row.
+func TestStartupTableIsDocumented(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join("..", "docs", "reference", "startup.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range folders(nil) {
+	for _, f := range startFixtures(nil) {
 		for _, row := range f.rows {
-			line := fmt.Sprintf("| %s | %s | %s |", row.folder, row.settings, row.outcome)
+			line := fmt.Sprintf("| %s | %s | %s |", row.dir, row.settings, row.outcome)
 			if !strings.Contains(string(page), line) {
 				t.Errorf("docs/reference/startup.md has no line\n%s", line)
 			}

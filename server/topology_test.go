@@ -12,8 +12,8 @@ import (
 
 // Right after the leader dies, a follower still considers it the leader, but must not name it as such in CLUSTER SLOTS.
 // Soon afterwards, the dead node is no longer offered as a read replica either.
-func TestTopologyIsThatOfALivingLeader(t *testing.T) {
-	nodes := startCluster(t, 3, soonElected)
+func TestTopologyNeverNamesDeadLeader(t *testing.T) {
+	nodes := startCluster(t, 3, fastElections)
 	leader, _ := leaderOf(nodes)
 	var survivors []*conn
 	for _, n := range nodes {
@@ -46,7 +46,7 @@ func TestTopologyIsThatOfALivingLeader(t *testing.T) {
 
 // The reply names no leader unless the leader confirms it. Here the confirmation fails because too many are pending,
 // and then because it times out.
-func TestTopologyNamesNoLeaderWithoutItsAnswer(t *testing.T) {
+func TestTopologyNeedsLeaderConfirmation(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 100 * time.Millisecond })
 	leader, follower := leaderOf(nodes)
 	busy := &topology{commands: newCommands(leader), form: slotsOf}
@@ -76,8 +76,8 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 	}
 	status := follower.Replica().Status()
 	c := dial(t, follower.ClientAddr())
-	// ask sends a command with the IPv6 peers installed. It retries, because the node may overwrite its members.
-	ask := func(command, want string) (got string) {
+	// query sends a command with the IPv6 peers installed. It retries, because the node may overwrite its members.
+	query := func(command, want string) (got string) {
 		for range 10 {
 			now := *follower.members.Load()
 			now.peers = peers
@@ -88,14 +88,14 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 		}
 		return got
 	}
-	if want := fmt.Sprintf("-MOVED 12182 ::1:%d", 7000+status.Leader); ask("GET foo", want) != want {
-		t.Errorf("got %v, want %s", ask("GET foo", want), want)
+	if want := fmt.Sprintf("-MOVED 12182 ::1:%d", 7000+status.Leader); query("GET foo", want) != want {
+		t.Errorf("got %v, want %s", query("GET foo", want), want)
 	}
 	for command, want := range map[string]string{
 		"CLUSTER NODES": fmt.Sprintf(" ::1:%d@0 master ", 7000+status.Leader), "CLUSTER SLOTS": "[::1 70",
 		"CLUSTER SHARDS": "endpoint ::1 ", "ROLE": "[slave ::1 70",
 	} {
-		if got := ask(command, want); !strings.Contains(got, want) || strings.Contains(got, "[::1]") {
+		if got := query(command, want); !strings.Contains(got, want) || strings.Contains(got, "[::1]") {
 			t.Errorf("%s: got %s, want %q in it", command, got, want)
 		}
 	}

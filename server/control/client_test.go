@@ -15,26 +15,26 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// port is a fake admin port. It answers POST requests from a list, and repeats the last answer.
-type port struct {
+// fakeAdmin is a fake admin port. It answers POST requests from a list, and repeats the last answer.
+type fakeAdmin struct {
 	*httptest.Server
 	members server.MembersAnswer
 	answers []any // for POST: a server.AdminError is sent as an error, and 0 aborts the connection
-	asked   []string
+	posts   []string
 	onGet   func() // called before a GET is answered
 }
 
-func newPort(t *testing.T, members server.MembersAnswer, answers ...any) *port {
+func newAdmin(t *testing.T, members server.MembersAnswer, answers ...any) *fakeAdmin {
 	t.Helper()
-	p := &port{members: members, answers: answers}
+	p := &fakeAdmin{members: members, answers: answers}
 	p.Server = httptest.NewServer(http.HandlerFunc(p.serve))
 	t.Cleanup(p.Close)
 	return p
 }
 
-func (p *port) address() string { return strings.TrimPrefix(p.URL, "http://") }
+func (p *fakeAdmin) address() string { return strings.TrimPrefix(p.URL, "http://") }
 
-func (p *port) serve(w http.ResponseWriter, r *http.Request) {
+func (p *fakeAdmin) serve(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodGet {
 		if p.onGet != nil {
 			p.onGet()
@@ -42,7 +42,7 @@ func (p *port) serve(w http.ResponseWriter, r *http.Request) {
 		_ = json.NewEncoder(w).Encode(p.members)
 		return
 	}
-	p.asked = append(p.asked, r.URL.Path)
+	p.posts = append(p.posts, r.URL.Path)
 	answer := p.answers[0]
 	if len(p.answers) > 1 {
 		p.answers = p.answers[1:]
@@ -63,38 +63,38 @@ func answerOf(node, leader raft.NodeID, term raft.Term, members ...server.Member
 }
 
 func TestFindsTheLeaderThroughAnyNode(t *testing.T) {
-	leader := newPort(t, answerOf(2, 2, 3), answerOf(2, 2, 3))
-	follower := newPort(t, answerOf(1, 2, 3, server.Member{ID: 2, Peer: server.Peer{Admin: leader.address()}}))
+	leader := newAdmin(t, answerOf(2, 2, 3), answerOf(2, 2, 3))
+	follower := newAdmin(t, answerOf(1, 2, 3, server.Member{ID: 2, Peer: server.Peer{Admin: leader.address()}}))
 	got, err := New(follower.address()).Change(t.Context(), server.MemberChange{Op: "remove", ID: 1})
-	if err != nil || got.Node != 2 || len(leader.asked) != 1 || len(follower.asked) != 0 {
-		t.Errorf("got %+v, %v; requests to the leader %v, to the follower %v", got, err, leader.asked, follower.asked)
+	if err != nil || got.Node != 2 || len(leader.posts) != 1 || len(follower.posts) != 0 {
+		t.Errorf("got %+v, %v; requests to the leader %v, to the follower %v", got, err, leader.posts, follower.posts)
 	}
 }
 
-func TestPassingRefusalsAreTriedAgain(t *testing.T) {
-	p := newPort(t, answerOf(1, 1, 1), server.AdminError{Code: server.CodeTermNotCommitted, Err: "soon"},
+func TestChangeRetriesTransientErrors(t *testing.T) {
+	p := newAdmin(t, answerOf(1, 1, 1), server.AdminError{Code: server.CodeTermNotCommitted, Err: "soon"},
 		server.AdminError{Code: server.CodeNotLeader, Err: "not me"}, answerOf(1, 1, 1))
-	if _, err := New(p.address()).Change(t.Context(), server.MemberChange{}); err != nil || len(p.asked) != 3 {
-		t.Errorf("got %v after %v, want success on the third attempt", err, p.asked)
+	if _, err := New(p.address()).Change(t.Context(), server.MemberChange{}); err != nil || len(p.posts) != 3 {
+		t.Errorf("got %v after %v, want success on the third attempt", err, p.posts)
 	}
 }
 
-func TestAddGoesOnWhereItWasInterrupted(t *testing.T) {
+func TestAddResumesAfterInterruption(t *testing.T) {
 	late := server.AdminError{Code: server.CodeNotCaughtUp, Err: "far behind"}
-	p := newPort(t, answerOf(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner}), late, late, answerOf(1, 1, 1))
-	told := 0
-	err := New(p.address()).Add(t.Context(), server.MemberChange{ID: 4}, func(server.MembersAnswer) { told++ })
-	if err != nil || told != 2 || !slices.Equal(p.asked, []string{"/members", "/members", "/members"}) {
-		t.Errorf("got %v after %v and %d progress calls, want three promotions and no addition", err, p.asked, told)
+	p := newAdmin(t, answerOf(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner}), late, late, answerOf(1, 1, 1))
+	reports := 0
+	err := New(p.address()).Add(t.Context(), server.MemberChange{ID: 4}, func(server.MembersAnswer) { reports++ })
+	if err != nil || reports != 2 || !slices.Equal(p.posts, []string{"/members", "/members", "/members"}) {
+		t.Errorf("got %v after %v and %d progress calls, want three promotions and no addition", err, p.posts, reports)
 	}
 }
 
 func TestLearnerKeepsItsAddress(t *testing.T) {
 	has := server.Peer{Peer: "127.0.0.1:7104", Client: "127.0.0.1:7004"}
-	p := newPort(t, answerOf(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner, Peer: has}), answerOf(1, 1, 1))
+	p := newAdmin(t, answerOf(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner, Peer: has}), answerOf(1, 1, 1))
 	c := New(p.address())
-	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 4, Peer: has}); err != nil || len(p.asked) != 0 {
-		t.Errorf("the same addresses: got %v after %v, want no request", err, p.asked)
+	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 4, Peer: has}); err != nil || len(p.posts) != 0 {
+		t.Errorf("the same addresses: got %v after %v, want no request", err, p.posts)
 	}
 	other := server.MemberChange{ID: 4, Peer: server.Peer{Peer: "127.0.0.1:7105"}}
 	for _, add := range []func() error{
@@ -102,21 +102,21 @@ func TestLearnerKeepsItsAddress(t *testing.T) {
 		func() error { return c.Add(t.Context(), other, nil) },
 	} {
 		err := add()
-		if !errors.Is(err, ErrOtherAddress) || !strings.Contains(err.Error(), "peer=127.0.0.1:7104") || len(p.asked) != 0 {
-			t.Errorf("another address: got %v after %v, want %v", err, p.asked, ErrOtherAddress)
+		if !errors.Is(err, ErrOtherAddress) || !strings.Contains(err.Error(), "peer=127.0.0.1:7104") || len(p.posts) != 0 {
+			t.Errorf("another address: got %v after %v, want %v", err, p.posts, ErrOtherAddress)
 		}
 	}
-	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 5, Peer: has}); err != nil || len(p.asked) != 1 {
-		t.Errorf("a new node: got %v after %v, want one change", err, p.asked)
+	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 5, Peer: has}); err != nil || len(p.posts) != 1 {
+		t.Errorf("a new node: got %v after %v, want one change", err, p.posts)
 	}
 }
 
 // A member that has no cluster ID yet must not be mistaken for a node of another cluster, whose data directory would
 // have to be removed.
-func TestMemberIsNoStranger(t *testing.T) {
-	voter := newPort(t, server.MembersAnswer{Node: 2, Leader: 1, Membership: server.Membership{Configuration: "1 2"}})
+func TestMemberWithoutClusterIDIsNotForeign(t *testing.T) {
+	voter := newAdmin(t, server.MembersAnswer{Node: 2, Leader: 1, Membership: server.Membership{Configuration: "1 2"}})
 	at := server.Peer{Admin: voter.address()}
-	p := newPort(t, answerOf(1, 1, 1, server.Member{ID: 2, Role: server.RoleVoter, Peer: at}),
+	p := newAdmin(t, answerOf(1, 1, 1, server.Member{ID: 2, Role: server.RoleVoter, Peer: at}),
 		server.AdminError{Code: "member", Err: "it is a member"})
 	err := New(p.address()).AddLearner(t.Context(), server.MemberChange{ID: 2, Peer: at})
 	var refused server.AdminError
@@ -125,12 +125,12 @@ func TestMemberIsNoStranger(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotAnswered(t *testing.T) {
-	broken := newPort(t, answerOf(1, 1, 1), 0)
+func TestChangeClassifiesFailures(t *testing.T) {
+	broken := newAdmin(t, answerOf(1, 1, 1), 0)
 	if _, err := New(broken.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
 		t.Errorf("a broken connection: got %v, want %v", err, ErrUnknown)
 	}
-	unsure := newPort(t, answerOf(1, 1, 1), server.AdminError{Code: server.CodeUnknown, Err: "timed out"})
+	unsure := newAdmin(t, answerOf(1, 1, 1), server.AdminError{Code: server.CodeUnknown, Err: "timed out"})
 	if _, err := New(unsure.address()).Change(t.Context()); !errors.Is(err, ErrUnknown) {
 		t.Errorf("unknown outcome: got %v, want %v", err, ErrUnknown)
 	}
@@ -145,15 +145,15 @@ func TestWhatIsNotAnswered(t *testing.T) {
 	if _, err := New(gone).Change(t.Context()); !errors.Is(err, ErrNoAnswer) || errors.Is(err, ErrUnknown) {
 		t.Errorf("closed port: got %v, want %v", err, ErrNoAnswer)
 	}
-	alone := newPort(t, answerOf(1, raft.None, 7))
+	leaderless := newAdmin(t, answerOf(1, raft.None, 7))
 	ctx, cancel := context.WithCancel(t.Context())
-	looks := 0
-	alone.onGet = func() {
-		if looks++; looks == 2 {
+	polls := 0
+	leaderless.onGet = func() {
+		if polls++; polls == 2 {
 			cancel() // during the second poll, so the result of the first is returned
 		}
 	}
-	if _, err := New(alone.address()).Change(ctx); !errors.Is(err, ErrNoLeader) {
+	if _, err := New(leaderless.address()).Change(ctx); !errors.Is(err, ErrNoLeader) {
 		t.Errorf("no leader: got %v, want %v", err, ErrNoLeader)
 	}
 }

@@ -12,13 +12,13 @@ import (
 	transportmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// clusterOf is a cluster of real nodes on an in-memory network, with admin ports on loopback.
-type clusterOf struct {
+// testCluster is a cluster of real nodes on an in-memory network, with admin ports on loopback.
+type testCluster struct {
 	network *transportmem.Network
 	peers   map[raft.NodeID]server.Peer
 }
 
-func (c *clusterOf) start(t *testing.T, id raft.NodeID) *server.Node {
+func (c *testCluster) start(t *testing.T, id raft.NodeID) *server.Node {
 	t.Helper()
 	addresses := map[raft.NodeID]string{}
 	for peer := range c.peers {
@@ -40,9 +40,9 @@ func (c *clusterOf) start(t *testing.T, id raft.NodeID) *server.Node {
 	return n
 }
 
-// admins returns a cluster, not yet started, with the given admin addresses.
-func admins(addresses ...string) *clusterOf {
-	c := &clusterOf{network: transportmem.NewNetwork(), peers: map[raft.NodeID]server.Peer{}}
+// newTestCluster returns a cluster, not yet started, with the given admin addresses.
+func newTestCluster(addresses ...string) *testCluster {
+	c := &testCluster{network: transportmem.NewNetwork(), peers: map[raft.NodeID]server.Peer{}}
 	for i, a := range addresses {
 		c.peers[raft.NodeID(i+1)] = server.Peer{Admin: a}
 	}
@@ -70,25 +70,25 @@ func await(t *testing.T, what string, ok func() bool) {
 
 // The leader of another cluster listens on a member's admin address. The client must not take it for the target
 // cluster's leader, whether or not the target cluster has an ID yet.
-func TestStrangerAtTheAddressOfAMember(t *testing.T) {
-	for _, named := range []bool{false, true} {
+func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
+	for _, hasID := range []bool{false, true} {
 		own, other := freePort(t), freePort(t)
-		meant := admins(own, other)
-		n := meant.start(t, 1)
-		if named {
-			second := meant.start(t, 2)
+		target := newTestCluster(own, other)
+		n := target.start(t, 1)
+		if hasID {
+			second := target.start(t, 2)
 			await(t, "the cluster has an ID", func() bool { return n.ClusterID() != 0 })
 			if err := second.Abort(); err != nil {
 				t.Fatal(err)
 			}
 			await(t, "the cluster has no leader", func() bool { return n.Status().Raft.Leader == raft.None })
 		}
-		foreign := admins(other).start(t, 1)
+		foreign := newTestCluster(other).start(t, 1)
 		await(t, "the foreign node leads", func() bool { return foreign.Status().IsLeader() && foreign.ClusterID() != 0 })
 		got, err := New(own).Members(t.Context())
 		if !errors.Is(err, ErrNoLeader) || got.Configuration != "1 2" {
 			t.Errorf("cluster ID assigned %v: got the members %q, %v; want those of the given node, and %v",
-				named, got.Configuration, err, ErrNoLeader)
+				hasID, got.Configuration, err, ErrNoLeader)
 		}
 		if err := errors.Join(n.Abort(), foreign.Abort()); err != nil {
 			t.Error(err)

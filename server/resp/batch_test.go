@@ -13,7 +13,7 @@ import (
 // batcher serves R KEY and W KEY in batches, which the test completes. A request's size is that of its key, and its
 // reply is the key. The key "large" needs 1 MiB for its reply. The lab serves all other requests.
 type batcher struct {
-	*lab
+	*manualHandler
 	started chan *keyBatch
 }
 
@@ -25,7 +25,7 @@ type keyBatch struct {
 
 func (h batcher) Serve(c *Conn, args [][]byte) {
 	if len(args[0]) > 1 {
-		h.lab.Serve(c, args)
+		h.manualHandler.Serve(c, args)
 		return
 	}
 	open, _ := c.OpenBatch(len(args[1]))
@@ -74,7 +74,7 @@ func (h batcher) want(t *testing.T, want string) (complete func()) {
 	}
 }
 
-func newBatcher() batcher { return batcher{newLab(), make(chan *keyBatch, 16)} }
+func newBatcher() batcher { return batcher{newManual(), make(chan *keyBatch, 16)} }
 
 func TestBatchBoundaries(t *testing.T) {
 	for name, test := range map[string]struct {
@@ -99,7 +99,7 @@ func TestBatchBoundaries(t *testing.T) {
 				h := newBatcher()
 				_, c := startOnPipe(t, h, test.o)
 				go func() { _, _ = io.Copy(io.Discard, c) }()
-				say(t, c, test.input)
+				send(t, c, test.input)
 				for _, phase := range test.phases {
 					h.want(t, phase)()
 				}
@@ -115,10 +115,10 @@ func TestWritesWaitOnlyForReadsOfTheirKeys(t *testing.T) {
 		go func() { _, _ = io.Copy(io.Discard, c) }()
 		var pending []func()
 		for i := range 500 {
-			say(t, c, fmt.Sprintf("R r%d\nW w%d\n", i, i))
+			send(t, c, fmt.Sprintf("R r%d\nW w%d\n", i, i))
 			pending = append(pending, h.want(t, fmt.Sprintf("r%d w%d", i, i)))
 		}
-		say(t, c, "W r300\n")
+		send(t, c, "W r300\n")
 		for i, complete := range pending {
 			h.want(t, map[int]string{301: "r300"}[i])()
 			complete()
@@ -147,7 +147,7 @@ func TestFailedBatchAnswersEachRequest(t *testing.T) {
 		h := newBatcher()
 		s, c := startOnPipe(t, h, Options{})
 		r := bufio.NewReader(c)
-		say(t, c, "R a\nR b\nW a\n")
+		send(t, c, "R a\nR b\nW a\n")
 		complete := h.want(t, "ab")
 		expect(t, r, "-expired", "-expired")
 		complete()
@@ -158,7 +158,7 @@ func TestFailedBatchAnswersEachRequest(t *testing.T) {
 		if _, ok := s.all.tryTake(DefaultInflightBytesAllMax); !ok {
 			t.Fatal("answered batches still hold memory")
 		}
-		say(t, c, "*2\r\n$1\r\nW\r\n$20000\r\n"+strings.Repeat("k", 20000)+"\r\nW c\nW d\n")
+		send(t, c, "*2\r\n$1\r\nW\r\n$20000\r\n"+strings.Repeat("k", 20000)+"\r\nW c\nW d\n")
 		expect(t, r, "-"+noRoom+DefaultRequestTimeout.String()+notExecuted)
 		h.want(t, "cd")() // a small batch is served even though the budget is exhausted
 		expect(t, r, "+c", "+d")
@@ -171,12 +171,12 @@ func TestLargeReplyInABatch(t *testing.T) {
 		h := newBatcher()
 		s, c := startOnPipe(t, h, Options{})
 		r := bufio.NewReader(c)
-		say(t, c, "R large\nR a\nR large\n")
+		send(t, c, "R large\nR a\nR large\n")
 		h.want(t, "largealarge")()
 		expect(t, r, "+large", "+a", "+large")
 
 		s.unread.take(t.Context(), new(account), DefaultUnreadBytesAllMax, 0)
-		say(t, c, "R a\nR large\nR b\nW b\n")
+		send(t, c, "R a\nR large\nR b\nW b\n")
 		h.want(t, "alargeb")()
 		expect(t, r, "+a")
 		if _, err := c.Read(make([]byte, 1)); err != nil { // the writer is now blocked in the error reply

@@ -65,10 +65,10 @@ func (s *store) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// ask sends one request and returns the reply.
-func ask(t *testing.T, c net.Conn, format string, args ...any) string {
+// roundTrip sends one request and returns the reply.
+func roundTrip(t *testing.T, c net.Conn, format string, args ...any) string {
 	t.Helper()
-	say(t, c, fmt.Sprintf(format+"\r\n", args...))
+	send(t, c, fmt.Sprintf(format+"\r\n", args...))
 	line, err := bufio.NewReader(c).ReadString('\n')
 	if err != nil {
 		t.Error(err)
@@ -78,11 +78,11 @@ func ask(t *testing.T, c net.Conn, format string, args ...any) string {
 
 // When a connection is cut, its skipped reads may be followed by writes that were executed. Only the last error may
 // claim that no later command was executed.
-func TestCutPipelineTellsWhatWasExecuted(t *testing.T) {
+func TestCutPipelineReportsExecutedCommands(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &store{}
 		_, c := startOnPipe(t, h, Options{UnreadBytesMax: 1 << 20})
-		say(t, c, strings.Repeat("GET 200000\r\nINCR\r\n", 100))
+		send(t, c, strings.Repeat("GET 200000\r\nINCR\r\n", 100))
 		time.Sleep(DefaultWriteTimeout * 3 / 2)
 		got, err := io.ReadAll(c)
 		before, rest, _ := strings.Cut(string(got), "-ERR unread_bytes_max")
@@ -111,7 +111,7 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 				defer s.Close()
 				for range 40 {
 					c := dialPipe(t, s)
-					say(t, c, fmt.Sprintf("GET %d\r\n", large))
+					send(t, c, fmt.Sprintf("GET %d\r\n", large))
 					readers.Go(func() {
 						for err := error(nil); trickles && err == nil; time.Sleep(DefaultWriteTimeout / 2) {
 							_, err = io.CopyN(io.Discard, c, writeBatchBytes)
@@ -124,17 +124,17 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 				}
 				begin := time.Now()
 				for _, size := range []int{10, large / 4} {
-					if got := ask(t, good, "GET %d", size); len(got) != size || time.Since(begin) > 0 {
+					if got := roundTrip(t, good, "GET %d", size); len(got) != size || time.Since(begin) > 0 {
 						t.Errorf("a reply of %d bytes: got %.80q after %v, want it at once", size, got, time.Since(begin))
 					}
 				}
-				say(t, good, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), 3)+"INCR\r\n")
+				send(t, good, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), 3)+"INCR\r\n")
 				expect(t, bufio.NewReader(good), "-"+noReplyMemory, "-"+noReplyMemory, "-"+noReplyMemory, ":1")
 				if took := time.Since(begin).Round(time.Millisecond); took != DefaultRequestTimeout {
 					t.Errorf("a pipeline of large reads was refused after %v, want one timeout", took)
 				}
 				for got := ""; len(got) != large; {
-					if got = ask(t, good, "GET %d", large); time.Since(begin) > 3*DefaultWriteTimeout {
+					if got = roundTrip(t, good, "GET %d", large); time.Since(begin) > 3*DefaultWriteTimeout {
 						t.Fatalf("slow readers still hold %d bytes", s.unreadBytes())
 					}
 				}
@@ -152,7 +152,7 @@ func TestLargeRepliesTakeTurns(t *testing.T) {
 			c := dialPipe(t, s)
 			clients.Go(func() {
 				size, grows := 70_000+40_000*i, 50_000*(i%2)
-				say(t, c, fmt.Sprintf("INCR\r\nGET %d %d\r\nGET 4\r\n", size, grows))
+				send(t, c, fmt.Sprintf("INCR\r\nGET %d %d\r\nGET 4\r\n", size, grows))
 				want := AppendSimple([]byte(":1\r\n"), strings.Repeat("x", size+grows-3))
 				want = append(want, "+x\r\n"...)
 				got := make([]byte, len(want))
@@ -178,7 +178,7 @@ func TestSlowReaderCannotHoldTheRequestBudget(t *testing.T) {
 		})
 		done := make(chan struct{})
 		defer func() { s.Close(); <-done }()
-		say(t, slow, fmt.Sprintf("LOGGET %d\r\n", all-10))
+		send(t, slow, fmt.Sprintf("LOGGET %d\r\n", all-10))
 		go func() {
 			defer close(done)
 			for err := error(nil); err == nil; time.Sleep(DefaultWriteTimeout / 2) {
@@ -190,7 +190,7 @@ func TestSlowReaderCannotHoldTheRequestBudget(t *testing.T) {
 			t.Errorf("%d bytes are available for replies, want %d", got, all+10)
 		}
 		begin := time.Now()
-		if got := ask(t, dialPipe(t, s), "LOGGET 4"); got != "+x\r\n" || time.Since(begin) > 0 {
+		if got := roundTrip(t, dialPipe(t, s), "LOGGET 4"); got != "+x\r\n" || time.Since(begin) > 0 {
 			t.Errorf("a small read got %q after %v, want its reply at once", got, time.Since(begin))
 		}
 		for s.InflightBytes() > 0 {
@@ -214,7 +214,7 @@ func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
 		var clients sync.WaitGroup
 		for i := range 3 {
 			c := dialPipe(t, s)
-			say(t, c, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), replies))
+			send(t, c, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), replies))
 			clients.Go(func() {
 				r := bufio.NewReader(c)
 				for n := range replies {
@@ -254,10 +254,10 @@ func TestSmallPipelineIsServedWhileAStalledClientHoldsTheRequestBudget(t *testin
 		s, stalled := startOnPipe(t, &store{}, Options{
 			InflightBytesMax: all, InflightBytesAllMax: all, UnreadBytesMax: writeBatchBytes,
 		})
-		say(t, stalled, fmt.Sprintf("LOGGET %d\r\n", all-1))
+		send(t, stalled, fmt.Sprintf("LOGGET %d\r\n", all-1))
 		synctest.Wait()
 		c, begin := dialPipe(t, s), time.Now()
-		say(t, c, strings.Repeat("LOGGET 4\r\n", 5))
+		send(t, c, strings.Repeat("LOGGET 4\r\n", 5))
 		expect(t, bufio.NewReader(c), "+x", "+x", "+x", "+x", "+x")
 		if took := time.Since(begin); took >= DefaultRequestTimeout {
 			t.Errorf("the pipeline took %v, want no wait for the stalled client", took)

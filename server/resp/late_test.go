@@ -22,17 +22,17 @@ func TestWriteReservesRepliesOfEarlierReads(t *testing.T) {
 		_, c := startOnPipe(t, earlyBatcher{h}, Options{InflightBytesMax: 1000})
 		r := bufio.NewReader(c)
 		key := strings.Repeat("k", 200)
-		say(t, c, "R "+key+"\n")
+		send(t, c, "R "+key+"\n")
 		h.want(t, key)()
 		expect(t, r, "+"+key)
 
-		say(t, c, "R a\nR b\nR c\nR d\nR e\nW x\n")
+		send(t, c, "R a\nR b\nR c\nR d\nR e\nW x\n")
 		h.want(t, "abcde")()
 		expect(t, r, "+a", "+b", "+c", "+d", "+e")
 		h.want(t, "x")()
 		expect(t, r, "+x")
 
-		say(t, c, "R a\nR b\nW x\n")
+		send(t, c, "R a\nR b\nW x\n")
 		h.want(t, "ab x")()
 		expect(t, r, "+a", "+b", "+x")
 	})
@@ -52,7 +52,7 @@ func TestChargeCountsUntilRepliesAreSent(t *testing.T) {
 				t.Errorf("%s: %d bytes built and %d in flight, want %d", when, built, inflight, want)
 			}
 		}
-		say(t, c, "R a\n")
+		send(t, c, "R a\n")
 		b := <-h.started
 		b.call.Charge(charged)
 		check("before the reply", charged)

@@ -64,7 +64,7 @@ func TestReaderRefuses(t *testing.T) {
 	}
 }
 
-func TestReaderSkipsWhatIsTooLarge(t *testing.T) {
+func TestReaderSkipsOversizedRequests(t *testing.T) {
 	for _, c := range []struct{ name, in, want string }{
 		{"a long argument", "*2\r\n$3\r\nGET\r\n$1000\r\n" + strings.Repeat("v", 1000) + "\r\n",
 			"request too large: 1003 bytes, at most 16"},
@@ -89,7 +89,7 @@ func TestReaderSkipsWhatIsTooLarge(t *testing.T) {
 	}
 }
 
-func TestReaderEndsInTheMiddle(t *testing.T) {
+func TestReaderReportsTruncatedRequest(t *testing.T) {
 	_, err := newReader(strings.NewReader("*1\r\n$4\r\nPI"), Options{}.WithDefaults()).next()
 	if !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("got %v, want %v", err, io.ErrUnexpectedEOF)
@@ -103,8 +103,8 @@ func FuzzReader(f *testing.F) {
 	f.Fuzz(func(t *testing.T, in []byte) {
 		o := Options{RequestBytesMax: 1 << 20, ArgsMax: 8}.WithDefaults()
 		// The buffer has a fixed size, a request's storage grows by doubling, and each rejection allocates an error.
-		most := 6*len(in) + 200*strings.Count(string(in), "\n") + LineBytesMax + 2*allocation.Slack
-		allocation.AtMost(t, most, func() {
+		limit := 6*len(in) + 200*strings.Count(string(in), "\n") + LineBytesMax + 2*allocation.Slack
+		allocation.AtMost(t, limit, func() {
 			r := newReader(bytes.NewReader(in), o)
 			for {
 				args, err := r.next()

@@ -16,7 +16,7 @@ func BenchmarkServer(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			s, err := NewServer(l, newLab(), Options{})
+			s, err := NewServer(l, newManual(), Options{})
 			if err != nil {
 				b.Fatal(err)
 			}

@@ -16,13 +16,13 @@ import (
 	"time"
 )
 
-// lab is a handler whose calls the test completes. HOLD x, READ x and TAKE BYTES x stay pending. LATE k x is a late
+// manualHandler is a handler whose calls the test completes. HOLD x, READ x and TAKE BYTES x stay pending. LATE k x is a late
 // call that reads the key k. AFTER k x waits for the late calls that read k, and then acts like HOLD. Any other command
 // echoes its last argument.
-type lab struct {
-	mu   sync.Mutex
-	held map[string]*held
-	news chan string
+type manualHandler struct {
+	mu       sync.Mutex
+	held     map[string]*held
+	arrivals chan string
 }
 
 type held struct {
@@ -32,9 +32,11 @@ type held struct {
 
 func (h *held) AppendReply(dst []byte, _ Protocol) []byte { return AppendSimple(dst, h.reply) }
 
-func newLab() *lab { return &lab{held: map[string]*held{}, news: make(chan string, 4096)} }
+func newManual() *manualHandler {
+	return &manualHandler{held: map[string]*held{}, arrivals: make(chan string, 4096)}
+}
 
-func (l *lab) Serve(c *Conn, args [][]byte) {
+func (l *manualHandler) Serve(c *Conn, args [][]byte) {
 	name := string(args[len(args)-1])
 	begin, bytes := c.Begin, 1
 	switch string(args[0]) {
@@ -56,7 +58,7 @@ func (l *lab) Serve(c *Conn, args [][]byte) {
 	l.held[name] = h
 	l.mu.Unlock()
 	if begin(&h.call, h, bytes) {
-		l.news <- name
+		l.arrivals <- name
 	}
 }
 
@@ -68,9 +70,9 @@ func footprintOf(key []byte) Footprint {
 	return FootprintOf(key)
 }
 
-func (l *lab) complete(name string) { l.completeWith(name, 0) }
+func (l *manualHandler) complete(name string) { l.completeWith(name, 0) }
 
-func (l *lab) completeWith(name string, replyBytes int) {
+func (l *manualHandler) completeWith(name string, replyBytes int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.held[name].call.Complete(replyBytes)
@@ -111,7 +113,7 @@ func dial(t *testing.T, s *Server) net.Conn {
 	return c
 }
 
-func say(t *testing.T, c net.Conn, s string) {
+func send(t *testing.T, c net.Conn, s string) {
 	t.Helper()
 	if _, err := io.WriteString(c, s); err != nil {
 		t.Fatal(err)
@@ -128,8 +130,8 @@ func expect(t *testing.T, r *bufio.Reader, want ...string) {
 	}
 }
 
-func TestRepliesLeaveInTheOrderOfRequests(t *testing.T) {
-	l := newLab()
+func TestRepliesAreSentInRequestOrder(t *testing.T) {
+	l := newManual()
 	_, c, r := start(t, l, Options{})
 	const n = 500
 	var in strings.Builder
@@ -138,10 +140,10 @@ func TestRepliesLeaveInTheOrderOfRequests(t *testing.T) {
 		fmt.Fprintf(&in, "HOLD %d\r\nPING p%d\r\n", i, i)
 		want = append(want, fmt.Sprintf("+held %d", i), fmt.Sprintf("+p%d", i))
 	}
-	say(t, c, in.String())
+	send(t, c, in.String())
 	names := make([]string, n)
 	for i := range names {
-		names[i] = <-l.news
+		names[i] = <-l.arrivals
 	}
 	go func() {
 		for i := len(names) - 1; i >= 0; i-- { // completes the last request first
@@ -152,19 +154,19 @@ func TestRepliesLeaveInTheOrderOfRequests(t *testing.T) {
 }
 
 func TestConnectionIsNotReadAboveItsLimit(t *testing.T) {
-	l := newLab()
+	l := newManual()
 	_, c, r := start(t, l, Options{InflightRequestsMax: 2})
-	say(t, c, "HOLD a\r\nHOLD b\r\nHOLD c\r\n")
-	if a, b := <-l.news, <-l.news; a != "a" || b != "b" {
+	send(t, c, "HOLD a\r\nHOLD b\r\nHOLD c\r\n")
+	if a, b := <-l.arrivals, <-l.arrivals; a != "a" || b != "b" {
 		t.Fatalf("got %s, %s, want a, b", a, b)
 	}
 	select {
-	case name := <-l.news:
+	case name := <-l.arrivals:
 		t.Fatalf("request %s started despite the limit", name)
 	case <-time.After(20 * time.Millisecond):
 	}
 	l.complete("a")
-	if name := <-l.news; name != "c" {
+	if name := <-l.arrivals; name != "c" {
 		t.Fatalf("got %s, want c", name)
 	}
 	l.complete("c")
@@ -172,43 +174,43 @@ func TestConnectionIsNotReadAboveItsLimit(t *testing.T) {
 	expect(t, r, "+held a", "+held b", "+held c")
 }
 
-func (l *lab) wantNews(t *testing.T, want ...string) {
+func (l *manualHandler) wantBegun(t *testing.T, want ...string) {
 	t.Helper()
 	for _, w := range want {
-		if got := <-l.news; got != w {
+		if got := <-l.arrivals; got != w {
 			t.Fatalf("got %s, want %s", got, w)
 		}
 	}
 }
 
-func (l *lab) wantNoNews(t *testing.T) {
+func (l *manualHandler) wantNoneBegun(t *testing.T) {
 	t.Helper()
 	select {
-	case name := <-l.news:
+	case name := <-l.arrivals:
 		t.Fatalf("request %s started despite the limit", name)
 	case <-time.After(20 * time.Millisecond):
 	}
 }
 
 // A read counts toward the in-flight limit with the expected size of its reply, not the size of its request.
-func TestReadsTakeRoomForTheirReplies(t *testing.T) {
-	l := newLab()
+func TestReadsReserveMemoryForTheirReplies(t *testing.T) {
+	l := newManual()
 	_, c, r := start(t, l, Options{InflightBytesMax: 1700})
-	say(t, c, "READ x\r\n")
-	l.wantNews(t, "x")
+	send(t, c, "READ x\r\n")
+	l.wantBegun(t, "x")
 	l.completeWith("x", 800)
 	expect(t, r, "+held x")
-	say(t, c, "READ a\r\nREAD b\r\nREAD c\r\nHOLD d\r\n")
-	l.wantNews(t, "a", "b")
-	l.wantNoNews(t)
+	send(t, c, "READ a\r\nREAD b\r\nREAD c\r\nHOLD d\r\n")
+	l.wantBegun(t, "a", "b")
+	l.wantNoneBegun(t)
 	l.completeWith("b", 10) // smaller than estimated: frees memory, although the reply waits for a
-	l.wantNews(t, "c", "d")
+	l.wantBegun(t, "c", "d")
 	l.completeWith("a", 800)
 	l.complete("c") // refused
 	l.complete("d")
 	expect(t, r, "+held a", "+held b", "+held c", "+held d")
-	say(t, c, "READ e\r\nHOLD f\r\n")
-	l.wantNews(t, "e", "f")
+	send(t, c, "READ e\r\nHOLD f\r\n")
+	l.wantBegun(t, "e", "f")
 	l.complete("e")
 	l.complete("f")
 	expect(t, r, "+held e", "+held f")
@@ -217,42 +219,42 @@ func TestReadsTakeRoomForTheirReplies(t *testing.T) {
 // All connections share one in-flight limit. Waiting requests are served in FIFO order.
 func TestConnectionsShareALimit(t *testing.T) {
 	const k = freeBytes + 1 // large enough to count
-	l := newLab()
+	l := newManual()
 	s, first, _ := start(t, l, Options{InflightBytesMax: 100 * k, InflightBytesAllMax: 250 * k})
 	conns := []net.Conn{first, dial(t, s), dial(t, s), dial(t, s)}
 	take := func(conn, size int, name string) {
 		t.Helper()
-		say(t, conns[conn], fmt.Sprintf("TAKE %d %s\r\n", size*k, name))
+		send(t, conns[conn], fmt.Sprintf("TAKE %d %s\r\n", size*k, name))
 	}
 	take(0, 90, "a")
-	l.wantNews(t, "a")
+	l.wantBegun(t, "a")
 	take(1, 90, "b")
-	l.wantNews(t, "b")
+	l.wantBegun(t, "b")
 	take(2, 90, "c")
-	l.wantNoNews(t)
+	l.wantNoneBegun(t)
 	take(3, 60, "d") // would fit, but c is ahead in the queue
-	l.wantNoNews(t)
+	l.wantNoneBegun(t)
 	if held := s.InflightBytes(); held != 180*k {
 		t.Errorf("%d bytes are held, want %d", held, 180*k)
 	}
 	l.complete("a")
-	got := []string{<-l.news, <-l.news}
+	got := []string{<-l.arrivals, <-l.arrivals}
 	if slices.Sort(got); !slices.Equal(got, []string{"c", "d"}) {
 		t.Fatalf("got the started requests %v, want c and d", got)
 	}
-	say(t, dial(t, s), "TAKE 1 small\r\n") // on a connection with nothing in flight
-	l.wantNews(t, "small")
+	send(t, dial(t, s), "TAKE 1 small\r\n") // on a connection with nothing in flight
+	l.wantBegun(t, "small")
 	for _, name := range []string{"b", "c", "d"} {
 		l.complete(name)
 	}
 	take(0, 1000, "e") // exceeds the shared limit, so it runs alone
-	l.wantNews(t, "e")
+	l.wantBegun(t, "e")
 	take(1, 1, "f")
-	l.wantNoNews(t)
+	l.wantNoneBegun(t)
 	l.completeWith("e", 5)
-	l.wantNews(t, "f")
+	l.wantBegun(t, "f")
 	take(2, 1000, "g")
-	l.wantNoNews(t)
+	l.wantNoneBegun(t)
 	s.Close() // releases the waiting request
 	if held := s.InflightBytes(); held != 0 {
 		t.Errorf("%d bytes are held after Close, want 0", held)
@@ -260,37 +262,37 @@ func TestConnectionsShareALimit(t *testing.T) {
 }
 
 // The size of replies is unknown until the first one, so only a few reads start before it.
-func TestFirstReadsAreFew(t *testing.T) {
-	l := newLab()
+func TestReadsAreLimitedUntilTheFirstReply(t *testing.T) {
+	l := newManual()
 	_, c, r := start(t, l, Options{InflightBytesMax: 1700})
 	for i := range 20 {
-		say(t, c, fmt.Sprintf("READ %d\r\n", i))
+		send(t, c, fmt.Sprintf("READ %d\r\n", i))
 	}
 	for i := range firstReadsMax - 1 {
-		l.wantNews(t, fmt.Sprint(i))
+		l.wantBegun(t, fmt.Sprint(i))
 	}
-	l.wantNoNews(t)
+	l.wantNoneBegun(t)
 	l.completeWith("0", 5)
 	expect(t, r, "+held 0")
-	l.wantNews(t, "15", "16", "17", "18", "19")
+	l.wantBegun(t, "15", "16", "17", "18", "19")
 }
 
 func TestTimeoutIsAnsweredAndLateCompletionDropped(t *testing.T) {
-	l := newLab()
+	l := newManual()
 	_, c, r := start(t, l, Options{RequestTimeout: 30 * time.Millisecond, TimeoutReply: "UNKNOWN late"})
-	say(t, c, "HOLD a\r\nHOLD b\r\n")
-	<-l.news
-	<-l.news
+	send(t, c, "HOLD a\r\nHOLD b\r\n")
+	<-l.arrivals
+	<-l.arrivals
 	l.complete("b")
 	expect(t, r, "-UNKNOWN late", "+held b")
 	l.complete("a")
-	say(t, c, "PING x\r\n")
+	send(t, c, "PING x\r\n")
 	expect(t, r, "+x")
 }
 
-func TestTooLargeKeepsTheConnectionAndNonsenseDoesNot(t *testing.T) {
-	_, c, r := start(t, newLab(), Options{RequestBytesMax: 32})
-	say(t, c, "*2\r\n$4\r\nPING\r\n$100\r\n"+strings.Repeat("x", 100)+"\r\nPING y\r\n*1\r\n$9223372036854775807\r\n")
+func TestConnectionSurvivesOversizedRequestButNotProtocolError(t *testing.T) {
+	_, c, r := start(t, newManual(), Options{RequestBytesMax: 32})
+	send(t, c, "*2\r\n$4\r\nPING\r\n$100\r\n"+strings.Repeat("x", 100)+"\r\nPING y\r\n*1\r\n$9223372036854775807\r\n")
 	expect(t, r, "-ERR request too large: 104 bytes, at most 32; this attempt was not executed", "+y",
 		"-ERR Protocol error: invalid bulk length")
 	if _, err := r.ReadByte(); !errors.Is(err, io.EOF) {
@@ -299,8 +301,8 @@ func TestTooLargeKeepsTheConnectionAndNonsenseDoesNot(t *testing.T) {
 }
 
 func TestConnectionLimit(t *testing.T) {
-	s, c, r := start(t, newLab(), Options{ConnectionsMax: 1})
-	say(t, c, "PING x\r\n")
+	s, c, r := start(t, newManual(), Options{ConnectionsMax: 1})
+	send(t, c, "PING x\r\n")
 	expect(t, r, "+x")
 	second := bufio.NewReader(dial(t, s))
 	expect(t, second, "-ERR max number of clients reached")
@@ -309,11 +311,11 @@ func TestConnectionLimit(t *testing.T) {
 	}
 }
 
-func TestShutdownAnswersWhatIsUnderWay(t *testing.T) {
-	l := newLab()
+func TestShutdownAnswersRequestsInFlight(t *testing.T) {
+	l := newManual()
 	s, c, r := start(t, l, Options{})
-	say(t, c, "HOLD a\r\n")
-	<-l.news
+	send(t, c, "HOLD a\r\n")
+	<-l.arrivals
 	done := make(chan error, 1)
 	go func() { done <- s.Shutdown(context.Background()) }()
 	l.complete("a")
@@ -325,13 +327,13 @@ func TestShutdownAnswersWhatIsUnderWay(t *testing.T) {
 
 func TestLullBeginsAfterTheLastRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, client := startOnPipe(t, newLab(), Options{})
+		s, client := startOnPipe(t, newManual(), Options{})
 		begin := time.Now()
 		go func() {
 			r := bufio.NewReader(client)
 			for range 5 {
 				time.Sleep(8 * time.Millisecond)
-				say(t, client, "PING x\r\n")
+				send(t, client, "PING x\r\n")
 				expect(t, r, "+x")
 			}
 		}()
@@ -352,14 +354,14 @@ func TestLullBeginsAfterTheLastRequest(t *testing.T) {
 	})
 }
 
-func TestLullWaitsForWhatIsUnderWay(t *testing.T) {
+func TestLullWaitsForRequestsInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newLab()
+		l := newManual()
 		s, client := startOnPipe(t, l, Options{})
 		go func() {
 			r := bufio.NewReader(client)
-			say(t, client, "HOLD a\r\n")
-			<-l.news
+			send(t, client, "HOLD a\r\n")
+			<-l.arrivals
 			time.Sleep(30 * time.Millisecond)
 			l.complete("a")
 			expect(t, r, "+held a")
@@ -395,10 +397,10 @@ func dialPipe(t *testing.T, s *Server) net.Conn {
 }
 
 func TestShutdownGivesUpAtTheDeadline(t *testing.T) {
-	l := newLab()
+	l := newManual()
 	s, c, r := start(t, l, Options{})
-	say(t, c, "HOLD a\r\n")
-	<-l.news
+	send(t, c, "HOLD a\r\n")
+	<-l.arrivals
 	ctx, cancel := context.WithTimeout(context.Background(), 20*time.Millisecond)
 	defer cancel()
 	if err := s.Shutdown(ctx); !errors.Is(err, context.DeadlineExceeded) {
@@ -410,7 +412,7 @@ func TestShutdownGivesUpAtTheDeadline(t *testing.T) {
 	l.complete("a") // late: must not crash
 }
 
-func TestOptionsNameEveryFault(t *testing.T) {
+func TestValidateReportsEveryInvalidOption(t *testing.T) {
 	err := Options{ConnectionsMax: -1, ArgsMax: -2, RequestBytesMax: -3}.WithDefaults().Validate()
 	for _, want := range []string{"ConnectionsMax: -1", "ArgsMax: -2", "RequestBytesMax: -3"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
@@ -420,7 +422,7 @@ func TestOptionsNameEveryFault(t *testing.T) {
 }
 
 // A write waits until the replies to earlier late calls that read its key are built.
-func TestLateCallsDoNotSeeWhatComesAfter(t *testing.T) {
+func TestLateCallsDoNotSeeLaterWrites(t *testing.T) {
 	for _, c := range []struct {
 		name, late, after string
 		waits             bool
@@ -429,20 +431,20 @@ func TestLateCallsDoNotSeeWhatComesAfter(t *testing.T) {
 		{"read of all keys", "*", "k", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			l := newLab()
+			l := newManual()
 			_, conn, r := start(t, l, Options{})
-			say(t, conn, "HOLD first\r\nLATE "+c.late+" read\r\nAFTER "+c.after+" write\r\n")
-			l.wantNews(t, "first", "read")
+			send(t, conn, "HOLD first\r\nLATE "+c.late+" read\r\nAFTER "+c.after+" write\r\n")
+			l.wantBegun(t, "first", "read")
 			l.complete("read") // its reply still waits for the first request
 			if c.waits {
-				l.wantNoNews(t)
+				l.wantNoneBegun(t)
 			} else {
-				l.wantNews(t, "write")
+				l.wantBegun(t, "write")
 			}
 			l.complete("first")
 			expect(t, r, "+held first", "+held read")
 			if c.waits {
-				l.wantNews(t, "write")
+				l.wantBegun(t, "write")
 			}
 			l.complete("write")
 			expect(t, r, "+held write")
@@ -451,11 +453,11 @@ func TestLateCallsDoNotSeeWhatComesAfter(t *testing.T) {
 }
 
 func TestWaitForLateCallsEndsWithTheConnection(t *testing.T) {
-	l := newLab()
+	l := newManual()
 	s, conn, _ := start(t, l, Options{})
-	say(t, conn, "LATE k read\r\nAFTER k write\r\n")
-	l.wantNews(t, "read")
-	l.wantNoNews(t)
+	send(t, conn, "LATE k read\r\nAFTER k write\r\n")
+	l.wantBegun(t, "read")
+	l.wantNoneBegun(t)
 	s.Close() // hangs if the reader is still waiting
 	l.complete("read")
 }

@@ -27,7 +27,7 @@ func pings(n int) (requests, replies []byte) {
 
 // A client may write a pipeline of any length before it reads the first reply.
 func TestLongPipelineIsWrittenBeforeAReplyIsRead(t *testing.T) {
-	s, c, r := start(t, newLab(), Options{})
+	s, c, r := start(t, newManual(), Options{})
 	var requests, want []byte
 	for i := range 10_000 {
 		text := fmt.Appendf(nil, "%01000d", i)
@@ -41,7 +41,7 @@ func TestLongPipelineIsWrittenBeforeAReplyIsRead(t *testing.T) {
 	if _, err := io.ReadFull(r, got); err != nil || !bytes.Equal(got, want) {
 		t.Fatalf("the replies to %d bytes of requests are wrong: %v", len(requests), err)
 	}
-	say(t, c, "PING after\r\n")
+	send(t, c, "PING after\r\n")
 	expect(t, r, "+after")
 	if held := s.unreadBytes(); held != 0 {
 		t.Errorf("%d bytes are unread, want none", held)
@@ -57,9 +57,9 @@ const tooMuchUnread = "-ERR unread_bytes_max: 65536 bytes of replies are unread;
 	"this command and all later ones were not executed"
 
 // At the limit, every executed command gets its reply, and the first unexecuted one gets an error that names the limit.
-func TestTooMuchUnreadEndsWithTheLimit(t *testing.T) {
+func TestUnreadLimitCutsConnectionWithAnError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &counting{lab: newLab()}
+		l := &countingHandler{manualHandler: newManual()}
 		s, c := startOnPipe(t, l, small)
 		requests, replies := pings(50_000)
 		begin := time.Now()
@@ -87,13 +87,13 @@ func TestTooMuchUnreadEndsWithTheLimit(t *testing.T) {
 	})
 }
 
-// counting counts the requests that Begin accepts.
-type counting struct {
-	*lab
+// countingHandler counts the requests that Begin accepts.
+type countingHandler struct {
+	*manualHandler
 	served int
 }
 
-func (l *counting) Serve(c *Conn, args [][]byte) {
+func (l *countingHandler) Serve(c *Conn, args [][]byte) {
 	call := &Call{}
 	if c.Begin(call, encoded(AppendSimple(nil, string(args[1]))), 1) {
 		l.served++
@@ -101,10 +101,10 @@ func (l *counting) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// soon completes each request after 1 ms, like a disk.
-type soon struct{}
+// delayedEcho completes each request after 1 ms, like a disk.
+type delayedEcho struct{}
 
-func (soon) Serve(c *Conn, args [][]byte) {
+func (delayedEcho) Serve(c *Conn, args [][]byte) {
 	call := &Call{}
 	if c.Begin(call, encoded(AppendSimple(nil, string(args[1]))), 1) {
 		time.AfterFunc(time.Millisecond, func() { call.Complete(0) })
@@ -114,7 +114,7 @@ func (soon) Serve(c *Conn, args [][]byte) {
 // The server waits for a slow reader, and that wait does not count toward the timeout of its requests.
 func TestSlowReaderIsServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, c := startOnPipe(t, soon{}, small)
+		_, c := startOnPipe(t, delayedEcho{}, small)
 		requests, want := pings(50_000)
 		go func() { _, _ = c.Write(requests) }()
 		got := make([]byte, len(want))
@@ -131,9 +131,9 @@ func TestSlowReaderIsServed(t *testing.T) {
 }
 
 // At the shared limit, a client that does not read is cut to free memory for others. Below the limit, no client is cut.
-func TestUnreadOfAllConnections(t *testing.T) {
+func TestSharedUnreadLimitCutsIdleClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, idle := startOnPipe(t, newLab(), small)
+		s, idle := startOnPipe(t, newManual(), small)
 		requests, _ := pings(5000)
 		if _, err := idle.Write(requests); err != nil {
 			t.Fatal(err)
@@ -156,9 +156,9 @@ func TestUnreadOfAllConnections(t *testing.T) {
 }
 
 // The server stops building replies for a client that does not read, and eventually closes its connection.
-func TestCutConnectionEnds(t *testing.T) {
+func TestCutConnectionIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newLab()
+		l := newManual()
 		s, c := startOnPipe(t, l, small)
 		requests, _ := pings(7000)
 		go func() { _, _ = c.Write(append(requests, "LATE k x\r\nHOLD y\r\n"...)) }()
@@ -172,18 +172,18 @@ func TestCutConnectionEnds(t *testing.T) {
 	})
 }
 
-// megabytes answers each request with a late reply of 1 MiB.
-type megabytes struct {
+// largeReplier answers each request with a late reply of 1 MiB.
+type largeReplier struct {
 	text []byte
 	made atomic.Int64
 }
 
-func (m *megabytes) AppendReply(dst []byte, _ Protocol) []byte {
+func (m *largeReplier) AppendReply(dst []byte, _ Protocol) []byte {
 	m.made.Add(1)
 	return append(append(append(dst, '+'), m.text...), "\r\n"...)
 }
 
-func (m *megabytes) Serve(c *Conn, _ [][]byte) {
+func (m *largeReplier) Serve(c *Conn, _ [][]byte) {
 	call := &Call{}
 	if c.BeginLate(call, m, 1, Footprint{}) {
 		call.Complete(0)
@@ -193,23 +193,23 @@ func (m *megabytes) Serve(c *Conn, _ [][]byte) {
 // Late replies also hold memory until the client reads them, and count toward the shared limit.
 func TestLateRepliesShareTheLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := &megabytes{text: bytes.Repeat([]byte("x"), 1<<20)}
+		m := &largeReplier{text: bytes.Repeat([]byte("x"), 1<<20)}
 		s, c := startOnPipe(t, m, Options{UnreadBytesMax: 4 << 20, UnreadBytesAllMax: 4 << 20})
 		clients := []net.Conn{c}
 		for len(clients) < 10 {
 			clients = append(clients, dialPipe(t, s))
 		}
-		ask := func(read bool) {
+		getAll := func(read bool) {
 			for _, c := range clients {
-				say(t, c, "GET\r\n")
+				send(t, c, "GET\r\n")
 				if read {
 					expect(t, bufio.NewReader(c), "+"+string(m.text))
 				}
 			}
 		}
-		ask(true) // the server learns the reply size
+		getAll(true) // the server learns the reply size
 		m.made.Store(0)
-		ask(false)
+		getAll(false)
 		synctest.Wait()
 		if made := m.made.Load(); made < 1 || made > 4 {
 			t.Errorf("%d replies of 1 MiB were built, want 1 to 4", made)
@@ -228,7 +228,7 @@ func TestLateRepliesShareTheLimit(t *testing.T) {
 
 func TestShutdownWaitsForUnreadReplies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, c := startOnPipe(t, newLab(), Options{})
+		s, c := startOnPipe(t, newManual(), Options{})
 		requests, want := pings(5000)
 		if _, err := c.Write(requests); err != nil {
 			t.Fatal(err)
@@ -246,11 +246,11 @@ func TestShutdownWaitsForUnreadReplies(t *testing.T) {
 }
 
 // Unread input after a protocol error must not reset the connection, which would discard the earlier replies.
-func TestRepliesBeforeTheEndArrive(t *testing.T) {
-	_, c, r := start(t, newLab(), Options{})
+func TestRepliesBeforeProtocolErrorArrive(t *testing.T) {
+	_, c, r := start(t, newManual(), Options{})
 	requests, want := pings(1000)
 	rest, _ := pings(100_000)
-	say(t, c, string(requests)+"*1\r\n$-1\r\n"+string(rest))
+	send(t, c, string(requests)+"*1\r\n$-1\r\n"+string(rest))
 	got, err := io.ReadAll(r)
 	if want = append(want, "-ERR Protocol error: invalid bulk length\r\n"...); err != nil || !bytes.Equal(got, want) {
 		t.Errorf("got %d bytes, %v, want %d", len(got), err, len(want))
@@ -261,20 +261,20 @@ func TestRepliesBeforeTheEndArrive(t *testing.T) {
 	}
 }
 
-// fills returns two requests whose replies exceed the unread limit of small.
-func fills() string {
+// fillingRequests returns two requests whose replies exceed the unread limit of small.
+func fillingRequests() string {
 	return strings.Repeat("*2\r\n$4\r\nPING\r\n$60000\r\n"+strings.Repeat("x", 60_000)+"\r\n", 2)
 }
 
 // A client that does not read holds the in-flight budget. Other clients get an error within the request timeout.
-func TestNoRoomForARequestIsSaidInTime(t *testing.T) {
+func TestMemoryShortageIsReportedWithinTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := small
 		o.InflightBytesMax, o.InflightBytesAllMax = 1<<20, 1<<20
-		l := newLab()
+		l := newManual()
 		s, idle := startOnPipe(t, l, o)
-		say(t, idle, fills()+"TAKE 900000 held\r\n")
-		<-l.news
+		send(t, idle, fillingRequests()+"TAKE 900000 held\r\n")
+		<-l.arrivals
 		other := dialPipe(t, s)
 		r := bufio.NewReader(other)
 		begin := time.Now()
@@ -287,16 +287,16 @@ func TestNoRoomForARequestIsSaidInTime(t *testing.T) {
 }
 
 // The time that a request waits for memory counts toward its timeout.
-func TestWaitingForRoomCounts(t *testing.T) {
+func TestWaitForMemoryCountsTowardTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newLab()
+		l := newManual()
 		s, first := startOnPipe(t, l, Options{InflightBytesMax: 1 << 20, InflightBytesAllMax: 1 << 20})
-		say(t, first, "TAKE 900000 first\r\n")
-		<-l.news
+		send(t, first, "TAKE 900000 first\r\n")
+		<-l.arrivals
 		other := dialPipe(t, s)
 		time.Sleep(DefaultRequestTimeout / 2)
 		begin := time.Now()
-		say(t, other, "TAKE 300000 other\r\n")
+		send(t, other, "TAKE 300000 other\r\n")
 		time.Sleep(DefaultRequestTimeout / 3)
 		l.complete("first")
 		expect(t, bufio.NewReader(first), "+held first")
@@ -313,13 +313,13 @@ type halfClosed struct{ net.Conn }
 func (halfClosed) CloseWrite() error { return nil }
 
 // The server closes a cut connection even if the client reads all replies and then stays idle.
-func TestCutClientThatStaysIsClosed(t *testing.T) {
+func TestIdleCutClientIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, _ := startOnPipe(t, newLab(), small)
+		s, _ := startOnPipe(t, newManual(), small)
 		c, accepted := net.Pipe()
 		defer func() { _ = c.Close() }()
 		s.start(halfClosed{accepted})
-		say(t, c, fills())
+		send(t, c, fillingRequests())
 		time.Sleep(DefaultWriteTimeout * 3 / 2)
 		reply := "+" + strings.Repeat("x", 60_000)
 		expect(t, bufio.NewReader(c), reply, reply, tooMuchUnread)
@@ -330,11 +330,11 @@ func TestCutClientThatStaysIsClosed(t *testing.T) {
 	})
 }
 
-// mixed answers GET and MGET as late calls, and GETSET and SET as ordinary calls, after 1 ms. It answers other requests
+// mixedHandler answers GET and MGET as late calls, and GETSET and SET as ordinary calls, after 1 ms. It answers other requests
 // immediately.
-type mixed struct{}
+type mixedHandler struct{}
 
-func (mixed) Serve(c *Conn, args [][]byte) {
+func (mixedHandler) Serve(c *Conn, args [][]byte) {
 	call, reply := &Call{}, encoded(AppendSimple(nil, strings.Repeat("x", 50_000*len(args))))
 	begun := false
 	switch string(args[0]) {
@@ -356,12 +356,12 @@ func (mixed) Serve(c *Conn, args [][]byte) {
 }
 
 // A closed connection releases all its memory, regardless of when it closes and how much the client has read.
-func TestNothingIsHeldForWhoIsGone(t *testing.T) {
+func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := Options{
 			InflightBytesMax: 1 << 17, InflightBytesAllMax: 1 << 18, UnreadBytesMax: 1 << 18, UnreadBytesAllMax: 1 << 19,
 		}
-		s, _ := startOnPipe(t, mixed{}, o)
+		s, _ := startOnPipe(t, mixedHandler{}, o)
 		rng := rand.New(rand.NewPCG(1, 2))
 		for range 300 {
 			c := dialPipe(t, s)
