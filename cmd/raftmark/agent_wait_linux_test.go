@@ -13,27 +13,27 @@ import (
 	"time"
 )
 
-// waitsEnv makes the test binary act as the init process. That needs a separate process, because it reaps all children,
+// initEnv makes the test binary act as the init process. That needs a separate process, because it reaps all children,
 // including those of other tests.
-const waitsEnv = "RAFTMARK_TEST_WAITS"
+const initEnv = "RAFTMARK_TEST_WAITS"
 
 func TestWaitAsFirst(t *testing.T) {
-	if os.Getenv(waitsEnv) != "" {
-		waitAboveOrphans(t)
+	if os.Getenv(initEnv) != "" {
+		reapOrphan(t)
 		return
 	}
 	t.Parallel()
-	first := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestWaitAsFirst$")
-	first.Env = append(os.Environ(), waitsEnv+"=yes", programEnv+"=")
-	first.Stderr = os.Stderr
-	says, err := first.StdoutPipe()
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestWaitAsFirst$")
+	child.Env = append(os.Environ(), initEnv+"=yes", programEnv+"=")
+	child.Stderr = os.Stderr
+	stdout, err := child.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := first.Start(); err != nil {
+	if err := child.Start(); err != nil {
 		t.Fatal(err)
 	}
-	line, err := bufio.NewReader(says).ReadString('\n')
+	line, err := bufio.NewReader(stdout).ReadString('\n')
 	orphan := strings.TrimSpace(line)
 	if err != nil || orphan == "" {
 		t.Fatalf("no orphan: %q, %v", line, err)
@@ -46,16 +46,16 @@ func TestWaitAsFirst(t *testing.T) {
 			t.Fatalf("the orphan %s was not reaped", orphan)
 		}
 	}
-	if err := first.Process.Signal(syscall.SIGTERM); err != nil {
+	if err := child.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	if err := first.Wait(); err != nil {
+	if err := child.Wait(); err != nil {
 		t.Errorf("exit after SIGTERM: %v", err)
 	}
 }
 
-// waitAboveOrphans runs as the init process. It starts a shell that leaves an orphan, and prints the orphan's PID.
-func waitAboveOrphans(t *testing.T) {
+// reapOrphan runs as the init process. It starts a shell that leaves an orphan, and prints the orphan's PID.
+func reapOrphan(t *testing.T) {
 	ctx, stop := signal.NotifyContext(t.Context(), syscall.SIGTERM)
 	defer stop()
 	time.AfterFunc(time.Minute, func() { os.Exit(1) }) // in case the parent test has died

@@ -20,7 +20,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 
 // Two runs of a small study, with different numbers of workers, produce identical data and charts. The tables match the
 // golden file.
-func TestElectionsRepeatByteByByte(t *testing.T) {
+func TestElectionStudyIsDeterministic(t *testing.T) {
 	if race.Enabled {
 		t.Skip("too slow with the race detector, which covers the workers in package election")
 	}

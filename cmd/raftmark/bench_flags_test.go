@@ -144,7 +144,7 @@ func TestOneFlagCanGiveAnotherAnEffect(t *testing.T) {
 	}
 }
 
-func TestAScenarioIsJudgedTogetherWithItsFlags(t *testing.T) {
+func TestScenarioIsValidatedWithItsFlags(t *testing.T) {
 	race.SkipSequential(t)
 	const sequential = "load: {key_dist: sequential, keys: 500}"
 	const elections = "axes: {election: [1s..2s/10ms, 1s..2s/20ms, 2s..3s/10ms]}"

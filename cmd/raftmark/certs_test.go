@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// TestCertificatesOfACluster follows an operator through the lifecycle of a certificate directory.
-func TestCertificatesOfACluster(t *testing.T) {
+// TestCertificateLifecycle follows an operator through the lifecycle of a certificate directory.
+func TestCertificateLifecycle(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
 	certs := func(code exit.Code, says string, args ...string) string {
 		t.Helper()
@@ -45,8 +45,8 @@ func TestCertificatesOfACluster(t *testing.T) {
 		t.Error("the authority was replaced")
 	}
 	certs(exit.OK, "raftmark://orders/peer/2", "renew", "2")
-	if said := certs(exit.OK, "revoked", "revoke", "2"); strings.Count(said, "revoked\n") != 2 {
-		t.Errorf("revoke printed %q, want both the old and the renewed certificate", said)
+	if output := certs(exit.OK, "revoked", "revoke", "2"); strings.Count(output, "revoked\n") != 2 {
+		t.Errorf("revoke printed %q, want both the old and the renewed certificate", output)
 	}
 	certs(exit.UsageError, "already revoked", "revoke", "2")
 	certs(exit.UsageError, "want a serial number", "revoke", "not-a-number")
@@ -64,7 +64,7 @@ func TestCertificatesOfACluster(t *testing.T) {
 		t.Errorf("show printed\n%s\nwant an authority, two nodes and a client, all ok", shown)
 	}
 	certs(exit.RunError, "belong to cluster", "--cluster", "another")
-	certsRevokeWhatThereIs(t, dir, certs)
+	checkRevokeArguments(t, dir, certs)
 	certs(exit.OK, "nodes 1 to 3", "--cluster", "orders", "--nodes", "3")
 	for _, name := range []string{"node-1.key", "node-3.key", "client-ops.key", identity.AuthorityKeyFile} {
 		info, err := os.Stat(filepath.Join(dir, name))
@@ -74,8 +74,8 @@ func TestCertificatesOfACluster(t *testing.T) {
 	}
 }
 
-// certsRevokeWhatThereIs checks revoke with numeric and mistyped arguments. The authority in dir has been rotated.
-func certsRevokeWhatThereIs(t *testing.T, dir string, certs func(exit.Code, string, ...string) string) {
+// checkRevokeArguments checks revoke with numeric and mistyped arguments. The authority in dir has been rotated.
+func checkRevokeArguments(t *testing.T, dir string, certs func(exit.Code, string, ...string) string) {
 	t.Helper()
 	list := func() string {
 		t.Helper()
@@ -97,10 +97,10 @@ func certsRevokeWhatThereIs(t *testing.T, dir string, certs func(exit.Code, stri
 	if err := os.Remove(filepath.Join(dir, "node-"+long+".crt")); err != nil {
 		t.Fatal(err)
 	}
-	said := certs(exit.OK, "peer/"+long+": serial", "revoke", long)
-	fields := strings.Fields(said)
+	output := certs(exit.OK, "peer/"+long+": serial", "revoke", long)
+	fields := strings.Fields(output)
 	if len(fields) < 3 || !strings.Contains(list(), fields[2]+" # ") {
-		t.Errorf("revoke printed %q, but the revocation list is\n%s", said, list())
+		t.Errorf("revoke printed %q, but the revocation list is\n%s", output, list())
 	}
 	issued, err := os.ReadFile(filepath.Join(dir, "issued.txt"))
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 )
 
 // A published result has no histories by default, so its safety cannot be checked again.
-func TestCheckSaysThatHistoriesWereNotPublished(t *testing.T) {
+func TestCheckReportsUnpublishedHistories(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
@@ -24,7 +24,7 @@ func TestCheckSaysThatHistoriesWereNotPublished(t *testing.T) {
 }
 
 // Packed, published histories give the same verdict as the originals.
-func TestCheckDecidesPublishedHistories(t *testing.T) {
+func TestCheckVerifiesPublishedHistories(t *testing.T) {
 	race.SkipSequential(t)
 	dir, site := filepath.Join(t.TempDir(), "one"), filepath.Join(t.TempDir(), "site")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {

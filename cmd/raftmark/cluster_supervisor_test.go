@@ -23,7 +23,7 @@ func TestLocalClusterSurvivesItsReader(t *testing.T) {
 		}
 		return ok
 	})
-	b := &brokenNode{t: t, config: server.Config{AdminListen: admin}}
+	b := &faultyNode{t: t, config: server.Config{AdminListen: admin}}
 	if err := syscall.Kill(b.status().PID, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
@@ -42,14 +42,14 @@ func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
 	if err := os.Rename(data, data+".old"); err != nil {
 		t.Fatal(err)
 	}
-	soon(t, "the supervisor reports the loss", func() bool {
+	eventually(t, "the supervisor reports the loss", func() bool {
 		text, _ := os.ReadFile(filepath.Join(dir, clusterDirDefault, localcluster.LogFile))
 		return strings.Contains(string(text), "node 1 is not restarted")
 	})
 	if err := os.Rename(data+".old", data); err != nil {
 		t.Fatal(err)
 	}
-	soon(t, "the node is restarted with its data", func() bool {
+	eventually(t, "the node is restarted with its data", func() bool {
 		code, _, _ := raftmarkRun(t.Context(), "cluster", "status", "--dir", filepath.Join(dir, clusterDirDefault))
 		return code == 0
 	})

@@ -24,7 +24,7 @@ import (
 )
 
 // programEnv makes this test binary act as raftmark, for tests that start processes. Its value is the path of a file
-// that the parent test has locked; see endWith.
+// that the parent test has locked; see exitWithParent.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
 // primeFlag sets [race.WALPrimeBytes] on a command line. primeKey sets [race.WALPrimeBytesSmall] in a scenario file.
@@ -35,9 +35,9 @@ var (
 
 func TestMain(m *testing.M) {
 	if locked := os.Getenv(programEnv); locked != "" {
-		go endWith(locked)
-		if os.Getenv(lieEnv) != "" {
-			if err := startLying(); err != nil {
+		go exitWithParent(locked)
+		if os.Getenv(faultEnv) != "" {
+			if err := startFaultyProxy(); err != nil {
 				fmt.Fprintln(os.Stderr, err)
 				os.Exit(int(exit.RunError))
 			}
@@ -68,9 +68,9 @@ func runLocked(m *testing.M) int {
 	return code
 }
 
-// endWith sends SIGTERM to this process once the parent test has exited, however it exited. It detects that by the
+// exitWithParent sends SIGTERM to this process once the parent test has exited, however it exited. It detects that by the
 // release of the lock. Otherwise a detached cluster would keep running.
-func endWith(locked string) {
+func exitWithParent(locked string) {
 	if file, err := os.Open(locked); err == nil {
 		defer func() { _ = file.Close() }()
 		for err = unix.EINTR; errors.Is(err, unix.EINTR); {
@@ -171,7 +171,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 }
 
 // A killed test cannot clean up, so the processes that it started must exit on their own.
-func TestAbortedTestLeavesNothing(t *testing.T) {
+func TestKilledTestLeavesNoProcesses(t *testing.T) {
 	const abortedEnv = "RAFTMARK_TEST_ABORTED"
 	if dir := os.Getenv(abortedEnv); dir != "" {
 		program(t, dir, 0, nil, "cluster", "up", "-n", "1", "--detach")

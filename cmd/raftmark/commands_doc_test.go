@@ -32,7 +32,7 @@ func TestCommandsPage(t *testing.T) {
 	for _, c := range exitCodes() {
 		fmt.Fprintf(&codes, "| %d | %s |\n", c.code, c.text)
 	}
-	holdPage(t, "reference/commands.md", map[string]string{"commands": commands.String(), "exit codes": codes.String()})
+	checkPage(t, "reference/commands.md", map[string]string{"commands": commands.String(), "exit codes": codes.String()})
 }
 
 // visibleCommands returns cmd and the commands below it that --help shows, depth first.

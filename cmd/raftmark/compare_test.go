@@ -60,15 +60,15 @@ func TestCompareExitCodes(t *testing.T) {
 	} {
 		var stdout, stderr bytes.Buffer
 		got := run(t.Context(), append([]string{"compare"}, c.args...), &stdout, &stderr)
-		if said := stdout.String() + stderr.String(); got != int(c.want) || !strings.Contains(said, c.says) {
-			t.Errorf("%q: exit code %d, want %d and %q; %s", c.args, got, c.want, c.says, said)
+		if output := stdout.String() + stderr.String(); got != int(c.want) || !strings.Contains(output, c.says) {
+			t.Errorf("%q: exit code %d, want %d and %q; %s", c.args, got, c.want, c.says, output)
 		}
 	}
 }
 
 // The test makes every outage of a stored result 50% longer. The gate must fail on that result, but not on a repeat run
 // of the base.
-func TestGateSeesAKnownRegression(t *testing.T) {
+func TestGateDetectsKnownRegression(t *testing.T) {
 	race.SkipSequential(t)
 	home := t.TempDir()
 	options := resulttest.Options{Trials: 24, Noops: 1, RatePS: 40, SteadyS: 1}

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-func TestLinkFaultsOfTheCommandLine(t *testing.T) {
+func TestCtlManagesLinkFaults(t *testing.T) {
 	for _, c := range []struct{ want, args string }{
 		{"no action, want --cut, --delay, --drop or --bandwidth", "add --node 2"},
 		{"--direction: \"up\", want one of out, in, both", "add --cut --direction up"},

@@ -15,7 +15,7 @@ import (
 )
 
 // The test replaces each command's action, and checks the timeout that it would get.
-func TestCtlTimeoutsAreAsHelpSays(t *testing.T) {
+func TestCtlTimeoutsMatchHelp(t *testing.T) {
 	for command, want := range map[string]time.Duration{
 		"transfer": 10 * time.Second, "snapshot": time.Minute, "members": 5 * time.Second, "members list": 5 * time.Second,
 		"members add": 5 * time.Minute, "members replace": 5 * time.Minute, "members remove": time.Minute,
@@ -48,7 +48,7 @@ func TestCtlTimeoutsAreAsHelpSays(t *testing.T) {
 }
 
 // The test passes the address of a RESP port as --admin.
-func TestCtlSaysThatAPortIsNoAdminPort(t *testing.T) {
+func TestCtlReportsNonAdminPort(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

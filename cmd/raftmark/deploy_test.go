@@ -39,7 +39,7 @@ func podArguments(t *testing.T, file string) []string {
 }
 
 // The test appends one invalid flag to the command of each Kubernetes manifest. That flag must be the only error.
-func TestManifestsHaveFlagsThatThereAre(t *testing.T) {
+func TestManifestsUseValidFlags(t *testing.T) {
 	for _, c := range []struct{ file, wrong, want string }{
 		{"serve/node.yaml", "--heartbeat=1s", "heartbeat: 1s, want less than election_min 150ms"},
 		{"load/job.yaml", "--keys=0", "--keys = 0: want above 0"},

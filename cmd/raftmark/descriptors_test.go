@@ -14,12 +14,12 @@ import (
 )
 
 // startLimited starts the node with the given file descriptor limit.
-func (b *brokenNode) startLimited(descriptors int) {
+func (b *faultyNode) startLimited(descriptors int) {
 	b.t.Helper()
 	b.process = startProcess(b.t, b.config, "sh", "-c", fmt.Sprintf(`ulimit -n %d; exec "$0" "$@"`, descriptors))
 }
 
-func (b *brokenNode) status() (s server.Status) {
+func (b *faultyNode) status() (s server.Status) {
 	b.t.Helper()
 	r, err := http.Get("http://" + b.config.AdminListen + "/status")
 	if err != nil {
@@ -34,11 +34,11 @@ func (b *brokenNode) status() (s server.Status) {
 
 // Clients leak connections on both ports. The node reserves descriptors for its files, refuses further clients with an
 // error, and accepts clients again once the idle connections are closed.
-func TestIdleConnectionsLeaveTheNodeItsFiles(t *testing.T) {
+func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 	const limit = 128
-	b := newBrokenNode(t)
+	b := newFaultyNode(t)
 	b.startLimited(limit)
-	soon(t, "the node is ready", func() bool { return strings.HasPrefix(readiness(b.config.Peers[1]), "ok") })
+	eventually(t, "the node is ready", func() bool { return strings.HasPrefix(readiness(b.config.Peers[1]), "ok") })
 	var idle []net.Conn
 	release := func() {
 		for _, c := range idle {
@@ -46,7 +46,7 @@ func TestIdleConnectionsLeaveTheNodeItsFiles(t *testing.T) {
 		}
 	}
 	defer release()
-	b.converse(func(say func(string) string) {
+	b.withClient(func(send func(string) string) {
 		for _, port := range []string{b.config.ClientListen, b.config.AdminListen} {
 			for range 2 * limit {
 				c, err := net.Dial("tcp", port)
@@ -64,14 +64,14 @@ func TestIdleConnectionsLeaveTheNodeItsFiles(t *testing.T) {
 			}
 		}
 		for i := range 20 { // each round opens files of the state machine and the log
-			if got := say(fmt.Sprintf("SET k%d v", i)); got != "+OK" {
+			if got := send(fmt.Sprintf("SET k%d v", i)); got != "+OK" {
 				t.Fatalf("with %d idle connections: got %q\n%s", len(idle), got, &b.process.stderr)
 			}
 			b.compact()
 		}
 	})
 	release()
-	soon(t, "a new client is served", func() bool { return b.write(1) == 1 })
+	eventually(t, "a new client is served", func() bool { return b.write(1) == 1 })
 	s := b.status().Descriptors
 	if s.Limit != limit || s.InUse < 20 || s.InUse >= limit || s.Kept < 16 || s.Refused < 2*limit {
 		t.Errorf("got %+v", s)
@@ -79,11 +79,11 @@ func TestIdleConnectionsLeaveTheNodeItsFiles(t *testing.T) {
 }
 
 func TestTooFewDescriptorsAreRefusedAtTheStart(t *testing.T) {
-	b := newBrokenNode(t)
+	b := newFaultyNode(t)
 	b.startLimited(40)
 	<-b.process.exited
 	if code := b.process.cmd.ProcessState.ExitCode(); code != int(exit.UsageError) ||
-		!b.process.said("file descriptor limit: 40, want at least 64") {
+		!b.process.logged("file descriptor limit: 40, want at least 64") {
 		t.Errorf("got exit code %d\n%s", code, &b.process.stderr)
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// TestEveryExitCodeIsSeen causes each exit code, and checks that the command reference lists it.
-func TestEveryExitCodeIsSeen(t *testing.T) {
+// TestEveryExitCodeOccursAndIsDocumented causes each exit code, and checks that the command reference lists it.
+func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 	stored := filepath.Join(t.TempDir(), "result")
 	if err := resulttest.Write(stored, resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
 		t.Fatal(err)
@@ -56,15 +56,15 @@ func TestEveryExitCodeIsSeen(t *testing.T) {
 		{exit.Invalid, "the measurement is invalid, or the system was overloaded",
 			"`load` on a server that refuses every write",
 			func(t *testing.T) int {
-				return codeOf(t.Context(), load(answering(t, "SET", redcon.AppendError(nil, "ERR no")))...)
+				return codeOf(t.Context(), load(fixedReplyServer(t, "SET", redcon.AppendError(nil, "ERR no")))...)
 			}},
 		{exit.Unsafe, "a safety check failed",
 			"`load --verify` on a server that stores nothing",
 			func(t *testing.T) int {
-				return codeOf(t.Context(), load(answering(t, "SET", redcon.AppendOK(nil)), "--verify")...)
+				return codeOf(t.Context(), load(fixedReplyServer(t, "SET", redcon.AppendOK(nil)), "--verify")...)
 			}},
 		{exit.Storage, "a node's disk failed", "`node` on a disk that cannot be written", func(t *testing.T) int {
-			b := newBrokenNode(t)
+			b := newFaultyNode(t)
 			b.config.DiskFaults = []faultfs.Rule{{Op: faultfs.Write, Path: "log/", Action: faultfs.Error}}
 			b.process = startProcess(t, b.config)
 			select {
@@ -101,8 +101,8 @@ func codeOf(ctx context.Context, args ...string) int {
 	return code
 }
 
-// answering returns a server that gives a fixed reply to the named command, and executes all others.
-func answering(t *testing.T, name string, answer []byte) *resptest.Server {
+// fixedReplyServer returns a server that gives a fixed reply to the named command, and executes all others.
+func fixedReplyServer(t *testing.T, name string, answer []byte) *resptest.Server {
 	server := loadServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == name {

@@ -19,25 +19,25 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// brokenNode is a single-node cluster in a separate process, with fault injection enabled.
-type brokenNode struct {
+// faultyNode is a single-node cluster in a separate process, with fault injection enabled.
+type faultyNode struct {
 	t       *testing.T
 	config  server.Config
 	process *nodeProcess
 	acked   []string // keys
 }
 
-func newBrokenNode(t *testing.T) *brokenNode {
+func newFaultyNode(t *testing.T) *faultyNode {
 	t.Helper()
-	b := &brokenNode{t: t, config: server.Config{
+	b := &faultyNode{t: t, config: server.Config{
 		Node: 1, DataDir: filepath.Join(t.TempDir(), "data"), EnableFaults: true, WALPrimeBytes: race.WALPrimeBytesSmall,
 	}}
-	b.move()
+	b.assignPorts()
 	return b
 }
 
-// move assigns free ports to the node.
-func (b *brokenNode) move() {
+// assignPorts assigns free ports to the node.
+func (b *faultyNode) assignPorts() {
 	b.t.Helper()
 	peers := freeNodes(b.t, 1)
 	b.config.Peers, b.config.PeerListen = peers, peers[1].Peer
@@ -45,11 +45,11 @@ func (b *brokenNode) move() {
 }
 
 // start starts the node. It retries on other ports if a concurrent test has taken one.
-func (b *brokenNode) start() {
+func (b *faultyNode) start() {
 	b.t.Helper()
 	for ready := false; !ready; {
 		b.process = startProcess(b.t, b.config)
-		soon(b.t, "the node is ready or has exited", func() bool {
+		eventually(b.t, "the node is ready or has exited", func() bool {
 			select {
 			case <-b.process.exited:
 				return true
@@ -58,17 +58,17 @@ func (b *brokenNode) start() {
 			ready = strings.HasPrefix(readiness(b.config.Peers[1]), "ok")
 			return ready
 		})
-		if !ready && !b.process.said(syscall.EADDRINUSE.Error()) {
+		if !ready && !b.process.logged(syscall.EADDRINUSE.Error()) {
 			b.t.Fatalf("the node exited during startup:\n%s", b.process.stderr.String())
 		}
 		if !ready {
-			b.move()
+			b.assignPorts()
 		}
 	}
 }
 
-// say sends a command, and returns the reply line, the bulk value, or the text of the I/O error.
-func (b *brokenNode) say(c net.Conn, r *bufio.Reader, command string) string {
+// send sends a command, and returns the reply line, the bulk value, or the text of the I/O error.
+func (b *faultyNode) roundTrip(c net.Conn, r *bufio.Reader, command string) string {
 	if _, err := fmt.Fprintf(c, "%s\r\n", command); err != nil {
 		return err.Error()
 	}
@@ -82,26 +82,26 @@ func (b *brokenNode) say(c net.Conn, r *bufio.Reader, command string) string {
 	return strings.TrimSpace(line)
 }
 
-// converse connects to the node and calls talk. If the node has already exited, every reply is the dial error.
-func (b *brokenNode) converse(talk func(say func(command string) string)) {
+// withClient connects to the node and calls talk. If the node has already exited, every reply is the dial error.
+func (b *faultyNode) withClient(session func(send func(command string) string)) {
 	b.t.Helper()
 	c, err := net.Dial("tcp", b.config.ClientListen)
 	if err != nil {
-		talk(func(string) string { return err.Error() })
+		session(func(string) string { return err.Error() })
 		return
 	}
 	defer func() { _ = c.Close() }()
 	_ = c.SetDeadline(time.Now().Add(time.Minute))
 	r := bufio.NewReader(c)
-	talk(func(command string) string { return b.say(c, r, command) })
+	session(func(command string) string { return b.roundTrip(c, r, command) })
 }
 
 // write writes up to n new keys, stops at the first failure, and returns the number of acknowledged writes.
-func (b *brokenNode) write(n int) (acked int) {
-	b.converse(func(say func(string) string) {
+func (b *faultyNode) write(n int) (acked int) {
+	b.withClient(func(send func(string) string) {
 		for ; acked < n; acked++ {
 			key := fmt.Sprintf("key-%d", len(b.acked))
-			if say("SET "+key+" value-of-"+key) != "+OK" {
+			if send("SET "+key+" value-of-"+key) != "+OK" {
 				return
 			}
 			b.acked = append(b.acked, key)
@@ -111,14 +111,14 @@ func (b *brokenNode) write(n int) (acked int) {
 }
 
 // breakDisk adds a disk fault rule with raftmark ctl.
-func (b *brokenNode) breakDisk(flags string) {
+func (b *faultyNode) breakDisk(flags string) {
 	b.t.Helper()
 	args := append(strings.Fields("ctl faults add --admin "+b.config.AdminListen), strings.Fields(flags)...)
 	wantRun(b.t, 0, "HITS", args...)
 }
 
 // compact requests a snapshot, which flushes the state machine. Callers check the outcome by other means.
-func (b *brokenNode) compact() {
+func (b *faultyNode) compact() {
 	r, err := http.Post("http://"+b.config.AdminListen+"/snapshot", "application/json", strings.NewReader("{}"))
 	if err == nil {
 		_ = r.Body.Close()
@@ -126,7 +126,7 @@ func (b *brokenNode) compact() {
 }
 
 // wantFailed waits for the process to exit, and checks that it reports a storage error in the given part.
-func (b *brokenNode) wantFailed(part, reason string) {
+func (b *faultyNode) wantFailed(part, reason string) {
 	b.t.Helper()
 	select {
 	case <-b.process.exited:
@@ -137,14 +137,14 @@ func (b *brokenNode) wantFailed(part, reason string) {
 		b.t.Errorf("exit code %d, want %d", code, exit.Storage)
 	}
 	for _, want := range []string{"storage failed: " + part, reason} {
-		if !b.process.said(want) {
+		if !b.process.logged(want) {
 			b.t.Errorf("the output lacks %q:\n%s", want, &b.process.stderr)
 		}
 	}
 }
 
 // wantEvent checks that the node has recorded why it stopped.
-func (b *brokenNode) wantEvent(part string) {
+func (b *faultyNode) wantEvent(part string) {
 	b.t.Helper()
 	events, err := os.ReadFile(filepath.Join(b.config.DataDir, server.EventsFile))
 	failed, want := strings.Count(string(events), `"kind":"storage_failed"`), fmt.Sprintf(`"part":%q`, part)
@@ -153,14 +153,14 @@ func (b *brokenNode) wantEvent(part string) {
 	}
 }
 
-// wantAll restarts the node without faults, and checks that it has every acknowledged write.
-func (b *brokenNode) wantAll() {
+// wantAckedWrites restarts the node without faults, and checks that it has every acknowledged write.
+func (b *faultyNode) wantAckedWrites() {
 	b.t.Helper()
 	b.config.EnableFaults, b.config.DiskFaults = false, nil
 	b.start()
-	b.converse(func(say func(string) string) {
+	b.withClient(func(send func(string) string) {
 		for _, key := range b.acked {
-			if got, want := say("GET "+key), "value-of-"+key; got != want {
+			if got, want := send("GET "+key), "value-of-"+key; got != want {
 				b.t.Fatalf("GET %s = %s, want %s", key, got, want)
 			}
 		}
@@ -173,31 +173,31 @@ func (b *brokenNode) wantAll() {
 
 // The first disk error terminates the process with a dedicated exit code. No write is acknowledged after the error, and
 // no acknowledged write is lost.
-func TestFailingDiskEndsTheProcess(t *testing.T) {
-	writes := func(b *brokenNode) {
+func TestDiskErrorTerminatesTheProcess(t *testing.T) {
+	writes := func(b *faultyNode) {
 		if n := b.write(1); n != 0 {
 			b.t.Error("a write was acknowledged despite the log error")
 		}
 	}
 	for what, c := range map[string]struct {
 		flags, part, reason string
-		do                  func(*brokenNode)
+		do                  func(*faultyNode)
 	}{
 		"log sync":        {"--op sync --path log/ --error EIO", "log", "input/output error", writes},
 		"log write":       {"--op write --path log/ --error ENOSPC", "log", "no space left on device", writes},
 		"short log write": {"--op write --path log/ --short", "log", "no space left on device", writes},
 		"state machine sync": {
-			"--op sync --path kv/ --error EIO", "machine", "input/output error", (*brokenNode).compact,
+			"--op sync --path kv/ --error EIO", "machine", "input/output error", (*faultyNode).compact,
 		},
 		"state machine write": {
-			"--op write --path kv/ --error ENOSPC", "machine", "no space left on device", (*brokenNode).compact,
+			"--op write --path kv/ --error ENOSPC", "machine", "no space left on device", (*faultyNode).compact,
 		},
 		"short state machine write": {
-			"--op write --path kv/ --short", "machine", "no space left on device", (*brokenNode).compact,
+			"--op write --path kv/ --short", "machine", "no space left on device", (*faultyNode).compact,
 		},
-		"read of the state": {"--op read --path kv/ --error EIO", "machine", "input/output error", func(b *brokenNode) {
-			b.converse(func(say func(string) string) {
-				if got := say("GET key-0"); strings.HasPrefix(got, "value") {
+		"read of the state": {"--op read --path kv/ --error EIO", "machine", "input/output error", func(b *faultyNode) {
+			b.withClient(func(send func(string) string) {
+				if got := send("GET key-0"); strings.HasPrefix(got, "value") {
 					b.t.Errorf("GET = %s on a disk that cannot be read", got)
 				}
 			})
@@ -205,16 +205,16 @@ func TestFailingDiskEndsTheProcess(t *testing.T) {
 	} {
 		t.Run(what, func(t *testing.T) {
 			t.Parallel()
-			b := newBrokenNode(t)
+			b := newFaultyNode(t)
 			b.start()
 			if n := b.write(50); n != 50 {
 				t.Fatalf("%d writes were acknowledged, want 50", n)
 			}
 			if strings.HasPrefix(what, "read") {
 				// A restart empties the caches, except for the first block of keys, which these values fill.
-				b.converse(func(say func(string) string) {
+				b.withClient(func(send func(string) string) {
 					for i := range 40 {
-						say(fmt.Sprintf("SET a%d %01000d", i, i))
+						send(fmt.Sprintf("SET a%d %01000d", i, i))
 					}
 				})
 				b.process.end(t, syscall.SIGTERM)
@@ -224,15 +224,15 @@ func TestFailingDiskEndsTheProcess(t *testing.T) {
 			c.do(b)
 			b.wantFailed(c.part, c.reason)
 			b.wantEvent(c.part)
-			b.wantAll()
+			b.wantAckedWrites()
 		})
 	}
 }
 
 // An unreadable log makes the start fail with the exit code for storage errors.
-func TestUnreadableLogEndsTheStart(t *testing.T) {
+func TestUnreadableLogFailsStart(t *testing.T) {
 	t.Parallel()
-	b := newBrokenNode(t)
+	b := newFaultyNode(t)
 	b.start()
 	if n := b.write(50); n != 50 {
 		t.Fatalf("%d writes were acknowledged, want 50", n)
@@ -241,13 +241,13 @@ func TestUnreadableLogEndsTheStart(t *testing.T) {
 	b.config.DiskFaults = []faultfs.Rule{{Op: faultfs.Read, Path: "log/", Action: faultfs.Error}}
 	b.process = startProcess(t, b.config)
 	b.wantFailed("log", "input/output error")
-	b.wantAll()
+	b.wantAckedWrites()
 }
 
 // A sync that hangs forever does not prevent the process from exiting after a disk error.
-func TestHungSyncDoesNotKeepTheProcess(t *testing.T) {
+func TestFailedProcessExitsDespiteHungSync(t *testing.T) {
 	t.Parallel()
-	b := newBrokenNode(t)
+	b := newFaultyNode(t)
 	b.start()
 	if n := b.write(50); n != 50 {
 		t.Fatalf("%d writes were acknowledged, want 50", n)
@@ -262,11 +262,11 @@ func TestHungSyncDoesNotKeepTheProcess(t *testing.T) {
 			return
 		}
 		defer func() { _ = c.Close() }()
-		if got := b.say(c, bufio.NewReader(c), "SET hung value"); got == "+OK" {
+		if got := b.roundTrip(c, bufio.NewReader(c), "SET hung value"); got == "+OK" {
 			t.Error("acknowledged while the sync hangs")
 		}
 	}()
-	soon(t, "a sync hangs", func() bool {
+	eventually(t, "a sync hangs", func() bool {
 		_, stdout, _ := raftmarkRun(t.Context(), "ctl", "faults", "--admin", b.config.AdminListen)
 		return !strings.HasSuffix(strings.TrimSpace(stdout), " 0") && strings.Contains(stdout, "stall")
 	})
@@ -274,10 +274,10 @@ func TestHungSyncDoesNotKeepTheProcess(t *testing.T) {
 	b.compact()
 	b.wantFailed("machine", "input/output error")
 	<-hung
-	b.wantAll()
+	b.wantAckedWrites()
 }
 
-func TestFaultsOfTheCommandLine(t *testing.T) {
+func TestCtlManagesDiskFaults(t *testing.T) {
 	for _, c := range []struct{ want, args string }{
 		{"--op: \"\", want one of sync, write", "add --stall"},
 		{"--op: \"flush\", want one of", "add --op flush --stall"},

@@ -36,10 +36,10 @@ func TestFindingsAreDocumented(t *testing.T) {
 		tables[mark] += fmt.Sprintf("| `%s` | %s | %s | %s |\n", k.Code, severity,
 			placeholder.ReplaceAllString(k.Message, "`$1`"), fix)
 	}
-	holdPage(t, "reference/findings.md", tables)
+	checkPage(t, "reference/findings.md", tables)
 }
 
-func TestConsoleTellsOverloadFromNoise(t *testing.T) {
+func TestConsoleDistinguishesOverloadFromNoise(t *testing.T) {
 	p50, timeout := 2e6, 5e6
 	steady := &result.Steady{
 		OfferedPerS: 1000, AchievedPerS: 25, ResponseUs: result.Quantiles{P50: &p50, P99: &timeout}, OK: 90, Shed: 10,

@@ -31,17 +31,17 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	if err != nil {
 		t.Fatal(err)
 	}
-	said, err := exec.Command(self, "bench", file, "-o", out, "-q").CombinedOutput()
+	output, err := exec.Command(self, "bench", file, "-o", out, "-q").CombinedOutput()
 	r, openErr := result.Open(out)
 	if openErr != nil {
-		t.Fatalf("%v\n%v\n%s", openErr, err, said)
+		t.Fatalf("%v\n%v\n%s", openErr, err, output)
 	}
 	arm := r.Summary.Arms[0] // the checks below must also pass on a busy host
 	if r.Summary.Verdict == result.VerdictUnsafe || len(arm.Faults) != 1 || arm.Faults[0].Trials != 1 {
-		t.Errorf("verdict %s, faults %+v\n%s", r.Summary.Verdict, arm.Faults, said)
+		t.Errorf("verdict %s, faults %+v\n%s", r.Summary.Verdict, arm.Faults, output)
 	}
 	if len(arm.Network) != 1 {
-		t.Fatalf("%d networks, want one per run\n%s", len(arm.Network), said)
+		t.Fatalf("%d networks, want one per run\n%s", len(arm.Network), output)
 	}
 	n := arm.Network[0]
 	if n.ConfiguredRTTUs != 8000 || n.RTTUs.Min == nil || *n.RTTUs.Min < 8000 || n.LostByChance == 0 || n.LostToCut == 0 {

@@ -17,31 +17,31 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// lieEnv puts a faulty proxy in front of each node whose directory path contains one of the fault names below. The node
+// faultEnv puts a faulty proxy in front of each node whose directory path contains one of the fault names below. The node
 // behind the proxy is real.
 const (
-	lieEnv       = "RAFTMARK_TEST_LIES"
-	honest       = "honest"
-	lieForgets   = "forgets"    // every 40th SET is acknowledged, but written to another key
-	lieReadsPast = "reads-past" // every 40th GET is answered as if its key had never been written
-	liePipelines = "pipelines"  // every pipelined GET of a safety search misses the earlier writes
-	lieEvery     = 40
+	faultEnv       = "RAFTMARK_TEST_LIES"
+	noFault        = "honest"
+	faultLostWrite = "forgets"    // every 40th SET is acknowledged, but written to another key
+	faultStale     = "reads-past" // every 40th GET is answered as if its key had never been written
+	faultPipeline  = "pipelines"  // every pipelined GET of a safety search misses the earlier writes
+	faultEvery     = 40
 )
 
-// startLying starts the faulty proxy on the client port of the node that this process is about to run, and moves the
+// startFaultyProxy starts the faulty proxy on the client port of the node that this process is about to run, and moves the
 // node to another port.
-func startLying() error {
+func startFaultyProxy() error {
 	at := slices.Index(os.Args, "--config") + 1
 	if at == 0 || at == len(os.Args) {
 		return nil // not a cluster node
 	}
-	var lie string
-	for _, name := range []string{lieForgets, lieReadsPast, liePipelines} {
+	var mode string
+	for _, name := range []string{faultLostWrite, faultStale, faultPipeline} {
 		if strings.Contains(os.Args[at], "/"+name+"/") {
-			lie = name
+			mode = name
 		}
 	}
-	if lie == "" {
+	if mode == "" {
 		return nil // no fault is selected
 	}
 	text, err := os.ReadFile(os.Args[at])
@@ -64,7 +64,7 @@ func startLying() error {
 	if from == "" {
 		return fmt.Errorf("no client_listen in %s", os.Args[at])
 	}
-	lying, err := net.Listen("tcp", from)
+	listener, err := net.Listen("tcp", from)
 	if err != nil {
 		return err
 	}
@@ -76,18 +76,18 @@ func startLying() error {
 	go func() {
 		var count atomic.Int64
 		for {
-			client, err := lying.Accept()
+			client, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			go lieTo(client, to, lie, &count)
+			go proxyClient(client, to, mode, &count)
 		}
 	}()
 	return spare.Close() // frees the port for the node
 }
 
-// lieTo forwards a client's commands to the node, and changes the key of some. It forwards the replies unchanged.
-func lieTo(client net.Conn, to, lie string, count *atomic.Int64) {
+// proxyClient forwards a client's commands to the node, and changes the key of some. It forwards the replies unchanged.
+func proxyClient(client net.Conn, to, mode string, count *atomic.Int64) {
 	defer func() { _ = client.Close() }()
 	node, err := net.Dial("tcp", to)
 	if err != nil {
@@ -105,10 +105,10 @@ func lieTo(client net.Conn, to, lie string, count *atomic.Int64) {
 			return
 		}
 		name := strings.ToUpper(string(command.Args[0]))
-		lies := lie == lieForgets && name == "SET" || lie == lieReadsPast && name == "GET" ||
-			lie == liePipelines && name == "GET" && strings.HasPrefix(string(command.Args[1]), "pipeline:")
-		if lies && !strings.HasPrefix(string(command.Args[1]), "raftmark:") &&
-			(lie == liePipelines || count.Add(1)%lieEvery == 0) {
+		faulty := mode == faultLostWrite && name == "SET" || mode == faultStale && name == "GET" ||
+			mode == faultPipeline && name == "GET" && strings.HasPrefix(string(command.Args[1]), "pipeline:")
+		if faulty && !strings.HasPrefix(string(command.Args[1]), "raftmark:") &&
+			(mode == faultPipeline || count.Add(1)%faultEvery == 0) {
 			command.Args[1] = []byte("nobody's")
 		}
 		out := redcon.AppendArray(nil, len(command.Args))
@@ -121,8 +121,8 @@ func lieTo(client net.Conn, to, lie string, count *atomic.Int64) {
 	}
 }
 
-// lyingScenario is one second of load: either writes to unique keys, or reads and writes of a few keys.
-const lyingScenario = `name: lie
+// faultyScenario is one second of load: either writes to unique keys, or reads and writes of a few keys.
+const faultyScenario = `name: lie
 nodes: 3
 load: {rate: 400/s, key_dist: %s, read_share: %v}
 warmup: 200ms
@@ -132,29 +132,29 @@ runs: 1
 
 // If a cluster loses a write or serves a stale read, bench exits with code 6, regardless of the measurements. So does
 // raftmark check on the result. Without the fault, neither does.
-func TestBenchOfALiarIsUnsafe(t *testing.T) {
+func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
 	}
-	t.Setenv(lieEnv, "1")
+	t.Setenv(faultEnv, "1")
 	for _, c := range []struct {
-		lie, keys string
-		reads     float64
-		want      []exit.Code // a busy host can cause exit.Invalid
-		says      string
+		mode, keys string
+		reads      float64
+		want       []exit.Code // a busy host can cause exit.Invalid
+		says       string
 	}{
-		{honest, "uniform, keys: 20", .5, []exit.Code{exit.OK, exit.Invalid}, "linearizable: ok"},
-		{lieForgets, "sequential", 0, []exit.Code{exit.Unsafe}, "lost writes: violation"},
-		{lieReadsPast, "uniform, keys: 20", .5, []exit.Code{exit.Unsafe}, "linearizable: violation"},
+		{noFault, "uniform, keys: 20", .5, []exit.Code{exit.OK, exit.Invalid}, "linearizable: ok"},
+		{faultLostWrite, "sequential", 0, []exit.Code{exit.Unsafe}, "lost writes: violation"},
+		{faultStale, "uniform, keys: 20", .5, []exit.Code{exit.Unsafe}, "linearizable: violation"},
 	} {
-		t.Run(c.lie, func(t *testing.T) {
+		t.Run(c.mode, func(t *testing.T) {
 			t.Parallel() // each subtest spends most of its time calibrating
 			dir := t.TempDir()
-			scenario, results := filepath.Join(dir, "lie.yaml"), filepath.Join(dir, c.lie, "result")
+			scenario, results := filepath.Join(dir, "lie.yaml"), filepath.Join(dir, c.mode, "result")
 			if err := os.Mkdir(filepath.Dir(results), 0o755); err != nil {
 				t.Fatal(err)
 			}
-			text := primeKey + fmt.Sprintf(lyingScenario, c.keys, c.reads)
+			text := primeKey + fmt.Sprintf(faultyScenario, c.keys, c.reads)
 			if err := os.WriteFile(scenario, []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}
@@ -163,15 +163,15 @@ func TestBenchOfALiarIsUnsafe(t *testing.T) {
 				t.Fatalf("bench: got exit code %d, want one of %d\n%s%s", code, c.want, stdout, stderr)
 			}
 			verdict := exit.OK
-			if c.lie != honest {
+			if c.mode != noFault {
 				verdict = exit.Unsafe
 			}
 			checked := wantRun(t, int(verdict), c.says, "check", results)
 			if !strings.Contains(checked, "logs: ok: ") || !strings.Contains(checked, "run1-") {
 				t.Errorf("got\n%s", checked)
 			}
-			if c.lie == honest {
-				damageHistories(t, filepath.Join(results, "history"))
+			if c.mode == noFault {
+				corruptHistories(t, filepath.Join(results, "history"))
 			}
 		})
 	}
@@ -181,8 +181,8 @@ func TestSafetySearchReportsAPipelineOutOfOrder(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
 	}
-	t.Setenv(lieEnv, "1")
-	dir := filepath.Join(t.TempDir(), liePipelines)
+	t.Setenv(faultEnv, "1")
+	dir := filepath.Join(t.TempDir(), faultPipeline)
 	scenario, results := dir+".yaml", filepath.Join(dir, "result")
 	text := primeKey + "name: lie\nnodes: 1\nload: {rate: 100/s, keys: 8, read_share: 0.5, timeout: 5s}\nwarmup: 0s\n" +
 		"steady: 2s\nsafety: {duration: 1ms}\nfaults: [{kind: power-loss}]\ntrial: {watch: 200ms, recover: 2m}\n"
@@ -200,36 +200,36 @@ func TestSafetySearchReportsAPipelineOutOfOrder(t *testing.T) {
 	}
 }
 
-// damageHistories removes and corrupts the files that check needs, and verifies that check notices.
-func damageHistories(t *testing.T, folder string) {
+// corruptHistories removes and corrupts the files that check needs, and verifies that check notices.
+func corruptHistories(t *testing.T, historyDir string) {
 	t.Helper()
 	read := func(name string) string {
-		text, err := os.ReadFile(filepath.Join(folder, name))
+		text, err := os.ReadFile(filepath.Join(historyDir, name))
 		if err != nil {
 			t.Fatal(err)
 		}
 		return string(text)
 	}
 	write := func(name, text string) {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(historyDir, name), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	logs := read("logs.csv")
-	wantRun(t, int(exit.CannotResolve), "verdict: unknown", "check", "--max-ops", "5", folder)
-	if err := os.Remove(filepath.Join(folder, "SHA256SUMS")); err != nil {
+	wantRun(t, int(exit.CannotResolve), "verdict: unknown", "check", "--max-ops", "5", historyDir)
+	if err := os.Remove(filepath.Join(historyDir, "SHA256SUMS")); err != nil {
 		t.Fatal(err)
 	}
-	wantRun(t, int(exit.OK), "verdict: ok", "check", folder)
+	wantRun(t, int(exit.OK), "verdict: ok", "check", historyDir)
 	lines := strings.SplitAfter(logs, "\n")
 	last := strings.Split(lines[3], ",") // the header, and three nodes
 	last[6] = strings.Repeat("0", 64)
 	write("logs.csv", strings.Join(append(lines[:3:3], strings.Join(last, ",")), ""))
-	wantRun(t, int(exit.Unsafe), "hold different entries", "check", folder)
+	wantRun(t, int(exit.Unsafe), "hold different entries", "check", historyDir)
 	write("logs.csv", strings.Join(lines[:3], ""))
-	wantRun(t, int(exit.CannotResolve), "2 of 3 nodes answered", "check", folder)
-	if err := os.Remove(filepath.Join(folder, "logs.csv")); err != nil {
+	wantRun(t, int(exit.CannotResolve), "2 of 3 nodes answered", "check", historyDir)
+	if err := os.Remove(filepath.Join(historyDir, "logs.csv")); err != nil {
 		t.Fatal(err)
 	}
-	wantRun(t, int(exit.CannotResolve), "has the logs of 0 of 1 runs", "check", "--json", folder)
+	wantRun(t, int(exit.CannotResolve), "has the logs of 0 of 1 runs", "check", "--json", historyDir)
 }

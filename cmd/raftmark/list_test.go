@@ -82,7 +82,7 @@ func TestListShowsScenariosAtAGlance(t *testing.T) {
 	}
 }
 
-func TestListOfATopic(t *testing.T) {
+func TestListShowsOneTopic(t *testing.T) {
 	race.SkipSequential(t)
 	if faults := wantRun(t, 0, "leader-kill", "list", "faults"); strings.Contains(faults, "pebble") {
 		t.Errorf("got %q, want faults only", faults)

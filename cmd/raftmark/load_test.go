@@ -59,7 +59,7 @@ func TestLoadVerifiesAndCheckAgrees(t *testing.T) {
 
 // The check covers all operation types, with a stepped rate and preloaded keys. There are many keys, so that few
 // operations on one key overlap if the host stalls. Otherwise the linearizability search would not finish.
-func TestLoadOfAllKindsVerifiesAndCheckAgrees(t *testing.T) {
+func TestLoadVerifiesAllOperationTypes(t *testing.T) {
 	server := loadServer(t)
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
 	code, stdout, stderr := raftmarkRun(t.Context(), "load", "--targets", server.Addr(), "-w", "100ms", "-q",
@@ -74,7 +74,7 @@ func TestLoadOfAllKindsVerifiesAndCheckAgrees(t *testing.T) {
 }
 
 // Repeating a run with the same seed, on a server that still has the keys, reports no lost writes or increments.
-func TestLoadOfOneSeedTwice(t *testing.T) {
+func TestLoadRepeatedWithSameSeedVerifies(t *testing.T) {
 	server := loadServer(t)
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
 	for range 2 {
@@ -89,7 +89,7 @@ func TestLoadOfOneSeedTwice(t *testing.T) {
 }
 
 // The password comes from a file or the environment. If it is missing, load reports that before it starts.
-func TestLoadGivesItsPassword(t *testing.T) {
+func TestLoadAuthenticatesWithPassword(t *testing.T) {
 	server := loadServer(t)
 	var known atomic.Bool
 	server.Answer(func(r resptest.Request) []byte {
@@ -155,7 +155,7 @@ func TestLoadFindsLostWrites(t *testing.T) {
 	}
 }
 
-func TestLoadSaysInvalid(t *testing.T) {
+func TestLoadReportsInvalidResult(t *testing.T) {
 	server := loadServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" {
@@ -175,7 +175,7 @@ func TestLoadSaysInvalid(t *testing.T) {
 }
 
 // Trap T8: operations shed by the in-flight limit appear in the headline, and invalidate the result.
-func TestLoadShowsWhatItShed(t *testing.T) {
+func TestLoadReportsShedOperations(t *testing.T) {
 	server := loadServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" {
@@ -191,7 +191,7 @@ func TestLoadShowsWhatItShed(t *testing.T) {
 }
 
 // An invalid step is reported, even if the totals over all steps are valid.
-func TestLoadJudgesEachStep(t *testing.T) {
+func TestLoadValidatesEachStep(t *testing.T) {
 	server := loadServer(t)
 	var sets atomic.Int64
 	server.Answer(func(r resptest.Request) []byte {

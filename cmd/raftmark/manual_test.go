@@ -11,11 +11,11 @@ import (
 )
 
 // The man page must have every command and flag that --help shows, and no text line that roff would take for a request.
-func TestManualNamesEverything(t *testing.T) {
+func TestManualListsAllCommandsAndFlags(t *testing.T) {
 	root := newRootCommand()
 	page := manual(root)
-	var look func(cmd *cobra.Command)
-	look = func(cmd *cobra.Command) {
+	var visit func(cmd *cobra.Command)
+	visit = func(cmd *cobra.Command) {
 		for _, sub := range cmd.Commands() {
 			if !sub.IsAvailableCommand() {
 				continue
@@ -30,10 +30,10 @@ func TestManualNamesEverything(t *testing.T) {
 					t.Errorf("%s: --%s is missing", sub.CommandPath(), f.Name)
 				}
 			})
-			look(sub)
+			visit(sub)
 		}
 	}
-	look(root)
+	visit(root)
 	known := []string{"TH", "SH", "SS", "TP", "PP", "EX", "EE", "B", "I", "RI", "BR", "nr", "ad"}
 	for line := range strings.Lines(page) {
 		if request, is := strings.CutPrefix(line, "."); is && !slices.Contains(known, strings.Fields(request + " ")[0]) {
@@ -42,7 +42,7 @@ func TestManualNamesEverything(t *testing.T) {
 	}
 }
 
-func TestRoffLeavesTextAsItWas(t *testing.T) {
+func TestRoffEscapesText(t *testing.T) {
 	if got, want := roff("a\\b\n.so x\n'quoted' --flag"), "a\\eb\n\\&.so x\n\\(aqquoted\\(aq \\-\\-flag"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -22,6 +22,6 @@ func TestNetworkPage(t *testing.T) {
 			}
 		}
 	}
-	holdPage(t, "how-to/emulate-a-network.md",
+	checkPage(t, "how-to/emulate-a-network.md",
 		map[string]string{"profiles": profiles.String(), "sources": sources.String()})
 }

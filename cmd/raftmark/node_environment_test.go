@@ -51,7 +51,7 @@ func (p *nodeProcess) hasExited() bool {
 // awaitWhileRunning polls ok, and fails the test if the process exits first.
 func (p *nodeProcess) awaitWhileRunning(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	soon(t, what, func() bool {
+	eventually(t, what, func() bool {
 		if p.hasExited() {
 			t.Fatalf("%s: the process has exited: %v", what, p.cmd.ProcessState)
 		}
@@ -61,7 +61,7 @@ func (p *nodeProcess) awaitWhileRunning(t *testing.T, what string, ok func() boo
 
 func TestNodeSurvivesTheReaderOfItsLog(t *testing.T) {
 	t.Parallel()
-	b := newBrokenNode(t)
+	b := newFaultyNode(t)
 	own := b.config.Peers[1]
 	p := startUnread(t, t.TempDir(), "node", "--set", "wal_prime_bytes=-1",
 		"--peer", fmt.Sprintf("1=%s/%s/%s", own.Peer, own.Client, own.Admin))
@@ -73,7 +73,7 @@ func TestNodeSurvivesTheReaderOfItsLog(t *testing.T) {
 	}
 }
 
-func TestCommandThatOnlyPrintsEndsWithItsReader(t *testing.T) {
+func TestPrintingCommandExitsOnSIGPIPE(t *testing.T) {
 	t.Parallel()
 	p := startUnread(t, t.TempDir(), "list")
 	<-p.exited
@@ -116,10 +116,10 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := newBrokenNode(t)
+			b := newFaultyNode(t)
 			b.config.WALPrimeBytes = -1 // priming creates files, and could notice the loss first
 			b.start()
-			soon(t, "the node has stored its cluster ID", func() bool {
+			eventually(t, "the node has stored its cluster ID", func() bool {
 				return b.write(1) == 1 && b.status().ClusterID != 0
 			})
 			change := exec.Command("sh", "-ec", test.script)
@@ -138,11 +138,11 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 }
 
 // startThree starts a cluster of three processes, under the given command if there is one.
-func startThree(t *testing.T, under ...string) (nodes []*brokenNode) {
+func startThree(t *testing.T, under ...string) (nodes []*faultyNode) {
 	t.Helper()
 	peers := freeNodes(t, 3)
 	for id, own := range peers {
-		b := &brokenNode{t: t, config: server.Config{
+		b := &faultyNode{t: t, config: server.Config{
 			Node: id, DataDir: filepath.Join(t.TempDir(), "data"), Peers: peers, WALPrimeBytes: -1, ElectionMin: time.Second,
 			PeerListen: own.Peer, ClientListen: own.Client, AdminListen: own.Admin,
 		}}
@@ -153,7 +153,7 @@ func startThree(t *testing.T, under ...string) (nodes []*brokenNode) {
 	return nodes
 }
 
-func awaitAllReady(t *testing.T, nodes []*brokenNode) {
+func awaitAllReady(t *testing.T, nodes []*faultyNode) {
 	t.Helper()
 	for _, b := range nodes {
 		b.process.awaitWhileRunning(t, "the node is ready", func() bool {
@@ -165,9 +165,9 @@ func awaitAllReady(t *testing.T, nodes []*brokenNode) {
 func TestRenamedDirectoriesStopAllNodesAndLoseNothing(t *testing.T) {
 	t.Parallel()
 	nodes := startThree(t)
-	soon(t, "a write", func() bool { return wrote(nodes[0].config.Peers, "before") })
+	eventually(t, "a write", func() bool { return wrote(nodes[0].config.Peers, "before") })
 	for _, b := range nodes {
-		soon(t, "the node has stored its cluster ID", func() bool { return b.status().ClusterID != 0 })
+		eventually(t, "the node has stored its cluster ID", func() bool { return b.status().ClusterID != 0 })
 	}
 	for _, b := range nodes {
 		if err := os.Rename(b.config.DataDir, b.config.DataDir+".new"); err != nil {
@@ -182,9 +182,9 @@ func TestRenamedDirectoriesStopAllNodesAndLoseNothing(t *testing.T) {
 		b.process = startProcess(t, b.config)
 	}
 	awaitAllReady(t, nodes)
-	soon(t, "the write is read back", func() (found bool) {
+	eventually(t, "the write is read back", func() (found bool) {
 		for _, b := range nodes {
-			b.converse(func(say func(string) string) { found = found || say("GET key") == "before" })
+			b.withClient(func(send func(string) string) { found = found || send("GET key") == "before" })
 		}
 		return found
 	})
@@ -214,13 +214,13 @@ func TestConnectionLimitOnAllNodesKeepsTheClusterRunning(t *testing.T) {
 			t.Fatalf("got %q, %v, want a refusal", line, err)
 		}
 	}
-	soon(t, "a write on an established connection", func() (ok bool) {
+	eventually(t, "a write on an established connection", func() (ok bool) {
 		for i, b := range nodes {
 			c := all[i*limit]
-			ok = ok || b.say(c, bufio.NewReader(c), "SET key during") == "+OK"
+			ok = ok || b.roundTrip(c, bufio.NewReader(c), "SET key during") == "+OK"
 		}
 		return ok
 	})
 	release()
-	soon(t, "a write on a new connection", func() bool { return wrote(nodes[0].config.Peers, "after") })
+	eventually(t, "a write on a new connection", func() bool { return wrote(nodes[0].config.Peers, "after") })
 }

@@ -40,7 +40,7 @@ func (p *nodeProcess) Write(b []byte) (int, error) {
 	return p.stderr.Write(b)
 }
 
-func (p *nodeProcess) said(words string) bool {
+func (p *nodeProcess) logged(words string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return bytes.Contains(p.stderr.Bytes(), []byte(words))
@@ -89,8 +89,8 @@ func (p *nodeProcess) end(t *testing.T, signal os.Signal) {
 	<-p.exited
 }
 
-// soon polls until ok returns true, for at most a minute.
-func soon(t *testing.T, what string, ok func() bool) {
+// eventually polls until ok returns true, for at most a minute.
+func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
@@ -149,7 +149,7 @@ func wrote(peers map[raft.NodeID]server.Peer, value string) bool {
 
 // The test makes an operator's mistakes on a cluster of processes. A copied data directory does not start, nor does one
 // that was rolled back. If the operator forces the start, the peers refuse the node and keep serving.
-func TestCopiedAndRestoredFoldersOfProcesses(t *testing.T) {
+func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	dir, peers := t.TempDir(), freeNodes(t, 3)
 	config := func(id raft.NodeID) server.Config {
 		return server.Config{
@@ -164,9 +164,9 @@ func TestCopiedAndRestoredFoldersOfProcesses(t *testing.T) {
 	ready := func() {
 		t.Helper()
 		for id, peer := range peers {
-			soon(t, fmt.Sprintf("node %d is ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
+			eventually(t, fmt.Sprintf("node %d is ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
 		}
-		soon(t, "a write is acknowledged", func() bool { return wrote(peers, "before") })
+		eventually(t, "a write is acknowledged", func() bool { return wrote(peers, "before") })
 	}
 	ready()
 
@@ -178,7 +178,7 @@ func TestCopiedAndRestoredFoldersOfProcesses(t *testing.T) {
 	if err := os.CopyFS(copied.DataDir, os.DirFS(victim.DataDir)); err != nil {
 		t.Fatal(err)
 	}
-	refusedToStart(t, copied, "the directory is inode")
+	wantCopyRefused(t, copied, "the directory is inode")
 
 	// Run the original twice more, and then roll it back to the copy.
 	for range 2 {
@@ -187,27 +187,27 @@ func TestCopiedAndRestoredFoldersOfProcesses(t *testing.T) {
 		nodes[3].end(t, syscall.SIGTERM)
 	}
 	overwrite(t, victim.DataDir, copied.DataDir)
-	refusedToStart(t, victim, "INCARNATION is inode")
+	wantCopyRefused(t, victim, "INCARNATION is inode")
 
 	// Force the start.
 	victim.AdoptCopiedFolder = true
 	rolled := startNode(t, victim)
-	soon(t, "/readyz reports the rollback", func() bool {
+	eventually(t, "/readyz reports the rollback", func() bool {
 		return strings.Contains(readiness(peers[3]), "was rolled back or copied")
 	})
-	soon(t, "the nodes log the adoption, quarantine and refusal", func() bool {
-		return rolled.said("copied data directory adopted") && rolled.said("node quarantined") &&
-			(nodes[1].said("peer refused") || nodes[2].said("peer refused"))
+	eventually(t, "the nodes log the adoption, quarantine and refusal", func() bool {
+		return rolled.logged("copied data directory adopted") && rolled.logged("node quarantined") &&
+			(nodes[1].logged("peer refused") || nodes[2].logged("peer refused"))
 	})
 	delete(peers, 3)
-	soon(t, "the other nodes acknowledge a write", func() bool { return wrote(peers, "after") })
+	eventually(t, "the other nodes acknowledge a write", func() bool { return wrote(peers, "after") })
 	for id, peer := range peers {
-		soon(t, fmt.Sprintf("node %d stays ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
+		eventually(t, fmt.Sprintf("node %d stays ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
 	}
 }
 
-// refusedToStart starts the node of c, and checks that it exits with a usage error that explains the cause.
-func refusedToStart(t *testing.T, c server.Config, found string) {
+// wantCopyRefused starts the node of c, and checks that it exits with a usage error that explains the cause.
+func wantCopyRefused(t *testing.T, c server.Config, found string) {
 	t.Helper()
 	p := startNode(t, c)
 	select {
@@ -222,7 +222,7 @@ func refusedToStart(t *testing.T, c server.Config, found string) {
 		"data directory is a copy", found, "a copy can vote twice", "raftmark ctl members add",
 		"--adopt-copied-dir",
 	} {
-		if !p.said(words) {
+		if !p.logged(words) {
 			t.Errorf("want %q in\n%s", words, p.stderr.String())
 		}
 	}
@@ -274,7 +274,7 @@ func TestReplaceAtTheAddressesOfADeadNode(t *testing.T) {
 	start(1, peers)
 	start(2, peers)
 	old, at := start(3, peers), peers[3]
-	soon(t, "node 3 is ready", func() bool { return strings.HasPrefix(readiness(at), "ok") })
+	eventually(t, "node 3 is ready", func() bool { return strings.HasPrefix(readiness(at), "ok") })
 	replace := func() (int, string) {
 		code, stdout, stderr := raftmarkRun(t.Context(), "ctl", "members", "replace", "3", "4", "--admin", peers[1].Admin,
 			"--peer", at.Peer, "--client", at.Client, "--node-admin", at.Admin)
@@ -285,7 +285,7 @@ func TestReplaceAtTheAddressesOfADeadNode(t *testing.T) {
 	}
 	old.end(t, syscall.SIGKILL)
 	start(4, map[raft.NodeID]server.Peer{4: at})
-	soon(t, "node 4 has replaced node 3", func() bool {
+	eventually(t, "node 4 has replaced node 3", func() bool {
 		code, text := replace()
 		return code == 0 && strings.Contains(text, "members 1 2 4,")
 	})

@@ -113,7 +113,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 	}
 }
 
-func TestClusterStateIsTrueOnlyWhileLocked(t *testing.T) {
+func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 	dir := t.TempDir()
 	wantRun(t, int(exit.RunError), "no cluster is running in "+dir, "cluster", "status", "--dir", dir)
 	release, ok, err := localcluster.Lock(dir)

@@ -13,7 +13,7 @@ import (
 )
 
 // The test is in this package because its binary can run as a node.
-func TestHealingKeepsTheRulesOfOthers(t *testing.T) {
+func TestHealingKeepsUnrelatedFaultRules(t *testing.T) {
 	t.Parallel()
 	self, err := os.Executable()
 	if err != nil {

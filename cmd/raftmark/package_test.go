@@ -14,9 +14,9 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// TestPackageMeasures installs the Debian package for this architecture, and runs a user's first benchmark. make
+// TestDebianPackageRunsBenchmark installs the Debian package for this architecture, and runs a user's first benchmark. make
 // test-package sets the package directory.
-func TestPackageMeasures(t *testing.T) {
+func TestDebianPackageRunsBenchmark(t *testing.T) {
 	packages := os.Getenv("RAFTMARK_PACKAGES")
 	if packages == "" {
 		t.Skip("RAFTMARK_PACKAGES is not set, see make test-package")

@@ -51,17 +51,17 @@ func probeOnce(t *testing.T, durability string) (p *record.Probe, output string)
 	text := strings.Replace(string(builtin.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
 	text = strings.Replace(text, `durable: durability != "none"`, "durable: true", 1)
 	dir := writeFiles(t, map[string]string{"waits.yaml": text})
-	code, out, said := systemRun(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
+	code, out, stderr := systemRun(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
 		"--set", "election_timeout=1500", "-d", "1ms", "-o", "out")
 	if code == exit.Invalid {
-		return nil, out + said
+		return nil, out + stderr
 	}
 	want := exit.OK
 	if p, err = record.Open(filepath.Join(dir, "out")); err == nil && p.PowerLoss != nil && p.PowerLoss.Lost > 0 {
 		want = exit.Unsafe
 	}
 	if code != want || err != nil {
-		t.Fatalf("got exit code %d and %v, want %d\n%s%s", code, err, want, out, said)
+		t.Fatalf("got exit code %d and %v, want %d\n%s%s", code, err, want, out, stderr)
 	}
 	for _, c := range p.Write().Counts {
 		for _, round := range c.RoundsUs {
@@ -71,7 +71,7 @@ func probeOnce(t *testing.T, durability string) (p *record.Probe, output string)
 			}
 		}
 	}
-	return p, out + said
+	return p, out + stderr
 }
 
 func TestProbeAndWhatIfRefuseBadInput(t *testing.T) {
@@ -87,9 +87,9 @@ func TestProbeAndWhatIfRefuseBadInput(t *testing.T) {
 		"explain . --what-if rtt=1ms --probe .":  `want "raftmark.probe/1"`,
 		"explain . --what-if rtt=1ms --trace to": "excludes",
 	} {
-		if code, _, said := systemRun(t, dir, strings.Fields(args)...); code != exit.UsageError ||
-			!strings.Contains(said, want) {
-			t.Errorf("%s: got exit code %d and %s, want %s", args, code, said, want)
+		if code, _, stderr := systemRun(t, dir, strings.Fields(args)...); code != exit.UsageError ||
+			!strings.Contains(stderr, want) {
+			t.Errorf("%s: got exit code %d and %s, want %s", args, code, stderr, want)
 		}
 	}
 }

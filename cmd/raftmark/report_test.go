@@ -39,7 +39,7 @@ func TestReportExitCodes(t *testing.T) {
 	}
 }
 
-func TestReportOfWhatIsNoResult(t *testing.T) {
+func TestReportRejectsInvalidArguments(t *testing.T) {
 	for _, args := range [][]string{{"report"}, {"report", t.TempDir()}, {"report", "a", "b"}} {
 		var stdout, stderr bytes.Buffer
 		if got := run(context.Background(), args, &stdout, &stderr); got != int(exit.UsageError) {

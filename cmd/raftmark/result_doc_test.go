@@ -32,7 +32,7 @@ func TestResultFormatPage(t *testing.T) {
 		"| client histories | `%s` | the first line |\n",
 		s.constants["SummarySchema"], s.constants["ManifestSchema"], s.constants["ElectionsSchema"],
 		s.constants["csvVersion"], readResultSource(t, "bench/check").constants["fileSchema"])
-	holdPage(t, "reference/result-format.md", map[string]string{
+	checkPage(t, "reference/result-format.md", map[string]string{
 		"versions": versions, "summary": s.table("Summary"), "manifest": s.table("Manifest"),
 		"records": s.table(append(rows, "Event")...), "elections": s.table("Elections"),
 	})

@@ -17,7 +17,7 @@ import (
 // bench.Scenario. -update rewrites them.
 func TestScenariosPage(t *testing.T) {
 	race.SkipSequential(t)
-	holdPage(t, "reference/scenarios.md", map[string]string{
+	checkPage(t, "reference/scenarios.md", map[string]string{
 		"scenarios": scenarioTable(t), "keys": keyTable(), "axes": axisTable(),
 	})
 	file, want := filepath.Join(repository, "bench", "scenario.go"), scenarioSource()
@@ -31,8 +31,8 @@ func TestScenariosPage(t *testing.T) {
 	}
 }
 
-// holdPage compares the marked tables of a manual page with the generated ones. -update rewrites them.
-func holdPage(t *testing.T, name string, tables map[string]string) {
+// checkPage compares the marked tables of a manual page with the generated ones. -update rewrites them.
+func checkPage(t *testing.T, name string, tables map[string]string) {
 	t.Helper()
 	page := filepath.Join(repository, "docs", name)
 	data, err := os.ReadFile(page)

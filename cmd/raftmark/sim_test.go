@@ -19,7 +19,7 @@ func runSim(t *testing.T, args ...string) (int, string, string) {
 	return code, stdout.String(), stderr.String()
 }
 
-func TestSimOfOneSeedRepeats(t *testing.T) {
+func TestSimIsDeterministic(t *testing.T) {
 	code, first, _ := runSim(t, "--seed", "3", "--seconds", "2")
 	if code != 0 || !strings.Contains(first, "hash") ||
 		!strings.Contains(first, "violations                                0\n") {
@@ -35,7 +35,7 @@ func TestSimOfOneSeedRepeats(t *testing.T) {
 }
 
 // The runs are too short to exercise every rule. That is an error with many seeds, but only a note with few.
-func TestSimRefusesWhatProvesNothing(t *testing.T) {
+func TestSimReportsInsufficientCoverage(t *testing.T) {
 	code, _, stderr := runSim(t, "--seeds", "100", "--seconds", "0.1")
 	if code != int(exit.Invalid) || !strings.Contains(stderr, "never exercised") {
 		t.Errorf("got exit code %d and %q; want %d and the coverage gaps", code, stderr, exit.Invalid)

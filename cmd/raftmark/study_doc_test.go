@@ -23,7 +23,7 @@ func TestPublishedStudy(t *testing.T) {
 		t.Fatal(err)
 	}
 	title, advice, slowest := s.Finding()
-	holdPage(t, "network/README.md", map[string]string{
+	checkPage(t, "network/README.md", map[string]string{
 		"finding": "**" + title + ".** " + advice + "\n", "slowest": slowest.Markdown(),
 	})
 	if _, err := s.Write(); err != nil {

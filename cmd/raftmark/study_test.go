@@ -16,7 +16,7 @@ import (
 )
 
 // report renders a study directory again, and prints the finding and the path of the page.
-func TestReportOfAStudy(t *testing.T) {
+func TestReportRendersStudy(t *testing.T) {
 	race.SkipSequential(t)
 	for verdict, want := range map[result.Verdict]struct {
 		code exit.Code
@@ -44,7 +44,7 @@ func TestReportOfAStudy(t *testing.T) {
 }
 
 // A study stores too little data to report on a single network, so the error points to the study's report.
-func TestReportOfOneNetworkOfAStudy(t *testing.T) {
+func TestReportRejectsSingleNetworkOfStudy(t *testing.T) {
 	race.SkipSequential(t)
 	dir := t.TempDir()
 	if err := resulttest.WriteNetworks(dir, resulttest.NetworkOptions{}); err != nil {

@@ -100,10 +100,10 @@ func TestBrokenSystemFileGetsOneErrorAndLeavesNoProcess(t *testing.T) {
 				runs = append(runs, []string{"bench", "short.yaml", "--system", "broken.yaml", "-q"})
 			}
 			for i, args := range runs {
-				code, out, said := systemRun(t, dir, args...)
-				if code != exit.RunError || strings.Count(said, "\n") != 1 || !strings.Contains(said, c.says) ||
+				code, out, errText := systemRun(t, dir, args...)
+				if code != exit.RunError || strings.Count(errText, "\n") != 1 || !strings.Contains(errText, c.says) ||
 					i == 0 && !strings.Contains(out, c.shows) {
-					t.Errorf("%s: got exit code %d and\n%s%s\nwant one line with %q, after %q", args[0], code, out, said,
+					t.Errorf("%s: got exit code %d and\n%s%s\nwant one line with %q, after %q", args[0], code, out, errText,
 						c.says, c.shows)
 				}
 			}
@@ -111,7 +111,7 @@ func TestBrokenSystemFileGetsOneErrorAndLeavesNoProcess(t *testing.T) {
 	}
 }
 
-func TestBenchRefusesWhatASystemFileCannotDo(t *testing.T) {
+func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 	race.SkipSequential(t)
 	t.Parallel()
 	dir := writeFiles(t, map[string]string{
@@ -130,9 +130,9 @@ func TestBenchRefusesWhatASystemFileCannotDo(t *testing.T) {
 		"leader-power-loss":                             "name it with --system",
 		"quick --system absent.yaml":                    "no-such-server not found on PATH; to install it: make it",
 	} {
-		code, _, said := systemRun(t, dir, append([]string{"bench"}, strings.Fields(args)...)...)
-		if code == exit.OK || !strings.Contains(said, want) {
-			t.Errorf("%s: got exit code %d and %s, want %s", args, code, said, want)
+		code, _, errText := systemRun(t, dir, append([]string{"bench"}, strings.Fields(args)...)...)
+		if code == exit.OK || !strings.Contains(errText, want) {
+			t.Errorf("%s: got exit code %d and %s, want %s", args, code, errText, want)
 		}
 	}
 	if _, err := os.Stat(filepath.Join(dir, "results")); err == nil {
@@ -140,7 +140,7 @@ func TestBenchRefusesWhatASystemFileCannotDo(t *testing.T) {
 	}
 }
 
-func TestSystemFileMeetsScenarioAndAxes(t *testing.T) {
+func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 	dir := writeFiles(t, map[string]string{
 		"s.yaml":     "version: 1\nname: s\nnodes: 5\nvars: {used: a, idle: a}\nstart: sh {{used}}\n" + respOperations,
 		"plain.yaml": shortScenario, "three.yaml": shortScenario + "nodes: 3\n",
@@ -193,17 +193,17 @@ func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, 
 	for attempt := 1; ; attempt++ {
 		dir := writeFiles(t, map[string]string{"power.yaml": shortScenario +
 			fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 2m, recovered_p99: 1s}\n", faults)})
-		code, out, said := systemRun(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
+		code, out, errText := systemRun(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
 			"durability="+durability, "-o", filepath.Join(dir, "out"), "-q")
 		r, err := result.Open(filepath.Join(dir, "out"))
 		if err != nil {
-			t.Fatalf("%v\n%s%s", err, out, said)
+			t.Fatalf("%v\n%s%s", err, out, errText)
 		}
 		unsettled := slices.ContainsFunc(r.Summary.Findings, func(f result.Finding) bool {
 			return f.Code == finding.NotSettled
 		})
 		if len(r.Trials) > 0 || !unsettled || code == exit.Unsafe || attempt == attemptsMax {
-			return r, code, out + said
+			return r, code, out + errText
 		}
 		t.Logf("attempt %d: the cluster did not settle:\n%s", attempt, out)
 	}

@@ -131,8 +131,8 @@ func benchStore(t *testing.T, file string, limit time.Duration) (dir string, cod
 	dir = writeFiles(t, map[string]string{
 		"store.yaml": file, "short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, limit),
 	})
-	code, out, said := systemRun(t, dir, "bench", "short.yaml", "--system", "store.yaml", "-o", "out", "-q")
-	return dir, code, out + said
+	code, out, stderr := systemRun(t, dir, "bench", "short.yaml", "--system", "store.yaml", "-o", "out", "-q")
+	return dir, code, out + stderr
 }
 
 var mistakesByCommand = flag.Bool("mistakes-by-command", false, "run the whole bench command for every planted mistake")

@@ -40,7 +40,7 @@ func trace(t *testing.T, args ...string) (printed, data string) {
 	return stdout.String(), string(text)
 }
 
-func wants(t *testing.T, what, text string, words ...string) {
+func wantContains(t *testing.T, what, text string, words ...string) {
 	t.Helper()
 	for _, w := range words {
 		if !strings.Contains(text, w) {
@@ -49,23 +49,23 @@ func wants(t *testing.T, what, text string, words ...string) {
 	}
 }
 
-func TestTraceOfAScript(t *testing.T) {
+func TestTraceDrawsScript(t *testing.T) {
 	race.SkipSequential(t)
 	path := filepath.Join(repository, "raft", "testdata", "split_vote.txt")
 	printed, data := trace(t, "--script", path)
-	wants(t, "title", printed, "split_vote")
-	wants(t, "data", data, "message,1,3,", "PreVote", ",rejected", "role,1,", "leader", "timeout 1")
+	wantContains(t, "title", printed, "split_vote")
+	wantContains(t, "data", data, "message,1,3,", "PreVote", ",rejected", "role,1,", "leader", "timeout 1")
 	_, again := trace(t, "--script", path)
 	if again != data {
 		t.Error("a second run produced different data")
 	}
 }
 
-func TestTraceOfASeed(t *testing.T) {
+func TestTraceDrawsSeed(t *testing.T) {
 	race.SkipSequential(t)
 	printed, data := trace(t, "--seed", "3", "--seconds", "5")
-	wants(t, "title", printed, "seed 3")
-	wants(t, "data", data, "message,", "role,", "leader")
+	wantContains(t, "title", printed, "seed 3")
+	wantContains(t, "data", data, "message,", "role,", "leader")
 	_, part := trace(t, "--seed", "3", "--seconds", "5", "--from", "1s", "--to", "1100ms", "--messages", "1000000")
 	for _, line := range strings.Split(strings.TrimSpace(part), "\n")[1:] {
 		fields := strings.Split(line, ",")
@@ -75,25 +75,25 @@ func TestTraceOfASeed(t *testing.T) {
 	}
 }
 
-func TestTraceOfATrial(t *testing.T) {
+func TestTraceDrawsTrial(t *testing.T) {
 	race.SkipSequential(t)
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 3, Noops: 1, RatePS: 100, SteadyS: 1}); err != nil {
 		t.Fatal(err)
 	}
 	printed, data := trace(t, dir)
-	wants(t, "title", printed, "of quic, the median outage of 3 trials", "the longest outage of 6 trials")
-	wants(t, "data", data, "role,", "killed", "answer,")
+	wantContains(t, "title", printed, "of quic, the median outage of 3 trials", "the longest outage of 6 trials")
+	wantContains(t, "data", data, "role,", "killed", "answer,")
 	if strings.Contains(data, "message,") {
 		t.Error("the chart has a message, but the trial recorded none")
 	}
 	printed, _ = trace(t, dir, "--trial", "2", "--arm", "transport=quic")
-	wants(t, "title", printed, "trial 2 of quic")
+	wantContains(t, "title", printed, "trial 2 of quic")
 	printed, _ = trace(t, dir, "--trial", "2", "--arm", "quic") // the arm's name in the report
-	wants(t, "title", printed, "trial 2 of quic")
+	wantContains(t, "title", printed, "trial 2 of quic")
 }
 
-func TestTraceRefuses(t *testing.T) {
+func TestTraceRejectsInvalidArguments(t *testing.T) {
 	race.SkipSequential(t)
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 1, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
@@ -117,14 +117,14 @@ func TestTraceOfABuiltinScriptDrawsTheLogs(t *testing.T) {
 	race.SkipSequential(t)
 	_, data := trace(t, "figure_7")
 	const repaired = "term 1 to 3; term 4 to 5; term 5 to 7; term 6 to 10; term 8 to 11; commit 11"
-	var ofF []string
+	var logs []string
 	for line := range strings.Lines(data) {
 		if strings.HasPrefix(line, "log,7,") {
-			ofF = append(ofF, strings.TrimSpace(line[strings.LastIndex(line, ",")+1:]))
+			logs = append(logs, strings.TrimSpace(line[strings.LastIndex(line, ",")+1:]))
 		}
 	}
-	if len(ofF) != 2 || ofF[0] != "term 1 to 3; term 2 to 6; term 3 to 11; commit 0" || ofF[1] != repaired {
-		t.Errorf("got %q, want the log at the start and after the repair", ofF)
+	if len(logs) != 2 || logs[0] != "term 1 to 3; term 2 to 6; term 3 to 11; commit 0" || logs[1] != repaired {
+		t.Errorf("got %q, want the log at the start and after the repair", logs)
 	}
 	if _, fromFile := trace(t, "../../raft/testdata/figure_7.txt"); !strings.Contains(fromFile, repaired) {
 		t.Error("the script's file does not give the repaired log")

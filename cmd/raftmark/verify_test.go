@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// texts returns the files of the repository that may quote measurements.
-func texts(t *testing.T) []string {
+// documentFiles returns the files of the repository that may quote measurements.
+func documentFiles(t *testing.T) []string {
 	t.Helper()
 	files := []string{"../../README.md"}
 	for _, pattern := range []string{"../../docs/*.md", "../../docs/*/*.md"} {
@@ -33,7 +33,7 @@ func texts(t *testing.T) []string {
 
 // The test checks the numbers in the README and the manual against the published results, and those against their
 // checksums.
-func TestFiguresInTextsAreOfResults(t *testing.T) {
+func TestDocumentedNumbersMatchResults(t *testing.T) {
 	race.SkipSequential(t)
 	// Only a downloaded module, as opposed to a Git checkout, may lack the results.
 	if _, err := os.Lstat("../../.git"); errors.Is(err, fs.ErrNotExist) {
@@ -41,7 +41,7 @@ func TestFiguresInTextsAreOfResults(t *testing.T) {
 			t.Skip("a downloaded module has no published results")
 		}
 	}
-	findings, err := claims.Check(texts(t))
+	findings, err := claims.Check(documentFiles(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,22 +64,22 @@ func TestFiguresInTextsAreOfResults(t *testing.T) {
 }
 
 // The test corrupts a result in several ways. Every command must reject it, and print none of its numbers.
-func TestDamagedResults(t *testing.T) {
+func TestCommandsRejectCorruptResults(t *testing.T) {
 	race.SkipSequential(t)
-	whole := filepath.Join(t.TempDir(), "run")
+	intact := filepath.Join(t.TempDir(), "run")
 	options := resulttest.Options{Trials: 6, Noops: 1, RatePS: 40, SteadyS: 1}
-	if err := resulttest.Write(whole, options); err != nil {
+	if err := resulttest.Write(intact, options); err != nil {
 		t.Fatal(err)
 	}
 	base := filepath.Join(t.TempDir(), "base")
 	if err := resulttest.Write(base, options); err != nil {
 		t.Fatal(err)
 	}
-	for _, c := range damages() {
+	for _, c := range corruptions() {
 		t.Run(c.name, func(t *testing.T) {
 			home := t.TempDir()
 			dir := filepath.Join(home, "run")
-			if err := os.CopyFS(dir, os.DirFS(whole)); err != nil {
+			if err := os.CopyFS(dir, os.DirFS(intact)); err != nil {
 				t.Fatal(err)
 			}
 			c.do(t, dir)
@@ -92,7 +92,7 @@ func TestDamagedResults(t *testing.T) {
 				{"report", dir}, {"compare", base, dir}, {"compare", dir, base},
 				{"publish", dir, "-o", filepath.Join(home, "site")}, {"verify", text}, {"verify", "--write", text},
 			} {
-				if c.onlyReaders && args[0] != "report" && args[0] != "publish" {
+				if c.opsOnly && args[0] != "report" && args[0] != "publish" {
 					continue // the other commands do not read the corrupt file
 				}
 				var stdout, stderr bytes.Buffer
@@ -110,15 +110,15 @@ func TestDamagedResults(t *testing.T) {
 	}
 }
 
-// damage is one way to corrupt a result directory.
-type damage struct {
+// corruption is one way to corrupt a result directory.
+type corruption struct {
 	name, says string
 	do         func(t *testing.T, dir string)
-	// onlyReaders is set if only commands that read the operations can detect the corruption.
-	onlyReaders bool
+	// opsOnly is set if only commands that read the operations can detect the corruption.
+	opsOnly bool
 }
 
-func damages() []damage {
+func corruptions() []corruption {
 	cut := func(name string) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			edit(t, dir, name, func(data []byte) []byte { return data[:len(data)*2/3] })
@@ -144,25 +144,25 @@ func damages() []damage {
 			})
 		}
 	}
-	unsummed := func(do func(*testing.T, string)) func(*testing.T, string) {
+	withoutSums := func(do func(*testing.T, string)) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			remove(result.ChecksumsFile)(t, dir)
 			do(t, dir)
 		}
 	}
-	return []damage{
+	return []corruption{
 		{name: "no manifest", says: "manifest.json is missing", do: remove(result.ManifestFile)},
 		{name: "no summary", says: "summary.json is missing", do: remove(result.SummaryFile)},
 		{name: "trials missing", says: "trials.csv: missing", do: remove(result.TrialsFile)},
 		{name: "trials missing, no sums", says: "trials", do: remove(result.TrialsFile, result.ChecksumsFile)},
 		{name: "summary truncated", says: "summary.json", do: cut(result.SummaryFile)},
-		{name: "summary truncated, no sums", says: "summary.json", do: unsummed(cut(result.SummaryFile))},
+		{name: "summary truncated, no sums", says: "summary.json", do: withoutSums(cut(result.SummaryFile))},
 		{name: "trials truncated", says: "trials.csv: truncated or changed", do: cut(result.TrialsFile)},
-		{name: "trials truncated, no sums", says: "trials.csv", do: unsummed(cut(result.TrialsFile))},
-		{name: "timeline truncated, no sums", says: "timeline.csv", do: unsummed(cut(result.TimelineFile))},
-		{name: "events truncated, no sums", says: "events.jsonl", do: unsummed(cut(result.EventsFile))},
+		{name: "trials truncated, no sums", says: "trials.csv", do: withoutSums(cut(result.TrialsFile))},
+		{name: "timeline truncated, no sums", says: "timeline.csv", do: withoutSums(cut(result.TimelineFile))},
+		{name: "events truncated, no sums", says: "events.jsonl", do: withoutSums(cut(result.EventsFile))},
 		{name: "ops truncated", says: "ops.csv.gz: truncated or changed", do: cut(result.OpsFile)},
-		{name: "ops truncated, no sums", says: "ops.csv.gz", do: unsummed(cut(result.OpsFile)), onlyReaders: true},
+		{name: "ops truncated, no sums", says: "ops.csv.gz", do: withoutSums(cut(result.OpsFile)), opsOnly: true},
 		{name: "bit flip", says: "summary.json", do: func(t *testing.T, dir string) {
 			edit(t, dir, result.SummaryFile, func(data []byte) []byte { data[len(data)/2] ^= 1; return data })
 		}},
