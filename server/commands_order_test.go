@@ -137,7 +137,7 @@ func TestPlainReadFollowsReexecutedRead(t *testing.T) {
 	}
 }
 
-// droppingTransport drops the messages to node 1 while deaf is set.
+// droppingTransport drops the messages to node 1 while dropping is set.
 type droppingTransport struct {
 	*transportmem.Transport
 	dropping *atomic.Bool

@@ -119,7 +119,8 @@ func TestReadOnlyPipelineIsRepeatedInOrder(t *testing.T) {
 	session := c.openSession()
 
 	served := leader.commands.served.Load()
-	c.sendLines("GET k", "GET flag", "EXISTS flag", "SESSION DO "+session+" 1 0 GET k", "SESSION DO 999999 1 0 GET flag", "PING")
+	c.sendLines("GET k", "GET flag", "EXISTS flag",
+		"SESSION DO "+session+" 1 0 GET k", "SESSION DO 999999 1 0 GET flag", "PING")
 	eventually(t, "the reads are proposed", func() bool { return leader.commands.served.Load() == served+6 })
 	writer.sendLines("SET flag set")
 	writer.sendArray("SET", "k", later)

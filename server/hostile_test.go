@@ -120,7 +120,7 @@ type writeLoad struct {
 	errorReplies atomic.Int64 // error replies
 
 	mu    sync.Mutex
-	times [2][]time.Duration // before and after next
+	times [2][]time.Duration // before and after nextPhase
 	phase int
 }
 

@@ -545,7 +545,8 @@ func TestTransferAndSnapshotOnDemand(t *testing.T) {
 		c.expect(fmt.Sprintf(":%d", i+1))
 	}
 	var compacted SnapshotAnswer
-	if err := postJSON(t, leader.AdminAddr(), "/snapshot", struct{}{}, &compacted); err != nil || compacted.FirstIndex < 20 {
+	if err := postJSON(t, leader.AdminAddr(), "/snapshot", struct{}{}, &compacted); err != nil ||
+		compacted.FirstIndex < 20 {
 		t.Errorf("snapshot: got %+v, %v", compacted, err)
 	}
 	var now MembersAnswer

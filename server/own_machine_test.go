@@ -28,7 +28,7 @@ func (c *countMachine) Load(saved []byte) error {
 	return err
 }
 
-// oneNode returns the configuration of a single-node cluster. If own is set, it uses tally as the state machine.
+// oneNode returns the configuration of a single-node cluster. If custom is set, its state machine is a countMachine.
 func oneNode(dir string, custom bool) Config {
 	c := Config{
 		Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}}, WALPrimeBytes: storage.WALPrimeOff,

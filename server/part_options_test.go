@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// TestSettingsReachComponentOptions gives each limit a distinct value, and looks for it in the components' options. A setting
-// that is not passed on would have no effect.
+// The test gives each limit a distinct value, and looks for it in the components' options. A setting that is not passed
+// on would have no effect.
 func TestSettingsReachComponentOptions(t *testing.T) {
 	c := validConfig("d").WithDefaults()
 	own := []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"} // the node enforces these itself
@@ -43,7 +43,7 @@ func TestRoundTripMaxFollowsElectionTimeout(t *testing.T) {
 	}
 }
 
-// setDistinctValues sets the integer fields of a struct to distinct values, starting at first, and the boolean ones to true.
+// setDistinctValues numbers the integer fields of a struct, starting at first, and sets the boolean ones to true.
 func setDistinctValues(of any, first int64) {
 	for i, v := 0, reflect.ValueOf(of).Elem(); i < v.NumField(); i++ {
 		if f := v.Field(i); f.Kind() == reflect.Bool {

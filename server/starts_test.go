@@ -28,7 +28,7 @@ type startCase struct {
 	err     error  // the expected error from Start
 }
 
-// folder is a data directory on which the rows run in order. No row changes the state that the next one finds.
+// dirFixture is a data directory on which the rows run in order. No row changes the state that the next one finds.
 type dirFixture struct {
 	make func(t *testing.T, c Config)
 	rows []startCase
@@ -155,7 +155,7 @@ func writeOlderLog(t *testing.T, c Config, vote raft.NodeID) {
 	}
 }
 
-// TestFailedFirstStartDoesNotFixBootstrapMode: the first start that succeeds decides whether a node founds or joins a cluster.
+// The first successful start decides whether a node founds or joins a cluster.
 func TestFailedFirstStartDoesNotFixBootstrapMode(t *testing.T) {
 	taken := listen(t)
 	defer func() { _ = taken.Close() }()

@@ -68,8 +68,8 @@ func runLocked(m *testing.M) int {
 	return code
 }
 
-// exitWithParent sends SIGTERM to this process once the parent test has exited, however it exited. It detects that by the
-// release of the lock. Otherwise a detached cluster would keep running.
+// exitWithParent sends SIGTERM to this process once the parent test has exited and thereby released the lock. Otherwise
+// a detached cluster would outlive a killed test.
 func exitWithParent(locked string) {
 	if file, err := os.Open(locked); err == nil {
 		defer func() { _ = file.Close() }()

@@ -82,7 +82,7 @@ func (b *faultyNode) roundTrip(c net.Conn, r *bufio.Reader, command string) stri
 	return strings.TrimSpace(line)
 }
 
-// withClient connects to the node and calls talk. If the node has already exited, every reply is the dial error.
+// withClient connects to the node and calls session. If the node has already exited, every reply is the dial error.
 func (b *faultyNode) withClient(session func(send func(command string) string)) {
 	b.t.Helper()
 	c, err := net.Dial("tcp", b.config.ClientListen)

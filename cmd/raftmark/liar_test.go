@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// faultEnv puts a faulty proxy in front of each node whose directory path contains one of the fault names below. The node
-// behind the proxy is real.
+// faultEnv puts a faulty proxy in front of each node whose directory path contains one of the fault names below. The
+// node behind the proxy is real.
 const (
 	faultEnv       = "RAFTMARK_TEST_LIES"
 	noFault        = "honest"
@@ -28,7 +28,7 @@ const (
 	faultEvery     = 40
 )
 
-// startFaultyProxy starts the faulty proxy on the client port of the node that this process is about to run, and moves the
+// startFaultyProxy starts the proxy on the client port of the node that this process is about to run, and moves the
 // node to another port.
 func startFaultyProxy() error {
 	at := slices.Index(os.Args, "--config") + 1

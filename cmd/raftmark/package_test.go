@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// TestDebianPackageRunsBenchmark installs the Debian package for this architecture, and runs a user's first benchmark. make
+// The test installs the Debian package for this architecture, and runs a user's first benchmark. The target make
 // test-package sets the package directory.
 func TestDebianPackageRunsBenchmark(t *testing.T) {
 	packages := os.Getenv("RAFTMARK_PACKAGES")

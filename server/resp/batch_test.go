@@ -11,7 +11,7 @@ import (
 )
 
 // batcher serves R KEY and W KEY in batches, which the test completes. A request's size is that of its key, and its
-// reply is the key. The key "large" needs 1 MiB for its reply. The lab serves all other requests.
+// reply is the key. The key "large" needs 1 MiB for its reply. The embedded handler serves all other requests.
 type batcher struct {
 	*manualHandler
 	started chan *keyBatch

@@ -16,9 +16,9 @@ import (
 	"time"
 )
 
-// manualHandler is a handler whose calls the test completes. HOLD x, READ x and TAKE BYTES x stay pending. LATE k x is a late
-// call that reads the key k. AFTER k x waits for the late calls that read k, and then acts like HOLD. Any other command
-// echoes its last argument.
+// manualHandler is a handler whose calls the test completes. HOLD x, READ x and TAKE BYTES x stay pending. LATE k x is
+// a late call that reads the key k. AFTER k x waits for the late calls that read k, and then acts like HOLD. Any other
+// command echoes its last argument.
 type manualHandler struct {
 	mu       sync.Mutex
 	held     map[string]*held

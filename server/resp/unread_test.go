@@ -330,8 +330,8 @@ func TestIdleCutClientIsClosed(t *testing.T) {
 	})
 }
 
-// mixedHandler answers GET and MGET as late calls, and GETSET and SET as ordinary calls, after 1 ms. It answers other requests
-// immediately.
+// mixedHandler answers GET and MGET as late calls, and GETSET and SET as ordinary calls, after 1 ms. It answers other
+// requests immediately.
 type mixedHandler struct{}
 
 func (mixedHandler) Serve(c *Conn, args [][]byte) {
