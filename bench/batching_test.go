@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// The two settings that batching varies reach the cluster: with one entry a message and one message on its way, most of
-// what many proposers have is waiting.
+// With one entry per message and one message in flight, concurrent proposers mostly wait. Larger batches must therefore
+// be much faster.
 func TestBatchingReachesTheCluster(t *testing.T) {
 	s, err := LoadScenario("batching")
 	if err != nil {
@@ -37,6 +37,6 @@ func TestBatchingReachesTheCluster(t *testing.T) {
 		return int(a.Closed[0].PerS - b.Closed[0].PerS)
 	}).Name
 	if rates[most] < 3*rates[least] || strings.HasSuffix(most, "entries_max=1") {
-		t.Errorf("one at a time is as fast as many: %v", rates)
+		t.Errorf("got rates %v, want batching to be at least 3 times as fast", rates)
 	}
 }

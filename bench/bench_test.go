@@ -21,12 +21,12 @@ import (
 
 const ms = time.Millisecond
 
-// programEnv names the folder in which the tests of this package keep the program that they start.
+// programEnv names the directory that holds the raftmark binary for the tests of this package.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
-// TestMain makes the folder; executable fills it.
+// TestMain creates the directory into which executable builds the binary.
 //
-// Experiments mostly wait, so more of them run beside each other than there are processors.
+// Experiments mostly wait, so more of them run in parallel than there are CPUs.
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if f := flag.Lookup("test.parallel"); f.Value.String() == f.DefValue {
@@ -48,7 +48,7 @@ func TestMain(m *testing.M) {
 // building is held by the test that builds the program.
 var building sync.Mutex
 
-// executable returns the program, which the nodes are processes of. The first test that needs it builds it.
+// executable returns the path of the raftmark binary that the nodes run. The first caller builds it.
 func executable(t *testing.T) string {
 	t.Helper()
 	if testing.Short() {
@@ -66,7 +66,7 @@ func executable(t *testing.T) string {
 	return path
 }
 
-// toyElection has who leads go on to lead beside other experiments, and other tests.
+// toyElection is long enough to keep the leader stable while other experiments and tests load the host.
 var toyElection = scenario.Election{Min: scenario.Duration(400 * ms), Max: scenario.Duration(800 * ms)}
 
 // slowElection is for tests that fail after a spurious election. The leader survives a host stall of a second.
@@ -77,7 +77,7 @@ func smallPrefill() map[string]string {
 	return map[string]string{"wal_prime_bytes": fmt.Sprint(race.WALPrimeBytesSmall)}
 }
 
-// toy is the standard scenario at the size of a test: low rate, one trial of each fault, one run.
+// toy returns the standard scenario scaled down for tests: a low rate, one trial of each fault and one run.
 func toy(t *testing.T) scenario.Scenario {
 	t.Helper()
 	s, err := LoadScenario(DefaultScenarioName)
@@ -96,7 +96,7 @@ func toy(t *testing.T) scenario.Scenario {
 	return s
 }
 
-// processesIn returns the processes whose command line names a folder.
+// processesIn returns the processes whose command line contains dir.
 func processesIn(t *testing.T, dir string) []string {
 	t.Helper()
 	var found []string
@@ -112,7 +112,7 @@ func processesIn(t *testing.T, dir string) []string {
 	return found
 }
 
-// TestToyExperiment runs the real thing: three processes, Pebble, a leader killed under load.
+// TestToyExperiment runs an experiment end to end: three processes on Pebble, with a leader kill under load.
 func TestToyExperiment(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
@@ -126,14 +126,14 @@ func TestToyExperiment(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The machine may be too busy for a valid measurement; the cluster must be safe on any.
+	// A busy host may invalidate the measurement, but safety must hold regardless.
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Linearizable != "ok" {
 		t.Errorf("got verdict %s, safety %+v", outcome.Summary.Verdict, arm.Safety)
 	}
 	if arm.Safety.Acked < 200 {
-		t.Errorf("got %d acknowledged writes, want some hundreds", arm.Safety.Acked)
+		t.Errorf("got %d acknowledged writes, want at least 200", arm.Safety.Acked)
 	}
 	if arm.Safety.Checkable != arm.Safety.Acked {
 		t.Errorf("got %d of %d acknowledged writes checkable at the end, want all", arm.Safety.Checkable, arm.Safety.Acked)
@@ -192,7 +192,7 @@ func checkToyResult(t *testing.T, dir string) {
 	}
 }
 
-// TestInterruptedExperimentKeepsWhatItHas ends an experiment in its steady phase.
+// TestInterruptedExperimentKeepsWhatItHas interrupts an experiment in its steady phase.
 func TestInterruptedExperimentKeepsWhatItHas(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
@@ -231,7 +231,7 @@ func TestInterruptedExperimentKeepsWhatItHas(t *testing.T) {
 	}
 }
 
-// TestNodesThatCannotStartAreAnError names a program that is no node.
+// TestNodesThatCannotStartAreAnError uses false(1) as the node binary.
 func TestNodesThatCannotStartAreAnError(t *testing.T) {
 	program, err := exec.LookPath("false")
 	if err != nil {
@@ -242,7 +242,7 @@ func TestNodesThatCannotStartAreAnError(t *testing.T) {
 		Scenario: toy(t), Dir: dir, Executable: program, evenly: true, CalibrateEach: 10 * ms,
 	})
 	if err == nil || !strings.Contains(err.Error(), "start the cluster") {
-		t.Errorf("got %v, want that the cluster did not start", err)
+		t.Errorf("got %v, want an error about starting the cluster", err)
 	}
 	if outcome.Summary.Verdict != result.VerdictInvalid {
 		t.Errorf("got verdict %s, want invalid", outcome.Summary.Verdict)

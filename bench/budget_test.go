@@ -30,7 +30,7 @@ func TestToyBudget(t *testing.T) {
 			t.Errorf("%s: safety %+v and %d runs, want one safe run", arm.Name, arm.Safety, len(arm.SteadyRuns))
 		}
 		if r.Summary.Verdict == result.VerdictOK && !slices.Contains(r.Summary.Sequential.Final, arm.Name) {
-			t.Errorf("%s is not open after one round: %+v", arm.Name, r.Summary.Sequential)
+			t.Errorf("%s is no longer a candidate after one round: %+v", arm.Name, r.Summary.Sequential)
 		}
 	}
 }

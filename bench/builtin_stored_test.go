@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Earlier releases ran keys and axes without an effect. Only a new comparison of identical arms is refused.
+// Earlier releases accepted keys and axes that have no effect. Only a new comparison of identical arms is refused.
 func TestScenariosOfEarlierReleasesLoad(t *testing.T) {
 	for _, c := range []struct {
 		text             string

@@ -35,7 +35,7 @@ func TestStandardScenarioKillsTenLeadersAnArm(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := s.Faults[0].Trials * s.Runs; s.Faults[0].Kind != "leader-kill" || got < least {
-			t.Errorf("%s: got %d trials of %s an arm, want %d leader kills", name, got, s.Faults[0].Kind, least)
+			t.Errorf("%s: got %d trials of %s per arm, want %d leader kills", name, got, s.Faults[0].Kind, least)
 		}
 	}
 }
@@ -50,7 +50,7 @@ func TestLoadScenarioNamesWhatExists(t *testing.T) {
 	}
 }
 
-// What the program's own scenarios publish about lost writes must be about all of them: no write hides another.
+// The built-in scenarios must be able to detect the loss of any write, so no write may overwrite another.
 func TestBuiltInScenariosReadEveryWriteBack(t *testing.T) {
 	for _, name := range []string{"quick", "standard", "failover"} {
 		s, err := LoadScenario(name)
@@ -91,9 +91,9 @@ func TestProfilesSpreadTheirTrials(t *testing.T) {
 	}
 	s := scenario.Default()
 	if err := s.UseProfile("quick"); err == nil {
-		t.Error("a scenario without faults took a profile")
+		t.Error("UseProfile succeeded for a scenario without faults")
 	}
 	if err := s.UseProfile("slow"); err == nil || !strings.Contains(err.Error(), "one of quick, standard, paper") {
-		t.Errorf("got %v, want the names that exist", err)
+		t.Errorf("got %v, want an error that lists the profiles", err)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// The scenario of the cliff at toy size: what the nodes do beside serving is counted, and nothing of it is of before.
+// The cliff scenario counts the background work of the nodes, and only the work within the measured window.
 func TestCliffAtToySize(t *testing.T) {
 	t.Parallel()
 	s, err := LoadScenario("cliff")
@@ -17,7 +17,7 @@ func TestCliffAtToySize(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s.Open.TailMax != 3 || s.Open.Rates[0] != 20_000 || time.Duration(s.Open.Duration) != 10*time.Minute {
-		t.Errorf("got %+v, want ten minutes of 20000/s that may have three times the p99", s.Open)
+		t.Errorf("got %+v, want ten minutes at 20000/s with a tail limit of 3 times the p99", s.Open)
 	}
 	s.Log, s.Election = inprocLog, slowElection
 	s.Closed.Warmup, s.Closed.Duration = 0, scenario.Duration(300*ms)
@@ -26,17 +26,17 @@ func TestCliffAtToySize(t *testing.T) {
 	r, _ := runInprocScenario(t, s)
 	arm := r.Summary.Arms[0]
 	if len(arm.Open) != 1 || arm.Open[0].Work == nil || arm.Open[0].TailMax != 3 {
-		t.Fatalf("got %+v, want one rate and what was done meanwhile", arm.Open)
+		t.Fatalf("got %+v, want one rate with its background work", arm.Open)
 	}
-	// 1000 entries, compacted each 100, at 3 nodes; each time the state's memory is flushed.
+	// Each of 3 nodes compacts 1000 entries in steps of 100, and flushes its state machine each time.
 	w := *arm.Open[0].Work
 	if w.LogCompactions < 3 || w.LogCompactions > 40 || w.StateFlushes < 3 || w.StateFlushes > 80 || w.SnapshotsSent != 0 {
 		t.Errorf("got %+v, want about 30 compactions and flushes of the state, and no snapshot", w)
 	}
 }
 
-// A p99.9 beyond what was allowed is a warning of the arm, and no fault of the measurement; where nothing was allowed
-// nothing is judged.
+// A p99.9 above tail_max times the p99 is a cliff, which causes a warning but does not invalidate the result. Without a
+// limit, nothing is a cliff.
 func TestATailIsHeldAgainstItsLimit(t *testing.T) {
 	third := 3001.0
 	for _, c := range []struct {
@@ -50,7 +50,7 @@ func TestATailIsHeldAgainstItsLimit(t *testing.T) {
 		}
 	}
 	if (result.OpenPoint{P999Us: &third, TailMax: 3}).Tail() != nil {
-		t.Error("a tail of a p99 of nothing")
+		t.Error("got a tail ratio for a p99 of 0, want nil")
 	}
 	for _, bad := range []float64{-1, 0.5, 1001} {
 		s := inprocScenario(scenario.SystemRaftmark, 100)

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyDiskFaults breaks the leader's disk and takes the power from real processes, once each.
+// TestToyDiskFaults injects a leader disk stall, a slow leader disk and a power loss into real processes.
 func TestToyDiskFaults(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
@@ -30,7 +30,7 @@ func TestToyDiskFaults(t *testing.T) {
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 ||
 		arm.Safety.Checkable != arm.Safety.Acked {
-		t.Errorf("got verdict %s, safety %+v, want nothing lost of all", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s, safety %+v, want all writes checkable and none lost", outcome.Summary.Verdict, arm.Safety)
 	}
 	if left := processesIn(t, dir); len(left) > 0 {
 		t.Errorf("got processes %q, want none left", left)
@@ -42,7 +42,7 @@ func TestToyDiskFaults(t *testing.T) {
 	name := arm.Name
 	if !r.Manifest.FaultPorts || r.Manifest.Durability[name] != result.DurabilityFsync || arm.Durability != "fsync" ||
 		r.Manifest.Storage == "" || r.Manifest.Storage != r.Calibration.Storage.Verdict {
-		t.Errorf("got %+v, arm %q, want what the nodes were started with, and what a sync is worth", r.Manifest,
+		t.Errorf("got %+v, arm %q, want the node settings and the storage verdict", r.Manifest,
 			arm.Durability)
 	}
 	checkBrokenDisks(t, r)
@@ -83,13 +83,13 @@ func trialOf(t *testing.T, r *result.Result, kind string) (result.Trial, result.
 func checkBrokenDisks(t *testing.T, r *result.Result) {
 	t.Helper()
 	stall, summary := trialOf(t, r, fault.LeaderDiskStall)
-	// When the leader gives way is held by TestLeaderTransfersIfCompactionHangs and its neighbors, in virtual time: on
-	// a busy machine the sync that hangs began long before the rule was in force, or an election was under way.
+	// TestLeaderTransfersIfCompactionHangs and related tests check in virtual time when the leader steps down. On a busy
+	// host, the stalled sync may start long before the fault takes effect, or an election may be in progress.
 	if stall.CommitUs < stall.InjectUs || stall.ElectUs < stall.InjectUs || stall.OutageMs <= 0 {
 		t.Errorf("got %+v, want a new leader after the disk hangs", stall)
 	}
 	if summary.Under == nil || summary.Under.OK == 0 {
-		t.Errorf("got %+v, want what clients saw while the disk was broken", summary.Under)
+		t.Errorf("got %+v, want client statistics during the disk fault", summary.Under)
 	}
 	checkSlowDisk(t, r, 0)
 }
@@ -97,7 +97,7 @@ func checkBrokenDisks(t *testing.T, r *result.Result) {
 func checkSlowDisk(t *testing.T, r *result.Result, medianMinUs float64) {
 	t.Helper()
 	slow, summary := trialOf(t, r, fault.LeaderDiskSlow)
-	if slow.CommitUs >= 0 { // the machine is so busy that the leader changed: another disk was measured
+	if slow.CommitUs >= 0 { // a busy host caused a leader change, so another disk was measured
 		t.Logf("got %+v", slow)
 	} else if slow.HealUs-slow.InjectUs < 700_000 || summary.Under == nil || summary.Under.ResponseUs.P50 == nil ||
 		*summary.Under.ResponseUs.P50 < medianMinUs {
@@ -113,7 +113,7 @@ func checkPowerLoss(t *testing.T, r *result.Result) {
 	}
 	phases := summary.PhasesMs
 	if phases[result.PhaseFirstWrite].N != 1 || phases[result.PhaseDetect].N != 0 || summary.Under != nil {
-		t.Errorf("got %+v, want a first write, nobody who detected anything, and no broken disk", summary)
+		t.Errorf("got %+v, want a first-write phase, no detection phase and no statistics during the fault", summary)
 	}
 	killed := map[uint64]bool{}
 	for _, e := range r.Events {

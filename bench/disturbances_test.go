@@ -12,14 +12,14 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// quiet is a kind that measures nothing.
+// quiet is a benchmark kind that measures nothing.
 type quiet struct{}
 
 func (quiet) Measure(context.Context) error          { return nil }
 func (quiet) Summarise(*experiment.Arm, *result.Arm) {}
 func (quiet) Write(*result.Writer) error             { return nil }
 
-// said returns the verdict on an arm, and what is said of it, notes left out.
+// said returns the verdict and the validity lines of an arm, without notes.
 func said(arm *experiment.Arm, changes machine.Changes) (result.Verdict, []string) {
 	b := &bench{Experiment: &experiment.Experiment{Arms: []*experiment.Arm{arm}}, kind: quiet{}, changes: changes}
 	summary := b.summary(false, nil)
@@ -32,8 +32,7 @@ func said(arm *experiment.Arm, changes machine.Changes) (result.Verdict, []strin
 	return summary.Verdict, lines
 }
 
-// What the machine did meanwhile is said and does not refuse the result; testdata/gates.txt has the table,
-// word for word.
+// Host disturbances are reported but do not invalidate the result. testdata/gates.txt has the exact wording.
 func TestEveryDisturbanceIsSaid(t *testing.T) {
 	const core = "sys/devices/system/cpu/cpu1/thermal_throttle/core_throttle_count"
 	type files = benchtest.Files

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Reports follow nodes by the kinds of package result, which must not know the nodes' own.
+// Reports use the event kinds of package result, which must not import the node packages. The two lists must agree.
 func TestResultKnowsTheEventsOfNodes(t *testing.T) {
 	known, found := result.EventKinds(), 0
 	each(t, []string{"../raft/replica", "../server"}, func(file string, n ast.Node) {
@@ -27,21 +27,21 @@ func TestResultKnowsTheEventsOfNodes(t *testing.T) {
 		}
 		found++
 		if !slices.Contains(known, kind) {
-			t.Errorf("%s: package result has no kind of event %q", file, kind)
+			t.Errorf("%s: package result lacks the event kind %q", file, kind)
 		}
 	})
 	if found < 20 {
-		t.Errorf("found %d kinds of events, want at least 20", found)
+		t.Errorf("found %d event kinds, want at least 20", found)
 	}
 }
 
-// An action whose kind is written out could be one that no report knows.
+// An action kind that is a string literal could be unknown to the reports.
 func TestActionsHaveKindsOfPackageResult(t *testing.T) {
 	found := 0
 	check := func(file string, e ast.Expr) {
 		found++
 		if kind, ok := literal(e); ok {
-			t.Errorf("%s: the kind of an action is the literal %q, want one of package result", file, kind)
+			t.Errorf("%s: the action kind is the literal %q, want a constant of package result", file, kind)
 		}
 	}
 	kinds := []string{"internal/run", "internal/trials", "internal/course", "internal/saturation"}
@@ -80,7 +80,7 @@ func TestActionsHaveKindsOfPackageResult(t *testing.T) {
 	}
 }
 
-// each visits the syntax of the folders' files, tests left out.
+// each visits every syntax node of the non-test files in dirs.
 func each(t *testing.T, dirs []string, visit func(file string, n ast.Node)) {
 	t.Helper()
 	for _, dir := range dirs {

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// slowSystem commits one command after the other, each in its time.
+// slowSystem commits commands serially, each after a fixed delay.
 type slowSystem struct {
 	takes time.Duration
 	mu    sync.Mutex
@@ -67,30 +67,30 @@ func runInprocScenario(t *testing.T, s scenario.Scenario, systems ...core.Candid
 	return r, outcome
 }
 
-// A system that cannot keep up with the only rate that is offered measured nothing: the result is invalid (L9, R16).
+// If a system cannot sustain the only offered rate, the result is invalid (L9, R16).
 func TestAnOpenLoopThatDoesNotKeepUpIsInvalid(t *testing.T) {
 	t.Parallel()
 	r, outcome := runInprocScenario(t, inprocScenario("slow", 500), core.Candidate{Name: "slow", Start: startSlow})
 	arm := r.Summary.Arms[0]
 	if outcome.Summary.Verdict != result.VerdictInvalid {
-		t.Errorf("got verdict %s of 200/s where 500/s are offered, want invalid: %q", outcome.Summary.Verdict, arm.Validity)
+		t.Errorf("got verdict %s at 200/s of 500/s offered, want invalid: %q", outcome.Summary.Verdict, arm.Validity)
 	}
 	if len(arm.Open) != 1 || arm.Open[0].Valid() || arm.Open[0].Runs != 1 || arm.Open[0].Held != 0 {
-		t.Fatalf("got %+v, want one rate that did not hold", arm.Open)
+		t.Fatalf("got %+v, want one rate that was not sustained", arm.Open)
 	}
 	if p := arm.Open[0]; !strings.Contains(p.Why, "below 99%") || p.AchievedPerS > 210 {
-		t.Errorf("got %+v, want about 200/s, and that it is below 99 %%", p)
+		t.Errorf("got %+v, want about 200/s and the reason 'below 99%%'", p)
 	}
 	if text := strings.Join(arm.Validity, "\n"); !strings.Contains(text, "no arm sustained this rate") {
-		t.Errorf("the arm says %q", text)
+		t.Errorf("got validity %q, want a line about the unsustained rate", text)
 	}
 }
 
-// How long it takes is known also when the scenario names a system that only this runner has.
+// The remaining time is also estimated for a system that the caller supplies.
 func TestTheTimeLeftIsKnownOfAnotherSystem(t *testing.T) {
 	t.Parallel()
 	s := inprocScenario("slow")
-	s.Closed.Duration = scenario.Duration(1100 * ms) // there is an update a second
+	s.Closed.Duration = scenario.Duration(1100 * ms) // updates come once per second
 	left := 0.0
 	_, err := Run(t.Context(), Options{
 		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), CalibrateEach: 20 * ms,
@@ -98,12 +98,12 @@ func TestTheTimeLeftIsKnownOfAnotherSystem(t *testing.T) {
 		Report:  func(u Update) { left = max(left, u.LeftS) },
 	})
 	if err != nil || left == 0 {
-		t.Errorf("got %v, and %v s left in all updates, want some", err, left)
+		t.Errorf("got %v and at most %v s remaining, want a positive estimate", err, left)
 	}
 }
 
-// The leader of a cluster in this process is stopped, another one serves, and it comes back; a system that has no other
-// leader says so, and is none the worse for it.
+// Stopping the leader of an in-process cluster causes a failover, and the stopped node rejoins. The baseline has no
+// failover, so it gets only a note.
 func TestStopsOfALeaderInProcess(t *testing.T) {
 	t.Parallel()
 	s := inprocScenario(scenario.SystemRaftmark)
@@ -112,7 +112,7 @@ func TestStopsOfALeaderInProcess(t *testing.T) {
 	r, _ := runInprocScenario(t, s)
 	floor, ours := r.Summary.Arms[0], r.Summary.Arms[1]
 	if len(floor.Faults) != 0 || !strings.Contains(strings.Join(floor.Validity, "\n"), "note: no outage was measured: ") {
-		t.Errorf("the floor: got %+v and %q, want no trial and a note", floor.Faults, floor.Validity)
+		t.Errorf("baseline: got %+v and %q, want no trial and a note", floor.Faults, floor.Validity)
 	}
 	if len(ours.Faults) != 1 || ours.Faults[0].Kind != result.KindLeaderStop || ours.Faults[0].Trials != 2 {
 		t.Fatalf("got %+v, want 2 stops; findings:\n%s", ours.Faults, strings.Join(ours.Validity, "\n"))
@@ -122,7 +122,7 @@ func TestStopsOfALeaderInProcess(t *testing.T) {
 			trial.FirstAckUs < trial.InjectUs || trial.CaughtUpUs <= trial.HealUs || trial.OK == 0 {
 			t.Errorf("got %+v, want acknowledgements before and after the stop, and the node back", trial)
 		}
-		// Nobody stands for election before the shortest timeout, which counts from the last heartbeat.
+		// No node campaigns before the minimum election timeout, counted from the last heartbeat.
 		if least := 100.0; trial.OutageMs < least {
 			t.Errorf("trial %d: got an outage of %.1f ms, want at least %v", trial.Trial, trial.OutageMs, least)
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyLinkFaults cuts the leader's links in real processes, to all and to one follower as connections, and one way
-// as datagrams, on links with a round trip of 2 ms.
+// TestToyLinkFaults partitions the leader of real processes, on links with a 2 ms round trip: from all followers and
+// from one follower over TCP, and in one direction over QUIC.
 func TestToyLinkFaults(t *testing.T) {
 	t.Parallel()
 	for transport, kinds := range map[string][]string{
@@ -46,7 +46,7 @@ func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 ||
 		arm.Safety.Checkable != arm.Safety.Acked {
-		t.Errorf("got verdict %s, safety %+v, want nothing lost of all", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s, safety %+v, want all writes checkable and none lost", outcome.Summary.Verdict, arm.Safety)
 	}
 	r, err := result.Open(dir)
 	if err != nil {
@@ -59,7 +59,7 @@ func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 		checkLinkTrial(t, r, kind)
 	}
 	if p50 := arm.Steady.ResponseUs.P50; p50 == nil || *p50 < 2000 {
-		t.Errorf("response %v us, want a round trip of 2 ms in it", p50)
+		t.Errorf("got a response time of %v us, want at least the 2 ms round trip", p50)
 	}
 }
 
@@ -70,7 +70,7 @@ func checkLinkTrial(t *testing.T, r *result.Result, kind string) {
 		t.Errorf("%s: got %+v, want it healed and caught up", kind, trial)
 	}
 	if summary.Under == nil || summary.Under.OK == 0 {
-		t.Errorf("%s: got %+v, want what clients saw meanwhile", kind, summary.Under)
+		t.Errorf("%s: got %+v, want client statistics during the fault", kind, summary.Under)
 	}
 	if fault.Of(kind).Election == fault.ElectionSure {
 		// The new leader's election timeout begins with the last heartbeat, before the cut.

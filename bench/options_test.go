@@ -13,6 +13,6 @@ func TestCommandHasNoFolderOfThisMachine(t *testing.T) {
 	}
 	if program := o.Command[0]; program == "" || strings.ContainsRune(program, os.PathSeparator) ||
 		len(o.Command) != len(os.Args) {
-		t.Errorf("the manifest says %q, called as %q", o.Command, os.Args)
+		t.Errorf("got the manifest command %q for %q, want the program without its directory", o.Command, os.Args)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyProcessFaults does to real processes, once each, what the catalogue has for processes beside kills of the
-// leader: one that stands still, ones that leave in order, and ones of followers; and a mix.
+// TestToyProcessFaults injects each process fault other than a leader kill once into real processes: a pause, graceful
+// shutdowns, a leadership transfer, follower faults and a random mix.
 func TestToyProcessFaults(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
@@ -36,7 +36,7 @@ func TestToyProcessFaults(t *testing.T) {
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 ||
 		arm.Safety.Checkable != arm.Safety.Acked {
-		t.Errorf("got verdict %s, safety %+v, want nothing lost of all", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s, safety %+v, want all writes checkable and none lost", outcome.Summary.Verdict, arm.Safety)
 	}
 	if left := processesIn(t, dir); len(left) > 0 {
 		t.Errorf("got processes %q, want none left", left)
@@ -65,17 +65,17 @@ func checkFailoversOfProcesses(t *testing.T, r *result.Result) {
 	pause, summary := trialOf(t, r, fault.LeaderPause)
 	if pause.CommitUs < pause.InjectUs || pause.Terms < 1 || pause.OutageMs < 50 || pause.HealUs < pause.CommitUs ||
 		summary.Under == nil {
-		t.Errorf("got %+v, want a new leader while the old one stands still", pause)
+		t.Errorf("got %+v, want a new leader while the old one is paused", pause)
 	}
 	for _, kind := range []string{fault.LeaderShutdown, fault.LeaderTransfer} {
 		trial, summary := trialOf(t, r, kind)
 		if trial.CommandUs != trial.InjectUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 || summary.Under != nil {
-			t.Errorf("%s: got %+v, want a new leader after the order", kind, trial)
+			t.Errorf("%s: got %+v, want a new leader after the command", kind, trial)
 		}
 		if heals := trial.HealUs >= 0; heals != (kind == fault.LeaderShutdown) {
 			t.Errorf("%s: got healed at %d us", kind, trial.HealUs)
 		}
-		// Who hands over says so before another one stands for election.
+		// The leader announces a transfer before its successor campaigns.
 		if trial.DetectUs < 0 || trial.DetectUs > trial.ElectUs {
 			t.Errorf("%s: got detected at %d us, elected at %d us", kind, trial.DetectUs, trial.ElectUs)
 		}
@@ -86,17 +86,17 @@ func checkServedThroughout(t *testing.T, r *result.Result) {
 	t.Helper()
 	for _, kind := range []string{fault.FollowerKill, fault.FollowerSlow} {
 		trial, summary := trialOf(t, r, kind)
-		if trial.CommitUs >= 0 { // the machine is so busy that the leader changed
+		if trial.CommitUs >= 0 { // a busy host caused a leader change
 			t.Logf("got %+v", trial)
 		}
 		if trial.HealUs < trial.InjectUs+300_000 || summary.Under == nil || summary.Under.OK == 0 {
-			t.Errorf("%s: got %+v, want 0.3 s of it, and what clients saw", kind, trial)
+			t.Errorf("%s: got %+v, want a fault of 0.3 s with client statistics", kind, trial)
 		}
 	}
 	for _, kind := range []string{fault.RollingRestart, fault.Chaos} {
 		trial, summary := trialOf(t, r, kind)
 		if trial.HealUs <= trial.InjectUs || trial.CommitUs != -1 || trial.LeaderlessMs != -1 || summary.Under == nil {
-			t.Errorf("%s: got %+v, want one that took a while, without phases of a failover", kind, trial)
+			t.Errorf("%s: got %+v, want a positive duration and no failover phases", kind, trial)
 		}
 		if kind == fault.RollingRestart && trial.Terms < 1 {
 			t.Errorf("got %d terms, want a new leader when the old one was restarted", trial.Terms)

@@ -15,10 +15,10 @@ import (
 	"github.com/raftmark/raftmark/kv"
 )
 
-// BenchmarkClosedLoop is the closed loop of `raftmark bench closed-floor` for benchstat and the profiler: three nodes
-// in this process, loopback TCP, one sync for each batch on each node's disk. One operation is one command that a
-// majority has. The floor is the same without Raft: run both, and compare their ratio. Pebble and segments are what the
-// raft log is kept in.
+// BenchmarkClosedLoop runs the closed loop of `raftmark bench closed-floor` for benchstat and the profiler: three
+// in-process nodes, loopback TCP, and one sync per batch on each node. One operation is one committed command. "floor"
+// is the baseline, the same log without Raft: run both and compare their ratio. "pebble" and "segments" select the Raft
+// log storage.
 func BenchmarkClosedLoop(b *testing.B) {
 	for _, system := range []string{"floor", "pebble", "segments"} {
 		for _, size := range []int{128, 1024} {
@@ -33,7 +33,7 @@ func BenchmarkClosedLoop(b *testing.B) {
 
 func closedLoop(b *testing.B, nodes proposer, proposers, size int) {
 	b.Helper()
-	proposeAll(b, nodes, proposers, size, 20*proposers) // connections, buffers and files are warm
+	proposeAll(b, nodes, proposers, size, 20*proposers) // warm up connections, buffers and files
 	b.ReportAllocs()
 	before := cpuUsed(b)
 	b.ResetTimer()
@@ -43,7 +43,7 @@ func closedLoop(b *testing.B, nodes proposer, proposers, size int) {
 	b.ReportMetric(float64((cpuUsed(b)-before).Nanoseconds())/1000/float64(b.N), "cpu-µs/op")
 }
 
-// cpuUsed is what the process has used, all nodes and the loop itself, user and system.
+// cpuUsed returns the user and system CPU time of the process, which includes all nodes and the load loop.
 func cpuUsed(b *testing.B) time.Duration {
 	b.Helper()
 	var used syscall.Rusage
@@ -80,7 +80,7 @@ func startSystem(b *testing.B, system string) proposer {
 	return nodes
 }
 
-// proposeAll proposes n commands of size bytes, each proposer the next one when its last one is done.
+// proposeAll proposes n commands of size bytes from closed-loop proposers.
 func proposeAll(b *testing.B, nodes proposer, proposers, size, n int) {
 	b.Helper()
 	var begun atomic.Int64
@@ -89,7 +89,7 @@ func proposeAll(b *testing.B, nodes proposer, proposers, size, n int) {
 		workers.Go(func() {
 			key, value := binary.BigEndian.AppendUint64(nil, uint64(worker)), make([]byte, size)
 			for begun.Add(1) <= int64(n) {
-				// A fresh buffer for each: the log keeps what it is given.
+				// Use a new buffer each time, because the log retains it.
 				if err := nodes.Propose(b.Context(), kv.AppendSet(nil, key, value, 0)); err != nil {
 					b.Error(err)
 					return

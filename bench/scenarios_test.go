@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Each scenario that comes with the program says in a sentence what it shows, and how long it takes.
+// Each built-in scenario has a one-sentence description and a plausible planned duration.
 func TestBuiltinScenariosExplainThemselves(t *testing.T) {
 	all, err := Builtin()
 	if err != nil {
@@ -20,7 +20,7 @@ func TestBuiltinScenariosExplainThemselves(t *testing.T) {
 	}
 	for _, s := range all {
 		if !strings.HasSuffix(s.Description, ".") && !strings.HasSuffix(s.Description, "?") {
-			t.Errorf("%s: the description is no sentence: %q", s.Name, s.Description)
+			t.Errorf("%s: the description is not a sentence: %q", s.Name, s.Description)
 		}
 		if took := s.Planned(); took < 10*time.Second || took > 2*time.Hour {
 			t.Errorf("%s: planned for %v", s.Name, took)
@@ -28,7 +28,7 @@ func TestBuiltinScenariosExplainThemselves(t *testing.T) {
 	}
 }
 
-// The scenario of all failures has the whole catalogue.
+// Together, the failure scenarios cover the whole fault catalog.
 func TestFailuresHasTheWholeCatalogue(t *testing.T) {
 	var planned []scenario.FaultPlan
 	for _, name := range []string{"failures", "network", "pods", "leader-power-loss"} {
@@ -40,12 +40,12 @@ func TestFailuresHasTheWholeCatalogue(t *testing.T) {
 	}
 	for _, kind := range fault.Kinds() {
 		if !slices.ContainsFunc(planned, func(p scenario.FaultPlan) bool { return p.Kind == kind }) {
-			t.Errorf("no scenario of failures has a trial of %s", kind)
+			t.Errorf("no failure scenario has a trial of %s", kind)
 		}
 	}
 }
 
-// Whoever asks for no profile gets every failure while they wait.
+// Without a profile, the failures scenario is short enough to run interactively.
 func TestFailuresWithoutAProfileAreQuick(t *testing.T) {
 	s, err := LoadScenario("failures")
 	if err != nil {
@@ -55,12 +55,12 @@ func TestFailuresWithoutAProfileAreQuick(t *testing.T) {
 		t.Errorf("planned for %v, want 14m or less", took)
 	}
 	if limit := time.Duration(s.DiskStallMax); time.Duration(s.Trial.Watch) < 2*limit {
-		t.Errorf("the watch of %v is too short to see the limit of %v on a stalled disk", s.Trial.Watch, limit)
+		t.Errorf("the observation window of %v is too short for the disk stall limit of %v", s.Trial.Watch, limit)
 	}
 }
 
-// TestToyScenarios runs one arm of each scenario without faults at toy size: the one furthest from the default. And
-// steps, which have figures of their own.
+// TestToyScenarios runs one scaled-down arm of each fault-free scenario: the arm furthest from the defaults. It also
+// runs a step schedule, which has its own statistics.
 func TestToyScenarios(t *testing.T) {
 	t.Parallel()
 	program := executable(t)

@@ -37,7 +37,7 @@ func TestThresholds(t *testing.T) {
 	}
 }
 
-// Trap T11: a gate with a slip in its name must not pass for ever.
+// Trap T11: a misspelled threshold must not pass silently.
 func TestMisspeltThresholdIsAnError(t *testing.T) {
 	for _, text := range []string{
 		"outgae.p50<1s", "outage.p42<1s", "outage.p50<soon",
@@ -52,7 +52,7 @@ func TestMisspeltThresholdIsAnError(t *testing.T) {
 	}
 }
 
-// A threshold holds when all that it names does: each kind of fault, and each run.
+// A threshold passes only if it passes for every fault kind and run that it covers.
 func TestThresholdIsHeldAgainstEverythingItNames(t *testing.T) {
 	q := func(n int, v float64) result.Quantiles { return result.Quantiles{N: n, P50: &v, P99: &v} }
 	arm := result.Arm{
@@ -60,7 +60,7 @@ func TestThresholdIsHeldAgainstEverythingItNames(t *testing.T) {
 		SteadyRuns: []result.SteadyRun{{Run: 1, ResponseUs: q(3000, 800)}, {Run: 2, ResponseUs: q(3000, 7000)}, {Run: 3}},
 		Faults: []result.FaultSummary{
 			{Kind: result.KindLeaderKill, OutageMs: q(10, 420), LeaderlessMs: q(10, 300)},
-			{Kind: result.KindFollowerKill, OutageMs: q(10, 4)}, // nobody was without a leader
+			{Kind: result.KindFollowerKill, OutageMs: q(10, 4)}, // the cluster always had a leader
 			{Kind: result.KindPowerLoss, OutageMs: q(10, 2600), LeaderlessMs: q(10, 2500)},
 			{Kind: result.KindLeaderPause, OutageMs: result.Quantiles{N: 3}},
 		},
@@ -88,7 +88,7 @@ func TestThresholdIsHeldAgainstEverythingItNames(t *testing.T) {
 	}
 }
 
-// What was never measured is said to be that, before the run when the scenario tells, and after it.
+// A threshold on an unmeasured metric is an error: before the run if the scenario shows it, and also after the run.
 func TestThresholdOfWhatIsNotMeasuredIsAnError(t *testing.T) {
 	calm := scenario.Default()
 	calm.Name = "calm"
@@ -97,7 +97,7 @@ func TestThresholdOfWhatIsNotMeasuredIsAnError(t *testing.T) {
 		{Kind: result.KindLeaderKill, Trials: 1}, {Kind: result.KindNoOp, Trials: 1},
 		{Kind: result.KindFollowerKill, Trials: 1}, {Kind: result.KindChaos, Trials: 1},
 	}
-	for text, possible := range map[string][2]bool{ // with calm, and with broken
+	for text, possible := range map[string][2]bool{ // without faults, with faults
 		"response.p99<5ms": {true, true}, "outage.p50<1s": {false, true}, "outage.p50[power-loss]<1s": {false, false},
 		"leaderless.max[noop]<1ms": {false, true}, "outage.p50[follower-kill]<1s": {false, true},
 		"leaderless.p50[follower-kill]<1s": {false, false}, "leaderless.p50[chaos]<1s": {false, false},

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// toyCourse is a built-in course at the size of a test.
+// toyCourse returns a built-in operational scenario, scaled down for tests.
 func toyCourse(t *testing.T, name string) scenario.Scenario {
 	t.Helper()
 	s, err := LoadScenario(name)
@@ -24,7 +24,7 @@ func toyCourse(t *testing.T, name string) scenario.Scenario {
 	s.Warmup, s.Steady = second/4, second
 	s.Course.Pause, s.Course.After, s.Course.StepMax = second/4, second, 60*second
 	s.Course.Backlog = scenario.Backlog{Entries: 5000, Clients: 64, Payload: 64, Keys: 2000}
-	// Little of the log in memory and on disk: what comes late needs a snapshot.
+	// Keep little of the log in memory and on disk, so that a lagging node needs a snapshot.
 	s.Axes, s.Course.Restarts = nil, 2
 	if name != scenario.CourseRestart {
 		s.Raft.SnapshotLogEntries, s.Raft.SnapshotKeepEntries = 1000, 100
@@ -43,14 +43,14 @@ func runToyCourse(t *testing.T, name string) result.Arm {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The machine may be too busy for a valid measurement; the cluster must be safe on any.
+	// A busy host may invalidate the measurement, but safety must hold regardless.
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Linearizable != "ok" {
 		t.Errorf("got verdict %s, safety %+v", outcome.Summary.Verdict, arm.Safety)
 	}
 	if arm.Safety.Acked < 5000 {
-		t.Errorf("got %d acknowledged writes, want those of the backlog among them", arm.Safety.Acked)
+		t.Errorf("got %d acknowledged writes, want at least the 5000 of the backlog", arm.Safety.Acked)
 	}
 	if outcome.DataDir != "" || len(processesIn(t, dir)) > 0 {
 		t.Errorf("got data in %q and processes %q, want nothing left", outcome.DataDir, processesIn(t, dir))
@@ -63,13 +63,13 @@ func runToyCourse(t *testing.T, name string) result.Arm {
 	}
 	for _, step := range arm.Courses[0].Steps {
 		if step.DoneUs < step.FromUs || step.EndUs < step.DoneUs {
-			t.Errorf("got %+v, want a step that was ordered, done, and followed", step)
+			t.Errorf("got %+v, want FromUs <= DoneUs <= EndUs", step)
 		}
 	}
 	return arm
 }
 
-// TestToyMembers grows three processes to five and moves them to three others, under load.
+// TestToyMembers grows a cluster under load from three nodes to five, and then changes it to nodes 4, 5 and 6.
 func TestToyMembers(t *testing.T) {
 	t.Parallel()
 	course := runToyCourse(t, scenario.CourseMembers).Courses[0]
@@ -104,7 +104,7 @@ func TestToyMembers(t *testing.T) {
 	}
 }
 
-// TestToySnapshotCatchUp brings a follower back that missed more than the log holds, under load.
+// TestToySnapshotCatchUp restarts a follower under load after the entries that it missed have been compacted.
 func TestToySnapshotCatchUp(t *testing.T) {
 	t.Parallel()
 	arm := runToyCourse(t, scenario.CourseSnapshot)
@@ -113,7 +113,7 @@ func TestToySnapshotCatchUp(t *testing.T) {
 		t.Fatalf("got %+v, want 5000 entries behind, and a snapshot of 2000 keys", u)
 	}
 	if u.StartUs > u.AnswersUs || u.AnswersUs > u.CaughtUpUs || u.InstalledUs < u.StartUs {
-		t.Errorf("got %+v, want instants in order", u)
+		t.Errorf("got %+v, want timestamps in order", u)
 	}
 	for _, note := range arm.Validity {
 		if strings.Contains(note, "snapshot") {
@@ -122,7 +122,7 @@ func TestToySnapshotCatchUp(t *testing.T) {
 	}
 }
 
-// TestToyRestart kills a follower and starts it again, whose log is not compacted.
+// TestToyRestart kills and restarts a follower whose log is not compacted.
 func TestToyRestart(t *testing.T) {
 	t.Parallel()
 	arm := runToyCourse(t, scenario.CourseRestart)
@@ -132,7 +132,7 @@ func TestToyRestart(t *testing.T) {
 	}
 	for _, x := range restarts {
 		if x.Entries < 5000 || x.AnswersUs <= x.StartUs || x.CaughtUpUs < x.AnswersUs {
-			t.Errorf("got %+v, want a log of 5000 entries and more, started, answering and caught up in this order", x)
+			t.Errorf("got %+v, want at least 5000 entries, and start, first reply and catch-up in this order", x)
 		}
 	}
 }

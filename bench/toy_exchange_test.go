@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyExchange runs the real thing: two processes a transport, every kind of point.
+// TestToyExchange runs the transport benchmark end to end: two processes per transport, and every kind of point.
 func TestToyExchange(t *testing.T) {
 	s, err := LoadScenario("transport-quick")
 	if err != nil {
@@ -20,10 +20,10 @@ func TestToyExchange(t *testing.T) {
 	s.Runs = 1
 	x.Sizes, x.InFlight, x.Connections, x.Snapshot = []scenario.Size{256, 1 << 20}, []int{1, 32}, 2, 4<<20
 	x.Warmup, x.Duration, x.Lanes = 0, scenario.Duration(40*ms), scenario.Duration(60*ms)
-	const points = 3 + 2 + 4 + 2 // echoes but for 32 x 1 MiB, streams, heartbeats, connections
+	const points = 3 + 2 + 4 + 2 // echoes except 32 x 1 MiB, streams, heartbeats, connections
 	want := 3 * s.Runs * points
 	r := runToyExchange(t, s)
-	for range 2 { // a machine so busy that an end is silent for a second breaks a connection, and with it a point
+	for range 2 { // a host stall of a second breaks a connection and loses a point
 		if len(r.Exchange) < want {
 			r = runToyExchange(t, s)
 		}
@@ -33,10 +33,10 @@ func TestToyExchange(t *testing.T) {
 	}
 	for _, row := range r.Exchange {
 		if row.N == 0 || row.Lost != 0 || row.MaxUs <= 0 {
-			t.Errorf("got %+v, want something that was timed and nothing lost", row)
+			t.Errorf("got %+v, want latency samples and no loss", row)
 		}
 		if row.Mode == result.ModeEcho && (row.CPUUs <= 0 || row.Allocs <= 0 || row.SocketBytes < 2*float64(row.SizeBytes)) {
-			t.Errorf("got %+v, want what it cost", row)
+			t.Errorf("got %+v, want CPU time, allocations and socket bytes", row)
 		}
 	}
 	for _, arm := range r.Summary.Arms {
@@ -53,7 +53,7 @@ func runToyExchange(t *testing.T, s scenario.Scenario) *result.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Logf("verdict %s: %q", outcome.Summary.Verdict, outcome.Summary.Arms[0].Validity) // the machine may be busy
+	t.Logf("verdict %s: %q", outcome.Summary.Verdict, outcome.Summary.Arms[0].Validity) // the host may be busy
 	if outcome.DataDir != "" || len(processesIn(t, dir)) > 0 {
 		t.Errorf("got data in %q and processes %q, want nothing left", outcome.DataDir, processesIn(t, dir))
 	}
@@ -72,10 +72,10 @@ func checkToyExchange(t *testing.T, arm result.Arm) {
 		t.Errorf("%s: got cells %+v, want one of six skipped", arm.Name, x.Cells)
 	}
 	for _, h := range x.Heartbeats {
-		// On a busy machine the only run is left out, and then nothing is said of a bound.
+		// On a busy host the only run is excluded, so the bound is not evaluated.
 		demanded := h.Beside == result.BesideAppend || h.Beside == result.BesideSnapshot
 		if want := demanded && h.Disturbed == 0; want != (h.Held != nil) || demanded != (h.BoundUs > 0) {
-			t.Errorf("%s: got %+v, want a bound beside full lanes only", arm.Name, h)
+			t.Errorf("%s: got %+v, want a bound only for heartbeats concurrent with bulk traffic", arm.Name, h)
 		}
 	}
 	encrypted := arm.Name != "transport=tcp"

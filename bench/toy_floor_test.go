@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// checkToyFloor looks at the floor of a real run.
+// checkToyFloor checks the estimated minimum latency of a real run.
 func checkToyFloor(t *testing.T, dir string) {
 	t.Helper()
 	r, err := result.Open(filepath.Clean(dir))
@@ -18,16 +18,16 @@ func checkToyFloor(t *testing.T, dir string) {
 	if len(c.Transports) != 1 || c.Transports[0].Name != "tcp" || c.Transports[0].HeartbeatRTTUs.N == 0 {
 		t.Fatalf("got %+v, want the round trips of tcp", c.Transports)
 	}
-	if c.RTTUs.P50 == nil || c.Transports[0].RTTUs.P50 == nil || c.FsyncUs.P50 == nil { // a busy machine
+	if c.RTTUs.P50 == nil || c.Transports[0].RTTUs.P50 == nil || c.FsyncUs.P50 == nil { // a busy host
 		if arm.FloorUs != nil {
-			t.Errorf("got a floor of %v of too few round trips and syncs: %+v", *arm.FloorUs, c)
+			t.Errorf("got a minimum latency of %v despite too few round trips and syncs: %+v", *arm.FloorUs, c)
 		}
 		return
 	}
 	want := *c.RTTUs.P50 + *c.Transports[0].RTTUs.P50 + *c.FsyncUs.P50
 	if arm.FloorUs == nil {
-		t.Errorf("got no floor, want %v", want)
+		t.Errorf("got no minimum latency, want %v", want)
 	} else if *arm.FloorUs != want {
-		t.Errorf("got a floor of %v, want %v", *arm.FloorUs, want)
+		t.Errorf("got a minimum latency of %v, want %v", *arm.FloorUs, want)
 	}
 }

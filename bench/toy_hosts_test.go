@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// TestToyHosts puts each node behind an agent, and takes the leader, and then the power of all of them.
+// TestToyHosts runs each node behind an agent, and injects a leader kill and a power loss.
 func TestToyHosts(t *testing.T) {
 	t.Parallel()
 	dir, there := filepath.Join(t.TempDir(), "result"), t.TempDir()
@@ -29,10 +29,10 @@ func TestToyHosts(t *testing.T) {
 		t.Fatal(err)
 	}
 	arm := outcome.Summary.Arms[0]
-	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity) // the machine may be busy
+	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity) // the host may be busy
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Acked < 200 ||
 		arm.Safety.Checkable != arm.Safety.Acked {
-		t.Errorf("got verdict %s, safety %+v, want nothing lost of some hundreds", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s, safety %+v, want at least 200 writes and none lost", outcome.Summary.Verdict, arm.Safety)
 	}
 	checkNothingLeft(t, there)
 	if outcome.DataDir != "" || len(outcome.HostData) > 0 {
@@ -55,20 +55,20 @@ func checkHostsOf(t *testing.T, r *result.Result) {
 	t.Helper()
 	nodes := 0
 	for _, h := range r.Manifest.Hosts {
-		if h.Node == 0 { // that of the clients
+		if h.Node == 0 { // the load generator's host
 			continue
 		}
 		nodes++
 		if h.Program == "" || h.ClockBoundUs <= 0 || h.Environment.Kernel == "" || h.RoundTripUs.N == 0 {
-			t.Errorf("got %+v, want what the host is, and how far", h)
+			t.Errorf("got %+v, want the host's program, kernel, clock bound and round-trip time", h)
 		}
 	}
 	if nodes != 3 {
-		t.Errorf("got %d hosts of nodes, want 3", nodes)
+		t.Errorf("got %d node hosts, want 3", nodes)
 	}
 }
 
-// checkNothingLeft checks that no process and no file is left of those that agents had in a folder.
+// checkNothingLeft checks that the agents left no processes and no files in dir.
 func checkNothingLeft(t *testing.T, dir string) {
 	t.Helper()
 	if left := processesIn(t, dir); len(left) > 0 {
@@ -96,7 +96,7 @@ func TestHostsAreCheckedFirst(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", c.hosts, err, c.want)
 		}
 		if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("%s: got a result folder, %v", c.hosts, err)
+			t.Errorf("%s: got a result directory, %v", c.hosts, err)
 		}
 	}
 }

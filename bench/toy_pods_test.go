@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// TestToyPods has the leader's pod deleted, twice, by a benchmark whose clients cannot do that themselves. Each next
-// pod has another address.
+// TestToyPods deletes the leader's pod twice, with the load generator on a host that cannot delete pods itself. Each
+// replacement pod has a new address.
 func TestToyPods(t *testing.T) {
 	t.Parallel()
 	dir, program := t.TempDir(), executable(t)
@@ -36,7 +36,7 @@ runs: 1
 		"--kubectl", fmt.Sprintf("sh -eu testdata/pods.sh %s %s", dir, program))
 	said, err := exec.Command(command[0], command[1:]...).CombinedOutput()
 	var ended *exec.ExitError
-	if err != nil && (!errors.As(err, &ended) || ended.ExitCode() != int(exit.Invalid)) { // the machine may be busy
+	if err != nil && (!errors.As(err, &ended) || ended.ExitCode() != int(exit.Invalid)) { // the host may be busy
 		t.Fatalf("got %v\n%s", err, said)
 	}
 	r, err := result.Open(to)
@@ -44,7 +44,7 @@ runs: 1
 		t.Fatal(err)
 	}
 	if s := r.Summary.Arms[0].Safety; s.Lost != 0 || s.Acked < 200 || s.Checkable != s.Acked {
-		t.Errorf("got %+v, want some hundreds of writes, and none lost", s)
+		t.Errorf("got %+v, want at least 200 writes and none lost", s)
 	}
 	if len(r.Trials) != 2 {
 		t.Fatalf("got %d trials, want 2\n%s", len(r.Trials), said)
@@ -56,9 +56,9 @@ runs: 1
 		}
 	}
 	if made, err := os.ReadFile(filepath.Join(dir, "made")); err != nil || strings.Count(string(made), "\n") != 5 {
-		t.Errorf("got the pods %q, %v, want three, and two in the place of others", made, err)
+		t.Errorf("got the pods %q, %v, want three and two replacements", made, err)
 	}
 	if left, err := filepath.Glob(dir + "/?/session-*"); err != nil || len(left) > 0 {
-		t.Errorf("got the folders %q, %v, want none left", left, err)
+		t.Errorf("got the directories %q, %v, want none left", left, err)
 	}
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToySaturation searches on three real processes up to a rate that they hold with ease, or do not.
+// TestToySaturation runs a short saturation search on three real processes. It passes whether or not they sustain the
+// rates.
 func TestToySaturation(t *testing.T) {
 	t.Parallel()
 	s := toy(t)

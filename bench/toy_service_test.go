@@ -16,14 +16,14 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// startService starts a cluster that the bench knows nothing of, and returns it as a service: a command kills a node by
-// the id in a file, and another one starts it again.
+// startService starts a cluster outside the benchmark's control and returns it as a Service. The kill command uses a
+// PID file, and the start command restarts the node.
 func startService(t *testing.T) Service {
 	t.Helper()
 	program, dir := executable(t), t.TempDir()
 	c, err := cluster.Start(t.Context(), cluster.Options{
 		Nodes: 3, Dir: dir, Binary: program, ReadyTimeout: experiment.BootMax,
-		ElectionMin: 2 * time.Second, ElectionMax: 4 * time.Second, // a busy machine elects nobody without need
+		ElectionMin: 2 * time.Second, ElectionMax: 4 * time.Second, // no spurious elections on a busy host
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -42,18 +42,18 @@ func startService(t *testing.T) Service {
 		}
 	}
 	t.Cleanup(func() {
-		for i, target := range service.Targets { // those that a command started are nobody's children
+		for i, target := range service.Targets { // restarted nodes are not children of the test
 			kill := exec.Command("sh", "-c", ServiceCommand(service.Kill, target, uint64(i+1)))
 			if out, err := kill.CombinedOutput(); err != nil {
-				t.Errorf("end node %d: %v: %s", i+1, err, out)
+				t.Errorf("kill node %d: %v: %s", i+1, err, out)
 			}
 		}
-		_ = c.Close() // says that its nodes were killed
+		_ = c.Close() // reports that its nodes were killed
 	})
 	return service
 }
 
-// TestToyService measures a cluster that is already there, and whose leader is killed and started by commands.
+// TestToyService measures a running cluster, and uses shell commands to kill and restart its leader.
 func TestToyService(t *testing.T) {
 	t.Parallel()
 	service := startService(t)
@@ -74,7 +74,7 @@ func TestToyService(t *testing.T) {
 	}
 	for _, note := range arm.Validity {
 		if strings.Contains(note, "leader-kill") && !strings.HasPrefix(note, "note: ") {
-			t.Errorf("got %q, want no trial to be invalid for want of events", note)
+			t.Errorf("got %q, want no trial to be invalid because of missing events", note)
 		}
 	}
 	r, err := result.Open(dir)
@@ -84,14 +84,14 @@ func TestToyService(t *testing.T) {
 	kill, _ := trialOf(t, r, "leader-kill")
 	if kill.Terms != 1 || kill.OutageMs < 50 || kill.CommitUs != -1 || kill.LeaderlessMs != -1 ||
 		kill.CaughtUpUs < kill.HealUs {
-		t.Errorf("got %+v, want one change of the leader, an outage, and no phases", kill)
+		t.Errorf("got %+v, want one leader change, an outage, and no phases", kill)
 	}
 	if noop, _ := trialOf(t, r, "noop"); noop.Terms != 0 {
-		t.Errorf("got %d changes of the leader when nothing was done", noop.Terms)
+		t.Errorf("got %d leader changes in the no-op trial, want 0", noop.Terms)
 	}
 	for _, key := range []string{"transport", "election", "log", "machine"} {
 		if value, ok := arm.Config[key]; ok {
-			t.Errorf("got %s = %v among the settings, which are not the service's", key, value)
+			t.Errorf("got the setting %s = %v, which does not apply to a service", key, value)
 		}
 	}
 	if servers := r.Manifest.Service; len(servers) != 3 || servers[2].Address != service.Targets[2] ||
@@ -104,7 +104,7 @@ func TestToyService(t *testing.T) {
 	}
 }
 
-// A service is refused before anything is done to it, with a line for each fault that it lacks something for.
+// Validation happens before the service is touched. The error has one line for each unmet requirement.
 func TestServiceLacksSomething(t *testing.T) {
 	s := OnService(scenario.Default(), 2)
 	for _, kind := range []string{"noop", "leader-kill", "leader-pause", "leader-shutdown"} {
@@ -136,7 +136,7 @@ func TestServiceLacksSomething(t *testing.T) {
 	}
 	_, err := Run(t.Context(), Options{Scenario: s, Dir: t.TempDir(), Executable: "nowhere"})
 	if err == nil || !strings.Contains(err.Error(), "want its servers (--targets)") {
-		t.Errorf("got %v without a service, want it to be missing", err)
+		t.Errorf("got %v without a service, want an error about --targets", err)
 	}
 	s.Faults = nil
 	began := time.Now()
@@ -144,6 +144,6 @@ func TestServiceLacksSomething(t *testing.T) {
 		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: "nowhere", Service: &Service{Targets: targets},
 	})
 	if err == nil || !strings.Contains(err.Error(), "node 2 (127.0.0.1:2) is unreachable") {
-		t.Errorf("got %v after %v, want to be told at once who does not answer", err, time.Since(began))
+		t.Errorf("got %v after %v, want an immediate error that names the unreachable node", err, time.Since(began))
 	}
 }

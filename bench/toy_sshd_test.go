@@ -14,14 +14,15 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// systemPath has the folders of programs for root, which the PATH of others may lack.
+// systemPath adds the sbin directories, which PATH may lack.
 const systemPath = "PATH=$PATH:/usr/sbin:/sbin; "
 
-// lab returns what runs a script of testdata, with its arguments, on a network of its own. The script needs programs.
+// lab returns a command that runs a testdata script with args in its own network namespace. It skips the test if one of
+// the programs is missing.
 func lab(t *testing.T, programs, script string, args ...string) []string {
 	t.Helper()
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
-		t.Skip("hosts on one machine need Linux and root")
+		t.Skip("simulated hosts need Linux and root")
 	}
 	missing, err := exec.Command("sh", "-c", systemPath+
 		`for p in ip unshare `+programs+`; do command -v $p >/dev/null || echo $p; done`).Output()
@@ -29,17 +30,17 @@ func lab(t *testing.T, programs, script string, args ...string) []string {
 		t.Fatal(err)
 	}
 	if len(missing) > 0 {
-		t.Skipf("hosts on one machine need these programs, too: %s", strings.Fields(string(missing)))
+		t.Skipf("simulated hosts need these missing programs: %s", strings.Fields(string(missing)))
 	}
 	apart := []string{"unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"}
 	const try = `mount -t tmpfs tmpfs /run && ip netns add h1 && ip link add h1 type veth peer name eth0 netns h1`
 	if said, err := exec.Command(apart[0], append(apart[1:], "sh", "-c", systemPath+try)...).CombinedOutput(); err != nil {
-		t.Skipf("hosts on one machine need the right to make namespaces, and links between them: %s", said)
+		t.Skipf("simulated hosts need permission to create namespaces and veth links: %s", said)
 	}
 	return append(append(apart, "sh", "-euc", systemPath+`. testdata/`+script, "sh"), args...)
 }
 
-// TestToySSH runs the program as its users do: over ssh, on three hosts with addresses of their own.
+// TestToySSH runs the binary as a user would: over SSH, on three hosts with separate addresses.
 func TestToySSH(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -57,7 +58,7 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 		"-L", "transport=quic", "-w", "500ms", "-d", "1s", "--trials", "1", "-o", to)
 	said, err := exec.Command(command[0], command[1:]...).CombinedOutput()
 	var ended *exec.ExitError
-	if err != nil && (!errors.As(err, &ended) || ended.ExitCode() != int(exit.Invalid)) { // the machine may be busy
+	if err != nil && (!errors.As(err, &ended) || ended.ExitCode() != int(exit.Invalid)) { // the host may be busy
 		log, _ := os.ReadFile(filepath.Join(dir, "sshd.log")) // there may be none yet
 		t.Fatalf("got %v\n%s\n%s", err, said, log)
 	}
@@ -70,13 +71,13 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 		t.Errorf("got %+v, want h2 and its network", h)
 	}
 	if arm := r.Summary.Arms[0]; arm.Safety.Lost != 0 || arm.Safety.Acked < 200 {
-		t.Errorf("got %+v, want some hundreds of writes, and none lost", arm.Safety)
+		t.Errorf("got %+v, want at least 200 writes and none lost", arm.Safety)
 	}
 	if trial, _ := trialOf(t, r, fault.LeaderKill); trial.CommitUs < trial.InjectUs {
 		t.Errorf("got %+v, want a new leader", trial)
 	}
 	left, err := filepath.Glob(dir + "/cache/raftmark/*")
 	if err != nil || len(left) != 1 || !strings.HasPrefix(filepath.Base(left[0]), "raftmark-") {
-		t.Errorf("got the files %q, %v, want the program alone", left, err)
+		t.Errorf("got the files %q, %v, want only the binary", left, err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 func TestRunMeasuresEverythingAndLeavesNothing(t *testing.T) {
 	dir := t.TempDir()
 	var c result.Calibration
-	for each := 50 * time.Millisecond; ; each *= 4 { // a busy machine takes longer
+	for each := 50 * time.Millisecond; ; each *= 4 { // a busy host takes longer
 		var err error
 		if c, err = Run(context.Background(), Options{
 			Dir: dir, Each: each,
@@ -30,7 +30,7 @@ func TestRunMeasuresEverythingAndLeavesNothing(t *testing.T) {
 		}
 	}
 	if s := c.Storage; s.Verdict == "" || s.OverwriteUs.N == 0 || s.WriteUs.N == 0 {
-		t.Errorf("got %+v, want a verdict on the storage, and what it is from", s)
+		t.Errorf("got %+v, want a storage verdict and its samples", s)
 	}
 	t.Logf("%+v, class %s", c.Storage, c.DurabilityClass)
 	if ts := c.Transports; ts[0].Name != "tcp" || ts[0].PayloadBytes != 128 || ts[1].Name != "quic" {
@@ -41,14 +41,14 @@ func TestRunMeasuresEverythingAndLeavesNothing(t *testing.T) {
 	}
 	entries, err := os.ReadDir(dir)
 	if err != nil || len(entries) != 0 {
-		t.Errorf("got %v, %v left in the folder, want nothing", entries, err)
+		t.Errorf("got %v, %v left in the directory, want nothing", entries, err)
 	}
 }
 
 func TestRunNeedsTheFolder(t *testing.T) {
 	_, err := Run(context.Background(), Options{Dir: "/does/not/exist", Each: 10 * time.Millisecond})
 	if err == nil {
-		t.Error("calibrated a folder that does not exist")
+		t.Error("calibrated a directory that does not exist")
 	}
 }
 
@@ -64,7 +64,7 @@ func TestRunStopsWithItsContext(t *testing.T) {
 	}
 }
 
-// A sync that returns in microseconds did not wait for a disk; one that is slow is no proof that it did.
+// A sync that returns within microseconds cannot have reached a disk. A slow sync does not prove that it did.
 func TestTheVerdictOnStorage(t *testing.T) {
 	sample := func(d time.Duration) []time.Duration {
 		return []time.Duration{d, d, d, d, d, d, time.Second}
@@ -79,9 +79,9 @@ func TestTheVerdictOnStorage(t *testing.T) {
 		{"too fast", place{}, sample(9 * time.Microsecond),
 			"suspicious: the median time to overwrite and sync 4 KiB was 9µs", false},
 		{"just too fast", place{}, sample(honestSyncMin - 1), "suspicious: the median time", false},
-		{"as fast as can be", place{}, sample(honestSyncMin), "honest", true},
+		{"at the minimum", place{}, sample(honestSyncMin), "honest", true},
 		{"a disk", place{filesystem: "ext4", writeCache: "write back"}, sample(3 * time.Millisecond), "honest", true},
-		{"memory, and slow", place{unstable: "tmpfs"}, sample(time.Millisecond), "no stable storage: tmpfs", false},
+		{"slow tmpfs", place{unstable: "tmpfs"}, sample(time.Millisecond), "no stable storage: tmpfs", false},
 		{"no barriers", place{suspicious: "ext4 is mounted with nobarrier"}, sample(time.Millisecond),
 			"suspicious: ext4 is mounted with nobarrier", false},
 		{"not measured", place{}, nil, "suspicious: no sync was measured", false},

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// folderIn returns a folder of the test's own within another one.
+// folderIn creates a temporary directory in dir, and removes it after the test.
 func folderIn(t *testing.T, dir string) string {
 	t.Helper()
 	folder, err := os.MkdirTemp(dir, "raftmark-calibrate-*")
@@ -30,7 +30,7 @@ func folderIn(t *testing.T, dir string) string {
 func TestTmpfsIsNoStableStorage(t *testing.T) {
 	var s unix.Statfs_t
 	if err := unix.Statfs("/dev/shm", &s); err != nil || s.Type != unix.TMPFS_MAGIC {
-		t.Skipf("/dev/shm is no tmpfs: %v", err)
+		t.Skipf("/dev/shm is not a tmpfs: %v", err)
 	}
 	c, err := Run(t.Context(), Options{Dir: folderIn(t, "/dev/shm"), Each: 20 * time.Millisecond})
 	if err != nil {
@@ -39,13 +39,13 @@ func TestTmpfsIsNoStableStorage(t *testing.T) {
 	if c.Storage.Verdict != "no stable storage: tmpfs" || c.DurabilityClass != DurabilityVolatile {
 		t.Errorf("got %q, class %s", c.Storage.Verdict, c.DurabilityClass)
 	}
-	// The measure alone would have found it, too.
+	// The sync latency alone would also have revealed it.
 	if p50 := c.Storage.OverwriteUs.P50; p50 == nil || *p50 >= float64(honestSyncMin.Microseconds()) {
-		t.Logf("an overwrite with its sync takes %v µs here: the machine is busy", p50)
+		t.Logf("an overwrite and sync took %v µs: the host is busy", p50)
 	}
 }
 
-// overlayEnv is the folder that the test binary looks at when it runs within a mount namespace of its own.
+// overlayEnv names the directory that the test binary inspects when it is re-executed in a mount namespace.
 const overlayEnv = "RAFTMARK_CALIBRATE_OVERLAY"
 
 func TestOverlayOnTmpfsIsNoStableStorage(t *testing.T) {
@@ -71,7 +71,7 @@ func TestOverlayOnTmpfsIsNoStableStorage(t *testing.T) {
 	cmd.Env = append(os.Environ(), overlayEnv+"="+filepath.Join(dir, "merged"))
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() == 77 {
-		t.Skipf("no mounts here: %v: %s", err, out)
+		t.Skipf("cannot mount: %v: %s", err, out)
 	}
 	if err != nil {
 		t.Errorf("%v\n%s", err, out)
@@ -82,14 +82,14 @@ func TestTheFolderOfATestIsSomewhere(t *testing.T) {
 	p := placeOf(t.TempDir())
 	t.Logf("%+v", p)
 	if p.filesystem == "" {
-		t.Errorf("got %+v, want the kind of its file system", p)
+		t.Errorf("got %+v, want a file system type", p)
 	}
 	if p.writeCache != "" && !slices.Contains([]string{"write back", "write through"}, p.writeCache) {
 		t.Errorf("got a write cache of mode %q", p.writeCache)
 	}
 }
 
-// What is below counts: a file system on a loop device is as stable as the file that it is in.
+// A file system on a loop device is only as stable as its backing file.
 func TestPlaceOnAnother(t *testing.T) {
 	p := place{filesystem: "ext4 on loop0"}.on(place{filesystem: "tmpfs", unstable: "tmpfs"})
 	if p.filesystem != "ext4 on loop0 on tmpfs" || p.judge(nil) != result.StorageUnstable+": tmpfs" {

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// hard is a register's history that takes porcupine exponential work: n overlapping writes, and reads of them.
+// hard returns a register history that takes Porcupine exponential time: n overlapping writes, and reads of them.
 func hard(n int) []porcupine.Operation {
 	var ops []porcupine.Operation
 	for i := range n {
@@ -26,23 +26,23 @@ func hard(n int) []porcupine.Operation {
 			porcupine.Operation{Input: access{kind: loadgen.Get, value: value, answered: true}, Call: 0, Return: 1000},
 		)
 	}
-	// Two reads that no order explains: the same value before and after another one.
+	// Two sequential reads after all writes return different values, which no order explains.
 	return append(ops,
 		porcupine.Operation{Input: access{kind: loadgen.Get, value: "0", answered: true}, Call: 1001, Return: 1002},
 		porcupine.Operation{Input: access{kind: loadgen.Get, value: "1", answered: true}, Call: 1003, Return: 1004})
 }
 
-// A search that would need more memory than it may have is given up: its answer is neither ok nor a violation.
+// A search that exceeds its memory limit returns unknown.
 func TestSearchEndsAtItsMemory(t *testing.T) {
 	if got := search(hard(5), "", time.Hour, 1<<20); got != porcupine.Illegal {
-		t.Errorf("a small search: %v, want %v: else the test proves nothing", got, porcupine.Illegal)
+		t.Errorf("small search: got %v, want %v as a control", got, porcupine.Illegal)
 	}
 	if got := search(hard(40), "", time.Hour, 1<<20); got != porcupine.Unknown {
 		t.Errorf("a large search: %v, want %v", got, porcupine.Unknown)
 	}
 }
 
-// A machine that answers late makes all operations overlap. What was only read and written is decided all the same.
+// On a stalled host all operations overlap. A history of only reads and writes must still be decided.
 func TestOverlapsAreDecided(t *testing.T) {
 	ops := hard(10_000)
 	for _, c := range []struct {
@@ -82,7 +82,7 @@ func TestReadingIsBounded(t *testing.T) {
 	}
 	var long bytes.Buffer
 	zipped := gzip.NewWriter(&long)
-	_, _ = io.Copy(zipped, io.LimitReader(zeros{}, 1<<28)) // a quarter of a megabyte of file
+	_, _ = io.Copy(zipped, io.LimitReader(zeros{}, 1<<28)) // compresses to about 256 KiB
 	_ = zipped.Close()
 	if _, err := Read(&long, ReadLimits{}); !errors.Is(err, ErrNotHistory) || !strings.Contains(err.Error(), "longer") {
 		t.Errorf("a line of 256 MiB: %v", err)
@@ -105,14 +105,14 @@ func TestSameLogs(t *testing.T) {
 		change func(*NodeLog)
 		want   Verdict
 	}{
-		"equal":           {nil, VerdictOK},
-		"other entries":   {func(n *NodeLog) { n.Chain = "d" }, VerdictViolation},
-		"another state":   {func(n *NodeLog) { n.State = "t" }, VerdictViolation},
-		"another range":   {func(n *NodeLog) { n.Upto, n.Chain = 9, "d" }, VerdictUnknown},
-		"another index":   {func(n *NodeLog) { n.StateIndex, n.State = 9, "t" }, VerdictUnknown},
-		"another run":     {func(n *NodeLog) { n.Run = "run 2" }, VerdictUnknown},
-		"the same node":   {func(n *NodeLog) { n.Node = 1 }, VerdictUnknown},
-		"a larger system": {func(n *NodeLog) { n.Nodes = 3 }, VerdictOK}, // the first one says how many there are
+		"equal":             {nil, VerdictOK},
+		"different entries": {func(n *NodeLog) { n.Chain = "d" }, VerdictViolation},
+		"different state":   {func(n *NodeLog) { n.State = "t" }, VerdictViolation},
+		"different range":   {func(n *NodeLog) { n.Upto, n.Chain = 9, "d" }, VerdictUnknown},
+		"different index":   {func(n *NodeLog) { n.StateIndex, n.State = 9, "t" }, VerdictUnknown},
+		"different run":     {func(n *NodeLog) { n.Run = "run 2" }, VerdictUnknown},
+		"the same node":     {func(n *NodeLog) { n.Node = 1 }, VerdictUnknown},
+		"a larger cluster":  {func(n *NodeLog) { n.Nodes = 3 }, VerdictOK}, // the first log defines the cluster size
 	} {
 		got := SameLogs([]NodeLog{node(1, nil), node(2, c.change)})
 		if got.Verdict != c.want || (c.want == VerdictOK) != (len(got.Examples) == 0) {

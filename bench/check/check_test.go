@@ -34,7 +34,7 @@ func final(value string) Op {
 	return op
 }
 
-// Each case says what either check must find, and the mutation of the checker that it would catch.
+// Each case gives the expected results of both checks, and targets one possible bug in the checker.
 func TestKnownHistories(t *testing.T) {
 	for _, c := range []struct {
 		name         string
@@ -62,7 +62,7 @@ func TestKnownHistories(t *testing.T) {
 		{"an unknown write may never land", []Op{
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Unknown), final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
-		{"an unknown write replaces none that began later and was acknowledged, if missing", []Op{
+		{"lost: an unknown write does not excuse a missing key", []Op{
 			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), final(""),
 		}, 1, 0, VerdictViolation, VerdictViolation},
 		{"only unknown writes", []Op{set("a", 0, 1, loadgen.Unknown), final("")}, 0, 0, VerdictOK, VerdictOK},
@@ -72,8 +72,8 @@ func TestKnownHistories(t *testing.T) {
 		{"a shed write appears", []Op{
 			set("b", never, 3, loadgen.Shed), final("b"),
 		}, 0, 1, VerdictViolation, VerdictViolation},
-		{"a value of nobody appears", []Op{final(ForeignValue)}, 0, 1, VerdictViolation, VerdictViolation},
-		{"a failed write stays away", []Op{
+		{"a foreign value appears", []Op{final(ForeignValue)}, 0, 1, VerdictViolation, VerdictViolation},
+		{"a failed write has no effect", []Op{
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"stale read", []Op{
@@ -82,7 +82,7 @@ func TestKnownHistories(t *testing.T) {
 		{"stale read of the missing key", []Op{
 			set("a", 0, 1, loadgen.OK), get("", 2, 3), final("a"),
 		}, 0, 0, VerdictOK, VerdictViolation},
-		{"a read beside the write may see either", []Op{
+		{"a read concurrent with a write may see either value", []Op{
 			set("a", 0, 9, loadgen.OK), get("", 2, 3), get("a", 4, 5), final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"reads go back", []Op{
@@ -97,7 +97,7 @@ func TestKnownHistories(t *testing.T) {
 		{"an unknown write read before it was sent", []Op{
 			get("a", 0, 1), set("a", 2, 3, loadgen.Unknown), final("a"),
 		}, 0, 0, VerdictOK, VerdictViolation},
-		{"a read without an answer says nothing", []Op{
+		{"a failed read is ignored", []Op{
 			set("a", 0, 1, loadgen.OK), {Kind: loadgen.Get, Key: "k", Sent: 2, Done: 3, Outcome: loadgen.Failed}, final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"never read at the end", []Op{set("a", 0, 1, loadgen.OK)}, 0, 0, VerdictUnknown, VerdictOK},
@@ -121,7 +121,7 @@ func TestKnownHistories(t *testing.T) {
 	}
 }
 
-// Only a write that nothing can have written over is checkable, and its loss is found.
+// A write is checkable only if no other write can have overwritten it. The loss of a checkable write is detected.
 func TestCheckableWritesAreThoseWhoseLossIsFound(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -130,14 +130,14 @@ func TestCheckableWritesAreThoseWhoseLossIsFound(t *testing.T) {
 		lose string // the final value if the last write were lost
 	}{
 		{"written once", []Op{set("a", 0, 1, loadgen.OK), final("a")}, 1, ""},
-		{"written over: the last only", []Op{
+		{"overwritten: only the last", []Op{
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), set("c", 4, 5, loadgen.OK), final("c"),
 		}, 1, "b"},
 		{"concurrent: none", []Op{set("a", 0, 5, loadgen.OK), set("b", 2, 3, loadgen.OK), final("b")}, 0, "a"},
 		{"an unknown one may land later: none", []Op{
 			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), final("b"),
 		}, 0, "a"},
-		{"a failed one does not", []Op{set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), final("a")}, 1, ""},
+		{"failed overwrite", []Op{set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), final("a")}, 1, ""},
 		{"not read: none", []Op{set("a", 0, 1, loadgen.OK)}, 0, ""},
 		{"only unknown: none", []Op{set("a", 0, 1, loadgen.Unknown), final("a")}, 0, ""},
 	} {
@@ -155,7 +155,7 @@ func TestCheckableWritesAreThoseWhoseLossIsFound(t *testing.T) {
 	}
 }
 
-// With a key for each write, every acknowledged write is looked for at the end, and no lost one stays hidden.
+// If each write has its own key, every acknowledged write is read back, so every loss is detected.
 func TestEveryAcknowledgedWriteOfItsOwnKeyIsCheckable(t *testing.T) {
 	var ops []Op
 	for i := range time.Duration(100) {
@@ -178,8 +178,8 @@ func TestEveryAcknowledgedWriteOfItsOwnKeyIsCheckable(t *testing.T) {
 	}
 }
 
-// simulate returns what concurrent clients saw of an atomic register: every operation takes effect at one instant of
-// its own. Some writes end unknown, and of these some never happen or happen after the client gave up.
+// simulate returns a history of concurrent clients on an atomic register: every operation takes effect at a single
+// instant. Some writes have an unknown outcome. These may take effect after the client gave up, or never.
 func simulate(random *rand.Rand, n int) []Op {
 	type step struct {
 		at time.Duration
@@ -246,7 +246,7 @@ func TestCorrectRegistersPass(t *testing.T) {
 	}
 }
 
-// plain is the check without the short cuts: porcupine on the whole key, unknown writes open for ever.
+// plain is the check without optimizations: Porcupine on the whole key, with unknown writes left open forever.
 func plain(ops []Op) Verdict {
 	var all []porcupine.Operation
 	for _, op := range ops {
@@ -269,7 +269,7 @@ func plain(ops []Op) Verdict {
 	return VerdictViolation
 }
 
-// The short cuts change no answer: small histories, with what was read falsified here and there.
+// The optimized check must agree with the unoptimized one on small histories with randomly falsified reads.
 func TestShortCutsChangeNoAnswer(t *testing.T) {
 	race.SkipSequential(t)
 	random := rand.New(rand.NewPCG(2, 2))
@@ -295,7 +295,7 @@ func TestShortCutsChangeNoAnswer(t *testing.T) {
 	}
 }
 
-// Cuts happen, and a violation beyond the first segment is found.
+// A long history is split into segments, and a violation after the first segment is found.
 func TestLongHistoriesAreCut(t *testing.T) {
 	var ops []Op
 	const n = 20_000
@@ -369,11 +369,11 @@ func TestFileRoundTrip(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !reflect.DeepEqual(got, h) {
-		t.Error("what was read is not what was written")
+		t.Error("the history changed in a write and read round trip")
 	}
 }
 
-// Rounding never orders what overlapped.
+// Rounding must never turn overlapping operations into sequential ones.
 func TestFileRoundsOutwards(t *testing.T) {
 	var file bytes.Buffer
 	h := &History{Ops: []Op{set("a", 1999, 2001, loadgen.OK)}}
@@ -415,7 +415,7 @@ func TestOtherFilesAreRefused(t *testing.T) {
 	for _, text := range []string{"", "not zipped", head} {
 		_, err := Read(strings.NewReader(text), ReadLimits{})
 		if !errors.Is(err, ErrNotHistory) || !strings.Contains(err.Error(), "neither gzip nor brotli") {
-			t.Errorf("%q as it is: got %v, want %v, and why", text, err, ErrNotHistory)
+			t.Errorf("%q uncompressed: got %v, want %v with the reason", text, err, ErrNotHistory)
 		}
 	}
 }

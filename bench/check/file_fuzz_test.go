@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// FuzzRead reads arbitrary text as a history: no panic, and what is accepted is the same after it was written and read
-// again.
+// FuzzRead checks that Read does not panic on arbitrary text, and that an accepted history survives a round trip.
 func FuzzRead(f *testing.F) {
 	h := &History{Ops: []Op{{Seq: 1, Key: "k", Value: "v,\"", Sent: 1000, Done: 2000}, {Seq: 2, Final: true, Sent: -1}}}
 	var zipped bytes.Buffer

@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// simulateMixed returns what concurrent clients saw of a key on which kinds of operations run, each at one instant of
-// its own, and of its final read.
+// simulateMixed returns a linearizable history of n concurrent operations of the given kinds on one key, followed by a
+// final read.
 func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 	type step struct {
 		at time.Duration
@@ -46,7 +46,7 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 			op.Value = fmt.Sprint("v", i)
 		}
 		if op.Kind == loadgen.CAS {
-			op.Old = fmt.Sprint("v", random.IntN(n)) // mostly in vain; apply puts the state here as often
+			op.Old = fmt.Sprint("v", random.IntN(n)) // usually a mismatch; apply substitutes the current value half the time
 		}
 		if at != loadgen.Forever {
 			steps = append(steps, step{at, op})
@@ -63,7 +63,7 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 	return ops
 }
 
-// apply lets op take effect. A hopeful CAS expects what is there.
+// apply executes op. If hopeful is set, a CAS expects the current value.
 func apply(op *Op, hopeful bool, value *string, number *int64) {
 	switch op.Kind {
 	case loadgen.Set:
@@ -115,12 +115,12 @@ func TestCorrectCASAndCountersPass(t *testing.T) {
 			}
 		}
 		if name == "cas" && (swapped < 1000 || refused < 1000) {
-			t.Errorf("%d CAS swapped, %d refused: the histories show nothing", swapped, refused)
+			t.Errorf("%d CAS swapped, %d refused, want at least 1000 of each", swapped, refused)
 		}
 	}
 }
 
-// counterModel is the counter for porcupine, whose unanswered INCRs may come or stay away.
+// counterModel is a Porcupine model of a counter. An unanswered INCR may or may not take effect.
 func counterModel() porcupine.Model {
 	nondeterministic := porcupine.NondeterministicModel{
 		Init: func() []any { return []any{int64(0)} },
@@ -142,7 +142,7 @@ func counterModel() porcupine.Model {
 	return nondeterministic.ToModel()
 }
 
-// plainCounter is the check by search: porcupine on the whole key, unanswered INCRs open for ever.
+// plainCounter is the check by search: Porcupine on the whole key, with unanswered INCRs left open forever.
 func plainCounter(ops []Op) Verdict {
 	var all []porcupine.Operation
 	for i := range ops {
@@ -163,7 +163,7 @@ func plainCounter(ops []Op) Verdict {
 	return VerdictViolation
 }
 
-// What is checked by a short way says what the search says: small histories, falsified here and there.
+// The optimized check must agree with the full search on small, randomly falsified histories.
 func TestShortCutsChangeNoAnswerAboutCASAndCounters(t *testing.T) {
 	for name, kinds := range mixes() {
 		random := rand.New(rand.NewPCG(4, 4))
@@ -186,7 +186,7 @@ func TestShortCutsChangeNoAnswerAboutCASAndCounters(t *testing.T) {
 			}
 		}
 		if violations < rounds/10 || violations > rounds*9/10 {
-			t.Errorf("%s: %d of %d were violations: the rounds show little", name, violations, rounds)
+			t.Errorf("%s: %d of %d were violations, want a mix", name, violations, rounds)
 		}
 	}
 }
@@ -223,18 +223,18 @@ func TestLostAndDoubledIncrementsAreFound(t *testing.T) {
 		{"one lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), final("1")}, 1, 0, 2, VerdictViolation},
 		{"all lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), final("")}, 2, 0, 2, VerdictViolation},
 		{"one counted twice", []Op{incr("1", 0, 1, 0), incr("3", 2, 3, 0), final("3")}, 0, 1, 2, VerdictViolation},
-		{"unknown came", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("2")}, 0, 0, 0, VerdictOK},
-		{"unknown stayed away", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("1")}, 0, 0, 0, VerdictOK},
-		{"unknown came twice", []Op{
+		{"unknown applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("2")}, 0, 0, 0, VerdictOK},
+		{"unknown not applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("1")}, 0, 0, 0, VerdictOK},
+		{"unknown applied twice", []Op{
 			incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("3"),
 		}, 0, 1, 0, VerdictViolation},
-		{"failed came", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Failed), final("2")}, 0, 1, 1, VerdictViolation},
+		{"failed applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Failed), final("2")}, 0, 1, 1, VerdictViolation},
 		{"same number", []Op{incr("1", 0, 1, 0), incr("1", 2, 3, 0), final("2")}, 0, 0, 2, VerdictViolation},
 		{"backwards", []Op{incr("2", 0, 1, 0), incr("1", 2, 3, 0), final("2")}, 0, 0, 2, VerdictViolation},
 		{"counted before it was sent", []Op{
 			incr("", 50, 60, loadgen.Unknown), incr("2", 2, 3, 0), final("2"),
 		}, 0, 0, 0, VerdictViolation},
-		{"no number", []Op{incr("1", 0, 1, 0), final("foreign")}, 0, 1, 1, VerdictViolation},
+		{"not a number", []Op{incr("1", 0, 1, 0), final("foreign")}, 0, 1, 1, VerdictViolation},
 	} {
 		h := &History{Ops: c.ops}
 		if r := LostWrites(h); r.Lost != c.lost || r.Phantom != c.phantom || r.Checkable != c.checkable || r.Keys != 1 {
@@ -262,7 +262,7 @@ func TestMixedHistorySurvivesItsFile(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !reflect.DeepEqual(got, h) {
-			t.Errorf("%s: read back another history", name)
+			t.Errorf("%s: the history changed in a write and read round trip", name)
 		}
 	}
 }
@@ -283,21 +283,21 @@ func TestRefusedCASNeedsAReason(t *testing.T) {
 		order Verdict
 		lost  int64
 	}{
-		{"nothing was in between", []Op{write("a", 0, 0), cas("a", "c", 4, 0, false), final("a")}, VerdictViolation, 0},
-		{"a write that nobody saw was", []Op{
+		{"no write in between", []Op{write("a", 0, 0), cas("a", "c", 4, 0, false), final("a")}, VerdictViolation, 0},
+		{"an unobserved write in between", []Op{
 			write("a", 0, 0), write("b", 2, loadgen.Unknown), cas("a", "c", 4, 0, false), write("d", 6, 0), final("d"),
 		}, VerdictOK, 0},
-		{"one that was sent later was not", []Op{
+		{"a later write does not explain it", []Op{
 			write("a", 0, 0), cas("a", "c", 4, 0, false), write("b", 6, loadgen.Unknown), write("d", 8, 0), final("d"),
 		}, VerdictViolation, 0},
 		{"an unanswered swap is seen by the next one", []Op{
 			write("a", 0, 0), cas("a", "b", 2, loadgen.Unknown, false), cas("b", "c", 4, 0, true), final("c"),
 		}, VerdictOK, 0},
-		{"a swap from what is gone", []Op{
+		{"a swap from an overwritten value", []Op{
 			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, true), final("c"),
 		}, VerdictViolation, 0},
-		{"a swap that is lost", []Op{write("a", 0, 0), cas("a", "c", 4, 0, true), final("a")}, VerdictViolation, 1},
-		{"a refused one is not", []Op{
+		{"a lost swap", []Op{write("a", 0, 0), cas("a", "c", 4, 0, true), final("a")}, VerdictViolation, 1},
+		{"a refused swap is not lost", []Op{
 			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, false), final("b"),
 		}, VerdictOK, 0},
 	} {

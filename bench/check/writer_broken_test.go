@@ -9,14 +9,14 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// full is a disk that takes nothing.
+// full is a writer that always fails, like a full disk.
 type full struct{}
 
 // Write implements io.Writer.
 func (full) Write([]byte) (int, error) { return 0, io.ErrShortWrite }
 
-// A history that lacks operations says so, whatever took it: a disk that was full when it was closed, or a pipe, whose
-// beginning cannot be replaced.
+// An incomplete history is marked as such, even if the disk was full or the output is a pipe, whose header cannot be
+// rewritten.
 func TestIncompleteHistorySaysSo(t *testing.T) {
 	o := loadgen.Options{}.WithDefaults()
 	for name, c := range map[string]struct {
@@ -25,7 +25,7 @@ func TestIncompleteHistorySaysSo(t *testing.T) {
 		missing    bool
 	}{
 		"whole": {}, "dropped": {dropped: 3, missing: true}, "disk full": {full: true, missing: true},
-		"pipe": {pipe: true}, "dropped of a pipe": {pipe: true, dropped: 3, missing: true},
+		"pipe": {pipe: true}, "pipe with drops": {pipe: true, dropped: 3, missing: true},
 	} {
 		path := filepath.Join(t.TempDir(), "h.csv.gz")
 		w, err := Create(path, o.Seed, o.Workload)

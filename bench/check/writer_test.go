@@ -16,10 +16,10 @@ import (
 )
 
 // dayRate is the load of the simulated day. At 1000/s it takes a few minutes and 2 GB of disk.
-var dayRate = flag.Float64("day-rate", 0.5, "operations a second of the simulated day")
+var dayRate = flag.Float64("day-rate", 0.5, "operations per second in the simulated day")
 
-// day writes a day of writes and reads, as the schedule has it, on keys that behave like registers. Its hours are
-// written one after the other: no disk keeps up with a clock that is not held back.
+// day writes a simulated day of scheduled reads and writes on keys that behave like registers. It writes one hour at a
+// time, because no disk keeps up with an unthrottled simulated clock.
 func day(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 	t.Helper()
 	hour, trace := time.Hour, loadgen.NewTrace(o.Seed, 0)
@@ -52,7 +52,7 @@ func day(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 	}
 }
 
-// A run may take a day: nothing of it is dropped, and it is checked to the end with the memory of a part of it.
+// A day-long history drops no operations, and is checked completely while only one part is in memory.
 func TestHistoryOfADay(t *testing.T) {
 	race.SkipSequential(t)
 	o := loadgen.Options{Rate: *dayRate, Workload: loadgen.Workload{Keys: 1009}}.WithDefaults()
@@ -86,7 +86,7 @@ func TestHistoryOfADay(t *testing.T) {
 	t.Logf("checked after %v", time.Since(began))
 }
 
-// What is found in parts is what is found in the whole.
+// Checking a history in parts gives the same result as checking it whole.
 func TestPartsAddUp(t *testing.T) {
 	h := &History{}
 	for i := range uint64(400) {
@@ -122,7 +122,7 @@ func TestPartsAddUp(t *testing.T) {
 	if linearizable.Violation == "" || linearizable.Ops != all.Ops || linearizable.Verdict != all.Verdict {
 		t.Errorf("%+v, want %+v", linearizable, all)
 	}
-	// A key that alone is too large is not checked by halves.
+	// A key that exceeds the limit by itself is marked as incomplete rather than split.
 	err = EachPart(path, ReadLimits{OpsMax: 15}, func(part *History) error {
 		if len(part.Ops) > 0 && part.Dropped == 0 {
 			t.Errorf("%d operations, and none dropped", len(part.Ops))
@@ -134,7 +134,7 @@ func TestPartsAddUp(t *testing.T) {
 	}
 }
 
-// A process that is killed, or a full disk, leaves what was written: readable, and known to be incomplete.
+// A killed process or a full disk leaves a history that is readable and marked as incomplete.
 func TestHistoryThatWasCutShort(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "h.csv.gz")
 	o := loadgen.Options{}.WithDefaults()
@@ -167,7 +167,7 @@ func TestHistoryThatWasCutShort(t *testing.T) {
 	}
 }
 
-// A history that was there stays until there is another one, and what never began leaves nothing.
+// An abandoned writer leaves an existing file unchanged, and leaves no new file behind.
 func TestHistoryIsOpenedBeforeItIsReplaced(t *testing.T) {
 	o := loadgen.Options{}.WithDefaults()
 	dir := t.TempDir()
@@ -196,7 +196,7 @@ func TestHistoryIsOpenedBeforeItIsReplaced(t *testing.T) {
 	}
 }
 
-// What the first version recorded is read whole, and passes.
+// A history recorded by the first release is read completely and passes both checks.
 func TestHistoryOfTheFirstVersion(t *testing.T) {
 	h, err := ReadFile(filepath.Join("testdata", "e8195fe.csv.gz"), ReadLimits{})
 	if err != nil {

@@ -33,7 +33,7 @@ func startCluster(t *testing.T, o Options) *Cluster {
 	}
 	o.StopGrace = 2 * time.Second
 	o.Config.WALPrimeBytes = cmp.Or(o.Config.WALPrimeBytes, race.WALPrimeBytesSmall)
-	o.ElectionMin = cmp.Or(o.ElectionMin, 600*time.Millisecond) // who leads goes on to lead on a busy machine
+	o.ElectionMin = cmp.Or(o.ElectionMin, 600*time.Millisecond) // keeps the leader stable on a busy host
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	c, err := Start(ctx, o)
@@ -46,7 +46,7 @@ func startCluster(t *testing.T, o Options) *Cluster {
 		}
 		for _, n := range c.Nodes() {
 			if n.Running() {
-				t.Errorf("node %d runs after Close", n.ID())
+				t.Errorf("node %d is still running after Close", n.ID())
 			}
 		}
 	})
@@ -94,11 +94,11 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 		t.Errorf("got commanded %v, effective %v, want them in order between %v and now", commanded, effective, before)
 	}
 	if old.Running() {
-		t.Error("the leader runs after Kill")
+		t.Error("the leader is still running after Kill")
 	}
 	leader := leaderWithin(t, c)
 	if leader == old {
-		t.Fatal("the dead node leads")
+		t.Fatal("the killed node is still the leader")
 	}
 	single := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
 	defer func() { _ = single.Close() }()
@@ -116,12 +116,12 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 		t.Errorf("after the restart: got incarnation %d, pid %d, %v, want 2 and %d", s.Incarnation, s.PID, err, old.Pid())
 	}
 	if err := c.Err(); err != nil {
-		t.Errorf("a kill that was ordered is no failure: %v", err)
+		t.Errorf("a requested kill was reported as a failure: %v", err)
 	}
 	checkEvents(t, c, leader, effective)
 }
 
-// checkEvents wants to find how the new leader was elected after the kill.
+// checkEvents checks that the events record the election of the new leader after the kill.
 func checkEvents(t *testing.T, c *Cluster, leader *Node, killed time.Duration) {
 	t.Helper()
 	events, err := c.Events()
@@ -151,7 +151,7 @@ func TestPauseAndResume(t *testing.T) {
 		t.Fatal(err)
 	}
 	if paused, err := old.Paused(); err != nil || !paused || stopped <= exitRequested {
-		t.Errorf("got paused %v, %v, ordered at %v, stopped at %v", paused, err, exitRequested, stopped)
+		t.Errorf("got paused %v, %v, requested at %v, stopped at %v", paused, err, exitRequested, stopped)
 	}
 	leader := leaderWithin(t, c)
 	for leader == old {
@@ -166,7 +166,7 @@ func TestPauseAndResume(t *testing.T) {
 	if err := c.AwaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := old.Pause(); err != nil { // Close must end a paused node, too
+	if _, _, err := old.Pause(); err != nil { // Close must also stop a paused node
 		t.Fatal(err)
 	}
 }
@@ -183,11 +183,11 @@ func TestQUICAndAnEarlierFolder(t *testing.T) {
 	}
 	if _, err := Start(t.Context(), Options{Nodes: 3, Dir: dir}); !server.IsConfig(err) ||
 		!strings.Contains(err.Error(), "nodes: 3, but the cluster in ") {
-		t.Errorf("three nodes in the folder of one: got %v", err)
+		t.Errorf("three nodes in the directory of a one-node cluster: got %v", err)
 	}
 	if _, err := Start(t.Context(), Options{Nodes: 1, Dir: dir, Name: "other"}); !server.IsConfig(err) ||
 		!strings.Contains(err.Error(), `found "raftmark", want "other"`) {
-		t.Errorf("the folder of another cluster: got %v", err)
+		t.Errorf("the directory of another cluster: got %v", err)
 	}
 	again := startCluster(t, Options{Nodes: 1, Dir: dir})
 	if got, err := client(t, again).Get(t.Context(), "k").Result(); err != nil || got != "v" {
@@ -195,7 +195,7 @@ func TestQUICAndAnEarlierFolder(t *testing.T) {
 	}
 }
 
-// A cluster that grew and shrank is found again, without the node that was removed.
+// A cluster that grew and shrank restarts with its current members, without the removed node.
 func TestAddRemoveAndStartAgain(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -258,7 +258,7 @@ func TestAnEndByItselfIsAnError(t *testing.T) {
 	select {
 	case <-c.Failed():
 	case <-time.After(patience):
-		t.Fatal("nobody noticed")
+		t.Fatal("the node's exit was not detected")
 	}
 	if err := c.Err(); err == nil || !strings.Contains(err.Error(), "node 1 exited unexpectedly: signal: killed") {
 		t.Errorf("got %v", err)
@@ -275,7 +275,7 @@ func TestChildrenEndWithTheirParent(t *testing.T) {
 	select {
 	case <-p.Done():
 	case <-time.After(patience):
-		t.Fatal("the child lives on")
+		t.Fatal("the child is still running")
 	}
 }
 
@@ -311,7 +311,7 @@ func TestFailureShowsTheLastWord(t *testing.T) {
 	err = p.End()
 	want := "client_listen: listen tcp " + address
 	if !addressInUse(err) || refused(err) || !strings.Contains(err.Error(), want) {
-		t.Errorf("got %v, want the port that is taken", err)
+		t.Errorf("got %v, want an address-in-use error", err)
 	}
 }
 
@@ -352,7 +352,7 @@ func TestOptionsNameEveryFault(t *testing.T) {
 	}
 }
 
-// Who sets one limit as in the first version, and others in Config, gets what both say.
+// The limits in Config are merged with the older top-level option fields, which take precedence.
 func TestConfigAndTheFieldsBeforeItAddUp(t *testing.T) {
 	config := server.Config{
 		Heartbeat: time.Second, TraceOneIn: 2,
@@ -382,7 +382,7 @@ func TestEventsOfAKilledNode(t *testing.T) {
 		`{"t_ns":4,"node":1,"kind":"leader","term":2}` + "\n" + `{"t_ns":5,"no`
 	events, err := readEvents(strings.NewReader(text))
 	if err != nil || len(events) != 2 || events[1].Event.TimeNs != 4 || events[1].Event.Term != 2 {
-		t.Errorf("got %+v, %v, want the two whole lines", events, err)
+		t.Errorf("got %+v, %v, want the two complete lines", events, err)
 	}
 	never := &Node{cluster: &Cluster{}, config: server.Config{DataDir: t.TempDir()}}
 	if events, err := never.events(); err != nil || events != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// The clock is read every half second. Where the next reading counts, events that were a millisecond apart would
-// change places.
+// The clock offset is sampled every half second. Switching to the next sample must not reorder events that are a
+// millisecond apart.
 func TestConvertedEventsKeepTheirDistance(t *testing.T) {
 	const ms = time.Millisecond
 	here := func(at time.Duration) (time.Duration, time.Duration) {
@@ -24,7 +24,7 @@ func TestConvertedEventsKeepTheirDistance(t *testing.T) {
 	}
 	convert(events, here)
 	want := []struct{ at, bound time.Duration }{
-		{1259 * ms, 2 * ms}, {1260 * ms, 5 * ms}, {1262 * ms, 5 * ms}, // true to the first reading, so less to the second
+		{1259 * ms, 2 * ms}, {1260 * ms, 5 * ms}, {1262 * ms, 5 * ms}, // still on the first offset, with a wider bound
 		{1907 * ms, 2 * ms},
 	}
 	for i, w := range want {
@@ -34,7 +34,8 @@ func TestConvertedEventsKeepTheirDistance(t *testing.T) {
 	}
 }
 
-// The host's clock runs 50 millionths fast: after a minute it is 3 ms ahead, and a message would take as much longer.
+// The host's clock runs 50 ppm fast, so it gains 3 ms per minute. Without correction, that would add to message
+// latency.
 func TestSampledStagesFollowTheClock(t *testing.T) {
 	here := func(at time.Duration) (time.Duration, time.Duration) {
 		return at - time.Second - at/20_000, 100*time.Microsecond + at/1_000_000
@@ -56,10 +57,10 @@ func TestSampledStagesFollowTheClock(t *testing.T) {
 		}
 		if got.Durable-got.Received != 400 || got.Peers[0].Sent-got.Received != 5 || got.Proposed != replica.NotSeen ||
 			got.Peers[0].Acked != replica.NotSeen {
-			t.Errorf("entry %d: its own steps have moved: %+v", i, got)
+			t.Errorf("entry %d: the intervals between its stages changed: %+v", i, got)
 		}
 	}
 	if want := int64(300 + 100*time.Microsecond + 70*time.Microsecond); a.ClockErrorNs != want {
-		t.Errorf("got an error of %d ns, want that of the worst instant, %d", a.ClockErrorNs, want)
+		t.Errorf("got a clock error of %d ns, want the maximum, %d", a.ClockErrorNs, want)
 	}
 }

@@ -26,11 +26,11 @@ func TestKillAllAndRestartAll(t *testing.T) {
 	}
 	for _, n := range c.Nodes() {
 		if n.Running() {
-			t.Errorf("node %d runs after KillAll", n.ID())
+			t.Errorf("node %d is still running after KillAll", n.ID())
 		}
 	}
 	if _, _, err := c.KillAll(); err == nil || !strings.Contains(err.Error(), "node 1 is not running") {
-		t.Errorf("got %v from a second KillAll, want that there is nobody to kill", err)
+		t.Errorf("got %v from a second KillAll, want a not-running error", err)
 	}
 	if err := c.RestartAll(t.Context()); err != nil {
 		t.Fatal(err)
@@ -39,10 +39,10 @@ func TestKillAllAndRestartAll(t *testing.T) {
 	single := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
 	defer func() { _ = single.Close() }()
 	if got, err := single.Get(t.Context(), "before").Result(); err != nil || got != "1" {
-		t.Errorf("after the power came back: got %q, %v, want 1", got, err)
+		t.Errorf("after RestartAll: got %q, %v, want 1", got, err)
 	}
 	if err := c.Err(); err != nil {
-		t.Errorf("a kill that was ordered is no failure: %v", err)
+		t.Errorf("a requested kill was reported as a failure: %v", err)
 	}
 }
 
@@ -53,7 +53,7 @@ func TestKillAllWantsAllToRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, _, err := c.KillAll(); err == nil || !c.Node(1).Running() || !c.Node(2).Running() {
-		t.Errorf("got %v with a node that does not run, want an error and the others running", err)
+		t.Errorf("got %v with one node down, want an error and the others running", err)
 	}
 }
 
@@ -75,7 +75,7 @@ func TestDiskFaultsAreMetAndCleared(t *testing.T) {
 	}
 	now, err := c.Control().Faults(t.Context(), admin)
 	if err != nil || len(now.Rules) != 1 || now.Rules[0].Hits == 0 {
-		t.Errorf("got %+v, %v, want one rule that was met", now.Rules, err)
+		t.Errorf("got %+v, %v, want one rule with hits", now.Rules, err)
 	}
 	if _, err := c.Control().ClearFaults(t.Context(), admin); err != nil {
 		t.Fatal(err)
@@ -85,7 +85,7 @@ func TestDiskFaultsAreMetAndCleared(t *testing.T) {
 	}
 	rule.Op = "sink"
 	if _, err := c.Control().AddFaults(t.Context(), admin, rule); err == nil || !strings.Contains(err.Error(), "sink") {
-		t.Errorf("got %v for a rule that does not exist, want what the node says", err)
+		t.Errorf("got %v for an unknown operation, want the node's error", err)
 	}
 }
 
@@ -95,6 +95,6 @@ func TestDiskFaultsNeedTheirPort(t *testing.T) {
 	_, err := c.Control().AddFaults(t.Context(), c.Node(1).AdminAddr(),
 		faultfs.Rule{Op: faultfs.Sync, Action: faultfs.Stall})
 	if err == nil || !strings.Contains(err.Error(), "--enable-faults") {
-		t.Errorf("got %v from a node without faults, want it to say what is missing", err)
+		t.Errorf("got %v from a node without fault injection, want an error that names --enable-faults", err)
 	}
 }

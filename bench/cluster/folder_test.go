@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// With the data of a majority gone, two nodes with empty disks could elect each other, and nothing would be left of
-// what was acknowledged.
+// If a majority lost its data, two empty nodes could form a quorum and lose every acknowledged write.
 func TestNodesWithoutTheirDataDoNotBeginAnew(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -26,7 +25,7 @@ func TestNodesWithoutTheirDataDoNotBeginAnew(t *testing.T) {
 	}
 	_, err := Start(t.Context(), Options{Dir: dir, ReadyTimeout: 3 * time.Second})
 	if err == nil || !strings.HasSuffix(err.Error(), "; not started because the data directory is missing: node 1, 2") {
-		t.Errorf("got %v, want who is missing", err)
+		t.Errorf("got %v, want an error that names the nodes without data", err)
 	}
 	for _, n := range c.Nodes()[:2] {
 		if _, err := os.Stat(n.DataDir()); !os.IsNotExist(err) {

@@ -17,11 +17,11 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// A name of its own would be that of another cluster than the certificates are for.
+// A custom cluster name would not match the generated certificates.
 func TestInprocRefusesWhatIsEachNodesOwn(t *testing.T) {
 	o := cluster.InprocOptions{Dir: t.TempDir(), Config: server.Config{Cluster: "c"}}
 	if c, err := cluster.StartInproc(t.Context(), o); !server.IsConfig(err) {
-		t.Errorf("got %v, %v, want an error of the configuration", c, err)
+		t.Errorf("got %v, %v, want a configuration error", c, err)
 	}
 }
 

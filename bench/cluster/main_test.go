@@ -17,21 +17,21 @@ import (
 // nodeEnv makes this test binary a node instead: node --config FILE --exit-with-parent.
 const nodeEnv = "RAFTMARK_CLUSTER_TEST_NODE"
 
-// careless, as its value, makes it a program that starts a cluster whatever its arguments say.
+// careless is the value of nodeEnv that makes the binary start a cluster regardless of its arguments.
 const careless = "careless"
 
 func TestMain(m *testing.M) {
 	switch os.Getenv(nodeEnv) {
 	case "":
 		flag.Parse()
-		// The tests wait for processes: more of them run beside each other than there are processors.
+		// The tests mostly wait for processes, so more of them run in parallel than there are CPUs.
 		if f := flag.Lookup("test.parallel"); f.Value.String() == f.DefValue {
 			_ = f.Value.Set("4")
 		}
-		_ = os.Setenv(nodeEnv, "1") // of all processes that the tests start
+		_ = os.Setenv(nodeEnv, "1") // inherited by all child processes
 		os.Exit(m.Run())
 	case careless:
-		_ = os.Setenv(nodeEnv, "1") // so that it can end if nothing keeps it from starting nodes
+		_ = os.Setenv(nodeEnv, "1") // ends the recursion if the guard is broken
 		_, err := Start(context.Background(), Options{Nodes: 1, Dir: os.Args[len(os.Args)-2] + ".own"})
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// runNode is what raftmark node does, without its flags.
+// runNode is a minimal version of `raftmark node`.
 func runNode(configFile string) error {
 	c, err := server.ReadConfig(configFile)
 	if err != nil {
@@ -70,7 +70,7 @@ func runNode(configFile string) error {
 	return n.Stop(ctx)
 }
 
-// The example of a program's first cluster names no binary: it would start itself, which would start itself, and so on.
+// If Options names no binary, a program starts itself as the node. That must not recurse forever.
 func TestProgramDoesNotStartItselfForEver(t *testing.T) {
 	_, err := Start(t.Context(), Options{Nodes: 1, Dir: t.TempDir(), Env: []string{nodeEnv + "=" + careless}})
 	if err == nil || !strings.Contains(err.Error(), program.ErrStartedAsNode.Error()) {

@@ -16,22 +16,22 @@ import (
 	"time"
 )
 
-// The load: so many clients, each a connection in a closed loop with so many writes under way, all to keys of its own.
+// Each client has one connection and its own keys, and keeps memoryDepth writes in flight.
 const (
 	memoryClients = 64
 	memoryDepth   = 16
-	// memoryValueDefault is what a write writes, in bytes, and memoryState about how much all keys together hold.
+	// memoryValueDefault is the default value size in bytes. memoryState is the approximate size of all values.
 	memoryValueDefault = 1 << 10
 	memoryState        = 32 * mib
-	memoryDigits       = 20 // of the number that a value begins with
-	// memoryBeside bounds what the machine keeps beside a value.
+	memoryDigits       = 20 // width of the counter at the start of each value
+	// memoryBeside bounds the state machine's overhead per key.
 	memoryBeside = 128
-	// memoryLostMax bounds the losses of a client that are named.
+	// memoryLostMax limits the lost writes that are reported per client.
 	memoryLostMax = 10
 )
 
-// memoryLoad writes growing numbers, and remembers of each key the last one sent and the last one acknowledged: what
-// is lost is found in the memory of two numbers a key.
+// memoryLoad writes increasing counters, and records the last one sent and the last one acknowledged for each key. Two
+// numbers per key are enough to detect lost writes.
 type memoryLoad struct {
 	valueBytes   int
 	clients      []*memoryClient
@@ -41,9 +41,9 @@ type memoryLoad struct {
 	once         sync.Once
 
 	mu      sync.Mutex
-	refused map[string]uint64 // by the first word of the answer
-	err     error             // of a connection; the first one
-	failed  chan struct{}     // closed then
+	refused map[string]uint64 // by the first word of the reply
+	err     error             // the first connection error
+	failed  chan struct{}     // closed when err is set
 }
 
 type memoryClient struct {
@@ -88,30 +88,30 @@ func (l *memoryLoad) fail(err error) {
 	}
 }
 
-// stop returns when every write was answered.
+// stop returns after every write has been answered.
 func (l *memoryLoad) stop() {
 	l.once.Do(func() { close(l.ending) })
 	l.ended.Wait()
 }
 
-// refusals says what was answered other than OK.
+// refusals summarizes the replies other than OK.
 func (l *memoryLoad) refusals() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.refused) == 0 {
 		return "none refused"
 	}
-	return fmt.Sprintf("refused by answer %v", l.refused)
+	return fmt.Sprintf("refused by reply %v", l.refused)
 }
 
-// stateBytes bounds the state: keys, values and what the machine keeps beside each.
+// stateBytes bounds the size of the state: keys, values and the overhead per key.
 func (l *memoryLoad) stateBytes() int64 {
 	return int64(memoryClients * len(l.clients[0].sent) * (l.valueBytes + memoryBeside))
 }
 
 func (c *memoryClient) key(k int) string { return fmt.Sprintf("c%02d-k%04d", c.id, k) }
 
-// run keeps memoryDepth writes under way until the load ends.
+// run keeps memoryDepth writes in flight until the load stops.
 func (c *memoryClient) run(l *memoryLoad) error {
 	padding := strings.Repeat("x", c.valueBytes-memoryDigits)
 	out := bufio.NewWriter(c.conn)
@@ -122,7 +122,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 			memoryDigits, c.sent[k], padding)
 		return err
 	}
-	var first, next int // the oldest write under way, and the one that is sent next
+	var first, next int // the oldest write in flight, and the next one to send
 	for running := true; running || first < next; {
 		for running && next-first < memoryDepth {
 			if err := send(next % len(c.sent)); err != nil {
@@ -130,7 +130,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 			}
 			next++
 		}
-		if c.in.Buffered() == 0 { // those that are answered together are sent together
+		if c.in.Buffered() == 0 { // send one batch of writes per batch of replies
 			if err := out.Flush(); err != nil {
 				return err
 			}
@@ -143,7 +143,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 			return err
 		}
 		if k := first % len(c.sent); line == "+OK\r\n" {
-			c.acked[k] = c.sent[k] // there are more keys than writes under way: none is among them twice
+			c.acked[k] = c.sent[k] // there are more keys than writes in flight, so each key has at most one
 			l.acknowledged.Add(1)
 		} else {
 			word, _, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -161,8 +161,8 @@ func (c *memoryClient) run(l *memoryLoad) error {
 	return nil
 }
 
-// check reads all keys, after stop, and returns how many writes were acknowledged and which keys have a value that is
-// older than the last of those, or was never sent.
+// check reads all keys after stop. It returns the number of acknowledged writes, and an error for each key whose value
+// is older than its last acknowledged write or was never sent.
 func (l *memoryLoad) check(address string) (acknowledged uint64, lost []error) {
 	var reading sync.WaitGroup
 	var mu sync.Mutex
@@ -208,7 +208,7 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 		again := ask[:0]
 		for _, k := range ask {
 			got, err := readNumber(in, c.valueBytes)
-			if err != nil && strings.HasPrefix(err.Error(), "-TRYAGAIN ") { // a busy machine
+			if err != nil && strings.HasPrefix(err.Error(), "-TRYAGAIN ") { // a busy host
 				again = append(again, k)
 				continue
 			}
@@ -216,7 +216,7 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 				return lost, fmt.Errorf("%s: %w", c.key(k), err)
 			}
 			if got < c.acked[k] || got > c.sent[k] {
-				lost = append(lost, fmt.Errorf("%s is %d, acknowledged was %d and sent %d", c.key(k), got, c.acked[k], c.sent[k]))
+				lost = append(lost, fmt.Errorf("%s is %d, want %d (acked) to %d (sent)", c.key(k), got, c.acked[k], c.sent[k]))
 			}
 		}
 		ask = again
@@ -224,7 +224,7 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 	return lost, nil
 }
 
-// readNumber reads the answer to a GET; no value is 0.
+// readNumber reads the reply to a GET. It returns 0 for a missing key.
 func readNumber(in *bufio.Reader, valueBytes int) (uint64, error) {
 	line, err := in.ReadString('\n')
 	if err != nil {

@@ -19,24 +19,24 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// memorySample is what one node takes at one instant, in bytes where nothing else is said. What a paused node would
-// have to tell is zero, as is the resident memory where the system does not tell it.
+// memorySample is the resource usage of one node at one time. Sizes are in bytes. The metrics of a paused node are
+// zero, as is the RSS on systems without /proc.
 type memorySample struct {
 	at    time.Duration
 	phase string
 	node  raft.NodeID
 	role  string
-	opsPS float64 // of the cluster, since the sample before
+	opsPS float64 // cluster-wide, since the previous sample
 
-	rss, rssFile                   int64 // resident, and how much of it are pages of files: the program itself
-	outside                        int64 // resident beside runtime
+	rss, rssFile                   int64 // RSS, and its file-backed part (the binary)
+	outside                        int64 // RSS outside the Go runtime
 	runtime, heapInuse, goroutines int64 // runtime is what GOMEMLIMIT limits
-	logBytes                       int64 // of the log, by size of entries
+	logBytes                       int64 // total size of the log entries
 	logDisk, machineDisk           int64
 	snapshotDisk                   int64
 }
 
-// sample asks all nodes but the one that is paused.
+// sample records one sample per node. It skips the metrics of the paused node.
 func (m *memoryTrial) sample(phase string) {
 	m.t.Helper()
 	now, ops := time.Now(), m.load.acknowledged.Load()
@@ -62,7 +62,7 @@ func (m *memoryTrial) sample(phase string) {
 			s.runtime = values["go_memstats_sys_bytes"] - values["go_memstats_heap_released_bytes"]
 			s.heapInuse, s.goroutines = values["go_memstats_heap_inuse_bytes"], values["go_goroutines"]
 			s.logBytes = values["raftmark_replica_log_bytes"]
-			s.outside = max(0, s.rss-s.runtime) // less than it is, where the runtime's is not resident
+			s.outside = max(0, s.rss-s.runtime) // an underestimate if some runtime memory is not resident
 		}
 		m.samples = append(m.samples, s)
 	}
@@ -98,8 +98,7 @@ func metricsOf(n *Node) (map[string]int64, error) {
 	return values, nil
 }
 
-// residentOf returns the resident memory of a process, and how much of that are pages of files; zeros where the
-// system has no /proc.
+// residentOf returns the RSS of a process and its file-backed part, or zeros on systems without /proc.
 func residentOf(pid int) (all, file int64) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
@@ -121,7 +120,7 @@ func residentOf(pid int) (all, file int64) {
 	return all, file
 }
 
-// diskBytes returns the length of all files of a folder; files that come and go meanwhile count or do not.
+// diskBytes returns the total size of the files below dir. Files created or deleted concurrently may be missed.
 func diskBytes(dir string) int64 {
 	var sum int64
 	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error {
@@ -138,7 +137,7 @@ func diskBytes(dir string) int64 {
 	return sum
 }
 
-// maximaOf returns the maximum of each number of a node.
+// maximaOf returns the maximum of each measurement of a node.
 func maximaOf(samples []memorySample, node raft.NodeID) memorySample {
 	var top memorySample
 	for _, s := range samples {
@@ -169,10 +168,10 @@ func csvOf(samples []memorySample) string {
 	return b.String()
 }
 
-// table returns the maxima of each node and, of the leader, what they were compared with.
+// table formats the maxima of each node, and the leader's bounds, as Markdown.
 func (m *memoryTrial) table() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d clients with %d writes of %d B under way each; GOMEMLIMIT %d MiB; maxima, sizes in MiB.\n\n",
+	fmt.Fprintf(&b, "%d clients with %d writes of %d B in flight each; GOMEMLIMIT %d MiB; maxima, sizes in MiB.\n\n",
 		memoryClients, memoryDepth, m.load.valueBytes, memoryLimit/mib)
 	b.WriteString("| node | resident | of files | outside Go | Go runtime | Go heap | goroutines | log | log/ | " +
 		"kv/ | snapshot/ |\n|---|---|---|---|---|---|---|---|---|---|---|\n")
@@ -182,7 +181,7 @@ func (m *memoryTrial) table() string {
 			inMiB(s.rssFile), inMiB(s.outside), inMiB(s.runtime), inMiB(s.heapInuse), s.goroutines, inMiB(s.logBytes),
 			inMiB(s.logDisk), inMiB(s.machineDisk), inMiB(s.snapshotDisk))
 	}
-	b.WriteString("\n| of the leader | seen | at most | which is |\n|---|---|---|---|\n")
+	b.WriteString("\n| leader | measured | limit | derivation |\n|---|---|---|---|\n")
 	for _, l := range m.bounds() {
 		seen, most := inMiB(l.seen), inMiB(l.most)
 		if l.name == "goroutines" {
@@ -190,7 +189,7 @@ func (m *memoryTrial) table() string {
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", l.name, seen, most, l.why)
 	}
-	fmt.Fprintf(&b, "\nThe follower was %d entries behind when it went on, and had them after %.1f s; %d writes were "+
+	fmt.Fprintf(&b, "\nThe follower was %d entries behind when it resumed, and caught up in %.1f s; %d writes were "+
 		"acknowledged, %s.\n", m.lagMax, m.behind.Seconds(), m.load.acknowledged.Load(), m.load.refusals())
 	return b.String()
 }

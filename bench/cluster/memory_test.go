@@ -18,50 +18,50 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// What the proof of the memory caps is asked for; make test-memory sets them.
+// Parameters of the memory test; make test-memory sets them.
 const (
-	memoryMinutesEnv = "RAFTMARK_MEMORY_MINUTES" // how long the follower is stopped; a sample of 4 s without it
-	memoryValueEnv   = "RAFTMARK_MEMORY_VALUE"   // bytes of a write's value; 1 KiB without it
-	memoryOutEnv     = "RAFTMARK_MEMORY_OUT"     // folder for memory.csv and memory.md; none without it
+	memoryMinutesEnv = "RAFTMARK_MEMORY_MINUTES" // how long the follower is paused; default 4 s
+	memoryValueEnv   = "RAFTMARK_MEMORY_VALUE"   // value size in bytes; default 1 KiB
+	memoryOutEnv     = "RAFTMARK_MEMORY_OUT"     // optional directory for memory.csv and memory.md
 )
 
 const mib = 1 << 20
 
-// What a leader may take. The limit is the Go runtime's: of its heap, its stacks, and what it keeps for itself. Not
-// in it is what Pebble takes from the C allocator: memtables, and a block cache that shrinks by what these take.
+// Memory bounds of the leader. memoryLimit applies to the Go runtime: heap, stacks and metadata. It excludes what
+// Pebble takes from the C allocator: memtables, and a block cache that shrinks as they grow.
 const (
 	memoryLimit = 256 * mib
-	// The limit is a soft one: the runtime may be above it until its collector is done, and at 64 MiB of entries kept
-	// for followers it comes within some KiB of it.
+	// The limit is soft: the runtime may exceed it until a GC cycle ends. With 64 MiB of entries retained for followers,
+	// usage comes within a few KiB of the limit.
 	memoryOverrun = memoryLimit / 32
-	// Each store takes as many memtables as it may have before writes stop (memTablesMax of storage/pebble and kv),
-	// and the blocks that iterators hold although the memtables left no room for them in the cache.
+	// Each store may use its maximum number of memtables (memTablesMax in storage/pebble and kv), plus the blocks that
+	// iterators pin even if the memtables have used up the cache.
 	logOutside     = 3*storage.MemTableBytesDefault + storage.CacheBytesDefault
 	machineOutside = 4*kv.MemTableBytesDefault + kv.CacheBytesDefault
-	// The C allocator's own waste, and the stacks of threads.
+	// Overhead of the C allocator, and thread stacks.
 	allocatorOutside = 16 * mib
 )
 
-// What a leader's data folder may take.
+// Disk bounds of the leader's data directory.
 const (
-	// The budget of the log, and what its files have beside it: recycled write-ahead logs, one for each memtable, and
-	// a table of compacted entries, which is dropped whole (tableBytes of storage/pebble).
+	// The log's overhead above its budget: one recycled WAL per memtable, and a table of compacted entries that is only
+	// dropped as a whole (tableBytes in storage/pebble).
 	logBesides = storage.WALPrimeBytesDefault + 3*storage.MemTableBytesDefault + 64*mib
-	// The machine's tables: the state twice, of which one is being merged, and level 0 at the number of tables at which
-	// writes would stop (sublevelsToStop of kv).
+	// The state machine's overhead above two copies of the state (one is being compacted): level 0 at the size at which
+	// writes stall (sublevelsToStop in kv).
 	machineBesides = 64 * kv.MemTableBytesDefault
-	// Files of storage/snapshot: two whole ones, and two that come to be.
+	// Files of storage/snapshot: two complete and two in progress.
 	snapshotFiles = 4
 )
 
-// Goroutines: what a node has without clients, and for each client's connection.
+// Goroutine bounds: for an idle node, and per client connection.
 const (
 	goroutinesIdle    = 128
 	goroutinesPerConn = 4
 )
 
-// TestMemoryOfALeaderWithAStoppedFollower stops a follower for minutes under full load, lets it catch up, and wants
-// the leader to have stayed within its memory and its disk, to lead still, and all acknowledged writes to be there.
+// TestMemoryOfALeaderWithAStoppedFollower pauses a follower under full load and then lets it catch up. The leader must
+// stay within its memory and disk bounds, keep its leadership, and lose no acknowledged write.
 func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
@@ -71,8 +71,7 @@ func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 	c := startCluster(t, Options{
 		Nodes: 3, LogStorage: server.StoragePebble, Machine: server.MachinePebble, Sync: storage.SyncFsync,
 		Env: []string{fmt.Sprintf("GOMEMLIMIT=%dMiB", memoryLimit/mib), "GOGC=100"},
-		// The machine is saturated, its clients included: elections are not what is looked at here. The first one is
-		// waited for.
+		// The load saturates the host, and elections are not under test.
 		Heartbeat: 250 * time.Millisecond, ElectionMin: 2500 * time.Millisecond, ElectionMax: 4 * time.Second,
 		DiskStallMax: server.StallLimit(20 * time.Second),
 		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
@@ -101,7 +100,7 @@ func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 	m.judge()
 }
 
-// numberOf returns what the environment says.
+// numberOf parses a number from an environment variable, and returns a default if the variable is unset.
 func numberOf(t *testing.T, name string, otherwise, least float64) float64 {
 	t.Helper()
 	text := os.Getenv(name)
@@ -128,8 +127,8 @@ type memoryTrial struct {
 	samples []memorySample
 	lastOps uint64
 	lastAt  time.Time
-	lagMax  raft.Index    // of the follower, in entries, when it went on
-	behind  time.Duration // from going on to having applied what was committed then; 0: never
+	lagMax  raft.Index    // the follower's lag in entries when it resumed
+	behind  time.Duration // time from resuming until it applied that backlog; 0 if it has not
 	resumed time.Time
 }
 
@@ -157,7 +156,7 @@ func (m *memoryTrial) pause() {
 	m.paused = true
 }
 
-// resume returns what is committed at that time.
+// resume resumes the follower and returns the leader's commit index at that time.
 func (m *memoryTrial) resume() raft.Index {
 	m.t.Helper()
 	goal := m.status(m.leader).Raft.CommitIndex
@@ -169,7 +168,7 @@ func (m *memoryTrial) resume() raft.Index {
 	return goal
 }
 
-// watch takes a sample a second until it is over, or done says so.
+// watch samples once per second until the duration has passed or done returns true.
 func (m *memoryTrial) watch(phase string, during time.Duration, done func() bool) {
 	m.t.Helper()
 	tick := time.NewTicker(time.Second)
@@ -224,7 +223,7 @@ func (m *memoryTrial) settle() {
 	m.sample("after")
 }
 
-// judge compares what was seen with what may be.
+// judge checks the leader's term, its bounds and the acknowledged writes.
 func (m *memoryTrial) judge() {
 	t := m.t
 	t.Helper()
@@ -238,7 +237,7 @@ func (m *memoryTrial) judge() {
 		}
 	}
 	if runtime.GOOS != "linux" {
-		t.Log("no /proc here: the resident memory was not looked at")
+		t.Log("no /proc: resident memory was not checked")
 	}
 	acknowledged, lost := m.load.check(m.leader.ClientAddr())
 	if acknowledged == 0 {
@@ -265,7 +264,7 @@ func (m *memoryTrial) bounds() []memoryBound {
 	return []memoryBound{
 		{"memory of the Go runtime", top.runtime, memoryLimit + memoryOverrun, fmt.Sprintf(
 			"GOMEMLIMIT %d MiB, which is a soft limit, and %d MiB", memoryLimit/mib, memoryOverrun/mib)},
-		{"resident memory beside that", top.outside, outside, fmt.Sprintf("memtables and cache of the log %d MiB, of the "+
+		{"RSS outside the Go runtime", top.outside, outside, fmt.Sprintf("memtables and cache of the log %d MiB, of the "+
 			"machine %d MiB, C allocator %d MiB, the program's file %d MiB", logOutside/mib, machineOutside/mib,
 			allocatorOutside/mib, binary/mib)},
 		{"resident memory", top.rss, memoryLimit + memoryOverrun + outside, "the sum of both"},
@@ -292,7 +291,7 @@ func fileBytes(name string) int64 {
 	return info.Size()
 }
 
-// publish writes the samples and their maxima, of a run that failed, too.
+// publish logs the maxima and writes the samples, even if the test failed.
 func (m *memoryTrial) publish() {
 	m.t.Log("\n" + m.table())
 	dir := os.Getenv(memoryOutEnv)

@@ -19,12 +19,12 @@ func toy() Options {
 	return Options{Seed: 7, Trials: 3, Hours: 1, HourLength: time.Minute, TrialMax: time.Second}.WithDefaults()
 }
 
-// The study is what it is made from, however many work on it.
+// The results depend only on the options and the seed, not on the number of workers.
 func TestStudyRepeatsBitByBit(t *testing.T) {
 	var before *Study
 	counts := []int{1, 3}
 	if race.Enabled {
-		counts = counts[1:] // each takes ten times as long
+		counts = counts[1:] // the race detector makes each study ten times slower
 	}
 	for _, workers := range counts {
 		o := toy()
@@ -73,8 +73,7 @@ func paperArm(t Timeouts) Arm {
 	return Arm{Name: "test", Timeouts: t, Ending: Crash, Priorities: Equal, Model: PaperModel()}
 }
 
-// §9.3: the logs differ, so that two of the four that are left cannot be elected; what was committed is on a
-// majority.
+// §9.3: the logs differ, so two of the four remaining servers cannot be elected. Committed entries are on a majority.
 func TestLogsAreTheWorstThatRaftAllows(t *testing.T) {
 	c, err := newCluster(paperArm(ms(150, 300)), toy().Tick, 1)
 	if err != nil {
@@ -96,12 +95,12 @@ func TestLogsAreTheWorstThatRaftAllows(t *testing.T) {
 	}
 }
 
-// Only the two servers that have what was committed win, whatever stands.
+// Only the two servers that have the committed entries can win, whichever servers campaign.
 func TestOnlyServersWithTheCommittedEntriesWin(t *testing.T) {
 	race.SkipSequential(t)
 	for seed := range uint64(20) {
 		if _, err := runTrial(t.Context(), paperArm(ms(50, 100)), toy(), seed); err != nil {
-			t.Fatal(err) // ErrUnsafe, when one without them won
+			t.Fatal(err) // ErrUnsafe if a server without them won
 		}
 	}
 }
@@ -130,12 +129,13 @@ func TestCrashIsUniformWithinTheHeartbeat(t *testing.T) {
 	for i, p := range phases {
 		distance = max(distance, math.Abs(p-float64(i)/trials), math.Abs(p-float64(i+1)/trials))
 	}
-	if limit := 1.63 / math.Sqrt(trials); distance > limit { // Kolmogorov and Smirnov, 1 %
+	if limit := 1.63 / math.Sqrt(trials); distance > limit { // Kolmogorov-Smirnov test at the 1% level
 		t.Errorf("distance from uniform: got %.3f, want at most %.3f", distance, limit)
 	}
 }
 
-// A shutdown in order has no election timeout in it; a crash has at least half of the minimum.
+// A graceful shutdown transfers leadership without an election timeout. A crash costs at least half the minimum
+// timeout.
 func TestShutdownHandsOver(t *testing.T) {
 	race.SkipSequential(t)
 	arm := paperArm(ms(150, 300))
@@ -151,7 +151,7 @@ func TestShutdownHandsOver(t *testing.T) {
 	}
 }
 
-// A trial that has no leader at its end says so, and is kept.
+// A trial that ends without a leader is recorded as such, and is not an error.
 func TestTrialWithoutALeaderIsNoTime(t *testing.T) {
 	o := toy()
 	o.TrialMax = 10 * time.Millisecond
@@ -161,7 +161,7 @@ func TestTrialWithoutALeaderIsNoTime(t *testing.T) {
 	}
 }
 
-// What is written during a sync is taken by the next one, whether or not anything else happens.
+// Writes that arrive during a sync start the next sync, even if no other event occurs.
 func TestDiskTakesWhatCameDuringASync(t *testing.T) {
 	arm := paperArm(ms(150, 155))
 	arm.Model.RequestsEarly = true
@@ -188,7 +188,7 @@ func TestDiskTakesWhatCameDuringASync(t *testing.T) {
 	}
 }
 
-// Package simworld tests that each rule is looked at.
+// An invariant violation stops the study. Package simworld tests the individual invariants.
 func TestABrokenRuleEndsTheStudy(t *testing.T) {
 	c, err := newCluster(paperArm(ms(150, 300)), toy().Tick, 1)
 	if err != nil {
@@ -197,14 +197,14 @@ func TestABrokenRuleEndsTheStudy(t *testing.T) {
 	if err := c.prologue(); err != nil {
 		t.Fatal(err)
 	}
-	c.nodes[0].Seen.Commit += 5 // its commit index falls
+	c.nodes[0].Seen.Commit += 5 // makes its commit index appear to decrease
 	c.observe(0)
 	if !errors.Is(c.err, ErrUnsafe) || !strings.Contains(c.err.Error(), string(simworld.RuleOrder)) {
-		t.Errorf("got %v, want a breach of %q", c.err, simworld.RuleOrder)
+		t.Errorf("got %v, want a violation of %q", c.err, simworld.RuleOrder)
 	}
 }
 
-// Nothing happens in an hour without trouble, and what pauses longer than the timeouts is replaced.
+// A fault-free hour has no elections. Long pauses cause necessary elections, and lost heartbeats cause spurious ones.
 func TestHoursCountWhatIsNotNeeded(t *testing.T) {
 	race.SkipSequential(t)
 	o := toy()
@@ -216,23 +216,23 @@ func TestHoursCountWhatIsNotNeeded(t *testing.T) {
 	arm := paperArm(ms(150, 300))
 	o.Disturbance = quiet
 	if h, err := runHour(t.Context(), arm, o, 1); err != nil || h != (Hour{}) {
-		t.Errorf("without trouble: got %+v, %v", h, err)
+		t.Errorf("without faults: got %+v, %v", h, err)
 	}
 	o.Disturbance.PauseEvery = 5 * time.Second
 	o.Disturbance.PauseMin, o.Disturbance.PauseMax = 600*time.Millisecond, 600*time.Millisecond
 	h, err := runHour(t.Context(), arm, o, 1)
 	if err != nil || h.Elections == 0 || h.Needless != 0 || h.Without < 150*time.Millisecond {
-		t.Errorf("pauses of 600 ms: got %+v, %v; want elections, none of them needless", h, err)
+		t.Errorf("pauses of 600 ms: got %+v, %v; want elections, none of them spurious", h, err)
 	}
 	o.Disturbance = quiet
 	o.Disturbance.LossOneIn, o.Disturbance.LossDelay = 20, 400*time.Millisecond
 	if h, err = runHour(t.Context(), arm, o, 1); err != nil || h.Needless == 0 {
-		t.Errorf("lost heartbeats: got %+v, %v; want needless elections", h, err)
+		t.Errorf("lost heartbeats: got %+v, %v; want spurious elections", h, err)
 	}
 	arm.Protocol = product()
 	with, err := runHour(t.Context(), arm, o, 1)
 	if err != nil || with.Needless >= h.Needless {
-		t.Errorf("pre-vote and check-quorum: got %d needless elections, %v; want fewer than %d", with.Needless, err,
+		t.Errorf("pre-vote and check-quorum: got %d spurious elections, %v; want fewer than %d", with.Needless, err,
 			h.Needless)
 	}
 }

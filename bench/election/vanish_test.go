@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-var watched = flag.Duration("watched", time.Hour, "virtual time of each line of the table of vanishing leaders")
+var watched = flag.Duration("watched", time.Hour, "virtual time per row of the BenchmarkVanish table")
 
 // BenchmarkVanish prints the table that docs/measurements/failover.md quotes.
 func BenchmarkVanish(b *testing.B) {
@@ -23,12 +23,12 @@ func BenchmarkVanish(b *testing.B) {
 	_, _ = os.Stdout.WriteString(vanishTable(watches))
 }
 
-// The aim of raft.Config.AdaptiveTimeout: 50 ms at the median where nothing disturbs, and fewer elections without need
-// than the default timeouts hold where something does. Its followers give way to each other over long links, too.
+// The goals of raft.Config.AdaptiveTimeout: a median outage of at most 50 ms on a quiet host, no more spurious
+// elections than the default timeouts on a busy one, and no longer outages over long links.
 func TestVanishedLeaders(t *testing.T) {
 	o := VanishOptions{Length: 200 * time.Second, Every: 10 * time.Second}
 	if race.Enabled {
-		o.Length = 30 * time.Second // each takes ten times as long; what is left to look at is that they end
+		o.Length = 30 * time.Second // ten times slower, so only check that the outages end
 	}
 	today, adaptive := Detections()[0], Detections()[5]
 	watches, err := Vanish(t.Context(), o, Places(), []Detection{today, adaptive})
@@ -50,14 +50,14 @@ func TestVanishedLeaders(t *testing.T) {
 			t.Errorf("quiet: got a median of %v, by default %v, and %d pre-votes; want at most 50 ms, at least 150 ms, and none",
 				median, old, now.Asked)
 		case i == 2 && now.Needless > before.Needless:
-			t.Errorf("busy: got %d needless elections, by default %d", now.Needless, before.Needless)
+			t.Errorf("busy: got %d spurious elections, by default %d", now.Needless, before.Needless)
 		case i == 4 && median > old:
 			t.Errorf("far: got a median of %v, by default %v", median, old)
 		}
 	}
 }
 
-// vanishTable is the table as Markdown.
+// vanishTable formats the results as a Markdown table.
 func vanishTable(watches []Watch) string {
 	var b strings.Builder
 	b.WriteString("| where | election timeout | heartbeats | outage p50 | p90 | max | needless elections a day " +

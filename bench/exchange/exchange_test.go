@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// TestMain makes an end of the test's own binary when it is started as one.
+// TestMain runs the test binary as an exchange endpoint if it is started with "exchange-end".
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == "exchange-end" {
 		if err := exchange.Serve(context.Background(), os.Stdin, os.Stdout); err != nil {
@@ -37,14 +37,14 @@ func start(t *testing.T, transport string) *exchange.Pair {
 	dir := t.TempDir()
 	pair, err := exchange.Start(t.Context(), exchange.Options{
 		Executable: self, Dir: dir, Transport: transport,
-		// An end that a busy machine silences for a second has not lost what is under way.
+		// Do not drop in-flight messages if a busy host stalls an endpoint for a second.
 		Config: &server.Config{DeadPeerTimeout: 30 * time.Second},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if t.Failed() { // what the transports counted says why
+		if t.Failed() { // the logs have the transports' counters
 			for _, end := range []string{"driver", "echo"} {
 				text, _ := os.ReadFile(filepath.Join(dir, end+".log"))
 				t.Logf("%s:\n%s", end, text)
@@ -74,7 +74,7 @@ func TestLoops(t *testing.T) {
 		} {
 			n := int64(l.InFlight)
 			var c exchange.Cell
-			// There is no warm-up, so that the first window is timed; a busy machine may need longer to send it.
+			// There is no warm-up, so the first window is timed. A busy host may need longer to send it.
 			for l.Duration = 60 * ms; c.Times == nil || c.Times.TotalCount() < n && l.Duration < time.Minute; l.Duration *= 4 {
 				var err error
 				if c, err = pair.Loop(t.Context(), l); err != nil {
@@ -87,7 +87,7 @@ func TestLoops(t *testing.T) {
 			if least := time.Duration(c.Times.Min()); least < 5*time.Microsecond || c.Used.CPU <= 0 || c.Used.Allocs <= 0 {
 				t.Errorf("%+v: got a fastest round trip of %v, CPU %v, %d allocations", l, least, c.Used.CPU, c.Used.Allocs)
 			}
-			// Nothing is compressed: what went through the sockets is at least what was sent.
+			// Nothing is compressed, so the socket bytes are at least the payload bytes.
 			least := uint64(c.Messages) * uint64(l.SizeBytes)
 			if l.Mode == exchange.Echo {
 				least *= 2
@@ -99,14 +99,14 @@ func TestLoops(t *testing.T) {
 	})
 }
 
-// What does not fit into a transport's queue is dropped; a loop that goes on with fewer messages would be another one.
+// A transport drops messages if its queue is full. The loop must fail, because it would continue with a smaller window.
 func TestADroppedMessageEndsALoop(t *testing.T) {
 	pair := start(t, "tcp")
 	_, err := pair.Loop(t.Context(), exchange.Loop{
 		Mode: exchange.Echo, SizeBytes: 4 << 20, InFlight: 64, Duration: 10 * ms,
 	})
 	if !errors.Is(err, exchange.ErrLost) {
-		t.Errorf("got %v, want that a message was lost", err)
+		t.Errorf("got %v, want ErrLost", err)
 	}
 	if _, err := pair.Loop(t.Context(), exchange.Loop{
 		Mode: exchange.Echo, SizeBytes: 64, InFlight: 1, Duration: 10 * ms,
@@ -122,7 +122,7 @@ func TestHeartbeatsBesideEachBackground(t *testing.T) {
 		} {
 			var moved int64
 			for beats := 50; beats == 50 || moved == 0 && background != exchange.Idle && beats <= 50<<6; beats *= 2 {
-				b, err := pair.Beat(t.Context(), exchange.Beat{ // for longer, where a busy machine moved nothing
+				b, err := pair.Beat(t.Context(), exchange.Beat{ // repeated for longer if a busy host moved no data
 					Background: background, Every: 2 * ms, Duration: time.Duration(beats) * 2 * ms, SnapshotBytes: 4 << 20,
 				})
 				if err != nil {
@@ -151,7 +151,7 @@ func TestConnections(t *testing.T) {
 				t.Errorf("again %v: got %v, CPU %v", again, c.Took, c.Used.CPU)
 			}
 		}
-		// The two ends still talk.
+		// The endpoints are still connected.
 		if _, err := pair.Loop(t.Context(), exchange.Loop{
 			Mode: exchange.Echo, SizeBytes: 64, InFlight: 1, Duration: 10 * ms,
 		}); err != nil {
@@ -169,15 +169,15 @@ func TestAnEndThatDiesIsAnError(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = pair.Close() }() // it was killed, which is an error
+	defer func() { _ = pair.Close() }() // fails because the endpoint was killed
 	ctx, cancel := context.WithTimeout(t.Context(), 200*ms)
 	defer cancel()
 	_, err = pair.Loop(ctx, exchange.Loop{Mode: exchange.Echo, SizeBytes: 64, InFlight: 1, Duration: time.Hour})
 	if err == nil || !strings.Contains(err.Error(), "deadline") {
-		t.Errorf("got %v, want the end of the context", err)
+		t.Errorf("got %v, want a deadline error", err)
 	}
 	if _, err := pair.Facts(t.Context()); err == nil {
-		t.Error("got an answer of an end that was killed")
+		t.Error("got a reply from a killed endpoint")
 	}
 }
 
@@ -185,7 +185,7 @@ func TestStartRefusesWhatItDoesNotKnow(t *testing.T) {
 	_, err := exchange.Start(t.Context(), exchange.Options{Transport: "mem"})
 	for _, want := range []string{"Executable", "Dir", "Transport"} {
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want a word about %s", err, want)
+			t.Errorf("got %v, want an error that names %s", err, want)
 		}
 	}
 }

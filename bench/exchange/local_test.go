@@ -10,7 +10,7 @@ import (
 
 func TestLocalRoundTripsOfEachTransport(t *testing.T) {
 	for _, transport := range []string{"tcp", "tls", "quic"} {
-		// A busy machine takes longer for six, which is the least that has a median.
+		// A median needs at least six samples, which takes longer on a busy host.
 		for duration := 50 * ms; ; duration *= 4 {
 			o := exchange.LocalOptions{
 				Dir: t.TempDir(), Transport: transport, SizeBytes: 128, Warmup: 5 * ms, Duration: duration,
@@ -30,7 +30,7 @@ func TestLocalRoundTripsOfEachTransport(t *testing.T) {
 	}
 }
 
-// What is calibrated is the arm's link, with what it does to messages: a round trip takes its delay twice.
+// Calibration applies the arm's link rules, so a round trip includes the delay twice.
 func TestLocalRoundTripsMeetTheLink(t *testing.T) {
 	const delay = 5 * ms
 	trips, err := exchange.MeasureLocal(t.Context(), exchange.LocalOptions{
@@ -52,7 +52,7 @@ func TestLocalRoundTripsNeedATransport(t *testing.T) {
 		{Dir: t.TempDir(), Transport: "mem", Duration: ms}, {Transport: "quic", Duration: ms}, {Transport: "tcp"},
 	} {
 		if _, err := exchange.MeasureLocal(t.Context(), o); err == nil {
-			t.Errorf("%+v: measured", o)
+			t.Errorf("%+v: got no error", o)
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/procfs"
 )
 
-// Whoever is not named as own is in the count, whatever its name, with its children; what works for the network is not.
+// The CPU time of other processes includes their children and tolerates any process name. It excludes ksoftirqd.
 func TestOthersLeaveOwnOut(t *testing.T) {
 	const counted = " S 1 7 7 0 -1 4 1 2 3 4 5 6 7 8 20 0 1 0 99"
 	dir, rest := t.TempDir(), strings.Repeat(" 0", 30)
@@ -43,6 +43,6 @@ func TestOthersLeaveOwnOut(t *testing.T) {
 func TestTheMachineSaysWhatItDid(t *testing.T) {
 	m := readMachine()
 	if m.busy <= 0 || m.total <= m.busy || m.others <= 0 || m.loBytes < 0 || m.loPackets < 0 {
-		t.Errorf("got %+v, want all that the kernel counts", m)
+		t.Errorf("got %+v, want all kernel counters", m)
 	}
 }

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// What others used is the larger of two counts, of which each misses something, and unknown where ticks are too coarse.
+// The CPU share of other processes is the larger of two underestimates. It is unknown if the interval has too few
+// ticks.
 func TestForeignShare(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
@@ -13,11 +14,11 @@ func TestForeignShare(t *testing.T) {
 		busy, others, own, total time.Duration
 		want                     float64
 	}{
-		{"nobody else", 800 * ms, 0, 800 * ms, 1000 * ms, 0},
-		{"seen by process", 800 * ms, 300 * ms, 500 * ms, 1000 * ms, 0.3},
-		{"processes that hide", 800 * ms, 0, 500 * ms, 1000 * ms, 0.3},
-		{"own time has interrupts", 500 * ms, 100 * ms, 700 * ms, 1000 * ms, 0.1},
-		{"an old child waited for", 500 * ms, 5000 * ms, 400 * ms, 1000 * ms, 1},
+		{"no other load", 800 * ms, 0, 800 * ms, 1000 * ms, 0},
+		{"visible processes", 800 * ms, 300 * ms, 500 * ms, 1000 * ms, 0.3},
+		{"hidden processes", 800 * ms, 0, 500 * ms, 1000 * ms, 0.3},
+		{"own time includes interrupts", 500 * ms, 100 * ms, 700 * ms, 1000 * ms, 0.1},
+		{"a long-running child was reaped", 500 * ms, 5000 * ms, 400 * ms, 1000 * ms, 1},
 		{"too short", 100 * ms, 100 * ms, 0, 190 * ms, -1},
 	} {
 		before := counters{busy: time.Hour, others: time.Hour, total: 3 * time.Hour, loBytes: -1}

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// sleepers is a cluster of processes that do nothing; node 2 leads. Its disks sync when they are asked how often.
+// sleepers is a fake cluster of sleep(1) processes with node 2 as the leader. Each query of a fault's hits adds one.
 type sleepers struct {
 	t       *testing.T
 	started time.Time
@@ -22,12 +22,12 @@ type sleepers struct {
 
 	broken map[uint64]DiskFault
 	hits   map[uint64]uint64
-	idle   bool // nothing is synced, and nothing sent
+	idle   bool // no syncs, messages or leadership transfers
 	cuts   map[uint64][]LinkCut
 
-	mu              sync.Mutex // of the turns of a slow follower
+	mu              sync.Mutex // guards the pause and resume cycles of a slow follower
 	paused, resumed map[uint64]int
-	order           []uint64 // in which nodes were stopped
+	order           []uint64 // the order in which nodes were stopped
 }
 
 func startSleepers(t *testing.T, n int) *sleepers {
@@ -69,7 +69,7 @@ func (s *sleepers) Kill(_ context.Context, node uint64) (commanded, gone time.Du
 	if err := cmd.Process.Kill(); err != nil {
 		return 0, 0, err
 	}
-	_ = cmd.Wait() // it says that the process was killed
+	_ = cmd.Wait() // reports that the process was killed
 	delete(s.running, node)
 	return commanded, s.Now(), nil
 }
@@ -167,16 +167,16 @@ func TestLeaderKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded {
-		t.Errorf("got %+v, want node 2, gone after the order", injection)
+		t.Errorf("got %+v, want node 2, killed after the command", injection)
 	}
 	if c.Running(2) || !c.Running(1) || !c.Running(3) {
-		t.Error("want node 2 gone, and only that")
+		t.Error("want only node 2 down")
 	}
 	if err := f.Heal(t.Context(), c); err != nil || !c.Running(2) {
 		t.Errorf("got %v, want node 2 running again", err)
 	}
 	if err := f.Check(t.Context(), c); err == nil {
-		t.Error("Check passed although the node runs")
+		t.Error("Check passed although the node is running")
 	}
 }
 
@@ -204,7 +204,7 @@ func TestNoOpDoesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	if injection.Node != 0 || injection.Commanded != injection.Effective || len(c.running) != 2 {
-		t.Errorf("got %+v and %d running, want nobody hit", injection, len(c.running))
+		t.Errorf("got %+v and %d running, want no node affected", injection, len(c.running))
 	}
 }
 
@@ -212,7 +212,7 @@ func TestPowerLoss(t *testing.T) {
 	c := startSleepers(t, 3)
 	f := c.make(PowerLoss, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
-		t.Error("Check passed although all nodes run")
+		t.Error("Check passed although all nodes are running")
 	}
 	injection, err := f.Inject(t.Context(), c)
 	if err != nil {
@@ -222,13 +222,13 @@ func TestPowerLoss(t *testing.T) {
 		t.Errorf("got %v and %d processes, want none", err, len(c.running))
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded {
-		t.Errorf("got %+v, want it under the leader's name, effective after the order", injection)
+		t.Errorf("got %+v, want the leader's ID, effective after the command", injection)
 	}
 	if err := c.Restart(t.Context(), 3); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.Check(t.Context(), c); err == nil || !strings.Contains(err.Error(), "node 3 is still running") {
-		t.Errorf("got %v although one node runs", err)
+		t.Errorf("got %v although one node is running", err)
 	}
 	if _, _, err := c.Kill(t.Context(), 3); err != nil {
 		t.Fatal(err)
@@ -254,10 +254,10 @@ func TestLeaderDisk(t *testing.T) {
 			t.Fatal(err)
 		}
 		if want := map[uint64]DiskFault{2: {Delay: kind.want}}; !maps.Equal(c.broken, want) || injection.Node != 2 {
-			t.Errorf("%s: got %v, %+v, want %v, under the leader's name", kind.name, c.broken, injection, want)
+			t.Errorf("%s: got %v, %+v, want %v on the leader", kind.name, c.broken, injection, want)
 		}
 		if err := f.Check(t.Context(), c); err != nil {
-			t.Errorf("%s: %v although syncs met it", kind.name, err)
+			t.Errorf("%s: %v although syncs hit the fault", kind.name, err)
 		}
 		if err := f.Heal(t.Context(), c); err != nil || len(c.broken) != 0 {
 			t.Errorf("%s: got %v and %v, want no broken disk", kind.name, err, c.broken)
@@ -265,7 +265,7 @@ func TestLeaderDisk(t *testing.T) {
 	}
 }
 
-// A fault that nothing met is no fault: Check must be able to fail.
+// Check must fail if the fault affected no operation.
 func TestDiskFaultThatNoSyncMetIsNotTaken(t *testing.T) {
 	c := startSleepers(t, 1)
 	c.leader, c.idle = 1, true
@@ -287,24 +287,24 @@ func TestEveryKindExistsAndIsDescribed(t *testing.T) {
 		}
 	}
 	if _, err := New(LeaderDiskSlow, Options{Delay: -1}); err == nil {
-		t.Error("a delay below 0 was taken")
+		t.Error("New accepted a negative delay")
 	}
 	if _, err := New("meteor", Options{}); err == nil || slices.Contains(Kinds(), "meteor") {
-		t.Error("a kind that does not exist was made")
+		t.Error("New accepted an unknown kind")
 	}
 }
 
-// Healing without an injection, as after one that failed, does nothing; one that cannot end is an error.
+// Heal does nothing if there was no injection, as after a failed one. A Heal that hangs returns the context's error.
 func TestHealingASlowFollowerIsBounded(t *testing.T) {
 	f := &followerSlow{}
 	if err := f.Heal(t.Context(), nil); err != nil {
 		t.Errorf("nothing to heal: %v", err)
 	}
-	f.stop, f.ended = make(chan struct{}), make(chan error) // its turns hang
+	f.stop, f.ended = make(chan struct{}), make(chan error) // its pause loop hangs
 	ctx, cancel := context.WithCancelCause(t.Context())
 	hung := errors.New("hung")
 	cancel(hung)
 	if err := f.Heal(ctx, nil); !errors.Is(err, hung) {
-		t.Errorf("got %v, want that it did not end", err)
+		t.Errorf("got %v, want the context's cause", err)
 	}
 }

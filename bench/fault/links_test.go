@@ -39,10 +39,10 @@ func TestLinkFaults(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !reflect.DeepEqual(s.cuts, c.want) || injection.Node != 2 || injection.Effective < injection.Commanded {
-			t.Errorf("%s of %d: got %+v, %+v, want %+v, under the leader's name", c.kind, c.nodes, s.cuts, injection, c.want)
+			t.Errorf("%s of %d: got %+v, %+v, want %+v on the leader", c.kind, c.nodes, s.cuts, injection, c.want)
 		}
 		if err := f.Check(t.Context(), s); err != nil {
-			t.Errorf("%s: %v although messages met it", c.kind, err)
+			t.Errorf("%s: %v although messages hit the fault", c.kind, err)
 		}
 		if err := f.Heal(t.Context(), s); err != nil || len(s.cuts) != 0 {
 			t.Errorf("%s: got %v and %v, want no cut", c.kind, err, s.cuts)
@@ -50,7 +50,7 @@ func TestLinkFaults(t *testing.T) {
 	}
 }
 
-// A cut that nothing met is no fault, and one that was made in part is healed.
+// Check fails if a cut affected no message, and a partially injected cut is healed.
 func TestLinkFaultsThatDoNotTake(t *testing.T) {
 	s := startSleepers(t, 3)
 	s.idle = true

@@ -20,7 +20,7 @@ func (s *sleepers) signal(node uint64, sig syscall.Signal) error {
 	return cmd.Process.Signal(sig)
 }
 
-// Pause waits for the system to say that the child has stopped.
+// Pause sends SIGSTOP and waits until the child has stopped.
 func (s *sleepers) Pause(_ context.Context, node uint64) (commanded, stopped time.Duration, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -52,13 +52,13 @@ func (s *sleepers) Paused(node uint64) (bool, error) {
 	return s.paused[node] > s.resumed[node], nil
 }
 
-// Stop ends the process by SIGTERM.
+// Stop terminates the process with SIGTERM.
 func (s *sleepers) Stop(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
 	commanded = s.Now()
 	if err := s.signal(node, syscall.SIGTERM); err != nil {
 		return 0, 0, err
 	}
-	_ = s.running[node].Wait() // it says that the process was ended by a signal
+	_ = s.running[node].Wait() // reports that the process was terminated by a signal
 	delete(s.running, node)
 	s.order = append(s.order, node)
 	return commanded, s.Now(), nil
@@ -81,7 +81,7 @@ func (s *sleepers) AwaitCaughtUp(context.Context) error {
 	return nil
 }
 
-// injected is a fault that was prepared and injected.
+// injected prepares and injects a fault.
 func (s *sleepers) injected(kind string, o Options) (Fault, Injection) {
 	s.t.Helper()
 	f := s.make(kind, o)
@@ -99,17 +99,17 @@ func TestLeaderPause(t *testing.T) {
 		t.Error(err)
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded || !c.Running(2) {
-		t.Errorf("got %+v, want node 2 standing still after the order", injection)
+		t.Errorf("got %+v, want node 2 paused after the command", injection)
 	}
 	if err := f.Heal(t.Context(), c); err != nil || c.resumed[2] != 1 {
-		t.Errorf("got %v, resumed %v, want node 2 going on", err, c.resumed)
+		t.Errorf("got %v, resumed %v, want node 2 resumed", err, c.resumed)
 	}
 	if err := f.Check(t.Context(), c); err == nil {
-		t.Error("Check passed although the node goes on")
+		t.Error("Check passed although the node was resumed")
 	}
 }
 
-// Somebody else let the process go on: the fault was shorter than it says.
+// If the process was resumed externally, the fault was shorter than reported.
 func TestPauseThatDidNotLastIsAnError(t *testing.T) {
 	c := startSleepers(t, 3)
 	f, _ := c.injected(LeaderPause, Options{})
@@ -126,7 +126,7 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 	f, injection := c.injected(LeaderShutdown, Options{})
 	if injection.Node != 2 || injection.Effective != injection.Commanded || len(injection.Steps) != 2 ||
 		injection.Steps[1].At <= injection.Commanded {
-		t.Errorf("got %+v, want it in effect with the order, and a later end", injection)
+		t.Errorf("got %+v, want it effective at the command, and a later exit", injection)
 	}
 	if err := f.Check(t.Context(), c); err != nil || c.Running(2) {
 		t.Errorf("got %v, want node 2 gone", err)
@@ -135,20 +135,20 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 		t.Errorf("got %v, want node 2 back", err)
 	}
 	if err := f.Check(t.Context(), c); err == nil {
-		t.Error("Check passed although the node runs")
+		t.Error("Check passed although the node is running")
 	}
 	f, injection = c.injected(LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err != nil || c.leader != 3 || injection.Node != 2 || len(c.running) != 3 {
-		t.Errorf("got %v, leader %d, %+v; want node 2 to hand over to node 3", err, c.leader, injection)
+		t.Errorf("got %v, leader %d, %+v; want a transfer from node 2 to node 3", err, c.leader, injection)
 	}
 	c.idle = true
 	f, _ = c.injected(LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
-		t.Error("Check passed although the leader leads on")
+		t.Error("Check passed although the leader did not change")
 	}
 }
 
-// Over the seeds each follower is hit, and never the leader.
+// Across the seeds, the fault kills each follower and never the leader.
 func TestFollowerKill(t *testing.T) {
 	c := startSleepers(t, 3)
 	hit := map[uint64]bool{}
@@ -162,7 +162,7 @@ func TestFollowerKill(t *testing.T) {
 			t.Fatalf("got %v, want node %d back", err, injection.Node)
 		}
 		if err := f.Check(t.Context(), c); err == nil {
-			t.Fatal("Check passed although the node runs")
+			t.Fatal("Check passed although the node is running")
 		}
 	}
 	if !maps.Equal(hit, map[uint64]bool{1: true, 3: true}) {
@@ -185,7 +185,7 @@ func TestFollowerSlow(t *testing.T) {
 	}
 }
 
-// A process that cannot be stopped again is not slow.
+// The fault fails if the process has exited and cannot be paused again.
 func TestFollowerSlowThatEndedIsAnError(t *testing.T) {
 	c := startSleepers(t, 3)
 	f, injection := c.injected(FollowerSlow, Options{})
@@ -201,7 +201,7 @@ func TestFollowerSlowThatEndedIsAnError(t *testing.T) {
 		t.Error("Check passed although the process is gone")
 	}
 	if err := f.Heal(t.Context(), c); err == nil || !strings.Contains(err.Error(), "slow down node") {
-		t.Errorf("got %v from Heal, want what failed", err)
+		t.Errorf("got %v from Heal, want an error that names the operation", err)
 	}
 }
 
@@ -224,12 +224,12 @@ func TestRollingRestart(t *testing.T) {
 	}
 	for node, old := range before {
 		if c.running[node] == nil || c.running[node] == old {
-			t.Errorf("node %d has the process of before", node)
+			t.Errorf("node %d was not restarted", node)
 		}
 	}
 }
 
-// The mix is the seed's, all of it is done and undone, and the note says what it was.
+// The seed determines the mix. Every fault in it is injected and healed, and the note lists them.
 func TestChaos(t *testing.T) {
 	kinds := map[string]bool{}
 	for seed := range uint64(40) {
@@ -269,7 +269,7 @@ func TestChaos(t *testing.T) {
 	}
 }
 
-// A fault of the mix that nothing met fails the trial, and is healed.
+// A fault of the mix that has no effect fails the trial, and is healed.
 func TestChaosWithAFaultThatDidNotTakeEffect(t *testing.T) {
 	c := startSleepers(t, 3)
 	f := newChaos(Options{})
@@ -279,7 +279,7 @@ func TestChaosWithAFaultThatDidNotTakeEffect(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := f.Inject(t.Context(), c); err == nil || !strings.Contains(err.Error(), LeaderTransfer) {
-		t.Errorf("got %v, want which fault of the mix it was", err)
+		t.Errorf("got %v, want an error that names the failed fault", err)
 	}
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed")

@@ -22,7 +22,7 @@ func start(t *testing.T, nodes int) (*floor.Log, string) {
 	return l, dir
 }
 
-// What was acknowledged is in the files of a majority, whole, while the log is under way.
+// An acknowledged command is in the files of a majority before the log is closed.
 func TestAcknowledgedIsOnAMajority(t *testing.T) {
 	for _, nodes := range []int{1, 2, 3, 4, 5} {
 		l, dir := start(t, nodes)
@@ -52,7 +52,7 @@ func TestAcknowledgedIsOnAMajority(t *testing.T) {
 	}
 }
 
-// Many propose more than the files hold, and each is answered; then the log ends, with an answer for everybody.
+// Concurrent proposers write more than the files' capacity, and each gets a reply. Close fails all pending proposals.
 func TestManyProposeUntilItIsClosed(t *testing.T) {
 	l, _ := start(t, 3)
 	data := make([]byte, 1000)
@@ -92,12 +92,12 @@ func TestManyProposeUntilItIsClosed(t *testing.T) {
 				t.Errorf("%v, want %v", err, floor.ErrClosed)
 			}
 		case <-time.After(time.Minute):
-			t.Fatal("a proposal is left without an answer")
+			t.Fatal("a proposal is still blocked after Close")
 		}
 	}
 }
 
-// Who gives up leaves commands behind that are acknowledged when the log has ended.
+// Canceled proposers leave commands in flight, which may be acknowledged after the log is closed.
 func TestCloseWhileCommandsAreUnderWay(t *testing.T) {
 	for range 20 {
 		l, _ := start(t, 3)

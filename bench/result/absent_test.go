@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A value whose sample is too small is null in summary.json, and there: a reader need not know which fields may lack.
+// A quantile whose sample is too small is present and null in summary.json, so readers need no list of optional fields.
 func TestQuantilesOfASmallSampleAreNull(t *testing.T) {
 	text, err := json.Marshal(Quantiles{N: 3})
 	if err != nil {
@@ -18,7 +18,7 @@ func TestQuantilesOfASmallSampleAreNull(t *testing.T) {
 	}
 }
 
-// What was not observed is no number for benchstat to average.
+// Unobserved values are omitted, so that benchstat does not average them.
 func TestBenchfmtLeavesOutWhatWasNotObserved(t *testing.T) {
 	var b strings.Builder
 	trials := []Trial{

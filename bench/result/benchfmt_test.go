@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// Where nodes had hosts of their own, the processors are theirs.
+// If the nodes ran on their own hosts, the cpu line describes those hosts.
 func TestBenchfmtOfSeveralHosts(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "hosts")
 	if err := resulttest.Write(dir, resulttest.Options{Hosts: []string{"vm1", "vm2"}}); err != nil {
@@ -30,8 +30,8 @@ func TestBenchfmtOfSeveralHosts(t *testing.T) {
 	}
 }
 
-// columns reads benchmark text as benchstat does and returns the size of each sample: by the value of an axis, and by
-// the benchmark with what else is in its name, and the unit.
+// columns parses benchmark text as benchstat does. It returns the size of each sample, keyed by the value of the axis
+// and then by the remaining benchmark name and the unit.
 func columns(t *testing.T, dir, axis string) map[string]map[string]int {
 	t.Helper()
 	file, err := os.Open(filepath.Join(dir, result.BenchfmtFile))
@@ -56,7 +56,7 @@ func columns(t *testing.T, dir, axis string) map[string]map[string]int {
 	for reader.Scan() {
 		switch record := reader.Result().(type) {
 		case *benchfmt.SyntaxError:
-			t.Errorf("benchstat does not read this: %v", record)
+			t.Errorf("benchstat cannot parse this: %v", record)
 		case *benchfmt.Result:
 			tables[table.Project(record)] = true
 			name := col.Project(record).StringValues()
@@ -66,7 +66,7 @@ func columns(t *testing.T, dir, axis string) map[string]map[string]int {
 			for _, key := range row.ProjectValues(record) {
 				found[name][key.StringValues()]++
 				if u := key.Get(unit); reader.Units().GetBetter(u) == 0 {
-					t.Errorf("nobody says whether more %s are better", u)
+					t.Errorf("the unit %s has no better=higher or better=lower metadata", u)
 				}
 			}
 		}
@@ -80,7 +80,7 @@ func columns(t *testing.T, dir, axis string) map[string]map[string]int {
 	return found
 }
 
-// closedResult is a result of closed loops whose arms have names that a benchmark's name cannot have as they are.
+// closedResult writes a closed-loop result whose arm names need escaping in benchmark names.
 func closedResult(dir string) error {
 	w, err := result.Create(dir)
 	if err != nil {
@@ -102,8 +102,7 @@ func closedResult(dir string) error {
 		w.WriteSummary(result.Summary{Verdict: result.VerdictOK, Arms: arms}), w.Close())
 }
 
-// benchstat reads all kinds of results without a complaint, knows all units, has the runs as its sample, and tells the
-// values of an axis apart.
+// benchstat parses every kind of result and knows all units. Each run is one sample, and each axis value is one column.
 func TestBenchstatReadsBenchmarkText(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -148,7 +147,7 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 	}
 }
 
-// Two results of one scenario are one table, so that benchstat compares them: all that differs is in no configuration.
+// Two results of one scenario have identical configuration lines, so that benchstat compares them in one table.
 func TestBenchstatComparesTwoSeeds(t *testing.T) {
 	config := func(seed uint64) (lines string) {
 		dir := filepath.Join(t.TempDir(), "result")

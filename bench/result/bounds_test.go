@@ -22,7 +22,7 @@ func TestFilesBeyondTheirBoundAreNotRead(t *testing.T) {
 		}
 		size := int64(9 << 20)
 		if name == result.TimelineFile {
-			size = 600 << 20 // of a file with a hole, which takes no room
+			size = 600 << 20 // a sparse file, which uses no disk space
 		}
 		if err := os.Truncate(filepath.Join(dir, name), size); err != nil {
 			t.Fatal(err)
@@ -33,7 +33,7 @@ func TestFilesBeyondTheirBoundAreNotRead(t *testing.T) {
 	}
 }
 
-// A compressed table of some kilobytes can hold a row without an end.
+// A few kilobytes of compressed data can expand to a huge, unterminated row.
 func TestEndlessRowIsNotRead(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1}); err != nil {
@@ -56,7 +56,7 @@ func TestEndlessRowIsNotRead(t *testing.T) {
 	}
 	for _, err := range r.Ops() {
 		if err == nil || !strings.Contains(err.Error(), "a row is longer than the maximum of 64 KiB") {
-			t.Fatalf("got %v, want the bound of a row", err)
+			t.Fatalf("got %v, want the row length error", err)
 		}
 		return
 	}

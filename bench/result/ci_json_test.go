@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// The files have the form that actions read: a list of name, unit and value, every name once, and no figure of a result
-// that does not hold.
+// The files have the format that CI actions read: a list of name, unit and value, with unique names. An invalid result
+// contributes no measurements.
 func TestCIEntries(t *testing.T) {
 	f := func(v float64) *float64 { return &v }
 	arm := Arm{
@@ -56,7 +56,7 @@ func TestCIEntries(t *testing.T) {
 				t.Errorf("%s: got %v, want %v", name, e, want[label])
 			}
 		}
-		// Of one that does not hold there is that alone: worse than before, and why.
+		// An invalid result has only the validity entry, with a worse value and the reason.
 		bad := map[string]float64{SmallerIsBetterFile: 1, BiggerIsBetterFile: 0}[name]
 		const why = "invalid: transport=tcp: run 2: the generator was late"
 		if got := read(VerdictInvalid, name); len(got) != 1 || got[0]["value"] != bad || got[0]["extra"] != why {

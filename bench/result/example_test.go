@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// The response times of a stored result: what raftmark bench has written to a folder.
+// This example prints the response times from a result directory that raftmark bench wrote.
 func ExampleOpen() {
 	stored, err := result.Open("testdata/standard")
 	if err != nil {

@@ -19,7 +19,7 @@ func TestExchangeIsReadBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const cells = 3 + 3 + 2 // streams, echoes one at a time and 64 in flight without the largest
+	const cells = 3 + 3 + 2 // streams, echoes with 1 in flight, and echoes with 64 in flight except the largest size
 	if want := 3 * 6 * cells; len(r.Exchange) != want {
 		t.Errorf("got %d rows, want %d", len(r.Exchange), want)
 	}
@@ -30,9 +30,9 @@ func TestExchangeIsReadBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// A line for each run, so that benchstat has the runs as its sample.
+	// One line per run, so that benchstat uses the runs as its sample.
 	if got := strings.Count(string(text), "BenchmarkEcho/transport=quic/size=64/inflight=1-2 "); got != 6 {
-		t.Errorf("got %d lines of one echo, want one a run:\n%s", got, text)
+		t.Errorf("got %d lines of one echo, want one per run:\n%s", got, text)
 	}
 	table, err := os.ReadFile(filepath.Join(dir, result.SummaryCSVFile))
 	if err != nil {
@@ -57,10 +57,10 @@ func TestExchangeOfAnUnknownArmIsRefused(t *testing.T) {
 	if err := os.WriteFile(path, []byte(changed), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Remove(filepath.Join(dir, result.ChecksumsFile)); err != nil { // it would be noticed first
+	if err := os.Remove(filepath.Join(dir, result.ChecksumsFile)); err != nil { // the checksum would fail first
 		t.Fatal(err)
 	}
 	if _, err := result.Open(dir); err == nil || !strings.Contains(err.Error(), "transport=udp") {
-		t.Errorf("got %v, want that the arm is not known", err)
+		t.Errorf("got %v, want an unknown-arm error", err)
 	}
 }

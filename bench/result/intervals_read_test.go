@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// writeIntervals makes a result with two lines of intervals.hlog for an arm whose name a tag cannot have as it is.
+// writeIntervals writes a result with two lines of intervals.hlog. The summary's arm name needs escaping in a tag.
 func writeIntervals(t *testing.T, arm string) string {
 	t.Helper()
 	w := newWriter(t)
@@ -61,7 +61,7 @@ func TestIntervalsOfAResult(t *testing.T) {
 		t.Errorf("got %v, %v, want 5 and 6", counts, err)
 	}
 	if _, err := readIntervals(t, writeIntervals(t, "other")); err == nil || !strings.Contains(err.Error(), "no arm") {
-		t.Errorf("a foreign arm: got %v", err)
+		t.Errorf("an unknown arm: got %v", err)
 	}
 }
 
@@ -77,6 +77,6 @@ func TestDamagedIntervalsAreAnError(t *testing.T) {
 		t.Fatal(err)
 	}
 	if counts, err := readIntervals(t, dir); err == nil {
-		t.Errorf("a cut file was read as %v", counts)
+		t.Errorf("a truncated file was read as %v", counts)
 	}
 }

@@ -25,7 +25,7 @@ func newWriter(t *testing.T) *result.Writer {
 	return w
 }
 
-// What other programs read: the log goes through the library's own reader.
+// Other programs must be able to read the log, so the test uses the HdrHistogram library's reader.
 func TestIntervalsAreReadBack(t *testing.T) {
 	w := newWriter(t)
 	intervals, err := w.NewIntervalsWriter()
@@ -35,7 +35,7 @@ func TestIntervalsAreReadBack(t *testing.T) {
 	h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
 	for at := range 4 {
 		h.Reset()
-		if at != 2 { // an interval in which nothing was due is a line too
+		if at != 2 { // an empty interval also gets a line
 			if err := h.RecordValues(int64(3*time.Millisecond), int64(10*(at+1))); err != nil {
 				t.Fatal(err)
 			}
@@ -80,7 +80,7 @@ func TestNoIntervalsAreNoFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if entries, err := os.ReadDir(w.Dir()); err != nil || len(entries) > 0 {
-		t.Errorf("%v, %v: want an empty folder", entries, err)
+		t.Errorf("%v, %v: want an empty directory", entries, err)
 	}
 }
 
@@ -114,7 +114,7 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 		}
 		m := row.FindStringSubmatch(line)
 		if m == nil || len(footer) > 0 {
-			t.Fatalf("%q is no line of the format", line)
+			t.Fatalf("%q does not match the format", line)
 		}
 		var r percentileRow
 		r.value, _ = strconv.ParseFloat(m[1], 64)
@@ -126,11 +126,11 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 	return rows, footer
 }
 
-// What is written is what was recorded, in the published format, down to the far tail.
+// The percentile file matches the recorded values in the standard format, including the far tail.
 func TestPercentilesAreThoseOfTheHistogram(t *testing.T) {
 	w := newWriter(t)
 	h := hdrhistogram.New(1, 600e6, 3)
-	const halves = 24 // of what is left, each is as long as one millisecond more
+	const halves = 24 // each further millisecond has half of the remaining values
 	const n = 1<<halves - 1
 	for k := range int64(halves) {
 		if err := h.RecordValues(1000*(k+1), 1<<(halves-1-k)); err != nil {
@@ -155,7 +155,7 @@ func TestPercentilesAreThoseOfTheHistogram(t *testing.T) {
 			t.Errorf("row %d: %+v: want %d values up to this one", i, r, want)
 		}
 		if !last && math.Abs(r.beyond*(1-r.percentile)-1) > .01 {
-			t.Errorf("row %d: %+v: the columns do not fit together", i, r)
+			t.Errorf("row %d: %+v: the columns are inconsistent", i, r)
 		}
 		before = r
 	}

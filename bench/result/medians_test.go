@@ -2,8 +2,8 @@ package result
 
 import "testing"
 
-// A result in which the lower one of two values was written as their median is read with the one between them; what is
-// no such median stays as it was stored.
+// Earlier results stored the lower of the two middle values as the median. Reading replaces it with their mean, and
+// leaves other stored values unchanged.
 func TestStoredMediansAreCorrected(t *testing.T) {
 	q := func(n int, p50 float64) Quantiles { return Quantiles{N: n, P50: &p50} }
 	r := &Result{}
@@ -22,11 +22,11 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 			*f.LeaderlessMs.P50)
 	}
 	if got := *r.Summary.Arms[0].Exchange.Cells[0].P50Us.Median; got != 350 {
-		t.Errorf("of runs: got %v, want 350", got)
+		t.Errorf("median over runs: got %v, want 350", got)
 	}
 }
 
-// The other medians over runs are corrected, too: of heartbeats, of connecting, and of a search for the knee.
+// The other medians over runs are also corrected: heartbeats, connections and the saturation search.
 func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 	r, stored := &Result{}, func() Median { low := 2.0; return Median{N: 4, Median: &low} }
 	for run, v := range []float64{4, 1, 8, 2} {
@@ -35,7 +35,7 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 			ExchangeRow{Arm: "a", Mode: ModeConnect, Beside: ConnectFresh, CPUUs: v, SocketBytes: v})
 		r.Saturation = append(r.Saturation,
 			SaturationRow{Arm: "a", Phase: SaturationSearch, RatePerS: 500, AchievedPerS: v, P50Us: v, P99Us: v},
-			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: 99}, // tried again
+			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: 99}, // an attempt that was repeated
 			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: v, P999Us: -1})
 	}
 	x := &Exchange{
@@ -52,8 +52,8 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 	r.correctMedians()
 	beat, connect, point := x.Heartbeats[0], x.Connections[0], s.Points[0]
 	for name, got := range map[string]float64{
-		"heartbeat": *beat.P99Us.Median, "beside it": *beat.BesideBytesPerS.Median, "connecting": *connect.CPUUs.Median,
-		"its bytes": *connect.SocketBytes.Median, "achieved": point.AchievedPerS, "p50": point.P50Us, "p99": point.P99Us,
+		"heartbeat": *beat.P99Us.Median, "background": *beat.BesideBytesPerS.Median, "connecting": *connect.CPUUs.Median,
+		"socket bytes": *connect.SocketBytes.Median, "achieved": point.AchievedPerS, "p50": point.P50Us, "p99": point.P99Us,
 		"p99 with its interval": *point.P99OverUs.Median, "share of the knee": *s.Shares[0].P99Us.Median,
 	} {
 		if got != 3 {
@@ -61,16 +61,16 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 		}
 	}
 	if beat.SnapshotUs.Median != nil || s.Shares[0].P999Us.Median != nil {
-		t.Error("what was not counted has a median")
+		t.Error("an uncounted metric has a median")
 	}
 }
 
-// Of a closed loop each run was kept, and the slower one of two was shown.
+// Earlier closed-loop results stored every run, but reported the slower of two as the median.
 func TestStoredMediansOfClosedLoopsAreCorrected(t *testing.T) {
 	r, slow, fast := &Result{}, ClosedPoint{PerS: 100, N: 10, P50Us: 8}, ClosedPoint{PerS: 300, N: 30, P50Us: 2}
 	r.Summary.Arms = []Arm{{Name: "a", Closed: []ClosedPoint{slow}, ClosedRuns: [][]ClosedPoint{{fast}, {slow}}}}
 	r.correctMedians()
 	if got := r.Summary.Arms[0].Closed[0]; got != (ClosedPoint{PerS: 200, N: 20, P50Us: 5}) {
-		t.Errorf("got %+v, want what is between the two runs", got)
+		t.Errorf("got %+v, want the mean of the two runs", got)
 	}
 }

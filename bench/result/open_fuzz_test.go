@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// FuzzOpen puts arbitrary bytes in the place of one file of a result directory: no panic, whatever it says.
+// FuzzOpen replaces one file of a result directory with arbitrary bytes, and checks that Open does not panic.
 func FuzzOpen(f *testing.F) {
 	dir := filepath.Join(f.TempDir(), "fixture")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1}); err != nil {
@@ -23,7 +23,7 @@ func FuzzOpen(f *testing.F) {
 	for i, name := range names {
 		data, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
-			continue // this fixture has none
+			continue // the fixture lacks this file
 		}
 		originals[i] = data
 		f.Add(uint8(i), data[:min(len(data), 4<<10)])
@@ -31,7 +31,7 @@ func FuzzOpen(f *testing.F) {
 	f.Add(uint8(0), []byte("{}"))
 	f.Add(uint8(1), []byte(`{"schema":"raftmark.summary/1","arms":[{"name":"a"},{"name":"a"}]}`))
 	f.Add(uint8(6), []byte("{\"arm\":\"x\"}\n"))
-	// What is read after the checksums were compared is only reached without them.
+	// Remove the checksums, or Open would fail before it reaches the parsers.
 	if err := os.Remove(filepath.Join(dir, result.ChecksumsFile)); err != nil && !os.IsNotExist(err) {
 		f.Fatal(err)
 	}

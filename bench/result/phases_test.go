@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// A phase is left out when the clocks of its two ends may be farther apart than it is long.
+// A phase is omitted if it is shorter than the possible offset between the clocks at its two ends.
 func TestPhasesWithinTheClocksBound(t *testing.T) {
 	trial := result.Trial{
 		Kind: result.KindLeaderKill, InjectUs: 1000, DetectUs: 201_000, ElectUs: 201_500, CommitUs: 201_600,
@@ -24,7 +24,7 @@ func TestPhasesWithinTheClocksBound(t *testing.T) {
 		left  []string
 	}{
 		{0, nil},
-		{250, nil}, // elect is of two instants, and just as long as both bounds
+		{250, nil}, // elect spans two node clocks, and equals the sum of their bounds
 		{251, []string{"elect"}},
 		{300, []string{"elect"}},
 		{301, []string{"elect", "client"}},
@@ -43,7 +43,7 @@ func TestPhasesWithinTheClocksBound(t *testing.T) {
 	}
 }
 
-// Results from before there were several hosts have no bound, and their phases.
+// Results that predate multi-host support have no clock bound, and keep all their phases.
 func TestTrialsWithoutAClockBound(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "old")
 	if err := resulttest.Write(dir, resulttest.Options{}); err != nil {

@@ -9,8 +9,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
-// TestNothingPrintsAsAnAddress looks at all types that a result is made of: one with a pointer in it says itself how it
-// is printed.
+// Every type in a result that has a pointer field needs a String method, or fmt would print an address.
 func TestNothingPrintsAsAnAddress(t *testing.T) {
 	seen := map[reflect.Type]bool{reflect.TypeFor[hdrhistogram.PackedHistogram](): true}
 	var look func(reflect.Type)
@@ -37,7 +36,7 @@ func TestNothingPrintsAsAnAddress(t *testing.T) {
 		look(of)
 	}
 	if len(seen) < 40 {
-		t.Errorf("looked at %d types, want those of a result", len(seen))
+		t.Errorf("visited %d types, want at least 40", len(seen))
 	}
 }
 

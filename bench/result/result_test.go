@@ -196,7 +196,7 @@ func TestOpenAcceptsALaterMinorAndFurtherFields(t *testing.T) {
 	}
 }
 
-// Results from before the CSV files had a version are read.
+// Results that predate csv_version are still readable.
 func TestOpenAcceptsNoVersionOfCSVFiles(t *testing.T) {
 	dir := fixture(t)
 	remove(result.ChecksumsFile)(t, dir)

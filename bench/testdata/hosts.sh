@@ -1,12 +1,12 @@
-# Runs a command on a network of its own, with three hosts, h1 to h3, that have an sshd each:
+# Runs a command in a private network with three hosts, h1 to h3, that each run an sshd:
 #
-#	unshare --mount --net --pid --fork --kill-child --mount-proc sh -eu hosts.sh FOLDER COMMAND...
+#	unshare --mount --net --pid --fork --kill-child --mount-proc sh -eu hosts.sh DIR COMMAND...
 #
-# All of it ends with the command. The ssh configuration is FOLDER/ssh_config; agents keep their files in FOLDER/cache.
-# An sshd may not listen yet when the command begins: ssh tries again.
+# Everything exits with the command. The ssh configuration is DIR/ssh_config, and agents keep their files in DIR/cache.
+# An sshd may not be listening yet when the command starts, so ssh retries.
 dir=$1
 shift
-mount -t tmpfs tmpfs /run # for the names of network namespaces, and what sshd wants there
+mount -t tmpfs tmpfs /run # for named network namespaces and sshd's runtime directory
 mkdir /run/sshd
 ssh-keygen -q -t ed25519 -N '' -f "$dir/key"
 cat >"$dir/sshd_config" <<END

@@ -1,13 +1,13 @@
-# Three pods, a, b and c, of which the one that is deleted is made again, with another address and the files of before:
+# Simulates three pods, a, b and c. A deleted pod is recreated with a new address and its previous files.
 #
-#	unshare --mount --net --pid --fork --kill-child --mount-proc sh -eu pods.sh FOLDER PROGRAM run COMMAND...
+#	unshare --mount --net --pid --fork --kill-child --mount-proc sh -eu pods.sh DIR PROGRAM run COMMAND...
 #
-# runs a command on their network, and all of it ends with the command. There, what stands before run is a kubectl.
+# runs a command in their network. Everything exits with the command. Inside, "pods.sh DIR PROGRAM" acts as kubectl.
 dir=$1 program=$2 verb=$3
 shift 3
 for word; do case $word in pod/*) name=${word#pod/} ;; esac; done
 
-# start starts a pod: a first process that waits, and a name for the address.
+# start starts a pod: an idle init process, and a host name for its address.
 start() {
   echo "$1" >>"$dir/made"
   ip=10.0.0.$(($(wc -l <"$dir/made") + 10))
@@ -28,7 +28,7 @@ start() {
 
 case $verb in
   run)
-    mount -t tmpfs tmpfs /run # for the names of network namespaces
+    mount -t tmpfs tmpfs /run # for named network namespaces
     echo "127.0.0.1 localhost" >"$dir/hosts"
     mount --bind "$dir/hosts" /etc/hosts
     ip link set lo up
@@ -50,7 +50,7 @@ case $verb in
     kill -TERM "$first"
     {
       while [ -e "/proc/$first/ns/net" ]; do sleep 0.01; done
-      ip link del dev "$name" # the namespace takes its own time to go
+      ip link del dev "$name" # the kernel removes the namespace asynchronously
       ip netns del "$name"
       start "$name"
     } </dev/null >>"$dir/$name.log" 2>&1 &

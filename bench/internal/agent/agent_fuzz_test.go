@@ -60,7 +60,7 @@ func FuzzReceive(f *testing.F) {
 		wantErr := json.Unmarshal([]byte(line), &want)
 		if !whole || len(line) > lineMax {
 			if err == nil {
-				t.Errorf("got %+v of a line that is not whole or too long", got)
+				t.Errorf("got %+v from an incomplete or overlong line", got)
 			}
 			return
 		}
@@ -68,7 +68,7 @@ func FuzzReceive(f *testing.F) {
 			t.Errorf("%q: got %+v, %v, want %+v, %v", line, got, err, want, wantErr)
 		}
 		if next, _ := s.in.ReadString(0); next != strings.SplitAfter(rest, "\x00")[0] {
-			t.Errorf("got %q behind the line, want %q", next, rest)
+			t.Errorf("got %q after the line, want %q", next, rest)
 		}
 	})
 }

@@ -22,8 +22,8 @@ import (
 	"github.com/raftmark/raftmark/internal/interrupt"
 )
 
-// What the binary of these tests is when it is started with an argument: an agent, a process that ends with its parent,
-// or one that does not.
+// The first argument selects the role of the test binary: an agent, a process that exits with its parent, or one that
+// does not.
 const (
 	beAgent = "agent"
 	beNode  = "node"
@@ -55,7 +55,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// local starts an agent of this binary, with a folder of its own.
+// local starts this binary as an agent in a temporary directory.
 func local(t *testing.T) *Client {
 	t.Helper()
 	own, err := os.Executable()
@@ -122,18 +122,17 @@ func TestProcessIsStartedStoppedAndKilled(t *testing.T) {
 		t.Errorf("got %+v, want a kill", end)
 	}
 	if end.At.Before(before.Add(-bound)) || end.At.After(time.Now().Add(bound)) {
-		t.Errorf("got an end at %v, want one after %v", end.At, before)
+		t.Errorf("got an exit at %v, want one after %v", end.At, before)
 	}
 	if err := p.Signal(syscall.SIGKILL); !errors.Is(err, os.ErrProcessDone) {
-		t.Errorf("a signal to nobody: got %v", err)
+		t.Errorf("signal to an exited process: got %v", err)
 	}
 	if _, err := c.Start(child.Spec{Args: []string{beNode}, Log: filepath.Join(t.TempDir(), "log")}); err == nil {
-		t.Error("a log outside of the session's folder was taken")
+		t.Error("Start accepted a log outside the session directory")
 	}
 }
 
-// Nothing is left of a session that ends: no process, not even one that does not listen, and no file, unless it is to
-// be kept.
+// Closing a session leaves no process, even one that ignores stdin, and no file unless Keep was called.
 func TestNothingIsLeftOfSession(t *testing.T) {
 	for _, keep := range []bool{false, true} {
 		t.Run(fmt.Sprintf("keep=%v", keep), func(t *testing.T) {
@@ -150,17 +149,17 @@ func TestNothingIsLeftOfSession(t *testing.T) {
 				t.Error("processes are left")
 			}
 			if _, err := os.Stat(c.Hello().Dir); keep != (err == nil) {
-				t.Errorf("the folder: got %v, want it kept: %v", err, keep)
+				t.Errorf("the directory: got %v, want it kept: %v", err, keep)
 			}
 			<-node.Done()
 			if _, err := c.Read(path.Join(c.Hello().Dir, "x")); !errors.Is(err, ErrLost) {
-				t.Errorf("a call later: got %v, want %v", err, ErrLost)
+				t.Errorf("a call after Close: got %v, want %v", err, ErrLost)
 			}
 		})
 	}
 }
 
-// held are pipes that nobody closes, like those of an sshd whose network is gone.
+// held is a pair of pipes that are never closed, like those of an sshd that lost its network.
 type held struct {
 	io.Reader
 	io.Writer
@@ -194,12 +193,12 @@ func TestAgentEndsThoughItsInputDoesNot(t *testing.T) {
 	if err := own.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	<-c.Lost() // all was read
+	<-c.Lost() // all output was read
 	if err := own.Wait(); err != nil {
 		t.Errorf("the agent: %v", err)
 	}
 	if _, err := os.Stat(c.Hello().Dir); !gone(node.Pid()) || !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("got a folder: %v, and a process gone: %v, want neither left", err, gone(node.Pid()))
+		t.Errorf("got directory status %v and process gone: %v, want both gone", err, gone(node.Pid()))
 	}
 }
 
@@ -207,7 +206,7 @@ func TestFilesAreInSessionsFolderOnly(t *testing.T) {
 	t.Parallel()
 	c := local(t)
 	dir, other := c.Hello().Dir, t.TempDir()
-	large := strings.Repeat("x", 1<<20) // more than is under way when the agent refuses it
+	large := strings.Repeat("x", 1<<20) // still being sent when the agent refuses it
 	name := path.Join(dir, "a", "b")
 	if err := c.Write(name, []byte(large)); err != nil {
 		t.Fatal(err)
@@ -238,11 +237,11 @@ func TestFilesAreInSessionsFolderOnly(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := c.Read(name); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("read what was removed: got %v, want %v", err, fs.ErrNotExist)
+		t.Errorf("read a removed file: got %v, want %v", err, fs.ErrNotExist)
 	}
 }
 
-// Both ends read the same clock, so that every error shows.
+// Both ends read the same clock, so any offset is a measurement error.
 func TestClockIsWithinItsBound(t *testing.T) {
 	t.Parallel()
 	c, own := local(t), clock.New()
@@ -295,7 +294,7 @@ func TestTunnelCarriesBothWays(t *testing.T) {
 		_ = there.Close()
 	}
 	if _, err := c.Dial(t.Context(), "tcp", "127.0.0.1:0"); err == nil || !strings.Contains(err.Error(), "host local") {
-		t.Errorf("a port that nobody has: got %v", err)
+		t.Errorf("dial a closed port: got %v", err)
 	}
 }
 
@@ -317,7 +316,7 @@ func TestClaimedPortsEchoUntilTheyAreFree(t *testing.T) {
 	}
 	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
 	for _, network := range []string{"tcp", "udp"} {
-		trips, err := c.RoundTrips(network, address, 300) // more than a byte counts
+		trips, err := c.RoundTrips(network, address, 300) // more than fits in a byte
 		if err != nil || len(trips) != 300 || trips[0] <= 0 {
 			t.Errorf("%s: got %d round trips, %v", network, len(trips), err)
 		}
@@ -334,13 +333,13 @@ func TestClaimedPortsEchoUntilTheyAreFree(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = udp.Close()
-	// An address for documentation, which no machine has.
+	// This address is reserved for documentation, so no host has it.
 	if _, _, err := c.Claim("192.0.2.1", wanted); err == nil || !strings.Contains(err.Error(), "local=10.0.0.5") {
-		t.Errorf("an address of nobody: got %v, want what to do", err)
+		t.Errorf("non-local address: got %v, want an error that suggests a fix", err)
 	}
 }
 
-// An agent answers what it does not understand, and goes on.
+// The agent replies to invalid requests with an error, and keeps serving.
 func TestAgentRefusesOtherRequests(t *testing.T) {
 	t.Parallel()
 	c := local(t)
@@ -358,7 +357,7 @@ func TestAgentRefusesOtherRequests(t *testing.T) {
 		}
 		call, sent := newStream(conn), make(chan struct{})
 		go func() {
-			_, _ = io.WriteString(call, r.text) // the agent does not hear all
+			_, _ = io.WriteString(call, r.text) // the agent may not read all of it
 			close(sent)
 		}()
 		if err := call.replied(nil); err == nil || !strings.Contains(err.Error(), r.want) {

@@ -13,10 +13,10 @@ import (
 	"github.com/raftmark/raftmark/internal/checksum"
 )
 
-// aShell stands in for ssh: it gives what would be run on the host to a shell here, after what the login shell says.
+// aShell returns a fake ssh that runs the remote command in a local shell, after the given login commands.
 func aShell(says string) string { return `sh -c 'shift 4; ` + says + ` exec sh -c "$1"' ssh` }
 
-// small returns a program that does what this binary does, and is quickly brought.
+// small returns a wrapper script for this binary, which is quick to upload.
 func small(t *testing.T) string {
 	t.Helper()
 	own, err := os.Executable()
@@ -30,7 +30,7 @@ func small(t *testing.T) string {
 	return name
 }
 
-// A host that lacks the program is brought it once, whatever its login shell says before.
+// The program is uploaded once to a host that lacks it, whatever the login shell prints first.
 func TestHostIsBroughtTheProgram(t *testing.T) {
 	program := small(t)
 	hash, err := checksum.File(program)
@@ -50,14 +50,14 @@ func TestHostIsBroughtTheProgram(t *testing.T) {
 		all[0].Close()
 		files, err := filepath.Glob(os.Getenv("XDG_CACHE_HOME") + "/raftmark/*")
 		if err != nil || len(files) != 1 || !strings.HasSuffix(files[0], "raftmark-"+hash[:16]) {
-			t.Fatalf("got the files %q, %v, want the program alone", files, err)
+			t.Fatalf("got the files %q, %v, want only the program", files, err)
 		}
 		info, err := os.Stat(files[0])
 		if err != nil {
 			t.Fatal(err)
 		}
 		if brought != nil && !os.SameFile(brought, info) {
-			t.Error("the program was brought twice")
+			t.Error("the program was uploaded twice")
 		}
 		brought = info
 	}
@@ -75,14 +75,14 @@ func TestProgramThatIsCutShortIsNotKept(t *testing.T) {
 	sh.Stdin = strings.NewReader(string(program[0].packed[:len(program[0].packed)/2]))
 	said, err := sh.Output()
 	if err == nil || !strings.Contains(string(said), wanted) {
-		t.Errorf("got %q, %v, want that the program is wanted, and an error", said, err)
+		t.Errorf("got %q, %v, want an upload request and an error", said, err)
 	}
 	if files, err := os.ReadDir(cache + "/raftmark"); err != nil || len(files) > 0 {
 		t.Errorf("got the files %v, %v, want none", files, err)
 	}
 }
 
-// What keeps an agent from answering is said with the host, in the words of whoever knows.
+// If the agent cannot start, the error is one line that names the host and the underlying cause.
 func TestHostWithoutAgentSaysWhy(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, ssh, want string }{
@@ -105,7 +105,7 @@ func TestHostWithoutAgentSaysWhy(t *testing.T) {
 	}
 }
 
-// Who gives up while a host does not answer waits no longer, and hears of it once.
+// Cancellation ends the wait for an unresponsive host, and the error contains the cause only once.
 func TestReachingHostsCanBeGivenUp(t *testing.T) {
 	t.Parallel()
 	ctx, giveUp := context.WithCancelCause(t.Context())
@@ -115,7 +115,7 @@ func TestReachingHostsCanBeGivenUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	go func() {
-		_, _ = os.ReadFile(asked) // until the stand-in has begun
+		_, _ = os.ReadFile(asked) // blocks until the fake ssh has started
 		giveUp(cause)
 	}()
 	_, err := ReachAll(ctx, []Host{{Name: "vm1"}}, Options{Program: small(t), SSH: "echo >" + asked + "; cat #"})

@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/internal/child"
 )
 
-// aPod reaches an agent in a pod that is a folder, and returns that too. The signal ends its processes when it is
-// deleted.
+// aPod connects to an agent in a fake pod, and returns the client and the pod's directory. Deleting the pod sends the
+// given signal to its processes.
 func aPod(t *testing.T, signal string) (*Client, string) {
 	t.Helper()
 	own, err := os.Executable()
@@ -35,10 +35,10 @@ func aPod(t *testing.T, signal string) (*Client, string) {
 	return all[0], filepath.Join(pods, "a")
 }
 
-// A pod that was deleted has another agent, and what the one before had stored.
+// The replacement of a deleted pod has a new agent, and the data that the previous agent stored.
 func TestDeletedPodIsReachedAgain(t *testing.T) {
 	t.Parallel()
-	for _, signal := range []string{"KILL", "TERM"} { // with TERM the agent has the time to tidy up, and must not
+	for _, signal := range []string{"KILL", "TERM"} { // with TERM the agent has time to clean up, but must not
 		t.Run(signal, func(t *testing.T) { testReturn(t, signal) })
 	}
 }
@@ -60,10 +60,10 @@ func testReturn(t *testing.T, signal string) {
 		t.Fatal(err)
 	}
 	if commanded < before || ended < commanded || ended > c.clock.Now() {
-		t.Errorf("ordered at %v and gone at %v, want both after %v", commanded, ended, before)
+		t.Errorf("requested at %v and gone at %v, want both after %v", commanded, ended, before)
 	}
 	<-stone.Done()
-	// A signal ends each process of this pod in its own time. One that ended has no command line, awaited or not.
+	// The pod's processes exit asynchronously. An exited process has no command line, even before it is reaped.
 	if ended, err := await.Until(t.Context(), time.Minute, func() bool {
 		left, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", stone.Pid()))
 		return len(left) == 0
@@ -75,7 +75,7 @@ func testReturn(t *testing.T, signal string) {
 	}
 	h := c.host
 	h.Dir = c.Hello().Dir
-	first, err := startAgent(t.Context(), h, c.options, nil) // a contact that fails leaves what is stored, too
+	first, err := startAgent(t.Context(), h, c.options, nil) // a failed connection attempt must also keep the data
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,16 +92,16 @@ func testReturn(t *testing.T, signal string) {
 	const steal = "warning: CPU steal time was 40.0%"
 	if e := known.Environment; err != nil || e.StealPercent < 39 ||
 		!slices.Equal(known.Notes, []string{steal, "a warning"}) {
-		t.Errorf("busy over all pods: got %v, %q, %v", e.StealPercent, known.Notes, err)
+		t.Errorf("interference across all pods: got %v, %q, %v", e.StealPercent, known.Notes, err)
 	}
 	start(t, next, beNode)
 	next.Close()
 	if _, err := os.Stat(c.Hello().Dir); !os.IsNotExist(err) {
-		t.Errorf("the session's folder is left: %v", err)
+		t.Errorf("the session directory is left: %v", err)
 	}
 }
 
-// Pods that would not come back, or without their data, are found before there is a load.
+// A pod that would not be replaced, or would lose its data, is detected before the load starts.
 func TestPodThatDoesNotReturnIsRefused(t *testing.T) {
 	t.Parallel()
 	c, pod := aPod(t, "KILL")
@@ -122,7 +122,7 @@ func TestPodThatDoesNotReturnIsRefused(t *testing.T) {
 		}
 	}
 	if err := c.ExpectReturn(t.Context()); err == nil {
-		t.Fatal("a pod that does not return was taken")
+		t.Fatal("ExpectReturn accepted a pod that would not be replaced")
 	}
 	c.options.Kubectl = "sh -c echo>&2;false"
 	if _, _, err := c.Delete(t.Context()); err == nil || !strings.Contains(err.Error(), "host pod/a: delete the pod: ") {

@@ -30,7 +30,7 @@ func TestClosedLoopMeasuresWhatItsProposersDo(t *testing.T) {
 	if point.Proposers != 4 || point.PayloadBytes != 64 {
 		t.Errorf("got %+v, want 4 proposers of 64 B", point)
 	}
-	// Four loops of 5 ms: at most 800/s, and not below a quarter of it on a busy machine.
+	// Four loops of 5 ms reach at most 800/s, and at least a quarter of that on a busy host.
 	if point.PerS > 800 || point.PerS < 200 || point.P50Us < 5000 {
 		t.Errorf("got %+v, want up to 800/s and 5 ms or more", point)
 	}
@@ -39,7 +39,7 @@ func TestClosedLoopMeasuresWhatItsProposersDo(t *testing.T) {
 	}
 }
 
-// stallingProposer takes a millisecond, and much longer from an instant on.
+// stallingProposer takes 1 ms per proposal, and 500 ms after a given time.
 type stallingProposer struct{ from time.Time }
 
 func (p stallingProposer) Propose(ctx context.Context, _ []byte) error {
@@ -49,7 +49,7 @@ func (p stallingProposer) Propose(ctx context.Context, _ []byte) error {
 	return await.Pause(ctx, ms)
 }
 
-// A stall that outlasts the window is in the times, and what was under way at the window's edges in the rate.
+// A stall that outlasts the window appears in the latencies. The rate accounts for commands in flight at its edges.
 func TestClosedLoopSeesAStallAtItsEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := stallingProposer{from: time.Now().Add(300*ms - ms/2)} // the last millisecond of the window
@@ -61,19 +61,19 @@ func TestClosedLoopSeesAStallAtItsEnd(t *testing.T) {
 			t.Errorf("got %+v, want a median of 1 ms", point)
 		}
 		if point.PerS != 8000 {
-			t.Errorf("got %v/s, want 8 proposers a millisecond each", point.PerS)
+			t.Errorf("got %v/s, want 8 proposers at 1 ms per command", point.PerS)
 		}
 		stall := stallingProposer{from: time.Now().Add(190 * ms)}
 		if point, _, err = closedPoint(t.Context(), stall, 8, 1, 64, 100*ms, 100*ms, false); err != nil {
 			t.Fatal(err)
 		}
 		if point.P99Us == nil || *point.P99Us < 499_000 {
-			t.Errorf("got %+v, want the stall of 500 ms, which 1 in 91 proposals met, at p99", point)
+			t.Errorf("got %+v, want the stall of 500 ms, which affected 1 in 91 proposals, at p99", point)
 		}
 	})
 }
 
-// electingProposer fails between two instants, as a system does that lost its leader.
+// electingProposer fails during an interval, like a system that has lost its leader.
 type electingProposer struct{ from, to time.Time }
 
 var errElecting = errors.New("no leader")
@@ -85,7 +85,7 @@ func (p electingProposer) Propose(ctx context.Context, _ []byte) error {
 	return await.Pause(ctx, ms)
 }
 
-// An election under load costs throughput, and not the experiment; one that never ends is a point without figures.
+// An election under load reduces throughput but does not fail the experiment. An endless one yields an empty point.
 func TestClosedLoopOutlivesAnElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
@@ -103,7 +103,7 @@ func TestClosedLoopOutlivesAnElection(t *testing.T) {
 		p = electingProposer{from: start, to: start.Add(time.Hour)}
 		point, _, err = closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.Failure != errElecting.Error() || point.PerS != 0 {
-			t.Errorf("got %+v, %v; want no figures, and why", point, err)
+			t.Errorf("got %+v, %v; want no measurements and a reason", point, err)
 		}
 	})
 }
@@ -118,7 +118,7 @@ func TestClosedLoopEndsWithItsContext(t *testing.T) {
 	}
 }
 
-// silentProposer answers until an instant, and never after it.
+// silentProposer replies until a given time, and then blocks.
 type silentProposer struct{ until time.Time }
 
 func (p silentProposer) Propose(ctx context.Context, _ []byte) error {
@@ -129,22 +129,22 @@ func (p silentProposer) Propose(ctx context.Context, _ []byte) error {
 	return ctx.Err()
 }
 
-// A system that stops to answer is a point with a reason, and neither a hang nor the end of the experiment; the
-// commands that it owes count as long as they were waited for.
+// If a system stops replying, the point gets a reason, and the experiment neither hangs nor fails. Unanswered commands
+// count with the time that they were waited for.
 func TestClosedLoopOfASystemThatDoesNotAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		point, _, err := closedPoint(t.Context(), silentProposer{}, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 0 || point.N != 0 || point.P99Us != nil {
-			t.Errorf("got %+v, %v; want a point without figures, and why", point, err)
+			t.Errorf("got %+v, %v; want a point with no measurements and a reason", point, err)
 		}
 		if took := time.Since(start); took != 300*ms+closedDrainMax {
 			t.Errorf("took %v, want the window and %v", took, closedDrainMax)
 		}
-		half := silentProposer{until: time.Now().Add(200 * ms)} // of each 101 commands end in the window
+		half := silentProposer{until: time.Now().Add(200 * ms)} // each proposer ends 101 commands in the window
 		point, _, err = closedPoint(t.Context(), half, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 4040 || point.N != 808 {
-			t.Errorf("got %+v, %v; want what was answered, and the 8 that were not", point, err)
+			t.Errorf("got %+v, %v; want the answered commands and the 8 unanswered ones", point, err)
 		}
 		if point.P99Us == nil || *point.P99Us < 1000 || *point.P99Us > 1001 {
 			t.Errorf("got a p99 of %v, want 1 ms: the 8 are 1 in 101", point.P99Us)

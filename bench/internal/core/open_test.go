@@ -9,11 +9,11 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// A rate that another system holds says something about one that does not; one that nobody holds says nothing.
+// If one arm sustains a rate, the failure of another arm is a result. A rate that no arm sustains is invalid.
 func TestARateThatNobodyHeldIsInvalid(t *testing.T) {
 	type arm struct {
 		rates []scenario.Rate
-		held  []int // in how many of three runs
+		held  []int // per rate, how many of the three runs sustained it
 	}
 	nobody := func(arms ...arm) map[scenario.Rate]bool {
 		k := &Kind{arms: map[*experiment.Arm]*armRuns{}}
@@ -38,25 +38,26 @@ func TestARateThatNobodyHeldIsInvalid(t *testing.T) {
 	}
 	rates := []scenario.Rate{100, 200, 400}
 	if got := nobody(arm{rates, []int{3, 1, 0}}, arm{rates, []int{0, 1, 2}}); len(got) != 1 || !got[200] {
-		t.Errorf("got %v, want the second rate, which held in 1 of 3 runs of each", got)
+		t.Errorf("got %v, want the second rate, which each arm sustained in only 1 of 3 runs", got)
 	}
-	// Arms with other rates: what one held does not vouch for what is in the same place of another.
+	// Arms with different rates are matched by rate, not by position.
 	if got := nobody(arm{rates[:2], []int{3, 3}}, arm{[]scenario.Rate{300}, []int{0}}); len(got) != 1 || !got[300] {
-		t.Errorf("got %v, want the rate that one arm had, and did not hold", got)
+		t.Errorf("got %v, want the rate that only one arm offered and did not sustain", got)
 	}
 }
 
-// A run that did not hold its rate is slower than each that did, whatever its p99 says: it may have shed the slowest.
+// A run that did not sustain its rate ranks as the slowest regardless of its p99, since it may have shed slow
+// operations.
 func TestLatencyOfARateCountsTheRunsThatDidNotHoldIt(t *testing.T) {
 	held := func(p99 float64) []result.OpenPoint { return []result.OpenPoint{{P99Us: p99, Runs: 1, Held: 1}} }
 	not := []result.OpenPoint{{P99Us: 1, Runs: 1, Why: "too slow"}}
 	p := openPoints([][]result.OpenPoint{held(10), not, held(30)})[0]
 	if p.Runs != 3 || p.Held != 2 || p.P99Us != 30 || p.Why != "too slow" || !p.Valid() {
-		t.Errorf("got %+v, want the slower of the 2 runs that held, which is the median of 3", p)
+		t.Errorf("got %+v, want the slower of the 2 sustained runs, which is the median of 3", p)
 	}
 }
 
-// A run that held and has a cliff is warned of, with its figures; one that did not hold has no tail to speak of.
+// A latency cliff in a sustained run causes a warning with the numbers. The tail of an unsustained run is ignored.
 func TestACliffIsWarnedOf(t *testing.T) {
 	arm := &experiment.Arm{}
 	tail := 9000.0
@@ -66,7 +67,7 @@ func TestACliffIsWarnedOf(t *testing.T) {
 	if len(arm.Findings) != 1 || !strings.Contains(arm.Findings[0].Line(), want) {
 		t.Errorf("got %q", arm.Findings)
 	}
-	point.Held = 0 // of a queue that grew nothing is said
+	point.Held = 0 // a growing queue causes no tail warning
 	judgeTail(arm, 3, 100, point)
 	point.Held, point.TailMax = 1, 10
 	judgeTail(arm, 4, 100, point)

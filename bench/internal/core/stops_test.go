@@ -59,7 +59,7 @@ func TestEachStepOfAStopHasItsOwnLimit(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				k := &Kind{Experiment: &experiment.Experiment{Clock: clock.New()}}
-				served := &observe.Recent{} // has an acknowledgement after every instant of the trial
+				served := &observe.Recent{} // has an acknowledgement later than the whole trial
 				served.Record(&loadgen.Op{Kind: loadgen.Set, Outcome: loadgen.OK, Done: k.Clock.Now() + time.Hour})
 				_, err := k.stopLeader(t.Context(), &slowReturn{restart: c.restart, catchUp: c.catchUp}, served, c.settle)
 				if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {

@@ -17,7 +17,7 @@ import (
 
 const ms = time.Millisecond
 
-// calm is the steady phase of these tests' operations.
+// calm is the steady-state baseline of the operations in these tests.
 var calm = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
 func TestLeaderlessTimes(t *testing.T) {
@@ -26,7 +26,7 @@ func TestLeaderlessTimes(t *testing.T) {
 	}
 	o := observe.Observations{Events: []observe.Event{
 		event(10*ms, 1, replica.EventTermCommitted),
-		event(20*ms, 2, replica.EventFollower), // of node 1
+		event(20*ms, 2, replica.EventFollower), // follows node 1
 		event(100*ms, 1, replica.EventTransfer),
 		event(103*ms, 1, replica.EventFollower),
 		event(105*ms, 2, replica.EventLeader),
@@ -42,11 +42,11 @@ func TestLeaderlessTimes(t *testing.T) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	if got := leaderless(o, killed[:2], 0, 450*ms); len(got) != 2 || got[1].From != 400*ms {
-		t.Errorf("got %+v, want the gap that reaches out", got)
+		t.Errorf("got %+v, want the gap that extends past the window", got)
 	}
 }
 
-// A step counts what the load saw from its order to the next one, and no more.
+// A step covers only the operations between its start and the start of the next step.
 func TestStepOfAKnownCourse(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		switch {
@@ -65,11 +65,11 @@ func TestStepOfAKnownCourse(t *testing.T) {
 		t.Errorf("got %+v, want a gap of 100.5 ms, 20+10 ms without a leader, 1 not ok", got)
 	}
 	if got.FromUs != 950_000 || got.DoneUs != 960_000 || got.EndUs != 1_900_000 || got.ResponseUs.N != 950 {
-		t.Errorf("got %+v, want the instants, and the 950 operations that were due", got)
+		t.Errorf("got %+v, want the timestamps and the 950 operations that were due", got)
 	}
 }
 
-// What is not a return by snapshot must not be published as one.
+// A catch-up that did not use a snapshot must not be published as a snapshot catch-up.
 func TestReturnWithoutASnapshotIsInvalid(t *testing.T) {
 	s := scenario.Scenario{Course: &scenario.Course{Backlog: scenario.Backlog{Entries: 1000}}}
 	r := &courseRun{Run: &run.Run{Number: 2, Scenario: s}}
@@ -93,7 +93,7 @@ func TestReturnWithoutASnapshotIsInvalid(t *testing.T) {
 	}
 }
 
-// The tail of a segment in which something is done must not be the generator's.
+// The tail latency of a segment with actions must not come from the generator's send lag.
 func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 	late := func(by time.Duration) []loadgen.Entry {
 		return benchtest.Ops(0, 1000*ms, func(e *loadgen.Entry) {
@@ -107,11 +107,11 @@ func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 		want int
 	}{{ms / 2, 0}, {2 * ms, 0}, {5 * ms, 1}} {
 		if _, faults := segmentOf(observe.New(late(c.by), nil, calm), s, observe.Clock{}, nil); len(faults) != c.want {
-			t.Errorf("late by %v: got %q, want %d faults", c.by, faults, c.want)
+			t.Errorf("late by %v: got %q, want %d findings", c.by, faults, c.want)
 		}
 	}
 	s.control, s.name = true, segmentAfter
 	if _, faults := segmentOf(observe.New(late(5*ms), nil, calm), s, observe.Clock{}, nil); len(faults) == 0 {
-		t.Error("a control with a late generator has no fault")
+		t.Error("got no finding for a control segment with a late generator")
 	}
 }

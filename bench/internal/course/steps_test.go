@@ -21,7 +21,7 @@ func (behind) Status(context.Context, bool) []run.NodeStatus {
 	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 9, Applied: 9}, {Node: 4, Commit: 9, Applied: 8}}
 }
 
-// A wait that was ended, by its limit or by whoever stops the course, is no step that was done.
+// A wait that times out or is canceled fails its step.
 func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		progress := experiment.StartProgress(nil, time.Minute, 1)
@@ -36,13 +36,13 @@ func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
 			t.Errorf("at the limit: got %v", err)
 		}
 		if err := r.caughtUpWith(t.Context(), []uint64{1}); err != nil {
-			t.Errorf("of a node that has: got %v", err)
+			t.Errorf("node that has caught up: got %v", err)
 		}
 		stopped := errors.New("stopped")
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cancel(stopped)
 		if err := r.caughtUpWith(ctx, []uint64{4}); !errors.Is(err, stopped) {
-			t.Errorf("stopped: got %v, want why", err)
+			t.Errorf("stopped: got %v, want the cause", err)
 		}
 	})
 }

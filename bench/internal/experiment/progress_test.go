@@ -26,7 +26,7 @@ func TestProgressSaysFirstWhatMatters(t *testing.T) {
 	}
 	u.Phase = "noop"
 	if got := u.String(); !strings.Contains(got, "undisturbed") || strings.Contains(got, "noop") {
-		t.Errorf("got %q, want the word of the pages", got)
+		t.Errorf("got %q, want 'undisturbed', as in the reports", got)
 	}
 }
 
@@ -49,7 +49,7 @@ func TestCountdownIsNeverStale(t *testing.T) {
 		p.EndRun(50 * time.Second)
 		p.BeginRun("")
 		p.Phase("calibrate", 0, 0)
-		time.Sleep(60 * time.Second) // ten more than the first one
+		time.Sleep(60 * time.Second) // 10 s longer than the first run
 		p.Leader(1, 2)
 		p.Stop()
 		if got := last.String(); got != " 120s  run 2/2  write" {

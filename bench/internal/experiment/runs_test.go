@@ -21,7 +21,7 @@ func TestArmsHaveDistinctFileNames(t *testing.T) {
 	}
 }
 
-// A run that is made once more comes at once, in an empty folder, and all others follow.
+// A repeated run starts immediately in an empty directory, before the remaining runs.
 func TestARunIsMadeOnceMore(t *testing.T) {
 	e := &Experiment{Dir: t.TempDir(), Scenario: scenario.Default(), Runs: 4, Progress: StartProgress(nil, 0, 4)}
 	defer e.Progress.Stop()

@@ -20,7 +20,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestMain is an agent when the binary is started as one, and a node when an agent starts it.
+// TestMain runs the test binary as an agent or as a node, if its arguments say so.
 func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) < 2 || strings.HasPrefix(os.Args[1], "-"):
@@ -39,7 +39,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// open reaches hosts of these names, which are all this machine.
+// open connects to fake hosts with the given names, all on the local host.
 func open(t *testing.T, names ...string) *Hosts {
 	t.Helper()
 	return openAt(t, "127.0.0.1", names...)
@@ -55,7 +55,7 @@ func openAt(t *testing.T, address string, names ...string) *Hosts {
 	for i := range names {
 		names[i] += "=" + address + ":" + dir
 	}
-	// In the place of ssh, the agent itself: what would be run on the host is left out.
+	// The agent replaces ssh, and "#" comments out the remote command.
 	h, err := Open(t.Context(), names, agent.Options{Program: own, SSH: own + " agent --dir " + dir + " #"})
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +64,7 @@ func openAt(t *testing.T, address string, names ...string) *Hosts {
 	return h
 }
 
-// A firewall between hosts is found before there is a load, and said with both hosts and the port.
+// A firewall between hosts is detected before the load starts. The message names both hosts and the port.
 func TestFirewallIsNamed(t *testing.T) {
 	t.Parallel()
 	h := open(t, "vm1", "vm2", "vm3")
@@ -96,15 +96,15 @@ func TestFirewallIsNamed(t *testing.T) {
 		t.Errorf("got %q, want %q", f.Missing, want)
 	}
 	if f.Trips[0][1] != 0 || f.Trips[0][2] <= 0 {
-		t.Errorf("got round trips %v, want those of ways that are open", f.Trips)
+		t.Errorf("got round trips %v, want them only for open paths", f.Trips)
 	}
 	if f.Hosts[0].RoundTripUs.N != checkTrips || f.Hosts[2].RoundTripUs.N != 0 {
-		t.Errorf("got hosts %+v, want round trips from here to those that answer", f.Hosts)
+		t.Errorf("got hosts %+v, want round trips only to reachable hosts", f.Hosts)
 	}
 }
 
-// Nodes that share a host have ports of their own there, which are free when the first of them starts. The addresses
-// are none of another test's, which could take them then.
+// Nodes that share a host get distinct ports, which are released when the first node starts. The test has its own IP
+// address, so that other tests cannot take the released ports.
 func TestNodesFindTheirPortsFree(t *testing.T) {
 	t.Parallel()
 	p := openAt(t, "127.0.1.1", "vm1", "vm2").Place("run1")
@@ -128,11 +128,11 @@ func TestNodesFindTheirPortsFree(t *testing.T) {
 			t.Errorf("got %v, want the port free", err)
 			continue
 		}
-		defer func() { _ = l.Close() }() // at the end: each address is another one
+		defer func() { _ = l.Close() }() // deferred, so that a duplicate address fails
 	}
 }
 
-// Data are kept where a host still hears of it, and only those places are named.
+// Keep applies only to hosts that are still connected, and Kept lists only those.
 func TestLostHostKeepsNothing(t *testing.T) {
 	t.Parallel()
 	h := open(t, "vm1", "vm2")
@@ -155,7 +155,7 @@ func TestLostHostKeepsNothing(t *testing.T) {
 	}
 	for i, c := range h.agents {
 		if _, err := os.Stat(c.Hello().Dir); (err == nil) != (i == 1) {
-			t.Errorf("the folder on %s: got %v", c.Name(), err)
+			t.Errorf("the directory on %s: got %v", c.Name(), err)
 		}
 	}
 }

@@ -26,7 +26,7 @@ func TestLimitsOfControlGroups(t *testing.T) {
 			"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/memory.max": "1073741824\n",
 			"sys/fs/cgroup/cpu.stat": stat, "sys/fs/cgroup/memory.events": "low 0\nhigh 0\nmax 7\noom 0\n",
 		}, Limits{processors: 1.5, memory: 1 << 30, periods: 200, throttled: 30, full: 7}},
-		"version 2, the limit is of the group above": {benchtest.Files{
+		"version 2, limit on the parent group": {benchtest.Files{
 			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/pod/main\n",
 			"sys/fs/cgroup/pod/cpu.max": "200000 100000\n", "sys/fs/cgroup/pod/main/cpu.max": "400000 100000\n",
 			"sys/fs/cgroup/pod/cpu.stat": stat, "sys/fs/cgroup/pod/main/memory.max": "4096\n",

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Every operation is in the interval of its intended start, under its outcome; one that failed counts to its deadline.
+// Each operation is recorded by outcome in the interval of its intended start. A failed one counts until its deadline.
 func TestIntervalsHoldEveryOperation(t *testing.T) {
 	w, err := result.Create(filepath.Join(t.TempDir(), "r"))
 	if err != nil {
@@ -26,7 +26,7 @@ func TestIntervalsHoldEveryOperation(t *testing.T) {
 	}
 	from, entries := time.Hour, []loadgen.Entry{}
 	const gap = 10 * time.Millisecond
-	for n := range 200 { // for two seconds, of which nothing is due in the second half of the first
+	for n := range 200 { // two seconds, with nothing due from 0.5 s to 1 s
 		at := from + time.Duration(n)*gap
 		if n >= 50 && n < 100 {
 			continue
@@ -79,6 +79,6 @@ func TestIntervalsHoldEveryOperation(t *testing.T) {
 		}
 	}
 	if n := len(got["x/ok/set"]); n != 8 {
-		t.Errorf("%d intervals, want 8: one in which nothing was due is a line too", n)
+		t.Errorf("got %d intervals, want 8, including the empty ones", n)
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 const ms = time.Millisecond
 
-// calm is the steady phase of these tests' operations.
+// calm is the steady-state baseline of the operations in these tests.
 var calm = Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
 func TestOutageIsTheLongestGapThatOverlapsTheTrial(t *testing.T) {
@@ -21,8 +21,8 @@ func TestOutageIsTheLongestGapThatOverlapsTheTrial(t *testing.T) {
 	}{
 		{900 * ms, 1600 * ms, Gap{From: 1100 * ms, To: 1400 * ms}},
 		{950 * ms, 1600 * ms, Gap{From: 1100 * ms, To: 1400 * ms}},
-		{20 * ms, 1600 * ms, Gap{From: 10 * ms, To: 900 * ms}},         // from the last one before
-		{5 * ms, 20 * ms, Gap{From: 10 * ms, To: 20 * ms, Open: true}}, // none before
+		{20 * ms, 1600 * ms, Gap{From: 10 * ms, To: 900 * ms}},         // starts at the last earlier acknowledgement
+		{5 * ms, 20 * ms, Gap{From: 10 * ms, To: 20 * ms, Open: true}}, // no earlier acknowledgement
 		{950 * ms, 3000 * ms, Gap{From: 1500 * ms, To: 3000 * ms, Open: true}},
 		{950 * ms, 4000 * ms, Gap{From: 1500 * ms, To: 4000 * ms}},
 		{5000 * ms, 5100 * ms, Gap{From: 4000 * ms, To: 5100 * ms, Open: true}},
@@ -33,7 +33,7 @@ func TestOutageIsTheLongestGapThatOverlapsTheTrial(t *testing.T) {
 	}
 }
 
-// New operations are quick again while old ones still wait: that is no recovery yet.
+// The system has not recovered while old operations still wait, even if new ones are fast again.
 func TestBacklogIsNoRecovery(t *testing.T) {
 	o := New(benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 1400*ms {

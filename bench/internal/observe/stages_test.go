@@ -17,8 +17,8 @@ const micro = time.Microsecond
 
 func threeVoters() []raft.NodeID { return []raft.NodeID{1, 2, 3} }
 
-// threeAnswers is one proposal as three nodes saw it, whose clocks began at different instants: the leader's disk took
-// 900 µs, that of node 2 300 µs and that of node 3 400 µs.
+// threeAnswers returns the traces of one proposal from three nodes whose clocks have different origins. The disk write
+// took 900 µs on the leader, 300 µs on node 2 and 400 µs on node 3.
 func threeAnswers() (leader server.StagesAnswer, followers []server.StagesAnswer) {
 	id := raft.EntryID{Term: 4, Index: 70}
 	at := func(d time.Duration) time.Duration { return 5*time.Second + d }
@@ -67,8 +67,8 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 	}
 }
 
-// A follower whose clock is off by more than it says is found out, however much it is, and what it says of time is left
-// out; the other's stays.
+// If a follower's clock is off by more than its reported error, its timestamps are dropped. The other follower's are
+// kept.
 func TestStepsBeforeTheirCauseAreCounted(t *testing.T) {
 	for _, off := range []time.Duration{
 		61 * micro, 70 * micro, time.Millisecond, 100 * time.Millisecond, time.Second, time.Hour,
@@ -85,24 +85,24 @@ func TestStepsBeforeTheirCauseAreCounted(t *testing.T) {
 		wrong, right := record.Followers[0], record.Followers[1]
 		its := [...]int64{wrong.ReceivedUs, wrong.WritingUs, wrong.DurableUs, wrong.SentUs, wrong.AckedUs}
 		if its != [...]int64{-1, -1, -1, 40, 500} {
-			t.Errorf("off by %v: got %+v, want only what the leader saw of it", off, wrong)
+			t.Errorf("off by %v: got %+v, want only the leader's timestamps", off, wrong)
 		}
 		if right.ReceivedUs != 130 || right.DurableUs != 550 {
-			t.Errorf("off by %v: got %+v, want what node 3 saw", off, right)
+			t.Errorf("off by %v: got %+v, want the timestamps of node 3", off, right)
 		}
 	}
-	for _, off := range []time.Duration{60 * micro, -80 * micro} { // up to the leader's own instants
+	for _, off := range []time.Duration{60 * micro, -80 * micro} { // still between the leader's send and acknowledgement
 		leader, followers := threeAnswers()
 		followers[0].StartedNs -= off.Nanoseconds()
 		var record StageRecord
 		record.Take(JoinStages(leader, followers), 1, PhaseSteady)
 		if record.Disordered != 0 || len(record.Findings) != 0 || record.Followers[0].ReceivedUs < 0 {
-			t.Errorf("off by %v: got %+v, which nothing tells", off, record)
+			t.Errorf("off by %v: got %+v, want the offset to go undetected", off, record)
 		}
 	}
 }
 
-// Steps that are not in the files are counted nowhere, and those that are once.
+// Steps that are not stored are not counted, and stored steps are counted once.
 func TestOnlyStepsThatAreKeptAreCompared(t *testing.T) {
 	leader, followers := threeAnswers()
 	before := leader.Traces[0]
@@ -122,7 +122,7 @@ func TestOnlyStepsThatAreKeptAreCompared(t *testing.T) {
 	}
 }
 
-// What a node has no room for is not guessed from the others, and the result says what is missing.
+// Traces that a node has evicted are not inferred from other nodes. A warning says how much of the phase is covered.
 func TestStagesOfTheEndOfAPhaseSaySo(t *testing.T) {
 	leader, followers := threeAnswers()
 	followers[1].KeptAfter = 60
@@ -144,7 +144,7 @@ func TestStagesOfTheEndOfAPhaseSaySo(t *testing.T) {
 	}
 }
 
-// Entries that other voters may have decided about have no majority.
+// Entries from before the current configuration get no quorum time, because other voters may have committed them.
 func TestStagesBeforeTheConfigurationHaveNoQuorum(t *testing.T) {
 	leader, followers := threeAnswers()
 	leader.VotersFrom = 69
@@ -153,7 +153,7 @@ func TestStagesBeforeTheConfigurationHaveNoQuorum(t *testing.T) {
 	}
 	leader.VotersFrom = 70
 	if got := JoinStages(leader, followers).rows[0]; got.QuorumUs != -1 || got.QuorumBy != 0 {
-		t.Errorf("got %+v, want no majority of voters that were none", got)
+		t.Errorf("got %+v, want no quorum before the current configuration", got)
 	}
 }
 
@@ -186,7 +186,7 @@ func TestQuorumIsTheMajority(t *testing.T) {
 	}
 }
 
-// Whatever is missing of a proposal's way, its parts add up to the whole of its time.
+// The parts of a proposal's latency add up to the total, even if timestamps are missing.
 func TestPartsOfAProposalAddUp(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	var rows []result.StageRow
@@ -229,7 +229,7 @@ func TestPartsOfAProposalAddUp(t *testing.T) {
 			}
 		}
 		if math.Abs(sum-g.TotalUs) > 1e-6 || g.Parts[9].Name != result.PartNotDivided || g.Parts[9].MeanUs == 0 {
-			t.Errorf("%s: the parts %+v are %v µs together, want %v", g.Group, g.Parts, sum, g.TotalUs)
+			t.Errorf("%s: the parts %+v add up to %v µs, want %v", g.Group, g.Parts, sum, g.TotalUs)
 		}
 		if g.Group != "all" {
 			if g.TotalUs <= before {
@@ -242,6 +242,6 @@ func TestPartsOfAProposalAddUp(t *testing.T) {
 		}
 	}
 	if few := StageGroupsOf(rows[:100], followers, PhaseSteady); few[3].N != 3 || few[3].Parts != nil {
-		t.Errorf("got %+v of three proposals, want their number and nothing else", few[3])
+		t.Errorf("got %+v for three proposals, want only their count", few[3])
 	}
 }

@@ -8,14 +8,14 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// What happened to the generator's own process is a condition of each run (rule R16), and is of its run.
+// The health of the generator's process is checked per run (rule R16), and a finding names its run.
 func TestSteadyGatesOnTheGeneratorsProcess(t *testing.T) {
 	for name, c := range map[string]struct {
 		self loadgen.Self
 		want string
 	}{
-		"calm":  {loadgen.Self{GCPauses: 200, GCPauseP99Us: 300, GCPauseMaxUs: 900, ClockStepUs: 40}, ""},
-		"clock": {loadgen.Self{ClockStepUs: -3e6}, "run 2: the wall clock moved by -3000 ms"},
+		"healthy": {loadgen.Self{GCPauses: 200, GCPauseP99Us: 300, GCPauseMaxUs: 900, ClockStepUs: 40}, ""},
+		"clock":   {loadgen.Self{ClockStepUs: -3e6}, "run 2: the wall clock moved by -3000 ms"},
 	} {
 		s := NewSteady()
 		entries := benchtest.Ops(0, 4000*ms, func(*loadgen.Entry) {})

@@ -21,7 +21,7 @@ func phasesOf(spans ...span) *PhaseLog {
 	return p
 }
 
-// Trap T10: a second without completions has its hundred bins, with zeros in them.
+// Trap T10: a second without completions still has its 100 bins, filled with zeros.
 func TestEveryBinHasARow(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
@@ -48,7 +48,7 @@ func TestEveryBinHasARow(t *testing.T) {
 		t.Errorf("got %+v in the middle of the outage, want 10 offered, none ok, no latency, 510 in flight", dark)
 	}
 	if b := bins[20]; b.OK != 10 || b.P99Us != -1 || b.P50Us < 0 || b.MaxUs < 0 {
-		t.Errorf("got %+v in a calm bin, want a median and a slowest, and no p99 of 10 operations", b)
+		t.Errorf("got %+v in a steady bin, want a median and a maximum, but no p99 for 10 operations", b)
 	}
 	if b := bins[200]; b.P99Us < 0 || b.OK != 1010 || b.MaxUs != 1_005_000 || b.InFlight != 0 {
 		t.Errorf("got %+v after the outage, want 1010 ok, the slowest 1005 ms", b)
@@ -116,7 +116,7 @@ func TestSteadyGates(t *testing.T) {
 	}
 }
 
-// A run that did not hold the conditions is named, however many good ones it is pooled with.
+// A run that violates a validity condition is named, however many valid runs it is pooled with.
 func TestSteadyGatesHoldForEachRun(t *testing.T) {
 	good := func(*loadgen.Entry) {}
 	for want, bad := range map[string]func(e *loadgen.Entry){
@@ -139,12 +139,12 @@ func TestSteadyGatesHoldForEachRun(t *testing.T) {
 		}
 		_, invalid := s.Summary()
 		if text := benchtest.Text(invalid); !strings.Contains(text, want) || strings.Contains(text, "run 1:") {
-			t.Errorf("got %q, want %q and nothing of the others", invalid, want)
+			t.Errorf("got %q, want %q and no finding for other runs", invalid, want)
 		}
 	}
 }
 
-// Trap T7: failed operations raise the percentiles of the response.
+// Trap T7: failed operations raise the response time percentiles.
 func TestErrorsRaiseTheResponse(t *testing.T) {
 	s := NewSteady()
 	entries := benchtest.Ops(0, 4000*ms, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%20 == 0, loadgen.Failed) })
@@ -180,7 +180,7 @@ func TestRecentSeesServiceReturn(t *testing.T) {
 	add(200*ms, ms, loadgen.Get, loadgen.OK)
 	add(210*ms, ms, loadgen.Set, loadgen.Failed)
 	if r.WroteSince(150 * ms) {
-		t.Error("a read and a failed write passed for a write")
+		t.Error("a read or a failed write was counted as a successful write")
 	}
 	add(300*ms, 90*ms, loadgen.Set, loadgen.OK)
 	if !r.WroteSince(150 * ms) {
@@ -191,11 +191,11 @@ func TestRecentSeesServiceReturn(t *testing.T) {
 	}
 }
 
-// A histogram of nanoseconds says of a sample what the sample says itself.
+// The quantiles of a nanosecond histogram match those of the raw sample.
 func TestHistogramQuantilesAreThoseOfTheSample(t *testing.T) {
 	h := hdrhistogram.New(100, int64(time.Second), 3)
 	var values []float64
-	for us := 1; us <= 460; us++ { // 99 % of them are 455.4
+	for us := 1; us <= 460; us++ { // the p99 rank, 455.4, is not an integer
 		values = append(values, float64(us))
 		if err := h.RecordValue(int64(us) * 1000); err != nil {
 			t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// A run is thrown away for what the machine did to its measurement, and for nothing that the system did.
+// A run is repeated only if the host disturbed the measurement, never because of the system's own behavior.
 func TestOnlyDisturbedRunsAreMadeOnceMore(t *testing.T) {
 	late := func(e *loadgen.Entry) {
 		e.Dispatched, e.Sent, e.Done = e.Dispatched+5*ms, e.Sent+5*ms, e.Done+5*ms
@@ -32,7 +32,7 @@ func TestOnlyDisturbedRunsAreMadeOnceMore(t *testing.T) {
 		{name: "nothing happened", ops: calm, left: 1},
 		{name: "the generator was late", ops: late, left: 1},
 		{name: "other processes were busy", ops: calm, busy: true, left: 1, want: true},
-		{name: "none may be made again", ops: late, busy: true},
+		{name: "no repeats left", ops: late, busy: true},
 		{name: "the wire was late", ops: calm, found: []result.FindingCode{finding.WireLate}, left: 1, want: true},
 		{name: "the system was slow", ops: slow, left: 1},
 		{name: "overloaded, and a little late", ops: func(e *loadgen.Entry) { late(e); e.Done += e.Intended }, left: 1},

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 )
 
-// silentLeader is a cluster whose leader does not answer the first questions.
+// silentLeader is a cluster whose leader does not answer the first status requests.
 type silentLeader struct {
 	System
 	silent int

@@ -16,7 +16,7 @@ import (
 
 const ms = time.Millisecond
 
-// gate is a condition of rule R16 on a steady phase, and how the test breaks it.
+// gate is a validity condition of rule R16 on a steady phase, and a way to violate it.
 type gate struct {
 	name, broken string
 	ops          func(e *loadgen.Entry)
@@ -58,7 +58,7 @@ func gates(t *testing.T) []gate {
 	}
 }
 
-// said breaks the gate in a steady phase of 4 s at 1000/s, and returns what makes the arm invalid.
+// said violates the gate in a steady phase of 4 s at 1000/s, and returns the arm's findings.
 func (g gate) said() []result.Finding {
 	arm := experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: scenario.Default()})
 	c := NewClusters(&experiment.Experiment{Arms: []*experiment.Arm{arm}}, nil)
@@ -77,8 +77,7 @@ func (g gate) said() []result.Finding {
 	return arm.Findings
 }
 
-// Each gate of rule R16 is broken on purpose, alone, and is seen; bench/testdata/gates.txt has the table, word
-// for word.
+// Each gate of rule R16 is violated in isolation and must be reported. bench/testdata/gates.txt has the exact wording.
 func TestEveryGateIsSeenWhenItIsBroken(t *testing.T) {
 	if said := (gate{}).said(); len(said) > 0 {
 		t.Fatalf("with nothing broken: %q", said)

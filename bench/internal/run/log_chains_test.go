@@ -16,8 +16,8 @@ import (
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
 )
 
-// forge changes the data of the n-th entry from the end in the log of a node that is stopped: its name stays, so that
-// nobody notices.
+// forge corrupts the data of the n-th entry from the end of a stopped node's log. The term and index stay the same, so
+// Raft does not notice.
 func forge(t *testing.T, p *processes, node uint64, n raft.Index) raft.Index {
 	t.Helper()
 	log, err := logpebble.Open(storage.Options{
@@ -54,8 +54,7 @@ func forge(t *testing.T, p *processes, node uint64, n raft.Index) raft.Index {
 	return last - n + 1
 }
 
-// forger is a cluster whose last node is given another log when the run has ended and the nodes are asked for their
-// states.
+// forger is a cluster that corrupts one follower's log when the state hashes are requested at the end of the run.
 type forger struct {
 	*processes
 	t      *testing.T
@@ -90,8 +89,8 @@ func (c idle) Do(ctx context.Context) error {
 func (idle) Record(*experiment.Arm)   {}
 func (idle) Whole(time.Duration) bool { return false }
 
-// A node whose log differs from the others' in one byte of one entry is found, and the entry is named, though its state
-// machine has applied the right one; the clients saw nothing.
+// A one-byte difference in one node's log is detected and its index is reported, although the state machine applied the
+// correct entry and no client was affected.
 func TestDifferentLogsAreUnsafe(t *testing.T) {
 	s := scenario.Default()
 	s.Load.Rate, s.Warmup, s.Steady = 200, scenario.Duration(500*time.Millisecond), scenario.Duration(500*time.Millisecond)

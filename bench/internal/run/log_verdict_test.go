@@ -12,13 +12,13 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// storedLog is a node that does nothing any more: its log begins after first, and holds an entry for each byte.
+// storedLog is an idle node. Its log starts after index first, and has one entry per byte of entries.
 type storedLog struct {
 	node, first, applied uint64
 	entries, hash        string
 }
 
-// storedLogs is a cluster of such nodes, which can only be asked what they hold.
+// storedLogs is a cluster of such nodes. It only answers status and log chain queries.
 type storedLogs struct {
 	System
 	nodes []storedLog
@@ -37,7 +37,7 @@ func (c *storedLogs) LogChain(_ context.Context, node, after, upto uint64) (stri
 	if after < n.first || upto > n.first+uint64(len(n.entries)) || after > upto {
 		return "", fmt.Errorf("node %d does not hold (%d, %d]", node, after, upto)
 	}
-	return n.entries[after-n.first : upto-n.first], nil // a chain that nobody need invert
+	return n.entries[after-n.first : upto-n.first], nil // the entries themselves stand in for their hash chain
 }
 
 func TestLogOfOneNodeIsEqualToItself(t *testing.T) {
@@ -48,14 +48,14 @@ func TestLogOfOneNodeIsEqualToItself(t *testing.T) {
 	}
 }
 
-// TestVerdictOfLogs: what differs is a violation, also when the nodes that differ never reach one index; and what was
-// not compared is not called equal.
+// Any difference is a violation, even if the nodes never reach the same index. Logs that were not compared are not
+// reported as equal.
 func TestVerdictOfLogs(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		nodes []storedLog
 		logs  string
-		says  string // a part of what is said about it
+		says  string // expected substring of the findings
 	}{
 		{"equal", []storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}, {3, 2, 4, "cd", "s"}}, "ok",
 			"the first 2 log entries had been compacted, so the state hashes were compared"},
@@ -70,12 +70,12 @@ func TestVerdictOfLogs(t *testing.T) {
 			"violation", "first differ at an index from 2 to 2"},
 		{"one is silent, and the others are equal", []storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}},
 			"unknown", "2 of 3 nodes answer"},
-		{"one has nothing else but a snapshot",
+		{"one has only a snapshot",
 			[]storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}, {3, 4, 4, "", "s"}},
 			"ok", "the first 4 log entries had been compacted, so the state hashes were compared"},
-		{"nothing but a snapshot, of which no state is told",
+		{"only a snapshot, and no state hash",
 			[]storedLog{{1, 0, 4, "abcd", ""}, {2, 0, 4, "abcd", ""}, {3, 4, 4, "", ""}}, "unknown", "no entry that all nodes"},
-		{"behind what others compacted", []storedLog{{1, 5, 6, "f", "s"}, {2, 0, 6, "abcdef", "s"}, {3, 0, 4, "abcd", "q"}},
+		{"behind a compacted log", []storedLog{{1, 5, 6, "f", "s"}, {2, 0, 6, "abcdef", "s"}, {3, 0, 4, "abcd", "q"}},
 			"unknown", "compacted its log up to 5"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -90,7 +90,7 @@ func TestVerdictOfLogs(t *testing.T) {
 					t.Errorf("got %q: %s; want %q: %s", r.safety.Logs, said, c.logs, c.says)
 				}
 				if unsafe := benchtest.Count(r.Findings, result.SeverityUnsafe) > 0; unsafe != (c.logs == "violation") {
-					t.Errorf("%q, and unsafe says %q", c.logs, r.Findings)
+					t.Errorf("logs are %q, but the findings are %q", c.logs, r.Findings)
 				}
 			})
 		})

@@ -16,7 +16,7 @@ func TestUndecidedLinearizabilityIsInvalid(t *testing.T) {
 	r.judge("", check.LostReport{Acked: 10, Checkable: 10, Keys: 10},
 		check.Result{Verdict: check.VerdictUnknown, Ops: 12, Checked: 7})
 	if got := benchtest.Text(r.Findings); !strings.Contains(got, "run 3: linearizability of 5 of 12 operations") {
-		t.Errorf("got %q, want what was not decided, as a reason to be invalid", got)
+		t.Errorf("got %q, want a finding about the undecided operations", got)
 	}
 	want := result.Safety{Acked: 10, Checkable: 10, CheckedOps: 7, Linearizable: "unknown"}
 	if r.safety != want || len(r.Findings) != 1 || r.Findings[0].Severity != result.SeverityInvalid {
@@ -24,11 +24,11 @@ func TestUndecidedLinearizabilityIsInvalid(t *testing.T) {
 	}
 }
 
-// Phases are made of the nodes' events: when some are missing, so may be the instants of a failover.
+// Failover phases are derived from node events, so dropped events may hide a failover's timestamps.
 func TestDroppedEventsAreInvalid(t *testing.T) {
 	r := New(scenario.Scenario{}, 3, clock.New(), nil)
 	r.noteDropped([]NodeStatus{{Node: 1}, {Node: 2, dropped: 4}})
-	r.noteDropped([]NodeStatus{{Node: 1}, {Node: 2, dropped: 1}}) // it was started again
+	r.noteDropped([]NodeStatus{{Node: 1}, {Node: 2, dropped: 1}}) // the node restarted
 	r.judgeEvents()
 	if want := "run 3: node 2 dropped 4 of its events"; len(r.Findings) != 1 ||
 		!strings.HasPrefix(r.Findings[0].Line(), want) {

@@ -19,9 +19,9 @@ func TestWireCostIsOfWhatAllNodesSaidTwice(t *testing.T) {
 		t.Errorf("got %+v", cost)
 	}
 	for name, pair := range map[string][2]wireReading{
-		"a node did not answer":   {before, {commit: 200, socket: after.socket}},
-		"nothing was committed":   {before, {ok: true, commit: 100, socket: after.socket}},
-		"a node was started anew": {after, {ok: true, commit: 300, socket: before.socket}},
+		"a node did not answer": {before, {commit: 200, socket: after.socket}},
+		"nothing was committed": {before, {ok: true, commit: 100, socket: after.socket}},
+		"a node restarted":      {after, {ok: true, commit: 300, socket: before.socket}},
 	} {
 		r := &Run{}
 		r.noteWire(pair[0], pair[1])

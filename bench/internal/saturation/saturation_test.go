@@ -18,7 +18,7 @@ import (
 
 const ms = time.Millisecond
 
-// searchFor runs the search on a system that answers by itself, and returns the number of points too.
+// searchFor runs the search against a function that models the system. It also returns the number of points.
 func searchFor(t *testing.T, o scenario.Saturation, answer func(rate float64, attempt int) string) (*rateSearch, int) {
 	t.Helper()
 	s := newRateSearch(&o)
@@ -41,7 +41,7 @@ func searchFor(t *testing.T, o scenario.Saturation, answer func(rate float64, at
 	}
 }
 
-// Whatever the limit of a system is, the search ends beside it: the knee is below it, and the next rate is not.
+// For any limit of the system, the knee is at or below the limit, and the next rate is above it.
 func TestSearchFindsTheLimit(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
@@ -55,7 +55,7 @@ func TestSearchFindsTheLimit(t *testing.T) {
 			}
 			return result.OutcomeMissed
 		})
-		// The climb, two attempts at what ends it, and at most two at each halving.
+		// The ramp-up, two attempts at the rate that ends it, and at most two per bisection.
 		if most := topOf(&o)/strideOf(&o) + 4 + 2*o.Refine; points > most {
 			t.Fatalf("%+v: got %d points, want at most %d", o, points, most)
 		}
@@ -74,11 +74,11 @@ func TestSearchFindsTheLimit(t *testing.T) {
 	}
 }
 
-// One attempt that went wrong by chance ends no climb, and one that went well by chance lifts no knee.
+// One chance failure does not end the ramp-up, and one chance success does not raise the knee.
 func TestSearchTakesTheBestOfThree(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	for name, c := range map[string]struct {
-		outcomes    []string // of the attempts at the first rate that is not held at once
+		outcomes    []string // of the attempts at the second rate
 		held        bool
 		bound       string
 		wantedTries int
@@ -111,7 +111,7 @@ func TestSearchTakesTheBestOfThree(t *testing.T) {
 }
 
 func TestSearchOfANoisySystemIsNotLifted(t *testing.T) {
-	// A rate is held with a probability that falls from 1 to 0 around 4000/s; without noise that would be the knee.
+	// The probability of sustaining a rate falls from 1 to 0 around 4000/s, which would be the knee without noise.
 	random := rand.New(rand.NewPCG(7, 7))
 	o := scenario.DefaultSaturation()
 	var knees []float64
@@ -132,7 +132,7 @@ func TestSearchOfANoisySystemIsNotLifted(t *testing.T) {
 	}
 }
 
-// point makes a held point of 4 s at 1000/s whose operations end as the given function says.
+// pointOf returns a point of 4 s at 1000/s. The function end may modify each operation.
 func pointOf(end func(e *loadgen.Entry)) *heldPoint {
 	entries := benchtest.Ops(0, 4000*ms, end)
 	return &heldPoint{
@@ -141,7 +141,7 @@ func pointOf(end func(e *loadgen.Entry)) *heldPoint {
 	}
 }
 
-// A point is the system's limit only when the generator was on time; a late generator says nothing about the system.
+// A missed point counts as the system's limit only if the generator was on time.
 func TestPointsAreJudged(t *testing.T) {
 	later := func(d time.Duration) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) { e.Done += d }
@@ -158,8 +158,8 @@ func TestPointsAreJudged(t *testing.T) {
 		outcome   string
 		want, not string
 	}{
-		"calm": {func(*loadgen.Entry) {}, result.OutcomeHeld, "", ""},
-		"slow": {later(20 * ms), result.OutcomeMissed, "p99", "generator"},
+		"healthy": {func(*loadgen.Entry) {}, result.OutcomeHeld, "", ""},
+		"slow":    {later(20 * ms), result.OutcomeMissed, "p99", "generator"},
 		"failed": {
 			func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }, result.OutcomeMissed, "1 failed", "",
 		},
@@ -168,11 +168,11 @@ func TestPointsAreJudged(t *testing.T) {
 		"none": {func(e *loadgen.Entry) { benchtest.End(e, true, loadgen.Unknown) },
 			result.OutcomeMissed, "none of 4000", ""},
 		"backlog":       {func(e *loadgen.Entry) { e.Done += e.Intended / 600 }, result.OutcomeMissed, "not steady", ""},
-		"late, in time": {lateBy(2*ms, 10), result.OutcomeHeld, "", ""},
+		"slightly late": {lateBy(2*ms, 10), result.OutcomeHeld, "", ""},
 		"too late": {
 			lateBy(15*ms, 10), result.OutcomeInvalid, "send lag", "achieved",
 		},
-		"overload, and a lag that is small against it": {
+		"overload with a comparatively small lag": {
 			func(e *loadgen.Entry) { lateBy(2*ms, 10)(e); e.Done += e.Intended / 4 },
 			result.OutcomeMissed, "achieved", "generator",
 		},
@@ -187,12 +187,12 @@ func TestPointsAreJudged(t *testing.T) {
 	p := pointOf(later(20 * ms))
 	p.stats.Self = &loadgen.Self{ClockStepUs: 1e6}
 	if p.judge(10*ms, 0, nil); p.outcome != result.OutcomeInvalid {
-		t.Errorf("got %s with a clock that was set, want invalid", p.outcome)
+		t.Errorf("got %s after a clock step, want invalid", p.outcome)
 	}
 }
 
-// At a share of the knee p99 above the limit is a finding; a late generator and a rate that was not achieved are
-// faults, of the attempt that counts.
+// At a share of the knee, a p99 above the limit is a valid result. A late generator or an unachieved rate is invalid.
+// Only the last attempt counts.
 func TestSharesHoldTheConditionsOfASteadyPhase(t *testing.T) {
 	share := func(share float64, end func(e *loadgen.Entry)) *heldPoint {
 		p := pointOf(end)
@@ -218,7 +218,7 @@ func TestSharesHoldTheConditionsOfASteadyPhase(t *testing.T) {
 		}
 	}
 	if strings.Contains(text, "30%") || strings.Contains(text, "50%") {
-		t.Errorf("got %q, want nothing of what was on time in the end", text)
+		t.Errorf("got %q, want no finding for shares whose last attempt was on time", text)
 	}
 }
 
@@ -237,10 +237,10 @@ func TestWhatBoundedASearchIsSaid(t *testing.T) {
 		{number: 4, outcome: result.OutcomeMissed, why: reasons("another")},
 	}
 	if got := observe.Messages(whyNotHeld(points, 3, result.BoundGenerator)); got != "late" {
-		t.Errorf("got %q, want what the generator was", got)
+		t.Errorf("got %q, want the generator's reason", got)
 	}
 	if got := observe.Messages(whyNotHeld(points, 3, result.BoundSystem)); got != "slow; full" {
-		t.Errorf("got %q, want what the system was", got)
+		t.Errorf("got %q, want the system's reasons", got)
 	}
 }
 
@@ -345,7 +345,7 @@ func TestStallsDoNotEndTheSearchForABurst(t *testing.T) {
 		"long stall":       {[]int{-1}, 40_000, 50_000, 38_100},
 		"below the knee":   {[]int{5}, 50_000, 100_000, 45_300},
 		"never overloaded": {nil, 2500, 1e9, 2380},
-		"no rate is held":  {nil, 0, 5000, 0},
+		"none sustained":   {nil, 0, 5000, 0},
 	} {
 		o := scenario.Saturation{From: 1000, To: 256_000, Growth: 2, Refine: 2, Confirm: 1}
 		o.SLOP99 = scenario.Duration(10 * ms)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// TestDurabilityTakesThePlaceOfLog: an arm is what its name says, also where the scenario varied the log already.
+// The durability axis replaces an earlier log axis, so that each arm matches its name.
 func TestDurabilityTakesThePlaceOfLog(t *testing.T) {
 	s := Default()
 	s.Machine = "mem"
@@ -26,7 +26,7 @@ func TestDurabilityTakesThePlaceOfLog(t *testing.T) {
 	}
 }
 
-// TestOnePayloadIsOne: who names a size gets that, and not those of the scenario beside it.
+// A payload axis with one size replaces all payload sizes of the scenario.
 func TestOnePayloadIsOne(t *testing.T) {
 	s := Default()
 	closed := DefaultClosed()

@@ -11,21 +11,21 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// A node has the port that breaks its disk only when the scenario needs it.
+// Nodes enable fault injection only if the scenario needs it.
 func TestNodesHaveFaultPortsOnlyWhenNeeded(t *testing.T) {
 	s := Default()
 	s.Faults = []FaultPlan{{Kind: fault.LeaderKill, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1}}
 	if ClusterOptions(s, "", "").Config.EnableFaults {
-		t.Error("a scenario that breaks no disk starts nodes with --enable-faults")
+		t.Error("a scenario without disk faults starts nodes with --enable-faults")
 	}
 	s.Faults = append(s.Faults, FaultPlan{Kind: fault.LeaderDiskSlow, Trials: 1})
 	s.DiskStallMax, s.Sync = StallLimit(server.StallOff), "none"
 	if o := ClusterOptions(s, "", "").Config; !o.EnableFaults || o.DiskStallMax != server.StallOff || o.Sync != "none" {
-		t.Errorf("got %+v, want the scenario's", o)
+		t.Errorf("got %+v, want the scenario's settings", o)
 	}
 }
 
-// Who asks for more than a run can keep learns it before the run.
+// If a run has more operations than it can record, the user is warned before it starts.
 func TestTooManyOperationsAreAnnounced(t *testing.T) {
 	const text = "name: x\nload: {rate: 1000/s}\ntrial: {settle: 5s, watch: 5s}\nfaults: [{kind: leader-kill, trials: "
 	if got := TooMany(parsed(t, text+"100}]\n")); got != "" {
@@ -64,7 +64,7 @@ func TestDurabilityOfAnArm(t *testing.T) {
 	}
 }
 
-// builtin returns the scenarios that come with the program, by name.
+// builtin returns the built-in scenarios by name.
 func builtin(t *testing.T) map[string]Scenario {
 	t.Helper()
 	files, err := filepath.Glob("../../scenarios/*.yaml")

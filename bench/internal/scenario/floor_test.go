@@ -19,7 +19,7 @@ func TestFloorIsOfTheArmsTransport(t *testing.T) {
 	for _, test := range []struct {
 		name   string
 		change func(*Scenario)
-		want   float64 // 0 is none
+		want   float64 // 0 means no estimate
 	}{
 		{"tcp", func(*Scenario) {}, 10 + 50 + 1000},
 		{"quic", func(s *Scenario) { s.Transport = "quic" }, 10 + 100 + 1000},
@@ -27,13 +27,13 @@ func TestFloorIsOfTheArmsTransport(t *testing.T) {
 		{"slow link", func(s *Scenario) { s.Link.Delay = Duration(5 * time.Millisecond) }, 10 + 10_050 + 1000},
 		{"slow disks", func(s *Scenario) { s.SyncDelay = Duration(2 * time.Millisecond) }, 10 + 50 + 3000},
 		{"memory", func(s *Scenario) { s.Log = "mem" }, 10 + 50},
-		{"at the core", func(s *Scenario) { s.Closed = &Closed{Payload: 128} }, 50 + 1000},
+		{"closed loop", func(s *Scenario) { s.Closed = &Closed{Payload: 128} }, 50 + 1000},
 		{"another payload", func(s *Scenario) { s.Load.Payload = 4096 }, 0},
 		{"a sample that is too small", func(s *Scenario) { s.Transport = "tls" }, 0},
 		{"another tuning", func(s *Scenario) { s.Congestion = "reno" }, 0},
 		{"not measured", func(s *Scenario) { s.Transport = "mem" }, 0},
 		{"another system", func(s *Scenario) { s.System, s.Closed = SystemFloor, &Closed{Payload: 128} }, 0},
-		{"a transport alone", func(s *Scenario) { s.Exchange = &Exchange{} }, 0},
+		{"transport benchmark", func(s *Scenario) { s.Exchange = &Exchange{} }, 0},
 	} {
 		s := base
 		test.change(&s)
@@ -47,7 +47,7 @@ func TestFloorIsOfTheArmsTransport(t *testing.T) {
 		{FsyncUs: c.FsyncUs, RTTUs: c.RTTUs},
 	} {
 		if got := FloorUs(base, &missing); got != nil {
-			t.Errorf("%+v: got a floor of %v", missing, *got)
+			t.Errorf("%+v: got a minimum latency of %v", missing, *got)
 		}
 	}
 }
@@ -59,7 +59,7 @@ func value(v *float64) any {
 	return *v
 }
 
-// Each transport is measured once, with all that the arms have of it.
+// Each combination of transport, payload and link delay is calibrated once.
 func TestCalibrationCoversTheArms(t *testing.T) {
 	var arms []Arm
 	for _, change := range []func(*Scenario){

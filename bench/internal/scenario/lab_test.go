@@ -24,11 +24,11 @@ func TestElectionsFollowTheRoundTrip(t *testing.T) {
 		text                string
 		heartbeat, low, top time.Duration
 	}{
-		{"link: {delay: 5ms}", 50 * ms, 150 * ms, 300 * ms}, // ten round trips fit into what there is
+		{"link: {delay: 5ms}", 50 * ms, 150 * ms, 300 * ms}, // the defaults already exceed ten round trips
 		{"link: {delay: 75ms}", 500 * ms, 1500 * ms, 3000 * ms},
 		{"link: {delay: 75ms}\nelection: {round_trips: 4}", 200 * ms, 600 * ms, 1200 * ms},
 		{"links: [{from: 3, delay: 75ms}]", 500 * ms, 1500 * ms, 3000 * ms}, // the slowest decides
-		{"client_link: {delay: 75ms}", 50 * ms, 150 * ms, 300 * ms},         // clients elect nobody
+		{"client_link: {delay: 75ms}", 50 * ms, 150 * ms, 300 * ms},         // client links do not affect elections
 	} {
 		arms, err := Arms(parseLab(t, c.text))
 		if err != nil {
@@ -65,7 +65,7 @@ func TestTheWireHasTheLinksOfTheScenario(t *testing.T) {
 		t.Errorf("got %+v", l)
 	}
 	if c := ClusterOptions(s, "", "").Config; len(c.LinkFaults) > 0 || c.EnableFaults {
-		t.Errorf("the nodes do what the wire does: %+v", c.LinkFaults)
+		t.Errorf("the nodes duplicate the lab's link emulation: %+v", c.LinkFaults)
 	}
 }
 

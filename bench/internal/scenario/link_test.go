@@ -11,7 +11,7 @@ import (
 func TestLinkConditions(t *testing.T) {
 	s := Default()
 	if ClusterOptions(s, "", "").Config.EnableFaults || s.Link.rules() != nil {
-		t.Error("links as they are have fault ports")
+		t.Error("the default links enable fault injection")
 	}
 	for key, value := range map[string]string{
 		"link.delay": "5ms", "link.jitter": "1ms", "link.loss": "0.01", "link.bandwidth": "100MB/s",
@@ -49,7 +49,7 @@ func TestLinkConditions(t *testing.T) {
 			err = broken.Validate()
 		}
 		if err == nil {
-			t.Errorf("%s was taken", bad)
+			t.Errorf("%s was accepted", bad)
 		}
 	}
 }

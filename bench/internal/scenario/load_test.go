@@ -34,7 +34,7 @@ func TestStepsAndRampsReachTheGenerator(t *testing.T) {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 		if err := got.WithDefaults().Validate(); err != nil {
-			t.Errorf("%s: the generator says %v", name, err)
+			t.Errorf("%s: the generator rejects the options: %v", name, err)
 		}
 		if n := s.Load.operations(time.Duration(s.Warmup), time.Duration(s.Steady)); n != c.operations {
 			t.Errorf("%s: got %v operations, want %v", name, n, c.operations)

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Any setting of a node can be one of a scenario, or an axis, without a field of its own.
+// A scenario or an axis can set any node setting, without a dedicated field.
 func TestNodeSettingsReachTheNodes(t *testing.T) {
 	s, err := Parse("s", []byte("name: s\nnode:\n  dead_peer_timeout: 700ms\n  client.keys_max: 100\n"))
 	if err != nil {
@@ -23,7 +23,7 @@ func TestNodeSettingsReachTheNodes(t *testing.T) {
 		c := ClusterOptions(arms[i].Scenario, "", "").Config
 		if arms[i].Name != "node.reads="+want || c.Reads != want || c.DeadPeerTimeout != 700*time.Millisecond ||
 			c.Client.KeysMax != 100 {
-			t.Errorf("%s: got %+v, want reads %s, and both others", arms[i].Name, c, want)
+			t.Errorf("%s: got %+v, want reads %s and both settings from the file", arms[i].Name, c, want)
 		}
 	}
 	text, err := Marshal(s)

@@ -30,11 +30,11 @@ func TestEachProfileIsANetwork(t *testing.T) {
 			t.Errorf("%s: nodes have %+v, clients %+v, want %+v", p.Name, nodes, clients, want)
 		}
 		if least := max(150*time.Millisecond, 20*want.Delay); armed.Election.Min != Duration(least) {
-			t.Errorf("%s: elections from %v, want %v", p.Name, armed.Election.Min, least)
+			t.Errorf("%s: election.min is %v, want %v", p.Name, armed.Election.Min, least)
 		}
 		text, err := Marshal(armed)
 		if err != nil || !strings.Contains(string(text), "profile: "+p.Name) {
-			t.Errorf("%s: the name is not in what an arm is stored as: %v\n%s", p.Name, err, text)
+			t.Errorf("%s: the stored arm lacks the profile name: %v\n%s", p.Name, err, text)
 		}
 		var stored struct{ Link map[string]any }
 		if err := yaml.Unmarshal(text, &stored); err != nil || stored.Link["loss"] != p.Link.Loss {
@@ -43,7 +43,7 @@ func TestEachProfileIsANetwork(t *testing.T) {
 	}
 }
 
-// Every value of a profile has a source, or the word that it has none.
+// Every value of a profile cites a source or is marked as assumed.
 func TestProfilesHaveSources(t *testing.T) {
 	for _, p := range LinkProfiles() {
 		var sourced []string

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// FuzzScenario parses arbitrary text as a scenario: no panic, a fault names its file, and what is accepted is the same
-// after it was written and read again.
+// FuzzScenario checks that Parse does not panic on arbitrary text, and that an accepted scenario survives a round trip.
 func FuzzScenario(f *testing.F) {
 	files, err := filepath.Glob("../../scenarios/*.yaml")
 	if err != nil || len(files) == 0 {

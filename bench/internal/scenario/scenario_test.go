@@ -162,7 +162,7 @@ func TestDurabilityAxis(t *testing.T) {
 		}
 	}
 	if err := s.Axis("durability=fsync,paper"); err == nil || !strings.Contains(err.Error(), "fsync, none or mem") {
-		t.Errorf("got %v, want what may be a class", err)
+		t.Errorf("got %v, want an error that lists the classes", err)
 	}
 }
 

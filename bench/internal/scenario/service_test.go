@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// The file of a scenario for a service has nothing of nodes, and can be read back.
+// A scenario for a service is stored without node settings, and can be read back.
 func TestScenarioOnService(t *testing.T) {
 	s := Default()
 	s.Name, s.Description, s.Transport, s.Heartbeat = "mine", "Three processes.", "quic", Duration(20*time.Millisecond)
@@ -34,7 +34,7 @@ func TestScenarioOnService(t *testing.T) {
 		t.Errorf("got %+v, %v; want two arms of five servers", arms, err)
 	}
 	if DurabilityOf(on) != "" || FaultWithin(on) != time.Second {
-		t.Errorf("got durability %q, faults within %v: nobody knows those of a service", DurabilityOf(on), FaultWithin(on))
+		t.Errorf("got durability %q, faults within %v; want none and 1s for a service", DurabilityOf(on), FaultWithin(on))
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// Each commit waits for a sync that takes longer: of the leader's disk or of a majority's.
+// Each commit waits for a delayed sync, on the leader or on a majority.
 func TestSyncDelayDelaysCommits(t *testing.T) {
 	s := Default()
 	if err := s.Axis("sync_delay=20ms"); err != nil {

@@ -35,7 +35,7 @@ func TestTuningReachesTheNodes(t *testing.T) {
 	}
 }
 
-// A transport that lacks a setting refuses it, by the setting's name.
+// A transport rejects a setting that it does not support, and the error names the setting.
 func TestTuningIsRefusedWhereItMeansNothing(t *testing.T) {
 	for axes, field := range map[string]string{
 		"transport=quic congestion=cubic":             "congestion",

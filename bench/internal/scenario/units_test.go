@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// A value is the same whichever way YAML lets people write it, and each unit is that of the flags.
+// A value parses the same in every YAML notation, and the units match those of the flags.
 func TestUnitsInScenarios(t *testing.T) {
 	for _, text := range []string{
 		"load: {rate: 5000, payload: 64000, keys: 2000}\nsteady: 150s\n",

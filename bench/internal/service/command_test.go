@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/redact"
 )
 
-// What is put into a command reaches the program as it is, whatever it is made of; the rest is the user's.
+// Substituted values reach the program unchanged, whatever characters they contain. Other text is left as it is.
 func TestCommandKeepsValuesWhole(t *testing.T) {
 	for _, host := range []string{"10.0.0.1", "db-1.example", "::1", "my host", "it's", `a "b" $HOME`, "x;echo y", "*"} {
 		address := "[" + host + "]:6379"
@@ -25,7 +25,7 @@ func TestCommandKeepsValuesWhole(t *testing.T) {
 	}
 }
 
-// A plain value can also stand within the quotes of a command for another host.
+// A value without special characters can also appear inside the quotes of a remote command.
 func TestCommandWithinQuotes(t *testing.T) {
 	command, _ := Command(`ssh {host} 'kill $(cat /run/{port}.pid)' # "{address}"`, "10.0.0.1:6379", 1)
 	if want := `ssh 10.0.0.1 'kill $(cat /run/6379.pid)' # "10.0.0.1:6379"`; command != want {
@@ -33,15 +33,15 @@ func TestCommandWithinQuotes(t *testing.T) {
 	}
 }
 
-// A command has returned when its shell has, although a server that it started still holds its output.
+// A command returns when its shell exits, even if a server that it started keeps its output open.
 func TestCommandLeavesAServerBehind(t *testing.T) {
 	began := time.Now()
 	out, err := runCommand(t.Context(), redact.New(), "sleep 60 & echo $!", nil)
 	if took := time.Since(began); err != nil || took > 30*time.Second {
-		t.Errorf("got %v after %v, want it at once", err, took)
+		t.Errorf("got %v after %v, want an immediate return", err, took)
 	}
 	if left, err := exec.Command("kill", "-9", out).CombinedOutput(); err != nil {
-		t.Errorf("the server %q is not there: %v: %s", out, err, left)
+		t.Errorf("the server %q is not running: %v: %s", out, err, left)
 	}
 }
 

@@ -16,14 +16,14 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// Answers to ROLE.
+// Replies to ROLE.
 const (
 	master  = "*3\r\n$6\r\nmaster\r\n:7\r\n*0\r\n"
 	replica = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$9\r\nconnected\r\n:7\r\n"
 	behind  = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:0\r\n"
 )
 
-// roles starts a server for each answer, which the test may change.
+// roles starts one server per ROLE reply. The test can change the replies through the returned values.
 func roles(t *testing.T, answers ...string) (o Options, all []*atomic.Value) {
 	t.Helper()
 	for _, answer := range answers {
@@ -58,7 +58,7 @@ func look(t *testing.T, s *Servers) string {
 	return strings.Join(all, ", ")
 }
 
-// A leader that comes back and has not heard of its successor neither leads nor follows.
+// A restarted leader that does not know its successor yet counts as neither leader nor follower.
 func TestLookThroughAFailover(t *testing.T) {
 	o, says := roles(t, replica, master, replica)
 	s, err := Open(t.Context(), o)
@@ -68,7 +68,7 @@ func TestLookThroughAFailover(t *testing.T) {
 	defer s.Close()
 	for _, step := range []struct{ one, two, want string }{
 		{replica, master, "1, 2 leads in 1, 3"},
-		{replica, behind, ""}, // nobody leads, and who follows is of no use
+		{replica, behind, ""}, // no leader, so the followers are not checked
 		{master, behind, "1 leads in 2, 3"},
 		{master, master, "1 leads in 2, 3"},
 		{master, replica, "1 leads in 2, 2, 3"},
@@ -81,7 +81,7 @@ func TestLookThroughAFailover(t *testing.T) {
 	}
 }
 
-// What is in the way is said before anything is done.
+// Open rejects an unusable deployment before any load or fault.
 func TestOpenRefuses(t *testing.T) {
 	for want, answers := range map[string][]string{
 		"all report that they are the leader":                      {master, master},
@@ -96,11 +96,11 @@ func TestOpenRefuses(t *testing.T) {
 	}
 }
 
-// The owner's command has the last word, in any of its forms, also over servers that do not tell.
+// The --leader-of command decides the leader in each of its output formats, even for servers without ROLE.
 func TestOwnerSaysWhoLeads(t *testing.T) {
 	o, _ := roles(t, "-ERR unknown command\r\n", "-ERR unknown command\r\n")
 	if _, err := Open(t.Context(), o); err == nil || !strings.Contains(err.Error(), "--leader-of") {
-		t.Errorf("got %v, want a hint at the command", err)
+		t.Errorf("got %v, want an error that suggests --leader-of", err)
 	}
 	host, port, _ := strings.Cut(o.Targets[1], ":")
 	for said, want := range map[string]string{
@@ -129,7 +129,7 @@ func TestOwnerSaysWhoLeads(t *testing.T) {
 	}
 }
 
-// A command that ended nobody is an error, and not a fault that was survived.
+// A kill command that fails is an error, not a fault that the system survived.
 func TestEndThatHadNoEffect(t *testing.T) {
 	o, _ := roles(t, master)
 	o.Kill, o.Start = "exit 1", "true"
@@ -142,11 +142,11 @@ func TestEndThatHadNoEffect(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	if err := s.Release(); err != nil || !s.Running(1) {
-		t.Errorf("got %v, ended %v; want it to be found running", err, !s.Running(1))
+		t.Errorf("got %v, down %v; want it to be found running", err, !s.Running(1))
 	}
 }
 
-// Who was ended and not started again, as a trial was broken off, is started at the end, and nobody else.
+// Release restarts exactly the servers that an aborted trial left down.
 func TestRelease(t *testing.T) {
 	server, err := resptest.Start()
 	if err != nil {
@@ -163,7 +163,7 @@ func TestRelease(t *testing.T) {
 	}
 	defer s.Close()
 	ended := make(chan error, 1)
-	go func() { // the server ends a while after the command, as one that was only sent a signal
+	go func() { // the server exits some time after the command, as if it had been sent a signal
 		_, err := await.Until(t.Context(), time.Minute, func() bool {
 			_, err := os.Stat(dir + "/killed-2")
 			return err == nil
@@ -172,18 +172,18 @@ func TestRelease(t *testing.T) {
 	}()
 	commanded, gone, err := s.Kill(t.Context(), 2)
 	if err = errors.Join(err, <-ended); err != nil || gone <= commanded || s.Running(2) {
-		t.Fatalf("got ordered at %v, gone at %v, %v", commanded, gone, err)
+		t.Fatalf("got commanded at %v, gone at %v, %v", commanded, gone, err)
 	}
 	if err := s.Release(); err != nil || !s.Running(2) {
-		t.Errorf("got %v, ended %v", err, !s.Running(2))
+		t.Errorf("got %v, down %v", err, !s.Running(2))
 	}
 	if started, _ := filepath.Glob(dir + "/started-*"); len(started) != 1 || filepath.Base(started[0]) != "started-2" {
 		t.Errorf("got %q, want only node 2 to be started", started)
 	}
 }
 
-// The fault is dated by the end of the connection, although the command returns later. A server that is down at the end
-// is named, although the benchmark did not mean to kill it.
+// The fault's time is when the connection closes, although the command returns later. Down lists every server that is
+// down, including one that the benchmark did not mean to kill.
 func TestSlowKillCommandThatHitsTwoServers(t *testing.T) {
 	o, _ := roles(t, master)
 	var victims []*resptest.Server

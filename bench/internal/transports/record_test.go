@@ -17,7 +17,7 @@ import (
 
 const ms = time.Millisecond
 
-// Each arm is first, and each is last, equally often: what comes first in a turn may be faster, or slower.
+// Each arm runs first and last equally often, because the position in a turn may affect the measurement.
 func TestTurnsAreFair(t *testing.T) {
 	const arms, runs, points = 3, 6, 36
 	first, last := map[int]int{}, map[int]int{}
@@ -60,17 +60,17 @@ func exchangeOf(runs int, foreign float64, n int64) *record {
 	return x
 }
 
-// A closed loop slows down with the machine and does not show it: who else used the processors decides.
+// A closed loop silently slows down on a busy host, so the CPU use of other processes decides its validity.
 func TestExchangeIsInvalidWhenItsConditionsDidNotHold(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		foreign float64
 		n       int64
-		want    string // in what makes it invalid
+		want    string // expected substring of the findings
 	}{
 		{"quiet", 0.01, 1000, ""},
 		{"a little noise", 0.19, 1000, ""},
-		{"a busy machine", 0.4, 1000, "12 of 12 rows were excluded because other processes used more than 20%"},
+		{"a busy host", 0.4, 1000, "12 of 12 rows were excluded because other processes used more than 20%"},
 		{"too few round trips", 0.01, 5, "only 5 round trips"},
 	} {
 		x := exchangeOf(6, c.foreign, c.n)
@@ -84,14 +84,14 @@ func TestExchangeIsInvalidWhenItsConditionsDidNotHold(t *testing.T) {
 		}
 	}
 	if _, faults := exchangeOf(0, 0, 0).summary(); len(faults) == 0 {
-		t.Error("nothing was measured, and it is valid")
+		t.Error("got no finding although nothing was measured")
 	}
 }
 
-// A row in which other programs used too much is in no median; a few are counted, more make the result invalid.
+// Disturbed rows are excluded from the medians. A few cause a warning, and more make the result invalid.
 func TestDisturbedRowsAreLeftOut(t *testing.T) {
 	for _, c := range []struct {
-		out     int // runs of the echo
+		out     int // disturbed echo runs
 		invalid bool
 	}{{0, false}, {1, false}, {2, true}, {3, true}} { // 2 of 12 rows are more than a tenth
 		x := exchangeOf(6, 0.01, 1000)
@@ -101,11 +101,11 @@ func TestDisturbedRowsAreLeftOut(t *testing.T) {
 		s, faults := x.summary()
 		echo := s.Cells[0]
 		if echo.Disturbed != c.out || echo.P50Us.N != 6-c.out || *echo.P50Us.Median > 15 || s.Cells[1].Disturbed != 0 {
-			t.Errorf("%d out: got %+v", c.out, echo)
+			t.Errorf("%d disturbed: got %+v", c.out, echo)
 		}
 		warned := strings.Contains(benchtest.Text(x.arm.Findings), "warning: 1 of 12 rows")
 		if (len(faults) > 0) != c.invalid || warned != (c.out == 1) {
-			t.Errorf("%d out: got faults %q, warnings %q", c.out, faults, x.arm.Findings)
+			t.Errorf("%d disturbed: got findings %q, warnings %q", c.out, faults, x.arm.Findings)
 		}
 	}
 }
@@ -121,7 +121,7 @@ func TestLedgerTakesTheExtremesOfAllSockets(t *testing.T) {
 	}
 }
 
-// The slowest heartbeat of all runs decides, and one that is lost is slower than any bound.
+// The slowest heartbeat of all runs is compared with the bound. A lost heartbeat exceeds any bound.
 func TestTheSlowestHeartbeatIsHeldToTheBound(t *testing.T) {
 	for _, c := range []struct {
 		name    string
@@ -147,21 +147,21 @@ func TestTheSlowestHeartbeatIsHeldToTheBound(t *testing.T) {
 			switch h.Beside {
 			case result.BesideAppend:
 				if h.Held == nil || *h.Held != c.want || h.BoundUs != 50_000 {
-					t.Errorf("%s: got %+v, want held %v", c.name, h, c.want)
+					t.Errorf("%s: got %+v, want Held = %v", c.name, h, c.want)
 				}
 			default:
 				if h.Held != nil {
-					t.Errorf("%s: beside %s nothing is demanded, got %v", c.name, h.Beside, *h.Held)
+					t.Errorf("%s: background %s has no bound, got %v", c.name, h.Beside, *h.Held)
 				}
 			}
 		}
 		if len(faults) > 0 {
-			t.Errorf("%s: got %q: a bound that was not held is a finding", c.name, faults)
+			t.Errorf("%s: got %q, want a valid result even if the bound is exceeded", c.name, faults)
 		}
 	}
 }
 
-// A sender that is late misses the moments in which the lanes are slow: then nothing is said about a bound.
+// A late sender misses the periods in which the lanes are slow, so the bound cannot be evaluated.
 func TestLateHeartbeatsMakeTheExchangeInvalid(t *testing.T) {
 	x := exchangeOf(1, 0.01, 1000)
 	x.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
@@ -177,7 +177,7 @@ func TestLateHeartbeatsMakeTheExchangeInvalid(t *testing.T) {
 	}
 }
 
-// What was not counted is null, and fewer than six runs have no interval.
+// Uncounted metrics are null, and fewer than six runs give no confidence interval.
 func TestMediansOverRuns(t *testing.T) {
 	s, _ := exchangeOf(6, 0, 1000).summary()
 	cell := s.Cells[0]
@@ -185,7 +185,7 @@ func TestMediansOverRuns(t *testing.T) {
 		t.Errorf("got %v [%v, %v], want 12.5 [10, 15]", *m.Median, *m.Low, *m.High)
 	}
 	if cell.BytesPerMessage.Median != nil || cell.CPUUsPerMessage.Median != nil {
-		t.Errorf("got %+v, want null for what was not counted", cell)
+		t.Errorf("got %+v, want null for uncounted metrics", cell)
 	}
 	s, _ = exchangeOf(5, 0, 1000).summary()
 	if m := s.Cells[0].P50Us; m.Median == nil || m.Low != nil {

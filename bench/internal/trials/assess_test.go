@@ -19,10 +19,10 @@ import (
 
 const ms = time.Millisecond
 
-// calm is the steady phase of these tests' operations.
+// calm is the steady-state baseline of the operations in these tests.
 var calm = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
-// kill is the usual trial of these tests: killed at 1 s, served again at 1.4 s, ended at 3 s.
+// kill returns the default trial of these tests: leader killed at 1 s, service restored at 1.4 s, end at 3 s.
 func kill() trialRecord {
 	return trialRecord{
 		kind: "leader-kill", number: 1, node: 2, term: 3, injected: true, wait: 17 * ms,
@@ -48,7 +48,7 @@ func failover() []observe.Event {
 		event(1250*ms, 1, replica.EventPreCampaign, 4),
 		event(1255*ms, 1, replica.EventCampaign, 4),
 		event(1300*ms, 3, replica.EventCampaign, 5),
-		event(1310*ms, 3, replica.EventLeader, 5), // lasted too short to commit
+		event(1310*ms, 3, replica.EventLeader, 5), // deposed before it commits
 		event(1350*ms, 1, replica.EventCampaign, 6),
 		event(1380*ms, 1, replica.EventLeader, 6),
 		event(1390*ms, 1, replica.EventTermCommitted, 6),
@@ -65,7 +65,7 @@ func TestTrialOfAKnownFailover(t *testing.T) {
 		CommandUs: 999_000, InjectUs: 1_000_000, LastAckUs: 999_500, DetectUs: 1_250_000, ElectUs: 1_380_000,
 		CommitUs: 1_390_000, FirstAckUs: 1_400_000, RecoverUs: 1_400_000, HealUs: 2_000_000, CaughtUpUs: 2_300_000,
 		EndUs: 3_000_000, FirstWriteUs: 1_400_000,
-		Rounds: 3, Terms: 3, OutageMs: 400.5, LeaderlessMs: 390, OK: 2001, // from the order, at 999 ms, on
+		Rounds: 3, Terms: 3, OutageMs: 400.5, LeaderlessMs: 390, OK: 2001, // counted from the command at 999 ms
 	}
 	debt := row.LatencyDebtOpS
 	row.LatencyDebtOpS = 0
@@ -89,10 +89,10 @@ func TestTrialOfAKnownFailover(t *testing.T) {
 	}
 }
 
-// Rule R13: clients are without service from the last acknowledgement on, which is before the killed process is gone.
+// Rule R13: the outage starts at the last acknowledgement, which is before the killed process exits.
 func TestOutageBeginsAtTheLastAcknowledgement(t *testing.T) {
 	trial := kill()
-	trial.command = 992 * ms // the process takes 8 ms to be gone
+	trial.command = 992 * ms // the process takes 8 ms to exit
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 991*ms && e.Intended < 1400*ms {
 			e.Done = 1400 * ms
@@ -111,15 +111,14 @@ func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
 	o := observe.New(benchtest.Ops(0, 3000*ms, func(*loadgen.Entry) {}), failover()[:2], calm)
 	row, anomaly := assess(o, trial, observe.Clock{})
 	if row.OutageMs != 1 || row.LeaderlessMs != 0 || row.DetectUs != -1 || row.CommitUs != -1 || row.LatencyDebtOpS != 0 {
-		t.Errorf("got %+v, want an outage of 1 ms, the distance of two operations, and nothing else", row)
+		t.Errorf("got %+v, want an outage of 1 ms, the gap between two operations, and nothing else", row)
 	}
 	if len(row.PhasesMs()) != 0 || anomaly.text() != "" {
 		t.Errorf("got phases %v, anomaly %v; want none", row.PhasesMs(), anomaly)
 	}
 }
 
-// Trap T12: operations that were given up at their timeout, long after the service came back, say nothing about the
-// outage.
+// Trap T12: operations that time out long after service is restored do not lengthen the outage.
 func TestTimeoutDoesNotMasqueradeAsOutage(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 1400*ms {
@@ -135,7 +134,7 @@ func TestTimeoutDoesNotMasqueradeAsOutage(t *testing.T) {
 	}
 }
 
-// A burst of errors is not service: quick failures neither shorten the outage nor lower the debt.
+// A burst of errors is not service: fast failures neither shorten the outage nor lower the latency debt.
 func TestErrorsNeverImproveATrial(t *testing.T) {
 	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), failover(), calm)
 	waited, _ := assess(o, kill(), observe.Clock{})
@@ -153,25 +152,25 @@ func TestErrorsNeverImproveATrial(t *testing.T) {
 	}
 }
 
-// What is under way when the kill is ordered belongs to the trial, although it was due before: its connections broke
-// before the process was gone. What ended before, and what was due before the trial, does not.
+// Operations in flight at the kill command belong to the trial, because their connections break before the process
+// exits. Operations that ended earlier, or were due before the trial, do not.
 func TestOperationsUnderWayAtTheKillAreItsOwn(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		outageUntilServed(e)
 		switch {
 		case e.Intended >= 990*ms && e.Intended < 1000*ms:
-			e.Outcome, e.Done = loadgen.Unknown, 999*ms+ms/2 // after the order, before the effect
+			e.Outcome, e.Done = loadgen.Unknown, 999*ms+ms/2 // after the command, before the effect
 		case e.Intended == 980*ms:
-			e.Outcome = loadgen.Unknown // and given up before the order
+			e.Outcome = loadgen.Unknown // abandoned before the command
 		case e.Intended == 400*ms:
-			e.Outcome, e.Done = loadgen.Unknown, 2000*ms // of an earlier trial
+			e.Outcome, e.Done = loadgen.Unknown, 2000*ms // belongs to an earlier trial
 		}
 	})
 	row, _ := assess(observe.New(entries, failover(), calm), kill(), observe.Clock{})
 	if row.Unknown != 10 || row.OK != 2000 {
 		t.Errorf("got %d unknown and %d ok, want the 10 that the kill cut off and the 2000 after it", row.Unknown, row.OK)
 	}
-	// The 10 waited from 990 ... 999 ms for 1400 ms, those of the outage as without them; less half a millisecond each.
+	// The 10 operations due at 990 to 999 ms waited until 1400 ms, like the 400 of the outage; subtract 0.5 ms each.
 	want := (400*401/2 + 10*400 + 10*11/2 - 410*0.5) / 1000
 	if math.Abs(row.LatencyDebtOpS-want) > 1e-6 {
 		t.Errorf("got a debt of %v, want %v", row.LatencyDebtOpS, want)
@@ -193,7 +192,7 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 	}
 }
 
-// There is nothing to recover from, wherever the longest gap lies.
+// A no-op trial has nothing to recover from, wherever its longest gap is.
 func TestNoOpIsNotOddWhenItsLongestGapIsAtItsEnd(t *testing.T) {
 	trial := kill()
 	trial.kind, trial.node = fault.NoOp, 0
@@ -208,13 +207,13 @@ func TestNoOpIsNotOddWhenItsLongestGapIsAtItsEnd(t *testing.T) {
 	}
 }
 
-// A trial ends when the clients are served, at any time between two acknowledgements.
+// A trial ends once clients are served, which can be at any time between two acknowledgements.
 func TestOutageOfATrialThatEndsBetweenTwoAcknowledgements(t *testing.T) {
 	trial := kill()
 	trial.kind, trial.node, trial.command, trial.inject, trial.heal = fault.NoOp, 0, 1000*ms, 1000*ms, observe.Never
 	trial.end = 1000*ms + 200*time.Microsecond
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
-		if e.Done > 1000*ms && e.Done < 1010*ms { // a wait that the end cuts
+		if e.Done > 1000*ms && e.Done < 1010*ms { // a gap that spans the end of the trial
 			e.Done = 1010 * ms
 		}
 	})
@@ -236,7 +235,7 @@ func TestTrialThatDidNotRecoverIsInvalid(t *testing.T) {
 	}
 }
 
-// Trap T13: the fault falls uniformly into the heartbeat interval. One-sample Kolmogorov-Smirnov at 1 %.
+// Trap T13: fault times are uniform within the heartbeat interval (one-sample Kolmogorov-Smirnov test at 1%).
 func TestFaultPhaseIsUniform(t *testing.T) {
 	const n = 2000
 	heartbeat := 50 * ms

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// broken is a trial of a kind: broken at 1 s, healed at 2 s, ended at 3 s.
+// broken returns a trial of the given kind: injected at 1 s, healed at 2 s and ended at 3 s.
 func broken(kind string) trialRecord {
 	trial := kill()
 	trial.kind = kind
@@ -24,7 +24,7 @@ func broken(kind string) trialRecord {
 
 func phaseNamesOf(row result.Trial) []string { return slices.Sorted(maps.Keys(row.PhasesMs())) }
 
-// With the policy, the node sees its own disk hang, and another one leads: a failover that nobody died in.
+// With disk_stall_max, the leader detects its own disk stall and another node takes over: a failover without a crash.
 func TestStallWithANewLeader(t *testing.T) {
 	events := slices.Insert(failover(), 2, observe.Event{
 		At: 1200 * ms, Node: 2, Event: replica.Event{Kind: replica.EventDiskStall, Term: 3},
@@ -32,7 +32,7 @@ func TestStallWithANewLeader(t *testing.T) {
 	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), events, calm)
 	row, odd := assess(o, broken(fault.LeaderDiskStall), observe.Clock{})
 	if row.DetectUs != 1_200_000 || row.CommitUs != 1_390_000 || row.FirstAckUs != 1_400_000 || odd.text() != "" {
-		t.Errorf("got %+v, %+v; want it detected by the stall, and nothing odd", row, odd)
+		t.Errorf("got %+v, %+v; want it detected by the stall, and no anomaly", row, odd)
 	}
 	want := []string{"catch_up", "client", "detect", "elect", "first_commit", "recover"}
 	if got := phaseNamesOf(row); !slices.Equal(got, want) {
@@ -40,7 +40,7 @@ func TestStallWithANewLeader(t *testing.T) {
 	}
 }
 
-// Without it, a leader that waits for its own fsync stays the leader and sends no replies. No election is expected.
+// Without disk_stall_max, a leader that waits for its own fsync stays the leader and sends no replies.
 func TestStallThatIsSatOut(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
@@ -49,14 +49,14 @@ func TestStallThatIsSatOut(t *testing.T) {
 	})
 	row, odd := assess(observe.New(entries, failover()[:2], calm), broken(fault.LeaderDiskStall), observe.Clock{})
 	if row.OutageMs != 1001 || row.LeaderlessMs != -1 || row.FirstAckUs != 2_000_500 || odd.text() != "" {
-		t.Errorf("got %+v, %+v; want an outage of a second, no new leader, and nothing odd", row, odd)
+		t.Errorf("got %+v, %+v; want an outage of a second, no new leader, and no anomaly", row, odd)
 	}
 	if got, want := phaseNamesOf(row), []string{"catch_up", "recover"}; !slices.Equal(got, want) {
 		t.Errorf("got phases %v, want %v", got, want)
 	}
 }
 
-// A slow disk is no outage: recovery counts from its healing, and a change of leader would be odd.
+// A slow disk is not an outage: recovery counts from the heal time, and a leader change is an anomaly.
 func TestSlowDisk(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
@@ -85,7 +85,7 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 		event(2320*ms, replica.EventLeader), event(2330*ms, replica.EventTermCommitted))
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		switch {
-		case e.Intended == 999*ms: // under way at the order
+		case e.Intended == 999*ms: // in flight at the command
 			e.Outcome, e.Done = loadgen.Unknown, 1000*ms
 		case e.Intended >= 1000*ms && e.Intended < 2340*ms:
 			e.Done = 2345 * ms
@@ -95,7 +95,7 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 	})
 	row, odd := assess(observe.New(entries, events, calm), broken(fault.PowerLoss), observe.Clock{})
 	if row.Unknown != 1 || odd.text() != "" {
-		t.Errorf("got %d unknown, %+v, want the one that was under way, and nothing odd", row.Unknown, odd)
+		t.Errorf("got %d unknown, %+v, want the one in flight and no anomaly", row.Unknown, odd)
 	}
 	if row.FirstAckUs != 2_345_000 || row.FirstWriteUs != 2_345_000 {
 		t.Errorf("got first ack %d, first write %d; want the write at 2345 ms, not the earlier read",
@@ -106,14 +106,14 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 		t.Errorf("got phases %v, want restart 300, elect 20, first_commit 10, first_write 345", got)
 	}
 	if _, ok := got["detect"]; ok {
-		t.Error("got a phase in which nobody was there to detect anything")
+		t.Error("got a detect phase although all nodes were down")
 	}
 	if _, odd := assess(observe.New(entries, nil, calm), broken(fault.PowerLoss), observe.Clock{}); !odd.invalid() {
 		t.Errorf("got %+v without a new leader, want invalid", odd)
 	}
 }
 
-// Package result says which kinds have which phases; it does not know what the faults do.
+// Package result lists the phases of each fault kind independently of package fault. The two must agree.
 func TestEveryKindHasThePhasesThatItsElectionAllows(t *testing.T) {
 	row := result.Trial{
 		InjectUs: 1, DetectUs: 2, ElectUs: 3, CommitUs: 4, FirstAckUs: 5, RecoverUs: 7,
@@ -136,11 +136,11 @@ func TestEveryKindHasThePhasesThatItsElectionAllows(t *testing.T) {
 		traits := fault.Of(kind)
 		if result.HitsFollower(kind) != traits.Follower || result.HandsOver(kind) != traits.Orderly ||
 			result.Mixed(kind) != traits.Mixed || result.CutsLinks(kind) != traits.Links {
-			t.Errorf("%s: package result knows it as another one: %+v", kind, traits)
+			t.Errorf("%s: package result disagrees with the traits %+v", kind, traits)
 		}
 		for name := range phases {
 			if !slices.Contains(result.PhaseNames(), name) {
-				t.Errorf("%s: phase %s has no place among the names", kind, name)
+				t.Errorf("%s: phase %s is missing from PhaseNames", kind, name)
 			}
 		}
 	}

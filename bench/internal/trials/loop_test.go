@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// wellSystem is a node that leads and has caught up. It notes when it is asked.
+// wellSystem is a single leader that has caught up. It records the time of each status request.
 type wellSystem struct {
 	run.System
 	clock clock.Clock
@@ -27,7 +27,7 @@ func (s *wellSystem) Status(context.Context, bool) []run.NodeStatus {
 	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 1, Applied: 1}}
 }
 
-// Who was served before the healing says nothing of the time after it; when nodes had caught up is noted at once.
+// Recovery needs a full window of service after the heal time. The catch-up time is recorded immediately.
 func TestRecoveryIsSeenFromTheHealingOn(t *testing.T) {
 	s := &wellSystem{clock: clock.New()}
 	one := scenario.Scenario{Nodes: 1}
@@ -36,7 +36,7 @@ func TestRecoveryIsSeenFromTheHealingOn(t *testing.T) {
 		Sys: s, Clock: s.clock, Progress: &experiment.Progress{}, Recent: &observe.Recent{}, Baseline: calm, Scenario: one,
 	}}
 	healed := s.clock.Now()
-	for range 1000 { // of any time: the window is always full
+	for range 1000 { // far in the future, so the window is always full
 		r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: healed + time.Hour, Done: healed + time.Hour})
 	}
 	var caughtUp time.Duration
@@ -45,7 +45,7 @@ func TestRecoveryIsSeenFromTheHealingOn(t *testing.T) {
 		t.Errorf("got %t, %v after %v; want it recovered, after %v at least", ok, err, took, recoveredWindow)
 	}
 	if len(s.asked) < 2 || caughtUp > s.asked[1] {
-		t.Errorf("caught up at %v, asked at %v: want what the first answer said", caughtUp, s.asked)
+		t.Errorf("caught up at %v, asked at %v: want the time of the first reply", caughtUp, s.asked)
 	}
 }
 

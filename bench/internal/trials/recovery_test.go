@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// The backlog of the outage drains until 1.6 s, one old operation every two new ones; the bench looks at 2.3 s.
+// drainUntil1600 drains the backlog of the outage between 1.4 s and 1.6 s.
 func drainUntil1600(e *loadgen.Entry) {
 	switch {
 	case e.Intended >= 1000*ms && e.Intended < 1400*ms:
@@ -26,18 +26,18 @@ func TestRecoveryIsReadFromTheOperations(t *testing.T) {
 		row, odd := assess(observe.New(benchtest.Ops(0, 3000*ms, drainUntil1600), failover(), calm), trial, observe.Clock{})
 		// The last operation of the outage is answered at 1599.5 ms.
 		if row.RecoverUs != 1_600_000 || row.CaughtUpUs != looked.Microseconds() || odd.text() != "" {
-			t.Errorf("looked at %v: got recovery at %d us, caught up at %d us, %q; want 1.6 s, as when looked, nothing",
+			t.Errorf("polled at %v: got recovery at %d us, caught up at %d us, %q; want 1.6 s, the poll time, no anomaly",
 				looked, row.RecoverUs, row.CaughtUpUs, odd.text())
 		}
 	}
 }
 
-// Rule R13: the outage and the failover may be two different things.
+// Rule R13: the longest outage need not coincide with the failover.
 func TestGapAwayFromTheFailoverIsNoted(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		outageUntilServed(e)
 		if e.Intended >= 2000*ms && e.Intended < 2600*ms {
-			e.Done = 2600 * ms // the disk stood still
+			e.Done = 2600 * ms // a disk stall
 		}
 	})
 	row, odd := assess(observe.New(entries, failover(), calm), kill(), observe.Clock{})

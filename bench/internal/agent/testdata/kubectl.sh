@@ -1,4 +1,4 @@
-# kubectl.sh PODS PROGRAM ARGS...: kubectl for pods that are folders in PODS, each with the processes that know it.
+# kubectl.sh PODS PROGRAM ARGS...: a fake kubectl. Each pod is a directory in PODS and the processes started in it.
 pods=$1 program=$2 verb=$3
 for word; do case $word in pod/*) pod=$pods/${word#pod/} ;; esac; done
 mkdir -p "$pod"
