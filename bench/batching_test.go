@@ -12,7 +12,7 @@ import (
 
 // With one entry per message and one message in flight, concurrent proposers mostly wait. Larger batches must therefore
 // be much faster.
-func TestBatchingReachesTheCluster(t *testing.T) {
+func TestBatchingSettingsAffectThroughput(t *testing.T) {
 	s, err := LoadScenario("batching")
 	if err != nil {
 		t.Fatal(err)
@@ -32,11 +32,11 @@ func TestBatchingReachesTheCluster(t *testing.T) {
 		}
 		rates[arm.Name] = arm.Closed[0].PerS
 	}
-	least := "inflight_messages_max=1,message_entries_max=1"
-	most := slices.MaxFunc(r.Summary.Arms, func(a, b result.Arm) int {
+	unbatched := "inflight_messages_max=1,message_entries_max=1"
+	fastest := slices.MaxFunc(r.Summary.Arms, func(a, b result.Arm) int {
 		return int(a.Closed[0].PerS - b.Closed[0].PerS)
 	}).Name
-	if rates[most] < 3*rates[least] || strings.HasSuffix(most, "entries_max=1") {
+	if rates[fastest] < 3*rates[unbatched] || strings.HasSuffix(fastest, "entries_max=1") {
 		t.Errorf("got rates %v, want batching to be at least 3 times as fast", rates)
 	}
 }

@@ -192,8 +192,8 @@ func checkToyResult(t *testing.T, dir string) {
 	}
 }
 
-// TestInterruptedExperimentKeepsWhatItHas interrupts an experiment in its steady phase.
-func TestInterruptedExperimentKeepsWhatItHas(t *testing.T) {
+// TestInterruptedExperimentKeepsPartialResult interrupts an experiment in its steady phase.
+func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
 	ctx, interrupt := context.WithCancel(t.Context())

@@ -25,22 +25,22 @@ func TestBuiltinScenariosAreValid(t *testing.T) {
 	}
 }
 
-func TestStandardScenarioKillsTenLeadersAnArm(t *testing.T) {
+func TestBuiltinScenariosKillEnoughLeadersPerArm(t *testing.T) {
 	s, err := LoadScenario(DefaultScenarioName)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, least := range map[string]int{"standard": 10, "failover": 20} {
+	for name, minKills := range map[string]int{"standard": 10, "failover": 20} {
 		if s, err = LoadScenario(name); err != nil {
 			t.Fatal(err)
 		}
-		if got := s.Faults[0].Trials * s.Runs; s.Faults[0].Kind != "leader-kill" || got < least {
-			t.Errorf("%s: got %d trials of %s per arm, want %d leader kills", name, got, s.Faults[0].Kind, least)
+		if got := s.Faults[0].Trials * s.Runs; s.Faults[0].Kind != "leader-kill" || got < minKills {
+			t.Errorf("%s: got %d trials of %s per arm, want %d leader kills", name, got, s.Faults[0].Kind, minKills)
 		}
 	}
 }
 
-func TestLoadScenarioNamesWhatExists(t *testing.T) {
+func TestLoadScenarioErrorListsBuiltins(t *testing.T) {
 	_, err := LoadScenario("standrad")
 	if err == nil || !strings.Contains(err.Error(), "standard") || !strings.Contains(err.Error(), `"standrad"`) {
 		t.Errorf("got %v, want an error naming the scenarios that exist", err)

@@ -37,19 +37,19 @@ func TestCliffAtToySize(t *testing.T) {
 
 // A p99.9 above tail_max times the p99 is a cliff, which causes a warning but does not invalidate the result. Without a
 // limit, nothing is a cliff.
-func TestATailIsHeldAgainstItsLimit(t *testing.T) {
-	third := 3001.0
+func TestTailLatencyLimit(t *testing.T) {
+	p999Us := 3001.0
 	for _, c := range []struct {
 		max   float64
 		p999  *float64
 		cliff bool
-	}{{0, &third, false}, {3, &third, true}, {3.01, &third, false}, {3, nil, false}} {
+	}{{0, &p999Us, false}, {3, &p999Us, true}, {3.01, &p999Us, false}, {3, nil, false}} {
 		p := result.OpenPoint{P99Us: 1000, P999Us: c.p999, TailMax: c.max}
 		if p.Cliff() != c.cliff || (p.Tail() == nil) != (c.p999 == nil) {
 			t.Errorf("%+v: got %v, %v", c, p.Cliff(), p.Tail())
 		}
 	}
-	if (result.OpenPoint{P999Us: &third, TailMax: 3}).Tail() != nil {
+	if (result.OpenPoint{P999Us: &p999Us, TailMax: 3}).Tail() != nil {
 		t.Error("got a tail ratio for a p99 of 0, want nil")
 	}
 	for _, bad := range []float64{-1, 0.5, 1001} {

@@ -12,16 +12,16 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// quiet is a benchmark kind that measures nothing.
-type quiet struct{}
+// noopKind is a benchmark kind that measures nothing.
+type noopKind struct{}
 
-func (quiet) Measure(context.Context) error          { return nil }
-func (quiet) Summarise(*experiment.Arm, *result.Arm) {}
-func (quiet) Write(*result.Writer) error             { return nil }
+func (noopKind) Measure(context.Context) error          { return nil }
+func (noopKind) Summarise(*experiment.Arm, *result.Arm) {}
+func (noopKind) Write(*result.Writer) error             { return nil }
 
-// said returns the verdict and the validity lines of an arm, without notes.
-func said(arm *experiment.Arm, changes machine.Changes) (result.Verdict, []string) {
-	b := &bench{Experiment: &experiment.Experiment{Arms: []*experiment.Arm{arm}}, kind: quiet{}, changes: changes}
+// verdictAndValidity returns the verdict and the validity lines of an arm, without notes.
+func verdictAndValidity(arm *experiment.Arm, changes machine.Changes) (result.Verdict, []string) {
+	b := &bench{Experiment: &experiment.Experiment{Arms: []*experiment.Arm{arm}}, kind: noopKind{}, changes: changes}
 	summary := b.summary(false, nil)
 	var lines []string
 	for _, line := range summary.Arms[0].Validity {
@@ -33,7 +33,7 @@ func said(arm *experiment.Arm, changes machine.Changes) (result.Verdict, []strin
 }
 
 // Host disturbances are reported but do not invalidate the result. testdata/gates.txt has the exact wording.
-func TestEveryDisturbanceIsSaid(t *testing.T) {
+func TestEveryDisturbanceIsReported(t *testing.T) {
 	const core = "sys/devices/system/cpu/cpu1/thermal_throttle/core_throttle_count"
 	type files = benchtest.Files
 	for _, d := range []struct {
@@ -50,12 +50,12 @@ func TestEveryDisturbanceIsSaid(t *testing.T) {
 	} {
 		changes := machine.Read(d.after.Root(t)).Since(machine.Read(d.before.Root(t)))
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
-		verdict, lines := said(arm, changes)
+		verdict, lines := verdictAndValidity(arm, changes)
 		benchtest.Documented(t, "testdata/gates.txt", d.name, d.broken, verdict, lines)
 	}
 }
 
-func TestStorageThatIsNotStable(t *testing.T) {
+func TestUnstableStorageFindings(t *testing.T) {
 	for _, c := range []struct {
 		verdict, sync     string
 		require           bool

@@ -14,9 +14,9 @@ import (
 )
 
 // Reports use the event kinds of package result, which must not import the node packages. The two lists must agree.
-func TestResultKnowsTheEventsOfNodes(t *testing.T) {
+func TestResultListsAllNodeEventKinds(t *testing.T) {
 	known, found := result.EventKinds(), 0
-	each(t, []string{"../raft/replica", "../server"}, func(file string, n ast.Node) {
+	inspectSources(t, []string{"../raft/replica", "../server"}, func(file string, n ast.Node) {
 		spec, ok := n.(*ast.ValueSpec)
 		if !ok || len(spec.Values) != 1 || !strings.HasPrefix(spec.Names[0].Name, "Event") {
 			return
@@ -36,7 +36,7 @@ func TestResultKnowsTheEventsOfNodes(t *testing.T) {
 }
 
 // An action kind that is a string literal could be unknown to the reports.
-func TestActionsHaveKindsOfPackageResult(t *testing.T) {
+func TestActionKindsAreResultConstants(t *testing.T) {
 	found := 0
 	check := func(file string, e ast.Expr) {
 		found++
@@ -45,7 +45,7 @@ func TestActionsHaveKindsOfPackageResult(t *testing.T) {
 		}
 	}
 	kinds := []string{"internal/run", "internal/trials", "internal/course", "internal/saturation"}
-	each(t, kinds, func(file string, n ast.Node) {
+	inspectSources(t, kinds, func(file string, n ast.Node) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			if s, ok := n.Fun.(*ast.SelectorExpr); ok && len(n.Args) > 0 && s.Sel.Name == "Act" {
@@ -68,7 +68,7 @@ func TestActionsHaveKindsOfPackageResult(t *testing.T) {
 			}
 		}
 	})
-	each(t, []string{"fault"}, func(file string, n ast.Node) { // the steps of faults become actions
+	inspectSources(t, []string{"fault"}, func(file string, n ast.Node) { // the steps of faults become actions
 		if kv, ok := n.(*ast.KeyValueExpr); ok {
 			if id, ok := kv.Key.(*ast.Ident); ok && id.Name == "Kind" {
 				check(file, kv.Value)
@@ -80,8 +80,8 @@ func TestActionsHaveKindsOfPackageResult(t *testing.T) {
 	}
 }
 
-// each visits every syntax node of the non-test files in dirs.
-func each(t *testing.T, dirs []string, visit func(file string, n ast.Node)) {
+// inspectSources visits every syntax node of the non-test files in dirs.
+func inspectSources(t *testing.T, dirs []string, visit func(file string, n ast.Node)) {
 	t.Helper()
 	for _, dir := range dirs {
 		names, err := filepath.Glob(filepath.Join(dir, "*.go"))

@@ -35,7 +35,7 @@ func judge(t *testing.T, codes ...result.FindingCode) judged {
 	for _, code := range codes {
 		arms[0].Report(code, 1, finding.Values{"code": "late-sends", "severity": "invalid"})
 	}
-	b := &bench{Experiment: &experiment.Experiment{Arms: arms}, kind: quiet{}}
+	b := &bench{Experiment: &experiment.Experiment{Arms: arms}, kind: noopKind{}}
 	w, err := result.Create(t.TempDir())
 	if err != nil {
 		t.Fatal(err)

@@ -68,7 +68,7 @@ func runInprocScenario(t *testing.T, s scenario.Scenario, systems ...core.Candid
 }
 
 // If a system cannot sustain the only offered rate, the result is invalid (L9, R16).
-func TestAnOpenLoopThatDoesNotKeepUpIsInvalid(t *testing.T) {
+func TestUnsustainedOpenLoopIsInvalid(t *testing.T) {
 	t.Parallel()
 	r, outcome := runInprocScenario(t, inprocScenario("slow", 500), core.Candidate{Name: "slow", Start: startSlow})
 	arm := r.Summary.Arms[0]
@@ -87,7 +87,7 @@ func TestAnOpenLoopThatDoesNotKeepUpIsInvalid(t *testing.T) {
 }
 
 // The remaining time is also estimated for a system that the caller supplies.
-func TestTheTimeLeftIsKnownOfAnotherSystem(t *testing.T) {
+func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
 	t.Parallel()
 	s := inprocScenario("slow")
 	s.Closed.Duration = scenario.Duration(1100 * ms) // updates come once per second
@@ -104,7 +104,7 @@ func TestTheTimeLeftIsKnownOfAnotherSystem(t *testing.T) {
 
 // Stopping the leader of an in-process cluster causes a failover, and the stopped node rejoins. The baseline has no
 // failover, so it gets only a note.
-func TestStopsOfALeaderInProcess(t *testing.T) {
+func TestInprocLeaderStops(t *testing.T) {
 	t.Parallel()
 	s := inprocScenario(scenario.SystemRaftmark)
 	s.Axes = map[string][]string{"system": {scenario.SystemFloor, scenario.SystemRaftmark}}
@@ -123,8 +123,8 @@ func TestStopsOfALeaderInProcess(t *testing.T) {
 			t.Errorf("got %+v, want acknowledgements before and after the stop, and the node back", trial)
 		}
 		// No node campaigns before the minimum election timeout, counted from the last heartbeat.
-		if least := 100.0; trial.OutageMs < least {
-			t.Errorf("trial %d: got an outage of %.1f ms, want at least %v", trial.Trial, trial.OutageMs, least)
+		if minMs := 100.0; trial.OutageMs < minMs {
+			t.Errorf("trial %d: got an outage of %.1f ms, want at least %v", trial.Trial, trial.OutageMs, minMs)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestCommandHasNoFolderOfThisMachine(t *testing.T) {
+func TestManifestCommandOmitsProgramDirectory(t *testing.T) {
 	o, err := Options{}.WithDefaults()
 	if err != nil {
 		t.Fatal(err)

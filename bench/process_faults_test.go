@@ -56,11 +56,11 @@ func TestToyProcessFaults(t *testing.T) {
 			t.Errorf("got %d events %q, want %d or more of %v", done[verb], verb, want, done)
 		}
 	}
-	checkFailoversOfProcesses(t, r)
+	checkProcessFailovers(t, r)
 	checkServedThroughout(t, r)
 }
 
-func checkFailoversOfProcesses(t *testing.T, r *result.Result) {
+func checkProcessFailovers(t *testing.T, r *result.Result) {
 	t.Helper()
 	pause, summary := trialOf(t, r, fault.LeaderPause)
 	if pause.CommitUs < pause.InjectUs || pause.Terms < 1 || pause.OutageMs < 50 || pause.HealUs < pause.CommitUs ||

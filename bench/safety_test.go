@@ -87,7 +87,7 @@ func TestSafetyPassesACorrectCluster(t *testing.T) {
 	}
 }
 
-func TestSafetyLeavesOutWhatIsUnsupported(t *testing.T) {
+func TestSafetyOmitsUnsupportedFaults(t *testing.T) {
 	s, err := LoadScenario("safety")
 	if err != nil {
 		t.Fatal(err)

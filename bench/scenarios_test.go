@@ -13,7 +13,7 @@ import (
 )
 
 // Each built-in scenario has a one-sentence description and a plausible planned duration.
-func TestBuiltinScenariosExplainThemselves(t *testing.T) {
+func TestBuiltinScenariosHaveDescriptionAndDuration(t *testing.T) {
 	all, err := Builtin()
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +29,7 @@ func TestBuiltinScenariosExplainThemselves(t *testing.T) {
 }
 
 // Together, the failure scenarios cover the whole fault catalog.
-func TestFailuresHasTheWholeCatalogue(t *testing.T) {
+func TestFailureScenariosCoverAllFaultKinds(t *testing.T) {
 	var planned []scenario.FaultPlan
 	for _, name := range []string{"failures", "network", "pods", "leader-power-loss"} {
 		s, err := LoadScenario(name)

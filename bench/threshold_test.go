@@ -53,7 +53,7 @@ func TestMisspeltThresholdIsAnError(t *testing.T) {
 }
 
 // A threshold passes only if it passes for every fault kind and run that it covers.
-func TestThresholdIsHeldAgainstEverythingItNames(t *testing.T) {
+func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 	q := func(n int, v float64) result.Quantiles { return result.Quantiles{N: n, P50: &v, P99: &v} }
 	arm := result.Arm{
 		Name: "a", Steady: &result.Steady{ResponseUs: q(9000, 900)},
@@ -66,8 +66,8 @@ func TestThresholdIsHeldAgainstEverythingItNames(t *testing.T) {
 		},
 	}
 	for text, want := range map[string]struct {
-		held Held
-		says string
+		held    Held
+		message string
 	}{
 		"outage.p50<800ms":               {HeldNo, "a: outage.p50<800ms: power-loss: failed with 2600ms"},
 		"outage.p50<3s":                  {HeldUnknown, "leader-pause: inconclusive, the sample is too small"},
@@ -81,19 +81,19 @@ func TestThresholdIsHeldAgainstEverythingItNames(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, sentence := threshold.Check(arm); got != want.held || !strings.Contains(sentence, want.says) ||
+		if got, sentence := threshold.Check(arm); got != want.held || !strings.Contains(sentence, want.message) ||
 			strings.HasSuffix(sentence, "; ") { // run 3 is too small, and has no sentence
-			t.Errorf("%s: got %s (%q), want %s (%s)", text, got, sentence, want.held, want.says)
+			t.Errorf("%s: got %s (%q), want %s (%s)", text, got, sentence, want.held, want.message)
 		}
 	}
 }
 
 // A threshold on an unmeasured metric is an error: before the run if the scenario shows it, and also after the run.
-func TestThresholdOfWhatIsNotMeasuredIsAnError(t *testing.T) {
-	calm := scenario.Default()
-	calm.Name = "calm"
-	broken := calm
-	broken.Faults = []scenario.FaultPlan{
+func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
+	faultFree := scenario.Default()
+	faultFree.Name = "calm"
+	withFaults := faultFree
+	withFaults.Faults = []scenario.FaultPlan{
 		{Kind: result.KindLeaderKill, Trials: 1}, {Kind: result.KindNoOp, Trials: 1},
 		{Kind: result.KindFollowerKill, Trials: 1}, {Kind: result.KindChaos, Trials: 1},
 	}
@@ -107,7 +107,7 @@ func TestThresholdOfWhatIsNotMeasuredIsAnError(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i, s := range []scenario.Scenario{calm, broken} {
+		for i, s := range []scenario.Scenario{faultFree, withFaults} {
 			if err := threshold.Possible(s); (err == nil) != possible[i] || err != nil && !errors.Is(err, ErrNotMeasured) {
 				t.Errorf("%s: got %v, want possible: %v", text, err, possible[i])
 			}

@@ -16,11 +16,11 @@ import (
 // TestToyHosts runs each node behind an agent, and injects a leader kill and a power loss.
 func TestToyHosts(t *testing.T) {
 	t.Parallel()
-	dir, there := filepath.Join(t.TempDir(), "result"), t.TempDir()
+	dir, hostDir := filepath.Join(t.TempDir(), "result"), t.TempDir()
 	s := toy(t)
 	s.Placement, s.Transport = PlacementRemote, server.TransportTLS
 	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1}}
-	host := "local:" + there
+	host := "local:" + hostDir
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
 		Hosts: []string{host, host, host}, Report: func(u Update) { t.Log(u) },
@@ -34,7 +34,7 @@ func TestToyHosts(t *testing.T) {
 		arm.Safety.Checkable != arm.Safety.Acked {
 		t.Errorf("got verdict %s, safety %+v, want at least 200 writes and none lost", outcome.Summary.Verdict, arm.Safety)
 	}
-	checkNothingLeft(t, there)
+	checkNothingLeft(t, hostDir)
 	if outcome.DataDir != "" || len(outcome.HostData) > 0 {
 		t.Errorf("got data in %q and %q, want none", outcome.DataDir, outcome.HostData)
 	}
@@ -42,7 +42,7 @@ func TestToyHosts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	checkHostsOf(t, r)
+	checkManifestHosts(t, r)
 	for _, kind := range []string{fault.LeaderKill, fault.PowerLoss} {
 		trial, _ := trialOf(t, r, kind)
 		if trial.InjectUs < trial.CommandUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 || trial.HealUs < 0 {
@@ -51,7 +51,7 @@ func TestToyHosts(t *testing.T) {
 	}
 }
 
-func checkHostsOf(t *testing.T, r *result.Result) {
+func checkManifestHosts(t *testing.T, r *result.Result) {
 	t.Helper()
 	nodes := 0
 	for _, h := range r.Manifest.Hosts {

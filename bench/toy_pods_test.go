@@ -34,10 +34,10 @@ runs: 1
 	command := append(lab(t, "nsenter setsid", "pods.sh", dir, program, "run"), program, "bench", file, "-o", to,
 		"--hosts", "pod/a,pod/b,pod/c", "--load-host", "local:"+filepath.Join(dir, "load"),
 		"--kubectl", fmt.Sprintf("sh -eu testdata/pods.sh %s %s", dir, program))
-	said, err := exec.Command(command[0], command[1:]...).CombinedOutput()
-	var ended *exec.ExitError
-	if err != nil && (!errors.As(err, &ended) || ended.ExitCode() != int(exit.Invalid)) { // the host may be busy
-		t.Fatalf("got %v\n%s", err, said)
+	output, err := exec.Command(command[0], command[1:]...).CombinedOutput()
+	var exitErr *exec.ExitError
+	if err != nil && (!errors.As(err, &exitErr) || exitErr.ExitCode() != int(exit.Invalid)) { // the host may be busy
+		t.Fatalf("got %v\n%s", err, output)
 	}
 	r, err := result.Open(to)
 	if err != nil {
@@ -47,7 +47,7 @@ runs: 1
 		t.Errorf("got %+v, want at least 200 writes and none lost", s)
 	}
 	if len(r.Trials) != 2 {
-		t.Fatalf("got %d trials, want 2\n%s", len(r.Trials), said)
+		t.Fatalf("got %d trials, want 2\n%s", len(r.Trials), output)
 	}
 	for _, trial := range r.Trials {
 		if trial.InjectUs < trial.CommandUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 ||

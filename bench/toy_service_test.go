@@ -105,7 +105,7 @@ func TestToyService(t *testing.T) {
 }
 
 // Validation happens before the service is touched. The error has one line for each unmet requirement.
-func TestServiceLacksSomething(t *testing.T) {
+func TestServiceValidationListsMissingOptions(t *testing.T) {
 	s := OnService(scenario.Default(), 2)
 	for _, kind := range []string{"noop", "leader-kill", "leader-pause", "leader-shutdown"} {
 		s.Faults = append(s.Faults, scenario.FaultPlan{Kind: kind, Trials: 1})

@@ -32,12 +32,12 @@ func lab(t *testing.T, programs, script string, args ...string) []string {
 	if len(missing) > 0 {
 		t.Skipf("simulated hosts need these missing programs: %s", strings.Fields(string(missing)))
 	}
-	apart := []string{"unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"}
+	argv := []string{"unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"}
 	const try = `mount -t tmpfs tmpfs /run && ip netns add h1 && ip link add h1 type veth peer name eth0 netns h1`
-	if said, err := exec.Command(apart[0], append(apart[1:], "sh", "-c", systemPath+try)...).CombinedOutput(); err != nil {
-		t.Skipf("simulated hosts need permission to create namespaces and veth links: %s", said)
+	if out, err := exec.Command(argv[0], append(argv[1:], "sh", "-c", systemPath+try)...).CombinedOutput(); err != nil {
+		t.Skipf("simulated hosts need permission to create namespaces and veth links: %s", out)
 	}
-	return append(append(apart, "sh", "-euc", systemPath+`. testdata/`+script, "sh"), args...)
+	return append(append(argv, "sh", "-euc", systemPath+`. testdata/`+script, "sh"), args...)
 }
 
 // TestToySSH runs the binary as a user would: over SSH, on three hosts with separate addresses.
@@ -56,17 +56,17 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 	command := append(lab(t, "ssh ssh-keygen sshd", "hosts.sh", dir), executable(t), "bench", file,
 		"--hosts", "h1,h2,h3", "--ssh", "ssh -F "+dir+"/ssh_config",
 		"-L", "transport=quic", "-w", "500ms", "-d", "1s", "--trials", "1", "-o", to)
-	said, err := exec.Command(command[0], command[1:]...).CombinedOutput()
-	var ended *exec.ExitError
-	if err != nil && (!errors.As(err, &ended) || ended.ExitCode() != int(exit.Invalid)) { // the host may be busy
+	out, err := exec.Command(command[0], command[1:]...).CombinedOutput()
+	var exitErr *exec.ExitError
+	if err != nil && (!errors.As(err, &exitErr) || exitErr.ExitCode() != int(exit.Invalid)) { // the host may be busy
 		log, _ := os.ReadFile(filepath.Join(dir, "sshd.log")) // there may be none yet
-		t.Fatalf("got %v\n%s\n%s", err, said, log)
+		t.Fatalf("got %v\n%s\n%s", err, out, log)
 	}
 	r, err := result.Open(to)
 	if err != nil {
 		t.Fatal(err)
 	}
-	checkHostsOf(t, r)
+	checkManifestHosts(t, r)
 	if h := r.Manifest.Hosts[1]; h.Name != "h2" || h.Network.MTU != 1500 {
 		t.Errorf("got %+v, want h2 and its network", h)
 	}

@@ -45,7 +45,7 @@ func TestRunMeasuresEverythingAndLeavesNothing(t *testing.T) {
 	}
 }
 
-func TestRunNeedsTheFolder(t *testing.T) {
+func TestRunFailsOnMissingDirectory(t *testing.T) {
 	_, err := Run(context.Background(), Options{Dir: "/does/not/exist", Each: 10 * time.Millisecond})
 	if err == nil {
 		t.Error("calibrated a directory that does not exist")
@@ -65,7 +65,7 @@ func TestRunStopsWithItsContext(t *testing.T) {
 }
 
 // A sync that returns within microseconds cannot have reached a disk. A slow sync does not prove that it did.
-func TestTheVerdictOnStorage(t *testing.T) {
+func TestStorageVerdict(t *testing.T) {
 	sample := func(d time.Duration) []time.Duration {
 		return []time.Duration{d, d, d, d, d, d, time.Second}
 	}

@@ -14,25 +14,25 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// folderIn creates a temporary directory in dir, and removes it after the test.
-func folderIn(t *testing.T, dir string) string {
+// tempDirIn creates a temporary directory in dir, and removes it after the test.
+func tempDirIn(t *testing.T, dir string) string {
 	t.Helper()
-	folder, err := os.MkdirTemp(dir, "raftmark-calibrate-*")
+	tempDir, err := os.MkdirTemp(dir, "raftmark-calibrate-*")
 	need.Granted(t, "a writable "+dir, err)
 	t.Cleanup(func() {
-		if err := os.RemoveAll(folder); err != nil {
+		if err := os.RemoveAll(tempDir); err != nil {
 			t.Error(err)
 		}
 	})
-	return folder
+	return tempDir
 }
 
-func TestTmpfsIsNoStableStorage(t *testing.T) {
+func TestTmpfsIsNotStableStorage(t *testing.T) {
 	var s unix.Statfs_t
 	if err := unix.Statfs("/dev/shm", &s); err != nil || s.Type != unix.TMPFS_MAGIC {
 		t.Skipf("/dev/shm is not a tmpfs: %v", err)
 	}
-	c, err := Run(t.Context(), Options{Dir: folderIn(t, "/dev/shm"), Each: 20 * time.Millisecond})
+	c, err := Run(t.Context(), Options{Dir: tempDirIn(t, "/dev/shm"), Each: 20 * time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,7 +48,7 @@ func TestTmpfsIsNoStableStorage(t *testing.T) {
 // overlayEnv names the directory that the test binary inspects when it is re-executed in a mount namespace.
 const overlayEnv = "RAFTMARK_CALIBRATE_OVERLAY"
 
-func TestOverlayOnTmpfsIsNoStableStorage(t *testing.T) {
+func TestOverlayOnTmpfsIsNotStableStorage(t *testing.T) {
 	if dir := os.Getenv(overlayEnv); dir != "" {
 		p := placeOf(dir)
 		if p.filesystem != "overlay on tmpfs" || p.judge([]time.Duration{time.Second}) != "no stable storage: tmpfs" {
@@ -59,7 +59,7 @@ func TestOverlayOnTmpfsIsNoStableStorage(t *testing.T) {
 	dir := t.TempDir()
 	script := `mount -t tmpfs none "$1" && cd "$1" && mkdir lower upper work merged &&
 		mount -t overlay overlay -o lowerdir=lower,upperdir="$1/upper",workdir=work merged || exit 77
-		exec "$2" -test.run '^TestOverlayOnTmpfsIsNoStableStorage$'`
+		exec "$2" -test.run '^TestOverlayOnTmpfsIsNotStableStorage$'`
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -78,7 +78,7 @@ func TestOverlayOnTmpfsIsNoStableStorage(t *testing.T) {
 	}
 }
 
-func TestTheFolderOfATestIsSomewhere(t *testing.T) {
+func TestPlaceOfTempDirHasFilesystem(t *testing.T) {
 	p := placeOf(t.TempDir())
 	t.Logf("%+v", p)
 	if p.filesystem == "" {
@@ -90,7 +90,7 @@ func TestTheFolderOfATestIsSomewhere(t *testing.T) {
 }
 
 // A file system on a loop device is only as stable as its backing file.
-func TestPlaceOnAnother(t *testing.T) {
+func TestLoopDeviceInheritsBackingStorage(t *testing.T) {
 	p := place{filesystem: "ext4 on loop0"}.on(place{filesystem: "tmpfs", unstable: "tmpfs"})
 	if p.filesystem != "ext4 on loop0 on tmpfs" || p.judge(nil) != result.StorageUnstable+": tmpfs" {
 		t.Errorf("got %+v", p)

@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// hard returns a register history that takes Porcupine exponential time: n overlapping writes, and reads of them.
-func hard(n int) []porcupine.Operation {
+// hardOps returns a register history that takes Porcupine exponential time: n overlapping writes, and reads of them.
+func hardOps(n int) []porcupine.Operation {
 	var ops []porcupine.Operation
 	for i := range n {
 		value := fmt.Sprint(i)
@@ -33,18 +33,18 @@ func hard(n int) []porcupine.Operation {
 }
 
 // A search that exceeds its memory limit returns unknown.
-func TestSearchEndsAtItsMemory(t *testing.T) {
-	if got := search(hard(5), "", time.Hour, 1<<20); got != porcupine.Illegal {
+func TestSearchStopsAtMemoryLimit(t *testing.T) {
+	if got := search(hardOps(5), "", time.Hour, 1<<20); got != porcupine.Illegal {
 		t.Errorf("small search: got %v, want %v as a control", got, porcupine.Illegal)
 	}
-	if got := search(hard(40), "", time.Hour, 1<<20); got != porcupine.Unknown {
+	if got := search(hardOps(40), "", time.Hour, 1<<20); got != porcupine.Unknown {
 		t.Errorf("a large search: %v, want %v", got, porcupine.Unknown)
 	}
 }
 
 // On a stalled host all operations overlap. A history of only reads and writes must still be decided.
 func TestOverlapsAreDecided(t *testing.T) {
-	ops := hard(10_000)
+	ops := hardOps(10_000)
 	for _, c := range []struct {
 		ops  []porcupine.Operation
 		want Verdict
@@ -66,10 +66,10 @@ func TestReadingIsBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	written := file.Bytes()
-	for most, dropped := range map[int]int64{9: 1, 10: 0} {
-		got, err := Read(bytes.NewReader(written), ReadLimits{OpsMax: most})
-		if err != nil || len(got.Ops) != min(most, 10) || got.Dropped != dropped {
-			t.Errorf("at most %d: %d operations, %d dropped, %v", most, len(got.Ops), got.Dropped, err)
+	for opsMax, dropped := range map[int]int64{9: 1, 10: 0} {
+		got, err := Read(bytes.NewReader(written), ReadLimits{OpsMax: opsMax})
+		if err != nil || len(got.Ops) != min(opsMax, 10) || got.Dropped != dropped {
+			t.Errorf("at most %d: %d operations, %d dropped, %v", opsMax, len(got.Ops), got.Dropped, err)
 			continue
 		}
 		want := VerdictOK
@@ -77,7 +77,7 @@ func TestReadingIsBounded(t *testing.T) {
 			want = VerdictUnknown
 		}
 		if verdict := Linearizable(got, time.Minute).Verdict; verdict != want {
-			t.Errorf("at most %d: %s, want %s", most, verdict, want)
+			t.Errorf("at most %d: %s, want %s", opsMax, verdict, want)
 		}
 	}
 	var long bytes.Buffer

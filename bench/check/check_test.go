@@ -122,7 +122,7 @@ func TestKnownHistories(t *testing.T) {
 }
 
 // A write is checkable only if no other write can have overwritten it. The loss of a checkable write is detected.
-func TestCheckableWritesAreThoseWhoseLossIsFound(t *testing.T) {
+func TestLossOfCheckableWriteIsDetected(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		ops  []Op
@@ -156,7 +156,7 @@ func TestCheckableWritesAreThoseWhoseLossIsFound(t *testing.T) {
 }
 
 // If each write has its own key, every acknowledged write is read back, so every loss is detected.
-func TestEveryAcknowledgedWriteOfItsOwnKeyIsCheckable(t *testing.T) {
+func TestAllWritesToUniqueKeysAreCheckable(t *testing.T) {
 	var ops []Op
 	for i := range time.Duration(100) {
 		op := set(fmt.Sprint(i), 10*i, 10*i+25, loadgen.OK)
@@ -270,7 +270,7 @@ func plain(ops []Op) Verdict {
 }
 
 // The optimized check must agree with the unoptimized one on small histories with randomly falsified reads.
-func TestShortCutsChangeNoAnswer(t *testing.T) {
+func TestOptimizedCheckMatchesFullSearch(t *testing.T) {
 	race.SkipSequential(t)
 	random := rand.New(rand.NewPCG(2, 2))
 	violations := 0
@@ -296,7 +296,7 @@ func TestShortCutsChangeNoAnswer(t *testing.T) {
 }
 
 // A long history is split into segments, and a violation after the first segment is found.
-func TestLongHistoriesAreCut(t *testing.T) {
+func TestLongHistoriesAreSegmented(t *testing.T) {
 	var ops []Op
 	const n = 20_000
 	for i := range time.Duration(n) {

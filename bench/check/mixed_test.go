@@ -64,12 +64,12 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 }
 
 // apply executes op. If hopeful is set, a CAS expects the current value.
-func apply(op *Op, hopeful bool, value *string, number *int64) {
+func apply(op *Op, expectCurrent bool, value *string, number *int64) {
 	switch op.Kind {
 	case loadgen.Set:
 		*value = op.Value
 	case loadgen.CAS:
-		if hopeful && *value != "" {
+		if expectCurrent && *value != "" {
 			op.Old = *value
 		}
 		if op.Old == *value {
@@ -164,7 +164,7 @@ func plainCounter(ops []Op) Verdict {
 }
 
 // The optimized check must agree with the full search on small, randomly falsified histories.
-func TestShortCutsChangeNoAnswerAboutCASAndCounters(t *testing.T) {
+func TestOptimizedCheckMatchesFullSearchForCASAndCounters(t *testing.T) {
 	for name, kinds := range mixes() {
 		random := rand.New(rand.NewPCG(4, 4))
 		violations := 0
@@ -246,7 +246,7 @@ func TestLostAndDoubledIncrementsAreFound(t *testing.T) {
 	}
 }
 
-func TestMixedHistorySurvivesItsFile(t *testing.T) {
+func TestMixedHistoryFileRoundTrip(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 5))
 	for name, kinds := range mixes() {
 		h := &History{Ops: simulateMixed(random, 200, kinds...)}

@@ -17,7 +17,7 @@ func (full) Write([]byte) (int, error) { return 0, io.ErrShortWrite }
 
 // An incomplete history is marked as such, even if the disk was full or the output is a pipe, whose header cannot be
 // rewritten.
-func TestIncompleteHistorySaysSo(t *testing.T) {
+func TestIncompleteHistoryIsMarked(t *testing.T) {
 	o := loadgen.Options{}.WithDefaults()
 	for name, c := range map[string]struct {
 		pipe, full bool

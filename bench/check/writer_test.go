@@ -135,7 +135,7 @@ func TestPartsAddUp(t *testing.T) {
 }
 
 // A killed process or a full disk leaves a history that is readable and marked as incomplete.
-func TestHistoryThatWasCutShort(t *testing.T) {
+func TestTruncatedHistoryIsReadable(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "h.csv.gz")
 	o := loadgen.Options{}.WithDefaults()
 	w, err := Create(path, o.Seed, o.Workload)
@@ -168,7 +168,7 @@ func TestHistoryThatWasCutShort(t *testing.T) {
 }
 
 // An abandoned writer leaves an existing file unchanged, and leaves no new file behind.
-func TestHistoryIsOpenedBeforeItIsReplaced(t *testing.T) {
+func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 	o := loadgen.Options{}.WithDefaults()
 	dir := t.TempDir()
 	old := filepath.Join(dir, "old")
@@ -197,7 +197,7 @@ func TestHistoryIsOpenedBeforeItIsReplaced(t *testing.T) {
 }
 
 // A history recorded by the first release is read completely and passes both checks.
-func TestHistoryOfTheFirstVersion(t *testing.T) {
+func TestHistoryOfFirstReleasePasses(t *testing.T) {
 	h, err := ReadFile(filepath.Join("testdata", "e8195fe.csv.gz"), ReadLimits{})
 	if err != nil {
 		t.Fatal(err)

@@ -43,8 +43,8 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	if os.Getenv(catchUpStateEnv) == "" {
 		t.Skip("needs an idle host for minutes: make test-catch-up")
 	}
-	state := int64(numberOf(t, catchUpStateEnv, 0, 100) * 1e6)
-	valueBytes := int(numberOf(t, memoryValueEnv, memoryValueDefault, 1))
+	state := int64(envNumber(t, catchUpStateEnv, 0, 100) * 1e6)
+	valueBytes := int(envNumber(t, memoryValueEnv, memoryValueDefault, 1))
 	c := startCluster(t, Options{
 		Nodes: 3, LogStorage: server.StoragePebble, Machine: server.MachinePebble, Sync: storage.SyncFsync,
 		// Measuring the sustainable rate saturates the host, and elections are not under test.
@@ -52,7 +52,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 		DiskStallMax: server.StallLimit(20 * time.Second),
 		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
 	})
-	leader := leaderWithin(t, c)
+	leader := awaitLeader(t, c)
 	load := &catchUpLoad{
 		t: t, address: leader.ClientAddr(), keys: state / int64(catchUpKeySize+valueBytes), valueBytes: valueBytes,
 	}

@@ -24,7 +24,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-const patience = time.Minute
+const testTimeout = time.Minute
 
 func startCluster(t *testing.T, o Options) *Cluster {
 	t.Helper()
@@ -34,7 +34,7 @@ func startCluster(t *testing.T, o Options) *Cluster {
 	o.StopGrace = 2 * time.Second
 	o.Config.WALPrimeBytes = cmp.Or(o.Config.WALPrimeBytes, race.WALPrimeBytesSmall)
 	o.ElectionMin = cmp.Or(o.ElectionMin, 600*time.Millisecond) // keeps the leader stable on a busy host
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	c, err := Start(ctx, o)
 	if err != nil {
@@ -53,9 +53,9 @@ func startCluster(t *testing.T, o Options) *Cluster {
 	return c
 }
 
-func leaderWithin(t *testing.T, c *Cluster) *Node {
+func awaitLeader(t *testing.T, c *Cluster) *Node {
 	t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(testTimeout); ; time.Sleep(10 * time.Millisecond) {
 		n, err := c.Leader(t.Context())
 		if err == nil {
 			return n
@@ -84,7 +84,7 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	if err := r.Set(t.Context(), "before", "1", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
-	old := leaderWithin(t, c)
+	old := awaitLeader(t, c)
 	before := c.Now()
 	commanded, effective, err := old.Kill()
 	if err != nil {
@@ -96,7 +96,7 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	if old.Running() {
 		t.Error("the leader is still running after Kill")
 	}
-	leader := leaderWithin(t, c)
+	leader := awaitLeader(t, c)
 	if leader == old {
 		t.Fatal("the killed node is still the leader")
 	}
@@ -145,17 +145,17 @@ func checkEvents(t *testing.T, c *Cluster, leader *Node, killed time.Duration) {
 func TestPauseAndResume(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 3})
-	old := leaderWithin(t, c)
-	exitRequested, stopped, err := old.Pause()
+	old := awaitLeader(t, c)
+	requested, stopped, err := old.Pause()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if paused, err := old.Paused(); err != nil || !paused || stopped <= exitRequested {
-		t.Errorf("got paused %v, %v, requested at %v, stopped at %v", paused, err, exitRequested, stopped)
+	if paused, err := old.Paused(); err != nil || !paused || stopped <= requested {
+		t.Errorf("got paused %v, %v, requested at %v, stopped at %v", paused, err, requested, stopped)
 	}
-	leader := leaderWithin(t, c)
+	leader := awaitLeader(t, c)
 	for leader == old {
-		leader = leaderWithin(t, c)
+		leader = awaitLeader(t, c)
 	}
 	if err := old.Resume(); err != nil {
 		t.Fatal(err)
@@ -171,7 +171,7 @@ func TestPauseAndResume(t *testing.T) {
 	}
 }
 
-func TestQUICAndAnEarlierFolder(t *testing.T) {
+func TestQUICClusterReusesDirectory(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportQUIC})
@@ -210,14 +210,14 @@ func TestAddRemoveAndStartAgain(t *testing.T) {
 	if err := c.RemoveNode(t.Context(), 1); err != nil { // the leader
 		t.Fatal(err)
 	}
-	if c.Node(1) != nil || len(c.Nodes()) != 1 || leaderWithin(t, c) != added {
+	if c.Node(1) != nil || len(c.Nodes()) != 1 || awaitLeader(t, c) != added {
 		t.Fatalf("after RemoveNode: got the nodes %v", c.Nodes())
 	}
 	again, err := c.AddNode(t.Context())
 	if err != nil || again.ID() != 3 {
 		t.Fatalf("AddNode: got %v, %v, want node 3", again, err)
 	}
-	if _, err := c.Transfer(t.Context(), 3); err != nil || leaderWithin(t, c) != again {
+	if _, err := c.Transfer(t.Context(), 3); err != nil || awaitLeader(t, c) != again {
 		t.Fatalf("Transfer: got %v", err)
 	}
 	now, err := c.Members(t.Context())
@@ -242,14 +242,14 @@ func TestAddRemoveAndStartAgain(t *testing.T) {
 	if found.Node(1) != nil || len(found.Nodes()) != 2 || found.Node(2).ClientAddr() != added.ClientAddr() {
 		t.Errorf("started again: got the nodes %v", found.Nodes())
 	}
-	single := redis.NewClient(&redis.Options{Addr: leaderWithin(t, found).ClientAddr()})
+	single := redis.NewClient(&redis.Options{Addr: awaitLeader(t, found).ClientAddr()})
 	defer func() { _ = single.Close() }()
 	if got, err := single.Get(t.Context(), "k").Result(); err != nil || got != "v" {
 		t.Errorf("got %q, %v, want v", got, err)
 	}
 }
 
-func TestAnEndByItselfIsAnError(t *testing.T) {
+func TestUnexpectedExitIsAnError(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 1})
 	if err := syscall.Kill(c.Nodes()[0].Pid(), syscall.SIGKILL); err != nil {
@@ -257,7 +257,7 @@ func TestAnEndByItselfIsAnError(t *testing.T) {
 	}
 	select {
 	case <-c.Failed():
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		t.Fatal("the node's exit was not detected")
 	}
 	if err := c.Err(); err == nil || !strings.Contains(err.Error(), "node 1 exited unexpectedly: signal: killed") {
@@ -265,7 +265,7 @@ func TestAnEndByItselfIsAnError(t *testing.T) {
 	}
 }
 
-func TestChildrenEndWithTheirParent(t *testing.T) {
+func TestChildrenExitWithTheirParent(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 1})
 	p := c.Nodes()[0].current()
@@ -274,12 +274,12 @@ func TestChildrenEndWithTheirParent(t *testing.T) {
 	}
 	select {
 	case <-p.Done():
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		t.Fatal("the child is still running")
 	}
 }
 
-func TestFailureShowsTheLastWord(t *testing.T) {
+func TestStartFailureIncludesLastLogLine(t *testing.T) {
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -315,7 +315,7 @@ func TestFailureShowsTheLastWord(t *testing.T) {
 	}
 }
 
-func TestMemoryForgetsItsVote(t *testing.T) {
+func TestNodeWithMemoryLogCannotRestart(t *testing.T) {
 	c := startCluster(t, Options{Nodes: 1, LogStorage: server.StorageMem})
 	if _, _, err := c.Nodes()[0].Kill(); err != nil {
 		t.Fatal(err)
@@ -325,7 +325,7 @@ func TestMemoryForgetsItsVote(t *testing.T) {
 	}
 }
 
-func TestOptionsNameEveryFault(t *testing.T) {
+func TestValidateReportsInvalidOptions(t *testing.T) {
 	for _, c := range []struct {
 		o    Options
 		want string
@@ -353,7 +353,7 @@ func TestOptionsNameEveryFault(t *testing.T) {
 }
 
 // The limits in Config are merged with the older top-level option fields, which take precedence.
-func TestConfigAndTheFieldsBeforeItAddUp(t *testing.T) {
+func TestConfigMergesWithLegacyFields(t *testing.T) {
 	config := server.Config{
 		Heartbeat: time.Second, TraceOneIn: 2,
 		Raft:   server.RaftLimits{NoPreVote: true, TailBytesMax: 3},

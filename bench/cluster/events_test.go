@@ -10,9 +10,9 @@ import (
 
 // The clock offset is sampled every half second. Switching to the next sample must not reorder events that are a
 // millisecond apart.
-func TestConvertedEventsKeepTheirDistance(t *testing.T) {
+func TestClockConversionPreservesEventSpacing(t *testing.T) {
 	const ms = time.Millisecond
-	here := func(at time.Duration) (time.Duration, time.Duration) {
+	toLocal := func(at time.Duration) (time.Duration, time.Duration) {
 		if at < 1250*ms {
 			return at + 10*ms, 2 * ms
 		}
@@ -22,7 +22,7 @@ func TestConvertedEventsKeepTheirDistance(t *testing.T) {
 	for _, at := range []time.Duration{1249 * ms, 1250 * ms, 1252 * ms, 1900 * ms} {
 		events = append(events, TimedEvent{Event: server.EventRecord{TimeNs: int64(at)}})
 	}
-	convert(events, here)
+	convert(events, toLocal)
 	want := []struct{ at, bound time.Duration }{
 		{1259 * ms, 2 * ms}, {1260 * ms, 5 * ms}, {1262 * ms, 5 * ms}, // still on the first offset, with a wider bound
 		{1907 * ms, 2 * ms},
@@ -36,8 +36,8 @@ func TestConvertedEventsKeepTheirDistance(t *testing.T) {
 
 // The host's clock runs 50 ppm fast, so it gains 3 ms per minute. Without correction, that would add to message
 // latency.
-func TestSampledStagesFollowTheClock(t *testing.T) {
-	here := func(at time.Duration) (time.Duration, time.Duration) {
+func TestSampledStagesAreCorrectedForClockDrift(t *testing.T) {
+	toLocal := func(at time.Duration) (time.Duration, time.Duration) {
 		return at - time.Second - at/20_000, 100*time.Microsecond + at/1_000_000
 	}
 	trace := func(at time.Duration) replica.Trace {
@@ -49,10 +49,10 @@ func TestSampledStagesFollowTheClock(t *testing.T) {
 	}
 	a := server.StagesAnswer{StartedNs: int64(10 * time.Second), ClockErrorNs: 300,
 		Traces: []replica.Trace{trace(0), trace(time.Minute)}}
-	convertStages(&a, here)
+	convertStages(&a, toLocal)
 	for i, at := range []time.Duration{10 * time.Second, 70 * time.Second} {
 		got := a.Traces[i]
-		if want, _ := here(at); time.Duration(a.StartedNs)+got.Received != want {
+		if want, _ := toLocal(at); time.Duration(a.StartedNs)+got.Received != want {
 			t.Errorf("entry %d: received at %v, want %v", i, time.Duration(a.StartedNs)+got.Received, want)
 		}
 		if got.Durable-got.Received != 400 || got.Peers[0].Sent-got.Received != 5 || got.Proposed != replica.NotSeen ||

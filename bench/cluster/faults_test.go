@@ -35,7 +35,7 @@ func TestKillAllAndRestartAll(t *testing.T) {
 	if err := c.RestartAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	leader := leaderWithin(t, c)
+	leader := awaitLeader(t, c)
 	single := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
 	defer func() { _ = single.Close() }()
 	if got, err := single.Get(t.Context(), "before").Result(); err != nil || got != "1" {
@@ -46,7 +46,7 @@ func TestKillAllAndRestartAll(t *testing.T) {
 	}
 }
 
-func TestKillAllWantsAllToRun(t *testing.T) {
+func TestKillAllRequiresAllNodesRunning(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 3})
 	if _, _, err := c.Node(3).Kill(); err != nil {
@@ -57,7 +57,7 @@ func TestKillAllWantsAllToRun(t *testing.T) {
 	}
 }
 
-func TestDiskFaultsAreMetAndCleared(t *testing.T) {
+func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 1, EnableFaults: true})
 	admin, r := c.Node(1).AdminAddr(), client(t, c)
@@ -89,7 +89,7 @@ func TestDiskFaultsAreMetAndCleared(t *testing.T) {
 	}
 }
 
-func TestDiskFaultsNeedTheirPort(t *testing.T) {
+func TestDiskFaultsRequireEnableFaults(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 1})
 	_, err := c.Control().AddFaults(t.Context(), c.Node(1).AdminAddr(),

@@ -8,7 +8,7 @@ import (
 )
 
 // If a majority lost its data, two empty nodes could form a quorum and lose every acknowledged write.
-func TestNodesWithoutTheirDataDoNotBeginAnew(t *testing.T) {
+func TestNodesWithoutDataAreNotReinitialized(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c := startCluster(t, Options{Dir: dir})

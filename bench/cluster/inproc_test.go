@@ -18,7 +18,7 @@ import (
 )
 
 // A custom cluster name would not match the generated certificates.
-func TestInprocRefusesWhatIsEachNodesOwn(t *testing.T) {
+func TestInprocRejectsCustomClusterName(t *testing.T) {
 	o := cluster.InprocOptions{Dir: t.TempDir(), Config: server.Config{Cluster: "c"}}
 	if c, err := cluster.StartInproc(t.Context(), o); !server.IsConfig(err) {
 		t.Errorf("got %v, %v, want a configuration error", c, err)

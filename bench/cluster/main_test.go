@@ -17,8 +17,8 @@ import (
 // nodeEnv makes this test binary a node instead: node --config FILE --exit-with-parent.
 const nodeEnv = "RAFTMARK_CLUSTER_TEST_NODE"
 
-// careless is the value of nodeEnv that makes the binary start a cluster regardless of its arguments.
-const careless = "careless"
+// recursiveMode is the value of nodeEnv that makes the binary start a cluster regardless of its arguments.
+const recursiveMode = "careless"
 
 func TestMain(m *testing.M) {
 	switch os.Getenv(nodeEnv) {
@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 		}
 		_ = os.Setenv(nodeEnv, "1") // inherited by all child processes
 		os.Exit(m.Run())
-	case careless:
+	case recursiveMode:
 		_ = os.Setenv(nodeEnv, "1") // ends the recursion if the guard is broken
 		_, err := Start(context.Background(), Options{Nodes: 1, Dir: os.Args[len(os.Args)-2] + ".own"})
 		fmt.Fprintln(os.Stderr, err)
@@ -71,8 +71,8 @@ func runNode(configFile string) error {
 }
 
 // If Options names no binary, a program starts itself as the node. That must not recurse forever.
-func TestProgramDoesNotStartItselfForEver(t *testing.T) {
-	_, err := Start(t.Context(), Options{Nodes: 1, Dir: t.TempDir(), Env: []string{nodeEnv + "=" + careless}})
+func TestProgramDoesNotStartItselfRecursively(t *testing.T) {
+	_, err := Start(t.Context(), Options{Nodes: 1, Dir: t.TempDir(), Env: []string{nodeEnv + "=" + recursiveMode}})
 	if err == nil || !strings.Contains(err.Error(), program.ErrStartedAsNode.Error()) {
 		t.Errorf("got %v, want %v", err, program.ErrStartedAsNode)
 	}

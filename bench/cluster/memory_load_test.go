@@ -24,8 +24,8 @@ const (
 	memoryValueDefault = 1 << 10
 	memoryState        = 32 * mib
 	memoryDigits       = 20 // width of the counter at the start of each value
-	// memoryBeside bounds the state machine's overhead per key.
-	memoryBeside = 128
+	// memoryKeyOverhead bounds the state machine's overhead per key.
+	memoryKeyOverhead = 128
 	// memoryLostMax limits the lost writes that are reported per client.
 	memoryLostMax = 10
 )
@@ -36,7 +36,7 @@ type memoryLoad struct {
 	valueBytes   int
 	clients      []*memoryClient
 	acknowledged atomic.Uint64
-	ending       chan struct{}
+	stopping     chan struct{}
 	ended        sync.WaitGroup
 	once         sync.Once
 
@@ -55,7 +55,7 @@ type memoryClient struct {
 
 func startMemoryLoad(t *testing.T, address string, valueBytes int) *memoryLoad {
 	t.Helper()
-	l := &memoryLoad{ending: make(chan struct{}), failed: make(chan struct{}), refused: map[string]uint64{}}
+	l := &memoryLoad{stopping: make(chan struct{}), failed: make(chan struct{}), refused: map[string]uint64{}}
 	l.valueBytes = valueBytes
 	keys := max(2*memoryDepth, memoryState/memoryClients/valueBytes)
 	for id := range memoryClients {
@@ -90,7 +90,7 @@ func (l *memoryLoad) fail(err error) {
 
 // stop returns after every write has been answered.
 func (l *memoryLoad) stop() {
-	l.once.Do(func() { close(l.ending) })
+	l.once.Do(func() { close(l.stopping) })
 	l.ended.Wait()
 }
 
@@ -106,7 +106,7 @@ func (l *memoryLoad) refusals() string {
 
 // stateBytes bounds the size of the state: keys, values and the overhead per key.
 func (l *memoryLoad) stateBytes() int64 {
-	return int64(memoryClients * len(l.clients[0].sent) * (l.valueBytes + memoryBeside))
+	return int64(memoryClients * len(l.clients[0].sent) * (l.valueBytes + memoryKeyOverhead))
 }
 
 func (c *memoryClient) key(k int) string { return fmt.Sprintf("c%02d-k%04d", c.id, k) }
@@ -135,7 +135,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 				return err
 			}
 		}
-		if err := c.conn.SetDeadline(time.Now().Add(patience)); err != nil {
+		if err := c.conn.SetDeadline(time.Now().Add(testTimeout)); err != nil {
 			return err
 		}
 		line, err := c.in.ReadString('\n')
@@ -153,7 +153,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 		}
 		first++
 		select {
-		case <-l.ending:
+		case <-l.stopping:
 			running = false
 		default:
 		}
@@ -168,13 +168,13 @@ func (l *memoryLoad) check(address string) (acknowledged uint64, lost []error) {
 	var mu sync.Mutex
 	for _, c := range l.clients {
 		reading.Go(func() {
-			of, err := c.check(address)
+			clientErrs, err := c.check(address)
 			if err != nil {
-				of = append(of, fmt.Errorf("read the keys of client %d: %w", c.id, err))
+				clientErrs = append(clientErrs, fmt.Errorf("read the keys of client %d: %w", c.id, err))
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			lost = append(lost, of[:min(len(of), memoryLostMax)]...)
+			lost = append(lost, clientErrs[:min(len(clientErrs), memoryLostMax)]...)
 		})
 	}
 	reading.Wait()
@@ -182,21 +182,21 @@ func (l *memoryLoad) check(address string) (acknowledged uint64, lost []error) {
 }
 
 func (c *memoryClient) check(address string) (lost []error, err error) {
-	conn, err := net.DialTimeout("tcp", address, patience)
+	conn, err := net.DialTimeout("tcp", address, testTimeout)
 	if err != nil {
 		return lost, err
 	}
 	defer func() { _ = conn.Close() }()
-	if err := conn.SetDeadline(time.Now().Add(2 * patience)); err != nil {
+	if err := conn.SetDeadline(time.Now().Add(2 * testTimeout)); err != nil {
 		return lost, err
 	}
 	in, out := bufio.NewReader(conn), bufio.NewWriter(conn)
-	var ask []int
+	var pending []int
 	for k := range c.sent {
-		ask = append(ask, k)
+		pending = append(pending, k)
 	}
-	for len(ask) > 0 {
-		for _, k := range ask {
+	for len(pending) > 0 {
+		for _, k := range pending {
 			key := c.key(k)
 			if _, err := fmt.Fprintf(out, "*2\r\n$3\r\nGET\r\n$%d\r\n%s\r\n", len(key), key); err != nil {
 				return lost, err
@@ -205,11 +205,11 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 		if err := out.Flush(); err != nil {
 			return lost, err
 		}
-		again := ask[:0]
-		for _, k := range ask {
+		retry := pending[:0]
+		for _, k := range pending {
 			got, err := readNumber(in, c.valueBytes)
 			if err != nil && strings.HasPrefix(err.Error(), "-TRYAGAIN ") { // a busy host
-				again = append(again, k)
+				retry = append(retry, k)
 				continue
 			}
 			if err != nil {
@@ -219,7 +219,7 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 				lost = append(lost, fmt.Errorf("%s is %d, want %d (acked) to %d (sent)", c.key(k), got, c.acked[k], c.sent[k]))
 			}
 		}
-		ask = again
+		pending = retry
 	}
 	return lost, nil
 }

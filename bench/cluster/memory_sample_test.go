@@ -183,11 +183,11 @@ func (m *memoryTrial) table() string {
 	}
 	b.WriteString("\n| leader | measured | limit | derivation |\n|---|---|---|---|\n")
 	for _, l := range m.bounds() {
-		seen, most := inMiB(l.seen), inMiB(l.most)
+		seen, limit := inMiB(l.seen), inMiB(l.limit)
 		if l.name == "goroutines" {
-			seen, most = strconv.FormatInt(l.seen, 10), strconv.FormatInt(l.most, 10)
+			seen, limit = strconv.FormatInt(l.seen, 10), strconv.FormatInt(l.limit, 10)
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", l.name, seen, most, l.why)
+		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", l.name, seen, limit, l.why)
 	}
 	fmt.Fprintf(&b, "\nThe follower was %d entries behind when it resumed, and caught up in %.1f s; %d writes were "+
 		"acknowledged, %s.\n", m.lagMax, m.behind.Seconds(), m.load.acknowledged.Load(), m.load.refusals())

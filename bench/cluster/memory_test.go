@@ -46,10 +46,10 @@ const (
 const (
 	// The log's overhead above its budget: one recycled WAL per memtable, and a table of compacted entries that is only
 	// dropped as a whole (tableBytes in storage/pebble).
-	logBesides = storage.WALPrimeBytesDefault + 3*storage.MemTableBytesDefault + 64*mib
+	logDiskOverhead = storage.WALPrimeBytesDefault + 3*storage.MemTableBytesDefault + 64*mib
 	// The state machine's overhead above two copies of the state (one is being compacted): level 0 at the size at which
 	// writes stall (sublevelsToStop in kv).
-	machineBesides = 64 * kv.MemTableBytesDefault
+	machineDiskOverhead = 64 * kv.MemTableBytesDefault
 	// Files of storage/snapshot: two complete and two in progress.
 	snapshotFiles = 4
 )
@@ -66,8 +66,8 @@ func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
 	}
-	stopped := time.Duration(numberOf(t, memoryMinutesEnv, 4.0/60, 0) * float64(time.Minute))
-	valueBytes := int(numberOf(t, memoryValueEnv, memoryValueDefault, memoryDigits))
+	stopped := time.Duration(envNumber(t, memoryMinutesEnv, 4.0/60, 0) * float64(time.Minute))
+	valueBytes := int(envNumber(t, memoryValueEnv, memoryValueDefault, memoryDigits))
 	c := startCluster(t, Options{
 		Nodes: 3, LogStorage: server.StoragePebble, Machine: server.MachinePebble, Sync: storage.SyncFsync,
 		Env: []string{fmt.Sprintf("GOMEMLIMIT=%dMiB", memoryLimit/mib), "GOGC=100"},
@@ -76,7 +76,7 @@ func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 		DiskStallMax: server.StallLimit(20 * time.Second),
 		Config:       server.Config{WALPrimeBytes: storage.WALPrimeBytesDefault},
 	})
-	leader := leaderWithin(t, c)
+	leader := awaitLeader(t, c)
 	var follower *Node
 	for _, n := range c.Nodes() {
 		if n != leader {
@@ -97,19 +97,19 @@ func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 	m.watch("catching up", max(2*time.Second, min(2*time.Minute, stopped)), caughtUp)
 	m.load.stop()
 	m.settle()
-	m.judge()
+	m.verify()
 }
 
-// numberOf parses a number from an environment variable, and returns a default if the variable is unset.
-func numberOf(t *testing.T, name string, otherwise, least float64) float64 {
+// envNumber parses a number from an environment variable, and returns a default if the variable is unset.
+func envNumber(t *testing.T, name string, fallback, minimum float64) float64 {
 	t.Helper()
 	text := os.Getenv(name)
 	if text == "" {
-		return otherwise
+		return fallback
 	}
 	number, err := strconv.ParseFloat(text, 64)
-	if err != nil || number < least {
-		t.Fatalf("%s: %q, want a number, at least %v", name, text, least)
+	if err != nil || number < minimum {
+		t.Fatalf("%s: %q, want a number, at least %v", name, text, minimum)
 	}
 	return number
 }
@@ -208,23 +208,23 @@ func (m *memoryTrial) settle() {
 	if m.behind == 0 {
 		m.behind = time.Since(m.resumed)
 	}
-	of, err := m.leader.StatusWithHash(ctx)
+	want, err := m.leader.StatusWithHash(ctx)
 	if err != nil {
 		m.t.Fatal(err)
 	}
-	by, err := m.follower.StatusWithHash(ctx)
+	got, err := m.follower.StatusWithHash(ctx)
 	if err != nil {
 		m.t.Fatal(err)
 	}
-	if by.StateIndex != of.StateIndex || by.StateHash != of.StateHash {
-		m.t.Errorf("the states differ: leader %s at %d, follower %s at %d", of.StateHash, of.StateIndex, by.StateHash,
-			by.StateIndex)
+	if got.StateIndex != want.StateIndex || got.StateHash != want.StateHash {
+		m.t.Errorf("the states differ: leader %s at %d, follower %s at %d", want.StateHash, want.StateIndex, got.StateHash,
+			got.StateIndex)
 	}
 	m.sample("after")
 }
 
-// judge checks the leader's term, its bounds and the acknowledged writes.
-func (m *memoryTrial) judge() {
+// verify checks the leader's term, its bounds and the acknowledged writes.
+func (m *memoryTrial) verify() {
 	t := m.t
 	t.Helper()
 	if s := m.status(m.leader); !s.IsLeader() || s.Raft.Term != m.term {
@@ -232,8 +232,8 @@ func (m *memoryTrial) judge() {
 			s.Raft.Term, m.term)
 	}
 	for _, b := range m.bounds() {
-		if b.seen > b.most {
-			t.Errorf("%s of the leader: %d, want at most %d (%s)", b.name, b.seen, b.most, b.why)
+		if b.seen > b.limit {
+			t.Errorf("%s of the leader: %d, want at most %d (%s)", b.name, b.seen, b.limit, b.why)
 		}
 	}
 	if runtime.GOOS != "linux" {
@@ -250,9 +250,9 @@ func (m *memoryTrial) judge() {
 
 // memoryBound is one condition on the maxima of the leader.
 type memoryBound struct {
-	name       string
-	seen, most int64
-	why        string
+	name        string
+	seen, limit int64
+	why         string
 }
 
 func (m *memoryTrial) bounds() []memoryBound {
@@ -271,10 +271,10 @@ func (m *memoryTrial) bounds() []memoryBound {
 		{"goroutines", top.goroutines, goroutinesIdle + goroutinesPerConn*memoryClients, fmt.Sprintf(
 			"%d, and %d for each of %d clients", goroutinesIdle, goroutinesPerConn, memoryClients)},
 		{"log by size of entries", top.logBytes, logMax, "log_bytes_max"},
-		{"disk of log/", top.logDisk, logMax + logBesides, fmt.Sprintf("log_bytes_max %d MiB and %d MiB of spare files",
-			logMax/mib, logBesides/mib)},
-		{"disk of kv/", top.machineDisk, 2*state + machineBesides, fmt.Sprintf(
-			"twice the state of %d MiB, and level 0 of at most %d MiB", state/mib, machineBesides/mib)},
+		{"disk of log/", top.logDisk, logMax + logDiskOverhead, fmt.Sprintf("log_bytes_max %d MiB and %d MiB of spare files",
+			logMax/mib, logDiskOverhead/mib)},
+		{"disk of kv/", top.machineDisk, 2*state + machineDiskOverhead, fmt.Sprintf(
+			"twice the state of %d MiB, and level 0 of at most %d MiB", state/mib, machineDiskOverhead/mib)},
 		{"disk of snapshot/", top.snapshotDisk, snapshotFiles * state, fmt.Sprintf(
 			"%d files of the state of %d MiB", snapshotFiles, state/mib)},
 	}

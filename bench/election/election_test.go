@@ -20,7 +20,7 @@ func toy() Options {
 }
 
 // The results depend only on the options and the seed, not on the number of workers.
-func TestStudyRepeatsBitByBit(t *testing.T) {
+func TestStudyIsDeterministic(t *testing.T) {
 	var before *Study
 	counts := []int{1, 3}
 	if race.Enabled {
@@ -52,7 +52,7 @@ func TestStudyRepeatsBitByBit(t *testing.T) {
 	}
 }
 
-func TestArmsAreThePapersLinesOnceEach(t *testing.T) {
+func TestArmsCoverPaperConfigurationsOnce(t *testing.T) {
 	names := map[string]bool{}
 	groups := map[Group]int{}
 	for _, a := range toy().arms() {
@@ -136,7 +136,7 @@ func TestCrashIsUniformWithinTheHeartbeat(t *testing.T) {
 
 // A graceful shutdown transfers leadership without an election timeout. A crash costs at least half the minimum
 // timeout.
-func TestShutdownHandsOver(t *testing.T) {
+func TestShutdownTransfersLeadership(t *testing.T) {
 	race.SkipSequential(t)
 	arm := paperArm(ms(150, 300))
 	arm.Protocol, arm.Load, arm.Ending = product(), true, Shutdown
@@ -152,7 +152,7 @@ func TestShutdownHandsOver(t *testing.T) {
 }
 
 // A trial that ends without a leader is recorded as such, and is not an error.
-func TestTrialWithoutALeaderIsNoTime(t *testing.T) {
+func TestTrialWithoutLeaderHasNoElectionTime(t *testing.T) {
 	o := toy()
 	o.TrialMax = 10 * time.Millisecond
 	x, err := runTrial(t.Context(), paperArm(ms(150, 300)), o, 1)
@@ -162,7 +162,7 @@ func TestTrialWithoutALeaderIsNoTime(t *testing.T) {
 }
 
 // Writes that arrive during a sync start the next sync, even if no other event occurs.
-func TestDiskTakesWhatCameDuringASync(t *testing.T) {
+func TestWritesDuringSyncStartNextSync(t *testing.T) {
 	arm := paperArm(ms(150, 155))
 	arm.Model.RequestsEarly = true
 	for seed := range uint64(10) {
@@ -189,7 +189,7 @@ func TestDiskTakesWhatCameDuringASync(t *testing.T) {
 }
 
 // An invariant violation stops the study. Package simworld tests the individual invariants.
-func TestABrokenRuleEndsTheStudy(t *testing.T) {
+func TestInvariantViolationStopsStudy(t *testing.T) {
 	c, err := newCluster(paperArm(ms(150, 300)), toy().Tick, 1)
 	if err != nil {
 		t.Fatal(err)
@@ -205,7 +205,7 @@ func TestABrokenRuleEndsTheStudy(t *testing.T) {
 }
 
 // A fault-free hour has no elections. Long pauses cause necessary elections, and lost heartbeats cause spurious ones.
-func TestHoursCountWhatIsNotNeeded(t *testing.T) {
+func TestHoursCountSpuriousElections(t *testing.T) {
 	race.SkipSequential(t)
 	o := toy()
 	o.HourLength = 20 * time.Second
@@ -237,7 +237,7 @@ func TestHoursCountWhatIsNotNeeded(t *testing.T) {
 	}
 }
 
-func TestOptionsNameAllFaults(t *testing.T) {
+func TestValidateReportsAllInvalidOptions(t *testing.T) {
 	o := toy()
 	o.Trials, o.Hours, o.Tick, o.RatePerS = -1, hoursMax+1, 3*time.Millisecond, -1
 	o.Model.SyncMax = -time.Second

@@ -30,16 +30,16 @@ func TestVanishedLeaders(t *testing.T) {
 	if race.Enabled {
 		o.Length = 30 * time.Second // ten times slower, so only check that the outages end
 	}
-	today, adaptive := Detections()[0], Detections()[5]
-	watches, err := Vanish(t.Context(), o, Places(), []Detection{today, adaptive})
+	defaults, adaptive := Detections()[0], Detections()[5]
+	watches, err := Vanish(t.Context(), o, Places(), []Detection{defaults, adaptive})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i := 0; i < len(watches); i += 2 {
 		before, now := &watches[i], &watches[i+1]
-		if least := int(o.Length/o.Every) - 2; len(before.Outages) < least || len(now.Outages) < least {
+		if minOutages := int(o.Length/o.Every) - 2; len(before.Outages) < minOutages || len(now.Outages) < minOutages {
 			t.Fatalf("%s: got %d and %d outages that ended, want %d or one more",
-				now.Place.Name, len(before.Outages), len(now.Outages), least)
+				now.Place.Name, len(before.Outages), len(now.Outages), minOutages)
 		}
 		if race.Enabled {
 			continue

@@ -84,15 +84,15 @@ func TestLoops(t *testing.T) {
 			if c.Messages < c.Completed || c.Messages < n || c.Times.TotalCount() < n {
 				t.Errorf("%+v: got %d messages, %d completed, %d timed", l, c.Messages, c.Completed, c.Times.TotalCount())
 			}
-			if least := time.Duration(c.Times.Min()); least < 5*time.Microsecond || c.Used.CPU <= 0 || c.Used.Allocs <= 0 {
-				t.Errorf("%+v: got a fastest round trip of %v, CPU %v, %d allocations", l, least, c.Used.CPU, c.Used.Allocs)
+			if minimum := time.Duration(c.Times.Min()); minimum < 5*time.Microsecond || c.Used.CPU <= 0 || c.Used.Allocs <= 0 {
+				t.Errorf("%+v: got a fastest round trip of %v, CPU %v, %d allocations", l, minimum, c.Used.CPU, c.Used.Allocs)
 			}
 			// Nothing is compressed, so the socket bytes are at least the payload bytes.
-			least := uint64(c.Messages) * uint64(l.SizeBytes)
+			minimum := uint64(c.Messages) * uint64(l.SizeBytes)
 			if l.Mode == exchange.Echo {
-				least *= 2
+				minimum *= 2
 			}
-			if s := c.Used.Socket; s != nil && (s.SendBytes < least || s.ReceiveBytes < least || s.Sends == 0) {
+			if s := c.Used.Socket; s != nil && (s.SendBytes < minimum || s.ReceiveBytes < minimum || s.Sends == 0) {
 				t.Errorf("%+v: got sockets %+v for %d messages", l, *s, c.Messages)
 			}
 		}
@@ -100,7 +100,7 @@ func TestLoops(t *testing.T) {
 }
 
 // A transport drops messages if its queue is full. The loop must fail, because it would continue with a smaller window.
-func TestADroppedMessageEndsALoop(t *testing.T) {
+func TestDroppedMessageFailsLoop(t *testing.T) {
 	pair := start(t, "tcp")
 	_, err := pair.Loop(t.Context(), exchange.Loop{
 		Mode: exchange.Echo, SizeBytes: 4 << 20, InFlight: 64, Duration: 10 * ms,
@@ -115,7 +115,7 @@ func TestADroppedMessageEndsALoop(t *testing.T) {
 	}
 }
 
-func TestHeartbeatsBesideEachBackground(t *testing.T) {
+func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
 	eachTransport(t, func(t *testing.T, pair *exchange.Pair) {
 		for _, background := range []exchange.Background{
 			exchange.Idle, exchange.Append, exchange.Snapshot, exchange.OneLane,
@@ -160,7 +160,7 @@ func TestConnections(t *testing.T) {
 	})
 }
 
-func TestAnEndThatDiesIsAnError(t *testing.T) {
+func TestKilledEndpointIsAnError(t *testing.T) {
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -181,7 +181,7 @@ func TestAnEndThatDiesIsAnError(t *testing.T) {
 	}
 }
 
-func TestStartRefusesWhatItDoesNotKnow(t *testing.T) {
+func TestStartRejectsInvalidOptions(t *testing.T) {
 	_, err := exchange.Start(t.Context(), exchange.Options{Transport: "mem"})
 	for _, want := range []string{"Executable", "Dir", "Transport"} {
 		if err == nil || !strings.Contains(err.Error(), want) {

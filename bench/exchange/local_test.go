@@ -31,7 +31,7 @@ func TestLocalRoundTripsOfEachTransport(t *testing.T) {
 }
 
 // Calibration applies the arm's link rules, so a round trip includes the delay twice.
-func TestLocalRoundTripsMeetTheLink(t *testing.T) {
+func TestLocalRoundTripsIncludeLinkDelay(t *testing.T) {
 	const delay = 5 * ms
 	trips, err := exchange.MeasureLocal(t.Context(), exchange.LocalOptions{
 		Transport: "tcp", SizeBytes: 128, Duration: 100 * ms,
@@ -41,8 +41,8 @@ func TestLocalRoundTripsMeetTheLink(t *testing.T) {
 		t.Fatal(err)
 	}
 	for lane, h := range map[string]int64{"append": trips.Append.Min(), "heartbeat": trips.Heartbeat.Min()} {
-		if least := time.Duration(h); least < 2*delay-delay/50 { // the histogram keeps three digits
-			t.Errorf("%s: a round trip took %v over a link with a delay of %v", lane, least, delay)
+		if minimum := time.Duration(h); minimum < 2*delay-delay/50 { // the histogram keeps three digits
+			t.Errorf("%s: a round trip took %v over a link with a delay of %v", lane, minimum, delay)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // The CPU time of other processes includes their children and tolerates any process name. It excludes ksoftirqd.
-func TestOthersLeaveOwnOut(t *testing.T) {
+func TestTimeOfOthersExcludesOwnProcesses(t *testing.T) {
 	const counted = " S 1 7 7 0 -1 4 1 2 3 4 5 6 7 8 20 0 1 0 99"
 	dir, rest := t.TempDir(), strings.Repeat(" 0", 30)
 	for name, text := range map[string]string{
@@ -40,7 +40,7 @@ func TestOthersLeaveOwnOut(t *testing.T) {
 	}
 }
 
-func TestTheMachineSaysWhatItDid(t *testing.T) {
+func TestReadMachineReturnsKernelCounters(t *testing.T) {
 	m := readMachine()
 	if m.busy <= 0 || m.total <= m.busy || m.others <= 0 || m.loBytes < 0 || m.loPackets < 0 {
 		t.Errorf("got %+v, want all kernel counters", m)

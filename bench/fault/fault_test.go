@@ -180,7 +180,7 @@ func TestLeaderKill(t *testing.T) {
 	}
 }
 
-func TestNoLeaderNobodyKilled(t *testing.T) {
+func TestLeaderKillFailsWithoutLeader(t *testing.T) {
 	c := startSleepers(t, 1)
 	c.leader = 0
 	f, err := New(LeaderKill, Options{})
@@ -266,7 +266,7 @@ func TestLeaderDisk(t *testing.T) {
 }
 
 // Check must fail if the fault affected no operation.
-func TestDiskFaultThatNoSyncMetIsNotTaken(t *testing.T) {
+func TestDiskFaultWithoutHitsFailsCheck(t *testing.T) {
 	c := startSleepers(t, 1)
 	c.leader, c.idle = 1, true
 	f := c.make(LeaderDiskStall, Options{})

@@ -51,7 +51,7 @@ func TestLinkFaults(t *testing.T) {
 }
 
 // Check fails if a cut affected no message, and a partially injected cut is healed.
-func TestLinkFaultsThatDoNotTake(t *testing.T) {
+func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	s := startSleepers(t, 3)
 	s.idle = true
 	f := s.make(LeaderIsolate, Options{})

@@ -110,7 +110,7 @@ func TestLeaderPause(t *testing.T) {
 }
 
 // If the process was resumed externally, the fault was shorter than reported.
-func TestPauseThatDidNotLastIsAnError(t *testing.T) {
+func TestPauseResumedEarlyIsAnError(t *testing.T) {
 	c := startSleepers(t, 3)
 	f, _ := c.injected(LeaderPause, Options{})
 	if err := c.Resume(t.Context(), 2); err != nil {
@@ -186,7 +186,7 @@ func TestFollowerSlow(t *testing.T) {
 }
 
 // The fault fails if the process has exited and cannot be paused again.
-func TestFollowerSlowThatEndedIsAnError(t *testing.T) {
+func TestFollowerSlowFailsIfProcessExits(t *testing.T) {
 	c := startSleepers(t, 3)
 	f, injection := c.injected(FollowerSlow, Options{})
 	c.mu.Lock()

@@ -53,7 +53,7 @@ func TestAcknowledgedIsOnAMajority(t *testing.T) {
 }
 
 // Concurrent proposers write more than the files' capacity, and each gets a reply. Close fails all pending proposals.
-func TestManyProposeUntilItIsClosed(t *testing.T) {
+func TestConcurrentProposalsUntilClose(t *testing.T) {
 	l, _ := start(t, 3)
 	data := make([]byte, 1000)
 	var workers sync.WaitGroup
@@ -98,7 +98,7 @@ func TestManyProposeUntilItIsClosed(t *testing.T) {
 }
 
 // Canceled proposers leave commands in flight, which may be acknowledged after the log is closed.
-func TestCloseWhileCommandsAreUnderWay(t *testing.T) {
+func TestCloseWithCommandsInFlight(t *testing.T) {
 	for range 20 {
 		l, _ := start(t, 3)
 		ctx, cancel := context.WithCancel(t.Context())
@@ -117,7 +117,7 @@ func TestCloseWhileCommandsAreUnderWay(t *testing.T) {
 	}
 }
 
-func TestOptionsNameEveryFault(t *testing.T) {
+func TestStartReportsAllInvalidOptions(t *testing.T) {
 	_, err := floor.Start(floor.Options{Nodes: 10, FileBytes: 1})
 	for _, field := range []string{"Dir", "Nodes", "FileBytes"} {
 		if err == nil || !strings.Contains(err.Error(), field) {

@@ -19,7 +19,7 @@ func TestQuantilesOfASmallSampleAreNull(t *testing.T) {
 }
 
 // Unobserved values are omitted, so that benchstat does not average them.
-func TestBenchfmtLeavesOutWhatWasNotObserved(t *testing.T) {
+func TestBenchfmtOmitsUnobservedValues(t *testing.T) {
 	var b strings.Builder
 	trials := []Trial{
 		{Arm: "transport=tcp", Kind: "leader-kill", OutageMs: 300, LeaderlessMs: 290},

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-func TestFilesBeyondTheirBoundAreNotRead(t *testing.T) {
+func TestOversizedFilesAreRejected(t *testing.T) {
 	for name, want := range map[string]string{
 		result.SummaryFile: "summary.json: it has 9 MiB: want at most 8", result.TimelineFile: "want at most 512",
 	} {
@@ -34,7 +34,7 @@ func TestFilesBeyondTheirBoundAreNotRead(t *testing.T) {
 }
 
 // A few kilobytes of compressed data can expand to a huge, unterminated row.
-func TestEndlessRowIsNotRead(t *testing.T) {
+func TestOversizedRowIsRejected(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1}); err != nil {
 		t.Fatal(err)

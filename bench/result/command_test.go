@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-func TestManifestDoesNotNameItsFolder(t *testing.T) {
+func TestManifestCommandOmitsLocalPaths(t *testing.T) {
 	for given, want := range map[string]string{
 		"raftmark bench standard -o /folder/x":           "raftmark bench standard",
 		"raftmark bench -o /folder/x standard -r 500/s":  "raftmark bench standard -r 500/s",

@@ -65,7 +65,7 @@ func TestIntervalsOfAResult(t *testing.T) {
 	}
 }
 
-func TestDamagedIntervalsAreAnError(t *testing.T) {
+func TestTruncatedIntervalsAreAnError(t *testing.T) {
 	dir := writeIntervals(t, "disk=a/b, c")
 	path := filepath.Join(dir, result.IntervalsFile)
 	data, err := os.ReadFile(path)

@@ -70,7 +70,7 @@ func TestIntervalsAreReadBack(t *testing.T) {
 	}
 }
 
-func TestNoIntervalsAreNoFile(t *testing.T) {
+func TestEmptyIntervalsWriteNoFile(t *testing.T) {
 	w := newWriter(t)
 	intervals, err := w.NewIntervalsWriter()
 	if err != nil {
@@ -127,7 +127,7 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 }
 
 // The percentile file matches the recorded values in the standard format, including the far tail.
-func TestPercentilesAreThoseOfTheHistogram(t *testing.T) {
+func TestPercentileFileMatchesHistogram(t *testing.T) {
 	w := newWriter(t)
 	h := hdrhistogram.New(1, 600e6, 3)
 	const halves = 24 // each further millisecond has half of the remaining values
@@ -171,7 +171,7 @@ func TestPercentilesAreThoseOfTheHistogram(t *testing.T) {
 	}
 }
 
-func TestPercentilesOfNothing(t *testing.T) {
+func TestPercentileFileOfEmptyHistogram(t *testing.T) {
 	w := newWriter(t)
 	if err := w.WritePercentiles("service-x", hdrhistogram.New(1, 600e6, 3)); err != nil {
 		t.Fatal(err)

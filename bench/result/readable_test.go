@@ -12,28 +12,28 @@ import (
 // Every type in a result that has a pointer field needs a String method, or fmt would print an address.
 func TestNothingPrintsAsAnAddress(t *testing.T) {
 	seen := map[reflect.Type]bool{reflect.TypeFor[hdrhistogram.PackedHistogram](): true}
-	var look func(reflect.Type)
-	look = func(of reflect.Type) {
-		if seen[of] {
+	var visit func(reflect.Type)
+	visit = func(typ reflect.Type) {
+		if seen[typ] {
 			return
 		}
-		seen[of] = true
-		switch of.Kind() {
+		seen[typ] = true
+		switch typ.Kind() {
 		case reflect.Pointer, reflect.Slice, reflect.Map:
-			look(of.Elem())
+			visit(typ.Elem())
 		case reflect.Struct:
-			for field := range of.Fields() {
-				if field.Type.Kind() == reflect.Pointer && !of.Implements(reflect.TypeFor[fmt.Stringer]()) {
-					t.Errorf("%v.%s prints as an address: give the type a String method, see package readable", of, field.Name)
+			for field := range typ.Fields() {
+				if field.Type.Kind() == reflect.Pointer && !typ.Implements(reflect.TypeFor[fmt.Stringer]()) {
+					t.Errorf("%v.%s prints as an address: give the type a String method, see package readable", typ, field.Name)
 				}
-				look(field.Type)
+				visit(field.Type)
 			}
 		}
 	}
-	for _, of := range []reflect.Type{
+	for _, typ := range []reflect.Type{
 		reflect.TypeFor[Summary](), reflect.TypeFor[Calibration](), reflect.TypeFor[Elections](),
 	} {
-		look(of)
+		visit(typ)
 	}
 	if len(seen) < 40 {
 		t.Errorf("visited %d types, want at least 40", len(seen))
@@ -41,8 +41,8 @@ func TestNothingPrintsAsAnAddress(t *testing.T) {
 }
 
 func TestQuantilesAreReadable(t *testing.T) {
-	least, p50, most := 3.0, 4.5, 9.0
-	q := Quantiles{N: 7, Min: &least, P50: &p50, Max: &most}
+	minimum, p50, maximum := 3.0, 4.5, 9.0
+	q := Quantiles{N: 7, Min: &minimum, P50: &p50, Max: &maximum}
 	if got, want := fmt.Sprint(Steady{ResponseUs: q}), `{"n":7,"min":3,"p50":4.5,"p90":null,"p95":null,"p99":null,`+
 		`"p999":null,"max":9}`; !strings.Contains(got, want) {
 		t.Errorf("got %s, want it to have %s", got, want)

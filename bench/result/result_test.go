@@ -25,7 +25,7 @@ func fixture(t *testing.T) string {
 	return dir
 }
 
-func TestWhatIsWrittenIsReadBack(t *testing.T) {
+func TestResultRoundTrip(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	w, err := result.Create(dir)
 	if err != nil {
@@ -106,7 +106,7 @@ func TestCreateRefusesAnOccupiedDirectory(t *testing.T) {
 	}
 }
 
-func TestOpenNamesWhatIsWrong(t *testing.T) {
+func TestOpenErrorsLocateCorruption(t *testing.T) {
 	race.SkipSequential(t)
 	edit := func(name, old, replacement string) func(t *testing.T, dir string) {
 		return func(t *testing.T, dir string) {
@@ -185,7 +185,7 @@ func TestOpenNamesWhatIsWrong(t *testing.T) {
 	}
 }
 
-func TestOpenAcceptsALaterMinorAndFurtherFields(t *testing.T) {
+func TestOpenAcceptsLaterMinorVersionAndUnknownFields(t *testing.T) {
 	dir := fixture(t)
 	remove(result.ChecksumsFile)(t, dir)
 	change(t, dir, result.SummaryFile, func(data []byte) []byte {
@@ -197,7 +197,7 @@ func TestOpenAcceptsALaterMinorAndFurtherFields(t *testing.T) {
 }
 
 // Results that predate csv_version are still readable.
-func TestOpenAcceptsNoVersionOfCSVFiles(t *testing.T) {
+func TestOpenAcceptsMissingCSVVersion(t *testing.T) {
 	dir := fixture(t)
 	remove(result.ChecksumsFile)(t, dir)
 	change(t, dir, result.ManifestFile, func(data []byte) []byte {
@@ -208,7 +208,7 @@ func TestOpenAcceptsNoVersionOfCSVFiles(t *testing.T) {
 	}
 }
 
-func TestOpenOfWhatIsNoResult(t *testing.T) {
+func TestOpenRejectsNonResults(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
 		t.Fatal(err)
@@ -223,7 +223,7 @@ func TestOpenOfWhatIsNoResult(t *testing.T) {
 	}
 }
 
-func TestOpsEndAtTheFirstFault(t *testing.T) {
+func TestOpsStopAtFirstError(t *testing.T) {
 	dir := fixture(t)
 	remove(result.ChecksumsFile)(t, dir)
 	whole, err := os.ReadFile(filepath.Join(dir, result.OpsFile))

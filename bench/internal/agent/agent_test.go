@@ -25,9 +25,9 @@ import (
 // The first argument selects the role of the test binary: an agent, a process that exits with its parent, or one that
 // does not.
 const (
-	beAgent = "agent"
-	beNode  = "node"
-	beStone = "stone"
+	roleAgent        = "agent"
+	roleNode         = "node"
+	roleUnresponsive = "stone"
 )
 
 func TestMain(m *testing.M) {
@@ -35,7 +35,7 @@ func TestMain(m *testing.M) {
 		os.Exit(m.Run())
 	}
 	switch os.Args[1] {
-	case beAgent:
+	case roleAgent:
 		ctx, stop := interrupt.Context(context.Background())
 		defer stop()
 		conn, err := Standard()
@@ -46,10 +46,10 @@ func TestMain(m *testing.M) {
 			fmt.Fprintln(os.Stderr, "raftmark:", err)
 			os.Exit(1)
 		}
-	case beNode:
+	case roleNode:
 		fmt.Println("a node of", os.Getenv("OF"))
 		_, _ = io.Copy(io.Discard, os.Stdin)
-	case beStone:
+	case roleUnresponsive:
 		fmt.Println("a stone")
 		select {}
 	}
@@ -94,7 +94,7 @@ func gone(pid int) bool { return errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) 
 func TestProcessIsStartedStoppedAndKilled(t *testing.T) {
 	t.Parallel()
 	c := local(t)
-	p := start(t, c, beNode)
+	p := start(t, c, roleNode)
 	for _, step := range []struct {
 		signal syscall.Signal
 		want   bool
@@ -127,25 +127,25 @@ func TestProcessIsStartedStoppedAndKilled(t *testing.T) {
 	if err := p.Signal(syscall.SIGKILL); !errors.Is(err, os.ErrProcessDone) {
 		t.Errorf("signal to an exited process: got %v", err)
 	}
-	if _, err := c.Start(child.Spec{Args: []string{beNode}, Log: filepath.Join(t.TempDir(), "log")}); err == nil {
+	if _, err := c.Start(child.Spec{Args: []string{roleNode}, Log: filepath.Join(t.TempDir(), "log")}); err == nil {
 		t.Error("Start accepted a log outside the session directory")
 	}
 }
 
 // Closing a session leaves no process, even one that ignores stdin, and no file unless Keep was called.
-func TestNothingIsLeftOfSession(t *testing.T) {
+func TestCloseCleansUpSession(t *testing.T) {
 	for _, keep := range []bool{false, true} {
 		t.Run(fmt.Sprintf("keep=%v", keep), func(t *testing.T) {
 			t.Parallel()
 			c := local(t)
-			node, stone := start(t, c, beNode), start(t, c, beStone)
+			node, unresponsive := start(t, c, roleNode), start(t, c, roleUnresponsive)
 			if keep {
 				if err := c.Keep(); err != nil {
 					t.Fatal(err)
 				}
 			}
 			c.Close()
-			if !gone(node.Pid()) || !gone(stone.Pid()) {
+			if !gone(node.Pid()) || !gone(unresponsive.Pid()) {
 				t.Error("processes are left")
 			}
 			if _, err := os.Stat(c.Hello().Dir); keep != (err == nil) {
@@ -167,9 +167,9 @@ type held struct {
 
 func (held) Close() error { return nil }
 
-func TestAgentEndsThoughItsInputDoesNot(t *testing.T) {
+func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 	t.Parallel()
-	own := exec.Command(os.Args[0], beAgent, "--dir", t.TempDir())
+	own := exec.Command(os.Args[0], roleAgent, "--dir", t.TempDir())
 	in, err := own.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -189,7 +189,7 @@ func TestAgentEndsThoughItsInputDoesNot(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := start(t, c, beNode)
+	node := start(t, c, roleNode)
 	if err := own.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
@@ -202,7 +202,7 @@ func TestAgentEndsThoughItsInputDoesNot(t *testing.T) {
 	}
 }
 
-func TestFilesAreInSessionsFolderOnly(t *testing.T) {
+func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 	t.Parallel()
 	c := local(t)
 	dir, other := c.Hello().Dir, t.TempDir()
@@ -265,7 +265,7 @@ func TestTunnelCarriesBothWays(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
-	for _, theyEnd := range []bool{true, false} {
+	for _, remoteCloses := range []bool{true, false} {
 		here, err := c.Dial(t.Context(), "tcp", l.Addr().String())
 		if err != nil {
 			t.Fatal(err)
@@ -284,7 +284,7 @@ func TestTunnelCarriesBothWays(t *testing.T) {
 				t.Errorf("got %q, %v", word, err)
 			}
 		}
-		if theyEnd {
+		if remoteCloses {
 			here, there = there, here
 		}
 		_ = here.Close()
@@ -298,7 +298,7 @@ func TestTunnelCarriesBothWays(t *testing.T) {
 	}
 }
 
-func TestClaimedPortsEchoUntilTheyAreFree(t *testing.T) {
+func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 	t.Parallel()
 	c := local(t)
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
@@ -340,7 +340,7 @@ func TestClaimedPortsEchoUntilTheyAreFree(t *testing.T) {
 }
 
 // The agent replies to invalid requests with an error, and keeps serving.
-func TestAgentRefusesOtherRequests(t *testing.T) {
+func TestAgentRejectsInvalidRequests(t *testing.T) {
 	t.Parallel()
 	c := local(t)
 	for _, r := range []struct{ text, want string }{

@@ -13,11 +13,11 @@ import (
 	"github.com/raftmark/raftmark/internal/checksum"
 )
 
-// aShell returns a fake ssh that runs the remote command in a local shell, after the given login commands.
-func aShell(says string) string { return `sh -c 'shift 4; ` + says + ` exec sh -c "$1"' ssh` }
+// fakeSSH returns a fake ssh that runs the remote command in a local shell, after the given login commands.
+func fakeSSH(login string) string { return `sh -c 'shift 4; ` + login + ` exec sh -c "$1"' ssh` }
 
-// small returns a wrapper script for this binary, which is quick to upload.
-func small(t *testing.T) string {
+// wrapperScript returns a wrapper script for this binary, which is quick to upload.
+func wrapperScript(t *testing.T) string {
 	t.Helper()
 	own, err := os.Executable()
 	if err != nil {
@@ -31,22 +31,22 @@ func small(t *testing.T) string {
 }
 
 // The program is uploaded once to a host that lacks it, whatever the login shell prints first.
-func TestHostIsBroughtTheProgram(t *testing.T) {
-	program := small(t)
+func TestProgramIsUploadedOnce(t *testing.T) {
+	program := wrapperScript(t)
 	hash, err := checksum.File(program)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	var brought os.FileInfo
+	var uploaded os.FileInfo
 	for range 2 {
 		all, err := ReachAll(t.Context(), []Host{{Name: "vm1", Dir: t.TempDir() + "/it's new"}}, Options{
-			Program: program, SSH: aShell(`echo; seq -s " " 5000; echo "Welcome to vm1"; printf "no line end";`),
+			Program: program, SSH: fakeSSH(`echo; seq -s " " 5000; echo "Welcome to vm1"; printf "no line end";`),
 		})
 		if err != nil {
 			t.Fatal(err)
 		}
-		start(t, all[0], beNode)
+		start(t, all[0], roleNode)
 		all[0].Close()
 		files, err := filepath.Glob(os.Getenv("XDG_CACHE_HOME") + "/raftmark/*")
 		if err != nil || len(files) != 1 || !strings.HasSuffix(files[0], "raftmark-"+hash[:16]) {
@@ -56,16 +56,16 @@ func TestHostIsBroughtTheProgram(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if brought != nil && !os.SameFile(brought, info) {
+		if uploaded != nil && !os.SameFile(uploaded, info) {
 			t.Error("the program was uploaded twice")
 		}
-		brought = info
+		uploaded = info
 	}
 }
 
-func TestProgramThatIsCutShortIsNotKept(t *testing.T) {
+func TestTruncatedUploadIsDiscarded(t *testing.T) {
 	t.Parallel()
-	program, err := pack(Options{Program: small(t)})
+	program, err := pack(Options{Program: wrapperScript(t)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,9 +73,9 @@ func TestProgramThatIsCutShortIsNotKept(t *testing.T) {
 	sh := exec.Command("sh", "-c", program.script(""))
 	sh.Env = append(os.Environ(), "XDG_CACHE_HOME="+cache)
 	sh.Stdin = strings.NewReader(string(program[0].packed[:len(program[0].packed)/2]))
-	said, err := sh.Output()
-	if err == nil || !strings.Contains(string(said), wanted) {
-		t.Errorf("got %q, %v, want an upload request and an error", said, err)
+	output, err := sh.Output()
+	if err == nil || !strings.Contains(string(output), wanted) {
+		t.Errorf("got %q, %v, want an upload request and an error", output, err)
 	}
 	if files, err := os.ReadDir(cache + "/raftmark"); err != nil || len(files) > 0 {
 		t.Errorf("got the files %v, %v, want none", files, err)
@@ -83,7 +83,7 @@ func TestProgramThatIsCutShortIsNotKept(t *testing.T) {
 }
 
 // If the agent cannot start, the error is one line that names the host and the underlying cause.
-func TestHostWithoutAgentSaysWhy(t *testing.T) {
+func TestAgentStartErrorNamesHostAndCause(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, ssh, want string }{
 		{"refused", `sh -c 'echo "vm1: Permission denied (publickey)." >&2; exit 255'`,
@@ -97,7 +97,7 @@ func TestHostWithoutAgentSaysWhy(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			_, err := ReachAll(t.Context(), []Host{{Name: "vm1"}}, Options{Program: small(t), SSH: c.ssh + " #"})
+			_, err := ReachAll(t.Context(), []Host{{Name: "vm1"}}, Options{Program: wrapperScript(t), SSH: c.ssh + " #"})
 			if err == nil || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "\n") {
 				t.Errorf("got %v, want one line with %s", err, c.want)
 			}
@@ -106,9 +106,9 @@ func TestHostWithoutAgentSaysWhy(t *testing.T) {
 }
 
 // Cancellation ends the wait for an unresponsive host, and the error contains the cause only once.
-func TestReachingHostsCanBeGivenUp(t *testing.T) {
+func TestReachAllCanBeCanceled(t *testing.T) {
 	t.Parallel()
-	ctx, giveUp := context.WithCancelCause(t.Context())
+	ctx, cancel := context.WithCancelCause(t.Context())
 	cause := errors.New("given up")
 	asked := filepath.Join(t.TempDir(), "asked")
 	if err := exec.Command("mkfifo", asked).Run(); err != nil {
@@ -116,9 +116,9 @@ func TestReachingHostsCanBeGivenUp(t *testing.T) {
 	}
 	go func() {
 		_, _ = os.ReadFile(asked) // blocks until the fake ssh has started
-		giveUp(cause)
+		cancel(cause)
 	}()
-	_, err := ReachAll(ctx, []Host{{Name: "vm1"}}, Options{Program: small(t), SSH: "echo >" + asked + "; cat #"})
+	_, err := ReachAll(ctx, []Host{{Name: "vm1"}}, Options{Program: wrapperScript(t), SSH: "echo >" + asked + "; cat #"})
 	if !errors.Is(err, cause) || err.Error() != cause.Error() {
 		t.Errorf("got %v, want %v", err, cause)
 	}

@@ -16,9 +16,9 @@ import (
 	"github.com/raftmark/raftmark/internal/child"
 )
 
-// aPod connects to an agent in a fake pod, and returns the client and the pod's directory. Deleting the pod sends the
+// startPod connects to an agent in a fake pod, and returns the client and the pod's directory. Deleting the pod sends the
 // given signal to its processes.
-func aPod(t *testing.T, signal string) (*Client, string) {
+func startPod(t *testing.T, signal string) (*Client, string) {
 	t.Helper()
 	own, err := os.Executable()
 	if err != nil {
@@ -44,7 +44,7 @@ func TestDeletedPodIsReachedAgain(t *testing.T) {
 }
 
 func testReturn(t *testing.T, signal string) {
-	c, _ := aPod(t, signal)
+	c, _ := startPod(t, signal)
 	if err := c.ExpectReturn(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func testReturn(t *testing.T, signal string) {
 		t.Fatal(err)
 	}
 	c.before = busy{1000 * time.Hour, machine.Changes{StealPercent: 40}, []string{"a warning"}}
-	stone := start(t, c, beStone)
+	unresponsive := start(t, c, roleUnresponsive)
 	before := c.clock.Now()
 	commanded, ended, err := c.Delete(t.Context())
 	if err != nil {
@@ -62,10 +62,10 @@ func testReturn(t *testing.T, signal string) {
 	if commanded < before || ended < commanded || ended > c.clock.Now() {
 		t.Errorf("requested at %v and gone at %v, want both after %v", commanded, ended, before)
 	}
-	<-stone.Done()
+	<-unresponsive.Done()
 	// The pod's processes exit asynchronously. An exited process has no command line, even before it is reaped.
 	if ended, err := await.Until(t.Context(), time.Minute, func() bool {
-		left, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", stone.Pid()))
+		left, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", unresponsive.Pid()))
 		return len(left) == 0
 	}); !ended {
 		t.Errorf("a process of the pod is left: %v", err)
@@ -94,7 +94,7 @@ func testReturn(t *testing.T, signal string) {
 		!slices.Equal(known.Notes, []string{steal, "a warning"}) {
 		t.Errorf("interference across all pods: got %v, %q, %v", e.StealPercent, known.Notes, err)
 	}
-	start(t, next, beNode)
+	start(t, next, roleNode)
 	next.Close()
 	if _, err := os.Stat(c.Hello().Dir); !os.IsNotExist(err) {
 		t.Errorf("the session directory is left: %v", err)
@@ -102,9 +102,9 @@ func testReturn(t *testing.T, signal string) {
 }
 
 // A pod that would not be replaced, or would lose its data, is detected before the load starts.
-func TestPodThatDoesNotReturnIsRefused(t *testing.T) {
+func TestPodWithoutReplacementIsRejected(t *testing.T) {
 	t.Parallel()
-	c, pod := aPod(t, "KILL")
+	c, pod := startPod(t, "KILL")
 	const owned = `"metadata": {"ownerReferences": [{"kind": "StatefulSet"}]}`
 	for _, r := range []struct{ json, want string }{
 		{`{"metadata": {"ownerReferences": [{"kind": "ReplicaSet"}]}}`, "does not belong to a StatefulSet"},
@@ -128,7 +128,7 @@ func TestPodThatDoesNotReturnIsRefused(t *testing.T) {
 	if _, _, err := c.Delete(t.Context()); err == nil || !strings.Contains(err.Error(), "host pod/a: delete the pod: ") {
 		t.Errorf("a pod that may not be deleted: got %v", err)
 	}
-	if _, err := c.Start(child.Spec{Args: []string{beNode}, Log: path.Join(c.Hello().Dir, "log")}); err != nil {
+	if _, err := c.Start(child.Spec{Args: []string{roleNode}, Log: path.Join(c.Hello().Dir, "log")}); err != nil {
 		t.Errorf("afterwards: %v", err)
 	}
 }

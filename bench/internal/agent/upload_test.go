@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/version"
 )
 
-func TestHostsAsPeopleWriteThem(t *testing.T) {
+func TestParseHostFormats(t *testing.T) {
 	for text, want := range map[string]string{ // the arguments of ssh and the directory, or the error
 		"ssh://me@vm1:2222":             "-p 2222 me@vm1|",
 		"ssh://vm1/data":                "vm1|/data",
@@ -41,7 +41,7 @@ func TestHostsAsPeopleWriteThem(t *testing.T) {
 // reachOne reaches a host whose login shell runs login first.
 func reachOne(t *testing.T, h Host, login string) (*Client, error) {
 	t.Helper()
-	all, err := ReachAll(t.Context(), []Host{h}, Options{Program: small(t), SSH: aShell(login)})
+	all, err := ReachAll(t.Context(), []Host{h}, Options{Program: wrapperScript(t), SSH: fakeSSH(login)})
 	if err != nil {
 		return nil, err
 	}
@@ -85,7 +85,7 @@ func TestHostOfAnotherPlatformRunsItsOwnProgram(t *testing.T) {
 	} {
 		bin := t.TempDir()
 		tool(t, bin, "uname", "echo Linux mips")
-		tool(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+small(t)+` "$@"`)
+		tool(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
 		_, err := reachOne(t, Host{Name: "vm1", Dir: t.TempDir()}, "export PATH="+bin+":$PATH;")
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", c.version, err, c.want)
@@ -101,7 +101,7 @@ func TestHostPrograms(t *testing.T) {
 	if platform, err := platformOf(own); platform != runtime.GOOS+"/"+runtime.GOARCH {
 		t.Errorf("got %q, %v", platform, err)
 	}
-	if CheckPrograms([]string{own, own}) == nil || CheckPrograms([]string{small(t)}) == nil {
+	if CheckPrograms([]string{own, own}) == nil || CheckPrograms([]string{wrapperScript(t)}) == nil {
 		t.Error("two builds for one platform, or a script, were accepted")
 	}
 	all := images{{file: "given", platform: "linux/arm64"}, {file: "own", platform: "darwin/arm64"}}

@@ -31,17 +31,17 @@ func (f Files) Root(t *testing.T) string {
 
 // Documented checks that a violated validity condition produced exactly one message, and that the given documentation
 // page lists that message in a table row.
-func Documented(t *testing.T, page, name, broken string, verdict any, said []string) {
+func Documented(t *testing.T, page, name, broken string, verdict any, messages []string) {
 	t.Helper()
-	if len(said) != 1 {
-		t.Errorf("%s: %q; want one reason", name, said)
+	if len(messages) != 1 {
+		t.Errorf("%s: %q; want one reason", name, messages)
 		return
 	}
 	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
-	row := fmt.Sprintf("| %s | %s | %s | %s |\n", name, broken, verdict, strings.TrimPrefix(said[0], "run 1: "))
+	row := fmt.Sprintf("| %s | %s | %s | %s |\n", name, broken, verdict, strings.TrimPrefix(messages[0], "run 1: "))
 	if !strings.Contains(string(text), row) {
 		t.Errorf("%s has no row\n%s", page, row)
 	}

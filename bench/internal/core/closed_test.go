@@ -21,7 +21,7 @@ func (p *slowProposer) Propose(ctx context.Context, data []byte) error {
 	return await.Pause(ctx, p.takes)
 }
 
-func TestClosedLoopMeasuresWhatItsProposersDo(t *testing.T) {
+func TestClosedLoopMeasuresRateAndLatency(t *testing.T) {
 	p := &slowProposer{takes: 5 * ms}
 	point, _, err := closedPoint(context.Background(), p, 4, 1, 64, 50*ms, 300*ms, false)
 	if err != nil {
@@ -86,7 +86,7 @@ func (p electingProposer) Propose(ctx context.Context, _ []byte) error {
 }
 
 // An election under load reduces throughput but does not fail the experiment. An endless one yields an empty point.
-func TestClosedLoopOutlivesAnElection(t *testing.T) {
+func TestClosedLoopSurvivesElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		p := electingProposer{from: start.Add(120 * ms), to: start.Add(170 * ms)}
@@ -162,7 +162,7 @@ func (q queueProposer) Propose(context.Context, []byte) error {
 	return nil
 }
 
-func TestSaturatingLoopFindsTheCapacityAndAFixedOneShowsItsLimit(t *testing.T) {
+func TestSaturatingAndFixedLoopThroughput(t *testing.T) {
 	for _, c := range []struct {
 		slots, proposers int
 		saturate         bool

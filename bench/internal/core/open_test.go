@@ -10,18 +10,18 @@ import (
 )
 
 // If one arm sustains a rate, the failure of another arm is a result. A rate that no arm sustains is invalid.
-func TestARateThatNobodyHeldIsInvalid(t *testing.T) {
+func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 	type arm struct {
-		rates []scenario.Rate
-		held  []int // per rate, how many of the three runs sustained it
+		rates     []scenario.Rate
+		sustained []int // per rate, how many of the three runs sustained it
 	}
-	nobody := func(arms ...arm) map[scenario.Rate]bool {
+	unsustained := func(arms ...arm) map[scenario.Rate]bool {
 		k := &Kind{arms: map[*experiment.Arm]*armRuns{}}
 		for _, a := range arms {
 			sums := &armRuns{}
 			for run := range 3 {
 				var points []result.OpenPoint
-				for _, n := range a.held {
+				for _, n := range a.sustained {
 					p := result.OpenPoint{OfferedPerS: 100, P99Us: float64(run + 1), Runs: 1}
 					if run < n {
 						p.Held = 1
@@ -37,28 +37,28 @@ func TestARateThatNobodyHeldIsInvalid(t *testing.T) {
 		return k.unsustainedRates()
 	}
 	rates := []scenario.Rate{100, 200, 400}
-	if got := nobody(arm{rates, []int{3, 1, 0}}, arm{rates, []int{0, 1, 2}}); len(got) != 1 || !got[200] {
+	if got := unsustained(arm{rates, []int{3, 1, 0}}, arm{rates, []int{0, 1, 2}}); len(got) != 1 || !got[200] {
 		t.Errorf("got %v, want the second rate, which each arm sustained in only 1 of 3 runs", got)
 	}
 	// Arms with different rates are matched by rate, not by position.
-	if got := nobody(arm{rates[:2], []int{3, 3}}, arm{[]scenario.Rate{300}, []int{0}}); len(got) != 1 || !got[300] {
+	if got := unsustained(arm{rates[:2], []int{3, 3}}, arm{[]scenario.Rate{300}, []int{0}}); len(got) != 1 || !got[300] {
 		t.Errorf("got %v, want the rate that only one arm offered and did not sustain", got)
 	}
 }
 
 // A run that did not sustain its rate ranks as the slowest regardless of its p99, since it may have shed slow
 // operations.
-func TestLatencyOfARateCountsTheRunsThatDidNotHoldIt(t *testing.T) {
-	held := func(p99 float64) []result.OpenPoint { return []result.OpenPoint{{P99Us: p99, Runs: 1, Held: 1}} }
-	not := []result.OpenPoint{{P99Us: 1, Runs: 1, Why: "too slow"}}
-	p := openPoints([][]result.OpenPoint{held(10), not, held(30)})[0]
+func TestMedianLatencyCountsUnsustainedRuns(t *testing.T) {
+	sustained := func(p99 float64) []result.OpenPoint { return []result.OpenPoint{{P99Us: p99, Runs: 1, Held: 1}} }
+	overloaded := []result.OpenPoint{{P99Us: 1, Runs: 1, Why: "too slow"}}
+	p := openPoints([][]result.OpenPoint{sustained(10), overloaded, sustained(30)})[0]
 	if p.Runs != 3 || p.Held != 2 || p.P99Us != 30 || p.Why != "too slow" || !p.Valid() {
 		t.Errorf("got %+v, want the slower of the 2 sustained runs, which is the median of 3", p)
 	}
 }
 
 // A latency cliff in a sustained run causes a warning with the numbers. The tail of an unsustained run is ignored.
-func TestACliffIsWarnedOf(t *testing.T) {
+func TestLatencyCliffCausesWarning(t *testing.T) {
 	arm := &experiment.Arm{}
 	tail := 9000.0
 	point := result.OpenPoint{OfferedPerS: 100, P99Us: 1000, P999Us: &tail, TailMax: 3, Held: 1}

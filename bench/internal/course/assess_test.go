@@ -17,8 +17,8 @@ import (
 
 const ms = time.Millisecond
 
-// calm is the steady-state baseline of the operations in these tests.
-var calm = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
+// base is the steady-state baseline of the operations in these tests.
+var base = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
 func TestLeaderlessTimes(t *testing.T) {
 	event := func(at time.Duration, node uint64, kind replica.EventKind) observe.Event {
@@ -47,7 +47,7 @@ func TestLeaderlessTimes(t *testing.T) {
 }
 
 // A step covers only the operations between its start and the start of the next step.
-func TestStepOfAKnownCourse(t *testing.T) {
+func TestStepStatistics(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		switch {
 		case e.Intended >= 1000*ms && e.Intended < 1100*ms:
@@ -58,7 +58,7 @@ func TestStepOfAKnownCourse(t *testing.T) {
 			e.Outcome = loadgen.Unknown
 		}
 	})
-	o := observe.New(entries, nil, calm)
+	o := observe.New(entries, nil, base)
 	s := stepRecord{kind: stepPromote, name: "promote 4", from: 950 * ms, to: 960 * ms, end: 1900 * ms}
 	got := stepOf(o, s, []observe.Gap{{From: 900 * ms, To: 970 * ms}, {From: 1890 * ms, To: 2000 * ms}}, observe.Clock{})
 	if got.OutageMs != 100.5 || got.LeaderlessMs != 30 || got.NotOK != 1 {
@@ -70,7 +70,7 @@ func TestStepOfAKnownCourse(t *testing.T) {
 }
 
 // A catch-up that did not use a snapshot must not be published as a snapshot catch-up.
-func TestReturnWithoutASnapshotIsInvalid(t *testing.T) {
+func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 	s := scenario.Scenario{Course: &scenario.Course{Backlog: scenario.Backlog{Entries: 1000}}}
 	r := &courseRun{Run: &run.Run{Number: 2, Scenario: s}}
 	good := result.CatchUp{Behind: 1000, AppliedAtStop: 50, LogFirst: 900, CaughtUpUs: 7, Snapshots: 1}
@@ -106,12 +106,12 @@ func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 		by   time.Duration
 		want int
 	}{{ms / 2, 0}, {2 * ms, 0}, {5 * ms, 1}} {
-		if _, faults := segmentOf(observe.New(late(c.by), nil, calm), s, observe.Clock{}, nil); len(faults) != c.want {
-			t.Errorf("late by %v: got %q, want %d findings", c.by, faults, c.want)
+		if _, findings := segmentOf(observe.New(late(c.by), nil, base), s, observe.Clock{}, nil); len(findings) != c.want {
+			t.Errorf("late by %v: got %q, want %d findings", c.by, findings, c.want)
 		}
 	}
 	s.control, s.name = true, segmentAfter
-	if _, faults := segmentOf(observe.New(late(5*ms), nil, calm), s, observe.Clock{}, nil); len(faults) == 0 {
+	if _, findings := segmentOf(observe.New(late(5*ms), nil, base), s, observe.Clock{}, nil); len(findings) == 0 {
 		t.Error("got no finding for a control segment with a late generator")
 	}
 }

@@ -14,10 +14,10 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// behind is a cluster whose leader has committed more than its learner ever applies.
-type behind struct{ run.System }
+// laggingCluster is a cluster whose leader has committed more than its learner ever applies.
+type laggingCluster struct{ run.System }
 
-func (behind) Status(context.Context, bool) []run.NodeStatus {
+func (laggingCluster) Status(context.Context, bool) []run.NodeStatus {
 	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 9, Applied: 9}, {Node: 4, Commit: 9, Applied: 8}}
 }
 
@@ -30,7 +30,7 @@ func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
 			Kind: scenario.CourseMembers, StepMax: scenario.Duration(10 * time.Second),
 		}}
 		r := &courseRun{Run: run.New(s, 1, clock.New(), progress)}
-		r.Sys = behind{}
+		r.Sys = laggingCluster{}
 		err := r.caughtUpWith(t.Context(), []uint64{1, 4})
 		if err == nil || !strings.Contains(err.Error(), "nodes 1, 4 caught up within course.step_max (10s)") {
 			t.Errorf("at the limit: got %v", err)

@@ -8,7 +8,7 @@ import (
 )
 
 // A terminal of 80 columns shows the leader and the p99, however long the names are.
-func TestProgressSaysFirstWhatMatters(t *testing.T) {
+func TestProgressShowsKeyFieldsIn80Columns(t *testing.T) {
 	u := Update{
 		ElapsedS: 12_345, Run: 100, Runs: 240, Arm: strings.Repeat("a", 60), Phase: "64 proposers, 128B", Trial: 100,
 		Trials: 100, Offered: 100_000, Achieved: 100_000, P50Us: 123_400, P99Us: 987_600, Leader: 1, Term: 2,

@@ -22,7 +22,7 @@ func TestArmsHaveDistinctFileNames(t *testing.T) {
 }
 
 // A repeated run starts immediately in an empty directory, before the remaining runs.
-func TestARunIsMadeOnceMore(t *testing.T) {
+func TestRepeatedRunStartsImmediately(t *testing.T) {
 	e := &Experiment{Dir: t.TempDir(), Scenario: scenario.Default(), Runs: 4, Progress: StartProgress(nil, 0, 4)}
 	defer e.Progress.Stop()
 	e.Scenario.Runs = 2
@@ -46,7 +46,7 @@ func TestARunIsMadeOnceMore(t *testing.T) {
 	}
 }
 
-func TestOnlyTheRunThatAsksKeepsItsData(t *testing.T) {
+func TestKeepDataAppliesToOneRun(t *testing.T) {
 	e := &Experiment{Dir: t.TempDir(), Scenario: scenario.Default(), Runs: 2, Progress: StartProgress(nil, 0, 2)}
 	defer e.Progress.Stop()
 	e.Scenario.Runs, e.Arms = 2, []*Arm{NewArm(scenario.Arm{Name: "a"})}

@@ -65,7 +65,7 @@ func openAt(t *testing.T, address string, names ...string) *Hosts {
 }
 
 // A firewall between hosts is detected before the load starts. The message names both hosts and the port.
-func TestFirewallIsNamed(t *testing.T) {
+func TestBlockedPathsAreReported(t *testing.T) {
 	t.Parallel()
 	h := open(t, "vm1", "vm2", "vm3")
 	endpoints, closeAll, err := h.claimEndpoints()
@@ -73,12 +73,12 @@ func TestFirewallIsNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer closeAll()
-	nobody, err := net.Listen("tcp", "127.0.0.1:0")
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	closed := nobody.Addr().String()
-	if err := nobody.Close(); err != nil {
+	closed := listener.Addr().String()
+	if err := listener.Close(); err != nil {
 		t.Fatal(err)
 	}
 	endpoints[1].peers, endpoints[2].clients = closed, closed
@@ -105,7 +105,7 @@ func TestFirewallIsNamed(t *testing.T) {
 
 // Nodes that share a host get distinct ports, which are released when the first node starts. The test has its own IP
 // address, so that other tests cannot take the released ports.
-func TestNodesFindTheirPortsFree(t *testing.T) {
+func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 	t.Parallel()
 	p := openAt(t, "127.0.1.1", "vm1", "vm2").Place("run1")
 	var addresses []string

@@ -18,7 +18,7 @@ func TestEnvironmentIsFilled(t *testing.T) {
 	}
 }
 
-func TestStealIsAShare(t *testing.T) {
+func TestStealPercentIsInRange(t *testing.T) {
 	if got := Read("/").Since(Read("/")).StealPercent; got < 0 || got > 100 {
 		t.Errorf("got %v %%, want 0 to 100", got)
 	}

@@ -15,7 +15,7 @@ import (
 )
 
 // Each operation is recorded by outcome in the interval of its intended start. A failed one counts until its deadline.
-func TestIntervalsHoldEveryOperation(t *testing.T) {
+func TestIntervalsRecordEveryOperation(t *testing.T) {
 	w, err := result.Create(filepath.Join(t.TempDir(), "r"))
 	if err != nil {
 		t.Fatal(err)

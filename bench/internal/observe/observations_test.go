@@ -10,8 +10,8 @@ import (
 
 const ms = time.Millisecond
 
-// calm is the steady-state baseline of the operations in these tests.
-var calm = Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
+// base is the steady-state baseline of the operations in these tests.
+var base = Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
 func TestOutageIsTheLongestGapThatOverlapsTheTrial(t *testing.T) {
 	o := Observations{acks: []time.Duration{10 * ms, 900 * ms, 1000 * ms, 1100 * ms, 1400 * ms, 1500 * ms, 4000 * ms}}
@@ -34,7 +34,7 @@ func TestOutageIsTheLongestGapThatOverlapsTheTrial(t *testing.T) {
 }
 
 // The system has not recovered while old operations still wait, even if new ones are fast again.
-func TestBacklogIsNoRecovery(t *testing.T) {
+func TestRecoveryWaitsForBacklog(t *testing.T) {
 	o := New(benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 1400*ms {
 			e.Done = 1400 * ms
@@ -42,18 +42,18 @@ func TestBacklogIsNoRecovery(t *testing.T) {
 				e.Done = 1900 * ms
 			}
 		}
-	}), nil, calm)
+	}), nil, base)
 	if got := o.Recovery(500*ms, 1400*ms, 3000*ms); got != 1900*ms {
 		t.Errorf("got %v, want 1.9s", got)
 	}
 }
 
-func TestNoRecoveryIsNone(t *testing.T) {
+func TestPersistentFailuresNeverRecover(t *testing.T) {
 	o := New(benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Seq%20 == 0 { // 5 in each window
 			e.Outcome, e.Done = loadgen.Failed, e.Intended+ms/10
 		}
-	}), nil, calm)
+	}), nil, base)
 	if got := o.Recovery(500*ms, 1400*ms, 3000*ms); got != Never {
 		t.Errorf("got %v although every window has failed operations", got)
 	}

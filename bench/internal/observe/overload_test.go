@@ -44,7 +44,7 @@ func (q queueModel) entries(phase time.Duration) (all []loadgen.Entry) {
 	return all
 }
 
-func TestOverloadIsToldFromALateGenerator(t *testing.T) {
+func TestOverloadIsDistinguishedFromLateGenerator(t *testing.T) {
 	const us, ms, phase = time.Microsecond, time.Millisecond, 8 * time.Second
 	for name, c := range map[string]struct {
 		q    queueModel

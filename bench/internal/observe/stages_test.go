@@ -69,7 +69,7 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 
 // If a follower's clock is off by more than its reported error, its timestamps are dropped. The other follower's are
 // kept.
-func TestStepsBeforeTheirCauseAreCounted(t *testing.T) {
+func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 	for _, off := range []time.Duration{
 		61 * micro, 70 * micro, time.Millisecond, 100 * time.Millisecond, time.Second, time.Hour,
 		-81 * micro, -130 * micro, -time.Millisecond, -time.Second, -time.Hour,
@@ -83,8 +83,8 @@ func TestStepsBeforeTheirCauseAreCounted(t *testing.T) {
 				off, record.Disordered, record.Steps, record.Findings)
 		}
 		wrong, right := record.Followers[0], record.Followers[1]
-		its := [...]int64{wrong.ReceivedUs, wrong.WritingUs, wrong.DurableUs, wrong.SentUs, wrong.AckedUs}
-		if its != [...]int64{-1, -1, -1, 40, 500} {
+		times := [...]int64{wrong.ReceivedUs, wrong.WritingUs, wrong.DurableUs, wrong.SentUs, wrong.AckedUs}
+		if times != [...]int64{-1, -1, -1, 40, 500} {
 			t.Errorf("off by %v: got %+v, want only the leader's timestamps", off, wrong)
 		}
 		if right.ReceivedUs != 130 || right.DurableUs != 550 {
@@ -123,7 +123,7 @@ func TestOnlyStepsThatAreKeptAreCompared(t *testing.T) {
 }
 
 // Traces that a node has evicted are not inferred from other nodes. A warning says how much of the phase is covered.
-func TestStagesOfTheEndOfAPhaseSaySo(t *testing.T) {
+func TestPartialStageCoverageCausesWarning(t *testing.T) {
 	leader, followers := threeAnswers()
 	followers[1].KeptAfter = 60
 	var record StageRecord

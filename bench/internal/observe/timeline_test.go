@@ -43,9 +43,9 @@ func TestEveryBinHasARow(t *testing.T) {
 	if offered != 3000 || ok != 3000 {
 		t.Errorf("got %d offered and %d ok, want 3000 each", offered, ok)
 	}
-	dark := bins[150]
-	if dark.OK != 0 || dark.Offered != 10 || dark.P99Us != -1 || dark.InFlight != 510 {
-		t.Errorf("got %+v in the middle of the outage, want 10 offered, none ok, no latency, 510 in flight", dark)
+	outageBin := bins[150]
+	if outageBin.OK != 0 || outageBin.Offered != 10 || outageBin.P99Us != -1 || outageBin.InFlight != 510 {
+		t.Errorf("got %+v in the middle of the outage, want 10 offered, none ok, no latency, 510 in flight", outageBin)
 	}
 	if b := bins[20]; b.OK != 10 || b.P99Us != -1 || b.P50Us < 0 || b.MaxUs < 0 {
 		t.Errorf("got %+v in a steady bin, want a median and a maximum, but no p99 for 10 operations", b)
@@ -117,7 +117,7 @@ func TestSteadyGates(t *testing.T) {
 }
 
 // A run that violates a validity condition is named, however many valid runs it is pooled with.
-func TestSteadyGatesHoldForEachRun(t *testing.T) {
+func TestSteadyGatesApplyToEachRun(t *testing.T) {
 	good := func(*loadgen.Entry) {}
 	for want, bad := range map[string]func(e *loadgen.Entry){
 		"run 2: send lag added up to 5003 µs to the p99": func(e *loadgen.Entry) {
@@ -145,7 +145,7 @@ func TestSteadyGatesHoldForEachRun(t *testing.T) {
 }
 
 // Trap T7: failed operations raise the response time percentiles.
-func TestErrorsRaiseTheResponse(t *testing.T) {
+func TestErrorsRaiseResponseTime(t *testing.T) {
 	s := NewSteady()
 	entries := benchtest.Ops(0, 4000*ms, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%20 == 0, loadgen.Failed) })
 	s.Add(1, entries, 0, 4000*ms, nil)
@@ -192,7 +192,7 @@ func TestRecentSeesServiceReturn(t *testing.T) {
 }
 
 // The quantiles of a nanosecond histogram match those of the raw sample.
-func TestHistogramQuantilesAreThoseOfTheSample(t *testing.T) {
+func TestHistogramQuantilesMatchSample(t *testing.T) {
 	h := hdrhistogram.New(100, int64(time.Second), 3)
 	var values []float64
 	for us := 1; us <= 460; us++ { // the p99 rank, 455.4, is not an integer

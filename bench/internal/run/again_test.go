@@ -14,13 +14,13 @@ import (
 )
 
 // A run is repeated only if the host disturbed the measurement, never because of the system's own behavior.
-func TestOnlyDisturbedRunsAreMadeOnceMore(t *testing.T) {
+func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 	late := func(e *loadgen.Entry) {
 		e.Dispatched, e.Sent, e.Done = e.Dispatched+5*ms, e.Sent+5*ms, e.Done+5*ms
 	}
 	slow := func(e *loadgen.Entry) { e.Done += 500 * ms }
 	failed := func(e *loadgen.Entry) { benchtest.End(e, e.Seq == 7, loadgen.Failed) }
-	calm := func(*loadgen.Entry) {}
+	normal := func(*loadgen.Entry) {}
 	for _, c := range []struct {
 		name  string
 		ops   func(*loadgen.Entry)
@@ -29,11 +29,11 @@ func TestOnlyDisturbedRunsAreMadeOnceMore(t *testing.T) {
 		busy  bool
 		want  bool
 	}{
-		{name: "nothing happened", ops: calm, left: 1},
+		{name: "nothing happened", ops: normal, left: 1},
 		{name: "the generator was late", ops: late, left: 1},
-		{name: "other processes were busy", ops: calm, busy: true, left: 1, want: true},
+		{name: "other processes were busy", ops: normal, busy: true, left: 1, want: true},
 		{name: "no repeats left", ops: late, busy: true},
-		{name: "the wire was late", ops: calm, found: []result.FindingCode{finding.WireLate}, left: 1, want: true},
+		{name: "the wire was late", ops: normal, found: []result.FindingCode{finding.WireLate}, left: 1, want: true},
 		{name: "the system was slow", ops: slow, left: 1},
 		{name: "overloaded, and a little late", ops: func(e *loadgen.Entry) { late(e); e.Done += e.Intended }, left: 1},
 		{name: "an operation failed", ops: failed, left: 1},

@@ -58,8 +58,8 @@ func gates(t *testing.T) []gate {
 	}
 }
 
-// said violates the gate in a steady phase of 4 s at 1000/s, and returns the arm's findings.
-func (g gate) said() []result.Finding {
+// findings violates the gate in a steady phase of 4 s at 1000/s, and returns the arm's findings.
+func (g gate) findings() []result.Finding {
 	arm := experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: scenario.Default()})
 	c := NewClusters(&experiment.Experiment{Arms: []*experiment.Arm{arm}}, nil)
 	if g.ops == nil {
@@ -78,22 +78,22 @@ func (g gate) said() []result.Finding {
 }
 
 // Each gate of rule R16 is violated in isolation and must be reported. bench/testdata/gates.txt has the exact wording.
-func TestEveryGateIsSeenWhenItIsBroken(t *testing.T) {
-	if said := (gate{}).said(); len(said) > 0 {
-		t.Fatalf("with nothing broken: %q", said)
+func TestEveryViolatedGateIsReported(t *testing.T) {
+	if findings := (gate{}).findings(); len(findings) > 0 {
+		t.Fatalf("with nothing broken: %q", findings)
 	}
 	for _, g := range gates(t) {
-		said := g.said()
-		if len(said) == 0 {
+		findings := g.findings()
+		if len(findings) == 0 {
 			t.Fatalf("%s: no finding", g.name)
 		}
-		benchtest.Documented(t, "../../testdata/gates.txt", g.name, g.broken, said[0].Severity,
-			benchtest.Lines(said))
+		benchtest.Documented(t, "../../testdata/gates.txt", g.name, g.broken, findings[0].Severity,
+			benchtest.Lines(findings))
 	}
 }
 
 // The same missing throughput is an overload if the system causes it, and a failed measurement otherwise.
-func TestOverloadIsToldFromAFailedMeasurement(t *testing.T) {
+func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 	lag := func(e *loadgen.Entry, by time.Duration) {
 		e.Dispatched, e.Sent, e.Done = e.Dispatched+by, e.Sent+by, e.Done+by
 	}
@@ -127,7 +127,7 @@ func TestOverloadIsToldFromAFailedMeasurement(t *testing.T) {
 		}, "not-acknowledged/invalid generator-late/invalid"},
 	} {
 		var got []string
-		for _, f := range (gate{ops: c.ops}).said() {
+		for _, f := range (gate{ops: c.ops}).findings() {
 			got = append(got, fmt.Sprintf("%s/%s", f.Code, f.Severity))
 		}
 		if strings.Join(got, " ") != c.want {
@@ -136,7 +136,7 @@ func TestOverloadIsToldFromAFailedMeasurement(t *testing.T) {
 	}
 }
 
-func TestFollowerOfKnowsWhoLeads(t *testing.T) {
+func TestFollowerOfExcludesCurrentLeader(t *testing.T) {
 	old, leader := NodeStatus{Node: 1, Leads: true, Term: 2}, NodeStatus{Node: 2, Leads: true, Term: 3}
 	third := NodeStatus{Node: 3}
 	for _, c := range []struct {

@@ -52,10 +52,10 @@ func TestLogOfOneNodeIsEqualToItself(t *testing.T) {
 // reported as equal.
 func TestVerdictOfLogs(t *testing.T) {
 	for _, c := range []struct {
-		name  string
-		nodes []storedLog
-		logs  string
-		says  string // expected substring of the findings
+		name    string
+		nodes   []storedLog
+		logs    string
+		message string // expected substring of the findings
 	}{
 		{"equal", []storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}, {3, 2, 4, "cd", "s"}}, "ok",
 			"the first 2 log entries had been compacted, so the state hashes were compared"},
@@ -85,9 +85,9 @@ func TestVerdictOfLogs(t *testing.T) {
 				if err := r.checkLogs(t.Context()); err != nil {
 					t.Fatal(err)
 				}
-				said := benchtest.Text(r.Findings)
-				if r.safety.Logs != c.logs || !strings.Contains(said, c.says) {
-					t.Errorf("got %q: %s; want %q: %s", r.safety.Logs, said, c.logs, c.says)
+				findings := benchtest.Text(r.Findings)
+				if r.safety.Logs != c.logs || !strings.Contains(findings, c.message) {
+					t.Errorf("got %q: %s; want %q: %s", r.safety.Logs, findings, c.logs, c.message)
 				}
 				if unsafe := benchtest.Count(r.Findings, result.SeverityUnsafe) > 0; unsafe != (c.logs == "violation") {
 					t.Errorf("logs are %q, but the findings are %q", c.logs, r.Findings)

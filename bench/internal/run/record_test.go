@@ -11,7 +11,7 @@ import (
 )
 
 // Each step is summarized by intended start time, and a changing rate does not count as drift.
-func TestStepsAreSummedUpByThemselves(t *testing.T) {
+func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 	s, err := scenario.Parse("x", []byte("name: x\nsteady: 4s\nload:\n  schedule: step\n  steps: 1000/s:1s,1000/s:3s\n"))
 	if err != nil {
 		t.Fatal(err)

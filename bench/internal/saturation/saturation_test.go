@@ -56,8 +56,8 @@ func TestSearchFindsTheLimit(t *testing.T) {
 			return result.OutcomeMissed
 		})
 		// The ramp-up, two attempts at the rate that ends it, and at most two per bisection.
-		if most := topOf(&o)/strideOf(&o) + 4 + 2*o.Refine; points > most {
-			t.Fatalf("%+v: got %d points, want at most %d", o, points, most)
+		if pointsMax := topOf(&o)/strideOf(&o) + 4 + 2*o.Refine; points > pointsMax {
+			t.Fatalf("%+v: got %d points, want at most %d", o, points, pointsMax)
 		}
 		knee, ok := s.knee()
 		switch {
@@ -110,7 +110,7 @@ func TestSearchTakesTheBestOfThree(t *testing.T) {
 	}
 }
 
-func TestSearchOfANoisySystemIsNotLifted(t *testing.T) {
+func TestNoiseDoesNotBiasKnee(t *testing.T) {
 	// The probability of sustaining a rate falls from 1 to 0 around 4000/s, which would be the knee without noise.
 	random := rand.New(rand.NewPCG(7, 7))
 	o := scenario.DefaultSaturation()
@@ -142,7 +142,7 @@ func pointOf(end func(e *loadgen.Entry)) *heldPoint {
 }
 
 // A missed point counts as the system's limit only if the generator was on time.
-func TestPointsAreJudged(t *testing.T) {
+func TestPointOutcomes(t *testing.T) {
 	later := func(d time.Duration) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) { e.Done += d }
 	}
@@ -154,9 +154,9 @@ func TestPointsAreJudged(t *testing.T) {
 		}
 	}
 	for name, c := range map[string]struct {
-		end       func(e *loadgen.Entry)
-		outcome   string
-		want, not string
+		end            func(e *loadgen.Entry)
+		outcome        string
+		want, unwanted string
 	}{
 		"healthy": {func(*loadgen.Entry) {}, result.OutcomeHeld, "", ""},
 		"slow":    {later(20 * ms), result.OutcomeMissed, "p99", "generator"},
@@ -180,7 +180,7 @@ func TestPointsAreJudged(t *testing.T) {
 		p := pointOf(c.end)
 		p.judge(10*ms, 0, nil)
 		why := observe.Messages(p.why)
-		if p.outcome != c.outcome || !strings.Contains(why, c.want) || c.not != "" && strings.Contains(why, c.not) {
+		if p.outcome != c.outcome || !strings.Contains(why, c.want) || c.unwanted != "" && strings.Contains(why, c.unwanted) {
 			t.Errorf("%s: got %s because of %q, want %s because of %q", name, p.outcome, why, c.outcome, c.want)
 		}
 	}
@@ -193,7 +193,7 @@ func TestPointsAreJudged(t *testing.T) {
 
 // At a share of the knee, a p99 above the limit is a valid result. A late generator or an unachieved rate is invalid.
 // Only the last attempt counts.
-func TestSharesHoldTheConditionsOfASteadyPhase(t *testing.T) {
+func TestSharesApplySteadyPhaseGates(t *testing.T) {
 	share := func(share float64, end func(e *loadgen.Entry)) *heldPoint {
 		p := pointOf(end)
 		p.phase, p.share = result.SaturationShare, share
@@ -203,13 +203,13 @@ func TestSharesHoldTheConditionsOfASteadyPhase(t *testing.T) {
 	late := func(e *loadgen.Entry) {
 		e.Dispatched, e.Sent, e.Done = e.Dispatched+2*ms, e.Sent+2*ms, e.Done+2*ms
 	}
-	faults := shareFaults(2, []*heldPoint{
+	findings := shareFaults(2, []*heldPoint{
 		share(0.3, late), share(0.3, func(*loadgen.Entry) {}),
 		share(0.5, func(e *loadgen.Entry) { e.Done += 20 * ms }),
 		share(0.6, late),
 		share(0.8, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%50 == 0, loadgen.Shed) }),
 	})
-	text := benchtest.Text(faults)
+	text := benchtest.Text(findings)
 	for _, want := range []string{
 		"run 2: at 60% of the knee: the generator was late", "run 2: at 80% of the knee: achieved",
 	} {
@@ -222,14 +222,14 @@ func TestSharesHoldTheConditionsOfASteadyPhase(t *testing.T) {
 	}
 }
 
-func TestBacklogCountsWhatWasDueAndNotAnswered(t *testing.T) {
+func TestBacklogCountsUnansweredDueOperations(t *testing.T) {
 	p := pointOf(func(e *loadgen.Entry) { e.Done = e.Intended + 100*ms })
 	if from, to := backlogAt(p.entries, 0), backlogAt(p.entries, 4000*ms); from != 0 || to != 100 {
 		t.Errorf("got %d and %d, want 0 and 100", from, to)
 	}
 }
 
-func TestWhatBoundedASearchIsSaid(t *testing.T) {
+func TestSearchBoundReportsItsReason(t *testing.T) {
 	points := []*heldPoint{
 		{number: 3, outcome: result.OutcomeInvalid, why: reasons("late")},
 		{number: 3, outcome: result.OutcomeHeld},
@@ -244,7 +244,7 @@ func TestWhatBoundedASearchIsSaid(t *testing.T) {
 	}
 }
 
-func TestSaturationSums(t *testing.T) {
+func TestSaturationSummary(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	row := func(run int, phase string, rate, p50 float64, outcome string) result.SaturationRow {
 		share := -1.0

@@ -58,7 +58,7 @@ func TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed(t *testing.T) {
 	}
 }
 
-func TestConfirmationLowersABurstToWhatLasts(t *testing.T) {
+func TestConfirmationLowersBurstToSustainableRate(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	within := func(limit, rate float64) string {
 		return map[bool]string{true: result.OutcomeHeld, false: result.OutcomeMissed}[rate <= limit]

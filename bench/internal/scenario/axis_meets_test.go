@@ -6,7 +6,7 @@ import (
 )
 
 // The durability axis replaces an earlier log axis, so that each arm matches its name.
-func TestDurabilityTakesThePlaceOfLog(t *testing.T) {
+func TestDurabilityAxisReplacesLogAxis(t *testing.T) {
 	s := Default()
 	s.Machine = "mem"
 	for _, axis := range []string{"log=pebble,segments,mem", "durability=fsync,mem"} {
@@ -27,7 +27,7 @@ func TestDurabilityTakesThePlaceOfLog(t *testing.T) {
 }
 
 // A payload axis with one size replaces all payload sizes of the scenario.
-func TestOnePayloadIsOne(t *testing.T) {
+func TestPayloadAxisReplacesScenarioPayloads(t *testing.T) {
 	s := Default()
 	closed := DefaultClosed()
 	closed.Payloads = []Size{1 << 10}

@@ -22,7 +22,7 @@ func TestElectionAxisSetsAllTimesOfAnArm(t *testing.T) {
 	}
 }
 
-func TestElectionAxisRefusesWhatIsNoElection(t *testing.T) {
+func TestElectionAxisRejectsMalformedValues(t *testing.T) {
 	for _, text := range []string{"", "150ms", "150ms..300ms", "150ms/75ms", "a..b/c", "150ms..300ms/"} {
 		s := Scenario{}
 		err := s.Set("election", text)

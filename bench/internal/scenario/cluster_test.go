@@ -26,7 +26,7 @@ func TestNodesHaveFaultPortsOnlyWhenNeeded(t *testing.T) {
 }
 
 // If a run has more operations than it can record, the user is warned before it starts.
-func TestTooManyOperationsAreAnnounced(t *testing.T) {
+func TestTooManyOperationsCauseWarning(t *testing.T) {
 	const text = "name: x\nload: {rate: 1000/s}\ntrial: {settle: 5s, watch: 5s}\nfaults: [{kind: leader-kill, trials: "
 	if got := TooMany(parsed(t, text+"100}]\n")); got != "" {
 		t.Errorf("100 trials: got %q", got)

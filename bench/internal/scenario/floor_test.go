@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-func TestFloorIsOfTheArmsTransport(t *testing.T) {
+func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 	q := func(p50 float64) result.Quantiles { return result.Quantiles{N: 1000, P50: &p50} }
 	c := result.Calibration{
 		FsyncUs: q(1000), RTTUs: q(10), Transports: []result.TransportRTT{

@@ -43,7 +43,7 @@ func TestElectionsFollowTheRoundTrip(t *testing.T) {
 	}
 }
 
-func TestTheWireHasTheLinksOfTheScenario(t *testing.T) {
+func TestLabPlanMatchesScenarioLinks(t *testing.T) {
 	s := parseLab(t, "link: {delay: 1ms, loss: 0.01, burst: 3, bandwidth: 1MB/s, queue: 64KiB}\n"+
 		"links: [{from: 3, delay: 40ms}, {from: 1, to: 2, delay: 7ms, one_way: true}]\nclient_link: {delay: 2ms}")
 	plan := LabPlan(s, 5)
@@ -69,7 +69,7 @@ func TestTheWireHasTheLinksOfTheScenario(t *testing.T) {
 	}
 }
 
-func TestWhatOnlyALabHasIsRefusedElsewhere(t *testing.T) {
+func TestLabSettingsAreValidated(t *testing.T) {
 	elsewhere := "must be left out unless placement is netns"
 	for _, c := range []struct{ text, want string }{
 		{"links: [{from: 1, delay: 1ms}]", "links is set: " + elsewhere},

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 )
 
-func TestEachProfileIsANetwork(t *testing.T) {
+func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 	for _, p := range LinkProfiles() {
 		s := parseLab(t, "link: {profile: "+p.Name+"}\nclient_link: {profile: "+p.Name+"}")
 		arms, err := Arms(s)
@@ -20,8 +20,8 @@ func TestEachProfileIsANetwork(t *testing.T) {
 			t.Errorf("%s: %v", p.Name, err)
 			continue
 		}
-		armed := arms[0].Scenario
-		plan := LabPlan(armed, 1)
+		armScenario := arms[0].Scenario
+		plan := LabPlan(armScenario, 1)
 		if err := plan.Validate(); err != nil {
 			t.Errorf("%s: %v", p.Name, err)
 		}
@@ -29,10 +29,10 @@ func TestEachProfileIsANetwork(t *testing.T) {
 		if nodes, clients := plan.Between(1, 2), plan.Between(netlab.ClientHost, 1); nodes != want || clients != want {
 			t.Errorf("%s: nodes have %+v, clients %+v, want %+v", p.Name, nodes, clients, want)
 		}
-		if least := max(150*time.Millisecond, 20*want.Delay); armed.Election.Min != Duration(least) {
-			t.Errorf("%s: election.min is %v, want %v", p.Name, armed.Election.Min, least)
+		if electionMin := max(150*time.Millisecond, 20*want.Delay); armScenario.Election.Min != Duration(electionMin) {
+			t.Errorf("%s: election.min is %v, want %v", p.Name, armScenario.Election.Min, electionMin)
 		}
-		text, err := Marshal(armed)
+		text, err := Marshal(armScenario)
 		if err != nil || !strings.Contains(string(text), "profile: "+p.Name) {
 			t.Errorf("%s: the stored arm lacks the profile name: %v\n%s", p.Name, err, text)
 		}
@@ -105,7 +105,7 @@ func TestGivenValuesWinOverTheProfile(t *testing.T) {
 	}
 }
 
-func TestAProfileReplacesAnotherNetwork(t *testing.T) {
+func TestProfileAxisReplacesLinkSettings(t *testing.T) {
 	s := parseLab(t, "link: {delay: 5ms, loss: 0.01}")
 	for _, axis := range []string{"link.profile=zones,ocean", "link.loss=0"} {
 		if err := s.Axis(axis); err != nil {

@@ -166,7 +166,7 @@ func TestDurabilityAxis(t *testing.T) {
 	}
 }
 
-func TestSyncDelayIsRefusedWhereItMeansNothing(t *testing.T) {
+func TestUnsupportedSyncDelayIsRejected(t *testing.T) {
 	for _, change := range []func(s *Scenario){
 		func(s *Scenario) { s.SyncDelay = -1 },
 		func(s *Scenario) { s.SyncDelay = s.Election.Min/4 + 1 },

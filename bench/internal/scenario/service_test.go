@@ -38,7 +38,7 @@ func TestScenarioOnService(t *testing.T) {
 	}
 }
 
-func TestServiceHasItsOwnSettings(t *testing.T) {
+func TestServiceRejectsNodeSettings(t *testing.T) {
 	for text, want := range map[string]string{
 		"heartbeat: 20ms":                         "heartbeat is 20ms: must be left out with placement service",
 		"transport: quic":                         "transport is quic: must be left out with placement service",

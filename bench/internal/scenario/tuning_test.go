@@ -36,7 +36,7 @@ func TestTuningReachesTheNodes(t *testing.T) {
 }
 
 // A transport rejects a setting that it does not support, and the error names the setting.
-func TestTuningIsRefusedWhereItMeansNothing(t *testing.T) {
+func TestUnsupportedTuningIsRejected(t *testing.T) {
 	for axes, field := range map[string]string{
 		"transport=quic congestion=cubic":             "congestion",
 		"transport=tcp congestion=a/b":                "congestion",

@@ -10,7 +10,7 @@ import (
 )
 
 // Substituted values reach the program unchanged, whatever characters they contain. Other text is left as it is.
-func TestCommandKeepsValuesWhole(t *testing.T) {
+func TestCommandQuotesSubstitutedValues(t *testing.T) {
 	for _, host := range []string{"10.0.0.1", "db-1.example", "::1", "my host", "it's", `a "b" $HOME`, "x;echo y", "*"} {
 		address := "[" + host + "]:6379"
 		command, env := Command(`printf '%s|' {host} {port} {node} "$RAFTMARK_HOST" "$RAFTMARK_PORT" {unknown} $1`,
@@ -34,7 +34,7 @@ func TestCommandWithinQuotes(t *testing.T) {
 }
 
 // A command returns when its shell exits, even if a server that it started keeps its output open.
-func TestCommandLeavesAServerBehind(t *testing.T) {
+func TestCommandReturnsWhileBackgroundServerRuns(t *testing.T) {
 	began := time.Now()
 	out, err := runCommand(t.Context(), redact.New(), "sleep 60 & echo $!", nil)
 	if took := time.Since(began); err != nil || took > 30*time.Second {
@@ -45,7 +45,7 @@ func TestCommandLeavesAServerBehind(t *testing.T) {
 	}
 }
 
-func TestCommandSaysWhatWentWrong(t *testing.T) {
+func TestCommandErrorIncludesOutput(t *testing.T) {
 	_, err := runCommand(t.Context(), redact.New(), "echo no such; echo unit >&2; exit 5", nil)
 	if err == nil || !strings.HasSuffix(err.Error(), "exit status 5: no such unit") {
 		t.Errorf("got %v", err)

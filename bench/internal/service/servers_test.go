@@ -20,7 +20,7 @@ import (
 const (
 	master  = "*3\r\n$6\r\nmaster\r\n:7\r\n*0\r\n"
 	replica = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$9\r\nconnected\r\n:7\r\n"
-	behind  = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:0\r\n"
+	syncing = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:0\r\n"
 )
 
 // roles starts one server per ROLE reply. The test can change the replies through the returned values.
@@ -32,15 +32,15 @@ func roles(t *testing.T, answers ...string) (o Options, all []*atomic.Value) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = server.Close() })
-		says := &atomic.Value{}
-		says.Store(answer)
+		roleReply := &atomic.Value{}
+		roleReply.Store(answer)
 		server.Answer(func(r resptest.Request) []byte {
 			if string(r.Name) == "ROLE" {
-				return []byte(says.Load().(string))
+				return []byte(roleReply.Load().(string))
 			}
 			return nil
 		})
-		o.Targets, all = append(o.Targets, server.Addr()), append(all, says)
+		o.Targets, all = append(o.Targets, server.Addr()), append(all, roleReply)
 	}
 	return o, all
 }
@@ -59,8 +59,8 @@ func look(t *testing.T, s *Servers) string {
 }
 
 // A restarted leader that does not know its successor yet counts as neither leader nor follower.
-func TestLookThroughAFailover(t *testing.T) {
-	o, says := roles(t, replica, master, replica)
+func TestLookTracksFailover(t *testing.T) {
+	o, roleReply := roles(t, replica, master, replica)
 	s, err := Open(t.Context(), o)
 	if err != nil || !s.Found()[1].Leads || s.Found()[0].Leads {
 		t.Fatalf("got %+v; want node 2 to lead", err)
@@ -68,13 +68,13 @@ func TestLookThroughAFailover(t *testing.T) {
 	defer s.Close()
 	for _, step := range []struct{ one, two, want string }{
 		{replica, master, "1, 2 leads in 1, 3"},
-		{replica, behind, ""}, // no leader, so the followers are not checked
-		{master, behind, "1 leads in 2, 3"},
+		{replica, syncing, ""}, // no leader, so the followers are not checked
+		{master, syncing, "1 leads in 2, 3"},
 		{master, master, "1 leads in 2, 3"},
 		{master, replica, "1 leads in 2, 2, 3"},
 	} {
-		says[0].Store(step.one)
-		says[1].Store(step.two)
+		roleReply[0].Store(step.one)
+		roleReply[1].Store(step.two)
 		if got := look(t, s); got != step.want && step.want != "" || step.want == "" && strings.Contains(got, "leads") {
 			t.Errorf("got %q, want %q", got, step.want)
 		}
@@ -82,7 +82,7 @@ func TestLookThroughAFailover(t *testing.T) {
 }
 
 // Open rejects an unusable deployment before any load or fault.
-func TestOpenRefuses(t *testing.T) {
+func TestOpenRejectsUnusableServers(t *testing.T) {
 	for want, answers := range map[string][]string{
 		"all report that they are the leader":                      {master, master},
 		"no server reports that it is the leader":                  {replica, replica},
@@ -97,40 +97,40 @@ func TestOpenRefuses(t *testing.T) {
 }
 
 // The --leader-of command decides the leader in each of its output formats, even for servers without ROLE.
-func TestOwnerSaysWhoLeads(t *testing.T) {
+func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 	o, _ := roles(t, "-ERR unknown command\r\n", "-ERR unknown command\r\n")
 	if _, err := Open(t.Context(), o); err == nil || !strings.Contains(err.Error(), "--leader-of") {
 		t.Errorf("got %v, want an error that suggests --leader-of", err)
 	}
 	host, port, _ := strings.Cut(o.Targets[1], ":")
-	for said, want := range map[string]string{
+	for leaderOf, want := range map[string]string{
 		"echo 2": "1, 2 leads in 1", "echo " + o.Targets[1]: "1, 2 leads in 1",
 		"echo " + host + "; echo " + port: "1, 2 leads in 1", "echo localhost " + port: "1, 2 leads in 1",
 		"echo a warning >&2; echo 2": "1, 2 leads in 1",
 	} {
-		o.LeaderOf = said
+		o.LeaderOf = leaderOf
 		s, err := Open(t.Context(), o)
 		if err != nil {
-			t.Errorf("%s: %v", said, err)
+			t.Errorf("%s: %v", leaderOf, err)
 			continue
 		}
 		if got := look(t, s); got != want {
-			t.Errorf("%s: got %q, want %q", said, got, want)
+			t.Errorf("%s: got %q, want %q", leaderOf, got, want)
 		}
 		s.Close()
 	}
-	for said, want := range map[string]string{
+	for leaderOf, want := range map[string]string{
 		"echo 3": "want one of " + o.Targets[0], "true": "no server reports that it is the leader", "exit 3": "exit status 3",
 	} {
-		o.LeaderOf = said
+		o.LeaderOf = leaderOf
 		if _, err := Open(t.Context(), o); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want %q", said, err, want)
+			t.Errorf("%s: got %v, want %q", leaderOf, err, want)
 		}
 	}
 }
 
 // A kill command that fails is an error, not a fault that the system survived.
-func TestEndThatHadNoEffect(t *testing.T) {
+func TestFailedKillCommandIsAnError(t *testing.T) {
 	o, _ := roles(t, master)
 	o.Kill, o.Start = "exit 1", "true"
 	s, err := Open(t.Context(), o)
@@ -147,7 +147,7 @@ func TestEndThatHadNoEffect(t *testing.T) {
 }
 
 // Release restarts exactly the servers that an aborted trial left down.
-func TestRelease(t *testing.T) {
+func TestReleaseRestartsKilledServers(t *testing.T) {
 	server, err := resptest.Start()
 	if err != nil {
 		t.Fatal(err)

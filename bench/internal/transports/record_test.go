@@ -61,7 +61,7 @@ func exchangeOf(runs int, foreign float64, n int64) *record {
 }
 
 // A closed loop silently slows down on a busy host, so the CPU use of other processes decides its validity.
-func TestExchangeIsInvalidWhenItsConditionsDidNotHold(t *testing.T) {
+func TestExchangeValidityConditions(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		foreign float64
@@ -74,8 +74,8 @@ func TestExchangeIsInvalidWhenItsConditionsDidNotHold(t *testing.T) {
 		{"too few round trips", 0.01, 5, "only 5 round trips"},
 	} {
 		x := exchangeOf(6, c.foreign, c.n)
-		_, faults := x.summary()
-		if got := benchtest.Text(faults); (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
+		_, findings := x.summary()
+		if got := benchtest.Text(findings); (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 		}
 		warned := benchtest.Count(x.arm.Findings, result.SeverityWarning) > 0
@@ -83,7 +83,7 @@ func TestExchangeIsInvalidWhenItsConditionsDidNotHold(t *testing.T) {
 			t.Errorf("%s: got warnings %q", c.name, x.arm.Findings)
 		}
 	}
-	if _, faults := exchangeOf(0, 0, 0).summary(); len(faults) == 0 {
+	if _, findings := exchangeOf(0, 0, 0).summary(); len(findings) == 0 {
 		t.Error("got no finding although nothing was measured")
 	}
 }
@@ -98,14 +98,14 @@ func TestDisturbedRowsAreLeftOut(t *testing.T) {
 		for i := range c.out {
 			x.rows[2*i].Foreign, x.rows[2*i].P50Us = 0.21, 1e6
 		}
-		s, faults := x.summary()
+		s, findings := x.summary()
 		echo := s.Cells[0]
 		if echo.Disturbed != c.out || echo.P50Us.N != 6-c.out || *echo.P50Us.Median > 15 || s.Cells[1].Disturbed != 0 {
 			t.Errorf("%d disturbed: got %+v", c.out, echo)
 		}
 		warned := strings.Contains(benchtest.Text(x.arm.Findings), "warning: 1 of 12 rows")
-		if (len(faults) > 0) != c.invalid || warned != (c.out == 1) {
-			t.Errorf("%d disturbed: got findings %q, warnings %q", c.out, faults, x.arm.Findings)
+		if (len(findings) > 0) != c.invalid || warned != (c.out == 1) {
+			t.Errorf("%d disturbed: got findings %q, warnings %q", c.out, findings, x.arm.Findings)
 		}
 	}
 }
@@ -122,7 +122,7 @@ func TestLedgerTakesTheExtremesOfAllSockets(t *testing.T) {
 }
 
 // The slowest heartbeat of all runs is compared with the bound. A lost heartbeat exceeds any bound.
-func TestTheSlowestHeartbeatIsHeldToTheBound(t *testing.T) {
+func TestSlowestHeartbeatIsCheckedAgainstBound(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		slowest time.Duration
@@ -142,7 +142,7 @@ func TestTheSlowestHeartbeatIsHeldToTheBound(t *testing.T) {
 			b := exchange.Beats{Sent: 501 + c.lost, Lost: c.lost, Times: lag, Lag: lag, FromDue: times}
 			x.addBeats(newRow("transport=tcp", 1), &o, b)
 		}
-		s, faults := x.summary()
+		s, findings := x.summary()
 		for _, h := range s.Heartbeats {
 			switch h.Beside {
 			case result.BesideAppend:
@@ -155,8 +155,8 @@ func TestTheSlowestHeartbeatIsHeldToTheBound(t *testing.T) {
 				}
 			}
 		}
-		if len(faults) > 0 {
-			t.Errorf("%s: got %q, want a valid result even if the bound is exceeded", c.name, faults)
+		if len(findings) > 0 {
+			t.Errorf("%s: got %q, want a valid result even if the bound is exceeded", c.name, findings)
 		}
 	}
 }
@@ -172,8 +172,8 @@ func TestLateHeartbeatsMakeTheExchangeInvalid(t *testing.T) {
 	}
 	o := exchange.Beat{Background: exchange.Append, Every: ms, Duration: 500 * ms}
 	x.addBeats(newRow("transport=tcp", 1), &o, exchange.Beats{Sent: 500, Times: times, Lag: lag, FromDue: lag})
-	if _, faults := x.summary(); len(faults) != 1 || !strings.Contains(faults[0].String(), "sent 30.0 ms late") {
-		t.Errorf("got %q", faults)
+	if _, findings := x.summary(); len(findings) != 1 || !strings.Contains(findings[0].String(), "sent 30.0 ms late") {
+		t.Errorf("got %q", findings)
 	}
 }
 

@@ -19,8 +19,8 @@ import (
 
 const ms = time.Millisecond
 
-// calm is the steady-state baseline of the operations in these tests.
-var calm = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
+// base is the steady-state baseline of the operations in these tests.
+var base = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
 // kill returns the default trial of these tests: leader killed at 1 s, service restored at 1.4 s, end at 3 s.
 func kill() trialRecord {
@@ -58,7 +58,7 @@ func failover() []observe.Event {
 
 func TestTrialOfAKnownFailover(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, outageUntilServed)
-	o := observe.New(entries, failover(), calm)
+	o := observe.New(entries, failover(), base)
 	row, anomaly := assess(o, kill(), observe.Clock{Name: "transport=tcp"})
 	want := result.Trial{
 		Arm: "transport=tcp", Kind: "leader-kill", Trial: 1, Node: 2, PhaseUs: 17_000,
@@ -98,7 +98,7 @@ func TestOutageBeginsAtTheLastAcknowledgement(t *testing.T) {
 			e.Done = 1400 * ms
 		}
 	})
-	row, _ := assess(observe.New(entries, failover(), calm), trial, observe.Clock{})
+	row, _ := assess(observe.New(entries, failover(), base), trial, observe.Clock{})
 	if row.OutageMs != 409.5 || row.LastAckUs != 990_500 || row.LeaderlessMs != 390 {
 		t.Errorf("got an outage of %v ms from %d us, leaderless %v ms; want 409.5 from 990500, 390 from the effect",
 			row.OutageMs, row.LastAckUs, row.LeaderlessMs)
@@ -108,7 +108,7 @@ func TestOutageBeginsAtTheLastAcknowledgement(t *testing.T) {
 func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
 	trial := kill()
 	trial.kind, trial.node = "noop", 0
-	o := observe.New(benchtest.Ops(0, 3000*ms, func(*loadgen.Entry) {}), failover()[:2], calm)
+	o := observe.New(benchtest.Ops(0, 3000*ms, func(*loadgen.Entry) {}), failover()[:2], base)
 	row, anomaly := assess(o, trial, observe.Clock{})
 	if row.OutageMs != 1 || row.LeaderlessMs != 0 || row.DetectUs != -1 || row.CommitUs != -1 || row.LatencyDebtOpS != 0 {
 		t.Errorf("got %+v, want an outage of 1 ms, the gap between two operations, and nothing else", row)
@@ -125,7 +125,7 @@ func TestTimeoutDoesNotMasqueradeAsOutage(t *testing.T) {
 			e.Outcome, e.Done = loadgen.Unknown, e.Intended+10*time.Second
 		}
 	})
-	row, _ := assess(observe.New(entries, failover(), calm), kill(), observe.Clock{})
+	row, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
 	if row.OutageMs != 401 {
 		t.Errorf("got an outage of %v ms, want 401", row.OutageMs)
 	}
@@ -136,7 +136,7 @@ func TestTimeoutDoesNotMasqueradeAsOutage(t *testing.T) {
 
 // A burst of errors is not service: fast failures neither shorten the outage nor lower the latency debt.
 func TestErrorsNeverImproveATrial(t *testing.T) {
-	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), failover(), calm)
+	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), failover(), base)
 	waited, _ := assess(o, kill(), observe.Clock{})
 	for _, outcome := range []loadgen.Outcome{loadgen.Failed, loadgen.Unknown, loadgen.Shed} {
 		entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
@@ -144,7 +144,7 @@ func TestErrorsNeverImproveATrial(t *testing.T) {
 				e.Outcome, e.Done = outcome, e.Intended+10*time.Microsecond
 			}
 		})
-		row, _ := assess(observe.New(entries, failover(), calm), kill(), observe.Clock{})
+		row, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
 		if row.OutageMs < waited.OutageMs || row.LatencyDebtOpS < waited.LatencyDebtOpS {
 			t.Errorf("%v: got outage %v ms and debt %v, want at least %v and %v", outcome,
 				row.OutageMs, row.LatencyDebtOpS, waited.OutageMs, waited.LatencyDebtOpS)
@@ -154,7 +154,7 @@ func TestErrorsNeverImproveATrial(t *testing.T) {
 
 // Operations in flight at the kill command belong to the trial, because their connections break before the process
 // exits. Operations that ended earlier, or were due before the trial, do not.
-func TestOperationsUnderWayAtTheKillAreItsOwn(t *testing.T) {
+func TestOperationsInFlightAtKillBelongToTrial(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		outageUntilServed(e)
 		switch {
@@ -166,7 +166,7 @@ func TestOperationsUnderWayAtTheKillAreItsOwn(t *testing.T) {
 			e.Outcome, e.Done = loadgen.Unknown, 2000*ms // belongs to an earlier trial
 		}
 	})
-	row, _ := assess(observe.New(entries, failover(), calm), kill(), observe.Clock{})
+	row, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
 	if row.Unknown != 10 || row.OK != 2000 {
 		t.Errorf("got %d unknown and %d ok, want the 10 that the kill cut off and the 2000 after it", row.Unknown, row.OK)
 	}
@@ -183,7 +183,7 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 			e.Outcome = loadgen.Failed
 		}
 	})
-	row, anomaly := assess(observe.New(entries, nil, calm), kill(), observe.Clock{})
+	row, anomaly := assess(observe.New(entries, nil, base), kill(), observe.Clock{})
 	if row.OutageMs != 2000.5 || row.FirstAckUs != -1 || !anomaly.invalid() {
 		t.Errorf("got outage %v ms, first ack %d, anomaly %v; want 2000.5, -1 and one", row.OutageMs, row.FirstAckUs, anomaly)
 	}
@@ -193,7 +193,7 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 }
 
 // A no-op trial has nothing to recover from, wherever its longest gap is.
-func TestNoOpIsNotOddWhenItsLongestGapIsAtItsEnd(t *testing.T) {
+func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 	trial := kill()
 	trial.kind, trial.node = fault.NoOp, 0
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
@@ -201,7 +201,7 @@ func TestNoOpIsNotOddWhenItsLongestGapIsAtItsEnd(t *testing.T) {
 			e.Done = 2980 * ms
 		}
 	})
-	row, anomaly := assess(observe.New(entries, nil, calm), trial, observe.Clock{})
+	row, anomaly := assess(observe.New(entries, nil, base), trial, observe.Clock{})
 	if row.RecoverUs != -1 || anomaly.text() != "" {
 		t.Errorf("got recovered at %d us, anomaly %v; want neither", row.RecoverUs, anomaly)
 	}
@@ -217,7 +217,7 @@ func TestOutageOfATrialThatEndsBetweenTwoAcknowledgements(t *testing.T) {
 			e.Done = 1010 * ms
 		}
 	})
-	row, anomaly := assess(observe.New(entries, nil, calm), trial, observe.Clock{})
+	row, anomaly := assess(observe.New(entries, nil, base), trial, observe.Clock{})
 	if row.OutageMs != 10.5 || row.FirstAckUs < 0 || anomaly.invalid() {
 		t.Errorf("got outage %v ms, first ack at %d us, %+v; want the 10.5 ms from 999.5 ms to 1010 ms",
 			row.OutageMs, row.FirstAckUs, anomaly)
@@ -228,7 +228,7 @@ func TestOutageOfATrialThatEndsBetweenTwoAcknowledgements(t *testing.T) {
 func TestTrialThatDidNotRecoverIsInvalid(t *testing.T) {
 	trial := kill()
 	trial.caughtUp, trial.recover = observe.Never, observe.Never
-	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), failover(), calm)
+	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), failover(), base)
 	row, anomaly := assess(o, trial, observe.Clock{})
 	if row.CaughtUpUs != -1 || !anomaly.invalid() {
 		t.Errorf("got caught up at %d us, anomaly %+v; want never, and an invalid one", row.CaughtUpUs, anomaly)
@@ -279,14 +279,14 @@ func TestTrialWithoutAFailover(t *testing.T) {
 			e.Done = 2100 * ms
 		}
 	})
-	row, odd := assess(observe.New(entries, nil, calm), trial, observe.Clock{})
-	if row.NoFailoverMs != 1000 || !odd.invalid() || !strings.HasPrefix(odd.text(), "no failover within 1 s") {
-		t.Errorf("got %v ms, %+v", row.NoFailoverMs, odd)
+	row, notes := assess(observe.New(entries, nil, base), trial, observe.Clock{})
+	if row.NoFailoverMs != 1000 || !notes.invalid() || !strings.HasPrefix(notes.text(), "no failover within 1 s") {
+		t.Errorf("got %v ms, %+v", row.NoFailoverMs, notes)
 	}
 	// If clients were served, a leader command with a stale answer does not make it a lower bound.
-	row, odd = assess(observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), nil, calm), trial, observe.Clock{})
-	if row.NoFailoverMs != 0 || odd.invalid() {
-		t.Errorf("got %v ms, %+v for a service that came back by itself", row.NoFailoverMs, odd)
+	row, notes = assess(observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), nil, base), trial, observe.Clock{})
+	if row.NoFailoverMs != 0 || notes.invalid() {
+		t.Errorf("got %v ms, %+v for a service that came back by itself", row.NoFailoverMs, notes)
 	}
 }
 
@@ -298,13 +298,13 @@ func TestReadsDoNotEndAnOutage(t *testing.T) {
 			outageUntilServed(e)
 		}
 	})
-	if row, _ := assess(observe.New(entries, nil, calm), kill(), observe.Clock{}); row.OutageMs != 400.5 ||
+	if row, _ := assess(observe.New(entries, nil, base), kill(), observe.Clock{}); row.OutageMs != 400.5 ||
 		row.ReadOutageMs != 10 {
 		t.Errorf("got an outage of %v ms and a read outage of %v ms, want 400.5 and 10", row.OutageMs, row.ReadOutageMs)
 	}
 	for _, kind := range []loadgen.OpKind{loadgen.Get, loadgen.Set} {
 		entries = benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) { e.Kind = kind; outageUntilServed(e) })
-		if row, _ := assess(observe.New(entries, nil, calm), kill(), observe.Clock{}); row.OutageMs < 400 ||
+		if row, _ := assess(observe.New(entries, nil, base), kill(), observe.Clock{}); row.OutageMs < 400 ||
 			row.ReadOutageMs != 0 {
 			t.Errorf("only %v: got an outage of %v ms and a read outage of %v ms", kind, row.OutageMs, row.ReadOutageMs)
 		}

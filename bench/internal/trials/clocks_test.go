@@ -10,17 +10,17 @@ import (
 
 // The node clocks are ahead of the load generator's by almost their bound, so the new leader seems to commit after its
 // first acknowledgement. Client-side times are unaffected, and cross-clock phases below the bound are omitted.
-func TestClocksOfOtherHosts(t *testing.T) {
+func TestClockSkewOmitsShortPhases(t *testing.T) {
 	const ahead, bound = 12 * ms, 12500 * time.Microsecond
 	entries := benchtest.Ops(0, 3000*ms, outageUntilServed)
-	exact, _ := assess(observe.New(entries, failover(), calm), kill(), observe.Clock{})
+	exact, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
 	events := failover()
 	for i := range events {
 		events[i].At, events[i].ClockBound = events[i].At+ahead, bound
 	}
-	row, odd := assess(observe.New(entries, events, calm), kill(), observe.Clock{})
-	if odd.text() != "" {
-		t.Errorf("got %q, want no anomaly", odd.text())
+	row, notes := assess(observe.New(entries, events, base), kill(), observe.Clock{})
+	if notes.text() != "" {
+		t.Errorf("got %q, want no anomaly", notes.text())
 	}
 	if row.CommitUs <= row.FirstAckUs {
 		t.Fatalf("got a commit at %d and an answer at %d: want the commit to appear later", row.CommitUs, row.FirstAckUs)
@@ -39,13 +39,13 @@ func TestClocksOfOtherHosts(t *testing.T) {
 }
 
 // A follower campaigns as soon as its connection breaks. If its clock is behind, that seems to precede the fault.
-func TestAnElectionThatSeemsToComeBeforeItsFault(t *testing.T) {
+func TestClockSkewPutsDetectionBeforeFault(t *testing.T) {
 	events := failover()
 	events[2].At = 999 * ms
 	for i := range events {
 		events[i].ClockBound = ms
 	}
-	row, _ := assess(observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), events, calm), kill(), observe.Clock{})
+	row, _ := assess(observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), events, base), kill(), observe.Clock{})
 	if _, ok := row.PhasesMs()["detect"]; ok || row.DetectUs != 999_000 {
 		t.Errorf("got %+v, want detection at 999 ms and no detect phase", row)
 	}

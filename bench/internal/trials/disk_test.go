@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// broken returns a trial of the given kind: injected at 1 s, healed at 2 s and ended at 3 s.
-func broken(kind string) trialRecord {
+// trialOf returns a trial of the given kind: injected at 1 s, healed at 2 s and ended at 3 s.
+func trialOf(kind string) trialRecord {
 	trial := kill()
 	trial.kind = kind
 	return trial
@@ -29,10 +29,10 @@ func TestStallWithANewLeader(t *testing.T) {
 	events := slices.Insert(failover(), 2, observe.Event{
 		At: 1200 * ms, Node: 2, Event: replica.Event{Kind: replica.EventDiskStall, Term: 3},
 	})
-	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), events, calm)
-	row, odd := assess(o, broken(fault.LeaderDiskStall), observe.Clock{})
-	if row.DetectUs != 1_200_000 || row.CommitUs != 1_390_000 || row.FirstAckUs != 1_400_000 || odd.text() != "" {
-		t.Errorf("got %+v, %+v; want it detected by the stall, and no anomaly", row, odd)
+	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), events, base)
+	row, notes := assess(o, trialOf(fault.LeaderDiskStall), observe.Clock{})
+	if row.DetectUs != 1_200_000 || row.CommitUs != 1_390_000 || row.FirstAckUs != 1_400_000 || notes.text() != "" {
+		t.Errorf("got %+v, %+v; want it detected by the stall, and no anomaly", row, notes)
 	}
 	want := []string{"catch_up", "client", "detect", "elect", "first_commit", "recover"}
 	if got := phaseNamesOf(row); !slices.Equal(got, want) {
@@ -41,15 +41,15 @@ func TestStallWithANewLeader(t *testing.T) {
 }
 
 // Without disk_stall_max, a leader that waits for its own fsync stays the leader and sends no replies.
-func TestStallThatIsSatOut(t *testing.T) {
+func TestStallWithoutLeaderChange(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
 			e.Done = 2005 * ms
 		}
 	})
-	row, odd := assess(observe.New(entries, failover()[:2], calm), broken(fault.LeaderDiskStall), observe.Clock{})
-	if row.OutageMs != 1001 || row.LeaderlessMs != -1 || row.FirstAckUs != 2_000_500 || odd.text() != "" {
-		t.Errorf("got %+v, %+v; want an outage of a second, no new leader, and no anomaly", row, odd)
+	row, notes := assess(observe.New(entries, failover()[:2], base), trialOf(fault.LeaderDiskStall), observe.Clock{})
+	if row.OutageMs != 1001 || row.LeaderlessMs != -1 || row.FirstAckUs != 2_000_500 || notes.text() != "" {
+		t.Errorf("got %+v, %+v; want an outage of a second, no new leader, and no anomaly", row, notes)
 	}
 	if got, want := phaseNamesOf(row), []string{"catch_up", "recover"}; !slices.Equal(got, want) {
 		t.Errorf("got phases %v, want %v", got, want)
@@ -63,17 +63,17 @@ func TestSlowDisk(t *testing.T) {
 			e.Done = e.Intended + 22*ms
 		}
 	})
-	o := observe.New(entries, failover()[:2], calm)
-	row, odd := assess(o, broken(fault.LeaderDiskSlow), observe.Clock{})
-	if row.RecoverUs < 2_000_000 || row.RecoverUs > 2_030_000 || odd.text() != "" {
-		t.Errorf("got recovered at %d us, %+v; want right after the healing at 2 s", row.RecoverUs, odd)
+	o := observe.New(entries, failover()[:2], base)
+	row, notes := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{})
+	if row.RecoverUs < 2_000_000 || row.RecoverUs > 2_030_000 || notes.text() != "" {
+		t.Errorf("got recovered at %d us, %+v; want right after the healing at 2 s", row.RecoverUs, notes)
 	}
 	if got, want := phaseNamesOf(row), []string{"catch_up", "recover"}; !slices.Equal(got, want) {
 		t.Errorf("got phases %v, want %v", got, want)
 	}
-	o = observe.New(entries, failover(), calm)
-	if _, odd := assess(o, broken(fault.LeaderDiskSlow), observe.Clock{}); odd.text() == "" || odd.invalid() {
-		t.Errorf("got %+v with a change of leader, want a note", odd)
+	o = observe.New(entries, failover(), base)
+	if _, notes := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{}); notes.text() == "" || notes.invalid() {
+		t.Errorf("got %+v with a change of leader, want a note", notes)
 	}
 }
 
@@ -93,9 +93,9 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 			e.Kind = loadgen.Get
 		}
 	})
-	row, odd := assess(observe.New(entries, events, calm), broken(fault.PowerLoss), observe.Clock{})
-	if row.Unknown != 1 || odd.text() != "" {
-		t.Errorf("got %d unknown, %+v, want the one in flight and no anomaly", row.Unknown, odd)
+	row, notes := assess(observe.New(entries, events, base), trialOf(fault.PowerLoss), observe.Clock{})
+	if row.Unknown != 1 || notes.text() != "" {
+		t.Errorf("got %d unknown, %+v, want the one in flight and no anomaly", row.Unknown, notes)
 	}
 	if row.FirstAckUs != 2_345_000 || row.FirstWriteUs != 2_345_000 {
 		t.Errorf("got first ack %d, first write %d; want the write at 2345 ms, not the earlier read",
@@ -108,8 +108,8 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 	if _, ok := got["detect"]; ok {
 		t.Error("got a detect phase although all nodes were down")
 	}
-	if _, odd := assess(observe.New(entries, nil, calm), broken(fault.PowerLoss), observe.Clock{}); !odd.invalid() {
-		t.Errorf("got %+v without a new leader, want invalid", odd)
+	if _, notes := assess(observe.New(entries, nil, base), trialOf(fault.PowerLoss), observe.Clock{}); !notes.invalid() {
+		t.Errorf("got %+v without a new leader, want invalid", notes)
 	}
 }
 

@@ -15,25 +15,25 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// wellSystem is a single leader that has caught up. It records the time of each status request.
-type wellSystem struct {
+// healthySystem is a single leader that has caught up. It records the time of each status request.
+type healthySystem struct {
 	run.System
 	clock clock.Clock
 	asked []time.Duration
 }
 
-func (s *wellSystem) Status(context.Context, bool) []run.NodeStatus {
+func (s *healthySystem) Status(context.Context, bool) []run.NodeStatus {
 	s.asked = append(s.asked, s.clock.Now())
 	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 1, Applied: 1}}
 }
 
 // Recovery needs a full window of service after the heal time. The catch-up time is recorded immediately.
-func TestRecoveryIsSeenFromTheHealingOn(t *testing.T) {
-	s := &wellSystem{clock: clock.New()}
+func TestRecoveryWindowStartsAtHeal(t *testing.T) {
+	s := &healthySystem{clock: clock.New()}
 	one := scenario.Scenario{Nodes: 1}
 	one.Trial.Recover = scenario.Duration(time.Minute)
 	r := &trials{Run: &run.Run{
-		Sys: s, Clock: s.clock, Progress: &experiment.Progress{}, Recent: &observe.Recent{}, Baseline: calm, Scenario: one,
+		Sys: s, Clock: s.clock, Progress: &experiment.Progress{}, Recent: &observe.Recent{}, Baseline: base, Scenario: one,
 	}}
 	healed := s.clock.Now()
 	for range 1000 { // far in the future, so the window is always full
@@ -55,10 +55,10 @@ func TestAcceptedLatencyCountsAsRecovered(t *testing.T) {
 		acknowledged       int
 		want               bool
 	}{
-		{0, calm.P99, 1000, true}, {0, 100 * ms, 1000, false}, {100 * ms, 100 * ms, 1000, true},
-		{99 * ms, 100 * ms, 1000, false}, {1, calm.P99, 1000, true}, {100 * ms, calm.P99, 1, false},
+		{0, base.P99, 1000, true}, {0, 100 * ms, 1000, false}, {100 * ms, 100 * ms, 1000, true},
+		{99 * ms, 100 * ms, 1000, false}, {1, base.P99, 1000, true}, {100 * ms, base.P99, 1, false},
 	} {
-		r := &trials{Run: &run.Run{Clock: clock.New(), Recent: &observe.Recent{}, Baseline: calm}}
+		r := &trials{Run: &run.Run{Clock: clock.New(), Recent: &observe.Recent{}, Baseline: base}}
 		r.Baseline.Accepted = c.accepted
 		done := r.Clock.Now() + time.Hour // always inside the window
 		for range c.acknowledged {

@@ -21,13 +21,13 @@ func drainUntil1600(e *loadgen.Entry) {
 
 func TestRecoveryIsReadFromTheOperations(t *testing.T) {
 	trial := kill()
-	for _, looked := range []time.Duration{1700 * ms, 2300 * ms, 2900 * ms} {
-		trial.caughtUp, trial.recover = looked, looked
-		row, odd := assess(observe.New(benchtest.Ops(0, 3000*ms, drainUntil1600), failover(), calm), trial, observe.Clock{})
+	for _, polled := range []time.Duration{1700 * ms, 2300 * ms, 2900 * ms} {
+		trial.caughtUp, trial.recover = polled, polled
+		row, notes := assess(observe.New(benchtest.Ops(0, 3000*ms, drainUntil1600), failover(), base), trial, observe.Clock{})
 		// The last operation of the outage is answered at 1599.5 ms.
-		if row.RecoverUs != 1_600_000 || row.CaughtUpUs != looked.Microseconds() || odd.text() != "" {
+		if row.RecoverUs != 1_600_000 || row.CaughtUpUs != polled.Microseconds() || notes.text() != "" {
 			t.Errorf("polled at %v: got recovery at %d us, caught up at %d us, %q; want 1.6 s, the poll time, no anomaly",
-				looked, row.RecoverUs, row.CaughtUpUs, odd.text())
+				polled, row.RecoverUs, row.CaughtUpUs, notes.text())
 		}
 	}
 }
@@ -40,8 +40,8 @@ func TestGapAwayFromTheFailoverIsNoted(t *testing.T) {
 			e.Done = 2600 * ms // a disk stall
 		}
 	})
-	row, odd := assess(observe.New(entries, failover(), calm), kill(), observe.Clock{})
-	if row.OutageMs != 600.5 || odd.invalid() || odd.text() == "" {
-		t.Errorf("got an outage of %v ms, %+v; want 600.5 and a note", row.OutageMs, odd)
+	row, notes := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
+	if row.OutageMs != 600.5 || notes.invalid() || notes.text() == "" {
+		t.Errorf("got an outage of %v ms, %+v; want 600.5 and a note", row.OutageMs, notes)
 	}
 }
