@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/internal/child"
 )
 
-// startPod connects to an agent in a fake pod, and returns the client and the pod's directory. Deleting the pod sends the
-// given signal to its processes.
+// startPod connects to an agent in a fake pod, and returns the client and the pod's directory. Deleting the pod sends
+// the given signal to its processes.
 func startPod(t *testing.T, signal string) (*Client, string) {
 	t.Helper()
 	own, err := os.Executable()
