@@ -14,7 +14,7 @@ import (
 )
 
 func TestABRejectsBadArguments(t *testing.T) {
-	for says, args := range map[string][]string{
+	for substr, args := range map[string][]string{
 		"--base and --new are required":          {"--base="},
 		`--new: "./missing" is neither`:          {"--new", "./missing"},
 		`"latency", want one of throughput`:      {"--max-regression", "latency=5%"},
@@ -29,8 +29,8 @@ func TestABRejectsBadArguments(t *testing.T) {
 		"ab takes at most one scenario, got 2 a": {"a", "b"},
 	} {
 		args = append([]string{"--base", os.Args[0], "--new", os.Args[0]}, args...)
-		wantRun(t, int(exit.UsageError), says, append([]string{"ab"}, args...)...)
-		wantRun(t, int(bisectAbort), says, append([]string{"ab", "--bisect"}, args...)...)
+		wantRun(t, int(exit.UsageError), substr, append([]string{"ab"}, args...)...)
+		wantRun(t, int(bisectAbort), substr, append([]string{"ab", "--bisect"}, args...)...)
 	}
 }
 

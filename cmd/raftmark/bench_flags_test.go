@@ -19,7 +19,7 @@ import (
 // A flag that would have no effect is rejected, with the reason, before anything runs.
 func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 	race.SkipSequential(t)
-	for _, c := range []struct{ args, says string }{
+	for _, c := range []struct{ args, substr string }{
 		{"bench mixed --trials 3", "--trials: must be left out: the scenario has no faults"},
 		{"bench transport --timeout 1s", "--timeout: must be left out: the scenario measures transports alone"},
 		{"bench closed -r 500/s", "--rate: must be left out: the scenario is a closed loop"},
@@ -47,8 +47,8 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 	} {
 		var stdout, stderr bytes.Buffer
 		got := run(t.Context(), strings.Fields(c.args), &stdout, &stderr)
-		if got != int(exit.UsageError) || !strings.Contains(stderr.String(), c.says) {
-			t.Errorf("%s: exit code %d, %q; want 2 and %q", c.args, got, stderr.String(), c.says)
+		if got != int(exit.UsageError) || !strings.Contains(stderr.String(), c.substr) {
+			t.Errorf("%s: exit code %d, %q; want 2 and %q", c.args, got, stderr.String(), c.substr)
 		}
 	}
 }
@@ -151,7 +151,7 @@ func TestScenarioIsValidatedWithItsFlags(t *testing.T) {
 	for _, c := range []struct {
 		scenario, flags string // a name, or the text of a file
 		code            exit.Code
-		says            []string
+		substr          []string
 	}{
 		{sequential, "-L key_dist=uniform,zipfian", exit.OK, []string{"of 2 arms"}},
 		{sequential, "-L nodes=3,5", exit.OK, []string{"load.keys has no effect"}},
@@ -185,7 +185,7 @@ func TestScenarioIsValidatedWithItsFlags(t *testing.T) {
 		}
 		var out bytes.Buffer
 		got := run(t.Context(), append([]string{"bench", "--dry-run", name}, strings.Fields(c.flags)...), &out, &out)
-		for _, want := range c.says {
+		for _, want := range c.substr {
 			if got != int(c.code) || !strings.Contains(out.String(), want) {
 				t.Errorf("%q %s: exit code %d, %q; want %d and %q", c.scenario, c.flags, got, out.String(), c.code, want)
 			}

@@ -13,13 +13,13 @@ import (
 // TestCertificateLifecycle follows an operator through the lifecycle of a certificate directory.
 func TestCertificateLifecycle(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
-	certs := func(code exit.Code, says string, args ...string) string {
+	certs := func(code exit.Code, substr string, args ...string) string {
 		t.Helper()
 		var stdout, stderr strings.Builder
 		got := run(t.Context(), append([]string{"certs", "--dir", dir}, args...), &stdout, &stderr)
-		if text := stdout.String() + stderr.String(); exit.Code(got) != code || !strings.Contains(text, says) {
+		if text := stdout.String() + stderr.String(); exit.Code(got) != code || !strings.Contains(text, substr) {
 			t.Fatalf("certs %s: exit code %d, want %d; output %q, want %q",
-				strings.Join(args, " "), got, code, text, says)
+				strings.Join(args, " "), got, code, text, substr)
 		}
 		return stdout.String()
 	}

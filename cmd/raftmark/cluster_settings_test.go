@@ -18,9 +18,9 @@ import (
 func TestClusterRemembersItsSettings(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	run := func(want int, says, args string) string {
+	run := func(want int, substr, args string) string {
 		t.Helper()
-		return program(t, dir, want, strings.Split(says, "|"), strings.Fields(args)...)
+		return program(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
 	node := func() server.Config {
 		t.Helper()

@@ -83,7 +83,7 @@ func exitWithParent(locked string) {
 }
 
 // program runs raftmark as a separate process in dir, and checks its exit code and output.
-func program(t *testing.T, dir string, want int, says []string, args ...string) string {
+func program(t *testing.T, dir string, want int, substr []string, args ...string) string {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -95,7 +95,7 @@ func program(t *testing.T, dir string, want int, says []string, args ...string) 
 	if cmd.ProcessState == nil {
 		t.Fatal(err)
 	}
-	for _, words := range says {
+	for _, words := range substr {
 		if !strings.Contains(string(out), words) {
 			t.Errorf("raftmark %s: want %q in\n%s", strings.Join(args, " "), words, out)
 		}
@@ -110,9 +110,9 @@ func program(t *testing.T, dir string, want int, says []string, args ...string) 
 func TestClusterGrowsAndShrinks(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	run := func(want int, says, args string) string {
+	run := func(want int, substr, args string) string {
 		t.Helper()
-		return program(t, dir, want, strings.Split(says, "|"), strings.Fields(args)...)
+		return program(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+primeFlag) // also the time limit of a transfer
@@ -243,9 +243,9 @@ func TestDetachedClusterIsStartedOnce(t *testing.T) {
 func TestClusterKeepsItsMembers(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	run := func(want int, says, args string) string {
+	run := func(want int, substr, args string) string {
 		t.Helper()
-		return program(t, dir, want, strings.Split(says, "|"), strings.Fields(args)...)
+		return program(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	run(0, "3 nodes over tcp", fmt.Sprint("cluster up --detach=1 --set wal_prime_bytes=", race.WALPrimeBytesSmall))

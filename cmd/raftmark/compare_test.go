@@ -35,9 +35,9 @@ func TestCompareExitCodes(t *testing.T) {
 	page := filepath.Join(t.TempDir(), "page")
 	const outage = "outage after leader-kill="
 	for _, c := range []struct {
-		args []string
-		want exit.Code
-		says string
+		args   []string
+		want   exit.Code
+		substr string
 	}{
 		{[]string{dir}, exit.OK, "--runs 3"},
 		{[]string{dir, again}, exit.OK, "inconclusive: try bench --trials "},
@@ -60,8 +60,8 @@ func TestCompareExitCodes(t *testing.T) {
 	} {
 		var stdout, stderr bytes.Buffer
 		got := run(t.Context(), append([]string{"compare"}, c.args...), &stdout, &stderr)
-		if output := stdout.String() + stderr.String(); got != int(c.want) || !strings.Contains(output, c.says) {
-			t.Errorf("%q: exit code %d, want %d and %q; %s", c.args, got, c.want, c.says, output)
+		if output := stdout.String() + stderr.String(); got != int(c.want) || !strings.Contains(output, c.substr) {
+			t.Errorf("%q: exit code %d, want %d and %q; %s", c.args, got, c.want, c.substr, output)
 		}
 	}
 }

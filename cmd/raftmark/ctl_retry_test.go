@@ -45,9 +45,9 @@ func TestCtlWaitsForLeaderAndSendsChangesOnce(t *testing.T) {
 	store := loadServer(t)
 	store.Put("old", []byte("value"))
 	for _, c := range []struct {
-		command, says string
-		code          exit.Code
-		changes       int32
+		command, substr string
+		code            exit.Code
+		changes         int32
 	}{
 		{"set k v", "OK", 0, 0}, {"get old", "value", 0, 0}, {"members", "NODE", 0, 0},
 		{"backup " + filepath.Join(t.TempDir(), "b"), "reached the node", exit.RunError, 0},
@@ -57,7 +57,7 @@ func TestCtlWaitsForLeaderAndSendsChangesOnce(t *testing.T) {
 	} {
 		t.Run(strings.Fields(c.command)[0], func(t *testing.T) {
 			admin, changes := startingNode(t, store.Addr())
-			wantRun(t, int(c.code), c.says, strings.Fields("ctl "+c.command+" --timeout 1m --admin "+admin)...)
+			wantRun(t, int(c.code), c.substr, strings.Fields("ctl "+c.command+" --timeout 1m --admin "+admin)...)
 			if got := changes.Load(); got != c.changes {
 				t.Errorf("the node received %d changes, want %d", got, c.changes)
 			}

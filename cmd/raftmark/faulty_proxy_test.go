@@ -141,7 +141,7 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 		mode, keys string
 		reads      float64
 		want       []exit.Code // a busy host can cause exit.Invalid
-		says       string
+		substr     string
 	}{
 		{noFault, "uniform, keys: 20", .5, []exit.Code{exit.OK, exit.Invalid}, "linearizable: ok"},
 		{faultLostWrite, "sequential", 0, []exit.Code{exit.Unsafe}, "lost writes: violation"},
@@ -166,7 +166,7 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 			if c.mode != noFault {
 				verdict = exit.Unsafe
 			}
-			checked := wantRun(t, int(verdict), c.says, "check", results)
+			checked := wantRun(t, int(verdict), c.substr, "check", results)
 			if !strings.Contains(checked, "logs: ok: ") || !strings.Contains(checked, "run1-") {
 				t.Errorf("got\n%s", checked)
 			}

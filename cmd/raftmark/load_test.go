@@ -24,12 +24,12 @@ func raftmarkRun(ctx context.Context, args ...string) (code int, stdout, stderr 
 	return code, out.String(), err.String()
 }
 
-func wantRun(t *testing.T, want int, says string, args ...string) string {
+func wantRun(t *testing.T, want int, substr string, args ...string) string {
 	t.Helper()
 	code, stdout, stderr := raftmarkRun(t.Context(), args...)
-	if code != want || !strings.Contains(stdout+stderr, says) {
+	if code != want || !strings.Contains(stdout+stderr, substr) {
 		t.Fatalf("raftmark %s: got exit code %d, want %d with %q\n%s%s",
-			strings.Join(args, " "), code, want, says, stdout, stderr)
+			strings.Join(args, " "), code, want, substr, stdout, stderr)
 	}
 	return stdout
 }
@@ -275,8 +275,8 @@ func TestLoadClosedAtMaximum(t *testing.T) {
 
 func TestLoadRefusesBadInput(t *testing.T) {
 	for _, c := range []struct {
-		args []string
-		says string
+		args   []string
+		substr string
 	}{
 		{nil, "--targets"},
 		{[]string{"--targets", "nowhere"}, `"nowhere": want host:port`},
@@ -315,7 +315,7 @@ func TestLoadRefusesBadInput(t *testing.T) {
 		{[]string{"--targets", "h:1", "--user", "bench"}, "--user without a password"},
 	} {
 		code, stdout, stderr := raftmarkRun(t.Context(), append([]string{"load"}, c.args...)...)
-		if code != int(exit.UsageError) || !strings.Contains(stderr, c.says) || strings.Count(stderr, "\n") != 1 ||
+		if code != int(exit.UsageError) || !strings.Contains(stderr, c.substr) || strings.Count(stderr, "\n") != 1 ||
 			stdout != "" {
 			t.Errorf("%q: got exit code %d and\n%s%s", c.args, code, stdout, stderr)
 		}

@@ -20,9 +20,9 @@ import (
 // The steps of docs/how-to/backup.md for a local cluster.
 func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 	dir := t.TempDir()
-	do := func(want exit.Code, says, command string) string {
+	do := func(want exit.Code, substr, command string) string {
 		t.Helper()
-		out := program(t, dir, int(want), []string{says}, strings.Fields(command)...)
+		out := program(t, dir, int(want), []string{substr}, strings.Fields(command)...)
 		if want != 0 && strings.Count(out, "\n") != 1 {
 			t.Errorf("%s: want one line, got\n%s", command, out)
 		}
@@ -68,7 +68,7 @@ func TestRestoreFromStandardInput(t *testing.T) {
 		t.Fatal(err)
 	}
 	for flag, creates := range map[string]int{"--dry-run": 0, "--data-dir=new": 1, "--dir=new": 1} {
-		restore := func(ctx context.Context, in io.Reader, says string, want int) {
+		restore := func(ctx context.Context, in io.Reader, substr string, want int) {
 			t.Helper()
 			cmd, out := newRestoreCommand(), new(bytes.Buffer)
 			cmd.SetArgs([]string{"-", flag})
@@ -76,8 +76,8 @@ func TestRestoreFromStandardInput(t *testing.T) {
 			cmd.SetOut(out)
 			cmd.SetErr(out)
 			err := cmd.ExecuteContext(ctx)
-			if left, _ := os.ReadDir(dir); !strings.Contains(out.String(), says) || len(left) != want {
-				t.Errorf("%s: got %v, %q and files %v, want %q and %d files", flag, err, out, left, says, want)
+			if left, _ := os.ReadDir(dir); !strings.Contains(out.String(), substr) || len(left) != want {
+				t.Errorf("%s: got %v, %q and files %v, want %q and %d files", flag, err, out, left, substr, want)
 			}
 		}
 		restore(t.Context(), bytes.NewReader(file.Bytes()[:file.Len()-1]), "standard input: backup is truncated", 0)

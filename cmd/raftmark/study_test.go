@@ -19,8 +19,8 @@ import (
 func TestReportRendersStudy(t *testing.T) {
 	race.SkipSequential(t)
 	for verdict, want := range map[result.Verdict]struct {
-		code exit.Code
-		says string
+		code   exit.Code
+		substr string
 	}{
 		result.VerdictOK:      {exit.OK, "QUIC pays off from 1% loss"},
 		result.VerdictInvalid: {exit.Invalid, "INVALID\n  - "},
@@ -37,8 +37,8 @@ func TestReportRendersStudy(t *testing.T) {
 			t.Errorf("%s: got exit code %d, want %d; %s", verdict, got, want.code, stderr.String())
 		}
 		page := "report: " + filepath.Join(dir, "index.html")
-		if text := stdout.String(); !strings.Contains(text, want.says) || !strings.Contains(text, page) {
-			t.Errorf("%s: got %q, want %q and %q", verdict, text, want.says, page)
+		if text := stdout.String(); !strings.Contains(text, want.substr) || !strings.Contains(text, page) {
+			t.Errorf("%s: got %q, want %q and %q", verdict, text, want.substr, page)
 		}
 	}
 }

@@ -76,7 +76,7 @@ func TestBrokenSystemFileGetsOneErrorAndLeavesNoProcess(t *testing.T) {
 	const idle = "echo waiting for nothing; sleep 600 & wait"
 	for name, c := range map[string]struct {
 		operations, server, client, timeout string
-		says, shows                         string
+		substr, shows                       string
 	}{
 		"wrong port": {respOperations, idle, "", "2s", "connection refused", "node1.log"},
 		"server exits": {
@@ -101,10 +101,10 @@ func TestBrokenSystemFileGetsOneErrorAndLeavesNoProcess(t *testing.T) {
 			}
 			for i, args := range runs {
 				code, out, errText := systemRun(t, dir, args...)
-				if code != exit.RunError || strings.Count(errText, "\n") != 1 || !strings.Contains(errText, c.says) ||
+				if code != exit.RunError || strings.Count(errText, "\n") != 1 || !strings.Contains(errText, c.substr) ||
 					i == 0 && !strings.Contains(out, c.shows) {
 					t.Errorf("%s: got exit code %d and\n%s%s\nwant one line with %q, after %q", args[0], code, out, errText,
-						c.says, c.shows)
+						c.substr, c.shows)
 				}
 			}
 		})

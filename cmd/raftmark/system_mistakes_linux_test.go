@@ -95,7 +95,7 @@ leader:
 var mistakes = map[string]struct {
 	right, wrong string
 	line         int
-	says         string
+	substr       string
 }{
 	"misspelled key":       {"  leads:", "  leader_if:", 18, "unknown field"},
 	"wrong indentation":    {"  value: json", "value: json", 13, ""},
@@ -190,11 +190,11 @@ func TestMistakeInASystemFileIsAnErrorThatNamesItsLine(t *testing.T) {
 			for limit := time.Second; ; limit *= 4 {
 				_, code, output := try(t, strings.Replace(correctFile, m.right, m.wrong, 1), limit)
 				refused := code == exit.UsageError || code == exit.RunError
-				if refused && line.MatchString(output) && strings.Contains(output, m.says) {
+				if refused && line.MatchString(output) && strings.Contains(output, m.substr) {
 					return
 				}
 				if !refused || limit > 10*time.Second {
-					t.Fatalf("got exit code %d, want an error with line %d and %q\n%s", code, m.line, m.says, output)
+					t.Fatalf("got exit code %d, want an error with line %d and %q\n%s", code, m.line, m.substr, output)
 				}
 			}
 		})

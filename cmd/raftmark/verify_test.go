@@ -97,8 +97,8 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 				}
 				var stdout, stderr bytes.Buffer
 				got := run(t.Context(), args, &stdout, &stderr)
-				if got != int(exit.UsageError) || !strings.Contains(stderr.String(), c.says) || stdout.Len() > 0 {
-					t.Errorf("%s: exit code %d, want 2 and %q; %q, printed %q", args[0], got, c.says, &stderr, &stdout)
+				if got != int(exit.UsageError) || !strings.Contains(stderr.String(), c.substr) || stdout.Len() > 0 {
+					t.Errorf("%s: exit code %d, want 2 and %q; %q, printed %q", args[0], got, c.substr, &stderr, &stdout)
 				}
 			}
 			for _, made := range []string{filepath.Join(dir, result.ReportDir), filepath.Join(home, "site")} {
@@ -112,8 +112,8 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 
 // corruption is one way to corrupt a result directory.
 type corruption struct {
-	name, says string
-	do         func(t *testing.T, dir string)
+	name, substr string
+	do           func(t *testing.T, dir string)
 	// opsOnly is set if only commands that read the operations can detect the corruption.
 	opsOnly bool
 }
@@ -151,30 +151,30 @@ func corruptions() []corruption {
 		}
 	}
 	return []corruption{
-		{name: "no manifest", says: "manifest.json is missing", do: remove(result.ManifestFile)},
-		{name: "no summary", says: "summary.json is missing", do: remove(result.SummaryFile)},
-		{name: "trials missing", says: "trials.csv: missing", do: remove(result.TrialsFile)},
-		{name: "trials missing, no sums", says: "trials", do: remove(result.TrialsFile, result.ChecksumsFile)},
-		{name: "summary truncated", says: "summary.json", do: cut(result.SummaryFile)},
-		{name: "summary truncated, no sums", says: "summary.json", do: withoutSums(cut(result.SummaryFile))},
-		{name: "trials truncated", says: "trials.csv: truncated or changed", do: cut(result.TrialsFile)},
-		{name: "trials truncated, no sums", says: "trials.csv", do: withoutSums(cut(result.TrialsFile))},
-		{name: "timeline truncated, no sums", says: "timeline.csv", do: withoutSums(cut(result.TimelineFile))},
-		{name: "events truncated, no sums", says: "events.jsonl", do: withoutSums(cut(result.EventsFile))},
-		{name: "ops truncated", says: "ops.csv.gz: truncated or changed", do: cut(result.OpsFile)},
-		{name: "ops truncated, no sums", says: "ops.csv.gz", do: withoutSums(cut(result.OpsFile)), opsOnly: true},
-		{name: "bit flip", says: "summary.json", do: func(t *testing.T, dir string) {
+		{name: "no manifest", substr: "manifest.json is missing", do: remove(result.ManifestFile)},
+		{name: "no summary", substr: "summary.json is missing", do: remove(result.SummaryFile)},
+		{name: "trials missing", substr: "trials.csv: missing", do: remove(result.TrialsFile)},
+		{name: "trials missing, no sums", substr: "trials", do: remove(result.TrialsFile, result.ChecksumsFile)},
+		{name: "summary truncated", substr: "summary.json", do: cut(result.SummaryFile)},
+		{name: "summary truncated, no sums", substr: "summary.json", do: withoutSums(cut(result.SummaryFile))},
+		{name: "trials truncated", substr: "trials.csv: truncated or changed", do: cut(result.TrialsFile)},
+		{name: "trials truncated, no sums", substr: "trials.csv", do: withoutSums(cut(result.TrialsFile))},
+		{name: "timeline truncated, no sums", substr: "timeline.csv", do: withoutSums(cut(result.TimelineFile))},
+		{name: "events truncated, no sums", substr: "events.jsonl", do: withoutSums(cut(result.EventsFile))},
+		{name: "ops truncated", substr: "ops.csv.gz: truncated or changed", do: cut(result.OpsFile)},
+		{name: "ops truncated, no sums", substr: "ops.csv.gz", do: withoutSums(cut(result.OpsFile)), opsOnly: true},
+		{name: "bit flip", substr: "summary.json", do: func(t *testing.T, dir string) {
 			edit(t, dir, result.SummaryFile, func(data []byte) []byte { data[len(data)/2] ^= 1; return data })
 		}},
-		{name: "newer summary schema", says: "raftmark.summary/2",
+		{name: "newer summary schema", substr: "raftmark.summary/2",
 			do: replaced(result.SummaryFile, "raftmark.summary/1", "raftmark.summary/2")},
-		{name: "newer manifest schema", says: "raftmark.manifest/9",
+		{name: "newer manifest schema", substr: "raftmark.manifest/9",
 			do: replaced(result.ManifestFile, "raftmark.manifest/1", "raftmark.manifest/9")},
-		{name: "schema of another tool", says: "k6.summary/1",
+		{name: "schema of another tool", substr: "k6.summary/1",
 			do: replaced(result.SummaryFile, "raftmark.summary/1", "k6.summary/1")},
-		{name: "trials of another run", says: "trials.csv",
+		{name: "trials of another run", substr: "trials.csv",
 			do: replaced(result.TrialsFile, "transport=tcp", "transport=udp")},
-		{name: "no schema", says: "schema", do: replaced(result.SummaryFile, `"schema"`, `"scheme"`)},
+		{name: "no schema", substr: "schema", do: replaced(result.SummaryFile, `"schema"`, `"scheme"`)},
 	}
 }
 
