@@ -66,7 +66,7 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 	}
 	call(http.MethodDelete, "/faults/links", "")
 	if n.Status().Config.EnableFaults != true {
-		t.Error("the status does not say that faults are enabled")
+		t.Error("Status().Config.EnableFaults = false, want true")
 	}
 }
 
