@@ -65,13 +65,14 @@ func (s *commands) propose(c *resp.Conn, r request) {
 	if o.call.ReadOnly {
 		// A logged read may be re-executed later (see op.stale), so no earlier reply may be built at its position.
 		c.AwaitLate(resp.Footprint{})
+	} else {
+		o.proposal.Barrier = barrierForWrite(c)
 	}
 	begin := c.Begin
 	if r.values {
 		begin = c.BeginRead
 	}
 	if begin(&o.call, o, len(r.data)+r.reserved) {
-		o.proposal.Barrier = earlierReads(c)
 		s.node.replica.Propose(&o.proposal)
 	}
 }

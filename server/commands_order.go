@@ -17,9 +17,10 @@ import (
 //   - The applier evaluates it just before the connection's next write, which has the read as its replica.Barrier
 //     (readBatch.Run). That write was appended after the read arrived and is committed, so no read index is needed.
 //
-// The read thus sees nothing that happened after a later write of its connection, to any key. No write waits for an
-// earlier read. If the replica loses track of a write, it may apply it without the barrier, so the reads before that
-// write fail unless they are already evaluated (abandonEarlierReads).
+// The read thus sees nothing that happened after a later write of its connection, to any key. A write waits for
+// earlier reads only if they would cost the applier too much time or memory (barrierForWrite). If the replica loses
+// track of a write, it may apply it without the barrier, so the reads before that write fail unless they are already
+// evaluated (abandonEarlierReads).
 
 // readOrder is the progress of a readBatch, which the connection and the applier share.
 type readOrder struct {
@@ -28,9 +29,14 @@ type readOrder struct {
 	finished  atomic.Bool // no read is left to evaluate
 	abandoned atomic.Bool // a later write may be applied at any time
 
-	mu    sync.Mutex // held while reads are evaluated, so that the applier cannot pass them
-	next  int        // the first read that the connection has not answered
-	early [][]byte   // the replies to the last reads of the batch, built by Run
+	// These fields are owned by the goroutine that reads the connection's requests.
+	keys    int  // of all reads in the batch
+	guarded bool // a write has this batch or a later one as its barrier
+
+	mu       sync.Mutex // held while reads are evaluated, so that the applier cannot pass them
+	next     int        // the first read that the connection has not answered
+	reserved int        // bytes reserved for early
+	early    [][]byte   // the replies to the last reads of the batch, built by Run
 }
 
 func (o *readOrder) finish() {
@@ -40,19 +46,54 @@ func (o *readOrder) finish() {
 
 // enqueue makes b the latest batch of its connection.
 func (b *readBatch) enqueue() {
-	if previous, ok := earlierReads(b.conn).(*readBatch); ok {
-		b.order.previous.Store(previous)
-	}
+	b.order.previous.Store(pendingReads(b.conn))
 	b.conn.State = b
 }
 
-// earlierReads returns the barrier for the connection's next write, or nil if all earlier reads are evaluated.
-func earlierReads(c *resp.Conn) replica.Barrier {
+// pendingReads returns the connection's latest batch, or nil if all its reads are evaluated.
+func pendingReads(c *resp.Conn) *readBatch {
 	if b, ok := c.State.(*readBatch); ok && b.Pending() {
 		return b
 	}
 	c.State = nil
 	return nil
+}
+
+// barrierKeysMax limits the keys of the reads between two writes that the applier may have to evaluate.
+const barrierKeysMax = 256
+
+// barrierForWrite returns the barrier for the connection's next write, or nil if all earlier reads are evaluated. It
+// reserves memory for the replies to the reads since the previous write. If these reads have too many keys or their
+// replies do not fit, it waits until the connection has evaluated them.
+func barrierForWrite(c *resp.Conn) replica.Barrier {
+	c.Flush()
+	keys := 0
+	for b := pendingReads(c); b != nil && !b.order.guarded; b = b.order.previous.Load() {
+		b.order.guarded = true
+		if keys += b.order.keys; keys > barrierKeysMax || !b.reserve() {
+			c.AwaitLate(resp.Footprint{})
+			c.State = nil
+			return nil
+		}
+	}
+	if b := pendingReads(c); b != nil {
+		return b
+	}
+	return nil
+}
+
+// reserve reserves the current size of the replies that are not built yet. It also spares the applier the disk reads.
+func (b *readBatch) reserve() bool {
+	o := &b.order
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !b.Pending() {
+		return true
+	}
+	for i := o.next; i < len(b.reads); i++ {
+		o.reserved += b.replyBytes(i)
+	}
+	return b.call.Reserve(o.reserved)
 }
 
 // abandonEarlierReads fails the unevaluated reads before a proposal that has an unknown outcome. It does not block.
@@ -108,13 +149,15 @@ func (b *readBatch) Run() {
 	if !b.Pending() {
 		return
 	}
-	available, size := b.commands.node.clients.ReplyBytesAvailable(), 0
+	available, size := o.reserved+b.commands.node.clients.ReplyBytesAvailable(), 0
 	o.early = make([][]byte, len(b.reads)-o.next)
 	for i := range o.early {
 		o.early[i] = b.earlyReply(o.next+i, available-size)
 		size += len(o.early[i])
 	}
-	b.call.Charge(size)
+	if size > o.reserved {
+		b.call.Charge(size - o.reserved)
+	}
 	b.data = nil
 	o.finish()
 }
@@ -122,8 +165,8 @@ func (b *readBatch) Run() {
 // unlimitedReplyBytes is the size up to which an early reply is built even if memory is low, as for a logged read.
 const unlimitedReplyBytes = 4 << 10
 
-// earlyReply evaluates read number i. The applier cannot wait for memory, so a reply that exceeds the available bytes
-// becomes an error.
+// earlyReply evaluates read number i. The applier cannot wait for memory, so a reply that has outgrown the available
+// bytes becomes an error.
 func (b *readBatch) earlyReply(i, available int) []byte {
 	if b.order.abandoned.Load() {
 		return resp.AppendError(nil, abandonedRead)

@@ -61,13 +61,13 @@ func (s *commands) read(c *resp.Conn, row *command, args [][]byte) {
 	open, sizeHint := c.OpenBatch(size)
 	b, ok := open.(*readBatch)
 	if !ok {
-		b = &readBatch{commands: s, conn: c, protocol: c.Protocol()}
-		b.call.ReadOnly, b.call.BuildsEarly = true, true
+		b = &readBatch{call: resp.Call{ReadOnly: true}, commands: s, conn: c, protocol: c.Protocol()}
 		b.data, b.reads = make([]byte, 0, sizeHint*min(len(data), readBytesGuess)), make([]batchedRead, 0, sizeHint)
 	}
 	begin := len(b.data)
 	b.data = append(b.data, data...)
 	b.reads = append(b.reads, batchedRead{begin: uint32(begin), end: uint32(len(b.data)), keys: uint32(keys)})
+	b.order.keys += max(keys, 1)
 	c.Join(&b.call, b, size, resp.Footprint{})
 }
 
@@ -101,6 +101,22 @@ func (b *readBatch) evaluate(dst []byte, p resp.Protocol, from, to, limit int) (
 		return out, 0, need
 	}
 	return out, 1, 0
+}
+
+// replyBytes returns the maximum size of the reply to read number i in the current state, without building it. It loads
+// the keys into the state machine's cache.
+func (b *readBatch) replyBytes(i int) int {
+	r, size := b.reads[i], 0
+	if m, ok := b.commands.limited.(*kv.Pebble); ok && r.keys == 0 {
+		m.GetCached([][]byte{b.data[r.begin:r.end]}, func(value []byte, _ bool) bool {
+			size = len(value) + framingBytes
+			return true
+		})
+	}
+	if size == 0 && b.commands.limited != nil {
+		_, size, _ = b.commands.limited.ReadWithin(b.command(i).data, 0) // the evaluation reports any error
+	}
+	return size + framingBytes*(int(r.keys)+2)
 }
 
 // cachedReadsMax is the number of GETs that share one acquisition of the cache's lock.

@@ -11,8 +11,7 @@ import (
 // Each reply is charged to the client memory limits before it is built:
 //
 //   - For a read that bypasses the log, the connection computes and reserves the reply's size first (appendRead).
-//   - If a later write of the connection is applied first, the write has reserved the estimated size, and the read is
-//     rejected if memory is low (readBatch.Run).
+//   - A write reserves the current size of the replies to the unanswered reads before it (barrierForWrite).
 //   - For a logged command, Apply builds the reply. Apply cannot block, so it omits the reply if memory is low
 //     (op.appendOmitted).
 //   - The reply to SET ... GET cannot be omitted, so its size is reserved before the command is proposed (valueBytes).

@@ -14,7 +14,7 @@ import (
 type writeBatch struct {
 	call      resp.Call
 	commands  *commands
-	conn      *resp.Conn
+	reads     replica.Barrier
 	proposals []replica.Proposal
 	first     [1]replica.Proposal // saves an allocation if the client does not pipeline
 	finished  atomic.Uint64       // bit i is set once the replica has returned proposals[i]
@@ -28,23 +28,25 @@ func (s *commands) write(c *resp.Conn, command []byte) {
 	open, sizeHint := c.OpenBatch(len(command))
 	b, ok := open.(*writeBatch)
 	if !ok {
-		b = &writeBatch{commands: s, conn: c}
+		b = &writeBatch{commands: s, reads: barrierForWrite(c)}
 		b.proposals = slices.Grow(b.first[:0], sizeHint)
 	}
 	bit := uint64(1) << len(b.proposals)
-	b.proposals = append(b.proposals, replica.Proposal{Data: command, Done: func(p *replica.Proposal) {
-		abandonEarlierReads(p)
-		b.done(bit)
-	}})
+	b.proposals = append(b.proposals, replica.Proposal{
+		Data:    command,
+		Barrier: b.reads, // any proposal may be the first that is not rejected
+		Done: func(p *replica.Proposal) {
+			abandonEarlierReads(p)
+			b.done(bit)
+		},
+	})
 	c.Join(&b.call, b, len(command))
 }
 
 // Start implements resp.Batch.
 func (b *writeBatch) Start() {
 	list := make([]*replica.Proposal, 0, resp.BatchRequestsMax)
-	reads := earlierReads(b.conn)
 	for i := range b.proposals {
-		b.proposals[i].Barrier = reads // any proposal may be the first that is not rejected
 		list = append(list, &b.proposals[i])
 	}
 	b.commands.node.replica.ProposeBatch(list)

@@ -37,10 +37,10 @@ func (c *Conn) OpenBatch(bytes int) (b Batch, sizeHint int) {
 //
 // If call.ReadOnly is set, the batch begins as in [Conn.BeginLate], and the request reads keys. Otherwise it begins as
 // in [Conn.Begin] after [Conn.AwaitLate], the request changes keys, and its reply must be small. The zero Footprint
-// stands for all keys. A write without keys waits for no read; see Call.BuildsEarly.
+// stands for all keys. A write without keys waits for no read; see [Call.Reserve].
 func (c *Conn) Join(call *Call, b Batch, bytes int, keys ...Footprint) {
 	if c.open != call {
-		c.flush()
+		c.Flush()
 		c.open, call.batch, c.keys = call, b, c.keys[:0]
 	}
 	call.requests++
@@ -48,8 +48,8 @@ func (c *Conn) Join(call *Call, b Batch, bytes int, keys ...Footprint) {
 	c.keys = append(c.keys, keys...)
 }
 
-// flush begins the open batch, if there is one.
-func (c *Conn) flush() {
+// Flush begins the open batch, if there is one. Only the handler may call it.
+func (c *Conn) Flush() {
 	call := c.open
 	if call == nil {
 		return
@@ -67,7 +67,7 @@ func (c *Conn) flush() {
 type flushingReader struct{ c *Conn }
 
 func (r flushingReader) Read(p []byte) (int, error) {
-	r.c.flush()
+	r.c.Flush()
 	return r.c.net.Read(p)
 }
 

@@ -46,8 +46,8 @@ func (call *Call) Stale() bool { return call.number <= call.conn.repeatedAt }
 // countedReplyBytes is the size above which a reply counts in [Server.ReplyBytesAvailable].
 const countedReplyBytes = 4 << 10
 
-// builtReplies counts the bytes of large replies that are built but not yet written: those to complete BeginRead calls,
-// and those passed to [Call.Charge]. These replies may exceed the estimate that was reserved for them.
+// builtReplies counts the bytes of large replies that are built but not yet written, and may exceed their reservation:
+// those to complete BeginRead calls, and those passed to [Call.Charge].
 type builtReplies struct {
 	all  *atomic.Int64 // total of all connections
 	held int           // guarded by the connection's mutex
@@ -96,7 +96,6 @@ func (c *Conn) renderWithin(buf []byte, call *Call, limit int) (out []byte, need
 	}
 	if need == 0 {
 		call.answered += n
-		call.replyBytes += len(out) - len(buf)
 	}
 	return out, need
 }

@@ -9,7 +9,8 @@ import (
 )
 
 // Footprint identifies the keys that a late call (see [Conn.BeginLate]) reads. Later writes to those keys must wait for
-// the call. The zero Footprint covers all keys.
+// the call. The zero Footprint covers all keys. Package server uses only that one, because a write to any key can reveal
+// that an earlier read was late.
 type Footprint struct{ hash uint64 }
 
 var footprintSeed = maphash.MakeSeed()
@@ -25,8 +26,6 @@ type lateCalls struct {
 	// counts covers reads[:counted]. Only writes extend it, so a pipeline of reads does not pay for it.
 	counts  map[Footprint]int
 	counted int
-	// unreserved counts the requests with Call.BuildsEarly for whose replies no later call has reserved memory.
-	unreserved int
 }
 
 // remove removes the n oldest keys.
@@ -58,7 +57,7 @@ func (l *lateCalls) overlaps(f Footprint) bool {
 // it does not see theirs. No memory is reserved for the reply in advance.
 func (c *Conn) BeginLate(call *Call, r Replier, bytes int, reads Footprint) bool {
 	invariant.Check(call.conn == nil, "a call was begun twice")
-	c.flush()
+	c.Flush()
 	call.late, c.keys = true, append(c.keys[:0], reads)
 	return c.begin(call, r, bytes)
 }
@@ -67,7 +66,7 @@ func (c *Conn) BeginLate(call *Call, r Replier, bytes int, reads Footprint) bool
 // cannot see a write that begins afterwards. It returns immediately if there are no such calls, or if the connection is
 // broken.
 func (c *Conn) AwaitLate(changes Footprint) {
-	c.flush()
+	c.Flush()
 	c.awaitLate(changes)
 }
 
@@ -76,24 +75,6 @@ func (c *Conn) awaitLate(changes ...Footprint) {
 	defer c.mu.Unlock()
 	for !c.broken && slices.ContainsFunc(changes, c.late.overlaps) {
 		c.late.rendered.Wait()
-	}
-}
-
-// Charge counts the replies that the handler has built early (see Call.BuildsEarly) against the memory limits, until
-// they are sent. It never blocks, and may be called from any goroutine after Batch.Start.
-func (call *Call) Charge(bytes int) {
-	c := call.conn
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.broken || call.released {
-		return
-	}
-	call.bytes += bytes
-	c.inflight += bytes
-	c.retake(call)
-	if bytes > countedReplyBytes {
-		call.built += bytes
-		c.built.add(bytes)
 	}
 }
 
@@ -110,16 +91,9 @@ func (c *Conn) rendered(calls []*Call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, call := range calls {
-		if !call.late || call.answered < call.requests {
-			continue
-		}
-		c.late.remove(call.keys) // replies are built in order
-		call.late = false
-		if call.BuildsEarly {
-			c.learn(call.replyBytes / call.requests)
-			if call.number == c.begun {
-				c.late.unreserved -= call.requests
-			}
+		if call.late && call.answered == call.requests {
+			c.late.remove(call.keys) // replies are built in order
+			call.late = false
 		}
 	}
 	c.late.rendered.Broadcast()
