@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -89,34 +90,31 @@ func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
 	}
 }
 
-// The barrier covers all earlier batches of reads, and does not depend on a write that is rejected.
+// The barrier covers all earlier batches of reads, and also works if the replica rejects the first write after them.
 func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
-	leader := startLeader(t, func(c *Config) {
-		c.Client.ValueBytesMax, c.Client.KeyBytesMax = 100, 100
-	})
-	c := dial(t, leader.ClientAddr())
-	c.sendLines("HELLO 3")
-	c.sendLines("SET k old", "GET k", "ECHO end")
+	n := startCluster(t, 1, nil)[1]
+	eventually(t, "the cluster ID is in the log", func() bool { return n.Status().ClusterID != 0 })
+	c := dial(t, n.ClientAddr())
+	c.sendLines("HELLO 3", "SET k old", "ECHO end")
 	for line := ""; line != "end\r\n"; {
 		var err error
 		if line, err = c.r.ReadString('\n'); err != nil {
 			t.Fatal(err)
 		}
 	}
-	release := blockApply(t, leader)
-	lines := []string{"SET x 1"}
-	for range 150 { // three batches
-		lines = append(lines, "GET k")
-	}
-	c.sendAndCommit(leader, 3, append(lines, "GET none", "SET k "+strings.Repeat("v", 101), "SET k new", "SET none 1")...)
+	release := blockApply(t, n)
+	n.replica.SetDisk(replica.Disk{Low: true, FreeBytes: 1 << 20, ReserveBytes: 2 << 20})
+	const reads = 150 // three batches
+	lines := append([]string{"DEL x"}, slices.Repeat([]string{"GET k"}, reads)...)
+	c.sendAndCommit(n, 2, append(lines, "GET none", "SET y 1", "DEL k")...)
 	release()
-	c.expect("+OK")
-	for range 150 {
+	c.expect(":0")
+	for range reads {
 		c.expect("$3", "old")
 	}
 	c.expect("_")
-	c.expectPrefix("-ERR value too large")
-	c.expect("+OK", "+OK")
+	c.expectPrefix("-DISKFULL")
+	c.expect(":1")
 }
 
 // A logged read whose reply was omitted is re-executed on a newer state. The plain read after it must not have been
@@ -128,13 +126,20 @@ func TestPlainReadFollowsReexecutedRead(t *testing.T) {
 	c.expect("+OK")
 	do := "SESSION DO " + c.openSession()
 	leader.commands.limited.LimitReplies(func() int { return 0 })
+	reexecute := make(chan struct{})
+	var calls atomic.Int32
+	leader.commands.limited = gatedReads{leader.commands.limited, func() {
+		if calls.Add(1) == 1 {
+			<-reexecute
+		}
+	}}
 	release := blockApply(t, leader)
 	c.sendAndCommit(leader, 1, do+" 1 0 GET data", "EXISTS flag", do+" 2 0 EXISTS other")
 	other.sendAndCommit(leader, 2, "SET flag 1", "SET data new")
 	release()
-	if c.bulk() == "new" {
-		c.expect(":1", ":0")
-	}
+	other.expect("+OK", "+OK")
+	close(reexecute)
+	c.expect("$3", "new", ":1", ":0")
 }
 
 // droppingTransport drops the messages to node 1 while dropping is set.
@@ -189,42 +194,59 @@ func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 	}
 }
 
-// Replies that are built before a write are bounded. If the connection expects them to be large, the write waits.
-func TestEarlyRepliesAreBounded(t *testing.T) {
-	const limit, reads = 64 << 10, 40
+// If the reads before a write are too expensive for the applier, the write waits for them, and all are served.
+func TestWriteWaitsForExpensiveReads(t *testing.T) {
+	const limit = 64 << 10
+	value := strings.Repeat("v", 10_000)
+	leader := startLeader(t, func(c *Config) { c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = limit, limit })
+	c, other := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
+	for _, test := range []struct {
+		read  string
+		times int
+		reply []string
+	}{
+		{"GET large", 40, []string{"$10000", value}},
+		{"EXISTS" + strings.Repeat(" large", 100), 3, []string{":100"}},
+	} {
+		c.sendLines("SET large " + value)
+		c.expect("+OK")
+		release := blockApply(t, leader)
+		served, last := leader.commands.served.Load(), leader.replica.Status().LastIndex
+		c.sendLines(slices.Concat([]string{"SET x 1"}, slices.Repeat([]string{test.read}, test.times), []string{"DEL large"})...)
+		served += uint64(test.times) + 2
+		eventually(t, "the write is parsed", func() bool { return leader.commands.served.Load() == served })
+		other.sendAndCommit(leader, 1, "SET y 1")
+		if entries := leader.replica.Status().LastIndex - last; entries > 2 {
+			t.Errorf("%.10s: the log grew by %d entries, want the last write to wait", test.read, entries)
+		}
+		release()
+		other.expect("+OK")
+		c.expect("+OK")
+		for range test.times {
+			c.expect(test.reply...)
+		}
+		c.expect(":1")
+	}
+}
+
+// Large replies are served and then released, whether their values exist before the pipeline or are written by it.
+func TestLargeRepliesBetweenWrites(t *testing.T) {
+	const limit, keys = 64 << 10, 100
 	value := strings.Repeat("v", 10_000)
 	leader := startLeader(t, func(c *Config) { c.Client.InflightBytesMax, c.Client.InflightBytesAllMax = limit, limit })
 	c := dial(t, leader.ClientAddr())
-	c.sendLines("SET large "+value, "GET none")
-	c.expect("+OK", "$-1")
-	pipeline := []string{"SET x 1"}
-	for range reads {
-		pipeline = append(pipeline, "GET large")
+	var fill, drain []string
+	for i := range keys {
+		fill = append(fill, fmt.Sprintf("SET %d %s", i, value), fmt.Sprint("GET ", i))
+		drain = append(drain, fmt.Sprint("GET ", i), fmt.Sprint("DEL ", i))
 	}
-	pipeline = append(pipeline, "SET x 2")
-
-	release := blockApply(t, leader)
-	c.sendAndCommit(leader, 2, pipeline...) // the connection expects small replies
-	release()
-	c.expect("+OK")
-	for range reads {
-		if next, _ := c.r.Peek(1); string(next) == "-" { // the connection may evaluate any number before the applier
-			c.expect("-" + kv.ReplyOmitted + notExecuted)
-		} else {
-			c.expectBulk(value)
-		}
+	c.sendLines(fill...)
+	for range keys {
+		c.expect("+OK", "$10000", value)
 	}
-	c.expect("+OK")
-
-	for range 10 {
-		c.sendLines("GET large")
-		c.expectBulk(value)
-		c.sendLines(pipeline...)
-		c.expect("+OK")
-		for range reads {
-			c.expectBulk(value)
-		}
-		c.expect("+OK")
+	c.sendLines(drain...)
+	for range keys {
+		c.expect("$10000", value, ":1")
 	}
 	eventually(t, "all memory is released", func() bool {
 		return leader.clients.InflightBytes() == 0 && leader.clients.ReplyBytesAvailable() == 2*limit
