@@ -65,4 +65,4 @@ package: ## build archives, deb, rpm, checksums and a Homebrew formula in bin/pa
 		awk '{ printf "  %6s  %s\n", $$5, $$NF }'
 
 test-package: ## unpack the deb from bin/packages and run raftmark bench quick with it (1 minute)
-	RAFTMARK_PACKAGES=$(CURDIR)/bin/packages $(GO) test -v -count=1 -run '^TestPackageMeasures$$' ./cmd/raftmark
+	RAFTMARK_PACKAGES=$(CURDIR)/bin/packages $(GO) test -v -count=1 -run '^TestDebianPackageRunsBenchmark$$' ./cmd/raftmark
