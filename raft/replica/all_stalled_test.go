@@ -241,3 +241,104 @@ func TestFollowerWithHungApplyVotes(t *testing.T) {
 		}
 	})
 }
+
+// leaderWithoutReports returns a leader on d whose followers report no delays, like those of older versions.
+func (c *cluster) leaderWithoutReports(d *slowDisk) (raft.NodeID, *node) {
+	c.options.DiskStallMax = replica.DiskStallIgnored
+	for _, id := range c.options.Core.Voters {
+		if _, err := c.boot(id, c.crash(id), c.options); err != nil {
+			c.t.Fatal(err)
+		}
+	}
+	return c.leaderWith(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
+		d.Log, o.Log, o.OldestDiskOperation, o.DiskStallMax = log, d, d.operationAge, time.Second
+	})
+}
+
+func TestFollowerWithoutReportSucceedsOnlyABlockedLeader(t *testing.T) {
+	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
+		d := &slowDisk{}
+		defer d.fsync.Store(0)
+		id, leader := c.leaderWithoutReports(d)
+		term := c.term()
+		d.startOperation(8 * time.Second)
+		if c.writeFor(9 * time.Second); c.term() != term {
+			c.t.Fatal("a slow file operation moved leadership to a follower that sent no report")
+		}
+		d.fsync.Store(int64(time.Hour))
+		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
+		time.Sleep(2 * time.Second)
+		if next, _ := c.leader(); next == id {
+			c.t.Error("the blocked leader did not yield")
+		}
+	})
+}
+
+func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
+	for _, stagger := range []time.Duration{0, 2 * time.Second} {
+		onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+			for range disks { // if the stall reaches the leader first, leadership moves ahead of it
+				id, _ := c.leader()
+				for other, d := range disks {
+					if other == id || stagger == 0 {
+						d.startOperation(time.Minute)
+					}
+				}
+				time.Sleep(stagger)
+			}
+			time.Sleep(80 * time.Second)
+			id, _ := c.leader()
+			disks[id].startOperation(time.Hour)
+			time.Sleep(3500 * time.Millisecond)
+			if next, _ := c.leader(); next == id {
+				c.t.Errorf("stagger of %v: the hung leader did not yield within 3.5 s", stagger)
+			}
+		})
+	}
+}
+
+func TestLeadershipSettlesAmongNodesWithLongFileOperations(t *testing.T) {
+	onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+		changesIn := func(rounds int) raft.Term {
+			term := c.term()
+			for range rounds {
+				for _, id := range c.options.Core.Voters {
+					disks[id].startOperation(20 * time.Second)
+					time.Sleep(21 * time.Second)
+				}
+			}
+			return c.term() - term
+		}
+		// The second period is longer than a node remembers a single operation.
+		if first, later := changesIn(4), changesIn(11); first > 6 || later != 0 {
+			c.t.Errorf("%d leader changes and then %d, want at most 6 and then none", first, later)
+		}
+	})
+}
+
+func TestHungLeaderCountsAFollowersVoteUnlessItsLogHangs(t *testing.T) {
+	for _, logHangs := range []bool{false, true} {
+		onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+			id, leader := c.leader()
+			hung, follower := c.follower()
+			term, resume := c.term(), make(chan struct{})
+			defer close(resume)
+			if logHangs {
+				disks[hung].fsync.Store(int64(time.Hour))
+			} else {
+				follower.ledger.hold(resume)
+			}
+			c.mustPropose(leader, "held")
+			disks[id].fsync.Store(int64(time.Hour))
+			leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
+			time.Sleep(3 * time.Second)
+			if logHangs {
+				if s := leader.Status(); s.Role != raft.Leader || s.Term != term {
+					c.t.Error("the leader yielded, although no quorum could vote")
+				}
+			} else if next, _ := c.leader(); next == id || next == hung {
+				c.t.Errorf("node %d leads; the log of node %d and Apply on node %d are hung", next, id, hung)
+			}
+		})
+	}
+}

@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"math"
 	"time"
 
 	"github.com/raftmark/raftmark/raft"
@@ -34,7 +35,7 @@ type stall struct {
 	write   time.Duration // age of the oldest log write at the last tick
 	blocked time.Duration // the same, or the age of the Apply call if that is greater
 	file    time.Duration // age of the oldest file operation at the last tick
-	slowest recentMax     // of file
+	slowest recentMax     // of file, as limited by rememberFile
 
 	// Leader state.
 	term       raft.Term
@@ -46,8 +47,10 @@ type stall struct {
 // followerDisk is the leader's view of a follower's disk.
 type followerDisk struct {
 	heardAt   time.Duration // time of the last report
-	blockedAt time.Duration // time of the last report that was not healthier than the leader; 0 if none
-	slowest   time.Duration // the follower's slowest recent file operation
+	writeAt   time.Duration // time of the last report whose stall.write was not healthier than the leader; 0 if none
+	blockedAt time.Duration // the same for stall.blocked
+	slowest   time.Duration // the follower's slowest current or remembered file operation
+	reports   bool          // false if the follower sends empty reports
 }
 
 // recentMax is the maximum of the values of the last one to two periods of slowFileMemory.
@@ -65,6 +68,15 @@ func (m *recentMax) add(now, value time.Duration) {
 
 func (m *recentMax) get() time.Duration { return max(m.current, m.previous) }
 
+// rememberFile records the age of the current file operation, but raises the remembered age to at most ceiling.
+//
+// The ceiling is Options.DiskStallMax, so that one long stall does not disqualify a server as the successor of a leader
+// that hangs later. Only a transfer raises the age further, by up to healthierBy. This is an exponential backoff: among
+// equally slow servers, each round of transfers needs a longer operation, until leadership stays in place.
+func (s *stall) rememberFile(now, ceiling time.Duration) {
+	s.slowest.add(now, min(s.file, max(ceiling, s.slowest.get())))
+}
+
 // tickStall checks for a disk stall, and reacts to it.
 func (l *loop) tickStall() {
 	if l.stallMax == DiskStallIgnored {
@@ -75,7 +87,7 @@ func (l *loop) tickStall() {
 	s.blocked = max(s.write, l.applyAge())
 	if l.diskAge != nil {
 		s.file = l.diskAge()
-		s.slowest.add(l.clock(), s.file)
+		s.rememberFile(l.clock(), l.stallMax)
 	}
 	stalled := max(s.blocked, s.file) > l.stallMax
 	if before := l.stalled.Swap(stalled); stalled && !before {
@@ -118,6 +130,7 @@ func (l *loop) yieldStalled(failed bool) {
 		s.transferAt = l.clock() + slowFileTransferEvery
 		err := l.transfer(to)
 		if s.handsOver = err == nil; s.handsOver {
+			s.rememberFile(l.clock(), healthierBy*s.slowest.get())
 			return
 		}
 		l.logger.Debug("disk stalled, and leadership transfer failed", "err", err)
@@ -141,8 +154,10 @@ func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
 	all := true
 	for _, p := range status.Peers {
 		f := s.followers[p.ID]
-		votes[p.ID] = p.Active && !p.Lost && f.heardAt > since && f.blockedAt <= since
-		healthier[p.ID] = votes[p.ID] && (blocked || f.slowest < s.file/healthierBy && !p.Streams())
+		// A follower that reports nothing may be stalled too. Only a blocked leader takes that risk.
+		known := p.Active && !p.Lost && f.heardAt > since && (f.reports || blocked)
+		votes[p.ID] = known && f.writeAt <= since // a vote needs a log write, but no Apply
+		healthier[p.ID] = known && f.blockedAt <= since && (blocked || f.slowest < s.file/healthierBy && !p.Streams())
 		withSpace[p.ID] = healthier[p.ID] && !l.space.lacksSpace(p.ID, status.Term)
 		all = all && (p.Learner || withSpace[p.ID])
 	}
@@ -158,13 +173,17 @@ func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
 	return to, to != raft.None
 }
 
-// sayStall adds this server's delays to a heartbeat reply, in milliseconds: Last.Index is stall.blocked, and Last.Term
-// is stall.slowest. Older versions send zeros, and therefore count as healthy.
+// sayStall adds this server's delays to a heartbeat reply, in milliseconds. Last.Index holds stall.write in its upper
+// 32 bits and stall.blocked in its lower 32 bits. Last.Term is 1 plus the slowest current or remembered file operation.
+// Older versions and servers that ignore stalls send an empty report: Last is zero.
 func (l *loop) sayStall(m *raft.Message) {
-	if m.Kind == raft.MsgHeartbeatReply {
-		s := &l.stall
-		m.Last = raft.EntryID{Index: raft.Index(s.blocked.Milliseconds()), Term: raft.Term(s.slowest.get().Milliseconds())}
+	if m.Kind != raft.MsgHeartbeatReply || l.stallMax == DiskStallIgnored {
+		return
 	}
+	s := &l.stall
+	ms := func(d time.Duration) uint64 { return uint64(min(max(d.Milliseconds(), 0), math.MaxUint32-1)) }
+	m.Last.Index = raft.Index(ms(s.write)<<32 | ms(s.blocked))
+	m.Last.Term = raft.Term(1 + ms(max(s.file, s.slowest.get())))
 }
 
 // noteStallOf records the delays in a follower's heartbeat reply.
@@ -180,10 +199,14 @@ func (l *loop) noteStallOf(m *raft.Message) {
 	if _, member := configuration.Member(m.From); !member {
 		return
 	}
-	duration := func(ms uint64) time.Duration { return time.Duration(min(ms, 1<<40)) * time.Millisecond }
+	duration := func(ms uint64) time.Duration { return time.Duration(ms&math.MaxUint32) * time.Millisecond }
 	f := s.followers[m.From]
-	f.heardAt, f.slowest = l.turned, duration(uint64(m.Last.Term))
-	if duration(uint64(m.Last.Index)) > max(s.blocked, l.stallMax)/healthierBy {
+	f.heardAt, f.reports, f.slowest = l.turned, m.Last.Term != 0, duration(uint64(max(m.Last.Term, 1)-1))
+	healthy := max(s.blocked, l.stallMax) / healthierBy
+	if duration(uint64(m.Last.Index)>>32) > healthy {
+		f.writeAt = l.turned
+	}
+	if duration(uint64(m.Last.Index)) > healthy {
 		f.blockedAt = l.turned
 	}
 	s.followers[m.From] = f
