@@ -175,7 +175,11 @@ func TestSlowLogOnAllNodesKeepsTheLeader(t *testing.T) {
 					for i := range 5 {
 						leader.Propose(&replica.Proposal{Data: []byte("first"), Done: func(*replica.Proposal) {}})
 						time.Sleep(time.Duration(i) * 100 * time.Millisecond)
-						c.mustPropose(leader, fmt.Sprint(fsync, i))
+						ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+						_, err := leader.ProposeWait(ctx, fmt.Append(nil, fsync, i))
+						if cancel(); err != nil {
+							c.t.Fatalf("%d nodes with fsyncs of %v: %v", n, fsync, err)
+						}
 					}
 				}
 				if c.term() != term || leader.Metrics().DiskStalls == 0 {
