@@ -1,8 +1,8 @@
 package bench
 
 import (
-	"github.com/raftmark/raftmark/bench/internal/core"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/inproc"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 )
 
@@ -40,9 +40,9 @@ type (
 
 // Types that a program uses to add its own system under test; see Options.Systems.
 type (
-	System        = core.System
-	SystemOptions = core.SystemOptions
-	Candidate     = core.Candidate
+	System        = inproc.System
+	SystemOptions = inproc.SystemOptions
+	Candidate     = inproc.Candidate
 )
 
 // Update reports the progress of an experiment, once per second.

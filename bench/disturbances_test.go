@@ -7,9 +7,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // noopKind is a benchmark kind that measures nothing.
@@ -20,7 +20,7 @@ func (noopKind) Summarise(*experiment.Arm, *result.Arm) {}
 func (noopKind) Write(*result.Writer) error             { return nil }
 
 // verdictAndValidity returns the verdict and the validity lines of an arm, without notes.
-func verdictAndValidity(arm *experiment.Arm, changes machine.Changes) (result.Verdict, []string) {
+func verdictAndValidity(arm *experiment.Arm, changes hostinfo.Changes) (result.Verdict, []string) {
 	b := &bench{Experiment: &experiment.Experiment{Arms: []*experiment.Arm{arm}}, kind: noopKind{}, changes: changes}
 	summary := b.summary(false, nil)
 	var lines []string
@@ -48,7 +48,7 @@ func TestEveryDisturbanceIsReported(t *testing.T) {
 			files{"proc/vmstat": "pgfault 99\npswpin 300\npswpout 105\n"}},
 		{"frequency", "a core counts 2 slow-downs more", files{core: "5\n"}, files{core: "7\n"}},
 	} {
-		changes := machine.Read(d.after.Root(t)).Since(machine.Read(d.before.Root(t)))
+		changes := hostinfo.Read(d.after.Root(t)).Since(hostinfo.Read(d.before.Root(t)))
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
 		verdict, lines := verdictAndValidity(arm, changes)
 		benchtest.Documented(t, "testdata/gates.txt", d.name, d.broken, verdict, lines)

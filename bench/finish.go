@@ -10,13 +10,13 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/raftmark/raftmark/bench/internal/hosts"
-	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/internal/transports"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // finish writes the result, which may be partial. failed is the error that stopped the experiment, if any.
@@ -24,7 +24,7 @@ func (b *bench) finish(interrupted bool, failed error) (Outcome, error) {
 	outcome := Outcome{Dir: b.opts.Dir, Interrupted: interrupted, Down: b.down}
 	b.manifest.Finished = time.Now().UTC()
 	b.manifest.Interrupted = interrupted
-	b.changes = machine.Read("/").Since(b.before)
+	b.changes = hostinfo.Read("/").Since(b.before)
 	b.manifest.Environment.StealPercent = b.changes.StealPercent
 	b.manifest.Environment.ThrottledPercent = b.changes.ThrottledPercent
 	if b.Hosts != nil {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/core"
+	"github.com/raftmark/raftmark/bench/internal/inproc"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/await"
@@ -33,7 +33,7 @@ func (s *slowSystem) Kill(uint64) error                      { return nil }
 func (s *slowSystem) Restart(context.Context, uint64) error  { return nil }
 func (s *slowSystem) Applied(uint64) uint64                  { return 0 }
 func (s *slowSystem) Close() error                           { return nil }
-func startSlow(context.Context, core.SystemOptions) (core.System, error) {
+func startSlow(context.Context, inproc.SystemOptions) (inproc.System, error) {
 	return &slowSystem{takes: 5 * ms}, nil
 }
 
@@ -53,7 +53,7 @@ func inprocScenario(system string, rates ...scenario.Rate) scenario.Scenario {
 	return s
 }
 
-func runInprocScenario(t *testing.T, s scenario.Scenario, systems ...core.Candidate) (*result.Result, Outcome) {
+func runInprocScenario(t *testing.T, s scenario.Scenario, systems ...inproc.Candidate) (*result.Result, Outcome) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{Scenario: s, Dir: dir, Systems: systems, CalibrateEach: 20 * ms})
@@ -70,7 +70,7 @@ func runInprocScenario(t *testing.T, s scenario.Scenario, systems ...core.Candid
 // If a system cannot sustain the only offered rate, the result is invalid (L9, R16).
 func TestUnsustainedOpenLoopIsInvalid(t *testing.T) {
 	t.Parallel()
-	r, outcome := runInprocScenario(t, inprocScenario("slow", 500), core.Candidate{Name: "slow", Start: startSlow})
+	r, outcome := runInprocScenario(t, inprocScenario("slow", 500), inproc.Candidate{Name: "slow", Start: startSlow})
 	arm := r.Summary.Arms[0]
 	if outcome.Summary.Verdict != result.VerdictInvalid {
 		t.Errorf("got verdict %s at 200/s of 500/s offered, want invalid: %q", outcome.Summary.Verdict, arm.Validity)
@@ -94,7 +94,7 @@ func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
 	left := 0.0
 	_, err := Run(t.Context(), Options{
 		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), CalibrateEach: 20 * ms,
-		Systems: []core.Candidate{{Name: "slow", Start: startSlow}},
+		Systems: []inproc.Candidate{{Name: "slow", Start: startSlow}},
 		Report:  func(u Update) { left = max(left, u.LeftS) },
 	})
 	if err != nil || left == 0 {

@@ -61,11 +61,11 @@ bench-compare: ## compare the write-path benchmarks with REF=main using benchsta
 	cat results/bench-compare.txt
 
 test-overhead: build ## measure the cost of telemetry and of the live page with the test of raftmark ab (up to 10 minutes each); select with OF=Telemetry or OF=TheLivePage
-	$(GOTEST) -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/commands/abcluster \
+	$(GOTEST) -v -count=1 -tags campaign -run '^TestOverheadOf$(OF)' -timeout 0 ./internal/commands/ab/launch \
 		-raftmark $(CURDIR)/$(BIN) $(ARGS)
 
 ab-campaign: ## measure the error rates of raftmark ab with injected slowdowns (at most 3 hours); ARGS="-plants tail-only -runs 2 -record 0"; writes results/ab-campaign
-	$(GO) test -v -count=1 -tags campaign -run '^TestCampaign$$' -timeout 0 ./internal/commands/abcampaign \
+	$(GO) test -v -count=1 -tags campaign -run '^TestCampaign$$' -timeout 0 ./internal/commands/ab/campaign \
 		-out $(CURDIR)/results/ab-campaign $(ARGS)
 
 profile: ## profile the closed loop (CPU, allocations, locks, blocking) with LOG=pebble SIZE=128 PROPOSERS=256; writes results/profile

@@ -55,7 +55,7 @@ release-ref:
 		{ echo 'make release-check: REF=$(REF) is the same commit as HEAD; name the previous release' >&2; exit 2; }
 
 release-check: release-ref build ## fail if HEAD is slower than the previous release, such as REF=v0.1.0, in the transports alone or as a cluster
-	$(GO) test -v -count=1 -tags campaign -run '^TestTransportsKeepTheirSpeed$$' -timeout 0 ./internal/commands/abcampaign -base '$(REF)'
+	$(GO) test -v -count=1 -tags campaign -run '^TestTransportsKeepTheirSpeed$$' -timeout 0 ./internal/commands/ab/campaign -base '$(REF)'
 	$(BIN) ab --base '$(REF)' --new HEAD $(ARGS)
 
 package: ## build archives, deb, rpm, checksums and a Homebrew formula in bin/packages; PUBLISH=yes releases a tag

@@ -17,7 +17,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/label"
 	"github.com/raftmark/raftmark/reports/page"
@@ -46,7 +46,7 @@ func storedDataOf(t *testing.T, dir string) storedData {
 		for metric, sample := range samplesOf(r, a) {
 			slices.Sort(sample)
 			metric, _, _ = strings.Cut(metric, "/")
-			name, median := show.Arm(label.Of(names).Of(a.Name)), (sample[(len(sample)-1)/2]+sample[len(sample)/2])/2
+			name, median := format.Arm(label.Of(names).Of(a.Name)), (sample[(len(sample)-1)/2]+sample[len(sample)/2])/2
 			data[metric] = append(data[metric], datum{a.Name, name, 2 * configuredUs(a, "link", "delay"), median})
 		}
 	}
@@ -218,7 +218,7 @@ func (data storedData) otherSpellings(text string) (wrong []string) {
 	text, _, _ = strings.Cut(text, "Achieved throughput:") // a measurement, rounded to two digits
 	for _, m := range rateText.FindAllStringSubmatch(text, -1) {
 		for _, d := range data["offered"] {
-			if math.Abs(numberIn(m[1])-d.x) < d.x/20 && m[1] != show.Count(int64(math.Round(d.x))).Text {
+			if math.Abs(numberIn(m[1])-d.x) < d.x/20 && m[1] != format.Count(int64(math.Round(d.x))).Text {
 				wrong = append(wrong, fmt.Sprintf("%q in %q: the configured rate is %v ops/s", m[0], text, d.x))
 			}
 		}

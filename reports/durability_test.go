@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
@@ -44,7 +44,7 @@ func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 			if !strings.Contains(rendered.Headline, "NOT DURABLE\n  "+c.want) {
 				t.Errorf("got %q on the console, want %q", rendered.Headline, c.want)
 			}
-			if at := strings.Index(text, show.Words(c.want)); at < 0 || at > strings.Index(text, "## Verdict") {
+			if at := strings.Index(text, format.Words(c.want)); at < 0 || at > strings.Index(text, "## Verdict") {
 				t.Errorf("the report lacks %q before its findings", c.want)
 			}
 			if at := strings.Index(page, `role="alert"`); at < 0 || at > strings.Index(page, "<h1") {

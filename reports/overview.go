@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	index "github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/reports/internal/chapter/overview"
-	"github.com/raftmark/raftmark/reports/internal/frame"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 )
 
 // renderOverview first renders the report of each constituent result (part), so that links to them work, and then the
@@ -26,8 +26,8 @@ func renderOverview(dir string, vectorsOnly bool) (Rendered, error) {
 			if err != nil {
 				p.Missing = "The result cannot be read. `raftmark report " + x.Parts[name] + "` prints the reason."
 			} else {
-				p.Study, p.Chapter, p.Report = s, chapter, frame.New(s, chapter)
-				p.Href = (&url.URL{Path: filepath.Join("..", path, result.ReportDir, frame.PageFile)}).String()
+				p.Study, p.Chapter, p.Report = s, chapter, layout.New(s, chapter)
+				p.Href = (&url.URL{Path: filepath.Join("..", path, result.ReportDir, layout.PageFile)}).String()
 				if _, err := write(filepath.Join(dir, path), p.Report, vectorsOnly); err != nil {
 					return Rendered{}, err
 				}

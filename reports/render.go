@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/reports/internal/causes"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -31,11 +31,11 @@ type Rendered struct {
 
 // Values of Rendered.Stamp.
 const (
-	StampInvalid = frame.StampInvalid
-	StampUnsafe  = frame.StampUnsafe
+	StampInvalid = layout.StampInvalid
+	StampUnsafe  = layout.StampUnsafe
 	// StampOverloaded marks a valid measurement in which some arm did not keep up with the load. The verdict of such a
 	// result is "invalid", because its latencies are only lower bounds.
-	StampOverloaded = frame.StampOverloaded
+	StampOverloaded = layout.StampOverloaded
 )
 
 // ErrResult is wrapped by errors for a directory that is missing, corrupt, not a result, or has an unknown schema.
@@ -56,16 +56,16 @@ func render(dir string, vectorsOnly bool) (Rendered, error) {
 	if err != nil {
 		return Rendered{}, err
 	}
-	return write(dir, frame.New(s, chapter), vectorsOnly)
+	return write(dir, layout.New(s, chapter), vectorsOnly)
 }
 
 // open reads a result and builds its report content. Errors wrap ErrResult.
-func open(dir string) (*study.Study, frame.Chapter, error) {
+func open(dir string) (*model.Study, layout.Chapter, error) {
 	r, err := result.Open(dir)
 	if err != nil {
-		return nil, frame.Chapter{}, fmt.Errorf("%w: %w", ErrResult, err)
+		return nil, layout.Chapter{}, fmt.Errorf("%w: %w", ErrResult, err)
 	}
-	s := study.New(r)
+	s := model.New(r)
 	chapter, err := chapterOf(s)
 	if err == nil && !chapter.Pinned {
 		err = causes.Add(s, &chapter)
@@ -74,21 +74,21 @@ func open(dir string) (*study.Study, frame.Chapter, error) {
 		err = s.ReadRest()
 	}
 	if err != nil {
-		return nil, frame.Chapter{}, fmt.Errorf("%w: %w", ErrResult, err)
+		return nil, layout.Chapter{}, fmt.Errorf("%w: %w", ErrResult, err)
 	}
 	return s, chapter, nil
 }
 
-func write(dir string, made frame.Report, vectorsOnly bool) (Rendered, error) {
+func write(dir string, made layout.Report, vectorsOnly bool) (Rendered, error) {
 	d := made.Document
 	d.VectorsOnly = vectorsOnly
 	out := filepath.Join(dir, result.ReportDir)
-	if err := frame.Write(out, d); err != nil {
+	if err := layout.Write(out, d); err != nil {
 		return Rendered{}, fmt.Errorf("write report: %w", err)
 	}
 	return Rendered{
-		Page:     filepath.Join(out, frame.PageFile),
-		Markdown: filepath.Join(out, frame.MarkdownFile),
+		Page:     filepath.Join(out, layout.PageFile),
+		Markdown: filepath.Join(out, layout.MarkdownFile),
 		Headline: made.Headline,
 		Question: d.Question,
 		Verdict:  d.Verdict,

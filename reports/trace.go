@@ -5,7 +5,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/internal/faults"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
@@ -26,7 +26,7 @@ func TraceTrials(dir string, o TraceOptions) ([]plot.Figure, error) {
 	if len(r.Events) == 0 {
 		return nil, fmt.Errorf("%w: %s has no %s: nothing is known of the nodes", ErrResult, dir, result.EventsFile)
 	}
-	figures, err := faults.Trace(study.New(r), faults.Asked(o))
+	figures, err := faults.Trace(model.New(r), faults.Asked(o))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrResult, err)
 	}

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/raftmark/raftmark/bench/internal/machine"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // layersMax is the maximum depth of stacked file systems to inspect.
@@ -21,7 +21,7 @@ const layersMax = 4
 func placeOf(dir string) place { return placeBelow(dir, layersMax) }
 
 func placeBelow(dir string, layers int) place {
-	m := machine.MountOf(dir)
+	m := hostinfo.MountOf(dir)
 	p := memoryOf(place{filesystem: m.Kind}, dir)
 	if p.unstable != "" || layers == 0 || m.Kind == "" {
 		return p
@@ -60,7 +60,7 @@ func memoryOf(p place, dir string) place {
 }
 
 // onDevice inspects the block device under a file system.
-func onDevice(p place, m machine.Mount, layers int) place {
+func onDevice(p place, m hostinfo.Mount, layers int) place {
 	number := m.Device
 	if major, _, _ := strings.Cut(number, ":"); major == "0" { // anonymous device, as used by Btrfs
 		number = numberOf(m.Source)

@@ -11,7 +11,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/raftmark/raftmark/bench/cluster"
-	"github.com/raftmark/raftmark/bench/internal/machine"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/internal/valid"
 	"github.com/raftmark/raftmark/server"
@@ -213,7 +213,7 @@ func (p *Pair) Facts(ctx context.Context) (f Facts, err error) {
 func (p *Pair) measure(ctx context.Context, run func() error) (used Used, err error) {
 	ends := [2]*process{p.driver, p.echo}
 	ids := []int{os.Getpid(), p.driver.PID(), p.echo.PID()}
-	own, before := machine.ProcessCPU(), readMachine(ids...)
+	own, before := hostinfo.ProcessCPU(), readMachine(ids...)
 	var first [2]*usage
 	for i, end := range ends {
 		if first[i], err = end.usage(ctx); err != nil {
@@ -244,7 +244,7 @@ func (p *Pair) measure(ctx context.Context, run func() error) (used Used, err er
 	if counted {
 		used.Socket = &socket
 	}
-	used.Machine = readMachine(ids...).since(before, used.CPU+machine.ProcessCPU()-own)
+	used.Machine = readMachine(ids...).since(before, used.CPU+hostinfo.ProcessCPU()-own)
 	return used, nil
 }
 

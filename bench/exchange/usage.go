@@ -5,7 +5,7 @@ import (
 	"runtime/metrics"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/machine"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/transport"
 )
 
@@ -19,7 +19,7 @@ type usage struct {
 }
 
 func (e *end) usage() *usage {
-	u := &usage{CPU: machine.ProcessCPU(), Dropped: e.dropped.Load()}
+	u := &usage{CPU: hostinfo.ProcessCPU(), Dropped: e.dropped.Load()}
 	samples := []metrics.Sample{{Name: "/gc/heap/allocs:objects"}, {Name: "/gc/heap/allocs:bytes"}}
 	runtime.ReadMemStats(new(runtime.MemStats)) // flushes the per-processor counts, which metrics.Read would omit
 	metrics.Read(samples)

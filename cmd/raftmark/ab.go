@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/internal/commands/abbuild"
-	"github.com/raftmark/raftmark/internal/commands/abreport"
+	"github.com/raftmark/raftmark/internal/commands/ab/build"
+	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 	"github.com/raftmark/raftmark/internal/interrupt"
@@ -71,13 +71,13 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 	if warning := plan.Fit(ctx); warning != "" {
 		cmd.PrintErrf("warning: %s\n", warning)
 	}
-	builder := &abbuild.Builder{Command: cmp.Or(f.build, abbuild.DefaultCommand)}
+	builder := &build.Builder{Command: cmp.Or(f.build, build.DefaultCommand)}
 	defer func() {
 		if err := builder.Close(); err != nil {
 			cmd.PrintErrf("warning: could not remove the temporary worktrees: %v\n", err)
 		}
 	}()
-	setup := abreport.Setup{
+	setup := report.Setup{
 		System: f.system, Scenario: plan.Scenario.Name, Command: os.Args,
 		Program: version.Of().String(), CPUs: runtime.NumCPU(),
 		Clients: f.options.Clients, Seed: f.options.Seed, Notes: plan.Notes,
@@ -96,7 +96,7 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 		o := f.options
 		o.Base, o.New, o.Dir = plan.Starter(setup.Base.Path), plan.Starter(setup.New.Path), filepath.Join(dir, "data")
 		if !f.quiet {
-			o.Progress = func(v ab.Verdict, elapsed time.Duration) { status.Show(abreport.Progress(v, elapsed)) }
+			o.Progress = func(v ab.Verdict, elapsed time.Duration) { status.Show(report.Progress(v, elapsed)) }
 			status.Show(fmt.Sprintf("measuring for at most %v", o.Budget))
 		}
 		o.Host = hostwatch.StartOwn()
@@ -110,7 +110,7 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 	}
 	redactor := secrets(os.Args, f.system)
 	err = redactor.Error(err)
-	report := abreport.New(setup, result, err)
+	report := report.New(setup, result, err)
 	report.Redact(redactor)
 	if err == nil || result.Verdict.Blocks > 0 {
 		cmd.Print(report.Text())
@@ -123,7 +123,7 @@ func (f *abFlags) run(cmd *cobra.Command, args []string) (err error) {
 }
 
 // resolve validates --base and --new before anything is built.
-func (f *abFlags) resolve(ctx context.Context, builder *abbuild.Builder, setup *abreport.Setup) (err error) {
+func (f *abFlags) resolve(ctx context.Context, builder *build.Builder, setup *report.Setup) (err error) {
 	if setup.Base, err = builder.Resolve(ctx, f.base); err != nil {
 		return fmt.Errorf("--base: %w", err)
 	}
@@ -142,9 +142,9 @@ func (f *abFlags) resolve(ctx context.Context, builder *abbuild.Builder, setup *
 }
 
 func (f *abFlags) makeBuilds(
-	ctx context.Context, builder *abbuild.Builder, setup *abreport.Setup, dir string, status *statusline.Line,
+	ctx context.Context, builder *build.Builder, setup *report.Setup, dir string, status *statusline.Line,
 ) error {
-	builds := map[ab.Arm]*abbuild.Build{ab.Base: &setup.Base, ab.New: &setup.New}
+	builds := map[ab.Arm]*build.Build{ab.Base: &setup.Base, ab.New: &setup.New}
 	for _, arm := range []ab.Arm{ab.Base, ab.New} {
 		if builds[arm].Commit != "" && !f.quiet {
 			status.Note("building " + builds[arm].Name)

@@ -9,8 +9,8 @@ import (
 
 	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/internal/commands/abbuild"
-	"github.com/raftmark/raftmark/internal/commands/abcluster"
+	"github.com/raftmark/raftmark/internal/commands/ab/build"
+	"github.com/raftmark/raftmark/internal/commands/ab/launch"
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
@@ -28,7 +28,7 @@ func (f *abFlags) bind(cmd *cobra.Command) {
 	flags.StringVar(&f.base, "base", "", "executable file or git revision to compare with; A...B is the merge base")
 	flags.StringVar(&f.new, "new", "", "executable file or git revision to test")
 	flags.StringVar(&f.build, "build", "",
-		"shell `command` that builds a revision and writes the executable to $"+abbuild.OutputVariable+
+		"shell `command` that builds a revision and writes the executable to $"+build.OutputVariable+
 			" (default: build raftmark)")
 	flags.StringVar(&f.system, "system", "",
 		"system file, or a built-in one such as etcd; each build replaces the program that it starts")
@@ -55,18 +55,18 @@ func (f *abFlags) bind(cmd *cobra.Command) {
 }
 
 // plan validates the flags, loads the scenario and completes f.options.
-func (f *abFlags) plan(args []string) (plan abcluster.Plan, err error) {
+func (f *abFlags) plan(args []string) (plan launch.Plan, err error) {
 	if f.base == "" || f.new == "" {
 		return plan, errors.New("--base and --new are required, as in: raftmark ab --base main --new HEAD")
 	}
 	if err := errors.Join(f.parseLimits(), f.options.Validate()); err != nil {
 		return plan, err
 	}
-	name := abcluster.DefaultScenario
+	name := launch.DefaultScenario
 	if len(args) > 0 {
 		name = args[0]
 	}
-	plan, err = abcluster.NewPlan(name, f.system, f.axes)
+	plan, err = launch.NewPlan(name, f.system, f.axes)
 	f.options.Workload, f.options.Timeout = plan.Workload(), time.Duration(plan.Scenario.Load.Timeout)
 	f.options.Maintenance = plan.Maintenance
 	return plan, cmp.Or(err, f.options.Validate()) // the tasks must fit in the open loop

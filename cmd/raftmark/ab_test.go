@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/internal/commands/abreport"
+	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
@@ -61,13 +61,13 @@ func TestABComparesRealClusters(t *testing.T) {
 	}
 	code, stdout, stderr := raftmarkRun(t.Context(), "ab", scenario, "--base", os.Args[0], "--new", os.Args[0], "-o", dir,
 		"--rounds", "2", "--turn", "5ms", "--clients", "4", "--budget", "1s", "--open-loop", "100ms", "--cpu-profile", "0s")
-	var report abreport.Report
-	data, err := os.ReadFile(filepath.Join(dir, abreport.ReportFile))
-	if err := errors.Join(err, json.Unmarshal(data, &report)); err != nil || report.Error != "" || report.Blocks == 0 ||
-		code != int(exit.Of(abOutcomeError(report.Outcome))) {
+	var got report.Report
+	data, err := os.ReadFile(filepath.Join(dir, report.ReportFile))
+	if err := errors.Join(err, json.Unmarshal(data, &got)); err != nil || got.Error != "" || got.Blocks == 0 ||
+		code != int(exit.Of(abOutcomeError(got.Outcome))) {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, stdout, stderr)
 	}
-	for _, m := range report.Metrics {
+	for _, m := range got.Metrics {
 		counted := m.Name == ab.Messages || m.Name == ab.NetworkBytes || m.Name == ab.DiskUse ||
 			(m.Name == ab.CPU || m.Name == ab.Memory) && runtime.GOOS == "linux"
 		if (m.Required || counted) && m.New <= 0 || m.Name == ab.Fsyncs && m.Outcome == ab.NotAvailable {

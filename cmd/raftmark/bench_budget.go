@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // overrideBudget applies --budget. It shortens the runs of a built-in scenario, except for the phases that a flag sets.
@@ -49,7 +49,7 @@ func printUndecided(out io.Writer, s bench.Scenario, summary result.Summary, arg
 	_, mixed := analysis.ModeledLoss(summary.Arms...)
 	if summary.Sequential != nil {
 		n := len(analysis.Open(summary.Sequential.Pairs))
-		if open = fmt.Sprintf("%d of %s", n, show.Plural(len(summary.Sequential.Pairs), "comparison")); n == 0 {
+		if open = fmt.Sprintf("%d of %s", n, format.Plural(len(summary.Sequential.Pairs), "comparison")); n == 0 {
 			return
 		}
 	} else if mixed || !slices.ContainsFunc(summary.Effects, func(e result.Effect) bool {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // dry implements --dry-run. It prints the configurations (arms) and the expected duration of each scenario, and checks
@@ -24,8 +24,8 @@ func (f *benchFlags) dry(cmd *cobra.Command, scenarios []bench.Scenario) error {
 		if err != nil {
 			return exit.Usage(err)
 		}
-		cmd.Printf("%s: %s of %s, expected duration %s, results in %s\n", s.Name, show.Plural(s.Runs, "run"),
-			show.Plural(len(arms), "arm"), s.Planned().Round(time.Second), outputDir(f.out, s.Name))
+		cmd.Printf("%s: %s of %s, expected duration %s, results in %s\n", s.Name, format.Plural(s.Runs, "run"),
+			format.Plural(len(arms), "arm"), s.Planned().Round(time.Second), outputDir(f.out, s.Name))
 		for _, arm := range arms {
 			cmd.Printf("  %s\n", arm.Name)
 		}
@@ -84,13 +84,13 @@ func printHosts(cmd *cobra.Command, found *bench.HostsFound) {
 	fmt.Fprintln(table)
 	for i, h := range nodes {
 		fmt.Fprintf(table, "%d\t%s\t%d\t%s\t%s\t%s\t%s", h.Node, h.Name, h.Environment.CPUs, h.Environment.Kernel,
-			show.P50(h.FsyncUs).Text, show.Duration(h.ClockBoundUs), show.P50(h.RoundTripUs).Text)
+			format.P50(h.FsyncUs).Text, format.Duration(h.ClockBoundUs), format.P50(h.RoundTripUs).Text)
 		for to, trip := range found.Trips[i] {
 			if to == i {
 				fmt.Fprint(table, "\t")
 				continue
 			}
-			fmt.Fprintf(table, "\t%s", show.Milliseconds(1e3*trip.Seconds()))
+			fmt.Fprintf(table, "\t%s", format.Milliseconds(1e3*trip.Seconds()))
 		}
 		fmt.Fprintln(table)
 	}

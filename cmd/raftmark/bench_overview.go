@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports"
 )
 
@@ -149,7 +149,7 @@ func (o *overviewCommand) runParts(cmd *cobra.Command, parts []bench.Options) (e
 	for i, part := range parts {
 		if cmd.Context().Err() != nil {
 			return append(errs, exit.Error{Code: exit.Interrupted, Err: fmt.Errorf("interrupted: %s did not run",
-				show.Plural(len(parts)-i, "part"))})
+				format.Plural(len(parts)-i, "part"))})
 		}
 		name, progress := part.Scenario.Name, newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
 		part.Report, part.Again = progress.update, repeats(part.Scenario)+1

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 	"github.com/raftmark/raftmark/server"
 )
@@ -45,7 +45,7 @@ detect a disk or hypervisor that ignores flushes but is as slow as a real disk.`
 			}
 			fmt.Fprint(cmd.OutOrStdout(), calibrationTable(c).Text())
 			fmt.Fprintf(cmd.OutOrStdout(), "\nload generator: at most %s operations per second\ndurability class: %s\n",
-				show.Grouped(int64(c.GeneratorMaxPerS)), c.DurabilityClass)
+				format.Grouped(int64(c.GeneratorMaxPerS)), c.DurabilityClass)
 			fmt.Fprintf(cmd.OutOrStdout(), "storage: %s (file system %s, device %s, write cache %s)\n", c.Storage.Verdict,
 				orUnknown(c.Storage.Filesystem), orUnknown(c.Storage.Device), orUnknown(c.Storage.WriteCache))
 			return nil
@@ -76,8 +76,8 @@ func calibrationTable(c result.Calibration) *table.Table {
 	}
 	for _, row := range append(rows, row{"timer delay after a 1 ms sleep", c.TimerLateUs}) {
 		q := row.q
-		t.Add(table.Of(row.name), show.Count(q.N), show.Maybe(q.P50, table.Duration), show.Maybe(q.P99, table.Duration),
-			show.Maybe(q.P999, table.Duration), show.Maybe(q.Max, table.Duration))
+		t.Add(table.Of(row.name), format.Count(q.N), format.Maybe(q.P50, table.Duration), format.Maybe(q.P99, table.Duration),
+			format.Maybe(q.P999, table.Duration), format.Maybe(q.Max, table.Duration))
 	}
 	return t
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/node/backup"
 	"github.com/raftmark/raftmark/internal/statusline"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/server"
 )
@@ -69,7 +69,7 @@ func takeBackup(cmd *cobra.Command, f *ctlFlags, path string) error {
 		return failedTransfer(cmd, fmt.Errorf("back up to %s: %w", path, err))
 	}
 	fmt.Fprintf(report, "saved %s up to index %d to %s (%s)\n",
-		sourceText(h.Cluster, server.ClusterID(h.ClusterID), h.Node), h.Index, path, show.Bytes(float64(size)))
+		sourceText(h.Cluster, server.ClusterID(h.ClusterID), h.Node), h.Index, path, format.Bytes(float64(size)))
 	return nil
 }
 
@@ -101,7 +101,7 @@ func showBytes(w io.Writer, verb string) (update func(int64), end func()) {
 		if before = bytes; now.Sub(shown) >= time.Second && now.After(began) {
 			shown = now
 			rate := int64(float64(bytes) / now.Sub(began).Seconds())
-			line.Show(fmt.Sprintf("%s %s, %s per second", verb, show.Bytes(float64(bytes)), show.Bytes(float64(rate))))
+			line.Show(fmt.Sprintf("%s %s, %s per second", verb, format.Bytes(float64(bytes)), format.Bytes(float64(rate))))
 		}
 	}, line.Clear
 }

@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/internal/exit"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -217,7 +217,8 @@ func printSource(w io.Writer, r server.Restored) {
 		kind = "backup of " + r.Taken.Format(time.RFC3339)
 	}
 	fmt.Fprintf(w, "source: %s, %s, term %d, index %d, %s of state\n",
-		kind, sourceText(r.FromCluster, r.FromClusterID, r.FromNode), r.Last.Term, r.Last.Index, show.Bytes(float64(r.Bytes)))
+		kind, sourceText(r.FromCluster, r.FromClusterID, r.FromNode), r.Last.Term, r.Last.Index,
+		format.Bytes(float64(r.Bytes)))
 	if r.LogEnd > r.Committed {
 		fate := "they are included, because they may have been acknowledged (see --committed-only)"
 		if r.Last.Index < r.LogEnd {

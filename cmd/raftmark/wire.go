@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 )
 
 // newWireCommand returns the internal command that relays packets over the emulated links between network namespaces.
@@ -13,6 +13,6 @@ func newWireCommand() *cobra.Command {
 		Short:  "Relay packets for the network lab (internal)",
 		Hidden: true,
 		Args:   noArguments,
-		RunE:   func(cmd *cobra.Command, _ []string) error { return wire.Main(cmd.InOrStdin(), cmd.OutOrStdout()) },
+		RunE:   func(cmd *cobra.Command, _ []string) error { return relay.Main(cmd.InOrStdin(), cmd.OutOrStdout()) },
 	}
 }

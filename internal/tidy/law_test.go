@@ -41,8 +41,8 @@ var (
 	storages   = []string{"storage/..."}
 	// experiments are the kinds of experiments, in the form of law.Deny.
 	experiments = []string{
-		"./bench/internal/trials", "./bench/internal/course", "./bench/internal/saturation", "./bench/internal/core",
-		"./bench/internal/transports", "./bench/internal/elections", "./bench/internal/safety",
+		"./bench/internal/trials", "./bench/internal/operational", "./bench/internal/saturation",
+		"./bench/internal/inproc", "./bench/internal/transports", "./bench/internal/elections", "./bench/internal/safety",
 	}
 )
 
@@ -167,15 +167,15 @@ var laws = []law{
 		Why: "the Redis client library is only for compatibility tests, and not a part of the product",
 	},
 	{
-		Name: "L4", In: []string{"..."}, NotIn: []string{"reports/...", "internal/chart/...", "internal/stats"},
+		Name: "L4", In: []string{"..."}, NotIn: []string{"reports/...", "internal/view/chart/...", "internal/stats"},
 		Deny: []string{"gonum.org/v1/plot/...", "gonum.org/v1/gonum/..."}, Tests: true,
-		Why: "only reports and internal/chart draw charts, and statistics belong in internal/stats",
+		Why: "only reports and internal/view/chart draw charts, and statistics belong in internal/stats",
 	},
 	{
 		Name: "helpers", In: []string{"internal/..."},
 		NotIn: []string{
 			"internal/node/...", "internal/analysis/...", "internal/harness/...", "internal/commands/...",
-			"internal/view/...", "internal/chart/...", "internal/testkit/...",
+			"internal/view/...", "internal/testkit/...",
 		},
 		Deny: append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, instrument...),
 		Why:  "packages directly below internal are general helpers and tables, which every layer may import",
@@ -191,14 +191,15 @@ var laws = []law{
 		Why: "analysis reads stored results; it neither measures nor renders",
 	},
 	{
-		Name: "layers", In: []string{"internal/view/...", "internal/chart/..."},
+		Name: "layers", In: []string{"internal/view/..."},
 		Deny:   append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, instrument...),
 		Except: []string{"./bench/result", "./internal/view/..."}, Tests: true,
 		Why: "formats, tables and charts are below reports: they must not depend on pages or commands",
 	},
 	{
-		Name: "layers", In: []string{"internal/view/..."}, Deny: []string{"./internal/chart/..."},
-		Why: "charts use the formats of internal/view, and not the reverse",
+		Name: "layers", In: []string{"internal/view/..."}, NotIn: []string{"internal/view/chart/..."},
+		Deny: []string{"./internal/view/chart/..."},
+		Why:  "charts use the formats of internal/view, and not the reverse",
 	},
 	{
 		Name: "layers", In: []string{"internal/harness/..."}, Deny: []string{"./bench", "./reports/..."}, Reach: true,

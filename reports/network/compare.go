@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // quicStack names QUIC with default settings. Other QUIC variants appear only in the tables.
@@ -82,7 +82,7 @@ func (f family) corrected() string {
 	if f.quantile == tailMean {
 		return "the comparisons within each network"
 	}
-	return show.Plural(len(f.in), "comparison")
+	return format.Plural(len(f.in), "comparison")
 }
 
 // runs returns the tail latency of each run of a stack, in microseconds.
@@ -108,8 +108,8 @@ func (f family) title() string {
 			parts = append(parts, fmt.Sprintf("%s in %d", f.Describe(stats.Comparison{Outcome: outcome}, ""), n))
 		}
 	}
-	return fmt.Sprintf("QUIC's %s latency compared with TCP's: %s of %s", f.quantile, show.Listed(parts),
-		show.Plural(len(f.in), "network"))
+	return fmt.Sprintf("QUIC's %s latency compared with TCP's: %s of %s", f.quantile, format.Listed(parts),
+		format.Plural(len(f.in), "network"))
 }
 
 // plainTCP returns the name of the reference stack: the TCP stack that was measured in the most networks.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
@@ -24,7 +24,7 @@ func (s *Study) details() string {
 		text += "The tail mean is the mean of the slowest 1%. " + s.medians().title() + ". "
 	}
 	text += fmt.Sprintf("Inconclusive does not mean equal. The reference is %s, writes have %s, and the build is %s.",
-		words(s.plainTCP()), show.Size(int(s.payload)), show.Listed(s.builds()))
+		words(s.plainTCP()), format.Size(int(s.payload)), format.Listed(s.builds()))
 	var invalid []string
 	for _, c := range s.cells {
 		if c.stamp != "" {
@@ -37,11 +37,11 @@ func (s *Study) details() string {
 		text += " There are fewer than three runs per stack: repeat the study with a higher `--runs`."
 	}
 	for _, payload := range s.others() {
-		text += " With writes of " + show.Size(int(payload)) + ": " + s.compare(quicStack, payload).title() + "."
+		text += " With writes of " + format.Size(int(payload)) + ": " + s.compare(quicStack, payload).title() + "."
 	}
 	if len(invalid) > 0 {
 		text += fmt.Sprintf(" Invalid, and left out of all comparisons: %d of the %s measured (%s).", len(invalid),
-			show.Plural(len(s.cells), "network"), strings.Join(invalid, "; "))
+			format.Plural(len(s.cells), "network"), strings.Join(invalid, "; "))
 	}
 	return text
 }
@@ -63,10 +63,10 @@ func (s *Study) document() page.Document {
 		Lead: s.details(), Stamp: s.Stamp, Reasons: s.Reasons, VectorsOnly: true,
 	}
 	extent := []string{
-		show.Plural(len(s.cells), "network"), show.Plural(s.runsMin(), "run") + " of each stack, interleaved",
+		format.Plural(len(s.cells), "network"), format.Plural(s.runsMin(), "run") + " of each stack, interleaved",
 	}
 	if s.paired() {
-		extent[1] = "at least " + show.Plural(s.runsMin(), "paired round") + " each"
+		extent[1] = "at least " + format.Plural(s.runsMin(), "paired round") + " each"
 	}
 	a := axesOf(s.of(s.payload))
 	if missing := len(a.rtts)*len(a.losses) - len(s.of(s.payload)); missing > 0 {

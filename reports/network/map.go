@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
@@ -73,7 +73,7 @@ func (s *Study) mapFigure(name string, payload int64) page.Figure {
 		}
 		cells = append(cells, d)
 	}
-	what := fmt.Sprintf("%s latency, writes of %s", f.quantile, show.Size(int(payload)))
+	what := fmt.Sprintf("%s latency, writes of %s", f.quantile, format.Size(int(payload)))
 	options := a.options(name, what+": QUIC divided by "+words(s.plainTCP())+", with 95% confidence intervals")
 	return page.Figure{
 		Figure:  plot.DuelMap(plot.DuelOptions{ConfigOptions: options, First: "QUIC", Second: "TCP"}, cells, nil),

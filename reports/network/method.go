@@ -8,9 +8,9 @@ import (
 
 	codes "github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -18,7 +18,7 @@ import (
 // method returns the section on how the study was measured and how to reproduce it.
 func (s *Study) method() page.Section {
 	first := s.cells[0].Study
-	environment, again := frame.EnvironmentSection(first), frame.ReproduceSection(first)
+	environment, again := layout.EnvironmentSection(first), layout.ReproduceSection(first)
 	again.Blocks = append(again.Blocks[:2:2], page.Paragraph("`raftmark report DIR` renders this page again from the "+
 		"study's directory, byte for byte. Finished networks are not measured again."))
 	rule := "the p99 of each run, or its p95 if runs have too few writes for a p99. " + stats.Method
@@ -42,7 +42,7 @@ func (s *Study) method() page.Section {
 	}
 	if again := s.again(); len(again) > 0 {
 		items = append(items, "Runs in which the load generator or the network emulator was late were discarded and "+
-			"repeated: "+show.Listed(again)+".")
+			"repeated: "+format.Listed(again)+".")
 	}
 	return page.Section{
 		ID: "method", Title: "Method",
@@ -55,11 +55,11 @@ func (s *Study) method() page.Section {
 func (s *Study) load() string {
 	config := s.of(s.payload)[0].stacks[0].Config
 	text := ""
-	if rate, ok := study.Flatten(config)["load.rate"].(string); ok {
+	if rate, ok := model.Flatten(config)["load.rate"].(string); ok {
 		text = fmt.Sprintf(" Clients write values of %s at %s, in an open loop.",
-			show.Size(int(s.payload)), rate)
+			format.Size(int(s.payload)), rate)
 	}
-	heartbeat, low, high := study.Heartbeat(config), study.ElectionMin(config), study.ElectionMax(config)
+	heartbeat, low, high := model.Heartbeat(config), model.ElectionMin(config), model.ElectionMax(config)
 	if heartbeat > 0 && low > 0 && high > 0 {
 		text += fmt.Sprintf(" The heartbeat interval is %g ms, and the election timeout %g to %g ms. Both grow on "+
 			"slower networks.", heartbeat, low, high)
@@ -100,7 +100,7 @@ func (s *Study) builds() []string {
 
 // wires returns the table of the network emulator's measurements.
 func (s *Study) wires() *table.Table {
-	t := show.Table(
+	t := format.Table(
 		"The network emulator: idle round-trip time, packets dropped at random, and the p99 of its delivery lag.",
 		1, "network", "round trip", "packets", "lost", "lag")
 	for _, c := range s.cells {
@@ -118,12 +118,12 @@ func (s *Study) wires() *table.Table {
 		if packets == 0 {
 			continue
 		}
-		roundTrip := show.Missing()
-		if us := study.Median(trips); us != nil {
+		roundTrip := format.Missing()
+		if us := model.Median(trips); us != nil {
 			roundTrip = table.Time(*us)
 		}
-		t.Add(table.Of(s.called(c)), roundTrip, show.Count(packets),
-			table.Ofn("%.2f%%", 100*float64(lost)/float64(packets)), show.Over(late, table.Duration))
+		t.Add(table.Of(s.called(c)), roundTrip, format.Count(packets),
+			table.Ofn("%.2f%%", 100*float64(lost)/float64(packets)), format.Over(late, table.Duration))
 	}
 	return t
 }

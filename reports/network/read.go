@@ -14,8 +14,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/quantity"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // cellsDir is the directory that holds one result per emulated network (a combination of round-trip time and packet
@@ -39,7 +39,7 @@ type Study struct {
 
 // cell is the result for one network and payload.
 type cell struct {
-	*study.Study
+	*model.Study
 	name    string
 	rttUs   float64
 	loss    float64 // fraction of packets dropped
@@ -88,11 +88,11 @@ func readCell(dir, name string) (*cell, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &cell{Study: study.New(r), name: name}
+	c := &cell{Study: model.New(r), name: name}
 	for _, a := range c.Arms {
 		a.Label = words(strings.TrimPrefix(a.Name, stackKey))
 	}
-	if c.stamp, c.reasons = frame.Judge(c.Study); c.stamp == frame.StampOverloaded {
+	if c.stamp, c.reasons = layout.Judge(c.Study); c.stamp == layout.StampOverloaded {
 		c.stamp, c.reasons = "", nil // a result; see stack.overloaded
 	} else if c.stamp != "" {
 		c.reasons = c.reasons[:len(c.reasons)-1] // the last reason applies only to a standalone report
@@ -103,7 +103,7 @@ func readCell(dir, name string) (*cell, error) {
 	if len(c.stacks) == 0 {
 		return nil, fmt.Errorf("%s: the result has no arms", name)
 	}
-	options := study.Flatten(c.stacks[0].Config)
+	options := model.Flatten(c.stacks[0].Config)
 	text := func(key string) string { value, _ := options[key].(string); return value }
 	delay, err := time.ParseDuration(cmp.Or(text("link.delay"), "0s"))
 	if err != nil {
@@ -146,7 +146,7 @@ func readResult(dir string) (*result.Result, error) {
 // judge sets s.Stamp if any network's result is unsafe, or if all results are invalid or overloaded.
 func (s *Study) judge() {
 	for _, c := range s.cells {
-		if c.stamp == frame.StampUnsafe {
+		if c.stamp == layout.StampUnsafe {
 			s.Stamp = c.stamp
 			for _, reason := range c.reasons {
 				s.Reasons = append(s.Reasons, c.words()+": "+reason)
@@ -154,7 +154,7 @@ func (s *Study) judge() {
 		}
 	}
 	if s.Stamp == "" && len(s.validCells()) == 0 {
-		s.Stamp, s.Reasons = frame.StampInvalid, []string{
+		s.Stamp, s.Reasons = layout.StampInvalid, []string{
 			fmt.Sprintf("No network is valid, of %d measured. The first reason: %s: %s", len(s.cells),
 				s.of(s.payload)[0].words(), s.of(s.payload)[0].why()),
 			"Do not quote numbers from this page.",
@@ -162,7 +162,7 @@ func (s *Study) judge() {
 	}
 	keptUp := func(c *cell) bool { return c.Summary.Verdict == result.VerdictOK }
 	if s.Stamp == "" && !slices.ContainsFunc(s.validCells(), keptUp) {
-		s.Stamp, s.Reasons = frame.StampOverloaded, []string{"Every valid network has an overloaded stack."}
+		s.Stamp, s.Reasons = layout.StampOverloaded, []string{"Every valid network has an overloaded stack."}
 	}
 }
 

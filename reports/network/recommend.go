@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // recommendation gives the loss threshold at which QUIC becomes better, or "" if the study has none. A round
@@ -30,17 +30,17 @@ func (s *Study) recommendation() string {
 		switch rtts := from[loss]; {
 		case len(rtts) == 0:
 		case len(parts) > 0:
-			parts = append(parts, "from "+percent(loss)+" at "+show.Listed(rtts))
+			parts = append(parts, "from "+percent(loss)+" at "+format.Listed(rtts))
 		case len(rtts) == len(a.rtts) && len(rtts) > 1:
 			parts = append(parts, "from "+percent(loss)+" loss")
 		default:
-			parts = append(parts, "from "+percent(loss)+" loss at "+show.Listed(rtts)+" RTT")
+			parts = append(parts, "from "+percent(loss)+" loss at "+format.Listed(rtts)+" RTT")
 		}
 	}
 	if len(parts) == 0 || len(rest) == 0 {
 		return ""
 	}
-	text, n := "QUIC pays off "+show.Listed(parts), f.count(rest)
+	text, n := "QUIC pays off "+format.Listed(parts), f.count(rest)
 	switch {
 	case n[stats.Better] > 0 || 2*(n[stats.Worse]+n[stats.Equivalent]) <= len(rest):
 		return text

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -23,7 +23,7 @@ func (s *Study) Finding() (title, advice string, slowest *table.Table) {
 		case st.tail == 0:
 			return ""
 		}
-		return table.Duration(st.tail) + show.Spread(st.p99s)
+		return table.Duration(st.tail) + format.Spread(st.p99s)
 	})
 }
 
@@ -52,7 +52,7 @@ func (s *Study) Ratios() *table.Table {
 // byStack returns a table with one row per network and one column per stack. It omits the stack whose name is given in
 // the except parameter.
 func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.Table {
-	t, names := show.Table("", 1, "network"), []string{}
+	t, names := format.Table("", 1, "network"), []string{}
 	for _, c := range s.cells {
 		for _, st := range c.stacks {
 			if st.name != except && !slices.Contains(names, st.name) {
@@ -77,7 +77,7 @@ func (s *Study) byStack(except string, text func(*cell, *stack) string) *table.T
 func (s *Study) table() *table.Table {
 	const latency = "Response times of writes; the p99 is the median of the runs. " +
 		"Elections without a fault are spurious."
-	t := show.Table(latency+" Outages are medians, or the range of fewer than six trials.",
+	t := format.Table(latency+" Outages are medians, or the range of fewer than six trials.",
 		2, "network", "stack", "p50", "p99", "p99 by run", "throughput", "outage, leader killed",
 		"outage, host lost", "spurious elections", "valid")
 	t.Columns[9].Text = true
@@ -88,7 +88,7 @@ func (s *Study) table() *table.Table {
 			}
 			row = append(row, st.steadyCells()...)
 			row = append(row, st.outageCell(result.KindLeaderKill), st.outageCell(result.KindHostLoss), st.spuriousCell())
-			t.Add(append(row, show.BadIf(c.stamp != "", cmp.Or(strings.ToLower(c.stamp), "yes")))...)
+			t.Add(append(row, format.BadIf(c.stamp != "", cmp.Or(strings.ToLower(c.stamp), "yes")))...)
 		}
 	}
 	if s.paired() { // no faults, so no outages
@@ -102,21 +102,21 @@ func (s *Study) table() *table.Table {
 
 func (s *stack) steadyCells() []table.Cell {
 	if s.Steady == nil {
-		return []table.Cell{show.Missing(), show.Missing(), show.Missing(), show.Missing()}
+		return []table.Cell{format.Missing(), format.Missing(), format.Missing(), format.Missing()}
 	}
-	runs := show.Missing()
+	runs := format.Missing()
 	if n := len(s.p99s); n > 0 && !s.short() {
-		runs = table.Of(show.Span(table.Duration(s.p99s[0]), " to ", table.Duration(s.p99s[n-1])))
+		runs = table.Of(format.Span(table.Duration(s.p99s[0]), " to ", table.Duration(s.p99s[n-1])))
 	}
 	rate := table.PerSecond(s.Steady.AchievedPerS)
 	if !s.sustainsRate() {
-		rate.Text, rate.Tone = rate.Text+" of "+show.Rate(s.Steady.OfferedPerS)+": overloaded", table.Bad
+		rate.Text, rate.Tone = rate.Text+" of "+format.Rate(s.Steady.OfferedPerS)+": overloaded", table.Bad
 	}
 	q := s.Steady.ResponseUs
 	if q.P99 != nil {
 		q.P99 = &s.tail
 	}
-	return []table.Cell{show.P50(q), show.P99(q), runs, rate}
+	return []table.Cell{format.P50(q), format.P99(q), runs, rate}
 }
 
 // outageCell returns the median outage for a fault kind, or the range if there are too few trials for a median. It
@@ -126,12 +126,12 @@ func (s *stack) outageCell(kind string) table.Cell {
 		switch q := f.OutageMs; {
 		case f.Kind != kind || q.Min == nil || q.Max == nil || !s.sustainsRate():
 		case q.P50 != nil:
-			return show.Ms(*q.P50)
+			return format.Ms(*q.P50)
 		default:
-			return table.Of(show.Span(show.Milliseconds(*q.Min), " to ", show.Milliseconds(*q.Max)))
+			return table.Of(format.Span(format.Milliseconds(*q.Min), " to ", format.Milliseconds(*q.Max)))
 		}
 	}
-	return show.Missing()
+	return format.Missing()
 }
 
 // spuriousCell returns the number of spurious elections, and the fault-free time in which they were counted.
@@ -141,7 +141,7 @@ func (s *stack) spuriousCell() table.Cell {
 		seconds, elections = seconds+n.CalmS, elections+n.CalmElections
 	}
 	if seconds == 0 {
-		return show.Missing()
+		return format.Missing()
 	}
 	return table.Ofn("%d in %.0f s", elections, seconds)
 }

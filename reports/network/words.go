@@ -3,7 +3,7 @@ package network
 import (
 	"fmt"
 
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 func percent(share float64) string { return fmt.Sprintf("%.3g%%", 100*share) }
@@ -18,5 +18,5 @@ func (s *Study) called(c *cell) string {
 	if c.payload == s.payload {
 		return c.words()
 	}
-	return c.words() + ", " + show.Size(int(c.payload))
+	return c.words() + ", " + format.Size(int(c.payload))
 }

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/raftmark/raftmark/internal/outdir"
-	"github.com/raftmark/raftmark/reports/internal/frame"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
@@ -30,7 +30,7 @@ func Render(dir string) (page string, err error) {
 func (s *Study) Write() (path string, err error) {
 	d := s.document()
 	err = outdir.Update(s.dir, func(fresh string) error {
-		if err := plot.WriteVectors(filepath.Join(fresh, figuresDir), frame.Figures(d)); err != nil {
+		if err := plot.WriteVectors(filepath.Join(fresh, figuresDir), layout.Figures(d)); err != nil {
 			return err
 		}
 		return os.WriteFile(filepath.Join(fresh, pageFile), []byte(page.HTML(d)), 0o644)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/internal/view/markdown"
-	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // Answer is a question together with the excerpts from other reports that answer it.
@@ -88,5 +88,5 @@ func (e Excerpt) Lines() []string {
 	if e.Overloaded {
 		validity = "OVERLOADED"
 	}
-	return show.Distinct(slices.Concat(lines, e.Cautions, []string{validity + " · " + strings.Join(e.Trust, " · ")})...)
+	return format.Distinct(slices.Concat(lines, e.Cautions, []string{validity + " · " + strings.Join(e.Trust, " · ")})...)
 }

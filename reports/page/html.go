@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
@@ -356,12 +356,12 @@ var beforeUnit = regexp.MustCompile(`(\d) (µs|ms\b|s\b|%|B\b|KiB\b|ops/s\b|CPUs
 func inline(text string) string {
 	parts := strings.Split(text, "`")
 	if len(parts)%2 == 0 { // unbalanced backquotes are literal
-		return html.EscapeString(show.Words(text))
+		return html.EscapeString(format.Words(text))
 	}
 	var b strings.Builder
 	for i, part := range parts {
 		if i%2 == 0 {
-			part = beforeUnit.ReplaceAllString(show.Words(part), "$1\u00a0$2")
+			part = beforeUnit.ReplaceAllString(format.Words(part), "$1\u00a0$2")
 		}
 		if i%2 == 1 {
 			b.WriteString("<code>" + html.EscapeString(part) + "</code>")

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/internal/view/markdown"
-	"github.com/raftmark/raftmark/internal/view/show"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -162,7 +162,7 @@ func (f Figure) markdown(w *writer) {
 }
 
 // plain escapes Markdown markup outside code spans.
-func plain(text string) string { return markdown.Text(text, show.Words) }
+func plain(text string) string { return markdown.Text(text, format.Words) }
 
 // emphasized converts the value of a Number to Markdown. Text between asterisks becomes bold.
 func emphasized(value string) string {

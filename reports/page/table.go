@@ -4,22 +4,22 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // inWords returns the table prepared for display: transport names are capitalized and empty columns are removed.
 func (t Table) inWords() *table.Table {
-	shown := &table.Table{Caption: show.Words(t.Caption), IDs: t.IDs, Rows: make([][]table.Cell, len(t.Rows))}
+	shown := &table.Table{Caption: format.Words(t.Caption), IDs: t.IDs, Rows: make([][]table.Cell, len(t.Rows))}
 	for i, column := range t.Columns {
 		if i > 0 && !slices.ContainsFunc(t.Rows, func(row []table.Cell) bool { return !row[i].Blank }) {
 			continue
 		}
-		shown.Columns = append(shown.Columns, table.Column{Name: show.Arm(column.Name), Text: column.Text})
+		shown.Columns = append(shown.Columns, table.Column{Name: format.Arm(column.Name), Text: column.Text})
 		for at, row := range t.Rows {
 			cell := row[i]
 			if column.Text {
-				cell.Text = show.Arm(cell.Text)
+				cell.Text = format.Arm(cell.Text)
 			}
 			shown.Rows[at] = append(shown.Rows[at], cell)
 		}

@@ -7,8 +7,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // markGroup holds event marks that are too close together to be labeled separately.
@@ -59,7 +59,7 @@ func groupMarks(s *chart.Sheet, a axis, marks []CourseMark) []*markGroup {
 		if g.after != "" {
 			g.after += ", "
 		}
-		g.after += fmt.Sprintf("%s +%s", m.Text, show.TimeMs(1e3*(m.AtS-first)))
+		g.after += fmt.Sprintf("%s +%s", m.Text, format.TimeMs(1e3*(m.AtS-first)))
 	}
 	for i := len(groups) - 1; i >= 0; i-- {
 		g := groups[i]

@@ -1,5 +1,5 @@
 // Package plot draws the charts of a report from plain data. It does not read result directories. Most
-// constructors are thin wrappers around the primitives in internal/chart. New charts should use those directly.
+// constructors are thin wrappers around the primitives in internal/view/chart. New charts should use those directly.
 //
 //	WaitDots, Slowest, OutageCDF, FaultDots, FaultOverlay, PhaseStack, Spectrum, LatencyTimeline, ThroughputTimeline,
 //	Calibration, Course, Elections, Frontier, Restarts, Panels, Concurrency, Ratios, LaneDelays, Saturation,

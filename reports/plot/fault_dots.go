@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -46,7 +46,7 @@ func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figur
 	}
 	var panel chart.RowPanel
 	for _, r := range rows {
-		d.Sayf("%s: median %s. ", r.Kind, show.ShortDuration(1e3*r.all().OrderStatistic(.5)))
+		d.Sayf("%s: median %s. ", r.Kind, format.ShortDuration(1e3*r.all().OrderStatistic(.5)))
 		row := chart.Row{Label: fmt.Sprintf("%s (%d)", r.words(), len(r.all())), Lanes: make([]chart.Lane, len(r.Outages))}
 		for i, outages := range r.Outages {
 			for _, ms := range outages {
@@ -66,7 +66,7 @@ func FaultDots(name string, arms []string, rows []FaultRow, least float64) Figur
 	dots.Panels, dots.Key = []chart.RowPanel{panel}, append(dots.Key, chart.Median("median"))
 	if least > 0 {
 		timeout := chart.Dashed(least, chart.Muted, "")
-		timeout.Label = "minimum election timeout, " + show.ShortDuration(1e3*least)
+		timeout.Label = "minimum election timeout, " + format.ShortDuration(1e3*least)
 		dots.Refs = []chart.Ref{timeout}
 	}
 	return d.Figure(name, "Outage by fault type (dot: trial; tick: median; log scale)", dots.Draw)

@@ -4,7 +4,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/view/chart"
 )
 
 // Figure is a chart that can be rendered in several formats. Its fields are Name (the base name of its files), Title

@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/view/chart"
 )
 
 // GridRow shows one metric as side-by-side heat maps that share a color scale.

@@ -5,8 +5,8 @@ import (
 	"math"
 	"sort"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // HeatArm holds one arm's latencies over time. Cells lists only the non-empty cells.
@@ -49,7 +49,7 @@ func LatencyHeatMap(name string, arms []HeatArm) Figure {
 			d.Row(arm.Label, c.FromS, c.ToS, "", "", c.Count)
 			without += c.Count
 		}
-		d.Sayf("%s: %d operations, the slowest below %s", arm.Label, arm.N, show.ShortDuration(top))
+		d.Sayf("%s: %d operations, the slowest below %s", arm.Label, arm.N, format.ShortDuration(top))
 		if without > 0 {
 			d.Sayf(", %d without a response", without)
 		}

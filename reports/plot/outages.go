@@ -6,8 +6,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/chart/svg"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/chart/svg"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // OverlayArm holds the trials of one arm, aligned so that each fault is at time 0.
@@ -93,7 +93,7 @@ func (o OverlayOptions) lines(arms []OverlayArm) (rate, response chart.Lines) {
 	}
 	x := chart.Axis{Unit: chart.Plain, Ends: chart.Tight, Count: 10}.Fit(edges...)
 	rate = chart.Lines{
-		Y:      rateAxis(fmt.Sprintf("throughput, ops/s (offered: %s)", show.Significant(o.OfferedPS)), peak, o.OfferedPS),
+		Y:      rateAxis(fmt.Sprintf("throughput, ops/s (offered: %s)", format.Significant(o.OfferedPS)), peak, o.OfferedPS),
 		Key:    []chart.Style{{Label: "band: " + o.RateBand + " of trials", Tint: chart.Muted, Box: true, Alpha: .2}},
 		Panels: []chart.Panel{rates}, Height: 210,
 	}

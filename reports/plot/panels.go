@@ -9,7 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/view/chart"
 )
 
 // PanelPoint is a measured point (X, Y) with an interval from Low to High around Y. Low and High are NaN if there is no

@@ -4,8 +4,8 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // RatioRow is a ratio with its interval. Low and High are NaN if it has no interval.
@@ -112,7 +112,7 @@ func LaneDelays(name string, groups []LaneGroup, boundUs float64) Figure {
 		row := chart.Row{Label: g.Title}
 		for i, r := range g.Rows {
 			d.Row(g.Title, r.Label, r.P50, chart.NumberOrNone(r.P99), r.Max)
-			d.Sayf("%s, %s: p50 %s, maximum %s. ", g.Title, r.Label, show.ShortDuration(r.P50), show.ShortDuration(r.Max))
+			d.Sayf("%s, %s: p50 %s, maximum %s. ", g.Title, r.Label, format.ShortDuration(r.P50), format.ShortDuration(r.Max))
 			var lane chart.Lane
 			t := chart.ArmTint(i, r.Label)
 			lane.AddRange(chart.Style{Tint: t, Width: 2}, r.P50, r.P99)
@@ -149,7 +149,7 @@ func Calibration(name string, rows []CalibrationRow) Figure {
 			measured, bar = "cluster", cluster
 		}
 		d.Row(r.Label, r.P50, r.P99, measured)
-		d.Sayf("%s %s. ", r.Label, show.ShortDuration(r.P50))
+		d.Sayf("%s %s. ", r.Label, format.ShortDuration(r.P50))
 		var lane chart.Lane
 		lane.AddRange(bar, max(r.P50, .1), r.P99)
 		lane.Add(dot(chart.Ink, 3.5, 1), max(r.P50, .1))

@@ -8,8 +8,8 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // RestartPoint describes one server restart. Entries is the length of the log. AnswersUs and CaughtUs are the
@@ -45,6 +45,6 @@ func describeRestarts(points []RestartPoint) string {
 	byEntries := func(a, b RestartPoint) int { return cmp.Compare(a.Entries, b.Entries) }
 	shortest, longest := slices.MinFunc(points, byEntries), slices.MaxFunc(points, byEntries)
 	return fmt.Sprintf("A dot for each restart. With %.0f entries a server had caught up %s after its start, with %.0f "+
-		"after %s.", shortest.Entries, show.ShortDuration(shortest.CaughtUs), longest.Entries,
-		show.ShortDuration(longest.CaughtUs))
+		"after %s.", shortest.Entries, format.ShortDuration(shortest.CaughtUs), longest.Entries,
+		format.ShortDuration(longest.CaughtUs))
 }

@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftmark/raftmark/internal/chart"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // RunRow holds one arm's value for each run, in microseconds. A run without a value is NaN.
@@ -37,7 +37,8 @@ func RunDots(name string, panels []RunPanel) Figure {
 			if len(values) > 0 {
 				lane.Add(chart.Median(""), stats.Median(values))
 				d.Sayf("%s, %s: %d runs from %s to %s, median %s. ", p.Metric, r.Label, len(values),
-					show.ShortDuration(values[0]), show.ShortDuration(values[len(values)-1]), show.ShortDuration(stats.Median(values)))
+					format.ShortDuration(values[0]), format.ShortDuration(values[len(values)-1]),
+					format.ShortDuration(stats.Median(values)))
 			}
 			for k, v := range r.Values {
 				if !math.IsNaN(v) {
@@ -48,7 +49,7 @@ func RunDots(name string, panels []RunPanel) Figure {
 					})
 				}
 			}
-			label := fmt.Sprintf("%s (%d runs)", show.Arm(r.Label), len(values))
+			label := fmt.Sprintf("%s (%d runs)", format.Arm(r.Label), len(values))
 			panel.Rows = append(panel.Rows, chart.Row{Label: label, Lanes: []chart.Lane{lane}})
 		}
 		rows.Panels = append(rows.Panels, panel)
@@ -79,7 +80,7 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 		var panel chart.RowPanel
 		series := 0
 		for _, b := range p.Bars {
-			d.Sayf("%s: %s. ", b.Label, show.ShortCount(b.Value))
+			d.Sayf("%s: %s. ", b.Label, format.ShortCount(b.Value))
 			d.Row(p.Title, b.Label, "median", b.Value)
 			for i, value := range b.Runs {
 				d.Row(p.Title, b.Label, i+1, value)
@@ -92,7 +93,7 @@ func Bars(name, title, unit string, panels []BarPanel) Figure {
 			var lane chart.Lane
 			lane.AddRange(chart.Style{Tint: t, Box: true, Alpha: .4}, 0, b.Value)
 			lane.Add(dot(t, 2.5, 1), b.Runs...)
-			value := show.Grouped(int64(math.Round(chart.Round3(b.Value))))
+			value := format.Grouped(int64(math.Round(chart.Round3(b.Value))))
 			panel.Rows = append(panel.Rows, chart.Row{Label: b.Label, Value: value, Lanes: []chart.Lane{lane}})
 			if len(b.Label) > 20 { // the label would not fit next to the bar on a phone screen
 				rows.Above, rows.Lane, rows.Gap = true, 12, 4

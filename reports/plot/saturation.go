@@ -8,8 +8,8 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // SaturationPoint is one attempt at an offered rate, with its latency in microseconds. P99 is NaN if the sample was too
@@ -65,7 +65,7 @@ func Saturation(o SaturationOptions, arms []SaturationArm) Figure {
 		}
 		if !math.IsNaN(a.Knee) {
 			d.Row(a.Label, "knee", a.Knee, "", "", "")
-			d.Sayf("%s: the knee is at %s ops/s. ", a.Label, show.ShortCount(a.Knee))
+			d.Sayf("%s: the knee is at %s ops/s. ", a.Label, format.ShortCount(a.Knee))
 		}
 		a.addTo(&p99, i, o.SLOUs, func(_, p99 float64) float64 { return p99 })
 		a.addTo(&p50, i, o.SLOUs, func(p50, _ float64) float64 { return p50 })
@@ -97,7 +97,7 @@ func level(us float64, name string, t chart.Tint, right bool) []chart.Ref {
 	if us <= 0 {
 		return nil
 	}
-	r := chart.Dashed(us, t, name+" "+show.ShortDuration(us))
+	r := chart.Dashed(us, t, name+" "+format.ShortDuration(us))
 	r.Level, r.Right = true, right
 	return []chart.Ref{r}
 }
@@ -170,7 +170,7 @@ type LoadPanel struct {
 
 // LoadDots plots response time against load, with the latency limit and one panel per arm.
 func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
-	d := chart.NewData("Response time against offered load, with a limit of "+show.ShortDuration(limitUs)+". ",
+	d := chart.NewData("Response time against offered load, with a limit of "+format.ShortDuration(limitUs)+". ",
 		"arm", "offered_per_s", "response_us", "held")
 	l := loadLines(limitUs)
 	l.X.NoGrid, l.Y.Label, l.Y.Pad, l.Height = true, "p99 response time", 0, 145
@@ -188,7 +188,7 @@ func LoadDots(name, title string, limitUs float64, panels []LoadPanel) Figure {
 			}
 		}
 		d.Sayf("%s: %d of %d attempts missed; sustained up to %s ops/s. ", p.Label, len(missed.Points), len(p.Dots),
-			show.ShortCount(p.HeldPS))
+			format.ShortCount(p.HeldPS))
 		if p.HeldPS > 0 {
 			panel.Refs = append(panel.Refs, chart.Band(0, p.HeldPS, heldWords(p)))
 		}

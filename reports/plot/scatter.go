@@ -5,8 +5,8 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // ScatterPanel holds the operations around one fault. Times are milliseconds after the fault.
@@ -44,7 +44,7 @@ func ResponseScatter(name, kind string, panels []ScatterPanel) Figure {
 			}
 		}
 		d.Sayf("%s: %d operations, maximum %s, %d without a response. ", p.Label, len(p.Points),
-			show.ShortDuration(worst), without)
+			format.ShortDuration(worst), without)
 		edges, l.Panels = append(edges, p.FromMs, p.ToMs), append(l.Panels, p.panel())
 	}
 	l.X = chart.Axis{

@@ -9,8 +9,8 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -90,7 +90,7 @@ func ServerWaits(o ServerOptions, panels []ServerPanel) Figure {
 
 // middle formats the median outage, as a lower bound if at least half of the outages are censored.
 func (r ServerRow) middle() string {
-	text := show.ShortDuration(1e3 * r.Ms.OrderStatistic(.5))
+	text := format.ShortDuration(1e3 * r.Ms.OrderStatistic(.5))
 	if 2*r.Endless >= len(r.Ms) {
 		text = "> " + text
 	}

@@ -6,8 +6,8 @@ import (
 
 	"gonum.org/v1/plot"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -72,7 +72,7 @@ func Spectrum(name string, panels []SpectrumPanel) Figure {
 			}
 			if last := len(arm.Response) - 1; last >= 0 {
 				d.Sayf("%s, %s: response reaches %s at percentile %.5g. ", p.Label, arm.Label,
-					show.ShortDuration(arm.Response[last].Us), 100*arm.Response[last].Q)
+					format.ShortDuration(arm.Response[last].Us), 100*arm.Response[last].Q)
 			}
 			panel.Series = append(panel.Series, line, runs)
 		}

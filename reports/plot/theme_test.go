@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/view/chart"
 )
 
 func TestArmsOfOneTransportDifferInDash(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/raftmark/raftmark/internal/chart"
+	"github.com/raftmark/raftmark/internal/view/chart"
 )
 
 // TrendSeries holds one value per result, in chronological order. A missing value is NaN.

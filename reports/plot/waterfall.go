@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/chart"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/chart"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // WaterfallArm breaks an arm's latency down into parts, for several groups of operations.
@@ -46,7 +46,7 @@ func Waterfall(name string, arms []WaterfallArm) Figure {
 			}
 			totals = append(totals, at/1e3)
 			d.Sayf("%s, %s: %s in total; the longest stage is %s with %s. ", a.Label, g.Label,
-				show.ShortDuration(at), longest.Label, show.ShortDuration(longest.Us))
+				format.ShortDuration(at), longest.Label, format.ShortDuration(longest.Us))
 		}
 	}
 	rows := chart.Rows{
@@ -74,7 +74,7 @@ func (a WaterfallArm) panel(highMs float64) chart.RowPanel {
 				Items: []chart.Item{{Style: style, From: at, To: at + ms, Joined: k < len(rows)-1}}, Tint: chart.Muted,
 			}
 			if at += ms; math.Abs(ms) >= highMs*waterfallLabelShare {
-				lane.Text = show.ShortDuration(part.Us)
+				lane.Text = format.ShortDuration(part.Us)
 			}
 			rows[k].Label, rows[k].Lanes = part.Label, append(rows[k].Lanes, lane)
 		}

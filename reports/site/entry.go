@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/outdir"
 	"github.com/raftmark/raftmark/reports"
-	"github.com/raftmark/raftmark/reports/internal/frame"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 )
 
 // entry is a result directory in the site.
@@ -89,7 +89,7 @@ func looksLikeResult(dir string) bool {
 }
 
 func hasReport(dir string) bool {
-	return outdir.Generated(filepath.Join(dir, result.ReportDir, frame.MarkdownFile))
+	return outdir.Generated(filepath.Join(dir, result.ReportDir, layout.MarkdownFile))
 }
 
 // dataDirs returns the names of the results and overviews of a site.

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -28,7 +28,7 @@ func (s *pages) index(overviews page.Links, comparisons []page.Block, trends int
 		Lead: "Benchmark results, newest first. Each headline links to its report. Numbers from different hosts, " +
 			"scenarios or durability classes are not comparable.",
 	}
-	t := show.Table("Validity and origin of each result.", 7,
+	t := format.Table("Validity and origin of each result.", 7,
 		"result", "started (UTC)", "validity", "safety", "durability", "host", "commit")
 	var cards page.Cards
 	for _, e := range s.entries {
@@ -52,7 +52,7 @@ func (s *pages) index(overviews page.Links, comparisons []page.Block, trends int
 	if trends > 0 {
 		d.Sections = append(d.Sections, page.Section{ID: "trends", Title: "Trends", Blocks: []page.Block{page.Links{{
 			Href: trendsDir + "/" + pageFile, Text: "Metrics over commits",
-			Note: show.Plural(trends, "configuration") + " measured more than once under the same conditions",
+			Note: format.Plural(trends, "configuration") + " measured more than once under the same conditions",
 		}}}})
 	}
 	d.Sections = append(d.Sections, page.Section{ID: "check", Title: "Verify the files", Blocks: []page.Block{
@@ -69,7 +69,7 @@ func (s *pages) count() string {
 	for _, e := range s.entries {
 		counts[strings.ToLower(e.validity().Text)]++
 	}
-	text := show.Plural(len(s.entries), "result")
+	text := format.Plural(len(s.entries), "result")
 	for _, validity := range slices.Sorted(maps.Keys(counts)) {
 		text += fmt.Sprintf(" · %d %s", counts[validity], validity)
 	}
@@ -130,7 +130,7 @@ func (e *entry) page() string { return e.name + "/" + result.ReportDir + "/" + p
 // row returns the result's row in the index. The row shows the directory's name if several results share the scenario.
 func (e *entry) row(all []*entry) []table.Cell {
 	if e.err != nil {
-		none := show.Absent("–")
+		none := format.Absent("–")
 		return []table.Cell{table.Of(e.name), none, e.validity(), none, none, none, none}
 	}
 	name := e.scenario()
@@ -157,7 +157,7 @@ func (e *entry) validity() table.Cell {
 func (e *entry) commit() table.Cell {
 	m := e.result.Manifest
 	if m.Commit == "" {
-		return show.Absent("not recorded")
+		return format.Absent("not recorded")
 	}
 	cell := table.Of(m.Commit[:min(12, len(m.Commit))])
 	if m.Dirty {
@@ -181,7 +181,7 @@ func safetyCell(r *result.Result) table.Cell {
 			return table.Cell{Text: "LOGS DIFFER", Tone: table.Bad}
 		case safety.Logs == result.SafetyUnknown:
 			found = ", logs not decided"
-		case len(frame.SafetyGaps(&r.Summary, r.Summary.Arms[i].Name)) > 0:
+		case len(layout.SafetyGaps(&r.Summary, r.Summary.Arms[i].Name)) > 0:
 			found = ", check incomplete"
 		case found == "" && safety.Acked > 0 && safety.Linearizable != result.SafetyOK:
 			found = ", linearizability not decided"
@@ -189,13 +189,13 @@ func safetyCell(r *result.Result) table.Cell {
 	}
 	switch {
 	case lost > 0:
-		return table.Cell{Text: show.Grouped(lost) + " LOST", Tone: table.Bad}
+		return table.Cell{Text: format.Grouped(lost) + " LOST", Tone: table.Bad}
 	case acked == 0 && len(r.Exchange) > 0:
-		return show.Absent("no writes")
+		return format.Absent("no writes")
 	case acked == 0:
-		return show.Absent("not checked" + found)
+		return format.Absent("not checked" + found)
 	default:
-		return show.BadIf(found != "", "0 of "+show.Grouped(checkable)+" lost"+found)
+		return format.BadIf(found != "", "0 of "+format.Grouped(checkable)+" lost"+found)
 	}
 }
 
@@ -209,17 +209,17 @@ func durabilityCell(r *result.Result) table.Cell {
 		}
 	}
 	if len(classes) == 0 && len(r.Exchange) > 0 {
-		return show.Absent("no writes")
+		return format.Absent("no writes")
 	}
 	if len(classes) == 0 {
-		return show.Absent("unknown")
+		return format.Absent("unknown")
 	}
 	slices.Sort(classes)
 	text := strings.Join(classes, ", ")
 	if !r.Summary.Calibration.Storage.Stable() {
 		text += ", " + r.Summary.Calibration.Storage.Verdict
 	}
-	return show.BadIf(text != string(result.DurabilityFsync), text)
+	return format.BadIf(text != string(result.DurabilityFsync), text)
 }
 
 // hostOf describes the host of a result. Two results are comparable only if their descriptions are equal.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/outdir"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/hosts"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -189,7 +189,7 @@ func (c *line) count() int {
 
 // table lists the source result of each data point.
 func (f *family) table() *table.Table {
-	t := show.Table("The results, oldest first. Only valid results are plotted.", 3, "commit", "result", "validity")
+	t := format.Table("The results, oldest first. Only valid results are plotted.", 3, "commit", "result", "validity")
 	for _, e := range f.entries {
 		t.Add(e.commit(), table.Cell{Text: e.name, Href: "../" + e.page()}, e.validity())
 	}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/internal/view/table"
 )
 
@@ -24,7 +24,7 @@ const Plain, Missing, Good, Bad = table.Plain, table.Missing, table.Good, table.
 
 // Columns returns a text column followed by numeric columns, with the given names.
 func Columns(first string, others ...string) []Column {
-	return show.Table("", 1, append([]string{first}, others...)...).Columns
+	return format.Table("", 1, append([]string{first}, others...)...).Columns
 }
 
 // Of returns a plain cell.
@@ -34,16 +34,16 @@ func Of(text string) Cell { return Cell{Text: text} }
 func Ofn(format string, args ...any) Cell { return Cell{Text: fmt.Sprintf(format, args...)} }
 
 // Time returns the cell for a duration in microseconds. In HTML output, a tooltip shows it with nanosecond precision.
-func Time(us float64) Cell { return show.Exact(us, "µs", Duration) }
+func Time(us float64) Cell { return format.Exact(us, "µs", Duration) }
 
 // PerSecond returns the cell for a rate.
-func PerSecond(rate float64) Cell { return show.Exact(rate, "/s", show.Rate) }
+func PerSecond(rate float64) Cell { return format.Exact(rate, "/s", format.Rate) }
 
 // Duration formats microseconds with a suitable unit and three significant digits: "812 µs", "2.31 ms", "1.20 s".
-func Duration(us float64) string { return show.Duration(us) }
+func Duration(us float64) string { return format.Duration(us) }
 
 // Significant formats x with three significant digits. It keeps all integer digits, grouped as by [Count].
-func Significant(x float64) string { return strings.ReplaceAll(show.Significant(x), ",", "\u00a0") }
+func Significant(x float64) string { return strings.ReplaceAll(format.Significant(x), ",", "\u00a0") }
 
 // Count formats an integer in groups of three digits with no-break spaces: "1 234 567". Four digits are not grouped.
-func Count(n int64) string { return strings.ReplaceAll(show.Grouped(n), ",", "\u00a0") }
+func Count(n int64) string { return strings.ReplaceAll(format.Grouped(n), ",", "\u00a0") }

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
@@ -205,8 +205,8 @@ func (c *Comparison) checkValidity(r *result.Result) {
 
 // checkLoss warns if the packet loss of an arm was modeled.
 func (c *Comparison) checkLoss(arms []result.Arm) {
-	caution, _ := study.ModeledLoss(arms)
-	c.Warnings = show.Distinct(append(c.Warnings, strings.TrimSuffix(caution, "."))...)
+	caution, _ := model.ModeledLoss(arms)
+	c.Warnings = format.Distinct(append(c.Warnings, strings.TrimSuffix(caution, "."))...)
 }
 
 type pair struct{ base, fresh *result.Arm }
@@ -259,7 +259,7 @@ func (c *Comparison) addRows(base, fresh *result.Result, p pair) {
 			unmatched(b, fresh, p.fresh)
 		}
 	}
-	_, mixed := study.ModeledLoss([]result.Arm{*p.base, *p.fresh})
+	_, mixed := model.ModeledLoss([]result.Arm{*p.base, *p.fresh})
 	for _, a := range was {
 		i := index(now, a)
 		if i < 0 {

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/metric"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/label"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -30,7 +30,7 @@ func (c *Comparison) Table() *table.Table {
 	armLabel := c.armLabels()
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		count, drift, shown := table.Ofn("%d, %d", len(r.BaseValues), len(r.NewValues)), show.Missing(), r.shown()
+		count, drift, shown := table.Ofn("%d, %d", len(r.BaseValues), len(r.NewValues)), format.Missing(), r.shown()
 		if r.BaseMissing+r.NewMissing > 0 {
 			count.Text, count.Tone = fmt.Sprintf("%s (%d, %d missing)", count.Text, r.BaseMissing, r.NewMissing), table.Bad
 		}
@@ -72,16 +72,16 @@ func interval(c stats.Comparison) string {
 
 func mean(m analysis.Metric) table.Cell {
 	if len(m.Values) == 0 {
-		return show.Missing()
+		return format.Missing()
 	}
-	cell := table.Cell{Text: show.Significant(m.Mean()), Exact: strconv.FormatFloat(m.Mean(), 'f', -1, 64)}
+	cell := table.Cell{Text: format.Significant(m.Mean()), Exact: strconv.FormatFloat(m.Mean(), 'f', -1, 64)}
 	switch unit := m.Definition().Unit; {
 	case unit.IsTime():
 		cell = table.Time(m.Mean())
 	case unit == metric.PerSecond:
 		cell = table.PerSecond(m.Mean())
 	case unit == metric.Bytes:
-		cell = show.Exact(m.Mean(), "B", show.Bytes)
+		cell = format.Exact(m.Mean(), "B", format.Bytes)
 	case unit != metric.Count:
 		cell.Unit = strings.ReplaceAll(string(unit), "*", "·")
 		cell.Text += " " + cell.Unit
@@ -118,7 +118,7 @@ func (c *Comparison) title() string {
 	if c.interleaved {
 		labels := label.Of(slices.Clone(sides))
 		for i := range sides {
-			sides[i] = show.Arm(labels.Of(sides[i]))
+			sides[i] = format.Arm(labels.Of(sides[i]))
 		}
 	}
 	if len(c.News) > 2 {
@@ -134,8 +134,8 @@ func (c *Comparison) title() string {
 			parts = append(parts, fmt.Sprintf("%s in %d", outcome, counts[outcome]))
 		}
 	}
-	total := show.Plural(len(c.Rows), "metric")
-	return fmt.Sprintf("%s compared with %s: %s of %s", show.Listed(sides[1:]), sides[0], show.Listed(parts), total)
+	total := format.Plural(len(c.Rows), "metric")
+	return fmt.Sprintf("%s compared with %s: %s of %s", format.Listed(sides[1:]), sides[0], format.Listed(parts), total)
 }
 
 // Sentences returns one sentence for each significant difference, followed by the caveats.
@@ -144,7 +144,7 @@ func (c *Comparison) Sentences() (lines []string) {
 	for i := range c.Rows {
 		if r := &c.Rows[i]; r.shown().Differs() {
 			lines = append(lines, fmt.Sprintf("%s: %s is %s, %s instead of %s (n = %d and %d), a change of %s %s.",
-				show.Arm(armLabel(r)), r.name(), r.Verdict, mean(r.fresh).Text, mean(r.base).Text, len(r.NewValues),
+				format.Arm(armLabel(r)), r.name(), r.Verdict, mean(r.fresh).Text, mean(r.base).Text, len(r.NewValues),
 				len(r.BaseValues), percentChange(r.shown().Ratio), interval(r.shown())))
 		}
 	}
@@ -189,7 +189,7 @@ func (c *Comparison) Document() (page.Document, plot.Figure) {
 	armLabel := c.armLabels()
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if name := show.Arm(armLabel(r)); len(panels) == 0 || panels[len(panels)-1].Title != name {
+		if name := format.Arm(armLabel(r)); len(panels) == 0 || panels[len(panels)-1].Title != name {
 			panels = append(panels, plot.RatioPanel{Title: name})
 		}
 		last, shown := &panels[len(panels)-1], r.shown()

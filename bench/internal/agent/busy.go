@@ -4,14 +4,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // busy records the interference on a host, such as CPU steal and throttling, during a period.
 type busy struct {
 	lasted time.Duration
-	machine.Changes
+	hostinfo.Changes
 	notes []string // Changes.Events as text, which all agent versions can send
 }
 
@@ -21,7 +21,7 @@ func (b busy) add(later busy) busy {
 	mean := func(before, after float64) float64 {
 		return (before*float64(b.lasted) + after*float64(later.lasted)) / float64(whole)
 	}
-	return busy{whole, machine.Changes{
+	return busy{whole, hostinfo.Changes{
 		StealPercent:     mean(b.StealPercent, later.StealPercent),
 		ThrottledPercent: mean(b.ThrottledPercent, later.ThrottledPercent),
 	}, slices.Concat(b.notes, later.notes)}
@@ -44,7 +44,7 @@ func (c *Client) facts() (h result.Host, whole busy, err error) {
 	}
 	h.Name, h.Program = c.host.Name, c.hello.Program
 	e := &h.Environment
-	whole = c.before.add(busy{time.Since(c.reached), machine.Changes{
+	whole = c.before.add(busy{time.Since(c.reached), hostinfo.Changes{
 		StealPercent: e.StealPercent, ThrottledPercent: e.ThrottledPercent,
 	}, h.Notes})
 	e.StealPercent, e.ThrottledPercent = whole.StealPercent, whole.ThrottledPercent

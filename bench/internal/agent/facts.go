@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/calibrate"
-	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // calibrateEach is the duration of each calibration step on a host.
@@ -14,10 +14,10 @@ const calibrateEach = 300 * time.Millisecond
 
 // host describes this host and the interference on it since the agent started.
 func (s *server) host() (result.Host, error) {
-	h := result.Host{Environment: machine.Environment(s.dir, "remote"), Network: machine.Network(address())}
-	changes := machine.Read("/").Since(s.before)
+	h := result.Host{Environment: hostinfo.Environment(s.dir, "remote"), Network: hostinfo.Network(address())}
+	changes := hostinfo.Read("/").Since(s.before)
 	h.Environment.StealPercent, h.Environment.ThrottledPercent = changes.StealPercent, changes.ThrottledPercent
-	h.Notes, h.Machine = lines(changes.Events), machine.Identity()
+	h.Notes, h.Machine = lines(changes.Events), hostinfo.Identity()
 	return h, nil
 }
 

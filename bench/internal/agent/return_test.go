@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/child"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // startPod connects to an agent in a fake pod, and returns the client and the pod's directory. Deleting the pod sends
@@ -52,7 +52,7 @@ func testReturn(t *testing.T, signal string) {
 	if err := c.Write(name, []byte("stored")); err != nil {
 		t.Fatal(err)
 	}
-	c.before = busy{1000 * time.Hour, machine.Changes{StealPercent: 40}, []string{"a warning"}}
+	c.before = busy{1000 * time.Hour, hostinfo.Changes{StealPercent: 40}, []string{"a warning"}}
 	unresponsive := start(t, c, roleUnresponsive)
 	before := c.clock.Now()
 	commanded, ended, err := c.Delete(t.Context())

@@ -16,10 +16,10 @@ import (
 
 	"github.com/hashicorp/yamux"
 
-	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/internal/checksum"
 	"github.com/raftmark/raftmark/internal/child"
 	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/version"
 )
@@ -46,7 +46,7 @@ type server struct {
 	dir    string
 	files  *os.Root // rooted at dir
 	clock  clock.Clock
-	before machine.Reading
+	before hostinfo.Reading
 
 	mu        sync.Mutex
 	processes map[int]*child.Process
@@ -74,7 +74,7 @@ func sessionDir(dir string) (folder string, goesOn bool, err error) {
 // dir. If dir is the directory of an interrupted session, Serve reuses it, and by default does not remove it on exit.
 // Closing conn must unblock a pending Read.
 func Serve(ctx context.Context, conn io.ReadWriteCloser, dir string) (err error) {
-	s := &server{clock: clock.New(), processes: map[int]*child.Process{}, before: machine.Read("/")}
+	s := &server{clock: clock.New(), processes: map[int]*child.Process{}, before: hostinfo.Read("/")}
 	if s.dir, s.keep, err = sessionDir(dir); err != nil {
 		return err
 	}

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	electionsim "github.com/raftmark/raftmark/bench/election"
-	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/internal/version"
 )
 
@@ -36,7 +36,7 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	before, started := machine.Read("/"), time.Now().UTC()
+	before, started := hostinfo.Read("/"), time.Now().UTC()
 	study, err := electionsim.Run(ctx, opts.Study)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("election study: %w", err), os.Remove(opts.Dir))
@@ -46,9 +46,9 @@ func Run(ctx context.Context, opts Options) (*result.Summary, error) {
 		Name: Name, Started: started, Finished: time.Now().UTC(), Command: opts.Command,
 		Seed: study.Options.Seed, Labels: opts.Labels,
 		Version: build.Version, Commit: build.Commit, Dirty: build.Dirty,
-		Environment: machine.Environment(opts.Dir, "simulated"),
+		Environment: hostinfo.Environment(opts.Dir, "simulated"),
 	}
-	manifest.Environment.StealPercent = machine.Read("/").Since(before).StealPercent
+	manifest.Environment.StealPercent = hostinfo.Read("/").Since(before).StealPercent
 	summary := summaryOf(study)
 	trials, hours := rowsOf(study)
 	err = errors.Join(

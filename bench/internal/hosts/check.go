@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/internal/agent"
-	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 )
 
 // checkTrips is the number of round trips to measure in each direction. It is enough to estimate a median.
@@ -160,8 +160,8 @@ func microseconds(all []time.Duration) []float64 {
 // Here describes the local host, which runs the load generator.
 func Here(name string) result.Host {
 	return result.Host{
-		Name: name, Machine: machine.Identity(), Environment: machine.Environment(".", "remote"),
-		Network: machine.Network(""),
+		Name: name, Machine: hostinfo.Identity(), Environment: hostinfo.Environment(".", "remote"),
+		Network: hostinfo.Network(""),
 	}
 }
 

@@ -8,9 +8,9 @@ import (
 
 	"github.com/raftmark/raftmark/bench/internal/benchtest"
 	"github.com/raftmark/raftmark/bench/internal/experiment"
-	"github.com/raftmark/raftmark/bench/internal/machine"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -53,7 +53,7 @@ func gates(t *testing.T) []gate {
 				"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
 				"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/cpu.stat": "nr_periods 40\nnr_throttled 3\n",
 			}
-			r.judgeLimits(machine.Limits{}, machine.ReadLimits(after.Root(t)))
+			r.judgeLimits(hostinfo.Limits{}, hostinfo.ReadLimits(after.Root(t)))
 		}},
 	}
 }

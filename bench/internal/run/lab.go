@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/raft"
 	"github.com/raftmark/raftmark/raft/replica"
 	"github.com/raftmark/raftmark/server"
@@ -82,7 +82,7 @@ func (l *lab) DialAdmin(ctx context.Context, network, address string) (net.Conn,
 func (l *lab) Start(id raft.NodeID, cmd *exec.Cmd) error { return l.Lab.Start(int(id), cmd) }
 
 // record summarizes the network emulator's activity, from its reports for the whole run and for the steady phase.
-func (l *lab) record(number int, r, steady wire.Report) result.Network {
+func (l *lab) record(number int, r, steady relay.Report) result.Network {
 	measured := make([]float64, len(l.measured))
 	for i, d := range l.measured {
 		measured[i] = float64(d.Nanoseconds()) / 1000
@@ -143,11 +143,11 @@ func (r *Run) lab() *lab {
 }
 
 // readLab returns the network emulator's counters, or zeros without a lab.
-func (r *Run) readLab() (wire.Report, error) {
+func (r *Run) readLab() (relay.Report, error) {
 	if l := r.lab(); l != nil {
 		return l.Wire.Report()
 	}
-	return wire.Report{}, nil
+	return relay.Report{}, nil
 }
 
 // noteNetwork records and checks the network emulator's report, if there is a lab.

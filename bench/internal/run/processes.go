@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/internal/await"
-	"github.com/raftmark/raftmark/internal/harness/cuts"
 	"github.com/raftmark/raftmark/internal/harness/ownnodes"
+	"github.com/raftmark/raftmark/internal/harness/partition"
 	"github.com/raftmark/raftmark/internal/harness/usage"
 	"github.com/raftmark/raftmark/internal/invariant"
 	"github.com/raftmark/raftmark/raft"
@@ -49,7 +49,7 @@ func startProcesses(
 		if p.lab, err = openLab(e.Executable, s, seed); err != nil {
 			return nil, err
 		}
-		options.Network, p.Cuts = p.lab, cuts.New(p.lab.Lab)
+		options.Network, p.Cuts = p.lab, partition.New(p.lab.Lab)
 	}
 	if e.Hosts != nil {
 		options.Network = e.Hosts.Place(filepath.Base(dir))

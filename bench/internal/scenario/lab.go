@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/calibrate"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
@@ -86,10 +86,10 @@ func SlowestLink(s Scenario) (from, to int, roundTrip time.Duration) {
 }
 
 // LabPlan returns the network emulator's configuration for the links of nodes and clients.
-func LabPlan(s Scenario, seed uint64) wire.Plan {
-	plan := wire.Plan{All: s.Link.wire(), Seed: seed}
-	add := func(from, to int, link wire.Link) {
-		plan.Pairs = append(plan.Pairs, wire.Pair{From: from, To: to, Link: link})
+func LabPlan(s Scenario, seed uint64) relay.Plan {
+	plan := relay.Plan{All: s.Link.wire(), Seed: seed}
+	add := func(from, to int, link relay.Link) {
+		plan.Pairs = append(plan.Pairs, relay.Pair{From: from, To: to, Link: link})
 	}
 	for _, pair := range s.Links {
 		add(pair.From, pair.To, pair.wire())
@@ -102,8 +102,8 @@ func LabPlan(s Scenario, seed uint64) wire.Plan {
 	return plan
 }
 
-func (l Link) wire() wire.Link {
-	return wire.Link{
+func (l Link) wire() relay.Link {
+	return relay.Link{
 		Delay: time.Duration(l.Delay), Jitter: time.Duration(l.Jitter), Reorder: l.Reorder, Loss: l.Loss, Burst: l.Burst,
 		Rate: int64(l.Bandwidth), Queue: int(l.Queue),
 	}
@@ -154,14 +154,14 @@ func (l Link) validateLab(f *fieldErrors, field string) {
 	if l.Profile != "" {
 		f.oneOf(field+".profile", l.Profile, profileNames()...)
 	}
-	f.need(l.Delay >= 0 && l.Delay <= Duration(wire.DelayMax), field+".delay", l.Delay, "0s to %s", wire.DelayMax)
+	f.need(l.Delay >= 0 && l.Delay <= Duration(relay.DelayMax), field+".delay", l.Delay, "0s to %s", relay.DelayMax)
 	f.need(l.Jitter >= 0 && l.Jitter <= l.Delay, field+".jitter", l.Jitter, "0s to %s.delay (%s)", field, l.Delay)
 	f.need(l.Loss >= 0 && l.Loss <= linkLossMax, field+".loss", l.Loss, "0 to %v", linkLossMax)
 	f.need(l.Bandwidth == 0 || l.Bandwidth >= labBandwidthMin && l.Bandwidth <= linkfaults.BandwidthMax,
 		field+".bandwidth", l.Bandwidth, "0, or %s or more", Bandwidth(labBandwidthMin))
-	f.need(l.Burst == 0 || l.Burst >= 1 && l.Burst <= wire.BurstMax, field+".burst", l.Burst, "1 to %d", wire.BurstMax)
+	f.need(l.Burst == 0 || l.Burst >= 1 && l.Burst <= relay.BurstMax, field+".burst", l.Burst, "1 to %d", relay.BurstMax)
 	f.need(l.Reorder >= 0 && l.Reorder <= labReorderMax, field+".reorder", l.Reorder, "0 to %v", labReorderMax)
-	f.need(l.Queue >= 0 && l.Queue <= wire.QueueMax, field+".queue", l.Queue, "0B to %d", wire.QueueMax)
+	f.need(l.Queue >= 0 && l.Queue <= relay.QueueMax, field+".queue", l.Queue, "0B to %d", relay.QueueMax)
 	f.need(l.Queue == 0 || l.Bandwidth > 0, field+".queue", l.Queue, "left out unless a bandwidth is set")
 	f.need(l.Burst == 0 || l.Loss > 0, field+".burst", l.Burst, "left out unless a loss is set")
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -35,7 +35,7 @@ func (a Answer) String() string {
 		}
 		b.WriteString("\n")
 	}
-	t := show.Table("", 4, "election timeout", "median outage, s", "p95 outage, s", "spurious elections per day")
+	t := format.Table("", 4, "election timeout", "median outage, s", "p95 outage, s", "spurious elections per day")
 	events := 0
 	for i, p := range a.Prices {
 		mark := ""
@@ -150,7 +150,7 @@ func (a Answer) transports() string {
 	case outcome == stats.Better:
 		return fmt.Sprintf("Transport: %s; %s.", best.Name, measured)
 	case outcome == stats.Equivalent:
-		return fmt.Sprintf("Transport: equivalent within %s; %s.", show.Percent(stats.DefaultMargin), measured)
+		return fmt.Sprintf("Transport: equivalent within %s; %s.", format.Percent(stats.DefaultMargin), measured)
 	case a.Transports[0].Invalid:
 		return fmt.Sprintf("Transport: the measurement is invalid, so repeat it on an idle host; %s.", measured)
 	}

@@ -12,13 +12,13 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 )
 
 // Lab is a set of emulated hosts and the packet relay that connects them. It is safe for concurrent use.
 type Lab struct {
 	// Wire relays the packets.
-	Wire *wire.Wire
+	Wire *relay.Wire
 	subnet
 
 	mu    sync.RWMutex // read-locked while a thread is in a host's namespace
@@ -43,19 +43,19 @@ func Open(o Options) (*Lab, error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("create the hosts of the network lab: %w", err), l.Close())
 	}
-	if l.Wire, err = wire.Start(o.Executable, devices, o.Plan); err != nil {
+	if l.Wire, err = relay.Start(o.Executable, devices, o.Plan); err != nil {
 		return nil, errors.Join(fmt.Errorf("start the packet relay: %w", err), l.Close())
 	}
 	return l, nil
 }
 
 // makeHosts creates all hosts on one thread, which then returns to its original namespace.
-func (l *Lab) makeHosts(o Options) (devices []wire.Device, err error) {
+func (l *Lab) makeHosts(o Options) (devices []relay.Device, err error) {
 	own, err := l.makeDevice(ClientHost, o.RetransmitMin)
 	if err != nil {
 		return nil, err
 	}
-	devices = append(devices, wire.Device{Host: ClientHost, File: own})
+	devices = append(devices, relay.Device{Host: ClientHost, File: own})
 	err = onLockedThread(func() error {
 		for host := 1; host <= o.Hosts; host++ {
 			if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
@@ -70,7 +70,7 @@ func (l *Lab) makeHosts(o Options) (devices []wire.Device, err error) {
 			if err != nil {
 				return fmt.Errorf("host %d: %w", host, err)
 			}
-			devices = append(devices, wire.Device{Host: host, File: device})
+			devices = append(devices, relay.Device{Host: host, File: device})
 		}
 		return nil
 	})

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/internal/program"
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
@@ -25,7 +25,7 @@ const refusedEnv = "RAFTMARK_LAB_REFUSED"
 // TestMain runs the tests inside a lab. This binary also serves as the lab's packet relay.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == program.Wire {
-		if err := wire.Main(os.Stdin, os.Stdout); err != nil {
+		if err := relay.Main(os.Stdin, os.Stdout); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
@@ -69,8 +69,8 @@ func open(t *testing.T, o Options) *Lab {
 
 func TestRoundTripIncludesLinkDelays(t *testing.T) {
 	const near, far = 2 * time.Millisecond, 20 * time.Millisecond
-	l := open(t, Options{Hosts: 3, Plan: wire.Plan{
-		All: wire.Link{Delay: near}, Pairs: []wire.Pair{{To: 3, Link: wire.Link{Delay: far}}},
+	l := open(t, Options{Hosts: 3, Plan: relay.Plan{
+		All: relay.Link{Delay: near}, Pairs: []relay.Pair{{To: 3, Link: relay.Link{Delay: far}}},
 	}})
 	for _, c := range []struct {
 		from, to int

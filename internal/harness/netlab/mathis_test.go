@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 )
 
 // This test compares a download over a lossy link with the formula of Mathis, Semke, Mahdavi and Ott. The formula
@@ -33,8 +33,8 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		c           = 1.31
 		tolerance   = 0.25
 	)
-	l := open(t, Options{Hosts: 1, Plan: wire.Plan{
-		All: wire.Link{Delay: delay}, Pairs: []wire.Pair{{From: 1, Link: wire.Link{Delay: delay, Loss: loss}}}, Seed: 1,
+	l := open(t, Options{Hosts: 1, Plan: relay.Plan{
+		All: relay.Link{Delay: delay}, Pairs: []relay.Pair{{From: 1, Link: relay.Link{Delay: delay, Loss: loss}}}, Seed: 1,
 	}})
 	address := sendFrom(t, l, 1)
 	conns := make([]net.Conn, connections)
@@ -52,7 +52,7 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 	for end := time.Now().Add(3 * time.Minute); misses < 3 && !t.Failed() && time.Now().Before(end); {
 		r, took := measuredDownload(t, l, conns)
 		var passed, lost float64
-		if i := slices.IndexFunc(r.Pairs, func(p wire.PairTraffic) bool { return p.From == 1 }); i >= 0 {
+		if i := slices.IndexFunc(r.Pairs, func(p relay.PairTraffic) bool { return p.From == 1 }); i >= 0 {
 			passed, lost = float64(r.Pairs[i].Passed.Packets), float64(r.Pairs[i].Chance.Packets)
 		}
 		if r.Lateness.P50 > lateMax {
@@ -76,7 +76,7 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 }
 
 // measuredDownload returns the traffic and the duration of one download.
-func measuredDownload(t *testing.T, l *Lab, conns []net.Conn) (wire.Report, time.Duration) {
+func measuredDownload(t *testing.T, l *Lab, conns []net.Conn) (relay.Report, time.Duration) {
 	t.Helper()
 	before, err := l.Wire.Report()
 	if err != nil {

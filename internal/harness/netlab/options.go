@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 )
 
 // MTU is the maximum packet size in bytes, as on Ethernet.
@@ -18,7 +18,7 @@ type Options struct {
 	// Hosts is the number of hosts in addition to the client host, 1 to [HostsMax].
 	Hosts int
 	// Plan configures the links between the hosts.
-	Plan wire.Plan
+	Plan relay.Plan
 	// RetransmitMin is the minimum TCP retransmission timeout of the hosts, in whole milliseconds. Default 0: the kernel's
 	// 200 ms.
 	RetransmitMin time.Duration

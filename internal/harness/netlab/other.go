@@ -9,7 +9,7 @@ import (
 	"os/exec"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 )
 
 // errSystem reports that the lab requires Linux.
@@ -18,7 +18,7 @@ var errSystem = errors.New("the network lab needs Linux and its network namespac
 // Lab is a set of emulated hosts and the packet relay that connects them.
 type Lab struct {
 	// Wire relays the packets.
-	Wire *wire.Wire
+	Wire *relay.Wire
 	subnet
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/cluster"
 	"github.com/raftmark/raftmark/bench/fault"
-	"github.com/raftmark/raftmark/internal/harness/cuts"
+	"github.com/raftmark/raftmark/internal/harness/partition"
 	"github.com/raftmark/raftmark/internal/harness/system"
 	"github.com/raftmark/raftmark/loadgen"
 	"github.com/raftmark/raftmark/loadgen/resp"
@@ -22,7 +22,7 @@ type System struct {
 	// for link faults.
 	Rules string
 	// Cuts injects partitions if the nodes run in a network lab. If it is nil, the nodes' own fault injection is used.
-	Cuts *cuts.Cuts
+	Cuts *partition.Cuts
 	// AllFiles makes BreakDisk affect the fsyncs of all data files. By default, it affects only the log.
 	AllFiles bool
 	// Writes makes a client check readiness with a write instead of a read.

@@ -12,9 +12,9 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/clock"
-	"github.com/raftmark/raftmark/internal/harness/cuts"
 	"github.com/raftmark/raftmark/internal/harness/failover"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
+	"github.com/raftmark/raftmark/internal/harness/partition"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/scrape"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
@@ -39,7 +39,7 @@ type Cluster struct {
 	nodes   []*member
 	ports   loopback.Ports
 	lab     *netlab.Lab // set if Options.Hosts is true
-	cuts    *cuts.Cuts
+	cuts    *partition.Cuts
 	found   []system.Found
 
 	stopWithin time.Duration

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/fault"
-	"github.com/raftmark/raftmark/internal/harness/cuts"
 	"github.com/raftmark/raftmark/internal/harness/netlab"
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
+	"github.com/raftmark/raftmark/internal/harness/partition"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	"github.com/raftmark/raftmark/internal/program"
 )
@@ -22,7 +22,7 @@ const linkDelay = 50 * time.Microsecond
 // openLab creates an emulated network (a lab) with one host per node, unless Options.Lab provides one.
 func (c *Cluster) openLab() error {
 	if c.lab != nil {
-		c.cuts = cuts.New(c.lab)
+		c.cuts = partition.New(c.lab)
 		return nil
 	}
 	own, err := program.Own()
@@ -30,11 +30,11 @@ func (c *Cluster) openLab() error {
 		return err
 	}
 	if c.lab, err = netlab.Open(netlab.Options{
-		Executable: own, Hosts: c.opts.Product.Nodes, Plan: wire.Plan{All: wire.Link{Delay: linkDelay}},
+		Executable: own, Hosts: c.opts.Product.Nodes, Plan: relay.Plan{All: relay.Link{Delay: linkDelay}},
 	}); err != nil {
 		return err
 	}
-	c.cuts = cuts.New(c.lab)
+	c.cuts = partition.New(c.lab)
 	return nil
 }
 
@@ -69,9 +69,9 @@ func (c *Cluster) DelayLinks(_ context.Context, roundTrip time.Duration) error {
 	if c.lab == nil {
 		return errNoHosts
 	}
-	near := wire.Link{Delay: linkDelay}
-	return c.lab.Wire.Set(wire.Plan{
-		All:   wire.Link{Delay: linkDelay + roundTrip/2},
-		Pairs: []wire.Pair{{From: netlab.ClientHost, Link: near}, {To: netlab.ClientHost, Link: near}},
+	near := relay.Link{Delay: linkDelay}
+	return c.lab.Wire.Set(relay.Plan{
+		All:   relay.Link{Delay: linkDelay + roundTrip/2},
+		Pairs: []relay.Pair{{From: netlab.ClientHost, Link: near}, {To: netlab.ClientHost, Link: near}},
 	})
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/await"
 	"github.com/raftmark/raftmark/internal/harness/failover"
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/internal/harness/product"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/harness/testbed"
@@ -75,7 +75,7 @@ func (h harness) start(ctx context.Context, p plant) (*cluster, error) {
 		return configured{servers, args}, nil
 	}
 	c.Cluster, err = testbed.Start(ctx, testbed.Options{
-		Product: server, Dir: h.work, Disks: p.Outside.Fsync > 0, Hosts: p.Outside.Link != wire.Link{}, SamePriority: true,
+		Product: server, Dir: h.work, Disks: p.Outside.Fsync > 0, Hosts: p.Outside.Link != relay.Link{}, SamePriority: true,
 	})
 	return c, err
 }
@@ -187,7 +187,7 @@ func (c *cluster) generate(ctx context.Context, o loadgen.Options, s *samples) e
 // inject starts the faults that last until the cluster is closed.
 func (c *cluster) inject(ctx context.Context) (err error) {
 	f := c.plant.Outside
-	var links wire.Plan
+	var links relay.Plan
 	for _, id := range c.Members() {
 		is := func(r role) bool { return slices.Contains(c.members(r), id) }
 		switch {
@@ -203,7 +203,7 @@ func (c *cluster) inject(ctx context.Context) (err error) {
 		}
 		for _, to := range c.Members() {
 			if to != id && (is(f.LinkOf) || !f.OneWay && slices.Contains(c.members(f.LinkOf), to)) {
-				links.Pairs = append(links.Pairs, wire.Pair{From: int(id), To: int(to), Link: f.Link})
+				links.Pairs = append(links.Pairs, relay.Pair{From: int(id), To: int(to), Link: f.Link})
 			}
 		}
 	}

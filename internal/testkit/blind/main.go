@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
 	"github.com/raftmark/raftmark/internal/interrupt"
 	"github.com/raftmark/raftmark/internal/program"
@@ -60,7 +60,7 @@ func dispatch(ctx context.Context, command string, args []string) error {
 	case command == program.Disk:
 		return fusedisk.Main(os.Stdin, os.Stdout)
 	case command == program.Wire:
-		return wire.Main(os.Stdin, os.Stdout)
+		return relay.Main(os.Stdin, os.Stdout)
 	case command == program.Keep:
 		return supervisor.Main(os.Stdin, os.Stdout)
 	}

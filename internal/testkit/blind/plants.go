@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 )
 
 // mode says what raftmark explain is given.
@@ -64,7 +64,7 @@ type faults struct {
 	Fsync      time.Duration `json:",omitzero"` // delay of the FUSE disks of FsyncOn
 	FsyncOn    role          `json:",omitzero"`
 	Neighbor   int           `json:",omitzero"` // bytes per fsync of other writers on the nodes' disk
-	Link       wire.Link     `json:",omitzero"` // applies between LinkOf and its peers
+	Link       relay.Link    `json:",omitzero"` // applies between LinkOf and its peers
 	LinkOf     role          `json:",omitzero"`
 	OneWay     bool          `json:",omitzero"` // Link applies only to the packets that LinkOf sends
 	Kill, Hang role          `json:",omitzero"` // SIGKILL and SIGSTOP until the end of the run

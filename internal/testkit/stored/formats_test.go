@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/bench/check"
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
 	"github.com/raftmark/raftmark/internal/commands/ab"
-	"github.com/raftmark/raftmark/internal/commands/abreport"
+	"github.com/raftmark/raftmark/internal/commands/ab/report"
 	probe "github.com/raftmark/raftmark/internal/commands/probe/record"
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 	"github.com/raftmark/raftmark/internal/node/telemetry"
@@ -251,24 +251,24 @@ func TestStoredComparisonIsRead(t *testing.T) { eachRecentSample(t, comparisonIs
 
 func comparisonIsRead(t *testing.T, sample string) {
 	dir := filepath.Join(unpackedResults(t, sample), "ab")
-	data, err := os.ReadFile(filepath.Join(dir, abreport.ReportFile))
+	data, err := os.ReadFile(filepath.Join(dir, report.ReportFile))
 	if err != nil {
 		t.Fatal(err)
 	}
 	// Scripts read ab.json, so today's report must still have each of its keys.
-	var report abreport.Report
+	var got report.Report
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
 	metrics := map[string]int{Third: 13, Fourth: 19}[sample]
-	if err := decoder.Decode(&report); err != nil || report.Outcome != ab.Inconclusive || len(report.Metrics) != metrics {
-		t.Fatalf("got %+v, %v", report, err)
+	if err := decoder.Decode(&got); err != nil || got.Outcome != ab.Inconclusive || len(got.Metrics) != metrics {
+		t.Fatalf("got %+v, %v", got, err)
 	}
-	blocks, err := abreport.ReadRounds(dir)
+	blocks, err := report.ReadRounds(dir)
 	if err != nil || len(blocks) != 1 {
 		t.Fatalf("got %d blocks, %v", len(blocks), err)
 	}
 	rows := ab.Conclude(blocks, ab.Limits{All: 0.1}).Metrics
-	for _, want := range report.Metrics {
+	for _, want := range got.Metrics {
 		if !slices.ContainsFunc(rows, func(got ab.Row) bool {
 			return got.Name == want.Name && math.Abs(got.Base-want.Base)+math.Abs(got.New-want.New) < 1e-6
 		}) {

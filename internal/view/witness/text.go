@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // Claim states what the witness proves.
@@ -40,10 +40,10 @@ func Lines(w *result.Witness) (lines []string) {
 		}
 		line := Interval(op.SentUs, op.DoneUs) + "  " + Op(w, op)
 		if len(after) > 0 {
-			line += ", after " + show.Listed(show.Distinct(after...))
+			line += ", after " + format.Listed(format.Distinct(after...))
 		}
 		if len(during) > 0 {
-			line += ", during " + show.Listed(show.Distinct(during...))
+			line += ", during " + format.Listed(format.Distinct(during...))
 		}
 		if w.Kind == result.WitnessPipeline {
 			line += "; " + precedence(op, w.Ops[(i+1)%len(w.Ops)])
@@ -71,7 +71,7 @@ func Interval(fromUs, toUs int64) string {
 
 // Fault names a fault and its nodes.
 func Fault(f result.WitnessFault) string {
-	nodes := show.DistinctOf(f.Nodes, func(id uint64) string { return strconv.FormatUint(id, 10) })
+	nodes := format.DistinctOf(f.Nodes, func(id uint64) string { return strconv.FormatUint(id, 10) })
 	if len(nodes) > 1 {
 		return f.Kind + " of nodes " + strings.Join(nodes, ", ")
 	}

@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/internal/analysis/diagnosis"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/stages"
-	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -18,12 +18,12 @@ import (
 const armsNamedMax = 2
 
 type diagnosed struct {
-	*study.Arm
+	*model.Arm
 	diagnosis.Diagnosis
 }
 
 // Add adds the latency diagnosis to a report. If the result lacks the required telemetry, it adds a note instead.
-func Add(s *study.Study, c *frame.Chapter) error {
+func Add(s *model.Study, c *layout.Chapter) error {
 	recordings, err := diagnosis.Load(s.Result)
 	if err != nil {
 		return err
@@ -55,7 +55,7 @@ func withSection(sections []page.Section, own page.Section) []page.Section {
 }
 
 // summary returns the short diagnosis for the top of the report.
-func summary(s *study.Study, all []diagnosed) string {
+func summary(s *model.Study, all []diagnosed) string {
 	var trials []string
 	var steady []diagnosed
 	for _, d := range all {
@@ -64,7 +64,7 @@ func summary(s *study.Study, all []diagnosed) string {
 			steady = append(steady, diagnosed{d.Arm, without})
 		}
 	}
-	if trials = show.Distinct(trials...); len(trials) > 1 {
+	if trials = format.Distinct(trials...); len(trials) > 1 {
 		trials = []string{"The diagnosis of the fault trials differs between the arms."}
 	}
 	switch {
@@ -78,7 +78,7 @@ func summary(s *study.Study, all []diagnosed) string {
 }
 
 // reasons lists each main cause once, with the arms that it affects.
-func reasons(s *study.Study, all []diagnosed) string {
+func reasons(s *model.Study, all []diagnosed) string {
 	var sentences []string
 	for _, code := range diagnosis.Codes() {
 		same := slices.DeleteFunc(slices.Clone(all), func(d diagnosed) bool { c, _ := d.Reason(); return c.Code != code })
@@ -101,7 +101,7 @@ func reasons(s *study.Study, all []diagnosed) string {
 			where = fmt.Sprintf("In %d of %d arms", len(same), len(s.Arms))
 		}
 		sentences = append(sentences,
-			fmt.Sprintf("%s, the main cause is %s (%s).", where, code, strings.Join(show.Distinct(shares...), ", ")))
+			fmt.Sprintf("%s, the main cause is %s (%s).", where, code, strings.Join(format.Distinct(shares...), ", ")))
 		if len(same) == len(all) {
 			sentences = append(sentences, c.Advice)
 		}
@@ -128,7 +128,7 @@ func section(all []diagnosed) page.Section {
 		var own []page.Block
 		var advice []string
 		for _, f := range d.Sections() {
-			caption := show.Titled(f.Metric.Title()) + ". " + f.Summary
+			caption := format.Titled(f.Metric.Title()) + ". " + f.Summary
 			for _, c := range f.Causes {
 				if c.Advice != "" && c.Code != diagnosis.Unknown {
 					advice = append(advice, string(c.Code)+": "+c.Advice)
@@ -149,18 +149,18 @@ func section(all []diagnosed) page.Section {
 			}
 			own = append(own, page.Table{Table: t})
 		}
-		own = append(own, frame.List(show.Distinct(advice...)...))
+		own = append(own, layout.List(format.Distinct(advice...)...))
 		if len(all) == 1 {
 			blocks = append(append(blocks, page.Finding(d.Headline())), own...)
 		} else {
-			blocks = append(blocks, frame.Fold(d.Label+": "+d.Headline(), own...))
+			blocks = append(blocks, layout.Fold(d.Label+": "+d.Headline(), own...))
 		}
 		notes = append(notes, d.Notes...)
 	}
-	for _, note := range show.Distinct(notes...) {
+	for _, note := range format.Distinct(notes...) {
 		blocks = append(blocks, page.Paragraph(note))
 	}
-	return page.Section{ID: frame.DiagnosisID, Title: "Diagnosis", Blocks: blocks}
+	return page.Section{ID: layout.DiagnosisID, Title: "Diagnosis", Blocks: blocks}
 }
 
 // evidence returns the evidence for a cause, prefixed with the node. This keeps the node out of the narrow first

@@ -9,15 +9,15 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 func effectTable(caption string) *table.Table {
-	t := show.Table(caption, 2, "change", "metric", "ratio", "95% CI", "outcome")
+	t := format.Table(caption, 2, "change", "metric", "ratio", "95% CI", "outcome")
 	t.Columns[4].Text = true
 	return t
 }
@@ -28,19 +28,19 @@ const wideFactor = 100
 
 func (e *Effects) addRows(t *table.Table, c change, rows []row) {
 	for _, r := range rows {
-		interval := show.Missing()
+		interval := format.Missing()
 		switch {
 		case !differs(r.Estimate) && (r.High != nil && *r.High > wideFactor*r.Ratio ||
 			r.Low != nil && *r.Low < r.Ratio/wideFactor):
-			interval = show.Absent("very wide")
+			interval = format.Absent("very wide")
 		case r.Low != nil && r.High != nil:
-			interval = table.Of(show.Significant(*r.Low) + " – " + show.Significant(*r.High))
+			interval = table.Of(format.Significant(*r.Low) + " – " + format.Significant(*r.High))
 		case r.Low != nil:
-			interval = table.Of("≥ " + show.Significant(*r.Low))
+			interval = table.Of("≥ " + format.Significant(*r.Low))
 		case r.High != nil:
-			interval = table.Of("≤ " + show.Significant(*r.High))
+			interval = table.Of("≤ " + format.Significant(*r.High))
 		}
-		t.Add(table.Of(r.label), table.Of(e.metricLabel(c.key)), table.Of("×"+show.Significant(r.Ratio)), interval,
+		t.Add(table.Of(r.label), table.Of(e.metricLabel(c.key)), table.Of("×"+format.Significant(r.Ratio)), interval,
 			table.Of(c.outcome(r.Estimate)))
 	}
 }
@@ -65,7 +65,7 @@ func (c change) rows(conditional bool) []row {
 func (e *Effects) Tables() []page.Block {
 	ranked := effectTable("Effects of the axes, largest first. A ratio compares the second value of an axis with the " +
 		"first, averaged over the other axes. A row that starts with … shows an interaction.")
-	best := show.Table("Best configuration for each metric on which an axis has an effect. An inconclusive arm may be "+
+	best := format.Table("Best configuration for each metric on which an axis has an effect. An inconclusive arm may be "+
 		"better or much worse. Arms that are not listed are worse.", 4,
 		"metric", "best estimate", "equivalent within 10%", "inconclusive")
 	for _, key := range e.metrics {
@@ -96,7 +96,7 @@ func (e *Effects) Plot() page.Block {
 		return e.pairedPlot()
 	}
 	var panels []plot.RatioPanel
-	for i, key := range e.metrics[:min(len(e.metrics), show.ListMax)] {
+	for i, key := range e.metrics[:min(len(e.metrics), format.ListMax)] {
 		panel := e.ratioPanel(key)
 		for _, c := range e.expand(e.on(key)...) {
 			for _, r := range c.rows(i == 0) {
@@ -153,7 +153,7 @@ func (e *Effects) ByLoad(groups ...[]analysis.Key) page.Block {
 		}
 	}
 	return page.Figure{
-		Figure: plot.Ratios("ratio-by-load", show.Titled(main.label())+": ratio at each load (log scale)", panels, 1),
+		Figure: plot.Ratios("ratio-by-load", format.Titled(main.label())+": ratio at each load (log scale)", panels, 1),
 		Caption: "A dot is the ratio of the second value to the first, with its 95% confidence interval. The intervals " +
 			"are corrected for multiple comparisons. A gray dot has an interval that includes 1, or no interval.",
 	}
@@ -182,7 +182,7 @@ func (e *Effects) HeatMap() page.Block {
 		return nil
 	}
 	o := plot.ConfigOptions{Name: "config-map", Up: axes[0], Across: axes[1]}
-	o.Title = show.Titled(o.Up.Words) + " against " + o.Across.Words
+	o.Title = format.Titled(o.Up.Words) + " against " + o.Across.Words
 	var panels []plot.ConfigPanel
 	keys := slices.DeleteFunc(slices.Clone(e.metrics), func(k analysis.Key) bool { return k.At == analysis.AllPoints })
 	for _, key := range keys[:min(len(keys), 2)] {
@@ -218,7 +218,7 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 		panels[at].Cells = append(panels[at].Cells, plot.ConfigCell{
 			Across: slices.Index(o.Across.Values, level(a.Name, o.Across.Key)),
 			Up:     slices.Index(o.Up.Values, level(a.Name, o.Up.Key)),
-			Value:  *study.Median(values), Low: slices.Min(values), High: slices.Max(values),
+			Value:  *model.Median(values), Low: slices.Min(values), High: slices.Max(values),
 		})
 	}
 	return panels
@@ -226,7 +226,7 @@ func (e *Effects) mapPanels(o plot.ConfigOptions, key analysis.Key, others []str
 
 // LatencyThroughput plots a latency quantile against throughput. points returns an arm's measurements, one per load
 // level.
-func LatencyThroughput(s *study.Study, quantile, caption string, points func(*study.Arm) []plot.PanelPoint) page.Block {
+func LatencyThroughput(s *model.Study, quantile, caption string, points func(*model.Arm) []plot.PanelPoint) page.Block {
 	var panel plot.Panel
 	for _, a := range s.Arms {
 		series := plot.PanelSeries{Label: a.Label, Points: points(a)}
@@ -252,5 +252,5 @@ func Point(x float64, values []float64) plot.PanelPoint {
 	if len(values) == 0 {
 		return plot.PanelPoint{X: x, Y: math.NaN(), Low: math.NaN(), High: math.NaN()}
 	}
-	return plot.PanelPoint{X: x, Y: *study.Median(values), Low: slices.Min(values), High: slices.Max(values)}
+	return plot.PanelPoint{X: x, Y: *model.Median(values), Low: slices.Min(values), High: slices.Max(values)}
 }

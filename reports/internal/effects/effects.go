@@ -11,14 +11,14 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // Effects holds the effects of a result's axes, the settings that the experiment varies.
 type Effects struct {
-	s       *study.Study
-	arms    []*study.Arm
+	s       *model.Study
+	arms    []*model.Arm
 	result  *result.Result // a copy of the result that contains only the arms above
 	metrics []analysis.Key // the report's main metrics, most important first
 	changes []change       // sorted by effect size, descending
@@ -39,11 +39,11 @@ type change struct {
 
 // Of computes the effects in a result. metrics lists the report's main metrics, most important first. The baseline (the
 // log without Raft) is excluded, because it is a reference and not a configuration.
-func Of(s *study.Study, metrics []analysis.Key) *Effects {
-	return of(s, slices.DeleteFunc(slices.Clone(s.Arms), (*study.Arm).Baseline), metrics)
+func Of(s *model.Study, metrics []analysis.Key) *Effects {
+	return of(s, slices.DeleteFunc(slices.Clone(s.Arms), (*model.Arm).Baseline), metrics)
 }
 
-func of(s *study.Study, arms []*study.Arm, metrics []analysis.Key) *Effects {
+func of(s *model.Study, arms []*model.Arm, metrics []analysis.Key) *Effects {
 	subset := *s.Result
 	e := &Effects{s: s, arms: arms, result: &subset, pairs: map[[3]string][]change{}}
 	subset.Summary.Arms = nil
@@ -92,7 +92,7 @@ func (e *Effects) levels(axis string) []string {
 	for _, a := range e.arms {
 		values = append(values, level(a.Name, axis))
 	}
-	values = show.Distinct(values...)
+	values = format.Distinct(values...)
 	if numeric(values...) {
 		slices.SortStableFunc(values, func(a, b string) int { return cmp.Compare(magnitude(a), magnitude(b)) })
 	}
@@ -125,8 +125,8 @@ func (e *Effects) change(effect result.Effect) change {
 	levels := e.levels(effect.Axis)
 	c := change{Effect: effect, key: analysis.Key{Name: effect.Metric, At: effect.At}, levels: len(levels)}
 	c.single = slices.ContainsFunc(e.single, func(key analysis.Key) bool { return includes(key, c.key) })
-	c.hinted = c.Axis == "system" && c.key.OfFault() && slices.ContainsFunc(e.arms, func(a *study.Arm) bool {
-		return study.Hints(a) && (a.System() == c.From || a.System() == c.To)
+	c.hinted = c.Axis == "system" && c.key.OfFault() && slices.ContainsFunc(e.arms, func(a *model.Arm) bool {
+		return model.Hints(a) && (a.System() == c.From || a.System() == c.To)
 	})
 	return e.qualify(c.orient(levels))
 }

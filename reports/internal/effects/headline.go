@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // largeFactor is the minimum ratio at which an unconfirmed effect, or an effect on a secondary metric, becomes the
@@ -31,7 +31,7 @@ type Headline struct {
 
 // Headline summarizes the most important effects. It is empty if the arms are not comparable.
 func (e *Effects) Headline() Headline {
-	if _, mixed := study.ModeledLoss(e.result.Summary.Arms); mixed {
+	if _, mixed := model.ModeledLoss(e.result.Summary.Arms); mixed {
 		return Headline{}
 	}
 	for i, key := range e.metrics {
@@ -41,7 +41,7 @@ func (e *Effects) Headline() Headline {
 			continue
 		}
 		h := e.headline(key)
-		h.Title, h.Secondary, h.Metric = show.Titled(h.Title), i > 0, key.Name
+		h.Title, h.Secondary, h.Metric = format.Titled(h.Title), i > 0, key.Name
 		return h
 	}
 	var clauses []string
@@ -73,7 +73,7 @@ func (c change) ranking() bool { return c.Axis == "system" || c.levels > 2 && !n
 func (c change) singleRun() bool { return c.single && c.Low == nil && c.High == nil && c.MoreRuns > 0 }
 
 func (e *Effects) sentence(clauses ...string) []string {
-	if clauses = show.Distinct(clauses...); len(clauses) == 0 {
+	if clauses = format.Distinct(clauses...); len(clauses) == 0 {
 		return nil
 	}
 	return []string{e.s.Sentence(strings.Join(clauses, "; ")) + "."}
@@ -101,14 +101,14 @@ func (e *Effects) headline(key analysis.Key) Headline {
 	}
 	title, rest := leading(changes, metricName(key))
 	return Headline{
-		Title: study.Under(e.arms, title),
+		Title: model.Under(e.arms, title),
 		Lead:  append(e.sentence(rest[:min(2, len(rest))]...), e.sentence(e.bestClause(key, metricName(key)))...),
 	}
 }
 
 // at computes the effects among the arms that have the given value on an axis.
 func (e *Effects) at(axis, value string) *Effects {
-	other := func(a *study.Arm) bool { return level(a.Name, axis) != value }
+	other := func(a *model.Arm) bool { return level(a.Name, axis) != value }
 	return of(e.s, slices.DeleteFunc(slices.Clone(e.arms), other), nil)
 }
 
@@ -172,10 +172,10 @@ func predicate(metric string, estimates ...result.Estimate) string {
 		}
 		sizes = append(sizes, e.Ratio)
 	}
-	format, unit := factor, " times"
+	text, unit := factor, " times"
 	if slices.Max(sizes) < largeFactor {
 		bound, unit = "by "+bound, "%"
-		format = func(x float64) string {
+		text = func(x float64) string {
 			percent := 100 * (x - 1)
 			if estimates[0].Ratio < 1 {
 				percent /= x
@@ -186,7 +186,9 @@ func predicate(metric string, estimates ...result.Estimate) string {
 			return fmt.Sprintf("%.0f", percent)
 		}
 	}
-	span := func(all []float64) string { return show.Span(format(slices.Min(all)), " to ", format(slices.Max(all))) }
+	span := func(all []float64) string {
+		return format.Span(text(slices.Min(all)), " to ", text(slices.Max(all)))
+	}
 	text := verb + " " + metric + " " + bound + span(sizes) + unit
 	if interval != nil {
 		text += " (95% CI: " + span(interval) + strings.TrimSuffix(unit, " times") + ")"
@@ -198,7 +200,7 @@ func factor(x float64) string {
 	if x < 9.95 {
 		return fmt.Sprintf("%.2g", x)
 	}
-	return show.About(x, math.Round)
+	return format.About(x, math.Round)
 }
 
 // bestClause names the best arm, and the arms that were not shown to be worse.
@@ -208,9 +210,9 @@ func (e *Effects) bestClause(key analysis.Key, metric string) string {
 		return ""
 	}
 	scope := ""
-	all, _ := study.Injected(e.arms)
-	if len(e.arms) < len(slices.DeleteFunc(slices.Clone(e.s.Arms), (*study.Arm).Baseline)) {
-		scope = "with " + show.Named(all, "injected impairment") + ", " // arms outside this subset may be better
+	all, _ := model.Injected(e.arms)
+	if len(e.arms) < len(slices.DeleteFunc(slices.Clone(e.s.Arms), (*model.Arm).Baseline)) {
+		scope = "with " + format.Named(all, "injected impairment") + ", " // arms outside this subset may be better
 	}
 	text := fmt.Sprintf("%sthe best arm for %s is %s", scope, metric, e.quoted(k.Best))
 	if same := k.With(stats.Equivalent); len(same) > 0 {
@@ -225,14 +227,14 @@ func (e *Effects) bestClause(key analysis.Key, metric string) string {
 // quoted returns the label of one arm in quotation marks, or the number of several arms.
 func (e *Effects) quoted(names ...string) string {
 	if len(names) > 1 {
-		return show.Plural(len(names), "other arm")
+		return format.Plural(len(names), "other arm")
 	}
 	return "“" + e.labels(names)[0] + "”"
 }
 
 func (e *Effects) labels(names []string) (labels []string) {
 	for _, name := range names {
-		labels = append(labels, show.Arm(e.s.Calls.Of(name)))
+		labels = append(labels, format.Arm(e.s.Calls.Of(name)))
 	}
 	return labels
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/label"
 )
 
@@ -42,11 +42,11 @@ func (e *Effects) loadLabel(key analysis.Key) string {
 	for i, name := range names {
 		switch n, _ := strconv.Atoi(strings.TrimSuffix(parts[i], "B")); name {
 		case "proposers":
-			if parts[i] = show.Plural(n, "client"); e.s.Setting("closed.saturate") == "true" {
+			if parts[i] = format.Plural(n, "client"); e.s.Setting("closed.saturate") == "true" {
 				parts[i] = "up to " + parts[i]
 			}
 		case "payload":
-			parts[i] = show.Size(n)
+			parts[i] = format.Size(n)
 		case "batch":
 			parts[i] = "batches of " + parts[i]
 		case "in_flight":
@@ -84,7 +84,7 @@ func with(axis, value string) string {
 	case value == "on" || value == "true":
 		return "with " + axisName(axis)
 	case axis == "transport":
-		return "with " + show.Words(value)
+		return "with " + format.Words(value)
 	case analysis.Impairs(axis) && magnitude(value) == 0:
 		return "with no added " + axisName(axis)
 	default:
@@ -102,7 +102,7 @@ func (c change) subject() string {
 	case numeric(c.From, c.To):
 		return fmt.Sprintf("increasing %s from %s to %s", axisName(c.Axis), c.From, c.To)
 	case c.Axis == "transport":
-		return show.Words("switching from " + c.From + " to " + c.To)
+		return format.Words("switching from " + c.From + " to " + c.To)
 	default:
 		return fmt.Sprintf("switching the %s from %s to %s", axisName(c.Axis), c.From, c.To)
 	}
@@ -112,7 +112,7 @@ func (c change) subject() string {
 func (c change) choice() string {
 	switch {
 	case c.levels == 2 && c.Axis == "transport":
-		return show.Words(c.From + " or " + c.To)
+		return format.Words(c.From + " or " + c.To)
 	case c.levels == 2 || feature(c.Axis, c.From) != "":
 		return c.subject()
 	default:
@@ -123,7 +123,7 @@ func (c change) choice() string {
 // label names the change in a table or a chart.
 func (c change) label() string {
 	if c.Axis == "transport" {
-		return show.Words(c.From + " → " + c.To)
+		return format.Words(c.From + " → " + c.To)
 	}
 	if c.hinted {
 		return fmt.Sprintf("%s → %s (raftmark with hints)", c.From, c.To)
@@ -148,7 +148,7 @@ func (c change) outcome(e result.Estimate) string {
 	case e.MoreRuns >= stats.MoreRunsMax:
 		return fmt.Sprintf("inconclusive (over %d more %ss needed)", stats.MoreRunsMax, c.unit())
 	case e.MoreRuns > 0:
-		return "inconclusive (about " + show.Plural(e.MoreRuns, "more "+c.unit()) + " needed)"
+		return "inconclusive (about " + format.Plural(e.MoreRuns, "more "+c.unit()) + " needed)"
 	default:
 		return "inconclusive"
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/label"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
@@ -16,7 +16,7 @@ const pairedRowsMax = 15
 
 // pairedKeys returns the metrics that an experiment with a budget had to decide, main metrics first.
 func (e *Effects) pairedKeys() (keys []analysis.Key) {
-	if _, mixed := study.ModeledLoss(e.result.Summary.Arms); mixed || e.result.Summary.Sequential == nil {
+	if _, mixed := model.ModeledLoss(e.result.Summary.Arms); mixed || e.result.Summary.Sequential == nil {
 		return nil
 	}
 	for _, p := range e.result.Summary.Sequential.Pairs {
@@ -35,7 +35,8 @@ func (e *Effects) pairedRows(key analysis.Key) (rows []row) {
 	for _, p := range e.result.Summary.Sequential.Pairs {
 		if arms := []string{p.From, p.To}; p.Metric == key.Name && p.At == key.At {
 			names := label.Of(arms)
-			rows = append(rows, row{show.Arm(names.Of(p.From)) + " → " + show.Arm(names.Of(p.To)) + e.scope(arms), p.Estimate})
+			rows = append(rows, row{format.Arm(names.Of(p.From)) + " → " + format.Arm(names.Of(p.To)) + e.scope(arms),
+				p.Estimate})
 		}
 	}
 	return rows
@@ -44,7 +45,7 @@ func (e *Effects) pairedRows(key analysis.Key) (rows []row) {
 func (e *Effects) pairedPlot() page.Block {
 	var panels []plot.RatioPanel
 	keys := e.pairedKeys()
-	for _, key := range keys[:min(len(keys), show.ListMax)] {
+	for _, key := range keys[:min(len(keys), format.ListMax)] {
 		panel, rows := e.ratioPanel(key), e.pairedRows(key)
 		for _, r := range rows[:min(len(rows), pairedRowsMax)] {
 			panel.Rows = append(panel.Rows, r.ratio())

@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // alternativesMax is the maximum number of axis values for which tables show pairwise comparisons.
@@ -70,7 +70,7 @@ func (e *Effects) featured(key analysis.Key) change {
 }
 
 // Separates reports whether arm b was shown to be worse than the best arm for a metric, and arm a was not.
-func (e *Effects) Separates(key analysis.Key, a, b *study.Arm) bool {
+func (e *Effects) Separates(key analysis.Key, a, b *model.Arm) bool {
 	k := e.ranking(key)
 	worse := k.With(stats.Worse)
 	return k.Affected && !slices.Contains(worse, a.Name) && slices.Contains(worse, b.Name)

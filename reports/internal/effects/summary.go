@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/label"
 )
 
@@ -41,16 +41,16 @@ func (e *Effects) Summary() string {
 // environments groups the names of the arms by their impairments, because an arm without delay or loss would always
 // win. It returns the first and the last group that has several arms, or all arms if there is no such group.
 func (e *Effects) environments() (groups [][]string) {
-	name := func(a *study.Arm) string { return a.Name }
-	injected := func(a *study.Arm) string { return fmt.Sprint(a.Injected()) }
-	for _, group := range show.DistinctOf(e.arms, injected) {
-		arms := slices.DeleteFunc(slices.Clone(e.arms), func(a *study.Arm) bool { return injected(a) != group })
+	name := func(a *model.Arm) string { return a.Name }
+	injected := func(a *model.Arm) string { return fmt.Sprint(a.Injected()) }
+	for _, group := range format.DistinctOf(e.arms, injected) {
+		arms := slices.DeleteFunc(slices.Clone(e.arms), func(a *model.Arm) bool { return injected(a) != group })
 		if len(arms) > 1 {
-			groups = append(groups[:min(1, len(groups))], show.DistinctOf(arms, name))
+			groups = append(groups[:min(1, len(groups))], format.DistinctOf(arms, name))
 		}
 	}
 	if len(groups) == 0 {
-		return [][]string{show.DistinctOf(e.arms, name)}
+		return [][]string{format.DistinctOf(e.arms, name)}
 	}
 	return groups
 }
@@ -93,14 +93,14 @@ func (e *Effects) answer(key analysis.Key, arms []string) string {
 		return ""
 	}
 	outside := func(a result.Arm) bool { return !slices.Contains(arms, a.Name) }
-	if _, mixed := study.ModeledLoss(slices.DeleteFunc(slices.Clone(e.result.Summary.Arms), outside)); mixed {
+	if _, mixed := model.ModeledLoss(slices.DeleteFunc(slices.Clone(e.result.Summary.Arms), outside)); mixed {
 		return "not comparable, because TCP's loss is modeled"
 	}
 	labels := e.s.Calls
 	if len(arms) < len(e.arms) { // omit the axes that the scope names
 		labels = label.Of(arms)
 	}
-	name := func(arm string) string { return show.Arm(labels.Of(arm)) }
+	name := func(arm string) string { return format.Arm(labels.Of(arm)) }
 	var clauses []string
 	for _, outcome := range []stats.Outcome{stats.Worse, stats.Equivalent, stats.Inconclusive} {
 		var rivals []string
@@ -117,10 +117,10 @@ func (e *Effects) answer(key analysis.Key, arms []string) string {
 			}
 		}
 		if len(rivals) > 1 && len(k.Others) > 2 {
-			rivals = []string{rivals[0], show.Plural(len(rivals)-1, "more arm")}
+			rivals = []string{rivals[0], format.Plural(len(rivals)-1, "more arm")}
 		}
 		if len(rivals) > 0 {
-			clauses = append(clauses, relations[outcome]+" "+show.Listed(rivals))
+			clauses = append(clauses, relations[outcome]+" "+format.Listed(rivals))
 		}
 	}
 	text := name(k.Best) + " " + strings.Join(clauses, ", and ")
@@ -129,7 +129,7 @@ func (e *Effects) answer(key analysis.Key, arms []string) string {
 		text += fmt.Sprintf("; %s %s %s", name(rest.Best), relations[rest.Others[0].Outcome], name(rest.Others[0].Arm))
 	}
 	if n := len(arms) - 1 - len(k.Others); n > 0 {
-		text += "; " + show.Plural(n, "arm") + " without a value"
+		text += "; " + format.Plural(n, "arm") + " without a value"
 	}
 	return text
 }

@@ -7,28 +7,28 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
 	"github.com/raftmark/raftmark/internal/faultkind"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 )
 
 // Trials holds the fault trials of a result.
 type Trials struct {
-	*study.Study
-	aligned  map[*study.Arm]map[string]*alignedTrials // trials aligned at the fault, by kind
+	*model.Study
+	aligned  map[*model.Arm]map[string]*alignedTrials // trials aligned at the fault, by kind
 	watching []*watched                               // trials that are drawn individually
 }
 
 // Of aligns the trials of each fault kind at the time of the fault, and selects the trials to draw individually. The
 // caller must then pass every operation to [Trials.Take].
-func Of(s *study.Study) *Trials {
+func Of(s *model.Study) *Trials {
 	f := alignTrials(s)
 	f.watchMedianAndWorst()
 	return f
 }
 
-func alignTrials(s *study.Study) *Trials {
-	f := &Trials{Study: s, aligned: map[*study.Arm]map[string]*alignedTrials{}}
+func alignTrials(s *model.Study) *Trials {
+	f := &Trials{Study: s, aligned: map[*model.Arm]map[string]*alignedTrials{}}
 	for _, a := range s.Arms {
 		f.aligned[a] = map[string]*alignedTrials{}
 	}
@@ -39,7 +39,7 @@ func alignTrials(s *study.Study) *Trials {
 }
 
 // Take adds an operation to the trials whose windows contain it.
-func (s *Trials) Take(a *study.Arm, op *result.OpRow, response float64) {
+func (s *Trials) Take(a *model.Arm, op *result.OpRow, response float64) {
 	for _, w := range s.watching {
 		if w.arm == a {
 			w.add(op)
@@ -100,14 +100,14 @@ func (s *Trials) Section() page.Section {
 	for _, kind := range s.Kinds {
 		details := append([]page.Block{s.cdfFigure(kind), s.phaseFigure(kind), s.scatterFigure(kind)},
 			s.spaceTimeFigures(kind)...)
-		blocks := append(frame.Tables(s.outageTable(kind), s.recoveryTable(kind), s.duringTable(kind),
+		blocks := append(layout.Tables(s.outageTable(kind), s.recoveryTable(kind), s.duringTable(kind),
 			s.phaseTable(kind)), s.Overlay(kind, false))
 		if len(s.Kinds) > 1 {
 			blocks, details = blocks[:len(blocks)-1], append([]page.Block{blocks[len(blocks)-1]}, details...)
 		}
 		section.Sections = append(section.Sections, page.Section{ID: kind, Title: kind, Blocks: append(blocks,
 			page.Details{Summary: "More charts of " + kind, Figures: true, Blocks: details},
-			frame.Fold("Each trial of "+kind, frame.Tables(s.trialsTable(kind), s.duringStages(kind))...),
+			layout.Fold("Each trial of "+kind, layout.Tables(s.trialsTable(kind), s.duringStages(kind))...),
 		)})
 	}
 	section.Sections = append(section.Sections, page.Section{ID: "unusual", Title: "Unusual trials", Blocks: s.odd()})
@@ -116,15 +116,15 @@ func (s *Trials) Section() page.Section {
 
 // Struck returns the time window of each trial, from the fault command to the end of the trial. It omits the fault-free
 // control trials.
-func Struck(a *study.Arm) []study.Window {
-	var windows []study.Window
+func Struck(a *model.Arm) []model.Window {
+	var windows []model.Window
 	for kind, trials := range a.AllTrials() {
 		for _, t := range trials {
 			if kind != result.KindNoOp && t.CommandUs >= 0 && t.EndUs > t.CommandUs {
-				windows = append(windows, study.Window{From: t.CommandUs, To: t.EndUs})
+				windows = append(windows, model.Window{From: t.CommandUs, To: t.EndUs})
 			}
 		}
 	}
-	slices.SortFunc(windows, func(a, b study.Window) int { return cmp.Compare(a.From, b.From) })
+	slices.SortFunc(windows, func(a, b model.Window) int { return cmp.Compare(a.From, b.From) })
 	return windows
 }

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/stat"
@@ -17,7 +17,7 @@ import (
 // electionTimeout returns the election timeout range in milliseconds, or zeros if the range differs between arms.
 func (s *Trials) electionTimeout() (low, high float64) {
 	for i, a := range s.Arms {
-		l, h := study.ElectionMin(a.Config), study.ElectionMax(a.Config)
+		l, h := model.ElectionMin(a.Config), model.ElectionMax(a.Config)
 		if i > 0 && (l != low || h != high) {
 			return 0, 0
 		}
@@ -34,7 +34,7 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 		row := plot.WaitRow{Label: a.Label}
 		for _, t := range a.Trials[kind] {
 			row.Waits = append(row.Waits, plot.Wait{Ms: t.OutageMs, Link: plot.Link{
-				Href: "#" + trialID(a, t), Text: fmt.Sprintf("%s, trial %d: %s", show.Arm(a.Label), t.Trial, trialText(t)),
+				Href: "#" + trialID(a, t), Text: fmt.Sprintf("%s, trial %d: %s", format.Arm(a.Label), t.Trial, trialText(t)),
 				AtS: float64(t.CommandUs) / 1e6, Arm: a.Label,
 			}})
 		}
@@ -50,9 +50,9 @@ func (s *Trials) outagesFigure(kind string) page.Block {
 			"leader, so an outage can be shorter."
 	}
 	return page.Figure{
-		Figure: plot.WaitDots("waits-"+show.Slug(kind), "Outage of each trial of "+kind, band, rows), Caption: caption,
-		Finding: fmt.Sprintf("Outages in %s: %s", show.Plural(len(all), "trial"),
-			show.Span(show.TimeMs(slices.Min(all)), " to ", show.TimeMs(slices.Max(all)))),
+		Figure: plot.WaitDots("waits-"+format.Slug(kind), "Outage of each trial of "+kind, band, rows), Caption: caption,
+		Finding: fmt.Sprintf("Outages in %s: %s", format.Plural(len(all), "trial"),
+			format.Span(format.TimeMs(slices.Min(all)), " to ", format.TimeMs(slices.Max(all)))),
 	}
 }
 
@@ -98,7 +98,7 @@ func (s *Trials) cdfFigure(kind string) page.Block {
 		least = 0
 	}
 	return page.Figure{
-		Figure: plot.OutageCDF("outage-cdf-"+show.Slug(kind), kind, arms, least),
+		Figure: plot.OutageCDF("outage-cdf-"+format.Slug(kind), kind, arms, least),
 		Caption: "Cumulative distribution of the outage; further left is better. The pale band is the 95% " +
 			"Dvoretzky-Kiefer-Wolfowitz confidence band.",
 	}
@@ -119,18 +119,18 @@ func (s *Trials) scatterFigure(kind string) page.Block {
 		}
 	}
 	return page.Figure{
-		Figure: plot.ResponseScatter("scatter-"+show.Slug(kind), kind, panels), Apart: true,
+		Figure: plot.ResponseScatter("scatter-"+format.Slug(kind), kind, panels), Apart: true,
 		Caption: fmt.Sprintf("The operations of each arm's longest outage, at most %d per panel. An operation that was due "+
 			"early in the outage waited longest.", watchedOpsMax),
 	}
 }
 
-func (s *Trials) scatterPanel(a *study.Arm, w *watched) plot.ScatterPanel {
+func (s *Trials) scatterPanel(a *model.Arm, w *watched) plot.ScatterPanel {
 	t := w.trial
 	e := s.aligned[a][t.Kind]
 	ms := func(us int64) float64 { return float64(us-t.InjectUs) / 1e3 }
 	panel := plot.ScatterPanel{
-		Label:  fmt.Sprintf("%s, trial %d, outage %s", a.Label, t.Trial, show.Milliseconds(t.OutageMs)),
+		Label:  fmt.Sprintf("%s, trial %d, outage %s", a.Label, t.Trial, format.Milliseconds(t.OutageMs)),
 		FromMs: -beforeFault / 1e3, ToMs: float64(int64(e.bins)*e.bin-beforeFault) / 1e3,
 	}
 	if kindOf(t.Kind).Lasts() && t.HealUs > t.InjectUs {
@@ -139,7 +139,7 @@ func (s *Trials) scatterPanel(a *study.Arm, w *watched) plot.ScatterPanel {
 	for i := range w.ops {
 		op := &w.ops[i]
 		if due := ms(op.IntendedUs); due >= panel.FromMs && due < panel.ToMs {
-			panel.Points = append(panel.Points, plot.ScatterPoint{DueMs: due, TookUs: study.GaveUp(op), Outcome: op.Outcome})
+			panel.Points = append(panel.Points, plot.ScatterPoint{DueMs: due, TookUs: model.GaveUp(op), Outcome: op.Outcome})
 		}
 	}
 	for _, lane := range s.Lanes(a) {
@@ -160,12 +160,12 @@ func (s *Trials) stepsFigure(kind string) page.Block {
 	}
 	w := all[i]
 	d := s.spaceTime(w)
-	d.Name = "steps-" + show.Slug(kind)
+	d.Name = "steps-" + format.Slug(kind)
 	if end := float64(w.trial.RecoverUs-w.trial.InjectUs)/1e3 + 10; w.trial.RecoverUs >= 0 && end < d.To {
 		d.To = end
 		d.Marks = slices.DeleteFunc(d.Marks, func(m plot.SpaceMark) bool { return m.At > end })
 	}
-	return frame.Titled(diagram(w, d), "The median trial with "+show.Arm(w.arm.Label)+", step by step: "+
+	return layout.Titled(diagram(w, d), "The median trial with "+format.Arm(w.arm.Label)+", step by step: "+
 		trialText(w.trial))
 }
 

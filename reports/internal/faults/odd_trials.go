@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/stat"
 )
@@ -90,7 +90,7 @@ func (s *Trials) oddities(t result.Trial, outages stat.Sample) (why []string, we
 		add(4, "not recovered before the end")
 	}
 	if p50, ok := outages.Quantile(.5); ok && t.OutageMs > 2*p50 {
-		add(t.OutageMs/p50, "outage of %s, %.1f times the median", show.Milliseconds(t.OutageMs), t.OutageMs/p50)
+		add(t.OutageMs/p50, "outage of %s, %.1f times the median", format.Milliseconds(t.OutageMs), t.OutageMs/p50)
 	}
 	if t.Rounds > 1 {
 		add(1, "%d election rounds", t.Rounds)

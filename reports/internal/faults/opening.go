@@ -8,22 +8,22 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // medians returns each arm's median outage after a kind of fault.
-func (s *Trials) medians(kind string) study.Values {
-	return s.Values(func(a *study.Arm) *float64 { return study.Median(a.Outages(kind)) }, show.TimeMs)
+func (s *Trials) medians(kind string) model.Values {
+	return s.Values(func(a *model.Arm) *float64 { return model.Median(a.Outages(kind)) }, format.TimeMs)
 }
 
 // Opening returns the report summary for an experiment with faults. Its title is empty if there are no trials.
-func (s *Trials) Opening() frame.Opening {
+func (s *Trials) Opening() layout.Opening {
 	kinds := slices.DeleteFunc(slices.Clone(s.Kinds), func(kind string) bool { return len(s.medians(kind)) == 0 })
-	o := frame.Opening{Numbers: s.numbers(kinds), Cautions: append(s.caveats(), s.unrecovered()...)}
+	o := layout.Opening{Numbers: s.numbers(kinds), Cautions: append(s.caveats(), s.unrecovered()...)}
 	switch len(kinds) {
 	case 0:
 	case 1:
@@ -33,10 +33,10 @@ func (s *Trials) Opening() frame.Opening {
 		o.Lead = []string{s.timeoutShare(kind), s.control()}
 		o.Charts = []page.Block{s.outagesFigure(kind), s.stepsFigure(kind)}
 	default:
-		var all study.Values
+		var all model.Values
 		for _, kind := range kinds {
 			for _, v := range s.medians(kind) {
-				all = append(all, study.Value{Label: kind, X: v.X, Text: v.Text})
+				all = append(all, model.Value{Label: kind, X: v.X, Text: v.Text})
 			}
 		}
 		_, longest := all.Ends()
@@ -49,7 +49,7 @@ func (s *Trials) Opening() frame.Opening {
 	}
 	if lines := s.noFailovers(); len(lines) > 0 {
 		o.Title, o.Lead, o.Numbers = lines[0], nil, nil
-		o.Cautions = append(o.Cautions, show.Titled(strings.Join(lines[:min(len(lines), show.ListMax)], "; "))+
+		o.Cautions = append(o.Cautions, format.Titled(strings.Join(lines[:min(len(lines), format.ListMax)], "; "))+
 			". The benchmark then undid the fault, so that time is a lower bound and not a measured outage.")
 	}
 	return o
@@ -72,21 +72,21 @@ func (s *Trials) numbers(kinds []string) []page.Number {
 	if len(kinds) == 1 && len(s.Arms) > 1 {
 		return []page.Number{s.Number("Median outage", s.medians(kinds[0]))}
 	}
-	var longest study.Values
+	var longest model.Values
 	trials := 0
 	for _, kind := range kinds {
 		for _, a := range s.Arms {
 			if ms, ok := a.Outages(kind).Max(); ok && (longest == nil || ms > longest[0].X) {
-				longest = study.Values{{Label: show.Arm(a.Label), X: ms, Text: show.TimeMs(ms)}}
+				longest = model.Values{{Label: format.Arm(a.Label), X: ms, Text: format.TimeMs(ms)}}
 			}
 			trials += len(a.Trials[kind])
 		}
 	}
-	return []page.Number{s.Number("Longest outage in "+show.Plural(trials, "trial"), longest)}
+	return []page.Number{s.Number("Longest outage in "+format.Plural(trials, "trial"), longest)}
 }
 
 // noFailover summarizes the trials of a fault kind in which no failover happened. It returns nil if there are none.
-func noFailover(a *study.Arm, kind string) *result.NoFailover {
+func noFailover(a *model.Arm, kind string) *result.NoFailover {
 	sum := result.FaultSummary{Kind: kind}
 	for _, t := range a.Censored[kind] {
 		sum.Censor(t)
@@ -100,7 +100,7 @@ func (s *Trials) noFailovers() (clauses []string) {
 			if n := noFailover(a, kind); n != nil {
 				clause := fmt.Sprintf("after %s there was %s in %d of %d trials", kind, n, n.Trials, len(a.Censored[kind]))
 				if len(s.Arms) > 1 {
-					clause += " (" + show.Arm(a.Label) + ")"
+					clause += " (" + format.Arm(a.Label) + ")"
 				}
 				clauses = append(clauses, clause)
 			}
@@ -125,17 +125,17 @@ func (s *Trials) caveats() []string {
 	if slices.Contains(s.Kinds, result.KindLeaderStop) {
 		parts = append(parts, "The leader was stopped in-process, which is not a crash.")
 	}
-	if i := slices.IndexFunc(s.Arms, study.Hints); i >= 0 && len(s.Kinds) > 0 {
+	if i := slices.IndexFunc(s.Arms, model.Hints); i >= 0 && len(s.Kinds) > 0 {
 		parts = append(parts, "With disconnect hints, a follower campaigns as soon as its connection to the leader closes; "+
 			"the setting is off by default.")
-		if slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return a.System() != s.Arms[i].System() && !a.Baseline() }) {
+		if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.System() != s.Arms[i].System() && !a.Baseline() }) {
 			parts = append(parts, "The other libraries have no such setting. They wait for their election timeout.")
 			if s.Default(s.Arms[i]) == nil {
 				parts = append(parts, "This result does not measure raftmark without hints.")
 			}
 		}
 	}
-	return show.Distinct(strings.Join(parts, " "))
+	return format.Distinct(strings.Join(parts, " "))
 }
 
 func (s *Trials) control() string {
@@ -149,7 +149,7 @@ func (s *Trials) control() string {
 // the fault kinds that involve this wait. It omits arms with disconnect hints, where a closed connection triggers the
 // election early.
 func (s *Trials) timeoutShare(kinds ...string) string {
-	var shares study.Values
+	var shares model.Values
 	var covered []string
 	for _, kind := range kinds {
 		for _, a := range s.Arms {
@@ -159,9 +159,9 @@ func (s *Trials) timeoutShare(kinds ...string) string {
 					detect, all = detect+min(ms, t.OutageMs), all+t.OutageMs
 				}
 			}
-			if all > 0 && electionBounds(kind) && !kindOf(kind).Disk && !study.Hints(a) {
-				shares = append(shares, study.Value{X: detect / all, Text: fmt.Sprintf("%.0f", 100*detect/all)})
-				covered = show.Distinct(append(covered, kind)...)
+			if all > 0 && electionBounds(kind) && !kindOf(kind).Disk && !model.Hints(a) {
+				shares = append(shares, model.Value{X: detect / all, Text: fmt.Sprintf("%.0f", 100*detect/all)})
+				covered = format.Distinct(append(covered, kind)...)
 			}
 		}
 	}
@@ -170,9 +170,9 @@ func (s *Trials) timeoutShare(kinds ...string) string {
 	}
 	text := "The election timeout, a setting, accounts for " + shares.Range() + "% of the outage"
 	if len(kinds) > 1 {
-		text += " after " + show.Named(covered, "fault type")
+		text += " after " + format.Named(covered, "fault type")
 	}
-	if slices.ContainsFunc(s.Arms, study.Hints) {
+	if slices.ContainsFunc(s.Arms, model.Hints) {
 		text += " without hints"
 	}
 	return text + "."

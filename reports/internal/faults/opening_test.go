@@ -6,16 +6,16 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // outages holds the outages of trials in milliseconds, by kind.
 type outages map[string][]float64
 
 func newTrials(arms ...outages) *Trials {
-	s := &study.Study{Result: &result.Result{}, Kinds: []string{result.KindLeaderKill, result.KindFollowerSlow, "meteor"}}
+	s := &model.Study{Result: &result.Result{}, Kinds: []string{result.KindLeaderKill, result.KindFollowerSlow, "meteor"}}
 	for i, byKind := range arms {
-		a := &study.Arm{Label: []string{"tcp", "quic"}[i], Trials: map[string][]result.Trial{}}
+		a := &model.Arm{Label: []string{"tcp", "quic"}[i], Trials: map[string][]result.Trial{}}
 		for kind, all := range byKind {
 			for at, ms := range all {
 				a.Trials[kind] = append(a.Trials[kind],

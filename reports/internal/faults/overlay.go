@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/stat"
@@ -15,7 +15,7 @@ import (
 // recorded.
 func (s *Trials) Overlay(kind string, compact bool) page.Block {
 	few, offered := false, 0.0
-	var aligned []*study.Arm
+	var aligned []*model.Arm
 	for _, a := range s.Arms {
 		e := s.aligned[a][kind]
 		if e == nil || e.empty() {
@@ -41,7 +41,7 @@ func (s *Trials) Overlay(kind string, compact bool) page.Block {
 	binMs := float64(s.aligned[aligned[0]][kind].bin) / 1e3
 	return page.Figure{
 		Figure: plot.FaultOverlay(plot.OverlayOptions{
-			Name: "overlay-" + show.Slug(kind), Kind: kind, Alt: "Throughput and response time around the fault.",
+			Name: "overlay-" + format.Slug(kind), Kind: kind, Alt: "Throughput and response time around the fault.",
 			BinMs: binMs, OfferedPS: offered, RateBand: bandName, ResponseBand: "p10 to p90", Compact: compact,
 		}, arms),
 		Caption: "All trials, with the fault at 0. Top: throughput, as the median over trials; an overshoot is the backlog " +
@@ -59,7 +59,7 @@ func band(sample stat.Sample, few bool) (low, high float64) {
 }
 
 // overlayArm aggregates an arm's trials for the chart.
-func (s *Trials) overlayArm(a *study.Arm, kind string, few bool) plot.OverlayArm {
+func (s *Trials) overlayArm(a *model.Arm, kind string, few bool) plot.OverlayArm {
 	e := s.aligned[a][kind]
 	since := func(of func(*result.Trial) int64) float64 {
 		took := a.Sample(kind, func(t *result.Trial) (float64, bool) {

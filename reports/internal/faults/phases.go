@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -61,8 +61,8 @@ func (s *Trials) phaseTable(kind string) *table.Table {
 				return ms, ok
 			})
 			if len(sample) > 0 {
-				a.Row(t, table.Of(p.title), table.Of(p.meaning), show.Count(len(sample)), show.Observed(sample),
-					show.Over(sample, show.Milliseconds))
+				a.Row(t, table.Of(p.title), table.Of(p.meaning), format.Count(len(sample)), format.Observed(sample),
+					format.Over(sample, format.Milliseconds))
 			}
 		}
 		for _, trial := range a.Trials[kind] {
@@ -71,7 +71,7 @@ func (s *Trials) phaseTable(kind string) *table.Table {
 	}
 	if tooShort > 0 {
 		t.Caption += fmt.Sprintf(" %s shorter than the uncertainty of the hosts' clocks omitted, so the remaining values "+
-			"are biased upwards.", show.Plural(tooShort, "value"))
+			"are biased upwards.", format.Plural(tooShort, "value"))
 	}
 	return t
 }
@@ -100,7 +100,7 @@ func (s *Trials) phaseFigure(kind string) page.Block {
 		}
 	}
 	o := plot.PhaseOptions{
-		Name: "phases-" + show.Slug(kind), Kind: kind, First: steps[0].title, Share: "the first phase", From: "the fault",
+		Name: "phases-" + format.Slug(kind), Kind: kind, First: steps[0].title, Share: "the first phase", From: "the fault",
 	}
 	if kindOf(kind).All {
 		o.From = "the start command"

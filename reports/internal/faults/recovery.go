@@ -8,8 +8,8 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -33,7 +33,7 @@ type Recovery struct {
 }
 
 // RecoveryOf computes the recovery from the timeline and the trials.
-func RecoveryOf(s *study.Study, a *study.Arm, kind string) Recovery {
+func RecoveryOf(s *model.Study, a *model.Arm, kind string) Recovery {
 	r := Recovery{WaitedUs: math.Inf(1)}
 	var short, long, backlogs, times, peaks []float64
 	for _, t := range a.Trials[kind] {
@@ -56,17 +56,17 @@ func RecoveryOf(s *study.Study, a *study.Arm, kind string) Recovery {
 		r.Trials, r.Shed = r.Trials+1, r.Shed || t.Shed > 0
 	}
 	if r.Trials > 0 {
-		r.Dip100ms, r.Dip1s, r.Backlog = *study.Median(short), *study.Median(long), *study.Median(backlogs)
-		r.PeakUs = *study.Median(peaks)
+		r.Dip100ms, r.Dip1s, r.Backlog = *model.Median(short), *model.Median(long), *model.Median(backlogs)
+		r.PeakUs = *model.Median(peaks)
 		if r.Us = math.Inf(1); 2*r.Unrecovered < r.Trials {
-			r.Us = *study.Median(times)
+			r.Us = *model.Median(times)
 		}
 	}
 	return r
 }
 
 // timedOut reports whether the benchmark gave up waiting for normal latency and for all nodes to catch up.
-func timedOut(s *study.Study, t result.Trial) bool {
+func timedOut(s *model.Study, t result.Trial) bool {
 	return slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool {
 		return f.Code == finding.NotRecovered && f.Arm == t.Arm && f.Values[finding.Fault] == t.Kind &&
 			f.Values[finding.Trial] == float64(t.Trial)
@@ -105,9 +105,9 @@ func dip(all []result.TimelineBin, t result.Trial, windowUs int64) (worst float6
 // BacklogText returns the peak backlog, as a lower bound if operations were shed.
 func (r Recovery) BacklogText() string {
 	if r.Shed {
-		return "≥ " + show.Grouped(int64(r.Backlog))
+		return "≥ " + format.Grouped(int64(r.Backlog))
 	}
-	return show.Grouped(int64(r.Backlog))
+	return format.Grouped(int64(r.Backlog))
 }
 
 // Failure describes the trials that did not recover, or returns "" if all trials recovered.
@@ -120,7 +120,7 @@ func (r Recovery) Failure() string {
 		what = "recovered only briefly"
 	}
 	return fmt.Sprintf("the cluster %s in %d of %s (observed for %s)", what, r.Unrecovered,
-		show.Plural(r.Trials, "trial"), show.AtLeast(r.WaitedUs))
+		format.Plural(r.Trials, "trial"), format.AtLeast(r.WaitedUs))
 }
 
 func (s *Trials) recoveryTable(kind string) *table.Table {
@@ -139,7 +139,7 @@ func (s *Trials) recoveryTable(kind string) *table.Table {
 				took = table.Time(r.Us)
 			}
 			a.Row(t, table.Ofn("%.0f%%", 100*r.Dip100ms), table.Ofn("%.0f%%", 100*r.Dip1s), table.Of(r.BacklogText()),
-				table.Time(r.PeakUs), took, show.Bad(int64(r.Unrecovered)))
+				table.Time(r.PeakUs), took, format.Bad(int64(r.Unrecovered)))
 		}
 	}
 	return t
@@ -159,5 +159,5 @@ func (s *Trials) unrecovered() []string {
 	if all.Unrecovered == 0 {
 		return nil
 	}
-	return []string{show.Titled(all.Failure()) + "."}
+	return []string{format.Titled(all.Failure()) + "."}
 }

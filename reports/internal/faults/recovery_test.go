@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // Under a load of 1,000 ops/s, an outage lasts from 2.0 to 2.3 s, and the backlog drains in the next bin.
@@ -24,7 +24,7 @@ func TestRecoveryFromAKnownTimeline(t *testing.T) {
 		}
 		r.Timeline = append(r.Timeline, b)
 	}
-	s := study.New(r)
+	s := model.New(r)
 	got := RecoveryOf(s, s.Arms[0], kind)
 	if got.Dip100ms != 1 || math.Abs(got.Dip1s-.3) > 1e-9 || got.BacklogText() != "300" || got.Us != 350_000 ||
 		got.Failure() != "" {

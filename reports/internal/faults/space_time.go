@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
@@ -23,7 +23,7 @@ type Asked struct {
 }
 
 // Trace draws trials as space-time diagrams.
-func Trace(all *study.Study, o Asked) ([]plot.Figure, error) {
+func Trace(all *model.Study, o Asked) ([]plot.Figure, error) {
 	s := alignTrials(all)
 	if o == (Asked{}) {
 		s.watchMedianAndWorst()
@@ -48,7 +48,7 @@ func Trace(all *study.Study, o Asked) ([]plot.Figure, error) {
 // watchAsked selects the trials to draw: the trial with the given number, or the median and the worst matching trial.
 func (s *Trials) watchAsked(o Asked) {
 	if o.Trial == 0 {
-		narrowed := &Trials{Study: &study.Study{Result: s.Result}, aligned: s.aligned}
+		narrowed := &Trials{Study: &model.Study{Result: s.Result}, aligned: s.aligned}
 		for _, a := range s.Arms {
 			if o.Arm == "" || a.Name == o.Arm || a.Label == o.Arm {
 				narrowed.Arms = append(narrowed.Arms, a)
@@ -92,7 +92,7 @@ const marksMax = 60
 func (s *Trials) spaceTime(w *watched) plot.SpaceTime {
 	t := w.trial
 	d := plot.SpaceTime{
-		Name:  fmt.Sprintf("space-time-%s-%s-%d", show.Slug(t.Kind), show.Slug(w.arm.Name)+w.arm.Suffix, t.Trial),
+		Name:  fmt.Sprintf("space-time-%s-%s-%d", format.Slug(t.Kind), format.Slug(w.arm.Name)+w.arm.Suffix, t.Trial),
 		Scale: plot.TimeByEvent, HasClients: len(w.ops) > 0,
 	}
 	if t.InjectUs < 0 {

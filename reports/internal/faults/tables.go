@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/stages"
 	"github.com/raftmark/raftmark/reports/internal/steady"
-	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -38,16 +38,16 @@ func (s *Trials) Headline() *table.Table {
 	for _, kind := range append(slices.Clone(s.Kinds), result.KindNoOp) {
 		name := table.Of(kind)
 		for _, a := range s.Arms {
-			trials, median := a.AllTrials()[kind], show.Observed(a.Outages(kind))
+			trials, median := a.AllTrials()[kind], format.Observed(a.Outages(kind))
 			var outages []float64
 			for _, trial := range trials {
 				if trial.NoFailoverMs <= 0 {
 					outages = append(outages, trial.OutageMs)
 				}
 			}
-			span := show.Over(outages, show.Milliseconds)
+			span := format.Over(outages, format.Milliseconds)
 			if n := noFailover(a, kind); n != nil {
-				median = table.Cell{Text: fmt.Sprintf("%s in %s", n, show.Plural(n.Trials, "trial")), Tone: table.Bad}
+				median = table.Cell{Text: fmt.Sprintf("%s in %s", n, format.Plural(n.Trials, "trial")), Tone: table.Bad}
 				span.Text = "other trials: " + span.Text
 			} else if kind != result.KindNoOp {
 				name.Href = "#" + kind
@@ -57,7 +57,7 @@ func (s *Trials) Headline() *table.Table {
 					return t.ReadOutageMs, t.ReadOutageMs > 0
 				})
 				a.Row(t, []table.Cell{
-					name, show.Count(len(trials)), median, span, show.Count(errorsOf(trials)), show.Observed(reads),
+					name, format.Count(len(trials)), median, span, format.Count(errorsOf(trials)), format.Observed(reads),
 				}[:len(columns)]...)
 			}
 		}
@@ -74,23 +74,24 @@ func (s *Trials) outageTable(kind string) *table.Table {
 			sum.Failed, sum.Unknown, sum.Shed = sum.Failed+trial.Failed, sum.Unknown+trial.Unknown, sum.Shed+trial.Shed
 		}
 		outages := a.Outages(kind)
-		p95 := show.TooFew(len(outages), .95)
+		p95 := format.TooFew(len(outages), .95)
 		if ms, ok := outages.Quantile(.95); ok {
-			p95 = show.Ms(ms)
+			p95 = format.Ms(ms)
 		}
 		leaderless := a.Sample(kind, func(t *result.Trial) (float64, bool) {
 			return t.LeaderlessMs, t.LeaderlessMs >= 0 && t.CommitUs >= 0
 		})
 		debts := a.Sample(kind, func(t *result.Trial) (float64, bool) { return t.LatencyDebtOpS, true })
 		if len(outages) > 0 {
-			a.Row(t, show.Observed(outages), p95, show.Observed(leaderless), show.Maybe(study.Median(debts), show.Significant),
-				show.Count(sum.Failed), show.Count(sum.Unknown), show.Count(sum.Shed))
+			a.Row(t, format.Observed(outages), p95, format.Observed(leaderless),
+				format.Maybe(model.Median(debts), format.Significant),
+				format.Count(sum.Failed), format.Count(sum.Unknown), format.Count(sum.Shed))
 		}
 	}
 	return t
 }
 
-func summaryOf(a *study.Arm, kind string) result.FaultSummary {
+func summaryOf(a *model.Arm, kind string) result.FaultSummary {
 	if i := slices.IndexFunc(a.Faults, func(f result.FaultSummary) bool { return f.Kind == kind }); i >= 0 {
 		return a.Faults[i]
 	}
@@ -104,7 +105,7 @@ func (s *Trials) duringTable(kind string) *table.Table {
 	for _, a := range s.Arms {
 		if u := summaryOf(a, kind).Under; u != nil {
 			a.Row(t, append([]table.Cell{
-				table.PerSecond(u.OfferedPerS), table.PerSecond(u.AchievedPerS), show.Count(u.Failed + u.Unknown + u.Shed),
+				table.PerSecond(u.OfferedPerS), table.PerSecond(u.AchievedPerS), format.Count(u.Failed + u.Unknown + u.Shed),
 			}, steady.Quantiles(a, u.ResponseUs)...)...)
 		}
 	}
@@ -113,18 +114,18 @@ func (s *Trials) duringTable(kind string) *table.Table {
 
 func (s *Trials) duringStages(kind string) *table.Table {
 	return stages.Table(s.Study, "Time from the proposal to each step at the affected leader during "+kind+".",
-		func(a *study.Arm) map[string]result.Quantiles { return summaryOf(a, kind).UnderStagesUs })
+		func(a *model.Arm) map[string]result.Quantiles { return summaryOf(a, kind).UnderStagesUs })
 }
 
-func trialID(a *study.Arm, t result.Trial) string {
-	return fmt.Sprintf("%s-%s-%d", show.Slug(t.Kind), show.Slug(a.Label)+a.Suffix, t.Trial)
+func trialID(a *model.Arm, t result.Trial) string {
+	return fmt.Sprintf("%s-%s-%d", format.Slug(t.Kind), format.Slug(a.Label)+a.Suffix, t.Trial)
 }
 
 func outageText(t result.Trial) string {
 	if t.NoFailoverMs > 0 {
 		return result.NoFailover{WithinMs: t.NoFailoverMs}.String()
 	}
-	return show.Milliseconds(t.OutageMs)
+	return format.Milliseconds(t.OutageMs)
 }
 
 // trialText formats the outage of a trial, followed by the durations of its phases.
@@ -133,7 +134,7 @@ func trialText(t result.Trial) string {
 	all := phasesOf(t.Kind)
 	for _, p := range all[:min(len(all), stackedPhases)] {
 		if ms, ok := t.PhasesMs()[p.name]; ok && len(all) > stackedPhases {
-			parts = append(parts, p.title+" "+show.Milliseconds(ms))
+			parts = append(parts, p.title+" "+format.Milliseconds(ms))
 		}
 	}
 	if len(parts) == 0 || t.NoFailoverMs > 0 {
@@ -150,9 +151,9 @@ func (s *Trials) trialsTable(kind string) *table.Table {
 			t.IDs = append(t.IDs, trialID(a, trial))
 			text := trialText(trial)
 			if trial.ReadOutageMs > 0 {
-				text += "; read outage " + show.Milliseconds(trial.ReadOutageMs)
+				text += "; read outage " + format.Milliseconds(trial.ReadOutageMs)
 			}
-			a.Row(t, show.Count(trial.Trial), table.Ofn("%d", trial.Node), table.Ofn("%.2f s", float64(trial.CommandUs)/1e6),
+			a.Row(t, format.Count(trial.Trial), table.Ofn("%d", trial.Node), table.Ofn("%.2f s", float64(trial.CommandUs)/1e6),
 				table.Of(text))
 		}
 	}

@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // watched is a trial whose operations are kept for a chart.
 type watched struct {
-	arm   *study.Arm
+	arm   *model.Arm
 	trial result.Trial
 	// rank says why the trial was selected, such as "the longest outage". It may be empty.
 	rank     string
@@ -24,7 +24,7 @@ type watched struct {
 const watchedOpsMax = 200_000
 
 // watch starts collecting the operations of a trial. It is idempotent.
-func (s *Trials) watch(a *study.Arm, t result.Trial) *watched {
+func (s *Trials) watch(a *model.Arm, t result.Trial) *watched {
 	for _, w := range s.watching {
 		if w.arm == a && w.trial.Kind == t.Kind && w.trial.Trial == t.Trial {
 			return w
@@ -50,7 +50,7 @@ func (w *watched) add(op *result.OpRow) {
 // any of them.
 func (s *Trials) watchMedianAndWorst() {
 	for _, kind := range s.Kinds {
-		var slowest *study.Arm
+		var slowest *model.Arm
 		var median result.Trial
 		var worst *watched
 		own, all := 0, 0
@@ -95,7 +95,7 @@ const afterHealing = 1000
 
 // alignedTrials holds the trials of one fault kind in one arm, aligned so that each fault is at time 0.
 type alignedTrials struct {
-	windows []study.Window // one per trial, in chronological order
+	windows []model.Window // one per trial, in chronological order
 	bin     int64          // microseconds
 	bins    int
 	// acked[trial][bin] counts acknowledgements. responses[bin] holds the response times of the operations scheduled in
@@ -167,11 +167,11 @@ func newAlignedTrials(trials []result.Trial, bin, after int64) *alignedTrials {
 	e := &alignedTrials{bin: bin, bins: int((beforeFault + after) / bin)}
 	for _, t := range trials {
 		if t.InjectUs >= 0 {
-			e.windows = append(e.windows, study.Window{From: t.InjectUs - beforeFault,
+			e.windows = append(e.windows, model.Window{From: t.InjectUs - beforeFault,
 				To: t.InjectUs - beforeFault + int64(e.bins)*bin})
 		}
 	}
-	slices.SortFunc(e.windows, func(a, b study.Window) int { return int(a.From - b.From) })
+	slices.SortFunc(e.windows, func(a, b model.Window) int { return int(a.From - b.From) })
 	e.acked = make([][]float64, len(e.windows))
 	for i := range e.acked {
 		e.acked[i] = make([]float64, e.bins)
@@ -189,7 +189,7 @@ func (e *alignedTrials) add(op *result.OpRow, response float64) {
 }
 
 func (e *alignedTrials) each(t int64, visit func(trial, bin int)) {
-	first, _ := study.Find(e.windows, t)
+	first, _ := model.Find(e.windows, t)
 	for i := first; i < len(e.windows) && e.windows[i].From <= t; i++ {
 		if t < e.windows[i].To {
 			visit(i, int((t-e.windows[i].From)/e.bin))

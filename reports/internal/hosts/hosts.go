@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // local is the name of the host that started the benchmark.
@@ -109,7 +109,7 @@ func nodes(ids []uint64) string {
 	if len(all) == 1 {
 		return "node " + all[0]
 	}
-	return "nodes " + show.Listed(all)
+	return "nodes " + format.Listed(all)
 }
 
 // ClockBoundUs returns the maximum uncertainty of a host's clock at the start of the run.

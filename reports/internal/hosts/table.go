@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Table returns one row per node, with its host's calibration and the properties that differ between hosts. The caption
 // lists the properties that all hosts share.
 func (h *Hosts) Table() *table.Table {
-	t := show.Table("", 2, "node", "host")
+	t := format.Table("", 2, "node", "host")
 	if len(h.All) == 0 {
 		return t
 	}
@@ -38,7 +38,7 @@ func (h *Hosts) Table() *table.Table {
 		for _, trait := range own {
 			cells = append(cells, table.Of(trait.of(host)))
 		}
-		t.Add(append(cells, show.P50(host.FsyncUs), show.P50(host.RoundTripUs), table.Time(host.ClockBoundUs))...)
+		t.Add(append(cells, format.P50(host.FsyncUs), format.P50(host.RoundTripUs), table.Time(host.ClockBoundUs))...)
 	}
 	return t
 }

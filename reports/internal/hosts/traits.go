@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 )
 
 // Kind classifies a trait, which is a property or setting of a host.
@@ -65,9 +65,9 @@ func buffers(h *result.Host) string {
 	case in == 0 && out == 0:
 		return unknown
 	case in == out:
-		return "up to " + show.Size(int(in))
+		return "up to " + format.Size(int(in))
 	default:
-		return "up to " + show.Size(int(in)) + " in, " + show.Size(int(out)) + " out"
+		return "up to " + format.Size(int(in)) + " in, " + format.Size(int(out)) + " out"
 	}
 }
 

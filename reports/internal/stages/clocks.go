@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -14,7 +14,7 @@ import (
 const partNetwork = "network"
 
 // offsetMayExceedDelay reports whether the clock offset between two hosts may exceed a one-way delay.
-func offsetMayExceedDelay(s *study.Study) bool {
+func offsetMayExceedDelay(s *model.Study) bool {
 	for _, a := range s.Arms {
 		if a.StageClock == nil || len(s.Hosts.All) == 0 {
 			continue
@@ -33,7 +33,7 @@ func offsetMayExceedDelay(s *study.Study) bool {
 
 // partNames returns the names of the stages to show. It merges the one-way network stages if the clocks are too
 // imprecise.
-func partNames(s *study.Study) []string {
+func partNames(s *model.Study) []string {
 	names := result.StageParts()
 	if offsetMayExceedDelay(s) {
 		names[slices.Index(names, result.PartToFollower)] = partNetwork
@@ -43,7 +43,7 @@ func partNames(s *study.Study) []string {
 }
 
 // groupsOf returns the stage groups of an arm, with the stages merged to match partNames.
-func groupsOf(s *study.Study, a *study.Arm) []result.StageGroup {
+func groupsOf(s *model.Study, a *model.Arm) []result.StageGroup {
 	groups := slices.Clone(a.StageGroups)
 	if !offsetMayExceedDelay(s) {
 		return groups
@@ -62,7 +62,7 @@ func groupsOf(s *study.Study, a *study.Arm) []result.StageGroup {
 }
 
 // clockLimits describes how precisely the timestamps of different nodes can be compared.
-func clockLimits(s *study.Study) string {
+func clockLimits(s *model.Study) string {
 	worst, disordered, steps := 0.0, 0, 0
 	for _, a := range s.Arms {
 		if c := a.StageClock; c != nil {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // The trip to the follower takes 70 µs, but clock error makes it appear as -20 µs and the return trip as 160 µs. Only
@@ -19,7 +19,7 @@ func TestClockErrorMergesNetworkStages(t *testing.T) {
 		Name: "transport=tcp", StageGroups: []result.StageGroup{group}, StageClock: &result.StageClock{ErrorUs: 100},
 	}}}}
 	r.Manifest.Hosts = []result.Host{{Name: "vm1", Node: 1}, {Name: "vm2", Node: 2}}
-	s := study.New(r)
+	s := model.New(r)
 	got := groupsOf(s, s.Arms[0])[0]
 	names := partNames(s)
 	if len(got.Parts) != len(names) || residual(got) != 0 {
@@ -38,7 +38,7 @@ func TestClockErrorMergesNetworkStages(t *testing.T) {
 	}
 	r.Summary.Arms[0].StageClock.ErrorUs = 1
 	r.Summary.Arms[0].StageGroups[0].Parts[5].MeanUs = 70
-	if s := study.New(r); len(partNames(s)) != len(result.StageParts()) {
+	if s := model.New(r); len(partNames(s)) != len(result.StageParts()) {
 		t.Error("the two directions are merged even with accurate clocks")
 	}
 }

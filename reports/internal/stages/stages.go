@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -46,14 +46,14 @@ func partOf(name string) (title, meaning string) {
 const groupAll = "all"
 
 // Section returns the latency breakdown.
-func Section(s *study.Study) page.Section {
+func Section(s *model.Study) page.Section {
 	cumulative := Table(s, "Time from the proposal to each step at the leader. Percentiles of different "+
 		"steps do not add up.",
-		func(a *study.Arm) map[string]result.Quantiles { return a.StagesUs })
+		func(a *model.Arm) map[string]result.Quantiles { return a.StagesUs })
 	if cumulative.Empty() {
 		return page.Section{}
 	}
-	meanings := show.Table("Definitions of the stages.", 2, "stage", "meaning")
+	meanings := format.Table("Definitions of the stages.", 2, "stage", "meaning")
 	for _, name := range partNames(s) {
 		title, meaning := partOf(name)
 		meanings.Add(table.Of(title), table.Of(meaning))
@@ -61,15 +61,16 @@ func Section(s *study.Study) page.Section {
 	return page.Section{ID: ID, Title: "Latency breakdown", Blocks: []page.Block{
 		page.Paragraph("A sample of writes was traced from proposal to reply, through the node that completed the " +
 			"majority. The client, its connection and request parsing are not included. " + clockLimits(s)),
-		waterfall(s), frame.Fold("Tables of the stages", frame.Tables(groupTable(s), meanings, batchTable(s), cumulative)...),
+		waterfall(s), layout.Fold("Tables of the stages",
+			layout.Tables(groupTable(s), meanings, batchTable(s), cumulative)...),
 	}}
 }
 
-func groupTable(s *study.Study) *table.Table {
+func groupTable(s *model.Study) *table.Table {
 	var groups []string
 	for _, a := range s.Arms {
 		for _, g := range a.StageGroups {
-			groups = show.Distinct(append(groups, g.Group)...)
+			groups = format.Distinct(append(groups, g.Group)...)
 		}
 	}
 	t := s.Table("Mean time per stage, by the percentile of the write within its run.", 1,
@@ -77,7 +78,7 @@ func groupTable(s *study.Study) *table.Table {
 	for _, a := range s.Arms {
 		own := groupsOf(s, a)
 		row := func(title string, partsMin int, us func(result.StageGroup) float64) {
-			cells := slices.Repeat([]table.Cell{show.Missing()}, len(groups))
+			cells := slices.Repeat([]table.Cell{format.Missing()}, len(groups))
 			for _, g := range own {
 				if len(g.Parts) >= partsMin {
 					cells[slices.Index(groups, g.Group)] = table.Time(us(g))
@@ -97,18 +98,18 @@ func groupTable(s *study.Study) *table.Table {
 	return t
 }
 
-func batchTable(s *study.Study) *table.Table {
+func batchTable(s *model.Study) *table.Table {
 	t := s.Table("Batching and pipelining in each group. Syncs per commit cover the whole steady state.", 1, "group", "n",
 		"proposals per batch", "entries per write", "messages in flight", "majority completed by the leader",
 		"syncs per commit", "of these at the leader")
 	for _, a := range s.Arms {
 		for _, g := range a.StageGroups {
-			all, own := show.Missing(), show.Missing()
+			all, own := format.Missing(), format.Missing()
 			if w := a.LogWrites; w != nil && g.Group == groupAll {
 				all, own = table.Ofn("%.2f", w.PerCommit), table.Ofn("%.2f", w.PerCommitLeader)
 			}
 			if len(g.Parts) > 0 {
-				a.Row(t, table.Of(g.Group), show.Count(g.N), table.Ofn("%.1f", g.Batch), table.Ofn("%.1f", g.Written),
+				a.Row(t, table.Of(g.Group), format.Count(g.N), table.Ofn("%.1f", g.Batch), table.Ofn("%.1f", g.Written),
 					table.Ofn("%.1f", g.InFlight), table.Ofn("%.0f%%", 100*g.ByLeader), all, own)
 			}
 		}
@@ -116,7 +117,7 @@ func batchTable(s *study.Study) *table.Table {
 	return t
 }
 
-func waterfall(s *study.Study) page.Block {
+func waterfall(s *model.Study) page.Block {
 	var arms []plot.WaterfallArm
 	for _, a := range s.Arms {
 		arm := plot.WaterfallArm{Label: a.Label}
@@ -141,12 +142,12 @@ func waterfall(s *study.Study) page.Block {
 }
 
 // Table returns a table of the cumulative time from the proposal to each processing step.
-func Table(s *study.Study, caption string, of func(*study.Arm) map[string]result.Quantiles) *table.Table {
+func Table(s *model.Study, caption string, of func(*model.Arm) map[string]result.Quantiles) *table.Table {
 	t := s.Table(caption, 1, "step", "n", "p50", "p99")
 	for _, a := range s.Arms {
-		for _, name := range show.Distinct(append(stageOrder(), slices.Sorted(maps.Keys(of(a)))...)...) {
+		for _, name := range format.Distinct(append(stageOrder(), slices.Sorted(maps.Keys(of(a)))...)...) {
 			if q, ok := of(a)[name]; ok {
-				a.Row(t, table.Of(name), show.Count(q.N), show.P50(q), show.P99(q))
+				a.Row(t, table.Of(name), format.Count(q.N), format.P50(q), format.P99(q))
 			}
 		}
 	}
@@ -154,7 +155,7 @@ func Table(s *study.Study, caption string, of func(*study.Arm) map[string]result
 }
 
 // bySlowness returns the percentile groups that have per-stage means.
-func bySlowness(s *study.Study, a *study.Arm) []result.StageGroup {
+func bySlowness(s *model.Study, a *model.Arm) []result.StageGroup {
 	return slices.DeleteFunc(groupsOf(s, a), func(g result.StageGroup) bool {
 		return g.Group == groupAll || len(g.Parts) == 0
 	})
@@ -177,7 +178,7 @@ func residual(g result.StageGroup) float64 {
 	return left
 }
 
-func hasNotDivided(s *study.Study) bool {
+func hasNotDivided(s *model.Study) bool {
 	for _, a := range s.Arms {
 		for _, g := range a.StageGroups {
 			for _, p := range g.Parts {

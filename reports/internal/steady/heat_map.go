@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
@@ -22,7 +22,7 @@ type heatCell struct {
 }
 
 // heatMaps counts the operations of intervals.hlog by arm, time and latency.
-func heatMaps(s *study.Study) ([]plot.HeatArm, error) {
+func heatMaps(s *model.Study) ([]plot.HeatArm, error) {
 	s.IntervalsRead = true
 	end := time.Duration(0)
 	width := time.Duration(0)
@@ -60,7 +60,7 @@ func heatMaps(s *study.Study) ([]plot.HeatArm, error) {
 
 // heatOf merges an arm's intervals into columns of the given width.
 func heatOf(
-	a *study.Arm, intervals map[heatCell]int64, without map[time.Duration]int64, column time.Duration,
+	a *model.Arm, intervals map[heatCell]int64, without map[time.Duration]int64, column time.Duration,
 ) plot.HeatArm {
 	counts := map[heatCell]int64{}
 	heat := plot.HeatArm{Label: a.Label, Measured: seconds(a.Spans), Faults: faultMarks(a)}
@@ -93,7 +93,7 @@ func heatOf(
 	return heat
 }
 
-func heatFigure(s *study.Study) (page.Block, error) {
+func heatFigure(s *model.Study) (page.Block, error) {
 	arms, err := heatMaps(s)
 	if len(arms) == 0 {
 		return nil, err

@@ -7,10 +7,10 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/effects"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -28,11 +28,11 @@ func Method() []string {
 }
 
 // Load describes the open-loop load for the setup section of a report. If rate is "", it uses the configured rate.
-func Load(s *study.Study, rate string) string {
+func Load(s *model.Study, rate string) string {
 	var reads []string
 	for _, a := range s.Arms {
-		if share, ok := study.Flatten(a.Config)["load.read_share"].(float64); ok {
-			reads = append(reads, show.Percent(share)+" reads")
+		if share, ok := model.Flatten(a.Config)["load.read_share"].(float64); ok {
+			reads = append(reads, format.Percent(share)+" reads")
 		}
 	}
 	all := offered(s)
@@ -40,8 +40,8 @@ func Load(s *study.Study, rate string) string {
 		rate = all.Range()
 	}
 	rate = cmp.Or(rate, strings.ReplaceAll(s.Setting("load.rate"), "/s", " ops/s"))
-	return strings.Join(show.Distinct("open loop", rate, frame.Settings(s, "load.payload", "%s values"),
-		strings.Join(show.Distinct(reads...), " or ")), ", ")
+	return strings.Join(format.Distinct("open loop", rate, layout.Settings(s, "load.payload", "%s values"),
+		strings.Join(format.Distinct(reads...), " or ")), ", ")
 }
 
 // Metrics lists the metrics of the steady state. Throughput is included only if an arm was overloaded.
@@ -51,38 +51,38 @@ func Metrics() []analysis.Key {
 	}
 }
 
-func rates(s *study.Study, of func(*result.Steady) float64) study.Values {
-	return s.Values(func(a *study.Arm) *float64 {
+func rates(s *model.Study, of func(*result.Steady) float64) model.Values {
+	return s.Values(func(a *model.Arm) *float64 {
 		if a.Steady == nil {
 			return nil
 		}
 		return new(of(a.Steady))
-	}, show.Ops)
+	}, format.Ops)
 }
 
 // offered returns the offered rate of each arm, formatted as in the setup section.
-func offered(s *study.Study) study.Values {
-	return s.Values(func(a *study.Arm) *float64 {
+func offered(s *model.Study) model.Values {
+	return s.Values(func(a *model.Arm) *float64 {
 		if a.Steady == nil {
 			return nil
 		}
 		return new(a.Rate())
-	}, show.Offered)
+	}, format.Offered)
 }
 
 func achieved(st *result.Steady) float64 { return st.AchievedPerS }
 
 // Overloaded reports whether any arm did not keep up in the steady state.
-func Overloaded(s *study.Study) bool {
-	return slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return a.Overloaded && a.Steady != nil })
+func Overloaded(s *model.Study) bool {
+	return slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.Overloaded && a.Steady != nil })
 }
 
 // Finding summarizes the steady state in one clause. It returns "" if no steady state was measured.
-func Finding(s *study.Study) string {
+func Finding(s *model.Study) string {
 	if Overloaded(s) {
 		return "the cluster achieves " + rates(s, achieved).Range() + " of the " + offered(s).Range() + " offered"
 	}
-	p50, p99 := s.Range(s.Latencies(study.P50)), s.Range(s.Latencies(study.P99))
+	p50, p99 := s.Range(s.Latencies(model.P50)), s.Range(s.Latencies(model.P99))
 	if p50 == "" {
 		return ""
 	}
@@ -93,10 +93,10 @@ func Finding(s *study.Study) string {
 }
 
 // Opening returns the report summary for an experiment without faults.
-func Opening(s *study.Study) frame.Opening {
-	o := frame.Opening{Title: Finding(s), Numbers: []page.Number{
-		s.Number("p50 latency"+OverRuns(s), s.Latencies(study.P50)),
-		s.Number("p99 latency"+OverRuns(s), s.Latencies(study.P99)),
+func Opening(s *model.Study) layout.Opening {
+	o := layout.Opening{Title: Finding(s), Numbers: []page.Number{
+		s.Number("p50 latency"+OverRuns(s), s.Latencies(model.P50)),
+		s.Number("p99 latency"+OverRuns(s), s.Latencies(model.P99)),
 	}}
 	if Overloaded(s) {
 		o.Numbers[0] = s.Number("Achieved throughput", rates(s, achieved))
@@ -109,40 +109,40 @@ func Opening(s *study.Study) frame.Opening {
 }
 
 // Unsteady returns a caution if the p99 of an arm differs materially between its runs. It names the widest range.
-func Unsteady(s *study.Study) (caution []string) {
+func Unsteady(s *model.Study) (caution []string) {
 	widest := 0.0
 	for _, a := range s.Arms {
-		runs, spread := a.Runs(study.P99), a.Spread(study.P99)
+		runs, spread := a.Runs(model.P99), a.Spread(model.P99)
 		if spread != "" && slices.Max(runs)/slices.Min(runs) > widest {
 			widest = slices.Max(runs) / slices.Min(runs)
-			caution = []string{"The p99 latency of “" + show.Arm(a.Label) + "” varies widely" + spread + "."}
+			caution = []string{"The p99 latency of “" + format.Arm(a.Label) + "” varies widely" + spread + "."}
 		}
 	}
 	return caution
 }
 
 // OverRuns returns the suffix that labels a headline number as a median over runs, or "" if there is only one run.
-func OverRuns(s *study.Study) string {
-	if slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return len(a.SteadyRuns) > 1 }) {
+func OverRuns(s *model.Study) string {
+	if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return len(a.SteadyRuns) > 1 }) {
 		return ", median of runs"
 	}
 	return ""
 }
 
 // bars compares the arms by p50 latency, or by throughput if some are overloaded.
-func bars(s *study.Study) page.Block {
+func bars(s *model.Study) page.Block {
 	title, unit, overloaded := "p50 latency of each arm", "p50 response time, µs", Overloaded(s)
 	if overloaded {
 		title, unit = "Achieved throughput of each arm, with "+offered(s).Range()+" offered", "ops/s"
 	}
 	var panel plot.BarPanel
 	for _, a := range s.Arms {
-		values := a.Runs(study.P50)
+		values := a.Runs(model.P50)
 		if overloaded && a.Steady != nil {
 			values = []float64{a.Steady.AchievedPerS}
 		}
 		if len(values) > 0 {
-			panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *study.Median(values), Runs: values})
+			panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *model.Median(values), Runs: values})
 		}
 	}
 	return page.Figure{
@@ -152,7 +152,7 @@ func bars(s *study.Study) page.Block {
 }
 
 // Headline returns the main table of the steady state.
-func Headline(s *study.Study) *table.Table {
+func Headline(s *model.Study) *table.Table {
 	t := s.Table("Steady state. p50 and p99 are medians over runs of the response time. Errors are failed, timed-out and "+
 		"shed operations.", 0, "offered", "achieved", "p50", "p99", "max", "errors")
 	for _, a := range s.Arms {
@@ -162,32 +162,32 @@ func Headline(s *study.Study) *table.Table {
 				rate.Text, rate.Tone = rate.Text+" OVERLOADED", table.Bad
 			}
 			median := func(of func(result.Quantiles) *float64) table.Cell {
-				cell := a.Latency(study.Median(a.Runs(of)))
+				cell := a.Latency(model.Median(a.Runs(of)))
 				if a.Inflated(of) && !a.Overloaded && !cell.Blank {
 					cell.Text = "≤ " + cell.Text
 				}
 				cell.Text += a.Spread(of)
 				return cell
 			}
-			a.Row(t, table.PerSecond(a.Rate()), rate, median(study.P50), median(study.P99), a.Latency(st.ResponseUs.Max),
-				show.Bad(st.Failed+st.Unknown+st.Shed))
+			a.Row(t, table.PerSecond(a.Rate()), rate, median(model.P50), median(model.P99), a.Latency(st.ResponseUs.Max),
+				format.Bad(st.Failed+st.Unknown+st.Shed))
 		}
 	}
 	return t
 }
 
-// Quantiles is like [show.Quantiles], but marks the response times as lower bounds if the arm is overloaded.
-func Quantiles(a *study.Arm, q result.Quantiles) []table.Cell {
+// Quantiles is like [format.Quantiles], but marks the response times as lower bounds if the arm is overloaded.
+func Quantiles(a *model.Arm, q result.Quantiles) []table.Cell {
 	if !a.Overloaded {
-		return show.Quantiles(q)
+		return format.Quantiles(q)
 	}
 	return []table.Cell{
-		show.Count(q.N), a.Latency(q.P50), a.Latency(q.P90), a.Latency(q.P99), a.Latency(q.P999), a.Latency(q.Max),
+		format.Count(q.N), a.Latency(q.P50), a.Latency(q.P90), a.Latency(q.P99), a.Latency(q.P999), a.Latency(q.Max),
 	}
 }
 
 // Section returns the details of the steady state.
-func Section(s *study.Study) (page.Section, error) {
+func Section(s *model.Study) (page.Section, error) {
 	pooled := s.Table("Latency with the samples of all runs pooled. One disturbed run can dominate a pooled tail.", 1,
 		"latency", "n", "p50", "p90", "p99", "p99.9", "max")
 	counts := s.Table("Operations by outcome.", 0, "duration", "ok", "failed", "unknown", "shed")
@@ -199,42 +199,43 @@ func Section(s *study.Study) (page.Section, error) {
 		"run", "node", "peak memory", "disk use")
 	size := func(bytes float64) table.Cell {
 		if bytes == 0 {
-			return show.Missing()
+			return format.Missing()
 		}
-		return show.Exact(bytes, "B", show.Bytes)
+		return format.Exact(bytes, "B", format.Bytes)
 	}
 	for _, a := range s.Arms {
 		for _, u := range a.Usage {
-			a.Row(usage, show.Count(u.Run), show.Count(int64(u.Node)), size(u.PeakMemoryBytes), size(u.DiskBytes))
+			a.Row(usage, format.Count(u.Run), format.Count(int64(u.Node)), size(u.PeakMemoryBytes), size(u.DiskBytes))
 		}
 		if st := a.Steady; st != nil {
 			response := Quantiles(a, st.ResponseUs)
-			response[3].Text += a.Spread(study.P99)
+			response[3].Text += a.Spread(model.P99)
 			a.Row(pooled, append([]table.Cell{table.Of("response")}, response...)...)
 			a.Row(pooled, append([]table.Cell{table.Of("service")}, Quantiles(a, st.ServiceUs)...)...)
-			a.Row(pooled, append([]table.Cell{table.Of("send lag")}, show.Quantiles(st.SendLagUs)...)...)
-			a.Row(counts, table.Time(st.DurationS*1e6), show.Count(st.OK), show.Bad(st.Failed), show.Bad(st.Unknown),
-				show.Bad(st.Shed))
+			a.Row(pooled, append([]table.Cell{table.Of("send lag")}, format.Quantiles(st.SendLagUs)...)...)
+			a.Row(counts, table.Time(st.DurationS*1e6), format.Count(st.OK), format.Bad(st.Failed), format.Bad(st.Unknown),
+				format.Bad(st.Shed))
 		}
 		for _, p := range a.SteadySteps {
-			a.Row(steps, show.Count(p.Run), show.Count(p.Step), table.PerSecond(p.OfferedPerS), table.PerSecond(p.AchievedPerS),
-				a.Latency(p.ResponseUs.P50), a.Latency(p.ResponseUs.P99), a.Latency(p.ResponseUs.Max), show.Bad(p.NotOK))
+			a.Row(steps, format.Count(p.Run), format.Count(p.Step), table.PerSecond(p.OfferedPerS),
+				table.PerSecond(p.AchievedPerS),
+				a.Latency(p.ResponseUs.P50), a.Latency(p.ResponseUs.P99), a.Latency(p.ResponseUs.Max), format.Bad(p.NotOK))
 		}
 		if w := a.Wire; w != nil {
-			a.Row(wire, show.Count(w.Commits), table.Of(show.Significant(w.Messages)), table.Of(show.Significant(w.Bytes)),
-				show.Maybe(w.Segments, show.Significant), table.Of(show.Significant(w.Calls)))
+			a.Row(wire, format.Count(w.Commits), table.Of(format.Significant(w.Messages)), table.Of(format.Significant(w.Bytes)),
+				format.Maybe(w.Segments, format.Significant), table.Of(format.Significant(w.Calls)))
 		}
 	}
 	heat, err := heatFigure(s)
-	return page.Section{ID: "steady", Title: "Steady state", Blocks: append(frame.Tables(pooled, steps),
-		runsFigure(s), latencyThroughput(s), frame.Fold("Outcomes and network traffic", frame.Tables(counts, wire)...),
-		frame.Fold("Memory and disk use of each node", frame.Tables(usage)...),
-		frame.Fold("Throughput and latency over time", ThroughputTimeline(s), heat),
+	return page.Section{ID: "steady", Title: "Steady state", Blocks: append(layout.Tables(pooled, steps),
+		runsFigure(s), latencyThroughput(s), layout.Fold("Outcomes and network traffic", layout.Tables(counts, wire)...),
+		layout.Fold("Memory and disk use of each node", layout.Tables(usage)...),
+		layout.Fold("Throughput and latency over time", ThroughputTimeline(s), heat),
 	)}, err
 }
 
 // latencyThroughput plots p99 latency against throughput. It returns nil if all arms have a similar throughput.
-func latencyThroughput(s *study.Study) page.Block {
+func latencyThroughput(s *model.Study) page.Block {
 	all := rates(s, achieved)
 	if len(all) < 2 {
 		return nil
@@ -244,17 +245,17 @@ func latencyThroughput(s *study.Study) page.Block {
 	}
 	return effects.LatencyThroughput(s, "p99", "Each point is one arm: the median and the range of its runs' p99 "+
 		"response times. "+
-		"The latency of an overloaded arm is a lower bound.", func(a *study.Arm) []plot.PanelPoint {
+		"The latency of an overloaded arm is a lower bound.", func(a *model.Arm) []plot.PanelPoint {
 		if a.Steady == nil || a.Steady.AchievedPerS <= 0 {
 			return nil
 		}
-		return []plot.PanelPoint{effects.Point(a.Steady.AchievedPerS, a.Runs(study.P99))}
+		return []plot.PanelPoint{effects.Point(a.Steady.AchievedPerS, a.Runs(model.P99))}
 	})
 }
 
-func runsFigure(s *study.Study) page.Block {
+func runsFigure(s *model.Study) page.Block {
 	var panels []plot.RunPanel
-	for i, of := range []func(result.Quantiles) *float64{study.P50, study.P99} {
+	for i, of := range []func(result.Quantiles) *float64{model.P50, model.P99} {
 		panel := plot.RunPanel{Metric: []string{"p50", "p99"}[i]}
 		for _, a := range s.Arms {
 			if values := a.Runs(of); len(values) > 1 && !a.Overloaded {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/stat"
@@ -14,7 +14,7 @@ import (
 
 // timelineArms merges each arm's timeline bins into chart columns of equal width. The number of columns is
 // approximately limited by the parameter named most.
-func timelineArms(s *study.Study, most float64) []plot.TimelineArm {
+func timelineArms(s *model.Study, most float64) []plot.TimelineArm {
 	longest := int64(0)
 	for _, a := range s.Arms {
 		if n := len(a.Bins); n > 0 {
@@ -35,7 +35,7 @@ func timelineArms(s *study.Study, most float64) []plot.TimelineArm {
 	return arms
 }
 
-func maintenanceMarks(s *study.Study, a *study.Arm) (marks []float64) {
+func maintenanceMarks(s *model.Study, a *model.Arm) (marks []float64) {
 	for _, e := range s.Events {
 		if e.Arm == a.Name && e.Kind == result.EventMaintenance {
 			marks = append(marks, float64(e.TimeUs)/1e6)
@@ -44,7 +44,7 @@ func maintenanceMarks(s *study.Study, a *study.Arm) (marks []float64) {
 	return marks
 }
 
-func seconds(windows []study.Window) []plot.Span {
+func seconds(windows []model.Window) []plot.Span {
 	var spans []plot.Span
 	for _, w := range windows {
 		spans = append(spans, plot.Span{FromS: float64(w.From) / 1e6, ToS: float64(w.To) / 1e6})
@@ -54,7 +54,7 @@ func seconds(windows []study.Window) []plot.Span {
 
 // columns merges up to perColumn consecutive bins into each chart column. It inserts an empty column where the timeline
 // has a gap.
-func columns(a *study.Arm, perColumn int) []plot.TimelinePoint {
+func columns(a *model.Arm, perColumn int) []plot.TimelinePoint {
 	var points []plot.TimelinePoint
 	for i := 0; i < len(a.Bins); {
 		j := i + 1
@@ -74,7 +74,7 @@ func columns(a *study.Arm, perColumn int) []plot.TimelinePoint {
 	return points
 }
 
-func column(a *study.Arm, i, j int) plot.TimelinePoint {
+func column(a *model.Arm, i, j int) plot.TimelinePoint {
 	var offered, ok, notOK int64
 	var mids []float64
 	high := math.NaN()
@@ -99,7 +99,7 @@ func column(a *study.Arm, i, j int) plot.TimelinePoint {
 	return p
 }
 
-func faultMarks(a *study.Arm) []plot.TimelineFault {
+func faultMarks(a *model.Arm) []plot.TimelineFault {
 	var marks []plot.TimelineFault
 	trials := a.AllTrials()
 	for _, kind := range slices.Sorted(maps.Keys(trials)) {
@@ -119,7 +119,7 @@ const (
 )
 
 // LatencyTimeline plots the response time over the whole experiment, and shows which node was the leader.
-func LatencyTimeline(s *study.Study) page.Block {
+func LatencyTimeline(s *model.Study) page.Block {
 	return page.Figure{
 		Figure: plot.LatencyTimeline("latency-timeline", timelineArms(s, columnsMax)),
 		Caption: "Response time by completion time. The solid line is the median of the bins' p50, the pale line the " +
@@ -128,7 +128,7 @@ func LatencyTimeline(s *study.Study) page.Block {
 }
 
 // MaximumTimeline plots the maximum response time over the whole experiment as a zoomable chart.
-func MaximumTimeline(s *study.Study) page.Block {
+func MaximumTimeline(s *model.Study) page.Block {
 	return page.Figure{
 		Figure: plot.Slowest("slowest", "Maximum response time over the whole experiment", timelineArms(s, zoomColumnsMax)),
 		Caption: "The slowest operation that completed in each interval; operations without a response are not shown. A " +
@@ -137,7 +137,7 @@ func MaximumTimeline(s *study.Study) page.Block {
 }
 
 // ThroughputTimeline draws the offered and the achieved throughput over the whole experiment.
-func ThroughputTimeline(s *study.Study) page.Block {
+func ThroughputTimeline(s *model.Study) page.Block {
 	return page.Figure{
 		Figure: plot.ThroughputTimeline("throughput-timeline", timelineArms(s, columnsMax)),
 		Caption: "Offered load (gray), acknowledged operations (color) and errors (red). A drop to zero is an outage, and " +

@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
 // A 10 ms bin has too few operations for a p99, so the chart draws the maximum and labels it as such.
 func TestColumnsDrawTheSlowestOperation(t *testing.T) {
-	a := &study.Arm{Bins: []result.TimelineBin{
+	a := &model.Arm{Bins: []result.TimelineBin{
 		{StartUs: 0, WidthUs: 10_000, OK: 15, P50Us: 900, P99Us: -1, MaxUs: 4000},
 		{StartUs: 10_000, WidthUs: 10_000, OK: 15, P50Us: 1000, P99Us: -1, MaxUs: 7000},
 		{StartUs: 20_000, WidthUs: 10_000, P50Us: -1, P99Us: -1, MaxUs: -1},
@@ -31,7 +31,7 @@ func TestOutageIsDrawnAndNotJoinedAcross(t *testing.T) {
 		}
 		return b
 	}
-	a := &study.Arm{Bins: []result.TimelineBin{
+	a := &model.Arm{Bins: []result.TimelineBin{
 		bin(0, 10), bin(10_000, 0), bin(20_000, 0), bin(30_000, 20), // an outage
 		bin(90_000, 10), // 50 ms that were not recorded
 	}}

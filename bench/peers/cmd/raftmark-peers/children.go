@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/disk"
 	"github.com/raftmark/raftmark/bench/peers/league/node"
 	"github.com/raftmark/raftmark/internal/harness/natsclient"
-	"github.com/raftmark/raftmark/internal/harness/netlab/wire"
+	wire "github.com/raftmark/raftmark/internal/harness/netlab/relay"
 	"github.com/raftmark/raftmark/internal/program"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	show "github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	show "github.com/raftmark/raftmark/internal/view/format"
 )
 
 // under returns the rows for one fault kind.

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/peers/league/client"
 	"github.com/raftmark/raftmark/internal/faultkind"
 	"github.com/raftmark/raftmark/internal/stats"
-	"github.com/raftmark/raftmark/internal/view/show"
+	show "github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 

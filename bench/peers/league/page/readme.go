@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	show "github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/internal/view/markdown"
-	"github.com/raftmark/raftmark/internal/view/show"
 )
 
 // Fill regenerates the text between these pairs of markers in a Markdown document:

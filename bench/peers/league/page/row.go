@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/peers/league"
 	"github.com/raftmark/raftmark/bench/peers/league/product"
-	"github.com/raftmark/raftmark/internal/view/show"
+	show "github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/raftmark/raftmark/bench/peers/league"
-	"github.com/raftmark/raftmark/internal/view/show"
+	show "github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/table"
 )
 

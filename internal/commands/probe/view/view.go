@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftmark/raftmark/internal/atomicfile"
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/table"
@@ -31,7 +31,7 @@ func Headline(p *record.Probe) string {
 		case !ok:
 			waits = append(waits, fmt.Sprintf("%.1f to %.1f %ss", max(0, c.Low), max(0, c.High), noun))
 		default:
-			waits = append(waits, show.Plural(n, noun))
+			waits = append(waits, format.Plural(n, noun))
 		}
 	}
 	add(p.Write().Count(record.Fsyncs), "fsync")
@@ -41,7 +41,7 @@ func Headline(p *record.Probe) string {
 
 // Paths returns a table of the fsync and round-trip counts of each operation.
 func Paths(p *record.Probe) *table.Table {
-	t := show.Table("Waits in series, with 95% confidence intervals", 1, "operation", "fsyncs", "round trips")
+	t := format.Table("Waits in series, with 95% confidence intervals", 1, "operation", "fsyncs", "round trips")
 	for _, path := range p.Paths {
 		t.Add(table.Of(path.Name()), cell(&path, record.Fsyncs), cell(&path, record.RoundTrips))
 	}
@@ -50,7 +50,7 @@ func Paths(p *record.Probe) *table.Table {
 
 // Summary returns one row for each probe, with the counts of a write at the leader.
 func Summary(probes ...*record.Probe) *table.Table {
-	t := show.Table(
+	t := format.Table(
 		"A write at the leader; one row per run, with 95% confidence intervals",
 		1, "system", "fsyncs", "round trips", "waits for the leader's disk", "writes per fsync",
 		"lost on power loss", "run time")
@@ -60,7 +60,7 @@ func Summary(probes ...*record.Probe) *table.Table {
 			batch = table.Of(writesPerFsync(p.Load))
 		}
 		if loss := p.PowerLoss; loss != nil && loss.Checked > 0 {
-			lost = show.BadIf(loss.Lost > 0, fmt.Sprintf("%d of %d", loss.Lost, loss.Checked))
+			lost = format.BadIf(loss.Lost > 0, fmt.Sprintf("%d of %d", loss.Lost, loss.Checked))
 		}
 		t.Add(table.Of(p.Label()), cell(p.Write(), record.Fsyncs), cell(p.Write(), record.RoundTrips), own, batch, lost,
 			table.Ofn("%.0f s", p.TookS))
@@ -71,9 +71,9 @@ func Summary(probes ...*record.Probe) *table.Table {
 func cell(path *record.Path, of record.Delayed) table.Cell {
 	switch c := path.Count(of); {
 	case path.Status != record.Served:
-		return show.Absent(string(path.Status))
+		return format.Absent(string(path.Status))
 	case c == nil:
-		return show.Absent("not measured")
+		return format.Absent("not measured")
 	default:
 		return table.Of(interval(c.Estimate))
 	}

@@ -5,8 +5,8 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -14,8 +14,8 @@ import (
 // defaultMaxMs is the default maximum election timeout. The report title quotes the arm with this timeout.
 const defaultMaxMs = 300
 
-func (e *simulated) chapter() frame.Chapter {
-	c := frame.Chapter{
+func (e *simulated) chapter() layout.Chapter {
+	c := layout.Chapter{
 		Question: "How long is a cluster without a leader after a crash, and what do shorter timeouts cost?",
 		Conditions: []page.Fact{
 			{Name: "Cluster", Value: "5 nodes running the real Raft core"},
@@ -23,11 +23,11 @@ func (e *simulated) chapter() frame.Chapter {
 		},
 		Tables: []*table.Table{e.paperTable(), e.steadyTable()},
 		Sections: []page.Section{
-			{ID: "paper", Title: "Election timeouts", Blocks: frame.Tables(
+			{ID: "paper", Title: "Election timeouts", Blocks: layout.Tables(
 				e.linesTable(result.ElectionRandomness, result.ElectionScale),
 				e.linesTable(result.ElectionProductRandomness, result.ElectionProductScale), e.sensitivityTable())},
 			{ID: "rules", Title: "Rules and operations", Blocks: append([]page.Block{e.rulesFigure()},
-				frame.Tables(e.linesTable(result.ElectionProtocol), e.linesTable(result.ElectionOperations))...)},
+				layout.Tables(e.linesTable(result.ElectionProtocol), e.linesTable(result.ElectionOperations))...)},
 		},
 		NoCluster: true, Method: e.method(), Limits: []string{
 			"A simulation shows the protocol under the assumed delays. `raftmark bench elections-real` crashes real processes.",
@@ -41,10 +41,10 @@ func (e *simulated) chapter() frame.Chapter {
 	for _, a := range e.group(result.ElectionProductScale) {
 		if median, ok := e.value(a, "p50"); ok && a.MaxMs == defaultMaxMs {
 			c.Title = fmt.Sprintf("with timeouts of %s, the median time to a new leader is %s", timeouts(a),
-				show.Time(1e3*median))
-			c.Numbers = []page.Number{{Name: "p50 time without a leader", Value: "*" + show.Time(1e3*median) + "*"}}
+				format.Time(1e3*median))
+			c.Numbers = []page.Number{{Name: "p50 time without a leader", Value: "*" + format.Time(1e3*median) + "*"}}
 			if p95, ok := e.times[a.Name].Quantile(.95); ok && !math.IsInf(p95, 1) {
-				c.Numbers = append(c.Numbers, page.Number{Name: "p95", Value: "*" + show.Time(1e3*p95) + "*"})
+				c.Numbers = append(c.Numbers, page.Number{Name: "p95", Value: "*" + format.Time(1e3*p95) + "*"})
 			}
 		}
 	}
@@ -52,7 +52,7 @@ func (e *simulated) chapter() frame.Chapter {
 		short, long := l.arms[0], l.arms[len(l.arms)-1]
 		if x, y := e.sums(short.Name), e.sums(long.Name); short.PreVote && short != long && x.hours > 0 && y.hours > 0 {
 			c.Lead = append(c.Lead, fmt.Sprintf("Timeouts of %s cause %s spurious elections per hour, compared with %s at %s.",
-				timeouts(short), show.Significant(float64(x.spurious)/x.hours), show.Significant(float64(y.spurious)/y.hours),
+				timeouts(short), format.Significant(float64(x.spurious)/x.hours), format.Significant(float64(y.spurious)/y.hours),
 				timeouts(long)))
 		}
 	}
@@ -87,13 +87,13 @@ func (e *simulated) method() []string {
 			"its vote requests once its own vote is durable. The same seed gives the same numbers.",
 		fmt.Sprintf("Timeouts are drawn uniformly from ticks of %s, or %s in the fault-free hours. A trial without a leader "+
 			"after %s counts as longer than all others.", table.Duration(s.TickUs), table.Duration(s.SteadyTickUs),
-			show.Milliseconds(s.TrialMaxMs)),
+			format.Milliseconds(s.TrialMaxMs)),
 		fmt.Sprintf("Under load, proposals arrive at %s, and each entry resets a follower's timer. A server waits one more "+
-			"timeout for each higher priority in use. A graceful shutdown transfers leadership first.", show.Rate(s.RatePerS)),
+			"timeout for each higher priority in use. A graceful shutdown transfers leadership first.", format.Rate(s.RatePerS)),
 		fmt.Sprintf("In the fault-free hours, each server is paused once per %g s on average, for longer than d with "+
 			"probability (%s / d)^%g and at most %s. One message in %s is delayed by %s, with those behind it on its lane. "+
-			"Rates have exact Poisson intervals.", s.PauseEveryS, show.Milliseconds(s.PauseMinMs), s.PauseShape,
-			show.Milliseconds(s.PauseMaxMs), show.Grouped(int64(s.LossOneIn)), show.Milliseconds(s.LossDelayMs)),
+			"Rates have exact Poisson intervals.", s.PauseEveryS, format.Milliseconds(s.PauseMinMs), s.PauseShape,
+			format.Milliseconds(s.PauseMaxMs), format.Grouped(int64(s.LossOneIn)), format.Milliseconds(s.LossDelayMs)),
 		"Election Safety and Leader Completeness are checked at every victory. A violation stops the study.",
 	}
 }

@@ -11,14 +11,14 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
 // simulated is the result of an election study in virtual time.
 type simulated struct {
-	*study.Study
+	*model.Study
 	settings *result.Elections
 	times    map[string]stat.Sample // election times in ms, by arm; +Inf if no leader was elected
 	trials   map[string][]result.ElectionTrial
@@ -26,16 +26,16 @@ type simulated struct {
 }
 
 // Is reports whether the result is an election study.
-func Is(s *study.Study) bool {
+func Is(s *model.Study) bool {
 	_, err := os.Stat(filepath.Join(s.Dir, result.ElectionsFile))
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
 // Chapter builds the report content for the election study: how long a simulated cluster has no leader.
-func Chapter(s *study.Study) (frame.Chapter, error) {
+func Chapter(s *model.Study) (layout.Chapter, error) {
 	settings, trials, hours, err := s.Elections()
 	if err != nil {
-		return frame.Chapter{}, err
+		return layout.Chapter{}, err
 	}
 	e := &simulated{
 		Study: s, settings: settings, times: map[string]stat.Sample{}, trials: map[string][]result.ElectionTrial{},

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/stat"
 	"github.com/raftmark/raftmark/reports/table"
 )
@@ -23,7 +23,7 @@ func (e *simulated) find(group string, low, high float64) *result.ElectionArm {
 
 // paperTable compares the simulation with the numbers in the Raft paper.
 func (e *simulated) paperTable() *table.Table {
-	t := show.Table(
+	t := format.Table(
 		"Time without a leader, compared with the numbers in §9.3 of the Raft paper.",
 		2, "election timeout", "statistic", "paper", "simulated", "ratio",
 		"with pre-vote and check-quorum")
@@ -33,11 +33,11 @@ func (e *simulated) paperTable() *table.Table {
 		if p.Group == result.ElectionScale {
 			product = result.ElectionProductScale
 		}
-		paper := show.Ms(p.ValueMs)
+		paper := format.Ms(p.ValueMs)
 		if p.AtLeast {
-			paper = table.Of("> " + show.Milliseconds(p.ValueMs))
+			paper = table.Of("> " + format.Milliseconds(p.ValueMs))
 		}
-		ratio := show.Missing()
+		ratio := format.Missing()
 		if v, ok := e.value(a, p.What); ok && !p.AtLeast {
 			ratio = table.Ofn("%.2f", v/p.ValueMs)
 		}
@@ -74,9 +74,9 @@ func (e *simulated) valueCell(a *result.ElectionArm, what string) table.Cell {
 	v, ok := e.value(a, what)
 	switch {
 	case ok:
-		return show.Ms(v)
+		return format.Ms(v)
 	case a == nil || what == "p50" && len(e.times[a.Name]) < stat.MinSample(.5):
-		return show.Missing()
+		return format.Missing()
 	default:
 		return e.beyond()
 	}
@@ -84,7 +84,7 @@ func (e *simulated) valueCell(a *result.ElectionArm, what string) table.Cell {
 
 // beyond returns the cell for a duration that exceeds the time limit of a trial.
 func (e *simulated) beyond() table.Cell {
-	return table.Of("> " + show.Milliseconds(e.settings.TrialMaxMs))
+	return table.Of("> " + format.Milliseconds(e.settings.TrialMaxMs))
 }
 
 // quantileCell returns the cell for a quantile, as a lower bound if it exceeds the time limit of a trial.
@@ -92,17 +92,17 @@ func (e *simulated) quantileCell(times stat.Sample, q float64) table.Cell {
 	v, ok := times.Quantile(q)
 	switch {
 	case !ok:
-		return show.TooFew(len(times), q)
+		return format.TooFew(len(times), q)
 	case math.IsInf(v, 0):
 		return e.beyond()
 	default:
-		return show.Ms(v)
+		return format.Ms(v)
 	}
 }
 
 // linesTable shows the election time distribution of each arm in the given groups.
 func (e *simulated) linesTable(groups ...string) *table.Table {
-	t := show.Table(
+	t := format.Table(
 		"Time from the crash to the next leader ("+strings.Join(groups, ", ")+"). Terms is the mean number "+
 			"of terms per election; commit is that of the new leader's no-op.",
 		3, "election timeout", "rules", "situation", "trials", "min", "p50 [95% CI]", "p95",
@@ -119,7 +119,7 @@ func (e *simulated) linesTable(groups ...string) *table.Table {
 			if a.Load {
 				where += ", under load"
 			}
-			t.Add(table.Of(timeouts(a)), table.Of(protocolName(a)), table.Of(where), show.Count(len(times)),
+			t.Add(table.Of(timeouts(a)), table.Of(protocolName(a)), table.Of(where), format.Count(len(times)),
 				e.valueCell(a, "min"), e.medianCell(times), e.quantileCell(times, .95),
 				e.quantileCell(times, .99), e.valueCell(a, "max"), e.valueCell(a, "mean"), e.terms(a), e.commits(a))
 		}
@@ -136,9 +136,9 @@ func (e *simulated) terms(a *result.ElectionArm) table.Cell {
 		}
 	}
 	if n == 0 {
-		return show.Missing()
+		return format.Missing()
 	}
-	return table.Of(show.Significant(float64(sum) / float64(n)))
+	return table.Of(format.Significant(float64(sum) / float64(n)))
 }
 
 // commits returns the median time until the new leader commits its no-op entry.
@@ -174,7 +174,7 @@ func (e *simulated) sums(arm string) steadySums {
 
 // steadyTable shows the election rates during fault-free operation.
 func (e *simulated) steadyTable() *table.Table {
-	t := show.Table(
+	t := format.Table(
 		"Elections per hour without a fault. An election is spurious if it started while the leader was running.",
 		2, "election timeout", "rules", "outage p50", "hours", "elections", "95% CI", "spurious",
 		"95% CI", "candidacies", "pre-vote rounds", "without a leader")
@@ -184,11 +184,11 @@ func (e *simulated) steadyTable() *table.Table {
 		if s.hours == 0 {
 			continue
 		}
-		per := func(n int) table.Cell { return table.Of(show.Significant(float64(n) / s.hours)) }
+		per := func(n int) table.Cell { return table.Of(format.Significant(float64(n) / s.hours)) }
 		t.Add(table.Of(timeouts(a)), table.Of(protocolName(a)), e.valueCell(e.crashOf(a), "p50"),
-			table.Of(show.Significant(s.hours)), per(s.elections), poissonCell(s.elections, s.hours), per(s.spurious),
+			table.Of(format.Significant(s.hours)), per(s.elections), poissonCell(s.elections, s.hours), per(s.spurious),
 			poissonCell(s.spurious, s.hours), per(s.campaigns), per(s.preVotes),
-			table.Ofn("%s s/h", show.Significant(s.without/s.hours)))
+			table.Ofn("%s s/h", format.Significant(s.without/s.hours)))
 	}
 	return t
 }
@@ -196,18 +196,18 @@ func (e *simulated) steadyTable() *table.Table {
 // poissonCell returns the 95% confidence interval of a rate per hour.
 func poissonCell(n int, hours float64) table.Cell {
 	low, high := stat.Poisson(n)
-	return table.Ofn("[%s, %s]", show.Significant(low/hours), show.Significant(high/hours))
+	return table.Ofn("[%s, %s]", format.Significant(low/hours), format.Significant(high/hours))
 }
 
 // sensitivityTable shows how election times depend on the simulated network and disk delays.
 func (e *simulated) sensitivityTable() *table.Table {
-	t := show.Table(
+	t := format.Table(
 		"Time without a leader, rules as in the paper, by delay model.",
 		4, "model", "one way", "sync", "election timeout", "n", "p50", "mean", "max", "terms")
 	for _, a := range e.group(result.ElectionSensitivity) {
 		times := e.times[a.Name]
 		t.Add(table.Of(a.Model), table.Of(spanMs(a.OneWayMinMs, a.OneWayMaxMs)), table.Of(spanMs(a.SyncMinMs, a.SyncMaxMs)),
-			table.Of(timeouts(a)), show.Count(len(times)), e.quantileCell(times, .5), e.valueCell(a, "mean"),
+			table.Of(timeouts(a)), format.Count(len(times)), e.quantileCell(times, .5), e.valueCell(a, "mean"),
 			e.valueCell(a, "max"), e.terms(a))
 	}
 	return t
@@ -217,7 +217,7 @@ func spanMs(low, high float64) string {
 	if high < .01 {
 		return "none"
 	}
-	return show.Over([]float64{low, high}, show.Milliseconds).Text
+	return format.Over([]float64{low, high}, format.Milliseconds).Text
 }
 
 // crashOf returns the leader-crash arm that has the same settings as the given fault-free arm, or nil.
@@ -231,7 +231,7 @@ func (e *simulated) crashOf(arm *result.ElectionArm) *result.ElectionArm {
 // medianCell returns the cell for the median. It includes the confidence interval if the interval is finite.
 func (e *simulated) medianCell(times stat.Sample) table.Cell {
 	if _, high, ok := times.Interval(.5); ok && !math.IsInf(high, 1) {
-		return show.Observed(times)
+		return format.Observed(times)
 	}
 	return e.quantileCell(times, .5)
 }

@@ -9,21 +9,21 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Part is the result and the report of one experiment in an overview.
 type Part struct {
-	*study.Study // nil if the part has no result
+	*model.Study // nil if the part has no result
 	Name         string
 	Missing      string // why the result is missing
 	Href         string // link to the part's page, relative to the overview's page
-	Chapter      frame.Chapter
-	Report       frame.Report
+	Chapter      layout.Chapter
+	Report       layout.Report
 }
 
 // valid reports whether the part's numbers may be quoted. An overloaded part counts as valid.
@@ -33,21 +33,21 @@ func (p Part) valid() bool { return p.Study != nil && p.Report.Document.Stamp ==
 func (p Part) brief(more ...page.Block) []page.Block {
 	f, ok := p.Chapter.Brief.(page.Figure)
 	if !ok {
-		return frame.Present(more...)
+		return layout.Present(more...)
 	}
 	f.Figure, f.Page = f.Named(p.Calls.Names()), p.Href
-	return frame.Present(append([]page.Block{f}, more...)...)
+	return layout.Present(append([]page.Block{f}, more...)...)
 }
 
 // New builds the overview report. It takes the most severe validity stamp of its parts. A part without a result counts
 // as invalid.
-func New(parts map[string]Part) frame.Report {
+func New(parts map[string]Part) layout.Report {
 	search, matrix := parts[overview.Throughput], parts[overview.Batching]
 	standard, loaded := parts[overview.Standard], parts[overview.Loaded]
 	if loaded.Study == nil && !search.valid() {
 		loaded.Missing += " This part needs a maximum rate from the part " + search.Name + "."
 	}
-	var r frame.Report
+	var r layout.Report
 	r.Kicker, r.Title = "raftmark, a benchmark of Raft clusters · overview", "Throughput, batching and failover"
 	r.Answers = []page.Answer{
 		{Question: "How fast is it?", Findings: []page.Excerpt{search.excerpt(search.speed)}},
@@ -56,7 +56,7 @@ func New(parts map[string]Part) frame.Report {
 			loaded.excerpt(func(d *page.Document) { loaded.recovery(d, search) }), standard.excerpt(standard.outage),
 		}},
 	}
-	if chart, ok := frame.Figure(standard.Report.Document, "waits-"+result.KindLeaderKill); ok && standard.valid() {
+	if chart, ok := layout.Figure(standard.Report.Document, "waits-"+result.KindLeaderKill); ok && standard.valid() {
 		chart.Page = standard.Href
 		r.Sections = []page.Section{{ID: "failover", Title: "Each kill under light load", Blocks: []page.Block{chart}}}
 	}
@@ -67,17 +67,17 @@ func New(parts map[string]Part) frame.Report {
 }
 
 // describe adds the combined validity and setup of all parts to r.
-func describe(r *frame.Report, parts map[string]Part) {
-	severity := []string{"", frame.StampOverloaded, frame.StampInvalid, frame.StampUnsafe}
+func describe(r *layout.Report, parts map[string]Part) {
+	severity := []string{"", layout.StampOverloaded, layout.StampInvalid, layout.StampUnsafe}
 	var measured []Part
 	var void []string
-	var quoted []*study.Study
+	var quoted []*model.Study
 	replaced := 0
 	for _, name := range overview.Parts() {
-		p, stamp := parts[name], frame.StampInvalid
+		p, stamp := parts[name], layout.StampInvalid
 		if p.Study != nil {
 			measured, stamp = append(measured, p), p.Report.Stamp
-			r.Warnings = show.Distinct(append(r.Warnings, p.Report.Warnings...)...)
+			r.Warnings = format.Distinct(append(r.Warnings, p.Report.Warnings...)...)
 		}
 		if !p.valid() {
 			void = append(void, name)
@@ -88,8 +88,8 @@ func describe(r *frame.Report, parts map[string]Part) {
 			r.Stamp = stamp
 		}
 	}
-	if r.Cautions = frame.HostCautions(quoted...); replaced > 0 {
-		r.Cautions = append(r.Cautions, "The benchmark replaced "+show.Plural(replaced, "measurement")+" that the host "+
+	if r.Cautions = layout.HostCautions(quoted...); replaced > 0 {
+		r.Cautions = append(r.Cautions, "The benchmark replaced "+format.Plural(replaced, "measurement")+" that the host "+
 			"disturbed. Each part lists its own under Validity.")
 	}
 	r.Conditions = []page.Fact{{Name: "Valid parts", Value: fmt.Sprintf("%d of %d", len(parts)-len(void), len(parts))}}
@@ -97,7 +97,7 @@ func describe(r *frame.Report, parts map[string]Part) {
 		first := measured[0]
 		r.Kicker += " · " + first.Manifest.Started.UTC().Format("2 January 2006")
 		if trust := first.Report.Trust; len(trust) > 0 { // the last entry states how far the results generalize
-			r.Lead = show.Titled(trust[len(trust)-1]) + "."
+			r.Lead = format.Titled(trust[len(trust)-1]) + "."
 		}
 		for _, name := range []string{"Cluster", "Placement", "Durability"} {
 			fact := page.Fact{Name: name, Value: condition(first, name)}
@@ -108,9 +108,9 @@ func describe(r *frame.Report, parts map[string]Part) {
 		}
 	}
 	if len(void) > 0 {
-		r.Lead = strings.TrimSpace(r.Lead + " There is no valid result for " + show.Listed(void) + ".")
+		r.Lead = strings.TrimSpace(r.Lead + " There is no valid result for " + format.Listed(void) + ".")
 	}
-	if r.Stamp == frame.StampUnsafe {
+	if r.Stamp == layout.StampUnsafe {
 		r.Title = "UNSAFE: a safety check failed"
 	}
 }
@@ -123,14 +123,14 @@ func condition(p Part, name string) string {
 }
 
 func partsSection(parts map[string]Part) page.Section {
-	t := show.Table("Each part is a result with its own report, method and data.", 5,
+	t := format.Table("Each part is a result with its own report, method and data.", 5,
 		"part", "validity", "cluster", "placement", "acknowledged writes lost")
 	for _, name := range overview.Parts() {
 		p, lost := parts[name], "not checked"
 		validity := table.Cell{Text: "NO RESULT", Tone: table.Bad}
 		if p.Study != nil {
 			validity.Text = p.Report.Stamp
-			if n := frame.LostWrites(p.Study); n.Value != "" {
+			if n := layout.LostWrites(p.Study); n.Value != "" {
 				lost = strings.ReplaceAll(n.Value, "*", "")
 			}
 		}
@@ -167,5 +167,5 @@ func console(d page.Document) string {
 	if len(d.Warnings) > 0 {
 		fmt.Fprintf(&b, "NOT DURABLE\n  %s\n\n", strings.Join(d.Warnings, "\n  "))
 	}
-	return show.Words(b.String() + strings.Join(slices.Concat(d.Cautions, []string{d.Lead}), "\n") + "\n")
+	return format.Words(b.String() + strings.Join(slices.Concat(d.Cautions, []string{d.Lead}), "\n") + "\n")
 }

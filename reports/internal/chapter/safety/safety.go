@@ -6,19 +6,19 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/finding"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Is reports whether a result is a search for safety violations.
-func Is(s *study.Study) bool {
-	return slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return len(a.Coverage) > 0 })
+func Is(s *model.Study) bool {
+	return slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return len(a.Coverage) > 0 })
 }
 
 // Chapter builds the report content: what the search covered. The frame reports violations and unfinished checks.
-func Chapter(s *study.Study) frame.Chapter {
+func Chapter(s *model.Study) layout.Chapter {
 	t := s.Table("Faults. The operations were sent while the fault was active. A failover is a write that another node "+
 		"acknowledged; from then on, the fault's target counts as deposed.", 1,
 		"fault", "injected", "failovers", "operations acknowledged", "sent to the deposed node", "pipelined commands checked")
@@ -29,32 +29,32 @@ func Chapter(s *study.Study) frame.Chapter {
 		checked += a.Safety.CheckedOps
 		pipelined := func(n int64) table.Cell {
 			if a.Safety.PipelineOrder == "" {
-				return show.Missing()
+				return format.Missing()
 			}
-			return show.Count(n)
+			return format.Count(n)
 		}
-		a.Row(order, pipelined(a.Safety.PipelinedOps), frame.SafetyCell(a.Safety.PipelineOrder))
+		a.Row(order, pipelined(a.Safety.PipelinedOps), layout.SafetyCell(a.Safety.PipelineOrder))
 		for _, c := range a.Coverage {
 			if faults += c.Injected; c.Injected == 0 {
 				continue // a note lists these faults
 			}
-			a.Row(t, table.Of(c.Fault), show.Count(c.Injected), show.Count(c.Failovers), show.Count(c.Acknowledged),
-				show.Count(c.ToDeposed), pipelined(c.Pipelined))
+			a.Row(t, table.Of(c.Fault), format.Count(c.Injected), format.Count(c.Failovers), format.Count(c.Acknowledged),
+				format.Count(c.ToDeposed), pipelined(c.Pipelined))
 		}
 	}
-	title := fmt.Sprintf("no violation was found in %s operations and %s", show.Grouped(checked),
-		show.Plural(int(faults), "fault"))
+	title := fmt.Sprintf("no violation was found in %s operations and %s", format.Grouped(checked),
+		format.Plural(int(faults), "fault"))
 	if slices.ContainsFunc(s.Summary.Findings, func(f result.Finding) bool { return f.Code == finding.DeposedUntested }) {
 		title += ", but the test of a partitioned, deposed leader is missing"
 	}
-	if stamp, _ := frame.Judge(s); stamp == frame.StampUnsafe {
+	if stamp, _ := layout.Judge(s); stamp == layout.StampUnsafe {
 		title = "the search found a safety violation"
 	} else if stamp != "" {
 		title = "the search for safety violations is inconclusive"
 	}
-	return frame.Chapter{
-		Opening: frame.Opening{Title: title}, Question: "Is the history linearizable?", Tables: []*table.Table{t, order},
-		Load: frame.Settings(s, "load.rate", "%s from clients pinned to every node", "load.keys", "%s contended keys",
+	return layout.Chapter{
+		Opening: layout.Opening{Title: title}, Question: "Is the history linearizable?", Tables: []*table.Table{t, order},
+		Load: layout.Settings(s, "load.rate", "%s from clients pinned to every node", "load.keys", "%s contended keys",
 			"load.read_share", "read share %s", "safety.cas_share", "CAS share %s", "seed", "seed %s"),
 		Method: []string{"Each operation is sent once, to a fixed node, so refusals by followers are expected. Half of " +
 			"the SETs go to write-once keys, which the final reads check. The cluster recovers between faults."},

@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
 // curves draws latency against offered load.
-func curves(s *study.Study, all []search, compact bool) page.Block {
+func curves(s *model.Study, all []search, compact bool) page.Block {
 	o := plot.SaturationOptions{
 		Name: "saturation", Title: "Latency against offered load", SLOUs: all[0].Saturation.SLOP99Us,
 		Compact: compact,
@@ -32,7 +32,7 @@ func curves(s *study.Study, all []search, compact bool) page.Block {
 			arm.Label += " (knee: a lower bound)"
 		}
 		if len(x.knees) > 0 {
-			arm.Knee, arm.KneeLow, arm.Top = *study.Median(x.knees), slices.Min(x.knees), slices.Max(x.knees)
+			arm.Knee, arm.KneeLow, arm.Top = *model.Median(x.knees), slices.Min(x.knees), slices.Max(x.knees)
 		}
 		for i := range s.Saturation {
 			r := &s.Saturation[i]
@@ -74,7 +74,7 @@ func answered(r *result.SaturationRow, q, us float64) float64 {
 
 // medians returns the median p50 and p99 at an offered rate. A quantile is +Inf if, in any attempt at that rate, the
 // operation at that quantile did not succeed.
-func (x search) medians(s *study.Study, p result.SaturationPoint) (p50, p99 float64) {
+func (x search) medians(s *model.Study, p result.SaturationPoint) (p50, p99 float64) {
 	p50, p99 = p.P50Us, p.P99Us
 	for i := range s.Saturation {
 		if r := &s.Saturation[i]; r.Arm == x.Name && r.RatePerS == p.OfferedPerS && r.Phase == result.SaturationSearch &&
@@ -86,7 +86,7 @@ func (x search) medians(s *study.Study, p result.SaturationPoint) (p50, p99 floa
 }
 
 // attempts draws the p99 of every attempt, including those made after the saturation search found the knee.
-func attempts(s *study.Study, all []search) page.Block {
+func attempts(s *model.Study, all []search) page.Block {
 	var panels []plot.LoadPanel
 	for _, x := range all {
 		panel := plot.LoadPanel{Label: x.Label, HeldPS: x.sustained}

@@ -9,22 +9,22 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/steady"
-	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Is reports whether the result has a saturation search.
-func Is(s *study.Study) bool {
-	return slices.ContainsFunc(s.Arms, func(a *study.Arm) bool { return a.Saturation != nil })
+func Is(s *model.Study) bool {
+	return slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.Saturation != nil })
 }
 
 // search is the outcome of one arm's saturation searches, over all runs.
 type search struct {
-	*study.Arm
+	*model.Arm
 	knees []float64 // one per run that found a knee
 	// sustained is the median knee. If a run failed to sustain a lower rate, sustained is the highest rate below that
 	// failure.
@@ -32,7 +32,7 @@ type search struct {
 	failed    float64 // the lowest rate below the median knee that failed, or 0
 }
 
-func searches(s *study.Study) (all []search) {
+func searches(s *model.Study) (all []search) {
 	for _, a := range s.Arms {
 		if a.Saturation == nil {
 			continue
@@ -59,17 +59,17 @@ func searches(s *study.Study) (all []search) {
 }
 
 // Chapter builds the report content for a saturation search: the maximum throughput and the latency at lower rates.
-func Chapter(s *study.Study) (frame.Chapter, error) {
+func Chapter(s *model.Study) (layout.Chapter, error) {
 	all := searches(s)
 	first := all[0].Saturation
-	return frame.Chapter{
+	return layout.Chapter{
 		Opening: opening(s, all), Question: "What is the highest rate that the cluster sustains, and at what latency?",
 		Load:    steady.Load(s, "rising rates") + keys(s),
 		Metrics: []analysis.Key{{Name: analysis.Throughput, At: analysis.Knee}},
 		Tables:  []*table.Table{kneeTable(s, all), confirmTable(s), shareTable(s, all)}, Brief: curves(s, all, true),
 		Sections: []page.Section{{ID: "saturation", Title: "The search", Blocks: []page.Block{
-			page.Table{Table: runsTable(s, all)}, frame.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
-			frame.Fold("Throughput over time", steady.ThroughputTimeline(s)),
+			page.Table{Table: runsTable(s, all)}, layout.Fold("Every rate", page.Table{Table: ratesTable(s, all)}),
+			layout.Fold("Throughput over time", steady.ThroughputTimeline(s)),
 		}}},
 		Method: append(steady.Method(),
 			"A rate is sustained if p99 is within the limit, 99% of the offered operations are acknowledged in time, none "+
@@ -83,7 +83,7 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 }
 
 // keys describes the key space.
-func keys(s *study.Study) string {
+func keys(s *model.Study) string {
 	switch s.Setting("load.key_dist") {
 	case "":
 		return ""
@@ -94,7 +94,7 @@ func keys(s *study.Study) string {
 }
 
 // seconds formats the duration setting "saturation.<key>" in seconds. It returns "" if the setting is absent.
-func seconds(s *study.Study, key string) string {
+func seconds(s *model.Study, key string) string {
 	d, err := time.ParseDuration(s.Setting("saturation." + key))
 	if err != nil {
 		return s.Setting("saturation." + key)
@@ -104,9 +104,9 @@ func seconds(s *study.Study, key string) string {
 
 // bracket returns two headline numbers: the next rate above the knee, which was not sustained, and the rate that was
 // sustained in a short burst.
-func bracket(s *study.Study) []page.Number {
-	median := func(of func(result.SaturationRun) *float64) study.Values {
-		return s.Values(func(a *study.Arm) *float64 {
+func bracket(s *model.Study) []page.Number {
+	median := func(of func(result.SaturationRun) *float64) model.Values {
+		return s.Values(func(a *model.Arm) *float64 {
 			var rates []float64
 			for _, run := range cmp.Or(a.Saturation, &result.Saturation{}).Runs {
 				if perS := of(run); perS != nil && run.Bound == result.BoundSystem {
@@ -117,7 +117,7 @@ func bracket(s *study.Study) []page.Number {
 				return nil
 			}
 			return &rates[len(rates)/2] // pick an actual rate instead of interpolating
-		}, show.Offered)
+		}, format.Offered)
 	}
 	return []page.Number{
 		s.Number("Next rate, missed", median(func(r result.SaturationRun) *float64 { return r.NextPerS })),
@@ -125,33 +125,33 @@ func bracket(s *study.Study) []page.Number {
 	}
 }
 
-func opening(s *study.Study, all []search) (o frame.Opening) {
-	var sustained, rates, limits, light study.Values
+func opening(s *model.Study, all []search) (o layout.Opening) {
+	var sustained, rates, limits, light model.Values
 	atLeast := ""
 	var bounded, unstable, none []string
 	for _, x := range all {
-		name, text := show.Arm(x.Label), show.Grouped(int64(math.Round(x.sustained)))
+		name, text := format.Arm(x.Label), format.Grouped(int64(math.Round(x.sustained)))
 		if x.Saturation.LowerBound {
 			bounded = append(bounded, name)
 		}
-		plain := study.Value{Label: name, X: x.sustained, Text: text + " ops/s"}
+		plain := model.Value{Label: name, X: x.sustained, Text: text + " ops/s"}
 		if x.Saturation.LowerBound && x.failed == 0 { // if a rate failed, the value is not a lower bound
 			atLeast, text = "at least ", "≥\u00a0"+text
 		}
 		if x.failed > 0 {
 			unstable = append(unstable, fmt.Sprintf("%s (a miss at %s; median knee %s)", name,
-				show.Ops(x.failed), show.Ops(*x.Saturation.Knee.Median)))
+				format.Ops(x.failed), format.Ops(*x.Saturation.Knee.Median)))
 		}
 		if x.sustained > 0 {
-			sustained = append(sustained, study.Value{Label: name, X: x.sustained, Text: text + " ops/s"})
+			sustained = append(sustained, model.Value{Label: name, X: x.sustained, Text: text + " ops/s"})
 			rates = append(rates, plain)
 		} else {
 			none = append(none, name)
 		}
-		limits = append(limits, study.Value{X: x.Saturation.SLOP99Us, Text: show.Time(x.Saturation.SLOP99Us)})
+		limits = append(limits, model.Value{X: x.Saturation.SLOP99Us, Text: format.Time(x.Saturation.SLOP99Us)})
 		if shares := x.Saturation.Shares; len(shares) > 0 && shares[0].Share <= .5 && shares[0].P50Us.Median != nil {
 			us := *shares[0].P50Us.Median
-			light = append(light, study.Value{Label: name, X: us, Text: show.Time(us)})
+			light = append(light, model.Value{Label: name, X: us, Text: format.Time(us)})
 		}
 	}
 	limit := "p99 within " + limits.Range()
@@ -168,15 +168,15 @@ func opening(s *study.Study, all []search) (o frame.Opening) {
 		o.Title = "no rate is sustained with " + limit + " in every run"
 	}
 	if len(none) > 0 {
-		o.Cautions = append(o.Cautions, "No rate was sustained in every run with "+show.Named(none, "arm")+".")
+		o.Cautions = append(o.Cautions, "No rate was sustained in every run with "+format.Named(none, "arm")+".")
 	}
 	if len(unstable) > 0 {
-		o.Cautions = append(o.Cautions, "The limit is not stable with "+show.Named(unstable, "arm")+". The key numbers "+
+		o.Cautions = append(o.Cautions, "The limit is not stable with "+format.Named(unstable, "arm")+". The key numbers "+
 			"are the rates below the first miss.")
 	}
 	if len(bounded) > 0 {
 		o.Cautions = append(o.Cautions, "The load generator, the host or the end of the range stopped a search with "+
-			show.Named(bounded, "arm")+", so that knee is a lower bound.")
+			format.Named(bounded, "arm")+", so that knee is a lower bound.")
 	}
 	o.Numbers = slices.Concat([]page.Number{s.Number(name, sustained)}, bracket(s),
 		[]page.Number{s.Number("p50 latency under light load", light)})
@@ -185,11 +185,11 @@ func opening(s *study.Study, all []search) (o frame.Opening) {
 }
 
 // anomalies lists the attempts that were invalid, or whose outcome was not repeatable.
-func anomalies(s *study.Study) (notes []string) {
+func anomalies(s *model.Study) (notes []string) {
 	const listedMax = 20
 	for i := range s.Saturation {
 		r := &s.Saturation[i]
-		at := fmt.Sprintf("%s, run %d, %s, attempt %d: ", s.Calls.Of(r.Arm), r.Run, show.Rate(r.RatePerS), r.Attempt)
+		at := fmt.Sprintf("%s, run %d, %s, attempt %d: ", s.Calls.Of(r.Arm), r.Run, format.Rate(r.RatePerS), r.Attempt)
 		switch {
 		case r.Outcome == result.OutcomeInvalid:
 			notes = append(notes, at+r.Why)
@@ -224,7 +224,7 @@ type repeat struct {
 }
 
 // repeats groups an arm's valid attempts by run and rate, in ascending order of rate.
-func repeats(s *study.Study, a *study.Arm) []repeat {
+func repeats(s *model.Study, a *model.Arm) []repeat {
 	var all []repeat
 	for i := range s.Saturation {
 		r := &s.Saturation[i]

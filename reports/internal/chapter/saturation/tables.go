@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
@@ -16,12 +16,12 @@ func boundName(bound string) string {
 	}[bound]
 }
 
-func kneeTable(s *study.Study, all []search) *table.Table {
+func kneeTable(s *model.Study, all []search) *table.Table {
 	t := s.Table("Maximum throughput. The knee is the highest sustained rate of a run. Errors include the "+
 		"attempts beyond it.",
 		0, "p99 limit", "runs", "median knee [95% CI]", "range", "limited by", "errors")
 	for _, x := range all {
-		knee := show.Median(x.Saturation.Knee, show.Rate)
+		knee := format.Median(x.Saturation.Knee, format.Rate)
 		if x.Saturation.LowerBound && len(x.knees) > 0 {
 			knee.Text = "≥ " + knee.Text
 		}
@@ -35,33 +35,34 @@ func kneeTable(s *study.Study, all []search) *table.Table {
 				failed += r.Failed + r.Unknown + r.Shed
 			}
 		}
-		x.Row(t, table.Time(x.Saturation.SLOP99Us), show.Count(len(x.Saturation.Runs)), knee, show.Over(x.knees, show.Rate),
-			table.Of(show.Listed(show.Distinct(bounds...))), show.Count(failed))
+		x.Row(t, table.Time(x.Saturation.SLOP99Us), format.Count(len(x.Saturation.Runs)), knee,
+			format.Over(x.knees, format.Rate),
+			table.Of(format.Listed(format.Distinct(bounds...))), format.Count(failed))
 	}
 	return t
 }
 
-func shareTable(s *study.Study, all []search) *table.Table {
+func shareTable(s *model.Study, all []search) *table.Table {
 	t := s.Table("Response time below the knee. Values are medians over runs.", 0,
 		"of the knee", "offered", "achieved", "p50", "p99", "p99.9", "max")
 	for _, x := range all {
 		for _, p := range x.Saturation.Shares {
 			if p.OfferedPerS.Median != nil {
 				x.Row(t, table.Ofn("%.0f%%", 100*p.Share), table.PerSecond(*p.OfferedPerS.Median),
-					show.Maybe(p.AchievedPerS.Median, show.Rate), show.Median(p.P50Us, table.Duration),
-					show.Median(p.P99Us, table.Duration), show.Median(p.P999Us, table.Duration), table.Time(p.MaxUs))
+					format.Maybe(p.AchievedPerS.Median, format.Rate), format.Median(p.P50Us, table.Duration),
+					format.Median(p.P99Us, table.Duration), format.Median(p.P999Us, table.Duration), table.Time(p.MaxUs))
 			}
 		}
 	}
 	return t
 }
 
-func runsTable(s *study.Study, all []search) *table.Table {
+func runsTable(s *model.Study, all []search) *table.Table {
 	t := s.Table("How each search ended.", 0, "run", "knee", "first miss", "limited by", "reason")
 	t.Columns[4].Text, t.Columns[5].Text = true, true
 	for _, x := range all {
 		for _, run := range x.Saturation.Runs {
-			x.Row(t, show.Count(run.Run), show.Maybe(run.KneePerS, show.Rate), show.Maybe(run.NextPerS, show.Rate),
+			x.Row(t, format.Count(run.Run), format.Maybe(run.KneePerS, format.Rate), format.Maybe(run.NextPerS, format.Rate),
 				table.Of(boundName(run.Bound)), table.Of(run.Why))
 		}
 	}
@@ -75,7 +76,7 @@ func latency(us float64) table.Cell {
 	return table.Time(us)
 }
 
-func confirmTable(s *study.Study) *table.Table {
+func confirmTable(s *model.Study) *table.Table {
 	t := s.Table("Confirmations. A miss ends as soon as it is certain. Log compactions are counted on all nodes.", 0,
 		"run", "offered", "outcome", "duration", "operations", "p50", "p99", "max", "log compactions")
 	for i := range s.Saturation {
@@ -88,14 +89,14 @@ func confirmTable(s *study.Study) *table.Table {
 				compactions++
 			}
 		}
-		t.Add(table.Of(s.Calls.Of(r.Arm)), show.Count(r.Run), table.PerSecond(r.RatePerS), table.Of(r.Outcome),
-			table.Time(float64(r.ToUs-r.FromUs)), show.Count(r.N), latency(answered(r, .5, r.P50Us)),
-			latency(answered(r, .99, r.P99Us)), table.Time(r.MaxUs), show.Count(compactions))
+		t.Add(table.Of(s.Calls.Of(r.Arm)), format.Count(r.Run), table.PerSecond(r.RatePerS), table.Of(r.Outcome),
+			table.Time(float64(r.ToUs-r.FromUs)), format.Count(r.N), latency(answered(r, .5, r.P50Us)),
+			latency(answered(r, .99, r.P99Us)), table.Time(r.MaxUs), format.Count(compactions))
 	}
 	return t
 }
 
-func ratesTable(s *study.Study, all []search) *table.Table {
+func ratesTable(s *model.Study, all []search) *table.Table {
 	t := s.Table("Every rate: medians over the valid short attempts.", 0,
 		"offered", "achieved", "p50", "p99", "runs", "sustained", "missed", "invalid")
 	for _, x := range all {
@@ -103,10 +104,10 @@ func ratesTable(s *study.Study, all []search) *table.Table {
 			median, tail := x.medians(s, p)
 			rate, p50, p99 := table.PerSecond(p.AchievedPerS), latency(median), latency(tail)
 			if p.Held+p.Missed == 0 {
-				rate, p50, p99 = show.Missing(), show.Missing(), show.Missing()
+				rate, p50, p99 = format.Missing(), format.Missing(), format.Missing()
 			}
-			x.Row(t, table.PerSecond(p.OfferedPerS), rate, p50, p99, show.Count(p.Runs), show.Count(p.Held),
-				show.Count(p.Missed), show.Count(p.Invalid))
+			x.Row(t, table.PerSecond(p.OfferedPerS), rate, p50, p99, format.Count(p.Runs), format.Count(p.Held),
+				format.Count(p.Missed), format.Count(p.Invalid))
 		}
 	}
 	return t

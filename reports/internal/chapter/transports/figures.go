@@ -7,31 +7,31 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-func roundTripBars(s *study.Study, size, inFlight int) page.Block {
+func roundTripBars(s *model.Study, size, inFlight int) page.Block {
 	var panel plot.BarPanel
 	for _, a := range armsOf(s) {
 		key := analysis.Key{Name: analysis.ServiceP50, At: analysis.ExchangePoint(result.ModeEcho, size, inFlight)}
 		for _, m := range analysis.Metrics(s.Result, &a.Arm) {
 			if m.Key == key {
-				panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *study.Median(m.Values), Runs: m.Values})
+				panel.Bars = append(panel.Bars, plot.Bar{Label: a.Label, Value: *model.Median(m.Values), Runs: m.Values})
 			}
 		}
 	}
 	return page.Figure{
-		Figure: plot.Bars("there-and-back", "p50 round trip of one "+show.Size(size)+" message", "µs",
+		Figure: plot.Bars("there-and-back", "p50 round trip of one "+format.Size(size)+" message", "µs",
 			[]plot.BarPanel{panel}),
 		Caption: "A bar is the median over runs, and a dot is one run.",
 	}
 }
 
 // panel plots a metric against message size, with one line per arm.
-func panel(s *study.Study, mode string, inFlight int, of metric) plot.Panel {
+func panel(s *model.Study, mode string, inFlight int, of metric) plot.Panel {
 	p := plot.Panel{Title: pointName(mode, inFlight)}
 	for _, a := range armsOf(s) {
 		series := plot.PanelSeries{Label: a.Label}
@@ -57,7 +57,8 @@ func pointName(mode string, inFlight int) string {
 func panels(name, quantity string, unit plot.Unit, columns int, all ...plot.Panel) page.Block {
 	return page.Figure{
 		Figure: plot.Panels(plot.PanelOptions{
-			Name: name, Title: show.Titled(quantity) + " by message size (log scales)", Alt: quantity + " against message size.",
+			Name: name, Title: format.Titled(quantity) + " by message size (log scales)", Alt: quantity +
+				" against message size.",
 			XLabel: "message size", YLabel: quantity, X: plot.UnitBytes, Y: unit, Columns: columns,
 		}, all),
 		Caption: "Medians over runs, with 95% confidence intervals from 6 runs on. The panels share both scales. Points " +
@@ -65,7 +66,7 @@ func panels(name, quantity string, unit plot.Unit, columns int, all ...plot.Pane
 	}
 }
 
-func roundTripFigure(s *study.Study) page.Block {
+func roundTripFigure(s *model.Study) page.Block {
 	var all []plot.Panel
 	for _, n := range flightsOf(s, result.ModeEcho) {
 		all = append(all, panel(s, result.ModeEcho, n, roundTrip))
@@ -73,12 +74,12 @@ func roundTripFigure(s *study.Study) page.Block {
 	return panels("round-trip", "round trip p50", plot.UnitMicroseconds, 3, all...)
 }
 
-func throughputFigure(s *study.Study) page.Block {
+func throughputFigure(s *model.Study) page.Block {
 	return panels("throughput", "throughput", plot.UnitBytesPerSecond, 1,
 		panel(s, result.ModeStream, anyWindow, bandwidth), panel(s, result.ModeEcho, busyFlight(s), bandwidth))
 }
 
-func cpuFigure(s *study.Study) page.Block {
+func cpuFigure(s *model.Study) page.Block {
 	cpu := func(c *result.ExchangeCell) result.Median { return c.CPUUsPerMessage }
 	return panels("cpu", "CPU time of both processes per message", plot.UnitMicroseconds, 3,
 		panel(s, result.ModeEcho, 1, cpu),
@@ -92,7 +93,7 @@ var backgrounds = [][2]string{
 	{result.BesideOneLane, "control: heartbeats in the append lane"},
 }
 
-func heartbeatFigure(s *study.Study) page.Block {
+func heartbeatFigure(s *model.Study) page.Block {
 	var groups []plot.LaneGroup
 	limit := 0.0
 	for _, background := range backgrounds {

@@ -6,25 +6,25 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
-	"github.com/raftmark/raftmark/internal/view/show"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // bySize returns a table with one row per message size and one column per arm.
-func bySize(s *study.Study, name, mode string, inFlight int, of metric, format func(float64) string) *table.Table {
-	t := show.Table(name+". Values are medians over runs, with 95% confidence intervals.", 1, "size")
+func bySize(s *model.Study, name, mode string, inFlight int, of metric, text func(float64) string) *table.Table {
+	t := format.Table(name+". Values are medians over runs, with 95% confidence intervals.", 1, "size")
 	for _, a := range armsOf(s) {
 		t.Columns = append(t.Columns, table.Column{Name: a.Label})
 	}
 	for _, size := range sizesOf(s, mode) {
-		row, measured := []table.Cell{table.Of(show.Size(size))}, false
+		row, measured := []table.Cell{table.Of(format.Size(size))}, false
 		for _, a := range armsOf(s) {
-			cell := show.Missing()
+			cell := format.Missing()
 			if c := cellOf(a, mode, size, inFlight); c != nil {
-				cell, measured = show.Median(of(c), format), true
+				cell, measured = format.Median(of(c), text), true
 			}
 			row = append(row, cell)
 		}
@@ -35,7 +35,7 @@ func bySize(s *study.Study, name, mode string, inFlight int, of metric, format f
 	return t
 }
 
-func heartbeatTable(s *study.Study) *table.Table {
+func heartbeatTable(s *model.Study) *table.Table {
 	t := s.Table("Heartbeat round trips. All runs are pooled. The limit applies to the maximum from the "+
 		"intended start.", 1,
 		"background", "n", "p50", "p99", "max", "max from intended start", "limit", "background rate", "snapshot time",
@@ -46,27 +46,28 @@ func heartbeatTable(s *study.Study) *table.Table {
 			if h == nil {
 				continue
 			}
-			limit := show.Missing()
+			limit := format.Missing()
 			if h.Held != nil && *h.Held {
 				limit = table.Cell{Text: table.Duration(h.BoundUs) + " met", Tone: table.Good}
 			} else if h.Held != nil {
 				limit = table.Cell{Text: table.Duration(h.BoundUs) + " EXCEEDED", Tone: table.Bad}
 			}
 			q := h.RoundTripUs
-			a.Row(t, table.Of(background[1]), show.Count(q.N), show.P50(q), show.P99(q), show.Maybe(q.Max, table.Duration),
-				show.Maybe(h.FromDueUs.Max, table.Duration), limit, show.Maybe(h.BesideBytesPerS.Median, show.Bandwidth),
-				show.Maybe(h.SnapshotUs.Median, table.Duration), show.Count(h.Disturbed))
+			a.Row(t, table.Of(background[1]), format.Count(q.N), format.P50(q), format.P99(q),
+				format.Maybe(q.Max, table.Duration),
+				format.Maybe(h.FromDueUs.Max, table.Duration), limit, format.Maybe(h.BesideBytesPerS.Median, format.Bandwidth),
+				format.Maybe(h.SnapshotUs.Median, table.Duration), format.Count(h.Disturbed))
 		}
 	}
 	return t
 }
 
-func duration(m result.Median) table.Cell { return show.Maybe(m.Median, table.Duration) }
-func number(m result.Median) table.Cell   { return show.Maybe(m.Median, show.Significant) }
+func duration(m result.Median) table.Cell { return format.Maybe(m.Median, table.Duration) }
+func number(m result.Median) table.Cell   { return format.Maybe(m.Median, format.Significant) }
 
 // costs returns collapsed tables of per-message resource usage: one for each number of in-flight messages, and one for
 // streaming.
-func costs(s *study.Study) (blocks []page.Block) {
+func costs(s *model.Study) (blocks []page.Block) {
 	for _, n := range append(flightsOf(s, result.ModeEcho), anyWindow) {
 		mode := result.ModeEcho
 		if n == anyWindow {
@@ -78,18 +79,18 @@ func costs(s *study.Study) (blocks []page.Block) {
 		for _, size := range sizesOf(s, mode) {
 			for _, a := range armsOf(s) {
 				if c := cellOf(a, mode, size, n); c != nil {
-					a.Row(t, table.Of(show.Size(size)), duration(c.P50Us), duration(c.P99Us), number(c.PerS),
+					a.Row(t, table.Of(format.Size(size)), duration(c.P50Us), duration(c.P99Us), number(c.PerS),
 						duration(c.CPUUsPerMessage), duration(c.SoftirqUsPerMessage), number(c.AllocsPerMessage),
-						number(c.BytesPerMessage), number(c.SegmentsPerMessage), number(c.CallsPerMessage), show.Count(c.Disturbed))
+						number(c.BytesPerMessage), number(c.SegmentsPerMessage), number(c.CallsPerMessage), format.Count(c.Disturbed))
 				}
 			}
 		}
-		blocks = append(blocks, frame.Fold(show.Titled(pointName(mode, n)), page.Table{Table: t}))
+		blocks = append(blocks, layout.Fold(format.Titled(pointName(mode, n)), page.Table{Table: t}))
 	}
 	return blocks
 }
 
-func connectTable(s *study.Study) *table.Table {
+func connectTable(s *model.Study) *table.Table {
 	t := s.Table("Time to connect and complete the handshakes of the control and append lanes. CPU is that "+
 		"of both processes.",
 		1, "connection", "CPU", "bytes", "bytes with headers", "n", "p50", "p90", "p99", "p99.9", "max")
@@ -100,15 +101,15 @@ func connectTable(s *study.Study) *table.Table {
 				how = "reconnect"
 			}
 			a.Row(t, append([]table.Cell{table.Of(how), duration(c.CPUUs), number(c.SocketBytes), number(c.LoopbackBytes)},
-				show.Quantiles(c.TookUs)...)...)
+				format.Quantiles(c.TookUs)...)...)
 		}
 	}
 	return t
 }
 
 // settingsTable shows how the transports differ in configuration, such as encryption and buffer sizes.
-func settingsTable(s *study.Study) *table.Table {
-	t := show.Table("Differences between the transports apart from their protocol, at one end in the first run.",
+func settingsTable(s *model.Study) *table.Table {
+	t := format.Table("Differences between the transports apart from their protocol, at one end in the first run.",
 		1, "property")
 	for _, name := range []string{
 		"encryption", "resumed handshakes", "congestion control", "sockets per peer", "send buffers", "receive buffers",
@@ -134,11 +135,11 @@ func size(bytes int) string {
 	if bytes <= 0 {
 		return ""
 	}
-	return show.Size(bytes)
+	return format.Size(bytes)
 }
 
 func buffers(granted [2]int, limit int) string {
-	text := strings.Join(show.Distinct(size(granted[0]), size(granted[1])), " to ")
+	text := strings.Join(format.Distinct(size(granted[0]), size(granted[1])), " to ")
 	if text != "" && limit > 0 {
 		text += " (limit " + size(limit) + ")"
 	}

@@ -8,16 +8,16 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis"
-	"github.com/raftmark/raftmark/internal/view/show"
+	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports/internal/effects"
-	"github.com/raftmark/raftmark/reports/internal/frame"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Is reports whether the result is a transport benchmark.
-func Is(s *study.Study) bool { return len(armsOf(s)) > 0 }
+func Is(s *model.Study) bool { return len(armsOf(s)) > 0 }
 
 // anyWindow matches any number of in-flight messages. Streaming needs it, because its window depends on the message
 // size.
@@ -30,15 +30,15 @@ func roundTrip(c *result.ExchangeCell) result.Median { return c.P50Us }
 func bandwidth(c *result.ExchangeCell) result.Median { return c.BytesPerS }
 
 // Chapter builds the report content for a transport benchmark: round trips, throughput and lane isolation.
-func Chapter(s *study.Study) (frame.Chapter, error) {
-	c := frame.Chapter{
+func Chapter(s *model.Study) (layout.Chapter, error) {
+	c := layout.Chapter{
 		Question:  "What does a message between two nodes cost, and does a saturated lane delay heartbeats?",
 		Load:      "closed loop between two processes over loopback, without Raft",
 		NoCluster: true, Method: method(), Limits: []string{"Loopback has no distance, loss or bandwidth limit."},
 	}
 	c.Cautions = bias(s)
-	medians := func(mode string, size, inFlight int, of metric, format func(float64) string) study.Values {
-		return s.Values(func(a *study.Arm) *float64 {
+	medians := func(mode string, size, inFlight int, of metric, format func(float64) string) model.Values {
+		return s.Values(func(a *model.Arm) *float64 {
 			if cell := cellOf(a, mode, size, inFlight); cell != nil {
 				return of(cell).Median
 			}
@@ -50,14 +50,14 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	c.Metrics = slices.Concat(across(trips), across(rates))
 	if sizes := sizesOf(s, result.ModeEcho); len(sizes) > 0 {
 		size, n := nearest(sizes, 256), flightsOf(s, result.ModeEcho)[0]
-		values := medians(result.ModeEcho, size, n, roundTrip, show.Time)
+		values := medians(result.ModeEcho, size, n, roundTrip, format.Time)
 		if len(values) > 0 {
-			c.Title = "a round trip of " + show.Size(size) + " takes " + s.Range(values)
+			c.Title = "a round trip of " + format.Size(size) + " takes " + s.Range(values)
 		}
 		if len(values) > 0 && n > 1 {
 			c.Title += fmt.Sprintf(" with %d in flight", n)
 		}
-		c.Numbers = []page.Number{s.Number("p50 round trip, "+show.Size(size), values)}
+		c.Numbers = []page.Number{s.Number("p50 round trip, "+format.Size(size), values)}
 		c.Charts = []page.Block{roundTripBars(s, size, n)}
 		for _, n := range slices.Compact([]int{n, busyFlight(s)}) {
 			c.Tables = append(c.Tables, bySize(s, fmt.Sprintf("p50 round trip with %d in flight", n), result.ModeEcho, n,
@@ -66,21 +66,22 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 	}
 	if sizes := sizesOf(s, result.ModeStream); len(sizes) > 0 {
 		size := nearest(sizes, 128<<10)
-		c.Numbers = append(c.Numbers, s.Number("One-way throughput, "+show.Size(size)+" messages",
-			medians(result.ModeStream, size, anyWindow, bandwidth, show.Bandwidth)))
-		c.Tables = append(c.Tables, bySize(s, "One-way throughput", result.ModeStream, anyWindow, bandwidth, show.Bandwidth))
+		c.Numbers = append(c.Numbers, s.Number("One-way throughput, "+format.Size(size)+" messages",
+			medians(result.ModeStream, size, anyWindow, bandwidth, format.Bandwidth)))
+		c.Tables = append(c.Tables, bySize(s, "One-way throughput", result.ModeStream, anyWindow, bandwidth,
+			format.Bandwidth))
 	}
 	addHeartbeats(s, &c)
 	c.Charts = append(c.Charts, effects.Of(s, c.Metrics).ByLoad(trips, rates), heartbeatFigure(s), throughputFigure(s))
 	c.Sections = []page.Section{
 		{ID: "costs", Title: "Cost per message", Blocks: append([]page.Block{roundTripFigure(s), cpuFigure(s)}, costs(s)...)},
-		{ID: "connections", Title: "Connections", Blocks: frame.Tables(connectTable(s), settingsTable(s))},
+		{ID: "connections", Title: "Connections", Blocks: layout.Tables(connectTable(s), settingsTable(s))},
 	}
 	return c, nil
 }
 
 // busyFlight returns the number of in-flight messages that represents a busy lane: the largest measured value up to 64.
-func busyFlight(s *study.Study) (busy int) {
+func busyFlight(s *model.Study) (busy int) {
 	for _, n := range flightsOf(s, result.ModeEcho) {
 		if n <= 64 || busy == 0 {
 			busy = n
@@ -90,7 +91,7 @@ func busyFlight(s *study.Study) (busy int) {
 }
 
 // keysOf returns the key of the named metric for each message size in a mode.
-func keysOf(s *study.Study, name, mode string, inFlight int) (keys []analysis.Key) {
+func keysOf(s *model.Study, name, mode string, inFlight int) (keys []analysis.Key) {
 	for _, size := range sizesOf(s, mode) {
 		if c := cellOf(armsOf(s)[0], mode, size, inFlight); c != nil {
 			keys = append(keys, analysis.Key{Name: name, At: analysis.ExchangePoint(mode, size, c.InFlight)})
@@ -109,9 +110,9 @@ func across(keys []analysis.Key) []analysis.Key {
 }
 
 // addHeartbeats adds each arm's maximum heartbeat latency under a saturated lane, and states whether it met the limit.
-func addHeartbeats(s *study.Study, c *frame.Chapter) {
+func addHeartbeats(s *model.Study, c *layout.Chapter) {
 	limit, decided, exceeded := 0.0, true, false
-	slowest := s.Values(func(a *study.Arm) (worst *float64) {
+	slowest := s.Values(func(a *model.Arm) (worst *float64) {
 		for _, background := range []string{result.BesideAppend, result.BesideSnapshot} {
 			if h := delayOf(a, background); h != nil && h.FromDueUs.Max != nil {
 				worst, limit = new(max(*cmp.Or(worst, new(0.0)), *h.FromDueUs.Max)), h.BoundUs
@@ -119,15 +120,15 @@ func addHeartbeats(s *study.Study, c *frame.Chapter) {
 			}
 		}
 		return worst
-	}, show.Time)
+	}, format.Time)
 	c.Tables = append(c.Tables, heartbeatTable(s))
 	c.Numbers = append(c.Numbers, s.Number("Slowest heartbeat under a saturated lane", slowest))
 	if exceeded {
 		c.Cautions = append(c.Cautions,
-			"While another lane is saturated, heartbeats EXCEED the limit of "+show.Time(limit)+".")
+			"While another lane is saturated, heartbeats EXCEED the limit of "+format.Time(limit)+".")
 	} else if decided && len(slowest) > 0 {
 		c.Lead = []string{"While another lane is saturated, all heartbeats stay within the limit of " +
-			show.Time(limit) + "."}
+			format.Time(limit) + "."}
 	}
 }
 
@@ -144,23 +145,23 @@ func method() []string {
 }
 
 // bias returns cautions about aspects of the setup that favor one transport.
-func bias(s *study.Study) []string {
+func bias(s *model.Study) []string {
 	var parts []string
 	for _, a := range armsOf(s) {
 		if a.Exchange.Ledger.TLS == "" {
-			parts = append(parts, show.Arm(a.Label)+" is not encrypted.")
+			parts = append(parts, format.Arm(a.Label)+" is not encrypted.")
 		}
 		if a.Settings()["transport"] == "quic" {
 			parts = append(parts, "Loopback favors TCP, which uses segments of up to 64 KiB there, while QUIC uses "+
 				"Ethernet-sized packets.")
 		}
 	}
-	return show.Distinct(strings.Join(show.Distinct(parts...), " "))
+	return format.Distinct(strings.Join(format.Distinct(parts...), " "))
 }
 
 // armsOf returns the arms that contain transport measurements.
-func armsOf(s *study.Study) []*study.Arm {
-	var arms []*study.Arm
+func armsOf(s *model.Study) []*model.Arm {
+	var arms []*model.Arm
 	for _, a := range s.Arms {
 		if a.Exchange != nil {
 			arms = append(arms, a)
@@ -170,7 +171,7 @@ func armsOf(s *study.Study) []*study.Arm {
 }
 
 // cellOf returns an arm's measurement for the given mode, size and in-flight count, or nil if there is none.
-func cellOf(a *study.Arm, mode string, size, inFlight int) *result.ExchangeCell {
+func cellOf(a *model.Arm, mode string, size, inFlight int) *result.ExchangeCell {
 	for i := 0; a.Exchange != nil && i < len(a.Exchange.Cells); i++ {
 		c := &a.Exchange.Cells[i]
 		if c.Mode == mode && c.SizeBytes == size && (inFlight == anyWindow || c.InFlight == inFlight) && c.Skipped == "" {
@@ -182,15 +183,15 @@ func cellOf(a *study.Arm, mode string, size, inFlight int) *result.ExchangeCell 
 
 // sizesOf returns the message sizes that any arm measured in a mode, sorted. flightsOf does the same for in-flight
 // counts.
-func sizesOf(s *study.Study, mode string) []int {
+func sizesOf(s *model.Study, mode string) []int {
 	return distinct(s, mode, func(c *result.ExchangeCell) int { return c.SizeBytes })
 }
 
-func flightsOf(s *study.Study, mode string) []int {
+func flightsOf(s *model.Study, mode string) []int {
 	return distinct(s, mode, func(c *result.ExchangeCell) int { return c.InFlight })
 }
 
-func distinct(s *study.Study, mode string, of func(*result.ExchangeCell) int) []int {
+func distinct(s *model.Study, mode string, of func(*result.ExchangeCell) int) []int {
 	var values []int
 	for _, a := range armsOf(s) {
 		for i := range a.Exchange.Cells {
@@ -210,7 +211,7 @@ func nearest(values []int, want int) int {
 	return slices.MinFunc(values, func(a, b int) int { return cmp.Compare(distance(a), distance(b)) })
 }
 
-func delayOf(a *study.Arm, beside string) *result.LaneDelay {
+func delayOf(a *model.Arm, beside string) *result.LaneDelay {
 	for i := 0; a.Exchange != nil && i < len(a.Exchange.Heartbeats); i++ {
 		if a.Exchange.Heartbeats[i].Beside == beside {
 			return &a.Exchange.Heartbeats[i]

@@ -5,7 +5,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/internal/faults"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/plot"
 	"github.com/raftmark/raftmark/reports/stat"
@@ -13,42 +13,42 @@ import (
 
 // spectrum collects the latencies of each arm in the steady state and around faults.
 type spectrum struct {
-	*study.Study
-	seen map[*study.Arm]*armSpectrum
+	*model.Study
+	seen map[*model.Arm]*armSpectrum
 }
 
 // armSpectrum holds the latencies of one arm.
 type armSpectrum struct {
-	faultFree    study.Latencies    // operations scheduled in a steady phase
-	runs         []*study.Latencies // faultFree split by run
-	aroundFault  study.Latencies    // operations in flight between a fault and the end of its trial
-	faultWindows []study.Window
+	faultFree    model.Latencies    // operations scheduled in a steady phase
+	runs         []*model.Latencies // faultFree split by run
+	aroundFault  model.Latencies    // operations in flight between a fault and the end of its trial
+	faultWindows []model.Window
 }
 
-func newSpectrum(s *study.Study) *spectrum {
-	x := &spectrum{Study: s, seen: map[*study.Arm]*armSpectrum{}}
+func newSpectrum(s *model.Study) *spectrum {
+	x := &spectrum{Study: s, seen: map[*model.Arm]*armSpectrum{}}
 	for _, a := range s.Arms {
 		x.seen[a] = &armSpectrum{faultWindows: faults.Struck(a)}
 	}
 	return x
 }
 
-func (x *spectrum) take(a *study.Arm, op *result.OpRow, response float64) {
+func (x *spectrum) take(a *model.Arm, op *result.OpRow, response float64) {
 	of := x.seen[a]
-	if i, ok := study.Find(a.Calm, op.IntendedUs); ok {
+	if i, ok := model.Find(a.Calm, op.IntendedUs); ok {
 		of.faultFree.Add(op, response)
 		of.run(i).Add(op, response)
 	}
-	_, due := study.Find(of.faultWindows, op.IntendedUs)
-	if _, ended := study.Find(of.faultWindows, op.DoneUs); due || ended {
+	_, due := model.Find(of.faultWindows, op.IntendedUs)
+	if _, ended := model.Find(of.faultWindows, op.DoneUs); due || ended {
 		of.aroundFault.Add(op, response)
 	}
 }
 
 // run returns the latencies of the i-th steady phase, counting from 0.
-func (x *armSpectrum) run(i int) *study.Latencies {
+func (x *armSpectrum) run(i int) *model.Latencies {
 	for len(x.runs) <= i {
-		x.runs = append(x.runs, &study.Latencies{})
+		x.runs = append(x.runs, &model.Latencies{})
 	}
 	return x.runs[i]
 }
@@ -58,10 +58,10 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 	var panels []plot.SpectrumPanel
 	for _, w := range []struct {
 		label string
-		of    func(*armSpectrum) *study.Latencies
+		of    func(*armSpectrum) *model.Latencies
 	}{
-		{"Steady state", func(a *armSpectrum) *study.Latencies { return &a.faultFree }},
-		{"Around a fault", func(a *armSpectrum) *study.Latencies { return &a.aroundFault }},
+		{"Steady state", func(a *armSpectrum) *model.Latencies { return &a.faultFree }},
+		{"Around a fault", func(a *armSpectrum) *model.Latencies { return &a.aroundFault }},
 	} {
 		panel := plot.SpectrumPanel{Label: w.label}
 		for _, a := range x.Arms {
@@ -70,8 +70,8 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 				continue
 			}
 			arm := plot.SpectrumArm{
-				Label: a.Label, N: l.Response.Len(), Response: study.Percentiles(&l.Response),
-				Service: study.Percentiles(&l.Service),
+				Label: a.Label, N: l.Response.Len(), Response: model.Percentiles(&l.Response),
+				Service: model.Percentiles(&l.Service),
 			}
 			if l == &x.seen[a].faultFree {
 				arm.Runs = runBand(x.seen[a].runs)
@@ -87,7 +87,7 @@ func (x *spectrum) panels() []plot.SpectrumPanel {
 
 // runBand returns the minimum and maximum over runs at each percentile for which every run has enough samples. It
 // returns nil if there is only one run.
-func runBand(runs []*study.Latencies) []plot.PercentileRange {
+func runBand(runs []*model.Latencies) []plot.PercentileRange {
 	if len(runs) < 2 {
 		return nil
 	}
@@ -120,17 +120,17 @@ func runBand(runs []*study.Latencies) []plot.PercentileRange {
 // result has interval histograms.
 func (x *spectrum) fromIntervals() error {
 	x.IntervalsRead = true
-	byName := map[string]*study.Arm{}
+	byName := map[string]*model.Arm{}
 	for _, a := range x.Arms {
 		byName[a.Name] = a
 	}
-	counted := map[*study.Arm]*armSpectrum{}
+	counted := map[*model.Arm]*armSpectrum{}
 	for i, err := range x.Intervals() {
 		if err != nil {
 			return err
 		}
 		a := byName[i.Arm]
-		run, ok := study.Find(a.Calm, i.From.Microseconds())
+		run, ok := model.Find(a.Calm, i.From.Microseconds())
 		if !ok || i.To.Microseconds() > a.Calm[run].To {
 			continue
 		}

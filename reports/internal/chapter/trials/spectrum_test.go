@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/internal/faults"
-	"github.com/raftmark/raftmark/reports/internal/study"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
@@ -37,12 +37,12 @@ func TestBandSpansLowestToHighestRun(t *testing.T) {
 // The operations that a kill interrupts are due before it, and fail before the process has exited. The fault panel must
 // include them, so its window starts at the command.
 func TestFaultPanelIncludesInFlightOperations(t *testing.T) {
-	a := &study.Arm{Trials: map[string][]result.Trial{
+	a := &model.Arm{Trials: map[string][]result.Trial{
 		"leader-kill":   {{CommandUs: 1_000_000, InjectUs: 1_005_000, EndUs: 3_000_000}},
 		result.KindNoOp: {{CommandUs: 5_000_000, InjectUs: 5_000_000, EndUs: 6_000_000}},
 	}}
 	windows := faults.Struck(a)
-	if want := []study.Window{{From: 1_000_000, To: 3_000_000}}; !slices.Equal(windows, want) {
+	if want := []model.Window{{From: 1_000_000, To: 3_000_000}}; !slices.Equal(windows, want) {
 		t.Errorf("got %v, want %v", windows, want)
 	}
 }

@@ -5,22 +5,22 @@ import (
 
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/reports/internal/faults"
-	"github.com/raftmark/raftmark/reports/internal/frame"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/internal/model"
 	"github.com/raftmark/raftmark/reports/internal/stages"
 	"github.com/raftmark/raftmark/reports/internal/steady"
-	"github.com/raftmark/raftmark/reports/internal/study"
 	"github.com/raftmark/raftmark/reports/page"
 	"github.com/raftmark/raftmark/reports/table"
 )
 
 // Chapter builds the report content for the steady state and for the impact of each fault kind.
-func Chapter(s *study.Study) (frame.Chapter, error) {
+func Chapter(s *model.Study) (layout.Chapter, error) {
 	f, operations := faults.Of(s), newSpectrum(s)
 	if err := s.EachOp(f.Take, operations.take); err != nil {
-		return frame.Chapter{}, err
+		return layout.Chapter{}, err
 	}
 	if err := operations.fromIntervals(); err != nil {
-		return frame.Chapter{}, err
+		return layout.Chapter{}, err
 	}
 	o := f.Opening()
 	if o.Title == "" {
@@ -30,16 +30,16 @@ func Chapter(s *study.Study) (frame.Chapter, error) {
 		if finding := steady.Finding(s); finding != "" {
 			o.Lead = append(o.Lead, "Without faults, "+finding+".")
 		}
-		name, latencies := "p99", s.Latencies(study.P99)
+		name, latencies := "p99", s.Latencies(model.P99)
 		if len(latencies) == 0 { // the runs are too short for a p99
-			name, latencies = "p50", s.Latencies(study.P50)
+			name, latencies = "p50", s.Latencies(model.P50)
 		}
 		o.Numbers = append(o.Numbers, s.Number(name+" without faults"+steady.OverRuns(s), latencies))
 		o.Cautions = append(o.Cautions, steady.Unsteady(s)...)
 		o.Charts = append(slices.Insert(o.Charts, min(1, len(o.Charts)), steady.MaximumTimeline(s)), operations.figure())
 	}
 	details, err := steady.Section(s)
-	return frame.Chapter{
+	return layout.Chapter{
 		Opening: o, Question: "What is the latency of a commit, and what does a fault cost?",
 		Load: steady.Load(s, ""), Metrics: append(f.Metrics(), steady.Metrics()...),
 		Brief:    f.Overlay(result.KindLeaderKill, true),

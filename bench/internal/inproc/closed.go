@@ -1,0 +1,239 @@
+package inproc
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/HdrHistogram/hdrhistogram-go"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/kv"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// proposer is the target of a closed loop. Propose returns once data is committed and applied.
+type proposer interface {
+	Propose(ctx context.Context, data []byte) error
+}
+
+// batcher is a proposer that accepts a batch of commands, and returns once all are committed and applied.
+type batcher interface {
+	ProposeBatch(ctx context.Context, commands [][]byte) error
+}
+
+// closedDrainMax bounds the wait for in-flight commands after the measurement window. It is also the histogram's
+// maximum. A command that is still in flight after this timeout is recorded with its elapsed time.
+const closedDrainMax = time.Minute
+
+// closedRetry is a proposer's backoff after a failure, which gives the system time to elect a leader.
+const closedRetry = 10 * time.Millisecond
+
+// errNotAnswered cancels the commands that are still in flight after closedDrainMax.
+var errNotAnswered = fmt.Errorf("commands were not answered within %v", closedDrainMax)
+
+// closedPoint measures one concurrency level: n proposers, each with one command in flight. The measurement window
+// starts after the warm-up and lasts for duration. Throughput counts the commands applied in the window. Latency covers
+// all commands proposed in the window, so that the slowest are included. Failed commands are counted and retried. If
+// nothing is committed or commands time out, the result's Why field gives the reason. An error is returned only if ctx
+// is done. CPU time and allocations cover the whole process: all nodes and the loop itself.
+//
+// If saturate is set, n is the maximum number of proposers; see closedLoop.queued. The second result is the ratio of
+// the median service time to the minimum service time. The minimum includes the warm-up.
+func closedPoint(
+	ctx context.Context, p proposer, n, batch, payload int, warmup, duration time.Duration, saturate bool,
+) (result.ClosedPoint, float64, error) {
+	loop := &closedLoop{
+		proposer: p, proposers: n, batch: batch, payload: payload, from: time.Now().Add(warmup),
+		responses: hdrhistogram.New(1000, int64(time.Minute), 3),
+	}
+	loop.to = loop.from.Add(duration)
+	loop.fastest.Store(math.MaxInt64)
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	for loop.start(ctx) && (!saturate || warmup == 0) {
+	}
+	err := await.Pause(ctx, warmup)
+	var before, after resources
+	if err == nil {
+		before = readResources()
+		err = await.Pause(ctx, duration)
+		after = readResources()
+	}
+	drain := time.AfterFunc(closedDrainMax, func() { cancel(errNotAnswered) })
+	defer drain.Stop()
+	loop.workers.Wait()
+	if err == nil {
+		err = context.Cause(ctx)
+	}
+	if err != nil && !errors.Is(err, errNotAnswered) {
+		return result.ClosedPoint{}, 0, fmt.Errorf("closed loop of %d: %w", n, err)
+	}
+	point := loop.point(n, duration, before, after)
+	if err != nil {
+		point.Why = err.Error()
+	}
+	if saturate {
+		point.Active = min(n, int(loop.started.Load()))
+	}
+	return point, 1000 * point.P50Us / float64(max(1, loop.fastest.Load())), nil
+}
+
+// closedLoop is the state shared by the workers at one concurrency level.
+type closedLoop struct {
+	proposer proposer
+	batch    int // commands per proposal
+	payload  int
+	from, to time.Time
+
+	proposers int
+	workers   sync.WaitGroup
+	started   atomic.Int64 // number of calls to start
+	fastest   atomic.Int64 // the minimum service time, in nanoseconds
+
+	mu        sync.Mutex
+	responses *hdrhistogram.Histogram // latency of commands proposed in the window, in nanoseconds
+	completed int64                   // commands completed in the window, even if proposed earlier
+	failed    int64
+	failure   error // the first failure
+}
+
+// start starts another proposer, unless all are running.
+func (l *closedLoop) start(ctx context.Context) bool {
+	worker := int(l.started.Add(1))
+	if worker <= l.proposers {
+		l.workers.Go(func() { l.work(ctx, worker-1) })
+	}
+	return worker <= l.proposers
+}
+
+// queued reports whether a command's service time indicates queueing. During the warm-up, each command that did not
+// queue starts another proposer, as in TCP slow start. This keeps the queue of a slow system short, and gives a fast
+// system enough proposers.
+func (l *closedLoop) queued(took time.Duration) bool {
+	const queueMin = 60 * time.Millisecond
+	fastest := l.fastest.Load()
+	for int64(took) < fastest && !l.fastest.CompareAndSwap(fastest, int64(took)) {
+		fastest = l.fastest.Load()
+	}
+	return took > queueMin && int64(took)/(finding.QueueingMin+1) > fastest
+}
+
+// work proposes until the end of the window. It buffers its latencies and merges them once, so that lock contention
+// does not distort the measurement.
+func (l *closedLoop) work(ctx context.Context, worker int) {
+	key := binary.BigEndian.AppendUint64(nil, uint64(worker))
+	value := make([]byte, l.payload)
+	var own []time.Duration // one latency per batch, shared by its commands
+	var completed int64
+	for {
+		start := time.Now()
+		if !start.Before(l.to) || ctx.Err() != nil {
+			break
+		}
+		err := l.commit(ctx, key, value)
+		end := time.Now()
+		if err == nil && !l.queued(end.Sub(start)) && end.Before(l.from) {
+			l.start(ctx)
+		}
+		if !start.Before(l.from) {
+			own = append(own, end.Sub(start)) // include late and unfinished commands, which are the slowest
+		}
+		if err == nil && !end.Before(l.from) && end.Before(l.to) {
+			completed += int64(l.batch)
+		}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.completed += completed
+	for _, d := range own {
+		_ = l.responses.RecordValues(min(int64(d), int64(time.Minute)), int64(l.batch)) // always within range
+	}
+}
+
+// commit retries a command until it is committed. Latency is measured from the first attempt, as a client would see it.
+func (l *closedLoop) commit(ctx context.Context, key, value []byte) error {
+	for {
+		err := l.propose(ctx, key, value)
+		if err == nil || ctx.Err() != nil {
+			return err
+		}
+		l.fail(err)
+		if err := await.Pause(ctx, closedRetry); err != nil {
+			return err
+		}
+	}
+}
+
+// propose makes one attempt. It allocates a new buffer, because the log retains the data.
+func (l *closedLoop) propose(ctx context.Context, key, value []byte) error {
+	if l.batch == 1 {
+		return l.proposer.Propose(ctx, kv.AppendSet(nil, key, value, 0))
+	}
+	commands, size := make([][]byte, l.batch), 0
+	var all []byte
+	for i := range commands {
+		all = kv.AppendSet(all, key, value, 0)
+		if i == 0 {
+			size = len(all)
+			all = append(make([]byte, 0, size*l.batch), all...)
+		}
+		commands[i] = all[i*size:][:size:size]
+	}
+	return l.proposer.(batcher).ProposeBatch(ctx, commands)
+}
+
+func (l *closedLoop) fail(err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.failed++
+	if l.failure == nil {
+		l.failure = err
+	}
+}
+
+// point summarizes the loop. If nothing was committed, it omits latencies and resource usage.
+func (l *closedLoop) point(n int, duration time.Duration, before, after resources) result.ClosedPoint {
+	point := result.ClosedPoint{Proposers: n, PayloadBytes: l.payload, Failed: l.failed}
+	if l.batch > 1 {
+		point.Batch = l.batch
+	}
+	if l.failure != nil {
+		point.Failure = l.failure.Error()
+	}
+	if l.completed == 0 || l.responses.TotalCount() == 0 {
+		point.Why = "nothing was committed within the measured time"
+		return point
+	}
+	us := func(q float64) float64 { return stats.InHistogram(l.responses, q) / 1000 }
+	point.PerS, point.N, point.P50Us = float64(l.completed)/duration.Seconds(), l.responses.TotalCount(), us(0.5)
+	if point.N >= int64(loadgen.MinimumSample(0.99)) {
+		p99 := us(0.99)
+		point.P99Us = &p99
+	}
+	point.CPUUsPerOp = float64((after.cpu - before.cpu).Microseconds()) / float64(l.completed)
+	point.AllocsPerOp = float64(after.mallocs-before.mallocs) / float64(l.completed)
+	return point
+}
+
+// resources is a snapshot of this process's resource usage.
+type resources struct {
+	cpu     time.Duration // user and system
+	mallocs uint64
+}
+
+func readResources() resources {
+	var memory runtime.MemStats
+	runtime.ReadMemStats(&memory)
+	return resources{cpu: hostinfo.ProcessCPU(), mallocs: memory.Mallocs}
+}

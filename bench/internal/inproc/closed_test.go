@@ -1,0 +1,179 @@
+package inproc
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/await"
+)
+
+const ms = time.Millisecond
+
+// slowProposer takes a fixed time for each proposal.
+type slowProposer struct {
+	takes time.Duration
+}
+
+func (p *slowProposer) Propose(ctx context.Context, data []byte) error {
+	return await.Pause(ctx, p.takes)
+}
+
+func TestClosedLoopMeasuresRateAndLatency(t *testing.T) {
+	p := &slowProposer{takes: 5 * ms}
+	point, _, err := closedPoint(context.Background(), p, 4, 1, 64, 50*ms, 300*ms, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if point.Proposers != 4 || point.PayloadBytes != 64 {
+		t.Errorf("got %+v, want 4 proposers of 64 B", point)
+	}
+	// Four loops of 5 ms reach at most 800/s, and at least a quarter of that on a busy host.
+	if point.PerS > 800 || point.PerS < 200 || point.P50Us < 5000 {
+		t.Errorf("got %+v, want up to 800/s and 5 ms or more", point)
+	}
+	if point.N > 367 || point.P99Us != nil { // about 240
+		t.Errorf("got a p99 of %d commands, want none below 368 (rule R9)", point.N)
+	}
+}
+
+// stallingProposer takes 1 ms per proposal, and 500 ms after a given time.
+type stallingProposer struct{ from time.Time }
+
+func (p stallingProposer) Propose(ctx context.Context, _ []byte) error {
+	if time.Now().After(p.from) {
+		return await.Pause(ctx, 500*ms)
+	}
+	return await.Pause(ctx, ms)
+}
+
+// A stall that outlasts the window appears in the latencies. The rate accounts for commands in flight at its edges.
+func TestClosedLoopSeesAStallAtItsEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := stallingProposer{from: time.Now().Add(300*ms - ms/2)} // the last millisecond of the window
+		point, _, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if point.P50Us < 1000 || point.P50Us > 1001 || point.P99Us == nil || *point.P99Us < 1000 {
+			t.Errorf("got %+v, want a median of 1 ms", point)
+		}
+		if point.PerS != 8000 {
+			t.Errorf("got %v/s, want 8 proposers at 1 ms per command", point.PerS)
+		}
+		stall := stallingProposer{from: time.Now().Add(190 * ms)}
+		if point, _, err = closedPoint(t.Context(), stall, 8, 1, 64, 100*ms, 100*ms, false); err != nil {
+			t.Fatal(err)
+		}
+		if point.P99Us == nil || *point.P99Us < 499_000 {
+			t.Errorf("got %+v, want the stall of 500 ms, which affected 1 in 91 proposals, at p99", point)
+		}
+	})
+}
+
+// electingProposer fails during an interval, like a system that has lost its leader.
+type electingProposer struct{ from, to time.Time }
+
+var errElecting = errors.New("no leader")
+
+func (p electingProposer) Propose(ctx context.Context, _ []byte) error {
+	if now := time.Now(); !now.Before(p.from) && now.Before(p.to) {
+		return errElecting
+	}
+	return await.Pause(ctx, ms)
+}
+
+// An election under load reduces throughput but does not fail the experiment. An endless one yields an empty point.
+func TestClosedLoopSurvivesElection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		p := electingProposer{from: start.Add(120 * ms), to: start.Add(170 * ms)}
+		point, _, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 100*ms, false)
+		if err != nil || point.Why != "" || point.Failed != 8*5 || point.Failure != errElecting.Error() {
+			t.Errorf("got %+v, %v; want 8 proposers that failed every 10 ms for 50 ms", point, err)
+		}
+		if point.P99Us == nil || *point.P99Us < 50_000 {
+			t.Errorf("got a p99 of %v, want the election, which 1 command in 50 waited for", point.P99Us)
+		}
+		if point.PerS != 4000 {
+			t.Errorf("got %v/s, want 8 proposers for 50 of 100 ms", point.PerS)
+		}
+		p = electingProposer{from: start, to: start.Add(time.Hour)}
+		point, _, err = closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms, false)
+		if err != nil || point.Why == "" || point.Failure != errElecting.Error() || point.PerS != 0 {
+			t.Errorf("got %+v, %v; want no measurements and a reason", point, err)
+		}
+	})
+}
+
+func TestClosedLoopEndsWithItsContext(t *testing.T) {
+	ctx, cancel := context.WithTimeout(context.Background(), 50*ms)
+	defer cancel()
+	p := &slowProposer{takes: ms}
+	_, _, err := closedPoint(ctx, p, 2, 1, 64, time.Minute, time.Minute, false)
+	if !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("got %v, want the context's error", err)
+	}
+}
+
+// silentProposer replies until a given time, and then blocks.
+type silentProposer struct{ until time.Time }
+
+func (p silentProposer) Propose(ctx context.Context, _ []byte) error {
+	if time.Now().Before(p.until) {
+		return await.Pause(ctx, ms)
+	}
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+// If a system stops replying, the point gets a reason, and the experiment neither hangs nor fails. Unanswered commands
+// count with the time that they were waited for.
+func TestClosedLoopOfASystemThatDoesNotAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		start := time.Now()
+		point, _, err := closedPoint(t.Context(), silentProposer{}, 8, 1, 64, 100*ms, 200*ms, false)
+		if err != nil || point.Why == "" || point.PerS != 0 || point.N != 0 || point.P99Us != nil {
+			t.Errorf("got %+v, %v; want a point with no measurements and a reason", point, err)
+		}
+		if took := time.Since(start); took != 300*ms+closedDrainMax {
+			t.Errorf("took %v, want the window and %v", took, closedDrainMax)
+		}
+		half := silentProposer{until: time.Now().Add(200 * ms)} // each proposer ends 101 commands in the window
+		point, _, err = closedPoint(t.Context(), half, 8, 1, 64, 100*ms, 200*ms, false)
+		if err != nil || point.Why == "" || point.PerS != 4040 || point.N != 808 {
+			t.Errorf("got %+v, %v; want the answered commands and the 8 unanswered ones", point, err)
+		}
+		if point.P99Us == nil || *point.P99Us < 1000 || *point.P99Us > 1001 {
+			t.Errorf("got a p99 of %v, want 1 ms: the 8 are 1 in 101", point.P99Us)
+		}
+	})
+}
+
+// queueProposer serves a limited number of commands at a time, each in 10 ms.
+type queueProposer chan struct{}
+
+func (q queueProposer) Propose(context.Context, []byte) error {
+	q <- struct{}{}
+	defer func() { <-q }()
+	time.Sleep(10 * ms)
+	return nil
+}
+
+func TestSaturatingAndFixedLoopThroughput(t *testing.T) {
+	for _, c := range []struct {
+		slots, proposers int
+		saturate         bool
+		perS             float64
+	}{{1, 4096, true, 100}, {256, 4096, true, 25_600}, {256, 64, false, 6400}} {
+		synctest.Test(t, func(t *testing.T) {
+			got, queueing, err := closedPoint(t.Context(), make(queueProposer, c.slots), c.proposers, 1, 64, 505*ms,
+				time.Second, c.saturate)
+			if err != nil || got.PerS != c.perS || (queueing >= 3) != c.saturate || got.P50Us > 300_000 {
+				t.Errorf("%+v: got %+v, queueing %.1f, %v", c, got, queueing, err)
+			}
+		})
+	}
+}

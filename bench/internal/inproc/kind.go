@@ -1,0 +1,238 @@
+package inproc
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+// Kind implements the in-process experiment, in which all nodes run in this process.
+type Kind struct {
+	*experiment.Experiment
+	systems []Candidate
+	arms    map[*experiment.Arm]*armRuns
+}
+
+// armRuns holds the measurements of an arm, in run order.
+type armRuns struct {
+	closed   [][]result.ClosedPoint
+	open     [][]result.OpenPoint
+	missed   map[scenario.Rate][]result.Finding // violated validity conditions, by open-loop rate
+	queueing []float64                          // per run: ratio of median to minimum service time
+	settings map[string]string                  // Candidate.Settings
+}
+
+// New returns the Kind for an experiment. systems are available in addition to the built-in ones.
+func New(e *experiment.Experiment, systems []Candidate) *Kind {
+	arms := experiment.Each(e, func(*experiment.Arm) *armRuns {
+		return &armRuns{missed: map[scenario.Rate][]result.Finding{}}
+	})
+	return &Kind{Experiment: e, systems: systems, arms: arms}
+}
+
+// Measure executes all runs.
+func (k *Kind) Measure(ctx context.Context) error { return k.EachRun(ctx, k.runInproc) }
+
+// Summarise summarizes an arm.
+func (k *Kind) Summarise(arm *experiment.Arm, sum *result.Arm) {
+	sums := k.arms[arm]
+	sum.Closed, sum.ClosedRuns = result.ClosedMedians(sums.closed), sums.closed
+	sum.Open, sum.Faults = openPoints(sums.open), stopsOf(arm.Trials)
+	if len(sums.settings) > 0 {
+		sum.Config["settings"] = sums.settings
+	}
+	if len(sum.Closed) == 0 {
+		arm.Report(finding.NothingMeasured, 0, nil)
+	}
+	if ratio := observe.MedianOf(sums.queueing).Median; ratio != nil && *ratio < finding.QueueingMin {
+		arm.Report(finding.ConcurrencyLimit, 0,
+			finding.Values{"clients": slices.Max(arm.Scenario.Closed.Proposers), "ratio": *ratio})
+	}
+	if scenario.IgnoresLink(arm.Scenario) {
+		arm.Report(finding.LinkIgnored, 0, finding.Values{"system": arm.Scenario.System})
+	}
+	nobody := k.unsustainedRates()
+	for i, p := range sum.Open {
+		if rate := arm.Scenario.Open.Rates[i]; nobody[rate] {
+			arm.Findings = append(arm.Findings, notSustained(rate, p.Why, sums.missed[rate]))
+		}
+	}
+}
+
+// notSustained returns the finding for a rate that no arm sustained. Its severity is overload, or invalid if a run was
+// invalid for another reason.
+func notSustained(rate scenario.Rate, why string, missed []result.Finding) result.Finding {
+	f := result.NewFinding(finding.RateNotSustained, 0, finding.Values{finding.At: openLoopAt(rate), finding.Detail: why})
+	for _, m := range missed {
+		if m.Severity == result.SeverityInvalid {
+			f.Severity = m.Severity
+		}
+		if m.Noise() {
+			f.Values[finding.Noisy] = true
+		}
+	}
+	return f
+}
+
+// Write does nothing, because this kind has no files of its own.
+func (k *Kind) Write(*result.Writer) error { return nil }
+
+// runInproc measures one system in this process: the closed loop, the open loop, and leader failover.
+func (k *Kind) runInproc(ctx context.Context, arm *experiment.Arm, number int, dir string) (err error) {
+	s := arm.Scenario
+	k.Progress.Phase(observe.PhaseStart, 0, 0)
+	candidate, err := k.candidate(s)
+	if err != nil {
+		return err
+	}
+	k.arms[arm].settings = candidate.Settings
+	runtime.GC() // do not charge this system for the previous one's garbage
+	boot, cancel := context.WithTimeout(ctx, experiment.BootMax)
+	defer cancel()
+	system, err := candidate.Start(boot, SystemOptions{
+		Dir: dir, Nodes: s.Nodes, Heartbeat: time.Duration(s.Heartbeat),
+		ElectionMin: time.Duration(s.Election.Min), ElectionMax: time.Duration(s.Election.Max),
+	})
+	if err != nil {
+		return fmt.Errorf("start %s: %w", s.System, err)
+	}
+	defer func() {
+		if closeErr := system.Close(); errors.Is(err, experiment.ErrAgain) && closeErr != nil {
+			err = closeErr
+		} else {
+			err = errors.Join(err, closeErr)
+		}
+	}()
+	from, sums, findings := k.Clock.Now(), *k.arms[arm], len(arm.Findings)
+	if err := k.runClosed(ctx, arm, number, system); err != nil {
+		return err
+	}
+	host, points, own := k.Host.Between(from, k.Clock.Now()), k.arms[arm].closed[len(sums.closed)], len(arm.Findings)
+	if last := points[len(points)-1]; k.Replace(arm, number, host.Disturbances(), closedNote(last),
+		finding.Values{"achieved_per_s": last.PerS, "p50_us": last.P50Us}) {
+		*k.arms[arm], arm.Findings = sums, slices.Delete(arm.Findings, findings, own)
+		return experiment.ErrAgain
+	}
+	k.Measured = append(k.Measured, host...)
+	if err := k.runOpen(ctx, arm, number, system); err != nil {
+		return err
+	}
+	return k.runStops(ctx, arm, number, system)
+}
+
+// candidate returns the system that a scenario names.
+func (k *Kind) candidate(s scenario.Scenario) (Candidate, error) {
+	for _, c := range slices.Concat(builtinSystems(s), k.systems) {
+		if c.Name == s.System {
+			return c, nil
+		}
+	}
+	return Candidate{}, &scenario.FieldError{
+		Field: "system", Value: strconv.Quote(s.System), Bound: "one that the runner has",
+	}
+}
+
+// runClosed measures the closed loop at each concurrency level and payload size.
+func (k *Kind) runClosed(ctx context.Context, arm *experiment.Arm, number int, system System) error {
+	closed := arm.Scenario.Closed
+	if _, ok := system.(batcher); closed.Batch > 1 && !ok {
+		return fmt.Errorf("closed.batch: %d, but %s takes one command at a time", closed.Batch, arm.Scenario.System)
+	}
+	var points []result.ClosedPoint
+	sums := k.arms[arm]
+	defer func() { sums.closed = append(sums.closed, points) }()
+	for at, payload := range scenario.SizesOf(closed) {
+		for _, n := range closed.Proposers {
+			k.Progress.Phase(fmt.Sprintf("%d proposers, %s", n, payload), 0, 0)
+			point, queueing, err := closedPoint(ctx, system, n, max(1, closed.Batch), int(payload),
+				time.Duration(closed.Warmup), time.Duration(closed.Duration), closed.Saturate)
+			if err != nil {
+				return err
+			}
+			if at == 0 && n == slices.Max(closed.Proposers) && point.N > 0 {
+				sums.queueing = append(sums.queueing, queueing)
+			}
+			k.Progress.Note("%d proposers, %s: %s", cmp.Or(point.Active, n), payload, closedNote(point))
+			points = append(points, point)
+			// These findings concern one system, so the measurement continues.
+			at := fmt.Sprintf("closed loop of %d proposers, %s", n, payload)
+			if point.Why != "" {
+				arm.Report(finding.ClosedLoopStalled, number, finding.Values{finding.At: at, finding.Detail: point.Why})
+			}
+			if point.Failed > 0 {
+				arm.Report(finding.ProposalsFailed, number,
+					finding.Values{finding.At: at, "failed": point.Failed, finding.Detail: point.Failure})
+			}
+		}
+	}
+	return nil
+}
+
+// closedNote formats a closed-loop measurement for the progress output.
+func closedNote(p result.ClosedPoint) string {
+	if p.Why != "" {
+		return p.Why
+	}
+	p99 := "-"
+	if p.P99Us != nil {
+		p99 = fmt.Sprintf("%.0fµs", *p.P99Us)
+	}
+	return fmt.Sprintf("%.0f/s  p50 %.0fµs  p99 %s", p.PerS, p.P50Us, p99)
+}
+
+// openPoints returns, for each rate, the run with the median p99. Invalid runs rank as slowest, because queueing delay
+// dominates their latency. Omitting them would reward a system for its failures.
+func openPoints(runs [][]result.OpenPoint) []result.OpenPoint {
+	points := stats.MedianOfRuns(runs, func(a, b result.OpenPoint) int {
+		return cmp.Or(cmp.Compare(b.Held, a.Held), cmp.Compare(a.P99Us, b.P99Us))
+	}, func(a, b result.OpenPoint) result.OpenPoint {
+		if a.Held != b.Held {
+			return a // only a is valid; b's latency mostly measures queueing
+		}
+		a.AchievedPerS, a.P50Us = stats.Between(a.AchievedPerS, b.AchievedPerS), stats.Between(a.P50Us, b.P50Us)
+		a.P99Us, a.P999Us = stats.Between(a.P99Us, b.P99Us), stats.BetweenBoth(a.P999Us, b.P999Us)
+		return a
+	})
+	for at := range points {
+		all, held, why := 0, 0, ""
+		for _, run := range runs {
+			if at >= len(run) {
+				continue
+			}
+			all, held = all+1, held+run[at].Held
+			why = cmp.Or(why, run[at].Why)
+		}
+		points[at].Runs, points[at].Held, points[at].Why = all, held, why
+	}
+	return points
+}
+
+// unsustainedRates returns the open-loop rates that no arm sustained.
+func (k *Kind) unsustainedRates() map[scenario.Rate]bool {
+	nobody := map[scenario.Rate]bool{}
+	for arm, sums := range k.arms {
+		for i := range openPoints(sums.open) {
+			nobody[arm.Scenario.Open.Rates[i]] = true
+		}
+	}
+	for arm, sums := range k.arms {
+		for i, p := range openPoints(sums.open) {
+			if p.Valid() {
+				delete(nobody, arm.Scenario.Open.Rates[i])
+			}
+		}
+	}
+	return nobody
+}

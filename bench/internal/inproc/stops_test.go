@@ -1,0 +1,71 @@
+package inproc
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/observe"
+	"github.com/raftmark/raftmark/internal/await"
+	"github.com/raftmark/raftmark/internal/clock"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// slowReturn is a system whose node 1 is the leader until it is killed, and needs time to restart and to catch up.
+type slowReturn struct {
+	System
+	restart, catchUp time.Duration
+	killed           bool
+	caughtUp         time.Time
+}
+
+func (s *slowReturn) Leader(context.Context) (uint64, error) {
+	if s.killed {
+		return 2, nil
+	}
+	return 1, nil
+}
+
+func (s *slowReturn) Kill(uint64) error {
+	s.killed = true
+	return nil
+}
+
+func (s *slowReturn) Restart(ctx context.Context, _ uint64) error {
+	s.caughtUp = time.Now().Add(s.restart + s.catchUp)
+	return await.Pause(ctx, s.restart)
+}
+
+func (s *slowReturn) Applied(node uint64) uint64 {
+	if node == 1 && time.Now().Before(s.caughtUp) {
+		return 0
+	}
+	return 1
+}
+
+func TestEachStepOfAStopHasItsOwnLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		settle, restart, catchUp time.Duration
+		want                     string // in the error
+	}{
+		"slow restart": {restart: 100 * time.Second, catchUp: 50 * time.Second},
+		"long settle":  {settle: 2 * time.Minute, catchUp: time.Second},
+		"hung restart": {restart: time.Hour, want: "restart node 1"},
+		"no catch-up":  {catchUp: time.Hour, want: "node 1 did not catch up"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				k := &Kind{Experiment: &experiment.Experiment{Clock: clock.New()}}
+				served := &observe.Recent{} // has an acknowledgement later than the whole trial
+				served.Record(&loadgen.Op{Kind: loadgen.Set, Outcome: loadgen.OK, Done: k.Clock.Now() + time.Hour})
+				_, err := k.stopLeader(t.Context(), &slowReturn{restart: c.restart, catchUp: c.catchUp}, served, c.settle)
+				if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+					t.Errorf("got error %v, want %q", err, c.want)
+				}
+			})
+		})
+	}
+}

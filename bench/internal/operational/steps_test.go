@@ -1,0 +1,48 @@
+package operational
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/internal/experiment"
+	"github.com/raftmark/raftmark/bench/internal/run"
+	"github.com/raftmark/raftmark/bench/internal/scenario"
+	"github.com/raftmark/raftmark/internal/clock"
+)
+
+// laggingCluster is a cluster whose leader has committed more than its learner ever applies.
+type laggingCluster struct{ run.System }
+
+func (laggingCluster) Status(context.Context, bool) []run.NodeStatus {
+	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 9, Applied: 9}, {Node: 4, Commit: 9, Applied: 8}}
+}
+
+// A wait that times out or is canceled fails its step.
+func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		progress := experiment.StartProgress(nil, time.Minute, 1)
+		defer progress.Stop()
+		s := scenario.Scenario{Course: &scenario.Course{
+			Kind: scenario.CourseMembers, StepMax: scenario.Duration(10 * time.Second),
+		}}
+		r := &courseRun{Run: run.New(s, 1, clock.New(), progress)}
+		r.Sys = laggingCluster{}
+		err := r.caughtUpWith(t.Context(), []uint64{1, 4})
+		if err == nil || !strings.Contains(err.Error(), "nodes 1, 4 caught up within course.step_max (10s)") {
+			t.Errorf("at the limit: got %v", err)
+		}
+		if err := r.caughtUpWith(t.Context(), []uint64{1}); err != nil {
+			t.Errorf("node that has caught up: got %v", err)
+		}
+		stopped := errors.New("stopped")
+		ctx, cancel := context.WithCancelCause(t.Context())
+		cancel(stopped)
+		if err := r.caughtUpWith(ctx, []uint64{4}); !errors.Is(err, stopped) {
+			t.Errorf("stopped: got %v, want the cause", err)
+		}
+	})
+}

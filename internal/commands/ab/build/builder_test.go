@@ -1,0 +1,180 @@
+package build
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// repository returns a builder for two commits whose file "server" differs, with an uncommitted third version.
+func repository(t *testing.T, command string) *Builder {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	b := &Builder{Command: command, Repository: t.TempDir()}
+	shell(t, b.Repository, `g init -q .; for v in one two; do echo $v >server; g add server; g commit -qm $v; done
+		echo three >server`)
+	t.Cleanup(func() {
+		dir := b.dir
+		if err := b.Close(); err != nil {
+			t.Error(err)
+		}
+		trees, _ := b.git(context.Background(), "worktree", "list")
+		text, _ := os.ReadFile(filepath.Join(b.Repository, "server"))
+		if _, err := os.Stat(dir); err == nil || strings.Contains(trees, "\n") || string(text) != "three\n" {
+			t.Errorf("after Close: directory %v, worktrees %q, working tree %q", err, trees, text)
+		}
+	})
+	return b
+}
+
+func buildRevision(ctx context.Context, t *testing.T, b *Builder, name string) (Build, error) {
+	build, err := b.Resolve(ctx, name)
+	if err == nil {
+		err = b.Make(ctx, &build, filepath.Join(t.TempDir(), "log"))
+	}
+	return build, err
+}
+
+func TestRevisionsAreBuiltAsCommitted(t *testing.T) {
+	b := repository(t, `install server "$RAFTMARK_OUTPUT"`)
+	for name, want := range map[string]string{"HEAD^": "one\n", "HEAD": "two\n", "@": "two\n"} {
+		build, err := buildRevision(t.Context(), t, b, name)
+		text, _ := os.ReadFile(build.Path)
+		if err != nil || string(text) != want || b.Uncommitted(t.Context(), build) != (name != "HEAD^") {
+			t.Errorf("%s: got %q, %v; want %q, with uncommitted changes only at HEAD", name, text, err, want)
+		}
+		if file, err := buildRevision(t.Context(), t, b, build.Path); err != nil || file.Commit != "" ||
+			file.SHA256 != build.SHA256 {
+			t.Errorf("%s as a file: got %+v, %v", name, file, err)
+		}
+	}
+}
+
+func shell(t *testing.T, dir, script string) {
+	t.Helper()
+	cmd := exec.Command("sh", "-ec",
+		`g() { git -c user.name=t -c user.email=t@example.com -c protocol.file.allow=always "$@"; }; `+script)
+	cmd.Dir = dir
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+}
+
+func TestSubmodulesAreCheckedOutAtTheirRecordedCommits(t *testing.T) {
+	b := repository(t, `install lib/inner/server "$RAFTMARK_OUTPUT"`)
+	t.Setenv("LIB", t.TempDir())
+	shell(t, b.Repository, `g clone -q . "$LIB"; g -C "$LIB" submodule -q add "$PWD" inner; g -C "$LIB" commit -qm inner
+		g submodule -q add "$LIB" lib; g submodule -q update --init --recursive; g commit -qm lib
+		g -C lib/inner checkout -q HEAD^; g -C lib commit -qam older; g commit -qm older lib`)
+	for name, want := range map[string]string{"HEAD^": "two\n", "HEAD": "one\n"} {
+		build, err := buildRevision(t.Context(), t, b, name)
+		if text, _ := os.ReadFile(build.Path); err != nil || string(text) != want || build.Notes != nil {
+			t.Errorf("%s: got %q, %v, %q; want %q", name, text, err, build.Notes, want)
+		}
+	}
+	shell(t, b.Repository, `g submodule -q deinit -f lib; g commit -q --allow-empty -m empty`)
+	if _, err := buildRevision(t.Context(), t, b, "HEAD"); err == nil ||
+		!strings.Contains(err.Error(), "lacks the submodule lib") {
+		t.Errorf("got %v, want the missing submodule named", err)
+	}
+}
+
+func TestMergeBaseAndShallowClone(t *testing.T) {
+	b, shallow := repository(t, ""), &Builder{Repository: t.TempDir()}
+	t.Setenv("CLONE", shallow.Repository)
+	shell(t, b.Repository, `g branch side "$(g commit-tree -p HEAD^ -m side 'HEAD^{tree}')"
+		g clone -q --depth=1 "file://$PWD" "$CLONE"`)
+	want, _ := b.git(t.Context(), "rev-parse", "HEAD^")
+	for _, name := range []string{"side...HEAD", "side..."} {
+		if got, err := b.Resolve(t.Context(), name); err != nil || got.Commit != want {
+			t.Errorf("%s: got %+v, %v; want %s", name, got, err, want)
+		}
+	}
+	if _, err := shallow.Resolve(t.Context(), "HEAD^"); err == nil || !strings.Contains(err.Error(), "--unshallow") {
+		t.Errorf("got %v, want a hint to deepen the clone", err)
+	}
+}
+
+func TestVariablesOfAGitHookDoNotReachTheWorktree(t *testing.T) {
+	b := repository(t, `git reset -q --hard && install server "$RAFTMARK_OUTPUT"`)
+	index := filepath.Join(b.Repository, ".git", "index")
+	t.Setenv("GIT_INDEX_FILE", index)
+	t.Setenv("GIT_DIR", filepath.Dir(index))
+	t.Setenv("GIT_WORK_TREE", b.Repository)
+	before, _ := os.ReadFile(index)
+	_, err := buildRevision(t.Context(), t, b, "HEAD^")
+	if after, _ := os.ReadFile(index); err != nil || string(after) != string(before) {
+		t.Errorf("got %v, want an unchanged index", err)
+	}
+}
+
+func TestAmbiguousAndReplacedExecutablesAreErrors(t *testing.T) {
+	b := repository(t, "")
+	t.Chdir(t.TempDir())
+	write := func(text string) {
+		if err := os.WriteFile("HEAD", []byte(text), 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("one")
+	if _, err := b.Resolve(t.Context(), "HEAD"); err == nil || !strings.Contains(err.Error(), "./HEAD or HEAD~0") {
+		t.Errorf("got %v, want both spellings", err)
+	}
+	build, err := buildRevision(t.Context(), t, b, "./HEAD")
+	if err != nil || build.Verify() != nil {
+		t.Fatalf("got %v and %v", err, build.Verify())
+	}
+	if write("two"); build.Verify() == nil {
+		t.Error("got no error for a replaced executable")
+	}
+}
+
+func TestBuildErrorsReportCause(t *testing.T) {
+	b := repository(t, `if grep -q one server; then echo no compiler; exit 7; fi`)
+	for name, want := range map[string]string{
+		"HEAD^": "exit status 7: no compiler", "HEAD": "did not create an executable", "--all": "neither an executable",
+		filepath.Join(b.Repository, "server"): "is not executable",
+	} {
+		if _, err := buildRevision(t.Context(), t, b, name); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", name, err, want)
+		}
+	}
+}
+
+func TestInterruptKillsBuildAndItsChildren(t *testing.T) {
+	fifo := filepath.Join(t.TempDir(), "fifo")
+	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("FIFO", fifo)
+	b := repository(t, `sleep 600 >"$FIFO" & wait`)
+	ctx, cancel := context.WithCancel(t.Context())
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
+		pipe, _ := os.Open(fifo) // returns when the child runs
+		cancel()
+		_, _ = pipe.Read(make([]byte, 1)) // returns when the child has exited
+		_ = pipe.Close()
+	}()
+	if _, err := buildRevision(ctx, t, b, "HEAD"); err == nil || ctx.Err() == nil {
+		t.Fatalf("got %v, want an interrupted build", err)
+	}
+	<-closed
+}
+
+func TestGitHasItsOwnSession(t *testing.T) {
+	if _, err := os.Stat("/proc/self/stat"); err != nil {
+		t.Skip("the host has no /proc")
+	}
+	out, err := git(t.Context(), t.TempDir(), nil, "-c", "alias.ids=!cut -d' ' -f5,6 /proc/self/stat", "ids")
+	if group, session, _ := strings.Cut(out, " "); err != nil || group != session {
+		t.Errorf("got process group and session %q, %v; want them equal", out, err)
+	}
+}

@@ -1,0 +1,273 @@
+//go:build campaign
+
+package campaign
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/commands/ab/report"
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/raft/sim/mutants"
+)
+
+var (
+	out       = flag.String("out", "", "directory for builds and results; complete runs in it are reused")
+	only      = flag.String("plants", "", "comma-separated names of the plants; default all")
+	record    = flag.Duration("record", 8*time.Minute, "duration of the recording of each plant; 0 for only real runs")
+	runs      = flag.Int("runs", 10, "real runs per plant")
+	budget    = flag.Duration("budget", ab.DefaultBudget, "budget of a real or resampled comparison")
+	resamples = flag.Int("resamples", 1000, "resampled comparisons per plant")
+	limit     = flag.Duration("limit", 170*time.Minute, "time after which no further real run starts")
+)
+
+// series holds the comparisons of one plant with the base.
+type series struct {
+	plant      mutants.Mutant
+	executable string
+	limit      float64
+	reports    []report.Report
+}
+
+// TestCampaign writes campaign.md. It reports rates and does not judge them, so it fails only if a step fails.
+func TestCampaign(t *testing.T) {
+	if *out == "" {
+		t.Fatal("-out is required")
+	}
+	base := buildPlant(t, plants()[0])
+	var all []*series
+	for _, p := range plants() {
+		if *only == "" || slices.Contains(strings.Split(*only, ","), p.Name) {
+			s := &series{plant: p, executable: buildPlant(t, p), limit: ab.DefaultLimit}
+			if p.Name == "slower-5" || p.Name == "slower-10" {
+				s.limit = 0
+			}
+			all = append(all, s)
+		}
+	}
+	began := time.Now()
+	defer startNeighbour(t.Context())()
+	text := fmt.Sprintf("%d CPUs, budget %v.\n\n## Resampled\n\n", runtime.NumCPU(), *budget) +
+		"| new build | blocks | measured throughput | measured p50 " + rateColumns + "\n" +
+		strings.Repeat("| --- ", 12) + "|\n"
+	if *record == 0 {
+		text, _, _ = strings.Cut(text, "\n## Resampled")
+	}
+	for _, s := range all {
+		if *record > 0 {
+			text += s.resampled(t, base)
+			save(t, text)
+		}
+	}
+	// Interleave the plants, so that they have similar numbers of runs if the time limit is reached.
+	for run := 1; run <= *runs; run++ {
+		for _, s := range all {
+			if time.Since(began) < *limit {
+				s.reports = append(s.reports, s.compare(t, base, fmt.Sprint(run), "--seed", fmt.Sprint(run), "--cpu-profile", "0s",
+					"--budget", budget.String(), "--max-regression", fmt.Sprintf("%g%%", 100*s.limit)))
+				save(t, text+confirmation(all))
+			}
+		}
+	}
+	fmt.Print(text + confirmation(all))
+}
+
+func save(t *testing.T, text string) {
+	if err := os.WriteFile(filepath.Join(*out, "campaign.md"), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func buildPlant(t *testing.T, p mutants.Mutant) string {
+	dir := filepath.Join(*out, p.Name)
+	changed, err := p.Apply(root)
+	errs, replace := []error{err, os.MkdirAll(dir, 0o755)}, map[string]string{}
+	for file, text := range changed {
+		original, err := filepath.Abs(filepath.Join(root, file))
+		replace[original] = filepath.Join(dir, filepath.Base(file)+".txt")
+		errs = append(errs, err, os.WriteFile(replace[original], []byte(text), 0o644))
+	}
+	overlay, executable := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "raftmark")
+	text, err := json.Marshal(map[string]any{"Replace": replace})
+	if err := errors.Join(append(errs, err, os.WriteFile(overlay, text, 0o644))...); err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-overlay", overlay, "-o", executable,
+		"./cmd/raftmark")
+	cmd.Dir = root
+	if output, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("build %s: %v\n%s", p.Name, err, output)
+	}
+	return executable
+}
+
+// startNeighbour alternates between idling and spinning on one to all CPUs, each for 0.2 to 8 seconds.
+func startNeighbour(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var neighbour sync.WaitGroup
+	neighbour.Go(func() {
+		random := rand.New(rand.NewPCG(1, 1))
+		for busy := false; ctx.Err() == nil; busy = !busy {
+			period, end := context.WithTimeout(ctx, time.Duration(200+random.IntN(7800))*time.Millisecond)
+			for n := 1 + random.IntN(runtime.NumCPU()); busy && n > 0; n-- {
+				neighbour.Go(func() {
+					for buffer := make([]byte, 1<<20); period.Err() == nil; {
+						clear(buffer)
+					}
+				})
+			}
+			<-period.Done()
+			end()
+		}
+	})
+	return func() { cancel(); neighbour.Wait() }
+}
+
+// compare runs the real command, unless its complete result exists.
+func (s *series) compare(t *testing.T, base, name string, args ...string) report.Report {
+	dir := filepath.Join(*out, s.plant.Name, name)
+	read := func() (r report.Report, ok bool) {
+		text, err := os.ReadFile(filepath.Join(dir, report.ReportFile))
+		return r, err == nil && json.Unmarshal(text, &r) == nil && r.Error == ""
+	}
+	if r, ok := read(); ok {
+		return r
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		t.Fatal(err)
+	}
+	args = append([]string{"ab", "--quiet", "--base", base, "--new", s.executable, "-o", dir}, args...)
+	output, err := exec.CommandContext(t.Context(), base, args...).CombinedOutput()
+	r, ok := read()
+	if !ok {
+		t.Errorf("%s %s: %v\n%s", s.plant.Name, name, err, output)
+		r.Outcome = "failed"
+	}
+	fmt.Printf("%s %s: %s after %.0f s\n", s.plant.Name, name, r.Outcome, r.Seconds)
+	return r
+}
+
+// resampled records the plant once, and returns its table rows.
+func (s *series) resampled(t *testing.T, base string) string {
+	duration := *record
+	if s.plant.Name == "extra-fsync" || s.plant.Name == "apply-sleep" { // a few blocks suffice
+		duration /= 3
+	}
+	whole := s.compare(t, base, "recording", "--full", "--budget", duration.String())
+	blocks, err := report.ReadRounds(filepath.Join(*out, s.plant.Name, "recording"))
+	if err != nil || len(blocks) == 0 {
+		t.Fatalf("%s: no recorded blocks: %v", s.plant.Name, err)
+	}
+	change := func(name string) float64 {
+		return 100 * (whole.Metrics[slices.Index(ab.MetricNames(), name)].Ratio - 1)
+	}
+	start := fmt.Sprintf("%d | %+.1f%% | %+.1f%%", len(blocks), change(ab.Throughput), change(ab.ServiceP50))
+	limits := ab.Limits{All: s.limit}
+	rows := fmt.Sprintf("| %s | %s %s\n", s.plant.Name, start, rates(s.limit, resample(blocks, limits, false)))
+	if strings.HasPrefix(s.plant.Name, "slower-") {
+		// Only the throughput changes by the injected amount. The other metrics change more, and are easier to decide.
+		limits.Ignored = slices.DeleteFunc(ab.MetricNames(), func(name string) bool { return name == ab.Throughput })
+		rows += fmt.Sprintf("| %s, throughput only | %s %s\n", s.plant.Name, start,
+			rates(s.limit, resample(blocks, limits, false)))
+	}
+	if s.plant.Name == "identical" {
+		// In a finite recording the arms differ by chance, and resampling would treat that as a true effect.
+		for _, l := range []float64{s.limit, 0} {
+			shuffled := rates(l, resample(blocks, ab.Limits{All: l}, true))
+			rows += fmt.Sprintf("| identical, arms shuffled | %d | | %s\n", len(blocks), shuffled)
+		}
+	}
+	return rows
+}
+
+// resample draws whole blocks with replacement, and applies the command's stopping rule.
+func resample(recorded []ab.Block, limits ab.Limits, shuffle bool) (reports []report.Report) {
+	random := rand.New(rand.NewPCG(2, 2))
+	for range *resamples {
+		var r report.Report
+		var blocks []ab.Block
+		for !r.Final() {
+			b := recorded[random.IntN(len(recorded))]
+			if shuffle {
+				arms := random.Perm(3)
+				b.Serial, b.Concurrent, b.Open = relabel(b.Serial, arms), relabel(b.Concurrent, arms), relabel(b.Open, arms)
+			}
+			blocks = append(blocks, b)
+			decide := ab.Decide
+			if r.Seconds += b.Seconds; r.Seconds+b.Seconds*3/2 > budget.Seconds() {
+				decide = ab.Conclude
+			}
+			r.Verdict = decide(blocks, limits)
+		}
+		r.Stages = ab.CompareStages(blocks)
+		reports = append(reports, r)
+	}
+	return reports
+}
+
+func relabel(p ab.Phase, arms []int) ab.Phase {
+	shuffled := ab.Phase{Rounds: slices.Clone(p.Rounds)}
+	for to, from := range arms {
+		shuffled.Totals[to] = p.Totals[from]
+		for i := range p.Rounds {
+			shuffled.Rounds[i].Turns[to] = p.Rounds[i].Turns[from]
+		}
+	}
+	return shuffled
+}
+
+const rateColumns = "| limit | pass | regression | other | median time | maximum time | stage named | failed by |"
+
+func rates(limit float64, reports []report.Report) string {
+	outcomes, stages, metrics := map[ab.Outcome]int{}, map[string]int{}, map[string]int{}
+	var seconds []float64
+	for _, r := range reports {
+		outcomes[r.Outcome]++
+		seconds = append(seconds, r.Seconds)
+		for _, m := range r.Metrics {
+			if m.Outcome == ab.Regression || r.Outcome != ab.Regression && m.Blocking() {
+				metrics[m.Name]++
+			}
+		}
+		if r.Outcome == ab.Regression && len(r.Stages) > 0 && r.Stages[0].Significant && r.Stages[0].ChangeUs > 0 {
+			stages[r.Stages[0].Name]++
+		}
+	}
+	slices.Sort(seconds)
+	pass, regression := outcomes[ab.Pass], outcomes[ab.Regression]
+	return fmt.Sprintf("| %g%% | %d | %d | %d | %.0f s | %.0f s | %s | %s |", 100*limit, pass, regression,
+		len(reports)-pass-regression, stats.Median(seconds), slices.Max(seconds), counted(stages), counted(metrics))
+}
+
+func counted(counts map[string]int) string {
+	var named []string
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		named = append(named, fmt.Sprintf("%s %d", name, counts[name]))
+	}
+	return strings.Join(named, ", ")
+}
+
+func confirmation(all []*series) string {
+	text := "\n## Real runs\n\n| new build " + rateColumns + "\n" + strings.Repeat("| --- ", 9) + "|\n"
+	for _, s := range all {
+		if len(s.reports) > 0 {
+			text += fmt.Sprintf("| %s %s\n", s.plant.Name, rates(s.limit, s.reports))
+		}
+	}
+	return text
+}

@@ -1,0 +1,91 @@
+package campaign
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/raftmark/raftmark/raft/sim/mutants"
+)
+
+const root = "../../.."
+
+// plants returns the builds under test. Each has one injected regression, except the first, which is unchanged.
+func plants() []mutants.Mutant {
+	return []mutants.Mutant{
+		{Name: "identical"}, slowdown(5), slowdown(10), slowdown(20),
+		{Name: "extra-fsync", Edits: []mutants.Edit{{
+			File: "storage/pebble/log.go", Old: "\tl.noteMemtable(p)\n",
+			New: `	l.noteMemtable(p)
+	first := wait
+	wait = func() error {
+		if err := first(); err != nil {
+			return err
+		}
+		return l.db.LogData(nil, pebble.Sync)
+	}
+`,
+		}}},
+		beforeApply("apply-sleep", "plantedtime.Sleep(10 * plantedtime.Millisecond)"),
+		// The leader stalls for 400 ms per 10,000 entries.
+		beforeApply("stall-per-entries", `if wanted != nil && span.Prev.Index/10000 != span.LastIndex()/10000 {
+			plantedtime.Sleep(400 * plantedtime.Millisecond)
+		}`),
+		// The leader stalls for 400 ms four times per minute, so many blocks have no stall.
+		beforeApply("rare-stalls", `now15 := plantedtime.Now().Truncate(15 * plantedtime.Second)
+		if wanted != nil && !plantedLast.IsZero() && now15.After(plantedLast) {
+			plantedtime.Sleep(400 * plantedtime.Millisecond)
+		}
+		plantedLast = now15`),
+		// One in 100 wake-ups of an idle leader is 60 ms late. Closed loops rarely leave it idle for 4 to 20 ms.
+		beforeApply("tail-only", `idle := plantedtime.Since(plantedLast).Milliseconds()
+		if wanted != nil && idle >= 4 && idle < 20 && len(span.Entries) == 1 {
+			if plantedCount++; plantedCount%100 == 0 {
+				plantedtime.Sleep(60 * plantedtime.Millisecond)
+			}
+		}
+		plantedLast = plantedtime.Now()`),
+		// Each batch costs the leader 20 ns per entry so far, like a scan of the state.
+		beforeApply("grows-with-state", `for began := plantedtime.Now(); wanted != nil &&
+			plantedtime.Since(began) < 20*plantedtime.Duration(span.LastIndex()); {
+		}`),
+		// Each node leaks 1 KiB per entry. The memory is outside the Go heap, so the allocation counters miss it.
+		beforeApply("memory-leak", `for plantedCount += len(span.Entries); plantedCount >= 64; plantedCount -= 64 {
+			leak, _ := plantedsyscall.Mmap(-1, 0, 64<<10, plantedsyscall.PROT_READ|plantedsyscall.PROT_WRITE,
+				plantedsyscall.MAP_ANON|plantedsyscall.MAP_PRIVATE)
+			clear(leak)
+		}`),
+	}
+}
+
+// slowdown makes the leader spin before each apply for a share of the time since the previous one. That lengthens the
+// cycle of a single client by this share, on any host. A long pause is the end of a turn, and is not stretched.
+func slowdown(percent int) mutants.Mutant {
+	return beforeApply(fmt.Sprintf("slower-%d", percent), fmt.Sprintf(`
+		if cycle := plantedtime.Since(plantedLast); wanted != nil && cycle < 20*plantedtime.Millisecond {
+			for began := plantedtime.Now(); plantedtime.Since(began) < cycle*%d/100; {
+			}
+		}
+		plantedLast = plantedtime.Now()`, percent))
+}
+
+func beforeApply(name, code string) mutants.Mutant {
+	const (
+		file        = "raft/replica/applier.go"
+		call        = "\t\terr := a.machine.Apply(span, wanted)\n"
+		declaration = "type applier struct {"
+		variables   = "var plantedLast, plantedCount, _ = plantedtime.Time{}, 0, plantedsyscall.Mmap\n\n"
+	)
+	return mutants.Mutant{Name: name, Edits: []mutants.Edit{
+		{File: file, Old: "import (\n", New: "import (\n\tplantedtime \"time\"\n\tplantedsyscall \"syscall\"\n"},
+		{File: file, Old: declaration, New: variables + declaration},
+		{File: file, Old: call, New: code + "\n" + call},
+	}}
+}
+
+func TestPlantsApplyToTheSource(t *testing.T) {
+	for _, p := range plants() {
+		if _, err := p.Apply(root); err != nil {
+			t.Error(err)
+		}
+	}
+}

@@ -1,0 +1,100 @@
+//go:build campaign
+
+package campaign
+
+import (
+	"cmp"
+	"flag"
+	"math"
+	"math/rand/v2"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/commands/ab/build"
+	"github.com/raftmark/raftmark/internal/stats"
+)
+
+var (
+	baseRevision = flag.String("base", "", "base revision for TestTransportsKeepTheirSpeed")
+	newRevision  = flag.String("new", "HEAD", "revision under test")
+)
+
+// TestTransportsKeepTheirSpeed applies the test of raftmark ab to the transports alone. Raft batches its entries, so a
+// cluster hides even a sixfold loss of a transport's message rate.
+func TestTransportsKeepTheirSpeed(t *testing.T) {
+	for _, name := range []string{"tcp", "quic"} {
+		t.Run(name, func(t *testing.T) {
+			builder := &build.Builder{Command: `go test -c -trimpath -o "$RAFTMARK_OUTPUT" ./transport/` + name}
+			t.Cleanup(func() {
+				if err := builder.Close(); err != nil {
+					t.Error(err)
+				}
+			})
+			var executables []string
+			for _, revision := range []string{*baseRevision, *baseRevision, *newRevision} {
+				build, err := builder.Resolve(t.Context(), revision)
+				if err == nil {
+					err = builder.Make(t.Context(), &build, filepath.Join(t.TempDir(), "build.log"))
+				}
+				if err != nil {
+					t.Fatal(err)
+				}
+				executables = append(executables, build.Path)
+			}
+			for _, benchmark := range []string{"Throughput", "RoundTrip"} {
+				gateBenchmark(t, executables, benchmark)
+			}
+		})
+	}
+}
+
+// gateBenchmark fails unless a slowdown of more than 50% is ruled out for each case of a Go benchmark.
+func gateBenchmark(t *testing.T, executables []string, benchmark string) {
+	const limit, blocksMax = 0.5, 60
+	blocks, random := map[string][]stats.Block{}, rand.New(rand.NewPCG(3, 3))
+	for n, open := 1, true; open; n++ {
+		var logs [3]map[string][]float64
+		for _, arm := range random.Perm(len(logs)) {
+			logs[arm] = logTimes(t, executables[arm], benchmark)
+		}
+		open = false
+		for name, base := range logs[ab.Base] {
+			if len(blocks[name]) < n-1 { // already decided
+				continue
+			}
+			if len(logs[ab.New][name]) != len(base) {
+				t.Fatalf("%s: missing in %s", name, *newRevision)
+			}
+			all := append(blocks[name], stats.NewBlock(base, logs[ab.Control][name], logs[ab.New][name]))
+			sequence := stats.NewSequence(all)
+			outcome, _ := sequence.Gate(math.Log1p(limit), len(logs[ab.Base]))
+			if outcome != stats.GatePass && outcome != stats.GateRegression && n < blocksMax {
+				blocks[name], open = all, true
+				continue
+			}
+			t.Logf("%s: %s, %.2f times the time per message, after %d blocks", name, outcome, math.Exp(sequence.Mean), n)
+			if outcome != stats.GatePass {
+				t.Fail()
+			}
+		}
+	}
+}
+
+// logTimes runs a benchmark, and returns the logarithm of the time per operation of each of its cases.
+func logTimes(t *testing.T, executable, benchmark string) map[string][]float64 {
+	output, err := exec.CommandContext(t.Context(), executable, "-test.run=^$", "-test.bench=^Benchmark"+benchmark+"$",
+		"-test.benchtime=100ms").CombinedOutput()
+	logs := map[string][]float64{}
+	for _, m := range regexp.MustCompile(`(?m)^(Benchmark\S+)\s+\d+\s+(\S+) ns/op`).FindAllSubmatch(output, -1) {
+		ns, parseErr := strconv.ParseFloat(string(m[2]), 64)
+		logs[string(m[1])], err = []float64{math.Log(ns)}, cmp.Or(err, parseErr)
+	}
+	if err != nil || len(logs) == 0 {
+		t.Fatalf("run Benchmark%s: %v\n%s", benchmark, err, output)
+	}
+	return logs
+}

@@ -1,0 +1,145 @@
+//go:build campaign
+
+package launch
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"net/http"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/commands/ab/report"
+	"github.com/raftmark/raftmark/internal/harness/collect"
+	"github.com/raftmark/raftmark/internal/harness/live"
+	"github.com/raftmark/raftmark/internal/localweb"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+var (
+	executable = flag.String("raftmark", "", "executable of the nodes")
+	budget     = flag.Duration("budget", ab.DefaultBudget, "maximum time for measuring")
+)
+
+// watched is a cluster with a benchmark's live page, which is active only during the cluster's own turns.
+type watched struct {
+	*raftmark
+	t      *testing.T
+	board  *live.Board
+	server *localweb.Server
+	turns  int
+}
+
+// Observe implements ab.Observer. A turn lasts about a second. In that time, the page polls the nodes twice, and a
+// browser fetches the state once. The real page runs a diagnosis for one second in ten; this test runs it more often.
+func (w *watched) Observe() (loadgen.Recorder, func()) {
+	stopWatching, stopMeasuring := w.board.Watch(w.Cluster, false), w.board.Measure()
+	w.turns++
+	var browser sync.WaitGroup
+	browser.Go(func() {
+		if err := w.fetch(); err != nil {
+			w.t.Error(err)
+		}
+		if w.turns%8 == 7 {
+			w.board.Diagnose(w.t.Context(), w.Cluster, 700*time.Millisecond)
+		}
+	})
+	return w.board, func() { browser.Wait(); stopWatching(); stopMeasuring() }
+}
+
+func (w *watched) fetch() error {
+	request, err := http.NewRequestWithContext(w.t.Context(), http.MethodGet, w.server.URL()+"state", nil)
+	if err != nil {
+		return err
+	}
+	_, token, _ := strings.Cut(w.server.PrivateURL(), "#")
+	request.Header.Set("Authorization", "Bearer "+token)
+	response, err := w.http.Do(request)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = response.Body.Close() }()
+	if response.StatusCode != http.StatusOK {
+		return fmt.Errorf("fetch the state: %s", response.Status)
+	}
+	_, err = io.Copy(io.Discard, response.Body)
+	return err
+}
+
+// TestOverheadOfTheLivePage compares a cluster with the live page with two clusters without it.
+func TestOverheadOfTheLivePage(t *testing.T) {
+	board := live.NewBoard("")
+	server, err := live.Serve(board, nil, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	o := ab.Options{Rounds: 3, Turn: 1100 * time.Millisecond}
+	o.Limits.Named = map[string]float64{ab.ServiceP99: 0.05}
+	compare(t, o, "tracing=on", func(c *raftmark) ab.Cluster {
+		return &watched{raftmark: c, t: t, board: board, server: server}
+	})
+}
+
+// recorded is a cluster whose telemetry is collected, as in a benchmark.
+type recorded struct {
+	*raftmark
+	collector *collect.Collector
+}
+
+// Close implements ab.Cluster.
+func (r *recorded) Close() error {
+	r.collector.Stop()
+	return r.raftmark.Close()
+}
+
+// TestOverheadOfTelemetry compares a cluster that records telemetry with two clusters without tracing. The nodes also
+// sample their counters during the turns of the others. Throughput therefore misses that cost, and cpu overstates it.
+func TestOverheadOfTelemetry(t *testing.T) {
+	o := ab.Options{Rounds: ab.DefaultRounds, Turn: ab.DefaultTurn}
+	o.Limits.Named = map[string]float64{ab.Throughput: 0.02}
+	compare(t, o, "tracing=off", func(c *raftmark) ab.Cluster {
+		var sources []collect.Source
+		for _, n := range c.Nodes() {
+			sources = append(sources, collect.Admin(n.AdminClient(), n.AdminAddr()))
+		}
+		return &recorded{c, collect.Start(t.Context(), sources)}
+	})
+}
+
+// compare checks that a default cluster, wrapped by add, passes against a base with the given setting.
+func compare(t *testing.T, o ab.Options, baseSetting string, add func(*raftmark) ab.Cluster) {
+	base, baseErr := NewPlan(DefaultScenario, "", []string{baseSetting})
+	plan, err := NewPlan(DefaultScenario, "", nil)
+	if err := errors.Join(baseErr, err); err != nil {
+		t.Fatal(err)
+	}
+	o.Base = base.Starter(*executable)
+	o.New = func(ctx context.Context, dir string) (ab.Cluster, error) {
+		c, err := plan.Starter(*executable)(ctx, dir)
+		if err != nil {
+			return nil, err
+		}
+		return add(c.(*raftmark)), nil
+	}
+	o.Dir, o.Workload, o.Timeout = t.TempDir(), plan.Workload(), time.Duration(plan.Scenario.Load.Timeout)
+	o.Open = ab.DefaultOpen
+	o.Clients, o.Seed, o.Budget, o.Limits.All = ab.DefaultClients, 1, *budget, ab.DefaultLimit
+	// The wrapper's own requests to the admin port would count as the cost of commits.
+	o.Limits.Ignored = []string{ab.Allocations, ab.AllocatedBytes, ab.Syscalls, ab.WrittenBytes}
+	o.Progress = func(v ab.Verdict, elapsed time.Duration) { t.Log(report.Progress(v, elapsed)) }
+	result, err := ab.Run(t.Context(), o)
+	setup := report.Setup{Scenario: DefaultScenario, Clients: o.Clients, Seed: o.Seed, CPUs: runtime.NumCPU()}
+	setup.Base.Name, setup.New.Name = baseSetting, t.Name()
+	fmt.Print(report.New(setup, result, err).Text())
+	if err != nil || result.Verdict.Outcome != ab.Pass {
+		t.Errorf("got %s and %v, want a pass", result.Verdict.Outcome, err)
+	}
+}

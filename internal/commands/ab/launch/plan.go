@@ -1,0 +1,128 @@
+package launch
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench"
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/harness/product"
+	"github.com/raftmark/raftmark/internal/harness/systemfile"
+	"github.com/raftmark/raftmark/internal/harness/testbed"
+	"github.com/raftmark/raftmark/loadgen"
+)
+
+// DefaultScenario is the name of the built-in scenario for comparing builds.
+const DefaultScenario = "ab"
+
+// Plan is the system and the scenario on which two builds are compared.
+type Plan struct {
+	Scenario bench.Scenario
+	// Notes lists the parts of the scenario that are ignored.
+	Notes []string
+	// Maintenance lists the scenario's maintenance tasks.
+	Maintenance []product.Task
+
+	file *systemfile.File // nil for raftmark's own nodes
+}
+
+// NewPlan loads a scenario and, if one is named, a system file (the YAML description of a server). Each element of axes
+// overrides one scenario setting.
+func NewPlan(scenario, system string, axes []string) (p Plan, err error) {
+	var systems, dropped []string
+	if system != "" {
+		if p.file, err = systemfile.Load(system); err != nil {
+			return p, err
+		}
+		systems = []string{p.file.Name}
+	}
+	s, notes, err := bench.LoadScenarioWith(scenario, func(s *bench.Scenario) error {
+		if s.Faults, s.Safety = nil, nil; p.file != nil {
+			*s, dropped = bench.OnTestbed(*s, p.file.Name)
+			if own, err := p.file.Product(nil); err == nil && s.Nodes == bench.DefaultScenario().Nodes {
+				s.Nodes = own.Nodes
+			}
+		}
+		for _, axis := range axes {
+			if err := s.Axis(axis); err != nil {
+				return fmt.Errorf("-L %s: %w", axis, err)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return p, err
+	}
+	if p.Scenario, err = onlyArm(s, systems); err != nil {
+		return p, err
+	}
+	if scenario != DefaultScenario {
+		p.Notes = append(notes, "Only the scenario's cluster and operations are used, not its rate, durations or faults.")
+		if len(dropped) > 0 {
+			p.Notes = append(p.Notes, "Left out, because only raftmark's nodes have them: "+strings.Join(dropped, ", ")+".")
+		}
+	}
+	p.Maintenance, _ = product.ParseTasks(p.Scenario.Load.Maintenance)
+	if p.file != nil {
+		_, err = productOf(p.Scenario, p.file, "/server") // rejects unknown variables before anything is built
+	} else if len(p.Maintenance) > 0 {
+		err = errors.New("load.maintenance: needs a system file (--system)")
+	}
+	return p, err
+}
+
+func onlyArm(s bench.Scenario, systems []string) (bench.Scenario, error) {
+	for _, key := range slices.Sorted(maps.Keys(s.Axes)) {
+		if values := s.Axes[key]; len(values) > 1 {
+			return s, fmt.Errorf("scenario %s: axis %s has the values %s; choose one, such as -L %[2]s=%[4]s",
+				s.Name, key, strings.Join(values, ", "), values[0])
+		}
+	}
+	arms, err := bench.Arms(s, systems...)
+	if err != nil {
+		return s, err
+	}
+	s = arms[0].Scenario
+	local := s.Placement == bench.PlacementProcess || s.Placement == bench.PlacementTestbed && len(systems) > 0
+	if !local || s.Exchange != nil || bench.NeedsLab(s) {
+		return s, fmt.Errorf("scenario %s: has no cluster of local processes on loopback; want placement process", s.Name)
+	}
+	return s, nil
+}
+
+// Fit removes sync_delay from the plan of a system file if this host has no FUSE. It then returns a warning, which it
+// also adds to the notes.
+func (p *Plan) Fit(ctx context.Context) (warning string) {
+	if p.file == nil || p.Scenario.SyncDelay == 0 {
+		return ""
+	}
+	if err := testbed.ProbeDisk(ctx); err != nil {
+		warning = result.NewFinding(finding.SyncDelayIgnored, 0,
+			finding.Values{"delay": p.Scenario.SyncDelay.String(), finding.Detail: err}).String()
+		p.Scenario.SyncDelay, p.Notes = 0, append(p.Notes, "Warning: "+warning+".")
+	}
+	return warning
+}
+
+// Starter returns a function that starts a cluster of the given executable.
+func (p Plan) Starter(executable string) ab.Starter {
+	if p.file != nil {
+		return System(p.Scenario, p.file, executable)
+	}
+	return Raftmark(p.Scenario, executable)
+}
+
+// Workload returns the scenario's workload.
+func (p Plan) Workload() loadgen.Workload {
+	l := p.Scenario.Load
+	return loadgen.Workload{
+		Keys: l.Keys, KeyDist: loadgen.KeyDist(l.KeyDist), ReadShare: l.ReadShare, PayloadBytes: int(l.Payload),
+		Preload: l.Preload,
+	}
+}

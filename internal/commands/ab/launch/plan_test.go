@@ -1,0 +1,46 @@
+package launch
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestPlanRejectsAFileThatRunsNeitherBuild(t *testing.T) {
+	for keys, runs := range map[string]bool{
+		"start: sh {{program}} {{client.port}}":                           true,
+		"start: sh store {{client.port}}":                                 false,
+		"start: sh store {{client.port}}\nserver_version: sh {{program}}": false,
+	} {
+		path := filepath.Join(t.TempDir(), "store.yaml")
+		text := "version: 1\nname: store\nvars: {program: store}\nnodes: 1\n" + keys +
+			"\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		_, err := NewPlan(DefaultScenario, path, nil)
+		if (err == nil) != runs || !runs && !strings.Contains(err.Error(), "store.yaml:3: the variable program is unused") {
+			t.Errorf("%s: got %v", keys, err)
+		}
+	}
+}
+
+func TestPlanLeavesOutSyncDelayWithoutFUSE(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "slow.yaml")
+	if err := os.WriteFile(path, []byte("name: slow\nsync_delay: 5ms\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("TMPDIR", path) // a file, so no disk can be mounted below it
+	for system, applied := range map[string]bool{"raftmark": false, "": true} {
+		p, err := NewPlan(path, system, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		warning := p.Fit(t.Context())
+		if p.Scenario.SyncDelay > 0 != applied || (warning == "") != applied ||
+			strings.Contains(strings.Join(p.Notes, " "), "sync_delay 5ms was left out") == applied {
+			t.Errorf("system %q: got sync_delay %v, warning %q and notes %q", system, p.Scenario.SyncDelay, warning, p.Notes)
+		}
+	}
+}

@@ -1,0 +1,28 @@
+package launch
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/raftmark/raftmark/internal/commands/ab"
+	"github.com/raftmark/raftmark/raft/replica"
+)
+
+func TestStagesAddUpAndIgnoreOutliers(t *testing.T) {
+	const us = time.Microsecond
+	typical := replica.Trace{
+		Batched: 2 * us, Appended: 6 * us, Writing: 10 * us, Committed: 100 * us, Durable: 120 * us,
+		Applied: 150 * us, Answered: 160 * us,
+	}
+	stalled, inFlight := typical, typical
+	stalled.Answered, inFlight.Answered = time.Second, replica.NotSeen
+	got := typicalStages([]replica.Trace{stalled, typical, inFlight, typical, typical})
+	var want []ab.Stage
+	for i, name := range []string{"queue", "append", "leader_sync", "replication", "apply", "answer"} {
+		want = append(want, ab.Stage{Name: name, Us: []float64{2, 4, 110, 4, 30, 10}[i]})
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -1,0 +1,28 @@
+package hostinfo
+
+import (
+	"runtime"
+	"testing"
+
+	"github.com/raftmark/raftmark/internal/harness/hostwatch"
+)
+
+func TestEnvironmentIsFilled(t *testing.T) {
+	e := Environment(t.TempDir(), "process")
+	t.Logf("%+v", e)
+	if e.Kernel == "" || e.CPUs < 1 || e.Placement != "process" {
+		t.Errorf("got %+v", e)
+	}
+	if runtime.GOOS == "linux" && (e.MemoryBytes == 0 || e.Filesystem == "") {
+		t.Errorf("got memory %d, file system %q; want both", e.MemoryBytes, e.Filesystem)
+	}
+}
+
+func TestStealPercentIsInRange(t *testing.T) {
+	if got := Read("/").Since(Read("/")).StealPercent; got < 0 || got > 100 {
+		t.Errorf("got %v %%, want 0 to 100", got)
+	}
+	if got := (Reading{}).Since(Reading{cpu: hostwatch.CPUTimes{Total: 1e18}}).StealPercent; got != 0 {
+		t.Errorf("got %v for a clock that went back, want 0", got)
+	}
+}

@@ -1,0 +1,72 @@
+package hostinfo
+
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/internal/benchtest"
+)
+
+func TestLimitsOfControlGroups(t *testing.T) {
+	const (
+		unified = "30 23 0:26 / /sys/fs/cgroup rw,nosuid - cgroup2 cgroup2 rw,nsdelegate\n"
+		stat    = "usage_usec 5\nnr_periods 200\nnr_throttled 30\nthrottled_usec 9\n"
+	)
+	for name, c := range map[string]struct {
+		files benchtest.Files
+		want  Limits
+	}{
+		"another system": {},
+		"version 2, without limits": {benchtest.Files{
+			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/user.slice\n",
+			"sys/fs/cgroup/user.slice/cpu.max": "max 100000\n", "sys/fs/cgroup/user.slice/memory.max": "max\n",
+			"sys/fs/cgroup/user.slice/cpu.stat": "usage_usec 5\nnr_periods 0\nnr_throttled 0\n",
+		}, Limits{}},
+		"version 2, in a container": {benchtest.Files{
+			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/\n",
+			"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/memory.max": "1073741824\n",
+			"sys/fs/cgroup/cpu.stat": stat, "sys/fs/cgroup/memory.events": "low 0\nhigh 0\nmax 7\noom 0\n",
+		}, Limits{processors: 1.5, memory: 1 << 30, periods: 200, throttled: 30, full: 7}},
+		"version 2, limit on the parent group": {benchtest.Files{
+			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/pod/main\n",
+			"sys/fs/cgroup/pod/cpu.max": "200000 100000\n", "sys/fs/cgroup/pod/main/cpu.max": "400000 100000\n",
+			"sys/fs/cgroup/pod/cpu.stat": stat, "sys/fs/cgroup/pod/main/memory.max": "4096\n",
+		}, Limits{processors: 2, memory: 4096, periods: 200, throttled: 30}},
+		"version 1, in a container that sees the host's names": {benchtest.Files{
+			"proc/self/mountinfo": "31 30 0:27 /docker/ab /sys/fs/cgroup/cpu,cpuacct ro - cgroup cgroup rw,cpu,cpuacct\n" +
+				"32 30 0:28 /docker/ab /sys/fs/cgroup/memory ro - cgroup cgroup rw,memory\n",
+			"proc/self/cgroup":                            "4:memory:/docker/ab\n3:cpu,cpuacct:/docker/ab\n0::/\n",
+			"sys/fs/cgroup/cpu,cpuacct/cpu.cfs_quota_us":  "50000\n",
+			"sys/fs/cgroup/cpu,cpuacct/cpu.cfs_period_us": "100000\n",
+			"sys/fs/cgroup/cpu,cpuacct/cpu.stat":          "nr_periods 10\nnr_throttled 4\nthrottled_time 900\n",
+			"sys/fs/cgroup/memory/memory.limit_in_bytes":  "536870912\n",
+			"sys/fs/cgroup/memory/memory.failcnt":         "3\n",
+		}, Limits{processors: .5, memory: 512 << 20, periods: 10, throttled: 4, full: 3}},
+		"version 1, without limits": {benchtest.Files{
+			"proc/self/mountinfo": "31 30 0:27 / /sys/fs/cgroup/cpu rw - cgroup cgroup rw,cpu\n" +
+				"32 30 0:28 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory\n",
+			"proc/self/cgroup":                           "4:memory:/\n3:cpu:/\n",
+			"sys/fs/cgroup/cpu/cpu.cfs_quota_us":         "-1\n",
+			"sys/fs/cgroup/cpu/cpu.cfs_period_us":        "100000\n",
+			"sys/fs/cgroup/memory/memory.limit_in_bytes": "9223372036854771712\n",
+		}, Limits{}},
+	} {
+		if got := ReadLimits(c.files.Root(t)); got != c.want {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
+	}
+}
+
+func TestProcessorHasAName(t *testing.T) {
+	const core = "processor\t: 0\nBogoMIPS\t: 243.75\nCPU implementer\t: 0x41\nCPU architecture: 8\nCPU variant\t: 0x3\n"
+	for text, want := range map[string]string{
+		"": "",
+		"model name\t: Xeon @ 2.2GHz\n\nmodel name\t: Xeon @ 2.2GHz\n": "Xeon @ 2.2GHz",
+		core + "CPU part\t: 0xd0c\n\n" + core + "CPU part\t: 0xd0c\n":  "Neoverse-N1",
+		core + "CPU part\t: 0xd05\n\n" + core + "CPU part\t: 0xd0b\n":  "Cortex-A55 + Cortex-A76",
+		core + "CPU part\t: 0xfff\n":                                   "arm64 core 0x41:0xfff",
+	} {
+		if got := processorOf(text); got != want {
+			t.Errorf("%q: got %q, want %q", text, got, want)
+		}
+	}
+}

@@ -1,0 +1,181 @@
+package relay
+
+import (
+	"math"
+	"slices"
+	"testing"
+	"time"
+)
+
+// outcome is the result of schedule for one packet.
+type outcome struct {
+	due time.Duration
+	ok  bool
+}
+
+func newDirection(link Link, seed uint64) *direction {
+	d := &direction{way: Way{From: 1, To: 2}}
+	d.change(link.WithDefaults(), seed)
+	return d
+}
+
+// send schedules n packets of 1500 bytes, one every gap.
+func send(d *direction, n int, gap time.Duration) []outcome {
+	outcomes := make([]outcome, n)
+	for i := range outcomes {
+		outcomes[i].due, outcomes[i].ok = d.schedule(time.Duration(i)*gap, 1500)
+	}
+	return outcomes
+}
+
+// near fails the test unless got is within five standard errors of want.
+func near(t *testing.T, what string, got, want, standardError float64) {
+	t.Helper()
+	if math.Abs(got-want) > 5*standardError || math.IsNaN(got) {
+		t.Errorf("%s: got %g, want %g ± %g", what, got, want, 5*standardError)
+	}
+}
+
+func TestLossRateAndBurstLength(t *testing.T) {
+	const n = 400_000
+	for _, c := range []struct{ loss, burst, meanBurst float64 }{
+		{0.01, 0, 1 / 0.99}, {0.3, 1, 1 / 0.7}, {0.3, 1.2, 1 / 0.7}, {0.01, 5, 5}, {0.2, 20, 20}, {0.6, 4, 4},
+	} {
+		var lost, bursts float64
+		before := true
+		for _, f := range send(newDirection(Link{Loss: c.loss, Burst: c.burst}, 7), n, 1) {
+			if !f.ok {
+				lost++
+				if before {
+					bursts++
+				}
+			}
+			before = f.ok
+		}
+		// This is the lag-1 autocorrelation of the two-state Markov chain. It increases the standard error of the mean.
+		correlation := 1 - 1/c.meanBurst - c.loss/(1-c.loss)/c.meanBurst
+		spread := math.Sqrt(c.loss * (1 - c.loss) * (1 + correlation) / (1 - correlation) / n)
+		near(t, "loss rate", lost/n, c.loss, spread)
+		near(t, "mean burst length", lost/bursts, c.meanBurst, math.Sqrt(c.meanBurst*(c.meanBurst-1)/bursts))
+	}
+	for loss, want := range map[float64]int{0: 10, 1: 0} {
+		got := 0
+		for _, f := range send(newDirection(Link{Loss: loss, Burst: 3}, 7), 10, 1) {
+			if f.ok {
+				got++
+			}
+		}
+		if got != want {
+			t.Errorf("loss %v: got %d of 10 packets, want %d", loss, got, want)
+		}
+	}
+}
+
+func TestRateAndQueueLimitThroughput(t *testing.T) {
+	const rate, queue = 1_500_000, 15_000 // one packet per millisecond, and a queue of ten
+	d := newDirection(Link{Delay: time.Second, Rate: rate, Queue: queue}, 1)
+	var passed []time.Duration
+	for i, f := range send(d, 10_000, time.Millisecond/2) { // twice the link's rate
+		if f.ok {
+			passed = append(passed, f.due)
+			waited := f.due - time.Second - time.Duration(i)*time.Millisecond/2
+			if waited < time.Millisecond || waited > 11*time.Millisecond {
+				t.Fatalf("packet %d: queueing and transmission took %v, want 1 to 11 ms", i, waited)
+			}
+		}
+	}
+	for i, due := range passed {
+		if want := time.Second + time.Duration(i+1)*time.Millisecond; due != want {
+			t.Fatalf("packet %d arrives at %v, want %v", i, due, want)
+		}
+	}
+	if got := d.traffic.Queue.Packets; got != int64(10_000-len(passed)) || len(passed) < 5000 || len(passed) > 5011 {
+		t.Errorf("%d passed and %d were dropped by the queue, want half of 10000 each", len(passed), got)
+	}
+}
+
+func TestJitterKeepsTheOrder(t *testing.T) {
+	const n, delay, jitter = 20_000, 10 * time.Millisecond, 4 * time.Millisecond
+	link := Link{Delay: delay, Jitter: jitter}
+	close := send(newDirection(link, 3), n, 10*time.Microsecond)
+	if !slices.IsSortedFunc(close, func(a, b outcome) int { return int(a.due - b.due) }) {
+		t.Error("jitter reordered closely spaced packets")
+	}
+	const gap = 2*jitter + 1
+	minimum, maximum, sum := time.Duration(math.MaxInt64), time.Duration(0), time.Duration(0)
+	for i, f := range send(newDirection(link, 3), n, gap) {
+		took := f.due - time.Duration(i)*gap
+		minimum, maximum, sum = min(minimum, took), max(maximum, took), sum+took
+	}
+	if minimum < delay-jitter || minimum > delay-jitter*99/100 || maximum > delay+jitter || maximum < delay+jitter*99/100 {
+		t.Errorf("widely spaced packets took %v to %v, want %v ± %v", minimum, maximum, delay, jitter)
+	}
+	near(t, "mean delay", float64(sum)/n, float64(delay), float64(jitter)/math.Sqrt(3*n))
+}
+
+func TestReorderedPacketsOvertake(t *testing.T) {
+	const n, share = 50_000, 0.1
+	overtook := 0.0
+	for i, f := range send(newDirection(Link{Delay: time.Millisecond, Reorder: share}, 5), n, time.Microsecond) {
+		switch sent := time.Duration(i) * time.Microsecond; f.due {
+		case sent:
+			overtook++
+		case sent + time.Millisecond:
+		default:
+			t.Fatalf("packet %d takes %v, want 0 or 1 ms", i, f.due-sent)
+		}
+	}
+	near(t, "reordered fraction", overtook/n, share, math.Sqrt(share*(1-share)/n))
+}
+
+func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
+	link := Link{Delay: time.Millisecond, Jitter: time.Millisecond, Loss: 0.5, Burst: 3, Reorder: 0.1}
+	want := send(newDirection(link, 9), 1000, time.Second)
+	if got := send(newDirection(link, 9), 1000, time.Second); !slices.Equal(got, want) {
+		t.Error("the same seed gave different results")
+	}
+	if got := send(newDirection(link, 10), 1000, time.Second); slices.Equal(got, want) {
+		t.Error("different seeds gave the same results")
+	}
+	// The random outcome for the nth packet does not depend on the outcomes for earlier packets.
+	late := newDirection(link, 9)
+	late.cut = true
+	send(late, 500, time.Second)
+	late.cut = false
+	lossOnly := Link{Loss: 0.5}
+	late.change(lossOnly.WithDefaults(), 9)
+	before := send(newDirection(lossOnly, 9), 1000, time.Second)[500:]
+	for i, f := range send(late, 500, time.Second) {
+		if f.ok != before[i].ok {
+			t.Fatalf("packet %d is lost in one run and not in the other", 500+i)
+		}
+	}
+	// Two directions with the same seed are independent.
+	const n = 100_000
+	there, back := newDirection(lossOnly, 9), &direction{way: Way{From: 2, To: 1}}
+	back.change(lossOnly.WithDefaults(), 9)
+	others, both := send(back, n, 1), 0.0
+	for i, f := range send(there, n, 1) {
+		if !f.ok && !others[i].ok {
+			both++
+		}
+	}
+	near(t, "fraction lost in both directions", both/n, 0.25, math.Sqrt(0.25*0.75/n))
+}
+
+// After a slow link is changed, new packets do not wait behind its old queue.
+func TestChangingLinkResetsQueue(t *testing.T) {
+	d := newDirection(Link{Delay: time.Second, Rate: RateMin}, 1)
+	send(d, 40, 0)
+	d.change(Link{Delay: time.Millisecond}, 1)
+	if due, ok := d.schedule(0, 1500); !ok || due != time.Millisecond {
+		t.Errorf("got %v, %v, want 1ms", due, ok)
+	}
+	slow := Link{Rate: 1_500_000}.WithDefaults()
+	d.change(slow, 1)
+	send(d, 3, 0)
+	d.change(slow, 1) // an identical link keeps the queue
+	if due, ok := d.schedule(0, 1500); !ok || due != 4*time.Millisecond {
+		t.Errorf("after the same link again: got %v, %v, want 4ms", due, ok)
+	}
+}

@@ -1,0 +1,50 @@
+package relay
+
+import (
+	"bytes"
+	"container/heap"
+	"testing"
+)
+
+func TestPacketsLeaveWhenDueAndInOrder(t *testing.T) {
+	var q packets
+	for _, p := range []packet{{due: 3, number: 1}, {due: 1, number: 2}, {due: 1, number: 3}, {due: 2, number: 4}} {
+		heap.Push(&q, &p)
+	}
+	for _, want := range []uint64{2, 3, 4, 1} {
+		if got := heap.Pop(&q).(*packet).number; got != want {
+			t.Errorf("got packet %d, want %d", got, want)
+		}
+	}
+}
+
+func TestPoolIsBoundedAndReusesPackets(t *testing.T) {
+	small, large := []byte("small"), bytes.Repeat([]byte("large"), 1000)
+	p := pool{packetsMax: 3, bytesMax: 16 << 10}
+	a, b := p.take(small), p.take(large)
+	if a == nil || !bytes.Equal(a.data, small) || b == nil || !bytes.Equal(b.data, large) {
+		t.Fatalf("got %v and %v, want copies of both", a, b)
+	}
+	if got := p.take(large); got != nil {
+		t.Error("the pool exceeded bytesMax")
+	}
+	c := p.take(small)
+	if got := p.take(small); c == nil || got != nil {
+		t.Error("the pool exceeded packetsMax")
+	}
+	p.give(a)
+	if got := p.take(small[:1]); got != a || len(got.data) != 1 {
+		t.Error("a free packet was not reused")
+	}
+	p.give(a)
+	p.give(b)
+	p.give(c)
+	if p.take(large) != b || p.take(large) != nil {
+		t.Error("want the free large packet, and no second one")
+	}
+	p.give(b)
+	p.bytesMax = 64 << 10
+	if p.take(make([]byte, packetBytesMax)) == nil || p.packets != 1 || p.bytes != packetBytesMax {
+		t.Errorf("free packets of other sizes were not released: %d packets, %d bytes", p.packets, p.bytes)
+	}
+}

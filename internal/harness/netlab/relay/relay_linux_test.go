@@ -1,0 +1,251 @@
+package relay
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const self = "/proc/self/exe" // see TestMain
+
+// hostSockets holds one socket per simulated host. A packet written to a socket is sent by that host.
+type hostSockets []int
+
+// startWire starts a wire between hosts 1 to n. Their devices are sockets that, like TUN, preserve packet boundaries.
+func startWire(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
+	t.Helper()
+	var devices []Device
+	var e hostSockets
+	for host := 1; host <= n; host++ {
+		pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = unix.Close(pair[0]) })
+		file := os.NewFile(uintptr(pair[1]), "device")
+		defer func() { _ = file.Close() }() // the relay has its own descriptor
+		devices, e = append(devices, Device{Host: host, File: file}), append(e, pair[0])
+		timeout := unix.NsecToTimeval(int64(10 * time.Second))
+		if err := unix.SetsockoptTimeval(pair[0], unix.SOL_SOCKET, unix.SO_RCVTIMEO, &timeout); err != nil {
+			t.Fatal(err)
+		}
+	}
+	w, err := Start(self, devices, plan)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := w.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return w, e
+}
+
+// ip returns a 100-byte IPv4 packet between two hosts of the lab.
+func ip(from, to int, text string) []byte {
+	b := make([]byte, 100)
+	b[0] = 0x45
+	copy(b[12:], []byte{10, 77, 0, byte(from), 10, 77, 0, byte(to)})
+	copy(b[20:], text)
+	return b
+}
+
+func (e hostSockets) send(t *testing.T, from int, packet []byte) {
+	t.Helper()
+	if _, err := unix.Write(e[from-1], packet); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// next returns the payload of the next packet that the host receives.
+func (e hostSockets) next(t *testing.T, host int) string {
+	t.Helper()
+	b := make([]byte, packetBytesMax)
+	n, err := unix.Read(e[host-1], b)
+	for errors.Is(err, unix.EINTR) { // the kernel does not restart a read that has a timeout
+		n, err = unix.Read(e[host-1], b)
+	}
+	if err != nil || n != 100 {
+		t.Fatalf("host %d: got %d bytes, %v, want a packet", host, n, err)
+	}
+	return strings.TrimRight(string(b[20:n]), "\x00")
+}
+
+// untilCounted returns the first report in which the given number of packets have been delivered or dropped.
+func untilCounted(t *testing.T, w *Wire, packets int64) Report {
+	t.Helper()
+	for deadline := time.Now().Add(10 * time.Second); ; {
+		r, err := w.Report()
+		if err != nil {
+			t.Fatal(err)
+		}
+		all := r.All
+		if all.Passed.Packets+all.Chance.Packets+all.Queue.Packets+all.Cut.Packets+all.Refused.Packets == packets {
+			return r
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("want %d packets counted, got %+v", packets, all)
+		}
+	}
+}
+
+func TestPacketsArriveAfterTheirDelay(t *testing.T) {
+	const delay = 20 * time.Millisecond
+	w, e := startWire(t, 3, Plan{All: Link{Delay: delay}, Pairs: []Pair{{From: 3}}})
+	began := time.Now()
+	e.send(t, 1, ip(1, 2, "one"))
+	e.send(t, 1, ip(1, 3, "two"))
+	e.send(t, 3, ip(3, 2, "three, at once"))
+	for _, want := range []struct {
+		host int
+		text string
+	}{{2, "three, at once"}, {2, "one"}, {3, "two"}} {
+		if got := e.next(t, want.host); got != want.text {
+			t.Errorf("host %d: got %q, want %q", want.host, got, want.text)
+		}
+	}
+	if took := time.Since(began); took < delay {
+		t.Errorf("took %v, want %v", took, delay)
+	}
+	r := untilCounted(t, w, 3)
+	want := []PairTraffic{{Way: Way{1, 2}}, {Way: Way{1, 3}}, {Way: Way{3, 2}}}
+	for i := range want {
+		want[i].Passed = Count{Packets: 1, Bytes: 100}
+		if len(r.Pairs) != 3 || r.Pairs[i] != want[i] {
+			t.Fatalf("got %+v, want %+v", r.Pairs, want)
+		}
+	}
+	if r.All.Passed != (Count{3, 300}) || r.CPU <= 0 || r.Lateness.Max < r.Lateness.P50 || r.Lateness.P50 <= 0 {
+		t.Errorf("got %+v", r)
+	}
+}
+
+func TestCutAppliesImmediatelyUntilHealed(t *testing.T) {
+	w, e := startWire(t, 3, Plan{All: Link{Delay: 30 * time.Millisecond}})
+	execute := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	e.send(t, 1, ip(1, 2, "under way"))
+	execute(w.Cut(2))
+	e.send(t, 2, ip(2, 3, "from a host that is cut off"))
+	e.send(t, 1, ip(1, 3, "between others"))
+	if got := e.next(t, 3); got != "between others" {
+		t.Errorf("got %q, want the packet between the other hosts", got)
+	}
+	if r := untilCounted(t, w, 3); r.All.Cut.Packets != 2 {
+		t.Errorf("got %+v, want 2 packets cut", r.All)
+	}
+	execute(w.CutWays(Way{From: 1, To: 2}))
+	e.send(t, 1, ip(1, 2, "the way that is cut"))
+	e.send(t, 2, ip(2, 1, "the way back"))
+	if got := e.next(t, 1); got != "the way back" {
+		t.Errorf("got %q, want the packet in the reverse direction", got)
+	}
+	untilCounted(t, w, 5)
+	execute(w.Cut())
+	e.send(t, 1, ip(1, 2, "healed"))
+	if got := e.next(t, 2); got != "healed" {
+		t.Errorf("got %q, want the packet sent after the heal", got)
+	}
+}
+
+func TestDropsAreCountedByCause(t *testing.T) {
+	w, e := startWire(t, 4, Plan{
+		All:   Link{Delay: time.Millisecond},
+		Pairs: []Pair{{To: 2, Link: Link{Loss: 1}}, {To: 3, Link: Link{Rate: RateMin, Queue: 1}}},
+	})
+	before := untilCounted(t, w, 0)
+	if err := unix.Close(e[4-1]); err != nil {
+		t.Fatal(err)
+	}
+	for _, to := range []int{2, 3, 3, 3, 4} {
+		e.send(t, 1, ip(1, to, ""))
+	}
+	e.send(t, 1, ip(1, 9, "no such host"))
+	e.send(t, 1, []byte("no IPv4"))
+	r := untilCounted(t, w, 5).Sub(before)
+	one := Count{1, 100}
+	if want := (Traffic{Passed: one, Chance: one, Queue: Count{2, 200}, Refused: one}); r.All != want {
+		t.Errorf("got %+v, want %+v", r.All, want)
+	}
+	if r.Strange.Packets != 2 {
+		t.Errorf("got %+v unroutable packets, want 2", r.Strange)
+	}
+	if err := w.Set(Plan{}); err != nil {
+		t.Fatal(err)
+	}
+	e.send(t, 1, ip(1, 2, "not lost"))
+	if got := e.next(t, 2); got != "not lost" {
+		t.Errorf("got %q after changing the plan", got)
+	}
+	after := untilCounted(t, w, 6).Sub(r)
+	if len(after.Pairs) == 0 {
+		t.Errorf("got no pairs, want those with packets")
+	}
+}
+
+func TestPoolExhaustionDropsAreCounted(t *testing.T) {
+	pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _, _ = unix.Close(pair[0]), unix.Close(pair[1]) }()
+	r, err := newRelay([]int{1, 2}, pair[:], Plan{All: Link{Delay: time.Second}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.pool.packetsMax = 2
+	for range 5 {
+		r.take(0, ip(1, 2, ""), 0)
+	}
+	if got := r.directions[1].traffic.Room; got != (Count{3, 300}) || len(r.waiting) != 2 {
+		t.Errorf("got %d queued packets and %+v dropped, want 2 and 3", len(r.waiting), got)
+	}
+}
+
+func TestInvalidRequestsAreRejected(t *testing.T) {
+	null, err := os.Open(os.DevNull)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = null.Close() }()
+	one := []Device{{Host: 1, File: null}}
+	for _, c := range []struct {
+		program string
+		devices []Device
+		plan    Plan
+		want    string
+	}{
+		{self, nil, Plan{}, "Devices: none, want at least one"},
+		{self, []Device{{Host: 1}, {Host: 1}}, Plan{}, "Devices[1].Host: 1, want each host once"},
+		{self, []Device{{Host: 251}}, Plan{}, "Devices[0].Host: 251, want 1 to 250"},
+		{self, one, Plan{All: Link{Loss: 2}}, "All.Loss: 2, want 0 to 1"},
+		{"/no/such/program", one, Plan{}, "start the packet relay"},
+		{"/bin/false", one, Plan{}, "the packet relay exited: exit status 1"},
+	} {
+		if _, err := Start(c.program, c.devices, c.plan); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got %v, want %s", err, c.want)
+		}
+	}
+	w, _ := startWire(t, 2, Plan{})
+	if err := w.Set(Plan{All: Link{Rate: -1}}); err == nil || !strings.HasPrefix(err.Error(), "All.Rate: -1, want") {
+		t.Errorf("got %v, want a validation error for the plan", err)
+	}
+	if err := w.CutWays(Way{From: 2, To: 2}); err == nil || !strings.HasPrefix(err.Error(), "Ways[0].To: 2, must differ") {
+		t.Errorf("got %v, want a validation error for the direction", err)
+	}
+	if _, err := w.Report(); err != nil {
+		t.Errorf("the relay failed after the invalid requests: %v", err)
+	}
+	if err := Main(strings.NewReader(`{"report":true}`), &strings.Builder{}); err == nil {
+		t.Error("a report before the start: got no error")
+	}
+}

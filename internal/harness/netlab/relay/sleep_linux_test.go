@@ -1,0 +1,28 @@
+package relay
+
+import (
+	"testing"
+	"time"
+)
+
+func TestSleeperEstimatesWakeupLatency(t *testing.T) {
+	s := &sleeper{}
+	for i := range 1000 { // 30 to 50 µs
+		s.learn(30*time.Microsecond + time.Duration(i%21)*time.Microsecond)
+	}
+	if s.medianLate < 38*time.Microsecond || s.medianLate > 42*time.Microsecond {
+		t.Errorf("median lateness: got %v, want about 40 µs", s.medianLate)
+	}
+	if s.minLate < 30*time.Microsecond || s.minLate > 32*time.Microsecond {
+		t.Errorf("minimum lateness: got %v, want 30 to 32 µs", s.minLate)
+	}
+	if s.learn(time.Microsecond); s.minLate != time.Microsecond {
+		t.Errorf("minimum lateness: got %v, want 1 µs", s.minLate)
+	}
+	for range 10_000 { // as if another process had the CPU
+		s.learn(time.Second)
+	}
+	if s.medianLate != lateMax || s.minLate != lateMax {
+		t.Errorf("got %v and %v, want at most %v", s.medianLate, s.minLate, lateMax)
+	}
+}

@@ -1,0 +1,36 @@
+package partition
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/fault"
+	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
+)
+
+func TestLinkCutsMapToDirections(t *testing.T) {
+	members := []uint64{1, 2, 3}
+	for name, row := range map[string]struct {
+		cut  fault.LinkCut
+		want []relay.Way
+	}{
+		"all": {
+			fault.LinkCut{Send: true, Receive: true},
+			[]relay.Way{{From: 2, To: 1}, {From: 1, To: 2}, {From: 2, To: 3}, {From: 3, To: 2}},
+		},
+		"outbound": {fault.LinkCut{Send: true}, []relay.Way{{From: 2, To: 1}, {From: 2, To: 3}}},
+		"inbound":  {fault.LinkCut{Receive: true}, []relay.Way{{From: 1, To: 2}, {From: 3, To: 2}}},
+		"one peer": {fault.LinkCut{Peer: 3, Send: true, Receive: true}, []relay.Way{{From: 2, To: 3}, {From: 3, To: 2}}},
+	} {
+		if got := waysOf(2, members, []fault.LinkCut{row.cut}); !slices.Equal(got, row.want) {
+			t.Errorf("%s: got %v, want %v", name, got, row.want)
+		}
+	}
+}
+
+func TestNilCutsIsNoOp(t *testing.T) {
+	var none *Cuts
+	if none.Has(1) || none.Heal(1) != nil {
+		t.Error("a nil Cuts reports a cut, or fails to heal")
+	}
+}

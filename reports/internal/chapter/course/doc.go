@@ -1,3 +1,0 @@
-// Package course renders the report content for operational scenarios, which the code calls courses. It shows the
-// latency that clients observe during membership changes, snapshot catch-up and restarts.
-package course

@@ -1,0 +1,149 @@
+package inproc_test
+
+import (
+	"flag"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/resulttest"
+)
+
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+func write(t *testing.T, o resulttest.ClosedOptions) string {
+	t.Helper()
+	return reporttest.Write(t, func(dir string) error { return resulttest.WriteClosed(dir, o) })
+}
+
+func TestClosedGolden(t *testing.T) {
+	dir := write(t, resulttest.ClosedOptions{})
+	rendered := reporttest.Render(t, dir)
+	text := reporttest.Read(t, rendered.Markdown)
+	reporttest.Golden(t, *update, "closed.golden.md", text)
+	reporttest.Golden(t, *update, "closed-throughput.golden.svg",
+		reporttest.Read(t, dir, "report", "figures", "closed-throughput.svg"))
+	html := reporttest.Read(t, rendered.Page)
+	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
+}
+
+func TestSaturatedLoopShowsTheClientsThatRan(t *testing.T) {
+	m := reporttest.Matrix{Axes: []string{"batching=off,on"}, Runs: 3, Edit: func(a *result.Arm) {
+		a.Config["closed"], a.Closed[0].Active = map[string]any{"saturate": true}, 9
+	}}
+	text := reporttest.Read(t, reporttest.Render(t, reporttest.Write(t, m.Write)).Markdown)
+	reporttest.Contains(t, text, " 9 |", "! 32 |", "throughput (up to 32 clients", "!(32 clients")
+}
+
+// Disconnect hints are off by default, so every outage that they affect is labeled. The default is listed first.
+func TestLibraryComparisonLabelsHints(t *testing.T) {
+	for _, test := range []struct {
+		options        resulttest.ClosedOptions
+		want, unwanted string
+	}{
+		{resulttest.ClosedOptions{}, "ms** (raftmark) to", " with hints"},
+		{resulttest.ClosedOptions{Hints: true}, "**6.9 ms** (raftmark with hints) to", "ms** (raftmark) to **4"},
+		{resulttest.ClosedOptions{Hints: true, Default: true}, "**6.9 ms** (raftmark with hints)", "ops/s and raftmark"},
+	} {
+		rendered := reporttest.Render(t, write(t, test.options))
+		text := reporttest.Read(t, rendered.Markdown)
+		if !strings.Contains(text, test.want) || strings.Contains(text, test.unwanted) {
+			t.Errorf("%+v: want %q and not %q in the report", test.options, test.want, test.unwanted)
+		}
+		if mentioned := strings.Contains(text, "off by default"); mentioned != test.options.Hints {
+			t.Errorf("%+v: the report mentions that hints are off by default: got %v", test.options, mentioned)
+		}
+		plain, hinted := strings.Index(rendered.Headline, "\nraftmark  "), strings.Index(rendered.Headline, "\nraftmark "+
+			"with hints ")
+		if (hinted >= 0) != test.options.Hints || test.options.Default && (plain < 0 || plain > hinted) {
+			t.Errorf("%+v: wrong or misordered rows:\n%s", test.options, rendered.Headline)
+		}
+	}
+}
+
+// The ratio to the slowest system alone would flatter raftmark, and so would an outage that hides its setting.
+func TestEffectsCompareEverySystem(t *testing.T) {
+	text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Hints: true})).Markdown)
+	reporttest.Contains(t, text, "system raftmark → etcd-raft", "system raftmark → hashicorp-raft",
+		"raftmark → etcd-raft (raftmark with hints)", "throughput across all loads", "Safety: not checked")
+}
+
+// The index quotes the title and the verdict without the report, so both must state their conditions.
+func TestClaimsCarryTheirConditions(t *testing.T) {
+	const (
+		inProcess = "stopped in-process, which is not a crash"
+		offered   = "off by default. The other libraries have no such setting."
+		unpaired  = "does not measure raftmark without hints"
+	)
+	for _, test := range []struct {
+		options   resulttest.ClosedOptions
+		mentioned map[string]bool
+	}{
+		{resulttest.ClosedOptions{}, map[string]bool{inProcess: true, offered: false, unpaired: false}},
+		{resulttest.ClosedOptions{Hints: true}, map[string]bool{inProcess: true, offered: true, unpaired: true}},
+		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{offered: true, unpaired: false}},
+	} {
+		rendered := reporttest.Render(t, write(t, test.options))
+		d := rendered.Document
+		for phrase, want := range test.mentioned {
+			for _, text := range []string{strings.Join(d.Cautions, " "), strings.Join(rendered.Verdict, " ")} {
+				if strings.Contains(text, phrase) != want {
+					t.Errorf("%+v: contains %q: want %v in %q", test.options, phrase, want, text)
+				}
+			}
+		}
+		if !strings.Contains(d.Title, "times the best other system over all 10 loads") {
+			t.Errorf("%+v: the title %q lacks its load or the range", test.options, d.Title)
+		}
+	}
+}
+
+// The report shows the tail ratio with its limit and labels an excess as a cliff. It also lists the nodes' background
+// work.
+func TestLatencyCliffIsReported(t *testing.T) {
+	normal := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
+	cliff := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
+	for text, want := range map[string][2]string{
+		normal: {"1.33, at most 3", "a cliff"}, cliff: {"5.33, a cliff: above 3", "at most 3"},
+	} {
+		if !strings.Contains(text, want[0]) || strings.Contains(text, want[1]) {
+			t.Errorf("want %q and not %q in the report", want[0], want[1])
+		}
+		if !strings.Contains(text, "Background work of all nodes") {
+			t.Error("the report lacks the nodes' background work")
+		}
+	}
+}
+
+func TestBaselineIsAReferenceAndNotALimit(t *testing.T) {
+	plain := reporttest.Render(t, write(t, resulttest.ClosedOptions{}))
+	for _, o := range []resulttest.ClosedOptions{{Beaten: true}, {Near: true}} {
+		rendered := reporttest.Render(t, write(t, o))
+		if text := reporttest.Read(t, rendered.Markdown); !strings.Contains(text, "It is a reference, not a limit.") ||
+			len(rendered.Document.Cautions) != len(plain.Document.Cautions) {
+			t.Errorf("%+v: the baseline is not explained, or reaching it adds a caution: %q", o, rendered.Document.Cautions)
+		}
+	}
+}
+
+// At a rate that was not sustained, latency only measures the queue length, so it is not shown.
+func TestUnsustainedRateHidesLatencies(t *testing.T) {
+	text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
+	if !strings.Contains(text, "NO (0 of 3 runs): achieved 6000.0/s of 20000.0/s offered: below 99 %") {
+		t.Error("an unsustained rate is not marked as invalid")
+	}
+	if strings.Contains(text, "433 ms") || strings.Contains(text, "877 ms") {
+		t.Error("the report shows the latencies of an unsustained rate")
+	}
+}
+
+// The throughput of batched commands is not comparable to that of single commands, so the report states the batch size.
+func TestBatchSizeIsReported(t *testing.T) {
+	for batch, want := range map[int]bool{0: false, 100: true} {
+		text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Batch: batch})).Markdown)
+		if got := strings.Contains(text, "commands of 128 B in batches of 100"); got != want {
+			t.Errorf("batch of %d: batch size shown: got %v, want %v", batch, got, want)
+		}
+	}
+}

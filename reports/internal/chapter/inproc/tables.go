@@ -1,0 +1,134 @@
+package inproc
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/layout"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
+	"github.com/raftmark/raftmark/reports/stat"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// headline returns one throughput table per payload size. If only one client count was measured, it returns the
+// detailed table instead.
+func (l *loops) headline() (tables []*table.Table) {
+	for _, points := range l.points {
+		if len(points) == 1 {
+			tables = append(tables, l.fullTable(points))
+			continue
+		}
+		var columns []string
+		for _, at := range points {
+			columns = append(columns, format.Plural(at.clients, "client"))
+		}
+		t := l.Table("Throughput with commands of "+points[0].size()+". Values are medians over runs.", 0, columns...)
+		for _, a := range l.Arms {
+			cells := slices.Repeat([]table.Cell{format.Missing()}, len(points))
+			for _, p := range a.Closed {
+				if i := slices.Index(points, pointOf(p)); i >= 0 {
+					cells[i] = table.PerSecond(p.PerS)
+				}
+			}
+			a.Row(t, cells...)
+		}
+		tables = append(tables, t)
+	}
+	return tables
+}
+
+func (l *loops) fullTable(points []point) *table.Table {
+	t := l.Table("Closed loop with commands of "+points[0].size()+". Latencies are service times in the run with the "+
+		"median throughput.", 0, "clients", "throughput", "p50", "p99", "CPU per op", "allocations per op")
+	for _, a := range l.Arms {
+		for _, p := range a.Closed {
+			switch clients := format.Count(cmp.Or(p.Active, p.Proposers)); {
+			case !slices.Contains(points, pointOf(p)):
+			case p.N == 0:
+				a.Row(t, clients, table.Cell{Text: p.Why, Tone: table.Bad}, format.Missing(), format.Missing(),
+					format.Missing(), format.Missing())
+			default:
+				var runs []float64
+				for _, run := range slices.Concat(a.ClosedRuns...) {
+					if pointOf(run) == pointOf(p) && run.P99Us != nil {
+						runs = append(runs, *run.P99Us)
+					}
+				}
+				tail := format.Us(p.P99Us, int(p.N), .99)
+				tail.Text += format.Spread(runs)
+				a.Row(t, clients, table.PerSecond(p.PerS), table.Time(p.P50Us), tail,
+					table.Time(p.CPUUsPerOp), table.Of(format.Significant(p.AllocsPerOp)))
+			}
+		}
+	}
+	return t
+}
+
+func (l *loops) section() page.Section {
+	var full []*table.Table
+	for _, points := range l.points {
+		if len(points) > 1 {
+			full = append(full, l.fullTable(points))
+		}
+	}
+	var rates []analysis.Key
+	for _, at := range slices.Concat(l.points...) {
+		rates = append(rates, at.key(analysis.Throughput))
+	}
+	open, work := l.openTables()
+	return page.Section{ID: "closed", Title: "Throughput and latency", Blocks: []page.Block{
+		l.effects.ByLoad(rates),
+		l.byClients("closed-throughput", "Throughput", plot.UnitCount, []string{"ops/s"}, throughput),
+		l.byClients("closed-latency", "Service time", plot.UnitMicroseconds, []string{"p50", "p99"}, p50, p99),
+		page.Table{Table: open}, layout.Fold("Background work during the open loop", page.Table{Table: work}),
+		layout.Fold("All load points", layout.Tables(full...)...),
+		layout.Fold("Ratios to the baseline", page.Table{Table: l.baselineTable()}),
+	}}
+}
+
+func (l *loops) openTables() (open, work *table.Table) {
+	open = l.Table("Open loop: response time in the run with the median p99. A rate is sustained if 99% of it is "+
+		"achieved and the load generator is on time. Other rates have no latency, because their queue grows.", 0,
+		"offered", "achieved", "sustained", "p50", "p99", "p99.9", "p99.9 / p99", "errors")
+	work = l.Table("Background work of all nodes during the open loop, including its warm-up.", 0,
+		"offered", "log flushes", "log merges", "state flushes", "state merges", "log compactions", "snapshots sent")
+	for _, a := range l.Arms {
+		for _, p := range a.Open {
+			a.Row(open, slices.Concat([]table.Cell{table.PerSecond(p.OfferedPerS), table.PerSecond(p.AchievedPerS)},
+				openCells(p), []table.Cell{format.Bad(p.NotOK)})...)
+			if w := p.Work; w != nil {
+				a.Row(work, table.PerSecond(p.OfferedPerS), format.Count(w.LogFlushes), format.Count(w.LogMerges),
+					format.Count(w.StateFlushes), format.Count(w.StateMerges), format.Count(w.LogCompactions),
+					format.Count(w.SnapshotsSent))
+			}
+		}
+	}
+	return open, work
+}
+
+// openCells returns the cells for the columns "sustained" to "p99.9 / p99".
+func openCells(p result.OpenPoint) []table.Cell {
+	cells := slices.Repeat([]table.Cell{format.Missing()}, 5)
+	if !p.Valid() {
+		cells[0] = table.Cell{Text: fmt.Sprintf("NO (%d of %d runs): %s", p.Held, p.Runs, p.Why), Tone: table.Bad}
+		return cells
+	}
+	if p.Runs > 0 { // older results have no run count
+		cells[0] = table.Ofn("%d of %d runs", p.Held, p.Runs)
+	}
+	cells[1], cells[2], cells[3] = table.Time(p.P50Us), table.Time(p.P99Us), format.TooFew(p.N, .999)
+	if tail := p.Tail(); tail != nil && p.N >= stat.MinSample(.999) {
+		cells[3], cells[4] = table.Time(*p.P999Us), table.Ofn("%.2f", *tail)
+		if p.Cliff() {
+			cells[4] = table.Cell{Text: fmt.Sprintf("%.2f, a cliff: above %v", *tail, p.TailMax), Tone: table.Bad}
+		} else if p.TailMax > 0 {
+			cells[4].Text += fmt.Sprintf(", at most %v", p.TailMax)
+		}
+	}
+	return cells
+}

@@ -1,0 +1,45 @@
+package operational_test
+
+import (
+	"flag"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/reports/internal/reporttest"
+	"github.com/raftmark/raftmark/reports/resulttest"
+)
+
+var update = flag.Bool("update", false, "rewrite the golden files")
+
+func write(t *testing.T, o resulttest.CourseOptions) string {
+	t.Helper()
+	return reporttest.Write(t, func(dir string) error { return resulttest.WriteCourse(dir, o) })
+}
+
+func TestCourseGolden(t *testing.T) {
+	for _, o := range []resulttest.CourseOptions{{Kind: "members", Runs: 2}, {Kind: "snapshot-catch-up"}} {
+		dir := write(t, o)
+		rendered := reporttest.Render(t, dir)
+		reporttest.Golden(t, *update, o.Kind+".headline.golden.txt", rendered.Headline)
+		reporttest.Golden(t, *update, o.Kind+".golden.md", reporttest.Read(t, rendered.Markdown))
+		if o.Kind == "snapshot-catch-up" { // this chart has every element: marks, an axis break and segments
+			reporttest.Golden(t, *update, o.Kind+".golden.svg",
+				reporttest.Read(t, dir, "report", "figures", "course-snapshot-catch-up-run-1.svg"))
+		}
+	}
+}
+
+// The chart of the scenario cuts the backlog phase out of the time axis, and labels the break.
+func TestScenarioChartOmitsBacklogPhase(t *testing.T) {
+	dir := write(t, resulttest.CourseOptions{Kind: "snapshot-catch-up"})
+	reporttest.Render(t, dir)
+	svg := reporttest.Read(t, dir, "report", "figures", "course-snapshot-catch-up-run-1.svg")
+	for _, want := range []string{"hatched: 1.0 million entries in 4 s", "kill follower 2", "start follower 2"} {
+		if !strings.Contains(svg, want) {
+			t.Errorf("the chart does not contain %q", want)
+		}
+	}
+	if strings.Contains(svg, ">7<") {
+		t.Error("the chart has a tick at 7 s, inside the axis break")
+	}
+}

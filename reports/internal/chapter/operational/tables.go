@@ -1,0 +1,144 @@
+package operational
+
+import (
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// segmentNames returns the names of the segments in order of appearance.
+func (a *courseArm) segmentNames() (names []string) {
+	for _, c := range a.courses {
+		for i := range c.Segments {
+			names = append(names, c.Segments[i].Name)
+		}
+	}
+	return format.Distinct(names...)
+}
+
+// quantilesOver returns a cell with the range of a quantile over runs, or a placeholder if any run lacks the quantile.
+func quantilesOver(all []result.Quantiles, q float64, of func(result.Quantiles) *float64) table.Cell {
+	var values []float64
+	for _, one := range all {
+		if of(one) == nil {
+			return format.TooFew(one.N, q)
+		}
+		values = append(values, *of(one))
+	}
+	return format.Over(values, table.Duration)
+}
+
+func p999(q result.Quantiles) *float64    { return q.P999 }
+func maximum(q result.Quantiles) *float64 { return q.Max }
+
+func (s *courses) segmentsTable() *table.Table {
+	t := s.Table("Response time by segment. A cell is the range over runs.", 1,
+		"segment", "offered", "p50", "p99", "p99.9", "max", "longest gap", "errors")
+	for _, a := range s.arms {
+		for _, name := range a.segmentNames() {
+			var all []result.Quantiles
+			var offered, gaps []float64
+			failed := int64(0)
+			for _, c := range a.courses {
+				if g := c.segment(name); g != nil {
+					all, offered, gaps = append(all, g.ResponseUs), append(offered, g.OfferedPerS), append(gaps, g.GapMs)
+					failed += g.Failed + g.Unknown + g.Shed
+				}
+			}
+			a.Row(t, table.Of(name), format.Over(offered, format.Rate), quantilesOver(all, .5, model.P50),
+				quantilesOver(all, .99, model.P99), quantilesOver(all, .999, p999), quantilesOver(all, .5, maximum),
+				format.Over(gaps, format.Milliseconds), format.Bad(failed))
+		}
+	}
+	return t
+}
+
+func (s *courses) stepsTable() *table.Table {
+	t := s.Table("Steps. A cell is the range over runs.", 1,
+		"step", "duration", "outage", "leaderless", "p99", "max", "latency debt (op·s)", "errors")
+	for _, a := range s.arms {
+		for i := 0; len(a.courses) > 0 && i < len(a.courses[0].Steps); i++ {
+			first := &a.courses[0].Steps[i]
+			var took, gaps, leaderless, debts []float64
+			var all []result.Quantiles
+			name, failed := first.Name, int64(0)
+			for _, c := range a.courses {
+				if i >= len(c.Steps) || c.Steps[i].Kind != first.Kind {
+					continue
+				}
+				step := &c.Steps[i]
+				if step.DoneUs >= step.FromUs {
+					took = append(took, float64(step.DoneUs-step.FromUs))
+				}
+				if step.Name != first.Name { // the runs chose different nodes
+					name = first.Kind
+				}
+				gaps, leaderless = append(gaps, step.OutageMs), append(leaderless, step.LeaderlessMs)
+				debts, all, failed = append(debts, step.LatencyDebtOpS), append(all, step.ResponseUs), failed+step.NotOK
+			}
+			a.Row(t, table.Of(name), format.Over(took, table.Duration), format.Over(gaps, format.Milliseconds),
+				format.Over(leaderless, format.Milliseconds), quantilesOver(all, .99, model.P99), quantilesOver(all, .5, maximum),
+				format.Over(debts, format.Significant), format.Bad(failed))
+		}
+	}
+	return t
+}
+
+func (s *courses) catchUpTable() *table.Table {
+	t := s.Table("Catch-up by snapshot. Times count from the command that starts the follower.", 0,
+		"run", "entries behind", "committed at", "snapshot", "ports open", "installed", "caught up", "entries caught up")
+	for _, c := range s.runs() {
+		u := c.CatchUp
+		if u == nil {
+			continue
+		}
+		since := func(us int64) table.Cell {
+			if u.StartUs < 0 || us < u.StartUs {
+				return format.Missing()
+			}
+			return table.Time(float64(us - u.StartUs))
+		}
+		rate := format.Missing()
+		if u.CaughtUpUs > u.StartUs {
+			rate = table.PerSecond(1e6 * float64(u.Behind) / float64(u.CaughtUpUs-u.StartUs))
+		}
+		c.arm.Row(t, format.Count(c.Run), format.Count(u.Behind), table.PerSecond(u.BacklogPerS),
+			table.Of(format.Significant(float64(u.SnapshotBytes)/(1<<20))+" MiB"), since(u.AnswersUs), since(u.InstalledUs),
+			since(u.CaughtUpUs), rate)
+	}
+	return t
+}
+
+func (s *courses) restartsTable() *table.Table {
+	t := s.Table("Follower restarts after SIGKILL. Times count from the start command.", 0,
+		"restarts", "log entries", "ports open, median", "range", "caught up, median", "range")
+	for _, a := range s.arms {
+		var entries, open, caught []float64
+		for _, c := range a.courses {
+			for _, r := range c.Restarts {
+				entries, open = append(entries, float64(r.Entries)), append(open, float64(r.AnswersUs-r.StartUs))
+				caught = append(caught, float64(r.CaughtUpUs-r.StartUs))
+			}
+		}
+		if len(entries) > 0 {
+			a.Row(t, format.Count(len(entries)), format.Over(entries, format.Significant), table.Time(*model.Median(open)),
+				format.Over(open, table.Duration), table.Time(*model.Median(caught)), format.Over(caught, table.Duration))
+		}
+	}
+	return t
+}
+
+func (s *courses) runsTable() *table.Table {
+	t := s.Table("Response time by segment and run.", 1,
+		"segment", "run", "achieved", "longest gap", "n", "p50", "p90", "p99", "p99.9", "max")
+	for _, c := range s.runs() {
+		for i := range c.Segments {
+			g := &c.Segments[i]
+			c.arm.Row(t, append([]table.Cell{
+				table.Of(g.Name), format.Count(c.Run), table.PerSecond(g.AchievedPerS), format.Ms(g.GapMs),
+			}, format.Quantiles(g.ResponseUs)...)...)
+		}
+	}
+	return t
+}

@@ -1,0 +1,131 @@
+package layout
+
+import (
+	"bytes"
+
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/plot"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// Tables returns a block for each table.
+func Tables(tables ...*table.Table) (blocks []page.Block) {
+	for _, t := range tables {
+		blocks = append(blocks, page.Table{Table: t})
+	}
+	return blocks
+}
+
+// Fold returns a block that stays collapsed until the reader opens it.
+func Fold(summary string, blocks ...page.Block) page.Block {
+	return page.Details{Summary: summary, Blocks: blocks}
+}
+
+// List returns a list of the distinct, non-empty items.
+func List(items ...string) page.Block { return page.List{Items: format.Distinct(items...)} }
+
+// Titled sets the finding that is shown as a chart's title. A block that is not a chart is returned unchanged.
+func Titled(b page.Block, finding string) page.Block {
+	if f, ok := b.(page.Figure); ok {
+		f.Finding = finding
+		return f
+	}
+	return b
+}
+
+// Present returns the non-empty blocks.
+func Present(blocks ...page.Block) (kept []page.Block) {
+	for _, block := range blocks {
+		present := block != nil
+		switch b := block.(type) {
+		case page.Table:
+			present = !b.Empty()
+		case page.List:
+			present = len(b.Items) > 0
+		case page.Code:
+			present = b != ""
+		case page.Figure:
+			present = bytes.Count(b.CSV(), []byte("\n")) > 1 // the CSV has at least one data row
+		case page.Details:
+			b.Blocks = Present(b.Blocks...)
+			block, present = b, len(b.Blocks) > 0
+		}
+		if present {
+			kept = append(kept, block)
+		}
+	}
+	return kept
+}
+
+// tidy removes the empty blocks and subsections of a section. If there is only one arm, it also removes the arm column
+// from tables whose second column labels the rows.
+func tidy(s *model.Study, section page.Section) page.Section {
+	section.Blocks = Present(section.Blocks...)
+	for i, b := range section.Blocks {
+		t, ok := b.(page.Table)
+		if ok && len(s.Arms) == 1 && len(t.Columns) > 1 && t.Columns[0].Name == s.Calls.Axis && t.Columns[1].Text {
+			short := &table.Table{Caption: t.Caption, Columns: t.Columns[1:], IDs: t.IDs}
+			for _, row := range t.Rows {
+				short.Add(row[1:]...)
+			}
+			section.Blocks[i] = page.Table{Table: short}
+		}
+	}
+	all := section.Sections
+	section.Sections = nil
+	for _, sub := range all {
+		if sub = tidy(s, sub); len(sub.Blocks) > 0 {
+			section.Sections = append(section.Sections, sub)
+		}
+	}
+	return section
+}
+
+// Figure returns the named chart of a page.
+func Figure(d page.Document, name string) (found page.Figure, ok bool) {
+	eachFigure(&d, func(f *page.Figure) {
+		if f.Name == name {
+			found, ok = *f, true
+		}
+	})
+	return found, ok
+}
+
+// Figures returns all charts of a page.
+func Figures(d page.Document) (all []plot.Figure) {
+	eachFigure(&d, func(f *page.Figure) { all = append(all, f.Figure) })
+	return all
+}
+
+// eachFigure calls the callback for every chart of a page, including those in collapsed blocks.
+func eachFigure(d *page.Document, change func(*page.Figure)) {
+	for _, a := range d.Answers {
+		for _, e := range a.Findings {
+			eachFigureIn(e.First, change)
+		}
+	}
+	eachFigureIn(d.First, change)
+	eachFigureIn(d.Next, change)
+	eachFigureOf(d.Sections, change)
+}
+
+func eachFigureOf(sections []page.Section, change func(*page.Figure)) {
+	for _, section := range sections {
+		eachFigureIn(section.Blocks, change)
+		eachFigureOf(section.Sections, change)
+	}
+}
+
+func eachFigureIn(blocks []page.Block, change func(*page.Figure)) {
+	for i, b := range blocks {
+		switch b := b.(type) {
+		case page.Figure:
+			change(&b)
+			blocks[i] = b
+		case page.Details:
+			eachFigureIn(b.Blocks, change)
+		}
+	}
+}

@@ -1,0 +1,222 @@
+package layout
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+)
+
+// defaults holds the default values of the settings that every result records. Other settings are recorded only if they
+// were set explicitly.
+var defaults = map[string]string{
+	"heartbeat": "50ms", "election.min": "150ms", "election.max": "300ms", "disk_stall_max": "1s", "disk_delay": "20ms",
+	"tracing": "on", "load.schedule": "poisson", "load.keys": "10000", "load.key_dist": "uniform",
+	"load.max_inflight": "8192", "load.timeout": "10s",
+}
+
+// described lists the settings and setting groups that are never reported as non-default. They either have their own
+// entry in Conditions or only control the schedule of the experiment.
+var described = []string{
+	"name", "description", "seed", "runs", "budget",
+	"warmup", "steady", "faults", "trial", "require_stable", "version",
+	"placement", "nodes", "transport", "log", "sync", "machine", "system", "settings", "vars", "routing",
+	"load.rate", "load.payload", "load.read_share", "closed", "open", "stops", "course", "exchange", "saturation",
+	"safety",
+}
+
+// Conditions returns the setup of an experiment.
+func Conditions(s *model.Study, c Chapter) []page.Fact {
+	if c.Conditions != nil {
+		return c.Conditions
+	}
+	injected, some := model.Injected(s.Arms)
+	if len(some) > 0 {
+		injected = append(injected, "in some arms: "+strings.Join(some, ", "))
+	}
+	cluster, durable, safety, runs := "", "", "", s.Setting("runs")
+	if !c.NoCluster {
+		cluster, durable, safety = clusterText(s), durability(s), safetyChecks(s)
+	}
+	if safety != "" && safety != notChecked && !c.Pinned {
+		safety += "; " + blindSpots(s)
+	}
+	if runs != "" {
+		runs += " per arm"
+	}
+	return slices.DeleteFunc(append([]page.Fact{
+		{Name: "Cluster", Value: cluster}, {Name: "Placement", Value: placement(s)},
+		{Name: "Load", Value: c.Load}, {Name: "Durability", Value: durable},
+		{Name: "Injected", Value: strings.Join(injected, ", ")}, {Name: "Non-default", Value: nonDefault(s)},
+		{Name: "Runs", Value: runs}, {Name: "Safety", Value: safety},
+	}, systemFacts(s)...), func(f page.Fact) bool { return f.Value == "" })
+}
+
+// blindSpots states how much the linearizability check of a performance experiment could see.
+func blindSpots(s *model.Study) string {
+	all := func(key, value string) bool {
+		return !slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return a.Settings()[key] != value })
+	}
+	const instead = " (see raftmark bench safety)"
+	if all("load.read_share", "0") {
+		return "the load has no reads, so the check cannot see stale reads" + instead
+	}
+	text := "clients leave a node that fails, so the check is unlikely to see stale reads from a deposed leader"
+	if !slices.ContainsFunc(s.Manifest.Systems, func(o result.System) bool { return o.Routing != "leader" }) {
+		text = "clients follow the leader, so the check cannot see stale reads from a follower or a deposed leader"
+	}
+	if all("load.key_dist", "sequential") {
+		text += ", and with each key written once it sees almost nothing but lost writes"
+	}
+	return text + instead
+}
+
+// Settings formats the given settings of the arms as a comma-separated list. pairs alternates between setting keys and
+// format strings. Settings that no arm has are omitted.
+func Settings(s *model.Study, pairs ...string) string {
+	var parts []string
+	for pair := range slices.Chunk(pairs, 2) {
+		if value := s.Setting(pair[0]); value != "" {
+			parts = append(parts, fmt.Sprintf(pair[1], value))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func clusterText(s *model.Study) string {
+	if m := s.Manifest; len(m.Service) == 1 && m.Endpoint != "" && m.Service[0].Address == m.Endpoint {
+		return strings.TrimPrefix(m.Service[0].Program+", an unknown number of servers", ", ")
+	}
+	if len(s.Manifest.Systems) > 0 {
+		return systemCluster(s)
+	}
+	if s.OfService() {
+		var programs []string
+		for _, server := range s.Manifest.Service {
+			programs = append(programs, server.Program)
+		}
+		return strings.Join(format.Distinct(append([]string{format.Plural(len(programs), "server")}, programs...)...), ", ")
+	}
+	nodes := "%s nodes"
+	if s.Setting("nodes") == "1" {
+		nodes = "%s node"
+	}
+	if slices.ContainsFunc(s.Arms, func(a *model.Arm) bool {
+		return a.System() != "" && a.System() != "raftmark" && !a.Baseline()
+	}) { // other systems use their own transport and log
+		return Settings(s, "nodes", nodes, "machine", "%s state machine unless the system has its own")
+	}
+	return Settings(s, "nodes", nodes, "transport", "%s", "log", "%s log", "machine", "%s state machine")
+}
+
+func placement(s *model.Study) string {
+	e, where := s.Manifest.Environment, "one host"
+	switch {
+	case s.Manifest.Endpoint != "":
+		return "an existing service, measured through " + s.Manifest.Endpoint
+	case s.OfService():
+		return "an existing service, measured over the network"
+	case s.Hosts.Several():
+		where = fmt.Sprintf("%d hosts", s.Hosts.Machines)
+	case e.CPUs > 0 && !s.Hosts.Apart():
+		where = fmt.Sprintf("one %d-core host", e.CPUs)
+	}
+	how := map[string]string{"inproc": "one process", "netns": "separate network namespaces"}
+	if systems := s.Manifest.Systems; len(systems) > 0 {
+		if systems[0].Lab {
+			e.Placement = "netns"
+		}
+		if systems[0].FUSE {
+			where += ", with FUSE disks"
+		}
+	}
+	return cmp.Or(how[e.Placement], "separate processes") + " on " + where
+}
+
+// scope describes how far the numbers can be generalized.
+func scope(s *model.Study, c Chapter) string {
+	switch {
+	case c.Conditions != nil:
+		return "simulated in virtual time"
+	case s.OfService() || s.Hosts.Several():
+		return "times include these hosts and their network"
+	default:
+		return "the nodes share one host: compare ratios, not absolute times"
+	}
+}
+
+// nonDefault lists the settings that differ from their default in any arm. It omits axes, which the arms' labels show.
+func nonDefault(s *model.Study) string {
+	var parts []string
+	for _, a := range s.Arms {
+		axes, _ := analysis.Axes(a.Name)
+		for key, value := range a.Settings() {
+			group, _, _ := strings.Cut(key, ".")
+			isAxis := s.Setting(key) != value && // arm labels omit an axis that has only one value
+				slices.ContainsFunc(axes, func(axis string) bool { return strings.HasSuffix("."+key, "."+axis) })
+			if value == defaults[key] || isAxis || analysis.Impairs(key) || slices.Contains(described, key) ||
+				slices.Contains(described, group) {
+				continue
+			}
+			part := key + " " + s.Setting(key)
+			if slices.ContainsFunc(s.Arms, func(other *model.Arm) bool { return other.Settings()[key] == "" }) {
+				part += " (some arms)"
+			}
+			parts = append(parts, part)
+		}
+	}
+	slices.Sort(parts)
+	return strings.Join(slices.Compact(parts), ", ")
+}
+
+// promises describes the guarantee of each durability class.
+var promises = map[result.Durability]string{
+	result.DurabilityFsync: "fsync on a majority before each acknowledgement",
+	result.DurabilityNone:  "no fsync, so a power loss can lose acknowledged writes",
+	result.DurabilityMem:   "memory only, so a crash of all nodes loses acknowledged writes",
+}
+
+func durability(s *model.Study) string {
+	var texts []string
+	for _, a := range s.Arms {
+		texts = append(texts, promises[a.Durability])
+	}
+	text := cmp.Or(systemDurability(s), strings.Join(format.Distinct(texts...), "; or "), "unknown")
+	if !s.Calibration.Storage.Stable() && !s.OfService() { // external servers use other storage
+		text += ", but the storage may not be stable"
+	}
+	return text
+}
+
+// notDurable lists the reasons why acknowledged writes may not survive a power loss.
+func notDurable(s *model.Study) (lines []string) {
+	arms := map[result.Durability][]string{}
+	for _, a := range s.Arms {
+		if a.Durability != "" {
+			arms[a.Durability] = append(arms[a.Durability], a.Label)
+		}
+	}
+	for _, class := range slices.Sorted(maps.Keys(arms)) {
+		if class != result.DurabilityFsync {
+			lines = append(lines, fmt.Sprintf("Durability class %s in %s: %s.", class, strings.Join(arms[class], ", "),
+				cmp.Or(promises[class], "its guarantees are unknown")))
+		}
+	}
+	if len(arms) > 1 {
+		lines = append(lines, "The arms have different durability classes, so their differences include the cost of syncing.")
+	}
+	const risk = " Synced data may not survive a power loss."
+	if storage := s.Calibration.Storage; !storage.Stable() {
+		lines = append(lines, "Storage: "+storage.Verdict+"."+risk)
+	} else if s.Calibration.DurabilityClass == "volatile" { // older results have no storage verdict
+		lines = append(lines, "Storage: fsync returned implausibly fast."+risk)
+	}
+	return lines
+}

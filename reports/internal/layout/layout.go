@@ -1,0 +1,209 @@
+package layout
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/raftmark/raftmark/internal/analysis"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/effects"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// chartsMax is the maximum number of charts before the table of contents.
+const chartsMax = 4
+
+// DiagnosisID identifies the section with the diagnosis.
+const DiagnosisID = "diagnosis"
+
+// Opening is the summary at the top of a report.
+type Opening struct {
+	Title    string   // the main finding
+	Lead     []string // introductory sentences, most important first; at most two are shown
+	Numbers  []page.Number
+	Cautions []string     // caveats that must accompany the finding
+	Charts   []page.Block // most important first; the first one compares the arms
+}
+
+// Chapter is the content that one kind of experiment contributes. Empty texts, tables and charts are dropped.
+type Chapter struct {
+	Opening
+	Question string         // the experiment's question, used if its scenario has no description
+	Load     string         // description of the load, shown among the conditions
+	Metrics  []analysis.Key // the metrics by which arms are compared, most important first
+	Tables   []*table.Table // the main tables, which are also printed to the console
+	Sections []page.Section
+	// Brief is a compact version of the main chart, for the overview page.
+	Brief page.Block
+	// Diagnosis names the main cause of latency, for the summary. The section with ID DiagnosisID has the details.
+	Diagnosis string
+
+	Method, Limits, Anomalies []string
+	// NoCluster is set if no Raft cluster ran, so that safety and durability do not apply.
+	NoCluster bool
+	// Pinned is set for a safety search, whose clients expect errors and measure no latency.
+	Pinned bool
+	// Conditions, if set, overrides the setup description that is derived from the arms.
+	Conditions []page.Fact
+}
+
+// Report is a report document and its plain-text summary for the console.
+type Report struct {
+	page.Document
+	Headline string
+	Stamp    string // validity label from Judge; Document.Stamp is set only for INVALID and UNSAFE
+	Reasons  []string
+}
+
+// Open returns the summary at the top of a report. If an axis has an important effect, that effect replaces the
+// chapter's title. The second return value holds the effect charts that the summary does not include.
+func Open(s *model.Study, c Chapter, e *effects.Effects) (Opening, []page.Block) {
+	o, h := c.Opening, e.Headline()
+	o.Lead, o.Charts = format.Distinct(o.Lead...), Present(o.Charts...)
+	later := Present(e.HeatMap(), e.Plot())
+	if h.Title == "" {
+		o.Title = s.Sentence(model.Under(s.Arms, cmp.Or(o.Title, "nothing was measured")))
+		o.Lead = append(o.Lead[:min(len(o.Lead), 2-len(h.Lead))], h.Lead...)
+		if s.Summary.Sequential != nil { // the pairs are the answer
+			o.Charts, later = append(Present(e.Plot()), o.Charts...), Present(e.HeatMap())
+		}
+	} else {
+		at := min(1, len(o.Charts))
+		if h.Secondary {
+			at = 0
+		}
+		o.Title, o.Charts, later = h.Title, slices.Insert(o.Charts, at, later...), nil
+		own := o.Lead[:min(1, len(o.Lead))]
+		if h.Metric == analysis.Outage { // keep the sentence about the election timeout's share of the outage
+			o.Lead = append(own, h.Lead[:min(1, len(h.Lead))]...)
+		} else if o.Lead = h.Lead; len(h.Lead) == 0 {
+			o.Lead = own
+		}
+	}
+	o.Numbers = slices.DeleteFunc(append(slices.Clone(o.Numbers), LostWrites(s)),
+		func(n page.Number) bool { return n.Value == "" })
+	modeled, _ := model.ModeledLoss(s.Summary.Arms)
+	o.Cautions = format.Distinct(
+		slices.Concat(safetyCautions(s), []string{modeled}, overloads(s), HostCautions(s), o.Cautions)...)
+	return o, later
+}
+
+// New builds the complete report from the experiment-specific content in c.
+func New(s *model.Study, c Chapter) Report {
+	e := effects.Of(s, c.Metrics)
+	o, effectCharts := Open(s, c, e)
+	shown := min(len(o.Charts), chartsMax)
+	var r Report
+	r.Stamp, r.Reasons = Judge(s)
+	d := page.Document{
+		Kicker: "raftmark, a benchmark of Raft clusters · " + cmp.Or(s.Manifest.Name, "result") + " · " +
+			s.Manifest.Started.UTC().Format("2 January 2006"),
+		Title: o.Title, Lead: strings.Join(o.Lead, " "), Numbers: o.Numbers, Cautions: o.Cautions, First: o.Charts[:shown],
+		Question: cmp.Or(asked(s.Scenario), c.Question), Facts: Facts(s), Conditions: Conditions(s, c),
+		Trust: format.Distinct(warningCount(s), scope(s, c)), Overloaded: r.Stamp == StampOverloaded,
+		Verdict: verdict(s, c, o),
+	}
+	if r.Stamp != StampInvalid && r.Stamp != StampUnsafe { // an invalid or unsafe result has no diagnosis
+		d.Diagnosis = c.Diagnosis
+	}
+	if r.Stamp == StampInvalid || r.Stamp == StampUnsafe {
+		d.Stamp, d.Reasons, d.Verdict = r.Stamp, r.Reasons, format.Distinct(append(o.Cautions, safetyPassed(s))...)
+	}
+	evidence, lines := witnesses(s)
+	d.First = append(evidence, d.First...)
+	if !c.NoCluster {
+		d.Warnings = notDurable(s)
+	}
+	for _, section := range slices.Concat([]page.Section{
+		{ID: "headline", Title: "Headline", Blocks: append(Tables(c.Tables...), o.Charts[shown:]...)},
+		{ID: "effects", Title: "Effects", Blocks: append(effectCharts, e.Tables()...)},
+	}, c.Sections, []page.Section{
+		{ID: "errors", Title: "Errors", Blocks: Tables(errorsTable(s, "Failed and unknown operations, by reply. Replies "+
+			"that differ only in keys or numbers share a row. The counts include the warm-up and the final reads.",
+			math.MaxInt))},
+		validitySection(s, c), methodSection(s, c), filesSection(s),
+	}) {
+		if section = tidy(s, section); len(section.Blocks)+len(section.Sections) > 0 {
+			d.Sections = append(d.Sections, section)
+		}
+	}
+	eachFigure(&d, func(f *page.Figure) {
+		f.Figure = f.Named(s.Calls.Names())
+		if len(d.Warnings) > 0 { // a chart may be copied without its page
+			f.Caption += " NOT DURABLE: " + strings.Join(d.Warnings, " ")
+		}
+	})
+	tables := slices.Clone(c.Tables)
+	if !c.Pinned || r.Stamp == StampInvalid {
+		tables = append(tables, errorsTable(s, "Most frequent errors", consoleErrorsMax))
+	}
+	r.Document, r.Headline = d, console(d, lines, tables, e.Summary())
+	return r
+}
+
+// verdict returns the summary as a list of sentences, for pages that quote the result.
+func verdict(s *model.Study, c Chapter, o Opening) []string {
+	return format.Distinct(slices.Concat([]string{o.Title + "."}, o.Lead, c.Lead, o.Cautions,
+		[]string{safetyPassed(s)})...)
+}
+
+// console renders the opening, the main tables and the answer of a comparison as plain text. It omits the findings of
+// an invalid or unsafe result.
+func console(d page.Document, witnesses []string, tables []*table.Table, answer string) string {
+	var numbers, conditions []string
+	for _, n := range d.Numbers {
+		numbers = append(numbers, "  "+n.Name+": "+strings.ReplaceAll(n.Value, "*", ""))
+	}
+	for _, c := range d.Conditions {
+		conditions = append(conditions, fmt.Sprintf("  %-12s %s", c.Name, c.Value))
+	}
+	var parts []string
+	if d.Stamp == "" {
+		parts = []string{strings.Join(format.Distinct(d.Title, d.Lead), "\n"), strings.Join(numbers, "\n")}
+	}
+	parts = append(parts, strings.Join(d.Cautions, "\n"), strings.Join(witnesses, "\n"), d.Diagnosis,
+		strings.Join(conditions, "\n"))
+	for _, t := range tables {
+		if !t.Empty() {
+			name, _, _ := strings.Cut(t.Caption, ". ")
+			parts = append(parts, strings.TrimSuffix(name, ".")+":\n"+strings.TrimSuffix(t.Text(), "\n"))
+		}
+	}
+	if d.Stamp == "" {
+		parts = append(parts, answer)
+	}
+	if len(d.Warnings) > 0 {
+		parts = append(parts, "NOT DURABLE\n  "+strings.Join(d.Warnings, "\n  "))
+	}
+	return strings.Map(func(r rune) rune { // strip control characters, so that a label cannot inject terminal escapes
+		if r != '\n' && unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, strings.Join(format.Distinct(parts...), "\n\n")+"\n")
+}
+
+// asked returns the scenario's description. It removes the planned number of trials, because a flag may have overridden
+// that number.
+func asked(scenario []byte) string {
+	return plannedTrials.ReplaceAllString(description(scenario), "")
+}
+
+var plannedTrials = regexp.MustCompile(`, with \d+ trials (?:an|per) arm[^.]*`)
+
+// description returns the description field of a scenario file.
+func description(scenario []byte) string {
+	for line := range strings.Lines(string(scenario)) {
+		if text, ok := strings.CutPrefix(line, "description:"); ok {
+			return strings.Trim(strings.TrimSpace(text), `"'`)
+		}
+	}
+	return ""
+}

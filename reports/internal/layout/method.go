@@ -1,0 +1,219 @@
+package layout
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/stats"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+func methodSection(s *model.Study, c Chapter) page.Section {
+	items := slices.Clone(c.Method)
+	if c.Conditions == nil && s.Summary.Sequential != nil {
+		items = append(items, stats.PairedMethod, clockMethod(s))
+	} else if c.Conditions == nil {
+		items = append(items, "Comparisons use one value per run, or per trial of a fault. The ratio of the geometric "+
+			"means has a Welch t interval with Bonferroni's correction for multiple comparisons. Inconclusive does "+
+			"not mean that there is no difference. An effect across all loads uses the geometric mean of each run's load "+
+			"points.", clockMethod(s))
+	}
+	items = append(items, "A quantile is an observed value. It needs enough samples for a finite 95% confidence "+
+		"interval: p90 needs 36, p95 72, p99 368 and p99.9 3688. Brackets hold the distribution-free 95% interval of a "+
+		"median, which needs 6 runs or trials.")
+	var facts []string
+	for _, f := range Facts(s) {
+		facts = append(facts, f.Name+" "+f.Value)
+	}
+	return page.Section{ID: "method", Title: "Method", Blocks: slices.Concat(
+		[]page.Block{List(items...), page.Paragraph(format.Titled(strings.Join(facts, " · ")))}, ReproduceSection(s).Blocks,
+		[]page.Block{Fold("Environment", EnvironmentSection(s).Blocks...)},
+	)}
+}
+
+func clockMethod(s *model.Study) string {
+	if s.Foreign() {
+		return "All timestamps come from the load generator's monotonic clock, so the phases of a failover are not known."
+	}
+	if len(s.Hosts.All) == 0 {
+		return "All timestamps come from one monotonic clock that the processes share."
+	}
+	within, when := 0.0, "in all trials"
+	for i := range s.Trials {
+		within = max(within, float64(s.Trials[i].ClockBoundUs))
+	}
+	if within == 0 {
+		within, when = s.Hosts.ClockBoundUs(), "before the run"
+	}
+	return fmt.Sprintf("Client-side times, including outages, use only the load generator's monotonic clock. The offsets "+
+		"of the nodes' clocks were known to within %s %s.", table.Duration(within), when)
+}
+
+// ReproduceSection describes how to repeat the experiment and how to regenerate its report.
+func ReproduceSection(s *model.Study) page.Section {
+	m := s.Manifest
+	command := s.Hosts.Named(shellLine(m.Command))
+	if m.Commit != "" {
+		command = "git checkout " + m.Commit + "\n" + command
+	}
+	text := fmt.Sprintf("The seed (%d) fixes the arrivals, the keys and the timing of faults.", m.Seed)
+	if m.Dirty {
+		text += " The build had unrecorded local changes, so this run cannot be repeated exactly."
+	}
+	return page.Section{ID: "reproduce", Title: "How to reproduce", Blocks: append([]page.Block{
+		page.Code(command), page.Paragraph(text),
+		page.Paragraph("`raftmark report DIR` renders this page again, byte for byte. `raftmark check DIR` repeats the " +
+			"safety checks if the history was kept. `sha256sum -c SHA256SUMS` verifies the files."),
+	}, systemRepeat(s)...)}
+}
+
+// EnvironmentSection describes the hosts, the software and the effective options.
+func EnvironmentSection(s *model.Study) page.Section {
+	e := s.Manifest.Environment
+	t := format.Table("Host and software.", 2, "property", "value")
+	data := cmp.Or(e.Filesystem, "unknown")
+	if len(s.Hosts.All) > 0 || s.OfService() {
+		t.Caption, data = "Host of the load generator, and software.", ""
+	}
+	for _, row := range [][2]string{
+		{"host", s.Hosts.ClientsName()},
+		{"processor", fmt.Sprintf("%s, %d CPUs, %s", cmp.Or(e.CPUModel, "unknown"), e.CPUs, e.Arch)},
+		{"GOMAXPROCS", strconv.Itoa(e.GOMAXPROCS)},
+		{"memory", fmt.Sprintf("%.1f GiB", float64(e.MemoryBytes)/(1<<30))},
+		{"operating system", strings.TrimSpace(e.OS + " " + e.Kernel)},
+		{"file system of the data", data},
+		{"virtualization", cmp.Or(e.Virtual, "none found")},
+		{"CPU steal over the run", fmt.Sprintf("%.2f%%", e.StealPercent)},
+		{"Go", e.GoVersion},
+		{"placement", cmp.Or(e.Placement, "unknown")},
+	} {
+		if row[1] != "" {
+			t.Add(table.Of(row[0]), table.Of(row[1]))
+		}
+	}
+	if e.CPUQuota > 0 && e.CPUQuota != float64(e.CPUs) {
+		t.Add(table.Of("CPU quota"), table.Of(fmt.Sprintf("%.2f CPUs, throttled in %.1f%% of the periods",
+			e.CPUQuota, e.ThrottledPercent)))
+	}
+	if e.MemoryLimitBytes > 0 {
+		t.Add(table.Of("memory limit"), table.Ofn("%.1f GiB", float64(e.MemoryLimitBytes)/(1<<30)))
+	}
+	if e.TimerSlackUs > 0 {
+		t.Add(table.Of("timer slack of the nodes"), table.Ofn("%d µs", e.TimerSlackUs))
+	}
+	servers := format.Table("The servers of the service.", 3, "node", "address", "program")
+	for _, server := range s.Manifest.Service {
+		servers.Add(table.Ofn("%d", server.Node), table.Of(server.Address), table.Of(cmp.Or(server.Program, "unknown")))
+	}
+	return page.Section{ID: "environment", Title: "Environment", Blocks: Present(
+		page.Table{Table: servers}, page.Table{Table: s.Hosts.Table()}, page.Table{Table: t},
+		Fold("Effective options", page.Code(optionsText(s))), Fold("Scenario", page.Code(string(s.Scenario))),
+	)}
+}
+
+// Facts returns the date, version, seed and labels of a result.
+func Facts(s *model.Study) []page.Fact {
+	m := s.Manifest
+	facts := []page.Fact{{Name: "run", Value: m.Started.UTC().Format("2006-01-02 15:04 UTC")}}
+	if m.Finished.After(m.Started) {
+		facts = append(facts, page.Fact{Name: "took", Value: m.Finished.Sub(m.Started).Round(time.Second).String()})
+	}
+	if m.Commit != "" {
+		commit := m.Commit[:min(12, len(m.Commit))]
+		if m.Dirty {
+			commit += " with local changes"
+		}
+		facts = append(facts, page.Fact{Name: "commit", Value: "`" + commit + "`"})
+	}
+	if m.Version != "" && (m.Commit == "" || !strings.HasSuffix(m.Version, m.Commit[:min(12, len(m.Commit))])) {
+		facts = append(facts, page.Fact{Name: "raftmark", Value: m.Version})
+	}
+	facts = append(facts, page.Fact{Name: "seed", Value: strconv.FormatUint(m.Seed, 10)})
+	for _, key := range slices.Sorted(maps.Keys(m.Labels)) {
+		facts = append(facts, page.Fact{Name: key, Value: m.Labels[key]})
+	}
+	return facts
+}
+
+// shellLine joins arguments with shell quoting.
+func shellLine(args []string) string {
+	var quoted []string
+	for _, arg := range args {
+		if arg == "" || strings.ContainsAny(arg, " \t\n\"'`$&|;<>()*?[]{}~#!\\") {
+			arg = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
+		}
+		quoted = append(quoted, arg)
+	}
+	return strings.Join(quoted, " ")
+}
+
+// optionLines lists the options of an arm, one per line, sorted.
+func optionLines(options map[string]any) []string {
+	flat := model.Flatten(options)
+	var lines []string
+	for _, key := range slices.Sorted(maps.Keys(flat)) {
+		lines = append(lines, fmt.Sprintf("%s = %v", key, flat[key]))
+	}
+	return lines
+}
+
+// optionsText lists the options that all arms share, followed by the remaining options of each arm.
+func optionsText(s *model.Study) string {
+	var shared []string
+	all := make([][]string, len(s.Arms))
+	for i, a := range s.Arms {
+		all[i] = optionLines(a.Config)
+		if i == 0 {
+			shared = slices.Clone(all[i])
+		}
+		shared = slices.DeleteFunc(shared, func(line string) bool { return !slices.Contains(all[i], line) })
+	}
+	lines := slices.Clone(shared)
+	for i, a := range s.Arms {
+		own := slices.DeleteFunc(all[i], func(line string) bool { return slices.Contains(shared, line) })
+		if len(own) > 0 {
+			lines = append(append(lines, "", a.Label+":"), own...)
+		}
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
+}
+
+// filesSection links to the files of the result, which are in the parent directory of the report.
+func filesSection(s *model.Study) page.Section {
+	var links page.Links
+	for _, f := range [][2]string{
+		{result.ManifestFile, "command, version and environment"}, {result.ScenarioFile, "effective scenario"},
+		{result.SystemFile("*"), "system file"},
+		{result.SummaryFile, "findings, effects and all summary numbers"}, {result.SummaryCSVFile, "for spreadsheets"},
+		{result.BenchfmtFile, "for benchstat"}, {result.CalibrationFile, "calibration of the host"},
+		{result.TrialsFile, "one row per trial"}, {result.TimelineFile, "one row per time bin"},
+		{result.StagesFile, "sampled proposals at the leader"}, {result.FollowersFile, "the same at each follower"},
+		{result.TelemetryFile, "input of the diagnosis"}, {"*" + result.ProfileSuffix, "CPU profile, for go tool pprof"},
+		{result.EventsFile, "events of the nodes and the benchmark"},
+		{result.OpsFile, "all operations around faults, and a sample of the others"},
+		{result.SaturationFile, "one row per attempted rate"}, {result.ExchangeFile, "one row per point and run"},
+		{result.ElectionsFile, "simulation settings and quantiles"}, {result.ElectionsTrialsFile, "one row per crash"},
+		{result.ElectionsHoursFile, "one row per virtual hour"}, {result.IntervalsFile, "for HistogramLogAnalyzer"},
+		{"*" + result.PercentilesSuffix, "for HdrHistogram's plotters"}, {result.ChecksumsFile, "checksums"},
+	} {
+		for _, pattern := range []string{f[0], f[0] + result.PackedSuffix} {
+			names, _ := fs.Glob(os.DirFS(s.Dir), pattern) // the patterns are well-formed
+			for _, name := range names {
+				links = append(links, page.Link{Href: "../" + name, Text: name, Note: f[1]})
+			}
+		}
+	}
+	links = append(links, page.Link{Href: MarkdownFile, Text: MarkdownFile, Note: "this report as Markdown"})
+	return page.Section{ID: "data", Title: "Data", Blocks: []page.Block{links}}
+}

@@ -1,0 +1,397 @@
+package layout
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/internal/view/format"
+	"github.com/raftmark/raftmark/reports/internal/model"
+	"github.com/raftmark/raftmark/reports/page"
+	"github.com/raftmark/raftmark/reports/table"
+)
+
+// Stamps are the validity labels of a report, most severe first. Overload is a legitimate outcome, so an OVERLOADED
+// report keeps its title and numbers.
+const (
+	StampUnsafe     = "UNSAFE"
+	StampInvalid    = "INVALID"
+	StampOverloaded = "OVERLOADED"
+)
+
+// Judge returns the stamp of a result and the reasons for it, or "" if the result's verdict is ok. A failed safety
+// check overrides the stored verdict.
+func Judge(s *model.Study) (stamp string, reasons []string) {
+	for _, a := range s.Arms {
+		if a.Safety.Violated() {
+			reasons = append(reasons, a.Label+": "+strings.Join(violations(a.Safety), "; ")+".")
+		}
+	}
+	unsafe := len(reasons) > 0 || s.Summary.Verdict == result.VerdictUnsafe
+	if len(reasons) == 0 && unsafe {
+		reasons = findings(s, result.SeverityUnsafe)
+	}
+	if s.Manifest.Interrupted {
+		reasons = append(reasons, "The run was interrupted, so the data are partial.")
+	}
+	if len(s.Arms) == 0 {
+		reasons = append(reasons, "Nothing was measured.")
+	}
+	if s.Summary.Verdict != result.VerdictOK {
+		reasons = append(reasons, findings(s, result.SeverityInvalid)...)
+	}
+	switch {
+	case unsafe:
+		return StampUnsafe, append(reasons, "A run that loses or corrupts data is not a latency result.")
+	case len(reasons) == 0 && s.Summary.Verdict == result.VerdictOK:
+		return "", nil
+	case len(reasons) == 0 && len(overloads(s)) > 0:
+		return StampOverloaded, append(findings(s, result.SeverityOverload), "Latencies under overload are lower bounds.")
+	default:
+		if len(reasons) == 0 {
+			reasons = []string{"The benchmark gave this verdict, but recorded no reason."}
+		}
+		closing := []string{"Do not quote numbers from this report."}
+		for _, f := range s.Summary.Findings {
+			if advice := f.Advice(); f.Severity == result.SeverityInvalid && advice != "" {
+				closing = append(closing, format.Titled(strings.TrimSuffix(advice, "."))+".")
+			}
+		}
+		return StampInvalid, append(reasons, strings.Join(format.Distinct(closing...), " "))
+	}
+}
+
+// findings returns the messages of the findings with one of the given severities. Arms with the same message share a
+// line.
+func findings(s *model.Study, severities ...result.Severity) (lines []string) {
+	arms := map[string][]string{}
+	for _, f := range s.Summary.Findings {
+		if !slices.Contains(severities, f.Severity) {
+			continue
+		}
+		text := s.Hosts.Named(f.String())
+		if _, seen := arms[text]; !seen {
+			lines = append(lines, text)
+		}
+		label := f.Arm
+		if i := slices.IndexFunc(s.Arms, func(a *model.Arm) bool { return a.Name == f.Arm }); i >= 0 {
+			label = s.Arms[i].Label
+		}
+		arms[text] = format.Distinct(append(arms[text], label)...)
+	}
+	for i, text := range lines {
+		if len(arms[text]) > 1 && len(arms[text]) == len(s.Arms) {
+			arms[text] = []string{"all arms"}
+		}
+		lines[i] = strings.Join(arms[text], "; ") + ": " + text
+	}
+	return lines
+}
+
+// overloads returns one caution per overloaded arm, or a single combined caution if there are many.
+func overloads(s *model.Study) (lines []string) {
+	for _, a := range s.Arms {
+		if a.Overloaded && a.Steady != nil && a.Steady.AchievedPerS < .99*a.Steady.OfferedPerS {
+			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” achieved %s of the %s ops/s offered. Its latencies are "+
+				"lower bounds.", format.Arm(a.Label), format.Significant(a.Steady.AchievedPerS),
+				format.Significant(a.Rate())))
+		} else if a.Overloaded {
+			lines = append(lines, fmt.Sprintf("OVERLOADED: “%s” did not keep up with the offered load.", format.Arm(a.Label)))
+		}
+	}
+	if len(lines) > format.ListMax {
+		return []string{fmt.Sprintf("OVERLOADED: %d of %d arms did not keep up with the offered load. Their latencies are "+
+			"lower bounds. The headline table marks them.", len(lines), len(s.Arms))}
+	}
+	return lines
+}
+
+// stealCaution is the CPU steal, in percent, from which the first screen mentions it.
+const stealCaution = 10
+
+// StealCaution returns a caution if any of the results had heavy CPU steal.
+func StealCaution(all ...*model.Study) []string {
+	_, percent := worstWarning(all, finding.CPUSteal, "percent")
+	if percent < stealCaution {
+		return nil
+	}
+	return []string{fmt.Sprintf("The hypervisor took %.0f%% of the CPU time (steal), which lowers throughput and raises "+
+		"latency. Measure again later, or on dedicated CPUs.", percent)}
+}
+
+// worstWarning returns the warning with the given code whose named value is the largest.
+func worstWarning(all []*model.Study, code result.FindingCode, by string) (found result.Finding, value float64) {
+	for _, s := range all {
+		for _, f := range s.Summary.Findings {
+			if v, _ := f.Values[by].(float64); f.Code == code && f.Severity == result.SeverityWarning && v > value {
+				found, value = f, v
+			}
+		}
+	}
+	return found, value
+}
+
+// HostCautions returns one caution for each kind of interference from the host or the load generator. If several
+// results or arms have the same kind, the caution describes the worst case.
+func HostCautions(all ...*model.Study) (cautions []string) {
+	if f, percent := worstWarning(all, finding.HostPaused, "percent"); percent > 0 {
+		us := func(name string) float64 { ms, _ := f.Values[name].(float64); return 1000 * ms }
+		text := fmt.Sprintf("The host paused all processes for up to %.1f%% of the time: typically %s at once, at most %s",
+			percent, format.Time(us("median_ms")), format.Time(us("max_ms")))
+		if us("period_ms") > 0 {
+			text += ", on a " + format.Time(us("period_ms")) + " cycle"
+		}
+		cautions = append(cautions, text+". Latencies include these pauses.")
+	}
+	cautions = append(cautions, StealCaution(all...)...)
+	if _, ms := worstWarning(all, finding.DiskStalled, "max_ms"); ms > 0 {
+		cautions = append(cautions, "A disk of the host stalled for up to "+format.Time(1000*ms)+" during the measured time.")
+	}
+	if _, seconds := worstWarning(all, finding.HostBusy, "busy_s"); seconds > 0 {
+		cautions = append(cautions, "Other processes competed for the CPUs during part of the measured time.")
+	}
+	if _, us := worstWarning(all, finding.LatencyInflated, "added_us"); us > 0 {
+		cautions = append(cautions, "Send lag added up to "+format.Time(us)+" to some latency quantiles, which are upper "+
+			"bounds. Validity lists them.")
+	}
+	if _, us := worstWarning(all, finding.GeneratorLate, "lag_us"); us > 0 {
+		cautions = append(cautions, "The load generator sent up to "+format.Time(us)+" late (p99). Latencies include "+
+			"that delay.")
+	}
+	if _, clients := worstWarning(all, finding.ConcurrencyLimit, "clients"); clients > 0 {
+		cautions = append(cautions, "Requests barely queued in some arms, so the number of clients may limit "+
+			"their throughput.")
+	}
+	return cautions
+}
+
+func violations(safety result.Safety) (parts []string) {
+	if safety.Lost == 1 {
+		parts = append(parts, "1 acknowledged write is lost")
+	} else if safety.Lost > 0 {
+		parts = append(parts, format.Grouped(safety.Lost)+" acknowledged writes are lost")
+	}
+	if safety.Linearizable == result.SafetyViolation {
+		parts = append(parts, "the history is not linearizable")
+	}
+	if safety.PipelineOrder == result.SafetyViolation {
+		parts = append(parts, "pipelined commands took effect out of order")
+	}
+	if safety.Logs == result.SafetyViolation {
+		parts = append(parts, "the nodes do not hold the same log or state")
+	}
+	return parts
+}
+
+// linearizable returns the outcome of an arm's linearizability check, or "" if there was nothing to check.
+func linearizable(safety result.Safety) string {
+	if safety.Acked == 0 && safety.CheckedOps == 0 && safety.Linearizable != result.SafetyViolation {
+		return ""
+	}
+	return cmp.Or(safety.Linearizable, result.SafetyUnknown)
+}
+
+// SafetyGaps returns the reasons why the safety checks of an arm missed some of its keys or operations.
+func SafetyGaps(summary *result.Summary, arm string) (gaps []string) {
+	for _, f := range summary.FindingsOf(arm) {
+		switch f.Code {
+		case finding.KeysUnread:
+			gaps = append(gaps, "some keys could not be read back")
+		case finding.TraceFull:
+			gaps = append(gaps, "some operations were not recorded")
+		}
+	}
+	return format.Distinct(gaps...)
+}
+
+// safetyCautions lists the safety checks that failed or did not finish.
+func safetyCautions(s *model.Study) (lines []string) {
+	for _, a := range s.Arms {
+		if a.Safety.Violated() {
+			lines = append(lines, "UNSAFE: "+strings.Join(violations(a.Safety), "; ")+".")
+		}
+		for _, gap := range SafetyGaps(&s.Summary, a.Name) {
+			lines = append(lines, "SAFETY CHECK INCOMPLETE: "+gap+", so lost writes may be undetected.")
+		}
+		if linearizable(a.Safety) == result.SafetyUnknown {
+			lines = append(lines, "NOT DECIDED: whether the history is linearizable.")
+		}
+		if a.Safety.Logs == result.SafetyUnknown {
+			lines = append(lines, "NOT DECIDED: whether all nodes hold the same log.")
+		}
+	}
+	if len(lines) == 0 && s.Summary.Verdict == result.VerdictUnsafe {
+		lines = append(lines, "UNSAFE: the benchmark gave this verdict, but recorded no loss or violation.")
+	}
+	return lines
+}
+
+func writes(s *model.Study) (total result.Safety) {
+	for _, a := range s.Arms {
+		total.Acked += a.Safety.Acked
+		total.Checkable += a.Safety.Checkable
+		total.Lost += a.Safety.Lost
+	}
+	return total
+}
+
+// safetyPassed summarizes the safety checks. It returns "" unless all of them passed.
+func safetyPassed(s *model.Study) string {
+	total := writes(s)
+	if total.Acked == 0 || len(safetyCautions(s)) > 0 {
+		return ""
+	}
+	if total.Checkable == 0 {
+		return "Safety: the history is linearizable; no acknowledged write could be checked individually."
+	}
+	return fmt.Sprintf("Safety: the history is linearizable; %s of %s acknowledged writes could be checked individually, "+
+		"and none was lost.", format.Grouped(total.Checkable), format.Grouped(total.Acked))
+}
+
+const notChecked = "not checked"
+
+// safetyChecks names the safety checks that every arm passed. It returns "" if a check failed or is incomplete, because
+// safetyCautions reports that case.
+func safetyChecks(s *model.Study) string {
+	some := func(is func(result.Safety) bool) bool {
+		return slices.ContainsFunc(s.Arms, func(a *model.Arm) bool { return is(a.Safety) })
+	}
+	switch {
+	case len(safetyCautions(s)) > 0:
+		return ""
+	case !some(func(c result.Safety) bool { return linearizable(c) != "" }):
+		return notChecked
+	case some(func(c result.Safety) bool { return linearizable(c) == "" }):
+		return "linearizable, but not checked in every arm"
+	case some(func(c result.Safety) bool { return c.Logs != result.SafetyOK }):
+		return "linearizable"
+	default:
+		return "linearizable, identical logs"
+	}
+}
+
+// warningCount returns a note with the number of warnings, or "" if there are none. Warnings do not invalidate a
+// result, but may have affected its numbers.
+func warningCount(s *model.Study) string {
+	var codes []string // each code counts once, regardless of the number of arms and runs
+	for _, f := range s.Summary.Findings {
+		if f.Severity == result.SeverityWarning {
+			codes = append(codes, string(f.Code))
+		}
+	}
+	if n := len(format.Distinct(codes...)); n > 0 {
+		return format.Plural(n, "warning") + " under Validity"
+	}
+	return ""
+}
+
+// LostWrites returns the headline number of lost writes. Its value is empty if no write could be checked.
+func LostWrites(s *model.Study) page.Number {
+	total := writes(s)
+	if total.Checkable == 0 {
+		return page.Number{}
+	}
+	return page.Number{
+		Name: "Acknowledged writes lost", Value: "*" + format.Grouped(total.Lost) + "* of " + format.Grouped(total.Checkable),
+	}
+}
+
+// SafetyCell formats the outcome of a safety check.
+func SafetyCell(outcome string) table.Cell {
+	return map[string]table.Cell{
+		result.SafetyOK: {Text: "ok", Tone: table.Good}, result.SafetyViolation: {Text: "VIOLATION", Tone: table.Bad},
+		result.SafetyUnknown: {Text: "not decided", Tone: table.Bad}, "": {Text: "not checked", Tone: table.Missing},
+	}[outcome]
+}
+
+func safetyTable(s *model.Study) *table.Table {
+	t := s.Table("Safety checks. A write is checkable if the final reads would reveal its loss; only the linearizability "+
+		"check covers overwritten writes. Logs are compared by chain hashes.", 0,
+		"acknowledged writes", "checkable", "lost", "operations checked", "linearizable", "log entries compared", "logs")
+	for _, a := range s.Arms {
+		if c := a.Safety; linearizable(c) != "" || c.Logs != "" || c.Lost > 0 {
+			history := SafetyCell(linearizable(c))
+			if c.Linearizable == result.SafetyOK && len(SafetyGaps(&s.Summary, a.Name)) > 0 {
+				history = table.Cell{Text: "incomplete", Tone: table.Bad}
+			}
+			a.Row(t, format.Count(c.Acked), format.Count(c.Checkable), format.Bad(c.Lost), format.Count(c.CheckedOps),
+				history, format.Count(c.LogEntries), SafetyCell(c.Logs))
+		}
+	}
+	return t
+}
+
+// consoleErrorsMax is the number of error groups per arm in the console. The report has all of them.
+const consoleErrorsMax = 3
+
+// errorsTable lists up to limit error groups per arm.
+func errorsTable(s *model.Study, caption string, limit int) *table.Table {
+	t := s.Table(caption, 1, "outcome", "operations", "in steady state", "example")
+	t.Columns[len(t.Columns)-1].Text = true
+	for _, a := range s.Arms {
+		for _, e := range a.Errors[:min(len(a.Errors), limit)] {
+			steady := format.Missing()
+			if a.Steady != nil {
+				steady = format.Bad(e.Steady)
+			}
+			a.Row(t, table.Of(e.Outcome), format.Count(e.N), steady, table.Of(e.Example))
+		}
+	}
+	return t
+}
+
+func validitySection(s *model.Study, c Chapter) page.Section {
+	notes := findings(s, result.SeverityOverload, result.SeverityWarning, result.SeverityNote)
+	for _, name := range s.Missing {
+		if c.Conditions == nil && (name != result.StagesFile || !c.NoCluster && !s.Foreign()) {
+			notes = append(notes, "The result has no `"+name+"`, so the parts that need it are omitted.")
+		}
+	}
+	notes, own := append(notes, c.Anomalies...), c.Limits
+	if c.Conditions == nil {
+		own = append(limits(s), own...)
+	}
+	safety := page.Block(page.Table{Table: safetyTable(s)})
+	if !c.NoCluster && len(Present(safety)) == 0 {
+		safety = page.Paragraph("This experiment ran no safety checks.")
+	}
+	return page.Section{ID: "validity", Title: "Validity", Blocks: []page.Block{
+		safety, List(own...), Fold(fmt.Sprintf("Warnings and notes (%d)", len(notes)), List(notes...)),
+		Fold("Calibration", calibration(s)...),
+	}}
+}
+
+// limits lists the threats to validity that arise from the hosts and the placement of the nodes.
+func limits(s *model.Study) (items []string) {
+	h, e := &s.Hosts, s.Manifest.Environment
+	switch {
+	case s.OfService():
+		items = append(items, "The servers existed before the run. Their settings, durability and other load are unknown, "+
+			"and their logs cannot be compared. Times include the network.")
+	case h.Several() && h.Apart():
+		items = append(items, fmt.Sprintf("The nodes ran on %d hosts, whose network may have had other traffic.", h.Machines))
+	case h.Several():
+		items = append(items, fmt.Sprintf("The nodes ran on %d hosts, whose network may have had other traffic. The load "+
+			"generator and %s share a host.", h.Machines, h.SharedText()))
+	case h.Apart():
+		items = append(items, "The nodes share one host; the load generator has its own. Compare ratios, not absolute times.")
+	default:
+		items = append(items, fmt.Sprintf("All nodes and the load generator share one host with %d CPUs, and the network "+
+			"is loopback or emulated. Compare ratios, not absolute times.", e.CPUs))
+	}
+	if s.Foreign() && !s.OfService() {
+		items = append(items, systemLimits(s)...)
+	}
+	steal := e.StealPercent
+	for _, host := range h.All {
+		steal = max(steal, host.Environment.StealPercent)
+	}
+	if steal > 1 && (steal < stealCaution || steal > e.StealPercent) { // HostCautions states heavy local steal
+		items = append(items, fmt.Sprintf("The hypervisor took up to %.1f%% of a host's CPU time during the run.", steal))
+	}
+	return append(items, "Confidence intervals cover the variation between the runs of this result, not between days or "+
+		"hosts. A maximum is the largest value observed, not an upper bound.")
+}

@@ -1,0 +1,37 @@
+package layout
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/finding"
+	"github.com/raftmark/raftmark/reports/internal/model"
+)
+
+func TestIncompleteSafetyCheckIsNotAPass(t *testing.T) {
+	for code, incomplete := range map[result.FindingCode]bool{
+		finding.KeysUnread: true, finding.TraceFull: true, finding.GeneratorLate: false,
+	} {
+		r := &result.Result{}
+		r.Summary.Arms = []result.Arm{{Name: "a", Safety: result.Safety{Acked: 4, Linearizable: result.SafetyOK}}}
+		r.Summary.Findings = []result.Finding{{Code: code, Arm: "a", Severity: result.SeverityOverload}}
+		s := model.New(r)
+		passed, cautions, rows := safetyChecks(s)+safetyPassed(s), safetyCautions(s), safetyTable(s).Rows
+		if (passed == "") != incomplete || (len(cautions) == 1) != incomplete ||
+			strings.Contains(fmt.Sprint(rows), "incomplete") != incomplete {
+			t.Errorf("%s: got %q, %q and %v, want incomplete: %v", code, passed, cautions, rows, incomplete)
+		}
+	}
+}
+
+func TestHeavyStealIsACaution(t *testing.T) {
+	for percent, want := range map[float64]int{3: 0, 28: 1} {
+		r := &result.Result{}
+		r.Summary.Findings = []result.Finding{result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": percent})}
+		if got := HostCautions(model.New(r)); len(got) != want || want > 0 && !strings.Contains(got[0], "28%") {
+			t.Errorf("%v%% steal: got %q, want %d cautions", percent, got, want)
+		}
+	}
+}

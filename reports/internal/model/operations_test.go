@@ -1,0 +1,41 @@
+package model
+
+import (
+	"math"
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+)
+
+// Rules R3 and R5: an unanswered operation counts as infinitely slow, however quickly it failed, so it is never omitted
+// and cannot improve a percentile. A scatter plot shows it at the time when its client gave up, not at the nominal
+// timeout.
+func TestUnansweredOperationsCountAsInfinite(t *testing.T) {
+	inf := math.Inf(1)
+	for _, c := range []struct {
+		op          result.OpRow
+		wait, until float64
+	}{
+		{result.OpRow{IntendedUs: 5000, DoneUs: 7000, Outcome: "ok"}, 2000, 2000},
+		{result.OpRow{IntendedUs: 5000, DoneUs: 6000, Outcome: "unknown"}, inf, 1000},
+		{result.OpRow{IntendedUs: 5000, DoneUs: 6000, Outcome: "failed"}, inf, 1000},
+		{result.OpRow{IntendedUs: 5000, DoneUs: -1, Outcome: "shed"}, inf, 0},
+		{result.OpRow{IntendedUs: 5000, DoneUs: 12_005_000, Outcome: "unknown"}, inf, 12_000_000},
+	} {
+		if wait, until := Waited(&c.op), GaveUp(&c.op); wait != c.wait || until != c.until {
+			t.Errorf("%+v: got %v and %v, want %v and %v", c.op, wait, until, c.wait, c.until)
+		}
+	}
+	var l Latencies
+	for i := range 100 {
+		op := result.OpRow{DoneUs: 1000, Outcome: "ok", SampledOneIn: 1}
+		if i < 20 {
+			op.Outcome = "unknown"
+		}
+		l.Add(&op, Waited(&op))
+	}
+	line := Percentiles(&l.Response)
+	if last := line[len(line)-1]; last.Q > .8 || last.Q < .75 || last.Us != 1000 {
+		t.Errorf("20 of 100 unanswered: the line ends at %+v, want 1000 µs at 0.8 or just before", last)
+	}
+}

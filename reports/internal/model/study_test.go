@@ -1,0 +1,22 @@
+package model
+
+import (
+	"testing"
+
+	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/view/format"
+)
+
+func TestArmsHaveDistinctChartNames(t *testing.T) {
+	r := &result.Result{}
+	for _, name := range []string{"v=1.5", "v=1-5", "v=a", "v=A", "v=a-4", "v=é", "v=è"} {
+		r.Summary.Arms = append(r.Summary.Arms, result.Arm{Name: name})
+	}
+	s, names, labels := New(r), map[string]bool{}, map[string]bool{}
+	for _, a := range s.Arms {
+		names[format.Slug(a.Name)+a.Suffix], labels[format.Slug(a.Label)+a.Suffix] = true, true
+	}
+	if len(names) != len(s.Arms) || len(labels) != len(s.Arms) || !names["v-1-5"] {
+		t.Errorf("got %v and %v, want one name per arm, and no suffix for the first", names, labels)
+	}
+}
