@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,19 +15,13 @@ import (
 	"github.com/raftmark/raftmark/bench"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/analysis/overview"
+	sequence "github.com/raftmark/raftmark/internal/commands/overview"
 	"github.com/raftmark/raftmark/internal/exit"
 	"github.com/raftmark/raftmark/internal/interrupt"
-	"github.com/raftmark/raftmark/internal/view/format"
 	"github.com/raftmark/raftmark/reports"
 )
 
-const (
-	overviewDescription = "Throughput, batching and pipelining, and failover, from four scenarios on one page."
-	// loadedShare is the load during the failover-loaded scenario, as a fraction of the maximum sustained rate.
-	loadedShare = 0.7
-	// shortCalibration is the duration of each calibration step in all scenarios except standard.
-	shortCalibration = 300 * time.Millisecond
-)
+const overviewDescription = "Throughput, batching and pipelining, and failover, from four scenarios on one page."
 
 // overviewCommand implements raftmark bench overview, which runs four scenarios. Each scenario is called a part.
 type overviewCommand struct {
@@ -143,48 +136,18 @@ func (o *overviewCommand) run(cmd *cobra.Command, files []string) error {
 	return exit.Error{Code: exit.Of(worst), Err: errors.Join(errs...)}
 }
 
-// runParts runs the parts in order until it is interrupted, and returns their errors.
-func (o *overviewCommand) runParts(cmd *cobra.Command, parts []bench.Options) (errs []error) {
-	var search result.Summary
-	for i, part := range parts {
-		if cmd.Context().Err() != nil {
-			return append(errs, exit.Error{Code: exit.Interrupted, Err: fmt.Errorf("interrupted: %s did not run",
-				format.Plural(len(parts)-i, "part"))})
-		}
-		name, progress := part.Scenario.Name, newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
-		part.Report, part.Again = progress.update, repeats(part.Scenario)+1
-		if name != overview.Standard {
-			part.CalibrateEach = shortCalibration
-		}
-		var err error
-		if name == overview.Loaded {
-			err = setLoadedRate(&part.Scenario, search)
-		}
-		if err == nil {
-			progress.note(fmt.Sprintf("part %d of %d: %s, about %s", i+1, len(parts), name, about(part.Scenario.Planned())))
-			var outcome bench.Outcome
-			outcome, err = o.measure(cmd.Context(), part)
-			progress.clear()
-			if err = printPart(cmd, outcome, err); name == overview.Throughput {
-				search = outcome.Summary
-			}
-			if name == overview.Loaded && exit.Of(err) == exit.Invalid && onlyOverloaded(outcome.Summary) {
-				err = nil // not a user error: the overview chose the rate, and its page reports the overload
-			}
-		}
-		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w", name, err))
-		}
-	}
-	return errs
-}
-
-// onlyOverloaded reports whether overload is the only reason for an invalid verdict.
-func onlyOverloaded(s result.Summary) bool {
-	has := func(severity result.Severity) bool {
-		return slices.ContainsFunc(s.Findings, func(f result.Finding) bool { return f.Severity == severity })
-	}
-	return has(result.SeverityOverload) && !has(result.SeverityInvalid)
+// runParts runs the parts in order, shows their progress, and returns their errors.
+func (o *overviewCommand) runParts(cmd *cobra.Command, parts []bench.Options) []error {
+	return sequence.Run(cmd.Context(), parts, func(i int, part bench.Options) (result.Summary, error) {
+		progress := newProgressView(cmd.ErrOrStderr(), o.progress, o.quiet)
+		part.Report = progress.update
+		part.Again = repeats(part.Scenario) + 1
+		progress.note(fmt.Sprintf("part %d of %d: %s, about %s", i+1, len(parts), part.Scenario.Name,
+			about(part.Scenario.Planned())))
+		outcome, err := o.measure(cmd.Context(), part)
+		progress.clear()
+		return outcome.Summary, printPart(cmd, outcome, err)
+	})
 }
 
 // printPart prints the location of a part's result, and its findings if the result is not valid. It returns the part's
@@ -198,21 +161,4 @@ func printPart(cmd *cobra.Command, outcome bench.Outcome, err error) error {
 	}
 	printLocations(cmd, outcome)
 	return verdict(cmd, outcome, nil, err)
-}
-
-// setLoadedRate sets the scenario's rate to loadedShare of the maximum rate that the saturation search found for the
-// scenario's transports.
-func setLoadedRate(s *bench.Scenario, search result.Summary) error {
-	transports := s.Axes["transport"]
-	if len(transports) == 0 {
-		transports = []string{s.Transport}
-	}
-	perS, _ := overview.Maximum(search, transports...)
-	if perS == 0 {
-		return exit.Error{Code: exit.Invalid, Err: fmt.Errorf("skipped, because %s found no maximum rate for %s",
-			overview.Throughput, strings.Join(transports, " and "))}
-	}
-	unit := math.Pow(10, max(0, math.Floor(math.Log10(loadedShare*perS))-2)) // round to three significant digits
-	s.Load.Rate = bench.Rate(math.Round(loadedShare*perS/unit) * unit)
-	return nil
 }
