@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
 )
 
 // noopKind is a benchmark kind that measures nothing.
@@ -35,7 +36,7 @@ func verdictAndValidity(arm *experiment.Arm, changes hostinfo.Changes) (result.V
 // Host disturbances are reported but do not invalidate the result. testdata/gates.txt has the exact wording.
 func TestEveryDisturbanceIsReported(t *testing.T) {
 	const core = "sys/devices/system/cpu/cpu1/thermal_throttle/core_throttle_count"
-	type files = benchtest.Files
+	type files = fakeroot.Files
 	for _, d := range []struct {
 		name, broken  string
 		before, after files

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 	"github.com/raftmark/raftmark/bench/result"
 	"github.com/raftmark/raftmark/internal/harness/hostinfo"
+	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
 	"github.com/raftmark/raftmark/loadgen"
 )
 
@@ -49,7 +50,7 @@ func gates(t *testing.T) []gate {
 		{name: "telemetry", broken: "a node says that it dropped 3 events",
 			run: func(r *Run) { r.noteDropped([]NodeStatus{{Node: 2, dropped: 3}}) }},
 		{name: "CPU quota", broken: "a container has used up its 1.5 processors in 3 of 40 periods", run: func(r *Run) {
-			after := benchtest.Files{
+			after := fakeroot.Files{
 				"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
 				"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/cpu.stat": "nr_periods 40\nnr_throttled 3\n",
 			}

@@ -172,10 +172,10 @@ func predicate(metric string, estimates ...result.Estimate) string {
 		}
 		sizes = append(sizes, e.Ratio)
 	}
-	text, unit := factor, " times"
+	number, unit := factor, " times"
 	if slices.Max(sizes) < largeFactor {
 		bound, unit = "by "+bound, "%"
-		text = func(x float64) string {
+		number = func(x float64) string {
 			percent := 100 * (x - 1)
 			if estimates[0].Ratio < 1 {
 				percent /= x
@@ -187,7 +187,7 @@ func predicate(metric string, estimates ...result.Estimate) string {
 		}
 	}
 	span := func(all []float64) string {
-		return format.Span(text(slices.Min(all)), " to ", text(slices.Max(all)))
+		return format.Span(number(slices.Min(all)), " to ", number(slices.Max(all)))
 	}
 	text := verb + " " + metric + " " + bound + span(sizes) + unit
 	if interval != nil {
