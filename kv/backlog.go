@@ -13,8 +13,8 @@ type backlog struct {
 	sublevels  atomic.Int32 // of level 0, before the latest flush
 }
 
-// hurry suspends pacing until the returned function is called.
-func (b *backlog) hurry() (done func()) {
+// suspendPacing suspends pacing until the returned function is called.
+func (b *backlog) suspendPacing() (done func()) {
 	b.waiters.Add(1)
 	return func() { b.waiters.Add(-1) }
 }

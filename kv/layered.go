@@ -9,8 +9,8 @@ import (
 // layered is a map with cheap point-in-time views. While a view is open, the base map is read-only and changes go to an
 // overlay. Values are immutable.
 type layered struct {
-	base map[string][]byte
-	over map[string]write
+	base    map[string][]byte
+	overlay map[string]write
 	// views counts the open views of base. Invariant: while views > 0, changes are written to the overlay.
 	views int
 	// era is incremented each time base is replaced by a copy.
@@ -26,8 +26,8 @@ type write struct {
 func newLayered() *layered { return &layered{base: map[string][]byte{}} }
 
 func (l *layered) get(key []byte) (value []byte, found bool) {
-	if len(l.over) > 0 {
-		if w, ok := l.over[string(key)]; ok {
+	if len(l.overlay) > 0 {
+		if w, ok := l.overlay[string(key)]; ok {
 			return w.value, !w.removed
 		}
 	}
@@ -37,22 +37,22 @@ func (l *layered) get(key []byte) (value []byte, found bool) {
 
 func (l *layered) set(key, value []byte) {
 	if l.views > 0 {
-		l.over[string(key)] = write{value: value}
+		l.overlay[string(key)] = write{value: value}
 		return
 	}
-	if len(l.over) > 0 {
-		delete(l.over, string(key))
+	if len(l.overlay) > 0 {
+		delete(l.overlay, string(key))
 	}
 	l.base[string(key)] = value
 }
 
 func (l *layered) del(key []byte) {
 	if l.views > 0 {
-		l.over[string(key)] = write{removed: true}
+		l.overlay[string(key)] = write{removed: true}
 		return
 	}
-	if len(l.over) > 0 {
-		delete(l.over, string(key))
+	if len(l.overlay) > 0 {
+		delete(l.overlay, string(key))
 	}
 	delete(l.base, string(key))
 }
@@ -62,13 +62,13 @@ func (l *layered) del(key []byte) {
 func (l *layered) freeze() (base map[string][]byte, era int) {
 	switch {
 	case l.views == 0:
-		l.settle(len(l.over))
-		l.over = map[string]write{}
-	case len(l.over) > 0:
+		l.settle(len(l.overlay))
+		l.overlay = map[string]write{}
+	case len(l.overlay) > 0:
 		l.base, l.views = maps.Clone(l.base), 0
 		l.era++
-		l.settle(len(l.over))
-		l.over = map[string]write{}
+		l.settle(len(l.overlay))
+		l.overlay = map[string]write{}
 	}
 	l.views++
 	return l.base, l.era
@@ -87,7 +87,7 @@ func (l *layered) settle(n int) (more bool) {
 	if l.views > 0 {
 		return false
 	}
-	for key, w := range l.over {
+	for key, w := range l.overlay {
 		if n == 0 {
 			return true
 		}
@@ -97,7 +97,7 @@ func (l *layered) settle(n int) (more bool) {
 		} else {
 			l.base[key] = w.value
 		}
-		delete(l.over, key)
+		delete(l.overlay, key)
 	}
 	return false
 }
@@ -116,10 +116,10 @@ func sorted(base map[string][]byte, prefix []byte, yield func(key, value []byte)
 
 // all returns the base merged with the overlay. The result is read-only, and valid until the next change.
 func (l *layered) all() map[string][]byte {
-	if len(l.over) == 0 {
+	if len(l.overlay) == 0 {
 		return l.base
 	}
-	merged := layered{base: maps.Clone(l.base), over: maps.Clone(l.over)}
-	merged.settle(len(merged.over))
+	merged := layered{base: maps.Clone(l.base), overlay: maps.Clone(l.overlay)}
+	merged.settle(len(merged.overlay))
 	return merged.base
 }

@@ -57,7 +57,7 @@ func (m *Pebble) tablesOf(index raft.Index, state io.Reader) ([]string, error) {
 	}
 	receipt, err := io.ReadAll(io.LimitReader(r, int64(receiptBytes)+1))
 	if err != nil {
-		return nil, cut(err)
+		return nil, convertReadError(err)
 	}
 	staged, tables, err := m.stagedTables(receipt)
 	if err == nil && staged != index {
@@ -74,7 +74,7 @@ func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]strin
 	}
 	m.procs.Borrow()
 	defer m.procs.Return()
-	defer m.backlog.hurry()()
+	defer m.backlog.suspendPacing()()
 	b := m.newTableBuilder(dir, tableLevel, tableBytesMax)
 	m.mu.RUnlock()
 	err := m.guard(func() error {
@@ -92,7 +92,7 @@ func (m *Pebble) build(dir string, index, want raft.Index, r io.Reader) ([]strin
 
 // take replaces the state with the given tables.
 func (m *Pebble) take(tables []string) error {
-	defer m.backlog.hurry()()
+	defer m.backlog.suspendPacing()()
 	// Flush first, so that open views get their Pebble snapshots and no old data is flushed on top of the new state.
 	if err := m.flush(); err != nil {
 		return err

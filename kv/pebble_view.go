@@ -18,7 +18,7 @@ import (
 type pebbleView struct {
 	machine *Pebble
 	flush   *flush
-	ending  atomic.Bool // the state machine is closing
+	closing atomic.Bool // the state machine is closing
 
 	mu      sync.Mutex // serializes calls
 	closed  bool
@@ -112,7 +112,7 @@ func (v *pebbleView) records(yield func(key, value []byte) error) error {
 	}
 	v.machine.procs.Borrow()
 	defer v.machine.procs.Return()
-	done := v.machine.backlog.hurry()
+	done := v.machine.backlog.suspendPacing()
 	err := v.machine.await(v.flush)
 	done()
 	for from := []byte{prefixData}; err == nil && from != nil; {
@@ -155,7 +155,7 @@ func (v *pebbleView) streamBatch(yield func(key, value []byte) error, from []byt
 				return err
 			}
 			size += len(iter.Key()) + len(value)
-			if stopped = raft.ErrClosed; !v.ending.Load() {
+			if stopped = raft.ErrClosed; !v.closing.Load() {
 				stopped = yield(iter.Key(), value)
 			}
 		}
@@ -183,7 +183,7 @@ func (v *pebbleView) pin() (err error) {
 // EstimateStreamBytes implements replica.StreamableView. It sums the sizes of tables that do not overlap each other,
 // starting at the bottom level. No key is counted twice, so the estimate tends to be low.
 func (v *pebbleView) EstimateStreamBytes() uint64 {
-	defer v.machine.backlog.hurry()()
+	defer v.machine.backlog.suspendPacing()()
 	_ = v.flush.wait() // Stream reports the error
 	levels, err := v.machine.levels()
 	if err != nil {

@@ -65,7 +65,7 @@ const reclaimStepBytes = 128 << 20
 func (m *Pebble) Reclaim(ctx context.Context, available func() uint64) (lacking uint64, err error) {
 	m.procs.Borrow()
 	defer m.procs.Return()
-	defer m.backlog.hurry()()
+	defer m.backlog.suspendPacing()()
 	err = m.flush()
 	for from := appliedKey(); err == nil && from != nil; {
 		var need uint64

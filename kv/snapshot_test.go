@@ -118,7 +118,7 @@ func TestCloseInvalidatesViews(t *testing.T) {
 		}
 		go func() { closed <- m.Close() }()
 		deadline := time.Now().Add(time.Minute)
-		for !v.(*pebbleView).ending.Load() && time.Now().Before(deadline) {
+		for !v.(*pebbleView).closing.Load() && time.Now().Before(deadline) {
 			runtime.Gosched()
 		}
 		return nil

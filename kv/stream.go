@@ -125,8 +125,8 @@ func malformed(format string, args ...any) error {
 	return fmt.Errorf("%w: "+format, append([]any{ErrStream}, args...)...)
 }
 
-// cut converts a read error. An unexpected EOF means that the stream is malformed.
-func cut(err error) error {
+// convertReadError converts a read error. An unexpected EOF means that the stream is malformed.
+func convertReadError(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return malformed("cut short")
 	}
@@ -141,7 +141,7 @@ func (s *streamReader) bytes(n int) ([]byte, error) {
 		step := min(left, max(streamPieceBytes/2, len(s.frame)))
 		s.frame = append(s.frame, make([]byte, step)...)
 		if _, err := io.ReadFull(s.r, s.frame[len(s.frame)-step:]); err != nil {
-			return nil, cut(err)
+			return nil, convertReadError(err)
 		}
 		left -= step
 	}
@@ -154,12 +154,12 @@ func (s *streamReader) settle() {
 	s.frame = s.frame[:0]
 }
 
-func (s *streamReader) uvarint(name string, most uint64) (uint64, error) {
+func (s *streamReader) uvarint(name string, maximum uint64) (uint64, error) {
 	from := len(s.frame)
 	for range binary.MaxVarintLen64 {
 		b, err := s.r.ReadByte()
 		if err != nil {
-			return 0, cut(err)
+			return 0, convertReadError(err)
 		}
 		s.frame = append(s.frame, b)
 		if b < 0x80 {
@@ -167,8 +167,8 @@ func (s *streamReader) uvarint(name string, most uint64) (uint64, error) {
 		}
 	}
 	v, n := binary.Uvarint(s.frame[from:])
-	if n <= 0 || v > most {
-		return 0, malformed("%s of %d, at most %d", name, v, most)
+	if n <= 0 || v > maximum {
+		return 0, malformed("%s of %d, at most %d", name, v, maximum)
 	}
 	return v, nil
 }
@@ -256,7 +256,7 @@ func (s *streamReader) end() error {
 	case err == nil:
 		return malformed("bytes after its end")
 	case !errors.Is(err, io.EOF):
-		return cut(err)
+		return convertReadError(err)
 	case null:
 		return errNullState
 	}

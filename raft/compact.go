@@ -25,7 +25,7 @@ func (c *Core) Compact(upto EntryID) (Snapshot, bool) {
 	newest := upto.Index
 	for i := range c.peers {
 		p := &c.peers[i]
-		of := p.stream.of
+		of := p.stream.last
 		if c.role == Leader && p.streams() && of != (EntryID{}) && of.Index < upto.Index &&
 			newest-of.Index <= heldEntriesMax {
 			upto = of

@@ -62,7 +62,7 @@ type Core struct {
 	electionElapsed  int
 	electionTimeout  int
 	heartbeatElapsed int
-	patience         int    // election timeouts skipped in favor of higher-priority servers
+	skippedTimeouts  int    // election timeouts skipped in favor of higher-priority servers
 	quietUntil       uint64 // votes are denied until this tick, to honor a lease from before the restart
 
 	order      order
@@ -82,9 +82,9 @@ type Core struct {
 
 	deep deepChecks // used with the build tag invariants
 
-	disk   disk
-	outbox outbox
-	debts  debts
+	disk    disk
+	outbox  outbox
+	pending pendingWork
 
 	dropped uint64 // invalid messages dropped
 	seq     uint64
@@ -103,17 +103,17 @@ type peer struct {
 	ackedSeq     uint64 // highest Seq that the peer has answered in this term
 	heardAt      uint64 // tick of the last call to progress.Heard, plus 1; 0 if never
 	lost         bool   // the peer lost acknowledged entries: its disk was replaced
-	debts        peerDebts
+	outstanding  peerRequests
 }
 
-// peerDebts counts the outstanding fetches and chunk reads for a follower, across terms.
-type peerDebts struct {
+// peerRequests counts the outstanding fetches and chunk reads for a follower, across terms.
+type peerRequests struct {
 	fetches, chunks int
 }
 
-// peerDebtsMax limits each count in peerDebts. Normally at most one request is outstanding. There are more if a reply
-// from the follower makes a request obsolete before it completes.
-const peerDebtsMax = 4
+// peerRequestsMax limits each count in peerRequests. Normally at most one request is outstanding. There are more if a
+// reply from the follower makes a request obsolete before it completes.
+const peerRequestsMax = 4
 
 type vote uint8
 
@@ -173,7 +173,7 @@ func (c *Core) Tick() {
 		c.tickSilence()
 	}
 	c.expireReads()
-	c.askToRecover()
+	c.requestRecovery()
 	c.check()
 }
 
@@ -225,9 +225,9 @@ func (c *Core) Propose(entries []Entry) (n int) {
 	if c.role != Leader || c.transfer.active() {
 		return 0
 	}
-	room := c.cfg.UncommittedEntriesMax - int(c.lastIndex()-min(c.commitIndex, c.disk.durable))
+	capacity := c.cfg.UncommittedEntriesMax - int(c.lastIndex()-min(c.commitIndex, c.disk.durable))
 	bytes := max(c.uncommittedBytes, c.disk.bytes)
-	for n < len(entries) && n < room && bytes < c.cfg.UncommittedBytesMax {
+	for n < len(entries) && n < capacity && bytes < c.cfg.UncommittedBytesMax {
 		bytes += entries[n].Size()
 		entries[n].Kind = EntryCommand
 		entries[n].Term = c.currentTerm
@@ -280,7 +280,7 @@ func (c *Core) setCommit(index Index) {
 
 // TermAt returns the term of the entry at index, and whether it is in memory.
 func (c *Core) TermAt(index Index) (Term, bool) {
-	if !c.tail.holds(index) {
+	if !c.tail.hasTerm(index) {
 		return 0, false
 	}
 	return c.tail.term(index), true

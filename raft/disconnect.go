@@ -9,7 +9,7 @@ package raft
 // therefore changes only if a majority has lost the leader.
 //
 // Followers get the hint at almost the same time and would split the vote. A follower with a hint therefore grants a
-// pre-vote to any server that ranks higher (see goesBefore), and rejects lower-ranked servers. If such
+// pre-vote to any server that ranks higher (see outranks), and rejects lower-ranked servers. If such
 // a server rejected this follower earlier, the follower retries its own pre-vote, because the request shows that the
 // sender has now lost the leader too. Rejecting is harmless here, unlike in order.go, because the hint expires soon.
 type disconnect struct {
@@ -23,8 +23,8 @@ const (
 	// that time. If the leader was already silent for that long, the hint is ignored and the normal election timeout
 	// applies.
 	disconnectHeartbeats = 2
-	// giveWayTicks is how long a server delays its own pre-vote after granting one to a higher-ranked server.
-	giveWayTicks = 2
+	// preVoteDelayTicks is how long a server delays its own pre-vote after granting one to a higher-ranked server.
+	preVoteDelayTicks = 2
 )
 
 // Disconnected tells a follower that its connections to the server id broke, as happens when a process exits. It has no
@@ -43,7 +43,7 @@ func (c *Core) loseLeader(lasts int) {
 	c.enter(Follower, None) // the election timer keeps running
 	c.disconnect = disconnect{ticks: lasts, wait: c.higherPriorities(), term: c.currentTerm}
 	if c.disconnect.wait == 0 {
-		c.askForPreVotes()
+		c.requestPreVotes()
 	}
 }
 
@@ -63,7 +63,7 @@ func (c *Core) tickDisconnected() {
 		c.disconnect.wait--
 	}
 	if c.disconnect.wait == 0 {
-		c.askForPreVotes()
+		c.requestPreVotes()
 	}
 }
 
@@ -73,8 +73,8 @@ func (c *Core) preVoteRace(m Message) bool {
 	if !c.disconnected() || !c.electable() {
 		return false
 	}
-	if !c.goesBefore(m) {
-		c.disconnect.wait = giveWayTicks
+	if !c.outranks(m) {
+		c.disconnect.wait = preVoteDelayTicks
 		if c.role == PreCandidate {
 			c.enter(Follower, None)
 		}
@@ -82,7 +82,7 @@ func (c *Core) preVoteRace(m Message) bool {
 	}
 	if c.role == Follower || c.peer(m.From).vote == voteRejected {
 		c.disconnect.wait = 0
-		c.askForPreVotes()
+		c.requestPreVotes()
 	}
 	return true
 }

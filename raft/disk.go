@@ -66,15 +66,15 @@ func (d *disk) truncated(index Index) {
 	}
 }
 
-// owes reports whether there are unwritten changes to pass to the driver.
-func (d *disk) owes(hs HardState) bool {
+// hasUnwritten reports whether there are unwritten changes to pass to the driver.
+func (d *disk) hasUnwritten(hs HardState) bool {
 	hs.Commit = d.hardState.Commit
 	return len(d.unwritten) > 0 || d.restore != nil || d.hardState != hs
 }
 
-// handOver appends the unwritten entries to spans as one write that ends at the given index, and returns the write's
-// ID.
-func (d *disk) handOver(spans []Span, last Index) ([]Span, WriteID) {
+// takeUnwritten appends the unwritten entries to spans as one write that ends at the given index, and returns the
+// write's ID.
+func (d *disk) takeUnwritten(spans []Span, last Index) ([]Span, WriteID) {
 	spans = append(spans, d.unwritten...)
 	clear(d.unwritten)
 	d.unwritten = d.unwritten[:0]

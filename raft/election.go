@@ -55,13 +55,13 @@ func (c *Core) followLeader(m Message) {
 		c.silences.add(c.electionElapsed, &c.cfg)
 	}
 	c.electionElapsed = 0
-	c.patience = 0
+	c.skippedTimeouts = 0
 }
 
-// hearsLeader reports whether this server is the leader or has heard from one within the minimum election timeout. If
-// so, the server denies votes (thesis §4.2.3). With leases, it also reports true just after startup, because the server
-// may have heard from a leader before the restart (thesis §6.4.1).
-func (c *Core) hearsLeader() bool {
+// hasRecentLeader reports whether this server is the leader or has heard from one within the minimum election timeout.
+// If so, the server denies votes (thesis §4.2.3). With leases, it also reports true just after startup, because the
+// server may have heard from a leader before the restart (thesis §6.4.1).
+func (c *Core) hasRecentLeader() bool {
 	if c.ticks < c.quietUntil {
 		return true
 	}
@@ -78,8 +78,8 @@ func (c *Core) electionTimedOut() {
 		}
 	case c.role == Candidate && !c.ownVoteDurable():
 		// The vote is not durable yet, although the timeout has expired. Starting another term would not help.
-	case c.patience < c.higherPriorities():
-		c.patience++
+	case c.skippedTimeouts < c.higherPriorities():
+		c.skippedTimeouts++
 		c.becomeFollower(c.currentTerm, None) // forget the leader, but do not campaign yet
 		c.resetElectionTimer()
 	case c.pausing(c.electionElapsed - c.electionTimeout):
@@ -117,11 +117,11 @@ func (c *Core) campaign() {
 
 func (c *Core) becomePreCandidate() {
 	c.resetElectionTimer()
-	c.askForPreVotes()
+	c.requestPreVotes()
 }
 
-// askForPreVotes sends a pre-vote request to all voters (thesis §9.6).
-func (c *Core) askForPreVotes() {
+// requestPreVotes sends a pre-vote request to all voters (thesis §9.6).
+func (c *Core) requestPreVotes() {
 	if !c.electable() {
 		return
 	}
@@ -160,13 +160,13 @@ func (c *Core) requestVotes(m Message, send func(NodeID, Message)) {
 
 // ownVoteDurable reports whether this candidate's term, vote and log are durable.
 func (c *Core) ownVoteDurable() bool {
-	return c.disk.idle() && !c.disk.owes(c.hardState())
+	return c.disk.idle() && !c.disk.hasUnwritten(c.hardState())
 }
 
 // handlePreVote replies whether this server would vote for the sender (thesis §9.6). It changes neither the term nor
 // the vote.
 func (c *Core) handlePreVote(m Message) {
-	if c.recovering() || c.hearsLeader() || m.Term <= c.currentTerm || !m.Last.UpToDate(c.tail.last()) {
+	if c.recovering() || c.hasRecentLeader() || m.Term <= c.currentTerm || !m.Last.UpToDate(c.tail.last()) {
 		c.reply(m, Message{Kind: MsgPreVoteReply, Reject: true})
 		return
 	}
@@ -245,10 +245,10 @@ func (c *Core) countVote(from NodeID, v vote) {
 func (c *Core) becomeLeader() {
 	invariant.Check2(c.role == Candidate && c.votedFor == c.cfg.ID, "%v with vote %d won", c.role, c.votedFor)
 	c.enter(Leader, c.cfg.ID)
-	c.electionElapsed, c.heartbeatElapsed, c.patience = 0, 0, 0
+	c.electionElapsed, c.heartbeatElapsed, c.skippedTimeouts = 0, 0, 0
 	for i := range c.peers {
 		old := &c.peers[i]
-		c.peers[i] = peer{Member: old.Member, progress: c.newProgress(), debts: old.debts}
+		c.peers[i] = peer{Member: old.Member, progress: c.newProgress(), outstanding: old.outstanding}
 		c.peers[i].progress.Active = old.vote == voteGranted
 	}
 	c.termStart = c.lastIndex() + 1

@@ -37,7 +37,7 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 	if s.Prev.Index < c.commitIndex {
 		s = s.After(c.commitIndex)
 	}
-	known, least := 0, 0
+	known, minimum := 0, 0
 	for known < len(s.Entries) {
 		index := s.Prev.Index + Index(known) + 1
 		if index > c.lastIndex() {
@@ -45,19 +45,19 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 		}
 		if c.tail.term(index) != s.Entries[known].Term {
 			c.truncate(index - 1)
-			least = 1 // append at least one entry, so that the truncation reaches the disk
+			minimum = 1 // append at least one entry, so that the truncation reaches the disk
 			break
 		}
 		known++
 	}
-	s = c.fitting(s.After(s.Prev.Index+Index(known)), least, commit)
+	s = c.limitSpan(s.After(s.Prev.Index+Index(known)), minimum, commit)
 	if len(s.Entries) > 0 {
 		c.appendToLog(s)
 	}
 	return s.LastIndex()
 }
 
-// fitting shortens a span to fit the limits on uncommitted entries. The argument least is the minimum number of entries
+// limitSpan shortens a span to fit the limits on uncommitted entries. The argument minimum is the number of entries
 // to keep. The leader resends the rest. The limits apply only to uncommitted commands of the current term. The other
 // entries are exempt:
 //
@@ -66,7 +66,7 @@ func (c *Core) storeEntries(s Span, commit Index) Index {
 //   - Entries that the leader has committed are committed here as soon as they are stored.
 //
 // A much higher hard limit applies to all entries, so that a faulty leader cannot exhaust this server's memory.
-func (c *Core) fitting(s Span, least int, commit Index) Span {
+func (c *Core) limitSpan(s Span, minimum int, commit Index) Span {
 	entries, bytes := int(s.Prev.Index-c.commitIndex), c.uncommittedBytes
 	if commit > s.Prev.Index {
 		entries, bytes = 0, 0
@@ -85,7 +85,7 @@ func (c *Core) fitting(s Span, least int, commit Index) Span {
 			entries++
 			bytes += e.Size()
 		}
-		if i >= least && full {
+		if i >= minimum && full {
 			return Span{Prev: s.Prev, Entries: s.Entries[:i:i]}
 		}
 	}
@@ -98,7 +98,7 @@ func (c *Core) fitting(s Span, least int, commit Index) Span {
 // to the default here: if followers could not store a backlog left by earlier leaders, it could never be committed.
 func (c *Core) uncommittedLimits() (entries, bytes int) {
 	const caps, noops = 4, 256
-	limit := func(most, more int) int { return min(most, (math.MaxInt-more)/caps)*caps + more }
+	limit := func(maximum, more int) int { return min(maximum, (math.MaxInt-more)/caps)*caps + more }
 	return limit(max(c.cfg.UncommittedEntriesMax, uncommittedEntriesDefault), noops),
 		limit(max(c.cfg.UncommittedBytesMax, uncommittedBytesDefault), EntryDataBytesMax)
 }

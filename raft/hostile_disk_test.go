@@ -139,7 +139,7 @@ func (h *hostile) size() int {
 	return []int{0, 1, 10, 100, 128, 512, 1000, 8000}[h.byte()%8]
 }
 
-// hearsLeader reports whether the core heard a leader within the minimum election timeout.
+// hasRecentLeader reports whether the core heard a leader within the minimum election timeout.
 func (h *hostile) hearsLeader() bool {
 	if h.core.Leader() == h.cfg.ID {
 		return true

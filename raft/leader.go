@@ -13,7 +13,7 @@ func (c *Core) replicate() {
 			continue
 		}
 		if p.progress.Ask {
-			c.ask(p)
+			c.sendEmptyAppend(p)
 		}
 		for c.wantsEntries(&p.progress) && c.sendEntries(p) {
 		}
@@ -32,21 +32,21 @@ func (c *Core) wantsEntries(p *progress.Progress) bool {
 // sendEntries sends the next entries to a follower, or requests them from storage. It reports whether more may be sent.
 func (c *Core) sendEntries(p *peer) bool {
 	after := Index(p.progress.Next) - 1
-	if !c.tail.holds(after) && after < c.first.Index {
-		if c.hears(p) {
+	if !c.tail.hasTerm(after) && after < c.first.Index {
+		if c.isActive(p) {
 			c.beginSnapshot(p)
 		} else {
 			p.progress.Probing = true
 		}
 		return false
 	}
-	if !c.tail.holds(after) {
-		if p.debts.fetches >= peerDebtsMax {
+	if !c.tail.hasTerm(after) {
+		if p.outstanding.fetches >= peerRequestsMax {
 			return false // retried after a fetch completes and the follower replies
 		}
-		p.debts.fetches++
+		p.outstanding.fetches++
 		p.progress.Fetching = true
-		c.debts.fetch = append(c.debts.fetch, Fetch{
+		c.pending.fetch = append(c.pending.fetch, Fetch{
 			To: p.ID, Term: c.currentTerm, After: after,
 			Upto: min(c.tail.prev.Index, after+Index(c.cfg.MessageEntriesMax)), BytesMax: c.cfg.MessageBytesMax,
 		})
@@ -57,9 +57,10 @@ func (c *Core) sendEntries(p *peer) bool {
 	return p.progress.State == progress.Replicate
 }
 
-// ask sends an empty AppendEntries behind the messages in flight. A rejection shows that those messages were lost.
-func (c *Core) ask(p *peer) {
-	if prev := Index(p.progress.Next) - 1; c.tail.holds(prev) {
+// sendEmptyAppend sends an empty AppendEntries behind the messages in flight. A rejection shows that those messages
+// were lost.
+func (c *Core) sendEmptyAppend(p *peer) {
+	if prev := Index(p.progress.Next) - 1; c.tail.hasTerm(prev) {
 		c.sendAppend(p, Span{Prev: c.tail.id(prev)}, 0)
 	} else {
 		p.progress.FallBack() // the entries must be fetched first
@@ -77,7 +78,7 @@ func (c *Core) sendAppend(p *peer, span Span, bytes int) {
 func (c *Core) Fetched(f Fetch, span Span, err error) {
 	p := c.peer(f.To)
 	if p != nil {
-		p.debts.fetches = max(0, p.debts.fetches-1)
+		p.outstanding.fetches = max(0, p.outstanding.fetches-1)
 	}
 	if c.role != Leader || f.Term != c.currentTerm || p == nil ||
 		!p.progress.Fetching || Index(p.progress.Next)-1 != f.After {
@@ -109,9 +110,9 @@ func (c *Core) sendHeartbeats() {
 	c.confirmReads() // a sole voter is its own majority
 }
 
-// heard records any reply from a follower in this term. The reply proves that the follower still recognized this leader
-// when it received the request.
-func (c *Core) heard(p *peer, m Message) {
+// recordReply records any reply from a follower in this term. The reply proves that the follower still recognized this
+// leader when it received the request.
+func (c *Core) recordReply(p *peer, m Message) {
 	p.progress.Active = true
 	if m.Seq > p.ackedSeq && m.Seq <= c.seq {
 		p.ackedSeq = m.Seq
@@ -125,7 +126,7 @@ func (c *Core) handleAppendReply(m Message) {
 		return
 	}
 	p := c.peer(m.From)
-	c.heard(p, m)
+	c.recordReply(p, m)
 	switch {
 	case p.forgotten(m):
 	case !m.Reject:
@@ -185,14 +186,14 @@ func (c *Core) handleHeartbeatReply(m Message) {
 		return
 	}
 	p := c.peer(m.From)
-	c.heard(p, m)
+	c.recordReply(p, m)
 	if p.heardAt != 0 && c.ticks+1-p.heardAt < uint64(c.cfg.HeartbeatTicks) {
 		return // reads cause extra heartbeats; probe for lost messages only once per heartbeat interval
 	}
 	p.heardAt = c.ticks + 1
 	p.progress.Heard()
 	if p.streams() {
-		c.askSnapshot(p)
+		c.probeSnapshot(p)
 	}
 }
 

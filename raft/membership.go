@@ -29,7 +29,7 @@ func (c *Core) ChangeConfig(changes []Change) error {
 	}
 	next, err := c.configuration().With(changes)
 	if err == nil {
-		err = c.vetChange(changes, next)
+		err = c.validateChange(changes, next)
 	}
 	if err != nil {
 		return fmt.Errorf("change the configuration: %w", err)
@@ -39,14 +39,14 @@ func (c *Core) ChangeConfig(changes []Change) error {
 	return nil
 }
 
-// vetChange rejects a change that would stop the cluster from committing.
-func (c *Core) vetChange(changes []Change, next Configuration) error {
+// validateChange rejects a change that would stop the cluster from committing.
+func (c *Core) validateChange(changes []Change, next Configuration) error {
 	for _, change := range changes {
 		if change.Kind != Promote {
 			continue
 		}
 		p := c.peer(change.ID)
-		if !c.hears(p) {
+		if !c.isActive(p) {
 			return fmt.Errorf("%w: server %d is unreachable", ErrNotCaughtUp, change.ID)
 		}
 		if p.progress.State != progress.Replicate {
@@ -63,7 +63,7 @@ func (c *Core) vetChange(changes []Change, next Configuration) error {
 			continue
 		}
 		voters++
-		if p := c.peer(next.Members[i].ID); p != nil && c.hears(p) {
+		if p := c.peer(next.Members[i].ID); p != nil && c.isActive(p) {
 			heard++
 		}
 	}
@@ -73,8 +73,8 @@ func (c *Core) vetChange(changes []Change, next Configuration) error {
 	return nil
 }
 
-// hears reports whether a member is this leader or was recently active.
-func (c *Core) hears(p *peer) bool { return p.ID == c.cfg.ID || p.progress.RecentlyActive() }
+// isActive reports whether a member is this leader or was recently active.
+func (c *Core) isActive(p *peer) bool { return p.ID == c.cfg.ID || p.progress.RecentlyActive() }
 
 // bootConfigurations loads the configurations from the stored log.
 func (c *Core) bootConfigurations(boot Boot) {
@@ -108,7 +108,7 @@ func (c *Core) configurationUpto(index Index) int {
 // appendConfiguration adopts a configuration that was appended to the log.
 func (c *Core) appendConfiguration(index Index, data []byte) {
 	configuration, err := DecodeConfiguration(data)
-	invariant.Check2(err == nil, "entry %d: %v", index, err) // vetSpan has validated it
+	invariant.Check2(err == nil, "entry %d: %v", index, err) // validateSpan has validated it
 	c.configurations = append(c.configurations, ConfigurationAt{Index: index, Configuration: configuration})
 	c.adoptConfiguration()
 }

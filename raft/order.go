@@ -6,7 +6,7 @@ package raft
 // therefore gives way to a rival whose pre-vote it has granted:
 //
 //   - If its own pre-vote is due just afterwards, it delays that by at most one pause.
-//   - If it is a pre-candidate and the rival ranks higher (see goesBefore), it does not campaign when it wins its
+//   - If it is a pre-candidate and the rival ranks higher (see outranks), it does not campaign when it wins its
 //     pre-vote. It repeats the pre-vote after one pause.
 //
 // The rival's RequestVote normally ends the wait. The repeated pre-vote takes as long as the rival's did, so the pause
@@ -26,12 +26,14 @@ type order struct {
 const pausesPerTimeout = 15
 
 // pauseTicks returns how long this server gives way to a rival.
-func (c *Core) pauseTicks() int { return max(giveWayTicks, c.cfg.ElectionTicksMin/pausesPerTimeout) }
+func (c *Core) pauseTicks() int {
+	return max(preVoteDelayTicks, c.cfg.ElectionTicksMin/pausesPerTimeout)
+}
 
 // noteRival records that this server grants the pre-vote m.
 func (c *Core) noteRival(m Message) {
 	c.order.pauseUntil = c.ticks + uint64(c.pauseTicks())
-	if c.role == PreCandidate && !c.goesBefore(m) {
+	if c.role == PreCandidate && !c.outranks(m) {
 		c.order.outranked = true
 	}
 }
@@ -58,7 +60,7 @@ func (c *Core) wonPreVote() {
 // tickOrder repeats the pre-vote if the rival has not campaigned during the pause.
 func (c *Core) tickOrder() {
 	if at := c.order.repeatAt; at != 0 && c.ticks >= at && !c.pausing(int(c.ticks-at)) {
-		c.askForPreVotes()
+		c.requestPreVotes()
 	}
 }
 
@@ -70,9 +72,9 @@ func (o *order) enter(role Role, leader NodeID) {
 	}
 }
 
-// goesBefore reports whether this server ranks above the sender of m: by log, then priority, then ID. The sender's log
+// outranks reports whether this server ranks above the sender of m: by log, then priority, then ID. The sender's log
 // must be at least as up-to-date as this server's.
-func (c *Core) goesBefore(m Message) bool {
+func (c *Core) outranks(m Message) bool {
 	own, other := c.peer(c.cfg.ID), c.peer(m.From)
 	switch {
 	case c.tail.last() != m.Last || own == nil || other == nil:

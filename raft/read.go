@@ -21,8 +21,8 @@ type reads struct {
 	next      uint64 // ID of the last forwarded request
 	lease     int64  // start time of the latest round that a majority acknowledged in this term
 	leased    bool
-	// distrusted is set if some voter has not promised to deny votes for the length of a lease; see TrustLeases.
-	distrusted bool
+	// leaseUnsafe is set if some voter has not promised to deny votes for the length of a lease; see TrustLeases.
+	leaseUnsafe bool
 }
 
 // read is a local read or a follower's read.
@@ -71,7 +71,7 @@ func (c *Core) ReadIndex(token uint64) {
 // starts when the leader sends a heartbeat round that a majority then acknowledges; those voters deny votes for longer
 // than LeaseNanos. Sending TimeoutNow invalidates leases for the rest of the term.
 func (c *Core) holdsLease() bool {
-	return c.cfg.LeaseNanos > 0 && !c.reads.distrusted && c.reads.leased && c.TermCommitted() && !c.transfer.everSent &&
+	return c.cfg.LeaseNanos > 0 && !c.reads.leaseUnsafe && c.reads.leased && c.TermCommitted() && !c.transfer.everSent &&
 		c.clock-c.reads.lease < c.cfg.LeaseNanos
 }
 
@@ -79,8 +79,8 @@ func (c *Core) holdsLease() bool {
 // denies votes for two ticks longer than LeaseNanos, both after hearing from a leader and after a restart. While leases
 // are untrusted, reads use a heartbeat round (thesis §6.4). After TrustLeases(true), the next round starts a new lease.
 func (c *Core) TrustLeases(trusted bool) {
-	if rs := &c.reads; rs.distrusted == trusted {
-		rs.distrusted, rs.leased, rs.rounds = !trusted, false, rs.rounds[:0]
+	if rs := &c.reads; rs.leaseUnsafe == trusted {
+		rs.leaseUnsafe, rs.leased, rs.rounds = !trusted, false, rs.rounds[:0]
 	}
 }
 
@@ -156,7 +156,7 @@ func (c *Core) answeredBy(p *peer) uint64 {
 // answerRead completes a local read, or replies to the follower that requested it.
 func (c *Core) answerRead(r read, err error) {
 	if r.from == None {
-		c.debts.reads = append(c.debts.reads, Read{Token: r.token, Index: r.index, Err: err})
+		c.pending.reads = append(c.pending.reads, Read{Token: r.token, Index: r.index, Err: err})
 		return
 	}
 	c.send(r.from, Message{Kind: MsgReadIndexReply, Commit: r.index, Seq: r.seq, Reject: err != nil})
@@ -223,5 +223,5 @@ func (c *Core) failReads() {
 		}
 	}
 	*rs = reads{queued: emptied(rs.queued), waiting: emptied(rs.waiting), forwarded: emptied(rs.forwarded),
-		rounds: rs.rounds[:0], next: rs.next, distrusted: rs.distrusted}
+		rounds: rs.rounds[:0], next: rs.next, leaseUnsafe: rs.leaseUnsafe}
 }

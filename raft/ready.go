@@ -92,8 +92,8 @@ type outbox struct {
 	afterSync []Message
 }
 
-// debts holds the other pending work for the next Ready.
-type debts struct {
+// pendingWork holds the other pending work for the next Ready.
+type pendingWork struct {
 	fetch       []Fetch
 	readChunks  []ReadChunk
 	storeChunks []StoreChunk
@@ -116,22 +116,22 @@ func (c *Core) Ready(r *Ready) bool {
 	r.SendAfterSync = append(r.SendAfterSync, c.outbox.afterSync...)
 	c.outbox.now = emptied(c.outbox.now)
 	c.outbox.afterSync = emptied(c.outbox.afterSync)
-	if c.disk.owes(c.hardState()) {
-		c.handOverWrite(r)
+	if c.disk.hasUnwritten(c.hardState()) {
+		c.addPendingWrite(r)
 	} else if c.disk.idle() {
 		r.SendNow = append(r.SendNow, r.SendAfterSync...)
 		r.SendAfterSync = emptied(r.SendAfterSync)
 	}
 	c.disk.await(len(r.SendAfterSync))
-	r.Apply = c.handOverApply(r.Apply)
-	r.Fetch = append(r.Fetch, c.debts.fetch...)
-	r.ReadChunks = append(r.ReadChunks, c.debts.readChunks...)
-	r.StoreChunks = append(r.StoreChunks, c.debts.storeChunks...)
-	r.Reads = append(r.Reads, c.debts.reads...)
-	c.debts.fetch = c.debts.fetch[:0]
-	c.debts.readChunks = c.debts.readChunks[:0]
-	c.debts.storeChunks = emptied(c.debts.storeChunks)
-	c.debts.reads = emptied(c.debts.reads)
+	r.Apply = c.appendApplyRanges(r.Apply)
+	r.Fetch = append(r.Fetch, c.pending.fetch...)
+	r.ReadChunks = append(r.ReadChunks, c.pending.readChunks...)
+	r.StoreChunks = append(r.StoreChunks, c.pending.storeChunks...)
+	r.Reads = append(r.Reads, c.pending.reads...)
+	c.pending.fetch = c.pending.fetch[:0]
+	c.pending.readChunks = c.pending.readChunks[:0]
+	c.pending.storeChunks = emptied(c.pending.storeChunks)
+	c.pending.reads = emptied(c.pending.reads)
 	c.check()
 	return len(r.SendNow)+len(r.SendAfterSync)+len(r.Apply)+len(r.Fetch) > 0 || r.Write != 0 ||
 		len(r.ReadChunks)+len(r.StoreChunks)+len(r.Reads) > 0
@@ -141,14 +141,14 @@ func (c *Core) hardState() HardState {
 	return HardState{Term: c.currentTerm, Vote: c.votedFor, Commit: c.commitIndex, Recover: c.recovery.lost}
 }
 
-// handOverWrite adds the pending write to r. The commit index is only piggybacked on other writes, and never exceeds
+// addPendingWrite adds the pending write to r. The commit index is only piggybacked on other writes, and never exceeds
 // the last index that is durable after the write.
-func (c *Core) handOverWrite(r *Ready) {
+func (c *Core) addPendingWrite(r *Ready) {
 	r.hardState = c.hardState()
 	r.HardState = &r.hardState
 	c.disk.hardState = r.hardState
 	r.Restore = c.disk.restore
-	r.Append, r.Write = c.disk.handOver(r.Append, c.lastIndex())
+	r.Append, r.Write = c.disk.takeUnwritten(r.Append, c.lastIndex())
 }
 
 // applicable returns the highest index that may be applied. An entry qualifies if it is committed and locally durable
@@ -157,8 +157,8 @@ func (c *Core) handOverWrite(r *Ready) {
 // which may still hold entries that have since been overwritten.
 func (c *Core) applicable() Index { return max(min(c.commitIndex, c.disk.durable), c.ownCommit) }
 
-// handOverApply appends the ranges that are ready to apply, up to Config.ApplyBytesMax in flight.
-func (c *Core) handOverApply(apply []Apply) []Apply {
+// appendApplyRanges appends the ranges that are ready to apply, up to Config.ApplyBytesMax in flight.
+func (c *Core) appendApplyRanges(apply []Apply) []Apply {
 	upto := c.applicable()
 	if c.incoming.ready {
 		return apply // the snapshot covers these entries
@@ -166,7 +166,7 @@ func (c *Core) handOverApply(apply []Apply) []Apply {
 	for c.applying < upto && c.applyBytes < c.cfg.ApplyBytesMax {
 		a := Apply{Span: Span{Prev: EntryID{Index: c.applying}}, Upto: min(upto, c.tail.prev.Index)}
 		bytes := c.cfg.ApplyBytesMax // the size is unknown, so use the whole budget
-		if c.tail.holds(c.applying) {
+		if c.tail.hasTerm(c.applying) {
 			a.Span, bytes = c.tail.span(c.applying, upto, c.cfg.TailEntriesMax, c.cfg.ApplyBytesMax-c.applyBytes)
 			a.Upto = a.Span.LastIndex()
 		} else {

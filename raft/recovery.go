@@ -19,8 +19,8 @@ type recovery struct {
 // recovering reports whether this server's log may lack acknowledged entries.
 func (c *Core) recovering() bool { return c.recovery.lost != EntryID{} }
 
-// askToRecover asks the leader which index the log must reach, and retries after a timeout.
-func (c *Core) askToRecover() {
+// requestRecovery asks the leader which index the log must reach, and retries after a timeout.
+func (c *Core) requestRecovery() {
 	r := &c.recovery
 	if !c.recovering() || r.upto != 0 || c.leader == None {
 		return

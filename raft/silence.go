@@ -46,10 +46,10 @@ func (s *silences) add(ticks int, cfg *Config) {
 	}
 }
 
-// most returns the adaptive timeout: the ticks of silence after which the leader is suspected. If the result is at
+// timeout returns the adaptive timeout: the ticks of silence after which the leader is suspected. If the result is at
 // least the minimum election timeout, the randomized election timeout applies instead, because pauses that long already
 // cause too many elections. The randomized timeout also applies during the first window, when there is no history yet.
-func (s *silences) most(cfg *Config) int {
+func (s *silences) timeout(cfg *Config) int {
 	if s.window == silenceWindowMin*cfg.HeartbeatTicks {
 		return cfg.ElectionTicksMin
 	}
@@ -62,15 +62,15 @@ func (c *Core) tickSilence() {
 		return
 	}
 	s := &c.silences
-	most := s.most(&c.cfg)
-	if most < c.cfg.ElectionTicksMin && c.electionElapsed >= most && c.electable() {
+	maximum := s.timeout(&c.cfg)
+	if maximum < c.cfg.ElectionTicksMin && c.electionElapsed >= maximum && c.electable() {
 		s.suspect, s.heard = c.leader, c.ticks-uint64(c.electionElapsed)
 		c.loseLeader(c.cfg.ElectionTicksMin)
 	}
 }
 
-// acquit clears the suspicion if id is the suspected leader, and records the gap since its previous message.
-func (c *Core) acquit(id NodeID) {
+// clearSuspicion clears the suspicion if id is the suspected leader, and records the gap since its previous message.
+func (c *Core) clearSuspicion(id NodeID) {
 	if s := &c.silences; id == s.suspect && id != None {
 		s.add(int(c.ticks-s.heard), &c.cfg)
 		s.suspect = None

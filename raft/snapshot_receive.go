@@ -4,7 +4,7 @@ import "github.com/raftmark/raftmark/internal/invariant"
 
 // incoming is a snapshot that is being received (§7, Figure 13).
 type incoming struct {
-	of       Snapshot
+	snapshot Snapshot
 	from     NodeID // the sending leader
 	term     Term   // the sender's term
 	attempt  uint64 // identifies this transfer attempt
@@ -15,7 +15,7 @@ type incoming struct {
 
 // continues reports whether a chunk belongs to the snapshot in progress.
 func (in *incoming) continues(m Message) bool {
-	return in.of.Last == m.Chunk.Snapshot.Last && in.from == m.From && in.term == m.Term
+	return in.snapshot.Last == m.Chunk.Snapshot.Last && in.from == m.From && in.term == m.Term
 }
 
 // handleSnapshot implements the InstallSnapshot receiver (Figure 13).
@@ -36,16 +36,16 @@ func (c *Core) handleSnapshot(m Message) {
 			return
 		}
 		c.attempts++
-		*in = incoming{of: chunk.Snapshot, from: m.From, term: m.Term, attempt: c.attempts}
+		*in = incoming{snapshot: chunk.Snapshot, from: m.From, term: m.Term, attempt: c.attempts}
 	}
-	room := uint64(c.cfg.SnapshotInflightBytes + c.cfg.SnapshotChunkBytes)
+	capacity := uint64(c.cfg.SnapshotInflightBytes + c.cfg.SnapshotChunkBytes)
 	switch {
-	case chunk.Offset > in.accepted || in.accepted > in.stored+room || c.storing > room:
+	case chunk.Offset > in.accepted || in.accepted > in.stored+capacity || c.storing > capacity:
 		c.replySnapshot(m.From, last, m.Seq, Chunk{Offset: in.accepted}, true)
 	case chunk.Offset == in.accepted && (len(chunk.Data) > 0 || chunk.Done):
 		in.accepted += uint64(len(chunk.Data))
 		c.storing += storeSize(chunk)
-		c.debts.storeChunks = append(c.debts.storeChunks,
+		c.pending.storeChunks = append(c.pending.storeChunks,
 			StoreChunk{From: m.From, Term: m.Term, Chunk: *chunk, Seq: m.Seq, attempt: in.attempt})
 	default: // duplicate or empty chunk: report the bytes stored
 		c.replySnapshot(m.From, last, m.Seq, Chunk{Offset: in.stored}, false)
@@ -60,7 +60,7 @@ func (c *Core) has(id EntryID) bool {
 	if id.Index <= c.commitIndex {
 		return true
 	}
-	if !c.tail.holds(id.Index) || c.tail.term(id.Index) != id.Term {
+	if !c.tail.hasTerm(id.Index) || c.tail.term(id.Index) != id.Term {
 		return false
 	}
 	c.setCommit(id.Index)
@@ -116,15 +116,15 @@ func (c *Core) installWhenIdle() {
 	in := c.incoming
 	c.incoming = incoming{}
 	switch {
-	case c.has(in.of.Last):
+	case c.has(in.snapshot.Last):
 	case c.role == Leader:
 		// A leader has all committed entries (Leader Completeness, §5.4.3), so the snapshot or a vote was invalid.
 		c.dropped++
 		return
 	default:
-		c.restore(in.of)
+		c.restore(in.snapshot)
 	}
-	c.answerStored(StoreChunk{From: in.from, Term: in.term, Chunk: Chunk{Snapshot: in.of}}, Chunk{Done: true}, false)
+	c.answerStored(StoreChunk{From: in.from, Term: in.term, Chunk: Chunk{Snapshot: in.snapshot}}, Chunk{Done: true}, false)
 }
 
 // restore discards the whole log (Figure 13, step 7), which either conflicts with the leader's above the commit index

@@ -5,18 +5,18 @@ import "github.com/raftmark/raftmark/raft/progress"
 // stream is a snapshot transfer to a follower that needs compacted entries (§7, Figure 13). Chunks are sent in order,
 // with up to SnapshotInflightBytes in flight, and resent from the offset at which the follower reports a gap.
 type stream struct {
-	of       EntryID // last entry of the snapshot; zero until the first chunk is read
-	sent     uint64  // bytes sent
-	stored   uint64  // bytes that the follower has stored
-	seq      uint64  // last message Seq when the transfer started or was last rewound
-	reading  bool    // a chunk is being read
-	ended    bool    // the last chunk was sent
-	back     uint64  // offset of the last rewind; valid if wentBack, which is cleared on progress
-	wentBack bool
-	failures int    // consecutive failures to read or store a chunk
-	pause    int    // heartbeat replies to wait for after a failure
-	heardAt  uint64 // value of stored at the last heartbeat reply
-	hasHeard bool
+	last         EntryID // last entry of the snapshot; zero until the first chunk is read
+	sent         uint64  // bytes sent
+	stored       uint64  // bytes that the follower has stored
+	seq          uint64  // last message Seq when the transfer started or was last rewound
+	reading      bool    // a chunk is being read
+	ended        bool    // the last chunk was sent
+	rewindOffset uint64  // offset of the last rewind; valid if rewound, which is cleared on progress
+	rewound      bool
+	failures     int    // consecutive failures to read or store a chunk
+	pause        int    // heartbeat replies to wait for after a failure
+	heardAt      uint64 // value of stored at the last heartbeat reply
+	hasHeard     bool
 }
 
 // beginSnapshot starts a snapshot transfer to a follower.
@@ -31,13 +31,13 @@ func (c *Core) sendSnapshot(p *peer) {
 	if s.reading || s.ended || s.pause > 0 || s.sent-s.stored >= uint64(c.cfg.SnapshotInflightBytes) {
 		return
 	}
-	if p.debts.chunks >= peerDebtsMax {
+	if p.outstanding.chunks >= peerRequestsMax {
 		return
 	}
-	p.debts.chunks++
+	p.outstanding.chunks++
 	s.reading = true
-	c.debts.readChunks = append(c.debts.readChunks, ReadChunk{
-		To: p.ID, Term: c.currentTerm, Of: s.of, NotBelow: c.first.Index,
+	c.pending.readChunks = append(c.pending.readChunks, ReadChunk{
+		To: p.ID, Term: c.currentTerm, Of: s.last, NotBelow: c.first.Index,
 		Offset: s.sent, BytesMax: c.cfg.SnapshotChunkBytes,
 	})
 }
@@ -47,24 +47,24 @@ func (c *Core) sendSnapshot(p *peer) {
 func (c *Core) ChunkRead(r ReadChunk, chunk Chunk, err error) {
 	p := c.peer(r.To)
 	if p != nil {
-		p.debts.chunks = max(0, p.debts.chunks-1)
+		p.outstanding.chunks = max(0, p.outstanding.chunks-1)
 	}
 	if c.role != Leader || r.Term != c.currentTerm || p == nil || !p.streams() {
 		return
 	}
 	s := &p.stream
-	if !s.reading || s.of != r.Of || s.sent != r.Offset {
+	if !s.reading || s.last != r.Of || s.sent != r.Offset {
 		return
 	}
 	s.reading = false
 	last := chunk.Snapshot.Last
-	if err != nil || chunk.Offset != r.Offset || (s.of != EntryID{} && s.of != last) ||
+	if err != nil || chunk.Offset != r.Offset || (s.last != EntryID{} && s.last != last) ||
 		last.Index < c.first.Index || last.Index > c.commitIndex {
 		*s = stream{seq: c.seq, failures: s.failures}
 		s.fail()
 		return
 	}
-	s.of, s.ended = last, chunk.Done
+	s.last, s.ended = last, chunk.Done
 	s.sent += uint64(len(chunk.Data))
 	c.sendChunk(p, chunk)
 	c.check()
@@ -78,9 +78,9 @@ func (c *Core) sendChunk(p *peer, chunk Chunk) {
 // streams reports whether a snapshot is being sent to the member.
 func (p *peer) streams() bool { return p.progress.State == progress.Snapshot }
 
-// askSnapshot probes for lost chunks if nothing was stored between two heartbeat replies. It sends an empty chunk,
+// probeSnapshot probes for lost chunks if nothing was stored between two heartbeat replies. It sends an empty chunk,
 // which the follower rejects if an earlier chunk is missing.
-func (c *Core) askSnapshot(p *peer) {
+func (c *Core) probeSnapshot(p *peer) {
 	s := &p.stream
 	if s.pause > 0 {
 		s.pause--
@@ -88,8 +88,8 @@ func (c *Core) askSnapshot(p *peer) {
 	}
 	stuck := s.hasHeard && s.heardAt == s.stored
 	s.heardAt, s.hasHeard = s.stored, true
-	if stuck && s.of != (EntryID{}) && (s.sent > s.stored || s.ended) {
-		snapshot, ok := c.SnapshotOf(s.of)
+	if stuck && s.last != (EntryID{}) && (s.sent > s.stored || s.ended) {
+		snapshot, ok := c.SnapshotOf(s.last)
 		if !ok { // the log has been compacted past the snapshot
 			p.progress.FallBack()
 			return
@@ -104,7 +104,7 @@ func (c *Core) handleSnapshotReply(m Message) {
 		return
 	}
 	p := c.peer(m.From)
-	c.heard(p, m)
+	c.recordReply(p, m)
 	switch {
 	case p.forgotten(m):
 	case m.Chunk.Done:
@@ -112,27 +112,27 @@ func (c *Core) handleSnapshotReply(m Message) {
 		if p.streams() { // the log has been compacted further, so the follower needs another snapshot
 			p.progress.FallBack()
 		}
-	case !p.streams() || m.Chunk.Snapshot.Last != p.stream.of:
+	case !p.streams() || m.Chunk.Snapshot.Last != p.stream.last:
 	case m.Reject:
-		p.stream.goBack(m, c.seq)
+		p.stream.rewind(m, c.seq)
 	default:
-		p.stream.take(m.Chunk.Offset)
+		p.stream.recordStored(m.Chunk.Offset)
 	}
 }
 
-// goBack rewinds the stream to the offset that the follower requests. It ignores rejections of messages that were sent
+// rewind rewinds the stream to the offset that the follower requests. It ignores rejections of messages that were sent
 // before the last rewind, or that were never sent. seq is the Seq of the last message sent.
-func (s *stream) goBack(m Message, seq uint64) {
+func (s *stream) rewind(m Message, seq uint64) {
 	if m.Seq <= s.seq || m.Seq > seq {
 		return
 	}
 	s.seq = seq
 	s.sent = m.Chunk.Offset // the follower has accepted these bytes, but may not have stored them all
 	s.stored = min(s.stored, s.sent)
-	if s.wentBack && s.back == s.sent { // a second rewind to the same offset counts as a failure
+	if s.rewound && s.rewindOffset == s.sent { // a second rewind to the same offset counts as a failure
 		s.fail()
 	}
-	s.back, s.wentBack = s.sent, true
+	s.rewindOffset, s.rewound = s.sent, true
 	s.reading, s.ended = false, false
 }
 
@@ -145,11 +145,11 @@ func (s *stream) fail() {
 	s.pause = min(1<<min(s.failures-1, 16), pauseMax)
 }
 
-// take records how many bytes the follower has stored. That may be more than was sent, if the follower kept the data of
-// an earlier attempt.
-func (s *stream) take(stored uint64) {
+// recordStored records how many bytes the follower has stored. That may be more than was sent, if the follower kept the
+// data of an earlier attempt.
+func (s *stream) recordStored(stored uint64) {
 	if stored > s.stored {
-		s.stored, s.wentBack, s.failures = stored, false, 0
+		s.stored, s.rewound, s.failures = stored, false, 0
 	}
 	if s.stored > s.sent {
 		s.sent, s.reading = s.stored, false

@@ -5,20 +5,20 @@ import "fmt"
 // Step processes a message from another server. It returns an error, and leaves the core unchanged, if no correct
 // member of this cluster could have sent the message.
 func (c *Core) Step(m Message) error {
-	if err := c.vet(m); err != nil {
+	if err := c.validateMessage(m); err != nil {
 		c.dropped++
 		return err
 	}
-	c.acquit(m.From)
+	c.clearSuspicion(m.From)
 	if c.diskIsFull() && c.needsDisk(m) {
-		if m.Term > c.currentTerm && leads(m) {
+		if m.Term > c.currentTerm && isFromLeader(m) {
 			c.StepDown() // there is another leader; stepping down needs no write
 		}
 		return nil // drop the message; Raft tolerates message loss
 	}
 	switch {
 	case m.Term > c.currentTerm:
-		if !c.meetNewerTerm(m) {
+		if !c.handleNewerTerm(m) {
 			c.check()
 			return nil
 		}
@@ -32,8 +32,8 @@ func (c *Core) Step(m Message) error {
 	return nil
 }
 
-// vet rejects messages that are malformed or not from a member.
-func (c *Core) vet(m Message) error {
+// validateMessage rejects messages that are malformed or not from a member.
+func (c *Core) validateMessage(m Message) error {
 	switch {
 	case m.To != c.cfg.ID:
 		return fmt.Errorf("message for %d delivered to %d", m.To, c.cfg.ID)
@@ -44,21 +44,21 @@ func (c *Core) vet(m Message) error {
 	case m.Kind == MsgSnapshotReply && m.Chunk == nil:
 		return fmt.Errorf("%v without a chunk", m.Kind)
 	}
-	if err := c.vetSender(m); err != nil {
+	if err := c.validateSender(m); err != nil {
 		return err
 	}
 	switch m.Kind {
 	case MsgAppend, MsgHeartbeat, MsgSnapshot, MsgTimeoutNow:
-		return c.vetLeader(m)
+		return c.validateLeader(m)
 	default:
 		return nil
 	}
 }
 
-// vetSender rejects messages from servers that cannot be members. It accepts requests from unknown servers, because
-// this server's configuration may be out of date and the sender may need its reply (thesis §4.1). A server known to be
-// removed is ignored, unless it is a leader that is replicating its own removal (thesis §4.2.3).
-func (c *Core) vetSender(m Message) error {
+// validateSender rejects messages from servers that cannot be members. It accepts requests from unknown servers,
+// because this server's configuration may be out of date and the sender may need its reply (thesis §4.1). A server
+// known to be removed is ignored, unless it is a leader that is replicating its own removal (thesis §4.2.3).
+func (c *Core) validateSender(m Message) error {
 	known := c.peer(m.From) != nil
 	leads := m.From == c.leader && m.Term == c.currentTerm
 	switch m.Kind {
@@ -73,22 +73,22 @@ func (c *Core) vetSender(m Message) error {
 	return nil
 }
 
-// vetLeader rejects messages from a leader that contradict this server's state.
-func (c *Core) vetLeader(m Message) error {
+// validateLeader rejects messages from a leader that contradict this server's state.
+func (c *Core) validateLeader(m Message) error {
 	if m.Term == c.currentTerm && (c.role == Leader || (c.leader != None && c.leader != m.From)) {
 		return fmt.Errorf("%v from %d in term %d, whose leader is %d", m.Kind, m.From, m.Term, c.leader)
 	}
 	switch m.Kind {
 	case MsgAppend:
-		return c.vetSpan(m)
+		return c.validateSpan(m)
 	case MsgSnapshot:
-		return vetChunk(m)
+		return validateChunk(m)
 	default:
 		return nil
 	}
 }
 
-func vetChunk(m Message) error {
+func validateChunk(m Message) error {
 	if m.Chunk == nil {
 		return fmt.Errorf("%v without a chunk", m.Kind)
 	}
@@ -112,9 +112,9 @@ const termMax Term = 1 << 62
 // indexMax is the highest index accepted. Like termMax, it prevents overflow.
 const indexMax Index = 1 << 62
 
-// vetSpan checks that the terms in a span never decrease or exceed the sender's (Log Matching, §5.3). Where possible,
-// it also checks that the span matches the committed entries (Leader Completeness, §5.4.3).
-func (c *Core) vetSpan(m Message) error {
+// validateSpan checks that the terms in a span never decrease or exceed the sender's (Log Matching, §5.3). Where
+// possible, it also checks that the span matches the committed entries (Leader Completeness, §5.4.3).
+func (c *Core) validateSpan(m Message) error {
 	if m.Span.Prev.Index > indexMax {
 		return fmt.Errorf("%v after %v; want an index up to %d", m.Kind, m.Span.Prev, indexMax)
 	}
@@ -145,14 +145,14 @@ func (c *Core) vetSpan(m Message) error {
 	return nil
 }
 
-// meetNewerTerm applies "if RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
+// handleNewerTerm applies "if RPC request or response contains term T > currentTerm: set currentTerm = T, convert to
 // follower" (Figure 2), with exceptions for pre-vote and leader stickiness. It reports whether to process m further.
 //
 // A server with a live leader ignores newer terms from unknown servers, which could disrupt the cluster (thesis
 // §4.2.3). If the sender is a newly added member, this server will soon either receive the new configuration or time
 // out on its leader.
-func (c *Core) meetNewerTerm(m Message) bool {
-	if m.Kind != MsgPreVote && c.hearsLeader() && c.peer(m.From) == nil {
+func (c *Core) handleNewerTerm(m Message) bool {
+	if m.Kind != MsgPreVote && c.hasRecentLeader() && c.peer(m.From) == nil {
 		return false
 	}
 	switch m.Kind {
@@ -165,7 +165,7 @@ func (c *Core) meetNewerTerm(m Message) bool {
 		}
 		return true // granted: the reply carries the requested term
 	case MsgVote:
-		if c.hearsLeader() && !m.Transfer {
+		if c.hasRecentLeader() && !m.Transfer {
 			// Leader stickiness (thesis §4.2.3): a server with a live leader neither votes nor adopts the new term.
 			return false
 		}
@@ -183,7 +183,7 @@ func (c *Core) meetNewerTerm(m Message) bool {
 // leader stickiness requires (thesis §4.2.3). That is harmless: a follower expects no reply, and a leader of the newer
 // term will contact it.
 func (c *Core) adoptTerm(term Term) {
-	if c.role != Follower || !c.hearsLeader() {
+	if c.role != Follower || !c.hasRecentLeader() {
 		c.becomeFollower(term, None)
 	}
 }
@@ -207,12 +207,12 @@ func (c *Core) answerOlderTerm(m Message) {
 // diskIsFull reports whether the backlog of writes, or of messages waiting for them, has reached its limit. Without
 // this limit, the backlog would grow for as long as a disk stall lasts.
 func (c *Core) diskIsFull() bool {
-	most := max(c.cfg.UncommittedEntriesMax, diskWaitingMin)
-	return len(c.disk.pending) >= most || c.disk.sends >= most
+	maximum := max(c.cfg.UncommittedEntriesMax, diskWaitingMin)
+	return len(c.disk.pending) >= maximum || c.disk.sends >= maximum
 }
 
-// leads reports whether m comes from a leader or from the target of a leadership transfer.
-func leads(m Message) bool {
+// isFromLeader reports whether m comes from a leader or from the target of a leadership transfer.
+func isFromLeader(m Message) bool {
 	switch m.Kind {
 	case MsgAppend, MsgHeartbeat, MsgSnapshot:
 		return true
@@ -273,7 +273,7 @@ func (c *Core) dispatch(m Message) {
 		c.handleReadIndexReply(m)
 	case MsgRecover:
 		c.handleRecover(m)
-	default: // vet has rejected unknown kinds
+	default: // validateMessage has rejected unknown kinds
 	}
 }
 

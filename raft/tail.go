@@ -38,8 +38,8 @@ func (t *tail) lastIndex() Index { return t.prev.Index + Index(t.length) }
 
 func (t *tail) last() EntryID { return t.id(t.lastIndex()) }
 
-// holds reports whether the term of the entry at index is known.
-func (t *tail) holds(index Index) bool { return index >= t.prev.Index && index <= t.lastIndex() }
+// hasTerm reports whether the term of the entry at index is known.
+func (t *tail) hasTerm(index Index) bool { return index >= t.prev.Index && index <= t.lastIndex() }
 
 // chunkOf returns the position of the chunk that contains index, which must be in the tail.
 func (t *tail) chunkOf(index Index) int {
@@ -52,7 +52,7 @@ func (t *tail) chunkOf(index Index) int {
 
 // term returns the term of the entry at index. It requires holds(index).
 func (t *tail) term(index Index) Term {
-	invariant.Check3(t.holds(index), "term of %d outside of (%v, %d]", index, t.prev, t.lastIndex())
+	invariant.Check3(t.hasTerm(index), "term of %d outside of (%v, %d]", index, t.prev, t.lastIndex())
 	if index == t.prev.Index {
 		return t.prev.Term
 	}
@@ -124,15 +124,15 @@ func (t *tail) append(s Span) {
 		return
 	}
 	size := entriesSize(s.Entries)
-	c := t.room(len(s.Entries), size)
+	c := t.chunkWithSpace(len(s.Entries), size)
 	c.entries = append(c.entries, s.Entries...)
 	c.bytes += size
 	t.length += len(s.Entries)
 	t.bytes += size
 }
 
-// room returns the last chunk, after adding a new one if the given entries and bytes do not fit.
-func (t *tail) room(entries, size int) *chunk {
+// chunkWithSpace returns the last chunk, after adding a new one if the given entries and bytes do not fit.
+func (t *tail) chunkWithSpace(entries, size int) *chunk {
 	capacity := chunkEntriesMin
 	if n := len(t.chunks); n > 0 {
 		c := &t.chunks[n-1]

@@ -99,7 +99,7 @@ func (m *tailModel) check() {
 		m.t.Fatalf("(%v, %v], %d bytes; want (%v, %v]", t.prev, t.last(), t.bytes, m.prev, m.id(m.last()))
 	}
 	for i := m.prev.Index; i <= m.last(); i += 1 + Index(m.rng.IntN(37)) {
-		if !t.holds(i) || t.id(i) != m.id(i) {
+		if !t.hasTerm(i) || t.id(i) != m.id(i) {
 			m.t.Fatalf("entry %d is %v, want %v", i, t.id(i), m.id(i))
 		}
 	}

@@ -19,7 +19,7 @@ func (t *transfer) active() bool { return t.to != None }
 // Transfer has no effect if it returns an error: [ErrNotLeader], [ErrTransferring], [ErrNotMember], [ErrNotVoter] if
 // the target is a learner or the leader itself, or [ErrNoQuorum] if no target is reachable.
 func (c *Core) Transfer(to NodeID) error {
-	if err := c.vetTransfer(to); err != nil {
+	if err := c.validateTransfer(to); err != nil {
 		return fmt.Errorf("transfer leadership to %d: %w", to, err)
 	}
 	if to == None {
@@ -32,7 +32,7 @@ func (c *Core) Transfer(to NodeID) error {
 	return nil
 }
 
-func (c *Core) vetTransfer(to NodeID) error {
+func (c *Core) validateTransfer(to NodeID) error {
 	switch p := c.peer(to); {
 	case c.role != Leader:
 		return ErrNotLeader
@@ -46,7 +46,7 @@ func (c *Core) vetTransfer(to NodeID) error {
 		return fmt.Errorf("%w: it is already the leader", ErrNotVoter)
 	case !p.counts():
 		return fmt.Errorf("%w: the members are %v", ErrNotVoter, c.configuration())
-	case !c.hears(p) || p.lost:
+	case !c.isActive(p) || p.lost:
 		return fmt.Errorf("%w: it is unreachable", ErrNoQuorum)
 	}
 	return nil
@@ -58,10 +58,10 @@ func (c *Core) bestSuccessor() NodeID {
 	var best *peer
 	for i := range c.peers {
 		p := &c.peers[i]
-		if p.ID == c.cfg.ID || !p.counts() || !c.hears(p) || p.lost {
+		if p.ID == c.cfg.ID || !p.counts() || !c.isActive(p) || p.lost {
 			continue
 		}
-		if best == nil || c.betterPrepared(p, best) {
+		if best == nil || c.isBetterSuccessor(p, best) {
 			best = p
 		}
 	}
@@ -71,7 +71,7 @@ func (c *Core) bestSuccessor() NodeID {
 	return best.ID
 }
 
-func (c *Core) betterPrepared(p, other *peer) bool {
+func (c *Core) isBetterSuccessor(p, other *peer) bool {
 	near := func(p *peer) bool { return c.lastIndex()-Index(p.progress.Match) <= Index(c.cfg.PromoteLagMax) }
 	switch {
 	case near(p) != near(other):

@@ -64,12 +64,12 @@ func (c Config) initialMembers() raft.Configuration {
 	if c.known != nil {
 		return *c.known
 	}
-	return c.founders()
+	return c.initialConfiguration()
 }
 
-// founders returns the initial configuration from the settings, in which all peers are voters. It is empty for a
-// joining node.
-func (c Config) founders() raft.Configuration {
+// initialConfiguration returns the initial configuration from the settings, in which all peers are voters. It is empty
+// for a joining node.
+func (c Config) initialConfiguration() raft.Configuration {
 	var b raft.Configuration
 	if c.Join {
 		return b

@@ -55,18 +55,18 @@ func (a announcement) replaces(logged Peer, get func(Peer) string) bool {
 // announcements holds the announcements of this node and its peers.
 type announcements map[raft.NodeID]announcement
 
-// of returns the addresses that a member announced, if they override those in the replicated configuration. The last
-// argument is the member's entry in this node's settings.
-func (a announcements) of(id raft.NodeID, logged, given Peer) Peer {
-	said := a[id]
-	p := said.Peer
-	if !said.preferred && p.Peer != cmp.Or(given.Peer, logged.Peer) {
+// resolve returns the addresses that a member announced, if they override those in the replicated configuration. The
+// last argument is the member's entry in this node's settings.
+func (a announcements) resolve(id raft.NodeID, logged, given Peer) Peer {
+	announced := a[id]
+	p := announced.Peer
+	if !announced.preferred && p.Peer != cmp.Or(given.Peer, logged.Peer) {
 		return Peer{}
 	}
-	if p.Client != given.Client && !said.replaces(logged, func(p Peer) string { return p.Client }) {
+	if p.Client != given.Client && !announced.replaces(logged, func(p Peer) string { return p.Client }) {
 		p.Client = ""
 	}
-	if p.Admin != given.Admin && !said.replaces(logged, func(p Peer) string { return p.Admin }) {
+	if p.Admin != given.Admin && !announced.replaces(logged, func(p Peer) string { return p.Admin }) {
 		p.Admin = ""
 	}
 	return p
@@ -104,7 +104,7 @@ func (c *Config) peersOf(configuration raft.Configuration, announced announcemen
 		m := &configuration.Members[i]
 		logged, err := DecodePeer(m.Address)
 		given := c.settingFor(m.ID, announced)
-		p := given.or(announced.of(m.ID, logged, given)).or(logged).or(c.Peers[m.ID])
+		p := given.or(announced.resolve(m.ID, logged, given)).or(logged).or(c.Peers[m.ID])
 		if err != nil && p.Peer == "" {
 			c.Logger.Warn("decoding the addresses of a member failed", "peer", uint64(m.ID), "err", err)
 		}
@@ -145,13 +145,13 @@ func (c *Config) settingFor(id raft.NodeID, announced announcements) Peer {
 	return c.Peers[id]
 }
 
-// readdressings returns the changes that bring the addresses in a configuration up to date.
-func (c *Config) readdressings(configuration raft.Configuration, announced announcements) []raft.Change {
+// addressChanges returns the changes that bring the addresses in a configuration up to date.
+func (c *Config) addressChanges(configuration raft.Configuration, announced announcements) []raft.Change {
 	var changes []raft.Change
 	for i := range configuration.Members {
 		m := &configuration.Members[i]
 		logged, _ := DecodePeer(m.Address) // an address that cannot be decoded is replaced
-		now := announced.of(m.ID, logged, c.settingFor(m.ID, announced)).or(logged).Encode()
+		now := announced.resolve(m.ID, logged, c.settingFor(m.ID, announced)).or(logged).Encode()
 		if now != logged.Encode() && len(now) <= raft.AddressBytesMax {
 			changes = append(changes, raft.Change{Kind: raft.Readdress, ID: m.ID, Address: now})
 		}
@@ -177,10 +177,10 @@ func (n *Node) setAddresses(c MemberChange) (raft.Change, error) {
 
 // recordAddresses makes the leader write the addresses that members announce into the replicated configuration.
 func (n *Node) recordAddresses() {
-	if !n.leads() {
+	if !n.isLeader() {
 		return
 	}
-	changes := n.config.readdressings(n.members.Load().configuration, n.settingsCheck.announced())
+	changes := n.config.addressChanges(n.members.Load().configuration, n.settingsCheck.announced())
 	if len(changes) == 0 {
 		return
 	}

@@ -79,7 +79,7 @@ func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 // The log starts with an address that plaintext TCP must not dial.
 func TestAddressOfARemovedMemberIsHarmless(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1)}
-	first := c.founders()
+	first := c.initialConfiguration()
 	first.Members, first.LastID = append(first.Members, raft.Member{ID: 2, Voter: true, Address: "peer=gone.invalid:1"}), 2
 	now := raft.Configuration{Members: first.Members[:1], LastID: 2}
 	log, err := pebble.Open(storage.Options{Dir: c.DataDir, Cluster: "test", Node: 1, Sync: storage.SyncNone})
@@ -136,7 +136,7 @@ func TestWorkingAddressIsKept(t *testing.T) {
 		c := Config{Node: self, Peers: map[raft.NodeID]Peer{self: private}}
 		s := newSettingsCheck(c, storage.Cluster{Joined: true})
 		s.noteAddresses(transport.Greeting{Node: 2, Standing: transport.Standing{Addresses: private.Encode()}}, true)
-		if changes := c.readdressings(configuration, s.announced()); len(changes) > 0 {
+		if changes := c.addressChanges(configuration, s.announced()); len(changes) > 0 {
 			t.Errorf("node %d as the leader proposes %v", self, changes)
 		}
 		if got := c.peersOf(configuration, s.announced())[2]; self == 1 && got != logged {

@@ -36,8 +36,8 @@ func (n *Node) faultsEnabled(w http.ResponseWriter) bool {
 	return n.faults != nil
 }
 
-// endFaults releases the operations that injected faults are blocking, so that the node can stop.
-func (n *Node) endFaults() {
+// releaseFaults releases the operations that injected faults are blocking, so that the node can stop.
+func (n *Node) releaseFaults() {
 	_ = n.links.Close() // neither Close can fail
 	if n.faults != nil {
 		_ = n.faults.Close()

@@ -134,7 +134,7 @@ func (n *Node) serveChange(w http.ResponseWriter, r *http.Request) {
 	for i, c := range asked.Changes {
 		var err error
 		if changes[i], err = c.change(); err == nil && changes[i].Kind == raft.Readdress {
-			if !n.leads() { // only the leader's settings decide
+			if !n.isLeader() { // only the leader's settings decide
 				n.refuse(w, CodeNotLeader, http.StatusMisdirectedRequest, errors.New("this node is not the leader"))
 				return
 			}

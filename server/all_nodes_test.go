@@ -185,7 +185,7 @@ func TestAllNodesStopAndRestart(t *testing.T) {
 			tr := startTrio(t, Config{Reads: test.reads})
 			tr.write("before")
 			test.stop(tr)
-			tr.await("a stop", func(n *Node) bool { return n.ending.Load() })
+			tr.await("a stop", func(n *Node) bool { return n.stopping.Load() })
 			for id, n := range tr.nodes {
 				if err := n.Wait(); !test.ended(err) {
 					t.Errorf("node %d stopped with %v", id, err)

@@ -64,7 +64,7 @@ func (n *Node) followCluster() {
 			return
 		}
 		settled = n.ClusterID() != 0 && s.Committed.ClusterID != 0 && n.quietSettled()
-		n.nameCluster(&s)
+		n.assignClusterID(&s)
 	}
 }
 
@@ -79,10 +79,10 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 		return fmt.Errorf("%w: the log belongs to cluster %v, but the data directory to cluster %v",
 			storage.ErrWrongCluster, ClusterID(id), ClusterID(known))
 	}
-	if n.folder != nil {
-		now := n.folder.Cluster()
+	if n.dirLock != nil {
+		now := n.dirLock.Cluster()
 		now.ID = id
-		if err := n.folder.SetCluster(now); err != nil {
+		if err := n.dirLock.SetCluster(now); err != nil {
 			return failing(PartLog, err)
 		}
 	}
@@ -91,16 +91,16 @@ func (n *Node) followClusterID(committed raft.Configuration) error {
 			return ConfigError{fmt.Errorf("tls_dir: %w", err)}
 		}
 	}
-	n.settingsCheck.name(id, n.folder != nil)
+	n.settingsCheck.name(id, n.dirLock != nil)
 	n.config.Logger.Info("cluster ID recorded", "node", uint64(n.config.Node), "cluster_id", ClusterID(id).String())
 	return nil
 }
 
-// nameCluster assigns an ID to a cluster that has none, if this node is the leader and every member supports cluster
-// IDs. A new cluster gets its ID immediately. A cluster from an earlier release gets it after the last node is
+// assignClusterID assigns an ID to a cluster that has none, if this node is the leader and every member supports
+// cluster IDs. A new cluster gets its ID immediately. A cluster from an earlier release gets it after the last node is
 // upgraded.
-func (n *Node) nameCluster(s *raft.Status) {
-	unheard := n.founds || n.config.Transport == TransportMem
+func (n *Node) assignClusterID(s *raft.Status) {
+	unheard := n.bootstraps || n.config.Transport == TransportMem
 	if s.Role != raft.Leader || !s.TermCommitted || s.Configuration.ClusterID != 0 || s.Configuration.Joint() ||
 		s.ConfigurationIndex > s.CommitIndex || !n.settingsCheck.readsIDs(s.Configuration.Members, unheard) {
 		return

@@ -212,12 +212,12 @@ func (s *commands) checkLimits(row *command, args [][]byte) string {
 		return fmt.Sprintf("ERR too many keys: %d, at most %d", len(keys), l.KeysMax)
 	}
 	for i, arg := range args[1:] {
-		what, most := "key", l.KeyBytesMax
+		what, maximum := "key", l.KeyBytesMax
 		if i >= len(keys) {
-			what, most = "value", l.ValueBytesMax
+			what, maximum = "value", l.ValueBytesMax
 		}
-		if len(arg) > most {
-			return fmt.Sprintf("ERR %s too large: %d bytes, at most %d", what, len(arg), most)
+		if len(arg) > maximum {
+			return fmt.Sprintf("ERR %s too large: %d bytes, at most %d", what, len(arg), maximum)
 		}
 	}
 	return ""
@@ -241,8 +241,8 @@ func (s *commands) encode(row *command, args [][]byte) request {
 // commandSlack is extra capacity for a command's framing, so that encoding allocates only once.
 const commandSlack = 32
 
-// room returns an empty buffer with enough capacity to encode a command with these arguments.
-func room(args ...[]byte) []byte {
+// commandBuffer returns an empty buffer with enough capacity to encode a command with these arguments.
+func commandBuffer(args ...[]byte) []byte {
 	n := commandSlack
 	for _, arg := range args {
 		n += len(arg)
@@ -251,7 +251,7 @@ func room(args ...[]byte) []byte {
 }
 
 func encodeGet(args [][]byte) request {
-	return request{data: kv.AppendGet(room(args[1]), args[1]), values: true}
+	return request{data: kv.AppendGet(commandBuffer(args[1]), args[1]), values: true}
 }
 
 func encodeSet(args [][]byte) request {
@@ -272,10 +272,13 @@ func encodeSet(args [][]byte) request {
 		return request{refusal: "ERR syntax error: NX cannot be combined with XX"}
 	}
 	get := flags&kv.FlagGet != 0
-	return request{data: kv.AppendSet(room(args[1], args[2]), args[1], args[2], flags), values: get, oldValue: get}
+	return request{data: kv.AppendSet(commandBuffer(args[1], args[2]), args[1], args[2], flags), values: get,
+		oldValue: get}
 }
 
-func encodeIncr(args [][]byte) request { return request{data: kv.AppendIncr(room(args[1]), args[1])} }
+func encodeIncr(args [][]byte) request {
+	return request{data: kv.AppendIncr(commandBuffer(args[1]), args[1])}
+}
 
 // encodeIncrBy encodes INCRBY key 1, which redis-py sends for INCR.
 func encodeIncrBy(args [][]byte) request {
@@ -286,7 +289,7 @@ func encodeIncrBy(args [][]byte) request {
 }
 
 func encodeCAS(args [][]byte) request {
-	return request{data: kv.AppendCAS(room(args[1], args[2], args[3]), args[1], args[2], args[3])}
+	return request{data: kv.AppendCAS(commandBuffer(args[1], args[2], args[3]), args[1], args[2], args[3])}
 }
 
 func encodeDel(args [][]byte) request    { return request{data: kv.AppendDel(nil, args[1:]...)} }

@@ -34,7 +34,7 @@ func (b *readBatch) command(i int) readCommand {
 	r := b.reads[i]
 	data := b.data[r.begin:r.end]
 	if r.keys == 0 {
-		return readCommand{data: kv.AppendGet(room(data), data), keys: 1}
+		return readCommand{data: kv.AppendGet(commandBuffer(data), data), keys: 1}
 	}
 	return readCommand{data: data, keys: int(r.keys)}
 }

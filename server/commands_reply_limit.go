@@ -74,7 +74,7 @@ func (s *commands) valueBytes(key []byte) int {
 	if s.limited == nil {
 		return 0
 	}
-	_, size, _ := s.limited.ReadWithin(kv.AppendGet(room(key), key), 0) // the proposal reports any error
+	_, size, _ := s.limited.ReadWithin(kv.AppendGet(commandBuffer(key), key), 0) // the proposal reports any error
 	return size
 }
 

@@ -47,7 +47,7 @@ func (s *commands) sessionDo(c *resp.Conn, args [][]byte) {
 		c.ReplyError(r.refusal)
 		return
 	}
-	r.data = kv.AppendSession(room(r.data), id, seq, ack, r.data)
+	r.data = kv.AppendSession(commandBuffer(r.data), id, seq, ack, r.data)
 	r.session = true
 	r.values = true // a retry gets the cached reply, which may be large
 	s.propose(c, r)

@@ -43,7 +43,7 @@ func (n *Node) releaseClients() {
 }
 
 func (n *Node) replacedDuringStall() bool {
-	return n.leader.Load() != 0 && !n.leads() && n.replica.Stalled()
+	return n.leader.Load() != 0 && !n.isLeader() && n.replica.Stalled()
 }
 
 // expiredAfter formats the timeout for the error reply to an expired request. It names a hung disk if that shortened

@@ -140,7 +140,7 @@ func (n *Node) giveUp() {
 	timer := time.NewTimer(failGrace)
 	defer timer.Stop()
 	select {
-	case <-n.ended:
+	case <-n.stopped:
 	case <-timer.C:
 		n.config.Logger.Warn("a disk operation is hung; the node stops without waiting for it",
 			"node", uint64(n.config.Node))
@@ -160,7 +160,7 @@ func (n *Node) setCause(err error) {
 // finish flushes the logger and unblocks Wait.
 func (n *Node) finish() {
 	logqueue.Flush(n.config.Logger)
-	n.finished.Do(func() { close(n.ended) })
+	n.finished.Do(func() { close(n.stopped) })
 }
 
 // failure returns the fatal error that is stopping the node, or nil.

@@ -43,7 +43,7 @@ type gate struct {
 
 // record stores the peers' disk IDs and incarnations. *storage.PeerLives implements it.
 type record interface {
-	Admit(node raft.NodeID, life storage.Life, member bool) error
+	Admit(node raft.NodeID, incarnation storage.Life, member bool) error
 	Failure() *storage.Failure
 }
 
@@ -82,12 +82,12 @@ func (g *gate) Failure() *storage.Failure {
 
 // admitHandshake checks the disk ID and the incarnation in a peer's handshake.
 func (g *gate) admitHandshake(by transport.Greeting) error {
-	life := storage.Life{Disk: by.Disk, Incarnation: by.Incarnation, Nonce: by.Nonce, Previous: by.Previous}
+	incarnation := storage.Life{Disk: by.Disk, Incarnation: by.Incarnation, Nonce: by.Nonce, Previous: by.Previous}
 	admit := g.admit
 	if by.Proposed {
 		admit = g.consider
 	}
-	switch err := admit(by.Node, life); {
+	switch err := admit(by.Node, incarnation); {
 	case err == nil:
 		return nil
 	case errors.Is(err, storage.ErrOtherDisk):
@@ -106,53 +106,54 @@ func (g *gate) member(node raft.NodeID) bool {
 }
 
 // admit returns an error if this incarnation of node is refused.
-func (g *gate) admit(node raft.NodeID, life storage.Life) error {
+func (g *gate) admit(node raft.NodeID, incarnation storage.Life) error {
 	if g.incarnations == nil {
 		return nil
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	member := g.members[node]
-	err := g.ask(node, life, member)
+	err := g.ask(node, incarnation, member)
 	if err == nil && !member {
 		if g.members[node] { // the node became a member while mu was released
-			err = g.ask(node, life, true)
+			err = g.ask(node, incarnation, true)
 		} else {
-			g.remember(node, life)
+			g.remember(node, incarnation)
 		}
 	}
 	if g.incarnations.Failure().Get() == nil { // a local disk failure stops this node, and is not the peer's fault
-		g.note(node, life, err)
+		g.note(node, incarnation, err)
 	}
 	return err
 }
 
 // consider is like admit, but records nothing unless the node is refused.
-func (g *gate) consider(node raft.NodeID, life storage.Life) error {
-	if g.incarnations == nil || g.incarnations.Admit(node, life, false) == nil {
+func (g *gate) consider(node raft.NodeID, incarnation storage.Life) error {
+	if g.incarnations == nil || g.incarnations.Admit(node, incarnation, false) == nil {
 		return nil
 	}
-	return g.admit(node, life)
+	return g.admit(node, incarnation)
 }
 
 // ask calls incarnations.Admit, which may fsync. The caller holds mu, which ask releases during the call.
-func (g *gate) ask(node raft.NodeID, life storage.Life, member bool) error {
+func (g *gate) ask(node raft.NodeID, incarnation storage.Life, member bool) error {
 	g.mu.Unlock()
 	defer g.mu.Lock()
 	defer g.watch.End(g.watch.Begin("sync", "PEERS"))
-	return g.incarnations.Admit(node, life, member)
+	return g.incarnations.Admit(node, incarnation, member)
 }
 
 // note records whether node was refused, and logs any change. The caller holds mu.
-func (g *gate) note(node raft.NodeID, life storage.Life, err error) {
+func (g *gate) note(node raft.NodeID, incarnation storage.Life, err error) {
 	before, known := g.refused[node]
 	switch {
 	case err == nil && known:
 		delete(g.refused, node) // the peer is back with its original data directory
-		g.logger.Info("peer admitted again", "node", uint64(g.node), "peer", uint64(node), "incarnation", life.Incarnation)
+		g.logger.Info("peer admitted again", "node", uint64(g.node), "peer", uint64(node), "incarnation",
+			incarnation.Incarnation)
 	case err != nil && (known || len(g.refused) < refusedMax):
 		now := RefusedPeer{
-			Node: node, Disk: life.Disk, Incarnation: life.Incarnation, Count: before.Count + 1, Err: err.Error(),
+			Node: node, Disk: incarnation.Disk, Incarnation: incarnation.Incarnation, Count: before.Count + 1, Err: err.Error(),
 		}
 		g.refused[node] = now
 		if now.Err != before.Err {
@@ -162,14 +163,14 @@ func (g *gate) note(node raft.NodeID, life storage.Life, err error) {
 }
 
 // remember records the incarnation of a non-member, evicting an arbitrary one at the limit. The caller holds mu.
-func (g *gate) remember(node raft.NodeID, life storage.Life) {
+func (g *gate) remember(node raft.NodeID, incarnation storage.Life) {
 	if _, known := g.nonMembers[node]; !known && len(g.nonMembers) >= nonMembersMax {
 		for other := range g.nonMembers {
 			delete(g.nonMembers, other)
 			break
 		}
 	}
-	g.nonMembers[node] = life
+	g.nonMembers[node] = incarnation
 }
 
 // follow sets the members to the union of the configurations. If it returns nil, the incarnations of the nodes that
@@ -184,11 +185,11 @@ func (g *gate) follow(configurations ...raft.Configuration) error {
 	g.members = members
 	var errs []error
 	// If a node connects after the map is cloned, admit persists its incarnation.
-	for node, life := range maps.Clone(g.nonMembers) {
+	for node, incarnation := range maps.Clone(g.nonMembers) {
 		if !members[node] {
 			continue
 		}
-		err := g.ask(node, life, true)
+		err := g.ask(node, incarnation, true)
 		if err == nil || errors.Is(err, storage.ErrOtherDisk) || errors.Is(err, storage.ErrRolledBack) {
 			// After ErrOtherDisk or ErrRolledBack, the node's next handshake is refused.
 			delete(g.nonMembers, node)

@@ -48,15 +48,15 @@ func (c Config) checkMachineDir() error {
 	if _, err := os.Stat(other); err == nil { // other errors are reported when the directory is opened
 		return ConfigError{fmt.Errorf("data_dir: %s belongs to a node with %s", c.DataDir, what)}
 	}
-	if c.Machine == MachineNull && c.LogStorage != StorageMem && holdsKeys(storage.MachineDir(c.DataDir)) {
+	if c.Machine == MachineNull && c.LogStorage != StorageMem && hasStateData(storage.MachineDir(c.DataDir)) {
 		return ConfigError{fmt.Errorf("machine: %q would discard the keys in %s, want the machine that wrote them",
 			c.Machine, c.DataDir)}
 	}
 	return nil
 }
 
-// holdsKeys reports whether dir contains the data of any state machine except the null state machine.
-func holdsKeys(dir string) bool {
+// hasStateData reports whether dir contains the data of any state machine except the null state machine.
+func hasStateData(dir string) bool {
 	files, _ := os.ReadDir(dir) // an error is reported when the directory is opened
 	for _, file := range files {
 		info, err := file.Info()

@@ -21,7 +21,7 @@ func (n *Node) setMembers(configuration raft.Configuration, index raft.Index) {
 	n.membersMu.Lock()
 	defer n.membersMu.Unlock()
 	n.members.Store(&members{configuration: configuration, index: index, peers: n.peersOf(configuration)})
-	n.claims.alone.Store(n.foundedAlone && len(configuration.Members) == 1 && configuration.LastID == n.config.Node)
+	n.claims.alone.Store(n.bootstrappedAlone && len(configuration.Members) == 1 && configuration.LastID == n.config.Node)
 }
 
 // refreshAddresses applies the addresses that peers have announced.
@@ -40,16 +40,16 @@ func (n *Node) warnIfMembersDiffer() {
 	if n.known == nil {
 		return
 	}
-	settings, now := n.config.founders(), n.replica.Status().Configuration
-	said, joins := settings.String(), n.folder != nil && n.folder.Cluster().Joined
+	settings, now := n.config.initialConfiguration(), n.replica.Status().Configuration
+	configured, joins := settings.String(), n.dirLock != nil && n.dirLock.Cluster().Joined
 	switch {
 	case settings.IsZero() && (joins || now.IsZero()):
 		return
 	case settings.IsZero():
-		said = "join"
+		configured = "join"
 	case now.IsZero():
 		now = raft.Configuration{}
-	case said == now.String() || said == n.known.String():
+	case configured == now.String() || configured == n.known.String():
 		return
 	}
 	remembered := now.String()
@@ -57,7 +57,7 @@ func (n *Node) warnIfMembersDiffer() {
 		remembered = "waiting to be added"
 	}
 	n.config.Logger.Warn("configured membership ignored: it differs from the one in the data directory",
-		"node", uint64(n.config.Node), "data", remembered, "settings", said)
+		"node", uint64(n.config.Node), "data", remembered, "settings", configured)
 }
 
 // observe handles the replica's events. It runs on the replica's loop.
@@ -66,7 +66,7 @@ func (n *Node) observe(e replica.Event) {
 	n.leader.Store(uint64(e.Leader))
 	n.connected.observe(e)
 	if e.Kind == replica.EventTransfer {
-		n.handedTo.Store(uint64(e.Peer))
+		n.transferTarget.Store(uint64(e.Peer))
 	}
 	if e.Kind != replica.EventConfig {
 		return
@@ -96,7 +96,7 @@ func (n *Node) redirectTarget(turn uint64) raft.NodeID {
 		if !m.Voter || m.ID == n.config.Node || now.peers[m.ID].Client == "" {
 			continue
 		}
-		if n.handedTo.CompareAndSwap(uint64(m.ID), uint64(raft.None)) { // only once: the target may fail later
+		if n.transferTarget.CompareAndSwap(uint64(m.ID), uint64(raft.None)) { // only once: the target may fail later
 			return m.ID
 		}
 		voters = append(voters, m.ID)

@@ -33,7 +33,7 @@ func (nodeCollector) Describe(chan<- *prometheus.Desc) {}
 // Collect implements prometheus.Collector.
 func (c nodeCollector) Collect(out chan<- prometheus.Metric) {
 	for _, s := range c.node.diskParts() {
-		gauge(out, "raftmark_storage_failed", truth(s.failure.Get() != nil), label{"part", s.part})
+		gauge(out, "raftmark_storage_failed", boolToFloat(s.failure.Get() != nil), label{"part", s.part})
 	}
 	if c.node.failure() != nil {
 		return // the replica may no longer respond
@@ -50,8 +50,8 @@ func (c nodeCollector) Collect(out chan<- prometheus.Metric) {
 }
 
 func collectStatus(out chan<- prometheus.Metric, s Status) {
-	gauge(out, "raftmark_ready", truth(s.Ready))
-	gauge(out, "raftmark_raft_is_leader", truth(s.Raft.Role == raft.Leader.String()))
+	gauge(out, "raftmark_ready", boolToFloat(s.Ready))
+	gauge(out, "raftmark_raft_is_leader", boolToFloat(s.Raft.Role == raft.Leader.String()))
 	gauge(out, "raftmark_raft_term", float64(s.Raft.Term))
 	gauge(out, "raftmark_raft_leader_id", float64(s.Raft.Leader))
 	gauge(out, "raftmark_raft_commit_index", float64(s.Raft.CommitIndex))
@@ -68,7 +68,7 @@ func collectStatus(out chan<- prometheus.Metric, s Status) {
 	}
 	gauge(out, "raftmark_raft_last_index", float64(s.Raft.LastIndex))
 	gauge(out, "raftmark_raft_durable_index", float64(s.Raft.DurableIndex))
-	gauge(out, "raftmark_raft_recovering", truth(s.Raft.Recover != nil))
+	gauge(out, "raftmark_raft_recovering", boolToFloat(s.Raft.Recover != nil))
 	for _, p := range s.Raft.Peers {
 		peer := label{"peer", strconv.FormatUint(uint64(p.ID), 10)}
 		gauge(out, "raftmark_raft_peer_match_index", float64(p.Match), peer)
@@ -78,8 +78,8 @@ func collectStatus(out chan<- prometheus.Metric, s Status) {
 	gauge(out, "raftmark_refused_peers", float64(len(s.Refused)))
 	counter(out, "raftmark_adoptions", float64(s.Adoptions))
 	collectFields(out, "raftmark_disk", s.Disk)
-	gauge(out, "raftmark_disk_low", truth(s.Disk.Low))
-	gauge(out, "raftmark_disk_no_room", truth(s.Disk.NoRoom != ""))
+	gauge(out, "raftmark_disk_low", boolToFloat(s.Disk.Low))
+	gauge(out, "raftmark_disk_no_room", boolToFloat(s.Disk.NoRoom != ""))
 	collectFields(out, "raftmark_descriptors", s.Descriptors)
 	counter(out, "raftmark_events_dropped_total", float64(s.EventsDropped))
 	counter(out, "raftmark_log_lines_dropped_total", float64(s.LogLinesDropped))
@@ -91,7 +91,7 @@ func collectStatus(out chan<- prometheus.Metric, s Status) {
 	gauge(out, "raftmark_insecure_ports", float64(len(s.Insecure)))
 	if id := s.Identity; id != nil {
 		gauge(out, "raftmark_identity_not_after_seconds", float64(id.NotAfter.Unix()))
-		gauge(out, "raftmark_identity_broken", truth(id.Broken != ""))
+		gauge(out, "raftmark_identity_broken", boolToFloat(id.Broken != ""))
 		collectFields(out, "raftmark_identity", *id)
 	}
 }
@@ -167,7 +167,7 @@ func send(out chan<- prometheus.Metric, kind prometheus.ValueType, name string, 
 	out <- prometheus.MustNewConstMetric(desc, kind, value, values...)
 }
 
-func truth(b bool) float64 {
+func boolToFloat(b bool) float64 {
 	if b {
 		return 1
 	}

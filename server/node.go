@@ -31,7 +31,7 @@ type Node struct {
 	replica  *replica.Replica
 	recorder *recorder
 	commands *commands
-	room     *diskSpace
+	space    *diskSpace
 	dataDir  *dataDir
 	files    *descriptorGuard
 	clients  *resp.Server // nil without a client port
@@ -44,7 +44,7 @@ type Node struct {
 	membersChanged   chan struct{} // capacity 1
 	leader           atomic.Uint64 // the leader's ID, as last reported by the replica's loop
 	connected        connected
-	handedTo         atomic.Uint64                     // target of this node's last leadership transfer
+	transferTarget   atomic.Uint64                     // target of this node's last leadership transfer
 	refusedAsRemoved atomic.Bool                       // no leader is known, and peers refuse this node as removed
 	quarantined      atomic.Bool                       // whether the node is quarantined; see type quarantine
 	quarantine       *quarantine                       // wraps the transport, and drops messages during a quarantine
@@ -52,10 +52,10 @@ type Node struct {
 	oneWayVoters     atomic.Pointer[[]raft.NodeID]     // voters connected in one direction only; see watchLinks
 	atLeaderLoss     atomic.Pointer[transport.Metrics] // transport counters when the leader was lost
 
-	serving sync.WaitGroup // the accept loops and background goroutines
-	ending  atomic.Bool
-	// ended is closed when the node has shut down, or has abandoned a hung disk operation.
-	ended    chan struct{}
+	serving  sync.WaitGroup // the accept loops and background goroutines
+	stopping atomic.Bool
+	// stopped is closed when the node has shut down, or has abandoned a hung disk operation.
+	stopped  chan struct{}
 	finished sync.Once
 	failed   atomic.Pointer[error] // the first fatal error
 	mu       sync.Mutex
@@ -76,7 +76,7 @@ func Start(c Config) (*Node, error) {
 	}
 	n := &Node{
 		config: c, pid: os.Getpid(), version: version.Of().String(), started: time.Now(),
-		ended: make(chan struct{}), membersChanged: make(chan struct{}, 1),
+		stopped: make(chan struct{}), membersChanged: make(chan struct{}, 1),
 	}
 	if err := n.listen(); err != nil {
 		return nil, err
@@ -134,8 +134,8 @@ func (n *Node) open() (err error) {
 	}
 	n.config.shareCPUs()
 	defer n.config.procs.Return()
-	n.room = newDiskSpace(n.config)
-	if err := n.room.admitAfterCleanup(n.config); err != nil {
+	n.space = newDiskSpace(n.config)
+	if err := n.space.admitAfterCleanup(n.config); err != nil {
 		return err
 	}
 	c := n.config
@@ -144,7 +144,7 @@ func (n *Node) open() (err error) {
 	if err != nil {
 		return err
 	}
-	n.parts, n.incarnation, n.config.known = p, p.life.Incarnation, p.known
+	n.parts, n.incarnation, n.config.known = p, p.incarnationID.Incarnation, p.known
 	n.setMembers(n.config.initialMembers(), 0)
 	n.quarantine = newQuarantine(p.transport, p.claims)
 	n.reach = &reachReports{Transport: n.quarantine}
@@ -236,15 +236,15 @@ func (n *Node) watchReplica() {
 // error from closing its components.
 func (n *Node) Stop(ctx context.Context) error {
 	n.recorder.record(EventRecord{Kind: EventStop})
-	n.endFaults()
+	n.releaseFaults()
 	n.shutDown(ctx, func() {
-		n.handOver(ctx)
-		n.dismissClients(ctx)
+		n.transferLeadership(ctx)
+		n.drainClients(ctx)
 	})
 	return n.Wait()
 }
 
-func (n *Node) handOver(ctx context.Context) {
+func (n *Node) transferLeadership(ctx context.Context) {
 	limited, cancel := context.WithTimeout(ctx, 2*n.config.ElectionMin)
 	defer cancel()
 	if err := n.replica.HandOver(limited); err != nil {
@@ -253,39 +253,39 @@ func (n *Node) handOver(ctx context.Context) {
 }
 
 // A node that is shutting down keeps redirecting clients to the leader until no request has arrived for the duration
-// lull, but no longer than lullMax.
+// clientIdleTime, but no longer than clientRedirectMax.
 const (
-	lull    = 10 * time.Millisecond
-	lullMax = 200 * time.Millisecond
+	clientIdleTime    = 10 * time.Millisecond
+	clientRedirectMax = 200 * time.Millisecond
 )
 
-// dismissClients closes the client port after clients have moved to the leader and requests in flight are answered.
-func (n *Node) dismissClients(ctx context.Context) {
+// drainClients closes the client port after clients have moved to the leader and requests in flight are answered.
+func (n *Node) drainClients(ctx context.Context) {
 	if n.clients == nil {
 		return
 	}
-	if !n.leads() {
-		n.sendClientsOn(ctx)
-		if n.leads() { // another stopping node has transferred leadership to this node
-			n.handOver(ctx)
-			n.sendClientsOn(ctx)
+	if !n.isLeader() {
+		n.redirectUntilIdle(ctx)
+		if n.isLeader() { // another stopping node has transferred leadership to this node
+			n.transferLeadership(ctx)
+			n.redirectUntilIdle(ctx)
 		}
 	}
 	_ = n.clients.Shutdown(ctx) // if ctx expires, Shutdown closes the remaining connections
 }
 
-func (n *Node) sendClientsOn(ctx context.Context) {
-	limited, cancel := context.WithTimeout(ctx, lullMax)
+func (n *Node) redirectUntilIdle(ctx context.Context) {
+	limited, cancel := context.WithTimeout(ctx, clientRedirectMax)
 	defer cancel()
-	n.clients.Lull(limited, lull)
+	n.clients.Lull(limited, clientIdleTime)
 }
 
-func (n *Node) leads() bool { return raft.NodeID(n.leader.Load()) == n.config.Node }
+func (n *Node) isLeader() bool { return raft.NodeID(n.leader.Load()) == n.config.Node }
 
 // Abort stops the node immediately and breaks its client and peer connections. To simulate a crash of a separate
 // process, use SIGKILL instead.
 func (n *Node) Abort() error {
-	n.endFaults()
+	n.releaseFaults()
 	n.shutDown(context.Background(), n.closeClients)
 	return n.Wait()
 }
@@ -298,7 +298,7 @@ func (n *Node) closeClients() {
 
 // shutDown stops all components. Only the first call does the work, and later calls wait for it.
 func (n *Node) shutDown(ctx context.Context, endClients func()) {
-	if n.ending.CompareAndSwap(false, true) {
+	if n.stopping.CompareAndSwap(false, true) {
 		endClients()
 		err := errors.Join(n.replica.Halt(), n.release())
 		if n.admin != nil {
@@ -313,20 +313,20 @@ func (n *Node) shutDown(ctx context.Context, endClients func()) {
 		}
 		n.finish()
 	}
-	<-n.ended // closed by the first caller, or by giveUp
+	<-n.stopped // closed by the first caller, or by giveUp
 }
 
 // Wait blocks until the node has stopped. It returns the error that stopped the node or that occurred while closing,
 // which is a [StorageError] after a storage failure. It does not wait for an operation that is hung on a failed disk.
 func (n *Node) Wait() error {
-	<-n.ended
+	<-n.stopped
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.cause
 }
 
 // Done is closed when Wait returns.
-func (n *Node) Done() <-chan struct{} { return n.ended }
+func (n *Node) Done() <-chan struct{} { return n.stopped }
 
 // Replica returns the node's replica.
 func (n *Node) Replica() *replica.Replica { return n.replica }

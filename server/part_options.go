@@ -31,7 +31,7 @@ func (c Config) core() raft.Config {
 	settings.Pass(&core, c.Raft)
 	core.ApplyUnsynced = !c.Raft.AwaitLeaderSync
 	if c.known == nil {
-		core.Bootstrap = c.founders()
+		core.Bootstrap = c.initialConfiguration()
 	}
 	return core
 }

@@ -42,17 +42,20 @@ func OpenTransport(c Config) (PeerTransport, error) {
 	if !ok {
 		return nil, ConfigError{transportNotBetweenProcesses(c.Transport)}
 	}
-	return aloneTransport{opened, &p}, nil
+	return standaloneTransport{opened, &p}, nil
 }
 
-// aloneTransport is a transport without a node. It owns the components that were opened for it, such as certificates.
-type aloneTransport struct {
+// standaloneTransport is a transport without a node. It owns the components that were opened for it, such as
+// certificates.
+type standaloneTransport struct {
 	PeerTransport
 	parts *parts
 }
 
 // Close closes the transport, then releases those components.
-func (t aloneTransport) Close() error { return errors.Join(t.PeerTransport.Close(), t.parts.release()) }
+func (t standaloneTransport) Close() error {
+	return errors.Join(t.PeerTransport.Close(), t.parts.release())
+}
 
 // transportNotBetweenProcesses is the error for an in-process transport, which OpenTransport cannot open.
 type transportNotBetweenProcesses string

@@ -32,8 +32,8 @@ type reachReports struct {
 	replica.Transport
 	own atomic.Pointer[reach] // nil unless this node is a learner
 
-	mu sync.Mutex
-	of map[raft.NodeID]reach
+	mu     sync.Mutex
+	byNode map[raft.NodeID]reach
 }
 
 // Send implements replica.Transport.
@@ -48,7 +48,7 @@ func (r *reachReports) Send(m raft.Message) bool {
 
 // Start implements replica.Transport.
 func (r *reachReports) Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error {
-	r.of = map[raft.NodeID]reach{}
+	r.byNode = map[raft.NodeID]reach{}
 	return r.Transport.Start(func(m raft.Message) {
 		if m.Kind == raft.MsgHeartbeatReply && m.Commit != 0 {
 			r.take(m.From, reach{configuration: m.Commit, members: uint64(m.Match)})
@@ -61,16 +61,16 @@ func (r *reachReports) Start(deliver func(raft.Message), peer func(id raft.NodeI
 func (r *reachReports) take(from raft.NodeID, report reach) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if _, known := r.of[from]; !known && len(r.of) >= raft.MembersMax {
-		clear(r.of) // the current learners report again with the next heartbeat
+	if _, known := r.byNode[from]; !known && len(r.byNode) >= raft.MembersMax {
+		clear(r.byNode) // the current learners report again with the next heartbeat
 	}
-	r.of[from] = report
+	r.byNode[from] = report
 }
 
 func (r *reachReports) last(from raft.NodeID) reach {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.of[from]
+	return r.byNode[from]
 }
 
 // updateReach recomputes this node's connectivity report.
@@ -97,7 +97,7 @@ func (n *Node) checkPromotions(changes []raft.Change) error {
 	now := n.members.Load()
 	next, invalid := now.configuration.With(changes)
 	up, known := n.connectedPeers()
-	if invalid != nil || !known || !n.leads() {
+	if invalid != nil || !known || !n.isLeader() {
 		return nil //nolint:nilerr // the core refuses the change, with a better reason
 	}
 	for _, c := range changes {

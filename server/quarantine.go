@@ -29,8 +29,8 @@ type quarantine struct {
 	replica.Transport
 	peers  refusalSource
 	claims *claims
-	// forgiven is the value of the refusal counter at the end of the last quarantine.
-	forgiven atomic.Uint64
+	// clearedRefusals is the value of the refusal counter at the end of the last quarantine.
+	clearedRefusals atomic.Uint64
 }
 
 // refusalSource is a transport that reports whether peers refuse this node's data directory.
@@ -65,7 +65,7 @@ func (m *quarantine) reason(entries raft.Index) (transport.Refusal, string) {
 	return transport.RefusedCluster, m.claims.describe(entries)
 }
 
-func (m *quarantine) silent() bool { return m.refusals() > m.forgiven.Load() }
+func (m *quarantine) silent() bool { return m.refusals() > m.clearedRefusals.Load() }
 
 // Start implements replica.Transport.
 func (m *quarantine) Start(deliver func(raft.Message), peer func(id raft.NodeID, up bool)) error {
@@ -91,13 +91,13 @@ func (n *Node) watchRefusals() {
 		case <-n.claims.arrived:
 		}
 		refusals := n.quarantine.refusals() // must be read before Doubters
-		if refusals == n.quarantine.forgiven.Load() {
+		if refusals == n.quarantine.clearedRefusals.Load() {
 			continue
 		}
 		if !n.quarantined.Load() {
 			n.enterQuarantine()
 		} else if n.cleared() {
-			n.quarantine.forgiven.Store(refusals)
+			n.quarantine.clearedRefusals.Store(refusals)
 			n.quarantined.Store(false)
 			_ = n.replica.Abstain(false) // fails only if the replica has stopped
 			n.config.Logger.Info("quarantine ended: node takes part again, because all peers accept it",

@@ -17,10 +17,10 @@ func (c Config) quiet() time.Duration {
 
 // promised returns the longest time for which this node may have promised to withhold its vote before this start.
 func (n *Node) promised() time.Duration {
-	if n.folder == nil {
+	if n.dirLock == nil {
 		return n.config.quiet()
 	}
-	return max(n.config.quiet(), n.folder.Cluster().Quiet)
+	return max(n.config.quiet(), n.dirLock.Cluster().Quiet)
 }
 
 // quietTicks returns the number of ticks after startup during which the node grants no vote.
@@ -32,7 +32,7 @@ func (n *Node) quietTicks() int {
 }
 
 func (n *Node) quietSettled() bool {
-	return n.folder == nil || n.folder.Cluster().Quiet == n.config.quiet()
+	return n.dirLock == nil || n.dirLock.Cluster().Quiet == n.config.quiet()
 }
 
 // settleQuiet stores the vote-withholding duration of the current settings, once the promise made before the restart
@@ -41,9 +41,9 @@ func (n *Node) settleQuiet() error {
 	if n.quietSettled() || time.Since(n.started) <= 2*n.promised() {
 		return nil
 	}
-	now := n.folder.Cluster()
+	now := n.dirLock.Cluster()
 	now.Quiet = n.config.quiet()
-	if err := n.folder.SetCluster(now); err != nil {
+	if err := n.dirLock.SetCluster(now); err != nil {
 		return failing(PartLog, err)
 	}
 	return nil

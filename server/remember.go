@@ -9,9 +9,9 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// remember determines the membership: from the data directory if possible, otherwise from the settings. It writes
+// loadMembership determines the membership: from the data directory if possible, otherwise from the settings. It writes
 // nothing to disk. docs/reference/startup.md lists all cases.
-func (p *parts) remember(c *Config) error {
+func (p *parts) loadMembership(c *Config) error {
 	state, err := p.log.Load()
 	if err != nil {
 		return fmt.Errorf("load the log: %w", err)
@@ -19,14 +19,14 @@ func (p *parts) remember(c *Config) error {
 	begun := state.HardState.Term != 0 || state.Last.Index != 0
 	var of storage.Cluster
 	forgetful := false
-	if p.folder != nil {
-		of = p.folder.Cluster()
+	if p.dirLock != nil {
+		of = p.dirLock.Cluster()
 		switch {
 		case !state.Configuration.IsZero():
 		case !begun: // the log is new, or an earlier start failed before using it
 			of.Joined, of.Founders = of.Joined || c.Join, 0
 		case !of.Joined && (c.Join || len(c.Peers) == 1):
-			if forgetful, err = p.checkForgetful(c, state); err != nil {
+			if forgetful, err = p.checkMissingConfiguration(c, state); err != nil {
 				return err
 			}
 		}
@@ -35,19 +35,20 @@ func (p *parts) remember(c *Config) error {
 		c.known = &state.Configuration
 	}
 	p.known = c.known
-	if p.founds = !begun && !c.initialMembers().IsZero(); p.founds {
-		of.Founders = founding(c.initialMembers())
+	if p.bootstraps = !begun && !c.initialMembers().IsZero(); p.bootstraps {
+		of.Founders = votersDigest(c.initialMembers())
 	}
-	p.foundedAlone = of.Founders == founding(raft.NewConfiguration(c.Node))
+	p.bootstrappedAlone = of.Founders == votersDigest(raft.NewConfiguration(c.Node))
 	of.Quiet = max(of.Quiet, c.quiet()) // must be durable before the node honors a lease
 	p.cluster, p.settingsCheck, p.claims = of, newSettingsCheck(*c, of), newClaims()
 	return nil
 }
 
-// checkForgetful handles a log that does not begin with a configuration. It reports whether the node has ever connected
-// to other members, in which case it is not a single-node cluster. If so, and the log contains no configuration entry
-// at all, checkForgetful returns an error, because only Config.Peers can supply the members.
-func (p *parts) checkForgetful(c *Config, state raft.LogState) (bool, error) {
+// checkMissingConfiguration handles a log that does not begin with a configuration. It reports whether the node has
+// ever connected to other members, in which case it is not a single-node cluster. If so, and the log contains no
+// configuration entry at all, checkMissingConfiguration returns an error, because only Config.Peers can supply the
+// members.
+func (p *parts) checkMissingConfiguration(c *Config, state raft.LogState) (bool, error) {
 	met, err := storage.HasMetPeers(c.DataDir)
 	if err != nil || !met {
 		return false, err

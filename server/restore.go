@@ -221,9 +221,9 @@ func (c Config) restore(s *source, token string) (err error) {
 	if _, err := p.log.Load(); err != nil {
 		return err
 	}
-	last, founders := s.result.Last, c.founders()
+	last, initialConfiguration := s.result.Last, c.initialConfiguration()
 	if canSkipIndexes(p.machine) { // the state is not read yet, so this hash does not include it
-		last.Index += indexGapMin + raft.Index(s.identity(token, c.Cluster, last.Index, founders)%indexGapSpread)
+		last.Index += indexGapMin + raft.Index(s.identity(token, c.Cluster, last.Index, initialConfiguration)%indexGapSpread)
 	}
 	if err := p.machine.Restore(last.Index, s); err != nil {
 		return cmp.Or(s.err, err)
@@ -231,9 +231,9 @@ func (c Config) restore(s *source, token string) (err error) {
 	if _, err := io.Copy(io.Discard, s); err != nil { // a user's state machine may stop reading before the end
 		return err
 	}
-	founders.ClusterID = s.identity(token, c.Cluster, last.Index, founders)
-	s.result.ClusterID = ClusterID(founders.ClusterID)
-	if err := p.log.Compact(raft.Snapshot{Last: last, Configuration: founders}); err != nil {
+	initialConfiguration.ClusterID = s.identity(token, c.Cluster, last.Index, initialConfiguration)
+	s.result.ClusterID = ClusterID(initialConfiguration.ClusterID)
+	if err := p.log.Compact(raft.Snapshot{Last: last, Configuration: initialConfiguration}); err != nil {
 		return err
 	}
 	wait, err := p.log.Append(&raft.HardState{Term: last.Term, Commit: last.Index}, nil)
@@ -244,12 +244,13 @@ func (c Config) restore(s *source, token string) (err error) {
 		return err
 	}
 	// Setting Founders to the cluster ID marks this node as restored in its handshakes; see admitAcrossRestore.
-	if err := p.folder.SetCluster(storage.Cluster{ID: founders.ClusterID, Founders: founders.ClusterID}); err != nil {
+	if err := p.dirLock.SetCluster(storage.Cluster{ID: initialConfiguration.ClusterID,
+		Founders: initialConfiguration.ClusterID}); err != nil {
 		return err
 	}
 	return restoreRecord{
 		Version: restoredVersion, Machine: c.Machine, Kind: kind,
-		Founders: sortedIDs(c.Peers), LastFounder: founders.LastID,
+		Founders: sortedIDs(c.Peers), LastFounder: initialConfiguration.LastID,
 		FromCluster: s.result.FromCluster, FromClusterID: s.result.FromClusterID, SourceIndex: s.result.Last.Index,
 		FromIndex: last.Index,
 	}.write(c.DataDir)
@@ -314,11 +315,11 @@ func (s *source) RestoredFromIndex() raft.Index { return s.result.Last.Index }
 // identity hashes the restore parameters and the state read so far. The final call, made after the whole state is read,
 // yields the cluster ID. The hash includes the index after which the new log starts, so nodes restored by different
 // releases form a cluster only if their logs start at the same index.
-func (s *source) identity(token, name string, index raft.Index, founders raft.Configuration) uint64 {
+func (s *source) identity(token, name string, index raft.Index, initialConfiguration raft.Configuration) uint64 {
 	r := &s.result
 	text := fmt.Appendf(nil, "%q %q %d %d %d %x", token, name, uint64(r.FromClusterID), uint64(r.Last.Term),
 		uint64(index), s.digest.Sum(nil))
-	for _, m := range founders.Members {
+	for _, m := range initialConfiguration.Members {
 		text = fmt.Appendf(text, " %d", uint64(m.ID))
 	}
 	sum := sha256.Sum256(text)

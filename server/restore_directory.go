@@ -166,7 +166,7 @@ func (s *source) replay(c Config, committedOnly, noWatermark bool) (p parts, err
 	*r = Restored{
 		Committed: max(state.HardState.Commit, applied), LogEnd: max(state.Last.Index, applied),
 		LogTruncated: noWatermark || state.HardState.Recover != raft.EntryID{},
-		FromCluster:  c.Cluster, FromClusterID: ClusterID(p.folder.Cluster().ID), FromNode: c.Node,
+		FromCluster:  c.Cluster, FromClusterID: ClusterID(p.dirLock.Cluster().ID), FromNode: c.Node,
 	}
 	if r.LogTruncated && applied > state.Last.Index { // the node cannot start, but its state is intact
 		r.Last = raft.EntryID{Term: state.HardState.Term, Index: applied}

@@ -134,7 +134,7 @@ func (p *parts) admitAcrossRestore(by transport.Greeting) error {
 	if p.restored.Version == 0 {
 		// Refuse the peer here. The later identity check would mistake it for a wiped member, which would quarantine it.
 		restored := by.ClusterID != 0 && by.Founders == by.ClusterID
-		if restored && p.settingsCheck.now().ClusterID == 0 && p.folder != nil && !p.folder.Cluster().Joined {
+		if restored && p.settingsCheck.now().ClusterID == 0 && p.dirLock != nil && !p.dirLock.Cluster().Joined {
 			return transport.Refused(transport.RefusedCluster,
 				"node %d belongs to the restored cluster %v, but this node was neither restored nor started to join",
 				by.Node, ClusterID(by.ClusterID))

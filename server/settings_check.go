@@ -26,16 +26,16 @@ type settingsCheck struct {
 	addresses atomic.Pointer[announcements]
 	moved     chan struct{}
 
-	mu   sync.Mutex
-	own  transport.Standing
-	said map[raft.NodeID]said // at most nonMembersMax entries in addition to the members
+	mu    sync.Mutex
+	own   transport.Standing
+	peers map[raft.NodeID]peerSettings // at most nonMembersMax entries in addition to the members
 	// trust tells the replica whether all peers honor this node's lease. It is nil until the replica has started.
 	trust   func(bool) error
 	trusted bool // the last value passed to trust
 }
 
-// said holds the settings from a peer's latest handshake.
-type said struct {
+// peerSettings holds the settings from a peer's latest handshake.
+type peerSettings struct {
 	protocol uint64
 	leaseMax time.Duration
 }
@@ -55,7 +55,7 @@ func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 		own.LeaseMax = c.leaseMax()
 	}
 	s := &settingsCheck{
-		node: c.Node, lease: c.Lease, logger: c.Logger, own: own, said: map[raft.NodeID]said{}, trusted: true,
+		node: c.Node, lease: c.Lease, logger: c.Logger, own: own, peers: map[raft.NodeID]peerSettings{}, trusted: true,
 		moved: make(chan struct{}, 1),
 	}
 	// If this node is an initial member, its peers use the addresses in its settings. If it joined later, they use the
@@ -65,8 +65,8 @@ func newSettingsCheck(c Config, of storage.Cluster) *settingsCheck {
 	return s
 }
 
-// founding returns a digest of the voters. It is 0 only for an empty configuration.
-func founding(c raft.Configuration) uint64 {
+// votersDigest returns a digest of the voters. It is 0 only for an empty configuration.
+func votersDigest(c raft.Configuration) uint64 {
 	if c.IsZero() {
 		return 0
 	}
@@ -130,27 +130,27 @@ func (s *settingsCheck) noteAddresses(by transport.Greeting, member bool) {
 	if p == before.Peer || !known && !member && len(s.announced()) >= nonMembersMax+raft.MembersMax {
 		return
 	}
-	said := announcement{Peer: p, preferred: before.preferred}
+	announced := announcement{Peer: p, preferred: before.preferred}
 	if known {
-		said.former = append([]Peer{before.Peer}, before.former[:min(len(before.former), formerMax-1)]...)
+		announced.former = append([]Peer{before.Peer}, before.former[:min(len(before.former), formerMax-1)]...)
 	}
-	s.setAnnouncement(by.Node, said)
+	s.setAnnouncement(by.Node, announced)
 }
 
 // switchAddress toggles between a member's addresses from the log and those from its handshake.
 func (s *settingsCheck) switchAddress(id raft.NodeID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if said, known := s.announced()[id]; known {
-		said.preferred = !said.preferred
-		s.setAnnouncement(id, said)
+	if announced, known := s.announced()[id]; known {
+		announced.preferred = !announced.preferred
+		s.setAnnouncement(id, announced)
 	}
 }
 
 // setAnnouncement stores a node's announced addresses and signals s.moved. The caller holds mu.
-func (s *settingsCheck) setAnnouncement(id raft.NodeID, said announcement) {
+func (s *settingsCheck) setAnnouncement(id raft.NodeID, announced announcement) {
 	next := maps.Clone(s.announced())
-	next[id] = said
+	next[id] = announced
 	s.addresses.Store(&next)
 	select {
 	case s.moved <- struct{}{}:
@@ -162,17 +162,17 @@ func (s *settingsCheck) setAnnouncement(id raft.NodeID, said announcement) {
 func (s *settingsCheck) protocolOf(id raft.NodeID) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.said[id].protocol
+	return s.peers[id].protocol
 }
 
 // note records the protocol version and the maximum lease of an admitted node.
 func (s *settingsCheck) note(by transport.Greeting, member bool) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if _, known := s.said[by.Node]; !known && !member && len(s.said) >= nonMembersMax+raft.MembersMax {
-		return transport.Refused(transport.RefusedCrowd, "too many unknown nodes: %d have connected", len(s.said))
+	if _, known := s.peers[by.Node]; !known && !member && len(s.peers) >= nonMembersMax+raft.MembersMax {
+		return transport.Refused(transport.RefusedCrowd, "too many unknown nodes: %d have connected", len(s.peers))
 	}
-	s.said[by.Node] = said{protocol: by.Protocol, leaseMax: by.LeaseMax}
+	s.peers[by.Node] = peerSettings{protocol: by.Protocol, leaseMax: by.LeaseMax}
 	return s.compareLeases()
 }
 
@@ -202,9 +202,9 @@ func (s *settingsCheck) compareLeases() error {
 // disputes returns the peers that do not honor the lease, sorted by ID. The caller holds mu.
 func (s *settingsCheck) disputes() []LeaseDispute {
 	var list []LeaseDispute
-	for _, id := range sortedIDs(s.said) {
-		if most := s.said[id].leaseMax; most < s.lease {
-			list = append(list, LeaseDispute{Node: id, LeaseMax: most, Lease: s.lease})
+	for _, id := range sortedIDs(s.peers) {
+		if maximum := s.peers[id].leaseMax; maximum < s.lease {
+			list = append(list, LeaseDispute{Node: id, LeaseMax: maximum, Lease: s.lease})
 		}
 	}
 	return list
@@ -227,9 +227,9 @@ func (s *settingsCheck) start(trust func(bool) error) {
 func (s *settingsCheck) follow(committed raft.Configuration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for id := range s.said {
+	for id := range s.peers {
 		if committed.Removed(id) {
-			delete(s.said, id)
+			delete(s.peers, id)
 		}
 	}
 	kept := maps.Clone(s.announced())
@@ -244,12 +244,12 @@ func (s *settingsCheck) forgetFormer(committed raft.Configuration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	kept := maps.Clone(s.announced())
-	for id, said := range kept {
+	for id, announced := range kept {
 		m, _ := committed.Member(id)
 		logged, _ := DecodePeer(m.Address)
-		if said.Peer.Peer == logged.Peer && kept.of(id, logged, Peer{}).or(logged) == logged {
-			said.former = nil
-			kept[id] = said
+		if announced.Peer.Peer == logged.Peer && kept.resolve(id, logged, Peer{}).or(logged) == logged {
+			announced.former = nil
+			kept[id] = announced
 		}
 	}
 	s.addresses.Store(&kept)
@@ -261,7 +261,7 @@ func (s *settingsCheck) readsIDs(members []raft.Member, unheard bool) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return !slices.ContainsFunc(members, func(m raft.Member) bool {
-		by, heard := s.said[m.ID]
+		by, heard := s.peers[m.ID]
 		return m.ID != s.node && (heard && by.protocol < transport.StandingProtocol || !heard && !unheard)
 	})
 }

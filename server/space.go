@@ -134,7 +134,7 @@ func (r *diskSpace) pause() time.Duration {
 // watchDiskSpace reports the free space to the replica until the replica stops. It abandons a measurement that is hung
 // at that point, as can happen on network file systems.
 func (n *Node) watchDiskSpace() {
-	r := n.room
+	r := n.space
 	type measured struct {
 		space storage.Space
 		err   error
@@ -176,7 +176,7 @@ func (n *Node) logMeasurable(err error) {
 
 // diskStatus returns the last measurement and the replica's reason for rejecting writes, if any.
 func (n *Node) diskStatus() DiskStatus {
-	s := n.room.status()
+	s := n.space.status()
 	if why := n.replica.Room(); why != nil {
 		s.NoRoom = why.Error()
 	}

@@ -61,14 +61,14 @@ func (n *Node) watchDeletes() {
 		case <-tick.C:
 		}
 		total, deleted := m.DiskUsage()
-		if !reclaimDue(total, deleted, n.room.status().Low) || deleted <= left && time.Now().Before(retryAt) {
+		if !reclaimDue(total, deleted, n.space.status().Low) || deleted <= left && time.Now().Before(retryAt) {
 			continue
 		}
 		if deleted > left {
 			pause = reclaimPoll
 		}
 		// Closing the state machine ends the compaction after its current step.
-		if err := n.reclaimMachine(context.Background(), m); err != nil && !n.ending.Load() {
+		if err := n.reclaimMachine(context.Background(), m); err != nil && !n.stopping.Load() {
 			n.config.Logger.Warn("cannot reclaim the space of deleted keys", "node", uint64(n.config.Node), "err", err)
 		}
 		_, left = m.DiskUsage()
@@ -80,14 +80,14 @@ func (n *Node) watchDeletes() {
 // reclaimMachine compacts the state machine. Compactions run one at a time, because each may use all available space.
 func (n *Node) reclaimMachine(ctx context.Context, m reclaimer) error {
 	select {
-	case n.room.reclaiming <- struct{}{}:
-		defer func() { <-n.room.reclaiming }()
+	case n.space.reclaiming <- struct{}{}:
+		defer func() { <-n.space.reclaiming }()
 	case <-ctx.Done():
 		return fmt.Errorf("wait for the compaction in progress: %w", ctx.Err())
 	}
-	keep := n.room.reserve / reclaimKeepsPart
+	keep := n.space.reserve / reclaimKeepsPart
 	before, _ := m.DiskUsage()
-	lacking, err := m.Reclaim(ctx, func() uint64 { return n.room.freeAbove(keep) })
+	lacking, err := m.Reclaim(ctx, func() uint64 { return n.space.freeAbove(keep) })
 	if err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (n *Node) serveReclaim(w http.ResponseWriter, r *http.Request) {
 	if !n.decodeRequest(w, r, &struct{}{}) {
 		return
 	}
-	answer := ReclaimAnswer{Node: n.config.Node, FreeBytesBefore: clampBytes(n.room.freeAbove(0))}
+	answer := ReclaimAnswer{Node: n.config.Node, FreeBytesBefore: clampBytes(n.space.freeAbove(0))}
 	err := n.replica.Shrink(r.Context())
 	if m, ok := n.machine.(reclaimer); ok && err == nil {
 		err = n.reclaimMachine(r.Context(), m)
@@ -115,6 +115,6 @@ func (n *Node) serveReclaim(w http.ResponseWriter, r *http.Request) {
 		n.refuse(w, code, status, err)
 		return
 	}
-	answer.FreeBytes = clampBytes(n.room.freeAbove(0))
+	answer.FreeBytes = clampBytes(n.space.freeAbove(0))
 	writeJSON(w, answer)
 }

@@ -18,7 +18,7 @@ func (n *Node) configureSpace(o *replica.Options) {
 		o.EncodeSnapshot = folder.Encode
 	}
 	// A snapshot must leave enough free space for the node to accept writes.
-	o.SpareDiskBytes = func() uint64 { return n.room.freeAbove(n.room.reserve + n.room.reserve/resumeReserves) }
+	o.SpareDiskBytes = func() uint64 { return n.space.freeAbove(n.space.reserve + n.space.reserve/resumeReserves) }
 	if n.config.OpenMachine == nil {
 		o.FreesSpace = kv.FreesSpace
 	}

@@ -118,10 +118,10 @@ func afterServing(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config)
 			from, to = other, n
 		}
 		eventually(t, "node 1 has had its role", func() bool {
-			if from.leads() {
+			if from.isLeader() {
 				_ = from.replica.Transfer(t.Context(), to.config.Node) // retried on failure
 			}
-			return to.leads() && n.ClusterID() != 0
+			return to.isLeader() && n.ClusterID() != 0
 		})
 		if err := errors.Join(n.Abort(), other.Abort()); err != nil {
 			t.Fatal(err)

@@ -84,11 +84,12 @@ func (c Config) Validate() error {
 }
 
 func (c Config) checkPeers(f *valid.Faults) {
-	least, most := 1, nodesMax
+	minimum, maximum := 1, nodesMax
 	if c.Join {
-		least, most = 0, raft.MembersMax
+		minimum, maximum = 0, raft.MembersMax
 	}
-	f.Check(len(c.Peers) >= least && len(c.Peers) <= most, "peers: %d nodes, want %d to %d", len(c.Peers), least, most)
+	f.Check(len(c.Peers) >= minimum && len(c.Peers) <= maximum, "peers: %d nodes, want %d to %d", len(c.Peers), minimum,
+		maximum)
 	if _, ok := c.Peers[c.Node]; !ok && c.Node != raft.None && len(c.Peers) > 0 && !c.Join {
 		f.Check(false, "node: %d is not one of the peers %v; to join them, set join", c.Node, sortedIDs(c.Peers))
 	}
@@ -195,9 +196,9 @@ func (c Config) checkTimes(f *valid.Faults) {
 		"election_max: %v, want election_min %v to %v", c.ElectionMax, c.ElectionMin, electionLimit)
 	f.Check(c.Lease == 0 || c.Reads == ReadsLease, "lease: %v, want none unless reads is lease", c.Lease)
 	if c.Reads == ReadsLease && c.TickInterval > 0 { // followers round the election timeout to ticks
-		most := c.leaseMax()
-		f.Check(c.Lease > 0 && c.Lease <= most,
-			"lease: %v, want more than 0 and at most %v (election_min, rounded to ticks, minus two ticks)", c.Lease, most)
+		maximum := c.leaseMax()
+		f.Check(c.Lease > 0 && c.Lease <= maximum,
+			"lease: %v, want more than 0 and at most %v (election_min, rounded to ticks, minus two ticks)", c.Lease, maximum)
 	}
 	f.Check(c.TickInterval <= 0 || c.Heartbeat <= 0 || c.Heartbeat >= c.TickInterval,
 		"heartbeat: %v, want at least tick_interval %v", c.Heartbeat, c.TickInterval)

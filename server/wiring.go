@@ -27,27 +27,27 @@ import (
 
 // parts are the components of a node. Only this file maps their names in the configuration to implementations.
 type parts struct {
-	log           replica.Log
-	machine       machine
-	transport     replica.Transport
-	identity      *identity.Identity // nil unless the transport encrypts
-	snapshots     replica.Snapshots
-	claim         *storage.Claim      // the directory lock; set only if the log does not own it
-	folder        *storage.Claim      // the log's lock on the data directory; nil if the log is in memory
-	known         *raft.Configuration // see Config.known
-	founds        bool                // the log is empty, and this node is an initial member
-	foundedAlone  bool                // this node was the only initial member of its cluster
-	cluster       storage.Cluster     // persisted in the data directory if the start succeeds
-	claims        *claims
-	settingsCheck *settingsCheck
-	life          storage.Life // has no disk ID if the log is in memory
-	adoptions     uint64
-	gate          *gate
-	faults        *faultfs.FS // used by the log, the state machine and the snapshots; nil unless faults are enabled
-	watch         *hookfs.Watch
-	links         *linkfaults.Links
-	restored      restoreRecord
-	telemetry     *telemetry.Recorder // nil if tracing is off
+	log               replica.Log
+	machine           machine
+	transport         replica.Transport
+	identity          *identity.Identity // nil unless the transport encrypts
+	snapshots         replica.Snapshots
+	claim             *storage.Claim      // the directory lock; set only if the log does not own it
+	dirLock           *storage.Claim      // the log's lock on the data directory; nil if the log is in memory
+	known             *raft.Configuration // see Config.known
+	bootstraps        bool                // the log is empty, and this node is an initial member
+	bootstrappedAlone bool                // this node was the only initial member of its cluster
+	cluster           storage.Cluster     // persisted in the data directory if the start succeeds
+	claims            *claims
+	settingsCheck     *settingsCheck
+	incarnationID     storage.Life // has no disk ID if the log is in memory
+	adoptions         uint64
+	gate              *gate
+	faults            *faultfs.FS // used by the log, the state machine and the snapshots; nil unless faults are enabled
+	watch             *hookfs.Watch
+	links             *linkfaults.Links
+	restored          restoreRecord
+	telemetry         *telemetry.Recorder // nil if tracing is off
 }
 
 // machine is implemented by every state machine of package kv.
@@ -88,7 +88,7 @@ func openParts(c Config) (p parts, err error) {
 	if err := p.checkRestoredPeers(c); err != nil {
 		return p, err
 	}
-	if err := p.remember(&c); err != nil {
+	if err := p.loadMembership(&c); err != nil {
 		return p, failing(PartLog, err)
 	}
 	if err := p.checkState(c); err != nil {
@@ -110,10 +110,10 @@ func openParts(c Config) (p parts, err error) {
 		return p, failing(PartPeers, err)
 	}
 	p.gate.watch = p.watch
-	if p.transport, err = p.newTransport(c); err != nil || p.folder == nil {
+	if p.transport, err = p.newTransport(c); err != nil || p.dirLock == nil {
 		return p, err
 	}
-	return p, failing(PartLog, p.folder.SetCluster(p.cluster)) // last, so a failed start stores nothing
+	return p, failing(PartLog, p.dirLock.SetCluster(p.cluster)) // last, so a failed start stores nothing
 }
 
 // fs returns the file system of the log, the state machine and the snapshots.
@@ -138,21 +138,21 @@ func (p *parts) openLog(c Config) error {
 		if err != nil {
 			return err
 		}
-		p.log, p.folder = log, log.Claim()
+		p.log, p.dirLock = log, log.Claim()
 	case StorageSegments:
 		c.fitLog(&o)
 		log, err := segments.OpenAfter(o, fs, check)
 		if err != nil {
 			return err
 		}
-		p.log, p.folder = log, log.Claim()
+		p.log, p.dirLock = log, log.Claim()
 	case StorageMem:
 		claim, err := storage.NewClaimAfter(o, func() error { return cmp.Or(logmem.CheckDir(o.Dir), check()) })
 		if err != nil {
 			return err
 		}
 		p.claim, p.adoptions = claim, claim.Adoptions()
-		p.life = storage.Life{Incarnation: claim.Incarnation()}
+		p.incarnationID = storage.Life{Incarnation: claim.Incarnation()}
 		log, err := logmem.New(logmem.Options{})
 		if err != nil {
 			return err
@@ -162,7 +162,7 @@ func (p *parts) openLog(c Config) error {
 	default:
 		return fmt.Errorf("log_storage: %q is not known", c.LogStorage)
 	}
-	p.life, p.adoptions = p.folder.Life(), p.folder.Adoptions()
+	p.incarnationID, p.adoptions = p.dirLock.Life(), p.dirLock.Adoptions()
 	return nil
 }
 
@@ -274,7 +274,8 @@ func (p *parts) newTransport(c Config) (replica.Transport, error) {
 		return c.PeerTransport, nil
 	}
 	o := c.transportOptions()
-	o.Incarnation, o.Nonce, o.Previous, o.Disk = p.life.Incarnation, p.life.Nonce, p.life.Previous, p.life.Disk
+	o.Incarnation, o.Nonce, o.Previous, o.Disk = p.incarnationID.Incarnation, p.incarnationID.Nonce,
+		p.incarnationID.Previous, p.incarnationID.Disk
 	o.Admit, o.Standing = p.admit, p.settingsCheck.now
 	peers := c.Peers // a joining node does not know the members yet
 	if initial := c.initialMembers(); !initial.IsZero() {

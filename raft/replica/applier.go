@@ -87,8 +87,8 @@ func (a *applier) view() (raft.View, error) {
 	return a.machine.Snapshot()
 }
 
-// handOverApply queues a task for the applier. If the replica is stopping, it fails the task.
-func (r *Replica) handOverApply(t applyTask) {
+// enqueueApply queues a task for the applier. If the replica is stopping, it fails the task.
+func (r *Replica) enqueueApply(t applyTask) {
 	if !r.applies.put(t) {
 		r.completeAll([]applyTask{t}, ErrUnknown)
 	}

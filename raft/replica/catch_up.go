@@ -35,7 +35,7 @@ func (l *loop) requestChunk(want raft.ReadChunk) {
 	}
 	c := l.catchUps[want.To]
 	if c == nil || c.term != want.Term {
-		c = &catchUp{term: want.Term, heardAt: l.turned}
+		c = &catchUp{term: want.Term, heardAt: l.turnStart}
 		l.catchUps[want.To] = c
 	}
 	c.sending, c.needs = true, max(want.Of.Index, want.NotBelow)
@@ -86,14 +86,14 @@ func (c *catchUp) installed(p *raft.PeerStatus) bool { return !p.Streams() && p.
 // advanceCatchUp updates c from the follower's progress, and reports whether the catch-up has ended or failed.
 func (l *loop) advanceCatchUp(c *catchUp, p *raft.PeerStatus) (over bool) {
 	if p.Active {
-		c.heardAt = l.turned
+		c.heardAt = l.turnStart
 	}
 	c.needs = max(c.needs, p.Match)
 	// Regular compactions already retain the entries for a follower that lags by at most the shortest compaction interval,
 	// which is 1/shortPeriods of the configured threshold.
 	caughtUp := c.installed(p) && l.size.bytesAfter(p.Match) <= l.trigger.max.bytes/shortPeriods &&
 		int(l.core.LastIndex()-p.Match) <= l.trigger.max.entries/shortPeriods
-	return caughtUp || c.needs < l.core.FirstIndex() || p.Lost || l.turned-c.heardAt >= catchUpSilence ||
+	return caughtUp || c.needs < l.core.FirstIndex() || p.Lost || l.turnStart-c.heardAt >= catchUpSilence ||
 		l.space.lacksSpace(p.ID, c.term)
 }
 

@@ -35,9 +35,9 @@ type compaction struct {
 type waits int
 
 const (
-	waitsForNobody waits = iota
-	waitsForSome         // followers whose match index is at least compaction.spare
-	waitsForAll          // followers that can still catch up from the log, or are receiving a snapshot
+	waitsForNone waits = iota
+	waitsForSome       // followers whose match index is at least compaction.spare
+	waitsForAll        // followers that can still catch up from the log, or are receiving a snapshot
 )
 
 // Compact compacts the log now, like an automatic compaction but without waiting for followers. It returns when the
@@ -55,7 +55,7 @@ func (r *Replica) compactNow(ctx context.Context, c *compaction) error {
 		return fmt.Errorf("compact the log: %w", raft.ErrClosed)
 	}
 	c.done = make(chan error, 1)
-	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
+	r.enqueueApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		r.beginCompaction(c, view, last, err)
 	}})
 	select {
@@ -93,10 +93,10 @@ func (r *Replica) beginCompaction(c *compaction, view raft.View, last raft.Entry
 		return
 	}
 	c.view, c.state = view, last
-	r.handOverCompaction(c)
+	r.enqueueCompaction(c)
 }
 
-func (r *Replica) handOverCompaction(c *compaction) {
+func (r *Replica) enqueueCompaction(c *compaction) {
 	if !r.compactions.put(c) {
 		c.abandon()
 	}
@@ -148,7 +148,7 @@ func (l *loop) compact(c *compaction) {
 			return
 		}
 		if c.upto.Term, c.termKnown = l.core.TermAt(c.upto.Index); !c.termKnown {
-			l.handOverCompaction(c) // the term is not in memory
+			l.enqueueCompaction(c) // the term is not in memory
 			return
 		}
 	}
@@ -164,7 +164,7 @@ func (l *loop) compact(c *compaction) {
 	}
 	l.size.compact(c.snapshot.Last.Index)
 	l.report(Event{Kind: EventCompacted, Term: l.core.Term(), Snapshot: c.snapshot.Last})
-	if !l.writes.put(writeTask{handed: l.clock(), compact: c}) {
+	if !l.writes.put(writeTask{queuedAt: l.clock(), compact: c}) {
 		c.abandon()
 	}
 }
@@ -178,20 +178,20 @@ func (l *loop) compactTo(c *compaction) raft.Index {
 	if !c.force {
 		index = l.keptForCatchUps(index)
 	}
-	if c.waits == waitsForNobody {
+	if c.waits == waitsForNone {
 		return index
 	}
-	least := max(c.spare, l.core.FirstIndex())
+	minimum := max(c.spare, l.core.FirstIndex())
 	for _, p := range l.core.Status().Peers {
 		if c.waits == waitsForAll && p.Streams() {
-			return min(index, least)
+			return min(index, minimum)
 		}
 		has, margin := p.Match, raft.Index(0)
 		if has == 0 { // No reply in this term. If it is a former leader, its log ends near the start of this term.
 			has, margin = p.Next-1, c.keep
 		}
-		if has >= least {
-			index = min(index, max(least, has-min(has, margin)))
+		if has >= minimum {
+			index = min(index, max(minimum, has-min(has, margin)))
 		}
 	}
 	return index

@@ -46,8 +46,8 @@ func (r *Replica) stopping() bool {
 	}
 }
 
-// awaitEnd waits for the stop signal, then stops all goroutines and releases the replica's resources.
-func (r *Replica) awaitEnd() {
+// awaitStop waits for the stop signal, then stops all goroutines and releases the replica's resources.
+func (r *Replica) awaitStop() {
 	<-r.stop
 	r.inbox.close()
 	r.writes.close()
@@ -60,14 +60,14 @@ func (r *Replica) awaitEnd() {
 	for _, c := range compactions {
 		c.abandon()
 	}
-	r.refuseLeftovers()
+	r.failQueuedRequests()
 	r.err = errors.Join(r.Err(), r.closePorts())
 	logqueue.Flush(r.logger)
 	close(r.done)
 }
 
-// refuseLeftovers fails the requests that are still in the inbox.
-func (r *Replica) refuseLeftovers() {
+// failQueuedRequests fails the requests that are still in the inbox.
+func (r *Replica) failQueuedRequests() {
 	var w work
 	r.inbox.take(&w)
 	for _, p := range w.proposals {

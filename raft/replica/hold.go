@@ -33,8 +33,8 @@ func (h *hold) reach(number uint64, now time.Duration) {
 	}
 }
 
-// holds reports whether new requests should be delayed. It reports false if rounds are slow, because a slow network or
-// disk needs pipelining.
-func (h *hold) holds(underWay int, now time.Duration) bool {
-	return underWay >= holdRequestsMin && h.timing && h.took < h.max && now-h.began < h.max
+// shouldDelay reports whether new requests should be delayed. It reports false if rounds are slow, because a slow
+// network or disk needs pipelining.
+func (h *hold) shouldDelay(inFlight int, now time.Duration) bool {
+	return inFlight >= holdRequestsMin && h.timing && h.took < h.max && now-h.began < h.max
 }

@@ -26,7 +26,7 @@ func TestProposalsAreHeldOnlyInFastAndBusyRounds(t *testing.T) {
 		{"a slow round has ended", 50 * ms, true, 20, 0},
 		{"rounds are slow", 51 * ms, false, 5, 0},
 	} {
-		l.turned, l.work.proposals = step.at, nil
+		l.turnStart, l.work.proposals = step.at, nil
 		for range step.proposals {
 			l.work.proposals = append(l.work.proposals, &Proposal{})
 		}

@@ -93,7 +93,7 @@ func (in *inbox) propose(batch []*Proposal) (taken int, err error) {
 		err = ErrBusy
 	}
 	if taken > 0 {
-		in.ring()
+		in.notify()
 	}
 	return taken, err
 }
@@ -107,7 +107,7 @@ func (in *inbox) read(q *Read) bool {
 	}
 	in.todo.reads = append(in.todo.reads, q)
 	in.mu.Unlock()
-	in.ring()
+	in.notify()
 	return true
 }
 
@@ -146,7 +146,7 @@ func (in *inbox) deliver(m raft.Message) {
 		in.messageBytes += raft.ChunkOverheadBytes + len(m.Chunk.Data)
 	}
 	in.mu.Unlock()
-	in.ring()
+	in.notify()
 }
 
 // peerHintsMax limits the connection events that one loop iteration reports.
@@ -180,11 +180,11 @@ func (in *inbox) post(add func(*work)) bool {
 	}
 	add(&in.todo)
 	in.mu.Unlock()
-	in.ring()
+	in.notify()
 	return true
 }
 
-func (in *inbox) ring() {
+func (in *inbox) notify() {
 	select {
 	case in.wake <- struct{}{}:
 	default:

@@ -30,9 +30,9 @@ func (l *loop) chunkStored(done *chunkStored) {
 	l.core.ChunkStored(done.store, done.err)
 }
 
-// handOverInstall starts to install the snapshot in the current Ready, if any. Call it before queuing the Ready's other
+// beginInstall starts to install the snapshot in the current Ready, if any. Call it before queuing the Ready's other
 // work.
-func (l *loop) handOverInstall() *install {
+func (l *loop) beginInstall() *install {
 	if l.ready.Restore == nil {
 		return nil
 	}
@@ -41,7 +41,7 @@ func (l *loop) handOverInstall() *install {
 	l.size.truncate(0)
 	refuse(l.pending, ErrUnknown) // the snapshot replaces the entries of these proposals
 	l.pending, l.pendingBytes = emptied(l.pending), 0
-	l.handOverApply(applyTask{install: in})
+	l.enqueueApply(applyTask{install: in})
 	return in
 }
 

@@ -10,7 +10,7 @@ import (
 // redoInstall completes an interrupted snapshot installation: it resets the log, restores the state machine and
 // discards the snapshot. It returns the resulting log state and applied index.
 func (r *Replica) redoInstall(state raft.LogState, applied raft.Index) (raft.LogState, raft.Index, error) {
-	if ok, err := r.vetReceived(state.First.Index); err != nil || !ok {
+	if ok, err := r.validateReceived(state.First.Index); err != nil || !ok {
 		return state, applied, err
 	}
 	received, stream, ok, err := r.snapshots.port.Received()
@@ -34,10 +34,10 @@ func (r *Replica) redoInstall(state raft.LogState, applied raft.Index) (raft.Log
 	return state, applied, err
 }
 
-// vetReceived reports whether there is a received snapshot to install. first is the log's last compacted index. If the
-// snapshot is unreadable and has not replaced the log yet, it is discarded, because the server can still start from the
-// log.
-func (r *Replica) vetReceived(first raft.Index) (bool, error) {
+// validateReceived reports whether there is a received snapshot to install. first is the log's last compacted index. If
+// the snapshot is unreadable and has not replaced the log yet, it is discarded, because the server can still start from
+// the log.
+func (r *Replica) validateReceived(first raft.Index) (bool, error) {
 	received, stream, ok, err := r.snapshots.port.Received()
 	if err != nil || !ok {
 		return false, err

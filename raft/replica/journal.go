@@ -31,9 +31,9 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 		return
 	}
 	if last := min(held, len(taken)) - 1; last >= 0 {
-		l.journal.mark(telemetry.Held, 0, taken[last].ID, taken[0].proposed, l.turned)
+		l.journal.mark(telemetry.Held, 0, taken[last].ID, taken[0].proposed, l.turnStart)
 	}
-	first, bytes, now := taken[0].proposed, 0, l.journal.origin+l.turned
+	first, bytes, now := taken[0].proposed, 0, l.journal.origin+l.turnStart
 	for i, p := range taken {
 		if bytes += len(p.Data); len(p.Data) >= telemetry.LargeBytes {
 			l.journal.Add(telemetry.LargeWrite, 0, telemetry.Mark{Index: uint64(len(p.Data)), At: now, Until: now})
@@ -41,7 +41,7 @@ func (l *loop) journalBatch(taken []*Proposal, held int) {
 		if i+1 < len(taken) && (taken[i+1].proposed-first).Abs() <= proposedResolution {
 			continue
 		}
-		l.journal.mark(telemetry.Proposed, 0, p.ID, first, l.turned)
+		l.journal.mark(telemetry.Proposed, 0, p.ID, first, l.turnStart)
 		if i+1 < len(taken) {
 			first = taken[i+1].proposed
 		}
@@ -60,6 +60,6 @@ func (r *Replica) journalReads(kind telemetry.Kind, reads []*Read) {
 // journalSend records that the leader passed a non-empty AppendEntries to its transport.
 func (l *loop) journalSend(m *raft.Message) {
 	if l.journal.Active() && m.Kind == raft.MsgAppend && len(m.Span.Entries) > 0 {
-		l.journal.mark(telemetry.Sent, m.To, raft.EntryID{Term: m.Term, Index: m.Span.LastIndex()}, l.turned, l.clock())
+		l.journal.mark(telemetry.Sent, m.To, raft.EntryID{Term: m.Term, Index: m.Span.LastIndex()}, l.turnStart, l.clock())
 	}
 }

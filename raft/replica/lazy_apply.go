@@ -42,7 +42,7 @@ func (l *loop) queueApply(t applyTask) {
 		}
 	}
 	l.lazy.bytes = 0
-	l.handOverApply(t)
+	l.enqueueApply(t)
 }
 
 // tickApply wakes the applier if entries were deferred.

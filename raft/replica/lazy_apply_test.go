@@ -29,7 +29,7 @@ func TestOnlySmallUnawaitedBatchesWaitForATick(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			l := &loop{Replica: &Replica{applies: newQueue[applyTask]()}, seen: seen{role: c.role}}
 			l.lazy = newLazyApply(Options{TickInterval: c.tick, Core: raft.Config{ApplyBytesMax: 4 * raft.EntryOverheadBytes}})
-			l.asked = []readBatch{{reads: []*Read{{}}}}
+			l.submittedReads = []readBatch{{reads: []*Read{{}}}}
 			l.takeRead(raft.Read{Index: max(1, c.readIndex)})
 			l.applies.take(nil) // the read now waits in the applier
 			defer l.applies.close()

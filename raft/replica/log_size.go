@@ -5,9 +5,9 @@ import "github.com/raftmark/raftmark/raft"
 // logMeter tracks the size of the log by Entry.Size, and the approximate size of any range. It stores at most
 // sizeRunsMax runs of entries, and assumes that the entries within a run have equal size.
 type logMeter struct {
-	bytes int
-	runs  []sizeRun // contiguous, ascending
-	least int       // size at which a run is closed and the next one starts
+	bytes    int
+	runs     []sizeRun // contiguous, ascending
+	runBytes int       // size at which a run is closed and the next one starts
 }
 
 // sizeRun is the size of the entries in (after, upto].
@@ -17,15 +17,15 @@ type sizeRun struct {
 }
 
 const (
-	sizeRunsMax  = 4096
-	sizeRunLeast = 64 << 10
+	sizeRunsMax     = 4096
+	sizeRunBytesMin = 64 << 10
 )
 
 // append adds the entries in (after, upto], replacing any entries above after.
 func (m *logMeter) append(after, upto raft.Index, bytes int) {
 	m.truncate(after)
 	m.bytes += bytes
-	if n := len(m.runs); n > 0 && m.runs[n-1].bytes < max(m.least, sizeRunLeast) {
+	if n := len(m.runs); n > 0 && m.runs[n-1].bytes < max(m.runBytes, sizeRunBytesMin) {
 		m.runs[n-1].upto = upto
 		m.runs[n-1].bytes += bytes
 		return
@@ -45,7 +45,7 @@ func (m *logMeter) halve() {
 		})
 	}
 	m.runs = kept
-	m.least = 2 * max(m.least, sizeRunLeast)
+	m.runBytes = 2 * max(m.runBytes, sizeRunBytesMin)
 }
 
 // truncate removes the entries above index.

@@ -20,18 +20,18 @@ type loop struct {
 	backlogBytes, pendingBytes int // sums of Proposal.size
 	limited                    int // number of backlog proposals that did not fit into the last batch
 
-	turned     time.Duration // start of the current iteration
+	turnStart  time.Duration // start of the current iteration
 	tracedUpto raft.Index    // last commit index passed to the tracer and the journal
 
-	appliedIndex raft.Index // last index that the applier reported as applied
-	asked        []readBatch
-	waiting      []*Read // reads not yet submitted to the core
-	unanswered   []*Read // reads that were rejected or timed out; retried at the next tick
-	lastToken    uint64
+	appliedIndex   raft.Index // last index that the applier reported as applied
+	submittedReads []readBatch
+	waiting        []*Read // reads not yet submitted to the core
+	unanswered     []*Read // reads that were rejected or timed out; retried at the next tick
+	lastToken      uint64
 
-	electionMin  time.Duration // minimum election timeout
-	standBackFor time.Duration
-	abstains     bool // set by Replica.Abstain
+	electionMin time.Duration // minimum election timeout
+	abstainFor  time.Duration
+	abstains    bool // set by Replica.Abstain
 
 	changes     []*changeWait
 	transfers   []*transferWait
@@ -70,12 +70,12 @@ func (l *loop) run(tick time.Duration) {
 		case <-ticker.C:
 			ticked = true
 		case <-l.stop:
-			l.end()
+			l.failOutstanding()
 			return
 		}
 		l.inbox.take(&l.work)
-		l.turned = l.clock() // read after draining the inbox, so that it is later than every dequeued read
-		l.core.SetClock(int64(l.turned))
+		l.turnStart = l.clock() // read after draining the inbox, so that it is later than every dequeued read
+		l.core.SetClock(int64(l.turnStart))
 		l.turn(ticked)
 	}
 }
@@ -83,7 +83,7 @@ func (l *loop) run(tick time.Duration) {
 // turn runs one iteration of the loop. Messages are processed before the tick, so that after a process pause the queued
 // heartbeats reset the election timer before it can expire.
 func (l *loop) turn(ticked bool) {
-	l.watchRoom()
+	l.checkDiskSpace()
 	for i := range l.work.messages {
 		l.step(l.work.messages[i])
 	}
@@ -97,10 +97,10 @@ func (l *loop) turn(ticked bool) {
 	}
 	l.propose()
 	l.read(ticked)
-	l.tracedCommit()
+	l.traceCommit()
 	l.observePeers()
 	for l.core.Ready(&l.ready) {
-		l.pay()
+		l.handleReady()
 	}
 	l.discardUnwanted()
 	l.observeRole()
@@ -139,26 +139,26 @@ func (l *loop) takeCompletions() {
 	}
 }
 
-// pay processes one Ready. It sends SendNow first, so that replication runs in parallel with the local write.
-func (l *loop) pay() {
+// handleReady processes one Ready. It sends SendNow first, so that replication runs in parallel with the local write.
+func (l *loop) handleReady() {
 	l.encode()
-	l.tracedPay()
+	l.traceReady()
 	for i := range l.ready.SendNow {
 		l.send(l.ready.SendNow[i])
 	}
 	l.forgetTruncated()
-	l.handOverWrite()
+	l.enqueueWrite()
 	for _, a := range l.ready.Apply {
 		l.queueApply(applyTask{apply: a, waiting: l.takePending(a.Upto)})
 	}
 	for _, f := range l.ready.Fetch {
 		l.fetches.put(f)
 	}
-	l.handOverChunks()
+	l.enqueueChunks()
 	for _, answer := range l.ready.Reads {
 		l.takeRead(answer)
 	}
-	l.ask() // submit the reads that were waiting for an earlier ReadIndex request to complete
+	l.submitReads() // submit the reads that were waiting for an earlier ReadIndex request to complete
 }
 
 // encode encodes each span once, for the log and for all messages that carry exactly that span.
@@ -179,8 +179,8 @@ func (l *loop) encode() {
 
 func (l *loop) send(m raft.Message) {
 	l.meter.messagesOut.Add(1)
-	l.sayRoom(&m)
-	l.sayStall(&m)
+	l.attachDiskSpace(&m)
+	l.attachStall(&m)
 	l.journalSend(&m)
 	switch m.Kind {
 	case raft.MsgSnapshot:
@@ -195,19 +195,19 @@ func (l *loop) send(m raft.Message) {
 	}
 }
 
-func (l *loop) handOverWrite() {
+func (l *loop) enqueueWrite() {
 	rd := &l.ready
-	in := l.handOverInstall()
+	in := l.beginInstall()
 	if rd.Write == 0 && len(rd.SendAfterSync) == 0 && in == nil {
 		return
 	}
 	task := writeTask{
-		handed: l.clock(), install: in, write: rd.Write, leads: l.core.Role() == raft.Leader,
+		queuedAt: l.clock(), install: in, write: rd.Write, isLeader: l.core.Role() == raft.Leader,
 		spans: slices.Clone(rd.Append), sends: slices.Clone(rd.SendAfterSync),
 	}
 	for i := range task.sends {
-		l.sayRoom(&task.sends[i])
-		l.sayStall(&task.sends[i])
+		l.attachDiskSpace(&task.sends[i])
+		l.attachStall(&task.sends[i])
 	}
 	for i := range task.spans {
 		s := &task.spans[i]
@@ -224,13 +224,13 @@ func (l *loop) handOverWrite() {
 
 func (l *loop) step(m raft.Message) {
 	l.meter.messagesIn.Add(1)
-	if !l.takesMessage(&m) {
+	if !l.admitsMessage(&m) {
 		return
 	}
-	l.noteRoomOf(&m)
-	l.noteStallOf(&m)
+	l.recordPeerSpace(&m)
+	l.recordPeerStall(&m)
 	if m.Kind == raft.MsgSnapshot && m.Chunk != nil {
-		l.announced = announced{of: m.Chunk.Snapshot.Last, bytes: uint64(m.Match)}
+		l.announced = announced{snapshot: m.Chunk.Snapshot.Last, bytes: uint64(m.Match)}
 	}
 	if err := l.core.Step(m); err != nil {
 		l.logger.Debug("invalid message dropped", "peer", m.From, "err", err)
@@ -241,17 +241,17 @@ func (l *loop) step(m raft.Message) {
 // one to be elected (see [space]).
 func (l *loop) tick() {
 	l.tickStall()
-	if !l.standsBack() {
+	if !l.abstainsForSpace() {
 		l.core.Tick()
 	}
 	l.tickApply()
-	l.tickRoom()
+	l.tickDiskSpace()
 	l.tickCatchUps()
 	l.tickReceiver()
 }
 
-// end fails all outstanding requests when the loop exits.
-func (l *loop) end() {
+// failOutstanding fails all outstanding requests when the loop exits.
+func (l *loop) failOutstanding() {
 	refuse(l.pending, ErrUnknown)
 	refuse(l.backlog, raft.ErrClosed)
 	l.endReads()

@@ -15,17 +15,17 @@ import (
 
 // meter holds a replica's counters and histograms.
 type meter struct {
-	proposals       atomic.Uint64
-	proposalsBusy   atomic.Uint64
-	proposalsNoRoom atomic.Uint64
-	messagesNoRoom  atomic.Uint64
-	diskStalls      atomic.Uint64
-	batches         atomic.Uint64
-	messagesIn      atomic.Uint64
-	messagesOut     atomic.Uint64
-	messagesDropped atomic.Uint64
-	appliedEntries  atomic.Uint64
-	elections       atomic.Uint64
+	proposals        atomic.Uint64
+	proposalsBusy    atomic.Uint64
+	proposalsNoSpace atomic.Uint64
+	messagesNoSpace  atomic.Uint64
+	diskStalls       atomic.Uint64
+	batches          atomic.Uint64
+	messagesIn       atomic.Uint64
+	messagesOut      atomic.Uint64
+	messagesDropped  atomic.Uint64
+	appliedEntries   atomic.Uint64
+	elections        atomic.Uint64
 
 	reads, readsFailed, readsBusy, readBatches atomic.Uint64
 
@@ -36,19 +36,19 @@ type meter struct {
 
 	latency latencyMeter
 
-	mu             sync.Mutex
-	writes         uint64
-	writtenEntries uint64
-	writtenBytes   uint64
-	syncMicros     *hdrhistogram.Histogram
-	entriesAWrite  *hdrhistogram.Histogram
+	mu              sync.Mutex
+	writes          uint64
+	writtenEntries  uint64
+	writtenBytes    uint64
+	syncMicros      *hdrhistogram.Histogram
+	entriesPerWrite *hdrhistogram.Histogram
 }
 
 func newMeter() *meter {
 	const minute = 60_000_000
 	return &meter{
-		syncMicros:    hdrhistogram.New(1, minute, 3),
-		entriesAWrite: hdrhistogram.New(1, 1<<24, 3),
+		syncMicros:      hdrhistogram.New(1, minute, 3),
+		entriesPerWrite: hdrhistogram.New(1, 1<<24, 3),
 	}
 }
 
@@ -67,7 +67,7 @@ func (m *meter) synced(d time.Duration, spans []raft.Span) {
 	m.writtenBytes += uint64(bytes)
 	record(m.syncMicros, d.Microseconds())
 	if entries > 0 {
-		record(m.entriesAWrite, int64(entries))
+		record(m.entriesPerWrite, int64(entries))
 	}
 }
 
@@ -125,12 +125,12 @@ func (r *Replica) Metrics() Metrics {
 	m := Metrics{
 		Proposals:       r.meter.proposals.Load(),
 		ProposalsBusy:   r.meter.proposalsBusy.Load(),
-		ProposalsNoRoom: r.meter.proposalsNoRoom.Load(),
+		ProposalsNoRoom: r.meter.proposalsNoSpace.Load(),
 		Batches:         r.meter.batches.Load(),
 		MessagesIn:      r.meter.messagesIn.Load(),
 		MessagesOut:     r.meter.messagesOut.Load(),
 		MessagesDropped: r.meter.messagesDropped.Load() + r.inbox.droppedMessages(),
-		MessagesNoRoom:  r.meter.messagesNoRoom.Load(),
+		MessagesNoRoom:  r.meter.messagesNoSpace.Load(),
 		MessagesInvalid: r.Status().Dropped,
 		AppliedEntries:  r.meter.appliedEntries.Load(),
 		Elections:       r.meter.elections.Load(),
@@ -142,7 +142,7 @@ func (r *Replica) Metrics() Metrics {
 		LogBytes:        r.logBytes.Load(),
 		LogBytesMax:     int64(r.logBytesMax),
 	}
-	r.meter.rest(&m)
+	r.meter.copyCounters(&m)
 	r.meter.mu.Lock()
 	defer r.meter.mu.Unlock()
 	micros := func(v int64) time.Duration { return time.Duration(v) * time.Microsecond }
@@ -150,13 +150,13 @@ func (r *Replica) Metrics() Metrics {
 	m.SyncP50 = micros(r.meter.syncMicros.ValueAtQuantile(50))
 	m.SyncP99 = micros(r.meter.syncMicros.ValueAtQuantile(99))
 	m.SyncMax = micros(r.meter.syncMicros.Max())
-	m.EntriesAWriteP50 = r.meter.entriesAWrite.ValueAtQuantile(50)
-	m.EntriesAWriteP99 = r.meter.entriesAWrite.ValueAtQuantile(99)
+	m.EntriesAWriteP50 = r.meter.entriesPerWrite.ValueAtQuantile(50)
+	m.EntriesAWriteP99 = r.meter.entriesPerWrite.ValueAtQuantile(99)
 	return m
 }
 
-// rest copies the counters for reads, compactions, snapshots, transfers and membership changes.
-func (m *meter) rest(to *Metrics) {
+// copyCounters copies the counters for reads, compactions, snapshots, transfers and membership changes.
+func (m *meter) copyCounters(to *Metrics) {
 	to.Reads, to.ReadsFailed = m.reads.Load(), m.readsFailed.Load()
 	to.ReadsBusy, to.ReadBatches = m.readsBusy.Load(), m.readBatches.Load()
 	to.Compactions, to.CompactionsFailed = m.compactions.Load(), m.compactionsFailed.Load()

@@ -169,10 +169,10 @@ func (o Options) Validate() error {
 		"ReadTimeout: %v; want at least TickInterval %v", o.ReadTimeout, o.TickInterval)
 	f.Check(o.SnapshotLogBytes >= 1 || o.SnapshotLogBytes == SnapshotOff,
 		"SnapshotLogBytes: %d; want at least 1, or SnapshotOff", o.SnapshotLogBytes)
-	least := 2 * max(o.SnapshotLogBytes, o.Core.UncommittedBytesMax)
-	f.Check(o.LogBytesMax >= least || o.LogBytesMax == LogBytesUnbounded,
+	minimum := 2 * max(o.SnapshotLogBytes, o.Core.UncommittedBytesMax)
+	f.Check(o.LogBytesMax >= minimum || o.LogBytesMax == LogBytesUnbounded,
 		"LogBytesMax: %d; want at least %d, twice SnapshotLogBytes %d and Core.UncommittedBytesMax %d, or LogBytesUnbounded",
-		o.LogBytesMax, least, o.SnapshotLogBytes, o.Core.UncommittedBytesMax)
+		o.LogBytesMax, minimum, o.SnapshotLogBytes, o.Core.UncommittedBytesMax)
 	f.Check(o.SnapshotKeepEntries >= SnapshotKeepNone,
 		"SnapshotKeepEntries: %d; want at least 1, or SnapshotKeepNone", o.SnapshotKeepEntries)
 	for _, limit := range []struct {

@@ -103,12 +103,12 @@ func newWaiter() *waiter {
 func (l *loop) propose() {
 	l.backlog = append(l.backlog, l.work.proposals...)
 	l.backlogBytes += sizeOf(l.work.proposals)
-	handsOver := l.handsOver() // updates successorBy, so call it even with an empty backlog
-	l.proposalHold.reach(uint64(l.core.CommitIndex()), l.turned)
+	transferring := l.transferring() // updates successorBy, so call it even with an empty backlog
+	l.proposalHold.reach(uint64(l.core.CommitIndex()), l.turnStart)
 	if len(l.backlog) == 0 {
 		return
 	}
-	if handsOver {
+	if transferring {
 		l.refuseOverflow()
 		return
 	}
@@ -121,23 +121,23 @@ func (l *loop) propose() {
 			return
 		}
 	}
-	if l.proposalHold.holds(int(l.core.LastIndex()-l.core.CommitIndex()), l.turned) {
+	if l.proposalHold.shouldDelay(int(l.core.LastIndex()-l.core.CommitIndex()), l.turnStart) {
 		l.refuseOverflow()
 		return
 	}
-	entries := make([]raft.Entry, l.room())
+	entries := make([]raft.Entry, l.proposalCapacity())
 	for i := range entries {
 		entries[i].Data = l.backlog[i].Data
 	}
 	before, term := l.core.LastIndex(), l.core.Term()
 	n := l.core.Propose(entries)
-	l.proposalHold.begin(uint64(l.core.LastIndex()), l.turned)
+	l.proposalHold.begin(uint64(l.core.LastIndex()), l.turnStart)
 	l.meter.proposals.Add(uint64(n))
 	l.meter.batches.Add(1)
 	for i, p := range l.backlog[:n] {
 		p.ID = raft.EntryID{Term: term, Index: before + raft.Index(i) + 1}
 	}
-	l.tracedBatch(l.backlog[:n])
+	l.traceBatch(l.backlog[:n])
 	l.journalBatch(l.backlog[:n], l.limited)
 	taken := sizeOf(l.backlog[:n])
 	l.pendingBytes += taken
@@ -153,10 +153,10 @@ func (l *loop) refuseBacklog(err error) {
 	l.backlog, l.backlogBytes, l.limited = emptied(l.backlog), 0, 0
 }
 
-// room returns how many backlog proposals to offer the core, so that l.pending stays within the queue limits. The
-// core's limit on uncommitted entries is not enough: followers can commit entries while this node's disk or state
-// machine is stalled.
-func (l *loop) room() int {
+// proposalCapacity returns how many backlog proposals to offer the core, so that l.pending stays within the queue
+// limits. The core's limit on uncommitted entries is not enough: followers can commit entries while this node's disk or
+// state machine is stalled.
+func (l *loop) proposalCapacity() int {
 	n, bytes := 0, l.pendingBytes
 	for n < len(l.backlog) && len(l.pending)+n < l.inbox.entriesMax && bytes < l.inbox.bytesMax {
 		bytes += l.backlog[n].size()
@@ -211,7 +211,7 @@ func (l *loop) forgetTruncated() {
 		if p.ID.Index <= begin || l.appends(p.ID) {
 			return
 		}
-		l.giveUpLast()
+		l.failLastPending()
 	}
 }
 
@@ -224,12 +224,12 @@ func (l *loop) forgetRemoved() {
 		return
 	}
 	for len(l.pending) > 0 && l.pending[len(l.pending)-1].ID.Index > l.core.CommitIndex() {
-		l.giveUpLast()
+		l.failLastPending()
 	}
 }
 
-// giveUpLast fails the last pending proposal with ErrUnknown.
-func (l *loop) giveUpLast() {
+// failLastPending fails the last pending proposal with ErrUnknown.
+func (l *loop) failLastPending() {
 	p := l.pending[len(l.pending)-1]
 	l.pendingBytes -= p.size()
 	l.pending[len(l.pending)-1] = nil

@@ -41,14 +41,14 @@ func countReads(reads []*Read) (n int64) {
 
 // readBatch is a group of reads that share one ReadIndex token.
 type readBatch struct {
-	token uint64
-	asked time.Duration
-	reads []*Read
-	count int // sum of Read.Count
+	token       uint64
+	submittedAt time.Duration
+	reads       []*Read
+	count       int // sum of Read.Count
 }
 
-// askedMax limits the batches that wait for a read index. At the limit, new reads join the next batch.
-const askedMax = 64
+// submittedReadsMax limits the batches that wait for a read index. At the limit, new reads join the next batch.
+const submittedReadsMax = 64
 
 // Read requests a read index, and may call q.Done before it returns. It works on any server: a follower asks the
 // leader. It fails with raft.ErrBusy at Options.ReadsMax, and with ErrUnconfirmed after Options.ReadTimeout.
@@ -110,25 +110,25 @@ func (l *loop) read(ticked bool) {
 	if ticked {
 		l.retryReads()
 	}
-	l.ask()
+	l.submitReads()
 }
 
-func (l *loop) ask() {
-	if len(l.waiting) == 0 || len(l.asked) >= askedMax {
+func (l *loop) submitReads() {
+	if len(l.waiting) == 0 || len(l.submittedReads) >= submittedReadsMax {
 		return
 	}
-	underWay := 0
-	for _, b := range l.asked {
-		underWay += b.count
+	inFlight := 0
+	for _, b := range l.submittedReads {
+		inFlight += b.count
 	}
-	if l.readHold.holds(underWay, l.turned) {
+	if l.readHold.shouldDelay(inFlight, l.turnStart) {
 		return
 	}
 	l.lastToken++
-	l.readHold.begin(l.lastToken, l.turned)
+	l.readHold.begin(l.lastToken, l.turnStart)
 	l.meter.readBatches.Add(1)
-	l.asked = append(l.asked, readBatch{
-		token: l.lastToken, asked: l.clock(), reads: slices.Clone(l.waiting), count: int(countReads(l.waiting)),
+	l.submittedReads = append(l.submittedReads, readBatch{
+		token: l.lastToken, submittedAt: l.clock(), reads: slices.Clone(l.waiting), count: int(countReads(l.waiting)),
 	})
 	l.waiting = emptied(l.waiting)
 	l.core.ReadIndex(l.lastToken)
@@ -136,16 +136,16 @@ func (l *loop) ask() {
 
 // retryReads retries rejected and timed-out requests with a new token, and fails reads that exceed the read timeout.
 func (l *loop) retryReads() {
-	if len(l.asked)+len(l.waiting)+len(l.unanswered) == 0 {
+	if len(l.submittedReads)+len(l.waiting)+len(l.unanswered) == 0 {
 		return
 	}
 	now := l.clock()
 	late := 0
-	for late < len(l.asked) && now-l.asked[late].asked >= l.electionMin {
-		l.unanswered = append(l.unanswered, l.asked[late].reads...)
+	for late < len(l.submittedReads) && now-l.submittedReads[late].submittedAt >= l.electionMin {
+		l.unanswered = append(l.unanswered, l.submittedReads[late].reads...)
 		late++
 	}
-	l.asked = slices.Delete(l.asked, 0, late)
+	l.submittedReads = slices.Delete(l.submittedReads, 0, late)
 	l.waiting = append(l.waiting, l.unanswered...)
 	l.unanswered = emptied(l.unanswered)
 	l.waiting = slices.DeleteFunc(l.waiting, func(q *Read) bool {
@@ -167,13 +167,13 @@ func (l *loop) unconfirmed() error {
 // takeRead handles the result of a ReadIndex request. If the read index is not applied yet, it passes the reads to the
 // applier.
 func (l *loop) takeRead(answer raft.Read) {
-	l.readHold.reach(answer.Token, l.turned)
-	i := slices.IndexFunc(l.asked, func(b readBatch) bool { return b.token == answer.Token })
+	l.readHold.reach(answer.Token, l.turnStart)
+	i := slices.IndexFunc(l.submittedReads, func(b readBatch) bool { return b.token == answer.Token })
 	if i < 0 {
 		return // already retried with another token
 	}
-	reads := l.asked[i].reads
-	l.asked = slices.Delete(l.asked, i, i+1)
+	reads := l.submittedReads[i].reads
+	l.submittedReads = slices.Delete(l.submittedReads, i, i+1)
 	switch {
 	case answer.Err != nil:
 		l.unanswered = append(l.unanswered, reads...)
@@ -189,12 +189,12 @@ func (l *loop) takeRead(answer raft.Read) {
 		})
 		l.journalReads(telemetry.ReadConfirmed, reads)
 		l.lazy.readIndex = max(l.lazy.readIndex, answer.Index)
-		l.handOverApply(applyTask{reads: reads, readIndex: answer.Index})
+		l.enqueueApply(applyTask{reads: reads, readIndex: answer.Index})
 	}
 }
 
 func (l *loop) endReads() {
-	for _, b := range l.asked {
+	for _, b := range l.submittedReads {
 		l.failReads(b.reads, raft.ErrClosed)
 	}
 	l.failReads(l.waiting, raft.ErrClosed)

@@ -17,7 +17,7 @@ func TestProposalsCompleteWhenApplierExitsDuringReady(t *testing.T) {
 	}}
 	l.ready.Apply = []raft.Apply{{Upto: 1}}
 	l.applies.close()
-	l.pay()
+	l.handleReady()
 	if len(outcomes) != 1 || !errors.Is(outcomes[0], ErrUnknown) {
 		t.Errorf("got %v, want ErrUnknown once", outcomes)
 	}

@@ -47,7 +47,7 @@ type Replica struct {
 
 	logBytesMax int
 	logBytes    atomic.Int64
-	noRoom      atomic.Pointer[error] // why commands are rejected; nil if there is space
+	noSpace     atomic.Pointer[error] // why commands are rejected; nil if there is space
 
 	freesSpace   func(command []byte) bool
 	measureSpare func() uint64
@@ -101,7 +101,7 @@ func Start(o Options) (*Replica, error) {
 		catchUps: map[raft.NodeID]*catchUp{},
 	}
 	l.lazy = newLazyApply(o)
-	l.standBackFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval
+	l.abstainFor = 2 * time.Duration(o.Core.ElectionTicksMax) * o.TickInterval
 	l.electionMin = time.Duration(o.Core.ElectionTicksMin) * o.TickInterval
 	a := &applier{Replica: r, applied: booted.applied, pace: compactionPace{since: booted.since}}
 	for _, run := range []func(){
@@ -110,7 +110,7 @@ func Start(o Options) (*Replica, error) {
 	} {
 		r.running.Go(run)
 	}
-	go r.awaitEnd()
+	go r.awaitStop()
 	return r, nil
 }
 

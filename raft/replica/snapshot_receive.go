@@ -129,7 +129,7 @@ func (s *snapshotReceiver) dropPartial() {
 // review drops a transfer that cannot continue. It also clears the shortage if space was freed or the follower's commit
 // index has advanced.
 func (s *snapshotReceiver) review(commit raft.Index) {
-	if s.noRoom.Load() != nil || s.clock()-s.lastChunk >= incomingTimeout {
+	if s.noSpace.Load() != nil || s.clock()-s.lastChunk >= incomingTimeout {
 		s.dropPartial()
 	}
 	if known := s.shortage.Load(); known != nil && (commit > known.commit || s.spareBytes() >= known.need) {
@@ -141,8 +141,8 @@ func (s *snapshotReceiver) review(commit raft.Index) {
 
 // tickReceiver periodically queues a call of snapshotReceiver.review. At most one call is queued at a time.
 func (l *loop) tickReceiver() {
-	if l.turned >= l.reviewAt && l.needsReview.CompareAndSwap(true, false) {
-		l.reviewAt = l.turned + reviewEvery
+	if l.turnStart >= l.reviewAt && l.needsReview.CompareAndSwap(true, false) {
+		l.reviewAt = l.turnStart + reviewEvery
 		l.snapshotTasks.put(snapshotTask{review: true, commit: l.core.CommitIndex()})
 	}
 }
@@ -150,5 +150,5 @@ func (l *loop) tickReceiver() {
 // refusesSnapshots reports whether this follower would refuse a snapshot for lack of space.
 func (l *loop) refusesSnapshots() bool {
 	known := l.shortage.Load()
-	return known != nil && l.turned < known.retryAt
+	return known != nil && l.turnStart < known.retryAt
 }

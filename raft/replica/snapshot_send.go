@@ -154,7 +154,7 @@ func (r *Replica) viewForSnapshot() (raft.View, raft.Snapshot, error) {
 		err  error
 	}
 	answer := make(chan taken, 1)
-	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
+	r.enqueueApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		answer <- taken{view, last, err}
 	}})
 	t := <-answer // the applier or the shutdown path always replies

@@ -41,14 +41,14 @@ type chunkStored struct {
 	err   error
 }
 
-// handOverChunks queues the chunk reads and stores of the current Ready.
-func (l *loop) handOverChunks() {
+// enqueueChunks queues the chunk reads and stores of the current Ready.
+func (l *loop) enqueueChunks() {
 	for _, want := range l.ready.ReadChunks {
 		l.requestChunk(want)
 	}
 	for _, store := range l.ready.StoreChunks {
 		task := snapshotTask{store: &store, commit: l.core.CommitIndex()}
-		if l.announced.of == store.Chunk.Snapshot.Last {
+		if l.announced.snapshot == store.Chunk.Snapshot.Last {
 			task.estimate = l.announced.bytes
 		}
 		l.snapshots.stores.Add(1)
@@ -58,8 +58,8 @@ func (l *loop) handOverChunks() {
 
 // announced is the size that a leader estimated for a snapshot: see [loop.announceSize].
 type announced struct {
-	of    raft.EntryID
-	bytes uint64
+	snapshot raft.EntryID
+	bytes    uint64
 }
 
 // runSnapshots reads, creates and stores snapshots, concurrently with the event loop.

@@ -24,9 +24,9 @@ type Disk struct {
 // transfers leadership if the cluster can continue without it. A leader that has space rejects proposals while too few
 // followers have space to form a quorum.
 type space struct {
-	disk Disk
-	over bool  // the log exceeded its budget and is not yet well below it
-	own  error // why this server is out of space, or nil
+	disk       Disk
+	overBudget bool  // the log exceeded its budget and is not yet well below it
+	localErr   error // why this server is out of space, or nil
 
 	// Leader state.
 	refusal error // why proposals are rejected, or nil
@@ -34,31 +34,32 @@ type space struct {
 	full    map[raft.NodeID]bool // whether each member is out of space, per its last reply in this term
 	deletes map[raft.NodeID]bool // whether each member accepts commands that free space
 
-	refused     raft.Term     // term of the last leader whose entries were dropped
-	lastRoom    bool          // last result of hasLastRoom
-	deleteRoom  bool          // last result of hasSpaceForDeletes
-	grace       int           // command bytes that are still accepted; see takesMessage
-	compactAt   time.Duration // earliest retry of a compaction that freed nothing
-	compactFrom raft.Index    // the log's first index at the last compaction attempt
-	handOverAt  time.Duration // earliest leadership transfer for lack of space
-	handsOver   bool          // a transfer for lack of space is in progress
-	standsBack  time.Duration // do not campaign before this time
+	refused         raft.Term     // term of the last leader whose entries were dropped
+	reserveLeft     bool          // last result of hasReserve
+	spaceForDeletes bool          // last result of hasSpaceForDeletes
+	grace           int           // command bytes that are still accepted; see admitsMessage
+	compactAt       time.Duration // earliest retry of a compaction that freed nothing
+	compactFrom     raft.Index    // the log's first index at the last compaction attempt
+	transferAt      time.Duration // earliest leadership transfer for lack of space
+	transferring    bool          // a transfer for lack of space is in progress
+	abstainUntil    time.Duration // do not campaign before this time
 }
 
 const (
-	// handOverForRoomEvery is the minimum interval between leadership transfers for lack of space, so that servers with
+	// spaceTransferInterval is the minimum interval between leadership transfers for lack of space, so that servers with
 	// full disks do not keep passing leadership around.
-	handOverForRoomEvery = 30 * time.Second
-	// handOverForBudgetAfter is how long the log must exceed its budget before leadership is transferred. The delay gives
+	spaceTransferInterval = 30 * time.Second
+	// budgetTransferDelay is how long the log must exceed its budget before leadership is transferred. The delay gives
 	// a compaction in progress time to shrink the log.
-	handOverForBudgetAfter = 2 * time.Second
-	// compactForRoomEvery is the retry interval after a compaction that freed nothing.
-	compactForRoomEvery = time.Second
+	budgetTransferDelay = 2 * time.Second
+	// spaceCompactionInterval is the retry interval after a compaction that freed nothing.
+	spaceCompactionInterval = time.Second
 	// 1/gracePart of the disk reserve, or of the log budget, is set aside for commands that were in flight when space ran
 	// out.
 	gracePart = 8
-	// keepForRoomBytes limits the entries retained for slightly lagging followers when the log is compacted to free space.
-	keepForRoomBytes = 16 << 20
+	// spaceCompactionKeepBytes limits the entries retained for slightly lagging followers when the log is compacted to
+	// free space.
+	spaceCompactionKeepBytes = 16 << 20
 )
 
 // SetDisk reports the free disk space to the replica. While Low is set, the replica rejects proposals with ErrDiskFull,
@@ -71,7 +72,7 @@ func (r *Replica) SetDisk(d Disk) {
 // Room returns nil if this server has space for commands. Otherwise the error wraps ErrDiskFull and gives the cause: a
 // full disk, an exhausted log budget, or no space for a snapshot that the server needs.
 func (r *Replica) Room() error {
-	if why := r.noRoom.Load(); why != nil {
+	if why := r.noSpace.Load(); why != nil {
 		return *why
 	}
 	if known := r.shortage.Load(); known != nil {
@@ -80,46 +81,46 @@ func (r *Replica) Room() error {
 	return nil
 }
 
-// watchRoom updates the space state once per loop iteration, before messages are processed.
-func (l *loop) watchRoom() {
+// checkDiskSpace updates the space state once per loop iteration, before messages are processed.
+func (l *loop) checkDiskSpace() {
 	s := &l.space
 	if told := l.work.disk; told != nil {
 		s.disk = *told
 	}
 	l.logBytes.Store(int64(l.size.bytes))
 	over := l.logBytesMax != LogBytesUnbounded &&
-		(l.size.bytes > l.logBytesMax || s.over && l.size.bytes > l.logBytesMax/8*7)
-	if l.work.disk == nil && over == s.over {
+		(l.size.bytes > l.logBytesMax || s.overBudget && l.size.bytes > l.logBytesMax/8*7)
+	if l.work.disk == nil && over == s.overBudget {
 		return
 	}
-	had := s.own == nil
-	s.over = over
-	last, deletes := l.hasLastRoom(), l.hasSpaceForDeletes(deletesReservePart)
-	if last != s.lastRoom || deletes != s.deleteRoom {
-		s.lastRoom, s.deleteRoom, s.refused = last, deletes, 0 // accept the leader's probes again
+	had := s.localErr == nil
+	s.overBudget = over
+	last, deletes := l.hasReserve(), l.hasSpaceForDeletes(deletesReservePart)
+	if last != s.reserveLeft || deletes != s.spaceForDeletes {
+		s.reserveLeft, s.spaceForDeletes, s.refused = last, deletes, 0 // accept the leader's probes again
 	}
 	switch {
 	case s.disk.Low:
-		s.own = fmt.Errorf("%w: %d bytes free, reserve %d", ErrDiskFull, s.disk.FreeBytes, s.disk.ReserveBytes)
+		s.localErr = fmt.Errorf("%w: %d bytes free, reserve %d", ErrDiskFull, s.disk.FreeBytes, s.disk.ReserveBytes)
 	case over:
-		s.own = fmt.Errorf("%w: the log has %d bytes, its budget is %d, and it has not been compacted yet",
+		s.localErr = fmt.Errorf("%w: the log has %d bytes, its budget is %d, and it has not been compacted yet",
 			ErrDiskFull, l.size.bytes, l.logBytesMax)
 	default:
-		s.own = nil
+		s.localErr = nil
 	}
-	if why := s.own; why == nil {
-		l.noRoom.Store(nil)
+	if why := s.localErr; why == nil {
+		l.noSpace.Store(nil)
 	} else {
-		l.noRoom.Store(&why)
+		l.noSpace.Store(&why)
 	}
-	if has := s.own == nil; has != had {
-		l.reportRoom(has)
+	if has := s.localErr == nil; has != had {
+		l.reportDiskSpace(has)
 	}
 }
 
-func (l *loop) reportRoom(has bool) {
+func (l *loop) reportDiskSpace(has bool) {
 	s := &l.space
-	s.refusal, s.refused = s.own, 0
+	s.refusal, s.refused = s.localErr, 0
 	if has {
 		l.report(Event{Kind: EventDiskRoom, Term: l.core.Term()})
 		return
@@ -130,14 +131,14 @@ func (l *loop) reportRoom(has bool) {
 	}
 	clear(s.full) // followers may share this disk, so wait for fresh replies
 	if !s.disk.Low {
-		s.handOverAt = max(s.handOverAt, l.clock()+handOverForBudgetAfter)
+		s.transferAt = max(s.transferAt, l.clock()+budgetTransferDelay)
 	}
-	l.logger.Warn("out of disk space or log budget; refusing commands", "err", s.own)
+	l.logger.Warn("out of disk space or log budget; refusing commands", "err", s.localErr)
 	l.report(Event{Kind: EventDiskFull, Term: l.core.Term()})
 }
 
-// takesMessage reports whether m may be passed to the core. A server that is out of space drops entries, with three
-// exceptions. The last two apply only while hasLastRoom is true:
+// admitsMessage reports whether m may be passed to the core. A server that is out of space drops entries, with three
+// exceptions. The last two apply only while hasReserve is true:
 //
 //   - Non-command entries (no-ops and membership changes), which are small and may block the cluster.
 //   - Commands of older terms, which precede a new leader's no-op (§5.4.2) and were limited by their own leader.
@@ -145,9 +146,9 @@ func (l *loop) reportRoom(has bool) {
 //
 // After dropping entries, the server also drops the leader's probes, because a reply would make the leader resend the
 // entries.
-func (l *loop) takesMessage(m *raft.Message) bool {
+func (l *loop) admitsMessage(m *raft.Message) bool {
 	s := &l.space
-	if s.own == nil || m.Term < l.core.Term() {
+	if s.localErr == nil || m.Term < l.core.Term() {
 		return true
 	}
 	takes := true
@@ -157,7 +158,7 @@ func (l *loop) takesMessage(m *raft.Message) bool {
 	case raft.MsgAppend:
 		takes = s.refused != m.Term || len(m.Span.Entries) > 0
 		if bytes, some := l.commandBytes(m); some {
-			takes = s.lastRoom && bytes <= s.grace
+			takes = s.reserveLeft && bytes <= s.grace
 			s.grace -= bytes
 			if !takes {
 				s.refused = m.Term
@@ -166,26 +167,26 @@ func (l *loop) takesMessage(m *raft.Message) bool {
 	default:
 	}
 	if !takes {
-		l.meter.messagesNoRoom.Add(1)
+		l.meter.messagesNoSpace.Add(1)
 	}
 	return takes
 }
 
 // commandBytes returns the size of the commands in m that count against space.grace, and whether there are any.
-// Commands that free space are exempt, and so are commands of older terms while space.lastRoom is true.
+// Commands that free space are exempt, and so are commands of older terms while space.reserveLeft is true.
 func (l *loop) commandBytes(m *raft.Message) (bytes int, some bool) {
 	for i := range m.Span.Entries {
 		e := &m.Span.Entries[i]
-		if e.Kind == raft.EntryCommand && (e.Term == m.Term || !l.space.lastRoom) && !l.takesOnFullDisk(e.Data) {
+		if e.Kind == raft.EntryCommand && (e.Term == m.Term || !l.space.reserveLeft) && !l.admitsOnFullDisk(e.Data) {
 			bytes, some = bytes+e.Size(), true
 		}
 	}
 	return bytes, some
 }
 
-// hasLastRoom reports whether at least half of the disk reserve is free and the log exceeds its budget by less than
+// hasReserve reports whether at least half of the disk reserve is free and the log exceeds its budget by less than
 // 25%.
-func (l *loop) hasLastRoom() bool {
+func (l *loop) hasReserve() bool {
 	d := &l.space.disk
 	return (!d.Low || d.FreeBytes >= d.ReserveBytes/2) && !l.farOverBudget()
 }
@@ -195,8 +196,8 @@ func (l *loop) farOverBudget() bool {
 	return l.logBytesMax != LogBytesUnbounded && l.size.bytes >= l.logBytesMax/4*5
 }
 
-// noteRoomOf records the space status in a follower's heartbeat reply.
-func (l *loop) noteRoomOf(m *raft.Message) {
+// recordPeerSpace records the space status in a follower's heartbeat reply.
+func (l *loop) recordPeerSpace(m *raft.Message) {
 	s := &l.space
 	if m.Kind != raft.MsgHeartbeatReply || l.core.Role() != raft.Leader || m.Term != l.core.Term() {
 		return
@@ -215,42 +216,43 @@ func (s *space) lacksSpace(follower raft.NodeID, term raft.Term) bool {
 	return s.term == term && s.full[follower]
 }
 
-// sayRoom adds this server's space status to a heartbeat reply. Reject means that the server is out of space. Transfer
-// means that it still accepts commands that free space; older versions do not use Transfer in heartbeat replies.
-func (l *loop) sayRoom(m *raft.Message) {
+// attachDiskSpace adds this server's space status to a heartbeat reply. Reject means that the server is out of space.
+// Transfer means that it still accepts commands that free space; older versions do not use Transfer in heartbeat
+// replies.
+func (l *loop) attachDiskSpace(m *raft.Message) {
 	if m.Kind == raft.MsgHeartbeatReply {
-		m.Reject = l.space.own != nil || l.refusesSnapshots()
+		m.Reject = l.space.localErr != nil || l.refusesSnapshots()
 		m.Transfer = m.Reject && l.offersDeletes()
 	}
 }
 
-// tickRoom compacts the log, transfers leadership or rejects proposals if space is low.
-func (l *loop) tickRoom() {
+// tickDiskSpace compacts the log, transfers leadership or rejects proposals if space is low.
+func (l *loop) tickDiskSpace() {
 	s := &l.space
-	if s.own != nil || l.overSoon() {
-		l.compactForRoom()
+	if s.localErr != nil || l.nearBudget() {
+		l.compactForSpace()
 	}
 	if l.core.Role() != raft.Leader {
-		s.refusal, s.handsOver = s.own, false
+		s.refusal, s.transferring = s.localErr, false
 		return
 	}
-	if s.refusal = s.own; s.own != nil {
-		l.yield()
+	if s.refusal = s.localErr; s.localErr != nil {
+		l.transferForSpace()
 		return
 	}
-	s.handsOver = false
-	s.refusal = l.noRoomAtQuorum()
+	s.transferring = false
+	s.refusal = l.checkQuorumSpace()
 }
 
-// overSoon reports whether the log exceeds three quarters of its budget. Compactions then ignore followers.
-func (l *loop) overSoon() bool {
+// nearBudget reports whether the log exceeds three quarters of its budget. Compactions then ignore followers.
+func (l *loop) nearBudget() bool {
 	return l.logBytesMax != LogBytesUnbounded && l.size.bytes > l.logBytesMax/4*3
 }
 
-// compactForRoom compacts the log regardless of followers, unless a compaction is in progress or would free nothing.
-func (l *loop) compactForRoom() {
+// compactForSpace compacts the log regardless of followers, unless a compaction is in progress or would free nothing.
+func (l *loop) compactForSpace() {
 	s := &l.space
-	keep := l.keptForRoom()
+	keep := l.keptForSpace()
 	first := l.core.FirstIndex()
 	if first == s.compactFrom && l.clock() < s.compactAt || l.appliedIndex <= first+keep {
 		return
@@ -260,19 +262,20 @@ func (l *loop) compactForRoom() {
 	default:
 		return
 	}
-	s.compactFrom, s.compactAt = first, l.clock()+compactForRoomEvery
+	s.compactFrom, s.compactAt = first, l.clock()+spaceCompactionInterval
 	c := &compaction{keep: keep, force: true}
-	l.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
+	l.enqueueApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		l.beginCompaction(c, view, last, err)
 	}})
 }
 
-// keptForRoom returns how many entries compactForRoom retains. While the server has space, they may take up to half of
-// the log budget, so that slightly lagging followers need no snapshot. Otherwise they take at most keepForRoomBytes.
-func (l *loop) keptForRoom() raft.Index {
-	bytes := keepForRoomBytes
+// keptForSpace returns how many entries compactForSpace retains. While the server has space, they may take up to half
+// of the log budget, so that slightly lagging followers need no snapshot. Otherwise they take at most
+// spaceCompactionKeepBytes.
+func (l *loop) keptForSpace() raft.Index {
+	bytes := spaceCompactionKeepBytes
 	switch {
-	case l.space.own == nil:
+	case l.space.localErr == nil:
 		bytes = l.logBytesMax / 2
 	case l.logBytesMax != LogBytesUnbounded:
 		bytes = min(bytes, l.logBytesMax/4)
@@ -281,42 +284,43 @@ func (l *loop) keptForRoom() raft.Index {
 	return raft.Index(min(l.trigger.keep, bytes/max(1, l.size.bytes/entries)))
 }
 
-// yield transfers leadership to a server with space, if a majority has space. If the transfer fails, this server steps
-// down so that another can win an election.
-func (l *loop) yield() {
+// transferForSpace transfers leadership to a server with space, if a majority has space. If the transfer fails, this
+// server steps down so that another can win an election.
+func (l *loop) transferForSpace() {
 	s := &l.space
-	if s.handsOver {
+	if s.transferring {
 		if l.core.TransferTo() == raft.None {
-			s.handsOver = false
-			s.standsBack = l.clock() + l.standBackFor
+			s.transferring = false
+			s.abstainUntil = l.clock() + l.abstainFor
 			l.core.StepDown()
 		}
 		return
 	}
-	if l.core.TransferTo() != raft.None || l.clock() < s.handOverAt {
+	if l.core.TransferTo() != raft.None || l.clock() < s.transferAt {
 		return
 	}
-	to := l.successorWithRoom()
+	to := l.successorWithSpace()
 	if to == raft.None {
 		return
 	}
-	s.handOverAt = l.clock() + handOverForRoomEvery
+	s.transferAt = l.clock() + spaceTransferInterval
 	if err := l.transfer(to); err != nil {
 		l.logger.Debug("out of disk space or log budget, and leadership transfer failed", "peer", to, "err", err)
 		return
 	}
-	s.handsOver = true
+	s.transferring = true
 }
 
-// standsBack reports whether this server refrains from campaigning because it gave up leadership for lack of space.
-func (l *loop) standsBack() bool {
-	return l.space.own != nil && l.core.Leader() == raft.None && l.clock() < l.space.standsBack
+// abstainsForSpace reports whether this server refrains from campaigning because it gave up leadership for lack of
+// space.
+func (l *loop) abstainsForSpace() bool {
+	return l.space.localErr != nil && l.core.Leader() == raft.None && l.clock() < l.space.abstainUntil
 }
 
-// successorWithRoom returns the voter with space that has the highest match index, or None if no majority has space.
-func (l *loop) successorWithRoom() raft.NodeID {
+// successorWithSpace returns the voter with space that has the highest match index, or None if no majority has space.
+func (l *loop) successorWithSpace() raft.NodeID {
 	status := l.core.Status()
-	known := l.knownRoom(&status)
+	known := l.serversWithSpace(&status)
 	if !majority(status.Configuration, func(id raft.NodeID) bool { return id != l.id && known[id] }) {
 		return raft.None
 	}
@@ -339,8 +343,8 @@ func bestVoter(status *raft.Status, eligible map[raft.NodeID]bool) raft.NodeID {
 	return best.ID
 }
 
-// knownRoom returns the recently active servers that reported having space.
-func (l *loop) knownRoom(status *raft.Status) map[raft.NodeID]bool {
+// serversWithSpace returns the recently active servers that reported having space.
+func (l *loop) serversWithSpace(status *raft.Status) map[raft.NodeID]bool {
 	known := map[raft.NodeID]bool{}
 	if l.space.term != status.Term {
 		return known
@@ -352,8 +356,8 @@ func (l *loop) knownRoom(status *raft.Status) map[raft.NodeID]bool {
 	return known
 }
 
-// noRoomAtQuorum returns an error if so many followers are out of space that new entries could not be committed.
-func (l *loop) noRoomAtQuorum() error {
+// checkQuorumSpace returns an error if so many followers are out of space that new entries could not be committed.
+func (l *loop) checkQuorumSpace() error {
 	s := &l.space
 	if s.term != l.core.Term() {
 		return nil
@@ -369,7 +373,7 @@ func (l *loop) noRoomAtQuorum() error {
 		return nil
 	}
 	status := l.core.Status()
-	known := l.knownRoom(&status)
+	known := l.serversWithSpace(&status)
 	if majority(status.Configuration, func(id raft.NodeID) bool { return id == l.id || known[id] }) {
 		return nil
 	}

@@ -22,8 +22,8 @@ func (l *loop) hasSpaceForDeletes(part uint64) bool {
 	return l.freesSpace != nil && (!d.Low || d.FreeBytes >= d.ReserveBytes/part) && !l.farOverBudget()
 }
 
-// takesOnFullDisk reports whether command frees space (Options.FreesSpace) and this follower can still store it.
-func (l *loop) takesOnFullDisk(command []byte) bool {
+// admitsOnFullDisk reports whether command frees space (Options.FreesSpace) and this follower can still store it.
+func (l *loop) admitsOnFullDisk(command []byte) bool {
 	return l.hasSpaceForDeletes(deletesInFlightPart) && l.freesSpace(command)
 }
 
@@ -57,7 +57,7 @@ func (l *loop) refuseForSpace(why error) {
 		if deletes && l.freesSpace(p.Data) {
 			return false
 		}
-		l.meter.proposalsNoRoom.Add(1)
+		l.meter.proposalsNoSpace.Add(1)
 		l.backlogBytes -= p.size()
 		p.complete(why)
 		return true
@@ -67,5 +67,5 @@ func (l *loop) refuseForSpace(why error) {
 // Shrink is like [Replica.Compact], but frees more disk space. The log retains at most 16 MiB of applied entries, plus
 // the entries that follow any snapshot being sent to a follower.
 func (r *Replica) Shrink(ctx context.Context) error {
-	return r.compactNow(ctx, &compaction{keep: raft.Index(r.trigger.keep), keepBytes: keepForRoomBytes})
+	return r.compactNow(ctx, &compaction{keep: raft.Index(r.trigger.keep), keepBytes: spaceCompactionKeepBytes})
 }

@@ -38,10 +38,10 @@ type stall struct {
 	slowest recentMax     // of file, as limited by rememberFile
 
 	// Leader state.
-	term       raft.Term
-	followers  map[raft.NodeID]followerDisk // reports of this term
-	handsOver  bool                         // a transfer because of a stall was started in this term
-	transferAt time.Duration                // earliest transfer because of a slow file operation
+	term         raft.Term
+	followers    map[raft.NodeID]followerDisk // reports of this term
+	transferring bool                         // a transfer because of a stall was started in this term
+	transferAt   time.Duration                // earliest transfer because of a slow file operation
 }
 
 // followerDisk is the leader's view of a follower's disk.
@@ -95,10 +95,10 @@ func (l *loop) tickStall() {
 		l.report(Event{Kind: EventDiskStall, Term: l.core.Term()})
 	}
 	if l.core.TransferTo() == raft.None {
-		failed := s.handsOver
-		s.handsOver = false
+		failed := s.transferring
+		s.transferring = false
 		if stalled && l.core.Role() == raft.Leader && s.term == l.core.Term() {
-			l.yieldStalled(failed)
+			l.transferForStall(failed)
 		}
 	}
 	l.updateAbstention()
@@ -116,8 +116,9 @@ func (l *loop) updateAbstention() {
 	l.core.Abstain(l.abstains || l.isBlocked() && role != raft.Leader && role != raft.Candidate)
 }
 
-// yieldStalled moves leadership to a healthier follower, if there is one. failed means that a transfer has just failed.
-func (l *loop) yieldStalled(failed bool) {
+// transferForStall moves leadership to a healthier follower, if there is one. failed means that a transfer has just
+// failed.
+func (l *loop) transferForStall(failed bool) {
 	s, blocked := &l.stall, l.isBlocked()
 	if !blocked && l.clock() < s.transferAt {
 		return
@@ -129,7 +130,7 @@ func (l *loop) yieldStalled(failed bool) {
 	if !failed || !blocked {
 		s.transferAt = l.clock() + slowFileTransferEvery
 		err := l.transfer(to)
-		if s.handsOver = err == nil; s.handsOver {
+		if s.transferring = err == nil; s.transferring {
 			s.rememberFile(l.clock(), healthierBy*s.slowest.get())
 			return
 		}
@@ -173,10 +174,10 @@ func (l *loop) healthierSuccessor(blocked bool) (to raft.NodeID, exists bool) {
 	return to, to != raft.None
 }
 
-// sayStall adds this server's delays to a heartbeat reply, in milliseconds. Last.Index holds stall.write in its upper
-// 32 bits and stall.blocked in its lower 32 bits. Last.Term is 1 plus the slowest current or remembered file operation.
-// Older versions and servers that ignore stalls send an empty report: Last is zero.
-func (l *loop) sayStall(m *raft.Message) {
+// attachStall adds this server's delays to a heartbeat reply, in milliseconds. Last.Index holds stall.write in its
+// upper 32 bits and stall.blocked in its lower 32 bits. Last.Term is 1 plus the slowest current or remembered file
+// operation. Older versions and servers that ignore stalls send an empty report: Last is zero.
+func (l *loop) attachStall(m *raft.Message) {
 	if m.Kind != raft.MsgHeartbeatReply || l.stallMax == DiskStallIgnored {
 		return
 	}
@@ -186,14 +187,14 @@ func (l *loop) sayStall(m *raft.Message) {
 	m.Last.Term = raft.Term(1 + ms(max(s.file, s.slowest.get())))
 }
 
-// noteStallOf records the delays in a follower's heartbeat reply.
-func (l *loop) noteStallOf(m *raft.Message) {
+// recordPeerStall records the delays in a follower's heartbeat reply.
+func (l *loop) recordPeerStall(m *raft.Message) {
 	s := &l.stall
 	if m.Kind != raft.MsgHeartbeatReply || l.core.Role() != raft.Leader || m.Term != l.core.Term() {
 		return
 	}
 	if s.term != m.Term {
-		s.term, s.followers, s.handsOver = m.Term, map[raft.NodeID]followerDisk{}, false
+		s.term, s.followers, s.transferring = m.Term, map[raft.NodeID]followerDisk{}, false
 	}
 	configuration, _ := l.core.Configuration()
 	if _, member := configuration.Member(m.From); !member {
@@ -201,13 +202,13 @@ func (l *loop) noteStallOf(m *raft.Message) {
 	}
 	duration := func(ms uint64) time.Duration { return time.Duration(ms&math.MaxUint32) * time.Millisecond }
 	f := s.followers[m.From]
-	f.heardAt, f.reports, f.slowest = l.turned, m.Last.Term != 0, duration(uint64(max(m.Last.Term, 1)-1))
+	f.heardAt, f.reports, f.slowest = l.turnStart, m.Last.Term != 0, duration(uint64(max(m.Last.Term, 1)-1))
 	healthy := max(s.blocked, l.stallMax) / healthierBy
 	if duration(uint64(m.Last.Index)>>32) > healthy {
-		f.writeAt = l.turned
+		f.writeAt = l.turnStart
 	}
 	if duration(uint64(m.Last.Index)) > healthy {
-		f.blockedAt = l.turned
+		f.blockedAt = l.turnStart
 	}
 	s.followers[m.From] = f
 }

@@ -148,11 +148,11 @@ func (t *tracer) cut(at uint64) {
 // stored drops the records of entries that the given spans overwrite. term is the current term; records from the leader
 // of that term or a later one are kept. The caller holds the lock.
 func (t *tracer) stored(spans []raft.Span, term raft.Term) {
-	least := leastIndex(spans)
+	minimum := minPrevIndex(spans)
 	stale := t.head
 	for at := t.head; at > t.oldest; at-- {
 		r := &t.ring[(at-1)%t.max]
-		if r.id.Index <= least {
+		if r.id.Index <= minimum {
 			break
 		}
 		if r.leader < term && !endsWith(spans, r.id) {
@@ -164,13 +164,13 @@ func (t *tracer) stored(spans []raft.Span, term raft.Term) {
 	}
 }
 
-// leastIndex returns the minimum Prev.Index of spans.
-func leastIndex(spans []raft.Span) raft.Index {
-	least := spans[0].Prev.Index
+// minPrevIndex returns the minimum Prev.Index of spans.
+func minPrevIndex(spans []raft.Span) raft.Index {
+	minimum := spans[0].Prev.Index
 	for i := range spans {
-		least = min(least, spans[i].Prev.Index)
+		minimum = min(minimum, spans[i].Prev.Index)
 	}
-	return least
+	return minimum
 }
 
 // endsWith reports whether id is in one of the spans and not replaced by a later span.
@@ -225,8 +225,9 @@ func (t *tracer) peerState(id raft.NodeID) *tracePeerState {
 	return &t.peers[len(t.peers)-1]
 }
 
-// of returns the record's TracePeer for a follower, or nil. If add is set, it creates a missing one if there is space.
-func (r *traceRecord) of(id raft.NodeID, add bool) *TracePeer {
+// findPeer returns the record's TracePeer for a follower, or nil. If add is set, it creates a missing one if there is
+// space.
+func (r *traceRecord) findPeer(id raft.NodeID, add bool) *TracePeer {
 	for i := range r.peer[:r.peers] {
 		if r.peer[i].ID == id {
 			return &r.peer[i]

@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// tracedBatch records the proposals that the core accepted in this iteration of the event loop.
-func (l *loop) tracedBatch(taken []*Proposal) {
+// traceBatch records the proposals that the core accepted in this iteration of the event loop.
+func (l *loop) traceBatch(taken []*Proposal) {
 	t := &l.tracer
 	if t.bound == 0 {
 		return
@@ -20,14 +20,14 @@ func (l *loop) tracedBatch(taken []*Proposal) {
 		t.mu.Lock()
 		t.lead(p.ID.Term)
 		if r := t.begin(p.ID, p.ID.Term); r != nil {
-			r.proposed, r.batched, r.batch = p.proposed, l.turned, int32(len(taken))
+			r.proposed, r.batched, r.batch = p.proposed, l.turnStart, int32(len(taken))
 		}
 		t.mu.Unlock()
 	}
 }
 
-// tracedPay records the entries that the current Ready appends and sends.
-func (l *loop) tracedPay() {
+// traceReady records the entries that the current Ready appends and sends.
+func (l *loop) traceReady() {
 	t := &l.tracer
 	if t.bound == 0 {
 		return
@@ -43,13 +43,13 @@ func (l *loop) tracedPay() {
 	var now time.Duration // 0 until there is something to record
 	for i := range l.ready.Append {
 		if s := &l.ready.Append[i]; len(s.Entries) > 0 {
-			now = l.tracedAt(now)
+			now = l.traceTime(now)
 			t.appended(s, now)
 		}
 	}
 	for i := range l.ready.SendNow {
 		if m := &l.ready.SendNow[i]; m.Kind == raft.MsgAppend && len(m.Span.Entries) > 0 {
-			now = l.tracedAt(now)
+			now = l.traceTime(now)
 			t.sent(m, now)
 		}
 	}
@@ -68,9 +68,9 @@ func (t *tracer) appended(s *raft.Span, now time.Duration) {
 	}
 }
 
-// tracedAt lazily locks the tracer and reads the clock. Pass 0 on the first call, and the previous result on later
+// traceTime lazily locks the tracer and reads the clock. Pass 0 on the first call, and the previous result on later
 // calls.
-func (l *loop) tracedAt(now time.Duration) time.Duration {
+func (l *loop) traceTime(now time.Duration) time.Duration {
 	if now == 0 {
 		l.tracer.mu.Lock()
 		now = max(1, l.clock())
@@ -93,7 +93,7 @@ func (t *tracer) sent(m *raft.Message, now time.Duration) {
 		if r.id.Term != m.Term || r.id.Index <= m.Span.Prev.Index {
 			continue // the entry was sent earlier, or in a snapshot
 		}
-		if to := r.of(m.To, true); to != nil {
+		if to := r.findPeer(m.To, true); to != nil {
 			to.Sent, to.Inflight = now, int(p.next-p.first)
 		}
 	}
@@ -127,7 +127,7 @@ func (t *tracer) acked(m *raft.Message, now time.Duration) {
 		p.first++
 	}
 	for r := t.pass(&p.acked, m.Match); r != nil; r = t.pass(&p.acked, m.Match) {
-		if to := r.of(m.From, false); to != nil && r.id.Term == m.Term {
+		if to := r.findPeer(m.From, false); to != nil && r.id.Term == m.Term {
 			to.Acked = now
 		}
 	}
@@ -143,11 +143,11 @@ func (t *tracer) wrote(spans []raft.Span, began, durable time.Duration) {
 	for i := range spans {
 		entries += len(spans[i].Entries)
 	}
-	least := leastIndex(spans)
+	minimum := minPrevIndex(spans)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	first := t.above(least)
-	at, end := first, least
+	first := t.above(minimum)
+	at, end := first, minimum
 	for i := range spans {
 		s := &spans[i]
 		if s.Prev.Index < end {
@@ -162,8 +162,8 @@ func (t *tracer) wrote(spans []raft.Span, began, durable time.Duration) {
 	}
 }
 
-// tracedCommit records the core's commit index.
-func (l *loop) tracedCommit() {
+// traceCommit records the core's commit index.
+func (l *loop) traceCommit() {
 	index := l.core.CommitIndex()
 	if index <= l.tracedUpto || l.tracer.bound == 0 && !l.journal.Active() {
 		return

@@ -42,14 +42,14 @@ func (r *Replica) Transfer(ctx context.Context, to raft.NodeID) error {
 // Transfer. Give ctx a deadline, because a partitioned leader may wait indefinitely.
 func (r *Replica) HandOver(ctx context.Context) error {
 	w := &transferWait{to: raft.None, done: make(chan error, 1)}
-	if stopped := r.command(func(l *loop) { l.handOver(w) }); stopped != nil {
+	if stopped := r.command(func(l *loop) { l.beginTransfer(w) }); stopped != nil {
 		return stopped
 	}
 	return r.await(ctx, w.done)
 }
 
-func (l *loop) handOver(w *transferWait) {
-	if l.core.Role() != raft.Leader || l.alone() {
+func (l *loop) beginTransfer(w *transferWait) {
+	if l.core.Role() != raft.Leader || l.isOnlyVoter() {
 		w.done <- nil
 		return
 	}
@@ -61,8 +61,8 @@ func (l *loop) handOver(w *transferWait) {
 	l.transfers = append(l.transfers, w)
 }
 
-// alone reports whether there is no other voter.
-func (l *loop) alone() bool {
+// isOnlyVoter reports whether there is no other voter.
+func (l *loop) isOnlyVoter() bool {
 	configuration, _ := l.core.Configuration()
 	return !slices.ContainsFunc(configuration.Members, func(m raft.Member) bool {
 		return m.ID != l.id && (m.Voter || m.Outgoing)
@@ -78,15 +78,15 @@ func (l *loop) transfer(to raft.NodeID) error {
 	return nil
 }
 
-// handsOver reports whether a leadership transfer is in progress. Proposals are queued during the transfer (thesis
+// transferring reports whether a leadership transfer is in progress. Proposals are queued during the transfer (thesis
 // §3.10), and for at most one election timeout after this server steps down. If the transfer fails, this server
 // proposes them. Otherwise it rejects them with the new leader's ID, so that callers need not search for the leader.
-func (l *loop) handsOver() bool {
+func (l *loop) transferring() bool {
 	if l.core.TransferTo() != raft.None {
-		l.successorBy = l.turned + l.electionMin
+		l.successorBy = l.turnStart + l.electionMin
 		return true
 	}
-	if l.core.Leader() != raft.None || l.turned >= l.successorBy {
+	if l.core.Leader() != raft.None || l.turnStart >= l.successorBy {
 		return false
 	}
 	configuration, _ := l.core.Configuration()

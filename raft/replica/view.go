@@ -21,7 +21,7 @@ func (r *Replica) WithView(ctx context.Context, use func(context.Context, raft.V
 		err  error
 	}
 	answer := make(chan taken, 1)
-	r.handOverApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
+	r.enqueueApply(applyTask{view: func(view raft.View, last raft.EntryID, err error) {
 		if err == nil {
 			r.running.Add(1) // safe: the applier goroutine runs this, and is itself counted in r.running
 		}

@@ -12,13 +12,13 @@ import (
 
 // writeTask is the part of a Ready that concerns the disk.
 type writeTask struct {
-	handed    time.Duration // when the task was queued, on the replica's clock
+	queuedAt  time.Duration // when the task was queued, on the replica's clock
 	install   *install      // snapshot that resets the log before the write
 	hardState *raft.HardState
 	spans     []raft.Span
 	write     raft.WriteID // 0 if there is nothing to write
 	sends     []raft.Message
-	leads     bool        // this server was the leader when the task was queued
+	isLeader  bool        // this server was the leader when the task was queued
 	compact   *compaction // compaction to run after the write
 }
 
@@ -28,7 +28,7 @@ func (r *Replica) runWriter() {
 	defer r.slowDisk.Took(0)
 	var merged writeTask
 	for tasks := range r.writes.batches() {
-		if tasks[0].leads {
+		if tasks[0].isLeader {
 			procs.YieldIfSingle() // let the transport send first, so that followers write in parallel
 		}
 		for rest := tasks; len(rest) > 0; {
@@ -88,7 +88,7 @@ func (r *Replica) write(t *writeTask) error {
 // append writes t to the log and waits until it is durable.
 func (r *Replica) append(t *writeTask) error {
 	begin := time.Now()
-	r.noteWrite(t.handed)
+	r.noteWrite(t.queuedAt)
 	if t.hardState != nil || len(t.spans) > 0 {
 		wait, err := r.log.Append(t.hardState, t.spans)
 		if err != nil {
@@ -124,7 +124,7 @@ func (r *Replica) noteWrite(handed time.Duration) { r.writeBegan.Store(max(1, in
 func (r *Replica) oldestWriteAge() time.Duration {
 	age := r.since(&r.writeBegan)
 	if waiting, some := r.writes.first(); some {
-		age = max(age, r.clock()-waiting.handed)
+		age = max(age, r.clock()-waiting.queuedAt)
 	}
 	return age
 }
@@ -145,7 +145,7 @@ func (t *writeTask) merge(tasks []writeTask) {
 	clear(t.spans)
 	clear(t.sends)
 	*t = writeTask{
-		handed: tasks[0].handed, install: tasks[0].install,
+		queuedAt: tasks[0].queuedAt, install: tasks[0].install,
 		spans: t.spans[:0], sends: t.sends[:0],
 	}
 	for i := range tasks {

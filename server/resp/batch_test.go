@@ -159,7 +159,7 @@ func TestFailedBatchAnswersEachRequest(t *testing.T) {
 			t.Fatal("answered batches still hold memory")
 		}
 		send(t, c, "*2\r\n$1\r\nW\r\n$20000\r\n"+strings.Repeat("k", 20000)+"\r\nW c\nW d\n")
-		expect(t, r, "-"+noRoom+DefaultRequestTimeout.String()+notExecuted)
+		expect(t, r, "-"+notAdmitted+DefaultRequestTimeout.String()+notExecuted)
 		h.want(t, "cd")() // a small batch is served even though the budget is exhausted
 		expect(t, r, "+c", "+d")
 	})

@@ -11,10 +11,10 @@ import (
 // budget is a shared memory limit, such as that for the unanswered requests of all connections. Waiters are served in
 // FIFO order, so small requests cannot starve a large one.
 type budget struct {
-	max      int
-	room     *semaphore.Weighted
-	used     atomic.Int64
-	shortage shortage
+	max       int
+	available *semaphore.Weighted
+	used      atomic.Int64
+	shortage  shortage
 }
 
 // shortage records when callers had to wait for a budget.
@@ -44,8 +44,8 @@ func (s *shortage) within(d time.Duration) bool {
 	return ended != nil && time.Since(*ended) < d
 }
 
-func newBudget(most int) *budget {
-	return &budget{max: most, room: semaphore.NewWeighted(int64(most))}
+func newBudget(maximum int) *budget {
+	return &budget{max: maximum, available: semaphore.NewWeighted(int64(maximum))}
 }
 
 // take waits for n bytes and acquires them. ok is false if ctx is done first. n is capped at the whole budget.
@@ -56,7 +56,7 @@ func (b *budget) take(ctx context.Context, n int) (taken int, ok bool) {
 	b.shortage.begin()
 	defer b.shortage.end()
 	n = min(n, b.max)
-	if b.room.Acquire(ctx, int64(n)) != nil {
+	if b.available.Acquire(ctx, int64(n)) != nil {
 		return 0, false
 	}
 	b.used.Add(int64(n))
@@ -66,14 +66,14 @@ func (b *budget) take(ctx context.Context, n int) (taken int, ok bool) {
 // tryTake is like take, but does not wait.
 func (b *budget) tryTake(n int) (taken int, ok bool) {
 	n = min(n, b.max)
-	if !b.room.TryAcquire(int64(n)) {
+	if !b.available.TryAcquire(int64(n)) {
 		return 0, false
 	}
 	b.used.Add(int64(n))
 	return n, true
 }
 
-func (b *budget) give(n int) {
+func (b *budget) release(n int) {
 	b.used.Add(-int64(n))
-	b.room.Release(int64(n))
+	b.available.Release(int64(n))
 }

@@ -36,5 +36,5 @@ func (call *Call) Charge(bytes int) {
 	call.built += bytes
 	c.inflight += bytes
 	c.built.add(bytes)
-	c.retake(call)
+	c.adjustReservation(call)
 }

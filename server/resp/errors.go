@@ -28,8 +28,8 @@ func protocolErrorf(format string, args ...any) error {
 	return protocolError{text: fmt.Sprintf(format, args...)}
 }
 
-// noRoom is the error for a request that timed out waiting for the shared budget. The timeout is appended to it.
-const noRoom = "TRYAGAIN too many requests in flight: this one was not admitted within "
+// notAdmitted is the error for a request that timed out waiting for the shared budget. The timeout is appended to it.
+const notAdmitted = "TRYAGAIN too many requests in flight: this one was not admitted within "
 
 // notExecuted is the suffix of an error that rejects one request. It does not cover later requests of a pipeline.
 const notExecuted = "; this attempt was not executed"

@@ -71,7 +71,7 @@ func (s *Server) ReplyBytesAvailable() int {
 // returns the required size.
 func (c *Conn) render(buf []byte, call *Call) (out []byte, need int) {
 	limit := writeBatchBytes
-	if c.unread.over.Load() != nil { // an evicted connection cannot reserve memory for replies
+	if c.unread.evictionReply.Load() != nil { // an evicted connection cannot reserve memory for replies
 		limit = 0
 	}
 	return c.renderWithin(buf, call, limit)
@@ -130,7 +130,7 @@ func (c *Conn) sendLarge(one []*Call, need int) error {
 	if hasWaited { // queued behind a read that timed out: fail fast, so that timeouts do not add up
 		timeout = time.Nanosecond
 	}
-	for u.over.Load() == nil {
+	for u.evictionReply.Load() == nil {
 		held, ok := u.reserve(need, timeout)
 		if !ok {
 			if !hasWaited {
@@ -140,18 +140,18 @@ func (c *Conn) sendLarge(one []*Call, need int) error {
 		}
 		reply, more := c.renderWithin(nil, one[0], need)
 		if more > 0 { // the reply has grown; doubling the reservation limits the number of retries
-			u.give(held)
+			u.release(held)
 			need = max(more, 2*need)
 			continue
 		}
 		c.rendered(one)
 		if len(reply) > need || len(reply) <= writeBatchBytes { // the reservation does not match the reply
-			u.give(held)
+			u.release(held)
 			return c.put(reply)
 		}
 		rest, err := c.writeNow(reply)
 		if len(rest) == 0 || err != nil {
-			u.give(held)
+			u.release(held)
 			return err
 		}
 		return u.append(chunk{bytes: rest, held: held, whole: true})

@@ -199,7 +199,7 @@ func TestSlowReaderCannotHoldTheRequestBudget(t *testing.T) {
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), DefaultRequestTimeout)
 			taken, _ := s.all.take(ctx, all/2) // as a large write does
-			s.all.give(taken)
+			s.all.release(taken)
 			cancel()
 			time.Sleep(time.Second)
 		}
@@ -237,7 +237,7 @@ func TestTimeoutStartsWhenTheBacklogHasDrained(t *testing.T) {
 		var own, other account
 		b.take(t.Context(), &other, 70, 0)
 		b.take(t.Context(), &own, 5, 0)
-		time.AfterFunc(time.Minute, func() { b.give(&own, 5) })
+		time.AfterFunc(time.Minute, func() { b.release(&own, 5) })
 		begin := time.Now()
 		if b.take(t.Context(), &own, 50, time.Second) || time.Since(begin) != time.Minute+time.Second {
 			t.Errorf("the wait ended after %v, want a refusal one second after the backlog drained", time.Since(begin))

@@ -196,7 +196,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 // Close stops the server immediately: calls in flight get no reply. It returns when all its goroutines have exited.
 func (s *Server) Close() {
 	for _, c := range s.closeListener() {
-		c.breakOff()
+		c.abort()
 	}
 	s.wg.Wait()
 }

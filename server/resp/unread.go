@@ -16,22 +16,22 @@ var errUnread = errors.New("replies stay unread")
 
 // unread buffers the replies that a client has not read yet. A separate goroutine writes them, so that a client may
 // write a long pipeline before it reads the first reply. At UnreadBytesMax or UnreadBytesAllMax, the server stops
-// serving the connection. A client that stays at a limit is evicted (see unread.judge and unread.cut): it gets the
-// replies to the calls that have begun, followed by an error that names the limit.
+// serving the connection. A client that stays at a limit is evicted (see unread.checkEviction and unread.evict): it
+// gets the replies to the calls that have begun, followed by an error that names the limit.
 type unread struct {
-	conn    *Conn
-	own     *budget // this connection's budget
-	all     *unreadBudget
-	account account         // this connection's share of the shared budget
-	ctx     context.Context // canceled when the connection is evicted or broken
-	end     context.CancelFunc
-	over    atomic.Pointer[string] // the final error reply; nil until the connection is evicted
-	cutAt   time.Time              // time of the eviction; owned by the writing goroutine
+	conn          *Conn
+	own           *budget // this connection's budget
+	all           *unreadBudget
+	account       account         // this connection's share of the shared budget
+	ctx           context.Context // canceled when the connection is evicted or broken
+	cancel        context.CancelFunc
+	evictionReply atomic.Pointer[string] // the final error reply; nil until the connection is evicted
+	evictedAt     time.Time              // time of the eviction; owned by the writing goroutine
 
-	mu      sync.Mutex
-	chunks  []chunk
-	writing chan struct{} // closed when the writing goroutine exits; nil if it is not running
-	gone    bool          // a write failed; new chunks are dropped
+	mu          sync.Mutex
+	chunks      []chunk
+	writing     chan struct{} // closed when the writing goroutine exits; nil if it is not running
+	writeFailed bool          // a write failed; new chunks are dropped
 }
 
 // reservation holds the bytes acquired from the connection's budget and from the shared one.
@@ -47,7 +47,7 @@ type chunk struct {
 
 func newUnread(c *Conn, all *unreadBudget) *unread {
 	u := &unread{conn: c, own: newBudget(c.o.UnreadBytesMax), all: all}
-	u.ctx, u.end = context.WithCancel(context.Background())
+	u.ctx, u.cancel = context.WithCancel(context.Background())
 	return u
 }
 
@@ -78,7 +78,7 @@ func (u *unread) reserve(n int, timeout time.Duration) (held reservation, ok boo
 		return reservation{}, false
 	}
 	if !u.all.take(u.ctx, &u.account, n, timeout) {
-		u.own.give(own)
+		u.own.release(own)
 		return reservation{}, false
 	}
 	return reservation{own: own, all: n}, true
@@ -87,8 +87,8 @@ func (u *unread) reserve(n int, timeout time.Duration) (held reservation, ok boo
 func (u *unread) append(c chunk) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.gone {
-		u.give(c.held)
+	if u.writeFailed {
+		u.release(c.held)
 		return errUnread
 	}
 	if last := len(u.chunks) - 1; !c.whole && last >= 0 && u.chunks[last].takes(len(c.bytes)) {
@@ -112,9 +112,9 @@ func (u *unread) append(c chunk) error {
 // takes reports whether n more bytes may be appended to the chunk.
 func (c *chunk) takes(n int) bool { return !c.whole && len(c.bytes)+n <= writeBatchBytes }
 
-func (u *unread) give(held reservation) {
-	u.all.give(&u.account, held.all)
-	u.own.give(held.own)
+func (u *unread) release(held reservation) {
+	u.all.release(&u.account, held.all)
+	u.own.release(held.own)
 }
 
 // next removes and returns the oldest chunk. If there is none, it marks the goroutine as exited and returns false.
@@ -140,11 +140,11 @@ func (u *unread) write(done chan struct{}) {
 			return
 		}
 		err := u.writeChunk(oldest)
-		u.give(oldest.held)
+		u.release(oldest.held)
 		if err != nil {
 			u.conn.o.Logger.Debug("write to client failed", "client", u.conn.RemoteAddr(), "err", err)
 			u.drop()
-			u.conn.breakOff()
+			u.conn.abort()
 			return
 		}
 	}
@@ -154,7 +154,7 @@ func (u *unread) writeChunk(c chunk) error {
 	timeout, stalled := u.conn.o.WriteTimeout, false
 	for b := c.bytes; len(b) > 0; {
 		if time.Since(c.queued) >= timeout {
-			if err := u.judge(stalled); err != nil {
+			if err := u.checkEviction(stalled); err != nil {
 				return err
 			}
 		}
@@ -170,11 +170,11 @@ func (u *unread) writeChunk(c chunk) error {
 	return nil
 }
 
-// judge decides whether to evict a client whose oldest reply has been unread for WriteTimeout. stalled means that the
-// client has read less than 64 KiB in that time. A client is evicted if it is stalled at a limit, or if other
+// checkEviction decides whether to evict a client whose oldest reply has been unread for WriteTimeout. stalled means
+// that the client has read less than 64 KiB in that time. A client is evicted if it is stalled at a limit, or if other
 // connections are waiting for the memory that it holds. It then has one more WriteTimeout to read its remaining
 // replies.
-func (u *unread) judge(stalled bool) error {
+func (u *unread) checkEviction(stalled bool) error {
 	c, o := u.conn, &u.conn.o
 	c.mu.Lock()
 	holdsRequests := c.taken > freeBytes
@@ -182,25 +182,25 @@ func (u *unread) judge(stalled bool) error {
 	unreadShort := u.all.shortage.within(o.WriteTimeout)
 	inflightShort := holdsRequests && c.all.shortage.within(o.WriteTimeout)
 	switch {
-	case u.over.Load() != nil:
-		if stalled || (unreadShort || inflightShort) && time.Since(u.cutAt) >= o.WriteTimeout {
+	case u.evictionReply.Load() != nil:
+		if stalled || (unreadShort || inflightShort) && time.Since(u.evictedAt) >= o.WriteTimeout {
 			return errUnread
 		}
 	case (stalled || inflightShort) && u.own.shortage.now():
-		u.cut(fmt.Sprintf("ERR unread_bytes_max: %d bytes of replies are unread", o.UnreadBytesMax))
+		u.evict(fmt.Sprintf("ERR unread_bytes_max: %d bytes of replies are unread", o.UnreadBytesMax))
 	case unreadShort, (stalled || inflightShort) && u.all.backpressure.within(o.WriteTimeout):
-		u.cut(fmt.Sprintf("ERR unread_bytes_all_max: %d bytes of replies to all clients are unread", o.UnreadBytesAllMax))
+		u.evict(fmt.Sprintf("ERR unread_bytes_all_max: %d bytes of replies to all clients are unread", o.UnreadBytesAllMax))
 	}
 	return nil
 }
 
-// cut evicts the client: the connection accepts no more requests. Replies to calls that have begun are buffered
+// evict evicts the client: the connection accepts no more requests. Replies to calls that have begun are buffered
 // regardless of the limits, and those calls keep their in-flight reservation until the connection closes.
-func (u *unread) cut(reason string) {
+func (u *unread) evict(reason string) {
 	reason += "; this command and all later ones were not executed"
-	u.cutAt = time.Now()
-	u.over.Store(&reason)
-	u.end()
+	u.evictedAt = time.Now()
+	u.evictionReply.Store(&reason)
+	u.cancel()
 	u.conn.drain()
 }
 
@@ -208,9 +208,9 @@ func (u *unread) cut(reason string) {
 func (u *unread) drop() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.gone = true
+	u.writeFailed = true
 	for _, c := range u.chunks {
-		u.give(c.held)
+		u.release(c.held)
 	}
 	u.chunks = nil
 }

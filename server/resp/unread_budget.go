@@ -94,7 +94,7 @@ func (b *unreadBudget) grant(a *account, n int) bool {
 	return true
 }
 
-func (b *unreadBudget) give(a *account, n int) {
+func (b *unreadBudget) release(a *account, n int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.used -= n

@@ -279,7 +279,7 @@ func TestMemoryShortageIsReportedWithinTimeout(t *testing.T) {
 		r := bufio.NewReader(other)
 		begin := time.Now()
 		go func() { _, _ = io.WriteString(other, "TAKE 300000 a\r\nPING b\r\n") }()
-		expect(t, r, "-"+noRoom+DefaultRequestTimeout.String()+"; this attempt was not executed", "+b")
+		expect(t, r, "-"+notAdmitted+DefaultRequestTimeout.String()+"; this attempt was not executed", "+b")
 		if took := time.Since(begin); took != DefaultRequestTimeout {
 			t.Errorf("got the error after %v, want %v", took, DefaultRequestTimeout)
 		}

@@ -18,9 +18,9 @@ type connLimiter struct {
 	// hosts is the copy-on-write set of the IP addresses passed to SetPeers.
 	hosts atomic.Pointer[map[netip.Addr]bool]
 
-	mu               sync.Mutex // no other lock is acquired while mu is held
-	handshakes, most int
-	addressCounts    map[netip.Addr]addressCounts
+	mu                         sync.Mutex // no other lock is acquired while mu is held
+	handshakes, handshakesPeak int
+	addressCounts              map[netip.Addr]addressCounts
 }
 
 // addressCounts counts the connections of one address. Addresses without connections have no entry.
@@ -28,10 +28,10 @@ type addressCounts struct{ connections, handshakes int }
 
 // Visit tracks one inbound connection, before and after its handshake. It is not safe for concurrent use.
 type Visit struct {
-	limiter *connLimiter
-	address netip.Addr
-	greeted bool
-	left    bool
+	limiter       *connLimiter
+	address       netip.Addr
+	handshakeDone bool
+	left          bool
 }
 
 // Enter counts an inbound connection, or refuses it (RefusedCrowd, RefusedAddressCrowd). The caller must call Leave
@@ -58,7 +58,7 @@ func (d *connLimiter) enter(address netip.Addr, o *transport.Options) (*Visit, e
 	}
 	d.addressCounts[address] = addressCounts{v.connections + 1, v.handshakes + 1}
 	d.handshakes++
-	d.most = max(d.most, d.handshakes)
+	d.handshakesPeak = max(d.handshakesPeak, d.handshakes)
 	return &Visit{limiter: d, address: address}, nil
 }
 
@@ -84,10 +84,10 @@ func (d *connLimiter) expect(addresses map[raft.NodeID]string) {
 
 // Greeted records that the handshake succeeded.
 func (v *Visit) Greeted() {
-	if v.greeted || v.left {
+	if v.handshakeDone || v.left {
 		return
 	}
-	v.greeted = true
+	v.handshakeDone = true
 	v.limiter.change(v.address, 0, -1)
 }
 
@@ -115,10 +115,10 @@ func (d *connLimiter) change(address netip.Addr, connections, handshakes int) {
 	}
 }
 
-func (d *connLimiter) count() (handshakes, most int) {
+func (d *connLimiter) count() (handshakes, peak int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.handshakes, d.most
+	return d.handshakes, d.handshakesPeak
 }
 
 // addressOf returns the limitKey of remote, or the zero value if remote has no IP address.

@@ -119,7 +119,7 @@ func (p *Peer) disconnect(meant func(incarnation uint64) bool) {
 // foreign reports whether a handshake's cluster ID differs from this node's. Its sender is then not a duplicate of a
 // peer, even if it has the same node ID. Options.Admit is responsible for refusing it.
 func (n *Node) foreign(by transport.Standing) bool {
-	own := n.standing().ClusterID
+	own := n.localState().ClusterID
 	return own != 0 && by.ClusterID != 0 && own != by.ClusterID
 }
 
@@ -134,8 +134,8 @@ func (n *Node) checkProcess(h wire.Hello) error {
 	return p.checkDuplicate(processOf(h))
 }
 
-// answers calls checkDuplicate for a peer that this node dialed, and records the process that replied.
-func (n *Node) answers(w wire.Welcome) error {
+// checkDialedProcess calls checkDuplicate for a peer that this node dialed, and records the process that replied.
+func (n *Node) checkDialedProcess(w wire.Welcome) error {
 	p := n.Peer(w.Node)
 	if p == nil || n.foreign(w.Standing) {
 		return nil

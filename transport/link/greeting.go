@@ -19,11 +19,11 @@ func (n *Node) Hello(peer raft.NodeID, lane transport.Lane) wire.Hello {
 		Head: wire.OwnHead(), Lane: lane, From: n.options.Self, To: peer,
 		Incarnation: n.options.Incarnation, Instance: n.instance, Disk: n.options.Disk,
 		Nonce: n.options.Nonce, Previous: n.options.Previous,
-		Cluster: n.options.Cluster, Address: n.options.Advertise, Standing: n.standing(),
+		Cluster: n.options.Cluster, Address: n.options.Advertise, Standing: n.localState(),
 	}
 }
 
-func (n *Node) standing() transport.Standing {
+func (n *Node) localState() transport.Standing {
 	if n.options.Standing == nil {
 		return transport.Standing{}
 	}
@@ -70,13 +70,13 @@ func (n *Node) CheckWelcome(w wire.Welcome, peer raft.NodeID) error {
 	if w.Refusal != transport.RefusedNone {
 		return n.RefusedBy(peer, w.Refusal)
 	}
-	err := n.acceptWelcome(w, peer)
+	err := n.checkHandshakeReply(w, peer)
 	n.Refuse(err, fmt.Sprintf("node %d", peer))
 	return err
 }
 
-// acceptWelcome returns an error if this node refuses the sender of w.
-func (n *Node) acceptWelcome(w wire.Welcome, peer raft.NodeID) error {
+// checkHandshakeReply returns an error if this node refuses the sender of w.
+func (n *Node) checkHandshakeReply(w wire.Welcome, peer raft.NodeID) error {
 	if err := checkHead(w.Head); err != nil {
 		return err
 	}
@@ -86,10 +86,10 @@ func (n *Node) acceptWelcome(w wire.Welcome, peer raft.NodeID) error {
 	case w.Node != peer:
 		return transport.Refused(transport.RefusedNode, "node %d, want %d", w.Node, peer)
 	}
-	if err := n.answers(w); err != nil {
+	if err := n.checkDialedProcess(w); err != nil {
 		return err
 	}
-	return n.askAdmit(transport.Greeting{
+	return n.callAdmit(transport.Greeting{
 		Node: w.Node, Disk: w.Disk, Incarnation: w.Incarnation, Nonce: w.Nonce, Previous: w.Previous,
 		Protocol: w.Protocol, Standing: w.Standing,
 	})
@@ -110,8 +110,8 @@ func checkHead(h wire.Head) error {
 	return nil
 }
 
-// askAdmit calls Options.Admit, if set, and converts its error into a refusal.
-func (n *Node) askAdmit(g transport.Greeting) error {
+// callAdmit calls Options.Admit, if set, and converts its error into a refusal.
+func (n *Node) callAdmit(g transport.Greeting) error {
 	if n.options.Admit == nil {
 		return nil
 	}
@@ -146,7 +146,7 @@ func (n *Node) CheckHello(h wire.Hello, authenticated raft.NodeID) error {
 	if err := n.checkProcess(h); err != nil {
 		return err
 	}
-	return n.askAdmit(transport.Greeting{
+	return n.callAdmit(transport.Greeting{
 		Node: h.From, Disk: h.Disk, Incarnation: h.Incarnation, Nonce: h.Nonce, Previous: h.Previous, Proposed: true,
 		Protocol: h.Protocol, Standing: h.Standing,
 	})
@@ -174,7 +174,7 @@ func (n *Node) Welcome(err error) wire.Welcome {
 		Head: wire.OwnHead(), Refusal: transport.OwnReasonOf(err), Node: n.options.Self,
 		Incarnation: n.options.Incarnation, Instance: n.instance, Disk: n.options.Disk,
 		Nonce: n.options.Nonce, Previous: n.options.Previous,
-		Cluster: n.options.Cluster, Address: n.options.Advertise, Standing: n.standing(),
+		Cluster: n.options.Cluster, Address: n.options.Advertise, Standing: n.localState(),
 	}
 }
 

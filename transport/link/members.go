@@ -53,13 +53,13 @@ func (n *Node) SetPeers(addresses map[raft.NodeID]string, removedUpTo raft.NodeI
 	n.members.addresses, n.members.removedUpTo = maps.Clone(addresses), removedUpTo
 	n.limiter.expect(addresses)
 	if n.started.Load() {
-		n.arrange()
+		n.updatePeerTable()
 	}
 	return nil
 }
 
-// arrange updates the peer table to match the latest SetPeers call. members.mu must be held.
-func (n *Node) arrange() {
+// updatePeerTable updates the peer table to match the latest SetPeers call. members.mu must be held.
+func (n *Node) updatePeerTable() {
 	m := &n.members
 	table := make(map[raft.NodeID]*Peer, len(m.addresses))
 	var added, gone []*Peer

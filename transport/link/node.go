@@ -123,7 +123,7 @@ func (n *Node) Start(deliver func(raft.Message), hint func(id raft.NodeID, up bo
 	}
 	n.deliver, n.hint = deliver, hint
 	n.started.Store(true)
-	n.arrange()
+	n.updatePeerTable()
 	return nil
 }
 
@@ -238,13 +238,13 @@ func (l *logTimes) due() bool {
 
 // backoff computes the exponential backoff between dial attempts.
 type backoff struct {
-	least, most, next time.Duration
+	minimum, maximum, next time.Duration
 }
 
 // pause returns the next delay, randomly reduced by up to 20% so that nodes do not dial in lockstep.
 func (b *backoff) pause() time.Duration {
-	nominal := max(b.next, b.least)
-	b.next = min(2*nominal, b.most)
+	nominal := max(b.next, b.minimum)
+	b.next = min(2*nominal, b.maximum)
 	return nominal - time.Duration(rand.Int64N(int64(nominal)/5+1))
 }
 

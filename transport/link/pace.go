@@ -44,11 +44,11 @@ type pacedSource struct {
 	rate   int // minimum rate in bytes per second
 	grace  time.Duration
 
-	armed  time.Time // current read deadline of src, or zero
-	begun  time.Time // time of the current frame's first read
-	last   time.Time // start time of the last frame that was granted a graceRead
-	after  int       // number of bytes buffered after the last read
-	lastly time.Time // time of the last read
+	armed      time.Time // current read deadline of src, or zero
+	begun      time.Time // time of the current frame's first read
+	last       time.Time // start time of the last frame that was granted a graceRead
+	after      int       // number of bytes buffered after the last read
+	lastReadAt time.Time // time of the last read
 
 	// back is the writer for keep-alive replies, and may be nil. The next field is the minimum time between replies.
 	back     answerer
@@ -70,8 +70,8 @@ func pace(r *wire.Reader, o *transport.Options) {
 	}
 	s := &pacedSource{
 		src: src, reader: r, rate: o.BodyRateMin, every: o.DeadPeerTimeout / answersPerTimeout,
-		grace:  max(frameGrace, 2*o.RoundTripMax),
-		lastly: time.Now(), after: r.Buffered(), // the start of a frame may have arrived with the handshake
+		grace:      max(frameGrace, 2*o.RoundTripMax),
+		lastReadAt: time.Now(), after: r.Buffered(), // the start of a frame may have arrived with the handshake
 	}
 	s.back, _ = r.Source().(answerer)
 	r.SetSource(s)
@@ -104,7 +104,7 @@ func (s *pacedSource) arm() error {
 		return nil
 	}
 	if pending != s.after || s.begun.IsZero() { // the previous frame was consumed, and a new one has started
-		s.begun = s.lastly
+		s.begun = s.lastReadAt
 	}
 	if want := s.deadline(pending); s.armed.IsZero() || s.armed.After(want) && !s.last.Equal(s.begun) {
 		return s.set(want)
@@ -154,12 +154,12 @@ func (s *pacedSource) set(deadline time.Time) error {
 
 // heard records received bytes and sends a rate-limited keep-alive reply.
 func (s *pacedSource) heard(bytes int) error {
-	s.lastly, s.after = time.Now(), s.reader.Buffered()+bytes
-	if s.back == nil || s.lastly.Sub(s.answered) < s.every {
+	s.lastReadAt, s.after = time.Now(), s.reader.Buffered()+bytes
+	if s.back == nil || s.lastReadAt.Sub(s.answered) < s.every {
 		return nil
 	}
-	s.answered = s.lastly
-	if err := s.back.SetWriteDeadline(s.lastly.Add(s.grace)); err != nil {
+	s.answered = s.lastReadAt
+	if err := s.back.SetWriteDeadline(s.lastReadAt.Add(s.grace)); err != nil {
 		return fmt.Errorf("set deadline: %w", err)
 	}
 	if _, err := s.back.Write(wire.KeepAlive()); err != nil {

@@ -45,9 +45,9 @@ type Peer struct {
 type incoming struct {
 	process
 	close func()
-	// greeting holds the peer's handshake until the peer has accepted this node; see Peer.Agreed.
-	greeting *transport.Greeting
-	since    time.Time
+	// handshake holds the peer's handshake until the peer has accepted this node; see Peer.Agreed.
+	handshake *transport.Greeting
+	since     time.Time
 }
 
 func newPeer(n *Node, id raft.NodeID, address string) *Peer {
@@ -86,7 +86,7 @@ func (p *Peer) moveTo(address string) {
 	}
 	p.address = address
 	for _, s := range p.senders {
-		s.again()
+		s.redial()
 	}
 }
 
@@ -118,7 +118,7 @@ func (p *Peer) checkStale(incarnation uint64) error {
 // close the connection.
 func (p *Peer) admit(h wire.Hello, close func()) (leave func(), err error) {
 	lane, incarnation := h.Lane, h.Incarnation
-	self := &incoming{process: processOf(h), close: close, since: time.Now(), greeting: &transport.Greeting{
+	self := &incoming{process: processOf(h), close: close, since: time.Now(), handshake: &transport.Greeting{
 		Node: h.From, Disk: h.Disk, Incarnation: h.Incarnation, Nonce: h.Nonce, Previous: h.Previous,
 		Protocol: h.Protocol, Standing: h.Standing,
 	}}
@@ -253,7 +253,7 @@ func (p *Peer) reconnect() (dropped int) {
 	p.disconnect(func(uint64) bool { return true })
 	for _, s := range p.senders {
 		dropped += s.queue.Drop()
-		s.hurry()
+		s.skipBackoff()
 	}
 	return dropped
 }

@@ -78,7 +78,7 @@ func TestQueueLosesNothingBetweenManyProducersAndOneConsumer(t *testing.T) {
 }
 
 func TestBackoffDoublesUpToMaximum(t *testing.T) {
-	b := backoff{least: 10 * time.Millisecond, most: 100 * time.Millisecond}
+	b := backoff{minimum: 10 * time.Millisecond, maximum: 100 * time.Millisecond}
 	for _, nominal := range []time.Duration{10, 20, 40, 80, 100, 100} {
 		nominal *= time.Millisecond
 		if got := b.pause(); got > nominal || got < nominal*4/5 {

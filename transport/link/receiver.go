@@ -62,15 +62,15 @@ func (p *Peer) Agreed(lane transport.Lane) error {
 	if in == nil {
 		return errReplaced
 	}
-	greeting := in.greeting
-	if greeting == nil {
+	handshake := in.handshake
+	if handshake == nil {
 		return nil
 	}
 	p.mu.Unlock()
-	err := p.node.askAdmit(*greeting) // may block, so it runs without p.mu
+	err := p.node.callAdmit(*handshake) // may block, so it runs without p.mu
 	p.mu.Lock()
 	if err == nil {
-		in.greeting = nil
+		in.handshake = nil
 		p.noteAccepted(in.since)
 	}
 	return err

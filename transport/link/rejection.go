@@ -24,8 +24,8 @@ func (n *Node) rejected(by raft.NodeID, reason transport.Refusal) {
 }
 
 // noteAccepted records that the peer accepted this node in a handshake that began at the given time. p.mu must be held.
-func (p *Peer) noteAccepted(greeted time.Time) {
-	p.acceptsUs = p.acceptsUs || greeted.After(p.rejected)
+func (p *Peer) noteAccepted(handshakeDone time.Time) {
+	p.acceptsUs = p.acceptsUs || handshakeDone.After(p.rejected)
 }
 
 // Doubters returns the configured peers that have not accepted this node since the last Reconnect, or since they last

@@ -53,14 +53,14 @@ func newSender(p *Peer, lane transport.Lane) *sender {
 func (s *sender) run() {
 	n, ctx := s.peer.node, s.peer.ctx
 	defer func() { n.Dropped(n.dropWhenGone(), s.queue.Drop()) }()
-	pause := backoff{least: n.options.BackoffMin, most: n.options.BackoffMax}
+	pause := backoff{minimum: n.options.BackoffMin, maximum: n.options.BackoffMax}
 	for ctx.Err() == nil && s.awaitUse() {
 		out, err := s.connect()
 		if err != nil {
 			if ctx.Err() == nil && !errors.Is(err, errKicked) {
 				s.failed(err)
 			}
-			if !s.rest(&pause, err) {
+			if !s.waitBackoff(&pause, err) {
 				return
 			}
 			continue
@@ -70,7 +70,7 @@ func (s *sender) run() {
 		s.disconnected(out, err)
 		if time.Since(connected) > steadyAfter {
 			pause.reset()
-		} else if !s.rest(&pause, err) { // avoid a tight loop if the peer accepts and then closes
+		} else if !s.waitBackoff(&pause, err) { // avoid a tight loop if the peer accepts and then closes
 			return
 		}
 	}
@@ -138,9 +138,9 @@ func (s *sender) failed(err error) {
 	s.warnUnreachable(err)
 }
 
-// rest waits for the backoff before the next attempt, or until s.kicked is signaled. err is the last attempt's error.
-// It returns false if the peer was stopped.
-func (s *sender) rest(pause *backoff, err error) bool {
+// waitBackoff waits for the backoff before the next attempt, or until s.kicked is signaled. err is the last attempt's
+// error. It returns false if the peer was stopped.
+func (s *sender) waitBackoff(pause *backoff, err error) bool {
 	length := pause.pause()
 	switch transport.ReasonOf(err) {
 	case transport.RefusedRemoved, transport.RefusedDisk, transport.RefusedLife, transport.RefusedDuplicate:
@@ -174,24 +174,24 @@ func (s *sender) kick(incarnation uint64) {
 	}
 	s.took = 0 // use the shorter grace period only once, because the network may have become slower
 	if left := grace - time.Since(s.begun); s.out == nil && s.abandon != nil && left > 0 {
-		s.hurry()
+		s.skipBackoff()
 		time.AfterFunc(left, s.abandon) // no effect if the attempt has finished
 		return
 	}
-	s.again()
+	s.redial()
 }
 
-// hurry skips the backoff before the next attempt.
-func (s *sender) hurry() {
+// skipBackoff skips the backoff before the next attempt.
+func (s *sender) skipBackoff() {
 	select {
 	case s.kicked <- struct{}{}:
 	default:
 	}
 }
 
-// again closes the current connection or cancels the current attempt, and redials immediately. peer.mu must be held.
-func (s *sender) again() {
-	s.hurry()
+// redial closes the current connection or cancels the current attempt, and redials immediately. peer.mu must be held.
+func (s *sender) redial() {
+	s.skipBackoff()
 	if s.out != nil {
 		out := s.out
 		s.peer.node.Go(func() { _ = out.Close() }) // Close may block briefly; sender.run sees the close through Done
