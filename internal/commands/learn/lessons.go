@@ -19,7 +19,7 @@ func paper() raft.Config { return raft.Config{NoPreVote: true, NoCheckQuorum: tr
 func stateMachine() scene {
 	return scene{
 		ID: "state-machine", Title: "The replicated state machine", Paper: "§2",
-		Code: []string{"core.go:Propose", "ready.go:handOverApply"}, voters: 3, leader: 1,
+		Code: []string{"core.go:Propose", "ready.go:appendApplyRanges"}, voters: 3, leader: 1,
 		story: []beat{
 			{say: "Three nodes must behave like one reliable machine. Each has a log of commands and a few variables. " +
 				"If all nodes apply the same commands in the same order, their variables are the same."},
@@ -87,7 +87,7 @@ func splitVote() scene {
 func withoutPreVote() scene {
 	return scene{
 		ID: "no-pre-vote", Title: "Without pre-vote", Paper: "§9.6", Thesis: true,
-		Code: []string{"step.go:answerOlderTerm", "step.go:meetNewerTerm"}, voters: 3, leader: 1, config: paper(),
+		Code: []string{"step.go:answerOlderTerm", "step.go:handleNewerTerm"}, voters: 3, leader: 1, config: paper(),
 		story: []beat{
 			{do: "isolate.3", say: "Pre-vote is off. Node 3 loses its network, while nodes 1 and 2 continue normally."},
 			{when: reached(3, 3), say: "Node 3 cannot win, but it increments its term at each timeout."},
@@ -103,7 +103,7 @@ func withoutPreVote() scene {
 func withPreVote() scene {
 	return scene{
 		ID: "pre-vote", Title: "With pre-vote", Paper: "§9.6", Thesis: true,
-		Code: []string{"election.go:askForPreVotes", "election.go:handlePreVote"}, voters: 3, leader: 1,
+		Code: []string{"election.go:requestPreVotes", "election.go:handlePreVote"}, voters: 3, leader: 1,
 		story: []beat{
 			{do: "isolate.3", say: "The same fault, with pre-vote: a node first asks whether it could win, and " +
 				"increments its term only if a majority agrees."},
@@ -193,7 +193,7 @@ func slowFollower() scene {
 func crashedFollower() scene {
 	return scene{
 		ID: "crashed-follower", Title: "A crashed follower", Paper: "§5.5",
-		Code: []string{"leader.go:handleAppendReply", "leader.go:ask"}, voters: 3, leader: 1,
+		Code: []string{"leader.go:handleAppendReply", "leader.go:sendEmptyAppend"}, voters: 3, leader: 1,
 		story: []beat{
 			{do: "crash.3 write.1 write.1 write.1", say: "Node 3 crashes, and three writes arrive. The messages to " +
 				"node 3 are lost."},
