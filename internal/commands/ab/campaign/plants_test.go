@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft/sim/mutants"
 )
 
-const root = "../../.."
+const root = "../../../.."
 
 // plants returns the builds under test. Each has one injected regression, except the first, which is unchanged.
 func plants() []mutants.Mutant {
