@@ -71,7 +71,7 @@ func slowdown(percent int) mutants.Mutant {
 func beforeApply(name, code string) mutants.Mutant {
 	const (
 		file        = "raft/replica/applier.go"
-		call        = "\t\terr := a.machine.Apply(span, wanted)\n"
+		call        = "\t\terr := a.applySpan(span, wanted, t.waiting)\n"
 		declaration = "type applier struct {"
 		variables   = "var plantedLast, plantedCount, _ = plantedtime.Time{}, 0, plantedsyscall.Mmap\n\n"
 	)
