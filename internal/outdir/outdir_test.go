@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -59,8 +60,9 @@ func wantFiles(t *testing.T, dir string, sets ...files) {
 func pageWith(name, svg string) files {
 	path := "figures/" + name
 	return files{
-		"index.html": `<a href="` + path + `.svg"> <a href="` + path + `.csv">` + footer,
-		"report.md":  "# " + name, path + ".svg": svg, path + ".csv": name,
+		"index.html":  `<a href="` + path + `.svg"> <a href="` + path + `.csv">` + footer,
+		"report.md":   "# " + name + "\nFiles: [data](" + path + ".csv)",
+		path + ".svg": svg, path + ".csv": name,
 	}
 }
 
@@ -127,6 +129,7 @@ func TestReadmeOwnership(t *testing.T) {
 	}{
 		"marked":                  {unmarked + Marker, "", false},
 		"earlier release":         {unmarked, sums(unmarked), false},
+		"earlier release, CRLF":   {strings.ReplaceAll(unmarked, "\n", "\r\n"), sums(unmarked), false},
 		"earlier release, edited": {unmarked + "mine", sums(unmarked), true},
 		"marker deleted":          {unmarked, sums(unmarked + Marker), true},
 		"user's own checksums":    {"mine", sums("mine"), true},
@@ -159,6 +162,39 @@ func TestScratchDeletesOnlyItsOwnDirectory(t *testing.T) {
 		wantFiles(t, dir, mine, files{"work-2/" + scratchMarker: ""})
 		if err := (files{"data": "temporary"}).write(scratch); err != nil {
 			t.Fatal(err)
+		}
+	}
+}
+
+func TestUpdateRestoresDeletedSVG(t *testing.T) {
+	page := pageWith("a", chart)
+	linkedData := maps.Clone(page)
+	delete(linkedData, "figures/a.svg")
+	linkedData["figures/a.csv"] = "older data"
+	for _, c := range []struct{ old, fresh files }{
+		{linkedData, page},
+		{files{"a.csv": "data", "a.png": "pixels"}, files{"a.svg": chart, "a.csv": "data", "a.png": "pixels"}},
+	} {
+		dir := dirWith(t, c.old)
+		if err := Update(dir, c.fresh.write); err != nil {
+			t.Error(err)
+		}
+		wantFiles(t, dir, c.fresh)
+	}
+}
+
+func TestPageIdentifiesOnlyReportWithoutCharts(t *testing.T) {
+	for name, c := range map[string]struct {
+		page, markdown string
+		foreign        bool
+	}{
+		"no charts":  {footer, "# Title", false},
+		"no heading": {footer, "mine", true},
+		"charts":     {pageWith("a", chart)["index.html"], "# Mine", true},
+	} {
+		dir := dirWith(t, files{"index.html": c.page, "report.md": c.markdown})
+		if got := Foreign(filepath.Join(dir, "report.md")); got != c.foreign {
+			t.Errorf("%s: foreign = %v, want %v", name, got, c.foreign)
 		}
 	}
 }

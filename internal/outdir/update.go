@@ -1,7 +1,7 @@
 package outdir
 
 import (
-	"cmp"
+	"bytes"
 	"errors"
 	"io/fs"
 	"os"
@@ -34,7 +34,10 @@ func Update(dir string, fill func(fresh string) error) error {
 		return err
 	}
 	for _, name := range names {
-		if err := cmp.Or(checkDir(filepath.Join(dir, filepath.Dir(name))), Check(dir, name)); err != nil {
+		if err := checkDir(filepath.Join(dir, filepath.Dir(name))); err != nil {
+			return err
+		}
+		if err := Check(dir, name); err != nil && !identical(filepath.Join(dir, name), filepath.Join(fresh, name)) {
 			return err
 		}
 	}
@@ -56,6 +59,16 @@ func Update(dir string, fill func(fresh string) error) error {
 		}
 	}
 	return nil
+}
+
+// identical reports whether old is a regular file with the contents of fresh, so that replacing it loses nothing.
+func identical(old, fresh string) bool {
+	if info, err := os.Lstat(old); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	was, oldErr := os.ReadFile(old)
+	now, freshErr := os.ReadFile(fresh)
+	return oldErr == nil && freshErr == nil && bytes.Equal(was, now)
 }
 
 // checkDir refuses a path that exists and is not a directory.
