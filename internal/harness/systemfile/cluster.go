@@ -160,7 +160,13 @@ func (c *cluster) dial(n product.Node) (*conn, error) {
 	if err != nil {
 		return nil, product.Fatal(err)
 	}
-	return &conn{Client: client, scope: c.scope(n), login: c.logIn}, nil
+	to := &conn{Client: client, scope: c.scope(n), login: c.logIn}
+	if conns == 1 && write.request.kind == kindRESP {
+		if to.spare, err = c.newClient(kindRESP, n, write.request.port, 1); err != nil {
+			return nil, product.Fatal(err)
+		}
+	}
+	return to, nil
 }
 
 // dialProcess connects to a node's client process. It first waits until the client processes of all nodes are ready, so

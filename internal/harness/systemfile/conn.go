@@ -1,6 +1,7 @@
 package systemfile
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -28,11 +29,20 @@ type operation struct {
 // conn executes operations over HTTP or RESP. It implements [product.Conn], and reconnects automatically.
 type conn struct {
 	driver.Client
+	spare driver.Client // the second connection of Pipelines if Client has only one; otherwise nil
 	scope scope
 	login func(context.Context, *request, product.Node) error
 	// unchecked disables the validation of replies, for calibration.
 	unchecked bool
 	see       func(request, reply string) // may be nil
+}
+
+// Close implements [product.Conn].
+func (c *conn) Close() error {
+	if c.spare == nil {
+		return c.Client.Close()
+	}
+	return errors.Join(c.Client.Close(), c.spare.Close())
 }
 
 // Observe implements [product.Observable].
@@ -96,7 +106,7 @@ func (c *conn) Pipelines(ctx context.Context, a, b []*loadgen.Op) {
 		op.Outcome = loadgen.Failed // unless it is sent
 	}
 	_ = c.With(ctx, func(first driver.Sender) error { // an error means that nothing was sent
-		return c.With(ctx, func(second driver.Sender) error {
+		return cmp.Or(c.spare, c.Client).With(ctx, func(second driver.Sender) error {
 			var both sync.WaitGroup
 			both.Go(func() { c.pipeline(ctx, first.(driver.Pipeliner), a) })
 			both.Go(func() { c.pipeline(ctx, second.(driver.Pipeliner), b) })

@@ -19,7 +19,15 @@ read: {resp: "GET {{key}}"}
 definite: error matches "^MOVED"
 `
 
-func TestPipelinesClassifyEachReply(t *testing.T) {
+func TestPipelinesClassifyEachReply(t *testing.T) { testPipelines(t, orderedFile) }
+
+func TestPipelinesUseTwoConnectionsDespiteLimit(t *testing.T) {
+	testPipelines(t, orderedFile+"connections: 1\n")
+}
+
+// testPipelines runs two pipelines against a server that answers only one pipeline per connection.
+func testPipelines(t *testing.T, file string) {
+	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -46,7 +54,7 @@ func TestPipelinesClassifyEachReply(t *testing.T) {
 		}
 		lists[i] = append(lists[i], &loadgen.Op{Key: []byte("last")})
 	}
-	cluster, nodes, err := parse(t, orderedFile).Attach(nil, []string{listener.Addr().String()})
+	cluster, nodes, err := parse(t, file).Attach(nil, []string{listener.Addr().String()})
 	must(0, err)(t)
 	defer cluster.Close()
 	conn := must(cluster.Dial(t.Context(), nodes[0]))(t).(product.Pipeliner)
