@@ -112,7 +112,7 @@ type Config struct {
 
 	// Transport is the transport between nodes: tcp (plaintext), tls (mTLS), quic, or mem (within one process).
 	// Default: tcp.
-	Transport string `yaml:"transport" json:"transport" choice:"lower"`
+	Transport string `yaml:"transport" json:"transport" choice:"tcp,tls,quic,mem"`
 	// TLSDir is the directory with this node's certificate and key from raftmark certs. The node reloads the files when
 	// they change. Required with tls and quic.
 	TLSDir string `yaml:"tls_dir,omitempty" json:"tls_dir,omitempty"`
@@ -131,9 +131,9 @@ type Config struct {
 	HeartbeatDatagrams bool `yaml:"heartbeat_datagrams,omitempty" json:"heartbeat_datagrams,omitempty"`
 	// LogStorage is the storage engine of the Raft log: pebble, segments (append-only files), or mem (not durable, for
 	// benchmarks only). The node refuses a data directory with another engine's log. Default: pebble.
-	LogStorage string `yaml:"log_storage" json:"log_storage" choice:"lower"`
+	LogStorage string `yaml:"log_storage" json:"log_storage" choice:"pebble,segments,mem"`
 	// Sync is the durability of a log on disk: fsync, or none (for benchmarks only). Default: fsync.
-	Sync storage.Sync `yaml:"sync" json:"sync" choice:"lower"`
+	Sync storage.Sync `yaml:"sync" json:"sync" choice:"fsync,none"`
 	// Machine is the state machine: pebble, mem, or null (discards all data, for benchmarks only). Default: pebble, or
 	// mem if [Config.LogStorage] is mem.
 	Machine string `yaml:"machine" json:"machine" choice:"pebble,mem,null"`
@@ -141,7 +141,7 @@ type Config struct {
 	// Reads selects how GET, MGET and EXISTS are served: index (ReadIndex), log or lease. With log, a read costs as
 	// much as a write. With lease, a read saves a heartbeat round, but is linearizable only while clock drift stays
 	// below [Config.ElectionMin] minus [Config.Lease]. All nodes need the same value. Default: index.
-	Reads string `yaml:"reads" json:"reads" choice:"lower"`
+	Reads string `yaml:"reads" json:"reads" choice:"index,log,lease"`
 	// Lease is how long a leader serves lease reads after a quorum has confirmed it. It must be at least two ticks
 	// below [Config.ElectionMin], and needs [Config.Reads] set to lease. Default: 80% of [Config.ElectionMin].
 	Lease time.Duration `yaml:"lease,omitempty" json:"lease_ns,omitempty"`

@@ -89,6 +89,8 @@ func TestTraceDrawsTrial(t *testing.T) {
 	}
 	printed, _ = trace(t, dir, "--trial", "2", "--arm", "transport=quic")
 	wantContains(t, "title", printed, "trial 2 of quic")
+	printed, _ = trace(t, dir, "--trial", "2", "--arm", "transport=QUIC")
+	wantContains(t, "title", printed, "trial 2 of quic")
 	printed, _ = trace(t, dir, "--trial", "2", "--arm", "quic") // the arm's name in the report
 	wantContains(t, "title", printed, "trial 2 of quic")
 }

@@ -2,6 +2,7 @@ package choice
 
 import (
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -18,8 +19,8 @@ func Match[T ~string](text T, names ...T) T {
 
 // Normalize converts the choices in the value that v points to, at any depth. A choice is a string field with a tag:
 //
-//	choice:"lower"       all valid values are in lower case
-//	choice:"EIO,ENOSPC"  these values are choices, and any other value is left unchanged
+//	choice:"EIO,ENOSPC"  these values are choices; any other value is left unchanged, so an error shows it as typed
+//	choice:"lower"       the valid values are not listed, but all are lower-case names
 func Normalize(v any) { normalize(reflect.ValueOf(v), "") }
 
 func normalize(v reflect.Value, tag string) {
@@ -52,8 +53,13 @@ func normalize(v reflect.Value, tag string) {
 	}
 }
 
+var plainName = regexp.MustCompile(`^[\w-]{1,15}$`)
+
 func canonical(text, tag string) string {
 	if tag == "lower" {
+		if !plainName.MatchString(text) {
+			return text
+		}
 		return strings.ToLower(text)
 	}
 	return Match(text, strings.Split(tag, ",")...)

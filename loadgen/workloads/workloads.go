@@ -33,12 +33,12 @@ type document struct {
 	Description string   `yaml:"description"`
 	Mix         *mix     `yaml:"mix"`
 	Keys        *int     `yaml:"keys"`
-	KeyDist     *string  `yaml:"key_dist" choice:"lower"`
+	KeyDist     *string  `yaml:"key_dist" choice:"uniform,zipfian,sequential"`
 	ZipfS       *float64 `yaml:"zipf_s"`
 	HotShare    float64  `yaml:"hot_share" unit:"share"`
 	Preload     bool     `yaml:"preload"`
 	Sizes       *string  `yaml:"sizes"`
-	Filler      *string  `yaml:"filler" choice:"lower"`
+	Filler      *string  `yaml:"filler" choice:"random,text,constant"`
 }
 
 type mix struct {

@@ -220,28 +220,43 @@ func pairArms(base, fresh *result.Result) (pairs []pair, notes []string) {
 	for side, r := range []*result.Result{fresh, base} {
 		for i := range r.Summary.Arms {
 			name := r.Summary.Arms[i].Name
-			if p := (pair{armOf(base, name), armOf(fresh, name)}); p.base == nil || p.fresh == nil {
+			if other := counterpart(r, []*result.Result{base, fresh}[side], name); other == nil {
 				notes = append(notes, fmt.Sprintf("only %s has the arm %s", filepath.Base(r.Dir), name))
 			} else if side == 0 {
-				pairs = append(pairs, p)
+				pairs = append(pairs, pair{other, &r.Summary.Arms[i]})
 			}
 		}
 	}
 	return pairs, notes
 }
 
-func armOf(r *result.Result, name string) *result.Arm {
-	if i := slices.IndexFunc(r.Summary.Arms, func(a result.Arm) bool { return a.Name == name }); i >= 0 {
-		return &r.Summary.Arms[i]
+// counterpart returns the arm of other that corresponds to the named arm of r, or nil. The names may differ in letter
+// case if that is unambiguous in both results.
+func counterpart(r, other *result.Result, name string) *result.Arm {
+	if i := slices.IndexFunc(other.Summary.Arms, func(a result.Arm) bool { return a.Name == name }); i >= 0 {
+		return &other.Summary.Arms[i]
+	}
+	if alike := armsLike(other, name); len(alike) == 1 && len(armsLike(r, name)) == 1 {
+		return alike[0]
 	}
 	return nil
+}
+
+// armsLike returns the arms that have the name in any letter case.
+func armsLike(r *result.Result, name string) (arms []*result.Arm) {
+	for i := range r.Summary.Arms {
+		if strings.EqualFold(r.Summary.Arms[i].Name, name) {
+			arms = append(arms, &r.Summary.Arms[i])
+		}
+	}
+	return arms
 }
 
 func (c *Comparison) addRows(base, fresh *result.Result, p pair) {
 	was, now := metricsOf(base, p.base), metricsOf(fresh, p.fresh)
 	var repeat []analysis.Metric
-	if floor := c.options.Floor; floor != nil && armOf(floor, p.base.Name) != nil {
-		repeat = metricsOf(floor, armOf(floor, p.base.Name))
+	if floor := c.options.Floor; floor != nil && counterpart(base, floor, p.base.Name) != nil {
+		repeat = metricsOf(floor, counterpart(base, floor, p.base.Name))
 	}
 	index := func(all []analysis.Metric, m analysis.Metric) int {
 		return slices.IndexFunc(all, func(other analysis.Metric) bool { return other.Key == m.Key })

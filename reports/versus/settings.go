@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftmark/raftmark/bench/result"
+	"github.com/raftmark/raftmark/internal/choice"
 )
 
 // role classifies how a difference in a scenario key affects a comparison.
@@ -85,6 +86,9 @@ func flatten(into map[string]string, prefix string, config map[string]any) {
 			continue
 		}
 		key, text := prefix+name, valueText(value)
+		if strings.HasPrefix(key, "node.") { // a node setting is stored as typed
+			text = choice.Match(text, "true", "false")
+		}
 		if !slices.Contains([]string{"0", "0s", "0B", "0B/s", "false", "[]", defaultOf(key)}, text) {
 			into[key] = text
 		}

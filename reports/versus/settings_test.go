@@ -57,3 +57,26 @@ func TestServicesAndLinksAreCompared(t *testing.T) {
 		t.Errorf("no warning about a noise floor from another version:\n%s", text)
 	}
 }
+
+func TestArmsArePairedInAnyCaseIfUnambiguous(t *testing.T) {
+	l := newLab(t)
+	of := func(seed uint64, on string, names ...string) *result.Result {
+		r := l.result(seed, 6, 1)
+		arm := r.Summary.Arms[0]
+		arm.Config = map[string]any{"node": map[string]any{"heartbeat_datagrams": on}}
+		r.Summary.Arms = nil
+		for _, arm.Name = range names {
+			r.Summary.Arms = append(r.Summary.Arms, arm)
+		}
+		return r
+	}
+	base := of(1, "True", "batching=ON", "batching=OFF")
+	c := compare(t, versus.Options{}, base, of(2, "true", "batching=on", "batching=off"))
+	if len(c.Notes) > 0 || !strings.Contains(c.Text(), "the same settings") {
+		t.Errorf("want paired arms with the same settings, got\n%s", c.Text())
+	}
+	c = compare(t, versus.Options{}, base, of(2, "true", "batching=on", "batching=ON", "batching=off"))
+	if len(c.Notes) != 1 || !strings.HasSuffix(c.Notes[0], "batching=on") {
+		t.Errorf("got %q, want only batching=on unpaired", c.Notes)
+	}
+}

@@ -86,11 +86,11 @@ func (d *Duration) UnmarshalText(text []byte) error {
 // Rule selects operations and the fault to apply to them.
 type Rule struct {
 	// Op is the kind of operation. Required.
-	Op Op `json:"op" yaml:"op" choice:"lower"`
+	Op Op `json:"op" yaml:"op" choice:"sync,write,read,create,remove,any"`
 	// Path is a substring that the path must contain. Empty matches all paths.
 	Path string `json:"path,omitempty" yaml:"path,omitempty"`
 	// Action is the fault to inject. Required.
-	Action Action `json:"action" yaml:"action" choice:"lower"`
+	Action Action `json:"action" yaml:"action" choice:"delay,stall,error,short"`
 	// Delay is the added latency. Required for action Delay, and invalid otherwise.
 	Delay Duration `json:"delay,omitzero" yaml:"delay,omitempty"`
 	// Error is EIO or ENOSPC, and is valid only for actions Error and Short. Default: EIO, or ENOSPC for Short.

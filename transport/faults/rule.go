@@ -82,11 +82,11 @@ type Rule struct {
 	// Peer is the node at the other end. Default 0: all peers.
 	Peer raft.NodeID `json:"peer,omitempty" yaml:"peer,omitempty"`
 	// Direction is out, in or both. Required.
-	Direction Direction `json:"direction" yaml:"direction" choice:"lower"`
+	Direction Direction `json:"direction" yaml:"direction" choice:"out,in,both"`
 	// Lane is control, append or snapshot. It is valid only at connection level. Default: all lanes.
-	Lane string `json:"lane,omitempty" yaml:"lane,omitempty" choice:"lower"`
+	Lane string `json:"lane,omitempty" yaml:"lane,omitempty" choice:"control,append,snapshot"`
 	// Action is the fault to inject. Required.
-	Action Action `json:"action" yaml:"action" choice:"lower"`
+	Action Action `json:"action" yaml:"action" choice:"cut,delay,drop,bandwidth"`
 	// Delay is the added latency, at most DelayMax. Required for action Delay, and invalid otherwise.
 	Delay Duration `json:"delay,omitzero" yaml:"delay,omitempty"`
 	// Jitter is the maximum deviation from Delay, uniformly distributed and at most Delay. Default 0.

@@ -276,6 +276,7 @@ func Arms(s Scenario, others ...string) ([]Arm, error) {
 
 // validArms is Arms without the check for identical arms.
 func validArms(s Scenario, others ...string) ([]Arm, error) {
+	s = s.matchSystems(others...)
 	arms, err := expand(s)
 	if err != nil {
 		return nil, err

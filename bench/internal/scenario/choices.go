@@ -1,8 +1,11 @@
 package scenario
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
+	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/internal/settings"
 	"github.com/raftmark/raftmark/server"
@@ -11,9 +14,28 @@ import (
 // normalizeFields gives the fixed choices in the fields of s their canonical spelling.
 func (s *Scenario) normalizeFields() {
 	choice.Normalize(s)
-	if s.Placement != PlacementTestbed { // a system file chooses its own name
-		s.System = strings.ToLower(s.System)
+	for i, plan := range s.Faults {
+		if kind := choice.Match(plan.Kind, fault.Kinds()...); kind != plan.Kind { // copies of s can share the slice
+			s.Faults[i].Kind = kind
+		}
 	}
+	*s = s.matchSystems(SystemRaftmark, SystemFloor)
+}
+
+// matchSystems returns s with the spelling of names in the key and the axis "system".
+func (s Scenario) matchSystems(names ...string) Scenario {
+	if s.Placement == PlacementTestbed { // a system file chooses its own name
+		return s
+	}
+	s.System = choice.Match(s.System, names...)
+	if values := slices.Clone(s.Axes["system"]); len(values) > 0 {
+		for i := range values {
+			values[i] = choice.Match(values[i], names...)
+		}
+		s.Axes = maps.Clone(s.Axes)
+		s.Axes["system"] = values
+	}
+	return s
 }
 
 // normalize is normalizeFields for a decoded file. It includes the node settings and the axes.
@@ -27,16 +49,25 @@ func (s *Scenario) normalize() {
 	}
 }
 
-// nodeSpelling returns the canonical spelling of the value of a node setting.
+// nodeSpelling returns the canonical spelling of the value of a node setting. YAML keywords, such as True,
+// keep theirs; see [Scenario.axisSpelling].
 func nodeSpelling(key, text string) string {
+	if slices.Contains([]string{"true", "false", "null"}, strings.ToLower(text)) && key != "machine" {
+		return text
+	}
 	return choice.Spelling(text, func(text string) (c server.Config, err error) {
 		err = settings.Set(&c, key, text, false)
 		return c, err
 	})
 }
 
-// axisSpelling returns the canonical spelling of the values of an axis.
+// axisSpelling returns the canonical spelling of the values of an axis. A switch keeps its spelling, because the
+// arm names of stored results have it.
 func (s Scenario) axisSpelling(key string, values []string) (canonical []string) {
+	switch setters(&Scenario{})[key].(type) {
+	case *bool, switchAxis:
+		return slices.Clone(values)
+	}
 	for _, value := range values {
 		canonical = append(canonical, choice.Spelling(value, func(text string) (Scenario, error) {
 			varied := s.Clone()

@@ -5,13 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftmark/raftmark/bench/fault"
 	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/server"
 )
 
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	for of, free := range map[reflect.Type]string{
-		reflect.TypeFor[Scenario](): "axes description maintenance name node system vars",
+		reflect.TypeFor[Scenario](): "axes description kind maintenance name node system vars",
 		reflect.TypeFor[server.Config](): "admin admin_listen client client_listen cluster data_dir name path peer " +
 			"peer_listen tls_dir",
 	} {
@@ -25,9 +26,9 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 	covered := map[string]bool{}
 	for _, axis := range []string{
 		"transport=tcp,quic", "log=pebble,segments", "machine=pebble,null", "sync=fsync,none", "tracing=on,off",
-		"durability=fsync,mem", "stack=tls/cubic/rto=10ms,quic/datagrams", "schedule=const,poisson", "batching=on,off",
-		"key_dist=uniform,zipfian", "congestion=cubic,reno", "link.profile=lan,wan", "disk_stall_max=off,1s",
-		"routing=leader,all", "system=raftmark,floor", "heartbeat_datagrams=true,false", "node.reads=index,lease",
+		"durability=fsync,mem", "stack=tls/cubic/rto=10ms,quic/datagrams", "schedule=const,poisson",
+		"key_dist=uniform,zipfian", "congestion=cubic,reno", "link.profile=zones,wifi", "disk_stall_max=off,1s",
+		"routing=leader,all", "system=raftmark,floor", "node.reads=index,lease",
 	} {
 		key, values, _ := strings.Cut(axis, "=")
 		covered[key] = true
@@ -87,5 +88,54 @@ func TestNodeConfigurationAcceptsChoicesInAnyCase(t *testing.T) {
 	got := []string{c.Cluster, c.Transport, c.Machine, string(c.Sync), string(rule.Op), rule.Error, rule.Path}
 	if want := "Mine quic MyStore none sync EIO Log"; strings.Join(got, " ") != want {
 		t.Errorf("got %v, want %s", got, want)
+	}
+}
+
+func TestSwitchesKeepTheirSpellingInArmNames(t *testing.T) {
+	for _, axis := range []string{
+		"batching=ON,OFF", "disconnect_hints=True,False", "node.heartbeat_datagrams=False,True",
+	} {
+		s := Default()
+		s.Axes = nil
+		if err := s.Axis(axis); err != nil {
+			t.Fatal(err)
+		}
+		want, _, _ := strings.Cut(axis, ",")
+		if arms, err := expand(s); err != nil || arms[0].Name != want {
+			t.Errorf("got %+v and %v, want the arm %s", arms, err, want)
+		}
+	}
+}
+
+func TestErrorsShowValuesAsTyped(t *testing.T) {
+	for _, line := range []string{
+		"system: X", "placement: X", "transport: X", "log: X", "sync: X", "machine: X", "tracing: X", "congestion: X",
+		"load: {schedule: X}", "load: {key_dist: X}", "faults: [{kind: X}]", "course: {kind: X}", "axes: {stack: [X]}",
+		"axes: {system: [X]}", "placement: netns\nlink: {profile: X}",
+	} {
+		_, err := Parse("a.yaml", []byte("name: a\n"+strings.Replace(line, "X", "MyDB.yaml", 1)))
+		if err == nil || !strings.Contains(err.Error(), `"MyDB.yaml"`) {
+			t.Errorf("%s: got %v, want an error with the value", line, err)
+		}
+	}
+}
+
+func TestListedChoicesAreNormalized(t *testing.T) {
+	s := Default()
+	s.Faults = make([]FaultPlan, 1)
+	for field, names := range map[*string][]string{
+		&s.Placement: placementNames(), &s.Link.Profile: profileNames(), &s.Faults[0].Kind: fault.Kinds(),
+	} {
+		for _, name := range names {
+			*field = strings.ToUpper(name)
+			if s.normalizeFields(); *field != name {
+				t.Errorf("got %s, want %s", *field, name)
+			}
+		}
+	}
+	s = Default()
+	s.Axes = map[string][]string{"system": {"ETCD", "Mine"}}
+	if got := s.matchSystems("etcd", "Mine").Axes["system"]; got[0] != "etcd" || got[1] != "Mine" {
+		t.Errorf("got %v, want the names of the caller's systems", got)
 	}
 }

@@ -35,7 +35,7 @@ func (s Scenario) courseIgnores() []effectRule {
 // Course configures an operational scenario: a fixed sequence of steps. The preceding steady phase serves as the
 // control.
 type Course struct {
-	Kind     string   `yaml:"kind" choice:"lower"`
+	Kind     string   `yaml:"kind" choice:"members,snapshot-catch-up,restart-time"`
 	Pause    Duration `yaml:"pause"`
 	After    Duration `yaml:"after"`
 	StepMax  Duration `yaml:"step_max"`

@@ -17,7 +17,7 @@ import (
 // Link holds the network conditions of one direction of a link, so a round trip takes twice the delay. Package
 // transport/faults explains how each transport emulates them.
 type Link struct {
-	Profile   string    `yaml:"profile,omitempty" choice:"lower"`
+	Profile   string    `yaml:"profile,omitempty" choice:"same-zone,zones,continent,ocean,wifi,mobile,flaky-switch"`
 	Delay     Duration  `yaml:"delay,omitempty"`
 	Jitter    Duration  `yaml:"jitter,omitempty"`
 	Loss      float64   `yaml:"loss,omitempty" unit:"share"`

@@ -14,13 +14,13 @@ import (
 // Load configures the open-loop client load.
 type Load struct {
 	Rate         Rate     `yaml:"rate"`
-	Schedule     string   `yaml:"schedule" choice:"lower"`
+	Schedule     string   `yaml:"schedule" choice:"poisson,const,step,ramp"`
 	Steps        Steps    `yaml:"steps,omitempty"`
 	RampTo       Rate     `yaml:"ramp_to,omitempty"`
-	Spacing      string   `yaml:"spacing,omitempty" choice:"lower"`
+	Spacing      string   `yaml:"spacing,omitempty" choice:"poisson,const"`
 	Payload      Size     `yaml:"payload"`
 	Keys         int      `yaml:"keys"`
-	KeyDist      string   `yaml:"key_dist" choice:"lower"`
+	KeyDist      string   `yaml:"key_dist" choice:"uniform,zipfian,sequential"`
 	ReadShare    float64  `yaml:"read_share" unit:"share"`
 	MaxInflight  int      `yaml:"max_inflight"`
 	Timeout      Duration `yaml:"timeout"`

@@ -31,21 +31,21 @@ const (
 type Scenario struct {
 	Name          string `yaml:"name"`
 	Description   string `yaml:"description,omitempty"`
-	Placement     string `yaml:"placement" choice:"lower"`
+	Placement     string `yaml:"placement" choice:"process,inproc,netns,remote,service,testbed"`
 	Nodes         int    `yaml:"nodes"`
-	Transport     string `yaml:"transport" choice:"lower"`
+	Transport     string `yaml:"transport" choice:"tcp,tls,quic,mem"`
 	Tuning        `yaml:",inline"`
-	Log           string              `yaml:"log" choice:"lower"`
-	Sync          string              `yaml:"sync" choice:"lower"`
+	Log           string              `yaml:"log" choice:"pebble,segments,mem"`
+	Sync          string              `yaml:"sync" choice:"fsync,none"`
 	RequireStable bool                `yaml:"require_stable,omitempty"`
-	Machine       string              `yaml:"machine" choice:"lower"`
+	Machine       string              `yaml:"machine" choice:"pebble,mem,null"`
 	Heartbeat     Duration            `yaml:"heartbeat"`
 	Election      Election            `yaml:"election"`
 	Tick          Duration            `yaml:"tick,omitempty"`
 	DiskStallMax  StallLimit          `yaml:"disk_stall_max"`
 	DiskDelay     Duration            `yaml:"disk_delay,omitempty"`
 	SyncDelay     Duration            `yaml:"sync_delay,omitempty"`
-	Tracing       string              `yaml:"tracing,omitempty" choice:"lower"`
+	Tracing       string              `yaml:"tracing,omitempty" choice:"on,off"`
 	Link          Link                `yaml:"link,omitempty"`
 	Links         []PairLink          `yaml:"links,omitempty"`
 	ClientLink    Link                `yaml:"client_link,omitempty"`

@@ -3,6 +3,7 @@ package scenario
 import (
 	"strings"
 
+	"github.com/raftmark/raftmark/internal/choice"
 	"github.com/raftmark/raftmark/server"
 )
 
@@ -13,7 +14,8 @@ type stackAxis struct{ scenario *Scenario }
 
 // UnmarshalText sets the transport and replaces its tuning.
 func (a stackAxis) UnmarshalText(text []byte) error {
-	transport, rest, _ := strings.Cut(strings.ToLower(string(text)), "/")
+	transport, rest, _ := strings.Cut(string(text), "/")
+	transport, rest = choice.Match(transport, server.TransportQUIC), strings.ToLower(rest)
 	tuning, retransmit := Tuning{}, Duration(0)
 	for part := range strings.SplitSeq(rest, "/") {
 		least, isTimeout := strings.CutPrefix(part, "rto=")

@@ -32,7 +32,7 @@ func (s Scenario) plannedTrials() time.Duration {
 
 // FaultPlan requests trials of one fault.
 type FaultPlan struct {
-	Kind   string `yaml:"kind" choice:"lower"`
+	Kind   string `yaml:"kind"`
 	Trials int    `yaml:"trials"`
 }
 

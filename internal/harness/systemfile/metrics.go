@@ -36,7 +36,7 @@ type metricsSpec struct {
 type quantitySpec struct {
 	Metric string            `yaml:"metric" doc:"A regular expression for the metric's whole name."`
 	Labels map[string]string `yaml:"labels" doc:"The label values that a series must have."`
-	Unit   string            `yaml:"unit" choice:"lower" doc:"The unit of a time: s (the default), ms, us or ns."`
+	Unit   string            `yaml:"unit" choice:"s,ms,us,ns" doc:"The unit of a time: s (the default), ms, us or ns."`
 	Limit  string            `yaml:"limit" doc:"The documented maximum: a p99 such as 10ms, or a share of db_quota."`
 	Source string            `yaml:"source" doc:"The document that states the limit."`
 }

@@ -80,7 +80,7 @@ type stepSpec struct {
 	Request `yaml:",inline"`
 	If      string            `yaml:"if" doc:"The request is sent only if this condition is true."`
 	For     string            `yaml:"for" choice:"lower" doc:"The nodes: first, others, each or (maintenance) leader."`
-	To      string            `yaml:"to" choice:"lower" doc:"With first, the request goes to the first node instead."`
+	To      string            `yaml:"to" choice:"first" doc:"With first, the request goes to the first node instead."`
 	Timeout string            `yaml:"timeout" doc:"How long to retry. The default is the time limit of the start."`
 	Capture map[string]string `yaml:"capture" doc:"Parts of the reply that become placeholders, by name."`
 }

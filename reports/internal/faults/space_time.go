@@ -47,6 +47,12 @@ func Trace(all *model.Study, o Asked) ([]plot.Figure, error) {
 
 // watchAsked selects the trials to draw: the trial with the given number, or the median and the worst matching trial.
 func (s *Trials) watchAsked(o Asked) {
+	alike := slices.DeleteFunc(slices.Clone(s.Arms), func(a *model.Arm) bool {
+		return !strings.EqualFold(a.Name, o.Arm) && !strings.EqualFold(a.Label, o.Arm)
+	})
+	if o.Arm != "" && len(alike) == 1 {
+		o.Arm = alike[0].Name
+	}
 	if o.Trial == 0 {
 		narrowed := &Trials{Study: &model.Study{Result: s.Result}, aligned: s.aligned}
 		for _, a := range s.Arms {
