@@ -23,9 +23,9 @@ func TestMemoryExcludesMappedFiles(t *testing.T) {
 	defer func() { _ = syscall.Munmap(mapped) }()
 	before := peakMemory([]int{os.Getpid()})[Memory]
 	if bytes.IndexByte(mapped, 1) >= 0 { // reads every page
-		t.Fatal("the file is not empty")
+		t.Fatal("the mapped file contains a nonzero byte")
 	}
 	if after := peakMemory([]int{os.Getpid()})[Memory]; after > before+64 {
-		t.Errorf("reading a mapped file of 128 MiB raised the memory from %.0f to %.0f MiB", before, after)
+		t.Errorf("reading a mapped file of 128 MiB raised the reported peak memory from %.0f to %.0f MiB", before, after)
 	}
 }

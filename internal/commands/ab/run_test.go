@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// modelled is a fake build that computes its latencies, so that no result depends on the host's speed.
+// modelled is a fake build whose latencies are computed from its fsync count, so no result depends on the host's speed.
 type modelled struct {
 	fsyncsPerWrite  int64
 	started, closed atomic.Int64
@@ -45,7 +45,7 @@ func (c *modelledCluster) Counts(context.Context) (map[string]float64, error) {
 	return map[string]float64{Fsyncs: float64(c.fsyncs.Load())}, nil
 }
 
-// Stages fails, which must not affect any comparison.
+// Stages always fails. That failure must not change the verdict.
 func (c *modelledCluster) Stages(context.Context) ([]Stage, error) {
 	return nil, errors.New("no traces")
 }
@@ -57,6 +57,7 @@ func (c *modelledCluster) Delay(_ context.Context, metric string, d time.Duratio
 	return func() error { c.fsyncDelay.Store(0); return nil }, nil
 }
 
+// toyOptions returns the options of a very short comparison between two fake builds.
 func toyOptions(t *testing.T, base, candidate Starter) Options {
 	return Options{
 		Base: base, New: candidate, Dir: filepath.Join(t.TempDir(), "data"), Clients: 2, Rounds: 6,
@@ -75,22 +76,23 @@ func TestRunStopsAtTheFirstDecision(t *testing.T) {
 		}
 		for name, perFsync := range map[string]float64{Fsyncs: 1, FsyncsInSeries: 1, ServiceP50: 1000, ResponseP99: 1000} {
 			if r := rowOf(result.Verdict, name); r.Base != perFsync || math.Abs(r.Ratio-float64(fsyncs)) > 1e-9 {
-				t.Errorf("got %+v, want base %v and ratio %d", r, perFsync, fsyncs)
+				t.Errorf("got metric %+v, want a base value of %v and a ratio of %d", r, perFsync, fsyncs)
 			}
 		}
 		if base.started.Load() != 6 || base.closed.Load() != 6 || candidate.closed.Load() != 3 {
-			t.Errorf("base: %d started, %d closed; new: %d closed; want 6, 6 and 3",
+			t.Errorf("base clusters: %d started and %d closed, want 6 and 6; new clusters: %d closed, want 3",
 				base.started.Load(), base.closed.Load(), candidate.closed.Load())
 		}
 		if rate := result.Blocks[0].Rate; rate > openRateMax {
-			t.Errorf("got an open loop of %v/s, want at most %v/s", rate, openRateMax)
+			t.Errorf("got an open-loop rate of %v/s, want at most %v/s", rate, openRateMax)
 		}
 		orders := map[[arms]Arm]bool{}
 		for _, r := range result.Blocks[0].Serial.Rounds {
 			orders[r.Order] = true
 		}
 		if _, err := os.Stat(o.Dir); len(orders) != 6 || !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("got %d orders and %v, want 6 and no data directory", len(orders), err)
+			t.Errorf("got %d distinct orders of the clusters and stat error %v, want 6 orders and a removed data directory",
+				len(orders), err)
 		}
 	}
 }
@@ -100,14 +102,15 @@ func TestRunReportsWhichBuildFailed(t *testing.T) {
 	o := toyOptions(t, base.start, func(context.Context, string) (Cluster, error) { return nil, broken })
 	_, err := Run(t.Context(), o)
 	if failed, ok := errors.AsType[*ArmError](err); !ok || failed.Arm != New || !errors.Is(err, broken) {
-		t.Errorf("got %v, want the failure of new", err)
+		t.Errorf("got %v, want an ArmError for the new build", err)
 	}
 	if _, err := os.Stat(o.Dir); err != nil || base.closed.Load() != 2 {
-		t.Errorf("got %v and %d closed clusters, want the logs kept and 2", err, base.closed.Load())
+		t.Errorf("got stat error %v and %d closed clusters, want the data directory to remain and 2 closed clusters", err,
+			base.closed.Load())
 	}
 }
 
-// failingTasks is a cluster whose maintenance tasks fail. The error has the number of preloaded keys.
+// failingTasks is a cluster whose maintenance tasks fail with an operationsBefore error.
 type failingTasks struct{ *modelledCluster }
 
 // Submit counts only the writes of a preload, which have their own range of sequence numbers. The number of other
@@ -121,6 +124,7 @@ func (c failingTasks) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 
 func (c failingTasks) Target() loadgen.Target { return c }
 
+// preloadCountError is an error that carries the number of keys that were preloaded before the failure.
 type operationsBefore int64
 
 func (n operationsBefore) Error() string { return "no space" }
@@ -155,10 +159,10 @@ func TestInterruptKeepsCompleteBlocks(t *testing.T) {
 	})
 	result, err := Run(ctx, o)
 	if !errors.Is(err, context.Canceled) || len(result.Blocks) != 1 || build.closed.Load() != 6 {
-		t.Errorf("got %v, %d blocks, %d closed clusters; want an interrupt, 1 and 6",
+		t.Errorf("got error %v, %d blocks and %d closed clusters; want context.Canceled, 1 block and 6 closed clusters",
 			err, len(result.Blocks), build.closed.Load())
 	}
 	if _, err := os.Stat(o.Dir); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("got %v, want no data directory", err)
+		t.Errorf("got stat error %v, want the data directory to be removed", err)
 	}
 }

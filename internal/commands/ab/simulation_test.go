@@ -15,17 +15,17 @@ var seeds = flag.Int("seeds", 10, "simulated comparisons per build")
 
 const ms = time.Millisecond
 
-// flaw describes a new build. The zero value is identical to the base.
+// flaw describes the regression of a simulated new build. With the zero value, the build is identical to the base.
 type flaw struct {
-	stallEntries int           // stall for 400 ms per this many entries
-	stallPeriod  time.Duration // stall for 400 ms this often
+	stallEntries int           // stall for 400 ms each time this many entries have been written
+	stallPeriod  time.Duration // stall for 400 ms once per period
 	lateShare    float64       // fraction of the open loop's operations that are 60 ms late
-	perEntry     time.Duration // added to each batch, per entry so far
-	leak         float64       // MiB per entry
+	perEntry     time.Duration // delay of each batch, per entry written so far
+	leak         float64       // leaked MiB per entry
 }
 
-// world simulates a noisy host in virtual time. A neighbor is busy half of the time, and the host pauses for 100 to
-// 400 ms about every 10 s. The host watcher misses a quarter of the pauses.
+// world simulates a noisy host in virtual time. A noisy neighbor is busy half of the time, and the host pauses for 100
+// to 400 ms about every 10 s. A quarter of the pauses go unrecorded, as if package hostwatch had missed them.
 type world struct {
 	*rand.Rand
 	flaw
@@ -93,6 +93,7 @@ func (w *world) closed(work time.Duration, operations, entries int) (p Phase) {
 	return p
 }
 
+// block simulates one block of a comparison: new clusters under serial, concurrent and open-loop load.
 func (w *world) block() (b Block) {
 	w.entries, w.now = [arms]int{}, w.now+2*time.Second
 	for arm := range w.bias {
@@ -140,7 +141,7 @@ func TestSimulatedComparisons(t *testing.T) {
 			wrong, allowed = *seeds-outcomes[Pass], *seeds/10
 		}
 		if wrong > allowed || f == (flaw{}) && outcomes[Regression] > *seeds/100 {
-			t.Errorf("%s: got %v, want at most %d wrong outcomes", name, outcomes, allowed)
+			t.Errorf("%s: got outcome counts %v, want at most %d wrong outcomes", name, outcomes, allowed)
 		}
 	}
 }
@@ -157,7 +158,8 @@ func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 			stalls += totals.Values[Stalls]
 		}
 		if (stalls > 0) != (paused == nil) || b.PausedSeconds != 0.2*float64(len(paused)) {
-			t.Errorf("with pauses %v: got %v%% of stalls, and %v s paused", paused, stalls, b.PausedSeconds)
+			t.Errorf("with recorded pauses %v: got %v%% stalled time and %v s of paused time, "+
+				"want stalls only if no pause was recorded", paused, stalls, b.PausedSeconds)
 		}
 	}
 }
@@ -169,6 +171,6 @@ func TestAPauseCountsOnlyWhileTheClusterCompletesNothing(t *testing.T) {
 	}
 	got := halted([]hostwatch.Span{{From: 100 * ms, To: 500 * ms}, {From: 600 * ms, To: 900 * ms}}, operations)
 	if want := (hostwatch.Span{From: 700 * ms, To: 900 * ms}); len(got) != 1 || got[0] != want {
-		t.Errorf("got %v, want only %v", got, want)
+		t.Errorf("got periods without completed operations %v, want only %v", got, want)
 	}
 }

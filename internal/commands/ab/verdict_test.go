@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// synthetic returns blocks with 1% of noise, in which change(i) multiplies metrics of the new build in block i.
+// synthetic returns n blocks of measurements with 1% noise. In block i, the new build's metrics are multiplied by the
+// factors that change(i) returns.
 func synthetic(n int, change func(i int) map[string]float64) (blocks []Block) {
 	for i := range n {
 		var p Phase
@@ -33,6 +34,7 @@ func synthetic(n int, change func(i int) map[string]float64) (blocks []Block) {
 	return blocks
 }
 
+// constantFactor returns a change function that multiplies one metric by the same factor in every block.
 func always(name string, factor float64) func(int) map[string]float64 {
 	return func(int) map[string]float64 { return map[string]float64{name: factor} }
 }
@@ -65,33 +67,37 @@ func TestDecide(t *testing.T) {
 		{"two blocks", synthetic(2, always(ServiceP50, 9)), ten, Inconclusive, ServiceP50, Inconclusive, false},
 		{"lower throughput", synthetic(6, always(Throughput, 0.8)), ten, Regression, Throughput, Regression, true},
 		{"higher throughput", synthetic(12, always(Throughput, 1.5)), ten, Pass, Throughput, Pass, true},
-		{"lower total", total, ten, Regression, TotalThroughput, Regression, true},
-		{"total follows throughput", total, named(Throughput, 0.5), Pass, TotalThroughput, Pass, true},
-		{"tail within its limit", synthetic(6, always(ResponseP99, 1.5)), ten, Pass, ResponseP99, Pass, true},
-		{"long tail", synthetic(6, always(ResponseP99, 3)), ten, Regression, ResponseP99, Regression, true},
-		{"p50 inherits a limit", slow, named(ServiceP50, 0.3), Pass, ResponseP50, Pass, true},
-		{"p50 inherits an ignore", slow, without(ServiceP50), Pass, ResponseP50, Ignored, true},
-		{"p99 inherits a wider limit", tail, named(ServiceP99, 3), Pass, ResponseP99, Pass, true},
-		{"p99 inherits an ignore", tail, without(ServiceP99), Pass, ResponseP99, Ignored, true},
-		{"short observation", synthetic(5, same), ten, Pass, Stalls, Inconclusive, false},
-		{"one stall, just diluted", synthetic(6, once), ten, Pass, Stalls, Inconclusive, false},
-		{"one stall, long ago", synthetic(12, once), ten, Pass, Stalls, Pass, true},
-		{"named stalls", synthetic(6, same), named(Stalls, 0.1), Inconclusive, Stalls, Inconclusive, false},
-		{"named stalls, ruled out", synthetic(15, same), named(Stalls, 0.1), Pass, Stalls, Pass, true},
+		{"lower total throughput", total, ten, Regression, TotalThroughput, Regression, true},
+		{"total throughput inherits the throughput limit", total, named(Throughput, 0.5), Pass, TotalThroughput, Pass, true},
+		{"p99 within its limit", synthetic(6, always(ResponseP99, 1.5)), ten, Pass, ResponseP99, Pass, true},
+		{"p99 above its limit", synthetic(6, always(ResponseP99, 3)), ten, Regression, ResponseP99, Regression, true},
+		{"response p50 inherits the service p50 limit", slow, named(ServiceP50, 0.3), Pass, ResponseP50, Pass, true},
+		{"response p50 is ignored with service p50", slow, without(ServiceP50), Pass, ResponseP50, Ignored, true},
+		{"response p99 inherits a wider service p99 limit", tail, named(ServiceP99, 3), Pass, ResponseP99, Pass, true},
+		{"response p99 is ignored with service p99", tail, without(ServiceP99), Pass, ResponseP99, Ignored, true},
+		{"too few blocks to rule out stalls", synthetic(5, same), ten, Pass, Stalls, Inconclusive, false},
+		{"one stall in 6 blocks", synthetic(6, once), ten, Pass, Stalls, Inconclusive, false},
+		{"one stall in 12 blocks", synthetic(12, once), ten, Pass, Stalls, Pass, true},
+		{"explicit stall limit, too few blocks", synthetic(6, same), named(Stalls, 0.1), Inconclusive, Stalls, Inconclusive,
+			false},
+		{"explicit stall limit, enough blocks", synthetic(15, same), named(Stalls, 0.1), Pass, Stalls, Pass, true},
 		{"two stalls", synthetic(6, rare), ten, Inconclusive, Stalls, Suspected, false},
 		{"seven stalls", synthetic(21, rare), ten, Regression, Stalls, Regression, true},
 		{"extra fsync", synthetic(3, always(Fsyncs, 2)), ten, Regression, Fsyncs, Regression, true},
-		{"ignored", synthetic(6, always(Fsyncs, 2)), ignoring, Pass, Fsyncs, Ignored, true},
-		{"own limit", synthetic(6, always(Fsyncs, 2)), named(Fsyncs, 1.5), Pass, Fsyncs, Pass, true},
+		{"extra fsync, metric ignored", synthetic(6, always(Fsyncs, 2)), ignoring, Pass, Fsyncs, Ignored, true},
+		{"extra fsync within an explicit limit", synthetic(6, always(Fsyncs, 2)), named(Fsyncs, 1.5), Pass, Fsyncs, Pass,
+			true},
 		{"below the minimum change", synthetic(6, always(Allocations, 9)), ten, Pass, Allocations, Pass, true},
-		{"suspected count", synthetic(6, always(Fsyncs, 1.11)), ten, Inconclusive, Fsyncs, Suspected, false},
-		{"noisy tail", synthetic(6, noisyTail), ten, Pass, ServiceP99, Inconclusive, true},
-		{"required tail", synthetic(6, noisyTail), named(ServiceP99, 0.1), Inconclusive, ServiceP99, Inconclusive, false},
-		{"required and absent", synthetic(6, always("", 1)), named(CPU, 0.1), Inconclusive, CPU, NotAvailable, true},
+		{"fsync count just above the limit", synthetic(6, always(Fsyncs, 1.11)), ten, Inconclusive, Fsyncs, Suspected, false},
+		{"noisy p99", synthetic(6, noisyTail), ten, Pass, ServiceP99, Inconclusive, true},
+		{"noisy p99 with an explicit limit", synthetic(6, noisyTail), named(ServiceP99, 0.1), Inconclusive, ServiceP99,
+			Inconclusive, false},
+		{"explicit limit on an unavailable metric", synthetic(6, always("", 1)), named(CPU, 0.1), Inconclusive, CPU,
+			NotAvailable, true},
 	} {
 		v := Decide(c.blocks, c.limits)
 		if got := rowOf(v, c.metric).Outcome; v.Outcome != c.want || got != c.metricOutcome || v.Final() != c.final {
-			t.Errorf("%s: got %s with %s %s, final %v; want %s with %s, final %v",
+			t.Errorf("%s: got verdict %s, outcome of %s = %s, final = %v; want verdict %s, metric outcome %s, final = %v",
 				c.name, v.Outcome, c.metric, got, v.Final(), c.want, c.metricOutcome, c.final)
 		}
 		if _, err := json.Marshal(v); err != nil {
@@ -103,14 +109,16 @@ func TestDecide(t *testing.T) {
 func TestConcludeResolvesBorderlineResult(t *testing.T) {
 	blocks, limits := synthetic(30, always(ServiceP50, 1.092)), Limits{All: 0.1}
 	if a, b := Decide(blocks, limits), Conclude(blocks, limits); a.Outcome != Inconclusive || b.Outcome != Pass {
-		t.Errorf("got %+v, then %+v; want inconclusive, then a pass", rowOf(a, ServiceP50), rowOf(b, ServiceP50))
+		t.Errorf("got %+v from Decide and %+v from Conclude, want an inconclusive result and a pass", rowOf(a, ServiceP50),
+			rowOf(b, ServiceP50))
 	}
 }
 
 func TestRatioIsNewOverBase(t *testing.T) {
 	r := rowOf(Decide(synthetic(6, always(Throughput, 0.8)), Limits{}), Throughput)
 	if math.Abs(r.Ratio-0.8) > 0.001 || r.Low >= 0.8 || r.High <= 0.8 || r.Worst() < 0.25 || r.Worst() > 0.3 {
-		t.Errorf("got %+v with worst case %v, want an interval around 0.8", r, r.Worst())
+		t.Errorf("got %+v and a worst-case regression of %v, "+
+			"want a confidence interval around 0.8 and a worst case of 0.25 to 0.3", r, r.Worst())
 	}
 }
 
@@ -118,14 +126,14 @@ func TestFailedOperationsPreventAPass(t *testing.T) {
 	blocks := synthetic(6, always("", 1))
 	blocks[0].Concurrent.Rounds[0].Turns[New].Failed = 200
 	if v := Decide(blocks, Limits{All: 0.1}); v.Outcome != Invalid {
-		t.Errorf("got %s with failed shares %v, want %s", v.Outcome, v.FailedShare, Invalid)
+		t.Errorf("got verdict %s with failed-operation fractions %v, want %s", v.Outcome, v.FailedShare, Invalid)
 	}
 }
 
 func TestCompareStagesNamesTheLargestIncrease(t *testing.T) {
 	got := CompareStages(synthetic(3, always("apply", 1000)))
 	if len(got) != 2 || got[0].Name != "apply" || !got[0].Significant || got[1].Significant {
-		t.Errorf("got %+v, want a significant change of apply alone", got)
+		t.Errorf("got %+v, want the stage apply first, and no other significant change", got)
 	}
 }
 

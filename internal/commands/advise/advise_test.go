@@ -41,39 +41,42 @@ func TestTheShortestAcceptableTimeoutIsAdvised(t *testing.T) {
 			t.Fatal(err)
 		}
 		if a.Best < 0 || a.Prices[a.Best].Min != c.want {
-			t.Fatalf("%+v: want timeouts from %v, got\n%s", c.network, c.want, a)
+			t.Fatalf("%+v: want a recommended minimum election timeout of %v, got\n%s", c.network, c.want, a)
 		}
 		p50, p95 := a.Prices[a.Best].OutageP50, a.Prices[a.Best].OutageP95
 		if ratio := p50.Value / c.want.Seconds(); ratio < 0.5 || ratio > 3 || p95.Value < p50.Value || p50.Low >= p50.High {
-			t.Errorf("%+v: outages of %+v and %+v", c.network, p50, p95)
+			t.Errorf("%+v: got outage p50 %+v and p95 %+v, want a p50 of 0.5 to 3 election timeouts and a p95 at least as long",
+				c.network, p50, p95)
 		}
 		for _, want := range []string{"  election_min: " + c.want.String(), "host pauses  " + a.Options.Pauses.String()} {
 			if !strings.Contains(a.String(), want) {
-				t.Errorf("no %q in\n%s", want, a)
+				t.Errorf("the advice lacks %q:\n%s", want, a)
 			}
 		}
 	}
 }
 
-// The raw estimates must decrease as the timeout grows, even before makeMonotone corrects them.
+// The estimated rate of spurious elections must fall as the timeout grows, even before makeMonotone corrects it.
 func TestSpuriousElectionsFallWithTheTimeout(t *testing.T) {
 	o := Options{Network: Network{RoundTrip: ms}, Pauses: pausesOf(t, "120ms/1h,400ms/6h")}
 	before := math.Inf(1)
 	for _, timeouts := range candidates(o) {
 		e, _, err := spurious(t.Context(), o.classes(timeouts, 0), rateMax)
 		if err != nil || e.Value > before || e.Low > e.Value || e.Value > e.High*(1+1e-9) {
-			t.Errorf("%s: %+v after %v, %v", timeouts, e, before, err)
+			t.Errorf("timeouts %s: got estimate %+v, previous estimate %v and error %v; "+
+				"want no increase, and a value within its interval", timeouts, e, before, err)
 		}
 		before = e.Value
 	}
 	prices := []Price{{Spurious: Estimate{2, 1, 3}}, {Spurious: Estimate{3, 0, 5}}}
 	if makeMonotone(prices); prices[0].Spurious != (Estimate{3, 1, 5}) {
-		t.Errorf("got %+v", prices[0].Spurious)
+		t.Errorf("after makeMonotone: got estimate %+v, want 3 with an interval of 1 to 5", prices[0].Spurious)
 	}
 }
 
-// A continuous simulation of the same cluster is the reference. The estimate may be higher, because it draws new
-// timeouts for each incident, whereas a running follower keeps a long timeout for longer than a short one.
+// The estimated rate of spurious elections is compared with a continuous simulation of the same cluster. The estimate
+// may be higher, because it draws new election timeouts for each pause or packet loss. In a running cluster, a long
+// timeout stays in effect for longer than a short one.
 func TestTheEstimateAgreesWithAContinuousSimulation(t *testing.T) {
 	race.SkipSequential(t)
 	timeouts := election.Timeouts{Min: 50 * ms, Max: 100 * ms}
@@ -93,16 +96,17 @@ func TestTheEstimateAgreesWithAContinuousSimulation(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		classes := o.classes(timeouts, timeouts.Heartbeat()+o.Network.RoundTrip)[:1] // Vanish loses a packet only once
+		classes := o.classes(timeouts, timeouts.Heartbeat()+o.Network.RoundTrip)[:1] // Vanish never drops retransmissions
 		e, _, err := spurious(t.Context(), classes, math.Inf(1))
 		counted := float64(watches[0].Needless) * float64(day/length)
-		t.Logf("%s: estimated %+v per day, counted %v", name, e, counted)
+		t.Logf("%s: spurious elections per day: estimated %+v, simulated %v", name, e, counted)
 		if err != nil || e.Value < 0.8*counted || e.Value > 2*counted {
-			t.Errorf("%s: the estimate is not 0.8 to 2 times the count, %v", name, err)
+			t.Errorf("%s: the estimate is not 0.8 to 2 times the simulated rate (error: %v)", name, err)
 		}
 	}
 }
 
+// Long pauses are too rare to appear in a short measurement, so they are taken from the default pause profile.
 func TestMeasuredPausesRetainRareDefaults(t *testing.T) {
 	var h pauseHistogram
 	for _, pause := range []time.Duration{ms, 6 * ms, 9 * ms, 70 * ms, time.Hour} {
@@ -120,7 +124,7 @@ func FuzzParsePauses(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		if p, err := ParsePauses(text); err == nil && !slices.Equal(pausesOf(t, p.String()).Classes, p.Classes) {
-			t.Errorf("%q changes when it is written as %q", text, p)
+			t.Errorf("%q parses differently after it is formatted as %q", text, p)
 		}
 	})
 }
@@ -137,7 +141,7 @@ func TestATransportIsAdvisedIfItIsSignificantlyBetter(t *testing.T) {
 		},
 		{Transport{Name: "quic", P99: 160, Runs: []float64{100, 160, 160, 180}}, "Transport: inconclusive;"},
 		{Transport{Name: "quic", P99: 400, Runs: []float64{300, 400, 400, 500}}, "Transport: tls;"},
-		// The ranges do not overlap, but the confidence interval includes 1.
+		// The ranges of the runs do not overlap, but the confidence interval of the latency ratio includes 1.
 		{Transport{Name: "quic", P99: 140, Runs: []float64{20, 140, 140, 149}}, "Transport: inconclusive;"},
 		{Transport{Name: "quic", P99: 40, Runs: []float64{40}}, "Transport: inconclusive;"},
 	} {
@@ -163,7 +167,7 @@ func TestUnavailableLabIsReported(t *testing.T) {
 	o.Transports = func(context.Context, Network) ([]Transport, error) { return nil, errors.New("no namespaces here") }
 	a, err := For(t.Context(), o)
 	if err != nil || !strings.Contains(a.String(), "Transport: not measured (no namespaces here).") {
-		t.Errorf("%v\n%s", err, a)
+		t.Errorf("got error %v, want advice that says why the transports were not measured:\n%s", err, a)
 	}
 }
 
@@ -189,7 +193,7 @@ func TestMeasureCountsRefusedConnectionAsRoundTrip(t *testing.T) {
 		n, all, err := Measure(t.Context(), []string{open})
 		if err != nil || n.RoundTrip <= 0 ||
 			!strings.Contains(Answer{Options: Options{Network: n, Measured: all}, Best: -1}.String(), "Measured "+open) {
-			t.Errorf("closed %v: %+v, %v", closed, n, err)
+			t.Errorf("listener closed = %v: got network %+v and error %v, want a measured round-trip time", closed, n, err)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
+// allScenes returns the scenes of all lessons. A scene is a scripted Raft simulation that yields one frame per step.
 func scenes() (all []scene) {
 	for _, l := range lessons() {
 		all = append(all, l.Scenes...)
@@ -24,6 +25,7 @@ func scenes() (all []scene) {
 	return all
 }
 
+// runQuery calls Answer with a URL query, and decodes the reply.
 func ask(t testing.TB, query string) (a answer) {
 	t.Helper()
 	if err := json.Unmarshal(Answer(query), &a); err != nil {
@@ -42,7 +44,8 @@ func explained(t *testing.T, id string) (narrated, all []frame) {
 	return slices.DeleteFunc(slices.Clone(a.Frames), func(f frame) bool { return f.Say == "" }), a.Frames
 }
 
-// summary writes each node as role, term, the terms of its log and its commit index, such as "l2:12/1".
+// summary formats each node as role initial, term, log terms and commit index. For example, "l2:12/1" is a leader in
+// term 2, with log entries from terms 1 and 2, and commit index 1. The initial d means down, and + means learner.
 func summary(f frame) string {
 	var words []string
 	for _, n := range f.Nodes {
@@ -61,14 +64,15 @@ func TestStoriesRunToCompletion(t *testing.T) {
 		want := len(slices.DeleteFunc(slices.Clone(c.story), func(b beat) bool { return b.say == "" }))
 		last := all[len(all)-1]
 		if len(narrated) != want || last.Say == "" || all[0].Say == "" {
-			t.Errorf("%s: %d of %d explanations in %d steps; ends in %s", c.ID, len(narrated), want, len(all), summary(last))
+			t.Errorf("%s: got %d explanations, want %d, including in the first and last of the %d frames; final state: %s",
+				c.ID, len(narrated), want, len(all), summary(last))
 		}
 		if last.Violation != "" && c.ID != "direct-switch" {
 			t.Errorf("%s: %s", c.ID, last.Violation)
 		}
 		for step, f := range all {
 			if strings.Contains(f.Say, "{") {
-				t.Errorf("%s: a value is missing in %q", c.ID, f.Say)
+				t.Errorf("%s: the explanation %q has an unfilled placeholder", c.ID, f.Say)
 			}
 			if f.Say != "" {
 				t.Logf("%s %d: %s | %.70s", c.ID, step, summary(f), f.Say)
@@ -77,7 +81,7 @@ func TestStoriesRunToCompletion(t *testing.T) {
 	}
 }
 
-// Each row is the state that an explanation describes.
+// Each case gives the cluster state that one explanation of a scene describes.
 func TestStoryStatesMatchExplanations(t *testing.T) {
 	for _, c := range []struct {
 		scene       string
@@ -117,7 +121,8 @@ func TestStoryStatesMatchExplanations(t *testing.T) {
 func TestFigure8LeaderDoesNotCommitOldEntryOnMajority(t *testing.T) {
 	narrated, _ := explained(t, "figure-8")
 	if c := narrated[4].Nodes; c[2].Progress.Match != 2 || c[3].Progress.Match != 2 || c[0].Commit != 1 {
-		t.Errorf("got %+v, %+v and commit %d; want matches of 2 and no commit", c[2].Progress, c[3].Progress, c[0].Commit)
+		t.Errorf("got follower progress %+v and %+v, and commit index %d; want match index 2 for both, and commit index 1",
+			c[2].Progress, c[3].Progress, c[0].Commit)
 	}
 }
 
@@ -128,7 +133,7 @@ func TestVoteIsSplit(t *testing.T) {
 		votes = append(votes, n.Vote)
 	}
 	if !slices.Equal(votes, []raft.NodeID{1, 1, 4, 4, 0}) {
-		t.Errorf("votes %v, want two for node 1 and two for node 4", votes)
+		t.Errorf("got votes %v, want two for node 1 and two for node 4", votes)
 	}
 	for _, f := range all {
 		if strings.Contains(summary(f), "l1:") {
@@ -152,7 +157,7 @@ func TestBatchingAndPipeliningAreFaster(t *testing.T) {
 		"pipelining": "12 steps and 12 messages",
 	} {
 		if narrated, _ := explained(t, id); !strings.Contains(narrated[1].Say, want) {
-			t.Errorf("%s: %q, want %s", id, narrated[1].Say, want)
+			t.Errorf("%s: got explanation %q, want it to contain %s", id, narrated[1].Say, want)
 		}
 	}
 }
@@ -168,7 +173,8 @@ func TestDirectSwitchViolatesElectionSafety(t *testing.T) {
 func TestElectionTimersRunDown(t *testing.T) {
 	_, all := explained(t, "election")
 	if first, later := all[0].Nodes[0].Timer, all[5].Nodes[0].Timer; first != 1 || later <= 0 || later >= first {
-		t.Errorf("the timer goes from %v to %v, want from 1 to less", first, later)
+		t.Errorf("the remaining fraction of the election timeout went from %v to %v, want it to start at 1 and decrease",
+			first, later)
 	}
 }
 
@@ -180,11 +186,11 @@ func TestActionLeavesEarlierFramesUnchanged(t *testing.T) {
 		}
 	}
 	if slices.ContainsFunc(acted[8:], func(f frame) bool { return f.Say != "" }) {
-		t.Error("the story continues after the reader's action")
+		t.Error("the scripted explanations continue after the user's action")
 	}
 	// The action resumes the paused timers, so another node becomes leader.
 	if end := summary(acted[len(acted)-1]); !strings.HasPrefix(end, "d") || !strings.Contains(end, " l") {
-		t.Errorf("ends in %s, want node 1 down and another leader", end)
+		t.Errorf("got final state %s, want node 1 down and another node as leader", end)
 	}
 }
 
@@ -194,10 +200,12 @@ func TestDroppedMessageDoesNotArrive(t *testing.T) {
 	want := sent
 	want.Lost = true
 	if got := frames[0].Messages[0]; !reflect.DeepEqual(got, want) || frames[3].Nodes[sent.To-1].Last != 1 {
-		t.Errorf("got %+v and %s, want the entry to be lost", got, summary(frames[3]))
+		t.Errorf("got message %+v and state %s, want the message lost and its entry missing on the follower", got,
+			summary(frames[3]))
 	}
 	if slices.ContainsFunc(frames[len(frames)-1].Nodes, func(n clusterview.Node) bool { return n.Applied != 2 }) {
-		t.Errorf("ends in %s, want the leader to resend the entry", summary(frames[len(frames)-1]))
+		t.Errorf("got final state %s, want all nodes to apply the entry after the leader resends it",
+			summary(frames[len(frames)-1]))
 	}
 }
 
@@ -235,7 +243,8 @@ func TestCodeLinksNameFunctions(t *testing.T) {
 	}
 }
 
-// checkAnswer fails if a query yields too many frames, or violates safety in any scene except direct-switch.
+// checkAnswer fails the test if a query yields too many frames or a safety violation. The scene direct-switch is exempt
+// from the safety check, because it demonstrates an unsafe membership change.
 func checkAnswer(t *testing.T, query string) {
 	var a answer
 	a.Lessons = lessons()
@@ -246,7 +255,7 @@ func checkAnswer(t *testing.T, query string) {
 		t.Errorf("%s: %s", query, last.Violation)
 	}
 	if len(a.Frames) > actionStepMax+freeSteps+1 {
-		t.Errorf("%s: %d frames", query, len(a.Frames))
+		t.Errorf("%s: got %d frames, which exceeds the maximum", query, len(a.Frames))
 	}
 }
 
@@ -268,7 +277,7 @@ func TestRandomActionsAreSafe(t *testing.T) {
 			query := "scene=" + c.ID + "&do=" + strings.Join(words, "_")
 			checkAnswer(t, query)
 			if seed == 0 && (ask(t, query).Error != "" || !bytes.Equal(Answer(query), Answer(query))) {
-				t.Errorf("%s: the answer is an error, or is not deterministic", query)
+				t.Errorf("%s: the query failed, or its result is not deterministic", query)
 			}
 		}
 	}

@@ -35,15 +35,16 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 	err = cmd.PreRunE(cmd, nil)
 	if exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), "no way there") ||
 		!strings.Contains(err.Error(), "--hot-share = 2") || strings.Contains(err.Error(), "\n") {
-		t.Errorf("got %v", err)
+		t.Errorf("PreRunE: got %v, want a one-line usage error that includes both validation errors", err)
 	}
 	if strings.Join(reach.Addrs, " ") != "a:1 b:2" || reach.Conns != 3 || reach.Clock != load.Clock || customFlag != "x" ||
 		load.Rate != 7 || load.Workload.IncrShare != 1 {
-		t.Errorf("got %+v, %+v, %q", reach, load, customFlag)
+		t.Errorf("got connection options %+v, load options %+v and custom flag %q; want the values of the flags", reach,
+			load, customFlag)
 	}
 	err = cmd.Args(cmd, []string{"c:3"})
 	if exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), "--somewhere") {
-		t.Errorf("got %v", err)
+		t.Errorf("positional argument: got %v, want a usage error that names the address flag", err)
 	}
 	checkErr = nil
 	if err := cmd.ParseFlags([]string{"--hot-share", "0"}); err != nil {
@@ -53,6 +54,6 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := cmd.RunE(cmd, nil); exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), "unexpected EOF") {
-		t.Errorf("got %v", err)
+		t.Errorf("RunE: got %v, want a usage error that includes the error from Open", err)
 	}
 }

@@ -19,7 +19,7 @@ func (g *brokenPipe) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// If the reader exits, the complete output is saved to a file, and a note reports the path.
+// If the reader of the pipe exits, the complete output is saved to a file, and a note to the user gives its path.
 func TestOutputIsSavedAfterBrokenPipe(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var notes bytes.Buffer
@@ -31,12 +31,14 @@ func TestOutputIsSavedAfterBrokenPipe(t *testing.T) {
 	}
 	text, err := os.ReadFile(out.file.Name())
 	if err != nil || string(text) != "p50 1ms\np99 2ms\nVALID\n" || !strings.Contains(notes.String(), out.file.Name()) {
-		t.Errorf("got %q, %v; notes: %q", text, err, notes.String())
+		t.Errorf("got file content %q, error %v and notes %q; want the complete output, and the file's path in the notes",
+			text, err, notes.String())
 	}
-	// A second run that loses the same terminal gets its own file.
+	// A second run with a broken pipe writes to a different file.
 	other := &fallbackWriter{to: &brokenPipe{}, notes: &notes, dirs: []string{"."}}
 	if _, err := other.Write([]byte("p50 5ms\n")); err != nil || other.file.Name() == out.file.Name() {
-		t.Errorf("both runs wrote to %s, %v", out.file.Name(), err)
+		t.Errorf("the first run wrote to %s and the second got error %v; want separate files and no error", out.file.Name(),
+			err)
 	}
 	// If no directory is writable, the output is appended to the notes.
 	notes.Reset()

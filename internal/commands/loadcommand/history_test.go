@@ -40,7 +40,7 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 	}
 	target := unresponsiveTarget{first: sync.OnceFunc(func() {
 		if h := history(); len(h.Ops) != 0 || h.Dropped == 0 {
-			t.Errorf("during the run: got %+v", h)
+			t.Errorf("during the run: got history %+v, want no operations and a nonzero dropped count", h)
 		}
 	})}
 	cmd := New(Destination{
@@ -52,7 +52,7 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 	cmd.SetOut(t.Output())
 	cmd.SetErr(t.Output())
 	if err := cmd.ExecuteContext(t.Context()); exit.Of(err) != exit.RunError {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error with the exit code RunError", err)
 	}
 	if h := history(); h.Dropped != 10 {
 		t.Errorf("got %+v, want 10 dropped operations", h)
@@ -73,7 +73,7 @@ func TestHistoryWarnsAboutDiskSpace(t *testing.T) {
 		h.warnIfDiskFull(f, &notes)
 		h.end()
 		if got := strings.Contains(notes.String(), "it will be incomplete"); got != want {
-			t.Errorf("%s: got notes %q", path, notes.String())
+			t.Errorf("%s: got notes %q, want a disk space warning only for a regular file", path, notes.String())
 		}
 	}
 }

@@ -19,7 +19,8 @@ func TestLossFailsOnlyADurableSystem(t *testing.T) {
 		}
 		for loss, want := range map[*record.PowerLoss]bool{nil: false, {Checked: 1}: false, {Lost: 1}: durable} {
 			if err := o.CheckDurable(&record.Probe{PowerLoss: loss}); (err != nil) != want {
-				t.Errorf("%s, %+v: got %v", durability, loss, err)
+				t.Errorf("durability %s, power loss result %+v: got error %v, want an error only if a durable system lost a write",
+					durability, loss, err)
 			}
 		}
 	}

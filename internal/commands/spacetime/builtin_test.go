@@ -12,7 +12,7 @@ import (
 
 func TestEveryBuiltinScriptIsDrawn(t *testing.T) {
 	if len(BuiltinNames()) < 40 {
-		t.Fatalf("got the scripts %q", BuiltinNames())
+		t.Fatalf("got built-in scripts %q, want at least 40", BuiltinNames())
 	}
 	for _, name := range BuiltinNames() {
 		script := rafttest.Script{Chronicle: &chronicle.Recorder{}}
@@ -21,10 +21,12 @@ func TestEveryBuiltinScriptIsDrawn(t *testing.T) {
 		}
 		d := Script(name, script.Chronicle.Record())
 		if len(d.Logs) < len(d.Nodes) || Describe(name) == "" {
-			t.Errorf("%s: got %d logs of %d nodes, and the description %q", name, len(d.Logs), len(d.Nodes), Describe(name))
+			t.Errorf("%s: got %d logs for %d nodes and description %q, want a log per node and a description", name,
+				len(d.Logs), len(d.Nodes), Describe(name))
 		}
 		if utf8.RuneCountInString(Describe(name)) > 100 {
-			t.Errorf("%s: raftmark list scripts would cut the first sentence %q", name, Describe(name))
+			t.Errorf("%s: the description %q exceeds 100 characters, so raftmark list scripts would truncate it", name,
+				Describe(name))
 		}
 		if bytes.Contains(plot.SpaceTimeDiagram(d).SVG(plot.Wide), []byte("NaN")) {
 			t.Errorf("%s: the diagram has a coordinate that is NaN", name)

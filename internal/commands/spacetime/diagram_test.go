@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// record has two leaders with 300 ms between them, and two kinds of messages.
+// record returns a recorded run with a 300 ms leaderless period, five heartbeats and five vote requests.
 func record() chronicle.Record {
 	lead := func(at time.Duration, node raft.NodeID, role raft.Role) chronicle.Step {
 		return chronicle.Step{Kind: chronicle.StepRole, At: at, Node: node, Role: role, Term: raft.Term(node)}
@@ -32,11 +32,12 @@ func record() chronicle.Record {
 func TestTheLongestFailoverIsDrawn(t *testing.T) {
 	d, err := Seed(record(), Part{Seed: 7, MessagesMax: 5})
 	if err != nil || d.From != 1470 || d.To != 1830 {
-		t.Errorf("got %v to %v ms, %v, want 1470 to 1830", d.From, d.To, err)
+		t.Errorf("got a time range of %v to %v ms and error %v, want 1470 to 1830 ms", d.From, d.To, err)
 	}
 	if len(d.Messages) != 5 || d.Messages[0].Family != plot.FamilyVote ||
 		!strings.HasSuffix(d.Title, "omitted: 5 heartbeats") {
-		t.Errorf("got %d messages, %q; want the votes, and a title that lists the omitted messages", len(d.Messages), d.Title)
+		t.Errorf("got %d messages and title %q, want the 5 vote requests and a title that lists the omitted heartbeats",
+			len(d.Messages), d.Title)
 	}
 }
 

@@ -20,11 +20,11 @@ func TestSecondStudyInADirectoryIsRefused(t *testing.T) {
 		second = Run(ctx, empty)
 		cancel()
 	}
-	_ = Run(ctx, first) // canceled before it measures
+	_ = Run(ctx, first) // canceled before any measurement starts
 	if !errors.Is(second, ErrLocked) {
-		t.Errorf("during the first study: got %v, want %v", second, ErrLocked)
+		t.Errorf("second study while the first is running: got %v, want %v", second, ErrLocked)
 	}
 	if err := Run(t.Context(), empty); err != nil {
-		t.Errorf("after the first study: %v", err)
+		t.Errorf("second study after the first has stopped: %v", err)
 	}
 }

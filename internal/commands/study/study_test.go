@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
+// A cell is one combination of network conditions and load in the plan of a study.
 func TestEachCellHasValidScenario(t *testing.T) {
 	for name, c := range map[string]struct {
 		plan        Plan
@@ -29,13 +30,15 @@ func TestEachCellHasValidScenario(t *testing.T) {
 				t.Errorf("%s: %v", cell.Name(), err)
 			}
 			if len(s.Axes["stack"]) != len(cell.Stacks) || s.Runs != c.plan.Runs {
-				t.Errorf("%s: %d runs of %v, want %d of %v", cell.Name(), s.Runs, s.Axes["stack"], c.plan.Runs, cell.Stacks)
+				t.Errorf("%s: got %d runs of the transport stacks %v, want %d runs of %v", cell.Name(), s.Runs, s.Axes["stack"],
+					c.plan.Runs, cell.Stacks)
 			}
 			planned += s.Planned()
 			names[cell.Name()] = true
 		}
 		if len(names) != c.cells || planned > c.maxDuration || planned < c.maxDuration/2 {
-			t.Errorf("%s: %d cells that take %v, want %d in %v", name, len(names), planned, c.cells, c.maxDuration)
+			t.Errorf("%s: got %d cells with a planned duration of %v, "+
+				"want %d cells that take at most %v and at least half of that", name, len(names), planned, c.cells, c.maxDuration)
 		}
 	}
 }
@@ -56,11 +59,11 @@ func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
 		cancel(stop)
 	}})
 	if err == nil || len(started) != 1 || started[0] != plan.Cells[3].Name() {
-		t.Errorf("started cells: %v, %v; want the last cell, and an error", started, err)
+		t.Errorf("got started cells %v and error %v, want only the last cell and an error", started, err)
 	}
 }
 
-// writeCell writes a cell as if it had been measured.
+// writeCell writes the scenario and summary files of a cell, as if the cell had been measured.
 func writeCell(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 	t.Helper()
 	s, err := plan.scenario(c)
@@ -126,11 +129,12 @@ func TestBudgetIsSpentOnMainComparison(t *testing.T) {
 		s, err := plan.scenario(c)
 		if err = errors.Join(err, s.Validate()); err != nil || len(s.Axes["stack"]) != 2 || len(s.Faults) > 0 ||
 			s.Budget != bench.Duration(3*time.Minute) {
-			t.Errorf("%s: got %v, %v and %v, %v; want two stacks, no faults and 3m", c.Name(), s.Axes, s.Faults, s.Budget, err)
+			t.Errorf("%s: got axes %v, faults %v, budget %v and error %v; "+
+				"want two transport stacks, no faults and a budget of 3m", c.Name(), s.Axes, s.Faults, s.Budget, err)
 		}
 		steady := map[string]time.Duration{"128B-rtt150ms-loss0": 6 * time.Second, "128B-rtt150ms-loss3": 21 * time.Second}
 		if want, ok := steady[c.Name()]; ok && s.Steady != bench.Duration(want) {
-			t.Errorf("%s: got runs of %v, want %v", c.Name(), s.Steady, want)
+			t.Errorf("%s: got a steady-state duration of %v, want %v", c.Name(), s.Steady, want)
 		}
 	}
 }
@@ -145,7 +149,7 @@ func TestCellIsFinishedIfStoredBudgetSuffices(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, err := (Folder{Path: dir}).Finished(c.Name(), s); got != want || (err == nil) != want {
-			t.Errorf("budget %v: got %v, %v, want %v", budget, got, err, want)
+			t.Errorf("budget %v: got finished = %v and error %v, want finished = %v", budget, got, err, want)
 		}
 	}
 }

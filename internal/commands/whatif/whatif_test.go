@@ -8,12 +8,14 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
+// baseline returns a three-node cluster with a median latency of 300 µs, Poisson arrivals and the given critical path.
 func baseline(writesPerS float64, path Path) Baseline {
 	return Baseline{MedianUs: 300, WritesPerS: writesPerS, Poisson: true, Nodes: 3, Path: path}
 }
 
-// The expected values follow from the model's assumptions. Under load, the wait for an fsync in progress is uniform.
-// Its median is 1/2 of an fsync for one disk, and 1-sqrt(1/2) for the faster of two.
+// The expected values follow from the model's assumptions. Under load, the wait for an fsync in progress is uniformly
+// distributed. The median wait is 1/2 of the fsync time for one disk, and 1-sqrt(1/2) of it for the faster of two
+// disks.
 func TestPredictionsMatchQueueingTheory(t *testing.T) {
 	single := baseline(2000, Raftmark())
 	single.Nodes = 1
@@ -21,31 +23,34 @@ func TestPredictionsMatchQueueingTheory(t *testing.T) {
 		b      Baseline
 		wantUs float64
 	}{
-		"idle":            {baseline(0.1, Raftmark()), 40_000},
-		"busy":            {baseline(2000, Raftmark()), 40_000 + 10_000*(1-math.Sqrt(0.5))},
-		"one busy node":   {single, 15_000},
-		"long path":       {baseline(0.1, Path{Serial: 1, Replica: 2, RoundTrips: 2}), 90_000},
-		"no fsync":        {baseline(2000, Path{RoundTrips: 1}), 30_000},
-		"no round trip":   {baseline(2000, Path{Serial: 1, GroupCommit: true}), 15_000},
-		"two on one disk": {baseline(2000, Path{Serial: 2, GroupCommit: true}), 30_000},
-		"no group commit": {baseline(10, Path{Serial: 1}), 10_000},
+		"idle":                           {baseline(0.1, Raftmark()), 40_000},
+		"busy":                           {baseline(2000, Raftmark()), 40_000 + 10_000*(1-math.Sqrt(0.5))},
+		"one busy node":                  {single, 15_000},
+		"several fsyncs and round trips": {baseline(0.1, Path{Serial: 1, Replica: 2, RoundTrips: 2}), 90_000},
+		"no fsync":                       {baseline(2000, Path{RoundTrips: 1}), 30_000},
+		"no round trip":                  {baseline(2000, Path{Serial: 1, GroupCommit: true}), 15_000},
+		"two serial fsyncs on one disk":  {baseline(2000, Path{Serial: 2, GroupCommit: true}), 30_000},
+		"no group commit":                {baseline(10, Path{Serial: 1}), 10_000},
 	} {
 		p, err := Predict(c.b, Hardware{FsyncUs: 10_000, RTTUs: 30_000})
 		if err != nil || math.Abs(p.MedianUs-300-c.wantUs) > 600 || p.OtherUs != 300 ||
 			math.Abs(p.PathUs+p.QueueUs+p.OtherUs-p.MedianUs) > 1 {
-			t.Errorf("%s: got %+v and %v, want %.0f + 300 µs", name, p, err, c.wantUs)
+			t.Errorf("%s: got prediction %+v and error %v, want a median of %.0f µs plus the baseline's 300 µs", name, p, err,
+				c.wantUs)
 		}
 	}
 }
 
-// Without a round trip, a majority is the median of three disks. Waiting for the leader's disk can only add to that.
+// With zero network delay, a write commits after the second fastest of three fsyncs. Also waiting for the leader's
+// fsync can only increase the latency.
 func TestWaitingForTheLeadersDiskTakesLonger(t *testing.T) {
 	awaiting := baseline(0.1, Raftmark())
 	awaiting.Path.LeaderDisk = true
 	with, errWith := Predict(awaiting, Hardware{FsyncUs: 10_000})
 	without, errWithout := Predict(baseline(0.1, Raftmark()), Hardware{FsyncUs: 10_000})
 	if err := errors.Join(errWith, errWithout); err != nil || with.MedianUs < without.MedianUs+100 {
-		t.Errorf("got %.0f µs with the leader's disk, %.0f µs without it, and %v", with.MedianUs, without.MedianUs, err)
+		t.Errorf("got a median of %.0f µs when waiting for the leader's disk and %.0f µs otherwise (error: %v), "+
+			"want at least 100 µs more when waiting", with.MedianUs, without.MedianUs, err)
 	}
 }
 
@@ -75,18 +80,18 @@ func TestBaselineOf(t *testing.T) {
 	}
 	want := Baseline{Hardware{2500, 6020}, 9000, 750, false, 5, 8, Raftmark()}
 	if got, err := of("name", "quick"); got != want || err != nil {
-		t.Errorf("got %+v and %v, want %+v", got, err, want)
+		t.Errorf("got baseline %+v and error %v, want %+v", got, err, want)
 	}
 	want.Path.LeaderDisk = true
 	if got, err := of("raft", map[string]any{"await_leader_sync": true}); got != want || err != nil {
-		t.Errorf("got %+v and %v, want %+v", got, err, want)
+		t.Errorf("with await_leader_sync: got baseline %+v and error %v, want %+v", got, err, want)
 	}
 	for key, value := range map[string]any{
 		"placement": "remote", "nodes": 0, "link": map[string]any{"loss": 0.01}, "links": []any{1}, "sync_delay": "x",
 		"load": map[string]any{"schedule": "poisson", "read_share": 0.9}, "client_link": map[string]any{"delay": "1ms"},
 	} {
 		if _, err := of(key, value); err == nil {
-			t.Errorf("%s: %v is accepted", key, value)
+			t.Errorf("setting %s = %v: got no error, want the result to be rejected as a baseline", key, value)
 		}
 	}
 }
@@ -99,20 +104,21 @@ func FuzzParseChange(f *testing.F) {
 		c, err := ParseChange(text)
 		if h := c.Apply(Hardware{}); err == nil &&
 			(c == Change{} || min(h.FsyncUs, h.RTTUs) < 0 || max(h.FsyncUs, h.RTTUs) > microseconds(durationMax)) {
-			t.Errorf("%q is accepted as %+v", text, h)
+			t.Errorf("the invalid change %q was accepted, and yields hardware %+v", text, h)
 		}
 	})
 }
 
-// A change of the model needs a new validation: make test-what-if with a new seed.
+// After a change to the model, repeat the published validation: run make test-what-if with a new seed.
 func TestPublishedValidationMatchesCurrentModel(t *testing.T) {
 	v, err := Published()
 	if err != nil || len(v.Cases) < 20 {
-		t.Fatalf("got %d cases and %v, want at least 20", len(v.Cases), err)
+		t.Fatalf("got %d validation cases and error %v, want at least 20 cases", len(v.Cases), err)
 	}
 	for _, c := range v.Cases {
 		if p, _ := Predict(c.Baseline, c.Target); math.Abs(p.MedianUs-c.PredictedUs) > 0.01*c.PredictedUs {
-			t.Errorf("%+v: got %.0f µs, but the validation has %.0f µs", c.Target, p.MedianUs, c.PredictedUs)
+			t.Errorf("%+v: the model predicts %.0f µs, but the published validation records a prediction of %.0f µs", c.Target,
+				p.MedianUs, c.PredictedUs)
 		}
 	}
 }
@@ -123,7 +129,8 @@ func TestPredictionsBeyondTheValidationAreRefused(t *testing.T) {
 		{Baseline: baseline(500, Raftmark()), Target: Hardware{20_000, 50_000}, PredictedUs: 75, MeasuredUs: 100},
 	}}.Accuracy()
 	if a.Bias != -0.25 || a.Check(baseline(501, Raftmark()), Hardware{2000, 2000}) == nil {
-		t.Errorf("got %+v, want a bias of -0.25 and a refusal of 501 writes per second", a)
+		t.Errorf("got accuracy %+v, want a bias of -0.25, and 501 writes per second rejected as outside the validated range",
+			a)
 	}
 	for h, ok := range map[Hardware]bool{
 		{1000, 50_000}: true, {0, 2000}: true, {999, 2000}: false, {20_001, 2000}: false, {1000, 50_001}: false,

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
+// thin discards half of the telemetry polls whenever their total size exceeds the limit.
 func TestThinningKeepsTheSlowestCommit(t *testing.T) {
 	var polls []poll
 	for i := range 100 {
@@ -28,7 +29,7 @@ func TestThinningKeepsTheSlowestCommit(t *testing.T) {
 		polls = thin(append(polls, p), 100)
 	}
 	if len(polls) > 10 || polls[0].slowest != time.Second {
-		t.Errorf("got %v, want at most 10 polls, starting with the slowest", polls)
+		t.Errorf("got polls %v, want at most 10, starting with the poll that has the slowest commit", polls)
 	}
 }
 
@@ -85,11 +86,11 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 	r := diagnosis.Digest(diagnosis.Observation{To: 1 << 62, Journals: c.Journals()})
 	if len(r.ReadBody) == 0 || r.ReadBody[0].Read == nil ||
 		min(r.Nodes[0].Totals[telemetry.LargeRead], r.Nodes[0].Totals[telemetry.LargeWrite]) < telemetry.LargeBytes {
-		t.Errorf("got %+v, want a traced read, a large read and a large write", r)
+		t.Errorf("got recording %+v, want a traced read, a large read and a large write", r)
 	}
 }
 
-// The state machine is slow enough to dominate the delays of a busy host.
+// The state machine is so slow that it remains the main cause of latency even on a busy host.
 func TestClusterWithASlowStateMachine(t *testing.T) {
 	node := start(t, server.Config{
 		OpenMachine: func(string) (replica.Machine, error) { return slowMachine{kv.NewNull()}, nil },
@@ -110,5 +111,5 @@ func TestClusterWithASlowStateMachine(t *testing.T) {
 			return
 		}
 	}
-	t.Errorf("got %+v, want the cause apply at node 1", d)
+	t.Errorf("got diagnosis %+v, want Apply on node 1 as the main cause of latency", d)
 }

@@ -43,24 +43,24 @@ func TestHealth(t *testing.T) {
 		"leader behind a firewall":    {1, 9, 0, []uint64{2, 3}, ""},
 		"dead follower":               {1, 9, 3, []uint64{2, 1}, diagnosis.MemberDown},
 		"partitioned follower":        {1, 9, 3, []uint64{3, 2, 1}, diagnosis.MemberDown},
-		"idle, leader not reached":    {1, 0, 0, []uint64{2, 3}, ""},
+		"idle, leader unreachable":    {1, 0, 0, []uint64{2, 3}, ""},
 		"failing elections":           {0, 0, 0, []uint64{1, 2, 3}, diagnosis.NoLeader},
-		"two dead":                    {0, 0, 0, []uint64{1}, diagnosis.NoQuorum},
+		"two dead nodes":              {0, 0, 0, []uint64{1}, diagnosis.NoQuorum},
 	} {
 		var s Seen
 		s.assess(view(c.leader, 1, c.stuck, c.responding), view(c.leader, 1+c.commits, c.stuck, c.responding))
 		d := s.Diagnose()
 		if got, _ := d.Reason(); got.Code != c.want {
-			t.Errorf("%s: got %+v, want %q", name, got, c.want)
+			t.Errorf("%s: got cause %+v, want code %q", name, got, c.want)
 		}
 	}
 	var s Seen
 	if s.assess(view(1, 1, 0, []uint64{1, 2, 3}), view(1, 1, 0, []uint64{2, 3})); !s.Recording.NoLeader {
-		t.Errorf("the leader stopped responding: got %+v, want no leader", s.Recording)
+		t.Errorf("after the leader stopped responding: got %+v, want NoLeader to be set", s.Recording)
 	}
 }
 
-// statuses serves the status of each admin address without a network.
+// statuses is an http.RoundTripper that replies with the status of each admin address, without using the network.
 type statuses map[string]status
 
 func (s statuses) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -69,6 +69,8 @@ func (s statuses) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), err
 }
 
+// If a member's admin address is unknown, findMembers guesses it. Here, the guessed addresses reach node 2, reach node
+// 3 of a different cluster, and do not reach node 4.
 func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 	of := func(node, leader uint64, peerPort int) (s status) {
 		s.Node, s.Raft.Leader, s.UptimeNs = node, leader, time.Hour
@@ -78,7 +80,7 @@ func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 		}
 		return s
 	}
-	for leader := range uint64(5) { // the guess finds node 2, another cluster's node 3, and no node 4
+	for leader := range uint64(5) {
 		client := &http.Client{Transport: statuses{
 			"127.0.0.1:1": of(1, leader, 2), "127.0.0.2:1": of(2, leader, 2), "127.0.0.3:1": of(3, 3, 9),
 		}}
@@ -87,7 +89,8 @@ func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 		s.assess(members, members)
 		d := s.Diagnose()
 		if got, _ := d.Reason(); len(members) != 2 || got.Code != map[uint64]diagnosis.Code{0: diagnosis.NoLeader}[leader] {
-			t.Errorf("leader %d: got %d members and %+v, want 2 and no member down", leader, len(members), got)
+			t.Errorf("leader %d: got %d members and cause %+v, want 2 members and no member reported as down", leader,
+				len(members), got)
 		}
 	}
 }

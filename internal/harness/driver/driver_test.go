@@ -21,11 +21,12 @@ func TestSilentProcessIsKilledByClose(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if err := p.Ready(ctx); err == nil || !strings.Contains(err.Error(), "did not reply to init") {
-		t.Errorf("got %v", err)
+		t.Errorf("Ready: got %v, want an error that the process did not reply to init", err)
 	}
-	_ = p.Close() // waits for the exit
+	_ = p.Close() // blocks until the process has exited
 }
 
+// An error is definite if the write was certainly not applied.
 func TestErrorCodesOfAWrite(t *testing.T) {
 	for code, definite := range map[int]bool{0: false, 11: true, 13: false, 14: true, 20: true, 1000: false} {
 		err := Response{Type: "error", Code: code}.apply(&loadgen.Op{Kind: loadgen.Set})
@@ -43,11 +44,13 @@ func TestTotalReplySizeIsBounded(t *testing.T) {
 	}
 	large := "$65536\r\n" + strings.Repeat("x", 65536) + "\r\n"
 	if err := read(large); err != nil || usage.replies.Load() != 0 {
-		t.Errorf("got %v, and %d bytes still counted", err, usage.replies.Load())
+		t.Errorf("after a large reply: got error %v and %d bytes counted against the limit, want no error and 0 bytes", err,
+			usage.replies.Load())
 	}
 	usage.replies.Store(repliesBytesMax)
 	if err, small := read(large), read("+OK\r\n"); !errors.Is(err, errRepliesTooLarge) || small != nil {
-		t.Errorf("got %v for a large reply and %v for a small one", err, small)
+		t.Errorf("at the size limit: got %v for a large reply and %v for a small reply, want errRepliesTooLarge and nil",
+			err, small)
 	}
 }
 
@@ -62,7 +65,7 @@ func FuzzReplies(f *testing.F) {
 		}
 		echo, err := readRESP(bufio.NewReader(bytes.NewReader(appendCommand(nil, []string{string(data)}))), new(Usage))
 		if err != nil || echo.Items[0] != string(data) {
-			t.Errorf("round trip: got %q, %v", echo.Items, err)
+			t.Errorf("encoding and decoding a command: got %q and error %v, want the original argument", echo.Items, err)
 		}
 	})
 }

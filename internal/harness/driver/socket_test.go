@@ -36,7 +36,7 @@ func serveTLS(t *testing.T, handler http.HandlerFunc) (*httptest.Server, Options
 
 func TestTotalHTTPReplySizeIsBounded(t *testing.T) {
 	_, o := serveTLS(t, func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body) // the client sees any error
+		body, _ := io.ReadAll(r.Body) // a read error shows up as a failure in the client
 		_, _ = w.Write(body)
 	})
 	c := NewHTTP(o)
@@ -51,11 +51,13 @@ func TestTotalHTTPReplySizeIsBounded(t *testing.T) {
 	o.Usage.replies.Add(repliesBytesMax)
 	if small, err := echo(1), echo(2*smallReplyBytes); small != nil || !errors.Is(err, syscall.ENOMEM) ||
 		product.IsRefused(err) {
-		t.Errorf("got %v for a small reply and %v for a large one, want nil and an indefinite ENOMEM", small, err)
+		t.Errorf("at the size limit: got %v for a small reply and %v for a large reply, "+
+			"want nil and an ENOMEM that is not marked as refused", small, err)
 	}
 }
 
-// The server accepts only after the first request has expired. The handshake must outlast that request.
+// The server accepts the connection only after the first request has timed out. The TLS handshake must continue after
+// that timeout, so that the next request can use the connection.
 func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
 	https, o := serveTLS(t, nil)
 	listener, err := tls.Listen("tcp", "127.0.0.1:0", https.TLS)
@@ -69,7 +71,7 @@ func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
 	short, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if _, err := send(short, c, ping); !product.IsRefused(err) {
-		t.Fatalf("got %v before the handshake, want a refusal", err)
+		t.Fatalf("before the handshake: got %v, want an error that is marked as refused", err)
 	}
 	var logins atomic.Int64
 	go func() {
@@ -79,20 +81,21 @@ func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
 				if command, err = readRESP(in, new(Usage)); len(command.Items) == 3 && command.Items[2] == "password" {
 					logins.Add(1)
 				}
-				_, _ = io.WriteString(conn, "+OK\r\n") // the next read fails too
+				_, _ = io.WriteString(conn, "+OK\r\n") // after a write error, the next read fails too
 			}
 			_ = conn.Close()
 		}
 	}()
 	if reply, err := send(t.Context(), c, ping); err != nil || reply.Body != "OK" || logins.Load() != 1 {
-		t.Errorf("got %+v and %v after %d logins, want OK after 1", reply, err, logins.Load())
+		t.Errorf("got reply %+v, error %v and %d logins; want OK, no error and 1 login", reply, err, logins.Load())
 	}
 	_ = c.Close()
 	o.TLS = &tls.Config{}
 	c = NewRESP(o)
 	if _, err := send(t.Context(), c, ping); !product.IsRefused(err) ||
 		!errors.As(err, new(*tls.CertificateVerificationError)) {
-		t.Errorf("got %v for an unknown certificate authority", err)
+		t.Errorf("unknown certificate authority: got %v, want a certificate verification error that is marked as refused",
+			err)
 	}
 }
 

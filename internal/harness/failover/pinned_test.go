@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Node 1 is a deposed leader whose writes hang, node 2 refuses writes, and node 3 leads.
+// A pinned client always sends to the same node. In the last phase, node 1 is a deposed leader whose writes hang, node
+// 2 refuses writes, and node 3 is the leader.
 func TestPinnedClientsStayWithTheirNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startRouted(t, product.RouteLeader)
@@ -24,6 +25,7 @@ func TestPinnedClientsStayWithTheirNode(t *testing.T) {
 			outcome loadgen.Outcome
 		}
 		var mu sync.Mutex
+		// load submits 30 operations of each kind, and counts them by node, kind and outcome.
 		load := func(kinds ...loadgen.OpKind) map[key]int {
 			got := map[key]int{}
 			for seq := range uint64(30) {
@@ -41,10 +43,10 @@ func TestPinnedClientsStayWithTheirNode(t *testing.T) {
 			defer mu.Unlock()
 			return maps.Clone(got)
 		}
-		load(loadgen.Set, loadgen.Get) // connects
+		load(loadgen.Set, loadgen.Get) // establishes the connections
 		before := c.clock.Now()
 		if got := load(loadgen.CAS); got[key{3, loadgen.CAS, loadgen.OK}] != 10 || p.WroteSince(before, 0) {
-			t.Errorf("got %v, want each CAS that did not swap to succeed without counting as a write", got)
+			t.Errorf("got outcome counts %v, want each CAS that did not swap to succeed without counting as a write", got)
 		}
 		c.set(3, map[int]func(context.Context) error{1: hangs, 2: refuses})
 		from := c.clock.Now()
@@ -54,7 +56,7 @@ func TestPinnedClientsStayWithTheirNode(t *testing.T) {
 			{1, loadgen.Get, loadgen.OK}: 10, {2, loadgen.Get, loadgen.OK}: 10, {3, loadgen.Get, loadgen.OK}: 10,
 		}
 		if got := load(loadgen.Set, loadgen.Get); !maps.Equal(got, want) {
-			t.Errorf("got %v, want %v", got, want)
+			t.Errorf("got outcome counts %v, want %v", got, want)
 		}
 		if !p.AnsweredSince(from, 1) || p.AnsweredSince(c.clock.Now(), 1) {
 			t.Error("AnsweredSince does not reflect the reads of node 1")

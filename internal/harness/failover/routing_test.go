@@ -15,14 +15,14 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// routedCluster is three nodes on the virtual time of a synctest bubble. All nodes answer reads.
+// routedCluster is a fake three-node cluster that runs in the virtual time of testing/synctest. All nodes serve reads.
 type routedCluster struct {
 	*Target
 
 	mu     sync.Mutex
 	leader uint64
-	write  map[int]func(context.Context) error // by node; a missing node acknowledges
-	acked  map[int]int                         // writes by node
+	write  map[int]func(context.Context) error // write handler per node; nodes without one acknowledge writes
+	acked  map[int]int                         // number of acknowledged writes per node
 }
 
 func (c *routedCluster) look(context.Context) (seen []system.Seen) {
@@ -61,6 +61,7 @@ func (c routedConn) Do(ctx context.Context, op *loadgen.Op) error {
 	return write(ctx)
 }
 
+// startRouted starts a cluster with node 3 as the leader, and routes writes with the given routing mode.
 func startRouted(t *testing.T, routing string) *routedCluster {
 	c := &routedCluster{leader: 3, acked: map[int]int{}}
 	nodes := []product.Node{{ID: 1}, {ID: 2}, {ID: 3}}
@@ -101,17 +102,17 @@ func TestRoutingFollowsTheLeader(t *testing.T) {
 			c := startRouted(t, routing)
 			check := func(when string, want map[int]int) {
 				if got := c.load(); !maps.Equal(got, want) {
-					t.Errorf("routing %s, %s: got writes %v, want %v", routing, when, got, want)
+					t.Errorf("routing %s, %s: got writes per node %v, want %v", routing, when, got, want)
 				}
 			}
-			check("at first", want[0])
+			check("before the election", want[0])
 			c.set(3, map[int]func(context.Context) error{1: hangs, 2: hangs, 3: hangs})
 			c.load() // these writes stay pending
 			c.set(1, nil)
 			c.load()
 			check("after an election", want[1])
 			c.RouteFinalReads(true)
-			check("for the final reads", map[int]int{1: 60})
+			check("after RouteFinalReads", map[int]int{1: 60})
 		})
 	}
 }
@@ -127,20 +128,21 @@ func TestWritesFailOverFromReadOnlyLeader(t *testing.T) {
 				c.set(3, map[int]func(context.Context) error{1: refuses, 3: write}) // node 3 still claims to be the leader
 				c.load()
 				if got := c.load(); got[2] < 58 {
-					t.Errorf("routing %s, leader %s: got writes %v, want at least 58 at node 2", routing, name, got)
+					t.Errorf("routing %s, the old leader %s: got writes per node %v, want at least 58 on node 2", routing, name, got)
 				}
 			})
 		}
 	}
 }
 
+// RouteFinalReads routes all requests to the leader, for the reads that verify the data at the end of a run.
 func TestFinalRoutingKeepsRetriesAtTheLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startRouted(t, product.RouteAll)
 		c.RouteFinalReads(true)
 		c.set(3, map[int]func(context.Context) error{3: refuses})
 		if got := c.load(); len(got) != 0 {
-			t.Errorf("got acknowledgements %v while the leader refuses, want none", got)
+			t.Errorf("got acknowledged writes per node %v while the leader refuses writes, want none", got)
 		}
 	})
 }

@@ -17,7 +17,7 @@ import (
 // fake is a cluster whose nodes respond with functions that the test sets.
 type fake struct {
 	mu       sync.Mutex
-	reply    map[int]func(ctx context.Context) error // by node
+	reply    map[int]func(ctx context.Context) error // reply function per node
 	requests []int
 }
 
@@ -53,6 +53,7 @@ func hangs(ctx context.Context) error {
 	return ctx.Err()
 }
 
+// startFakeCluster starts a cluster with one node per reply function, and returns it with a Target that is ready.
 func start(t *testing.T, reply ...func(context.Context) error) (*fake, *Target, loadgen.Clock) {
 	t.Helper()
 	f := &fake{reply: map[int]func(context.Context) error{}}
@@ -84,7 +85,7 @@ func TestClientStaysWithAcknowledgingNode(t *testing.T) {
 	f.set(2, serves)
 	for range 20 {
 		if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts != 1 {
-			t.Fatalf("got %v after %d attempts, %v", op.Outcome, op.Attempts, op.Err)
+			t.Fatalf("got outcome %v after %d attempts (error: %v), want OK after 1 attempt", op.Outcome, op.Attempts, op.Err)
 		}
 	}
 	if f.mu.Lock(); slices.ContainsFunc(f.requests, func(n int) bool { return n != 2 }) {
@@ -94,7 +95,8 @@ func TestClientStaysWithAcknowledgingNode(t *testing.T) {
 	f.set(2, refuses) // leadership moves to node 3
 	f.set(3, serves)
 	if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts < 2 {
-		t.Errorf("got %v after %d attempts, %v; want the new leader found", op.Outcome, op.Attempts, op.Err)
+		t.Errorf("got outcome %v after %d attempts (error: %v), want OK after a retry on the new leader", op.Outcome,
+			op.Attempts, op.Err)
 	}
 }
 
@@ -103,7 +105,7 @@ func TestClientLeavesUnresponsiveLeader(t *testing.T) {
 	f, target, clk := start(t, refuses, serves, refuses)
 	f.set(2, hangs)
 	if op := do(target, clk, 2*SuspectAfter); op.Outcome != loadgen.Unknown || op.Attempts != 1 {
-		t.Errorf("got %v after %d attempts, want unknown after 1", op.Outcome, op.Attempts)
+		t.Errorf("got outcome %v after %d attempts, want Unknown after 1 attempt", op.Outcome, op.Attempts)
 	}
 	f.set(1, serves)
 	waiting := make(chan struct{})
@@ -127,7 +129,7 @@ type atDeadline struct{ context.Context }
 
 func (atDeadline) Deadline() (time.Time, bool) { return time.Now(), true }
 
-// A client library may enforce the deadline itself. Its timeout error does not count as a response from the node.
+// A client library may enforce the deadline itself. Its timeout error does not count as a reply from the node.
 func TestLibraryTimeoutIsNotAResponse(t *testing.T) {
 	f := &fake{reply: map[int]func(context.Context) error{1: func(context.Context) error { return errors.New("timeout") }}}
 	clk := loadgen.NewClock()
@@ -157,10 +159,10 @@ func TestOnlyUnsentRequestIsRetriedAfterConnectionFailure(t *testing.T) {
 			return product.Gone(errors.New("connection reset"), sent)
 		})
 		if op := do(target, clk, time.Minute); op.Outcome != want {
-			t.Errorf("sent %v: got %v, want %v", sent, op.Outcome, want)
+			t.Errorf("request sent = %v: got outcome %v, want %v", sent, op.Outcome, want)
 		}
 		if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK {
-			t.Errorf("sent %v: got %v afterwards, %v", sent, op.Outcome, op.Err)
+			t.Errorf("request sent = %v: the next write got outcome %v (error: %v), want OK", sent, op.Outcome, op.Err)
 		}
 	}
 }
@@ -169,7 +171,8 @@ func TestOperationFailsIfAllNodesRefuse(t *testing.T) {
 	f, target, clk := start(t, serves)
 	f.set(1, refuses)
 	if op := do(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil || op.Attempts < 2 {
-		t.Errorf("got %v after %d attempts, %v; want Failed with an error, after retries", op.Outcome, op.Attempts, op.Err)
+		t.Errorf("got outcome %v after %d attempts (error: %v), want Failed with an error after at least 2 attempts",
+			op.Outcome, op.Attempts, op.Err)
 	}
 }
 
@@ -191,8 +194,8 @@ func TestRetriesAreRateLimitedWithoutLeader(t *testing.T) {
 	}
 }
 
-// Some nodes block operations until a leader is elected. The client must keep trying them despite their pending
-// operations, and not only the failed node, which refuses immediately.
+// Some nodes block operations until a leader is elected. The client must keep trying those nodes although they have
+// pending operations. It must not retry only the failed node, which refuses immediately.
 func TestClientRetriesNodesWithBlockedOperations(t *testing.T) {
 	f, target, clk := start(t, serves, refuses, refuses)
 	f.set(2, hangs)
@@ -216,7 +219,7 @@ func TestClientRetriesNodesWithBlockedOperations(t *testing.T) {
 	}
 }
 
-// funcConn is not comparable.
+// funcConn is a connection whose type cannot be compared with ==.
 type funcConn func() error
 
 func (f funcConn) Do(context.Context, *loadgen.Op) error { return f() }
@@ -228,11 +231,12 @@ func TestConnNeedNotBeComparable(t *testing.T) {
 	}}
 	e.connect(t.Context())
 	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); !product.IsGone(err) || e.conn != nil {
-		t.Errorf("got %v and connection %v, want it dropped", err, e.conn)
+		t.Errorf("got error %v and connection %v, want a connection failure and a nil connection", err, e.conn)
 	}
 	e.close()
 }
 
+// After an indefinite error, the client cannot tell whether the write was applied.
 func TestLeavesNodeWithIndefiniteErrors(t *testing.T) {
 	f, target, clk := start(t, serves, refuses)
 	f.set(1, func(context.Context) error { return errors.New("not the leader") })
@@ -242,7 +246,7 @@ func TestLeavesNodeWithIndefiniteErrors(t *testing.T) {
 			return
 		}
 	}
-	t.Error("the client stays with the former leader")
+	t.Error("the client kept sending writes to the former leader")
 }
 
 func TestWaitReadyReportsEachNode(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// TestMain also serves as the disk's process.
+// TestMain also lets the test binary run as the child process that serves the FUSE disk.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == program.Disk {
 		if err := fusedisk.Main(os.Stdin, os.Stdout); err != nil {
@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// lab is a test fixture with a disk that can lose power and restart.
+// lab is a mounted FUSE disk that can simulate a power loss and restart.
 type lab struct {
 	t       testing.TB
 	options fusedisk.Options
@@ -36,7 +36,7 @@ func newLab(t testing.TB) *lab {
 	dir := t.TempDir()
 	l := &lab{t: t, options: fusedisk.Options{
 		Folder: filepath.Join(dir, "backing"), Mount: filepath.Join(dir, "data"),
-		Commit: time.Hour, Writeback: time.Hour, // the tests trigger both explicitly
+		Commit: time.Hour, Writeback: time.Hour, // only the tests trigger journal commits and writeback
 	}}
 	l.start()
 	t.Cleanup(func() {
@@ -85,6 +85,7 @@ func (l *lab) open(name string, flags int) *os.File {
 	return f
 }
 
+// checkContent fails the test unless the named file has the given content.
 func (l *lab) want(name, content string) {
 	l.t.Helper()
 	got, err := os.ReadFile(l.path(name))

@@ -44,6 +44,7 @@ func TestEachSyncMethodIsDurableAndCountedOnce(t *testing.T) {
 	l.powerLoss()
 }
 
+// writeWith opens the named file with the given flags, and writes "durable" to it.
 func (l *lab) writeWith(name string, flags int) error {
 	f := l.open(name, os.O_WRONLY|flags)
 	_, err := f.WriteString("durable")
@@ -114,7 +115,7 @@ func TestDirectoryChangesPersistInOrder(t *testing.T) {
 		}
 	}
 	if info, err := os.Stat(l.path("c")); err != nil || info.Mode().Perm() != 0o755 {
-		t.Errorf("c: got %v, %v, want 0755", info, err)
+		t.Errorf("directory c: got %v and error %v, want mode 0755", info, err)
 	}
 	for _, name := range []string{"a", "d", "c/late"} {
 		if _, err := os.Stat(l.path(name)); !errors.Is(err, fs.ErrNotExist) {

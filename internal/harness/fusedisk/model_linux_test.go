@@ -77,7 +77,8 @@ func (m *model) step(r *rand.Rand, dir string) error {
 		m.flush(file)
 		return os.Truncate(path, int64(size))
 	case kind == 5:
-		if replaced, replaces := m.live.names[other]; !replaces || replaced != file { // no-op for links to one file
+		if replaced, replaces := m.live.names[other]; !replaces ||
+			replaced != file { // renaming between two hard links to the same file is a no-op
 			m.change(func(w *fsState) { w.names[other] = w.names[name]; delete(w.names, name) })
 			if replaces {
 				m.flush(file)
@@ -116,7 +117,7 @@ func withFile(path string, do func(*os.File) error) error {
 	return errors.Join(do(f), f.Close())
 }
 
-// compare returns an error if dir differs from w.
+// compare returns an error if the files in dir differ from this state.
 func (w fsState) compare(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil {

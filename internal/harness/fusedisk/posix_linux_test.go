@@ -28,7 +28,8 @@ func TestPreallocatedFiles(t *testing.T) {
 	want := make([]byte, 1<<20)
 	copy(want[8192:], "entry")
 	if !bytes.Equal(got, want) {
-		t.Errorf("got %d bytes, at the entry %q; want %d and the entry", len(got), got[8192:8197], len(want))
+		t.Errorf("after the power loss: got %d bytes with %q at offset 8192, "+
+			"want %d bytes with the synced entry at that offset", len(got), got[8192:8197], len(want))
 	}
 }
 
@@ -37,12 +38,12 @@ func TestLocks(t *testing.T) {
 	first, second := l.open("lock", os.O_RDWR|os.O_CREATE), l.open("lock", os.O_RDWR)
 	l.must(syscall.Flock(int(first.Fd()), syscall.LOCK_EX|syscall.LOCK_NB))
 	if err := syscall.Flock(int(second.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); !errors.Is(err, syscall.EWOULDBLOCK) {
-		t.Errorf("flock of a locked file: got %v", err)
+		t.Errorf("flock of a locked file: got %v, want EWOULDBLOCK", err)
 	}
 	lock := unix.Flock_t{Type: unix.F_WRLCK}
 	l.must(unix.FcntlFlock(first.Fd(), unix.F_OFD_SETLK, &lock))
 	if err := unix.FcntlFlock(second.Fd(), unix.F_OFD_SETLK, &lock); !errors.Is(err, syscall.EAGAIN) {
-		t.Errorf("fcntl of a locked file: got %v", err)
+		t.Errorf("fcntl lock of a locked file: got %v, want EAGAIN", err)
 	}
 }
 
@@ -56,7 +57,7 @@ func TestUnlinkedFile(t *testing.T) {
 	info, err := f.Stat()
 	l.must(err)
 	if links := info.Sys().(*syscall.Stat_t).Nlink; links != 0 || info.Size() != 2 || info.Mode() != 0o400 {
-		t.Errorf("got %d links, %d bytes, %v, want 0, 2, 0400", links, info.Size(), info.Mode())
+		t.Errorf("got %d links, %d bytes and mode %v; want 0 links, 2 bytes and mode 0400", links, info.Size(), info.Mode())
 	}
 }
 
@@ -71,7 +72,7 @@ func TestSocketsAndSpace(t *testing.T) {
 	t.Chdir("/")
 	var space syscall.Statfs_t
 	if err := syscall.Statfs(l.options.Mount, &space); err != nil || space.Bavail == 0 {
-		t.Errorf("got %d free blocks, %v", space.Bavail, err)
+		t.Errorf("statfs: got %d free blocks and error %v, want some free blocks", space.Bavail, err)
 	}
 }
 
@@ -103,6 +104,7 @@ func TestAccessByAnotherUser(t *testing.T) {
 	info, err := os.Stat(l.path("own/folder"))
 	l.must(err)
 	if st := info.Sys().(*syscall.Stat_t); st.Uid != user || st.Gid != user || info.Mode().Perm() != 0o750 {
-		t.Errorf("directory created by user %d: got %d:%d, %v", user, st.Uid, st.Gid, info.Mode())
+		t.Errorf("directory created by user %d: got owner %d:%d and mode %v, want that user and mode 0750", user, st.Uid,
+			st.Gid, info.Mode())
 	}
 }

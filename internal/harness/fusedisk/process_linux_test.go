@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// mounted reports whether a disk is in the list of mounts.
+// mounted reports whether the disk is listed in /proc/self/mounts.
 func (l *lab) mounted() bool {
 	l.t.Helper()
 	list, err := os.ReadFile("/proc/self/mounts")
@@ -27,7 +27,7 @@ func (l *lab) mounted() bool {
 	return strings.Contains(string(list), " "+l.options.Mount+" fuse.raftmark-disk ")
 }
 
-// process starts the process of a disk without a [fusedisk.Disk].
+// process starts the disk's child process directly, without a [fusedisk.Disk], and sends it the start request.
 func (l *lab) process() (cmd *exec.Cmd, in io.WriteCloser, out *os.File) {
 	l.t.Helper()
 	cmd = exec.Command(os.Args[0], program.Disk)
@@ -45,20 +45,20 @@ func TestDiskExitsWhenStdinCloses(t *testing.T) {
 	l := newLab(t)
 	l.must(l.Close())
 	if l.mounted() {
-		t.Fatal("a closed disk is mounted")
+		t.Fatal("the disk is still mounted after Close")
 	}
 	cmd, in, out := l.process()
 	_, err := out.Read(make([]byte, 100))
 	l.must(err)
 	if !l.mounted() {
-		t.Error("the disk is not mounted after its reply")
+		t.Error("the disk is not mounted after its process replied to the start request")
 	}
 	l.must(os.WriteFile(l.path("file"), []byte("text"), 0o600))
 	used := l.open("file", os.O_RDWR)
 	l.must(in.Close())
 	l.must(errors.Join(cmd.Wait(), out.Close()))
 	if l.mounted() {
-		t.Error("the disk left its mount behind")
+		t.Error("the disk is still mounted after its process exited")
 	}
 	if err := used.Sync(); err == nil {
 		t.Error("a sync succeeded after the disk's process exited")
@@ -74,7 +74,7 @@ func TestDiskUnmountsIfParentExitsEarly(t *testing.T) {
 	cmd, in, out := l.process()
 	l.must(errors.Join(out.Close(), in.Close(), cmd.Wait()))
 	if l.mounted() {
-		t.Error("the disk left its mount behind")
+		t.Error("the disk is still mounted after its process exited")
 	}
 	l.start()
 }
@@ -83,7 +83,7 @@ func TestAKilledDiskIsCleanedUp(t *testing.T) {
 	l := newLab(t)
 	l.must(os.WriteFile(l.path("file"), []byte("text"), 0o600))
 	if _, err := fusedisk.Start(t.Context(), l.options); err == nil || !strings.Contains(err.Error(), "in use") {
-		t.Errorf("second disk on the same paths: got %v", err)
+		t.Errorf("starting a second disk on the same paths: got %v, want an error that they are in use", err)
 	}
 	l.must(syscall.Kill(diskProcess(t, l.options), syscall.SIGKILL))
 	for deadline := time.Now().Add(20 * time.Second); l.Heal() == nil; {
@@ -99,11 +99,11 @@ func TestAKilledDiskIsCleanedUp(t *testing.T) {
 	l.want("file", "text")
 	l.must(l.Close())
 	if err := dead.Close(); err == nil || !strings.Contains(err.Error(), "killed") {
-		t.Errorf("close a disk that was killed: got %v", err)
+		t.Errorf("closing a killed disk: got %v, want an error that its process was killed", err)
 	}
 }
 
-// diskProcess returns the PID of the disk's process, which is a child of this one.
+// diskProcess returns the PID of the disk's process, which is a child of the test process.
 func diskProcess(t *testing.T, o fusedisk.Options) int {
 	t.Helper()
 	lists, err := filepath.Glob("/proc/self/task/*/children")
@@ -126,7 +126,7 @@ func diskProcess(t *testing.T, o fusedisk.Options) int {
 			}
 		}
 	}
-	t.Fatalf("found no process for %+v", o)
+	t.Fatalf("found no disk process for the options %+v", o)
 	return 0
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/fusedisk"
 )
 
-// awaitBlocked waits until want operations are blocked.
+// awaitBlocked waits until the given number of operations are blocked, and returns the disk's counters.
 func (l *lab) awaitBlocked(want int) fusedisk.Counts {
 	l.t.Helper()
 	for deadline := time.Now().Add(20 * time.Second); ; {
@@ -38,7 +38,7 @@ func TestStalledSyncResumesAfterHeal(t *testing.T) {
 	}()
 	c := l.awaitBlocked(2)
 	if c.HeldSyncs != 1 || c.HeldWrites != 1 {
-		t.Errorf("got %+v, want one held sync and one held write", c)
+		t.Errorf("got counters %+v, want one delayed sync and one delayed write", c)
 	}
 	select {
 	case err := <-synced:
@@ -71,7 +71,7 @@ func TestSlowDelaysSync(t *testing.T) {
 	l.must(l.Heal())
 	l.must(<-synced)
 	if c := l.awaitBlocked(0); c.Syncs != 2 || c.HeldSyncs != 2 {
-		t.Errorf("got %+v, want 2 held syncs", c)
+		t.Errorf("got counters %+v, want 2 syncs, both delayed", c)
 	}
 }
 

@@ -15,23 +15,23 @@ func TestLimitsOfControlGroups(t *testing.T) {
 		files fakeroot.Files
 		want  Limits
 	}{
-		"another system": {},
-		"version 2, without limits": {fakeroot.Files{
+		"operating system without cgroups": {},
+		"cgroup v2, without limits": {fakeroot.Files{
 			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/user.slice\n",
 			"sys/fs/cgroup/user.slice/cpu.max": "max 100000\n", "sys/fs/cgroup/user.slice/memory.max": "max\n",
 			"sys/fs/cgroup/user.slice/cpu.stat": "usage_usec 5\nnr_periods 0\nnr_throttled 0\n",
 		}, Limits{}},
-		"version 2, in a container": {fakeroot.Files{
+		"cgroup v2, in a container": {fakeroot.Files{
 			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/\n",
 			"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/memory.max": "1073741824\n",
 			"sys/fs/cgroup/cpu.stat": stat, "sys/fs/cgroup/memory.events": "low 0\nhigh 0\nmax 7\noom 0\n",
 		}, Limits{processors: 1.5, memory: 1 << 30, periods: 200, throttled: 30, full: 7}},
-		"version 2, limit on the parent group": {fakeroot.Files{
+		"cgroup v2, limit on the parent group": {fakeroot.Files{
 			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/pod/main\n",
 			"sys/fs/cgroup/pod/cpu.max": "200000 100000\n", "sys/fs/cgroup/pod/main/cpu.max": "400000 100000\n",
 			"sys/fs/cgroup/pod/cpu.stat": stat, "sys/fs/cgroup/pod/main/memory.max": "4096\n",
 		}, Limits{processors: 2, memory: 4096, periods: 200, throttled: 30}},
-		"version 1, in a container that sees the host's names": {fakeroot.Files{
+		"cgroup v1, in a container that sees the host's cgroup paths": {fakeroot.Files{
 			"proc/self/mountinfo": "31 30 0:27 /docker/ab /sys/fs/cgroup/cpu,cpuacct ro - cgroup cgroup rw,cpu,cpuacct\n" +
 				"32 30 0:28 /docker/ab /sys/fs/cgroup/memory ro - cgroup cgroup rw,memory\n",
 			"proc/self/cgroup":                            "4:memory:/docker/ab\n3:cpu,cpuacct:/docker/ab\n0::/\n",
@@ -41,7 +41,7 @@ func TestLimitsOfControlGroups(t *testing.T) {
 			"sys/fs/cgroup/memory/memory.limit_in_bytes":  "536870912\n",
 			"sys/fs/cgroup/memory/memory.failcnt":         "3\n",
 		}, Limits{processors: .5, memory: 512 << 20, periods: 10, throttled: 4, full: 3}},
-		"version 1, without limits": {fakeroot.Files{
+		"cgroup v1, without limits": {fakeroot.Files{
 			"proc/self/mountinfo": "31 30 0:27 / /sys/fs/cgroup/cpu rw - cgroup cgroup rw,cpu\n" +
 				"32 30 0:28 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory\n",
 			"proc/self/cgroup":                           "4:memory:/\n3:cpu:/\n",

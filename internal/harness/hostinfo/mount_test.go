@@ -29,11 +29,11 @@ a line that is cut short
 		if got.Point == "/mnt/a b" {
 			m := Mount{Options: options}
 			if m.Option("upperdir") != "/mnt/up per" || !slices.Contains(options, "volatile") {
-				t.Errorf("got %q, want the upper directory and volatile", options)
+				t.Errorf("got mount options %q, want the unescaped upperdir and the option volatile", options)
 			}
 		}
 	}
 	if got := mountIn("", "/x"); got.Kind != "" {
-		t.Errorf("got %+v for an empty table", got)
+		t.Errorf("empty mount table: got %+v, want no mount", got)
 	}
 }

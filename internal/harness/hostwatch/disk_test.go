@@ -11,10 +11,11 @@ import (
 func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 	const from = 500 * ms
 	for _, c := range []struct {
-		name                             string
-		wait                             time.Duration
-		inFlight, before, with, discards uint64 // bytes written just before the wait, and by the waiting requests
-		unseen                           bool   // the watcher does not run during the wait
+		name string
+		wait time.Duration
+		// bytesBefore is written just before the wait, and bytesDuring is written by the waiting requests.
+		inFlight, before, with, discards uint64
+		unseen                           bool // the disk counters are not sampled during the wait
 		want                             []Span
 	}{
 		{name: "stall", wait: 150 * ms, inFlight: 3, with: 12 << 10, want: []Span{{from, from + 140*ms}}},
@@ -35,7 +36,7 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 				continue
 			}
 			switch r.at {
-			case 100 * ms: // too early to explain the wait
+			case 100 * ms: // this large write and discard are too early to have caused the wait
 				r.bytes, r.discards = r.bytes+1<<30, r.discards+1
 			case from - 20*ms:
 				r.bytes += c.before
@@ -54,14 +55,15 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 
 func TestConsecutiveWaitsFormOneStall(t *testing.T) {
 	for name, c := range map[string]struct {
-		waits []time.Duration // between the completions of a disk that always has requests in flight
+		waits []time.Duration // times between completions; requests are always in flight
 		want  []Span
 	}{
-		"series":           {[]time.Duration{50 * ms, 90 * ms, 80 * ms}, []Span{{10 * ms, 220 * ms}}},
-		"separate waits":   {[]time.Duration{80 * ms, 10 * ms, 80 * ms}, nil},
-		"short waits":      {slices.Repeat([]time.Duration{20 * ms}, 20), nil},
-		"slow disk":        {slices.Repeat([]time.Duration{50 * ms}, 40), nil},
-		"slow, then stall": {append(slices.Repeat([]time.Duration{50 * ms}, 40), 200*ms), []Span{{2010 * ms, 2200 * ms}}},
+		"consecutive long waits": {[]time.Duration{50 * ms, 90 * ms, 80 * ms}, []Span{{10 * ms, 220 * ms}}},
+		"separate waits":         {[]time.Duration{80 * ms, 10 * ms, 80 * ms}, nil},
+		"short waits":            {slices.Repeat([]time.Duration{20 * ms}, 20), nil},
+		"slow disk":              {slices.Repeat([]time.Duration{50 * ms}, 40), nil},
+		"slow, then stall": {append(slices.Repeat([]time.Duration{50 * ms}, 40), 200*ms),
+			[]Span{{2010 * ms, 2200 * ms}}},
 	} {
 		var d diskStalls
 		var got []Span
@@ -89,6 +91,7 @@ func TestDiskStallIsADisturbance(t *testing.T) {
 	}).Between(0, time.Minute)
 	if got := w.Disturbances(); len(got) != 1 || got[0].Code != finding.DiskStalled || got[0].Values["max_ms"] != 200.0 ||
 		len(w.Findings()) != 1 || !slices.Equal(w.Stalls(), []Span{stall}) {
-		t.Errorf("got the disturbances %v, the findings %v and the stalls %v", got, w.Findings(), w.Stalls())
+		t.Errorf("got disturbances %v, findings %v and stalls %v; want one disk stall of 200 ms in each", got, w.Findings(),
+			w.Stalls())
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 const ms = time.Millisecond
 
-// record returns 20 s of samples of 100 ms each, modified by change.
+// record returns a Meter with 200 samples of 100 ms each. It calls change to modify each sample.
 func record(change func(i int, s *Sample)) *Meter {
 	m := &Meter{}
 	for i := range 200 {
@@ -33,14 +33,16 @@ func TestFindingReportsPauseLengthAndPeriod(t *testing.T) {
 			if !periodic {
 				end -= time.Duration(random.IntN(90)) * ms
 			}
-			if random.IntN(4) > 0 { // a quota is not exhausted in every period
+			if random.IntN(4) > 0 { // a cgroup's CPU quota is not exhausted in every period
 				s.Pauses = []Span{{end - 8*ms, end}}
 			}
 		}).Between(0, time.Minute)
 		got := w.Findings()
 		if len(got) != 1 || got[0].Values["median_ms"] != 8.0 || (got[0].Values["period_ms"] == 100.0) != periodic ||
 			!periodic && got[0].Values["period_ms"] != nil || len(w.Disturbances()) != 0 {
-			t.Errorf("periodic %v: got %v and the disturbances %v", periodic, got, w.Disturbances())
+			t.Errorf("periodic = %v: got findings %v and disturbances %v; "+
+				"want one finding of 8 ms pauses, with a period only if periodic, and no disturbance", periodic, got,
+				w.Disturbances())
 		}
 	}
 }
@@ -49,7 +51,8 @@ func TestHeavyStealIsADisturbance(t *testing.T) {
 	for steal, want := range map[float64]bool{0: false, 0.4: false, 0.6: true} {
 		got := record(func(i int, s *Sample) { s.Steal = steal * float64(i%2) }).Between(0, time.Minute).Disturbances()
 		if (len(got) == 1 && got[0].Code == finding.CPUSteal) != want {
-			t.Errorf("%v steal for half of the time: got %v", steal, got)
+			t.Errorf("CPU steal of %v for half of the time: got disturbances %v, want one only for the highest steal", steal,
+				got)
 		}
 	}
 }
@@ -57,15 +60,15 @@ func TestHeavyStealIsADisturbance(t *testing.T) {
 func TestModerateStealLowersCapacityUnlessItIsThrottling(t *testing.T) {
 	for _, c := range []struct {
 		steal  float64
-		paused time.Duration // per second
+		paused time.Duration // paused time per second
 		want   bool
 	}{{0.05, 0, false}, {0.15, 0, true}, {0.15, 90 * ms, false}, {0.3, 0, true}} {
 		w := Window{{Span: Span{0, time.Second}, Steal: c.steal, Pauses: []Span{{0, c.paused}}}}
 		if got := w.CapacityLosses(); (len(got) == 1 && got[0].Code == finding.CPUSteal) != c.want {
-			t.Errorf("%+v: got %v", c, got)
+			t.Errorf("%+v: got capacity losses %v", c, got)
 		}
 		if got := w.Interruptions(); (len(got) > 0 && got[0].Code == finding.CPUSteal) != c.want {
-			t.Errorf("%+v: got the warnings %v", c, got)
+			t.Errorf("%+v: got interruptions %v", c, got)
 		}
 	}
 }
@@ -78,7 +81,7 @@ func TestBurstOfStealIsAStallUnlessItIsThrottling(t *testing.T) {
 		{Span: Span{600 * ms, time.Minute}},
 	}
 	if got := w.Stalls(); len(got) != 1 || got[0] != w[1].Span {
-		t.Errorf("got %v, want %v", got, w[1].Span)
+		t.Errorf("got stalls %v, want only %v", got, w[1].Span)
 	}
 }
 
@@ -90,11 +93,11 @@ func TestLagIsAttributedToGeneratorUnlessHostPaused(t *testing.T) {
 		lag, p50, p99 float64 // the service time is 1 ms at p50, and 20 ms at p99
 		want          string
 	}{
-		{"small compared with the tail", nil, 1400, 1000, 21_400, ""},
-		{"inflates the tail", nil, 8000, 1000, 28_000, finding.LatencyInflated},
-		{"inflates the median", nil, 8000, 4000, 28_000, finding.GeneratorLate},
-		{"host pauses", paused, 8000, 4000, 28_000, ""},
-		{"more than the pauses", paused, 30_000, 1000, 50_000, finding.LatencyInflated},
+		{"lag is small compared with the p99", nil, 1400, 1000, 21_400, ""},
+		{"lag inflates the p99", nil, 8000, 1000, 28_000, finding.LatencyInflated},
+		{"lag inflates the median", nil, 8000, 4000, 28_000, finding.GeneratorLate},
+		{"host pauses explain the lag", paused, 8000, 4000, 28_000, ""},
+		{"lag exceeds the host pauses", paused, 30_000, 1000, 50_000, finding.LatencyInflated},
 	} {
 		got := ""
 		for _, f := range c.host.Check(loadgen.Stats{
@@ -105,7 +108,7 @@ func TestLagIsAttributedToGeneratorUnlessHostPaused(t *testing.T) {
 			got += string(f.Code)
 		}
 		if got != c.want {
-			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
+			t.Errorf("%s: got finding codes %q, want %q", c.name, got, c.want)
 		}
 	}
 }
@@ -120,7 +123,7 @@ func TestOnlyAHostThatStaysBusyIsInvalid(t *testing.T) {
 				}
 			})
 			err := m.awaitQuiet(t.Context(), func() time.Duration {
-				m.samples = all.Between(0, time.Since(start)) // as they arrive
+				m.samples = all.Between(0, time.Since(start)) // expose only the samples up to the current time
 				return time.Since(start)
 			}, 15*time.Second)
 			if exit.Of(err) != want || err != nil && !strings.Contains(err.Error(), `"spin", used 100%`) {

@@ -23,7 +23,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// The meter sees SIGSTOP as a host pause, because it neither runs nor waits for a CPU.
+// A process stopped by SIGSTOP is neither running nor waiting for a CPU, so the meter reports that time as a host
+// pause.
 func TestMeterSeesAPause(t *testing.T) {
 	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
 		t.Skip("the kernel has no scheduler statistics")
@@ -35,7 +36,7 @@ func TestMeterSeesAPause(t *testing.T) {
 		_ = cmd.Process.Signal(syscall.SIGSTOP)
 		_ = await.Pause(t.Context(), 2*longPause)
 		_ = cmd.Process.Signal(syscall.SIGCONT)
-		// On a busy host, the meter needs time to report before it is stopped again.
+		// On a busy host, the meter needs time to report the pause before the next SIGSTOP.
 		reported, _ := await.Until(t.Context(), 3*time.Second, func() bool {
 			pauses := m.Between(0, loadgen.Forever).pauses()
 			return slices.ContainsFunc(pauses, func(p Span) bool { return p.Length() > longPause })
@@ -47,11 +48,12 @@ func TestMeterSeesAPause(t *testing.T) {
 	}
 }
 
+// The CPU usage of a process counts as interference unless the process is a descendant of the benchmark.
 func TestOnlyOtherProcessesAreCounted(t *testing.T) {
 	spin := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
 	proc, err := procfs.NewDefaultFS()
 	if err != nil || spin.Start() != nil {
-		t.Fatal("no /proc, or no shell")
+		t.Fatal("cannot read /proc or start a shell")
 	}
 	defer func() { _, _ = spin.Process.Kill(), spin.Wait() }()
 	parent, unrelated := usage{proc: proc, root: os.Getpid()}, usage{proc: proc, root: -1}
@@ -62,6 +64,7 @@ func TestOnlyOtherProcessesAreCounted(t *testing.T) {
 	})
 	parent.sample()
 	if _, other := parent.byProcess[spin.Process.Pid]; !counted || other || parent.own == 0 {
-		t.Errorf("counted by an unrelated process: %v, by its parent: %v; want true and false", counted, other)
+		t.Errorf("busy process counted as interference: got %v from an unrelated root process and %v from its parent, "+
+			"want true and false", counted, other)
 	}
 }

@@ -7,6 +7,7 @@ import (
 )
 
 func TestWriteBackWaitsWithinItsBound(t *testing.T) {
+	// Each case gives the length of the measurement, the duration of the file system sync, and the expected wait.
 	for _, c := range []struct{ length, sync, want time.Duration }{
 		{time.Minute, time.Second, time.Second}, {time.Minute, time.Hour, writebackMax}, {time.Second, time.Second, 0},
 	} {
@@ -14,7 +15,7 @@ func TestWriteBackWaitsWithinItsBound(t *testing.T) {
 			began := time.Now()
 			writeBack(t.Context(), c.length, func() { <-time.After(c.sync) })
 			if got := time.Since(began); got != c.want {
-				t.Errorf("%+v: waited %v", c, got)
+				t.Errorf("%+v: writeBack waited %v", c, got)
 			}
 			<-time.After(c.sync)
 		})

@@ -29,6 +29,8 @@ func acknowledge(m *meter, from, to time.Duration) {
 	}
 }
 
+// checkOutages compares the outage after each fault with want. Each outage is written as the fault's name and the
+// duration in seconds, followed by "+" if the duration is only a lower bound.
 func wantOutages(t *testing.T, m *meter, now time.Duration, want ...string) {
 	t.Helper()
 	var got []string
@@ -50,7 +52,7 @@ func TestOutageIsTheLongestGap(t *testing.T) {
 	m.record(&loadgen.Op{Outcome: loadgen.Unknown}, 1200*ms)
 	wantOutages(t, m, 1310*ms, "idle 0.00", "kill 0.30+")
 	acknowledge(m, 1410*ms, 7000*ms)
-	acknowledge(m, 9000*ms, 9000*ms) // after the window
+	acknowledge(m, 9000*ms, 9000*ms) // too long after the fault to count toward its outage
 	wantOutages(t, m, 9000*ms, "idle 0.00", "kill 0.40")
 
 	m.fault("pause", 9000*ms)
@@ -64,7 +66,7 @@ func TestSampleWithoutAcknowledgementsHasNoLatency(t *testing.T) {
 	m := newMeter()
 	acknowledge(m, 10*ms, 500*ms)
 	if s := m.sample(500 * ms); s.PerS != 100 || s.P99Us/100 != 20 {
-		t.Errorf("got %+v, want 100 per second and 2 ms", s)
+		t.Errorf("got sample %+v, want 100 operations per second and a p99 of 2 ms", s)
 	}
 	m.record(&loadgen.Op{Outcome: loadgen.Failed}, 600*ms)
 	if s := m.sample(750 * ms); s != (sample{At: 0.75, Width: 0.25, Unacked: 1}) {
@@ -75,20 +77,22 @@ func TestSampleWithoutAcknowledgementsHasNoLatency(t *testing.T) {
 func TestRecordAllocatesNothing(t *testing.T) {
 	b, op := NewBoard(""), &loadgen.Op{Done: ms}
 	if n := testing.AllocsPerRun(100, func() { b.Record(op) }); n > 0 {
-		t.Errorf("%v allocations per operation", n)
+		t.Errorf("got %v allocations per operation, want 0", n)
 	}
 }
 
+// The live page infers the terms of a node's log entries from the committed index ranges. It shows term 0 for entries
+// whose term it cannot infer. Each expected log is a list of term:lastIndex pairs.
 func TestTermsAreNeverGuessed(t *testing.T) {
 	known := terms{{After: 0, Upto: 1, Term: 1}, {After: 12, Upto: 13, Term: 3}}
 	known.extend(1, 10)
-	known.extend(1, 14) // contradicts term 3
+	known.extend(1, 14) // ignored, because it would overlap the range of term 3
 	known.extend(3, 15)
 	for want, s := range map[string]server.Raft{
-		"1:10 0:12 3:20": {Term: 3, CommitIndex: 15, LastIndex: 20}, // up to date
+		"1:10 0:12 3:20": {Term: 3, CommitIndex: 15, LastIndex: 20}, // an up-to-date node
 		"1:14":           {Term: 1, CommitIndex: 9, LastIndex: 14},  // the deposed leader
-		"1:9 0:14":       {Term: 3, CommitIndex: 9, LastIndex: 14},  // the same, after it learned of term 3
-		"":               {Term: 1, CommitIndex: 4, LastIndex: 4},   // left of the visible range
+		"1:9 0:14":       {Term: 3, CommitIndex: 9, LastIndex: 14},  // the deposed leader after it learned of term 3
+		"":               {Term: 1, CommitIndex: 4, LastIndex: 4},   // a log that ends before the displayed range
 	} {
 		var got []string
 		for _, run := range known.logOf(s, 5) {
@@ -102,11 +106,12 @@ func TestTermsAreNeverGuessed(t *testing.T) {
 
 func TestLeaderChangesWithinARunAreElections(t *testing.T) {
 	b := NewBoard("")
+	// Each observation is a run number, a leader and a term. Only a leader change within one run is an election.
 	for _, seen := range [][3]uint64{{1, 1, 1}, {1, 1, 1}, {1, 0, 0}, {1, 2, 2}, {2, 3, 1}} {
 		b.SetLeader(int(seen[0]), seen[1], seen[2])
 	}
 	if got := b.snapshot().Elections; len(got) != 1 || got[0].Node != 2 {
-		t.Errorf("got %+v, want the election of node 2", got)
+		t.Errorf("got elections %+v, want only the election of node 2", got)
 	}
 }
 
@@ -117,7 +122,7 @@ func TestAnotherSystemReplacesTheCluster(t *testing.T) {
 	b.SetLeader(2, 1, 1)
 	b.SetLeader(2, 3, 2)
 	if s := b.snapshot(); s.View != nil || s.Diagnosis != nil || len(s.Elections) != 1 {
-		t.Errorf("got %+v, want only the election in the second system", s)
+		t.Errorf("got state %+v, want no cluster view, no diagnosis and one election", s)
 	}
 }
 
@@ -155,7 +160,7 @@ func TestBenchmarkPageIsReadOnly(t *testing.T) {
 	b, page := NewBoard(""), filepath.Join(t.TempDir(), "index.html")
 	s := serve(t, b, nil)
 	if code, _ := request(t, s, "POST", "action", `{"do":"kill"}`); code != http.StatusMethodNotAllowed {
-		t.Errorf("an action: got status %d", code)
+		t.Errorf("POST of an action: got status %d, want 405", code)
 	}
 	if err := os.WriteFile(page, []byte("report"), 0o644); err != nil {
 		t.Fatal(err)
@@ -178,11 +183,11 @@ func TestInvalidActions(t *testing.T) {
 		`{"do":"kill","node":9}`:  "node 9 is not in the cluster",
 	} {
 		if code, text := request(t, s, "POST", "action", body); code < 400 || !strings.Contains(text, want) {
-			t.Errorf("%s: got %d %q, want %q", body, code, text, want)
+			t.Errorf("%s: got status %d and body %q, want an error status and %q", body, code, text, want)
 		}
 	}
 	if faults := b.snapshot().Faults; len(faults) > 0 {
-		t.Errorf("refused actions are on the timeline: %v", faults)
+		t.Errorf("rejected actions were recorded as faults: %v", faults)
 	}
 }
 
@@ -218,6 +223,6 @@ func TestNilBoardIsNoOp(t *testing.T) {
 	b.SetLeader(1, 1, 0)
 	b.AddReport("", "")
 	if b != nil {
-		t.Error("a plain context has a board")
+		t.Error("From returned a Board for a context that has none")
 	}
 }

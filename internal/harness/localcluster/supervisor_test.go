@@ -36,7 +36,7 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	go handler(answer, post("application/json"))
 	<-started
 	go func() {
-		for k.begin() { // until stop has begun
+		for k.begin() { // begin returns false once stop has been called
 			k.serving.Done()
 			runtime.Gosched()
 		}
@@ -44,7 +44,8 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	}()
 	stop()
 	if answer.Code != http.StatusOK || answer.Body.Len() == 0 {
-		t.Errorf("after stop: got %d, %q, want a complete response", answer.Code, answer.Body)
+		t.Errorf("request in progress during stop: got status %d and body %q, want a complete response", answer.Code,
+			answer.Body)
 	}
 	if err := os.Remove(filepath.Join(dir, StateFile)); err != nil {
 		t.Fatal(err)
@@ -52,7 +53,7 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	late := httptest.NewRecorder()
 	k.serve(k.add)(late, post("application/json"))
 	if late.Code != http.StatusServiceUnavailable {
-		t.Errorf("after stop: got %d, want %d", late.Code, http.StatusServiceUnavailable)
+		t.Errorf("request after stop: got status %d, want %d", late.Code, http.StatusServiceUnavailable)
 	}
 }
 
@@ -69,7 +70,7 @@ func TestSupervisorReadsJSONOnly(t *testing.T) {
 		}
 		_ = r.Body.Close()
 		if r.StatusCode != http.StatusUnsupportedMediaType {
-			t.Errorf("%s with the content type of a browser form: got %s", path, r.Status)
+			t.Errorf("%s with content type text/plain, which a browser form can send: got status %s, want 415", path, r.Status)
 		}
 	}
 }

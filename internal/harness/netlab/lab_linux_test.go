@@ -19,10 +19,12 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// refusedEnv holds the error of Enter. It fails the tests, unless the host lacks a capability.
+// refusedEnv names the environment variable that holds the error from Enter. If it is set, the tests fail, unless they
+// are skipped because the host does not support network namespaces.
 const refusedEnv = "RAFTMARK_LAB_REFUSED"
 
-// TestMain runs the tests inside a lab. This binary also serves as the lab's packet relay.
+// TestMain runs the tests inside the namespaces of a lab, which is a set of emulated hosts connected by a packet relay.
+// The test binary also runs as that relay.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 2 && os.Args[1] == program.Wire {
 		if err := relay.Main(os.Stdin, os.Stdout); err != nil {
@@ -78,7 +80,8 @@ func TestRoundTripIncludesLinkDelays(t *testing.T) {
 	}{{1, 2, 2 * near}, {1, 3, near + far}, {3, 2, near + far}} {
 		times, err := l.RoundTrips(c.from, c.to, 8, c.want)
 		if err != nil || len(times) == 0 {
-			t.Fatalf("from %d to %d: %v, %v", c.from, c.to, times, err)
+			t.Fatalf("from host %d to host %d: got round-trip times %v and error %v, want at least one reply", c.from, c.to,
+				times, err)
 		}
 		if minimum := slices.Min(times); minimum < c.want {
 			t.Errorf("from %d to %d: got a round trip of %v, want at least %v", c.from, c.to, minimum, c.want)
@@ -89,7 +92,7 @@ func TestRoundTripIncludesLinkDelays(t *testing.T) {
 func TestHostsCanListenOnSamePort(t *testing.T) {
 	l := open(t, Options{Hosts: 2})
 	var listeners []net.Listener
-	for host := 1; host <= 2; host++ { // the same port on both
+	for host := 1; host <= 2; host++ { // both hosts listen on the same port
 		err := l.On(host, func() error {
 			listener, err := net.Listen("tcp4", "0.0.0.0:7000")
 			listeners = append(listeners, listener)
@@ -133,10 +136,10 @@ func TestAProcessStartsOnItsHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := out.String(); !strings.Contains(text, "10.77.0.2") || strings.Contains(text, "10.77.0.250") {
-		t.Errorf("the addresses of a process on host 2 are\n%s", text)
+		t.Errorf("a process on host 2 must see 10.77.0.2 and not the client's address 10.77.0.250, got\n%s", text)
 	}
 	if err := l.Start(3, exec.Command("true")); err == nil || err.Error() != "host 3: the lab has only 2 hosts" {
-		t.Errorf("a host that does not exist: %v", err)
+		t.Errorf("starting a process on a nonexistent host: got %v, want an error that states the number of hosts", err)
 	}
 }
 
@@ -146,16 +149,16 @@ func TestPartitionedHostIsReachableOnlyLocally(t *testing.T) {
 		t.Fatal(err)
 	}
 	if times, err := l.RoundTrips(2, 1, 1, 0); err != nil || len(times) != 0 {
-		t.Errorf("a cut host answered after %v, %v", times, err)
+		t.Errorf("partitioned host: got round-trip times %v and error %v, want no reply", times, err)
 	}
 	if _, err := l.Dial(t.Context(), 1, "tcp4", "127.0.0.1:9"); !errors.Is(err, unix.ECONNREFUSED) {
-		t.Errorf("on the host itself: %v, want a refused connection", err)
+		t.Errorf("dialing a closed loopback port on the partitioned host: got %v, want ECONNREFUSED", err)
 	}
 	if err := l.Wire.Cut(); err != nil {
 		t.Fatal(err)
 	}
 	if times, err := l.RoundTrips(2, 1, 4, 0); err != nil || len(times) == 0 {
-		t.Errorf("a healed host answered after %v, %v", times, err)
+		t.Errorf("after healing: got round-trip times %v and error %v, want at least one reply", times, err)
 	}
 }
 
@@ -216,7 +219,8 @@ func TestOpenRejectsInvalidOptions(t *testing.T) {
 	}
 }
 
-// The host fails while its kernel has data that the peer never received. That data must not be retransmitted.
+// Forget destroys the sockets of a failed host. Data that the peer had not received must not be retransmitted
+// afterwards.
 func TestForgetDiscardsUnsentData(t *testing.T) {
 	l := open(t, Options{Hosts: 1})
 	listener, err := net.Listen("tcp4", l.Addr(ClientHost).String()+":0")
@@ -244,7 +248,7 @@ func TestForgetDiscardsUnsentData(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text, err := io.ReadAll(ours); !errors.Is(err, unix.ECONNRESET) || len(text) > 0 {
-		t.Errorf("read %q, %v, want a reset", text, err)
+		t.Errorf("got data %q and error %v, want no data and ECONNRESET", text, err)
 	}
 	_, _ = ours.Close(), listener.Close()
 }
@@ -256,7 +260,7 @@ func TestCanForgetNamesMissingKernelOption(t *testing.T) {
 		t.Errorf("got %v, want the name of the kernel option", err)
 	}
 	if err := CanForget(); err != nil && !errors.Is(err, unix.EOPNOTSUPP) {
-		t.Errorf("the probe failed for another reason: %v", err)
+		t.Errorf("CanForget: got %v, want nil or EOPNOTSUPP", err)
 	}
 }
 

@@ -46,8 +46,9 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		defer func() { _ = conns[i].Close() }()
 	}
 	download(t, conns, time.Second) // lets the congestion windows reach steady state
-	// A busy host lengthens the round trip, so a slow download counts only if the relay was on time. The windows need time
-	// to recover from an earlier stall, so one miss does not fail the test.
+	// A busy host lengthens the round trip, so a slow download counts as a failed attempt only if the relay delivered its
+	// packets on time. The congestion windows need time to recover from an earlier stall, so the test allows three
+	// attempts.
 	misses, lateMax := 0, float64((delay / 10).Microseconds())
 	for end := time.Now().Add(3 * time.Minute); misses < 3 && !t.Failed() && time.Now().Before(end); {
 		r, took := measuredDownload(t, l, conns)
@@ -63,7 +64,8 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		if math.Abs(got/want-1) <= tolerance {
 			return
 		}
-		t.Logf("%.0f of %.0f packets were lost, with a p99 lateness of %.0f µs: got %.0f/s per connection, want %.0f",
+		t.Logf("%.0f of %.0f packets were lost, and the relay's p99 lateness was %.0f µs: got %.0f packets/s per connection, "+
+			"want %.0f",
 			lost, lost+passed, r.Lateness.P99, got, want)
 		if got > want {
 			t.Fatal("the download was too fast, which a busy host cannot explain")
@@ -72,7 +74,8 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 			misses++
 		}
 	}
-	t.Errorf("no download was within %.0f%% of the formula; the relay was on time for %d", 100*tolerance, misses)
+	t.Errorf("no download was within %.0f%% of the predicted throughput; the relay was on time during %d downloads",
+		100*tolerance, misses)
 }
 
 // measuredDownload returns the traffic and the duration of one download.
@@ -124,7 +127,7 @@ func sendFrom(t *testing.T, l *Lab, host int) (address string) {
 	return listener.Addr().String()
 }
 
-// endlessReader is a reader of zeros.
+// endlessReader is a reader that never returns EOF.
 type endlessReader struct{}
 
 // Read implements io.Reader.

@@ -14,7 +14,7 @@ func TestLinkCutsMapToDirections(t *testing.T) {
 		cut  fault.LinkCut
 		want []relay.Way
 	}{
-		"all": {
+		"both directions, all peers": {
 			fault.LinkCut{Send: true, Receive: true},
 			[]relay.Way{{From: 2, To: 1}, {From: 1, To: 2}, {From: 2, To: 3}, {From: 3, To: 2}},
 		},
@@ -31,6 +31,6 @@ func TestLinkCutsMapToDirections(t *testing.T) {
 func TestNilCutsIsNoOp(t *testing.T) {
 	var none *Cuts
 	if none.Has(1) || none.Heal(1) != nil {
-		t.Error("a nil Cuts reports a cut, or fails to heal")
+		t.Error("on a nil *Cuts, Has returned true or Heal returned an error")
 	}
 }

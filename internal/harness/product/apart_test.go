@@ -8,6 +8,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
+// Apart runs a request in a separate goroutine, on a copy of the operation. A request that keeps running after its
+// context is canceled must not modify the original.
 func TestApart(t *testing.T) {
 	op := &loadgen.Op{Kind: loadgen.Get, Key: []byte("k")}
 	read := func(own *loadgen.Op) error {
@@ -15,7 +17,7 @@ func TestApart(t *testing.T) {
 		return nil
 	}
 	if err := Apart(t.Context(), op, read); err != nil || string(op.Value) != "v of k" {
-		t.Errorf("read %q, %v", op.Value, err)
+		t.Errorf("got value %q and error %v, want the value that the callback read", op.Value, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended, late := make(chan struct{}), make(chan struct{})

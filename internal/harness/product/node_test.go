@@ -35,7 +35,7 @@ func TestAsk(t *testing.T) {
 	}()
 	n := Node{Ports: []int{0, listener.Addr().(*net.TCPAddr).Port}}
 	if got, err := n.Ask(t.Context(), 1, "srvr"); got != "Mode: leader\n" || err != nil {
-		t.Errorf("got %q, %v", got, err)
+		t.Errorf("got reply %q and error %v, want the node's mode", got, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { <-asked; cancel() }()

@@ -41,13 +41,13 @@ func TestIncreaseAcrossAResetAndFailedScrapes(t *testing.T) {
 	}
 	want := scraped.Value{Sum: 8, Count: 8, Buckets: []scraped.Bucket{{Max: 0.5, Count: 8}}}
 	if got, reset := m.Increase(scraped.LogFsync); !reset || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v and reset %v, want %+v after a reset", got, reset, want)
+		t.Errorf("got increase %+v and reset = %v, want %+v and a detected counter reset", got, reset, want)
 	}
 }
 
 func TestOversizedReplyIsRejected(t *testing.T) {
 	if _, err := Parse(fmt.Sprintf(exposition, 1)+strings.Repeat("\n", textBytesMax), selectors); err == nil {
-		t.Error("got no error")
+		t.Error("Parse accepted a reply above the size limit")
 	}
 }
 
@@ -63,7 +63,8 @@ func TestRejectedPingIsNotRepeated(t *testing.T) {
 			},
 		}, time.Minute)
 		if err != nil || len(got.Members[0].Pings) != sent[0] || sent[0] > pings || sent[1] < pings/2 || sent[2] != 1 {
-			t.Errorf("sent %v pings, error %v", sent, err)
+			t.Errorf("got ping counts %v for the replying, timing-out and rejecting nodes (error: %v), "+
+				"want repeated pings for the first two and one for the last", sent, err)
 		}
 	})
 }
@@ -76,7 +77,7 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		values, _ := Parse(text, selectors)
 		if _, err := json.Marshal(values); err != nil {
-			t.Errorf("the values cannot be stored: %v", err)
+			t.Errorf("the parsed values cannot be encoded as JSON: %v", err)
 		}
 	})
 }

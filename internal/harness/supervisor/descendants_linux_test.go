@@ -15,7 +15,7 @@ import (
 
 const exitMainThread = "RAFTMARK_TEST_EXIT_MAIN_THREAD"
 
-// Packages are initialized on the main thread.
+// This initializer runs on the main thread. If the environment variable is set, it exits only that thread.
 var _ = func() bool {
 	if os.Getenv(exitMainThread) != "" {
 		_, _, _ = syscall.RawSyscall(syscall.SYS_EXIT, 0, 0, 0)
@@ -37,7 +37,7 @@ func TestProcessLivesUntilItsLastThreadExits(t *testing.T) {
 		t.Fatalf("the main thread did not exit: %v", err)
 	}
 	if all, err := descendants(); !slices.ContainsFunc(all, func(p procfs.ProcStat) bool { return p.PID == pid }) {
-		t.Errorf("got %v and %v, want process %d", all, err, pid)
+		t.Errorf("got descendants %v and error %v, want them to include process %d", all, err, pid)
 	}
 }
 

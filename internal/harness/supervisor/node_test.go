@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// server starts a node whose script spawns a daemon: an orphaned process in its own session. It returns the PIDs of the
+// server starts a node that runs script, which must include spawnDaemon. It returns the node, and the PIDs of the
 // daemon and of the script.
 func server(t *testing.T, script string) (n *Node, pids []int) {
 	t.Helper()
@@ -51,9 +51,12 @@ func server(t *testing.T, script string) (n *Node, pids []int) {
 	return n, pids
 }
 
+// spawnDaemon is a shell fragment that starts a daemon: an orphaned process in a new session. It writes the daemon's
+// PID to the file "left", and the shell's PID to the file "own".
 const spawnDaemon = `setsid sh -c 'sleep 600 & echo $! >left.new; mv left.new left' & wait; ` +
 	`echo $$ >own.new; mv own.new own; `
 
+// awaitNumberInFile waits until the file contains a number, such as a PID, and returns the number.
 func pidIn(t *testing.T, file string) (pid int) {
 	t.Helper()
 	found, err := await.Until(t.Context(), time.Minute, func() bool {
@@ -83,11 +86,12 @@ func TestKillTerminatesAllDescendants(t *testing.T) {
 		t.Errorf("some of the processes %v are still running", pids)
 	}
 	if running, err := n.Running(); running != 0 || err != nil {
-		t.Errorf("got %d running, %v", running, err)
+		t.Errorf("after Kill: got %d running processes and error %v, want 0", running, err)
 	}
 }
 
-// Remaining processes exit with the supervisor, and therefore with the program that started it.
+// Close stops the supervisor, which kills all remaining processes. They therefore cannot outlive the program that
+// started the supervisor.
 func TestCloseTerminatesAllDescendants(t *testing.T) {
 	n, pids := server(t, spawnDaemon+"exec sleep 600")
 	if err := n.Close(); err != nil || alive(pids[0]) || alive(pids[1]) {
@@ -117,7 +121,7 @@ func TestServersExitIfReplyCannotBeSent(t *testing.T) {
 	waitErr := cmd.Wait()
 	for _, pid := range pids {
 		if syscall.Kill(pid, syscall.SIGKILL) == nil {
-			t.Errorf("process %d outlived the supervisor: %v", pid, waitErr)
+			t.Errorf("process %d outlived the supervisor, whose exit status was %v", pid, waitErr)
 		}
 	}
 }
@@ -125,21 +129,21 @@ func TestServersExitIfReplyCannotBeSent(t *testing.T) {
 func TestPause(t *testing.T) {
 	n, pids := server(t, spawnDaemon+"exec sleep 600")
 	if paused, err := n.Paused(); paused || err != nil {
-		t.Fatalf("before Pause: got paused %v, %v", paused, err)
+		t.Fatalf("before Pause: got paused = %v and error %v, want false", paused, err)
 	}
 	if err := n.Pause(); err != nil {
 		t.Fatal(err)
 	}
 	for _, pid := range pids {
 		if state := stateOf(pid); state != "T" {
-			t.Errorf("process %d has state %q, want it stopped", pid, state)
+			t.Errorf("process %d has state %q, want T (stopped)", pid, state)
 		}
 	}
 	if err := n.Resume(); err != nil {
 		t.Fatal(err)
 	}
 	if paused, err := n.Paused(); paused || err != nil {
-		t.Errorf("after Resume: got paused %v, %v", paused, err)
+		t.Errorf("after Resume: got paused = %v and error %v, want false", paused, err)
 	}
 }
 
@@ -148,7 +152,8 @@ func TestStop(t *testing.T) {
 	n, pids := server(t, `trap 'echo over >>last; exit' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
 	dir := filepath.Dir(n.log)
 	if err := n.Stop(time.Minute); err != nil || alive(pids[0]) {
-		t.Errorf("got %v, process %d still runs: %v", err, pids[0], alive(pids[0]))
+		t.Errorf("after Stop: got error %v, and daemon %d alive = %v; want no error and no daemon", err, pids[0],
+			alive(pids[0]))
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, "last")); string(text) != "over\n" {
 		t.Errorf("got %q, %v, want the output of the SIGTERM handler", text, err)
@@ -166,7 +171,7 @@ func TestStartReportsMissingProgram(t *testing.T) {
 		Commands: []product.Command{{Program: "no-such-server"}}, Dir: dir, Log: filepath.Join(dir, "log"),
 	})
 	if err == nil || !strings.Contains(err.Error(), "no-such-server") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error that names the missing program", err)
 	}
 }
 

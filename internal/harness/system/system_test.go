@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// bare has only the required methods. Its lowest running node is the leader.
+// bare implements only the required methods of System. The running node with the lowest ID is the leader.
 type bare struct {
 	clock clock.Clock
 	down  [4]atomic.Bool
@@ -55,7 +55,8 @@ func (s *stoppable) Stop(ctx context.Context, node uint64) (commanded, gone time
 	return s.Kill(ctx, node)
 }
 
-// Check accepts exactly the faults that the system has the abilities for, and each accepted fault runs.
+// Check must accept a fault if and only if the system implements the methods that the fault needs. Each accepted fault
+// must then run without an error.
 func TestSupportedFaultsRun(t *testing.T) {
 	clk := clock.New()
 	for want, s := range map[string]System{
@@ -65,7 +66,7 @@ func TestSupportedFaultsRun(t *testing.T) {
 	} {
 		kinds := slices.DeleteFunc(fault.Kinds(), func(kind string) bool { return Check(s, kind) != nil })
 		if got := strings.Join(kinds, " "); got != want {
-			t.Errorf("%T supports %s, want %s", s, got, want)
+			t.Errorf("%T: got supported faults %s, want %s", s, got, want)
 		}
 		for _, kind := range kinds {
 			ctx, c := t.Context(), Adapt(s, clk)
@@ -76,12 +77,14 @@ func TestSupportedFaultsRun(t *testing.T) {
 			injection, err := f.Inject(ctx, c)
 			if err = errors.Join(err, f.Check(ctx, c), f.Heal(ctx, c)); err != nil || len(s.Look(ctx)) != 3 ||
 				injection.Effective < injection.Commanded {
-				t.Errorf("%s: got %+v, %v, and then the nodes %v", kind, injection, err, s.Look(ctx))
+				t.Errorf("%s: got injection %+v, error %v and running nodes %v; "+
+					"want no error, ordered timestamps and 3 running nodes", kind, injection, err, s.Look(ctx))
 			}
 		}
 	}
 }
 
+// sharedDiskSystem can kill nodes, but declares that it does not support power loss.
 type limited struct{ killable }
 
 func (*limited) Lacks(kind string) string {
@@ -96,14 +99,15 @@ func TestCheckNamesTheFaultAndTheReason(t *testing.T) {
 	}
 }
 
-// Chaos can draw any fault that is not a sequence and needs no special placement.
+// The chaos fault injects randomly chosen faults, so it must require every ability that those faults require. It never
+// chooses a fault that needs the network lab, Kubernetes pods or power control.
 func TestChaosRequiresAbilitiesOfItsFaults(t *testing.T) {
 	chaos, _ := faultkind.Find(fault.Chaos)
 	for _, name := range fault.Kinds() {
 		k, _ := faultkind.Find(name)
 		for _, ability := range k.Needs() {
 			if !k.Lab && !k.Pods && !k.Power && !slices.Contains(chaos.Needs(), ability) {
-				t.Errorf("%s needs to %s, but chaos does not declare that", name, ability)
+				t.Errorf("fault %s requires the ability to %s, but the chaos fault does not", name, ability)
 			}
 		}
 	}

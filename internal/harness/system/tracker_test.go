@@ -10,7 +10,8 @@ import (
 func TestNewestClaimWins(t *testing.T) {
 	var c Tracker
 	for i, step := range []struct {
-		claimants    []uint64 // the nodes that claim to be the leader
+		claimants []uint64 // the nodes that claim to be the leader
+		// silent is the node that does not reply, or 0 if all nodes reply.
 		silent       uint64
 		leader, term uint64
 	}{
@@ -25,7 +26,7 @@ func TestNewestClaimWins(t *testing.T) {
 		{[]uint64{1}, 2, 1, 3},
 		{[]uint64{1, 3}, 0, 3, 4},
 		{[]uint64{1}, 2, 0, 4},
-		{[]uint64{1}, 0, 1, 5}, // all nodes responded, so the claim is not stale
+		{[]uint64{1}, 0, 1, 5}, // all nodes replied, so the claim of node 1 is not stale
 	} {
 		states := make([]*product.State, 3)
 		for i := range states {
@@ -34,11 +35,12 @@ func TestNewestClaimWins(t *testing.T) {
 			}
 		}
 		if leader := c.leader(states); leader != step.leader || c.term != step.term {
-			t.Errorf("step %d: got %d in term %d, want %d in term %d", i, leader, c.term, step.leader, step.term)
+			t.Errorf("step %d: got leader %d in term %d, want leader %d in term %d", i, leader, c.term, step.leader, step.term)
 		}
 	}
 }
 
+// With KeepIncumbent, the current leader remains the leader if a restarted node also claims leadership.
 func TestIncumbentOutranksARestartedNode(t *testing.T) {
 	leads, follows := &product.State{Leads: true}, &product.State{Follows: true}
 	c := Tracker{KeepIncumbent: true}

@@ -2,7 +2,8 @@ package system
 
 import "testing"
 
-// A trial waits for a marked node, so the mark must never be on the node that is down.
+// If a system's leader is unknown, Turns chooses fault targets round-robin, and Mark reports the next target as the
+// leader. A failover trial waits for that leader, so Mark must never report the node that is down.
 func TestTurnsTargetEachNodeAndMarkTheNext(t *testing.T) {
 	var turns Turns
 	for _, want := range []uint64{1, 2, 3, 1} {
@@ -11,7 +12,7 @@ func TestTurnsTargetEachNodeAndMarkTheNext(t *testing.T) {
 		}
 		for _, seen := range turns.Mark([]Seen{{Node: 1, Leads: true}, {Node: 2}, {Node: 3}}, 3) {
 			if seen.Leads != (seen.Node == want%3+1) {
-				t.Errorf("after a fault of node %d: got %+v", want, seen)
+				t.Errorf("after a fault on node %d: got %+v, want only the next node to be reported as the leader", want, seen)
 			}
 		}
 	}

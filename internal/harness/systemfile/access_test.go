@@ -33,8 +33,9 @@ const (
 	respKV   = "write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
 )
 
-// mutualTLS returns the configuration of a server that requires a client certificate, and a system file's tls entry
-// with and without one. The PEM files have a byte order mark and CRLF.
+// mutualTLS returns the TLS configuration of a server that requires a client certificate. It also returns two tls
+// entries for a system file: one with a client certificate and one without. The PEM files have a byte order mark and
+// CRLF line endings.
 func mutualTLS(t *testing.T) (server *tls.Config, withCert, withoutCert string) {
 	public, private, err := ed25519.GenerateKey(nil)
 	must(0, err)(t)
@@ -113,12 +114,13 @@ func (p retryingConn) Do(ctx context.Context, op *loadgen.Op) error {
 	}
 }
 
-// checkCAS requires that the key k has the value that set writes.
+// checkCAS checks that a compare-and-swap succeeds once and then fails. The caller must first write the key k with
+// writeKey.
 func checkCAS(t *testing.T, conn product.Conn) {
 	for _, want := range []bool{true, false} {
 		op := &loadgen.Op{Kind: loadgen.CAS, Key: []byte("k"), Old: []byte("v\x00"), Value: []byte("w"), Swapped: !want}
 		if err := conn.Do(t.Context(), op); err != nil || op.Swapped != want {
-			t.Errorf("cas: got %v, %v, want %v", op.Swapped, err, want)
+			t.Errorf("compare-and-swap: got swapped = %v and error %v, want swapped = %v", op.Swapped, err, want)
 		}
 	}
 }
@@ -138,7 +140,7 @@ func TestRESPWithTLSAndAuth(t *testing.T) {
 	}
 	err := set(t, dial(t, respKV+withCert+"credentials: {password_env: WRONG}", address), "k")
 	if !product.IsRefused(err) || !strings.HasSuffix(err.Error(), "WRONGPASS REDACTED") {
-		t.Errorf("wrong password: got %v", err)
+		t.Errorf("wrong password: got %v, want a refused write with the password redacted", err)
 	}
 	if err := set(t, dial(t, respKV+withoutCert+"credentials: {password_env: RIGHT}", address), "k"); err == nil {
 		t.Error("the server accepts a client without a certificate")
@@ -147,7 +149,7 @@ func TestRESPWithTLSAndAuth(t *testing.T) {
 	err = set(t, dial(t, confirmed+withCert+"credentials: {password_env: RIGHT}", address), "k")
 	const want = "write.then[0]: SET succeeded, but WAITAOF failed: got ERR unknown command"
 	if err == nil || product.IsRefused(err) || err.Error() != want {
-		t.Errorf("got %v, want the indefinite error %s", err, want)
+		t.Errorf("got %v, want the error %s, not marked as refused", err, want)
 	}
 }
 
@@ -180,7 +182,7 @@ func TestHTTPWithTLSAndCredentials(t *testing.T) {
 		t.Errorf("got %v, want the reply with a masked password", err)
 	}
 	if err := set(t, dial(t, httpKV+login("u"), server.URL), "k"); !product.IsRefused(err) {
-		t.Errorf("untrusted certificate: got %v, want a definite error", err)
+		t.Errorf("untrusted certificate: got %v, want an error that is marked as refused", err)
 	}
 	if err := set(t, dial(t, httpKV+withoutCert+login("u"), server.URL), "k"); err == nil {
 		t.Error("the server accepts a client without a certificate")
@@ -201,11 +203,11 @@ func TestUserOwnsFilesAndRunsInit(t *testing.T) {
 		t.Skipf("root cannot change users here: %v", err)
 	}
 	if got := must(commands, err)(t)[0].User; got != "nobody" {
-		t.Errorf("the node runs as %q", got)
+		t.Errorf("the node runs as user %q, want nobody", got)
 	}
 	for _, name := range []string{".", "c", "c/f", "data"} {
 		if uid := must(os.Stat(n.Path(name)))(t).Sys().(*syscall.Stat_t).Uid; fmt.Sprint(uid) != nobody.Uid {
-			t.Errorf("%s belongs to user %d", name, uid)
+			t.Errorf("%s belongs to UID %d, want the user nobody", name, uid)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/choice"
 )
 
+// A choice is a setting with a fixed set of values. Choices are case-insensitive, whereas free text keeps its case.
 func TestChoicesAcceptAnyCase(t *testing.T) {
 	f, err := Parse("mine.yaml", []byte(`version: 1
 name: mine
@@ -25,19 +26,20 @@ read: {http: "Get /{{key}}"}
 	vars, err := f.resolve(map[string]string{"mode": "SAFE", "label": "Big"})
 	got := []string{f.spec.Title, vars["mode"], vars["label"], f.form[0].request.method, f.form[0].nodes}
 	if want := "Mine Safe Big POST others"; err != nil || strings.Join(got, " ") != want {
-		t.Errorf("got %v and %v, want %s", got, err, want)
+		t.Errorf("got values %v and error %v, want %s", got, err, want)
 	}
 	if f, err := Load("ETCD"); err != nil || f.Name != "etcd" {
-		t.Errorf("ETCD: %v", err)
+		t.Errorf("loading the built-in file etcd by the name ETCD: %v", err)
 	}
 }
 
+// Each string field of a system file must have a choice tag that lists its values, or be listed here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	const free = "advice body ca capture caught_up cert definite durable env expired follows headers http if " +
 		"install key labels leads limit message metric missing name ok ordered password_env password_file " +
 		"path ping port ports promise renewal requires server_name source swapped text timeout title " +
 		"tls_env user value"
 	if got := strings.Join(choice.Untagged(reflect.TypeFor[spec]()), " "); got != free {
-		t.Errorf("the keys without a choice tag are\n%s, but the free text is\n%s", got, free)
+		t.Errorf("got keys without a choice tag:\n%s\nwant only the free-text keys:\n%s", got, free)
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// store is a key-value server. The keys "drop" and "moved" fail.
+// store is an HTTP key-value server. It drops the connection for the key "drop", and redirects the key "moved".
 type store struct {
 	values sync.Map
 	drops  atomic.Int64
@@ -44,6 +44,7 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// dial parses a system file from text, and connects to the running server at target.
 func dial(t *testing.T, text, target string) product.Conn {
 	cluster, nodes, err := parse(t, head+text).Attach(nil, []string{target})
 	must(0, err)(t)
@@ -69,6 +70,8 @@ func checkRead(t *testing.T, conn product.Conn, key, want string) {
 	}
 }
 
+// A definite error means that the write was certainly not applied. An error is definite only if it matches the system
+// file's "definite" condition, and no earlier request of the write has succeeded.
 func TestHTTPWriteIsSentOnceAndDefiniteOnlyByRule(t *testing.T) {
 	s := &store{}
 	server := httptest.NewServer(s)
@@ -85,7 +88,8 @@ func TestHTTPWriteIsSentOnceAndDefiniteOnlyByRule(t *testing.T) {
 	conn := dial(t, strings.ReplaceAll(httpKV, "PUT", "GET"), server.URL) // http.Transport would resend a GET
 	must(0, set(t, conn, "k"))(t)
 	if err := set(t, conn, "drop"); err == nil || product.IsRefused(err) || s.drops.Load() != 1 {
-		t.Errorf("got %v after %d requests, want an indefinite error after one", err, s.drops.Load())
+		t.Errorf("dropped connection: got error %v and %d requests, want an indefinite error and 1 request", err,
+			s.drops.Load())
 	}
 }
 
@@ -107,7 +111,7 @@ func TestErrorIsNotAMissingKey(t *testing.T) {
 		op := &loadgen.Op{Kind: loadgen.Get}
 		err := dial(t, "write: {http: PUT /}\nread: {http: "+read+"}", server.URL).Do(t.Context(), op)
 		if (err == nil) != missing || op.Value != nil {
-			t.Errorf("%s: got %q, %v, want missing = %v", read, op.Value, err, missing)
+			t.Errorf("%s: got value %q and error %v, want key reported as missing = %v", read, op.Value, err, missing)
 		}
 	}
 }
@@ -169,7 +173,7 @@ func TestCalibrate(t *testing.T) {
 		t.Run(f.Driver(), func(t *testing.T) {
 			t.Parallel()
 			if c := must(f.Calibrate(t.Context()))(t); c.P50 <= 0 || c.P99 < c.P50 || c.MaxRate <= 0 {
-				t.Errorf("got %+v", c)
+				t.Errorf("got calibration %+v, want a positive p50 and rate, and a p99 of at least the p50", c)
 			}
 		})
 	}
@@ -191,6 +195,7 @@ leader: {http: GET /status, leads: json.typo}
 	checkRead(t, retryingConn{conn}, "k", "")
 	request, reply := c.(product.LeaderQuerier).LeaderQuery(t.Context(), nodes[0])
 	if got != `GET /k, HTTP 200 {"kvs":[]}` || request != "GET /status" || reply != `HTTP 200 {"kvs":[]}` {
-		t.Errorf("got %q for the read, and %q, %q for the leader", got, request, reply)
+		t.Errorf("got read exchange %q, leader request %q and leader reply %q; "+
+			"want the requests and replies as they were sent", got, request, reply)
 	}
 }

@@ -23,6 +23,7 @@ const (
 	page   = "../../../docs/reference/system-files.md"
 )
 
+// must returns a function that fails the test if err is not nil, and otherwise returns value.
 func must[T any](value T, err error) func(testing.TB) T {
 	return func(t testing.TB) T {
 		t.Helper()
@@ -44,11 +45,12 @@ func TestEmbeddedFilesAreValidAndStoredUnchanged(t *testing.T) {
 		f := must(Load(name))(t)
 		for _, durability := range []string{"hardened", "shipped", "none"} {
 			if p := must(f.Product(map[string]string{"durability": durability}))(t); p.Promise == "" || p.Renewal == 0 {
-				t.Errorf("%s: promise %q, renewal %v", name, p.Promise, p.Renewal)
+				t.Errorf("%s: got durability promise %q and lease renewal period %v, want both to be set", name, p.Promise,
+					p.Renewal)
 			}
 		}
 		if stored := redact.New().WithYAML(f.text).YAML(f.Text()); string(stored) != string(f.text) {
-			t.Errorf("%s: the stored copy masks something:\n%s", name, stored)
+			t.Errorf("%s: redaction changed the stored copy, although the file has no secrets:\n%s", name, stored)
 		}
 		if _, err := f.Product(map[string]string{"typo": "1"}); err == nil {
 			t.Errorf("%s accepts an unknown variable", name)
@@ -108,7 +110,7 @@ start: sh -c 'exec "$@"' sh {{v}} {{others " "}}-p {{id}}{{end}} {{if not first}
 			t.Errorf("got %q, want %q", got, want)
 		}
 		if got := must(os.ReadFile(nodes[0].Path("c/once")))(t); string(got) != content {
-			t.Errorf("the file has %q, want %q", got, content)
+			t.Errorf("got file content %q, want %q", got, content)
 		}
 		must(0, os.WriteFile(nodes[0].Path("c/once"), []byte("rewritten"), 0o600))(t)
 	}
@@ -134,7 +136,8 @@ func TestCommonCommandSyntax(t *testing.T) {
 	f := parse(t, head+httpKV+"vars: {v: a}\nfiles: [{path: run.sh, text: 'x {{v}}'}]\nstart: sh run.sh")
 	for value, safe := range map[string]bool{"a/b:1": true, "a b": false, "$a": false} {
 		if _, err := must(f.Product(map[string]string{"v": value}))(t).New(place); (err == nil) != safe {
-			t.Errorf("%q in a script: got %v", value, err)
+			t.Errorf("value %q substituted into a shell script: got error %v, want an error only if the value needs quoting",
+				value, err)
 		}
 	}
 }
@@ -150,7 +153,7 @@ func TestConditionsNeedNoSpaces(t *testing.T) {
 	} {
 		e := must(expr.Parse(source, func(string) error { return nil }))(t)
 		if got, err := e.True(s); got != want || err != nil {
-			t.Errorf("%s: got %v and %v, want %v", source, got, err, want)
+			t.Errorf("%s: got %v (error: %v), want %v", source, got, err, want)
 		}
 	}
 }
@@ -162,7 +165,7 @@ func TestWindowsEncodingsAreAccepted(t *testing.T) {
 		wide := must(binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(windows))))(t)
 		for _, text := range []string{windows, string(wide)} {
 			if !reflect.DeepEqual(parse(t, text).spec, want.spec) {
-				t.Errorf("%s differs if it starts with %q", name, text[:4])
+				t.Errorf("%s parses differently in the encoding that starts with the bytes %q", name, text[:4])
 			}
 		}
 	}
@@ -176,7 +179,7 @@ func TestTruncatedReplyHasNoPartOfASecret(t *testing.T) {
 		x.reply = &reply{kind: kindHTTP}
 		x.reply.Status, x.reply.Body = 500, body
 		if err := x.unexpected(""); strings.Contains(err.Error(), "made") {
-			t.Errorf("got %v", err)
+			t.Errorf("got %v, want an error without any part of the secret", err)
 		}
 	}
 }
@@ -186,14 +189,14 @@ func TestReplyWithoutDelimitersIsQuoted(t *testing.T) {
 	x.reply = &reply{kind: kindHTTP}
 	x.reply.Status, x.reply.Body = 500, strings.Repeat("x", summaryBytesMax)
 	if err := x.unexpected(""); !strings.HasSuffix(err.Error(), "xxx…") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error that ends with the truncated reply", err)
 	}
 }
 
 func TestErrorIsRedactedWithoutCredentials(t *testing.T) {
 	b := &binding{session: &session{}, secrets: redact.Redactor{}.With("made-up-secret")}
 	if err := b.hideError(errors.New("bad made-up-secret")); err.Error() != "bad "+redact.Mask {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want the secret to be redacted", err)
 	}
 }
 
@@ -202,11 +205,11 @@ func TestSchemaAndPageHaveEveryKey(t *testing.T) {
 	source := string(must(os.ReadFile("spec.go"))(t)) + string(must(os.ReadFile("metrics.go"))(t))
 	keys := regexp.MustCompile(`yaml:"(\w+)"`).FindAllStringSubmatch(source, -1)
 	if !json.Valid(schema) || len(keys) < 40 {
-		t.Fatalf("%d keys; schema: %s", len(keys), schema)
+		t.Fatalf("got %d keys, want at least 40 and a schema that is valid JSON: %s", len(keys), schema)
 	}
 	for _, key := range keys {
 		if !strings.Contains(string(schema), `"`+key[1]+`": {`) || !regexp.MustCompile("`"+key[1]+"[`:]").MatchString(doc) {
-			t.Errorf("the schema or the page lacks the key %s", key[1])
+			t.Errorf("the JSON schema or the reference page lacks the key %s", key[1])
 		}
 	}
 }

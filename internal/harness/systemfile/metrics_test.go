@@ -28,7 +28,7 @@ func TestMetricsWithTLSAndCredentials(t *testing.T) {
 	t.Setenv("LOGIN", password)
 	for _, c := range []struct {
 		tls, user, path string
-		want            float64 // 0 for an error that must not count as a dead member
+		want            float64 // the scraped value, or 0 for a fatal configuration error
 	}{
 		{withCert, "u", "", 1}, {withCert, "u", "/b", 2}, {withCert, "u", "/c", 0}, {withCert, "u", "/d", 0},
 		{withCert, "other", "", 0}, {"", "u", "", 0},
@@ -40,7 +40,7 @@ func TestMetricsWithTLSAndCredentials(t *testing.T) {
 		values, err := source.Scrape(t.Context(), 0)
 		if values[scraped.CPU].Sum != c.want || product.IsFatal(err) != (c.want == 0) ||
 			strings.Contains(fmt.Sprint(err), password) {
-			t.Errorf("%+v: got %v, %v", c, values, err)
+			t.Errorf("%+v: got values %v and error %v", c, values, err)
 		}
 		must(0, release())(t)
 	}
@@ -63,7 +63,7 @@ func TestMetricsWithCertificatesFromTheEnvironment(t *testing.T) {
 		t.Setenv("ETCDCTL_KEY", key)
 		_, _, err := etcd.AttachMetrics([]string{server.URL})
 		if text := fmt.Sprint(err); !strings.Contains(text, "ETCDCTL_KEY") || strings.Contains(text, password) {
-			t.Errorf("key %q: got %v", key, err)
+			t.Errorf("ETCDCTL_KEY=%q: got %v, want an error that names the variable but not its value", key, err)
 		}
 	}
 	t.Setenv("ETCDCTL_KEY", files.Key)
@@ -81,7 +81,7 @@ func TestMetricsTargetForms(t *testing.T) {
 	source, release, err := must(Load("etcd"))(t).AttachMetrics(targets)
 	must(0, err)(t)
 	if got := strings.Join(source.Addresses, " "); got != "a:1 b:2 c:3 d:5" {
-		t.Errorf("got %s", got)
+		t.Errorf("got addresses %s, want only the host and port of each target", got)
 	}
 	must(0, release())(t)
 }

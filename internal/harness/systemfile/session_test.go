@@ -22,7 +22,8 @@ read: {http: "GET /kv/{{key}}", headers: *auth}
 leader: {http: PUT /leader, headers: *auth}
 `
 
-// guarded is a store that accepts only the token of the latest login, and echoes any other.
+// guarded is a key-value server that accepts only the token from the latest login. Its error replies include the
+// rejected token or password.
 type guarded struct {
 	store
 	logins, valid atomic.Int64
@@ -64,15 +65,15 @@ func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
 	g.valid.Store(0)
 	err := set(t, conn, "k")
 	if !product.IsRefused(err) || product.IsFatal(err) || !strings.HasSuffix(err.Error(), "HTTP 401 invalid REDACTED") {
-		t.Errorf("expired token: got %v, want a definite error without the token", err)
+		t.Errorf("expired token: got %v, want a refused, non-fatal write with the token redacted", err)
 	}
 	checkRoundTrip(t, conn)
 	g.valid.Store(0)
 	if state, err := c.State(t.Context(), nodes[0]); !state.Leads || g.logins.Load() != 3 {
-		t.Errorf("got %+v, %v after %d logins, want the leader after 3", state, err, g.logins.Load())
+		t.Errorf("got state %+v, error %v and %d logins; want the leader state and 3 logins", state, err, g.logins.Load())
 	}
 	if got := c.(product.Scripted).Hide("ticket-1 dGlja2V0LTM="); got != "REDACTED REDACTED" {
-		t.Errorf("got %q, want an expired and an encoded token masked", got)
+		t.Errorf("got %q, want both the expired token and the base64-encoded token to be redacted", got)
 	}
 }
 
@@ -90,6 +91,7 @@ func TestWrongPasswordIsFatalOnlyOnRunningCluster(t *testing.T) {
 	}
 }
 
+// A capture extracts a value from a reply. The value may be a secret, so errors must not show the reply's values.
 func TestFailedCaptureDoesNotShowTheReply(t *testing.T) {
 	for step, want := range map[string]string{
 		"GET /json, capture: {t: json.typo}":               `the reply has no json.typo: got HTTP 200 {"keys":["…"]}`,
@@ -114,10 +116,11 @@ func TestFailedCaptureDoesNotShowTheReply(t *testing.T) {
 	}
 }
 
+// Attach connects to a running cluster and runs no setup steps, so values that those steps capture are unavailable.
 func TestAttachRejectsValuesCapturedBySteps(t *testing.T) {
 	const text = "write: {http: 'PUT /{{t}}'}\nread: {http: GET /}\nform: [{http: GET /, capture: {t: body}}]"
 	_, _, err := parse(t, head+text).Attach(nil, []string{"127.0.0.1:1"})
 	if err == nil || !strings.HasPrefix(err.Error(), "s.yaml:3: write: the value t is captured") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error that the write request uses a captured value", err)
 	}
 }

@@ -18,6 +18,7 @@ func TestStartDetectsReplacedServer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// startWithBinary writes the server executable with the given content, and prepares a cluster that runs it.
 	startArm := func(server string) error {
 		if err := os.WriteFile(filepath.Join(dir, "server"), []byte(server), 0o755); err != nil {
 			t.Fatal(err)

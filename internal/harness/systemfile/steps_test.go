@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-// serve returns one node for each handler.
+// serve starts one HTTP server per handler, and returns a node for each server.
 func serve(t *testing.T, handlers ...http.HandlerFunc) (nodes []product.Node) {
 	for i, handler := range handlers {
 		server := httptest.NewServer(handler)
@@ -29,7 +29,7 @@ func serve(t *testing.T, handlers ...http.HandlerFunc) (nodes []product.Node) {
 	return nodes
 }
 
-// placed returns a cluster like one that raftmark starts, but runs no process.
+// placed returns the cluster that a system file describes for the given nodes. It starts no process.
 func placed(t *testing.T, text string, nodes []product.Node) product.Cluster {
 	c := must(must(parse(t, head+text).Product(nil))(t).New(product.Place{Nodes: nodes}))(t)
 	t.Cleanup(func() { _ = c.Close() })
@@ -67,6 +67,8 @@ after_start:
 	}
 }
 
+// A follower has caught up once it reaches the index that the leader had at the first check, even if the leader has
+// advanced since then.
 func TestFollowerCatchesUpWithAFixedGoal(t *testing.T) {
 	var index [2]atomic.Int64
 	node := func(i int) http.HandlerFunc {
@@ -83,14 +85,15 @@ func TestFollowerCatchesUpWithAFixedGoal(t *testing.T) {
 		index[1].Store(follower)
 		state, err := c.State(t.Context(), nodes[1])
 		if state.Follows != want || errors.Is(err, product.ErrBehind) == want {
-			t.Errorf("at %d of %d: got %+v, %v, want caught up = %v", follower, leader, state, err, want)
+			t.Errorf("follower at index %d, leader at index %d: got state %+v and error %v, want caught up = %v", follower,
+				leader, state, err, want)
 		}
 	}
 	check(10, 10, false) // the leader is not known yet
 	must(c.State(t.Context(), nodes[0]))(t)
 	check(10, 9, false)
 	check(20, 10, true)
-	must(c.Commands(nodes[1]))(t) // a restart sets a new goal
+	must(c.Commands(nodes[1]))(t) // a restart resets the index that the follower must reach
 	check(20, 10, false)
 	check(30, 20, true)
 }
@@ -109,7 +112,7 @@ func TestVerifyFindsMistakesInTheFile(t *testing.T) {
 			p := must(parse(t, head+text).Product(nil))(t)
 			err := product.Verify(ctx, p, placed(t, text+"start: x", nodes), nodes, true)
 			if !strings.Contains(fmt.Sprint(err), want) || err != nil && !strings.HasPrefix(err.Error(), "s.yaml:4: ") {
-				t.Errorf("got %v", err)
+				t.Errorf("got %v, want the result in the subtest's name, with any error located at s.yaml:4", err)
 			}
 		})
 	}
@@ -137,11 +140,12 @@ func TestExamplesAreValidAndStoredUnchanged(t *testing.T) {
 	for _, name := range names {
 		f := must(Load(name))(t)
 		if must(f.Product(nil))(t); string(f.Text()) != string(f.text) {
-			t.Errorf("%s: Text masks something:\n%s", name, f.Text())
+			t.Errorf("%s: Text redacted part of a file that has no secrets:\n%s", name, f.Text())
 		}
 	}
 }
 
+// The second node acts as a witness: it is a member, but serves no data.
 func TestVerifyAcceptsAWitness(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
@@ -179,6 +183,6 @@ maintenance:
 		}
 	}
 	if len(got) > 0 {
-		t.Errorf("got %s after the failure", <-got)
+		t.Errorf("got request %s after the failed step, want no further request", <-got)
 	}
 }

@@ -15,9 +15,9 @@ func TestWithServerReplacesTheProgramInACopy(t *testing.T) {
 		t.Fatal(err)
 	}
 	for file, want := range map[*File]string{f: "etcd", other: "/builds/new"} {
-		// The programs include that of server_version.
+		// The server_version command must use the same executable, so Programs has only one entry.
 		if p, err := file.Product(nil); err != nil || !slices.Equal(p.Programs, []string{want}) {
-			t.Errorf("got %v, %v; want %s", p.Programs, err, want)
+			t.Errorf("got programs %v and error %v, want only %s", p.Programs, err, want)
 		}
 	}
 }

@@ -42,12 +42,13 @@ func (f *faulty) Do(_ context.Context, op *loadgen.Op) error {
 	return f.err
 }
 
+// checkFaulty runs Check on a one-node faulty cluster, and returns the steps that Check reported.
 func checkFaulty(t *testing.T, f *faulty) (steps []Step, err error) {
 	err = Check(t.Context(), Options{Dir: t.TempDir(), StartWithin: 10 * time.Second, Product: product.Product{
 		Title: "x", Nodes: 1, Ports: 1,
 		Version: func(context.Context) (string, error) { return product.VersionUnknown, nil },
 		New: func(p product.Place) (product.Cluster, error) {
-			if l, err := net.Listen("tcp", p.Nodes[0].Address(0)); err == nil { // only speeds up the first step
+			if l, err := net.Listen("tcp", p.Nodes[0].Address(0)); err == nil { // an open port only speeds up the first step
 				t.Cleanup(func() { _ = l.Close() })
 			}
 			return f, nil
@@ -60,14 +61,14 @@ func TestCheckShowsTheExchangeOfAWrongRead(t *testing.T) {
 	steps, err := checkFaulty(t, &faulty{})
 	e, ok := errors.AsType[*product.ExchangeError](err)
 	if !ok || !strings.HasPrefix(e.Request, checkKey) || e.Reply != "{}" || steps[0].Detail != "1 node of x" {
-		t.Errorf("got %v, %+v after %+v", err, e, steps)
+		t.Errorf("got error %v, exchange %+v and steps %+v; want the request and reply of the failed read", err, e, steps)
 	}
 }
 
 func TestCheckShowsNoServerLogForAFailedClient(t *testing.T) {
 	_, err := checkFaulty(t, &faulty{err: product.Fatal(errors.New("the client exited"))})
 	if !product.IsFatal(err) || errors.As(err, new(*NodeError)) {
-		t.Errorf("got %v, want a fatal error without a log", err)
+		t.Errorf("got %v, want a fatal error that includes no server log", err)
 	}
 }
 
@@ -83,7 +84,7 @@ func TestExitShowsBothEndsOfTheLog(t *testing.T) {
 		}
 		e, ok := errors.AsType[*NodeError](c.Watch(t.Context()))
 		if !ok || strings.Join(e.Head, " ") != "1 2 3 4 5" || len(e.Tail) != tailLines || e.Tail[tailLines-1] != last {
-			t.Errorf("got %#v", e)
+			t.Errorf("got %#v, want a NodeError with the first and last lines of the log", e)
 		}
 	}
 }
@@ -94,6 +95,6 @@ func TestMissingLeaderShowsTheQuery(t *testing.T) {
 	}}}
 	e, ok := errors.AsType[*product.ExchangeError](k.withLeaderQuery(t.Context(), system.ErrNoLeader))
 	if !ok || e.Request != "node 2: ROLE" || e.Reply != "node 2: primary" {
-		t.Errorf("got %#v", e)
+		t.Errorf("got %#v, want an ExchangeError with the leader query and reply of node 2", e)
 	}
 }

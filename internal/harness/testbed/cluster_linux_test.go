@@ -41,6 +41,7 @@ func (idle) State(_ context.Context, n product.Node) (product.State, error) {
 func (idle) Form(context.Context) error { return nil }
 func (idle) Close() error               { return nil }
 
+// startIdle starts three idle nodes. If disks is true, each node has a FUSE disk that can simulate a power loss.
 func startIdle(t *testing.T, disks bool) *Cluster {
 	t.Helper()
 	c, err := Start(t.Context(), Options{Dir: t.TempDir(), Disks: disks, Product: product.Product{
@@ -74,7 +75,7 @@ func TestSyncDelayOutlastsAPowerLoss(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, err := c.DiskCounts(id); got.HeldSyncs != want || err != nil {
-			t.Errorf("node %d: got %d delayed syncs and %v, want %d", id, got.HeldSyncs, err, want)
+			t.Errorf("node %d: got %d delayed syncs (error: %v), want %d", id, got.HeldSyncs, err, want)
 		}
 	}
 }
@@ -85,7 +86,7 @@ func TestPowerLossInterruptsASync(t *testing.T) {
 	if err := errors.Join(m.disk.Slow(time.Hour), os.WriteFile(m.at.Path("log"), []byte("data"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	// The node's main thread waits for the disk, so it cannot stop before the power loss.
+	// The node's main thread blocks in fsync, so the process cannot be stopped before the power loss.
 	err := errors.Join(m.end((*supervisor.Node).Kill), m.start(t.Context(), syncing{}))
 	for counts := (fusedisk.Counts{}); err == nil && counts.Waiting == 0; {
 		counts, err = m.disk.Counts()
@@ -100,17 +101,18 @@ func TestPowerLossInterruptsASync(t *testing.T) {
 		t.Fatal(err)
 	}
 	if data, _ := os.ReadFile(m.at.Path("log")); len(data) > 0 {
-		t.Errorf("got %q, want no data", data)
+		t.Errorf("after the power loss: got file content %q, want an empty file", data)
 	}
 }
 
-// syncing is a cluster whose nodes sync the file log.
+// syncing is a cluster whose nodes call fsync on the file named "log".
 type syncing struct{ product.Cluster }
 
 func (syncing) Commands(product.Node) ([]product.Command, error) {
 	return []product.Command{{Program: "dd", Args: []string{"if=/dev/null", "of=log", "conv=notrunc,fsync"}}}, nil
 }
 
+// CutPower pauses the node's processes instead of killing them, so peers do not see its connections close.
 func TestCutPowerIsSilentAndDiscardsUnsyncedData(t *testing.T) {
 	c := startIdle(t, true)
 	m := c.nodes[0]
@@ -122,24 +124,27 @@ func TestCutPowerIsSilentAndDiscardsUnsyncedData(t *testing.T) {
 		t.Fatal(err)
 	}
 	if paused, err := processes.Paused(); !paused || err != nil || c.Running(1) {
-		t.Errorf("got paused %v, running %v and %v, want paused processes of a node that is down", paused, c.Running(1), err)
+		t.Errorf("after CutPower: got paused = %v, running = %v and error %v; "+
+			"want paused processes and a node that is not running", paused, c.Running(1), err)
 	}
 	if err := c.Restart(t.Context(), 1); err != nil {
 		t.Fatal(err)
 	}
 	if data, _ := os.ReadFile(file); len(data) > 0 || !c.Running(1) {
-		t.Errorf("got %q and running %v, want no data on a running node", data, c.Running(1))
+		t.Errorf("after Restart: got file content %q and running = %v, want an empty file and a running node", data,
+			c.Running(1))
 	}
 }
 
-// With a stale answer, a rolling restart would stop the next node before the previous one serves again.
+// Look caches the states of the nodes. If it returned states from before a fault, a rolling restart would stop the next
+// node before the previous node serves again.
 func TestLookDoesNotReuseAnAnswerFromBeforeAFault(t *testing.T) {
 	c := startIdle(t, false)
-	c.asked += time.Hour // the answer stays recent, however slow the test is
+	c.asked += time.Hour // keeps the cache from expiring, however slow the test is
 	if _, _, err := c.Stop(t.Context(), 2); err != nil {
 		t.Fatal(err)
 	}
 	if seen := c.Look(t.Context()); len(seen) != 2 {
-		t.Errorf("got %+v, want nodes 1 and 3", seen)
+		t.Errorf("got running nodes %+v, want nodes 1 and 3", seen)
 	}
 }

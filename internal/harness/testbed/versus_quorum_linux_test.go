@@ -18,8 +18,8 @@ import (
 
 var peers = flag.String("peers", "", "the raftmark-peers executable, which has etcd's native client")
 
-// TestVersusQuorum prints the table of make bench-versus-quorum: systems that acknowledge a write after a second node
-// has it. All get the same closed loop.
+// TestVersusQuorum prints the table for make bench-versus-quorum. It compares systems that acknowledge a write only
+// after it is replicated to a second node. All systems receive the same closed-loop load.
 func TestVersusQuorum(t *testing.T) {
 	names, clients := []string{"raftmark", "redis", "etcd"}, []string{"1", "64"}
 	perS := map[[2]string][]float64{}
@@ -52,12 +52,13 @@ func closedLoops(t *testing.T, name string, clients []string) (perS []float64) {
 	switch name {
 	case "raftmark":
 		file = must(file.WithServer(nil, program))(t)
-		// With a PING in place of WAIT, raftmark has the same driver, round trips and connections as Redis.
+		// Redis needs a WAIT after each write. Send raftmark a PING instead, so that both systems use the same driver and the
+		// same number of round trips and connections.
 		const write = `write: {resp: "SET {{key}} {{value}}"`
 		before, after, found := strings.Cut(string(file.Text()), write)
 		path := filepath.Join(t.TempDir(), "ping.yaml")
 		if err := os.WriteFile(path, []byte(before+write+", then: [{resp: PING}]"+after), 0o600); err != nil || !found {
-			t.Fatalf("add PING to the write request: found %t, %v", found, err)
+			t.Fatalf("add PING to the write request: request found = %t, write error: %v", found, err)
 		}
 		load = []string{"load", "--system", path, "--targets"}
 	case "redis":
@@ -79,7 +80,7 @@ func closedLoops(t *testing.T, name string, clients []string) (perS []float64) {
 			} `json:"stats"`
 		}
 		if err := json.Unmarshal(must(cmd.Output())(t), &summary); err != nil || summary.Stats.PerS == 0 {
-			t.Fatalf("%s: no throughput: %v", name, err)
+			t.Fatalf("%s: the load command reported no throughput (decoding error: %v)", name, err)
 		}
 		perS = append(perS, summary.Stats.PerS)
 	}

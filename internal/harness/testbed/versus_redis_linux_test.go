@@ -22,7 +22,7 @@ import (
 
 var (
 	builds = flag.String("builds", "", "comma-separated raftmark executables to compare with Redis")
-	rounds = flag.Int("rounds", 5, "fresh clusters of each system, interleaved")
+	rounds = flag.Int("rounds", 5, "number of rounds; each round starts a new cluster of every system")
 )
 
 // versusLoads run in this order on one cluster, so about half of the GETs find a key.
@@ -42,10 +42,11 @@ type versusSystem struct {
 	redis        bool
 	file         *systemfile.File
 	perS, p99    [4][]float64
-	peakResident float64 // MiB, of one process
+	peakResident float64 // peak resident memory of any one process, in MiB
 }
 
-// TestVersusRedis prints the table of make bench-versus-redis.
+// TestVersusRedis compares raftmark builds with Redis under redis-benchmark, and prints the table for make
+// bench-versus-redis.
 func TestVersusRedis(t *testing.T) {
 	systems := []*versusSystem{{name: "Redis", redis: true, file: must(systemfile.Load("redis-async"))(t)}}
 	for build := range strings.SplitSeq(*builds, ",") {
@@ -83,8 +84,9 @@ func TestVersusRedis(t *testing.T) {
 	}
 }
 
-// pairedRatio formats the ratio of values to base, which have one value per round. The number of rounds is fixed in
-// advance, and Welch's interval against a constant is the one-sample t interval.
+// pairedRatio formats the mean ratio of values to base, with its confidence interval. Both slices have one value per
+// round. A t interval is valid because the number of rounds is fixed in advance. Comparing the ratios with the constant
+// 1 reduces Welch's interval to the one-sample t interval.
 func pairedRatio(base, values []float64) string {
 	ratios := make([]float64, len(values))
 	for i := range ratios {
@@ -94,6 +96,7 @@ func pairedRatio(base, values []float64) string {
 	return fmt.Sprintf("%.2f %s", c.Ratio, c.Bounds())
 }
 
+// measure starts a new cluster, runs each load once, and records the results.
 func (s *versusSystem) measure(t *testing.T) {
 	dir := t.TempDir()
 	c := must(Start(t.Context(), Options{Product: must(s.file.Product(nil))(t), Dir: dir, SamePriority: true}))(t)

@@ -16,9 +16,9 @@ func TestUsageCountsDataButNotHoles(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := Of([]int{os.Getpid()}, dir); got.DiskBytes < 1<<20 || got.DiskBytes > 2<<20 || got.PeakMemoryBytes < 1<<20 {
-		t.Errorf("got %+v, want about 1 MiB on disk and more in memory", got)
+		t.Errorf("got usage %+v, want 1 to 2 MiB on disk and at least 1 MiB of peak memory", got)
 	}
 	if got := Of([]int{0}, filepath.Join(dir, "absent")); got != (Node{}) {
-		t.Errorf("got %+v for a node that is down", got)
+		t.Errorf("node that is down: got usage %+v, want zero", got)
 	}
 }

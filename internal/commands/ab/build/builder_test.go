@@ -10,7 +10,8 @@ import (
 	"testing"
 )
 
-// repository returns a builder for two commits whose file "server" differs, with an uncommitted third version.
+// repository creates a Git repository and returns a Builder for it. The file "server" contains "one" in the first
+// commit, "two" in the second commit, and "three" in the working tree.
 func repository(t *testing.T, command string) *Builder {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
@@ -27,7 +28,8 @@ func repository(t *testing.T, command string) *Builder {
 		trees, _ := b.git(context.Background(), "worktree", "list")
 		text, _ := os.ReadFile(filepath.Join(b.Repository, "server"))
 		if _, err := os.Stat(dir); err == nil || strings.Contains(trees, "\n") || string(text) != "three\n" {
-			t.Errorf("after Close: directory %v, worktrees %q, working tree %q", err, trees, text)
+			t.Errorf("after Close: got stat error %v, worktrees %q and file content %q; "+
+				"want no build directory, one worktree and an unchanged file", err, trees, text)
 		}
 	})
 	return b
@@ -47,15 +49,18 @@ func TestRevisionsAreBuiltAsCommitted(t *testing.T) {
 		build, err := buildRevision(t.Context(), t, b, name)
 		text, _ := os.ReadFile(build.Path)
 		if err != nil || string(text) != want || b.Uncommitted(t.Context(), build) != (name != "HEAD^") {
-			t.Errorf("%s: got %q, %v; want %q, with uncommitted changes only at HEAD", name, text, err, want)
+			t.Errorf("%s: got content %q and error %v, want %q, and uncommitted changes reported only for HEAD", name, text,
+				err, want)
 		}
 		if file, err := buildRevision(t.Context(), t, b, build.Path); err != nil || file.Commit != "" ||
 			file.SHA256 != build.SHA256 {
-			t.Errorf("%s as a file: got %+v, %v", name, file, err)
+			t.Errorf("%s, resolved by its file path: got %+v and error %v, want the same checksum and no commit", name, file,
+				err)
 		}
 	}
 }
 
+// shell runs a script in dir. In the script, g runs git with a test identity.
 func shell(t *testing.T, dir, script string) {
 	t.Helper()
 	cmd := exec.Command("sh", "-ec",
@@ -75,13 +80,14 @@ func TestSubmodulesAreCheckedOutAtTheirRecordedCommits(t *testing.T) {
 	for name, want := range map[string]string{"HEAD^": "two\n", "HEAD": "one\n"} {
 		build, err := buildRevision(t.Context(), t, b, name)
 		if text, _ := os.ReadFile(build.Path); err != nil || string(text) != want || build.Notes != nil {
-			t.Errorf("%s: got %q, %v, %q; want %q", name, text, err, build.Notes, want)
+			t.Errorf("%s: got content %q, error %v and notes %q; want content %q and no notes", name, text, err, build.Notes,
+				want)
 		}
 	}
 	shell(t, b.Repository, `g submodule -q deinit -f lib; g commit -q --allow-empty -m empty`)
 	if _, err := buildRevision(t.Context(), t, b, "HEAD"); err == nil ||
 		!strings.Contains(err.Error(), "lacks the submodule lib") {
-		t.Errorf("got %v, want the missing submodule named", err)
+		t.Errorf("got %v, want an error that names the missing submodule", err)
 	}
 }
 
@@ -110,7 +116,7 @@ func TestVariablesOfAGitHookDoNotReachTheWorktree(t *testing.T) {
 	before, _ := os.ReadFile(index)
 	_, err := buildRevision(t.Context(), t, b, "HEAD^")
 	if after, _ := os.ReadFile(index); err != nil || string(after) != string(before) {
-		t.Errorf("got %v, want an unchanged index", err)
+		t.Errorf("got error %v, want no error and an unchanged Git index", err)
 	}
 }
 
@@ -124,11 +130,11 @@ func TestAmbiguousAndReplacedExecutablesAreErrors(t *testing.T) {
 	}
 	write("one")
 	if _, err := b.Resolve(t.Context(), "HEAD"); err == nil || !strings.Contains(err.Error(), "./HEAD or HEAD~0") {
-		t.Errorf("got %v, want both spellings", err)
+		t.Errorf("got %v, want an error that suggests ./HEAD for the file and HEAD~0 for the revision", err)
 	}
 	build, err := buildRevision(t.Context(), t, b, "./HEAD")
 	if err != nil || build.Verify() != nil {
-		t.Fatalf("got %v and %v", err, build.Verify())
+		t.Fatalf("got build error %v and Verify error %v, want neither", err, build.Verify())
 	}
 	if write("two"); build.Verify() == nil {
 		t.Error("got no error for a replaced executable")
@@ -158,7 +164,7 @@ func TestInterruptKillsBuildAndItsChildren(t *testing.T) {
 	closed := make(chan struct{})
 	go func() {
 		defer close(closed)
-		pipe, _ := os.Open(fifo) // returns when the child runs
+		pipe, _ := os.Open(fifo) // returns once the child process has opened the FIFO
 		cancel()
 		_, _ = pipe.Read(make([]byte, 1)) // returns when the child has exited
 		_ = pipe.Close()
@@ -175,6 +181,6 @@ func TestGitHasItsOwnSession(t *testing.T) {
 	}
 	out, err := git(t.Context(), t.TempDir(), nil, "-c", "alias.ids=!cut -d' ' -f5,6 /proc/self/stat", "ids")
 	if group, session, _ := strings.Cut(out, " "); err != nil || group != session {
-		t.Errorf("got process group and session %q, %v; want them equal", out, err)
+		t.Errorf("got process group and session IDs %q and error %v, want equal IDs", out, err)
 	}
 }

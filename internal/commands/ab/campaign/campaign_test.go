@@ -27,16 +27,17 @@ import (
 )
 
 var (
-	out       = flag.String("out", "", "directory for builds and results; complete runs in it are reused")
-	only      = flag.String("plants", "", "comma-separated names of the plants; default all")
-	record    = flag.Duration("record", 8*time.Minute, "duration of the recording of each plant; 0 for only real runs")
-	runs      = flag.Int("runs", 10, "real runs per plant")
+	out    = flag.String("out", "", "directory for builds and results; complete runs in it are reused")
+	only   = flag.String("plants", "", "comma-separated names of the injected regressions; default all")
+	record = flag.Duration("record", 8*time.Minute,
+		"duration of the run that is recorded for resampling; 0 skips resampling")
+	runs      = flag.Int("runs", 10, "real runs per injected regression")
 	budget    = flag.Duration("budget", ab.DefaultBudget, "budget of a real or resampled comparison")
-	resamples = flag.Int("resamples", 1000, "resampled comparisons per plant")
+	resamples = flag.Int("resamples", 1000, "resampled comparisons per injected regression")
 	limit     = flag.Duration("limit", 170*time.Minute, "time after which no further real run starts")
 )
 
-// series holds the comparisons of one plant with the base.
+// series holds the comparisons between the base build and one mutant, which is a build with an injected regression.
 type series struct {
 	plant      mutants.Mutant
 	executable string
@@ -44,7 +45,8 @@ type series struct {
 	reports    []report.Report
 }
 
-// TestCampaign writes campaign.md. It reports rates and does not judge them, so it fails only if a step fails.
+// TestCampaign measures how often raftmark ab detects each injected regression, and writes the rates to campaign.md. It
+// does not check the rates, so it fails only if a build or a run fails.
 func TestCampaign(t *testing.T) {
 	if *out == "" {
 		t.Fatal("-out is required")
@@ -74,7 +76,7 @@ func TestCampaign(t *testing.T) {
 			save(t, text)
 		}
 	}
-	// Interleave the plants, so that they have similar numbers of runs if the time limit is reached.
+	// Interleave the mutants, so that each has a similar number of runs if the time limit is reached.
 	for run := 1; run <= *runs; run++ {
 		for _, s := range all {
 			if time.Since(began) < *limit {
@@ -93,6 +95,7 @@ func save(t *testing.T, text string) {
 	}
 }
 
+// buildMutant builds raftmark with the mutant's source edits, and returns the path of the executable.
 func buildPlant(t *testing.T, p mutants.Mutant) string {
 	dir := filepath.Join(*out, p.Name)
 	changed, err := p.Apply(root)
@@ -116,7 +119,8 @@ func buildPlant(t *testing.T, p mutants.Mutant) string {
 	return executable
 }
 
-// startNeighbour alternates between idling and spinning on one to all CPUs, each for 0.2 to 8 seconds.
+// startNeighbour simulates a noisy neighbor. It alternates between idle periods and periods in which it loads a random
+// number of CPUs. Each period lasts 0.2 to 8 seconds.
 func startNeighbour(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var neighbour sync.WaitGroup
@@ -138,7 +142,7 @@ func startNeighbour(ctx context.Context) (stop func()) {
 	return func() { cancel(); neighbour.Wait() }
 }
 
-// compare runs the real command, unless its complete result exists.
+// compare runs raftmark ab and returns its report. It reuses the stored report of an earlier complete run.
 func (s *series) compare(t *testing.T, base, name string, args ...string) report.Report {
 	dir := filepath.Join(*out, s.plant.Name, name)
 	read := func() (r report.Report, ok bool) {
@@ -162,7 +166,8 @@ func (s *series) compare(t *testing.T, base, name string, args ...string) report
 	return r
 }
 
-// resampled records the plant once, and returns its table rows.
+// resampled records one long comparison, resamples its blocks, and returns the table rows with the outcome rates. A
+// block holds the measurements from one set of newly started clusters.
 func (s *series) resampled(t *testing.T, base string) string {
 	duration := *record
 	if s.plant.Name == "extra-fsync" || s.plant.Name == "apply-sleep" { // a few blocks suffice
@@ -180,13 +185,15 @@ func (s *series) resampled(t *testing.T, base string) string {
 	limits := ab.Limits{All: s.limit}
 	rows := fmt.Sprintf("| %s | %s %s\n", s.plant.Name, start, rates(s.limit, resample(blocks, limits, false)))
 	if strings.HasPrefix(s.plant.Name, "slower-") {
-		// Only the throughput changes by the injected amount. The other metrics change more, and are easier to decide.
+		// Only the throughput changes by exactly the injected percentage. The other metrics change more, so their regressions
+		// are easier to detect.
 		limits.Ignored = slices.DeleteFunc(ab.MetricNames(), func(name string) bool { return name == ab.Throughput })
 		rows += fmt.Sprintf("| %s, throughput only | %s %s\n", s.plant.Name, start,
 			rates(s.limit, resample(blocks, limits, false)))
 	}
 	if s.plant.Name == "identical" {
-		// In a finite recording the arms differ by chance, and resampling would treat that as a true effect.
+		// In a finite recording, identical builds differ by chance, and resampling would treat that difference as real.
+		// Shuffling the arms (base, control and new) removes it.
 		for _, l := range []float64{s.limit, 0} {
 			shuffled := rates(l, resample(blocks, ab.Limits{All: l}, true))
 			rows += fmt.Sprintf("| identical, arms shuffled | %d | | %s\n", len(blocks), shuffled)
@@ -195,7 +202,8 @@ func (s *series) resampled(t *testing.T, base string) string {
 	return rows
 }
 
-// resample draws whole blocks with replacement, and applies the command's stopping rule.
+// resample simulates comparisons. Each draws recorded blocks with replacement until the stopping rule of raftmark ab
+// reaches a verdict.
 func resample(recorded []ab.Block, limits ab.Limits, shuffle bool) (reports []report.Report) {
 	random := rand.New(rand.NewPCG(2, 2))
 	for range *resamples {
@@ -220,6 +228,7 @@ func resample(recorded []ab.Block, limits ab.Limits, shuffle bool) (reports []re
 	return reports
 }
 
+// relabel returns a copy of p in which arm i has the measurements of arm arms[i].
 func relabel(p ab.Phase, arms []int) ab.Phase {
 	shuffled := ab.Phase{Rounds: slices.Clone(p.Rounds)}
 	for to, from := range arms {
@@ -233,6 +242,7 @@ func relabel(p ab.Phase, arms []int) ab.Phase {
 
 const rateColumns = "| limit | pass | regression | other | median time | maximum time | stage named | failed by |"
 
+// rates formats the outcome counts and the durations of the reports as the table cells of rateColumns.
 func rates(limit float64, reports []report.Report) string {
 	outcomes, stages, metrics := map[ab.Outcome]int{}, map[string]int{}, map[string]int{}
 	var seconds []float64

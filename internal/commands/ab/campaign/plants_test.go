@@ -68,6 +68,7 @@ func slowdown(percent int) mutants.Mutant {
 		plantedLast = plantedtime.Now()`, percent))
 }
 
+// beforeApply returns a mutant that runs code before each call of the state machine's Apply method.
 func beforeApply(name, code string) mutants.Mutant {
 	const (
 		file        = "raft/replica/applier.go"

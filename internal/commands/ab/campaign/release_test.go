@@ -23,8 +23,8 @@ var (
 	newRevision  = flag.String("new", "HEAD", "revision under test")
 )
 
-// TestTransportsKeepTheirSpeed applies the test of raftmark ab to the transports alone. Raft batches its entries, so a
-// cluster hides even a sixfold loss of a transport's message rate.
+// TestTransportsKeepTheirSpeed applies the statistical test of raftmark ab to the Go benchmarks of the transports. A
+// cluster benchmark is not enough: Raft batches its entries, which hides even a sixfold drop in the message rate.
 func TestTransportsKeepTheirSpeed(t *testing.T) {
 	for _, name := range []string{"tcp", "quic"} {
 		t.Run(name, func(t *testing.T) {
@@ -52,7 +52,8 @@ func TestTransportsKeepTheirSpeed(t *testing.T) {
 	}
 }
 
-// gateBenchmark fails unless a slowdown of more than 50% is ruled out for each case of a Go benchmark.
+// gateBenchmark fails the test unless a slowdown of more than 50% is ruled out for each case of a Go benchmark. The
+// executables are the base build, the base build again as a control, and the new build.
 func gateBenchmark(t *testing.T, executables []string, benchmark string) {
 	const limit, blocksMax = 0.5, 60
 	blocks, random := map[string][]stats.Block{}, rand.New(rand.NewPCG(3, 3))
@@ -63,11 +64,11 @@ func gateBenchmark(t *testing.T, executables []string, benchmark string) {
 		}
 		open = false
 		for name, base := range logs[ab.Base] {
-			if len(blocks[name]) < n-1 { // already decided
+			if len(blocks[name]) < n-1 { // this case already has a verdict
 				continue
 			}
 			if len(logs[ab.New][name]) != len(base) {
-				t.Fatalf("%s: missing in %s", name, *newRevision)
+				t.Fatalf("%s: the benchmark case is missing in revision %s", name, *newRevision)
 			}
 			all := append(blocks[name], stats.NewBlock(base, logs[ab.Control][name], logs[ab.New][name]))
 			sequence := stats.NewSequence(all)
@@ -76,7 +77,8 @@ func gateBenchmark(t *testing.T, executables []string, benchmark string) {
 				blocks[name], open = all, true
 				continue
 			}
-			t.Logf("%s: %s, %.2f times the time per message, after %d blocks", name, outcome, math.Exp(sequence.Mean), n)
+			t.Logf("%s: %s; the new build takes %.2f times as long per message as the base build (%d runs each)", name, outcome,
+				math.Exp(sequence.Mean), n)
 			if outcome != stats.GatePass {
 				t.Fail()
 			}

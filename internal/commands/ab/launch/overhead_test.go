@@ -28,7 +28,8 @@ var (
 	budget     = flag.Duration("budget", ab.DefaultBudget, "maximum time for measuring")
 )
 
-// watched is a cluster with a benchmark's live page, which is active only during the cluster's own turns.
+// watched is a cluster that the live web page of a benchmark monitors. The page is active only during the cluster's
+// turns, which are the short periods in which this cluster receives the load.
 type watched struct {
 	*raftmark
 	t      *testing.T
@@ -73,7 +74,7 @@ func (w *watched) fetch() error {
 	return err
 }
 
-// TestOverheadOfTheLivePage compares a cluster with the live page with two clusters without it.
+// TestOverheadOfTheLivePage compares a cluster that the live page monitors against two unmonitored clusters.
 func TestOverheadOfTheLivePage(t *testing.T) {
 	board := live.NewBoard("")
 	server, err := live.Serve(board, nil, "")
@@ -100,8 +101,9 @@ func (r *recorded) Close() error {
 	return r.raftmark.Close()
 }
 
-// TestOverheadOfTelemetry compares a cluster that records telemetry with two clusters without tracing. The nodes also
-// sample their counters during the turns of the others. Throughput therefore misses that cost, and cpu overstates it.
+// TestOverheadOfTelemetry compares a cluster that records telemetry against two clusters without tracing. Its nodes
+// keep sampling their counters while the other clusters are measured. The throughput metric therefore misses the cost
+// of sampling, and the cpu metric overstates it.
 func TestOverheadOfTelemetry(t *testing.T) {
 	o := ab.Options{Rounds: ab.DefaultRounds, Turn: ab.DefaultTurn}
 	o.Limits.Named = map[string]float64{ab.Throughput: 0.02}
@@ -114,7 +116,7 @@ func TestOverheadOfTelemetry(t *testing.T) {
 	})
 }
 
-// compare checks that a default cluster, wrapped by add, passes against a base with the given setting.
+// compare checks that a default cluster, wrapped by wrap, shows no regression against a cluster with baseSetting.
 func compare(t *testing.T, o ab.Options, baseSetting string, add func(*raftmark) ab.Cluster) {
 	base, baseErr := NewPlan(DefaultScenario, "", []string{baseSetting})
 	plan, err := NewPlan(DefaultScenario, "", nil)
@@ -132,7 +134,7 @@ func compare(t *testing.T, o ab.Options, baseSetting string, add func(*raftmark)
 	o.Dir, o.Workload, o.Timeout = t.TempDir(), plan.Workload(), time.Duration(plan.Scenario.Load.Timeout)
 	o.Open = ab.DefaultOpen
 	o.Clients, o.Seed, o.Budget, o.Limits.All = ab.DefaultClients, 1, *budget, ab.DefaultLimit
-	// The wrapper's own requests to the admin port would count as the cost of commits.
+	// Ignore the metrics that would count the wrapper's requests to the admin port as part of the cost of a commit.
 	o.Limits.Ignored = []string{ab.Allocations, ab.AllocatedBytes, ab.Syscalls, ab.WrittenBytes}
 	o.Progress = func(v ab.Verdict, elapsed time.Duration) { t.Log(report.Progress(v, elapsed)) }
 	result, err := ab.Run(t.Context(), o)
@@ -140,6 +142,6 @@ func compare(t *testing.T, o ab.Options, baseSetting string, add func(*raftmark)
 	setup.Base.Name, setup.New.Name = baseSetting, t.Name()
 	fmt.Print(report.New(setup, result, err).Text())
 	if err != nil || result.Verdict.Outcome != ab.Pass {
-		t.Errorf("got %s and %v, want a pass", result.Verdict.Outcome, err)
+		t.Errorf("got outcome %s and error %v, want a pass", result.Verdict.Outcome, err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 )
 
+// A system file selects the build under test through {{program}}, so its start command must use that variable.
 func TestPlanRejectsAFileThatRunsNeitherBuild(t *testing.T) {
 	for keys, runs := range map[string]bool{
 		"start: sh {{program}} {{client.port}}":                           true,
@@ -21,7 +22,7 @@ func TestPlanRejectsAFileThatRunsNeitherBuild(t *testing.T) {
 		}
 		_, err := NewPlan(DefaultScenario, path, nil)
 		if (err == nil) != runs || !runs && !strings.Contains(err.Error(), "store.yaml:3: the variable program is unused") {
-			t.Errorf("%s: got %v", keys, err)
+			t.Errorf("%s: got error %v, want an unused-variable error only if the start command lacks {{program}}", keys, err)
 		}
 	}
 }
@@ -31,7 +32,7 @@ func TestPlanLeavesOutSyncDelayWithoutFUSE(t *testing.T) {
 	if err := os.WriteFile(path, []byte("name: slow\nsync_delay: 5ms\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("TMPDIR", path) // a file, so no disk can be mounted below it
+	t.Setenv("TMPDIR", path) // TMPDIR is a regular file, so no FUSE disk can be mounted below it
 	for system, applied := range map[string]bool{"raftmark": false, "": true} {
 		p, err := NewPlan(path, system, nil)
 		if err != nil {

@@ -9,7 +9,8 @@ import (
 	"github.com/google/pprof/profile"
 )
 
-// encode returns a profile in which main calls each function, with a period of 10 ms.
+// encode returns an encoded CPU profile with a sampling period of 10 ms. In it, main calls each function in counts,
+// which has the given number of samples.
 func encode(t testing.TB, counts map[string]int64) []byte {
 	p := &profile.Profile{
 		SampleType: []*profile.ValueType{{Type: "samples", Unit: "count"}},

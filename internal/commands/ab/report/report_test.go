@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/ab/build"
 )
 
-// result returns blocks with a noisy p99 and the given median latencies of the new build. The base's median is 100 µs.
+// result returns a comparison with one block of measurements per value in p50s, which is the new build's median latency
+// in µs. The base build's median latency is 100 µs, and the p99 latency of all builds is noisy.
 func result(p50s ...float64) (r ab.Result) {
 	for i, p50 := range p50s {
 		p := ab.Phase{Rounds: make([]ab.Round, 1)}
@@ -63,7 +64,7 @@ func TestReportDescribesEachOutcome(t *testing.T) {
 		r, dir := New(setup, c.result, c.failure), t.TempDir()
 		for _, want := range c.wantTexts {
 			if !strings.Contains(r.Text(), want) {
-				t.Errorf("want %q in:\n%s", want, r.Text())
+				t.Errorf("the report lacks %q:\n%s", want, r.Text())
 			}
 		}
 		if err := r.Write(dir); err != nil {
@@ -78,14 +79,16 @@ func TestReportDescribesEachOutcome(t *testing.T) {
 		}
 		if err := xml.Unmarshal(read(JUnitFile), &junit); err != nil || junit.Suite.Failures != c.failures ||
 			junit.Suite.Errors != c.errors || len(junit.Suite.Cases) != len(r.Metrics)+c.errors {
-			t.Errorf("%s: want %d failures and %d errors (%v):\n%s", c.wantTexts[0], c.failures, c.errors, err, read(JUnitFile))
+			t.Errorf("%s: want %d failures and %d errors in the JUnit file (decoding error: %v):\n%s", c.wantTexts[0],
+				c.failures, c.errors, err, read(JUnitFile))
 		}
 		var stored Report
 		if err := json.Unmarshal(read(ReportFile), &stored); err != nil || stored.Text() != r.Text() {
-			t.Errorf("%s: the stored report differs (%v):\n%s", c.wantTexts[0], err, stored.Text())
+			t.Errorf("%s: the stored report differs from the original (decoding error: %v):\n%s", c.wantTexts[0], err,
+				stored.Text())
 		}
 		if blocks, err := ReadRounds(dir); err != nil || !reflect.DeepEqual(blocks, c.result.Blocks) {
-			t.Errorf("%s: the stored rounds differ (%v)", c.wantTexts[0], err)
+			t.Errorf("%s: the stored measurements differ from the original (read error: %v)", c.wantTexts[0], err)
 		}
 		if markdown := string(read(MarkdownFile)); !strings.Contains(markdown, `new: &lt;b&gt;\|@&#8203;all\*a\://b`) {
 			t.Errorf("the build's name is not escaped:\n%s", markdown)

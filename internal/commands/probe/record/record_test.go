@@ -8,9 +8,12 @@ import (
 	"testing"
 )
 
+// delays are the injected delays in µs. A probe counts the fsyncs or round trips on the critical path of a write from
+// how much the write's latency grows with the delay.
 var delays = []int64{20_000, 70_000}
 
-// noisy returns rounds from a simulated busy host, whose latency has drift, exponential noise and occasional stalls.
+// noisy returns 20 rounds of latency measurements from a simulated busy host, with drift, exponential noise and
+// occasional stalls. Each round has one measurement without a delay and one per injected delay.
 func noisy(random *rand.Rand, of Delayed, latency func(delayUs int64) int64) Count {
 	c := Count{Of: of}
 	for range 20 {
@@ -28,6 +31,7 @@ func noisy(random *rand.Rand, of Delayed, latency func(delayUs int64) int64) Cou
 	return c
 }
 
+// newWriteProbe returns a probe of writes at the leader, with estimates computed from the given measurements.
 func probeOf(counts ...Count) *Probe {
 	p := &Probe{Schema: Schema, DelaysUs: delays, Paths: []Path{{Op: Write, At: Leader, Status: Served, Counts: counts}}}
 	p.Estimate()
@@ -43,7 +47,7 @@ func TestKnownCountsAreRecovered(t *testing.T) {
 		p := probeOf(noisy(random, LeaderFsyncs, func(d int64) int64 { return want * d }))
 		c := p.Write().Count(LeaderFsyncs)
 		if math.Abs(c.Value-float64(want)) > 0.2 {
-			t.Errorf("got %+v, want %d", c.Estimate, want)
+			t.Errorf("got estimate %+v, want %d fsyncs", c.Estimate, want)
 		}
 		if c.Low <= float64(want) && float64(want) <= c.High {
 			covered++
@@ -51,19 +55,21 @@ func TestKnownCountsAreRecovered(t *testing.T) {
 		if n, ok := c.Whole(); ok {
 			decided++
 			if n != int(want) || p.LeaderDisk == Inconclusive || (p.LeaderDisk == Yes) != (want > 0) {
-				t.Errorf("got %d and %s, want %d", n, p.LeaderDisk, want)
+				t.Errorf("got %d fsyncs and LeaderDisk = %s, want %d fsyncs, and LeaderDisk = Yes only for a nonzero count", n,
+					p.LeaderDisk, want)
 			}
 		}
 	}
 	if covered < 0.92*probes || decided < 0.9*probes {
-		t.Errorf("of %d intervals, %d contain the count and %d give a whole number", probes, covered, decided)
+		t.Errorf("of %d confidence intervals, %d contain the true count and %d identify an integer; "+
+			"want at least 184 and 180", probes, covered, decided)
 	}
 }
 
 func TestParallelWorkDoesNotLowerTheCount(t *testing.T) {
 	c := noisy(rand.New(rand.NewPCG(1, 2)), RoundTrips, func(d int64) int64 { return max(d, 15_000) })
 	if got := probeOf(c).Write().Count(RoundTrips); math.Abs(got.Value-1) > 0.1 {
-		t.Errorf("got %+v, want 1", got.Estimate)
+		t.Errorf("got estimate %+v, want 1 round trip", got.Estimate)
 	}
 }
 
@@ -71,22 +77,23 @@ func TestNonlinearOrFractionalCountIsNotRounded(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	timer := probeOf(noisy(random, Fsyncs, func(d int64) int64 { return min(d, 1) * 35_000 })).Write().Count(Fsyncs)
 	if _, ok := timer.Whole(); ok || timer.Linear() {
-		t.Errorf("a fixed wait counts as linear: %+v", timer.ByDelay)
+		t.Errorf("a constant wait was reported as proportional to the delay: estimates per delay %+v", timer.ByDelay)
 	}
 	p := probeOf(noisy(random, LeaderFsyncs, func(d int64) int64 { return d / 2 }))
 	if _, ok := p.Write().Count(LeaderFsyncs).Whole(); ok || p.LeaderDisk != Inconclusive {
-		t.Errorf("half an fsync gives a whole number, or the answer %s", p.LeaderDisk)
+		t.Errorf("half an fsync per write: got LeaderDisk = %s, want an inconclusive result and no integer count",
+			p.LeaderDisk)
 	}
 }
 
 func TestWritesPerFsync(t *testing.T) {
 	l := Load{Windows: []Window{{80, 10}, {70, 10}, {90, 10}, {80, 10}, {0, 10}, {160, 20}}}
 	if l.estimate(); *l.WritesPerFsync != (Estimate{8, 0, 9}) {
-		t.Errorf("got %+v", l.WritesPerFsync)
+		t.Errorf("got %+v writes per fsync, want 8 with an interval of 0 to 9", l.WritesPerFsync)
 	}
 	l.Windows[2].Fsyncs = 0
 	if l.estimate(); l.WritesPerFsync != nil {
-		t.Errorf("got %+v from a window without an fsync", l.WritesPerFsync)
+		t.Errorf("got %+v writes per fsync, want no estimate if a time window has no fsync", l.WritesPerFsync)
 	}
 }
 
@@ -114,7 +121,7 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if p, err := Parse(data); err == nil {
 			if _, err := json.Marshal(p); err != nil {
-				t.Errorf("an estimate is not finite: %v", err)
+				t.Errorf("the parsed probe cannot be encoded, so an estimate is not finite: %v", err)
 			}
 		}
 	})

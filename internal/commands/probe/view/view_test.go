@@ -43,6 +43,6 @@ func TestPageShowsOnlyMeasuredValues(t *testing.T) {
 	}
 	svg := read(t, filepath.Join(dir, "figures", "critical-path.svg"))
 	if strings.Contains(svg, ">fsync<") || strings.Contains(svg, ">round trip<") || strings.Contains(html, "<b>db") {
-		t.Error("the diagram has a box that the counts do not support, or the title is not escaped")
+		t.Error("the diagram shows an fsync or round trip without a conclusive measurement, or the page title is not escaped")
 	}
 }

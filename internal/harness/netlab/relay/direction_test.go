@@ -13,13 +13,14 @@ type outcome struct {
 	ok  bool
 }
 
+// newDirection returns one direction of an emulated link, from host 1 to host 2.
 func newDirection(link Link, seed uint64) *direction {
 	d := &direction{way: Way{From: 1, To: 2}}
 	d.change(link.WithDefaults(), seed)
 	return d
 }
 
-// send schedules n packets of 1500 bytes, one every gap.
+// send schedules n packets of 1500 bytes, with the given gap between consecutive packets.
 func send(d *direction, n int, gap time.Duration) []outcome {
 	outcomes := make([]outcome, n)
 	for i := range outcomes {
@@ -66,13 +67,13 @@ func TestLossRateAndBurstLength(t *testing.T) {
 			}
 		}
 		if got != want {
-			t.Errorf("loss %v: got %d of 10 packets, want %d", loss, got, want)
+			t.Errorf("loss rate %v: %d of 10 packets were delivered, want %d", loss, got, want)
 		}
 	}
 }
 
 func TestRateAndQueueLimitThroughput(t *testing.T) {
-	const rate, queue = 1_500_000, 15_000 // one packet per millisecond, and a queue of ten
+	const rate, queue = 1_500_000, 15_000 // one packet per millisecond, and a queue of ten packets
 	d := newDirection(Link{Delay: time.Second, Rate: rate, Queue: queue}, 1)
 	var passed []time.Duration
 	for i, f := range send(d, 10_000, time.Millisecond/2) { // twice the link's rate
@@ -90,7 +91,7 @@ func TestRateAndQueueLimitThroughput(t *testing.T) {
 		}
 	}
 	if got := d.traffic.Queue.Packets; got != int64(10_000-len(passed)) || len(passed) < 5000 || len(passed) > 5011 {
-		t.Errorf("%d passed and %d were dropped by the queue, want half of 10000 each", len(passed), got)
+		t.Errorf("%d packets were delivered and %d were dropped by the queue, want about 5000 each", len(passed), got)
 	}
 }
 
@@ -122,7 +123,7 @@ func TestReorderedPacketsOvertake(t *testing.T) {
 			overtook++
 		case sent + time.Millisecond:
 		default:
-			t.Fatalf("packet %d takes %v, want 0 or 1 ms", i, f.due-sent)
+			t.Fatalf("packet %d: got a delay of %v, want 0 or 1 ms", i, f.due-sent)
 		}
 	}
 	near(t, "reordered fraction", overtook/n, share, math.Sqrt(share*(1-share)/n))
@@ -169,13 +170,13 @@ func TestChangingLinkResetsQueue(t *testing.T) {
 	send(d, 40, 0)
 	d.change(Link{Delay: time.Millisecond}, 1)
 	if due, ok := d.schedule(0, 1500); !ok || due != time.Millisecond {
-		t.Errorf("got %v, %v, want 1ms", due, ok)
+		t.Errorf("after the link changed: got arrival time %v and delivered = %v, want 1ms and true", due, ok)
 	}
 	slow := Link{Rate: 1_500_000}.WithDefaults()
 	d.change(slow, 1)
 	send(d, 3, 0)
-	d.change(slow, 1) // an identical link keeps the queue
+	d.change(slow, 1) // setting the same link parameters again keeps the queue
 	if due, ok := d.schedule(0, 1500); !ok || due != 4*time.Millisecond {
-		t.Errorf("after the same link again: got %v, %v, want 4ms", due, ok)
+		t.Errorf("after setting the same link again: got arrival time %v and delivered = %v, want 4ms and true", due, ok)
 	}
 }

@@ -17,14 +17,15 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// insideVariable is set if this process runs in its own namespaces. refusedVariable holds the errno if that failed.
+// These are environment variables. insideVariable is set if this process runs in new namespaces. refusedVariable holds
+// the errno if the kernel refused to create them.
 const (
 	insideVariable  = "RAFTMARK_WIRE_INSIDE"
 	refusedVariable = "RAFTMARK_WIRE_REFUSED"
 )
 
-// TestMain runs the tests in new user and network namespaces, where creating devices needs no privileges. It also
-// serves as the relay process.
+// TestMain runs the tests in new user and network namespaces, where creating devices needs no privileges. The test
+// binary also runs as the relay process.
 func TestMain(m *testing.M) {
 	switch {
 	case len(os.Args) > 1 && os.Args[1] == program.Wire:
@@ -63,7 +64,7 @@ func reexec(variable, value string, attributes *syscall.SysProcAttr) error {
 	return c.Run()
 }
 
-// host is a network namespace with a device, and a thread that runs in the namespace.
+// host is a network namespace with a TUN device, and a thread that runs in the namespace.
 type host struct {
 	Device
 	calls chan func()
@@ -80,7 +81,7 @@ func (h host) do(f func()) {
 func startHosts(t testing.TB, n int) []host {
 	t.Helper()
 	if reason := os.Getenv(refusedVariable); reason != "" {
-		errno, _ := strconv.Atoi(reason) // TestMain wrote it
+		errno, _ := strconv.Atoi(reason) // TestMain set a valid number
 		need.LabGranted(t, "namespaces", syscall.Errno(errno))
 	}
 	var hosts []host

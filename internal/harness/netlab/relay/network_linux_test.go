@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// startLab creates n hosts and the wire between them.
+// startLab creates n hosts and starts the packet relay that connects them. The returned Wire controls the relay.
 func startLab(t testing.TB, n int, plan Plan) (*Wire, []host) {
 	t.Helper()
 	hosts := startHosts(t, n)
@@ -99,7 +99,7 @@ func TestTCPGoesThroughTheWire(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := hosts[0].dial(address(2, port), 100*time.Millisecond); err == nil {
-		t.Error("a host that is cut off can be reached")
+		t.Error("dialing a partitioned host succeeded")
 	}
 	if err := w.Cut(); err != nil {
 		t.Fatal(err)
@@ -110,7 +110,7 @@ func TestTCPGoesThroughTheWire(t *testing.T) {
 		t.Fatal(err)
 	}
 	if r.All.Cut.Packets == 0 || r.All.Passed.Packets < 40 {
-		t.Errorf("got %+v", r)
+		t.Errorf("got report %+v, want some packets dropped by the partition and at least 40 delivered", r)
 	}
 }
 

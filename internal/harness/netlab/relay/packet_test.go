@@ -23,7 +23,7 @@ func TestPoolIsBoundedAndReusesPackets(t *testing.T) {
 	p := pool{packetsMax: 3, bytesMax: 16 << 10}
 	a, b := p.take(small), p.take(large)
 	if a == nil || !bytes.Equal(a.data, small) || b == nil || !bytes.Equal(b.data, large) {
-		t.Fatalf("got %v and %v, want copies of both", a, b)
+		t.Fatalf("got packets %v and %v, want copies of the small and the large payload", a, b)
 	}
 	if got := p.take(large); got != nil {
 		t.Error("the pool exceeded bytesMax")
@@ -40,11 +40,12 @@ func TestPoolIsBoundedAndReusesPackets(t *testing.T) {
 	p.give(b)
 	p.give(c)
 	if p.take(large) != b || p.take(large) != nil {
-		t.Error("want the free large packet, and no second one")
+		t.Error("want the pool to reuse the free large packet, and to refuse to allocate a second large packet")
 	}
 	p.give(b)
 	p.bytesMax = 64 << 10
 	if p.take(make([]byte, packetBytesMax)) == nil || p.packets != 1 || p.bytes != packetBytesMax {
-		t.Errorf("free packets of other sizes were not released: %d packets, %d bytes", p.packets, p.bytes)
+		t.Errorf("got %d packets and %d bytes in the pool, "+
+			"want only the new packet, after free packets of other sizes were released", p.packets, p.bytes)
 	}
 }

@@ -40,6 +40,7 @@ func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 }
 
 func TestLastMatchingPairWins(t *testing.T) {
+	// This test identifies each link by its rate.
 	link := func(rate int64) Link { return Link{Rate: rate, Queue: 1} }
 	p := Plan{All: link(1), Pairs: []Pair{
 		{From: 1, Link: link(2)}, {To: 2, Link: link(3)}, {From: 3, To: 2, Link: link(4)},
@@ -49,7 +50,7 @@ func TestLastMatchingPairWins(t *testing.T) {
 		want     int64
 	}{{2, 1, 1}, {1, 3, 2}, {1, 2, 3}, {4, 2, 3}, {3, 2, 4}, {2, 3, 1}} {
 		if got := p.Between(c.from, c.to).Rate; got != c.want {
-			t.Errorf("from %d to %d: got link %d, want %d", c.from, c.to, got, c.want)
+			t.Errorf("from host %d to host %d: got the link with rate %d, want %d", c.from, c.to, got, c.want)
 		}
 	}
 }
@@ -57,7 +58,7 @@ func TestLastMatchingPairWins(t *testing.T) {
 func TestDefaultQueueHolds100Milliseconds(t *testing.T) {
 	for rate, want := range map[int64]int{0: 0, 1000: QueueLeast, 12_500_000: 1_250_000, math.MaxInt64: QueueMax} {
 		if got := (Link{Rate: rate}).WithDefaults().Queue; got != want {
-			t.Errorf("at %d bytes per second: got %d, want %d", rate, got, want)
+			t.Errorf("at %d bytes per second: got a queue of %d bytes, want %d", rate, got, want)
 		}
 	}
 }

@@ -10,12 +10,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-const self = "/proc/self/exe" // see TestMain
+const self = "/proc/self/exe" // TestMain lets the test binary run as the relay
 
 // hostSockets holds one socket per simulated host. A packet written to a socket is sent by that host.
 type hostSockets []int
 
-// startWire starts a wire between hosts 1 to n. Their devices are sockets that, like TUN, preserve packet boundaries.
+// startWire starts a packet relay between hosts 1 to n. Each host's device is a socket that, like a TUN device,
+// preserves packet boundaries.
 func startWire(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 	t.Helper()
 	var devices []Device
@@ -46,7 +47,7 @@ func startWire(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 	return w, e
 }
 
-// ip returns a 100-byte IPv4 packet between two hosts of the lab.
+// ip returns a 100-byte IPv4 packet from one host to another, with text as its payload.
 func ip(from, to int, text string) []byte {
 	b := make([]byte, 100)
 	b[0] = 0x45
@@ -89,7 +90,7 @@ func untilCounted(t *testing.T, w *Wire, packets int64) Report {
 			return r
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("want %d packets counted, got %+v", packets, all)
+			t.Fatalf("want %d packets delivered or dropped, got counters %+v", packets, all)
 		}
 	}
 }
@@ -110,7 +111,7 @@ func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 		}
 	}
 	if took := time.Since(began); took < delay {
-		t.Errorf("took %v, want %v", took, delay)
+		t.Errorf("delivery took %v, want at least %v", took, delay)
 	}
 	r := untilCounted(t, w, 3)
 	want := []PairTraffic{{Way: Way{1, 2}}, {Way: Way{1, 3}}, {Way: Way{3, 2}}}
@@ -121,7 +122,7 @@ func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 		}
 	}
 	if r.All.Passed != (Count{3, 300}) || r.CPU <= 0 || r.Lateness.Max < r.Lateness.P50 || r.Lateness.P50 <= 0 {
-		t.Errorf("got %+v", r)
+		t.Errorf("got report %+v, want 3 delivered packets of 300 bytes in total, and positive CPU time and lateness", r)
 	}
 }
 
@@ -141,7 +142,7 @@ func TestCutAppliesImmediatelyUntilHealed(t *testing.T) {
 		t.Errorf("got %q, want the packet between the other hosts", got)
 	}
 	if r := untilCounted(t, w, 3); r.All.Cut.Packets != 2 {
-		t.Errorf("got %+v, want 2 packets cut", r.All)
+		t.Errorf("got counters %+v, want 2 packets dropped by the partition", r.All)
 	}
 	execute(w.CutWays(Way{From: 1, To: 2}))
 	e.send(t, 1, ip(1, 2, "the way that is cut"))
@@ -184,11 +185,11 @@ func TestDropsAreCountedByCause(t *testing.T) {
 	}
 	e.send(t, 1, ip(1, 2, "not lost"))
 	if got := e.next(t, 2); got != "not lost" {
-		t.Errorf("got %q after changing the plan", got)
+		t.Errorf("after removing the packet loss: got %q, want the new packet", got)
 	}
 	after := untilCounted(t, w, 6).Sub(r)
 	if len(after.Pairs) == 0 {
-		t.Errorf("got no pairs, want those with packets")
+		t.Errorf("the report has no counters per host pair, want them for each pair with traffic")
 	}
 }
 
@@ -207,7 +208,7 @@ func TestPoolExhaustionDropsAreCounted(t *testing.T) {
 		r.take(0, ip(1, 2, ""), 0)
 	}
 	if got := r.directions[1].traffic.Room; got != (Count{3, 300}) || len(r.waiting) != 2 {
-		t.Errorf("got %d queued packets and %+v dropped, want 2 and 3", len(r.waiting), got)
+		t.Errorf("got %d queued packets and %+v dropped, want 2 queued and 3 dropped", len(r.waiting), got)
 	}
 }
 
@@ -246,6 +247,6 @@ func TestInvalidRequestsAreRejected(t *testing.T) {
 		t.Errorf("the relay failed after the invalid requests: %v", err)
 	}
 	if err := Main(strings.NewReader(`{"report":true}`), &strings.Builder{}); err == nil {
-		t.Error("a report before the start: got no error")
+		t.Error("Main accepted a report request before the start request")
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 func TestSleeperEstimatesWakeupLatency(t *testing.T) {
 	s := &sleeper{}
-	for i := range 1000 { // 30 to 50 µs
+	for i := range 1000 { // wake-ups that are 30 to 50 µs late
 		s.learn(30*time.Microsecond + time.Duration(i%21)*time.Microsecond)
 	}
 	if s.medianLate < 38*time.Microsecond || s.medianLate > 42*time.Microsecond {
@@ -23,6 +23,6 @@ func TestSleeperEstimatesWakeupLatency(t *testing.T) {
 		s.learn(time.Second)
 	}
 	if s.medianLate != lateMax || s.minLate != lateMax {
-		t.Errorf("got %v and %v, want at most %v", s.medianLate, s.minLate, lateMax)
+		t.Errorf("got median lateness %v and minimum lateness %v, want both capped at %v", s.medianLate, s.minLate, lateMax)
 	}
 }
