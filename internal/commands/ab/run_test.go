@@ -14,51 +14,52 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// modelled is a fake build whose latencies are computed from its fsync count, so no result depends on the host's speed.
-type modelled struct {
+// fakeBuild is a fake build whose latencies are computed from its fsync count, so no result depends on the host's
+// speed.
+type fakeBuild struct {
 	fsyncsPerWrite  int64
 	started, closed atomic.Int64
 }
 
-type modelledCluster struct {
-	*modelled
+type fakeCluster struct {
+	*fakeBuild
 	fsyncs, fsyncDelay, preloaded atomic.Int64
 }
 
-func (m *modelled) start(_ context.Context, dir string) (Cluster, error) {
+func (m *fakeBuild) start(_ context.Context, dir string) (Cluster, error) {
 	m.started.Add(1)
-	return &modelledCluster{modelled: m}, os.MkdirAll(dir, 0o755)
+	return &fakeCluster{fakeBuild: m}, os.MkdirAll(dir, 0o755)
 }
 
-func (c *modelledCluster) Target() loadgen.Target { return c }
-func (c *modelledCluster) PIDs() []int            { return nil }
-func (c *modelledCluster) Err() error             { return nil }
-func (c *modelledCluster) Close() error           { c.closed.Add(1); return nil }
+func (c *fakeCluster) Target() loadgen.Target { return c }
+func (c *fakeCluster) PIDs() []int            { return nil }
+func (c *fakeCluster) Err() error             { return nil }
+func (c *fakeCluster) Close() error           { c.closed.Add(1); return nil }
 
-func (c *modelledCluster) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+func (c *fakeCluster) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	c.fsyncs.Add(c.fsyncsPerWrite)
 	op.Done = op.Intended + time.Duration(c.fsyncsPerWrite*(c.fsyncDelay.Load()+int64(time.Millisecond)))
 	go done(op)
 }
 
-func (c *modelledCluster) Counts(context.Context) (map[string]float64, error) {
+func (c *fakeCluster) Counts(context.Context) (map[string]float64, error) {
 	return map[string]float64{Fsyncs: float64(c.fsyncs.Load())}, nil
 }
 
 // Stages always fails. That failure must not change the verdict.
-func (c *modelledCluster) Stages(context.Context) ([]Stage, error) {
+func (c *fakeCluster) Stages(context.Context) ([]Stage, error) {
 	return nil, errors.New("no traces")
 }
 
-func (c *modelledCluster) Delay(_ context.Context, metric string, d time.Duration) (func() error, error) {
+func (c *fakeCluster) Delay(_ context.Context, metric string, d time.Duration) (func() error, error) {
 	if metric == FsyncsInSeries {
 		c.fsyncDelay.Store(int64(d))
 	}
 	return func() error { c.fsyncDelay.Store(0); return nil }, nil
 }
 
-// toyOptions returns the options of a very short comparison between two fake builds.
-func toyOptions(t *testing.T, base, candidate Starter) Options {
+// shortRunOptions returns the options of a very short comparison between two fake builds.
+func shortRunOptions(t *testing.T, base, candidate Starter) Options {
 	return Options{
 		Base: base, New: candidate, Dir: filepath.Join(t.TempDir(), "data"), Clients: 2, Rounds: 6,
 		Turn: time.Millisecond, Open: 5 * time.Millisecond, Timeout: time.Minute, Budget: time.Hour,
@@ -66,16 +67,16 @@ func toyOptions(t *testing.T, base, candidate Starter) Options {
 	}
 }
 
-func TestRunStopsAtTheFirstDecision(t *testing.T) {
+func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 	for fsyncs, want := range map[int64]Outcome{1: Pass, 2: Regression} {
-		base, candidate := &modelled{fsyncsPerWrite: 1}, &modelled{fsyncsPerWrite: fsyncs}
-		o := toyOptions(t, base.start, candidate.start)
+		base, candidate := &fakeBuild{fsyncsPerWrite: 1}, &fakeBuild{fsyncsPerWrite: fsyncs}
+		o := shortRunOptions(t, base.start, candidate.start)
 		result, err := Run(t.Context(), o)
 		if err != nil || result.Verdict.Outcome != want || len(result.Blocks) != 3 {
 			t.Fatalf("got %+v, %v; want %s after 3 blocks", result.Verdict, err, want)
 		}
 		for name, perFsync := range map[string]float64{Fsyncs: 1, FsyncsInSeries: 1, ServiceP50: 1000, ResponseP99: 1000} {
-			if r := rowOf(result.Verdict, name); r.Base != perFsync || math.Abs(r.Ratio-float64(fsyncs)) > 1e-9 {
+			if r := metricRow(result.Verdict, name); r.Base != perFsync || math.Abs(r.Ratio-float64(fsyncs)) > 1e-9 {
 				t.Errorf("got metric %+v, want a base value of %v and a ratio of %d", r, perFsync, fsyncs)
 			}
 		}
@@ -98,8 +99,8 @@ func TestRunStopsAtTheFirstDecision(t *testing.T) {
 }
 
 func TestRunReportsWhichBuildFailed(t *testing.T) {
-	base, broken := &modelled{fsyncsPerWrite: 1}, errors.New("broken")
-	o := toyOptions(t, base.start, func(context.Context, string) (Cluster, error) { return nil, broken })
+	base, broken := &fakeBuild{fsyncsPerWrite: 1}, errors.New("broken")
+	o := shortRunOptions(t, base.start, func(context.Context, string) (Cluster, error) { return nil, broken })
 	_, err := Run(t.Context(), o)
 	if failed, ok := errors.AsType[*ArmError](err); !ok || failed.Arm != New || !errors.Is(err, broken) {
 		t.Errorf("got %v, want an ArmError for the new build", err)
@@ -110,48 +111,48 @@ func TestRunReportsWhichBuildFailed(t *testing.T) {
 	}
 }
 
-// failingTasks is a cluster whose maintenance tasks fail with an operationsBefore error.
-type failingTasks struct{ *modelledCluster }
+// failingMaintenanceCluster is a cluster whose maintenance tasks fail with an preloadCountError error.
+type failingMaintenanceCluster struct{ *fakeCluster }
 
 // Submit counts only the writes of a preload, which have their own range of sequence numbers. The number of other
 // operations depends on the host's speed.
-func (c failingTasks) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
+func (c failingMaintenanceCluster) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	if op.Seq > math.MaxUint32 {
 		c.preloaded.Add(1)
 	}
-	c.modelledCluster.Submit(op, done)
+	c.fakeCluster.Submit(op, done)
 }
 
-func (c failingTasks) Target() loadgen.Target { return c }
+func (c failingMaintenanceCluster) Target() loadgen.Target { return c }
 
 // preloadCountError is an error that carries the number of keys that were preloaded before the failure.
-type operationsBefore int64
+type preloadCountError int64
 
-func (n operationsBefore) Error() string { return "no space" }
+func (n preloadCountError) Error() string { return "no space" }
 
-func (c failingTasks) Maintain(context.Context, string) error {
-	return operationsBefore(c.preloaded.Load())
+func (c failingMaintenanceCluster) Maintain(context.Context, string) error {
+	return preloadCountError(c.preloaded.Load())
 }
 
 func TestMaintenanceFailureAfterPreloadStopsRun(t *testing.T) {
 	const keys = 50_000
 	start := func(context.Context, string) (Cluster, error) {
-		return failingTasks{&modelledCluster{modelled: &modelled{fsyncsPerWrite: 1}}}, nil
+		return failingMaintenanceCluster{&fakeCluster{fakeBuild: &fakeBuild{fsyncsPerWrite: 1}}}, nil
 	}
-	o := toyOptions(t, start, start)
+	o := shortRunOptions(t, start, start)
 	o.Workload = loadgen.Workload{Keys: keys, Preload: true}
 	o.Open, o.Maintenance = 300*time.Millisecond, []product.Task{{Name: "compact", Every: time.Millisecond}}
 	_, err := Run(t.Context(), o)
-	if n, ok := errors.AsType[operationsBefore](err); !ok || n != keys {
+	if n, ok := errors.AsType[preloadCountError](err); !ok || n != keys {
 		t.Errorf("got %v after %d operations, want the task's failure after one preload of %d keys", err, n, keys)
 	}
 }
 
 func TestInterruptKeepsCompleteBlocks(t *testing.T) {
-	build := &modelled{fsyncsPerWrite: 1}
+	build := &fakeBuild{fsyncsPerWrite: 1}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	o := toyOptions(t, build.start, func(ctx context.Context, dir string) (Cluster, error) {
+	o := shortRunOptions(t, build.start, func(ctx context.Context, dir string) (Cluster, error) {
 		if build.closed.Load() > 0 {
 			cancel()
 		}

@@ -15,20 +15,21 @@ var seeds = flag.Int("seeds", 10, "simulated comparisons per build")
 
 const ms = time.Millisecond
 
-// flaw describes the regression of a simulated new build. With the zero value, the build is identical to the base.
-type flaw struct {
+// injectedRegression describes the regression of a simulated new build. With the zero value, the build is identical to
+// the base.
+type injectedRegression struct {
 	stallEntries int           // stall for 400 ms each time this many entries have been written
 	stallPeriod  time.Duration // stall for 400 ms once per period
-	lateShare    float64       // fraction of the open loop's operations that are 60 ms late
+	lateFraction float64       // fraction of the open loop's operations that are 60 ms late
 	perEntry     time.Duration // delay of each batch, per entry written so far
 	leak         float64       // leaked MiB per entry
 }
 
-// world simulates a noisy host in virtual time. A noisy neighbor is busy half of the time, and the host pauses for 100
-// to 400 ms about every 10 s. A quarter of the pauses go unrecorded, as if package hostwatch had missed them.
-type world struct {
+// simulatedHost simulates a noisy host in virtual time. A noisy neighbor is busy half of the time, and the host pauses
+// for 100 to 400 ms about every 10 s. A quarter of the pauses go unrecorded, as if package hostwatch had missed them.
+type simulatedHost struct {
 	*rand.Rand
-	flaw
+	injectedRegression
 	now              time.Duration
 	busy             [1024]float64 // the neighbor's load, in periods of 2 s
 	pauses, recorded []hostwatch.Span
@@ -37,8 +38,8 @@ type world struct {
 	stalledUntil     time.Duration
 }
 
-func newWorld(seed uint64, f flaw) *world {
-	w := &world{Rand: rand.New(rand.NewPCG(seed, 1)), flaw: f}
+func newSimulatedHost(seed uint64, f injectedRegression) *simulatedHost {
+	w := &simulatedHost{Rand: rand.New(rand.NewPCG(seed, 1)), injectedRegression: f}
 	w.now = time.Duration(w.Int64N(int64(time.Minute)))
 	for i := range w.busy {
 		w.busy[i] = float64(w.IntN(2)) * w.Float64()
@@ -54,7 +55,7 @@ func newWorld(seed uint64, f flaw) *world {
 }
 
 // serve simulates a batch of entries that arrives at the given time, and returns it as one operation.
-func (w *world) serve(arm Arm, at, work time.Duration, entries int) operation {
+func (w *simulatedHost) serve(arm Arm, at, work time.Duration, entries int) operation {
 	start, before := at, w.entries[arm]
 	if w.entries[arm] += entries; arm == New {
 		if w.stallEntries > 0 && before/w.stallEntries != w.entries[arm]/w.stallEntries {
@@ -74,8 +75,8 @@ func (w *world) serve(arm Arm, at, work time.Duration, entries int) operation {
 	return operation{Span: hostwatch.Span{From: at, To: end}}
 }
 
-// closed simulates a closed loop in which one operation represents a batch of entries.
-func (w *world) closed(work time.Duration, operations, entries int) (p Phase) {
+// closedLoop simulates a closed loop in which one operation represents a batch of entries.
+func (w *simulatedHost) closedLoop(work time.Duration, operations, entries int) (p Phase) {
 	for range DefaultRounds {
 		var r Round
 		for _, arm := range w.Perm(int(arms)) {
@@ -94,17 +95,17 @@ func (w *world) closed(work time.Duration, operations, entries int) (p Phase) {
 }
 
 // block simulates one block of a comparison: new clusters under serial, concurrent and open-loop load.
-func (w *world) block() (b Block) {
+func (w *simulatedHost) block() (b Block) {
 	w.entries, w.now = [arms]int{}, w.now+2*time.Second
 	for arm := range w.bias {
 		w.bias[arm] = math.Exp(0.025 * w.NormFloat64())
 	}
-	b.Serial, b.Concurrent = w.closed(ms, 50, 1), w.closed(3*ms, 20, 48)
+	b.Serial, b.Concurrent = w.closedLoop(ms, 50, 1), w.closedLoop(3*ms, 20, 48)
 	b.Rate, b.Open.Rounds = 200, make([]Round, 1)
 	for arm := range arms {
 		for at := w.now; at < w.now+DefaultOpen; at += time.Duration(w.ExpFloat64() * float64(5*ms)) {
 			op := w.serve(arm, at, ms, 1)
-			if arm == New && w.Float64() < w.lateShare {
+			if arm == New && w.Float64() < w.lateFraction {
 				op.To += 60 * ms
 			}
 			b.Open.measured[arm] = append(b.Open.measured[arm], op)
@@ -120,14 +121,14 @@ func (w *world) block() (b Block) {
 
 func TestSimulatedComparisons(t *testing.T) {
 	const blocksMax = 25
-	for name, f := range map[string]flaw{
+	for name, f := range map[string]injectedRegression{
 		"identical": {}, "stall per entries": {stallEntries: 10_000}, "frequent stalls": {stallPeriod: 2500 * ms},
-		"rare stalls": {stallPeriod: 15 * time.Second}, "tail only": {lateShare: 0.03},
+		"rare stalls": {stallPeriod: 15 * time.Second}, "tail only": {lateFraction: 0.03},
 		"grows with the state": {perEntry: 20}, "memory leak": {leak: 3.0 / 1024},
 	} {
 		outcomes, total := map[Outcome]int{}, 0
 		for seed := range *seeds {
-			w, blocks, v := newWorld(uint64(seed), f), []Block{}, Verdict{}
+			w, blocks, v := newSimulatedHost(uint64(seed), f), []Block{}, Verdict{}
 			for !v.Final() {
 				blocks = append(blocks, w.block())
 				v = decide(blocks, Limits{All: DefaultLimit}, len(blocks) == blocksMax)
@@ -137,10 +138,10 @@ func TestSimulatedComparisons(t *testing.T) {
 		}
 		t.Logf("%s: %v, after %.1f blocks on average", name, outcomes, float64(total)/float64(*seeds))
 		wrong, allowed := outcomes[Pass], *seeds/20
-		if f == (flaw{}) {
+		if f == (injectedRegression{}) {
 			wrong, allowed = *seeds-outcomes[Pass], *seeds/10
 		}
-		if wrong > allowed || f == (flaw{}) && outcomes[Regression] > *seeds/100 {
+		if wrong > allowed || f == (injectedRegression{}) && outcomes[Regression] > *seeds/100 {
 			t.Errorf("%s: got outcome counts %v, want at most %d wrong outcomes", name, outcomes, allowed)
 		}
 	}
@@ -149,9 +150,9 @@ func TestSimulatedComparisons(t *testing.T) {
 func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 	pause := hostwatch.Span{From: 100 * ms, To: 500 * ms}
 	for _, paused := range [][]hostwatch.Span{nil, {{From: 200 * ms, To: 500 * ms}, pause}} {
-		w := newWorld(1, flaw{})
+		w := newSimulatedHost(1, injectedRegression{})
 		w.now, w.pauses, w.bias = 0, []hostwatch.Span{pause}, [arms]float64{1, 1, 1}
-		b := Block{Concurrent: w.closed(3*ms, 20, 1), Serial: w.closed(ms, 5, 1), Open: w.closed(ms, 5, 1)}
+		b := Block{Concurrent: w.closedLoop(3*ms, 20, 1), Serial: w.closedLoop(ms, 5, 1), Open: w.closedLoop(ms, 5, 1)}
 		b.reduce(paused)
 		stalls := 0.0
 		for _, totals := range b.Open.Totals {
@@ -164,7 +165,7 @@ func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 	}
 }
 
-func TestAPauseCountsOnlyWhileTheClusterCompletesNothing(t *testing.T) {
+func TestHostPauseCountsOnlyWhileNoOperationCompletes(t *testing.T) {
 	var operations []operation
 	for at := time.Duration(0); at < 700*ms; at += ms {
 		operations = append(operations, operation{Span: hostwatch.Span{From: at, To: at + ms}})

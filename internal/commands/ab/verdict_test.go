@@ -8,9 +8,9 @@ import (
 	"testing"
 )
 
-// synthetic returns n blocks of measurements with 1% noise. In block i, the new build's metrics are multiplied by the
-// factors that change(i) returns.
-func synthetic(n int, change func(i int) map[string]float64) (blocks []Block) {
+// syntheticBlocks returns n blocks of measurements with 1% noise. In block i, the new build's metrics are multiplied by
+// the factors that change(i) returns.
+func syntheticBlocks(n int, change func(i int) map[string]float64) (blocks []Block) {
 	for i := range n {
 		var p Phase
 		p.Rounds = make([]Round, 1)
@@ -35,23 +35,24 @@ func synthetic(n int, change func(i int) map[string]float64) (blocks []Block) {
 }
 
 // constantFactor returns a change function that multiplies one metric by the same factor in every block.
-func always(name string, factor float64) func(int) map[string]float64 {
+func constantFactor(name string, factor float64) func(int) map[string]float64 {
 	return func(int) map[string]float64 { return map[string]float64{name: factor} }
 }
 
-func rowOf(v Verdict, name string) Row {
+func metricRow(v Verdict, name string) Row {
 	return v.Metrics[slices.IndexFunc(v.Metrics, func(r Row) bool { return r.Name == name })]
 }
 
 func TestDecide(t *testing.T) {
 	noisyTail := func(i int) map[string]float64 { return map[string]float64{ServiceP99: []float64{0.5, 2.5}[i%2]} }
-	rare := func(i int) map[string]float64 { return map[string]float64{Stalls: []float64{80, 0, 0}[i%3]} }
-	once := func(i int) map[string]float64 { return map[string]float64{Stalls: 50 * float64(1-min(i, 1))} }
-	same, slow, tail := always("", 1), synthetic(6, always(ResponseP50, 1.2)), synthetic(6, always(ResponseP99, 3))
-	without := func(name string) Limits { return Limits{All: 0.1, Ignored: []string{name}} }
-	total := synthetic(6, always(TotalThroughput, 0.8))
-	ten, ignoring := Limits{All: 0.1}, Limits{All: 0.1, Ignored: []string{Fsyncs}}
-	named := func(name string, limit float64) Limits {
+	recurringStalls := func(i int) map[string]float64 { return map[string]float64{Stalls: []float64{80, 0, 0}[i%3]} }
+	singleStall := func(i int) map[string]float64 { return map[string]float64{Stalls: 50 * float64(1-min(i, 1))} }
+	unchanged, slowP50, slowP99 := constantFactor("", 1), syntheticBlocks(6, constantFactor(ResponseP50, 1.2)),
+		syntheticBlocks(6, constantFactor(ResponseP99, 3))
+	ignoreMetric := func(name string) Limits { return Limits{All: 0.1, Ignored: []string{name}} }
+	lowTotalThroughput := syntheticBlocks(6, constantFactor(TotalThroughput, 0.8))
+	tenPercent, ignoreFsyncs := Limits{All: 0.1}, Limits{All: 0.1, Ignored: []string{Fsyncs}}
+	withLimit := func(name string, limit float64) Limits {
 		return Limits{All: 0.1, Named: map[string]float64{name: limit}}
 	}
 	for _, c := range []struct {
@@ -63,40 +64,53 @@ func TestDecide(t *testing.T) {
 		metricOutcome Outcome
 		final         bool
 	}{
-		{"identical", synthetic(6, always("", 1)), ten, Pass, Messages, NotAvailable, true},
-		{"two blocks", synthetic(2, always(ServiceP50, 9)), ten, Inconclusive, ServiceP50, Inconclusive, false},
-		{"lower throughput", synthetic(6, always(Throughput, 0.8)), ten, Regression, Throughput, Regression, true},
-		{"higher throughput", synthetic(12, always(Throughput, 1.5)), ten, Pass, Throughput, Pass, true},
-		{"lower total throughput", total, ten, Regression, TotalThroughput, Regression, true},
-		{"total throughput inherits the throughput limit", total, named(Throughput, 0.5), Pass, TotalThroughput, Pass, true},
-		{"p99 within its limit", synthetic(6, always(ResponseP99, 1.5)), ten, Pass, ResponseP99, Pass, true},
-		{"p99 above its limit", synthetic(6, always(ResponseP99, 3)), ten, Regression, ResponseP99, Regression, true},
-		{"response p50 inherits the service p50 limit", slow, named(ServiceP50, 0.3), Pass, ResponseP50, Pass, true},
-		{"response p50 is ignored with service p50", slow, without(ServiceP50), Pass, ResponseP50, Ignored, true},
-		{"response p99 inherits a wider service p99 limit", tail, named(ServiceP99, 3), Pass, ResponseP99, Pass, true},
-		{"response p99 is ignored with service p99", tail, without(ServiceP99), Pass, ResponseP99, Ignored, true},
-		{"too few blocks to rule out stalls", synthetic(5, same), ten, Pass, Stalls, Inconclusive, false},
-		{"one stall in 6 blocks", synthetic(6, once), ten, Pass, Stalls, Inconclusive, false},
-		{"one stall in 12 blocks", synthetic(12, once), ten, Pass, Stalls, Pass, true},
-		{"explicit stall limit, too few blocks", synthetic(6, same), named(Stalls, 0.1), Inconclusive, Stalls, Inconclusive,
+		{"identical", syntheticBlocks(6, constantFactor("", 1)), tenPercent, Pass, Messages, NotAvailable, true},
+		{"two blocks", syntheticBlocks(2, constantFactor(ServiceP50, 9)), tenPercent, Inconclusive, ServiceP50, Inconclusive,
 			false},
-		{"explicit stall limit, enough blocks", synthetic(15, same), named(Stalls, 0.1), Pass, Stalls, Pass, true},
-		{"two stalls", synthetic(6, rare), ten, Inconclusive, Stalls, Suspected, false},
-		{"seven stalls", synthetic(21, rare), ten, Regression, Stalls, Regression, true},
-		{"extra fsync", synthetic(3, always(Fsyncs, 2)), ten, Regression, Fsyncs, Regression, true},
-		{"extra fsync, metric ignored", synthetic(6, always(Fsyncs, 2)), ignoring, Pass, Fsyncs, Ignored, true},
-		{"extra fsync within an explicit limit", synthetic(6, always(Fsyncs, 2)), named(Fsyncs, 1.5), Pass, Fsyncs, Pass,
+		{"lower throughput", syntheticBlocks(6, constantFactor(Throughput, 0.8)), tenPercent, Regression, Throughput,
+			Regression, true},
+		{"higher throughput", syntheticBlocks(12, constantFactor(Throughput, 1.5)), tenPercent, Pass, Throughput, Pass, true},
+		{"lower total throughput", lowTotalThroughput, tenPercent, Regression, TotalThroughput, Regression, true},
+		{"total throughput inherits the throughput limit", lowTotalThroughput, withLimit(Throughput, 0.5), Pass,
+			TotalThroughput, Pass, true},
+		{"p99 within its limit", syntheticBlocks(6, constantFactor(ResponseP99, 1.5)), tenPercent, Pass, ResponseP99, Pass,
 			true},
-		{"below the minimum change", synthetic(6, always(Allocations, 9)), ten, Pass, Allocations, Pass, true},
-		{"fsync count just above the limit", synthetic(6, always(Fsyncs, 1.11)), ten, Inconclusive, Fsyncs, Suspected, false},
-		{"noisy p99", synthetic(6, noisyTail), ten, Pass, ServiceP99, Inconclusive, true},
-		{"noisy p99 with an explicit limit", synthetic(6, noisyTail), named(ServiceP99, 0.1), Inconclusive, ServiceP99,
+		{"p99 above its limit", syntheticBlocks(6, constantFactor(ResponseP99, 3)), tenPercent, Regression, ResponseP99,
+			Regression, true},
+		{"response p50 inherits the service p50 limit", slowP50, withLimit(ServiceP50, 0.3), Pass, ResponseP50, Pass, true},
+		{"response p50 is ignored with service p50", slowP50, ignoreMetric(ServiceP50), Pass, ResponseP50, Ignored, true},
+		{"response p99 inherits a wider service p99 limit", slowP99, withLimit(ServiceP99, 3), Pass, ResponseP99, Pass, true},
+		{"response p99 is ignored with service p99", slowP99, ignoreMetric(ServiceP99), Pass, ResponseP99, Ignored, true},
+		{"too few blocks to rule out stalls", syntheticBlocks(5, unchanged), tenPercent, Pass, Stalls, Inconclusive, false},
+		{"one stall in 6 blocks", syntheticBlocks(6, singleStall), tenPercent, Pass, Stalls, Inconclusive, false},
+		{"one stall in 12 blocks", syntheticBlocks(12, singleStall), tenPercent, Pass, Stalls, Pass, true},
+		{"explicit stall limit, too few blocks", syntheticBlocks(6, unchanged), withLimit(Stalls, 0.1), Inconclusive, Stalls,
+			Inconclusive,
+			false},
+		{"explicit stall limit, enough blocks", syntheticBlocks(15, unchanged), withLimit(Stalls, 0.1), Pass, Stalls, Pass,
+			true},
+		{"two stalls", syntheticBlocks(6, recurringStalls), tenPercent, Inconclusive, Stalls, Suspected, false},
+		{"seven stalls", syntheticBlocks(21, recurringStalls), tenPercent, Regression, Stalls, Regression, true},
+		{"extra fsync", syntheticBlocks(3, constantFactor(Fsyncs, 2)), tenPercent, Regression, Fsyncs, Regression, true},
+		{"extra fsync, metric ignored", syntheticBlocks(6, constantFactor(Fsyncs, 2)), ignoreFsyncs, Pass, Fsyncs, Ignored,
+			true},
+		{"extra fsync within an explicit limit", syntheticBlocks(6, constantFactor(Fsyncs, 2)), withLimit(Fsyncs, 1.5), Pass,
+			Fsyncs, Pass,
+			true},
+		{"below the minimum change", syntheticBlocks(6, constantFactor(Allocations, 9)), tenPercent, Pass, Allocations, Pass,
+			true},
+		{"fsync count just above the limit", syntheticBlocks(6, constantFactor(Fsyncs, 1.11)), tenPercent, Inconclusive,
+			Fsyncs, Suspected, false},
+		{"noisy p99", syntheticBlocks(6, noisyTail), tenPercent, Pass, ServiceP99, Inconclusive, true},
+		{"noisy p99 with an explicit limit", syntheticBlocks(6, noisyTail), withLimit(ServiceP99, 0.1), Inconclusive,
+			ServiceP99,
 			Inconclusive, false},
-		{"explicit limit on an unavailable metric", synthetic(6, always("", 1)), named(CPU, 0.1), Inconclusive, CPU,
+		{"explicit limit on an unavailable metric", syntheticBlocks(6, constantFactor("", 1)), withLimit(CPU, 0.1),
+			Inconclusive, CPU,
 			NotAvailable, true},
 	} {
 		v := Decide(c.blocks, c.limits)
-		if got := rowOf(v, c.metric).Outcome; v.Outcome != c.want || got != c.metricOutcome || v.Final() != c.final {
+		if got := metricRow(v, c.metric).Outcome; v.Outcome != c.want || got != c.metricOutcome || v.Final() != c.final {
 			t.Errorf("%s: got verdict %s, outcome of %s = %s, final = %v; want verdict %s, metric outcome %s, final = %v",
 				c.name, v.Outcome, c.metric, got, v.Final(), c.want, c.metricOutcome, c.final)
 		}
@@ -107,15 +121,16 @@ func TestDecide(t *testing.T) {
 }
 
 func TestConcludeResolvesBorderlineResult(t *testing.T) {
-	blocks, limits := synthetic(30, always(ServiceP50, 1.092)), Limits{All: 0.1}
+	blocks, limits := syntheticBlocks(30, constantFactor(ServiceP50, 1.092)), Limits{All: 0.1}
 	if a, b := Decide(blocks, limits), Conclude(blocks, limits); a.Outcome != Inconclusive || b.Outcome != Pass {
-		t.Errorf("got %+v from Decide and %+v from Conclude, want an inconclusive result and a pass", rowOf(a, ServiceP50),
-			rowOf(b, ServiceP50))
+		t.Errorf("got %+v from Decide and %+v from Conclude, want an inconclusive result and a pass",
+			metricRow(a, ServiceP50),
+			metricRow(b, ServiceP50))
 	}
 }
 
 func TestRatioIsNewOverBase(t *testing.T) {
-	r := rowOf(Decide(synthetic(6, always(Throughput, 0.8)), Limits{}), Throughput)
+	r := metricRow(Decide(syntheticBlocks(6, constantFactor(Throughput, 0.8)), Limits{}), Throughput)
 	if math.Abs(r.Ratio-0.8) > 0.001 || r.Low >= 0.8 || r.High <= 0.8 || r.Worst() < 0.25 || r.Worst() > 0.3 {
 		t.Errorf("got %+v and a worst-case regression of %v, "+
 			"want a confidence interval around 0.8 and a worst case of 0.25 to 0.3", r, r.Worst())
@@ -123,7 +138,7 @@ func TestRatioIsNewOverBase(t *testing.T) {
 }
 
 func TestFailedOperationsPreventAPass(t *testing.T) {
-	blocks := synthetic(6, always("", 1))
+	blocks := syntheticBlocks(6, constantFactor("", 1))
 	blocks[0].Concurrent.Rounds[0].Turns[New].Failed = 200
 	if v := Decide(blocks, Limits{All: 0.1}); v.Outcome != Invalid {
 		t.Errorf("got verdict %s with failed-operation fractions %v, want %s", v.Outcome, v.FailedShare, Invalid)
@@ -131,7 +146,7 @@ func TestFailedOperationsPreventAPass(t *testing.T) {
 }
 
 func TestCompareStagesNamesTheLargestIncrease(t *testing.T) {
-	got := CompareStages(synthetic(3, always("apply", 1000)))
+	got := CompareStages(syntheticBlocks(3, constantFactor("apply", 1000)))
 	if len(got) != 2 || got[0].Name != "apply" || !got[0].Significant || got[1].Significant {
 		t.Errorf("got %+v, want the stage apply first, and no other significant change", got)
 	}

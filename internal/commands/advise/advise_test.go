@@ -16,7 +16,7 @@ import (
 
 const ms = time.Millisecond
 
-func pausesOf(t *testing.T, text string) Pauses {
+func mustParsePauses(t *testing.T, text string) Pauses {
 	t.Helper()
 	p, err := ParsePauses(text)
 	if err != nil {
@@ -25,7 +25,7 @@ func pausesOf(t *testing.T, text string) Pauses {
 	return p
 }
 
-func TestTheShortestAcceptableTimeoutIsAdvised(t *testing.T) {
+func TestAdviceRecommendsShortestAcceptableElectionTimeout(t *testing.T) {
 	for _, c := range []struct {
 		network Network
 		pauses  string
@@ -36,7 +36,7 @@ func TestTheShortestAcceptableTimeoutIsAdvised(t *testing.T) {
 		{Network{RoundTrip: 300 * ms}, "quiet", 1000 * ms},
 		{Network{RoundTrip: 100 * ms, Loss: 0.01}, "1ms/1h", 1000 * ms},
 	}[:race.Pick(4, 1)] {
-		a, err := For(t.Context(), Options{Network: c.network, Pauses: pausesOf(t, c.pauses), Needless: 1, Trials: 40})
+		a, err := For(t.Context(), Options{Network: c.network, Pauses: mustParsePauses(t, c.pauses), Needless: 1, Trials: 40})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -58,7 +58,7 @@ func TestTheShortestAcceptableTimeoutIsAdvised(t *testing.T) {
 
 // The estimated rate of spurious elections must fall as the timeout grows, even before makeMonotone corrects it.
 func TestSpuriousElectionsFallWithTheTimeout(t *testing.T) {
-	o := Options{Network: Network{RoundTrip: ms}, Pauses: pausesOf(t, "120ms/1h,400ms/6h")}
+	o := Options{Network: Network{RoundTrip: ms}, Pauses: mustParsePauses(t, "120ms/1h,400ms/6h")}
 	before := math.Inf(1)
 	for _, timeouts := range candidates(o) {
 		e, _, err := spurious(t.Context(), o.classes(timeouts, 0), rateMax)
@@ -77,12 +77,12 @@ func TestSpuriousElectionsFallWithTheTimeout(t *testing.T) {
 // The estimated rate of spurious elections is compared with a continuous simulation of the same cluster. The estimate
 // may be higher, because it draws new election timeouts for each pause or packet loss. In a running cluster, a long
 // timeout stays in effect for longer than a short one.
-func TestTheEstimateAgreesWithAContinuousSimulation(t *testing.T) {
+func TestSpuriousElectionEstimateMatchesContinuousSimulation(t *testing.T) {
 	race.SkipSequential(t)
 	timeouts := election.Timeouts{Min: 50 * ms, Max: 100 * ms}
 	const length = 10 * time.Minute
 	for name, o := range map[string]Options{
-		"pauses": {Network: Network{RoundTrip: ms}, Pauses: pausesOf(t, "70ms/5s")},
+		"pauses": {Network: Network{RoundTrip: ms}, Pauses: mustParsePauses(t, "70ms/5s")},
 		"losses": {Network: Network{RoundTrip: 20 * ms, Loss: 0.05}},
 	} {
 		place := election.Place{Model: o.model()}
@@ -107,13 +107,14 @@ func TestTheEstimateAgreesWithAContinuousSimulation(t *testing.T) {
 }
 
 // Long pauses are too rare to appear in a short measurement, so they are taken from the default pause profile.
-func TestMeasuredPausesRetainRareDefaults(t *testing.T) {
+func TestMeasuredPausesIncludeRareDefaultPauses(t *testing.T) {
 	var h pauseHistogram
 	for _, pause := range []time.Duration{ms, 6 * ms, 9 * ms, 70 * ms, time.Hour} {
 		h.add(pause)
 	}
-	got := h.pauses(time.Hour, pausesOf(t, "quiet"))
-	if want := "9ms/30m,70ms/1h,1m/1h,100ms/12h,500ms/168h"; got.String() != want || pausesOf(t, want).String() != want {
+	got := h.pauses(time.Hour, mustParsePauses(t, "quiet"))
+	if want := "9ms/30m,70ms/1h,1m/1h,100ms/12h,500ms/168h"; got.String() != want ||
+		mustParsePauses(t, want).String() != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -123,7 +124,7 @@ func FuzzParsePauses(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if p, err := ParsePauses(text); err == nil && !slices.Equal(pausesOf(t, p.String()).Classes, p.Classes) {
+		if p, err := ParsePauses(text); err == nil && !slices.Equal(mustParsePauses(t, p.String()).Classes, p.Classes) {
 			t.Errorf("%q parses differently after it is formatted as %q", text, p)
 		}
 	})
@@ -152,7 +153,7 @@ func TestATransportIsAdvisedIfItIsSignificantlyBetter(t *testing.T) {
 	}
 }
 
-func TestASmallDifferenceSelectsNoTransport(t *testing.T) {
+func TestTransportsWithinTenPercentAreEquivalent(t *testing.T) {
 	a := Answer{Transports: []Transport{
 		{Name: "tls", P99: 103, Runs: []float64{102, 103, 103, 104}},
 		{Name: "quic", P99: 100, Runs: []float64{99, 100, 100, 101}},
@@ -162,7 +163,7 @@ func TestASmallDifferenceSelectsNoTransport(t *testing.T) {
 	}
 }
 
-func TestUnavailableLabIsReported(t *testing.T) {
+func TestFailedTransportMeasurementIsReported(t *testing.T) {
 	o := Options{Network: Network{RoundTrip: time.Second}, Trials: 2, Needless: 1e9}
 	o.Transports = func(context.Context, Network) ([]Transport, error) { return nil, errors.New("no namespaces here") }
 	a, err := For(t.Context(), o)

@@ -18,7 +18,7 @@ import (
 )
 
 // allScenes returns the scenes of all lessons. A scene is a scripted Raft simulation that yields one frame per step.
-func scenes() (all []scene) {
+func allScenes() (all []scene) {
 	for _, l := range lessons() {
 		all = append(all, l.Scenes...)
 	}
@@ -26,7 +26,7 @@ func scenes() (all []scene) {
 }
 
 // runQuery calls Answer with a URL query, and decodes the reply.
-func ask(t testing.TB, query string) (a answer) {
+func runQuery(t testing.TB, query string) (a answer) {
 	t.Helper()
 	if err := json.Unmarshal(Answer(query), &a); err != nil {
 		t.Fatal(err)
@@ -34,19 +34,19 @@ func ask(t testing.TB, query string) (a answer) {
 	return a
 }
 
-// explained returns the frames of a scene that have an explanation, and all frames.
-func explained(t *testing.T, id string) (narrated, all []frame) {
+// sceneFrames returns the frames of a scene that have an explanation, and all frames.
+func sceneFrames(t *testing.T, id string) (narrated, all []frame) {
 	t.Helper()
-	a := ask(t, "scene="+id)
+	a := runQuery(t, "scene="+id)
 	if a.Error != "" {
 		t.Fatal(a.Error)
 	}
 	return slices.DeleteFunc(slices.Clone(a.Frames), func(f frame) bool { return f.Say == "" }), a.Frames
 }
 
-// summary formats each node as role initial, term, log terms and commit index. For example, "l2:12/1" is a leader in
-// term 2, with log entries from terms 1 and 2, and commit index 1. The initial d means down, and + means learner.
-func summary(f frame) string {
+// formatNodes formats each node as role initial, term, log terms and commit index. For example, "l2:12/1" is a leader
+// in term 2, with log entries from terms 1 and 2, and commit index 1. The initial d means down, and + means learner.
+func formatNodes(f frame) string {
 	var words []string
 	for _, n := range f.Nodes {
 		word := fmt.Sprintf("%.1s%d:", strings.Replace(n.Role, "learner", "+", 1), n.Term)
@@ -58,14 +58,14 @@ func summary(f frame) string {
 	return strings.Join(words, " ")
 }
 
-func TestStoriesRunToCompletion(t *testing.T) {
-	for _, c := range scenes() {
-		narrated, all := explained(t, c.ID)
+func TestScenesRunToCompletion(t *testing.T) {
+	for _, c := range allScenes() {
+		narrated, all := sceneFrames(t, c.ID)
 		want := len(slices.DeleteFunc(slices.Clone(c.story), func(b beat) bool { return b.say == "" }))
 		last := all[len(all)-1]
 		if len(narrated) != want || last.Say == "" || all[0].Say == "" {
 			t.Errorf("%s: got %d explanations, want %d, including in the first and last of the %d frames; final state: %s",
-				c.ID, len(narrated), want, len(all), summary(last))
+				c.ID, len(narrated), want, len(all), formatNodes(last))
 		}
 		if last.Violation != "" && c.ID != "direct-switch" {
 			t.Errorf("%s: %s", c.ID, last.Violation)
@@ -75,14 +75,14 @@ func TestStoriesRunToCompletion(t *testing.T) {
 				t.Errorf("%s: the explanation %q has an unfilled placeholder", c.ID, f.Say)
 			}
 			if f.Say != "" {
-				t.Logf("%s %d: %s | %.70s", c.ID, step, summary(f), f.Say)
+				t.Logf("%s %d: %s | %.70s", c.ID, step, formatNodes(f), f.Say)
 			}
 		}
 	}
 }
 
 // Each case gives the cluster state that one explanation of a scene describes.
-func TestStoryStatesMatchExplanations(t *testing.T) {
+func TestSceneStatesMatchExplanations(t *testing.T) {
 	for _, c := range []struct {
 		scene       string
 		explanation int
@@ -112,22 +112,23 @@ func TestStoryStatesMatchExplanations(t *testing.T) {
 		{"joint-consensus", 3, "l2:112/2 f2:11/2 f2:111/2 f2:111/2 c2:111/2"},
 		{"joint-consensus", 6, "l2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5"},
 	} {
-		if narrated, _ := explained(t, c.scene); summary(narrated[c.explanation]) != c.want {
-			t.Errorf("%s: %q\n got %s\nwant %s", c.scene, narrated[c.explanation].Say, summary(narrated[c.explanation]), c.want)
+		if narrated, _ := sceneFrames(t, c.scene); formatNodes(narrated[c.explanation]) != c.want {
+			t.Errorf("%s: %q\n got %s\nwant %s", c.scene, narrated[c.explanation].Say, formatNodes(narrated[c.explanation]),
+				c.want)
 		}
 	}
 }
 
 func TestFigure8LeaderDoesNotCommitOldEntryOnMajority(t *testing.T) {
-	narrated, _ := explained(t, "figure-8")
+	narrated, _ := sceneFrames(t, "figure-8")
 	if c := narrated[4].Nodes; c[2].Progress.Match != 2 || c[3].Progress.Match != 2 || c[0].Commit != 1 {
 		t.Errorf("got follower progress %+v and %+v, and commit index %d; want match index 2 for both, and commit index 1",
 			c[2].Progress, c[3].Progress, c[0].Commit)
 	}
 }
 
-func TestVoteIsSplit(t *testing.T) {
-	narrated, all := explained(t, "split-vote")
+func TestSplitVoteElectsNoLeaderInFirstTerm(t *testing.T) {
+	narrated, all := sceneFrames(t, "split-vote")
 	var votes []raft.NodeID
 	for _, n := range narrated[2].Nodes {
 		votes = append(votes, n.Vote)
@@ -136,17 +137,17 @@ func TestVoteIsSplit(t *testing.T) {
 		t.Errorf("got votes %v, want two for node 1 and two for node 4", votes)
 	}
 	for _, f := range all {
-		if strings.Contains(summary(f), "l1:") {
-			t.Fatalf("term 1 has a leader: %s", summary(f))
+		if strings.Contains(formatNodes(f), "l1:") {
+			t.Fatalf("term 1 has a leader: %s", formatNodes(f))
 		}
 	}
 }
 
 func TestPreVoteKeepsTheLeader(t *testing.T) {
-	_, all := explained(t, "pre-vote")
+	_, all := sceneFrames(t, "pre-vote")
 	for _, f := range all {
 		if f.Nodes[0].Role != "leader" || f.Nodes[2].Term != 1 {
-			t.Fatalf("got %s, want node 1 to lead term 1 throughout", summary(f))
+			t.Fatalf("got %s, want node 1 to lead term 1 throughout", formatNodes(f))
 		}
 	}
 }
@@ -156,22 +157,22 @@ func TestBatchingAndPipeliningAreFaster(t *testing.T) {
 		"stop-and-wait": "42 steps and 12 messages", "batching": "14 steps and 4 messages",
 		"pipelining": "12 steps and 12 messages",
 	} {
-		if narrated, _ := explained(t, id); !strings.Contains(narrated[1].Say, want) {
+		if narrated, _ := sceneFrames(t, id); !strings.Contains(narrated[1].Say, want) {
 			t.Errorf("%s: got explanation %q, want it to contain %s", id, narrated[1].Say, want)
 		}
 	}
 }
 
 func TestDirectSwitchViolatesElectionSafety(t *testing.T) {
-	a := ask(t, "scene=direct-switch")
+	a := runQuery(t, "scene=direct-switch")
 	last := len(a.Frames) - 1
 	if a.Frames[last].Violated != a.Properties[0].Name || a.Frames[last-1].Violated != "" {
 		t.Errorf("got the violation %q, want %q in the last frame only", a.Frames[last].Violation, a.Properties[0].Name)
 	}
 }
 
-func TestElectionTimersRunDown(t *testing.T) {
-	_, all := explained(t, "election")
+func TestElectionTimersCountDown(t *testing.T) {
+	_, all := sceneFrames(t, "election")
 	if first, later := all[0].Nodes[0].Timer, all[5].Nodes[0].Timer; first != 1 || later <= 0 || later >= first {
 		t.Errorf("the remaining fraction of the election timeout went from %v to %v, want it to start at 1 and decrease",
 			first, later)
@@ -179,33 +180,33 @@ func TestElectionTimersRunDown(t *testing.T) {
 }
 
 func TestActionLeavesEarlierFramesUnchanged(t *testing.T) {
-	story, acted := ask(t, "scene=figure-7").Frames, ask(t, "scene=figure-7&do=8.crash.1").Frames
+	story, withAction := runQuery(t, "scene=figure-7").Frames, runQuery(t, "scene=figure-7&do=8.crash.1").Frames
 	for step := range 8 {
-		if summary(story[step]) != summary(acted[step]) || story[step].Say != acted[step].Say {
+		if formatNodes(story[step]) != formatNodes(withAction[step]) || story[step].Say != withAction[step].Say {
 			t.Fatalf("step %d differs before the action", step)
 		}
 	}
-	if slices.ContainsFunc(acted[8:], func(f frame) bool { return f.Say != "" }) {
+	if slices.ContainsFunc(withAction[8:], func(f frame) bool { return f.Say != "" }) {
 		t.Error("the scripted explanations continue after the user's action")
 	}
 	// The action resumes the paused timers, so another node becomes leader.
-	if end := summary(acted[len(acted)-1]); !strings.HasPrefix(end, "d") || !strings.Contains(end, " l") {
+	if end := formatNodes(withAction[len(withAction)-1]); !strings.HasPrefix(end, "d") || !strings.Contains(end, " l") {
 		t.Errorf("got final state %s, want node 1 down and another node as leader", end)
 	}
 }
 
 func TestDroppedMessageDoesNotArrive(t *testing.T) {
-	sent := ask(t, "scene=replication").Frames[0].Messages[0]
-	frames := ask(t, fmt.Sprint("scene=replication&do=0.drop.", sent.ID)).Frames
+	sent := runQuery(t, "scene=replication").Frames[0].Messages[0]
+	frames := runQuery(t, fmt.Sprint("scene=replication&do=0.drop.", sent.ID)).Frames
 	want := sent
 	want.Lost = true
 	if got := frames[0].Messages[0]; !reflect.DeepEqual(got, want) || frames[3].Nodes[sent.To-1].Last != 1 {
 		t.Errorf("got message %+v and state %s, want the message lost and its entry missing on the follower", got,
-			summary(frames[3]))
+			formatNodes(frames[3]))
 	}
 	if slices.ContainsFunc(frames[len(frames)-1].Nodes, func(n clusterview.Node) bool { return n.Applied != 2 }) {
 		t.Errorf("got final state %s, want all nodes to apply the entry after the leader resends it",
-			summary(frames[len(frames)-1]))
+			formatNodes(frames[len(frames)-1]))
 	}
 }
 
@@ -220,7 +221,7 @@ func TestInvalidQueries(t *testing.T) {
 		"do=5.heal_4.heal":      "the step must be 5 to 400",
 		"do=" + manyActions(61): "61 actions, want at most 60",
 	} {
-		if a := ask(t, query); !strings.Contains(a.Error, want) || a.Frames != nil {
+		if a := runQuery(t, query); !strings.Contains(a.Error, want) || a.Frames != nil {
 			t.Errorf("%s: got %q, want %q", query, a.Error, want)
 		}
 	}
@@ -228,8 +229,8 @@ func TestInvalidQueries(t *testing.T) {
 
 func manyActions(n int) string { return strings.Repeat("0.write.1_", n-1) + "0.write.1" }
 
-func TestCodeLinksNameFunctions(t *testing.T) {
-	for _, c := range scenes() {
+func TestCodeLinksReferToExistingFunctions(t *testing.T) {
+	for _, c := range allScenes() {
 		for _, link := range c.Code {
 			name, function, _ := strings.Cut(link, ":")
 			file, err := parser.ParseFile(token.NewFileSet(), "../../../raft/"+name, nil, parser.SkipObjectResolution)
@@ -261,7 +262,7 @@ func checkAnswer(t *testing.T, query string) {
 
 func TestRandomActionsAreSafe(t *testing.T) {
 	verbs := []string{"write", "write", "crash", "restart", "restart", "timeout", "slow", "fast", "isolate", "cut", "heal"}
-	for _, c := range scenes() {
+	for _, c := range allScenes() {
 		for seed := range uint64(3) {
 			random, step := rand.New(rand.NewPCG(seed, 0)), 0
 			var words []string
@@ -276,7 +277,7 @@ func TestRandomActionsAreSafe(t *testing.T) {
 			}
 			query := "scene=" + c.ID + "&do=" + strings.Join(words, "_")
 			checkAnswer(t, query)
-			if seed == 0 && (ask(t, query).Error != "" || !bytes.Equal(Answer(query), Answer(query))) {
+			if seed == 0 && (runQuery(t, query).Error != "" || !bytes.Equal(Answer(query), Answer(query))) {
 				t.Errorf("%s: the query failed, or its result is not deterministic", query)
 			}
 		}
@@ -285,7 +286,7 @@ func TestRandomActionsAreSafe(t *testing.T) {
 
 func FuzzAnswer(f *testing.F) {
 	f.Add("do=" + manyActions(actionsMax))
-	for _, c := range scenes() {
+	for _, c := range allScenes() {
 		f.Add("scene=" + c.ID + "&do=3.crash.1_4.cut.2.3_9.restart.1_9.timeout.2_12.drop.20_20.heal_30.write.2")
 	}
 	f.Fuzz(checkAnswer)

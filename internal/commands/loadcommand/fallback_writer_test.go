@@ -10,10 +10,10 @@ import (
 )
 
 // brokenPipe is a pipe whose reader exits after a number of writes.
-type brokenPipe struct{ left int }
+type brokenPipe struct{ writesLeft int }
 
 func (g *brokenPipe) Write(b []byte) (int, error) {
-	if g.left--; g.left < 0 {
+	if g.writesLeft--; g.writesLeft < 0 {
 		return 0, syscall.EPIPE
 	}
 	return len(b), nil
@@ -23,7 +23,7 @@ func (g *brokenPipe) Write(b []byte) (int, error) {
 func TestOutputIsSavedAfterBrokenPipe(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var notes bytes.Buffer
-	out := &fallbackWriter{to: &brokenPipe{left: 1}, notes: &notes, dirs: []string{"/nowhere", "."}}
+	out := &fallbackWriter{to: &brokenPipe{writesLeft: 1}, notes: &notes, dirs: []string{"/nowhere", "."}}
 	for _, text := range []string{"p50 1ms\n", "p99 2ms\n", "VALID\n"} {
 		if _, err := out.Write([]byte(text)); err != nil {
 			t.Fatal(err)

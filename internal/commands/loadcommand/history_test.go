@@ -15,9 +15,9 @@ import (
 )
 
 // unresponsiveTarget is a target that accepts operations and never completes them, even when it is closed.
-type unresponsiveTarget struct{ first func() }
+type unresponsiveTarget struct{ onSubmit func() }
 
-func (f unresponsiveTarget) Submit(*loadgen.Op, func(*loadgen.Op)) { f.first() }
+func (f unresponsiveTarget) Submit(*loadgen.Op, func(*loadgen.Op)) { f.onSubmit() }
 func (unresponsiveTarget) Close() error                            { return nil }
 func (unresponsiveTarget) WaitReady(context.Context) error         { return nil }
 func (unresponsiveTarget) Leader() string                          { return "" }
@@ -38,7 +38,7 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 		}
 		return h
 	}
-	target := unresponsiveTarget{first: sync.OnceFunc(func() {
+	target := unresponsiveTarget{onSubmit: sync.OnceFunc(func() {
 		if h := history(); len(h.Ops) != 0 || h.Dropped == 0 {
 			t.Errorf("during the run: got history %+v, want no operations and a nonzero dropped count", h)
 		}

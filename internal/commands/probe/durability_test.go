@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
-func TestLossFailsOnlyADurableSystem(t *testing.T) {
+func TestLostWriteIsErrorOnlyForDurableSystem(t *testing.T) {
 	file, err := systemfile.Load("etcd")
 	if err != nil {
 		t.Fatal(err)

@@ -10,14 +10,14 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// record returns a recorded run with a 300 ms leaderless period, five heartbeats and five vote requests.
-func record() chronicle.Record {
-	lead := func(at time.Duration, node raft.NodeID, role raft.Role) chronicle.Step {
+// failoverRecord returns a recorded run with a 300 ms leaderless period, five heartbeats and five vote requests.
+func failoverRecord() chronicle.Record {
+	roleChange := func(at time.Duration, node raft.NodeID, role raft.Role) chronicle.Step {
 		return chronicle.Step{Kind: chronicle.StepRole, At: at, Node: node, Role: role, Term: raft.Term(node)}
 	}
 	r := chronicle.Record{End: 3 * time.Second, Steps: []chronicle.Step{
-		lead(time.Second, 1, raft.Leader), lead(1500*time.Millisecond, 1, raft.Follower),
-		lead(1800*time.Millisecond, 2, raft.Leader),
+		roleChange(time.Second, 1, raft.Leader), roleChange(1500*time.Millisecond, 1, raft.Follower),
+		roleChange(1800*time.Millisecond, 2, raft.Leader),
 	}}
 	for range 5 {
 		for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgVote} {
@@ -30,7 +30,7 @@ func record() chronicle.Record {
 }
 
 func TestTheLongestFailoverIsDrawn(t *testing.T) {
-	d, err := Seed(record(), Part{Seed: 7, MessagesMax: 5})
+	d, err := Seed(failoverRecord(), Part{Seed: 7, MessagesMax: 5})
 	if err != nil || d.From != 1470 || d.To != 1830 {
 		t.Errorf("got a time range of %v to %v ms and error %v, want 1470 to 1830 ms", d.From, d.To, err)
 	}
@@ -42,7 +42,7 @@ func TestTheLongestFailoverIsDrawn(t *testing.T) {
 }
 
 func TestRangeAfterEndOfRunIsRejected(t *testing.T) {
-	_, err := Seed(record(), Part{From: time.Minute, MessagesMax: 1})
+	_, err := Seed(failoverRecord(), Part{From: time.Minute, MessagesMax: 1})
 	if err == nil || !strings.Contains(err.Error(), "3s") {
 		t.Errorf("got %v, want an error that states the duration of the run", err)
 	}

@@ -87,10 +87,11 @@ func TestCellFromBusyHostIsMeasuredAgain(t *testing.T) {
 	plan.Cells = plan.Cells[:1]
 	writeCell(t, dir, plan, plan.Cells[0],
 		`{"arms": [{"validity": ["run 1: the wire was late: the machine was too busy"]}]}`)
-	again := false
+	remeasured := false
 	ctx, cancel := context.WithCancel(t.Context())
-	_ = Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(Cell, int, int) { again = true; cancel() }}) // canceled early
-	if !again {
+	_ = Run(ctx, Options{Dir: dir, Plan: plan,
+		Begin: func(Cell, int, int) { remeasured = true; cancel() }}) // canceled early
+	if !remeasured {
 		t.Error("a cell that was invalid because of a busy host was not measured again")
 	}
 }
@@ -123,7 +124,7 @@ func TestCellsFromDifferentPlanAreRejected(t *testing.T) {
 	}
 }
 
-func TestBudgetIsSpentOnMainComparison(t *testing.T) {
+func TestBudgetedPlanComparesTwoStacksWithoutFaults(t *testing.T) {
 	plan := Full().WithBudget(time.Hour)
 	for _, c := range plan.Cells {
 		s, err := plan.scenario(c)

@@ -18,7 +18,7 @@ func writeText(t *testing.T, path, text string) string {
 	return path
 }
 
-func wantText(t *testing.T, path, want string) {
+func checkFileContent(t *testing.T, path, want string) {
 	t.Helper()
 	if got, err := os.ReadFile(path); string(got) != want {
 		t.Errorf("%s: got %q, %v, want %q", path, got, err, want)
@@ -39,21 +39,21 @@ func TestMeasureKeepsUserDirectoryNamedUnfinished(t *testing.T) {
 	if err := f.Measure(t.Context(), "cell", bench.Options{Scenario: bench.Scenario{Runs: -1}}); err == nil {
 		t.Fatal("an invalid scenario was measured")
 	}
-	wantText(t, notes, "mine")
+	checkFileContent(t, notes, "mine")
 }
 
 func TestRepeatedCellKeepsUserFiles(t *testing.T) {
-	home := filepath.Join(t.TempDir(), "cell")
+	cellDir := filepath.Join(t.TempDir(), "cell")
 	for _, text := range []string{"first", "second"} {
 		dir := t.TempDir()
 		writeText(t, filepath.Join(dir, "summary.json"), text)
-		if err := store(dir, home, []string{"summary.json", "absent.csv"}); err != nil {
+		if err := store(dir, cellDir, []string{"summary.json", "absent.csv"}); err != nil {
 			t.Fatal(err)
 		}
-		wantText(t, filepath.Join(home, "summary.json"), text)
+		checkFileContent(t, filepath.Join(cellDir, "summary.json"), text)
 		if text == "first" {
-			writeText(t, filepath.Join(home, "notes.txt"), "mine")
+			writeText(t, filepath.Join(cellDir, "notes.txt"), "mine")
 		}
 	}
-	wantText(t, filepath.Join(home, "notes.txt"), "mine")
+	checkFileContent(t, filepath.Join(cellDir, "notes.txt"), "mine")
 }

@@ -55,10 +55,10 @@ func TestWaitingForTheLeadersDiskTakesLonger(t *testing.T) {
 }
 
 func TestPredictRejectsUnsupportedBaselines(t *testing.T) {
-	busy, narrow, miscalibrated := baseline(100, Raftmark()), baseline(4000, Raftmark()), baseline(100, Raftmark())
-	busy.MedianUs, narrow.Window, miscalibrated.FsyncUs = 50_000, 64, 20_000
+	busy, smallWindow, miscalibrated := baseline(100, Raftmark()), baseline(4000, Raftmark()), baseline(100, Raftmark())
+	busy.MedianUs, smallWindow.Window, miscalibrated.FsyncUs = 50_000, 64, 20_000
 	for want, b := range map[error]Baseline{
-		errCPU: busy, errWindow: narrow, errDisk: baseline(500, Path{Replica: 1, RoundTrips: 1}),
+		errCPU: busy, errWindow: smallWindow, errDisk: baseline(500, Path{Replica: 1, RoundTrips: 1}),
 		errCalibration: miscalibrated,
 	} {
 		if _, err := Predict(b, Hardware{FsyncUs: 2000, RTTUs: 30_000}); !errors.Is(err, want) {
@@ -68,7 +68,7 @@ func TestPredictRejectsUnsupportedBaselines(t *testing.T) {
 }
 
 func TestBaselineOf(t *testing.T) {
-	of := func(key string, value any) (Baseline, error) {
+	baselineWith := func(key string, value any) (Baseline, error) {
 		r := &result.Result{}
 		r.Summary.Calibration.FsyncUs.P50, r.Summary.Calibration.RTTUs.P50 = new(500.0), new(20.0)
 		arm := &result.Arm{Durability: "fsync", Steady: &result.Steady{OfferedPerS: 1000}, Config: map[string]any{
@@ -79,18 +79,18 @@ func TestBaselineOf(t *testing.T) {
 		return BaselineOf(r, arm, Raftmark())
 	}
 	want := Baseline{Hardware{2500, 6020}, 9000, 750, false, 5, 8, Raftmark()}
-	if got, err := of("name", "quick"); got != want || err != nil {
+	if got, err := baselineWith("name", "quick"); got != want || err != nil {
 		t.Errorf("got baseline %+v and error %v, want %+v", got, err, want)
 	}
 	want.Path.LeaderDisk = true
-	if got, err := of("raft", map[string]any{"await_leader_sync": true}); got != want || err != nil {
+	if got, err := baselineWith("raft", map[string]any{"await_leader_sync": true}); got != want || err != nil {
 		t.Errorf("with await_leader_sync: got baseline %+v and error %v, want %+v", got, err, want)
 	}
 	for key, value := range map[string]any{
 		"placement": "remote", "nodes": 0, "link": map[string]any{"loss": 0.01}, "links": []any{1}, "sync_delay": "x",
 		"load": map[string]any{"schedule": "poisson", "read_share": 0.9}, "client_link": map[string]any{"delay": "1ms"},
 	} {
-		if _, err := of(key, value); err == nil {
+		if _, err := baselineWith(key, value); err == nil {
 			t.Errorf("setting %s = %v: got no error, want the result to be rejected as a baseline", key, value)
 		}
 	}
@@ -123,7 +123,7 @@ func TestPublishedValidationMatchesCurrentModel(t *testing.T) {
 	}
 }
 
-func TestPredictionsBeyondTheValidationAreRefused(t *testing.T) {
+func TestPredictionsOutsideValidatedRangeAreRejected(t *testing.T) {
 	a := Validation{Cases: []Case{
 		{Baseline: baseline(50, Raftmark()), Target: Hardware{1000, 2000}, PredictedUs: 75, MeasuredUs: 100},
 		{Baseline: baseline(500, Raftmark()), Target: Hardware{20_000, 50_000}, PredictedUs: 75, MeasuredUs: 100},

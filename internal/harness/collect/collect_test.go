@@ -33,15 +33,15 @@ func TestThinningKeepsTheSlowestCommit(t *testing.T) {
 	}
 }
 
-type slowMachine struct{ replica.Machine }
+type slowStateMachine struct{ replica.Machine }
 
-func (m slowMachine) Apply(span raft.Span, results [][]byte) error {
+func (m slowStateMachine) Apply(span raft.Span, results [][]byte) error {
 	time.Sleep(200 * time.Millisecond)
 	return m.Machine.Apply(span, results)
 }
 
-// start runs a node that has no peers and does not sync.
-func start(t *testing.T, c server.Config) *server.Node {
+// startSingleNode runs a node that has no peers and does not sync.
+func startSingleNode(t *testing.T, c server.Config) *server.Node {
 	c.Node, c.DataDir, c.Sync, c.WALPrimeBytes = 1, t.TempDir(), storage.SyncNone, -1
 	c.DiskStallMax = server.StallLimit(time.Minute)
 	for _, l := range []*net.Listener{&c.PeerListener, &c.AdminListener} {
@@ -64,7 +64,7 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := start(t, server.Config{ClientListener: listener})
+	node := startSingleNode(t, server.Config{ClientListener: listener})
 	c := Start(t.Context(), []Source{Admin(http.DefaultClient, node.AdminAddr())})
 	conn, err := net.Dial("tcp", node.ClientAddr())
 	if err != nil {
@@ -91,9 +91,9 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 }
 
 // The state machine is so slow that it remains the main cause of latency even on a busy host.
-func TestClusterWithASlowStateMachine(t *testing.T) {
-	node := start(t, server.Config{
-		OpenMachine: func(string) (replica.Machine, error) { return slowMachine{kv.NewNull()}, nil },
+func TestDiagnosisIdentifiesSlowStateMachine(t *testing.T) {
+	node := startSingleNode(t, server.Config{
+		OpenMachine: func(string) (replica.Machine, error) { return slowStateMachine{kv.NewNull()}, nil },
 	})
 	done := make(chan struct{})
 	t.Cleanup(func() { <-done })

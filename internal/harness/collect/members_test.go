@@ -14,9 +14,9 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-func TestHealth(t *testing.T) {
-	// view returns the statuses of the responding nodes. The match index of the stuck node stays at 0.
-	view := func(leader uint64, commit raft.Index, stuck raft.NodeID, responding []uint64) (all []member) {
+func TestClusterHealthDiagnosis(t *testing.T) {
+	// memberStatuses returns the statuses of the responding nodes. The match index of the stuck node stays at 0.
+	memberStatuses := func(leader uint64, commit raft.Index, stuck raft.NodeID, responding []uint64) (all []member) {
 		var m member
 		m.Raft.Leader, m.Raft.CommitIndex = leader, uint64(commit)
 		for id := raft.NodeID(1); id <= 3; id++ {
@@ -48,22 +48,25 @@ func TestHealth(t *testing.T) {
 		"two dead nodes":              {0, 0, 0, []uint64{1}, diagnosis.NoQuorum},
 	} {
 		var s Seen
-		s.assess(view(c.leader, 1, c.stuck, c.responding), view(c.leader, 1+c.commits, c.stuck, c.responding))
+		s.assess(memberStatuses(c.leader, 1, c.stuck, c.responding),
+			memberStatuses(c.leader, 1+c.commits, c.stuck, c.responding))
 		d := s.Diagnose()
 		if got, _ := d.Reason(); got.Code != c.want {
 			t.Errorf("%s: got cause %+v, want code %q", name, got, c.want)
 		}
 	}
 	var s Seen
-	if s.assess(view(1, 1, 0, []uint64{1, 2, 3}), view(1, 1, 0, []uint64{2, 3})); !s.Recording.NoLeader {
+	if s.assess(memberStatuses(1, 1, 0, []uint64{1, 2, 3}),
+		memberStatuses(1, 1, 0, []uint64{2, 3})); !s.Recording.NoLeader {
 		t.Errorf("after the leader stopped responding: got %+v, want NoLeader to be set", s.Recording)
 	}
 }
 
-// statuses is an http.RoundTripper that replies with the status of each admin address, without using the network.
-type statuses map[string]status
+// statusTransport is an http.RoundTripper that replies with the status of each admin address, without using the
+// network.
+type statusTransport map[string]status
 
-func (s statuses) RoundTrip(r *http.Request) (*http.Response, error) {
+func (s statusTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
 	err := json.NewEncoder(w).Encode(s[r.URL.Host])
 	return w.Result(), err
@@ -72,7 +75,7 @@ func (s statuses) RoundTrip(r *http.Request) (*http.Response, error) {
 // If a member's admin address is unknown, findMembers guesses it. Here, the guessed addresses reach node 2, reach node
 // 3 of a different cluster, and do not reach node 4.
 func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
-	of := func(node, leader uint64, peerPort int) (s status) {
+	newStatus := func(node, leader uint64, peerPort int) (s status) {
 		s.Node, s.Raft.Leader, s.UptimeNs = node, leader, time.Hour
 		for id := raft.NodeID(1); id <= 4; id++ {
 			peer := server.Peer{Peer: fmt.Sprintf("127.0.0.%d:%d", id, peerPort)}
@@ -81,8 +84,8 @@ func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 		return s
 	}
 	for leader := range uint64(5) {
-		client := &http.Client{Transport: statuses{
-			"127.0.0.1:1": of(1, leader, 2), "127.0.0.2:1": of(2, leader, 2), "127.0.0.3:1": of(3, 3, 9),
+		client := &http.Client{Transport: statusTransport{
+			"127.0.0.1:1": newStatus(1, leader, 2), "127.0.0.2:1": newStatus(2, leader, 2), "127.0.0.3:1": newStatus(3, 3, 9),
 		}}
 		members, _ := findMembers(t.Context(), client, clock.New(), []string{"127.0.0.1:1"}, nil)
 		var s Seen

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-func TestSilentProcessIsKilledByClose(t *testing.T) {
+func TestCloseKillsUnresponsiveProcess(t *testing.T) {
 	p, err := StartProcess(ProcessOptions{Args: []string{"sleep", "600"}})
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +27,7 @@ func TestSilentProcessIsKilledByClose(t *testing.T) {
 }
 
 // An error is definite if the write was certainly not applied.
-func TestErrorCodesOfAWrite(t *testing.T) {
+func TestWriteErrorCodesAreDefiniteOrIndefinite(t *testing.T) {
 	for code, definite := range map[int]bool{0: false, 11: true, 13: false, 14: true, 20: true, 1000: false} {
 		err := Response{Type: "error", Code: code}.apply(&loadgen.Op{Kind: loadgen.Set})
 		if err == nil || product.IsRefused(err) != definite {

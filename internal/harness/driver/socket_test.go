@@ -19,8 +19,8 @@ import (
 )
 
 func send(ctx context.Context, c Client, r Request) (reply Reply, err error) {
-	err = c.With(ctx, func(to Sender) (err error) {
-		reply, err = to.Send(ctx, r)
+	err = c.With(ctx, func(sender Sender) (err error) {
+		reply, err = sender.Send(ctx, r)
 		return err
 	})
 	return reply, err
@@ -99,7 +99,7 @@ func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
 	}
 }
 
-func TestHandshakeFollowsTheRequestsTimeout(t *testing.T) {
+func TestHandshakeTimeoutIsRequestTimeoutWithMinimum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for timeout, want := range map[time.Duration]time.Duration{time.Second: handshakeMin, time.Hour: time.Hour} {
 			began := time.Now()

@@ -25,7 +25,7 @@ type routedCluster struct {
 	acked  map[int]int                         // number of acknowledged writes per node
 }
 
-func (c *routedCluster) look(context.Context) (seen []system.Seen) {
+func (c *routedCluster) observeNodes(context.Context) (seen []system.Seen) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, node := range system.Numbered(3) {
@@ -69,7 +69,7 @@ func startRouted(t *testing.T, routing string) *routedCluster {
 		return routedConn{c, n.ID}, nil
 	}, loadgen.NewClock())
 	t.Cleanup(func() { _ = c.Close() })
-	if err := errors.Join(c.WaitReady(t.Context()), Route(t.Context(), c.Target, routing, c.look)); err != nil {
+	if err := errors.Join(c.WaitReady(t.Context()), Route(t.Context(), c.Target, routing, c.observeNodes)); err != nil {
 		t.Fatal(err)
 	}
 	c.load()
@@ -136,7 +136,7 @@ func TestWritesFailOverFromReadOnlyLeader(t *testing.T) {
 }
 
 // RouteFinalReads routes all requests to the leader, for the reads that verify the data at the end of a run.
-func TestFinalRoutingKeepsRetriesAtTheLeader(t *testing.T) {
+func TestRouteFinalReadsRetriesOnlyAtLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := startRouted(t, product.RouteAll)
 		c.RouteFinalReads(true)

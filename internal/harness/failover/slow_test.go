@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-func TestFirstWriteMayBeSlow(t *testing.T) {
+func TestWaitReadyToleratesSlowFirstWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		slow := func(ctx context.Context) error { return await.Pause(ctx, 5*time.Second) }
-		f := &fake{reply: map[int]func(context.Context) error{1: slow}}
+		f := &fakeCluster{reply: map[int]func(context.Context) error{1: slow}}
 		target := New([]product.Node{{ID: 1}}, f.dial, loadgen.NewClock())
 		defer func() { _ = target.Close() }()
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)

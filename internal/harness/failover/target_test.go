@@ -14,33 +14,33 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// fake is a cluster whose nodes respond with functions that the test sets.
-type fake struct {
+// fakeCluster is a cluster whose nodes respond with functions that the test sets.
+type fakeCluster struct {
 	mu       sync.Mutex
 	reply    map[int]func(ctx context.Context) error // reply function per node
 	requests []int
 }
 
-func (f *fake) set(node int, reply func(context.Context) error) {
+func (f *fakeCluster) set(node int, reply func(context.Context) error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.reply[node], f.requests = reply, nil
 }
 
-func (f *fake) dial(_ context.Context, n product.Node) (product.Conn, error) {
+func (f *fakeCluster) dial(_ context.Context, n product.Node) (product.Conn, error) {
 	return &fakeConn{f, n.ID}, nil
 }
 
 type fakeConn struct {
-	fake *fake
-	node int
+	fakeCluster *fakeCluster
+	node        int
 }
 
 func (c *fakeConn) Do(ctx context.Context, _ *loadgen.Op) error {
-	c.fake.mu.Lock()
-	c.fake.requests = append(c.fake.requests, c.node)
-	reply := c.fake.reply[c.node]
-	c.fake.mu.Unlock()
+	c.fakeCluster.mu.Lock()
+	c.fakeCluster.requests = append(c.fakeCluster.requests, c.node)
+	reply := c.fakeCluster.reply[c.node]
+	c.fakeCluster.mu.Unlock()
 	return reply(ctx)
 }
 
@@ -54,9 +54,9 @@ func hangs(ctx context.Context) error {
 }
 
 // startFakeCluster starts a cluster with one node per reply function, and returns it with a Target that is ready.
-func start(t *testing.T, reply ...func(context.Context) error) (*fake, *Target, loadgen.Clock) {
+func startFakeCluster(t *testing.T, reply ...func(context.Context) error) (*fakeCluster, *Target, loadgen.Clock) {
 	t.Helper()
-	f := &fake{reply: map[int]func(context.Context) error{}}
+	f := &fakeCluster{reply: map[int]func(context.Context) error{}}
 	var nodes []product.Node
 	for i, d := range reply {
 		f.reply[i+1] = d
@@ -72,8 +72,8 @@ func start(t *testing.T, reply ...func(context.Context) error) (*fake, *Target, 
 }
 
 // do submits a write and waits for it to complete.
-func do(target *Target, clk loadgen.Clock, within time.Duration) *loadgen.Op {
-	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("k"), Deadline: clk.Now() + within}
+func do(target *Target, clk loadgen.Clock, timeout time.Duration) *loadgen.Op {
+	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("k"), Deadline: clk.Now() + timeout}
 	done := make(chan struct{})
 	target.Submit(op, func(*loadgen.Op) { close(done) })
 	<-done
@@ -81,7 +81,7 @@ func do(target *Target, clk loadgen.Clock, within time.Duration) *loadgen.Op {
 }
 
 func TestClientStaysWithAcknowledgingNode(t *testing.T) {
-	f, target, clk := start(t, refuses, serves, refuses)
+	f, target, clk := startFakeCluster(t, refuses, serves, refuses)
 	f.set(2, serves)
 	for range 20 {
 		if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts != 1 {
@@ -102,7 +102,7 @@ func TestClientStaysWithAcknowledgingNode(t *testing.T) {
 
 // A write that may have been applied is not retried, and later writes go to another node.
 func TestClientLeavesUnresponsiveLeader(t *testing.T) {
-	f, target, clk := start(t, refuses, serves, refuses)
+	f, target, clk := startFakeCluster(t, refuses, serves, refuses)
 	f.set(2, hangs)
 	if op := do(target, clk, 2*SuspectAfter); op.Outcome != loadgen.Unknown || op.Attempts != 1 {
 		t.Errorf("got outcome %v after %d attempts, want Unknown after 1 attempt", op.Outcome, op.Attempts)
@@ -130,8 +130,10 @@ type atDeadline struct{ context.Context }
 func (atDeadline) Deadline() (time.Time, bool) { return time.Now(), true }
 
 // A client library may enforce the deadline itself. Its timeout error does not count as a reply from the node.
-func TestLibraryTimeoutIsNotAResponse(t *testing.T) {
-	f := &fake{reply: map[int]func(context.Context) error{1: func(context.Context) error { return errors.New("timeout") }}}
+func TestLibraryTimeoutDoesNotCountAsReply(t *testing.T) {
+	f := &fakeCluster{reply: map[int]func(context.Context) error{
+		1: func(context.Context) error { return errors.New("timeout") },
+	}}
 	clk := loadgen.NewClock()
 	e := &endpoint{clock: clk, conn: &connection{&fakeConn{f, 1}}}
 	c := classOf(&loadgen.Op{})
@@ -147,7 +149,7 @@ func TestLibraryTimeoutIsNotAResponse(t *testing.T) {
 // After a connection failure, a request is retried only if it was not sent.
 func TestOnlyUnsentRequestIsRetriedAfterConnectionFailure(t *testing.T) {
 	for sent, want := range map[bool]loadgen.Outcome{false: loadgen.OK, true: loadgen.Unknown} {
-		f, target, clk := start(t, serves)
+		f, target, clk := startFakeCluster(t, serves)
 		first := true
 		f.set(1, func(context.Context) error {
 			f.mu.Lock()
@@ -168,7 +170,7 @@ func TestOnlyUnsentRequestIsRetriedAfterConnectionFailure(t *testing.T) {
 }
 
 func TestOperationFailsIfAllNodesRefuse(t *testing.T) {
-	f, target, clk := start(t, serves)
+	f, target, clk := startFakeCluster(t, serves)
 	f.set(1, refuses)
 	if op := do(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil || op.Attempts < 2 {
 		t.Errorf("got outcome %v after %d attempts (error: %v), want Failed with an error after at least 2 attempts",
@@ -179,7 +181,7 @@ func TestOperationFailsIfAllNodesRefuse(t *testing.T) {
 // Retries are rate-limited across operations, so that they do not overload the nodes during an election.
 func TestRetriesAreRateLimitedWithoutLeader(t *testing.T) {
 	const operations = 500
-	f, target, clk := start(t, serves)
+	f, target, clk := startFakeCluster(t, serves)
 	f.set(1, refuses)
 	began := clk.Now()
 	var all sync.WaitGroup
@@ -197,7 +199,7 @@ func TestRetriesAreRateLimitedWithoutLeader(t *testing.T) {
 // Some nodes block operations until a leader is elected. The client must keep trying those nodes although they have
 // pending operations. It must not retry only the failed node, which refuses immediately.
 func TestClientRetriesNodesWithBlockedOperations(t *testing.T) {
-	f, target, clk := start(t, serves, refuses, refuses)
+	f, target, clk := startFakeCluster(t, serves, refuses, refuses)
 	f.set(2, hangs)
 	f.set(3, hangs)
 	f.set(1, refuses)
@@ -237,8 +239,8 @@ func TestConnNeedNotBeComparable(t *testing.T) {
 }
 
 // After an indefinite error, the client cannot tell whether the write was applied.
-func TestLeavesNodeWithIndefiniteErrors(t *testing.T) {
-	f, target, clk := start(t, serves, refuses)
+func TestClientLeavesNodeAfterIndefiniteErrors(t *testing.T) {
+	f, target, clk := startFakeCluster(t, serves, refuses)
 	f.set(1, func(context.Context) error { return errors.New("not the leader") })
 	f.set(2, serves)
 	for range 1000 { // node 2 may have to connect first
@@ -250,7 +252,7 @@ func TestLeavesNodeWithIndefiniteErrors(t *testing.T) {
 }
 
 func TestWaitReadyReportsEachNode(t *testing.T) {
-	f, target, _ := start(t, serves, refuses)
+	f, target, _ := startFakeCluster(t, serves, refuses)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var requests [2]int

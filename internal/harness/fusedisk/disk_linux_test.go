@@ -24,100 +24,100 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// lab is a mounted FUSE disk that can simulate a power loss and restart.
-type lab struct {
+// testDisk is a mounted FUSE disk that can simulate a power loss and restart.
+type testDisk struct {
 	t       testing.TB
 	options fusedisk.Options
 	*fusedisk.Disk
 }
 
-func newLab(t testing.TB) *lab {
+func mountTestDisk(t testing.TB) *testDisk {
 	t.Helper()
 	dir := t.TempDir()
-	l := &lab{t: t, options: fusedisk.Options{
+	disk := &testDisk{t: t, options: fusedisk.Options{
 		Folder: filepath.Join(dir, "backing"), Mount: filepath.Join(dir, "data"),
 		Commit: time.Hour, Writeback: time.Hour, // only the tests trigger journal commits and writeback
 	}}
-	l.start()
+	disk.start()
 	t.Cleanup(func() {
-		if err := l.Close(); err != nil {
+		if err := disk.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	return l
+	return disk
 }
 
-func (l *lab) start() {
-	l.t.Helper()
-	d, err := fusedisk.Start(l.t.Context(), l.options)
+func (disk *testDisk) start() {
+	disk.t.Helper()
+	d, err := fusedisk.Start(disk.t.Context(), disk.options)
 	if errors.Is(err, fusedisk.ErrUnavailable) {
-		l.t.Skip(err)
+		disk.t.Skip(err)
 	}
 	if err != nil {
-		l.t.Fatal(err)
+		disk.t.Fatal(err)
 	}
-	l.Disk = d
+	disk.Disk = d
 }
 
 // powerLoss cuts the power and turns it on again.
-func (l *lab) powerLoss() {
-	l.t.Helper()
-	if err := errors.Join(l.Cut(), l.Close()); err != nil {
-		l.t.Fatal(err)
+func (disk *testDisk) powerLoss() {
+	disk.t.Helper()
+	if err := errors.Join(disk.Cut(), disk.Close()); err != nil {
+		disk.t.Fatal(err)
 	}
-	l.start()
+	disk.start()
 }
 
-func (l *lab) path(name string) string { return filepath.Join(l.options.Mount, name) }
+func (disk *testDisk) path(name string) string { return filepath.Join(disk.options.Mount, name) }
 
-func (l *lab) must(err error) {
-	l.t.Helper()
+func (disk *testDisk) must(err error) {
+	disk.t.Helper()
 	if err != nil {
-		l.t.Fatal(err)
+		disk.t.Fatal(err)
 	}
 }
 
-func (l *lab) open(name string, flags int) *os.File {
-	l.t.Helper()
-	f, err := os.OpenFile(l.path(name), flags, 0o644)
-	l.must(err)
-	l.t.Cleanup(func() { _ = f.Close() })
+func (disk *testDisk) open(name string, flags int) *os.File {
+	disk.t.Helper()
+	f, err := os.OpenFile(disk.path(name), flags, 0o644)
+	disk.must(err)
+	disk.t.Cleanup(func() { _ = f.Close() })
 	return f
 }
 
 // checkContent fails the test unless the named file has the given content.
-func (l *lab) want(name, content string) {
-	l.t.Helper()
-	got, err := os.ReadFile(l.path(name))
+func (disk *testDisk) checkContent(name, content string) {
+	disk.t.Helper()
+	got, err := os.ReadFile(disk.path(name))
 	if err != nil || string(got) != content {
-		l.t.Errorf("%s: got %q, %v, want %q", name, got, err, content)
+		disk.t.Errorf("%s: got %q, %v, want %q", name, got, err, content)
 	}
 }
 
 func TestSyncedDataSurvivesPowerLoss(t *testing.T) {
-	l := newLab(t)
-	f := l.open("log", os.O_RDWR|os.O_CREATE)
+	disk := mountTestDisk(t)
+	f := disk.open("log", os.O_RDWR|os.O_CREATE)
 	_, err := f.WriteString("synced")
-	l.must(errors.Join(err, f.Sync()))
+	disk.must(errors.Join(err, f.Sync()))
 	_, err = f.WriteString(" lost")
-	l.must(err)
+	disk.must(err)
 	_, err = f.WriteAt([]byte("S"), 0)
-	l.must(err)
-	l.want("log", "Synced lost")
-	l.powerLoss()
-	l.want("log", "synced")
+	disk.must(err)
+	disk.checkContent("log", "Synced lost")
+	disk.powerLoss()
+	disk.checkContent("log", "synced")
 }
 
 func TestWrittenBackDataSurvivesPowerLoss(t *testing.T) {
-	l := newLab(t)
-	l.must(os.WriteFile(l.path("log"), []byte("old"), 0o600))
-	l.must(l.WriteBack())
-	_, err := l.open("log", os.O_WRONLY|os.O_APPEND).WriteString(" and new")
-	l.must(err)
-	l.powerLoss()
-	l.want("log", "old")
-	l.must(l.Stall())
-	if err := l.WriteBack(); err == nil {
+	disk := mountTestDisk(t)
+	disk.must(os.WriteFile(disk.path("log"), []byte("old"), 0o600))
+	disk.must(disk.WriteBack())
+	_, err := disk.open("log", os.O_WRONLY|os.O_APPEND).WriteString(" and new")
+	disk.must(err)
+	disk.powerLoss()
+	disk.checkContent("log", "old")
+	disk.must(disk.Stall())
+	if err := disk.WriteBack(); err == nil {
 		t.Error("WriteBack succeeded on a stalled disk")
 	}
 }

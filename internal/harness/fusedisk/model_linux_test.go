@@ -97,12 +97,12 @@ func (m *model) step(r *rand.Rand, dir string) error {
 }
 
 func (m *model) write(r *rand.Rand, path string, file int) error {
-	was := m.live.data[file]
-	at, text := r.IntN(len(was)+1), strings.Repeat(string(rune('a'+r.IntN(26))), 1+r.IntN(6000))
+	oldContent := m.live.data[file]
+	at, text := r.IntN(len(oldContent)+1), strings.Repeat(string(rune('a'+r.IntN(26))), 1+r.IntN(6000))
 	if r.IntN(2) == 0 {
-		at = len(was)
+		at = len(oldContent)
 	}
-	m.live.data[file] = was[:at] + text + was[min(len(was), at+len(text)):]
+	m.live.data[file] = oldContent[:at] + text + oldContent[min(len(oldContent), at+len(text)):]
 	return withFile(path, func(f *os.File) error {
 		_, err := f.WriteAt([]byte(text), int64(at))
 		return err
@@ -146,31 +146,31 @@ func (w fsState) compare(dir string) error {
 
 func TestDiskMatchesPowerLossModel(t *testing.T) {
 	const seeds, steps = 30, 120
-	l := newLab(t)
+	disk := mountTestDisk(t)
 	for seed := range uint64(seeds) {
-		l.restartEmpty()
+		disk.restartEmpty()
 		m, r := newModel(), rand.New(rand.NewPCG(seed, 0))
 		for range r.IntN(steps) {
-			if err := m.step(r, l.options.Mount); err != nil {
+			if err := m.step(r, disk.options.Mount); err != nil {
 				t.Fatalf("seed %d: %v\n%q", seed, err, m.log)
 			}
 		}
-		if err := m.live.compare(l.options.Mount); err != nil {
+		if err := m.live.compare(disk.options.Mount); err != nil {
 			t.Errorf("seed %d, before the power loss: %v\n%q", seed, err, m.log)
 		}
-		l.must(l.Cut())
-		if err := m.durable.compare(l.options.Folder); err != nil {
+		disk.must(disk.Cut())
+		if err := m.durable.compare(disk.options.Folder); err != nil {
 			t.Errorf("seed %d, after the power loss: %v\n%q", seed, err, m.log)
 		}
-		if _, err := os.Stat(l.path("new")); err == nil || errors.Is(err, fs.ErrNotExist) {
+		if _, err := os.Stat(disk.path("new")); err == nil || errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("after the power loss: got %v, want an I/O error", err)
 		}
 	}
 }
 
 // restartEmpty restarts the disk on an empty directory.
-func (l *lab) restartEmpty() {
-	l.t.Helper()
-	l.must(errors.Join(l.Close(), os.RemoveAll(l.options.Folder)))
-	l.start()
+func (disk *testDisk) restartEmpty() {
+	disk.t.Helper()
+	disk.must(errors.Join(disk.Close(), os.RemoveAll(disk.options.Folder)))
+	disk.start()
 }

@@ -13,18 +13,18 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-func TestPreallocatedFiles(t *testing.T) {
-	l := newLab(t)
-	f := l.open("wal", os.O_RDWR|os.O_CREATE)
-	l.must(syscall.Fallocate(int(f.Fd()), 0, 0, 1<<20))
+func TestPreallocatedFileKeepsOnlySyncedDataAfterPowerLoss(t *testing.T) {
+	disk := mountTestDisk(t)
+	f := disk.open("wal", os.O_RDWR|os.O_CREATE)
+	disk.must(syscall.Fallocate(int(f.Fd()), 0, 0, 1<<20))
 	_, err := f.WriteAt([]byte("entry"), 8192)
-	l.must(errors.Join(err, syscall.Fdatasync(int(f.Fd()))))
+	disk.must(errors.Join(err, syscall.Fdatasync(int(f.Fd()))))
 	_, err = f.WriteAt([]byte("other"), 8192)
-	l.must(err)
-	l.must(syscall.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, 4096, 1<<19))
-	l.powerLoss()
-	got, err := os.ReadFile(l.path("wal"))
-	l.must(err)
+	disk.must(err)
+	disk.must(syscall.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, 4096, 1<<19))
+	disk.powerLoss()
+	got, err := os.ReadFile(disk.path("wal"))
+	disk.must(err)
 	want := make([]byte, 1<<20)
 	copy(want[8192:], "entry")
 	if !bytes.Equal(got, want) {
@@ -33,63 +33,63 @@ func TestPreallocatedFiles(t *testing.T) {
 	}
 }
 
-func TestLocks(t *testing.T) {
-	l := newLab(t)
-	first, second := l.open("lock", os.O_RDWR|os.O_CREATE), l.open("lock", os.O_RDWR)
-	l.must(syscall.Flock(int(first.Fd()), syscall.LOCK_EX|syscall.LOCK_NB))
+func TestFileLocksAreExclusive(t *testing.T) {
+	disk := mountTestDisk(t)
+	first, second := disk.open("lock", os.O_RDWR|os.O_CREATE), disk.open("lock", os.O_RDWR)
+	disk.must(syscall.Flock(int(first.Fd()), syscall.LOCK_EX|syscall.LOCK_NB))
 	if err := syscall.Flock(int(second.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); !errors.Is(err, syscall.EWOULDBLOCK) {
 		t.Errorf("flock of a locked file: got %v, want EWOULDBLOCK", err)
 	}
 	lock := unix.Flock_t{Type: unix.F_WRLCK}
-	l.must(unix.FcntlFlock(first.Fd(), unix.F_OFD_SETLK, &lock))
+	disk.must(unix.FcntlFlock(first.Fd(), unix.F_OFD_SETLK, &lock))
 	if err := unix.FcntlFlock(second.Fd(), unix.F_OFD_SETLK, &lock); !errors.Is(err, syscall.EAGAIN) {
 		t.Errorf("fcntl lock of a locked file: got %v, want EAGAIN", err)
 	}
 }
 
 // Servers write to temporary files that they have already unlinked.
-func TestUnlinkedFile(t *testing.T) {
-	l := newLab(t)
-	f := l.open("temporary", os.O_RDWR|os.O_CREATE)
-	l.must(os.Remove(l.path("temporary")))
+func TestUnlinkedFileRemainsUsable(t *testing.T) {
+	disk := mountTestDisk(t)
+	f := disk.open("temporary", os.O_RDWR|os.O_CREATE)
+	disk.must(os.Remove(disk.path("temporary")))
 	_, err := f.WriteString("text")
-	l.must(errors.Join(err, f.Chmod(0o400), f.Truncate(2)))
+	disk.must(errors.Join(err, f.Chmod(0o400), f.Truncate(2)))
 	info, err := f.Stat()
-	l.must(err)
+	disk.must(err)
 	if links := info.Sys().(*syscall.Stat_t).Nlink; links != 0 || info.Size() != 2 || info.Mode() != 0o400 {
 		t.Errorf("got %d links, %d bytes and mode %v; want 0 links, 2 bytes and mode 0400", links, info.Size(), info.Mode())
 	}
 }
 
-func TestSocketsAndSpace(t *testing.T) {
-	l := newLab(t)
-	t.Chdir(l.options.Mount) // socket paths have a length limit
+func TestDiskSupportsUnixSocketsAndStatfs(t *testing.T) {
+	disk := mountTestDisk(t)
+	t.Chdir(disk.options.Mount) // socket paths have a length limit
 	listener, err := net.Listen("unix", "socket")
-	l.must(err)
+	disk.must(err)
 	conn, err := net.Dial("unix", "socket")
-	l.must(err)
-	l.must(errors.Join(conn.Close(), listener.Close()))
+	disk.must(err)
+	disk.must(errors.Join(conn.Close(), listener.Close()))
 	t.Chdir("/")
 	var space syscall.Statfs_t
-	if err := syscall.Statfs(l.options.Mount, &space); err != nil || space.Bavail == 0 {
+	if err := syscall.Statfs(disk.options.Mount, &space); err != nil || space.Bavail == 0 {
 		t.Errorf("statfs: got %d free blocks and error %v, want some free blocks", space.Bavail, err)
 	}
 }
 
 // Servers such as PostgreSQL run as a different user from the one that mounted the disk.
 func TestAccessByAnotherUser(t *testing.T) {
-	l := newLab(t)
+	disk := mountTestDisk(t)
 	if os.Getuid() != 0 {
 		t.Skip("only root can switch users")
 	}
 	const user = 65534
-	l.must(os.Chmod(filepath.Dir(filepath.Dir(l.options.Mount)), 0o711)) // the parent of t.TempDir
-	l.must(os.Mkdir(l.path("own"), 0o700))
-	l.must(os.Chown(l.path("own"), user, user))
-	l.must(os.Mkdir(l.path("other"), 0o700))
-	as := func(script string) error {
+	disk.must(os.Chmod(filepath.Dir(filepath.Dir(disk.options.Mount)), 0o711)) // the parent of t.TempDir
+	disk.must(os.Mkdir(disk.path("own"), 0o700))
+	disk.must(os.Chown(disk.path("own"), user, user))
+	disk.must(os.Mkdir(disk.path("other"), 0o700))
+	runAsUser := func(script string) error {
 		cmd := exec.Command("sh", "-ec", script)
-		cmd.Dir = l.options.Mount
+		cmd.Dir = disk.options.Mount
 		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: user, Gid: user}}
 		out, err := cmd.CombinedOutput()
 		if err != nil {
@@ -97,12 +97,12 @@ func TestAccessByAnotherUser(t *testing.T) {
 		}
 		return nil
 	}
-	l.must(as("umask 027; echo text > own/file; chmod 600 own/file; mkdir own/folder; mv own/file own/folder"))
-	if err := as("echo text > other/file"); err == nil {
+	disk.must(runAsUser("umask 027; echo text > own/file; chmod 600 own/file; mkdir own/folder; mv own/file own/folder"))
+	if err := runAsUser("echo text > other/file"); err == nil {
 		t.Error("the user can write to another user's directory")
 	}
-	info, err := os.Stat(l.path("own/folder"))
-	l.must(err)
+	info, err := os.Stat(disk.path("own/folder"))
+	disk.must(err)
 	if st := info.Sys().(*syscall.Stat_t); st.Uid != user || st.Gid != user || info.Mode().Perm() != 0o750 {
 		t.Errorf("directory created by user %d: got owner %d:%d and mode %v, want that user and mode 0750", user, st.Uid,
 			st.Gid, info.Mode())

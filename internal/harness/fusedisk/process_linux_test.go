@@ -20,84 +20,84 @@ import (
 )
 
 // mounted reports whether the disk is listed in /proc/self/mounts.
-func (l *lab) mounted() bool {
-	l.t.Helper()
+func (disk *testDisk) mounted() bool {
+	disk.t.Helper()
 	list, err := os.ReadFile("/proc/self/mounts")
-	l.must(err)
-	return strings.Contains(string(list), " "+l.options.Mount+" fuse.raftmark-disk ")
+	disk.must(err)
+	return strings.Contains(string(list), " "+disk.options.Mount+" fuse.raftmark-disk ")
 }
 
-// process starts the disk's child process directly, without a [fusedisk.Disk], and sends it the start request.
-func (l *lab) process() (cmd *exec.Cmd, in io.WriteCloser, out *os.File) {
-	l.t.Helper()
+// startProcess starts the disk's child process directly, without a [fusedisk.Disk], and sends it the start request.
+func (disk *testDisk) startProcess() (cmd *exec.Cmd, in io.WriteCloser, out *os.File) {
+	disk.t.Helper()
 	cmd = exec.Command(os.Args[0], program.Disk)
 	in, out, err := child.Pipes(cmd)
-	l.must(err)
-	options, err := json.Marshal(l.options)
-	l.must(err)
+	disk.must(err)
+	options, err := json.Marshal(disk.options)
+	disk.must(err)
 	_, err = fmt.Fprintf(in, `{"start":%s}`, options)
-	l.must(err)
+	disk.must(err)
 	return cmd, in, out
 }
 
 // The kernel closes the process's stdin when the parent exits for any reason.
 func TestDiskExitsWhenStdinCloses(t *testing.T) {
-	l := newLab(t)
-	l.must(l.Close())
-	if l.mounted() {
+	disk := mountTestDisk(t)
+	disk.must(disk.Close())
+	if disk.mounted() {
 		t.Fatal("the disk is still mounted after Close")
 	}
-	cmd, in, out := l.process()
+	cmd, in, out := disk.startProcess()
 	_, err := out.Read(make([]byte, 100))
-	l.must(err)
-	if !l.mounted() {
+	disk.must(err)
+	if !disk.mounted() {
 		t.Error("the disk is not mounted after its process replied to the start request")
 	}
-	l.must(os.WriteFile(l.path("file"), []byte("text"), 0o600))
-	used := l.open("file", os.O_RDWR)
-	l.must(in.Close())
-	l.must(errors.Join(cmd.Wait(), out.Close()))
-	if l.mounted() {
+	disk.must(os.WriteFile(disk.path("file"), []byte("text"), 0o600))
+	openFile := disk.open("file", os.O_RDWR)
+	disk.must(in.Close())
+	disk.must(errors.Join(cmd.Wait(), out.Close()))
+	if disk.mounted() {
 		t.Error("the disk is still mounted after its process exited")
 	}
-	if err := used.Sync(); err == nil {
+	if err := openFile.Sync(); err == nil {
 		t.Error("a sync succeeded after the disk's process exited")
 	}
-	l.start()
-	l.want("file", "text")
+	disk.start()
+	disk.checkContent("file", "text")
 }
 
 // The parent exits before the disk's process replies.
 func TestDiskUnmountsIfParentExitsEarly(t *testing.T) {
-	l := newLab(t)
-	l.must(l.Close())
-	cmd, in, out := l.process()
-	l.must(errors.Join(out.Close(), in.Close(), cmd.Wait()))
-	if l.mounted() {
+	disk := mountTestDisk(t)
+	disk.must(disk.Close())
+	cmd, in, out := disk.startProcess()
+	disk.must(errors.Join(out.Close(), in.Close(), cmd.Wait()))
+	if disk.mounted() {
 		t.Error("the disk is still mounted after its process exited")
 	}
-	l.start()
+	disk.start()
 }
 
 func TestAKilledDiskIsCleanedUp(t *testing.T) {
-	l := newLab(t)
-	l.must(os.WriteFile(l.path("file"), []byte("text"), 0o600))
-	if _, err := fusedisk.Start(t.Context(), l.options); err == nil || !strings.Contains(err.Error(), "in use") {
+	disk := mountTestDisk(t)
+	disk.must(os.WriteFile(disk.path("file"), []byte("text"), 0o600))
+	if _, err := fusedisk.Start(t.Context(), disk.options); err == nil || !strings.Contains(err.Error(), "in use") {
 		t.Errorf("starting a second disk on the same paths: got %v, want an error that they are in use", err)
 	}
-	l.must(syscall.Kill(diskProcess(t, l.options), syscall.SIGKILL))
-	for deadline := time.Now().Add(20 * time.Second); l.Heal() == nil; {
+	disk.must(syscall.Kill(diskProcess(t, disk.options), syscall.SIGKILL))
+	for deadline := time.Now().Add(20 * time.Second); disk.Heal() == nil; {
 		if time.Now().After(deadline) {
 			t.Fatal("the killed disk still responds")
 		}
 	}
-	if !l.mounted() {
+	if !disk.mounted() {
 		t.Fatal("the killed disk left no stale mount to clean up")
 	}
-	dead := l.Disk
-	l.start()
-	l.want("file", "text")
-	l.must(l.Close())
+	dead := disk.Disk
+	disk.start()
+	disk.checkContent("file", "text")
+	disk.must(disk.Close())
 	if err := dead.Close(); err == nil || !strings.Contains(err.Error(), "killed") {
 		t.Errorf("closing a killed disk: got %v, want an error that its process was killed", err)
 	}

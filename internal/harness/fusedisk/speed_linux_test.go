@@ -13,26 +13,26 @@ import (
 // disk and a plain directory, so that host noise affects both equally, and reports both medians.
 func BenchmarkAppend(b *testing.B) {
 	const logBytes = 64 << 20
-	l := newLab(b)
+	disk := mountTestDisk(b)
 	record := make([]byte, 512)
 	targets := []struct {
 		unit, dir string
 		log       *os.File
 		took      []time.Duration
-	}{{unit: "disk-us", dir: l.options.Mount}, {unit: "folder-us", dir: filepath.Dir(l.options.Mount)}}
+	}{{unit: "disk-us", dir: disk.options.Mount}, {unit: "folder-us", dir: filepath.Dir(disk.options.Mount)}}
 	for i := range targets {
 		f, err := os.Create(filepath.Join(targets[i].dir, "log"))
-		l.must(err)
+		disk.must(err)
 		b.Cleanup(func() { _ = f.Close() })
-		l.must(syscall.Fallocate(int(f.Fd()), 0, 0, logBytes))
+		disk.must(syscall.Fallocate(int(f.Fd()), 0, 0, logBytes))
 		targets[i].log = f
 	}
 	for at := int64(0); b.Loop(); at = (at + int64(len(record))) % logBytes {
 		for i := range targets {
 			began := time.Now()
 			_, err := targets[i].log.WriteAt(record, at)
-			l.must(err)
-			l.must(syscall.Fdatasync(int(targets[i].log.Fd())))
+			disk.must(err)
+			disk.must(syscall.Fdatasync(int(targets[i].log.Fd())))
 			targets[i].took = append(targets[i].took, time.Since(began))
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/hostwatch"
 )
 
-func TestEnvironmentIsFilled(t *testing.T) {
+func TestEnvironmentDescribesHost(t *testing.T) {
 	e := Environment(t.TempDir(), "process")
 	t.Logf("%+v", e)
 	if e.Kernel == "" || e.CPUs < 1 || e.Placement != "process" {

@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
 )
 
-func TestLimitsOfControlGroups(t *testing.T) {
+func TestReadCgroupLimits(t *testing.T) {
 	const (
 		unified = "30 23 0:26 / /sys/fs/cgroup rw,nosuid - cgroup2 cgroup2 rw,nsdelegate\n"
 		stat    = "usage_usec 5\nnr_periods 200\nnr_throttled 30\nthrottled_usec 9\n"
@@ -56,7 +56,7 @@ func TestLimitsOfControlGroups(t *testing.T) {
 	}
 }
 
-func TestProcessorHasAName(t *testing.T) {
+func TestProcessorNameFromCPUInfo(t *testing.T) {
 	const core = "processor\t: 0\nBogoMIPS\t: 243.75\nCPU implementer\t: 0x41\nCPU architecture: 8\nCPU variant\t: 0x3\n"
 	for text, want := range map[string]string{
 		"": "",

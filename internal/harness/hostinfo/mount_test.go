@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestMountOf(t *testing.T) {
+func TestFindMountOfDirectory(t *testing.T) {
 	const table = `22 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw,nobarrier
 30 22 0:25 / /mnt rw - tmpfs none rw
 31 22 0:26 / /mnt/a\040b rw,noatime - overlay overlay rw,lowerdir=/l,upperdir=/mnt/up\040per,workdir=/w,volatile

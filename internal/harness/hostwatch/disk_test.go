@@ -14,16 +14,16 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 		name string
 		wait time.Duration
 		// bytesBefore is written just before the wait, and bytesDuring is written by the waiting requests.
-		inFlight, before, with, discards uint64
-		unseen                           bool // the disk counters are not sampled during the wait
-		want                             []Span
+		inFlight, bytesBefore, bytesDuring, discards uint64
+		unsampled                                    bool // the disk counters are not sampled during the wait
+		want                                         []Span
 	}{
-		{name: "stall", wait: 150 * ms, inFlight: 3, with: 12 << 10, want: []Span{{from, from + 140*ms}}},
-		{name: "no readings", wait: 150 * ms, inFlight: 3, unseen: true},
+		{name: "stall", wait: 150 * ms, inFlight: 3, bytesDuring: 12 << 10, want: []Span{{from, from + 140*ms}}},
+		{name: "no readings", wait: 150 * ms, inFlight: 3, unsampled: true},
 		{name: "idle disk", wait: 150 * ms},
 		{name: "short wait", wait: 60 * ms, inFlight: 3},
-		{name: "large write", wait: 150 * ms, inFlight: 3, with: 32 << 20},
-		{name: "flush after a large write", wait: 150 * ms, inFlight: 1, before: 32 << 20},
+		{name: "large write", wait: 150 * ms, inFlight: 3, bytesDuring: 32 << 20},
+		{name: "flush after a large write", wait: 150 * ms, inFlight: 1, bytesBefore: 32 << 20},
 		{name: "discard", wait: 150 * ms, inFlight: 3, discards: 1},
 	} {
 		var d diskStalls
@@ -32,16 +32,16 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 		for r.at = 10 * ms; r.at < time.Second; r.at += 10 * ms {
 			if r.at <= from || r.at >= from+c.wait {
 				r.completed, r.bytes = r.completed+10, r.bytes+100<<10
-			} else if c.unseen {
+			} else if c.unsampled {
 				continue
 			}
 			switch r.at {
 			case 100 * ms: // this large write and discard are too early to have caused the wait
 				r.bytes, r.discards = r.bytes+1<<30, r.discards+1
 			case from - 20*ms:
-				r.bytes += c.before
+				r.bytes += c.bytesBefore
 			case from + c.wait:
-				r.bytes, r.discards = r.bytes+c.with, r.discards+c.discards
+				r.bytes, r.discards = r.bytes+c.bytesDuring, r.discards+c.discards
 			}
 			if stall, ok := d.add(r); ok {
 				got = append(got, stall)
@@ -84,7 +84,7 @@ func TestConsecutiveWaitsFormOneStall(t *testing.T) {
 
 func TestDiskStallIsADisturbance(t *testing.T) {
 	stall := Span{850 * ms, 1050 * ms}
-	w := record(func(i int, s *Sample) {
+	w := meterWithSamples(func(i int, s *Sample) {
 		if i == 10 {
 			s.DiskStalls = []Span{stall}
 		}

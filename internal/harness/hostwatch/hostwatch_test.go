@@ -14,8 +14,8 @@ import (
 
 const ms = time.Millisecond
 
-// record returns a Meter with 200 samples of 100 ms each. It calls change to modify each sample.
-func record(change func(i int, s *Sample)) *Meter {
+// meterWithSamples returns a Meter with 200 samples of 100 ms each. It calls change to modify each sample.
+func meterWithSamples(change func(i int, s *Sample)) *Meter {
 	m := &Meter{}
 	for i := range 200 {
 		s := Sample{Span: Span{time.Duration(i) * 100 * ms, time.Duration(i+1) * 100 * ms}}
@@ -28,7 +28,7 @@ func record(change func(i int, s *Sample)) *Meter {
 func TestFindingReportsPauseLengthAndPeriod(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, periodic := range []bool{true, false} {
-		w := record(func(_ int, s *Sample) {
+		w := meterWithSamples(func(_ int, s *Sample) {
 			end := s.To - time.Duration(random.IntN(1000))*time.Microsecond
 			if !periodic {
 				end -= time.Duration(random.IntN(90)) * ms
@@ -49,7 +49,8 @@ func TestFindingReportsPauseLengthAndPeriod(t *testing.T) {
 
 func TestHeavyStealIsADisturbance(t *testing.T) {
 	for steal, want := range map[float64]bool{0: false, 0.4: false, 0.6: true} {
-		got := record(func(i int, s *Sample) { s.Steal = steal * float64(i%2) }).Between(0, time.Minute).Disturbances()
+		got := meterWithSamples(func(i int, s *Sample) { s.Steal = steal * float64(i%2) }).Between(0,
+			time.Minute).Disturbances()
 		if (len(got) == 1 && got[0].Code == finding.CPUSteal) != want {
 			t.Errorf("CPU steal of %v for half of the time: got disturbances %v, want one only for the highest steal", steal,
 				got)
@@ -85,8 +86,8 @@ func TestBurstOfStealIsAStallUnlessItIsThrottling(t *testing.T) {
 	}
 }
 
-func TestLagIsAttributedToGeneratorUnlessHostPaused(t *testing.T) {
-	paused := record(func(_ int, s *Sample) { s.Pauses = []Span{{s.To - 8*ms, s.To}} })
+func TestSendLagIsAttributedToLoadGeneratorUnlessHostPaused(t *testing.T) {
+	paused := meterWithSamples(func(_ int, s *Sample) { s.Pauses = []Span{{s.To - 8*ms, s.To}} })
 	for _, c := range []struct {
 		name          string
 		host          *Meter
@@ -113,11 +114,11 @@ func TestLagIsAttributedToGeneratorUnlessHostPaused(t *testing.T) {
 	}
 }
 
-func TestOnlyAHostThatStaysBusyIsInvalid(t *testing.T) {
+func TestAwaitQuietFailsOnlyIfHostStaysBusy(t *testing.T) {
 	for busySamples, want := range map[int]exit.Code{0: exit.OK, 20: exit.OK, 200: exit.Invalid} {
 		synctest.Test(t, func(t *testing.T) {
 			m, start := &Meter{}, time.Now()
-			all := record(func(i int, s *Sample) {
+			all := meterWithSamples(func(i int, s *Sample) {
 				if i < busySamples {
 					s.Others, s.Top = 1, "spin"
 				}

@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 
 // A process stopped by SIGSTOP is neither running nor waiting for a CPU, so the meter reports that time as a host
 // pause.
-func TestMeterSeesAPause(t *testing.T) {
+func TestMeterReportsSIGSTOPAsHostPause(t *testing.T) {
 	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
 		t.Skip("the kernel has no scheduler statistics")
 	}
@@ -49,7 +49,7 @@ func TestMeterSeesAPause(t *testing.T) {
 }
 
 // The CPU usage of a process counts as interference unless the process is a descendant of the benchmark.
-func TestOnlyOtherProcessesAreCounted(t *testing.T) {
+func TestCPUUsageOfOtherProcessesExcludesDescendants(t *testing.T) {
 	spin := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
 	proc, err := procfs.NewDefaultFS()
 	if err != nil || spin.Start() != nil {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestWriteBackWaitsWithinItsBound(t *testing.T) {
+func TestWriteBackWaitIsLimited(t *testing.T) {
 	// Each case gives the length of the measurement, the duration of the file system sync, and the expected wait.
 	for _, c := range []struct{ length, sync, want time.Duration }{
 		{time.Minute, time.Second, time.Second}, {time.Minute, time.Hour, writebackMax}, {time.Second, time.Second, 0},

@@ -31,7 +31,7 @@ func acknowledge(m *meter, from, to time.Duration) {
 
 // checkOutages compares the outage after each fault with want. Each outage is written as the fault's name and the
 // duration in seconds, followed by "+" if the duration is only a lower bound.
-func wantOutages(t *testing.T, m *meter, now time.Duration, want ...string) {
+func checkOutages(t *testing.T, m *meter, now time.Duration, want ...string) {
 	t.Helper()
 	var got []string
 	for _, f := range m.outages(now) {
@@ -42,7 +42,7 @@ func wantOutages(t *testing.T, m *meter, now time.Duration, want ...string) {
 	}
 }
 
-func TestOutageIsTheLongestGap(t *testing.T) {
+func TestOutageIsLongestTimeWithoutAcknowledgement(t *testing.T) {
 	m := newMeter()
 	m.fault("idle", 0)
 	m.setRunning(true, 0)
@@ -50,16 +50,16 @@ func TestOutageIsTheLongestGap(t *testing.T) {
 	m.fault("kill", 1005*ms)
 	acknowledge(m, 1010*ms, 1010*ms) // a reply that was already in flight
 	m.record(&loadgen.Op{Outcome: loadgen.Unknown}, 1200*ms)
-	wantOutages(t, m, 1310*ms, "idle 0.00", "kill 0.30+")
+	checkOutages(t, m, 1310*ms, "idle 0.00", "kill 0.30+")
 	acknowledge(m, 1410*ms, 7000*ms)
 	acknowledge(m, 9000*ms, 9000*ms) // too long after the fault to count toward its outage
-	wantOutages(t, m, 9000*ms, "idle 0.00", "kill 0.40")
+	checkOutages(t, m, 9000*ms, "idle 0.00", "kill 0.40")
 
 	m.fault("pause", 9000*ms)
 	m.fault("isolate", 29000*ms)
 	acknowledge(m, 29500*ms, 29600*ms)
 	m.setRunning(false, 29600*ms)
-	wantOutages(t, m, time.Minute, "idle 0.00", "kill 0.40", "pause 20.00+", "isolate 20.50")
+	checkOutages(t, m, time.Minute, "idle 0.00", "kill 0.40", "pause 20.00+", "isolate 20.50")
 }
 
 func TestSampleWithoutAcknowledgementsHasNoLatency(t *testing.T) {
@@ -83,7 +83,7 @@ func TestRecordAllocatesNothing(t *testing.T) {
 
 // The live page infers the terms of a node's log entries from the committed index ranges. It shows term 0 for entries
 // whose term it cannot infer. Each expected log is a list of term:lastIndex pairs.
-func TestTermsAreNeverGuessed(t *testing.T) {
+func TestLogViewShowsOnlyKnownTerms(t *testing.T) {
 	known := terms{{After: 0, Upto: 1, Term: 1}, {After: 12, Upto: 13, Term: 3}}
 	known.extend(1, 10)
 	known.extend(1, 14) // ignored, because it would overlap the range of term 3
@@ -115,7 +115,7 @@ func TestLeaderChangesWithinARunAreElections(t *testing.T) {
 	}
 }
 
-func TestAnotherSystemReplacesTheCluster(t *testing.T) {
+func TestClearClusterRemovesViewAndDiagnosis(t *testing.T) {
 	b := NewBoard("")
 	b.change(func(s *state) { s.View, s.Diagnosis = &clusterview.View{}, []string{"of raftmark"} })
 	b.ClearCluster()
@@ -192,7 +192,7 @@ func TestInvalidActions(t *testing.T) {
 }
 
 // The test hangs if a handler holds a lock while it writes, or if Close waits for the browser.
-func TestStalledBrowserBlocksNothing(t *testing.T) {
+func TestStalledBrowserDoesNotBlockBoardOrClose(t *testing.T) {
 	b := NewBoard(strings.Repeat("more than socket buffers hold", 1<<19))
 	s := serve(t, b, nil)
 	address, token, _ := strings.Cut(strings.TrimPrefix(s.PrivateURL(), "http://"), "/#")

@@ -22,49 +22,49 @@ func post(contentType string) *http.Request {
 // The state file is removed after stop, so a request in progress must not write it again.
 func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	dir := t.TempDir()
-	k, stop, err := keep(&cluster.Cluster{}, dir, State{})
+	supervisor, stop, err := keep(&cluster.Cluster{}, dir, State{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	started, release := make(chan struct{}), make(chan struct{})
-	handler := k.serve(func(context.Context, Node) (Node, error) {
+	handler := supervisor.serve(func(context.Context, Node) (Node, error) {
 		close(started)
 		<-release
 		return Node{}, nil
 	})
-	answer := httptest.NewRecorder()
-	go handler(answer, post("application/json"))
+	response := httptest.NewRecorder()
+	go handler(response, post("application/json"))
 	<-started
 	go func() {
-		for k.begin() { // begin returns false once stop has been called
-			k.serving.Done()
+		for supervisor.begin() { // begin returns false once stop has been called
+			supervisor.serving.Done()
 			runtime.Gosched()
 		}
 		close(release)
 	}()
 	stop()
-	if answer.Code != http.StatusOK || answer.Body.Len() == 0 {
-		t.Errorf("request in progress during stop: got status %d and body %q, want a complete response", answer.Code,
-			answer.Body)
+	if response.Code != http.StatusOK || response.Body.Len() == 0 {
+		t.Errorf("request in progress during stop: got status %d and body %q, want a complete response", response.Code,
+			response.Body)
 	}
 	if err := os.Remove(filepath.Join(dir, StateFile)); err != nil {
 		t.Fatal(err)
 	}
 	late := httptest.NewRecorder()
-	k.serve(k.add)(late, post("application/json"))
+	supervisor.serve(supervisor.add)(late, post("application/json"))
 	if late.Code != http.StatusServiceUnavailable {
 		t.Errorf("request after stop: got status %d, want %d", late.Code, http.StatusServiceUnavailable)
 	}
 }
 
-func TestSupervisorReadsJSONOnly(t *testing.T) {
-	k, stop, err := keep(&cluster.Cluster{}, t.TempDir(), State{})
+func TestSupervisorRejectsNonJSONContentType(t *testing.T) {
+	supervisor, stop, err := keep(&cluster.Cluster{}, t.TempDir(), State{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer stop()
 	for _, path := range []string{"/add", "/remove"} {
-		r, err := http.Post("http://"+k.state.Keeper+path, "text/plain", strings.NewReader(`{"id": 1}`))
+		r, err := http.Post("http://"+supervisor.state.Keeper+path, "text/plain", strings.NewReader(`{"id": 1}`))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -45,8 +45,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// open opens a lab, or skips the test if the host does not support labs.
-func open(t *testing.T, o Options) *Lab {
+// openLab opens a lab, or skips the test if the host does not support labs.
+func openLab(t *testing.T, o Options) *Lab {
 	t.Helper()
 	need.Lab(t)
 	if reason := os.Getenv(refusedEnv); reason != "" {
@@ -71,7 +71,7 @@ func open(t *testing.T, o Options) *Lab {
 
 func TestRoundTripIncludesLinkDelays(t *testing.T) {
 	const near, far = 2 * time.Millisecond, 20 * time.Millisecond
-	l := open(t, Options{Hosts: 3, Plan: relay.Plan{
+	l := openLab(t, Options{Hosts: 3, Plan: relay.Plan{
 		All: relay.Link{Delay: near}, Pairs: []relay.Pair{{To: 3, Link: relay.Link{Delay: far}}},
 	}})
 	for _, c := range []struct {
@@ -90,7 +90,7 @@ func TestRoundTripIncludesLinkDelays(t *testing.T) {
 }
 
 func TestHostsCanListenOnSamePort(t *testing.T) {
-	l := open(t, Options{Hosts: 2})
+	l := openLab(t, Options{Hosts: 2})
 	var listeners []net.Listener
 	for host := 1; host <= 2; host++ { // both hosts listen on the same port
 		err := l.On(host, func() error {
@@ -124,8 +124,8 @@ func TestHostsCanListenOnSamePort(t *testing.T) {
 	}
 }
 
-func TestAProcessStartsOnItsHost(t *testing.T) {
-	l := open(t, Options{Hosts: 2})
+func TestProcessStartsInHostNamespace(t *testing.T) {
+	l := openLab(t, Options{Hosts: 2})
 	cat := exec.Command("cat", "/proc/net/fib_trie")
 	var out strings.Builder
 	cat.Stdout = &out
@@ -144,7 +144,7 @@ func TestAProcessStartsOnItsHost(t *testing.T) {
 }
 
 func TestPartitionedHostIsReachableOnlyLocally(t *testing.T) {
-	l := open(t, Options{Hosts: 2})
+	l := openLab(t, Options{Hosts: 2})
 	if err := l.Wire.Cut(1); err != nil {
 		t.Fatal(err)
 	}
@@ -167,7 +167,7 @@ func TestRetransmitMinSetsRTO(t *testing.T) {
 	for _, c := range []struct{ set, minimum, maximum time.Duration }{
 		{0, 200 * time.Millisecond, time.Second}, {10 * time.Millisecond, 10 * time.Millisecond, 199 * time.Millisecond},
 	} {
-		l := open(t, Options{Hosts: 1, RetransmitMin: c.set})
+		l := openLab(t, Options{Hosts: 1, RetransmitMin: c.set})
 		var listener net.Listener
 		if err := l.On(1, func() (err error) { listener, err = net.Listen("tcp4", "0.0.0.0:0"); return err }); err != nil {
 			t.Fatal(err)
@@ -222,39 +222,39 @@ func TestOpenRejectsInvalidOptions(t *testing.T) {
 // Forget destroys the sockets of a failed host. Data that the peer had not received must not be retransmitted
 // afterwards.
 func TestForgetDiscardsUnsentData(t *testing.T) {
-	l := open(t, Options{Hosts: 1})
+	l := openLab(t, Options{Hosts: 1})
 	listener, err := net.Listen("tcp4", l.Addr(ClientHost).String()+":0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	theirs, err := l.Dial(t.Context(), 1, "tcp4", listener.Addr().String())
+	hostConn, err := l.Dial(t.Context(), 1, "tcp4", listener.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
-	ours, err := listener.Accept()
+	clientConn, err := listener.Accept()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := l.Wire.Cut(1); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := theirs.Write([]byte("too late")); err != nil {
+	if _, err := hostConn.Write([]byte("too late")); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(theirs.Close(), l.Forget(1), l.Wire.Cut()); err != nil {
+	if err := errors.Join(hostConn.Close(), l.Forget(1), l.Wire.Cut()); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ours.Write([]byte("who is there?")); err != nil {
+	if _, err := clientConn.Write([]byte("who is there?")); err != nil {
 		t.Fatal(err)
 	}
-	if text, err := io.ReadAll(ours); !errors.Is(err, unix.ECONNRESET) || len(text) > 0 {
+	if text, err := io.ReadAll(clientConn); !errors.Is(err, unix.ECONNRESET) || len(text) > 0 {
 		t.Errorf("got data %q and error %v, want no data and ECONNRESET", text, err)
 	}
-	_, _ = ours.Close(), listener.Close()
+	_, _ = clientConn.Close(), listener.Close()
 }
 
 func TestCanForgetNamesMissingKernelOption(t *testing.T) {
-	open(t, Options{Hosts: 1})
+	openLab(t, Options{Hosts: 1})
 	err := canForget(func(_, _ net.Addr) error { return unix.EOPNOTSUPP })
 	if err == nil || !strings.Contains(err.Error(), "CONFIG_INET_DIAG_DESTROY") {
 		t.Errorf("got %v, want the name of the kernel option", err)
@@ -264,8 +264,8 @@ func TestCanForgetNamesMissingKernelOption(t *testing.T) {
 	}
 }
 
-func TestTwoLabsAreOpenAtOnce(t *testing.T) {
-	for _, l := range []*Lab{open(t, Options{Hosts: 1}), open(t, Options{Hosts: 1})} {
+func TestTwoLabsCanBeOpenConcurrently(t *testing.T) {
+	for _, l := range []*Lab{openLab(t, Options{Hosts: 1}), openLab(t, Options{Hosts: 1})} {
 		var listener net.Listener
 		err := l.On(1, func() (err error) {
 			listener, err = net.Listen("tcp4", l.Addr(1).String()+":0")

@@ -33,10 +33,10 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		c           = 1.31
 		tolerance   = 0.25
 	)
-	l := open(t, Options{Hosts: 1, Plan: relay.Plan{
+	l := openLab(t, Options{Hosts: 1, Plan: relay.Plan{
 		All: relay.Link{Delay: delay}, Pairs: []relay.Pair{{From: 1, Link: relay.Link{Delay: delay, Loss: loss}}}, Seed: 1,
 	}})
-	address := sendFrom(t, l, 1)
+	address := startStreamingServer(t, l, 1)
 	conns := make([]net.Conn, connections)
 	for i := range conns {
 		var err error
@@ -49,8 +49,8 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 	// A busy host lengthens the round trip, so a slow download counts as a failed attempt only if the relay delivered its
 	// packets on time. The congestion windows need time to recover from an earlier stall, so the test allows three
 	// attempts.
-	misses, lateMax := 0, float64((delay / 10).Microseconds())
-	for end := time.Now().Add(3 * time.Minute); misses < 3 && !t.Failed() && time.Now().Before(end); {
+	failedAttempts, lateMax := 0, float64((delay / 10).Microseconds())
+	for end := time.Now().Add(3 * time.Minute); failedAttempts < 3 && !t.Failed() && time.Now().Before(end); {
 		r, took := measuredDownload(t, l, conns)
 		var passed, lost float64
 		if i := slices.IndexFunc(r.Pairs, func(p relay.PairTraffic) bool { return p.From == 1 }); i >= 0 {
@@ -64,18 +64,18 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		if math.Abs(got/want-1) <= tolerance {
 			return
 		}
-		t.Logf("%.0f of %.0f packets were lost, and the relay's p99 lateness was %.0f µs: got %.0f packets/s per connection, "+
-			"want %.0f",
+		t.Logf("%.0f of %.0f packets were lost, and the relay's p99 lateness was %.0f µs: "+
+			"got %.0f packets/s per connection, want %.0f",
 			lost, lost+passed, r.Lateness.P99, got, want)
 		if got > want {
 			t.Fatal("the download was too fast, which a busy host cannot explain")
 		}
 		if r.Lateness.P99 <= lateMax {
-			misses++
+			failedAttempts++
 		}
 	}
 	t.Errorf("no download was within %.0f%% of the predicted throughput; the relay was on time during %d downloads",
-		100*tolerance, misses)
+		100*tolerance, failedAttempts)
 }
 
 // measuredDownload returns the traffic and the duration of one download.
@@ -93,8 +93,9 @@ func measuredDownload(t *testing.T, l *Lab, conns []net.Conn) (relay.Report, tim
 	return after.Sub(before), took
 }
 
-// sendFrom starts a server on the host that streams data to every client. It uses Reno, which the formula models.
-func sendFrom(t *testing.T, l *Lab, host int) (address string) {
+// startStreamingServer starts a server on the host that streams data to every client. It uses Reno, which the formula
+// models.
+func startStreamingServer(t *testing.T, l *Lab, host int) (address string) {
 	t.Helper()
 	reno := net.ListenConfig{Control: func(_, _ string, raw syscall.RawConn) error {
 		var set error

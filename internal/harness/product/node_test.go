@@ -9,27 +9,27 @@ import (
 )
 
 // Ask returns the node's reply. If the node does not reply, Ask returns when the context is canceled.
-func TestAsk(t *testing.T) {
+func TestAskReturnsReplyOrContextError(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = listener.Close() }()
-	asked := make(chan string)
+	received := make(chan string)
 	go func() {
 		for {
 			conn, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			question := make([]byte, 4)
-			_, _ = io.ReadFull(conn, question)
-			if string(question) == "srvr" {
+			request := make([]byte, 4)
+			_, _ = io.ReadFull(conn, request)
+			if string(request) == "srvr" {
 				_, _ = io.WriteString(conn, "Mode: leader\n")
 				_ = conn.Close()
 				continue
 			}
-			asked <- string(question)
+			received <- string(request)
 			defer func() { _ = conn.Close() }()
 		}
 	}()
@@ -38,7 +38,7 @@ func TestAsk(t *testing.T) {
 		t.Errorf("got reply %q and error %v, want the node's mode", got, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	go func() { <-asked; cancel() }()
+	go func() { <-received; cancel() }()
 	if got, err := n.Ask(ctx, 1, "ruok"); err == nil {
 		t.Errorf("got %q from an unresponsive node, want an error", got)
 	}

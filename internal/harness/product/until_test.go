@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-func TestUntil(t *testing.T) {
+func TestUntilRetriesUntilSuccessOrDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		began, left, refused := time.Now(), 3, errors.New("refused")
+		began, attemptsLeft, refused := time.Now(), 3, errors.New("refused")
 		try := func() error {
-			if left--; left > 0 {
+			if attemptsLeft--; attemptsLeft > 0 {
 				return refused
 			}
 			return nil

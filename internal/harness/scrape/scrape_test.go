@@ -30,7 +30,7 @@ var selectors = map[scraped.Quantity]Selector{
 	scraped.LogFsync: {Name: regexp.MustCompile("io_.*"), Labels: map[string]string{"op": "sync"}, Scale: 1e-3},
 }
 
-func TestIncreaseAcrossAResetAndFailedScrapes(t *testing.T) {
+func TestIncreaseHandlesCounterResetAndFailedScrapes(t *testing.T) {
 	var m scraped.Member
 	for _, count := range []int{100, 104, 2, 4} {
 		values, err := Parse(fmt.Sprintf(exposition, count), selectors)

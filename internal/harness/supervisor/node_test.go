@@ -32,9 +32,9 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// server starts a node that runs script, which must include spawnDaemon. It returns the node, and the PIDs of the
-// daemon and of the script.
-func server(t *testing.T, script string) (n *Node, pids []int) {
+// startNodeWithDaemon starts a node that runs script, which must include spawnDaemon. It returns the node, and the PIDs
+// of the daemon and of the script.
+func startNodeWithDaemon(t *testing.T, script string) (n *Node, pids []int) {
 	t.Helper()
 	dir := t.TempDir()
 	n, err := Start(Options{
@@ -46,7 +46,7 @@ func server(t *testing.T, script string) (n *Node, pids []int) {
 	}
 	t.Cleanup(func() { _ = n.Close() })
 	for _, name := range []string{"left", "own"} {
-		pids = append(pids, pidIn(t, filepath.Join(dir, name)))
+		pids = append(pids, awaitNumberInFile(t, filepath.Join(dir, name)))
 	}
 	return n, pids
 }
@@ -57,7 +57,7 @@ const spawnDaemon = `setsid sh -c 'sleep 600 & echo $! >left.new; mv left.new le
 	`echo $$ >own.new; mv own.new own; `
 
 // awaitNumberInFile waits until the file contains a number, such as a PID, and returns the number.
-func pidIn(t *testing.T, file string) (pid int) {
+func awaitNumberInFile(t *testing.T, file string) (pid int) {
 	t.Helper()
 	found, err := await.Until(t.Context(), time.Minute, func() bool {
 		text, err := os.ReadFile(file)
@@ -75,7 +75,7 @@ func pidIn(t *testing.T, file string) (pid int) {
 func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
 
 func TestKillTerminatesAllDescendants(t *testing.T) {
-	n, pids := server(t, spawnDaemon+"exec sleep 600")
+	n, pids := startNodeWithDaemon(t, spawnDaemon+"exec sleep 600")
 	if !alive(pids[0]) || !alive(pids[1]) {
 		t.Fatalf("processes %v are not running", pids)
 	}
@@ -93,7 +93,7 @@ func TestKillTerminatesAllDescendants(t *testing.T) {
 // Close stops the supervisor, which kills all remaining processes. They therefore cannot outlive the program that
 // started the supervisor.
 func TestCloseTerminatesAllDescendants(t *testing.T) {
-	n, pids := server(t, spawnDaemon+"exec sleep 600")
+	n, pids := startNodeWithDaemon(t, spawnDaemon+"exec sleep 600")
 	if err := n.Close(); err != nil || alive(pids[0]) || alive(pids[1]) {
 		t.Errorf("got %v, want no error and the processes %v to have exited", err, pids)
 	}
@@ -114,7 +114,7 @@ func TestServersExitIfReplyCannotBeSent(t *testing.T) {
 	if err = errors.Join(err, json.NewDecoder(out).Decode(new(answer))); err != nil {
 		t.Fatal(err)
 	}
-	pids := []int{pidIn(t, filepath.Join(dir, "left")), pidIn(t, filepath.Join(dir, "own"))}
+	pids := []int{awaitNumberInFile(t, filepath.Join(dir, "left")), awaitNumberInFile(t, filepath.Join(dir, "own"))}
 	if err := errors.Join(out.Close(), requests.Encode(request{}), in.Close()); err != nil {
 		t.Fatal(err)
 	}
@@ -126,8 +126,8 @@ func TestServersExitIfReplyCannotBeSent(t *testing.T) {
 	}
 }
 
-func TestPause(t *testing.T) {
-	n, pids := server(t, spawnDaemon+"exec sleep 600")
+func TestPauseStopsAllDescendantsUntilResume(t *testing.T) {
+	n, pids := startNodeWithDaemon(t, spawnDaemon+"exec sleep 600")
 	if paused, err := n.Paused(); paused || err != nil {
 		t.Fatalf("before Pause: got paused = %v and error %v, want false", paused, err)
 	}
@@ -149,7 +149,7 @@ func TestPause(t *testing.T) {
 
 // Stop lets a server shut down gracefully. If the server does not exit in time, Stop kills it and returns an error.
 func TestStop(t *testing.T) {
-	n, pids := server(t, `trap 'echo over >>last; exit' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
+	n, pids := startNodeWithDaemon(t, `trap 'echo over >>last; exit' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
 	dir := filepath.Dir(n.log)
 	if err := n.Stop(time.Minute); err != nil || alive(pids[0]) {
 		t.Errorf("after Stop: got error %v, and daemon %d alive = %v; want no error and no daemon", err, pids[0],
@@ -158,7 +158,7 @@ func TestStop(t *testing.T) {
 	if text, err := os.ReadFile(filepath.Join(dir, "last")); string(text) != "over\n" {
 		t.Errorf("got %q, %v, want the output of the SIGTERM handler", text, err)
 	}
-	n, pids = server(t, `trap '' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
+	n, pids = startNodeWithDaemon(t, `trap '' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
 	if err := n.Stop(50 * time.Millisecond); err == nil || !strings.Contains(err.Error(), "did not exit within") ||
 		alive(pids[1]) {
 		t.Errorf("got %v, want a timeout error and a killed server", err)
@@ -190,7 +190,7 @@ func TestServerRunsAsConfiguredUser(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Close() })
-	if uid := pidIn(t, filepath.Join(dir, "own")); uid == 0 {
+	if uid := awaitNumberInFile(t, filepath.Join(dir, "own")); uid == 0 {
 		t.Error("the server runs as root")
 	}
 }

@@ -16,17 +16,17 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// bare implements only the required methods of System. The running node with the lowest ID is the leader.
-type bare struct {
+// minimalSystem implements only the required methods of System. The running node with the lowest ID is the leader.
+type minimalSystem struct {
 	clock clock.Clock
 	down  [4]atomic.Bool
 }
 
-func (*bare) Members() []uint64                    { return []uint64{1, 2, 3} }
-func (*bare) Client(loadgen.Clock) (Client, error) { return nil, errors.ErrUnsupported }
-func (*bare) Release() error                       { return nil }
+func (*minimalSystem) Members() []uint64                    { return []uint64{1, 2, 3} }
+func (*minimalSystem) Client(loadgen.Clock) (Client, error) { return nil, errors.ErrUnsupported }
+func (*minimalSystem) Release() error                       { return nil }
 
-func (b *bare) Look(context.Context) (seen []Seen) {
+func (b *minimalSystem) Look(context.Context) (seen []Seen) {
 	for _, node := range b.Members() {
 		if !b.down[node].Load() {
 			seen = append(seen, Seen{Node: node, Leads: len(seen) == 0})
@@ -35,23 +35,23 @@ func (b *bare) Look(context.Context) (seen []Seen) {
 	return seen
 }
 
-type killable struct{ bare }
+type killableSystem struct{ minimalSystem }
 
-func (k *killable) Running(node uint64) bool { return !k.down[node].Load() }
+func (k *killableSystem) Running(node uint64) bool { return !k.down[node].Load() }
 
-func (k *killable) Restart(_ context.Context, node uint64) error {
+func (k *killableSystem) Restart(_ context.Context, node uint64) error {
 	k.down[node].Store(false)
 	return nil
 }
 
-func (k *killable) Kill(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
+func (k *killableSystem) Kill(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
 	k.down[node].Store(true)
 	return k.clock.Now(), k.clock.Now(), nil
 }
 
-type stoppable struct{ killable }
+type stoppableSystem struct{ killableSystem }
 
-func (s *stoppable) Stop(ctx context.Context, node uint64) (commanded, gone time.Duration, err error) {
+func (s *stoppableSystem) Stop(ctx context.Context, node uint64) (commanded, gone time.Duration, err error) {
 	return s.Kill(ctx, node)
 }
 
@@ -60,9 +60,11 @@ func (s *stoppable) Stop(ctx context.Context, node uint64) (commanded, gone time
 func TestSupportedFaultsRun(t *testing.T) {
 	clk := clock.New()
 	for want, s := range map[string]System{
-		"noop": &bare{clock: clk},
-		"leader-kill follower-kill power-loss noop":                                 &killable{bare{clock: clk}},
-		"leader-kill leader-shutdown rolling-restart follower-kill power-loss noop": &stoppable{killable{bare{clock: clk}}},
+		"noop": &minimalSystem{clock: clk},
+		"leader-kill follower-kill power-loss noop": &killableSystem{minimalSystem{clock: clk}},
+		"leader-kill leader-shutdown rolling-restart follower-kill power-loss noop": &stoppableSystem{
+			killableSystem{minimalSystem{clock: clk}},
+		},
 	} {
 		kinds := slices.DeleteFunc(fault.Kinds(), func(kind string) bool { return Check(s, kind) != nil })
 		if got := strings.Join(kinds, " "); got != want {
@@ -85,16 +87,17 @@ func TestSupportedFaultsRun(t *testing.T) {
 }
 
 // sharedDiskSystem can kill nodes, but declares that it does not support power loss.
-type limited struct{ killable }
+type sharedDiskSystem struct{ killableSystem }
 
-func (*limited) Lacks(kind string) string {
+func (*sharedDiskSystem) Lacks(kind string) string {
 	return map[string]string{fault.PowerLoss: "the nodes share a disk"}[kind]
 }
 
 func TestCheckNamesTheFaultAndTheReason(t *testing.T) {
 	const want = "fault leader-pause: the benchmark cannot pause a node in this system\n" +
 		"fault power-loss: the nodes share a disk"
-	if err := Check(&limited{}, fault.LeaderKill, fault.LeaderPause, fault.PowerLoss); err == nil || err.Error() != want {
+	if err := Check(&sharedDiskSystem{}, fault.LeaderKill, fault.LeaderPause, fault.PowerLoss); err == nil ||
+		err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
 }
@@ -113,12 +116,12 @@ func TestChaosRequiresAbilitiesOfItsFaults(t *testing.T) {
 	}
 }
 
-type ownLeader struct{ bare }
+type customLeaderSystem struct{ minimalSystem }
 
-func (*ownLeader) Leader(context.Context) (uint64, error) { return 3, nil }
+func (*customLeaderSystem) Leader(context.Context) (uint64, error) { return 3, nil }
 
-func TestOwnMethodOverridesTheDerivedOne(t *testing.T) {
-	for want, s := range map[uint64]System{1: &bare{}, 3: &ownLeader{}} {
+func TestCustomLeaderMethodOverridesDefault(t *testing.T) {
+	for want, s := range map[uint64]System{1: &minimalSystem{}, 3: &customLeaderSystem{}} {
 		if got, err := Adapt(s, clock.New()).Leader(t.Context()); got != want || err != nil {
 			t.Errorf("%T: got leader %d, %v, want %d", s, got, err, want)
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-func TestNewestClaimWins(t *testing.T) {
+func TestTrackerPrefersNewestLeadershipClaim(t *testing.T) {
 	var c Tracker
 	for i, step := range []struct {
 		claimants []uint64 // the nodes that claim to be the leader
@@ -41,7 +41,7 @@ func TestNewestClaimWins(t *testing.T) {
 }
 
 // With KeepIncumbent, the current leader remains the leader if a restarted node also claims leadership.
-func TestIncumbentOutranksARestartedNode(t *testing.T) {
+func TestTrackerPrefersCurrentLeaderOverRestartedNode(t *testing.T) {
 	leads, follows := &product.State{Leads: true}, &product.State{Follows: true}
 	c := Tracker{KeepIncumbent: true}
 	for i, step := range []struct {

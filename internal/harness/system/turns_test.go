@@ -4,7 +4,7 @@ import "testing"
 
 // If a system's leader is unknown, Turns chooses fault targets round-robin, and Mark reports the next target as the
 // leader. A failover trial waits for that leader, so Mark must never report the node that is down.
-func TestTurnsTargetEachNodeAndMarkTheNext(t *testing.T) {
+func TestTurnsRotateFaultTargetAndReportNextAsLeader(t *testing.T) {
 	var turns Turns
 	for _, want := range []uint64{1, 2, 3, 1} {
 		if got := turns.Take(3); got != want {

@@ -63,14 +63,14 @@ func serveRESP(t *testing.T, config *tls.Config) string {
 	t.Cleanup(func() { _ = listener.Close() })
 	go func() {
 		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
-			go answerRESP(conn)
+			go handleRESPConn(conn)
 		}
 	}()
 	return listener.Addr().String()
 }
 
-func answerRESP(raw net.Conn) {
-	conn, values, known := textproto.NewConn(raw), map[string]string{}, false
+func handleRESPConn(raw net.Conn) {
+	conn, values, authenticated := textproto.NewConn(raw), map[string]string{}, false
 	defer func() { _ = conn.Close() }()
 	for line, err := conn.ReadLine(); err == nil; line, err = conn.ReadLine() {
 		n, _ := strconv.Atoi(line[1:])
@@ -81,10 +81,10 @@ func answerRESP(raw net.Conn) {
 		reply := "+OK"
 		switch value, ok := values[args[1]]; {
 		case args[0] == "AUTH":
-			if known = args[n-1] == password && (n == 2 || args[1] == "u"); !known {
+			if authenticated = args[n-1] == password && (n == 2 || args[1] == "u"); !authenticated {
 				reply = "-WRONGPASS " + args[n-1]
 			}
-		case !known:
+		case !authenticated:
 			reply = "-NOAUTH"
 		case args[0] == "SET":
 			values[args[1]] = args[2]
@@ -133,20 +133,20 @@ func TestRESPWithTLSAndAuth(t *testing.T) {
 	const cas = "cas: {resp: 'CAS {{key}} {{old}} {{value}}', swapped: body == 1}\n"
 	for _, login := range []string{"credentials: {password_env: RIGHT}", "credentials: {user: u, password_env: RIGHT}"} {
 		conn := dial(t, respKV+cas+withCert+login, address)
-		must(0, set(t, conn, "k"))(t)
+		must(0, writeKey(t, conn, "k"))(t)
 		checkRead(t, conn, "k", "v\x00")
 		checkRead(t, conn, "absent", "")
 		checkCAS(t, conn)
 	}
-	err := set(t, dial(t, respKV+withCert+"credentials: {password_env: WRONG}", address), "k")
+	err := writeKey(t, dial(t, respKV+withCert+"credentials: {password_env: WRONG}", address), "k")
 	if !product.IsRefused(err) || !strings.HasSuffix(err.Error(), "WRONGPASS REDACTED") {
 		t.Errorf("wrong password: got %v, want a refused write with the password redacted", err)
 	}
-	if err := set(t, dial(t, respKV+withoutCert+"credentials: {password_env: RIGHT}", address), "k"); err == nil {
+	if err := writeKey(t, dial(t, respKV+withoutCert+"credentials: {password_env: RIGHT}", address), "k"); err == nil {
 		t.Error("the server accepts a client without a certificate")
 	}
 	const confirmed = "write: {resp: SET k v, then: [{resp: WAITAOF 1 1 0}]}\nread: {resp: GET k}\ndefinite: error\n"
-	err = set(t, dial(t, confirmed+withCert+"credentials: {password_env: RIGHT}", address), "k")
+	err = writeKey(t, dial(t, confirmed+withCert+"credentials: {password_env: RIGHT}", address), "k")
 	const want = "write.then[0]: SET succeeded, but WAITAOF failed: got ERR unknown command"
 	if err == nil || product.IsRefused(err) || err.Error() != want {
 		t.Errorf("got %v, want the error %s, not marked as refused", err, want)
@@ -177,19 +177,19 @@ func TestHTTPWithTLSAndCredentials(t *testing.T) {
 		checkRoundTrip(t, conn)
 		checkCAS(t, conn)
 	}
-	err := set(t, dial(t, httpKV+withCert+login("other"), server.URL), "k")
+	err := writeKey(t, dial(t, httpKV+withCert+login("other"), server.URL), "k")
 	if e, ok := errors.AsType[*product.ExchangeError](err); !ok || e.Reply != `HTTP 403 Basic REDACTED "REDACTED"` {
 		t.Errorf("got %v, want the reply with a masked password", err)
 	}
-	if err := set(t, dial(t, httpKV+login("u"), server.URL), "k"); !product.IsRefused(err) {
+	if err := writeKey(t, dial(t, httpKV+login("u"), server.URL), "k"); !product.IsRefused(err) {
 		t.Errorf("untrusted certificate: got %v, want an error that is marked as refused", err)
 	}
-	if err := set(t, dial(t, httpKV+withoutCert+login("u"), server.URL), "k"); err == nil {
+	if err := writeKey(t, dial(t, httpKV+withoutCert+login("u"), server.URL), "k"); err == nil {
 		t.Error("the server accepts a client without a certificate")
 	}
 }
 
-func TestUserOwnsFilesAndRunsInit(t *testing.T) {
+func TestConfiguredUserOwnsFilesAndRunsInit(t *testing.T) {
 	nobody, err := user.Lookup("nobody")
 	if err != nil || os.Getuid() != 0 {
 		t.Skip("the test needs root and the user nobody")

@@ -9,7 +9,7 @@ import (
 )
 
 // A choice is a setting with a fixed set of values. Choices are case-insensitive, whereas free text keeps its case.
-func TestChoicesAcceptAnyCase(t *testing.T) {
+func TestChoicesAreCaseInsensitive(t *testing.T) {
 	f, err := Parse("mine.yaml", []byte(`version: 1
 name: mine
 title: Mine

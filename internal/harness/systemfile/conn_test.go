@@ -53,12 +53,12 @@ func dial(t *testing.T, text, target string) product.Conn {
 	return retryingConn{conn}
 }
 
-func set(t *testing.T, conn product.Conn, key string) error {
+func writeKey(t *testing.T, conn product.Conn, key string) error {
 	return conn.Do(t.Context(), &loadgen.Op{Kind: loadgen.Set, Key: []byte(key), Value: []byte("v\x00")})
 }
 
 func checkRoundTrip(t *testing.T, conn product.Conn) {
-	must(0, set(t, conn, "k"))(t)
+	must(0, writeKey(t, conn, "k"))(t)
 	checkRead(t, conn, "k", "v0")
 	checkRead(t, conn, "absent", "")
 }
@@ -72,7 +72,7 @@ func checkRead(t *testing.T, conn product.Conn, key, want string) {
 
 // A definite error means that the write was certainly not applied. An error is definite only if it matches the system
 // file's "definite" condition, and no earlier request of the write has succeeded.
-func TestHTTPWriteIsSentOnceAndDefiniteOnlyByRule(t *testing.T) {
+func TestFailedHTTPWriteIsNotResentAndIsIndefiniteByDefault(t *testing.T) {
 	s := &store{}
 	server := httptest.NewServer(s)
 	defer server.Close()
@@ -81,19 +81,19 @@ func TestHTTPWriteIsSentOnceAndDefiniteOnlyByRule(t *testing.T) {
 		httpKV: false, httpKV + "definite: status == 307": true,
 		"write: {http: PUT /kv/k, then: [{http: PUT /kv/moved}]}\nread: {http: GET /}\ndefinite: status == 307": false,
 	} {
-		if err := set(t, dial(t, text, server.URL), "moved"); err == nil || product.IsRefused(err) != definite {
+		if err := writeKey(t, dial(t, text, server.URL), "moved"); err == nil || product.IsRefused(err) != definite {
 			t.Errorf("%s: got %v, want definite = %v", text, err, definite)
 		}
 	}
 	conn := dial(t, strings.ReplaceAll(httpKV, "PUT", "GET"), server.URL) // http.Transport would resend a GET
-	must(0, set(t, conn, "k"))(t)
-	if err := set(t, conn, "drop"); err == nil || product.IsRefused(err) || s.drops.Load() != 1 {
+	must(0, writeKey(t, conn, "k"))(t)
+	if err := writeKey(t, conn, "drop"); err == nil || product.IsRefused(err) || s.drops.Load() != 1 {
 		t.Errorf("dropped connection: got error %v and %d requests, want an indefinite error and 1 request", err,
 			s.drops.Load())
 	}
 }
 
-func TestErrorIsNotAMissingKey(t *testing.T) {
+func TestReadDistinguishesErrorFromMissingKey(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		status, _ := strconv.Atoi(r.URL.Path[1:])
 		http.Error(w, `{"error": "x"}`, status)
@@ -116,14 +116,14 @@ func TestErrorIsNotAMissingKey(t *testing.T) {
 	}
 }
 
-func TestKeyCannotLeaveThePath(t *testing.T) {
+func TestKeyWithURLDelimiterRequiresEscaping(t *testing.T) {
 	server := httptest.NewServer(&store{})
 	defer server.Close()
-	if err := set(t, dial(t, httpKV, server.URL), "a#1"); !product.IsFatal(err) || !product.IsRefused(err) {
+	if err := writeKey(t, dial(t, httpKV, server.URL), "a#1"); !product.IsFatal(err) || !product.IsRefused(err) {
 		t.Errorf("got %v, want a fatal error", err)
 	}
 	conn := dial(t, strings.ReplaceAll(httpKV, "{{key}}", "{{key | url}}"), server.URL)
-	must(0, set(t, conn, "a#1"))(t)
+	must(0, writeKey(t, conn, "a#1"))(t)
 	checkRead(t, conn, "a#1", "v0")
 	checkRead(t, conn, "a#2", "")
 }
@@ -179,7 +179,7 @@ func TestCalibrate(t *testing.T) {
 	}
 }
 
-func TestSuccessfulExchangesCanBeShown(t *testing.T) {
+func TestObserveReportsSuccessfulRequestsAndReplies(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = io.WriteString(w, `{"kvs":[]}`)
 	}))

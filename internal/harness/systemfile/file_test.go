@@ -95,7 +95,7 @@ func TestErrorsNameLineFieldAndValue(t *testing.T) {
 	}
 }
 
-func TestCommandsKeepValuesWholeAndInitRunsOnce(t *testing.T) {
+func TestVariablesAreNotWordSplitAndInitRunsOnce(t *testing.T) {
 	f := parse(t, head+httpKV+`vars: {v: x}
 files: [{path: c/once, text: "{{v}}", once: true}]
 init: [mkdir data]
@@ -142,7 +142,7 @@ func TestCommonCommandSyntax(t *testing.T) {
 	}
 }
 
-func TestConditionsNeedNoSpaces(t *testing.T) {
+func TestConditionsParseWithoutSpacesAroundOperators(t *testing.T) {
 	s := parse(t, head+httpKV).sample(nil)
 	s.reply = &reply{}
 	s.reply.Body = `{"code": 500, "role": "a", "kvs": [{"key": "YQ==", "size": 2}]}`
@@ -200,7 +200,7 @@ func TestErrorIsRedactedWithoutCredentials(t *testing.T) {
 	}
 }
 
-func TestSchemaAndPageHaveEveryKey(t *testing.T) {
+func TestSchemaAndReferencePageListEveryKey(t *testing.T) {
 	schema, doc := must(Schema())(t), string(must(os.ReadFile(page))(t))
 	source := string(must(os.ReadFile("spec.go"))(t)) + string(must(os.ReadFile("metrics.go"))(t))
 	keys := regexp.MustCompile(`yaml:"(\w+)"`).FindAllStringSubmatch(source, -1)

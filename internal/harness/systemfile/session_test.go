@@ -22,24 +22,24 @@ read: {http: "GET /kv/{{key}}", headers: *auth}
 leader: {http: PUT /leader, headers: *auth}
 `
 
-// guarded is a key-value server that accepts only the token from the latest login. Its error replies include the
+// tokenAuthStore is a key-value server that accepts only the token from the latest login. Its error replies include the
 // rejected token or password.
-type guarded struct {
+type tokenAuthStore struct {
 	store
-	logins, valid atomic.Int64
+	logins, validTicket atomic.Int64
 }
 
-func (g *guarded) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (g *tokenAuthStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	token := r.Header.Get("X-Auth") + r.Header.Get("Authorization")
 	switch {
 	case r.URL.Path == "/login":
-		g.valid.Store(g.logins.Add(1))
+		g.validTicket.Store(g.logins.Add(1))
 		if body, _ := io.ReadAll(r.Body); string(body) != password {
 			http.Error(w, "wrong password "+string(body), http.StatusBadRequest)
 			return
 		}
-		_, _ = fmt.Fprintf(w, " ticket-%d\n", g.valid.Load())
-	case token != fmt.Sprintf("ticket-%d", g.valid.Load()):
+		_, _ = fmt.Fprintf(w, " ticket-%d\n", g.validTicket.Load())
+	case token != fmt.Sprintf("ticket-%d", g.validTicket.Load()):
 		http.Error(w, "invalid "+token, http.StatusUnauthorized)
 	default:
 		g.store.ServeHTTP(w, r)
@@ -48,27 +48,27 @@ func (g *guarded) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
 	t.Setenv("LOGIN", password)
-	g := &guarded{}
+	g := &tokenAuthStore{}
 	nodes := serve(t, g.ServeHTTP, g.ServeHTTP)
-	c := placed(t, loginKV+"start: x", nodes)
+	c := newUnstartedCluster(t, loginKV+"start: x", nodes)
 	var conn product.Conn
 	var all sync.WaitGroup
 	for i := range 8 {
 		conn = retryingConn{must(c.Dial(t.Context(), nodes[i%2]))(t)}
-		own := conn
-		t.Cleanup(func() { _ = own.Close() })
-		all.Go(func() { checkRead(t, own, "k", "") })
+		workerConn := conn
+		t.Cleanup(func() { _ = workerConn.Close() })
+		all.Go(func() { checkRead(t, workerConn, "k", "") })
 	}
 	if all.Wait(); g.logins.Load() != 1 {
 		t.Errorf("got %d logins, want 1", g.logins.Load())
 	}
-	g.valid.Store(0)
-	err := set(t, conn, "k")
+	g.validTicket.Store(0)
+	err := writeKey(t, conn, "k")
 	if !product.IsRefused(err) || product.IsFatal(err) || !strings.HasSuffix(err.Error(), "HTTP 401 invalid REDACTED") {
 		t.Errorf("expired token: got %v, want a refused, non-fatal write with the token redacted", err)
 	}
 	checkRoundTrip(t, conn)
-	g.valid.Store(0)
+	g.validTicket.Store(0)
 	if state, err := c.State(t.Context(), nodes[0]); !state.Leads || g.logins.Load() != 3 {
 		t.Errorf("got state %+v, error %v and %d logins; want the leader state and 3 logins", state, err, g.logins.Load())
 	}
@@ -79,14 +79,15 @@ func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
 
 func TestWrongPasswordIsFatalOnlyOnRunningCluster(t *testing.T) {
 	t.Setenv("LOGIN", "hunter3")
-	server := httptest.NewServer(&guarded{})
+	server := httptest.NewServer(&tokenAuthStore{})
 	defer server.Close()
-	err := set(t, dial(t, loginKV, server.URL), "k")
+	err := writeKey(t, dial(t, loginKV, server.URL), "k")
 	if !product.IsFatal(err) || !product.IsRefused(err) || err.Error() != "login: got HTTP 400 wrong password REDACTED" {
 		t.Errorf("running cluster: got %v, want a fatal error", err)
 	}
-	nodes := serve(t, new(guarded).ServeHTTP)
-	if _, err := placed(t, loginKV+"start: x", nodes).State(t.Context(), nodes[0]); err == nil || product.IsFatal(err) {
+	nodes := serve(t, new(tokenAuthStore).ServeHTTP)
+	if _, err := newUnstartedCluster(t, loginKV+"start: x", nodes).State(t.Context(), nodes[0]); err == nil ||
+		product.IsFatal(err) {
 		t.Errorf("new cluster: got %v, want an error that is retried", err)
 	}
 }
@@ -107,7 +108,7 @@ func TestFailedCaptureDoesNotShowTheReply(t *testing.T) {
 			}
 			_, _ = io.WriteString(w, map[string]string{"/json": `{"keys": ["hunter2"]}`, "/text": "hunter2"}[r.URL.Path])
 		})
-		err := placed(t, httpKV+"start: x\nform: [{http: "+step+"}]", nodes).Form(ctx)
+		err := newUnstartedCluster(t, httpKV+"start: x\nform: [{http: "+step+"}]", nodes).Form(ctx)
 		cancel()
 		e, ok := errors.AsType[*product.ExchangeError](err)
 		if !ok || !strings.Contains(err.Error(), want) || strings.Contains(err.Error()+e.Reply, "hunter2") {

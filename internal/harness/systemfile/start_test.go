@@ -19,7 +19,7 @@ func TestStartDetectsReplacedServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	// startWithBinary writes the server executable with the given content, and prepares a cluster that runs it.
-	startArm := func(server string) error {
+	startWithBinary := func(server string) error {
 		if err := os.WriteFile(filepath.Join(dir, "server"), []byte(server), 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -35,10 +35,10 @@ func TestStartDetectsReplacedServer(t *testing.T) {
 		_, err = c.Commands(node)
 		return errors.Join(err, c.Close())
 	}
-	if err := errors.Join(startArm("a build"), startArm("a build")); err != nil {
+	if err := errors.Join(startWithBinary("a build"), startWithBinary("a build")); err != nil {
 		t.Fatal(err)
 	}
-	if err := startArm("another build"); !errors.Is(err, program.ErrChanged) {
+	if err := startWithBinary("another build"); !errors.Is(err, program.ErrChanged) {
 		t.Errorf("got %v, want %v", err, program.ErrChanged)
 	}
 }

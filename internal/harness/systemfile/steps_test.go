@@ -29,14 +29,14 @@ func serve(t *testing.T, handlers ...http.HandlerFunc) (nodes []product.Node) {
 	return nodes
 }
 
-// placed returns the cluster that a system file describes for the given nodes. It starts no process.
-func placed(t *testing.T, text string, nodes []product.Node) product.Cluster {
+// newUnstartedCluster returns the cluster that a system file describes for the given nodes. It starts no process.
+func newUnstartedCluster(t *testing.T, text string, nodes []product.Node) product.Cluster {
 	c := must(must(parse(t, head+text).Product(nil))(t).New(product.Place{Nodes: nodes}))(t)
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }
 
-func TestStepsFollowEveryStart(t *testing.T) {
+func TestAfterStartStepsRunAfterEveryStart(t *testing.T) {
 	var mu sync.Mutex
 	var got []string
 	record := func(event string) {
@@ -51,7 +51,8 @@ func TestStepsFollowEveryStart(t *testing.T) {
 		}
 	}
 	nodes := serve(t, node("n1"), node("n2"))
-	c := placed(t, httpKV+`start: x {{if first_start and first}}new{{else if first_start}}{{share}}{{else}}again{{end}}
+	c := newUnstartedCluster(t,
+		httpKV+`start: x {{if first_start and first}}new{{else if first_start}}{{share}}{{else}}again{{end}}
 after_start:
   - {for: first, if: first_start, http: PUT /init, capture: {share: json.key}}
   - {for: others, to: first, if: first_start, http: "PUT /join/{{node}}"}
@@ -69,7 +70,7 @@ after_start:
 
 // A follower has caught up once it reaches the index that the leader had at the first check, even if the leader has
 // advanced since then.
-func TestFollowerCatchesUpWithAFixedGoal(t *testing.T) {
+func TestFollowerCatchUpUsesFixedTargetIndex(t *testing.T) {
 	var index [2]atomic.Int64
 	node := func(i int) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
@@ -77,7 +78,8 @@ func TestFollowerCatchesUpWithAFixedGoal(t *testing.T) {
 		}
 	}
 	nodes := serve(t, node(0), node(1))
-	c := placed(t, httpKV+"start: x\nleader: {http: GET /, leads: json.leads, caught_up: json.index>=leader.json.index}",
+	c := newUnstartedCluster(t,
+		httpKV+"start: x\nleader: {http: GET /, leads: json.leads, caught_up: json.index>=leader.json.index}",
 		nodes)
 	check := func(leader, follower int64, want bool) {
 		t.Helper()
@@ -110,7 +112,7 @@ func TestVerifyFindsMistakesInTheFile(t *testing.T) {
 			defer cancel()
 			nodes := serve(t, new(store).ServeHTTP)
 			p := must(parse(t, head+text).Product(nil))(t)
-			err := product.Verify(ctx, p, placed(t, text+"start: x", nodes), nodes, true)
+			err := product.Verify(ctx, p, newUnstartedCluster(t, text+"start: x", nodes), nodes, true)
 			if !strings.Contains(fmt.Sprint(err), want) || err != nil && !strings.HasPrefix(err.Error(), "s.yaml:4: ") {
 				t.Errorf("got %v, want the result in the subtest's name, with any error located at s.yaml:4", err)
 			}
@@ -125,7 +127,7 @@ func TestCommentsInCommands(t *testing.T) {
 		"|\n  x a#b '# c'\n  #-d\n  -e # it's": "a#b|# c|-e",
 		"'x -a # b'":                           "-a|#|b",
 	} {
-		got := must(placed(t, httpKV+"start: "+text, nodes).Commands(nodes[0]))(t)[0].Args
+		got := must(newUnstartedCluster(t, httpKV+"start: "+text, nodes).Commands(nodes[0]))(t)[0].Args
 		if got := strings.Join(got, "|"); got != want {
 			t.Errorf("%q: got %s, want %s", text, got, want)
 		}
@@ -150,12 +152,13 @@ func TestVerifyAcceptsAWitness(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
 	nodes := serve(t, new(store).ServeHTTP, http.NotFound)
-	if err := product.Verify(ctx, product.Product{}, placed(t, httpKV+"start: x", nodes), nodes, true); err != nil {
+	if err := product.Verify(ctx, product.Product{}, newUnstartedCluster(t, httpKV+"start: x", nodes), nodes,
+		true); err != nil {
 		t.Error(err)
 	}
 }
 
-func TestMaintenanceUsesItsCaptureAndDoesNotRetry(t *testing.T) {
+func TestMaintenanceUsesCapturedValuesAndDoesNotRetry(t *testing.T) {
 	got := make(chan string, 16)
 	node := func(name string) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
@@ -166,7 +169,7 @@ func TestMaintenanceUsesItsCaptureAndDoesNotRetry(t *testing.T) {
 		}
 	}
 	nodes := serve(t, node("n1"), node("n2"))
-	c := placed(t, httpKV+`start: x
+	c := newUnstartedCluster(t, httpKV+`start: x
 maintenance:
   compact:
     - {http: GET /status, capture: {revision: json.revision}}

@@ -15,35 +15,35 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// faulty is a cluster whose reads find no value, and whose operations return err.
-type faulty struct {
-	idle
-	script string
-	err    error
-	see    func(request, reply string)
+// faultyCluster is a cluster whose reads find no value, and whose operations return err.
+type faultyCluster struct {
+	idleCluster
+	script   string
+	err      error
+	observer func(request, reply string)
 }
 
-func (f *faulty) Commands(product.Node) ([]product.Command, error) {
+func (f *faultyCluster) Commands(product.Node) ([]product.Command, error) {
 	return []product.Command{{Program: "sh", Args: []string{"-c", cmp.Or(f.script, "exec sleep 600")}}}, nil
 }
 
-func (f *faulty) Dial(context.Context, product.Node) (product.Conn, error) { return f, nil }
-func (f *faulty) Observe(see func(request, reply string))                  { f.see = see }
+func (f *faultyCluster) Dial(context.Context, product.Node) (product.Conn, error) { return f, nil }
+func (f *faultyCluster) Observe(observer func(request, reply string))             { f.observer = observer }
 
-func (f *faulty) LeaderQuery(context.Context, product.Node) (request, reply string) {
+func (f *faultyCluster) LeaderQuery(context.Context, product.Node) (request, reply string) {
 	return "ROLE", "primary"
 }
 
-func (f *faulty) Do(_ context.Context, op *loadgen.Op) error {
+func (f *faultyCluster) Do(_ context.Context, op *loadgen.Op) error {
 	op.Value = nil
-	if f.see != nil {
-		f.see(string(op.Key), "{}")
+	if f.observer != nil {
+		f.observer(string(op.Key), "{}")
 	}
 	return f.err
 }
 
 // checkFaulty runs Check on a one-node faulty cluster, and returns the steps that Check reported.
-func checkFaulty(t *testing.T, f *faulty) (steps []Step, err error) {
+func checkFaulty(t *testing.T, f *faultyCluster) (steps []Step, err error) {
 	err = Check(t.Context(), Options{Dir: t.TempDir(), StartWithin: 10 * time.Second, Product: product.Product{
 		Title: "x", Nodes: 1, Ports: 1,
 		Version: func(context.Context) (string, error) { return product.VersionUnknown, nil },
@@ -57,8 +57,8 @@ func checkFaulty(t *testing.T, f *faulty) (steps []Step, err error) {
 	return steps, err
 }
 
-func TestCheckShowsTheExchangeOfAWrongRead(t *testing.T) {
-	steps, err := checkFaulty(t, &faulty{})
+func TestCheckReportsRequestAndReplyOfWrongRead(t *testing.T) {
+	steps, err := checkFaulty(t, &faultyCluster{})
 	e, ok := errors.AsType[*product.ExchangeError](err)
 	if !ok || !strings.HasPrefix(e.Request, checkKey) || e.Reply != "{}" || steps[0].Detail != "1 node of x" {
 		t.Errorf("got error %v, exchange %+v and steps %+v; want the request and reply of the failed read", err, e, steps)
@@ -66,17 +66,19 @@ func TestCheckShowsTheExchangeOfAWrongRead(t *testing.T) {
 }
 
 func TestCheckShowsNoServerLogForAFailedClient(t *testing.T) {
-	_, err := checkFaulty(t, &faulty{err: product.Fatal(errors.New("the client exited"))})
+	_, err := checkFaulty(t, &faultyCluster{err: product.Fatal(errors.New("the client exited"))})
 	if !product.IsFatal(err) || errors.As(err, new(*NodeError)) {
 		t.Errorf("got %v, want a fatal error that includes no server log", err)
 	}
 }
 
-func TestExitShowsBothEndsOfTheLog(t *testing.T) {
+func TestNodeExitErrorIncludesLogHeadAndTail(t *testing.T) {
 	for _, last := range []string{"20", "9000"} {
 		c := newCluster(Options{Dir: t.TempDir(), Product: product.Product{
 			Nodes: 1, Ports: 1,
-			New: func(product.Place) (product.Cluster, error) { return &faulty{script: "seq " + last + "; exit 2"}, nil },
+			New: func(product.Place) (product.Cluster, error) {
+				return &faultyCluster{script: "seq " + last + "; exit 2"}, nil
+			},
 		}})
 		t.Cleanup(func() { _ = c.Close() })
 		if err := c.launch(t.Context()); err != nil {
@@ -89,8 +91,8 @@ func TestExitShowsBothEndsOfTheLog(t *testing.T) {
 	}
 }
 
-func TestMissingLeaderShowsTheQuery(t *testing.T) {
-	k := &checker{Cluster: &Cluster{servers: &faulty{}, nodes: []*member{
+func TestNoLeaderErrorIncludesLeaderQuery(t *testing.T) {
+	k := &checker{Cluster: &Cluster{servers: &faultyCluster{}, nodes: []*member{
 		{at: product.Node{ID: 1}}, {at: product.Node{ID: 2}, run: new(supervisor.Node)},
 	}}}
 	e, ok := errors.AsType[*product.ExchangeError](k.withLeaderQuery(t.Context(), system.ErrNoLeader))

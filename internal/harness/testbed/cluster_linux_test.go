@@ -27,26 +27,26 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// idle is a cluster whose nodes do nothing, and report that node 1 leads.
-type idle struct{ product.Cluster }
+// idleCluster is a cluster whose nodes do nothing, and report that node 1 leads.
+type idleCluster struct{ product.Cluster }
 
-func (idle) Commands(product.Node) ([]product.Command, error) {
+func (idleCluster) Commands(product.Node) ([]product.Command, error) {
 	return []product.Command{{Program: "sleep", Args: []string{"600"}}}, nil
 }
 
-func (idle) State(_ context.Context, n product.Node) (product.State, error) {
+func (idleCluster) State(_ context.Context, n product.Node) (product.State, error) {
 	return product.State{Leads: n.ID == 1, Follows: n.ID != 1}, nil
 }
 
-func (idle) Form(context.Context) error { return nil }
-func (idle) Close() error               { return nil }
+func (idleCluster) Form(context.Context) error { return nil }
+func (idleCluster) Close() error               { return nil }
 
 // startIdle starts three idle nodes. If disks is true, each node has a FUSE disk that can simulate a power loss.
 func startIdle(t *testing.T, disks bool) *Cluster {
 	t.Helper()
 	c, err := Start(t.Context(), Options{Dir: t.TempDir(), Disks: disks, Product: product.Product{
 		Name: "idle", Nodes: 3, Ports: 1, Version: func(context.Context) (string, error) { return "1.0", nil },
-		New: func(product.Place) (product.Cluster, error) { return idle{}, nil },
+		New: func(product.Place) (product.Cluster, error) { return idleCluster{}, nil },
 	}})
 	if errors.Is(err, fusedisk.ErrUnavailable) {
 		t.Skip(err)
@@ -57,7 +57,7 @@ func startIdle(t *testing.T, disks bool) *Cluster {
 	return c
 }
 
-func TestSyncDelayOutlastsAPowerLoss(t *testing.T) {
+func TestSyncDelayPersistsAfterPowerLoss(t *testing.T) {
 	c := startIdle(t, true)
 	c.nodes[0].delay = time.Millisecond
 	if _, _, err := c.KillAll(t.Context()); err != nil {
@@ -87,7 +87,7 @@ func TestPowerLossInterruptsASync(t *testing.T) {
 		t.Fatal(err)
 	}
 	// The node's main thread blocks in fsync, so the process cannot be stopped before the power loss.
-	err := errors.Join(m.end((*supervisor.Node).Kill), m.start(t.Context(), syncing{}))
+	err := errors.Join(m.end((*supervisor.Node).Kill), m.start(t.Context(), syncingCluster{}))
 	for counts := (fusedisk.Counts{}); err == nil && counts.Waiting == 0; {
 		counts, err = m.disk.Counts()
 	}
@@ -105,15 +105,15 @@ func TestPowerLossInterruptsASync(t *testing.T) {
 	}
 }
 
-// syncing is a cluster whose nodes call fsync on the file named "log".
-type syncing struct{ product.Cluster }
+// syncingCluster is a cluster whose nodes call fsync on the file named "log".
+type syncingCluster struct{ product.Cluster }
 
-func (syncing) Commands(product.Node) ([]product.Command, error) {
+func (syncingCluster) Commands(product.Node) ([]product.Command, error) {
 	return []product.Command{{Program: "dd", Args: []string{"if=/dev/null", "of=log", "conv=notrunc,fsync"}}}, nil
 }
 
 // CutPower pauses the node's processes instead of killing them, so peers do not see its connections close.
-func TestCutPowerIsSilentAndDiscardsUnsyncedData(t *testing.T) {
+func TestCutPowerPausesProcessesAndDiscardsUnsyncedData(t *testing.T) {
 	c := startIdle(t, true)
 	m := c.nodes[0]
 	processes, file := m.run, m.at.Path("unsynced")
@@ -138,7 +138,7 @@ func TestCutPowerIsSilentAndDiscardsUnsyncedData(t *testing.T) {
 
 // Look caches the states of the nodes. If it returned states from before a fault, a rolling restart would stop the next
 // node before the previous node serves again.
-func TestLookDoesNotReuseAnAnswerFromBeforeAFault(t *testing.T) {
+func TestFaultInvalidatesCachedNodeStates(t *testing.T) {
 	c := startIdle(t, false)
 	c.asked += time.Hour // keeps the cache from expiring, however slow the test is
 	if _, _, err := c.Stop(t.Context(), 2); err != nil {

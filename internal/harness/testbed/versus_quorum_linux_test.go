@@ -26,7 +26,7 @@ func TestVersusQuorum(t *testing.T) {
 	for round := range *rounds {
 		for i := range names {
 			name := names[(round+i)%len(names)]
-			for j, rate := range closedLoops(t, name, clients) {
+			for j, rate := range measureClosedLoops(t, name, clients) {
 				key := [2]string{name, clients[j]}
 				perS[key] = append(perS[key], rate)
 			}
@@ -45,8 +45,9 @@ func TestVersusQuorum(t *testing.T) {
 	}
 }
 
-// closedLoops starts a cluster of a built-in system, and returns its write throughput for each number of clients.
-func closedLoops(t *testing.T, name string, clients []string) (perS []float64) {
+// measureClosedLoops starts a cluster of a built-in system, and returns its write throughput for each number of
+// clients.
+func measureClosedLoops(t *testing.T, name string, clients []string) (perS []float64) {
 	file, dir := must(systemfile.Load(name))(t), t.TempDir()
 	program, load := *builds, []string(nil)
 	switch name {

@@ -33,8 +33,8 @@ var versusLoads = []struct{ name, args string }{
 	{"GET, 64 × 16 pipelined", "-t get -c 64 -P 16 -n 600000"},
 }
 
-// restBeforeReads lets the background work of the SETs finish, so that it does not slow the GETs.
-const restBeforeReads = 2500 * time.Millisecond
+// pauseBeforeReads lets the background work of the SETs finish, so that it does not slow the GETs.
+const pauseBeforeReads = 2500 * time.Millisecond
 
 // versusSystem is one system, and its measurements by load and round.
 type versusSystem struct {
@@ -111,7 +111,7 @@ func (s *versusSystem) measure(t *testing.T) {
 	host, port, _ := strings.Cut(c.Found()[must(c.Leader(t.Context()))(t)-1].Address, ":")
 	for i, load := range versusLoads {
 		if strings.Contains(load.args, "-t get") {
-			time.Sleep(restBeforeReads)
+			time.Sleep(pauseBeforeReads)
 		}
 		args := append(strings.Fields(load.args), "-h", host, "-p", port, "-d", "128", "-r", "1000000", "--csv")
 		out := must(exec.CommandContext(t.Context(), "redis-benchmark", args...).Output())(t) // fails on an error reply

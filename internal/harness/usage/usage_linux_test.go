@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestUsageCountsDataButNotHoles(t *testing.T) {
+func TestDiskUsageExcludesSparseFileHoles(t *testing.T) {
 	dir, data := t.TempDir(), make([]byte, 1<<20)
 	_, _ = rand.Read(data)
 	file := filepath.Join(dir, "sparse")

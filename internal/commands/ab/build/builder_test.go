@@ -10,15 +10,15 @@ import (
 	"testing"
 )
 
-// repository creates a Git repository and returns a Builder for it. The file "server" contains "one" in the first
-// commit, "two" in the second commit, and "three" in the working tree.
-func repository(t *testing.T, command string) *Builder {
+// newTestRepository creates a Git repository and returns a Builder for it. The file "server" contains "one" in the
+// first commit, "two" in the second commit, and "three" in the working tree.
+func newTestRepository(t *testing.T, command string) *Builder {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
 	}
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	b := &Builder{Command: command, Repository: t.TempDir()}
-	shell(t, b.Repository, `g init -q .; for v in one two; do echo $v >server; g add server; g commit -qm $v; done
+	runShell(t, b.Repository, `g init -q .; for v in one two; do echo $v >server; g add server; g commit -qm $v; done
 		echo three >server`)
 	t.Cleanup(func() {
 		dir := b.dir
@@ -44,7 +44,7 @@ func buildRevision(ctx context.Context, t *testing.T, b *Builder, name string) (
 }
 
 func TestRevisionsAreBuiltAsCommitted(t *testing.T) {
-	b := repository(t, `install server "$RAFTMARK_OUTPUT"`)
+	b := newTestRepository(t, `install server "$RAFTMARK_OUTPUT"`)
 	for name, want := range map[string]string{"HEAD^": "one\n", "HEAD": "two\n", "@": "two\n"} {
 		build, err := buildRevision(t.Context(), t, b, name)
 		text, _ := os.ReadFile(build.Path)
@@ -60,8 +60,8 @@ func TestRevisionsAreBuiltAsCommitted(t *testing.T) {
 	}
 }
 
-// shell runs a script in dir. In the script, g runs git with a test identity.
-func shell(t *testing.T, dir, script string) {
+// runShell runs a script in dir. In the script, g runs git with a test identity.
+func runShell(t *testing.T, dir, script string) {
 	t.Helper()
 	cmd := exec.Command("sh", "-ec",
 		`g() { git -c user.name=t -c user.email=t@example.com -c protocol.file.allow=always "$@"; }; `+script)
@@ -72,9 +72,9 @@ func shell(t *testing.T, dir, script string) {
 }
 
 func TestSubmodulesAreCheckedOutAtTheirRecordedCommits(t *testing.T) {
-	b := repository(t, `install lib/inner/server "$RAFTMARK_OUTPUT"`)
+	b := newTestRepository(t, `install lib/inner/server "$RAFTMARK_OUTPUT"`)
 	t.Setenv("LIB", t.TempDir())
-	shell(t, b.Repository, `g clone -q . "$LIB"; g -C "$LIB" submodule -q add "$PWD" inner; g -C "$LIB" commit -qm inner
+	runShell(t, b.Repository, `g clone -q . "$LIB"; g -C "$LIB" submodule -q add "$PWD" inner; g -C "$LIB" commit -qm inner
 		g submodule -q add "$LIB" lib; g submodule -q update --init --recursive; g commit -qm lib
 		g -C lib/inner checkout -q HEAD^; g -C lib commit -qam older; g commit -qm older lib`)
 	for name, want := range map[string]string{"HEAD^": "two\n", "HEAD": "one\n"} {
@@ -84,17 +84,17 @@ func TestSubmodulesAreCheckedOutAtTheirRecordedCommits(t *testing.T) {
 				want)
 		}
 	}
-	shell(t, b.Repository, `g submodule -q deinit -f lib; g commit -q --allow-empty -m empty`)
+	runShell(t, b.Repository, `g submodule -q deinit -f lib; g commit -q --allow-empty -m empty`)
 	if _, err := buildRevision(t.Context(), t, b, "HEAD"); err == nil ||
 		!strings.Contains(err.Error(), "lacks the submodule lib") {
 		t.Errorf("got %v, want an error that names the missing submodule", err)
 	}
 }
 
-func TestMergeBaseAndShallowClone(t *testing.T) {
-	b, shallow := repository(t, ""), &Builder{Repository: t.TempDir()}
+func TestResolveMergeBaseAndShallowClone(t *testing.T) {
+	b, shallow := newTestRepository(t, ""), &Builder{Repository: t.TempDir()}
 	t.Setenv("CLONE", shallow.Repository)
-	shell(t, b.Repository, `g branch side "$(g commit-tree -p HEAD^ -m side 'HEAD^{tree}')"
+	runShell(t, b.Repository, `g branch side "$(g commit-tree -p HEAD^ -m side 'HEAD^{tree}')"
 		g clone -q --depth=1 "file://$PWD" "$CLONE"`)
 	want, _ := b.git(t.Context(), "rev-parse", "HEAD^")
 	for _, name := range []string{"side...HEAD", "side..."} {
@@ -107,8 +107,8 @@ func TestMergeBaseAndShallowClone(t *testing.T) {
 	}
 }
 
-func TestVariablesOfAGitHookDoNotReachTheWorktree(t *testing.T) {
-	b := repository(t, `git reset -q --hard && install server "$RAFTMARK_OUTPUT"`)
+func TestBuildIgnoresGitHookEnvironment(t *testing.T) {
+	b := newTestRepository(t, `git reset -q --hard && install server "$RAFTMARK_OUTPUT"`)
 	index := filepath.Join(b.Repository, ".git", "index")
 	t.Setenv("GIT_INDEX_FILE", index)
 	t.Setenv("GIT_DIR", filepath.Dir(index))
@@ -121,7 +121,7 @@ func TestVariablesOfAGitHookDoNotReachTheWorktree(t *testing.T) {
 }
 
 func TestAmbiguousAndReplacedExecutablesAreErrors(t *testing.T) {
-	b := repository(t, "")
+	b := newTestRepository(t, "")
 	t.Chdir(t.TempDir())
 	write := func(text string) {
 		if err := os.WriteFile("HEAD", []byte(text), 0o755); err != nil {
@@ -142,7 +142,7 @@ func TestAmbiguousAndReplacedExecutablesAreErrors(t *testing.T) {
 }
 
 func TestBuildErrorsReportCause(t *testing.T) {
-	b := repository(t, `if grep -q one server; then echo no compiler; exit 7; fi`)
+	b := newTestRepository(t, `if grep -q one server; then echo no compiler; exit 7; fi`)
 	for name, want := range map[string]string{
 		"HEAD^": "exit status 7: no compiler", "HEAD": "did not create an executable", "--all": "neither an executable",
 		filepath.Join(b.Repository, "server"): "is not executable",
@@ -159,7 +159,7 @@ func TestInterruptKillsBuildAndItsChildren(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("FIFO", fifo)
-	b := repository(t, `sleep 600 >"$FIFO" & wait`)
+	b := newTestRepository(t, `sleep 600 >"$FIFO" & wait`)
 	ctx, cancel := context.WithCancel(t.Context())
 	closed := make(chan struct{})
 	go func() {
@@ -175,7 +175,7 @@ func TestInterruptKillsBuildAndItsChildren(t *testing.T) {
 	<-closed
 }
 
-func TestGitHasItsOwnSession(t *testing.T) {
+func TestGitRunsInNewSession(t *testing.T) {
 	if _, err := os.Stat("/proc/self/stat"); err != nil {
 		t.Skip("the host has no /proc")
 	}

@@ -27,9 +27,9 @@ import (
 )
 
 var (
-	out    = flag.String("out", "", "directory for builds and results; complete runs in it are reused")
-	only   = flag.String("plants", "", "comma-separated names of the injected regressions; default all")
-	record = flag.Duration("record", 8*time.Minute,
+	out            = flag.String("out", "", "directory for builds and results; complete runs in it are reused")
+	mutantNames    = flag.String("plants", "", "comma-separated names of the injected regressions; default all")
+	recordDuration = flag.Duration("record", 8*time.Minute,
 		"duration of the run that is recorded for resampling; 0 skips resampling")
 	runs      = flag.Int("runs", 10, "real runs per injected regression")
 	budget    = flag.Duration("budget", ab.DefaultBudget, "budget of a real or resampled comparison")
@@ -37,9 +37,10 @@ var (
 	limit     = flag.Duration("limit", 170*time.Minute, "time after which no further real run starts")
 )
 
-// series holds the comparisons between the base build and one mutant, which is a build with an injected regression.
-type series struct {
-	plant      mutants.Mutant
+// mutantSeries holds the comparisons between the base build and one mutant, which is a build with an injected
+// regression.
+type mutantSeries struct {
+	mutant     mutants.Mutant
 	executable string
 	limit      float64
 	reports    []report.Report
@@ -51,11 +52,11 @@ func TestCampaign(t *testing.T) {
 	if *out == "" {
 		t.Fatal("-out is required")
 	}
-	base := buildPlant(t, plants()[0])
-	var all []*series
+	base := buildMutant(t, plants()[0])
+	var all []*mutantSeries
 	for _, p := range plants() {
-		if *only == "" || slices.Contains(strings.Split(*only, ","), p.Name) {
-			s := &series{plant: p, executable: buildPlant(t, p), limit: ab.DefaultLimit}
+		if *mutantNames == "" || slices.Contains(strings.Split(*mutantNames, ","), p.Name) {
+			s := &mutantSeries{mutant: p, executable: buildMutant(t, p), limit: ab.DefaultLimit}
 			if p.Name == "slower-5" || p.Name == "slower-10" {
 				s.limit = 0
 			}
@@ -63,16 +64,16 @@ func TestCampaign(t *testing.T) {
 		}
 	}
 	began := time.Now()
-	defer startNeighbour(t.Context())()
+	defer startNoisyNeighbor(t.Context())()
 	text := fmt.Sprintf("%d CPUs, budget %v.\n\n## Resampled\n\n", runtime.NumCPU(), *budget) +
 		"| new build | blocks | measured throughput | measured p50 " + rateColumns + "\n" +
 		strings.Repeat("| --- ", 12) + "|\n"
-	if *record == 0 {
+	if *recordDuration == 0 {
 		text, _, _ = strings.Cut(text, "\n## Resampled")
 	}
 	for _, s := range all {
-		if *record > 0 {
-			text += s.resampled(t, base)
+		if *recordDuration > 0 {
+			text += s.resampledRows(t, base)
 			save(t, text)
 		}
 	}
@@ -82,11 +83,11 @@ func TestCampaign(t *testing.T) {
 			if time.Since(began) < *limit {
 				s.reports = append(s.reports, s.compare(t, base, fmt.Sprint(run), "--seed", fmt.Sprint(run), "--cpu-profile", "0s",
 					"--budget", budget.String(), "--max-regression", fmt.Sprintf("%g%%", 100*s.limit)))
-				save(t, text+confirmation(all))
+				save(t, text+realRunsTable(all))
 			}
 		}
 	}
-	fmt.Print(text + confirmation(all))
+	fmt.Print(text + realRunsTable(all))
 }
 
 func save(t *testing.T, text string) {
@@ -96,7 +97,7 @@ func save(t *testing.T, text string) {
 }
 
 // buildMutant builds raftmark with the mutant's source edits, and returns the path of the executable.
-func buildPlant(t *testing.T, p mutants.Mutant) string {
+func buildMutant(t *testing.T, p mutants.Mutant) string {
 	dir := filepath.Join(*out, p.Name)
 	changed, err := p.Apply(root)
 	errs, replace := []error{err, os.MkdirAll(dir, 0o755)}, map[string]string{}
@@ -119,17 +120,17 @@ func buildPlant(t *testing.T, p mutants.Mutant) string {
 	return executable
 }
 
-// startNeighbour simulates a noisy neighbor. It alternates between idle periods and periods in which it loads a random
-// number of CPUs. Each period lasts 0.2 to 8 seconds.
-func startNeighbour(ctx context.Context) (stop func()) {
+// startNoisyNeighbor simulates a noisy neighbor. It alternates between idle periods and periods in which it loads a
+// random number of CPUs. Each period lasts 0.2 to 8 seconds.
+func startNoisyNeighbor(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	var neighbour sync.WaitGroup
-	neighbour.Go(func() {
+	var neighbor sync.WaitGroup
+	neighbor.Go(func() {
 		random := rand.New(rand.NewPCG(1, 1))
 		for busy := false; ctx.Err() == nil; busy = !busy {
 			period, end := context.WithTimeout(ctx, time.Duration(200+random.IntN(7800))*time.Millisecond)
 			for n := 1 + random.IntN(runtime.NumCPU()); busy && n > 0; n-- {
-				neighbour.Go(func() {
+				neighbor.Go(func() {
 					for buffer := make([]byte, 1<<20); period.Err() == nil; {
 						clear(buffer)
 					}
@@ -139,12 +140,12 @@ func startNeighbour(ctx context.Context) (stop func()) {
 			end()
 		}
 	})
-	return func() { cancel(); neighbour.Wait() }
+	return func() { cancel(); neighbor.Wait() }
 }
 
 // compare runs raftmark ab and returns its report. It reuses the stored report of an earlier complete run.
-func (s *series) compare(t *testing.T, base, name string, args ...string) report.Report {
-	dir := filepath.Join(*out, s.plant.Name, name)
+func (s *mutantSeries) compare(t *testing.T, base, name string, args ...string) report.Report {
+	dir := filepath.Join(*out, s.mutant.Name, name)
 	read := func() (r report.Report, ok bool) {
 		text, err := os.ReadFile(filepath.Join(dir, report.ReportFile))
 		return r, err == nil && json.Unmarshal(text, &r) == nil && r.Error == ""
@@ -159,43 +160,43 @@ func (s *series) compare(t *testing.T, base, name string, args ...string) report
 	output, err := exec.CommandContext(t.Context(), base, args...).CombinedOutput()
 	r, ok := read()
 	if !ok {
-		t.Errorf("%s %s: %v\n%s", s.plant.Name, name, err, output)
+		t.Errorf("%s %s: %v\n%s", s.mutant.Name, name, err, output)
 		r.Outcome = "failed"
 	}
-	fmt.Printf("%s %s: %s after %.0f s\n", s.plant.Name, name, r.Outcome, r.Seconds)
+	fmt.Printf("%s %s: %s after %.0f s\n", s.mutant.Name, name, r.Outcome, r.Seconds)
 	return r
 }
 
-// resampled records one long comparison, resamples its blocks, and returns the table rows with the outcome rates. A
+// resampledRows records one long comparison, resamples its blocks, and returns the table rows with the outcome rates. A
 // block holds the measurements from one set of newly started clusters.
-func (s *series) resampled(t *testing.T, base string) string {
-	duration := *record
-	if s.plant.Name == "extra-fsync" || s.plant.Name == "apply-sleep" { // a few blocks suffice
+func (s *mutantSeries) resampledRows(t *testing.T, base string) string {
+	duration := *recordDuration
+	if s.mutant.Name == "extra-fsync" || s.mutant.Name == "apply-sleep" { // a few blocks suffice
 		duration /= 3
 	}
-	whole := s.compare(t, base, "recording", "--full", "--budget", duration.String())
-	blocks, err := report.ReadRounds(filepath.Join(*out, s.plant.Name, "recording"))
+	recording := s.compare(t, base, "recording", "--full", "--budget", duration.String())
+	blocks, err := report.ReadRounds(filepath.Join(*out, s.mutant.Name, "recording"))
 	if err != nil || len(blocks) == 0 {
-		t.Fatalf("%s: no recorded blocks: %v", s.plant.Name, err)
+		t.Fatalf("%s: no recorded blocks: %v", s.mutant.Name, err)
 	}
 	change := func(name string) float64 {
-		return 100 * (whole.Metrics[slices.Index(ab.MetricNames(), name)].Ratio - 1)
+		return 100 * (recording.Metrics[slices.Index(ab.MetricNames(), name)].Ratio - 1)
 	}
 	start := fmt.Sprintf("%d | %+.1f%% | %+.1f%%", len(blocks), change(ab.Throughput), change(ab.ServiceP50))
 	limits := ab.Limits{All: s.limit}
-	rows := fmt.Sprintf("| %s | %s %s\n", s.plant.Name, start, rates(s.limit, resample(blocks, limits, false)))
-	if strings.HasPrefix(s.plant.Name, "slower-") {
+	rows := fmt.Sprintf("| %s | %s %s\n", s.mutant.Name, start, formatRates(s.limit, resample(blocks, limits, false)))
+	if strings.HasPrefix(s.mutant.Name, "slower-") {
 		// Only the throughput changes by exactly the injected percentage. The other metrics change more, so their regressions
 		// are easier to detect.
 		limits.Ignored = slices.DeleteFunc(ab.MetricNames(), func(name string) bool { return name == ab.Throughput })
-		rows += fmt.Sprintf("| %s, throughput only | %s %s\n", s.plant.Name, start,
-			rates(s.limit, resample(blocks, limits, false)))
+		rows += fmt.Sprintf("| %s, throughput only | %s %s\n", s.mutant.Name, start,
+			formatRates(s.limit, resample(blocks, limits, false)))
 	}
-	if s.plant.Name == "identical" {
+	if s.mutant.Name == "identical" {
 		// In a finite recording, identical builds differ by chance, and resampling would treat that difference as real.
 		// Shuffling the arms (base, control and new) removes it.
 		for _, l := range []float64{s.limit, 0} {
-			shuffled := rates(l, resample(blocks, ab.Limits{All: l}, true))
+			shuffled := formatRates(l, resample(blocks, ab.Limits{All: l}, true))
 			rows += fmt.Sprintf("| identical, arms shuffled | %d | | %s\n", len(blocks), shuffled)
 		}
 	}
@@ -242,8 +243,8 @@ func relabel(p ab.Phase, arms []int) ab.Phase {
 
 const rateColumns = "| limit | pass | regression | other | median time | maximum time | stage named | failed by |"
 
-// rates formats the outcome counts and the durations of the reports as the table cells of rateColumns.
-func rates(limit float64, reports []report.Report) string {
+// formatRates formats the outcome counts and the durations of the reports as the table cells of rateColumns.
+func formatRates(limit float64, reports []report.Report) string {
 	outcomes, stages, metrics := map[ab.Outcome]int{}, map[string]int{}, map[string]int{}
 	var seconds []float64
 	for _, r := range reports {
@@ -261,10 +262,10 @@ func rates(limit float64, reports []report.Report) string {
 	slices.Sort(seconds)
 	pass, regression := outcomes[ab.Pass], outcomes[ab.Regression]
 	return fmt.Sprintf("| %g%% | %d | %d | %d | %.0f s | %.0f s | %s | %s |", 100*limit, pass, regression,
-		len(reports)-pass-regression, stats.Median(seconds), slices.Max(seconds), counted(stages), counted(metrics))
+		len(reports)-pass-regression, stats.Median(seconds), slices.Max(seconds), formatCounts(stages), formatCounts(metrics))
 }
 
-func counted(counts map[string]int) string {
+func formatCounts(counts map[string]int) string {
 	var named []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		named = append(named, fmt.Sprintf("%s %d", name, counts[name]))
@@ -272,11 +273,11 @@ func counted(counts map[string]int) string {
 	return strings.Join(named, ", ")
 }
 
-func confirmation(all []*series) string {
+func realRunsTable(all []*mutantSeries) string {
 	text := "\n## Real runs\n\n| new build " + rateColumns + "\n" + strings.Repeat("| --- ", 9) + "|\n"
 	for _, s := range all {
 		if len(s.reports) > 0 {
-			text += fmt.Sprintf("| %s %s\n", s.plant.Name, rates(s.limit, s.reports))
+			text += fmt.Sprintf("| %s %s\n", s.mutant.Name, formatRates(s.limit, s.reports))
 		}
 	}
 	return text

@@ -57,12 +57,12 @@ func TestTransportsKeepTheirSpeed(t *testing.T) {
 func gateBenchmark(t *testing.T, executables []string, benchmark string) {
 	const limit, blocksMax = 0.5, 60
 	blocks, random := map[string][]stats.Block{}, rand.New(rand.NewPCG(3, 3))
-	for n, open := 1, true; open; n++ {
+	for n, undecided := 1, true; undecided; n++ {
 		var logs [3]map[string][]float64
 		for _, arm := range random.Perm(len(logs)) {
-			logs[arm] = logTimes(t, executables[arm], benchmark)
+			logs[arm] = logTimesPerOp(t, executables[arm], benchmark)
 		}
-		open = false
+		undecided = false
 		for name, base := range logs[ab.Base] {
 			if len(blocks[name]) < n-1 { // this case already has a verdict
 				continue
@@ -74,7 +74,7 @@ func gateBenchmark(t *testing.T, executables []string, benchmark string) {
 			sequence := stats.NewSequence(all)
 			outcome, _ := sequence.Gate(math.Log1p(limit), len(logs[ab.Base]))
 			if outcome != stats.GatePass && outcome != stats.GateRegression && n < blocksMax {
-				blocks[name], open = all, true
+				blocks[name], undecided = all, true
 				continue
 			}
 			t.Logf("%s: %s; the new build takes %.2f times as long per message as the base build (%d runs each)", name, outcome,
@@ -86,8 +86,8 @@ func gateBenchmark(t *testing.T, executables []string, benchmark string) {
 	}
 }
 
-// logTimes runs a benchmark, and returns the logarithm of the time per operation of each of its cases.
-func logTimes(t *testing.T, executable, benchmark string) map[string][]float64 {
+// logTimesPerOp runs a benchmark, and returns the logarithm of the time per operation of each of its cases.
+func logTimesPerOp(t *testing.T, executable, benchmark string) map[string][]float64 {
 	output, err := exec.CommandContext(t.Context(), executable, "-test.run=^$", "-test.bench=^Benchmark"+benchmark+"$",
 		"-test.benchtime=100ms").CombinedOutput()
 	logs := map[string][]float64{}

@@ -28,9 +28,9 @@ var (
 	budget     = flag.Duration("budget", ab.DefaultBudget, "maximum time for measuring")
 )
 
-// watched is a cluster that the live web page of a benchmark monitors. The page is active only during the cluster's
-// turns, which are the short periods in which this cluster receives the load.
-type watched struct {
+// watchedCluster is a cluster that the live web page of a benchmark monitors. The page is active only during the
+// cluster's turns, which are the short periods in which this cluster receives the load.
+type watchedCluster struct {
 	*raftmark
 	t      *testing.T
 	board  *live.Board
@@ -40,7 +40,7 @@ type watched struct {
 
 // Observe implements ab.Observer. A turn lasts about a second. In that time, the page polls the nodes twice, and a
 // browser fetches the state once. The real page runs a diagnosis for one second in ten; this test runs it more often.
-func (w *watched) Observe() (loadgen.Recorder, func()) {
+func (w *watchedCluster) Observe() (loadgen.Recorder, func()) {
 	stopWatching, stopMeasuring := w.board.Watch(w.Cluster, false), w.board.Measure()
 	w.turns++
 	var browser sync.WaitGroup
@@ -55,7 +55,7 @@ func (w *watched) Observe() (loadgen.Recorder, func()) {
 	return w.board, func() { browser.Wait(); stopWatching(); stopMeasuring() }
 }
 
-func (w *watched) fetch() error {
+func (w *watchedCluster) fetch() error {
 	request, err := http.NewRequestWithContext(w.t.Context(), http.MethodGet, w.server.URL()+"state", nil)
 	if err != nil {
 		return err
@@ -84,19 +84,19 @@ func TestOverheadOfTheLivePage(t *testing.T) {
 	defer server.Close()
 	o := ab.Options{Rounds: 3, Turn: 1100 * time.Millisecond}
 	o.Limits.Named = map[string]float64{ab.ServiceP99: 0.05}
-	compare(t, o, "tracing=on", func(c *raftmark) ab.Cluster {
-		return &watched{raftmark: c, t: t, board: board, server: server}
+	checkNoOverhead(t, o, "tracing=on", func(c *raftmark) ab.Cluster {
+		return &watchedCluster{raftmark: c, t: t, board: board, server: server}
 	})
 }
 
-// recorded is a cluster whose telemetry is collected, as in a benchmark.
-type recorded struct {
+// telemetryCluster is a cluster whose telemetry is collected, as in a benchmark.
+type telemetryCluster struct {
 	*raftmark
 	collector *collect.Collector
 }
 
 // Close implements ab.Cluster.
-func (r *recorded) Close() error {
+func (r *telemetryCluster) Close() error {
 	r.collector.Stop()
 	return r.raftmark.Close()
 }
@@ -107,17 +107,18 @@ func (r *recorded) Close() error {
 func TestOverheadOfTelemetry(t *testing.T) {
 	o := ab.Options{Rounds: ab.DefaultRounds, Turn: ab.DefaultTurn}
 	o.Limits.Named = map[string]float64{ab.Throughput: 0.02}
-	compare(t, o, "tracing=off", func(c *raftmark) ab.Cluster {
+	checkNoOverhead(t, o, "tracing=off", func(c *raftmark) ab.Cluster {
 		var sources []collect.Source
 		for _, n := range c.Nodes() {
 			sources = append(sources, collect.Admin(n.AdminClient(), n.AdminAddr()))
 		}
-		return &recorded{c, collect.Start(t.Context(), sources)}
+		return &telemetryCluster{c, collect.Start(t.Context(), sources)}
 	})
 }
 
-// compare checks that a default cluster, wrapped by wrap, shows no regression against a cluster with baseSetting.
-func compare(t *testing.T, o ab.Options, baseSetting string, add func(*raftmark) ab.Cluster) {
+// checkNoOverhead checks that a default cluster, wrapped by wrap, shows no regression against a cluster with
+// baseSetting.
+func checkNoOverhead(t *testing.T, o ab.Options, baseSetting string, wrap func(*raftmark) ab.Cluster) {
 	base, baseErr := NewPlan(DefaultScenario, "", []string{baseSetting})
 	plan, err := NewPlan(DefaultScenario, "", nil)
 	if err := errors.Join(baseErr, err); err != nil {
@@ -129,7 +130,7 @@ func compare(t *testing.T, o ab.Options, baseSetting string, add func(*raftmark)
 		if err != nil {
 			return nil, err
 		}
-		return add(c.(*raftmark)), nil
+		return wrap(c.(*raftmark)), nil
 	}
 	o.Dir, o.Workload, o.Timeout = t.TempDir(), plan.Workload(), time.Duration(plan.Scenario.Load.Timeout)
 	o.Open = ab.DefaultOpen

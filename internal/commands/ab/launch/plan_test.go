@@ -8,8 +8,8 @@ import (
 )
 
 // A system file selects the build under test through {{program}}, so its start command must use that variable.
-func TestPlanRejectsAFileThatRunsNeitherBuild(t *testing.T) {
-	for keys, runs := range map[string]bool{
+func TestPlanRejectsSystemFileWithUnusedProgramVariable(t *testing.T) {
+	for keys, usesProgram := range map[string]bool{
 		"start: sh {{program}} {{client.port}}":                           true,
 		"start: sh store {{client.port}}":                                 false,
 		"start: sh store {{client.port}}\nserver_version: sh {{program}}": false,
@@ -21,7 +21,8 @@ func TestPlanRejectsAFileThatRunsNeitherBuild(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := NewPlan(DefaultScenario, path, nil)
-		if (err == nil) != runs || !runs && !strings.Contains(err.Error(), "store.yaml:3: the variable program is unused") {
+		if (err == nil) != usesProgram || !usesProgram &&
+			!strings.Contains(err.Error(), "store.yaml:3: the variable program is unused") {
 			t.Errorf("%s: got error %v, want an unused-variable error only if the start command lacks {{program}}", keys, err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-func TestStagesAddUpAndIgnoreOutliers(t *testing.T) {
+func TestStageDurationsIgnoreStalledAndUnfinishedTraces(t *testing.T) {
 	const us = time.Microsecond
 	typical := replica.Trace{
 		Batched: 2 * us, Appended: 6 * us, Writing: 10 * us, Committed: 100 * us, Durable: 120 * us,

@@ -9,9 +9,9 @@ import (
 	"github.com/google/pprof/profile"
 )
 
-// encode returns an encoded CPU profile with a sampling period of 10 ms. In it, main calls each function in counts,
-// which has the given number of samples.
-func encode(t testing.TB, counts map[string]int64) []byte {
+// encodeProfile returns an encoded CPU profile with a sampling period of 10 ms. In it, main calls each function in
+// counts, which has the given number of samples.
+func encodeProfile(t testing.TB, counts map[string]int64) []byte {
 	p := &profile.Profile{
 		SampleType: []*profile.ValueType{{Type: "samples", Unit: "count"}},
 		PeriodType: &profile.ValueType{Type: "cpu", Unit: "nanoseconds"}, Period: 10e6,
@@ -33,13 +33,13 @@ func encode(t testing.TB, counts map[string]int64) []byte {
 	return out.Bytes()
 }
 
-func TestChangesArePerOperationAndBeyondSamplingError(t *testing.T) {
-	node := encode(t, map[string]int64{"same": 50, "removed": 25})
+func TestProfileDiffShowsOnlySignificantChangesPerOperation(t *testing.T) {
+	node := encodeProfile(t, map[string]int64{"same": 50, "removed": 25})
 	base, err := mergeProfiles([][]byte{node, node})
 	if err != nil {
 		t.Fatal(err)
 	}
-	candidate, err := mergeProfiles([][]byte{encode(t, map[string]int64{"same": 210, "<added>": 80})})
+	candidate, err := mergeProfiles([][]byte{encodeProfile(t, map[string]int64{"same": 210, "<added>": 80})})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,8 +59,8 @@ func TestChangesArePerOperationAndBeyondSamplingError(t *testing.T) {
 }
 
 func FuzzMerge(f *testing.F) {
-	f.Add(encode(f, map[string]int64{"a": 1}))
-	f.Add(encode(f, nil))
+	f.Add(encodeProfile(f, map[string]int64{"a": 1}))
+	f.Add(encodeProfile(f, nil))
 	f.Add([]byte("404 page not found"))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if p, err := mergeProfiles([][]byte{data}); err == nil {

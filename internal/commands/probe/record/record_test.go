@@ -12,10 +12,10 @@ import (
 // how much the write's latency grows with the delay.
 var delays = []int64{20_000, 70_000}
 
-// noisy returns 20 rounds of latency measurements from a simulated busy host, with drift, exponential noise and
-// occasional stalls. Each round has one measurement without a delay and one per injected delay.
-func noisy(random *rand.Rand, of Delayed, latency func(delayUs int64) int64) Count {
-	c := Count{Of: of}
+// noisyMeasurements returns 20 rounds of latency measurements from a simulated busy host, with drift, exponential noise
+// and occasional stalls. Each round has one measurement without a delay and one per injected delay.
+func noisyMeasurements(random *rand.Rand, delayed Delayed, latency func(delayUs int64) int64) Count {
+	c := Count{Of: delayed}
 	for range 20 {
 		drift := random.Int64N(30_000)
 		var round []int64
@@ -32,19 +32,19 @@ func noisy(random *rand.Rand, of Delayed, latency func(delayUs int64) int64) Cou
 }
 
 // newWriteProbe returns a probe of writes at the leader, with estimates computed from the given measurements.
-func probeOf(counts ...Count) *Probe {
+func newWriteProbe(counts ...Count) *Probe {
 	p := &Probe{Schema: Schema, DelaysUs: delays, Paths: []Path{{Op: Write, At: Leader, Status: Served, Counts: counts}}}
 	p.Estimate()
 	return p
 }
 
-func TestKnownCountsAreRecovered(t *testing.T) {
+func TestEstimateRecoversTrueFsyncCount(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	covered, decided := 0, 0
 	const probes = 200
 	for i := range probes {
 		want := int64(i % 5)
-		p := probeOf(noisy(random, LeaderFsyncs, func(d int64) int64 { return want * d }))
+		p := newWriteProbe(noisyMeasurements(random, LeaderFsyncs, func(d int64) int64 { return want * d }))
 		c := p.Write().Count(LeaderFsyncs)
 		if math.Abs(c.Value-float64(want)) > 0.2 {
 			t.Errorf("got estimate %+v, want %d fsyncs", c.Estimate, want)
@@ -66,20 +66,21 @@ func TestKnownCountsAreRecovered(t *testing.T) {
 	}
 }
 
-func TestParallelWorkDoesNotLowerTheCount(t *testing.T) {
-	c := noisy(rand.New(rand.NewPCG(1, 2)), RoundTrips, func(d int64) int64 { return max(d, 15_000) })
-	if got := probeOf(c).Write().Count(RoundTrips); math.Abs(got.Value-1) > 0.1 {
+func TestConcurrentWorkDoesNotLowerRoundTripCount(t *testing.T) {
+	c := noisyMeasurements(rand.New(rand.NewPCG(1, 2)), RoundTrips, func(d int64) int64 { return max(d, 15_000) })
+	if got := newWriteProbe(c).Write().Count(RoundTrips); math.Abs(got.Value-1) > 0.1 {
 		t.Errorf("got estimate %+v, want 1 round trip", got.Estimate)
 	}
 }
 
 func TestNonlinearOrFractionalCountIsNotRounded(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	timer := probeOf(noisy(random, Fsyncs, func(d int64) int64 { return min(d, 1) * 35_000 })).Write().Count(Fsyncs)
+	timer := newWriteProbe(noisyMeasurements(random, Fsyncs,
+		func(d int64) int64 { return min(d, 1) * 35_000 })).Write().Count(Fsyncs)
 	if _, ok := timer.Whole(); ok || timer.Linear() {
 		t.Errorf("a constant wait was reported as proportional to the delay: estimates per delay %+v", timer.ByDelay)
 	}
-	p := probeOf(noisy(random, LeaderFsyncs, func(d int64) int64 { return d / 2 }))
+	p := newWriteProbe(noisyMeasurements(random, LeaderFsyncs, func(d int64) int64 { return d / 2 }))
 	if _, ok := p.Write().Count(LeaderFsyncs).Whole(); ok || p.LeaderDisk != Inconclusive {
 		t.Errorf("half an fsync per write: got LeaderDisk = %s, want an inconclusive result and no integer count",
 			p.LeaderDisk)
@@ -97,8 +98,9 @@ func TestWritesPerFsync(t *testing.T) {
 	}
 }
 
-func sample() string {
-	data, _ := json.Marshal(probeOf(noisy(rand.New(rand.NewPCG(1, 2)), Fsyncs, func(d int64) int64 { return d })))
+func sampleProbeJSON() string {
+	data, _ := json.Marshal(newWriteProbe(noisyMeasurements(rand.New(rand.NewPCG(1, 2)), Fsyncs,
+		func(d int64) int64 { return d })))
 	return string(data)
 }
 
@@ -109,7 +111,7 @@ func TestParseNamesTheInvalidField(t *testing.T) {
 		"paths":     {`"write"`, `"read"`},
 		"rounds_us": {`"rounds_us":[`, `"rounds_us":[[1],`},
 	} {
-		_, err := Parse([]byte(strings.Replace(sample(), change[0], change[1], 1)))
+		_, err := Parse([]byte(strings.Replace(sampleProbeJSON(), change[0], change[1], 1)))
 		if err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("got %v, want an error about %s", err, want)
 		}
@@ -117,7 +119,7 @@ func TestParseNamesTheInvalidField(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	f.Add([]byte(sample()))
+	f.Add([]byte(sampleProbeJSON()))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if p, err := Parse(data); err == nil {
 			if _, err := json.Marshal(p); err != nil {

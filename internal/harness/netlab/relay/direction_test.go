@@ -29,8 +29,8 @@ func send(d *direction, n int, gap time.Duration) []outcome {
 	return outcomes
 }
 
-// near fails the test unless got is within five standard errors of want.
-func near(t *testing.T, what string, got, want, standardError float64) {
+// checkNear fails the test unless got is within five standard errors of want.
+func checkNear(t *testing.T, what string, got, want, standardError float64) {
 	t.Helper()
 	if math.Abs(got-want) > 5*standardError || math.IsNaN(got) {
 		t.Errorf("%s: got %g, want %g ± %g", what, got, want, 5*standardError)
@@ -55,9 +55,9 @@ func TestLossRateAndBurstLength(t *testing.T) {
 		}
 		// This is the lag-1 autocorrelation of the two-state Markov chain. It increases the standard error of the mean.
 		correlation := 1 - 1/c.meanBurst - c.loss/(1-c.loss)/c.meanBurst
-		spread := math.Sqrt(c.loss * (1 - c.loss) * (1 + correlation) / (1 - correlation) / n)
-		near(t, "loss rate", lost/n, c.loss, spread)
-		near(t, "mean burst length", lost/bursts, c.meanBurst, math.Sqrt(c.meanBurst*(c.meanBurst-1)/bursts))
+		standardErr := math.Sqrt(c.loss * (1 - c.loss) * (1 + correlation) / (1 - correlation) / n)
+		checkNear(t, "loss rate", lost/n, c.loss, standardErr)
+		checkNear(t, "mean burst length", lost/bursts, c.meanBurst, math.Sqrt(c.meanBurst*(c.meanBurst-1)/bursts))
 	}
 	for loss, want := range map[float64]int{0: 10, 1: 0} {
 		got := 0
@@ -98,8 +98,8 @@ func TestRateAndQueueLimitThroughput(t *testing.T) {
 func TestJitterKeepsTheOrder(t *testing.T) {
 	const n, delay, jitter = 20_000, 10 * time.Millisecond, 4 * time.Millisecond
 	link := Link{Delay: delay, Jitter: jitter}
-	close := send(newDirection(link, 3), n, 10*time.Microsecond)
-	if !slices.IsSortedFunc(close, func(a, b outcome) int { return int(a.due - b.due) }) {
+	closelySpaced := send(newDirection(link, 3), n, 10*time.Microsecond)
+	if !slices.IsSortedFunc(closelySpaced, func(a, b outcome) int { return int(a.due - b.due) }) {
 		t.Error("jitter reordered closely spaced packets")
 	}
 	const gap = 2*jitter + 1
@@ -111,7 +111,7 @@ func TestJitterKeepsTheOrder(t *testing.T) {
 	if minimum < delay-jitter || minimum > delay-jitter*99/100 || maximum > delay+jitter || maximum < delay+jitter*99/100 {
 		t.Errorf("widely spaced packets took %v to %v, want %v ± %v", minimum, maximum, delay, jitter)
 	}
-	near(t, "mean delay", float64(sum)/n, float64(delay), float64(jitter)/math.Sqrt(3*n))
+	checkNear(t, "mean delay", float64(sum)/n, float64(delay), float64(jitter)/math.Sqrt(3*n))
 }
 
 func TestReorderedPacketsOvertake(t *testing.T) {
@@ -126,7 +126,7 @@ func TestReorderedPacketsOvertake(t *testing.T) {
 			t.Fatalf("packet %d: got a delay of %v, want 0 or 1 ms", i, f.due-sent)
 		}
 	}
-	near(t, "reordered fraction", overtook/n, share, math.Sqrt(share*(1-share)/n))
+	checkNear(t, "reordered fraction", overtook/n, share, math.Sqrt(share*(1-share)/n))
 }
 
 func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
@@ -139,29 +139,29 @@ func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 		t.Error("different seeds gave the same results")
 	}
 	// The random outcome for the nth packet does not depend on the outcomes for earlier packets.
-	late := newDirection(link, 9)
-	late.cut = true
-	send(late, 500, time.Second)
-	late.cut = false
+	cutAndHealed := newDirection(link, 9)
+	cutAndHealed.cut = true
+	send(cutAndHealed, 500, time.Second)
+	cutAndHealed.cut = false
 	lossOnly := Link{Loss: 0.5}
-	late.change(lossOnly.WithDefaults(), 9)
+	cutAndHealed.change(lossOnly.WithDefaults(), 9)
 	before := send(newDirection(lossOnly, 9), 1000, time.Second)[500:]
-	for i, f := range send(late, 500, time.Second) {
+	for i, f := range send(cutAndHealed, 500, time.Second) {
 		if f.ok != before[i].ok {
 			t.Fatalf("packet %d is lost in one run and not in the other", 500+i)
 		}
 	}
 	// Two directions with the same seed are independent.
 	const n = 100_000
-	there, back := newDirection(lossOnly, 9), &direction{way: Way{From: 2, To: 1}}
-	back.change(lossOnly.WithDefaults(), 9)
-	others, both := send(back, n, 1), 0.0
-	for i, f := range send(there, n, 1) {
-		if !f.ok && !others[i].ok {
-			both++
+	forward, reverse := newDirection(lossOnly, 9), &direction{way: Way{From: 2, To: 1}}
+	reverse.change(lossOnly.WithDefaults(), 9)
+	reverseOutcomes, lostInBoth := send(reverse, n, 1), 0.0
+	for i, f := range send(forward, n, 1) {
+		if !f.ok && !reverseOutcomes[i].ok {
+			lostInBoth++
 		}
 	}
-	near(t, "fraction lost in both directions", both/n, 0.25, math.Sqrt(0.25*0.75/n))
+	checkNear(t, "fraction lost in both directions", lostInBoth/n, 0.25, math.Sqrt(0.25*0.75/n))
 }
 
 // After a slow link is changed, new packets do not wait behind its old queue.

@@ -31,7 +31,7 @@ func startLab(t testing.TB, n int, plan Plan) (*Wire, []host) {
 }
 
 // serve handles connections on the host until the test ends, and returns the listener's address.
-func serve(t testing.TB, h host, answer func(net.Conn)) string {
+func serve(t testing.TB, h host, handle func(net.Conn)) string {
 	t.Helper()
 	var l net.Listener
 	var err error
@@ -46,7 +46,7 @@ func serve(t testing.TB, h host, answer func(net.Conn)) string {
 			if err != nil {
 				return
 			}
-			go func() { defer func() { _ = c.Close() }(); answer(c) }()
+			go func() { defer func() { _ = c.Close() }(); handle(c) }()
 		}
 	}()
 	return l.Addr().String()
@@ -87,7 +87,7 @@ func roundTrips(t testing.TB, c net.Conn, n int) []time.Duration {
 	return times
 }
 
-func TestTCPGoesThroughTheWire(t *testing.T) {
+func TestRelayDelaysAndPartitionsTCPTraffic(t *testing.T) {
 	const delay = 5 * time.Millisecond
 	w, hosts := startLab(t, 2, Plan{All: Link{Delay: delay}})
 	port := serve(t, hosts[1], echo)
@@ -128,12 +128,12 @@ func BenchmarkRoundTrip(b *testing.B) {
 			b.ResetTimer()
 			times := roundTrips(b, c, b.N)
 			b.StopTimer()
-			above := func(q float64) float64 {
+			excessDelay := func(q float64) float64 {
 				return float64(times[stats.Rank(b.N, q)-1]-2*delay) / float64(time.Microsecond)
 			}
-			b.ReportMetric(above(0), "µs-above-least")
-			b.ReportMetric(above(0.5), "µs-above-p50")
-			b.ReportMetric(above(0.99), "µs-above-p99")
+			b.ReportMetric(excessDelay(0), "µs-above-least")
+			b.ReportMetric(excessDelay(0.5), "µs-above-p50")
+			b.ReportMetric(excessDelay(0.99), "µs-above-p99")
 			reportWire(b, w, before)
 		})
 	}
@@ -144,7 +144,7 @@ func BenchmarkDownload(b *testing.B) {
 	for _, delay := range []time.Duration{0, time.Millisecond, 10 * time.Millisecond} {
 		b.Run("delay="+delay.String(), func(b *testing.B) {
 			w, hosts := startLab(b, 2, Plan{All: Link{Delay: delay}})
-			c := dial(b, hosts[0], address(2, serve(b, hosts[1], send1MB)))
+			c := dial(b, hosts[0], address(2, serve(b, hosts[1], streamUntilClosed)))
 			download := func(n int64) {
 				if _, err := io.CopyN(io.Discard, struct{ io.Reader }{c}, n<<20); err != nil {
 					b.Fatal(err)
@@ -164,8 +164,8 @@ func BenchmarkDownload(b *testing.B) {
 	}
 }
 
-// send1MB writes 1 MiB buffers until the connection closes.
-func send1MB(c net.Conn) {
+// streamUntilClosed writes 1 MiB buffers until the connection closes.
+func streamUntilClosed(c net.Conn) {
 	for b := make([]byte, 1<<20); ; {
 		if _, err := c.Write(b); err != nil {
 			return

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestPacketsLeaveWhenDueAndInOrder(t *testing.T) {
+func TestPacketHeapOrdersByDueTimeThenSequenceNumber(t *testing.T) {
 	var q packets
 	for _, p := range []packet{{due: 3, number: 1}, {due: 1, number: 2}, {due: 1, number: 3}, {due: 2, number: 4}} {
 		heap.Push(&q, &p)

@@ -39,7 +39,7 @@ func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 	}
 }
 
-func TestLastMatchingPairWins(t *testing.T) {
+func TestLastMatchingHostPairSelectsLink(t *testing.T) {
 	// This test identifies each link by its rate.
 	link := func(rate int64) Link { return Link{Rate: rate, Queue: 1} }
 	p := Plan{All: link(1), Pairs: []Pair{

@@ -20,7 +20,7 @@ type hostSockets []int
 func startWire(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 	t.Helper()
 	var devices []Device
-	var e hostSockets
+	var sockets hostSockets
 	for host := 1; host <= n; host++ {
 		pair, err := unix.Socketpair(unix.AF_UNIX, unix.SOCK_SEQPACKET|unix.SOCK_CLOEXEC, 0)
 		if err != nil {
@@ -29,7 +29,7 @@ func startWire(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 		t.Cleanup(func() { _ = unix.Close(pair[0]) })
 		file := os.NewFile(uintptr(pair[1]), "device")
 		defer func() { _ = file.Close() }() // the relay has its own descriptor
-		devices, e = append(devices, Device{Host: host, File: file}), append(e, pair[0])
+		devices, sockets = append(devices, Device{Host: host, File: file}), append(sockets, pair[0])
 		timeout := unix.NsecToTimeval(int64(10 * time.Second))
 		if err := unix.SetsockoptTimeval(pair[0], unix.SOL_SOCKET, unix.SO_RCVTIMEO, &timeout); err != nil {
 			t.Fatal(err)
@@ -44,11 +44,11 @@ func startWire(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 			t.Error(err)
 		}
 	})
-	return w, e
+	return w, sockets
 }
 
-// ip returns a 100-byte IPv4 packet from one host to another, with text as its payload.
-func ip(from, to int, text string) []byte {
+// ipPacket returns a 100-byte IPv4 packet from one host to another, with text as its payload.
+func ipPacket(from, to int, text string) []byte {
 	b := make([]byte, 100)
 	b[0] = 0x45
 	copy(b[12:], []byte{10, 77, 0, byte(from), 10, 77, 0, byte(to)})
@@ -56,20 +56,20 @@ func ip(from, to int, text string) []byte {
 	return b
 }
 
-func (e hostSockets) send(t *testing.T, from int, packet []byte) {
+func (sockets hostSockets) send(t *testing.T, from int, packet []byte) {
 	t.Helper()
-	if _, err := unix.Write(e[from-1], packet); err != nil {
+	if _, err := unix.Write(sockets[from-1], packet); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// next returns the payload of the next packet that the host receives.
-func (e hostSockets) next(t *testing.T, host int) string {
+// receive returns the payload of the next packet that the host receives.
+func (sockets hostSockets) receive(t *testing.T, host int) string {
 	t.Helper()
 	b := make([]byte, packetBytesMax)
-	n, err := unix.Read(e[host-1], b)
+	n, err := unix.Read(sockets[host-1], b)
 	for errors.Is(err, unix.EINTR) { // the kernel does not restart a read that has a timeout
-		n, err = unix.Read(e[host-1], b)
+		n, err = unix.Read(sockets[host-1], b)
 	}
 	if err != nil || n != 100 {
 		t.Fatalf("host %d: got %d bytes, %v, want a packet", host, n, err)
@@ -77,8 +77,8 @@ func (e hostSockets) next(t *testing.T, host int) string {
 	return strings.TrimRight(string(b[20:n]), "\x00")
 }
 
-// untilCounted returns the first report in which the given number of packets have been delivered or dropped.
-func untilCounted(t *testing.T, w *Wire, packets int64) Report {
+// awaitPacketCount returns the first report in which the given number of packets have been delivered or dropped.
+func awaitPacketCount(t *testing.T, w *Wire, packets int64) Report {
 	t.Helper()
 	for deadline := time.Now().Add(10 * time.Second); ; {
 		r, err := w.Report()
@@ -97,23 +97,23 @@ func untilCounted(t *testing.T, w *Wire, packets int64) Report {
 
 func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 	const delay = 20 * time.Millisecond
-	w, e := startWire(t, 3, Plan{All: Link{Delay: delay}, Pairs: []Pair{{From: 3}}})
+	w, sockets := startWire(t, 3, Plan{All: Link{Delay: delay}, Pairs: []Pair{{From: 3}}})
 	began := time.Now()
-	e.send(t, 1, ip(1, 2, "one"))
-	e.send(t, 1, ip(1, 3, "two"))
-	e.send(t, 3, ip(3, 2, "three, at once"))
+	sockets.send(t, 1, ipPacket(1, 2, "one"))
+	sockets.send(t, 1, ipPacket(1, 3, "two"))
+	sockets.send(t, 3, ipPacket(3, 2, "three, at once"))
 	for _, want := range []struct {
 		host int
 		text string
 	}{{2, "three, at once"}, {2, "one"}, {3, "two"}} {
-		if got := e.next(t, want.host); got != want.text {
+		if got := sockets.receive(t, want.host); got != want.text {
 			t.Errorf("host %d: got %q, want %q", want.host, got, want.text)
 		}
 	}
 	if took := time.Since(began); took < delay {
 		t.Errorf("delivery took %v, want at least %v", took, delay)
 	}
-	r := untilCounted(t, w, 3)
+	r := awaitPacketCount(t, w, 3)
 	want := []PairTraffic{{Way: Way{1, 2}}, {Way: Way{1, 3}}, {Way: Way{3, 2}}}
 	for i := range want {
 		want[i].Passed = Count{Packets: 1, Bytes: 100}
@@ -126,53 +126,53 @@ func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 	}
 }
 
-func TestCutAppliesImmediatelyUntilHealed(t *testing.T) {
-	w, e := startWire(t, 3, Plan{All: Link{Delay: 30 * time.Millisecond}})
-	execute := func(err error) {
+func TestPartitionAppliesImmediatelyUntilHealed(t *testing.T) {
+	w, sockets := startWire(t, 3, Plan{All: Link{Delay: 30 * time.Millisecond}})
+	mustSucceed := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	e.send(t, 1, ip(1, 2, "under way"))
-	execute(w.Cut(2))
-	e.send(t, 2, ip(2, 3, "from a host that is cut off"))
-	e.send(t, 1, ip(1, 3, "between others"))
-	if got := e.next(t, 3); got != "between others" {
+	sockets.send(t, 1, ipPacket(1, 2, "under way"))
+	mustSucceed(w.Cut(2))
+	sockets.send(t, 2, ipPacket(2, 3, "from a host that is cut off"))
+	sockets.send(t, 1, ipPacket(1, 3, "between others"))
+	if got := sockets.receive(t, 3); got != "between others" {
 		t.Errorf("got %q, want the packet between the other hosts", got)
 	}
-	if r := untilCounted(t, w, 3); r.All.Cut.Packets != 2 {
+	if r := awaitPacketCount(t, w, 3); r.All.Cut.Packets != 2 {
 		t.Errorf("got counters %+v, want 2 packets dropped by the partition", r.All)
 	}
-	execute(w.CutWays(Way{From: 1, To: 2}))
-	e.send(t, 1, ip(1, 2, "the way that is cut"))
-	e.send(t, 2, ip(2, 1, "the way back"))
-	if got := e.next(t, 1); got != "the way back" {
+	mustSucceed(w.CutWays(Way{From: 1, To: 2}))
+	sockets.send(t, 1, ipPacket(1, 2, "the way that is cut"))
+	sockets.send(t, 2, ipPacket(2, 1, "the way back"))
+	if got := sockets.receive(t, 1); got != "the way back" {
 		t.Errorf("got %q, want the packet in the reverse direction", got)
 	}
-	untilCounted(t, w, 5)
-	execute(w.Cut())
-	e.send(t, 1, ip(1, 2, "healed"))
-	if got := e.next(t, 2); got != "healed" {
+	awaitPacketCount(t, w, 5)
+	mustSucceed(w.Cut())
+	sockets.send(t, 1, ipPacket(1, 2, "healed"))
+	if got := sockets.receive(t, 2); got != "healed" {
 		t.Errorf("got %q, want the packet sent after the heal", got)
 	}
 }
 
 func TestDropsAreCountedByCause(t *testing.T) {
-	w, e := startWire(t, 4, Plan{
+	w, sockets := startWire(t, 4, Plan{
 		All:   Link{Delay: time.Millisecond},
 		Pairs: []Pair{{To: 2, Link: Link{Loss: 1}}, {To: 3, Link: Link{Rate: RateMin, Queue: 1}}},
 	})
-	before := untilCounted(t, w, 0)
-	if err := unix.Close(e[4-1]); err != nil {
+	before := awaitPacketCount(t, w, 0)
+	if err := unix.Close(sockets[4-1]); err != nil {
 		t.Fatal(err)
 	}
 	for _, to := range []int{2, 3, 3, 3, 4} {
-		e.send(t, 1, ip(1, to, ""))
+		sockets.send(t, 1, ipPacket(1, to, ""))
 	}
-	e.send(t, 1, ip(1, 9, "no such host"))
-	e.send(t, 1, []byte("no IPv4"))
-	r := untilCounted(t, w, 5).Sub(before)
+	sockets.send(t, 1, ipPacket(1, 9, "no such host"))
+	sockets.send(t, 1, []byte("no IPv4"))
+	r := awaitPacketCount(t, w, 5).Sub(before)
 	one := Count{1, 100}
 	if want := (Traffic{Passed: one, Chance: one, Queue: Count{2, 200}, Refused: one}); r.All != want {
 		t.Errorf("got %+v, want %+v", r.All, want)
@@ -183,11 +183,11 @@ func TestDropsAreCountedByCause(t *testing.T) {
 	if err := w.Set(Plan{}); err != nil {
 		t.Fatal(err)
 	}
-	e.send(t, 1, ip(1, 2, "not lost"))
-	if got := e.next(t, 2); got != "not lost" {
+	sockets.send(t, 1, ipPacket(1, 2, "not lost"))
+	if got := sockets.receive(t, 2); got != "not lost" {
 		t.Errorf("after removing the packet loss: got %q, want the new packet", got)
 	}
-	after := untilCounted(t, w, 6).Sub(r)
+	after := awaitPacketCount(t, w, 6).Sub(r)
 	if len(after.Pairs) == 0 {
 		t.Errorf("the report has no counters per host pair, want them for each pair with traffic")
 	}
@@ -205,7 +205,7 @@ func TestPoolExhaustionDropsAreCounted(t *testing.T) {
 	}
 	r.pool.packetsMax = 2
 	for range 5 {
-		r.take(0, ip(1, 2, ""), 0)
+		r.take(0, ipPacket(1, 2, ""), 0)
 	}
 	if got := r.directions[1].traffic.Room; got != (Count{3, 300}) || len(r.waiting) != 2 {
 		t.Errorf("got %d queued packets and %+v dropped, want 2 queued and 3 dropped", len(r.waiting), got)
