@@ -68,7 +68,8 @@ func TestMetricsOfEachKind(t *testing.T) {
 	}
 }
 
-// matrix returns a 2×2×2 result with 10% noise, in which b=1 multiplies the latencies by factor.
+// matrix returns a result with 2×2×2 arms (configurations) along the axes a, b and c. Each value has 10%
+// noise, and b=1 multiplies the latencies by factor.
 func matrix(random *rand.Rand, runs int, factor float64) *result.Result {
 	r := &result.Result{}
 	for i := range 8 {
@@ -100,7 +101,7 @@ func TestSyntheticMatrices(t *testing.T) {
 	}
 	t.Logf("of %d matrices, %d report a false effect and %d rank the injected effect first", matrices, spurious, found)
 	if spurious > matrices*5/100 || found < matrices*95/100 {
-		t.Error("want false effects in at most 5% and detection in at least 95%")
+		t.Error("want a false effect in at most 5% and the injected effect ranked first in at least 95%")
 	}
 }
 
@@ -115,19 +116,21 @@ func TestFindingsExcludeOrBoundArms(t *testing.T) {
 		return Effects(r)
 	}
 	for _, severity := range []result.Severity{result.SeverityInvalid, result.SeverityUnsafe} {
-		if effects, _ := with(severity); slices.ContainsFunc(effects, func(e result.Effect) bool { return e.Axis == "b" }) {
-			t.Errorf("%s arms were compared: %v", severity, effects)
+		if effects, _ := with(severity); slices.ContainsFunc(effects,
+			func(e result.Effect) bool { return e.Axis == "b" }) {
+			t.Errorf("arms with a finding of severity %s were compared, want them excluded: %v", severity, effects)
 		}
 	}
-	// The latency of an overloaded arm is a lower bound, and so is the throughput of the other arms.
+	// An overloaded arm's latency is only a lower bound. The other arms keep up with the offered load, so their throughput
+	// is only a lower bound.
 	effects, best := with(result.SeverityOverload)
 	for _, e := range effects[:3] {
 		if e.Axis != "b" || e.Low == nil || *e.Low < 5 || e.High != nil {
-			t.Errorf("got %v, want an effect of b without an upper bound", e)
+			t.Errorf("got effect %v, want an effect of axis b whose confidence interval has no upper end", e)
 		}
 	}
 	if best[0].Metric != Throughput || !strings.Contains(best[0].Arm, "b=0") {
-		t.Errorf("got %+v, want the highest throughput at b=0", best[0])
+		t.Errorf("got best arm %+v, want an arm with b=0 to have the highest throughput", best[0])
 	}
 }
 
@@ -143,7 +146,7 @@ func TestThroughputUnderOverloadMayBeALowerBound(t *testing.T) {
 			{Severity: result.SeverityOverload, Values: finding.Values{finding.Abandoned: c.abandoned}},
 		}}}
 		if m := Metrics(&r, &arm)[0]; m.Name != Throughput || m.LowerBound != c.want {
-			t.Errorf("%+v: got %+v", c, m)
+			t.Errorf("case %+v: got metric %+v, want the throughput with the expected LowerBound flag", c, m)
 		}
 	}
 }
@@ -157,17 +160,19 @@ func TestOversizedMatrixIsNotAnalyzed(t *testing.T) {
 			})
 		}
 		if effects, _ := Effects(&r); (len(effects) > 0) != (arms == sizeMax) {
-			t.Errorf("%d arms: got %v", arms, effects)
+			t.Errorf("%d arms: got effects %v, want effects only up to sizeMax arms", arms, effects)
 		}
 	}
 }
 
+// Under overload, the recorded median (10 s) is just the timeout. The metric must use the time that the requests had
+// actually waited (1.5 s), as a lower bound.
 func TestLatencyBoundIsNotTheTimeout(t *testing.T) {
 	arm := result.Arm{Steady: &result.Steady{ResponseUs: result.Quantiles{P50: ptr(10e6)}}}
 	r := result.Result{Summary: result.Summary{Findings: []result.Finding{
 		{Severity: result.SeverityOverload, Run: 1, Values: finding.Values{finding.WaitedP50: 1.5e6}},
 	}}}
 	if m := Metrics(&r, &arm)[0]; m.Name != ResponseP50 || !m.LowerBound || m.Values[0] != 1.5e6 {
-		t.Errorf("got %+v", m)
+		t.Errorf("got metric %+v, want the median response time with a lower bound of 1.5 s", m)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
+// Decide must compare two arms (configurations) only if they ran under the same conditions, here the same packet loss.
 func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 	r := &result.Result{Summary: result.Summary{Sequential: &result.Sequential{}}}
 	for i, name := range []string{"loss=0,v=a", "loss=0,v=b", "loss=1%,v=a", "loss=1%,v=b"} {
@@ -18,7 +19,7 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 			host := float64(1000*run) * (1 + 0.01*math.Sin(float64(run*(i+1))))
 			one := result.SteadyRun{Run: run, TailMeanUs: host * []float64{3, 3, 9, 6}[i]}
 			one.ResponseUs = result.Quantiles{P50: ptr(host), P99: ptr(2 * host)}
-			if run == i+1 { // one inflated run must not remove the metric
+			if run == i+1 { // a single run with an inflated p99 must not exclude the metric from the comparison
 				one.Inflated = "p99"
 			}
 			arm.SteadyRuns = append(arm.SteadyRuns, one)
@@ -34,20 +35,22 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 		"response.p50 loss=0,v=a loss=0,v=b 1.0 equivalent", "response.p50 loss=1%,v=a loss=1%,v=b 1.0 equivalent",
 		"tail_mean loss=0,v=a loss=0,v=b 1.0 equivalent", "tail_mean loss=1%,v=a loss=1%,v=b 0.7 better",
 	}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+		t.Errorf("got pairs %q, want %q", got, want)
 	}
 	_, rankings := EffectsAmong(r, func(arm string) bool { return strings.HasPrefix(arm, "loss=1%") })
 	i := slices.IndexFunc(rankings, func(k Ranking) bool { return k.Name == TailMean })
 	if stored := r.Summary.Sequential.Pairs[3]; math.Abs(rankings[i].Others[0].Low**stored.High-1) > 1e-9 {
-		t.Errorf("got ranking %+v, want it to match the stored pair's upper bound of %g", rankings[i], *stored.High)
+		t.Errorf("got ranking %+v, want its lower confidence limit to be the reciprocal of the stored pair's upper limit %g",
+			rankings[i], *stored.High)
 	}
 	for i, transport := range []string{"tcp", "quic"} {
 		r.Summary.Arms[2+i].Config = map[string]any{"transport": transport, "link": map[string]any{"loss": 0.01}}
 	}
 	if Decide(r); len(r.Summary.Sequential.Pairs) != 2 {
-		t.Errorf("with modeled loss: got %+v, want only the pairs without loss", r.Summary.Sequential.Pairs)
+		t.Errorf("TCP and QUIC with simulated packet loss: got pairs %+v, want only the pairs without packet loss",
+			r.Summary.Sequential.Pairs)
 	}
 	if got := Conditions([]string{"rtt=1ms,v=a", "rtt=2ms,v=a"}); got != nil {
-		t.Errorf("got conditions %q, want none if no other axis varies", got)
+		t.Errorf("got conditions %q, want nil because the arms differ only in their round-trip time", got)
 	}
 }

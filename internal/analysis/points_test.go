@@ -9,7 +9,9 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// acrossSizes returns the effect across 20 sizes with 20% noise each. The largest size of one run is missing.
+// acrossSizes simulates TLS and QUIC at 20 message sizes, and returns the transport's effect across all sizes.
+// QUIC is slower by factor. Each measurement has 20% noise, and each run adds runNoise to all its measurements. In one
+// run per transport, the largest size is missing.
 func acrossSizes(random *rand.Rand, factor, runNoise float64) (all result.Effect) {
 	r := &result.Result{}
 	for i, name := range []string{"transport=tls", "transport=quic"} {
@@ -35,7 +37,8 @@ func acrossSizes(random *rand.Rand, factor, runNoise float64) (all result.Effect
 	return all
 }
 
-// Noise that all points of a run share must not count as an effect. It would if points were independent samples.
+// Noise that affects all message sizes of a run equally must not be reported as an effect. That would happen if the
+// sizes were treated as independent samples.
 func TestEffectAcrossLoadPoints(t *testing.T) {
 	const results = 40
 	random, spurious, found := rand.New(rand.NewPCG(5, 6)), 0, 0

@@ -16,7 +16,7 @@ func TestSelectorMatches(t *testing.T) {
 		{"response.p99", Key{Name: ResponseP99}, true}, {"response.p50", Key{Name: ResponseP99}, false},
 	} {
 		if s, err := ParseSelector(c.text); err != nil || s.Matches(c.key) != c.want {
-			t.Errorf("%s on %s: got %+v, %v, want a match: %v", c.text, c.key, s, err, c.want)
+			t.Errorf("selector %s, key %s: got %+v and error %v, want Matches to return %v", c.text, c.key, s, err, c.want)
 		}
 	}
 }
@@ -28,7 +28,7 @@ func FuzzParseSelector(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		s, err := ParseSelector(text)
 		if err == nil && ((s.Statistic == "") != s.Definition().PerRun() || !(Selector{}).Includes(s.At)) {
-			t.Errorf("%q: got %+v", text, s)
+			t.Errorf("ParseSelector(%q) returned the inconsistent selector %+v", text, s)
 		}
 	})
 }

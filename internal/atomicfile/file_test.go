@@ -22,7 +22,8 @@ func wantOnly(t *testing.T, path, want string) {
 	t.Helper()
 	entries, _ := os.ReadDir(filepath.Dir(path))
 	if got, err := os.ReadFile(path); err != nil || string(got) != want || len(entries) != 1 {
-		t.Errorf("got %q, %v among %v; want only %q", got, err, entries, want)
+		t.Errorf("got content %q, error %v and directory entries %v, want a single file with the content %q", got, err,
+			entries, want)
 	}
 }
 
@@ -40,13 +41,13 @@ func TestPermissions(t *testing.T) {
 	}
 }
 
-// Backups are private files, and may go to a file system that refuses chmod.
+// Backups have mode 0600, and may be written to a file system that does not support chmod.
 func TestAPrivateFileNeedsNoChmod(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "f")
 	defer syscall.Umask(syscall.Umask(0o277)) // a chmod would restore the write permission
 	check(t, Write(path, nil, Options{Mode: 0o600}))
 	if info, _ := os.Stat(path); info.Mode() != 0o400 {
-		t.Errorf("got mode %v, want the mode of the creation", info.Mode())
+		t.Errorf("got mode %v, want 0400, the mode that the file was created with", info.Mode())
 	}
 }
 
@@ -58,7 +59,8 @@ func TestAbortKeepsTheTarget(t *testing.T) {
 	_, err = f.Write([]byte("new"))
 	check(t, err)
 	if info, _ := f.file.Stat(); info.Mode() != 0o600 || !strings.HasPrefix(info.Name(), "f.") {
-		t.Errorf("the temporary file is %s, %v; want it visible and private", info.Name(), info.Mode())
+		t.Errorf("got temporary file %s with mode %v, want a name without a leading dot and mode 0600", info.Name(),
+			info.Mode())
 	}
 	f.Abort()
 	wantOnly(t, path, "old")
@@ -69,7 +71,7 @@ func TestFailedRenameLeavesNoTemporaryFile(t *testing.T) {
 	check(t, os.Mkdir(path, 0o755))
 	err := Write(path, nil, Options{})
 	if entries, _ := os.ReadDir(filepath.Dir(path)); err == nil || len(entries) != 1 {
-		t.Errorf("got %v and %v, want an error and no new file", err, entries)
+		t.Errorf("got error %v and directory entries %v, want an error and no new file", err, entries)
 	}
 }
 
@@ -82,7 +84,7 @@ func TestDirectories(t *testing.T) {
 	}
 	check(t, CreateDir(path, fill("a", nil)))
 	if CreateDir(path, fill("b", nil)) == nil || ReplaceFiles(path, fill("b", fs.ErrInvalid)) == nil {
-		t.Error("want an error for an existing directory, and for a failed fill")
+		t.Error("want errors from CreateDir on an existing directory and from ReplaceFiles with a failing callback")
 	}
 	wantOnly(t, filepath.Join(path, "a"), "a")
 	check(t, os.WriteFile(filepath.Join(path, "a"), []byte("old"), 0o644))

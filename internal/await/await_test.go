@@ -19,10 +19,11 @@ func TestExpiredDoesNotWaitForTheTimer(t *testing.T) {
 	cancel()
 	for ctx, want := range map[context.Context]bool{
 		t.Context(): false, canceled: true,
-		lateTimer{t.Context(), time.Now()}: true, lateTimer{t.Context(), time.Now().Add(time.Hour)}: false,
+		lateTimer{t.Context(), time.Now()}:                true,
+		lateTimer{t.Context(), time.Now().Add(time.Hour)}: false,
 	} {
 		if got := Expired(ctx); got != want {
-			t.Errorf("%v: got %t, want %t", ctx, got, want)
+			t.Errorf("Expired(%v) = %t, want %t", ctx, got, want)
 		}
 	}
 }

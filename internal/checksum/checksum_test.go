@@ -24,7 +24,8 @@ func TestReadReportsTheInvalidLine(t *testing.T) {
 		}
 		got, line, err := Read(path, filepath.IsLocal)
 		if line != wantLine || (err != nil) != (line > 0) || err == nil && !maps.Equal(got, want) {
-			t.Errorf("%q: got %v, line %d and %v, want line %d", appended, got, line, err, wantLine)
+			t.Errorf("after appending %q: got list %v, invalid line %d and error %v, want invalid line %d (0 for no error)",
+				appended, got, line, err, wantLine)
 		}
 	}
 }

@@ -35,7 +35,8 @@ func TestLowerPriorityIsRelativeToParent(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, err := niceValue(child.Process.Pid); err != nil || got != nicer(own, 3) {
-			t.Errorf("lowered by %d: got %d, %v, want %d", step, got, err, nicer(own, 3))
+			t.Errorf("after LowerPriority by %d: got niceness %d and error %v, want niceness %d", step, got, err,
+				nicer(own, 3))
 		}
 	}
 }

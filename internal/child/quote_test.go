@@ -14,6 +14,6 @@ func TestQuote(t *testing.T) {
 		t.Errorf("got %q, %v, want %q", out, err, want)
 	}
 	if got := Quote("vm1", "/mnt/nvme"); got != "vm1 /mnt/nvme" {
-		t.Errorf("got %s, want it without quotes", got)
+		t.Errorf("got %s, want plain words to stay unquoted", got)
 	}
 }

@@ -32,22 +32,24 @@ func TestNodesHaveTimerSlack(t *testing.T) {
 		t.Errorf("got a timer slack of %q ns in the child, want 500000", out.String())
 	}
 	if after, err := sleep.Slack(); err != nil || after != before {
-		t.Errorf("got a timer slack of %d ns in the parent, want the previous %d (%v)", after, before, err)
+		t.Errorf("got a timer slack of %d ns in the parent, want it unchanged at %d ns (error: %v)", after, before, err)
 	}
 }
 
+// The test runs its own binary through a symbolic link. After ExecWithSlack re-executes that child, the child must keep
+// its process name, and all its threads must have the expected timer slack.
 func TestExecWithSlack(t *testing.T) {
-	runtime.LockOSThread() // the thread exits with the test
+	runtime.LockOSThread() // never unlocked, so the thread and its modified timer slack are discarded after the test
 	const wantEnv = "RAFTMARK_TEST_SLACK"
 	if want := os.Getenv(wantEnv); want != "" {
 		ExecWithSlack(func() bool { return true })
 		if name, err := os.ReadFile("/proc/self/comm"); string(name) != "link\n" {
-			t.Errorf("the process is named %q (%v), want link", name, err)
+			t.Errorf("got process name %q (error: %v), want \"link\"", name, err)
 		}
 		other := make(chan time.Duration)
 		go func() { slack, _ := sleep.Slack(); other <- slack }()
 		if got := <-other; got.String() != want {
-			t.Errorf("another thread has a slack of %v, want %s", got, want)
+			t.Errorf("got a timer slack of %v on another thread, want %s", got, want)
 		}
 		return
 	}
@@ -65,7 +67,8 @@ func TestExecWithSlack(t *testing.T) {
 		cmd := exec.Command(link, "-test.run=^TestExecWithSlack$")
 		cmd.Args[0], cmd.Env = test.arg0, append(os.Environ(), wantEnv+"="+test.want.String())
 		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("started as %s with %v: %v\n%s", test.arg0, test.inherited, err, out)
+			t.Errorf("child with argv[0] %s and an inherited timer slack of %v failed: %v\n%s", test.arg0, test.inherited, err,
+				out)
 		}
 	}
 }

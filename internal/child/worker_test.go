@@ -11,7 +11,8 @@ import (
 	"testing"
 )
 
-// TestMain acts as a worker process if its only argument is a mode. The mode selects the response to each request.
+// TestMain acts as a worker process if its only argument is a mode. In mode "repeat" the worker echoes each request, in
+// mode "die" it exits, and in any other mode it never replies.
 func TestMain(m *testing.M) {
 	if len(os.Args) != 2 || strings.HasPrefix(os.Args[1], "-") {
 		os.Exit(m.Run())
@@ -46,7 +47,7 @@ func TestWorkerRepliesUntilClosed(t *testing.T) {
 	for want := range 3 {
 		got := -1
 		if err := c.Tell(t.Context(), 0, want, &got); err != nil || got != want {
-			t.Errorf("got %d, %v, want %d", got, err, want)
+			t.Errorf("got reply %d and error %v, want reply %d", got, err, want)
 		}
 	}
 	if err := errors.Join(c.Close(), c.Close()); err != nil {

@@ -30,7 +30,7 @@ func TestAwaitRetriesOnlyOnDescriptorExhaustion(t *testing.T) {
 func TestInUseCountsOpenDescriptors(t *testing.T) {
 	limit, err := Limit()
 	if err != nil || limit < LimitMin {
-		t.Fatalf("got %d, %v", limit, err)
+		t.Fatalf("got file descriptor limit %d and error %v, want at least LimitMin", limit, err)
 	}
 	before, err := InUse()
 	if err != nil {
@@ -42,24 +42,25 @@ func TestInUseCountsOpenDescriptors(t *testing.T) {
 	}
 	defer func() { _, _ = r.Close(), w.Close() }()
 	if after, err := InUse(); err != nil || after != before+2 {
-		t.Errorf("got %d, %v, want 2 more than %d", after, err, before)
+		t.Errorf("after opening a pipe: got %d open descriptors and error %v, want 2 more than the previous %d", after, err,
+			before)
 	}
 }
 
-// For any limit, the budget reserves descriptors for the node's tables and transient files. From LimitMin upward, it
-// leaves descriptors for clients in addition to the 31 that a node has open.
+// For any file descriptor limit, the budget reserves descriptors for the node's SSTables and short-lived files. If the
+// limit is at least LimitMin, clients get descriptors in addition to the 31 that the node itself keeps open.
 func TestBudgetReservesDescriptorsForNode(t *testing.T) {
 	for limit := 1; limit < 1<<17; limit = limit*5/4 + 1 {
 		b := BudgetOf(limit)
 		if b.Admin > limit-2*b.Tables-transientFiles+2 || b.Clients > b.Admin || b.Tables < 1 {
-			t.Errorf("limit %d: got %+v", limit, b)
+			t.Errorf("limit %d: got budget %+v, want descriptors reserved for SSTables and short-lived files", limit, b)
 		}
 		if limit >= LimitMin && b.Clients <= 31 {
-			t.Errorf("limit %d: got %+v, want descriptors for clients", limit, b)
+			t.Errorf("limit %d: got budget %+v, want Clients above 31", limit, b)
 		}
 	}
 	if b := BudgetOf(1024); b != (Budget{Limit: 1024, Clients: 784, Admin: 816, Tables: 64}) {
-		t.Errorf("limit 1024: got %+v", b)
+		t.Errorf("limit 1024: got budget %+v, want Clients 784, Admin 816 and Tables 64", b)
 	}
 }
 
@@ -69,7 +70,8 @@ func TestBoundRejectsConnectionsAboveLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
-	// This bound is above all open descriptors, so the connection is accepted.
+	// Bound rejects connections whose descriptor number reaches the limit. No descriptor reaches 1<<30, so the first
+	// connection is accepted.
 	allowed, err := net.Dial("tcp", l.Addr().String())
 	if err != nil {
 		t.Fatal(err)

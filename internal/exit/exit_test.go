@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// An error keeps its exit code when it is wrapped. Only an Error without a cause counts as already reported.
+// An error keeps its exit code when it is wrapped. Said reports whether the error has already been printed, which is
+// true only for nil and for an Error without a cause.
 func TestExitCodesAndMessages(t *testing.T) {
 	for _, c := range []struct {
 		err      error
@@ -22,13 +23,14 @@ func TestExitCodesAndMessages(t *testing.T) {
 		{fmt.Errorf("load: %w", Error{Code: Storage, Err: io.EOF}), Storage, false},
 	} {
 		if Of(c.err) != c.code || Said(c.err) != c.reported {
-			t.Errorf("%v: got code %d, Said %v; want %d, %v", c.err, Of(c.err), Said(c.err), c.code, c.reported)
+			t.Errorf("error %v: got exit code %d and Said=%v, want exit code %d and Said=%v", c.err, Of(c.err), Said(c.err),
+				c.code, c.reported)
 		}
 	}
 	if err := Usage(io.EOF); !errors.Is(err, io.EOF) || err.Error() != "EOF" {
-		t.Errorf("got %v", err)
+		t.Errorf("Usage(io.EOF) = %v, want it to wrap io.EOF and keep its message", err)
 	}
 	if got := (Error{Code: Invalid}).Error(); got != "exit code 5" {
-		t.Errorf("got %q", got)
+		t.Errorf("got message %q, want \"exit code 5\"", got)
 	}
 }

@@ -6,12 +6,12 @@ import (
 	"testing"
 )
 
-// Reports build sentences from these fields, so none may be empty.
+// Reports build sentences from the descriptive fields of each fault kind, so these fields must not be empty.
 func TestEveryRowIsComplete(t *testing.T) {
 	seen := map[string]bool{}
 	for _, k := range append(table[:len(table):len(table)], leaderStop) {
 		if k.Name == "" || seen[k.Name] || k.Does == "" || k.Order == "" || k.Election == "" {
-			t.Errorf("%q: want a unique Name, and non-empty Does, Order and Election: %+v", k.Name, k)
+			t.Errorf("fault kind %q: want a unique Name and non-empty fields Does, Order and Election, got %+v", k.Name, k)
 		}
 		seen[k.Name] = true
 	}

@@ -22,19 +22,19 @@ func TestEveryMessageParsesToItsCodeAndValues(t *testing.T) {
 	seen := map[string]bool{Other: true}
 	for _, k := range catalog[:len(catalog)-1] {
 		if seen[k.Code] || (k.Advice == "") != (k.Severity == note) {
-			t.Errorf("%s: want a unique code, and advice unless it is a note", k.Code)
+			t.Errorf("finding %s: want a unique code, and advice if and only if its severity is above note", k.Code)
 		}
 		seen[k.Code] = true
 		want := examples(k.Message)
 		want[Fault], want[Trial], want[Host], want[Detail] = "leader-kill", 7.0, "vm1", "dial: refused"
 		code, run, got := Parse("run 3: " + Message(k.Code, want))
 		if code != k.Code || run != 3 || !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: got %s, run %d, %v; want %v", k.Code, code, run, got, want)
+			t.Errorf("finding %s: parsed code %s, run %d and values %v, want run 3 and values %v", k.Code, code, run, got, want)
 		}
 		for _, old := range k.old {
 			sentence, _ := expand(old, examples(old))
 			if code, _, _ := Parse("run 1, segment after: " + sentence); code != k.Code {
-				t.Errorf("%q: got %s, want %s", sentence, code, k.Code)
+				t.Errorf("message %q of an earlier release: parsed code %s, want %s", sentence, code, k.Code)
 			}
 		}
 	}
@@ -43,6 +43,6 @@ func TestEveryMessageParsesToItsCodeAndValues(t *testing.T) {
 func TestDurationsAreRounded(t *testing.T) {
 	got := Message(LatencyDrift, Values{"first_ms": 113.505263, "second_ms": 1324.748351})
 	if !strings.Contains(got, " 113.5ms ") || !strings.Contains(got, " 1.325s ") {
-		t.Errorf("got %q", got)
+		t.Errorf("got message %q, want it to contain 113.5ms and 1.325s", got)
 	}
 }

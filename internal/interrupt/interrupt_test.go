@@ -27,11 +27,12 @@ func TestMain(m *testing.M) {
 	if !errors.Is(err, syscall.EPIPE) {
 		os.Exit(3)
 	}
-	_ = syscall.Kill(os.Getpid(), syscall.SIGHUP) // as the shell would send it
+	_ = syscall.Kill(os.Getpid(), syscall.SIGHUP) // a shell sends SIGHUP to its jobs when the terminal closes
 	os.Exit(7)
 }
 
-// A program must still shut down gracefully if its terminal closes after the reader of its output has exited.
+// A program must complete its graceful shutdown (exit code 7 in TestMain) even if its stdout pipe is closed and it then
+// receives SIGHUP.
 func TestProgramOutlivesItsTerminalAndItsReader(t *testing.T) {
 	for _, sent := range []syscall.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM} {
 		if signal.Ignored(sent) { // for example, under nohup
@@ -49,7 +50,7 @@ func TestProgramOutlivesItsTerminalAndItsReader(t *testing.T) {
 		}
 		output := make([]byte, 16)
 		if n, err := stdout.Read(output); err != nil || !strings.HasPrefix(string(output[:n]), "ready") {
-			t.Fatalf("got %q, %v", output[:n], err)
+			t.Fatalf("got output %q and error %v, want \"ready\"", output[:n], err)
 		}
 		_ = stdout.Close()
 		if err := program.Process.Signal(sent); err != nil {
@@ -57,7 +58,7 @@ func TestProgramOutlivesItsTerminalAndItsReader(t *testing.T) {
 		}
 		_ = program.Wait()
 		if got := program.ProcessState.ExitCode(); got != 7 {
-			t.Errorf("%v: got exit code %d (%v), want 7", sent, got, program.ProcessState)
+			t.Errorf("signal %v: got exit code %d (%v), want 7", sent, got, program.ProcessState)
 		}
 	}
 }

@@ -17,14 +17,15 @@ func TestCheckPanicsWithItsReason(t *testing.T) {
 	}
 	for _, c := range cases {
 		if got := recovered(func() { c.check(true) }); got != nil {
-			t.Errorf("%s: got a panic with %v although the condition holds", c.want, got)
+			t.Errorf("%s: got a panic with %v although the condition is true", c.want, got)
 		}
 		if got := recovered(func() { c.check(false) }); got != c.want {
-			t.Errorf("got %v, want %q", got, c.want)
+			t.Errorf("got panic value %v, want %q", got, c.want)
 		}
 	}
 }
 
+// recovered calls f and returns its panic value, or nil.
 func recovered(f func()) (value any) {
 	defer func() { value = recover() }()
 	f()
@@ -32,7 +33,7 @@ func recovered(f func()) (value any) {
 }
 
 func TestPassingCheckAllocatesNothing(t *testing.T) {
-	last := uint64(1 << 40) // too large for the runtime's table of small values
+	last := uint64(1 << 40) // large enough that converting it to an interface would allocate
 	allocations := testing.AllocsPerRun(100, func() {
 		last++
 		Check1(last > 0, "last %d", last)
@@ -49,9 +50,9 @@ func TestMangleOverwritesInCheckedBuildsOnly(t *testing.T) {
 	after := bytes.Clone(before)
 	Mangle(after)
 	if changed := !bytes.Equal(before, after); changed != Enabled {
-		t.Errorf("buffer changed: got %v, want %v (Enabled)", changed, Enabled)
+		t.Errorf("Mangle changed the buffer: got %v, want %v (true only with the build tag invariants)", changed, Enabled)
 	}
 	if Enabled && bytes.ContainsAny(after, "released") {
-		t.Errorf("got %q, want none of the original bytes", after)
+		t.Errorf("after Mangle: got buffer %q, want all original bytes overwritten", after)
 	}
 }

@@ -22,7 +22,7 @@ func TestGuards(t *testing.T) {
 	_, token, _ := strings.Cut(s.PrivateURL(), "#")
 	own := strings.TrimSuffix(s.URL(), "/")
 	if !strings.HasPrefix(own, "http://127.0.0.1:") || len(token) < 20 {
-		t.Fatalf("got the address %s", s.PrivateURL())
+		t.Fatalf("got URL %s, want a loopback address and a token of at least 20 characters", s.PrivateURL())
 	}
 	for _, c := range []struct {
 		request, host, origin, token, body string
@@ -55,7 +55,7 @@ func TestGuards(t *testing.T) {
 		}
 		_ = response.Body.Close()
 		if response.StatusCode != c.want {
-			t.Errorf("%s, Host %q, Origin %q: got %d, want %d", c.request, c.host, c.origin, response.StatusCode, c.want)
+			t.Errorf("%s, Host %q, Origin %q: got status %d, want %d", c.request, c.host, c.origin, response.StatusCode, c.want)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 )
 
+// blockedOutput is an io.Writer whose writes block until its channel receives a value or is closed.
 type blockedOutput struct {
 	open chan struct{}
 	text strings.Builder
@@ -23,7 +24,7 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 		out := &blockedOutput{open: make(chan struct{})}
 		l := Wrap(slog.New(slog.NewTextHandler(out, nil))).With("node", 1)
 		if Wrap(l) != l {
-			t.Error("a logger with a queue got a second one")
+			t.Error("Wrap added a second queue to a logger that already has one")
 		}
 		l.Info("first")
 		synctest.Wait()
@@ -32,7 +33,8 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 		}
 		began := time.Now()
 		if first := Flush(l); first || Flush(l) || time.Since(began) != flushMax || Dropped(l) != 10 {
-			t.Errorf("two flushes took %v, with %d lines dropped", time.Since(began), Dropped(l))
+			t.Errorf("blocked output: two flushes took %v and %d lines were dropped, "+
+				"want both to fail after flushMax in total, and 10 dropped lines", time.Since(began), Dropped(l))
 		}
 		close(out.open)
 		synctest.Wait()
@@ -60,7 +62,7 @@ func TestSlowOutputStillReceivesLines(t *testing.T) {
 			synctest.Wait()
 		}
 		if n := strings.Count(out.text.String(), "msg=event"); n < 5 {
-			t.Errorf("got %d event lines among the 10 written, want at least 5", n)
+			t.Errorf("got %d event lines among the 10 lines that the output accepted, want at least 5", n)
 		}
 		close(out.open)
 	})

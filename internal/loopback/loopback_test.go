@@ -19,7 +19,7 @@ func TestAddressesDiffer(t *testing.T) {
 			t.Fatalf("got %s, %v, want an address of the loopback interface", address, err)
 		}
 		if seen[a.Port()] || a.Port() < portMin || a.Port() >= portMax {
-			t.Errorf("port %d twice or out of range in %v", a.Port(), addresses)
+			t.Errorf("port %d is a duplicate or out of range; addresses: %v", a.Port(), addresses)
 		}
 		seen[a.Port()] = true
 	}

@@ -14,11 +14,11 @@ func TestAddressesStayReservedUntilClose(t *testing.T) {
 		t.Fatal(err)
 	}
 	check := func(string) bool {
-		t.Error("another cluster checked a reserved address, which binds it")
+		t.Error("a second Ports value probed a reserved address; the probe binds the port, which could block its owner")
 		return true
 	}
 	if there.claim(addresses[0], check) {
-		t.Error("another cluster got the address of a node that is down")
+		t.Error("a second Ports value claimed an address that is reserved but has no listener")
 	}
 	if err := here.Close(); err != nil {
 		t.Error(err)

@@ -18,7 +18,8 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// set stores v in a field of a record. In a distribution it sets every statistic.
+// set stores v in the field f of a result record. If the field is a distribution, v becomes the value of every
+// quantile.
 func set(f metric.Field, record any, v float64) {
 	switch p := f.Pointer(record).(type) {
 	case *float64:
@@ -40,10 +41,11 @@ func TestEveryFieldExists(t *testing.T) {
 		for _, f := range source.Fields() {
 			set(f, records[source], 7)
 			if v, ok := f.Value(records[source]); !ok || v != 7 || f.Name == "" || f.Benchfmt == "" {
-				t.Errorf("%T: got %v, %v for %+v", records[source], v, ok, f)
+				t.Errorf("%T: read back %v (ok=%v) from field %+v, want 7 and a field with both Name and Benchfmt",
+					records[source], v, ok, f)
 			}
 			if _, ok := f.Pointer(&result.FaultSummary{}).(*result.Quantiles); source == metric.Fault && !ok {
-				t.Errorf("FaultSummary has no Quantiles %s", f.Path)
+				t.Errorf("FaultSummary has no field %s of type Quantiles", f.Path)
 			}
 		}
 	}
@@ -52,7 +54,8 @@ func TestEveryFieldExists(t *testing.T) {
 // The values of a synthetic result, in the unit of each metric.
 const typical, low, high = 400.0, 100.0, 1600.0
 
-// synthetic returns a result with all gated sources. One family is twice as bad in the second arm as in the first.
+// synthetic returns a result with two arms (configurations) and every metric that a CI gate can check. The metric
+// family named by worse is twice as bad in the second arm as in the first.
 func synthetic(worse string) *result.Result {
 	r := &result.Result{Summary: result.Summary{Verdict: result.VerdictOK}}
 	for _, name := range []string{"x=base", "x=new"} {
@@ -106,13 +109,13 @@ func TestEveryMetricWorksEverywhere(t *testing.T) {
 				checkAB(t, m)
 			}
 			quoted := "`" + m.Name + "`"
-			primary := m.Gated() && !m.Secondary // raftmark list metrics documents the secondary ones
+			primary := m.Gated() && !m.Secondary // secondary metrics are documented by "raftmark list metrics" instead
 			if m.AB != nil && !strings.Contains(abDocs, quoted) || primary && !strings.Contains(storedDocs, quoted) {
-				t.Error("gate-ci.md does not list it")
+				t.Error("docs/how-to/gate-ci.md does not list the metric")
 			}
 			if !m.Gated() {
 				if _, err := bench.ParseThreshold(m.Name + "<1"); err == nil || !strings.Contains(err.Error(), "raftmark ab") {
-					t.Errorf("threshold: got %v, want an error that refers to ab", err)
+					t.Errorf("ParseThreshold: got %v, want an error that refers to \"raftmark ab\"", err)
 				}
 				return
 			}
@@ -124,6 +127,7 @@ func TestEveryMetricWorksEverywhere(t *testing.T) {
 	}
 }
 
+// checkAB checks that an A/B comparison reports a regression if the metric becomes twice as bad.
 func checkAB(t *testing.T, m metric.Metric) {
 	t.Helper()
 	blocks := make([]ab.Block, 30)
@@ -141,10 +145,11 @@ func checkAB(t *testing.T, m metric.Metric) {
 	}
 	limits := ab.Limits{All: 9, Named: map[string]float64{m.Name: 0.1}}
 	if got := ab.Conclude(blocks, limits).Outcome; got != ab.Regression || limits.Validate() != nil {
-		t.Errorf("ab: got %s and %v, want a regression", got, limits.Validate())
+		t.Errorf("A/B comparison: got outcome %s and validation error %v, want a regression", got, limits.Validate())
 	}
 }
 
+// checkThreshold checks that absolute thresholds on the metric pass and fail as expected.
 func checkThreshold(t *testing.T, m metric.Metric) {
 	t.Helper()
 	unit := map[metric.Unit]string{metric.PerSecond: "/s", metric.Micros: "us", metric.Millis: "ms"}[m.Unit]
@@ -157,14 +162,15 @@ func checkThreshold(t *testing.T, m metric.Metric) {
 			t.Fatal(err)
 		}
 		if got, line := threshold.Check(synthetic("").Summary.Arms[0]); got != want {
-			t.Errorf("got %s, want %s", line, want)
+			t.Errorf("got threshold result %s, want %s", line, want)
 		}
 		if _, _, err := threshold.CheckAll([]result.Arm{{}}); !errors.Is(err, bench.ErrNotMeasured) {
-			t.Errorf("%s on an empty arm: got %v", text, err)
+			t.Errorf("threshold %s on an arm without measurements: got %v, want ErrNotMeasured", text, err)
 		}
 	}
 }
 
+// gate compares the two arms of r, and returns the outcome of a 10% regression limit on the named metric.
 func gate(t *testing.T, r *result.Result, name string) versus.Gate {
 	t.Helper()
 	c, err := versus.CompareArms(r, versus.Options{})
@@ -185,16 +191,18 @@ func checkCompare(t *testing.T, m metric.Metric) {
 		t.Error("compare: a limit on the metric does not distinguish a regression from no change")
 	}
 	if got := gate(t, worse, ""); (got == versus.GateHeld) != m.Secondary {
-		t.Errorf("compare: got gate %d for a limit without a name, which covers only primary metrics", got)
+		t.Errorf("compare: got gate outcome %d for a limit without a metric name, want it to apply only to primary metrics",
+			got)
 	}
 }
 
+// checkEffects checks that the analysis ranks the baseline arm best if the metric is worse in the other arm.
 func checkEffects(t *testing.T, m metric.Metric) {
 	t.Helper()
 	_, best := analysis.Effects(synthetic(m.Family()))
 	if !slices.ContainsFunc(best, func(b result.Best) bool { return b.Metric == m.Name && b.Arm == "x=base" }) ||
 		m.Label == "" {
-		t.Errorf("effects: got the label %q and the best arms %+v", m.Label, best)
+		t.Errorf("effects: got label %q and best arms %+v, want a non-empty label and x=base as the best arm", m.Label, best)
 	}
 }
 
@@ -215,13 +223,13 @@ func checkExports(t *testing.T, m metric.Metric) {
 	}
 	for _, name := range []string{result.SummaryCSVFile, result.BenchfmtFile, ci} {
 		if read(t, dirs[0], name) == read(t, dirs[1], name) {
-			t.Errorf("%s lacks the metric", name)
+			t.Errorf("%s did not change with the metric's value", name)
 		}
 	}
 }
 
-// A secondary metric leaves the intervals of the others unchanged. If one side lacks it, only its own limit is
-// inconclusive.
+// A secondary metric does not widen the confidence intervals of the primary metrics. If one arm lacks the secondary
+// metric, only the limit on that metric is inconclusive.
 func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 	without := func(arms int) *result.Result {
 		r := synthetic(metric.Outage)
@@ -240,10 +248,11 @@ func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 		rows, effects = append(rows, c.Rows[0].High), append(effects, all[0])
 	}
 	if rows[0] != rows[1] || !reflect.DeepEqual(effects[0], effects[1]) {
-		t.Errorf("got the bounds %v and the effects %+v, want them equal", rows, effects)
+		t.Errorf("with and without the secondary metric: got upper confidence limits %v and effects %+v, "+
+			"want both pairs equal", rows, effects)
 	}
 	if gate(t, without(1), metric.Throughput) != versus.GateHeld ||
 		gate(t, without(1), metric.LatencyDebt) != versus.GateUnknown {
-		t.Error("a one-sided metric must make its own limit inconclusive, and no other")
+		t.Error("a metric that only one arm has must make the limit on that metric inconclusive, and no other limit")
 	}
 }

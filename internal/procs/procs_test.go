@@ -5,6 +5,8 @@ import (
 	"testing"
 )
 
+// On a host with at least as many nodes as CPUs, a node runs with GOMAXPROCS=1. Borrow, or a series of slow blocking
+// calls, temporarily restores the original value.
 func TestSharedProcessHasOnePUnlessItBorrows(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
 	if t.Setenv("GOMAXPROCS", "3"); Share(3) != nil {
@@ -26,9 +28,9 @@ func TestSharedProcessHasOnePUnlessItBorrows(t *testing.T) {
 		want int
 	}{
 		{"no limiter", Of(Handle{}).Return, 3},
-		{"started", l.Return, 1},
-		{"one of two borrowers left", func() { l.Borrow(); l.Borrow(); l.Return() }, 3},
-		{"none left", l.Return, 1},
+		{"after startup", l.Return, 1},
+		{"two calls of Borrow and one of Return", func() { l.Borrow(); l.Borrow(); l.Return() }, 3},
+		{"second call of Return", l.Return, 1},
 		{"a few slow calls", func() { slowCallsOf(slowCalls - 1) }, 1},
 		{"many slow calls", func() { slowCallsOf(5) }, 3},
 		{"a fast call", func() { disk.Took(0) }, 1},

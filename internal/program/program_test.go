@@ -13,7 +13,7 @@ import (
 func TestMain(m *testing.M) {
 	RestoreName()
 	switch os.Args[len(os.Args)-1] {
-	case "replace", "delete": // change this program's file, then start a child
+	case "replace", "delete": // replace or delete this program's executable, then start a child process
 		path, _ := Own()
 		err := os.Remove(path)
 		if err == nil && os.Args[1] == "replace" {
@@ -29,6 +29,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
+// install atomically replaces path with an executable file that has the given content.
 func install(t *testing.T, path, content string) {
 	t.Helper()
 	if err := errors.Join(os.WriteFile(path+".new", []byte(content), 0o755), os.Rename(path+".new", path)); err != nil {
@@ -49,7 +50,7 @@ func TestChildRunsImageOfParentUnderItsName(t *testing.T) {
 		install(t, path, string(image))
 		out, err := exec.Command(path, change).CombinedOutput()
 		if want := path + " mine\n<nil>"; err != nil || string(out) != want {
-			t.Errorf("%s: got %q and %v, want %q", change, out, err, want)
+			t.Errorf("%s the executable: got output %q and error %v, want output %q", change, out, err, want)
 		}
 	}
 }
@@ -59,11 +60,11 @@ func TestReplacedProgramIsRefusedWithoutProc(t *testing.T) {
 	install(t, e.path, "one")
 	e.file, _ = os.Stat(e.path)
 	if got, err := e.resolve(e.path); got != e.path || err != nil {
-		t.Errorf("unchanged: got %s and %v", got, err)
+		t.Errorf("unchanged executable: got path %s and error %v, want the original path", got, err)
 	}
 	install(t, e.path, "two")
 	if _, err := e.resolve(e.path); !errors.Is(err, ErrChanged) {
-		t.Errorf("replaced: got %v, want %v", err, ErrChanged)
+		t.Errorf("replaced executable: got %v, want %v", err, ErrChanged)
 	}
 }
 

@@ -10,7 +10,7 @@ func TestBytes(t *testing.T) {
 		"9007199254740993": 1<<53 + 1, "8589934591GiB": 8589934591 << 30,
 	} {
 		if got, ok := Bytes(text); !ok || got != want {
-			t.Errorf("%q: got %d, %v, want %d", text, got, ok, want)
+			t.Errorf("Bytes(%q) = %d, %v, want %d, true", text, got, ok, want)
 		}
 	}
 	for _, text := range []string{
@@ -29,7 +29,7 @@ func TestPerSecond(t *testing.T) {
 		"60 req/min": 1, "5K RPS": 5000,
 	} {
 		if got, ok := PerSecond(text); !ok || got != want {
-			t.Errorf("%q: got %v, %v, want %v", text, got, ok, want)
+			t.Errorf("PerSecond(%q) = %v, %v, want %v, true", text, got, ok, want)
 		}
 	}
 	for _, text := range []string{
@@ -44,7 +44,7 @@ func TestPerSecond(t *testing.T) {
 func TestBytesPerSecond(t *testing.T) {
 	for text, want := range map[string]float64{"100MB/s": 1e8, "100MB": 1e8, "1_000KiB/s": 1000 << 10, "2.5e6": 2.5e6} {
 		if got, ok := BytesPerSecond(text); !ok || got != want {
-			t.Errorf("%q: got %v, %v, want %v", text, got, ok, want)
+			t.Errorf("BytesPerSecond(%q) = %v, %v, want %v, true", text, got, ok, want)
 		}
 	}
 	if got, ok := BytesPerSecond("100mb/s"); ok {
@@ -54,7 +54,7 @@ func TestBytesPerSecond(t *testing.T) {
 
 func TestWhole(t *testing.T) {
 	if got, ok := Whole("1_000"); !ok || got != 1000 {
-		t.Errorf("got %d, %v, want 1000", got, ok)
+		t.Errorf("Whole(\"1_000\") = %d, %v, want 1000, true", got, ok)
 	}
 	if got, ok := Whole("1.5"); ok {
 		t.Errorf("1.5: got %d, want it rejected", got)

@@ -62,7 +62,7 @@ func TestCommonSecretFormsAreRedacted(t *testing.T) {
 			t.Errorf("%s\n got %s\nwant %s", text, got, want)
 		}
 		if again := New().Text(want); again != want {
-			t.Errorf("%s: a second pass gives %s", want, again)
+			t.Errorf("redacting %s a second time changed it to %s", want, again)
 		}
 	}
 }
@@ -88,10 +88,10 @@ func TestKnownSecrets(t *testing.T) {
 	}
 	args := []string{"x", "--password", "y z", "abc", "redis", "--auth", "off"}
 	if got := r.Args(args); !slices.Equal(got, []string{"x", "--password", Mask, Mask, "redis", "--auth", "off"}) {
-		t.Errorf("got %q", got)
+		t.Errorf("got arguments %q, want only the two secrets masked", got)
 	}
 	if err := r.Error(fmt.Errorf("learned-1: %w", io.EOF)); !errors.Is(err, io.EOF) || err.Error() != "REDACTED: EOF" {
-		t.Errorf("got %v", err)
+		t.Errorf("got error %v, want \"REDACTED: EOF\" that wraps io.EOF", err)
 	}
 }
 
@@ -115,7 +115,7 @@ func FuzzText(f *testing.F) {
 		const secret = "made-up-Tz81kq"
 		text := before + secret + after
 		if got := New(secret).WithCommands(text).Text(text); strings.Contains(got, secret) {
-			t.Errorf("%q became %q", text, got)
+			t.Errorf("redacting %q returned %q, which still contains the secret", text, got)
 		}
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-// markedSystemFile is a system file in which «» marks the secrets.
+// markedSystemFile is a system file (the YAML description of a system to benchmark) in which «» encloses the secrets.
 const markedSystemFile = `version: 1 # the old one had password=«s01»
 name: raftmark
 vars:
@@ -71,7 +71,7 @@ func TestYAMLRedactsOnlySecrets(t *testing.T) {
 		}
 	}
 	if got := New().WithYAML([]byte(text)).Text("raftmark: bad made-up-05"); got != "raftmark: bad "+Mask {
-		t.Errorf("got %s", got)
+		t.Errorf("got %s, want the secret from the YAML file to be redacted in other text too", got)
 	}
 	const axes = "axes: {auth: [on, off], password: [%1, %2]}\n"
 	got := New().YAML([]byte(strings.ReplaceAll(axes, "%", "s")))
@@ -97,11 +97,11 @@ func TestScenarioIsRedactedOnlyInFreeText(t *testing.T) {
 		var before, want map[string]any
 		err := errors.Join(yaml.Unmarshal([]byte(c[0]), &before), yaml.Unmarshal([]byte(c[1]), &want))
 		if got := r.Config(before); err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("got %v, %v, want %v", got, err, want)
+			t.Errorf("got configuration %v and error %v, want %v", got, err, want)
 		}
 	}
 	if got := r.Choice("auth", "scram", 1); got != "scram" {
-		t.Errorf("got the arm auth=%s", got)
+		t.Errorf("got auth=%s, want scram, which is not a secret", got)
 	}
 }
 
@@ -123,7 +123,8 @@ func FuzzYAML(f *testing.F) {
 		}
 		if err := yaml.Unmarshal(got, &after); err != nil || len(after) != len(before) ||
 			strings.Contains(string(got), secret) {
-			t.Errorf("%q became %q: %v", text, got, err)
+			t.Errorf("redacting %q returned %q (parse error: %v), "+
+				"want valid YAML with the same number of keys and without the secret", text, got, err)
 		}
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+// limit is a custom text type for the tests. It parses any text as the text's length.
 type limit int64
 
 func (l *limit) UnmarshalText(text []byte) error { *l = limit(len(text)); return nil }
@@ -29,7 +30,7 @@ type config struct {
 
 func TestPass(t *testing.T) {
 	to := struct {
-		inner   // its field Most has no counterpart at the top level of the source
+		inner   // embedded; the source has no top-level field that matches its field
 		Streams int
 		Pause   time.Duration
 		Room    int
@@ -41,7 +42,7 @@ func TestPass(t *testing.T) {
 	Pass(&to, config{Streams: 2, Pause: time.Second, Room: 5, Link: "x", hidden: 4})
 	if to.Streams != 2 || to.Pause != time.Second || to.Room != 5 || to.Name != "kept" || to.Link != nil ||
 		to.Other != 3 || to.hidden != 0 || to.Most != 0 {
-		t.Errorf("got %+v", to)
+		t.Errorf("got destination %+v, want only the compatible, exported, nonzero fields copied", to)
 	}
 }
 
@@ -51,7 +52,7 @@ func TestPassMergesNestedStructs(t *testing.T) {
 	to := struct{ Given, New limits }{Given: limits{Least: 1, Most: 2}}
 	Pass(&to, struct{ Given, New limits }{Given: limits{Most: 3}, New: limits{Least: 4}})
 	if to.Given != (limits{Least: 1, Most: 3}) || to.New != (limits{Least: 4}) {
-		t.Errorf("got %+v", to)
+		t.Errorf("got destination %+v, want the nested structs merged field by field", to)
 	}
 }
 
@@ -71,7 +72,7 @@ func TestSet(t *testing.T) {
 	}
 }
 
-// Half of the random seeds that a node generates and prints exceed the maximum int64.
+// A node prints its random seed so that the user can set it again, and half of all seeds exceed the maximum int64.
 func TestSetAcceptsMaximumUint64(t *testing.T) {
 	var c struct {
 		Seed uint64 `yaml:"seed"`
@@ -97,7 +98,7 @@ func TestSetRejectsInvalidInput(t *testing.T) {
 		}
 	}
 	if err := Set(&config{}, "pause", "soon", false); err == nil || !strings.HasPrefix(err.Error(), `pause: "soon", `) {
-		t.Errorf("got %v, want an error that names pause", err)
+		t.Errorf("got %v, want an error that names the key \"pause\"", err)
 	}
 	for _, text := range []string{"x", "2.5", "[1]", "{a: 1}", "1 2"} {
 		c := config{Streams: 9}

@@ -10,11 +10,13 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// The pacer requests the minimum time slice for its thread, and release restores the thread's settings.
+// NewPacer requests a minimal timer slack and scheduler time slice for its thread. The release function that it returns
+// restores both settings.
 func TestPacingThreadHasShortSlices(t *testing.T) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	slice := func() time.Duration { // 0 without per-thread slices: before Linux 6.12, and in some sandboxes
+	// slice returns the thread's time slice, or 0 if that is unsupported (before Linux 6.12, and in some sandboxes).
+	slice := func() time.Duration {
 		attributes, err := unix.SchedGetAttr(0, 0)
 		if err != nil {
 			return 0
@@ -28,13 +30,13 @@ func TestPacingThreadHasShortSlices(t *testing.T) {
 		t.Errorf("the pacing thread's timer slack is %v, want 1ns", got)
 	}
 	if got, want := slice(), min(before, sliceWanted); got != want {
-		t.Errorf("the pacing thread's slice is %v, want %v", got, want)
+		t.Errorf("the pacing thread's time slice is %v, want %v", got, want)
 	}
 	release()
 	if got, _ := Slack(); got != slack {
 		t.Errorf("after release: got a timer slack of %v, want %v", got, slack)
 	}
 	if got := slice(); got != before {
-		t.Errorf("after release: got a slice of %v, want %v", got, before)
+		t.Errorf("after release: got a time slice of %v, want %v", got, before)
 	}
 }

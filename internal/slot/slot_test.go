@@ -9,7 +9,7 @@ func TestOf(t *testing.T) {
 		"somekey": 11058, "foo{hash_tag}": 2515, "": 0, "foo{}{bar}": 8363, "{bar": 4015, "foo{{bar}}zap": 4015,
 	} {
 		if got := Of([]byte(key)); got != want {
-			t.Errorf("%q: got %d, want %d", key, got, want)
+			t.Errorf("key %q: got hash slot %d, want %d", key, got, want)
 		}
 	}
 }

@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Any two nodes of a cluster are at least a third as far apart as with even spacing over the period.
+// Share returns the fraction of a period by which a node offsets its periodic work. The offsets of any two nodes must
+// differ by at least a third of the distance that even spacing would give.
 func TestSharesAreWellSpaced(t *testing.T) {
 	const nodesMax = 9
 	for first := uint64(1); first < 100; first++ {
@@ -15,7 +16,8 @@ func TestSharesAreWellSpaced(t *testing.T) {
 					distance := math.Abs(Share(a) - Share(b))
 					distance = min(distance, 1-distance) // the period wraps around
 					if distance < 1/float64(3*nodes) {
-						t.Fatalf("nodes %d and %d of %d: %.3f apart", a, b, nodes, distance)
+						t.Fatalf("nodes %d and %d in a cluster of %d: offsets are %.3f periods apart, "+
+							"want at least a third of even spacing", a, b, nodes, distance)
 					}
 				}
 			}

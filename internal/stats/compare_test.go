@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// noise draws a factor around 1.
+// noise returns a random multiplier close to 1.
 type noise func(*rand.Rand) float64
 
 func logNormal(sigma float64) noise {
@@ -23,6 +23,7 @@ func disturbed(r *rand.Rand) float64 {
 	return logNormal(.05)(r)
 }
 
+// draw returns n simulated measurements around center.
 func draw(r *rand.Rand, n int, center float64, spread noise) Group {
 	g := Group{Values: make([]float64, n)}
 	for i := range g.Values {
@@ -33,7 +34,10 @@ func draw(r *rand.Rand, n int, center float64, spread noise) Group {
 
 func TestCoverageAndFalsePositives(t *testing.T) {
 	race.SkipSequential(t)
-	timeout := func(r *rand.Rand) float64 { return 1 + min(r.Float64(), r.Float64()) } // the first of two timers
+	timeout := func(r *rand.Rand) float64 {
+		return 1 +
+			min(r.Float64(), r.Float64())
+	} // the earlier of two randomized election timeouts
 	for _, c := range []struct {
 		name     string
 		a, b     noise
@@ -60,7 +64,8 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 			t.Logf("%s, %d runs: coverage %.1f%%, false positives %.1f%%", c.name, n, 100.*float64(covered)/repeats,
 				100.*float64(falsePositives)/repeats)
 			if float64(covered) < c.coverage*repeats || float64(falsePositives) > (1-c.coverage)*repeats {
-				t.Errorf("%s, %d runs: %d covered and %d false positives of %d", c.name, n, covered, falsePositives, repeats)
+				t.Errorf("%s, %d runs: got %d intervals that contain the true ratio and %d false positives in %d repetitions",
+					c.name, n, covered, falsePositives, repeats)
 			}
 		}
 	}
@@ -72,11 +77,11 @@ func TestWelchInterval(t *testing.T) {
 	c := Rule{}.Compare(exp(1), exp(4))
 	half := 2.7764 * math.Sqrt(2./3)
 	if math.Abs(math.Log(c.Low)-(3-half)) > 1e-3 || math.Abs(math.Log(c.High)-(3+half)) > 1e-3 {
-		t.Errorf("got %+v", c)
+		t.Errorf("got comparison %+v, want a confidence interval of exp(3 ± 2.267)", c)
 	}
 	// t = 3.674 with 4 degrees of freedom has p = 0.0213.
 	if p := (Rule{Comparisons: 2}).P(exp(1), exp(4)); math.Abs(p-2*.0213) > 1e-3 {
-		t.Errorf("got p = %v", p)
+		t.Errorf("got p = %v, want 0.0426 after the correction for two comparisons", p)
 	}
 }
 
@@ -85,6 +90,7 @@ func TestOutcomes(t *testing.T) {
 	base, slow := of(99, 100, 101), of(148, 150, 152)
 	bound := Group{Values: slow.Values, LowerBound: true}
 	once := func(v float64) Group { return Group{Values: []float64{v}, LowerBound: true} }
+	// grid returns values from a search whose resolution is a factor of 1.2.
 	grid := func(v float64) Group { return Group{Values: []float64{v, v, v}, Step: 1.2} }
 	for _, c := range []struct {
 		name string
@@ -102,10 +108,10 @@ func TestOutcomes(t *testing.T) {
 		{"many comparisons", Rule{Comparisons: 1000}, base, of(140, 150, 160), Inconclusive, true},
 		{"noisy", Rule{}, base, of(80, 120, 160), Inconclusive, true},
 		{"one run", Rule{}, of(100), of(5000), Inconclusive, true},
-		{"one run of two lower bounds", Rule{}, once(100), once(200), Inconclusive, false},
+		{"one run each, both lower bounds", Rule{}, once(100), once(200), Inconclusive, false},
 		{"undefined noise", Rule{Noise: math.NaN()}, base, slow, Inconclusive, false},
-		{"a lower bound above", Rule{}, base, bound, Worse, false},
-		{"a lower bound below", Rule{}, bound, of(299, 300, 301), Inconclusive, false},
+		{"the higher value is a lower bound", Rule{}, base, bound, Worse, false},
+		{"the lower value is a lower bound", Rule{}, bound, of(299, 300, 301), Inconclusive, false},
 		{"adjacent grid points", Rule{}, grid(100), grid(119.9), Inconclusive, false},
 		{"the same grid point", Rule{}, grid(100), grid(100), Inconclusive, false},
 		{"distant grid points", Rule{}, grid(100), grid(173), Worse, false},
@@ -113,7 +119,7 @@ func TestOutcomes(t *testing.T) {
 		{"zero", Rule{}, base, of(0, 1, 2), Inconclusive, false},
 	} {
 		if got := c.rule.Compare(c.a, c.b); got.Outcome != c.want || (got.MoreRuns > 0) != c.more {
-			t.Errorf("%s: got %+v, want %s, more runs %v", c.name, got, c.want, c.more)
+			t.Errorf("%s: got %+v, want outcome %s and (MoreRuns > 0) = %v", c.name, got, c.want, c.more)
 		}
 	}
 }
@@ -121,13 +127,14 @@ func TestOutcomes(t *testing.T) {
 func TestMoreRunsEstimatesRequiredSampleSize(t *testing.T) {
 	a, b := Group{Values: []float64{80, 100, 125}}, Group{Values: []float64{96, 120, 150}}
 	n := 3 + Rule{}.Compare(a, b).MoreRuns
-	// The half-width t·0.223·√(2/n) falls below ln 1.2 at n = 13.
+	// The half-width of the confidence interval, t·0.223·√(2/n), falls below ln 1.2 at n = 13.
 	if n != 13 {
 		t.Errorf("got %d runs, want 13", n)
 	}
 }
 
-// The corrected intervals of a family all contain their true ratios in 95% of the studies. Uncorrected ones do not.
+// With the Bonferroni correction, all 20 confidence intervals of a study contain their true ratios in at least 95% of
+// the studies. Without the correction, at least a quarter of the studies have an interval that misses.
 func TestCoverageOfAFamily(t *testing.T) {
 	race.SkipSequential(t)
 	const studies, cells = 400, 20
@@ -148,7 +155,8 @@ func TestCoverageOfAFamily(t *testing.T) {
 				missed[1], missed[cells] = missed[1]+miss[1], missed[cells]+miss[cells]
 			}
 			if missed[cells] > studies/20 || missed[1] < studies/4 {
-				t.Errorf("%s, %d runs: %d corrected and %d uncorrected studies miss", name, runs, missed[cells], missed[1])
+				t.Errorf("%s, %d runs: an interval misses the true ratio in %d studies with the correction and in %d without it",
+					name, runs, missed[cells], missed[1])
 			}
 		}
 	}
@@ -180,7 +188,7 @@ func TestRegression(t *testing.T) {
 		{Rule{}, higher, Group{Values: base.Values, LowerBound: true}, .1, Inconclusive},
 	} {
 		if got := c.rule.Regression(c.a, c.b, c.limit); got.Outcome != c.want {
-			t.Errorf("%+v: got %+v", c, got)
+			t.Errorf("case %+v: got comparison %+v with a different outcome", c, got)
 		}
 	}
 }

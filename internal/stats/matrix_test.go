@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// factorial returns every combination of levels, with three runs each around center.
+// factorial returns one cell for each combination of levels. sizes is the number of levels per axis. Each cell has
+// three simulated runs around the value that center returns.
 func factorial(r *rand.Rand, sizes []int, spread noise, center func(levels []int) float64) []Cell {
 	var cells []Cell
 	total := 1
@@ -31,7 +32,8 @@ func effectsOf(cells []Cell) []Effect {
 	return m.Effects(Rule{Comparisons: m.Comparisons(), HigherIsBetter: true})
 }
 
-// The matrices have two or three axes of two or three levels, and runs that vary by 3 to 15%, with outliers.
+// Each simulated matrix has two or three axes with two or three levels each. Its runs vary by 3% to 15% and include
+// outliers.
 func TestPlantedEffects(t *testing.T) {
 	const matrices = 200
 	r := rand.New(rand.NewPCG(40, 1))
@@ -61,13 +63,15 @@ func TestPlantedEffects(t *testing.T) {
 			falsePositives++
 		}
 	}
-	t.Logf("largest effect first and significant: %d of %d; false positives: %d", first, matrices, falsePositives)
+	t.Logf("the largest effect ranks first and is significant in %d of %d matrices; %d matrices have a false positive",
+		first, matrices, falsePositives)
 	if first < matrices*95/100 || falsePositives > matrices*5/100 {
 		t.Fail()
 	}
 }
 
-// Either of the first two axes removes a bottleneck, and the third does nothing.
+// Changing either of the first two axes removes the same bottleneck, so their effects interact. The third axis has no
+// effect.
 func TestInteraction(t *testing.T) {
 	cells := factorial(rand.New(rand.NewPCG(1, 1)), []int{2, 2, 2}, logNormal(.02), func(levels []int) float64 {
 		if levels[0]+levels[1] > 0 {
@@ -79,11 +83,12 @@ func TestInteraction(t *testing.T) {
 	for _, e := range effects[:2] {
 		if e.From != "0" || math.Abs(e.Ratio-5) > .2 || len(e.Given) != 2 || e.Given[0].Axis != 1-e.Axis ||
 			math.Abs(e.Given[0].Ratio-25) > 1 || e.Given[1].Outcome != Equivalent {
-			t.Errorf("got %+v", e)
+			t.Errorf("got effect %+v, want a ratio of 5 overall, 25 at the other axis's level 0, and no effect at its level 1",
+				e)
 		}
 	}
 	if e := effects[2]; e.Axis != 2 || e.Outcome != Equivalent || len(e.Given) > 0 {
-		t.Errorf("got %+v", e)
+		t.Errorf("got effect %+v, want the levels of the third axis to be equivalent", e)
 	}
 	var best []int
 	for _, r := range NewMatrix(cells).Ranking(Rule{HigherIsBetter: true}) {
@@ -92,7 +97,7 @@ func TestInteraction(t *testing.T) {
 		}
 	}
 	if slices.Sort(best); !slices.Equal(best, []int{1, 2, 3, 5, 6, 7}) {
-		t.Errorf("best cells: %v", best)
+		t.Errorf("got best cells %v, want all cells except 0 and 4", best)
 	}
 }
 
@@ -102,7 +107,7 @@ func TestMissingCellIsNotAnEffect(t *testing.T) {
 	})
 	effects := effectsOf(cells[1:])
 	if len(effects) != 2 || math.Abs(effects[0].Ratio-10) > .3 || effects[1].Outcome != Equivalent {
-		t.Errorf("got %+v", effects)
+		t.Errorf("got effects %+v, want a ratio of 10 for the first axis and no effect of the second", effects)
 	}
 }
 
@@ -113,7 +118,8 @@ func TestTwoLowerBoundsAreNotCompared(t *testing.T) {
 	cells[1].LowerBound, cells[3].LowerBound = true, true
 	effects := effectsOf(cells)
 	if !effects[0].Differs() || !math.IsInf(effects[0].High, 1) || effects[1].Outcome != Equivalent {
-		t.Errorf("got %+v", effects)
+		t.Errorf("got effects %+v, want an effect of the first axis without an upper limit, and no effect of the second",
+			effects)
 	}
 }
 
@@ -124,7 +130,7 @@ func TestNoisyLevelPreventsEquivalence(t *testing.T) {
 		{[]string{"c"}, Group{Values: []float64{101.9, 102, 102.1}}},
 	})
 	if effects[0].Outcome != Inconclusive {
-		t.Errorf("got %+v", effects)
+		t.Errorf("got effects %+v, want an inconclusive outcome", effects)
 	}
 }
 
@@ -134,7 +140,7 @@ func TestOppositeEffectsAreNotEquivalent(t *testing.T) {
 	})
 	for _, e := range effectsOf(cells) {
 		if e.Outcome != Inconclusive || len(e.Given) != 2 {
-			t.Errorf("got %+v", e)
+			t.Errorf("got effect %+v, want an inconclusive outcome with two conditional effects", e)
 		}
 	}
 }
@@ -145,6 +151,6 @@ func TestLowerBoundDoesNotRankFirst(t *testing.T) {
 		{[]string{"b"}, Group{Values: []float64{19, 20, 21}}},
 	})
 	if best := m.Ranking(Rule{}); best[0].Cell != 1 || best[1].Outcome != Inconclusive {
-		t.Errorf("got %v", best)
+		t.Errorf("got ranking %v, want cell b first and an inconclusive outcome for cell a", best)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// untilDecided simulates an experiment that tests for a decision after every round. The host drifts by 50% between
-// rounds, and each run has 10% independent noise.
+// untilDecided simulates an experiment that compares a and b after every round, and stops at the first conclusive
+// outcome. The host's speed varies by 50% between rounds, and each run has 10% independent noise.
 func untilDecided(random *rand.Rand, rule Rule, factor float64, rounds int) (c Comparison, a, b Group) {
 	for round := 1; round <= rounds && (round == 1 || c.Outcome == Inconclusive); round++ {
 		host := 0.5 * random.NormFloat64()
@@ -29,10 +29,10 @@ func TestPairedRoundsMayStopAtAnyTime(t *testing.T) {
 		outcome          Outcome
 		wantMin, wantMax int
 	}{
-		{"identical arms differ", 1, 1e-9, Worse, 0, experiments / 40},
-		{"identical arms are equivalent", 1, 0, Equivalent, experiments * 9 / 10, experiments},
-		{"a change at the margin is equivalent", 1.101, 0, Equivalent, 0, experiments / 40},
-		{"a change of 15% is found", 1.15, 0, Worse, experiments * 95 / 100, experiments},
+		{"identical configurations are reported as different", 1, 1e-9, Worse, 0, experiments / 40},
+		{"identical configurations are reported as equivalent", 1, 0, Equivalent, experiments * 9 / 10, experiments},
+		{"a change just above the margin is reported as equivalent", 1.101, 0, Equivalent, 0, experiments / 40},
+		{"a change of 15% is detected", 1.15, 0, Worse, experiments * 95 / 100, experiments},
 	} {
 		n := 0
 		for range experiments {
@@ -42,7 +42,7 @@ func TestPairedRoundsMayStopAtAnyTime(t *testing.T) {
 				n++
 			}
 			if p, excludes := rule.P(a, b), got.Low > 1 || got.High < 1; excludes && p > 0.051 || !excludes && p < 0.049 {
-				t.Fatalf("%s: p = %g contradicts %s", c.name, p, got.Bounds())
+				t.Fatalf("%s: p = %g is inconsistent with the confidence interval %s", c.name, p, got.Bounds())
 			}
 		}
 		if n < c.wantMin || n > c.wantMax {
@@ -55,7 +55,7 @@ func TestOnlySharedRoundsArePairs(t *testing.T) {
 	a := Group{Values: []float64{1, 10, 100, 1000}, Rounds: []int{1, 2, 3, 4}}
 	b := Group{Values: []float64{2, 200}, Rounds: []int{1, 3}}
 	if c := (Rule{}).Compare(a, b); math.Abs(c.Ratio-2) > 1e-9 || c.Outcome != Inconclusive || c.MoreRuns != 0 {
-		t.Errorf("got %+v, want an inconclusive ratio of 2", c)
+		t.Errorf("got comparison %+v, want a ratio of 2 and an inconclusive outcome", c)
 	}
 	if best := NewMatrix([]Cell{{[]string{"b"}, b}, {[]string{"a"}, a}}).Ranking(Rule{})[0].Cell; best != 1 {
 		t.Error("b ranks first, although it is slower in every round that it shares with a")

@@ -21,7 +21,7 @@ func TestInHistogramIsTheExactQuantile(t *testing.T) {
 		for _, perMille := range []int{900, 950, 990, 999} {
 			want := (n*perMille + 999) / 1000 // the nearest rank
 			if got := InHistogram(h, float64(perMille)/1000); got != float64(want) {
-				t.Fatalf("%d per mille of 1 to %d: got %v, want %d", perMille, n, got, want)
+				t.Fatalf("quantile %d/1000 of the values 1 to %d: got %v, want %d", perMille, n, got, want)
 			}
 		}
 	}

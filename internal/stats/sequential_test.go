@@ -8,14 +8,15 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// blockNoise describes simulated blocks of 12 rounds, in logarithms.
+// blockNoise describes the noise of a simulated A/B experiment, on a logarithmic scale. The experiment runs in blocks
+// of 12 rounds. Each round measures the baseline build twice (as a control) and the candidate build once.
 type blockNoise struct {
 	name      string
 	round     float64 // standard deviation of one measurement
-	cluster   float64 // standard deviation of an offset that lasts for a block
+	cluster   float64 // standard deviation of an offset that is constant within a block
 	stalls    float64 // probability that a measurement has a large, one-sided error
-	neighbour bool    // half of the blocks are three times as noisy
-	candidate float64 // additional noise per block of the candidate alone
+	neighbour bool    // a noisy neighbor triples the noise in half of the blocks
+	candidate float64 // standard deviation of an additional per-block offset of the candidate build
 }
 
 func blockNoises() []blockNoise {
@@ -27,6 +28,7 @@ func blockNoises() []blockNoise {
 	}
 }
 
+// block simulates one block in which the candidate differs from the baseline by effect.
 func (n blockNoise) block(r *rand.Rand, effect float64) Block {
 	scale := 1.0
 	if n.neighbour && r.IntN(2) == 0 {
@@ -48,10 +50,10 @@ func (n blockNoise) block(r *rand.Rand, effect float64) Block {
 	return NewBlock(arms[0][:], arms[1][:], arms[2][:])
 }
 
-// looks is the number of interim analyses, one per block, that the budget of a simulated experiment allows.
+// looks is the maximum number of interim analyses in a simulated experiment. There is one after each block.
 const looks = 30
 
-// stopsWith returns the share of experiments in which some look has the wanted outcome.
+// stopsWith returns the fraction of simulated experiments in which any interim analysis has the outcome want.
 func (n blockNoise) stopsWith(want GateOutcome, effect, limit float64, experiments int) float64 {
 	r, count := rand.New(rand.NewPCG(1, 2)), 0
 	for range experiments {
@@ -76,25 +78,28 @@ func TestSequenceErrorRatesUnderRepeatedLooks(t *testing.T) {
 	limit := math.Log(1.1)
 	for _, n := range blockNoises() {
 		alarms, passes := n.stopsWith(GateRegression, 0, 0, 400), n.stopsWith(GatePass, limit, limit, 400)
-		t.Logf("%s: false alarms at limit 0: %.1f%%; passes at the limit: %.1f%%", n.name, 100*alarms, 100*passes)
-		// The controls overstate the degrees of freedom if nearly all noise is the candidate's.
+		t.Logf("%s: false alarm rate with a limit of 0: %.1f%%; false pass rate with an effect at the limit: %.1f%%", n.name,
+			100*alarms, 100*passes)
+		// If nearly all noise comes from the candidate build, the control measurements overstate the degrees of freedom, so
+		// allow higher error rates.
 		slack := 1.0
 		if n.candidate > 0 {
 			slack = 3
 		}
 		if alarms > slack*FalseAlarmRate || passes > slack*sequenceAlpha/2 {
-			t.Errorf("%s: an error rate is above %v times its bound", n.name, slack)
+			t.Errorf("%s: the false alarm rate or the false pass rate exceeds %v times its nominal value", n.name, slack)
 		}
 	}
 }
 
+// Sequence.gross is a shortcut that reports a regression early if every block shows a very large one.
 func TestGrossRuleStaysWithinFalseAlarmBudget(t *testing.T) {
 	race.SkipSequential(t)
 	const experiments, metrics = 200_000, 13
 	r, alarms := rand.New(rand.NewPCG(3, 4)), 0
 	for range experiments {
 		var blocks []Block
-		for len(blocks) == 0 || blocks[len(blocks)-1].Effect > 0 { // after a block below 0, the rule cannot apply
+		for len(blocks) == 0 || blocks[len(blocks)-1].Effect > 0 { // a negative effect in any block rules out the shortcut
 			// The noise is so large that grossRatioMin has no effect.
 			a, b, c := 100*r.NormFloat64(), 100*r.NormFloat64(), 100*r.NormFloat64()
 			if blocks = append(blocks, Block{c - (a+b)/2, a - b}); NewSequence(blocks).gross(0, metrics) {
@@ -112,26 +117,28 @@ func TestSequenceDecides(t *testing.T) {
 	limit := math.Log(1.1)
 	for _, n := range blockNoises() {
 		if got := n.stopsWith(GatePass, 0, limit, 100); got < 0.95 {
-			t.Errorf("%s: identical builds pass in %.0f%%, want 95%%", n.name, 100*got)
+			t.Errorf("%s: identical builds pass in %.0f%% of the experiments, want at least 95%%", n.name, 100*got)
 		}
 		if got := n.stopsWith(GateRegression, math.Log(1.2), limit, 100); got < 0.95 {
-			t.Errorf("%s: a slowdown of 20%% is detected in %.0f%%, want 95%%", n.name, 100*got)
+			t.Errorf("%s: a slowdown of 20%% is detected in %.0f%% of the experiments, want at least 95%%", n.name, 100*got)
 		}
 	}
 }
 
-// Without the last look, this much noise leaves more than a tenth of the experiments undecided.
+// LastLook is the final analysis, which may use narrower confidence intervals. Without it, this much noise would leave
+// more than 10% of the experiments inconclusive.
 func TestLastLookDecidesOnANoisyHost(t *testing.T) {
 	race.SkipSequential(t)
 	n, limit := blockNoise{cluster: 0.09}, math.Log(1.1)
 	passes, caught := n.stopsWith(GatePass, 0, limit, 400), n.stopsWith(GateRegression, math.Log(1.2), limit, 400)
-	t.Logf("identical builds pass in %.1f%%, and a slowdown of 20%% is detected in %.1f%%", 100*passes, 100*caught)
+	t.Logf("pass rate of identical builds: %.1f%%; detection rate of a 20%% slowdown: %.1f%%", 100*passes, 100*caught)
 	if passes < 0.95 || caught < 0.93 {
 		t.Error("want a pass rate of at least 0.95 and a detection rate of at least 0.93")
 	}
 }
 
 func TestSequenceGate(t *testing.T) {
+	// around returns n blocks whose effects vary by ±spread around effect.
 	around := func(effect, spread float64, n int) (blocks []Block) {
 		for i := range n {
 			blocks = append(blocks, Block{Effect: effect + spread*float64(i%3-1), Control: spread})
@@ -151,11 +158,11 @@ func TestSequenceGate(t *testing.T) {
 		{"improvement", around(-1, 0.1, 3), 1, GatePass},
 		{"noise", around(0.15, 0.3, 3), 1, GateInconclusive},
 		{"close to the limit", around(0.11, 0.01, 3), 1, GateSuspected},
-		{"one metric", around(0.55, 0.1, 3), 1, GateRegression},
-		{"the same among many metrics", around(0.55, 0.1, 3), 15, GateSuspected},
-		{"huge but variable", []Block{{2.3, 0.1}, {1, -0.1}, {0.9, 0.1}}, 15, GateRegression},
-		{"varies around the limit", []Block{{0.12, 0.001}, {0.3, -0.001}, {0.2, 0.001}}, 15, GateSuspected},
-		{"huge in two blocks only", []Block{{2.3, 0.1}, {1, -0.1}, {0.1, 0.1}}, 15, GateInconclusive},
+		{"regression of the only metric", around(0.55, 0.1, 3), 1, GateRegression},
+		{"same regression in one of 15 metrics", around(0.55, 0.1, 3), 15, GateSuspected},
+		{"very large but variable regression", []Block{{2.3, 0.1}, {1, -0.1}, {0.9, 0.1}}, 15, GateRegression},
+		{"effect varies close to the limit", []Block{{0.12, 0.001}, {0.3, -0.001}, {0.2, 0.001}}, 15, GateSuspected},
+		{"very large regression in only two blocks", []Block{{2.3, 0.1}, {1, -0.1}, {0.1, 0.1}}, 15, GateInconclusive},
 	} {
 		if got, _ := NewSequence(c.blocks).Gate(0.1, c.comparisons); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got, c.want)

@@ -19,18 +19,20 @@ func TestLineFitsTheTerminal(t *testing.T) {
 		l.Show(strings.Repeat("µ", 200))
 		shown := strings.TrimPrefix(out.String(), "\r\x1b[K")
 		if got := utf8.RuneCountInString(shown); got != width-1 || strings.Contains(shown, "\n") {
-			t.Errorf("%d columns: %d characters", width, got)
+			t.Errorf("terminal with %d columns: got %d characters, want a single line that leaves the last column empty", width,
+				got)
 		}
 	}
 	out.Reset()
 	l.Note("stays")
 	l.Clear()
 	if got := out.String(); got != "\r\x1b[Kstays\n" {
-		t.Errorf("got %q", got)
+		t.Errorf("got output %q, want the status line erased and the note printed", got)
 	}
 }
 
-// Without a terminal, the output has no escape sequences, and a day produces a few hundred lines instead of 86,400.
+// If the output is not a terminal, it has no escape sequences, and one update per second for a day prints only a few
+// hundred lines.
 func TestPlainLinesBecomeLessFrequent(t *testing.T) {
 	var out bytes.Buffer
 	l := New(&out, false)
@@ -44,7 +46,7 @@ func TestPlainLinesBecomeLessFrequent(t *testing.T) {
 		}
 	}
 	if lines := strings.Count(out.String(), "\n"); lines < 300 || lines > 600 || strings.Contains(out.String(), "\x1b") {
-		t.Errorf("%d lines in a day", lines)
+		t.Errorf("got %d lines in a day, want 300 to 600 lines without escape sequences", lines)
 	}
 }
 

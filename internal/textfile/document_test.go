@@ -40,7 +40,7 @@ func TestDocumentNormalizesEncodings(t *testing.T) {
 		"UTF-16BE":                        encodeUTF16(want, binary.BigEndian, false),
 	} {
 		if got, err := Document(raw, 1); err != nil || string(got) != want {
-			t.Errorf("%s: got %q, %v", form, got, err)
+			t.Errorf("%s: got %q and error %v, want UTF-8 with LF line endings", form, got, err)
 		}
 	}
 }
@@ -63,7 +63,7 @@ func TestOneDocument(t *testing.T) {
 			err = yaml.Unmarshal(got, &decoded)
 		}
 		if err != nil || decoded.A != 1 {
-			t.Errorf("%q: got %+v, %v", text, decoded, err)
+			t.Errorf("%q: decoded %+v with error %v, want A=1", text, decoded, err)
 		}
 	}
 	for text, line := range map[string]int{
@@ -71,7 +71,7 @@ func TestOneDocument(t *testing.T) {
 	} {
 		_, err := Document([]byte(text), 1)
 		if fileErr := (*Error)(nil); !errors.As(err, &fileErr) || !errors.Is(err, errDocuments) || fileErr.Line != line {
-			t.Errorf("%q: got %#v, want a second document in line %d", text, err, line)
+			t.Errorf("%q: got %#v, want an error about a second document in line %d", text, err, line)
 		}
 	}
 }
@@ -122,7 +122,7 @@ func TestFilesExceedingLimitsAreRejectedEarly(t *testing.T) {
 	}
 	text := "a: " + strings.Repeat("[", NestingMax-1) + strings.Repeat("]", NestingMax-1)
 	if _, err := Document([]byte(text), 1); err != nil {
-		t.Errorf("at the bound: %v", err)
+		t.Errorf("nesting depth of exactly NestingMax: got %v, want no error", err)
 	}
 }
 
@@ -133,7 +133,7 @@ func TestLongFileIsNotRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text, err := Read(name); err != nil || string(text) != "description: long\n" {
-		t.Errorf("got %q, %v", text, err)
+		t.Errorf("short file: got %q and error %v, want its content", text, err)
 	}
 	if err := os.Truncate(name, 120_000_000); err != nil {
 		t.Fatal(err)

@@ -24,7 +24,8 @@ func TestRowsAreBounded(t *testing.T) {
 				err = r.Check([]byte(c.text[at:min(at+step, len(c.text))]))
 			}
 			if (err == nil) != c.ok {
-				t.Errorf("%s, %d bytes at a time: got %v", name, step, err)
+				t.Errorf("%s, checked %d bytes at a time: got error %v, want an error only for a row above RecordBytesMax", name,
+					step, err)
 			}
 		}
 	}

@@ -77,15 +77,16 @@ func TestUnmarshalRejectsInputThatDecoderMisreads(t *testing.T) {
 	}
 }
 
+// A share is a fraction. Only fields with the tag unit:"share" may be written as a percentage.
 func TestOnlySharesAcceptPercentages(t *testing.T) {
 	var s settings
 	err := Unmarshal([]byte("share: 0.07%\nshares: [30%, 0.5, '1 %']"), &s)
 	if err != nil || s.Share != 0.0007 || !slices.Equal(s.Shares, []float64{0.3, 0.5, 0.01}) {
-		t.Errorf("got %v and %v, %v", s.Share, s.Shares, err)
+		t.Errorf("got share %v, shares %v and error %v, want 0.0007 and [0.3 0.5 0.01]", s.Share, s.Shares, err)
 	}
 	for _, text := range []string{"factor: 150%", "runs: 100%", "share: '%'", "share: 1%%", "other: 1", "", "# comment"} {
 		if err := Unmarshal([]byte(text), &s); err == nil {
-			t.Errorf("%q is accepted", text)
+			t.Errorf("Unmarshal accepted %q, want an error", text)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func TestVersion(t *testing.T) {
 			t.Errorf("%q: got %q, want %q", text, err, want)
 		}
 		if refused, ok := err.(*Error); !ok || refused.Line != 2 { //nolint:errorlint // Document wraps nothing
-			t.Errorf("%q: got %#v, want line 2", text, err)
+			t.Errorf("%q: got %#v, want an *Error in line 2", text, err)
 		}
 	}
 }

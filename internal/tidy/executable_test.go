@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// The file at that path may have been replaced by another build. Package program finds the running image.
+// The file at the path that os.Executable returns may have been replaced by another build. All other packages must use
+// package program, which finds the binary that is actually running.
 func TestOnlyPackageProgramLocatesTheExecutable(t *testing.T) {
 	var found []string
 	root := os.DirFS("../..")

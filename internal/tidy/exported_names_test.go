@@ -24,17 +24,18 @@ import (
 type exported struct {
 	// entries maps each name to its description, as in "raft.Core.Tick": "pointer method func()".
 	entries map[string]string
-	// public maps a type to its public name: its own, or that of an alias.
+	// public maps a type to the name that other modules use for it: the type's own name, or the name of an alias.
 	public map[*types.TypeName]string
 	// aliases maps the other names of a type to its public name.
 	aliases map[string]string
-	// internal marks the entries of types defined below internal/. They may gain members, but not lose promised ones.
+	// internal marks the entries of types that are defined below internal/. Such a type may gain fields and methods, but
+	// must keep the released ones.
 	internal map[string]bool
 	// hidden lists the types that other modules can receive but cannot name.
 	hidden []*types.TypeName
 }
 
-// describe lists what packages export.
+// describe returns the API that the packages export.
 func describe(packages []*types.Package) *exported {
 	e := &exported{
 		entries: map[string]string{}, public: map[*types.TypeName]string{}, aliases: map[string]string{},
@@ -60,7 +61,7 @@ func describe(packages []*types.Package) *exported {
 			e.aliases[name] = known
 		}
 		e.add(name, o)
-		if defined != nil && isInternal(defined.Pkg()) { // it may have been promised before it had a public name
+		if defined != nil && isInternal(defined.Pkg()) { // a release may list the type under its internal name
 			own := short(defined.Pkg()) + "." + defined.Name()
 			e.aliases[own] = e.public[defined]
 			e.addType(own, defined)
@@ -74,7 +75,8 @@ func describe(packages []*types.Package) *exported {
 	return e
 }
 
-// broken returns an error that lists the differences between the API and the promises.
+// broken returns an error that lists the differences between the current API and the promised API (the released names
+// and the declared additions).
 func (e *exported) broken(promises promise.Promises) error {
 	now := maps.Clone(e.entries)
 	maps.DeleteFunc(now, func(name, _ string) bool { return e.internal[name] && !promises.Has(name) })
@@ -201,8 +203,9 @@ func (e *exported) addType(name string, o *types.TypeName) {
 	}
 }
 
-// kind describes an underlying type. Struct fields have their own entries, because adding one is compatible. Losing
-// comparability breaks users, and adding a method to an interface breaks its implementations.
+// kind describes an underlying type. The description says whether a struct is comparable and lists an interface's
+// methods, because changing either breaks users. It omits struct fields, which have separate entries, because adding a
+// field is compatible.
 func (e *exported) kind(under types.Type) string {
 	switch under := under.(type) {
 	case *types.Struct:

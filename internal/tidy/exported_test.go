@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/promise"
 )
 
-// TestExportedNamesAreKept compares what the packages export with what was promised (see package promise).
+// TestExportedNamesAreKept compares the exported API with the lists of released and added names in testdata/exported
+// (see package promise).
 func TestExportedNamesAreKept(t *testing.T) {
 	repository(t) // reads the sources, so that a change to them invalidates the cached test result
 	promises, err := promise.Read(os.DirFS("testdata/exported"))
@@ -31,7 +32,7 @@ func TestExportedNamesAreKept(t *testing.T) {
 	}
 }
 
-// releasedSource is the package whose API the promises describe.
+// releasedSource is a small package that stands in for a released API.
 const releasedSource = `package raft
 type Term uint64
 type Entry struct { Index uint64 }
@@ -107,7 +108,7 @@ func TestAPIChangesAreReported(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			if !strings.Contains(releasedSource, c.old) {
-				t.Fatalf("%q is not in the package", c.old)
+				t.Fatalf("releasedSource does not contain %q", c.old)
 			}
 			e := describe(typeCheck(t, strings.Replace(releasedSource, c.old, c.new, 1)))
 			var got []string

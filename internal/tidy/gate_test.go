@@ -20,8 +20,8 @@ func repositoryFile(t *testing.T, name string) string {
 	return string(text)
 }
 
-// TestWorkflowRunsEveryStepOfTheGate checks that the workflow takes its jobs from .ci/run, and that they cover every
-// step that the script defines.
+// TestWorkflowRunsEveryStepOfTheGate checks that the GitHub workflow takes its jobs from the script .ci/run, and that
+// the jobs cover every step of that script.
 func TestWorkflowRunsEveryStepOfTheGate(t *testing.T) {
 	workflow := repositoryFile(t, ".github/workflows/ci.yml")
 	for _, want := range []string{
@@ -51,8 +51,8 @@ func TestWorkflowRunsEveryStepOfTheGate(t *testing.T) {
 	}
 }
 
-// TestWorkflowsInstallTheLatestPatchOfGo rules out go-version-file, which installs exactly the minimum version in
-// go.mod. goreleaser needs a later patch release.
+// TestWorkflowsInstallTheLatestPatchOfGo checks that no workflow uses setup-go's go-version-file option. That option
+// installs exactly the version in go.mod, but goreleaser needs a later patch release.
 func TestWorkflowsInstallTheLatestPatchOfGo(t *testing.T) {
 	minor := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(repositoryFile(t, "go.mod"))[1]
 	latest := regexp.MustCompile(`go-version: "` + regexp.QuoteMeta(minor) + `"\s+check-latest: true`)
@@ -60,7 +60,7 @@ func TestWorkflowsInstallTheLatestPatchOfGo(t *testing.T) {
 		workflow := repositoryFile(t, ".github/workflows/"+name)
 		got, want := len(latest.FindAllString(workflow, -1)), strings.Count(workflow, "actions/setup-go@")
 		if got != want || want == 0 {
-			t.Errorf("%s: %d of %d uses of setup-go install the latest Go %s", name, got, want, minor)
+			t.Errorf("%s: only %d of %d setup-go steps install the latest patch release of Go %s", name, got, want, minor)
 		}
 	}
 }

@@ -8,9 +8,11 @@ import (
 	"strings"
 )
 
-// checkGlobals finds init functions and mutable package-level variables, whose state tests cannot isolate. A variable
-// counts as a constant if its declaration initializes it, its package never writes to it, its type is not a channel or
-// from sync or sync/atomic, and it is unexported or an error.
+// checkGlobals finds init functions and mutable package-level variables, which prevent tests from being isolated (law
+// L4 in docs/architecture.md). A variable is treated as a constant if all of these conditions are true:
+//   - its declaration initializes it, and its package never writes to it;
+//   - its type is not a channel, and does not come from sync or sync/atomic;
+//   - it is unexported, or it is a sentinel error.
 func checkGlobals(t *Tree) []Violation {
 	var out []Violation
 	for _, dir := range t.Dirs() {
@@ -40,6 +42,7 @@ func checkGlobals(t *Tree) []Violation {
 	return out
 }
 
+// checkVars reports the mutable variables of one declaration.
 func checkVars(d *ast.GenDecl, written map[string]bool, report func(token.Pos, string)) {
 	for _, spec := range d.Specs {
 		v, ok := spec.(*ast.ValueSpec)
@@ -154,6 +157,7 @@ func writtenGlobals(pkg *Package) map[string]bool {
 	return written
 }
 
+// writtenIn adds the package-level variables that fn modifies to written.
 func writtenIn(fn *ast.FuncDecl, globals, written map[string]bool) {
 	shadowed := declaredIn(fn)
 	note := func(e ast.Expr) {

@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// imported is one import of one file. As in the import table, a path within this module has the form "./dir".
+// imported is one import of one file. As in the import rules of law_test.go, a path within this module has the form
+// "./dir".
 type imported struct {
 	path string
 	pos  token.Pos
@@ -38,7 +39,7 @@ func local(p string) string {
 	return p
 }
 
-// checkImports applies the import table.
+// checkImports finds imports that violate the import rules of law_test.go.
 func checkImports(t *Tree) []Violation {
 	var out []Violation
 	reach := t.reachability()
@@ -60,7 +61,7 @@ func checkImports(t *Tree) []Violation {
 	return out
 }
 
-// breaks describes how importing p violates the law, or returns "".
+// breaks describes how importing p violates the import rule, or returns "". reach is the result of reachability.
 func (l law) breaks(p string, reach map[string][]string) string {
 	if l.denies(p) {
 		return p

@@ -1,34 +1,35 @@
 package tidy
 
-// law is one row of the import table: the packages in In must not import a path that matches Deny but not Except.
+// law is one import rule: the packages listed in the field In must not import a path that matches Deny, unless
+// it also matches Except.
 type law struct {
 	Name string
 	// In lists directories. "a/..." matches a and everything below it, and "..." matches the whole tree.
 	In []string
-	// NotIn lists the directories in In that are exempt.
+	// NotIn lists directories that are exempt from the rule.
 	NotIn []string
-	// Deny lists import paths, with "/..." as in In. Paths in this module are written as directories: "./raft/...".
+	// Deny lists forbidden import paths, and supports "/..." too. Paths in this module have the form "./raft/...".
 	Deny []string
 	// Only, if not nil, is an allowlist: every other import is denied.
 	Only []string
-	// Except lists the import paths in Deny that are allowed.
+	// Except lists import paths that are allowed although they match Deny.
 	Except []string
-	// Tests applies the law to _test.go files too.
+	// Tests applies the rule to _test.go files too.
 	Tests bool
-	// Reach applies the law to transitive imports through other packages of this module too.
+	// Reach applies the rule to transitive imports through other packages of this module too.
 	Reach bool
 	Why   string
 }
 
-// pure lists the packages that the core may import. None has clocks, files, sockets or locks. From math/rand/v2, the
-// core may use only seeded sources (see checkRandomness).
+// pure lists the packages that the Raft core may import. They use no clocks, files, sockets or locks.
+// From math/rand/v2, the Raft core may use only seeded sources (see checkRandomness).
 var pure = []string{
 	"bytes", "cmp", "encoding/binary", "errors", "fmt", "hash/crc32", "iter", "math", "math/bits", "math/rand/v2",
 	"slices", "sort", "strconv", "strings",
 	"./internal/invariant", "./internal/valid", "./raft/quorum", "./raft/progress",
 }
 
-// Groups of packages that several laws refer to.
+// Groups of packages that several import rules refer to.
 var (
 	systemUnderTest = []string{
 		"./raft/...", "./transport/...", "./storage/...", "./kv/...", "./machine/...", "./server/...",
@@ -39,14 +40,15 @@ var (
 	}
 	transports = []string{"transport/..."}
 	storages   = []string{"storage/..."}
-	// experiments are the kinds of experiments, in the form of law.Deny.
+	// experiments lists the packages that each implement one kind of experiment, as import paths for law.Deny.
 	experiments = []string{
 		"./bench/internal/trials", "./bench/internal/operational", "./bench/internal/saturation",
 		"./bench/internal/inproc", "./bench/internal/transports", "./bench/internal/elections", "./bench/internal/safety",
 	}
 )
 
-// laws is the import table: L1 to L4 of docs/architecture.md, and the project's other conventions for imports.
+// laws lists the import rules: the architecture laws L1 to L4 of docs/architecture.md, and the project's other
+// conventions for imports.
 var laws = []law{
 	{
 		Name: "L1", In: []string{"raft", "raft/quorum", "raft/progress", "internal/valid"}, Only: pure,

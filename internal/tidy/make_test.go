@@ -44,7 +44,7 @@ func (s sandbox) run(name string, args ...string) (output string, ok bool) {
 	return string(out), err == nil
 }
 
-// make runs a target without building the program. GO does nothing, unless args set it.
+// make runs a Makefile target without building raftmark. The variable GO is a no-op command unless args override it.
 func (s sandbox) make(args ...string) (output string, ok bool) {
 	s.t.Helper()
 	checkout, err := filepath.Abs(root)
@@ -58,25 +58,26 @@ func (s sandbox) make(args ...string) (output string, ok bool) {
 	return s.run("make", append([]string{"-f", "checkout/Makefile", "-o", "build", "GO=true"}, args...)...)
 }
 
-// Package bench checks that .ci/smoke can read a real summary.
+// The smoke benchmark may be invalid only because the load generator fell behind its schedule, as happens on a busy CI
+// host. This test uses fake summaries; a test in package bench checks that .ci/smoke can read a real one.
 func TestSmokeTestExcusesOnlyALateGenerator(t *testing.T) {
 	const late = "generator-late"
 	for name, c := range map[string]struct {
 		exit     int
 		findings []string
-		after    string // a shell command that damages the result
+		after    string // a shell command that runs after the result is written
 		want     bool
 	}{
-		"valid":                   {want: true},
-		"late":                    {exit: 5, findings: []string{late}, want: true},
-		"no write acknowledged":   {exit: 5, findings: []string{"none-acknowledged"}},
-		"late and no failover":    {exit: 5, findings: []string{late, "no-failover"}},
-		"late and a run error":    {exit: 1, findings: []string{late}},
-		"invalid without finding": {exit: 5},
-		"unsafe":                  {exit: 6},
-		"no report":               {after: "rm -r out/report"},
-		"no summary":              {after: "rm out/summary.json"},
-		"no result":               {after: "exit 0"},
+		"valid":                          {want: true},
+		"generator late":                 {exit: 5, findings: []string{late}, want: true},
+		"no write acknowledged":          {exit: 5, findings: []string{"none-acknowledged"}},
+		"generator late and no failover": {exit: 5, findings: []string{late, "no-failover"}},
+		"generator late and a run error": {exit: 1, findings: []string{late}},
+		"invalid without finding":        {exit: 5},
+		"unsafe":                         {exit: 6},
+		"no report":                      {after: "rm -r out/report"},
+		"no summary":                     {after: "rm out/summary.json"},
+		"no result":                      {after: "exit 0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSandbox(t)
@@ -115,7 +116,7 @@ func TestReleaseCheckNeedsAnotherCommit(t *testing.T) {
 			args = append(args, "REF="+ref)
 		}
 		if out, ok := s.make(args...); ok != want || strings.Contains(out, "compared "+ref) != want {
-			t.Errorf("REF=%q: succeeded: %t, want %t\n%s", ref, ok, want, out)
+			t.Errorf("make release-check REF=%q succeeded: %t, want %t\n%s", ref, ok, want, out)
 		}
 	}
 }
@@ -123,12 +124,12 @@ func TestReleaseCheckNeedsAnotherCommit(t *testing.T) {
 func TestVulnSkipsOnlyWithoutTheDefaultDatabase(t *testing.T) {
 	const unreachable = "echo fetching vulnerabilities: no such host; exit 1"
 	for name, c := range map[string]struct{ checker, setting, want string }{
-		"clean":                     {"exit 0", "", "passed"},
-		"vulnerable":                {"exit 3", "", "failed"},
-		"unreachable":               {unreachable, "", "skipped"},
-		"unreachable, but required": {unreachable, "RAFTMARK_REQUIRE_VULNDB=1", "failed"},
-		"named and unreachable":     {unreachable, "GOVULNDB=file:///db", "failed"},
-		"named":                     {`test "$1 $2" = "-db file:///db"`, "GOVULNDB=file:///db", "passed"},
+		"clean":                       {"exit 0", "", "passed"},
+		"vulnerable":                  {"exit 3", "", "failed"},
+		"unreachable":                 {unreachable, "", "skipped"},
+		"unreachable, but required":   {unreachable, "RAFTMARK_REQUIRE_VULNDB=1", "failed"},
+		"custom database unreachable": {unreachable, "GOVULNDB=file:///db", "failed"},
+		"custom database":             {`test "$1 $2" = "-db file:///db"`, "GOVULNDB=file:///db", "passed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSandbox(t)
@@ -140,13 +141,13 @@ func TestVulnSkipsOnlyWithoutTheDefaultDatabase(t *testing.T) {
 				got = "skipped"
 			}
 			if got != c.want {
-				t.Errorf("make vuln %s, want %s\n%s", got, c.want, out)
+				t.Errorf("make vuln: got outcome %s, want %s\n%s", got, c.want, out)
 			}
 		})
 	}
 }
 
-// A failed command substitution would otherwise leave go test with fewer packages, which pass.
+// If a target ignored a failure of "go list", it would test fewer packages and still pass.
 func TestTargetsFailIfTheyCannotListTheirTests(t *testing.T) {
 	s := newSandbox(t)
 	if err := os.MkdirAll(filepath.Join(s.dir, "bench", "peers"), 0o755); err != nil {
@@ -155,7 +156,7 @@ func TestTargetsFailIfTheyCannotListTheirTests(t *testing.T) {
 	s.script("go", `test "$1" != list`)
 	for _, target := range []string{"race-tests", "test-peers-quick", "fuzz"} {
 		if out, ok := s.make(target, "GO=$(CURDIR)/go"); ok {
-			t.Errorf("make %s succeeded:\n%s", target, out)
+			t.Errorf("make %s succeeded although go list failed:\n%s", target, out)
 		}
 	}
 }
@@ -187,12 +188,12 @@ func TestSelectedTestsExist(t *testing.T) {
 				if !slices.ContainsFunc(declared, func(test string) bool {
 					return strings.Contains(test, alternative) && selects.MatchString(test)
 				}) {
-					t.Errorf("%s: %s selects no test with %s", text.Path, m[0], alternative)
+					t.Errorf("%s: %s matches no test whose name contains %s", text.Path, m[0], alternative)
 				}
 			}
 		}
 	}
 	if checked == 0 {
-		t.Error("found no selection of tests")
+		t.Error("found no -run or -bench pattern in the makefiles and workflows")
 	}
 }

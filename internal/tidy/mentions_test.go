@@ -11,7 +11,7 @@ import (
 var (
 	// testMention matches the name of a test, benchmark or fuzz target in prose.
 	testMention = regexp.MustCompile(`\b(?:Test|Benchmark|Fuzz)[A-Z]\w*\b`)
-	// testFunction matches the declaration of one.
+	// testFunction matches the declaration of a test, benchmark or fuzz target.
 	testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Benchmark|Fuzz)[A-Z]\w*)\(`)
 )
 

@@ -13,14 +13,14 @@ import (
 	"testing"
 )
 
-// TestStartupPageQuotesRealMessages checks that each message that the troubleshooting page quotes is part of a string
-// literal of a node. An ellipsis in a quote stands for a value.
+// TestStartupPageQuotesRealMessages checks that every message quoted in docs/reference/startup.md occurs in a string
+// literal in the node's source code. An ellipsis in a quote is a placeholder for a value.
 func TestStartupPageQuotesRealMessages(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(root, "docs", "reference", "startup.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The first column of a table, or a warning in the text.
+	// Messages are quoted in the first column of a table, or after the word "warning" or "warns".
 	places := regexp.MustCompile("(?m)^\\| `[^|]+|(?:warning|warns) `[^`]+`").FindAll(page, -1)
 	if len(places) < 30 {
 		t.Fatalf("found %d quotes, want at least 30", len(places))
@@ -28,7 +28,7 @@ func TestStartupPageQuotesRealMessages(t *testing.T) {
 	literals := append(nodeLiterals(repository(t)), syscall.EADDRINUSE.Error())
 	for _, place := range places {
 		for i, quote := range strings.Split(string(place), "`") {
-			if i%2 == 0 || strings.HasPrefix(quote, "KEY: VALUE") { // the form of all validation errors
+			if i%2 == 0 || strings.HasPrefix(quote, "KEY: VALUE") { // "KEY: VALUE" is a generic form, not a real message
 				continue
 			}
 			pattern := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(quote), "…", ".*"))

@@ -8,14 +8,14 @@ import (
 	"strings"
 )
 
-// pureDirs are the packages of law L1.
+// pureDirs lists the packages of the Raft core, which must be deterministic (law L1 in docs/architecture.md).
 var pureDirs = []string{"raft", "raft/quorum", "raft/progress"}
 
 // mapRangeMark is the comment that allows a range over a map on the same line or the next. The text after it must
 // explain why the order has no effect.
 const mapRangeMark = "//tidy:unordered "
 
-// checkPurity finds sources of nondeterminism in the core: goroutines, channels and ranges over maps.
+// checkPurity finds sources of nondeterminism in the Raft core: goroutines, channels and ranges over maps.
 func checkPurity(t *Tree) []Violation {
 	var out []Violation
 	checker := newTypeChecker(t)
@@ -67,7 +67,8 @@ func checkPureNode(n ast.Node, info *types.Info, marked bool, report func(token.
 	}
 }
 
-// markedLines returns the lines that a mapRangeMark allows: its own and the next.
+// markedLines returns the lines on which a range over a map is allowed: each line with a mapRangeMark comment, and the
+// line after it.
 func markedLines(t *Tree, f *File) map[int]bool {
 	marked := map[int]bool{}
 	for _, group := range f.AST.Comments {

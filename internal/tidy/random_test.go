@@ -14,7 +14,7 @@ var seeded = map[string]bool{
 	"New": true, "NewPCG": true, "NewChaCha8": true, "NewZipf": true,
 }
 
-// unseeded maps the directories that may use the global source to the reason.
+// unseeded lists the directories that may use the global source, each with its justification.
 var unseeded = map[string]string{
 	"transport/link": "reconnect jitter; runs on real sockets are not reproducible anyway",
 }

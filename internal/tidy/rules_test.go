@@ -2,13 +2,13 @@ package tidy
 
 import "sort"
 
-// Rule is one check of the tree.
+// Rule is one check of the repository's source tree.
 type Rule struct {
 	Name  string
 	Check func(*Tree) []Violation
 }
 
-// Rules returns all rules. own lists paths on this host that no file may mention, such as that of the checkout.
+// Rules returns all rules. The arguments are paths on this host that no file may mention, such as the checkout's path.
 func Rules(own ...string) []Rule {
 	return []Rule{
 		{Name: "imports", Check: checkImports},

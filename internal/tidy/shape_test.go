@@ -53,7 +53,7 @@ func checkSizes(t *Tree) []Violation {
 	return out
 }
 
-// columns counts runes. A tab counts as one, so that indentation costs little.
+// columns returns the width of a line in runes. A tab counts as one column.
 func columns(line []byte) int { return utf8.RuneCount(line) }
 
 // checkDocs finds packages without a doc.go, and package comments in other files.
@@ -93,6 +93,7 @@ func checkDocs(t *Tree) []Violation {
 	return out
 }
 
+// docStart returns the words with which a package comment must start.
 func docStart(name, dir string) string {
 	if name == "main" {
 		return "Command " + path.Base(dir)
@@ -139,6 +140,7 @@ func checkFormat(t *Tree) []Violation {
 	return out
 }
 
+// firstDifference returns the number of the first line in which got and want differ.
 func firstDifference(got, want []byte) int {
 	n := 0
 	for n < len(got) && n < len(want) && got[n] == want[n] {
@@ -147,7 +149,7 @@ func firstDifference(got, want []byte) int {
 	return 1 + bytes.Count(got[:n], []byte("\n"))
 }
 
-// checkText finds markers of unfinished work and host-specific paths. own lists paths on this host.
+// checkText finds markers of unfinished work, paths in home directories, and the given paths on this host.
 func checkText(t *Tree, own []string) []Violation {
 	var out []Violation
 	for _, text := range t.Texts {

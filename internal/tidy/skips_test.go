@@ -19,7 +19,7 @@ var (
 	textMatch = regexp.MustCompile(`\b(strings|bytes)\.(Contains|Has|Index)|\.Match(String)?\(|\.Error\(\)`)
 )
 
-// skipsOnText returns the positions of the conditions that match text to decide whether a test skips.
+// skipsOnText returns the positions of the if statements and case clauses that skip a test based on a string match.
 func skipsOnText(name string, source []byte) (found []token.Position, err error) {
 	files := token.NewFileSet()
 	file, err := parser.ParseFile(files, name, source, parser.SkipObjectResolution)
@@ -43,11 +43,12 @@ func skipsOnText(name string, source []byte) (found []token.Position, err error)
 	return found, nil
 }
 
-// A message can be reworded, and a bug can print the same words, so a test must skip on a code.
+// A test must decide to skip from an error code, not from a message. A message can be reworded, and a real bug can
+// print the same words.
 func TestNoSkipDependsOnText(t *testing.T) {
 	const control = "package p\nfunc f() { if strings.Contains(out, `busy`) { t.Skip(out) } }"
 	if found, err := skipsOnText("control.go", []byte(control)); len(found) != 1 || err != nil {
-		t.Fatalf("positive control: got %v and %v, want one position", found, err)
+		t.Fatalf("sample code with a violation: got positions %v and error %v, want one position", found, err)
 	}
 	err := filepath.WalkDir(filepath.Join("..", ".."), func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() && entry.Name() != ".." &&

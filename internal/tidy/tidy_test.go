@@ -34,7 +34,7 @@ func repository(t *testing.T) *Tree {
 func TestTree(t *testing.T) {
 	tree := repository(t)
 	if len(tree.Packages) < 5 {
-		t.Fatalf("got %d packages, want the repository", len(tree.Packages))
+		t.Fatalf("loaded %d packages, want at least 5; is the repository root correct?", len(tree.Packages))
 	}
 	for _, rule := range Rules(hostPaths(t)...) {
 		t.Run(rule.Name, func(t *testing.T) {
@@ -59,9 +59,9 @@ func hostPaths(t *testing.T) []string {
 	return paths
 }
 
-// Each rule is applied to its fixture, a tree that violates it. The archive's comment lists exactly the expected
-// violations, one per line, as "path:line: part of the message". Lines that start with "#" are ignored. See expand for
-// "@repeat" and "{+}".
+// Each rule is applied to its fixture, a txtar archive of a source tree that violates the rule. The archive's comment
+// lists all expected violations, one per line, as "path:line: part of the message". Lines that start with "#" are
+// ignored. Fixtures may use the directives "@repeat" and "{+}" (see expand).
 func TestRulesReportFixtureViolations(t *testing.T) {
 	const checkoutPath = "/srv/checkouts/raftmark"
 	for _, rule := range Rules(checkoutPath) {
@@ -99,17 +99,19 @@ func fixture(t *testing.T, source []byte) (tree *Tree, want []string) {
 	return tree, want
 }
 
+// wantEveryLawBroken checks that the fixture violates every import rule at least once.
 func wantEveryLawBroken(t *testing.T, got []Violation) {
 	t.Helper()
 	for _, l := range laws {
 		broken := slices.ContainsFunc(got, func(v Violation) bool { return strings.HasSuffix(v.What, l.Why) })
 		if !broken {
-			t.Errorf("no line of the fixture breaks %s for %v: %s", l.Name, l.In, l.Why)
+			t.Errorf("no import in the fixture violates rule %s for %v: %s", l.Name, l.In, l.Why)
 		}
 	}
 }
 
-// expand replaces each line "@repeat n text" by n lines of text, and removes each "{+}".
+// expand replaces each line "@repeat n text" by n lines of text. It also removes each "{+}", which fixtures insert into
+// forbidden words so that the fixture files themselves pass the rules.
 func expand(source []byte) []byte {
 	var out strings.Builder
 	for line := range strings.Lines(strings.ReplaceAll(string(source), "{+}", "")) {
@@ -126,7 +128,8 @@ func expand(source []byte) []byte {
 	return []byte(out.String())
 }
 
-// compare checks that each violation has the position and contains the text of the corresponding line of want.
+// compare checks each violation against the corresponding line of want, which gives its position and a part of its
+// message.
 func compare(t *testing.T, got []Violation, want []string) {
 	t.Helper()
 	if len(want) == 0 {
@@ -135,9 +138,9 @@ func compare(t *testing.T, got []Violation, want []string) {
 	for i := 0; i < len(got) || i < len(want); i++ {
 		switch {
 		case i >= len(want):
-			t.Errorf("got %q, want no more", got[i])
+			t.Errorf("got the unexpected violation %q", got[i])
 		case i >= len(got):
-			t.Errorf("got nothing, want %q", want[i])
+			t.Errorf("missing violation %q", want[i])
 		default:
 			place, part, _ := strings.Cut(want[i], ": ")
 			s := got[i].String()
@@ -172,7 +175,7 @@ func TestForbiddenImportsAreReportedInRealTree(t *testing.T) {
 					return
 				}
 			}
-			t.Errorf("nothing reported, want %q", c.want)
+			t.Errorf("got no violation, want %q", c.want)
 		})
 	}
 }

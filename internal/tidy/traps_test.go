@@ -7,11 +7,12 @@ import (
 	"testing"
 )
 
-// trapRow matches a row of the table of traps, and captures its ID and last column.
+// trapRow matches a row of the table of traps (known mistakes of benchmark tools) in docs/explanation/testing.md. It
+// captures the trap's ID and the column that lists its tests.
 var trapRow = regexp.MustCompile(`(?m)^\| (T\d+) \|[^|]*\|([^|]*)\|$`)
 
-// TestEveryTrapHasATest checks that each row of the table of traps in docs/explanation/testing.md names a test.
-// checkMentions checks that those tests exist.
+// TestEveryTrapHasATest checks that each row of that table names at least one test. checkMentions
+// checks that the named tests exist.
 func TestEveryTrapHasATest(t *testing.T) {
 	const page, traps = "docs/explanation/testing.md", 13
 	tests := map[string]int{}
@@ -25,10 +26,10 @@ func TestEveryTrapHasATest(t *testing.T) {
 	}
 	for n := 1; n <= traps; n++ {
 		if name := fmt.Sprintf("T%d", n); tests[name] == 0 {
-			t.Errorf("%s: trap %s names no test", page, name)
+			t.Errorf("%s: the row of trap %s lists no test", page, name)
 		}
 	}
 	if len(tests) != traps {
-		t.Errorf("%s: %d traps, want %d", page, len(tests), traps)
+		t.Errorf("%s: got %d rows of traps, want %d", page, len(tests), traps)
 	}
 }

@@ -16,13 +16,13 @@ import (
 // Module is the import path of the repository's root.
 const Module = "github.com/raftmark/raftmark"
 
-// textBytesMax bounds the size of a file that the text rules read; larger ones are data.
+// textBytesMax is the maximum size of a file that the rules read. Larger files are assumed to be data, and are skipped.
 const textBytesMax = 1 << 20
 
 // Tree is the parsed repository that the rules check.
 type Tree struct {
 	Fset *token.FileSet
-	// Packages by directory, relative to the root and slash-separated; the root itself is ".".
+	// Packages maps directories to packages. Directories are relative to the root, which is ".", and slash-separated.
 	Packages map[string]*Package
 	// Texts lists all text files by path, including the Go files of nested modules and fixtures.
 	Texts []Text
@@ -55,7 +55,7 @@ type Violation struct {
 	Rule string
 	Path string
 	Line int
-	What string // the problem, and its reason or fix
+	What string // describes the problem, and why it matters or how to fix it
 }
 
 // String returns the form "path:line: rule: what".
@@ -100,7 +100,8 @@ func skipDir(p string) bool {
 	}
 }
 
-// add adds one file to the tree. foreign is true if it belongs to a nested module or a testdata directory.
+// add adds one file to the tree. Go files in a nested module or a testdata directory are only stored as text, and are
+// not parsed.
 func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, foreign bool) error {
 	info, err := d.Info()
 	if errors.Is(err, fs.ErrNotExist) {
@@ -116,7 +117,7 @@ func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, foreign bool) error {
 	if err != nil {
 		return err
 	}
-	encoded := p == "go.sum" || path.Ext(p) == ".hlog" // base64 can contain any word
+	encoded := p == "go.sum" || path.Ext(p) == ".hlog" // base64 can spell a forbidden word by chance
 	if utf8.Valid(src) && !encoded {
 		t.Texts = append(t.Texts, Text{Path: p, Src: src})
 	}

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// text formats a type as its users depend on it: without parameter names, and with the public name of each type.
+// text formats a type for the API comparison. It omits parameter names, which callers do not depend on, and uses the
+// public name of each type.
 func (e *exported) text(t types.Type) string {
 	switch t := types.Unalias(t).(type) {
 	case *types.Basic:
@@ -52,7 +53,8 @@ func (e *exported) text(t types.Type) string {
 	return t.String()
 }
 
-// name returns the name of a type. It queues a type without a public name in hidden, since users can call its methods.
+// name returns the name of a type. If the type has no public name, it is appended to e.hidden to be described later,
+// because other modules can still call its methods.
 func (e *exported) name(o *types.TypeName) string {
 	switch {
 	case o.Pkg() == nil:

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// program prints its version information.
+// program is the source of a program that prints its version information.
 const program = `package main
 
 import (
@@ -22,8 +22,8 @@ import (
 func main() { _ = json.NewEncoder(os.Stdout).Encode(version.Of()) }
 `
 
-// buildEnv is a repository with this package and a small program, and an offline build environment. The module comes
-// from that repository, and its dependency comes from the module cache of this test.
+// buildEnv is an offline build environment with a git repository that contains this package and a small program. The go
+// command fetches the module from that repository, and its dependencies from the local module cache.
 type buildEnv struct {
 	*testing.T
 	root, repository string
@@ -76,7 +76,7 @@ func (w *buildEnv) run(dir, name string, args ...string) string {
 	return string(out)
 }
 
-// commit commits all files, and returns the hash and the pseudo-version's time and hash suffix.
+// commit commits all files. It returns the commit hash, and the "timestamp-hash" suffix of the commit's pseudo-version.
 func (w *buildEnv) commit() (hash, suffix string) {
 	w.Helper()
 	w.run(w.repository, "git", "add", ".")
@@ -86,8 +86,8 @@ func (w *buildEnv) commit() (hash, suffix string) {
 	return hash, suffix
 }
 
-// expect builds the program and checks the version that it reports. from is a source directory, or a version for go
-// install.
+// expect builds the program and checks the version that it reports. source is either a directory for "go build" or
+// a version for "go install".
 func (w *buildEnv) expect(method, from string, want Build, flags ...string) {
 	w.Helper()
 	if filepath.IsAbs(from) {
@@ -100,7 +100,7 @@ func (w *buildEnv) expect(method, from string, want Build, flags ...string) {
 		w.Fatal(err)
 	}
 	if got.Go == "" {
-		w.Errorf("%s: no toolchain", method)
+		w.Errorf("%s: the program reports no Go version", method)
 	}
 	if got.Go = ""; got != want {
 		w.Errorf("%s: got %+v, want %+v", method, got, want)

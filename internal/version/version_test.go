@@ -11,7 +11,8 @@ const (
 	pseudo = "v0.0.0-20261221205442-4c592127d5ae"
 )
 
-// TestOf covers the cases that TestVersionForEachBuildMethod cannot build: other git versions and third-party programs.
+// TestOf covers the cases that TestVersionForEachBuildMethod cannot build: archives from other versions of git, and
+// third-party programs that import this module.
 func TestOf(t *testing.T) {
 	stamped := func(path, version string) *debug.BuildInfo {
 		return &debug.BuildInfo{Main: debug.Module{Path: path, Version: version}, Settings: []debug.BuildSetting{
@@ -29,7 +30,8 @@ func TestOf(t *testing.T) {
 			stamped(modulePath+"/bench/peers", pseudo), Build{Version: pseudo, Commit: hash, Dirty: true}},
 		{"nested module", here, archive, stamped(modulePath+"/bench/peers", pseudo+"+dirty"),
 			Build{Version: pseudo + "+dirty", Commit: hash, Dirty: true}},
-		{"third-party program with a local copy of the sources", here, archive, stamped("example.com/theirs", "v7.0.0"),
+		{"third-party program with a local copy of the sources", here, archive,
+			stamped("example.com/theirs", "v7.0.0"),
 			Build{Version: "(devel)"}},
 		{"third-party program", "/go/pkg/mod/" + modulePath + "@v1.2.3/internal/version/version.go", archive,
 			stamped("example.com/theirs", "v7.0.0"), Build{Version: "v1.2.3", Commit: "v1.2.3"}},

@@ -17,9 +17,12 @@ const ms = time.Millisecond
 // costs lists the stage durations of one synthetic commit.
 type costs struct{ lag, window, transit, fsync, apply time.Duration }
 
-// synthetic returns a recording of 1000 writes, one per second, through leader 1 and follower 2. change sets the costs
-// of each write, and can add marks to the follower's journal. Retransmission marks are added to both journals.
-func synthetic(change func(i int, c *costs, during func(telemetry.Kind, uint64, time.Duration))) Recording {
+// synthetic returns a recording of 1000 writes, one per second, through leader 1 and follower 2. The callback
+// sets the stage durations of write i, and can add marks (timed events) to the follower's telemetry journal.
+// Retransmission marks are added to the journals of both nodes.
+func synthetic(
+	change func(i int, c *costs, during func(telemetry.Kind, uint64, time.Duration)),
+) Recording {
 	series := map[seriesKey][]telemetry.Mark{}
 	o := Observation{From: time.Second, To: 1001 * time.Second}
 	for i := range 1000 {
@@ -71,7 +74,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 	always := func(change func(*costs)) func(int, *costs, marker) {
 		return func(_ int, c *costs, _ marker) { change(c) }
 	}
-	// stalls makes 1% of the fsyncs slow, and adds a mark of the given kind to write i if i%every == 0.
+	// stalls makes 1% of the fsyncs slow. It also adds a mark of the given kind to each write i with i%every == 0.
 	stalls := func(kind telemetry.Kind, amount time.Duration, every int) func(int, *costs, marker) {
 		return func(i int, c *costs, during marker) {
 			if i%100 == 0 {
@@ -86,9 +89,10 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 		change func(int, *costs, marker)
 		want   Cause
 	}{
-		"nothing":    {always(func(*costs) {}), Cause{}},
-		"slow disk":  {always(func(c *costs) { c.fsync = 40 * ms }), Cause{Code: Disk, Metric: Median, Node: 2}},
-		"slow link":  {always(func(c *costs) { c.transit = 5 * ms }), Cause{Code: LinkDelay, Metric: Median, Node: 2}},
+		"nothing":   {always(func(*costs) {}), Cause{}},
+		"slow disk": {always(func(c *costs) { c.fsync = 40 * ms }), Cause{Code: Disk, Metric: Median, Node: 2}},
+		"slow link": {always(func(c *costs) { c.transit = 5 * ms }),
+			Cause{Code: LinkDelay, Metric: Median, Node: 2}},
 		"slow apply": {always(func(c *costs) { c.apply = 442 * ms }), Cause{Code: Apply, Metric: Median, Node: 1}},
 		"window":     {always(func(c *costs) { c.window = 9 * ms }), Cause{Code: Window, Metric: Median, Node: 2}},
 		"late sends": {always(func(c *costs) { c.lag = 9 * ms }), Cause{Code: Client, Metric: Median}},
@@ -99,7 +103,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 
 		"one short stall": {func(i int, c *costs, _ marker) {
 			if i == 500 {
-				c.fsync = 300 * ms // a tenth of the slowest 1%
+				c.fsync = 300 * ms // affects only one of the ten slowest writes
 			}
 		}, Cause{}},
 		"one stall and much shorter ones": {func(i int, c *costs, _ marker) {
@@ -130,7 +134,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 		d := Diagnose([]Recording{synthetic(test.change)})
 		got, _ := d.Reason()
 		if got.Code != test.want.Code || got.Metric != test.want.Metric || got.Node != test.want.Node {
-			t.Errorf("%s: got %+v, want %+v", name, d, test.want)
+			t.Errorf("%s: got diagnosis %+v, want the main cause %+v", name, d, test.want)
 		}
 		for _, f := range d.Findings {
 			sum := 0.0
@@ -138,7 +142,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 				sum += c.Share
 			}
 			if f.Metric != Conditions && math.Abs(sum-1) > 1e-9 {
-				t.Errorf("%s: the shares of %s add up to %v", name, f.Metric, sum)
+				t.Errorf("%s: the shares of the causes of %s add up to %v, want 1", name, f.Metric, sum)
 			}
 		}
 	}
@@ -155,10 +159,11 @@ func TestWindowStallCausedByLossIsAttributedToLoss(t *testing.T) {
 	}
 	d := Diagnose([]Recording{r})
 	if got, _ := d.Reason(); got.Code != LinkLoss {
-		t.Errorf("got %+v, want link-loss", d)
+		t.Errorf("got diagnosis %+v, want link-loss as the main cause", d)
 	}
 }
 
+// A third-party system reports no stage durations, so only a leader change can explain its latency.
 func TestSystemWithoutStagesIsUnknownUnlessItsLeaderChanged(t *testing.T) {
 	o := Observation{From: time.Second, To: 11 * time.Second}
 	for i := range 1000 {
@@ -173,7 +178,8 @@ func TestSystemWithoutStagesIsUnknownUnlessItsLeaderChanged(t *testing.T) {
 		o.LeaderChanged = changed
 		d := Diagnose([]Recording{Digest(o)})
 		if got, _ := d.Reason(); got.Code != want || d.Findings[0].Causes[0].Code != Unknown || len(d.Notes) == 0 {
-			t.Errorf("leader changed %v: got %+v, want reason %q, an unknown median and a note", changed, d, want)
+			t.Errorf("leader changed=%v: got diagnosis %+v, "+
+				"want main cause %q, an unknown cause of the median latency and a note", changed, d, want)
 		}
 	}
 }
@@ -188,21 +194,22 @@ func TestFailoversAreDueToElection(t *testing.T) {
 	for trial, want := range map[result.Trial]Code{kill: Election, otherSystem: Election, follower: "", gaveUp: ""} {
 		d := OfArm(&result.Result{Trials: []result.Trial{trial}}, &result.Arm{}, nil)
 		if got, _ := d.Reason(); got.Code != want || want != "" && got.Time != 200_000 || d.Trials == "" {
-			t.Errorf("%+v: got %+v, want %q", trial, d, want)
+			t.Errorf("trial %+v: got diagnosis %+v, want the main cause %q", trial, d, want)
 		}
 	}
 }
 
 func TestTraceHasTheSlowestRequestOnEveryNode(t *testing.T) {
 	var out bytes.Buffer
-	err := Trace(&out, []Recording{synthetic(func(i int, c *costs, _ func(telemetry.Kind, uint64, time.Duration)) {
+	err := Trace(&out, []Recording{synthetic(func(i int, c *costs,
+		_ func(telemetry.Kind, uint64, time.Duration)) {
 		if i == 333 {
 			c.fsync = 77 * ms
 		}
 	})})
 	var trace struct{ TraceEvents []traceEvent }
 	if err != nil || json.Unmarshal(out.Bytes(), &trace) != nil {
-		t.Fatalf("got %v: %s", err, &out)
+		t.Fatalf("got error %v and trace %s, want valid JSON", err, &out)
 	}
 	processes, fsyncs := 0, 0
 	for _, e := range trace.TraceEvents {
@@ -213,7 +220,7 @@ func TestTraceHasTheSlowestRequestOnEveryNode(t *testing.T) {
 		}
 	}
 	if processes != 3 || fsyncs != 2 {
-		t.Errorf("got %d processes and %d slow fsyncs; want 3, and one each on the critical path and the follower",
+		t.Errorf("got %d processes and %d slow fsyncs, want 3 processes and 2 slow fsyncs (critical path and follower)",
 			processes, fsyncs)
 	}
 }
@@ -229,7 +236,7 @@ func FuzzDecode(f *testing.F) {
 			d := Diagnose(recordings)
 			d.Advise(nil)
 			if _, err := json.Marshal(d.Causes()); err != nil || d.Headline() == "" || Trace(io.Discard, recordings) != nil {
-				t.Errorf("got %v for %s", err, d.Headline())
+				t.Errorf("got JSON error %v and headline %s, want encodable causes, a headline and a trace", err, d.Headline())
 			}
 		}
 	})
@@ -254,7 +261,8 @@ func TestUnsyncedApplyHasNoLeaderWriteOnItsPath(t *testing.T) {
 			}
 		}
 		if c.Quorum != want.quorum || writer != want.writer {
-			t.Errorf("leader's write done at %d: got quorum node %d, writer %d; want %+v", written, c.Quorum, writer, want)
+			t.Errorf("leader's write completes at %d µs: got quorum node %d and critical write on node %d, want %+v",
+				written, c.Quorum, writer, want)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
+// codesOf returns the codes of the causes that the diagnosis reports.
 func codesOf(d Diagnosis) (codes []Code) {
 	for _, c := range d.Reasons() {
 		codes = append(codes, c.Code)
@@ -17,8 +18,8 @@ func codesOf(d Diagnosis) (codes []Code) {
 	return codes
 }
 
-// The files were recorded on a real cluster, by explain --admin --save or by a benchmark. Their slowest requests were
-// removed.
+// The files in testdata were recorded on a real cluster, by "raftmark explain --admin --save" or by a benchmark. The
+// list of the slowest requests was removed from each file.
 func TestRecordedIncidents(t *testing.T) {
 	for name, want := range map[string]struct {
 		codes []Code
@@ -49,21 +50,25 @@ func TestRecordedIncidents(t *testing.T) {
 		text := d.Headline()
 		for _, c := range d.Causes() {
 			if text += " " + c.Evidence; c.Code != Unknown && (c.Advice != "") != c.Named {
-				t.Errorf("%s: %s has the advice %q, want advice exactly for the named causes", name, c.Code, c.Advice)
+				t.Errorf("%s: cause %s has the advice %q, want advice if and only if the cause is reported (Named)", name, c.Code,
+					c.Advice)
 			}
 		}
 		if !slices.Equal(codesOf(d), want.codes) || !strings.Contains(text, want.text) {
-			t.Errorf("%s: got %v: %s\nwant %+v", name, codesOf(d), text, want)
+			t.Errorf("%s: got causes %v and text %s\nwant %+v", name, codesOf(d), text, want)
 		}
 	}
 }
 
 func TestHealthPrecedesLatency(t *testing.T) {
-	r := synthetic(func(_ int, c *costs, _ func(telemetry.Kind, uint64, time.Duration)) { c.fsync = 40 * ms })
+	r := synthetic(func(_ int, c *costs,
+		_ func(telemetry.Kind, uint64, time.Duration)) {
+		c.fsync = 40 * ms
+	})
 	for _, want := range [][]Code{{MemberDown, Disk}, {NoQuorum}} {
 		r.Members = []Member{{ID: 1}, {ID: 2, Down: want[0] == NoQuorum}, {ID: 3, Down: true}, {ID: 4, Learner: true}}
 		if got := codesOf(Diagnose([]Recording{r})); !slices.Equal(got, want) {
-			t.Errorf("got %v, want %v", got, want)
+			t.Errorf("got causes %v, want %v", got, want)
 		}
 	}
 }
@@ -79,7 +84,7 @@ func TestBackpressureIsNotAttributedToClient(t *testing.T) {
 			}
 		}
 		if got := codesOf(Diagnose([]Recording{r})); !slices.Equal(got, []Code{want}) {
-			t.Errorf("dispatched after %v: got %v, want %s", lag, got, want)
+			t.Errorf("dispatch lag of %v: got causes %v, want %s", lag, got, want)
 		}
 	}
 }
@@ -88,7 +93,7 @@ func TestWritesThatTimeOutAreTraced(t *testing.T) {
 	o := Observation{From: 2 * time.Second, To: 4 * time.Second}
 	j := telemetry.Journal{Node: 1, Now: time.Hour, Voters: []uint64{1}}
 	j.Series = []telemetry.Series{{Kind: telemetry.Proposed}, {Kind: telemetry.Held}, {Kind: telemetry.Applied}}
-	for i := range uint64(400) { // the leader holds each write for 1 s, and the client waits half as long
+	for i := range uint64(400) { // the leader delays each write by 1 s, and the client times out after 500 ms
 		at := time.Duration(i+1) * 10 * ms
 		o.Operations = append(o.Operations, Operation{Intended: at, Sent: at, Done: at + 500*ms, Write: true})
 		for k, from := range []time.Duration{at, at, at + time.Second} {
@@ -98,7 +103,7 @@ func TestWritesThatTimeOutAreTraced(t *testing.T) {
 	}
 	o.Journals = []Journal{{Journal: j}}
 	if q := Digest(o).Body[0]; !slices.ContainsFunc(criticalPath(&q), func(s segment) bool { return s.stage == held }) {
-		t.Errorf("got %+v, want the wait for the limit on uncommitted entries", criticalPath(&q))
+		t.Errorf("got critical path %+v, want it to include the wait at the limit on uncommitted entries", criticalPath(&q))
 	}
 }
 
@@ -117,7 +122,7 @@ func TestElectionIsDetectedFromFollowerJournals(t *testing.T) {
 	} {
 		d := Diagnose([]Recording{Digest(Observation{To: time.Second, Journals: journals})})
 		if got, _ := d.Reason(); got.Code != want {
-			t.Errorf("got %+v, want %q", got, want)
+			t.Errorf("got main cause %+v, want %q", got, want)
 		}
 	}
 }
@@ -137,12 +142,12 @@ func TestTimelineDerivesPausesMessagesAndMembers(t *testing.T) {
 		},
 	}
 	if got := line.silences(1, 0, 2e6); len(got) != 1 || got[0].From != 5000 || got[0].To != 60_000 {
-		t.Errorf("got %+v, want a silence from the last acknowledgement until the late sample", got)
+		t.Errorf("got silent periods %+v, want one from the last acknowledgement to the end of the pause", got)
 	}
 	if got := line.links(0, 2e6); len(got) != 1 || !slices.Equal(got[0].Messages, []Message{{5000, 3000, 500}}) {
-		t.Errorf("got %+v, want one message of 5000 B", got)
+		t.Errorf("got links %+v, want one link with one message of 5000 bytes", got)
 	}
 	if got := line.members(0, 2e6); got[0].Down || got[1].Down || !got[2].Down {
-		t.Errorf("got %+v, want only node 3 down", got)
+		t.Errorf("got members %+v, want only node 3 to be down", got)
 	}
 }

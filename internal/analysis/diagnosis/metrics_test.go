@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/internal/analysis/scraped"
 )
 
-// etcdScrapes returns observations of three members of etcd 3.4.16, by incident.
+// etcdScrapes returns Prometheus metrics that were scraped from a three-member etcd 3.4.16 cluster, keyed by the name
+// of the incident.
 func etcdScrapes(t *testing.T) map[string]Recording {
 	all, err := Read("testdata/etcd.scrapes.gz")
 	if err != nil {
@@ -22,6 +23,8 @@ func etcdScrapes(t *testing.T) map[string]Recording {
 	return byName
 }
 
+// checkSubjects diagnoses r and checks the reported causes. want is their comma-separated list, or "nothing" for
+// a healthy cluster.
 func checkSubjects(t *testing.T, name string, r Recording, want string) {
 	t.Helper()
 	d := Diagnose([]Recording{r})
@@ -35,7 +38,7 @@ func checkSubjects(t *testing.T, name string, r Recording, want string) {
 		got = append(got, "nothing")
 	}
 	if strings.Join(got, ", ") != want {
-		t.Errorf("%s: got %q, want %q: %+v", name, got, want, d)
+		t.Errorf("%s: got causes %q, want %q; diagnosis: %+v", name, got, want, d)
 	}
 }
 
@@ -51,7 +54,7 @@ func TestMetricsOfRecordedIncidents(t *testing.T) {
 	}
 	r := all["one killed"]
 	r.Metrics.Members = r.Metrics.Members[:2]
-	checkSubjects(t, "the dead member is not a target", r, "member-down")
+	checkSubjects(t, "the dead member is not scraped", r, "member-down")
 	r.Metrics.Members = slices.DeleteFunc(r.Metrics.Members, func(m scraped.Member) bool {
 		return target{Member: &m}.gauge(scraped.IsLeader) > 0
 	})
@@ -59,7 +62,7 @@ func TestMetricsOfRecordedIncidents(t *testing.T) {
 		delete(s.Values, scraped.SendFailures)
 	}
 	if notes := Diagnose([]Recording{r}).Notes; !strings.Contains(notes[0], "are down") {
-		t.Errorf("the only target is a follower that has lost a peer, but the notes are %q", notes)
+		t.Errorf("scraping only a follower that has lost a peer: got notes %q, want a note that members are down", notes)
 	}
 
 	r = all["peer delay"]
@@ -76,11 +79,13 @@ func TestMetricsOfRecordedIncidents(t *testing.T) {
 	r = all["two killed"]
 	r.Metrics.Members = slices.DeleteFunc(r.Metrics.Members, func(m scraped.Member) bool { return m.Seconds() == 0 })
 	if notes := Diagnose([]Recording{r}).Notes; !strings.Contains(notes[0], "may have a quorum") {
-		t.Errorf("the only target may be partitioned from a healthy majority, but the notes are %q", notes)
+		t.Errorf("scraping only one member without a leader: got notes %q, "+
+			"want a note that the other members may have a quorum", notes)
 	}
 }
 
 func TestMetricsOfOneAlteredMember(t *testing.T) {
+	// add returns a function that adds a constant offset and a growth per second to the metric q of a scrape.
 	add := func(q scraped.Quantity, once, perSecond float64) func(*scraped.Scrape) {
 		return func(s *scraped.Scrape) {
 			v := s.Values[q]
@@ -88,6 +93,7 @@ func TestMetricsOfOneAlteredMember(t *testing.T) {
 			s.Values[q] = v
 		}
 	}
+	// fail returns a function that turns every scrape after the given second into a timeout.
 	fail := func(from float64, pinged bool) func(*scraped.Scrape) {
 		return func(s *scraped.Scrape) {
 			if s.At > from {
@@ -103,16 +109,16 @@ func TestMetricsOfOneAlteredMember(t *testing.T) {
 		{"isolated", "member-down (node 2)", add(scraped.HasLeader, -1, 0)},
 		{"restarted", "member-down (node 2)", add(scraped.CPU, 100, -1)},
 		{"dies", "member-down (node 2)", fail(5, false)},
-		{"answers only pings", "", fail(5, true)},
+		{"replies only to pings", "", fail(5, true)},
 		{"wrong address", "", fail(0, false)},
 		{"removed peer", "nothing", add(scraped.PeersConnected, -1, 0)},
-		{"full", "db-size (node 2)", add(scraped.DatabaseSize, 2<<30, 0)},
+		{"database is full", "db-size (node 2)", add(scraped.DatabaseSize, 2<<30, 0)},
 		{"GC pauses", "gc (node 2)", add(scraped.GC, 0, 0.3)},
 		{"run-queue wait", "cpu (node 2)", add(scraped.RunQueue, 0, 2)},
 		{"shares a small host", "nothing", add(scraped.RunQueue, 0, 0.7)},
 		{"leader changes", "election", add(scraped.LeaderChanges, 0, 1)},
 		{"applies late", "apply (node 2)", add(scraped.AppliedIndex, -50, 0)},
-		{"distant", "link-delay (to node 2)", add(scraped.CommitIndex, -3, 0)},
+		{"distant follower", "link-delay (to node 2)", add(scraped.CommitIndex, -3, 0)},
 		{"slow peer round trip", "link-delay (to node 2)", func(s *scraped.Scrape) {
 			s.Values[scraped.PeerRoundTrip] = scraped.Value{Sum: s.At / 10, Count: s.At}
 		}},

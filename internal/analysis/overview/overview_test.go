@@ -18,21 +18,22 @@ func TestUnexpectedFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	if path := x.Find(dir, Standard); path != "" {
-		t.Errorf("followed the symbolic link %s", path)
+		t.Errorf("Find followed the symbolic link %s", path)
 	}
 	x.Parts["padding"] = strings.Repeat("x", textfile.BytesMax)
 	if err := errors.Join(x.Write(dir), os.WriteFile(filepath.Join(dir, result.SummaryFile), nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Read(dir); err == nil {
-		t.Error("read an index above the size limit")
+		t.Error("Read accepted an index file above the size limit")
 	}
 	if Is(dir) {
 		t.Error("a result directory was recognized as an overview")
 	}
 }
 
-// Rendering writes into the directories of the parts, so Read must accept only plain directory names for them.
+// An overview consists of several benchmark results (parts). Rendering writes into each part's directory, so Read must
+// accept only plain directory names in the index file.
 func FuzzRead(f *testing.F) {
 	for _, name := range []string{"a", "", ".", "..", "../a", "/a", "a/b"} {
 		f.Add(`{"schema": "raftmark.overview/1", "parts": {"standard": "` + name +
@@ -46,7 +47,7 @@ func FuzzRead(f *testing.F) {
 		x, err := Read(dir)
 		for _, part := range Parts() {
 			if err == nil && filepath.Dir(filepath.Join(dir, x.Parts[part])) != dir {
-				t.Errorf("accepted %q", x.Parts[part])
+				t.Errorf("Read accepted the directory name %q, which is not a direct subdirectory", x.Parts[part])
 			}
 		}
 	})

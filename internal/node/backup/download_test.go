@@ -12,6 +12,7 @@ import (
 	"time"
 )
 
+// serve starts an HTTP server for the duration of the test, and returns its address.
 func serve(t *testing.T, handler http.HandlerFunc) string {
 	s := httptest.NewServer(handler)
 	t.Cleanup(s.Close)
@@ -35,13 +36,13 @@ func TestDownloadWaitsForANodeThatCanServe(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "backup")
 	h, size, err := d.ToFile(t.Context(), path)
 	if err != nil || h != testHeader || size != int64(len(file)) || progress != size {
-		t.Fatalf("got %+v, %d bytes, progress %d, %v", h, size, progress, err)
+		t.Fatalf("got header %+v, size %d, progress %d and error %v, want the complete backup", h, size, progress, err)
 	}
 	if got, err := os.ReadFile(path); err != nil || !bytes.Equal(got, file) {
-		t.Errorf("the file has %d of %d bytes, %v", len(got), len(file), err)
+		t.Errorf("the downloaded file differs: got %d bytes, want %d (error: %v)", len(got), len(file), err)
 	}
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("got %v, %v, want mode 0600", info, err)
+		t.Errorf("got file info %v and error %v, want mode 0600", info, err)
 	}
 }
 
@@ -77,7 +78,9 @@ func TestFailedDownloadKeepsTheEarlierBackup(t *testing.T) {
 		}
 		got, _ := os.ReadFile(path)
 		if left, _ := os.ReadDir(dir); len(left) != 1 || string(got) != "earlier" {
-			t.Errorf("%s: left %v, and %.20q in the file", want, left, got)
+			t.Errorf("after the error %s: got directory entries %v and content %.20q, want only the earlier backup", want,
+				left,
+				got)
 		}
 	}
 }
@@ -97,12 +100,15 @@ func TestDownloadMovesOnFromANodeThatStalls(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "backup")
 		_, _, err := d.ToFile(t.Context(), path)
 		if got, _ := os.ReadFile(path); err != nil || !bytes.Equal(got, file) {
-			t.Errorf("stall after %d bytes: the file has %d of %d bytes, %v", sent, len(got), len(file), err)
+			t.Errorf("ToFile, first node stalls after %d bytes: got %d bytes, want all %d (error: %v)", sent, len(got),
+				len(file), err)
 		}
+		// A stream cannot be rewound, so To can switch to another node only while it still buffers all received bytes.
 		var out bytes.Buffer
 		_, _, err = d.To(t.Context(), &out)
 		if whole := bytes.Equal(out.Bytes(), file); whole != (sent < heldBackBytes) || whole != (err == nil) {
-			t.Errorf("stall after %d bytes: the stream has %d of %d bytes, %v", sent, out.Len(), len(file), err)
+			t.Errorf("To, first node stalls after %d bytes: got %d of %d bytes and error %v, "+
+				"want success only below heldBackBytes", sent, out.Len(), len(file), err)
 		}
 	}
 }

@@ -17,6 +17,7 @@ var testHeader = Header{
 	Taken: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
 }
 
+// encode returns a backup file with the given state, which is written in pieces of pieceBytes.
 func encode(t testing.TB, h Header, state []byte, pieceBytes int) []byte {
 	t.Helper()
 	var file bytes.Buffer
@@ -43,6 +44,7 @@ func decode(file []byte) (Header, []byte, error) {
 	return r.Header, state, err
 }
 
+// pattern returns n bytes of deterministic test data.
 func pattern(n int) []byte {
 	state := make([]byte, n)
 	for i := range state {
@@ -57,20 +59,21 @@ func TestRoundTrip(t *testing.T) {
 			want := pattern(size)
 			h, got, err := decode(encode(t, testHeader, want, pieceBytes))
 			if err != nil || h != testHeader || !bytes.Equal(got, want) {
-				t.Errorf("%d bytes in pieces of %d: got %+v, %d bytes, %v", size, pieceBytes, h, len(got), err)
+				t.Errorf("%d bytes written in pieces of %d: read back header %+v, %d bytes and error %v", size, pieceBytes, h,
+					len(got), err)
 			}
 		}
 	}
 }
 
-// The sample defines the version 1 format. Never regenerate it.
+// testdata/version-1.backup defines version 1 of the format. Never regenerate it.
 func TestReadsVersion1(t *testing.T) {
 	file, err := os.ReadFile("testdata/version-1.backup")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if h, state, err := decode(file); err != nil || h != testHeader || string(state) != "the state" {
-		t.Errorf("got %+v, %q, %v", h, state, err)
+		t.Errorf("got header %+v, state %q and error %v, want testHeader and \"the state\"", h, state, err)
 	}
 }
 
@@ -79,13 +82,14 @@ func TestDetectsEveryTruncationAndBitFlip(t *testing.T) {
 	file := encode(t, testHeader, want, 7)
 	for n := range len(file) {
 		if _, _, err := decode(file[:n]); !errors.Is(err, ErrTruncated) {
-			t.Errorf("%d of %d bytes: got %v, want ErrTruncated", n, len(file), err)
+			t.Errorf("file truncated to %d of %d bytes: got %v, want ErrTruncated", n, len(file), err)
 		}
 		for bit := range 8 {
 			flipped := bytes.Clone(file)
 			flipped[n] ^= 1 << bit
 			if _, state, err := decode(flipped); err == nil || !bytes.HasPrefix(want, state) {
-				t.Errorf("bit %d of byte %d: got %v after %x", bit, n, err, state)
+				t.Errorf("bit %d of byte %d flipped: got error %v and state %x, want an error and no corrupt state", bit, n, err,
+					state)
 			}
 		}
 	}
@@ -100,7 +104,7 @@ func TestReaderRejectsInvalidFiles(t *testing.T) {
 		file []byte
 		want error
 	}{
-		"another file":     {[]byte("hi"), ErrNotBackup},
+		"not a backup":     {[]byte("hi"), ErrNotBackup},
 		"a later version":  {[]byte(magic + "\x02 and another layout"), storage.ErrFormat},
 		"a missing frame":  {slices.Concat(head, a, end), ErrCorrupt},
 		"a repeated frame": {slices.Concat(head, a, a, b, end), ErrCorrupt},
@@ -120,7 +124,7 @@ func FuzzReader(f *testing.F) {
 	f.Add([]byte(magic + "\x01\xff\xff\xff\xff"))
 	f.Add([]byte(`{"index": 1, "term": 1, "taken": "2026-01-02T03:04:05Z"}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		// The second file has data as its header under a correct checksum, which the fuzzer would not find.
+		// The fuzzer cannot guess checksums, so also build a file that has data as its header and a correct checksum.
 		framed := bytes.NewBufferString(magic + "\x01")
 		w := writer{out: framed, sum: checksum(0, framed.Bytes()), frame: append(make([]byte, lengthBytes), data...)}
 		if err := errors.Join(w.flush(), w.flush()); err != nil {
@@ -131,13 +135,13 @@ func FuzzReader(f *testing.F) {
 			known := slices.ContainsFunc([]error{nil, ErrNotBackup, ErrTruncated, ErrCorrupt, storage.ErrFormat},
 				func(want error) bool { return errors.Is(err, want) })
 			if !known || len(state) > len(file) || err == nil && (h.Index == 0 || h.Term == 0) {
-				t.Fatalf("got %+v, %d bytes, %v", h, len(state), err)
+				t.Fatalf("got header %+v, %d bytes of state and error %v, want a valid backup or a known error", h, len(state), err)
 			}
 			if err != nil {
 				continue
 			}
 			if _, _, err := decode(file[:len(file)-1]); !errors.Is(err, ErrTruncated) {
-				t.Fatalf("without its last byte: got %v", err)
+				t.Fatalf("valid file without its last byte: got %v, want ErrTruncated", err)
 			}
 		}
 	})

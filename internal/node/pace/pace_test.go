@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/procs"
 )
 
-// slowRemoval takes the given time to remove a file.
+// slowRemoval is a file system whose Remove takes a fixed time.
 type slowRemoval struct {
 	vfs.FS
 	took time.Duration
@@ -23,13 +23,15 @@ func (fs slowRemoval) Remove(name string) error {
 	return fs.FS.Remove(name)
 }
 
+// After each StepBytes written to an SSTable, and after a removal, the file system pauses in proportion to the time
+// that the step took. Urgent SSTables and the WAL are not paced.
 func TestPauses(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
 		name           string
 		urgent         bool
 		step           time.Duration
-		write, removal time.Duration // the pauses
+		write, removal time.Duration // the expected pauses after a write step and after a removal
 	}{
 		{"1.sst", false, ms, 4 * ms, 4 * ms},
 		{"stalled.sst", false, time.Second, pauseMax, pauseMax},
@@ -49,7 +51,7 @@ func TestPauses(t *testing.T) {
 				<-time.After(c.step)
 			}
 			if got := time.Since(began) - 3*c.step; got != 2*c.write {
-				t.Errorf("%s: paused for %v between three steps, want %v", c.name, got, 2*c.write)
+				t.Errorf("%s: paused for a total of %v during three write steps, want %v", c.name, got, 2*c.write)
 			}
 			began = time.Now()
 			if err := errors.Join(file.Close(), fs.Remove(c.name)); err != nil {
@@ -76,6 +78,7 @@ func TestUrgentTableBorrowsUntilClosed(t *testing.T) {
 	}
 	during := runtime.GOMAXPROCS(0)
 	if err := file.Close(); err != nil || during != 2 || runtime.GOMAXPROCS(0) != 1 {
-		t.Errorf("GOMAXPROCS was %d and is %d, error %v; want 2 and 1", during, runtime.GOMAXPROCS(0), err)
+		t.Errorf("got GOMAXPROCS %d while writing and %d after Close (error: %v), want 2 and 1", during,
+			runtime.GOMAXPROCS(0), err)
 	}
 }

@@ -39,7 +39,7 @@ func steadyCluster(t *testing.T) (w *World, leader, follower *Node) {
 		settle(leader)
 	}
 	if v := w.Check.Violation; v != nil || w.Check.Committed() != 21 {
-		t.Fatalf("got %v, %d committed; want a quiet cluster with 21", v, w.Check.Committed())
+		t.Fatalf("got violation %v and %d committed entries, want no violation and 21 entries", v, w.Check.Committed())
 	}
 	return w, leader, w.Node(2)
 }
@@ -96,7 +96,7 @@ func logViolations() []violationCase {
 			l.Seen.Last = l.Core.LastIndex() + 5
 			w.Check.Observe(l)
 		}},
-		{RuleLogMatching, "one EntryID, two entries", func(w *World, l, f *Node) {
+		{RuleLogMatching, "two different entries with the same term and index", func(w *World, l, f *Node) {
 			w.Check.appends(l, next(l, raft.Entry{Term: 1, Data: []byte("a")}))
 			w.Check.appends(f, next(f, raft.Entry{Term: 1, Data: []byte("b")}))
 		}},
@@ -199,7 +199,7 @@ func protocolViolations() []violationCase {
 			w.Check.Asked(l, 1)
 			w.Check.Answered(l, &raft.Read{Token: 1, Index: 1})
 		}},
-		{RuleReadIndex, "a read answered twice", func(w *World, l, _ *Node) {
+		{RuleReadIndex, "two replies to one read", func(w *World, l, _ *Node) {
 			w.Check.Asked(l, 1)
 			w.Check.Answered(l, &raft.Read{Token: 1, Index: l.Core.CommitIndex()})
 			w.Check.Answered(l, &raft.Read{Token: 1, Index: l.Core.CommitIndex()})
@@ -257,8 +257,8 @@ func membershipViolations() []violationCase {
 	}
 }
 
-// Each case violates one invariant directly, bypassing the Raft cores. The first reported violation must name that
-// rule. A checker that detects nothing would let every simulation pass.
+// Each case violates one invariant directly, bypassing the Raft implementation. The checker must report that invariant
+// first. Without this test, a checker that detects nothing would let every simulation pass.
 func TestCheckerDetectsViolations(t *testing.T) {
 	for _, c := range append(append(logViolations(), protocolViolations()...), membershipViolations()...) {
 		t.Run(string(c.rule)+" "+c.name, func(t *testing.T) {

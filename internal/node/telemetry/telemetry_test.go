@@ -10,6 +10,7 @@ import (
 	"time"
 )
 
+// marksOf returns the journal's marks (timed events) of the given kind.
 func marksOf(j Journal, kind Kind) []Mark {
 	for _, s := range j.Series {
 		if s.Kind == kind {
@@ -25,13 +26,13 @@ func TestRecorderKeepsMarksOnlyWhileItIsRead(t *testing.T) {
 	m := Mark{Term: 2, Index: 7, At: time.Hour, Until: time.Hour + 1}
 	r.Add(Wrote, 0, m)
 	if got := marksOf(r.Journal(0), Wrote); got != nil {
-		t.Errorf("an idle recorder kept %v", got)
+		t.Errorf("got marks %v before the first read of the journal, want none", got)
 	}
 	r.Add(Wrote, 0, m)
 	journal := r.Journal(0)
 	decoded, err := Decode(journal.Encode())
 	if got := marksOf(decoded, Wrote); err != nil || !slices.Equal(got, []Mark{m}) {
-		t.Errorf("got %v, %v; want %v", got, err, m)
+		t.Errorf("after the first read: got marks %v and error %v, want the mark %v", got, err, m)
 	}
 	if !r.expire(r.now()+idleAfter) || r.Active() {
 		t.Error("the recorder is still active a minute after its last read")
@@ -47,14 +48,15 @@ func TestJournalReportsOverwrittenMarks(t *testing.T) {
 	}
 	j := r.Journal(0)
 	if marks := marksOf(j, Proposed); len(marks) != stageMarksMax || marks[0].Index != 10 || j.From != time.Hour+10 {
-		t.Errorf("got %d marks, complete from %v; want %d from %v", len(marks), j.From, stageMarksMax, time.Hour+10)
+		t.Errorf("got %d marks and a journal that is complete from %v, want %d marks and complete from %v", len(marks),
+			j.From, stageMarksMax, time.Hour+10)
 	}
 }
 
 func TestProcReadsTheCountersOfLinux(t *testing.T) {
 	root := t.TempDir()
 	if _, ok := openProc(root).hostBusy(); ok {
-		t.Error("a host without /proc has a counter")
+		t.Error("hostBusy returned a value although /proc is missing")
 	}
 	const schedstat = "proc/self/task/7/schedstat"
 	files := fstest.MapFS{}
@@ -80,7 +82,7 @@ func TestProcReadsTheCountersOfLinux(t *testing.T) {
 		got = append(got, value)
 	}
 	if want := []uint64{50, 30, 30e6, 20e6, 6000}; !slices.Equal(got, want) {
-		t.Errorf("got %v, want %v", got, want)
+		t.Errorf("got run-queue wait, CPU time, host busy time, steal time and I/O pressure %v, want %v", got, want)
 	}
 }
 
@@ -104,7 +106,7 @@ func TestQuotaOfAParentCgroupIsSeenAfterAMove(t *testing.T) {
 		p.findCgroups()
 		write(v.after, "sys/fs/cgroup", v.mount, "pod/cpu.stat")
 		if got, ok := p.throttled(); got != 3000 || !ok {
-			t.Errorf("%s: got %d ns, want 3000", v.line, got)
+			t.Errorf("cgroup line %s: got a throttled time of %d ns, want 3000", v.line, got)
 		}
 		p.close()
 	}
@@ -115,8 +117,9 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"schema":"` + Schema + `","series":[{"count":99999999999}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if j, err := Decode(data); err == nil {
-			if again, err := Decode(j.Encode()); err != nil || !slices.Equal(marksOf(again, Sent), marksOf(j, Sent)) {
-				t.Errorf("got %v, %v; want %v", again, err, j)
+			if again, err := Decode(j.Encode()); err != nil ||
+				!slices.Equal(marksOf(again, Sent), marksOf(j, Sent)) {
+				t.Errorf("after encoding and decoding again: got journal %v and error %v, want %v", again, err, j)
 			}
 		}
 	})

@@ -21,7 +21,7 @@ func (r *recorder) Errorf(format string, args ...any) {
 
 func TestAtMostDetectsExcessAllocation(t *testing.T) {
 	if race.Enabled {
-		t.Log("nothing is counted under the race detector")
+		t.Log("allocations are not counted under the race detector")
 		return
 	}
 	var kept []byte
@@ -48,7 +48,7 @@ func TestAtMostDetectsExcessAllocation(t *testing.T) {
 			}
 		})
 		if failed := len(r.errors) > 0; failed != c.fails {
-			t.Errorf("%s: %q, want a failure: %v", c.name, r.errors, c.fails)
+			t.Errorf("%s: AtMost reported the errors %q, want failure=%v", c.name, r.errors, c.fails)
 		}
 	}
 	_ = kept

@@ -13,7 +13,8 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// perfect returns a campaign in which every diagnosis is right. The controls come last.
+// perfect returns all planned runs for a system, each with a correct diagnosis. A run's plant is the
+// fault that is injected into it. Control runs have no fault, and are sorted last.
 func perfect(system string) (runs []run) {
 	for _, p := range plan(system, 7) {
 		r := run{Plant: p}
@@ -32,12 +33,14 @@ func TestPlanHasTheDocumentedMix(t *testing.T) {
 	outside := where(planted, func(r run) bool { return r.Plant.Outside != faults{} })
 	running := where(planted, func(r run) bool { return r.Plant.Via != viaResult })
 	names := distinct(append(all, perfect("etcd")...), func(r run) string { return r.Plant.Name })
-	if len(all) != 112 || len(planted) != 100 || len(outside) < 50 || len(running) < 50 || len(names) != 132 {
-		t.Errorf("got %d runs, %d planted, %d from outside, %d with --admin, and %d names including etcd's", len(all),
+	if len(all) != 112 || len(planted) != 100 || len(outside) < 50 || len(running) < 50 ||
+		len(names) != 132 {
+		t.Errorf("got %d runs, %d with a fault, %d with an external fault, %d diagnosed with --admin, "+
+			"and %d names including etcd's; want 112, 100, at least 50, at least 50 and 132", len(all),
 			len(planted), len(outside), len(running), len(names))
 	}
 	if !reflect.DeepEqual(plan("raftmark", 1), plan("raftmark", 1)) {
-		t.Error("the same seed gave different plants")
+		t.Error("the same seed produced two different plans")
 	}
 	for _, r := range where(all, func(r run) bool { return r.Plant.Via == viaResult }) {
 		s, err := bench.ParseScenario("blind.yaml", []byte(r.Plant.scenario()))
@@ -73,11 +76,11 @@ func TestVerdicts(t *testing.T) {
 		{election, 0, []cause{pause, {Code: "election"}}, right},
 	} {
 		if r := (run{Plant: c.plant, Member: c.member, Answer: answer{Named: c.named}}); r.verdict() != c.want {
-			t.Errorf("case %d: got %v, want %s", i, r, c.want)
+			t.Errorf("case %d: got run %v, want the verdict %s", i, r, c.want)
 		}
 	}
 	if r := (run{Answer: answer{Error: "exit status 1"}}); r.verdict() != missed {
-		t.Errorf("a failed diagnosis of a control: got %v", r)
+		t.Errorf("control run whose diagnosis failed: got %v, want the verdict missed", r)
 	}
 }
 
@@ -99,20 +102,20 @@ func TestScoreFailsJustBeyondEachTarget(t *testing.T) {
 		runs := perfect(c.system)
 		for n := range c.allowed + 2 {
 			if err := score(io.Discard, runs); (err != nil) != (n > c.allowed) {
-				t.Errorf("case %d with %d spoiled runs: got %v", i, n, err)
+				t.Errorf("case %d with %d bad runs: got error %v, want an error only above the allowed number", i, n, err)
 			}
 			c.spoil(&runs[n])
 		}
 	}
 	if score(io.Discard, perfect("etcd")[1:]) == nil {
-		t.Error("an incomplete campaign passed")
+		t.Error("score accepted an incomplete set of runs")
 	}
 }
 
 func TestStoredRunIsDiagnosedAgain(t *testing.T) {
 	dir := t.TempDir()
 	stored, _ := json.Marshal(run{Plant: plant{Name: "a", Causes: []string{"window"}}})
-	_ = os.Mkdir(filepath.Join(dir, "a"), 0o755) // the writes report a failure
+	_ = os.Mkdir(filepath.Join(dir, "a"), 0o755) // if this fails, the WriteFile calls below fail too
 	for name, text := range map[string]string{
 		"raftmark":       "#!/bin/sh\ncat \"${3:-/dev/null}\"\n",
 		"a/" + runFile:   string(stored),
@@ -127,7 +130,7 @@ func TestStoredRunIsDiagnosedAgain(t *testing.T) {
 		err = diagnoseAgain(t.Context(), runs, dir, filepath.Join(dir, "raftmark"))
 	}
 	if err != nil || runs[0].verdict() != right {
-		t.Fatalf("got %v, %v", runs, err)
+		t.Fatalf("got runs %v and error %v, want a correct diagnosis", runs, err)
 	}
 }
 
@@ -135,6 +138,7 @@ func TestAdviceExcludesPlantedSettings(t *testing.T) {
 	const key = "raft.uncommitted_entries_max"
 	settings, _, err := advisedSettings(filepath.Join("testdata", "window"), map[string]int64{key: 4})
 	if _, undone := settings[key]; err != nil || settings == nil || undone {
-		t.Errorf("got the advice %v, %v; want advice without %s", settings, err, key)
+		t.Errorf("got advised settings %v and error %v, want advice that does not change the injected setting %s", settings,
+			err, key)
 	}
 }

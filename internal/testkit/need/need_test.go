@@ -11,17 +11,18 @@ func TestRefusedMatchesOnlyCapabilityErrnos(t *testing.T) {
 	for err, want := range map[error]bool{
 		&fs.PathError{Op: "open", Path: "/dev/net/tun", Err: syscall.EACCES}: true,
 		errors.New(syscall.EPERM.Error()):                                    false,
-		syscall.EAGAIN:                                                       false, // a busy host
-		syscall.ENOMEM:                                                       false,
-		nil:                                                                  false,
+		syscall.EAGAIN:                                                       false,
+		// transient; only means that the host is busy
+		syscall.ENOMEM: false,
+		nil:            false,
 	} {
 		if got := Refused(err); got != want {
-			t.Errorf("%v: got %t, want %t", err, got, want)
+			t.Errorf("Refused(%v) = %t, want %t", err, got, want)
 		}
 	}
 }
 
-// outcome records whether a test would skip or fail.
+// outcome is a testing.TB that records whether a test would skip or fail.
 type outcome struct {
 	testing.TB
 	got string
@@ -30,6 +31,8 @@ type outcome struct {
 func (o *outcome) Skipf(string, ...any)  { o.got += "skip" }
 func (o *outcome) Fatalf(string, ...any) { o.got += "fail" }
 
+// If the environment requires the network lab (the tests with network namespaces), a missing permission must fail the
+// test instead of skipping it.
 func TestRequiredLabFailsInsteadOfSkipping(t *testing.T) {
 	for _, c := range []struct {
 		required string

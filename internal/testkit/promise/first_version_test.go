@@ -19,7 +19,7 @@ import (
 	"github.com/raftmark/raftmark/transport/mem"
 )
 
-// keys is a user-defined recorder. Adding a method to the Recorder interface would break it.
+// keys is a user-defined loadgen.Recorder that collects keys. It stops compiling if that interface gains a method.
 type keys struct {
 	mu   sync.Mutex
 	seen map[string]bool
@@ -90,7 +90,7 @@ func TestProgramForTheFirstVersion(t *testing.T) {
 	}
 }
 
-// Like the previous test, this one follows the first release's documentation, but uses only the state machine.
+// This program also follows the documentation of the first release, but uses only the key-value state machine.
 func TestMachineForTheFirstVersion(t *testing.T) {
 	machine, err := kv.OpenPebble(kv.Options{Dir: t.TempDir()})
 	if err != nil {

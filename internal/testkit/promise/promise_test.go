@@ -6,6 +6,7 @@ import (
 	"testing/fstest"
 )
 
+// files returns a file system with the two API lists: the released names, and the names added since the release.
 func files(released, additions string) fstest.MapFS {
 	return fstest.MapFS{Released: {Data: []byte(released)}, Additions: {Data: []byte(additions)}}
 }
@@ -52,7 +53,7 @@ func TestBroken(t *testing.T) {
 	}
 	alike := func(promised, is string) bool { return strings.EqualFold(promised, is) }
 	if err := p.Broken(map[string]string{"a": "ONE", "b": "two", "c": "three"}, alike); err != nil {
-		t.Errorf("got %v, want no error for descriptions that the callback accepts", err)
+		t.Errorf("got %v, want no error if the callback reports the changed descriptions as compatible", err)
 	}
 }
 
@@ -70,6 +71,6 @@ func TestReadRejectsInvalidFiles(t *testing.T) {
 		}
 	}
 	if _, err := Read(fstest.MapFS{}); err == nil {
-		t.Error("got no error without files")
+		t.Error("Read of an empty directory succeeded, want an error")
 	}
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/raftmark/raftmark/raft/replica"
 )
 
-// userCluster runs replicas on the ports of user_ports_test.go. Like them, it compiles and passes at e8195fe.
+// userCluster runs replicas on the user-written log, transport, state machine and snapshot store (the "ports") of
+// user_ports_test.go. Both files also compile and pass with the first release, e8195fe.
 type userCluster struct {
 	t             *testing.T
 	initialVoters []raft.NodeID
@@ -39,7 +40,8 @@ func startUserCluster(t *testing.T, initialVoters ...raft.NodeID) *userCluster {
 	return c
 }
 
-// start passes the same voters at every start of an initial member, and none to a node that joins.
+// start starts a node. An initial member gets the same list of voters at every start, and a node that joins later gets
+// an empty list.
 func (c *userCluster) start(id raft.NodeID) {
 	c.t.Helper()
 	if c.disks[id] == nil {
@@ -82,7 +84,7 @@ func (c *userCluster) restartAll() {
 	}
 }
 
-// onAny calls try on the running replicas in turn until it succeeds on one.
+// onAny calls try on each running replica in turn, until one call succeeds.
 func (c *userCluster) onAny(what string, try func(context.Context, *replica.Replica) error) {
 	c.t.Helper()
 	var err error
@@ -134,6 +136,7 @@ func (c *userCluster) compactAll() {
 	c.restartAll()
 }
 
+// change applies a membership change. want is the resulting membership, in which "+" marks a learner.
 func (c *userCluster) change(kind raft.ChangeKind, id raft.NodeID, want string) {
 	c.t.Helper()
 	c.onAny(fmt.Sprint(kind, " ", id), func(ctx context.Context, r *replica.Replica) error {
@@ -144,6 +147,7 @@ func (c *userCluster) change(kind raft.ChangeKind, id raft.NodeID, want string) 
 	})
 }
 
+// checkRestored checks that the node has restored its state from a snapshot.
 func (c *userCluster) checkRestored(id raft.NodeID) {
 	c.t.Helper()
 	disk := c.disks[id]
@@ -168,7 +172,7 @@ func TestUserPortsThroughRestartSnapshotAndMembershipChange(t *testing.T) {
 	t.Parallel()
 	c := startUserCluster(t, 1, 2, 3)
 	c.write()
-	c.restartAll() // no log has a configuration yet
+	c.restartAll() // at this point, no log contains a configuration entry
 	c.write()
 
 	c.stop(3)

@@ -1,8 +1,9 @@
 package promise_test
 
-// This file implements the ports of package replica as a user would have for e8195fe: from the comments in ports.go of
-// that release, and with nothing that was added later. Each port also fails the test if the replica breaks its side of
-// that contract. Do not adapt this file to a change in the replica.
+// This file implements the interfaces ("ports") of package replica: log, transport, state machine and snapshot store.
+// It is written like a user's code for the first release, e8195fe, and relies only on the comments in that release's
+// ports.go. Each implementation fails the test if the replica violates the documented contract. Do not adapt this file
+// to a change in the replica.
 
 import (
 	"bytes"
@@ -20,7 +21,7 @@ import (
 type userDisk struct {
 	mu       sync.Mutex
 	log      raft.LogState
-	entries  []raft.Entry // after log.First
+	entries  []raft.Entry // the entries that follow log.First
 	state    userState
 	received *userSnapshot
 	restores int
@@ -101,7 +102,7 @@ func (l *userLog) Compact(upto raft.Snapshot) error {
 	switch index := upto.Last.Index; {
 	case l.closed:
 		return raft.ErrClosed
-	case index <= d.log.First.Index: // "Compact to First or below changes nothing."
+	case index <= d.log.First.Index: // the contract makes this case a no-op
 		return nil
 	case index <= d.log.Last.Index && d.entryID(index) == upto.Last:
 		d.entries = slices.Clone(d.entries[index-d.log.First.Index:])
@@ -113,7 +114,7 @@ func (l *userLog) Compact(upto raft.Snapshot) error {
 	return nil
 }
 
-// firstFields keeps the fields that a configuration had in e8195fe.
+// firstFields returns a copy of c with only the fields that existed in release e8195fe.
 func firstFields(c raft.Configuration) raft.Configuration {
 	kept := raft.Configuration{LastID: c.LastID}
 	for _, m := range c.Members {
@@ -132,9 +133,9 @@ func (l *userLog) Close() error {
 }
 
 // userNetwork connects the transports of one test.
-type userNetwork struct{ inboxes sync.Map } // raft.NodeID to chan []byte
+type userNetwork struct{ inboxes sync.Map } // maps raft.NodeID to chan []byte
 
-// userTransport serializes every message, and never reports a connection: that is only a hint.
+// userTransport serializes every message. It never calls the connection callback, which is only a hint.
 type userTransport struct {
 	t       *testing.T
 	network *userNetwork
@@ -169,7 +170,7 @@ func (u *userTransport) Send(m raft.Message) bool {
 	if !ok {
 		return false
 	}
-	m.Span.Encoded = nil // a cache only
+	m.Span.Encoded = nil // this field only caches the encoded entries
 	encoded, err := json.Marshal(m)
 	if err != nil {
 		u.t.Errorf("encode a message: %v", err)
@@ -190,13 +191,13 @@ func (u *userTransport) Close() error {
 	return nil
 }
 
-// userState is the list of all commands applied.
+// userState lists all applied commands, and the last applied index.
 type userState struct {
 	Index    raft.Index
 	Commands []string
 }
 
-// Across a restart, userMachine keeps only the state that a view persisted or Restore received.
+// userMachine is a state machine. After a restart, it has only the state that userView.Persist or Restore saved.
 type userMachine struct {
 	t     *testing.T
 	disk  *userDisk
@@ -204,6 +205,7 @@ type userMachine struct {
 	state userState
 }
 
+// now returns a copy of the current state.
 func (m *userMachine) now() userState {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -233,7 +235,7 @@ func (m *userMachine) Apply(span raft.Span, results [][]byte) error {
 
 func (m *userMachine) Snapshot() (raft.View, error) { return userView{m.disk, m.now()}, nil }
 
-// Restore accepts exactly what Stream wrote: no prefix, and nothing after it.
+// Restore accepts only the exact bytes that Stream wrote, without any added header or trailer.
 func (m *userMachine) Restore(index raft.Index, r io.Reader) error {
 	encoded, err := io.ReadAll(r)
 	if err != nil {
@@ -291,7 +293,8 @@ type userSnapshot struct {
 	data []byte
 }
 
-// userSnapshots has a chunk format of its own, which is opaque to the replica: the data begins with a marker.
+// userSnapshots is a snapshot store with a custom format that is opaque to the replica: the data begins with
+// userMarker.
 type userSnapshots struct {
 	disk     *userDisk
 	created  *userSnapshot

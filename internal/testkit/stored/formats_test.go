@@ -26,9 +26,11 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// The expected values in this file are those that the releases wrote or printed.
+// A sample is a set of files that an earlier release wrote, stored in testdata. The expected values in this file are
+// the values that those releases wrote or printed.
 
-// eachRecentSample runs test for the releases that also stored a backup, a journal, a restored cluster and results.
+// eachRecentSample runs test on the samples of the third and fourth releases. Only these samples include a backup, a
+// telemetry journal, a restored cluster and benchmark results.
 func eachRecentSample(t *testing.T, test func(t *testing.T, sample string)) {
 	t.Parallel()
 	for _, sample := range race.Pick([]string{Third, Fourth}, []string{Fourth}) {
@@ -63,11 +65,13 @@ func snapshotHasVersion2(t *testing.T, sample string) {
 	dir, _ := unpacked(t, sample)
 	data, err := os.ReadFile(filepath.Join(dir, "node-4", "snapshot", "received.snap"))
 	if err != nil || !bytes.HasPrefix(data, []byte("raftsnap\x02")) {
-		t.Errorf("got %.9q, %v, want a snapshot of version 2 for TestStoredClusterOpensIntact", data, err)
+		t.Errorf("got file header %.9q and error %v, want snapshot version 2, "+
+			"so that TestStoredClusterOpensIntact covers that version", data, err)
 	}
 }
 
-// Release ea6dfe55 restored its cluster without an index gap, and its RESTORED files have no source_index.
+// The sample of release ea6dfe55 covers an older form of restore: the log has no index gap, and the RESTORED files have
+// no source_index field.
 func TestStoredRestoredClusterOpensIntact(t *testing.T) { eachRecentSample(t, restoredClusterOpens) }
 
 func restoredClusterOpens(t *testing.T, sample string) {
@@ -98,7 +102,7 @@ func backupIsRestored(t *testing.T, sample string) {
 	}
 	r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join("testdata", sample, backupFile)})
 	if err != nil || r.FromCluster != "stored" || r.FromClusterID.String() != want.ClusterID || r.Last.Index != 46 {
-		t.Fatalf("got %+v, %v", r, err)
+		t.Fatalf("Restore returned %+v and error %v, want the sample's cluster and last index 46", r, err)
 	}
 	node := start(t, c)
 	address := leader(t, map[uint64]*server.Node{1: node})
@@ -125,9 +129,10 @@ func journalIsDecoded(t *testing.T, sample string) {
 	j, err := telemetry.Decode(sampleFile(t, sample, journalFile))
 	if err != nil || j.Node != 1 || !slices.Equal(j.Voters, []uint64{1, 2, 3}) || len(j.Series) != want.series ||
 		j.Slowest != want.slowest {
-		t.Fatalf("got %+v, %v", j, err)
+		t.Fatalf("got journal %+v and error %v, want the recorded journal of node 1", j, err)
 	}
-	// The recorder made 26 writes, and the log then ended at index 29.
+	// The sample was recorded after 26 writes, at the log indexes 4 to 29. Each write left one mark (timed event) per
+	// series.
 	for _, kind := range []telemetry.Kind{telemetry.Acked, telemetry.Committed, telemetry.Wrote} {
 		i := slices.IndexFunc(j.Series, func(s telemetry.Series) bool { return s.Kind == kind })
 		if i < 0 || len(j.Series[i].Marks) != 26 {
@@ -135,7 +140,8 @@ func journalIsDecoded(t *testing.T, sample string) {
 		}
 		for n, m := range j.Series[i].Marks {
 			if m.Term != 2 || m.Index != uint64(4+n) || m.At < j.From || m.Until < m.At || m.Until > j.Now {
-				t.Errorf("%s: mark %d is %+v, want term 2, index %d, within %d to %d", kind, n, m, 4+n, j.From, j.Now)
+				t.Errorf("series %s: mark %d is %+v, want term 2, index %d and times between %d and %d", kind, n, m, 4+n, j.From,
+					j.Now)
 			}
 		}
 	}
@@ -160,7 +166,7 @@ func systemFilesAreLoaded(t *testing.T, sample string) {
 			t.Errorf("%s: name, driver and election timeout are %q, want %q", file, got, want)
 		}
 		if !f.Supports(loadgen.Set) || !f.Supports(loadgen.Get) {
-			t.Errorf("%s: cannot write and read", file)
+			t.Errorf("%s: the system file does not support both SET and GET", file)
 		}
 	}
 }
@@ -172,10 +178,11 @@ func TestStoredOverviewIsRendered(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The knee, the rate with pipelining and the outage come from one part each. The fourth part is missing.
+	// An overview combines four benchmarks. The maximum throughput, the throughput with pipelining and the outage each
+	// come from one of them. The fourth benchmark is missing from the sample, so the headline names its directory.
 	for _, want := range []string{"1000 ops/s", "2360", "345 ms", "20261227T050901Z-failover-loaded"} {
 		if !strings.Contains(r.Headline, want) {
-			t.Errorf("no %q in:\n%s", want, r.Headline)
+			t.Errorf("the headline does not contain %q:\n%s", want, r.Headline)
 		}
 	}
 }
@@ -188,10 +195,10 @@ func TestStoredResultIsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The outage, the read outage, the p50 and the acknowledged writes.
+	// The expected values are the write outage, the read outage, the median latency and the count of lost writes.
 	for _, want := range []string{"572 ms", "644 ms", "55.4 ms", "0 of 480"} {
 		if !strings.Contains(rendered.Headline, want) {
-			t.Errorf("no %q in:\n%s", want, rendered.Headline)
+			t.Errorf("the headline does not contain %q:\n%s", want, rendered.Headline)
 		}
 	}
 	history, err := check.ReadFile(filepath.Join(dir, "history", "run1-transport-tcp.csv.gz"), check.ReadLimits{})
@@ -203,12 +210,12 @@ func TestStoredResultIsRead(t *testing.T) {
 	}
 	all, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
 	if err != nil || len(all) != 1 {
-		t.Fatalf("got %d recordings, %v", len(all), err)
+		t.Fatalf("got %d recordings and error %v, want one recording", len(all), err)
 	}
 	r := all[0]
 	got := []int{r.Offered, r.Completed, r.Reads, r.Requests, len(r.ReadBody), len(r.Links), len(r.Nodes), len(r.Spans)}
 	if want := []int{112, 130, 13, 99, 13, 2, 4, 266}; !slices.Equal(got, want) {
-		t.Errorf("the telemetry has the counts %v, want %v", got, want)
+		t.Errorf("got telemetry counts %v, want %v", got, want)
 	}
 }
 
@@ -217,17 +224,17 @@ func TestStoredTelemetryIsRead(t *testing.T) {
 	dir := filepath.Join(unpackedResults(t, Third), "overview", "20261227T050901Z-standard")
 	all, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
 	if err != nil || len(all) != 1 {
-		t.Fatalf("got %d recordings, %v", len(all), err)
+		t.Fatalf("got %d recordings and error %v, want one recording", len(all), err)
 	}
 	r := all[0]
 	got := []int{r.Offered, r.Completed, r.Reads, r.Requests, len(r.Body), len(r.Slowest), len(r.Nodes), len(r.Spans)}
 	if want := []int{110, 74, 14, 96, 96, 20, 4, 207}; r.Arm != "transport=tcp" || !slices.Equal(got, want) {
-		t.Fatalf("arm %q has the counts %v, want %v", r.Arm, got, want)
+		t.Fatalf("got arm %q and telemetry counts %v, want transport=tcp and %v", r.Arm, got, want)
 	}
 	slowest := r.Slowest[0]
 	if c := slowest.Commit; slowest.Done-slowest.Intended != 319614 || c == nil || c.Leader != 3 || c.Index != 88 ||
 		c.Write.Queued != 187309 || len(c.Paths) != 2 || c.Paths[0].Acked != 27800108954 {
-		t.Errorf("the slowest request is %+v, with the commit %+v", slowest, c)
+		t.Errorf("got slowest request %+v with commit %+v, want the recorded values", slowest, c)
 	}
 }
 
@@ -235,7 +242,7 @@ func TestStoredProbeIsRead(t *testing.T) {
 	t.Parallel()
 	p, err := probe.Parse(sampleFile(t, Third+resultsSuffix, probe.File))
 	if err != nil || p.Label() != "etcd 3.7.3" || len(p.Paths) != 4 || p.LeaderDisk != probe.Yes {
-		t.Fatalf("got %+v, %v", p, err)
+		t.Fatalf("got probe result %+v and error %v, want the recorded result for etcd 3.7.3", p, err)
 	}
 	path := p.Paths[2]
 	if c := path.Counts[1]; path.Op != probe.Write || path.At != probe.Follower || c.Of != probe.RoundTrips ||
@@ -243,7 +250,8 @@ func TestStoredProbeIsRead(t *testing.T) {
 		t.Errorf("got %+v, want a write at a follower with 2.01 round trips", path)
 	}
 	if p.Load.WritesPerFsync.Value != 8.06 || *p.PowerLoss != (probe.PowerLoss{Acknowledged: 100, Checked: 100}) {
-		t.Errorf("got the load %+v and the power loss %+v", p.Load, p.PowerLoss)
+		t.Errorf("got load %+v and power loss %+v, want 8.06 writes per fsync and 100 acknowledged and checked writes",
+			p.Load, p.PowerLoss)
 	}
 }
 
@@ -255,24 +263,24 @@ func comparisonIsRead(t *testing.T, sample string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Scripts read ab.json, so today's report must still have each of its keys.
+	// Scripts read ab.json, so the current Report type must still have every key of the stored file.
 	var got report.Report
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.DisallowUnknownFields()
 	metrics := map[string]int{Third: 13, Fourth: 19}[sample]
 	if err := decoder.Decode(&got); err != nil || got.Outcome != ab.Inconclusive || len(got.Metrics) != metrics {
-		t.Fatalf("got %+v, %v", got, err)
+		t.Fatalf("got report %+v and error %v, want an inconclusive report with all recorded metrics", got, err)
 	}
 	blocks, err := report.ReadRounds(dir)
 	if err != nil || len(blocks) != 1 {
-		t.Fatalf("got %d blocks, %v", len(blocks), err)
+		t.Fatalf("got %d blocks and error %v, want one block", len(blocks), err)
 	}
 	rows := ab.Conclude(blocks, ab.Limits{All: 0.1}).Metrics
 	for _, want := range got.Metrics {
 		if !slices.ContainsFunc(rows, func(got ab.Row) bool {
 			return got.Name == want.Name && math.Abs(got.Base-want.Base)+math.Abs(got.New-want.New) < 1e-6
 		}) {
-			t.Errorf("rounds.json does not give %+v: %+v", want, rows)
+			t.Errorf("the stored row %+v is missing from the rows recomputed from rounds.json: %+v", want, rows)
 		}
 	}
 }

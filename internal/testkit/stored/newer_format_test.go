@@ -22,7 +22,8 @@ import (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// record returns a function that sets the version of a record file of package storage to 9.
+// record returns a function that rewrites one of package storage's checksummed text files with format version
+// 9.
 func record(name string) func(t *testing.T, old []byte) []byte {
 	return func(t *testing.T, old []byte) []byte {
 		t.Helper()
@@ -36,7 +37,7 @@ func record(name string) func(t *testing.T, old []byte) []byte {
 	}
 }
 
-// watermark returns the file with version 9 in each slot.
+// watermark returns the contents of a WATERMARK file with format version 9 in each 4 KiB slot.
 func watermark(_ *testing.T, old []byte) []byte {
 	changed := bytes.Clone(old)
 	for slot := 0; slot < len(changed); slot += 4096 {
@@ -51,7 +52,7 @@ func file(text string) func(*testing.T, []byte) []byte {
 	return func(*testing.T, []byte) []byte { return []byte(text) }
 }
 
-// newerState returns a valid snapshot file whose state has a newer version.
+// newerState returns a valid snapshot file whose state machine data has format version 9.
 func newerState(t *testing.T, _ []byte) []byte {
 	t.Helper()
 	dir := t.TempDir()
@@ -72,7 +73,7 @@ func newerState(t *testing.T, _ []byte) []byte {
 	return text
 }
 
-// contents returns a checksum of each file in dir except LOCK, which records the last process that held it.
+// contents returns a checksum of each file in dir. It skips LOCK, which every start of a node rewrites.
 func contents(t *testing.T, dir string) map[string]uint32 {
 	t.Helper()
 	sums := map[string]uint32{}
@@ -93,8 +94,8 @@ func contents(t *testing.T, dir string) map[string]uint32 {
 	return sums
 }
 
-// A node that refuses data in a newer format must leave it unchanged, so that the newer release can still use it. Only
-// the engine can write the log's layout, so that case is tested in storage/pebble.
+// A node that refuses data in a newer format must leave the data unchanged, so that the newer release can still use it.
+// The version of the log's key layout is stored inside Pebble, so storage/pebble tests that case.
 func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 	race.SkipSequential(t)
 	dir, _ := unpacked(t, First)
@@ -131,7 +132,7 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 			after := contents(t, filepath.Join(dir, "node-4"))
 			for name, sum := range after {
 				if was, ok := before[name]; !ok || was != sum {
-					t.Errorf("%s was written", name)
+					t.Errorf("the node created or modified %s", name)
 				}
 			}
 			if len(after) < len(before) {
@@ -157,6 +158,7 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 	}
 }
 
+// checkRefused checks that node 4 fails to start, with an error that names the maximum supported format version.
 func checkRefused(t *testing.T, dir string, supported int) {
 	t.Helper()
 	c := configuration(t, dir, 4, mem.NewNetwork())

@@ -20,8 +20,8 @@ import (
 
 const waitTimeout = time.Minute
 
-// eachSample runs test on an unpacked copy of every sample. The samples differ only in their formats, so one is enough
-// for the race detector.
+// eachSample runs test on an unpacked copy of every sample (the data directories that an earlier release wrote). The
+// samples differ only in their file formats, so the race detector runs only the latest one.
 func eachSample(t *testing.T, test func(t *testing.T, dir string, want Want)) {
 	for _, sample := range race.Pick(All(), []string{Fourth}) {
 		t.Run(sample, func(t *testing.T) {
@@ -32,6 +32,7 @@ func eachSample(t *testing.T, test func(t *testing.T, dir string, want Want)) {
 	}
 }
 
+// unpacked extracts a sample into a temporary directory, and returns the directory and the sample's expected state.
 func unpacked(t *testing.T, sample string) (dir string, want Want) {
 	t.Helper()
 	dir = t.TempDir()
@@ -45,8 +46,8 @@ func unpacked(t *testing.T, sample string) (dir string, want Want) {
 	return dir, want
 }
 
-// configuration reads a node's stored configuration, and substitutes an in-memory network. The stored addresses also
-// appear in the cluster's log, and may be in use on this host.
+// configuration reads a node's stored configuration, and substitutes an in-memory network. The stored addresses may be
+// in use on this host, and cannot be changed because the Raft log contains them too.
 func configuration(t *testing.T, dir string, id uint64, network *mem.Network) server.Config {
 	t.Helper()
 	c, err := server.ReadConfig(filepath.Join(dir, "node-"+strconv.FormatUint(id, 10)+".yaml"))
@@ -121,6 +122,7 @@ func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 	}
 }
 
+// leader waits until a leader is elected, and returns its client address.
 func leader(t *testing.T, nodes map[uint64]*server.Node) (address string) {
 	t.Helper()
 	until(t, "a leader is elected", func() bool {
@@ -149,7 +151,8 @@ func checkOpensIntact(t *testing.T, dir string, want Want) {
 	for _, r := range want.Replies {
 		check(r.Command, r.Reply)
 	}
-	for key, value := range want.Keys { // these show whether the session's commands were executed again
+	// The values would differ if the retried session commands above had been applied twice.
+	for key, value := range want.Keys {
 		check("GET "+key, value)
 	}
 	for _, key := range want.Gone {
@@ -162,7 +165,7 @@ func checkOpensIntact(t *testing.T, dir string, want Want) {
 		}
 	}
 
-	// The directories have been adopted, so a restart needs no adoption.
+	// The first start accepted the copied data directories, so a restart does not need AdoptCopiedFolder.
 	nodes = startAll(t, dir, want, false)
 	address = leader(t, nodes)
 	check("GET key-00", "today")
@@ -199,7 +202,7 @@ func certificatesAreAccepted(t *testing.T, dir string, want Want) {
 			err := tls.Client(b, ids[client].ClientTLS(o, server)).Handshake()
 			_, _ = a.Close(), b.Close()
 			if err = errors.Join(err, <-accepted); err != nil {
-				t.Errorf("node %d to node %d: %v", client, server, err)
+				t.Errorf("TLS handshake from node %d to node %d: %v", client, server, err)
 			}
 		}
 	}

@@ -13,10 +13,11 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// ownMachineSample is the data directory of a single node that runs text. "ab" is in its STATE file, "c" in its log.
+// ownMachineSample names the stored data directory of a single node with a custom state machine. The command "ab" is
+// in the node's STATE file, and the command "c" is only in its log.
 const ownMachineSample = Second + "-own-machine"
 
-// text is a user's state machine: the concatenation of all commands.
+// text is a custom state machine whose state is the concatenation of all commands.
 type text struct{ all []byte }
 
 func (s *text) Apply(command []byte) []byte {
@@ -37,10 +38,15 @@ func startOwnMachine(t *testing.T, dir string) *server.Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = node.Abort() })
-	until(t, "the node leads", func() bool { s := node.Status(); return s.Ready && s.IsLeader() && s.ClusterID != 0 })
+	until(t, "the node is the leader", func() bool {
+		s := node.Status()
+		return s.Ready && s.IsLeader() &&
+			s.ClusterID != 0
+	})
 	return node
 }
 
+// propose commits a command, and checks the state machine's reply.
 func propose(t *testing.T, node *server.Node, command, want string) {
 	t.Helper()
 	if got, err := node.Replica().ProposeWait(t.Context(), []byte(command)); err != nil || string(got) != want {
@@ -57,7 +63,8 @@ func TestStoredCustomMachineOpensIntact(t *testing.T) {
 	propose(t, startOwnMachine(t, dir), "d", "abcd")
 }
 
-// TestRecordOwnMachine records the sample with the checked-out library. See the package comment.
+// TestRecordOwnMachine writes the sample to testdata, using the checked-out version of the library. See the package
+// comment.
 func TestRecordOwnMachine(t *testing.T) {
 	as := os.Getenv("RAFTMARK_RECORD_LIBRARY_AS")
 	if as == "" {

@@ -11,7 +11,8 @@ import (
 
 const resultsSuffix = "-results"
 
-// overviewParts replace the scenarios of an overview with very short ones. Their measurements are not meaningful.
+// overviewParts maps the four benchmarks of "raftmark bench overview" to very short replacement scenarios. Only the
+// format of their results matters, not the measurements.
 var overviewParts = map[string]string{
 	"standard": `load: {rate: 100/s, key_dist: sequential, lag_tolerance: 50ms}
 warmup: 200ms
@@ -30,8 +31,8 @@ faults: [{kind: leader-kill, trials: 1}]
 trial: {settle: 200ms, watch: 700ms, recovery_optional: true}`,
 }
 
-// newResultRecorder returns a recorder that has a copy of the program and the files of overviewParts in its directory.
-// Results store their command line, so it uses only relative paths.
+// newResultRecorder returns a recorder whose directory contains a copy of the released binary and the scenario files.
+// The recorder uses only relative paths, because results store their command line.
 func newResultRecorder(t *testing.T, suffix string) (r *recorder, scenarios []string) {
 	t.Helper()
 	r = newRecorder(t, suffix)
@@ -63,13 +64,15 @@ func TestRecordResults(t *testing.T) {
 	r.archiveExcept(append(scenarios, "raftmark", "standard/report")...)
 }
 
-// TestRecordOverview is separate, because raftmark bench overview refuses to run on a busy host.
+// TestRecordOverview is separate from TestRecordResults, because "raftmark bench overview" refuses to run on a busy
+// host.
 func TestRecordOverview(t *testing.T) {
 	r, scenarios := newResultRecorder(t, "-overview")
 	r.measure("overview/overview.json",
 		append([]string{"bench", "overview", "--quiet", "--output", "overview"}, scenarios...)...)
 
-	// The sample stays small without rendered reports, histories, and the part that has the same files as standard.
+	// To keep the sample small, drop the rendered reports, the operation histories, and the failover-loaded result, which
+	// has the same file formats as the standard result.
 	drop := append(scenarios, "raftmark")
 	for _, pattern := range []string{"overview/report", "overview/*/report", "overview/*/history", "overview/*-loaded"} {
 		found, _ := fs.Glob(os.DirFS(r.dir), pattern) // the pattern is valid
@@ -78,8 +81,8 @@ func TestRecordOverview(t *testing.T) {
 	r.archiveExcept(drop...)
 }
 
-// measure runs a benchmark, which must write the file want. It accepts an inconclusive or invalid result (exit codes 4
-// and 5), which is also stored.
+// measure runs a benchmark command, and checks that it wrote the file named by want. An inconclusive or invalid result
+// (exit code 4 or 5) is accepted, because its files are still written.
 func (r *recorder) measure(want string, args ...string) {
 	r.t.Helper()
 	cmd := exec.Command(r.program, args...)

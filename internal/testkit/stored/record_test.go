@@ -20,14 +20,16 @@ import (
 	"time"
 )
 
-// The files next to a sample's archive, and the suffixes of a release's further samples.
+// The names of the files that are stored next to a sample's archive, and the name suffix of the restored cluster's
+// sample.
 const (
 	backupFile     = "state.backup"
 	journalFile    = "journal.bin"
 	restoredSuffix = "-restored"
 )
 
-// TestRecord records a sample with a released binary. See the package comment.
+// TestRecord runs a cluster of a released binary, and stores its data in testdata as a sample for the compatibility
+// tests. See the package comment.
 func TestRecord(t *testing.T) {
 	r := newRecorder(t, "")
 	r.configure()
@@ -58,6 +60,7 @@ func newRecorder(t *testing.T, suffix string) *recorder {
 	return r
 }
 
+// saveWant stores the state that the compatibility tests expect to find in the sample.
 func (r *recorder) saveWant(want Want) {
 	r.t.Helper()
 	text, err := json.MarshalIndent(want, "", "  ")
@@ -105,8 +108,8 @@ type recorder struct {
 	t       *testing.T
 	program string
 	dir     string
-	to      string // the sample's directory
-	ports   [5]int // peer ports by node ID; the client and admin ports follow each
+	to      string // the sample's directory in testdata
+	ports   [5]int // peer port by node ID; the client port is the peer port + 1, and the admin port is the peer port + 2
 	nodes   map[int]*exec.Cmd
 }
 
@@ -130,6 +133,7 @@ func (r *recorder) run(args ...string) string {
 	return string(out)
 }
 
+// address returns a node's peer address (offset 0), client address (offset 1) or admin address (offset 2).
 func (r *recorder) address(id, kind int) string {
 	return net.JoinHostPort("127.0.0.1", strconv.Itoa(r.ports[id]+kind))
 }
@@ -144,7 +148,7 @@ func (r *recorder) configure() {
 	for id := 1; id <= 4; id++ {
 		r.write(filepath.Join(r.dir, fmt.Sprintf("node-%d.yaml", id)), r.configuration(id))
 	}
-	// The installation of a received snapshot is the first to read its staged tables.
+	// This disk fault makes node 4 exit while it installs a received snapshot, which is the first read of kv/staged.
 	faulty := r.configuration(4) +
 		"enable_faults: true\ndisk_faults:\n  - {op: read, path: kv/staged, action: error, error: EIO}\n"
 	r.write(filepath.Join(r.dir, "faulty-4.yaml"), faulty)
@@ -245,7 +249,7 @@ func (r *recorder) send(commands ...string) string {
 	return reply
 }
 
-// runHistory runs the cluster through the history that the package comment describes.
+// runHistory runs the sequence of writes, membership changes and faults that the package comment describes.
 func (r *recorder) runHistory() (want Want) {
 	for id := 1; id <= 3; id++ {
 		r.start(id, fmt.Sprintf("node-%d.yaml", id))
@@ -256,7 +260,7 @@ func (r *recorder) runHistory() (want Want) {
 		r.send("SET " + key + " " + value)
 		want.Keys[key] = value
 	}
-	r.saveJournal() // the node records only after a first request
+	r.saveJournal() // the first request for the journal turns telemetry recording on
 	for i := range 20 {
 		set(fmt.Sprintf("key-%02d", i), fmt.Sprintf("first-%d", i))
 	}
@@ -267,7 +271,7 @@ func (r *recorder) runHistory() (want Want) {
 		sent := fmt.Sprintf("SESSION DO %s %d 1 %s", session, seq+1, command)
 		want.Replies = append(want.Replies, Reply{Command: sent, Reply: r.send(sent)})
 	}
-	want.Replies = want.Replies[1:] // the first one is acknowledged
+	want.Replies = want.Replies[1:] // the client has acknowledged the first reply, so the session no longer caches it
 	want.Keys["counter"], want.Keys["once-only"] = "2", "value"
 	delete(want.Keys, "key-03")
 	delete(want.Keys, "key-04")
@@ -276,7 +280,7 @@ func (r *recorder) runHistory() (want Want) {
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
 
 	r.start(4, "node-4.yaml")
-	r.until("node 4 answers", func() bool { return r.status(4).Raft.Role != "" })
+	r.until("node 4 replies", func() bool { return r.status(4).Raft.Role != "" })
 	r.run("ctl", "members", "add", "4", "--peer", r.address(4, 0), "--client", r.address(4, 1),
 		"--node-admin", r.address(4, 2), "--admin", r.address(1, 2))
 	r.run("ctl", "members", "remove", "3", "--admin", r.address(1, 2))
@@ -287,7 +291,7 @@ func (r *recorder) runHistory() (want Want) {
 		set(fmt.Sprintf("key-%02d", 10+i), fmt.Sprintf("second-%d", i))
 	}
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
-	r.stop(1, os.Interrupt) // the restart drops the entries that it could still send from memory
+	r.stop(1, os.Interrupt) // after a restart, the leader cannot send compacted entries from memory
 	r.start(1, "node-1.yaml")
 	r.makeLeader(1)
 	set("last", "after-the-snapshot")
@@ -298,7 +302,7 @@ func (r *recorder) runHistory() (want Want) {
 	want.Members = []uint64{1, 2, 4}
 	want.StateHash, want.ClusterID = r.status(1).Hash, r.status(1).ClusterID
 	if first := r.status(2).Raft.FirstIndex; first != 0 {
-		r.t.Fatalf("node 2 has compacted its log up to %d", first)
+		r.t.Fatalf("node 2 has compacted its log up to index %d, want no compaction", first)
 	}
 	r.stop(2, os.Kill)
 	r.stop(1, os.Interrupt)
@@ -310,7 +314,7 @@ func (r *recorder) runHistory() (want Want) {
 	return want
 }
 
-// archiveExcept removes the given parts, and writes the archive of the rest.
+// archiveExcept deletes the given paths, and writes the remaining files to the sample's archive.
 func (r *recorder) archiveExcept(without ...string) {
 	r.t.Helper()
 	path := filepath.Join(r.to, dataFile)
@@ -329,14 +333,15 @@ func (r *recorder) archiveExcept(without ...string) {
 	r.t.Logf("%s: %d bytes", path, packed.Len())
 }
 
-// confirm restarts the released binary on the archived data, to check that the data is usable. It also takes the
-// backup.
+// confirm restarts the released binary on the archived data, to check that the data is usable. It also takes
+// the backup.
 func (r *recorder) confirm(want Want) {
 	for _, id := range []int{1, 2, 4} {
 		r.start(id, fmt.Sprintf("node-%d.yaml", id))
 	}
 	for _, id := range []int{1, 2, 4} {
-		r.until(fmt.Sprintf("node %d has the state", id), func() bool { return r.status(id).Hash == want.StateHash })
+		r.until(fmt.Sprintf("node %d has the expected state hash", id),
+			func() bool { return r.status(id).Hash == want.StateHash })
 	}
 	r.run("ctl", "backup", filepath.Join(r.to, backupFile), "--admin", r.address(1, 2))
 	for id := range r.nodes {
@@ -344,7 +349,7 @@ func (r *recorder) confirm(want Want) {
 	}
 }
 
-// clusterState returns the file that cluster up keeps while a local cluster runs.
+// clusterState returns the cluster.json file that "raftmark cluster up" writes for a running local cluster.
 func (r *recorder) clusterState() string {
 	r.run("cluster", "up", "--detach", "--log-storage", "mem", "--dir", "local")
 	defer r.run("cluster", "down", "--dir", "local")

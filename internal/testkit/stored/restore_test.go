@@ -33,7 +33,8 @@ func start(t *testing.T, c server.Config) *server.Node {
 	return node
 }
 
-// The stored nodes were stopped, killed, and interrupted in a snapshot install.
+// Each sample has one node that was stopped gracefully, one that was killed, and one that failed while it installed a
+// snapshot.
 func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 	eachSample(t, func(t *testing.T, dir string, want Want) {
 		for _, id := range want.Members {
@@ -43,13 +44,13 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 			}
 			r, err := server.Restore(t.Context(), c, server.RestoreOptions{From: filepath.Join(dir, fmt.Sprint("node-", id))})
 			if err != nil || r.FromClusterID.String() != want.ClusterID {
-				t.Fatalf("node %d: got %+v, %v", id, r, err)
+				t.Fatalf("node %d: Restore returned %+v and error %v, want the sample's cluster ID", id, r, err)
 			}
 			node := start(t, c)
 			address := leader(t, map[uint64]*server.Node{1: node})
-			// Node 4 has this value in its received snapshot only.
+			// On node 4, this value exists only in the received snapshot, which was never installed.
 			if got, err := sendCommands(address, "GET key-19"); err != nil || got != want.Keys["key-19"] {
-				t.Errorf("node %d: got %q, %v, want %q", id, got, err, want.Keys["key-19"])
+				t.Errorf("node %d: GET key-19 returned %q and error %v, want %q", id, got, err, want.Keys["key-19"])
 			}
 			if got := statusOf(node.AdminAddr()).Hash; id != 4 && got != want.StateHash {
 				t.Errorf("node %d: state hash %s, want %s", id, got, want.StateHash)
@@ -59,12 +60,13 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 	})
 }
 
-// The first release had no cluster ID. Its node 2 survives at the address of the new node 2, which is not running.
+// The first release had no cluster ID. Here, node 2 of such an old cluster (the survivor) still runs at the address
+// that a restored cluster assigns to its own node 2. The restored cluster must reject the survivor.
 func TestSurvivorWithoutClusterIDIsRejected(t *testing.T) {
 	t.Parallel()
 	dir, _ := unpacked(t, First)
 	listeners, peers := map[raft.NodeID]net.Listener{}, map[raft.NodeID]server.Peer{}
-	for id := raft.NodeID(1); id <= 4; id++ { // the stored addresses are never dialed
+	for id := raft.NodeID(1); id <= 4; id++ { // these addresses replace the stored ones, which must not be dialed
 		listeners[id] = listen(t)
 		peers[id] = server.Peer{Peer: listeners[id].Addr().String()}
 	}
@@ -93,10 +95,10 @@ func TestSurvivorWithoutClusterIDIsRejected(t *testing.T) {
 	})
 	for id, node := range nodes {
 		if n := node.Status().Transport.RefusedBy[transport.RefusedDisk.String()]; n > 0 {
-			t.Errorf("node %d was refused as a wiped member, which quarantines it", id)
+			t.Errorf("node %d was rejected as a member with a wiped disk, which would quarantine it", id)
 		}
 	}
 	if s := survivor.Status(); s.Raft.Leader != raft.None || s.ClusterID != 0 {
-		t.Errorf("the survivor follows node %d in cluster %v", s.Raft.Leader, s.ClusterID)
+		t.Errorf("the survivor has leader %d and cluster ID %v, want neither", s.Raft.Leader, s.ClusterID)
 	}
 }

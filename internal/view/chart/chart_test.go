@@ -32,7 +32,7 @@ func TestFitCoversTheValuesThatAnAxisCanShow(t *testing.T) {
 		"only zeros": {Axis{Log: true}, []float64{0}, 100, 10_000},
 	} {
 		if got := c.axis.Fit(c.values...); got.Min != c.low || got.Max != c.high {
-			t.Errorf("%s: got %g to %g, want %g to %g", name, got.Min, got.Max, c.low, c.high)
+			t.Errorf("%s: got the axis range %g to %g, want %g to %g", name, got.Min, got.Max, c.low, c.high)
 		}
 	}
 }
@@ -54,7 +54,7 @@ func TestTickLabels(t *testing.T) {
 			}
 		}
 		if got := strings.Join(labels, ","); got != want {
-			t.Errorf("got %s, want %s", got, want)
+			t.Errorf("got tick labels %s, want %s", got, want)
 		}
 	}
 }
@@ -81,10 +81,10 @@ func TestPrimitivesDrawAnyValues(t *testing.T) {
 			})
 			for _, drawn := range []string{string(f.SVG(Wide)), f.HTML()} {
 				if strings.Contains(drawn, "NaN") || strings.Contains(drawn, "Inf") || strings.Contains(drawn, "922337") {
-					t.Errorf("%v, log %t: got invalid coordinates in\n%s", values, log, drawn)
+					t.Errorf("values %v, logarithmic=%t: got invalid coordinates in\n%s", values, log, drawn)
 				}
 				if n := strings.Count(drawn, ">arm<"); n != 1+min(1, len(values)) {
-					t.Errorf("%v, log %t: got %d legend entries, want one per primitive with data", values, log, n)
+					t.Errorf("values %v, logarithmic=%t: got %d legend entries, want one for each chart that has data", values, log, n)
 				}
 			}
 		}
@@ -99,10 +99,10 @@ func TestLinesDeriveTheirData(t *testing.T) {
 	f := Lines{Panels: []Panel{{Series: []Series{s}}}}.Figure("p99", "title", "Lines.", "arm", "ops_per_s")
 	want := "panel,arm,ops_per_s,y,low,high\n,tcp,1000,420,,\n,tcp,2000,1610,1500,1700\n"
 	if got := string(f.CSV()); got != want {
-		t.Errorf("got the data\n%swant\n%s", got, want)
+		t.Errorf("got CSV\n%swant\n%s", got, want)
 	}
 	if want := "Lines. tcp from 420 µs to 1.61 ms."; f.Alt != want {
-		t.Errorf("got %q, want %q", f.Alt, want)
+		t.Errorf("got alt text %q, want %q", f.Alt, want)
 	}
 }
 
@@ -112,7 +112,7 @@ func checkNoOverlap(t *testing.T, where string, at []float64, labels []string) {
 	style := Text(Muted, TextSize, false)
 	for i := 1; i < len(at); i++ {
 		if space := at[i] - at[i-1] - float64(style.Width(labels[i-1])+style.Width(labels[i]))/2; space < 3 {
-			t.Errorf("%s: %q and %q are %.1f px apart", where, labels[i-1], labels[i], space)
+			t.Errorf("%s: labels %q and %q are %.1f px apart, want at least 3 px", where, labels[i-1], labels[i], space)
 		}
 	}
 }
@@ -167,6 +167,6 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 		}
 	}
 	if _, _, rules := StyleSheet(); !strings.Contains(rules, "@container(width<450px){.o450{display:none}}") {
-		t.Errorf("the style sheet does not hide labels:\n%s", rules)
+		t.Errorf("the style sheet has no rule that hides labels in narrow charts:\n%s", rules)
 	}
 }

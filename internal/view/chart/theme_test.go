@@ -15,7 +15,8 @@ func TestTextHasSufficientContrast(t *testing.T) {
 			}
 			light, dark := contrast(textTint.Light(), Ground.Light()), contrast(textTint.dark(), Ground.dark())
 			if min(light, dark) < 4.5 {
-				t.Errorf("%s: text color %s has contrast %.1f (light), %.1f (dark)", tint.Name(), textTint.Name(), light, dark)
+				t.Errorf("%s: text color %s has a contrast of %.1f in the light theme and %.1f in the dark theme, "+
+					"want at least 4.5", tint.Name(), textTint.Name(), light, dark)
 			}
 		}
 	}

@@ -34,7 +34,7 @@ func TestCanvasWritesCompactPaths(t *testing.T) {
 		{"collinear segments are merged", `<path class="s-blue" d="M0 100h30v-10l.5-.5.5 1"/>`, func(v *Canvas) {
 			v.Stroke(pathOf(at(0, 0), at(10, 0), at(30, 0), at(30, 10), at(30.5, 10.5), at(31, 9.5)))
 		}},
-		{"reversal is kept", `<path class="s-blue" d="M0 100h30-10"/>`, func(v *Canvas) {
+		{"a line that reverses direction is not merged", `<path class="s-blue" d="M0 100h30-10"/>`, func(v *Canvas) {
 			v.Stroke(pathOf(at(0, 0), at(30, 0), at(20, 0)))
 		}},
 		{"rounding errors do not accumulate", `<path class="s-blue" d="M0 100l.3-.3.4-.4.3-.3"/>`, func(v *Canvas) {
