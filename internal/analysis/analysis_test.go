@@ -16,7 +16,7 @@ import (
 
 func ptr(v float64) *float64 { return &v }
 
-func TestMetricsOfEachKind(t *testing.T) {
+func TestMetricsOfEachExperimentKind(t *testing.T) {
 	metric := func(name, at string, values ...float64) Metric {
 		return Metric{Key: Key{name, at}, Group: stats.Group{Values: values}}
 	}
@@ -68,9 +68,9 @@ func TestMetricsOfEachKind(t *testing.T) {
 	}
 }
 
-// matrix returns a result with 2×2×2 arms (configurations) along the axes a, b and c. Each value has 10%
+// syntheticMatrix returns a result with 2×2×2 arms (configurations) along the axes a, b and c. Each value has 10%
 // noise, and b=1 multiplies the latencies by factor.
-func matrix(random *rand.Rand, runs int, factor float64) *result.Result {
+func syntheticMatrix(random *rand.Rand, runs int, factor float64) *result.Result {
 	r := &result.Result{}
 	for i := range 8 {
 		arm := result.Arm{Name: fmt.Sprintf("a=%d,b=%d,c=%d", i&1, i>>1&1, i>>2), Steady: &result.Steady{}}
@@ -87,27 +87,27 @@ func matrix(random *rand.Rand, runs int, factor float64) *result.Result {
 	return r
 }
 
-func TestSyntheticMatrices(t *testing.T) {
+func TestEffectsFalsePositiveAndDetectionRates(t *testing.T) {
 	const matrices = 200
-	random, spurious, found := rand.New(rand.NewPCG(1, 2)), 0, 0
+	random, spurious, detected := rand.New(rand.NewPCG(1, 2)), 0, 0
 	for i := range matrices {
-		if _, best := Effects(matrix(random, 3+i%4, 1)); len(best) > 0 {
+		if _, best := Effects(syntheticMatrix(random, 3+i%4, 1)); len(best) > 0 {
 			spurious++
 		}
-		effects, _ := Effects(matrix(random, 3+i%4, 1.5))
+		effects, _ := Effects(syntheticMatrix(random, 3+i%4, 1.5))
 		if e := effects[0]; e.Axis == "b" && e.To == "1" && e.Outcome == string(stats.Worse) {
-			found++
+			detected++
 		}
 	}
-	t.Logf("of %d matrices, %d report a false effect and %d rank the injected effect first", matrices, spurious, found)
-	if spurious > matrices*5/100 || found < matrices*95/100 {
+	t.Logf("of %d matrices, %d report a false effect and %d rank the injected effect first", matrices, spurious, detected)
+	if spurious > matrices*5/100 || detected < matrices*95/100 {
 		t.Error("want a false effect in at most 5% and the injected effect ranked first in at least 95%")
 	}
 }
 
-func TestFindingsExcludeOrBoundArms(t *testing.T) {
-	with := func(severity result.Severity) ([]result.Effect, []result.Best) {
-		r := matrix(rand.New(rand.NewPCG(3, 4)), 4, 10)
+func TestInvalidArmsAreExcludedAndOverloadedArmsAreLowerBounds(t *testing.T) {
+	effectsWithFinding := func(severity result.Severity) ([]result.Effect, []result.Best) {
+		r := syntheticMatrix(rand.New(rand.NewPCG(3, 4)), 4, 10)
 		for _, arm := range r.Summary.Arms {
 			if strings.Contains(arm.Name, "b=1") {
 				r.Summary.Findings = append(r.Summary.Findings, result.Finding{Arm: arm.Name, Severity: severity})
@@ -116,14 +116,14 @@ func TestFindingsExcludeOrBoundArms(t *testing.T) {
 		return Effects(r)
 	}
 	for _, severity := range []result.Severity{result.SeverityInvalid, result.SeverityUnsafe} {
-		if effects, _ := with(severity); slices.ContainsFunc(effects,
+		if effects, _ := effectsWithFinding(severity); slices.ContainsFunc(effects,
 			func(e result.Effect) bool { return e.Axis == "b" }) {
 			t.Errorf("arms with a finding of severity %s were compared, want them excluded: %v", severity, effects)
 		}
 	}
 	// An overloaded arm's latency is only a lower bound. The other arms keep up with the offered load, so their throughput
 	// is only a lower bound.
-	effects, best := with(result.SeverityOverload)
+	effects, best := effectsWithFinding(result.SeverityOverload)
 	for _, e := range effects[:3] {
 		if e.Axis != "b" || e.Low == nil || *e.Low < 5 || e.High != nil {
 			t.Errorf("got effect %v, want an effect of axis b whose confidence interval has no upper end", e)
@@ -167,7 +167,7 @@ func TestOversizedMatrixIsNotAnalyzed(t *testing.T) {
 
 // Under overload, the recorded median (10 s) is just the timeout. The metric must use the time that the requests had
 // actually waited (1.5 s), as a lower bound.
-func TestLatencyBoundIsNotTheTimeout(t *testing.T) {
+func TestOverloadedLatencyUsesActualWaitInsteadOfTimeout(t *testing.T) {
 	arm := result.Arm{Steady: &result.Steady{ResponseUs: result.Quantiles{P50: ptr(10e6)}}}
 	r := result.Result{Summary: result.Summary{Findings: []result.Finding{
 		{Severity: result.SeverityOverload, Run: 1, Values: finding.Values{finding.WaitedP50: 1.5e6}},

@@ -16,13 +16,13 @@ func TestDecideComparesAlternativesUnderEqualConditions(t *testing.T) {
 	for i, name := range []string{"loss=0,v=a", "loss=0,v=b", "loss=1%,v=a", "loss=1%,v=b"} {
 		arm := result.Arm{Name: name, Steady: &result.Steady{}}
 		for run := 1; run <= 12; run++ {
-			host := float64(1000*run) * (1 + 0.01*math.Sin(float64(run*(i+1))))
-			one := result.SteadyRun{Run: run, TailMeanUs: host * []float64{3, 3, 9, 6}[i]}
-			one.ResponseUs = result.Quantiles{P50: ptr(host), P99: ptr(2 * host)}
+			hostLatency := float64(1000*run) * (1 + 0.01*math.Sin(float64(run*(i+1))))
+			steadyRun := result.SteadyRun{Run: run, TailMeanUs: hostLatency * []float64{3, 3, 9, 6}[i]}
+			steadyRun.ResponseUs = result.Quantiles{P50: ptr(hostLatency), P99: ptr(2 * hostLatency)}
 			if run == i+1 { // a single run with an inflated p99 must not exclude the metric from the comparison
-				one.Inflated = "p99"
+				steadyRun.Inflated = "p99"
 			}
-			arm.SteadyRuns = append(arm.SteadyRuns, one)
+			arm.SteadyRuns = append(arm.SteadyRuns, steadyRun)
 		}
 		r.Summary.Arms = append(r.Summary.Arms, arm)
 	}

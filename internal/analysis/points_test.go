@@ -9,10 +9,10 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// acrossSizes simulates TLS and QUIC at 20 message sizes, and returns the transport's effect across all sizes.
+// effectAcrossSizes simulates TLS and QUIC at 20 message sizes, and returns the transport's effect across all sizes.
 // QUIC is slower by factor. Each measurement has 20% noise, and each run adds runNoise to all its measurements. In one
 // run per transport, the largest size is missing.
-func acrossSizes(random *rand.Rand, factor, runNoise float64) (all result.Effect) {
+func effectAcrossSizes(random *rand.Rand, factor, runNoise float64) (combined result.Effect) {
 	r := &result.Result{}
 	for i, name := range []string{"transport=tls", "transport=quic"} {
 		r.Summary.Arms = append(r.Summary.Arms, result.Arm{Name: name})
@@ -31,26 +31,26 @@ func acrossSizes(random *rand.Rand, factor, runNoise float64) (all result.Effect
 	effects, _ := Effects(r)
 	for _, e := range effects {
 		if e.At == AllPoints {
-			all = e
+			combined = e
 		}
 	}
-	return all
+	return combined
 }
 
 // Noise that affects all message sizes of a run equally must not be reported as an effect. That would happen if the
 // sizes were treated as independent samples.
-func TestEffectAcrossLoadPoints(t *testing.T) {
+func TestEffectAcrossMessageSizesIgnoresPerRunNoise(t *testing.T) {
 	const results = 40
-	random, spurious, found := rand.New(rand.NewPCG(5, 6)), 0, 0
+	random, spurious, detected := rand.New(rand.NewPCG(5, 6)), 0, 0
 	for range results {
-		if acrossSizes(random, 1, 0.3).Outcome != string(stats.Inconclusive) {
+		if effectAcrossSizes(random, 1, 0.3).Outcome != string(stats.Inconclusive) {
 			spurious++
 		}
-		if e := acrossSizes(random, 1.3, 0); e.Outcome == string(stats.Worse) && math.Abs(e.Ratio-1.3) < 0.15 {
-			found++
+		if e := effectAcrossSizes(random, 1.3, 0); e.Outcome == string(stats.Worse) && math.Abs(e.Ratio-1.3) < 0.15 {
+			detected++
 		}
 	}
-	if spurious > 1 || found < results-1 {
-		t.Errorf("of %d results, %d report a false effect and %d detect the injected effect", results, spurious, found)
+	if spurious > 1 || detected < results-1 {
+		t.Errorf("of %d results, %d report a false effect and %d detect the injected effect", results, spurious, detected)
 	}
 }

@@ -17,8 +17,8 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// wantOnly checks that path is the only entry of its directory and has the given contents.
-func wantOnly(t *testing.T, path, want string) {
+// checkOnlyFile checks that path is the only entry of its directory and has the given contents.
+func checkOnlyFile(t *testing.T, path, want string) {
 	t.Helper()
 	entries, _ := os.ReadDir(filepath.Dir(path))
 	if got, err := os.ReadFile(path); err != nil || string(got) != want || len(entries) != 1 {
@@ -34,7 +34,7 @@ func TestPermissions(t *testing.T) {
 		{}: 0o640, {Mode: 0o644, Sync: SyncFile}: 0o644, {Mode: 0o600, Sync: SyncAll}: 0o600,
 	} {
 		check(t, Write(path, []byte(want.String()), o))
-		wantOnly(t, path, want.String())
+		checkOnlyFile(t, path, want.String())
 		if info, _ := os.Stat(path); info.Mode() != want {
 			t.Errorf("%+v: got mode %v, want %v", o, info.Mode(), want)
 		}
@@ -42,7 +42,7 @@ func TestPermissions(t *testing.T) {
 }
 
 // Backups have mode 0600, and may be written to a file system that does not support chmod.
-func TestAPrivateFileNeedsNoChmod(t *testing.T) {
+func TestWriteWithMode0600SkipsChmod(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "f")
 	defer syscall.Umask(syscall.Umask(0o277)) // a chmod would restore the write permission
 	check(t, Write(path, nil, Options{Mode: 0o600}))
@@ -63,7 +63,7 @@ func TestAbortKeepsTheTarget(t *testing.T) {
 			info.Mode())
 	}
 	f.Abort()
-	wantOnly(t, path, "old")
+	checkOnlyFile(t, path, "old")
 }
 
 func TestFailedRenameLeavesNoTemporaryFile(t *testing.T) {
@@ -75,7 +75,7 @@ func TestFailedRenameLeavesNoTemporaryFile(t *testing.T) {
 	}
 }
 
-func TestDirectories(t *testing.T) {
+func TestCreateDirAndReplaceFilesAreAtomic(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "d")
 	fill := func(name string, result error) func(string) error {
 		return func(dir string) error {
@@ -86,10 +86,10 @@ func TestDirectories(t *testing.T) {
 	if CreateDir(path, fill("b", nil)) == nil || ReplaceFiles(path, fill("b", fs.ErrInvalid)) == nil {
 		t.Error("want errors from CreateDir on an existing directory and from ReplaceFiles with a failing callback")
 	}
-	wantOnly(t, filepath.Join(path, "a"), "a")
+	checkOnlyFile(t, filepath.Join(path, "a"), "a")
 	check(t, os.WriteFile(filepath.Join(path, "a"), []byte("old"), 0o644))
 	check(t, ReplaceFiles(path, fill("a", nil)))
-	wantOnly(t, filepath.Join(path, "a"), "a")
+	checkOnlyFile(t, filepath.Join(path, "a"), "a")
 	if entries, _ := os.ReadDir(filepath.Dir(path)); len(entries) != 1 {
 		t.Errorf("temporary directories remain: %v", entries)
 	}
@@ -108,5 +108,5 @@ func TestRecoverCompletesReplacementAndDeletesLeftovers(t *testing.T) {
 	_, err = TempDir(path)
 	check(t, err)
 	check(t, Recover(dir))
-	wantOnly(t, path, "new")
+	checkOnlyFile(t, path, "new")
 }

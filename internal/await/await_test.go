@@ -6,21 +6,21 @@ import (
 	"time"
 )
 
-// lateTimer is a context whose timer has not fired yet.
-type lateTimer struct {
+// unfiredTimerContext is a context whose timer has not fired yet.
+type unfiredTimerContext struct {
 	context.Context
 	deadline time.Time
 }
 
-func (c lateTimer) Deadline() (time.Time, bool) { return c.deadline, true }
+func (c unfiredTimerContext) Deadline() (time.Time, bool) { return c.deadline, true }
 
 func TestExpiredDoesNotWaitForTheTimer(t *testing.T) {
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
 	for ctx, want := range map[context.Context]bool{
 		t.Context(): false, canceled: true,
-		lateTimer{t.Context(), time.Now()}:                true,
-		lateTimer{t.Context(), time.Now().Add(time.Hour)}: false,
+		unfiredTimerContext{t.Context(), time.Now()}:                true,
+		unfiredTimerContext{t.Context(), time.Now().Add(time.Hour)}: false,
 	} {
 		if got := Expired(ctx); got != want {
 			t.Errorf("Expired(%v) = %t, want %t", ctx, got, want)

@@ -9,14 +9,14 @@ import (
 )
 
 func TestReadReportsTheInvalidLine(t *testing.T) {
-	one, other := strings.Repeat("1", 64), strings.Repeat("2", 64)
-	want := List{"b/c d": other, "a": one}
+	sumA, sumB := strings.Repeat("1", 64), strings.Repeat("2", 64)
+	want := List{"b/c d": sumB, "a": sumA}
 	var written strings.Builder
 	if err := want.Write(&written); err != nil {
 		t.Fatal(err)
 	}
 	for appended, wantLine := range map[string]int{
-		"": 0, one + "  a\r\n": 0, other + "  a\n": 3, one + " e\n": 3, "12  e\n": 3, one + "  ../e\n": 3,
+		"": 0, sumA + "  a\r\n": 0, sumB + "  a\n": 3, sumA + " e\n": 3, "12  e\n": 3, sumA + "  ../e\n": 3,
 	} {
 		path := filepath.Join(t.TempDir(), "list")
 		if err := os.WriteFile(path, []byte(written.String()+appended), 0o600); err != nil {

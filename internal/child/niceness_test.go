@@ -9,14 +9,14 @@ import (
 // A child's niceness is relative to the parent's, because the parent may have been started with nice(1). Only root can
 // raise the priority of a process above the inherited one.
 func TestLowerPriorityIsRelativeToParent(t *testing.T) {
-	for _, c := range []struct{ own, niceness, want int }{
+	for _, c := range []struct{ parentNiceness, niceness, want int }{
 		{0, 10, 10}, {-5, 10, 5}, {5, 10, 15}, {15, 10, 19}, {19, 10, 19},
 	} {
-		if got := nicer(c.own, c.niceness); got != c.want || got < c.own {
-			t.Errorf("increment %d on niceness %d: got %d, want %d", c.niceness, c.own, got, c.want)
+		if got := nicer(c.parentNiceness, c.niceness); got != c.want || got < c.parentNiceness {
+			t.Errorf("increment %d on niceness %d: got %d, want %d", c.niceness, c.parentNiceness, got, c.want)
 		}
 	}
-	own, err := niceValue(0)
+	parentNiceness, err := niceValue(0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,9 +34,9 @@ func TestLowerPriorityIsRelativeToParent(t *testing.T) {
 		if err := LowerPriority(child.Process.Pid, step); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := niceValue(child.Process.Pid); err != nil || got != nicer(own, 3) {
+		if got, err := niceValue(child.Process.Pid); err != nil || got != nicer(parentNiceness, 3) {
 			t.Errorf("after LowerPriority by %d: got niceness %d and error %v, want niceness %d", step, got, err,
-				nicer(own, 3))
+				nicer(parentNiceness, 3))
 		}
 	}
 }

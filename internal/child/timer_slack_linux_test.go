@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/internal/sleep"
 )
 
-func TestNodesHaveTimerSlack(t *testing.T) {
+func TestStartWithSlackSetsOnlyChildTimerSlack(t *testing.T) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	before, err := sleep.Slack()
@@ -46,9 +46,9 @@ func TestExecWithSlack(t *testing.T) {
 		if name, err := os.ReadFile("/proc/self/comm"); string(name) != "link\n" {
 			t.Errorf("got process name %q (error: %v), want \"link\"", name, err)
 		}
-		other := make(chan time.Duration)
-		go func() { slack, _ := sleep.Slack(); other <- slack }()
-		if got := <-other; got.String() != want {
+		otherThreadSlack := make(chan time.Duration)
+		go func() { slack, _ := sleep.Slack(); otherThreadSlack <- slack }()
+		if got := <-otherThreadSlack; got.String() != want {
 			t.Errorf("got a timer slack of %v on another thread, want %s", got, want)
 		}
 		return

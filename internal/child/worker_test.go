@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	}
 }
 
-func start(t *testing.T, mode string) *Worker {
+func startTestWorker(t *testing.T, mode string) *Worker {
 	t.Helper()
 	executable, err := os.Executable()
 	if err != nil {
@@ -43,7 +43,7 @@ func start(t *testing.T, mode string) *Worker {
 }
 
 func TestWorkerRepliesUntilClosed(t *testing.T) {
-	c := start(t, "repeat")
+	c := startTestWorker(t, "repeat")
 	for want := range 3 {
 		got := -1
 		if err := c.Tell(t.Context(), 0, want, &got); err != nil || got != want {
@@ -59,7 +59,7 @@ func TestWorkerRepliesUntilClosed(t *testing.T) {
 }
 
 func TestWorkerExitReportsStatusAndStderr(t *testing.T) {
-	c := start(t, "die")
+	c := startTestWorker(t, "die")
 	const want = "exit status 3: the device is gone"
 	if err := c.Tell(t.Context(), 0, 1, new(int)); err == nil || err.Error() != "the child exited: "+want {
 		t.Errorf("got %v, want %q", err, want)
@@ -70,7 +70,7 @@ func TestWorkerExitReportsStatusAndStderr(t *testing.T) {
 }
 
 func TestUnresponsiveWorkerIsKilled(t *testing.T) {
-	c := start(t, "nothing")
+	c := startTestWorker(t, "nothing")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	errCanceled := errors.New("enough")
 	result := make(chan error, 1)

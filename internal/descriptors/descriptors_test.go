@@ -83,13 +83,13 @@ func TestBoundRejectsConnectionsAboveLimit(t *testing.T) {
 	}
 	defer func() { _ = first.Close() }()
 	refused := make(chan struct{})
-	full := Bound(l, 1, func(c net.Conn) {
+	rejectingListener := Bound(l, 1, func(c net.Conn) {
 		_, _ = c.Write([]byte("full"))
 		close(refused)
 	})
 	acceptErr := make(chan error, 1)
 	go func() {
-		_, err := full.Accept()
+		_, err := rejectingListener.Accept()
 		acceptErr <- err
 	}()
 	rejected, err := net.Dial("tcp", l.Addr().String())

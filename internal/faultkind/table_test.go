@@ -7,7 +7,7 @@ import (
 )
 
 // Reports build sentences from the descriptive fields of each fault kind, so these fields must not be empty.
-func TestEveryRowIsComplete(t *testing.T) {
+func TestEveryFaultKindHasAllDescriptions(t *testing.T) {
 	seen := map[string]bool{}
 	for _, k := range append(table[:len(table):len(table)], leaderStop) {
 		if k.Name == "" || seen[k.Name] || k.Does == "" || k.Order == "" || k.Election == "" {

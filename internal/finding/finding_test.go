@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// examples returns a value for each placeholder of a template.
-func examples(template string) Values {
+// exampleValues returns a value for each placeholder of a template.
+func exampleValues(template string) Values {
 	values := Values{}
 	for _, p, rest := cut(template); p.name != ""; _, p, rest = cut(rest) {
 		values[p.name] = float64(2 + len(values))
@@ -25,14 +25,14 @@ func TestEveryMessageParsesToItsCodeAndValues(t *testing.T) {
 			t.Errorf("finding %s: want a unique code, and advice if and only if its severity is above note", k.Code)
 		}
 		seen[k.Code] = true
-		want := examples(k.Message)
+		want := exampleValues(k.Message)
 		want[Fault], want[Trial], want[Host], want[Detail] = "leader-kill", 7.0, "vm1", "dial: refused"
 		code, run, got := Parse("run 3: " + Message(k.Code, want))
 		if code != k.Code || run != 3 || !reflect.DeepEqual(got, want) {
 			t.Errorf("finding %s: parsed code %s, run %d and values %v, want run 3 and values %v", k.Code, code, run, got, want)
 		}
 		for _, old := range k.old {
-			sentence, _ := expand(old, examples(old))
+			sentence, _ := expand(old, exampleValues(old))
 			if code, _, _ := Parse("run 1, segment after: " + sentence); code != k.Code {
 				t.Errorf("message %q of an earlier release: parsed code %s, want %s", sentence, code, k.Code)
 			}

@@ -33,7 +33,7 @@ func TestMain(m *testing.M) {
 
 // A program must complete its graceful shutdown (exit code 7 in TestMain) even if its stdout pipe is closed and it then
 // receives SIGHUP.
-func TestProgramOutlivesItsTerminalAndItsReader(t *testing.T) {
+func TestGracefulShutdownSurvivesClosedPipeAndSIGHUP(t *testing.T) {
 	for _, sent := range []syscall.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM} {
 		if signal.Ignored(sent) { // for example, under nohup
 			t.Logf("skipping %v, which this process ignores", sent)

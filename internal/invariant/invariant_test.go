@@ -16,17 +16,17 @@ func TestCheckPanicsWithItsReason(t *testing.T) {
 		{func(ok bool) { Check3(ok, "%d %d %d", 1, 2, 3) }, "invariant violated: 1 2 3"},
 	}
 	for _, c := range cases {
-		if got := recovered(func() { c.check(true) }); got != nil {
+		if got := panicValue(func() { c.check(true) }); got != nil {
 			t.Errorf("%s: got a panic with %v although the condition is true", c.want, got)
 		}
-		if got := recovered(func() { c.check(false) }); got != c.want {
+		if got := panicValue(func() { c.check(false) }); got != c.want {
 			t.Errorf("got panic value %v, want %q", got, c.want)
 		}
 	}
 }
 
-// recovered calls f and returns its panic value, or nil.
-func recovered(f func()) (value any) {
+// panicValue calls f and returns its panic value, or nil.
+func panicValue(f func()) (value any) {
 	defer func() { value = recover() }()
 	f()
 	return nil
@@ -45,7 +45,7 @@ func TestPassingCheckAllocatesNothing(t *testing.T) {
 	}
 }
 
-func TestMangleOverwritesInCheckedBuildsOnly(t *testing.T) {
+func TestMangleOverwritesBufferOnlyWithInvariantsTag(t *testing.T) {
 	before := []byte("released")
 	after := bytes.Clone(before)
 	Mangle(after)

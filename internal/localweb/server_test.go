@@ -8,7 +8,7 @@ import (
 	"testing/fstest"
 )
 
-func TestGuards(t *testing.T) {
+func TestServerChecksHostOriginTokenPathAndBodySize(t *testing.T) {
 	s, err := Start(0, "p{}", fstest.MapFS{"web/index.html": {Data: []byte("page")}, "secret": {}})
 	if err != nil {
 		t.Fatal(err)
@@ -20,8 +20,8 @@ func TestGuards(t *testing.T) {
 		}
 	})
 	_, token, _ := strings.Cut(s.PrivateURL(), "#")
-	own := strings.TrimSuffix(s.URL(), "/")
-	if !strings.HasPrefix(own, "http://127.0.0.1:") || len(token) < 20 {
+	baseURL := strings.TrimSuffix(s.URL(), "/")
+	if !strings.HasPrefix(baseURL, "http://127.0.0.1:") || len(token) < 20 {
 		t.Fatalf("got URL %s, want a loopback address and a token of at least 20 characters", s.PrivateURL())
 	}
 	for _, c := range []struct {
@@ -33,16 +33,16 @@ func TestGuards(t *testing.T) {
 		{request: "GET /..%2Fsecret", want: 404},
 		{request: "GET /", host: "other.example", want: 403},
 		{request: "GET /", host: "127.0.0.1.other.example", want: 403},
-		{request: "POST /action", origin: own, token: token, want: 200},
-		{request: "POST /action", origin: own, want: 401},
-		{request: "POST /action", origin: own, token: token[1:], want: 401},
+		{request: "POST /action", origin: baseURL, token: token, want: 200},
+		{request: "POST /action", origin: baseURL, want: 401},
+		{request: "POST /action", origin: baseURL, token: token[1:], want: 401},
 		{request: "POST /action", origin: "http://127.0.0.1:9", token: token, want: 403},
 		{request: "POST /action", origin: "null", token: token, want: 403},
 		{request: "POST /action", host: "other.example", origin: "http://other.example", token: token, want: 403},
 		{request: "POST /action", token: token, body: strings.Repeat(" ", requestBytesMax+1), want: 400},
 	} {
 		method, path, _ := strings.Cut(c.request, " ")
-		r, err := http.NewRequestWithContext(t.Context(), method, own+path, strings.NewReader(c.body))
+		r, err := http.NewRequestWithContext(t.Context(), method, baseURL+path, strings.NewReader(c.body))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,18 +10,18 @@ import (
 
 // blockedOutput is an io.Writer whose writes block until its channel receives a value or is closed.
 type blockedOutput struct {
-	open chan struct{}
-	text strings.Builder
+	unblock chan struct{}
+	text    strings.Builder
 }
 
 func (o *blockedOutput) Write(p []byte) (int, error) {
-	<-o.open
+	<-o.unblock
 	return o.text.Write(p)
 }
 
 func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		out := &blockedOutput{open: make(chan struct{})}
+		out := &blockedOutput{unblock: make(chan struct{})}
 		l := Wrap(slog.New(slog.NewTextHandler(out, nil))).With("node", 1)
 		if Wrap(l) != l {
 			t.Error("Wrap added a second queue to a logger that already has one")
@@ -36,7 +36,7 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 			t.Errorf("blocked output: two flushes took %v and %d lines were dropped, "+
 				"want both to fail after flushMax in total, and 10 dropped lines", time.Since(began), Dropped(l))
 		}
-		close(out.open)
+		close(out.unblock)
 		synctest.Wait()
 		l.Error("last")
 		if !Flush(l) {
@@ -53,17 +53,17 @@ func TestBlockedOutputLosesOnlyTheOldestLines(t *testing.T) {
 
 func TestSlowOutputStillReceivesLines(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		out := &blockedOutput{open: make(chan struct{})}
+		out := &blockedOutput{unblock: make(chan struct{})}
 		l := Wrap(slog.New(slog.NewTextHandler(out, nil)))
 		for i := range recordsMax + 40 {
 			if l.Info("event"); i >= recordsMax+20 && i%2 == 0 {
-				out.open <- struct{}{}
+				out.unblock <- struct{}{}
 			}
 			synctest.Wait()
 		}
 		if n := strings.Count(out.text.String(), "msg=event"); n < 5 {
 			t.Errorf("got %d event lines among the 10 lines that the output accepted, want at least 5", n)
 		}
-		close(out.open)
+		close(out.unblock)
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestAddressesDiffer(t *testing.T) {
+func TestAddressesAreDistinctLoopbackPorts(t *testing.T) {
 	var p Ports
 	defer func() { _ = p.Close() }()
 	addresses, err := p.Addresses(15)

@@ -8,8 +8,8 @@ import (
 )
 
 func TestAddressesStayReservedUntilClose(t *testing.T) {
-	var here, there Ports
-	addresses, err := here.Addresses(1)
+	var owner, otherCluster Ports
+	addresses, err := owner.Addresses(1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -17,16 +17,16 @@ func TestAddressesStayReservedUntilClose(t *testing.T) {
 		t.Error("a second Ports value probed a reserved address; the probe binds the port, which could block its owner")
 		return true
 	}
-	if there.claim(addresses[0], check) {
+	if otherCluster.claim(addresses[0], check) {
 		t.Error("a second Ports value claimed an address that is reserved but has no listener")
 	}
-	if err := here.Close(); err != nil {
+	if err := owner.Close(); err != nil {
 		t.Error(err)
 	}
-	if !there.claim(addresses[0], free) {
+	if !otherCluster.claim(addresses[0], free) {
 		t.Error("the address is still reserved after Close")
 	}
-	if err := there.Close(); err != nil {
+	if err := otherCluster.Close(); err != nil {
 		t.Error(err)
 	}
 }

@@ -18,9 +18,9 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// set stores v in the field f of a result record. If the field is a distribution, v becomes the value of every
+// setField stores v in the field f of a result record. If the field is a distribution, v becomes the value of every
 // quantile.
-func set(f metric.Field, record any, v float64) {
+func setField(f metric.Field, record any, v float64) {
 	switch p := f.Pointer(record).(type) {
 	case *float64:
 		*p = v
@@ -31,7 +31,7 @@ func set(f metric.Field, record any, v float64) {
 	}
 }
 
-func TestEveryFieldExists(t *testing.T) {
+func TestEveryMetricFieldExistsInItsResultRecord(t *testing.T) {
 	records := map[metric.Source]any{
 		metric.Steady: &result.Steady{}, metric.Closed: &result.ClosedPoint{}, metric.Knee: &result.SaturationRun{},
 		metric.Fault: &result.Trial{}, metric.Open: &result.OpenPoint{}, metric.Share: &result.SaturationRow{},
@@ -39,7 +39,7 @@ func TestEveryFieldExists(t *testing.T) {
 	}
 	for source := range metric.Sources {
 		for _, f := range source.Fields() {
-			set(f, records[source], 7)
+			setField(f, records[source], 7)
 			if v, ok := f.Value(records[source]); !ok || v != 7 || f.Name == "" || f.Benchfmt == "" {
 				t.Errorf("%T: read back %v (ok=%v) from field %+v, want 7 and a field with both Name and Benchfmt",
 					records[source], v, ok, f)
@@ -54,9 +54,9 @@ func TestEveryFieldExists(t *testing.T) {
 // The values of a synthetic result, in the unit of each metric.
 const typical, low, high = 400.0, 100.0, 1600.0
 
-// synthetic returns a result with two arms (configurations) and every metric that a CI gate can check. The metric
+// syntheticResult returns a result with two arms (configurations) and every metric that a CI gate can check. The metric
 // family named by worse is twice as bad in the second arm as in the first.
-func synthetic(worse string) *result.Result {
+func syntheticResult(worse string) *result.Result {
 	r := &result.Result{Summary: result.Summary{Verdict: result.VerdictOK}}
 	for _, name := range []string{"x=base", "x=new"} {
 		fill := func(source metric.Source, record any, run int) {
@@ -65,7 +65,7 @@ func synthetic(worse string) *result.Result {
 				if name == "x=new" && f.Family() == worse {
 					v *= map[bool]float64{false: 2, true: 0.5}[f.HigherIsBetter]
 				}
-				set(f, record, v)
+				setField(f, record, v)
 			}
 		}
 		arm := result.Arm{
@@ -91,7 +91,7 @@ func synthetic(worse string) *result.Result {
 	return r
 }
 
-func read(t *testing.T, path ...string) string {
+func readFile(t *testing.T, path ...string) string {
 	t.Helper()
 	data, err := os.ReadFile(filepath.Join(path...))
 	if err != nil {
@@ -100,8 +100,8 @@ func read(t *testing.T, path ...string) string {
 	return string(data)
 }
 
-func TestEveryMetricWorksEverywhere(t *testing.T) {
-	storedDocs, abDocs := "", read(t, "..", "..", "docs", "how-to", "gate-ci.md")
+func TestEveryMetricIsDocumentedComparedAndExported(t *testing.T) {
+	storedDocs, abDocs := "", readFile(t, "..", "..", "docs", "how-to", "gate-ci.md")
 	abDocs, storedDocs, _ = strings.Cut(abDocs, "### Metric names")
 	for _, m := range metric.All() {
 		t.Run(m.Name, func(t *testing.T) {
@@ -161,7 +161,7 @@ func checkThreshold(t *testing.T, m metric.Metric) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, line := threshold.Check(synthetic("").Summary.Arms[0]); got != want {
+		if got, line := threshold.Check(syntheticResult("").Summary.Arms[0]); got != want {
 			t.Errorf("got threshold result %s, want %s", line, want)
 		}
 		if _, _, err := threshold.CheckAll([]result.Arm{{}}); !errors.Is(err, bench.ErrNotMeasured) {
@@ -170,8 +170,8 @@ func checkThreshold(t *testing.T, m metric.Metric) {
 	}
 }
 
-// gate compares the two arms of r, and returns the outcome of a 10% regression limit on the named metric.
-func gate(t *testing.T, r *result.Result, name string) versus.Gate {
+// gateOutcome compares the two arms of r, and returns the outcome of a 10% regression limit on the named metric.
+func gateOutcome(t *testing.T, r *result.Result, name string) versus.Gate {
 	t.Helper()
 	c, err := versus.CompareArms(r, versus.Options{})
 	if err != nil {
@@ -186,11 +186,11 @@ func gate(t *testing.T, r *result.Result, name string) versus.Gate {
 
 func checkCompare(t *testing.T, m metric.Metric) {
 	t.Helper()
-	same, worse := synthetic(""), synthetic(m.Family())
-	if gate(t, same, m.Name) != versus.GateHeld || gate(t, worse, m.Name) != versus.GateFailed {
+	same, worse := syntheticResult(""), syntheticResult(m.Family())
+	if gateOutcome(t, same, m.Name) != versus.GateHeld || gateOutcome(t, worse, m.Name) != versus.GateFailed {
 		t.Error("compare: a limit on the metric does not distinguish a regression from no change")
 	}
-	if got := gate(t, worse, ""); (got == versus.GateHeld) != m.Secondary {
+	if got := gateOutcome(t, worse, ""); (got == versus.GateHeld) != m.Secondary {
 		t.Errorf("compare: got gate outcome %d for a limit without a metric name, want it to apply only to primary metrics",
 			got)
 	}
@@ -199,7 +199,7 @@ func checkCompare(t *testing.T, m metric.Metric) {
 // checkEffects checks that the analysis ranks the baseline arm best if the metric is worse in the other arm.
 func checkEffects(t *testing.T, m metric.Metric) {
 	t.Helper()
-	_, best := analysis.Effects(synthetic(m.Family()))
+	_, best := analysis.Effects(syntheticResult(m.Family()))
 	if !slices.ContainsFunc(best, func(b result.Best) bool { return b.Metric == m.Name && b.Arm == "x=base" }) ||
 		m.Label == "" {
 		t.Errorf("effects: got label %q and best arms %+v, want a non-empty label and x=base as the best arm", m.Label, best)
@@ -211,7 +211,7 @@ func checkExports(t *testing.T, m metric.Metric) {
 	t.Helper()
 	ci := map[bool]string{false: result.SmallerIsBetterFile, true: result.BiggerIsBetterFile}[m.HigherIsBetter]
 	var dirs []string
-	for _, r := range []*result.Result{synthetic(""), synthetic(m.Family())} {
+	for _, r := range []*result.Result{syntheticResult(""), syntheticResult(m.Family())} {
 		w, err := result.Create(t.TempDir())
 		if err == nil {
 			err = errors.Join(w.WriteTrials(r.Trials), w.WriteSummary(r.Summary))
@@ -222,7 +222,7 @@ func checkExports(t *testing.T, m metric.Metric) {
 		dirs = append(dirs, w.Dir())
 	}
 	for _, name := range []string{result.SummaryCSVFile, result.BenchfmtFile, ci} {
-		if read(t, dirs[0], name) == read(t, dirs[1], name) {
+		if readFile(t, dirs[0], name) == readFile(t, dirs[1], name) {
 			t.Errorf("%s did not change with the metric's value", name)
 		}
 	}
@@ -231,15 +231,15 @@ func checkExports(t *testing.T, m metric.Metric) {
 // A secondary metric does not widen the confidence intervals of the primary metrics. If one arm lacks the secondary
 // metric, only the limit on that metric is inconclusive.
 func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
-	without := func(arms int) *result.Result {
-		r := synthetic(metric.Outage)
+	withoutLatencyDebt := func(arms int) *result.Result {
+		r := syntheticResult(metric.Outage)
 		for i := range r.Trials[:6*arms] {
 			r.Trials[i].LatencyDebtOpS = 0
 		}
 		return r
 	}
 	var rows, effects []any
-	for _, r := range []*result.Result{without(0), without(2)} {
+	for _, r := range []*result.Result{withoutLatencyDebt(0), withoutLatencyDebt(2)} {
 		c, err := versus.CompareArms(r, versus.Options{})
 		if err != nil {
 			t.Fatal(err)
@@ -251,8 +251,8 @@ func TestSecondaryMetricsDoNotAffectPrimaryOnes(t *testing.T) {
 		t.Errorf("with and without the secondary metric: got upper confidence limits %v and effects %+v, "+
 			"want both pairs equal", rows, effects)
 	}
-	if gate(t, without(1), metric.Throughput) != versus.GateHeld ||
-		gate(t, without(1), metric.LatencyDebt) != versus.GateUnknown {
+	if gateOutcome(t, withoutLatencyDebt(1), metric.Throughput) != versus.GateHeld ||
+		gateOutcome(t, withoutLatencyDebt(1), metric.LatencyDebt) != versus.GateUnknown {
 		t.Error("a metric that only one arm has must make the limit on that metric inconclusive, and no other limit")
 	}
 }

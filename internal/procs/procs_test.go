@@ -7,7 +7,7 @@ import (
 
 // On a host with at least as many nodes as CPUs, a node runs with GOMAXPROCS=1. Borrow, or a series of slow blocking
 // calls, temporarily restores the original value.
-func TestSharedProcessHasOnePUnlessItBorrows(t *testing.T) {
+func TestLimiterSetsGOMAXPROCSToOneExceptDuringBorrow(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
 	if t.Setenv("GOMAXPROCS", "3"); Share(3) != nil {
 		t.Error("GOMAXPROCS was limited although the user set it")
@@ -17,7 +17,7 @@ func TestSharedProcessHasOnePUnlessItBorrows(t *testing.T) {
 	}
 	l := Share(3)
 	disk := Blocking{Limiter: l}
-	slowCallsOf := func(n int) {
+	reportSlowCalls := func(n int) {
 		for range n {
 			disk.Took(slowCall)
 		}
@@ -31,8 +31,8 @@ func TestSharedProcessHasOnePUnlessItBorrows(t *testing.T) {
 		{"after startup", l.Return, 1},
 		{"two calls of Borrow and one of Return", func() { l.Borrow(); l.Borrow(); l.Return() }, 3},
 		{"second call of Return", l.Return, 1},
-		{"a few slow calls", func() { slowCallsOf(slowCalls - 1) }, 1},
-		{"many slow calls", func() { slowCallsOf(5) }, 3},
+		{"a few slow calls", func() { reportSlowCalls(slowCalls - 1) }, 1},
+		{"many slow calls", func() { reportSlowCalls(5) }, 3},
 		{"a fast call", func() { disk.Took(0) }, 1},
 	} {
 		if step.do(); runtime.GOMAXPROCS(0) != step.want {

@@ -37,7 +37,7 @@ func install(t *testing.T, path, content string) {
 	}
 }
 
-func TestChildRunsImageOfParentUnderItsName(t *testing.T) {
+func TestChildRunsParentBinaryAfterFileIsReplacedOrDeleted(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("needs /proc")
 	}
@@ -55,7 +55,7 @@ func TestChildRunsImageOfParentUnderItsName(t *testing.T) {
 	}
 }
 
-func TestReplacedProgramIsRefusedWithoutProc(t *testing.T) {
+func TestReplacedExecutableIsRejectedWithoutProcfs(t *testing.T) {
 	e := executable{path: filepath.Join(t.TempDir(), "mine")}
 	install(t, e.path, "one")
 	e.file, _ = os.Stat(e.path)
@@ -68,7 +68,7 @@ func TestReplacedProgramIsRefusedWithoutProc(t *testing.T) {
 	}
 }
 
-func TestWatchComparesContent(t *testing.T) {
+func TestWatchDetectsChangedFileContent(t *testing.T) {
 	var w Watch
 	path := filepath.Join(t.TempDir(), "server")
 	for _, step := range []struct {

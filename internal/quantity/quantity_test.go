@@ -52,7 +52,7 @@ func TestBytesPerSecond(t *testing.T) {
 	}
 }
 
-func TestWhole(t *testing.T) {
+func TestWholeParsesOnlyIntegers(t *testing.T) {
 	if got, ok := Whole("1_000"); !ok || got != 1000 {
 		t.Errorf("Whole(\"1_000\") = %d, %v, want 1000, true", got, ok)
 	}

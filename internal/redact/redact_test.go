@@ -61,13 +61,13 @@ func TestCommonSecretFormsAreRedacted(t *testing.T) {
 		if got := New().Text(text); got != want {
 			t.Errorf("%s\n got %s\nwant %s", text, got, want)
 		}
-		if again := New().Text(want); again != want {
-			t.Errorf("redacting %s a second time changed it to %s", want, again)
+		if secondPass := New().Text(want); secondPass != want {
+			t.Errorf("redacting %s a second time changed it to %s", want, secondPass)
 		}
 	}
 }
 
-func TestKnownSecrets(t *testing.T) {
+func TestKnownSecretValuesAreRedacted(t *testing.T) {
 	r := New("it's a/secret", "abc").WithCommands("tool --password learned-1 -a redis --token raftmark").
 		withEnvironment([]string{"MY_TOKEN=from-environment", "USE_TOKEN=true", "DB_PW=raftmark",
 			"PWD=/home/someone", "POSTGRES_PASSWORD=postgres",
@@ -95,7 +95,7 @@ func TestKnownSecrets(t *testing.T) {
 	}
 }
 
-func TestShortSecretIsRemovedOnlyAsWordOfCommand(t *testing.T) {
+func TestShortSecretIsRedactedOnlyAsWholeCommandArgument(t *testing.T) {
 	r := New().withEnvironment([]string{"REDISCLI_AUTH=1"})
 	const command = `tool 127.0.0.1:35581 ? '?' "?"; ssh h "tool \"?\"" 1>f 2>&1 r1 -1 ?`
 	got, want := r.Command(strings.ReplaceAll(command, "?", "1")), strings.ReplaceAll(command, "?", Mask)

@@ -28,8 +28,8 @@ type config struct {
 	hidden   int
 }
 
-func TestPass(t *testing.T) {
-	to := struct {
+func TestPassCopiesMatchingNonzeroFields(t *testing.T) {
+	dst := struct {
 		inner   // embedded; the source has no top-level field that matches its field
 		Streams int
 		Pause   time.Duration
@@ -39,24 +39,24 @@ func TestPass(t *testing.T) {
 		Other   int
 		hidden  int
 	}{Streams: 1, Name: "kept", Other: 3}
-	Pass(&to, config{Streams: 2, Pause: time.Second, Room: 5, Link: "x", hidden: 4})
-	if to.Streams != 2 || to.Pause != time.Second || to.Room != 5 || to.Name != "kept" || to.Link != nil ||
-		to.Other != 3 || to.hidden != 0 || to.Most != 0 {
-		t.Errorf("got destination %+v, want only the compatible, exported, nonzero fields copied", to)
+	Pass(&dst, config{Streams: 2, Pause: time.Second, Room: 5, Link: "x", hidden: 4})
+	if dst.Streams != 2 || dst.Pause != time.Second || dst.Room != 5 || dst.Name != "kept" || dst.Link != nil ||
+		dst.Other != 3 || dst.hidden != 0 || dst.Most != 0 {
+		t.Errorf("got destination %+v, want only the compatible, exported, nonzero fields copied", dst)
 	}
 }
 
 // Setting one field of a nested struct leaves its other fields unchanged.
 func TestPassMergesNestedStructs(t *testing.T) {
 	type limits struct{ Least, Most int }
-	to := struct{ Given, New limits }{Given: limits{Least: 1, Most: 2}}
-	Pass(&to, struct{ Given, New limits }{Given: limits{Most: 3}, New: limits{Least: 4}})
-	if to.Given != (limits{Least: 1, Most: 3}) || to.New != (limits{Least: 4}) {
-		t.Errorf("got destination %+v, want the nested structs merged field by field", to)
+	dst := struct{ Given, New limits }{Given: limits{Least: 1, Most: 2}}
+	Pass(&dst, struct{ Given, New limits }{Given: limits{Most: 3}, New: limits{Least: 4}})
+	if dst.Given != (limits{Least: 1, Most: 3}) || dst.New != (limits{Least: 4}) {
+		t.Errorf("got destination %+v, want the nested structs merged field by field", dst)
 	}
 }
 
-func TestSet(t *testing.T) {
+func TestSetParsesValueByYAMLKey(t *testing.T) {
 	var c config
 	for key, text := range map[string]string{
 		"streams": "2", "pause": "50ms", "room": "off", "name": "a b", "on": "true", "inner.most": "7",

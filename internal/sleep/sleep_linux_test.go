@@ -12,7 +12,7 @@ import (
 
 // NewPacer requests a minimal timer slack and scheduler time slice for its thread. The release function that it returns
 // restores both settings.
-func TestPacingThreadHasShortSlices(t *testing.T) {
+func TestPacerMinimizesTimerSlackAndTimeSlice(t *testing.T) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	// slice returns the thread's time slice, or 0 if that is unsupported (before Linux 6.12, and in some sandboxes).

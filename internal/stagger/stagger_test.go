@@ -7,7 +7,7 @@ import (
 
 // Share returns the fraction of a period by which a node offsets its periodic work. The offsets of any two nodes must
 // differ by at least a third of the distance that even spacing would give.
-func TestSharesAreWellSpaced(t *testing.T) {
+func TestNodeOffsetsAreSpreadOverPeriod(t *testing.T) {
 	const nodesMax = 9
 	for first := uint64(1); first < 100; first++ {
 		for nodes := uint64(2); nodes <= nodesMax; nodes++ {

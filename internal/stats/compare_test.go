@@ -15,8 +15,8 @@ func logNormal(sigma float64) noise {
 	return func(r *rand.Rand) float64 { return math.Exp(sigma * r.NormFloat64()) }
 }
 
-// disturbed models a quiet host on which one run in ten is up to 50% slower.
-func disturbed(r *rand.Rand) float64 {
+// withOutliers models a quiet host on which one run in ten is up to 50% slower.
+func withOutliers(r *rand.Rand) float64 {
 	if r.IntN(10) == 0 {
 		return logNormal(.05)(r) * (1 + r.Float64()/2)
 	}
@@ -45,7 +45,7 @@ func TestCoverageAndFalsePositives(t *testing.T) {
 	}{
 		{"log-normal", logNormal(.2), logNormal(.2), .94},
 		{"unequal spread", logNormal(.02), logNormal(.2), .92},
-		{"outliers", disturbed, disturbed, .94},
+		{"outliers", withOutliers, withOutliers, .94},
 		{"election timeouts", timeout, timeout, .94},
 	} {
 		for _, n := range []int{3, 5, 12} {
@@ -85,41 +85,41 @@ func TestWelchInterval(t *testing.T) {
 	}
 }
 
-func TestOutcomes(t *testing.T) {
-	of := func(values ...float64) Group { return Group{Values: values} }
-	base, slow := of(99, 100, 101), of(148, 150, 152)
-	bound := Group{Values: slow.Values, LowerBound: true}
-	once := func(v float64) Group { return Group{Values: []float64{v}, LowerBound: true} }
+func TestCompareOutcomes(t *testing.T) {
+	groupOf := func(values ...float64) Group { return Group{Values: values} }
+	base, slow := groupOf(99, 100, 101), groupOf(148, 150, 152)
+	slowLowerBound := Group{Values: slow.Values, LowerBound: true}
+	singleLowerBound := func(v float64) Group { return Group{Values: []float64{v}, LowerBound: true} }
 	// grid returns values from a search whose resolution is a factor of 1.2.
 	grid := func(v float64) Group { return Group{Values: []float64{v, v, v}, Step: 1.2} }
 	for _, c := range []struct {
-		name string
-		rule Rule
-		a, b Group
-		want Outcome
-		more bool
+		name         string
+		rule         Rule
+		a, b         Group
+		want         Outcome
+		wantMoreRuns bool
 	}{
 		{"slower", Rule{}, base, slow, Worse, false},
 		{"faster", Rule{}, slow, base, Better, false},
 		{"higher throughput", Rule{HigherIsBetter: true}, base, slow, Better, false},
-		{"significant but small", Rule{}, base, of(103, 104, 105), Equivalent, false},
-		{"small with a tight margin", Rule{Margin: .02}, base, of(103, 104, 105), Worse, false},
+		{"significant but small", Rule{}, base, groupOf(103, 104, 105), Equivalent, false},
+		{"small with a tight margin", Rule{Margin: .02}, base, groupOf(103, 104, 105), Worse, false},
 		{"within the noise", Rule{Noise: .6}, base, slow, Inconclusive, false},
-		{"many comparisons", Rule{Comparisons: 1000}, base, of(140, 150, 160), Inconclusive, true},
-		{"noisy", Rule{}, base, of(80, 120, 160), Inconclusive, true},
-		{"one run", Rule{}, of(100), of(5000), Inconclusive, true},
-		{"one run each, both lower bounds", Rule{}, once(100), once(200), Inconclusive, false},
+		{"many comparisons", Rule{Comparisons: 1000}, base, groupOf(140, 150, 160), Inconclusive, true},
+		{"noisy", Rule{}, base, groupOf(80, 120, 160), Inconclusive, true},
+		{"one run", Rule{}, groupOf(100), groupOf(5000), Inconclusive, true},
+		{"one run each, both lower bounds", Rule{}, singleLowerBound(100), singleLowerBound(200), Inconclusive, false},
 		{"undefined noise", Rule{Noise: math.NaN()}, base, slow, Inconclusive, false},
-		{"the higher value is a lower bound", Rule{}, base, bound, Worse, false},
-		{"the lower value is a lower bound", Rule{}, bound, of(299, 300, 301), Inconclusive, false},
+		{"the higher value is a lower bound", Rule{}, base, slowLowerBound, Worse, false},
+		{"the lower value is a lower bound", Rule{}, slowLowerBound, groupOf(299, 300, 301), Inconclusive, false},
 		{"adjacent grid points", Rule{}, grid(100), grid(119.9), Inconclusive, false},
 		{"the same grid point", Rule{}, grid(100), grid(100), Inconclusive, false},
 		{"distant grid points", Rule{}, grid(100), grid(173), Worse, false},
 		{"empty", Rule{}, base, Group{}, Inconclusive, false},
-		{"zero", Rule{}, base, of(0, 1, 2), Inconclusive, false},
+		{"zero", Rule{}, base, groupOf(0, 1, 2), Inconclusive, false},
 	} {
-		if got := c.rule.Compare(c.a, c.b); got.Outcome != c.want || (got.MoreRuns > 0) != c.more {
-			t.Errorf("%s: got %+v, want outcome %s and (MoreRuns > 0) = %v", c.name, got, c.want, c.more)
+		if got := c.rule.Compare(c.a, c.b); got.Outcome != c.want || (got.MoreRuns > 0) != c.wantMoreRuns {
+			t.Errorf("%s: got %+v, want outcome %s and (MoreRuns > 0) = %v", c.name, got, c.want, c.wantMoreRuns)
 		}
 	}
 }
@@ -135,11 +135,11 @@ func TestMoreRunsEstimatesRequiredSampleSize(t *testing.T) {
 
 // With the Bonferroni correction, all 20 confidence intervals of a study contain their true ratios in at least 95% of
 // the studies. Without the correction, at least a quarter of the studies have an interval that misses.
-func TestCoverageOfAFamily(t *testing.T) {
+func TestBonferroniCorrectedIntervalsCoverJointly(t *testing.T) {
 	race.SkipSequential(t)
 	const studies, cells = 400, 20
 	for _, runs := range []int{3, 6} {
-		for name, spread := range map[string]noise{"log-normal": logNormal(.2), "outliers": disturbed} {
+		for name, spread := range map[string]noise{"log-normal": logNormal(.2), "outliers": withOutliers} {
 			r := rand.New(rand.NewPCG(1, 2))
 			missed := map[int]int{}
 			for range studies {
@@ -162,7 +162,7 @@ func TestCoverageOfAFamily(t *testing.T) {
 	}
 }
 
-func TestRegression(t *testing.T) {
+func TestRegressionOutcomes(t *testing.T) {
 	base, higher := Group{Values: []float64{99, 100, 101}}, Group{Values: []float64{128, 130, 132}}
 	for _, c := range []struct {
 		rule  Rule

@@ -34,45 +34,45 @@ func effectsOf(cells []Cell) []Effect {
 
 // Each simulated matrix has two or three axes with two or three levels each. Its runs vary by 3% to 15% and include
 // outliers.
-func TestPlantedEffects(t *testing.T) {
+func TestLargestInjectedEffectRanksFirst(t *testing.T) {
 	const matrices = 200
 	r := rand.New(rand.NewPCG(40, 1))
-	first, falsePositives := 0, 0
+	rankedFirst, falsePositives := 0, 0
 	for range matrices {
 		sizes := make([]int, 2+r.IntN(2))
-		planted := make([]float64, len(sizes))
+		injected := make([]float64, len(sizes))
 		largest := r.IntN(len(sizes))
 		for axis := range sizes {
-			sizes[axis], planted[axis] = 2+r.IntN(2), 1+.3*r.Float64()
+			sizes[axis], injected[axis] = 2+r.IntN(2), 1+.3*r.Float64()
 		}
-		planted[largest] = 1.6 + r.Float64()
+		injected[largest] = 1.6 + r.Float64()
 		sigma := .03 + .12*r.Float64()
-		spread := func(r *rand.Rand) float64 { return logNormal(sigma)(r) * disturbed(r) }
+		spread := func(r *rand.Rand) float64 { return logNormal(sigma)(r) * withOutliers(r) }
 		effects := effectsOf(factorial(r, sizes, spread, func(levels []int) float64 {
 			center := 1000.0
 			for axis, level := range levels {
-				center *= math.Pow(planted[axis], float64(level)/float64(sizes[axis]-1))
+				center *= math.Pow(injected[axis], float64(level)/float64(sizes[axis]-1))
 			}
 			return center
 		}))
 		if effects[0].Axis == largest && effects[0].Outcome == Better {
-			first++
+			rankedFirst++
 		}
-		null := effectsOf(factorial(r, sizes, spread, func([]int) float64 { return 1000 }))
-		if slices.ContainsFunc(null, func(e Effect) bool { return e.Differs() || len(e.Given) > 0 }) {
+		withoutEffect := effectsOf(factorial(r, sizes, spread, func([]int) float64 { return 1000 }))
+		if slices.ContainsFunc(withoutEffect, func(e Effect) bool { return e.Differs() || len(e.Given) > 0 }) {
 			falsePositives++
 		}
 	}
 	t.Logf("the largest effect ranks first and is significant in %d of %d matrices; %d matrices have a false positive",
-		first, matrices, falsePositives)
-	if first < matrices*95/100 || falsePositives > matrices*5/100 {
+		rankedFirst, matrices, falsePositives)
+	if rankedFirst < matrices*95/100 || falsePositives > matrices*5/100 {
 		t.Fail()
 	}
 }
 
 // Changing either of the first two axes removes the same bottleneck, so their effects interact. The third axis has no
 // effect.
-func TestInteraction(t *testing.T) {
+func TestInteractingAxesHaveConditionalEffects(t *testing.T) {
 	cells := factorial(rand.New(rand.NewPCG(1, 1)), []int{2, 2, 2}, logNormal(.02), func(levels []int) float64 {
 		if levels[0]+levels[1] > 0 {
 			return 2500

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// untilDecided simulates an experiment that compares a and b after every round, and stops at the first conclusive
+// runUntilConclusive simulates an experiment that compares a and b after every round, and stops at the first conclusive
 // outcome. The host's speed varies by 50% between rounds, and each run has 10% independent noise.
-func untilDecided(random *rand.Rand, rule Rule, factor float64, rounds int) (c Comparison, a, b Group) {
+func runUntilConclusive(random *rand.Rand, rule Rule, factor float64, rounds int) (c Comparison, a, b Group) {
 	for round := 1; round <= rounds && (round == 1 || c.Outcome == Inconclusive); round++ {
 		host := 0.5 * random.NormFloat64()
 		a.Values = append(a.Values, math.Exp(host+0.1*random.NormFloat64()))
@@ -20,7 +20,7 @@ func untilDecided(random *rand.Rand, rule Rule, factor float64, rounds int) (c C
 	return c, a, b
 }
 
-func TestPairedRoundsMayStopAtAnyTime(t *testing.T) {
+func TestPairedComparisonKeepsErrorRatesWithEarlyStopping(t *testing.T) {
 	const experiments = 200
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, c := range []struct {
@@ -37,7 +37,7 @@ func TestPairedRoundsMayStopAtAnyTime(t *testing.T) {
 		n := 0
 		for range experiments {
 			rule := Rule{Margin: c.margin}
-			got, a, b := untilDecided(random, rule, c.factor, 40)
+			got, a, b := runUntilConclusive(random, rule, c.factor, 40)
 			if got.Outcome == c.outcome {
 				n++
 			}
@@ -51,7 +51,7 @@ func TestPairedRoundsMayStopAtAnyTime(t *testing.T) {
 	}
 }
 
-func TestOnlySharedRoundsArePairs(t *testing.T) {
+func TestPairedComparisonUsesOnlySharedRounds(t *testing.T) {
 	a := Group{Values: []float64{1, 10, 100, 1000}, Rounds: []int{1, 2, 3, 4}}
 	b := Group{Values: []float64{2, 200}, Rounds: []int{1, 3}}
 	if c := (Rule{}).Compare(a, b); math.Abs(c.Ratio-2) > 1e-9 || c.Outcome != Inconclusive || c.MoreRuns != 0 {

@@ -7,7 +7,7 @@ import (
 )
 
 // The histogram's quantiles equal those of the sorted sample, for every sample size.
-func TestInHistogramIsTheExactQuantile(t *testing.T) {
+func TestHistogramQuantilesMatchExactQuantiles(t *testing.T) {
 	h := hdrhistogram.New(1, 10_000, 4)
 	var sorted []float64
 	for n := 1; n <= 2500; n++ {

@@ -50,18 +50,18 @@ func (n blockNoise) block(r *rand.Rand, effect float64) Block {
 	return NewBlock(arms[0][:], arms[1][:], arms[2][:])
 }
 
-// looks is the maximum number of interim analyses in a simulated experiment. There is one after each block.
-const looks = 30
+// analysesMax is the maximum number of interim analyses in a simulated experiment. There is one after each block.
+const analysesMax = 30
 
-// stopsWith returns the fraction of simulated experiments in which any interim analysis has the outcome want.
-func (n blockNoise) stopsWith(want GateOutcome, effect, limit float64, experiments int) float64 {
+// outcomeRate returns the fraction of simulated experiments in which any interim analysis has the outcome want.
+func (n blockNoise) outcomeRate(want GateOutcome, effect, limit float64, experiments int) float64 {
 	r, count := rand.New(rand.NewPCG(1, 2)), 0
 	for range experiments {
 		var blocks []Block
-		for range looks {
+		for range analysesMax {
 			blocks = append(blocks, n.block(r, effect))
 			s := NewSequence(blocks)
-			if len(blocks) == looks {
+			if len(blocks) == analysesMax {
 				s = s.LastLook()
 			}
 			if got, _ := s.Gate(limit, 1); got == want {
@@ -73,11 +73,11 @@ func (n blockNoise) stopsWith(want GateOutcome, effect, limit float64, experimen
 	return float64(count) / float64(experiments)
 }
 
-func TestSequenceErrorRatesUnderRepeatedLooks(t *testing.T) {
+func TestSequenceErrorRatesWithInterimAnalyses(t *testing.T) {
 	race.SkipSequential(t)
 	limit := math.Log(1.1)
 	for _, n := range blockNoises() {
-		alarms, passes := n.stopsWith(GateRegression, 0, 0, 400), n.stopsWith(GatePass, limit, limit, 400)
+		alarms, passes := n.outcomeRate(GateRegression, 0, 0, 400), n.outcomeRate(GatePass, limit, limit, 400)
 		t.Logf("%s: false alarm rate with a limit of 0: %.1f%%; false pass rate with an effect at the limit: %.1f%%", n.name,
 			100*alarms, 100*passes)
 		// If nearly all noise comes from the candidate build, the control measurements overstate the degrees of freedom, so
@@ -93,7 +93,7 @@ func TestSequenceErrorRatesUnderRepeatedLooks(t *testing.T) {
 }
 
 // Sequence.gross is a shortcut that reports a regression early if every block shows a very large one.
-func TestGrossRuleStaysWithinFalseAlarmBudget(t *testing.T) {
+func TestLargeRegressionShortcutStaysWithinFalseAlarmBudget(t *testing.T) {
 	race.SkipSequential(t)
 	const experiments, metrics = 200_000, 13
 	r, alarms := rand.New(rand.NewPCG(3, 4)), 0
@@ -113,13 +113,13 @@ func TestGrossRuleStaysWithinFalseAlarmBudget(t *testing.T) {
 	}
 }
 
-func TestSequenceDecides(t *testing.T) {
+func TestSequencePassesIdenticalBuildsAndDetectsSlowdown(t *testing.T) {
 	limit := math.Log(1.1)
 	for _, n := range blockNoises() {
-		if got := n.stopsWith(GatePass, 0, limit, 100); got < 0.95 {
+		if got := n.outcomeRate(GatePass, 0, limit, 100); got < 0.95 {
 			t.Errorf("%s: identical builds pass in %.0f%% of the experiments, want at least 95%%", n.name, 100*got)
 		}
-		if got := n.stopsWith(GateRegression, math.Log(1.2), limit, 100); got < 0.95 {
+		if got := n.outcomeRate(GateRegression, math.Log(1.2), limit, 100); got < 0.95 {
 			t.Errorf("%s: a slowdown of 20%% is detected in %.0f%% of the experiments, want at least 95%%", n.name, 100*got)
 		}
 	}
@@ -127,19 +127,19 @@ func TestSequenceDecides(t *testing.T) {
 
 // LastLook is the final analysis, which may use narrower confidence intervals. Without it, this much noise would leave
 // more than 10% of the experiments inconclusive.
-func TestLastLookDecidesOnANoisyHost(t *testing.T) {
+func TestFinalAnalysisIsConclusiveOnNoisyHost(t *testing.T) {
 	race.SkipSequential(t)
 	n, limit := blockNoise{cluster: 0.09}, math.Log(1.1)
-	passes, caught := n.stopsWith(GatePass, 0, limit, 400), n.stopsWith(GateRegression, math.Log(1.2), limit, 400)
-	t.Logf("pass rate of identical builds: %.1f%%; detection rate of a 20%% slowdown: %.1f%%", 100*passes, 100*caught)
-	if passes < 0.95 || caught < 0.93 {
+	passes, detections := n.outcomeRate(GatePass, 0, limit, 400), n.outcomeRate(GateRegression, math.Log(1.2), limit, 400)
+	t.Logf("pass rate of identical builds: %.1f%%; detection rate of a 20%% slowdown: %.1f%%", 100*passes, 100*detections)
+	if passes < 0.95 || detections < 0.93 {
 		t.Error("want a pass rate of at least 0.95 and a detection rate of at least 0.93")
 	}
 }
 
 func TestSequenceGate(t *testing.T) {
-	// around returns n blocks whose effects vary by ±spread around effect.
-	around := func(effect, spread float64, n int) (blocks []Block) {
+	// blocksAround returns n blocks whose effects vary by ±spread around effect.
+	blocksAround := func(effect, spread float64, n int) (blocks []Block) {
 		for i := range n {
 			blocks = append(blocks, Block{Effect: effect + spread*float64(i%3-1), Control: spread})
 		}
@@ -152,14 +152,14 @@ func TestSequenceGate(t *testing.T) {
 		want        GateOutcome
 	}{
 		{"no blocks", nil, 1, GateInconclusive},
-		{"too few blocks", around(5, 0, 2), 1, GateInconclusive},
-		{"exact counts that are equal", around(0, 0, 3), 1, GatePass},
-		{"exact counts that differ", around(0.7, 0, 3), 15, GateRegression},
-		{"improvement", around(-1, 0.1, 3), 1, GatePass},
-		{"noise", around(0.15, 0.3, 3), 1, GateInconclusive},
-		{"close to the limit", around(0.11, 0.01, 3), 1, GateSuspected},
-		{"regression of the only metric", around(0.55, 0.1, 3), 1, GateRegression},
-		{"same regression in one of 15 metrics", around(0.55, 0.1, 3), 15, GateSuspected},
+		{"too few blocks", blocksAround(5, 0, 2), 1, GateInconclusive},
+		{"exact counts that are equal", blocksAround(0, 0, 3), 1, GatePass},
+		{"exact counts that differ", blocksAround(0.7, 0, 3), 15, GateRegression},
+		{"improvement", blocksAround(-1, 0.1, 3), 1, GatePass},
+		{"noise", blocksAround(0.15, 0.3, 3), 1, GateInconclusive},
+		{"close to the limit", blocksAround(0.11, 0.01, 3), 1, GateSuspected},
+		{"regression of the only metric", blocksAround(0.55, 0.1, 3), 1, GateRegression},
+		{"same regression in one of 15 metrics", blocksAround(0.55, 0.1, 3), 15, GateSuspected},
 		{"very large but variable regression", []Block{{2.3, 0.1}, {1, -0.1}, {0.9, 0.1}}, 15, GateRegression},
 		{"effect varies close to the limit", []Block{{0.12, 0.001}, {0.3, -0.001}, {0.2, 0.001}}, 15, GateSuspected},
 		{"very large regression in only two blocks", []Block{{2.3, 0.1}, {1, -0.1}, {0.1, 0.1}}, 15, GateInconclusive},

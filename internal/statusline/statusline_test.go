@@ -50,7 +50,7 @@ func TestPlainLinesBecomeLessFrequent(t *testing.T) {
 	}
 }
 
-func TestWholeFieldsAreDropped(t *testing.T) {
+func TestFitDropsTrailingFieldsBeforeTruncating(t *testing.T) {
 	const line = "leader 1  p99 12.5ms  batching=off,pipelining=off,transport=quic"
 	for columns, want := range map[int]string{
 		1: "…", 16: "leader 1", 20: "leader 1  p99 12.5ms", 30: "leader 1  p99 12.5ms", 50: line[:49] + "…", 64: line,

@@ -45,14 +45,14 @@ func TestDocumentNormalizesEncodings(t *testing.T) {
 	}
 }
 
-func TestNoBreakSpacesBeforeValues(t *testing.T) {
+func TestNoBreakSpacesAreReplacedOutsideValues(t *testing.T) {
 	got, err := Document([]byte("a:\u00a01\nb:\n\u00a0 -\u00a0c:\u00a0\u00a0x\u00a0y\n"), 1)
 	if want := "a: 1\nb:\n  - c:  x\u00a0y\n"; err != nil || string(got) != want {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 }
 
-func TestOneDocument(t *testing.T) {
+func TestFileMustContainOneYAMLDocument(t *testing.T) {
 	for _, text := range []string{
 		"a: 1\n", "---\na: 1\n", "---\na: 1\n...\n", "a: 1\n---\n", "a: 1\n---\n# the end\n", "# a title\n---\na: 1\n",
 		"%YAML 1.2\n---\na: 1\n", "# K\xf6ln\na: 1\n", `{"a": 1}`, "a: &one 1\nb: *one\n",
@@ -127,7 +127,7 @@ func TestFilesExceedingLimitsAreRejectedEarly(t *testing.T) {
 }
 
 // Read stops after BytesMax, instead of reading all 120 MB.
-func TestLongFileIsNotRead(t *testing.T) {
+func TestReadRejectsOversizedFileEarly(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "long.yaml")
 	if err := os.WriteFile(name, []byte("description: long\n"), 0o600); err != nil {
 		t.Fatal(err)
@@ -176,7 +176,7 @@ func FuzzDocument(f *testing.F) {
 	})
 }
 
-func TestDocumentationHasTheBounds(t *testing.T) {
+func TestDocumentationListsSizeLimits(t *testing.T) {
 	text, err := os.ReadFile("../../docs/reference/file-syntax.md")
 	if err != nil {
 		t.Fatal(err)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestRowsAreBounded(t *testing.T) {
+func TestCSVRowLengthIsLimited(t *testing.T) {
 	long := strings.Repeat("x", RecordBytesMax-1)
 	for name, c := range map[string]struct {
 		text string

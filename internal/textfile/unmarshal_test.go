@@ -78,7 +78,7 @@ func TestUnmarshalRejectsInputThatDecoderMisreads(t *testing.T) {
 }
 
 // A share is a fraction. Only fields with the tag unit:"share" may be written as a percentage.
-func TestOnlySharesAcceptPercentages(t *testing.T) {
+func TestOnlyFractionFieldsAcceptPercentages(t *testing.T) {
 	var s settings
 	err := Unmarshal([]byte("share: 0.07%\nshares: [30%, 0.5, '1 %']"), &s)
 	if err != nil || s.Share != 0.0007 || !slices.Equal(s.Shares, []float64{0.3, 0.5, 0.01}) {

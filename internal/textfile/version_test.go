@@ -2,7 +2,7 @@ package textfile
 
 import "testing"
 
-func TestVersion(t *testing.T) {
+func TestDocumentRejectsUnsupportedVersion(t *testing.T) {
 	const newer = ": upgrade raftmark to read this file"
 	for text, want := range map[string]string{
 		"":                               "",

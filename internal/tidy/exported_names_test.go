@@ -45,7 +45,7 @@ func describe(packages []*types.Package) *exported {
 		for _, pkg := range packages {
 			for _, name := range pkg.Scope().Names() {
 				if o := pkg.Scope().Lookup(name); o.Exported() {
-					f(short(pkg)+"."+name, o)
+					f(relativePath(pkg)+"."+name, o)
 				}
 			}
 		}
@@ -62,15 +62,15 @@ func describe(packages []*types.Package) *exported {
 		}
 		e.add(name, o)
 		if defined != nil && isInternal(defined.Pkg()) { // a release may list the type under its internal name
-			own := short(defined.Pkg()) + "." + defined.Name()
-			e.aliases[own] = e.public[defined]
-			e.addType(own, defined)
+			internalName := relativePath(defined.Pkg()) + "." + defined.Name()
+			e.aliases[internalName] = e.public[defined]
+			e.addType(internalName, defined)
 		}
 	})
 	for len(e.hidden) > 0 {
 		t := e.hidden[0]
 		e.hidden = e.hidden[1:]
-		e.addType(short(t.Pkg())+"."+t.Name(), t)
+		e.addType(relativePath(t.Pkg())+"."+t.Name(), t)
 	}
 	return e
 }
@@ -78,9 +78,9 @@ func describe(packages []*types.Package) *exported {
 // broken returns an error that lists the differences between the current API and the promised API (the released names
 // and the declared additions).
 func (e *exported) broken(promises promise.Promises) error {
-	now := maps.Clone(e.entries)
-	maps.DeleteFunc(now, func(name, _ string) bool { return e.internal[name] && !promises.Has(name) })
-	return promises.Broken(now, e.compatible)
+	current := maps.Clone(e.entries)
+	maps.DeleteFunc(current, func(name, _ string) bool { return e.internal[name] && !promises.Has(name) })
+	return promises.Broken(current, e.compatible)
 }
 
 const promoted = "promoted "
@@ -142,8 +142,8 @@ func isInternal(pkg *types.Package) bool {
 	return pkg != nil && strings.Contains(pkg.Path()+"/", "/internal/")
 }
 
-// short returns a package's path, relative to the module root if the package belongs to this module.
-func short(pkg *types.Package) string { return strings.TrimPrefix(pkg.Path(), Module+"/") }
+// relativePath returns a package's path, relative to the module root if the package belongs to this module.
+func relativePath(pkg *types.Package) string { return strings.TrimPrefix(pkg.Path(), Module+"/") }
 
 // definition returns the defining name of the type o, resolving aliases. It returns nil if o is not a named type.
 func definition(o types.Object) *types.TypeName {

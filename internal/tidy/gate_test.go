@@ -20,9 +20,9 @@ func repositoryFile(t *testing.T, name string) string {
 	return string(text)
 }
 
-// TestWorkflowRunsEveryStepOfTheGate checks that the GitHub workflow takes its jobs from the script .ci/run, and that
+// TestWorkflowRunsEveryCIStep checks that the GitHub workflow takes its jobs from the script .ci/run, and that
 // the jobs cover every step of that script.
-func TestWorkflowRunsEveryStepOfTheGate(t *testing.T) {
+func TestWorkflowRunsEveryCIStep(t *testing.T) {
 	workflow := repositoryFile(t, ".github/workflows/ci.yml")
 	for _, want := range []string{
 		"jobs=$(.ci/run --jobs)\n",

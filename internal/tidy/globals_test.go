@@ -46,7 +46,7 @@ func checkGlobals(t *Tree) []Violation {
 func checkVars(d *ast.GenDecl, written map[string]bool, report func(token.Pos, string)) {
 	for _, spec := range d.Specs {
 		v, ok := spec.(*ast.ValueSpec)
-		if !ok || embedded(d.Doc) || embedded(v.Doc) {
+		if !ok || hasEmbedDirective(d.Doc) || hasEmbedDirective(v.Doc) {
 			continue
 		}
 		for i, name := range v.Names {
@@ -57,7 +57,7 @@ func checkVars(d *ast.GenDecl, written map[string]bool, report func(token.Pos, s
 			if i < len(v.Values) {
 				value = v.Values[i]
 			}
-			if what := mutable(name, v.Type, value, written); what != "" {
+			if what := mutableReason(name, v.Type, value, written); what != "" {
 				report(name.Pos(), "package-level variable "+name.Name+" "+what+
 					": keep state in a value that a constructor returns")
 			}
@@ -65,8 +65,8 @@ func checkVars(d *ast.GenDecl, written map[string]bool, report func(token.Pos, s
 	}
 }
 
-// embedded reports whether doc contains a go:embed directive.
-func embedded(doc *ast.CommentGroup) bool {
+// hasEmbedDirective reports whether doc contains a go:embed directive.
+func hasEmbedDirective(doc *ast.CommentGroup) bool {
 	if doc == nil {
 		return false
 	}
@@ -78,8 +78,8 @@ func embedded(doc *ast.CommentGroup) bool {
 	return false
 }
 
-// mutable returns the reason why the variable does not count as a constant, or "".
-func mutable(name *ast.Ident, typ, value ast.Expr, written map[string]bool) string {
+// mutableReason returns the reason why the variable does not count as a constant, or "".
+func mutableReason(name *ast.Ident, typ, value ast.Expr, written map[string]bool) string {
 	isError := isErrorValue(value)
 	switch {
 	case written[name.Name]:
@@ -160,7 +160,7 @@ func writtenGlobals(pkg *Package) map[string]bool {
 // writtenIn adds the package-level variables that fn modifies to written.
 func writtenIn(fn *ast.FuncDecl, globals, written map[string]bool) {
 	shadowed := declaredIn(fn)
-	note := func(e ast.Expr) {
+	markWritten := func(e ast.Expr) {
 		if name := rootName(e); globals[name] && !shadowed[name] {
 			written[name] = true
 		}
@@ -170,18 +170,18 @@ func writtenIn(fn *ast.FuncDecl, globals, written map[string]bool) {
 		case *ast.AssignStmt:
 			if n.Tok != token.DEFINE {
 				for _, lhs := range n.Lhs {
-					note(lhs)
+					markWritten(lhs)
 				}
 			}
 		case *ast.IncDecStmt:
-			note(n.X)
+			markWritten(n.X)
 		case *ast.UnaryExpr:
 			if n.Op == token.AND {
-				note(n.X)
+				markWritten(n.X)
 			}
 		case *ast.CallExpr:
 			if id, ok := n.Fun.(*ast.Ident); ok && (id.Name == "delete" || id.Name == "clear") && len(n.Args) > 0 {
-				note(n.Args[0])
+				markWritten(n.Args[0])
 			}
 		}
 		return true

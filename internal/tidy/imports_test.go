@@ -43,13 +43,13 @@ func local(p string) string {
 func checkImports(t *Tree) []Violation {
 	var out []Violation
 	reach := t.reachability()
-	for _, l := range laws {
+	for _, l := range importRules {
 		t.eachFile(func(pkg *Package, f *File) {
 			if !inDirs(pkg.Dir, l.In) || inDirs(pkg.Dir, l.NotIn) || (f.Test && !l.Tests) {
 				return
 			}
 			for _, imp := range imports(f) {
-				if what := l.breaks(imp.path, reach); what != "" {
+				if what := l.violation(imp.path, reach); what != "" {
 					out = append(out, Violation{
 						Rule: "imports", Path: f.Path, Line: t.line(imp.pos),
 						What: fmt.Sprintf("%s: %s imports %s: %s", l.Name, pkg.Dir, what, l.Why),
@@ -61,8 +61,8 @@ func checkImports(t *Tree) []Violation {
 	return out
 }
 
-// breaks describes how importing p violates the import rule, or returns "". reach is the result of reachability.
-func (l law) breaks(p string, reach map[string][]string) string {
+// violation describes how importing p violates the import rule, or returns "". reach is the result of reachability.
+func (l importRule) violation(p string, reach map[string][]string) string {
 	if l.denies(p) {
 		return p
 	}
@@ -77,7 +77,7 @@ func (l law) breaks(p string, reach map[string][]string) string {
 	return ""
 }
 
-func (l law) denies(p string) bool {
+func (l importRule) denies(p string) bool {
 	if l.Only != nil {
 		return !inDirs(p, l.Only)
 	}

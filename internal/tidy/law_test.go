@@ -1,8 +1,8 @@
 package tidy
 
-// law is one import rule: the packages listed in the field In must not import a path that matches Deny, unless
+// importRule is one import rule: the packages listed in the field In must not import a path that matches Deny, unless
 // it also matches Except.
-type law struct {
+type importRule struct {
 	Name string
 	// In lists directories. "a/..." matches a and everything below it, and "..." matches the whole tree.
 	In []string
@@ -21,9 +21,9 @@ type law struct {
 	Why   string
 }
 
-// pure lists the packages that the Raft core may import. They use no clocks, files, sockets or locks.
+// coreAllowedImports lists the packages that the Raft core may import. They use no clocks, files, sockets or locks.
 // From math/rand/v2, the Raft core may use only seeded sources (see checkRandomness).
-var pure = []string{
+var coreAllowedImports = []string{
 	"bytes", "cmp", "encoding/binary", "errors", "fmt", "hash/crc32", "iter", "math", "math/bits", "math/rand/v2",
 	"slices", "sort", "strconv", "strings",
 	"./internal/invariant", "./internal/valid", "./raft/quorum", "./raft/progress",
@@ -34,7 +34,7 @@ var (
 	systemUnderTest = []string{
 		"./raft/...", "./transport/...", "./storage/...", "./kv/...", "./machine/...", "./server/...",
 	}
-	instrument = []string{
+	measurementCode = []string{
 		"./loadgen/...", "./bench/...", "./reports/...", "./internal/harness/...", "./internal/commands/...",
 		"./internal/view/...",
 	}
@@ -47,16 +47,16 @@ var (
 	}
 )
 
-// laws lists the import rules: the architecture laws L1 to L4 of docs/architecture.md, and the project's other
+// importRules lists the import rules: the architecture laws L1 to L4 of docs/architecture.md, and the project's other
 // conventions for imports.
-var laws = []law{
+var importRules = []importRule{
 	{
-		Name: "L1", In: []string{"raft", "raft/quorum", "raft/progress", "internal/valid"}, Only: pure,
+		Name: "L1", In: []string{"raft", "raft/quorum", "raft/progress", "internal/valid"}, Only: coreAllowedImports,
 		Why: "the core is pure: it counts ticks, takes a seeded random source, and has no I/O, locks, logs or goroutines",
 	},
 	{
 		Name: "L1", In: []string{"internal/node/simworld"},
-		Only: append([]string{"maps", "time", "./raft", "./raft/chronicle"}, pure...),
+		Only: append([]string{"maps", "time", "./raft", "./raft/chronicle"}, coreAllowedImports...),
 		Why:  "the simulated world is pure, like the core: its schedules supply time, randomness and the state machine",
 	},
 	{
@@ -179,22 +179,22 @@ var laws = []law{
 			"internal/node/...", "internal/analysis/...", "internal/harness/...", "internal/commands/...",
 			"internal/view/...", "internal/testkit/...",
 		},
-		Deny: append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, instrument...),
+		Deny: append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, measurementCode...),
 		Why:  "packages directly below internal are general helpers and tables, which every layer may import",
 	},
 	{
 		Name: "layers", In: []string{"internal/node/..."},
-		Deny: append([]string{"./internal/analysis/...", "./server/..."}, instrument...),
+		Deny: append([]string{"./internal/analysis/...", "./server/..."}, measurementCode...),
 		Why:  "internal/node contains parts of the system under test, below the server",
 	},
 	{
 		Name: "layers", In: []string{"internal/analysis/..."},
-		Deny: append([]string{"os/exec", "./server/..."}, instrument...), Except: []string{"./bench/result/..."},
+		Deny: append([]string{"os/exec", "./server/..."}, measurementCode...), Except: []string{"./bench/result/..."},
 		Why: "analysis reads stored results; it neither measures nor renders",
 	},
 	{
 		Name: "layers", In: []string{"internal/view/..."},
-		Deny:   append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, instrument...),
+		Deny:   append([]string{"./internal/node/...", "./internal/analysis/...", "./server/..."}, measurementCode...),
 		Except: []string{"./bench/result", "./internal/view/..."}, Tests: true,
 		Why: "formats, tables and charts are below reports: they must not depend on pages or commands",
 	},

@@ -60,13 +60,13 @@ func (s sandbox) make(args ...string) (output string, ok bool) {
 
 // The smoke benchmark may be invalid only because the load generator fell behind its schedule, as happens on a busy CI
 // host. This test uses fake summaries; a test in package bench checks that .ci/smoke can read a real one.
-func TestSmokeTestExcusesOnlyALateGenerator(t *testing.T) {
+func TestSmokeTestToleratesOnlyLateLoadGenerator(t *testing.T) {
 	const late = "generator-late"
 	for name, c := range map[string]struct {
-		exit     int
-		findings []string
-		after    string // a shell command that runs after the result is written
-		want     bool
+		exit         int
+		findings     []string
+		extraCommand string // a shell command that runs after the result is written
+		want         bool
 	}{
 		"valid":                          {want: true},
 		"generator late":                 {exit: 5, findings: []string{late}, want: true},
@@ -75,9 +75,9 @@ func TestSmokeTestExcusesOnlyALateGenerator(t *testing.T) {
 		"generator late and a run error": {exit: 1, findings: []string{late}},
 		"invalid without finding":        {exit: 5},
 		"unsafe":                         {exit: 6},
-		"no report":                      {after: "rm -r out/report"},
-		"no summary":                     {after: "rm out/summary.json"},
-		"no result":                      {after: "exit 0"},
+		"no report":                      {extraCommand: "rm -r out/report"},
+		"no summary":                     {extraCommand: "rm out/summary.json"},
+		"no result":                      {extraCommand: "exit 0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSandbox(t)
@@ -91,7 +91,7 @@ func TestSmokeTestExcusesOnlyALateGenerator(t *testing.T) {
 			program := s.script("raftmark", fmt.Sprintf(`mkdir -p out/report; echo page >out/report/index.html
 				echo '%s' >out/summary.json
 				%s
-				echo results: out; exit %d`, summary, c.after, c.exit))
+				echo results: out; exit %d`, summary, c.extraCommand, c.exit))
 			if out, ok := s.make("bench-smoke", "BIN="+program); ok != c.want {
 				t.Errorf("make bench-smoke succeeded: %t, want %t\n%s", ok, c.want, out)
 			}
@@ -99,7 +99,7 @@ func TestSmokeTestExcusesOnlyALateGenerator(t *testing.T) {
 	}
 }
 
-func TestReleaseCheckNeedsAnotherCommit(t *testing.T) {
+func TestReleaseCheckRequiresRefOtherThanHEAD(t *testing.T) {
 	s := newSandbox(t)
 	if out, ok := s.run("sh", "-ec", `git init -q; git checkout -qb main
 		git config user.name Test; git config user.email test@example.com
@@ -121,7 +121,7 @@ func TestReleaseCheckNeedsAnotherCommit(t *testing.T) {
 	}
 }
 
-func TestVulnSkipsOnlyWithoutTheDefaultDatabase(t *testing.T) {
+func TestVulnCheckSkipsOnlyIfDefaultDatabaseIsUnreachable(t *testing.T) {
 	const unreachable = "echo fetching vulnerabilities: no such host; exit 1"
 	for name, c := range map[string]struct{ checker, setting, want string }{
 		"clean":                       {"exit 0", "", "passed"},

@@ -9,7 +9,7 @@ type Rule struct {
 }
 
 // Rules returns all rules. The arguments are paths on this host that no file may mention, such as the checkout's path.
-func Rules(own ...string) []Rule {
+func Rules(localPaths ...string) []Rule {
 	return []Rule{
 		{Name: "imports", Check: checkImports},
 		{Name: "purity", Check: checkPurity},
@@ -24,7 +24,7 @@ func Rules(own ...string) []Rule {
 		{Name: "links", Check: checkLinks},
 		{Name: "anchors", Check: checkAnchors},
 		{Name: "mentions", Check: checkMentions},
-		{Name: "text", Check: func(t *Tree) []Violation { return checkText(t, own) }},
+		{Name: "text", Check: func(t *Tree) []Violation { return checkText(t, localPaths) }},
 	}
 }
 

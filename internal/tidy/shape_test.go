@@ -150,7 +150,7 @@ func firstDifference(got, want []byte) int {
 }
 
 // checkText finds markers of unfinished work, paths in home directories, and the given paths on this host.
-func checkText(t *Tree, own []string) []Violation {
+func checkText(t *Tree, localPaths []string) []Violation {
 	var out []Violation
 	for _, text := range t.Texts {
 		for i, line := range bytes.Split(text.Src, []byte("\n")) {
@@ -163,7 +163,7 @@ func checkText(t *Tree, own []string) []Violation {
 			if m := homePath.Find(line); m != nil {
 				report("host-specific path: " + string(m))
 			}
-			for _, p := range own {
+			for _, p := range localPaths {
 				if bytes.Contains(line, []byte(p)) {
 					report("path on this host: " + p)
 				}

@@ -74,7 +74,7 @@ func TestRulesReportFixtureViolations(t *testing.T) {
 			got := Check(tree, []Rule{rule})
 			compare(t, got, want)
 			if rule.Name == "imports" {
-				wantEveryLawBroken(t, got)
+				checkEveryImportRuleViolated(t, got)
 			}
 		})
 	}
@@ -99,10 +99,10 @@ func fixture(t *testing.T, source []byte) (tree *Tree, want []string) {
 	return tree, want
 }
 
-// wantEveryLawBroken checks that the fixture violates every import rule at least once.
-func wantEveryLawBroken(t *testing.T, got []Violation) {
+// checkEveryImportRuleViolated checks that the fixture violates every import rule at least once.
+func checkEveryImportRuleViolated(t *testing.T, got []Violation) {
 	t.Helper()
-	for _, l := range laws {
+	for _, l := range importRules {
 		broken := slices.ContainsFunc(got, func(v Violation) bool { return strings.HasSuffix(v.What, l.Why) })
 		if !broken {
 			t.Errorf("no import in the fixture violates rule %s for %v: %s", l.Name, l.In, l.Why)

@@ -11,9 +11,9 @@ import (
 // captures the trap's ID and the column that lists its tests.
 var trapRow = regexp.MustCompile(`(?m)^\| (T\d+) \|[^|]*\|([^|]*)\|$`)
 
-// TestEveryTrapHasATest checks that each row of that table names at least one test. checkMentions
+// TestEveryKnownBenchmarkMistakeHasATest checks that each row of that table names at least one test. checkMentions
 // checks that the named tests exist.
-func TestEveryTrapHasATest(t *testing.T) {
+func TestEveryKnownBenchmarkMistakeHasATest(t *testing.T) {
 	const page, traps = "docs/explanation/testing.md", 13
 	tests := map[string]int{}
 	for _, text := range repository(t).Texts {

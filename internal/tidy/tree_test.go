@@ -102,7 +102,7 @@ func skipDir(p string) bool {
 
 // add adds one file to the tree. Go files in a nested module or a testdata directory are only stored as text, and are
 // not parsed.
-func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, foreign bool) error {
+func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, textOnly bool) error {
 	info, err := d.Info()
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // a temporary file of an editor or a test was just removed
@@ -121,7 +121,7 @@ func (t *Tree) add(root fs.FS, p string, d fs.DirEntry, foreign bool) error {
 	if utf8.Valid(src) && !encoded {
 		t.Texts = append(t.Texts, Text{Path: p, Src: src})
 	}
-	if path.Ext(p) != ".go" || foreign {
+	if path.Ext(p) != ".go" || textOnly {
 		return nil
 	}
 	tree, err := parser.ParseFile(t.Fset, p, src, parser.ParseComments)

@@ -62,7 +62,7 @@ func (e *exported) name(o *types.TypeName) string {
 	case e.public[o] != "":
 		return e.public[o]
 	}
-	name := short(o.Pkg()) + "." + o.Name()
+	name := relativePath(o.Pkg()) + "." + o.Name()
 	if strings.HasPrefix(o.Pkg().Path(), Module+"/") && e.entries[name] == "" {
 		e.entries[name] = "noted"
 		e.hidden = append(e.hidden, o)

@@ -2,7 +2,7 @@ package valid
 
 import "testing"
 
-func TestFaultsReportsEveryError(t *testing.T) {
+func TestValidationReportsEveryError(t *testing.T) {
 	var f Faults
 	f.Between("low", 1, 1, 3)
 	f.Between("high", 3, 1, 3)

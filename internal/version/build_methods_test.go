@@ -31,14 +31,14 @@ type buildEnv struct {
 }
 
 func newBuildEnv(t *testing.T) *buildEnv {
-	w := &buildEnv{T: t, root: t.TempDir()}
-	w.repository = filepath.Join(w.root, modulePath)
-	w.write(filepath.Join(w.root, "gitconfig"), "[user]\n\tname = test\n\temail = test@example.com\n"+
-		"[url \"file://"+w.root+"/\"]\n\tinsteadOf = https://\n")
-	cache := strings.TrimSpace(w.run(".", "go", "env", "GOMODCACHE"))
-	w.env = append(os.Environ(), "GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL="+filepath.Join(w.root, "gitconfig"),
-		"GOFLAGS=-modcacherw", "GOWORK=off", "GOSUMDB=off", "GOVCS=*:git", "GOMODCACHE="+filepath.Join(w.root, "cache"),
-		"GOPROXY=file://"+cache+"/cache/download", "GONOPROXY="+modulePath, "GOBIN="+filepath.Join(w.root, "bin"))
+	e := &buildEnv{T: t, root: t.TempDir()}
+	e.repository = filepath.Join(e.root, modulePath)
+	e.write(filepath.Join(e.root, "gitconfig"), "[user]\n\tname = test\n\temail = test@example.com\n"+
+		"[url \"file://"+e.root+"/\"]\n\tinsteadOf = https://\n")
+	cache := strings.TrimSpace(e.run(".", "go", "env", "GOMODCACHE"))
+	e.env = append(os.Environ(), "GIT_CONFIG_NOSYSTEM=1", "GIT_CONFIG_GLOBAL="+filepath.Join(e.root, "gitconfig"),
+		"GOFLAGS=-modcacherw", "GOWORK=off", "GOSUMDB=off", "GOVCS=*:git", "GOMODCACHE="+filepath.Join(e.root, "cache"),
+		"GOPROXY=file://"+cache+"/cache/download", "GONOPROXY="+modulePath, "GOBIN="+filepath.Join(e.root, "bin"))
 	for _, name := range []string{
 		"go.mod", "go.sum", ".gitattributes", "internal/version/version.go", "internal/version/archive.txt",
 	} {
@@ -46,107 +46,107 @@ func newBuildEnv(t *testing.T) *buildEnv {
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.write(filepath.Join(w.repository, name), string(data))
+		e.write(filepath.Join(e.repository, name), string(data))
 	}
-	w.write(filepath.Join(w.repository, "cmd/say/main.go"), program)
-	w.run(w.repository, "git", "init", "-q", "-b", "main")
-	return w
+	e.write(filepath.Join(e.repository, "cmd/say/main.go"), program)
+	e.run(e.repository, "git", "init", "-q", "-b", "main")
+	return e
 }
 
-func (w *buildEnv) write(name, text string) {
-	w.Helper()
+func (e *buildEnv) write(name, text string) {
+	e.Helper()
 	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		w.Fatal(err)
+		e.Fatal(err)
 	}
 	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
-		w.Fatal(err)
+		e.Fatal(err)
 	}
 }
 
-func (w *buildEnv) run(dir, name string, args ...string) string {
-	w.Helper()
-	cmd := exec.CommandContext(w.Context(), name, args...)
-	cmd.Dir, cmd.Env = dir, w.env
+func (e *buildEnv) run(dir, name string, args ...string) string {
+	e.Helper()
+	cmd := exec.CommandContext(e.Context(), name, args...)
+	cmd.Dir, cmd.Env = dir, e.env
 	var stderr strings.Builder
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		w.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, stderr.String())
+		e.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, stderr.String())
 	}
 	return string(out)
 }
 
 // commit commits all files. It returns the commit hash, and the "timestamp-hash" suffix of the commit's pseudo-version.
-func (w *buildEnv) commit() (hash, suffix string) {
-	w.Helper()
-	w.run(w.repository, "git", "add", ".")
-	w.run(w.repository, "git", "commit", "-q", "--allow-empty", "-m", "a step")
-	out := w.run(w.repository, "git", "log", "-1", "--abbrev=12", "--date=format-local:%Y%m%d%H%M%S", "--format=%H %cd-%h")
+func (e *buildEnv) commit() (hash, suffix string) {
+	e.Helper()
+	e.run(e.repository, "git", "add", ".")
+	e.run(e.repository, "git", "commit", "-q", "--allow-empty", "-m", "a step")
+	out := e.run(e.repository, "git", "log", "-1", "--abbrev=12", "--date=format-local:%Y%m%d%H%M%S", "--format=%H %cd-%h")
 	hash, suffix, _ = strings.Cut(strings.TrimSpace(out), " ")
 	return hash, suffix
 }
 
-// expect builds the program and checks the version that it reports. source is either a directory for "go build" or
+// checkBuild builds the program and checks the version that it reports. source is either a directory for "go build" or
 // a version for "go install".
-func (w *buildEnv) expect(method, from string, want Build, flags ...string) {
-	w.Helper()
-	if filepath.IsAbs(from) {
-		w.run(from, "go", append(append([]string{"build", "-o", w.root + "/bin/"}, flags...), "./cmd/say")...)
+func (e *buildEnv) checkBuild(method, source string, want Build, flags ...string) {
+	e.Helper()
+	if filepath.IsAbs(source) {
+		e.run(source, "go", append(append([]string{"build", "-o", e.root + "/bin/"}, flags...), "./cmd/say")...)
 	} else {
-		w.run(w.root, "go", append(append([]string{"install"}, flags...), modulePath+"/cmd/say@"+from)...)
+		e.run(e.root, "go", append(append([]string{"install"}, flags...), modulePath+"/cmd/say@"+source)...)
 	}
 	var got Build
-	if err := json.Unmarshal([]byte(w.run(w.root, filepath.Join(w.root, "bin", "say"))), &got); err != nil {
-		w.Fatal(err)
+	if err := json.Unmarshal([]byte(e.run(e.root, filepath.Join(e.root, "bin", "say"))), &got); err != nil {
+		e.Fatal(err)
 	}
 	if got.Go == "" {
-		w.Errorf("%s: the program reports no Go version", method)
+		e.Errorf("%s: the program reports no Go version", method)
 	}
 	if got.Go = ""; got != want {
-		w.Errorf("%s: got %+v, want %+v", method, got, want)
+		e.Errorf("%s: got %+v, want %+v", method, got, want)
 	}
 }
 
-// archived extracts a git archive of the revision, and returns the directory.
-func (w *buildEnv) archived(revision string) string {
-	w.Helper()
-	dir := filepath.Join(w.root, "archives", revision)
-	w.write(filepath.Join(dir, "README"), "")
-	w.run(w.repository, "git", "archive", "-o", dir+".tar", revision)
-	w.run(dir, "tar", "-xf", dir+".tar")
+// extractArchive extracts a git archive of the revision, and returns the directory.
+func (e *buildEnv) extractArchive(revision string) string {
+	e.Helper()
+	dir := filepath.Join(e.root, "archives", revision)
+	e.write(filepath.Join(dir, "README"), "")
+	e.run(e.repository, "git", "archive", "-o", dir+".tar", revision)
+	e.run(dir, "tar", "-xf", dir+".tar")
 	return dir
 }
 
 // TestVersionForEachBuildMethod builds a program by each supported method, before, at and after a release.
 func TestVersionForEachBuildMethod(t *testing.T) {
 	t.Setenv("TZ", "UTC")
-	w := newBuildEnv(t)
-	first, suffix := w.commit()
+	e := newBuildEnv(t)
+	first, suffix := e.commit()
 	before := Build{Version: "v0.0.0-" + suffix, Commit: first}
-	short := Build{Version: before.Version, Commit: first[:12]}
-	w.expect("a checkout", w.repository, before)
-	w.expect("an archive", w.archived(first), before)
-	w.expect("go install", "main", short)
-	cached := filepath.Join(w.root, "cache", modulePath+"@"+before.Version)
-	w.expect("the module's zip, unpacked", cached, short)
-	w.expect("the module's zip with -trimpath", cached, Build{Version: unknown}, "-trimpath")
+	withShortHash := Build{Version: before.Version, Commit: first[:12]}
+	e.checkBuild("a checkout", e.repository, before)
+	e.checkBuild("an archive", e.extractArchive(first), before)
+	e.checkBuild("go install", "main", withShortHash)
+	cached := filepath.Join(e.root, "cache", modulePath+"@"+before.Version)
+	e.checkBuild("the module's zip, unpacked", cached, withShortHash)
+	e.checkBuild("the module's zip with -trimpath", cached, Build{Version: unknown}, "-trimpath")
 
-	w.run(w.repository, "git", "tag", "v0.3.0")
+	e.run(e.repository, "git", "tag", "v0.3.0")
 	release := Build{Version: "v0.3.0", Commit: first}
-	w.expect("a checkout of a release", w.repository, release, "-trimpath")
-	w.expect("an archive of a release", w.archived("v0.3.0"), release, "-trimpath")
-	w.expect("go install of a release", "v0.3.0", Build{Version: "v0.3.0", Commit: "v0.3.0"}, "-trimpath")
+	e.checkBuild("a checkout of a release", e.repository, release, "-trimpath")
+	e.checkBuild("an archive of a release", e.extractArchive("v0.3.0"), release, "-trimpath")
+	e.checkBuild("go install of a release", "v0.3.0", Build{Version: "v0.3.0", Commit: "v0.3.0"}, "-trimpath")
 
-	w.write(filepath.Join(w.repository, "cmd/say/more.go"), "package main\n")
-	w.expect("a changed checkout", w.repository, Build{Version: "v0.3.0+dirty", Commit: first, Dirty: true})
-	second, suffix := w.commit()
+	e.write(filepath.Join(e.repository, "cmd/say/more.go"), "package main\n")
+	e.checkBuild("a changed checkout", e.repository, Build{Version: "v0.3.0+dirty", Commit: first, Dirty: true})
+	second, suffix := e.commit()
 	after := Build{Version: "v0.3.1-0." + suffix, Commit: second}
-	w.expect("a checkout after a release", w.repository, after)
+	e.checkBuild("a checkout after a release", e.repository, after)
 
 	// Sources inside an unrelated repository must not report that repository's commit.
-	w.run(w.root, "git", "init", "-q")
-	w.run(w.root, "git", "commit", "-q", "--allow-empty", "-m", "theirs")
-	w.expect("an archive in another repository", w.archived(second), after)
-	w.expect("a zip in another repository", cached, short)
-	w.expect("a zip in another repository with -trimpath", cached, Build{Version: unknown}, "-trimpath")
+	e.run(e.root, "git", "init", "-q")
+	e.run(e.root, "git", "commit", "-q", "--allow-empty", "-m", "theirs")
+	e.checkBuild("an archive in another repository", e.extractArchive(second), after)
+	e.checkBuild("a zip in another repository", cached, withShortHash)
+	e.checkBuild("a zip in another repository with -trimpath", cached, Build{Version: unknown}, "-trimpath")
 }

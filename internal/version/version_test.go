@@ -14,31 +14,31 @@ const (
 // TestOf covers the cases that TestVersionForEachBuildMethod cannot build: archives from other versions of git, and
 // third-party programs that import this module.
 func TestOf(t *testing.T) {
-	stamped := func(path, version string) *debug.BuildInfo {
+	buildInfoWithVCS := func(path, version string) *debug.BuildInfo {
 		return &debug.BuildInfo{Main: debug.Module{Path: path, Version: version}, Settings: []debug.BuildSetting{
 			{Key: "vcs.revision", Value: hash}, {Key: "vcs.modified", Value: "true"},
 		}}
 	}
-	const here = "/src/raftmark/internal/version/version.go"
+	const sourceFile = "/src/raftmark/internal/version/version.go"
 	for _, c := range []struct {
 		name, file, archive string
 		info                *debug.BuildInfo
 		want                Build
 	}{
-		{"no build information", here, archive, &debug.BuildInfo{}, Build{Version: "(devel)"}},
+		{"no build information", sourceFile, archive, &debug.BuildInfo{}, Build{Version: "(devel)"}},
 		{"nested module with a trimmed path", modulePath + "@v0.0.0/internal/version/version.go", archive,
-			stamped(modulePath+"/bench/peers", pseudo), Build{Version: pseudo, Commit: hash, Dirty: true}},
-		{"nested module", here, archive, stamped(modulePath+"/bench/peers", pseudo+"+dirty"),
+			buildInfoWithVCS(modulePath+"/bench/peers", pseudo), Build{Version: pseudo, Commit: hash, Dirty: true}},
+		{"nested module", sourceFile, archive, buildInfoWithVCS(modulePath+"/bench/peers", pseudo+"+dirty"),
 			Build{Version: pseudo + "+dirty", Commit: hash, Dirty: true}},
-		{"third-party program with a local copy of the sources", here, archive,
-			stamped("example.com/theirs", "v7.0.0"),
+		{"third-party program with a local copy of the sources", sourceFile, archive,
+			buildInfoWithVCS("example.com/theirs", "v7.0.0"),
 			Build{Version: "(devel)"}},
 		{"third-party program", "/go/pkg/mod/" + modulePath + "@v1.2.3/internal/version/version.go", archive,
-			stamped("example.com/theirs", "v7.0.0"), Build{Version: "v1.2.3", Commit: "v1.2.3"}},
-		{"archive from a git without describe support", here,
-			"commit " + hash + "\ntime 1797886482\ntag %(describe:tags=true,match=v*)\n", stamped(modulePath, ""),
+			buildInfoWithVCS("example.com/theirs", "v7.0.0"), Build{Version: "v1.2.3", Commit: "v1.2.3"}},
+		{"archive from a git without describe support", sourceFile,
+			"commit " + hash + "\ntime 1797886482\ntag %(describe:tags=true,match=v*)\n", buildInfoWithVCS(modulePath, ""),
 			Build{Version: pseudo, Commit: hash}},
-		{"archive of a tree, without a commit", here, "commit \ntime \ntag \n", &debug.BuildInfo{},
+		{"archive of a tree, without a commit", sourceFile, "commit \ntime \ntag \n", &debug.BuildInfo{},
 			Build{Version: "(devel)"}},
 	} {
 		c.want.Go = runtime.Version()

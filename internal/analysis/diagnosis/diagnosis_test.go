@@ -14,20 +14,20 @@ import (
 
 const ms = time.Millisecond
 
-// costs lists the stage durations of one synthetic commit.
-type costs struct{ lag, window, transit, fsync, apply time.Duration }
+// stageDurations lists the stage durations of one synthetic commit.
+type stageDurations struct{ lag, window, transit, fsync, apply time.Duration }
 
-// synthetic returns a recording of 1000 writes, one per second, through leader 1 and follower 2. The callback
+// syntheticRecording returns a recording of 1000 writes, one per second, through leader 1 and follower 2. The callback
 // sets the stage durations of write i, and can add marks (timed events) to the follower's telemetry journal.
 // Retransmission marks are added to the journals of both nodes.
-func synthetic(
-	change func(i int, c *costs, during func(telemetry.Kind, uint64, time.Duration)),
+func syntheticRecording(
+	change func(i int, c *stageDurations, addMark func(telemetry.Kind, uint64, time.Duration)),
 ) Recording {
 	series := map[seriesKey][]telemetry.Mark{}
 	o := Observation{From: time.Second, To: 1001 * time.Second}
 	for i := range 1000 {
 		at := time.Duration(i+1) * time.Second
-		c := costs{lag: ms / 20, transit: ms / 20, fsync: ms / 5, apply: ms / 20}
+		c := stageDurations{lag: ms / 20, transit: ms / 20, fsync: ms / 5, apply: ms / 20}
 		change(i, &c, func(kind telemetry.Kind, amount uint64, length time.Duration) {
 			for _, key := range []seriesKey{{2, kind, 0}, {1, kind, 0}} {
 				if key.node == 2 || kind == telemetry.Retransmits {
@@ -70,68 +70,68 @@ func synthetic(
 }
 
 func TestDiagnoseNamesTheCause(t *testing.T) {
-	type marker = func(telemetry.Kind, uint64, time.Duration)
-	always := func(change func(*costs)) func(int, *costs, marker) {
-		return func(_ int, c *costs, _ marker) { change(c) }
+	type addMarkFunc = func(telemetry.Kind, uint64, time.Duration)
+	always := func(change func(*stageDurations)) func(int, *stageDurations, addMarkFunc) {
+		return func(_ int, c *stageDurations, _ addMarkFunc) { change(c) }
 	}
 	// stalls makes 1% of the fsyncs slow. It also adds a mark of the given kind to each write i with i%every == 0.
-	stalls := func(kind telemetry.Kind, amount time.Duration, every int) func(int, *costs, marker) {
-		return func(i int, c *costs, during marker) {
+	stalls := func(kind telemetry.Kind, amount time.Duration, every int) func(int, *stageDurations, addMarkFunc) {
+		return func(i int, c *stageDurations, addMark addMarkFunc) {
 			if i%100 == 0 {
 				c.fsync = 50 * ms
 			}
 			if i%every == 0 {
-				during(kind, uint64(amount), 51*ms)
+				addMark(kind, uint64(amount), 51*ms)
 			}
 		}
 	}
 	for name, test := range map[string]struct {
-		change func(int, *costs, marker)
+		change func(int, *stageDurations, addMarkFunc)
 		want   Cause
 	}{
-		"nothing":   {always(func(*costs) {}), Cause{}},
-		"slow disk": {always(func(c *costs) { c.fsync = 40 * ms }), Cause{Code: Disk, Metric: Median, Node: 2}},
-		"slow link": {always(func(c *costs) { c.transit = 5 * ms }),
+		"nothing":   {always(func(*stageDurations) {}), Cause{}},
+		"slow disk": {always(func(c *stageDurations) { c.fsync = 40 * ms }), Cause{Code: Disk, Metric: Median, Node: 2}},
+		"slow link": {always(func(c *stageDurations) { c.transit = 5 * ms }),
 			Cause{Code: LinkDelay, Metric: Median, Node: 2}},
-		"slow apply": {always(func(c *costs) { c.apply = 442 * ms }), Cause{Code: Apply, Metric: Median, Node: 1}},
-		"window":     {always(func(c *costs) { c.window = 9 * ms }), Cause{Code: Window, Metric: Median, Node: 2}},
-		"late sends": {always(func(c *costs) { c.lag = 9 * ms }), Cause{Code: Client, Metric: Median}},
+		"slow apply": {always(func(c *stageDurations) { c.apply = 442 * ms }), Cause{Code: Apply, Metric: Median, Node: 1}},
+		"window":     {always(func(c *stageDurations) { c.window = 9 * ms }), Cause{Code: Window, Metric: Median, Node: 2}},
+		"late sends": {always(func(c *stageDurations) { c.lag = 9 * ms }), Cause{Code: Client, Metric: Median}},
 		"compaction": {stalls(telemetry.Compaction, 0, 100), Cause{Code: Compaction, Metric: Tail, Node: 2}},
 		"snapshot":   {stalls(telemetry.Snapshot, 0, 100), Cause{Code: Snapshot, Metric: Tail, Node: 2}},
 		"gc":         {stalls(telemetry.GC, 50*ms, 100), Cause{Code: GC, Metric: Tail, Node: 2}},
 		"run queue":  {stalls(telemetry.RunQueue, 100*ms, 100), Cause{Code: CPU, Metric: Tail, Node: 2}},
 
-		"one short stall": {func(i int, c *costs, _ marker) {
+		"one short stall": {func(i int, c *stageDurations, _ addMarkFunc) {
 			if i == 500 {
 				c.fsync = 300 * ms // affects only one of the ten slowest writes
 			}
 		}, Cause{}},
-		"one stall and much shorter ones": {func(i int, c *costs, _ marker) {
+		"one stall and much shorter ones": {func(i int, c *stageDurations, _ addMarkFunc) {
 			c.fsync += map[int]time.Duration{100: 16 * ms, 200: 16 * ms, 500: 450 * ms}[i]
 		}, Cause{}},
-		"one long stall": {func(i int, c *costs, _ marker) {
+		"one long stall": {func(i int, c *stageDurations, _ addMarkFunc) {
 			if i == 500 {
 				c.fsync = 1500 * ms
 			}
 		}, Cause{Code: Disk, Metric: Tail, Node: 2}},
-		"the usual run-queue wait during stalls": {func(i int, c *costs, during marker) {
+		"the usual run-queue wait during stalls": {func(i int, c *stageDurations, addMark addMarkFunc) {
 			if i%100 == 0 {
 				c.fsync = 50 * ms
 			}
-			during(telemetry.RunQueue, uint64(time.Second), time.Second)
-			during(telemetry.CPUTime, uint64(400*ms), time.Second)
+			addMark(telemetry.RunQueue, uint64(time.Second), time.Second)
+			addMark(telemetry.CPUTime, uint64(400*ms), time.Second)
 		}, Cause{Code: Disk, Metric: Tail, Node: 2}},
 		"a compaction that also overlaps ordinary writes": {
 			stalls(telemetry.Compaction, 0, 1), Cause{Code: Disk, Metric: Tail, Node: 2},
 		},
-		"loss": {func(i int, c *costs, during marker) {
+		"loss": {func(i int, c *stageDurations, addMark addMarkFunc) {
 			if i%100 == 0 {
 				c.transit = 200 * ms
-				during(telemetry.Retransmits, 1, 400*ms)
+				addMark(telemetry.Retransmits, 1, 400*ms)
 			}
 		}, Cause{Code: LinkLoss, Metric: Tail, Node: 2}},
 	} {
-		d := Diagnose([]Recording{synthetic(test.change)})
+		d := Diagnose([]Recording{syntheticRecording(test.change)})
 		got, _ := d.Reason()
 		if got.Code != test.want.Code || got.Metric != test.want.Metric || got.Node != test.want.Node {
 			t.Errorf("%s: got diagnosis %+v, want the main cause %+v", name, d, test.want)
@@ -149,7 +149,7 @@ func TestDiagnoseNamesTheCause(t *testing.T) {
 }
 
 func TestWindowStallCausedByLossIsAttributedToLoss(t *testing.T) {
-	r := synthetic(func(int, *costs, func(telemetry.Kind, uint64, time.Duration)) {})
+	r := syntheticRecording(func(int, *stageDurations, func(telemetry.Kind, uint64, time.Duration)) {})
 	for i := range r.Tail {
 		q := &r.Tail[i]
 		p, stall := q.Commit.quorumPath(), Micros(200_000)
@@ -164,7 +164,7 @@ func TestWindowStallCausedByLossIsAttributedToLoss(t *testing.T) {
 }
 
 // A third-party system reports no stage durations, so only a leader change can explain its latency.
-func TestSystemWithoutStagesIsUnknownUnlessItsLeaderChanged(t *testing.T) {
+func TestCauseIsUnknownWithoutStageDurationsUnlessLeaderChanged(t *testing.T) {
 	o := Observation{From: time.Second, To: 11 * time.Second}
 	for i := range 1000 {
 		at := time.Second + time.Duration(i)*10*ms
@@ -184,7 +184,7 @@ func TestSystemWithoutStagesIsUnknownUnlessItsLeaderChanged(t *testing.T) {
 	}
 }
 
-func TestFailoversAreDueToElection(t *testing.T) {
+func TestFailoverOutageIsAttributedToElection(t *testing.T) {
 	kill := result.Trial{
 		Kind: "leader-kill", Terms: 1, LastAckUs: 1000, DetectUs: 151_000, CommitUs: 161_000, FirstAckUs: 201_000,
 		OutageMs: 200,
@@ -199,9 +199,9 @@ func TestFailoversAreDueToElection(t *testing.T) {
 	}
 }
 
-func TestTraceHasTheSlowestRequestOnEveryNode(t *testing.T) {
+func TestTraceShowsSlowestRequestOnEveryNode(t *testing.T) {
 	var out bytes.Buffer
-	err := Trace(&out, []Recording{synthetic(func(i int, c *costs,
+	err := Trace(&out, []Recording{syntheticRecording(func(i int, c *stageDurations,
 		_ func(telemetry.Kind, uint64, time.Duration)) {
 		if i == 333 {
 			c.fsync = 77 * ms
@@ -243,7 +243,7 @@ func FuzzDecode(f *testing.F) {
 }
 
 // If the leader replies before its own write completes, it waited for the second follower and not for its own disk.
-func TestUnsyncedApplyHasNoLeaderWriteOnItsPath(t *testing.T) {
+func TestCriticalPathOmitsLeaderWriteIfFollowersFormQuorum(t *testing.T) {
 	marks := func(at, until Micros) []mark { return []mark{{term: 1, index: 1, at: at, until: until}} }
 	for written, want := range map[Micros]struct{ quorum, writer uint64 }{250: {2, 1}, 20_000: {3, 0}} {
 		committed := min(written, 300)

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// codesOf returns the codes of the causes that the diagnosis reports.
-func codesOf(d Diagnosis) (codes []Code) {
+// causeCodes returns the codes of the causes that the diagnosis reports.
+func causeCodes(d Diagnosis) (codes []Code) {
 	for _, c := range d.Reasons() {
 		codes = append(codes, c.Code)
 	}
@@ -20,7 +20,7 @@ func codesOf(d Diagnosis) (codes []Code) {
 
 // The files in testdata were recorded on a real cluster, by "raftmark explain --admin --save" or by a benchmark. The
 // list of the slowest requests was removed from each file.
-func TestRecordedIncidents(t *testing.T) {
+func TestDiagnosisOfRecordedIncidents(t *testing.T) {
 	for name, want := range map[string]struct {
 		codes []Code
 		text  string
@@ -54,27 +54,27 @@ func TestRecordedIncidents(t *testing.T) {
 					c.Advice)
 			}
 		}
-		if !slices.Equal(codesOf(d), want.codes) || !strings.Contains(text, want.text) {
-			t.Errorf("%s: got causes %v and text %s\nwant %+v", name, codesOf(d), text, want)
+		if !slices.Equal(causeCodes(d), want.codes) || !strings.Contains(text, want.text) {
+			t.Errorf("%s: got causes %v and text %s\nwant %+v", name, causeCodes(d), text, want)
 		}
 	}
 }
 
-func TestHealthPrecedesLatency(t *testing.T) {
-	r := synthetic(func(_ int, c *costs,
+func TestHealthCausesRankAboveLatencyCauses(t *testing.T) {
+	r := syntheticRecording(func(_ int, c *stageDurations,
 		_ func(telemetry.Kind, uint64, time.Duration)) {
 		c.fsync = 40 * ms
 	})
 	for _, want := range [][]Code{{MemberDown, Disk}, {NoQuorum}} {
 		r.Members = []Member{{ID: 1}, {ID: 2, Down: want[0] == NoQuorum}, {ID: 3, Down: true}, {ID: 4, Learner: true}}
-		if got := codesOf(Diagnose([]Recording{r})); !slices.Equal(got, want) {
+		if got := causeCodes(Diagnose([]Recording{r})); !slices.Equal(got, want) {
 			t.Errorf("got causes %v, want %v", got, want)
 		}
 	}
 }
 
 func TestBackpressureIsNotAttributedToClient(t *testing.T) {
-	r := synthetic(func(_ int, c *costs, _ func(telemetry.Kind, uint64, time.Duration)) {
+	r := syntheticRecording(func(_ int, c *stageDurations, _ func(telemetry.Kind, uint64, time.Duration)) {
 		c.lag, c.apply = 500*ms, 20*ms
 	})
 	for lag, want := range map[Micros]Code{1: Apply, 500_000: Client} {
@@ -83,7 +83,7 @@ func TestBackpressureIsNotAttributedToClient(t *testing.T) {
 				requests[i].Dispatched, requests[i].Commit.Pending = requests[i].Intended+lag, backlogMin
 			}
 		}
-		if got := codesOf(Diagnose([]Recording{r})); !slices.Equal(got, []Code{want}) {
+		if got := causeCodes(Diagnose([]Recording{r})); !slices.Equal(got, []Code{want}) {
 			t.Errorf("dispatch lag of %v: got causes %v, want %s", lag, got, want)
 		}
 	}

@@ -23,9 +23,9 @@ func etcdScrapes(t *testing.T) map[string]Recording {
 	return byName
 }
 
-// checkSubjects diagnoses r and checks the reported causes. want is their comma-separated list, or "nothing" for
+// checkReportedCauses diagnoses r and checks the reported causes. want is their comma-separated list, or "nothing" for
 // a healthy cluster.
-func checkSubjects(t *testing.T, name string, r Recording, want string) {
+func checkReportedCauses(t *testing.T, name string, r Recording, want string) {
 	t.Helper()
 	d := Diagnose([]Recording{r})
 	var got []string
@@ -42,7 +42,7 @@ func checkSubjects(t *testing.T, name string, r Recording, want string) {
 	}
 }
 
-func TestMetricsOfRecordedIncidents(t *testing.T) {
+func TestDiagnosisOfRecordedEtcdIncidents(t *testing.T) {
 	all := etcdScrapes(t)
 	for name, want := range map[string]string{
 		"mild CPU limit": "cpu (node 1)", "CPU limit": "cpu (node 2)", "peer delay": "link-delay",
@@ -50,11 +50,11 @@ func TestMetricsOfRecordedIncidents(t *testing.T) {
 		"large values": "large-values", "disk neighbor": "disk", "busy": "nothing", "healthy": "nothing",
 		"distant follower": "link-delay (to node 2)",
 	} {
-		checkSubjects(t, name, all[name], want)
+		checkReportedCauses(t, name, all[name], want)
 	}
 	r := all["one killed"]
 	r.Metrics.Members = r.Metrics.Members[:2]
-	checkSubjects(t, "the dead member is not scraped", r, "member-down")
+	checkReportedCauses(t, "the dead member is not scraped", r, "member-down")
 	r.Metrics.Members = slices.DeleteFunc(r.Metrics.Members, func(m scraped.Member) bool {
 		return target{Member: &m}.gauge(scraped.IsLeader) > 0
 	})
@@ -74,7 +74,7 @@ func TestMetricsOfRecordedIncidents(t *testing.T) {
 			break
 		}
 	}
-	checkSubjects(t, "all links are slow, and the clients prefer one follower", r, "link-delay")
+	checkReportedCauses(t, "all links are slow, and the clients prefer one follower", r, "link-delay")
 
 	r = all["two killed"]
 	r.Metrics.Members = slices.DeleteFunc(r.Metrics.Members, func(m scraped.Member) bool { return m.Seconds() == 0 })
@@ -84,12 +84,12 @@ func TestMetricsOfRecordedIncidents(t *testing.T) {
 	}
 }
 
-func TestMetricsOfOneAlteredMember(t *testing.T) {
+func TestDiagnosisAfterAlteringOneMembersMetrics(t *testing.T) {
 	// add returns a function that adds a constant offset and a growth per second to the metric q of a scrape.
-	add := func(q scraped.Quantity, once, perSecond float64) func(*scraped.Scrape) {
+	add := func(q scraped.Quantity, offset, perSecond float64) func(*scraped.Scrape) {
 		return func(s *scraped.Scrape) {
 			v := s.Values[q]
-			v.Sum += once + perSecond*s.At
+			v.Sum += offset + perSecond*s.At
 			s.Values[q] = v
 		}
 	}
@@ -130,6 +130,6 @@ func TestMetricsOfOneAlteredMember(t *testing.T) {
 			c.alter(&s)
 			members[1].Scrapes = append(members[1].Scrapes, s)
 		}
-		checkSubjects(t, c.name, Recording{Metrics: &scraped.Cluster{Members: members}}, c.want)
+		checkReportedCauses(t, c.name, Recording{Metrics: &scraped.Cluster{Members: members}}, c.want)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/textfile"
 )
 
-func TestUnexpectedFiles(t *testing.T) {
+func TestSymlinkOversizedIndexAndResultDirectoryAreRejected(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), Name)
 	x := Index{Parts: map[string]string{Standard: "a", Throughput: "b", Batching: "c", Loaded: "d"}}
 	if err := errors.Join(x.Write(dir), os.Symlink(t.TempDir(), filepath.Join(dir, "a"))); err != nil {

@@ -19,7 +19,7 @@ func serve(t *testing.T, handler http.HandlerFunc) string {
 	return s.Listener.Addr().String()
 }
 
-func TestDownloadWaitsForANodeThatCanServe(t *testing.T) {
+func TestDownloadRetriesUntilANodeServesTheBackup(t *testing.T) {
 	file := encode(t, testHeader, pattern(3*frameBytes), 1000)
 	var requests atomic.Int32
 	var progress int64
@@ -77,15 +77,15 @@ func TestFailedDownloadKeepsTheEarlierBackup(t *testing.T) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 		got, _ := os.ReadFile(path)
-		if left, _ := os.ReadDir(dir); len(left) != 1 || string(got) != "earlier" {
+		if entries, _ := os.ReadDir(dir); len(entries) != 1 || string(got) != "earlier" {
 			t.Errorf("after the error %s: got directory entries %v and content %.20q, want only the earlier backup", want,
-				left,
+				entries,
 				got)
 		}
 	}
 }
 
-func TestDownloadMovesOnFromANodeThatStalls(t *testing.T) {
+func TestDownloadSwitchesNodesAfterStall(t *testing.T) {
 	t.Parallel()
 	file := encode(t, testHeader, pattern(3*heldBackBytes), 1000)
 	for _, sent := range []int{100, 2 * heldBackBytes} {
@@ -106,7 +106,7 @@ func TestDownloadMovesOnFromANodeThatStalls(t *testing.T) {
 		// A stream cannot be rewound, so To can switch to another node only while it still buffers all received bytes.
 		var out bytes.Buffer
 		_, _, err = d.To(t.Context(), &out)
-		if whole := bytes.Equal(out.Bytes(), file); whole != (sent < heldBackBytes) || whole != (err == nil) {
+		if complete := bytes.Equal(out.Bytes(), file); complete != (sent < heldBackBytes) || complete != (err == nil) {
 			t.Errorf("To, first node stalls after %d bytes: got %d of %d bytes and error %v, "+
 				"want success only below heldBackBytes", sent, out.Len(), len(file), err)
 		}

@@ -12,20 +12,20 @@ import (
 	"github.com/raftmark/raftmark/internal/procs"
 )
 
-// slowRemoval is a file system whose Remove takes a fixed time.
-type slowRemoval struct {
+// slowRemoveFS is a file system whose Remove takes a fixed time.
+type slowRemoveFS struct {
 	vfs.FS
-	took time.Duration
+	delay time.Duration
 }
 
-func (fs slowRemoval) Remove(name string) error {
-	<-time.After(fs.took)
+func (fs slowRemoveFS) Remove(name string) error {
+	<-time.After(fs.delay)
 	return fs.FS.Remove(name)
 }
 
 // After each StepBytes written to an SSTable, and after a removal, the file system pauses in proportion to the time
 // that the step took. Urgent SSTables and the WAL are not paced.
-func TestPauses(t *testing.T) {
+func TestPausesAfterSSTableWritesAndRemovals(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
 		name           string
@@ -39,7 +39,7 @@ func TestPauses(t *testing.T) {
 		{"wal.log", false, ms, 0, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			fs := &FS{FS: slowRemoval{vfs.NewMem(), c.step}, Urgent: func(vfs.DiskWriteCategory) bool { return c.urgent }}
+			fs := &FS{FS: slowRemoveFS{vfs.NewMem(), c.step}, Urgent: func(vfs.DiskWriteCategory) bool { return c.urgent }}
 			file, err := fs.Create(c.name, vfs.WriteCategoryUnspecified)
 			if err != nil {
 				t.Fatal(err)
@@ -64,7 +64,7 @@ func TestPauses(t *testing.T) {
 	}
 }
 
-func TestUrgentTableBorrowsUntilClosed(t *testing.T) {
+func TestUrgentSSTableRaisesGOMAXPROCSUntilClosed(t *testing.T) {
 	t.Setenv("GOMAXPROCS", "")
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	fs := &FS{FS: vfs.NewMem(), Urgent: func(vfs.DiskWriteCategory) bool { return true }, Procs: procs.Share(3)}
@@ -76,9 +76,9 @@ func TestUrgentTableBorrowsUntilClosed(t *testing.T) {
 	for range 3 {
 		_, _ = file.Write(make([]byte, StepBytes))
 	}
-	during := runtime.GOMAXPROCS(0)
-	if err := file.Close(); err != nil || during != 2 || runtime.GOMAXPROCS(0) != 1 {
-		t.Errorf("got GOMAXPROCS %d while writing and %d after Close (error: %v), want 2 and 1", during,
+	procsWhileWriting := runtime.GOMAXPROCS(0)
+	if err := file.Close(); err != nil || procsWhileWriting != 2 || runtime.GOMAXPROCS(0) != 1 {
+		t.Errorf("got GOMAXPROCS %d while writing and %d after Close (error: %v), want 2 and 1", procsWhileWriting,
 			runtime.GOMAXPROCS(0), err)
 	}
 }

@@ -19,24 +19,24 @@ func steadyCluster(t *testing.T) (w *World, leader, follower *Node) {
 			t.Fatal(err)
 		}
 	}
-	settle := func(n *Node) {
+	deliverAll := func(n *Node) {
 		drainReady(w, n)
 		for len(messages) > 0 {
 			m := messages[0]
 			messages = messages[1:]
-			to := w.Node(m.To)
-			w.Receive(to, &m, SumMessage(&m))
-			drainReady(w, to)
+			recipient := w.Node(m.To)
+			w.Receive(recipient, &m, SumMessage(&m))
+			drainReady(w, recipient)
 		}
 	}
 	leader = w.Node(1)
 	for !leader.Leads() {
 		leader.Core.Tick()
-		settle(leader)
+		deliverAll(leader)
 	}
 	for range 20 {
 		leader.Core.Propose([]raft.Entry{{Data: []byte("x")}})
-		settle(leader)
+		deliverAll(leader)
 	}
 	if v := w.Check.Violation; v != nil || w.Check.Committed() != 21 {
 		t.Fatalf("got violation %v and %d committed entries, want no violation and 21 entries", v, w.Check.Committed())
@@ -54,7 +54,7 @@ func drainReady(w *World, n *Node) {
 		}
 		w.Check.Observe(n)
 		for len(n.Jobs) > 0 {
-			if span, may := w.ToApply(n, Pop(&n.Jobs).Apply); may && w.Apply(n, span, nil) {
+			if span, allowed := w.ToApply(n, Pop(&n.Jobs).Apply); allowed && w.Apply(n, span, nil) {
 				n.Core.Applied(n.Applied)
 			}
 		}
@@ -71,14 +71,14 @@ type violationCase struct {
 	make func(w *World, leader, follower *Node)
 }
 
-// next returns a span that appends e to the node's log.
-func next(n *Node, e raft.Entry) []raft.Span {
+// spanAppending returns a span that appends e to the node's log.
+func spanAppending(n *Node, e raft.Entry) []raft.Span {
 	return []raft.Span{{Prev: n.Log.Last(), Entries: []raft.Entry{e}}}
 }
 
-// configure reports to the checker that the node appends a configuration entry.
-func configure(w *World, n *Node, c raft.Configuration) {
-	w.Check.appends(n, next(n, raft.Entry{Term: n.Core.Term(), Kind: raft.EntryConfig, Data: c.AppendTo(nil)}))
+// appendConfiguration reports to the checker that the node appends a configuration entry.
+func appendConfiguration(w *World, n *Node, c raft.Configuration) {
+	w.Check.appends(n, spanAppending(n, raft.Entry{Term: n.Core.Term(), Kind: raft.EntryConfig, Data: c.AppendTo(nil)}))
 }
 
 func logViolations() []violationCase {
@@ -97,8 +97,8 @@ func logViolations() []violationCase {
 			w.Check.Observe(l)
 		}},
 		{RuleLogMatching, "two different entries with the same term and index", func(w *World, l, f *Node) {
-			w.Check.appends(l, next(l, raft.Entry{Term: 1, Data: []byte("a")}))
-			w.Check.appends(f, next(f, raft.Entry{Term: 1, Data: []byte("b")}))
+			w.Check.appends(l, spanAppending(l, raft.Entry{Term: 1, Data: []byte("a")}))
+			w.Check.appends(f, spanAppending(f, raft.Entry{Term: 1, Data: []byte("b")}))
 		}},
 		{RuleLogMatching, "gap in the log", func(w *World, _, f *Node) {
 			prev := raft.EntryID{Term: 1, Index: f.Log.LastIndex() + 7}
@@ -210,21 +210,21 @@ func protocolViolations() []violationCase {
 func membershipViolations() []violationCase {
 	return []violationCase{
 		{RuleConfigurations, "two voters added at once", func(w *World, l, _ *Node) {
-			configure(w, l, raft.NewConfiguration(1, 2, 3, 4, 5))
+			appendConfiguration(w, l, raft.NewConfiguration(1, 2, 3, 4, 5))
 		}},
 		{RuleConfigurations, "change before a commit in the current term", func(w *World, l, _ *Node) {
 			l.Log.Entries[l.Core.CommitIndex()-1].Term--
-			configure(w, l, raft.NewConfiguration(1, 2, 3, 4))
+			appendConfiguration(w, l, raft.NewConfiguration(1, 2, 3, 4))
 		}},
 		{RuleConfigurations, "two changes at once", func(w *World, l, _ *Node) {
 			w.Check.Off = true
-			configure(w, l, raft.NewConfiguration(1, 2, 3, 4))
+			appendConfiguration(w, l, raft.NewConfiguration(1, 2, 3, 4))
 			w.Check.Off = false
-			configure(w, l, raft.NewConfiguration(1, 2, 3, 4, 5))
+			appendConfiguration(w, l, raft.NewConfiguration(1, 2, 3, 4, 5))
 		}},
 		{RuleConfigurations, "node ID reused", func(w *World, l, _ *Node) {
 			l.Log.Configurations[0].Configuration.LastID = 4
-			configure(w, l, raft.NewConfiguration(1, 2, 3, 4))
+			appendConfiguration(w, l, raft.NewConfiguration(1, 2, 3, 4))
 		}},
 		{RuleMembership, "core's membership differs from its log", func(w *World, _, f *Node) {
 			f.Log.Configurations[0].Configuration = raft.NewConfiguration(1, 2)

@@ -20,7 +20,7 @@ func marksOf(j Journal, kind Kind) []Mark {
 	return nil
 }
 
-func TestRecorderKeepsMarksOnlyWhileItIsRead(t *testing.T) {
+func TestRecorderIsActiveOnlyWhileJournalIsPolled(t *testing.T) {
 	r := NewRecorder(1, time.Hour, nil)
 	defer r.Close()
 	m := Mark{Term: 2, Index: 7, At: time.Hour, Until: time.Hour + 1}
@@ -53,7 +53,7 @@ func TestJournalReportsOverwrittenMarks(t *testing.T) {
 	}
 }
 
-func TestProcReadsTheCountersOfLinux(t *testing.T) {
+func TestProcReadsLinuxCounters(t *testing.T) {
 	root := t.TempDir()
 	if _, ok := openProc(root).hostBusy(); ok {
 		t.Error("hostBusy returned a value although /proc is missing")
@@ -86,7 +86,7 @@ func TestProcReadsTheCountersOfLinux(t *testing.T) {
 	}
 }
 
-func TestQuotaOfAParentCgroupIsSeenAfterAMove(t *testing.T) {
+func TestParentCgroupThrottlingIsDetectedAfterCgroupChange(t *testing.T) {
 	for _, v := range []struct{ line, mount, before, after string }{
 		{"0::", "", "throttled_usec 5", "throttled_usec 8"},
 		{"3:cpu,cpuacct:", "cpu,cpuacct", "throttled_time 5000", "throttled_time 8000"},
@@ -117,9 +117,9 @@ func FuzzDecode(f *testing.F) {
 	f.Add([]byte(`{"schema":"` + Schema + `","series":[{"count":99999999999}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if j, err := Decode(data); err == nil {
-			if again, err := Decode(j.Encode()); err != nil ||
-				!slices.Equal(marksOf(again, Sent), marksOf(j, Sent)) {
-				t.Errorf("after encoding and decoding again: got journal %v and error %v, want %v", again, err, j)
+			if roundTripped, err := Decode(j.Encode()); err != nil ||
+				!slices.Equal(marksOf(roundTripped, Sent), marksOf(j, Sent)) {
+				t.Errorf("after encoding and decoding again: got journal %v and error %v, want %v", roundTripped, err, j)
 			}
 		}
 	})

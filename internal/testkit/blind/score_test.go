@@ -13,9 +13,9 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// perfect returns all planned runs for a system, each with a correct diagnosis. A run's plant is the
+// correctlyDiagnosedRuns returns all planned runs for a system, each with a correct diagnosis. A run's plant is the
 // fault that is injected into it. Control runs have no fault, and are sorted last.
-func perfect(system string) (runs []run) {
+func correctlyDiagnosedRuns(system string) (runs []run) {
 	for _, p := range plan(system, 7) {
 		r := run{Plant: p}
 		for _, code := range p.Causes {
@@ -27,17 +27,17 @@ func perfect(system string) (runs []run) {
 	return runs
 }
 
-func TestPlanHasTheDocumentedMix(t *testing.T) {
-	all := perfect("raftmark")
-	planted := where(all, func(r run) bool { return !r.control() })
-	outside := where(planted, func(r run) bool { return r.Plant.Outside != faults{} })
-	running := where(planted, func(r run) bool { return r.Plant.Via != viaResult })
-	names := distinct(append(all, perfect("etcd")...), func(r run) string { return r.Plant.Name })
-	if len(all) != 112 || len(planted) != 100 || len(outside) < 50 || len(running) < 50 ||
+func TestPlanHasDocumentedRunCounts(t *testing.T) {
+	all := correctlyDiagnosedRuns("raftmark")
+	withFault := where(all, func(r run) bool { return !r.control() })
+	externalFault := where(withFault, func(r run) bool { return r.Plant.Outside != faults{} })
+	diagnosedLive := where(withFault, func(r run) bool { return r.Plant.Via != viaResult })
+	names := distinct(append(all, correctlyDiagnosedRuns("etcd")...), func(r run) string { return r.Plant.Name })
+	if len(all) != 112 || len(withFault) != 100 || len(externalFault) < 50 || len(diagnosedLive) < 50 ||
 		len(names) != 132 {
 		t.Errorf("got %d runs, %d with a fault, %d with an external fault, %d diagnosed with --admin, "+
 			"and %d names including etcd's; want 112, 100, at least 50, at least 50 and 132", len(all),
-			len(planted), len(outside), len(running), len(names))
+			len(withFault), len(externalFault), len(diagnosedLive), len(names))
 	}
 	if !reflect.DeepEqual(plan("raftmark", 1), plan("raftmark", 1)) {
 		t.Error("the same seed produced two different plans")
@@ -53,9 +53,9 @@ func TestPlanHasTheDocumentedMix(t *testing.T) {
 	}
 }
 
-func TestVerdicts(t *testing.T) {
+func TestVerdictComparesReportedWithInjectedCauses(t *testing.T) {
 	disk, pause := cause{Code: "disk", Node: 2}, cause{Code: "pause"}
-	one, two := plant{Causes: []string{"disk"}}, plant{Causes: []string{"disk", "pause"}}
+	oneCause, twoCauses := plant{Causes: []string{"disk"}}, plant{Causes: []string{"disk", "pause"}}
 	election := plant{Causes: []string{"election"}, Means: []string{"pause"}}
 	for i, c := range []struct {
 		plant  plant
@@ -65,13 +65,13 @@ func TestVerdicts(t *testing.T) {
 	}{
 		{plant{}, 0, nil, right},
 		{plant{}, 0, []cause{disk}, wrong},
-		{one, 0, nil, missed},
-		{one, 0, []cause{disk, pause}, wrong},
-		{one, 2, []cause{disk}, right},
-		{one, 3, []cause{disk}, wrong},
-		{one, 3, []cause{{Code: "disk"}}, partial},
-		{two, 0, []cause{pause, disk}, right},
-		{two, 0, []cause{disk, disk}, partial},
+		{oneCause, 0, nil, missed},
+		{oneCause, 0, []cause{disk, pause}, wrong},
+		{oneCause, 2, []cause{disk}, right},
+		{oneCause, 3, []cause{disk}, wrong},
+		{oneCause, 3, []cause{{Code: "disk"}}, partial},
+		{twoCauses, 0, []cause{pause, disk}, right},
+		{twoCauses, 0, []cause{disk, disk}, partial},
 		{election, 0, []cause{pause}, partial},
 		{election, 0, []cause{pause, {Code: "election"}}, right},
 	} {
@@ -84,30 +84,30 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
-func TestScoreFailsJustBeyondEachTarget(t *testing.T) {
-	miss := func(r *run) { r.Answer.Named = nil }
-	mislead := func(r *run) { r.Answer.Named = []cause{{Code: "db-size"}} }
+func TestScoreFailsWithOneBadRunMoreThanAllowed(t *testing.T) {
+	reportNoCause := func(r *run) { r.Answer.Named = nil }
+	reportWrongCause := func(r *run) { r.Answer.Named = []cause{{Code: "db-size"}} }
 	for i, c := range []struct {
 		system  string
-		spoil   func(*run)
+		corrupt func(*run)
 		allowed int
 	}{
-		{"raftmark", miss, 10},
-		{"raftmark", mislead, 3},
-		{"etcd", miss, 3},
-		{"etcd", mislead, 1},
+		{"raftmark", reportNoCause, 10},
+		{"raftmark", reportWrongCause, 3},
+		{"etcd", reportNoCause, 3},
+		{"etcd", reportWrongCause, 1},
 		{"etcd", func(r *run) { r.Took = 31 * time.Second }, 0},
 		{"etcd", func(r *run) { r.ExtraRevisions = 1 }, 0},
 	} {
-		runs := perfect(c.system)
+		runs := correctlyDiagnosedRuns(c.system)
 		for n := range c.allowed + 2 {
 			if err := score(io.Discard, runs); (err != nil) != (n > c.allowed) {
 				t.Errorf("case %d with %d bad runs: got error %v, want an error only above the allowed number", i, n, err)
 			}
-			c.spoil(&runs[n])
+			c.corrupt(&runs[n])
 		}
 	}
-	if score(io.Discard, perfect("etcd")[1:]) == nil {
+	if score(io.Discard, correctlyDiagnosedRuns("etcd")[1:]) == nil {
 		t.Error("score accepted an incomplete set of runs")
 	}
 }
@@ -134,7 +134,7 @@ func TestStoredRunIsDiagnosedAgain(t *testing.T) {
 	}
 }
 
-func TestAdviceExcludesPlantedSettings(t *testing.T) {
+func TestAdviceExcludesInjectedSettings(t *testing.T) {
 	const key = "raft.uncommitted_entries_max"
 	settings, _, err := advisedSettings(filepath.Join("testdata", "window"), map[string]int64{key: 4})
 	if _, undone := settings[key]; err != nil || settings == nil || undone {

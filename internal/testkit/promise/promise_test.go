@@ -6,13 +6,13 @@ import (
 	"testing/fstest"
 )
 
-// files returns a file system with the two API lists: the released names, and the names added since the release.
-func files(released, additions string) fstest.MapFS {
+// apiLists returns a file system with the two API lists: the released names, and the names added since the release.
+func apiLists(released, additions string) fstest.MapFS {
 	return fstest.MapFS{Released: {Data: []byte(released)}, Additions: {Data: []byte(additions)}}
 }
 
-func TestLaterReleaseIsPromised(t *testing.T) {
-	dir := files("", "")
+func TestRemovingNameOfLaterReleaseIsReported(t *testing.T) {
+	dir := apiLists("", "")
 	dir["released-abc.txt"] = &fstest.MapFile{Data: []byte("a: one\n")}
 	p, err := Read(dir)
 	if err != nil {
@@ -23,15 +23,15 @@ func TestLaterReleaseIsPromised(t *testing.T) {
 	}
 }
 
-func TestBroken(t *testing.T) {
-	p, err := Read(files("a: one\nb: two\n", "# Operators read it.\nc: three\n"))
+func TestBrokenReportsRemovedChangedAndNewNames(t *testing.T) {
+	p, err := Read(apiLists("a: one\nb: two\n", "# Operators read it.\nc: three\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	cases := []struct {
-		name string
-		now  map[string]string
-		want string
+		name    string
+		current map[string]string
+		want    string
 	}{
 		{"kept", map[string]string{"a": "one", "b": "two", "c": "three"}, ""},
 		{"gone", map[string]string{"a": "one", "c": "three"}, "b: two: gone, and released.txt promises it"},
@@ -43,7 +43,7 @@ func TestBroken(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			got := ""
-			if err := p.Broken(c.now, nil); err != nil {
+			if err := p.Broken(c.current, nil); err != nil {
 				got = err.Error()
 			}
 			if got != c.want {
@@ -51,8 +51,8 @@ func TestBroken(t *testing.T) {
 			}
 		})
 	}
-	alike := func(promised, is string) bool { return strings.EqualFold(promised, is) }
-	if err := p.Broken(map[string]string{"a": "ONE", "b": "two", "c": "three"}, alike); err != nil {
+	equalFold := func(promised, actual string) bool { return strings.EqualFold(promised, actual) }
+	if err := p.Broken(map[string]string{"a": "ONE", "b": "two", "c": "three"}, equalFold); err != nil {
 		t.Errorf("got %v, want no error if the callback reports the changed descriptions as compatible", err)
 	}
 }
@@ -66,7 +66,7 @@ func TestReadRejectsInvalidFiles(t *testing.T) {
 		{"a: one\n", "# Somebody.\na: two\n", `additions.txt:2: named already in released.txt: "a: two"`},
 	}
 	for _, c := range cases {
-		if _, err := Read(files(c.released, c.additions)); err == nil || err.Error() != c.want {
+		if _, err := Read(apiLists(c.released, c.additions)); err == nil || err.Error() != c.want {
 			t.Errorf("%q, %q: got %v, want %s", c.released, c.additions, err, c.want)
 		}
 	}

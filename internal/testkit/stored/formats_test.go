@@ -50,7 +50,7 @@ func sampleFile(t *testing.T, sample, name string) []byte {
 	return data
 }
 
-func unpackedResults(t *testing.T, sample string) string {
+func unpackResults(t *testing.T, sample string) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := Unpack(sample+resultsSuffix, dir); err != nil {
@@ -62,7 +62,7 @@ func unpackedResults(t *testing.T, sample string) string {
 func TestStoredSnapshotHasVersion2(t *testing.T) { eachRecentSample(t, snapshotHasVersion2) }
 
 func snapshotHasVersion2(t *testing.T, sample string) {
-	dir, _ := unpacked(t, sample)
+	dir, _ := unpackSample(t, sample)
 	data, err := os.ReadFile(filepath.Join(dir, "node-4", "snapshot", "received.snap"))
 	if err != nil || !bytes.HasPrefix(data, []byte("raftsnap\x02")) {
 		t.Errorf("got file header %.9q and error %v, want snapshot version 2, "+
@@ -75,7 +75,7 @@ func snapshotHasVersion2(t *testing.T, sample string) {
 func TestStoredRestoredClusterOpensIntact(t *testing.T) { eachRecentSample(t, restoredClusterOpens) }
 
 func restoredClusterOpens(t *testing.T, sample string) {
-	dir, want := unpacked(t, sample+restoredSuffix)
+	dir, want := unpackSample(t, sample+restoredSuffix)
 	node, err := server.Start(server.Config{
 		Cluster: "stored", Node: 3, DataDir: filepath.Join(dir, "node-3"), AdoptCopiedFolder: true,
 		Peers: map[raft.NodeID]server.Peer{3: {Peer: "127.0.0.1:0"}}, Machine: server.MachineMem,
@@ -105,7 +105,7 @@ func backupIsRestored(t *testing.T, sample string) {
 		t.Fatalf("Restore returned %+v and error %v, want the sample's cluster and last index 46", r, err)
 	}
 	node := start(t, c)
-	address := leader(t, map[uint64]*server.Node{1: node})
+	address := leaderAddress(t, map[uint64]*server.Node{1: node})
 	if got := statusOf(node.AdminAddr()).Hash; got != want.StateHash {
 		t.Errorf("state hash %s, want %s", got, want.StateHash)
 	}
@@ -150,7 +150,7 @@ func journalIsDecoded(t *testing.T, sample string) {
 func TestStoredSystemFilesAreLoaded(t *testing.T) { eachRecentSample(t, systemFilesAreLoaded) }
 
 func systemFilesAreLoaded(t *testing.T, sample string) {
-	dir := unpackedResults(t, sample)
+	dir := unpackResults(t, sample)
 	for file, want := range map[string]string{
 		"starter":  "myserver http 1000",
 		"etcd":     "etcd http 1000",
@@ -174,7 +174,7 @@ func systemFilesAreLoaded(t *testing.T, sample string) {
 func TestStoredOverviewIsRendered(t *testing.T) {
 	race.SkipSequential(t)
 	t.Parallel()
-	r, err := reports.RenderVectors(filepath.Join(unpackedResults(t, Third), "overview"))
+	r, err := reports.RenderVectors(filepath.Join(unpackResults(t, Third), "overview"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -190,7 +190,7 @@ func TestStoredOverviewIsRendered(t *testing.T) {
 func TestStoredResultIsRead(t *testing.T) {
 	race.SkipSequential(t)
 	t.Parallel()
-	dir := filepath.Join(unpackedResults(t, Fourth), "standard")
+	dir := filepath.Join(unpackResults(t, Fourth), "standard")
 	rendered, err := reports.RenderVectors(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -221,7 +221,7 @@ func TestStoredResultIsRead(t *testing.T) {
 
 func TestStoredTelemetryIsRead(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(unpackedResults(t, Third), "overview", "20261227T050901Z-standard")
+	dir := filepath.Join(unpackResults(t, Third), "overview", "20261227T050901Z-standard")
 	all, err := diagnosis.Read(filepath.Join(dir, "telemetry.json.gz"))
 	if err != nil || len(all) != 1 {
 		t.Fatalf("got %d recordings and error %v, want one recording", len(all), err)
@@ -258,7 +258,7 @@ func TestStoredProbeIsRead(t *testing.T) {
 func TestStoredComparisonIsRead(t *testing.T) { eachRecentSample(t, comparisonIsRead) }
 
 func comparisonIsRead(t *testing.T, sample string) {
-	dir := filepath.Join(unpackedResults(t, sample), "ab")
+	dir := filepath.Join(unpackResults(t, sample), "ab")
 	data, err := os.ReadFile(filepath.Join(dir, report.ReportFile))
 	if err != nil {
 		t.Fatal(err)

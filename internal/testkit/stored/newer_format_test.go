@@ -22,9 +22,9 @@ import (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// record returns a function that rewrites one of package storage's checksummed text files with format version
+// withNewerVersion returns a function that rewrites one of package storage's checksummed text files with format version
 // 9.
-func record(name string) func(t *testing.T, old []byte) []byte {
+func withNewerVersion(name string) func(t *testing.T, old []byte) []byte {
 	return func(t *testing.T, old []byte) []byte {
 		t.Helper()
 		rest := []byte("\n")
@@ -37,8 +37,8 @@ func record(name string) func(t *testing.T, old []byte) []byte {
 	}
 }
 
-// watermark returns the contents of a WATERMARK file with format version 9 in each 4 KiB slot.
-func watermark(_ *testing.T, old []byte) []byte {
+// newerWatermark returns the contents of a WATERMARK file with format version 9 in each 4 KiB slot.
+func newerWatermark(_ *testing.T, old []byte) []byte {
 	changed := bytes.Clone(old)
 	for slot := 0; slot < len(changed); slot += 4096 {
 		changed[slot+8] = 9
@@ -47,13 +47,13 @@ func watermark(_ *testing.T, old []byte) []byte {
 	return changed
 }
 
-// file returns a function that replaces a file's content with text.
-func file(text string) func(*testing.T, []byte) []byte {
+// withContent returns a function that replaces a file's content with text.
+func withContent(text string) func(*testing.T, []byte) []byte {
 	return func(*testing.T, []byte) []byte { return []byte(text) }
 }
 
-// newerState returns a valid snapshot file whose state machine data has format version 9.
-func newerState(t *testing.T, _ []byte) []byte {
+// snapshotWithNewerState returns a valid snapshot file whose state machine data has format version 9.
+func snapshotWithNewerState(t *testing.T, _ []byte) []byte {
 	t.Helper()
 	dir := t.TempDir()
 	store, err := snapshot.Open(snapshot.Options{Dir: dir})
@@ -61,8 +61,8 @@ func newerState(t *testing.T, _ []byte) []byte {
 		t.Fatal(err)
 	}
 	defer func() { _ = store.Close() }()
-	of := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 9}, Configuration: raft.NewConfiguration(1)}
-	err = store.Create(of, func(write func([]byte) error) error { return write([]byte("raftmark\x09and something")) })
+	meta := raft.Snapshot{Last: raft.EntryID{Term: 1, Index: 9}, Configuration: raft.NewConfiguration(1)}
+	err = store.Create(meta, func(write func([]byte) error) error { return write([]byte("raftmark\x09and something")) })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,8 +73,8 @@ func newerState(t *testing.T, _ []byte) []byte {
 	return text
 }
 
-// contents returns a checksum of each file in dir. It skips LOCK, which every start of a node rewrites.
-func contents(t *testing.T, dir string) map[string]uint32 {
+// fileChecksums returns a checksum of each file in dir. It skips LOCK, which every start of a node rewrites.
+func fileChecksums(t *testing.T, dir string) map[string]uint32 {
 	t.Helper()
 	sums := map[string]uint32{}
 	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
@@ -98,24 +98,24 @@ func contents(t *testing.T, dir string) map[string]uint32 {
 // The version of the log's key layout is stored inside Pebble, so storage/pebble tests that case.
 func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 	race.SkipSequential(t)
-	dir, _ := unpacked(t, First)
+	dir, _ := unpackSample(t, First)
 	const marker = "marker.format-version.000012.099"
 	for _, c := range []struct {
 		file      string
 		change    func(t *testing.T, old []byte) []byte
 		supported int
 	}{
-		{"IDENTITY", record("identity"), 3},
-		{"INCARNATION", record("incarnation"), 3},
-		{"PEERS", record("peers"), 2},
-		{"CLUSTER", record("cluster"), 1},
-		{"WATERMARK", watermark, 1},
-		{"log/" + marker, file(""), 24},
-		{"kv/" + marker, file(""), 24},
-		{"kv/VERSION", file("raftmark-machine 9\n"), 1},
-		{"kv/STATE", file("raftmark\x09"), 1},
-		{"snapshot/received.snap", file("raftsnap\x09\x00\x00\x00\x00"), 2},
-		{"snapshot/received.snap", newerState, 1},
+		{"IDENTITY", withNewerVersion("identity"), 3},
+		{"INCARNATION", withNewerVersion("incarnation"), 3},
+		{"PEERS", withNewerVersion("peers"), 2},
+		{"CLUSTER", withNewerVersion("cluster"), 1},
+		{"WATERMARK", newerWatermark, 1},
+		{"log/" + marker, withContent(""), 24},
+		{"kv/" + marker, withContent(""), 24},
+		{"kv/VERSION", withContent("raftmark-machine 9\n"), 1},
+		{"kv/STATE", withContent("raftmark\x09"), 1},
+		{"snapshot/received.snap", withContent("raftsnap\x09\x00\x00\x00\x00"), 2},
+		{"snapshot/received.snap", snapshotWithNewerState, 1},
 	} {
 		t.Run(c.file, func(t *testing.T) {
 			path := filepath.Join(dir, "node-4", filepath.FromSlash(c.file))
@@ -127,11 +127,11 @@ func TestNewerFormatsAreRefusedAndUnchanged(t *testing.T) {
 			if err := os.WriteFile(path, c.change(t, old), 0o644); err != nil {
 				t.Fatal(err)
 			}
-			before := contents(t, filepath.Join(dir, "node-4"))
+			before := fileChecksums(t, filepath.Join(dir, "node-4"))
 			checkRefused(t, dir, c.supported)
-			after := contents(t, filepath.Join(dir, "node-4"))
+			after := fileChecksums(t, filepath.Join(dir, "node-4"))
 			for name, sum := range after {
-				if was, ok := before[name]; !ok || was != sum {
+				if oldSum, ok := before[name]; !ok || oldSum != sum {
 					t.Errorf("the node created or modified %s", name)
 				}
 			}

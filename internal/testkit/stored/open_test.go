@@ -26,14 +26,14 @@ func eachSample(t *testing.T, test func(t *testing.T, dir string, want Want)) {
 	for _, sample := range race.Pick(All(), []string{Fourth}) {
 		t.Run(sample, func(t *testing.T) {
 			t.Parallel()
-			dir, want := unpacked(t, sample)
+			dir, want := unpackSample(t, sample)
 			test(t, dir, want)
 		})
 	}
 }
 
-// unpacked extracts a sample into a temporary directory, and returns the directory and the sample's expected state.
-func unpacked(t *testing.T, sample string) (dir string, want Want) {
+// unpackSample extracts a sample into a temporary directory, and returns the directory and the sample's expected state.
+func unpackSample(t *testing.T, sample string) (dir string, want Want) {
 	t.Helper()
 	dir = t.TempDir()
 	if err := Unpack(sample, dir); err != nil {
@@ -88,12 +88,12 @@ func startAll(t *testing.T, dir string, want Want, adopt bool) map[uint64]*serve
 		nodes[id] = node
 	}
 	for id, node := range nodes {
-		until(t, "node "+strconv.FormatUint(id, 10)+" is ready", func() bool { return node.Status().Ready })
+		waitUntil(t, "node "+strconv.FormatUint(id, 10)+" is ready", func() bool { return node.Status().Ready })
 	}
 	return nodes
 }
 
-func until(t *testing.T, what string, ok func() bool) {
+func waitUntil(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(waitTimeout); !ok(); time.Sleep(2 * time.Millisecond) {
 		if time.Now().After(end) {
@@ -106,7 +106,7 @@ func until(t *testing.T, what string, ok func() bool) {
 func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 	t.Helper()
 	for id, node := range nodes {
-		until(t, "node "+strconv.FormatUint(id, 10)+" has the state "+want.StateHash, func() bool {
+		waitUntil(t, "node "+strconv.FormatUint(id, 10)+" has the state "+want.StateHash, func() bool {
 			return statusOf(node.AdminAddr()).Hash == want.StateHash
 		})
 		if got := node.ClusterID().String(); want.ClusterID != "" && got != want.ClusterID {
@@ -122,10 +122,10 @@ func checkState(t *testing.T, nodes map[uint64]*server.Node, want Want) {
 	}
 }
 
-// leader waits until a leader is elected, and returns its client address.
-func leader(t *testing.T, nodes map[uint64]*server.Node) (address string) {
+// leaderAddress waits until a leader is elected, and returns its client address.
+func leaderAddress(t *testing.T, nodes map[uint64]*server.Node) (address string) {
 	t.Helper()
-	until(t, "a leader is elected", func() bool {
+	waitUntil(t, "a leader is elected", func() bool {
 		for _, node := range nodes {
 			if node.Status().IsLeader() {
 				address = node.ClientAddr()
@@ -141,7 +141,7 @@ func TestStoredClusterOpensIntact(t *testing.T) { eachSample(t, checkOpensIntact
 func checkOpensIntact(t *testing.T, dir string, want Want) {
 	nodes := startAll(t, dir, want, true)
 	checkState(t, nodes, want)
-	address := leader(t, nodes)
+	address := leaderAddress(t, nodes)
 	check := func(command, wantReply string) {
 		t.Helper()
 		if got, err := sendCommands(address, command); err != nil || got != wantReply {
@@ -167,7 +167,7 @@ func checkOpensIntact(t *testing.T, dir string, want Want) {
 
 	// The first start accepted the copied data directories, so a restart does not need AdoptCopiedFolder.
 	nodes = startAll(t, dir, want, false)
-	address = leader(t, nodes)
+	address = leaderAddress(t, nodes)
 	check("GET key-00", "today")
 	check("GET last", want.Keys["last"])
 }

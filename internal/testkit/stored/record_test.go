@@ -35,27 +35,27 @@ func TestRecord(t *testing.T) {
 	r.configure()
 	want := r.runHistory()
 	r.archiveExcept("node-3", "node-3.yaml", "faulty-4.yaml", "tls/node-3.crt", "tls/node-3.key")
-	r.confirm(want)
+	r.verifyAndBackUp(want)
 	r.saveWant(want)
-	r.write(filepath.Join(r.to, "cluster.json"), r.clusterState())
-	newRecorder(t, restoredSuffix).restore(filepath.Join(r.to, backupFile), want)
+	r.write(filepath.Join(r.sampleDir, "cluster.json"), r.clusterState())
+	newRecorder(t, restoredSuffix).restore(filepath.Join(r.sampleDir, backupFile), want)
 }
 
 // newRecorder returns a recorder for the sample whose name ends in suffix. It skips the test if no program is given.
 func newRecorder(t *testing.T, suffix string) *recorder {
 	t.Helper()
-	program, as := os.Getenv("RAFTMARK_RECORD"), os.Getenv("RAFTMARK_RECORD_AS")
-	if program == "" || as == "" {
+	program, sampleName := os.Getenv("RAFTMARK_RECORD"), os.Getenv("RAFTMARK_RECORD_AS")
+	if program == "" || sampleName == "" {
 		t.Skip("RAFTMARK_RECORD and RAFTMARK_RECORD_AS are not set")
 	}
-	to, err := filepath.Abs(filepath.Join("testdata", as+suffix))
+	sampleDir, err := filepath.Abs(filepath.Join("testdata", sampleName+suffix))
 	if err == nil {
-		err = os.MkdirAll(to, 0o755)
+		err = os.MkdirAll(sampleDir, 0o755)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &recorder{t: t, program: program, dir: t.TempDir(), to: to, nodes: map[int]*exec.Cmd{}}
+	r := &recorder{t: t, program: program, dir: t.TempDir(), sampleDir: sampleDir, nodes: map[int]*exec.Cmd{}}
 	t.Cleanup(r.killAll)
 	return r
 }
@@ -67,7 +67,7 @@ func (r *recorder) saveWant(want Want) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	r.write(filepath.Join(r.to, wantFile), string(text)+"\n")
+	r.write(filepath.Join(r.sampleDir, wantFile), string(text)+"\n")
 }
 
 // saveJournal stores the telemetry journal of node 1.
@@ -82,7 +82,7 @@ func (r *recorder) saveJournal() {
 	if err != nil || response.StatusCode != http.StatusOK {
 		r.t.Fatalf("GET /telemetry: %s, %v", response.Status, err)
 	}
-	r.write(filepath.Join(r.to, journalFile), string(data))
+	r.write(filepath.Join(r.sampleDir, journalFile), string(data))
 }
 
 // restore records a cluster that is restored from a backup. Nodes 1 and 2 accept one write, and node 3 never starts.
@@ -105,12 +105,12 @@ func (r *recorder) restore(backup string, want Want) {
 
 // recorder runs the nodes of a released binary in a directory.
 type recorder struct {
-	t       *testing.T
-	program string
-	dir     string
-	to      string // the sample's directory in testdata
-	ports   [5]int // peer port by node ID; the client port is the peer port + 1, and the admin port is the peer port + 2
-	nodes   map[int]*exec.Cmd
+	t         *testing.T
+	program   string
+	dir       string
+	sampleDir string // the sample's directory in testdata
+	ports     [5]int // peer port by node ID; the client port is the peer port + 1, and the admin port is the peer port + 2
+	nodes     map[int]*exec.Cmd
 }
 
 func (r *recorder) write(path, text string) {
@@ -134,8 +134,8 @@ func (r *recorder) run(args ...string) string {
 }
 
 // address returns a node's peer address (offset 0), client address (offset 1) or admin address (offset 2).
-func (r *recorder) address(id, kind int) string {
-	return net.JoinHostPort("127.0.0.1", strconv.Itoa(r.ports[id]+kind))
+func (r *recorder) address(id, portOffset int) string {
+	return net.JoinHostPort("127.0.0.1", strconv.Itoa(r.ports[id]+portOffset))
 }
 
 // configure creates the certificates and configuration files.
@@ -199,8 +199,8 @@ func (r *recorder) stop(id int, signal os.Signal) int {
 			r.t.Fatal(err)
 		}
 	}
-	late := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
-	defer late.Stop()
+	killTimer := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() })
+	defer killTimer.Stop()
 	_ = cmd.Wait()
 	return cmd.ProcessState.ExitCode()
 }
@@ -214,7 +214,7 @@ func (r *recorder) killAll() {
 
 func (r *recorder) status(id int) nodeStatus { return statusOf(r.address(id, 2)) }
 
-func (r *recorder) until(what string, ok func() bool) {
+func (r *recorder) waitUntil(what string, ok func() bool) {
 	r.t.Helper()
 	for end := time.Now().Add(2 * time.Minute); !ok(); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
@@ -225,7 +225,7 @@ func (r *recorder) until(what string, ok func() bool) {
 
 func (r *recorder) makeLeader(id int) {
 	r.t.Helper()
-	r.until("all nodes are ready", func() bool {
+	r.waitUntil("all nodes are ready", func() bool {
 		for node := range r.nodes {
 			if !r.status(node).Ready {
 				return false
@@ -236,7 +236,7 @@ func (r *recorder) makeLeader(id int) {
 	if r.status(id).Raft.Role != "leader" {
 		r.run("ctl", "transfer", strconv.Itoa(id), "--admin", r.address(id, 2))
 	}
-	r.until("the new leader is ready", func() bool { s := r.status(id); return s.Ready && s.Raft.Role == "leader" })
+	r.waitUntil("the new leader is ready", func() bool { s := r.status(id); return s.Ready && s.Raft.Role == "leader" })
 }
 
 // send sends commands to node 1, the leader, and returns the last reply.
@@ -280,7 +280,7 @@ func (r *recorder) runHistory() (want Want) {
 	r.run("ctl", "snapshot", "--admin", r.address(1, 2))
 
 	r.start(4, "node-4.yaml")
-	r.until("node 4 replies", func() bool { return r.status(4).Raft.Role != "" })
+	r.waitUntil("node 4 replies", func() bool { return r.status(4).Raft.Role != "" })
 	r.run("ctl", "members", "add", "4", "--peer", r.address(4, 0), "--client", r.address(4, 1),
 		"--node-admin", r.address(4, 2), "--admin", r.address(1, 2))
 	r.run("ctl", "members", "remove", "3", "--admin", r.address(1, 2))
@@ -317,7 +317,7 @@ func (r *recorder) runHistory() (want Want) {
 // archiveExcept deletes the given paths, and writes the remaining files to the sample's archive.
 func (r *recorder) archiveExcept(without ...string) {
 	r.t.Helper()
-	path := filepath.Join(r.to, dataFile)
+	path := filepath.Join(r.sampleDir, dataFile)
 	for _, part := range without {
 		if err := os.RemoveAll(filepath.Join(r.dir, part)); err != nil {
 			r.t.Fatal(err)
@@ -333,17 +333,17 @@ func (r *recorder) archiveExcept(without ...string) {
 	r.t.Logf("%s: %d bytes", path, packed.Len())
 }
 
-// confirm restarts the released binary on the archived data, to check that the data is usable. It also takes
+// verifyAndBackUp restarts the released binary on the archived data, to check that the data is usable. It also takes
 // the backup.
-func (r *recorder) confirm(want Want) {
+func (r *recorder) verifyAndBackUp(want Want) {
 	for _, id := range []int{1, 2, 4} {
 		r.start(id, fmt.Sprintf("node-%d.yaml", id))
 	}
 	for _, id := range []int{1, 2, 4} {
-		r.until(fmt.Sprintf("node %d has the expected state hash", id),
+		r.waitUntil(fmt.Sprintf("node %d has the expected state hash", id),
 			func() bool { return r.status(id).Hash == want.StateHash })
 	}
-	r.run("ctl", "backup", filepath.Join(r.to, backupFile), "--admin", r.address(1, 2))
+	r.run("ctl", "backup", filepath.Join(r.sampleDir, backupFile), "--admin", r.address(1, 2))
 	for id := range r.nodes {
 		r.stop(id, os.Interrupt)
 	}

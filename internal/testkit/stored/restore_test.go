@@ -47,7 +47,7 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 				t.Fatalf("node %d: Restore returned %+v and error %v, want the sample's cluster ID", id, r, err)
 			}
 			node := start(t, c)
-			address := leader(t, map[uint64]*server.Node{1: node})
+			address := leaderAddress(t, map[uint64]*server.Node{1: node})
 			// On node 4, this value exists only in the received snapshot, which was never installed.
 			if got, err := sendCommands(address, "GET key-19"); err != nil || got != want.Keys["key-19"] {
 				t.Errorf("node %d: GET key-19 returned %q and error %v, want %q", id, got, err, want.Keys["key-19"])
@@ -62,9 +62,9 @@ func TestEveryStoredNodeCanBeRestored(t *testing.T) {
 
 // The first release had no cluster ID. Here, node 2 of such an old cluster (the survivor) still runs at the address
 // that a restored cluster assigns to its own node 2. The restored cluster must reject the survivor.
-func TestSurvivorWithoutClusterIDIsRejected(t *testing.T) {
+func TestRestoredClusterRejectsOldNodeWithoutClusterID(t *testing.T) {
 	t.Parallel()
-	dir, _ := unpacked(t, First)
+	dir, _ := unpackSample(t, First)
 	listeners, peers := map[raft.NodeID]net.Listener{}, map[raft.NodeID]server.Peer{}
 	for id := raft.NodeID(1); id <= 4; id++ { // these addresses replace the stored ones, which must not be dialed
 		listeners[id] = listen(t)
@@ -86,11 +86,11 @@ func TestSurvivorWithoutClusterIDIsRejected(t *testing.T) {
 		}
 		nodes[uint64(id)] = start(t, c)
 	}
-	until(t, "the survivor is refused", func() bool {
+	waitUntil(t, "the survivor is refused", func() bool {
 		return survivor.Status().Transport.RefusedBy[transport.RefusedCluster.String()] > 0
 	})
-	until(t, "the new cluster accepts a write", func() bool {
-		_, err := sendCommands(leader(t, nodes), "SET restored yes")
+	waitUntil(t, "the new cluster accepts a write", func() bool {
+		_, err := sendCommands(leaderAddress(t, nodes), "SET restored yes")
 		return err == nil
 	})
 	for id, node := range nodes {

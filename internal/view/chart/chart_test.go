@@ -60,7 +60,7 @@ func TestTickLabels(t *testing.T) {
 }
 
 // Measurements can include zeros, NaN and infinite latencies (operations without a reply), or can be empty.
-func TestPrimitivesDrawAnyValues(t *testing.T) {
+func TestChartsDrawEmptyAndNonFiniteValues(t *testing.T) {
 	for _, values := range [][]float64{nil, {0}, {5}, {0, 5, math.NaN(), math.Inf(1), 7}, {5, math.Inf(1)}} {
 		for _, log := range []bool{false, true} {
 			axis, style := Axis{Log: log}, Style{Label: "arm", Tint: Blue, Width: 1, Glyph: draw.CircleGlyph{}}
@@ -91,7 +91,7 @@ func TestPrimitivesDrawAnyValues(t *testing.T) {
 	}
 }
 
-func TestLinesDeriveTheirData(t *testing.T) {
+func TestLineChartGeneratesCSVAndAltText(t *testing.T) {
 	s := Series{Style: Style{Label: "tcp"}}
 	s.Add(1000, 420)
 	s.Add(1500, math.NaN())
@@ -123,7 +123,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 		return x
 	}
 	margins := regexp.MustCompile(`--l:([\d.]+)px;--r:([\d.]+)px`)
-	stretched := regexp.MustCompile(`<text x="([\d.]+)%"[^>]* class="m(?: o(\d+))? [^>]*>([^<]+)<`)
+	labelPattern := regexp.MustCompile(`<text x="([\d.]+)%"[^>]* class="m(?: o(\d+))? [^>]*>([^<]+)<`)
 	for name, x := range map[string]Axis{
 		"rates":     {Unit: Count, Max: 160_000},
 		"log":       {Unit: Microseconds, Log: true, Min: 100, Max: 10_000},
@@ -136,7 +136,7 @@ func TestLabelsOfAHorizontalAxisNeverOverlap(t *testing.T) {
 		for width := 200.0; width <= 1080; width += 10 {
 			var at []float64
 			var labels []string
-			for _, l := range stretched.FindAllStringSubmatch(page, -1) {
+			for _, l := range labelPattern.FindAllStringSubmatch(page, -1) {
 				if width >= number(l[2]) {
 					at, labels = append(at, number(l[1])/100*(width-number(m[1])-number(m[2]))), append(labels, l[3])
 				}

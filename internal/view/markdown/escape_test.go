@@ -2,7 +2,7 @@ package markdown
 
 import "testing"
 
-func TestLiteralHasNoMarkupLinkOrMention(t *testing.T) {
+func TestLiteralEscapesMarkupLinksAndMentions(t *testing.T) {
 	got := List([]string{"`a` #1 <b>|@all\r\n[x](a://b) www.c &amp;"}, Literal)
 	want := "- \\`a\\` " + `\#1 &lt;b&gt;\|@&#8203;all  \[x\](a\://b) www\.c &amp;amp;` + "\n"
 	if got != want {
