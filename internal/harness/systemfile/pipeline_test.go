@@ -25,7 +25,7 @@ func TestPipelinesUseTwoConnectionsDespiteLimit(t *testing.T) {
 	testPipelines(t, orderedFile+"connections: 1\n")
 }
 
-// testPipelines runs two pipelines against a server that answers only one pipeline per connection.
+// testPipelines runs two pipelines against a server that replies to only one pipeline per connection.
 func testPipelines(t *testing.T, file string) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -39,7 +39,7 @@ func testPipelines(t *testing.T, file string) {
 			if err != nil {
 				return
 			}
-			go func() { // replies only after the last command, and leaves two commands unanswered
+			go func() { // replies only after the last command, and sends no reply to the last two commands
 				defer client.Close()
 				for in := bufio.NewScanner(client); in.Scan() && in.Text() != "last"; {
 				}
@@ -66,10 +66,10 @@ func testPipelines(t *testing.T, file string) {
 				got = append(got, op.Outcome.String())
 			}
 			if strings.Join(got, " ") != want || string(ops[3].Value) != "v" {
-				t.Errorf("got %v and the value %q, want %s and v", got, ops[3].Value, want)
+				t.Errorf("got outcomes %v and read value %q, want outcomes %s and value v", got, ops[3].Value, want)
 			}
 		}
-		_ = conn.Close() // nothing is sent afterwards
+		_ = conn.Close() // in the next iteration, all operations fail without being sent
 	}
 }
 

@@ -9,7 +9,8 @@ import (
 
 const root = "../../../.."
 
-// plants returns the builds under test. Each has one injected regression, except the first, which is unchanged.
+// plants returns the source edits of the builds under test. Each injects one regression, except the first, which
+// changes nothing.
 func plants() []mutants.Mutant {
 	return []mutants.Mutant{
 		{Name: "identical"}, slowdown(5), slowdown(10), slowdown(20),
@@ -30,13 +31,14 @@ func plants() []mutants.Mutant {
 		beforeApply("stall-per-entries", `if wanted != nil && span.Prev.Index/10000 != span.LastIndex()/10000 {
 			plantedtime.Sleep(400 * plantedtime.Millisecond)
 		}`),
-		// The leader stalls for 400 ms four times per minute, so many blocks have no stall.
+		// The leader stalls for 400 ms four times per minute, so many measurement blocks contain no stall.
 		beforeApply("rare-stalls", `now15 := plantedtime.Now().Truncate(15 * plantedtime.Second)
 		if wanted != nil && !plantedLast.IsZero() && now15.After(plantedLast) {
 			plantedtime.Sleep(400 * plantedtime.Millisecond)
 		}
 		plantedLast = now15`),
-		// One in 100 wake-ups of an idle leader is 60 ms late. Closed loops rarely leave it idle for 4 to 20 ms.
+		// One in 100 wake-ups of an idle leader is 60 ms late. Closed-loop load rarely leaves the leader idle for 4 to 20 ms,
+		// so mainly the open-loop tail latency suffers.
 		beforeApply("tail-only", `idle := plantedtime.Since(plantedLast).Milliseconds()
 		if wanted != nil && idle >= 4 && idle < 20 && len(span.Entries) == 1 {
 			if plantedCount++; plantedCount%100 == 0 {
@@ -44,7 +46,7 @@ func plants() []mutants.Mutant {
 			}
 		}
 		plantedLast = plantedtime.Now()`),
-		// Each batch costs the leader 20 ns per entry so far, like a scan of the state.
+		// Each batch delays the leader by 20 ns per entry in the log, like a scan of the whole state.
 		beforeApply("grows-with-state", `for began := plantedtime.Now(); wanted != nil &&
 			plantedtime.Since(began) < 20*plantedtime.Duration(span.LastIndex()); {
 		}`),
@@ -57,8 +59,9 @@ func plants() []mutants.Mutant {
 	}
 }
 
-// slowdown makes the leader spin before each apply for a share of the time since the previous one. That lengthens the
-// cycle of a single client by this share, on any host. A long pause is the end of a turn, and is not stretched.
+// slowdown makes the leader busy-wait before each Apply for the given percentage of the time since the previous Apply.
+// On any host, this raises the latency of a single client by that percentage. A gap of 20 ms or more means that the
+// load has paused, and adds no delay.
 func slowdown(percent int) mutants.Mutant {
 	return beforeApply(fmt.Sprintf("slower-%d", percent), fmt.Sprintf(`
 		if cycle := plantedtime.Since(plantedLast); wanted != nil && cycle < 20*plantedtime.Millisecond {
