@@ -52,9 +52,9 @@ func TestCampaign(t *testing.T) {
 	if *out == "" {
 		t.Fatal("-out is required")
 	}
-	base := buildMutant(t, plants()[0])
+	base := buildMutant(t, regressionMutants()[0])
 	var all []*mutantSeries
-	for _, p := range plants() {
+	for _, p := range regressionMutants() {
 		if *mutantNames == "" || slices.Contains(strings.Split(*mutantNames, ","), p.Name) {
 			s := &mutantSeries{mutant: p, executable: buildMutant(t, p), limit: ab.DefaultLimit}
 			if p.Name == "slower-5" || p.Name == "slower-10" {

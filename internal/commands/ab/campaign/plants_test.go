@@ -9,9 +9,9 @@ import (
 
 const root = "../../../.."
 
-// plants returns the source edits of the builds under test. Each injects one regression, except the first, which
-// changes nothing.
-func plants() []mutants.Mutant {
+// regressionMutants returns the source edits of the builds under test. Each injects one regression, except the first,
+// which changes nothing.
+func regressionMutants() []mutants.Mutant {
 	return []mutants.Mutant{
 		{Name: "identical"}, slowdown(5), slowdown(10), slowdown(20),
 		{Name: "extra-fsync", Edits: []mutants.Edit{{
@@ -86,8 +86,8 @@ func beforeApply(name, code string) mutants.Mutant {
 	}}
 }
 
-func TestPlantsApplyToTheSource(t *testing.T) {
-	for _, p := range plants() {
+func TestRegressionMutantsApplyToSource(t *testing.T) {
+	for _, p := range regressionMutants() {
 		if _, err := p.Apply(root); err != nil {
 			t.Error(err)
 		}
