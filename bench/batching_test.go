@@ -17,8 +17,9 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Log = server.StorageSegments                                               // starts without waiting for a prefill
-	s.Runs, s.Closed.Warmup, s.Closed.Duration = 3, 0, scenario.Duration(500*ms) // the median resists other load
+	s.Log = server.StorageSegments // starts without waiting for a prefill
+	s.Runs, s.Closed.Warmup, s.Closed.Duration = 3, 0,
+		scenario.Duration(500*ms) // the median of 3 runs tolerates a busy host
 	for _, axis := range []string{"message_entries_max=1,4096", "inflight_messages_max=1,64"} {
 		if err := s.Axis(axis); err != nil {
 			t.Fatal(err)
@@ -28,7 +29,7 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 	rates := map[string]float64{}
 	for _, arm := range r.Summary.Arms {
 		if len(arm.Closed) != 1 || arm.Closed[0].N == 0 {
-			t.Fatalf("%s has no point: %+v", arm.Name, arm.Closed)
+			t.Fatalf("arm %s: got closed-loop results %+v, want one with operations", arm.Name, arm.Closed)
 		}
 		rates[arm.Name] = arm.Closed[0].PerS
 	}
@@ -37,6 +38,6 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 		return int(a.Closed[0].PerS - b.Closed[0].PerS)
 	}).Name
 	if rates[fastest] < 3*rates[unbatched] || strings.HasSuffix(fastest, "entries_max=1") {
-		t.Errorf("got rates %v, want batching to be at least 3 times as fast", rates)
+		t.Errorf("got throughput per arm %v, want batching to be fastest, with at least 3 times the unbatched rate", rates)
 	}
 }

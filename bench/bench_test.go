@@ -24,7 +24,7 @@ const ms = time.Millisecond
 // programEnv names the directory that holds the raftmark binary for the tests of this package.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
-// TestMain creates the directory into which executable builds the binary.
+// TestMain creates the directory for the raftmark binary, which the function executable builds on demand.
 //
 // Experiments mostly wait, so more of them run in parallel than there are CPUs.
 func TestMain(m *testing.M) {
@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// building is held by the test that builds the program.
+// building is locked while a test builds the raftmark binary.
 var building sync.Mutex
 
 // executable returns the path of the raftmark binary that the nodes run. The first caller builds it.
@@ -72,7 +72,7 @@ var toyElection = scenario.Election{Min: scenario.Duration(400 * ms), Max: scena
 // slowElection is for tests that fail after a spurious election. The leader survives a host stall of a second.
 var slowElection = scenario.Election{Min: scenario.Duration(1200 * ms), Max: scenario.Duration(2000 * ms)}
 
-// smallPrefill returns the node settings of a toy scenario, which shorten the start of each node.
+// smallPrefill returns node settings that preallocate only a small write-ahead log, so that nodes start quickly.
 func smallPrefill() map[string]string {
 	return map[string]string{"wal_prime_bytes": fmt.Sprint(race.WALPrimeBytesSmall)}
 }
@@ -112,12 +112,12 @@ func processesIn(t *testing.T, dir string) []string {
 	return found
 }
 
-// TestToyExperiment runs an experiment end to end: three processes on Pebble, with a leader kill under load.
+// TestToyExperiment runs a scaled-down experiment end to end: three processes on Pebble, with a leader kill under load.
 func TestToyExperiment(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toy(t)
-	s.Node = nil // the default prefill
+	s.Node = nil // use the default write-ahead log preallocation
 	s.Election = slowElection
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 200 * ms,
@@ -130,21 +130,24 @@ func TestToyExperiment(t *testing.T) {
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Linearizable != "ok" {
-		t.Errorf("got verdict %s, safety %+v", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s and safety report %+v, want a linearizable history without lost writes",
+			outcome.Summary.Verdict, arm.Safety)
 	}
 	if arm.Safety.Acked < 200 {
 		t.Errorf("got %d acknowledged writes, want at least 200", arm.Safety.Acked)
 	}
 	if arm.Safety.Checkable != arm.Safety.Acked {
-		t.Errorf("got %d of %d acknowledged writes checkable at the end, want all", arm.Safety.Checkable, arm.Safety.Acked)
+		t.Errorf("the final reads verified %d of %d acknowledged writes, want all", arm.Safety.Checkable, arm.Safety.Acked)
 	}
 	if outcome.DataDir != "" || len(processesIn(t, dir)) > 0 {
-		t.Errorf("got data in %q and processes %q, want nothing left", outcome.DataDir, processesIn(t, dir))
+		t.Errorf("got leftover data directory %q and leftover processes %q, want neither", outcome.DataDir,
+			processesIn(t, dir))
 	}
 	checkToyResult(t, dir)
 	checkToyFloor(t, dir)
 }
 
+// checkToyResult checks the trials, operations and scenario that TestToyExperiment stored in dir.
 func checkToyResult(t *testing.T, dir string) {
 	t.Helper()
 	r, err := result.Open(dir)
@@ -152,12 +155,13 @@ func checkToyResult(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	if len(r.Trials) != 2 || len(r.Events) == 0 || len(r.Timeline) < 100 {
-		t.Fatalf("got %d trials, %d events, %d bins", len(r.Trials), len(r.Events), len(r.Timeline))
+		t.Fatalf("got %d trials, %d events and %d timeline bins; want 2, at least 1 and at least 100", len(r.Trials),
+			len(r.Events), len(r.Timeline))
 	}
 	for _, trial := range r.Trials {
 		if trial.Kind == "noop" {
 			if trial.Node != 0 || trial.CommitUs != -1 {
-				t.Errorf("got %+v, want a trial in which nothing happens", trial)
+				t.Errorf("got no-op trial %+v, want no affected node and no failover", trial)
 			}
 			continue
 		}
@@ -167,14 +171,14 @@ func checkToyResult(t *testing.T, dir string) {
 		}
 		for i := 1; i < len(steps); i++ {
 			if steps[i] < steps[i-1] {
-				t.Errorf("got step %d at %d us, before step %d at %d us: %+v", i, steps[i], i-1, steps[i-1], trial)
+				t.Errorf("failover step %d at %d us precedes step %d at %d us in trial %+v", i, steps[i], i-1, steps[i-1], trial)
 			}
 		}
 		if trial.RecoverUs >= 0 && trial.RecoverUs < trial.FirstAckUs {
-			t.Errorf("got recovered before the first acknowledgement: %+v", trial)
+			t.Errorf("the recovery time precedes the first acknowledgement in trial %+v", trial)
 		}
 		if trial.OutageMs < 100 || trial.LeaderlessMs > trial.OutageMs+50 || trial.Terms < 1 {
-			t.Errorf("got %+v, want an outage of an election timeout or more", trial)
+			t.Errorf("got trial %+v, want a new term and an outage of at least 100 ms that covers the leaderless time", trial)
 		}
 	}
 	rows := 0
@@ -185,7 +189,7 @@ func checkToyResult(t *testing.T, dir string) {
 		rows++
 	}
 	if rows < 200 {
-		t.Errorf("got %d operations, want all those around the faults", rows)
+		t.Errorf("got %d stored operations, want at least 200", rows)
 	}
 	if _, err := scenario.Parse("scenario.yaml", r.Scenario); err != nil {
 		t.Errorf("the scenario that was written cannot be read: %v", err)
@@ -216,7 +220,7 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 			outcome.Interrupted, outcome.Summary.Verdict)
 	}
 	if left := processesIn(t, dir); len(left) > 0 {
-		t.Errorf("processes left: %q", left)
+		t.Errorf("got leftover processes %q, want none", left)
 	}
 	if outcome.DataDir == "" {
 		t.Error("the data of the nodes was deleted, want it kept")
@@ -226,7 +230,8 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !r.Manifest.Interrupted || r.Summary.Arms[0].Steady == nil || r.Summary.Arms[0].Steady.OK == 0 {
-		t.Errorf("got manifest.interrupted %v, steady %+v; want the partial phase", r.Manifest.Interrupted,
+		t.Errorf("got manifest.interrupted %v and steady-phase statistics %+v; want true and partial statistics",
+			r.Manifest.Interrupted,
 			r.Summary.Arms[0].Steady)
 	}
 }

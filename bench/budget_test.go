@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// The budget is spent at once, so the experiment has one round.
+// With a time budget, the benchmark measures the arms (configurations) in rounds and drops those that are clearly
+// worse. A budget of 1 ms allows only one round, which must not drop any arm.
 func TestToyBudget(t *testing.T) {
 	t.Parallel()
 	s := toy(t)
@@ -23,14 +24,15 @@ func TestToyBudget(t *testing.T) {
 	}
 	r, err := result.Open(outcome.Dir)
 	if err != nil || r.Summary.Sequential == nil {
-		t.Fatalf("got %v, or no sequential result", err)
+		t.Fatalf("got error %v or a summary without the Sequential section, want neither", err)
 	}
 	for _, arm := range r.Summary.Arms {
 		if arm.Safety.Violated() || arm.Safety.Acked == 0 || len(arm.SteadyRuns) > 0 {
-			t.Errorf("%s: safety %+v and %d runs, want one safe run", arm.Name, arm.Safety, len(arm.SteadyRuns))
+			t.Errorf("arm %s: got safety report %+v and %d per-run records; want safe writes and no such records", arm.Name,
+				arm.Safety, len(arm.SteadyRuns))
 		}
 		if r.Summary.Verdict == result.VerdictOK && !slices.Contains(r.Summary.Sequential.Final, arm.Name) {
-			t.Errorf("%s is no longer a candidate after one round: %+v", arm.Name, r.Summary.Sequential)
+			t.Errorf("arm %s was dropped from the comparison after only one round: %+v", arm.Name, r.Summary.Sequential)
 		}
 	}
 }

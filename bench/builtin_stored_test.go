@@ -9,7 +9,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Earlier releases accepted keys and axes that have no effect. Only a new comparison of identical arms is refused.
+// Earlier releases accepted scenario keys and axes that have no effect, so such scenarios load with a note. The
+// exception is an axis that would compare identical arms: it is refused, unless the scenario belongs to a stored
+// result.
 func TestScenariosOfEarlierReleasesLoad(t *testing.T) {
 	for _, c := range []struct {
 		text             string
@@ -32,10 +34,10 @@ func TestScenariosOfEarlierReleasesLoad(t *testing.T) {
 		}
 		s, notes, err := bench.LoadScenarioWith(filepath.Join(dir, result.ScenarioFile), nil)
 		if _, plain := bench.LoadScenario(filepath.Join(dir, result.ScenarioFile)); (plain != nil) != c.refuse {
-			t.Errorf("%+v: got %v", c, plain)
+			t.Errorf("case %+v: LoadScenario returned error %v", c, plain)
 		}
 		if arms, _ := bench.Arms(s); err == nil && (len(notes) == 0 || len(arms) != 1) {
-			t.Errorf("%+v: got %d arms and the notes %q, want one arm and a note", c, len(arms), notes)
+			t.Errorf("case %+v: got %d arms and notes %q, want one arm and at least one note", c, len(arms), notes)
 		}
 	}
 }

@@ -58,11 +58,12 @@ func TestBuiltInScenariosReadEveryWriteBack(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := s.Validate(); err != nil || s.Load.KeyDist != "sequential" {
-			t.Errorf("%s: key_dist %q, %v; want sequential and valid", name, s.Load.KeyDist, err)
+			t.Errorf("%s: got key_dist %q and validation error %v; want sequential and no error", name, s.Load.KeyDist, err)
 		}
 	}
 }
 
+// A profile, such as quick or paper, sets the total number of trials per fault and divides them among the runs.
 func TestProfilesSpreadTheirTrials(t *testing.T) {
 	for _, p := range scenario.Profiles() {
 		s, err := LoadScenario("failures")
@@ -82,11 +83,12 @@ func TestProfilesSpreadTheirTrials(t *testing.T) {
 				want = max(p.Runs, p.Trials/10)
 			}
 			if got := plan.Trials * s.Runs; got != want {
-				t.Errorf("%s: got %d trials of %s, want %d", p.Name, got, plan.Kind, want)
+				t.Errorf("profile %s: got %d trials of %s over all runs, want %d", p.Name, got, plan.Kind, want)
 			}
 		}
 		if p.Name == "quick" && before.Planned() >= s.Planned() {
-			t.Errorf("without a profile the scenario is not shorter than with quick: %v and %v", before.Planned(), s.Planned())
+			t.Errorf("got a planned duration of %v without a profile and %v with profile quick, want the first shorter",
+				before.Planned(), s.Planned())
 		}
 	}
 	s := scenario.Default()

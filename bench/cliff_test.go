@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// The cliff scenario counts the background work of the nodes, and only the work within the measured window.
+// The cliff scenario looks for tail latency spikes caused by background work, such as compactions. It must count that
+// work, but only within the measured interval.
 func TestCliffAtToySize(t *testing.T) {
 	t.Parallel()
 	s, err := LoadScenario("cliff")
@@ -17,7 +18,7 @@ func TestCliffAtToySize(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s.Open.TailMax != 3 || s.Open.Rates[0] != 20_000 || time.Duration(s.Open.Duration) != 10*time.Minute {
-		t.Errorf("got %+v, want ten minutes at 20000/s with a tail limit of 3 times the p99", s.Open)
+		t.Errorf("got open-loop settings %+v, want ten minutes at 20000/s with a p99.9 limit of 3 times the p99", s.Open)
 	}
 	s.Log, s.Election = inprocLog, slowElection
 	s.Closed.Warmup, s.Closed.Duration = 0, scenario.Duration(300*ms)
@@ -26,17 +27,17 @@ func TestCliffAtToySize(t *testing.T) {
 	r, _ := runInprocScenario(t, s)
 	arm := r.Summary.Arms[0]
 	if len(arm.Open) != 1 || arm.Open[0].Work == nil || arm.Open[0].TailMax != 3 {
-		t.Fatalf("got %+v, want one rate with its background work", arm.Open)
+		t.Fatalf("got open-loop results %+v, want one result with background work counters", arm.Open)
 	}
 	// Each of 3 nodes compacts 1000 entries in steps of 100, and flushes its state machine each time.
 	w := *arm.Open[0].Work
 	if w.LogCompactions < 3 || w.LogCompactions > 40 || w.StateFlushes < 3 || w.StateFlushes > 80 || w.SnapshotsSent != 0 {
-		t.Errorf("got %+v, want about 30 compactions and flushes of the state, and no snapshot", w)
+		t.Errorf("got background work %+v, want about 30 log compactions and state machine flushes, and no snapshot sent", w)
 	}
 }
 
-// A p99.9 above tail_max times the p99 is a cliff, which causes a warning but does not invalidate the result. Without a
-// limit, nothing is a cliff.
+// A p99.9 latency above tail_max times the p99 is called a cliff. It causes a warning, but does not invalidate the
+// result. A tail_max of 0 disables the check.
 func TestTailLatencyLimit(t *testing.T) {
 	p999Us := 3001.0
 	for _, c := range []struct {
@@ -46,7 +47,7 @@ func TestTailLatencyLimit(t *testing.T) {
 	}{{0, &p999Us, false}, {3, &p999Us, true}, {3.01, &p999Us, false}, {3, nil, false}} {
 		p := result.OpenPoint{P99Us: 1000, P999Us: c.p999, TailMax: c.max}
 		if p.Cliff() != c.cliff || (p.Tail() == nil) != (c.p999 == nil) {
-			t.Errorf("%+v: got %v, %v", c, p.Cliff(), p.Tail())
+			t.Errorf("case %+v: got Cliff() = %v and Tail() = %v", c, p.Cliff(), p.Tail())
 		}
 	}
 	if (result.OpenPoint{P999Us: &p999Us, TailMax: 3}).Tail() != nil {
@@ -56,7 +57,7 @@ func TestTailLatencyLimit(t *testing.T) {
 		s := inprocScenario(scenario.SystemRaftmark, 100)
 		s.Open.TailMax = bad
 		if err := s.Validate(); err == nil || !strings.Contains(err.Error(), "open.tail_max") {
-			t.Errorf("tail_max %v: got %v", bad, err)
+			t.Errorf("tail_max %v: got %v, want a validation error that names open.tail_max", bad, err)
 		}
 	}
 }

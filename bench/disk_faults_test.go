@@ -30,7 +30,8 @@ func TestToyDiskFaults(t *testing.T) {
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 ||
 		arm.Safety.Checkable != arm.Safety.Acked {
-		t.Errorf("got verdict %s, safety %+v, want all writes checkable and none lost", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s and safety report %+v, want all acknowledged writes verified and none lost",
+			outcome.Summary.Verdict, arm.Safety)
 	}
 	if left := processesIn(t, dir); len(left) > 0 {
 		t.Errorf("got processes %q, want none left", left)
@@ -42,14 +43,16 @@ func TestToyDiskFaults(t *testing.T) {
 	name := arm.Name
 	if !r.Manifest.FaultPorts || r.Manifest.Durability[name] != result.DurabilityFsync || arm.Durability != "fsync" ||
 		r.Manifest.Storage == "" || r.Manifest.Storage != r.Calibration.Storage.Verdict {
-		t.Errorf("got %+v, arm %q, want the node settings and the storage verdict", r.Manifest,
+		t.Errorf("got manifest %+v and arm durability %q, want fault injection enabled, fsync and the storage verdict",
+			r.Manifest,
 			arm.Durability)
 	}
 	checkBrokenDisks(t, r)
 	checkPowerLoss(t, r)
 }
 
-// By default, the leader replies without its disk. One that waits for it shows that the fault slows the disk down.
+// By default, the leader replies without waiting for its own fsync. This test makes it wait, so that the response time
+// shows whether the fault really slows the disk down.
 func TestToySlowDiskDelaysALeaderThatAwaitsIt(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
@@ -67,6 +70,7 @@ func TestToySlowDiskDelaysALeaderThatAwaitsIt(t *testing.T) {
 	checkSlowDisk(t, r, 20_000)
 }
 
+// trialOf returns the first trial of a fault kind, and the summary of that kind.
 func trialOf(t *testing.T, r *result.Result, kind string) (result.Trial, result.FaultSummary) {
 	t.Helper()
 	for i, trial := range r.Trials {
@@ -80,11 +84,13 @@ func trialOf(t *testing.T, r *result.Result, kind string) (result.Trial, result.
 	return result.Trial{}, result.FaultSummary{}
 }
 
+// checkBrokenDisks checks the trials with a stalled and with a slow leader disk.
 func checkBrokenDisks(t *testing.T, r *result.Result) {
 	t.Helper()
 	stall, summary := trialOf(t, r, fault.LeaderDiskStall)
-	// TestLeaderTransfersIfCompactionHangs and related tests check in virtual time when the leader steps down. On a busy
-	// host, the stalled sync may start long before the fault takes effect, or an election may be in progress.
+	// The exact time at which the leader steps down is not checked here, because on a busy host the stalled sync may start
+	// long before the fault is recorded, or an election may be in progress. TestLeaderTransfersIfCompactionHangs and
+	// related tests check that time with a virtual clock.
 	if stall.CommitUs < stall.InjectUs || stall.ElectUs < stall.InjectUs || stall.OutageMs <= 0 {
 		t.Errorf("got %+v, want a new leader after the disk hangs", stall)
 	}
@@ -98,10 +104,11 @@ func checkSlowDisk(t *testing.T, r *result.Result, medianMinUs float64) {
 	t.Helper()
 	slow, summary := trialOf(t, r, fault.LeaderDiskSlow)
 	if slow.CommitUs >= 0 { // a busy host caused a leader change, so another disk was measured
-		t.Logf("got %+v", slow)
+		t.Logf("skipping the latency check because the leader changed in trial %+v", slow)
 	} else if slow.HealUs-slow.InjectUs < 700_000 || summary.Under == nil || summary.Under.ResponseUs.P50 == nil ||
 		*summary.Under.ResponseUs.P50 < medianMinUs {
-		t.Errorf("got %+v, %+v, want 0.7 s of responses with a median of at least %.0f µs", slow, summary.Under, medianMinUs)
+		t.Errorf("got trial %+v and client statistics %+v, want a 0.7 s fault and a median latency >= %.0f µs", slow,
+			summary.Under, medianMinUs)
 	}
 }
 
@@ -109,7 +116,7 @@ func checkPowerLoss(t *testing.T, r *result.Result) {
 	t.Helper()
 	loss, summary := trialOf(t, r, fault.PowerLoss)
 	if loss.Terms < 1 || loss.FirstWriteUs <= loss.HealUs || loss.OutageMs < 700 {
-		t.Errorf("got %+v, want an outage as long as the power was off, and a write after it", loss)
+		t.Errorf("got trial %+v, want an outage of at least 700 ms and a successful write after power returns", loss)
 	}
 	phases := summary.PhasesMs
 	if phases[result.PhaseFirstWrite].N != 1 || phases[result.PhaseDetect].N != 0 || summary.Under != nil {
@@ -122,6 +129,6 @@ func checkPowerLoss(t *testing.T, r *result.Result) {
 		}
 	}
 	if len(killed) != 3 {
-		t.Errorf("got %v killed, want all three", killed)
+		t.Errorf("got kill events for nodes %v, want all three nodes", killed)
 	}
 }

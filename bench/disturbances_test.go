@@ -13,14 +13,14 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
 )
 
-// noopKind is a benchmark kind that measures nothing.
+// noopKind is a stub benchmark type that measures nothing.
 type noopKind struct{}
 
 func (noopKind) Measure(context.Context) error          { return nil }
 func (noopKind) Summarise(*experiment.Arm, *result.Arm) {}
 func (noopKind) Write(*result.Writer) error             { return nil }
 
-// verdictAndValidity returns the verdict and the validity lines of an arm, without notes.
+// verdictAndValidity summarizes one arm, and returns its verdict and its validity messages other than notes.
 func verdictAndValidity(arm *experiment.Arm, changes hostinfo.Changes) (result.Verdict, []string) {
 	b := &bench{Experiment: &experiment.Experiment{Arms: []*experiment.Arm{arm}}, kind: noopKind{}, changes: changes}
 	summary := b.summary(false, nil)
@@ -33,7 +33,8 @@ func verdictAndValidity(arm *experiment.Arm, changes hostinfo.Changes) (result.V
 	return summary.Verdict, lines
 }
 
-// Host disturbances are reported but do not invalidate the result. testdata/gates.txt has the exact wording.
+// Interference on the host, such as CPU steal or swapping, is reported but does not invalidate the result.
+// testdata/gates.txt has the expected messages, and the descriptions below must match it.
 func TestEveryDisturbanceIsReported(t *testing.T) {
 	const core = "sys/devices/system/cpu/cpu1/thermal_throttle/core_throttle_count"
 	type files = fakeroot.Files
@@ -56,6 +57,8 @@ func TestEveryDisturbanceIsReported(t *testing.T) {
 	}
 }
 
+// Storage that is not durable causes a warning, or invalidates the result if the scenario requires stable storage. The
+// storage verdict "honest" means that syncs appear to reach a disk.
 func TestUnstableStorageFindings(t *testing.T) {
 	for _, c := range []struct {
 		verdict, sync     string
@@ -72,7 +75,7 @@ func TestUnstableStorageFindings(t *testing.T) {
 		got := b.storage(s)
 		if benchtest.Count(got, result.SeverityInvalid) != c.invalid ||
 			benchtest.Count(got, result.SeverityWarning) != c.warnings {
-			t.Errorf("%+v: got %q", c, benchtest.Lines(got))
+			t.Errorf("case %+v: got findings %q", c, benchtest.Lines(got))
 		}
 	}
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Reports use the event kinds of package result, which must not import the node packages. The two lists must agree.
+// Package result must not import the node packages, so it has its own list of event kinds for the reports. That list
+// must include every event kind that a node emits.
 func TestResultListsAllNodeEventKinds(t *testing.T) {
 	known, found := result.EventKinds(), 0
 	inspectSources(t, []string{"../raft/replica", "../server"}, func(file string, n ast.Node) {
@@ -35,7 +36,8 @@ func TestResultListsAllNodeEventKinds(t *testing.T) {
 	}
 }
 
-// An action kind that is a string literal could be unknown to the reports.
+// An action is an event that the benchmark itself records, such as a kill. Its kind must be a constant of package
+// result, because the reports might not recognize a string literal.
 func TestActionKindsAreResultConstants(t *testing.T) {
 	found := 0
 	check := func(file string, e ast.Expr) {
@@ -68,7 +70,7 @@ func TestActionKindsAreResultConstants(t *testing.T) {
 			}
 		}
 	})
-	inspectSources(t, []string{"fault"}, func(file string, n ast.Node) { // the steps of faults become actions
+	inspectSources(t, []string{"fault"}, func(file string, n ast.Node) { // each step of a fault is recorded as an action
 		if kv, ok := n.(*ast.KeyValueExpr); ok {
 			if id, ok := kv.Key.(*ast.Ident); ok && id.Name == "Kind" {
 				check(file, kv.Value)
@@ -104,6 +106,7 @@ func inspectSources(t *testing.T, dirs []string, visit func(file string, n ast.N
 	}
 }
 
+// literal returns the value of e if e is a string literal.
 func literal(e ast.Expr) (string, bool) {
 	l, ok := e.(*ast.BasicLit)
 	if !ok || l.Kind != token.STRING {

@@ -16,16 +16,17 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// judged is everything that is decided from the findings of a result.
+// judged holds every decision that depends on the findings (the errors, warnings and notes) of a result.
 type judged struct {
 	verdict  result.Verdict
 	reasons  int
 	noisy    bool
 	overload bool
-	excused  bool // by late_only in .ci/smoke
+	excused  bool // whether the late_only function of .ci/smoke accepts the invalid result
 }
 
-// judge gives the codes to the first of two arms, stores the summary and reads it back.
+// judge reports findings with the given codes for the first of two arms. It stores the summary, reads it back, and
+// returns the decisions based on it.
 func judge(t *testing.T, codes ...result.FindingCode) judged {
 	t.Helper()
 	arms := []*experiment.Arm{
@@ -49,7 +50,7 @@ func judge(t *testing.T, codes ...result.FindingCode) judged {
 	}
 	s := r.Summary
 	if got := s.Arms[1].Reasons(); len(got) > 0 {
-		t.Errorf("%s: the other arm has the reasons %q", codes, got)
+		t.Errorf("findings %s: the second arm is invalid for the reasons %q, want it unaffected", codes, got)
 	}
 	gate, err := os.ReadFile("../.ci/smoke")
 	if err != nil {
@@ -62,7 +63,8 @@ func judge(t *testing.T, codes ...result.FindingCode) judged {
 	return judged{s.Verdict, len(s.Arms[0].Reasons()), noisy(s), s.Has("a", result.SeverityOverload), err == nil}
 }
 
-// Not parallel: it changes the catalog.
+// Decisions must depend on the codes of findings, not on their messages. The test cannot run in parallel, because it
+// modifies the global catalog of findings.
 func TestRewordingChangesNoVerdict(t *testing.T) {
 	type codes = []result.FindingCode
 	const invalid = result.VerdictInvalid
@@ -84,7 +86,7 @@ func TestRewordingChangesNoVerdict(t *testing.T) {
 			{codes{finding.GeneratorLate, finding.WritesLost}, judged{verdict: result.VerdictUnsafe, reasons: 2}},
 		} {
 			if got := judge(t, c.codes...); got != c.want {
-				t.Errorf("%s worded as %q: got %+v, want %+v", c.codes, wording, got, c.want)
+				t.Errorf("findings %s with the message %q: got decisions %+v, want %+v", c.codes, wording, got, c.want)
 			}
 		}
 	}

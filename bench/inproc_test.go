@@ -41,6 +41,7 @@ func startSlow(context.Context, inproc.SystemOptions) (inproc.System, error) {
 // CPU time to prefill its WALs at each start, which takes minutes on a busy host.
 var inprocLog = race.Pick(server.StoragePebble, server.StorageSegments)
 
+// inprocScenario returns a short in-process scenario with a closed loop, and with an open loop at each of the rates.
 func inprocScenario(system string, rates ...scenario.Rate) scenario.Scenario {
 	s := scenario.Default()
 	s.Name, s.Placement, s.Machine, s.System = "inproc", scenario.PlacementInproc, "null", system
@@ -67,13 +68,15 @@ func runInprocScenario(t *testing.T, s scenario.Scenario, systems ...inproc.Cand
 	return r, outcome
 }
 
-// If a system cannot sustain the only offered rate, the result is invalid (L9, R16).
+// If a system cannot sustain the only offered rate, the result is invalid (rule R16 in
+// docs/explanation/methodology.md).
 func TestUnsustainedOpenLoopIsInvalid(t *testing.T) {
 	t.Parallel()
 	r, outcome := runInprocScenario(t, inprocScenario("slow", 500), inproc.Candidate{Name: "slow", Start: startSlow})
 	arm := r.Summary.Arms[0]
 	if outcome.Summary.Verdict != result.VerdictInvalid {
-		t.Errorf("got verdict %s at 200/s of 500/s offered, want invalid: %q", outcome.Summary.Verdict, arm.Validity)
+		t.Errorf("got verdict %s for a system that handles 200/s of the 500/s offered, want invalid; findings: %q",
+			outcome.Summary.Verdict, arm.Validity)
 	}
 	if len(arm.Open) != 1 || arm.Open[0].Valid() || arm.Open[0].Runs != 1 || arm.Open[0].Held != 0 {
 		t.Fatalf("got %+v, want one rate that was not sustained", arm.Open)
@@ -82,11 +85,11 @@ func TestUnsustainedOpenLoopIsInvalid(t *testing.T) {
 		t.Errorf("got %+v, want about 200/s and the reason 'below 99%%'", p)
 	}
 	if text := strings.Join(arm.Validity, "\n"); !strings.Contains(text, "no arm sustained this rate") {
-		t.Errorf("got validity %q, want a line about the unsustained rate", text)
+		t.Errorf("got validity messages %q, want one about the unsustained rate", text)
 	}
 }
 
-// The remaining time is also estimated for a system that the caller supplies.
+// Progress updates estimate the remaining time even for a custom system that the caller supplies.
 func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
 	t.Parallel()
 	s := inprocScenario("slow")
@@ -98,12 +101,12 @@ func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
 		Report:  func(u Update) { left = max(left, u.LeftS) },
 	})
 	if err != nil || left == 0 {
-		t.Errorf("got %v and at most %v s remaining, want a positive estimate", err, left)
+		t.Errorf("got error %v and a maximum estimate of %v s remaining, want no error and a positive estimate", err, left)
 	}
 }
 
-// Stopping the leader of an in-process cluster causes a failover, and the stopped node rejoins. The baseline has no
-// failover, so it gets only a note.
+// Stopping the leader of an in-process cluster causes a failover, and the stopped node rejoins. The baseline (a
+// replicated log without Raft) cannot fail over, so its result has a note instead of trials.
 func TestInprocLeaderStops(t *testing.T) {
 	t.Parallel()
 	s := inprocScenario(scenario.SystemRaftmark)
@@ -112,15 +115,18 @@ func TestInprocLeaderStops(t *testing.T) {
 	r, _ := runInprocScenario(t, s)
 	floor, ours := r.Summary.Arms[0], r.Summary.Arms[1]
 	if len(floor.Faults) != 0 || !strings.Contains(strings.Join(floor.Validity, "\n"), "note: no outage was measured: ") {
-		t.Errorf("baseline: got %+v and %q, want no trial and a note", floor.Faults, floor.Validity)
+		t.Errorf("baseline: got fault results %+v and validity messages %q, want no trials and a note", floor.Faults,
+			floor.Validity)
 	}
 	if len(ours.Faults) != 1 || ours.Faults[0].Kind != result.KindLeaderStop || ours.Faults[0].Trials != 2 {
-		t.Fatalf("got %+v, want 2 stops; findings:\n%s", ours.Faults, strings.Join(ours.Validity, "\n"))
+		t.Fatalf("got fault results %+v, want 2 leader-stop trials; findings:\n%s", ours.Faults,
+			strings.Join(ours.Validity, "\n"))
 	}
 	for _, trial := range r.Trials {
 		if trial.Node == 0 || trial.InjectUs < trial.CommandUs || trial.LastAckUs >= trial.FirstAckUs ||
 			trial.FirstAckUs < trial.InjectUs || trial.CaughtUpUs <= trial.HealUs || trial.OK == 0 {
-			t.Errorf("got %+v, want acknowledgements before and after the stop, and the node back", trial)
+			t.Errorf("got trial %+v, want acknowledgements before and after the stop, and the node caught up after its restart",
+				trial)
 		}
 		// No node campaigns before the minimum election timeout, counted from the last heartbeat.
 		if minMs := 100.0; trial.OutageMs < minMs {

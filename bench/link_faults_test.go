@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyLinkFaults partitions the leader of real processes, on links with a 2 ms round trip: from all followers and
-// from one follower over TCP, and in one direction over QUIC.
+// TestToyLinkFaults injects network faults into a cluster of real processes with a 2 ms round-trip time. Over TCP, it
+// cuts the leader off from all followers, and from one follower. Over QUIC, it drops the leader's incoming messages.
 func TestToyLinkFaults(t *testing.T) {
 	t.Parallel()
 	for transport, kinds := range map[string][]string{
@@ -46,20 +46,21 @@ func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 ||
 		arm.Safety.Checkable != arm.Safety.Acked {
-		t.Errorf("got verdict %s, safety %+v, want all writes checkable and none lost", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s and safety report %+v, want all acknowledged writes verified and none lost",
+			outcome.Summary.Verdict, arm.Safety)
 	}
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !r.Manifest.FaultPorts {
-		t.Error("the manifest says that nodes have no fault ports")
+		t.Error("got Manifest.FaultPorts false, want fault injection enabled on the nodes")
 	}
 	for _, kind := range kinds {
 		checkLinkTrial(t, r, kind)
 	}
 	if p50 := arm.Steady.ResponseUs.P50; p50 == nil || *p50 < 2000 {
-		t.Errorf("got a response time of %v us, want at least the 2 ms round trip", p50)
+		t.Errorf("got a median response time of %v us, want at least the 2 ms round trip", p50)
 	}
 }
 
@@ -67,13 +68,13 @@ func checkLinkTrial(t *testing.T, r *result.Result, kind string) {
 	t.Helper()
 	trial, summary := trialOf(t, r, kind)
 	if trial.HealUs <= trial.InjectUs || trial.CaughtUpUs < trial.HealUs {
-		t.Errorf("%s: got %+v, want it healed and caught up", kind, trial)
+		t.Errorf("%s: got trial %+v, want the fault healed and the nodes caught up afterwards", kind, trial)
 	}
 	if summary.Under == nil || summary.Under.OK == 0 {
 		t.Errorf("%s: got %+v, want client statistics during the fault", kind, summary.Under)
 	}
 	if fault.Of(kind).Election == fault.ElectionSure {
-		// The new leader's election timeout begins with the last heartbeat, before the cut.
+		// The outage can be shorter than the election timeout, which starts at the last heartbeat before the fault.
 		if trial.CommitUs < trial.InjectUs || trial.Terms < 1 || trial.OutageMs < 50 {
 			t.Errorf("%s: got %+v, want a new leader and an outage", kind, trial)
 		}
@@ -85,6 +86,6 @@ func checkLinkTrial(t *testing.T, r *result.Result, kind string) {
 		}
 	}
 	if events["cut-links"] == 0 || events["heal-links"] == 0 {
-		t.Errorf("%s: got events %v, want links that are cut and healed", kind, events)
+		t.Errorf("%s: got event counts %v, want at least one cut-links and one heal-links event", kind, events)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyProcessFaults injects each process fault other than a leader kill once into real processes: a pause, graceful
-// shutdowns, a leadership transfer, follower faults and a random mix.
+// TestToyProcessFaults runs one trial of each process fault, except the leader kill, on real processes: a pause,
+// graceful shutdowns, a leadership transfer, follower faults and a random sequence of faults.
 func TestToyProcessFaults(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
@@ -36,7 +36,8 @@ func TestToyProcessFaults(t *testing.T) {
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 ||
 		arm.Safety.Checkable != arm.Safety.Acked {
-		t.Errorf("got verdict %s, safety %+v, want all writes checkable and none lost", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s and safety report %+v, want all acknowledged writes verified and none lost",
+			outcome.Summary.Verdict, arm.Safety)
 	}
 	if left := processesIn(t, dir); len(left) > 0 {
 		t.Errorf("got processes %q, want none left", left)
@@ -53,13 +54,14 @@ func TestToyProcessFaults(t *testing.T) {
 		"pause": 1, "resume": 1, "slow": 1, "end-slow": 1, "order-transfer": 1, "order-stop": 4, "caught-up": 3, "kill": 1,
 	} {
 		if done[verb] < want {
-			t.Errorf("got %d events %q, want %d or more of %v", done[verb], verb, want, done)
+			t.Errorf("got %d events of kind %q, want at least %d; all event counts: %v", done[verb], verb, want, done)
 		}
 	}
 	checkProcessFailovers(t, r)
 	checkServedThroughout(t, r)
 }
 
+// checkProcessFailovers checks the trials of the faults that replace the leader.
 func checkProcessFailovers(t *testing.T, r *result.Result) {
 	t.Helper()
 	pause, summary := trialOf(t, r, fault.LeaderPause)
@@ -73,21 +75,23 @@ func checkProcessFailovers(t *testing.T, r *result.Result) {
 			t.Errorf("%s: got %+v, want a new leader after the command", kind, trial)
 		}
 		if heals := trial.HealUs >= 0; heals != (kind == fault.LeaderShutdown) {
-			t.Errorf("%s: got healed at %d us", kind, trial.HealUs)
+			t.Errorf("%s: got heal time %d us, want a heal time only for a shutdown", kind, trial.HealUs)
 		}
 		// The leader announces a transfer before its successor campaigns.
 		if trial.DetectUs < 0 || trial.DetectUs > trial.ElectUs {
-			t.Errorf("%s: got detected at %d us, elected at %d us", kind, trial.DetectUs, trial.ElectUs)
+			t.Errorf("%s: got detection at %d us and election at %d us, want detection first", kind, trial.DetectUs,
+				trial.ElectUs)
 		}
 	}
 }
 
+// checkServedThroughout checks the trials of the faults during which the cluster keeps serving clients.
 func checkServedThroughout(t *testing.T, r *result.Result) {
 	t.Helper()
 	for _, kind := range []string{fault.FollowerKill, fault.FollowerSlow} {
 		trial, summary := trialOf(t, r, kind)
 		if trial.CommitUs >= 0 { // a busy host caused a leader change
-			t.Logf("got %+v", trial)
+			t.Logf("the leader changed unexpectedly in trial %+v", trial)
 		}
 		if trial.HealUs < trial.InjectUs+300_000 || summary.Under == nil || summary.Under.OK == 0 {
 			t.Errorf("%s: got %+v, want a fault of 0.3 s with client statistics", kind, trial)
@@ -99,10 +103,10 @@ func checkServedThroughout(t *testing.T, r *result.Result) {
 			t.Errorf("%s: got %+v, want a positive duration and no failover phases", kind, trial)
 		}
 		if kind == fault.RollingRestart && trial.Terms < 1 {
-			t.Errorf("got %d terms, want a new leader when the old one was restarted", trial.Terms)
+			t.Errorf("rolling restart: the term advanced by %d, want at least 1 because the leader was restarted", trial.Terms)
 		}
 		if drawn := strings.HasPrefix(trial.Note, "seed "); drawn != (kind == fault.Chaos) {
-			t.Errorf("%s: got the note %q", kind, trial.Note)
+			t.Errorf("%s: got trial note %q, want a seed in the note only for the chaos fault", kind, trial.Note)
 		}
 	}
 }

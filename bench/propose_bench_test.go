@@ -15,10 +15,10 @@ import (
 	"github.com/raftmark/raftmark/kv"
 )
 
-// BenchmarkClosedLoop runs the closed loop of `raftmark bench closed-floor` for benchstat and the profiler: three
-// in-process nodes, loopback TCP, and one sync per batch on each node. One operation is one committed command. "floor"
-// is the baseline, the same log without Raft: run both and compare their ratio. "pebble" and "segments" select the Raft
-// log storage.
+// BenchmarkClosedLoop runs the closed-loop workload of `raftmark bench closed-floor` as a Go benchmark, for use with
+// benchstat and the profiler. It uses three in-process nodes, loopback TCP, and one sync per batch on each node. One
+// operation is one committed command. The system "floor" is the baseline, a replicated log without Raft. The systems
+// "pebble" and "segments" are Raft with that log storage. Compare their throughput with that of the baseline.
 func BenchmarkClosedLoop(b *testing.B) {
 	for _, system := range []string{"floor", "pebble", "segments"} {
 		for _, size := range []int{128, 1024} {

@@ -8,6 +8,8 @@ import (
 	"testing"
 )
 
+// Routing selects the nodes that receive client requests. It depends on the system file, the axes and --endpoint. Each
+// case expects either an error text or, for each arm, the routing followed by the arm's variables.
 func TestRoutingIsResolved(t *testing.T) {
 	const (
 		file   = "version: 1\nname: mock\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
@@ -46,7 +48,7 @@ func TestRoutingIsResolved(t *testing.T) {
 			got += fmt.Sprint(d.product.Routing, " ", d.arm.Scenario.Vars, ";")
 		}
 		if !strings.Contains(got, c.want) {
-			t.Errorf("%q with %q: got %s, want %s", c.file, c.axes, got, c.want)
+			t.Errorf("system file %q with axes %q: got %s, want it to contain %s", c.file, c.axes, got, c.want)
 		}
 	}
 }

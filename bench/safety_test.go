@@ -15,7 +15,8 @@ import (
 	"github.com/raftmark/raftmark/raft/sim/mutants"
 )
 
-// mutantNode builds a node with the named mutant (ADR 0010).
+// mutantNode builds a node binary with the named mutant, a deliberately injected bug, and returns its path. See
+// docs/adr/0010-mutants-by-overlay.md.
 func mutantNode(t *testing.T, name string) string {
 	if testing.Short() {
 		t.Skip("builds a program and starts processes")
@@ -42,7 +43,7 @@ func mutantNode(t *testing.T, name string) string {
 	return path
 }
 
-// firstStep runs the first step of the safety scenario, with shorter holds.
+// firstStep runs only the first fault of the safety scenario, with shortened waits, using program as the node binary.
 func firstStep(t *testing.T, program string) result.Summary {
 	s, err := LoadScenario("safety")
 	if err != nil {
@@ -60,30 +61,30 @@ func firstStep(t *testing.T, program string) result.Summary {
 	return outcome.Summary
 }
 
-// M28 serves reads without confirming leadership.
+// The mutant M28 serves reads without confirming leadership.
 func TestSafetyCatchesStaleReadsOfADeposedLeader(t *testing.T) {
 	t.Parallel()
 	program := mutantNode(t, "M28")
 	for range 3 { // on a stalled host, the leader may step down between its partition and its pause
 		if s := firstStep(t, program); s.Verdict == result.VerdictUnsafe {
 			if got := s.Arms[0].Safety.Linearizable; got != result.SafetyViolation {
-				t.Errorf("got linearizable %q, want a violation", got)
+				t.Errorf("got linearizability verdict %q, want a violation", got)
 			}
 			return
 		}
 	}
-	t.Error("the mutant survived")
+	t.Error("the safety scenario did not detect the mutant in 3 attempts")
 }
 
-// The control of the test above. Its verdict must be ok on a busy host too.
+// Without the mutant, the same scenario must have the verdict ok, even on a busy host.
 func TestSafetyPassesACorrectCluster(t *testing.T) {
 	t.Parallel()
 	s := firstStep(t, executable(t))
 	if c := s.Arms[0].Coverage[0]; s.Verdict != result.VerdictOK || c.Injected != 1 || c.Failovers != 1 {
-		t.Errorf("got verdict %s and %+v, want ok after one failover", s.Verdict, c)
+		t.Errorf("got verdict %s and fault coverage %+v, want ok after one injection and one failover", s.Verdict, c)
 	}
 	if got := s.Arms[0].Safety; got.Checkable <= 8 {
-		t.Errorf("got %+v, want more checkable writes than contended keys", got)
+		t.Errorf("got safety report %+v, want more than 8 verified writes (the number of contended keys)", got)
 	}
 }
 
@@ -96,13 +97,13 @@ func TestSafetyOmitsUnsupportedFaults(t *testing.T) {
 	o := Options{Scenario: s}
 	omitted, err := o.fitSafety(t.Context(), nil)
 	if got := o.Scenario.Faults; err != nil || len(got) != 1 || got[0].Kind != fault.PowerLoss {
-		t.Errorf("got faults %v, %v; want only a power loss with one node", got, err)
+		t.Errorf("with one node: got faults %v and error %v, want only a power loss", got, err)
 	}
 	if len(omitted) != len(s.Faults)-1 || omitted[0].Code != finding.LeftOut {
-		t.Errorf("got %v, want a finding for each other fault", omitted)
+		t.Errorf("got findings %v, want one for each omitted fault", omitted)
 	}
 	o.Scenario.Log, o.Scenario.Machine = "mem", "mem"
 	if _, err := o.fitSafety(t.Context(), nil); err == nil {
-		t.Error("got no error although no fault remains")
+		t.Error("got no error for an in-memory single node, which supports none of the faults")
 	}
 }

@@ -23,7 +23,7 @@ func TestBuiltinScenariosHaveDescriptionAndDuration(t *testing.T) {
 			t.Errorf("%s: the description is not a sentence: %q", s.Name, s.Description)
 		}
 		if took := s.Planned(); took < 10*time.Second || took > 2*time.Hour {
-			t.Errorf("%s: planned for %v", s.Name, took)
+			t.Errorf("%s: got a planned duration of %v, want between 10s and 2h", s.Name, took)
 		}
 	}
 }
@@ -45,22 +45,22 @@ func TestFailureScenariosCoverAllFaultKinds(t *testing.T) {
 	}
 }
 
-// Without a profile, the failures scenario is short enough to run interactively.
+// Unless a profile raises the number of trials, the scenario "failures" is short enough to run interactively.
 func TestFailuresWithoutAProfileAreQuick(t *testing.T) {
 	s, err := LoadScenario("failures")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if took := s.Planned(); took == 0 || took > 14*time.Minute {
-		t.Errorf("planned for %v, want 14m or less", took)
+		t.Errorf("got a planned duration of %v, want at most 14m", took)
 	}
 	if limit := time.Duration(s.DiskStallMax); time.Duration(s.Trial.Watch) < 2*limit {
 		t.Errorf("the observation window of %v is too short for the disk stall limit of %v", s.Trial.Watch, limit)
 	}
 }
 
-// TestToyScenarios runs one scaled-down arm of each fault-free scenario: the arm furthest from the defaults. It also
-// runs a step schedule, which has its own statistics.
+// TestToyScenarios runs a scaled-down version of each fault-free scenario, in the configuration that differs most from
+// the defaults. It also runs a load whose rate increases in steps, for which the result has per-step statistics.
 func TestToyScenarios(t *testing.T) {
 	t.Parallel()
 	program := executable(t)
@@ -97,7 +97,7 @@ func TestToyScenarios(t *testing.T) {
 		}
 		for _, step := range arm.SteadySteps {
 			if step.OfferedPerS < step.RatePerS*.6 || step.OfferedPerS > step.RatePerS*1.5 {
-				t.Errorf("got step %+v", step)
+				t.Errorf("got load step %+v, want an offered rate of 0.6 to 1.5 times the configured rate", step)
 			}
 		}
 	})
@@ -115,7 +115,8 @@ func runToyScenario(t *testing.T, s scenario.Scenario, program string) result.Ar
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Linearizable != "ok" ||
 		arm.Steady == nil || arm.Steady.OK == 0 {
-		t.Errorf("got verdict %s, safety %+v", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s and safety report %+v, want a non-empty, linearizable history without lost writes",
+			outcome.Summary.Verdict, arm.Safety)
 	}
 	return arm
 }

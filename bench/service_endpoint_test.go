@@ -15,6 +15,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
+// The endpoint, such as a load balancer, receives the reads and writes. The targets, which are the individual servers,
+// receive only the leader query and the after_start requests.
 func TestEndpointGetsTheLoadAndTargetsGetTheSteps(t *testing.T) {
 	var values sync.Map
 	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -32,7 +34,7 @@ func TestEndpointGetsTheLoadAndTargetsGetTheSteps(t *testing.T) {
 		if r.URL.Path == "/unseal" {
 			sealed.Store(false)
 		} else if r.URL.Path != "/role" {
-			t.Errorf("the target got %s %s", r.Method, r.URL)
+			t.Errorf("the target received %s %s, want only /unseal and /role requests", r.Method, r.URL)
 		} else if sealed.Load() {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
@@ -68,11 +70,12 @@ leader: {http: GET /role, leads: status == 200}
 			t.Fatalf("%s: the client cannot write: %v", address, err)
 		}
 		if lacks := servers.Lacks("leader-kill"); strings.Contains(lacks, "--targets") != (address == front.URL) {
-			t.Errorf("%s: leader-kill lacks %q", address, lacks)
+			t.Errorf("target %s: got missing requirements %q for leader-kill, want --targets only for the endpoint's address",
+				address, lacks)
 		}
 		if sealed.Store(address == target.URL); sealed.Load() {
 			if err := servers.Restart(t.Context(), 1); err != nil || sealed.Load() {
-				t.Errorf("got %v, want the server unsealed after its restart", err)
+				t.Errorf("Restart: got error %v, want the after_start request /unseal to have been sent", err)
 			}
 		}
 	}

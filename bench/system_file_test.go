@@ -20,19 +20,21 @@ func TestLoadNearTheDriversLimitIsAWarning(t *testing.T) {
 		sum   result.Arm
 		warns bool
 	}{
-		"far below": {result.Arm{Steady: &result.Steady{OfferedPerS: 400}}, false},
-		"near":      {result.Arm{Steady: &result.Steady{OfferedPerS: 600}}, true},
-		"search": {result.Arm{Saturation: &result.Saturation{
+		"far below the limit": {result.Arm{Steady: &result.Steady{OfferedPerS: 400}}, false},
+		"near the limit":      {result.Arm{Steady: &result.Steady{OfferedPerS: 600}}, true},
+		"saturation search near the limit": {result.Arm{Saturation: &result.Saturation{
 			Points: []result.SaturationPoint{{OfferedPerS: 100}, {OfferedPerS: 900}},
 		}}, true},
 	} {
 		got := systemFindings(systems, arm, &c.sum)
 		if warns := len(got) == 1 && got[0].Code == finding.DriverLimit; warns != c.warns {
-			t.Errorf("%s: got %v, want a warning: %v", name, got, c.warns)
+			t.Errorf("%s: got findings %v, want driver-limit warning = %v", name, got, c.warns)
 		}
 	}
 }
 
+// A system file describes how the benchmark would start a system. Its settings do not apply to servers that already
+// run.
 func TestRunningServersDoNotGetTheSettingsOfTheFile(t *testing.T) {
 	all, err := Options{
 		Scenario: OnService(DefaultScenario(), 3), Service: &Service{}, SystemFiles: []string{"etcd"},
@@ -41,7 +43,7 @@ func TestRunningServersDoNotGetTheSettingsOfTheFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if p := all[0].product; p.Promise != "" || p.Renewal != time.Second {
-		t.Errorf("got the promise %q and the renewal period %v, want none and 1s", p.Promise, p.Renewal)
+		t.Errorf("got durability guarantee %q and renewal period %v, want no guarantee and 1s", p.Promise, p.Renewal)
 	}
 }
 
@@ -65,10 +67,10 @@ func TestSyncDelayWithoutFUSEIsLeftOutWithAWarning(t *testing.T) {
 	}
 	omitted, err := o.fit(t.Context(), systems)
 	if err != nil || len(omitted) != 1 || omitted[0].Code != finding.SyncDelayIgnored || omitted[0].Severity.Fails() {
-		t.Fatalf("got %v and %v, want only a warning", omitted, err)
+		t.Fatalf("got findings %v and error %v, want only a warning that sync_delay is ignored", omitted, err)
 	}
 	if _, stored := config(o.Scenario)["sync_delay"]; stored || run.OnDisks(systems[0].arm.Scenario) {
-		t.Error("the result would claim a delay or FUSE disks")
+		t.Error("the scenario still has sync_delay or uses FUSE disks, want neither")
 	}
 	o.Scenario.Faults = []FaultPlan{{Kind: "power-loss", Trials: 1}}
 	if _, err := o.fit(t.Context(), systems); err == nil {

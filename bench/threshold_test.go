@@ -37,7 +37,7 @@ func TestThresholds(t *testing.T) {
 	}
 }
 
-// Trap T11: a misspelled threshold must not pass silently.
+// A misspelled or malformed threshold must not pass silently.
 func TestMisspeltThresholdIsAnError(t *testing.T) {
 	for _, text := range []string{
 		"outgae.p50<1s", "outage.p42<1s", "outage.p50<soon",
@@ -82,13 +82,14 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, sentence := threshold.Check(arm); got != want.held || !strings.Contains(sentence, want.message) ||
-			strings.HasSuffix(sentence, "; ") { // run 3 is too small, and has no sentence
+			strings.HasSuffix(sentence, "; ") { // run 3 has no samples, and must not add an empty message
 			t.Errorf("%s: got %s (%q), want %s (%s)", text, got, sentence, want.held, want.message)
 		}
 	}
 }
 
-// A threshold on an unmeasured metric is an error: before the run if the scenario shows it, and also after the run.
+// A threshold on a metric that the scenario does not measure is an error. Possible reports it before the run, and
+// CheckAll after the run.
 func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 	faultFree := scenario.Default()
 	faultFree.Name = "calm"
@@ -109,16 +110,18 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 		}
 		for i, s := range []scenario.Scenario{faultFree, withFaults} {
 			if err := threshold.Possible(s); (err == nil) != possible[i] || err != nil && !errors.Is(err, ErrNotMeasured) {
-				t.Errorf("%s: got %v, want possible: %v", text, err, possible[i])
+				t.Errorf("%s: Possible returned %v, want measurable = %v", text, err, possible[i])
 			}
 		}
 		arms := []result.Arm{{Name: "a", Steady: &result.Steady{}}}
 		if _, _, err := threshold.CheckAll(arms); errors.Is(err, ErrNotMeasured) == possible[0] {
-			t.Errorf("%s on an arm without faults: got %v", text, err)
+			t.Errorf("%s on an arm without faults: CheckAll returned %v, want ErrNotMeasured only if the metric needs faults",
+				text, err)
 		}
 	}
 }
 
+// If a trial ends without a failover, only a lower bound of its outage is known.
 func TestThresholdOnALowerBound(t *testing.T) {
 	for _, c := range []struct {
 		text     string
@@ -136,11 +139,12 @@ func TestThresholdOnALowerBound(t *testing.T) {
 			{Kind: result.KindLeaderKill, Trials: 3, NoFailover: &result.NoFailover{Trials: c.censored, WithinMs: 7000}},
 		}})
 		if held != c.want || !strings.Contains(sentence, "no failover within 7 s") {
-			t.Errorf("%d of 3 trials: got %s, want %s", c.censored, sentence, c.want)
+			t.Errorf("with no failover in %d of 3 trials: got the message '%s', want outcome %s", c.censored, sentence, c.want)
 		}
 	}
 }
 
+// Open can correct some outages of earlier releases only to a lower bound, which OutageLowerBound marks.
 func TestThresholdOnACorrectedOutage(t *testing.T) {
 	ms := 500.0
 	arm := result.Arm{Faults: []result.FaultSummary{
@@ -154,7 +158,7 @@ func TestThresholdOnACorrectedOutage(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, sentence := threshold.Check(arm); got != want {
-			t.Errorf("got %s, want %s", sentence, want)
+			t.Errorf("got the message '%s', want outcome %s", sentence, want)
 		}
 	}
 }
@@ -197,7 +201,7 @@ func TestThroughputThreshold(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, sentence := threshold.Check(c.arm); got != c.want {
-			t.Errorf("got %s, want %s", sentence, c.want)
+			t.Errorf("got the message '%s', want outcome %s", sentence, c.want)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// toyCourse returns a built-in operational scenario, scaled down for tests.
+// toyCourse returns a built-in operational scenario (a "course"), such as a membership change, scaled down for tests.
 func toyCourse(t *testing.T, name string) scenario.Scenario {
 	t.Helper()
 	s, err := LoadScenario(name)
@@ -33,6 +33,8 @@ func toyCourse(t *testing.T, name string) scenario.Scenario {
 	return s
 }
 
+// runToyCourse runs a scaled-down operational scenario, checks safety and cleanup, and returns the result of its only
+// arm.
 func runToyCourse(t *testing.T, name string) result.Arm {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
@@ -47,19 +49,21 @@ func runToyCourse(t *testing.T, name string) result.Arm {
 	arm := outcome.Summary.Arms[0]
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Linearizable != "ok" {
-		t.Errorf("got verdict %s, safety %+v", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s and safety report %+v, want a linearizable history without lost writes",
+			outcome.Summary.Verdict, arm.Safety)
 	}
 	if arm.Safety.Acked < 5000 {
-		t.Errorf("got %d acknowledged writes, want at least the 5000 of the backlog", arm.Safety.Acked)
+		t.Errorf("got %d acknowledged writes, want at least the 5000 preloaded entries", arm.Safety.Acked)
 	}
 	if outcome.DataDir != "" || len(processesIn(t, dir)) > 0 {
-		t.Errorf("got data in %q and processes %q, want nothing left", outcome.DataDir, processesIn(t, dir))
+		t.Errorf("got leftover data directory %q and leftover processes %q, want neither", outcome.DataDir,
+			processesIn(t, dir))
 	}
 	if _, err := result.Open(dir); err != nil {
 		t.Error(err)
 	}
 	if len(arm.Courses) != 1 {
-		t.Fatalf("got %d courses, want one", len(arm.Courses))
+		t.Fatalf("got %d operational scenario results, want 1", len(arm.Courses))
 	}
 	for _, step := range arm.Courses[0].Steps {
 		if step.DoneUs < step.FromUs || step.EndUs < step.DoneUs {
@@ -99,7 +103,7 @@ func TestToyMembers(t *testing.T) {
 	}
 	for _, kind := range []string{"joint", "left-joint", "leader"} {
 		if !slices.ContainsFunc(course.Marks, func(m result.Mark) bool { return m.Kind == kind }) {
-			t.Errorf("got marks %+v, want one of kind %s", course.Marks, kind)
+			t.Errorf("got timeline markers %+v, want one of kind %s", course.Marks, kind)
 		}
 	}
 }
@@ -110,14 +114,14 @@ func TestToySnapshotCatchUp(t *testing.T) {
 	arm := runToyCourse(t, scenario.CourseSnapshot)
 	u := arm.Courses[0].CatchUp
 	if u == nil || u.Behind < 5000 || u.Snapshots < 1 || u.SnapshotBytes < 2000*64 {
-		t.Fatalf("got %+v, want 5000 entries behind, and a snapshot of 2000 keys", u)
+		t.Fatalf("got catch-up %+v, want a lag of at least 5000 entries and a snapshot of at least 2000 keys", u)
 	}
 	if u.StartUs > u.AnswersUs || u.AnswersUs > u.CaughtUpUs || u.InstalledUs < u.StartUs {
 		t.Errorf("got %+v, want timestamps in order", u)
 	}
 	for _, note := range arm.Validity {
 		if strings.Contains(note, "snapshot") {
-			t.Errorf("got the note %q", note)
+			t.Errorf("got validity message %q, want none about snapshots", note)
 		}
 	}
 }

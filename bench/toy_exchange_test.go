@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyExchange runs the transport benchmark end to end: two processes per transport, and every kind of point.
+// TestToyExchange runs a scaled-down transport benchmark end to end, with two processes per transport and every kind of
+// measurement.
 func TestToyExchange(t *testing.T) {
 	s, err := LoadScenario("transport-quick")
 	if err != nil {
@@ -20,10 +21,10 @@ func TestToyExchange(t *testing.T) {
 	s.Runs = 1
 	x.Sizes, x.InFlight, x.Connections, x.Snapshot = []scenario.Size{256, 1 << 20}, []int{1, 32}, 2, 4<<20
 	x.Warmup, x.Duration, x.Lanes = 0, scenario.Duration(40*ms), scenario.Duration(60*ms)
-	const points = 3 + 2 + 4 + 2 // echoes except 32 x 1 MiB, streams, heartbeats, connections
+	const points = 3 + 2 + 4 + 2 // echo (without 32 x 1 MiB), stream, heartbeat and connection measurements
 	want := 3 * s.Runs * points
 	r := runToyExchange(t, s)
-	for range 2 { // a host stall of a second breaks a connection and loses a point
+	for range 2 { // retry, because a host stall of a second breaks a connection and loses a measurement
 		if len(r.Exchange) < want {
 			r = runToyExchange(t, s)
 		}
@@ -69,17 +70,20 @@ func checkToyExchange(t *testing.T, arm result.Arm) {
 	x := arm.Exchange
 	skipped := slices.IndexFunc(x.Cells, func(c result.ExchangeCell) bool { return c.Skipped != "" })
 	if len(x.Cells) != 6 || skipped < 0 || x.Cells[skipped].SizeBytes != 1<<20 || x.Cells[skipped].InFlight != 32 {
-		t.Errorf("%s: got cells %+v, want one of six skipped", arm.Name, x.Cells)
+		t.Errorf("%s: got measurements %+v, want 6, of which the echo of 32 x 1 MiB is skipped", arm.Name, x.Cells)
 	}
 	for _, h := range x.Heartbeats {
-		// On a busy host the only run is excluded, so the bound is not evaluated.
+		// Heartbeats have a latency limit only during bulk traffic. It is not evaluated if a busy host disturbed the only
+		// run.
 		demanded := h.Beside == result.BesideAppend || h.Beside == result.BesideSnapshot
 		if want := demanded && h.Disturbed == 0; want != (h.Held != nil) || demanded != (h.BoundUs > 0) {
-			t.Errorf("%s: got %+v, want a bound only for heartbeats concurrent with bulk traffic", arm.Name, h)
+			t.Errorf("%s: got heartbeat result %+v, want a latency limit only for heartbeats concurrent with bulk traffic",
+				arm.Name, h)
 		}
 	}
 	encrypted := arm.Name != "transport=tcp"
 	if got := x.Ledger.TLS; encrypted != strings.HasPrefix(got, "TLS 1.3") || (x.Ledger.Handshakes > 0) != encrypted {
-		t.Errorf("%s: got ledger %+v", arm.Name, x.Ledger)
+		t.Errorf("%s: got transport settings %+v, want TLS 1.3 and handshakes only for encrypted transports", arm.Name,
+			x.Ledger)
 	}
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// checkToyFloor checks the estimated minimum latency of a real run.
+// checkToyFloor checks that the estimated minimum latency of the result in dir is the sum of three calibrated medians:
+// the client round trip, the peer round trip and an fsync.
 func checkToyFloor(t *testing.T, dir string) {
 	t.Helper()
 	r, err := result.Open(filepath.Clean(dir))
@@ -16,9 +17,9 @@ func checkToyFloor(t *testing.T, dir string) {
 	}
 	arm, c := r.Summary.Arms[0], r.Summary.Calibration
 	if len(c.Transports) != 1 || c.Transports[0].Name != "tcp" || c.Transports[0].HeartbeatRTTUs.N == 0 {
-		t.Fatalf("got %+v, want the round trips of tcp", c.Transports)
+		t.Fatalf("got transport calibrations %+v, want round-trip samples for tcp only", c.Transports)
 	}
-	if c.RTTUs.P50 == nil || c.Transports[0].RTTUs.P50 == nil || c.FsyncUs.P50 == nil { // a busy host
+	if c.RTTUs.P50 == nil || c.Transports[0].RTTUs.P50 == nil || c.FsyncUs.P50 == nil { // too few samples on a busy host
 		if arm.FloorUs != nil {
 			t.Errorf("got a minimum latency of %v despite too few round trips and syncs: %+v", *arm.FloorUs, c)
 		}

@@ -13,7 +13,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// TestToyHosts runs each node behind an agent, and injects a leader kill and a power loss.
+// TestToyHosts runs each node through a remote-host agent on the local host, and injects a leader kill and a power
+// loss.
 func TestToyHosts(t *testing.T) {
 	t.Parallel()
 	dir, hostDir := filepath.Join(t.TempDir(), "result"), t.TempDir()
@@ -36,7 +37,7 @@ func TestToyHosts(t *testing.T) {
 	}
 	checkNothingLeft(t, hostDir)
 	if outcome.DataDir != "" || len(outcome.HostData) > 0 {
-		t.Errorf("got data in %q and %q, want none", outcome.DataDir, outcome.HostData)
+		t.Errorf("got leftover local data %q and leftover data on hosts %q, want neither", outcome.DataDir, outcome.HostData)
 	}
 	r, err := result.Open(dir)
 	if err != nil {
@@ -46,7 +47,7 @@ func TestToyHosts(t *testing.T) {
 	for _, kind := range []string{fault.LeaderKill, fault.PowerLoss} {
 		trial, _ := trialOf(t, r, kind)
 		if trial.InjectUs < trial.CommandUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 || trial.HealUs < 0 {
-			t.Errorf("%s: got %+v, want a new leader after it took effect", kind, trial)
+			t.Errorf("%s: got trial %+v, want a new leader after the fault took effect", kind, trial)
 		}
 	}
 }
@@ -60,7 +61,7 @@ func checkManifestHosts(t *testing.T, r *result.Result) {
 		}
 		nodes++
 		if h.Program == "" || h.ClockBoundUs <= 0 || h.Environment.Kernel == "" || h.RoundTripUs.N == 0 {
-			t.Errorf("got %+v, want the host's program, kernel, clock bound and round-trip time", h)
+			t.Errorf("got host %+v, want its program, kernel, clock error bound and round-trip time", h)
 		}
 	}
 	if nodes != 3 {
@@ -75,7 +76,7 @@ func checkNothingLeft(t *testing.T, dir string) {
 		t.Errorf("got processes %q, want none left", left)
 	}
 	if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
-		t.Errorf("got files %v, %v, want none left", files, err)
+		t.Errorf("got leftover files %v and error %v, want neither", files, err)
 	}
 }
 
@@ -96,7 +97,7 @@ func TestHostsAreCheckedFirst(t *testing.T) {
 			t.Errorf("%s: got %v, want %s", c.hosts, err, c.want)
 		}
 		if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("%s: got a result directory, %v", c.hosts, err)
+			t.Errorf("hosts %s: Stat of the result directory returned %v, want ErrNotExist", c.hosts, err)
 		}
 	}
 }

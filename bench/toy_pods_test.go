@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// TestToyPods deletes the leader's pod twice, with the load generator on a host that cannot delete pods itself. Each
-// replacement pod has a new address.
+// TestToyPods deletes the leader's pod twice in a simulated Kubernetes cluster. The load generator runs on a separate
+// host, which cannot delete pods itself. Each replacement pod has a new address.
 func TestToyPods(t *testing.T) {
 	t.Parallel()
 	dir, program := t.TempDir(), executable(t)
@@ -52,13 +52,13 @@ runs: 1
 	for _, trial := range r.Trials {
 		if trial.InjectUs < trial.CommandUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 ||
 			trial.CaughtUpUs < trial.HealUs {
-			t.Errorf("got %+v, want a new leader, and the old one back", trial)
+			t.Errorf("got trial %+v, want a new leader, and the replacement pod caught up", trial)
 		}
 	}
 	if made, err := os.ReadFile(filepath.Join(dir, "made")); err != nil || strings.Count(string(made), "\n") != 5 {
-		t.Errorf("got the pods %q, %v, want three and two replacements", made, err)
+		t.Errorf("got created pods %q and error %v, want 3 initial pods and 2 replacements", made, err)
 	}
 	if left, err := filepath.Glob(dir + "/?/session-*"); err != nil || len(left) > 0 {
-		t.Errorf("got the directories %q, %v, want none left", left, err)
+		t.Errorf("got leftover working directories %q and error %v, want neither", left, err)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToySaturation runs a short saturation search on three real processes. It passes whether or not they sustain the
-// rates.
+// TestToySaturation runs a short search for the maximum sustainable rate on three real processes. It passes whether or
+// not the cluster sustains the offered rates.
 func TestToySaturation(t *testing.T) {
 	t.Parallel()
 	s := toy(t)
@@ -33,19 +33,21 @@ func TestToySaturation(t *testing.T) {
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Linearizable != "ok" ||
 		arm.Safety.Checkable != arm.Safety.Acked || arm.Safety.Acked < 300 {
-		t.Errorf("got verdict %s, safety %+v", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s and safety report %+v, want a linearizable history with at least 300 writes, all verified",
+			outcome.Summary.Verdict, arm.Safety)
 	}
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if arm.Saturation == nil || arm.Steady != nil || len(r.Saturation) == 0 || r.Saturation[0].RatePerS != 400 {
-		t.Fatalf("got %+v and the rows %+v", arm.Saturation, r.Saturation)
+		t.Fatalf("got saturation summary %+v and attempts %+v, want a search that starts at 400/s and no steady phase",
+			arm.Saturation, r.Saturation)
 	}
 	for i, row := range r.Saturation {
 		if row.OfferedPerS < row.RatePerS*0.7 || row.OfferedPerS > row.RatePerS*1.4 || row.N == 0 ||
 			i > 0 && row.FromUs < r.Saturation[i-1].ToUs {
-			t.Errorf("got row %+v", row)
+			t.Errorf("got attempt %+v, want samples at about the configured rate, and no overlap with the previous attempt", row)
 		}
 	}
 	for _, phase := range []string{result.SaturationSearch, observe.PhaseSettle} {
@@ -55,7 +57,8 @@ func TestToySaturation(t *testing.T) {
 	}
 }
 
-// TestToyConfirmation confirms a knee, and checks the safety of all attempts.
+// TestToyConfirmation checks that the maximum rate found by short attempts is confirmed by a longer one, and that no
+// attempt loses a write.
 func TestToyConfirmation(t *testing.T) {
 	t.Parallel()
 	s := toy(t)
@@ -73,18 +76,20 @@ func TestToyConfirmation(t *testing.T) {
 	}
 	arm := outcome.Summary.Arms[0]
 	if outcome.Summary.Verdict == result.VerdictUnsafe || arm.Safety.Lost != 0 || arm.Safety.Acked == 0 {
-		t.Errorf("got verdict %s, safety %+v", outcome.Summary.Verdict, arm.Safety)
+		t.Errorf("got verdict %s and safety report %+v, want acknowledged writes and none lost", outcome.Summary.Verdict,
+			arm.Safety)
 	}
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	// A busy host can void every short attempt, which leaves nothing to confirm.
+	// A busy host can invalidate every short attempt, which leaves no rate to confirm.
 	burst := arm.Saturation.Runs[0].BurstPerS != nil
 	confirmed := slices.ContainsFunc(r.Saturation, func(row result.SaturationRow) bool {
 		return row.ToUs-row.FromUs >= 2e6 && row.OK > 0
 	})
 	if burst != confirmed || arm.Saturation.ConfirmS != 2 {
-		t.Errorf("got %+v and the rows %+v", arm.Saturation, r.Saturation)
+		t.Errorf("got saturation summary %+v and attempts %+v, want a 2 s confirmation exactly if the search found a rate",
+			arm.Saturation, r.Saturation)
 	}
 }

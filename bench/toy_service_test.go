@@ -70,11 +70,12 @@ func TestToyService(t *testing.T) {
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, arm.Validity)
 	if safety := arm.Safety; outcome.Summary.Verdict == result.VerdictUnsafe || safety.Linearizable != "ok" ||
 		safety.Checkable < 200 || safety.Logs != "" {
-		t.Errorf("got verdict %s, safety %+v, want writes that were read back, and no logs", outcome.Summary.Verdict, safety)
+		t.Errorf("got verdict %s and safety report %+v, want at least 200 verified writes and no comparison of Raft logs",
+			outcome.Summary.Verdict, safety)
 	}
 	for _, note := range arm.Validity {
 		if strings.Contains(note, "leader-kill") && !strings.HasPrefix(note, "note: ") {
-			t.Errorf("got %q, want no trial to be invalid because of missing events", note)
+			t.Errorf("got validity message %q, want no invalid trial merely because external servers report no events", note)
 		}
 	}
 	r, err := result.Open(dir)
@@ -84,27 +85,27 @@ func TestToyService(t *testing.T) {
 	kill, _ := trialOf(t, r, "leader-kill")
 	if kill.Terms != 1 || kill.OutageMs < 50 || kill.CommitUs != -1 || kill.LeaderlessMs != -1 ||
 		kill.CaughtUpUs < kill.HealUs {
-		t.Errorf("got %+v, want one leader change, an outage, and no phases", kill)
+		t.Errorf("got trial %+v, want one leader change, an outage, and no timings of failover phases", kill)
 	}
 	if noop, _ := trialOf(t, r, "noop"); noop.Terms != 0 {
 		t.Errorf("got %d leader changes in the no-op trial, want 0", noop.Terms)
 	}
 	for _, key := range []string{"transport", "election", "log", "machine"} {
 		if value, ok := arm.Config[key]; ok {
-			t.Errorf("got the setting %s = %v, which does not apply to a service", key, value)
+			t.Errorf("got the setting %s = %v, which does not apply to externally managed servers", key, value)
 		}
 	}
 	if servers := r.Manifest.Service; len(servers) != 3 || servers[2].Address != service.Targets[2] ||
 		servers[0].Program != "raftmark" {
-		t.Errorf("got servers %+v, want those of %q", servers, service.Targets)
+		t.Errorf("got manifest servers %+v, want raftmark servers at the addresses %q", servers, service.Targets)
 	}
 	found, err := FindService(t.Context(), service)
 	if err != nil || !slices.ContainsFunc(found, func(f ServerFound) bool { return f.Leads }) {
-		t.Errorf("got %+v, %v; want all servers running after the benchmark", found, err)
+		t.Errorf("FindService after the benchmark: got servers %+v and error %v, want all running and one leader", found, err)
 	}
 }
 
-// Validation happens before the service is touched. The error has one line for each unmet requirement.
+// Validation happens before any server is contacted. The error has one line for each unmet requirement.
 func TestServiceValidationListsMissingOptions(t *testing.T) {
 	s := OnService(scenario.Default(), 2)
 	for _, kind := range []string{"noop", "leader-kill", "leader-pause", "leader-shutdown"} {

@@ -14,11 +14,11 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// systemPath adds the sbin directories, which PATH may lack.
+// systemPath is a shell prefix that adds the sbin directories to PATH.
 const systemPath = "PATH=$PATH:/usr/sbin:/sbin; "
 
-// lab returns a command that runs a testdata script with args in its own network namespace. It skips the test if one of
-// the programs is missing.
+// lab returns a command that runs a testdata script with args in a new network namespace. programs is a space-separated
+// list of the programs that the script needs. The test is skipped if one is missing.
 func lab(t *testing.T, programs, script string, args ...string) []string {
 	t.Helper()
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
@@ -59,7 +59,7 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 	out, err := exec.Command(command[0], command[1:]...).CombinedOutput()
 	var exitErr *exec.ExitError
 	if err != nil && (!errors.As(err, &exitErr) || exitErr.ExitCode() != int(exit.Invalid)) { // the host may be busy
-		log, _ := os.ReadFile(filepath.Join(dir, "sshd.log")) // there may be none yet
+		log, _ := os.ReadFile(filepath.Join(dir, "sshd.log")) // the log may not exist yet
 		t.Fatalf("got %v\n%s\n%s", err, out, log)
 	}
 	r, err := result.Open(to)
@@ -68,7 +68,7 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 	}
 	checkManifestHosts(t, r)
 	if h := r.Manifest.Hosts[1]; h.Name != "h2" || h.Network.MTU != 1500 {
-		t.Errorf("got %+v, want h2 and its network", h)
+		t.Errorf("got second host %+v, want the name h2 and an MTU of 1500", h)
 	}
 	if arm := r.Summary.Arms[0]; arm.Safety.Lost != 0 || arm.Safety.Acked < 200 {
 		t.Errorf("got %+v, want at least 200 writes and none lost", arm.Safety)
@@ -78,6 +78,6 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 	}
 	left, err := filepath.Glob(dir + "/cache/raftmark/*")
 	if err != nil || len(left) != 1 || !strings.HasPrefix(filepath.Base(left[0]), "raftmark-") {
-		t.Errorf("got the files %q, %v, want only the binary", left, err)
+		t.Errorf("got cached files %q and error %v, want only the raftmark binary", left, err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 func TestRunMeasuresEverythingAndLeavesNothing(t *testing.T) {
 	dir := t.TempDir()
 	var c result.Calibration
-	for each := 50 * time.Millisecond; ; each *= 4 { // a busy host takes longer
+	for each := 50 * time.Millisecond; ; each *= 4 { // a busy host needs more time to collect enough samples
 		var err error
 		if c, err = Run(context.Background(), Options{
 			Dir: dir, Each: each,
@@ -26,7 +26,7 @@ func TestRunMeasuresEverythingAndLeavesNothing(t *testing.T) {
 			break
 		}
 		if each > 5*time.Second {
-			t.Fatalf("got %+v, want samples of everything", c)
+			t.Fatalf("got calibration %+v, want enough samples for every measurement", c)
 		}
 	}
 	if s := c.Storage; s.Verdict == "" || s.OverwriteUs.N == 0 || s.WriteUs.N == 0 {
@@ -34,14 +34,14 @@ func TestRunMeasuresEverythingAndLeavesNothing(t *testing.T) {
 	}
 	t.Logf("%+v, class %s", c.Storage, c.DurabilityClass)
 	if ts := c.Transports; ts[0].Name != "tcp" || ts[0].PayloadBytes != 128 || ts[1].Name != "quic" {
-		t.Errorf("got %+v, want round trips of tcp and quic", ts)
+		t.Errorf("got transport measurements %+v, want tcp with 128 B payloads, then quic", ts)
 	}
 	if c.RTTUs.P50 == nil || *c.RTTUs.P50 <= 0 {
 		t.Errorf("got round trip p50 %v, want above 0", c.RTTUs.P50)
 	}
 	entries, err := os.ReadDir(dir)
 	if err != nil || len(entries) != 0 {
-		t.Errorf("got %v, %v left in the directory, want nothing", entries, err)
+		t.Errorf("after calibration: got directory entries %v and error %v, want an empty directory", entries, err)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestRunStopsWithItsContext(t *testing.T) {
 		t.Error("got no error from a cancelled calibration")
 	}
 	if took := time.Since(start); took > 5*time.Second {
-		t.Errorf("took %v", took)
+		t.Errorf("the canceled calibration took %v, want at most 5s", took)
 	}
 }
 
@@ -78,8 +78,8 @@ func TestStorageVerdict(t *testing.T) {
 	}{
 		{"too fast", place{}, sample(9 * time.Microsecond),
 			"suspicious: the median time to overwrite and sync 4 KiB was 9µs", false},
-		{"just too fast", place{}, sample(honestSyncMin - 1), "suspicious: the median time", false},
-		{"at the minimum", place{}, sample(honestSyncMin), "honest", true},
+		{"just below the minimum sync time", place{}, sample(honestSyncMin - 1), "suspicious: the median time", false},
+		{"exactly the minimum sync time", place{}, sample(honestSyncMin), "honest", true},
 		{"a disk", place{filesystem: "ext4", writeCache: "write back"}, sample(3 * time.Millisecond), "honest", true},
 		{"slow tmpfs", place{unstable: "tmpfs"}, sample(time.Millisecond), "no stable storage: tmpfs", false},
 		{"no barriers", place{suspicious: "ext4 is mounted with nobarrier"}, sample(time.Millisecond),
@@ -88,7 +88,8 @@ func TestStorageVerdict(t *testing.T) {
 	} {
 		got := result.Storage{Verdict: c.place.judge(c.synced)}
 		if !strings.HasPrefix(got.Verdict, c.want) || got.Stable() != c.stable {
-			t.Errorf("%s: got %q, stable %v, want %q, %v", c.name, got.Verdict, got.Stable(), c.want, c.stable)
+			t.Errorf("%s: got verdict %q and stable=%v, want verdict %q and stable=%v", c.name, got.Verdict, got.Stable(),
+				c.want, c.stable)
 		}
 	}
 }
@@ -100,7 +101,7 @@ func TestSmallSamplesHaveNoTail(t *testing.T) {
 	}
 	q := microseconds(sample)
 	if q.P99 != nil || q.P999 != nil {
-		t.Error("got a p99 of 50 values, want none")
+		t.Error("got a p99 or p99.9 from only 50 values, want neither")
 	}
 	if q.P50 == nil || *q.P50 != 25 || *q.Min != 1 || *q.Max != 50 {
 		t.Errorf("got %+v, want p50 25, min 1, max 50", q)

@@ -37,9 +37,9 @@ func TestTmpfsIsNotStableStorage(t *testing.T) {
 		t.Fatal(err)
 	}
 	if c.Storage.Verdict != "no stable storage: tmpfs" || c.DurabilityClass != DurabilityVolatile {
-		t.Errorf("got %q, class %s", c.Storage.Verdict, c.DurabilityClass)
+		t.Errorf("got storage verdict %q and durability class %s, want volatile tmpfs", c.Storage.Verdict, c.DurabilityClass)
 	}
-	// The sync latency alone would also have revealed it.
+	// The sync latency of tmpfs is normally too low for a real disk, which is a second way to detect it.
 	if p50 := c.Storage.OverwriteUs.P50; p50 == nil || *p50 >= float64(honestSyncMin.Microseconds()) {
 		t.Logf("an overwrite and sync took %v µs: the host is busy", p50)
 	}
@@ -52,7 +52,7 @@ func TestOverlayOnTmpfsIsNotStableStorage(t *testing.T) {
 	if dir := os.Getenv(overlayEnv); dir != "" {
 		p := placeOf(dir)
 		if p.filesystem != "overlay on tmpfs" || p.judge([]time.Duration{time.Second}) != "no stable storage: tmpfs" {
-			t.Errorf("got %+v", p)
+			t.Errorf("got storage description %+v, want an overlay on tmpfs that is not stable storage", p)
 		}
 		return
 	}
@@ -85,7 +85,7 @@ func TestPlaceOfTempDirHasFilesystem(t *testing.T) {
 		t.Errorf("got %+v, want a file system type", p)
 	}
 	if p.writeCache != "" && !slices.Contains([]string{"write back", "write through"}, p.writeCache) {
-		t.Errorf("got a write cache of mode %q", p.writeCache)
+		t.Errorf("got write cache mode %q, want write back or write through", p.writeCache)
 	}
 }
 
@@ -93,6 +93,6 @@ func TestPlaceOfTempDirHasFilesystem(t *testing.T) {
 func TestLoopDeviceInheritsBackingStorage(t *testing.T) {
 	p := place{filesystem: "ext4 on loop0"}.on(place{filesystem: "tmpfs", unstable: "tmpfs"})
 	if p.filesystem != "ext4 on loop0 on tmpfs" || p.judge(nil) != result.StorageUnstable+": tmpfs" {
-		t.Errorf("got %+v", p)
+		t.Errorf("got storage description %+v, want ext4 on loop0 on tmpfs, which is not stable storage", p)
 	}
 }

@@ -26,7 +26,7 @@ func hardOps(n int) []porcupine.Operation {
 			porcupine.Operation{Input: access{kind: loadgen.Get, value: value, answered: true}, Call: 0, Return: 1000},
 		)
 	}
-	// Two sequential reads after all writes return different values, which no order explains.
+	// Two sequential reads after all writes return different values, so the history is not linearizable.
 	return append(ops,
 		porcupine.Operation{Input: access{kind: loadgen.Get, value: "0", answered: true}, Call: 1001, Return: 1002},
 		porcupine.Operation{Input: access{kind: loadgen.Get, value: "1", answered: true}, Call: 1003, Return: 1004})
@@ -35,14 +35,15 @@ func hardOps(n int) []porcupine.Operation {
 // A search that exceeds its memory limit returns unknown.
 func TestSearchStopsAtMemoryLimit(t *testing.T) {
 	if got := search(hardOps(5), "", time.Hour, 1<<20); got != porcupine.Illegal {
-		t.Errorf("small search: got %v, want %v as a control", got, porcupine.Illegal)
+		t.Errorf("search within the memory limit: got %v, want %v", got, porcupine.Illegal)
 	}
 	if got := search(hardOps(40), "", time.Hour, 1<<20); got != porcupine.Unknown {
-		t.Errorf("a large search: %v, want %v", got, porcupine.Unknown)
+		t.Errorf("search beyond the memory limit: got %v, want %v", got, porcupine.Unknown)
 	}
 }
 
-// On a stalled host all operations overlap. A history of only reads and writes must still be decided.
+// On a stalled host all operations overlap. The checker must still reach a verdict on a history of only reads and
+// writes.
 func TestOverlapsAreDecided(t *testing.T) {
 	ops := hardOps(10_000)
 	for _, c := range []struct {
@@ -50,7 +51,7 @@ func TestOverlapsAreDecided(t *testing.T) {
 		want Verdict
 	}{{ops[:len(ops)-1], VerdictOK}, {ops, VerdictViolation}} {
 		if got := checkRegister(c.ops, time.Now().Add(time.Hour)); got != c.want {
-			t.Errorf("%d operations: %s, want %s", len(c.ops), got, c.want)
+			t.Errorf("%d operations: got verdict %s, want %s", len(c.ops), got, c.want)
 		}
 	}
 }
@@ -69,7 +70,7 @@ func TestReadingIsBounded(t *testing.T) {
 	for opsMax, dropped := range map[int]int64{9: 1, 10: 0} {
 		got, err := Read(bytes.NewReader(written), ReadLimits{OpsMax: opsMax})
 		if err != nil || len(got.Ops) != min(opsMax, 10) || got.Dropped != dropped {
-			t.Errorf("at most %d: %d operations, %d dropped, %v", opsMax, len(got.Ops), got.Dropped, err)
+			t.Errorf("OpsMax %d: got %d operations read, %d dropped and error %v", opsMax, len(got.Ops), got.Dropped, err)
 			continue
 		}
 		want := VerdictOK
@@ -77,7 +78,7 @@ func TestReadingIsBounded(t *testing.T) {
 			want = VerdictUnknown
 		}
 		if verdict := Linearizable(got, time.Minute).Verdict; verdict != want {
-			t.Errorf("at most %d: %s, want %s", opsMax, verdict, want)
+			t.Errorf("OpsMax %d: got verdict %s, want %s", opsMax, verdict, want)
 		}
 	}
 	var long bytes.Buffer
@@ -85,10 +86,11 @@ func TestReadingIsBounded(t *testing.T) {
 	_, _ = io.Copy(zipped, io.LimitReader(zeros{}, 1<<28)) // compresses to about 256 KiB
 	_ = zipped.Close()
 	if _, err := Read(&long, ReadLimits{}); !errors.Is(err, ErrNotHistory) || !strings.Contains(err.Error(), "longer") {
-		t.Errorf("a line of 256 MiB: %v", err)
+		t.Errorf("reading a 256 MiB line: got error %v, want ErrNotHistory because the line is too long", err)
 	}
 }
 
+// zeros is an endless reader of zero bytes.
 type zeros struct{}
 
 func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
@@ -116,10 +118,10 @@ func TestSameLogs(t *testing.T) {
 	} {
 		got := SameLogs([]NodeLog{node(1, nil), node(2, c.change)})
 		if got.Verdict != c.want || (c.want == VerdictOK) != (len(got.Examples) == 0) {
-			t.Errorf("%s: %+v, want %s", name, got, c.want)
+			t.Errorf("%s: got report %+v, want verdict %s", name, got, c.want)
 		}
 	}
 	if got := SameLogs([]NodeLog{node(1, nil)}); got.Verdict != VerdictUnknown || got.Entries != 7 {
-		t.Errorf("one of two nodes: %+v", got)
+		t.Errorf("with the log of only one of two nodes: got report %+v, want verdict unknown and 7 entries", got)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
+// never is the send time of an operation that was not sent.
 const never = time.Duration(-1)
 
 func set(value string, sent, done time.Duration, outcome loadgen.Outcome) Op {
@@ -28,13 +29,16 @@ func get(value string, sent, done time.Duration) Op {
 	return Op{Kind: loadgen.Get, Key: "k", Value: value, Sent: sent, Done: done}
 }
 
+// final returns the read of the key after the load has ended.
 func final(value string) Op {
 	op := get(value, 1000, 1001)
 	op.Final = true
 	return op
 }
 
-// Each case gives the expected results of both checks, and targets one possible bug in the checker.
+// Each case gives the expected results of LostWrites and Linearizable, and targets one possible bug in them. An
+// "unknown" write is one whose client never learned the outcome. A "phantom" is a value that no successful write
+// explains.
 func TestKnownHistories(t *testing.T) {
 	for _, c := range []struct {
 		name         string
@@ -44,7 +48,7 @@ func TestKnownHistories(t *testing.T) {
 		lostVerdict  Verdict
 		linearizable Verdict
 	}{
-		{"nothing", nil, 0, 0, VerdictOK, VerdictOK},
+		{"empty history", nil, 0, 0, VerdictOK, VerdictOK},
 		{"written and read", []Op{set("a", 0, 1, loadgen.OK), get("a", 2, 3), final("a")}, 0, 0, VerdictOK, VerdictOK},
 		{"lost: missing at the end", []Op{set("a", 0, 1, loadgen.OK), final("")}, 1, 0, VerdictViolation, VerdictViolation},
 		{"lost: an older value at the end", []Op{
@@ -53,26 +57,27 @@ func TestKnownHistories(t *testing.T) {
 		{"concurrent writes: either may be last", []Op{
 			set("a", 0, 5, loadgen.OK), set("b", 2, 3, loadgen.OK), final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
-		{"touching writes count as concurrent", []Op{
+		{"writes that share an instant count as concurrent", []Op{
 			set("a", 0, 3, loadgen.OK), set("b", 3, 4, loadgen.OK), final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
-		{"an unknown write may land late", []Op{
+		{"an unknown write may take effect late", []Op{
 			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
-		{"an unknown write may never land", []Op{
+		{"an unknown write may never take effect", []Op{
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Unknown), final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
-		{"lost: an unknown write does not excuse a missing key", []Op{
+		{"lost: the key is missing after an unknown and an acknowledged write", []Op{
 			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), final(""),
 		}, 1, 0, VerdictViolation, VerdictViolation},
 		{"only unknown writes", []Op{set("a", 0, 1, loadgen.Unknown), final("")}, 0, 0, VerdictOK, VerdictOK},
-		{"a failed write appears", []Op{
+		{"a failed write is visible", []Op{
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), final("b"),
 		}, 0, 1, VerdictViolation, VerdictViolation},
-		{"a shed write appears", []Op{
+		{"a write that was never sent is visible", []Op{
 			set("b", never, 3, loadgen.Shed), final("b"),
 		}, 0, 1, VerdictViolation, VerdictViolation},
-		{"a foreign value appears", []Op{final(ForeignValue)}, 0, 1, VerdictViolation, VerdictViolation},
+		{"a value from outside the benchmark is visible", []Op{final(ForeignValue)}, 0, 1, VerdictViolation,
+			VerdictViolation},
 		{"a failed write has no effect", []Op{
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
@@ -85,10 +90,10 @@ func TestKnownHistories(t *testing.T) {
 		{"a read concurrent with a write may see either value", []Op{
 			set("a", 0, 9, loadgen.OK), get("", 2, 3), get("a", 4, 5), final("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
-		{"reads go back", []Op{
+		{"a later read returns an older value", []Op{
 			set("a", 0, 9, loadgen.OK), get("a", 2, 3), get("", 4, 5), final("a"),
 		}, 0, 0, VerdictOK, VerdictViolation},
-		{"resurrected: an unknown write was seen, replaced, and is back", []Op{
+		{"the value of an unknown write is read again after it was overwritten", []Op{
 			set("a", 0, 1, loadgen.Unknown), get("a", 2, 3), set("b", 4, 5, loadgen.OK), get("a", 6, 7), final("b"),
 		}, 0, 0, VerdictOK, VerdictViolation},
 		{"read before it was written", []Op{
@@ -110,7 +115,8 @@ func TestKnownHistories(t *testing.T) {
 			for range 5 { // the order of the history must not matter
 				report := LostWrites(h)
 				if report.Lost != c.lost || report.Phantom != c.phantom || report.Verdict() != c.lostVerdict {
-					t.Fatalf("lost writes: got %+v, want lost %d, phantom %d, %s", report, c.lost, c.phantom, c.lostVerdict)
+					t.Fatalf("LostWrites: got %+v, want %d lost writes, %d phantom values and verdict %s", report, c.lost, c.phantom,
+						c.lostVerdict)
 				}
 				if got := Linearizable(h, time.Minute); got.Verdict != c.linearizable {
 					t.Fatalf("linearizable: got %+v, want %s", got, c.linearizable)
@@ -130,16 +136,17 @@ func TestLossOfCheckableWriteIsDetected(t *testing.T) {
 		lose string // the final value if the last write were lost
 	}{
 		{"written once", []Op{set("a", 0, 1, loadgen.OK), final("a")}, 1, ""},
-		{"overwritten: only the last", []Op{
+		{"sequential writes: only the last is checkable", []Op{
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), set("c", 4, 5, loadgen.OK), final("c"),
 		}, 1, "b"},
-		{"concurrent: none", []Op{set("a", 0, 5, loadgen.OK), set("b", 2, 3, loadgen.OK), final("b")}, 0, "a"},
-		{"an unknown one may land later: none", []Op{
+		{"concurrent writes: none is checkable", []Op{set("a", 0, 5, loadgen.OK), set("b", 2, 3, loadgen.OK), final("b")}, 0,
+			"a"},
+		{"an unknown write may take effect later: none is checkable", []Op{
 			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), final("b"),
 		}, 0, "a"},
 		{"failed overwrite", []Op{set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), final("a")}, 1, ""},
-		{"not read: none", []Op{set("a", 0, 1, loadgen.OK)}, 0, ""},
-		{"only unknown: none", []Op{set("a", 0, 1, loadgen.Unknown), final("a")}, 0, ""},
+		{"no final read: none is checkable", []Op{set("a", 0, 1, loadgen.OK)}, 0, ""},
+		{"only an unknown write: none is checkable", []Op{set("a", 0, 1, loadgen.Unknown), final("a")}, 0, ""},
 	} {
 		if got := LostWrites(&History{Ops: c.ops}); got.Checkable != c.want || got.Lost != 0 {
 			t.Errorf("%s: got %+v, want %d checkable, none lost", c.name, got, c.want)
@@ -150,7 +157,8 @@ func TestLossOfCheckableWriteIsDetected(t *testing.T) {
 		}
 		c.ops[last] = final(c.lose)
 		if got := LostWrites(&History{Ops: c.ops}); (got.Lost > 0) != (c.want > 0) {
-			t.Errorf("%s, and then lost: got %d lost, of %d checkable", c.name, got.Lost, c.want)
+			t.Errorf("%s, with the last write lost: got %d lost and %d checkable writes, want both zero or both positive",
+				c.name, got.Lost, c.want)
 		}
 	}
 }
@@ -212,7 +220,7 @@ func simulate(random *rand.Rand, n int) []Op {
 	end := time.Duration(10*n + 300)
 	ops = append(ops, Op{Seq: uint64(n), Key: "k", Final: true, Sent: end, Done: end + 1})
 	steps = append(steps, step{end, &ops[n]})
-	for i := range steps { // steps point into the array before it grew
+	for i := range steps { // append may have moved ops, so update the pointers
 		if steps[i].op.Seq < uint64(n) {
 			steps[i].op = &ops[steps[i].op.Seq]
 		}
@@ -238,15 +246,16 @@ func TestCorrectRegistersPass(t *testing.T) {
 	for round := range 500 {
 		h := &History{Ops: simulate(random, 2+random.IntN(300))}
 		if report := LostWrites(h); report.Verdict() != VerdictOK {
-			t.Fatalf("round %d: %+v", round, report)
+			t.Fatalf("round %d: LostWrites returned %+v, want verdict ok", round, report)
 		}
 		if got := Linearizable(h, time.Minute); got.Verdict != VerdictOK || got.Checked != got.Ops {
-			t.Fatalf("round %d: %+v", round, got)
+			t.Fatalf("round %d: Linearizable returned %+v, want verdict ok with all operations checked", round, got)
 		}
 	}
 }
 
-// plain is the check without optimizations: Porcupine on the whole key, with unknown writes left open forever.
+// plain checks linearizability without optimizations: it runs Porcupine on all operations of the key, and treats writes
+// with an unknown outcome as never returning.
 func plain(ops []Op) Verdict {
 	var all []porcupine.Operation
 	for _, op := range ops {
@@ -291,7 +300,7 @@ func TestOptimizedCheckMatchesFullSearch(t *testing.T) {
 		}
 	}
 	if violations < 300 || violations > 2700 {
-		t.Errorf("%d of 3000 histories were violations: the test is one-sided", violations)
+		t.Errorf("%d of 3000 histories were violations, want 300 to 2700 so that both verdicts are tested", violations)
 	}
 }
 
@@ -303,25 +312,25 @@ func TestLongHistoriesAreSegmented(t *testing.T) {
 		ops = append(ops, set(fmt.Sprint(i), 10*i, 10*i+3, loadgen.OK), get(fmt.Sprint(i), 10*i+4, 10*i+5))
 	}
 	if got := Linearizable(&History{Ops: ops}, time.Minute); got.Verdict != VerdictOK || got.Checked != 2*n {
-		t.Errorf("got %+v", got)
+		t.Errorf("correct history: got %+v, want verdict ok with all operations checked", got)
 	}
 	ops[2*n-5].Value = "7"
 	if got := Linearizable(&History{Ops: ops}, time.Minute); got.Verdict != VerdictViolation || got.Violation == "" {
-		t.Errorf("got %+v", got)
+		t.Errorf("history with a stale read: got %+v, want a described violation", got)
 	}
 }
 
 func TestUndecidedIsNotOK(t *testing.T) {
 	h := &History{Ops: []Op{set("a", 0, 1, loadgen.OK), final("a")}}
 	if got := Linearizable(h, -time.Second); got.Verdict != VerdictUnknown || got.Checked != 0 {
-		t.Errorf("out of time: %+v", got)
+		t.Errorf("with an expired timeout: got %+v, want verdict unknown", got)
 	}
 	h.Dropped = 1
 	if got := Linearizable(h, time.Minute); got.Verdict != VerdictUnknown {
-		t.Errorf("dropped: %+v", got)
+		t.Errorf("with a dropped operation: Linearizable returned %+v, want verdict unknown", got)
 	}
 	if got := LostWrites(h).Verdict(); got != VerdictUnknown {
-		t.Errorf("dropped: %s", got)
+		t.Errorf("with a dropped operation: LostWrites returned verdict %s, want unknown", got)
 	}
 }
 
@@ -344,12 +353,12 @@ func TestFromTrace(t *testing.T) {
 	record(reads, loadgen.Get, 4, 6, "of someone else", loadgen.OK)
 	h := FromTrace(trace, w)
 	if got, want := h.WrittenKeys(), []string{w.Key(5), w.Key(6)}; !reflect.DeepEqual(got, want) {
-		t.Errorf("written keys %q, want %q", got, want)
+		t.Errorf("got written keys %q, want %q", got, want)
 	}
 	h.AddFinal(reads, w)
 	report := LostWrites(h)
 	if report.Acked != 1 || report.Lost != 0 || report.Phantom != 1 || report.Keys != 2 {
-		t.Errorf("%+v", report)
+		t.Errorf("got %+v, want 1 acknowledged write, none lost, 1 phantom value and 2 keys", report)
 	}
 }
 
@@ -385,7 +394,7 @@ func TestFileRoundsOutwards(t *testing.T) {
 		t.Fatal(err)
 	}
 	if op := got.Ops[0]; op.Sent != time.Microsecond || op.Done != 3*time.Microsecond {
-		t.Errorf("got %v to %v, want 1 µs to 3 µs", op.Sent, op.Done)
+		t.Errorf("got an operation from %v to %v, want from 1 µs to 3 µs", op.Sent, op.Done)
 	}
 }
 
@@ -409,13 +418,14 @@ func TestOtherFilesAreRefused(t *testing.T) {
 	} {
 		_, err := Read(zip(in), ReadLimits{})
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %v, want one with %q", in, err, want)
+			t.Errorf("input %q: got error %v, want an error that contains %q", in, err, want)
 		}
 	}
 	for _, text := range []string{"", "not zipped", head} {
 		_, err := Read(strings.NewReader(text), ReadLimits{})
 		if !errors.Is(err, ErrNotHistory) || !strings.Contains(err.Error(), "neither gzip nor brotli") {
-			t.Errorf("%q uncompressed: got %v, want %v with the reason", text, err, ErrNotHistory)
+			t.Errorf("uncompressed input %q: got error %v, want %v with an explanation that it is not compressed", text, err,
+				ErrNotHistory)
 		}
 	}
 }

@@ -34,7 +34,7 @@ func FuzzRead(f *testing.F) {
 			t.Fatalf("%+v cannot be written: %v", h, err)
 		}
 		if again, err := Read(&written, ReadLimits{}); err != nil || !reflect.DeepEqual(again, h) {
-			t.Errorf("%+v came back as %+v, %v", h, again, err)
+			t.Errorf("wrote history %+v, but read back %+v with error %v", h, again, err)
 		}
 	})
 }

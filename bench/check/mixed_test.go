@@ -39,7 +39,7 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 				at = sent + time.Duration(random.IntN(200))
 			}
 			if op.Outcome == loadgen.Failed || op.Outcome == loadgen.Unknown && random.IntN(2) == 0 {
-				at = loadgen.Forever // never
+				at = loadgen.Forever // the write never takes effect
 			}
 		}
 		if op.Kind == loadgen.Set || op.Kind == loadgen.CAS {
@@ -63,7 +63,8 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 	return ops
 }
 
-// apply executes op. If hopeful is set, a CAS expects the current value.
+// apply executes op on the register value or the counter number. If expectCurrent is set, a CAS expects the current
+// value, so that it succeeds.
 func apply(op *Op, expectCurrent bool, value *string, number *int64) {
 	switch op.Kind {
 	case loadgen.Set:
@@ -87,6 +88,7 @@ func apply(op *Op, expectCurrent bool, value *string, number *int64) {
 	}
 }
 
+// mixes returns the operation kinds of a CAS workload and of a counter workload.
 func mixes() map[string][]loadgen.OpKind {
 	return map[string][]loadgen.OpKind{
 		"cas":     {loadgen.Get, loadgen.Set, loadgen.CAS, loadgen.CAS},
@@ -101,10 +103,10 @@ func TestCorrectCASAndCountersPass(t *testing.T) {
 		for round := range 300 {
 			h := &History{Ops: simulateMixed(random, 2+random.IntN(120), kinds...)}
 			if report := LostWrites(h); report.Verdict() != VerdictOK {
-				t.Fatalf("%s: round %d: %+v", name, round, report)
+				t.Fatalf("%s, round %d: LostWrites returned %+v, want verdict ok", name, round, report)
 			}
 			if got := Linearizable(h, time.Minute); got.Verdict != VerdictOK || got.Checked != got.Ops {
-				t.Fatalf("%s: round %d: %+v", name, round, got)
+				t.Fatalf("%s, round %d: Linearizable returned %+v, want verdict ok with all operations checked", name, round, got)
 			}
 			for _, op := range h.Ops {
 				if op.Kind == loadgen.CAS && op.Outcome == loadgen.OK && op.Swapped {
@@ -115,7 +117,7 @@ func TestCorrectCASAndCountersPass(t *testing.T) {
 			}
 		}
 		if name == "cas" && (swapped < 1000 || refused < 1000) {
-			t.Errorf("%d CAS swapped, %d refused, want at least 1000 of each", swapped, refused)
+			t.Errorf("got %d successful and %d failed CAS comparisons, want at least 1000 of each", swapped, refused)
 		}
 	}
 }
@@ -142,7 +144,8 @@ func counterModel() porcupine.Model {
 	return nondeterministic.ToModel()
 }
 
-// plainCounter is the check by search: Porcupine on the whole key, with unanswered INCRs left open forever.
+// plainCounter checks a counter without optimizations: it runs Porcupine on all operations of the key, and treats INCRs
+// without a reply as never returning.
 func plainCounter(ops []Op) Verdict {
 	var all []porcupine.Operation
 	for i := range ops {
@@ -186,7 +189,7 @@ func TestOptimizedCheckMatchesFullSearchForCASAndCounters(t *testing.T) {
 			}
 		}
 		if violations < rounds/10 || violations > rounds*9/10 {
-			t.Errorf("%s: %d of %d were violations, want a mix", name, violations, rounds)
+			t.Errorf("%s: %d of %d histories were violations, want between 10 and 90 percent", name, violations, rounds)
 		}
 	}
 }
@@ -195,6 +198,7 @@ func isCounterOps(ops []Op) bool {
 	return slices.ContainsFunc(ops, func(op Op) bool { return op.Kind == loadgen.Incr })
 }
 
+// falsify changes the reply of one random operation, which may make the history non-linearizable.
 func falsify(random *rand.Rand, ops []Op) {
 	op, other := &ops[random.IntN(len(ops))], &ops[random.IntN(len(ops))]
 	switch {
@@ -219,18 +223,23 @@ func TestLostAndDoubledIncrementsAreFound(t *testing.T) {
 		lost, phantom, checkable int64
 		order                    Verdict
 	}{
-		{"all there", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), final("2")}, 0, 0, 2, VerdictOK},
+		{"all increments present", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), final("2")}, 0, 0, 2, VerdictOK},
 		{"one lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), final("1")}, 1, 0, 2, VerdictViolation},
 		{"all lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), final("")}, 2, 0, 2, VerdictViolation},
 		{"one counted twice", []Op{incr("1", 0, 1, 0), incr("3", 2, 3, 0), final("3")}, 0, 1, 2, VerdictViolation},
-		{"unknown applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("2")}, 0, 0, 0, VerdictOK},
-		{"unknown not applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("1")}, 0, 0, 0, VerdictOK},
-		{"unknown applied twice", []Op{
+		{"increment with unknown outcome applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("2")}, 0,
+			0, 0, VerdictOK},
+		{"increment with unknown outcome not applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("1")},
+			0, 0, 0, VerdictOK},
+		{"increment with unknown outcome applied twice", []Op{
 			incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("3"),
 		}, 0, 1, 0, VerdictViolation},
-		{"failed applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Failed), final("2")}, 0, 1, 1, VerdictViolation},
-		{"same number", []Op{incr("1", 0, 1, 0), incr("1", 2, 3, 0), final("2")}, 0, 0, 2, VerdictViolation},
-		{"backwards", []Op{incr("2", 0, 1, 0), incr("1", 2, 3, 0), final("2")}, 0, 0, 2, VerdictViolation},
+		{"failed increment applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Failed), final("2")}, 0, 1, 1,
+			VerdictViolation},
+		{"two increments return the same number", []Op{incr("1", 0, 1, 0), incr("1", 2, 3, 0), final("2")}, 0, 0, 2,
+			VerdictViolation},
+		{"a later increment returns a lower number", []Op{incr("2", 0, 1, 0), incr("1", 2, 3, 0), final("2")}, 0, 0, 2,
+			VerdictViolation},
 		{"counted before it was sent", []Op{
 			incr("", 50, 60, loadgen.Unknown), incr("2", 2, 3, 0), final("2"),
 		}, 0, 0, 0, VerdictViolation},
@@ -238,7 +247,7 @@ func TestLostAndDoubledIncrementsAreFound(t *testing.T) {
 	} {
 		h := &History{Ops: c.ops}
 		if r := LostWrites(h); r.Lost != c.lost || r.Phantom != c.phantom || r.Checkable != c.checkable || r.Keys != 1 {
-			t.Errorf("%s: %+v, want %d lost, %d phantom, %d checkable", c.name, r, c.lost, c.phantom, c.checkable)
+			t.Errorf("%s: got %+v, want %d lost, %d phantom and %d checkable writes", c.name, r, c.lost, c.phantom, c.checkable)
 		}
 		if got := Linearizable(h, time.Minute); got.Verdict != c.order {
 			t.Errorf("%s: got %s, want %s", c.name, got.Verdict, c.order)
@@ -287,17 +296,17 @@ func TestRefusedCASNeedsAReason(t *testing.T) {
 		{"an unobserved write in between", []Op{
 			write("a", 0, 0), write("b", 2, loadgen.Unknown), cas("a", "c", 4, 0, false), write("d", 6, 0), final("d"),
 		}, VerdictOK, 0},
-		{"a later write does not explain it", []Op{
+		{"a later write cannot explain the failed comparison", []Op{
 			write("a", 0, 0), cas("a", "c", 4, 0, false), write("b", 6, loadgen.Unknown), write("d", 8, 0), final("d"),
 		}, VerdictViolation, 0},
-		{"an unanswered swap is seen by the next one", []Op{
+		{"a CAS without a reply is observed by the next CAS", []Op{
 			write("a", 0, 0), cas("a", "b", 2, loadgen.Unknown, false), cas("b", "c", 4, 0, true), final("c"),
 		}, VerdictOK, 0},
 		{"a swap from an overwritten value", []Op{
 			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, true), final("c"),
 		}, VerdictViolation, 0},
 		{"a lost swap", []Op{write("a", 0, 0), cas("a", "c", 4, 0, true), final("a")}, VerdictViolation, 1},
-		{"a refused swap is not lost", []Op{
+		{"a CAS whose comparison failed is not a lost write", []Op{
 			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, false), final("b"),
 		}, VerdictOK, 0},
 	} {
@@ -306,7 +315,7 @@ func TestRefusedCASNeedsAReason(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", c.name, got.Verdict, c.order)
 		}
 		if got := LostWrites(h); got.Lost != c.lost || got.Phantom != 0 {
-			t.Errorf("%s: %+v, want %d lost", c.name, got, c.lost)
+			t.Errorf("%s: got %+v, want %d lost writes and no phantom value", c.name, got, c.lost)
 		}
 	}
 }

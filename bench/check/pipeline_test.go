@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// pipelinedRound parses commands such as "set a 1", "get a -" and "set a 2 unknown". A "|" starts the next connection.
+// pipelinedRound builds one round: a batch of pipelined commands on several connections. It parses commands of the form
+// "KIND KEY VALUE [OUTCOME]", where the value "-" means a missing key. A "|" starts the next connection.
 func pipelinedRound(round uint32, text string) (ops []Op) {
 	for connection, commands := range strings.Split(text, "|") {
 		for command := range strings.SplitSeq(commands, ",") {
@@ -25,6 +26,7 @@ func pipelinedRound(round uint32, text string) (ops []Op) {
 	return ops
 }
 
+// crossedReads violates pipeline order: each connection reads a value that the other writes only after its own read.
 const crossedReads = "set x 1, get a 4, set b 2 | set y 3, get b 2, set a 4"
 
 func TestPipelineOrderFindsTheShortestWitness(t *testing.T) {
@@ -57,17 +59,18 @@ func TestPipelineOrderFindsTheShortestWitness(t *testing.T) {
 			}
 		}
 		if !slices.Equal(got, want) || (r.Verdict == VerdictOK) != (want == nil) {
-			t.Errorf("%s: got %s with the witness %v, want the witness %v", text, r.Verdict, got, want)
+			t.Errorf("%s: got verdict %s with counterexample operations %v, want operations %v", text, r.Verdict, got, want)
 		}
 	}
 }
 
+// PipelineOrder does not support rounds with repeated values, with INCR, or with more than roundOpsMax operations.
 func TestPipelineOrderDoesNotDecideOtherRounds(t *testing.T) {
 	for _, text := range []string{
 		"set a 1 | set a 2", "set a 1, get a 1, set a 1", "incr a 1", "get a -" + strings.Repeat(", get a -", roundOpsMax),
 	} {
 		if got := PipelineOrder(&History{Ops: pipelinedRound(1, text)}); got.Verdict != VerdictUnknown {
-			t.Errorf("%s: got %s, want unknown", text, got.Verdict)
+			t.Errorf("%s: got verdict %s, want unknown", text, got.Verdict)
 		}
 	}
 }
@@ -82,13 +85,13 @@ func TestPipelinedHistoryIsReadInWholeRounds(t *testing.T) {
 		t.Fatal(err)
 	}
 	violations := 0
-	err := EachPart(path, ReadLimits{OpsMax: 7}, func(part *History) error { // one round fits
+	err := EachPart(path, ReadLimits{OpsMax: 7}, func(part *History) error { // each part has room for one round
 		if part.Pipelined() && PipelineOrder(part).Verdict == VerdictViolation {
 			violations++
 		}
 		return nil
 	})
 	if err != nil || violations != rounds {
-		t.Errorf("got %d parts with a violation and %v, want %d", violations, err, rounds)
+		t.Errorf("got %d parts with a violation and error %v, want %d parts and no error", violations, err, rounds)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// reference checks one key without any reduction, with a model that shares no code with the checker.
+// reference checks the linearizability of one key by a full search, with a model that shares no code with the checker.
 func reference(ops []Op) Verdict {
 	model := porcupine.Model{
 		Init: func() any { return "" },
@@ -62,7 +62,8 @@ func execute(op *Op, value string) string {
 	return value
 }
 
-// simulateRepeats returns a linearizable history that draws its values, the missing key included, from a small set.
+// simulateRepeats returns a linearizable history in which values repeat. They come from a small set, which may include
+// the empty value of a missing key.
 func simulateRepeats(random *rand.Rand, n int, kinds []loadgen.OpKind) []Op {
 	values := []string{"1", "2", "3", "", "4", "5", "6", "7", "8", "9"}[:2+random.IntN(9)]
 	var ops []Op
@@ -106,7 +107,7 @@ func TestRepeatedValuesAgreeWithTheReference(t *testing.T) {
 			for round := range rounds {
 				n := 2 + random.IntN(14)
 				if round%50 == 0 {
-					n = 3 * segmentOpsMin // long enough to be cut
+					n = 3 * segmentOpsMin // long enough to be split into segments
 				}
 				ops := simulateRepeats(random, n, kinds)
 				for range random.IntN(4) {
@@ -119,11 +120,12 @@ func TestRepeatedValuesAgreeWithTheReference(t *testing.T) {
 				if want == VerdictViolation {
 					violations++
 				} else if report := LostWrites(h); report.Verdict() != VerdictOK {
-					t.Fatalf("round %d: a linearizable history has lost writes: %+v for %+v", round, report, ops)
+					t.Fatalf("round %d: got lost-write report %+v for the linearizable history %+v, want verdict ok", round, report,
+						ops)
 				}
 			}
 			if violations < rounds/10 || violations > rounds*9/10 {
-				t.Errorf("%d of %d histories are violations, want a mix", violations, rounds)
+				t.Errorf("%d of %d histories were violations, want between 10 and 90 percent", violations, rounds)
 			}
 		})
 	}
@@ -134,14 +136,16 @@ func TestLostWritesWithRepeatedValues(t *testing.T) {
 		ops             []Op
 		lost, checkable int64
 	}{
-		"the earlier, unknown write came last": {
+		"the first write has an unknown outcome and takes effect last": {
 			[]Op{set("a", 0, 1, loadgen.Unknown), set("a", 2, 3, 0), set("b", 4, 5, 0), final("a")}, 0, 0,
 		},
-		"both writes were overwritten": {[]Op{set("a", 0, 1, 0), set("a", 2, 3, 0), set("b", 4, 5, 0), final("a")}, 1, 1},
-		"the loss would not show":      {[]Op{set("a", 0, 1, 0), set("a", 2, 3, 0), final("a")}, 0, 0},
+		"both writes were overwritten": {[]Op{set("a", 0, 1, 0), set("a", 2, 3, 0),
+			set("b", 4, 5, 0), final("a")}, 1, 1},
+		"losing the second of two equal writes is undetectable": {[]Op{set("a", 0, 1, 0), set("a", 2, 3, 0), final("a")}, 0,
+			0},
 	} {
 		if r := LostWrites(&History{Ops: c.ops}); r.Lost != c.lost || r.Checkable != c.checkable || r.Phantom != 0 {
-			t.Errorf("%s: %+v, want %d lost and %d checkable", name, r, c.lost, c.checkable)
+			t.Errorf("%s: got %+v, want %d lost and %d checkable writes", name, r, c.lost, c.checkable)
 		}
 	}
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// opsOf returns the operations of a witness, and fails unless each is in the history or is a weakened write of it.
+// opsOf returns the operations of a witness, which is the small counterexample reported with a violation. Each must be
+// in the history, either unchanged or, for a write, converted to a plain SET.
 func opsOf(t *testing.T, w *result.Witness, history []Op) (ops []Op) {
 	t.Helper()
 	for _, got := range w.Ops {
@@ -30,7 +31,8 @@ func opsOf(t *testing.T, w *result.Witness, history []Op) (ops []Op) {
 	return ops
 }
 
-// A witness must be a contradiction by the reference search, on its own and with any of the omitted writes added.
+// The operations of a witness must not be linearizable according to the reference checker. Adding any of the history's
+// other writes must not change that.
 func TestWitnessesProveTheViolation(t *testing.T) {
 	register := []loadgen.OpKind{loadgen.Get, loadgen.Get, loadgen.Set}
 	for name, generate := range map[string]func(*rand.Rand, int) []Op{
@@ -52,7 +54,7 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 			h := &History{Ops: ops}
 			got, want := Linearizable(h, time.Hour), reference(ops)
 			if got.Verdict != want || (got.Witness != nil) != (want == VerdictViolation) {
-				t.Fatalf("%s: round %d: got %+v, want %s for %+v", name, round, got, want, ops)
+				t.Fatalf("%s, round %d: got %+v, want verdict %s for history %+v", name, round, got, want, ops)
 			}
 			for _, w := range []*result.Witness{got.Witness, LostWrites(h).Witness} {
 				if w == nil {
@@ -60,11 +62,12 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 				}
 				sizes = append(sizes, len(w.Ops))
 				proof := opsOf(t, w, ops)
-				// The other INCRs of a counter always count, but their replies do not.
+				// A counter witness depends on the remaining INCRs, so add them all, without their replies, before checking.
 				counter := w.Kind == result.WitnessCounter
 				for _, i := range random.Perm(len(ops)) {
 					if !counter && reference(proof) != VerdictViolation {
-						t.Fatalf("%s: round %d: %+v resolves %+v", name, round, proof, w)
+						t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round,
+							proof, w)
 					}
 					op := ops[i]
 					if !op.mayHaveWritten() || slices.ContainsFunc(proof, func(p Op) bool { return p.Seq == op.Seq }) {
@@ -78,20 +81,22 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 					proof = append(proof, op)
 				}
 				if reference(proof) != VerdictViolation {
-					t.Fatalf("%s: round %d: %+v resolves %+v", name, round, proof, w)
+					t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round, proof,
+						w)
 				}
 			}
 		}
 		slices.Sort(sizes)
 		if n := len(sizes); n < rounds/10 || name != "incr" && (sizes[n/2] > 3 || sizes[n*9/10] > 6) {
-			t.Errorf("%s: got %d witnesses, p50 %d and p90 %d operations", name, n, sizes[n/2], sizes[n*9/10])
+			t.Errorf("%s: got %d witnesses with sizes p50 %d and p90 %d; want 1 per 10 rounds or more, p50 <= 3 and p90 <= 6",
+				name, n, sizes[n/2], sizes[n*9/10])
 		}
 	}
 }
 
-// simulateOutages returns a linearizable history of one busy key. In each outage, hundreds of operations wait and then
-// take effect in any order, and many writes stay unanswered. As in loadgen, a CAS expects the last observed value.
-// Requests and replies take up to the given numbers of gaps between two operations.
+// simulateOutages returns a linearizable history of one contended key. In each outage, hundreds of operations wait and
+// then take effect in any order, and many writes get no reply. As in loadgen, a CAS expects the last observed value.
+// request and reply are the maximum network delays, as multiples of the interval between two operations.
 func simulateOutages(random *rand.Rand, n int, request, reply time.Duration) []Op {
 	const gap, period, outage = 10 * time.Microsecond, 10 * time.Millisecond, 3 * time.Millisecond
 	type event struct {
@@ -147,10 +152,11 @@ func TestBusyKeysAreDecidedAndExplained(t *testing.T) {
 		stale.Value = read(25_400).Value
 		got := Linearizable(h, time.Minute)
 		if got.Witness == nil || len(got.Witness.Ops) > 4 {
-			t.Fatalf("seed %d: got %+v with %+v, want a witness of at most 4 operations", seed, got, got.Witness)
+			t.Fatalf("seed %d: got result %+v and witness %+v, want a witness of at most 4 operations", seed, got, got.Witness)
 		}
 		if proof := opsOf(t, got.Witness, ops); !slices.Contains(proof, *stale) || reference(proof) != VerdictViolation {
-			t.Errorf("seed %d: got %+v, want a contradiction with %+v", seed, proof, *stale)
+			t.Errorf("seed %d: got witness %+v, want non-linearizable operations that include the stale read %+v", seed, proof,
+				*stale)
 		}
 	}
 }
@@ -158,7 +164,7 @@ func TestBusyKeysAreDecidedAndExplained(t *testing.T) {
 func TestStaleReadHasThreeOperations(t *testing.T) {
 	ops := []Op{set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), get("b", 4, 5), get("a", 6, 7), get("b", 8, 9)}
 	if w := Linearizable(&History{Ops: ops}, time.Minute).Witness; len(w.Ops) != 3 {
-		t.Errorf("got %+v, want two writes and the stale read", w)
+		t.Errorf("got witness %+v, want two writes and the stale read", w)
 	}
 }
 
@@ -166,7 +172,7 @@ func TestCounterWitnessHasTheRepliesThatItNeeds(t *testing.T) {
 	ops := []Op{set("2", 0, 10, loadgen.OK), get("1", 1, 2), set("", 5, 6, loadgen.Unknown)}
 	ops[0].Kind, ops[2].Kind = loadgen.Incr, loadgen.Incr
 	if w := Linearizable(&History{Ops: ops}, time.Minute).Witness; len(w.Ops) != 2 || w.Ops[0].Value != "2" {
-		t.Errorf("got %+v, want the acknowledged INCR and the read", w)
+		t.Errorf("got witness %+v, want the acknowledged INCR and the read", w)
 	}
 }
 
@@ -181,7 +187,7 @@ func TestViolationNamesTheKeyOfTheWitness(t *testing.T) {
 	r.Check(part("first", 0), time.Minute)
 	r.Check(part("second", 0), time.Minute)
 	if r.Keys != 3 || r.Witness.Key != "first" || !strings.HasPrefix(r.Violation, "key first:") {
-		t.Errorf("got %+v with %+v, want both to name the first key that has a witness", r, r.Witness)
+		t.Errorf("got result %+v and witness %+v, want both to name the first key that has a witness", r, r.Witness)
 	}
 }
 
@@ -192,9 +198,9 @@ func TestLostWriteNamesItsAcknowledgement(t *testing.T) {
 	got := LostWrites(h)
 	want := result.WitnessOp{Kind: "set", Node: 2, Value: "b", Outcome: "ok", SentUs: 12e6, DoneUs: 12.5e6}
 	if !strings.Contains(got.Examples[0], "node 2 acknowledged b at 2.500 s") || got.Witness.Ops[1] != want {
-		t.Errorf("got %q and %+v, want %+v", got.Examples, got.Witness, want)
+		t.Errorf("got examples %q and witness %+v, want both to identify the lost write %+v", got.Examples, got.Witness, want)
 	}
 	if h.Dropped = 1; LostWrites(h).Witness != nil || Linearizable(h, time.Minute).Witness != nil {
-		t.Error("got a witness, although a dropped write may resolve it")
+		t.Error("got a witness for an incomplete history, in which a dropped write could explain the reads")
 	}
 }

@@ -44,17 +44,17 @@ func TestIncompleteHistoryIsMarked(t *testing.T) {
 			w.buffered.Reset(full{})
 		}
 		if err := w.Flush(); (err != nil) != c.full {
-			t.Errorf("%s: got %v", name, err)
+			t.Errorf("%s: Flush returned %v, want an error only if the disk is full", name, err)
 		}
 		if err := w.Close(c.dropped); err != nil {
-			t.Errorf("%s: got %v", name, err)
+			t.Errorf("%s: Close returned %v, want no error", name, err)
 		}
 		h, err := ReadFile(path, ReadLimits{})
 		if err != nil || (h.Dropped > 0) != c.missing || !c.full && len(h.Ops) != 10 {
-			t.Fatalf("%s: got %+v, %v", name, h, err)
+			t.Fatalf("%s: read back history %+v with error %v, want dropped operations only if it is incomplete", name, h, err)
 		}
 		if got := Linearizable(h, time.Minute).Verdict; (got == VerdictOK) == c.missing {
-			t.Errorf("%s: the verdict is %s", name, got)
+			t.Errorf("%s: got verdict %s, want ok only for a complete history", name, got)
 		}
 	}
 }

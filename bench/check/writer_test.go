@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// dayRate is the load of the simulated day. At 1000/s it takes a few minutes and 2 GB of disk.
+// dayRate is the operation rate of the simulated day. At 1000/s, the test takes a few minutes and 2 GB of disk.
 var dayRate = flag.Float64("day-rate", 0.5, "operations per second in the simulated day")
 
 // day writes a simulated day of scheduled reads and writes on keys that behave like registers. It writes one hour at a
@@ -29,7 +29,7 @@ func day(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 		due := schedule.Next()
 		if due >= hour+time.Hour {
 			if err := w.Write(trace.Entries(), false); err != nil || trace.Dropped() > 0 {
-				t.Fatalf("%d dropped, %v", trace.Dropped(), err)
+				t.Fatalf("writing one hour of history: got %d dropped operations and error %v, want neither", trace.Dropped(), err)
 			}
 			hour, trace = hour+time.Hour, loadgen.NewTrace(o.Seed, 0)
 		}
@@ -52,7 +52,8 @@ func day(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 	}
 }
 
-// A day-long history drops no operations, and is checked completely while only one part is in memory.
+// A day-long history drops no operations, and is checked completely although only one part of it is in memory at a
+// time.
 func TestHistoryOfADay(t *testing.T) {
 	race.SkipSequential(t)
 	o := loadgen.Options{Rate: *dayRate, Workload: loadgen.Workload{Keys: 1009}}.WithDefaults()
@@ -69,7 +70,7 @@ func TestHistoryOfADay(t *testing.T) {
 	info, _ := os.Stat(path)
 	t.Logf("%d operations in %v, %d bytes", ops, time.Since(began), info.Size())
 	if want := int(24 * 3600 * *dayRate); ops != want {
-		t.Errorf("%d operations, want %d", ops, want)
+		t.Errorf("wrote %d operations, want %d", ops, want)
 	}
 	var whole Result
 	parts, read := 0, 0
@@ -81,7 +82,8 @@ func TestHistoryOfADay(t *testing.T) {
 		return nil
 	})
 	if err != nil || parts < 4 || read != ops || whole.Verdict != VerdictOK || whole.Checked != int64(ops) {
-		t.Errorf("%d operations in %d parts, %+v, %v", read, parts, whole, err)
+		t.Errorf("read %d operations in %d parts with result %+v and error %v; want all, in 4 or more parts, verdict ok",
+			read, parts, whole, err)
 	}
 	t.Logf("checked after %v", time.Since(began))
 }
@@ -114,18 +116,18 @@ func TestPartsAddUp(t *testing.T) {
 		return nil
 	})
 	want := LostWrites(h)
-	lost.Examples, want.Examples, lost.Witness, want.Witness = nil, nil, nil, nil // in another order
+	lost.Examples, want.Examples, lost.Witness, want.Witness = nil, nil, nil, nil // these depend on the order of the keys
 	if err != nil || parts < 3 || !reflect.DeepEqual(lost, want) || lost.Lost != 10 {
-		t.Errorf("%d parts: %+v, %v, want %+v", parts, lost, err, want)
+		t.Errorf("checking in %d parts: got lost-write report %+v and error %v, want %+v", parts, lost, err, want)
 	}
 	all := Linearizable(h, time.Minute)
 	if linearizable.Violation == "" || linearizable.Ops != all.Ops || linearizable.Verdict != all.Verdict {
-		t.Errorf("%+v, want %+v", linearizable, all)
+		t.Errorf("checking in parts: got linearizability result %+v, want %+v", linearizable, all)
 	}
 	// A key that exceeds the limit by itself is marked as incomplete rather than split.
 	err = EachPart(path, ReadLimits{OpsMax: 15}, func(part *History) error {
 		if len(part.Ops) > 0 && part.Dropped == 0 {
-			t.Errorf("%d operations, and none dropped", len(part.Ops))
+			t.Errorf("got a part with %d operations and none dropped, want it marked as incomplete", len(part.Ops))
 		}
 		return nil
 	})
@@ -154,7 +156,7 @@ func TestTruncatedHistoryIsReadable(t *testing.T) {
 	}
 	whole, err := ReadFile(path, ReadLimits{})
 	if err != nil || len(whole.Ops) != len(entries) || whole.Dropped == 0 {
-		t.Fatalf("before Close: %v", err)
+		t.Fatalf("before Close: got error %v, want all operations readable and the history marked as incomplete", err)
 	}
 	info, _ := os.Stat(path)
 	if err := os.Truncate(path, info.Size()/2); err != nil {
@@ -163,7 +165,7 @@ func TestTruncatedHistoryIsReadable(t *testing.T) {
 	cut, err := ReadFile(path, ReadLimits{})
 	if err != nil || len(cut.Ops) < len(entries)/4 || cut.Dropped == 0 ||
 		!reflect.DeepEqual(cut.Ops, whole.Ops[:len(cut.Ops)]) || Linearizable(cut, time.Minute).Verdict != VerdictUnknown {
-		t.Errorf("half of the file: %v", err)
+		t.Errorf("after truncation: got error %v, want an incomplete prefix of the history with verdict unknown", err)
 	}
 }
 
@@ -185,14 +187,14 @@ func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 		}
 	}
 	if text, err := os.ReadFile(old); err != nil || string(text) != "figures" {
-		t.Errorf("got %q, %v", text, err)
+		t.Errorf("existing file: got content %q and error %v, want it unchanged", text, err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "new")); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("got %v", err)
+		t.Errorf("new file: Stat returned %v, want ErrNotExist", err)
 	}
 	if _, err := Create(filepath.Join(dir, "no", "folder"), 1, o.Workload); err == nil ||
 		!strings.Contains(err.Error(), "no such file") {
-		t.Errorf("got %v", err)
+		t.Errorf("Create in a missing directory: got %v, want a no-such-file error", err)
 	}
 }
 
@@ -204,6 +206,7 @@ func TestHistoryOfFirstReleasePasses(t *testing.T) {
 	}
 	lost, order := LostWrites(h), Linearizable(h, time.Minute)
 	if len(h.Ops) != 440 || lost.Acked == 0 || lost.Verdict() != VerdictOK || order.Verdict != VerdictOK {
-		t.Errorf("%d operations: %+v, %+v", len(h.Ops), lost, order)
+		t.Errorf("got %d operations, lost-write report %+v and linearizability result %+v; want 440 and both verdicts ok",
+			len(h.Ops), lost, order)
 	}
 }

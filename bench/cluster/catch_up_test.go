@@ -22,7 +22,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// catchUpStateEnv is the size of the state in MB; make test-catch-up sets it.
+// catchUpStateEnv names the variable that gives the state machine's size in MB. make test-catch-up sets it.
 const catchUpStateEnv = "RAFTMARK_CATCH_UP_MB"
 
 const (
@@ -32,13 +32,13 @@ const (
 	catchUpKeySize = 16
 
 	catchUpMemoryMax = 512 * mib
-	// The follower may use half the state in addition to the state. Its log and the upper levels of its tables do not
-	// shrink with the state, so a smaller state gets the allowance of 1 GB.
+	// The follower may use extra disk space of half the state size, but at least this many bytes. The minimum covers its
+	// Raft log and upper LSM levels, whose sizes do not depend on the state size.
 	catchUpAllowanceMin = 500e6
 )
 
 // TestCatchUpUnderLoad replaces a follower by an empty one while clients overwrite random keys at half the sustainable
-// rate. It checks the follower's disk, every node's memory, and that no write fails.
+// rate. It checks the follower's disk usage, every node's memory usage, and that no write fails.
 func TestCatchUpUnderLoad(t *testing.T) {
 	if os.Getenv(catchUpStateEnv) == "" {
 		t.Skip("needs an idle host for minutes: make test-catch-up")
@@ -57,14 +57,14 @@ func TestCatchUpUnderLoad(t *testing.T) {
 		t: t, address: leader.ClientAddr(), keys: state / int64(catchUpKeySize+valueBytes), valueBytes: valueBytes,
 	}
 	stop := load.start(0)
-	for load.acknowledged.Load() < load.keys*3/2 && !t.Failed() { // every key once, then until compactions keep pace
+	for load.acknowledged.Load() < load.keys*3/2 && !t.Failed() { // write all keys, and let compactions stabilize
 		time.Sleep(pollInterval)
 	}
 	since := load.rateSince()
 	time.Sleep(max(5*time.Second, time.Duration(float64(state)/1e9*float64(30*time.Second))))
 	sustainable := since()
 	stop()
-	t.Logf("state: %d MB; sustainable rate: %.0f writes/s of %d B, of which %d failed", state/1e6, sustainable, valueBytes,
+	t.Logf("state: %d MB; sustainable rate: %.0f writes/s of %d B; failed writes: %d", state/1e6, sustainable, valueBytes,
 		load.failed.Swap(0))
 
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
@@ -100,14 +100,16 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	t.Logf("caught up in %.1f s at %.0f writes/s; %d snapshots installed; %d writes failed", took.Seconds(), rate,
 		installed, load.failed.Load())
 	if installed != 1 || load.failed.Load() > 0 || rate < 0.9*sustainable/2 {
-		t.Errorf("want 1 snapshot, no failed write, and %.0f writes/s", sustainable/2)
+		t.Errorf("the catch-up logged above must install 1 snapshot, fail no write, and sustain about %.0f writes/s",
+			sustainable/2)
 	}
 	for id, p := range peak {
 		t.Logf("node %d (leader %d, new %d): peak RSS %d MiB; peak disk %d MB, %.2f times the state, with %d MB of log; "+
 			"snapshot files %d B", id, leader.ID(), follower.ID(), p.rss/mib, p.disk/1e6, float64(p.disk)/float64(state),
 			p.log/1e6, p.snapshots)
 		if p.rss >= catchUpMemoryMax || p.snapshots > mib {
-			t.Errorf("node %d: want less than %d MiB of RSS, and no copy of the state in a file", id, catchUpMemoryMax/mib)
+			t.Errorf("node %d: the peaks logged above must be below %d MiB of RSS and at most 1 MiB of snapshot files", id,
+				catchUpMemoryMax/mib)
 		}
 	}
 	if limit := state + max(state/2, catchUpAllowanceMin); peak[follower.ID()].disk > limit {
@@ -117,7 +119,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 		time.Sleep(pollInterval)
 	}
 	if want, got := stateHashOf(t, leader), stateHashOf(t, follower); got != want {
-		t.Errorf("the follower's state is %s, and the leader's is %s", got, want)
+		t.Errorf("got follower state hash %s, want the leader's state hash %s", got, want)
 	}
 }
 
@@ -130,7 +132,7 @@ func stateHashOf(t *testing.T, n *Node) string {
 	return fmt.Sprintf("%s at %d", s.StateHash, s.StateIndex)
 }
 
-// peak holds the maxima of one node, in bytes. log is the size of the log at the maximum of disk.
+// peak holds the maximum resource usage of one node, in bytes. log is the size of the Raft log when disk usage peaked.
 type peak struct{ rss, disk, log, snapshots int64 }
 
 // watchPeaks samples the running nodes until the returned function is called.

@@ -66,6 +66,7 @@ func awaitLeader(t *testing.T, c *Cluster) *Node {
 	}
 }
 
+// client returns a Redis cluster client for the nodes of c.
 func client(t *testing.T, c *Cluster) *redis.ClusterClient {
 	t.Helper()
 	var addresses []string
@@ -91,7 +92,8 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	if commanded < before || effective < commanded || effective > c.Now() {
-		t.Errorf("got commanded %v, effective %v, want them in order between %v and now", commanded, effective, before)
+		t.Errorf("got kill command time %v and effective time %v, want them in order between %v and now", commanded,
+			effective, before)
 	}
 	if old.Running() {
 		t.Error("the leader is still running after Kill")
@@ -103,7 +105,7 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	single := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
 	defer func() { _ = single.Close() }()
 	if got, err := single.Get(t.Context(), "before").Result(); err != nil || got != "1" {
-		t.Errorf("after the kill: got %q, %v, want 1", got, err)
+		t.Errorf("Get after the kill: got value %q and error %v, want 1", got, err)
 	}
 	if err := old.Restart(t.Context()); err != nil {
 		t.Fatal(err)
@@ -113,7 +115,8 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	}
 	s, err := old.Status(t.Context())
 	if err != nil || s.Incarnation != 2 || s.PID != old.Pid() {
-		t.Errorf("after the restart: got incarnation %d, pid %d, %v, want 2 and %d", s.Incarnation, s.PID, err, old.Pid())
+		t.Errorf("after the restart: got incarnation %d, PID %d and error %v; want incarnation 2 and PID %d", s.Incarnation,
+			s.PID, err, old.Pid())
 	}
 	if err := c.Err(); err != nil {
 		t.Errorf("a requested kill was reported as a failure: %v", err)
@@ -151,7 +154,8 @@ func TestPauseAndResume(t *testing.T) {
 		t.Fatal(err)
 	}
 	if paused, err := old.Paused(); err != nil || !paused || stopped <= requested {
-		t.Errorf("got paused %v, %v, requested at %v, stopped at %v", paused, err, requested, stopped)
+		t.Errorf("after Pause: got paused=%v, error %v, request time %v and stop time %v; want paused after the request",
+			paused, err, requested, stopped)
 	}
 	leader := awaitLeader(t, c)
 	for leader == old {
@@ -161,7 +165,7 @@ func TestPauseAndResume(t *testing.T) {
 		t.Fatal(err)
 	}
 	if paused, err := old.Paused(); err != nil || paused {
-		t.Errorf("got paused %v, %v after it was resumed", paused, err)
+		t.Errorf("after Resume: got paused=%v and error %v, want not paused", paused, err)
 	}
 	if err := c.AwaitReady(t.Context()); err != nil {
 		t.Fatal(err)
@@ -183,15 +187,15 @@ func TestQUICClusterReusesDirectory(t *testing.T) {
 	}
 	if _, err := Start(t.Context(), Options{Nodes: 3, Dir: dir}); !server.IsConfig(err) ||
 		!strings.Contains(err.Error(), "nodes: 3, but the cluster in ") {
-		t.Errorf("three nodes in the directory of a one-node cluster: got %v", err)
+		t.Errorf("starting three nodes in the directory of a one-node cluster: got %v, want a configuration error", err)
 	}
 	if _, err := Start(t.Context(), Options{Nodes: 1, Dir: dir, Name: "other"}); !server.IsConfig(err) ||
 		!strings.Contains(err.Error(), `found "raftmark", want "other"`) {
-		t.Errorf("the directory of another cluster: got %v", err)
+		t.Errorf("starting in the directory of a differently named cluster: got %v, want a configuration error", err)
 	}
 	again := startCluster(t, Options{Nodes: 1, Dir: dir})
 	if got, err := client(t, again).Get(t.Context(), "k").Result(); err != nil || got != "v" {
-		t.Errorf("after a stop: got %q, %v, want v", got, err)
+		t.Errorf("Get after restarting the cluster: got value %q and error %v, want v", got, err)
 	}
 }
 
@@ -211,22 +215,23 @@ func TestAddRemoveAndStartAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	if c.Node(1) != nil || len(c.Nodes()) != 1 || awaitLeader(t, c) != added {
-		t.Fatalf("after RemoveNode: got the nodes %v", c.Nodes())
+		t.Fatalf("after RemoveNode: got nodes %v, want only node 2, as the leader", c.Nodes())
 	}
 	again, err := c.AddNode(t.Context())
 	if err != nil || again.ID() != 3 {
 		t.Fatalf("AddNode: got %v, %v, want node 3", again, err)
 	}
 	if _, err := c.Transfer(t.Context(), 3); err != nil || awaitLeader(t, c) != again {
-		t.Fatalf("Transfer: got %v", err)
+		t.Fatalf("Transfer: got error %v, want node 3 to become the leader", err)
 	}
 	now, err := c.Members(t.Context())
 	if err != nil || now.Configuration != "2 3" || now.Leader != 3 {
-		t.Fatalf("Members: got %+v, %v", now, err)
+		t.Fatalf("Members: got %+v and error %v, want members 2 and 3 with leader 3", now, err)
 	}
 	commanded, effective, err := again.Stop(t.Context())
 	if err != nil || effective < commanded || again.Running() {
-		t.Fatalf("Stop: got %v, %v, %v", commanded, effective, err)
+		t.Fatalf("Stop: got command time %v, exit time %v and error %v; want the node to exit after the command", commanded,
+			effective, err)
 	}
 	if err := again.Restart(t.Context()); err != nil {
 		t.Fatal(err)
@@ -240,12 +245,12 @@ func TestAddRemoveAndStartAgain(t *testing.T) {
 	}
 	found := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
 	if found.Node(1) != nil || len(found.Nodes()) != 2 || found.Node(2).ClientAddr() != added.ClientAddr() {
-		t.Errorf("started again: got the nodes %v", found.Nodes())
+		t.Errorf("after restarting the cluster: got nodes %v, want nodes 2 and 3 with unchanged addresses", found.Nodes())
 	}
 	single := redis.NewClient(&redis.Options{Addr: awaitLeader(t, found).ClientAddr()})
 	defer func() { _ = single.Close() }()
 	if got, err := single.Get(t.Context(), "k").Result(); err != nil || got != "v" {
-		t.Errorf("got %q, %v, want v", got, err)
+		t.Errorf("Get after restarting the cluster: got value %q and error %v, want v", got, err)
 	}
 }
 
@@ -261,7 +266,7 @@ func TestUnexpectedExitIsAnError(t *testing.T) {
 		t.Fatal("the node's exit was not detected")
 	}
 	if err := c.Err(); err == nil || !strings.Contains(err.Error(), "node 1 exited unexpectedly: signal: killed") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error that reports the unexpected exit of node 1", err)
 	}
 }
 
@@ -321,7 +326,7 @@ func TestNodeWithMemoryLogCannotRestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := c.Nodes()[0].Restart(t.Context()); err == nil || !strings.Contains(err.Error(), "forgotten its vote") {
-		t.Errorf("got %v", err)
+		t.Errorf("Restart: got %v, want an error because the node has forgotten its vote", err)
 	}
 }
 
@@ -367,7 +372,7 @@ func TestConfigMergesWithLegacyFields(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := inproc[0]; got.Raft != want.Raft || got.Client != want.Client || got.TraceOneIn != 8 {
-		t.Errorf("in one process: got %+v", got)
+		t.Errorf("in-process cluster: got configuration %+v, want the merged limits", got)
 	}
 	want.Client.KeysMax = 7
 	got := Options{Config: config, TraceOneIn: 8, Raft: raftLimits, Client: clientLimits}.config()
@@ -382,10 +387,10 @@ func TestEventsOfAKilledNode(t *testing.T) {
 		`{"t_ns":4,"node":1,"kind":"leader","term":2}` + "\n" + `{"t_ns":5,"no`
 	events, err := readEvents(strings.NewReader(text))
 	if err != nil || len(events) != 2 || events[1].Event.TimeNs != 4 || events[1].Event.Term != 2 {
-		t.Errorf("got %+v, %v, want the two complete lines", events, err)
+		t.Errorf("got events %+v and error %v, want the events of the two complete lines", events, err)
 	}
 	never := &Node{cluster: &Cluster{}, config: server.Config{DataDir: t.TempDir()}}
 	if events, err := never.events(); err != nil || events != nil {
-		t.Errorf("no file: got %v, %v, want nothing", events, err)
+		t.Errorf("without an event file: got events %v and error %v, want neither", events, err)
 	}
 }

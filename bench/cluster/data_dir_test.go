@@ -29,7 +29,7 @@ func TestNodesWithoutDataAreNotReinitialized(t *testing.T) {
 	}
 	for _, n := range c.Nodes()[:2] {
 		if _, err := os.Stat(n.DataDir()); !os.IsNotExist(err) {
-			t.Errorf("node %d has new data: %v", n.ID(), err)
+			t.Errorf("node %d: Stat of its deleted data directory returned %v, want it still missing", n.ID(), err)
 		}
 	}
 }

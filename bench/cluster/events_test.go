@@ -24,7 +24,7 @@ func TestClockConversionPreservesEventSpacing(t *testing.T) {
 	}
 	convert(events, toLocal)
 	want := []struct{ at, bound time.Duration }{
-		{1259 * ms, 2 * ms}, {1260 * ms, 5 * ms}, {1262 * ms, 5 * ms}, // still on the first offset, with a wider bound
+		{1259 * ms, 2 * ms}, {1260 * ms, 5 * ms}, {1262 * ms, 5 * ms}, // the first offset, with a larger clock error bound
 		{1907 * ms, 2 * ms},
 	}
 	for i, w := range want {
@@ -34,8 +34,8 @@ func TestClockConversionPreservesEventSpacing(t *testing.T) {
 	}
 }
 
-// The host's clock runs 50 ppm fast, so it gains 3 ms per minute. Without correction, that would add to message
-// latency.
+// The remote host's clock runs 50 ppm fast, so it gains 3 ms per minute. Without correction, this drift would be
+// counted as message latency.
 func TestSampledStagesAreCorrectedForClockDrift(t *testing.T) {
 	toLocal := func(at time.Duration) (time.Duration, time.Duration) {
 		return at - time.Second - at/20_000, 100*time.Microsecond + at/1_000_000
@@ -61,6 +61,6 @@ func TestSampledStagesAreCorrectedForClockDrift(t *testing.T) {
 		}
 	}
 	if want := int64(300 + 100*time.Microsecond + 70*time.Microsecond); a.ClockErrorNs != want {
-		t.Errorf("got a clock error of %d ns, want the maximum, %d", a.ClockErrorNs, want)
+		t.Errorf("got a clock error bound of %d ns, want %d ns, the maximum over all entries", a.ClockErrorNs, want)
 	}
 }

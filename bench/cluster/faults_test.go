@@ -22,7 +22,8 @@ func TestKillAllAndRestartAll(t *testing.T) {
 		t.Fatal(err)
 	}
 	if commanded < before || effective <= commanded || effective > c.Now() {
-		t.Errorf("got commanded %v, effective %v, want them in order between %v and now", commanded, effective, before)
+		t.Errorf("got kill command time %v and effective time %v, want them in order between %v and now", commanded,
+			effective, before)
 	}
 	for _, n := range c.Nodes() {
 		if n.Running() {
@@ -39,7 +40,7 @@ func TestKillAllAndRestartAll(t *testing.T) {
 	single := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
 	defer func() { _ = single.Close() }()
 	if got, err := single.Get(t.Context(), "before").Result(); err != nil || got != "1" {
-		t.Errorf("after RestartAll: got %q, %v, want 1", got, err)
+		t.Errorf("Get after RestartAll: got value %q and error %v, want 1", got, err)
 	}
 	if err := c.Err(); err != nil {
 		t.Errorf("a requested kill was reported as a failure: %v", err)
@@ -53,7 +54,7 @@ func TestKillAllRequiresAllNodesRunning(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, _, err := c.KillAll(); err == nil || !c.Node(1).Running() || !c.Node(2).Running() {
-		t.Errorf("got %v with one node down, want an error and the others running", err)
+		t.Errorf("KillAll with one node down: got %v, want an error and the other nodes still running", err)
 	}
 }
 
@@ -71,17 +72,17 @@ func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 		t.Fatal(err)
 	}
 	if took := time.Since(start); took < delay {
-		t.Errorf("a write took %v while each sync takes %v", took, delay)
+		t.Errorf("a write took %v, want at least the injected sync delay of %v", took, delay)
 	}
 	now, err := c.Control().Faults(t.Context(), admin)
 	if err != nil || len(now.Rules) != 1 || now.Rules[0].Hits == 0 {
-		t.Errorf("got %+v, %v, want one rule with hits", now.Rules, err)
+		t.Errorf("got fault rules %+v and error %v, want one rule that has matched a sync", now.Rules, err)
 	}
 	if _, err := c.Control().ClearFaults(t.Context(), admin); err != nil {
 		t.Fatal(err)
 	}
 	if now, err := c.Control().Faults(t.Context(), admin); err != nil || len(now.Rules) != 0 {
-		t.Errorf("got %+v, %v after they were cleared, want none", now.Rules, err)
+		t.Errorf("after ClearFaults: got fault rules %+v and error %v, want no rules", now.Rules, err)
 	}
 	rule.Op = "sink"
 	if _, err := c.Control().AddFaults(t.Context(), admin, rule); err == nil || !strings.Contains(err.Error(), "sink") {

@@ -74,7 +74,8 @@ func startInproc(t *testing.T) (context.Context, *cluster.Inproc, *server.Node) 
 	return ctx, c, leader
 }
 
-// An open loop adds waiting proposals throughout an outage. If each polled the nodes, they would starve the election.
+// Under open-loop load, proposals accumulate throughout an outage. If each of them polled the nodes for a leader, the
+// polling would starve the election of CPU time.
 func TestInprocProposalsShareOneSearchForTheLeader(t *testing.T) {
 	const proposals = 200
 	ctx, c, leader := startInproc(t)
@@ -101,21 +102,21 @@ func TestInprocProposalsShareOneSearchForTheLeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range proposals {
-		// Another election leaves an outcome unknown.
+		// ErrUnknown is acceptable, because a further election can leave the outcome of a proposal unknown.
 		if err := <-outcomes; err != nil && (ctx.Err() != nil || !errors.Is(err, replica.ErrUnknown)) {
 			t.Fatal(err)
 		}
 	}
 }
 
-// The final status of a node that stopped as the leader, as after a disk error, still says that it is the leader.
+// If a leader stops abruptly, as after a disk error, its last status still reports it as the leader.
 func TestInprocDoesNotReturnAStoppedLeader(t *testing.T) {
 	ctx, c, stopped := startInproc(t)
 	if err := stopped.Abort(); err != nil {
 		t.Fatal(err)
 	}
 	if leader, err := c.Leader(ctx); err != nil || leader == stopped {
-		t.Fatalf("got error %v, or the stopped node; want the new leader", err)
+		t.Fatalf("Leader returned error %v or the stopped node, want the new leader", err)
 	}
 	err := c.Propose(ctx, make([]byte, raft.EntryDataBytesMax+1))
 	if !errors.Is(err, replica.ErrTooLarge) || ctx.Err() != nil {

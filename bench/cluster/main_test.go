@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// nodeEnv makes this test binary a node instead: node --config FILE --exit-with-parent.
+// If the variable nodeEnv is set, this test binary runs as a node, with the arguments "node --config FILE
+// --exit-with-parent".
 const nodeEnv = "RAFTMARK_CLUSTER_TEST_NODE"
 
 // recursiveMode is the value of nodeEnv that makes the binary start a cluster regardless of its arguments.
@@ -31,7 +32,7 @@ func TestMain(m *testing.M) {
 		_ = os.Setenv(nodeEnv, "1") // inherited by all child processes
 		os.Exit(m.Run())
 	case recursiveMode:
-		_ = os.Setenv(nodeEnv, "1") // ends the recursion if the guard is broken
+		_ = os.Setenv(nodeEnv, "1") // prevents endless recursion if Start fails to detect it
 		_, err := Start(context.Background(), Options{Nodes: 1, Dir: os.Args[len(os.Args)-2] + ".own"})
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

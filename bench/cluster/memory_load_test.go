@@ -41,7 +41,7 @@ type memoryLoad struct {
 	once         sync.Once
 
 	mu      sync.Mutex
-	refused map[string]uint64 // by the first word of the reply
+	refused map[string]uint64 // counts of error replies, keyed by their first word
 	err     error             // the first connection error
 	failed  chan struct{}     // closed when err is set
 }
@@ -50,7 +50,7 @@ type memoryClient struct {
 	id, valueBytes int
 	conn           net.Conn
 	in             *bufio.Reader
-	sent, acked    []uint64 // by key
+	sent, acked    []uint64 // the last counter sent and acknowledged, indexed by key number
 }
 
 func startMemoryLoad(t *testing.T, address string, valueBytes int) *memoryLoad {
@@ -88,7 +88,7 @@ func (l *memoryLoad) fail(err error) {
 	}
 }
 
-// stop returns after every write has been answered.
+// stop returns after every write has received a reply.
 func (l *memoryLoad) stop() {
 	l.once.Do(func() { close(l.stopping) })
 	l.ended.Wait()
@@ -101,7 +101,7 @@ func (l *memoryLoad) refusals() string {
 	if len(l.refused) == 0 {
 		return "none refused"
 	}
-	return fmt.Sprintf("refused by reply %v", l.refused)
+	return fmt.Sprintf("error replies by type: %v", l.refused)
 }
 
 // stateBytes bounds the size of the state: keys, values and the overhead per key.
@@ -143,7 +143,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 			return err
 		}
 		if k := first % len(c.sent); line == "+OK\r\n" {
-			c.acked[k] = c.sent[k] // there are more keys than writes in flight, so each key has at most one
+			c.acked[k] = c.sent[k] // keys outnumber the writes in flight, so this was the key's only pending write
 			l.acknowledged.Add(1)
 		} else {
 			word, _, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -208,7 +208,7 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 		retry := pending[:0]
 		for _, k := range pending {
 			got, err := readNumber(in, c.valueBytes)
-			if err != nil && strings.HasPrefix(err.Error(), "-TRYAGAIN ") { // a busy host
+			if err != nil && strings.HasPrefix(err.Error(), "-TRYAGAIN ") { // retry on a busy host
 				retry = append(retry, k)
 				continue
 			}
@@ -216,7 +216,8 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 				return lost, fmt.Errorf("%s: %w", c.key(k), err)
 			}
 			if got < c.acked[k] || got > c.sent[k] {
-				lost = append(lost, fmt.Errorf("%s is %d, want %d (acked) to %d (sent)", c.key(k), got, c.acked[k], c.sent[k]))
+				lost = append(lost, fmt.Errorf("key %s has counter %d, want between %d (last acknowledged) and %d (last sent)",
+					c.key(k), got, c.acked[k], c.sent[k]))
 			}
 		}
 		pending = retry

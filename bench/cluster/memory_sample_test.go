@@ -26,11 +26,11 @@ type memorySample struct {
 	phase string
 	node  raft.NodeID
 	role  string
-	opsPS float64 // cluster-wide, since the previous sample
+	opsPS float64 // cluster-wide writes per second since the previous sample
 
 	rss, rssFile                   int64 // RSS, and its file-backed part (the binary)
 	outside                        int64 // RSS outside the Go runtime
-	runtime, heapInuse, goroutines int64 // runtime is what GOMEMLIMIT limits
+	runtime, heapInuse, goroutines int64 // runtime is the Go memory that counts toward GOMEMLIMIT
 	logBytes                       int64 // total size of the log entries
 	logDisk, machineDisk           int64
 	snapshotDisk                   int64
@@ -92,7 +92,7 @@ func metricsOf(n *Node) (map[string]int64, error) {
 		"raftmark_replica_log_bytes",
 	} {
 		if _, found := values[name]; !found {
-			return nil, fmt.Errorf("no %s", name)
+			return nil, fmt.Errorf("metric %s is missing", name)
 		}
 	}
 	return values, nil
@@ -168,7 +168,7 @@ func csvOf(samples []memorySample) string {
 	return b.String()
 }
 
-// table formats the maxima of each node, and the leader's bounds, as Markdown.
+// table formats the peak usage of each node, and the leader's resource limits, as Markdown.
 func (m *memoryTrial) table() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d clients with %d writes of %d B in flight each; GOMEMLIMIT %d MiB; maxima, sizes in MiB.\n\n",

@@ -34,8 +34,8 @@ const (
 	// The limit is soft: the runtime may exceed it until a GC cycle ends. With 64 MiB of entries retained for followers,
 	// usage comes within a few KiB of the limit.
 	memoryOverrun = memoryLimit / 32
-	// Each store may use its maximum number of memtables (memTablesMax in storage/pebble and kv), plus the blocks that
-	// iterators pin even if the memtables have used up the cache.
+	// The log and the state machine each have a Pebble store. A store may use its maximum number of memtables
+	// (memTablesMax in storage/pebble and kv), plus cache blocks that iterators pin even if the memtables fill the cache.
 	logOutside     = 3*storage.MemTableBytesDefault + storage.CacheBytesDefault
 	machineOutside = 4*kv.MemTableBytesDefault + kv.CacheBytesDefault
 	// Overhead of the C allocator, and thread stacks.
@@ -44,11 +44,11 @@ const (
 
 // Disk bounds of the leader's data directory.
 const (
-	// The log's overhead above its budget: one recycled WAL per memtable, and a table of compacted entries that is only
-	// dropped as a whole (tableBytes in storage/pebble).
+	// Disk space that the log may use beyond log_bytes_max: one recycled WAL per memtable, and one SSTable of already
+	// compacted entries, which can only be deleted as a whole (tableBytes in storage/pebble).
 	logDiskOverhead = storage.WALPrimeBytesDefault + 3*storage.MemTableBytesDefault + 64*mib
-	// The state machine's overhead above two copies of the state (one is being compacted): level 0 at the size at which
-	// writes stall (sublevelsToStop in kv).
+	// Disk space that the state machine may use beyond two copies of the state (compaction writes the second): LSM level
+	// 0, at the size at which writes stall (sublevelsToStop in kv).
 	machineDiskOverhead = 64 * kv.MemTableBytesDefault
 	// Files of storage/snapshot: two complete and two in progress.
 	snapshotFiles = 4
@@ -109,7 +109,7 @@ func envNumber(t *testing.T, name string, fallback, minimum float64) float64 {
 	}
 	number, err := strconv.ParseFloat(text, 64)
 	if err != nil || number < minimum {
-		t.Fatalf("%s: %q, want a number, at least %v", name, text, minimum)
+		t.Fatalf("%s is %q, want a number of at least %v", name, text, minimum)
 	}
 	return number
 }
@@ -128,7 +128,7 @@ type memoryTrial struct {
 	lastOps uint64
 	lastAt  time.Time
 	lagMax  raft.Index    // the follower's lag in entries when it resumed
-	behind  time.Duration // time from resuming until it applied that backlog; 0 if it has not
+	behind  time.Duration // time from resuming until the follower applied its backlog; 0 until then
 	resumed time.Time
 }
 
@@ -217,18 +217,19 @@ func (m *memoryTrial) settle() {
 		m.t.Fatal(err)
 	}
 	if got.StateIndex != want.StateIndex || got.StateHash != want.StateHash {
-		m.t.Errorf("the states differ: leader %s at %d, follower %s at %d", want.StateHash, want.StateIndex, got.StateHash,
+		m.t.Errorf("the state hashes differ: the leader has %s at index %d, the follower has %s at index %d", want.StateHash,
+			want.StateIndex, got.StateHash,
 			got.StateIndex)
 	}
 	m.sample("after")
 }
 
-// verify checks the leader's term, its bounds and the acknowledged writes.
+// verify checks that the leader kept its term, stayed within its resource limits and lost no acknowledged write.
 func (m *memoryTrial) verify() {
 	t := m.t
 	t.Helper()
 	if s := m.status(m.leader); !s.IsLeader() || s.Raft.Term != m.term {
-		t.Errorf("the leader changed: node %d is %s in term %d, it led in term %d", m.leader.ID(), s.Raft.Role,
+		t.Errorf("the leader changed: node %d is %s in term %d, want leader in term %d", m.leader.ID(), s.Raft.Role,
 			s.Raft.Term, m.term)
 	}
 	for _, b := range m.bounds() {
@@ -248,7 +249,7 @@ func (m *memoryTrial) verify() {
 	}
 }
 
-// memoryBound is one condition on the maxima of the leader.
+// memoryBound compares the leader's peak usage of one resource with its limit.
 type memoryBound struct {
 	name        string
 	seen, limit int64

@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
+// toy returns the options of a small election study.
 func toy() Options {
 	return Options{Seed: 7, Trials: 3, Hours: 1, HourLength: time.Minute, TrialMax: time.Second}.WithDefaults()
 }
@@ -34,7 +35,7 @@ func TestStudyIsDeterministic(t *testing.T) {
 			t.Fatal(err)
 		}
 		if before != nil && (!reflect.DeepEqual(s.Trials, before.Trials) || !reflect.DeepEqual(s.Hours, before.Hours)) {
-			t.Error("one worker and three: got different trials or hours")
+			t.Error("got different trials or simulated hours with one worker and with three, want identical results")
 		}
 		before = s
 	}
@@ -48,7 +49,7 @@ func TestStudyIsDeterministic(t *testing.T) {
 		t.Fatal(err)
 	}
 	if reflect.DeepEqual(s.Trials, before.Trials) {
-		t.Error("another seed: got the same trials")
+		t.Error("got the same trials with a different seed, want different trials")
 	}
 }
 
@@ -57,7 +58,7 @@ func TestArmsCoverPaperConfigurationsOnce(t *testing.T) {
 	groups := map[Group]int{}
 	for _, a := range toy().arms() {
 		if names[a.Name] {
-			t.Errorf("%s: listed twice", a.Name)
+			t.Errorf("arm %s is listed twice", a.Name)
 		}
 		names[a.Name] = true
 		for _, g := range a.Groups {
@@ -65,15 +66,18 @@ func TestArmsCoverPaperConfigurationsOnce(t *testing.T) {
 		}
 	}
 	if groups[GroupRandomness] != 6 || groups[GroupScale] != 5 || groups[GroupProtocol] != 4 {
-		t.Errorf("got %v, want 6 lines of randomness, 5 of scale, 4 protocols", groups)
+		t.Errorf("got arms per group %v, want 6 for timeout randomness, 5 for timeout scale and 4 for protocol variants",
+			groups)
 	}
 }
 
+// paperArm returns an arm (one simulated configuration) that reproduces the leader crash experiment of the Raft paper.
 func paperArm(t Timeouts) Arm {
 	return Arm{Name: "test", Timeouts: t, Ending: Crash, Priorities: Equal, Model: PaperModel()}
 }
 
-// §9.3: the logs differ, so two of the four remaining servers cannot be elected. Committed entries are on a majority.
+// As in §9.3 of the Raft paper, the logs differ in length, so two of the four followers cannot be elected. The
+// committed entries are still on a majority.
 func TestLogsAreTheWorstThatRaftAllows(t *testing.T) {
 	c, err := newCluster(paperArm(ms(150, 300)), toy().Tick, 1)
 	if err != nil {
@@ -88,7 +92,7 @@ func TestLogsAreTheWorstThatRaftAllows(t *testing.T) {
 		lasts = append(lasts, c.nodes[i].Core.LastIndex())
 	}
 	if want := []raft.Index{6, 3, 5, 2, 4}; !slices.Equal(lasts, want) {
-		t.Errorf("logs end at: got %v, want %v", lasts, want)
+		t.Errorf("got last log indexes %v, want %v", lasts, want)
 	}
 	if committed := c.world.Check.Committed(); committed != 4 || c.now != 0 {
 		t.Errorf("got %d entries committed at %v, want 4 at 0s", committed, c.now)
@@ -100,13 +104,13 @@ func TestOnlyServersWithTheCommittedEntriesWin(t *testing.T) {
 	race.SkipSequential(t)
 	for seed := range uint64(20) {
 		if _, err := runTrial(t.Context(), paperArm(ms(50, 100)), toy(), seed); err != nil {
-			t.Fatal(err) // ErrUnsafe if a server without them won
+			t.Fatal(err) // ErrUnsafe if a server that lacks committed entries won
 		}
 	}
 }
 
-// §9.3: "the smallest possible downtime was about half of the minimum election timeout"; and trap T13: the phase of the
-// crash is uniform in the heartbeat interval.
+// The crash time is uniformly distributed within the heartbeat interval. As in §9.3 of the Raft paper, the minimum
+// downtime is therefore about half of the minimum election timeout.
 func TestCrashIsUniformWithinTheHeartbeat(t *testing.T) {
 	race.SkipSequential(t)
 	const trials = 200
@@ -119,7 +123,7 @@ func TestCrashIsUniformWithinTheHeartbeat(t *testing.T) {
 			t.Fatal(err)
 		}
 		if x.Detect < 24*time.Millisecond || x.Elect < x.Detect || x.Commit < x.Elect {
-			t.Errorf("trial %d: got detect %v, elect %v, commit %v; want them in order, from about 25 ms on", n,
+			t.Errorf("trial %d: got detection at %v, election at %v and commit at %v; want this order, from 24 ms on", n,
 				x.Detect, x.Elect, x.Commit)
 		}
 		phases = append(phases, float64(x.Phase)/float64(arm.Timeouts.Heartbeat()))
@@ -130,7 +134,8 @@ func TestCrashIsUniformWithinTheHeartbeat(t *testing.T) {
 		distance = max(distance, math.Abs(p-float64(i)/trials), math.Abs(p-float64(i+1)/trials))
 	}
 	if limit := 1.63 / math.Sqrt(trials); distance > limit { // Kolmogorov-Smirnov test at the 1% level
-		t.Errorf("distance from uniform: got %.3f, want at most %.3f", distance, limit)
+		t.Errorf("got a Kolmogorov-Smirnov distance of %.3f from the uniform distribution, want at most %.3f", distance,
+			limit)
 	}
 }
 
@@ -204,7 +209,8 @@ func TestInvariantViolationStopsStudy(t *testing.T) {
 	}
 }
 
-// A fault-free hour has no elections. Long pauses cause necessary elections, and lost heartbeats cause spurious ones.
+// runHour simulates a running cluster and counts its elections. Without faults there are none. Long leader pauses cause
+// necessary elections, and lost heartbeats cause spurious ones.
 func TestHoursCountSpuriousElections(t *testing.T) {
 	race.SkipSequential(t)
 	o := toy()
@@ -216,7 +222,7 @@ func TestHoursCountSpuriousElections(t *testing.T) {
 	arm := paperArm(ms(150, 300))
 	o.Disturbance = quiet
 	if h, err := runHour(t.Context(), arm, o, 1); err != nil || h != (Hour{}) {
-		t.Errorf("without faults: got %+v, %v", h, err)
+		t.Errorf("without faults: got %+v and error %v, want no elections", h, err)
 	}
 	o.Disturbance.PauseEvery = 5 * time.Second
 	o.Disturbance.PauseMin, o.Disturbance.PauseMax = 600*time.Millisecond, 600*time.Millisecond
@@ -232,7 +238,8 @@ func TestHoursCountSpuriousElections(t *testing.T) {
 	arm.Protocol = product()
 	with, err := runHour(t.Context(), arm, o, 1)
 	if err != nil || with.Needless >= h.Needless {
-		t.Errorf("pre-vote and check-quorum: got %d spurious elections, %v; want fewer than %d", with.Needless, err,
+		t.Errorf("with pre-vote and check-quorum: got %d spurious elections and error %v, want fewer than %d", with.Needless,
+			err,
 			h.Needless)
 	}
 }
@@ -245,7 +252,7 @@ func TestValidateReportsAllInvalidOptions(t *testing.T) {
 	err := o.Validate()
 	for _, name := range []string{"Trials", "Hours", "Tick", "RatePerS", "Model", "Disturbance"} {
 		if err == nil || !strings.Contains(err.Error(), name) {
-			t.Errorf("%s: not in %v", name, err)
+			t.Errorf("option %s is not named in the error %v", name, err)
 		}
 	}
 	if err := toy().Validate(); err != nil {
@@ -253,14 +260,14 @@ func TestValidateReportsAllInvalidOptions(t *testing.T) {
 	}
 }
 
-// An hour, or a trial with short ticks, takes seconds to simulate. A signal must not have to wait for it.
+// Simulating an hour, or a trial with short ticks, takes seconds. Cancellation, as after Ctrl-C, must interrupt it.
 func TestCancellationStopsASimulationInProgress(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := runHour(ctx, paperArm(ms(150, 300)), toy(), 1); !errors.Is(err, context.Canceled) {
-		t.Errorf("hour: got %v, want it canceled", err)
+		t.Errorf("runHour: got %v, want context.Canceled", err)
 	}
 	if _, err := runTrial(ctx, paperArm(ms(150, 300)), toy(), 1); !errors.Is(err, context.Canceled) {
-		t.Errorf("trial: got %v, want it canceled", err)
+		t.Errorf("runTrial: got %v, want context.Canceled", err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 var contests = flag.Int("contests", 300, "leader crashes per case of TestSimultaneousPreVotesNeedOneTerm")
 
-// contest is a leader crash after which several followers may start a pre-vote at about the same time.
+// contest describes a leader crash after which several followers may start a pre-vote at about the same time.
 type contest struct {
 	name     string
 	servers  int
@@ -19,7 +19,8 @@ type contest struct {
 	timeouts Timeouts
 	aligned  bool // all servers tick at the same instants, as after a host pause
 	twoDown  bool // a follower crashes together with the leader
-	// preferredFails crashes the server with the highest ID as soon as it has sent its pre-vote requests.
+	// preferredFails crashes the server with the highest ID, which wins ties, as soon as it has sent its pre-vote
+	// requests.
 	preferredFails bool
 }
 
@@ -66,8 +67,8 @@ func (k contest) run(t *testing.T, seed uint64) (time.Duration, raft.Term) {
 	return 0, 0
 }
 
-// TestSimultaneousPreVotesNeedOneTerm bounds the share of elections that need a second term. With -v, it prints that
-// share and the outages.
+// TestSimultaneousPreVotesNeedOneTerm checks that few elections need a second term. With -v, it prints their number and
+// the outage percentiles.
 func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 	fast := Model{
 		OneWayMin: 50 * time.Microsecond, OneWayMax: 400 * time.Microsecond,
@@ -80,27 +81,31 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 	trials := *contests
 	for _, c := range []struct {
 		contest
-		repeatedMax int           // per 100 elections
-		outageMax   time.Duration // 0 means no bound
+		repeatedMax int           // maximum percentage of elections that need a second term
+		outageMax   time.Duration // 0 means no limit
 	}{
-		{contest: contest{name: "3 fast", servers: 3, model: fast, timeouts: usual}},
-		{contest: contest{name: "3 fast aligned", servers: 3, model: fast, timeouts: usual, aligned: true}},
-		{contest: contest{name: "3 fast always tied", servers: 3, model: fast, timeouts: equal, aligned: true}},
-		{contest: contest{name: "3 slow disk aligned", servers: 3, model: slowDisk, timeouts: usual, aligned: true}},
-		{contest: contest{name: "3 far", servers: 3, model: far, timeouts: usual}},
-		{contest: contest{name: "5 fast aligned", servers: 5, model: fast, timeouts: usual, aligned: true}, repeatedMax: 1},
-		{contest: contest{name: "5 far", servers: 5, model: far, timeouts: usual}, repeatedMax: 1},
-		{contest: contest{name: "5 far two down", servers: 5, model: far, timeouts: usual, twoDown: true}},
+		{contest: contest{name: "3 servers on a LAN", servers: 3, model: fast, timeouts: usual}},
+		{contest: contest{name: "3 servers on a LAN, aligned ticks", servers: 3, model: fast, timeouts: usual,
+			aligned: true}},
+		{contest: contest{name: "3 servers, equal timeouts", servers: 3, model: fast, timeouts: equal, aligned: true}},
+		{contest: contest{name: "3 servers, slow disk, aligned ticks", servers: 3, model: slowDisk, timeouts: usual,
+			aligned: true}},
+		{contest: contest{name: "3 servers on a WAN", servers: 3, model: far, timeouts: usual}},
+		{contest: contest{name: "5 servers on a LAN, aligned ticks", servers: 5, model: fast, timeouts: usual,
+			aligned: true}, repeatedMax: 1},
+		{contest: contest{name: "5 servers on a WAN", servers: 5, model: far, timeouts: usual}, repeatedMax: 1},
+		{contest: contest{name: "5 servers on a WAN, two crash", servers: 5, model: far, timeouts: usual, twoDown: true}},
 		{
-			contest:     contest{name: "5 far preferred fails", servers: 5, model: far, timeouts: usual, preferredFails: true},
+			contest: contest{name: "5 servers on a WAN, tie winner crashes", servers: 5, model: far, timeouts: usual,
+				preferredFails: true},
 			repeatedMax: 1,
 		},
 		{
 			contest: contest{
-				name: "5 fast always tied preferred fails", servers: 5, model: fast, timeouts: equal, aligned: true,
+				name: "5 servers, equal timeouts, tie winner crashes", servers: 5, model: fast, timeouts: equal, aligned: true,
 				preferredFails: true,
 			},
-			outageMax: 190 * time.Millisecond, // one election timeout, one pause of two ticks and four fsyncs
+			outageMax: 190 * time.Millisecond, // one election timeout, a wait of two ticks, and four fsyncs
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 
 var watched = flag.Duration("watched", time.Hour, "virtual time per row of the BenchmarkVanish table")
 
-// BenchmarkVanish prints the table that docs/measurements/failover.md quotes.
+// BenchmarkVanish simulates leaders whose host disappears, and prints the table in docs/measurements/failover.md.
 func BenchmarkVanish(b *testing.B) {
 	watches, err := Vanish(b.Context(), VanishOptions{Length: *watched}, Places(), Detections())
 	if err != nil {
@@ -23,12 +23,13 @@ func BenchmarkVanish(b *testing.B) {
 	_, _ = os.Stdout.WriteString(vanishTable(watches))
 }
 
-// The goals of raft.Config.AdaptiveTimeout: a median outage of at most 50 ms on a quiet host, no more spurious
-// elections than the default timeouts on a busy one, and no longer outages over long links.
+// Checks the goals of raft.Config.AdaptiveTimeout when the leader's host disappears. On an idle host, the median outage
+// is at most 50 ms. Compared with the default timeouts, a busy host has no more spurious elections, and high-latency
+// links have no longer outages.
 func TestVanishedLeaders(t *testing.T) {
 	o := VanishOptions{Length: 200 * time.Second, Every: 10 * time.Second}
 	if race.Enabled {
-		o.Length = 30 * time.Second // ten times slower, so only check that the outages end
+		o.Length = 30 * time.Second // the race detector is slow, so only check that the outages end
 	}
 	defaults, adaptive := Detections()[0], Detections()[5]
 	watches, err := Vanish(t.Context(), o, Places(), []Detection{defaults, adaptive})
@@ -38,7 +39,7 @@ func TestVanishedLeaders(t *testing.T) {
 	for i := 0; i < len(watches); i += 2 {
 		before, now := &watches[i], &watches[i+1]
 		if minOutages := int(o.Length/o.Every) - 2; len(before.Outages) < minOutages || len(now.Outages) < minOutages {
-			t.Fatalf("%s: got %d and %d outages that ended, want %d or one more",
+			t.Fatalf("%s: got %d completed outages with default timeouts and %d with adaptive ones, want at least %d each",
 				now.Place.Name, len(before.Outages), len(now.Outages), minOutages)
 		}
 		if race.Enabled {
@@ -47,12 +48,14 @@ func TestVanishedLeaders(t *testing.T) {
 		old, median := before.Outages[9], now.Outages[9]
 		switch {
 		case i == 0 && (median > 50*time.Millisecond || old < 150*time.Millisecond || now.Asked > 0):
-			t.Errorf("quiet: got a median of %v, by default %v, and %d pre-votes; want at most 50 ms, at least 150 ms, and none",
+			t.Errorf("idle host: got median outages %v (adaptive), %v (default) and %d pre-votes; want <= 50ms, >= 150ms, 0",
 				median, old, now.Asked)
 		case i == 2 && now.Needless > before.Needless:
-			t.Errorf("busy: got %d spurious elections, by default %d", now.Needless, before.Needless)
+			t.Errorf("busy host: got %d spurious elections with adaptive timeouts, want at most the %d with default timeouts",
+				now.Needless, before.Needless)
 		case i == 4 && median > old:
-			t.Errorf("far: got a median of %v, by default %v", median, old)
+			t.Errorf("high-latency links: got a median outage of %v with adaptive timeouts, want at most %v (default)", median,
+				old)
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// TestMain runs the test binary as an exchange endpoint if it is started with "exchange-end".
+// TestMain runs the test binary as one endpoint of the transport benchmark if its first argument is "exchange-end".
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == "exchange-end" {
 		if err := exchange.Serve(context.Background(), os.Stdin, os.Stdout); err != nil {
@@ -28,6 +28,7 @@ func TestMain(m *testing.M) {
 
 const ms = time.Millisecond
 
+// start starts two endpoint processes that are connected by the given transport.
 func start(t *testing.T, transport string) *exchange.Pair {
 	t.Helper()
 	self, err := os.Executable()
@@ -74,7 +75,8 @@ func TestLoops(t *testing.T) {
 		} {
 			n := int64(l.InFlight)
 			var c exchange.Cell
-			// There is no warm-up, so the first window is timed. A busy host may need longer to send it.
+			// Without a warm-up, the first InFlight messages are timed. On a busy host, retry with longer durations until they
+			// are.
 			for l.Duration = 60 * ms; c.Times == nil || c.Times.TotalCount() < n && l.Duration < time.Minute; l.Duration *= 4 {
 				var err error
 				if c, err = pair.Loop(t.Context(), l); err != nil {
@@ -82,10 +84,12 @@ func TestLoops(t *testing.T) {
 				}
 			}
 			if c.Messages < c.Completed || c.Messages < n || c.Times.TotalCount() < n {
-				t.Errorf("%+v: got %d messages, %d completed, %d timed", l, c.Messages, c.Completed, c.Times.TotalCount())
+				t.Errorf("loop %+v: got %d messages, %d completions and %d latency samples; want InFlight or more samples", l,
+					c.Messages, c.Completed, c.Times.TotalCount())
 			}
 			if minimum := time.Duration(c.Times.Min()); minimum < 5*time.Microsecond || c.Used.CPU <= 0 || c.Used.Allocs <= 0 {
-				t.Errorf("%+v: got a fastest round trip of %v, CPU %v, %d allocations", l, minimum, c.Used.CPU, c.Used.Allocs)
+				t.Errorf("loop %+v: got minimum round trip %v, CPU time %v and %d allocations; want >= 5µs, > 0 and > 0", l,
+					minimum, c.Used.CPU, c.Used.Allocs)
 			}
 			// Nothing is compressed, so the socket bytes are at least the payload bytes.
 			minimum := uint64(c.Messages) * uint64(l.SizeBytes)
@@ -93,13 +97,14 @@ func TestLoops(t *testing.T) {
 				minimum *= 2
 			}
 			if s := c.Used.Socket; s != nil && (s.SendBytes < minimum || s.ReceiveBytes < minimum || s.Sends == 0) {
-				t.Errorf("%+v: got sockets %+v for %d messages", l, *s, c.Messages)
+				t.Errorf("loop %+v: got socket counters %+v, want at least the payload bytes of %d messages", l, *s, c.Messages)
 			}
 		}
 	})
 }
 
-// A transport drops messages if its queue is full. The loop must fail, because it would continue with a smaller window.
+// A transport drops messages if its queue is full. Loop must then fail, rather than silently measure with fewer
+// messages in flight.
 func TestDroppedMessageFailsLoop(t *testing.T) {
 	pair := start(t, "tcp")
 	_, err := pair.Loop(t.Context(), exchange.Loop{
@@ -111,7 +116,7 @@ func TestDroppedMessageFailsLoop(t *testing.T) {
 	if _, err := pair.Loop(t.Context(), exchange.Loop{
 		Mode: exchange.Echo, SizeBytes: 64, InFlight: 1, Duration: 10 * ms,
 	}); err != nil {
-		t.Errorf("the next loop: %v", err)
+		t.Errorf("Loop after the failed one: got %v, want no error", err)
 	}
 }
 
@@ -122,19 +127,20 @@ func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
 		} {
 			var moved int64
 			for beats := 50; beats == 50 || moved == 0 && background != exchange.Idle && beats <= 50<<6; beats *= 2 {
-				b, err := pair.Beat(t.Context(), exchange.Beat{ // repeated for longer if a busy host moved no data
+				b, err := pair.Beat(t.Context(), exchange.Beat{ // retry for longer if a busy host sent no background data
 					Background: background, Every: 2 * ms, Duration: time.Duration(beats) * 2 * ms, SnapshotBytes: 4 << 20,
 				})
 				if err != nil {
 					t.Fatal(err)
 				}
 				if n := int64(beats); int64(b.Sent) != n || b.Lost != 0 || b.Times.TotalCount() != n || b.Lag.TotalCount() != n {
-					t.Errorf("%s: got %d sent, %d lost, %d timed, want %d", background, b.Sent, b.Lost, b.Times.TotalCount(), n)
+					t.Errorf("%s: got %d heartbeats sent, %d lost and %d timed; want %d sent and timed, and none lost", background,
+						b.Sent, b.Lost, b.Times.TotalCount(), n)
 				}
 				moved += b.BackgroundBytes
 			}
 			if (background == exchange.Idle) != (moved == 0) {
-				t.Errorf("%s: got %d bytes on the other lane", background, moved)
+				t.Errorf("%s: got %d bytes of background traffic, want 0 only when idle", background, moved)
 			}
 		}
 	})
@@ -148,7 +154,8 @@ func TestConnections(t *testing.T) {
 				t.Fatal(err)
 			}
 			if len(c.Took) != 3 || c.Took[0] <= 0 || c.Used.CPU <= 0 {
-				t.Errorf("again %v: got %v, CPU %v", again, c.Took, c.Used.CPU)
+				t.Errorf("Again=%v: got connection times %v and CPU time %v, want 3 positive times and positive CPU time", again,
+					c.Took, c.Used.CPU)
 			}
 		}
 		// The endpoints are still connected.

@@ -30,7 +30,7 @@ func TestLocalRoundTripsOfEachTransport(t *testing.T) {
 	}
 }
 
-// Calibration applies the arm's link rules, so a round trip includes the delay twice.
+// MeasureLocal applies the configured link delay in each direction, so a round trip includes it twice.
 func TestLocalRoundTripsIncludeLinkDelay(t *testing.T) {
 	const delay = 5 * ms
 	trips, err := exchange.MeasureLocal(t.Context(), exchange.LocalOptions{
@@ -41,8 +41,8 @@ func TestLocalRoundTripsIncludeLinkDelay(t *testing.T) {
 		t.Fatal(err)
 	}
 	for lane, h := range map[string]int64{"append": trips.Append.Min(), "heartbeat": trips.Heartbeat.Min()} {
-		if minimum := time.Duration(h); minimum < 2*delay-delay/50 { // the histogram keeps three digits
-			t.Errorf("%s: a round trip took %v over a link with a delay of %v", lane, minimum, delay)
+		if minimum := time.Duration(h); minimum < 2*delay-delay/50 { // allow for the histogram's 3-digit precision
+			t.Errorf("%s: got a minimum round trip of %v, want at least twice the link delay of %v", lane, minimum, delay)
 		}
 	}
 }

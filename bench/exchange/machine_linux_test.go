@@ -10,7 +10,8 @@ import (
 	"github.com/prometheus/procfs"
 )
 
-// The CPU time of other processes includes their children and tolerates any process name. It excludes ksoftirqd.
+// timeOfOthers sums the CPU time of all processes and their reaped children, except the given PIDs and ksoftirqd. It
+// must parse process names that contain parentheses, and skip malformed stat files.
 func TestTimeOfOthersExcludesOwnProcesses(t *testing.T) {
 	const counted = " S 1 7 7 0 -1 4 1 2 3 4 5 6 7 8 20 0 1 0 99"
 	dir, rest := t.TempDir(), strings.Repeat(" 0", 30)
@@ -35,7 +36,7 @@ func TestTimeOfOthersExcludesOwnProcesses(t *testing.T) {
 		want time.Duration
 	}{{nil, 2 * one}, {[]int{8}, one}, {[]int{7, 8}, 0}} {
 		if got := timeOfOthers(proc, c.own); got != c.want {
-			t.Errorf("without %v: got %v, want %v", c.own, got, c.want)
+			t.Errorf("excluding PIDs %v: got CPU time %v, want %v", c.own, got, c.want)
 		}
 	}
 }
@@ -43,6 +44,6 @@ func TestTimeOfOthersExcludesOwnProcesses(t *testing.T) {
 func TestReadMachineReturnsKernelCounters(t *testing.T) {
 	m := readMachine()
 	if m.busy <= 0 || m.total <= m.busy || m.others <= 0 || m.loBytes < 0 || m.loPackets < 0 {
-		t.Errorf("got %+v, want all kernel counters", m)
+		t.Errorf("got host counters %+v, want positive CPU times and loopback counters that are not negative", m)
 	}
 }

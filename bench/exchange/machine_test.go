@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// The CPU share of other processes is the larger of two underestimates. It is unknown if the interval has too few
-// ticks.
+// The CPU share of other processes is the larger of two estimates: the host's busy time minus the benchmark's own time,
+// and the sum over the visible processes. It is -1 (unknown) if the interval has too few clock ticks.
 func TestForeignShare(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
@@ -16,15 +16,15 @@ func TestForeignShare(t *testing.T) {
 	}{
 		{"no other load", 800 * ms, 0, 800 * ms, 1000 * ms, 0},
 		{"visible processes", 800 * ms, 300 * ms, 500 * ms, 1000 * ms, 0.3},
-		{"hidden processes", 800 * ms, 0, 500 * ms, 1000 * ms, 0.3},
-		{"own time includes interrupts", 500 * ms, 100 * ms, 700 * ms, 1000 * ms, 0.1},
+		{"processes that are not visible in /proc", 800 * ms, 0, 500 * ms, 1000 * ms, 0.3},
+		{"the benchmark's own time includes interrupts", 500 * ms, 100 * ms, 700 * ms, 1000 * ms, 0.1},
 		{"a long-running child was reaped", 500 * ms, 5000 * ms, 400 * ms, 1000 * ms, 1},
-		{"too short", 100 * ms, 100 * ms, 0, 190 * ms, -1},
+		{"interval too short", 100 * ms, 100 * ms, 0, 190 * ms, -1},
 	} {
 		before := counters{busy: time.Hour, others: time.Hour, total: 3 * time.Hour, loBytes: -1}
 		after := counters{busy: time.Hour + c.busy, others: time.Hour + c.others, total: 3*time.Hour + c.total}
 		if got := after.since(before, c.own).Foreign; got != c.want {
-			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
+			t.Errorf("%s: got a CPU share of %v for other processes, want %v", c.name, got, c.want)
 		}
 	}
 }

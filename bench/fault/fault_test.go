@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// sleepers is a fake cluster of sleep(1) processes with node 2 as the leader. Each query of a fault's hits adds one.
+// sleepers is a fake cluster of sleep(1) processes with node 2 as the leader. A hit is an operation that a fault
+// affected. To simulate traffic, DiskHits and LinkHits count one more hit per call while a fault is active.
 type sleepers struct {
 	t       *testing.T
 	started time.Time
@@ -22,10 +23,10 @@ type sleepers struct {
 
 	broken map[uint64]DiskFault
 	hits   map[uint64]uint64
-	idle   bool // no syncs, messages or leadership transfers
+	idle   bool // if set, faults get no hits and leadership transfers have no effect
 	cuts   map[uint64][]LinkCut
 
-	mu              sync.Mutex // guards the pause and resume cycles of a slow follower
+	mu              sync.Mutex // guards paused and resumed, which the slow-follower fault updates concurrently
 	paused, resumed map[uint64]int
 	order           []uint64 // the order in which nodes were stopped
 }
@@ -143,7 +144,7 @@ func (s *sleepers) HealLinks(_ context.Context, node uint64) error {
 	return nil
 }
 
-// make returns a prepared fault.
+// make creates a fault of the given kind and calls its Prepare method.
 func (s *sleepers) make(kind string, o Options) Fault {
 	s.t.Helper()
 	f, err := New(kind, o)
@@ -170,10 +171,10 @@ func TestLeaderKill(t *testing.T) {
 		t.Errorf("got %+v, want node 2, killed after the command", injection)
 	}
 	if c.Running(2) || !c.Running(1) || !c.Running(3) {
-		t.Error("want only node 2 down")
+		t.Error("got the wrong set of running nodes, want only node 2 down")
 	}
 	if err := f.Heal(t.Context(), c); err != nil || !c.Running(2) {
-		t.Errorf("got %v, want node 2 running again", err)
+		t.Errorf("Heal: got error %v, want node 2 running again", err)
 	}
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although the node is running")
@@ -219,22 +220,22 @@ func TestPowerLoss(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := f.Check(t.Context(), c); err != nil || len(c.running) != 0 {
-		t.Errorf("got %v and %d processes, want none", err, len(c.running))
+		t.Errorf("after injection: got Check error %v and %d running processes, want neither", err, len(c.running))
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded {
-		t.Errorf("got %+v, want the leader's ID, effective after the command", injection)
+		t.Errorf("got injection %+v, want it to name the leader and take effect after the command", injection)
 	}
 	if err := c.Restart(t.Context(), 3); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.Check(t.Context(), c); err == nil || !strings.Contains(err.Error(), "node 3 is still running") {
-		t.Errorf("got %v although one node is running", err)
+		t.Errorf("Check with node 3 running: got %v, want an error that names the node", err)
 	}
 	if _, _, err := c.Kill(t.Context(), 3); err != nil {
 		t.Fatal(err)
 	}
 	if err := f.Heal(t.Context(), c); err != nil || len(c.running) != 3 {
-		t.Errorf("got %v and %d processes, want all of them back", err, len(c.running))
+		t.Errorf("Heal: got error %v and %d running processes, want no error and 3", err, len(c.running))
 	}
 }
 
@@ -254,13 +255,13 @@ func TestLeaderDisk(t *testing.T) {
 			t.Fatal(err)
 		}
 		if want := map[uint64]DiskFault{2: {Delay: kind.want}}; !maps.Equal(c.broken, want) || injection.Node != 2 {
-			t.Errorf("%s: got %v, %+v, want %v on the leader", kind.name, c.broken, injection, want)
+			t.Errorf("%s: got disk faults %v and injection %+v, want %v on the leader", kind.name, c.broken, injection, want)
 		}
 		if err := f.Check(t.Context(), c); err != nil {
-			t.Errorf("%s: %v although syncs hit the fault", kind.name, err)
+			t.Errorf("%s: Check returned %v although the fault affected syncs", kind.name, err)
 		}
 		if err := f.Heal(t.Context(), c); err != nil || len(c.broken) != 0 {
-			t.Errorf("%s: got %v and %v, want no broken disk", kind.name, err, c.broken)
+			t.Errorf("%s: after Heal, got error %v and disk faults %v, want neither", kind.name, err, c.broken)
 		}
 	}
 }
@@ -276,14 +277,14 @@ func TestDiskFaultWithoutHitsFailsCheck(t *testing.T) {
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, errors.New("nothing met it"))
 	defer cancel()
 	if err := f.Check(ctx, c); err == nil || !strings.Contains(err.Error(), "met") {
-		t.Errorf("got %v from an idle disk, want an error", err)
+		t.Errorf("Check with an idle disk: got %v, want the context's cause", err)
 	}
 }
 
 func TestEveryKindExistsAndIsDescribed(t *testing.T) {
 	for _, kind := range Kinds() {
 		if _, err := New(kind, Options{}); err != nil || Describe(kind) == "unknown" {
-			t.Errorf("%s: %v, %q", kind, err, Describe(kind))
+			t.Errorf("%s: got error %v and description %q, want no error and a description", kind, err, Describe(kind))
 		}
 	}
 	if _, err := New(LeaderDiskSlow, Options{Delay: -1}); err == nil {
@@ -294,13 +295,13 @@ func TestEveryKindExistsAndIsDescribed(t *testing.T) {
 	}
 }
 
-// Heal does nothing if there was no injection, as after a failed one. A Heal that hangs returns the context's error.
+// Heal does nothing if the fault was not injected. If Heal blocks, it returns the context's cause upon cancellation.
 func TestHealingASlowFollowerIsBounded(t *testing.T) {
 	f := &followerSlow{}
 	if err := f.Heal(t.Context(), nil); err != nil {
-		t.Errorf("nothing to heal: %v", err)
+		t.Errorf("Heal without an injection: got %v, want no error", err)
 	}
-	f.stop, f.ended = make(chan struct{}), make(chan error) // its pause loop hangs
+	f.stop, f.ended = make(chan struct{}), make(chan error) // simulates a pause loop that never exits
 	ctx, cancel := context.WithCancelCause(t.Context())
 	hung := errors.New("hung")
 	cancel(hung)

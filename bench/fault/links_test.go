@@ -27,7 +27,7 @@ func TestLinkFaults(t *testing.T) {
 		{LeaderIsolateRecv, 3, map[uint64][]LinkCut{2: {{Receive: true}}}},
 		{PartialPartition, 3, map[uint64][]LinkCut{2: lost(1)}},
 		{Bridge, 3, map[uint64][]LinkCut{2: lost(1)}},
-		{Bridge, 5, map[uint64][]LinkCut{2: lost(3, 4), 1: lost(3, 4)}}, // 2, 1 | 5 | 3, 4
+		{Bridge, 5, map[uint64][]LinkCut{2: lost(3, 4), 1: lost(3, 4)}}, // node 5 bridges the groups {1, 2} and {3, 4}
 		{Flapping, 3, map[uint64][]LinkCut{2: {{
 			Send: true, Receive: true, FlapMin: 50 * time.Millisecond, FlapMax: 500 * time.Millisecond, Seed: 9,
 		}}}},
@@ -39,18 +39,19 @@ func TestLinkFaults(t *testing.T) {
 			t.Fatal(err)
 		}
 		if !reflect.DeepEqual(s.cuts, c.want) || injection.Node != 2 || injection.Effective < injection.Commanded {
-			t.Errorf("%s of %d: got %+v, %+v, want %+v on the leader", c.kind, c.nodes, s.cuts, injection, c.want)
+			t.Errorf("%s with %d nodes: got link cuts %+v and injection %+v, want cuts %+v and the leader as the target",
+				c.kind, c.nodes, s.cuts, injection, c.want)
 		}
 		if err := f.Check(t.Context(), s); err != nil {
-			t.Errorf("%s: %v although messages hit the fault", c.kind, err)
+			t.Errorf("%s: Check returned %v although the fault affected messages", c.kind, err)
 		}
 		if err := f.Heal(t.Context(), s); err != nil || len(s.cuts) != 0 {
-			t.Errorf("%s: got %v and %v, want no cut", c.kind, err, s.cuts)
+			t.Errorf("%s: after Heal, got error %v and link cuts %v, want neither", c.kind, err, s.cuts)
 		}
 	}
 }
 
-// Check fails if a cut affected no message, and a partially injected cut is healed.
+// Check fails if a link fault affected no message. If Inject fails halfway, it restores the links that it already cut.
 func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	s := startSleepers(t, 3)
 	s.idle = true
@@ -61,7 +62,7 @@ func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, errors.New("nothing met it"))
 	defer cancel()
 	if err := f.Check(ctx, s); err == nil || !strings.Contains(err.Error(), "met") {
-		t.Errorf("got %v from idle links, want an error", err)
+		t.Errorf("Check with idle links: got %v, want the context's cause", err)
 	}
 	five := startSleepers(t, 5)
 	f = five.make(Bridge, Options{})
@@ -69,6 +70,7 @@ func TestIneffectiveLinkFaultsFail(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := f.Inject(t.Context(), five); err == nil || len(five.cuts) != 0 {
-		t.Errorf("got %v and %v left, want an error and no cut", err, five.cuts)
+		t.Errorf("Inject with a node down: got error %v and remaining link cuts %v, want an error and no cuts", err,
+			five.cuts)
 	}
 }

@@ -102,7 +102,7 @@ func TestLeaderPause(t *testing.T) {
 		t.Errorf("got %+v, want node 2 paused after the command", injection)
 	}
 	if err := f.Heal(t.Context(), c); err != nil || c.resumed[2] != 1 {
-		t.Errorf("got %v, resumed %v, want node 2 resumed", err, c.resumed)
+		t.Errorf("Heal: got error %v and resume counts %v, want node 2 resumed once", err, c.resumed)
 	}
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although the node was resumed")
@@ -126,20 +126,21 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 	f, injection := c.injected(LeaderShutdown, Options{})
 	if injection.Node != 2 || injection.Effective != injection.Commanded || len(injection.Steps) != 2 ||
 		injection.Steps[1].At <= injection.Commanded {
-		t.Errorf("got %+v, want it effective at the command, and a later exit", injection)
+		t.Errorf("got injection %+v, want it to take effect at the command time, with the exit as a later step", injection)
 	}
 	if err := f.Check(t.Context(), c); err != nil || c.Running(2) {
-		t.Errorf("got %v, want node 2 gone", err)
+		t.Errorf("Check: got error %v, want no error and node 2 stopped", err)
 	}
 	if err := f.Heal(t.Context(), c); err != nil || !c.Running(2) {
-		t.Errorf("got %v, want node 2 back", err)
+		t.Errorf("Heal: got error %v, want no error and node 2 running", err)
 	}
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although the node is running")
 	}
 	f, injection = c.injected(LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err != nil || c.leader != 3 || injection.Node != 2 || len(c.running) != 3 {
-		t.Errorf("got %v, leader %d, %+v; want a transfer from node 2 to node 3", err, c.leader, injection)
+		t.Errorf("got Check error %v, leader %d and injection %+v; want a transfer from node 2 to node 3", err, c.leader,
+			injection)
 	}
 	c.idle = true
 	f, _ = c.injected(LeaderTransfer, Options{})
@@ -156,17 +157,17 @@ func TestFollowerKill(t *testing.T) {
 		f, injection := c.injected(FollowerKill, Options{Seed: seed})
 		hit[injection.Node] = true
 		if err := f.Check(t.Context(), c); err != nil || c.Running(injection.Node) || len(c.running) != 2 {
-			t.Fatalf("got %v, %d running, want node %d gone", err, len(c.running), injection.Node)
+			t.Fatalf("got Check error %v and %d running nodes, want only node %d killed", err, len(c.running), injection.Node)
 		}
 		if err := f.Heal(t.Context(), c); err != nil || !c.Running(injection.Node) {
-			t.Fatalf("got %v, want node %d back", err, injection.Node)
+			t.Fatalf("Heal: got error %v, want no error and node %d running", err, injection.Node)
 		}
 		if err := f.Check(t.Context(), c); err == nil {
 			t.Fatal("Check passed although the node is running")
 		}
 	}
 	if !maps.Equal(hit, map[uint64]bool{1: true, 3: true}) {
-		t.Errorf("got %v hit, want each follower", hit)
+		t.Errorf("got killed nodes %v, want both followers, 1 and 3", hit)
 	}
 }
 
@@ -181,7 +182,8 @@ func TestFollowerSlow(t *testing.T) {
 	}
 	node := injection.Node
 	if node == 2 || c.paused[node] < 1+slowCheckTurns || c.paused[node] != c.resumed[node] {
-		t.Errorf("got node %d stopped %d times and resumed %d times", node, c.paused[node], c.resumed[node])
+		t.Errorf("node %d was paused %d times and resumed %d times, want a follower with repeated pauses, all resumed", node,
+			c.paused[node], c.resumed[node])
 	}
 }
 
@@ -220,7 +222,7 @@ func TestRollingRestart(t *testing.T) {
 		t.Error(err)
 	}
 	if !slices.Equal(c.order, []uint64{1, 2, 3}) || injection.Node != 2 || len(injection.Steps) != 12 {
-		t.Errorf("got the order %v, %+v", c.order, injection)
+		t.Errorf("got restart order %v and injection %+v, want the order 1, 2, 3 and 12 steps", c.order, injection)
 	}
 	for node, old := range before {
 		if c.running[node] == nil || c.running[node] == old {
@@ -229,28 +231,29 @@ func TestRollingRestart(t *testing.T) {
 	}
 }
 
-// The seed determines the mix. Every fault in it is injected and healed, and the note lists them.
+// The chaos fault is a random sequence of other faults, determined by the seed. Each of them is injected and healed,
+// and Injection.Note lists them.
 func TestChaos(t *testing.T) {
 	kinds := map[string]bool{}
 	for seed := range uint64(40) {
 		first, again := newChaos(Options{Seed: seed}), newChaos(Options{Seed: seed})
 		if !slices.Equal(first.plan, again.plan) || len(first.plan) != chaosFaults {
-			t.Fatalf("seed %d: got %v and %v", seed, first.plan, again.plan)
+			t.Fatalf("seed %d: got the plans %v and %v, want identical plans of chaosFaults steps", seed, first.plan, again.plan)
 		}
 		for _, step := range first.plan {
 			kinds[step.kind] = true
 			if step.hold < chaosHoldMin || step.hold >= chaosHoldMax {
-				t.Errorf("%v lasts %v", step.kind, step.hold)
+				t.Errorf("fault %v lasts %v, want a duration from chaosHoldMin to chaosHoldMax", step.kind, step.hold)
 			}
 		}
 	}
 	if len(kinds) != len(chaosKinds()) || kinds[Chaos] || kinds[NoOp] || kinds[RollingRestart] {
-		t.Errorf("got %v, want each of %v", kinds, chaosKinds())
+		t.Errorf("got fault kinds %v over all seeds, want each of %v", kinds, chaosKinds())
 	}
 	c := startSleepers(t, 3)
 	f := c.make(Chaos, Options{Seed: 7})
 	if err := f.Check(t.Context(), c); err == nil {
-		t.Error("Check passed before anything was done")
+		t.Error("Check passed before the injection")
 	}
 	injection, err := f.Inject(t.Context(), c)
 	if err != nil {
@@ -261,15 +264,16 @@ func TestChaos(t *testing.T) {
 	}
 	if !strings.HasPrefix(injection.Note, "seed 7: ") || strings.Count(injection.Note, " of node ") != chaosFaults ||
 		len(injection.Steps) < chaosFaults {
-		t.Errorf("got %+v, want the seed and the mix", injection)
+		t.Errorf("got injection %+v, want a note with the seed and the list of faults", injection)
 	}
 	if len(c.running) != 3 || len(c.broken) != 0 || len(c.cuts) != 0 || !maps.Equal(c.paused, c.resumed) {
-		t.Errorf("got %d running, disks %v, cuts %v, paused %v, resumed %v, want all healed", len(c.running), c.broken,
+		t.Errorf("got %d running nodes, disk faults %v, link cuts %v, pauses %v and resumes %v; want all faults healed",
+			len(c.running), c.broken,
 			c.cuts, c.paused, c.resumed)
 	}
 }
 
-// A fault of the mix that has no effect fails the trial, and is healed.
+// If one fault in the chaos sequence has no effect, Inject and Check fail.
 func TestChaosWithAFaultThatDidNotTakeEffect(t *testing.T) {
 	c := startSleepers(t, 3)
 	f := newChaos(Options{})
@@ -282,6 +286,6 @@ func TestChaosWithAFaultThatDidNotTakeEffect(t *testing.T) {
 		t.Errorf("got %v, want an error that names the failed fault", err)
 	}
 	if err := f.Check(t.Context(), c); err == nil {
-		t.Error("Check passed")
+		t.Error("Check passed although Inject failed")
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/bench/floor"
 )
 
+// start starts the baseline, a replicated log without Raft, and returns it with its directory.
 func start(t *testing.T, nodes int) (*floor.Log, string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -22,7 +23,7 @@ func start(t *testing.T, nodes int) (*floor.Log, string) {
 	return l, dir
 }
 
-// An acknowledged command is in the files of a majority before the log is closed.
+// An acknowledged command is already in the log files of a majority of nodes, without waiting for Close.
 func TestAcknowledgedIsOnAMajority(t *testing.T) {
 	for _, nodes := range []int{1, 2, 3, 4, 5} {
 		l, dir := start(t, nodes)
@@ -32,7 +33,7 @@ func TestAcknowledgedIsOnAMajority(t *testing.T) {
 		has := 0
 		entries, err := os.ReadDir(dir)
 		if err != nil || len(entries) != nodes {
-			t.Fatalf("%d files, %v; want %d", len(entries), err, nodes)
+			t.Fatalf("got %d log files and error %v, want %d files", len(entries), err, nodes)
 		}
 		for _, e := range entries {
 			text, err := os.ReadFile(dir + "/" + e.Name())
@@ -44,7 +45,7 @@ func TestAcknowledgedIsOnAMajority(t *testing.T) {
 			}
 		}
 		if has <= nodes/2 {
-			t.Errorf("%d of %d nodes have it", has, nodes)
+			t.Errorf("the acknowledged command is on %d of %d nodes, want a majority", has, nodes)
 		}
 		if err := l.Close(); err != nil {
 			t.Error(err)
@@ -52,7 +53,8 @@ func TestAcknowledgedIsOnAMajority(t *testing.T) {
 	}
 }
 
-// Concurrent proposers write more than the files' capacity, and each gets a reply. Close fails all pending proposals.
+// Concurrent proposers write more data than the log files hold, and all succeed. Close then fails all pending
+// proposals.
 func TestConcurrentProposalsUntilClose(t *testing.T) {
 	l, _ := start(t, 3)
 	data := make([]byte, 1000)
@@ -89,7 +91,7 @@ func TestConcurrentProposalsUntilClose(t *testing.T) {
 		select {
 		case err := <-ended:
 			if !errors.Is(err, floor.ErrClosed) {
-				t.Errorf("%v, want %v", err, floor.ErrClosed)
+				t.Errorf("Propose after Close: got %v, want %v", err, floor.ErrClosed)
 			}
 		case <-time.After(time.Minute):
 			t.Fatal("a proposal is still blocked after Close")
@@ -121,7 +123,7 @@ func TestStartReportsAllInvalidOptions(t *testing.T) {
 	_, err := floor.Start(floor.Options{Nodes: 10, FileBytes: 1})
 	for _, field := range []string{"Dir", "Nodes", "FileBytes"} {
 		if err == nil || !strings.Contains(err.Error(), field) {
-			t.Errorf("%v does not name %s", err, field)
+			t.Errorf("got error %v, want it to name the option %s", err, field)
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A quantile whose sample is too small is present and null in summary.json, so readers need no list of optional fields.
+// If a sample is too small for a quantile, summary.json has null for it rather than omitting the key.
 func TestQuantilesOfASmallSampleAreNull(t *testing.T) {
 	text, err := json.Marshal(Quantiles{N: 3})
 	if err != nil {
@@ -18,7 +18,7 @@ func TestQuantilesOfASmallSampleAreNull(t *testing.T) {
 	}
 }
 
-// Unobserved values are omitted, so that benchstat does not average them.
+// Values that were not measured (-1) are omitted from the Go benchmark output, so that benchstat does not average them.
 func TestBenchfmtOmitsUnobservedValues(t *testing.T) {
 	var b strings.Builder
 	trials := []Trial{
@@ -29,6 +29,6 @@ func TestBenchfmtOmitsUnobservedValues(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := b.String(); strings.Count(text, " leaderless-sec\n") != 1 || strings.Contains(text, "-0.001") {
-		t.Errorf("got\n%s", text)
+		t.Errorf("got benchmark output\n%s\nwant leaderless-sec only for the trial that measured it", text)
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// If the nodes ran on their own hosts, the cpu line describes those hosts.
+// If the nodes ran on remote hosts, the "cpu:" line of the Go benchmark output describes those hosts.
 func TestBenchfmtOfSeveralHosts(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "hosts")
 	if err := resulttest.Write(dir, resulttest.Options{Hosts: []string{"vm1", "vm2"}}); err != nil {
@@ -26,12 +26,12 @@ func TestBenchfmtOfSeveralHosts(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(text), "\ncpu: Example CPU of a host @ 2.40GHz\n") {
-		t.Errorf("got\n%.400s\nwant the processor of the nodes", text)
+		t.Errorf("got benchmark output\n%.400s\nwant a cpu line with the processor of the nodes' hosts", text)
 	}
 }
 
-// columns parses benchmark text as benchstat does. It returns the size of each sample, keyed by the value of the axis
-// and then by the remaining benchmark name and the unit.
+// columns parses the result's Go benchmark output as "benchstat -col axis" does. It returns the number of values in
+// each table cell, keyed by column (the axis value) and then by row (the rest of the benchmark name, and the unit).
 func columns(t *testing.T, dir, axis string) map[string]map[string]int {
 	t.Helper()
 	file, err := os.Open(filepath.Join(dir, result.BenchfmtFile))
@@ -75,7 +75,7 @@ func columns(t *testing.T, dir, axis string) map[string]map[string]int {
 		t.Fatal(err)
 	}
 	if len(tables) != 1 {
-		t.Errorf("benchstat would make %d tables of one result", len(tables))
+		t.Errorf("benchstat would split the result into %d tables, want 1", len(tables))
 	}
 	return found
 }
@@ -122,9 +122,13 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 			"Open/transport=tcp/disk=a_b/election=12-24/rate=500 response-p99-sec", 1},
 		{"exchange", func(dir string) error { return resulttest.WriteExchange(dir, resulttest.ExchangeOptions{}) },
 			"/transport", []string{"quic", "tcp", "tls"}, "Echo/size=64/inflight=1-2 p50-sec", 6},
-		{"knee", func(dir string) error { return resulttest.WriteSaturation(dir, resulttest.SaturationOptions{}) },
+		{"maximum sustainable rate", func(dir string) error {
+			return resulttest.WriteSaturation(dir,
+				resulttest.SaturationOptions{})
+		},
 			"/transport", []string{"quic", "tcp"}, "Knee-2 op/s", 6},
-		{"shares", func(dir string) error { return resulttest.WriteSaturation(dir, resulttest.SaturationOptions{}) },
+		{"fractions of the maximum sustainable rate",
+			func(dir string) error { return resulttest.WriteSaturation(dir, resulttest.SaturationOptions{}) },
 			"/transport", []string{"quic", "tcp"}, "Share/share=0.8-2 response-p99-sec", 6},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -137,11 +141,11 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 			for arm, rows := range found {
 				arms = append(arms, arm)
 				if got := rows[c.row]; got != c.n {
-					t.Errorf("%s: %s has %d values, want %d of %v", arm, c.row, got, c.n, rows)
+					t.Errorf("column %s, row %s: got %d values, want %d; all rows: %v", arm, c.row, got, c.n, rows)
 				}
 			}
 			if slices.Sort(arms); !slices.Equal(arms, c.arms) {
-				t.Errorf("columns %q, want %q", arms, c.arms)
+				t.Errorf("got columns %q, want %q", arms, c.arms)
 			}
 		})
 	}
@@ -166,6 +170,6 @@ func TestBenchstatComparesTwoSeeds(t *testing.T) {
 		return lines
 	}
 	if a, b := config(1), config(2); a != b || !strings.Contains(a, "verdict: ok\n") {
-		t.Errorf("got\n%s\nand\n%s", a, b)
+		t.Errorf("got configuration lines\n%s\nand\n%s\nwant them identical, with verdict ok", a, b)
 	}
 }

@@ -60,5 +60,5 @@ func TestOversizedRowIsRejected(t *testing.T) {
 		}
 		return
 	}
-	t.Error("no error")
+	t.Error("Ops returned nothing, want the row length error")
 }

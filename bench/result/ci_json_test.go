@@ -7,13 +7,13 @@ import (
 	"testing"
 )
 
-// The files have the format that CI actions read: a list of name, unit and value, with unique names. An invalid result
-// contributes no measurements.
+// The JSON files for CI benchmark actions list entries with a unique name, a unit and a value. For an invalid result,
+// they contain no measurements.
 func TestCIEntries(t *testing.T) {
 	f := func(v float64) *float64 { return &v }
 	arm := Arm{
 		Name:   "transport=tcp",
-		Steady: &Steady{ResponseUs: Quantiles{N: 100, P50: f(900)}}, // p99: the sample is too small
+		Steady: &Steady{ResponseUs: Quantiles{N: 100, P50: f(900)}}, // too few samples for a p99
 		Closed: []ClosedPoint{{Proposers: 8, PayloadBytes: 128, PerS: 5000, N: 1000, P50Us: 1500, P99Us: f(4000)}},
 		Faults: []FaultSummary{{Kind: KindLeaderKill, Trials: 10, OutageMs: Quantiles{N: 10, P50: f(310)}}},
 	}
@@ -31,7 +31,7 @@ func TestCIEntries(t *testing.T) {
 			err = json.Unmarshal(data, &entries)
 		}
 		if err != nil || entries == nil {
-			t.Fatalf("%s: %v in %s", name, err, data)
+			t.Fatalf("reading %s: got error %v for content %s, want a JSON list", name, err, data)
 		}
 		return entries
 	}
@@ -47,20 +47,21 @@ func TestCIEntries(t *testing.T) {
 	} {
 		got := read(VerdictOK, name)
 		if len(got) != len(want) {
-			t.Errorf("%s: got %v, want %v", name, got, want)
+			t.Errorf("%s: got entries %v, want %v", name, got, want)
 		}
 		for _, e := range got {
 			label, _ := e["name"].(string)
 			unit, _ := e["unit"].(string)
 			if e["value"] != want[label] || unit == "" {
-				t.Errorf("%s: got %v, want %v", name, e, want[label])
+				t.Errorf("%s: got entry %v, want a unit and the value %v", name, e, want[label])
 			}
 		}
-		// An invalid result has only the validity entry, with a worse value and the reason.
+		// For an invalid result, the only entry reports the validity. Its value signals a regression, and "extra" gives the
+		// reason.
 		bad := map[string]float64{SmallerIsBetterFile: 1, BiggerIsBetterFile: 0}[name]
 		const why = "invalid: transport=tcp: run 2: the generator was late"
 		if got := read(VerdictInvalid, name); len(got) != 1 || got[0]["value"] != bad || got[0]["extra"] != why {
-			t.Errorf("%s of an invalid result: got %v, want %v and %q", name, got, bad, why)
+			t.Errorf("%s of an invalid result: got entries %v, want one entry with value %v and reason %q", name, got, bad, why)
 		}
 	}
 }

@@ -19,12 +19,12 @@ func TestExchangeIsReadBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const cells = 3 + 3 + 2 // streams, echoes with 1 in flight, and echoes with 64 in flight except the largest size
+	const cells = 3 + 3 + 2 // per run: 3 stream, 3 serial echo and 2 pipelined echo measurements
 	if want := 3 * 6 * cells; len(r.Exchange) != want {
 		t.Errorf("got %d rows, want %d", len(r.Exchange), want)
 	}
 	if row := r.Exchange[0]; row.Mode != result.ModeStream || row.P50Us <= 0 || row.LagP99Us != -1 {
-		t.Errorf("got %+v", row)
+		t.Errorf("got first row %+v, want a stream measurement with a median and without send lag", row)
 	}
 	text, err := os.ReadFile(filepath.Join(dir, result.BenchfmtFile))
 	if err != nil {
@@ -32,14 +32,14 @@ func TestExchangeIsReadBack(t *testing.T) {
 	}
 	// One line per run, so that benchstat uses the runs as its sample.
 	if got := strings.Count(string(text), "BenchmarkEcho/transport=quic/size=64/inflight=1-2 "); got != 6 {
-		t.Errorf("got %d lines of one echo, want one per run:\n%s", got, text)
+		t.Errorf("got %d benchmark lines for one echo measurement, want 6 (one per run):\n%s", got, text)
 	}
 	table, err := os.ReadFile(filepath.Join(dir, result.SummaryCSVFile))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(table), "transport=tls,exchange,echo/size=1024B/in_flight=64,round_trip_p50") {
-		t.Errorf("got %s without a cell's median", table)
+		t.Errorf("got summary CSV %s, want it to include the median round trip of the TLS echo measurement", table)
 	}
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// stored writes a summary, lets edit change its file, and opens the result.
+// stored writes a result with the summary s, passes the summary file through edit, and opens the result.
 func stored(t *testing.T, s Summary, edit func([]byte) []byte) (*Result, error) {
 	t.Helper()
 	w, err := Create(t.TempDir())
@@ -35,6 +35,8 @@ func stored(t *testing.T, s Summary, edit func([]byte) []byte) (*Result, error) 
 	return Open(w.Dir())
 }
 
+// Earlier releases stored findings only as text messages. FillFindings derives a code and a severity from each message.
+// Each map key lists the expected "code/severity" pairs.
 func TestStoredSentencesAreClassified(t *testing.T) {
 	const (
 		behind = "run 1: achieved 25.0/s of 1000.0/s offered: below 99 %"
@@ -71,14 +73,14 @@ func TestStoredSentencesAreClassified(t *testing.T) {
 			got = append(got, fmt.Sprintf("%s/%s", f.Code, f.Severity))
 		}
 		if strings.Join(got, " ") != want || !slices.Equal(s.Arms[0].Validity, lines) {
-			t.Errorf("%q: got %s, want %s", lines, got, want)
+			t.Errorf("messages %q: got findings %s, want %s", lines, got, want)
 		}
 	}
 	f := ParseFinding("note: run 2: host-loss trial 3: no acknowledgement until its end: the outage is a lower bound " +
 		"(host vm1)")
 	if want := (finding.Values{"fault": "host-loss", "trial": 3.0, "host": "vm1"}); f.Run != 2 ||
 		!reflect.DeepEqual(f.Values, want) {
-		t.Errorf("got run %d and %v, want 2 and %v", f.Run, f.Values, want)
+		t.Errorf("got run %d and values %v, want run 2 and values %v", f.Run, f.Values, want)
 	}
 }
 
@@ -96,7 +98,7 @@ func TestPublishedSentencesHaveCodes(t *testing.T) {
 	cells, _ := filepath.Glob(filepath.Join(dir, "cells", "*", SummaryFile))
 	files = append(files, cells...)
 	if len(files) < 10 {
-		t.Fatalf("found %d summaries", len(files))
+		t.Fatalf("found %d summary files, want at least 10", len(files))
 	}
 	for _, file := range files {
 		var s Summary
@@ -107,7 +109,8 @@ func TestPublishedSentencesHaveCodes(t *testing.T) {
 		s.FillFindings()
 		for _, f := range s.Findings {
 			if f.Code == finding.Other || f.Severity.Fails() && s.Verdict == VerdictOK {
-				t.Errorf("%s, verdict %s: %s is %s/%s", file, s.Verdict, f, f.Code, f.Severity)
+				t.Errorf("%s with verdict %s: finding %s is classified as %s/%s, want a known code that fits the verdict", file,
+					s.Verdict, f, f.Code, f.Severity)
 			}
 		}
 	}
@@ -119,7 +122,7 @@ func TestFindingsAreStoredRedactedAndBounded(t *testing.T) {
 	s := Summary{Verdict: VerdictInvalid, Arms: []Arm{{Name: "a"}}, Findings: []Finding{f, {Arm: "removed"}}}
 	r, err := stored(t, s, func(data []byte) []byte {
 		if bytes.Contains(data, []byte("Tz81kq")) || !bytes.Contains(data, []byte(`"effects": []`)) {
-			t.Errorf("the file has the secret, or no empty list of effects: %.900s", data)
+			t.Errorf("got summary file %.900s, want no secret and an empty effects list", data)
 		}
 		return data
 	})
@@ -127,7 +130,8 @@ func TestFindingsAreStoredRedactedAndBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := r.Summary.Arms[0].Reasons(); len(r.Summary.Findings) != 1 || got[0] != r.Summary.Findings[0].String() {
-		t.Errorf("got %d findings and the reasons %.99q", len(r.Summary.Findings), got)
+		t.Errorf("got %d findings and invalidity reasons %.99q, want one finding whose text is the first reason",
+			len(r.Summary.Findings), got)
 	}
 }
 
@@ -140,14 +144,14 @@ func TestFindingsAreValidatedOnRead(t *testing.T) {
 	const good = `"code": "from-the-future", "severity": "warning", "arm": "a", "run": 2, "values": {"n": 3}`
 	r, err := open(good)
 	if err != nil || !slices.Equal(r.Summary.Arms[0].Validity, []string{"warning: run 2: from-the-future n=3"}) {
-		t.Errorf("an unknown code: got %v, %v", r, err)
+		t.Errorf("finding with an unknown code: got result %v and error %v, want it shown as a warning", r, err)
 	}
 	for field, bad := range map[string]string{
 		"code": `"A b"`, "severity": `"bad"`, "arm": `"b"`, "run": "-1", "values": `{"n": [1]}`,
 	} {
 		if _, err := open(good + `, "` + field + `": ` + bad); err == nil ||
 			!strings.Contains(err.Error(), "findings[0]."+field) {
-			t.Errorf("%s %s: got %v", field, bad, err)
+			t.Errorf("finding with %s set to %s: got %v, want an error that names the field", field, bad, err)
 		}
 	}
 }
@@ -159,7 +163,7 @@ func FuzzParseFinding(f *testing.F) {
 	f.Fuzz(func(t *testing.T, line string) {
 		got := ParseFinding(line)
 		if err := got.validate("f", map[string]bool{"": true}); err != nil {
-			t.Errorf("%q: %v", got.Line(), err)
+			t.Errorf("the parsed finding %q is invalid: %v", got.Line(), err)
 		}
 	})
 }

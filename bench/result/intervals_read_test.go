@@ -13,7 +13,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// writeIntervals writes a result with two lines of intervals.hlog. The summary's arm name needs escaping in a tag.
+// writeIntervals writes a result whose intervals.hlog has two latency histograms, tagged with arm. The summary lists
+// only the arm "disk=a/b, c", whose name must be escaped in a tag.
 func writeIntervals(t *testing.T, arm string) string {
 	t.Helper()
 	w := newWriter(t)
@@ -48,7 +49,7 @@ func readIntervals(t *testing.T, dir string) (counts []int64, failed error) {
 			return counts, err
 		}
 		if i.Arm != "disk=a/b, c" || i.Outcome != "ok" || i.Kind != "set" || i.To-i.From != time.Second {
-			t.Errorf("got %+v", i)
+			t.Errorf("got interval %+v, want one second of successful sets in the summary's arm", i)
 		}
 		counts = append(counts, i.Histogram.TotalCount())
 	}
@@ -58,10 +59,10 @@ func readIntervals(t *testing.T, dir string) (counts []int64, failed error) {
 func TestIntervalsOfAResult(t *testing.T) {
 	counts, err := readIntervals(t, writeIntervals(t, "disk=a/b, c"))
 	if err != nil || len(counts) != 2 || counts[0] != 5 || counts[1] != 6 {
-		t.Errorf("got %v, %v, want 5 and 6", counts, err)
+		t.Errorf("got histogram counts %v and error %v, want counts 5 and 6", counts, err)
 	}
 	if _, err := readIntervals(t, writeIntervals(t, "other")); err == nil || !strings.Contains(err.Error(), "no arm") {
-		t.Errorf("an unknown arm: got %v", err)
+		t.Errorf("intervals of an arm that the summary lacks: got %v, want an unknown-arm error", err)
 	}
 }
 
@@ -77,6 +78,6 @@ func TestTruncatedIntervalsAreAnError(t *testing.T) {
 		t.Fatal(err)
 	}
 	if counts, err := readIntervals(t, dir); err == nil {
-		t.Errorf("a truncated file was read as %v", counts)
+		t.Errorf("reading a truncated file: got histogram counts %v, want an error", counts)
 	}
 }

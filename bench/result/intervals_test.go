@@ -25,7 +25,7 @@ func newWriter(t *testing.T) *result.Writer {
 	return w
 }
 
-// Other programs must be able to read the log, so the test uses the HdrHistogram library's reader.
+// Other programs must be able to read the interval log, so the test uses the HdrHistogram library's reader.
 func TestIntervalsAreReadBack(t *testing.T) {
 	w := newWriter(t)
 	intervals, err := w.NewIntervalsWriter()
@@ -57,15 +57,16 @@ func TestIntervalsAreReadBack(t *testing.T) {
 	for at, want := range []int64{10, 20, 0, 40} {
 		got, err := reader.NextIntervalHistogram()
 		if err != nil || got == nil {
-			t.Fatalf("interval %d: %v, %v", at, got, err)
+			t.Fatalf("interval %d: got histogram %v and error %v, want a histogram", at, got, err)
 		}
 		if got.TotalCount() != want || got.Tag() != "a=b__c/ok/set" || got.StartTimeMs() != int64(250*at) ||
 			got.EndTimeMs() != int64(250*(at+1)) {
-			t.Errorf("interval %d: %d values tagged %q from %d to %d ms", at, got.TotalCount(), got.Tag(),
+			t.Errorf("interval %d: got %d values with tag %q from %d to %d ms, want the interval as written", at,
+				got.TotalCount(), got.Tag(),
 				got.StartTimeMs(), got.EndTimeMs())
 		}
 		if want > 0 && !got.ValuesAreEquivalent(got.ValueAtQuantile(50), int64(3*time.Millisecond)) {
-			t.Errorf("interval %d: median %d ns, want 3 ms", at, got.ValueAtQuantile(50))
+			t.Errorf("interval %d: got a median of %d ns, want 3 ms", at, got.ValueAtQuantile(50))
 		}
 	}
 }
@@ -80,17 +81,18 @@ func TestEmptyIntervalsWriteNoFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if entries, err := os.ReadDir(w.Dir()); err != nil || len(entries) > 0 {
-		t.Errorf("%v, %v: want an empty directory", entries, err)
+		t.Errorf("got directory entries %v and error %v, want an empty directory", entries, err)
 	}
 }
 
-// percentileRow is a line of a table of percentiles; beyond is 1/(1-Percentile), 0 in the last line.
+// percentileRow is one row of a percentile table. beyond is the column 1/(1-Percentile), which is 0 in the last row.
 type percentileRow struct {
 	value, percentile, beyond float64
 	count                     int64
 }
 
-// parsePercentiles reads a .hgrm file by the grammar of HdrHistogram's outputPercentileDistribution, line for line.
+// parsePercentiles parses a .hgrm file, and requires each line to match HdrHistogram's outputPercentileDistribution
+// format.
 func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer map[string]string) {
 	t.Helper()
 	text, err := os.ReadFile(path)
@@ -100,7 +102,7 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 	head, rest, _ := strings.Cut(string(text), "\n\n")
 	want := []string{"Value", "Percentile", "TotalCount", "1/(1-Percentile)"}
 	if !slices.Equal(strings.Fields(head), want) {
-		t.Fatalf("header %q", head)
+		t.Fatalf("got header %q, want HdrHistogram's standard column names", head)
 	}
 	number := `([0-9]+\.[0-9]+)`
 	row := regexp.MustCompile(`^ *` + number + ` +([01]\.[0-9]{12}) +([0-9]+)(?: +` + number + `)?$`)
@@ -130,7 +132,7 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 func TestPercentileFileMatchesHistogram(t *testing.T) {
 	w := newWriter(t)
 	h := hdrhistogram.New(1, 600e6, 3)
-	const halves = 24 // each further millisecond has half of the remaining values
+	const halves = 24 // the values are 1 to 24 ms, each half as frequent as the previous one
 	const n = 1<<halves - 1
 	for k := range int64(halves) {
 		if err := h.RecordValues(1000*(k+1), 1<<(halves-1-k)); err != nil {
@@ -142,25 +144,26 @@ func TestPercentileFileMatchesHistogram(t *testing.T) {
 	}
 	rows, footer := parsePercentiles(t, filepath.Join(w.Dir(), "response-x"+result.PercentilesSuffix))
 	if len(rows) < 4*halves {
-		t.Errorf("%d rows", len(rows))
+		t.Errorf("got %d rows, want at least 4 per distinct value", len(rows))
 	}
 	before := percentileRow{percentile: -1}
 	for i, r := range rows {
 		last := i == len(rows)-1
 		falls := r.value < before.value || r.percentile < before.percentile || r.count < before.count
 		if falls || r.beyond == 0 != last {
-			t.Errorf("row %d: %+v after %+v", i, r, before)
+			t.Errorf("row %d: got %+v after %+v, want no column to decrease, and 1/(1-Percentile) omitted only in the last row",
+				i, r, before)
 		}
 		if want := int64(1<<halves - 1<<(halves-int(r.value))); r.count != want || float64(r.count) < r.percentile*n-1 {
-			t.Errorf("row %d: %+v: want %d values up to this one", i, r, want)
+			t.Errorf("row %d: got %+v, want a cumulative count of %d that matches the percentile", i, r, want)
 		}
 		if !last && math.Abs(r.beyond*(1-r.percentile)-1) > .01 {
-			t.Errorf("row %d: %+v: the columns are inconsistent", i, r)
+			t.Errorf("row %d: got %+v, want the last column to equal 1/(1-Percentile)", i, r)
 		}
 		before = r
 	}
 	if before.percentile != 1 || before.count != n || int(before.value) != halves {
-		t.Errorf("the last row is %+v", before)
+		t.Errorf("got last row %+v, want percentile 1, the total count and the maximum value", before)
 	}
 	for key, want := range map[string]string{
 		"Mean": "2.00", "Max": "24.0", "Total count": strconv.Itoa(n), "SubBuckets": "2048",
@@ -178,6 +181,6 @@ func TestPercentileFileOfEmptyHistogram(t *testing.T) {
 	}
 	rows, footer := parsePercentiles(t, filepath.Join(w.Dir(), "service-x"+result.PercentilesSuffix))
 	if len(rows) > 1 || footer["Total count"] != "0" {
-		t.Errorf("got %+v, %v", rows, footer)
+		t.Errorf("got rows %+v and footer %v, want at most one row and a total count of 0", rows, footer)
 	}
 }

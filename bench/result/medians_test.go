@@ -2,8 +2,8 @@ package result
 
 import "testing"
 
-// Earlier results stored the lower of the two middle values as the median. Reading replaces it with their mean, and
-// leaves other stored values unchanged.
+// For an even number of samples, earlier releases stored the lower of the two middle values as the median.
+// correctMedians replaces such a median with the mean of the two, and leaves other stored values unchanged.
 func TestStoredMediansAreCorrected(t *testing.T) {
 	q := func(n int, p50 float64) Quantiles { return Quantiles{N: n, P50: &p50} }
 	r := &Result{}
@@ -18,15 +18,15 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 	r.correctMedians()
 	f := r.Summary.Arms[0].Faults[0]
 	if *f.OutageMs.P50 != 350 || *f.LatencyDebtOpS.P50 != 310 || *f.LeaderlessMs.P50 != 300 {
-		t.Errorf("got %v, %v and %v, want 350, and 310 and 300 as they were", *f.OutageMs.P50, *f.LatencyDebtOpS.P50,
-			*f.LeaderlessMs.P50)
+		t.Errorf("got medians of %v (outage), %v (latency debt) and %v (leaderless time); want 350, 310 and 300",
+			*f.OutageMs.P50, *f.LatencyDebtOpS.P50, *f.LeaderlessMs.P50)
 	}
 	if got := *r.Summary.Arms[0].Exchange.Cells[0].P50Us.Median; got != 350 {
 		t.Errorf("median over runs: got %v, want 350", got)
 	}
 }
 
-// The other medians over runs are also corrected: heartbeats, connections and the saturation search.
+// The medians over runs are also corrected for the heartbeat, connection and saturation measurements.
 func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 	r, stored := &Result{}, func() Median { low := 2.0; return Median{N: 4, Median: &low} }
 	for run, v := range []float64{4, 1, 8, 2} {
@@ -35,7 +35,7 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 			ExchangeRow{Arm: "a", Mode: ModeConnect, Beside: ConnectFresh, CPUUs: v, SocketBytes: v})
 		r.Saturation = append(r.Saturation,
 			SaturationRow{Arm: "a", Phase: SaturationSearch, RatePerS: 500, AchievedPerS: v, P50Us: v, P99Us: v},
-			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: 99}, // an attempt that was repeated
+			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: 99}, // superseded by the next row
 			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: v, P999Us: -1})
 	}
 	x := &Exchange{
@@ -52,20 +52,26 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 	r.correctMedians()
 	beat, connect, point := x.Heartbeats[0], x.Connections[0], s.Points[0]
 	for name, got := range map[string]float64{
-		"heartbeat": *beat.P99Us.Median, "background": *beat.BesideBytesPerS.Median, "connecting": *connect.CPUUs.Median,
-		"socket bytes": *connect.SocketBytes.Median, "achieved": point.AchievedPerS, "p50": point.P50Us, "p99": point.P99Us,
-		"p99 with its interval": *point.P99OverUs.Median, "share of the knee": *s.Shares[0].P99Us.Median,
+		"heartbeat":                         *beat.P99Us.Median,
+		"background traffic":                *beat.BesideBytesPerS.Median,
+		"connection CPU time":               *connect.CPUUs.Median,
+		"socket bytes":                      *connect.SocketBytes.Median,
+		"achieved rate":                     point.AchievedPerS,
+		"p50":                               point.P50Us,
+		"p99":                               point.P99Us,
+		"p99 with confidence interval":      *point.P99OverUs.Median,
+		"p99 at 0.6 times the maximum rate": *s.Shares[0].P99Us.Median,
 	} {
 		if got != 3 {
-			t.Errorf("%s: got %v, want 3, between 2 and 4", name, got)
+			t.Errorf("%s: got median %v, want 3, the mean of the middle values 2 and 4", name, got)
 		}
 	}
 	if beat.SnapshotUs.Median != nil || s.Shares[0].P999Us.Median != nil {
-		t.Error("an uncounted metric has a median")
+		t.Error("got a median for a metric that was not measured, want none")
 	}
 }
 
-// Earlier closed-loop results stored every run, but reported the slower of two as the median.
+// For closed-loop results with two runs, earlier releases stored both runs but reported the slower one as the median.
 func TestStoredMediansOfClosedLoopsAreCorrected(t *testing.T) {
 	r, slow, fast := &Result{}, ClosedPoint{PerS: 100, N: 10, P50Us: 8}, ClosedPoint{PerS: 300, N: 30, P50Us: 2}
 	r.Summary.Arms = []Arm{{Name: "a", Closed: []ClosedPoint{slow}, ClosedRuns: [][]ClosedPoint{{fast}, {slow}}}}

@@ -13,7 +13,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// A phase is omitted if it is shorter than the possible offset between the clocks at its two ends.
+// A failover phase may start and end on different hosts. It is omitted if it is shorter than the clock error between
+// them.
 func TestPhasesWithinTheClocksBound(t *testing.T) {
 	trial := result.Trial{
 		Kind: result.KindLeaderKill, InjectUs: 1000, DetectUs: 201_000, ElectUs: 201_500, CommitUs: 201_600,
@@ -24,7 +25,7 @@ func TestPhasesWithinTheClocksBound(t *testing.T) {
 		left  []string
 	}{
 		{0, nil},
-		{250, nil}, // elect spans two node clocks, and equals the sum of their bounds
+		{250, nil}, // elect lasts 500 us, which equals the summed clock error bounds of its two nodes
 		{251, []string{"elect"}},
 		{300, []string{"elect"}},
 		{301, []string{"elect", "client"}},
@@ -32,18 +33,18 @@ func TestPhasesWithinTheClocksBound(t *testing.T) {
 	} {
 		trial.ClockBoundUs = c.bound
 		if got := trial.TooShort(); !slices.Equal(got, c.left) {
-			t.Errorf("bound %d us: got %v left out, want %v", c.bound, got, c.left)
+			t.Errorf("clock error bound %d us: got omitted phases %v, want %v", c.bound, got, c.left)
 		}
 		want := []string{"detect", "elect", "first_commit", "client", "recover", "catch_up"}
 		want = slices.DeleteFunc(want, func(name string) bool { return slices.Contains(c.left, name) })
 		slices.Sort(want)
 		if got := slices.Sorted(maps.Keys(trial.PhasesMs())); !slices.Equal(got, want) {
-			t.Errorf("bound %d us: got phases %v, want %v", c.bound, got, want)
+			t.Errorf("clock error bound %d us: got phases %v, want %v", c.bound, got, want)
 		}
 	}
 }
 
-// Results that predate multi-host support have no clock bound, and keep all their phases.
+// Results that predate multi-host support have no clock error bound, and keep all their failover phases.
 func TestTrialsWithoutAClockBound(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "old")
 	if err := resulttest.Write(dir, resulttest.Options{}); err != nil {
@@ -56,7 +57,7 @@ func TestTrialsWithoutAClockBound(t *testing.T) {
 	}
 	lines := strings.Split(strings.TrimSuffix(string(text), "\n"), "\n")
 	if !strings.HasSuffix(lines[0], ",clock_bound_us,no_failover_ms,read_outage_ms") {
-		t.Fatalf("got header %q, want the bound last", lines[0])
+		t.Fatalf("got CSV header %q, want it to end with clock_bound_us and the two columns added after it", lines[0])
 	}
 	for i, line := range lines {
 		fields := strings.Split(line, ",")
@@ -73,6 +74,6 @@ func TestTrialsWithoutAClockBound(t *testing.T) {
 	}
 	i := slices.IndexFunc(r.Trials, func(t result.Trial) bool { return t.Kind == result.KindLeaderKill })
 	if got := r.Trials[i]; got.ClockBoundUs != 0 || len(got.PhasesMs()) != 6 {
-		t.Errorf("got %+v with phases %v, want no bound and all phases", got, got.PhasesMs())
+		t.Errorf("got trial %+v with phases %v, want a clock error bound of 0 and all 6 phases", got, got.PhasesMs())
 	}
 }

@@ -45,7 +45,7 @@ func TestQuantilesAreReadable(t *testing.T) {
 	q := Quantiles{N: 7, Min: &minimum, P50: &p50, Max: &maximum}
 	if got, want := fmt.Sprint(Steady{ResponseUs: q}), `{"n":7,"min":3,"p50":4.5,"p90":null,"p95":null,"p99":null,`+
 		`"p999":null,"max":9}`; !strings.Contains(got, want) {
-		t.Errorf("got %s, want it to have %s", got, want)
+		t.Errorf("got %s, want it to contain %s", got, want)
 	}
 	for _, c := range []struct {
 		quantile, want float64

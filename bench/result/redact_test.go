@@ -20,12 +20,13 @@ func wantNoSecret(t *testing.T, dir string) {
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))
 	for _, file := range files {
 		if data, err := os.ReadFile(file); err != nil || bytes.Contains(data, []byte(secret)) {
-			t.Errorf("%s has the secret, or cannot be read: %v", filepath.Base(file), err)
+			t.Errorf("%s contains the secret or cannot be read (read error: %v)", filepath.Base(file), err)
 		}
 	}
 }
 
-// withText writes a result that has text in each place where a user's text is stored.
+// withText writes a result with text in every field that stores user input, and returns its directory. In the stored
+// command, text is the value of the given redis-cli option.
 func withText(t *testing.T, option, text string) string {
 	t.Helper()
 	r, err := result.Open(fixture(t))
@@ -64,19 +65,19 @@ func TestInnocentTextIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !slices.Equal(r.Manifest.Command, command) || !maps.Equal(r.Manifest.Labels, labels) {
-		t.Errorf("got %q, %v", r.Manifest.Command, r.Manifest.Labels)
+		t.Errorf("got command %q and labels %v, want both unchanged", r.Manifest.Command, r.Manifest.Labels)
 	}
 }
 
-// Earlier releases stored the secret. Open hides it, and Redact removes it from the files.
+// Results of earlier releases may contain a password. Open hides it, and Redact removes it from the files.
 func TestStoredSecretIsRedacted(t *testing.T) {
-	dir := withText(t, "-Z", secret) // an option that the Writer does not know
+	dir := withText(t, "-Z", secret) // the Writer does not treat -Z as a password option
 	t.Setenv("REDISCLI_AUTH", secret)
 	if _, err := result.Redact(dir); err != nil {
 		t.Fatal(err)
 	}
 	wantNoSecret(t, dir)
-	if _, err := result.Open(dir); err != nil { // which verifies the checksums
+	if _, err := result.Open(dir); err != nil { // Open verifies the rewritten checksums
 		t.Error(err)
 	}
 

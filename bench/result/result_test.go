@@ -16,6 +16,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
+// fixture writes a small synthetic result and returns its directory.
 func fixture(t *testing.T) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "fixture")
@@ -92,7 +93,7 @@ func TestResultRoundTrip(t *testing.T) {
 	}
 	left, err := filepath.Glob(filepath.Join(dir, ".*"))
 	if err != nil || len(left) > 0 {
-		t.Errorf("temporary files left: %v %v", left, err)
+		t.Errorf("got leftover temporary files %v and error %v, want neither", left, err)
 	}
 }
 
@@ -133,37 +134,38 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 	}{
 		{"no manifest", true, remove(result.ManifestFile), []string{"manifest.json is missing"}},
 		{"no summary", true, remove(result.SummaryFile), []string{"summary.json is missing"}},
-		{"listed file gone", true, remove(result.StagesFile), []string{"stages.csv: missing"}},
+		{"checksummed file missing", true, remove(result.StagesFile), []string{"stages.csv: missing"}},
 		{"changed by hand", true, edit(result.TrialsFile, "leader-kill", "leader-kiss"),
 			[]string{"trials.csv: truncated or changed", "SHA256SUMS"}},
-		{"trials gone", false, remove(result.TrialsFile), []string{"trials.csv: 0 trials of leader-kill", "counts 3"}},
-		{"cut inside a number", false, cut(result.TrialsFile, func(n int) int { return n - 2 }),
+		{"trials file missing", false, remove(result.TrialsFile),
+			[]string{"trials.csv: 0 trials of leader-kill", "counts 3"}},
+		{"truncated inside a number", false, cut(result.TrialsFile, func(n int) int { return n - 2 }),
 			[]string{"trials.csv line 9", "truncated"}},
-		{"cut inside a row", false, cut(result.TimelineFile, func(n int) int { return n - 30 }),
+		{"truncated inside a row", false, cut(result.TimelineFile, func(n int) int { return n - 30 }),
 			[]string{"timeline.csv line", "truncated"}},
 		{"empty file", false, cut(result.TimelineFile, func(int) int { return 0 }), []string{"timeline.csv line 1", "empty"}},
-		{"foreign csv", false, func(t *testing.T, dir string) {
+		{"unrelated CSV file", false, func(t *testing.T, dir string) {
 			t.Helper()
 			change(t, dir, result.TrialsFile, func([]byte) []byte { return []byte("a,b\n1,2\n") })
 		}, []string{"trials.csv line 1, arm: column is missing"}},
-		{"column gone", false, edit(result.TrialsFile, "inject_us", "injected"),
+		{"column missing", false, edit(result.TrialsFile, "inject_us", "injected"),
 			[]string{"trials.csv line 1, inject_us: column is missing"}},
 		{"not a number", false, edit(result.TrialsFile, "leader-kill,1,", "leader-kill,one,"),
 			[]string{"trials.csv line 3, trial:", `"one" is not a whole number`}},
 		{"unknown arm", false, edit(result.TimelineFile, "transport=tcp,", "transport=dcp,"),
 			[]string{"timeline.csv line 2, arm:", "transport=dcp"}},
-		{"foreign summary", false, edit(result.SummaryFile, `"raftmark.summary/1"`, `"speedtest/1"`),
+		{"summary of another program", false, edit(result.SummaryFile, `"raftmark.summary/1"`, `"speedtest/1"`),
 			[]string{"summary.json, schema: unknown schema", "speedtest/1"}},
-		{"later major", false, edit(result.SummaryFile, `"raftmark.summary/1"`, `"raftmark.summary/2"`),
+		{"later major version", false, edit(result.SummaryFile, `"raftmark.summary/1"`, `"raftmark.summary/2"`),
 			[]string{"unknown schema", "raftmark.summary/2", "this version reads"}},
-		{"later CSV files", false, edit(result.ManifestFile, `"csv_version": 1`, `"csv_version": 2`),
+		{"later CSV version", false, edit(result.ManifestFile, `"csv_version": 1`, `"csv_version": 2`),
 			[]string{"manifest.json, csv_version: unknown schema of the CSV files 2: this version reads 1"}},
 		{"wrong type", false, edit(result.SummaryFile, `"achieved_per_s": 200`, `"achieved_per_s": "200"`),
 			[]string{"summary.json line", "achieved_per_s"}},
-		{"cut summary", false, cut(result.SummaryFile, func(n int) int { return n / 2 }),
+		{"truncated summary", false, cut(result.SummaryFile, func(n int) int { return n / 2 }),
 			[]string{"summary.json line", "unexpected end"}},
-		{"no verdict", false, edit(result.SummaryFile, `"ok"`, `"fine"`), []string{"verdict", "fine"}},
-		{"cut events", false, cut(result.EventsFile, func(n int) int { return n - 1 }),
+		{"unknown verdict", false, edit(result.SummaryFile, `"ok"`, `"fine"`), []string{"verdict", "fine"}},
+		{"truncated events", false, cut(result.EventsFile, func(n int) int { return n - 1 }),
 			[]string{"events.jsonl line", "truncated"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -243,10 +245,10 @@ func TestOpsStopAtFirstError(t *testing.T) {
 		data []byte
 		want string
 	}{
-		{"cut", whole[:len(whole)-100], "ops.csv.gz line"},
+		{"truncated", whole[:len(whole)-100], "ops.csv.gz line"},
 		{"not gzip", []byte("hello\n"), "not a gzip file"},
-		{"outcome", zipped(head + "transport=tcp,set,1,1,2,fine,1,0,1\n"), `line 2, outcome: "fine"`},
-		{"arm", zipped(head + "x,set,1,1,2,ok,1,0,1\n"), "line 2, arm"},
+		{"unknown outcome", zipped(head + "transport=tcp,set,1,1,2,fine,1,0,1\n"), `line 2, outcome: "fine"`},
+		{"unknown arm", zipped(head + "x,set,1,1,2,ok,1,0,1\n"), "line 2, arm"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(dir, result.OpsFile), c.data, 0o600); err != nil {
@@ -282,7 +284,7 @@ func TestBenchmarkText(t *testing.T) {
 		}
 	}
 	if got, want := strings.Count(text, "BenchmarkLeaderKill/transport=tcp-2 "), 3; got != want {
-		t.Errorf("lines of leader kills: got %d, want %d", got, want)
+		t.Errorf("got %d leader-kill benchmark lines, want %d", got, want)
 	}
 }
 
@@ -302,6 +304,7 @@ func TestSummaryIsCheckedBeforeItIsWritten(t *testing.T) {
 	}
 }
 
+// remove returns a function that deletes the named file from a result directory.
 func remove(name string) func(t *testing.T, dir string) {
 	return func(t *testing.T, dir string) {
 		t.Helper()
@@ -311,6 +314,7 @@ func remove(name string) func(t *testing.T, dir string) {
 	}
 }
 
+// change replaces the content of the named file with the result of f.
 func change(t *testing.T, dir, name string, f func([]byte) []byte) {
 	t.Helper()
 	path := filepath.Join(dir, name)
