@@ -45,8 +45,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// building is locked while a test builds the raftmark binary.
-var building sync.Mutex
+// buildMu is locked while a test builds the raftmark binary.
+var buildMu sync.Mutex
 
 // executable returns the path of the raftmark binary that the nodes run. The first caller builds it.
 func executable(t *testing.T) string {
@@ -54,8 +54,8 @@ func executable(t *testing.T) string {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
 	}
-	building.Lock()
-	defer building.Unlock()
+	buildMu.Lock()
+	defer buildMu.Unlock()
 	path := filepath.Join(os.Getenv(programEnv), "raftmark")
 	if _, err := os.Stat(path); err == nil {
 		return path
@@ -77,8 +77,8 @@ func smallPrefill() map[string]string {
 	return map[string]string{"wal_prime_bytes": fmt.Sprint(race.WALPrimeBytesSmall)}
 }
 
-// toy returns the standard scenario scaled down for tests: a low rate, one trial of each fault and one run.
-func toy(t *testing.T) scenario.Scenario {
+// toyScenario returns the standard scenario scaled down for tests: a low rate, one trial of each fault and one run.
+func toyScenario(t *testing.T) scenario.Scenario {
 	t.Helper()
 	s, err := LoadScenario(DefaultScenarioName)
 	if err != nil {
@@ -116,7 +116,7 @@ func processesIn(t *testing.T, dir string) []string {
 func TestToyExperiment(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
-	s := toy(t)
+	s := toyScenario(t)
 	s.Node = nil // use the default write-ahead log preallocation
 	s.Election = slowElection
 	outcome, err := Run(t.Context(), Options{
@@ -144,7 +144,7 @@ func TestToyExperiment(t *testing.T) {
 			processesIn(t, dir))
 	}
 	checkToyResult(t, dir)
-	checkToyFloor(t, dir)
+	checkMinimumLatency(t, dir)
 }
 
 // checkToyResult checks the trials, operations and scenario that TestToyExperiment stored in dir.
@@ -202,7 +202,7 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
-	s := toy(t)
+	s := toyScenario(t)
 	s.Steady = scenario.Duration(time.Minute)
 	outcome, err := Run(ctx, Options{
 		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
@@ -219,8 +219,8 @@ func TestInterruptedExperimentKeepsPartialResult(t *testing.T) {
 		t.Errorf("got interrupted %v, verdict %s; want an invalid, interrupted result",
 			outcome.Interrupted, outcome.Summary.Verdict)
 	}
-	if left := processesIn(t, dir); len(left) > 0 {
-		t.Errorf("got leftover processes %q, want none", left)
+	if leftover := processesIn(t, dir); len(leftover) > 0 {
+		t.Errorf("got leftover processes %q, want none", leftover)
 	}
 	if outcome.DataDir == "" {
 		t.Error("the data of the nodes was deleted, want it kept")
@@ -244,7 +244,7 @@ func TestNodesThatCannotStartAreAnError(t *testing.T) {
 	}
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: toy(t), Dir: dir, Executable: program, evenly: true, CalibrateEach: 10 * ms,
+		Scenario: toyScenario(t), Dir: dir, Executable: program, evenly: true, CalibrateEach: 10 * ms,
 	})
 	if err == nil || !strings.Contains(err.Error(), "start the cluster") {
 		t.Errorf("got %v, want an error about starting the cluster", err)

@@ -11,9 +11,9 @@ import (
 
 // With a time budget, the benchmark measures the arms (configurations) in rounds and drops those that are clearly
 // worse. A budget of 1 ms allows only one round, which must not drop any arm.
-func TestToyBudget(t *testing.T) {
+func TestSpentTimeBudgetStopsAfterOneRound(t *testing.T) {
 	t.Parallel()
-	s := toy(t)
+	s := toyScenario(t)
 	s.Faults, s.Budget, s.Axes = nil, scenario.Duration(ms), map[string][]string{"transport": {"tcp", "quic"}}
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: executable(t), evenly: true,

@@ -14,17 +14,17 @@ import (
 // result.
 func TestScenariosOfEarlierReleasesLoad(t *testing.T) {
 	for _, c := range []struct {
-		text             string
-		inResult, refuse bool
+		text                    string
+		inStoredResult, wantErr bool
 	}{
 		{text: "disk_delay: 5ms"},
 		{text: "axes: {batch: [64]}"},
-		{text: "axes: {batch: [1, 64]}", refuse: true},
-		{text: "axes: {batch: [1, 64]}", inResult: true},
+		{text: "axes: {batch: [1, 64]}", wantErr: true},
+		{text: "axes: {batch: [1, 64]}", inStoredResult: true},
 	} {
 		dir := t.TempDir()
 		files := map[string]string{result.ScenarioFile: c.text}
-		if c.inResult {
+		if c.inStoredResult {
 			files[result.ManifestFile] = "{}"
 		}
 		for name, text := range files {
@@ -33,8 +33,8 @@ func TestScenariosOfEarlierReleasesLoad(t *testing.T) {
 			}
 		}
 		s, notes, err := bench.LoadScenarioWith(filepath.Join(dir, result.ScenarioFile), nil)
-		if _, plain := bench.LoadScenario(filepath.Join(dir, result.ScenarioFile)); (plain != nil) != c.refuse {
-			t.Errorf("case %+v: LoadScenario returned error %v", c, plain)
+		if _, loadErr := bench.LoadScenario(filepath.Join(dir, result.ScenarioFile)); (loadErr != nil) != c.wantErr {
+			t.Errorf("case %+v: LoadScenario returned error %v", c, loadErr)
 		}
 		if arms, _ := bench.Arms(s); err == nil && (len(notes) == 0 || len(arms) != 1) {
 			t.Errorf("case %+v: got %d arms and notes %q, want one arm and at least one note", c, len(arms), notes)

@@ -64,7 +64,7 @@ func TestBuiltInScenariosReadEveryWriteBack(t *testing.T) {
 }
 
 // A profile, such as quick or paper, sets the total number of trials per fault and divides them among the runs.
-func TestProfilesSpreadTheirTrials(t *testing.T) {
+func TestProfilesDivideTrialsAmongRuns(t *testing.T) {
 	for _, p := range scenario.Profiles() {
 		s, err := LoadScenario("failures")
 		if err != nil {

@@ -11,7 +11,7 @@ import (
 
 // The cliff scenario looks for tail latency spikes caused by background work, such as compactions. It must count that
 // work, but only within the measured interval.
-func TestCliffAtToySize(t *testing.T) {
+func TestCliffScenarioCountsBackgroundWork(t *testing.T) {
 	t.Parallel()
 	s, err := LoadScenario("cliff")
 	if err != nil {

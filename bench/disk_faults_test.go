@@ -14,7 +14,7 @@ import (
 func TestToyDiskFaults(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
-	s := toy(t)
+	s := toyScenario(t)
 	s.Load.Rate, s.DiskStallMax = 300, scenario.StallLimit(300*time.Millisecond)
 	s.Trial.Watch = scenario.Duration(700 * time.Millisecond)
 	s.Faults = []scenario.FaultPlan{
@@ -47,16 +47,16 @@ func TestToyDiskFaults(t *testing.T) {
 			r.Manifest,
 			arm.Durability)
 	}
-	checkBrokenDisks(t, r)
+	checkDiskFaultTrials(t, r)
 	checkPowerLoss(t, r)
 }
 
 // By default, the leader replies without waiting for its own fsync. This test makes it wait, so that the response time
 // shows whether the fault really slows the disk down.
-func TestToySlowDiskDelaysALeaderThatAwaitsIt(t *testing.T) {
+func TestSlowDiskDelaysRepliesIfLeaderWaitsForSync(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
-	s := toy(t)
+	s := toyScenario(t)
 	s.Raft.AwaitLeaderSync, s.Trial.Watch = true, scenario.Duration(700*time.Millisecond)
 	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderDiskSlow, Trials: 1}}
 	o := Options{Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 40 * ms}
@@ -84,8 +84,8 @@ func trialOf(t *testing.T, r *result.Result, kind string) (result.Trial, result.
 	return result.Trial{}, result.FaultSummary{}
 }
 
-// checkBrokenDisks checks the trials with a stalled and with a slow leader disk.
-func checkBrokenDisks(t *testing.T, r *result.Result) {
+// checkDiskFaultTrials checks the trials with a stalled and with a slow leader disk.
+func checkDiskFaultTrials(t *testing.T, r *result.Result) {
 	t.Helper()
 	stall, summary := trialOf(t, r, fault.LeaderDiskStall)
 	// The exact time at which the leader steps down is not checked here, because on a busy host the stalled sync may start

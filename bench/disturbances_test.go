@@ -35,12 +35,12 @@ func verdictAndValidity(arm *experiment.Arm, changes hostinfo.Changes) (result.V
 
 // Interference on the host, such as CPU steal or swapping, is reported but does not invalidate the result.
 // testdata/gates.txt has the expected messages, and the descriptions below must match it.
-func TestEveryDisturbanceIsReported(t *testing.T) {
+func TestHostInterferenceIsReported(t *testing.T) {
 	const core = "sys/devices/system/cpu/cpu1/thermal_throttle/core_throttle_count"
 	type files = fakeroot.Files
 	for _, d := range []struct {
-		name, broken  string
-		before, after files
+		name, description string
+		before, after     files
 	}{
 		{"memory limit", "a container of 512 MiB has reached them twice", nil, files{
 			"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
@@ -53,7 +53,7 @@ func TestEveryDisturbanceIsReported(t *testing.T) {
 		changes := hostinfo.Read(d.after.Root(t)).Since(hostinfo.Read(d.before.Root(t)))
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
 		verdict, lines := verdictAndValidity(arm, changes)
-		benchtest.Documented(t, "testdata/gates.txt", d.name, d.broken, verdict, lines)
+		benchtest.Documented(t, "testdata/gates.txt", d.name, d.description, verdict, lines)
 	}
 }
 

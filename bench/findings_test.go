@@ -16,18 +16,18 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// judged holds every decision that depends on the findings (the errors, warnings and notes) of a result.
-type judged struct {
-	verdict  result.Verdict
-	reasons  int
-	noisy    bool
-	overload bool
-	excused  bool // whether the late_only function of .ci/smoke accepts the invalid result
+// decisions holds every decision that depends on the findings (the errors, warnings and notes) of a result.
+type decisions struct {
+	verdict      result.Verdict
+	reasons      int
+	noisy        bool
+	overload     bool
+	acceptedByCI bool // whether the late_only function of .ci/smoke accepts the invalid result
 }
 
-// judge reports findings with the given codes for the first of two arms. It stores the summary, reads it back, and
-// returns the decisions based on it.
-func judge(t *testing.T, codes ...result.FindingCode) judged {
+// decisionsFor reports findings with the given codes for the first of two arms. It stores the summary, reads it back,
+// and returns the decisions based on it.
+func decisionsFor(t *testing.T, codes ...result.FindingCode) decisions {
 	t.Helper()
 	arms := []*experiment.Arm{
 		experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()}),
@@ -52,20 +52,20 @@ func judge(t *testing.T, codes ...result.FindingCode) judged {
 	if got := s.Arms[1].Reasons(); len(got) > 0 {
 		t.Errorf("findings %s: the second arm is invalid for the reasons %q, want it unaffected", codes, got)
 	}
-	gate, err := os.ReadFile("../.ci/smoke")
+	smokeScript, err := os.ReadFile("../.ci/smoke")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, body, _ := bytes.Cut(gate, []byte("\nlate_only() {"))
+	_, body, _ := bytes.Cut(smokeScript, []byte("\nlate_only() {"))
 	body, _, _ = bytes.Cut(body, []byte("\n}\n"))
 	file := filepath.Join(w.Dir(), result.SummaryFile)
 	err = exec.CommandContext(t.Context(), "bash", "-c", string(body), "-", file).Run()
-	return judged{s.Verdict, len(s.Arms[0].Reasons()), noisy(s), s.Has("a", result.SeverityOverload), err == nil}
+	return decisions{s.Verdict, len(s.Arms[0].Reasons()), noisy(s), s.Has("a", result.SeverityOverload), err == nil}
 }
 
 // Decisions must depend on the codes of findings, not on their messages. The test cannot run in parallel, because it
 // modifies the global catalog of findings.
-func TestRewordingChangesNoVerdict(t *testing.T) {
+func TestVerdictIsIndependentOfMessageWording(t *testing.T) {
 	type codes = []result.FindingCode
 	const invalid = result.VerdictInvalid
 	original := slices.Clone(finding.Catalog())
@@ -76,16 +76,16 @@ func TestRewordingChangesNoVerdict(t *testing.T) {
 		}
 		for _, c := range []struct {
 			codes codes
-			want  judged
+			want  decisions
 		}{
-			{codes{finding.CPUSteal, finding.MeasuredAgain}, judged{verdict: result.VerdictOK}},
-			{codes{finding.GeneratorLate, finding.LateSends, finding.CPUSteal}, judged{invalid, 2, true, false, true}},
-			{codes{finding.GeneratorLate, finding.ClockStep}, judged{invalid, 2, true, false, false}},
-			{codes{finding.GeneratorLate, finding.ServerDown}, judged{invalid, 2, false, false, false}},
-			{codes{finding.RateNotAchieved, finding.LateSends, finding.NotSettled}, judged{invalid, 2, false, true, false}},
-			{codes{finding.GeneratorLate, finding.WritesLost}, judged{verdict: result.VerdictUnsafe, reasons: 2}},
+			{codes{finding.CPUSteal, finding.MeasuredAgain}, decisions{verdict: result.VerdictOK}},
+			{codes{finding.GeneratorLate, finding.LateSends, finding.CPUSteal}, decisions{invalid, 2, true, false, true}},
+			{codes{finding.GeneratorLate, finding.ClockStep}, decisions{invalid, 2, true, false, false}},
+			{codes{finding.GeneratorLate, finding.ServerDown}, decisions{invalid, 2, false, false, false}},
+			{codes{finding.RateNotAchieved, finding.LateSends, finding.NotSettled}, decisions{invalid, 2, false, true, false}},
+			{codes{finding.GeneratorLate, finding.WritesLost}, decisions{verdict: result.VerdictUnsafe, reasons: 2}},
 		} {
-			if got := judge(t, c.codes...); got != c.want {
+			if got := decisionsFor(t, c.codes...); got != c.want {
 				t.Errorf("findings %s with the message %q: got decisions %+v, want %+v", c.codes, wording, got, c.want)
 			}
 		}

@@ -18,14 +18,14 @@ import (
 
 // slowSystem commits commands serially, each after a fixed delay.
 type slowSystem struct {
-	takes time.Duration
+	delay time.Duration
 	mu    sync.Mutex
 }
 
 func (s *slowSystem) Propose(ctx context.Context, _ []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return await.Pause(ctx, s.takes)
+	return await.Pause(ctx, s.delay)
 }
 
 func (s *slowSystem) Leader(context.Context) (uint64, error) { return 1, nil }
@@ -34,7 +34,7 @@ func (s *slowSystem) Restart(context.Context, uint64) error  { return nil }
 func (s *slowSystem) Applied(uint64) uint64                  { return 0 }
 func (s *slowSystem) Close() error                           { return nil }
 func startSlow(context.Context, inproc.SystemOptions) (inproc.System, error) {
-	return &slowSystem{takes: 5 * ms}, nil
+	return &slowSystem{delay: 5 * ms}, nil
 }
 
 // inprocLog is the Raft log of nodes that run in the test's process. Under the race detector, Pebble needs seconds of
@@ -94,14 +94,15 @@ func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
 	t.Parallel()
 	s := inprocScenario("slow")
 	s.Closed.Duration = scenario.Duration(1100 * ms) // updates come once per second
-	left := 0.0
+	remainingSeconds := 0.0
 	_, err := Run(t.Context(), Options{
 		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), CalibrateEach: 20 * ms,
 		Systems: []inproc.Candidate{{Name: "slow", Start: startSlow}},
-		Report:  func(u Update) { left = max(left, u.LeftS) },
+		Report:  func(u Update) { remainingSeconds = max(remainingSeconds, u.LeftS) },
 	})
-	if err != nil || left == 0 {
-		t.Errorf("got error %v and a maximum estimate of %v s remaining, want no error and a positive estimate", err, left)
+	if err != nil || remainingSeconds == 0 {
+		t.Errorf("got error %v and a maximum estimate of %v s remaining, want no error and a positive estimate", err,
+			remainingSeconds)
 	}
 }
 
@@ -113,14 +114,16 @@ func TestInprocLeaderStops(t *testing.T) {
 	s.Axes = map[string][]string{"system": {scenario.SystemFloor, scenario.SystemRaftmark}}
 	s.Stops = &scenario.Stops{Trials: 2, Rate: 200, Settle: scenario.Duration(200 * ms)}
 	r, _ := runInprocScenario(t, s)
-	floor, ours := r.Summary.Arms[0], r.Summary.Arms[1]
-	if len(floor.Faults) != 0 || !strings.Contains(strings.Join(floor.Validity, "\n"), "note: no outage was measured: ") {
-		t.Errorf("baseline: got fault results %+v and validity messages %q, want no trials and a note", floor.Faults,
-			floor.Validity)
+	baselineArm, raftmarkArm := r.Summary.Arms[0], r.Summary.Arms[1]
+	if len(baselineArm.Faults) != 0 || !strings.Contains(strings.Join(baselineArm.Validity, "\n"),
+		"note: no outage was measured: ") {
+		t.Errorf("baseline: got fault results %+v and validity messages %q, want no trials and a note", baselineArm.Faults,
+			baselineArm.Validity)
 	}
-	if len(ours.Faults) != 1 || ours.Faults[0].Kind != result.KindLeaderStop || ours.Faults[0].Trials != 2 {
-		t.Fatalf("got fault results %+v, want 2 leader-stop trials; findings:\n%s", ours.Faults,
-			strings.Join(ours.Validity, "\n"))
+	if len(raftmarkArm.Faults) != 1 || raftmarkArm.Faults[0].Kind != result.KindLeaderStop ||
+		raftmarkArm.Faults[0].Trials != 2 {
+		t.Fatalf("got fault results %+v, want 2 leader-stop trials; findings:\n%s", raftmarkArm.Faults,
+			strings.Join(raftmarkArm.Validity, "\n"))
 	}
 	for _, trial := range r.Trials {
 		if trial.Node == 0 || trial.InjectUs < trial.CommandUs || trial.LastAckUs >= trial.FirstAckUs ||

@@ -28,7 +28,7 @@ func TestToyLinkFaults(t *testing.T) {
 func runToyLinkFaults(t *testing.T, transport string, kinds []string) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
-	s := toy(t)
+	s := toyScenario(t)
 	s.Load.Rate, s.Transport = 300, transport
 	s.Link.Delay = scenario.Duration(time.Millisecond)
 	s.Trial.Watch = scenario.Duration(300 * time.Millisecond)

@@ -16,7 +16,7 @@ import (
 func TestToyProcessFaults(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
-	s := toy(t)
+	s := toyScenario(t)
 	s.Load.Rate, s.Election = 300, slowElection
 	s.Trial.Watch = scenario.Duration(300 * time.Millisecond)
 	s.Faults = nil
@@ -46,19 +46,20 @@ func TestToyProcessFaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	done := map[string]int{}
+	eventCounts := map[string]int{}
 	for _, e := range r.Events {
-		done[e.Kind]++
+		eventCounts[e.Kind]++
 	}
-	for verb, want := range map[string]int{
+	for eventKind, want := range map[string]int{
 		"pause": 1, "resume": 1, "slow": 1, "end-slow": 1, "order-transfer": 1, "order-stop": 4, "caught-up": 3, "kill": 1,
 	} {
-		if done[verb] < want {
-			t.Errorf("got %d events of kind %q, want at least %d; all event counts: %v", done[verb], verb, want, done)
+		if eventCounts[eventKind] < want {
+			t.Errorf("got %d events of kind %q, want at least %d; all event counts: %v", eventCounts[eventKind], eventKind,
+				want, eventCounts)
 		}
 	}
 	checkProcessFailovers(t, r)
-	checkServedThroughout(t, r)
+	checkTrialsWithoutOutage(t, r)
 }
 
 // checkProcessFailovers checks the trials of the faults that replace the leader.
@@ -74,7 +75,7 @@ func checkProcessFailovers(t *testing.T, r *result.Result) {
 		if trial.CommandUs != trial.InjectUs || trial.CommitUs < trial.InjectUs || trial.Terms < 1 || summary.Under != nil {
 			t.Errorf("%s: got %+v, want a new leader after the command", kind, trial)
 		}
-		if heals := trial.HealUs >= 0; heals != (kind == fault.LeaderShutdown) {
+		if healed := trial.HealUs >= 0; healed != (kind == fault.LeaderShutdown) {
 			t.Errorf("%s: got heal time %d us, want a heal time only for a shutdown", kind, trial.HealUs)
 		}
 		// The leader announces a transfer before its successor campaigns.
@@ -85,8 +86,8 @@ func checkProcessFailovers(t *testing.T, r *result.Result) {
 	}
 }
 
-// checkServedThroughout checks the trials of the faults during which the cluster keeps serving clients.
-func checkServedThroughout(t *testing.T, r *result.Result) {
+// checkTrialsWithoutOutage checks the trials of the faults during which the cluster keeps serving clients.
+func checkTrialsWithoutOutage(t *testing.T, r *result.Result) {
 	t.Helper()
 	for _, kind := range []string{fault.FollowerKill, fault.FollowerSlow} {
 		trial, summary := trialOf(t, r, kind)
@@ -105,7 +106,7 @@ func checkServedThroughout(t *testing.T, r *result.Result) {
 		if kind == fault.RollingRestart && trial.Terms < 1 {
 			t.Errorf("rolling restart: the term advanced by %d, want at least 1 because the leader was restarted", trial.Terms)
 		}
-		if drawn := strings.HasPrefix(trial.Note, "seed "); drawn != (kind == fault.Chaos) {
+		if hasSeed := strings.HasPrefix(trial.Note, "seed "); hasSeed != (kind == fault.Chaos) {
 			t.Errorf("%s: got trial note %q, want a seed in the note only for the chaos fault", kind, trial.Note)
 		}
 	}

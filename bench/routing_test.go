@@ -10,25 +10,25 @@ import (
 
 // Routing selects the nodes that receive client requests. It depends on the system file, the axes and --endpoint. Each
 // case expects either an error text or, for each arm, the routing followed by the arm's variables.
-func TestRoutingIsResolved(t *testing.T) {
+func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 	const (
-		file   = "version: 1\nname: mock\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
-		blind  = "start: server {{client}}\n"
-		leader = "leader: {http: GET /status, leads: body == 1}\n"
-		own    = "start: server {{client}} {{routing}}\nvars: {routing: a}\n" + leader
+		file      = "version: 1\nname: mock\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
+		startOnly = "start: server {{client}}\n"
+		leader    = "leader: {http: GET /status, leads: body == 1}\n"
+		withVars  = "start: server {{client}} {{routing}}\nvars: {routing: a}\n" + leader
 	)
 	for _, c := range []struct{ file, axes, endpoint, want string }{
-		{blind + leader, "", "", "leader map[];"},
-		{blind + leader, "routing=follower,all", "", "follower map[];all map[];"},
-		{blind + leader, "routing=nearest", "", "must be one of leader, follower, all"},
-		{blind + leader, "routing=follower nodes=1", "", "must be leader or all with 1 node"},
-		{blind + leader, "", "127.0.0.1:1", "endpoint map[];"},
-		{blind + leader, "routing=all", "127.0.0.1:1", "must be left out with --endpoint"},
-		{blind, "", "", "any map[];"},
-		{blind, "routing=all", "", "all map[];"},
-		{blind, "routing=leader", "", "has no leader query"},
-		{own, "routing=b,all", "", "leader map[routing:b];leader map[routing:all];"},
-		{blind + leader + "vars: {routing: a}", "routing=a,b", "", "the arms would be identical"},
+		{startOnly + leader, "", "", "leader map[];"},
+		{startOnly + leader, "routing=follower,all", "", "follower map[];all map[];"},
+		{startOnly + leader, "routing=nearest", "", "must be one of leader, follower, all"},
+		{startOnly + leader, "routing=follower nodes=1", "", "must be leader or all with 1 node"},
+		{startOnly + leader, "", "127.0.0.1:1", "endpoint map[];"},
+		{startOnly + leader, "routing=all", "127.0.0.1:1", "must be left out with --endpoint"},
+		{startOnly, "", "", "any map[];"},
+		{startOnly, "routing=all", "", "all map[];"},
+		{startOnly, "routing=leader", "", "has no leader query"},
+		{withVars, "routing=b,all", "", "leader map[routing:b];leader map[routing:all];"},
+		{startOnly + leader + "vars: {routing: a}", "routing=a,b", "", "the arms would be identical"},
 	} {
 		o := Options{SystemFiles: []string{filepath.Join(t.TempDir(), "mock.yaml")}}
 		if err := os.WriteFile(o.SystemFiles[0], []byte(file+c.file), 0o600); err != nil {

@@ -43,8 +43,9 @@ func mutantNode(t *testing.T, name string) string {
 	return path
 }
 
-// firstStep runs only the first fault of the safety scenario, with shortened waits, using program as the node binary.
-func firstStep(t *testing.T, program string) result.Summary {
+// runFirstSafetyFault runs only the first fault of the safety scenario, with shortened waits, using program as the node
+// binary.
+func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 	s, err := LoadScenario("safety")
 	if err != nil {
 		t.Fatal(err)
@@ -66,7 +67,7 @@ func TestSafetyCatchesStaleReadsOfADeposedLeader(t *testing.T) {
 	t.Parallel()
 	program := mutantNode(t, "M28")
 	for range 3 { // on a stalled host, the leader may step down between its partition and its pause
-		if s := firstStep(t, program); s.Verdict == result.VerdictUnsafe {
+		if s := runFirstSafetyFault(t, program); s.Verdict == result.VerdictUnsafe {
 			if got := s.Arms[0].Safety.Linearizable; got != result.SafetyViolation {
 				t.Errorf("got linearizability verdict %q, want a violation", got)
 			}
@@ -79,7 +80,7 @@ func TestSafetyCatchesStaleReadsOfADeposedLeader(t *testing.T) {
 // Without the mutant, the same scenario must have the verdict ok, even on a busy host.
 func TestSafetyPassesACorrectCluster(t *testing.T) {
 	t.Parallel()
-	s := firstStep(t, executable(t))
+	s := runFirstSafetyFault(t, executable(t))
 	if c := s.Arms[0].Coverage[0]; s.Verdict != result.VerdictOK || c.Injected != 1 || c.Failovers != 1 {
 		t.Errorf("got verdict %s and fault coverage %+v, want ok after one injection and one failover", s.Verdict, c)
 	}

@@ -46,7 +46,7 @@ func TestFailureScenariosCoverAllFaultKinds(t *testing.T) {
 }
 
 // Unless a profile raises the number of trials, the scenario "failures" is short enough to run interactively.
-func TestFailuresWithoutAProfileAreQuick(t *testing.T) {
+func TestFailuresScenarioIsShortByDefault(t *testing.T) {
 	s, err := LoadScenario("failures")
 	if err != nil {
 		t.Fatal(err)
@@ -88,7 +88,7 @@ func TestToyScenarios(t *testing.T) {
 	}
 	t.Run("steps", func(t *testing.T) {
 		t.Parallel()
-		s := toy(t)
+		s := toyScenario(t)
 		s.Faults, s.Steady = nil, scenario.Duration(2*time.Second)
 		s.Load.Schedule, s.Load.Steps = "step", scenario.Steps{{Rate: 100, For: time.Second}, {Rate: 400, For: time.Second}}
 		arm := runToyScenario(t, s, program)

@@ -17,9 +17,9 @@ import (
 
 // The endpoint, such as a load balancer, receives the reads and writes. The targets, which are the individual servers,
 // receive only the leader query and the after_start requests.
-func TestEndpointGetsTheLoadAndTargetsGetTheSteps(t *testing.T) {
+func TestEndpointReceivesLoadAndTargetsReceiveControlRequests(t *testing.T) {
 	var values sync.Map
-	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPut {
 			values.Store(r.URL.Path, body)
 		} else if value, ok := values.Load(r.URL.Path); ok {
@@ -28,7 +28,7 @@ func TestEndpointGetsTheLoadAndTargetsGetTheSteps(t *testing.T) {
 			http.NotFound(w, r)
 		}
 	}))
-	defer front.Close()
+	defer endpoint.Close()
 	var sealed atomic.Bool
 	target := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/unseal" {
@@ -50,10 +50,10 @@ leader: {http: GET /role, leads: status == 200}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, address := range []string{front.URL, target.URL} {
+	for _, address := range []string{endpoint.URL, target.URL} {
 		o := Options{
 			Scenario: OnService(DefaultScenario(), 1), SystemFiles: []string{file},
-			Service: &Service{Targets: []string{address}, Endpoint: front.URL, Kill: "true", Start: "true"},
+			Service: &Service{Targets: []string{address}, Endpoint: endpoint.URL, Kill: "true", Start: "true"},
 		}
 		systems, err := o.describe()
 		if err != nil {
@@ -69,9 +69,9 @@ leader: {http: GET /role, leads: status == 200}
 		if err != nil || client.WaitReady(t.Context()) != nil || client.Close() != nil {
 			t.Fatalf("%s: the client cannot write: %v", address, err)
 		}
-		if lacks := servers.Lacks("leader-kill"); strings.Contains(lacks, "--targets") != (address == front.URL) {
+		if missing := servers.Lacks("leader-kill"); strings.Contains(missing, "--targets") != (address == endpoint.URL) {
 			t.Errorf("target %s: got missing requirements %q for leader-kill, want --targets only for the endpoint's address",
-				address, lacks)
+				address, missing)
 		}
 		if sealed.Store(address == target.URL); sealed.Load() {
 			if err := servers.Restart(t.Context(), 1); err != nil || sealed.Load() {

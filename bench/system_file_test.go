@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/supervisor"
 )
 
-func TestLoadNearTheDriversLimitIsAWarning(t *testing.T) {
+func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
 	systems := []result.System{{Arm: "other", DriverMaxPerS: 1}, {Arm: "a", Driver: "http", DriverMaxPerS: 1000}}
 	arm := experiment.NewArm(Arm{Name: "a"})
 	for name, c := range map[string]struct {
@@ -35,7 +35,7 @@ func TestLoadNearTheDriversLimitIsAWarning(t *testing.T) {
 
 // A system file describes how the benchmark would start a system. Its settings do not apply to servers that already
 // run.
-func TestRunningServersDoNotGetTheSettingsOfTheFile(t *testing.T) {
+func TestSystemFileSettingsDoNotApplyToRunningServers(t *testing.T) {
 	all, err := Options{
 		Scenario: OnService(DefaultScenario(), 3), Service: &Service{}, SystemFiles: []string{"etcd"},
 	}.describe()
@@ -47,7 +47,7 @@ func TestRunningServersDoNotGetTheSettingsOfTheFile(t *testing.T) {
 	}
 }
 
-func TestSyncDelayWithoutFUSEIsLeftOutWithAWarning(t *testing.T) {
+func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
 	if err := supervisor.Available(); err != nil {
 		t.Skip(err)
 	}

@@ -31,8 +31,8 @@ func TestThresholds(t *testing.T) {
 			t.Errorf("%s: %v", text, err)
 			continue
 		}
-		if got, sentence := threshold.Check(arm); got != want || !strings.Contains(sentence, arm.Name) {
-			t.Errorf("%s: got %s (%s), want %s", text, got, sentence, want)
+		if got, explanation := threshold.Check(arm); got != want || !strings.Contains(explanation, arm.Name) {
+			t.Errorf("%s: got %s (%s), want %s", text, got, explanation, want)
 		}
 	}
 }
@@ -66,7 +66,7 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 		},
 	}
 	for text, want := range map[string]struct {
-		held    Held
+		outcome Held
 		message string
 	}{
 		"outage.p50<800ms":               {HeldNo, "a: outage.p50<800ms: power-loss: failed with 2600ms"},
@@ -81,9 +81,9 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, sentence := threshold.Check(arm); got != want.held || !strings.Contains(sentence, want.message) ||
-			strings.HasSuffix(sentence, "; ") { // run 3 has no samples, and must not add an empty message
-			t.Errorf("%s: got %s (%q), want %s (%s)", text, got, sentence, want.held, want.message)
+		if got, explanation := threshold.Check(arm); got != want.outcome || !strings.Contains(explanation, want.message) ||
+			strings.HasSuffix(explanation, "; ") { // run 3 has no samples, and must not add an empty message
+			t.Errorf("%s: got %s (%q), want %s (%s)", text, got, explanation, want.outcome, want.message)
 		}
 	}
 }
@@ -122,7 +122,7 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 }
 
 // If a trial ends without a failover, only a lower bound of its outage is known.
-func TestThresholdOnALowerBound(t *testing.T) {
+func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 	for _, c := range []struct {
 		text     string
 		censored int
@@ -135,17 +135,18 @@ func TestThresholdOnALowerBound(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		held, sentence := threshold.Check(result.Arm{Faults: []result.FaultSummary{
+		outcome, explanation := threshold.Check(result.Arm{Faults: []result.FaultSummary{
 			{Kind: result.KindLeaderKill, Trials: 3, NoFailover: &result.NoFailover{Trials: c.censored, WithinMs: 7000}},
 		}})
-		if held != c.want || !strings.Contains(sentence, "no failover within 7 s") {
-			t.Errorf("with no failover in %d of 3 trials: got the message '%s', want outcome %s", c.censored, sentence, c.want)
+		if outcome != c.want || !strings.Contains(explanation, "no failover within 7 s") {
+			t.Errorf("with no failover in %d of 3 trials: got the message '%s', want outcome %s", c.censored, explanation,
+				c.want)
 		}
 	}
 }
 
 // Open can correct some outages of earlier releases only to a lower bound, which OutageLowerBound marks.
-func TestThresholdOnACorrectedOutage(t *testing.T) {
+func TestThresholdOnOutageLowerBound(t *testing.T) {
 	ms := 500.0
 	arm := result.Arm{Faults: []result.FaultSummary{
 		{Kind: result.KindLeaderKill, Trials: 1, OutageMs: result.Quantiles{N: 1, Max: &ms}, OutageLowerBound: true},
@@ -157,8 +158,8 @@ func TestThresholdOnACorrectedOutage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, sentence := threshold.Check(arm); got != want {
-			t.Errorf("got the message '%s', want outcome %s", sentence, want)
+		if got, explanation := threshold.Check(arm); got != want {
+			t.Errorf("got the message '%s', want outcome %s", explanation, want)
 		}
 	}
 }
@@ -172,7 +173,7 @@ func TestThroughputThreshold(t *testing.T) {
 	}
 	closed := result.Arm{Closed: []result.ClosedPoint{{Proposers: 1}, {Proposers: 64, PerS: 9000, N: 9, P50Us: 700}}}
 	knee := 800.0
-	bound := result.Arm{Saturation: &result.Saturation{
+	generatorLimited := result.Arm{Saturation: &result.Saturation{
 		Runs: []result.SaturationRun{{KneePerS: &knee, Bound: result.BoundGenerator}},
 	}}
 	for _, c := range []struct {
@@ -192,21 +193,21 @@ func TestThroughputThreshold(t *testing.T) {
 		{"service.p50[proposers=64]<1ms", closed, HeldYes},
 		{"service.p50<1ms", closed, HeldUnknown},
 		{"cpu<1s", closed, HeldUnknown},
-		{"throughput>700/s", bound, HeldYes},
-		{"throughput[knee]>1000/s", bound, HeldUnknown},
-		{"throughput<1000/s", bound, HeldUnknown},
+		{"throughput>700/s", generatorLimited, HeldYes},
+		{"throughput[knee]>1000/s", generatorLimited, HeldUnknown},
+		{"throughput<1000/s", generatorLimited, HeldUnknown},
 	} {
 		threshold, err := ParseThreshold(c.text)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got, sentence := threshold.Check(c.arm); got != c.want {
-			t.Errorf("got the message '%s', want outcome %s", sentence, c.want)
+		if got, explanation := threshold.Check(c.arm); got != c.want {
+			t.Errorf("got the message '%s', want outcome %s", explanation, c.want)
 		}
 	}
 }
 
-func TestThresholdThatCannotBeDecided(t *testing.T) {
+func TestThresholdReportsRequiredSampleSize(t *testing.T) {
 	s := scenario.Default()
 	s.Name, s.Runs, s.Load.Rate, s.Steady = "small", 3, 100, scenario.Duration(10*time.Second)
 	s.Faults = []scenario.FaultPlan{{Kind: result.KindLeaderKill, Trials: 4}, {Kind: result.KindNoOp, Trials: 1}}

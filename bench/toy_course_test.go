@@ -73,8 +73,9 @@ func runToyCourse(t *testing.T, name string) result.Arm {
 	return arm
 }
 
-// TestToyMembers grows a cluster under load from three nodes to five, and then changes it to nodes 4, 5 and 6.
-func TestToyMembers(t *testing.T) {
+// TestToyMembershipChanges grows a cluster under load from three nodes to five, and then changes it to nodes 4, 5 and
+// 6.
+func TestToyMembershipChanges(t *testing.T) {
 	t.Parallel()
 	course := runToyCourse(t, scenario.CourseMembers).Courses[0]
 	var steps, segments, members []string

@@ -21,8 +21,8 @@ func TestToyExchange(t *testing.T) {
 	s.Runs = 1
 	x.Sizes, x.InFlight, x.Connections, x.Snapshot = []scenario.Size{256, 1 << 20}, []int{1, 32}, 2, 4<<20
 	x.Warmup, x.Duration, x.Lanes = 0, scenario.Duration(40*ms), scenario.Duration(60*ms)
-	const points = 3 + 2 + 4 + 2 // echo (without 32 x 1 MiB), stream, heartbeat and connection measurements
-	want := 3 * s.Runs * points
+	const measurementsPerRun = 3 + 2 + 4 + 2 // echo (without 32 x 1 MiB), stream, heartbeat and connection measurements
+	want := 3 * s.Runs * measurementsPerRun
 	r := runToyExchange(t, s)
 	for range 2 { // retry, because a host stall of a second breaks a connection and loses a measurement
 		if len(r.Exchange) < want {
@@ -75,8 +75,8 @@ func checkToyExchange(t *testing.T, arm result.Arm) {
 	for _, h := range x.Heartbeats {
 		// Heartbeats have a latency limit only during bulk traffic. It is not evaluated if a busy host disturbed the only
 		// run.
-		demanded := h.Beside == result.BesideAppend || h.Beside == result.BesideSnapshot
-		if want := demanded && h.Disturbed == 0; want != (h.Held != nil) || demanded != (h.BoundUs > 0) {
+		hasLimit := h.Beside == result.BesideAppend || h.Beside == result.BesideSnapshot
+		if want := hasLimit && h.Disturbed == 0; want != (h.Held != nil) || hasLimit != (h.BoundUs > 0) {
 			t.Errorf("%s: got heartbeat result %+v, want a latency limit only for heartbeats concurrent with bulk traffic",
 				arm.Name, h)
 		}

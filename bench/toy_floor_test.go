@@ -7,9 +7,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// checkToyFloor checks that the estimated minimum latency of the result in dir is the sum of three calibrated medians:
-// the client round trip, the peer round trip and an fsync.
-func checkToyFloor(t *testing.T, dir string) {
+// checkMinimumLatency checks that the estimated minimum latency of the result in dir is the sum of three calibrated
+// medians: the client round trip, the peer round trip and an fsync.
+func checkMinimumLatency(t *testing.T, dir string) {
 	t.Helper()
 	r, err := result.Open(filepath.Clean(dir))
 	if err != nil {

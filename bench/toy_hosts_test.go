@@ -18,7 +18,7 @@ import (
 func TestToyHosts(t *testing.T) {
 	t.Parallel()
 	dir, hostDir := filepath.Join(t.TempDir(), "result"), t.TempDir()
-	s := toy(t)
+	s := toyScenario(t)
 	s.Placement, s.Transport = PlacementRemote, server.TransportTLS
 	s.Faults = []scenario.FaultPlan{{Kind: fault.LeaderKill, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1}}
 	host := "local:" + hostDir
@@ -80,9 +80,9 @@ func checkNothingLeft(t *testing.T, dir string) {
 	}
 }
 
-func TestHostsAreCheckedFirst(t *testing.T) {
+func TestInvalidHostsAreRejectedBeforeResultIsCreated(t *testing.T) {
 	t.Parallel()
-	s := toy(t)
+	s := toyScenario(t)
 	s.Placement = PlacementRemote
 	for _, c := range []struct{ hosts, want string }{
 		{"vm1,vm2", "hosts: 2, want one for each of the 3 nodes"},

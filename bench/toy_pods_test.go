@@ -18,7 +18,7 @@ import (
 func TestToyPods(t *testing.T) {
 	t.Parallel()
 	dir, program := t.TempDir(), executable(t)
-	to, file := filepath.Join(dir, "result"), filepath.Join(dir, "pods.yaml")
+	resultDir, file := filepath.Join(dir, "result"), filepath.Join(dir, "pods.yaml")
 	if err := os.WriteFile(file, []byte(`
 placement: remote
 load: {rate: 200/s, key_dist: sequential}
@@ -31,7 +31,8 @@ runs: 1
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	command := append(lab(t, "nsenter setsid", "pods.sh", dir, program, "run"), program, "bench", file, "-o", to,
+	command := append(isolatedScriptCommand(t, "nsenter setsid", "pods.sh", dir, program, "run"), program, "bench", file,
+		"-o", resultDir,
 		"--hosts", "pod/a,pod/b,pod/c", "--load-host", "local:"+filepath.Join(dir, "load"),
 		"--kubectl", fmt.Sprintf("sh -eu testdata/pods.sh %s %s", dir, program))
 	output, err := exec.Command(command[0], command[1:]...).CombinedOutput()
@@ -39,7 +40,7 @@ runs: 1
 	if err != nil && (!errors.As(err, &exitErr) || exitErr.ExitCode() != int(exit.Invalid)) { // the host may be busy
 		t.Fatalf("got %v\n%s", err, output)
 	}
-	r, err := result.Open(to)
+	r, err := result.Open(resultDir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -55,10 +56,11 @@ runs: 1
 			t.Errorf("got trial %+v, want a new leader, and the replacement pod caught up", trial)
 		}
 	}
-	if made, err := os.ReadFile(filepath.Join(dir, "made")); err != nil || strings.Count(string(made), "\n") != 5 {
-		t.Errorf("got created pods %q and error %v, want 3 initial pods and 2 replacements", made, err)
+	if createdPods, err := os.ReadFile(filepath.Join(dir, "made")); err != nil ||
+		strings.Count(string(createdPods), "\n") != 5 {
+		t.Errorf("got created pods %q and error %v, want 3 initial pods and 2 replacements", createdPods, err)
 	}
-	if left, err := filepath.Glob(dir + "/?/session-*"); err != nil || len(left) > 0 {
-		t.Errorf("got leftover working directories %q and error %v, want neither", left, err)
+	if leftover, err := filepath.Glob(dir + "/?/session-*"); err != nil || len(leftover) > 0 {
+		t.Errorf("got leftover working directories %q and error %v, want neither", leftover, err)
 	}
 }

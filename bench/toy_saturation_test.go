@@ -15,7 +15,7 @@ import (
 // not the cluster sustains the offered rates.
 func TestToySaturation(t *testing.T) {
 	t.Parallel()
-	s := toy(t)
+	s := toyScenario(t)
 	o := scenario.DefaultSaturation()
 	const second = scenario.Duration(time.Second)
 	o.From, o.To, o.Growth, o.Refine, o.SLOP99 = 400, 800, 2, 0, 5*second
@@ -57,11 +57,11 @@ func TestToySaturation(t *testing.T) {
 	}
 }
 
-// TestToyConfirmation checks that the maximum rate found by short attempts is confirmed by a longer one, and that no
-// attempt loses a write.
-func TestToyConfirmation(t *testing.T) {
+// TestToySaturationRateIsConfirmed checks that the maximum rate found by short attempts is confirmed by a longer one,
+// and that no attempt loses a write.
+func TestToySaturationRateIsConfirmed(t *testing.T) {
 	t.Parallel()
-	s := toy(t)
+	s := toyScenario(t)
 	o := scenario.DefaultSaturation()
 	const second = scenario.Duration(time.Second)
 	o.From, o.To, o.Growth, o.Refine, o.SLOP99 = 400, 800, 2, 0, 5*second
@@ -84,11 +84,11 @@ func TestToyConfirmation(t *testing.T) {
 		t.Fatal(err)
 	}
 	// A busy host can invalidate every short attempt, which leaves no rate to confirm.
-	burst := arm.Saturation.Runs[0].BurstPerS != nil
+	foundRate := arm.Saturation.Runs[0].BurstPerS != nil
 	confirmed := slices.ContainsFunc(r.Saturation, func(row result.SaturationRow) bool {
 		return row.ToUs-row.FromUs >= 2e6 && row.OK > 0
 	})
-	if burst != confirmed || arm.Saturation.ConfirmS != 2 {
+	if foundRate != confirmed || arm.Saturation.ConfirmS != 2 {
 		t.Errorf("got saturation summary %+v and attempts %+v, want a 2 s confirmation exactly if the search found a rate",
 			arm.Saturation, r.Saturation)
 	}

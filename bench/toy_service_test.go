@@ -57,7 +57,7 @@ func startService(t *testing.T) Service {
 func TestToyService(t *testing.T) {
 	t.Parallel()
 	service := startService(t)
-	s := OnService(toy(t), 3)
+	s := OnService(toyScenario(t), 3)
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: dir, Executable: "nowhere", Service: &service, CalibrateEach: 20 * ms,

@@ -17,9 +17,9 @@ import (
 // systemPath is a shell prefix that adds the sbin directories to PATH.
 const systemPath = "PATH=$PATH:/usr/sbin:/sbin; "
 
-// lab returns a command that runs a testdata script with args in a new network namespace. programs is a space-separated
-// list of the programs that the script needs. The test is skipped if one is missing.
-func lab(t *testing.T, programs, script string, args ...string) []string {
+// isolatedScriptCommand returns a command that runs a testdata script with args in a new network namespace. programs is
+// a space-separated list of the programs that the script needs. The test is skipped if one is missing.
+func isolatedScriptCommand(t *testing.T, programs, script string, args ...string) []string {
 	t.Helper()
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
 		t.Skip("simulated hosts need Linux and root")
@@ -33,8 +33,9 @@ func lab(t *testing.T, programs, script string, args ...string) []string {
 		t.Skipf("simulated hosts need these missing programs: %s", strings.Fields(string(missing)))
 	}
 	argv := []string{"unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"}
-	const try = `mount -t tmpfs tmpfs /run && ip netns add h1 && ip link add h1 type veth peer name eth0 netns h1`
-	if out, err := exec.Command(argv[0], append(argv[1:], "sh", "-c", systemPath+try)...).CombinedOutput(); err != nil {
+	const probeScript = `mount -t tmpfs tmpfs /run && ip netns add h1 && ip link add h1 type veth peer name eth0 netns h1`
+	if out, err := exec.Command(argv[0], append(argv[1:], "sh", "-c",
+		systemPath+probeScript)...).CombinedOutput(); err != nil {
 		t.Skipf("simulated hosts need permission to create namespaces and veth links: %s", out)
 	}
 	return append(append(argv, "sh", "-euc", systemPath+`. testdata/`+script, "sh"), args...)
@@ -44,7 +45,7 @@ func lab(t *testing.T, programs, script string, args ...string) []string {
 func TestToySSH(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	to := filepath.Join(dir, "result")
+	resultDir := filepath.Join(dir, "result")
 	file := filepath.Join(dir, "ssh.yaml")
 	if err := os.WriteFile(file, []byte(`name: ssh
 load: {rate: 500/s, key_dist: sequential, read_share: 0.1}
@@ -53,16 +54,16 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 `), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	command := append(lab(t, "ssh ssh-keygen sshd", "hosts.sh", dir), executable(t), "bench", file,
+	command := append(isolatedScriptCommand(t, "ssh ssh-keygen sshd", "hosts.sh", dir), executable(t), "bench", file,
 		"--hosts", "h1,h2,h3", "--ssh", "ssh -F "+dir+"/ssh_config",
-		"-L", "transport=quic", "-w", "500ms", "-d", "1s", "--trials", "1", "-o", to)
+		"-L", "transport=quic", "-w", "500ms", "-d", "1s", "--trials", "1", "-o", resultDir)
 	out, err := exec.Command(command[0], command[1:]...).CombinedOutput()
 	var exitErr *exec.ExitError
 	if err != nil && (!errors.As(err, &exitErr) || exitErr.ExitCode() != int(exit.Invalid)) { // the host may be busy
 		log, _ := os.ReadFile(filepath.Join(dir, "sshd.log")) // the log may not exist yet
 		t.Fatalf("got %v\n%s\n%s", err, out, log)
 	}
-	r, err := result.Open(to)
+	r, err := result.Open(resultDir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,8 +77,8 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 	if trial, _ := trialOf(t, r, fault.LeaderKill); trial.CommitUs < trial.InjectUs {
 		t.Errorf("got %+v, want a new leader", trial)
 	}
-	left, err := filepath.Glob(dir + "/cache/raftmark/*")
-	if err != nil || len(left) != 1 || !strings.HasPrefix(filepath.Base(left[0]), "raftmark-") {
-		t.Errorf("got cached files %q and error %v, want only the raftmark binary", left, err)
+	cached, err := filepath.Glob(dir + "/cache/raftmark/*")
+	if err != nil || len(cached) != 1 || !strings.HasPrefix(filepath.Base(cached[0]), "raftmark-") {
+		t.Errorf("got cached files %q and error %v, want only the raftmark binary", cached, err)
 	}
 }

@@ -10,13 +10,13 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-func TestRunMeasuresEverythingAndLeavesNothing(t *testing.T) {
+func TestRunTakesAllMeasurementsAndRemovesItsFiles(t *testing.T) {
 	dir := t.TempDir()
 	var c result.Calibration
-	for each := 50 * time.Millisecond; ; each *= 4 { // a busy host needs more time to collect enough samples
+	for duration := 50 * time.Millisecond; ; duration *= 4 { // a busy host needs more time to collect enough samples
 		var err error
 		if c, err = Run(context.Background(), Options{
-			Dir: dir, Each: each,
+			Dir: dir, Each: duration,
 			Transports: []Transport{{Name: "tcp", PayloadBytes: 128}, {Name: "quic", PayloadBytes: 64}},
 		}); err != nil {
 			t.Fatal(err)
@@ -25,7 +25,7 @@ func TestRunMeasuresEverythingAndLeavesNothing(t *testing.T) {
 			len(ts) == 2 && ts[0].RTTUs.P50 != nil && ts[1].HeartbeatRTTUs.P50 != nil {
 			break
 		}
-		if each > 5*time.Second {
+		if duration > 5*time.Second {
 			t.Fatalf("got calibration %+v, want enough samples for every measurement", c)
 		}
 	}
@@ -94,7 +94,7 @@ func TestStorageVerdict(t *testing.T) {
 	}
 }
 
-func TestSmallSamplesHaveNoTail(t *testing.T) {
+func TestSmallSamplesHaveNoTailPercentiles(t *testing.T) {
 	sample := make([]time.Duration, 50)
 	for i := range sample {
 		sample[i] = time.Duration(50-i) * time.Microsecond

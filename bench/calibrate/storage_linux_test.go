@@ -78,7 +78,7 @@ func TestOverlayOnTmpfsIsNotStableStorage(t *testing.T) {
 	}
 }
 
-func TestPlaceOfTempDirHasFilesystem(t *testing.T) {
+func TestFilesystemOfTempDirIsDetected(t *testing.T) {
 	p := placeOf(t.TempDir())
 	t.Logf("%+v", p)
 	if p.filesystem == "" {

@@ -16,8 +16,9 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// hardOps returns a register history that takes Porcupine exponential time: n overlapping writes, and reads of them.
-func hardOps(n int) []porcupine.Operation {
+// exponentialHistory returns a register history that takes Porcupine exponential time: n overlapping writes, and reads
+// of them.
+func exponentialHistory(n int) []porcupine.Operation {
 	var ops []porcupine.Operation
 	for i := range n {
 		value := fmt.Sprint(i)
@@ -34,18 +35,18 @@ func hardOps(n int) []porcupine.Operation {
 
 // A search that exceeds its memory limit returns unknown.
 func TestSearchStopsAtMemoryLimit(t *testing.T) {
-	if got := search(hardOps(5), "", time.Hour, 1<<20); got != porcupine.Illegal {
+	if got := search(exponentialHistory(5), "", time.Hour, 1<<20); got != porcupine.Illegal {
 		t.Errorf("search within the memory limit: got %v, want %v", got, porcupine.Illegal)
 	}
-	if got := search(hardOps(40), "", time.Hour, 1<<20); got != porcupine.Unknown {
+	if got := search(exponentialHistory(40), "", time.Hour, 1<<20); got != porcupine.Unknown {
 		t.Errorf("search beyond the memory limit: got %v, want %v", got, porcupine.Unknown)
 	}
 }
 
 // On a stalled host all operations overlap. The checker must still reach a verdict on a history of only reads and
 // writes.
-func TestOverlapsAreDecided(t *testing.T) {
-	ops := hardOps(10_000)
+func TestFullyConcurrentHistoryGetsVerdict(t *testing.T) {
+	ops := exponentialHistory(10_000)
 	for _, c := range []struct {
 		ops  []porcupine.Operation
 		want Verdict
@@ -56,7 +57,7 @@ func TestOverlapsAreDecided(t *testing.T) {
 	}
 }
 
-func TestReadingIsBounded(t *testing.T) {
+func TestReadLimitsOperationsAndLineLength(t *testing.T) {
 	race.SkipSequential(t)
 	h := &History{}
 	for i := range uint64(10) {

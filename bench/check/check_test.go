@@ -29,8 +29,8 @@ func get(value string, sent, done time.Duration) Op {
 	return Op{Kind: loadgen.Get, Key: "k", Value: value, Sent: sent, Done: done}
 }
 
-// final returns the read of the key after the load has ended.
-func final(value string) Op {
+// finalRead returns the read of the key after the load has ended.
+func finalRead(value string) Op {
 	op := get(value, 1000, 1001)
 	op.Final = true
 	return op
@@ -49,61 +49,62 @@ func TestKnownHistories(t *testing.T) {
 		linearizable Verdict
 	}{
 		{"empty history", nil, 0, 0, VerdictOK, VerdictOK},
-		{"written and read", []Op{set("a", 0, 1, loadgen.OK), get("a", 2, 3), final("a")}, 0, 0, VerdictOK, VerdictOK},
-		{"lost: missing at the end", []Op{set("a", 0, 1, loadgen.OK), final("")}, 1, 0, VerdictViolation, VerdictViolation},
+		{"written and read", []Op{set("a", 0, 1, loadgen.OK), get("a", 2, 3), finalRead("a")}, 0, 0, VerdictOK, VerdictOK},
+		{"lost: missing at the end", []Op{set("a", 0, 1, loadgen.OK), finalRead("")}, 1, 0, VerdictViolation,
+			VerdictViolation},
 		{"lost: an older value at the end", []Op{
-			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), set("c", 4, 5, loadgen.OK), final("a"),
+			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), set("c", 4, 5, loadgen.OK), finalRead("a"),
 		}, 2, 0, VerdictViolation, VerdictViolation},
 		{"concurrent writes: either may be last", []Op{
-			set("a", 0, 5, loadgen.OK), set("b", 2, 3, loadgen.OK), final("a"),
+			set("a", 0, 5, loadgen.OK), set("b", 2, 3, loadgen.OK), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"writes that share an instant count as concurrent", []Op{
-			set("a", 0, 3, loadgen.OK), set("b", 3, 4, loadgen.OK), final("a"),
+			set("a", 0, 3, loadgen.OK), set("b", 3, 4, loadgen.OK), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"an unknown write may take effect late", []Op{
-			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), final("a"),
+			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"an unknown write may never take effect", []Op{
-			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Unknown), final("a"),
+			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Unknown), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"lost: the key is missing after an unknown and an acknowledged write", []Op{
-			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), final(""),
+			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), finalRead(""),
 		}, 1, 0, VerdictViolation, VerdictViolation},
-		{"only unknown writes", []Op{set("a", 0, 1, loadgen.Unknown), final("")}, 0, 0, VerdictOK, VerdictOK},
+		{"only unknown writes", []Op{set("a", 0, 1, loadgen.Unknown), finalRead("")}, 0, 0, VerdictOK, VerdictOK},
 		{"a failed write is visible", []Op{
-			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), final("b"),
+			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), finalRead("b"),
 		}, 0, 1, VerdictViolation, VerdictViolation},
 		{"a write that was never sent is visible", []Op{
-			set("b", never, 3, loadgen.Shed), final("b"),
+			set("b", never, 3, loadgen.Shed), finalRead("b"),
 		}, 0, 1, VerdictViolation, VerdictViolation},
-		{"a value from outside the benchmark is visible", []Op{final(ForeignValue)}, 0, 1, VerdictViolation,
+		{"a value from outside the benchmark is visible", []Op{finalRead(ForeignValue)}, 0, 1, VerdictViolation,
 			VerdictViolation},
 		{"a failed write has no effect", []Op{
-			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), final("a"),
+			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"stale read", []Op{
-			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), get("a", 4, 5), final("b"),
+			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), get("a", 4, 5), finalRead("b"),
 		}, 0, 0, VerdictOK, VerdictViolation},
 		{"stale read of the missing key", []Op{
-			set("a", 0, 1, loadgen.OK), get("", 2, 3), final("a"),
+			set("a", 0, 1, loadgen.OK), get("", 2, 3), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictViolation},
 		{"a read concurrent with a write may see either value", []Op{
-			set("a", 0, 9, loadgen.OK), get("", 2, 3), get("a", 4, 5), final("a"),
+			set("a", 0, 9, loadgen.OK), get("", 2, 3), get("a", 4, 5), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"a later read returns an older value", []Op{
-			set("a", 0, 9, loadgen.OK), get("a", 2, 3), get("", 4, 5), final("a"),
+			set("a", 0, 9, loadgen.OK), get("a", 2, 3), get("", 4, 5), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictViolation},
 		{"the value of an unknown write is read again after it was overwritten", []Op{
-			set("a", 0, 1, loadgen.Unknown), get("a", 2, 3), set("b", 4, 5, loadgen.OK), get("a", 6, 7), final("b"),
+			set("a", 0, 1, loadgen.Unknown), get("a", 2, 3), set("b", 4, 5, loadgen.OK), get("a", 6, 7), finalRead("b"),
 		}, 0, 0, VerdictOK, VerdictViolation},
 		{"read before it was written", []Op{
-			get("a", 0, 1), set("a", 2, 3, loadgen.OK), final("a"),
+			get("a", 0, 1), set("a", 2, 3, loadgen.OK), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictViolation},
 		{"an unknown write read before it was sent", []Op{
-			get("a", 0, 1), set("a", 2, 3, loadgen.Unknown), final("a"),
+			get("a", 0, 1), set("a", 2, 3, loadgen.Unknown), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictViolation},
 		{"a failed read is ignored", []Op{
-			set("a", 0, 1, loadgen.OK), {Kind: loadgen.Get, Key: "k", Sent: 2, Done: 3, Outcome: loadgen.Failed}, final("a"),
+			set("a", 0, 1, loadgen.OK), {Kind: loadgen.Get, Key: "k", Sent: 2, Done: 3, Outcome: loadgen.Failed}, finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
 		{"never read at the end", []Op{set("a", 0, 1, loadgen.OK)}, 0, 0, VerdictUnknown, VerdictOK},
 		{"read, but not at the end", []Op{
@@ -130,23 +131,24 @@ func TestKnownHistories(t *testing.T) {
 // A write is checkable only if no other write can have overwritten it. The loss of a checkable write is detected.
 func TestLossOfCheckableWriteIsDetected(t *testing.T) {
 	for _, c := range []struct {
-		name string
-		ops  []Op
-		want int64
-		lose string // the final value if the last write were lost
+		name           string
+		ops            []Op
+		want           int64
+		valueAfterLoss string // the final value if the last write were lost
 	}{
-		{"written once", []Op{set("a", 0, 1, loadgen.OK), final("a")}, 1, ""},
+		{"written once", []Op{set("a", 0, 1, loadgen.OK), finalRead("a")}, 1, ""},
 		{"sequential writes: only the last is checkable", []Op{
-			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), set("c", 4, 5, loadgen.OK), final("c"),
+			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), set("c", 4, 5, loadgen.OK), finalRead("c"),
 		}, 1, "b"},
-		{"concurrent writes: none is checkable", []Op{set("a", 0, 5, loadgen.OK), set("b", 2, 3, loadgen.OK), final("b")}, 0,
+		{"concurrent writes: none is checkable",
+			[]Op{set("a", 0, 5, loadgen.OK), set("b", 2, 3, loadgen.OK), finalRead("b")}, 0,
 			"a"},
 		{"an unknown write may take effect later: none is checkable", []Op{
-			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), final("b"),
+			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), finalRead("b"),
 		}, 0, "a"},
-		{"failed overwrite", []Op{set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), final("a")}, 1, ""},
+		{"failed overwrite", []Op{set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), finalRead("a")}, 1, ""},
 		{"no final read: none is checkable", []Op{set("a", 0, 1, loadgen.OK)}, 0, ""},
-		{"only an unknown write: none is checkable", []Op{set("a", 0, 1, loadgen.Unknown), final("a")}, 0, ""},
+		{"only an unknown write: none is checkable", []Op{set("a", 0, 1, loadgen.Unknown), finalRead("a")}, 0, ""},
 	} {
 		if got := LostWrites(&History{Ops: c.ops}); got.Checkable != c.want || got.Lost != 0 {
 			t.Errorf("%s: got %+v, want %d checkable, none lost", c.name, got, c.want)
@@ -155,7 +157,7 @@ func TestLossOfCheckableWriteIsDetected(t *testing.T) {
 		if !c.ops[last].Final {
 			continue
 		}
-		c.ops[last] = final(c.lose)
+		c.ops[last] = finalRead(c.valueAfterLoss)
 		if got := LostWrites(&History{Ops: c.ops}); (got.Lost > 0) != (c.want > 0) {
 			t.Errorf("%s, with the last write lost: got %d lost and %d checkable writes, want both zero or both positive",
 				c.name, got.Lost, c.want)
@@ -169,7 +171,7 @@ func TestAllWritesToUniqueKeysAreCheckable(t *testing.T) {
 	for i := range time.Duration(100) {
 		op := set(fmt.Sprint(i), 10*i, 10*i+25, loadgen.OK)
 		op.Key = fmt.Sprint("k", i)
-		read := final(op.Value)
+		read := finalRead(op.Value)
 		read.Key, read.Sent, read.Done = op.Key, 2000, 2001
 		ops = append(ops, op, read)
 	}
@@ -254,9 +256,9 @@ func TestCorrectRegistersPass(t *testing.T) {
 	}
 }
 
-// plain checks linearizability without optimizations: it runs Porcupine on all operations of the key, and treats writes
-// with an unknown outcome as never returning.
-func plain(ops []Op) Verdict {
+// checkByFullSearch checks linearizability without optimizations: it runs Porcupine on all operations of the key, and
+// treats writes with an unknown outcome as never returning.
+func checkByFullSearch(ops []Op) Verdict {
 	var all []porcupine.Operation
 	for _, op := range ops {
 		done := op.Done
@@ -291,7 +293,7 @@ func TestOptimizedCheckMatchesFullSearch(t *testing.T) {
 				ops[i].Value = ops[j].Value
 			}
 		}
-		want := plain(ops)
+		want := checkByFullSearch(ops)
 		if got := Linearizable(&History{Ops: ops}, time.Minute); got.Verdict != want {
 			t.Fatalf("round %d: got %s, want %s for %+v", round, got.Verdict, want, ops)
 		}
@@ -320,8 +322,8 @@ func TestLongHistoriesAreSegmented(t *testing.T) {
 	}
 }
 
-func TestUndecidedIsNotOK(t *testing.T) {
-	h := &History{Ops: []Op{set("a", 0, 1, loadgen.OK), final("a")}}
+func TestTimeoutOrIncompleteHistoryGivesUnknown(t *testing.T) {
+	h := &History{Ops: []Op{set("a", 0, 1, loadgen.OK), finalRead("a")}}
 	if got := Linearizable(h, -time.Second); got.Verdict != VerdictUnknown || got.Checked != 0 {
 		t.Errorf("with an expired timeout: got %+v, want verdict unknown", got)
 	}
@@ -383,7 +385,7 @@ func TestFileRoundTrip(t *testing.T) {
 }
 
 // Rounding must never turn overlapping operations into sequential ones.
-func TestFileRoundsOutwards(t *testing.T) {
+func TestFileRoundingWidensOperationIntervals(t *testing.T) {
 	var file bytes.Buffer
 	h := &History{Ops: []Op{set("a", 1999, 2001, loadgen.OK)}}
 	if err := h.Write(&file); err != nil {
@@ -398,7 +400,7 @@ func TestFileRoundsOutwards(t *testing.T) {
 	}
 }
 
-func TestOtherFilesAreRefused(t *testing.T) {
+func TestReadRejectsMalformedFiles(t *testing.T) {
 	zip := func(s string) *bytes.Buffer {
 		var b bytes.Buffer
 		w := gzip.NewWriter(&b)

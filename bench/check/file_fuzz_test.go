@@ -33,8 +33,8 @@ func FuzzRead(f *testing.F) {
 		if err := h.Write(&written); err != nil {
 			t.Fatalf("%+v cannot be written: %v", h, err)
 		}
-		if again, err := Read(&written, ReadLimits{}); err != nil || !reflect.DeepEqual(again, h) {
-			t.Errorf("wrote history %+v, but read back %+v with error %v", h, again, err)
+		if reread, err := Read(&written, ReadLimits{}); err != nil || !reflect.DeepEqual(reread, h) {
+			t.Errorf("wrote history %+v, but read back %+v with error %v", h, reread, err)
 		}
 	})
 }

@@ -88,8 +88,8 @@ func apply(op *Op, expectCurrent bool, value *string, number *int64) {
 	}
 }
 
-// mixes returns the operation kinds of a CAS workload and of a counter workload.
-func mixes() map[string][]loadgen.OpKind {
+// workloadMixes returns the operation kinds of a CAS workload and of a counter workload.
+func workloadMixes() map[string][]loadgen.OpKind {
 	return map[string][]loadgen.OpKind{
 		"cas":     {loadgen.Get, loadgen.Set, loadgen.CAS, loadgen.CAS},
 		"counter": {loadgen.Incr, loadgen.Incr, loadgen.Get},
@@ -97,7 +97,7 @@ func mixes() map[string][]loadgen.OpKind {
 }
 
 func TestCorrectCASAndCountersPass(t *testing.T) {
-	for name, kinds := range mixes() {
+	for name, kinds := range workloadMixes() {
 		random := rand.New(rand.NewPCG(3, 3))
 		swapped, refused := 0, 0
 		for round := range 300 {
@@ -144,9 +144,9 @@ func counterModel() porcupine.Model {
 	return nondeterministic.ToModel()
 }
 
-// plainCounter checks a counter without optimizations: it runs Porcupine on all operations of the key, and treats INCRs
-// without a reply as never returning.
-func plainCounter(ops []Op) Verdict {
+// checkCounterByFullSearch checks a counter without optimizations: it runs Porcupine on all operations of the key, and
+// treats INCRs without a reply as never returning.
+func checkCounterByFullSearch(ops []Op) Verdict {
 	var all []porcupine.Operation
 	for i := range ops {
 		op := &ops[i]
@@ -168,18 +168,18 @@ func plainCounter(ops []Op) Verdict {
 
 // The optimized check must agree with the full search on small, randomly falsified histories.
 func TestOptimizedCheckMatchesFullSearchForCASAndCounters(t *testing.T) {
-	for name, kinds := range mixes() {
+	for name, kinds := range workloadMixes() {
 		random := rand.New(rand.NewPCG(4, 4))
 		violations := 0
 		rounds := race.Pick(1500, 200)
 		for round := range rounds {
 			ops := simulateMixed(random, 2+random.IntN(12), kinds...)
 			for range random.IntN(3) {
-				falsify(random, ops)
+				corruptReply(random, ops)
 			}
-			want := plain(ops)
+			want := checkByFullSearch(ops)
 			if isCounterOps(ops) {
-				want = plainCounter(ops)
+				want = checkCounterByFullSearch(ops)
 			}
 			if got := Linearizable(&History{Ops: ops}, time.Minute); got.Verdict != want {
 				t.Fatalf("%s: round %d: got %s, want %s for %+v", name, round, got.Verdict, want, ops)
@@ -198,8 +198,8 @@ func isCounterOps(ops []Op) bool {
 	return slices.ContainsFunc(ops, func(op Op) bool { return op.Kind == loadgen.Incr })
 }
 
-// falsify changes the reply of one random operation, which may make the history non-linearizable.
-func falsify(random *rand.Rand, ops []Op) {
+// corruptReply changes the reply of one random operation, which may make the history non-linearizable.
+func corruptReply(random *rand.Rand, ops []Op) {
 	op, other := &ops[random.IntN(len(ops))], &ops[random.IntN(len(ops))]
 	switch {
 	case op.Outcome != loadgen.OK:
@@ -216,48 +216,50 @@ func TestLostAndDoubledIncrementsAreFound(t *testing.T) {
 	incr := func(n string, sent, done time.Duration, outcome loadgen.Outcome) Op {
 		return Op{Kind: loadgen.Incr, Key: "k", Value: n, Sent: sent, Done: done, Outcome: outcome}
 	}
-	final := func(n string) Op { return Op{Key: "k", Value: n, Sent: 100, Done: 101, Final: true} }
+	finalRead := func(n string) Op { return Op{Key: "k", Value: n, Sent: 100, Done: 101, Final: true} }
 	for _, c := range []struct {
 		name                     string
 		ops                      []Op
 		lost, phantom, checkable int64
-		order                    Verdict
+		linearizable             Verdict
 	}{
-		{"all increments present", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), final("2")}, 0, 0, 2, VerdictOK},
-		{"one lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), final("1")}, 1, 0, 2, VerdictViolation},
-		{"all lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), final("")}, 2, 0, 2, VerdictViolation},
-		{"one counted twice", []Op{incr("1", 0, 1, 0), incr("3", 2, 3, 0), final("3")}, 0, 1, 2, VerdictViolation},
-		{"increment with unknown outcome applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("2")}, 0,
+		{"all increments present", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), finalRead("2")}, 0, 0, 2, VerdictOK},
+		{"one lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), finalRead("1")}, 1, 0, 2, VerdictViolation},
+		{"all lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), finalRead("")}, 2, 0, 2, VerdictViolation},
+		{"one counted twice", []Op{incr("1", 0, 1, 0), incr("3", 2, 3, 0), finalRead("3")}, 0, 1, 2, VerdictViolation},
+		{"increment with unknown outcome applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), finalRead("2")},
+			0,
 			0, 0, VerdictOK},
-		{"increment with unknown outcome not applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("1")},
+		{"increment with unknown outcome not applied",
+			[]Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), finalRead("1")},
 			0, 0, 0, VerdictOK},
 		{"increment with unknown outcome applied twice", []Op{
-			incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), final("3"),
+			incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), finalRead("3"),
 		}, 0, 1, 0, VerdictViolation},
-		{"failed increment applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Failed), final("2")}, 0, 1, 1,
+		{"failed increment applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Failed), finalRead("2")}, 0, 1, 1,
 			VerdictViolation},
-		{"two increments return the same number", []Op{incr("1", 0, 1, 0), incr("1", 2, 3, 0), final("2")}, 0, 0, 2,
+		{"two increments return the same number", []Op{incr("1", 0, 1, 0), incr("1", 2, 3, 0), finalRead("2")}, 0, 0, 2,
 			VerdictViolation},
-		{"a later increment returns a lower number", []Op{incr("2", 0, 1, 0), incr("1", 2, 3, 0), final("2")}, 0, 0, 2,
+		{"a later increment returns a lower number", []Op{incr("2", 0, 1, 0), incr("1", 2, 3, 0), finalRead("2")}, 0, 0, 2,
 			VerdictViolation},
 		{"counted before it was sent", []Op{
-			incr("", 50, 60, loadgen.Unknown), incr("2", 2, 3, 0), final("2"),
+			incr("", 50, 60, loadgen.Unknown), incr("2", 2, 3, 0), finalRead("2"),
 		}, 0, 0, 0, VerdictViolation},
-		{"not a number", []Op{incr("1", 0, 1, 0), final("foreign")}, 0, 1, 1, VerdictViolation},
+		{"not a number", []Op{incr("1", 0, 1, 0), finalRead("foreign")}, 0, 1, 1, VerdictViolation},
 	} {
 		h := &History{Ops: c.ops}
 		if r := LostWrites(h); r.Lost != c.lost || r.Phantom != c.phantom || r.Checkable != c.checkable || r.Keys != 1 {
 			t.Errorf("%s: got %+v, want %d lost, %d phantom and %d checkable writes", c.name, r, c.lost, c.phantom, c.checkable)
 		}
-		if got := Linearizable(h, time.Minute); got.Verdict != c.order {
-			t.Errorf("%s: got %s, want %s", c.name, got.Verdict, c.order)
+		if got := Linearizable(h, time.Minute); got.Verdict != c.linearizable {
+			t.Errorf("%s: got %s, want %s", c.name, got.Verdict, c.linearizable)
 		}
 	}
 }
 
 func TestMixedHistoryFileRoundTrip(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 5))
-	for name, kinds := range mixes() {
+	for name, kinds := range workloadMixes() {
 		h := &History{Ops: simulateMixed(random, 200, kinds...)}
 		for i := range h.Ops {
 			h.Ops[i].Sent, h.Ops[i].Done = h.Ops[i].Sent*time.Microsecond, h.Ops[i].Done*time.Microsecond
@@ -276,7 +278,7 @@ func TestMixedHistoryFileRoundTrip(t *testing.T) {
 	}
 }
 
-func TestRefusedCASNeedsAReason(t *testing.T) {
+func TestFailedCASRequiresInterveningWrite(t *testing.T) {
 	write := func(value string, sent time.Duration, outcome loadgen.Outcome) Op {
 		return Op{Kind: loadgen.Set, Key: "k", Value: value, Sent: sent, Done: sent + 1, Outcome: outcome}
 	}
@@ -285,34 +287,34 @@ func TestRefusedCASNeedsAReason(t *testing.T) {
 			Kind: loadgen.CAS, Key: "k", Old: old, Value: value, Sent: sent, Done: sent + 1, Outcome: outcome, Swapped: swapped,
 		}
 	}
-	final := func(value string) Op { return Op{Key: "k", Value: value, Sent: 100, Done: 101, Final: true} }
+	finalRead := func(value string) Op { return Op{Key: "k", Value: value, Sent: 100, Done: 101, Final: true} }
 	for _, c := range []struct {
-		name  string
-		ops   []Op
-		order Verdict
-		lost  int64
+		name         string
+		ops          []Op
+		linearizable Verdict
+		lost         int64
 	}{
-		{"no write in between", []Op{write("a", 0, 0), cas("a", "c", 4, 0, false), final("a")}, VerdictViolation, 0},
+		{"no write in between", []Op{write("a", 0, 0), cas("a", "c", 4, 0, false), finalRead("a")}, VerdictViolation, 0},
 		{"an unobserved write in between", []Op{
-			write("a", 0, 0), write("b", 2, loadgen.Unknown), cas("a", "c", 4, 0, false), write("d", 6, 0), final("d"),
+			write("a", 0, 0), write("b", 2, loadgen.Unknown), cas("a", "c", 4, 0, false), write("d", 6, 0), finalRead("d"),
 		}, VerdictOK, 0},
 		{"a later write cannot explain the failed comparison", []Op{
-			write("a", 0, 0), cas("a", "c", 4, 0, false), write("b", 6, loadgen.Unknown), write("d", 8, 0), final("d"),
+			write("a", 0, 0), cas("a", "c", 4, 0, false), write("b", 6, loadgen.Unknown), write("d", 8, 0), finalRead("d"),
 		}, VerdictViolation, 0},
 		{"a CAS without a reply is observed by the next CAS", []Op{
-			write("a", 0, 0), cas("a", "b", 2, loadgen.Unknown, false), cas("b", "c", 4, 0, true), final("c"),
+			write("a", 0, 0), cas("a", "b", 2, loadgen.Unknown, false), cas("b", "c", 4, 0, true), finalRead("c"),
 		}, VerdictOK, 0},
 		{"a swap from an overwritten value", []Op{
-			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, true), final("c"),
+			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, true), finalRead("c"),
 		}, VerdictViolation, 0},
-		{"a lost swap", []Op{write("a", 0, 0), cas("a", "c", 4, 0, true), final("a")}, VerdictViolation, 1},
+		{"a lost swap", []Op{write("a", 0, 0), cas("a", "c", 4, 0, true), finalRead("a")}, VerdictViolation, 1},
 		{"a CAS whose comparison failed is not a lost write", []Op{
-			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, false), final("b"),
+			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, false), finalRead("b"),
 		}, VerdictOK, 0},
 	} {
 		h := &History{Ops: c.ops}
-		if got := Linearizable(h, time.Minute); got.Verdict != c.order {
-			t.Errorf("%s: got %s, want %s", c.name, got.Verdict, c.order)
+		if got := Linearizable(h, time.Minute); got.Verdict != c.linearizable {
+			t.Errorf("%s: got %s, want %s", c.name, got.Verdict, c.linearizable)
 		}
 		if got := LostWrites(h); got.Lost != c.lost || got.Phantom != 0 {
 			t.Errorf("%s: got %+v, want %d lost writes and no phantom value", c.name, got, c.lost)

@@ -29,7 +29,7 @@ func pipelinedRound(round uint32, text string) (ops []Op) {
 // crossedReads violates pipeline order: each connection reads a value that the other writes only after its own read.
 const crossedReads = "set x 1, get a 4, set b 2 | set y 3, get b 2, set a 4"
 
-func TestPipelineOrderFindsTheShortestWitness(t *testing.T) {
+func TestPipelineOrderFindsShortestCounterexample(t *testing.T) {
 	for text, want := range map[string][]uint64{
 		crossedReads:                                   {1, 2, 4, 5},
 		"get a 1, set a 1":                             {0, 1},
@@ -65,7 +65,7 @@ func TestPipelineOrderFindsTheShortestWitness(t *testing.T) {
 }
 
 // PipelineOrder does not support rounds with repeated values, with INCR, or with more than roundOpsMax operations.
-func TestPipelineOrderDoesNotDecideOtherRounds(t *testing.T) {
+func TestPipelineOrderReturnsUnknownForUnsupportedRounds(t *testing.T) {
 	for _, text := range []string{
 		"set a 1 | set a 2", "set a 1, get a 1, set a 1", "incr a 1", "get a -" + strings.Repeat(", get a -", roundOpsMax),
 	} {

@@ -14,8 +14,9 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// reference checks the linearizability of one key by a full search, with a model that shares no code with the checker.
-func reference(ops []Op) Verdict {
+// referenceCheck checks the linearizability of one key by a full search, with a model that shares no code with the
+// checker.
+func referenceCheck(ops []Op) Verdict {
 	model := porcupine.Model{
 		Init: func() any { return "" },
 		Step: func(state, input, _ any) (bool, any) {
@@ -111,9 +112,9 @@ func TestRepeatedValuesAgreeWithTheReference(t *testing.T) {
 				}
 				ops := simulateRepeats(random, n, kinds)
 				for range random.IntN(4) {
-					falsify(random, ops)
+					corruptReply(random, ops)
 				}
-				h, want := &History{Ops: slices.Clone(ops)}, reference(ops)
+				h, want := &History{Ops: slices.Clone(ops)}, referenceCheck(ops)
 				if got := Linearizable(h, time.Hour).Verdict; got != want {
 					t.Fatalf("round %d: got %s, want %s for %+v", round, got, want, ops)
 				}
@@ -137,11 +138,12 @@ func TestLostWritesWithRepeatedValues(t *testing.T) {
 		lost, checkable int64
 	}{
 		"the first write has an unknown outcome and takes effect last": {
-			[]Op{set("a", 0, 1, loadgen.Unknown), set("a", 2, 3, 0), set("b", 4, 5, 0), final("a")}, 0, 0,
+			[]Op{set("a", 0, 1, loadgen.Unknown), set("a", 2, 3, 0), set("b", 4, 5, 0), finalRead("a")}, 0, 0,
 		},
 		"both writes were overwritten": {[]Op{set("a", 0, 1, 0), set("a", 2, 3, 0),
-			set("b", 4, 5, 0), final("a")}, 1, 1},
-		"losing the second of two equal writes is undetectable": {[]Op{set("a", 0, 1, 0), set("a", 2, 3, 0), final("a")}, 0,
+			set("b", 4, 5, 0), finalRead("a")}, 1, 1},
+		"losing the second of two equal writes is undetectable": {[]Op{set("a", 0, 1, 0), set("a", 2, 3, 0), finalRead("a")},
+			0,
 			0},
 	} {
 		if r := LostWrites(&History{Ops: c.ops}); r.Lost != c.lost || r.Checkable != c.checkable || r.Phantom != 0 {

@@ -14,9 +14,9 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// opsOf returns the operations of a witness, which is the small counterexample reported with a violation. Each must be
-// in the history, either unchanged or, for a write, converted to a plain SET.
-func opsOf(t *testing.T, w *result.Witness, history []Op) (ops []Op) {
+// witnessOps returns the operations of a witness, which is the small counterexample reported with a violation. Each
+// must be in the history, either unchanged or, for a write, converted to a plain SET.
+func witnessOps(t *testing.T, w *result.Witness, history []Op) (ops []Op) {
 	t.Helper()
 	for _, got := range w.Ops {
 		op := history[slices.IndexFunc(history, func(op Op) bool { return op.Seq == got.Seq })]
@@ -37,11 +37,11 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 	register := []loadgen.OpKind{loadgen.Get, loadgen.Get, loadgen.Set}
 	for name, generate := range map[string]func(*rand.Rand, int) []Op{
 		"register": func(r *rand.Rand, n int) []Op { return simulateMixed(r, n, register...) },
-		"cas":      func(r *rand.Rand, n int) []Op { return simulateMixed(r, n, mixes()["cas"]...) },
-		"counter":  func(r *rand.Rand, n int) []Op { return simulateMixed(r, n, mixes()["counter"]...) },
-		"repeats":  func(r *rand.Rand, n int) []Op { return simulateRepeats(r, n, mixes()["cas"]) },
+		"cas":      func(r *rand.Rand, n int) []Op { return simulateMixed(r, n, workloadMixes()["cas"]...) },
+		"counter":  func(r *rand.Rand, n int) []Op { return simulateMixed(r, n, workloadMixes()["counter"]...) },
+		"repeats":  func(r *rand.Rand, n int) []Op { return simulateRepeats(r, n, workloadMixes()["cas"]) },
 		"incr": func(r *rand.Rand, n int) []Op {
-			return simulateRepeats(r, n, append(mixes()["cas"], loadgen.Incr))
+			return simulateRepeats(r, n, append(workloadMixes()["cas"], loadgen.Incr))
 		},
 	} {
 		random := rand.New(rand.NewPCG(7, 7))
@@ -49,10 +49,10 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 		for round := range rounds {
 			ops := generate(random, 2+random.IntN(14))
 			for range random.IntN(4) {
-				falsify(random, ops)
+				corruptReply(random, ops)
 			}
 			h := &History{Ops: ops}
-			got, want := Linearizable(h, time.Hour), reference(ops)
+			got, want := Linearizable(h, time.Hour), referenceCheck(ops)
 			if got.Verdict != want || (got.Witness != nil) != (want == VerdictViolation) {
 				t.Fatalf("%s, round %d: got %+v, want verdict %s for history %+v", name, round, got, want, ops)
 			}
@@ -61,11 +61,11 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 					continue
 				}
 				sizes = append(sizes, len(w.Ops))
-				proof := opsOf(t, w, ops)
+				proof := witnessOps(t, w, ops)
 				// A counter witness depends on the remaining INCRs, so add them all, without their replies, before checking.
 				counter := w.Kind == result.WitnessCounter
 				for _, i := range random.Perm(len(ops)) {
-					if !counter && reference(proof) != VerdictViolation {
+					if !counter && referenceCheck(proof) != VerdictViolation {
 						t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round,
 							proof, w)
 					}
@@ -80,7 +80,7 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 					}
 					proof = append(proof, op)
 				}
-				if reference(proof) != VerdictViolation {
+				if referenceCheck(proof) != VerdictViolation {
 					t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round, proof,
 						w)
 				}
@@ -138,7 +138,7 @@ func simulateOutages(random *rand.Rand, n int, request, reply time.Duration) []O
 	return ops
 }
 
-func TestBusyKeysAreDecidedAndExplained(t *testing.T) {
+func TestContendedKeyGetsVerdictAndSmallWitness(t *testing.T) {
 	for seed := range uint64(race.Pick(2, 1)) {
 		ops := simulateOutages(rand.New(rand.NewPCG(seed, 8)), 30_000, 8, 8)
 		h := &History{Ops: ops}
@@ -154,21 +154,22 @@ func TestBusyKeysAreDecidedAndExplained(t *testing.T) {
 		if got.Witness == nil || len(got.Witness.Ops) > 4 {
 			t.Fatalf("seed %d: got result %+v and witness %+v, want a witness of at most 4 operations", seed, got, got.Witness)
 		}
-		if proof := opsOf(t, got.Witness, ops); !slices.Contains(proof, *stale) || reference(proof) != VerdictViolation {
+		if proof := witnessOps(t, got.Witness, ops); !slices.Contains(proof, *stale) ||
+			referenceCheck(proof) != VerdictViolation {
 			t.Errorf("seed %d: got witness %+v, want non-linearizable operations that include the stale read %+v", seed, proof,
 				*stale)
 		}
 	}
 }
 
-func TestStaleReadHasThreeOperations(t *testing.T) {
+func TestStaleReadWitnessHasThreeOperations(t *testing.T) {
 	ops := []Op{set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), get("b", 4, 5), get("a", 6, 7), get("b", 8, 9)}
 	if w := Linearizable(&History{Ops: ops}, time.Minute).Witness; len(w.Ops) != 3 {
 		t.Errorf("got witness %+v, want two writes and the stale read", w)
 	}
 }
 
-func TestCounterWitnessHasTheRepliesThatItNeeds(t *testing.T) {
+func TestCounterWitnessIncludesConflictingReplies(t *testing.T) {
 	ops := []Op{set("2", 0, 10, loadgen.OK), get("1", 1, 2), set("", 5, 6, loadgen.Unknown)}
 	ops[0].Kind, ops[2].Kind = loadgen.Incr, loadgen.Incr
 	if w := Linearizable(&History{Ops: ops}, time.Minute).Witness; len(w.Ops) != 2 || w.Ops[0].Value != "2" {
@@ -191,8 +192,8 @@ func TestViolationNamesTheKeyOfTheWitness(t *testing.T) {
 	}
 }
 
-func TestLostWriteNamesItsAcknowledgement(t *testing.T) {
-	lost, end := set("b", 12*time.Second, 12500*time.Millisecond, loadgen.OK), final("a")
+func TestLostWriteReportNamesAcknowledgingNodeAndTime(t *testing.T) {
+	lost, end := set("b", 12*time.Second, 12500*time.Millisecond, loadgen.OK), finalRead("a")
 	lost.Node, end.Sent, end.Done = 2, time.Minute, time.Minute
 	h := &History{Began: 10 * time.Second, Ops: []Op{set("a", 10*time.Second, 11*time.Second, loadgen.OK), lost, end}}
 	got := LostWrites(h)

@@ -18,9 +18,9 @@ import (
 // dayRate is the operation rate of the simulated day. At 1000/s, the test takes a few minutes and 2 GB of disk.
 var dayRate = flag.Float64("day-rate", 0.5, "operations per second in the simulated day")
 
-// day writes a simulated day of scheduled reads and writes on keys that behave like registers. It writes one hour at a
-// time, because no disk keeps up with an unthrottled simulated clock.
-func day(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
+// writeSimulatedDay writes a simulated day of scheduled reads and writes on keys that behave like registers. It writes
+// one hour at a time, because no disk keeps up with an unthrottled simulated clock.
+func writeSimulatedDay(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 	t.Helper()
 	hour, trace := time.Hour, loadgen.NewTrace(o.Seed, 0)
 	schedule := loadgen.NewSchedule(o, time.Hour)
@@ -54,7 +54,7 @@ func day(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 
 // A day-long history drops no operations, and is checked completely although only one part of it is in memory at a
 // time.
-func TestHistoryOfADay(t *testing.T) {
+func TestDayLongHistoryIsCheckedCompletely(t *testing.T) {
 	race.SkipSequential(t)
 	o := loadgen.Options{Rate: *dayRate, Workload: loadgen.Workload{Keys: 1009}}.WithDefaults()
 	path := filepath.Join(t.TempDir(), "day.csv.gz")
@@ -63,7 +63,7 @@ func TestHistoryOfADay(t *testing.T) {
 		t.Fatal(err)
 	}
 	began := time.Now()
-	ops := day(t, w, o)
+	ops := writeSimulatedDay(t, w, o)
 	if err := w.Close(0); err != nil {
 		t.Fatal(err)
 	}
@@ -72,24 +72,24 @@ func TestHistoryOfADay(t *testing.T) {
 	if want := int(24 * 3600 * *dayRate); ops != want {
 		t.Errorf("wrote %d operations, want %d", ops, want)
 	}
-	var whole Result
+	var complete Result
 	parts, read := 0, 0
 	limits := ReadLimits{OpsMax: min(ops/4, 4<<20)}
 	err = EachPart(path, limits, func(h *History) error {
 		parts++
 		read += len(h.Ops)
-		whole.Add(Linearizable(h, time.Hour))
+		complete.Add(Linearizable(h, time.Hour))
 		return nil
 	})
-	if err != nil || parts < 4 || read != ops || whole.Verdict != VerdictOK || whole.Checked != int64(ops) {
+	if err != nil || parts < 4 || read != ops || complete.Verdict != VerdictOK || complete.Checked != int64(ops) {
 		t.Errorf("read %d operations in %d parts with result %+v and error %v; want all, in 4 or more parts, verdict ok",
-			read, parts, whole, err)
+			read, parts, complete, err)
 	}
 	t.Logf("checked after %v", time.Since(began))
 }
 
 // Checking a history in parts gives the same result as checking it whole.
-func TestPartsAddUp(t *testing.T) {
+func TestCheckingInPartsMatchesCheckingWholeHistory(t *testing.T) {
 	h := &History{}
 	for i := range uint64(400) {
 		key := string(rune('a' + i%20))
@@ -154,17 +154,18 @@ func TestTruncatedHistoryIsReadable(t *testing.T) {
 	if err := errors.Join(w.Write(entries, false), w.Flush()); err != nil {
 		t.Fatal(err)
 	}
-	whole, err := ReadFile(path, ReadLimits{})
-	if err != nil || len(whole.Ops) != len(entries) || whole.Dropped == 0 {
+	complete, err := ReadFile(path, ReadLimits{})
+	if err != nil || len(complete.Ops) != len(entries) || complete.Dropped == 0 {
 		t.Fatalf("before Close: got error %v, want all operations readable and the history marked as incomplete", err)
 	}
 	info, _ := os.Stat(path)
 	if err := os.Truncate(path, info.Size()/2); err != nil {
 		t.Fatal(err)
 	}
-	cut, err := ReadFile(path, ReadLimits{})
-	if err != nil || len(cut.Ops) < len(entries)/4 || cut.Dropped == 0 ||
-		!reflect.DeepEqual(cut.Ops, whole.Ops[:len(cut.Ops)]) || Linearizable(cut, time.Minute).Verdict != VerdictUnknown {
+	truncated, err := ReadFile(path, ReadLimits{})
+	if err != nil || len(truncated.Ops) < len(entries)/4 || truncated.Dropped == 0 ||
+		!reflect.DeepEqual(truncated.Ops, complete.Ops[:len(truncated.Ops)]) ||
+		Linearizable(truncated, time.Minute).Verdict != VerdictUnknown {
 		t.Errorf("after truncation: got error %v, want an incomplete prefix of the history with verdict unknown", err)
 	}
 }
@@ -204,9 +205,9 @@ func TestHistoryOfFirstReleasePasses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lost, order := LostWrites(h), Linearizable(h, time.Minute)
-	if len(h.Ops) != 440 || lost.Acked == 0 || lost.Verdict() != VerdictOK || order.Verdict != VerdictOK {
+	lost, linearizability := LostWrites(h), Linearizable(h, time.Minute)
+	if len(h.Ops) != 440 || lost.Acked == 0 || lost.Verdict() != VerdictOK || linearizability.Verdict != VerdictOK {
 		t.Errorf("got %d operations, lost-write report %+v and linearizability result %+v; want 440 and both verdicts ok",
-			len(h.Ops), lost, order)
+			len(h.Ops), lost, linearizability)
 	}
 }

@@ -60,9 +60,9 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	for load.acknowledged.Load() < load.keys*3/2 && !t.Failed() { // write all keys, and let compactions stabilize
 		time.Sleep(pollInterval)
 	}
-	since := load.rateSince()
+	currentRate := load.rateSince()
 	time.Sleep(max(5*time.Second, time.Duration(float64(state)/1e9*float64(30*time.Second))))
-	sustainable := since()
+	sustainable := currentRate()
 	stop()
 	t.Logf("state: %d MB; sustainable rate: %.0f writes/s of %d B; failed writes: %d", state/1e6, sustainable, valueBytes,
 		load.failed.Swap(0))
@@ -80,7 +80,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	}
 	peaks := watchPeaks(c.Nodes())
 	defer peaks()
-	began, since := time.Now(), load.rateSince()
+	began, currentRate := time.Now(), load.rateSince()
 	if err := c.Control().AddLearner(ctx, server.MemberChange{ID: follower.ID(), Peer: follower.Addresses()}); err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	}
 	took := time.Since(began)
 	time.Sleep(took / 2) // the follower's compactions lag behind
-	rate, peak := since(), peaks()
+	rate, peak := currentRate(), peaks()
 	stop()
 
 	installed := m.status(follower).Metrics.SnapshotsInstalled
@@ -147,7 +147,7 @@ func watchPeaks(nodes []*Node) func() map[raft.NodeID]peak {
 					continue
 				}
 				p := peaks[n.ID()]
-				rss, _ := residentOf(n.Pid())
+				rss, _ := readRSS(n.Pid())
 				p.rss, p.snapshots = max(p.rss, rss), max(p.snapshots, diskBytes(storage.SnapshotDir(n.DataDir())))
 				if disk := allocatedBytes(n.DataDir()); disk > p.disk {
 					p.disk, p.log = disk, allocatedBytes(storage.LogDir(n.DataDir()))

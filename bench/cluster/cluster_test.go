@@ -102,9 +102,9 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	if leader == old {
 		t.Fatal("the killed node is still the leader")
 	}
-	single := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
-	defer func() { _ = single.Close() }()
-	if got, err := single.Get(t.Context(), "before").Result(); err != nil || got != "1" {
+	leaderClient := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
+	defer func() { _ = leaderClient.Close() }()
+	if got, err := leaderClient.Get(t.Context(), "before").Result(); err != nil || got != "1" {
 		t.Errorf("Get after the kill: got value %q and error %v, want 1", got, err)
 	}
 	if err := old.Restart(t.Context()); err != nil {
@@ -193,14 +193,14 @@ func TestQUICClusterReusesDirectory(t *testing.T) {
 		!strings.Contains(err.Error(), `found "raftmark", want "other"`) {
 		t.Errorf("starting in the directory of a differently named cluster: got %v, want a configuration error", err)
 	}
-	again := startCluster(t, Options{Nodes: 1, Dir: dir})
-	if got, err := client(t, again).Get(t.Context(), "k").Result(); err != nil || got != "v" {
+	reopened := startCluster(t, Options{Nodes: 1, Dir: dir})
+	if got, err := client(t, reopened).Get(t.Context(), "k").Result(); err != nil || got != "v" {
 		t.Errorf("Get after restarting the cluster: got value %q and error %v, want v", got, err)
 	}
 }
 
 // A cluster that grew and shrank restarts with its current members, without the removed node.
-func TestAddRemoveAndStartAgain(t *testing.T) {
+func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
@@ -217,23 +217,23 @@ func TestAddRemoveAndStartAgain(t *testing.T) {
 	if c.Node(1) != nil || len(c.Nodes()) != 1 || awaitLeader(t, c) != added {
 		t.Fatalf("after RemoveNode: got nodes %v, want only node 2, as the leader", c.Nodes())
 	}
-	again, err := c.AddNode(t.Context())
-	if err != nil || again.ID() != 3 {
-		t.Fatalf("AddNode: got %v, %v, want node 3", again, err)
+	thirdNode, err := c.AddNode(t.Context())
+	if err != nil || thirdNode.ID() != 3 {
+		t.Fatalf("AddNode: got %v, %v, want node 3", thirdNode, err)
 	}
-	if _, err := c.Transfer(t.Context(), 3); err != nil || awaitLeader(t, c) != again {
+	if _, err := c.Transfer(t.Context(), 3); err != nil || awaitLeader(t, c) != thirdNode {
 		t.Fatalf("Transfer: got error %v, want node 3 to become the leader", err)
 	}
 	now, err := c.Members(t.Context())
 	if err != nil || now.Configuration != "2 3" || now.Leader != 3 {
 		t.Fatalf("Members: got %+v and error %v, want members 2 and 3 with leader 3", now, err)
 	}
-	commanded, effective, err := again.Stop(t.Context())
-	if err != nil || effective < commanded || again.Running() {
+	commanded, effective, err := thirdNode.Stop(t.Context())
+	if err != nil || effective < commanded || thirdNode.Running() {
 		t.Fatalf("Stop: got command time %v, exit time %v and error %v; want the node to exit after the command", commanded,
 			effective, err)
 	}
-	if err := again.Restart(t.Context()); err != nil {
+	if err := thirdNode.Restart(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	events, err := c.Events()
@@ -243,13 +243,13 @@ func TestAddRemoveAndStartAgain(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Fatal(err)
 	}
-	found := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
-	if found.Node(1) != nil || len(found.Nodes()) != 2 || found.Node(2).ClientAddr() != added.ClientAddr() {
-		t.Errorf("after restarting the cluster: got nodes %v, want nodes 2 and 3 with unchanged addresses", found.Nodes())
+	restarted := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
+	if restarted.Node(1) != nil || len(restarted.Nodes()) != 2 || restarted.Node(2).ClientAddr() != added.ClientAddr() {
+		t.Errorf("after restarting the cluster: got nodes %v, want nodes 2 and 3 with unchanged addresses", restarted.Nodes())
 	}
-	single := redis.NewClient(&redis.Options{Addr: awaitLeader(t, found).ClientAddr()})
-	defer func() { _ = single.Close() }()
-	if got, err := single.Get(t.Context(), "k").Result(); err != nil || got != "v" {
+	leaderClient := redis.NewClient(&redis.Options{Addr: awaitLeader(t, restarted).ClientAddr()})
+	defer func() { _ = leaderClient.Close() }()
+	if got, err := leaderClient.Get(t.Context(), "k").Result(); err != nil || got != "v" {
 		t.Errorf("Get after restarting the cluster: got value %q and error %v, want v", got, err)
 	}
 }
@@ -381,7 +381,7 @@ func TestConfigMergesWithLegacyFields(t *testing.T) {
 	}
 }
 
-func TestEventsOfAKilledNode(t *testing.T) {
+func TestTruncatedEventLinesAreSkipped(t *testing.T) {
 	text := `{"t_ns":1,"node":1,"kind":"start"}` + "\n" +
 		`{"t_ns":2,"node":1,"ki{"t_ns":3,"node":1,"kind":"start"}` + "\n" +
 		`{"t_ns":4,"node":1,"kind":"leader","term":2}` + "\n" + `{"t_ns":5,"no`
@@ -389,8 +389,8 @@ func TestEventsOfAKilledNode(t *testing.T) {
 	if err != nil || len(events) != 2 || events[1].Event.TimeNs != 4 || events[1].Event.Term != 2 {
 		t.Errorf("got events %+v and error %v, want the events of the two complete lines", events, err)
 	}
-	never := &Node{cluster: &Cluster{}, config: server.Config{DataDir: t.TempDir()}}
-	if events, err := never.events(); err != nil || events != nil {
+	neverStarted := &Node{cluster: &Cluster{}, config: server.Config{DataDir: t.TempDir()}}
+	if events, err := neverStarted.events(); err != nil || events != nil {
 		t.Errorf("without an event file: got events %v and error %v, want neither", events, err)
 	}
 }

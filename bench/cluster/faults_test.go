@@ -37,9 +37,9 @@ func TestKillAllAndRestartAll(t *testing.T) {
 		t.Fatal(err)
 	}
 	leader := awaitLeader(t, c)
-	single := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
-	defer func() { _ = single.Close() }()
-	if got, err := single.Get(t.Context(), "before").Result(); err != nil || got != "1" {
+	leaderClient := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
+	defer func() { _ = leaderClient.Close() }()
+	if got, err := leaderClient.Get(t.Context(), "before").Result(); err != nil || got != "1" {
 		t.Errorf("Get after RestartAll: got value %q and error %v, want 1", got, err)
 	}
 	if err := c.Err(); err != nil {
@@ -74,15 +74,15 @@ func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 	if took := time.Since(start); took < delay {
 		t.Errorf("a write took %v, want at least the injected sync delay of %v", took, delay)
 	}
-	now, err := c.Control().Faults(t.Context(), admin)
-	if err != nil || len(now.Rules) != 1 || now.Rules[0].Hits == 0 {
-		t.Errorf("got fault rules %+v and error %v, want one rule that has matched a sync", now.Rules, err)
+	active, err := c.Control().Faults(t.Context(), admin)
+	if err != nil || len(active.Rules) != 1 || active.Rules[0].Hits == 0 {
+		t.Errorf("got fault rules %+v and error %v, want one rule that has matched a sync", active.Rules, err)
 	}
 	if _, err := c.Control().ClearFaults(t.Context(), admin); err != nil {
 		t.Fatal(err)
 	}
-	if now, err := c.Control().Faults(t.Context(), admin); err != nil || len(now.Rules) != 0 {
-		t.Errorf("after ClearFaults: got fault rules %+v and error %v, want no rules", now.Rules, err)
+	if active, err := c.Control().Faults(t.Context(), admin); err != nil || len(active.Rules) != 0 {
+		t.Errorf("after ClearFaults: got fault rules %+v and error %v, want no rules", active.Rules, err)
 	}
 	rule.Op = "sink"
 	if _, err := c.Control().AddFaults(t.Context(), admin, rule); err == nil || !strings.Contains(err.Error(), "sink") {

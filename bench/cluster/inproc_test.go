@@ -76,7 +76,7 @@ func startInproc(t *testing.T) (context.Context, *cluster.Inproc, *server.Node) 
 
 // Under open-loop load, proposals accumulate throughout an outage. If each of them polled the nodes for a leader, the
 // polling would starve the election of CPU time.
-func TestInprocProposalsShareOneSearchForTheLeader(t *testing.T) {
+func TestInprocProposalsShareOneLeaderLookup(t *testing.T) {
 	const proposals = 200
 	ctx, c, leader := startInproc(t)
 	first := uint64(leader.Config().Node)

@@ -29,10 +29,10 @@ type memorySample struct {
 	opsPS float64 // cluster-wide writes per second since the previous sample
 
 	rss, rssFile                   int64 // RSS, and its file-backed part (the binary)
-	outside                        int64 // RSS outside the Go runtime
+	nonGoRSS                       int64 // RSS outside the Go runtime
 	runtime, heapInuse, goroutines int64 // runtime is the Go memory that counts toward GOMEMLIMIT
 	logBytes                       int64 // total size of the log entries
-	logDisk, machineDisk           int64
+	logDisk, stateMachineDisk      int64
 	snapshotDisk                   int64
 }
 
@@ -50,9 +50,9 @@ func (m *memoryTrial) sample(phase string) {
 		case m.follower:
 			s.role = "stopped follower"
 		}
-		s.rss, s.rssFile = residentOf(n.Pid())
+		s.rss, s.rssFile = readRSS(n.Pid())
 		dir := n.DataDir()
-		s.logDisk, s.machineDisk = diskBytes(storage.LogDir(dir)), diskBytes(storage.MachineDir(dir))
+		s.logDisk, s.stateMachineDisk = diskBytes(storage.LogDir(dir)), diskBytes(storage.MachineDir(dir))
 		s.snapshotDisk = diskBytes(storage.SnapshotDir(dir))
 		if n != m.follower || !m.paused {
 			values, err := metricsOf(n)
@@ -62,7 +62,7 @@ func (m *memoryTrial) sample(phase string) {
 			s.runtime = values["go_memstats_sys_bytes"] - values["go_memstats_heap_released_bytes"]
 			s.heapInuse, s.goroutines = values["go_memstats_heap_inuse_bytes"], values["go_goroutines"]
 			s.logBytes = values["raftmark_replica_log_bytes"]
-			s.outside = max(0, s.rss-s.runtime) // an underestimate if some runtime memory is not resident
+			s.nonGoRSS = max(0, s.rss-s.runtime) // an underestimate if some runtime memory is not resident
 		}
 		m.samples = append(m.samples, s)
 	}
@@ -98,8 +98,8 @@ func metricsOf(n *Node) (map[string]int64, error) {
 	return values, nil
 }
 
-// residentOf returns the RSS of a process and its file-backed part, or zeros on systems without /proc.
-func residentOf(pid int) (all, file int64) {
+// readRSS returns the RSS of a process and its file-backed part, or zeros on systems without /proc.
+func readRSS(pid int) (all, file int64) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, 0
@@ -137,8 +137,8 @@ func diskBytes(dir string) int64 {
 	return sum
 }
 
-// maximaOf returns the maximum of each measurement of a node.
-func maximaOf(samples []memorySample, node raft.NodeID) memorySample {
+// peakUsageOf returns the maximum of each measurement of a node.
+func peakUsageOf(samples []memorySample, node raft.NodeID) memorySample {
 	var top memorySample
 	for _, s := range samples {
 		if s.node != node {
@@ -147,10 +147,10 @@ func maximaOf(samples []memorySample, node raft.NodeID) memorySample {
 		top.node, top.role = s.node, s.role
 		top.opsPS = max(top.opsPS, s.opsPS)
 		top.rss, top.rssFile = max(top.rss, s.rss), max(top.rssFile, s.rssFile)
-		top.outside = max(top.outside, s.outside)
+		top.nonGoRSS = max(top.nonGoRSS, s.nonGoRSS)
 		top.runtime, top.heapInuse = max(top.runtime, s.runtime), max(top.heapInuse, s.heapInuse)
 		top.goroutines, top.logBytes = max(top.goroutines, s.goroutines), max(top.logBytes, s.logBytes)
-		top.logDisk, top.machineDisk = max(top.logDisk, s.logDisk), max(top.machineDisk, s.machineDisk)
+		top.logDisk, top.stateMachineDisk = max(top.logDisk, s.logDisk), max(top.stateMachineDisk, s.stateMachineDisk)
 		top.snapshotDisk = max(top.snapshotDisk, s.snapshotDisk)
 	}
 	return top
@@ -162,8 +162,8 @@ func csvOf(samples []memorySample) string {
 		"goroutines,log_entries_bytes,log_disk,kv_disk,snapshot_disk\n")
 	for _, s := range samples {
 		fmt.Fprintf(&b, "%.1f,%s,%d,%s,%.0f,%d,%d,%d,%d,%d,%d,%d,%d,%d,%d\n", s.at.Seconds(), s.phase, s.node, s.role,
-			s.opsPS, s.rss, s.rssFile, s.outside, s.runtime, s.heapInuse, s.goroutines, s.logBytes,
-			s.logDisk, s.machineDisk, s.snapshotDisk)
+			s.opsPS, s.rss, s.rssFile, s.nonGoRSS, s.runtime, s.heapInuse, s.goroutines, s.logBytes,
+			s.logDisk, s.stateMachineDisk, s.snapshotDisk)
 	}
 	return b.String()
 }
@@ -176,10 +176,10 @@ func (m *memoryTrial) table() string {
 	b.WriteString("| node | resident | of files | outside Go | Go runtime | Go heap | goroutines | log | log/ | " +
 		"kv/ | snapshot/ |\n|---|---|---|---|---|---|---|---|---|---|---|\n")
 	for _, n := range m.c.Nodes() {
-		s := maximaOf(m.samples, n.ID())
+		s := peakUsageOf(m.samples, n.ID())
 		fmt.Fprintf(&b, "| %d, %s | %s | %s | %s | %s | %s | %d | %s | %s | %s | %s |\n", s.node, s.role, inMiB(s.rss),
-			inMiB(s.rssFile), inMiB(s.outside), inMiB(s.runtime), inMiB(s.heapInuse), s.goroutines, inMiB(s.logBytes),
-			inMiB(s.logDisk), inMiB(s.machineDisk), inMiB(s.snapshotDisk))
+			inMiB(s.rssFile), inMiB(s.nonGoRSS), inMiB(s.runtime), inMiB(s.heapInuse), s.goroutines, inMiB(s.logBytes),
+			inMiB(s.logDisk), inMiB(s.stateMachineDisk), inMiB(s.snapshotDisk))
 	}
 	b.WriteString("\n| leader | measured | limit | derivation |\n|---|---|---|---|\n")
 	for _, l := range m.bounds() {

@@ -36,10 +36,10 @@ const (
 	memoryOverrun = memoryLimit / 32
 	// The log and the state machine each have a Pebble store. A store may use its maximum number of memtables
 	// (memTablesMax in storage/pebble and kv), plus cache blocks that iterators pin even if the memtables fill the cache.
-	logOutside     = 3*storage.MemTableBytesDefault + storage.CacheBytesDefault
-	machineOutside = 4*kv.MemTableBytesDefault + kv.CacheBytesDefault
+	logNonGoBytes          = 3*storage.MemTableBytesDefault + storage.CacheBytesDefault
+	stateMachineNonGoBytes = 4*kv.MemTableBytesDefault + kv.CacheBytesDefault
 	// Overhead of the C allocator, and thread stacks.
-	allocatorOutside = 16 * mib
+	allocatorNonGoBytes = 16 * mib
 )
 
 // Disk bounds of the leader's data directory.
@@ -49,7 +49,7 @@ const (
 	logDiskOverhead = storage.WALPrimeBytesDefault + 3*storage.MemTableBytesDefault + 64*mib
 	// Disk space that the state machine may use beyond two copies of the state (compaction writes the second): LSM level
 	// 0, at the size at which writes stall (sublevelsToStop in kv).
-	machineDiskOverhead = 64 * kv.MemTableBytesDefault
+	stateMachineDiskOverhead = 64 * kv.MemTableBytesDefault
 	// Files of storage/snapshot: two complete and two in progress.
 	snapshotFiles = 4
 )
@@ -66,7 +66,7 @@ func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
 	}
-	stopped := time.Duration(envNumber(t, memoryMinutesEnv, 4.0/60, 0) * float64(time.Minute))
+	pauseDuration := time.Duration(envNumber(t, memoryMinutesEnv, 4.0/60, 0) * float64(time.Minute))
 	valueBytes := int(envNumber(t, memoryValueEnv, memoryValueDefault, memoryDigits))
 	c := startCluster(t, Options{
 		Nodes: 3, LogStorage: server.StoragePebble, Machine: server.MachinePebble, Sync: storage.SyncFsync,
@@ -91,10 +91,10 @@ func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 
 	m.watch("before", time.Second, nil)
 	m.pause()
-	m.watch("stopped", stopped, nil)
-	goal := m.resume()
-	caughtUp := func() bool { return m.appliedBy(follower) >= goal }
-	m.watch("catching up", max(2*time.Second, min(2*time.Minute, stopped)), caughtUp)
+	m.watch("stopped", pauseDuration, nil)
+	targetIndex := m.resume()
+	caughtUp := func() bool { return m.appliedBy(follower) >= targetIndex }
+	m.watch("catching up", max(2*time.Second, min(2*time.Minute, pauseDuration)), caughtUp)
 	m.load.stop()
 	m.settle()
 	m.verify()
@@ -159,21 +159,21 @@ func (m *memoryTrial) pause() {
 // resume resumes the follower and returns the leader's commit index at that time.
 func (m *memoryTrial) resume() raft.Index {
 	m.t.Helper()
-	goal := m.status(m.leader).Raft.CommitIndex
+	targetIndex := m.status(m.leader).Raft.CommitIndex
 	if err := m.follower.Resume(); err != nil {
 		m.t.Fatal(err)
 	}
 	m.paused, m.resumed = false, time.Now()
-	m.lagMax = goal - min(goal, m.appliedBy(m.follower))
-	return goal
+	m.lagMax = targetIndex - min(targetIndex, m.appliedBy(m.follower))
+	return targetIndex
 }
 
 // watch samples once per second until the duration has passed or done returns true.
-func (m *memoryTrial) watch(phase string, during time.Duration, done func() bool) {
+func (m *memoryTrial) watch(phase string, duration time.Duration, done func() bool) {
 	m.t.Helper()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	ended := time.After(during)
+	ended := time.After(duration)
 	for {
 		select {
 		case <-tick.C:
@@ -257,25 +257,25 @@ type memoryBound struct {
 }
 
 func (m *memoryTrial) bounds() []memoryBound {
-	top := maximaOf(m.samples, m.leader.ID())
+	top := peakUsageOf(m.samples, m.leader.ID())
 	state := m.load.stateBytes()
 	binary := fileBytes(m.c.binary)
-	outside := binary + logOutside + machineOutside + allocatorOutside
+	nonGoRSS := binary + logNonGoBytes + stateMachineNonGoBytes + allocatorNonGoBytes
 	logMax := int64(replicaLogBytesMax)
 	return []memoryBound{
 		{"memory of the Go runtime", top.runtime, memoryLimit + memoryOverrun, fmt.Sprintf(
 			"GOMEMLIMIT %d MiB, which is a soft limit, and %d MiB", memoryLimit/mib, memoryOverrun/mib)},
-		{"RSS outside the Go runtime", top.outside, outside, fmt.Sprintf("memtables and cache of the log %d MiB, of the "+
-			"machine %d MiB, C allocator %d MiB, the program's file %d MiB", logOutside/mib, machineOutside/mib,
-			allocatorOutside/mib, binary/mib)},
-		{"resident memory", top.rss, memoryLimit + memoryOverrun + outside, "the sum of both"},
+		{"RSS outside the Go runtime", top.nonGoRSS, nonGoRSS, fmt.Sprintf("memtables and cache of the log %d MiB, of the "+
+			"machine %d MiB, C allocator %d MiB, the program's file %d MiB", logNonGoBytes/mib, stateMachineNonGoBytes/mib,
+			allocatorNonGoBytes/mib, binary/mib)},
+		{"resident memory", top.rss, memoryLimit + memoryOverrun + nonGoRSS, "the sum of both"},
 		{"goroutines", top.goroutines, goroutinesIdle + goroutinesPerConn*memoryClients, fmt.Sprintf(
 			"%d, and %d for each of %d clients", goroutinesIdle, goroutinesPerConn, memoryClients)},
 		{"log by size of entries", top.logBytes, logMax, "log_bytes_max"},
 		{"disk of log/", top.logDisk, logMax + logDiskOverhead, fmt.Sprintf("log_bytes_max %d MiB and %d MiB of spare files",
 			logMax/mib, logDiskOverhead/mib)},
-		{"disk of kv/", top.machineDisk, 2*state + machineDiskOverhead, fmt.Sprintf(
-			"twice the state of %d MiB, and level 0 of at most %d MiB", state/mib, machineDiskOverhead/mib)},
+		{"disk of kv/", top.stateMachineDisk, 2*state + stateMachineDiskOverhead, fmt.Sprintf(
+			"twice the state of %d MiB, and level 0 of at most %d MiB", state/mib, stateMachineDiskOverhead/mib)},
 		{"disk of snapshot/", top.snapshotDisk, snapshotFiles * state, fmt.Sprintf(
 			"%d files of the state of %d MiB", snapshotFiles, state/mib)},
 	}

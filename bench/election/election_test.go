@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// toy returns the options of a small election study.
-func toy() Options {
+// smallStudyOptions returns the options of a small election study.
+func smallStudyOptions() Options {
 	return Options{Seed: 7, Trials: 3, Hours: 1, HourLength: time.Minute, TrialMax: time.Second}.WithDefaults()
 }
 
@@ -28,7 +28,7 @@ func TestStudyIsDeterministic(t *testing.T) {
 		counts = counts[1:] // the race detector makes each study ten times slower
 	}
 	for _, workers := range counts {
-		o := toy()
+		o := smallStudyOptions()
 		o.Workers = workers
 		s, err := Run(t.Context(), o)
 		if err != nil {
@@ -42,7 +42,7 @@ func TestStudyIsDeterministic(t *testing.T) {
 	if race.Enabled {
 		return
 	}
-	o := toy()
+	o := smallStudyOptions()
 	o.Seed = 8
 	s, err := Run(t.Context(), o)
 	if err != nil {
@@ -56,7 +56,7 @@ func TestStudyIsDeterministic(t *testing.T) {
 func TestArmsCoverPaperConfigurationsOnce(t *testing.T) {
 	names := map[string]bool{}
 	groups := map[Group]int{}
-	for _, a := range toy().arms() {
+	for _, a := range smallStudyOptions().arms() {
 		if names[a.Name] {
 			t.Errorf("arm %s is listed twice", a.Name)
 		}
@@ -78,8 +78,8 @@ func paperArm(t Timeouts) Arm {
 
 // As in §9.3 of the Raft paper, the logs differ in length, so two of the four followers cannot be elected. The
 // committed entries are still on a majority.
-func TestLogsAreTheWorstThatRaftAllows(t *testing.T) {
-	c, err := newCluster(paperArm(ms(150, 300)), toy().Tick, 1)
+func TestUnequalLogsLeaveTwoFollowersUnelectable(t *testing.T) {
+	c, err := newCluster(paperArm(ms(150, 300)), smallStudyOptions().Tick, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,12 +87,12 @@ func TestLogsAreTheWorstThatRaftAllows(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.unequalLogs([]int{2, 0, 3, 1})
-	var lasts []raft.Index
+	var lastIndexes []raft.Index
 	for i := range c.nodes {
-		lasts = append(lasts, c.nodes[i].Core.LastIndex())
+		lastIndexes = append(lastIndexes, c.nodes[i].Core.LastIndex())
 	}
-	if want := []raft.Index{6, 3, 5, 2, 4}; !slices.Equal(lasts, want) {
-		t.Errorf("got last log indexes %v, want %v", lasts, want)
+	if want := []raft.Index{6, 3, 5, 2, 4}; !slices.Equal(lastIndexes, want) {
+		t.Errorf("got last log indexes %v, want %v", lastIndexes, want)
 	}
 	if committed := c.world.Check.Committed(); committed != 4 || c.now != 0 {
 		t.Errorf("got %d entries committed at %v, want 4 at 0s", committed, c.now)
@@ -103,7 +103,7 @@ func TestLogsAreTheWorstThatRaftAllows(t *testing.T) {
 func TestOnlyServersWithTheCommittedEntriesWin(t *testing.T) {
 	race.SkipSequential(t)
 	for seed := range uint64(20) {
-		if _, err := runTrial(t.Context(), paperArm(ms(50, 100)), toy(), seed); err != nil {
+		if _, err := runTrial(t.Context(), paperArm(ms(50, 100)), smallStudyOptions(), seed); err != nil {
 			t.Fatal(err) // ErrUnsafe if a server that lacks committed entries won
 		}
 	}
@@ -111,14 +111,14 @@ func TestOnlyServersWithTheCommittedEntriesWin(t *testing.T) {
 
 // The crash time is uniformly distributed within the heartbeat interval. As in §9.3 of the Raft paper, the minimum
 // downtime is therefore about half of the minimum election timeout.
-func TestCrashIsUniformWithinTheHeartbeat(t *testing.T) {
+func TestCrashTimeIsUniformWithinHeartbeatInterval(t *testing.T) {
 	race.SkipSequential(t)
 	const trials = 200
 	arm := paperArm(ms(50, 100))
 	arm.Protocol = product()
 	var phases []float64
 	for n := range trials {
-		x, err := runTrial(t.Context(), arm, toy(), seedOf(1, arm.Name, n))
+		x, err := runTrial(t.Context(), arm, smallStudyOptions(), seedOf(1, arm.Name, n))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -146,7 +146,7 @@ func TestShutdownTransfersLeadership(t *testing.T) {
 	arm := paperArm(ms(150, 300))
 	arm.Protocol, arm.Load, arm.Ending = product(), true, Shutdown
 	for seed := range uint64(10) {
-		x, err := runTrial(t.Context(), arm, toy(), seed)
+		x, err := runTrial(t.Context(), arm, smallStudyOptions(), seed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -158,7 +158,7 @@ func TestShutdownTransfersLeadership(t *testing.T) {
 
 // A trial that ends without a leader is recorded as such, and is not an error.
 func TestTrialWithoutLeaderHasNoElectionTime(t *testing.T) {
-	o := toy()
+	o := smallStudyOptions()
 	o.TrialMax = 10 * time.Millisecond
 	x, err := runTrial(t.Context(), paperArm(ms(150, 300)), o, 1)
 	if err != nil || x.Elected() || x.Elect != never {
@@ -171,7 +171,7 @@ func TestWritesDuringSyncStartNextSync(t *testing.T) {
 	arm := paperArm(ms(150, 155))
 	arm.Model.RequestsEarly = true
 	for seed := range uint64(10) {
-		c, err := newCluster(arm, toy().Tick, seed)
+		c, err := newCluster(arm, smallStudyOptions().Tick, seed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -195,7 +195,7 @@ func TestWritesDuringSyncStartNextSync(t *testing.T) {
 
 // An invariant violation stops the study. Package simworld tests the individual invariants.
 func TestInvariantViolationStopsStudy(t *testing.T) {
-	c, err := newCluster(paperArm(ms(150, 300)), toy().Tick, 1)
+	c, err := newCluster(paperArm(ms(150, 300)), smallStudyOptions().Tick, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -211,9 +211,9 @@ func TestInvariantViolationStopsStudy(t *testing.T) {
 
 // runHour simulates a running cluster and counts its elections. Without faults there are none. Long leader pauses cause
 // necessary elections, and lost heartbeats cause spurious ones.
-func TestHoursCountSpuriousElections(t *testing.T) {
+func TestRunHourCountsSpuriousElections(t *testing.T) {
 	race.SkipSequential(t)
-	o := toy()
+	o := smallStudyOptions()
 	o.HourLength = 20 * time.Second
 	quiet := Disturbance{
 		PauseEvery: time.Hour * 1000, PauseMin: time.Millisecond, PauseMax: time.Millisecond, PauseShape: 1,
@@ -236,16 +236,17 @@ func TestHoursCountSpuriousElections(t *testing.T) {
 		t.Errorf("lost heartbeats: got %+v, %v; want spurious elections", h, err)
 	}
 	arm.Protocol = product()
-	with, err := runHour(t.Context(), arm, o, 1)
-	if err != nil || with.Needless >= h.Needless {
-		t.Errorf("with pre-vote and check-quorum: got %d spurious elections and error %v, want fewer than %d", with.Needless,
+	withPreVote, err := runHour(t.Context(), arm, o, 1)
+	if err != nil || withPreVote.Needless >= h.Needless {
+		t.Errorf("with pre-vote and check-quorum: got %d spurious elections and error %v, want fewer than %d",
+			withPreVote.Needless,
 			err,
 			h.Needless)
 	}
 }
 
 func TestValidateReportsAllInvalidOptions(t *testing.T) {
-	o := toy()
+	o := smallStudyOptions()
 	o.Trials, o.Hours, o.Tick, o.RatePerS = -1, hoursMax+1, 3*time.Millisecond, -1
 	o.Model.SyncMax = -time.Second
 	o.Disturbance.LossOneIn = -1
@@ -255,7 +256,7 @@ func TestValidateReportsAllInvalidOptions(t *testing.T) {
 			t.Errorf("option %s is not named in the error %v", name, err)
 		}
 	}
-	if err := toy().Validate(); err != nil {
+	if err := smallStudyOptions().Validate(); err != nil {
 		t.Error(err)
 	}
 }
@@ -264,10 +265,10 @@ func TestValidateReportsAllInvalidOptions(t *testing.T) {
 func TestCancellationStopsASimulationInProgress(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := runHour(ctx, paperArm(ms(150, 300)), toy(), 1); !errors.Is(err, context.Canceled) {
+	if _, err := runHour(ctx, paperArm(ms(150, 300)), smallStudyOptions(), 1); !errors.Is(err, context.Canceled) {
 		t.Errorf("runHour: got %v, want context.Canceled", err)
 	}
-	if _, err := runTrial(ctx, paperArm(ms(150, 300)), toy(), 1); !errors.Is(err, context.Canceled) {
+	if _, err := runTrial(ctx, paperArm(ms(150, 300)), smallStudyOptions(), 1); !errors.Is(err, context.Canceled) {
 		t.Errorf("runTrial: got %v, want context.Canceled", err)
 	}
 }

@@ -9,23 +9,23 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-var contests = flag.Int("contests", 300, "leader crashes per case of TestSimultaneousPreVotesNeedOneTerm")
+var crashesPerCase = flag.Int("contests", 300, "leader crashes per case of TestSimultaneousPreVotesNeedOneTerm")
 
-// contest describes a leader crash after which several followers may start a pre-vote at about the same time.
-type contest struct {
+// electionCase describes a leader crash after which several followers may start a pre-vote at about the same time.
+type electionCase struct {
 	name     string
 	servers  int
 	model    Model
 	timeouts Timeouts
 	aligned  bool // all servers tick at the same instants, as after a host pause
 	twoDown  bool // a follower crashes together with the leader
-	// preferredFails crashes the server with the highest ID, which wins ties, as soon as it has sent its pre-vote
+	// tieWinnerCrashes crashes the server with the highest ID, which wins ties, as soon as it has sent its pre-vote
 	// requests.
-	preferredFails bool
+	tieWinnerCrashes bool
 }
 
 // run returns the time from the leader's crash to the next leader's first commit, and the number of terms that passed.
-func (k contest) run(t *testing.T, seed uint64) (time.Duration, raft.Term) {
+func (k electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Term) {
 	t.Helper()
 	c, err := newCluster(Arm{
 		Name: k.name, Timeouts: k.timeouts, Protocol: product(), Priorities: Equal, Model: k.model,
@@ -47,14 +47,14 @@ func (k contest) run(t *testing.T, seed uint64) (time.Duration, raft.Term) {
 	for c.next() <= crash {
 		c.advance()
 	}
-	term, preferred := c.nodes[0].Seen.Term, &c.nodes[k.servers-1]
+	term, tieWinner := c.nodes[0].Seen.Term, &c.nodes[k.servers-1]
 	c.crash(0)
 	if k.twoDown {
 		c.crash(1)
 	}
 	for c.err == nil && c.now < time.Minute {
 		c.advance()
-		if k.preferredFails && preferred.Up() && preferred.Seen.Role == raft.PreCandidate {
+		if k.tieWinnerCrashes && tieWinner.Up() && tieWinner.Seen.Role == raft.PreCandidate {
 			c.crash(k.servers - 1)
 		}
 		for i := range c.nodes[:c.size] {
@@ -70,57 +70,65 @@ func (k contest) run(t *testing.T, seed uint64) (time.Duration, raft.Term) {
 // TestSimultaneousPreVotesNeedOneTerm checks that few elections need a second term. With -v, it prints their number and
 // the outage percentiles.
 func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
-	fast := Model{
+	lan := Model{
 		OneWayMin: 50 * time.Microsecond, OneWayMax: 400 * time.Microsecond,
 		SyncMin: 500 * time.Microsecond, SyncMax: 4 * time.Millisecond,
 	}
-	slowDisk, far := fast, fast
+	slowDisk, wan := lan, lan
 	slowDisk.SyncMax = 40 * time.Millisecond
-	far.OneWayMin, far.OneWayMax = 25*time.Millisecond, 26*time.Millisecond
-	usual, equal := ms(150, 300), ms(150, 150)
-	trials := *contests
+	wan.OneWayMin, wan.OneWayMax = 25*time.Millisecond, 26*time.Millisecond
+	defaultTimeouts, equalTimeouts := ms(150, 300), ms(150, 150)
+	trials := *crashesPerCase
 	for _, c := range []struct {
-		contest
-		repeatedMax int           // maximum percentage of elections that need a second term
-		outageMax   time.Duration // 0 means no limit
+		electionCase
+		secondTermPercentMax int           // maximum percentage of elections that need a second term
+		outageMax            time.Duration // 0 means no limit
 	}{
-		{contest: contest{name: "3 servers on a LAN", servers: 3, model: fast, timeouts: usual}},
-		{contest: contest{name: "3 servers on a LAN, aligned ticks", servers: 3, model: fast, timeouts: usual,
+		{electionCase: electionCase{name: "3 servers on a LAN", servers: 3, model: lan, timeouts: defaultTimeouts}},
+		{electionCase: electionCase{name: "3 servers on a LAN, aligned ticks", servers: 3, model: lan,
+			timeouts: defaultTimeouts,
+			aligned:  true}},
+		{electionCase: electionCase{name: "3 servers, equal timeouts", servers: 3, model: lan, timeouts: equalTimeouts,
 			aligned: true}},
-		{contest: contest{name: "3 servers, equal timeouts", servers: 3, model: fast, timeouts: equal, aligned: true}},
-		{contest: contest{name: "3 servers, slow disk, aligned ticks", servers: 3, model: slowDisk, timeouts: usual,
-			aligned: true}},
-		{contest: contest{name: "3 servers on a WAN", servers: 3, model: far, timeouts: usual}},
-		{contest: contest{name: "5 servers on a LAN, aligned ticks", servers: 5, model: fast, timeouts: usual,
-			aligned: true}, repeatedMax: 1},
-		{contest: contest{name: "5 servers on a WAN", servers: 5, model: far, timeouts: usual}, repeatedMax: 1},
-		{contest: contest{name: "5 servers on a WAN, two crash", servers: 5, model: far, timeouts: usual, twoDown: true}},
+		{electionCase: electionCase{name: "3 servers, slow disk, aligned ticks", servers: 3, model: slowDisk,
+			timeouts: defaultTimeouts,
+			aligned:  true}},
+		{electionCase: electionCase{name: "3 servers on a WAN", servers: 3, model: wan, timeouts: defaultTimeouts}},
+		{electionCase: electionCase{name: "5 servers on a LAN, aligned ticks", servers: 5, model: lan,
+			timeouts: defaultTimeouts,
+			aligned:  true}, secondTermPercentMax: 1},
+		{electionCase: electionCase{name: "5 servers on a WAN", servers: 5, model: wan, timeouts: defaultTimeouts},
+			secondTermPercentMax: 1},
+		{electionCase: electionCase{name: "5 servers on a WAN, two crash", servers: 5, model: wan, timeouts: defaultTimeouts,
+			twoDown: true}},
 		{
-			contest: contest{name: "5 servers on a WAN, tie winner crashes", servers: 5, model: far, timeouts: usual,
-				preferredFails: true},
-			repeatedMax: 1,
+			electionCase: electionCase{name: "5 servers on a WAN, tie winner crashes", servers: 5, model: wan,
+				timeouts:         defaultTimeouts,
+				tieWinnerCrashes: true},
+			secondTermPercentMax: 1,
 		},
 		{
-			contest: contest{
-				name: "5 servers, equal timeouts, tie winner crashes", servers: 5, model: fast, timeouts: equal, aligned: true,
-				preferredFails: true,
+			electionCase: electionCase{
+				name: "5 servers, equal timeouts, tie winner crashes", servers: 5, model: lan, timeouts: equalTimeouts,
+				aligned:          true,
+				tieWinnerCrashes: true,
 			},
 			outageMax: 190 * time.Millisecond, // one election timeout, a wait of two ticks, and four fsyncs
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			outages, repeated := make([]time.Duration, trials), 0
+			outages, secondTerms := make([]time.Duration, trials), 0
 			for i := range outages {
 				var terms raft.Term
 				if outages[i], terms = c.run(t, uint64(i+1)); terms > 1 {
-					repeated++
+					secondTerms++
 				}
 			}
 			slices.Sort(outages)
-			t.Logf("%d of %d elections needed a second term; outage p50 %d ms, p99 %d ms", repeated, trials,
+			t.Logf("%d of %d elections needed a second term; outage p50 %d ms, p99 %d ms", secondTerms, trials,
 				outages[trials/2].Milliseconds(), outages[trials*99/100].Milliseconds())
-			if repeated*100 > c.repeatedMax*trials {
-				t.Errorf("%d of %d elections needed a second term, want at most %d%%", repeated, trials, c.repeatedMax)
+			if secondTerms*100 > c.secondTermPercentMax*trials {
+				t.Errorf("%d of %d elections needed a second term, want at most %d%%", secondTerms, trials, c.secondTermPercentMax)
 			}
 			if worst := outages[trials-1]; c.outageMax > 0 && worst > c.outageMax {
 				t.Errorf("maximum outage %v, want at most %v", worst, c.outageMax)

@@ -12,61 +12,62 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-var watched = flag.Duration("watched", time.Hour, "virtual time per row of the BenchmarkVanish table")
+var virtualTimePerRow = flag.Duration("watched", time.Hour, "virtual time per row of the BenchmarkVanish table")
 
 // BenchmarkVanish simulates leaders whose host disappears, and prints the table in docs/measurements/failover.md.
 func BenchmarkVanish(b *testing.B) {
-	watches, err := Vanish(b.Context(), VanishOptions{Length: *watched}, Places(), Detections())
+	results, err := Vanish(b.Context(), VanishOptions{Length: *virtualTimePerRow}, Places(), Detections())
 	if err != nil {
 		b.Fatal(err)
 	}
-	_, _ = os.Stdout.WriteString(vanishTable(watches))
+	_, _ = os.Stdout.WriteString(vanishTable(results))
 }
 
 // Checks the goals of raft.Config.AdaptiveTimeout when the leader's host disappears. On an idle host, the median outage
 // is at most 50 ms. Compared with the default timeouts, a busy host has no more spurious elections, and high-latency
 // links have no longer outages.
-func TestVanishedLeaders(t *testing.T) {
+func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 	o := VanishOptions{Length: 200 * time.Second, Every: 10 * time.Second}
 	if race.Enabled {
 		o.Length = 30 * time.Second // the race detector is slow, so only check that the outages end
 	}
 	defaults, adaptive := Detections()[0], Detections()[5]
-	watches, err := Vanish(t.Context(), o, Places(), []Detection{defaults, adaptive})
+	results, err := Vanish(t.Context(), o, Places(), []Detection{defaults, adaptive})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i := 0; i < len(watches); i += 2 {
-		before, now := &watches[i], &watches[i+1]
-		if minOutages := int(o.Length/o.Every) - 2; len(before.Outages) < minOutages || len(now.Outages) < minOutages {
+	for i := 0; i < len(results); i += 2 {
+		withDefaults, withAdaptive := &results[i], &results[i+1]
+		if minOutages := int(o.Length/o.Every) - 2; len(withDefaults.Outages) < minOutages ||
+			len(withAdaptive.Outages) < minOutages {
 			t.Fatalf("%s: got %d completed outages with default timeouts and %d with adaptive ones, want at least %d each",
-				now.Place.Name, len(before.Outages), len(now.Outages), minOutages)
+				withAdaptive.Place.Name, len(withDefaults.Outages), len(withAdaptive.Outages), minOutages)
 		}
 		if race.Enabled {
 			continue
 		}
-		old, median := before.Outages[9], now.Outages[9]
+		defaultMedian, median := withDefaults.Outages[9], withAdaptive.Outages[9]
 		switch {
-		case i == 0 && (median > 50*time.Millisecond || old < 150*time.Millisecond || now.Asked > 0):
+		case i == 0 && (median > 50*time.Millisecond || defaultMedian < 150*time.Millisecond || withAdaptive.Asked > 0):
 			t.Errorf("idle host: got median outages %v (adaptive), %v (default) and %d pre-votes; want <= 50ms, >= 150ms, 0",
-				median, old, now.Asked)
-		case i == 2 && now.Needless > before.Needless:
+				median, defaultMedian, withAdaptive.Asked)
+		case i == 2 && withAdaptive.Needless > withDefaults.Needless:
 			t.Errorf("busy host: got %d spurious elections with adaptive timeouts, want at most the %d with default timeouts",
-				now.Needless, before.Needless)
-		case i == 4 && median > old:
+				withAdaptive.Needless, withDefaults.Needless)
+		case i == 4 && median > defaultMedian:
 			t.Errorf("high-latency links: got a median outage of %v with adaptive timeouts, want at most %v (default)", median,
-				old)
+				defaultMedian)
 		}
 	}
 }
 
 // vanishTable formats the results as a Markdown table.
-func vanishTable(watches []Watch) string {
+func vanishTable(results []Watch) string {
 	var b strings.Builder
 	b.WriteString("| where | election timeout | heartbeats | outage p50 | p90 | max | needless elections a day " +
 		"| pre-votes a day | messages a second |\n|---|---|--:|--:|--:|--:|--:|--:|--:|\n")
-	for i := range watches {
-		w := &watches[i]
+	for i := range results {
+		w := &results[i]
 		timeout := w.Detection.Timeouts.String()
 		if w.Detection.Adaptive {
 			timeout += ", adaptive"

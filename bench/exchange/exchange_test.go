@@ -28,8 +28,8 @@ func TestMain(m *testing.M) {
 
 const ms = time.Millisecond
 
-// start starts two endpoint processes that are connected by the given transport.
-func start(t *testing.T, transport string) *exchange.Pair {
+// startPair starts two endpoint processes that are connected by the given transport.
+func startPair(t *testing.T, transport string) *exchange.Pair {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -60,11 +60,11 @@ func start(t *testing.T, transport string) *exchange.Pair {
 
 func eachTransport(t *testing.T, test func(t *testing.T, pair *exchange.Pair)) {
 	for _, transport := range []string{"tcp", "tls", "quic"} {
-		t.Run(transport, func(t *testing.T) { test(t, start(t, transport)) })
+		t.Run(transport, func(t *testing.T) { test(t, startPair(t, transport)) })
 	}
 }
 
-func TestLoops(t *testing.T) {
+func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
 	eachTransport(t, func(t *testing.T, pair *exchange.Pair) {
 		for _, l := range []exchange.Loop{
 			{Mode: exchange.Echo, SizeBytes: 64, InFlight: 1},
@@ -106,7 +106,7 @@ func TestLoops(t *testing.T) {
 // A transport drops messages if its queue is full. Loop must then fail, rather than silently measure with fewer
 // messages in flight.
 func TestDroppedMessageFailsLoop(t *testing.T) {
-	pair := start(t, "tcp")
+	pair := startPair(t, "tcp")
 	_, err := pair.Loop(t.Context(), exchange.Loop{
 		Mode: exchange.Echo, SizeBytes: 4 << 20, InFlight: 64, Duration: 10 * ms,
 	})
@@ -125,8 +125,8 @@ func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
 		for _, background := range []exchange.Background{
 			exchange.Idle, exchange.Append, exchange.Snapshot, exchange.OneLane,
 		} {
-			var moved int64
-			for beats := 50; beats == 50 || moved == 0 && background != exchange.Idle && beats <= 50<<6; beats *= 2 {
+			var backgroundBytes int64
+			for beats := 50; beats == 50 || backgroundBytes == 0 && background != exchange.Idle && beats <= 50<<6; beats *= 2 {
 				b, err := pair.Beat(t.Context(), exchange.Beat{ // retry for longer if a busy host sent no background data
 					Background: background, Every: 2 * ms, Duration: time.Duration(beats) * 2 * ms, SnapshotBytes: 4 << 20,
 				})
@@ -137,24 +137,25 @@ func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
 					t.Errorf("%s: got %d heartbeats sent, %d lost and %d timed; want %d sent and timed, and none lost", background,
 						b.Sent, b.Lost, b.Times.TotalCount(), n)
 				}
-				moved += b.BackgroundBytes
+				backgroundBytes += b.BackgroundBytes
 			}
-			if (background == exchange.Idle) != (moved == 0) {
-				t.Errorf("%s: got %d bytes of background traffic, want 0 only when idle", background, moved)
+			if (background == exchange.Idle) != (backgroundBytes == 0) {
+				t.Errorf("%s: got %d bytes of background traffic, want 0 only when idle", background, backgroundBytes)
 			}
 		}
 	})
 }
 
-func TestConnections(t *testing.T) {
+func TestConnectMeasuresEachConnection(t *testing.T) {
 	eachTransport(t, func(t *testing.T, pair *exchange.Pair) {
-		for _, again := range []bool{false, true} {
-			c, err := pair.Connect(t.Context(), exchange.Connect{Count: 3, Again: again})
+		for _, reconnect := range []bool{false, true} {
+			c, err := pair.Connect(t.Context(), exchange.Connect{Count: 3, Again: reconnect})
 			if err != nil {
 				t.Fatal(err)
 			}
 			if len(c.Took) != 3 || c.Took[0] <= 0 || c.Used.CPU <= 0 {
-				t.Errorf("Again=%v: got connection times %v and CPU time %v, want 3 positive times and positive CPU time", again,
+				t.Errorf("Again=%v: got connection times %v and CPU time %v, want 3 positive times and positive CPU time",
+					reconnect,
 					c.Took, c.Used.CPU)
 			}
 		}

@@ -47,7 +47,7 @@ func TestLocalRoundTripsIncludeLinkDelay(t *testing.T) {
 	}
 }
 
-func TestLocalRoundTripsNeedATransport(t *testing.T) {
+func TestMeasureLocalRejectsInvalidOptions(t *testing.T) {
 	for _, o := range []exchange.LocalOptions{
 		{Dir: t.TempDir(), Transport: "mem", Duration: ms}, {Transport: "quic", Duration: ms}, {Transport: "tcp"},
 	} {

@@ -12,12 +12,12 @@ import (
 
 // timeOfOthers sums the CPU time of all processes and their reaped children, except the given PIDs and ksoftirqd. It
 // must parse process names that contain parentheses, and skip malformed stat files.
-func TestTimeOfOthersExcludesOwnProcesses(t *testing.T) {
-	const counted = " S 1 7 7 0 -1 4 1 2 3 4 5 6 7 8 20 0 1 0 99"
+func TestCPUTimeOfOtherProcessesExcludesGivenPIDs(t *testing.T) {
+	const statFields = " S 1 7 7 0 -1 4 1 2 3 4 5 6 7 8 20 0 1 0 99"
 	dir, rest := t.TempDir(), strings.Repeat(" 0", 30)
 	for name, text := range map[string]string{
-		"7": "7 (a) b) (c)" + counted + rest, "8": "8 (b)" + counted + rest, "9": "", "10": "10 (cut) S 1 7",
-		"11": "11 (ksoftirqd/1)" + counted + rest, "net": "no process",
+		"7": "7 (a) b) (c)" + statFields + rest, "8": "8 (b)" + statFields + rest, "9": "", "10": "10 (cut) S 1 7",
+		"11": "11 (ksoftirqd/1)" + statFields + rest, "net": "no process",
 	} {
 		if err := os.MkdirAll(filepath.Join(dir, name), 0o755); err != nil {
 			t.Fatal(err)
@@ -30,13 +30,13 @@ func TestTimeOfOthersExcludesOwnProcesses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const one = 260 * time.Millisecond
+	const perProcess = 260 * time.Millisecond
 	for _, c := range []struct {
-		own  []int
-		want time.Duration
-	}{{nil, 2 * one}, {[]int{8}, one}, {[]int{7, 8}, 0}} {
-		if got := timeOfOthers(proc, c.own); got != c.want {
-			t.Errorf("excluding PIDs %v: got CPU time %v, want %v", c.own, got, c.want)
+		excludedPIDs []int
+		want         time.Duration
+	}{{nil, 2 * perProcess}, {[]int{8}, perProcess}, {[]int{7, 8}, 0}} {
+		if got := timeOfOthers(proc, c.excludedPIDs); got != c.want {
+			t.Errorf("excluding PIDs %v: got CPU time %v, want %v", c.excludedPIDs, got, c.want)
 		}
 	}
 }

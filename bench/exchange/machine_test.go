@@ -7,12 +7,12 @@ import (
 
 // The CPU share of other processes is the larger of two estimates: the host's busy time minus the benchmark's own time,
 // and the sum over the visible processes. It is -1 (unknown) if the interval has too few clock ticks.
-func TestForeignShare(t *testing.T) {
+func TestCPUShareOfOtherProcesses(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
-		name                     string
-		busy, others, own, total time.Duration
-		want                     float64
+		name                          string
+		busy, others, ownUsage, total time.Duration
+		want                          float64
 	}{
 		{"no other load", 800 * ms, 0, 800 * ms, 1000 * ms, 0},
 		{"visible processes", 800 * ms, 300 * ms, 500 * ms, 1000 * ms, 0.3},
@@ -23,7 +23,7 @@ func TestForeignShare(t *testing.T) {
 	} {
 		before := counters{busy: time.Hour, others: time.Hour, total: 3 * time.Hour, loBytes: -1}
 		after := counters{busy: time.Hour + c.busy, others: time.Hour + c.others, total: 3*time.Hour + c.total}
-		if got := after.since(before, c.own).Foreign; got != c.want {
+		if got := after.since(before, c.ownUsage).Foreign; got != c.want {
 			t.Errorf("%s: got a CPU share of %v for other processes, want %v", c.name, got, c.want)
 		}
 	}

@@ -12,32 +12,32 @@ import (
 	"time"
 )
 
-// sleepers is a fake cluster of sleep(1) processes with node 2 as the leader. A hit is an operation that a fault
+// fakeCluster is a fake cluster of sleep(1) processes with node 2 as the leader. A hit is an operation that a fault
 // affected. To simulate traffic, DiskHits and LinkHits count one more hit per call while a fault is active.
-type sleepers struct {
+type fakeCluster struct {
 	t       *testing.T
 	started time.Time
 	running map[uint64]*exec.Cmd
 	nodes   []uint64
 	leader  uint64
 
-	broken map[uint64]DiskFault
-	hits   map[uint64]uint64
-	idle   bool // if set, faults get no hits and leadership transfers have no effect
-	cuts   map[uint64][]LinkCut
+	diskFaults map[uint64]DiskFault
+	hits       map[uint64]uint64
+	idle       bool // if set, faults get no hits and leadership transfers have no effect
+	cuts       map[uint64][]LinkCut
 
 	mu              sync.Mutex // guards paused and resumed, which the slow-follower fault updates concurrently
 	paused, resumed map[uint64]int
 	order           []uint64 // the order in which nodes were stopped
 }
 
-func startSleepers(t *testing.T, n int) *sleepers {
+func startFakeCluster(t *testing.T, n int) *fakeCluster {
 	t.Helper()
 	if _, err := exec.LookPath("sleep"); err != nil {
 		t.Fatalf("the test needs sleep(1): %v", err)
 	}
-	s := &sleepers{t: t, started: time.Now(), running: map[uint64]*exec.Cmd{}, leader: 2,
-		broken: map[uint64]DiskFault{}, hits: map[uint64]uint64{}, cuts: map[uint64][]LinkCut{},
+	s := &fakeCluster{t: t, started: time.Now(), running: map[uint64]*exec.Cmd{}, leader: 2,
+		diskFaults: map[uint64]DiskFault{}, hits: map[uint64]uint64{}, cuts: map[uint64][]LinkCut{},
 		paused: map[uint64]int{}, resumed: map[uint64]int{}}
 	t.Cleanup(func() {
 		for id := range s.running {
@@ -55,16 +55,16 @@ func startSleepers(t *testing.T, n int) *sleepers {
 	return s
 }
 
-func (s *sleepers) Now() time.Duration       { return time.Since(s.started) }
-func (s *sleepers) Running(node uint64) bool { return s.running[node] != nil }
-func (s *sleepers) Leader(context.Context) (uint64, error) {
+func (s *fakeCluster) Now() time.Duration       { return time.Since(s.started) }
+func (s *fakeCluster) Running(node uint64) bool { return s.running[node] != nil }
+func (s *fakeCluster) Leader(context.Context) (uint64, error) {
 	if s.leader == 0 {
 		return 0, errors.New("nobody leads")
 	}
 	return s.leader, nil
 }
 
-func (s *sleepers) Kill(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
+func (s *fakeCluster) Kill(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
 	cmd := s.running[node]
 	commanded = s.Now()
 	if err := cmd.Process.Kill(); err != nil {
@@ -75,7 +75,7 @@ func (s *sleepers) Kill(_ context.Context, node uint64) (commanded, gone time.Du
 	return commanded, s.Now(), nil
 }
 
-func (s *sleepers) Restart(_ context.Context, node uint64) error {
+func (s *fakeCluster) Restart(_ context.Context, node uint64) error {
 	cmd := exec.Command("sleep", "600")
 	if err := cmd.Start(); err != nil {
 		return err
@@ -84,9 +84,9 @@ func (s *sleepers) Restart(_ context.Context, node uint64) error {
 	return nil
 }
 
-func (s *sleepers) Members() []uint64 { return s.nodes }
+func (s *fakeCluster) Members() []uint64 { return s.nodes }
 
-func (s *sleepers) KillAll(ctx context.Context) (commanded, gone time.Duration, err error) {
+func (s *fakeCluster) KillAll(ctx context.Context) (commanded, gone time.Duration, err error) {
 	commanded = s.Now()
 	for _, id := range s.nodes {
 		if _, gone, err = s.Kill(ctx, id); err != nil {
@@ -96,7 +96,7 @@ func (s *sleepers) KillAll(ctx context.Context) (commanded, gone time.Duration, 
 	return commanded, gone, nil
 }
 
-func (s *sleepers) RestartAll(ctx context.Context) error {
+func (s *fakeCluster) RestartAll(ctx context.Context) error {
 	for _, id := range s.nodes {
 		if err := s.Restart(ctx, id); err != nil {
 			return err
@@ -105,25 +105,25 @@ func (s *sleepers) RestartAll(ctx context.Context) error {
 	return nil
 }
 
-func (s *sleepers) BreakDisk(_ context.Context, node uint64, f DiskFault) error {
-	s.broken[node] = f
+func (s *fakeCluster) BreakDisk(_ context.Context, node uint64, f DiskFault) error {
+	s.diskFaults[node] = f
 	return nil
 }
 
-func (s *sleepers) DiskHits(_ context.Context, node uint64) (uint64, error) {
+func (s *fakeCluster) DiskHits(_ context.Context, node uint64) (uint64, error) {
 	before := s.hits[node]
-	if _, ok := s.broken[node]; ok && !s.idle {
+	if _, ok := s.diskFaults[node]; ok && !s.idle {
 		s.hits[node]++
 	}
 	return before, nil
 }
 
-func (s *sleepers) HealDisk(_ context.Context, node uint64) error {
-	delete(s.broken, node)
+func (s *fakeCluster) HealDisk(_ context.Context, node uint64) error {
+	delete(s.diskFaults, node)
 	return nil
 }
 
-func (s *sleepers) CutLinks(_ context.Context, node uint64, cuts ...LinkCut) error {
+func (s *fakeCluster) CutLinks(_ context.Context, node uint64, cuts ...LinkCut) error {
 	if s.running[node] == nil {
 		return errors.New("it does not run")
 	}
@@ -131,7 +131,7 @@ func (s *sleepers) CutLinks(_ context.Context, node uint64, cuts ...LinkCut) err
 	return nil
 }
 
-func (s *sleepers) LinkHits(_ context.Context, node uint64) (uint64, error) {
+func (s *fakeCluster) LinkHits(_ context.Context, node uint64) (uint64, error) {
 	before := s.hits[node]
 	if _, ok := s.cuts[node]; ok && !s.idle {
 		s.hits[node]++
@@ -139,13 +139,13 @@ func (s *sleepers) LinkHits(_ context.Context, node uint64) (uint64, error) {
 	return before, nil
 }
 
-func (s *sleepers) HealLinks(_ context.Context, node uint64) error {
+func (s *fakeCluster) HealLinks(_ context.Context, node uint64) error {
 	delete(s.cuts, node)
 	return nil
 }
 
-// make creates a fault of the given kind and calls its Prepare method.
-func (s *sleepers) make(kind string, o Options) Fault {
+// prepareFault creates a fault of the given kind and calls its Prepare method.
+func (s *fakeCluster) prepareFault(kind string, o Options) Fault {
 	s.t.Helper()
 	f, err := New(kind, o)
 	if err == nil {
@@ -158,8 +158,8 @@ func (s *sleepers) make(kind string, o Options) Fault {
 }
 
 func TestLeaderKill(t *testing.T) {
-	c := startSleepers(t, 3)
-	f := c.make(LeaderKill, Options{})
+	c := startFakeCluster(t, 3)
+	f := c.prepareFault(LeaderKill, Options{})
 	injection, err := f.Inject(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
@@ -182,7 +182,7 @@ func TestLeaderKill(t *testing.T) {
 }
 
 func TestLeaderKillFailsWithoutLeader(t *testing.T) {
-	c := startSleepers(t, 1)
+	c := startFakeCluster(t, 1)
 	c.leader = 0
 	f, err := New(LeaderKill, Options{})
 	if err != nil {
@@ -194,7 +194,7 @@ func TestLeaderKillFailsWithoutLeader(t *testing.T) {
 }
 
 func TestNoOpDoesNothing(t *testing.T) {
-	c := startSleepers(t, 2)
+	c := startFakeCluster(t, 2)
 	f, err := New(NoOp, Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -210,8 +210,8 @@ func TestNoOpDoesNothing(t *testing.T) {
 }
 
 func TestPowerLoss(t *testing.T) {
-	c := startSleepers(t, 3)
-	f := c.make(PowerLoss, Options{})
+	c := startFakeCluster(t, 3)
+	f := c.prepareFault(PowerLoss, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although all nodes are running")
 	}
@@ -239,7 +239,7 @@ func TestPowerLoss(t *testing.T) {
 	}
 }
 
-func TestLeaderDisk(t *testing.T) {
+func TestLeaderDiskFaults(t *testing.T) {
 	for _, kind := range []struct {
 		name string
 		opts Options
@@ -248,29 +248,29 @@ func TestLeaderDisk(t *testing.T) {
 		{LeaderDiskStall, Options{Delay: time.Second}, 0}, {LeaderDiskSlow, Options{}, 20 * time.Millisecond},
 		{LeaderDiskSlow, Options{Delay: time.Second}, time.Second},
 	} {
-		c := startSleepers(t, 3)
-		f := c.make(kind.name, kind.opts)
+		c := startFakeCluster(t, 3)
+		f := c.prepareFault(kind.name, kind.opts)
 		injection, err := f.Inject(t.Context(), c)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if want := map[uint64]DiskFault{2: {Delay: kind.want}}; !maps.Equal(c.broken, want) || injection.Node != 2 {
-			t.Errorf("%s: got disk faults %v and injection %+v, want %v on the leader", kind.name, c.broken, injection, want)
+		if want := map[uint64]DiskFault{2: {Delay: kind.want}}; !maps.Equal(c.diskFaults, want) || injection.Node != 2 {
+			t.Errorf("%s: got disk faults %v and injection %+v, want %v on the leader", kind.name, c.diskFaults, injection, want)
 		}
 		if err := f.Check(t.Context(), c); err != nil {
 			t.Errorf("%s: Check returned %v although the fault affected syncs", kind.name, err)
 		}
-		if err := f.Heal(t.Context(), c); err != nil || len(c.broken) != 0 {
-			t.Errorf("%s: after Heal, got error %v and disk faults %v, want neither", kind.name, err, c.broken)
+		if err := f.Heal(t.Context(), c); err != nil || len(c.diskFaults) != 0 {
+			t.Errorf("%s: after Heal, got error %v and disk faults %v, want neither", kind.name, err, c.diskFaults)
 		}
 	}
 }
 
 // Check must fail if the fault affected no operation.
 func TestDiskFaultWithoutHitsFailsCheck(t *testing.T) {
-	c := startSleepers(t, 1)
+	c := startFakeCluster(t, 1)
 	c.leader, c.idle = 1, true
-	f := c.make(LeaderDiskStall, Options{})
+	f := c.prepareFault(LeaderDiskStall, Options{})
 	if _, err := f.Inject(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
@@ -296,7 +296,7 @@ func TestEveryKindExistsAndIsDescribed(t *testing.T) {
 }
 
 // Heal does nothing if the fault was not injected. If Heal blocks, it returns the context's cause upon cancellation.
-func TestHealingASlowFollowerIsBounded(t *testing.T) {
+func TestSlowFollowerHealHonorsCancellation(t *testing.T) {
 	f := &followerSlow{}
 	if err := f.Heal(t.Context(), nil); err != nil {
 		t.Errorf("Heal without an injection: got %v, want no error", err)

@@ -11,7 +11,7 @@ import (
 
 func TestLinkFaults(t *testing.T) {
 	const both = true
-	lost := func(peers ...uint64) (cuts []LinkCut) {
+	cutsTo := func(peers ...uint64) (cuts []LinkCut) {
 		for _, peer := range peers {
 			cuts = append(cuts, LinkCut{Peer: peer, Send: both, Receive: both})
 		}
@@ -22,18 +22,18 @@ func TestLinkFaults(t *testing.T) {
 		nodes int
 		want  map[uint64][]LinkCut
 	}{
-		{LeaderIsolate, 3, map[uint64][]LinkCut{2: lost(0)}},
+		{LeaderIsolate, 3, map[uint64][]LinkCut{2: cutsTo(0)}},
 		{LeaderIsolateSend, 3, map[uint64][]LinkCut{2: {{Send: true}}}},
 		{LeaderIsolateRecv, 3, map[uint64][]LinkCut{2: {{Receive: true}}}},
-		{PartialPartition, 3, map[uint64][]LinkCut{2: lost(1)}},
-		{Bridge, 3, map[uint64][]LinkCut{2: lost(1)}},
-		{Bridge, 5, map[uint64][]LinkCut{2: lost(3, 4), 1: lost(3, 4)}}, // node 5 bridges the groups {1, 2} and {3, 4}
+		{PartialPartition, 3, map[uint64][]LinkCut{2: cutsTo(1)}},
+		{Bridge, 3, map[uint64][]LinkCut{2: cutsTo(1)}},
+		{Bridge, 5, map[uint64][]LinkCut{2: cutsTo(3, 4), 1: cutsTo(3, 4)}}, // node 5 bridges the groups {1, 2} and {3, 4}
 		{Flapping, 3, map[uint64][]LinkCut{2: {{
 			Send: true, Receive: true, FlapMin: 50 * time.Millisecond, FlapMax: 500 * time.Millisecond, Seed: 9,
 		}}}},
 	} {
-		s := startSleepers(t, c.nodes)
-		f := s.make(c.kind, Options{Seed: 9})
+		s := startFakeCluster(t, c.nodes)
+		f := s.prepareFault(c.kind, Options{Seed: 9})
 		injection, err := f.Inject(t.Context(), s)
 		if err != nil {
 			t.Fatal(err)
@@ -53,9 +53,9 @@ func TestLinkFaults(t *testing.T) {
 
 // Check fails if a link fault affected no message. If Inject fails halfway, it restores the links that it already cut.
 func TestIneffectiveLinkFaultsFail(t *testing.T) {
-	s := startSleepers(t, 3)
+	s := startFakeCluster(t, 3)
 	s.idle = true
-	f := s.make(LeaderIsolate, Options{})
+	f := s.prepareFault(LeaderIsolate, Options{})
 	if _, err := f.Inject(t.Context(), s); err != nil {
 		t.Fatal(err)
 	}
@@ -64,13 +64,13 @@ func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	if err := f.Check(ctx, s); err == nil || !strings.Contains(err.Error(), "met") {
 		t.Errorf("Check with idle links: got %v, want the context's cause", err)
 	}
-	five := startSleepers(t, 5)
-	f = five.make(Bridge, Options{})
-	if _, _, err := five.Kill(t.Context(), 2); err != nil {
+	fiveNodes := startFakeCluster(t, 5)
+	f = fiveNodes.prepareFault(Bridge, Options{})
+	if _, _, err := fiveNodes.Kill(t.Context(), 2); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := f.Inject(t.Context(), five); err == nil || len(five.cuts) != 0 {
+	if _, err := f.Inject(t.Context(), fiveNodes); err == nil || len(fiveNodes.cuts) != 0 {
 		t.Errorf("Inject with a node down: got error %v and remaining link cuts %v, want an error and no cuts", err,
-			five.cuts)
+			fiveNodes.cuts)
 	}
 }

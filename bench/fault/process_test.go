@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-func (s *sleepers) signal(node uint64, sig syscall.Signal) error {
+func (s *fakeCluster) signal(node uint64, sig syscall.Signal) error {
 	cmd := s.running[node]
 	if cmd == nil {
 		return fmt.Errorf("node %d does not run", node)
@@ -21,7 +21,7 @@ func (s *sleepers) signal(node uint64, sig syscall.Signal) error {
 }
 
 // Pause sends SIGSTOP and waits until the child has stopped.
-func (s *sleepers) Pause(_ context.Context, node uint64) (commanded, stopped time.Duration, err error) {
+func (s *fakeCluster) Pause(_ context.Context, node uint64) (commanded, stopped time.Duration, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	commanded = s.Now()
@@ -39,21 +39,21 @@ func (s *sleepers) Pause(_ context.Context, node uint64) (commanded, stopped tim
 	return commanded, s.Now(), nil
 }
 
-func (s *sleepers) Resume(_ context.Context, node uint64) error {
+func (s *fakeCluster) Resume(_ context.Context, node uint64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.resumed[node]++
 	return s.signal(node, syscall.SIGCONT)
 }
 
-func (s *sleepers) Paused(node uint64) (bool, error) {
+func (s *fakeCluster) Paused(node uint64) (bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.paused[node] > s.resumed[node], nil
 }
 
 // Stop terminates the process with SIGTERM.
-func (s *sleepers) Stop(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
+func (s *fakeCluster) Stop(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
 	commanded = s.Now()
 	if err := s.signal(node, syscall.SIGTERM); err != nil {
 		return 0, 0, err
@@ -64,7 +64,7 @@ func (s *sleepers) Stop(_ context.Context, node uint64) (commanded, gone time.Du
 	return commanded, s.Now(), nil
 }
 
-func (s *sleepers) HandOver(_ context.Context, node uint64) (uint64, error) {
+func (s *fakeCluster) HandOver(_ context.Context, node uint64) (uint64, error) {
 	if node != s.leader {
 		return 0, errors.New("it does not lead")
 	}
@@ -74,17 +74,17 @@ func (s *sleepers) HandOver(_ context.Context, node uint64) (uint64, error) {
 	return s.leader, nil
 }
 
-func (s *sleepers) AwaitCaughtUp(context.Context) error {
+func (s *fakeCluster) AwaitCaughtUp(context.Context) error {
 	if len(s.running) < len(s.nodes) {
 		return errors.New("not all nodes run")
 	}
 	return nil
 }
 
-// injected prepares and injects a fault.
-func (s *sleepers) injected(kind string, o Options) (Fault, Injection) {
+// injectFault prepares and injects a fault.
+func (s *fakeCluster) injectFault(kind string, o Options) (Fault, Injection) {
 	s.t.Helper()
-	f := s.make(kind, o)
+	f := s.prepareFault(kind, o)
 	injection, err := f.Inject(s.t.Context(), s)
 	if err != nil {
 		s.t.Fatal(err)
@@ -93,8 +93,8 @@ func (s *sleepers) injected(kind string, o Options) (Fault, Injection) {
 }
 
 func TestLeaderPause(t *testing.T) {
-	c := startSleepers(t, 3)
-	f, injection := c.injected(LeaderPause, Options{})
+	c := startFakeCluster(t, 3)
+	f, injection := c.injectFault(LeaderPause, Options{})
 	if err := f.Check(t.Context(), c); err != nil {
 		t.Error(err)
 	}
@@ -111,8 +111,8 @@ func TestLeaderPause(t *testing.T) {
 
 // If the process was resumed externally, the fault was shorter than reported.
 func TestPauseResumedEarlyIsAnError(t *testing.T) {
-	c := startSleepers(t, 3)
-	f, _ := c.injected(LeaderPause, Options{})
+	c := startFakeCluster(t, 3)
+	f, _ := c.injectFault(LeaderPause, Options{})
 	if err := c.Resume(t.Context(), 2); err != nil {
 		t.Fatal(err)
 	}
@@ -122,8 +122,8 @@ func TestPauseResumedEarlyIsAnError(t *testing.T) {
 }
 
 func TestLeaderShutdownAndTransfer(t *testing.T) {
-	c := startSleepers(t, 3)
-	f, injection := c.injected(LeaderShutdown, Options{})
+	c := startFakeCluster(t, 3)
+	f, injection := c.injectFault(LeaderShutdown, Options{})
 	if injection.Node != 2 || injection.Effective != injection.Commanded || len(injection.Steps) != 2 ||
 		injection.Steps[1].At <= injection.Commanded {
 		t.Errorf("got injection %+v, want it to take effect at the command time, with the exit as a later step", injection)
@@ -137,13 +137,13 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although the node is running")
 	}
-	f, injection = c.injected(LeaderTransfer, Options{})
+	f, injection = c.injectFault(LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err != nil || c.leader != 3 || injection.Node != 2 || len(c.running) != 3 {
 		t.Errorf("got Check error %v, leader %d and injection %+v; want a transfer from node 2 to node 3", err, c.leader,
 			injection)
 	}
 	c.idle = true
-	f, _ = c.injected(LeaderTransfer, Options{})
+	f, _ = c.injectFault(LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although the leader did not change")
 	}
@@ -151,11 +151,11 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 
 // Across the seeds, the fault kills each follower and never the leader.
 func TestFollowerKill(t *testing.T) {
-	c := startSleepers(t, 3)
-	hit := map[uint64]bool{}
+	c := startFakeCluster(t, 3)
+	killed := map[uint64]bool{}
 	for seed := range uint64(8) {
-		f, injection := c.injected(FollowerKill, Options{Seed: seed})
-		hit[injection.Node] = true
+		f, injection := c.injectFault(FollowerKill, Options{Seed: seed})
+		killed[injection.Node] = true
 		if err := f.Check(t.Context(), c); err != nil || c.Running(injection.Node) || len(c.running) != 2 {
 			t.Fatalf("got Check error %v and %d running nodes, want only node %d killed", err, len(c.running), injection.Node)
 		}
@@ -166,14 +166,14 @@ func TestFollowerKill(t *testing.T) {
 			t.Fatal("Check passed although the node is running")
 		}
 	}
-	if !maps.Equal(hit, map[uint64]bool{1: true, 3: true}) {
-		t.Errorf("got killed nodes %v, want both followers, 1 and 3", hit)
+	if !maps.Equal(killed, map[uint64]bool{1: true, 3: true}) {
+		t.Errorf("got killed nodes %v, want both followers, 1 and 3", killed)
 	}
 }
 
 func TestFollowerSlow(t *testing.T) {
-	c := startSleepers(t, 3)
-	f, injection := c.injected(FollowerSlow, Options{Seed: 1})
+	c := startFakeCluster(t, 3)
+	f, injection := c.injectFault(FollowerSlow, Options{Seed: 1})
 	if err := f.Check(t.Context(), c); err != nil {
 		t.Error(err)
 	}
@@ -189,8 +189,8 @@ func TestFollowerSlow(t *testing.T) {
 
 // The fault fails if the process has exited and cannot be paused again.
 func TestFollowerSlowFailsIfProcessExits(t *testing.T) {
-	c := startSleepers(t, 3)
-	f, injection := c.injected(FollowerSlow, Options{})
+	c := startFakeCluster(t, 3)
+	f, injection := c.injectFault(FollowerSlow, Options{})
 	c.mu.Lock()
 	_, _, err := c.Kill(t.Context(), injection.Node)
 	c.mu.Unlock()
@@ -208,9 +208,9 @@ func TestFollowerSlowFailsIfProcessExits(t *testing.T) {
 }
 
 func TestRollingRestart(t *testing.T) {
-	c := startSleepers(t, 3)
+	c := startFakeCluster(t, 3)
 	before := maps.Clone(c.running)
-	f := c.make(RollingRestart, Options{})
+	f := c.prepareFault(RollingRestart, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed before anything was restarted")
 	}
@@ -236,9 +236,10 @@ func TestRollingRestart(t *testing.T) {
 func TestChaos(t *testing.T) {
 	kinds := map[string]bool{}
 	for seed := range uint64(40) {
-		first, again := newChaos(Options{Seed: seed}), newChaos(Options{Seed: seed})
-		if !slices.Equal(first.plan, again.plan) || len(first.plan) != chaosFaults {
-			t.Fatalf("seed %d: got the plans %v and %v, want identical plans of chaosFaults steps", seed, first.plan, again.plan)
+		first, second := newChaos(Options{Seed: seed}), newChaos(Options{Seed: seed})
+		if !slices.Equal(first.plan, second.plan) || len(first.plan) != chaosFaults {
+			t.Fatalf("seed %d: got the plans %v and %v, want identical plans of chaosFaults steps", seed, first.plan,
+				second.plan)
 		}
 		for _, step := range first.plan {
 			kinds[step.kind] = true
@@ -250,8 +251,8 @@ func TestChaos(t *testing.T) {
 	if len(kinds) != len(chaosKinds()) || kinds[Chaos] || kinds[NoOp] || kinds[RollingRestart] {
 		t.Errorf("got fault kinds %v over all seeds, want each of %v", kinds, chaosKinds())
 	}
-	c := startSleepers(t, 3)
-	f := c.make(Chaos, Options{Seed: 7})
+	c := startFakeCluster(t, 3)
+	f := c.prepareFault(Chaos, Options{Seed: 7})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed before the injection")
 	}
@@ -266,16 +267,16 @@ func TestChaos(t *testing.T) {
 		len(injection.Steps) < chaosFaults {
 		t.Errorf("got injection %+v, want a note with the seed and the list of faults", injection)
 	}
-	if len(c.running) != 3 || len(c.broken) != 0 || len(c.cuts) != 0 || !maps.Equal(c.paused, c.resumed) {
+	if len(c.running) != 3 || len(c.diskFaults) != 0 || len(c.cuts) != 0 || !maps.Equal(c.paused, c.resumed) {
 		t.Errorf("got %d running nodes, disk faults %v, link cuts %v, pauses %v and resumes %v; want all faults healed",
-			len(c.running), c.broken,
+			len(c.running), c.diskFaults,
 			c.cuts, c.paused, c.resumed)
 	}
 }
 
 // If one fault in the chaos sequence has no effect, Inject and Check fail.
-func TestChaosWithAFaultThatDidNotTakeEffect(t *testing.T) {
-	c := startSleepers(t, 3)
+func TestChaosFailsIfOneFaultHasNoEffect(t *testing.T) {
+	c := startFakeCluster(t, 3)
 	f := newChaos(Options{})
 	f.plan = []chaosStep{{kind: LeaderTransfer, hold: chaosHoldMin}}
 	c.idle = true

@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/bench/floor"
 )
 
-// start starts the baseline, a replicated log without Raft, and returns it with its directory.
-func start(t *testing.T, nodes int) (*floor.Log, string) {
+// startLog starts the baseline, a replicated log without Raft, and returns it with its directory.
+func startLog(t *testing.T, nodes int) (*floor.Log, string) {
 	t.Helper()
 	dir := t.TempDir()
 	l, err := floor.Start(floor.Options{Dir: dir, Nodes: nodes, FileBytes: 1 << 20})
@@ -24,13 +24,13 @@ func start(t *testing.T, nodes int) (*floor.Log, string) {
 }
 
 // An acknowledged command is already in the log files of a majority of nodes, without waiting for Close.
-func TestAcknowledgedIsOnAMajority(t *testing.T) {
+func TestAcknowledgedCommandIsStoredOnMajority(t *testing.T) {
 	for _, nodes := range []int{1, 2, 3, 4, 5} {
-		l, dir := start(t, nodes)
+		l, dir := startLog(t, nodes)
 		if err := l.Propose(t.Context(), []byte("what was acknowledged")); err != nil {
 			t.Fatal(err)
 		}
-		has := 0
+		replicas := 0
 		entries, err := os.ReadDir(dir)
 		if err != nil || len(entries) != nodes {
 			t.Fatalf("got %d log files and error %v, want %d files", len(entries), err, nodes)
@@ -41,11 +41,11 @@ func TestAcknowledgedIsOnAMajority(t *testing.T) {
 				t.Fatal(err)
 			}
 			if strings.Contains(string(text), "what was acknowledged") {
-				has++
+				replicas++
 			}
 		}
-		if has <= nodes/2 {
-			t.Errorf("the acknowledged command is on %d of %d nodes, want a majority", has, nodes)
+		if replicas <= nodes/2 {
+			t.Errorf("the acknowledged command is on %d of %d nodes, want a majority", replicas, nodes)
 		}
 		if err := l.Close(); err != nil {
 			t.Error(err)
@@ -56,7 +56,7 @@ func TestAcknowledgedIsOnAMajority(t *testing.T) {
 // Concurrent proposers write more data than the log files hold, and all succeed. Close then fails all pending
 // proposals.
 func TestConcurrentProposalsUntilClose(t *testing.T) {
-	l, _ := start(t, 3)
+	l, _ := startLog(t, 3)
 	data := make([]byte, 1000)
 	var workers sync.WaitGroup
 	for range 64 {
@@ -102,7 +102,7 @@ func TestConcurrentProposalsUntilClose(t *testing.T) {
 // Canceled proposers leave commands in flight, which may be acknowledged after the log is closed.
 func TestCloseWithCommandsInFlight(t *testing.T) {
 	for range 20 {
-		l, _ := start(t, 3)
+		l, _ := startLog(t, 3)
 		ctx, cancel := context.WithCancel(t.Context())
 		var workers sync.WaitGroup
 		for range 8 {

@@ -16,7 +16,7 @@ import (
 )
 
 // If the nodes ran on remote hosts, the "cpu:" line of the Go benchmark output describes those hosts.
-func TestBenchfmtOfSeveralHosts(t *testing.T) {
+func TestBenchfmtNamesCPUOfRemoteHosts(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "hosts")
 	if err := resulttest.Write(dir, resulttest.Options{Hosts: []string{"vm1", "vm2"}}); err != nil {
 		t.Fatal(err)
@@ -30,9 +30,10 @@ func TestBenchfmtOfSeveralHosts(t *testing.T) {
 	}
 }
 
-// columns parses the result's Go benchmark output as "benchstat -col axis" does. It returns the number of values in
-// each table cell, keyed by column (the axis value) and then by row (the rest of the benchmark name, and the unit).
-func columns(t *testing.T, dir, axis string) map[string]map[string]int {
+// benchstatColumns parses the result's Go benchmark output as "benchstat -col axis" does. It returns the number of
+// values in each table cell, keyed by column (the axis value) and then by row (the rest of the benchmark name, and the
+// unit).
+func benchstatColumns(t *testing.T, dir, axis string) map[string]map[string]int {
 	t.Helper()
 	file, err := os.Open(filepath.Join(dir, result.BenchfmtFile))
 	if err != nil {
@@ -80,8 +81,8 @@ func columns(t *testing.T, dir, axis string) map[string]map[string]int {
 	return found
 }
 
-// closedResult writes a closed-loop result whose arm names need escaping in benchmark names.
-func closedResult(dir string) error {
+// writeClosedLoopResult writes a closed-loop result whose arm names need escaping in benchmark names.
+func writeClosedLoopResult(dir string) error {
 	w, err := result.Create(dir)
 	if err != nil {
 		return err
@@ -114,11 +115,11 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 	}{
 		{"steady", func(dir string) error { return resulttest.Write(dir, resulttest.Options{Trials: 3, Noops: 1}) },
 			"/transport", []string{"quic", "tcp"}, "LeaderKill-2 outage-sec", 3},
-		{"closed", closedResult, "/transport", []string{"quic", "tcp"},
+		{"closed", writeClosedLoopResult, "/transport", []string{"quic", "tcp"},
 			"Closed/disk=a_b/election=12-24/proposers=64/payload=128-1 service-p50-sec", 3},
-		{"closed by election", closedResult, "/election", []string{"12-24"},
+		{"closed by election", writeClosedLoopResult, "/election", []string{"12-24"},
 			"Closed/transport=tcp/disk=a_b/proposers=1/payload=128-1 service-p99-sec", 3},
-		{"closed by processors", closedResult, "/gomaxprocs", []string{"1"},
+		{"closed by processors", writeClosedLoopResult, "/gomaxprocs", []string{"1"},
 			"Open/transport=tcp/disk=a_b/election=12-24/rate=500 response-p99-sec", 1},
 		{"exchange", func(dir string) error { return resulttest.WriteExchange(dir, resulttest.ExchangeOptions{}) },
 			"/transport", []string{"quic", "tcp", "tls"}, "Echo/size=64/inflight=1-2 p50-sec", 6},
@@ -136,7 +137,7 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 			if err := c.write(dir); err != nil {
 				t.Fatal(err)
 			}
-			found := columns(t, dir, c.axis)
+			found := benchstatColumns(t, dir, c.axis)
 			var arms []string
 			for arm, rows := range found {
 				arms = append(arms, arm)

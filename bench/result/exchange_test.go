@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-func TestExchangeIsReadBack(t *testing.T) {
+func TestTransportBenchmarkResultIsReadBack(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.WriteExchange(dir, resulttest.ExchangeOptions{}); err != nil {
 		t.Fatal(err)
@@ -43,7 +43,7 @@ func TestExchangeIsReadBack(t *testing.T) {
 	}
 }
 
-func TestExchangeOfAnUnknownArmIsRefused(t *testing.T) {
+func TestTransportBenchmarkRowOfUnknownArmIsRejected(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.WriteExchange(dir, resulttest.ExchangeOptions{}); err != nil {
 		t.Fatal(err)

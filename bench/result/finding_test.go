@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
-// stored writes a result with the summary s, passes the summary file through edit, and opens the result.
-func stored(t *testing.T, s Summary, edit func([]byte) []byte) (*Result, error) {
+// writeAndOpen writes a result with the summary s, passes the summary file through edit, and opens the result.
+func writeAndOpen(t *testing.T, s Summary, edit func([]byte) []byte) (*Result, error) {
 	t.Helper()
 	w, err := Create(t.TempDir())
 	if err != nil {
@@ -37,18 +37,18 @@ func stored(t *testing.T, s Summary, edit func([]byte) []byte) (*Result, error) 
 
 // Earlier releases stored findings only as text messages. FillFindings derives a code and a severity from each message.
 // Each map key lists the expected "code/severity" pairs.
-func TestStoredSentencesAreClassified(t *testing.T) {
+func TestLegacyMessagesAreClassified(t *testing.T) {
 	const (
-		behind = "run 1: achieved 25.0/s of 1000.0/s offered: below 99 %"
-		sends  = "run 1: the generator was late: 400 of 4000 sends were more than 1ms late, above 5 %"
-		lag    = "the generator was late: send lag p99 5003 µs is above 1000 µs and above 10 % of response p50 500 µs"
-		stuck  = "the cluster did not settle within trial.recover after 0 of 3 trials: the others were left out"
+		rateMissed = "run 1: achieved 25.0/s of 1000.0/s offered: below 99 %"
+		lateSends  = "run 1: the generator was late: 400 of 4000 sends were more than 1ms late, above 5 %"
+		lag        = "the generator was late: send lag p99 5003 µs is above 1000 µs and above 10 % of response p50 500 µs"
+		notSettled = "the cluster did not settle within trial.recover after 0 of 3 trials: the others were left out"
 	)
 	for want, lines := range map[string][]string{
 		"rate-not-achieved/overload late-sends/warning not-settled/overload not-settled/invalid": {
-			behind, sends, "run 1: " + stuck, "run 2: " + stuck},
-		"rate-not-achieved/invalid generator-late/invalid": {behind, "run 1: " + lag},
-		"late-sends/invalid": {sends},
+			rateMissed, lateSends, "run 1: " + notSettled, "run 2: " + notSettled},
+		"rate-not-achieved/invalid generator-late/invalid": {rateMissed, "run 1: " + lag},
+		"late-sends/invalid": {lateSends},
 		"not-acknowledged/overload not-acknowledged/invalid": {
 			"run 1: 7 operations of the steady phase were shed",
 			"run 2: 1 of 9 operations were not acknowledged: 1 failed, 0 ended unknown, 0 were shed"},
@@ -84,7 +84,7 @@ func TestStoredSentencesAreClassified(t *testing.T) {
 	}
 }
 
-func TestPublishedSentencesHaveCodes(t *testing.T) {
+func TestMessagesOfPublishedResultsHaveCodes(t *testing.T) {
 	const release = "../../reports/testdata/ea6dfe55"
 	study, err := zip.OpenReader(release + "/study.zip")
 	if err != nil {
@@ -120,7 +120,7 @@ func TestFindingsAreStoredRedactedAndBounded(t *testing.T) {
 	f := NewFinding(finding.EndedEarly, 0, nil)
 	f.Arm, f.Values[finding.Detail] = "a", errors.New("made-up-Tz81kq "+strings.Repeat("é", findingTextMax))
 	s := Summary{Verdict: VerdictInvalid, Arms: []Arm{{Name: "a"}}, Findings: []Finding{f, {Arm: "removed"}}}
-	r, err := stored(t, s, func(data []byte) []byte {
+	r, err := writeAndOpen(t, s, func(data []byte) []byte {
 		if bytes.Contains(data, []byte("Tz81kq")) || !bytes.Contains(data, []byte(`"effects": []`)) {
 			t.Errorf("got summary file %.900s, want no secret and an empty effects list", data)
 		}
@@ -137,7 +137,7 @@ func TestFindingsAreStoredRedactedAndBounded(t *testing.T) {
 
 func TestFindingsAreValidatedOnRead(t *testing.T) {
 	open := func(list string) (*Result, error) {
-		return stored(t, Summary{Verdict: VerdictOK, Arms: []Arm{{Name: "a"}}}, func(data []byte) []byte {
+		return writeAndOpen(t, Summary{Verdict: VerdictOK, Arms: []Arm{{Name: "a"}}}, func(data []byte) []byte {
 			return bytes.Replace(data, []byte(`"findings": []`), []byte(`"findings": [{`+list+`}]`), 1)
 		})
 	}

@@ -56,7 +56,7 @@ func readIntervals(t *testing.T, dir string) (counts []int64, failed error) {
 	return counts, nil
 }
 
-func TestIntervalsOfAResult(t *testing.T) {
+func TestResultReturnsIntervalHistograms(t *testing.T) {
 	counts, err := readIntervals(t, writeIntervals(t, "disk=a/b, c"))
 	if err != nil || len(counts) != 2 || counts[0] != 5 || counts[1] != 6 {
 		t.Errorf("got histogram counts %v and error %v, want counts 5 and 6", counts, err)

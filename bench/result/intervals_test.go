@@ -87,8 +87,8 @@ func TestEmptyIntervalsWriteNoFile(t *testing.T) {
 
 // percentileRow is one row of a percentile table. beyond is the column 1/(1-Percentile), which is 0 in the last row.
 type percentileRow struct {
-	value, percentile, beyond float64
-	count                     int64
+	value, percentile, inverseTail float64
+	count                          int64
 }
 
 // parsePercentiles parses a .hgrm file, and requires each line to match HdrHistogram's outputPercentileDistribution
@@ -122,7 +122,7 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 		r.value, _ = strconv.ParseFloat(m[1], 64)
 		r.percentile, _ = strconv.ParseFloat(m[2], 64)
 		r.count, _ = strconv.ParseInt(m[3], 10, 64)
-		r.beyond, _ = strconv.ParseFloat(m[4], 64)
+		r.inverseTail, _ = strconv.ParseFloat(m[4], 64)
 		rows = append(rows, r)
 	}
 	return rows, footer
@@ -132,10 +132,10 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 func TestPercentileFileMatchesHistogram(t *testing.T) {
 	w := newWriter(t)
 	h := hdrhistogram.New(1, 600e6, 3)
-	const halves = 24 // the values are 1 to 24 ms, each half as frequent as the previous one
-	const n = 1<<halves - 1
-	for k := range int64(halves) {
-		if err := h.RecordValues(1000*(k+1), 1<<(halves-1-k)); err != nil {
+	const distinctValues = 24 // the values are 1 to 24 ms, each half as frequent as the previous one
+	const n = 1<<distinctValues - 1
+	for k := range int64(distinctValues) {
+		if err := h.RecordValues(1000*(k+1), 1<<(distinctValues-1-k)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -143,26 +143,27 @@ func TestPercentileFileMatchesHistogram(t *testing.T) {
 		t.Fatal(err)
 	}
 	rows, footer := parsePercentiles(t, filepath.Join(w.Dir(), "response-x"+result.PercentilesSuffix))
-	if len(rows) < 4*halves {
+	if len(rows) < 4*distinctValues {
 		t.Errorf("got %d rows, want at least 4 per distinct value", len(rows))
 	}
 	before := percentileRow{percentile: -1}
 	for i, r := range rows {
 		last := i == len(rows)-1
-		falls := r.value < before.value || r.percentile < before.percentile || r.count < before.count
-		if falls || r.beyond == 0 != last {
+		decreases := r.value < before.value || r.percentile < before.percentile || r.count < before.count
+		if decreases || r.inverseTail == 0 != last {
 			t.Errorf("row %d: got %+v after %+v, want no column to decrease, and 1/(1-Percentile) omitted only in the last row",
 				i, r, before)
 		}
-		if want := int64(1<<halves - 1<<(halves-int(r.value))); r.count != want || float64(r.count) < r.percentile*n-1 {
+		if want := int64(1<<distinctValues - 1<<(distinctValues-int(r.value))); r.count != want ||
+			float64(r.count) < r.percentile*n-1 {
 			t.Errorf("row %d: got %+v, want a cumulative count of %d that matches the percentile", i, r, want)
 		}
-		if !last && math.Abs(r.beyond*(1-r.percentile)-1) > .01 {
+		if !last && math.Abs(r.inverseTail*(1-r.percentile)-1) > .01 {
 			t.Errorf("row %d: got %+v, want the last column to equal 1/(1-Percentile)", i, r)
 		}
 		before = r
 	}
-	if before.percentile != 1 || before.count != n || int(before.value) != halves {
+	if before.percentile != 1 || before.count != n || int(before.value) != distinctValues {
 		t.Errorf("got last row %+v, want percentile 1, the total count and the maximum value", before)
 	}
 	for key, want := range map[string]string{

@@ -15,14 +15,14 @@ import (
 
 // A failover phase may start and end on different hosts. It is omitted if it is shorter than the clock error between
 // them.
-func TestPhasesWithinTheClocksBound(t *testing.T) {
+func TestPhasesShorterThanClockErrorAreOmitted(t *testing.T) {
 	trial := result.Trial{
 		Kind: result.KindLeaderKill, InjectUs: 1000, DetectUs: 201_000, ElectUs: 201_500, CommitUs: 201_600,
 		FirstAckUs: 201_900, RecoverUs: 201_900, HealUs: 300_000, CaughtUpUs: 300_100,
 	}
 	for _, c := range []struct {
-		bound int64
-		left  []string
+		clockErrorUs int64
+		omitted      []string
 	}{
 		{0, nil},
 		{250, nil}, // elect lasts 500 us, which equals the summed clock error bounds of its two nodes
@@ -31,21 +31,21 @@ func TestPhasesWithinTheClocksBound(t *testing.T) {
 		{301, []string{"elect", "client"}},
 		{100_001, []string{"detect", "elect", "client"}},
 	} {
-		trial.ClockBoundUs = c.bound
-		if got := trial.TooShort(); !slices.Equal(got, c.left) {
-			t.Errorf("clock error bound %d us: got omitted phases %v, want %v", c.bound, got, c.left)
+		trial.ClockBoundUs = c.clockErrorUs
+		if got := trial.TooShort(); !slices.Equal(got, c.omitted) {
+			t.Errorf("clock error bound %d us: got omitted phases %v, want %v", c.clockErrorUs, got, c.omitted)
 		}
 		want := []string{"detect", "elect", "first_commit", "client", "recover", "catch_up"}
-		want = slices.DeleteFunc(want, func(name string) bool { return slices.Contains(c.left, name) })
+		want = slices.DeleteFunc(want, func(name string) bool { return slices.Contains(c.omitted, name) })
 		slices.Sort(want)
 		if got := slices.Sorted(maps.Keys(trial.PhasesMs())); !slices.Equal(got, want) {
-			t.Errorf("clock error bound %d us: got phases %v, want %v", c.bound, got, want)
+			t.Errorf("clock error bound %d us: got phases %v, want %v", c.clockErrorUs, got, want)
 		}
 	}
 }
 
 // Results that predate multi-host support have no clock error bound, and keep all their failover phases.
-func TestTrialsWithoutAClockBound(t *testing.T) {
+func TestTrialsWithoutClockErrorBoundKeepAllPhases(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "old")
 	if err := resulttest.Write(dir, resulttest.Options{}); err != nil {
 		t.Fatal(err)

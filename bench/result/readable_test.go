@@ -10,7 +10,7 @@ import (
 )
 
 // Every type in a result that has a pointer field needs a String method, or fmt would print an address.
-func TestNothingPrintsAsAnAddress(t *testing.T) {
+func TestResultTypesDoNotPrintPointerAddresses(t *testing.T) {
 	seen := map[reflect.Type]bool{reflect.TypeFor[hdrhistogram.PackedHistogram](): true}
 	var visit func(reflect.Type)
 	visit = func(typ reflect.Type) {

@@ -15,7 +15,7 @@ import (
 
 const secret = "made-up-Tz81kq"
 
-func wantNoSecret(t *testing.T, dir string) {
+func checkNoSecret(t *testing.T, dir string) {
 	t.Helper()
 	files, _ := filepath.Glob(filepath.Join(dir, "*"))
 	for _, file := range files {
@@ -25,9 +25,9 @@ func wantNoSecret(t *testing.T, dir string) {
 	}
 }
 
-// withText writes a result with text in every field that stores user input, and returns its directory. In the stored
-// command, text is the value of the given redis-cli option.
-func withText(t *testing.T, option, text string) string {
+// writeResultWithUserText writes a result with text in every field that stores user input, and returns its directory.
+// In the stored command, text is the value of the given redis-cli option.
+func writeResultWithUserText(t *testing.T, option, text string) string {
 	t.Helper()
 	r, err := result.Open(fixture(t))
 	if err != nil {
@@ -45,9 +45,9 @@ func withText(t *testing.T, option, text string) string {
 	return w.Dir()
 }
 
-func TestWriterRedacts(t *testing.T) { wantNoSecret(t, withText(t, "-a", secret)) }
+func TestWriterRedacts(t *testing.T) { checkNoSecret(t, writeResultWithUserText(t, "-a", secret)) }
 
-func TestInnocentTextIsKept(t *testing.T) {
+func TestTextWithoutSecretsIsNotRedacted(t *testing.T) {
 	r, err := result.Open(fixture(t))
 	if err != nil {
 		t.Fatal(err)
@@ -71,18 +71,18 @@ func TestInnocentTextIsKept(t *testing.T) {
 
 // Results of earlier releases may contain a password. Open hides it, and Redact removes it from the files.
 func TestStoredSecretIsRedacted(t *testing.T) {
-	dir := withText(t, "-Z", secret) // the Writer does not treat -Z as a password option
+	dir := writeResultWithUserText(t, "-Z", secret) // the Writer does not treat -Z as a password option
 	t.Setenv("REDISCLI_AUTH", secret)
 	if _, err := result.Redact(dir); err != nil {
 		t.Fatal(err)
 	}
-	wantNoSecret(t, dir)
+	checkNoSecret(t, dir)
 	if _, err := result.Open(dir); err != nil { // Open verifies the rewritten checksums
 		t.Error(err)
 	}
 
 	t.Setenv("REDISCLI_AUTH", "")
-	dir = withText(t, "-Z", secret)
+	dir = writeResultWithUserText(t, "-Z", secret)
 	manifest := filepath.Join(dir, result.ManifestFile)
 	data, err := os.ReadFile(manifest)
 	if err := errors.Join(err, os.WriteFile(manifest, bytes.Replace(data, []byte("-Z"), []byte("-a"), 1), 0o644),
@@ -100,5 +100,5 @@ func TestStoredSecretIsRedacted(t *testing.T) {
 	if _, err := result.Redact(dir); err != nil {
 		t.Fatal(err)
 	}
-	wantNoSecret(t, dir)
+	checkNoSecret(t, dir)
 }

@@ -91,13 +91,13 @@ func TestResultRoundTrip(t *testing.T) {
 	if !slices.Equal(got, ops) {
 		t.Errorf("ops: got %+v, want %+v", got, ops)
 	}
-	left, err := filepath.Glob(filepath.Join(dir, ".*"))
-	if err != nil || len(left) > 0 {
-		t.Errorf("got leftover temporary files %v and error %v, want neither", left, err)
+	leftover, err := filepath.Glob(filepath.Join(dir, ".*"))
+	if err != nil || len(leftover) > 0 {
+		t.Errorf("got leftover temporary files %v and error %v, want neither", leftover, err)
 	}
 }
 
-func TestCreateRefusesAnOccupiedDirectory(t *testing.T) {
+func TestCreateRejectsNonEmptyDirectory(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "mine.txt"), nil, 0o600); err != nil {
 		t.Fatal(err)
@@ -120,17 +120,17 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 			})
 		}
 	}
-	cut := func(name string, keep func(n int) int) func(t *testing.T, dir string) {
+	truncate := func(name string, keep func(n int) int) func(t *testing.T, dir string) {
 		return func(t *testing.T, dir string) {
 			t.Helper()
 			change(t, dir, name, func(data []byte) []byte { return data[:keep(len(data))] })
 		}
 	}
 	for _, c := range []struct {
-		name string
-		keep bool // keep SHA256SUMS
-		do   func(t *testing.T, dir string)
-		want []string
+		name    string
+		keep    bool // keep SHA256SUMS
+		corrupt func(t *testing.T, dir string)
+		want    []string
 	}{
 		{"no manifest", true, remove(result.ManifestFile), []string{"manifest.json is missing"}},
 		{"no summary", true, remove(result.SummaryFile), []string{"summary.json is missing"}},
@@ -139,11 +139,12 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 			[]string{"trials.csv: truncated or changed", "SHA256SUMS"}},
 		{"trials file missing", false, remove(result.TrialsFile),
 			[]string{"trials.csv: 0 trials of leader-kill", "counts 3"}},
-		{"truncated inside a number", false, cut(result.TrialsFile, func(n int) int { return n - 2 }),
+		{"truncated inside a number", false, truncate(result.TrialsFile, func(n int) int { return n - 2 }),
 			[]string{"trials.csv line 9", "truncated"}},
-		{"truncated inside a row", false, cut(result.TimelineFile, func(n int) int { return n - 30 }),
+		{"truncated inside a row", false, truncate(result.TimelineFile, func(n int) int { return n - 30 }),
 			[]string{"timeline.csv line", "truncated"}},
-		{"empty file", false, cut(result.TimelineFile, func(int) int { return 0 }), []string{"timeline.csv line 1", "empty"}},
+		{"empty file", false, truncate(result.TimelineFile, func(int) int { return 0 }),
+			[]string{"timeline.csv line 1", "empty"}},
 		{"unrelated CSV file", false, func(t *testing.T, dir string) {
 			t.Helper()
 			change(t, dir, result.TrialsFile, func([]byte) []byte { return []byte("a,b\n1,2\n") })
@@ -162,10 +163,10 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 			[]string{"manifest.json, csv_version: unknown schema of the CSV files 2: this version reads 1"}},
 		{"wrong type", false, edit(result.SummaryFile, `"achieved_per_s": 200`, `"achieved_per_s": "200"`),
 			[]string{"summary.json line", "achieved_per_s"}},
-		{"truncated summary", false, cut(result.SummaryFile, func(n int) int { return n / 2 }),
+		{"truncated summary", false, truncate(result.SummaryFile, func(n int) int { return n / 2 }),
 			[]string{"summary.json line", "unexpected end"}},
 		{"unknown verdict", false, edit(result.SummaryFile, `"ok"`, `"fine"`), []string{"verdict", "fine"}},
-		{"truncated events", false, cut(result.EventsFile, func(n int) int { return n - 1 }),
+		{"truncated events", false, truncate(result.EventsFile, func(n int) int { return n - 1 }),
 			[]string{"events.jsonl line", "truncated"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -173,7 +174,7 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 			if !c.keep {
 				remove(result.ChecksumsFile)(t, dir)
 			}
-			c.do(t, dir)
+			c.corrupt(t, dir)
 			_, err := result.Open(dir)
 			if err == nil {
 				t.Fatal("got no error")
@@ -228,7 +229,7 @@ func TestOpenRejectsNonResults(t *testing.T) {
 func TestOpsStopAtFirstError(t *testing.T) {
 	dir := fixture(t)
 	remove(result.ChecksumsFile)(t, dir)
-	whole, err := os.ReadFile(filepath.Join(dir, result.OpsFile))
+	original, err := os.ReadFile(filepath.Join(dir, result.OpsFile))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -245,7 +246,7 @@ func TestOpsStopAtFirstError(t *testing.T) {
 		data []byte
 		want string
 	}{
-		{"truncated", whole[:len(whole)-100], "ops.csv.gz line"},
+		{"truncated", original[:len(original)-100], "ops.csv.gz line"},
 		{"not gzip", []byte("hello\n"), "not a gzip file"},
 		{"unknown outcome", zipped(head + "transport=tcp,set,1,1,2,fine,1,0,1\n"), `line 2, outcome: "fine"`},
 		{"unknown arm", zipped(head + "x,set,1,1,2,ok,1,0,1\n"), "line 2, arm"},
