@@ -85,7 +85,7 @@ func TestEmptyIntervalsWriteNoFile(t *testing.T) {
 	}
 }
 
-// percentileRow is one row of a percentile table. beyond is the column 1/(1-Percentile), which is 0 in the last row.
+// percentileRow is one row of a percentile table. inverseTail is the column 1/(1-Percentile), or 0 in the last row.
 type percentileRow struct {
 	value, percentile, inverseTail float64
 	count                          int64
