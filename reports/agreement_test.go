@@ -24,11 +24,13 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// datum is an arm's value in ops/s or µs. storedData lists them by metric, without the code that computes a report.
+// datum is the value of one metric for one arm, in ops/s or µs.
 type datum struct {
 	arm, label string
 	rttUs, x   float64
 }
+
+// storedData maps a metric to the arms' values. It is computed independently of the report code.
 type storedData map[string][]datum
 
 func storedDataOf(t *testing.T, dir string) storedData {
@@ -63,7 +65,7 @@ func configuredUs(a result.Arm, section, key string) float64 {
 	return float64(d.Microseconds())
 }
 
-// samplesOf returns the values of each run or trial, by metric. The kind of a fault follows a slash.
+// samplesOf returns the values of each run or trial, by metric. Outages have the key "outage/KIND", per fault kind.
 func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
 	all := map[string][]float64{
 		"round trip": {2 * configuredUs(a, "link", "delay")}, "hold": {configuredUs(a, "saturation", "hold")},
@@ -85,7 +87,7 @@ func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
 	for _, run := range a.SteadyRuns {
 		add(map[string]*float64{"p50": run.ResponseUs.P50, "p99": run.ResponseUs.P99})
 	}
-	for _, p := range slices.Concat(a.ClosedRuns...) { // the headline load has the maximum number of clients
+	for _, p := range slices.Concat(a.ClosedRuns...) { // the headline quotes the load with the most clients
 		if p.PayloadBytes == a.Closed[0].PayloadBytes && p.Proposers == a.Closed[len(a.Closed)-1].Proposers {
 			add(map[string]*float64{"throughput": &p.PerS, "p50": &p.P50Us, "p99": p.P99Us})
 		}
@@ -97,7 +99,7 @@ func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
 				add(map[string]*float64{"next": run.NextPerS, "burst": run.BurstPerS})
 			}
 		}
-		for _, name := range []string{"next", "burst"} { // an offered rate, never the midpoint of two
+		for _, name := range []string{"next", "burst"} { // pick a rate that was offered; do not average two
 			if rates := slices.Sorted(slices.Values(all[name])); len(rates) > 0 {
 				all[name] = rates[len(rates)/2:][:1]
 			}
@@ -126,7 +128,8 @@ func samplesOf(r *result.Result, a result.Arm) map[string][]float64 {
 const numberPattern = `\d+(?:,\d{3})*(?:\.\d+)?`
 
 var (
-	// The groups are: lower bound, start of a range, number, unit, combination of batching and pipelining.
+	// The capture groups are: the ≥ sign, the start of a range, the number, the unit, and the words that say whether
+	// batching and pipelining are enabled.
 	quantityText = regexp.MustCompile(`(≥ )?(?:\b(` + numberPattern + `) to )?\b(` + numberPattern +
 		`)(?: ?(ops/s|µs|ms|s)\b(?: with (neither))?| with (pipelining|batching|both))`)
 	rateText = regexp.MustCompile(`(` + numberPattern + `)(?: ops)?/s\b`)
@@ -136,7 +139,8 @@ var (
 		"neither": "batching=off,pipelining=off", "pipelining": "batching=off,pipelining=on",
 		"batching": "batching=on,pipelining=off", "both": "batching=on,pipelining=on",
 	}
-	// The last of these phrases before a quantity names its metric. # stands for the quantity.
+	// These tables map a phrase to a metric. The closest phrase before a quantity determines that quantity's metric. In a
+	// phrase, # stands for the quantity itself.
 	ratePhrases = map[string]string{
 		"sustain": "knee", "next rate": "next", "burst of": "burst", "at #": "offered", "of the #": "offered",
 		"commits": "throughput", "throughput": "throughput", "achieves": "throughput",
@@ -153,7 +157,7 @@ func numberIn(text string) float64 {
 	return x
 }
 
-// roundsTo reports whether text is x, rounded to the digits shown. Lower bounds may round down.
+// roundsTo reports whether text is x, rounded to the digits shown. A lower bound may also be rounded down.
 func roundsTo(x float64, text, metric string, lowerBound bool) bool {
 	_, decimals, _ := strings.Cut(text, ".")
 	shown, step := numberIn(text), math.Pow10(-len(decimals))
@@ -203,7 +207,7 @@ func (data storedData) disagreements(text string) (wrong []string, claims int) {
 			return m[1] != "" && d.rttUs != 1e3*numberIn(m[1])
 		})
 		i := slices.IndexFunc(arms, func(d datum) bool { return d.label == m[3] })
-		better := func(d datum) bool { // an arm that the text calls inseparable may have the better median
+		better := func(d datum) bool { // the median may be better in an arm that the text calls equivalent or inconclusive
 			return d.label != m[4] && d.x != arms[i].x && (d.x > arms[i].x) == (m[2] == "throughput")
 		}
 		if claims++; i < 0 || slices.ContainsFunc(arms, better) {
@@ -213,9 +217,9 @@ func (data storedData) disagreements(text string) (wrong []string, claims int) {
 	return wrong, claims
 }
 
-// otherSpellings returns the rates of a text that are within 5% of the configured rate, but are not spelled like it.
+// otherSpellings returns the rates in a text that are within 5% of the configured rate, but are formatted differently.
 func (data storedData) otherSpellings(text string) (wrong []string) {
-	text, _, _ = strings.Cut(text, "Achieved throughput:") // a measurement, rounded to two digits
+	text, _, _ = strings.Cut(text, "Achieved throughput:") // skip the measured rate, which is rounded to two digits
 	for _, m := range rateText.FindAllStringSubmatch(text, -1) {
 		for _, d := range data["offered"] {
 			if math.Abs(numberIn(m[1])-d.x) < d.x/20 && m[1] != format.Count(int64(math.Round(d.x))).Text {
@@ -226,7 +230,8 @@ func (data storedData) otherSpellings(text string) (wrong []string) {
 	return wrong
 }
 
-// wantAgreement compares a first screen with the result in dir.
+// wantAgreement checks the numbers in a report's summary (title, lead, key numbers and first tables) against the result
+// stored in dir.
 func wantAgreement(t *testing.T, dir string, d page.Document) {
 	t.Helper()
 	data, texts, total := storedDataOf(t, dir), []string{d.Title, d.Lead}, 0
@@ -237,7 +242,7 @@ func wantAgreement(t *testing.T, dir string, d page.Document) {
 		if b, ok := block.(page.Table); ok {
 			for _, row := range b.Rows {
 				for i, cell := range row[1:] {
-					name := strings.TrimSuffix(row[0].Text, " over 1 s") // the window of the dip is a constant
+					name := strings.TrimSuffix(row[0].Text, " over 1 s") // "1 s" is a fixed window, not a measurement
 					texts = append(texts, name+": "+cell.Text+" "+b.Columns[i+1].Name)
 				}
 			}
@@ -250,7 +255,7 @@ func wantAgreement(t *testing.T, dir string, d page.Document) {
 		}
 	}
 	if total == 0 || d.Stamp != "" {
-		t.Errorf("got %d claims and the stamp %q, want claims about a valid result", total, d.Stamp)
+		t.Errorf("got %d numeric claims and the stamp %q, want at least one claim and no stamp", total, d.Stamp)
 	}
 	for _, c := range d.Conditions {
 		texts = append(texts, c.Value)
@@ -288,7 +293,8 @@ func TestAgreementOfFirstScreensWithStoredData(t *testing.T) {
 			"closed":     reporttest.Matrix{Axes: axes, Runs: 3 + seed, Noise: noise}.Write,
 			"open":       reporttest.Matrix{Axes: axes, Runs: 3 + seed, Noise: noise, Offered: float64(rate)}.Write,
 			"overview": func(dir string) error {
-				// An overview quotes Arm.Closed, the median run. Matrix stores its last run there, so make them equal.
+				// An overview quotes the median run from Arm.Closed, but Matrix stores the last run there. Negligible noise makes
+				// the two runs equal.
 				part, all := filepath.Join(dir, "..", "a-"+overview.Batching), append(axes[:2:2], "rtt=0,10ms")
 				return errors.Join(reporttest.Overview{Search: search, Loaded: configure}.Write(dir),
 					os.RemoveAll(part), reporttest.Matrix{Axes: all, Runs: 3, Noise: 1e-9}.Write(part))
@@ -327,7 +333,8 @@ func TestAgreementCheckRejectsFalseClaims(t *testing.T) {
 		altered := strings.Replace(text, edit[0], edit[1], 1)
 		wrong, _ := data.disagreements(altered)
 		if wrong = append(wrong, data.otherSpellings(altered)...); (len(wrong) == 0) != (altered == text) {
-			t.Errorf("%q replaced with %q: got the disagreements %q", edit[0], edit[1], wrong)
+			t.Errorf("%q replaced with %q: got disagreements %q, want some if and only if the text was altered", edit[0],
+				edit[1], wrong)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// Rule R20: a result that is not durable carries a warning before the findings, in each caption and on the console. A
-// durable result carries none.
+// If a result was measured without durable writes, a warning appears before the findings, in each chart caption and on
+// the console. A durable result has no such warning.
 func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 	for _, c := range []struct {
 		name       string
@@ -37,7 +37,7 @@ func TestNonDurableResultIsMarkedProminently(t *testing.T) {
 					t.Error("a result on stable storage is marked NOT DURABLE")
 				}
 				if !strings.Contains(rendered.Headline, "fsync on a majority") {
-					t.Errorf("got %q, want the durability class among the conditions", rendered.Headline)
+					t.Errorf("got console output %q, want it to state the durability class", rendered.Headline)
 				}
 				return
 			}

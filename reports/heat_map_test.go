@@ -18,7 +18,7 @@ func rowsOf(t *testing.T, dir, name string) [][]string {
 	text := reporttest.Read(t, dir, result.ReportDir, "figures", name+".csv")
 	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	if err != nil || len(rows) < 2 {
-		t.Fatalf("%s: %d rows, %v", name, len(rows), err)
+		t.Fatalf("%s: got %d CSV rows, %v; want a header and at least one data row", name, len(rows), err)
 	}
 	return rows[1:]
 }
@@ -42,7 +42,7 @@ func TestHeatMapAndScatterPlotData(t *testing.T) {
 	for _, row := range rowsOf(t, dir, "latency-heat-map") {
 		count, err := strconv.Atoi(row[5])
 		if err != nil || count < 1 {
-			t.Errorf("row %v: %v", row, err)
+			t.Errorf("row %v: want a positive operation count (parse error: %v)", row, err)
 		}
 		got += count
 	}
@@ -63,6 +63,6 @@ func TestHeatMapAndScatterPlotData(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := reporttest.Read(t, reporttest.Render(t, dir).Markdown); strings.Contains(text, "latency-heat-map") {
-		t.Error("a heat map was drawn without intervals")
+		t.Error("the report has a heat map although the intervals file was removed")
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// conditionsOf returns the part of the first screen that states where the result was measured.
+// conditionsOf returns the part of the HTML summary that states where the result was measured.
 func conditionsOf(t *testing.T, names ...string) string {
 	t.Helper()
 	o := reporttest.Small()
@@ -54,7 +54,7 @@ func TestMultiHostPage(t *testing.T) {
 	wantNone(t, page, "me@", "one machine", "single host", "share one host", "Clients and servers share", "this host",
 		"this machine", "one monotonic clock", "All nodes read one clock", "acknowledgement: back")
 	wantAll(t, conditionsOf(t, "me@vm1", "me@vm2", "vm3"), "processes on 3 hosts", "times include these hosts")
-	// A property that differs between the hosts gets a column.
+	// A property that differs between the hosts gets its own column in the host table.
 	if !regexp.MustCompile(`\| node \| host \| file system \| +fsync`).MatchString(page) ||
 		!regexp.MustCompile(`\| +3 +\| vm3 +\| xfs `).MatchString(page) {
 		t.Error("the page has no table of the hosts with their file systems")
@@ -78,7 +78,7 @@ func TestPageStatesLoadGeneratorPlacement(t *testing.T) {
 	wantNone(t, page, "load generator share")
 }
 
-// Phases that are shorter than the clock uncertainty are omitted, and the page reports how many.
+// Failover phases that are shorter than the clock uncertainty are omitted, and the page reports how many were omitted.
 func TestPhasesBelowClockUncertaintyAreOmitted(t *testing.T) {
 	o := reporttest.Small()
 	o.Hosts = []string{"vm1", "vm2", "vm3"}

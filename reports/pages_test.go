@@ -22,8 +22,8 @@ var (
 	repeated = regexp.MustCompile(` \(\d+\)$`) // the suffix that the page adds to a duplicate label
 )
 
-// TestPagesForTheBrowser renders one page of each kind. Without -pages, it discards them after checking the table
-// labels.
+// TestPagesForTheBrowser renders one page of each kind and checks that its tables have unique labels. The -pages flag
+// keeps the pages for inspection in a browser.
 func TestPagesForTheBrowser(t *testing.T) {
 	t.Parallel()
 	dir := *pagesDir

@@ -44,12 +44,12 @@ func TestVerdictClaimsOnlyCheckedSafety(t *testing.T) {
 			safety = verdict[0]
 		}
 		if !strings.Contains(safety, c.want) || strings.Contains(safety, "no acknowledged write was lost") {
-			t.Errorf("%s: got %q", c.name, safety)
+			t.Errorf("%s: got the wrong safety statement: %q", c.name, safety)
 		}
 	}
 }
 
-// The title gives the size of the smallest sample behind it.
+// If the title summarizes several samples, it states the size of the smallest one.
 func TestOverviewReportsSmallestSample(t *testing.T) {
 	t.Parallel()
 	o := manyArmsAndFaults()

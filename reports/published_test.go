@@ -15,7 +15,7 @@ import (
 // pageBytesMax limits the page of a standard run, so that it loads over slow connections.
 const pageBytesMax = 300_000
 
-// The results that earlier releases stored render with the numbers of their summaries.
+// Reports of results that earlier releases stored show the same numbers as the stored summaries.
 func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 	published, err := filepath.Glob(filepath.Join("..", "docs", "results", "*", result.SummaryFile))
 	if err != nil || len(published) == 0 {
@@ -33,7 +33,7 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 			rendered := reporttest.Render(t, dir)
 			r, err := result.Open(dir)
 			if err != nil || rendered.Stamp != "" {
-				t.Fatalf("got %v and the stamp %q", err, rendered.Stamp)
+				t.Fatalf("got error %v and stamp %q, want a valid result without a stamp", err, rendered.Stamp)
 			}
 			for i := range r.Summary.Arms {
 				reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), numbersOf(&r.Summary.Arms[i])...)
@@ -45,7 +45,7 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 	}
 }
 
-// numbersOf returns the main numbers of an arm as tables show them.
+// numbersOf returns the key numbers of an arm, formatted as in the report's tables.
 func numbersOf(a *result.Arm) (texts []string) {
 	times := func(unitUs float64, values ...*float64) {
 		for _, v := range values {

@@ -30,7 +30,7 @@ type report struct {
 
 var (
 	sharedDir string   // parent directory of all shared reports
-	shared    sync.Map // func() report, by options
+	shared    sync.Map // maps formatted options to a func() report
 )
 
 func TestMain(m *testing.M) {
@@ -68,7 +68,7 @@ func reportOf(t *testing.T, o resulttest.Options) report {
 	return r
 }
 
-// files returns the contents of a report by name.
+// files maps the name of each file in a report to its contents.
 func files(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
@@ -103,7 +103,8 @@ func TestRenderIsDeterministic(t *testing.T) {
 		c.render(t, c.dir)
 		second := files(t, c.dir)
 		if len(first) < 10 || len(first) != len(second) {
-			t.Fatalf("got %d and %d files", len(first), len(second))
+			t.Fatalf("got %d files from the first rendering and %d from the second, want equal counts of at least 10",
+				len(first), len(second))
 		}
 		for name, data := range first {
 			if second[name] != data {
@@ -147,7 +148,7 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 			text := reporttest.Read(t, path)
 			stamp, verdict := strings.Index(text, c.stamp), strings.Index(strings.ToLower(text), "conditions")
 			if stamp < 0 || verdict >= 0 && stamp > verdict || !strings.Contains(text, c.reason) {
-				t.Errorf("%s: want %s before the verdict, and %q", path, c.stamp, c.reason)
+				t.Errorf("%s: want the stamp %s before the measurement conditions, and the reason %q", path, c.stamp, c.reason)
 			}
 			for _, found := range []string{"✓ Valid", "the median outage is", "Outages in "} {
 				if strings.Contains(text, found) {
@@ -173,7 +174,7 @@ func TestLostWriteOverridesStoredVerdict(t *testing.T) {
 	}
 }
 
-// A check does not pass if it is incomplete or if another check contradicts it.
+// A safety check is not reported as passed if it is incomplete or if another check contradicts it.
 func TestOnlyCompletedSafetyCheckPasses(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -210,7 +211,7 @@ func TestOnlyCompletedSafetyCheckPasses(t *testing.T) {
 	}
 }
 
-// Few trials give the observed median with its n, but no interval and no p95.
+// With few trials, the report shows the observed median and the sample size, but no confidence interval and no p95.
 func TestFewTrialsGiveAnObservedMedian(t *testing.T) {
 	rendered := reportOf(t, reporttest.Small())
 	reporttest.Contains(t, rendered.Document.Title, "the median outage is", "(n = 3)")
@@ -267,11 +268,11 @@ func TestReportNotesMissingFiles(t *testing.T) {
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
 	for _, want := range []string{"The result has no `ops.csv.gz`", "The result has no `timeline.csv`"} {
 		if !strings.Contains(text, want) {
-			t.Errorf("want %q", want)
+			t.Errorf("the report does not contain %q", want)
 		}
 	}
 	if strings.Contains(text, "figures/overlay") {
-		t.Error("an overlay was drawn without operations")
+		t.Error("the report has an overlay chart although the operations file was removed")
 	}
 }
 
@@ -304,13 +305,13 @@ func TestEmptySummaryIsInvalid(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := reporttest.Render(t, dir).Stamp; got != reports.StampInvalid {
-		t.Errorf("got %q", got)
+		t.Errorf("got stamp %q, want INVALID", got)
 	}
 }
 
 func TestHundredTrialsRenderInTime(t *testing.T) {
 	if testing.Short() || race.Enabled {
-		t.Skip("times the rendering of a large result")
+		t.Skip("measures the time to render a large result")
 	}
 	dir := reporttest.WriteTrials(t, resulttest.Options{Trials: 100, Noops: 10, RatePS: 500})
 	start := cpuTime(t)

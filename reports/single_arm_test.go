@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// A single arm is named once, and not in each row of each table.
+// If a result has a single arm, the report names it once instead of in every table row.
 func TestSingleArmHasNoColumn(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.WriteCourse(dir, resulttest.CourseOptions{Kind: "members", Runs: 2}); err != nil {
@@ -21,6 +21,6 @@ func TestSingleArmHasNoColumn(t *testing.T) {
 	}
 	if two := reporttest.Read(t, reportOf(t, reporttest.Small()).Markdown); !strings.Contains(two,
 		"| transport | latency") {
-		t.Error("the table of two arms has no arm column")
+		t.Error("the latency table has no arm column, although there are two arms")
 	}
 }

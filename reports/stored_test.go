@@ -50,7 +50,7 @@ func TestStoredResultsKeepTheirData(t *testing.T) {
 		"../bench/result/testdata/*/summary.json", "../docs/network/cells", "testdata/ea6dfe55/*/summary.json",
 		filepath.Join(study, "cells"),
 	} {
-		found, _ := filepath.Glob(pattern) // a downloaded module has nothing below docs
+		found, _ := filepath.Glob(pattern) // a downloaded module does not include the results under docs/
 		for _, path := range found {
 			from := filepath.Dir(path)
 			t.Run(filepath.Base(from), func(t *testing.T) {
@@ -172,7 +172,7 @@ func tableValues(blocks []page.Block, sections []page.Section) (values []string)
 
 var decimal = regexp.MustCompile(`\d+(\.\d+)?`)
 
-// cellValues returns the unrounded value of a cell or, without one, the numbers in its text.
+// cellValues returns the exact value of a cell. If the cell has no exact value, it returns the numbers in its text.
 func cellValues(cell table.Cell) []string {
 	if exact, err := strconv.ParseFloat(cell.Exact, 64); err == nil {
 		return []string{rounded(&exact)}
@@ -209,12 +209,12 @@ func (o outputs) check(t *testing.T, id, artifacts string) {
 	want := slices.Collect(strings.Lines(string(stored)))
 	for _, line := range got {
 		if !slices.Contains(want, line) {
-			t.Errorf("got %s, which %s does not have; -update accepts it", strings.TrimSpace(line), golden)
+			t.Errorf("output %s is not in the golden file %s; run with -update to accept it", strings.TrimSpace(line), golden)
 		}
 	}
 	for _, line := range want {
 		if !slices.Contains(got, line) {
-			t.Errorf("want %s", strings.TrimSpace(line))
+			t.Errorf("output %s is in the golden file, but was not produced", strings.TrimSpace(line))
 		}
 	}
 }

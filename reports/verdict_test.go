@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// manyArmsAndFaults returns options with more fault kinds than a page shows expanded, and more arms than a sentence
-// lists.
+// manyArmsAndFaults returns options with so many fault kinds that the page collapses their charts, and so many arms
+// that the verdict does not list each one.
 func manyArmsAndFaults() resulttest.Options {
 	return resulttest.Options{
 		Arms: []string{"transport=tcp", "transport=tls", "transport=quic", "transport=udp"}, Trials: 6, Noops: 1, RatePS: 50,
@@ -24,19 +24,20 @@ func TestPageStaysShort(t *testing.T) {
 	rendered := reportOf(t, manyArmsAndFaults())
 	verdict := strings.Join(rendered.Verdict, "\n")
 	if d := rendered.Document; len(verdict) > 1000 || len(d.Sections) > 8 || len(d.First) > 4 {
-		t.Errorf("got %d sections, %d charts and the verdict:\n%s", len(d.Sections), len(d.First), verdict)
+		t.Errorf("got %d sections and %d charts, want at most 8 and 4, and a verdict of at most 1000 bytes:\n%s",
+			len(d.Sections), len(d.First), verdict)
 	}
 	reporttest.Contains(t, verdict, "across 5 fault types", "Without faults", "none was lost")
 }
 
-// Safety violations come before any measurement.
+// The verdict reports safety violations before any measurement.
 func TestVerdictStartsWithLostWrites(t *testing.T) {
 	t.Parallel()
 	o := manyArmsAndFaults()
 	o.Verdict = result.VerdictUnsafe
 	if got := reporttest.Render(t, reporttest.WriteTrials(t, o)).Verdict; !strings.Contains(got[0],
 		"writes are lost") || len(got) > 5 {
-		t.Errorf("got %q", got)
+		t.Errorf("got verdict %q, want at most 5 sentences, the first about lost writes", got)
 	}
 }
 

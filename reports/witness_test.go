@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
+// A witness is the counterexample for a linearizability violation. Its keys and values must be escaped.
 func TestWitnessIsShownAsText(t *testing.T) {
 	t.Parallel()
 	const hostile = "</script><img src=x>\x1b[2J"
@@ -34,7 +35,7 @@ func TestWitnessIsShownAsText(t *testing.T) {
 	reporttest.Contains(t, reporttest.Read(t, rendered.Page), "node 1 read #17", "!<img src=x", `href="figures/witness-`)
 	pages, _ := filepath.Glob(filepath.Join(filepath.Dir(rendered.Page), "figures", "witness-*.html"))
 	if len(pages) != 1 {
-		t.Fatalf("got %q, want Porcupine's page", pages)
+		t.Fatalf("got witness pages %q, want one visualization from the Porcupine checker", pages)
 	}
 	reporttest.Contains(t, reporttest.Read(t, pages[0]), "node 1 read #17", "!<img src=x",
 		`"StateDescription":"\u0026#34;\u0026lt;/script`)

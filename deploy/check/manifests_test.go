@@ -40,7 +40,7 @@ func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 }
 
 // normalizeClient removes the intended differences between the load clients: helm test needs a Pod instead of a Job,
-// and its arguments select a closed loop.
+// and that Pod's arguments select a closed-loop load.
 func normalizeClient(all objects) {
 	const job, pod = "Job raftmark-client", "Pod raftmark-client"
 	if j, ok := all[job].(*batchv1.Job); ok {
@@ -63,6 +63,7 @@ func lines(t *testing.T, object any) []string {
 	return strings.Split(string(text), "\n")
 }
 
+// compare reports the first line in which the two renderings of an object differ.
 func compare(t *testing.T, name string, kustomize, helm []string) {
 	t.Helper()
 	for i := range max(len(kustomize), len(helm)) {
@@ -103,19 +104,21 @@ func TestPodsAreRestricted(t *testing.T) {
 	}
 }
 
-// TestOnlyEvictionsReplaceNodes checks what deploy/rollout relies on. A RollingUpdate ignores the disruption budget and
-// deletes a pod while another one is down. OrderedReady never starts the second pod, as readiness needs a quorum.
+// TestOnlyEvictionsReplaceNodes checks the settings that the deploy/rollout script relies on. The RollingUpdate
+// strategy would ignore the disruption budget and delete a pod while another one is down. The OrderedReady policy would
+// never start the second pod, because the first pod is not ready without a quorum.
 func TestOnlyEvictionsReplaceNodes(t *testing.T) {
 	for name, all := range map[string]objects{"kustomize": kustomize(t, "serve"), "helm": helm(t, nil)} {
 		set := all["StatefulSet raftmark"].(*appsv1.StatefulSet).Spec
 		if set.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType ||
 			set.PodManagementPolicy != appsv1.ParallelPodManagement {
-			t.Errorf("%s: got %q and %q, want OnDelete and Parallel",
+			t.Errorf("%s: got update strategy %q and pod management policy %q, want OnDelete and Parallel",
 				name, set.UpdateStrategy.Type, set.PodManagementPolicy)
 		}
 		budget := all["PodDisruptionBudget raftmark"].(*policyv1.PodDisruptionBudget).Spec
 		if budget.MaxUnavailable.String() != "1" || !maps.Equal(budget.Selector.MatchLabels, set.Selector.MatchLabels) {
-			t.Errorf("%s: the budget is %v, want at most one unavailable pod of %v", name, budget, set.Selector)
+			t.Errorf("%s: got disruption budget %v, want at most one unavailable pod among those that match %v", name, budget,
+				set.Selector)
 		}
 	}
 }
@@ -133,7 +136,7 @@ func templates(t *testing.T) map[string]corev1.PodTemplateSpec {
 		}
 	}
 	if len(pods) != 4 {
-		t.Fatalf("found %d pod templates, want 4: nodes and load, for serve and for bench", len(pods))
+		t.Fatalf("got %d pod templates, want 4: a node and a load client template each for serve and bench", len(pods))
 	}
 	return pods
 }

@@ -8,8 +8,9 @@ import (
 	"testing"
 )
 
-// fakeKubectl serves a StatefulSet "db" of three pods at revision "new" from the files in the current directory. An
-// evicted pod comes back at once, in the state that the file "replacement" holds. It applies no disruption budget.
+// fakeKubectl simulates a StatefulSet "db" with three pods and the target revision "new". It keeps its state in files
+// in the current directory. An evicted pod is recreated immediately, with the state in the file "replacement". The
+// script does not enforce the disruption budget.
 const fakeKubectl = `#!/bin/sh
 [ "$1 $2" = "--context test" ] || exit 9
 shift 2
@@ -27,6 +28,7 @@ esac
 `
 
 func TestRolloutNeverStopsASecondPod(t *testing.T) {
+	// A pod's state is its UID, revision, readiness and deletion timestamp.
 	const (
 		old, updated = "uid,old,True,", "uid,new,True,"
 		down, broken = "uid,old,False,", "uid,new,False,"
@@ -54,7 +56,8 @@ func TestRolloutNeverStopsASecondPod(t *testing.T) {
 			"kubectl": fakeKubectl, "db-1": c.pods[0], "db-2": c.pods[1], "db-3": c.pods[2],
 			"replacement": c.replacement, "budget": c.budget, "evicted": "",
 		} {
-			// Written before the parallel tests start: a file that a forked process holds open cannot be executed.
+			// Write the files before the parallel tests start: a script cannot be executed while a forked process has it open
+			// for writing.
 			if err := os.WriteFile(filepath.Join(dir, file), []byte(text), 0o700); err != nil {
 				t.Fatal(err)
 			}
@@ -70,10 +73,10 @@ func TestRolloutNeverStopsASecondPod(t *testing.T) {
 			cmd.Env = append(os.Environ(), "PATH="+dir+":"+os.Getenv("PATH"), "ROLLOUT_TIMEOUT=1")
 			out, err := cmd.CombinedOutput()
 			if (err == nil) != c.succeeds || !c.succeeds && !strings.Contains(string(out), "rollout: ") {
-				t.Errorf("got %v, want success %v:\n%s", err, c.succeeds, out)
+				t.Errorf("rollout: got error %v, want success = %v; output:\n%s", err, c.succeeds, out)
 			}
 			if evicted, err := os.ReadFile(filepath.Join(dir, "evicted")); err != nil || string(evicted) != c.evicted {
-				t.Errorf("evicted %q (%v), want %q:\n%s", evicted, err, c.evicted, out)
+				t.Errorf("got evicted pods %q (read error: %v), want %q; output:\n%s", evicted, err, c.evicted, out)
 			}
 		})
 	}

@@ -22,15 +22,15 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// defaulted is the updateStrategy that the API server gives to the StatefulSet of chart 0.1.0, which sets none.
+// defaulted is the updateStrategy that the API server fills in for the StatefulSet of chart 0.1.0, which omits it.
 const defaulted = `{"type":"RollingUpdate","rollingUpdate":{"partition":0}}`
 
-// liveSet is a fake API server that has the StatefulSet db in the namespace prod. Its zero value has none.
+// liveSet is a fake API server with the StatefulSet db in the namespace prod. The zero value has no StatefulSet.
 type liveSet struct {
 	dynamic.NamespaceableResourceInterface
 	strategy  string
-	operation string // of Helm in managedFields: Apply is server-side, and Update is client-side
-	namespace string // of the request
+	operation string // Helm's operation in managedFields: "Apply" (server-side) or "Update" (client-side)
+	namespace string // namespace of the current request
 }
 
 func (s liveSet) json() []byte {
@@ -58,7 +58,7 @@ func (s liveSet) Get(
 	return object, object.UnmarshalJSON(s.json())
 }
 
-// upgrade renders the StatefulSet as helm upgrade of that version does.
+// upgrade renders the StatefulSet as helm upgrade does in the given Helm version.
 func upgrade(t *testing.T, version string, live liveSet) (string, error) {
 	t.Helper()
 	chart, err := loader.Load("../helm/raftmark")
@@ -76,7 +76,8 @@ func upgrade(t *testing.T, version string, live liveSet) (string, error) {
 	return files["raftmark/templates/stateful_set.yaml"], err
 }
 
-// checkPatch applies a patch to the StatefulSet of chart 0.1.0. The API server refuses OnDelete with a rollingUpdate.
+// checkPatch applies a patch to the StatefulSet of chart 0.1.0 and checks the resulting update strategy. The API server
+// rejects the type OnDelete if the rollingUpdate field is still set.
 func checkPatch(t *testing.T, patch []byte) {
 	t.Helper()
 	var set appsv1.StatefulSet
@@ -88,7 +89,7 @@ func checkPatch(t *testing.T, patch []byte) {
 		t.Fatal(err)
 	}
 	if got := set.Spec.UpdateStrategy; got.Type != appsv1.OnDeleteStatefulSetStrategyType || got.RollingUpdate != nil {
-		t.Errorf("got %v, want OnDelete without rollingUpdate", &got)
+		t.Errorf("got update strategy %v, want OnDelete without rollingUpdate", &got)
 	}
 }
 
@@ -119,7 +120,7 @@ func TestClientSideUpgradeRemovesRollingUpdate(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			original := []byte(`{"spec":{}}`) // without an updateStrategy
+			original := []byte(`{"spec":{}}`) // the previous manifest had no updateStrategy
 			patch, err := strategicpatch.CreateThreeWayMergePatch(original, modified, live.json(), schema, true)
 			if err != nil {
 				t.Fatal(err)

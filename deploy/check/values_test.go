@@ -40,10 +40,11 @@ settings: {client.keys_max: 1000000, election_min: 300ms, raft.disconnect_hints:
 		}
 	}
 	if *set.Spec.Replicas != 5 || pod.Containers[0].Image != "registry.example/raftmark:1" || len(pod.Volumes) != 0 {
-		t.Errorf("got %d pods of %s with volumes %v", *set.Spec.Replicas, pod.Containers[0].Image, pod.Volumes)
+		t.Errorf("got %d replicas, image %s and volumes %v; want 5, the configured image and no volumes", *set.Spec.Replicas,
+			pod.Containers[0].Image, pod.Volumes)
 	}
 	if size := claim.Resources.Requests.Storage(); *claim.StorageClassName != "fast" || size.String() != "1Ti" {
-		t.Errorf("got a claim of class %s for %s", *claim.StorageClassName, size)
+		t.Errorf("volume claim: got storage class %s and size %s, want fast and 1Ti", *claim.StorageClassName, size)
 	}
 }
 
@@ -56,7 +57,7 @@ func TestChartRefusesInvalidValues(t *testing.T) {
 		"benchmark: maybe":   "benchmark",
 	} {
 		if _, err := renderChart(t.Context(), values(t, text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want an error that names it", text, err)
+			t.Errorf("%s: got %v, want an error that names the invalid key", text, err)
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/site"
 )
 
-// fixture is a site directory with a small result called run and a Markdown file.
+// fixture is a site directory that contains a Markdown file and a small result named "run".
 type fixture struct {
 	t      *testing.T
 	dir    string
@@ -60,7 +60,7 @@ func TestCheckDetectsMismatchAndWriteFixesIt(t *testing.T) {
 		p50/1000)
 	findings, err := fx.check(right)
 	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds || findings[0].Line != 5 {
-		t.Fatalf("got %+v, %v", findings, err)
+		t.Fatalf("correct claim: got %+v, %v; want one match on line 5", findings, err)
 	}
 	findings, err = fx.check(strings.Replace(right, " ms", "0 ms", 1)) // outside the markers, so not checked
 	if err != nil || findings[0].State != claims.Holds {
@@ -73,7 +73,7 @@ func TestCheckDetectsMismatchAndWriteFixesIt(t *testing.T) {
 	}
 	file := fx.write(header + wrong)
 	if changed, err := claims.Write([]string{file}); err != nil || len(changed) != 1 {
-		t.Fatalf("write: got %v, %v", changed, err)
+		t.Fatalf("Write: got changed files %v, %v; want one file", changed, err)
 	}
 	if data, _ := os.ReadFile(file); string(data) != header+right {
 		t.Errorf("file after Write: got %q, want %q", data, header+right)
@@ -83,12 +83,13 @@ func TestCheckDetectsMismatchAndWriteFixesIt(t *testing.T) {
 	}
 }
 
-// Users' documents contain this output, so it must not follow the style of the reports.
+// The "count" format groups digits with no-break spaces. Users' documents contain that output, so it must not change
+// when the reports change their number style.
 func TestCountKeepsItsSpaces(t *testing.T) {
 	findings, err := newFixture(t, "").check(
 		"<!-- claim: tcp.faults[leader-kill].trials * 2000 count -->12\u00a0000<!-- /claim -->\n")
 	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds {
-		t.Errorf("got %+v, %v", findings, err)
+		t.Errorf("got %+v, %v; want one match", findings, err)
 	}
 }
 
@@ -101,7 +102,7 @@ func TestTemplate(t *testing.T) {
 		arm.Safety.Acked/1000, arm.Safety.Acked%1000)
 	findings, err := fx.check("<!-- claim:\n" + template + "\n-->\n" + body + "\n<!-- /claim -->\n")
 	if err != nil || len(findings) != 3 {
-		t.Fatalf("got %+v, %v", findings, err)
+		t.Fatalf("got %+v, %v; want 3 findings", findings, err)
 	}
 	for i, line := range []int{13, 13, 14} {
 		if findings[i].State != claims.Holds || findings[i].Line != line {
@@ -121,11 +122,11 @@ func TestRepeatedLines(t *testing.T) {
 	body := "| at | rest |\n| 1 add $name | 2 |\n| 1 sub $name | 2 |\n| 64 add $name | 128 |\n| 64 sub $name | 128 |\nend"
 	findings, err := fx.check("<!-- claim:\n" + template + "\n-->\n" + body + "\n<!-- /claim -->\n")
 	if err != nil || len(findings) != 4 {
-		t.Fatalf("got %+v, %v", findings, err)
+		t.Fatalf("got %+v, %v; want 4 findings", findings, err)
 	}
 	for i, f := range findings {
 		if f.State != claims.Holds || f.Line != findings[0].Line+i {
-			t.Errorf("value %d: got %+v, want a match on the next line", i, f)
+			t.Errorf("value %d: got %+v, want a match, with one line per value", i, f)
 		}
 	}
 	for _, line := range []string{"$n in: | {1 %d} |", "$n in 1 2", "$1 in 1: | {1 %d} |", "$n: | {1 %d} |"} {
@@ -230,7 +231,7 @@ func TestInvalidResultCannotBeQuotedUnlessDeclared(t *testing.T) {
 	}
 }
 
-// The verdict may come from an older release that ignored the log comparison stored in the same summary.
+// An older release may have stored the verdict "ok" although the same summary says that the nodes' logs differ.
 func TestResultWithDifferentLogsIsNotQuoted(t *testing.T) {
 	fx := newFixture(t, "")
 	path := filepath.Join(fx.dir, "run", result.SummaryFile)
@@ -259,7 +260,7 @@ func TestQuotedReportSectionIsChecksummed(t *testing.T) {
 		t.Fatal(err)
 	}
 	if data, _ := os.ReadFile(file); !strings.Contains(string(data), "Without faults") {
-		t.Errorf("got %q, want the verdict", data)
+		t.Errorf("got %q, want the report's Verdict section", data)
 	}
 	report := filepath.Join(fx.dir, "run", "report", "report.md")
 	data, err := os.ReadFile(report)

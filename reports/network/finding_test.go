@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// quicTakes returns a study in which TCP's p99 is 100 ms, and QUIC's is that multiplied by ratio.
+// quicTakes returns options for a study in which TCP's p99 is 100 ms and QUIC's p99 is 100 ms multiplied by ratio.
 func quicTakes(ratio func(rtt, loss float64) float64) resulttest.NetworkOptions {
 	return resulttest.NetworkOptions{P99Ms: func(stack string, rtt, loss float64) float64 {
 		if stack == "quic" {
@@ -21,12 +21,12 @@ func quicTakes(ratio func(rtt, loss float64) float64) resulttest.NetworkOptions 
 	}}
 }
 
-// always returns the same ratio for every network.
+// always returns a ratio function that has the same value for every network.
 func always(ratio float64) func(rtt, loss float64) float64 {
 	return func(float64, float64) float64 { return ratio }
 }
 
-// where returns ratio for the networks that match the predicate, and rest for the others.
+// where returns a ratio function whose value is ratio for the matching networks and rest for the others.
 func where(matches func(rtt, loss float64) bool, ratio, rest float64) func(rtt, loss float64) float64 {
 	return func(rtt, loss float64) float64 {
 		if matches(rtt, loss) {
@@ -38,6 +38,7 @@ func where(matches func(rtt, loss float64) bool, ratio, rest float64) func(rtt, 
 
 func lossy(_, loss float64) bool { return loss >= 1 }
 
+// titleOf writes a study and returns its title.
 func titleOf(t *testing.T, o resulttest.NetworkOptions) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -76,18 +77,18 @@ func TestTitle(t *testing.T) {
 			quicTakes(where(func(rtt, loss float64) bool { return 4*loss > rtt }, .5, 1)),
 			"QUIC pays off from 1% loss at 1 ms RTT and from 3% at 10 ms; otherwise, use TCP",
 		},
-		{ // QUIC also wins one network below the threshold
+		{ // QUIC also wins in one network with less than 3% loss
 			quicTakes(where(func(rtt, loss float64) bool { return loss == 3 || loss == 0 && rtt == 1 }, .5, 1)),
 			"QUIC pays off from 3% loss",
 		},
 		{few, titlePrefix + "inconclusive in 9 of 9 networks"},
-		{busy, "QUIC pays off from 3% loss"}, // half of the rest is undecided
+		{busy, "QUIC pays off from 3% loss"}, // no advice for lower loss: half of those networks are invalid
 	} {
 		if got := titleOf(t, c.options); got != c.want {
 			t.Errorf("\n got %s\nwant %s", got, c.want)
 		}
 	}
-	// Below a recommendation, the page still counts the outcomes.
+	// Even if the title is a recommendation, the page states in how many networks QUIC was better, equivalent or worse.
 	for want, o := range map[string]resulttest.NetworkOptions{
 		"better in 6 and equivalent within 10% in 3 of 9 networks": quicTakes(where(lossy, .25, 1)),
 		"better in 6 and worse in 3 of 9 networks":                 quicTakes(where(lossy, .5, 1.3)),
@@ -98,11 +99,11 @@ func TestTitle(t *testing.T) {
 	}
 }
 
-// The same runs are significant as the only comparison, and inconclusive as one of nine.
+// The same difference is significant in a study of one network, but inconclusive after correction for nine comparisons.
 func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 	t.Parallel()
 	o := quicTakes(always(1))
-	o.Amend = func(_, _ float64, s *result.Summary) { // t is 2.9, with 10 degrees of freedom
+	o.Amend = func(_, _ float64, s *result.Summary) { // Student's t is 2.9, with 10 degrees of freedom
 		for arm, factor := range []float64{1, 1.17} {
 			for i := range s.Arms[arm].SteadyRuns {
 				*s.Arms[arm].SteadyRuns[i].ResponseUs.P99 = 1e5 * factor * math.Exp(.05*float64(i))
@@ -112,7 +113,7 @@ func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 	_, html := renderStudy(t, o)
 	contains(t, html, "inconclusive in 9 of 9 networks", "Inconclusive does not mean equal", "more runs needed")
 	if strings.Contains(html, "no difference") {
-		t.Error(`the page says "no difference" of an inconclusive comparison`)
+		t.Error(`the page describes an inconclusive comparison as "no difference"`)
 	}
 	o.RoundTripsMs, o.LossPercent = []float64{10}, []float64{1}
 	if got, want := titleOf(t, o), titlePrefix+"worse in 1 of 1 network"; got != want {
@@ -152,7 +153,7 @@ func TestOverloadIsAResult(t *testing.T) {
 		contains(t, s.Ratios().Markdown(), "no ratio under overload")
 		o.RoundTripsMs, o.LossPercent = []float64{50}, []float64{3}
 		if got := titleOf(t, o); got != "OVERLOADED" {
-			t.Errorf("with only that network: got %q, want OVERLOADED", got)
+			t.Errorf("study of the overloaded network only: got title %q, want OVERLOADED", got)
 		}
 	}
 }
@@ -176,14 +177,15 @@ func TestInvalidNetworkHasNoNumbers(t *testing.T) {
 	contains(t, s.Ratios().Markdown(), "invalid", "0.50 [0.49, 0.51] better")
 }
 
-// With a budget, the tail mean decides, even where the p99 is equal.
+// A study with a time budget runs the transports in paired rounds and compares their mean tail latency. It therefore
+// finds a difference even where the p99 values are equal.
 func TestPairedStudy(t *testing.T) {
 	t.Parallel()
 	o := quicTakes(always(1))
 	o.Amend = func(rtt, loss float64, s *result.Summary) {
 		s.Sequential = &result.Sequential{Comparisons: 2}
 		for i := range s.Arms[0].SteadyRuns {
-			drift := 1e5 * float64(1+i) // only pairing removes it
+			drift := 1e5 * float64(1+i) // affects both arms, so a paired comparison cancels it
 			s.Arms[0].SteadyRuns[i].TailMeanUs = drift
 			s.Arms[1].SteadyRuns[i].TailMeanUs = (drift + 100) * where(lossy, .8, 1)(rtt, loss)
 		}

@@ -33,6 +33,7 @@ func renderStudy(t *testing.T, o resulttest.NetworkOptions) (dir, html string) {
 	return dir, reporttest.Read(t, page)
 }
 
+// contains checks that the page contains every phrase. It treats no-break spaces as spaces.
 func contains(t *testing.T, html string, all ...string) {
 	t.Helper()
 	html = strings.ReplaceAll(html, "\u00a0", " ")
@@ -69,14 +70,14 @@ func TestRenderIsIdempotent(t *testing.T) {
 		t.Error("the page differs when it is rendered again")
 	}
 	if reporttest.Read(t, note) != "mine" {
-		t.Error("rendering modified a foreign file")
+		t.Error("rendering modified a file that the user created")
 	}
 	if hidden, err := filepath.Glob(filepath.Join(dir, ".*")); err != nil || len(hidden) > 0 {
 		t.Errorf("got leftover temporary files %v, %v", hidden, err)
 	}
 }
 
-// Networks that are not measured yet stay empty, and the page counts them.
+// Networks that have not been measured yet have empty cells in the chart, and the page states their number.
 func TestIncompleteStudy(t *testing.T) {
 	t.Parallel()
 	o := resulttest.NetworkOptions{}
@@ -151,7 +152,7 @@ func TestOverloadedStackHasNoRatio(t *testing.T) {
 	contains(t, html, "no ratio", "120/s of 200/s: overloaded")
 	data := reporttest.Read(t, dir, "figures", "quic-over-tcp.csv")
 	if !strings.Contains(data, "50,3,,,,,true") {
-		t.Errorf("the map has a ratio for an overloaded network:\n%s", data)
+		t.Errorf("the chart data has a ratio for an overloaded network:\n%s", data)
 	}
 }
 
@@ -172,11 +173,11 @@ func TestRenderRejectsMissingOrCorruptStudy(t *testing.T) {
 		t.Errorf("got %v, want an error that names %s", err, cut)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "index.html")); !os.IsNotExist(err) {
-		t.Errorf("got %v, want no page", err)
+		t.Errorf("stat of index.html: got %v, want a not-exist error", err)
 	}
 }
 
-// Other payload sizes get their own map, and do not affect the title.
+// Each additional payload size gets its own chart, and does not affect the title.
 func TestOtherPayloads(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -195,6 +196,6 @@ func TestOtherPayloads(t *testing.T) {
 		"better in 9 of 9 networks</h1>",
 		"latency, writes of 16 KiB", "With writes of 16 KiB: QUIC", "worse in 3 of 3 networks", "10 ms, 1% loss, 16 KiB")
 	if data := reporttest.Read(t, dir, "figures", "quic-over-tcp-16384B.csv"); strings.Count(data, ",TCP,true") != 3 {
-		t.Errorf("want 3 networks that TCP wins, got\n%s", data)
+		t.Errorf("want 3 networks in which TCP is better, got\n%s", data)
 	}
 }

@@ -19,7 +19,7 @@ func armOf(runsMs ...float64) result.Arm {
 	return a
 }
 
-// A single outlier run must not determine the tail latency of a stack.
+// A single outlier run must not determine the tail latency of a transport. With too few runs, the pooled p99 is used.
 func TestTailIsMedianOfRuns(t *testing.T) {
 	for _, c := range []struct {
 		runs []float64
@@ -27,7 +27,8 @@ func TestTailIsMedianOfRuns(t *testing.T) {
 	}{{[]float64{160, 14, 13, 14, 15, 14}, 14e3}, {[]float64{14, 14, 160}, 33e3}, {nil, 33e3}} {
 		a := armOf(c.runs...)
 		if got := newStack(&result.Result{}, &a); got.tail != c.want || !got.comparable() {
-			t.Errorf("runs of %v ms: got %v µs, comparable %v; want %v", c.runs, got.tail, got.comparable(), c.want)
+			t.Errorf("per-run p99 of %v ms: got tail latency %v µs and comparable = %v, want %v µs and true", c.runs, got.tail,
+				got.comparable(), c.want)
 		}
 	}
 }

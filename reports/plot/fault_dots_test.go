@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-// A zero outage has no position on a log axis, but must still be drawn. The dashed line of the election timeout must be
-// visible too, because the caption refers to it.
+// An outage of 0 ms has no position on a log axis, but must still be drawn. The dashed line that marks the election
+// timeout must be visible too, because the caption refers to it.
 func TestLogAxesHaveAllOutagesAndTheElectionTimeout(t *testing.T) {
 	dashed := regexp.MustCompile(`stroke-dasharray="3 3" d="M([\d.]+) `)
 	nearZero, long := stat.Sorted([]float64{0, 0, 4, 5, 6, 7}), stat.Sorted([]float64{2e3, 2e3, 3e3, 3e3, 4e3, 9e4})
@@ -28,7 +28,7 @@ func TestLogAxesHaveAllOutagesAndTheElectionTimeout(t *testing.T) {
 		if at := dashed.FindStringSubmatch(svg); at == nil {
 			t.Errorf("%s does not show the election timeout", f.Name)
 		} else if x, err := strconv.ParseFloat(at[1], 64); err != nil || x <= 0 {
-			t.Errorf("%s has the election timeout at %q", f.Name, at[1])
+			t.Errorf("%s draws the election timeout at x = %q, want a positive coordinate", f.Name, at[1])
 		}
 	}
 }
@@ -44,6 +44,6 @@ func TestKindsWithEqualMediansKeepTheirOrder(t *testing.T) {
 		kinds += strings.Split(row, ",")[0]
 	}
 	if kinds != "abcdefghijklmnop" {
-		t.Errorf("got %s", kinds)
+		t.Errorf("got fault kinds in the order %s, want the input order", kinds)
 	}
 }

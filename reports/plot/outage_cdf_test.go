@@ -18,7 +18,7 @@ func TestOutageCDFUsesLogAxisForWideRange(t *testing.T) {
 			{Label: "noop", Outages: stat.Sorted([]float64{9}), Control: true}}
 		svg := string(OutageCDF("cdf", "leader-kill", arms, 150).SVG(Wide))
 		if strings.Contains(svg, "log scale") != c.log || strings.Contains(svg, "(log)") != c.log {
-			t.Errorf("longest outage %g ms: want labeled log axis = %t", c.longest, c.log)
+			t.Errorf("longest outage of %g ms: the axis is labeled wrongly, want log scale = %t", c.longest, c.log)
 		}
 	}
 }

@@ -44,6 +44,6 @@ func TestServerWaitsAnnotatesRows(t *testing.T) {
 	}
 	if got := string(kills(ServerRow{Ms: sample, Endless: 1, Settings: 1}).CSV()); !strings.HasSuffix(got,
 		"leader-kill,one,tuned,3,180000,false,true\n") {
-		t.Errorf("got the data\n%s", got)
+		t.Errorf("got CSV data\n%s\nwant a last row that marks the 180000 ms outage as unfinished", got)
 	}
 }

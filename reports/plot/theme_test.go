@@ -14,7 +14,7 @@ func TestArmsOfOneTransportDifferInDash(t *testing.T) {
 	}
 	html := Spectrum("p", []SpectrumPanel{panel}).HTML()
 	if strings.Contains(html, "s-blue") || !strings.Contains(html, "stroke-dasharray") {
-		t.Error("want QUIC's color for both arms, and a dashed line")
+		t.Error("want both arms in QUIC's color, and one of them dashed")
 	}
 }
 
@@ -24,14 +24,14 @@ func TestTransportKeepsItsColor(t *testing.T) {
 		for i, label := range labels {
 			want := map[string]string{"tcp": "blue", "quic": "vermilion", "tls": "green"}[strings.ToLower(label)]
 			if got := chart.ArmTint(i, label); got.Name() != want {
-				t.Errorf("%v: %s is %s, want %s", labels, label, got.Name(), want)
+				t.Errorf("arms %v: %s has color %s, want %s", labels, label, got.Name(), want)
 			}
 			panels := []SpectrumPanel{{Label: "a"}}
 			for _, label := range labels {
 				panels[0].Arms = append(panels[0].Arms, SpectrumArm{Label: label, Response: []Percentile{{0, 9}, {.5, 90}}})
 			}
 			if html := Spectrum("p", panels).HTML(); !strings.Contains(html, "s-"+want) {
-				t.Errorf("%v: no line is %s", labels, want)
+				t.Errorf("arms %v: no curve has the color %s", labels, want)
 			}
 		}
 	}

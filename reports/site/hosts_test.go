@@ -23,7 +23,7 @@ func TestPublishMultiHostResults(t *testing.T) {
 	out := filepath.Join(home, "site")
 	publish(t, out, site.Options{Compare: [][2]string{{"a", "b"}}, Thin: true}, a, b, other)
 	if problems, err := site.Check(out); err != nil || len(problems) > 0 {
-		t.Errorf("the site has problems: %q, %v", problems, err)
+		t.Errorf("site.Check: got problems %q, %v; want none", problems, err)
 	}
 	if page := read(t, out, "index.html"); !strings.Contains(page, "3 hosts, the first 4 × Example") {
 		t.Error("the index does not mention the three hosts")
@@ -34,7 +34,7 @@ func TestPublishMultiHostResults(t *testing.T) {
 	}
 	for _, page := range []string{"index.html", "a/report/index.html", "compare/a..b/index.html"} {
 		if text, err := filepath.Glob(filepath.Join(out, page)); err != nil || len(text) != 1 {
-			t.Errorf("there is no %s", page)
+			t.Errorf("the site has no page %s", page)
 		} else if strings.Contains(read(t, out, page), "me@") {
 			t.Errorf("%s contains a login name", page)
 		}

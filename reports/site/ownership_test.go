@@ -44,14 +44,15 @@ func wantUserFiles(t *testing.T, dir string, names ...string) {
 	}
 }
 
+// wantVerified checks that site.Check finds no problems in dir.
 func wantVerified(t *testing.T, dir string) {
 	t.Helper()
 	if problems, err := site.Check(dir); err != nil || len(problems) > 0 {
-		t.Errorf("check: %q, %v", problems, err)
+		t.Errorf("site.Check: got problems %q, %v; want none", problems, err)
 	}
 }
 
-// series returns n results of one scenario, named a, b and so on. Two of them make a trend.
+// series writes n results of one scenario, named a, b and so on. A site with at least two of them has a trend page.
 func series(t *testing.T, n int) (dirs []string) {
 	t.Helper()
 	home := t.TempDir()
@@ -61,13 +62,14 @@ func series(t *testing.T, n int) (dirs []string) {
 	return dirs
 }
 
-// wantSiteOf compares a site with one to which the results were published in a single call.
+// wantSiteOf checks that the site in dir equals a new site to which the results were published in a single call.
 func wantSiteOf(t *testing.T, dir string, results ...string) {
 	t.Helper()
 	want := t.TempDir()
 	publish(t, want, site.Options{}, results...)
 	if read(t, dir, "SHA256SUMS") != read(t, want, "SHA256SUMS") {
-		t.Errorf("the site differs from a new one:\n%s\nwant\n%s", read(t, dir, "SHA256SUMS"), read(t, want, "SHA256SUMS"))
+		t.Errorf("the site differs from a newly published one; got checksums\n%s\nwant\n%s", read(t, dir, "SHA256SUMS"),
+			read(t, want, "SHA256SUMS"))
 	}
 	wantVerified(t, dir)
 }
@@ -122,11 +124,11 @@ func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
 		}
 	}
 	if strings.Contains(read(t, out, "index.html"), `href="trends/`) {
-		t.Error("the index links to the user's page as if it had the trends")
+		t.Error("the index links to the user's file as if it were the generated trends page")
 	}
 }
 
-// Earlier releases wrote no marker into README.md, and listed every file in SHA256SUMS.
+// Earlier releases did not mark README.md as generated, and listed every file in SHA256SUMS, including the user's.
 func TestPublishUpdatesSiteOfEarlierRelease(t *testing.T) {
 	t.Parallel()
 	out, results := t.TempDir(), series(t, 3)
@@ -178,14 +180,14 @@ func TestPublishCleansUpAfterInterruption(t *testing.T) {
 		must(t, err)
 		leftovers = append(leftovers, dir)
 	}
-	// A redaction was interrupted before it had moved the manifest into place.
+	// Simulate a redaction that was interrupted before it had moved the manifest into place.
 	pending := filepath.Join(out, "a", ".raftmark-pending")
 	must(t, errors.Join(os.Mkdir(pending, 0o755),
 		os.Rename(filepath.Join(out, "a", "manifest.json"), filepath.Join(pending, "manifest.json"))))
 	publish(t, out, site.Options{}, results...)
 	for _, dir := range append(leftovers, pending) {
 		if _, err := os.Stat(dir); err == nil {
-			t.Errorf("%s remains", dir)
+			t.Errorf("the temporary directory %s was not removed", dir)
 		}
 	}
 	wantSiteOf(t, out, results...)
@@ -217,7 +219,7 @@ func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
 	commit(first, results[1])
 	commit(second, results[2])
 	if git(second, "pull", "--rebase") == nil {
-		t.Fatal("the rebase has no conflict")
+		t.Fatal("the rebase succeeded, want a conflict")
 	}
 	publish(t, second, site.Options{})
 	must(t, errors.Join(git(second, "add", "-A"), git(second, "rebase", "--continue")))

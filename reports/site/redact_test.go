@@ -17,6 +17,7 @@ import (
 
 var dummy = regexp.MustCompile(`dummy-\d\d`)
 
+// plantedFile is a system file with 23 fake secrets, each written in a different syntax.
 const plantedFile = `version: 1 # was password=dummy-01
 name: store
 vars: {db_password: dummy-02, api_token: dummy-03}
@@ -91,10 +92,10 @@ func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
 	must(w.WriteScenario(append(r.Scenario, "vars: {db_password: dummy-25}\n"...)), w.WriteManifest(r.Manifest),
 		w.WriteSystemFile("store", []byte(plantedFile)), w.WriteTrials(r.Trials), w.WriteSummary(r.Summary), w.Close())
 	if n := secretsIn(t, w.Dir()); n > 0 {
-		t.Errorf("the stored result has %d secrets", n)
+		t.Errorf("the stored result contains %d secrets, want 0", n)
 	}
 
-	// An earlier release stored the system file as it was.
+	// Simulate an earlier release, which stored the system file without redaction.
 	name := result.SystemFile("store")
 	must(os.WriteFile(filepath.Join(old, name), []byte(plantedFile), 0o644))
 	sum, err := checksum.File(filepath.Join(old, name))
@@ -111,7 +112,7 @@ func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
 		"session=", "") {
 		t.Errorf("got\n%s\nwant the file with only its secrets masked", got)
 	}
-	publish(t, out, site.Options{}, old) // the redacted copy is the same result
+	publish(t, out, site.Options{}, old) // must succeed: the redacted copy counts as the same result
 }
 
 func TestSecretInStoredArmNameIsAWarning(t *testing.T) {
@@ -120,7 +121,7 @@ func TestSecretInStoredArmNameIsAWarning(t *testing.T) {
 		from := makeResult(t, dir, arm[9:], resulttest.Options{Arms: []string{arm}}, nil)
 		p := publish(t, t.TempDir(), site.Options{}, from)
 		if got := strings.Contains(strings.Join(p.Warnings, "\n"), "axis password"); got != want {
-			t.Errorf("%s: got the warnings %q", arm, p.Warnings)
+			t.Errorf("%s: got warnings %q, want one about the password only if it is not redacted", arm, p.Warnings)
 		}
 	}
 }

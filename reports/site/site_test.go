@@ -98,7 +98,7 @@ func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
 		}
 	}
 	if problems, err := site.Check(once); err != nil || len(problems) > 0 {
-		t.Errorf("check: %q, %v", problems, err)
+		t.Errorf("site.Check: got problems %q, %v; want none", problems, err)
 	}
 }
 
@@ -187,7 +187,7 @@ func TestIndexMarksCorruptResult(t *testing.T) {
 		t.Error("the index links to the corrupt result, or contains its local path")
 	}
 	if problems, err := site.Check(out); err != nil || len(problems) == 0 {
-		t.Errorf("check: got %q, %v, want the corruption reported", problems, err)
+		t.Errorf("site.Check: got problems %q, %v; want the corruption to be reported", problems, err)
 	}
 }
 
@@ -216,7 +216,8 @@ func TestEveryResultHasACard(t *testing.T) {
 			}
 		}
 		if chart := strings.Contains(cards[i], "<figure>"); chart == (want.name == "invalid") {
-			t.Errorf("%s: has a chart: %v", want.name, chart)
+			t.Errorf("%s: the card has a chart: got %v, want a chart on every card except the invalid result's", want.name,
+				chart)
 		}
 		if !strings.Contains(rows, href) {
 			t.Errorf("%s is not in the table", want.name)
@@ -267,7 +268,8 @@ func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 	}
 	if len(rows) != 3 || !strings.HasPrefix(rows[0], "aaaaaaa,\"transport=tcp, fsync\"") ||
 		!strings.HasPrefix(rows[1], "eeeeeee,\"transport=tcp, fsync\"") || !strings.Contains(rows[2], "transport=tcp, mem") {
-		t.Errorf("got %q, want one series with both fsync results, one with mem, and no invalid result", rows)
+		t.Errorf("got rows %q, want a series with both fsync results, a series with the mem result, and no invalid result",
+			rows)
 	}
 	page := read(t, out, "trends", "index.html")
 	if strings.Contains(page, "transport=tcp") || !strings.Contains(page, ">TCP, fsync<") {
@@ -321,8 +323,8 @@ func TestPublishRejectsInvalidInput(t *testing.T) {
 	}
 }
 
-// A thin copy keeps its page, and counts as the same result if the full one is published again. Histories are copied
-// only on request.
+// A thin copy omits the per-operation records. It keeps its report page, and counts as the same result if the full
+// result is published later. Operation histories are copied only if Options.Histories is set.
 func TestThinResultsKeepTheirPage(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nil)
@@ -340,7 +342,7 @@ func TestThinResultsKeepTheirPage(t *testing.T) {
 		"timeline.csv": false, "timeline.csv.gz": true, "ops.csv.gz": false, "trials.csv": true, "history/logs.csv": true,
 	} {
 		if _, err := os.Stat(filepath.Join(thin, "a", name)); (err == nil) != want {
-			t.Errorf("%s is in the thin copy: %v, want %v", name, err == nil, want)
+			t.Errorf("%s exists in the thin copy: got %v, want %v", name, err == nil, want)
 		}
 		if _, err := os.Stat(filepath.Join(fullSite, "a", "history")); err == nil {
 			t.Error("histories were published without Options.Histories")
@@ -349,13 +351,13 @@ func TestThinResultsKeepTheirPage(t *testing.T) {
 	figure := "fig-slowest"
 	if !strings.Contains(read(t, fullSite, "a/report/index.html"), figure) ||
 		!strings.Contains(read(t, thin, "a/report/index.html"), figure) {
-		t.Error("the timeline is not drawn from the compressed file")
+		t.Error("the timeline chart is missing from the full or the thin copy")
 	}
 	if err := os.WriteFile(filepath.Join(thin, "go.mod"), []byte("module results\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	if problems, err := site.Check(thin); err != nil || len(problems) > 0 {
-		t.Errorf("check: %q, %v", problems, err)
+		t.Errorf("site.Check: got problems %q, %v; want none", problems, err)
 	}
 }
 
@@ -398,7 +400,7 @@ func TestSafetyOnTheIndex(t *testing.T) {
 	}
 }
 
-// Like the report, the index relates lost writes to the writes that could be checked.
+// Like the report, the index shows the number of lost writes out of the number of writes that could be checked.
 func TestIndexCountsCheckedWrites(t *testing.T) {
 	home := t.TempDir()
 	dir := makeResult(t, home, "a", resulttest.Options{Amend: func(s *result.Summary, _ *[]result.Trial) {

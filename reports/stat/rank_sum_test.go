@@ -19,7 +19,7 @@ func TestRankSum(t *testing.T) {
 		for _, pair := range [][2][]float64{{c.a, c.b}, {c.b, c.a}} {
 			got, ok := RankSum(Sorted(pair[0]), Sorted(pair[1]))
 			if !ok || math.Abs(got-c.want) > 1e-12 {
-				t.Errorf("%v, %v: got %v, %v; want %v", pair[0], pair[1], got, ok, c.want)
+				t.Errorf("RankSum(%v, %v) = %v, %v; want %v, true", pair[0], pair[1], got, ok, c.want)
 			}
 		}
 	}
@@ -31,6 +31,6 @@ func TestRankSum(t *testing.T) {
 func TestShift(t *testing.T) {
 	got, ok := Shift(Sorted([]float64{1, 2, 3}), Sorted([]float64{11, 12, 13}))
 	if !ok || got != 10 {
-		t.Errorf("got %v, %v; want 10", got, ok)
+		t.Errorf("Shift = %v, %v; want 10, true", got, ok)
 	}
 }

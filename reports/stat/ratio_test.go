@@ -6,17 +6,18 @@ import (
 	"testing"
 )
 
-// The expected counts are the tabulated critical values of the two-sided rank-sum test at 5%, plus one.
+// outside returns the rank of the confidence interval's lower bound. The expected ranks are the tabulated critical
+// values of the two-sided rank-sum test at 5%, plus one.
 func TestOutsideMatchesCriticalValues(t *testing.T) {
 	for _, c := range []struct{ n, m, want int }{{3, 3, 0}, {4, 4, 1}, {5, 5, 3}, {6, 6, 6}, {10, 10, 24}, {20, 20, 128}} {
 		if got := outside(c.n, c.m, tail); got != c.want {
-			t.Errorf("%d and %d values: got %d, want %d", c.n, c.m, got, c.want)
+			t.Errorf("sample sizes %d and %d: got rank %d, want %d", c.n, c.m, got, c.want)
 		}
 	}
 }
 
-// The interval has its nominal coverage, and the test its nominal false positive rate, both with the exact distribution
-// and with the large-sample approximation.
+// The confidence interval has its nominal coverage, and the rank-sum test has its nominal false positive rate. This is
+// checked both for the exact distribution and for the large-sample approximation.
 func TestRatioIntervalCovers(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, c := range []struct{ n, m, rounds int }{{6, 6, 2000}, {12, 8, 1000}, {40, 40, 400}} {
@@ -32,7 +33,7 @@ func TestRatioIntervalCovers(t *testing.T) {
 			a, b := draw(c.n, 1), draw(c.m, 1.5)
 			low, high, ok := RatioInterval(a, b)
 			if !ok {
-				t.Fatalf("%d and %d: no interval", c.n, c.m)
+				t.Fatalf("sample sizes %d and %d: got no confidence interval", c.n, c.m)
 			}
 			if low <= 1.5 && 1.5 <= high {
 				covered++
@@ -42,10 +43,10 @@ func TestRatioIntervalCovers(t *testing.T) {
 			}
 		}
 		if share := float64(covered) / float64(c.rounds); share < .93 {
-			t.Errorf("%d and %d values: got coverage %.3f, want .95", c.n, c.m, share)
+			t.Errorf("sample sizes %d and %d: got coverage %.3f, want .95", c.n, c.m, share)
 		}
 		if share := float64(alarms) / float64(c.rounds); share > .075 {
-			t.Errorf("%d and %d values: got false positive rate %.3f, want at most .05", c.n, c.m, share)
+			t.Errorf("sample sizes %d and %d: got false positive rate %.3f, want at most .05", c.n, c.m, share)
 		}
 	}
 }
@@ -77,7 +78,7 @@ func TestApproximateRankSumMatchesExactTest(t *testing.T) {
 	}
 }
 
-// With the sample size that SampleFor returns, the test has a power of about 80%.
+// With the sample size that SampleFor returns, the rank-sum test has a power of about 80%.
 func TestSampleForReachesTargetPower(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 6))
 	draw := func(n int, factor float64) Sample {
@@ -89,14 +90,16 @@ func TestSampleForReachesTargetPower(t *testing.T) {
 	}
 	n, ok := SampleFor(1.1, draw(1000, 1), 1)
 	if !ok || n < 15 || n > 22 {
-		t.Fatalf("got %d, %v, want about 18", n, ok)
+		t.Fatalf("SampleFor = %d, %v; want about 18, true", n, ok)
 	}
-	for tests, minimum := range map[int]int{1: 4, 3: 5, 8: 6, 100: 8} { // with 6 and 6 values, 2 of 924 orders are extreme
+	// The minimum sample size grows with the number of tests. For example, two samples of 6 give p ≥ 2/924.
+	for tests, minimum := range map[int]int{1: 4, 3: 5, 8: 6, 100: 8} {
 		if got, _ := SampleFor(10, draw(1000, 1), tests); got != minimum {
-			t.Errorf("one of %d tests: got %d, want %d, the minimum for a significant result", tests, got, minimum)
+			t.Errorf("corrected for %d tests: got sample size %d, want %d, the minimum for a significant result", tests, got,
+				minimum)
 		}
 		if got, _ := SampleFor(1.1, draw(1000, 1), tests); tests > 1 && got <= n {
-			t.Errorf("one of %d tests: got %d, want more than %d", tests, got, n)
+			t.Errorf("corrected for %d tests: got sample size %d, want more than %d", tests, got, n)
 		}
 	}
 	found := 0
@@ -106,6 +109,6 @@ func TestSampleForReachesTargetPower(t *testing.T) {
 		}
 	}
 	if found < 370 || found > 440 {
-		t.Errorf("detected the factor in %d of 500 samples, want about 400", found)
+		t.Errorf("detected the factor of 1.1 in %d of 500 comparisons, want about 400", found)
 	}
 }

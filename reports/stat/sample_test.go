@@ -17,6 +17,7 @@ func TestMinSampleMatchesRuleR9(t *testing.T) {
 	}
 }
 
+// upTo returns the sample 1, 2, ..., n.
 func upTo(n int) stat.Sample {
 	s := make(stat.Sample, n)
 	for i := range s {
@@ -27,7 +28,7 @@ func upTo(n int) stat.Sample {
 
 func TestQuantileRequiresMinimumSample(t *testing.T) {
 	if _, ok := upTo(5).Quantile(.5); ok {
-		t.Error("median of 5 values: got ok")
+		t.Error("got a median for 5 values, want ok = false")
 	}
 	for _, c := range []struct {
 		n    int
@@ -50,7 +51,7 @@ func TestIntervalOfTheMedian(t *testing.T) {
 		}
 	}
 	if _, _, ok := upTo(5).Interval(.5); ok {
-		t.Error("n=5: got ok")
+		t.Error("got a confidence interval for 5 values, want ok = false")
 	}
 }
 
@@ -70,7 +71,7 @@ func TestIntervalCoversTheTrueQuantile(t *testing.T) {
 			}
 			low, high, ok := stat.Sorted(values).Interval(c.q)
 			if !ok {
-				t.Fatalf("q=%v n=%d: not ok", c.q, c.n)
+				t.Fatalf("q=%v n=%d: got no confidence interval", c.q, c.n)
 			}
 			if low <= truth && truth <= high {
 				covered++
@@ -88,13 +89,13 @@ func TestDisjoint(t *testing.T) {
 		high[i] = 100 + float64(i)
 	}
 	if disjoint, ok := stat.Disjoint(low, high, .5); !disjoint || !ok {
-		t.Errorf("far apart: got %v %v", disjoint, ok)
+		t.Errorf("distant samples: got disjoint = %v, ok = %v; want true, true", disjoint, ok)
 	}
 	if disjoint, ok := stat.Disjoint(low, low, .5); disjoint || !ok {
-		t.Errorf("identical samples: got %v %v", disjoint, ok)
+		t.Errorf("identical samples: got disjoint = %v, ok = %v; want false, true", disjoint, ok)
 	}
 	if _, ok := stat.Disjoint(low, upTo(5), .5); ok {
-		t.Error("too small: got ok")
+		t.Error("sample of 5 values: got ok = true, want false")
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
+// check evaluates the regression gate with a limit on one metric, and returns the outcome and its explanation.
 func check(t *testing.T, c *versus.Comparison, metric string, limit float64) (versus.Gate, string) {
 	t.Helper()
 	gate, lines, err := c.Check([]versus.Limit{{Metric: metric, Most: limit}})
@@ -27,7 +28,7 @@ func suggested(t *testing.T, text, prefix string) (value int) {
 		value = max(value, n)
 	}
 	if value == 0 {
-		t.Fatalf("no %q in\n%s", prefix, text)
+		t.Fatalf("no number follows %q in\n%s", prefix, text)
 	}
 	return value
 }
@@ -46,16 +47,17 @@ func TestHugeDifferenceNeedsNoInterval(t *testing.T) {
 		p50, p99 := verdictOf(t, got, "transport=tcp", "response p50"), verdictOf(t, got, "transport=tcp", "response p99")
 		gate, lines := check(t, got, "response.p50", .1)
 		if p50.Verdict != c.want || p99.Verdict != versus.CannotResolve || gate != c.gate {
-			t.Errorf("times %v: p50 %s, p99 %s, gate %v: %s", c.factor, p50.Verdict, p99.Verdict, gate, lines)
+			t.Errorf("latency factor %v: got verdicts %s for p50 and %s for p99, and gate %v: %s", c.factor, p50.Verdict,
+				p99.Verdict, gate, lines)
 		}
 	}
-	// The latency of an overloaded side is a lower bound: it can be worse, but not better.
+	// The latency of an overloaded result is a lower bound, so the comparison can find it worse, but not better.
 	for factor, want := range map[float64]versus.Verdict{383: versus.Worse, 1.0 / 383: versus.CannotResolve} {
 		fresh := l.result(2, 1, factor)
 		fresh.Summary.Findings = []result.Finding{{Arm: "transport=tcp", Severity: result.SeverityOverload}}
 		c := compare(t, versus.Options{}, l.result(1, 1, 1), fresh)
 		if got := verdictOf(t, c, "transport=tcp", "response p50").Verdict; got != want {
-			t.Errorf("overloaded, times %v: got %s, want %s", factor, got, want)
+			t.Errorf("overloaded, latency factor %v: got verdict %s, want %s", factor, got, want)
 		}
 	}
 }
@@ -65,28 +67,29 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	c := compare(t, versus.Options{}, l.result(1, 3, 1), l.result(2, 3, 1))
 	gate, lines := check(t, c, "response.p50", .02)
 	if runs := suggested(t, lines, "--runs"); gate != versus.GateUnknown || runs <= 3 {
-		t.Errorf("got %v, want more than 3 runs in\n%s", gate, lines)
+		t.Errorf("got gate %v, want GateUnknown and a suggestion of more than 3 runs in\n%s", gate, lines)
 	}
 	limit := float64(suggested(t, lines, "a limit of"))
 	if gate, lines := check(t, c, "response.p50", limit/100); gate != versus.GateHeld {
-		t.Errorf("the suggested limit does not pass: %s", lines)
+		t.Errorf("the gate does not pass with the suggested limit: %s", lines)
 	}
 	if gate, _ := check(t, c, "response.p50", (limit-1)/100); gate == versus.GateHeld {
-		t.Errorf("a limit below the suggested %v%% passes too", limit)
+		t.Errorf("the gate also passes with a limit below the suggested %v%%", limit)
 	}
-	for i, row := range c.Table().Rows { // --trials counts per run
+	for i, row := range c.Table().Rows { // --trials is the number of trials per run
 		if r := c.Rows[i]; r.Arm == "transport=tcp" && r.Metric == "outage after leader-kill" {
 			if trials := suggested(t, row[8].Text, "--trials"); 3*trials < r.Needed || 3*(trials-1) >= r.Needed {
-				t.Errorf("got %q for %d trials in 3 runs", row[8].Text, r.Needed)
+				t.Errorf("got advice %q, want the minimum --trials that gives %d trials in 3 runs", row[8].Text, r.Needed)
 			}
 		}
 	}
-	// No number of runs decides a difference between the margin and the noise floor.
+	// If a difference lies between the equivalence margin and the noise floor, more runs cannot make the comparison
+	// conclusive. The advice is then a wider margin.
 	o := versus.Options{Floor: l.result(1, 8, 1.02)}
 	c = compare(t, o, l.result(1, 8, 1), l.result(2, 8, 1.2))
 	o.Threshold = float64(suggested(t, c.Text(), "--equivalence-margin")) / 100
 	c = compare(t, o, l.result(1, 8, 1), l.result(2, 8, 1.2))
 	if got := verdictOf(t, c, "transport=tcp", "response p50").Verdict; got != versus.Same {
-		t.Errorf("with the suggested margin of %v: got %s", o.Threshold, got)
+		t.Errorf("with the suggested equivalence margin of %v: got verdict %s, want Same", o.Threshold, got)
 	}
 }

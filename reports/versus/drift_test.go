@@ -18,6 +18,7 @@ func compareArms(t *testing.T, o versus.Options, r *result.Result) *versus.Compa
 	return c
 }
 
+// The noise floor (Options.Floor) is a repeat of the base result, which measures how much the host drifts.
 func TestGateUsesNoiseFloor(t *testing.T) {
 	l := newLab(t)
 	for _, c := range []struct {
@@ -26,16 +27,17 @@ func TestGateUsesNoiseFloor(t *testing.T) {
 	}{
 		{1.02, 1, versus.GateHeld},
 		{1.2, 1, versus.GateUnknown},   // the measured drift may hide a regression
-		{1.02, 1.3, versus.GateFailed}, // the run-to-run spread explains the noise floor
+		{1.02, 1.3, versus.GateFailed}, // the noise floor is within the run-to-run variation
 	} {
 		got := compare(t, versus.Options{Floor: l.result(1, 8, c.floor)}, l.result(1, 8, 1), l.result(1, 8, c.factor+.001))
 		gate, lines := check(t, got, "response.p50", .1)
 		if gate != c.want || gate != versus.GateHeld && !strings.Contains(lines, "%], drift ±") {
-			t.Errorf("%+v: got %v: %s", c, gate, lines)
+			t.Errorf("%+v: got gate %v: %s", c, gate, lines)
 		}
 	}
 }
 
+// Injected delay is constant, so the allowance for host drift does not apply to that part of the latency.
 func TestInjectedDelayDoesNotDrift(t *testing.T) {
 	l := newLab(t)
 	for floorUs, want := range map[float64]versus.Gate{600: versus.GateUnknown, 10_600: versus.GateFailed} {
@@ -47,14 +49,16 @@ func TestInjectedDelayDoesNotDrift(t *testing.T) {
 		}
 		c := compare(t, versus.Options{}, base, fresh)
 		if gate, lines := check(t, c, "response.p50", .1); gate != want {
-			t.Errorf("minimum latency of %v µs: got %v: %s", floorUs, gate, lines)
+			t.Errorf("p50, with an estimated minimum latency of %v µs: got gate %v: %s", floorUs, gate, lines)
 		}
-		if gate, lines := check(t, c, "response.p99", .1); gate != versus.GateUnknown { // mostly not the delay
-			t.Errorf("minimum latency of %v µs: got %v: %s", floorUs, gate, lines)
+		if gate, lines := check(t, c, "response.p99",
+			.1); gate != versus.GateUnknown { // injected delay is a small part of p99
+			t.Errorf("p99, with an estimated minimum latency of %v µs: got gate %v, want GateUnknown: %s", floorUs, gate, lines)
 		}
 	}
 }
 
+// Without network namespaces, TCP's packet loss is only modeled, so TCP and QUIC cannot be compared under loss.
 func TestModeledLossIsInconclusive(t *testing.T) {
 	l := newLab(t)
 	for _, factor := range []float64{.01, 1, 2} {
@@ -66,12 +70,12 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 					"transport": transport, "placement": placement, "link": map[string]any{"loss": .01},
 				}
 			}
-			c := compareArms(t, versus.Options{Floor: l.result(3, 12, 5)}, r) // arms ignore the noise floor
+			c := compareArms(t, versus.Options{Floor: l.result(3, 12, 5)}, r) // CompareArms ignores the noise floor
 			gate, lines := check(t, c, "response.p50", .1)
 			verdict := verdictOf(t, c, "transport=quic", "response p50").Verdict
 			if (verdict != versus.CannotResolve) != decided || (gate != versus.GateUnknown) != decided ||
 				strings.Contains(lines, "not comparable") == decided {
-				t.Errorf("%s, times %v: got %s and gate %v: %s", placement, factor, verdict, gate, lines)
+				t.Errorf("placement %s, latency factor %v: got verdict %s and gate %v: %s", placement, factor, verdict, gate, lines)
 			}
 		}
 	}
@@ -80,7 +84,7 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 	const rounds, arm, metric = 12, "transport=quic", "response p50"
 	l := newLab(t)
-	// The host varies by a factor of 9 over the rounds, and the second arm is 30% slower.
+	// Host drift changes latency by a factor of 9 over the rounds, and the second arm is 30% slower.
 	measure := func(seed uint64, factor float64, reversed bool) *result.Result {
 		r := l.result(seed, rounds, factor)
 		r.Summary.Sequential = &result.Sequential{}
@@ -94,19 +98,22 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 	for reversed, want := range map[bool]versus.Verdict{false: versus.Worse, true: versus.CannotResolve} {
 		c := compareArms(t, versus.Options{}, measure(1, 1, reversed))
 		if got := verdictOf(t, c, arm, metric); got.Verdict != want {
-			t.Errorf("reversed %v: got %s [%v, %v], want %s", reversed, got.Verdict, got.Low, got.High, want)
+			t.Errorf("reversed rounds = %v: got verdict %s with interval [%v, %v], want %s", reversed, got.Verdict, got.Low,
+				got.High, want)
 		}
 		if text := c.Text(); reversed && !strings.Contains(text, "--budget") {
-			t.Errorf("an inconclusive pair must advise a larger budget:\n%s", text)
+			t.Errorf("an inconclusive paired comparison does not suggest a larger --budget:\n%s", text)
 		}
 	}
 	base := measure(1, 1, false)
 	got := verdictOf(t, compare(t, versus.Options{Floor: base}, base, measure(2, 1.3, false)), arm, metric)
 	if got.Verdict != versus.CannotResolve || !(got.Low < .9) {
-		t.Errorf("two results: got %s [%v, %v], want an unpaired interval", got.Verdict, got.Low, got.High)
+		t.Errorf("two results: got verdict %s with interval [%v, %v], want the wide interval of an unpaired comparison",
+			got.Verdict, got.Low, got.High)
 	}
 }
 
+// The storage check's verdict contains a measured time. Two verdicts that differ only in that time count as equal.
 func TestTimedStorageVerdictsDoNotPreventAComparison(t *testing.T) {
 	l := newLab(t)
 	base, fresh := l.result(1, 6, 1), l.result(2, 6, 1)
@@ -117,7 +124,7 @@ func TestTimedStorageVerdictsDoNotPreventAComparison(t *testing.T) {
 		fresh.Manifest.Storage = storage
 		c := compare(t, versus.Options{}, base, fresh)
 		if gate, lines := check(t, c, "response.p50", .1); gate != versus.GateHeld || len(c.Warnings) != warnings {
-			t.Errorf("%s: got gate %v, %s, and the warnings %q", storage, gate, lines, c.Warnings)
+			t.Errorf("storage %s: got gate %v (%s) and warnings %q", storage, gate, lines, c.Warnings)
 		}
 	}
 }

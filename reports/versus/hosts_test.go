@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// onHosts adds three hosts to a result, and applies change to the last one.
+// onHosts adds three node hosts and a load generator host to a result, and applies change to the host of node 3.
 func onHosts(r *result.Result, change func(*result.Host)) *result.Result {
 	for node := range uint64(3) {
 		h := result.Host{Name: fmt.Sprintf("vm%d", node), Node: node + 1, Program: strings.Repeat("a", 64)}
@@ -49,10 +49,10 @@ func TestCompareChecksEveryHost(t *testing.T) {
 	other.Manifest.Hosts[3].Network.Congestion = "bbr"
 	_, err := versus.Compare(base, []*result.Result{other}, versus.Options{})
 	if err == nil || !strings.Contains(err.Error(), "the load generator's congestion control bbr, not cubic") {
-		t.Errorf("got %v, want a refusal for the load generator's network", err)
+		t.Errorf("got %v, want an error that names the load generator's congestion control", err)
 	}
 	if _, err := versus.Compare(base, []*result.Result{l.result(2, 6, 1)}, versus.Options{}); err == nil {
-		t.Error("got no error for comparing three hosts with one")
+		t.Error("got no error when comparing a three-host result with a single-host result")
 	}
 	for text, change := range map[string]func(h){
 		"node 3's kernel":  func(h h) { h.Environment.Kernel = "6.2.0" },

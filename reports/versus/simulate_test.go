@@ -26,8 +26,8 @@ func heavyTailedNoise(random *rand.Rand, sigma float64) float64 {
 	return math.Exp(noise)
 }
 
-// noisy returns a copy of base with the given number of noisy runs per arm and with noisy outages, all scaled by
-// factor.
+// noisy returns a copy of base with the given number of runs per arm. Latencies and outages have heavy-tailed noise and
+// are scaled by factor.
 func noisy(base *result.Result, random *rand.Rand, runs int, sigma, factor float64) *result.Result {
 	r := *base
 	r.Summary.Arms = append([]result.Arm{}, base.Summary.Arms...)
@@ -53,8 +53,8 @@ func noisy(base *result.Result, random *rand.Rand, runs int, sigma, factor float
 
 const simulatedSigma = .06 // 6% standard deviation between runs of identical code
 
-// Rule R17: with heavy-tailed noise, at most 5% of A/A comparisons report a difference in any metric of any arm, for
-// few runs and for many. The seed is fixed, so the test is deterministic.
+// With heavy-tailed noise, at most 5% of A/A comparisons report a difference in any metric of any arm, whatever the
+// number of runs. The random seed is fixed, so the test is deterministic.
 func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 	base := newLab(t).result(1, 5, 1)
 	for _, c := range []struct{ runs, pairs int }{{3, 200}, {10, 200}, {100, 50}} {
@@ -62,7 +62,7 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 		alarms, rows := 0, 0
 		for range c.pairs {
 			a, b := noisy(base, random, c.runs, simulatedSigma, 1), noisy(base, random, c.runs, simulatedSigma, 1)
-			compared := compare(t, versus.Options{Floor: a}, a, b) // the minimum allowance for drift
+			compared := compare(t, versus.Options{Floor: a}, a, b) // gives the minimum allowance for host drift
 			rows = len(compared.Rows)
 			for i := range compared.Rows {
 				if v := compared.Rows[i].Verdict; v == versus.Better || v == versus.Worse {
@@ -78,9 +78,9 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 	}
 }
 
-// A true shift of twice the noise is detected, with the right sign, in at least 75% of comparisons with 10 runs, and
-// always with 100. The test is corrected for 8 metrics. The shift is in addition to the 5% drift allowed for on a
-// steady host.
+// A true latency increase of two standard deviations is detected in at least 75% of comparisons with 10 runs, and
+// always with 100 runs. The significance level is corrected for 8 metrics. The increase is in addition to the 5% that
+// the comparison always allows for host drift.
 func TestTrueShiftIsDetected(t *testing.T) {
 	base := newLab(t).result(1, 5, 1)
 	const metric = "response p50"
@@ -103,14 +103,14 @@ func TestTrueShiftIsDetected(t *testing.T) {
 				t.Errorf("5 runs: got a suggested sample size of %d, want more", got.Needed)
 			}
 		}
-		t.Logf("%d runs: a shift of twice the noise was found in %d of %d pairs", c.runs, found, c.pairs)
+		t.Logf("%d runs: an increase of two standard deviations was detected in %d of %d pairs", c.runs, found, c.pairs)
 		if found < c.minFound || found > c.maxFound {
 			t.Errorf("%d runs: detected in %d of %d pairs, want %d to %d", c.runs, found, c.pairs, c.minFound, c.maxFound)
 		}
 	}
 }
 
-// Two results differ by a drift of 15% (one standard deviation), which all runs of a result share.
+// Host drift makes two results differ with a standard deviation of 15%. It affects all runs of a result equally.
 func TestDriftIsNotReportedAsDifference(t *testing.T) {
 	const pairs, runs, drift = 200, 6, .15
 	base := newLab(t).result(1, runs, 1)
@@ -119,7 +119,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 		name     string
 		floor    string
 		factor   float64
-		min, max int // percentage of the pairs with a difference
+		min, max int // expected percentage of pairs reported as different
 	}{
 		{"identical code", "", 1, 0, 5},
 		{"identical code with a repeat", "repeat", 1, 0, 5},
@@ -129,7 +129,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 		random, found := rand.New(rand.NewPCG(56, 2)), 0
 		day := func(factor float64) *result.Result {
 			r := noisy(base, random, runs, simulatedSigma, factor*math.Exp(drift/math.Sqrt2*random.NormFloat64()))
-			r.Trials = nil // timeouts do not drift
+			r.Trials = nil // outages depend on timeouts, which host drift does not affect
 			return r
 		}
 		for range pairs {
@@ -166,7 +166,7 @@ func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 		{.5, 2, versus.GateFailed, "-50%"},
 		{2, 1, versus.GateHeld, "+100%"},
 		{1, 1, versus.GateHeld, ""},
-		{.85, 1, versus.GateHeld, ""}, // within the spread of calibrations
+		{.85, 1, versus.GateHeld, ""}, // within the normal variation of the calibration
 		{.77, 1, versus.GateHeld, "-23%"},
 	} {
 		got := compare(t, versus.Options{}, on(1, l.result(1, 6, 1)), on(c.host, l.result(2, 6, c.factor)))
@@ -175,7 +175,7 @@ func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 		if gate != c.gate || strings.Contains(lines, "--runs") || strings.Count(text, "response.p50") != 1 ||
 			strings.Contains(text, "calibrated latency changed by "+c.want) != (c.want != "") ||
 			!strings.Contains(text, "assumes that there was no drift") || !strings.Contains(text, "raftmark ab") {
-			t.Errorf("%+v: got gate %v, %s, and\n%s", c, gate, lines, text)
+			t.Errorf("%+v: got gate %v (%s) and comparison\n%s", c, gate, lines, text)
 		}
 	}
 }

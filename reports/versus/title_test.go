@@ -22,6 +22,6 @@ func TestFirstScreen(t *testing.T) {
 	r.Manifest.Commit, r.Manifest.Environment.GOMAXPROCS = strings.Repeat("c0ffee1", 5), 7
 	d, _ := compare(t, versus.Options{Anyway: true}, l.result(3, 12, 1), r).Document()
 	if !strings.Contains(d.Lead, "commit c0ffee1") || !strings.Contains(d.Lead, "different conditions: GOMAXPROCS 7") {
-		t.Errorf("the lead does not name what differs: %s", d.Lead)
+		t.Errorf("the lead paragraph does not name the differing commit and GOMAXPROCS: %s", d.Lead)
 	}
 }

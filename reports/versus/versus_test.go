@@ -70,6 +70,7 @@ func compare(t *testing.T, o versus.Options, base *result.Result, news ...*resul
 	return c
 }
 
+// verdictOf returns the comparison row for an arm and a metric.
 func verdictOf(t *testing.T, c *versus.Comparison, arm, metric string) versus.Row {
 	t.Helper()
 	for _, r := range c.Rows {
@@ -95,7 +96,7 @@ func TestFalsePositiveRate(t *testing.T) {
 			}
 		}
 	}
-	if alarms > 5 { // 2 of 40 are expected, and 6 or more have a probability of 1 in 70
+	if alarms > 5 { // 2 of 40 are expected; the probability of 6 or more is 1 in 70
 		t.Errorf("%d of %d A/A pairs differ, want at most 5", alarms, pairs)
 	}
 }
@@ -109,7 +110,8 @@ func TestRatioMatchesRowValues(t *testing.T) {
 	for _, row := range table.Rows {
 		base, fresh, ratio := number(t, row[3].Exact), number(t, row[4].Exact), row[5].Text
 		if want := 100 * (fresh/base - 1); math.Abs(number(t, ratio)-want) > .5 {
-			t.Errorf("%s: %v and %v have the change %s, want %.1f%%", row[1].Text, base, fresh, ratio, want)
+			t.Errorf("%s: base value %v and new value %v are shown as a change of %s, want %.1f%%", row[1].Text, base, fresh,
+				ratio, want)
 		}
 	}
 	for i := range c.Rows {
@@ -119,15 +121,16 @@ func TestRatioMatchesRowValues(t *testing.T) {
 	}
 }
 
-// Consecutive results of one commit on one host have differed by 2.8%, with p = 0.03.
+// Host drift alone has made consecutive results of one commit differ by 2.8% (p = 0.03). A difference of that size must
+// not be reported as significant.
 func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 	l := newLab(t)
 	base, fresh := l.result(1, 40, 1), l.result(2, 40, 1.03)
 	for floor, want := range map[*result.Result]versus.Verdict{nil: versus.CannotResolve, base: versus.Same} {
-		o := versus.Options{Floor: floor, Threshold: .15} // the minimum drift takes up 5%
+		o := versus.Options{Floor: floor, Threshold: .15} // includes the minimum drift allowance of 5%
 		got := verdictOf(t, compare(t, o, base, fresh), "transport=quic", "response p50")
 		if got.Verdict != want || got.P < .05 {
-			t.Errorf("%s with p = %.3f, want %s and no significant difference", got.Verdict, got.P, want)
+			t.Errorf("got verdict %s with p = %.3f, want %s with p of at least 0.05", got.Verdict, got.P, want)
 		}
 	}
 }
@@ -142,7 +145,8 @@ func TestChangeIsDetectedWithItsMagnitude(t *testing.T) {
 		got := verdictOf(t, compare(t, versus.Options{}, base, l.result(2, 8, c.factor)), "transport=tcp", "response p99")
 		if got.Verdict != c.want || got.Ratio < c.factor-.05 || got.Ratio > c.factor+.05 ||
 			got.Low > c.factor || got.High < c.factor {
-			t.Errorf("times %v: %s, %.3f [%.3f, %.3f]", c.factor, got.Verdict, got.Ratio, got.Low, got.High)
+			t.Errorf("latency factor %v: got verdict %s and ratio %.3f with interval [%.3f, %.3f]", c.factor, got.Verdict,
+				got.Ratio, got.Low, got.High)
 		}
 	}
 }
@@ -159,7 +163,7 @@ func TestFloorAndThresholdHideSmallDifferences(t *testing.T) {
 	}{
 		{"unknown drift", versus.Options{}, versus.CannotResolve},
 		{"a steady host", versus.Options{Floor: l.result(1, 8, 1.005)}, versus.Worse},
-		{"noise floor as large", versus.Options{Floor: l.result(3, 8, 1.3)}, versus.CannotResolve},
+		{"noise floor larger than the difference", versus.Options{Floor: l.result(3, 8, 1.3)}, versus.CannotResolve},
 		{"threshold below the difference", versus.Options{Floor: base, Threshold: .05}, versus.Worse},
 		{"threshold above the difference", versus.Options{Floor: base, Threshold: .4}, versus.Same},
 	} {
@@ -175,7 +179,7 @@ func TestThreeRunsAreConclusiveButOneIsNot(t *testing.T) {
 		c := compare(t, versus.Options{}, l.result(1, runs, 1), l.result(2, runs, 3))
 		got := verdictOf(t, c, "transport=tcp", "response p50")
 		if got.Verdict != want || strings.Contains(c.Text(), "--runs 3") != (runs == 1) {
-			t.Errorf("%d runs: want %s in\n%s", runs, want, c.Text())
+			t.Errorf("%d runs: want verdict %s, and advice to use 3 runs only after a single run; got\n%s", runs, want, c.Text())
 		}
 	}
 }
@@ -198,7 +202,7 @@ func TestCompareRejectsDifferentConditions(t *testing.T) {
 		_, err := versus.Compare(base, []*result.Result{fresh}, versus.Options{})
 		var conditions *versus.ConditionsError
 		if !errors.As(err, &conditions) || !strings.Contains(err.Error(), field) {
-			t.Errorf("%s: got %v, want a ConditionsError that names it", field, err)
+			t.Errorf("different %s: got %v, want a ConditionsError that names the field", field, err)
 		}
 		c := compare(t, versus.Options{Anyway: true}, base, fresh)
 		if len(c.Warnings) != 1 || !strings.Contains(c.Text(), "WARNING: ") {
@@ -207,7 +211,7 @@ func TestCompareRejectsDifferentConditions(t *testing.T) {
 	}
 }
 
-// The gate can fail, and an inconclusive comparison does not pass it (trap T11).
+// The regression gate can fail, and an inconclusive comparison does not pass it.
 func TestGate(t *testing.T) {
 	l := newLab(t)
 	base := l.result(1, 8, 1)
@@ -218,7 +222,7 @@ func TestGate(t *testing.T) {
 		want   versus.Gate
 	}{
 		{1.8, 8, "response p99=10%", versus.GateFailed},
-		{1.3, 8, "response p99=10%", versus.GateUnknown}, // may be drift
+		{1.3, 8, "response p99=10%", versus.GateUnknown}, // the difference may be host drift
 		{1.3, 8, "response p99=60%", versus.GateHeld},
 		{1.3, 8, "response p99=30%", versus.GateUnknown},
 		{.8, 8, "response p99=0%", versus.GateHeld},
@@ -233,7 +237,8 @@ func TestGate(t *testing.T) {
 		}
 		got, lines, err := compare(t, versus.Options{}, base, l.result(2, c.runs, c.factor)).Check([]versus.Limit{limit})
 		if err != nil || got != c.want || (got == versus.GateHeld) != (len(lines) == 0) {
-			t.Errorf("times %v with %s: %v %q %v, want %v", c.factor, c.limit, got, lines, err, c.want)
+			t.Errorf("latency factor %v with limit %s: got gate %v, messages %q and error %v; want gate %v", c.factor, c.limit,
+				got, lines, err, c.want)
 		}
 	}
 	_, _, err := compare(t, versus.Options{}, base, base).Check([]versus.Limit{{Metric: "respnse p99", Most: .1}})
@@ -266,12 +271,12 @@ func TestMissingDataLeavesGateUnknown(t *testing.T) {
 		change(fresh)
 		c := compare(t, versus.Options{}, base, fresh)
 		if gate, lines, err := c.Check(limit); gate != versus.GateUnknown || len(lines) == 0 || err != nil {
-			t.Errorf("%s: got %v %q %v, want GateUnknown", name, gate, lines, err)
+			t.Errorf("%s: got gate %v, messages %q and error %v; want GateUnknown with a message", name, gate, lines, err)
 		}
 	}
 	fresh := l.result(2, 8, 1)
 	if gate, lines, err := compare(t, versus.Options{}, base, fresh).Check(limit); gate != versus.GateHeld || err != nil {
-		t.Errorf("complete data: got %v %q %v, want GateHeld", gate, lines, err)
+		t.Errorf("complete data: got gate %v, messages %q and error %v; want GateHeld", gate, lines, err)
 	}
 	fresh.Summary.Verdict = result.VerdictUnsafe
 	if c := compare(t, versus.Options{}, base, fresh); len(c.Unsafe) != 1 {
@@ -329,7 +334,7 @@ func TestPageIsWrittenOnce(t *testing.T) {
 	}
 }
 
-// Closed loops are compared run by run.
+// In a closed-loop result, each run contributes one value to the comparison.
 func TestClosedLoopsAreCompared(t *testing.T) {
 	l := newLab(t)
 	closed := func(seed uint64, perS float64) *result.Result {
@@ -352,27 +357,28 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 	c := compare(t, versus.Options{}, closed(1, 20000), closed(2, 10000))
 	got := verdictOf(t, c, "transport=tcp", "time a command, 64 proposers of 128 B")
 	if got.Verdict != versus.Worse || got.Ratio < 1.9 || got.Ratio > 2.1 || len(got.BaseValues) != 6 {
-		t.Errorf("half the rate: %s, %v times, of %d runs", got.Verdict, got.Ratio, len(got.BaseValues))
+		t.Errorf("half the throughput: got verdict %s and ratio %v from %d runs, want Worse and about 2 from 6 runs",
+			got.Verdict, got.Ratio, len(got.BaseValues))
 	}
 	if row := c.Table().Rows[0]; row[1].Text != "throughput[proposers=64,payload=128B]" ||
 		!strings.HasSuffix(row[3].Text, "/s") || math.Abs(number(t, row[5].Text)+50) > 2 {
-		t.Errorf("throughput is shown as %+v", row)
+		t.Errorf("got row %+v, want it to show that throughput halved", row)
 	}
 	for _, text := range []string{"throughput=10%", "throughput[proposers=64]=10%", got.Metric + "=10%"} {
 		limit, _ := versus.ParseLimit(text)
 		if gate, _, err := c.Check([]versus.Limit{limit}); gate != versus.GateFailed || err != nil {
-			t.Errorf("%s: got %v, %v, want it to fail", text, gate, err)
+			t.Errorf("limit %s: got gate %v and error %v, want GateFailed", text, gate, err)
 		}
 	}
 	c = compare(t, versus.Options{Floor: closed(1, 20000), Threshold: .2}, closed(1, 20000), closed(2, 10000))
 	got = verdictOf(t, c, "transport=tcp", "service p50, 64 proposers of 128 B")
 	if got.Verdict != versus.Same {
-		t.Errorf("equal service times: got %s", got.Verdict)
+		t.Errorf("equal service times: got verdict %s, want Same", got.Verdict)
 	}
 }
 
-// A knee that the system caused is compared. If the load generator or the search range ended the search, the knee is
-// only a lower bound.
+// The knee (maximum sustained rate) is compared as an exact value if the system was the bottleneck. If the load
+// generator or the search range ended the search, the knee is only a lower bound.
 func TestKneesAreCompared(t *testing.T) {
 	l := newLab(t)
 	knees := func(seed uint64, bound string, perS float64) *result.Result {
@@ -396,7 +402,7 @@ func TestKneesAreCompared(t *testing.T) {
 	for perS, want := range map[float64]versus.Verdict{10_000: versus.CannotResolve, 40_000: versus.Better} {
 		c := compare(t, versus.Options{}, base, knees(3, result.BoundGenerator, perS))
 		if row := verdictOf(t, c, "transport=tcp", metric); row.Verdict != want {
-			t.Errorf("a knee of at least %v: got %s, want %s", perS, row.Verdict, want)
+			t.Errorf("knee of at least %v ops/s: got verdict %s, want %s", perS, row.Verdict, want)
 		}
 	}
 }

@@ -12,13 +12,14 @@ import (
 	"time"
 )
 
-// waitTimeout bounds the wait for an expected event. Data that does not arrive within quietPeriod counts as held.
+// waitTimeout bounds the wait for an expected event. Data that does not arrive within quietPeriod counts as held back
+// by a fault rule.
 const (
 	waitTimeout = time.Minute
 	quietPeriod = 30 * time.Millisecond
 )
 
-// pair dials peer 2 through l, and returns that connection and its other end, which has no faults.
+// pair dials peer 2 through l. It returns the dialed connection and the peer's end, which has no fault injection.
 func pair(t *testing.T, l *Links) (conn, peer net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -45,7 +46,7 @@ func pair(t *testing.T, l *Links) (conn, peer net.Conn) {
 	return conn, peer
 }
 
-// newLinks returns links with rules.
+// newLinks returns connection-level Links with the given rules.
 func newLinks(t *testing.T, rules ...Rule) *Links {
 	t.Helper()
 	l := New(ConnectionLevel, 7)
@@ -64,7 +65,7 @@ func mustAdd(t *testing.T, l *Links, rules ...Rule) {
 func write(t *testing.T, c net.Conn, text string) {
 	t.Helper()
 	if n, err := c.Write([]byte(text)); n != len(text) || err != nil {
-		t.Fatalf("wrote %d of %q: %v", n, text, err)
+		t.Fatalf("wrote %d bytes of %q: %v", n, text, err)
 	}
 }
 
@@ -83,13 +84,14 @@ func wantSilence(t *testing.T, c net.Conn) {
 		t.Fatal(err)
 	}
 	if n, err := c.Read(make([]byte, 1)); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Fatalf("read %d bytes, %v, want nothing", n, err)
+		t.Fatalf("read %d bytes with error %v, want no data and a timeout", n, err)
 	}
 	if err := c.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
 }
 
+// hits returns how often the rules of l have affected traffic, in total.
 func hits(l *Links) (sum int64) {
 	for _, r := range l.Rules() {
 		sum += r.Hits
@@ -110,14 +112,14 @@ func TestNilLinksInjectNoFaults(t *testing.T) {
 	var l *Links
 	conn, peer := pair(t, l)
 	if _, ok := conn.(*net.TCPConn); !ok || l.Accepted(peer) != peer {
-		t.Errorf("got %T, want the connection itself", conn)
+		t.Errorf("got %T, want the unwrapped connection", conn)
 	}
 	if err := Greeted(peer, 1, "append"); err != nil || l.Active() || len(l.Rules()) != 0 || l.Close() != nil {
 		t.Errorf("nil Links injects faults: %v", err)
 	}
 	buffers := net.Buffers{[]byte("a"), []byte("bc")}
 	if n, err := WriteBuffers(conn, &buffers); n != 3 || err != nil {
-		t.Errorf("wrote %d, %v", n, err)
+		t.Errorf("WriteBuffers = %d, %v; want 3, nil", n, err)
 	}
 	wantRead(t, peer, "abc")
 }
@@ -130,17 +132,17 @@ func TestCutHoldsOutboundData(t *testing.T) {
 	write(t, conn, "during ")
 	buffers := net.Buffers{[]byte("it "), []byte("too ")}
 	if n, err := WriteBuffers(conn, &buffers); n != 7 || err != nil {
-		t.Fatalf("wrote %d, %v", n, err)
+		t.Fatalf("WriteBuffers = %d, %v; want 7, nil", n, err)
 	}
 	wantRead(t, peer, "before ")
 	wantSilence(t, peer)
 	write(t, peer, "the other way")
 	wantRead(t, conn, "the other way")
 	if hits(l) != 2 {
-		t.Errorf("%d hits, want 2", hits(l))
+		t.Errorf("got %d rule hits, want 2", hits(l))
 	}
 	if n := l.Clear(""); n != 1 {
-		t.Errorf("cleared %d, want 1", n)
+		t.Errorf("Clear removed %d rules, want 1", n)
 	}
 	wantRead(t, peer, "during it too ")
 	write(t, conn, "after")
@@ -167,10 +169,10 @@ func TestCutHoldsInboundData(t *testing.T) {
 	if err := peer.Close(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the cut is hit", func() bool { return hits(l) > 0 })
+	eventually(t, "the cut rule has a hit", func() bool { return hits(l) > 0 })
 	select {
 	case got := <-read:
-		t.Fatalf("read %q through a cut", got)
+		t.Fatalf("read %q although the link is cut", got)
 	case <-time.After(quietPeriod):
 	}
 	l.Clear("other")
@@ -225,7 +227,7 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	}
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
 	go func() { greeted <- Greeted(conn, 2, "append") }()
-	eventually(t, "the cut is hit", func() bool { return hits(l) > 0 })
+	eventually(t, "the cut rule has a hit", func() bool { return hits(l) > 0 })
 	_ = conn.Close()
 	if err := <-greeted; !errors.Is(err, net.ErrClosed) {
 		t.Errorf("Greeted on a closed connection: got %v, want net.ErrClosed", err)
@@ -237,13 +239,13 @@ func TestBlockedWriteReturnsOnDeadlineOrClose(t *testing.T) {
 	l := newLinks(t, Rule{Direction: Out, Action: Cut})
 	conn, _ := pairUnderCut(t, l)
 	if n, err := conn.Write(make([]byte, HeldBytesMax)); n != HeldBytesMax || err != nil {
-		t.Fatalf("wrote %d, %v, want HeldBytesMax", n, err)
+		t.Fatalf("Write = %d, %v; want HeldBytesMax, nil", n, err)
 	}
 	if err := conn.SetWriteDeadline(time.Now().Add(quietPeriod)); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := conn.Write([]byte("more")); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Errorf("wrote %d, %v, want a timeout", n, err)
+		t.Errorf("Write = %d, %v; want 0 and a timeout", n, err)
 	}
 	if err := conn.SetWriteDeadline(time.Time{}); err != nil {
 		t.Fatal(err)
@@ -277,17 +279,17 @@ func TestHealedWritesKeepTheirOrder(t *testing.T) {
 	l.Clear("")
 	written := make(chan error, 1)
 	go func() { _, err := conn.Write([]byte{1}); written <- err }()
-	time.Sleep(5 * time.Millisecond) // gives the write time to overtake, if it can
+	time.Sleep(5 * time.Millisecond) // lets the write overtake the held data if ordering is broken
 	got := make([]byte, HeldBytesMax+1)
 	if _, err := io.ReadFull(peer, got); err != nil || <-written != nil {
 		t.Fatal(err)
 	}
 	if at := bytes.IndexByte(got, 1); at != HeldBytesMax {
-		t.Errorf("the last byte written arrived at offset %d", at)
+		t.Errorf("the last byte written arrived at offset %d, want HeldBytesMax", at)
 	}
 }
 
-// pairUnderCut connects a pair with the rules of l suspended, and then restores them.
+// pairUnderCut removes the rules of l, creates a connection pair, and then restores the rules.
 func pairUnderCut(t *testing.T, l *Links) (conn, peer net.Conn) {
 	t.Helper()
 	var rules []Rule
@@ -312,7 +314,7 @@ func TestPeerSeesCloseOnlyAfterCutHeals(t *testing.T) {
 		l.Clear("")
 		wantRead(t, peer, held)
 		if n, err := peer.Read(make([]byte, 1)); n != 0 || err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
-			t.Errorf("read %d, %v, want a closed connection", n, err)
+			t.Errorf("Read = %d, %v; want 0 and a closed connection", n, err)
 		}
 	}
 }
@@ -337,30 +339,31 @@ func TestDialObeysCutAndDelay(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), quietPeriod)
 	defer cancel()
 	if _, err := l.Dial(ctx, 2, "control", dial); !errors.Is(err, context.DeadlineExceeded) || len(dialed) != 0 {
-		t.Errorf("dialed through a cut: %v", err)
+		t.Errorf("dial over a cut link: got %v, want a timeout and no connection attempt", err)
 	}
 	if _, err := l.Dial(t.Context(), 3, "control", dial); !errors.Is(err, io.EOF) {
-		t.Errorf("dial of another peer: %v", err)
+		t.Errorf("dial of an unaffected peer: got %v, want the dialer's io.EOF", err)
 	}
 	<-dialed
 	result := make(chan error, 1)
 	go func() { _, err := l.Dial(t.Context(), 2, "control", dial); result <- err }()
-	eventually(t, "the dial waits", func() bool { return hits(l) == 2 })
+	eventually(t, "the dial is blocked by the cut", func() bool { return hits(l) == 2 })
 	l.Clear("")
 	if err := <-result; !errors.Is(err, io.EOF) {
-		t.Errorf("dial after the cut: %v", err)
+		t.Errorf("dial after the cut healed: got %v, want the dialer's io.EOF", err)
 	}
 	mustAdd(t, l, Rule{Direction: Both, Action: Delay, Delay: Duration(10 * time.Millisecond)})
 	begin := time.Now()
 	_, err := l.Dial(t.Context(), 2, "control", dial)
 	if !errors.Is(err, io.EOF) || time.Since(begin) < 20*time.Millisecond {
-		t.Errorf("dialed after %v, %v, want the delays of both directions", time.Since(begin), err)
+		t.Errorf("delayed dial returned after %v with %v, want at least 20 ms (10 ms per direction) and io.EOF",
+			time.Since(begin), err)
 	}
 }
 
-// Delays do not add up, because later writes are in flight at the same time.
+// The delays of consecutive writes overlap instead of adding up, as on a real link.
 func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
-	const delay, writes = 100 * time.Millisecond, 100 // their product far exceeds the delay on a busy host
+	const delay, writes = 100 * time.Millisecond, 100 // serial delays would take 10 s, too long to blame on a busy host
 	for _, direction := range []Direction{Out, In} {
 		l := newLinks(t, Rule{Direction: direction, Action: Delay, Delay: Duration(delay), Jitter: Duration(delay / 2)})
 		conn, peer := pairUnderCut(t, l)
@@ -380,13 +383,13 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 			t.Fatal(err)
 		}
 		if took := time.Since(begin); took < delay/2 {
-			t.Errorf("%s: first byte after %v, want at least %v", direction, took, delay/2)
+			t.Errorf("%s: the first byte arrived after %v, want at least %v", direction, took, delay/2)
 		}
 		if _, err := io.ReadFull(to, got[1:]); err != nil {
 			t.Fatal(err)
 		}
 		if took := time.Since(begin); took > writes*delay/2 {
-			t.Errorf("%s: took %v: the delays added up", direction, took)
+			t.Errorf("%s: the transfer took %v, so the delays added up instead of overlapping", direction, took)
 		}
 		for i, b := range got {
 			if int(b) != i {
@@ -394,7 +397,7 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 			}
 		}
 		if hits(l) == 0 {
-			t.Errorf("%s: no hits", direction)
+			t.Errorf("%s: the delay rule has no hits", direction)
 		}
 	}
 }
@@ -412,7 +415,7 @@ func TestBandwidthLimitsWriteRate(t *testing.T) {
 	}
 	want := time.Duration(float64(bytes)/rate*float64(time.Second)) - 2*burst
 	if took := time.Since(begin); took < want {
-		t.Errorf("took %v, want %v or more", took, want)
+		t.Errorf("the transfer took %v, want at least %v", took, want)
 	}
 }
 

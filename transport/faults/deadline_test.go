@@ -35,7 +35,7 @@ func cpuTime(t *testing.T) time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// Data stays held past the write deadline in any long cut. The expired deadline must not cause a busy loop.
+// A long cut holds written data beyond the write deadline. The expired deadline must not cause a busy loop.
 func TestHeldWritesDoNotSpinAfterDeadline(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := pair(t, l)
@@ -44,16 +44,16 @@ func TestHeldWritesDoNotSpinAfterDeadline(t *testing.T) {
 	if err := conn.SetWriteDeadline(time.Now().Add(-time.Second)); err != nil {
 		t.Fatal(err)
 	}
-	wantIdle(t, "open")
-	if err := conn.Close(); err != nil { // parks the connection until the cut heals
+	wantIdle(t, "open connection")
+	if err := conn.Close(); err != nil { // the socket stays open until the cut heals
 		t.Fatal(err)
 	}
-	wantIdle(t, "closed")
+	wantIdle(t, "closed connection")
 	l.Clear("")
 	wantRead(t, peer, "held")
 }
 
-// The same applies to reads, when the buffer is full and the read deadline has expired.
+// An expired read deadline must not cause a busy loop while the buffer of held inbound data is full.
 func TestHeldReadsDoNotSpinAfterDeadline(t *testing.T) {
 	l := newLinks(t)
 	conn, peer := pair(t, l)
@@ -64,7 +64,7 @@ func TestHeldReadsDoNotSpinAfterDeadline(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n, err := conn.Read(make([]byte, 1)); n != 0 || !errors.Is(err, os.ErrDeadlineExceeded) {
-		t.Fatalf("read %d, %v, want a timeout", n, err)
+		t.Fatalf("Read = %d, %v; want 0 and a timeout", n, err)
 	}
 	in := &asConn(t, conn).in
 	eventually(t, "the buffer is full", func() bool {
@@ -72,13 +72,13 @@ func TestHeldReadsDoNotSpinAfterDeadline(t *testing.T) {
 		defer in.mu.Unlock()
 		return in.bytes+chunkBytes > HeldBytesMax
 	})
-	wantIdle(t, "full")
+	wantIdle(t, "full inbound buffer")
 	if err := conn.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
 	l.Clear("")
 	if n, err := io.ReadFull(conn, make([]byte, 2*HeldBytesMax)); err != nil {
-		t.Errorf("read %d, %v", n, err)
+		t.Errorf("after the cut healed: read %d bytes with error %v, want all held data", n, err)
 	}
 	if err := <-wrote; err != nil {
 		t.Error(err)
@@ -89,7 +89,7 @@ func asConn(t *testing.T, conn net.Conn) *Conn {
 	t.Helper()
 	c, ok := conn.(*Conn)
 	if !ok {
-		t.Fatalf("got a %T", conn)
+		t.Fatalf("got %T, want *Conn", conn)
 	}
 	return c
 }

@@ -52,7 +52,7 @@ func TestAddRejectsInvalidRulesAtomically(t *testing.T) {
 	}
 	_ = l.Close()
 	if err := l.Add(Rule{Direction: Out, Action: Cut}); !errors.Is(err, ErrClosed) || l.Active() {
-		t.Errorf("added after Close: %v", err)
+		t.Errorf("Add after Close: got %v, want ErrClosed and no active rule", err)
 	}
 }
 
@@ -66,11 +66,12 @@ func TestRulesSurviveJSON(t *testing.T) {
 		err = json.Unmarshal(text, &got)
 	}
 	if err != nil || !reflect.DeepEqual(got, want) || !strings.Contains(string(text), `"delay":"5ms"`) {
-		t.Errorf("got %s, %+v, %v", text, got, err)
+		t.Errorf("got JSON %s, decoded rule %+v and error %v; want the original rule, with the delay encoded as 5ms", text,
+			got, err)
 	}
 	err = json.Unmarshal([]byte(`{"delay":"soon"}`), &got)
 	if err == nil || !strings.Contains(err.Error(), "example: 20ms") {
-		t.Errorf("got %v", err)
+		t.Errorf("invalid duration: got %v, want an error with an example", err)
 	}
 }
 
@@ -91,7 +92,7 @@ func TestDatagramLossIsDeterminedBySeed(t *testing.T) {
 		mustAdd(t, l, lossy)
 	}
 	a, _ := sendDatagrams(first, 2, n)
-	for range 100 { // other links have their own random streams
+	for range 100 { // must not affect the result: each link has its own random stream
 		_, _ = second.Datagram(3, true, 1200)
 		_, _ = second.Datagram(2, false, 1200)
 	}
@@ -110,23 +111,24 @@ func TestDatagramLossIsDeterminedBySeed(t *testing.T) {
 		}
 	}
 	if lost < 60 || lost > 140 || lost != hits(first) {
-		t.Errorf("%d of %d lost, %d hits, want about 100", lost, n, hits(first))
+		t.Errorf("lost %d of %d datagrams with %d rule hits, want about 100 losses and one hit per loss", lost, n,
+			hits(first))
 	}
 }
 
 func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	l := New(DatagramLevel, 1)
 	if hold, pass := l.Datagram(2, true, 1200); hold != 0 || !pass {
-		t.Errorf("held for %v without rules", hold)
+		t.Errorf("without rules: got a delay of %v or a drop, want neither", hold)
 	}
 	mustAdd(t, l, Rule{Name: "delay", Direction: Out, Action: Delay, Delay: 5 * ms, Jitter: 2 * ms})
 	_, delays := sendDatagrams(l, 2, 1000)
 	low, high := slices.Min(delays), slices.Max(delays)
 	if low < 3*time.Millisecond || high > 7*time.Millisecond || high-low < 3*time.Millisecond {
-		t.Errorf("held for %v to %v, want about 3 to 7 ms", low, high)
+		t.Errorf("got delays from %v to %v, want about 3 to 7 ms", low, high)
 	}
 	if hold, _ := l.Datagram(2, false, 1200); hold != 0 {
-		t.Errorf("held for %v in the other direction", hold)
+		t.Errorf("inbound datagram: got a delay of %v from an outbound rule, want 0", hold)
 	}
 	mustAdd(t, l, Rule{Name: "cut", Peer: 2, Direction: Both, Action: Cut})
 	for _, c := range []struct {
@@ -135,15 +137,16 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 		want     bool
 	}{{2, true, false}, {2, false, false}, {3, true, true}, {raft.None, true, true}} {
 		if _, pass := l.Datagram(c.peer, c.outgoing, 1200); pass != c.want {
-			t.Errorf("%+v: passed %v", c, pass)
+			t.Errorf("%+v: got pass = %v", c, pass)
 		}
 	}
 	l.Clear("")
 	mustAdd(t, l, Rule{Direction: Out, Action: Bandwidth, Bandwidth: 1 << 20})
-	passed, delays := sendDatagrams(l, 2, 1000) // 1.2 MB in a burst, of which 105 ms worth passes
+	passed, delays := sendDatagrams(l, 2, 1000) // a burst of 1.2 MB, of which about 100 kB fit into the queue
 	through := slices.Index(passed, false)
 	if through < 80 || through > 150 || delays[through-1] > QueueDelayMax {
-		t.Errorf("%d datagrams fit into a queue of %v, the last delayed by %v", through, QueueDelayMax, delays[through-1])
+		t.Errorf("%d datagrams fit into the queue, want 80 to 150; the maximum delay is %v, and the last one's delay is %v",
+			through, QueueDelayMax, delays[through-1])
 	}
 }
 
@@ -161,12 +164,13 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 	h.push(at(210*time.Millisecond, true, false))
 	h.push(at(600*time.Millisecond, true, true))
 	if due := h.chunks[0].due; !due.Equal(now.Add(200 * time.Millisecond)) {
-		t.Errorf("due after %v: a packet that was lost itself triggered loss detection", due.Sub(now))
+		t.Errorf("the first chunk is due after %v, want 200ms: a later lost packet must not trigger its retransmission",
+			due.Sub(now))
 	}
 	h.push(at(50*time.Millisecond, false, false))
 	for i, want := range []time.Duration{60, 60, 600, 50} {
 		if due := h.chunks[i].due; !due.Equal(now.Add(want * time.Millisecond)) {
-			t.Errorf("chunk %d: due %v, want %d ms", i, due.Sub(now), want)
+			t.Errorf("chunk %d is due after %v, want %d ms", i, due.Sub(now), want)
 		}
 	}
 	l := newLinks(t, Rule{Direction: Out, Action: Drop, Probability: .25})
@@ -177,11 +181,12 @@ func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 			late++
 		}
 		if p.lost != p.due.After(now) || p.again && p.due.Sub(now) < 600*time.Millisecond {
-			t.Fatalf("%+v", p)
+			t.Fatalf("got delivery %+v, want a delay only if the packet is lost, and at least 600 ms if it is lost twice", p)
 		}
 	}
 	if late < n/5 || late > n*3/10 || hits(l) != int64(late) {
-		t.Errorf("%d of %d late, %d hits, want a quarter", late, n, hits(l))
+		t.Errorf("%d of %d packets were delayed with %d rule hits, want about a quarter and one hit per delayed packet",
+			late, n, hits(l))
 	}
 }
 
@@ -197,7 +202,7 @@ func TestFlappingCutAlternates(t *testing.T) {
 			<-rs.changed
 		}
 		if l.Rules()[0].Hits != 0 {
-			t.Error("hits without packets")
+			t.Error("the rule has hits although no packet was sent")
 		}
 		_ = l.Close()
 		return healed
@@ -205,10 +210,11 @@ func TestFlappingCutAlternates(t *testing.T) {
 	first, second := transitions(), transitions()
 	for i := range first {
 		if d := (first[i] - second[i]).Abs(); d > 15*time.Millisecond {
-			t.Logf("transition %d at %v and %v: a slow host, or a different seed", i, first[i], second[i])
+			t.Logf("transition %d took %v in run 1 and %v in run 2: the host is slow, or the seed is ignored", i, first[i],
+				second[i])
 		}
 		if first[i] < time.Duration(2*(i+1))*time.Millisecond {
-			t.Errorf("transition %d came after only %v", i, first[i])
+			t.Errorf("transition %d came after only %v, want at least 2 ms per transition", i, first[i])
 		}
 	}
 }

@@ -25,7 +25,7 @@ type distantNode struct {
 	latest [transport.LaneCount]atomic.Uint64
 }
 
-// distantPair starts two nodes at the same time. Each delays all that it sends by half of the round trip.
+// distantPair starts two nodes at the same time. Each node delays its outbound traffic by half of the round-trip time.
 func distantPair(t *testing.T, kind string, o transport.Options) (nodes [2]*distantNode) {
 	t.Helper()
 	must := func(err error) {
@@ -72,8 +72,9 @@ func distantPair(t *testing.T, kind string, o transport.Options) (nodes [2]*dist
 	return nodes
 }
 
-// exchange sends on every lane in both directions until each delivers a message that was sent after five round
-// trips: three to connect, and two more in which a peer could close the connection again. Seq is the time of sending.
+// exchange sends messages on every lane in both directions, until each lane delivers one that was sent at least five
+// round trips after the start. That allows three round trips to connect, and two more in which a peer could wrongly
+// close the connection. The Seq field carries the send time.
 func exchange(t *testing.T, nodes [2]*distantNode) {
 	t.Helper()
 	tick := time.NewTicker(100 * time.Millisecond)
@@ -94,12 +95,12 @@ func exchange(t *testing.T, nodes [2]*distantNode) {
 			return
 		}
 	}
-	t.Fatalf("not all lanes deliver after %v; node 1:\n%vnode 2:\n%v", waitTimeout, nodes[0].metrics(), nodes[1].metrics())
+	t.Fatalf("some lanes delivered no recent message within %v; node 1:\n%vnode 2:\n%v", waitTimeout, nodes[0].metrics(),
+		nodes[1].metrics())
 }
 
 // TestLongRoundTrip connects two nodes over a satellite link. With the default options every lane must deliver, but a
-// busy host may cause a disconnect. With the options of a node whose election timeout fits the link, there must be no
-// disconnect.
+// busy host may cause a disconnect. With timeouts that are tuned for the link, there must be no disconnect.
 func TestLongRoundTrip(t *testing.T) {
 	t.Parallel()
 	var cases sync.WaitGroup // the cases mostly sleep, so run them all at once, whatever the CPU count

@@ -22,8 +22,8 @@ type node interface {
 	Close() error
 }
 
-// startPair starts nodes 1 and 2 on the given transport, with faults on node 1. Each node delivers messages to its
-// channel.
+// startPair starts nodes 1 and 2 on the given transport, with fault injection on node 1. Each node delivers messages to
+// its channel in received. Both arrays are indexed by node ID.
 func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, received [3]chan raft.Message) {
 	t.Helper()
 	level := faults.ConnectionLevel
@@ -100,7 +100,7 @@ func sendUntilReceived(
 		case <-tick.C:
 		}
 	}
-	t.Fatalf("no message from %d reached %d", from, to)
+	t.Fatalf("no message from node %d reached node %d", from, to)
 	return 0
 }
 
@@ -126,12 +126,12 @@ func TestIsolatedNode(t *testing.T) {
 		for id := 1; id <= 2; id++ {
 			for len(received[id]) > 0 {
 				if m := <-received[id]; m.Term == 2 {
-					t.Fatalf("node %d received %+v through a cut", id, m)
+					t.Fatalf("node %d received %+v although the link is cut", id, m)
 				}
 			}
 		}
 		if l.Rules()[0].Hits == 0 {
-			t.Error("the cut has no hits")
+			t.Error("the cut rule has no hits")
 		}
 		l.Clear("")
 		sendUntilReceived(t, nodes[1], 1, 2, received[2], 3)
@@ -139,7 +139,7 @@ func TestIsolatedNode(t *testing.T) {
 	})
 }
 
-// A one-way cut leaves the other direction working, at least until its sender runs out of acknowledgments.
+// A one-way cut leaves the other direction working, at least until the sender stalls for lack of acknowledgments.
 func TestOneWayCut(t *testing.T) {
 	forEachTransport(t, func(t *testing.T, kind string) {
 		for direction, silent := range map[faults.Direction]raft.NodeID{faults.Out: 1, faults.In: 2} {
@@ -155,7 +155,7 @@ func TestOneWayCut(t *testing.T) {
 			select {
 			case m := <-received[other]:
 				if m.Term == 2 {
-					t.Errorf("%s: %+v came through a cut", direction, m)
+					t.Errorf("%s: received %+v although that direction is cut", direction, m)
 				}
 			case <-time.After(50 * time.Millisecond):
 			}
@@ -179,7 +179,7 @@ func TestSlowLossyLink(t *testing.T) {
 		}
 		begin := time.Now()
 		if took := sendUntilReceived(t, nodes[1], 1, 2, received[2], 2); took > waitTimeout || time.Since(begin) < delay {
-			t.Errorf("arrived after %v, want at least %v", time.Since(begin), delay)
+			t.Errorf("the heartbeat arrived after %v, want at least %v", time.Since(begin), delay)
 		}
 		for term := raft.Term(3); term < 100; term++ {
 			heartbeat(nodes[1], 1, 2, term)
@@ -188,16 +188,16 @@ func TestSlowLossyLink(t *testing.T) {
 			select {
 			case m := <-received[2]:
 				if m.Term < want-1 || m.Term > want {
-					t.Fatalf("term %d after %d: a message was lost or reordered within a lane", m.Term, want-1)
+					t.Fatalf("got term %d after term %d: a message was lost or reordered within a lane", m.Term, want-1)
 				}
 				want = m.Term + 1
 			case <-time.After(waitTimeout):
-				t.Fatalf("term %d did not arrive", want)
+				t.Fatalf("the heartbeat with term %d did not arrive", want)
 			}
 		}
 		for _, r := range l.Rules() {
 			if r.Action != faults.Drop && r.Hits == 0 {
-				t.Errorf("%+v: no hits", r)
+				t.Errorf("rule %+v has no hits", r)
 			}
 		}
 	})
@@ -216,7 +216,7 @@ func TestCloseReturnsDuringCut(t *testing.T) {
 		}
 		begin := time.Now()
 		if err := nodes[1].Close(); err != nil || time.Since(begin) > 3*time.Second {
-			t.Errorf("closed after %v: %v", time.Since(begin), err)
+			t.Errorf("Close took %v and returned %v, want at most 3 s and no error", time.Since(begin), err)
 		}
 	})
 }

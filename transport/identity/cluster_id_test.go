@@ -36,14 +36,15 @@ func TestCertificateIsBoundToClusterID(t *testing.T) {
 		want  Reason
 	}{{0, ours, ""}, {0, theirs, ""}, {7, ours, ""}, {7, theirs, ReasonCluster}, {7, plain, ""}} {
 		if err := plain.OfCluster(c.ownID); err != nil {
-			t.Errorf("certificate without a cluster ID: got %v in cluster %d", err, c.ownID)
+			t.Errorf("certificate without a cluster ID: got %v when setting cluster ID %d, want no error", err, c.ownID)
 		}
 		if _, err := plain.verifyPeer(leaf(c.peer)); reasonOf(err) != c.want {
-			t.Errorf("in cluster %d, a certificate for %d: got %v, want %q", c.ownID, clusterIDOf(leaf(c.peer)[0]), err, c.want)
+			t.Errorf("node in cluster %d, peer certificate for cluster %d: got %v, want reason %q", c.ownID,
+				clusterIDOf(leaf(c.peer)[0]), err, c.want)
 		}
 	}
 	if err := theirs.OfCluster(7); reasonOf(err) != ReasonCluster {
-		t.Errorf("own certificate with another cluster ID: got %v, want %v", err, ReasonCluster)
+		t.Errorf("node whose own certificate has another cluster ID: got %v, want %v", err, ReasonCluster)
 	}
 	if got := clusterIDOf(leaf(issued(2, 0))[0]); got != 7 {
 		t.Errorf("a renewed certificate is for cluster %d, want 7", got)

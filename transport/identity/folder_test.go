@@ -25,7 +25,7 @@ func TestKeysAreIgnoredByGit(t *testing.T) {
 			t.Fatal(err)
 		}
 		if text, err := os.ReadFile(ignore); err != nil || string(text) != want {
-			t.Errorf("got %q, %v, want %q", text, err, want)
+			t.Errorf(".gitignore: got %q, %v; want %q", text, err, want)
 		}
 	}
 	if ok, err := filepath.Match("*.key", AuthorityKeyFile); !ok || err != nil {
@@ -33,7 +33,7 @@ func TestKeysAreIgnoredByGit(t *testing.T) {
 	}
 }
 
-// The test applies each prefix of a CA rotation's steps, as a crash would, and checks that the directory remains
+// The test simulates a crash after each step of a CA rotation, and checks that the certificate directory remains
 // usable.
 func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 	one, two := PeerName("c", 1), PeerName("c", 2)
@@ -50,7 +50,7 @@ func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 			t.Fatal(err)
 		}
 		if len(changes) != 4 {
-			t.Fatalf("%d steps, want 4", len(changes))
+			t.Fatalf("the rotation has %d steps, want 4", len(changes))
 		}
 		for _, c := range changes[:steps] {
 			if err := c.apply(); err != nil {
@@ -71,7 +71,7 @@ func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 		}
 		_, err = node1.Reread()
 		if _, issueErr := after.Issue(two, time.Hour); err != nil || issueErr != nil {
-			t.Fatalf("after %d steps: %v, %v", steps, err, issueErr)
+			t.Fatalf("after %d steps: Reread returned %v and Issue returned %v, want no errors", steps, err, issueErr)
 		}
 		node2, err := LoadFiles(FilesIn(f.dir, 2))
 		if err != nil || !canConnect(t, node1, node2) {
@@ -89,12 +89,13 @@ func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 			t.Errorf("after %d steps: %v", steps, err)
 		}
 		if node1, err := LoadFiles(FilesIn(f.dir, 1)); err != nil || len(node1.current.Load().authorities) != 1 {
-			t.Errorf("after %d steps: %v, want only one CA left", steps, err)
+			t.Errorf("after %d steps: want only one trusted CA after DropOld (load error: %v)", steps, err)
 		}
 	}
 }
 
-// Revocation must work when a node's files are lost, since that is a common reason to revoke.
+// Revoking all certificates of a node (their holder) must work if the node's files are lost, since that is a common
+// reason to revoke.
 func TestHolderIsRevokedWithoutItsCertificate(t *testing.T) {
 	one := PeerName("c", 1)
 	for what, corrupt := range map[string]func(file string) error{
@@ -107,13 +108,13 @@ func TestHolderIsRevokedWithoutItsCertificate(t *testing.T) {
 		}
 		serials, err := f.RevokeHolder(one)
 		if err != nil || len(serials) != 2 {
-			t.Fatalf("%s: revoked %v, %v, want two certificates", what, serials, err)
+			t.Fatalf("%s: RevokeHolder = %v, %v; want two serial numbers", what, serials, err)
 		}
 		if n, err := f.Revoked(); err != nil || n != 2 {
 			t.Errorf("%s: got %d revoked certificates, %v, want 2", what, n, err)
 		}
 		if again, err := f.RevokeHolder(one); err != nil || len(again) != 0 {
-			t.Errorf("%s: revoked %v again, %v", what, again, err)
+			t.Errorf("%s: second RevokeHolder = %v, %v; want no serial numbers", what, again, err)
 		}
 		if known, err := f.Knows(one); err != nil || !known {
 			t.Errorf("%s: Knows does not report the holder: %v", what, err)

@@ -32,6 +32,7 @@ func connectTLS(t *testing.T, server, client *tls.Config) (serverSide, clientSid
 	return accepter.ConnectionState(), dialer.ConnectionState()
 }
 
+// guardConn registers a connection with id.Guard. The channel receives the error when Guard closes the connection.
 func guardConn(id *Identity, state tls.ConnectionState) (ended chan error, release func()) {
 	ended = make(chan error, 2)
 	return ended, id.Guard(state, func(err error) { ended <- err })
@@ -67,10 +68,10 @@ func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
 	wantClosed(t, "already revoked", late, ReasonRevoked)
 	_, serverErr, _ := handshake(t, one.ServerTLS(plain), two.ClientTLS(plain, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
-		t.Errorf("a new connection: %v, want %s", serverErr, ReasonRevoked)
+		t.Errorf("new connection from the revoked peer: got %v, want %s", serverErr, ReasonRevoked)
 	}
 	if len(validConn)+len(released)+len(revokedConn) > 0 {
-		t.Error("a connection was closed wrongly, or twice")
+		t.Error("Guard closed a valid or released connection, or closed the revoked connection twice")
 	}
 	release()
 
@@ -134,11 +135,11 @@ func TestGuardClosesConnectionOnExpiry(t *testing.T) {
 	wantClosed(t, "expired", ended, ReasonExpired)
 	_, serverErr, _ := handshake(t, one.ServerTLS(plain), short.ClientTLS(plain, 1))
 	if reasonOf(serverErr) != ReasonExpired {
-		t.Errorf("a new connection: %v, want %s", serverErr, ReasonExpired)
+		t.Errorf("new connection with the expired certificate: got %v, want %s", serverErr, ReasonExpired)
 	}
 }
 
-// Sessions resume, but not after a revocation.
+// TLS sessions can be resumed, but a revocation invalidates all earlier session tickets.
 func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 	a := newTestAuthority(t, "c")
 	server, client, other := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
@@ -150,32 +151,32 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 			t.Error("only one side resumed")
 		}
 		if peer, err := PeerOf(accepted); err != nil || peer != from.Node() {
-			t.Errorf("resumed %v: got node %d, %v, want %d", accepted.DidResume, peer, err, from.Node())
+			t.Errorf("resumed = %v: got peer %d, %v; want %d", accepted.DidResume, peer, err, from.Node())
 		}
 		return accepted.DidResume
 	}
 	if dial(client) || !dial(client) || !dial(client) {
-		t.Error("want a full first handshake, and the others resumed")
+		t.Error("want a full handshake for the first connection, and resumption for the next two")
 	}
 	if dial(other) {
 		t.Error("a session of another node was resumed")
 	}
 	withoutResumption, _ := connectTLS(t, server.ServerTLS(plain), client.ClientTLS(plain, 1))
 	if withoutResumption.DidResume {
-		t.Error("resumed although Resumption is off")
+		t.Error("the session was resumed although Resumption is off")
 	}
 	if err := server.Revoke(Serial(other.current.Load().pair.Leaf)); err != nil {
 		t.Fatal(err)
 	}
 	if dial(client) {
-		t.Error("resumed with a ticket issued before a revocation")
+		t.Error("the session was resumed with a ticket issued before a revocation")
 	}
 	_, serverErr, _ := handshake(t, server.ServerTLS(resuming), other.ClientTLS(resuming, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
 		t.Errorf("revoked node with a ticket: got %v, want %s", serverErr, ReasonRevoked)
 	}
 	if !dial(client) {
-		t.Error("not resumed with a new ticket")
+		t.Error("the session was not resumed with a ticket issued after the revocation")
 	}
 
 	// Even with a valid ticket, the server must check the certificate again.
@@ -194,11 +195,11 @@ func TestParseRevocationList(t *testing.T) {
 	text := "# lost\r\n\n  00" + Serial(one) + " # of node 1\n" + Fingerprint(two) + "\n"
 	r, err := parseRevoked([]byte(text))
 	if err != nil || len(r) != 2 || !r.has(one) || !r.has(two) || r.has(three) {
-		t.Errorf("%q: %d entries, %v, want the first two", text, len(r), err)
+		t.Errorf("list %q: got %d entries, %v; want only the first two certificates", text, len(r), err)
 	}
 	for _, bad := range []string{"0", "-5", "zz", "sha256:12", "sha256:", "1 2", strings.Repeat("1", 41)} {
 		if _, err := parseRevoked([]byte("1\n" + bad)); err == nil {
-			t.Errorf("%q was accepted", bad)
+			t.Errorf("the invalid entry %q was accepted", bad)
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-var plain = TLSOptions{Protocol: "p"} // never modified
+var plain = TLSOptions{Protocol: "p"} // shared by all tests; do not modify
 
 func newTestAuthority(t *testing.T, cluster string) *Authority {
 	t.Helper()
@@ -38,7 +38,7 @@ func issue(t *testing.T, a *Authority, node raft.NodeID) *Identity {
 	return id
 }
 
-// pipe returns both ends of a TCP connection. net.Pipe has no buffer, which TLS resumption needs.
+// pipe returns both ends of a TCP connection. TLS resumption needs a buffered connection, so net.Pipe does not work.
 func pipe(t *testing.T) (a, b net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
@@ -91,10 +91,10 @@ func TestNodesOfOneClusterAuthenticateEachOther(t *testing.T) {
 	one, two := issue(t, a, 1), issue(t, a, 1<<63)
 	peer, serverErr, clientErr := handshake(t, two.ServerTLS(plain), one.ClientTLS(plain, 1<<63))
 	if serverErr != nil || clientErr != nil || peer != 1 {
-		t.Errorf("server saw node %d: %v; client: %v", peer, serverErr, clientErr)
+		t.Errorf("got peer %d, server error %v and client error %v; want peer 1 and no errors", peer, serverErr, clientErr)
 	}
 	if one.ResetKey() == two.ResetKey() {
-		t.Error("two nodes have the same reset key")
+		t.Error("two nodes have the same QUIC stateless reset key")
 	}
 }
 
@@ -130,7 +130,8 @@ func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 	} {
 		_, serverErr, clientErr := handshake(t, server.ServerTLS(plain), c.client)
 		if serverErr == nil || clientErr == nil || reasonOf(serverErr) != c.reason {
-			t.Errorf("%s: server %v, client %v, want both to fail with reason %q", name, serverErr, clientErr, c.reason)
+			t.Errorf("%s: got server error %v and client error %v, want both sides to fail, the server with reason %q", name,
+				serverErr, clientErr, c.reason)
 		}
 	}
 	_, _, err := handshake(t, server.ServerTLS(plain), issue(t, a, 1).ClientTLS(plain, 3))
@@ -144,7 +145,8 @@ func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 	}
 }
 
-// The role comes from the URI, even if the certificate allows both client and server use, as those from other tools do.
+// A certificate's role is determined by its URI, even if its key usage allows both client and server authentication, as
+// is common for certificates from other tools.
 func TestRoleComesFromURI(t *testing.T) {
 	a := newTestAuthority(t, "c")
 	pair, err := a.Sign(PeerName("c", 7), ValidFor(time.Hour))
@@ -159,7 +161,7 @@ func TestRoleComesFromURI(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := issue(t, a, 1).verifyPeer([]*x509.Certificate{cert}); reasonOf(err) != ReasonRole {
-			t.Errorf("%v: %v, want %s", name, err, ReasonRole)
+			t.Errorf("%v: got %v, want %s", name, err, ReasonRole)
 		}
 	}
 	for _, uri := range []string{
@@ -172,7 +174,7 @@ func TestRoleComesFromURI(t *testing.T) {
 			t.Fatal(err)
 		}
 		if name, err := NameOf(&x509.Certificate{URIs: []*url.URL{parsed}}); reasonOf(err) != ReasonMalformed {
-			t.Errorf("%s: %v, %v, want %s", uri, name, err, ReasonMalformed)
+			t.Errorf("NameOf(%s) = %v, %v; want %s", uri, name, err, ReasonMalformed)
 		}
 	}
 }
@@ -204,14 +206,14 @@ func TestIdentityFilesRoundTrip(t *testing.T) {
 		t.Fatal(err)
 	}
 	if one.Cluster() != "c" || one.Node() != 1 || two.Node() != 2 {
-		t.Errorf("loaded nodes %d and %d of %q", one.Node(), two.Node(), one.Cluster())
+		t.Errorf("got nodes %d and %d in cluster %q, want nodes 1 and 2 in cluster c", one.Node(), two.Node(), one.Cluster())
 	}
 	if peer, serverErr, clientErr := handshake(t, two.ServerTLS(plain), one.ClientTLS(plain, 2)); peer != 1 {
-		t.Errorf("server %v, client %v", serverErr, clientErr)
+		t.Errorf("the handshake failed: server error %v, client error %v", serverErr, clientErr)
 	}
 	info, err := os.Stat(FilesIn(dir, 1).Key)
 	if err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("key: %v, %v, want mode 0600", info.Mode(), err)
+		t.Errorf("key file: got mode %v, %v; want 0600", info.Mode(), err)
 	}
 }
 
@@ -235,7 +237,7 @@ func TestMismatchedFilesAreRefused(t *testing.T) {
 		bad := files
 		change(&bad)
 		if _, err := LoadFiles(bad); err == nil {
-			t.Errorf("%s: no error", name)
+			t.Errorf("%s: LoadFiles succeeded, want an error", name)
 		}
 	}
 }
@@ -245,7 +247,7 @@ func TestInvalidNamesAreNotIssued(t *testing.T) {
 		t.Error("NewAuthority accepted an empty cluster name")
 	}
 	if _, err := newTestAuthority(t, "c").Issue(0); err == nil || !strings.Contains(err.Error(), "node id is 0") {
-		t.Errorf("identity of node 0: %v", err)
+		t.Errorf("Issue(0): got %v, want an error about the node ID", err)
 	}
 }
 

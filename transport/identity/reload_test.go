@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// TestReloadValidatesLikeStartup replaces the certificate of a running node, which has learned its cluster ID
-// after it started, with certificates that a new process would refuse.
+// TestReloadValidatesLikeStartup replaces the certificate of a running node with certificates that would be refused at
+// startup, and checks that a reload refuses them too. The node learns its cluster ID only after it has started.
 func TestReloadValidatesLikeStartup(t *testing.T) {
 	const clusterID = 7
 	self := PeerName("c", 1)
@@ -74,13 +74,13 @@ func TestReloadValidatesLikeStartup(t *testing.T) {
 				err = started.OfCluster(clusterID)
 			}
 			if err == nil {
-				t.Fatal("startup accepts the certificate")
+				t.Fatal("startup accepted the certificate, want an error")
 			}
 			if changed, err := id.Reread(); changed || err == nil {
-				t.Errorf("reload: changed %v, error %v, want a refusal", changed, err)
+				t.Errorf("Reread: got changed = %v and error %v, want false and an error", changed, err)
 			}
 			if s := id.Status(); s.Serial != working || s.RereadsFailed != 1 || !strings.Contains(s.Broken, c.reason) {
-				t.Errorf("status %+v, want serial %s and one failure because of %q", s, working, c.reason)
+				t.Errorf("got status %+v, want serial %s and one failed reload because of %q", s, working, c.reason)
 			}
 			if log.count("keeping the old ones") != 1 || !canConnect(t, id, peer) {
 				t.Error("want one error in the log, and a node that still connects to its peer")

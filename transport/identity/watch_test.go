@@ -30,6 +30,7 @@ func (b *lockedBuffer) count(words string) int {
 	return strings.Count(b.text.String(), words)
 }
 
+// newCertDir creates a certificate directory with a CA for cluster "c", and issues a certificate for each name.
 func newCertDir(t *testing.T, nodes ...Name) *Folder {
 	t.Helper()
 	f, err := CreateFolder(filepath.Join(t.TempDir(), "tls"), "c", AuthorityLifetime)
@@ -58,10 +59,11 @@ func openNode1(t *testing.T, f *Folder, interval time.Duration) (*Identity, *loc
 	return id, log
 }
 
+// reread reloads the identity, and checks whether it changed.
 func reread(t *testing.T, id *Identity, want bool) {
 	t.Helper()
 	if changed, err := id.Reread(); err != nil || changed != want {
-		t.Fatalf("reread: %v, %v, want %v", changed, err, want)
+		t.Fatalf("Reread: got changed = %v and error %v, want changed = %v", changed, err, want)
 	}
 }
 
@@ -123,7 +125,7 @@ func TestAuthorityIsReplacedWithoutRestart(t *testing.T) {
 	step("drop the old CA", f.DropOld)
 	after := a.Status()
 	if len(after.Authorities) != 1 || after.Authorities[0] == before.Authorities[0] || after.Serial == before.Serial {
-		t.Errorf("before %+v, after %+v, want a different CA and certificate", before, after)
+		t.Errorf("got status %+v before and %+v after the rotation, want a different CA and certificate", before, after)
 	}
 	if !after.NotAfter.After(before.NotAfter) || after.Rereads != 3 || after.RereadsFailed != 0 {
 		t.Errorf("got %+v, want an expiry after %v and three reloads", after, before.NotAfter)
@@ -174,12 +176,12 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		}
 		for range 3 { // a repeated failure counts once
 			if _, err := id.Reread(); err == nil || !strings.Contains(err.Error(), c.reason) {
-				t.Errorf("%s: %v, want %q", c.name, err, c.reason)
+				t.Errorf("%s: Reread returned %v, want an error containing %q", c.name, err, c.reason)
 			}
 		}
 		failed++
 		if s := id.Status(); s.RereadsFailed != failed || !strings.Contains(s.Broken, c.reason) || s.Rereads != 0 {
-			t.Errorf("%s: status %+v, want %d failures and the reason", c.name, s, failed)
+			t.Errorf("%s: got status %+v, want %d failed reloads and the reason in Broken", c.name, s, failed)
 		}
 		if !canConnect(t, id, peer) {
 			t.Errorf("%s: the node no longer connects to its peer", c.name)
@@ -194,7 +196,7 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 		}
 		reread(t, id, false)
 		if s := id.Status(); s.Broken != "" {
-			t.Errorf("%s: still broken after the files were restored: %s", c.name, s.Broken)
+			t.Errorf("%s: the status still reports a failure after the files were restored: %s", c.name, s.Broken)
 		}
 	}
 	if n := log.count("keeping the old ones"); n != int(failed) {
@@ -206,7 +208,7 @@ func TestFailedReloadKeepsOldIdentity(t *testing.T) {
 func TestPeriodicReloadToleratesSwapInProgress(t *testing.T) {
 	f := newCertDir(t, PeerName("c", 1))
 	id, log := openNode1(t, f, RereadIntervalMin)
-	slow := 0 // swaps slow enough for two polls to see mismatched files, as on a busy disk
+	slow := 0 // counts swaps slow enough for two polls to see mismatched files, as on a busy disk
 	for range 20 {
 		before, begun := id.Status().Serial, time.Now()
 		if _, err := f.Issue(PeerName("c", 1), time.Hour); err != nil {
@@ -256,8 +258,8 @@ func TestNodeLogsOwnExpiryAndRevocation(t *testing.T) {
 	}
 }
 
-// The revocation list disappears, is read while partly copied, and loses an entry. Only a shorter list that is read
-// twice in a row takes effect.
+// The revocation list is first deleted, then read while it is partly copied, and finally shortened. Entries are dropped
+// only if the same shorter list is read twice in a row.
 func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 	f := newCertDir(t, PeerName("c", 1))
 	for _, serial := range []string{"abcd01", "abcd02"} {
@@ -286,7 +288,7 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 	wantDeferred := func(what string) {
 		t.Helper()
 		if changed, err := id.Reread(); changed || !errors.Is(err, errShorter) {
-			t.Errorf("%s: %v, %v, want %v", what, changed, err, errShorter)
+			t.Errorf("%s: got changed = %v and error %v, want false and %v", what, changed, err, errShorter)
 		}
 		revoked(what, 2)
 	}
@@ -296,12 +298,12 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 	}
 	for range 3 {
 		if changed, err := id.Reread(); changed || !errors.Is(err, errVanished) {
-			t.Errorf("vanished: %v, %v, want %v", changed, err, errVanished)
+			t.Errorf("deleted list: got changed = %v and error %v, want false and %v", changed, err, errVanished)
 		}
 	}
-	revoked("vanished", 2)
+	revoked("deleted list", 2)
 	if s := id.Status(); s.Broken == "" || s.RereadsFailed != 1 {
-		t.Errorf("vanished: status %+v, want Broken and one failure", s)
+		t.Errorf("deleted list: got status %+v, want Broken to be set and one failed reload", s)
 	}
 	for _, half := range []string{"", "abcd01\n", "abcd01\nabcd"} { // all differ, so no content is read twice
 		write(half)
@@ -313,17 +315,17 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 	wantDeferred("partial copy after a complete one")
 	write(string(full) + "abcd03\n")
 	reread(t, id, true)
-	revoked("longer", 3)
+	revoked("longer list", 3)
 	if n := log.count("has lost entries"); n != 0 {
 		t.Errorf("logged %d warnings about lost entries, want 0", n)
 	}
 	write("abcd03\n")
 	if changed, err := id.Reread(); changed || !errors.Is(err, errShorter) {
-		t.Errorf("shorter: %v, %v, want %v", changed, err, errShorter)
+		t.Errorf("shorter list: got changed = %v and error %v, want false and %v", changed, err, errShorter)
 	}
-	revoked("shorter, first read", 3)
+	revoked("shorter list, first read", 3)
 	reread(t, id, true)
-	revoked("shorter, second read", 1)
+	revoked("shorter list, second read", 1)
 	if n := log.count("level=WARN msg=\"the list of revoked certificates has lost entries"); n != 1 {
 		t.Errorf("logged %d warnings about lost entries, want 1", n)
 	}

@@ -17,7 +17,7 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 		return m
 	}
 	long, short := chunk(256<<10), chunk(100)
-	both := chunk(5000) // no real message also has a long span, but the encoding allows it
+	both := chunk(5000) // real messages never have both a long chunk and long entries, but the encoding allows it
 	both.Span = raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 5000)}}}
 	both = decoded(both)
 	mixed := chunk(5000)
@@ -33,7 +33,7 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 		t.Error("the data of a long chunk was copied")
 	}
 	if got := len(frame); got != 10 {
-		t.Errorf("frame of %d slices, want 10", got)
+		t.Errorf("the frame has %d slices, want 10", got)
 	}
 	f, err := NewReader(bytes.NewReader(bytes.Join(frame, nil)), 1<<20).Next()
 	if err != nil {
@@ -78,10 +78,10 @@ func TestLargestChunkStaysBelowItsBound(t *testing.T) {
 	}
 	src := AppendMessage(nil, &m)
 	if len(src) > SizeBound(&m) {
-		t.Errorf("encoded in %d bytes, SizeBound = %d", len(src), SizeBound(&m))
+		t.Errorf("the message takes %d bytes, want at most SizeBound = %d", len(src), SizeBound(&m))
 	}
 	if n := len(m.Chunk.Snapshot.Configuration.AppendTo(nil)); n > configurationBytesMax {
-		t.Errorf("configuration of %d bytes, want at most %d", n, configurationBytesMax)
+		t.Errorf("the configuration takes %d bytes, want at most %d", n, configurationBytesMax)
 	}
 	var got raft.Message
 	if _, err := DecodeMessage(src, &got); err != nil || !reflect.DeepEqual(got, m) {
@@ -94,7 +94,7 @@ func TestMalformedChunksAreRefused(t *testing.T) {
 		t.Helper()
 		var got raft.Message
 		if _, err := DecodeMessage(change(AppendMessage(nil, &m)), &got); !errors.Is(err, ErrFormat) {
-			t.Errorf("%s: %v, want %v", name, err, ErrFormat)
+			t.Errorf("%s: got %v, want %v", name, err, ErrFormat)
 		}
 	}
 	same := func(src []byte) []byte { return src }
@@ -108,16 +108,16 @@ func TestMalformedChunksAreRefused(t *testing.T) {
 	refuse("heartbeat with a chunk", heartbeat, same)
 
 	bad := example(raft.MsgSnapshot)
-	bad.Chunk.Snapshot.Configuration.LastID = 5 // below a member's ID
+	bad.Chunk.Snapshot.Configuration.LastID = 5 // invalid: LastID is below a member's ID
 	refuse("invalid configuration", bad, same)
-	refuse("done 2", example(raft.MsgSnapshotReply), func(src []byte) []byte {
+	refuse("Done flag with the value 2", example(raft.MsgSnapshotReply), func(src []byte) []byte {
 		src[len(src)-1] = 2
 		return src
 	})
 	refuse("truncated data", example(raft.MsgSnapshot), func(src []byte) []byte { return src[:len(src)-1] })
 
 	var u uvarints
-	u.src = append(u.src, 1, 1, 1, 0xff, 0xff, 0xff, 0xff, 0x0f) // a configuration of 4 GiB
+	u.src = append(u.src, 1, 1, 1, 0xff, 0xff, 0xff, 0xff, 0x0f) // declares a configuration length of 4 GiB
 	if _, err := decodeChunk(&u, raft.MsgSnapshot); !errors.Is(err, ErrFormat) {
 		t.Errorf("oversized configuration length: got %v, want %v", err, ErrFormat)
 	}
@@ -125,6 +125,6 @@ func TestMalformedChunksAreRefused(t *testing.T) {
 	*empty.Chunk = raft.Chunk{}
 	var got raft.Message
 	if _, err := DecodeMessage(AppendMessage(nil, &empty), &got); err != nil || !reflect.DeepEqual(got, empty) {
-		t.Errorf("zero chunk: got %+v, %v", got.Chunk, err)
+		t.Errorf("round trip of an empty chunk: got %+v, %v; want an empty chunk", got.Chunk, err)
 	}
 }

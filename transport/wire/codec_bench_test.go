@@ -30,7 +30,7 @@ func BenchmarkEncodeFrame(b *testing.B) {
 				e.Reset()
 				e.Add(&m)
 				if frame := e.Frame(); len(frame) == 0 {
-					b.Fatal("no frame")
+					b.Fatal("got an empty frame")
 				}
 			}
 			b.SetBytes(int64(e.Bytes()))
@@ -38,7 +38,7 @@ func BenchmarkEncodeFrame(b *testing.B) {
 	}
 }
 
-// BenchmarkDecodeFrame reads such a frame and decodes its message.
+// BenchmarkDecodeFrame reads a frame with one AppendEntries and decodes the message.
 func BenchmarkDecodeFrame(b *testing.B) {
 	for _, count := range []int{1, 64} {
 		b.Run(fmt.Sprintf("entries=%d", count), func(b *testing.B) {
@@ -59,7 +59,7 @@ func BenchmarkDecodeFrame(b *testing.B) {
 				}
 				var got raft.Message
 				if _, err := DecodeMessage(f.Payload, &got); err != nil || len(got.Span.Entries) != count {
-					b.Fatalf("%d entries of %d: %v", len(got.Span.Entries), count, err)
+					b.Fatalf("decoded %d entries, want %d (error: %v)", len(got.Span.Entries), count, err)
 				}
 			}
 		})

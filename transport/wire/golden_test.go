@@ -141,7 +141,7 @@ func checkNoUnusedGolden(t *testing.T, frames map[string][]byte) {
 	}
 }
 
-// The decoders must accept the golden files, which stand for the output of other builds.
+// The decoders must accept the golden files, which represent the output of other builds.
 func TestGoldenBytesAreRead(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for suffix, want := range map[string]raft.Message{
@@ -149,21 +149,22 @@ func TestGoldenBytesAreRead(t *testing.T) {
 		} {
 			frame := goldenFrame(t, "message_"+kind.String()+suffix)
 			if got := decodeAll(t, frame.Payload); !reflect.DeepEqual(got, []raft.Message{want}) {
-				t.Errorf("%v%s: read %+v, want %+v; %s", kind, suffix, got, want, versionRule)
+				t.Errorf("%v%s: got %+v, want %+v; %s", kind, suffix, got, want, versionRule)
 			}
 		}
 	}
 	if h, err := DecodeHello(goldenFrame(t, "hello").Payload); err != nil || !reflect.DeepEqual(h, exampleHello()) {
-		t.Errorf("hello: read %+v, %v; %s", h, err, versionRule)
+		t.Errorf("hello: got %+v, %v; want the example hello. %s", h, err, versionRule)
 	}
 	if w, err := DecodeWelcome(goldenFrame(t, "welcome").Payload); err != nil || !reflect.DeepEqual(w, exampleWelcome()) {
-		t.Errorf("handshake reply: read %+v, %v; %s", w, err, versionRule)
+		t.Errorf("handshake reply: got %+v, %v; want the example reply. %s", w, err, versionRule)
 	}
 	if f := goldenFrame(t, "keep_alive"); f.Kind != KindKeepAlive || len(f.Payload) > 0 {
-		t.Errorf("keep-alive: read %+v; %s", f, versionRule)
+		t.Errorf("keep-alive: got %+v, want a frame without payload. %s", f, versionRule)
 	}
 }
 
+// goldenFrame reads the frame in the named golden file.
 func goldenFrame(t *testing.T, name string) Frame {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join("testdata", name+".golden"))
@@ -181,7 +182,8 @@ func goldenFrame(t *testing.T, name string) Frame {
 	return frame
 }
 
-// Empty entries take more memory than wire bytes, so the decoder must check their count before it allocates.
+// An empty entry takes more space in memory than on the wire, so the decoder must check the entry count before it
+// allocates.
 func TestMessagesWithTooManyEntries(t *testing.T) {
 	for count, want := range map[int]error{raft.MessageEntriesLimit: nil, raft.MessageEntriesLimit + 1: ErrFormat} {
 		m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1}
@@ -191,7 +193,7 @@ func TestMessagesWithTooManyEntries(t *testing.T) {
 		src := AppendMessage(nil, &m)
 		var got raft.Message
 		if _, err := DecodeMessage(src, &got); !errors.Is(err, want) {
-			t.Errorf("%d entries: %v, want %v", count, err, want)
+			t.Errorf("%d entries: got %v, want %v", count, err, want)
 		}
 	}
 }

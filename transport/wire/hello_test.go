@@ -15,7 +15,7 @@ func TestVersionNegotiation(t *testing.T) {
 	window := func(minimum, maximum uint64) Head { return Head{Protocol: maximum, ProtocolMin: minimum} }
 	for _, c := range []struct {
 		a, b Head
-		want uint64 // 0: none
+		want uint64 // 0 means that there is no common version
 	}{
 		{window(4, 4), window(4, 4), 4},
 		{window(4, 6), window(5, 9), 6},
@@ -29,13 +29,14 @@ func TestVersionNegotiation(t *testing.T) {
 		for _, pair := range [][2]Head{{c.a, c.b}, {c.b, c.a}} {
 			got, ok := pair[0].Common(pair[1])
 			if ok != (c.want > 0) || ok && got != c.want {
-				t.Errorf("%v and %v: got %d, %v, want %d", pair[0], pair[1], got, ok, c.want)
+				t.Errorf("%v and %v: got common version %d (ok = %v), want %d", pair[0], pair[1], got, ok, c.want)
 			}
 		}
 	}
 }
 
-// The head of a handshake must be decodable in every protocol version, so that a node can report a mismatch.
+// The Head of a handshake (its version and feature fields) must be decodable in every protocol version, so that a node
+// can report a version mismatch.
 func TestHandshakeOfOtherVersions(t *testing.T) {
 	for golden, want := range map[string]uint64{
 		"hello_of_protocol_2.golden": 2, "welcome_of_protocol_2.golden": 2,
@@ -49,11 +50,11 @@ func TestHandshakeOfOtherVersions(t *testing.T) {
 	far := Head{Protocol: ProtocolVersion + 9, ProtocolMin: ProtocolVersion + 1, Required: 1, Optional: 2}
 	unknown := append(far.appendTo(nil), byte(transport.RefusedVersion), 0xff, 0xff)
 	if got, err := DecodeHello(unknown); err != nil || !reflect.DeepEqual(got, Hello{Head: far}) {
-		t.Errorf("hello of an unknown version: got %+v, %v, want its head", got, err)
+		t.Errorf("hello of an unknown version: got %+v, %v; want only the Head", got, err)
 	}
 	want := Welcome{Head: far, Refusal: transport.RefusedVersion}
 	if got, err := DecodeWelcome(unknown); err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("reply of an unknown version: got %+v, %v, want its head and refusal", got, err)
+		t.Errorf("reply of an unknown version: got %+v, %v; want only the Head and the refusal reason", got, err)
 	}
 	near := Head{Protocol: ProtocolVersion + 1, ProtocolMin: ProtocolVersion}
 	hello := Hello{Head: near, From: 1, To: 2, Cluster: "c"}
@@ -66,31 +67,31 @@ func TestHandshakeOfOtherVersions(t *testing.T) {
 	}
 }
 
-// A handshake of protocol 4 is still accepted. It has no Standing.
+// A handshake of protocol 4 is still accepted. It lacks the cluster information in the Standing field.
 func TestHandshakeOfProtocol4(t *testing.T) {
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_4").Payload)
 	if want := exampleHello(); err != nil || hello.Protocol != 4 || hello.Cluster != want.Cluster ||
 		hello.Address != want.Address || hello.Standing != (transport.Standing{}) {
-		t.Errorf("hello: read %+v, %v", hello, err)
+		t.Errorf("hello: got %+v, %v; want protocol 4 with an empty Standing", hello, err)
 	}
 	welcome, err := DecodeWelcome(goldenFrame(t, "welcome_of_protocol_4").Payload)
 	if want := exampleWelcome(); err != nil || welcome.Protocol != 4 || welcome.Address != want.Address ||
 		welcome.Standing != (transport.Standing{}) {
-		t.Errorf("handshake reply: read %+v, %v", welcome, err)
+		t.Errorf("handshake reply: got %+v, %v; want protocol 4 with an empty Standing", welcome, err)
 	}
 }
 
-// A node of protocol 5 announces no state machine and no addresses.
+// A handshake of protocol 5 lacks the state machine name and the address list.
 func TestHandshakeOfProtocol5(t *testing.T) {
 	want := exampleHello().Standing
 	want.Machine, want.Addresses = "", ""
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_5").Payload)
 	if err != nil || hello.Protocol != 5 || hello.Standing != want {
-		t.Errorf("hello: read %+v, %v", hello, err)
+		t.Errorf("hello: got %+v, %v; want protocol 5 with empty Machine and Addresses", hello, err)
 	}
 	welcome, err := DecodeWelcome(goldenFrame(t, "welcome_of_protocol_5").Payload)
 	if err != nil || welcome.Protocol != 5 || welcome.Address != exampleWelcome().Address {
-		t.Errorf("handshake reply: read %+v, %v", welcome, err)
+		t.Errorf("handshake reply: got %+v, %v; want protocol 5 with the example address", welcome, err)
 	}
 }
 
@@ -103,17 +104,17 @@ func TestLongestAnnouncementFits(t *testing.T) {
 	h.Machine = strings.Repeat("m", transport.MachineBytesMax)
 	h.Addresses = strings.Repeat("a", transport.AddressesBytesMax)
 	if got := len(h.Append(nil)); got > HelloBytesMax {
-		t.Errorf("got %d bytes, want at most %d", got, HelloBytesMax)
+		t.Errorf("the longest hello takes %d bytes, want at most %d", got, HelloBytesMax)
 	}
 }
 
 func TestMalformedHeadsAreRefused(t *testing.T) {
 	backwards := Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolVersion + 1}
 	for name, src := range map[string][]byte{
-		"oldest after newest": backwards.appendTo(nil),
-		"empty":               nil,
-		"only a version":      {ProtocolVersion},
-		"no refusal":          Head{Protocol: 99, ProtocolMin: 98}.appendTo(nil),
+		"minimum version above maximum": backwards.appendTo(nil),
+		"empty":                         nil,
+		"only a version":                {ProtocolVersion},
+		"missing refusal field":         Head{Protocol: 99, ProtocolMin: 98}.appendTo(nil),
 	} {
 		if got, err := DecodeWelcome(src); !errors.Is(err, ErrFormat) {
 			t.Errorf("handshake reply, %s: got %+v, %v, want %v", name, got, err, ErrFormat)

@@ -2,14 +2,15 @@ package wire
 
 import "testing"
 
-// The samples are the handshake of release ea6dfe55. Unlike hello.golden and welcome.golden, they are never rewritten.
+// The golden files of protocol 6 contain the handshake of release ea6dfe55. Unlike hello.golden and welcome.golden,
+// they are never rewritten.
 func TestHandshakeOfProtocol6(t *testing.T) {
 	hello, err := DecodeHello(goldenFrame(t, "hello_of_protocol_6").Payload)
 	if err != nil || hello.Protocol != 6 || hello.Machine == "" || hello.Standing != exampleHello().Standing {
-		t.Errorf("hello: got %+v, %v", hello, err)
+		t.Errorf("hello: got %+v, %v; want protocol 6 with the example's cluster information", hello, err)
 	}
 	welcome, err := DecodeWelcome(goldenFrame(t, "welcome_of_protocol_6").Payload)
 	if err != nil || welcome.Protocol != 6 || welcome.Standing != exampleWelcome().Standing {
-		t.Errorf("handshake reply: got %+v, %v", welcome, err)
+		t.Errorf("handshake reply: got %+v, %v; want protocol 6 with the example's cluster information", welcome, err)
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// FuzzFrames reads arbitrary bytes as a stream of frames, and again with corrected checksums, to reach the code behind
-// the checksum test. An accepted frame must re-encode to the same bytes.
+// FuzzFrames reads arbitrary bytes as a stream of frames. It then reads them again with corrected checksums, to reach
+// the code that runs after checksum verification. An accepted frame must re-encode to the same bytes.
 func FuzzFrames(f *testing.F) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		m := example(kind)
@@ -55,13 +55,14 @@ func readFrames(t *testing.T, stream []byte, step int) (frames []Frame) {
 		}
 	})
 	if limit := 2*len(stream) + allocation.Slack; maximum > limit {
-		t.Errorf("the reader holds %d bytes for a stream of %d, want at most %d", maximum, len(stream), limit)
+		t.Errorf("the reader's buffer has %d bytes for a stream of %d bytes, want at most %d", maximum, len(stream), limit)
 	}
 	return frames
 }
 
-// framesLimit bounds the allocations for reading a stream. The current chunk is at most twice the bytes received, and
-// each earlier chunk is half the size of the next. The test itself allocates the frames' slice headers.
+// framesLimit returns the maximum number of bytes that reading a stream may allocate. The reader's current buffer is at
+// most twice the bytes received, and each earlier buffer is half the size of the next. The test itself allocates the
+// frames' slice headers.
 func framesLimit(stream []byte) int {
 	const frameBytes = 5 * 40 / HeaderBytes
 	return (4+frameBytes)*len(stream) + 2*allocation.Slack
@@ -117,8 +118,8 @@ func checkPayload(t *testing.T, payload []byte) {
 	}
 }
 
-// messageLimit bounds the allocations for decoding a message: twice its size as queue limits count it, which is the
-// data plus raft.EntryOverheadBytes per entry.
+// messageLimit returns the maximum number of bytes that decoding a message may allocate: twice the message's size. As
+// for queue limits, the size is the data plus raft.EntryOverheadBytes per entry.
 func messageLimit(payload []byte) int {
 	const entryBytesMin = 3
 	entries := min(len(payload)/entryBytesMin, raft.MessageEntriesLimit)
@@ -139,14 +140,14 @@ func FuzzGreetings(f *testing.F) {
 		if err == nil && h.Readable() {
 			encoded := h.Append(nil)
 			if again, err := DecodeHello(encoded); err != nil || !reflect.DeepEqual(again, h) || len(encoded) > len(src) {
-				t.Errorf("hello %+v came back as %+v, %v", h, again, err)
+				t.Errorf("round trip of hello %+v: got %+v, %v", h, again, err)
 			}
 		}
 		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { w, err = DecodeWelcome(src) })
 		if err == nil && w.Readable() {
 			encoded := w.Append(nil)
 			if again, err := DecodeWelcome(encoded); err != nil || !reflect.DeepEqual(again, w) || len(encoded) > len(src) {
-				t.Errorf("handshake reply %+v came back as %+v, %v", w, again, err)
+				t.Errorf("round trip of handshake reply %+v: got %+v, %v", w, again, err)
 			}
 		}
 	})
@@ -159,7 +160,7 @@ func checkRoundTrip(t *testing.T, m raft.Message) {
 		}
 	}
 	if size := len(AppendMessage(nil, &m)); size > SizeBound(&m) {
-		t.Errorf("%+v takes %d bytes, SizeBound = %d", m, size, SizeBound(&m))
+		t.Errorf("%+v takes %d bytes, want at most SizeBound = %d", m, size, SizeBound(&m))
 	}
 	if m.Span.Encoded != nil && len(m.Span.Entries) > len(m.Span.Encoded) {
 		t.Errorf("decoded %d entries from %d bytes", len(m.Span.Entries), len(m.Span.Encoded))
@@ -167,7 +168,7 @@ func checkRoundTrip(t *testing.T, m raft.Message) {
 	var again raft.Message
 	rest, err := DecodeMessage(AppendMessage(nil, &m), &again)
 	if err != nil || len(rest) != 0 || !reflect.DeepEqual(again, m) {
-		t.Errorf("%+v came back as %+v, rest %d, %v", m, again, len(rest), err)
+		t.Errorf("round trip of %+v: got %+v, %d trailing bytes and error %v", m, again, len(rest), err)
 	}
 }
 
@@ -205,13 +206,13 @@ func FuzzRoundTrip(f *testing.F) {
 			}
 			got := decodeAll(t, frame.Payload)
 			if !reflect.DeepEqual(got, []raft.Message{want, want}) {
-				t.Errorf("got %+v, want twice %+v", got, want)
+				t.Errorf("got %+v, want two copies of %+v", got, want)
 			}
 		}
 	})
 }
 
-// fuzzedChunk returns a chunk with a valid configuration for the kinds that have one.
+// fuzzedChunk returns a snapshot chunk with a valid configuration, or nil if the message kind carries no chunk.
 func fuzzedChunk(kind raft.MessageKind, a, b uint64, data []byte, count uint8) *raft.Chunk {
 	if !hasChunk(kind) {
 		return nil

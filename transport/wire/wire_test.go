@@ -88,14 +88,16 @@ func TestMessagesOfEachKindRoundTrip(t *testing.T) {
 			var got raft.Message
 			rest, err := DecodeMessage(append(src, "rest"...), &got)
 			if err != nil || string(rest) != "rest" {
-				t.Fatalf("%v: decode: rest %q, err %v", kind, rest, err)
+				t.Fatalf("%v: DecodeMessage: got trailing bytes %q and error %v, want the appended bytes and no error", kind, rest,
+					err)
 			}
 			if !reflect.DeepEqual(got, want) {
 				t.Errorf("%v: got %+v, want %+v", kind, got, want)
 			}
 			for n := range src {
 				if rest, err := DecodeMessage(src[:n], &got); err == nil {
-					t.Errorf("%v: decoded from %d of %d bytes, rest %q", kind, n, len(src), rest)
+					t.Errorf("%v: decoding succeeded with only %d of %d bytes (trailing bytes %q), want an error", kind, n, len(src),
+						rest)
 				}
 			}
 		}
@@ -111,7 +113,7 @@ func TestLargestNumbersStayBelowTheOverhead(t *testing.T) {
 	}
 	src := AppendMessage(nil, &m)
 	if len(src) > MessageOverheadBytes {
-		t.Errorf("encoded in %d bytes, want at most MessageOverheadBytes = %d", len(src), MessageOverheadBytes)
+		t.Errorf("the message takes %d bytes, want at most MessageOverheadBytes = %d", len(src), MessageOverheadBytes)
 	}
 	var got raft.Message
 	if _, err := DecodeMessage(src, &got); err != nil || !reflect.DeepEqual(got, m) {
@@ -149,19 +151,19 @@ func TestHandshakeAndReplyRoundTrip(t *testing.T) {
 	}
 	welcome.Address += "y"
 	if _, err := DecodeWelcome(welcome.Append(nil)); !errors.Is(err, ErrFormat) {
-		t.Errorf("handshake reply with an address of %d bytes: %v, want %v", len(welcome.Address), err, ErrFormat)
+		t.Errorf("handshake reply with an address of %d bytes: got %v, want %v", len(welcome.Address), err, ErrFormat)
 	}
 	if _, err := DecodeHello(append(hello.Append(nil), 0)); !errors.Is(err, ErrFormat) {
 		t.Errorf("hello with a trailing byte: got %v, want %v", err, ErrFormat)
 	}
 	for n := range src {
 		if _, err := DecodeWelcome(src[:n]); err == nil {
-			t.Errorf("handshake reply decoded from %d of %d bytes", n, len(src))
+			t.Errorf("decoding a handshake reply succeeded with only %d of %d bytes, want an error", n, len(src))
 		}
 	}
 }
 
-// exampleHead also supports an older protocol version, and has an unknown optional feature.
+// exampleHead returns a Head that also supports an older protocol version and has an unknown optional feature.
 func exampleHead() Head {
 	return Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolMin - 1, Optional: 1 << 40}
 }
@@ -203,10 +205,10 @@ func TestEncoderSharesLongSpansAndCopiesShortOnes(t *testing.T) {
 	length := enc.Bytes()
 	frame := enc.Frame()
 	if &frame[1][0] != &long.Span.Encoded[0] {
-		t.Error("a long span's encoding was copied")
+		t.Error("the encoder copied the encoded entries of a long span, want them shared")
 	}
 	if got, slices := len(bytes.Join(frame, nil)), len(frame); got != length || slices != 7 {
-		t.Errorf("frame of %d bytes in %d slices, want %d bytes in 7", got, slices, length)
+		t.Errorf("got a frame of %d bytes in %d slices, want %d bytes in 7 slices", got, slices, length)
 	}
 	for name, src := range map[string]io.Reader{
 		"whole":  bytes.NewReader(bytes.Join(frame, nil)),
@@ -252,7 +254,7 @@ func TestReaderKeepsRetainedFramesIntact(t *testing.T) {
 			for i, size := range sizes {
 				f, err := r.Next()
 				if err != nil || len(f.Payload) != size {
-					t.Fatalf("frame of %d bytes: got %d, %v", size, len(f.Payload), err)
+					t.Fatalf("frame of %d bytes: got %d bytes and error %v", size, len(f.Payload), err)
 				}
 				if want := bytes.Repeat([]byte{byte(i + round)}, size); !bytes.Equal(f.Payload, want) {
 					t.Fatalf("frame of %d bytes is corrupt", size)
@@ -264,7 +266,7 @@ func TestReaderKeepsRetainedFramesIntact(t *testing.T) {
 			}
 		}
 		if _, err := r.Next(); !errors.Is(err, io.EOF) {
-			t.Errorf("at the end: %v, want io.EOF", err)
+			t.Errorf("at the end of the stream: got %v, want io.EOF", err)
 		}
 		for n, f := range kept {
 			if len(f.Payload) > 0 && f.Payload[0] != f.Payload[len(f.Payload)-1] {
@@ -274,6 +276,7 @@ func TestReaderKeepsRetainedFramesIntact(t *testing.T) {
 	}
 }
 
+// stepReader returns at most step bytes per Read.
 type stepReader struct {
 	data []byte
 	step int
@@ -291,7 +294,7 @@ func (s *stepReader) Read(p []byte) (int, error) {
 func TestReaderReusesItsChunkWhenNothingIsRetained(t *testing.T) {
 	frame := AppendFrame(nil, KindMessages, make([]byte, 100))
 	r := NewReader(bytes.NewReader(bytes.Repeat(frame, 20_000)), 1<<20)
-	for range 10_000 { // grows to its working size
+	for range 10_000 { // lets the buffer grow to its steady-state size
 		if _, err := r.Next(); err != nil {
 			t.Fatal(err)
 		}
@@ -306,7 +309,7 @@ func TestReaderReusesItsChunkWhenNothingIsRetained(t *testing.T) {
 	}
 }
 
-// Retained long frames, as from a busy leader, use little more memory than their size.
+// Large frames that the receiver retains, such as those from a busy leader, use little more memory than their size.
 func TestLongFramesWasteLittleMemory(t *testing.T) {
 	const count = 100
 	for _, longest := range []int{100_000, 1 << 20} {
@@ -341,27 +344,27 @@ func TestReaderRefusesBadFrames(t *testing.T) {
 			want = ErrVersion
 		}
 		if !errors.Is(err, want) && !errors.Is(err, io.ErrUnexpectedEOF) {
-			t.Errorf("bit flipped in byte %d: %v, want %v", at, err, want)
+			t.Errorf("bit flipped in byte %d: got %v, want %v", at, err, want)
 		}
 	}
 	if _, err := NewReader(bytes.NewReader(good), 6).Next(); !errors.Is(err, ErrFormat) {
-		t.Errorf("frame over the cap: %v, want %v", err, ErrFormat)
+		t.Errorf("frame above the size limit: got %v, want %v", err, ErrFormat)
 	}
 	for n := 1; n < len(good); n++ {
 		if _, err := NewReader(bytes.NewReader(good[:n]), 1<<20).Next(); !errors.Is(err, io.ErrUnexpectedEOF) {
-			t.Errorf("%d of %d bytes: %v, want io.ErrUnexpectedEOF", n, len(good), err)
+			t.Errorf("frame truncated to %d of %d bytes: got %v, want io.ErrUnexpectedEOF", n, len(good), err)
 		}
 	}
 }
 
 func TestReaderDoesNotAllocateDeclaredLength(t *testing.T) {
 	truncated := AppendFrame(nil, KindMessages, nil)
-	truncated[7] = 2 // 32 MiB
+	truncated[7] = 2 // declares a payload length of 32 MiB
 	result := testing.Benchmark(func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
 			if _, err := NewReader(bytes.NewReader(truncated), 64<<20).Next(); err == nil {
-				b.Fatal("no error")
+				b.Fatal("reading a truncated frame succeeded, want an error")
 			}
 		}
 	})

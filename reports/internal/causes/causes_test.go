@@ -31,7 +31,7 @@ func TestFirstScreenNamesTheCause(t *testing.T) {
 	}
 	rendered := reporttest.Render(t, dir)
 	if !strings.Contains(rendered.Headline, "main cause is disk") {
-		t.Errorf("the first screen does not name the disk:\n%s", rendered.Headline)
+		t.Errorf("the summary does not name the disk as the main cause of latency:\n%s", rendered.Headline)
 	}
 	if !strings.Contains(reporttest.Read(t, rendered.Markdown), "log write and fsync") {
 		t.Error("the report lacks the evidence for the cause")

@@ -46,7 +46,7 @@ func TestHeadlineNamesTheAxes(t *testing.T) {
 			reporttest.Contains(t, r.Document.Lead, c.lead)
 			reporttest.Contains(t, r.Headline, r.Document.Title, r.Document.Lead, "!no difference")
 			if n := len(r.Document.First); n < 1 || n > 4 {
-				t.Errorf("got %d charts before the contents", n)
+				t.Errorf("got %d charts before the table of contents, want 1 to 4", n)
 			}
 		})
 	}
@@ -60,15 +60,16 @@ func TestMatrixGolden(t *testing.T) {
 	reporttest.Accessible(t, reporttest.Read(t, r.Page))
 }
 
-// An overloaded arm is a result. Its latency is the clients' timeout, which must never appear as a measured value.
+// An overloaded arm is a valid result. Its latency equals the clients' timeout, so it must be shown as a lower bound
+// and never as a measured value.
 func TestOverloadIsAResultWithLowerBounds(t *testing.T) {
 	t.Parallel()
 	m := reporttest.Matrix{Axes: []string{"batching=on,off", "pipelining=on,off"}, Runs: 3, Offered: 1000}
 	r := reporttest.Render(t, reporttest.Write(t, m.Write))
 	if r.Stamp != reports.StampOverloaded || r.Document.Stamp != "" {
-		t.Errorf("got the stamps %q and %q", r.Stamp, r.Document.Stamp)
+		t.Errorf("got result stamp %q and page stamp %q, want OVERLOADED and no page stamp", r.Stamp, r.Document.Stamp)
 	}
-	reporttest.Contains(t, r.Document.Title, " or ") // either one avoids the overload
+	reporttest.Contains(t, r.Document.Title, " or ") // either batching or pipelining avoids the overload
 	for _, text := range []string{r.Headline, reporttest.Read(t, r.Markdown)} {
 		reporttest.Contains(t, text, "OVERLOADED: “batching off, pipelining off” achieved 8", "of the 1000 ops/s offered",
 			"≥ 5 s", "!5.00 s", "!5.0 s", "!INVALID", "!quiet")

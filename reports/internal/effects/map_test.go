@@ -14,6 +14,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
+// pairs returns the arm names for all combinations of the values of two settings.
 func pairs(rowValues, columnValues []string) (arms []string) {
 	for _, row := range rowValues {
 		for _, column := range columnValues {
@@ -33,12 +34,13 @@ func TestTwoNumericAxesProduceMap(t *testing.T) {
 	for _, want := range []string{"panel,message_entries_max,inflight_messages_max,value,low,high",
 		"p50 latency,4096,64,", "leader-kill outage,4,1,"} {
 		if !strings.Contains(data, want) {
-			t.Errorf("the data has no %q\n%s", want, data)
+			t.Errorf("the CSV data does not contain %q:\n%s", want, data)
 		}
 	}
 }
 
-// If the arms do not form a grid, a map would put them into the wrong cells.
+// If the arms do not form a grid, the configuration map (a heat map over two settings) would put them into the wrong
+// cells.
 func TestMapRequiresGrid(t *testing.T) {
 	for name, arms := range map[string][]string{
 		"one setting":  {"nodes=1", "nodes=2", "nodes=3", "nodes=4", "nodes=5", "nodes=6"},
@@ -52,7 +54,7 @@ func TestMapRequiresGrid(t *testing.T) {
 			dir := reporttest.WriteTrials(t, resulttest.Options{Arms: arms, Trials: 1, Noops: 1, RatePS: 50, SteadyS: 1})
 			reporttest.Render(t, dir)
 			if _, err := os.Stat(filepath.Join(dir, "report", "figures", "config-map.svg")); !os.IsNotExist(err) {
-				t.Errorf("got %v, want no map", err)
+				t.Errorf("stat of config-map.svg: got %v, want a not-exist error", err)
 			}
 		})
 	}

@@ -37,7 +37,7 @@ func TestOnlyProvenEquivalenceIsClaimed(t *testing.T) {
 	if _, best := analysis.Effects(stored); len(best) != 1 || best[0].Arm != "log=best" ||
 		!slices.Equal(best[0].Indistinguishable, []string{"log=same"}) ||
 		!slices.Equal(best[0].Inconclusive, []string{"log=noisy", "log=far"}) {
-		t.Errorf("got %+v", best)
+		t.Errorf("got %+v, want log=best as the best arm, same as equivalent, and noisy and far as inconclusive", best)
 	}
 	r := reporttest.Render(t, dir)
 	reporttest.Contains(t, r.Headline, "best beats worse ×42.50", "is equivalent to same ×1.01",
@@ -77,11 +77,11 @@ func TestSummaryOfTransportsByLoss(t *testing.T) {
 			_, summary, _ := strings.Cut(r.Headline, "equivalent means within 10%):\n")
 			intervals := regexp.MustCompile(` \[\d\.\d\d, \d\.\d\d]`)
 			if got := intervals.ReplaceAllString(summary, ""); got != want || got == summary {
-				t.Errorf("got\n%swant, with intervals,\n%s", summary, want)
+				t.Errorf("got\n%swant these lines, with a confidence interval after each ratio:\n%s", summary, want)
 			}
 			cautions := strings.Join(r.Document.Cautions, " ")
 			if strings.Contains(cautions, "The transports are not comparable") != (placement != "netns") {
-				t.Errorf("got the cautions %q", cautions)
+				t.Errorf("got cautions %q, want one about incomparable transports unless the placement is netns", cautions)
 			}
 		})
 	}

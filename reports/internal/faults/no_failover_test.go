@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// Earlier releases stored a trial without a failover as a valid outage. No part of the report quotes that number.
+// Earlier releases stored an outage duration even for a trial in which no failover happened. The report must show a
+// lower bound instead of that duration.
 func TestNoFailoverIsNotAnOutage(t *testing.T) {
 	o := reporttest.Small()
 	o.Service = []string{"a:1", "b:1", "c:1"}
@@ -37,13 +38,13 @@ func TestNoFailoverIsNotAnOutage(t *testing.T) {
 		"report": reporttest.Read(t, rendered.Markdown),
 	} {
 		if !strings.Contains(text, "no failover within 7 s") || strings.Contains(text, "7.77 s") {
-			t.Errorf("%s: want the lower bound only, got\n%s", name, text)
+			t.Errorf("%s: want \"no failover within 7 s\" instead of the stored outage, got\n%s", name, text)
 		}
 	}
 	if r, err = result.Open(dir); err != nil {
 		t.Fatal(err)
 	}
 	if f := r.Summary.Arms[0].Faults[0]; f.NoFailover == nil || f.NoFailover.Trials != 1 || f.OutageMs.Max != nil {
-		t.Errorf("got the summary %v", f)
+		t.Errorf("got fault summary %v, want one trial without failover and no maximum outage", f)
 	}
 }

@@ -9,9 +9,10 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
-// outages holds the outages of trials in milliseconds, by kind.
+// outages maps a fault kind to the outage of each trial, in milliseconds.
 type outages map[string][]float64
 
+// newTrials returns trials for up to two arms (tcp and quic). Failure detection takes 90% of each outage.
 func newTrials(arms ...outages) *Trials {
 	s := &model.Study{Result: &result.Result{}, Kinds: []string{result.KindLeaderKill, result.KindFollowerSlow, "meteor"}}
 	for i, byKind := range arms {
@@ -27,6 +28,7 @@ func newTrials(arms ...outages) *Trials {
 	return &Trials{Study: s}
 }
 
+// sixAround returns six outages whose median is ms.
 func sixAround(ms float64) []float64 { return []float64{ms - 3, ms - 2, ms, ms, ms + 2, ms + 3} }
 
 // Every number in a title belongs to some arm, and the title mentions only faults that were injected.
@@ -47,12 +49,12 @@ func TestTitleIsTrueOfEachArm(t *testing.T) {
 	}
 	s := newTrials(outages{kill: sixAround(206), "meteor": sixAround(206)})
 	if got := s.timeoutShare(kill); !strings.Contains(got, "90%") || s.timeoutShare("meteor") != "" {
-		t.Errorf("got %q, want 90%% for a kill and nothing for an unknown fault", got)
+		t.Errorf("election timeout's share of the outage: got %q, want 90%% for a kill and no text for an unknown fault", got)
 	}
 }
 
-// If the election timeout dominates an outage, the lead says so, even if the result also has an arm with hints or other
-// faults.
+// If the election timeout dominates an outage, the lead paragraph says so, even if the result also has other faults or
+// an arm with disconnect hints.
 func TestLeadAttributesOutageToElectionTimeout(t *testing.T) {
 	const kill, want = result.KindLeaderKill, "The election timeout, a setting, accounts for 90% of the outage "
 	hinted := newTrials(outages{kill: sixAround(217)}, outages{kill: sixAround(18)})
@@ -65,7 +67,7 @@ func TestLeadAttributesOutageToElectionTimeout(t *testing.T) {
 	}
 }
 
-// The median trial of two pooled arms would be typical of neither.
+// The report shows the median trial of the slower arm. The median of both arms pooled would be typical of neither.
 func TestMedianTrialBelongsToSlowerArm(t *testing.T) {
 	s := newTrials(outages{result.KindLeaderKill: sixAround(217)}, outages{result.KindLeaderKill: sixAround(18)})
 	s.watchMedianAndWorst()

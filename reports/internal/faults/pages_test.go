@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// Each kind of fault has its own phases and caveats, and not those of a killed leader.
+// The page for each fault kind describes that fault's phases and caveats, instead of those of a leader kill. A phrase
+// that starts with "!" must be absent.
 func TestPageMatchesFaultKind(t *testing.T) {
 	const timeout, elect, share = "to the first election timeout", "lasting leader is elected", "accounts for"
 	for kind, phrases := range map[string][]string{

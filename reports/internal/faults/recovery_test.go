@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
-// Under a load of 1,000 ops/s, an outage lasts from 2.0 to 2.3 s, and the backlog drains in the next bin.
+// Under a load of 1,000 ops/s, an outage lasts from 2.0 to 2.3 s, and the backlog drains in the next 10 ms bin.
 func TestRecoveryFromAKnownTimeline(t *testing.T) {
 	const kind = result.KindLeaderKill
 	r := &result.Result{Summary: result.Summary{Arms: []result.Arm{{Name: "a"}}}, Trials: []result.Trial{
@@ -28,13 +28,14 @@ func TestRecoveryFromAKnownTimeline(t *testing.T) {
 	got := RecoveryOf(s, s.Arms[0], kind)
 	if got.Dip100ms != 1 || math.Abs(got.Dip1s-.3) > 1e-9 || got.BacklogText() != "300" || got.Us != 350_000 ||
 		got.Failure() != "" {
-		t.Errorf("got %+v", got)
+		t.Errorf("got %+v, want throughput dips of 1 over 100 ms and 0.3 over 1 s, backlog 300, recovery in 350 ms",
+			got)
 	}
 	late := result.NewFinding(finding.NotRecovered, 1, finding.Values{finding.Fault: kind, finding.Trial: 1})
 	late.Arm, s.Arms[0].Trials[kind][0].Shed = "a", 1
 	r.Summary.Findings = []result.Finding{late}
 	got = RecoveryOf(s, s.Arms[0], kind)
 	if !math.IsInf(got.Us, 1) || got.WaitedUs != 2e6 || got.Unrecovered != 1 || got.BacklogText() != "≥ 300" {
-		t.Errorf("after a timeout and shedding, got %+v", got)
+		t.Errorf("after a recovery timeout with shed operations: got %+v, want no recovery and backlog ≥ 300", got)
 	}
 }

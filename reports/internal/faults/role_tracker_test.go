@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// If an event kind were renamed only in the writer, it would silently disappear from the diagrams.
+// If an event kind were renamed only in the code that writes results, it would silently disappear from the diagrams.
 func TestRoleTrackerHandlesEveryEventKind(t *testing.T) {
 	for _, kind := range result.EventKinds() {
 		l := newRoleTracker([]result.Event{{Node: 1, TimeUs: 1, Kind: result.EventStart}}, 0, 10, 0)

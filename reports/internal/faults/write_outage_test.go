@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// storeKill writes a result with one kill at 1 s, whose stored outage of 300 ms ends with a read at 1.7 s.
+// storeKill writes a result with one leader kill at 1 s. Its stored outage of 300 ms ends with a read at 1.7 s.
 func storeKill(t *testing.T, readOutageMs float64, firstWriteUs int64, writesUs []int64) string {
 	t.Helper()
 	ms := 300.0
@@ -42,6 +42,8 @@ func storeKill(t *testing.T, readOutageMs float64, firstWriteUs int64, writesUs 
 	})
 }
 
+// Earlier releases ended an outage at the first successful read. Opening such a result extends it to the first
+// write.
 func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 	writes := []int64{0.9e6, 4e6, 4.9e6}
 	for name, c := range map[string]struct {
@@ -67,14 +69,14 @@ func TestStoredOutagesThatEndedWithAReadAreCorrected(t *testing.T) {
 		}
 		if compared := analysis.Metrics(r, arm)[0].Values[0]; *arm.Faults[0].OutageMs.Max != c.wantMs ||
 			compared != 1e3*c.wantMs || code != c.code {
-			t.Errorf("%s: got %v us, finding %q; want %v ms, %q", name, compared, code, c.wantMs, c.code)
+			t.Errorf("%s: got outage %v µs and finding %q, want %v ms and finding %q", name, compared, code, c.wantMs, c.code)
 		}
 		if got := analysis.Metrics(r, arm)[0].LowerBound; got != (c.code == finding.OutageCorrectedBound) {
-			t.Errorf("%s: got LowerBound %v", name, got)
+			t.Errorf("%s: got LowerBound = %v, want the opposite", name, got)
 		}
 		rendered := reporttest.Render(t, c.dir)
 		if verdict := strings.Join(rendered.Verdict, " "); strings.Contains(verdict, "were corrected") != (c.code != "") {
-			t.Errorf("%s: got the verdict %q", name, verdict)
+			t.Errorf("%s: got verdict %q, want it to mention a correction if and only if one was made", name, verdict)
 		}
 		console := rendered.Headline
 		if !strings.Contains(console, c.shown) || strings.Contains(console, "read outage") != (r.Trials[0].ReadOutageMs > 0) {

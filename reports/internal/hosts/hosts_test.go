@@ -32,7 +32,8 @@ func TestPlacementFromHostNames(t *testing.T) {
 		h := Of(&m)
 		if h.Machines != c.machines || !slices.Equal(h.Shared, c.shared) || h.ClientsName() != c.clientsName ||
 			len(h.All) != 3 {
-			t.Errorf("%v, clients on %q: got %d machines, shared by %v, clients on %q", c.nodes, c.clients, h.Machines,
+			t.Errorf("nodes on %v, clients on %q: got %d hosts, nodes %v on the clients' host, and client host name %q",
+				c.nodes, c.clients, h.Machines,
 				h.Shared, h.ClientsName())
 		}
 	}
@@ -48,6 +49,6 @@ func TestAliasesCountAsOneHost(t *testing.T) {
 		{Name: "c", Node: 3, Machine: "y"}, {Name: "local", Machine: "y"},
 	}})
 	if h.Machines != 2 || h.SharedText() != "node 3" || h.Named("ssh://me@b:22") != "ssh://b:22" {
-		t.Errorf("got %d machines, %s with the clients, the name %s", h.Machines, h.SharedText(), h.Named("ssh://me@b:22"))
+		t.Errorf("got %d hosts, %s on the clients' host, and display name %s; want 2, node 3 and ssh://b:22", h.Machines, h.SharedText(), h.Named("ssh://me@b:22"))
 	}
 }

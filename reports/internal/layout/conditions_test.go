@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/page"
 )
 
-// Each condition covers all arms. Settings that are unknown to the report are shown too.
+// Each listed measurement condition summarizes all arms. Settings that the report does not recognize are shown too.
 func TestConditionsFollowFromTheConfiguration(t *testing.T) {
 	r := &result.Result{}
 	r.Manifest.Environment.CPUs = 2
@@ -36,6 +36,7 @@ func TestConditionsFollowFromTheConfiguration(t *testing.T) {
 	}
 }
 
+// When an existing service is benchmarked, the settings in its system file are not applied to the servers.
 func TestSystemFileDoesNotDescribeRunningServers(t *testing.T) {
 	r := &result.Result{}
 	r.Manifest.Service = []result.Server{{Node: 1}}
@@ -47,7 +48,7 @@ func TestSystemFileDoesNotDescribeRunningServers(t *testing.T) {
 		{Name: "Variables", Value: "election_timeout 1000 (not applied to the running servers)"},
 	} {
 		if !slices.Contains(got, want) {
-			t.Errorf("got %q, want %q", got, want)
+			t.Errorf("got conditions %q, want them to include %q", got, want)
 		}
 	}
 }

@@ -2,7 +2,7 @@ package layout
 
 import "testing"
 
-// The page counts the trials that ran, so the planned number could contradict it.
+// The page shows how many trials actually ran. The planned number in the scenario's description could contradict that.
 func TestDescriptionOmitsPlannedTrialCount(t *testing.T) {
 	const scenario = "name: failures\ndescription: Every fault on five processes, TCP and QUIC, with 6 trials an arm, " +
 		"4 of " +
@@ -12,6 +12,6 @@ func TestDescriptionOmitsPlannedTrialCount(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if got := asked([]byte("description: Outages, with 24 trials per arm.")); got != "Outages." {
-		t.Errorf("got %q", got)
+		t.Errorf("got %q, want the description without the trial count", got)
 	}
 }

@@ -21,7 +21,8 @@ func TestIncompleteSafetyCheckIsNotAPass(t *testing.T) {
 		passed, cautions, rows := safetyChecks(s)+safetyPassed(s), safetyCautions(s), safetyTable(s).Rows
 		if (passed == "") != incomplete || (len(cautions) == 1) != incomplete ||
 			strings.Contains(fmt.Sprint(rows), "incomplete") != incomplete {
-			t.Errorf("%s: got %q, %q and %v, want incomplete: %v", code, passed, cautions, rows, incomplete)
+			t.Errorf("%s: got pass text %q, cautions %q and table rows %v; want incomplete = %v", code, passed, cautions, rows,
+				incomplete)
 		}
 	}
 }
@@ -31,7 +32,7 @@ func TestHeavyStealIsACaution(t *testing.T) {
 		r := &result.Result{}
 		r.Summary.Findings = []result.Finding{result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": percent})}
 		if got := HostCautions(model.New(r)); len(got) != want || want > 0 && !strings.Contains(got[0], "28%") {
-			t.Errorf("%v%% steal: got %q, want %d cautions", percent, got, want)
+			t.Errorf("%v%% CPU steal: got cautions %q, want %d of them", percent, got, want)
 		}
 	}
 }

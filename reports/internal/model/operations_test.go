@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Rules R3 and R5: an unanswered operation counts as infinitely slow, however quickly it failed, so it is never omitted
+// An operation without a successful reply counts as infinitely slow, however quickly it failed, so it is never omitted
 // and cannot improve a percentile. A scatter plot shows it at the time when its client gave up, not at the nominal
 // timeout.
 func TestUnansweredOperationsCountAsInfinite(t *testing.T) {
@@ -23,7 +23,7 @@ func TestUnansweredOperationsCountAsInfinite(t *testing.T) {
 		{result.OpRow{IntendedUs: 5000, DoneUs: 12_005_000, Outcome: "unknown"}, inf, 12_000_000},
 	} {
 		if wait, until := Waited(&c.op), GaveUp(&c.op); wait != c.wait || until != c.until {
-			t.Errorf("%+v: got %v and %v, want %v and %v", c.op, wait, until, c.wait, c.until)
+			t.Errorf("%+v: got Waited = %v and GaveUp = %v, want %v and %v", c.op, wait, until, c.wait, c.until)
 		}
 	}
 	var l Latencies
@@ -36,6 +36,6 @@ func TestUnansweredOperationsCountAsInfinite(t *testing.T) {
 	}
 	line := Percentiles(&l.Response)
 	if last := line[len(line)-1]; last.Q > .8 || last.Q < .75 || last.Us != 1000 {
-		t.Errorf("20 of 100 unanswered: the line ends at %+v, want 1000 µs at 0.8 or just before", last)
+		t.Errorf("20 of 100 operations without a reply: the percentile curve ends at %+v, want 1000 µs at p75 to p80", last)
 	}
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// If a single system is compared with the baseline, labels omit its name. With two systems, labels name both.
+// If a single system is compared with the baseline (system "floor"), labels omit that system's name. If two systems are
+// compared, labels name both.
 func TestLabelNamesSystemOnlyIfAmbiguous(t *testing.T) {
 	for _, c := range []struct {
 		systems []string

@@ -17,6 +17,7 @@ func TestArmsHaveDistinctChartNames(t *testing.T) {
 		names[format.Slug(a.Name)+a.Suffix], labels[format.Slug(a.Label)+a.Suffix] = true, true
 	}
 	if len(names) != len(s.Arms) || len(labels) != len(s.Arms) || !names["v-1-5"] {
-		t.Errorf("got %v and %v, want one name per arm, and no suffix for the first", names, labels)
+		t.Errorf("got name slugs %v and label slugs %v, want a distinct slug per arm and no suffix for the first arm", names,
+			labels)
 	}
 }

@@ -23,11 +23,12 @@ func TestClockErrorMergesNetworkStages(t *testing.T) {
 	got := groupsOf(s, s.Arms[0])[0]
 	names := partNames(s)
 	if len(got.Parts) != len(names) || residual(got) != 0 {
-		t.Fatalf("got %d parts for %d names, and a residual of %v µs", len(got.Parts), len(names), residual(got))
+		t.Fatalf("got %d stages, %d stage names and %v µs unexplained; want equal counts and 0 µs", len(got.Parts),
+			len(names), residual(got))
 	}
 	for i, p := range got.Parts {
 		if p.Name != names[i] || p.MeanUs < 0 {
-			t.Errorf("got %+v, want %s with a non-negative mean", p, names[i])
+			t.Errorf("got stage %+v, want %s with a non-negative mean", p, names[i])
 		}
 		if p.Name == partNetwork && p.MeanUs != 140 {
 			t.Errorf("got a round trip of %v µs, want 140", p.MeanUs)
@@ -39,6 +40,6 @@ func TestClockErrorMergesNetworkStages(t *testing.T) {
 	r.Summary.Arms[0].StageClock.ErrorUs = 1
 	r.Summary.Arms[0].StageGroups[0].Parts[5].MeanUs = 70
 	if s := model.New(r); len(partNames(s)) != len(result.StageParts()) {
-		t.Error("the two directions are merged even with accurate clocks")
+		t.Error("the two network stages are merged even with accurate clocks")
 	}
 }

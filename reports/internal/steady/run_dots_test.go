@@ -19,11 +19,11 @@ func TestEachRunIsADot(t *testing.T) {
 	reporttest.Golden(t, *update, "run-to-run.golden.svg", reporttest.Read(t, dir, "report", "figures", "run-to-run.svg"))
 	data := reporttest.Read(t, dir, "report", "figures", "run-to-run.csv")
 	if got, want := strings.Count(data, "\n"), 1+2*2*6; got != want {
-		t.Errorf("got %d CSV lines, want %d: a header, and one per metric, arm and run\n%s", got, want, data)
+		t.Errorf("got %d CSV lines, want %d (a header, and one line per metric, arm and run):\n%s", got, want, data)
 	}
-	for _, metric := range []string{"p50", "p99"} { // short names, for programs that read them
+	for _, metric := range []string{"p50", "p99"} { // scripts that read the CSV file rely on these short names
 		if !strings.Contains(data, "\n"+metric+",") {
-			t.Errorf("no metric is called %s in\n%s", metric, data)
+			t.Errorf("the CSV data has no metric %s:\n%s", metric, data)
 		}
 	}
 }
@@ -40,9 +40,9 @@ func TestOneRunHasNoSpread(t *testing.T) {
 	dir := reporttest.WriteTrials(t, resulttest.Options{Trials: 2, Noops: 1, Runs: 1})
 	reporttest.Render(t, dir)
 	if _, err := os.Stat(filepath.Join(dir, "report", "figures", "run-to-run.svg")); !os.IsNotExist(err) {
-		t.Errorf("got %v, want no chart for a single run", err)
+		t.Errorf("stat of run-to-run.svg: got %v, want a not-exist error for a single run", err)
 	}
 	if strings.Contains(reporttest.Read(t, dir, "report", "figures", "percentiles.csv"), "lowest run") {
-		t.Error("a single run has a band")
+		t.Error("the percentile chart shows a run-to-run range although there is only one run")
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
-// A 10 ms bin has too few operations for a p99, so the chart draws the maximum and labels it as such.
+// A 10 ms bin has too few operations for a p99, so the timeline chart shows the maximum latency and labels it as such.
 func TestColumnsDrawTheSlowestOperation(t *testing.T) {
 	a := &model.Arm{Bins: []result.TimelineBin{
 		{StartUs: 0, WidthUs: 10_000, OK: 15, P50Us: 900, P99Us: -1, MaxUs: 4000},
@@ -21,8 +21,8 @@ func TestColumnsDrawTheSlowestOperation(t *testing.T) {
 	}
 }
 
-// Trap T10: a period without completions is drawn with zero throughput and no response time. It is neither skipped nor
-// interpolated. A period without bins has no data, and is drawn as a gap.
+// A period in which no operation completed is drawn with zero throughput and no response time. It is neither skipped
+// nor interpolated. A period without timeline bins has no data, and is drawn as a gap.
 func TestOutageIsDrawnAndNotJoinedAcross(t *testing.T) {
 	bin := func(start, ok int64) result.TimelineBin {
 		b := result.TimelineBin{StartUs: start, WidthUs: 10_000, Offered: 10, OK: ok, P50Us: 900, P99Us: -1, MaxUs: 4000}
@@ -33,7 +33,7 @@ func TestOutageIsDrawnAndNotJoinedAcross(t *testing.T) {
 	}
 	a := &model.Arm{Bins: []result.TimelineBin{
 		bin(0, 10), bin(10_000, 0), bin(20_000, 0), bin(30_000, 20), // an outage
-		bin(90_000, 10), // 50 ms that were not recorded
+		bin(90_000, 10), // follows 50 ms that were not recorded
 	}}
 	points := columns(a, 1)
 	if len(points) != 6 {

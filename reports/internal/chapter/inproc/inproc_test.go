@@ -28,6 +28,7 @@ func TestClosedGolden(t *testing.T) {
 	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
 }
 
+// A closed loop that adds clients until saturation may stop below its configured maximum (here at 9 of 32 clients).
 func TestSaturatedLoopShowsTheClientsThatRan(t *testing.T) {
 	m := reporttest.Matrix{Axes: []string{"batching=off,on"}, Runs: 3, Edit: func(a *result.Arm) {
 		a.Config["closed"], a.Closed[0].Active = map[string]any{"saturate": true}, 9
@@ -36,7 +37,8 @@ func TestSaturatedLoopShowsTheClientsThatRan(t *testing.T) {
 	reporttest.Contains(t, text, " 9 |", "! 32 |", "throughput (up to 32 clients", "!(32 clients")
 }
 
-// Disconnect hints are off by default, so every outage that they affect is labeled. The default is listed first.
+// Disconnect hints (followers react to the leader's closed connection) shorten outages but are off by default, so every
+// outage that they affect is labeled. The row for the default setting comes first.
 func TestLibraryComparisonLabelsHints(t *testing.T) {
 	for _, test := range []struct {
 		options        resulttest.ClosedOptions
@@ -62,14 +64,16 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 	}
 }
 
-// The ratio to the slowest system alone would flatter raftmark, and so would an outage that hides its setting.
+// The report must not flatter raftmark by comparing it only with the slowest system, or by showing an outage without
+// saying that disconnect hints were enabled.
 func TestEffectsCompareEverySystem(t *testing.T) {
 	text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Hints: true})).Markdown)
 	reporttest.Contains(t, text, "system raftmark → etcd-raft", "system raftmark → hashicorp-raft",
 		"raftmark → etcd-raft (raftmark with hints)", "throughput across all loads", "Safety: not checked")
 }
 
-// The index quotes the title and the verdict without the report, so both must state their conditions.
+// The site index quotes the title and the verdict without the rest of the report, so both must state the conditions of
+// the measurement.
 func TestClaimsCarryTheirConditions(t *testing.T) {
 	const (
 		inProcess = "stopped in-process, which is not a crash"
@@ -89,18 +93,18 @@ func TestClaimsCarryTheirConditions(t *testing.T) {
 		for phrase, want := range test.mentioned {
 			for _, text := range []string{strings.Join(d.Cautions, " "), strings.Join(rendered.Verdict, " ")} {
 				if strings.Contains(text, phrase) != want {
-					t.Errorf("%+v: contains %q: want %v in %q", test.options, phrase, want, text)
+					t.Errorf("%+v: presence of %q: want %v in the text %q", test.options, phrase, want, text)
 				}
 			}
 		}
 		if !strings.Contains(d.Title, "times the best other system over all 10 loads") {
-			t.Errorf("%+v: the title %q lacks its load or the range", test.options, d.Title)
+			t.Errorf("%+v: the title %q lacks the range of ratios over all 10 loads", test.options, d.Title)
 		}
 	}
 }
 
-// The report shows the tail ratio with its limit and labels an excess as a cliff. It also lists the nodes' background
-// work.
+// The report shows the tail latency ratio and its limit, and calls a ratio above the limit a "cliff". It also lists the
+// nodes' background work.
 func TestLatencyCliffIsReported(t *testing.T) {
 	normal := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
 	cliff := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
@@ -116,13 +120,15 @@ func TestLatencyCliffIsReported(t *testing.T) {
 	}
 }
 
+// The baseline is a replicated log without Raft. A system may match or exceed it without causing a warning.
 func TestBaselineIsAReferenceAndNotALimit(t *testing.T) {
 	plain := reporttest.Render(t, write(t, resulttest.ClosedOptions{}))
 	for _, o := range []resulttest.ClosedOptions{{Beaten: true}, {Near: true}} {
 		rendered := reporttest.Render(t, write(t, o))
 		if text := reporttest.Read(t, rendered.Markdown); !strings.Contains(text, "It is a reference, not a limit.") ||
 			len(rendered.Document.Cautions) != len(plain.Document.Cautions) {
-			t.Errorf("%+v: the baseline is not explained, or reaching it adds a caution: %q", o, rendered.Document.Cautions)
+			t.Errorf("%+v: want a note on the baseline and no additional caution, got cautions %q", o,
+				rendered.Document.Cautions)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func TestCourseGolden(t *testing.T) {
 	}
 }
 
-// The chart of the scenario cuts the backlog phase out of the time axis, and labels the break.
+// The chart omits the phase that builds up the follower's backlog from the time axis, and labels the axis break.
 func TestScenarioChartOmitsBacklogPhase(t *testing.T) {
 	dir := write(t, resulttest.CourseOptions{Kind: "snapshot-catch-up"})
 	reporttest.Render(t, dir)

@@ -26,6 +26,7 @@ func wantLinks(t *testing.T, page string) {
 	}
 }
 
+// An overview combines four results (its parts) into one page, which must be unchanged after publishing.
 func TestThreeAnswersSurvivePublishing(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{}.Write)
@@ -40,18 +41,18 @@ func TestThreeAnswersSurvivePublishing(t *testing.T) {
 	reporttest.Accessible(t, html)
 	wantLinks(t, r.Page)
 	if r.Stamp != "" {
-		t.Errorf("got the stamp %s", r.Stamp)
+		t.Errorf("got stamp %s, want no stamp", r.Stamp)
 	}
 
 	out := t.TempDir()
 	published, err := site.Publish(out, []string{filepath.Join(dir, "..", "a-standard"), dir}, site.Options{})
 	if err != nil || published.Results != 4 {
-		t.Fatalf("got %+v, %v, want the four parts", published, err)
+		t.Fatalf("got %+v, %v; want 4 published results, one per part", published, err)
 	}
 	page := filepath.Join(out, "fixture", "report", "index.html")
 	const back = `<p class="back"><a href="../../index.html">← All results</a></p>` + "\n"
 	if before, after, ok := strings.Cut(reporttest.Read(t, page), back); !ok || before+after != html {
-		t.Error("the published page is not the original with a link to the index")
+		t.Error("the published page differs from the original by more than a link to the index")
 	}
 	reporttest.Contains(t, reporttest.Read(t, filepath.Join(out, "a-standard", "report", "index.html")), back)
 	wantLinks(t, page)
@@ -71,7 +72,7 @@ func TestLowerBoundAndNoRecoveryAreResults(t *testing.T) {
 	reporttest.Contains(t, r.Headline, "sustains at least", "that knee is a lower bound",
 		"ops/s, the cluster did not recover in 3 of 3 trials", "!median recovery time", "!Inf")
 	if r.Stamp != "" {
-		t.Errorf("got the stamp %s", r.Stamp)
+		t.Errorf("got stamp %s, want no stamp", r.Stamp)
 	}
 }
 
@@ -83,7 +84,7 @@ func TestOmissionsAndWarningsAreOnThePage(t *testing.T) {
 		again.Arm, skipped.Arm, skipped.Severity = s.Arms[0].Name, s.Arms[0].Name, result.SeverityWarning
 		s.Findings = []result.Finding{again, again, skipped}
 	}}.Write)
-	// The first part, which provides the page's scope, has the warning too.
+	// The page takes its description from the first part, so give that part the warning too.
 	standard := filepath.Join(dir, "..", "a-standard")
 	if err := os.RemoveAll(standard); err != nil {
 		t.Fatal(err)
@@ -112,7 +113,7 @@ func TestFailedPartsDoNotHideValidParts(t *testing.T) {
 	}
 	wantLinks(t, r.Page)
 	if r.Stamp != reports.StampInvalid {
-		t.Errorf("got the stamp %q", r.Stamp)
+		t.Errorf("got stamp %q, want INVALID", r.Stamp)
 	}
 }
 

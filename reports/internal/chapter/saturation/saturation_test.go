@@ -30,25 +30,26 @@ func TestSaturationGolden(t *testing.T) {
 	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, dir, html) })
 }
 
-// A search that the load generator limited did not find the system's limit, so its knee is a lower bound wherever it
-// appears.
+// The knee is the maximum sustained rate. If the load generator was the bottleneck, the search did not find the
+// system's limit, so the report must show the knee as a lower bound everywhere.
 func TestGeneratorLimitedKneeIsLowerBound(t *testing.T) {
 	rendered := reporttest.Render(t, write(t, resulttest.SaturationOptions{LateGenerator: true}))
 	reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), "with QUIC, so that knee is a lower bound",
 		"the generator was late: send lag p99 90000 µs", "QUIC (knee: a lower bound)")
 	reporttest.Contains(t, rendered.Headline, "≥ ", "the load generator", "sustains at least", "inconclusive", "!lowers")
 	if rendered.Stamp != "" {
-		t.Errorf("got stamp %q", rendered.Stamp)
+		t.Errorf("got stamp %q, want no stamp", rendered.Stamp)
 	}
 }
 
-// The end of a search is not a stable limit if a lower rate fails afterwards.
+// The rate that a search found is not a stable limit if the system later fails to sustain a lower rate.
 func TestLimitIsStableOnlyIfLowerRatesAreSustained(t *testing.T) {
 	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{})).Headline,
 		"Switching from TCP to QUIC lowers maximum throughput", "8389 ops/s TCP · 5243 ops/s QUIC", "!not stable", "!≥")
 	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{Unstable: true})).Headline,
 		"The limit is not stable", "8389 ops/s TCP · 3277 ops/s QUIC")
-	// A missed rate bounds the sustained rate from above, even if the load generator limited another search.
+	// A rate that the system failed to sustain is an upper bound. The limit is then not shown as "at least", even if the
+	// load generator was the bottleneck in another search.
 	both := reporttest.Render(t, write(t, resulttest.SaturationOptions{Unstable: true, LateGenerator: true})).Document
 	reporttest.Contains(t, both.Title+both.Numbers[0].Value, "!at least", "!≥")
 }
@@ -61,15 +62,15 @@ func TestSingleRunIsUnconfirmed(t *testing.T) {
 func TestResultWithoutKneeIsStamped(t *testing.T) {
 	rendered := reporttest.Render(t, write(t, resulttest.SaturationOptions{NoKnee: true}))
 	if rendered.Stamp == "" || len(rendered.Reasons) < 2 {
-		t.Errorf("got stamp %q, reasons %q", rendered.Stamp, rendered.Reasons)
+		t.Errorf("got stamp %q and reasons %q, want a stamp and at least 2 reasons", rendered.Stamp, rendered.Reasons)
 	}
 	if text := reporttest.Read(t, rendered.Markdown); !strings.Contains(text, "No rate was sustained") {
 		t.Error("the findings do not state that no rate was sustained")
 	}
 }
 
-// Validation rejects inconsistent data, such as a row of an unknown arm, an unknown outcome, or a knee above the missed
-// rate.
+// Validation rejects inconsistent data, such as a row for an unknown arm, an unknown outcome, or a knee above a rate
+// that was not sustained.
 func TestInconsistentSearchIsRejected(t *testing.T) {
 	knee, next := 900.0, 800.0
 	s := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK, Arms: []result.Arm{{

@@ -42,7 +42,7 @@ func TestQUICIsComparedWithTLS(t *testing.T) {
 		"echo, 1 KiB", "stream, 1 KiB")
 }
 
-// An exceeded limit appears in the cautions and in its row. It does not invalidate the result.
+// If heartbeat latency exceeds its limit, the findings and the table row say so. The result stays valid.
 func TestExceededHeartbeatLimitIsReported(t *testing.T) {
 	onTime := reporttest.Render(t, write(t, resulttest.ExchangeOptions{}))
 	late := reporttest.Render(t, write(t, resulttest.ExchangeOptions{Late: true}))
@@ -52,13 +52,13 @@ func TestExceededHeartbeatLimitIsReported(t *testing.T) {
 	}{{onTime, false}, {late, true}} {
 		text := reporttest.Read(t, c.rendered.Markdown)
 		if got := strings.Contains(text, "heartbeats EXCEED the limit"); got != c.want {
-			t.Errorf("finding: got %v, want %v", got, c.want)
+			t.Errorf("the findings report an exceeded limit: got %v, want %v", got, c.want)
 		}
 		if got := strings.Contains(c.rendered.Headline, "EXCEEDED"); got != c.want {
-			t.Errorf("row: got %v, want %v", got, c.want)
+			t.Errorf("the table row is marked EXCEEDED: got %v, want %v", got, c.want)
 		}
 		if c.rendered.Stamp != "" {
-			t.Errorf("got stamp %q", c.rendered.Stamp)
+			t.Errorf("got stamp %q, want no stamp", c.rendered.Stamp)
 		}
 	}
 }
@@ -67,11 +67,11 @@ func TestInvalidExchangeIsStamped(t *testing.T) {
 	rendered := reporttest.Render(t, write(t, resulttest.ExchangeOptions{Verdict: result.VerdictInvalid}))
 	reasons := strings.Join(rendered.Reasons, " ")
 	if rendered.Stamp != reports.StampInvalid || !strings.Contains(reasons, "other pro") {
-		t.Errorf("got stamp %q, reasons %q", rendered.Stamp, rendered.Reasons)
+		t.Errorf("got stamp %q and reasons %q, want INVALID because of other processes", rendered.Stamp, rendered.Reasons)
 	}
 }
 
-// Missing counters are omitted, and five runs have no interval.
+// Missing counters are omitted. So are confidence intervals, because five runs are too few to compute them.
 func TestMissingCountersAndIntervalsAreOmitted(t *testing.T) {
 	dir := write(t, resulttest.ExchangeOptions{Uncounted: true, Runs: 5})
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)

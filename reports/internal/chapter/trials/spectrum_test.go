@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/plot"
 )
 
-// The band spans the lowest to the highest run. It ends at the last percentile for which the shortest run has enough
-// operations.
+// The percentile chart shades the range between the fastest and the slowest run. That range ends at the highest
+// percentile for which the shortest run has enough operations.
 func TestBandSpansLowestToHighestRun(t *testing.T) {
 	a := &armSpectrum{}
 	for run, n := range []int{1000, 100, 1000} {
@@ -22,20 +22,20 @@ func TestBandSpansLowestToHighestRun(t *testing.T) {
 	}
 	band := runBand(a.runs)
 	if len(band) != len(plot.SpectrumQuantiles(100)) {
-		t.Fatalf("got %d percentiles, want those of the shortest run", len(band))
+		t.Fatalf("got %d percentiles, want as many as the shortest run supports", len(band))
 	}
 	for _, r := range band {
 		if r.LowUs < 100 || r.LowUs > 101 || r.HighUs < 300 || r.HighUs > 301 {
-			t.Errorf("got %+v, want a band from the first run to the third", r)
+			t.Errorf("got %+v, want a range from about 100 µs (first run) to about 300 µs (third run)", r)
 		}
 	}
 	if runBand(a.runs[:1]) != nil {
-		t.Error("a single run has a band")
+		t.Error("got a run-to-run range for a single run, want nil")
 	}
 }
 
-// The operations that a kill interrupts are due before it, and fail before the process has exited. The fault panel must
-// include them, so its window starts at the command.
+// Operations that a kill interrupts were scheduled before the kill, and fail before the process has exited. The chart
+// of latency during faults must include them, so its time window starts when the kill command is issued.
 func TestFaultPanelIncludesInFlightOperations(t *testing.T) {
 	a := &model.Arm{Trials: map[string][]result.Trial{
 		"leader-kill":   {{CommandUs: 1_000_000, InjectUs: 1_005_000, EndUs: 3_000_000}},

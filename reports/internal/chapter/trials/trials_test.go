@@ -11,8 +11,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// The title states the injected delay, and the calibration's fsync time is labeled as excluding it. The key numbers are
-// medians of the runs, however large the pooled tail is.
+// The title states the injected fsync delay, and the report notes that the calibrated fsync time excludes that delay.
+// The key numbers are medians of the per-run values, even if the p99 of all runs pooled is much higher.
 func TestSlowDiskWithoutTrials(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
