@@ -191,12 +191,12 @@ func (data storedData) disagreements(text string) (wrong []string, claims int) {
 		}); i >= 0 { // the text names an arm
 			values = values[i : i+1]
 		}
-		is := func(text string) func(datum) bool {
+		matches := func(text string) func(datum) bool {
 			return func(d datum) bool { return roundsTo(d.x/unit, text, metric, m[1] != "") }
 		}
-		ok := slices.ContainsFunc(values, is(m[3]))
+		ok := slices.ContainsFunc(values, matches(m[3]))
 		if ok && (m[2] != "" || metric == "longest") {
-			ok = is(m[3])(values[len(values)-1]) && (m[2] == "" || is(m[2])(values[0]))
+			ok = matches(m[3])(values[len(values)-1]) && (m[2] == "" || matches(m[2])(values[0]))
 		}
 		if claims++; !ok {
 			wrong = append(wrong, fmt.Sprintf("%q in %q: the stored values of %q are %v", m[0], text, metric, values))
@@ -217,8 +217,9 @@ func (data storedData) disagreements(text string) (wrong []string, claims int) {
 	return wrong, claims
 }
 
-// otherSpellings returns the rates in a text that are within 5% of the configured rate, but are formatted differently.
-func (data storedData) otherSpellings(text string) (wrong []string) {
+// misformattedRates returns the rates in a text that are within 5% of the configured rate, but are formatted
+// differently.
+func (data storedData) misformattedRates(text string) (wrong []string) {
 	text, _, _ = strings.Cut(text, "Achieved throughput:") // skip the measured rate, which is rounded to two digits
 	for _, m := range rateText.FindAllStringSubmatch(text, -1) {
 		for _, d := range data["offered"] {
@@ -261,13 +262,13 @@ func wantAgreement(t *testing.T, dir string, d page.Document) {
 		texts = append(texts, c.Value)
 	}
 	for _, text := range slices.Concat(texts, d.Trust, d.Cautions, d.Verdict) {
-		if wrong := data.otherSpellings(text); len(wrong) > 0 {
+		if wrong := data.misformattedRates(text); len(wrong) > 0 {
 			t.Error(strings.Join(wrong, "\n"))
 		}
 	}
 }
 
-func TestAgreementOfFirstScreensWithStoredData(t *testing.T) {
+func TestReportSummariesAgreeWithStoredData(t *testing.T) {
 	writers := map[string]func(dir string) error{}
 	for _, name := range []string{"throughput", "closed", "disconnect-hints", "cluster-sizes", "handover"} {
 		found, _ := filepath.Glob(filepath.Join("..", "docs", "results", "*Z-"+name))
@@ -332,7 +333,7 @@ func TestAgreementCheckRejectsFalseClaims(t *testing.T) {
 	} {
 		altered := strings.Replace(text, edit[0], edit[1], 1)
 		wrong, _ := data.disagreements(altered)
-		if wrong = append(wrong, data.otherSpellings(altered)...); (len(wrong) == 0) != (altered == text) {
+		if wrong = append(wrong, data.misformattedRates(altered)...); (len(wrong) == 0) != (altered == text) {
 			t.Errorf("%q replaced with %q: got disagreements %q, want some if and only if the text was altered", edit[0],
 				edit[1], wrong)
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-// rowsOf returns the CSV rows of a chart, without the header.
-func rowsOf(t *testing.T, dir, name string) [][]string {
+// chartRows returns the CSV rows of a chart, without the header.
+func chartRows(t *testing.T, dir, name string) [][]string {
 	t.Helper()
 	text := reporttest.Read(t, dir, result.ReportDir, "figures", name+".csv")
 	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
@@ -39,7 +39,7 @@ func TestHeatMapAndScatterPlotData(t *testing.T) {
 		want += op.SampledOneIn
 	}
 	got := 0
-	for _, row := range rowsOf(t, dir, "latency-heat-map") {
+	for _, row := range chartRows(t, dir, "latency-heat-map") {
 		count, err := strconv.Atoi(row[5])
 		if err != nil || count < 1 {
 			t.Errorf("row %v: want a positive operation count (parse error: %v)", row, err)
@@ -50,7 +50,7 @@ func TestHeatMapAndScatterPlotData(t *testing.T) {
 		t.Errorf("the heat map has %d operations, want %d", got, want)
 	}
 	panels := map[string]int{}
-	for _, row := range rowsOf(t, dir, "scatter-leader-kill") {
+	for _, row := range chartRows(t, dir, "scatter-leader-kill") {
 		panels[row[0]]++
 	}
 	if len(panels) != 2 {

@@ -93,7 +93,7 @@ func TestPhasesBelowClockUncertaintyAreOmitted(t *testing.T) {
 	wantAll(t, page, "12 values shorter than the uncertainty of the hosts' clocks",
 		"Each node's timestamps may be off by up to 30.0 ms")
 	wantNone(t, page, "lasting leader is elected")
-	if own := markdownForHosts(t, o.Hosts...); !strings.Contains(own, "lasting leader is elected") {
+	if accuratePage := markdownForHosts(t, o.Hosts...); !strings.Contains(accuratePage, "lasting leader is elected") {
 		t.Error("the election phase is missing even with accurate clocks")
 	}
 }

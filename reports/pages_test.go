@@ -18,20 +18,20 @@ import (
 var pagesDir = flag.String("pages", "", "`directory` for the pages that make check-page opens in a browser")
 
 var (
-	boxLabel = regexp.MustCompile(`<section class="scroll"[^>]* aria-label="([^"]+)"`)
-	repeated = regexp.MustCompile(` \(\d+\)$`) // the suffix that the page adds to a duplicate label
+	tableLabel      = regexp.MustCompile(`<section class="scroll"[^>]* aria-label="([^"]+)"`)
+	duplicateSuffix = regexp.MustCompile(` \(\d+\)$`) // the suffix that the page adds to a duplicate label
 )
 
-// TestPagesForTheBrowser renders one page of each kind and checks that its tables have unique labels. The -pages flag
-// keeps the pages for inspection in a browser.
-func TestPagesForTheBrowser(t *testing.T) {
+// TestEveryPageKindHasUniqueTableLabels renders one page of each kind and checks that its tables have unique labels.
+// The -pages flag keeps the pages for inspection in a browser.
+func TestEveryPageKindHasUniqueTableLabels(t *testing.T) {
 	t.Parallel()
 	dir := *pagesDir
 	if dir == "" {
 		dir = t.TempDir()
 	}
-	two := reporttest.Small()
-	two.Trials, two.Runs = 12, 3
+	twoArms := reporttest.Small()
+	twoArms.Trials, twoArms.Runs = 12, 3
 	faults := manyArmsAndFaults()
 	faults.Arms, faults.Trials = nil, 2
 	invalid := reporttest.Small()
@@ -42,7 +42,7 @@ func TestPagesForTheBrowser(t *testing.T) {
 	hosts := reporttest.Small()
 	hosts.Hosts = []string{"me@vm1.example.org", "vm2.example.org", "pod/benchmarks/raftmark-3"}
 	for name, write := range map[string]func(dir string) error{
-		"two-arms":   func(dir string) error { return resulttest.Write(dir, two) },
+		"two-arms":   func(dir string) error { return resulttest.Write(dir, twoArms) },
 		"faults":     func(dir string) error { return resulttest.Write(dir, faults) },
 		"invalid":    func(dir string) error { return resulttest.Write(dir, invalid) },
 		"volatile":   func(dir string) error { return resulttest.Write(dir, volatile) },
@@ -68,8 +68,8 @@ func TestPagesForTheBrowser(t *testing.T) {
 			continue
 		}
 		seen := map[string]bool{}
-		for _, label := range boxLabel.FindAllStringSubmatch(reporttest.Read(t, rendered.Page), -1) {
-			if seen[label[1]] || repeated.MatchString(label[1]) {
+		for _, label := range tableLabel.FindAllStringSubmatch(reporttest.Read(t, rendered.Page), -1) {
+			if seen[label[1]] || duplicateSuffix.MatchString(label[1]) {
 				t.Errorf("%s: more than one table is called %q", name, label[1])
 			}
 			seen[label[1]] = true

@@ -10,7 +10,7 @@ import (
 )
 
 // If only one of two arms has a value, the verdict names that arm.
-func TestVerdictAttributesValueToItsArm(t *testing.T) {
+func TestVerdictNamesTheOnlyArmWithAValue(t *testing.T) {
 	t.Parallel()
 	o := reporttest.Small()
 	o.Trials = 6
@@ -25,10 +25,10 @@ func TestVerdictAttributesValueToItsArm(t *testing.T) {
 func TestVerdictClaimsOnlyCheckedSafety(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		name  string
-		amend func(*result.Summary)
-		want  string
-		first bool
+		name             string
+		amend            func(*result.Summary)
+		want             string
+		safetyComesFirst bool
 	}{
 		{"some writes overwritten", func(s *result.Summary) { s.Arms[0].Safety.Checkable -= 100 },
 			"could be checked individually, and none was lost", false},
@@ -40,7 +40,7 @@ func TestVerdictClaimsOnlyCheckedSafety(t *testing.T) {
 		o.Amend = func(s *result.Summary, _ *[]result.Trial) { c.amend(s) }
 		verdict := reporttest.Render(t, reporttest.WriteTrials(t, o)).Verdict
 		safety := verdict[len(verdict)-1]
-		if c.first {
+		if c.safetyComesFirst {
 			safety = verdict[0]
 		}
 		if !strings.Contains(safety, c.want) || strings.Contains(safety, "no acknowledged write was lost") {

@@ -47,7 +47,7 @@ func TestPublishedResultsKeepTheirNumbers(t *testing.T) {
 
 // numbersOf returns the key numbers of an arm, formatted as in the report's tables.
 func numbersOf(a *result.Arm) (texts []string) {
-	times := func(unitUs float64, values ...*float64) {
+	addDurations := func(unitUs float64, values ...*float64) {
 		for _, v := range values {
 			if v != nil {
 				texts = append(texts, table.Duration(unitUs**v))
@@ -56,13 +56,13 @@ func numbersOf(a *result.Arm) (texts []string) {
 	}
 	if a.Steady != nil {
 		q := a.Steady.ResponseUs
-		times(1, q.P50, q.P99, q.P999, q.Max)
+		addDurations(1, q.P50, q.P99, q.P999, q.Max)
 	}
 	for _, f := range a.Faults {
-		times(1e3, f.OutageMs.P50, f.OutageMs.Min, f.OutageMs.Max)
+		addDurations(1e3, f.OutageMs.P50, f.OutageMs.Min, f.OutageMs.Max)
 	}
 	for _, p := range a.Closed {
-		times(1, &p.P50Us, p.P99Us)
+		addDurations(1, &p.P50Us, p.P99Us)
 		texts = append(texts, table.PerSecond(p.PerS).Text)
 	}
 	if a.Saturation != nil {
@@ -70,7 +70,7 @@ func numbersOf(a *result.Arm) (texts []string) {
 	}
 	if a.Exchange != nil {
 		for i := range a.Exchange.Cells {
-			times(1, a.Exchange.Cells[i].P50Us.Median)
+			addDurations(1, a.Exchange.Cells[i].P50Us.Median)
 		}
 	}
 	return texts

@@ -50,7 +50,7 @@ func reportOf(t *testing.T, o resulttest.Options) report {
 	if o.Amend != nil {
 		t.Fatal("options with Amend cannot be cached: use reporttest.WriteTrials and reporttest.Render")
 	}
-	once, _ := shared.LoadOrStore(fmt.Sprintf("%+v", o), sync.OnceValue(func() report {
+	renderOnce, _ := shared.LoadOrStore(fmt.Sprintf("%+v", o), sync.OnceValue(func() report {
 		r := report{}
 		if r.dir, r.err = os.MkdirTemp(sharedDir, ""); r.err != nil {
 			return r
@@ -61,15 +61,15 @@ func reportOf(t *testing.T, o resulttest.Options) report {
 		}
 		return r
 	}))
-	r := once.(func() report)()
+	r := renderOnce.(func() report)()
 	if r.err != nil {
 		t.Fatal(r.err)
 	}
 	return r
 }
 
-// files maps the name of each file in a report to its contents.
-func files(t *testing.T, dir string) map[string]string {
+// reportFiles maps the name of each file in a report to its contents.
+func reportFiles(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	all := map[string]string{}
 	err := filepath.WalkDir(filepath.Join(dir, result.ReportDir), func(path string, entry fs.DirEntry, err error) error {
@@ -99,9 +99,9 @@ func TestRenderIsDeterministic(t *testing.T) {
 		{exchange, reporttest.RenderAll}, // it has few charts, and rasterizing is slow
 	} {
 		c.render(t, c.dir)
-		first := files(t, c.dir)
+		first := reportFiles(t, c.dir)
 		c.render(t, c.dir)
-		second := files(t, c.dir)
+		second := reportFiles(t, c.dir)
 		if len(first) < 10 || len(first) != len(second) {
 			t.Fatalf("got %d files from the first rendering and %d from the second, want equal counts of at least 10",
 				len(first), len(second))
@@ -117,10 +117,10 @@ func TestRenderIsDeterministic(t *testing.T) {
 func TestPageContent(t *testing.T) {
 	shared := reportOf(t, reporttest.Small())
 	html := reporttest.Read(t, shared.Page)
-	for _, run := range []string{"✓ Valid", "seed 1", "commit <code>", "Acknowledged writes lost",
+	for _, phrase := range []string{"✓ Valid", "seed 1", "commit <code>", "Acknowledged writes lost",
 		`<nav aria-label="Contents">`} {
-		if !strings.Contains(html, run) {
-			t.Errorf("the page does not contain %q", run)
+		if !strings.Contains(html, phrase) {
+			t.Errorf("the page does not contain %q", phrase)
 		}
 	}
 	t.Run("self-contained", func(t *testing.T) { reporttest.SelfContained(t, shared.dir, html) })
@@ -150,9 +150,9 @@ func TestInvalidAndUnsafeResultsAreStamped(t *testing.T) {
 			if stamp < 0 || verdict >= 0 && stamp > verdict || !strings.Contains(text, c.reason) {
 				t.Errorf("%s: want the stamp %s before the measurement conditions, and the reason %q", path, c.stamp, c.reason)
 			}
-			for _, found := range []string{"✓ Valid", "the median outage is", "Outages in "} {
-				if strings.Contains(text, found) {
-					t.Errorf("%s: the report of an invalid or unsafe result contains %q", path, found)
+			for _, unwanted := range []string{"✓ Valid", "the median outage is", "Outages in "} {
+				if strings.Contains(text, unwanted) {
+					t.Errorf("%s: the report of an invalid or unsafe result contains %q", path, unwanted)
 				}
 			}
 		}
@@ -175,7 +175,7 @@ func TestLostWriteOverridesStoredVerdict(t *testing.T) {
 }
 
 // A safety check is not reported as passed if it is incomplete or if another check contradicts it.
-func TestOnlyCompletedSafetyCheckPasses(t *testing.T) {
+func TestIncompleteSafetyCheckIsNotReportedAsPassed(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		from, to string
@@ -212,7 +212,7 @@ func TestOnlyCompletedSafetyCheckPasses(t *testing.T) {
 }
 
 // With few trials, the report shows the observed median and the sample size, but no confidence interval and no p95.
-func TestFewTrialsGiveAnObservedMedian(t *testing.T) {
+func TestFewTrialsShowMedianWithoutInterval(t *testing.T) {
 	rendered := reportOf(t, reporttest.Small())
 	reporttest.Contains(t, rendered.Document.Title, "the median outage is", "(n = 3)")
 	reporttest.Contains(t, rendered.Headline, "ms (n = 3)", "inconclusive (about", "!too few", "!ms [")

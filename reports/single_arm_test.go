@@ -10,7 +10,7 @@ import (
 )
 
 // If a result has a single arm, the report names it once instead of in every table row.
-func TestSingleArmHasNoColumn(t *testing.T) {
+func TestSingleArmTablesOmitArmColumn(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.WriteCourse(dir, resulttest.CourseOptions{Kind: "members", Runs: 2}); err != nil {
 		t.Fatal(err)

@@ -43,7 +43,7 @@ func TestVerdictStartsWithLostWrites(t *testing.T) {
 
 // With many fault kinds, the page has one overview chart and table, and the charts of each kind are collapsed. With few
 // kinds, all charts are expanded.
-func TestManyKindsHaveAnOverview(t *testing.T) {
+func TestManyFaultKindsGetOverviewChart(t *testing.T) {
 	rendered := reportOf(t, manyArmsAndFaults())
 	html := reporttest.Read(t, rendered.Page)
 	overview, first := strings.Index(html, `id="fig-outages-by-fault"`), strings.Index(html, "<figure")
@@ -59,7 +59,7 @@ func TestManyKindsHaveAnOverview(t *testing.T) {
 	if figure := strings.Index(html, `id="fig-overlay-leader-pause"`); box < 0 || figure < box {
 		t.Error("the charts of leader-pause are not collapsed")
 	}
-	if got, want := len(rowsOf(t, rendered.dir, "outages-by-fault")), 4*(5*6+1); got != want {
+	if got, want := len(chartRows(t, rendered.dir, "outages-by-fault")), 4*(5*6+1); got != want {
 		t.Errorf("the overview has %d trials, want %d", got, want)
 	}
 	few := reporttest.Read(t, reportOf(t, reporttest.Small()).Page)

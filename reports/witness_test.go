@@ -9,7 +9,7 @@ import (
 )
 
 // A witness is the counterexample for a linearizability violation. Its keys and values must be escaped.
-func TestWitnessIsShownAsText(t *testing.T) {
+func TestLinearizabilityWitnessIsShownAndEscaped(t *testing.T) {
 	t.Parallel()
 	const hostile = "</script><img src=x>\x1b[2J"
 	o := reporttest.Small()

@@ -27,13 +27,13 @@ func TestHelmAndKustomizeRenderSameObjects(t *testing.T) {
 		{"bench", []string{"bench"}, map[string]any{"benchmark": true}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			one, other := kustomize(t, c.dirs...), helm(t, c.values)
-			normalizeClient(one)
-			normalizeClient(other)
-			names := maps.Clone(one)
-			maps.Copy(names, other)
+			fromKustomize, fromHelm := kustomize(t, c.dirs...), helm(t, c.values)
+			normalizeClient(fromKustomize)
+			normalizeClient(fromHelm)
+			names := maps.Clone(fromKustomize)
+			maps.Copy(names, fromHelm)
 			for _, name := range slices.Sorted(maps.Keys(names)) {
-				compare(t, name, lines(t, one[name]), lines(t, other[name]))
+				compare(t, name, yamlLines(t, fromKustomize[name]), yamlLines(t, fromHelm[name]))
 			}
 		})
 	}
@@ -53,8 +53,8 @@ func normalizeClient(all objects) {
 	}
 }
 
-// lines returns the lines of an object's YAML, with the fields in a fixed order.
-func lines(t *testing.T, object any) []string {
+// yamlLines returns the lines of an object's YAML, with the fields in a fixed order.
+func yamlLines(t *testing.T, object any) []string {
 	t.Helper()
 	text, err := yaml.Marshal(object)
 	if err != nil {
@@ -89,7 +89,7 @@ func TestPodsAreRestricted(t *testing.T) {
 		t.Fatal(err)
 	}
 	level := api.LevelVersion{Level: api.LevelRestricted, Version: api.LatestVersion()}
-	for name, pod := range templates(t) {
+	for name, pod := range podTemplates(t) {
 		result := policy.AggregateCheckResults(evaluator.EvaluatePod(level, &pod.ObjectMeta, &pod.Spec))
 		if !result.Allowed {
 			t.Errorf("%s: %s", name, result.ForbiddenDetail())
@@ -104,10 +104,10 @@ func TestPodsAreRestricted(t *testing.T) {
 	}
 }
 
-// TestOnlyEvictionsReplaceNodes checks the settings that the deploy/rollout script relies on. The RollingUpdate
+// TestPodsAreReplacedOnlyByEviction checks the settings that the deploy/rollout script relies on. The RollingUpdate
 // strategy would ignore the disruption budget and delete a pod while another one is down. The OrderedReady policy would
 // never start the second pod, because the first pod is not ready without a quorum.
-func TestOnlyEvictionsReplaceNodes(t *testing.T) {
+func TestPodsAreReplacedOnlyByEviction(t *testing.T) {
 	for name, all := range map[string]objects{"kustomize": kustomize(t, "serve"), "helm": helm(t, nil)} {
 		set := all["StatefulSet raftmark"].(*appsv1.StatefulSet).Spec
 		if set.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType ||
@@ -123,8 +123,8 @@ func TestOnlyEvictionsReplaceNodes(t *testing.T) {
 	}
 }
 
-// templates returns the pod templates of all Kustomize directories.
-func templates(t *testing.T) map[string]corev1.PodTemplateSpec {
+// podTemplates returns the pod templates of all Kustomize directories.
+func podTemplates(t *testing.T) map[string]corev1.PodTemplateSpec {
 	t.Helper()
 	pods := map[string]corev1.PodTemplateSpec{}
 	for name, object := range kustomize(t, "serve", "load", "bench") {

@@ -22,33 +22,34 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// defaulted is the updateStrategy that the API server fills in for the StatefulSet of chart 0.1.0, which omits it.
-const defaulted = `{"type":"RollingUpdate","rollingUpdate":{"partition":0}}`
+// defaultStrategy is the updateStrategy that the API server fills in for the StatefulSet of chart 0.1.0, which omits
+// it.
+const defaultStrategy = `{"type":"RollingUpdate","rollingUpdate":{"partition":0}}`
 
-// liveSet is a fake API server with the StatefulSet db in the namespace prod. The zero value has no StatefulSet.
-type liveSet struct {
+// fakeAPIServer is a fake API server with the StatefulSet db in the namespace prod. The zero value has no StatefulSet.
+type fakeAPIServer struct {
 	dynamic.NamespaceableResourceInterface
 	strategy  string
 	operation string // Helm's operation in managedFields: "Apply" (server-side) or "Update" (client-side)
 	namespace string // namespace of the current request
 }
 
-func (s liveSet) json() []byte {
+func (s fakeAPIServer) json() []byte {
 	return fmt.Appendf(nil, `{"apiVersion":"apps/v1","kind":"StatefulSet","spec":{"updateStrategy":%s},
 		"metadata":{"managedFields":[{"manager":"helm","operation":%q},{"manager":"other","operation":"Update"}]}}`,
 		s.strategy, s.operation)
 }
 
-func (s liveSet) GetClientFor(_, _ string) (dynamic.NamespaceableResourceInterface, bool, error) {
+func (s fakeAPIServer) GetClientFor(_, _ string) (dynamic.NamespaceableResourceInterface, bool, error) {
 	return s, true, nil
 }
 
-func (s liveSet) Namespace(name string) dynamic.ResourceInterface {
+func (s fakeAPIServer) Namespace(name string) dynamic.ResourceInterface {
 	s.namespace = name
 	return s
 }
 
-func (s liveSet) Get(
+func (s fakeAPIServer) Get(
 	_ context.Context, name string, _ metav1.GetOptions, _ ...string,
 ) (*unstructured.Unstructured, error) {
 	if s.strategy == "" || s.namespace != "prod" || name != "db" {
@@ -58,8 +59,8 @@ func (s liveSet) Get(
 	return object, object.UnmarshalJSON(s.json())
 }
 
-// upgrade renders the StatefulSet as helm upgrade does in the given Helm version.
-func upgrade(t *testing.T, version string, live liveSet) (string, error) {
+// renderUpgrade renders the StatefulSet as helm upgrade does in the given Helm version.
+func renderUpgrade(t *testing.T, version string, live fakeAPIServer) (string, error) {
 	t.Helper()
 	chart, err := loader.Load("../helm/raftmark")
 	if err != nil {
@@ -81,7 +82,7 @@ func upgrade(t *testing.T, version string, live liveSet) (string, error) {
 func checkPatch(t *testing.T, patch []byte) {
 	t.Helper()
 	var set appsv1.StatefulSet
-	patched, err := strategicpatch.StrategicMergePatch(liveSet{strategy: defaulted}.json(), patch, set)
+	patched, err := strategicpatch.StrategicMergePatch(fakeAPIServer{strategy: defaultStrategy}.json(), patch, set)
 	if err == nil {
 		err = json.Unmarshal(patched, &set)
 	}
@@ -95,8 +96,8 @@ func checkPatch(t *testing.T, patch []byte) {
 
 // TestClientSideUpgradeRemovesRollingUpdate computes the three-way merge patch of Helm 3 and kubectl apply.
 func TestClientSideUpgradeRemovesRollingUpdate(t *testing.T) {
-	live := liveSet{strategy: defaulted, operation: "Update"}
-	chart, err := upgrade(t, "v3.19.0", live)
+	live := fakeAPIServer{strategy: defaultStrategy, operation: "Update"}
+	chart, err := renderUpgrade(t, "v3.19.0", live)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,8 +131,8 @@ func TestClientSideUpgradeRemovesRollingUpdate(t *testing.T) {
 	}
 }
 
-func TestServerSideUpgradeFailsWithTheCommand(t *testing.T) {
-	_, err := upgrade(t, "v4.2.0", liveSet{strategy: defaulted, operation: "Apply"})
+func TestServerSideUpgradeErrorIncludesPatchCommand(t *testing.T) {
+	_, err := renderUpgrade(t, "v4.2.0", fakeAPIServer{strategy: defaultStrategy, operation: "Apply"})
 	_, patch, ok := strings.Cut(fmt.Sprint(err), "\n  kubectl patch statefulset db --namespace prod -p '")
 	if !ok {
 		t.Fatalf("got %v, want an error with the kubectl command", err)
@@ -139,17 +140,17 @@ func TestServerSideUpgradeFailsWithTheCommand(t *testing.T) {
 	checkPatch(t, []byte(strings.TrimSuffix(patch, "'")))
 }
 
-func TestOtherUpgradesProceed(t *testing.T) {
+func TestUpgradeSucceedsWithoutStrategyConflict(t *testing.T) {
 	for name, c := range map[string]struct {
 		version string
-		live    liveSet
+		live    fakeAPIServer
 	}{
-		"Helm 3 after Helm 4": {"v3.19.0", liveSet{strategy: defaulted, operation: "Apply"}},
-		"Helm 4 after Helm 3": {"v4.2.0", liveSet{strategy: defaulted, operation: "Update"}},
-		"already patched":     {"v4.2.0", liveSet{strategy: `{"type":"OnDelete"}`, operation: "Apply"}},
-		"no StatefulSet":      {"v4.2.0", liveSet{}},
+		"Helm 3 after Helm 4": {"v3.19.0", fakeAPIServer{strategy: defaultStrategy, operation: "Apply"}},
+		"Helm 4 after Helm 3": {"v4.2.0", fakeAPIServer{strategy: defaultStrategy, operation: "Update"}},
+		"already patched":     {"v4.2.0", fakeAPIServer{strategy: `{"type":"OnDelete"}`, operation: "Apply"}},
+		"no StatefulSet":      {"v4.2.0", fakeAPIServer{}},
 	} {
-		if _, err := upgrade(t, c.version, c.live); err != nil {
+		if _, err := renderUpgrade(t, c.version, c.live); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

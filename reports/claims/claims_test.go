@@ -85,7 +85,7 @@ func TestCheckDetectsMismatchAndWriteFixesIt(t *testing.T) {
 
 // The "count" format groups digits with no-break spaces. Users' documents contain that output, so it must not change
 // when the reports change their number style.
-func TestCountKeepsItsSpaces(t *testing.T) {
+func TestCountFormatGroupsDigitsWithSpaces(t *testing.T) {
 	findings, err := newFixture(t, "").check(
 		"<!-- claim: tcp.faults[leader-kill].trials * 2000 count -->12\u00a0000<!-- /claim -->\n")
 	if err != nil || len(findings) != 1 || findings[0].State != claims.Holds {
@@ -116,7 +116,7 @@ func TestTemplate(t *testing.T) {
 	}
 }
 
-func TestRepeatedLines(t *testing.T) {
+func TestTemplateLoopsExpandToLines(t *testing.T) {
 	fx := newFixture(t, "")
 	template := "| at | rest |\n$n in 1 64: $to in add sub: | $n $to $name | {$n * 2 %d} |\nend"
 	body := "| at | rest |\n| 1 add $name | 2 |\n| 1 sub $name | 2 |\n| 64 add $name | 128 |\n| 64 sub $name | 128 |\nend"
@@ -138,10 +138,10 @@ func TestRepeatedLines(t *testing.T) {
 
 func TestExpressions(t *testing.T) {
 	fx := newFixture(t, "")
-	worst, silent, kills := 0.0, 0.0, 0
+	worst, leaderless, kills := 0.0, 0.0, 0
 	for _, trial := range fx.result.Trials {
 		if trial.Arm == "transport=tcp" && trial.Kind == "leader-kill" {
-			worst, silent, kills = max(worst, trial.OutageMs), max(silent, trial.LeaderlessMs), kills+1
+			worst, leaderless, kills = max(worst, trial.OutageMs), max(leaderless, trial.LeaderlessMs), kills+1
 		}
 	}
 	for expression, want := range map[string]string{
@@ -149,12 +149,13 @@ func TestExpressions(t *testing.T) {
 		"run.arms.count":                    "2",
 		"run.dir":                           "run",
 		"run.arms[name=transport=tcp].name": "transport=tcp",
-		"run.arms[name=\"transport=tcp\"].safety.linearizable":                                "ok",
-		"run.trials[arm=transport=tcp,kind=leader-kill].count":                                fmt.Sprint(kills),
-		"run.trials[arm=transport=tcp,kind=leader-kill].max(outage_ms) %.3f":                  fmt.Sprintf("%.3f", worst),
-		"run.trials[arm=transport=tcp,kind!=noop,outage_ms>0].count * 2 + 1 %d":               fmt.Sprint(2*kills + 1),
-		"run.trials[arm=transport=tcp,kind=leader-kill].median(end_us-end_us) %d":             "0",
-		"run.trials[arm=transport=tcp,kind=leader-kill].max(commit_us-inject_us) / 1000 %.1f": fmt.Sprintf("%.1f", silent),
+		"run.arms[name=\"transport=tcp\"].safety.linearizable":                    "ok",
+		"run.trials[arm=transport=tcp,kind=leader-kill].count":                    fmt.Sprint(kills),
+		"run.trials[arm=transport=tcp,kind=leader-kill].max(outage_ms) %.3f":      fmt.Sprintf("%.3f", worst),
+		"run.trials[arm=transport=tcp,kind!=noop,outage_ms>0].count * 2 + 1 %d":   fmt.Sprint(2*kills + 1),
+		"run.trials[arm=transport=tcp,kind=leader-kill].median(end_us-end_us) %d": "0",
+		"run.trials[arm=transport=tcp,kind=leader-kill].max(commit_us-inject_us) / 1000 %.1f": fmt.Sprintf("%.1f",
+			leaderless),
 
 		"run.arms.max(faults[leader-kill].trials)": fmt.Sprint(kills),
 		"1234567 comma": "1,234,567",

@@ -9,10 +9,10 @@ import (
 
 func TestArmLabels(t *testing.T) {
 	for _, c := range []struct {
-		about string
-		names []string
-		axis  string
-		want  []string
+		description string
+		names       []string
+		axis        string
+		want        []string
 	}{
 		{"one axis of names", []string{"transport=tcp", "transport=quic"}, "transport", []string{"tcp", "quic"}},
 		{"one arm", []string{"transport=tcp"}, "transport", []string{"tcp"}},
@@ -32,7 +32,7 @@ func TestArmLabels(t *testing.T) {
 		{"identical names are kept", []string{"log=mem", "log=mem"}, "arm", []string{"log=mem", "log=mem"}},
 		{"no arm", nil, "arm", nil},
 	} {
-		t.Run(c.about, func(t *testing.T) {
+		t.Run(c.description, func(t *testing.T) {
 			arms := label.Of(c.names)
 			var got []string
 			for _, name := range c.names {

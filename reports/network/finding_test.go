@@ -11,8 +11,9 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// quicTakes returns options for a study in which TCP's p99 is 100 ms and QUIC's p99 is 100 ms multiplied by ratio.
-func quicTakes(ratio func(rtt, loss float64) float64) resulttest.NetworkOptions {
+// studyWithQUICRatio returns options for a study in which TCP's p99 is 100 ms and QUIC's p99 is 100 ms multiplied by
+// ratio.
+func studyWithQUICRatio(ratio func(rtt, loss float64) float64) resulttest.NetworkOptions {
 	return resulttest.NetworkOptions{P99Ms: func(stack string, rtt, loss float64) float64 {
 		if stack == "quic" {
 			return 100 * ratio(rtt, loss)
@@ -21,13 +22,13 @@ func quicTakes(ratio func(rtt, loss float64) float64) resulttest.NetworkOptions 
 	}}
 }
 
-// always returns a ratio function that has the same value for every network.
-func always(ratio float64) func(rtt, loss float64) float64 {
+// constantRatio returns a ratio function that has the same value for every network.
+func constantRatio(ratio float64) func(rtt, loss float64) float64 {
 	return func(float64, float64) float64 { return ratio }
 }
 
-// where returns a ratio function whose value is ratio for the matching networks and rest for the others.
-func where(matches func(rtt, loss float64) bool, ratio, rest float64) func(rtt, loss float64) float64 {
+// ratioWhere returns a ratio function whose value is ratio for the matching networks and rest for the others.
+func ratioWhere(matches func(rtt, loss float64) bool, ratio, rest float64) func(rtt, loss float64) float64 {
 	return func(rtt, loss float64) float64 {
 		if matches(rtt, loss) {
 			return ratio
@@ -56,10 +57,10 @@ const titlePrefix = "QUIC's p99 latency compared with TCP's: "
 
 func TestTitle(t *testing.T) {
 	t.Parallel()
-	few := quicTakes(where(lossy, .25, 1))
-	few.Runs = 1
-	busy := quicTakes(where(lossy, .25, 1))
-	busy.Amend = func(_, loss float64, s *result.Summary) {
+	singleRun := studyWithQUICRatio(ratioWhere(lossy, .25, 1))
+	singleRun.Runs = 1
+	partlyInvalid := studyWithQUICRatio(ratioWhere(lossy, .25, 1))
+	partlyInvalid.Amend = func(_, loss float64, s *result.Summary) {
 		if loss == 1 {
 			s.Verdict = result.VerdictInvalid
 		}
@@ -68,21 +69,22 @@ func TestTitle(t *testing.T) {
 		options resulttest.NetworkOptions
 		want    string
 	}{
-		{quicTakes(always(1.005)), titlePrefix + "equivalent within 10% in 9 of 9 networks"},
-		{quicTakes(always(1.5)), titlePrefix + "worse in 9 of 9 networks"},
-		{quicTakes(where(lossy, .25, 1)), "QUIC pays off from 1% loss; below that, use TCP"},
-		{quicTakes(where(lossy, .5, 1.3)), "QUIC pays off from 1% loss; below that, use TCP"},
-		{quicTakes(where(lossy, 1, .5)), titlePrefix + "better in 3 and equivalent within 10% in 6 of 9 networks"},
+		{studyWithQUICRatio(constantRatio(1.005)), titlePrefix + "equivalent within 10% in 9 of 9 networks"},
+		{studyWithQUICRatio(constantRatio(1.5)), titlePrefix + "worse in 9 of 9 networks"},
+		{studyWithQUICRatio(ratioWhere(lossy, .25, 1)), "QUIC pays off from 1% loss; below that, use TCP"},
+		{studyWithQUICRatio(ratioWhere(lossy, .5, 1.3)), "QUIC pays off from 1% loss; below that, use TCP"},
+		{studyWithQUICRatio(ratioWhere(lossy, 1, .5)), titlePrefix +
+			"better in 3 and equivalent within 10% in 6 of 9 networks"},
 		{
-			quicTakes(where(func(rtt, loss float64) bool { return 4*loss > rtt }, .5, 1)),
+			studyWithQUICRatio(ratioWhere(func(rtt, loss float64) bool { return 4*loss > rtt }, .5, 1)),
 			"QUIC pays off from 1% loss at 1 ms RTT and from 3% at 10 ms; otherwise, use TCP",
 		},
 		{ // QUIC also wins in one network with less than 3% loss
-			quicTakes(where(func(rtt, loss float64) bool { return loss == 3 || loss == 0 && rtt == 1 }, .5, 1)),
+			studyWithQUICRatio(ratioWhere(func(rtt, loss float64) bool { return loss == 3 || loss == 0 && rtt == 1 }, .5, 1)),
 			"QUIC pays off from 3% loss",
 		},
-		{few, titlePrefix + "inconclusive in 9 of 9 networks"},
-		{busy, "QUIC pays off from 3% loss"}, // no advice for lower loss: half of those networks are invalid
+		{singleRun, titlePrefix + "inconclusive in 9 of 9 networks"},
+		{partlyInvalid, "QUIC pays off from 3% loss"}, // no advice for lower loss: half of those networks are invalid
 	} {
 		if got := titleOf(t, c.options); got != c.want {
 			t.Errorf("\n got %s\nwant %s", got, c.want)
@@ -90,9 +92,9 @@ func TestTitle(t *testing.T) {
 	}
 	// Even if the title is a recommendation, the page states in how many networks QUIC was better, equivalent or worse.
 	for want, o := range map[string]resulttest.NetworkOptions{
-		"better in 6 and equivalent within 10% in 3 of 9 networks": quicTakes(where(lossy, .25, 1)),
-		"better in 6 and worse in 3 of 9 networks":                 quicTakes(where(lossy, .5, 1.3)),
-		"better in 3 and equivalent within 10% in 3 of 6 networks": busy,
+		"better in 6 and equivalent within 10% in 3 of 9 networks": studyWithQUICRatio(ratioWhere(lossy, .25, 1)),
+		"better in 6 and worse in 3 of 9 networks":                 studyWithQUICRatio(ratioWhere(lossy, .5, 1.3)),
+		"better in 3 and equivalent within 10% in 3 of 6 networks": partlyInvalid,
 	} {
 		_, html := renderStudy(t, o)
 		contains(t, html, want)
@@ -102,7 +104,7 @@ func TestTitle(t *testing.T) {
 // The same difference is significant in a study of one network, but inconclusive after correction for nine comparisons.
 func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 	t.Parallel()
-	o := quicTakes(always(1))
+	o := studyWithQUICRatio(constantRatio(1))
 	o.Amend = func(_, _ float64, s *result.Summary) { // Student's t is 2.9, with 10 degrees of freedom
 		for arm, factor := range []float64{1, 1.17} {
 			for i := range s.Arms[arm].SteadyRuns {
@@ -122,7 +124,7 @@ func TestVerdictsAreCorrectedForTheNumberOfNetworks(t *testing.T) {
 }
 
 // An overloaded transport can lose a comparison, but cannot win or tie one.
-func TestOverloadIsAResult(t *testing.T) {
+func TestOverloadedTransportCannotWinOrTie(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		ratio       float64
@@ -134,7 +136,7 @@ func TestOverloadIsAResult(t *testing.T) {
 		{.5, []int{0, 1}, "both", "better in 8 and inconclusive in 1 of 9"},
 		{1, []int{0}, "TCP", "10% in 8 and inconclusive in 1 of 9"},
 	} {
-		o := quicTakes(always(c.ratio))
+		o := studyWithQUICRatio(constantRatio(c.ratio))
 		o.Amend = func(rtt, loss float64, s *result.Summary) {
 			for _, arm := range c.overloaded {
 				if rtt == 50 && loss == 3 {
@@ -160,7 +162,7 @@ func TestOverloadIsAResult(t *testing.T) {
 
 func TestInvalidNetworkHasNoNumbers(t *testing.T) {
 	t.Parallel()
-	o := quicTakes(always(.5))
+	o := studyWithQUICRatio(constantRatio(.5))
 	o.Amend = func(rtt, loss float64, s *result.Summary) {
 		if rtt == 50 && loss == 3 {
 			s.Verdict = result.VerdictInvalid
@@ -179,15 +181,15 @@ func TestInvalidNetworkHasNoNumbers(t *testing.T) {
 
 // A study with a time budget runs the transports in paired rounds and compares their mean tail latency. It therefore
 // finds a difference even where the p99 values are equal.
-func TestPairedStudy(t *testing.T) {
+func TestPairedStudyComparesMeanTailLatency(t *testing.T) {
 	t.Parallel()
-	o := quicTakes(always(1))
+	o := studyWithQUICRatio(constantRatio(1))
 	o.Amend = func(rtt, loss float64, s *result.Summary) {
 		s.Sequential = &result.Sequential{Comparisons: 2}
 		for i := range s.Arms[0].SteadyRuns {
 			drift := 1e5 * float64(1+i) // affects both arms, so a paired comparison cancels it
 			s.Arms[0].SteadyRuns[i].TailMeanUs = drift
-			s.Arms[1].SteadyRuns[i].TailMeanUs = (drift + 100) * where(lossy, .8, 1)(rtt, loss)
+			s.Arms[1].SteadyRuns[i].TailMeanUs = (drift + 100) * ratioWhere(lossy, .8, 1)(rtt, loss)
 		}
 	}
 	_, html := renderStudy(t, o)

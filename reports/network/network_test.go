@@ -142,7 +142,7 @@ func TestLostWriteMakesTitleUnsafe(t *testing.T) {
 	contains(t, html, `<h1 class="bad">UNSAFE</h1>`, "10 ms, 3% loss: QUIC: 2 acknowledged writes are lost.")
 }
 
-func TestOverloadedStackHasNoRatio(t *testing.T) {
+func TestOverloadedTransportHasNoRatio(t *testing.T) {
 	t.Parallel()
 	dir, html := renderStudy(t, resulttest.NetworkOptions{Amend: func(rtt, loss float64, s *result.Summary) {
 		if loss == 3 && rtt == 50 {
@@ -165,12 +165,12 @@ func TestRenderRejectsMissingOrCorruptStudy(t *testing.T) {
 	if err := resulttest.WriteNetworks(dir, resulttest.NetworkOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	cut := filepath.Join(dir, "cells", "128B-rtt1ms-loss0", result.SummaryFile)
-	if err := os.Truncate(cut, 99); err != nil {
+	truncated := filepath.Join(dir, "cells", "128B-rtt1ms-loss0", result.SummaryFile)
+	if err := os.Truncate(truncated, 99); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := network.Render(dir); err == nil || !strings.Contains(err.Error(), cut) {
-		t.Errorf("got %v, want an error that names %s", err, cut)
+	if _, err := network.Render(dir); err == nil || !strings.Contains(err.Error(), truncated) {
+		t.Errorf("got %v, want an error that names %s", err, truncated)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "index.html")); !os.IsNotExist(err) {
 		t.Errorf("stat of index.html: got %v, want a not-exist error", err)
@@ -178,12 +178,12 @@ func TestRenderRejectsMissingOrCorruptStudy(t *testing.T) {
 }
 
 // Each additional payload size gets its own chart, and does not affect the title.
-func TestOtherPayloads(t *testing.T) {
+func TestEachPayloadSizeGetsItsOwnChart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	large := quicTakes(always(4))
+	large := studyWithQUICRatio(constantRatio(4))
 	large.Payload, large.RoundTripsMs = "16KiB", []float64{10}
-	for _, o := range []resulttest.NetworkOptions{quicTakes(always(.5)), large} {
+	for _, o := range []resulttest.NetworkOptions{studyWithQUICRatio(constantRatio(.5)), large} {
 		if err := resulttest.WriteNetworks(dir, o); err != nil {
 			t.Fatal(err)
 		}

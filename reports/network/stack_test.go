@@ -20,7 +20,7 @@ func armOf(runsMs ...float64) result.Arm {
 }
 
 // A single outlier run must not determine the tail latency of a transport. With too few runs, the pooled p99 is used.
-func TestTailIsMedianOfRuns(t *testing.T) {
+func TestTailLatencyIsMedianOfRuns(t *testing.T) {
 	for _, c := range []struct {
 		runs []float64
 		want float64

@@ -34,7 +34,7 @@ func TestLogAxesHaveAllOutagesAndTheElectionTimeout(t *testing.T) {
 }
 
 // The sort must be stable, and its comparison must treat equal medians as equal.
-func TestKindsWithEqualMediansKeepTheirOrder(t *testing.T) {
+func TestFaultKindsWithEqualMediansKeepTheirOrder(t *testing.T) {
 	var rows []FaultRow
 	for _, kind := range strings.Fields("a b c d e f g h i j k l m n o p") {
 		rows = append(rows, FaultRow{Kind: kind, Outages: []stat.Sample{{5}}})

@@ -9,12 +9,12 @@ import (
 
 // A single 30 s outage must not squeeze the 250 ms outages against the edge of the chart.
 func TestOutageCDFUsesLogAxisForWideRange(t *testing.T) {
-	near := []float64{150, 180, 200, 210, 250, 300}
+	shortOutages := []float64{150, 180, 200, 210, 250, 300}
 	for _, c := range []struct {
 		longest float64
 		log     bool
 	}{{400, false}, {1500, false}, {32_000, true}} {
-		arms := []CDFArm{{Label: "a", Outages: stat.Sorted(append([]float64{c.longest}, near...))},
+		arms := []CDFArm{{Label: "a", Outages: stat.Sorted(append([]float64{c.longest}, shortOutages...))},
 			{Label: "noop", Outages: stat.Sorted([]float64{9}), Control: true}}
 		svg := string(OutageCDF("cdf", "leader-kill", arms, 150).SVG(Wide))
 		if strings.Contains(svg, "log scale") != c.log || strings.Contains(svg, "(log)") != c.log {

@@ -12,7 +12,7 @@ func TestServerWaitsAnnotatesRows(t *testing.T) {
 	o := ServerOptions{
 		Name: "waits", Title: "waits", Servers: []string{"one", "two"}, Settings: []string{"default", "tuned"},
 	}
-	kills := func(rows ...ServerRow) Figure {
+	leaderKillChart := func(rows ...ServerRow) Figure {
 		return ServerWaits(o, []ServerPanel{{Kind: "leader-kill", Title: "Leader killed", Rows: rows}})
 	}
 	sample := stat.Sample{900, 1230, 180_000}
@@ -28,7 +28,7 @@ func TestServerWaitsAnnotatesRows(t *testing.T) {
 		"endless": {ServerRow{Ms: sample, Endless: 2}, []string{"&gt; 1.23 s<", ">until the fault ended, or longer<"}, nil},
 		"nothing": {ServerRow{Ms: stat.Sample{0, 0}}, []string{"(2 trials each)"}, []string{"NaN", "Inf"}},
 	} {
-		f := kills(c.row)
+		f := leaderKillChart(c.row)
 		for _, drawn := range []string{string(f.SVG(Wide)), f.HTML()} {
 			for _, want := range c.has {
 				if !strings.Contains(drawn, want) {
@@ -42,7 +42,7 @@ func TestServerWaitsAnnotatesRows(t *testing.T) {
 			}
 		}
 	}
-	if got := string(kills(ServerRow{Ms: sample, Endless: 1, Settings: 1}).CSV()); !strings.HasSuffix(got,
+	if got := string(leaderKillChart(ServerRow{Ms: sample, Endless: 1, Settings: 1}).CSV()); !strings.HasSuffix(got,
 		"leader-kill,one,tuned,3,180000,false,true\n") {
 		t.Errorf("got CSV data\n%s\nwant a last row that marks the 180000 ms outage as unfinished", got)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/internal/view/chart"
 )
 
-func TestArmsOfOneTransportDifferInDash(t *testing.T) {
+func TestArmsOfOneTransportDifferInLineStyle(t *testing.T) {
 	panel := SpectrumPanel{Label: "a"}
 	for _, label := range []string{"transport=quic,nodes=3", "transport=quic,nodes=5"} {
 		panel.Arms = append(panel.Arms, SpectrumArm{Label: label, Response: []Percentile{{0, 9}, {.5, 90}}})

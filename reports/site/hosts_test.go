@@ -14,10 +14,10 @@ import (
 // settings.
 func TestPublishMultiHostResults(t *testing.T) {
 	home := t.TempDir()
-	on := resulttest.Options{Hosts: []string{"me@vm1", "me@vm2", "vm3"}}
-	a, b := makeResult(t, home, "a", on, nth(0)), makeResult(t, home, "b", on, nth(1))
-	other := makeResult(t, home, "other", on, func(m *result.Manifest) {
-		nth(2)(m)
+	multiHost := resulttest.Options{Hosts: []string{"me@vm1", "me@vm2", "vm3"}}
+	a, b := makeResult(t, home, "a", multiHost, withNthCommit(0)), makeResult(t, home, "b", multiHost, withNthCommit(1))
+	other := makeResult(t, home, "other", multiHost, func(m *result.Manifest) {
+		withNthCommit(2)(m)
 		m.Hosts[1].Network.Congestion = "bbr"
 	})
 	out := filepath.Join(home, "site")

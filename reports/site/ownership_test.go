@@ -52,12 +52,14 @@ func wantVerified(t *testing.T, dir string) {
 	}
 }
 
-// series writes n results of one scenario, named a, b and so on. A site with at least two of them has a trend page.
-func series(t *testing.T, n int) (dirs []string) {
+// writeResultSeries writes n results of one scenario, named a, b and so on. A site with at least two of them has a
+// trend page.
+func writeResultSeries(t *testing.T, n int) (dirs []string) {
 	t.Helper()
 	home := t.TempDir()
 	for i := range n {
-		dirs = append(dirs, makeResult(t, home, string(rune('a'+i)), resulttest.Options{Seed: uint64(i + 1)}, nth(i)))
+		dirs = append(dirs, makeResult(t, home, string(rune('a'+i)), resulttest.Options{Seed: uint64(i + 1)},
+			withNthCommit(i)))
 	}
 	return dirs
 }
@@ -76,19 +78,19 @@ func wantSiteOf(t *testing.T, dir string, results ...string) {
 
 func TestPublishKeepsUserFiles(t *testing.T) {
 	t.Parallel()
-	out, results := t.TempDir(), series(t, 2)
-	mine := []string{
+	out, results := t.TempDir(), writeResultSeries(t, 2)
+	userFiles := []string{
 		"README.md", "CNAME", ".git/HEAD", "manifest.json", "trends/notes.txt", "trends/README.md", "trends/figures/own.svg",
 		"compare/a..b/notes.txt", "compare/x..y/index.html", "app/manifest.json", "downloads/SHA256SUMS",
 		"talk/overview.json",
 	}
-	writeUserFiles(t, out, mine...)
+	writeUserFiles(t, out, userFiles...)
 	must(t, os.Symlink("CNAME", filepath.Join(out, "link")))
 	publish(t, out, site.Options{}, results[0])
-	mine = append(mine, "a/report/notes.txt", "a/report/figures/own.svg")
-	writeUserFiles(t, out, mine...)
+	userFiles = append(userFiles, "a/report/notes.txt", "a/report/figures/own.svg")
+	writeUserFiles(t, out, userFiles...)
 	p := publish(t, out, site.Options{Compare: [][2]string{{"a", "b"}}}, results[1])
-	wantUserFiles(t, out, mine...)
+	wantUserFiles(t, out, userFiles...)
 	kept := "kept " + filepath.Join(out, "README.md")
 	if p.Results != 2 || len(p.Damaged) > 0 || !strings.Contains(strings.Join(p.Warnings, "\n"), kept) {
 		t.Errorf("got %+v, want 2 results and the warning %q", p, kept)
@@ -104,21 +106,21 @@ func TestPublishKeepsUserFiles(t *testing.T) {
 
 	must(t, os.RemoveAll(filepath.Join(out, "b")))
 	publish(t, out, site.Options{})
-	wantUserFiles(t, out, mine[3:]...)
-	if left, _ := filepath.Glob(filepath.Join(out, "trends", "*", "trend-*")); len(left) > 0 {
-		t.Errorf("obsolete trends remain: %v", left)
+	wantUserFiles(t, out, userFiles[3:]...)
+	if remaining, _ := filepath.Glob(filepath.Join(out, "trends", "*", "trend-*")); len(remaining) > 0 {
+		t.Errorf("obsolete trends remain: %v", remaining)
 	}
 }
 
 func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
 	t.Parallel()
 	out := t.TempDir()
-	publish(t, out, site.Options{}, series(t, 2)...)
-	mine := []string{"README.md", "SHA256SUMS", "trends/index.html"}
-	writeUserFiles(t, out, mine...)
+	publish(t, out, site.Options{}, writeResultSeries(t, 2)...)
+	userFiles := []string{"README.md", "SHA256SUMS", "trends/index.html"}
+	writeUserFiles(t, out, userFiles...)
 	warnings := strings.Join(publish(t, out, site.Options{}).Warnings, "\n")
-	wantUserFiles(t, out, mine...)
-	for _, name := range mine {
+	wantUserFiles(t, out, userFiles...)
+	for _, name := range userFiles {
 		if !strings.Contains(warnings, filepath.Join(out, name)) {
 			t.Errorf("no warning names %s: %s", name, warnings)
 		}
@@ -131,7 +133,7 @@ func TestPublishKeepsUserFilesThatReplacedGeneratedOnes(t *testing.T) {
 // Earlier releases did not mark README.md as generated, and listed every file in SHA256SUMS, including the user's.
 func TestPublishUpdatesSiteOfEarlierRelease(t *testing.T) {
 	t.Parallel()
-	out, results := t.TempDir(), series(t, 3)
+	out, results := t.TempDir(), writeResultSeries(t, 3)
 	publish(t, out, site.Options{}, results[:2]...)
 	for _, name := range []string{"README.md", "trends/README.md"} {
 		text := strings.TrimSuffix(read(t, out, name), "\n"+outdir.Marker+"\n")
@@ -157,7 +159,7 @@ func TestPublishUpdatesSiteOfEarlierRelease(t *testing.T) {
 
 func TestConcurrentPublishesAllAddTheirResults(t *testing.T) {
 	t.Parallel()
-	out, results := filepath.Join(t.TempDir(), "site"), series(t, 4)
+	out, results := filepath.Join(t.TempDir(), "site"), writeResultSeries(t, 4)
 	var wg sync.WaitGroup
 	for _, dir := range results {
 		wg.Go(func() {
@@ -172,7 +174,7 @@ func TestConcurrentPublishesAllAddTheirResults(t *testing.T) {
 
 func TestPublishCleansUpAfterInterruption(t *testing.T) {
 	t.Parallel()
-	out, results := t.TempDir(), series(t, 2)
+	out, results := t.TempDir(), writeResultSeries(t, 2)
 	publish(t, out, site.Options{}, results...)
 	var leftovers []string
 	for _, name := range []string{"c", "a/report/update", "trends/update"} {
@@ -198,7 +200,7 @@ func TestPublishResolvesRebaseConflictOfTwoClones(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
 	}
-	home, results := t.TempDir(), series(t, 3)
+	home, results := t.TempDir(), writeResultSeries(t, 3)
 	git := func(dir string, args ...string) error {
 		cmd := exec.Command("git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, args...)...)
 		cmd.Dir = dir

@@ -115,7 +115,7 @@ func TestPlantedSecretsAreNeitherStoredNorPublished(t *testing.T) {
 	publish(t, out, site.Options{}, old) // must succeed: the redacted copy counts as the same result
 }
 
-func TestSecretInStoredArmNameIsAWarning(t *testing.T) {
+func TestSecretInStoredArmNameCausesWarning(t *testing.T) {
 	dir := t.TempDir()
 	for arm, want := range map[string]bool{"password=hunter2": true, "password=REDACTED-1": false} {
 		from := makeResult(t, dir, arm[9:], resulttest.Options{Arms: []string{arm}}, nil)

@@ -63,8 +63,8 @@ func read(t *testing.T, parts ...string) string {
 	return string(data)
 }
 
-// nth returns a manifest change that gives the n-th result of a scenario its own commit and time.
-func nth(n int) func(*result.Manifest) {
+// withNthCommit returns a manifest change that gives the n-th result of a scenario its own commit and time.
+func withNthCommit(n int) func(*result.Manifest) {
 	return func(m *result.Manifest) {
 		m.Commit = strings.Repeat(string(rune('a'+n)), 40)
 		m.Started = m.Started.Add(time.Duration(n) * time.Hour)
@@ -74,20 +74,20 @@ func nth(n int) func(*result.Manifest) {
 
 func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
 	home := t.TempDir()
-	a := makeResult(t, home, "a", resulttest.Options{}, nth(0))
-	b := makeResult(t, home, "b", resulttest.Options{Seed: 2}, nth(1))
-	once, twice := filepath.Join(home, "once"), filepath.Join(home, "twice")
+	a := makeResult(t, home, "a", resulttest.Options{}, withNthCommit(0))
+	b := makeResult(t, home, "b", resulttest.Options{Seed: 2}, withNthCommit(1))
+	singleCall, incremental := filepath.Join(home, "once"), filepath.Join(home, "twice")
 	compare := site.Options{Compare: [][2]string{{"a", "b"}}}
-	publish(t, once, compare, a, b)
-	if p := publish(t, twice, site.Options{}, b); p.Results != 1 || len(p.Added) != 1 {
+	publish(t, singleCall, compare, a, b)
+	if p := publish(t, incremental, site.Options{}, b); p.Results != 1 || len(p.Added) != 1 {
 		t.Errorf("got %+v, want one result", p)
 	}
-	publish(t, twice, compare, a, b)
-	if p := publish(t, twice, site.Options{}, b); p.Results != 2 || len(p.Added) != 0 {
+	publish(t, incremental, compare, a, b)
+	if p := publish(t, incremental, site.Options{}, b); p.Results != 2 || len(p.Added) != 0 {
 		t.Errorf("republished: got %+v, want the two existing results and none added", p)
 	}
-	sums := read(t, once, result.ChecksumsFile)
-	if sums != read(t, twice, result.ChecksumsFile) {
+	sums := read(t, singleCall, result.ChecksumsFile)
+	if sums != read(t, incremental, result.ChecksumsFile) {
 		t.Error("publishing the same results in a different order produced a different site")
 	}
 	for _, name := range []string{
@@ -97,7 +97,7 @@ func TestSiteIsIndependentOfPublishOrder(t *testing.T) {
 			t.Errorf("%s is not in the site", name)
 		}
 	}
-	if problems, err := site.Check(once); err != nil || len(problems) > 0 {
+	if problems, err := site.Check(singleCall); err != nil || len(problems) > 0 {
 		t.Errorf("site.Check: got problems %q, %v; want none", problems, err)
 	}
 }
@@ -107,16 +107,17 @@ var link = regexp.MustCompile(`(?:href|src)="([^"#]+)"`)
 func TestLinksResolveWithinSite(t *testing.T) {
 	home := t.TempDir()
 	out := filepath.Join(home, "site")
-	publish(t, out, site.Options{Compare: [][2]string{{"a", "b"}}}, makeResult(t, home, "a", resulttest.Options{}, nth(0)),
-		makeResult(t, home, "b", resulttest.Options{Seed: 2}, nth(1)))
+	publish(t, out, site.Options{Compare: [][2]string{{"a", "b"}}},
+		makeResult(t, home, "a", resulttest.Options{}, withNthCommit(0)),
+		makeResult(t, home, "b", resulttest.Options{Seed: 2}, withNthCommit(1)))
 	pages := 0
 	err := filepath.WalkDir(out, func(path string, entry os.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".html" {
 			return err
 		}
 		pages++
-		back := strings.Repeat("../", strings.Count(path[len(out)+1:], string(filepath.Separator)))
-		if back != "" && !strings.Contains(read(t, path), `href="`+back+`index.html"`) {
+		pathToRoot := strings.Repeat("../", strings.Count(path[len(out)+1:], string(filepath.Separator)))
+		if pathToRoot != "" && !strings.Contains(read(t, path), `href="`+pathToRoot+`index.html"`) {
 			t.Errorf("%s has no link to the index", path)
 		}
 		for _, m := range link.FindAllStringSubmatch(read(t, path), -1) {
@@ -139,7 +140,7 @@ func TestCheckFindsEachChange(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nil)
 	for name, c := range map[string]struct {
-		do       func(out string) error
+		modify   func(out string) error
 		wantText string
 	}{
 		"data": {
@@ -155,7 +156,7 @@ func TestCheckFindsEachChange(t *testing.T) {
 	} {
 		out := filepath.Join(t.TempDir(), "site")
 		publish(t, out, site.Options{}, a)
-		if err := c.do(out); err != nil {
+		if err := c.modify(out); err != nil {
 			t.Fatal(err)
 		}
 		problems, err := site.Check(out)
@@ -191,15 +192,15 @@ func TestIndexMarksCorruptResult(t *testing.T) {
 	}
 }
 
-func TestEveryResultHasACard(t *testing.T) {
+func TestIndexShowsCardForEveryResult(t *testing.T) {
 	home := t.TempDir()
 	out, saturated := filepath.Join(home, "site"), filepath.Join(home, "saturation")
 	if err := resulttest.WriteSaturation(saturated, resulttest.SaturationOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	publish(t, out, site.Options{}, saturated, makeResult(t, home, "old", resulttest.Options{}, nth(1)),
-		makeResult(t, home, "mem", resulttest.Options{Durability: result.DurabilityMem}, nth(2)),
-		makeResult(t, home, "invalid", resulttest.Options{Verdict: result.VerdictInvalid}, nth(3)))
+	publish(t, out, site.Options{}, saturated, makeResult(t, home, "old", resulttest.Options{}, withNthCommit(1)),
+		makeResult(t, home, "mem", resulttest.Options{Durability: result.DurabilityMem}, withNthCommit(2)),
+		makeResult(t, home, "invalid", resulttest.Options{Verdict: result.VerdictInvalid}, withNthCommit(3)))
 	_, index, _ := strings.Cut(read(t, out, "index.html"), `<ul class="cards">`)
 	list, rows, _ := strings.Cut(index, `id="results"`)
 	cards := strings.Split(list, `<p class="kicker">`)[1:]
@@ -249,15 +250,15 @@ func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 	home := t.TempDir()
 	out := filepath.Join(home, "site")
 	other := func(n int, change func(*result.Manifest)) func(*result.Manifest) {
-		return func(m *result.Manifest) { nth(n)(m); change(m) }
+		return func(m *result.Manifest) { withNthCommit(n)(m); change(m) }
 	}
 	publish(t, out, site.Options{},
-		makeResult(t, home, "a", resulttest.Options{}, nth(0)),
-		makeResult(t, home, "invalid", resulttest.Options{Seed: 2, Verdict: result.VerdictInvalid}, nth(1)),
-		makeResult(t, home, "mem", resulttest.Options{Seed: 3, Durability: result.DurabilityMem}, nth(2)),
+		makeResult(t, home, "a", resulttest.Options{}, withNthCommit(0)),
+		makeResult(t, home, "invalid", resulttest.Options{Seed: 2, Verdict: result.VerdictInvalid}, withNthCommit(1)),
+		makeResult(t, home, "mem", resulttest.Options{Seed: 3, Durability: result.DurabilityMem}, withNthCommit(2)),
 		makeResult(t, home, "elsewhere", resulttest.Options{Seed: 4},
 			other(3, func(m *result.Manifest) { m.Environment.CPUModel = "another" })),
-		makeResult(t, home, "b", resulttest.Options{Seed: 5}, nth(4)),
+		makeResult(t, home, "b", resulttest.Options{Seed: 5}, withNthCommit(4)),
 	)
 	data := read(t, out, "trends", "figures", "trend-1-1.csv")
 	var rows []string
@@ -283,9 +284,9 @@ func TestTrendIncludesOnlyComparableResults(t *testing.T) {
 func TestPublishRejectsInvalidInput(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nil)
-	mine := filepath.Join(home, "mine")
-	err := os.Mkdir(mine, 0o755)
-	if err := errors.Join(err, os.WriteFile(filepath.Join(mine, "index.html"), []byte("hello"), 0o644)); err != nil {
+	userDir := filepath.Join(home, "mine")
+	err := os.Mkdir(userDir, 0o755)
+	if err := errors.Join(err, os.WriteFile(filepath.Join(userDir, "index.html"), []byte("hello"), 0o644)); err != nil {
 		t.Fatal(err)
 	}
 	full := filepath.Join(home, "full")
@@ -299,7 +300,7 @@ func TestPublishRejectsInvalidInput(t *testing.T) {
 	}{
 		"no arguments":   {filepath.Join(home, "n1"), nil, site.Options{}, "no result"},
 		"not a result":   {filepath.Join(home, "n2"), []string{t.TempDir()}, site.Options{}, "manifest.json is missing"},
-		"foreign index":  {mine, []string{a}, site.Options{}, "raftmark did not write"},
+		"foreign index":  {userDir, []string{a}, site.Options{}, "raftmark did not write"},
 		"into a result":  {a, []string{a}, site.Options{}, "is a result"},
 		"name in use":    {full, []string{sameName}, site.Options{}, "a different result named a"},
 		"duplicate name": {filepath.Join(home, "n3"), []string{a, sameName}, site.Options{}, "has the same name as"},
@@ -325,7 +326,7 @@ func TestPublishRejectsInvalidInput(t *testing.T) {
 
 // A thin copy omits the per-operation records. It keeps its report page, and counts as the same result if the full
 // result is published later. Operation histories are copied only if Options.Histories is set.
-func TestThinResultsKeepTheirPage(t *testing.T) {
+func TestThinCopyKeepsReportPage(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nil)
 	if err := errors.Join(os.Mkdir(filepath.Join(a, "history"), 0o755),
@@ -361,7 +362,7 @@ func TestThinResultsKeepTheirPage(t *testing.T) {
 	}
 }
 
-func TestPublishSkipsForeignFiles(t *testing.T) {
+func TestPublishSkipsFilesThatAreNotPartOfResult(t *testing.T) {
 	home := t.TempDir()
 	a := makeResult(t, home, "a", resulttest.Options{}, nil)
 	if err := os.WriteFile(filepath.Join(a, "notes.txt"), []byte("secret"), 0o644); err != nil {
@@ -378,7 +379,7 @@ func TestPublishSkipsForeignFiles(t *testing.T) {
 }
 
 // The index flags diverged logs as prominently as a non-linearizable history. It also shows undecided checks.
-func TestSafetyOnTheIndex(t *testing.T) {
+func TestIndexShowsSafetyCheckOutcomes(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
 		{`"logs": "ok"`, `"logs": "violation"`, ">LOGS DIFFER<"},
 		{`"linearizable": "ok"`, `"linearizable": "violation"`, ">NOT LINEARIZABLE<"},

@@ -8,7 +8,7 @@ import (
 
 // outside returns the rank of the confidence interval's lower bound. The expected ranks are the tabulated critical
 // values of the two-sided rank-sum test at 5%, plus one.
-func TestOutsideMatchesCriticalValues(t *testing.T) {
+func TestIntervalRankMatchesCriticalValues(t *testing.T) {
 	for _, c := range []struct{ n, m, want int }{{3, 3, 0}, {4, 4, 1}, {5, 5, 3}, {6, 6, 6}, {10, 10, 24}, {20, 20, 128}} {
 		if got := outside(c.n, c.m, tail); got != c.want {
 			t.Errorf("sample sizes %d and %d: got rank %d, want %d", c.n, c.m, got, c.want)
@@ -18,10 +18,10 @@ func TestOutsideMatchesCriticalValues(t *testing.T) {
 
 // The confidence interval has its nominal coverage, and the rank-sum test has its nominal false positive rate. This is
 // checked both for the exact distribution and for the large-sample approximation.
-func TestRatioIntervalCovers(t *testing.T) {
+func TestRatioIntervalHasNominalCoverage(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, c := range []struct{ n, m, rounds int }{{6, 6, 2000}, {12, 8, 1000}, {40, 40, 400}} {
-		covered, alarms := 0, 0
+		covered, falsePositives := 0, 0
 		for range c.rounds {
 			draw := func(n int, factor float64) Sample {
 				values := make([]float64, n)
@@ -39,13 +39,13 @@ func TestRatioIntervalCovers(t *testing.T) {
 				covered++
 			}
 			if p, _ := RankSum(draw(c.n, 1), draw(c.m, 1)); p < .05 {
-				alarms++
+				falsePositives++
 			}
 		}
 		if share := float64(covered) / float64(c.rounds); share < .93 {
 			t.Errorf("sample sizes %d and %d: got coverage %.3f, want .95", c.n, c.m, share)
 		}
-		if share := float64(alarms) / float64(c.rounds); share > .075 {
+		if share := float64(falsePositives) / float64(c.rounds); share > .075 {
 			t.Errorf("sample sizes %d and %d: got false positive rate %.3f, want at most .05", c.n, c.m, share)
 		}
 	}

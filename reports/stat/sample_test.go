@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/reports/stat"
 )
 
-func TestMinSampleMatchesRuleR9(t *testing.T) {
+func TestMinSampleSizePerQuantile(t *testing.T) {
 	for q, want := range map[float64]int{.5: 6, .9: 36, .95: 72, .99: 368, .999: 3688, .9999: 36887, .1: 36} {
 		if got := stat.MinSample(q); got != want {
 			t.Errorf("MinSample(%v): got %d, want %d", q, got, want)

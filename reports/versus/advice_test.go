@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// check evaluates the regression gate with a limit on one metric, and returns the outcome and its explanation.
-func check(t *testing.T, c *versus.Comparison, metric string, limit float64) (versus.Gate, string) {
+// checkGate evaluates the regression gate with a limit on one metric, and returns the outcome and its explanation.
+func checkGate(t *testing.T, c *versus.Comparison, metric string, limit float64) (versus.Gate, string) {
 	t.Helper()
 	gate, lines, err := c.Check([]versus.Limit{{Metric: metric, Most: limit}})
 	if err != nil {
@@ -33,7 +33,7 @@ func suggested(t *testing.T, text, prefix string) (value int) {
 	return value
 }
 
-func TestHugeDifferenceNeedsNoInterval(t *testing.T) {
+func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 	l := newLab(t)
 	for _, c := range []struct {
 		factor float64
@@ -44,8 +44,8 @@ func TestHugeDifferenceNeedsNoInterval(t *testing.T) {
 		{8, versus.CannotResolve, versus.GateUnknown},
 	} {
 		got := compare(t, versus.Options{}, l.result(1, 1, 1), l.result(2, 1, c.factor))
-		p50, p99 := verdictOf(t, got, "transport=tcp", "response p50"), verdictOf(t, got, "transport=tcp", "response p99")
-		gate, lines := check(t, got, "response.p50", .1)
+		p50, p99 := findRow(t, got, "transport=tcp", "response p50"), findRow(t, got, "transport=tcp", "response p99")
+		gate, lines := checkGate(t, got, "response.p50", .1)
 		if p50.Verdict != c.want || p99.Verdict != versus.CannotResolve || gate != c.gate {
 			t.Errorf("latency factor %v: got verdicts %s for p50 and %s for p99, and gate %v: %s", c.factor, p50.Verdict,
 				p99.Verdict, gate, lines)
@@ -53,10 +53,10 @@ func TestHugeDifferenceNeedsNoInterval(t *testing.T) {
 	}
 	// The latency of an overloaded result is a lower bound, so the comparison can find it worse, but not better.
 	for factor, want := range map[float64]versus.Verdict{383: versus.Worse, 1.0 / 383: versus.CannotResolve} {
-		fresh := l.result(2, 1, factor)
-		fresh.Summary.Findings = []result.Finding{{Arm: "transport=tcp", Severity: result.SeverityOverload}}
-		c := compare(t, versus.Options{}, l.result(1, 1, 1), fresh)
-		if got := verdictOf(t, c, "transport=tcp", "response p50").Verdict; got != want {
+		candidate := l.result(2, 1, factor)
+		candidate.Summary.Findings = []result.Finding{{Arm: "transport=tcp", Severity: result.SeverityOverload}}
+		c := compare(t, versus.Options{}, l.result(1, 1, 1), candidate)
+		if got := findRow(t, c, "transport=tcp", "response p50").Verdict; got != want {
 			t.Errorf("overloaded, latency factor %v: got verdict %s, want %s", factor, got, want)
 		}
 	}
@@ -65,15 +65,15 @@ func TestHugeDifferenceNeedsNoInterval(t *testing.T) {
 func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	l := newLab(t)
 	c := compare(t, versus.Options{}, l.result(1, 3, 1), l.result(2, 3, 1))
-	gate, lines := check(t, c, "response.p50", .02)
+	gate, lines := checkGate(t, c, "response.p50", .02)
 	if runs := suggested(t, lines, "--runs"); gate != versus.GateUnknown || runs <= 3 {
 		t.Errorf("got gate %v, want GateUnknown and a suggestion of more than 3 runs in\n%s", gate, lines)
 	}
 	limit := float64(suggested(t, lines, "a limit of"))
-	if gate, lines := check(t, c, "response.p50", limit/100); gate != versus.GateHeld {
+	if gate, lines := checkGate(t, c, "response.p50", limit/100); gate != versus.GateHeld {
 		t.Errorf("the gate does not pass with the suggested limit: %s", lines)
 	}
-	if gate, _ := check(t, c, "response.p50", (limit-1)/100); gate == versus.GateHeld {
+	if gate, _ := checkGate(t, c, "response.p50", (limit-1)/100); gate == versus.GateHeld {
 		t.Errorf("the gate also passes with a limit below the suggested %v%%", limit)
 	}
 	for i, row := range c.Table().Rows { // --trials is the number of trials per run
@@ -89,7 +89,7 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	c = compare(t, o, l.result(1, 8, 1), l.result(2, 8, 1.2))
 	o.Threshold = float64(suggested(t, c.Text(), "--equivalence-margin")) / 100
 	c = compare(t, o, l.result(1, 8, 1), l.result(2, 8, 1.2))
-	if got := verdictOf(t, c, "transport=tcp", "response p50").Verdict; got != versus.Same {
+	if got := findRow(t, c, "transport=tcp", "response p50").Verdict; got != versus.Same {
 		t.Errorf("with the suggested equivalence margin of %v: got verdict %s, want Same", o.Threshold, got)
 	}
 }

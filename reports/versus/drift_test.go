@@ -30,7 +30,7 @@ func TestGateUsesNoiseFloor(t *testing.T) {
 		{1.02, 1.3, versus.GateFailed}, // the noise floor is within the run-to-run variation
 	} {
 		got := compare(t, versus.Options{Floor: l.result(1, 8, c.floor)}, l.result(1, 8, 1), l.result(1, 8, c.factor+.001))
-		gate, lines := check(t, got, "response.p50", .1)
+		gate, lines := checkGate(t, got, "response.p50", .1)
 		if gate != c.want || gate != versus.GateHeld && !strings.Contains(lines, "%], drift ±") {
 			t.Errorf("%+v: got gate %v: %s", c, gate, lines)
 		}
@@ -38,20 +38,20 @@ func TestGateUsesNoiseFloor(t *testing.T) {
 }
 
 // Injected delay is constant, so the allowance for host drift does not apply to that part of the latency.
-func TestInjectedDelayDoesNotDrift(t *testing.T) {
+func TestDriftAllowanceExcludesInjectedDelay(t *testing.T) {
 	l := newLab(t)
 	for floorUs, want := range map[float64]versus.Gate{600: versus.GateUnknown, 10_600: versus.GateFailed} {
-		base, fresh := l.result(1, 8, 11), l.result(2, 8, 11*1.41)
-		for _, r := range []*result.Result{base, fresh} {
+		base, candidate := l.result(1, 8, 11), l.result(2, 8, 11*1.41)
+		for _, r := range []*result.Result{base, candidate} {
 			r.Calibration.RTTUs.P50, r.Calibration.FsyncUs.P50 = new(50.0), new(500.0)
 			r.Summary.Arms = r.Summary.Arms[:1]
 			r.Summary.Arms[0].FloorUs = &floorUs
 		}
-		c := compare(t, versus.Options{}, base, fresh)
-		if gate, lines := check(t, c, "response.p50", .1); gate != want {
+		c := compare(t, versus.Options{}, base, candidate)
+		if gate, lines := checkGate(t, c, "response.p50", .1); gate != want {
 			t.Errorf("p50, with an estimated minimum latency of %v µs: got gate %v: %s", floorUs, gate, lines)
 		}
-		if gate, lines := check(t, c, "response.p99",
+		if gate, lines := checkGate(t, c, "response.p99",
 			.1); gate != versus.GateUnknown { // injected delay is a small part of p99
 			t.Errorf("p99, with an estimated minimum latency of %v µs: got gate %v, want GateUnknown: %s", floorUs, gate, lines)
 		}
@@ -62,7 +62,7 @@ func TestInjectedDelayDoesNotDrift(t *testing.T) {
 func TestModeledLossIsInconclusive(t *testing.T) {
 	l := newLab(t)
 	for _, factor := range []float64{.01, 1, 2} {
-		for placement, decided := range map[string]bool{"netns": true, "process": false} {
+		for placement, conclusive := range map[string]bool{"netns": true, "process": false} {
 			r := l.result(1, 12, 1)
 			r.Summary.Arms[1] = l.result(2, 12, factor).Summary.Arms[1]
 			for i, transport := range []string{"tcp", "quic"} {
@@ -71,10 +71,10 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 				}
 			}
 			c := compareArms(t, versus.Options{Floor: l.result(3, 12, 5)}, r) // CompareArms ignores the noise floor
-			gate, lines := check(t, c, "response.p50", .1)
-			verdict := verdictOf(t, c, "transport=quic", "response p50").Verdict
-			if (verdict != versus.CannotResolve) != decided || (gate != versus.GateUnknown) != decided ||
-				strings.Contains(lines, "not comparable") == decided {
+			gate, lines := checkGate(t, c, "response.p50", .1)
+			verdict := findRow(t, c, "transport=quic", "response p50").Verdict
+			if (verdict != versus.CannotResolve) != conclusive || (gate != versus.GateUnknown) != conclusive ||
+				strings.Contains(lines, "not comparable") == conclusive {
 				t.Errorf("placement %s, latency factor %v: got verdict %s and gate %v: %s", placement, factor, verdict, gate, lines)
 			}
 		}
@@ -97,7 +97,7 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 	}
 	for reversed, want := range map[bool]versus.Verdict{false: versus.Worse, true: versus.CannotResolve} {
 		c := compareArms(t, versus.Options{}, measure(1, 1, reversed))
-		if got := verdictOf(t, c, arm, metric); got.Verdict != want {
+		if got := findRow(t, c, arm, metric); got.Verdict != want {
 			t.Errorf("reversed rounds = %v: got verdict %s with interval [%v, %v], want %s", reversed, got.Verdict, got.Low,
 				got.High, want)
 		}
@@ -106,7 +106,7 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 		}
 	}
 	base := measure(1, 1, false)
-	got := verdictOf(t, compare(t, versus.Options{Floor: base}, base, measure(2, 1.3, false)), arm, metric)
+	got := findRow(t, compare(t, versus.Options{Floor: base}, base, measure(2, 1.3, false)), arm, metric)
 	if got.Verdict != versus.CannotResolve || !(got.Low < .9) {
 		t.Errorf("two results: got verdict %s with interval [%v, %v], want the wide interval of an unpaired comparison",
 			got.Verdict, got.Low, got.High)
@@ -114,16 +114,16 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 }
 
 // The storage check's verdict contains a measured time. Two verdicts that differ only in that time count as equal.
-func TestTimedStorageVerdictsDoNotPreventAComparison(t *testing.T) {
+func TestStorageCheckTimingsDoNotPreventComparison(t *testing.T) {
 	l := newLab(t)
-	base, fresh := l.result(1, 6, 1), l.result(2, 6, 1)
+	base, candidate := l.result(1, 6, 1), l.result(2, 6, 1)
 	base.Manifest.Storage = result.StorageSuspicious + ": the median time was 9µs"
 	for storage, warnings := range map[string]int{
 		result.StorageSuspicious + ": the median time was 11µs": 0, result.StorageHonest: 1,
 	} {
-		fresh.Manifest.Storage = storage
-		c := compare(t, versus.Options{}, base, fresh)
-		if gate, lines := check(t, c, "response.p50", .1); gate != versus.GateHeld || len(c.Warnings) != warnings {
+		candidate.Manifest.Storage = storage
+		c := compare(t, versus.Options{}, base, candidate)
+		if gate, lines := checkGate(t, c, "response.p50", .1); gate != versus.GateHeld || len(c.Warnings) != warnings {
 			t.Errorf("storage %s: got gate %v (%s) and warnings %q", storage, gate, lines, c.Warnings)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // A comparison sentence states the new value before the base value, so it must list the sample sizes in that order.
-func TestSampleSizesFollowTheirValues(t *testing.T) {
+func TestSentenceListsSampleSizesInValueOrder(t *testing.T) {
 	c := versus.Comparison{Base: "base", News: []string{"new"}, Rows: []versus.Row{{
 		New: "new", Arm: "tcp", Metric: "p50", Verdict: versus.Worse, Ratio: 2, Low: 1.5, High: 2.5,
 		BaseValues: stat.Sample{100, 100, 100, 100}, NewValues: stat.Sample{200, 200, 200, 200, 200},

@@ -37,8 +37,8 @@ func noisy(base *result.Result, random *rand.Rand, runs int, sigma, factor float
 		arm.SteadyRuns = nil
 		for n := range runs {
 			// The quantiles of a run are correlated: a disturbance affects both.
-			whole := factor * heavyTailedNoise(random, sigma)
-			p50, p99 := 1000*whole, 4000*whole*heavyTailedNoise(random, sigma/2)
+			runFactor := factor * heavyTailedNoise(random, sigma)
+			p50, p99 := 1000*runFactor, 4000*runFactor*heavyTailedNoise(random, sigma/2)
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
 				Run: n + 1, ResponseUs: result.Quantiles{N: 1000, P50: &p50, P99: &p99},
 			})
@@ -59,21 +59,21 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 	base := newLab(t).result(1, 5, 1)
 	for _, c := range []struct{ runs, pairs int }{{3, 200}, {10, 200}, {100, 50}} {
 		random := rand.New(rand.NewPCG(17, uint64(c.runs)))
-		alarms, rows := 0, 0
+		falsePositives, rows := 0, 0
 		for range c.pairs {
 			a, b := noisy(base, random, c.runs, simulatedSigma, 1), noisy(base, random, c.runs, simulatedSigma, 1)
 			compared := compare(t, versus.Options{Floor: a}, a, b) // gives the minimum allowance for host drift
 			rows = len(compared.Rows)
 			for i := range compared.Rows {
 				if v := compared.Rows[i].Verdict; v == versus.Better || v == versus.Worse {
-					alarms++
+					falsePositives++
 					break
 				}
 			}
 		}
-		t.Logf("%d runs: %d of %d A/A pairs differ, with %d metrics each", c.runs, alarms, c.pairs, rows)
-		if 20*alarms > c.pairs {
-			t.Errorf("%d runs: %d of %d A/A pairs differ, want at most 5 in 100", c.runs, alarms, c.pairs)
+		t.Logf("%d runs: %d of %d A/A pairs differ, with %d metrics each", c.runs, falsePositives, c.pairs, rows)
+		if 20*falsePositives > c.pairs {
+			t.Errorf("%d runs: %d of %d A/A pairs differ, want at most 5 in 100", c.runs, falsePositives, c.pairs)
 		}
 	}
 }
@@ -92,7 +92,7 @@ func TestTrueShiftIsDetected(t *testing.T) {
 		for range c.pairs {
 			a := noisy(base, random, c.runs, simulatedSigma, 1)
 			b := noisy(base, random, c.runs, simulatedSigma, 1.05*math.Exp(2*simulatedSigma))
-			got := verdictOf(t, compare(t, versus.Options{Floor: a}, a, b), "transport=tcp", metric)
+			got := findRow(t, compare(t, versus.Options{Floor: a}, a, b), "transport=tcp", metric)
 			switch got.Verdict {
 			case versus.Worse:
 				found++
@@ -127,14 +127,14 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 		{"control: a real change", "", 2.5, 95, 100},
 	} {
 		random, found := rand.New(rand.NewPCG(56, 2)), 0
-		day := func(factor float64) *result.Result {
+		driftedResult := func(factor float64) *result.Result {
 			r := noisy(base, random, runs, simulatedSigma, factor*math.Exp(drift/math.Sqrt2*random.NormFloat64()))
 			r.Trials = nil // outages depend on timeouts, which host drift does not affect
 			return r
 		}
 		for range pairs {
-			a, b := day(1), day(c.factor)
-			o := versus.Options{Floor: map[string]*result.Result{"repeat": day(1), "base": a}[c.floor]}
+			a, b := driftedResult(1), driftedResult(c.factor)
+			o := versus.Options{Floor: map[string]*result.Result{"repeat": driftedResult(1), "base": a}[c.floor]}
 			if slices.ContainsFunc(compare(t, o, a, b).Rows, func(r versus.Row) bool {
 				return r.Verdict == versus.Worse || r.Verdict == versus.Better && c.factor == 1
 			}) {
@@ -150,7 +150,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 
 func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 	l := newLab(t)
-	on := func(host float64, r *result.Result) *result.Result {
+	withCalibration := func(host float64, r *result.Result) *result.Result {
 		r.Calibration.RTTUs.P50, r.Calibration.FsyncUs.P50 = new(50*host), new(500*host)
 		r.Summary.Arms = r.Summary.Arms[:1]
 		r.Summary.Arms[0].FloorUs = nil
@@ -169,8 +169,9 @@ func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 		{.85, 1, versus.GateHeld, ""}, // within the normal variation of the calibration
 		{.77, 1, versus.GateHeld, "-23%"},
 	} {
-		got := compare(t, versus.Options{}, on(1, l.result(1, 6, 1)), on(c.host, l.result(2, 6, c.factor)))
-		gate, lines := check(t, got, "response.p50", .1)
+		got := compare(t, versus.Options{}, withCalibration(1, l.result(1, 6, 1)),
+			withCalibration(c.host, l.result(2, 6, c.factor)))
+		gate, lines := checkGate(t, got, "response.p50", .1)
 		text := got.Text()
 		if gate != c.gate || strings.Contains(lines, "--runs") || strings.Count(text, "response.p50") != 1 ||
 			strings.Contains(text, "calibrated latency changed by "+c.want) != (c.want != "") ||

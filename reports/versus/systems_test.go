@@ -11,7 +11,7 @@ import (
 
 func TestSystemFilesAreCompared(t *testing.T) {
 	l := newLab(t)
-	of := func(seed uint64, change func(*result.System)) *result.Result {
+	resultWithSystem := func(seed uint64, change func(*result.System)) *result.Result {
 		r := l.result(seed, 6, 1)
 		for _, arm := range r.Summary.Arms {
 			s := result.System{Arm: arm.Name, Version: "3.4", Promise: "synced", Vars: map[string]string{"timeout": "1000"}}
@@ -21,7 +21,7 @@ func TestSystemFilesAreCompared(t *testing.T) {
 		}
 		return r
 	}
-	base := of(1, func(*result.System) {})
+	base := resultWithSystem(1, func(*result.System) {})
 	for want, c := range map[string]struct {
 		change  func(*result.System)
 		refused bool
@@ -34,7 +34,7 @@ func TestSystemFilesAreCompared(t *testing.T) {
 		"routing unrecorded, not":     {func(s *result.System) { s.Routing = "" }, false},
 		"FUSE disks true, not false":  {func(s *result.System) { s.FUSE = true }, true},
 	} {
-		comparison, err := versus.Compare(base, []*result.Result{of(2, c.change)}, versus.Options{})
+		comparison, err := versus.Compare(base, []*result.Result{resultWithSystem(2, c.change)}, versus.Options{})
 		text := fmt.Sprint(err)
 		if err == nil {
 			text = comparison.Text()

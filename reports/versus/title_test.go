@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-func TestFirstScreen(t *testing.T) {
+func TestComparisonTitleAndLeadParagraph(t *testing.T) {
 	l := newLab(t)
 	r := l.result(1, 12, 1)
 	r.Summary.Arms[1].SteadyRuns = l.result(2, 12, 2).Summary.Arms[1].SteadyRuns

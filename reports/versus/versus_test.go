@@ -16,24 +16,24 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
-// lab generates results that were measured under identical conditions.
-type lab struct {
+// resultGenerator generates results that were measured under identical conditions.
+type resultGenerator struct {
 	t   *testing.T
 	dir string
 }
 
-func newLab(t *testing.T) lab {
+func newLab(t *testing.T) resultGenerator {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 12, Noops: 1, RatePS: 50}); err != nil {
 		t.Fatal(err)
 	}
-	return lab{t, dir}
+	return resultGenerator{t, dir}
 }
 
 // result returns a result with the given number of runs and with latencies scaled by factor. Latencies and outages have
 // random noise.
-func (l lab) result(seed uint64, runs int, factor float64) *result.Result {
+func (l resultGenerator) result(seed uint64, runs int, factor float64) *result.Result {
 	l.t.Helper()
 	r, err := result.Open(l.dir)
 	if err != nil {
@@ -45,12 +45,12 @@ func (l lab) result(seed uint64, runs int, factor float64) *result.Result {
 		arm := &r.Summary.Arms[i]
 		arm.SteadyRuns = nil
 		for n := range runs {
-			near := func(us float64) *float64 {
+			withNoise := func(us float64) *float64 {
 				us *= factor * (1 + .03*random.NormFloat64())
 				return &us
 			}
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{
-				Run: n + 1, ResponseUs: result.Quantiles{N: 1000, P50: near(1000), P99: near(4000)},
+				Run: n + 1, ResponseUs: result.Quantiles{N: 1000, P50: withNoise(1000), P99: withNoise(4000)},
 			})
 		}
 	}
@@ -70,8 +70,8 @@ func compare(t *testing.T, o versus.Options, base *result.Result, news ...*resul
 	return c
 }
 
-// verdictOf returns the comparison row for an arm and a metric.
-func verdictOf(t *testing.T, c *versus.Comparison, arm, metric string) versus.Row {
+// findRow returns the comparison row for an arm and a metric.
+func findRow(t *testing.T, c *versus.Comparison, arm, metric string) versus.Row {
 	t.Helper()
 	for _, r := range c.Rows {
 		if r.Arm == arm && r.Metric == metric {
@@ -85,19 +85,19 @@ func verdictOf(t *testing.T, c *versus.Comparison, arm, metric string) versus.Ro
 // An A/A comparison reports a difference at most 5% of the time, over all metrics together.
 func TestFalsePositiveRate(t *testing.T) {
 	l := newLab(t)
-	alarms := 0
+	falsePositives := 0
 	const pairs = 40
 	for seed := range uint64(pairs) {
 		c := compare(t, versus.Options{}, l.result(2*seed+1, 6, 1), l.result(2*seed+2, 6, 1))
 		for _, r := range c.Rows {
 			if r.Verdict == versus.Better || r.Verdict == versus.Worse {
-				alarms++
+				falsePositives++
 				break
 			}
 		}
 	}
-	if alarms > 5 { // 2 of 40 are expected; the probability of 6 or more is 1 in 70
-		t.Errorf("%d of %d A/A pairs differ, want at most 5", alarms, pairs)
+	if falsePositives > 5 { // 2 of 40 are expected; the probability of 6 or more is 1 in 70
+		t.Errorf("%d of %d A/A pairs differ, want at most 5", falsePositives, pairs)
 	}
 }
 
@@ -108,9 +108,9 @@ func TestRatioMatchesRowValues(t *testing.T) {
 	table := c.Table()
 	_, figure := c.Document()
 	for _, row := range table.Rows {
-		base, fresh, ratio := number(t, row[3].Exact), number(t, row[4].Exact), row[5].Text
-		if want := 100 * (fresh/base - 1); math.Abs(number(t, ratio)-want) > .5 {
-			t.Errorf("%s: base value %v and new value %v are shown as a change of %s, want %.1f%%", row[1].Text, base, fresh,
+		base, candidate, ratio := number(t, row[3].Exact), number(t, row[4].Exact), row[5].Text
+		if want := 100 * (candidate/base - 1); math.Abs(number(t, ratio)-want) > .5 {
+			t.Errorf("%s: base value %v and new value %v are shown as a change of %s, want %.1f%%", row[1].Text, base, candidate,
 				ratio, want)
 		}
 	}
@@ -125,10 +125,10 @@ func TestRatioMatchesRowValues(t *testing.T) {
 // not be reported as significant.
 func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 	l := newLab(t)
-	base, fresh := l.result(1, 40, 1), l.result(2, 40, 1.03)
+	base, candidate := l.result(1, 40, 1), l.result(2, 40, 1.03)
 	for floor, want := range map[*result.Result]versus.Verdict{nil: versus.CannotResolve, base: versus.Same} {
 		o := versus.Options{Floor: floor, Threshold: .15} // includes the minimum drift allowance of 5%
-		got := verdictOf(t, compare(t, o, base, fresh), "transport=quic", "response p50")
+		got := findRow(t, compare(t, o, base, candidate), "transport=quic", "response p50")
 		if got.Verdict != want || got.P < .05 {
 			t.Errorf("got verdict %s with p = %.3f, want %s with p of at least 0.05", got.Verdict, got.P, want)
 		}
@@ -142,7 +142,7 @@ func TestChangeIsDetectedWithItsMagnitude(t *testing.T) {
 		factor float64
 		want   versus.Verdict
 	}{{1.7, versus.Worse}, {.55, versus.Better}} {
-		got := verdictOf(t, compare(t, versus.Options{}, base, l.result(2, 8, c.factor)), "transport=tcp", "response p99")
+		got := findRow(t, compare(t, versus.Options{}, base, l.result(2, 8, c.factor)), "transport=tcp", "response p99")
 		if got.Verdict != c.want || got.Ratio < c.factor-.05 || got.Ratio > c.factor+.05 ||
 			got.Low > c.factor || got.High < c.factor {
 			t.Errorf("latency factor %v: got verdict %s and ratio %.3f with interval [%.3f, %.3f]", c.factor, got.Verdict,
@@ -152,9 +152,9 @@ func TestChangeIsDetectedWithItsMagnitude(t *testing.T) {
 }
 
 // A difference is not reported if it is within the A/A noise floor or below the threshold.
-func TestFloorAndThresholdHideSmallDifferences(t *testing.T) {
+func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
 	l := newLab(t)
-	base, fresh := l.result(1, 8, 1), l.result(2, 8, 1.2)
+	base, candidate := l.result(1, 8, 1), l.result(2, 8, 1.2)
 	const arm, metric = "transport=quic", "response p50"
 	for _, c := range []struct {
 		name string
@@ -167,7 +167,7 @@ func TestFloorAndThresholdHideSmallDifferences(t *testing.T) {
 		{"threshold below the difference", versus.Options{Floor: base, Threshold: .05}, versus.Worse},
 		{"threshold above the difference", versus.Options{Floor: base, Threshold: .4}, versus.Same},
 	} {
-		if got := verdictOf(t, compare(t, c.o, base, fresh), arm, metric); got.Verdict != c.want {
+		if got := findRow(t, compare(t, c.o, base, candidate), arm, metric); got.Verdict != c.want {
 			t.Errorf("%s: got %s, want %s", c.name, got.Verdict, c.want)
 		}
 	}
@@ -177,7 +177,7 @@ func TestThreeRunsAreConclusiveButOneIsNot(t *testing.T) {
 	l := newLab(t)
 	for runs, want := range map[int]versus.Verdict{1: versus.CannotResolve, 3: versus.Worse} {
 		c := compare(t, versus.Options{}, l.result(1, runs, 1), l.result(2, runs, 3))
-		got := verdictOf(t, c, "transport=tcp", "response p50")
+		got := findRow(t, c, "transport=tcp", "response p50")
 		if got.Verdict != want || strings.Contains(c.Text(), "--runs 3") != (runs == 1) {
 			t.Errorf("%d runs: want verdict %s, and advice to use 3 runs only after a single run; got\n%s", runs, want, c.Text())
 		}
@@ -197,14 +197,14 @@ func TestCompareRejectsDifferentConditions(t *testing.T) {
 			r.Summary.Arms[0].Config = map[string]any{"load": map[string]any{"rate": "9/s"}}
 		},
 	} {
-		fresh := l.result(2, 6, 1)
-		change(fresh)
-		_, err := versus.Compare(base, []*result.Result{fresh}, versus.Options{})
+		candidate := l.result(2, 6, 1)
+		change(candidate)
+		_, err := versus.Compare(base, []*result.Result{candidate}, versus.Options{})
 		var conditions *versus.ConditionsError
 		if !errors.As(err, &conditions) || !strings.Contains(err.Error(), field) {
 			t.Errorf("different %s: got %v, want a ConditionsError that names the field", field, err)
 		}
-		c := compare(t, versus.Options{Anyway: true}, base, fresh)
+		c := compare(t, versus.Options{Anyway: true}, base, candidate)
 		if len(c.Warnings) != 1 || !strings.Contains(c.Text(), "WARNING: ") {
 			t.Errorf("%s, with Anyway: got warnings %q, want one", field, c.Warnings)
 		}
@@ -267,19 +267,20 @@ func TestMissingDataLeavesGateUnknown(t *testing.T) {
 		"one arm":   func(r *result.Result) { r.Summary.Arms = r.Summary.Arms[:1] },
 		"invalid":   func(r *result.Result) { r.Summary.Verdict = result.VerdictInvalid },
 	} {
-		fresh := l.result(2, 8, 1)
-		change(fresh)
-		c := compare(t, versus.Options{}, base, fresh)
+		candidate := l.result(2, 8, 1)
+		change(candidate)
+		c := compare(t, versus.Options{}, base, candidate)
 		if gate, lines, err := c.Check(limit); gate != versus.GateUnknown || len(lines) == 0 || err != nil {
 			t.Errorf("%s: got gate %v, messages %q and error %v; want GateUnknown with a message", name, gate, lines, err)
 		}
 	}
-	fresh := l.result(2, 8, 1)
-	if gate, lines, err := compare(t, versus.Options{}, base, fresh).Check(limit); gate != versus.GateHeld || err != nil {
+	candidate := l.result(2, 8, 1)
+	if gate, lines, err := compare(t, versus.Options{}, base, candidate).Check(limit); gate != versus.GateHeld ||
+		err != nil {
 		t.Errorf("complete data: got gate %v, messages %q and error %v; want GateHeld", gate, lines, err)
 	}
-	fresh.Summary.Verdict = result.VerdictUnsafe
-	if c := compare(t, versus.Options{}, base, fresh); len(c.Unsafe) != 1 {
+	candidate.Summary.Verdict = result.VerdictUnsafe
+	if c := compare(t, versus.Options{}, base, candidate); len(c.Unsafe) != 1 {
 		t.Errorf("got Unsafe = %q, want one entry", c.Unsafe)
 	}
 }
@@ -295,14 +296,14 @@ func TestCompareRejectsNoiseFloorFromOtherHost(t *testing.T) {
 	}
 }
 
-func TestArmsOfOneResult(t *testing.T) {
+func TestCompareArmsWithinOneResult(t *testing.T) {
 	l := newLab(t)
 	r := l.result(1, 6, 1)
 	c, err := versus.CompareArms(r, versus.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	row := verdictOf(t, c, "transport=quic", "outage after leader-kill")
+	row := findRow(t, c, "transport=quic", "outage after leader-kill")
 	if len(row.BaseValues) != 12 || len(row.NewValues) != 12 {
 		t.Errorf("got %d and %d outages, want 12 each", len(row.BaseValues), len(row.NewValues))
 	}
@@ -312,7 +313,7 @@ func TestArmsOfOneResult(t *testing.T) {
 	}
 }
 
-func TestPageIsWrittenOnce(t *testing.T) {
+func TestWritePageRefusesExistingDirectory(t *testing.T) {
 	l := newLab(t)
 	c := compare(t, versus.Options{}, l.result(1, 6, 1), l.result(2, 6, 2))
 	dir := filepath.Join(t.TempDir(), "page")
@@ -355,7 +356,7 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 		return r
 	}
 	c := compare(t, versus.Options{}, closed(1, 20000), closed(2, 10000))
-	got := verdictOf(t, c, "transport=tcp", "time a command, 64 proposers of 128 B")
+	got := findRow(t, c, "transport=tcp", "time a command, 64 proposers of 128 B")
 	if got.Verdict != versus.Worse || got.Ratio < 1.9 || got.Ratio > 2.1 || len(got.BaseValues) != 6 {
 		t.Errorf("half the throughput: got verdict %s and ratio %v from %d runs, want Worse and about 2 from 6 runs",
 			got.Verdict, got.Ratio, len(got.BaseValues))
@@ -371,7 +372,7 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 		}
 	}
 	c = compare(t, versus.Options{Floor: closed(1, 20000), Threshold: .2}, closed(1, 20000), closed(2, 10000))
-	got = verdictOf(t, c, "transport=tcp", "service p50, 64 proposers of 128 B")
+	got = findRow(t, c, "transport=tcp", "service p50, 64 proposers of 128 B")
 	if got.Verdict != versus.Same {
 		t.Errorf("equal service times: got verdict %s, want Same", got.Verdict)
 	}
@@ -395,13 +396,13 @@ func TestKneesAreCompared(t *testing.T) {
 	}
 	const metric = "time a command at the knee"
 	base := knees(1, result.BoundSystem, 20_000)
-	row := verdictOf(t, compare(t, versus.Options{}, base, knees(2, result.BoundSystem, 10_000)), "transport=tcp", metric)
+	row := findRow(t, compare(t, versus.Options{}, base, knees(2, result.BoundSystem, 10_000)), "transport=tcp", metric)
 	if row.Ratio < 1.9 || row.Ratio > 2.1 {
 		t.Errorf("half the rate: got ratio %.2f, want 2", row.Ratio)
 	}
 	for perS, want := range map[float64]versus.Verdict{10_000: versus.CannotResolve, 40_000: versus.Better} {
 		c := compare(t, versus.Options{}, base, knees(3, result.BoundGenerator, perS))
-		if row := verdictOf(t, c, "transport=tcp", metric); row.Verdict != want {
+		if row := findRow(t, c, "transport=tcp", metric); row.Verdict != want {
 			t.Errorf("knee of at least %v ops/s: got verdict %s, want %s", perS, row.Verdict, want)
 		}
 	}

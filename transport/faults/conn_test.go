@@ -19,8 +19,8 @@ const (
 	quietPeriod = 30 * time.Millisecond
 )
 
-// pair dials peer 2 through l. It returns the dialed connection and the peer's end, which has no fault injection.
-func pair(t *testing.T, l *Links) (conn, peer net.Conn) {
+// connPair dials peer 2 through l. It returns the dialed connection and the peer's end, which has no fault injection.
+func connPair(t *testing.T, l *Links) (conn, peer net.Conn) {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -110,7 +110,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 
 func TestNilLinksInjectNoFaults(t *testing.T) {
 	var l *Links
-	conn, peer := pair(t, l)
+	conn, peer := connPair(t, l)
 	if _, ok := conn.(*net.TCPConn); !ok || l.Accepted(peer) != peer {
 		t.Errorf("got %T, want the unwrapped connection", conn)
 	}
@@ -126,7 +126,7 @@ func TestNilLinksInjectNoFaults(t *testing.T) {
 
 func TestCutHoldsOutboundData(t *testing.T) {
 	l := newLinks(t)
-	conn, peer := pair(t, l)
+	conn, peer := connPair(t, l)
 	write(t, conn, "before ")
 	mustAdd(t, l, Rule{Peer: 2, Direction: Out, Action: Cut})
 	write(t, conn, "during ")
@@ -151,7 +151,7 @@ func TestCutHoldsOutboundData(t *testing.T) {
 
 func TestCutHoldsInboundData(t *testing.T) {
 	l := newLinks(t)
-	conn, peer := pair(t, l)
+	conn, peer := connPair(t, l)
 	read := make(chan string, 2)
 	go func() { // starts to read before the cut
 		for range 2 {
@@ -191,7 +191,7 @@ func TestCutHoldsInboundData(t *testing.T) {
 func TestRulesMatchPeerAndLane(t *testing.T) {
 	l := newLinks(t,
 		Rule{Peer: 3, Direction: Both, Action: Cut}, Rule{Peer: 2, Direction: Both, Lane: "control", Action: Cut})
-	conn, peer := pair(t, l)
+	conn, peer := connPair(t, l)
 	write(t, conn, "there")
 	wantRead(t, peer, "there")
 	write(t, peer, "and back")
@@ -206,7 +206,7 @@ func TestRulesMatchPeerAndLane(t *testing.T) {
 
 func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	l := newLinks(t, Rule{Peer: 2, Direction: In, Action: Cut})
-	peer, raw := pair(t, nil)
+	peer, raw := connPair(t, nil)
 	conn := l.Accepted(raw)
 	write(t, peer, "hello")
 	wantRead(t, conn, "hello")
@@ -219,17 +219,17 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 	if err := conn.SetDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
-	greeted := make(chan error, 1)
-	go func() { greeted <- Greeted(conn, 2, "append") }()
+	handshakeErr := make(chan error, 1)
+	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
 	l.Clear("")
-	if err := <-greeted; err != nil {
+	if err := <-handshakeErr; err != nil {
 		t.Errorf("Greeted after the cut: %v", err)
 	}
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
-	go func() { greeted <- Greeted(conn, 2, "append") }()
+	go func() { handshakeErr <- Greeted(conn, 2, "append") }()
 	eventually(t, "the cut rule has a hit", func() bool { return hits(l) > 0 })
 	_ = conn.Close()
-	if err := <-greeted; !errors.Is(err, net.ErrClosed) {
+	if err := <-handshakeErr; !errors.Is(err, net.ErrClosed) {
 		t.Errorf("Greeted on a closed connection: got %v, want net.ErrClosed", err)
 	}
 }
@@ -237,7 +237,7 @@ func TestInboundConnectionIsCutAfterHandshake(t *testing.T) {
 // A write that blocks on a full buffer returns only at its deadline or on Close.
 func TestBlockedWriteReturnsOnDeadlineOrClose(t *testing.T) {
 	l := newLinks(t, Rule{Direction: Out, Action: Cut})
-	conn, _ := pairUnderCut(t, l)
+	conn, _ := connPairWithRules(t, l)
 	if n, err := conn.Write(make([]byte, HeldBytesMax)); n != HeldBytesMax || err != nil {
 		t.Fatalf("Write = %d, %v; want HeldBytesMax, nil", n, err)
 	}
@@ -264,9 +264,9 @@ func TestBlockedWriteReturnsOnDeadlineOrClose(t *testing.T) {
 }
 
 // Data written after a cut heals must arrive after the held data.
-func TestHealedWritesKeepTheirOrder(t *testing.T) {
+func TestWritesAfterHealedCutKeepTheirOrder(t *testing.T) {
 	l := newLinks(t, Rule{Direction: Out, Action: Cut})
-	conn, peer := pairUnderCut(t, l)
+	conn, peer := connPairWithRules(t, l)
 	for _, end := range []net.Conn{conn.(*Conn).NetConn(), peer} { // small buffers slow down the flush
 		tcp := end.(*net.TCPConn)
 		if err := errors.Join(tcp.SetWriteBuffer(64<<10), tcp.SetReadBuffer(64<<10)); err != nil {
@@ -289,15 +289,15 @@ func TestHealedWritesKeepTheirOrder(t *testing.T) {
 	}
 }
 
-// pairUnderCut removes the rules of l, creates a connection pair, and then restores the rules.
-func pairUnderCut(t *testing.T, l *Links) (conn, peer net.Conn) {
+// connPairWithRules removes the rules of l, creates a connection pair, and then restores the rules.
+func connPairWithRules(t *testing.T, l *Links) (conn, peer net.Conn) {
 	t.Helper()
 	var rules []Rule
 	for _, r := range l.Rules() {
 		rules = append(rules, r.Rule)
 	}
 	l.Clear("")
-	conn, peer = pair(t, l)
+	conn, peer = connPair(t, l)
 	mustAdd(t, l, rules...)
 	return conn, peer
 }
@@ -305,7 +305,7 @@ func pairUnderCut(t *testing.T, l *Links) (conn, peer net.Conn) {
 func TestPeerSeesCloseOnlyAfterCutHeals(t *testing.T) {
 	for _, held := range []string{"", "held"} {
 		l := newLinks(t, Rule{Direction: Out, Action: Cut})
-		conn, peer := pairUnderCut(t, l)
+		conn, peer := connPairWithRules(t, l)
 		write(t, conn, held)
 		if err := conn.Close(); err != nil {
 			t.Fatal(err)
@@ -321,7 +321,7 @@ func TestPeerSeesCloseOnlyAfterCutHeals(t *testing.T) {
 
 func TestCloseFlushesDelayedData(t *testing.T) {
 	l := newLinks(t, Rule{Direction: Out, Action: Delay, Delay: Duration(quietPeriod)})
-	conn, peer := pair(t, l)
+	conn, peer := connPair(t, l)
 	write(t, conn, "last words")
 	if err := conn.Close(); err != nil {
 		t.Fatal(err)
@@ -366,7 +366,7 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 	const delay, writes = 100 * time.Millisecond, 100 // serial delays would take 10 s, too long to blame on a busy host
 	for _, direction := range []Direction{Out, In} {
 		l := newLinks(t, Rule{Direction: direction, Action: Delay, Delay: Duration(delay), Jitter: Duration(delay / 2)})
-		conn, peer := pairUnderCut(t, l)
+		conn, peer := connPairWithRules(t, l)
 		from, to := conn, peer
 		if direction == In {
 			from, to = peer, conn
@@ -405,7 +405,7 @@ func TestDelayIsPipelinedAndKeepsOrder(t *testing.T) {
 func TestBandwidthLimitsWriteRate(t *testing.T) {
 	const rate, bytes = 1 << 20, 200 << 10
 	l := newLinks(t, Rule{Direction: Out, Action: Bandwidth, Bandwidth: rate})
-	conn, peer := pair(t, l)
+	conn, peer := connPair(t, l)
 	begin := time.Now()
 	if _, err := conn.Write(make([]byte, bytes)); err != nil {
 		t.Fatal(err)
@@ -423,7 +423,7 @@ func TestBandwidthLimitsWriteRate(t *testing.T) {
 func TestBytesKeepTheirOrderWhileRulesChange(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	l := newLinks(t)
-	conn, peer := pair(t, l)
+	conn, peer := connPair(t, l)
 	sent := make([]byte, 1<<20)
 	for i := range sent {
 		sent[i] = byte(random.Uint32())

@@ -38,7 +38,7 @@ func cpuTime(t *testing.T) time.Duration {
 // A long cut holds written data beyond the write deadline. The expired deadline must not cause a busy loop.
 func TestHeldWritesDoNotSpinAfterDeadline(t *testing.T) {
 	l := newLinks(t)
-	conn, peer := pair(t, l)
+	conn, peer := connPair(t, l)
 	mustAdd(t, l, Rule{Direction: Out, Action: Cut})
 	write(t, conn, "held")
 	if err := conn.SetWriteDeadline(time.Now().Add(-time.Second)); err != nil {
@@ -56,7 +56,7 @@ func TestHeldWritesDoNotSpinAfterDeadline(t *testing.T) {
 // An expired read deadline must not cause a busy loop while the buffer of held inbound data is full.
 func TestHeldReadsDoNotSpinAfterDeadline(t *testing.T) {
 	l := newLinks(t)
-	conn, peer := pair(t, l)
+	conn, peer := connPair(t, l)
 	mustAdd(t, l, Rule{Direction: In, Action: Cut})
 	wrote := make(chan error, 1)
 	go func() { _, err := peer.Write(make([]byte, 2*HeldBytesMax)); wrote <- err }()

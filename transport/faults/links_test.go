@@ -56,7 +56,7 @@ func TestAddRejectsInvalidRulesAtomically(t *testing.T) {
 	}
 }
 
-func TestRulesSurviveJSON(t *testing.T) {
+func TestRuleJSONRoundTrip(t *testing.T) {
 	want := Rule{
 		Name: "n", Peer: 2, Direction: In, Lane: "append", Action: Delay, Delay: 5 * ms, Jitter: ms, Seed: 9,
 	}
@@ -143,10 +143,10 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 	l.Clear("")
 	mustAdd(t, l, Rule{Direction: Out, Action: Bandwidth, Bandwidth: 1 << 20})
 	passed, delays := sendDatagrams(l, 2, 1000) // a burst of 1.2 MB, of which about 100 kB fit into the queue
-	through := slices.Index(passed, false)
-	if through < 80 || through > 150 || delays[through-1] > QueueDelayMax {
+	accepted := slices.Index(passed, false)
+	if accepted < 80 || accepted > 150 || delays[accepted-1] > QueueDelayMax {
 		t.Errorf("%d datagrams fit into the queue, want 80 to 150; the maximum delay is %v, and the last one's delay is %v",
-			through, QueueDelayMax, delays[through-1])
+			accepted, QueueDelayMax, delays[accepted-1])
 	}
 }
 
@@ -154,20 +154,20 @@ func TestDatagramsAreDelayedCutAndQueued(t *testing.T) {
 // retransmission timeout.
 func TestLostPacketIsRetransmittedAtConnectionLevel(t *testing.T) {
 	now := time.Now()
-	at := func(after time.Duration, lost, again bool) chunk {
+	chunkDueAfter := func(after time.Duration, lost, again bool) chunk {
 		return chunk{delivery: delivery{
 			due: now.Add(after), lost: lost, again: again, roundTrip: 10 * time.Millisecond,
 		}, data: []byte{1}}
 	}
 	h := &half{}
-	h.push(at(200*time.Millisecond, true, false))
-	h.push(at(210*time.Millisecond, true, false))
-	h.push(at(600*time.Millisecond, true, true))
+	h.push(chunkDueAfter(200*time.Millisecond, true, false))
+	h.push(chunkDueAfter(210*time.Millisecond, true, false))
+	h.push(chunkDueAfter(600*time.Millisecond, true, true))
 	if due := h.chunks[0].due; !due.Equal(now.Add(200 * time.Millisecond)) {
 		t.Errorf("the first chunk is due after %v, want 200ms: a later lost packet must not trigger its retransmission",
 			due.Sub(now))
 	}
-	h.push(at(50*time.Millisecond, false, false))
+	h.push(chunkDueAfter(50*time.Millisecond, false, false))
 	for i, want := range []time.Duration{60, 60, 600, 50} {
 		if due := h.chunks[i].due; !due.Equal(now.Add(want * time.Millisecond)) {
 			t.Errorf("chunk %d is due after %v, want %d ms", i, due.Sub(now), want)

@@ -14,19 +14,20 @@ import (
 	"github.com/raftmark/raftmark/transport/tcp"
 )
 
-// satellite is the round-trip time of a geostationary link.
-const satellite = 800 * time.Millisecond
+// satelliteRTT is the round-trip time of a geostationary link.
+const satelliteRTT = 800 * time.Millisecond
 
-// distantNode is one end of a satellite link.
-type distantNode struct {
+// satelliteNode is one end of a satellite link.
+type satelliteNode struct {
 	node
 	metrics func() transport.Metrics
 	// latest is the Seq of the last message that each lane delivered.
 	latest [transport.LaneCount]atomic.Uint64
 }
 
-// distantPair starts two nodes at the same time. Each node delays its outbound traffic by half of the round-trip time.
-func distantPair(t *testing.T, kind string, o transport.Options) (nodes [2]*distantNode) {
+// startSatellitePair starts two nodes at the same time. Each node delays its outbound traffic by half of the round-trip
+// time.
+func startSatellitePair(t *testing.T, kind string, o transport.Options) (nodes [2]*satelliteNode) {
 	t.Helper()
 	must := func(err error) {
 		t.Helper()
@@ -45,7 +46,7 @@ func distantPair(t *testing.T, kind string, o transport.Options) (nodes [2]*dist
 		}
 		links := faults.New(level, 1)
 		t.Cleanup(func() { _ = links.Close() })
-		must(links.Add(faults.Rule{Direction: faults.Out, Action: faults.Delay, Delay: faults.Duration(satellite / 2)}))
+		must(links.Add(faults.Rule{Direction: faults.Out, Action: faults.Delay, Delay: faults.Duration(satelliteRTT / 2)}))
 		o.Faults = links
 		if kind != "tcp" {
 			o.Identity, err = authority.Issue(o.Self)
@@ -62,7 +63,7 @@ func distantPair(t *testing.T, kind string, o transport.Options) (nodes [2]*dist
 		}
 		must(err)
 		t.Cleanup(func() { _ = opened.Close() })
-		nodes[i], addresses[o.Self] = &distantNode{node: opened, metrics: opened.Metrics}, opened.Addr()
+		nodes[i], addresses[o.Self] = &satelliteNode{node: opened, metrics: opened.Metrics}, opened.Addr()
 	}
 	for _, n := range nodes {
 		must(n.SetPeers(addresses, 0))
@@ -75,7 +76,7 @@ func distantPair(t *testing.T, kind string, o transport.Options) (nodes [2]*dist
 // exchange sends messages on every lane in both directions, until each lane delivers one that was sent at least five
 // round trips after the start. That allows three round trips to connect, and two more in which a peer could wrongly
 // close the connection. The Seq field carries the send time.
-func exchange(t *testing.T, nodes [2]*distantNode) {
+func exchange(t *testing.T, nodes [2]*satelliteNode) {
 	t.Helper()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -88,7 +89,7 @@ func exchange(t *testing.T, nodes [2]*distantNode) {
 					m.Chunk = &raft.Chunk{Snapshot: raft.Snapshot{Configuration: raft.NewConfiguration(1, 2)}}
 				}
 				n.Send(m)
-				done = done && n.latest[transport.LaneOf(kind)].Load() >= uint64(5*satellite)
+				done = done && n.latest[transport.LaneOf(kind)].Load() >= uint64(5*satelliteRTT)
 			}
 		}
 		if done {
@@ -107,12 +108,12 @@ func TestLongRoundTrip(t *testing.T) {
 	defer cases.Wait()
 	for _, kind := range []string{"tcp", "tls", "quic"} {
 		cases.Go(func() {
-			t.Run(kind+"/defaults", func(t *testing.T) { exchange(t, distantPair(t, kind, transport.Options{})) })
+			t.Run(kind+"/defaults", func(t *testing.T) { exchange(t, startSatellitePair(t, kind, transport.Options{})) })
 		})
 		cases.Go(func() {
 			t.Run(kind+"/stable", func(t *testing.T) {
 				o := transport.Options{RoundTripMax: 3 * time.Second, DeadPeerTimeout: 16 * time.Second}
-				nodes := distantPair(t, kind, o)
+				nodes := startSatellitePair(t, kind, o)
 				exchange(t, nodes)
 				for i, n := range nodes {
 					if m := n.metrics(); m.Disconnects != 0 {

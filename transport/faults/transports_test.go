@@ -59,11 +59,11 @@ func startPair(t *testing.T, kind string) (l *faults.Links, nodes [3]node, recei
 	}
 	t.Cleanup(func() { _ = l.Close() })
 	for id := raft.NodeID(1); id <= 2; id++ {
-		into := make(chan raft.Message, 4096)
-		received[id] = into
+		inbox := make(chan raft.Message, 4096)
+		received[id] = inbox
 		deliver := func(m raft.Message) {
 			select {
-			case into <- m:
+			case inbox <- m:
 			default:
 			}
 		}
@@ -142,16 +142,16 @@ func TestIsolatedNode(t *testing.T) {
 // A one-way cut leaves the other direction working, at least until the sender stalls for lack of acknowledgments.
 func TestOneWayCut(t *testing.T) {
 	forEachTransport(t, func(t *testing.T, kind string) {
-		for direction, silent := range map[faults.Direction]raft.NodeID{faults.Out: 1, faults.In: 2} {
+		for direction, blockedSender := range map[faults.Direction]raft.NodeID{faults.Out: 1, faults.In: 2} {
 			l, nodes, received := startPair(t, kind)
-			other := 3 - silent
+			other := 3 - blockedSender
 			sendUntilReceived(t, nodes[1], 1, 2, received[2], 1)
 			sendUntilReceived(t, nodes[2], 2, 1, received[1], 1)
 			if err := l.Add(faults.Rule{Peer: 2, Direction: direction, Action: faults.Cut}); err != nil {
 				t.Fatal(err)
 			}
-			heartbeat(nodes[silent], silent, other, 2)
-			sendUntilReceived(t, nodes[other], other, silent, received[silent], 2)
+			heartbeat(nodes[blockedSender], blockedSender, other, 2)
+			sendUntilReceived(t, nodes[other], other, blockedSender, received[blockedSender], 2)
 			select {
 			case m := <-received[other]:
 				if m.Term == 2 {
@@ -160,7 +160,7 @@ func TestOneWayCut(t *testing.T) {
 			case <-time.After(50 * time.Millisecond):
 			}
 			l.Clear("")
-			sendUntilReceived(t, nodes[silent], silent, other, received[other], 3)
+			sendUntilReceived(t, nodes[blockedSender], blockedSender, other, received[other], 3)
 		}
 	})
 }

@@ -29,21 +29,21 @@ func TestCertificateIsBoundToClusterID(t *testing.T) {
 		return id
 	}
 	leaf := func(id *Identity) []*x509.Certificate { return []*x509.Certificate{id.current.Load().pair.Leaf} }
-	plain, ours, theirs := issued(1, 0), issued(2, 7), issued(3, 8)
+	withoutID, inCluster7, inCluster8 := issued(1, 0), issued(2, 7), issued(3, 8)
 	for _, c := range []struct {
 		ownID uint64
 		peer  *Identity
 		want  Reason
-	}{{0, ours, ""}, {0, theirs, ""}, {7, ours, ""}, {7, theirs, ReasonCluster}, {7, plain, ""}} {
-		if err := plain.OfCluster(c.ownID); err != nil {
+	}{{0, inCluster7, ""}, {0, inCluster8, ""}, {7, inCluster7, ""}, {7, inCluster8, ReasonCluster}, {7, withoutID, ""}} {
+		if err := withoutID.OfCluster(c.ownID); err != nil {
 			t.Errorf("certificate without a cluster ID: got %v when setting cluster ID %d, want no error", err, c.ownID)
 		}
-		if _, err := plain.verifyPeer(leaf(c.peer)); reasonOf(err) != c.want {
+		if _, err := withoutID.verifyPeer(leaf(c.peer)); reasonOf(err) != c.want {
 			t.Errorf("node in cluster %d, peer certificate for cluster %d: got %v, want reason %q", c.ownID,
 				clusterIDOf(leaf(c.peer)[0]), err, c.want)
 		}
 	}
-	if err := theirs.OfCluster(7); reasonOf(err) != ReasonCluster {
+	if err := inCluster8.OfCluster(7); reasonOf(err) != ReasonCluster {
 		t.Errorf("node whose own certificate has another cluster ID: got %v, want %v", err, ReasonCluster)
 	}
 	if got := clusterIDOf(leaf(issued(2, 0))[0]); got != 7 {

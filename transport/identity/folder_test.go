@@ -96,7 +96,7 @@ func TestRotationSurvivesCrashAtEveryStep(t *testing.T) {
 
 // Revoking all certificates of a node (their holder) must work if the node's files are lost, since that is a common
 // reason to revoke.
-func TestHolderIsRevokedWithoutItsCertificate(t *testing.T) {
+func TestRevokeHolderWorksWithoutCertificateFile(t *testing.T) {
 	one := PeerName("c", 1)
 	for what, corrupt := range map[string]func(file string) error{
 		"missing": os.Remove,

@@ -33,15 +33,15 @@ func connectTLS(t *testing.T, server, client *tls.Config) (serverSide, clientSid
 }
 
 // guardConn registers a connection with id.Guard. The channel receives the error when Guard closes the connection.
-func guardConn(id *Identity, state tls.ConnectionState) (ended chan error, release func()) {
-	ended = make(chan error, 2)
-	return ended, id.Guard(state, func(err error) { ended <- err })
+func guardConn(id *Identity, state tls.ConnectionState) (closed chan error, release func()) {
+	closed = make(chan error, 2)
+	return closed, id.Guard(state, func(err error) { closed <- err })
 }
 
-func wantClosed(t *testing.T, what string, ended chan error, reason Reason) {
+func wantClosed(t *testing.T, what string, closed chan error, reason Reason) {
 	t.Helper()
 	select {
-	case err := <-ended:
+	case err := <-closed:
 		if reasonOf(err) != reason {
 			t.Errorf("%s: closed with %v, want %s", what, err, reason)
 		}
@@ -53,8 +53,8 @@ func wantClosed(t *testing.T, what string, ended chan error, reason Reason) {
 func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
 	a := newTestAuthority(t, "c")
 	one, two, three := issue(t, a, 1), issue(t, a, 2), issue(t, a, 3)
-	fromTwo, toOne := connectTLS(t, one.ServerTLS(plain), two.ClientTLS(plain, 1))
-	fromThree, _ := connectTLS(t, one.ServerTLS(plain), three.ClientTLS(plain, 1))
+	fromTwo, toOne := connectTLS(t, one.ServerTLS(basicOptions), two.ClientTLS(basicOptions, 1))
+	fromThree, _ := connectTLS(t, one.ServerTLS(basicOptions), three.ClientTLS(basicOptions, 1))
 	revokedConn, releaseRevoked := guardConn(one, fromTwo)
 	defer releaseRevoked()
 	validConn, release := guardConn(one, fromThree)
@@ -66,7 +66,7 @@ func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
 	wantClosed(t, "revoked", revokedConn, ReasonRevoked)
 	late, _ := guardConn(one, fromTwo) // revoked between the handshake and Guard
 	wantClosed(t, "already revoked", late, ReasonRevoked)
-	_, serverErr, _ := handshake(t, one.ServerTLS(plain), two.ClientTLS(plain, 1))
+	_, serverErr, _ := handshake(t, one.ServerTLS(basicOptions), two.ClientTLS(basicOptions, 1))
 	if reasonOf(serverErr) != ReasonRevoked {
 		t.Errorf("new connection from the revoked peer: got %v, want %s", serverErr, ReasonRevoked)
 	}
@@ -75,8 +75,8 @@ func TestGuardClosesConnectionOfRevokedPeer(t *testing.T) {
 	}
 	release()
 
-	dialed, end := guardConn(two, toOne)
-	defer end()
+	dialed, releaseDialed := guardConn(two, toOne)
+	defer releaseDialed()
 	fingerprint := Fingerprint(one.current.Load().pair.Leaf)
 	if err := two.Revoke(fingerprint); err != nil {
 		t.Fatal(err)
@@ -92,8 +92,8 @@ func TestRevokingCARevokesItsCertificates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	state, _ := connectTLS(t, id.ServerTLS(plain), two.ClientTLS(plain, 1))
-	ended, release := guardConn(id, state)
+	state, _ := connectTLS(t, id.ServerTLS(basicOptions), two.ClientTLS(basicOptions, 1))
+	closed, release := guardConn(id, state)
 	defer release()
 	old := f.authority.cert
 	for _, change := range []func() error{
@@ -109,31 +109,31 @@ func TestRevokingCARevokesItsCertificates(t *testing.T) {
 		}
 		reread(t, id, true)
 	}
-	if len(ended) > 0 {
+	if len(closed) > 0 {
 		t.Error("dropping the old CA closed a connection")
 	}
 	if err := f.Revoke(Serial(old), "lost its key"); err != nil {
 		t.Fatal(err)
 	}
 	reread(t, id, true)
-	wantClosed(t, "authority revoked", ended, ReasonRevoked)
+	wantClosed(t, "authority revoked", closed, ReasonRevoked)
 }
 
 func TestGuardClosesConnectionOnExpiry(t *testing.T) {
 	a := newTestAuthority(t, "c")
 	one := issue(t, a, 1)
-	short, err := a.IssueFor(2, Validity{time.Now().Add(-time.Hour), time.Now().Add(1500 * time.Millisecond)})
+	shortLived, err := a.IssueFor(2, Validity{time.Now().Add(-time.Hour), time.Now().Add(1500 * time.Millisecond)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	state, _ := connectTLS(t, one.ServerTLS(plain), short.ClientTLS(plain, 1))
-	ended, release := guardConn(one, state)
+	state, _ := connectTLS(t, one.ServerTLS(basicOptions), shortLived.ClientTLS(basicOptions, 1))
+	closed, release := guardConn(one, state)
 	defer release()
-	if len(ended) > 0 {
+	if len(closed) > 0 {
 		t.Error("the connection was closed before the certificate expired")
 	}
-	wantClosed(t, "expired", ended, ReasonExpired)
-	_, serverErr, _ := handshake(t, one.ServerTLS(plain), short.ClientTLS(plain, 1))
+	wantClosed(t, "expired", closed, ReasonExpired)
+	_, serverErr, _ := handshake(t, one.ServerTLS(basicOptions), shortLived.ClientTLS(basicOptions, 1))
 	if reasonOf(serverErr) != ReasonExpired {
 		t.Errorf("new connection with the expired certificate: got %v, want %s", serverErr, ReasonExpired)
 	}
@@ -161,7 +161,7 @@ func TestResumedConnectionsAreCheckedAgain(t *testing.T) {
 	if dial(other) {
 		t.Error("a session of another node was resumed")
 	}
-	withoutResumption, _ := connectTLS(t, server.ServerTLS(plain), client.ClientTLS(plain, 1))
+	withoutResumption, _ := connectTLS(t, server.ServerTLS(basicOptions), client.ClientTLS(basicOptions, 1))
 	if withoutResumption.DidResume {
 		t.Error("the session was resumed although Resumption is off")
 	}

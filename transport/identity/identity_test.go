@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-var plain = TLSOptions{Protocol: "p"} // shared by all tests; do not modify
+var basicOptions = TLSOptions{Protocol: "p"} // shared by all tests; do not modify
 
 func newTestAuthority(t *testing.T, cluster string) *Authority {
 	t.Helper()
@@ -89,7 +89,7 @@ func handshake(t *testing.T, server *tls.Config, client *tls.Config) (peer raft.
 func TestNodesOfOneClusterAuthenticateEachOther(t *testing.T) {
 	a := newTestAuthority(t, "Orders.eu-1_x")
 	one, two := issue(t, a, 1), issue(t, a, 1<<63)
-	peer, serverErr, clientErr := handshake(t, two.ServerTLS(plain), one.ClientTLS(plain, 1<<63))
+	peer, serverErr, clientErr := handshake(t, two.ServerTLS(basicOptions), one.ClientTLS(basicOptions, 1<<63))
 	if serverErr != nil || clientErr != nil || peer != 1 {
 		t.Errorf("got peer %d, server error %v and client error %v; want peer 1 and no errors", peer, serverErr, clientErr)
 	}
@@ -104,42 +104,42 @@ func TestInvalidPeerCertificatesAreRefused(t *testing.T) {
 	sameName, other := newTestAuthority(t, "c"), newTestAuthority(t, "d")
 	// imposter returns node 1's client configuration with a different certificate.
 	imposter := func(pair tls.Certificate, _ error) *tls.Config {
-		config := issue(t, a, 1).ClientTLS(plain, 2)
+		config := issue(t, a, 1).ClientTLS(basicOptions, 2)
 		config.Certificates = []tls.Certificate{pair}
 		return config
 	}
-	now, soon := time.Now(), ValidFor(time.Hour)
+	now, oneHour := time.Now(), ValidFor(time.Hour)
 	past := Validity{now.Add(-2 * time.Hour), now.Add(-time.Hour)}
 	future := Validity{now.Add(time.Hour), now.Add(2 * time.Hour)}
-	old := issue(t, a, 1).ClientTLS(plain, 2)
-	old.MinVersion, old.MaxVersion = tls.VersionTLS12, tls.VersionTLS12
+	tls12 := issue(t, a, 1).ClientTLS(basicOptions, 2)
+	tls12.MinVersion, tls12.MaxVersion = tls.VersionTLS12, tls.VersionTLS12
 	for name, c := range map[string]struct {
 		client *tls.Config
 		reason Reason
 	}{
-		"another CA, same cluster name": {imposter(sameName.Sign(PeerName("c", 1), soon)), ReasonAuthority},
-		"another cluster":               {imposter(other.Sign(PeerName("d", 1), soon)), ReasonCluster},
-		"another cluster, same CA":      {imposter(a.Sign(PeerName("d", 1), soon)), ReasonCluster},
+		"another CA, same cluster name": {imposter(sameName.Sign(PeerName("c", 1), oneHour)), ReasonAuthority},
+		"another cluster":               {imposter(other.Sign(PeerName("d", 1), oneHour)), ReasonCluster},
+		"another cluster, same CA":      {imposter(a.Sign(PeerName("d", 1), oneHour)), ReasonCluster},
 		"no certificate":                {imposter(tls.Certificate{}, nil), ReasonNone},
-		"client certificate":            {imposter(a.Sign(ClientName("c", "ops"), soon)), ReasonRole},
+		"client certificate":            {imposter(a.Sign(ClientName("c", "ops"), oneHour)), ReasonRole},
 		"CA certificate": {imposter(tls.Certificate{
 			Certificate: [][]byte{a.cert.Raw}, PrivateKey: a.key, Leaf: a.cert}, nil), ReasonRole},
 		"expired":       {imposter(a.Sign(PeerName("c", 1), past)), ReasonExpired},
 		"not yet valid": {imposter(a.Sign(PeerName("c", 1), future)), ReasonExpired},
-		"TLS 1.2":       {old, ""},
+		"TLS 1.2":       {tls12, ""},
 	} {
-		_, serverErr, clientErr := handshake(t, server.ServerTLS(plain), c.client)
+		_, serverErr, clientErr := handshake(t, server.ServerTLS(basicOptions), c.client)
 		if serverErr == nil || clientErr == nil || reasonOf(serverErr) != c.reason {
 			t.Errorf("%s: got server error %v and client error %v, want both sides to fail, the server with reason %q", name,
 				serverErr, clientErr, c.reason)
 		}
 	}
-	_, _, err := handshake(t, server.ServerTLS(plain), issue(t, a, 1).ClientTLS(plain, 3))
+	_, _, err := handshake(t, server.ServerTLS(basicOptions), issue(t, a, 1).ClientTLS(basicOptions, 3))
 	if !errors.Is(err, ErrIdentity) || reasonOf(err) != ReasonNode {
 		t.Errorf("dialed node 3 and reached node 2: got %v, want %v", err, ErrIdentity)
 	}
 	wrongCA := issue(t, sameName, 2)
-	_, _, err = handshake(t, wrongCA.ServerTLS(plain), issue(t, a, 1).ClientTLS(plain, 2))
+	_, _, err = handshake(t, wrongCA.ServerTLS(basicOptions), issue(t, a, 1).ClientTLS(basicOptions, 2))
 	if reasonOf(err) != ReasonAuthority {
 		t.Errorf("server with another CA: got %v, want %v", err, ErrIdentity)
 	}
@@ -208,7 +208,7 @@ func TestIdentityFilesRoundTrip(t *testing.T) {
 	if one.Cluster() != "c" || one.Node() != 1 || two.Node() != 2 {
 		t.Errorf("got nodes %d and %d in cluster %q, want nodes 1 and 2 in cluster c", one.Node(), two.Node(), one.Cluster())
 	}
-	if peer, serverErr, clientErr := handshake(t, two.ServerTLS(plain), one.ClientTLS(plain, 2)); peer != 1 {
+	if peer, serverErr, clientErr := handshake(t, two.ServerTLS(basicOptions), one.ClientTLS(basicOptions, 2)); peer != 1 {
 		t.Errorf("the handshake failed: server error %v, client error %v", serverErr, clientErr)
 	}
 	info, err := os.Stat(FilesIn(dir, 1).Key)
@@ -252,20 +252,20 @@ func TestInvalidNamesAreNotIssued(t *testing.T) {
 }
 
 func TestConcurrentRevocationsAreAllRecorded(t *testing.T) {
-	const callers, each = 8, 25
+	const callers, perCaller = 8, 25
 	id := issue(t, newTestAuthority(t, "c"), 1)
 	var all sync.WaitGroup
 	for caller := range callers {
 		all.Go(func() {
-			for i := range each {
-				if err := id.Revoke(fmt.Sprintf("%x", 1+caller*each+i)); err != nil {
+			for i := range perCaller {
+				if err := id.Revoke(fmt.Sprintf("%x", 1+caller*perCaller+i)); err != nil {
 					t.Error(err)
 				}
 			}
 		})
 	}
 	all.Wait()
-	if got := id.Status().Revoked; got != callers*each {
-		t.Errorf("got %d revoked certificates, want %d", got, callers*each)
+	if got := id.Status().Revoked; got != callers*perCaller {
+		t.Errorf("got %d revoked certificates, want %d", got, callers*perCaller)
 	}
 }

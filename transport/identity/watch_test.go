@@ -80,7 +80,8 @@ func eventually(t *testing.T, what string, ok func() bool) {
 func canConnect(t *testing.T, a, b *Identity) bool {
 	t.Helper()
 	for _, pair := range [][2]*Identity{{a, b}, {b, a}} {
-		peer, serverErr, clientErr := handshake(t, pair[0].ServerTLS(plain), pair[1].ClientTLS(plain, pair[0].Node()))
+		peer, serverErr, clientErr := handshake(t, pair[0].ServerTLS(basicOptions),
+			pair[1].ClientTLS(basicOptions, pair[0].Node()))
 		if serverErr != nil || clientErr != nil || peer != pair[1].Node() {
 			return false
 		}
@@ -305,8 +306,8 @@ func TestRevocationSurvivesMissingOrPartialList(t *testing.T) {
 	if s := id.Status(); s.Broken == "" || s.RereadsFailed != 1 {
 		t.Errorf("deleted list: got status %+v, want Broken to be set and one failed reload", s)
 	}
-	for _, half := range []string{"", "abcd01\n", "abcd01\nabcd"} { // all differ, so no content is read twice
-		write(half)
+	for _, partial := range []string{"", "abcd01\n", "abcd01\nabcd"} { // all differ, so no content is read twice
+		write(partial)
 		wantDeferred("partial copy")
 	}
 	write(string(full))

@@ -56,7 +56,7 @@ func TestEncoderSharesLongChunks(t *testing.T) {
 	}
 }
 
-func TestLargestChunkStaysBelowItsBound(t *testing.T) {
+func TestLargestChunkFitsSizeBound(t *testing.T) {
 	const maxU64 = 1<<64 - 1
 	var members []raft.Member
 	for i := range raft.MembersMax {
@@ -90,31 +90,31 @@ func TestLargestChunkStaysBelowItsBound(t *testing.T) {
 }
 
 func TestMalformedChunksAreRefused(t *testing.T) {
-	refuse := func(name string, m raft.Message, change func(src []byte) []byte) {
+	wantRefused := func(name string, m raft.Message, change func(src []byte) []byte) {
 		t.Helper()
 		var got raft.Message
 		if _, err := DecodeMessage(change(AppendMessage(nil, &m)), &got); !errors.Is(err, ErrFormat) {
 			t.Errorf("%s: got %v, want %v", name, err, ErrFormat)
 		}
 	}
-	same := func(src []byte) []byte { return src }
-	none := example(raft.MsgSnapshot)
-	none.Chunk = nil
-	refuse("InstallSnapshot without a chunk", none, same)
-	none.Kind = raft.MsgSnapshotReply
-	refuse("reply without a chunk", none, same)
+	unchanged := func(src []byte) []byte { return src }
+	withoutChunk := example(raft.MsgSnapshot)
+	withoutChunk.Chunk = nil
+	wantRefused("InstallSnapshot without a chunk", withoutChunk, unchanged)
+	withoutChunk.Kind = raft.MsgSnapshotReply
+	wantRefused("reply without a chunk", withoutChunk, unchanged)
 	heartbeat := example(raft.MsgHeartbeat)
 	heartbeat.Chunk = exampleChunk()
-	refuse("heartbeat with a chunk", heartbeat, same)
+	wantRefused("heartbeat with a chunk", heartbeat, unchanged)
 
 	bad := example(raft.MsgSnapshot)
 	bad.Chunk.Snapshot.Configuration.LastID = 5 // invalid: LastID is below a member's ID
-	refuse("invalid configuration", bad, same)
-	refuse("Done flag with the value 2", example(raft.MsgSnapshotReply), func(src []byte) []byte {
+	wantRefused("invalid configuration", bad, unchanged)
+	wantRefused("Done flag with the value 2", example(raft.MsgSnapshotReply), func(src []byte) []byte {
 		src[len(src)-1] = 2
 		return src
 	})
-	refuse("truncated data", example(raft.MsgSnapshot), func(src []byte) []byte { return src[:len(src)-1] })
+	wantRefused("truncated data", example(raft.MsgSnapshot), func(src []byte) []byte { return src[:len(src)-1] })
 
 	var u uvarints
 	u.src = append(u.src, 1, 1, 1, 0xff, 0xff, 0xff, 0xff, 0x0f) // declares a configuration length of 4 GiB

@@ -142,7 +142,7 @@ func checkNoUnusedGolden(t *testing.T, frames map[string][]byte) {
 }
 
 // The decoders must accept the golden files, which represent the output of other builds.
-func TestGoldenBytesAreRead(t *testing.T) {
+func TestGoldenBytesDecode(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		for suffix, want := range map[string]raft.Message{
 			"": decoded(example(kind)), "_full": fullMessage(kind), "_zero": zeroMessage(kind),
@@ -184,7 +184,7 @@ func goldenFrame(t *testing.T, name string) Frame {
 
 // An empty entry takes more space in memory than on the wire, so the decoder must check the entry count before it
 // allocates.
-func TestMessagesWithTooManyEntries(t *testing.T) {
+func TestDecoderEnforcesEntryCountLimit(t *testing.T) {
 	for count, want := range map[int]error{raft.MessageEntriesLimit: nil, raft.MessageEntriesLimit + 1: ErrFormat} {
 		m := raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1}
 		for range count {

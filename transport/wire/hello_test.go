@@ -12,19 +12,19 @@ import (
 )
 
 func TestVersionNegotiation(t *testing.T) {
-	window := func(minimum, maximum uint64) Head { return Head{Protocol: maximum, ProtocolMin: minimum} }
+	versionRange := func(minimum, maximum uint64) Head { return Head{Protocol: maximum, ProtocolMin: minimum} }
 	for _, c := range []struct {
 		a, b Head
 		want uint64 // 0 means that there is no common version
 	}{
-		{window(4, 4), window(4, 4), 4},
-		{window(4, 6), window(5, 9), 6},
-		{window(4, 6), window(6, 9), 6},
-		{window(4, 6), window(1, 5), 5},
-		{window(4, 6), window(5, 5), 5},
-		{window(4, 6), window(7, 9), 0},
-		{window(4, 6), window(1, 3), 0},
-		{window(4, 4), window(0, 1<<64-1), 4},
+		{versionRange(4, 4), versionRange(4, 4), 4},
+		{versionRange(4, 6), versionRange(5, 9), 6},
+		{versionRange(4, 6), versionRange(6, 9), 6},
+		{versionRange(4, 6), versionRange(1, 5), 5},
+		{versionRange(4, 6), versionRange(5, 5), 5},
+		{versionRange(4, 6), versionRange(7, 9), 0},
+		{versionRange(4, 6), versionRange(1, 3), 0},
+		{versionRange(4, 4), versionRange(0, 1<<64-1), 4},
 	} {
 		for _, pair := range [][2]Head{{c.a, c.b}, {c.b, c.a}} {
 			got, ok := pair[0].Common(pair[1])
@@ -47,21 +47,21 @@ func TestHandshakeOfOtherVersions(t *testing.T) {
 			t.Errorf("%s: got %+v, %v, want protocol %d, marked unreadable", golden, head, err, want)
 		}
 	}
-	far := Head{Protocol: ProtocolVersion + 9, ProtocolMin: ProtocolVersion + 1, Required: 1, Optional: 2}
-	unknown := append(far.appendTo(nil), byte(transport.RefusedVersion), 0xff, 0xff)
-	if got, err := DecodeHello(unknown); err != nil || !reflect.DeepEqual(got, Hello{Head: far}) {
+	incompatible := Head{Protocol: ProtocolVersion + 9, ProtocolMin: ProtocolVersion + 1, Required: 1, Optional: 2}
+	unknown := append(incompatible.appendTo(nil), byte(transport.RefusedVersion), 0xff, 0xff)
+	if got, err := DecodeHello(unknown); err != nil || !reflect.DeepEqual(got, Hello{Head: incompatible}) {
 		t.Errorf("hello of an unknown version: got %+v, %v; want only the Head", got, err)
 	}
-	want := Welcome{Head: far, Refusal: transport.RefusedVersion}
+	want := Welcome{Head: incompatible, Refusal: transport.RefusedVersion}
 	if got, err := DecodeWelcome(unknown); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("reply of an unknown version: got %+v, %v; want only the Head and the refusal reason", got, err)
 	}
-	near := Head{Protocol: ProtocolVersion + 1, ProtocolMin: ProtocolVersion}
-	hello := Hello{Head: near, From: 1, To: 2, Cluster: "c"}
+	compatible := Head{Protocol: ProtocolVersion + 1, ProtocolMin: ProtocolVersion}
+	hello := Hello{Head: compatible, From: 1, To: 2, Cluster: "c"}
 	if got, err := DecodeHello(append(hello.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, hello) {
 		t.Errorf("hello of a later, compatible version: got %+v, %v, want %+v", got, err, hello)
 	}
-	welcome := Welcome{Head: near, Node: 2, Cluster: "c"}
+	welcome := Welcome{Head: compatible, Node: 2, Cluster: "c"}
 	if got, err := DecodeWelcome(append(welcome.Append(nil), "more"...)); err != nil || !reflect.DeepEqual(got, welcome) {
 		t.Errorf("reply of a later, compatible version: got %+v, %v, want %+v", got, err, welcome)
 	}
@@ -96,7 +96,7 @@ func TestHandshakeOfProtocol5(t *testing.T) {
 }
 
 // Earlier versions read at most HelloBytesMax bytes of a handshake.
-func TestLongestAnnouncementFits(t *testing.T) {
+func TestLongestHelloFitsHelloBytesMax(t *testing.T) {
 	h := exampleHello()
 	h.From, h.To, h.LeaseMax = math.MaxUint64, math.MaxUint64, transport.LeaseLimit
 	h.Previous, h.Cluster = make([]uint64, transport.PreviousMax), strings.Repeat("c", clusterBytesMax)
@@ -109,9 +109,9 @@ func TestLongestAnnouncementFits(t *testing.T) {
 }
 
 func TestMalformedHeadsAreRefused(t *testing.T) {
-	backwards := Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolVersion + 1}
+	invertedRange := Head{Protocol: ProtocolVersion, ProtocolMin: ProtocolVersion + 1}
 	for name, src := range map[string][]byte{
-		"minimum version above maximum": backwards.appendTo(nil),
+		"minimum version above maximum": invertedRange.appendTo(nil),
 		"empty":                         nil,
 		"only a version":                {ProtocolVersion},
 		"missing refusal field":         Head{Protocol: 99, ProtocolMin: 98}.appendTo(nil),
@@ -120,7 +120,7 @@ func TestMalformedHeadsAreRefused(t *testing.T) {
 			t.Errorf("handshake reply, %s: got %+v, %v, want %v", name, got, err, ErrFormat)
 		}
 	}
-	if got, err := DecodeHello(backwards.appendTo(nil)); !errors.Is(err, ErrFormat) {
+	if got, err := DecodeHello(invertedRange.appendTo(nil)); !errors.Is(err, ErrFormat) {
 		t.Errorf("hello: got %+v, %v, want %v", got, err, ErrFormat)
 	}
 }

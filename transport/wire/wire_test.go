@@ -104,7 +104,7 @@ func TestMessagesOfEachKindRoundTrip(t *testing.T) {
 	}
 }
 
-func TestLargestNumbersStayBelowTheOverhead(t *testing.T) {
+func TestMaximumFieldValuesFitMessageOverhead(t *testing.T) {
 	const maxU64 = 1<<64 - 1
 	id := raft.EntryID{Term: maxU64, Index: maxU64}
 	m := raft.Message{
@@ -291,7 +291,7 @@ func (s *stepReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-func TestReaderReusesItsChunkWhenNothingIsRetained(t *testing.T) {
+func TestReaderReusesBufferIfNoFrameIsRetained(t *testing.T) {
 	frame := AppendFrame(nil, KindMessages, make([]byte, 100))
 	r := NewReader(bytes.NewReader(bytes.Repeat(frame, 20_000)), 1<<20)
 	for range 10_000 { // lets the buffer grow to its steady-state size
@@ -310,7 +310,7 @@ func TestReaderReusesItsChunkWhenNothingIsRetained(t *testing.T) {
 }
 
 // Large frames that the receiver retains, such as those from a busy leader, use little more memory than their size.
-func TestLongFramesWasteLittleMemory(t *testing.T) {
+func TestRetainedLargeFramesWasteLittleMemory(t *testing.T) {
 	const count = 100
 	for _, longest := range []int{100_000, 1 << 20} {
 		random := rand.New(rand.NewPCG(1, 2))

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-func TestFirstScreenNamesTheCause(t *testing.T) {
+func TestSummaryNamesMainLatencyCause(t *testing.T) {
 	dir := reporttest.WriteTrials(t, reporttest.Small())
 	r, err := result.Open(dir)
 	if err != nil {

@@ -7,19 +7,20 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/reporttest"
 )
 
-func TestHeadlineNamesTheAxes(t *testing.T) {
-	const transport, either = "transport=tcp,quic", "With a 10 ms round trip, pipelining or batching raises throughput "
+func TestHeadlineNamesVariedSettings(t *testing.T) {
+	const transport, titlePrefix = "transport=tcp,quic",
+		"With a 10 ms round trip, pipelining or batching raises throughput "
 	limits := []string{"inflight_messages_max=1,64", "message_entries_max=1,256", transport}
 	switches := []string{transport, "pipelining=on,off", "batching=on,off"}
 	for name, c := range map[string]struct {
 		matrix      reporttest.Matrix
 		title, lead string
 	}{
-		"limits": {reporttest.Matrix{Axes: limits, Runs: 3}, either + "21 to 30 times",
+		"limits": {reporttest.Matrix{Axes: limits, Runs: 3}, titlePrefix + "21 to 30 times",
 			"TCP or QUIC changes it by less than 10%."},
-		"switches": {reporttest.Matrix{Axes: switches, Runs: 3}, either + "21 to 30 times", "less than 10%."},
+		"switches": {reporttest.Matrix{Axes: switches, Runs: 3}, titlePrefix + "21 to 30 times", "less than 10%."},
 		"round trip as an axis": {
-			reporttest.Matrix{Axes: append([]string{"rtt=0,10ms"}, switches...), Runs: 3}, either + "21 to 30 times",
+			reporttest.Matrix{Axes: append([]string{"rtt=0,10ms"}, switches...), Runs: 3}, titlePrefix + "21 to 30 times",
 			"With no added round trip, batching or pipelining raises it 4 to 8",
 		},
 		"round trip alone": {
@@ -62,14 +63,14 @@ func TestMatrixGolden(t *testing.T) {
 
 // An overloaded arm is a valid result. Its latency equals the clients' timeout, so it must be shown as a lower bound
 // and never as a measured value.
-func TestOverloadIsAResultWithLowerBounds(t *testing.T) {
+func TestOverloadedArmShowsLatencyAsLowerBound(t *testing.T) {
 	t.Parallel()
 	m := reporttest.Matrix{Axes: []string{"batching=on,off", "pipelining=on,off"}, Runs: 3, Offered: 1000}
 	r := reporttest.Render(t, reporttest.Write(t, m.Write))
 	if r.Stamp != reports.StampOverloaded || r.Document.Stamp != "" {
 		t.Errorf("got result stamp %q and page stamp %q, want OVERLOADED and no page stamp", r.Stamp, r.Document.Stamp)
 	}
-	reporttest.Contains(t, r.Document.Title, " or ") // either batching or pipelining avoids the overload
+	reporttest.Contains(t, r.Document.Title, " or ") // titlePrefix batching or pipelining avoids the overload
 	for _, text := range []string{r.Headline, reporttest.Read(t, r.Markdown)} {
 		reporttest.Contains(t, text, "OVERLOADED: “batching off, pipelining off” achieved 8", "of the 1000 ops/s offered",
 			"≥ 5 s", "!5.00 s", "!5.0 s", "!INVALID", "!quiet")
@@ -77,10 +78,10 @@ func TestOverloadIsAResultWithLowerBounds(t *testing.T) {
 }
 
 func TestUnusualMatricesRenderCleanly(t *testing.T) {
-	const eight, switches = "=1,2,4,8,16,32,64,128", "batching=on,off"
+	const eightLevels, switches = "=1,2,4,8,16,32,64,128", "batching=on,off"
 	for name, m := range map[string]reporttest.Matrix{
 		"one level":        {Axes: []string{"transport=tcp"}, Runs: 3},
-		"64 noisy arms":    {Axes: []string{"keys" + eight, "payload" + eight}, Runs: 2, Noise: .3},
+		"64 noisy arms":    {Axes: []string{"keys" + eightLevels, "payload" + eightLevels}, Runs: 2, Noise: .3},
 		"two noisy runs":   {Axes: []string{"keys=1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16"}, Runs: 2, Noise: .9},
 		"missing arm":      {Axes: []string{switches, "pipelining=on,off"}, Runs: 3, Without: "batching=on,pipelining=off"},
 		"all overloaded":   {Axes: []string{switches}, Runs: 3, Offered: 1e6},

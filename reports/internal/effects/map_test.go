@@ -14,8 +14,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-// pairs returns the arm names for all combinations of the values of two settings.
-func pairs(rowValues, columnValues []string) (arms []string) {
+// gridArms returns the arm names for all combinations of the values of two settings.
+func gridArms(rowValues, columnValues []string) (arms []string) {
 	for _, row := range rowValues {
 		for _, column := range columnValues {
 			arms = append(arms, fmt.Sprintf("inflight_messages_max=%s,message_entries_max=%s", row, column))
@@ -24,9 +24,9 @@ func pairs(rowValues, columnValues []string) (arms []string) {
 	return arms
 }
 
-func TestTwoNumericAxesProduceMap(t *testing.T) {
+func TestTwoNumericAxesProduceConfigMap(t *testing.T) {
 	t.Parallel()
-	arms := pairs([]string{"1", "4", "64"}, []string{"4", "4096"})
+	arms := gridArms([]string{"1", "4", "64"}, []string{"4", "4096"})
 	dir := reporttest.WriteTrials(t, resulttest.Options{Arms: arms, Trials: 2, Noops: 1, RatePS: 200, SteadyS: 3, Runs: 3})
 	reporttest.Render(t, dir)
 	reporttest.Golden(t, *update, "config-map.golden.svg", reporttest.Read(t, dir, "report", "figures", "config-map.svg"))
@@ -41,12 +41,12 @@ func TestTwoNumericAxesProduceMap(t *testing.T) {
 
 // If the arms do not form a grid, the configuration map (a heat map over two settings) would put them into the wrong
 // cells.
-func TestMapRequiresGrid(t *testing.T) {
+func TestConfigMapRequiresGridOfArms(t *testing.T) {
 	for name, arms := range map[string][]string{
 		"one setting":  {"nodes=1", "nodes=2", "nodes=3", "nodes=4", "nodes=5", "nodes=6"},
-		"too few arms": pairs([]string{"1", "4"}, []string{"4", "64"}),
-		"single row":   pairs([]string{"1"}, []string{"1", "2", "3", "4", "5", "6"}),
-		"other keys":   append(pairs([]string{"1", "4", "64"}, []string{"4", "64"}), "nodes=3,transport=tcp"),
+		"too few arms": gridArms([]string{"1", "4"}, []string{"4", "64"}),
+		"single row":   gridArms([]string{"1"}, []string{"1", "2", "3", "4", "5", "6"}),
+		"other keys":   append(gridArms([]string{"1", "4", "64"}, []string{"4", "64"}), "nodes=3,transport=tcp"),
 		"non-numeric":  {"a=x,b=1", "a=y,b=1", "a=x,b=2", "a=y,b=2", "a=x,b=3", "a=y,b=3"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 
 // The phrase for an effect includes the confidence interval or a bound if the point estimate alone would overstate
 // it.
-func TestPredicateDoesNotOverstate(t *testing.T) {
+func TestEffectPhraseDoesNotOverstateUncertainRatio(t *testing.T) {
 	for want, e := range map[string]result.Estimate{
 		"raises it 4.8 times":                     {Ratio: 4.8, Low: new(4.0), High: new(5.8)},
 		"raises it 4.8 times (95% CI: 1.1 to 20)": {Ratio: 4.8, Low: new(1.14), High: new(19.9)},

@@ -11,7 +11,7 @@ import (
 
 // Earlier releases stored an outage duration even for a trial in which no failover happened. The report must show a
 // lower bound instead of that duration.
-func TestNoFailoverIsNotAnOutage(t *testing.T) {
+func TestTrialWithoutFailoverIsReportedAsLowerBound(t *testing.T) {
 	o := reporttest.Small()
 	o.Service = []string{"a:1", "b:1", "c:1"}
 	r, err := result.Open(reporttest.WriteTrials(t, o))

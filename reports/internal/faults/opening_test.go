@@ -28,26 +28,29 @@ func newTrials(arms ...outages) *Trials {
 	return &Trials{Study: s}
 }
 
-// sixAround returns six outages whose median is ms.
-func sixAround(ms float64) []float64 { return []float64{ms - 3, ms - 2, ms, ms, ms + 2, ms + 3} }
+// outagesWithMedian returns six outages whose median is ms.
+func outagesWithMedian(ms float64) []float64 {
+	return []float64{ms - 3, ms - 2, ms, ms, ms + 2, ms + 3}
+}
 
 // Every number in a title belongs to some arm, and the title mentions only faults that were injected.
-func TestTitleIsTrueOfEachArm(t *testing.T) {
+func TestTitleStatesMedianOutageOfEachArm(t *testing.T) {
 	const kill, slow, start = result.KindLeaderKill, result.KindFollowerSlow, "kill the leader, and the median outage is "
 	for want, arms := range map[string][]outages{
-		start + "206 ms":                                {{kill: sixAround(206)}},
-		start + "60 to 217 ms":                          {{kill: sixAround(217)}, {kill: sixAround(60)}},
-		start + "217 ms (TCP)":                          {{kill: sixAround(217)}, {}},
+		start + "206 ms":                                {{kill: outagesWithMedian(206)}},
+		start + "60 to 217 ms":                          {{kill: outagesWithMedian(217)}, {kill: outagesWithMedian(60)}},
+		start + "217 ms (TCP)":                          {{kill: outagesWithMedian(217)}, {}},
 		start + "190 ms to 2.1 s (n = 1)":               {{kill: {180, 200}}, {kill: {2100}}},
-		"inject meteor, and the median outage is 20 ms": {{"meteor": sixAround(20)}},
+		"inject meteor, and the median outage is 20 ms": {{"meteor": outagesWithMedian(20)}},
 		"": {{}},
-		"the median outage is 9.0 to 206 ms across 2 fault types": {{kill: sixAround(206), slow: sixAround(9)}},
+		"the median outage is 9.0 to 206 ms across 2 fault types": {{kill: outagesWithMedian(206),
+			slow: outagesWithMedian(9)}},
 	} {
 		if got := newTrials(arms...).Opening().Title; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
-	s := newTrials(outages{kill: sixAround(206), "meteor": sixAround(206)})
+	s := newTrials(outages{kill: outagesWithMedian(206), "meteor": outagesWithMedian(206)})
 	if got := s.timeoutShare(kill); !strings.Contains(got, "90%") || s.timeoutShare("meteor") != "" {
 		t.Errorf("election timeout's share of the outage: got %q, want 90%% for a kill and no text for an unknown fault", got)
 	}
@@ -55,11 +58,11 @@ func TestTitleIsTrueOfEachArm(t *testing.T) {
 
 // If the election timeout dominates an outage, the lead paragraph says so, even if the result also has other faults or
 // an arm with disconnect hints.
-func TestLeadAttributesOutageToElectionTimeout(t *testing.T) {
+func TestLeadParagraphAttributesOutageToElectionTimeout(t *testing.T) {
 	const kill, want = result.KindLeaderKill, "The election timeout, a setting, accounts for 90% of the outage "
-	hinted := newTrials(outages{kill: sixAround(217)}, outages{kill: sixAround(18)})
+	hinted := newTrials(outages{kill: outagesWithMedian(217)}, outages{kill: outagesWithMedian(18)})
 	hinted.Arms[1].Config = map[string]any{"system": "raftmark", "raft": map[string]any{"disconnect_hints": true}}
-	several := newTrials(outages{kill: sixAround(217), result.KindFollowerSlow: sixAround(9)})
+	several := newTrials(outages{kill: outagesWithMedian(217), result.KindFollowerSlow: outagesWithMedian(9)})
 	for end, s := range map[string]*Trials{"without hints.": hinted, "after leader-kill.": several} {
 		if got := s.Opening().Lead[0]; got != want+end {
 			t.Errorf("got %q, want %q", got, want+end)
@@ -69,7 +72,8 @@ func TestLeadAttributesOutageToElectionTimeout(t *testing.T) {
 
 // The report shows the median trial of the slower arm. The median of both arms pooled would be typical of neither.
 func TestMedianTrialBelongsToSlowerArm(t *testing.T) {
-	s := newTrials(outages{result.KindLeaderKill: sixAround(217)}, outages{result.KindLeaderKill: sixAround(18)})
+	s := newTrials(outages{result.KindLeaderKill: outagesWithMedian(217)},
+		outages{result.KindLeaderKill: outagesWithMedian(18)})
 	s.watchMedianAndWorst()
 	i := slices.IndexFunc(s.watching, func(w *watched) bool { return w.rank == medianRank })
 	if w := s.watching[i]; w.n != 6 || w.arm.Label != "tcp" || w.trial.OutageMs != 217 {

@@ -31,9 +31,9 @@ func TestRecoveryFromAKnownTimeline(t *testing.T) {
 		t.Errorf("got %+v, want throughput dips of 1 over 100 ms and 0.3 over 1 s, backlog 300, recovery in 350 ms",
 			got)
 	}
-	late := result.NewFinding(finding.NotRecovered, 1, finding.Values{finding.Fault: kind, finding.Trial: 1})
-	late.Arm, s.Arms[0].Trials[kind][0].Shed = "a", 1
-	r.Summary.Findings = []result.Finding{late}
+	notRecovered := result.NewFinding(finding.NotRecovered, 1, finding.Values{finding.Fault: kind, finding.Trial: 1})
+	notRecovered.Arm, s.Arms[0].Trials[kind][0].Shed = "a", 1
+	r.Summary.Findings = []result.Finding{notRecovered}
 	got = RecoveryOf(s, s.Arms[0], kind)
 	if !math.IsInf(got.Us, 1) || got.WaitedUs != 2e6 || got.Unrecovered != 1 || got.BacklogText() != "≥ 300" {
 		t.Errorf("after a recovery timeout with shed operations: got %+v, want no recovery and backlog ≥ 300", got)

@@ -12,7 +12,7 @@ func TestPlacementFromHostNames(t *testing.T) {
 	for _, c := range []struct {
 		clients     string
 		nodes       []string
-		machines    int
+		hostCount   int
 		shared      []uint64
 		clientsName string
 	}{
@@ -30,16 +30,17 @@ func TestPlacementFromHostNames(t *testing.T) {
 			m.Hosts = append(m.Hosts, result.Host{Name: c.clients})
 		}
 		h := Of(&m)
-		if h.Machines != c.machines || !slices.Equal(h.Shared, c.shared) || h.ClientsName() != c.clientsName ||
+		if h.Machines != c.hostCount || !slices.Equal(h.Shared, c.shared) || h.ClientsName() != c.clientsName ||
 			len(h.All) != 3 {
 			t.Errorf("nodes on %v, clients on %q: got %d hosts, nodes %v on the clients' host, and client host name %q",
 				c.nodes, c.clients, h.Machines,
 				h.Shared, h.ClientsName())
 		}
 	}
-	one := Of(&result.Manifest{})
-	if one.Several() || one.Apart() || !one.Table().Empty() || one.Named("me@vm1") != "me@vm1" {
-		t.Errorf("got %+v, want a single host and no host table", one)
+	singleHost := Of(&result.Manifest{})
+	if singleHost.Several() || singleHost.Apart() || !singleHost.Table().Empty() ||
+		singleHost.Named("me@vm1") != "me@vm1" {
+		t.Errorf("got %+v, want a single host and no host table", singleHost)
 	}
 }
 

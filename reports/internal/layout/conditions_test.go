@@ -37,7 +37,7 @@ func TestConditionsFollowFromTheConfiguration(t *testing.T) {
 }
 
 // When an existing service is benchmarked, the settings in its system file are not applied to the servers.
-func TestSystemFileDoesNotDescribeRunningServers(t *testing.T) {
+func TestSystemFileSettingsAreMarkedUnappliedForExistingService(t *testing.T) {
 	r := &result.Result{}
 	r.Manifest.Service = []result.Server{{Node: 1}}
 	r.Manifest.Systems = []result.System{{Name: "etcd", Vars: map[string]string{"election_timeout": "1000"}}}

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/reports/internal/model"
 )
 
-func TestIncompleteSafetyCheckIsNotAPass(t *testing.T) {
+func TestIncompleteSafetyCheckAddsCautionInsteadOfPass(t *testing.T) {
 	for code, incomplete := range map[result.FindingCode]bool{
 		finding.KeysUnread: true, finding.TraceFull: true, finding.GeneratorLate: false,
 	} {
@@ -27,7 +27,7 @@ func TestIncompleteSafetyCheckIsNotAPass(t *testing.T) {
 	}
 }
 
-func TestHeavyStealIsACaution(t *testing.T) {
+func TestHighCPUStealAddsCaution(t *testing.T) {
 	for percent, want := range map[float64]int{3: 0, 28: 1} {
 		r := &result.Result{}
 		r.Summary.Findings = []result.Finding{result.NewFinding(finding.CPUSteal, 0, finding.Values{"percent": percent})}

@@ -10,11 +10,11 @@ import (
 // An operation without a successful reply counts as infinitely slow, however quickly it failed, so it is never omitted
 // and cannot improve a percentile. A scatter plot shows it at the time when its client gave up, not at the nominal
 // timeout.
-func TestUnansweredOperationsCountAsInfinite(t *testing.T) {
+func TestOperationsWithoutReplyHaveInfiniteLatency(t *testing.T) {
 	inf := math.Inf(1)
 	for _, c := range []struct {
-		op          result.OpRow
-		wait, until float64
+		op                  result.OpRow
+		latencyUs, gaveUpUs float64
 	}{
 		{result.OpRow{IntendedUs: 5000, DoneUs: 7000, Outcome: "ok"}, 2000, 2000},
 		{result.OpRow{IntendedUs: 5000, DoneUs: 6000, Outcome: "unknown"}, inf, 1000},
@@ -22,8 +22,8 @@ func TestUnansweredOperationsCountAsInfinite(t *testing.T) {
 		{result.OpRow{IntendedUs: 5000, DoneUs: -1, Outcome: "shed"}, inf, 0},
 		{result.OpRow{IntendedUs: 5000, DoneUs: 12_005_000, Outcome: "unknown"}, inf, 12_000_000},
 	} {
-		if wait, until := Waited(&c.op), GaveUp(&c.op); wait != c.wait || until != c.until {
-			t.Errorf("%+v: got Waited = %v and GaveUp = %v, want %v and %v", c.op, wait, until, c.wait, c.until)
+		if latencyUs, gaveUpUs := Waited(&c.op), GaveUp(&c.op); latencyUs != c.latencyUs || gaveUpUs != c.gaveUpUs {
+			t.Errorf("%+v: got Waited = %v and GaveUp = %v, want %v and %v", c.op, latencyUs, gaveUpUs, c.latencyUs, c.gaveUpUs)
 		}
 	}
 	var l Latencies
@@ -34,8 +34,8 @@ func TestUnansweredOperationsCountAsInfinite(t *testing.T) {
 		}
 		l.Add(&op, Waited(&op))
 	}
-	line := Percentiles(&l.Response)
-	if last := line[len(line)-1]; last.Q > .8 || last.Q < .75 || last.Us != 1000 {
+	curve := Percentiles(&l.Response)
+	if last := curve[len(curve)-1]; last.Q > .8 || last.Q < .75 || last.Us != 1000 {
 		t.Errorf("20 of 100 operations without a reply: the percentile curve ends at %+v, want 1000 µs at p75 to p80", last)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-func TestEachRunIsADot(t *testing.T) {
+func TestRunChartShowsOnePointPerRun(t *testing.T) {
 	dir := reporttest.WriteTrials(t, resulttest.Options{Trials: 2, Noops: 1, RatePS: 400, SteadyS: 6, Runs: 6})
 	reporttest.Render(t, dir)
 	reporttest.Golden(t, *update, "run-to-run.golden.svg", reporttest.Read(t, dir, "report", "figures", "run-to-run.svg"))
@@ -36,7 +36,7 @@ func TestSingleArmHasRunChartButNoEffects(t *testing.T) {
 	}
 }
 
-func TestOneRunHasNoSpread(t *testing.T) {
+func TestSingleRunShowsNoRunToRunVariation(t *testing.T) {
 	dir := reporttest.WriteTrials(t, resulttest.Options{Trials: 2, Noops: 1, Runs: 1})
 	reporttest.Render(t, dir)
 	if _, err := os.Stat(filepath.Join(dir, "report", "figures", "run-to-run.svg")); !os.IsNotExist(err) {

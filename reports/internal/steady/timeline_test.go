@@ -9,7 +9,7 @@ import (
 )
 
 // A 10 ms bin has too few operations for a p99, so the timeline chart shows the maximum latency and labels it as such.
-func TestColumnsDrawTheSlowestOperation(t *testing.T) {
+func TestTimelineColumnShowsMaximumLatency(t *testing.T) {
 	a := &model.Arm{Bins: []result.TimelineBin{
 		{StartUs: 0, WidthUs: 10_000, OK: 15, P50Us: 900, P99Us: -1, MaxUs: 4000},
 		{StartUs: 10_000, WidthUs: 10_000, OK: 15, P50Us: 1000, P99Us: -1, MaxUs: 7000},
@@ -23,7 +23,7 @@ func TestColumnsDrawTheSlowestOperation(t *testing.T) {
 
 // A period in which no operation completed is drawn with zero throughput and no response time. It is neither skipped
 // nor interpolated. A period without timeline bins has no data, and is drawn as a gap.
-func TestOutageIsDrawnAndNotJoinedAcross(t *testing.T) {
+func TestTimelineDoesNotInterpolateAcrossOutagesOrGaps(t *testing.T) {
 	bin := func(start, ok int64) result.TimelineBin {
 		b := result.TimelineBin{StartUs: start, WidthUs: 10_000, Offered: 10, OK: ok, P50Us: 900, P99Us: -1, MaxUs: 4000}
 		if ok == 0 {

@@ -12,13 +12,13 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-func write(t *testing.T, o resulttest.ClosedOptions) string {
+func writeResult(t *testing.T, o resulttest.ClosedOptions) string {
 	t.Helper()
 	return reporttest.Write(t, func(dir string) error { return resulttest.WriteClosed(dir, o) })
 }
 
-func TestClosedGolden(t *testing.T) {
-	dir := write(t, resulttest.ClosedOptions{})
+func TestClosedLoopReportGolden(t *testing.T) {
+	dir := writeResult(t, resulttest.ClosedOptions{})
 	rendered := reporttest.Render(t, dir)
 	text := reporttest.Read(t, rendered.Markdown)
 	reporttest.Golden(t, *update, "closed.golden.md", text)
@@ -29,7 +29,7 @@ func TestClosedGolden(t *testing.T) {
 }
 
 // A closed loop that adds clients until saturation may stop below its configured maximum (here at 9 of 32 clients).
-func TestSaturatedLoopShowsTheClientsThatRan(t *testing.T) {
+func TestSaturatedClosedLoopShowsActiveClientCount(t *testing.T) {
 	m := reporttest.Matrix{Axes: []string{"batching=off,on"}, Runs: 3, Edit: func(a *result.Arm) {
 		a.Config["closed"], a.Closed[0].Active = map[string]any{"saturate": true}, 9
 	}}
@@ -48,7 +48,7 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 		{resulttest.ClosedOptions{Hints: true}, "**6.9 ms** (raftmark with hints) to", "ms** (raftmark) to **4"},
 		{resulttest.ClosedOptions{Hints: true, Default: true}, "**6.9 ms** (raftmark with hints)", "ops/s and raftmark"},
 	} {
-		rendered := reporttest.Render(t, write(t, test.options))
+		rendered := reporttest.Render(t, writeResult(t, test.options))
 		text := reporttest.Read(t, rendered.Markdown)
 		if !strings.Contains(text, test.want) || strings.Contains(text, test.unwanted) {
 			t.Errorf("%+v: want %q and not %q in the report", test.options, test.want, test.unwanted)
@@ -67,28 +67,29 @@ func TestLibraryComparisonLabelsHints(t *testing.T) {
 // The report must not flatter raftmark by comparing it only with the slowest system, or by showing an outage without
 // saying that disconnect hints were enabled.
 func TestEffectsCompareEverySystem(t *testing.T) {
-	text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Hints: true})).Markdown)
+	text := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{Hints: true})).Markdown)
 	reporttest.Contains(t, text, "system raftmark → etcd-raft", "system raftmark → hashicorp-raft",
 		"raftmark → etcd-raft (raftmark with hints)", "throughput across all loads", "Safety: not checked")
 }
 
 // The site index quotes the title and the verdict without the rest of the report, so both must state the conditions of
 // the measurement.
-func TestClaimsCarryTheirConditions(t *testing.T) {
+func TestTitleAndVerdictStateMeasurementConditions(t *testing.T) {
 	const (
-		inProcess = "stopped in-process, which is not a crash"
-		offered   = "off by default. The other libraries have no such setting."
-		unpaired  = "does not measure raftmark without hints"
+		inProcess         = "stopped in-process, which is not a crash"
+		hintsOffByDefault = "off by default. The other libraries have no such setting."
+		noDefaultArm      = "does not measure raftmark without hints"
 	)
 	for _, test := range []struct {
 		options   resulttest.ClosedOptions
 		mentioned map[string]bool
 	}{
-		{resulttest.ClosedOptions{}, map[string]bool{inProcess: true, offered: false, unpaired: false}},
-		{resulttest.ClosedOptions{Hints: true}, map[string]bool{inProcess: true, offered: true, unpaired: true}},
-		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{offered: true, unpaired: false}},
+		{resulttest.ClosedOptions{}, map[string]bool{inProcess: true, hintsOffByDefault: false, noDefaultArm: false}},
+		{resulttest.ClosedOptions{Hints: true}, map[string]bool{inProcess: true, hintsOffByDefault: true,
+			noDefaultArm: true}},
+		{resulttest.ClosedOptions{Hints: true, Default: true}, map[string]bool{hintsOffByDefault: true, noDefaultArm: false}},
 	} {
-		rendered := reporttest.Render(t, write(t, test.options))
+		rendered := reporttest.Render(t, writeResult(t, test.options))
 		d := rendered.Document
 		for phrase, want := range test.mentioned {
 			for _, text := range []string{strings.Join(d.Cautions, " "), strings.Join(rendered.Verdict, " ")} {
@@ -106,8 +107,8 @@ func TestClaimsCarryTheirConditions(t *testing.T) {
 // The report shows the tail latency ratio and its limit, and calls a ratio above the limit a "cliff". It also lists the
 // nodes' background work.
 func TestLatencyCliffIsReported(t *testing.T) {
-	normal := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
-	cliff := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
+	normal := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{})).Markdown)
+	cliff := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{Cliff: true})).Markdown)
 	for text, want := range map[string][2]string{
 		normal: {"1.33, at most 3", "a cliff"}, cliff: {"5.33, a cliff: above 3", "at most 3"},
 	} {
@@ -121,10 +122,10 @@ func TestLatencyCliffIsReported(t *testing.T) {
 }
 
 // The baseline is a replicated log without Raft. A system may match or exceed it without causing a warning.
-func TestBaselineIsAReferenceAndNotALimit(t *testing.T) {
-	plain := reporttest.Render(t, write(t, resulttest.ClosedOptions{}))
+func TestExceedingBaselineAddsNoCaution(t *testing.T) {
+	plain := reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{}))
 	for _, o := range []resulttest.ClosedOptions{{Beaten: true}, {Near: true}} {
-		rendered := reporttest.Render(t, write(t, o))
+		rendered := reporttest.Render(t, writeResult(t, o))
 		if text := reporttest.Read(t, rendered.Markdown); !strings.Contains(text, "It is a reference, not a limit.") ||
 			len(rendered.Document.Cautions) != len(plain.Document.Cautions) {
 			t.Errorf("%+v: want a note on the baseline and no additional caution, got cautions %q", o,
@@ -135,7 +136,7 @@ func TestBaselineIsAReferenceAndNotALimit(t *testing.T) {
 
 // At a rate that was not sustained, latency only measures the queue length, so it is not shown.
 func TestUnsustainedRateHidesLatencies(t *testing.T) {
-	text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{})).Markdown)
+	text := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{})).Markdown)
 	if !strings.Contains(text, "NO (0 of 3 runs): achieved 6000.0/s of 20000.0/s offered: below 99 %") {
 		t.Error("an unsustained rate is not marked as invalid")
 	}
@@ -147,7 +148,7 @@ func TestUnsustainedRateHidesLatencies(t *testing.T) {
 // The throughput of batched commands is not comparable to that of single commands, so the report states the batch size.
 func TestBatchSizeIsReported(t *testing.T) {
 	for batch, want := range map[int]bool{0: false, 100: true} {
-		text := reporttest.Read(t, reporttest.Render(t, write(t, resulttest.ClosedOptions{Batch: batch})).Markdown)
+		text := reporttest.Read(t, reporttest.Render(t, writeResult(t, resulttest.ClosedOptions{Batch: batch})).Markdown)
 		if got := strings.Contains(text, "commands of 128 B in batches of 100"); got != want {
 			t.Errorf("batch of %d: batch size shown: got %v, want %v", batch, got, want)
 		}

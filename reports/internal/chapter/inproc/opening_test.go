@@ -10,7 +10,7 @@ import (
 
 // The title gives the range of throughput ratios against the fastest other system at each load. That range must include
 // the loads at which raftmark is slower.
-func TestTitleRangeIncludesLosses(t *testing.T) {
+func TestTitleRangeIncludesLoadsWhereRaftmarkIsSlower(t *testing.T) {
 	s := model.Study{Result: &result.Result{}}
 	for system, rates := range map[string][2]float64{"raftmark": {500, 4000}, "a": {1000, 900}, "b": {600, 2000}} {
 		s.Arms = append(s.Arms, &model.Arm{Label: system, Arm: result.Arm{

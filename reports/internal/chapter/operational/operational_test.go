@@ -11,14 +11,14 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-func write(t *testing.T, o resulttest.CourseOptions) string {
+func writeResult(t *testing.T, o resulttest.CourseOptions) string {
 	t.Helper()
 	return reporttest.Write(t, func(dir string) error { return resulttest.WriteCourse(dir, o) })
 }
 
-func TestCourseGolden(t *testing.T) {
+func TestOperationalScenarioReportGolden(t *testing.T) {
 	for _, o := range []resulttest.CourseOptions{{Kind: "members", Runs: 2}, {Kind: "snapshot-catch-up"}} {
-		dir := write(t, o)
+		dir := writeResult(t, o)
 		rendered := reporttest.Render(t, dir)
 		reporttest.Golden(t, *update, o.Kind+".headline.golden.txt", rendered.Headline)
 		reporttest.Golden(t, *update, o.Kind+".golden.md", reporttest.Read(t, rendered.Markdown))
@@ -31,7 +31,7 @@ func TestCourseGolden(t *testing.T) {
 
 // The chart omits the phase that builds up the follower's backlog from the time axis, and labels the axis break.
 func TestScenarioChartOmitsBacklogPhase(t *testing.T) {
-	dir := write(t, resulttest.CourseOptions{Kind: "snapshot-catch-up"})
+	dir := writeResult(t, resulttest.CourseOptions{Kind: "snapshot-catch-up"})
 	reporttest.Render(t, dir)
 	svg := reporttest.Read(t, dir, "report", "figures", "course-snapshot-catch-up-run-1.svg")
 	for _, want := range []string{"hatched: 1.0 million entries in 4 s", "kill follower 2", "start follower 2"} {

@@ -27,7 +27,7 @@ func wantLinks(t *testing.T, page string) {
 }
 
 // An overview combines four results (its parts) into one page, which must be unchanged after publishing.
-func TestThreeAnswersSurvivePublishing(t *testing.T) {
+func TestOverviewIsCompleteAndUnchangedByPublishing(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{}.Write)
 	r := reporttest.Render(t, dir)
@@ -50,16 +50,16 @@ func TestThreeAnswersSurvivePublishing(t *testing.T) {
 		t.Fatalf("got %+v, %v; want 4 published results, one per part", published, err)
 	}
 	page := filepath.Join(out, "fixture", "report", "index.html")
-	const back = `<p class="back"><a href="../../index.html">← All results</a></p>` + "\n"
-	if before, after, ok := strings.Cut(reporttest.Read(t, page), back); !ok || before+after != html {
+	const indexLink = `<p class="back"><a href="../../index.html">← All results</a></p>` + "\n"
+	if before, after, ok := strings.Cut(reporttest.Read(t, page), indexLink); !ok || before+after != html {
 		t.Error("the published page differs from the original by more than a link to the index")
 	}
-	reporttest.Contains(t, reporttest.Read(t, filepath.Join(out, "a-standard", "report", "index.html")), back)
+	reporttest.Contains(t, reporttest.Read(t, filepath.Join(out, "a-standard", "report", "index.html")), indexLink)
 	wantLinks(t, page)
 	reporttest.Contains(t, reporttest.Read(t, published.Page), `href="fixture/report/index.html"`)
 }
 
-func TestLowerBoundAndNoRecoveryAreResults(t *testing.T) {
+func TestLowerBoundAndFailedRecoveryKeepOverviewValid(t *testing.T) {
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{
 		Search: resulttest.SaturationOptions{LateGenerator: true},
@@ -76,13 +76,13 @@ func TestLowerBoundAndNoRecoveryAreResults(t *testing.T) {
 	}
 }
 
-func TestOmissionsAndWarningsAreOnThePage(t *testing.T) {
+func TestOverviewReportsRepeatedAndSkippedMeasurements(t *testing.T) {
 	t.Parallel()
 	dir := reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
-		again := result.NewFinding(finding.MeasuredAgain, 0, nil)
+		remeasured := result.NewFinding(finding.MeasuredAgain, 0, nil)
 		skipped := result.NewFinding(finding.NotSettled, 1, finding.Values{"done": 3, "trials": 6})
-		again.Arm, skipped.Arm, skipped.Severity = s.Arms[0].Name, s.Arms[0].Name, result.SeverityWarning
-		s.Findings = []result.Finding{again, again, skipped}
+		remeasured.Arm, skipped.Arm, skipped.Severity = s.Arms[0].Name, s.Arms[0].Name, result.SeverityWarning
+		s.Findings = []result.Finding{remeasured, remeasured, skipped}
 	}}.Write)
 	// The page takes its description from the first part, so give that part the warning too.
 	standard := filepath.Join(dir, "..", "a-standard")
@@ -117,7 +117,7 @@ func TestFailedPartsDoNotHideValidParts(t *testing.T) {
 	}
 }
 
-func TestRelapseIsNotCalledNoRecovery(t *testing.T) {
+func TestBriefRecoveryIsDistinguishedFromNoRecovery(t *testing.T) {
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{
 		Loaded: func(s *result.Summary, trials *[]result.Trial) {
@@ -132,7 +132,7 @@ func TestRelapseIsNotCalledNoRecovery(t *testing.T) {
 	reporttest.Contains(t, r.Headline, "recovered only briefly in 1 of 3 trials", "!did not recover")
 }
 
-func TestInvalidPartNamesHeavySteal(t *testing.T) {
+func TestInvalidPartReportsHighCPUSteal(t *testing.T) {
 	t.Parallel()
 	r := reporttest.Render(t, reporttest.Write(t, reporttest.Overview{Loaded: func(s *result.Summary, _ *[]result.Trial) {
 		invalid := result.NewFinding(finding.NothingMeasured, 0, nil)

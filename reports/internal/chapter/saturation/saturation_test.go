@@ -15,13 +15,13 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-func write(t *testing.T, o resulttest.SaturationOptions) string {
+func writeResult(t *testing.T, o resulttest.SaturationOptions) string {
 	t.Helper()
 	return reporttest.Write(t, func(dir string) error { return resulttest.WriteSaturation(dir, o) })
 }
 
 func TestSaturationGolden(t *testing.T) {
-	dir := write(t, resulttest.SaturationOptions{})
+	dir := writeResult(t, resulttest.SaturationOptions{})
 	rendered := reporttest.Render(t, dir)
 	reporttest.Golden(t, *update, "saturation.headline.golden.txt", rendered.Headline)
 	reporttest.Golden(t, *update, "saturation.golden.md", reporttest.Read(t, rendered.Markdown))
@@ -33,7 +33,7 @@ func TestSaturationGolden(t *testing.T) {
 // The knee is the maximum sustained rate. If the load generator was the bottleneck, the search did not find the
 // system's limit, so the report must show the knee as a lower bound everywhere.
 func TestGeneratorLimitedKneeIsLowerBound(t *testing.T) {
-	rendered := reporttest.Render(t, write(t, resulttest.SaturationOptions{LateGenerator: true}))
+	rendered := reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{LateGenerator: true}))
 	reporttest.Contains(t, reporttest.Read(t, rendered.Markdown), "with QUIC, so that knee is a lower bound",
 		"the generator was late: send lag p99 90000 µs", "QUIC (knee: a lower bound)")
 	reporttest.Contains(t, rendered.Headline, "≥ ", "the load generator", "sustains at least", "inconclusive", "!lowers")
@@ -44,23 +44,24 @@ func TestGeneratorLimitedKneeIsLowerBound(t *testing.T) {
 
 // The rate that a search found is not a stable limit if the system later fails to sustain a lower rate.
 func TestLimitIsStableOnlyIfLowerRatesAreSustained(t *testing.T) {
-	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{})).Headline,
+	reporttest.Contains(t, reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{})).Headline,
 		"Switching from TCP to QUIC lowers maximum throughput", "8389 ops/s TCP · 5243 ops/s QUIC", "!not stable", "!≥")
-	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{Unstable: true})).Headline,
+	reporttest.Contains(t, reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{Unstable: true})).Headline,
 		"The limit is not stable", "8389 ops/s TCP · 3277 ops/s QUIC")
 	// A rate that the system failed to sustain is an upper bound. The limit is then not shown as "at least", even if the
 	// load generator was the bottleneck in another search.
-	both := reporttest.Render(t, write(t, resulttest.SaturationOptions{Unstable: true, LateGenerator: true})).Document
+	both := reporttest.Render(t, writeResult(t,
+		resulttest.SaturationOptions{Unstable: true, LateGenerator: true})).Document
 	reporttest.Contains(t, both.Title+both.Numbers[0].Value, "!at least", "!≥")
 }
 
 func TestSingleRunIsUnconfirmed(t *testing.T) {
-	reporttest.Contains(t, reporttest.Render(t, write(t, resulttest.SaturationOptions{Runs: 1})).Headline,
+	reporttest.Contains(t, reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{Runs: 1})).Headline,
 		"unconfirmed: one run per arm", "!/s [")
 }
 
-func TestResultWithoutKneeIsStamped(t *testing.T) {
-	rendered := reporttest.Render(t, write(t, resulttest.SaturationOptions{NoKnee: true}))
+func TestResultWithoutSustainedRateIsStamped(t *testing.T) {
+	rendered := reporttest.Render(t, writeResult(t, resulttest.SaturationOptions{NoKnee: true}))
 	if rendered.Stamp == "" || len(rendered.Reasons) < 2 {
 		t.Errorf("got stamp %q and reasons %q, want a stamp and at least 2 reasons", rendered.Stamp, rendered.Reasons)
 	}
@@ -90,7 +91,7 @@ func TestInconsistentSearchIsRejected(t *testing.T) {
 	for want, edit := range map[string][2]string{
 		"outcome": {",held,", ",kept,"}, "phase": {",search,", ",find,"}, "not an arm": {"transport=quic", "transport=ipx"},
 	} {
-		dir := write(t, resulttest.SaturationOptions{Runs: 1})
+		dir := writeResult(t, resulttest.SaturationOptions{Runs: 1})
 		path := filepath.Join(dir, result.SaturationFile)
 		text := reporttest.Read(t, path)
 		if !strings.Contains(text, edit[0]) {

@@ -13,13 +13,13 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
-func write(t *testing.T, o resulttest.ExchangeOptions) string {
+func writeResult(t *testing.T, o resulttest.ExchangeOptions) string {
 	t.Helper()
 	return reporttest.Write(t, func(dir string) error { return resulttest.WriteExchange(dir, o) })
 }
 
-func TestExchangeGolden(t *testing.T) {
-	dir := write(t, resulttest.ExchangeOptions{})
+func TestTransportReportGolden(t *testing.T) {
+	dir := writeResult(t, resulttest.ExchangeOptions{})
 	rendered := reporttest.Render(t, dir)
 	reporttest.Golden(t, *update, "exchange.headline.golden.txt", rendered.Headline)
 	reporttest.Golden(t, *update, "exchange.golden.md", reporttest.Read(t, rendered.Markdown))
@@ -34,7 +34,7 @@ func TestExchangeGolden(t *testing.T) {
 
 // QUIC is compared with the other encrypted transport, across all loads and at each size.
 func TestQUICIsComparedWithTLS(t *testing.T) {
-	dir := write(t, resulttest.ExchangeOptions{})
+	dir := writeResult(t, resulttest.ExchangeOptions{})
 	d := reporttest.Render(t, dir).Document
 	reporttest.Contains(t, d.Lead, "Switching from TLS to QUIC raises p50 latency across all loads", "!inconclusive")
 	reporttest.Contains(t, strings.Join(d.Cautions, " "), "TCP is not encrypted", "Loopback favors TCP")
@@ -44,8 +44,8 @@ func TestQUICIsComparedWithTLS(t *testing.T) {
 
 // If heartbeat latency exceeds its limit, the findings and the table row say so. The result stays valid.
 func TestExceededHeartbeatLimitIsReported(t *testing.T) {
-	onTime := reporttest.Render(t, write(t, resulttest.ExchangeOptions{}))
-	late := reporttest.Render(t, write(t, resulttest.ExchangeOptions{Late: true}))
+	onTime := reporttest.Render(t, writeResult(t, resulttest.ExchangeOptions{}))
+	late := reporttest.Render(t, writeResult(t, resulttest.ExchangeOptions{Late: true}))
 	for _, c := range []struct {
 		rendered reports.Rendered
 		want     bool
@@ -63,8 +63,8 @@ func TestExceededHeartbeatLimitIsReported(t *testing.T) {
 	}
 }
 
-func TestInvalidExchangeIsStamped(t *testing.T) {
-	rendered := reporttest.Render(t, write(t, resulttest.ExchangeOptions{Verdict: result.VerdictInvalid}))
+func TestInvalidTransportResultIsStamped(t *testing.T) {
+	rendered := reporttest.Render(t, writeResult(t, resulttest.ExchangeOptions{Verdict: result.VerdictInvalid}))
 	reasons := strings.Join(rendered.Reasons, " ")
 	if rendered.Stamp != reports.StampInvalid || !strings.Contains(reasons, "other pro") {
 		t.Errorf("got stamp %q and reasons %q, want INVALID because of other processes", rendered.Stamp, rendered.Reasons)
@@ -73,7 +73,7 @@ func TestInvalidExchangeIsStamped(t *testing.T) {
 
 // Missing counters are omitted. So are confidence intervals, because five runs are too few to compute them.
 func TestMissingCountersAndIntervalsAreOmitted(t *testing.T) {
-	dir := write(t, resulttest.ExchangeOptions{Uncounted: true, Runs: 5})
+	dir := writeResult(t, resulttest.ExchangeOptions{Uncounted: true, Runs: 5})
 	text := reporttest.Read(t, reporttest.Render(t, dir).Markdown)
 	reporttest.Contains(t, text, "Cost per message", "!| bytes | segments", "!ms [", "!µs [")
 }

@@ -12,7 +12,7 @@ import (
 
 // The percentile chart shades the range between the fastest and the slowest run. That range ends at the highest
 // percentile for which the shortest run has enough operations.
-func TestBandSpansLowestToHighestRun(t *testing.T) {
+func TestRunToRunRangeSpansFastestToSlowestRun(t *testing.T) {
 	a := &armSpectrum{}
 	for run, n := range []int{1000, 100, 1000} {
 		for i := range n {
@@ -36,7 +36,7 @@ func TestBandSpansLowestToHighestRun(t *testing.T) {
 
 // Operations that a kill interrupts were scheduled before the kill, and fail before the process has exited. The chart
 // of latency during faults must include them, so its time window starts when the kill command is issued.
-func TestFaultPanelIncludesInFlightOperations(t *testing.T) {
+func TestFaultWindowIncludesInFlightOperations(t *testing.T) {
 	a := &model.Arm{Trials: map[string][]result.Trial{
 		"leader-kill":   {{CommandUs: 1_000_000, InjectUs: 1_005_000, EndUs: 3_000_000}},
 		result.KindNoOp: {{CommandUs: 5_000_000, InjectUs: 5_000_000, EndUs: 6_000_000}},
