@@ -54,7 +54,7 @@ func TestServicesAndLinksAreCompared(t *testing.T) {
 	}
 	floor := of(3, "redis 8", "a:1 b:1", nil)
 	if text := compare(t, versus.Options{Floor: floor}, base, base).Text(); !strings.Contains(text, "is not a repeat of") {
-		t.Errorf("no warning about a noise floor from another version:\n%s", text)
+		t.Errorf("got no warning that the noise floor was measured with another server version:\n%s", text)
 	}
 }
 
