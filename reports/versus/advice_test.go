@@ -34,7 +34,7 @@ func suggested(t *testing.T, text, prefix string) (value int) {
 }
 
 func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	for _, c := range []struct {
 		factor float64
 		want   versus.Verdict
@@ -43,7 +43,7 @@ func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 		{383, versus.Worse, versus.GateFailed}, {1.0 / 383, versus.Better, versus.GateHeld},
 		{8, versus.CannotResolve, versus.GateUnknown},
 	} {
-		got := compare(t, versus.Options{}, l.result(1, 1, 1), l.result(2, 1, c.factor))
+		got := compare(t, versus.Options{}, gen.result(1, 1, 1), gen.result(2, 1, c.factor))
 		p50, p99 := findRow(t, got, "transport=tcp", "response p50"), findRow(t, got, "transport=tcp", "response p99")
 		gate, lines := checkGate(t, got, "response.p50", .1)
 		if p50.Verdict != c.want || p99.Verdict != versus.CannotResolve || gate != c.gate {
@@ -53,9 +53,9 @@ func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 	}
 	// The latency of an overloaded result is a lower bound, so the comparison can find it worse, but not better.
 	for factor, want := range map[float64]versus.Verdict{383: versus.Worse, 1.0 / 383: versus.CannotResolve} {
-		candidate := l.result(2, 1, factor)
+		candidate := gen.result(2, 1, factor)
 		candidate.Summary.Findings = []result.Finding{{Arm: "transport=tcp", Severity: result.SeverityOverload}}
-		c := compare(t, versus.Options{}, l.result(1, 1, 1), candidate)
+		c := compare(t, versus.Options{}, gen.result(1, 1, 1), candidate)
 		if got := findRow(t, c, "transport=tcp", "response p50").Verdict; got != want {
 			t.Errorf("overloaded, latency factor %v: got verdict %s, want %s", factor, got, want)
 		}
@@ -63,8 +63,8 @@ func TestHugeDifferenceIsConclusiveWithSingleRun(t *testing.T) {
 }
 
 func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
-	l := newLab(t)
-	c := compare(t, versus.Options{}, l.result(1, 3, 1), l.result(2, 3, 1))
+	gen := newResultGenerator(t)
+	c := compare(t, versus.Options{}, gen.result(1, 3, 1), gen.result(2, 3, 1))
 	gate, lines := checkGate(t, c, "response.p50", .02)
 	if runs := suggested(t, lines, "--runs"); gate != versus.GateUnknown || runs <= 3 {
 		t.Errorf("got gate %v, want GateUnknown and a suggestion of more than 3 runs in\n%s", gate, lines)
@@ -85,10 +85,10 @@ func TestSuggestedFlagsMakeComparisonConclusive(t *testing.T) {
 	}
 	// If a difference lies between the equivalence margin and the noise floor, more runs cannot make the comparison
 	// conclusive. The advice is then a wider margin.
-	o := versus.Options{Floor: l.result(1, 8, 1.02)}
-	c = compare(t, o, l.result(1, 8, 1), l.result(2, 8, 1.2))
+	o := versus.Options{Floor: gen.result(1, 8, 1.02)}
+	c = compare(t, o, gen.result(1, 8, 1), gen.result(2, 8, 1.2))
 	o.Threshold = float64(suggested(t, c.Text(), "--equivalence-margin")) / 100
-	c = compare(t, o, l.result(1, 8, 1), l.result(2, 8, 1.2))
+	c = compare(t, o, gen.result(1, 8, 1), gen.result(2, 8, 1.2))
 	if got := findRow(t, c, "transport=tcp", "response p50").Verdict; got != versus.Same {
 		t.Errorf("with the suggested equivalence margin of %v: got verdict %s, want Same", o.Threshold, got)
 	}

@@ -20,7 +20,7 @@ func compareArms(t *testing.T, o versus.Options, r *result.Result) *versus.Compa
 
 // The noise floor (Options.Floor) is a repeat of the base result, which measures how much the host drifts.
 func TestGateUsesNoiseFloor(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	for _, c := range []struct {
 		floor, factor float64
 		want          versus.Gate
@@ -29,7 +29,8 @@ func TestGateUsesNoiseFloor(t *testing.T) {
 		{1.2, 1, versus.GateUnknown},   // the measured drift may hide a regression
 		{1.02, 1.3, versus.GateFailed}, // the noise floor is within the run-to-run variation
 	} {
-		got := compare(t, versus.Options{Floor: l.result(1, 8, c.floor)}, l.result(1, 8, 1), l.result(1, 8, c.factor+.001))
+		got := compare(t, versus.Options{Floor: gen.result(1, 8, c.floor)}, gen.result(1, 8, 1),
+			gen.result(1, 8, c.factor+.001))
 		gate, lines := checkGate(t, got, "response.p50", .1)
 		if gate != c.want || gate != versus.GateHeld && !strings.Contains(lines, "%], drift ±") {
 			t.Errorf("%+v: got gate %v: %s", c, gate, lines)
@@ -39,9 +40,9 @@ func TestGateUsesNoiseFloor(t *testing.T) {
 
 // Injected delay is constant, so the allowance for host drift does not apply to that part of the latency.
 func TestDriftAllowanceExcludesInjectedDelay(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	for floorUs, want := range map[float64]versus.Gate{600: versus.GateUnknown, 10_600: versus.GateFailed} {
-		base, candidate := l.result(1, 8, 11), l.result(2, 8, 11*1.41)
+		base, candidate := gen.result(1, 8, 11), gen.result(2, 8, 11*1.41)
 		for _, r := range []*result.Result{base, candidate} {
 			r.Calibration.RTTUs.P50, r.Calibration.FsyncUs.P50 = new(50.0), new(500.0)
 			r.Summary.Arms = r.Summary.Arms[:1]
@@ -60,17 +61,17 @@ func TestDriftAllowanceExcludesInjectedDelay(t *testing.T) {
 
 // Without network namespaces, TCP's packet loss is only modeled, so TCP and QUIC cannot be compared under loss.
 func TestModeledLossIsInconclusive(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	for _, factor := range []float64{.01, 1, 2} {
 		for placement, conclusive := range map[string]bool{"netns": true, "process": false} {
-			r := l.result(1, 12, 1)
-			r.Summary.Arms[1] = l.result(2, 12, factor).Summary.Arms[1]
+			r := gen.result(1, 12, 1)
+			r.Summary.Arms[1] = gen.result(2, 12, factor).Summary.Arms[1]
 			for i, transport := range []string{"tcp", "quic"} {
 				r.Summary.Arms[i].Config = map[string]any{
 					"transport": transport, "placement": placement, "link": map[string]any{"loss": .01},
 				}
 			}
-			c := compareArms(t, versus.Options{Floor: l.result(3, 12, 5)}, r) // CompareArms ignores the noise floor
+			c := compareArms(t, versus.Options{Floor: gen.result(3, 12, 5)}, r) // CompareArms ignores the noise floor
 			gate, lines := checkGate(t, c, "response.p50", .1)
 			verdict := findRow(t, c, "transport=quic", "response p50").Verdict
 			if (verdict != versus.CannotResolve) != conclusive || (gate != versus.GateUnknown) != conclusive ||
@@ -83,10 +84,10 @@ func TestModeledLossIsInconclusive(t *testing.T) {
 
 func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 	const rounds, arm, metric = 12, "transport=quic", "response p50"
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	// Host drift changes latency by a factor of 9 over the rounds, and the second arm is 30% slower.
 	measure := func(seed uint64, factor float64, reversed bool) *result.Result {
-		r := l.result(seed, rounds, factor)
+		r := gen.result(seed, rounds, factor)
 		r.Summary.Sequential = &result.Sequential{}
 		for n := range rounds {
 			*r.Summary.Arms[0].SteadyRuns[n].ResponseUs.P50 *= math.Exp(.2 * float64(n))
@@ -115,8 +116,8 @@ func TestRoundsArePairedOnlyWithinOneResult(t *testing.T) {
 
 // The storage check's verdict contains a measured time. Two verdicts that differ only in that time count as equal.
 func TestStorageCheckTimingsDoNotPreventComparison(t *testing.T) {
-	l := newLab(t)
-	base, candidate := l.result(1, 6, 1), l.result(2, 6, 1)
+	gen := newResultGenerator(t)
+	base, candidate := gen.result(1, 6, 1), gen.result(2, 6, 1)
 	base.Manifest.Storage = result.StorageSuspicious + ": the median time was 9µs"
 	for storage, warnings := range map[string]int{
 		result.StorageSuspicious + ": the median time was 11µs": 0, result.StorageHonest: 1,

@@ -25,9 +25,9 @@ func onHosts(r *result.Result, change func(*result.Host)) *result.Result {
 
 // A difference in just one of three hosts may explain the whole difference between two results.
 func TestCompareChecksEveryHost(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	same := func(*result.Host) {}
-	base := onHosts(l.result(1, 6, 1), same)
+	base := onHosts(gen.result(1, 6, 1), same)
 	type h = *result.Host
 	for text, change := range map[string]func(h){
 		"node 3's processor 2 × x, not 4 × x":                    func(h h) { h.Environment.CPUs = 2 },
@@ -39,31 +39,31 @@ func TestCompareChecksEveryHost(t *testing.T) {
 		"nodes on 2 hosts, not 3 hosts":                          func(h h) { h.Name = "vm1" },
 		"load generator beside node 3, not on a host of its own": func(h h) { h.Name = "local" },
 	} {
-		_, err := versus.Compare(base, []*result.Result{onHosts(l.result(2, 6, 1), change)}, versus.Options{})
+		_, err := versus.Compare(base, []*result.Result{onHosts(gen.result(2, 6, 1), change)}, versus.Options{})
 		var conditions *versus.ConditionsError
 		if !errors.As(err, &conditions) || !strings.Contains(err.Error(), text) {
 			t.Errorf("got %v, want a ConditionsError containing %q", err, text)
 		}
 	}
-	other := onHosts(l.result(2, 6, 1), same)
+	other := onHosts(gen.result(2, 6, 1), same)
 	other.Manifest.Hosts[3].Network.Congestion = "bbr"
 	_, err := versus.Compare(base, []*result.Result{other}, versus.Options{})
 	if err == nil || !strings.Contains(err.Error(), "the load generator's congestion control bbr, not cubic") {
 		t.Errorf("got %v, want an error that names the load generator's congestion control", err)
 	}
-	if _, err := versus.Compare(base, []*result.Result{l.result(2, 6, 1)}, versus.Options{}); err == nil {
+	if _, err := versus.Compare(base, []*result.Result{gen.result(2, 6, 1)}, versus.Options{}); err == nil {
 		t.Error("got no error when comparing a three-host result with a single-host result")
 	}
 	for text, change := range map[string]func(h){
 		"node 3's kernel":  func(h h) { h.Environment.Kernel = "6.2.0" },
 		"node 3's program": func(h h) { h.Program = strings.Repeat("b", 64) },
 	} {
-		c := compare(t, versus.Options{}, base, onHosts(l.result(2, 6, 1), change))
+		c := compare(t, versus.Options{}, base, onHosts(gen.result(2, 6, 1), change))
 		if !strings.Contains(c.Text(), text) {
 			t.Errorf("a software difference is not reported: want %q in\n%s", text, c.Text())
 		}
 	}
-	text := compare(t, versus.Options{}, base, onHosts(l.result(2, 6, 1), same)).Text()
+	text := compare(t, versus.Options{}, base, onHosts(gen.result(2, 6, 1), same)).Text()
 	if strings.Contains(strings.ReplaceAll(text, "drift of the host", ""), "host") {
 		t.Errorf("identical hosts are reported as different:\n%s", text)
 	}

@@ -10,10 +10,10 @@ import (
 )
 
 func TestServicesAndLinksAreCompared(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	type config = map[string]any
-	of := func(seed uint64, program, addresses string, c config) *result.Result {
-		r := l.result(seed, 6, 1)
+	serviceResult := func(seed uint64, program, addresses string, c config) *result.Result {
+		r := gen.result(seed, 6, 1)
 		for _, address := range strings.Fields(addresses) {
 			r.Manifest.Service = append(r.Manifest.Service, result.Server{Address: address, Program: program})
 		}
@@ -22,23 +22,24 @@ func TestServicesAndLinksAreCompared(t *testing.T) {
 		}
 		return r
 	}
-	base := of(1, "redis 7", "a:1 b:1", nil)
+	base := serviceResult(1, "redis 7", "a:1 b:1", nil)
 	for _, c := range []struct {
 		other   *result.Result
 		refused bool
 		want    string
 	}{
-		{of(2, "redis 7", "b:1 a:1", config{"link": config{"loss": 0.0}, "seed": 2}), false, "the same settings"},
-		{of(2, "redis 8", "a:1 b:1", nil), false, "server version redis 8, not redis 7"},
-		{of(2, "redis 7", "a:2 b:1", nil), false, "servers at a:2, b:1, not a:1, b:1"},
-		{of(2, "redis 7", "a:1 c:1", nil), true, "servers at a:1, c:1, not a:1, b:1"},
-		{of(2, "redis 7", "a:1 b:1", config{"heartbeat": "9ms"}), false, "heartbeat 9ms, not (none)"},
-		{of(2, "redis 7", "a:1 b:1", config{"node": config{"reads": "log"}}), true, "node.reads log, not index"},
-		{of(2, "redis 7", "a:1 b:1", config{"node": config{"reads": "index"}}), false, "the same settings"},
-		{of(2, "redis 7", "a:1 b:1", config{"link": config{"burst": 1.0}, "system": "raftmark"}), false, "the same settings"},
-		{of(2, "redis 7", "a:1 b:1", config{"link": config{"burst": 2.0}}), true, "link.burst 2, not 1"},
+		{serviceResult(2, "redis 7", "b:1 a:1", config{"link": config{"loss": 0.0}, "seed": 2}), false, "the same settings"},
+		{serviceResult(2, "redis 8", "a:1 b:1", nil), false, "server version redis 8, not redis 7"},
+		{serviceResult(2, "redis 7", "a:2 b:1", nil), false, "servers at a:2, b:1, not a:1, b:1"},
+		{serviceResult(2, "redis 7", "a:1 c:1", nil), true, "servers at a:1, c:1, not a:1, b:1"},
+		{serviceResult(2, "redis 7", "a:1 b:1", config{"heartbeat": "9ms"}), false, "heartbeat 9ms, not (none)"},
+		{serviceResult(2, "redis 7", "a:1 b:1", config{"node": config{"reads": "log"}}), true, "node.reads log, not index"},
+		{serviceResult(2, "redis 7", "a:1 b:1", config{"node": config{"reads": "index"}}), false, "the same settings"},
+		{serviceResult(2, "redis 7", "a:1 b:1", config{"link": config{"burst": 1.0}, "system": "raftmark"}), false,
+			"the same settings"},
+		{serviceResult(2, "redis 7", "a:1 b:1", config{"link": config{"burst": 2.0}}), true, "link.burst 2, not 1"},
 		{
-			of(2, "redis 7", "a:1 b:1", config{"links": []any{config{"from": 3.0, "delay": "37ms", "burst": 1.0}}}),
+			serviceResult(2, "redis 7", "a:1 b:1", config{"links": []any{config{"from": 3.0, "delay": "37ms", "burst": 1.0}}}),
 			true,
 			"links [{delay: 37ms, from: 3}], not (none)",
 		},
@@ -52,16 +53,16 @@ func TestServicesAndLinksAreCompared(t *testing.T) {
 			t.Errorf("want refused = %v and %q, got %s", c.refused, c.want, text)
 		}
 	}
-	floor := of(3, "redis 8", "a:1 b:1", nil)
+	floor := serviceResult(3, "redis 8", "a:1 b:1", nil)
 	if text := compare(t, versus.Options{Floor: floor}, base, base).Text(); !strings.Contains(text, "is not a repeat of") {
 		t.Errorf("got no warning that the noise floor was measured with another server version:\n%s", text)
 	}
 }
 
 func TestArmsArePairedInAnyCaseIfUnambiguous(t *testing.T) {
-	l := newLab(t)
-	of := func(seed uint64, on string, names ...string) *result.Result {
-		r := l.result(seed, 6, 1)
+	gen := newResultGenerator(t)
+	serviceResult := func(seed uint64, on string, names ...string) *result.Result {
+		r := gen.result(seed, 6, 1)
 		arm := r.Summary.Arms[0]
 		arm.Config = map[string]any{"node": map[string]any{"heartbeat_datagrams": on}}
 		r.Summary.Arms = nil
@@ -70,12 +71,12 @@ func TestArmsArePairedInAnyCaseIfUnambiguous(t *testing.T) {
 		}
 		return r
 	}
-	base := of(1, "True", "batching=ON", "batching=OFF")
-	c := compare(t, versus.Options{}, base, of(2, "true", "batching=on", "batching=off"))
+	base := serviceResult(1, "True", "batching=ON", "batching=OFF")
+	c := compare(t, versus.Options{}, base, serviceResult(2, "true", "batching=on", "batching=off"))
 	if len(c.Notes) > 0 || !strings.Contains(c.Text(), "the same settings") {
 		t.Errorf("want paired arms with the same settings, got\n%s", c.Text())
 	}
-	c = compare(t, versus.Options{}, base, of(2, "true", "batching=on", "batching=ON", "batching=off"))
+	c = compare(t, versus.Options{}, base, serviceResult(2, "true", "batching=on", "batching=ON", "batching=off"))
 	if len(c.Notes) != 1 || !strings.HasSuffix(c.Notes[0], "batching=on") {
 		t.Errorf("got %q, want only batching=on unpaired", c.Notes)
 	}

@@ -56,7 +56,7 @@ const simulatedSigma = .06 // 6% standard deviation between runs of identical co
 // With heavy-tailed noise, at most 5% of A/A comparisons report a difference in any metric of any arm, whatever the
 // number of runs. The random seed is fixed, so the test is deterministic.
 func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
-	base := newLab(t).result(1, 5, 1)
+	base := newResultGenerator(t).result(1, 5, 1)
 	for _, c := range []struct{ runs, pairs int }{{3, 200}, {10, 200}, {100, 50}} {
 		random := rand.New(rand.NewPCG(17, uint64(c.runs)))
 		falsePositives, rows := 0, 0
@@ -82,7 +82,7 @@ func TestFalsePositiveRateWithHeavyTails(t *testing.T) {
 // always with 100 runs. The significance level is corrected for 8 metrics. The increase is in addition to the 5% that
 // the comparison always allows for host drift.
 func TestTrueShiftIsDetected(t *testing.T) {
-	base := newLab(t).result(1, 5, 1)
+	base := newResultGenerator(t).result(1, 5, 1)
 	const metric = "response p50"
 	for _, c := range []struct{ runs, pairs, minFound, maxFound int }{
 		{5, 100, 30, 100}, {10, 100, 75, 100}, {20, 100, 90, 100}, {100, 40, 40, 40},
@@ -113,7 +113,7 @@ func TestTrueShiftIsDetected(t *testing.T) {
 // Host drift makes two results differ with a standard deviation of 15%. It affects all runs of a result equally.
 func TestDriftIsNotReportedAsDifference(t *testing.T) {
 	const pairs, runs, drift = 200, 6, .15
-	base := newLab(t).result(1, runs, 1)
+	base := newResultGenerator(t).result(1, runs, 1)
 	base.Summary.Arms = base.Summary.Arms[:1]
 	for _, c := range []struct {
 		name     string
@@ -149,7 +149,7 @@ func TestDriftIsNotReportedAsDifference(t *testing.T) {
 }
 
 func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	withCalibration := func(host float64, r *result.Result) *result.Result {
 		r.Calibration.RTTUs.P50, r.Calibration.FsyncUs.P50 = new(50*host), new(500*host)
 		r.Summary.Arms = r.Summary.Arms[:1]
@@ -169,8 +169,8 @@ func TestDifferentCalibrationsOnlyWarn(t *testing.T) {
 		{.85, 1, versus.GateHeld, ""}, // within the normal variation of the calibration
 		{.77, 1, versus.GateHeld, "-23%"},
 	} {
-		got := compare(t, versus.Options{}, withCalibration(1, l.result(1, 6, 1)),
-			withCalibration(c.host, l.result(2, 6, c.factor)))
+		got := compare(t, versus.Options{}, withCalibration(1, gen.result(1, 6, 1)),
+			withCalibration(c.host, gen.result(2, 6, c.factor)))
 		gate, lines := checkGate(t, got, "response.p50", .1)
 		text := got.Text()
 		if gate != c.gate || strings.Contains(lines, "--runs") || strings.Count(text, "response.p50") != 1 ||

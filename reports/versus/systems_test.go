@@ -10,9 +10,9 @@ import (
 )
 
 func TestSystemFilesAreCompared(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	resultWithSystem := func(seed uint64, change func(*result.System)) *result.Result {
-		r := l.result(seed, 6, 1)
+		r := gen.result(seed, 6, 1)
 		for _, arm := range r.Summary.Arms {
 			s := result.System{Arm: arm.Name, Version: "3.4", Promise: "synced", Vars: map[string]string{"timeout": "1000"}}
 			s.Routing = "leader"

@@ -8,9 +8,9 @@ import (
 )
 
 func TestComparisonTitleAndLeadParagraph(t *testing.T) {
-	l := newLab(t)
-	r := l.result(1, 12, 1)
-	r.Summary.Arms[1].SteadyRuns = l.result(2, 12, 2).Summary.Arms[1].SteadyRuns
+	gen := newResultGenerator(t)
+	r := gen.result(1, 12, 1)
+	r.Summary.Arms[1].SteadyRuns = gen.result(2, 12, 2).Summary.Arms[1].SteadyRuns
 	c, err := versus.CompareArms(r, versus.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -20,7 +20,7 @@ func TestComparisonTitleAndLeadParagraph(t *testing.T) {
 		t.Errorf("got %q, want %q", d.Title, want)
 	}
 	r.Manifest.Commit, r.Manifest.Environment.GOMAXPROCS = strings.Repeat("c0ffee1", 5), 7
-	d, _ := compare(t, versus.Options{Anyway: true}, l.result(3, 12, 1), r).Document()
+	d, _ := compare(t, versus.Options{Anyway: true}, gen.result(3, 12, 1), r).Document()
 	if !strings.Contains(d.Lead, "commit c0ffee1") || !strings.Contains(d.Lead, "different conditions: GOMAXPROCS 7") {
 		t.Errorf("the lead paragraph does not name the differing commit and GOMAXPROCS: %s", d.Lead)
 	}

@@ -22,7 +22,7 @@ type resultGenerator struct {
 	dir string
 }
 
-func newLab(t *testing.T) resultGenerator {
+func newResultGenerator(t *testing.T) resultGenerator {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 12, Noops: 1, RatePS: 50}); err != nil {
@@ -33,13 +33,13 @@ func newLab(t *testing.T) resultGenerator {
 
 // result returns a result with the given number of runs and with latencies scaled by factor. Latencies and outages have
 // random noise.
-func (l resultGenerator) result(seed uint64, runs int, factor float64) *result.Result {
-	l.t.Helper()
-	r, err := result.Open(l.dir)
+func (gen resultGenerator) result(seed uint64, runs int, factor float64) *result.Result {
+	gen.t.Helper()
+	r, err := result.Open(gen.dir)
 	if err != nil {
-		l.t.Fatal(err)
+		gen.t.Fatal(err)
 	}
-	r.Dir = filepath.Join(filepath.Dir(l.dir), fmt.Sprintf("seed%d", seed))
+	r.Dir = filepath.Join(filepath.Dir(gen.dir), fmt.Sprintf("seed%d", seed))
 	random := rand.New(rand.NewPCG(seed, 99))
 	for i := range r.Summary.Arms {
 		arm := &r.Summary.Arms[i]
@@ -84,11 +84,11 @@ func findRow(t *testing.T, c *versus.Comparison, arm, metric string) versus.Row 
 
 // An A/A comparison reports a difference at most 5% of the time, over all metrics together.
 func TestFalsePositiveRate(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	falsePositives := 0
 	const pairs = 40
 	for seed := range uint64(pairs) {
-		c := compare(t, versus.Options{}, l.result(2*seed+1, 6, 1), l.result(2*seed+2, 6, 1))
+		c := compare(t, versus.Options{}, gen.result(2*seed+1, 6, 1), gen.result(2*seed+2, 6, 1))
 		for _, r := range c.Rows {
 			if r.Verdict == versus.Better || r.Verdict == versus.Worse {
 				falsePositives++
@@ -103,8 +103,8 @@ func TestFalsePositiveRate(t *testing.T) {
 
 // The change shown in a row equals the ratio of the two values in that row.
 func TestRatioMatchesRowValues(t *testing.T) {
-	l := newLab(t)
-	c := compare(t, versus.Options{}, l.result(1, 6, 1), l.result(2, 6, 1.2))
+	gen := newResultGenerator(t)
+	c := compare(t, versus.Options{}, gen.result(1, 6, 1), gen.result(2, 6, 1.2))
 	table := c.Table()
 	_, figure := c.Document()
 	for _, row := range table.Rows {
@@ -124,8 +124,8 @@ func TestRatioMatchesRowValues(t *testing.T) {
 // Host drift alone has made consecutive results of one commit differ by 2.8% (p = 0.03). A difference of that size must
 // not be reported as significant.
 func TestSmallHostDriftIsNotSignificant(t *testing.T) {
-	l := newLab(t)
-	base, candidate := l.result(1, 40, 1), l.result(2, 40, 1.03)
+	gen := newResultGenerator(t)
+	base, candidate := gen.result(1, 40, 1), gen.result(2, 40, 1.03)
 	for floor, want := range map[*result.Result]versus.Verdict{nil: versus.CannotResolve, base: versus.Same} {
 		o := versus.Options{Floor: floor, Threshold: .15} // includes the minimum drift allowance of 5%
 		got := findRow(t, compare(t, o, base, candidate), "transport=quic", "response p50")
@@ -136,13 +136,13 @@ func TestSmallHostDriftIsNotSignificant(t *testing.T) {
 }
 
 func TestChangeIsDetectedWithItsMagnitude(t *testing.T) {
-	l := newLab(t)
-	base := l.result(1, 8, 1)
+	gen := newResultGenerator(t)
+	base := gen.result(1, 8, 1)
 	for _, c := range []struct {
 		factor float64
 		want   versus.Verdict
 	}{{1.7, versus.Worse}, {.55, versus.Better}} {
-		got := findRow(t, compare(t, versus.Options{}, base, l.result(2, 8, c.factor)), "transport=tcp", "response p99")
+		got := findRow(t, compare(t, versus.Options{}, base, gen.result(2, 8, c.factor)), "transport=tcp", "response p99")
 		if got.Verdict != c.want || got.Ratio < c.factor-.05 || got.Ratio > c.factor+.05 ||
 			got.Low > c.factor || got.High < c.factor {
 			t.Errorf("latency factor %v: got verdict %s and ratio %.3f with interval [%.3f, %.3f]", c.factor, got.Verdict,
@@ -153,8 +153,8 @@ func TestChangeIsDetectedWithItsMagnitude(t *testing.T) {
 
 // A difference is not reported if it is within the A/A noise floor or below the threshold.
 func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
-	l := newLab(t)
-	base, candidate := l.result(1, 8, 1), l.result(2, 8, 1.2)
+	gen := newResultGenerator(t)
+	base, candidate := gen.result(1, 8, 1), gen.result(2, 8, 1.2)
 	const arm, metric = "transport=quic", "response p50"
 	for _, c := range []struct {
 		name string
@@ -162,8 +162,8 @@ func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
 		want versus.Verdict
 	}{
 		{"unknown drift", versus.Options{}, versus.CannotResolve},
-		{"a steady host", versus.Options{Floor: l.result(1, 8, 1.005)}, versus.Worse},
-		{"noise floor larger than the difference", versus.Options{Floor: l.result(3, 8, 1.3)}, versus.CannotResolve},
+		{"a steady host", versus.Options{Floor: gen.result(1, 8, 1.005)}, versus.Worse},
+		{"noise floor larger than the difference", versus.Options{Floor: gen.result(3, 8, 1.3)}, versus.CannotResolve},
 		{"threshold below the difference", versus.Options{Floor: base, Threshold: .05}, versus.Worse},
 		{"threshold above the difference", versus.Options{Floor: base, Threshold: .4}, versus.Same},
 	} {
@@ -174,9 +174,9 @@ func TestNoiseFloorAndThresholdHideSmallDifferences(t *testing.T) {
 }
 
 func TestThreeRunsAreConclusiveButOneIsNot(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	for runs, want := range map[int]versus.Verdict{1: versus.CannotResolve, 3: versus.Worse} {
-		c := compare(t, versus.Options{}, l.result(1, runs, 1), l.result(2, runs, 3))
+		c := compare(t, versus.Options{}, gen.result(1, runs, 1), gen.result(2, runs, 3))
 		got := findRow(t, c, "transport=tcp", "response p50")
 		if got.Verdict != want || strings.Contains(c.Text(), "--runs 3") != (runs == 1) {
 			t.Errorf("%d runs: want verdict %s, and advice to use 3 runs only after a single run; got\n%s", runs, want, c.Text())
@@ -185,8 +185,8 @@ func TestThreeRunsAreConclusiveButOneIsNot(t *testing.T) {
 }
 
 func TestCompareRejectsDifferentConditions(t *testing.T) {
-	l := newLab(t)
-	base := l.result(1, 6, 1)
+	gen := newResultGenerator(t)
+	base := gen.result(1, 6, 1)
 	for field, change := range map[string]func(*result.Result){
 		"durability": func(r *result.Result) { r.Summary.Arms[0].Durability = result.DurabilityNone },
 		"storage":    func(r *result.Result) { r.Manifest.Storage = result.StorageUnstable },
@@ -197,7 +197,7 @@ func TestCompareRejectsDifferentConditions(t *testing.T) {
 			r.Summary.Arms[0].Config = map[string]any{"load": map[string]any{"rate": "9/s"}}
 		},
 	} {
-		candidate := l.result(2, 6, 1)
+		candidate := gen.result(2, 6, 1)
 		change(candidate)
 		_, err := versus.Compare(base, []*result.Result{candidate}, versus.Options{})
 		var conditions *versus.ConditionsError
@@ -213,8 +213,8 @@ func TestCompareRejectsDifferentConditions(t *testing.T) {
 
 // The regression gate can fail, and an inconclusive comparison does not pass it.
 func TestGate(t *testing.T) {
-	l := newLab(t)
-	base := l.result(1, 8, 1)
+	gen := newResultGenerator(t)
+	base := gen.result(1, 8, 1)
 	for _, c := range []struct {
 		factor float64
 		runs   int
@@ -235,7 +235,7 @@ func TestGate(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, lines, err := compare(t, versus.Options{}, base, l.result(2, c.runs, c.factor)).Check([]versus.Limit{limit})
+		got, lines, err := compare(t, versus.Options{}, base, gen.result(2, c.runs, c.factor)).Check([]versus.Limit{limit})
 		if err != nil || got != c.want || (got == versus.GateHeld) != (len(lines) == 0) {
 			t.Errorf("latency factor %v with limit %s: got gate %v, messages %q and error %v; want gate %v", c.factor, c.limit,
 				got, lines, err, c.want)
@@ -254,9 +254,9 @@ func TestGate(t *testing.T) {
 
 // Missing data must not count as a small value, and an invalid result passes no limit.
 func TestMissingDataLeavesGateUnknown(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	limit := []versus.Limit{{Most: 9}}
-	base := l.result(1, 8, 1)
+	base := gen.result(1, 8, 1)
 	for name, change := range map[string]func(*result.Result){
 		"trials without a leader": func(r *result.Result) {
 			for i := range r.Trials[:6] {
@@ -267,14 +267,14 @@ func TestMissingDataLeavesGateUnknown(t *testing.T) {
 		"one arm":   func(r *result.Result) { r.Summary.Arms = r.Summary.Arms[:1] },
 		"invalid":   func(r *result.Result) { r.Summary.Verdict = result.VerdictInvalid },
 	} {
-		candidate := l.result(2, 8, 1)
+		candidate := gen.result(2, 8, 1)
 		change(candidate)
 		c := compare(t, versus.Options{}, base, candidate)
 		if gate, lines, err := c.Check(limit); gate != versus.GateUnknown || len(lines) == 0 || err != nil {
 			t.Errorf("%s: got gate %v, messages %q and error %v; want GateUnknown with a message", name, gate, lines, err)
 		}
 	}
-	candidate := l.result(2, 8, 1)
+	candidate := gen.result(2, 8, 1)
 	if gate, lines, err := compare(t, versus.Options{}, base, candidate).Check(limit); gate != versus.GateHeld ||
 		err != nil {
 		t.Errorf("complete data: got gate %v, messages %q and error %v; want GateHeld", gate, lines, err)
@@ -286,10 +286,10 @@ func TestMissingDataLeavesGateUnknown(t *testing.T) {
 }
 
 func TestCompareRejectsNoiseFloorFromOtherHost(t *testing.T) {
-	l := newLab(t)
-	floor := l.result(3, 8, 1)
+	gen := newResultGenerator(t)
+	floor := gen.result(3, 8, 1)
 	floor.Manifest.Environment.CPUModel = "another"
-	_, err := versus.Compare(l.result(1, 8, 1), []*result.Result{l.result(2, 8, 1)}, versus.Options{Floor: floor})
+	_, err := versus.Compare(gen.result(1, 8, 1), []*result.Result{gen.result(2, 8, 1)}, versus.Options{Floor: floor})
 	var conditions *versus.ConditionsError
 	if !errors.As(err, &conditions) {
 		t.Errorf("got %v, want a ConditionsError", err)
@@ -297,8 +297,8 @@ func TestCompareRejectsNoiseFloorFromOtherHost(t *testing.T) {
 }
 
 func TestCompareArmsWithinOneResult(t *testing.T) {
-	l := newLab(t)
-	r := l.result(1, 6, 1)
+	gen := newResultGenerator(t)
+	r := gen.result(1, 6, 1)
 	c, err := versus.CompareArms(r, versus.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -314,8 +314,8 @@ func TestCompareArmsWithinOneResult(t *testing.T) {
 }
 
 func TestWritePageRefusesExistingDirectory(t *testing.T) {
-	l := newLab(t)
-	c := compare(t, versus.Options{}, l.result(1, 6, 1), l.result(2, 6, 2))
+	gen := newResultGenerator(t)
+	c := compare(t, versus.Options{}, gen.result(1, 6, 1), gen.result(2, 6, 2))
 	dir := filepath.Join(t.TempDir(), "page")
 	path, err := c.WritePage(dir)
 	if err != nil {
@@ -337,9 +337,9 @@ func TestWritePageRefusesExistingDirectory(t *testing.T) {
 
 // In a closed-loop result, each run contributes one value to the comparison.
 func TestClosedLoopsAreCompared(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	closed := func(seed uint64, perS float64) *result.Result {
-		r := l.result(seed, 6, 1)
+		r := gen.result(seed, 6, 1)
 		r.Trials = nil
 		random := rand.New(rand.NewPCG(seed, 5))
 		for i := range r.Summary.Arms {
@@ -381,9 +381,9 @@ func TestClosedLoopsAreCompared(t *testing.T) {
 // The knee (maximum sustained rate) is compared as an exact value if the system was the bottleneck. If the load
 // generator or the search range ended the search, the knee is only a lower bound.
 func TestKneesAreCompared(t *testing.T) {
-	l := newLab(t)
+	gen := newResultGenerator(t)
 	knees := func(seed uint64, bound string, perS float64) *result.Result {
-		r := l.result(seed, 6, 1)
+		r := gen.result(seed, 6, 1)
 		for i := range r.Summary.Arms {
 			x := &result.Saturation{}
 			for n := range 6 {
