@@ -61,6 +61,7 @@ func benchNull(b *testing.B, opts Options) {
 	}
 }
 
+// processTime returns the user and system CPU time that this process has used.
 func processTime(b *testing.B) time.Duration {
 	var usage unix.Rusage
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &usage); err != nil {

@@ -38,7 +38,8 @@ func (d delayTarget) Close() error {
 	return nil
 }
 
-// Trap T3: the measured phase starts at the configured rate, with no backlog from the warm-up.
+// The measured phase starts at the configured rate, with no backlog from the warm-up. See measurement trap T3 in
+// docs/explanation/testing.md.
 func TestWarmupBacklogDoesNotCarryOver(t *testing.T) {
 	trace := NewTrace(1, 0)
 	clk := clock.New()
@@ -62,7 +63,7 @@ func TestWarmupBacklogDoesNotCarryOver(t *testing.T) {
 	}
 	entries := trace.Entries()
 	if n := len(entries); n < 4950 || n > 5050 {
-		t.Errorf("%d operations in the first second, want 5000 ± 1 %%", n)
+		t.Errorf("got %d operations in the first second, want 5000 ± 1%%", n)
 	}
 	for i := 1; i < len(entries); i++ {
 		if gap := entries[i].Intended - entries[i-1].Intended; gap < 199*time.Microsecond {
@@ -88,12 +89,14 @@ type recorderFunc func(*Op)
 
 func (f recorderFunc) Record(op *Op) { f(op) }
 
+// setFrom is a recorder that only reports the start of the measurement window.
 type setFrom func(time.Duration)
 
 func (setFrom) Record(*Op)                        {}
 func (f setFrom) SetWindow(from, _ time.Duration) { f(from) }
 
-// Trap T4: after a stall, the generator sends overdue operations immediately and keeps their intended start times.
+// After a stall, the generator sends overdue operations immediately and keeps their intended start times. See
+// measurement trap T4 in docs/explanation/testing.md.
 func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
 	s, _ := runInBubble(t, Options{Rate: 1000, Duration: time.Second}, func(clk clock.Clock) Target {
 		return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 300*time.Millisecond}
@@ -104,20 +107,22 @@ func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
 	if p90 := *s.ResponseUs.P90; p90 < 199_000 || p90 > 201_000 || *s.ServiceUs.Max != 1 {
 		t.Errorf("response p90 %v µs, service max %v µs; want 200000 and 1", p90, *s.ServiceUs.Max)
 	}
-	// Two of the 300 are not late: the first one, and the last one, whose lag of 1 ms equals the threshold.
+	// Of the 300 operations due during the stall, two are not late: the first one, and the last one, whose lag of 1 ms
+	// equals the threshold.
 	if s.Late != 298 || len(s.Invalid()) == 0 {
-		t.Errorf("late %d, invalid %v; want 298 late operations and an invalid result", s.Late, s.Invalid())
+		t.Errorf("got %d late operations and invalidity reasons %v, want 298 and an invalid result", s.Late, s.Invalid())
 	}
 }
 
-// Trap T8: operations that the in-flight limit sheds are counted, and they raise the percentiles.
+// Operations that the in-flight limit sheds are counted, and they raise the percentiles. See measurement trap T8 in
+// docs/explanation/testing.md.
 func TestShedOperationsAreCounted(t *testing.T) {
 	opts := Options{Rate: 2000, Duration: 500 * time.Millisecond, InflightMax: 10, Timeout: 3 * time.Second}
 	s, entries := runInBubble(t, opts, func(clk clock.Clock) Target {
 		return delayTarget{clock: clk, after: 100 * time.Millisecond}
 	})
 	if s.Offered != 1000 || s.OK+s.Shed != 1000 || s.Shed < 900 {
-		t.Errorf("offered %d, ok %d, shed %d", s.Offered, s.OK, s.Shed)
+		t.Errorf("got %d offered, %d ok and %d shed, want 1000 offered and at least 900 shed", s.Offered, s.OK, s.Shed)
 	}
 	if *s.ResponseUs.P50 < 3_000_000*0.999 {
 		t.Errorf("response p50 is %v µs although 9 of 10 operations were shed, want the timeout", *s.ResponseUs.P50)
@@ -129,7 +134,7 @@ func TestShedOperationsAreCounted(t *testing.T) {
 	}
 }
 
-// Trap T1: Run returns even if the target never replies.
+// Run returns even if the target never replies. See measurement trap T1 in docs/explanation/testing.md.
 func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		clk := clock.New()
@@ -143,12 +148,12 @@ func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := g.Run(t.Context()); !errors.Is(err, ErrStuck) {
-			t.Errorf("closed %v: got %v, want %v", closed, err, ErrStuck)
+			t.Errorf("closed loop = %v: got %v, want %v", closed, err, ErrStuck)
 		}
 		select {
 		case <-closes:
 		default:
-			t.Errorf("closed %v: the target was not closed", closed)
+			t.Errorf("closed loop = %v: the target was not closed", closed)
 		}
 	}
 }
@@ -159,7 +164,7 @@ func TestClosedLoopKeepsItsClientsBusy(t *testing.T) {
 		return delayTarget{clock: clk, after: 2 * time.Millisecond}
 	})
 	if s.OK != s.Offered || s.OK != 8*200 {
-		t.Errorf("ok %d of %d, want all of 8 × 200", s.OK, s.Offered)
+		t.Errorf("%d of %d operations succeeded, want all 1600 (8 clients, 200 each)", s.OK, s.Offered)
 	}
 }
 
@@ -178,7 +183,7 @@ func TestCanceledContextStopsRun(t *testing.T) {
 			t.Errorf("duration %v: got error %v, want an error: %v", duration, err, want)
 		}
 		if s := h.Stats(); s.DurationS > 2 || s.OfferedPerS < 980 || s.OfferedPerS > 1020 {
-			t.Errorf("duration %v: %.1f/s for %v s, want 1000/s for about 0.2 s", duration, s.OfferedPerS, s.DurationS)
+			t.Errorf("duration %v: offered %.1f/s for %v s, want 1000/s for about 0.2 s", duration, s.OfferedPerS, s.DurationS)
 		}
 	}
 }
@@ -206,6 +211,6 @@ func TestCountersUpdateDuringRun(t *testing.T) {
 	cancel()
 	run.Wait()
 	if c := g.Counters(); c.InFlight != 0 || c.OK != c.Offered {
-		t.Errorf("at the end: %+v", c)
+		t.Errorf("after the run: got counters %+v, want all operations successful and none in flight", c)
 	}
 }

@@ -18,6 +18,6 @@ func BenchmarkRecord(b *testing.B) {
 		h.Record(&op)
 	}
 	if got := h.stats.OK; got != int64(op.Seq) {
-		b.Fatalf("recorded %d of %d", got, op.Seq)
+		b.Fatalf("recorded %d of %d operations", got, op.Seq)
 	}
 }

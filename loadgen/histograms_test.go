@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+// okOp returns a successful operation that was sent on time and has the given latency.
 func okOp(intended, took time.Duration) *Op {
 	return &Op{
 		Intended: intended, Dispatched: intended, Sent: intended, Done: intended + took,
@@ -14,7 +15,8 @@ func okOp(intended, took time.Duration) *Op {
 	}
 }
 
-// Trap T6: the histogram's quantiles match the exact quantiles of a million samples.
+// The histogram's quantiles match the exact quantiles of a million samples. See measurement trap T6 in
+// docs/explanation/testing.md.
 func TestQuantilesMatchExactValues(t *testing.T) {
 	h := NewHistograms()
 	random := rand.New(rand.NewPCG(1, 2))
@@ -37,7 +39,8 @@ func TestQuantilesMatchExactValues(t *testing.T) {
 	}
 }
 
-// Trap T7, rule R5: an error burst never improves a percentile.
+// An error burst never improves a percentile (measurement trap T7 in docs/explanation/testing.md, and rule R5 in
+// docs/explanation/methodology.md).
 func TestErrorsNeverImproveAPercentile(t *testing.T) {
 	for _, outcome := range []Outcome{Failed, Unknown, Shed} {
 		clean, dirty := NewHistograms(), NewHistograms()
@@ -53,24 +56,27 @@ func TestErrorsNeverImproveAPercentile(t *testing.T) {
 		}
 		a, b := clean.Stats().ResponseUs, dirty.Stats().ResponseUs
 		if *b.P50 < *a.P50 || *b.P90 < *a.P90 || *b.P99 < *a.P99 || *b.P999 < *a.P999 {
-			t.Errorf("%v: p50 %v → %v, p99 %v → %v", outcome, *a.P50, *b.P50, *a.P99, *b.P99)
+			t.Errorf("%v outcomes improved a percentile: p50 went from %v to %v, p99 from %v to %v", outcome, *a.P50, *b.P50,
+				*a.P99, *b.P99)
 		}
 		if s := dirty.Stats(); s.Censored != 5000 || s.OK != 10_000 || s.Offered != 15_000 {
-			t.Errorf("%v: censored %d, ok %d, offered %d", outcome, s.Censored, s.OK, s.Offered)
+			t.Errorf("%v: got %d censored, %d ok and %d offered, want 5000, 10000 and 15000", outcome, s.Censored, s.OK,
+				s.Offered)
 		}
 	}
 }
 
-// Trap T5: a latency beyond the histogram's range is capped and counted.
+// A latency beyond the histogram's range is capped and counted. See measurement trap T5 in docs/explanation/testing.md.
 func TestOutOfRangeLatencyIsFlagged(t *testing.T) {
 	h := NewHistograms()
 	h.Record(okOp(0, HistogramMax+time.Second))
 	if s := h.Stats(); s.Capped == 0 || *s.ResponseUs.Max < 0.999*float64(HistogramMax.Microseconds()) {
-		t.Errorf("capped %d, max %v", s.Capped, *s.ResponseUs.Max)
+		t.Errorf("got %d capped latencies and a maximum of %v µs, want the latency capped at HistogramMax", s.Capped,
+			*s.ResponseUs.Max)
 	}
 }
 
-// Trap T9: a negative latency is clamped and counted.
+// A negative latency is clamped and counted. See measurement trap T9 in docs/explanation/testing.md.
 func TestNegativeLatencyIsCounted(t *testing.T) {
 	h := NewHistograms()
 	op := okOp(time.Second, time.Millisecond)
@@ -79,14 +85,15 @@ func TestNegativeLatencyIsCounted(t *testing.T) {
 	h.Record(op)
 	s := h.Stats()
 	if s.Early != 1 || s.Negative != 2 || *s.SendLagUs.Max != 1 {
-		t.Errorf("early %d, negative %d, lag max %v", s.Early, s.Negative, *s.SendLagUs.Max)
+		t.Errorf("got %d early sends, %d negative latencies and a maximum send lag of %v µs, want 1, 2 and 1", s.Early,
+			s.Negative, *s.SendLagUs.Max)
 	}
 	if len(s.Invalid()) == 0 {
 		t.Error("the result is valid despite an early send")
 	}
 }
 
-// Rule R9: a quantile is reported only if the sample is large enough for it.
+// A quantile is reported only if the sample is large enough for it. See rule R9 in docs/explanation/methodology.md.
 func TestQuantilesRequireMinimumSample(t *testing.T) {
 	for _, c := range []struct {
 		q    float64
@@ -101,11 +108,11 @@ func TestQuantilesRequireMinimumSample(t *testing.T) {
 		h.Record(okOp(0, time.Millisecond))
 	}
 	if q := h.Stats().ResponseUs; q.P99 != nil || q.P95 == nil {
-		t.Errorf("n = 367: p99 %v, p95 %v; want only p95", q.P99, q.P95)
+		t.Errorf("367 samples: got p99 %v and p95 %v, want a p95 but no p99", q.P99, q.P95)
 	}
 	h.Record(okOp(0, time.Millisecond))
 	if q := h.Stats().ResponseUs; q.P99 == nil {
-		t.Error("n = 368: no p99")
+		t.Error("368 samples: got no p99, want one")
 	}
 }
 
@@ -120,7 +127,7 @@ func TestWindowExcludesOtherOperations(t *testing.T) {
 		"live": h.Stats(), "from the trace": StatsOf(trace.Entries(), time.Second, 2*time.Second),
 	} {
 		if s.Offered != 1000 || s.OfferedPerS != 1000 || s.AchievedPerS != 1000 || s.DurationS != 1 {
-			t.Errorf("%s: %+v", name, s)
+			t.Errorf("%s: got %+v, want 1000 operations in 1 s", name, s)
 		}
 	}
 }
@@ -132,7 +139,7 @@ func TestTraceDropsEntriesAboveLimit(t *testing.T) {
 	}
 	entries := trace.Entries()
 	if len(entries) != 100 || trace.Dropped() != 50 {
-		t.Errorf("kept %d, dropped %d", len(entries), trace.Dropped())
+		t.Errorf("kept %d entries and dropped %d, want 100 and 50", len(entries), trace.Dropped())
 	}
 	if !slices.IsSortedFunc(entries, func(a, b Entry) int { return int(a.Intended - b.Intended) }) {
 		t.Error("entries are not sorted by intended start")

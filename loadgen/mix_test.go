@@ -22,7 +22,7 @@ func TestMixMatchesConfiguredShares(t *testing.T) {
 	for _, op := range fillAll(t, w, 5, n) {
 		number, ok := KeyNumber(op.Key)
 		if !ok || IsCounter(number) != (op.Kind == Incr) {
-			t.Fatalf("operation %d: %v of key %s", op.Seq, op.Kind, op.Key)
+			t.Fatalf("operation %d is a %v of key %s, want counter keys for INCR and only for INCR", op.Seq, op.Kind, op.Key)
 		}
 		if kinds[op.Kind]++; number%counterKeys == 0 {
 			hot++
@@ -35,7 +35,7 @@ func TestMixMatchesConfiguredShares(t *testing.T) {
 		}
 	}
 	if got := float64(hot) / n; math.Abs(got-0.5) > 0.02 {
-		t.Errorf("the hot key has %v of all operations, want half", got)
+		t.Errorf("the hot key got a share of %v of all operations, want 0.5", got)
 	}
 }
 
@@ -60,7 +60,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	for n := range uint64(w.Keys) {
 		op := Op{Seq: preloadSeq + n}
 		if source.fill(&op); op.Kind != Set || string(op.Key) != w.Key(n) {
-			t.Fatalf("write %d of the preload: %v %s", n, op.Kind, op.Key)
+			t.Fatalf("preload operation %d is %v %s, want a SET of the key with that number", n, op.Kind, op.Key)
 		}
 		apply(&op)
 	}
@@ -73,7 +73,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 		apply(&op)
 	}
 	if cas < 2300 || cas > 2700 {
-		t.Errorf("%d of 5000 are CAS, want half", cas)
+		t.Errorf("%d of 5000 operations are CAS, want about half", cas)
 	}
 	// After a CAS that did not swap, the value of the key is unknown until another operation reveals it.
 	late := Op{Kind: CAS, Key: []byte(w.Key(3)), Outcome: OK}
@@ -84,7 +84,7 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 	read := Op{Kind: Get, Key: late.Key, Value: source.appendValueOf(nil, 77)}
 	source.seen.learn(&read, source.run)
 	if writer, known := source.seen.writer(3); !known || writer != 77 {
-		t.Errorf("after a read: writer %d, %v, want 77", writer, known)
+		t.Errorf("after a read: got writer %d and known = %v, want writer 77", writer, known)
 	}
 }
 
@@ -127,13 +127,15 @@ func TestValueSizeDistributions(t *testing.T) {
 	}
 }
 
+// wantInts and wantNear compare alternating got and want values, exactly or within 3%. They describe the first
+// mismatch, or return "" if there is none.
 func wantInts(pairs ...int) string { return wantWithin(0, pairs) }
 func wantNear(pairs ...int) string { return wantWithin(0.03, pairs) }
 
 func wantWithin(share float64, pairs []int) string {
 	for i := 0; i < len(pairs); i += 2 {
 		if got, want := float64(pairs[i]), float64(pairs[i+1]); math.Abs(got-want) > share*want {
-			return fmt.Sprintf("quantile %d is %v, want %v ± %v %%", i/2, got, want, share*100)
+			return fmt.Sprintf("checked quantile number %d is %v, want %v ± %v%%", i/2, got, want, share*100)
 		}
 	}
 	return ""
@@ -170,7 +172,7 @@ func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 		// The sum of k^-1.2 is 2.47 for k up to 10 and 4.34 for k up to 1000, so 57 % of the reads should hit the last ten
 		// writes. The generator estimates the position of the latest write, with an error that depends on the mix.
 		if float64(hits) < 0.99*float64(reads) || math.Abs(float64(newest)/float64(reads)-0.57) > 0.03 {
-			t.Errorf("preload %v: of %d reads, %d hit a written key and %d hit one of the last ten",
+			t.Errorf("preload = %v: of %d reads, %d hit a written key and %d one of the last ten; want shares 0.99 and 0.57",
 				preload, reads, hits, newest)
 		}
 	}
@@ -241,12 +243,12 @@ func TestAllOperationKindsSucceedAfterPreload(t *testing.T) {
 		kinds[e.Kind]++
 		switch {
 		case e.Kind == Get && e.Value < 0, e.Kind == CAS && (!e.Swapped || e.Old < 0), e.Kind == Incr && e.Value < 1:
-			t.Fatalf("%+v", e)
+			t.Fatalf("got %+v, want a GET that finds a value, a CAS that swaps or an INCR with a positive result", e)
 		}
 	}
 	for kind, atLeast := range map[OpKind]int{Get: 200, Set: 300, Incr: 200, CAS: 200} {
 		if kinds[kind] < atLeast {
-			t.Errorf("%d of %v, want at least %d", kinds[kind], kind, atLeast)
+			t.Errorf("got %d operations of kind %v, want at least %d", kinds[kind], kind, atLeast)
 		}
 	}
 }
@@ -260,7 +262,7 @@ func TestFailedPreloadAbortsRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := g.Run(t.Context()); err == nil || !strings.Contains(err.Error(), "ended failed") {
-		t.Errorf("got %v, want the first failure", err)
+		t.Errorf("got %v, want the error of the first failed write", err)
 	}
 	g, err = New(opts, delayTarget{clock: clk}, NewHistograms())
 	if err != nil {
@@ -273,6 +275,7 @@ func TestFailedPreloadAbortsRun(t *testing.T) {
 	}
 }
 
+// refusingTarget fails every operation immediately.
 type refusingTarget struct{ clock clock.Clock }
 
 func (r refusingTarget) Submit(op *Op, done func(*Op)) {

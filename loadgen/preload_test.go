@@ -43,8 +43,8 @@ func (s *hangingTarget) Close() error {
 	return nil
 }
 
-// A preload returns even if the target never replies, and one second after an interruption. It then closes the target,
-// and reports the error of the first failed write.
+// A preload returns even if the target never replies. If it is interrupted, it returns after one second. It then closes
+// the target, and reports the error of the first failed write.
 func TestPreloadReturnsWhenTargetIsStuck(t *testing.T) {
 	for name, c := range map[string]struct {
 		keys        int

@@ -41,7 +41,7 @@ func TestReasonsQuoteServerErrors(t *testing.T) {
 	}
 	s = Stats{Offered: 7, Reasons: &[]Reason{{Outcome: "failed", Text: "NOAUTH", N: 7}}}
 	if got := strings.Join(s.Invalid(), "\n"); !strings.Contains(got, "acknowledged: NOAUTH") {
-		t.Errorf("got %s", got)
+		t.Errorf("got invalidity reasons %s, want them to quote the server's NOAUTH error", got)
 	}
 }
 
@@ -54,10 +54,11 @@ func TestTraceGroupsErrorsAndCountsLimits(t *testing.T) {
 	retried.NoteLimit(fmt.Errorf("dial: %w", syscall.EMFILE))
 	trace.Record(retried)
 	if got := joinReasons(slices.Collect(maps.Values(trace.Reasons(1, Forever)))); got != "2 failed: no quota for k:0a1" {
-		t.Errorf("got %s", got)
+		t.Errorf("got reasons %s, want one group of 2 failures", got)
 	}
 	if got := StatsOf(trace.Entries(), 0, 1); got.Limited != 1 || len(got.Disturbed()) != 1 {
-		t.Errorf("got %d limited operations and %q, want one of each", got.Limited, got.Disturbed())
+		t.Errorf("got %d operations that hit a resource limit and disturbances %q, want one of each", got.Limited,
+			got.Disturbed())
 	}
 }
 

@@ -27,7 +27,7 @@ func TestPoissonScheduleMeanAndDeviation(t *testing.T) {
 	for range n {
 		due := s.Next()
 		if due < last {
-			t.Fatalf("due %v after %v", due, last)
+			t.Fatalf("due time %v is earlier than the previous one, %v", due, last)
 		}
 		gap := (due - last).Seconds()
 		sum, squares, last = sum+gap, squares+gap*gap, due
@@ -35,7 +35,7 @@ func TestPoissonScheduleMeanAndDeviation(t *testing.T) {
 	mean := sum / n
 	deviation := math.Sqrt(squares/n - mean*mean)
 	if math.Abs(mean-0.001) > 0.00002 || math.Abs(deviation-mean) > 0.03*mean {
-		t.Errorf("gaps have mean %v and deviation %v, want 1 ms for both", mean, deviation)
+		t.Errorf("inter-arrival times have mean %v s and standard deviation %v s, want 0.001 for both", mean, deviation)
 	}
 }
 
@@ -77,8 +77,8 @@ func TestScheduleIsDeterministicPerSeed(t *testing.T) {
 	}
 }
 
-// Trap T3: the warm-up runs at the initial rate, and no backlog carries over Reanchor. The first second after it is
-// within 1 % of the configured rate.
+// The warm-up runs at the initial rate, and Reanchor discards any backlog. In the first second after Reanchor, the rate
+// is within 1% of the configured rate. See measurement trap T3 in docs/explanation/testing.md.
 func TestReanchoredScheduleStartsAtConfiguredRate(t *testing.T) {
 	for name, o := range allSchedules() {
 		s := schedule(o)
@@ -100,7 +100,7 @@ func countUntil(t *testing.T, s *Schedule, from, to time.Duration) (n int) {
 	last := from
 	for due := s.Next(); due < to; due = s.Next() {
 		if due < last {
-			t.Fatalf("due at %v after %v", due, last)
+			t.Fatalf("due time %v is earlier than the previous one, %v", due, last)
 		}
 		last = due
 		n++
@@ -143,12 +143,13 @@ func TestRampIsLinear(t *testing.T) {
 				area = (c.from+c.to)/2*10 + c.to*(at-10)
 			}
 			if math.Abs(area-n) > 0.001 {
-				t.Fatalf("%v to %v: operation %v is due at %v, where the area is %v", c.from, c.to, n, due, area)
+				t.Fatalf("ramp from %v/s to %v/s: operation %v is due at %v, when %v operations should have been due", c.from,
+					c.to, n, due, area)
 			}
 			n++
 		}
 		if want := (c.from+c.to)/2*10 + 2*c.to; math.Abs(n-want) > 1 {
-			t.Errorf("%v to %v: %v operations, want %v", c.from, c.to, n, want)
+			t.Errorf("ramp from %v/s to %v/s: got %v operations, want %v", c.from, c.to, n, want)
 		}
 	}
 }

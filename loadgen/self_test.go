@@ -17,7 +17,8 @@ func TestSelfDetectsGCPausesAndClockSteps(t *testing.T) {
 	}
 	if self := w.end(); self.GCPauses < 5 || self.GCPauseMaxUs <= 0 || self.GCPauseMaxUs < self.GCPauseP99Us ||
 		len((Stats{Self: &self}).Disturbed()) != 0 {
-		t.Errorf("%+v, %v; want the pauses of 5 collections and no disturbance", self, Stats{Self: &self}.Disturbed())
+		t.Errorf("got %+v and disturbances %v, want the pauses of 5 garbage collections and no disturbance", self,
+			Stats{Self: &self}.Disturbed())
 	}
 	for _, step := range []time.Duration{-time.Second, 50 * time.Millisecond} {
 		w := newSelfWatch(clock.New())
@@ -26,7 +27,8 @@ func TestSelfDetectsGCPausesAndClockSteps(t *testing.T) {
 		self := w.end()
 		moved := time.Duration(self.ClockStepUs) * time.Microsecond
 		if (moved-step).Abs() > 10*time.Millisecond || len((Stats{Self: &self}).Disturbed()) != 1 {
-			t.Errorf("step of %v: got %v, invalid: %v", step, moved, Stats{Self: &self}.Disturbed())
+			t.Errorf("clock step of %v: measured %v with disturbances %v, want the step and one disturbance", step, moved,
+				Stats{Self: &self}.Disturbed())
 		}
 	}
 }
@@ -38,19 +40,20 @@ func TestGCPauseQuantiles(t *testing.T) {
 		p99, max float64 // µs
 	}{
 		{[]uint64{0, 0, 0, 0}, 0, 0},
-		{[]uint64{0, 50, 1, 0}, 0, 2000}, // too few for a p99
+		{[]uint64{0, 50, 1, 0}, 0, 2000}, // too few pauses for a p99
 		{[]uint64{0, 199, 1, 0}, 100, 2000},
 		{[]uint64{0, 195, 4, 1}, 2000, 100_000},
 	} {
 		var self Self
 		self.pauses(c.counts, edges)
 		if self.GCPauseP99Us != c.p99 || self.GCPauseMaxUs != c.max {
-			t.Errorf("%v: %+v, want p99 %v and max %v", c.counts, self, c.p99, c.max)
+			t.Errorf("bucket counts %v: got %+v, want p99 %v and maximum %v", c.counts, self, c.p99, c.max)
 		}
 	}
 }
 
-// Rule R16: each validity condition of the generator invalidates the result on its own.
+// Each validity condition of the generator invalidates the result on its own. See rule R16 in
+// docs/explanation/methodology.md.
 func TestEachViolatedConditionInvalidatesResult(t *testing.T) {
 	us := func(v float64) *float64 { return &v }
 	good := Stats{
@@ -77,7 +80,7 @@ func TestEachViolatedConditionInvalidatesResult(t *testing.T) {
 		}
 		s.Closed = true // a closed loop has no schedule, so send lag does not apply
 		if got := s.Invalid(); strings.Contains(c.want, "send lag") && len(got) != 0 {
-			t.Errorf("closed: got %q", got)
+			t.Errorf("closed loop: Invalid() = %q, want no reasons", got)
 		}
 	}
 }

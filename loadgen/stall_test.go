@@ -63,8 +63,8 @@ func runInBubble(
 	return stats, entries
 }
 
-// Trap T4: a server stall of 1 s at 1,000/s delays exactly the 1,000 operations that are due during it, by half a
-// second on average.
+// A server stall of 1 s at 1,000/s delays exactly the 1,000 operations that are due during it, by half a second on
+// average. See measurement trap T4 in docs/explanation/testing.md.
 func TestStallDelaysOnlyOperationsDueDuringIt(t *testing.T) {
 	stats, entries := runWithStall(t, Options{Rate: 1000, Duration: 10 * time.Second})
 	var delayed int
@@ -95,7 +95,7 @@ func TestClosedLoopPercentilesHideStall(t *testing.T) {
 		t.Errorf("response p99.9 %v µs, max %v µs, want 1000 and above 1000000", p999, maximum)
 	}
 	if stats.OK < 35_990 || stats.OK > 36_010 {
-		t.Errorf("%d operations, want 36000, with none started during the stall", stats.OK)
+		t.Errorf("got %d operations, want 36000, because none start during the stall", stats.OK)
 	}
 }
 
@@ -109,7 +109,7 @@ func TestReadBackReturnsWhenInterrupted(t *testing.T) {
 		target := delayTarget{clock: clk, after: time.Minute}
 		err := ReadBack(ctx, target, []string{"a", "b"}, 0, time.Minute, clk, NewTrace(1, 0))
 		if took := clk.Now() - began; !errors.Is(err, context.Canceled) || took > time.Second+interruptedDrain {
-			t.Errorf("got %v after %v, want %v after 2 s", err, took, context.Canceled)
+			t.Errorf("got error %v after %v, want %v within 2 s", err, took, context.Canceled)
 		}
 		time.Sleep(time.Minute) // let the operations in flight complete
 	})

@@ -36,7 +36,8 @@ func TestStepStatsAreSeparatePerStep(t *testing.T) {
 			s := got[i]
 			n, delayed := int64(want.Rate*want.For.Seconds()), *s.ResponseUs.Max > 100_000
 			if s.Offered != n || s.OK != n || s.DurationS != want.For.Seconds() || delayed != (i == 1) {
-				t.Errorf("step %d: offered %d in %v s, max response %v µs; want %d in %v", i, s.Offered, s.DurationS,
+				t.Errorf("step %d: got %d operations in %v s with a maximum of %v µs, want %d in %v and a stall only in step 1", i,
+					s.Offered, s.DurationS,
 					*s.ResponseUs.Max, n, want.For)
 			}
 		}

@@ -28,7 +28,8 @@ func TestStreamDeliversAllOperationsInOrder(t *testing.T) {
 		}
 		dropped, err := s.Close()
 		if int(dropped) != ops-capacity || (err != nil) != (capacity < ops) || len(kept) != capacity {
-			t.Errorf("capacity %d: %d kept, %d dropped, %v", capacity, len(kept), dropped, err)
+			t.Errorf("sink capacity %d: got %d kept, %d dropped and error %v, want drops and an error only on overflow",
+				capacity, len(kept), dropped, err)
 		}
 		for i, e := range kept {
 			if e.Seq != uint64(i) {

@@ -42,7 +42,7 @@ func TestGeneratorFillsInMissingTimestamps(t *testing.T) {
 		t.Fatal(err)
 	}
 	if took := read[0].Done - read[0].Sent; took < 2*time.Millisecond || took > time.Minute {
-		t.Errorf("read back: took %v, want 2 ms or a little more", took)
+		t.Errorf("ReadBack: got a service time of %v, want 2 ms or a little more", took)
 	}
 }
 
@@ -65,7 +65,8 @@ func TestTargetFuncOutcomes(t *testing.T) {
 			target.Submit(&Op{Dispatched: time.Hour, Deadline: time.Hour + 20*time.Millisecond},
 				func(op *Op) { completed <- op })
 			if op := <-completed; op.Outcome != c.want || (op.Err == nil) != (c.want == OK) || op.Attempts != 1 {
-				t.Errorf("got %v, %v after %d attempts, want %v after one", op.Outcome, op.Err, op.Attempts, c.want)
+				t.Errorf("got outcome %v and error %v after %d attempts, want %v after 1 attempt", op.Outcome, op.Err, op.Attempts,
+					c.want)
 			}
 			if err := target.Close(); err != nil {
 				t.Error(err)
@@ -84,7 +85,7 @@ func TestTargetFuncCloseCancelsCalls(t *testing.T) {
 		t.Error(err)
 	}
 	if op := <-completed; op.Outcome != Unknown || !errors.Is(op.Err, context.Canceled) {
-		t.Errorf("got %v, %v, want unknown and canceled", op.Outcome, op.Err)
+		t.Errorf("got outcome %v and error %v, want Unknown and context.Canceled", op.Outcome, op.Err)
 	}
 }
 

@@ -29,8 +29,9 @@ func (f failingTarget) Submit(op *Op, done func(*Op)) {
 
 func (failingTarget) Close() error { return nil }
 
-// Trap T2: a second in which every operation fails has no service times, no throughput, and response times of at least
-// the timeout. The statistics of the other seconds match those of a fault-free run.
+// A second in which every operation fails has no service times, no throughput, and response times of at least the
+// timeout. The statistics of the other seconds match those of a fault-free run. See measurement trap T2 in
+// docs/explanation/testing.md.
 func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: 5 * time.Second, Timeout: 3 * time.Second}
 	run := func(burst time.Duration) (Stats, []Entry) {
@@ -50,7 +51,7 @@ func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 			// The last operation before the errors takes 1 ms, so it may complete within this second.
 			if got.OK != 0 || got.Failed != 1000 || got.ServiceUs.N != 0 || got.AchievedPerS > 1 ||
 				*got.ResponseUs.P50 < 2_990_000 || *got.FailedUs.Max > 1 {
-				t.Errorf("the second with errors: %+v", got)
+				t.Errorf("second with errors: got %+v, want 1000 failures, no service times and response times at the timeout", got)
 			}
 			continue
 		}
@@ -61,13 +62,14 @@ func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 		}
 	}
 	if total.OK != 4000 || total.Failed != 1000 || total.ServiceUs.N != 4000 || *total.ServiceUs.Max > 1001 {
-		t.Errorf("total: ok %d, failed %d, %d service times, max %v µs", total.OK, total.Failed, total.ServiceUs.N,
+		t.Errorf("whole run: got %d ok, %d failed and %d service times up to %v µs, want 4000, 1000, 4000 and 1000",
+			total.OK, total.Failed, total.ServiceUs.N,
 			*total.ServiceUs.Max)
 	}
 }
 
-// Trap T3, for every schedule: even if the generator stalls for most of the warm-up, no backlog carries over. The first
-// measured second is within 1 % of the configured rate.
+// For every schedule, even if the generator stalls for most of the warm-up, no backlog carries over. The first measured
+// second is within 1 % of the configured rate. See measurement trap T3 in docs/explanation/testing.md.
 func TestStalledWarmupLeavesNoBacklog(t *testing.T) {
 	for name, o := range map[string]Options{
 		"const":   {Rate: 5000},
@@ -88,7 +90,8 @@ func TestStalledWarmupLeavesNoBacklog(t *testing.T) {
 		})
 		first := StatsOf(entries, stats.From, stats.From+time.Second)
 		if n := float64(first.Offered); n < 0.99*want || n > 1.01*want || first.Late != 0 {
-			t.Errorf("%s: %v operations in the first second, want %v ± 1 %%; %d were late", name, n, want, first.Late)
+			t.Errorf("%s: got %v operations in the first second, want %v ± 1%%; got %d late operations, want 0", name, n, want,
+				first.Late)
 		}
 	}
 }

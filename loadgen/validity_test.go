@@ -128,7 +128,7 @@ func TestErrorsInvalidateOpenAndClosedLoops(t *testing.T) {
 			stats, _ := runInBubble(t, opts, func(clk clock.Clock) Target { return failEveryNthTarget{clock: clk, nth: nth} })
 			got := strings.Join(stats.Invalid(), "\n")
 			if stats.Closed != closed || !strings.Contains(got, want) || (want == "") != (got == "") {
-				t.Errorf("closed %v, every %dth refused: got %q, want %q", closed, nth, got, want)
+				t.Errorf("closed loop = %v, every %dth operation fails: got %q, want %q", closed, nth, got, want)
 			}
 		}
 	}

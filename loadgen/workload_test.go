@@ -7,6 +7,7 @@ import (
 	"testing"
 )
 
+// fillAll returns the first n operations that the workload generates with the given seed.
 func fillAll(t *testing.T, w Workload, seed uint64, n uint64) []Op {
 	t.Helper()
 	w = w.withDefaults(seed)
@@ -28,7 +29,7 @@ func TestValuesAreUniqueAndIdentifyTheirWriter(t *testing.T) {
 		for _, op := range fillAll(t, Workload{PayloadBytes: 40}, seed, 5000) {
 			run, seq, ok := ValueID(op.Value)
 			if !ok || run != RunID(seed) || seq != op.Seq || len(op.Value) != 40 {
-				t.Fatalf("value %q of operation %d has id %x/%d", op.Value, op.Seq, run, seq)
+				t.Fatalf("value %q of operation %d has the ID %x/%d, want its run and sequence number", op.Value, op.Seq, run, seq)
 			}
 			if id := string(op.Value[:IDBytes]); seen[id] || id != FormatValueID(run, seq) {
 				t.Fatalf("id %q is a duplicate or differs from FormatValueID", id)
@@ -49,7 +50,8 @@ func TestOperationDependsOnlyOnSeedAndSeq(t *testing.T) {
 			source.fill(&op)
 			want := ops[seq]
 			if op.Kind != want.Kind || !bytes.Equal(op.Key, want.Key) || !bytes.Equal(op.Value, want.Value) {
-				t.Fatalf("%s: operation %d is %v %s, was %v %s", dist, seq, op.Kind, op.Key, want.Kind, want.Key)
+				t.Fatalf("%s: operation %d is %v %s in reverse order, but %v %s in forward order", dist, seq, op.Kind, op.Key,
+					want.Kind, want.Key)
 			}
 		}
 	}
@@ -73,7 +75,7 @@ func TestSequentialKeysAreWrittenOnceAndReadsHit(t *testing.T) {
 		}
 	}
 	if reads < 2700 || reads > 3300 || float64(hits) < 0.99*float64(reads) {
-		t.Errorf("%d of %d reads hit a written key, want about 3000, nearly all", hits, reads)
+		t.Errorf("%d of %d reads hit a written key, want nearly all of about 3000 reads", hits, reads)
 	}
 }
 
@@ -84,7 +86,7 @@ func TestKeyDistributions(t *testing.T) {
 		for _, op := range fillAll(t, Workload{KeyDist: dist, Keys: keys, ZipfS: 1.5, PayloadBytes: 16}, 4, n) {
 			number, ok := KeyNumber(op.Key)
 			if !ok || number >= keys {
-				t.Fatalf("key %q has number %d", op.Key, number)
+				t.Fatalf("key %q has number %d, want a number below 100", op.Key, number)
 			}
 			c[number]++
 		}
@@ -95,7 +97,7 @@ func TestKeyDistributions(t *testing.T) {
 		chi += (c - n/keys) * (c - n/keys) / (n / keys)
 	}
 	if chi > 170 { // 99 degrees of freedom: p < 0.00001
-		t.Errorf("uniform: chi-square %v", chi)
+		t.Errorf("uniform: got a chi-square statistic of %v, want at most 170", chi)
 	}
 	zipf := counts(KeysZipfian)
 	for k := 1; k < 8; k++ { // P(k) ~ (1+k)^-s
@@ -118,7 +120,7 @@ func TestValidateReportsEveryInvalidField(t *testing.T) {
 		}
 	}
 	if err := (Options{}).WithDefaults().Validate(); err != nil {
-		t.Errorf("defaults: %v", err)
+		t.Errorf("the default options are invalid: %v", err)
 	}
 }
 
@@ -134,7 +136,7 @@ func TestDefaultInflightMaxFitsEveryPayload(t *testing.T) {
 		}
 		o := Options{Workload: Workload{PayloadBytes: fixed, Sizes: sizes}}.WithDefaults()
 		if err := o.Validate(); err != nil || o.InflightMax != want {
-			t.Errorf("%s: InflightMax = %d, %v; want %d", text, o.InflightMax, err, want)
+			t.Errorf("%s: got InflightMax %d and error %v, want %d", text, o.InflightMax, err, want)
 		}
 	}
 	o := Options{InflightMax: 1 << 16, Workload: Workload{PayloadBytes: 1 << 20}}.WithDefaults()

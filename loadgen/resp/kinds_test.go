@@ -34,7 +34,7 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 	for want := int64(1); want <= 3; want++ {
 		op := incr()
 		if wantOutcome(t, op, loadgen.OK); op.Number != want {
-			t.Errorf("got %d, want %d", op.Number, want)
+			t.Errorf("INCR returned %d, want %d", op.Number, want)
 		}
 	}
 	wantOutcome(t, do(target, loadgen.Set, "k", "a", 5*time.Second), loadgen.OK)
@@ -69,7 +69,7 @@ func TestIncrAndCASAreNotResent(t *testing.T) {
 		}, 150*time.Millisecond)
 		wantOutcome(t, op, loadgen.Unknown)
 		if n := arrived.Load(); n != 1 || op.Attempts != 1 {
-			t.Errorf("%v: %d arrived, %d attempts, want one", kind, n, op.Attempts)
+			t.Errorf("%v: the server received %d requests and the client made %d attempts, want 1 each", kind, n, op.Attempts)
 		}
 	}
 }

@@ -139,9 +139,9 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 	}
 }
 
-// Trap T4 over real sockets, with a five times shorter stall. A stall of 0.2 s at 1,000/s delays the 200 operations
-// that are due during it by 100 ms on average, and p99 is about 0.18 s. The percentiles of a closed loop, which other
-// tools measure, do not show the same stall.
+// Over real sockets, a stall of 0.2 s at 1,000/s delays the 200 operations that are due during it by 100 ms on average,
+// and p99 is about 0.18 s. The percentiles of a closed loop, which other tools measure, do not show the stall. See
+// measurement trap T4 in docs/explanation/testing.md.
 func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 	const ms = time.Millisecond
 	var gap resptest.Gap

@@ -43,19 +43,20 @@ func load(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*lo
 	}
 	background.Wait()
 	if got := g.Counters(); got.InFlight != 0 || got.OK+got.Failed+got.Unknown+got.Shed != got.Offered {
-		t.Errorf("operations do not add up: %+v", got)
+		t.Errorf("got counters %+v, want none in flight and outcomes that add up to the offered operations", got)
 	}
 	return h.Stats(), trace.Entries()
 }
 
+// waitOffered waits until the generator has offered at least n operations.
 func waitOffered(g *loadgen.Generator, n int64) {
 	for g.Counters().Offered < n {
 		time.Sleep(time.Millisecond)
 	}
 }
 
-// Traps T1 and T2: if the server dies permanently, Run still returns, and every operation has an outcome and a
-// completion time.
+// If the server dies permanently, Run still returns, and every operation has an outcome and a completion time. See
+// measurement traps T1 and T2 in docs/explanation/testing.md.
 func TestRunReturnsWhenServerDies(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		server := startServer(t)
@@ -63,7 +64,7 @@ func TestRunReturnsWhenServerDies(t *testing.T) {
 			Rate: 2000, Closed: closed, Clients: 4, Timeout: 300 * time.Millisecond,
 			Drain: time.Minute, // a busy host may notice a timeout late
 		}, []string{server.Addr()}, func(g *loadgen.Generator) {
-			// Follow the counters, not the clock: a stall can outlast any fixed duration.
+			// Wait for the counters instead of sleeping, because a busy host can stall for any length of time.
 			for g.Counters().OK == 0 {
 				time.Sleep(time.Millisecond)
 			}
@@ -71,23 +72,26 @@ func TestRunReturnsWhenServerDies(t *testing.T) {
 			waitOffered(g, g.Counters().Offered+1) // this operation cannot succeed
 		})
 		if stats.Failed+stats.Unknown == 0 || stats.OK == 0 {
-			t.Errorf("closed %v: ok %d, failed %d, unknown %d", closed, stats.OK, stats.Failed, stats.Unknown)
+			t.Errorf("closed loop = %v: got %d ok, %d failed and %d unknown, want both successes and errors", closed, stats.OK,
+				stats.Failed, stats.Unknown)
 		}
 		for _, e := range entries {
 			if e.Done < e.Intended {
-				t.Fatalf("operation %d, %v, intended %v, done %v, deadline %v", e.Seq, e.Outcome, e.Intended, e.Done, e.Deadline)
+				t.Fatalf("operation %d (%v) completed before its intended start: intended %v, done %v, deadline %v", e.Seq,
+					e.Outcome, e.Intended, e.Done, e.Deadline)
 			}
 		}
 	}
 }
 
-// Trap T2: a burst of errors raises the tail of the response time, and does not affect the other operations.
+// A burst of errors raises the tail of the response time, and does not affect the other operations. See measurement
+// trap T2 in docs/explanation/testing.md.
 func TestErrorBurst(t *testing.T) {
 	server := startServer(t)
 	var writes atomic.Int64
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) != "SET" {
-			return nil // a probe
+			return nil // serve the client's leader probes normally
 		}
 		if n := writes.Add(1); n <= 300 || n > 500 {
 			return nil
@@ -103,7 +107,8 @@ func TestErrorBurst(t *testing.T) {
 		t.Errorf("response p90 is %v µs although 2 of 10 operations failed, want the timeout", *stats.ResponseUs.P90)
 	}
 	if *stats.ServiceUs.P50 > 2_000_000 || *stats.FailedUs.P50 > 2_000_000 {
-		t.Errorf("service p50 %v µs, failed p50 %v µs", *stats.ServiceUs.P50, *stats.FailedUs.P50)
+		t.Errorf("got a p50 of %v µs for successes and %v µs for failures, want both well below the timeout",
+			*stats.ServiceUs.P50, *stats.FailedUs.P50)
 	}
 }
 
@@ -121,7 +126,8 @@ func TestLoadSurvivesLeaderChange(t *testing.T) {
 		b.Answer(nil)
 	})
 	if stats.Failed != 0 || stats.Unknown > 1000 || stats.OK+stats.Unknown != 2000 {
-		t.Errorf("ok %d, unknown %d, failed %d", stats.OK, stats.Unknown, stats.Failed)
+		t.Errorf("got %d ok, %d unknown and %d failed, want 2000 in total, at most 1000 unknown and none failed", stats.OK,
+			stats.Unknown, stats.Failed)
 	}
 	w := loadgen.Workload{KeyPrefix: loadgen.Options{}.WithDefaults().Workload.KeyPrefix}
 	for _, e := range entries {
@@ -158,7 +164,7 @@ func TestReadBackReadsEveryKey(t *testing.T) {
 			want = int64(e.Key)
 		}
 		if e.Outcome != loadgen.OK || e.Value != want || e.Seq != 5000+e.Key {
-			t.Fatalf("%+v: want value %d", e, want)
+			t.Fatalf("got %+v, want a successful read of value %d", e, want)
 		}
 	}
 	if trace.Len() != 1000 {

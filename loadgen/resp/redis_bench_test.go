@@ -31,9 +31,9 @@ const (
 // roundResult is the result of one client in one round.
 type roundResult struct{ perS, p50, p99 float64 } // latencies are in milliseconds
 
-// BenchmarkBesideRedisBenchmark alternates redis-benchmark and our closed loop on the same server, in ABBA order. Both
-// send SETs of 128 B to 10,000 keys. It reports the median and the range over the rounds. Run it with -benchtime=1x, or
-// use make bench-redis to run it against a cluster.
+// BenchmarkBesideRedisBenchmark compares redis-benchmark with loadgen's closed loop on the same server, alternating
+// them in ABBA order. Both send SETs of 128 B to 10,000 keys. It reports the median and the range over the rounds. Run
+// it with -benchtime=1x, or use make bench-redis to run it against a cluster.
 func BenchmarkBesideRedisBenchmark(b *testing.B) {
 	tool, err := exec.LookPath("redis-benchmark")
 	if err != nil {
@@ -99,7 +99,7 @@ func measureClosedLoop(b *testing.B, target *Target, clients int) roundResult {
 	}
 	s := h.Stats()
 	if s.OK != s.Offered || s.ServiceUs.P99 == nil {
-		b.Fatalf("ok %d of %d operations", s.OK, s.Offered)
+		b.Fatalf("%d of %d operations succeeded, want all of them and enough for a p99", s.OK, s.Offered)
 	}
 	return roundResult{perS: s.AchievedPerS, p50: *s.ServiceUs.P50 / 1000, p99: *s.ServiceUs.P99 / 1000}
 }

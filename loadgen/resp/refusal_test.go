@@ -28,13 +28,13 @@ func replica(r resptest.Request) []byte {
 	return redcon.AppendError(nil, readOnlyError)
 }
 
-// replySlowly sends the default reply after a delay, so that other servers answer first.
+// replySlowly sends the default reply after a delay, so that other servers reply first.
 func replySlowly(resptest.Request) []byte {
 	time.Sleep(30 * time.Millisecond)
 	return nil
 }
 
-// The leader is the server that accepts writes, even though a replica usually answers a read probe first. After a
+// The leader is the server that accepts writes, even though a replica usually replies to a read probe first. After a
 // failover, the target finds the new primary without a redirect.
 func TestWritesFindThePrimary(t *testing.T) {
 	one, two := startServer(t), startServer(t)
@@ -130,7 +130,7 @@ func TestPassword(t *testing.T) {
 	})
 	wrong := startTarget(t, Options{Addrs: []string{server.Addr()}, Password: "guess"})
 	if err := wrong.WaitReady(t.Context()); err == nil || !strings.Contains(err.Error(), "WRONGPASS") {
-		t.Errorf("got %v", err)
+		t.Errorf("wrong password: got %v, want a WRONGPASS error", err)
 	}
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}, Conns: 1, User: "bench", Password: "s3cret"})
 	waitReady(t, target)
@@ -153,7 +153,7 @@ func TestRedirectRetriesAreBounded(t *testing.T) {
 	opts := loadgen.Options{Rate: 500, Duration: 400 * time.Millisecond}
 	stats, _ := load(t, opts, []string{one.Addr(), two.Addr()}, nil)
 	if stats.OK != 200 || stats.Attempts > 1000 {
-		t.Errorf("%d ok of 200, %d attempts, want at most 1000", stats.OK, stats.Attempts)
+		t.Errorf("%d of 200 operations succeeded in %d attempts, want all in at most 1000 attempts", stats.OK, stats.Attempts)
 	}
 	// A server that redirects forever must not cause a flood of retries.
 	one.Answer(func(r resptest.Request) []byte {
@@ -164,7 +164,7 @@ func TestRedirectRetriesAreBounded(t *testing.T) {
 	})
 	target := startTarget(t, Options{Addrs: []string{one.Addr()}})
 	if op := do(target, loadgen.Set, "k", "v", time.Second); op.Outcome != loadgen.Failed || op.Attempts > 20 {
-		t.Errorf("%v after %d attempts, want failed after at most 20", op.Outcome, op.Attempts)
+		t.Errorf("got outcome %v after %d attempts, want a failure after at most 20", op.Outcome, op.Attempts)
 	}
 }
 
@@ -214,10 +214,11 @@ func TestClusterRoutesBySlot(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s := h.Stats(); s.OK != 300 || s.Attempts != 300 || cluster.Masters() != 3 {
-		t.Errorf("%d ok with %d attempts at %d masters, want 300, 300, 3", s.OK, s.Attempts, cluster.Masters())
+		t.Errorf("got %d successful operations, %d attempts and %d masters, want 300, 300 and 3", s.OK, s.Attempts,
+			cluster.Masters())
 	}
 	if got := strings.Count(cluster.Leader(), ","); got != 2 {
-		t.Errorf("leaders are %q", cluster.Leader())
+		t.Errorf("Leader() = %q, want three addresses", cluster.Leader())
 	}
 }
 
@@ -236,7 +237,7 @@ func TestClusterFallsBackToStandaloneServer(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = cluster.Close() })
 	if err := cluster.WaitReady(t.Context()); err != nil || cluster.Leader() != server.Addr() {
-		t.Errorf("leader %q, %v", cluster.Leader(), err)
+		t.Errorf("got leader %q and error %v, want the standalone server", cluster.Leader(), err)
 	}
 }
 
@@ -248,11 +249,12 @@ func TestWaitReadyToleratesSlowProbesAndLogins(t *testing.T) {
 		const short = 10 * time.Millisecond
 		target := startTarget(t, Options{Addrs: []string{loading.Addr()}, Password: password, DialTimeout: short})
 		target.replyTimeout.Store(int64(short))
-		target.Know(server.Addr()) // only now, so that no request has the initial timeout
+		target.Know(server.Addr()) // added last, so that its first request already has the short timeout
 		waitReady(t, target)
 		learned := target.loginTimeout()
 		if target.timedOut(time.Hour); learned <= short || target.loginTimeout() >= time.Hour {
-			t.Errorf("password %q: got timeouts of %v when ready and %v afterwards", password, learned, target.loginTimeout())
+			t.Errorf("password %q: got login timeout %v when ready and %v after a 1 h timeout, want above 10ms and below 1h",
+				password, learned, target.loginTimeout())
 		}
 	}
 }

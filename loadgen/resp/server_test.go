@@ -34,7 +34,7 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	} {
 		answer.Store(&c.reply)
 		if role, err := probed.Role(t.Context()); err != nil || role != c.want {
-			t.Errorf("%q: got %+v, %v", c.reply, role, err)
+			t.Errorf("reply %q: got the wrong role %+v or error %v", c.reply, role, err)
 		}
 	}
 	for reply, want := range map[string]string{
@@ -64,8 +64,8 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	}
 }
 
-// A primary that is killed and returns as a replica answers reads with stale data. The target must not use it as the
-// leader, even while the new primary is unavailable.
+// A primary that is killed and returns as a replica serves stale reads. The target must not use it as the leader, even
+// while the new primary is unavailable.
 func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 	one, two := startServer(t), startServer(t)
 	two.Answer(replica)
@@ -102,6 +102,6 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 	}()
 	op := do(target, loadgen.Get, "k", "", time.Minute)
 	if wantOutcome(t, op, loadgen.OK); string(op.Value) != "new" || target.Leader() != two.Addr() {
-		t.Errorf("read %q at %s, want new at %s", op.Value, target.Leader(), two.Addr())
+		t.Errorf("read %q from %s, want the value \"new\" from %s", op.Value, target.Leader(), two.Addr())
 	}
 }

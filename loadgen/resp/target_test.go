@@ -66,6 +66,7 @@ func do(target *Target, kind loadgen.OpKind, key, value string, timeout time.Dur
 	return op
 }
 
+// wantOutcome checks the outcome of op, and that its timestamps and attempt count are consistent.
 func wantOutcome(t *testing.T, op *loadgen.Op, want loadgen.Outcome) {
 	t.Helper()
 	sent := op.Sent == -1 && op.Attempts == 0 || op.Sent >= op.Intended && op.Attempts > 0
@@ -81,7 +82,7 @@ func TestSetAndGet(t *testing.T) {
 	missing := do(target, loadgen.Get, "k", "", 5*time.Second)
 	wantOutcome(t, missing, loadgen.OK)
 	if missing.Value != nil {
-		t.Errorf("missing key: got %q", missing.Value)
+		t.Errorf("GET of a missing key: got %q, want nil", missing.Value)
 	}
 	for _, value := range []string{"v", "", strings.Repeat("long", 100_000)} {
 		wantOutcome(t, do(target, loadgen.Set, "k", value, 5*time.Second), loadgen.OK)
@@ -135,7 +136,7 @@ func TestServiceTimeExcludesWaitForLeader(t *testing.T) {
 	defer func() { _ = server.Close() }()
 	wantOutcome(t, <-completed, loadgen.OK)
 	if op.Sent < began {
-		t.Errorf("Sent is %v before the server started", began-op.Sent)
+		t.Errorf("the operation's send time is %v earlier than the server's start", began-op.Sent)
 	}
 }
 
@@ -144,7 +145,7 @@ func TestErrorReplies(t *testing.T) {
 		reply string
 		kind  loadgen.OpKind
 		want  loadgen.Outcome
-		tries int // maximum attempts; 0 means several
+		tries int // maximum number of attempts; 0 means that retries are expected
 	}{
 		{"ERR no such command", loadgen.Set, loadgen.Failed, 1},
 		{"UNKNOWN outcome not known", loadgen.Set, loadgen.Unknown, 1},
@@ -156,7 +157,7 @@ func TestErrorReplies(t *testing.T) {
 		target := startTarget(t, Options{Addrs: []string{server.Addr()}})
 		waitReady(t, target)
 		server.Answer(func(r resptest.Request) []byte {
-			if string(r.Args[0]) != "k" { // probes are served
+			if string(r.Args[0]) != "k" { // serve the client's leader probes normally
 				return nil
 			}
 			return redcon.AppendError(nil, c.reply)
@@ -168,10 +169,10 @@ func TestErrorReplies(t *testing.T) {
 		})
 		wantOutcome(t, op, c.want)
 		if c.tries > 0 && op.Attempts > c.tries || c.tries == 0 && op.Attempts < 2 {
-			t.Errorf("%s %v: %d attempts, want %d (0: several)", c.reply, c.kind, op.Attempts, c.tries)
+			t.Errorf("reply %s to %v: got %d attempts, want %d (0 means at least 2)", c.reply, c.kind, op.Attempts, c.tries)
 		}
 		if op.Err == nil || !strings.Contains(op.Err.Error(), c.reply) {
-			t.Errorf("%s: error is %v", c.reply, op.Err)
+			t.Errorf("reply %s: got error %v, want it to quote the reply", c.reply, op.Err)
 		}
 	}
 }
@@ -205,7 +206,8 @@ func TestBrokenConnection(t *testing.T) {
 	wantOutcome(t, write, loadgen.Unknown)
 	wantOutcome(t, read, loadgen.OK)
 	if write.Attempts != 1 || read.Attempts != 2 || !errors.Is(write.Err, ErrBroken) {
-		t.Errorf("attempts %d and %d, want 1 and 2; error %v", write.Attempts, read.Attempts, write.Err)
+		t.Errorf("got %d write attempts, %d read attempts and write error %v, want 1, 2 and ErrBroken", write.Attempts,
+			read.Attempts, write.Err)
 	}
 	if _, ok := again.Value("k"); ok {
 		t.Error("the write was sent again")
@@ -228,7 +230,7 @@ func TestDeadline(t *testing.T) {
 	op := do(target, loadgen.Set, "k", "v", 150*time.Millisecond) // never sent
 	wantOutcome(t, op, loadgen.Failed)
 	if op.Attempts != 0 || op.Sent != -1 || !errors.Is(op.Err, ErrDeadline) {
-		t.Errorf("%d attempts, sent %v, error %v", op.Attempts, op.Sent, op.Err)
+		t.Errorf("got %d attempts, send time %v and error %v, want 0, -1 and ErrDeadline", op.Attempts, op.Sent, op.Err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
@@ -273,9 +275,9 @@ func TestNextLeaderIsFound(t *testing.T) {
 	}
 	wantOutcome(t, op, loadgen.OK)
 	if late := op.Done - elected; op.Done < killed+electionTime || late > 10*time.Second {
-		t.Errorf("answered %v after the election, want between 0 and 10 s", late)
+		t.Errorf("the reply arrived %v after the election, want between 0 and 10 s", late)
 	}
-	t.Logf("answered %v after the election", op.Done-elected)
+	t.Logf("the reply arrived %v after the election", op.Done-elected)
 }
 
 func TestCloseCompletesAllOperations(t *testing.T) {
@@ -331,7 +333,7 @@ func TestNextReply(t *testing.T) {
 		{"+OK\n", 0, false}, {"$9223372036854775800\r\n", 0, false}, {"$92233720368547758", 0, false},
 	} {
 		if n, _, ok := nextReply([]byte(c.in)); n != c.n || ok != c.ok {
-			t.Errorf("%q: got %d %v, want %d %v", c.in, n, ok, c.n, c.ok)
+			t.Errorf("nextReply(%q): got length %d and ok = %v, want %d and %v", c.in, n, ok, c.n, c.ok)
 		}
 	}
 }

@@ -16,7 +16,7 @@ func TestParseRate(t *testing.T) {
 	}
 	for _, in := range []string{"", "0", "-1/s", "fast", "5000/", "5000/d", "NaN", "+Inf", "1e9/s", "/s", "max/s"} {
 		if got, err := ParseRate(in); err == nil || !strings.Contains(err.Error(), "at most 1e+07") {
-			t.Errorf("%q: got %+v, %v, want an error with the bound", in, got, err)
+			t.Errorf("ParseRate(%q) = %+v, %v; want an error that states the maximum rate", in, got, err)
 		}
 	}
 }
@@ -32,7 +32,7 @@ func TestParseSize(t *testing.T) {
 	}
 	for _, in := range []string{"", "B", "-1B", "1.5B", "9999GiB", "many", "NaN", "1TiB"} {
 		if got, err := ParseSize(in); err == nil || !strings.Contains(err.Error(), "1099511627776") {
-			t.Errorf("%q: got %d, %v, want an error with the bound", in, got, err)
+			t.Errorf("ParseSize(%q) = %d, %v; want an error that states the maximum size", in, got, err)
 		}
 	}
 }
@@ -40,12 +40,12 @@ func TestParseSize(t *testing.T) {
 func TestStringRoundTrips(t *testing.T) {
 	for _, r := range []Rate{{PerSecond: 5000}, {PerSecond: 0.25}, {Max: true}} {
 		if got, err := ParseRate(r.String()); err != nil || got != r {
-			t.Errorf("%v: got %v, %v", r, got, err)
+			t.Errorf("rate %v changed in a round trip: got %v and error %v", r, got, err)
 		}
 	}
 	for _, s := range []Size{0, 1, 128, 1000, 1024, 3 << 20, 1 << 30} {
 		if got, err := ParseSize(s.String()); err != nil || got != s {
-			t.Errorf("%v: got %v, %v", s, got, err)
+			t.Errorf("size %v changed in a round trip: got %v and error %v", s, got, err)
 		}
 	}
 }

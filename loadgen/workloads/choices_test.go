@@ -12,13 +12,13 @@ import (
 func TestChoicesAcceptAnyCase(t *testing.T) {
 	w, err := Parse("w.yaml", []byte("key_dist: Zipfian\nfiller: TEXT\nsizes: LogNormal(256B,1.2,64KiB)\n"))
 	if err != nil || w.KeyDist != "zipfian" || w.Filler != loadgen.FillerText || w.Sizes.Dist != loadgen.SizesLognormal {
-		t.Errorf("got %+v and %v", w, err)
+		t.Errorf("got %+v and error %v, want zipfian keys, text filler and lognormal sizes", w, err)
 	}
 	if _, err := Load("YCSB-A"); err != nil {
 		t.Error(err)
 	}
 	free := []string{"description", "sizes"}
 	if got := choice.Untagged(reflect.TypeFor[document]()); !slices.Equal(got, free) {
-		t.Errorf("the keys without a choice tag are %v, but the free text is %v", got, free)
+		t.Errorf("got keys without a choice tag %v, want only the free-text keys %v", got, free)
 	}
 }

@@ -28,13 +28,13 @@ func TestPresetsMatchYCSBMixes(t *testing.T) {
 		got := p.Workload
 		if !ok || got.ReadShare != w.ReadShare || got.CASShare != w.CASShare || got.KeyDist != w.KeyDist ||
 			math.Abs(got.SetShare()-sets[p.Name]) > 1e-9 || !got.Preload || got.PayloadBytes != 1000 {
-			t.Errorf("%s: %+v", p.Name, got)
+			t.Errorf("%s: got %+v, want the YCSB operation mix with a preload and 1000 B values", p.Name, got)
 		}
 		if !strings.HasPrefix(p.Description, "YCSB "+strings.ToUpper(p.Name[5:])) {
-			t.Errorf("%s: described as %q", p.Name, p.Description)
+			t.Errorf("%s: got the description %q, want it to start with the YCSB workload's name", p.Name, p.Description)
 		}
 		if loaded, err := Load(p.Name); err != nil || loaded.KeyDist != got.KeyDist {
-			t.Errorf("%s: loaded as %+v, %v", p.Name, loaded, err)
+			t.Errorf("Load(%s) = %+v, %v; want the built-in workload", p.Name, loaded, err)
 		}
 	}
 	if len(presets) != len(want) {
@@ -61,7 +61,7 @@ filler: text
 	}
 	if w.ReadShare != 0.4 || w.IncrShare != 0.2 || w.CASShare != 0.1 || w.Keys != 77 || w.HotShare != 0.25 ||
 		w.Sizes.Dist != loadgen.SizesUniform || w.Sizes.Max != 4096 || w.Filler != loadgen.FillerText {
-		t.Errorf("%+v", w)
+		t.Errorf("got %+v, want the values from the file", w)
 	}
 }
 
@@ -96,7 +96,7 @@ func TestBadFilesAreRefused(t *testing.T) {
 		t.Errorf("version 1: got %+v, %v", w, err)
 	}
 	if _, err := Load("ycsb-e"); err == nil || !strings.Contains(err.Error(), "ycsb-a, ycsb-b") {
-		t.Errorf("ycsb-e: got %v", err)
+		t.Errorf("Load(ycsb-e) returned %v, want an error that lists the built-in workloads", err)
 	}
 	if _, err := Load("/nowhere/w.yaml"); err == nil {
 		t.Error("Load of a missing file succeeded")

@@ -24,7 +24,7 @@ func FuzzParseHost(f *testing.F) {
 			return
 		}
 		if h.Name == "" || h.Name[0] == '-' || strings.ContainsAny(h.Name, " \n=") {
-			t.Errorf("%q: got the name %q", text, h.Name)
+			t.Errorf("ParseHost(%q) returned the invalid host name %q", text, h.Name)
 		}
 		again := h.Name
 		if h.Address != "" {
@@ -37,10 +37,10 @@ func FuzzParseHost(f *testing.F) {
 			again += ":" + h.Dir
 		}
 		if to, err := h.destination(); err != nil || to[len(to)-1][0] == '-' {
-			t.Errorf("%q: got the arguments %q, %v", text, to, err)
+			t.Errorf("host %q: got ssh arguments %q and error %v, want a destination that is not an option", text, to, err)
 		}
-		if again != text && !strings.HasPrefix(text, sshScheme) { // the path of a URL has no colon
-			t.Errorf("got %+v, which is %q, want %q", h, again, text)
+		if again != text && !strings.HasPrefix(text, sshScheme) { // an ssh:// URL has no colon before its directory, so its text differs
+			t.Errorf("the parsed host %+v formats as %q, want the input %q", h, again, text)
 		}
 	})
 }
@@ -65,10 +65,10 @@ func FuzzReceive(f *testing.F) {
 			return
 		}
 		if (err == nil) != (wantErr == nil) || got.Do != want.Do || string(got.With) != string(want.With) {
-			t.Errorf("%q: got %+v, %v, want %+v, %v", line, got, err, want, wantErr)
+			t.Errorf("line %q: got request %+v and error %v, want %+v and %v", line, got, err, want, wantErr)
 		}
 		if next, _ := s.in.ReadString(0); next != strings.SplitAfter(rest, "\x00")[0] {
-			t.Errorf("got %q after the line, want %q", next, rest)
+			t.Errorf("unread input after the first line: got %q, want %q", next, rest)
 		}
 	})
 }

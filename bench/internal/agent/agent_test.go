@@ -22,8 +22,8 @@ import (
 	"github.com/raftmark/raftmark/internal/interrupt"
 )
 
-// The first argument selects the role of the test binary: an agent, a process that exits with its parent, or one that
-// does not.
+// The first argument selects the role of the test binary: an agent, a node that exits when its stdin closes, or an
+// unresponsive process that runs until it is killed.
 const (
 	roleAgent        = "agent"
 	roleNode         = "node"
@@ -70,7 +70,7 @@ func local(t *testing.T) *Client {
 	return all[0]
 }
 
-// start starts a process, and returns when it has printed its first line.
+// start starts the test binary in the given role through the agent, and returns when it has printed its first line.
 func start(t *testing.T, c *Client, what string) child.Running {
 	t.Helper()
 	log := path.Join(c.Hello().Dir, what+".log")
@@ -89,6 +89,7 @@ func start(t *testing.T, c *Client, what string) child.Running {
 	}
 }
 
+// gone reports whether no process with this ID exists.
 func gone(pid int) bool { return errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) }
 
 func TestProcessIsStartedStoppedAndKilled(t *testing.T) {
@@ -119,20 +120,21 @@ func TestProcessIsStartedStoppedAndKilled(t *testing.T) {
 	<-p.Done()
 	end, bound := p.End(), c.ClockBound()+time.Millisecond
 	if end.How != "signal: killed" || end.Code >= 0 {
-		t.Errorf("got %+v, want a kill", end)
+		t.Errorf("got exit status %+v, want termination by SIGKILL", end)
 	}
 	if end.At.Before(before.Add(-bound)) || end.At.After(time.Now().Add(bound)) {
-		t.Errorf("got an exit at %v, want one after %v", end.At, before)
+		t.Errorf("got exit time %v, want a time between the SIGKILL at %v and now", end.At, before)
 	}
 	if err := p.Signal(syscall.SIGKILL); !errors.Is(err, os.ErrProcessDone) {
-		t.Errorf("signal to an exited process: got %v", err)
+		t.Errorf("signaling an exited process: got %v, want os.ErrProcessDone", err)
 	}
 	if _, err := c.Start(child.Spec{Args: []string{roleNode}, Log: filepath.Join(t.TempDir(), "log")}); err == nil {
 		t.Error("Start accepted a log outside the session directory")
 	}
 }
 
-// Closing a session leaves no process, even one that ignores stdin, and no file unless Keep was called.
+// Closing a session ends all its processes, even one that ignores stdin. It also removes the session directory, unless
+// Keep was called.
 func TestCloseCleansUpSession(t *testing.T) {
 	for _, keep := range []bool{false, true} {
 		t.Run(fmt.Sprintf("keep=%v", keep), func(t *testing.T) {
@@ -146,10 +148,10 @@ func TestCloseCleansUpSession(t *testing.T) {
 			}
 			c.Close()
 			if !gone(node.Pid()) || !gone(unresponsive.Pid()) {
-				t.Error("processes are left")
+				t.Error("a process is still running after Close")
 			}
 			if _, err := os.Stat(c.Hello().Dir); keep != (err == nil) {
-				t.Errorf("the directory: got %v, want it kept: %v", err, keep)
+				t.Errorf("stat of the session directory after Close: got error %v, want it to exist: %v", err, keep)
 			}
 			<-node.Done()
 			if _, err := c.Read(path.Join(c.Hello().Dir, "x")); !errors.Is(err, ErrLost) {
@@ -183,7 +185,7 @@ func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 	}
 	conn := held{bufio.NewReader(out), in}
 	if line, err := conn.Reader.(*bufio.Reader).ReadString('\n'); err != nil || !strings.HasPrefix(line, handshakeLine) {
-		t.Fatalf("got %q, %v", line, err)
+		t.Fatalf("got first line %q and error %v, want the agent's handshake", line, err)
 	}
 	c, err := connect(Host{Name: "vm1"}, conn)
 	if err != nil {
@@ -195,10 +197,11 @@ func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 	}
 	<-c.Lost() // all output was read
 	if err := own.Wait(); err != nil {
-		t.Errorf("the agent: %v", err)
+		t.Errorf("the agent exited with %v, want success", err)
 	}
 	if _, err := os.Stat(c.Hello().Dir); !gone(node.Pid()) || !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("got directory status %v and process gone: %v, want both gone", err, gone(node.Pid()))
+		t.Errorf("after SIGTERM: stat of the session directory returned %v, node exited: %v; want no directory and no node",
+			err, gone(node.Pid()))
 	}
 }
 
@@ -212,7 +215,7 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, err := c.Read(name); err != nil || string(got) != large {
-		t.Errorf("got %d bytes, %v, want those that were written", len(got), err)
+		t.Errorf("got %d bytes and error %v, want the written content", len(got), err)
 	}
 	if err := os.Symlink(other, path.Join(dir, "out")); err != nil {
 		t.Fatal(err)
@@ -227,10 +230,10 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 			t.Errorf("write %s: got %v, want an error that names the host", name, err)
 		}
 		if _, err := c.Read(name); err == nil || errors.Is(err, fs.ErrNotExist) {
-			t.Errorf("read %s: got %v", name, err)
+			t.Errorf("read %s: got %v, want the path to be rejected", name, err)
 		}
 		if err := c.Remove(name); err == nil {
-			t.Errorf("%s was removed", name)
+			t.Errorf("Remove(%s) succeeded, want the path to be rejected", name)
 		}
 	}
 	if err := c.Remove(path.Join(dir, "a")); err != nil {
@@ -241,18 +244,18 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 	}
 }
 
-// Both ends read the same clock, so any offset is a measurement error.
+// The agent and the client read the same clock, so any offset between them is a measurement error.
 func TestClockIsWithinItsBound(t *testing.T) {
 	t.Parallel()
 	c, own := local(t), clock.New()
 	if bound := c.ClockBound(); bound <= 0 || bound > time.Second {
-		t.Errorf("got a bound of %v", bound)
+		t.Errorf("got a clock error bound of %v, want above 0 and at most 1s", bound)
 	}
 	now := own.Now()
 	for _, at := range []time.Duration{now - time.Minute, now, now + time.Minute} {
 		here, bound := c.Here(at)
 		if off := (here - at).Abs(); off > bound+own.Error() {
-			t.Errorf("%v from now: off by %v, above the bound of %v", at-now, off, bound)
+			t.Errorf("timestamp %v from now: the conversion is off by %v, want at most the error bound %v", at-now, off, bound)
 		}
 	}
 }
@@ -281,7 +284,7 @@ func TestTunnelCarriesBothWays(t *testing.T) {
 				t.Fatal(err)
 			}
 			if _, err := io.ReadFull(to, word); err != nil || string(word) != "word" {
-				t.Errorf("got %q, %v", word, err)
+				t.Errorf("read through the tunnel: got %q and error %v, want the written bytes", word, err)
 			}
 		}
 		if remoteCloses {
@@ -294,7 +297,7 @@ func TestTunnelCarriesBothWays(t *testing.T) {
 		_ = there.Close()
 	}
 	if _, err := c.Dial(t.Context(), "tcp", "127.0.0.1:0"); err == nil || !strings.Contains(err.Error(), "host local") {
-		t.Errorf("dial a closed port: got %v", err)
+		t.Errorf("dialing a closed port: got %v, want an error that names the host", err)
 	}
 }
 
@@ -312,13 +315,13 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 		t.Fatal(err)
 	}
 	if ports[0] <= wanted || ports[0] >= wanted+portTries {
-		t.Errorf("got port %d, want one of the next after %d", ports[0], wanted)
+		t.Errorf("got port %d, want a port shortly after the occupied port %d", ports[0], wanted)
 	}
 	address := fmt.Sprintf("127.0.0.1:%d", ports[0])
 	for _, network := range []string{"tcp", "udp"} {
-		trips, err := c.RoundTrips(network, address, 300) // more than fits in a byte
+		trips, err := c.RoundTrips(network, address, 300) // more round trips than a one-byte counter can number
 		if err != nil || len(trips) != 300 || trips[0] <= 0 {
-			t.Errorf("%s: got %d round trips, %v", network, len(trips), err)
+			t.Errorf("%s: got %d round trips and error %v, want 300 with positive durations", network, len(trips), err)
 		}
 	}
 	if err := held.Close(); err != nil {
@@ -367,6 +370,6 @@ func TestAgentRejectsInvalidRequests(t *testing.T) {
 		<-sent
 	}
 	if err := c.call("hello", nil, nil); err != nil {
-		t.Errorf("afterwards: %v", err)
+		t.Errorf("a valid request after the invalid ones failed: %v", err)
 	}
 }

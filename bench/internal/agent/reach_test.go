@@ -30,7 +30,7 @@ func wrapperScript(t *testing.T) string {
 	return name
 }
 
-// The program is uploaded once to a host that lacks it, whatever the login shell prints first.
+// The program is uploaded only once to a host that lacks it, even if the login shell prints a banner first.
 func TestProgramIsUploadedOnce(t *testing.T) {
 	program := wrapperScript(t)
 	hash, err := checksum.File(program)
@@ -50,7 +50,7 @@ func TestProgramIsUploadedOnce(t *testing.T) {
 		all[0].Close()
 		files, err := filepath.Glob(os.Getenv("XDG_CACHE_HOME") + "/raftmark/*")
 		if err != nil || len(files) != 1 || !strings.HasSuffix(files[0], "raftmark-"+hash[:16]) {
-			t.Fatalf("got the files %q, %v, want only the program", files, err)
+			t.Fatalf("got cached files %q and error %v, want only the program", files, err)
 		}
 		info, err := os.Stat(files[0])
 		if err != nil {
@@ -75,10 +75,10 @@ func TestTruncatedUploadIsDiscarded(t *testing.T) {
 	sh.Stdin = strings.NewReader(string(program[0].packed[:len(program[0].packed)/2]))
 	output, err := sh.Output()
 	if err == nil || !strings.Contains(string(output), wanted) {
-		t.Errorf("got %q, %v, want an upload request and an error", output, err)
+		t.Errorf("got output %q and error %v, want an upload request and an error", output, err)
 	}
 	if files, err := os.ReadDir(cache + "/raftmark"); err != nil || len(files) > 0 {
-		t.Errorf("got the files %v, %v, want none", files, err)
+		t.Errorf("got cached files %v and error %v, want an empty cache", files, err)
 	}
 }
 

@@ -38,7 +38,7 @@ func startPod(t *testing.T, signal string) (*Client, string) {
 // The replacement of a deleted pod has a new agent, and the data that the previous agent stored.
 func TestDeletedPodIsReachedAgain(t *testing.T) {
 	t.Parallel()
-	for _, signal := range []string{"KILL", "TERM"} { // with TERM the agent has time to clean up, but must not
+	for _, signal := range []string{"KILL", "TERM"} { // after TERM the agent could delete its data, but must not
 		t.Run(signal, func(t *testing.T) { testReturn(t, signal) })
 	}
 }
@@ -60,7 +60,7 @@ func testReturn(t *testing.T, signal string) {
 		t.Fatal(err)
 	}
 	if commanded < before || ended < commanded || ended > c.clock.Now() {
-		t.Errorf("requested at %v and gone at %v, want both after %v", commanded, ended, before)
+		t.Errorf("deletion requested at %v and completed at %v, want both in that order after %v", commanded, ended, before)
 	}
 	<-unresponsive.Done()
 	// The pod's processes exit asynchronously. An exited process has no command line, even before it is reaped.
@@ -68,10 +68,10 @@ func testReturn(t *testing.T, signal string) {
 		left, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", unresponsive.Pid()))
 		return len(left) == 0
 	}); !ended {
-		t.Errorf("a process of the pod is left: %v", err)
+		t.Errorf("a process of the deleted pod is still running: %v", err)
 	}
 	if _, err := c.Read(name); !errors.Is(err, ErrLost) || !c.Deleted() {
-		t.Errorf("the pod that was deleted: got %v, want %v", err, ErrLost)
+		t.Errorf("reading from the deleted pod: got %v, want %v", err, ErrLost)
 	}
 	h := c.host
 	h.Dir = c.Hello().Dir
@@ -86,18 +86,19 @@ func testReturn(t *testing.T, signal string) {
 	}
 	defer next.Close()
 	if got, err := next.Read(name); err != nil || string(got) != "stored" || next.Deleted() {
-		t.Errorf("in the next pod: got %q, %v, want what was stored", got, err)
+		t.Errorf("reading from the replacement pod: got %q and error %v, want the stored data", got, err)
 	}
 	known, err := next.Facts()
 	const steal = "warning: CPU steal time was 40.0%"
 	if e := known.Environment; err != nil || e.StealPercent < 39 ||
 		!slices.Equal(known.Notes, []string{steal, "a warning"}) {
-		t.Errorf("interference across all pods: got %v, %q, %v", e.StealPercent, known.Notes, err)
+		t.Errorf("got CPU steal %v percent, notes %q and error %v, want the values from the deleted pod to carry over",
+			e.StealPercent, known.Notes, err)
 	}
 	start(t, next, roleNode)
 	next.Close()
 	if _, err := os.Stat(c.Hello().Dir); !os.IsNotExist(err) {
-		t.Errorf("the session directory is left: %v", err)
+		t.Errorf("stat of the session directory after Close: got %v, want it removed", err)
 	}
 }
 
@@ -126,9 +127,9 @@ func TestPodWithoutReplacementIsRejected(t *testing.T) {
 	}
 	c.options.Kubectl = "sh -c echo>&2;false"
 	if _, _, err := c.Delete(t.Context()); err == nil || !strings.Contains(err.Error(), "host pod/a: delete the pod: ") {
-		t.Errorf("a pod that may not be deleted: got %v", err)
+		t.Errorf("Delete with a failing kubectl: got %v, want an error that names the pod", err)
 	}
 	if _, err := c.Start(child.Spec{Args: []string{roleNode}, Log: path.Join(c.Hello().Dir, "log")}); err != nil {
-		t.Errorf("afterwards: %v", err)
+		t.Errorf("starting a process after the failed deletion: %v", err)
 	}
 }

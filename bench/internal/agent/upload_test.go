@@ -11,7 +11,7 @@ import (
 )
 
 func TestParseHostFormats(t *testing.T) {
-	for text, want := range map[string]string{ // the arguments of ssh and the directory, or the error
+	for text, want := range map[string]string{ // maps a host to "ssh arguments|directory", or to part of the error
 		"ssh://me@vm1:2222":             "-p 2222 me@vm1|",
 		"ssh://vm1/data":                "vm1|/data",
 		"ssh://[::1]:22/~/data":         "-p 22 ::1|~/data",
@@ -33,12 +33,12 @@ func TestParseHostFormats(t *testing.T) {
 		}
 		command := h.command(Options{}, nil)
 		if got := strings.Join(command[4:len(command)-1], " ") + "|" + h.Dir; got != want || command[0] != "sh" {
-			t.Errorf("%s: got %s by %s, want %s", text, got, command[0], want)
+			t.Errorf("%s: got %s with the program %s, want %s with sh", text, got, command[0], want)
 		}
 	}
 }
 
-// reachOne reaches a host whose login shell runs login first.
+// reachOne connects to a fake host whose shell first runs the commands in login.
 func reachOne(t *testing.T, h Host, login string) (*Client, error) {
 	t.Helper()
 	all, err := ReachAll(t.Context(), []Host{h}, Options{Program: wrapperScript(t), SSH: fakeSSH(login)})
@@ -55,11 +55,11 @@ func TestHomeDirectory(t *testing.T) {
 	login := "unset XDG_CACHE_HOME; export TMPDIR=" + tmp + " HOME="
 	c, err := reachOne(t, Host{Name: "vm1", Dir: "~/data"}, login+home+";")
 	if err != nil || filepath.Dir(c.Hello().Dir) != home+"/data" {
-		t.Fatalf("~/data: got %v", err)
+		t.Fatalf("directory ~/data: got error %v, want a session directory below it", err)
 	}
-	c, err = reachOne(t, Host{Name: "vm1"}, login+os.DevNull+";") // not even root can write below it
+	c, err = reachOne(t, Host{Name: "vm1"}, login+os.DevNull+";") // not even root can create files in /dev/null
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, tmp) {
-		t.Fatalf("read-only home: got %v", err)
+		t.Fatalf("read-only home directory: got error %v, want a session directory in TMPDIR", err)
 	}
 	// As on a noexec mount, no file in the home directory becomes executable.
 	home, bin := t.TempDir(), t.TempDir()
@@ -70,6 +70,7 @@ func TestHomeDirectory(t *testing.T) {
 	}
 }
 
+// tool writes an executable shell script with the given name to dir.
 func tool(t *testing.T, dir, name, script string) {
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
@@ -99,17 +100,17 @@ func TestHostPrograms(t *testing.T) {
 		t.Fatal(err)
 	}
 	if platform, err := platformOf(own); platform != runtime.GOOS+"/"+runtime.GOARCH {
-		t.Errorf("got %q, %v", platform, err)
+		t.Errorf("platformOf(test binary) = %q, %v; want the current platform", platform, err)
 	}
 	if CheckPrograms([]string{own, own}) == nil || CheckPrograms([]string{wrapperScript(t)}) == nil {
-		t.Error("two builds for one platform, or a script, were accepted")
+		t.Error("CheckPrograms accepted two binaries for one platform, or a shell script")
 	}
 	all := images{{file: "given", platform: "linux/arm64"}, {file: "own", platform: "darwin/arm64"}}
 	if b, _ := all.runningOn("Linux aarch64"); b.file != "given" {
-		t.Errorf("got the build %q", b.file)
+		t.Errorf("got the binary %q for Linux aarch64, want the one built for linux/arm64", b.file)
 	}
 	if versionWarning("v1.0.0, go1.26", "v1.0.0, go1.27") != "" || versionWarning("v1.0.0", "v1.0.1") == "" ||
 		versionWarning("(devel)", "(devel)") == "" {
-		t.Error("want a warning unless both versions are known and equal")
+		t.Error("versionWarning must warn unless both raftmark versions are known and equal")
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/scenario"
 )
 
+// TestOrderIsABBA checks that the order of the arms changes from round to round, so that drift affects all arms
+// equally.
 func TestOrderIsABBA(t *testing.T) {
 	letters := func(arms, runs int) string {
 		var b strings.Builder

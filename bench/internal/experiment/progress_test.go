@@ -14,24 +14,24 @@ func TestProgressShowsKeyFieldsIn80Columns(t *testing.T) {
 		Trials: 100, Offered: 100_000, Achieved: 100_000, P50Us: 123_400, P99Us: 987_600, Leader: 1, Term: 2,
 	}
 	if got := u.String(); !strings.Contains(got[:79], "leader 1  p99 987.6ms") {
-		t.Errorf("got %q", got[:79])
+		t.Errorf("first 79 columns: got %q, want the leader and the p99", got[:79])
 	}
 	u.Arm, u.Phase = "quic", "leader-kill"
 	if got := u.String(); !strings.Contains(got[:79], "trial 100/100") {
-		t.Errorf("got %q", got[:79])
+		t.Errorf("first 79 columns: got %q, want the trial number", got[:79])
 	}
 	u.Leader = 0
 	if got := u.String(); !strings.Contains(got[:79], "no leader") {
-		t.Errorf("got %q", got[:79])
+		t.Errorf("first 79 columns: got %q, want 'no leader'", got[:79])
 	}
 	u.Phase = "noop"
 	if got := u.String(); !strings.Contains(got, "undisturbed") || strings.Contains(got, "noop") {
-		t.Errorf("got %q, want 'undisturbed', as in the reports", got)
+		t.Errorf("got %q, want the noop phase to be labeled 'undisturbed', as in the reports", got)
 	}
 }
 
-// The countdown follows the run in progress. It never stalls or rises in the last run, and disappears once that run
-// has exceeded its estimate.
+// The displayed remaining time tracks the current run. In the last run it decreases steadily, and it disappears once
+// that run has exceeded its estimated duration.
 func TestCountdownIsNeverStale(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var left []string
@@ -53,13 +53,13 @@ func TestCountdownIsNeverStale(t *testing.T) {
 		p.Leader(1, 2)
 		p.Stop()
 		if got := last.String(); got != " 120s  run 2/2  write" {
-			t.Errorf("the last update is %q", got)
+			t.Errorf("got the last update %q, want one without a remaining time", got)
 		}
 		for second, want := range map[int]string{
 			1: "2m9s left", 60: "1m10s left", 61: "49s left", 90: "20s left", 107: "3s left", 115: "", 120: "",
 		} {
 			if got := left[second-1]; got != want {
-				t.Errorf("after %d s: got %q, want %q", second, got, want)
+				t.Errorf("remaining time after %d s: got %q, want %q", second, got, want)
 			}
 		}
 	})

@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-// budgeted returns an experiment with arms a, b and c. openUntil gives the last round in which a pair is open, with
-// keys such as "a b outage".
+// budgeted returns an experiment with arms a, b and c and the given time budget. openUntil maps a comparison, such as
+// "a b outage" (two arms and a metric), to the last round in which its outcome is inconclusive.
 func budgeted(t *testing.T, budget time.Duration, openUntil map[string]int) *Experiment {
 	e := &Experiment{
 		Dir: t.TempDir(), Scenario: scenario.Default(), Progress: StartProgress(nil, 0, 0), Clock: clock.New(),
@@ -40,7 +40,7 @@ func budgeted(t *testing.T, budget time.Duration, openUntil map[string]int) *Exp
 func TestRoundsMeasureOnlyOpenComparisons(t *testing.T) {
 	for _, c := range []struct {
 		budget      time.Duration
-		runs, final string // a capital letter is a run with fault trials
+		runs, final string // the arms run in each round (uppercase: with fault trials), and Experiment.Final
 	}{{time.Hour, "ABC cba cb BC", ""}, {0, "ABC", "abc"}} {
 		e := budgeted(t, c.budget, map[string]int{"a b tail_mean": 1, "b c tail_mean": 2, "b c outage": 3})
 		rounds := map[int]string{}
@@ -53,7 +53,8 @@ func TestRoundsMeasureOnlyOpenComparisons(t *testing.T) {
 		})
 		runs := strings.TrimSpace(fmt.Sprintln(rounds[1], rounds[2], rounds[3], rounds[4], rounds[5]))
 		if final := strings.Join(e.Final, ""); err != nil || runs != c.runs || final != c.final {
-			t.Errorf("budget %v: got %q, final %q, %v; want %q, final %q", c.budget, runs, final, err, c.runs, c.final)
+			t.Errorf("budget %v: got runs %q, final arms %q and error %v; want runs %q and final arms %q", c.budget, runs,
+				final, err, c.runs, c.final)
 		}
 	}
 }
@@ -64,7 +65,8 @@ func TestAHostThatStaysBusyEndsTheExperimentAfterOneRound(t *testing.T) {
 		e.Scenario.Budget, e.Scenario.Runs = scenario.Duration(time.Hour), 3
 		err := e.EachRound(t.Context(), func(int, []*Arm) error { rounds++; return nil })
 		if err != nil || rounds != want {
-			t.Errorf("without a valid pair and with %v of an hour left: got %d rounds, %v; want %d", left, rounds, err, want)
+			t.Errorf("no valid comparison, %v of a 1 h budget remaining: got %d rounds and error %v, want %d rounds", left,
+				rounds, err, want)
 		}
 	}
 }
@@ -79,7 +81,8 @@ func TestOnlyTheFirstRoundRecordsADisturbedRun(t *testing.T) {
 			return nil
 		})
 		if err != nil || !slices.Equal(repeatable, want) {
-			t.Errorf("with %v of an hour left: got %v, %v; want %v", left, repeatable, err, want)
+			t.Errorf("%v of a 1 h budget remaining: got repeatable per round = %v and error %v, want %v", left, repeatable, err,
+				want)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func TestRepeatedRunStartsImmediately(t *testing.T) {
 	var made []string
 	err := e.EachRun(t.Context(), func(_ context.Context, arm *Arm, _ int, dir string) error {
 		if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
-			t.Errorf("run %d begins with %v, %v", len(made)+1, left, err)
+			t.Errorf("run %d: got directory entries %v and error %v, want an empty directory", len(made)+1, left, err)
 		}
 		made = append(made, arm.Name)
 		if len(made) == 2 {
@@ -39,7 +39,7 @@ func TestRepeatedRunStartsImmediately(t *testing.T) {
 		return os.WriteFile(filepath.Join(dir, "data"), nil, 0o600)
 	})
 	if want := []string{"a", "b", "b", "b", "a"}; err != nil || !slices.Equal(made, want) {
-		t.Errorf("got %v, %v; want %v", made, err, want)
+		t.Errorf("got run order %v and error %v, want %v", made, err, want)
 	}
 	if u := e.Progress.current(); u.Run != 5 || u.Runs != 5 {
 		t.Errorf("the progress is at run %d of %d, want 5 of 5", u.Run, u.Runs)
@@ -57,6 +57,6 @@ func TestKeepDataAppliesToOneRun(t *testing.T) {
 		return nil
 	})
 	if kept, _ := os.ReadDir(e.DataDir()); err != nil || len(kept) != 1 || kept[0].Name() != "run1-a" {
-		t.Errorf("got %v, %v, want run1-a", kept, err)
+		t.Errorf("got kept directories %v and error %v, want only run1-a", kept, err)
 	}
 }

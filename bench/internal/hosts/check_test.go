@@ -13,6 +13,6 @@ func TestAliasesIgnoreTheLoadHost(t *testing.T) {
 		{Name: "load", Machine: "y"},
 	})
 	if len(got) != 1 || got[0].Code != finding.HostsAliased || got[0].Values["hosts"] != "a, c" {
-		t.Errorf("got %v, want one warning about a and c", got)
+		t.Errorf("got %v, want one warning that a and c are the same host", got)
 	}
 }

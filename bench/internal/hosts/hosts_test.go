@@ -96,7 +96,7 @@ func TestBlockedPathsAreReported(t *testing.T) {
 		t.Errorf("got %q, want %q", f.Missing, want)
 	}
 	if f.Trips[0][1] != 0 || f.Trips[0][2] <= 0 {
-		t.Errorf("got round trips %v, want them only for open paths", f.Trips)
+		t.Errorf("got round-trip times %v, want them only between hosts that can reach each other", f.Trips)
 	}
 	if f.Hosts[0].RoundTripUs.N != checkTrips || f.Hosts[2].RoundTripUs.N != 0 {
 		t.Errorf("got hosts %+v, want round trips only to reachable hosts", f.Hosts)
@@ -125,14 +125,14 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 	for _, address := range addresses {
 		l, err := net.Listen("tcp", address)
 		if err != nil {
-			t.Errorf("got %v, want the port free", err)
+			t.Errorf("listening on a node's address: got %v, want the port to be released", err)
 			continue
 		}
-		defer func() { _ = l.Close() }() // deferred, so that a duplicate address fails
+		defer func() { _ = l.Close() }() // stay open until the test ends, so that listening on a duplicate address fails
 	}
 }
 
-// Keep applies only to hosts that are still connected, and Kept lists only those.
+// Keep preserves the session directories only of hosts that are still connected, and Kept lists only those directories.
 func TestLostHostKeepsNothing(t *testing.T) {
 	t.Parallel()
 	h := open(t, "vm1", "vm2")
@@ -146,16 +146,16 @@ func TestLostHostKeepsNothing(t *testing.T) {
 		t.Error(err)
 	}
 	if _, err := p.Read(1, name); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("a file of a host that was lost: got %v, want %v", err, fs.ErrNotExist)
+		t.Errorf("reading from a disconnected host: got %v, want %v", err, fs.ErrNotExist)
 	}
 	h.Close()
 	want := h.agents[1].Hello().Dir
 	if got := h.Kept(); len(got) != 1 || got[0] != "vm2:"+want {
-		t.Errorf("got %q, want vm2:%s", got, want)
+		t.Errorf("Kept() = %q, want vm2:%s", got, want)
 	}
 	for i, c := range h.agents {
 		if _, err := os.Stat(c.Hello().Dir); (err == nil) != (i == 1) {
-			t.Errorf("the directory on %s: got %v", c.Name(), err)
+			t.Errorf("stat of the session directory on %s: got %v, want it to exist only on vm2", c.Name(), err)
 		}
 	}
 }

@@ -30,12 +30,12 @@ func TestClosedLoopMeasuresRateAndLatency(t *testing.T) {
 	if point.Proposers != 4 || point.PayloadBytes != 64 {
 		t.Errorf("got %+v, want 4 proposers of 64 B", point)
 	}
-	// Four loops of 5 ms reach at most 800/s, and at least a quarter of that on a busy host.
+	// Four proposers at 5 ms per command reach at most 800/s, and at least a quarter of that on a busy host.
 	if point.PerS > 800 || point.PerS < 200 || point.P50Us < 5000 {
-		t.Errorf("got %+v, want up to 800/s and 5 ms or more", point)
+		t.Errorf("got %+v, want 200 to 800 commands/s and a median of at least 5 ms", point)
 	}
-	if point.N > 367 || point.P99Us != nil { // about 240
-		t.Errorf("got a p99 of %d commands, want none below 368 (rule R9)", point.N)
+	if point.N > 367 || point.P99Us != nil { // about 240 commands are expected
+		t.Errorf("got %d commands, want fewer than the 368 that a p99 requires, and no p99", point.N)
 	}
 }
 
@@ -49,7 +49,8 @@ func (p stallingProposer) Propose(ctx context.Context, _ []byte) error {
 	return await.Pause(ctx, ms)
 }
 
-// A stall that outlasts the window appears in the latencies. The rate accounts for commands in flight at its edges.
+// A stall that outlasts the measurement window appears in the latencies. The rate accounts for commands that are in
+// flight at the start or end of the window.
 func TestClosedLoopSeesAStallAtItsEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := stallingProposer{from: time.Now().Add(300*ms - ms/2)} // the last millisecond of the window
@@ -61,14 +62,14 @@ func TestClosedLoopSeesAStallAtItsEnd(t *testing.T) {
 			t.Errorf("got %+v, want a median of 1 ms", point)
 		}
 		if point.PerS != 8000 {
-			t.Errorf("got %v/s, want 8 proposers at 1 ms per command", point.PerS)
+			t.Errorf("got %v commands/s, want 8000 (8 proposers at 1 ms per command)", point.PerS)
 		}
 		stall := stallingProposer{from: time.Now().Add(190 * ms)}
 		if point, _, err = closedPoint(t.Context(), stall, 8, 1, 64, 100*ms, 100*ms, false); err != nil {
 			t.Fatal(err)
 		}
 		if point.P99Us == nil || *point.P99Us < 499_000 {
-			t.Errorf("got %+v, want the stall of 500 ms, which affected 1 in 91 proposals, at p99", point)
+			t.Errorf("got %+v, want a p99 of 500 ms, because the stall delayed 1 in 91 proposals", point)
 		}
 	})
 }
@@ -85,25 +86,26 @@ func (p electingProposer) Propose(ctx context.Context, _ []byte) error {
 	return await.Pause(ctx, ms)
 }
 
-// An election under load reduces throughput but does not fail the experiment. An endless one yields an empty point.
+// An election under load reduces throughput but does not fail the experiment. If the election never ends, the result
+// has no measurements and states why.
 func TestClosedLoopSurvivesElection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		p := electingProposer{from: start.Add(120 * ms), to: start.Add(170 * ms)}
 		point, _, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 100*ms, false)
 		if err != nil || point.Why != "" || point.Failed != 8*5 || point.Failure != errElecting.Error() {
-			t.Errorf("got %+v, %v; want 8 proposers that failed every 10 ms for 50 ms", point, err)
+			t.Errorf("got %+v and error %v, want 40 failures (8 proposers retrying every 10 ms for 50 ms)", point, err)
 		}
 		if point.P99Us == nil || *point.P99Us < 50_000 {
-			t.Errorf("got a p99 of %v, want the election, which 1 command in 50 waited for", point.P99Us)
+			t.Errorf("got a p99 of %v, want at least 50 ms, because 1 in 50 commands waited for the election", point.P99Us)
 		}
 		if point.PerS != 4000 {
-			t.Errorf("got %v/s, want 8 proposers for 50 of 100 ms", point.PerS)
+			t.Errorf("got %v commands/s, want 4000 (8 proposers served for 50 of 100 ms)", point.PerS)
 		}
 		p = electingProposer{from: start, to: start.Add(time.Hour)}
 		point, _, err = closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.Failure != errElecting.Error() || point.PerS != 0 {
-			t.Errorf("got %+v, %v; want no measurements and a reason", point, err)
+			t.Errorf("endless election: got %+v and error %v, want no measurements and a failure reason", point, err)
 		}
 	})
 }
@@ -129,25 +131,25 @@ func (p silentProposer) Propose(ctx context.Context, _ []byte) error {
 	return ctx.Err()
 }
 
-// If a system stops replying, the point gets a reason, and the experiment neither hangs nor fails. Unanswered commands
-// count with the time that they were waited for.
+// If a system stops replying, the result states why it is invalid, and the experiment neither hangs nor fails. The
+// latency of a command without a reply is the time that the proposer waited for it.
 func TestClosedLoopOfASystemThatDoesNotAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		point, _, err := closedPoint(t.Context(), silentProposer{}, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 0 || point.N != 0 || point.P99Us != nil {
-			t.Errorf("got %+v, %v; want a point with no measurements and a reason", point, err)
+			t.Errorf("got %+v and error %v, want no measurements and a failure reason", point, err)
 		}
 		if took := time.Since(start); took != 300*ms+closedDrainMax {
-			t.Errorf("took %v, want the window and %v", took, closedDrainMax)
+			t.Errorf("took %v, want the warm-up and the window plus the drain timeout of %v", took, closedDrainMax)
 		}
-		half := silentProposer{until: time.Now().Add(200 * ms)} // each proposer ends 101 commands in the window
+		half := silentProposer{until: time.Now().Add(200 * ms)} // each proposer has 101 commands in the window
 		point, _, err = closedPoint(t.Context(), half, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 4040 || point.N != 808 {
-			t.Errorf("got %+v, %v; want the answered commands and the 8 unanswered ones", point, err)
+			t.Errorf("got %+v and error %v, want 808 commands, including the 8 without a reply", point, err)
 		}
 		if point.P99Us == nil || *point.P99Us < 1000 || *point.P99Us > 1001 {
-			t.Errorf("got a p99 of %v, want 1 ms: the 8 are 1 in 101", point.P99Us)
+			t.Errorf("got a p99 of %v, want 1 ms, because only 1 in 101 commands got no reply", point.P99Us)
 		}
 	})
 }
@@ -172,7 +174,7 @@ func TestSaturatingAndFixedLoopThroughput(t *testing.T) {
 			got, queueing, err := closedPoint(t.Context(), make(queueProposer, c.slots), c.proposers, 1, 64, 505*ms,
 				time.Second, c.saturate)
 			if err != nil || got.PerS != c.perS || (queueing >= 3) != c.saturate || got.P50Us > 300_000 {
-				t.Errorf("%+v: got %+v, queueing %.1f, %v", c, got, queueing, err)
+				t.Errorf("case %+v: got result %+v, queueing factor %.1f and error %v", c, got, queueing, err)
 			}
 		})
 	}

@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// If one arm sustains a rate, the failure of another arm is a result. A rate that no arm sustains is invalid.
+// If one arm sustains a rate, another arm's failure to sustain it is a valid result. If no arm sustains a rate, the
+// measurement at that rate is invalid.
 func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 	type arm struct {
 		rates     []scenario.Rate
@@ -38,11 +39,11 @@ func TestRateThatNoArmSustainedIsInvalid(t *testing.T) {
 	}
 	rates := []scenario.Rate{100, 200, 400}
 	if got := unsustained(arm{rates, []int{3, 1, 0}}, arm{rates, []int{0, 1, 2}}); len(got) != 1 || !got[200] {
-		t.Errorf("got %v, want the second rate, which each arm sustained in only 1 of 3 runs", got)
+		t.Errorf("got unsustained rates %v, want only 200/s, which each arm sustained in just 1 of 3 runs", got)
 	}
 	// Arms with different rates are matched by rate, not by position.
 	if got := unsustained(arm{rates[:2], []int{3, 3}}, arm{[]scenario.Rate{300}, []int{0}}); len(got) != 1 || !got[300] {
-		t.Errorf("got %v, want the rate that only one arm offered and did not sustain", got)
+		t.Errorf("got unsustained rates %v, want only 300/s, which one arm offered and did not sustain", got)
 	}
 }
 
@@ -57,7 +58,8 @@ func TestMedianLatencyCountsUnsustainedRuns(t *testing.T) {
 	}
 }
 
-// A latency cliff in a sustained run causes a warning with the numbers. The tail of an unsustained run is ignored.
+// If the p99.9 of a sustained run is far above its p99, a warning states the ratio. An unsustained run gets no such
+// warning.
 func TestLatencyCliffCausesWarning(t *testing.T) {
 	arm := &experiment.Arm{}
 	tail := 9000.0
@@ -65,13 +67,13 @@ func TestLatencyCliffCausesWarning(t *testing.T) {
 	judgeTail(arm, 2, 100, point)
 	const want = "warning: run 2: open loop of 100/s: the p99.9 is 9.00 times the p99, above 3"
 	if len(arm.Findings) != 1 || !strings.Contains(arm.Findings[0].Line(), want) {
-		t.Errorf("got %q", arm.Findings)
+		t.Errorf("got findings %q, want one warning about the ratio of p99.9 to p99", arm.Findings)
 	}
-	point.Held = 0 // a growing queue causes no tail warning
+	point.Held = 0 // the rate was not sustained, so the tail is not checked
 	judgeTail(arm, 3, 100, point)
 	point.Held, point.TailMax = 1, 10
 	judgeTail(arm, 4, 100, point)
 	if len(arm.Findings) != 1 {
-		t.Errorf("got %q", arm.Findings)
+		t.Errorf("got findings %q, want no new warning for an unsustained run or a tail within the limit", arm.Findings)
 	}
 }

@@ -49,7 +49,7 @@ func (s *slowReturn) Applied(node uint64) uint64 {
 func TestEachStepOfAStopHasItsOwnLimit(t *testing.T) {
 	for name, c := range map[string]struct {
 		settle, restart, catchUp time.Duration
-		want                     string // in the error
+		want                     string // expected substring of the error; empty for success
 	}{
 		"slow restart": {restart: 100 * time.Second, catchUp: 50 * time.Second},
 		"long settle":  {settle: 2 * time.Minute, catchUp: time.Second},
@@ -59,7 +59,7 @@ func TestEachStepOfAStopHasItsOwnLimit(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				k := &Kind{Experiment: &experiment.Experiment{Clock: clock.New()}}
-				served := &observe.Recent{} // has an acknowledgement later than the whole trial
+				served := &observe.Recent{} // holds one acknowledgement that is later than the end of the trial
 				served.Record(&loadgen.Op{Kind: loadgen.Set, Outcome: loadgen.OK, Done: k.Clock.Now() + time.Hour})
 				_, err := k.stopLeader(t.Context(), &slowReturn{restart: c.restart, catchUp: c.catchUp}, served, c.settle)
 				if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {

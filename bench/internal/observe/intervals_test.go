@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Each operation is recorded by outcome in the interval of its intended start. A failed one counts until its deadline.
+// Each operation is recorded by outcome in the interval of its intended start. The latency of a failed operation is the
+// time until its deadline.
 func TestIntervalsRecordEveryOperation(t *testing.T) {
 	w, err := result.Create(filepath.Join(t.TempDir(), "r"))
 	if err != nil {
@@ -73,9 +74,10 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 			ok.n, failed.n = 23, 2
 		}
 		gotFailed := got["x/failed/set"][at]
-		gotFailed.worst = gotFailed.worst.Round(100 * time.Millisecond) // three digits
+		gotFailed.worst = gotFailed.worst.Round(100 * time.Millisecond) // the histogram has three significant digits
 		if got["x/ok/set"][at] != ok || gotFailed != failed {
-			t.Errorf("from %d ms: %v ok and %v failed, want %v and %v", at, got["x/ok/set"][at], gotFailed, ok, failed)
+			t.Errorf("interval at %d ms: got {count, maximum} %v for ok and %v for failed operations, want %v and %v", at,
+				got["x/ok/set"][at], gotFailed, ok, failed)
 		}
 	}
 	if n := len(got["x/ok/set"]); n != 8 {

@@ -28,7 +28,7 @@ func TestOutageIsTheLongestGapThatOverlapsTheTrial(t *testing.T) {
 		{5000 * ms, 5100 * ms, Gap{From: 4000 * ms, To: 5100 * ms, Open: true}},
 	} {
 		if got := o.Outage(c.from, c.to); got != c.want {
-			t.Errorf("[%v, %v]: got %+v, want %+v", c.from, c.to, got, c.want)
+			t.Errorf("Outage(%v, %v) = %+v, want %+v", c.from, c.to, got, c.want)
 		}
 	}
 }
@@ -44,22 +44,22 @@ func TestRecoveryWaitsForBacklog(t *testing.T) {
 		}
 	}), nil, base)
 	if got := o.Recovery(500*ms, 1400*ms, 3000*ms); got != 1900*ms {
-		t.Errorf("got %v, want 1.9s", got)
+		t.Errorf("got recovery at %v, want 1.9s", got)
 	}
 }
 
 func TestPersistentFailuresNeverRecover(t *testing.T) {
 	o := New(benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
-		if e.Intended >= 1000*ms && e.Seq%20 == 0 { // 5 in each window
+		if e.Intended >= 1000*ms && e.Seq%20 == 0 { // 5 failures in each 100 ms window
 			e.Outcome, e.Done = loadgen.Failed, e.Intended+ms/10
 		}
 	}), nil, base)
 	if got := o.Recovery(500*ms, 1400*ms, 3000*ms); got != Never {
-		t.Errorf("got %v although every window has failed operations", got)
+		t.Errorf("got recovery at %v, want Never, because every window has failed operations", got)
 	}
 }
 
-// The ranks are those of the usual tables of distribution-free intervals of the median.
+// The expected ranks come from the standard tables of distribution-free confidence intervals for the median.
 func TestMedianRank(t *testing.T) {
 	medianRank := func(n int) (int, bool) {
 		values := make([]float64, n)
@@ -73,12 +73,12 @@ func TestMedianRank(t *testing.T) {
 	}
 	for n, want := range map[int]int{6: 0, 9: 1, 10: 1, 12: 2, 20: 5, 100: 39} {
 		if k, ok := medianRank(n); !ok || k != want {
-			t.Errorf("n=%d: got %d %v, want %d", n, k, ok, want)
+			t.Errorf("n=%d: got lower rank %d (interval exists: %v), want %d", n, k, ok, want)
 		}
 	}
 	for _, n := range []int{0, 1, 5} {
 		if _, ok := medianRank(n); ok {
-			t.Errorf("n=%d: got an interval, want none", n)
+			t.Errorf("n=%d: got a confidence interval, want none for so few values", n)
 		}
 	}
 }

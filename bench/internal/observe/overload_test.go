@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// queueModel is a server that takes the same time for each operation, behind a generator that stalls periodically.
+// queueModel models a server with a constant service time, and a load generator that stalls periodically.
 type queueModel struct {
 	each, serverTimeout time.Duration
 	stall, period       time.Duration

@@ -60,15 +60,15 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 		Term: 4, Index: 70, Node: 2, SentUs: 40, ReceivedUs: 100, WritingUs: 120, DurableUs: 420, AckedUs: 500, InFlight: 3,
 	}
 	if got := sample.followers[0]; got.FollowerStageRow != wantFollower || got.compared != 4 || got.disordered != 0 {
-		t.Errorf("got %+v, want %+v with four steps in order", got, wantFollower)
+		t.Errorf("got %+v, want %+v with four timestamp comparisons, all in causal order", got, wantFollower)
 	}
 	if sample.clockErrorUs != .5 {
-		t.Errorf("got an error of %v µs", sample.clockErrorUs)
+		t.Errorf("got a clock error of %v µs, want 0.5", sample.clockErrorUs)
 	}
 }
 
-// If a follower's clock is off by more than its reported error, its timestamps are dropped. The other follower's are
-// kept.
+// If a follower's clock is off by more than its reported error, its timestamps are dropped. The timestamps of the other
+// follower are kept.
 func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 	for _, off := range []time.Duration{
 		61 * micro, 70 * micro, time.Millisecond, 100 * time.Millisecond, time.Second, time.Hour,
@@ -79,30 +79,31 @@ func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
 		var record StageRecord
 		record.Take(JoinStages(leader, followers), 1, PhaseSteady)
 		if record.Disordered != 1 || record.Steps != 8 || len(record.Findings) != 1 {
-			t.Errorf("off by %v: got %d of %d steps out of order, and %q; want 1 of 8, and a warning",
+			t.Errorf("clock offset %v: got %d of %d steps out of order and findings %q, want 1 of 8 and a warning",
 				off, record.Disordered, record.Steps, record.Findings)
 		}
 		wrong, right := record.Followers[0], record.Followers[1]
 		times := [...]int64{wrong.ReceivedUs, wrong.WritingUs, wrong.DurableUs, wrong.SentUs, wrong.AckedUs}
 		if times != [...]int64{-1, -1, -1, 40, 500} {
-			t.Errorf("off by %v: got %+v, want only the leader's timestamps", off, wrong)
+			t.Errorf("clock offset %v: got %+v for node 2, want only the timestamps that the leader took", off, wrong)
 		}
 		if right.ReceivedUs != 130 || right.DurableUs != 550 {
-			t.Errorf("off by %v: got %+v, want the timestamps of node 3", off, right)
+			t.Errorf("clock offset %v: got %+v for node 3, want its timestamps unchanged", off, right)
 		}
 	}
-	for _, off := range []time.Duration{60 * micro, -80 * micro} { // still between the leader's send and acknowledgement
+	for _, off := range []time.Duration{60 * micro, -80 * micro} { // small enough to preserve the causal order
 		leader, followers := threeAnswers()
 		followers[0].StartedNs -= off.Nanoseconds()
 		var record StageRecord
 		record.Take(JoinStages(leader, followers), 1, PhaseSteady)
 		if record.Disordered != 0 || len(record.Findings) != 0 || record.Followers[0].ReceivedUs < 0 {
-			t.Errorf("off by %v: got %+v, want the offset to go undetected", off, record)
+			t.Errorf("clock offset %v: got %+v, want the offset to go undetected", off, record)
 		}
 	}
 }
 
-// Steps that are not stored are not counted, and stored steps are counted once.
+// A step is a pair of timestamps whose causal order is checked. Only the steps of stored proposals are counted, each of
+// them once.
 func TestOnlyStepsThatAreKeptAreCompared(t *testing.T) {
 	leader, followers := threeAnswers()
 	before := leader.Traces[0]
@@ -118,7 +119,7 @@ func TestOnlyStepsThatAreKeptAreCompared(t *testing.T) {
 	record.Take(sample.Of(1).Between(uint64(before.ID.Index)+1, 0), 1, "leader-disk-slow")
 	record.Take(sample.Of(2), 1, "leader-disk-slow")
 	if len(record.Rows) != 1 || len(record.Followers) != 2 || record.Steps != 8 || record.Disordered != 0 {
-		t.Errorf("got %+v, want the last proposal, and the eight steps of two followers", record)
+		t.Errorf("got %+v, want only the last proposal, with 8 steps for its two followers", record)
 	}
 }
 
@@ -129,18 +130,18 @@ func TestPartialStageCoverageCausesWarning(t *testing.T) {
 	var record StageRecord
 	record.TakeSteady(JoinStages(leader, followers), 1, 50, 90)
 	if len(record.Rows) != 1 || len(record.Findings) != 1 || !strings.Contains(record.Findings[0].String(), "last 75%") {
-		t.Errorf("got %+v, want a proposal of the last three quarters", record)
+		t.Errorf("got %+v, want one proposal and a warning that only three quarters of the phase are covered", record)
 	}
 	record = StageRecord{}
 	record.TakeSteady(JoinStages(leader, followers), 1, 60, 90)
 	if len(record.Rows) != 1 || len(record.Findings) != 0 {
-		t.Errorf("got %+v, want a proposal of the whole phase", record)
+		t.Errorf("got %+v, want one proposal and no warning, because the whole phase is covered", record)
 	}
 	leader.KeptAfter = 70
 	record = StageRecord{}
 	record.TakeSteady(JoinStages(leader, followers), 1, 50, 90)
 	if len(record.Rows) != 0 || len(record.Findings) != 1 || !strings.Contains(record.Findings[0].String(), "last 50%") {
-		t.Errorf("got %+v, want no proposal that the leader does not have, and a warning", record)
+		t.Errorf("got %+v, want a warning and no proposal, because the leader evicted its trace", record)
 	}
 }
 
@@ -149,11 +150,11 @@ func TestStagesBeforeTheConfigurationHaveNoQuorum(t *testing.T) {
 	leader, followers := threeAnswers()
 	leader.VotersFrom = 69
 	if got := JoinStages(leader, followers).rows[0]; got.QuorumUs != 610 {
-		t.Errorf("got %+v, want a majority after 610 µs", got)
+		t.Errorf("got %+v, want a quorum time of 610 µs", got)
 	}
 	leader.VotersFrom = 70
 	if got := JoinStages(leader, followers).rows[0]; got.QuorumUs != -1 || got.QuorumBy != 0 {
-		t.Errorf("got %+v, want no quorum before the current configuration", got)
+		t.Errorf("got %+v, want no quorum time for an entry from before the current configuration", got)
 	}
 }
 
@@ -177,11 +178,12 @@ func TestQuorumIsTheMajority(t *testing.T) {
 		{[]replicaDurable{{1, 900}}, first(1), 900, 1},
 		{[]replicaDurable{{1, 1}, {2, 2}, {3, 3}, {4, 4}, {5, 5}}, first(5), 3, 3},
 		{[]replicaDurable{{1, 1}, {2, 2}, {3, 3}, {4, 4}}, first(4), 3, 3},
-		{[]replicaDurable{{1, 900}, {2, 700}, {3, 800}, {4, 100}}, first(3), 800, 3}, // 4 is a learner
+		{[]replicaDurable{{1, 900}, {2, 700}, {3, 800}, {4, 100}}, first(3), 800, 3}, // node 4 is a learner
 		{[]replicaDurable{{1, 900}, {2, 300}}, nil, -1, 0},
 	} {
 		if us, by := quorumOf(c.durable, c.voters); us != c.us || by != c.by {
-			t.Errorf("%+v of %v: got %d by %d, want %d by %d", c.durable, c.voters, us, by, c.us, c.by)
+			t.Errorf("durable times %+v, voters %v: got a quorum at %d µs completed by node %d, want %d µs and node %d",
+				c.durable, c.voters, us, by, c.us, c.by)
 		}
 	}
 }
@@ -217,7 +219,7 @@ func TestPartsOfAProposalAddUp(t *testing.T) {
 	}
 	groups := StageGroupsOf(rows, followers, PhaseSteady)
 	if len(groups) != len(stageGroupsWanted()) || groups[0].N != len(rows) {
-		t.Fatalf("got %+v, want all groups, of all proposals", groups)
+		t.Fatalf("got %+v, want every latency group, with all proposals in the first", groups)
 	}
 	before := 0.0
 	for _, g := range groups {
@@ -225,23 +227,23 @@ func TestPartsOfAProposalAddUp(t *testing.T) {
 		for _, p := range g.Parts {
 			sum += p.MeanUs
 			if p.MeanUs < 0 {
-				t.Errorf("%s: %s takes %v µs", g.Group, p.Name, p.MeanUs)
+				t.Errorf("group %s: part %s has the negative mean %v µs", g.Group, p.Name, p.MeanUs)
 			}
 		}
 		if math.Abs(sum-g.TotalUs) > 1e-6 || g.Parts[9].Name != result.PartNotDivided || g.Parts[9].MeanUs == 0 {
-			t.Errorf("%s: the parts %+v add up to %v µs, want %v", g.Group, g.Parts, sum, g.TotalUs)
+			t.Errorf("group %s: the parts %+v add up to %v µs, want %v", g.Group, g.Parts, sum, g.TotalUs)
 		}
 		if g.Group != "all" {
 			if g.TotalUs <= before {
-				t.Errorf("%s takes %v µs, the group before %v", g.Group, g.TotalUs, before)
+				t.Errorf("group %s has a total of %v µs, want more than the previous group's %v µs", g.Group, g.TotalUs, before)
 			}
 			before = g.TotalUs
 		}
 		if g.Batch != 4 {
-			t.Errorf("%s: got batches of %v, want 4", g.Group, g.Batch)
+			t.Errorf("group %s: got a batch size of %v, want 4", g.Group, g.Batch)
 		}
 	}
 	if few := StageGroupsOf(rows[:100], followers, PhaseSteady); few[3].N != 3 || few[3].Parts != nil {
-		t.Errorf("got %+v for three proposals, want only their count", few[3])
+		t.Errorf("got %+v for a group of three proposals, want a count but no latency breakdown", few[3])
 	}
 }

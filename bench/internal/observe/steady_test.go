@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// The health of the generator's process is checked per run (rule R16), and a finding names its run.
+// The health of the load generator's process is checked for each run, and a finding names the affected run. See rule
+// R16 in docs/explanation/methodology.md.
 func TestSteadyGatesOnTheGeneratorsProcess(t *testing.T) {
 	for name, c := range map[string]struct {
 		self loadgen.Self
@@ -24,7 +25,7 @@ func TestSteadyGatesOnTheGeneratorsProcess(t *testing.T) {
 		_, invalid := s.Summary()
 		text := benchtest.Text(invalid)
 		if c.want == "" && text != "" || !strings.Contains(text, c.want) || strings.Contains(text, "run 1:") {
-			t.Errorf("%s: got %q, want %q", name, text, c.want)
+			t.Errorf("%s: got findings %q, want %q for run 2 only", name, text, c.want)
 		}
 	}
 }

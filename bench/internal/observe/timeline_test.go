@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
+// phasesOf returns a log of consecutive phases. Only the end time of the last span is used.
 func phasesOf(spans ...span) *PhaseLog {
 	p := &PhaseLog{}
 	for _, s := range spans {
@@ -21,7 +22,8 @@ func phasesOf(spans ...span) *PhaseLog {
 	return p
 }
 
-// Trap T10: a second without completions still has its 100 bins, filled with zeros.
+// A second without completions still has its 100 bins, filled with zeros. See measurement trap T10 in
+// docs/explanation/testing.md.
 func TestEveryBinHasARow(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
@@ -45,13 +47,13 @@ func TestEveryBinHasARow(t *testing.T) {
 	}
 	outageBin := bins[150]
 	if outageBin.OK != 0 || outageBin.Offered != 10 || outageBin.P99Us != -1 || outageBin.InFlight != 510 {
-		t.Errorf("got %+v in the middle of the outage, want 10 offered, none ok, no latency, 510 in flight", outageBin)
+		t.Errorf("bin during the outage: got %+v, want 10 offered, 0 ok, no p99 and 510 in flight", outageBin)
 	}
 	if b := bins[20]; b.OK != 10 || b.P99Us != -1 || b.P50Us < 0 || b.MaxUs < 0 {
 		t.Errorf("got %+v in a steady bin, want a median and a maximum, but no p99 for 10 operations", b)
 	}
 	if b := bins[200]; b.P99Us < 0 || b.OK != 1010 || b.MaxUs != 1_005_000 || b.InFlight != 0 {
-		t.Errorf("got %+v after the outage, want 1010 ok, the slowest 1005 ms", b)
+		t.Errorf("bin after the outage: got %+v, want 1010 ok and a maximum latency of 1005 ms", b)
 	}
 	for at, want := range map[int]string{
 		0: "warmup", 49: "warmup", 50: "steady", 99: "steady", 100: "leader-kill", 299: "leader-kill",
@@ -65,14 +67,14 @@ func TestEveryBinHasARow(t *testing.T) {
 func TestRunsFollowEachOtherOnTheArmsClock(t *testing.T) {
 	first := Clock{Name: "a"}.Next(7*time.Hour, 0)
 	if got := first.Us(7*time.Hour + time.Second); got != 1_000_000 {
-		t.Errorf("got %d, want 1 s", got)
+		t.Errorf("1 s into the first run: got %d µs on the arm's clock, want 1 s", got)
 	}
 	second := first.Next(9*time.Hour, 60*time.Second)
 	if got := second.Us(9 * time.Hour); got != 60_000_000 {
-		t.Errorf("got %d, want 60 s", got)
+		t.Errorf("start of the second run: got %d µs on the arm's clock, want 60 s", got)
 	}
 	if got := second.Us(Never); got != -1 {
-		t.Errorf("got %d for never, want -1", got)
+		t.Errorf("Us(Never) = %d, want -1", got)
 	}
 }
 
@@ -86,7 +88,7 @@ func TestSteadyIsMeasuredByIntendedTime(t *testing.T) {
 		t.Errorf("got %+v, want 3000 operations in 3 s", got)
 	}
 	if len(invalid) != 0 {
-		t.Errorf("got %q, want valid", invalid)
+		t.Errorf("got findings %q, want none", invalid)
 	}
 	if *got.ResponseUs.P50 != 500 {
 		t.Errorf("got p50 %v us, want 500", *got.ResponseUs.P50)
@@ -121,11 +123,11 @@ func TestSteadyGatesApplyToEachRun(t *testing.T) {
 	good := func(*loadgen.Entry) {}
 	for want, bad := range map[string]func(e *loadgen.Entry){
 		"run 2: send lag added up to 5003 µs to the p99": func(e *loadgen.Entry) {
-			if e.Seq%80 == 0 { // 1.25 % of its run, 0.1 % of all
+			if e.Seq%80 == 0 { // 1.25% of this run's operations, 0.1% of all runs
 				e.Dispatched, e.Sent, e.Done = e.Dispatched+5*ms, e.Sent+5*ms, e.Done+5*ms
 			}
 		},
-		"run 2: achieved": func(e *loadgen.Entry) { // 2 % of its run, 0.2 % of all
+		"run 2: achieved": func(e *loadgen.Entry) { // 2% of this run's operations, 0.2% of all runs
 			benchtest.End(e, e.Seq%50 == 0, loadgen.Shed)
 		},
 	} {
@@ -144,14 +146,14 @@ func TestSteadyGatesApplyToEachRun(t *testing.T) {
 	}
 }
 
-// Trap T7: failed operations raise the response time percentiles.
+// Failed operations raise the response time percentiles. See measurement trap T7 in docs/explanation/testing.md.
 func TestErrorsRaiseResponseTime(t *testing.T) {
 	s := NewSteady()
 	entries := benchtest.Ops(0, 4000*ms, func(e *loadgen.Entry) { benchtest.End(e, e.Seq%20 == 0, loadgen.Failed) })
 	s.Add(1, entries, 0, 4000*ms, nil)
 	got, _ := s.Summary()
 	if *got.ResponseUs.P99 < 9e6 {
-		t.Errorf("got p99 %v us with 5 %% failed, want their deadline of 10 s", *got.ResponseUs.P99)
+		t.Errorf("got a p99 of %v µs with 5%% failed operations, want their 10 s deadline", *got.ResponseUs.P99)
 	}
 }
 
@@ -166,7 +168,8 @@ func TestQuantilesBelowTheirMinimumAreAbsent(t *testing.T) {
 		q := QuantilesOf(values)
 		got := [3]bool{q.P50 != nil, q.P95 != nil, q.P99 != nil}
 		if got != want || *q.Min != 1 || *q.Max != float64(n) {
-			t.Errorf("n = %d: got p50, p95, p99 %v, want %v; min %v, max %v", n, got, want, *q.Min, *q.Max)
+			t.Errorf("n = %d: presence of p50, p95 and p99 is %v, want %v; minimum %v and maximum %v, want 1 and n", n, got,
+				want, *q.Min, *q.Max)
 		}
 	}
 }
@@ -205,7 +208,7 @@ func TestHistogramQuantilesMatchSample(t *testing.T) {
 	for name, pair := range map[string][2]*float64{
 		"p50": {got.P50, want.P50}, "p90": {got.P90, want.P90}, "p95": {got.P95, want.P95}, "p99": {got.P99, want.P99},
 	} {
-		if math.Abs(*pair[0]-*pair[1]) > 0.3 { // the next value is 1 away
+		if math.Abs(*pair[0]-*pair[1]) > 0.3 { // adjacent samples differ by 1 µs
 			t.Errorf("%s: got %v, want %v", name, *pair[0], *pair[1])
 		}
 	}

@@ -39,10 +39,10 @@ func TestLeaderlessTimes(t *testing.T) {
 	got := leaderless(o, killed, 0, 600*ms)
 	want := []observe.Gap{{From: 100 * ms, To: 107 * ms}, {From: 400 * ms, To: 500 * ms}}
 	if !slices.Equal(got, want) {
-		t.Errorf("got %+v, want %+v", got, want)
+		t.Errorf("got leaderless periods %+v, want %+v", got, want)
 	}
 	if got := leaderless(o, killed[:2], 0, 450*ms); len(got) != 2 || got[1].From != 400*ms {
-		t.Errorf("got %+v, want the gap that extends past the window", got)
+		t.Errorf("got leaderless periods %+v, want two, including the one that extends past the window", got)
 	}
 }
 
@@ -62,7 +62,7 @@ func TestStepStatistics(t *testing.T) {
 	s := stepRecord{kind: stepPromote, name: "promote 4", from: 950 * ms, to: 960 * ms, end: 1900 * ms}
 	got := stepOf(o, s, []observe.Gap{{From: 900 * ms, To: 970 * ms}, {From: 1890 * ms, To: 2000 * ms}}, observe.Clock{})
 	if got.OutageMs != 100.5 || got.LeaderlessMs != 30 || got.NotOK != 1 {
-		t.Errorf("got %+v, want a gap of 100.5 ms, 20+10 ms without a leader, 1 not ok", got)
+		t.Errorf("got %+v, want an outage of 100.5 ms, 30 ms without a leader and 1 unsuccessful operation", got)
 	}
 	if got.FromUs != 950_000 || got.DoneUs != 960_000 || got.EndUs != 1_900_000 || got.ResponseUs.N != 950 {
 		t.Errorf("got %+v, want the timestamps and the 950 operations that were due", got)
@@ -75,7 +75,7 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 	r := &courseRun{Run: &run.Run{Number: 2, Scenario: s}}
 	good := result.CatchUp{Behind: 1000, AppliedAtStop: 50, LogFirst: 900, CaughtUpUs: 7, Snapshots: 1}
 	if r.judgeCatchUp(&good); len(r.Findings) != 0 {
-		t.Errorf("got %q, want nothing", r.Findings)
+		t.Errorf("valid catch-up: got findings %q, want none", r.Findings)
 	}
 	for name, spoil := range map[string]func(*result.CatchUp){
 		"did not catch up": func(u *result.CatchUp) { u.CaughtUpUs = -1 },
@@ -88,12 +88,12 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 		r.Findings = nil
 		r.judgeCatchUp(&bad)
 		if got := r.Findings; benchtest.Count(got, result.SeverityInvalid) != 1 || !strings.Contains(got[0].String(), name) {
-			t.Errorf("got %q, want one that says %q", got, name)
+			t.Errorf("got findings %q, want one invalid finding that contains %q", got, name)
 		}
 	}
 }
 
-// The tail latency of a segment with actions must not come from the generator's send lag.
+// A segment of an operational scenario is invalid if the generator's send lag accounts for much of its tail latency.
 func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 	late := func(by time.Duration) []loadgen.Entry {
 		return benchtest.Ops(0, 1000*ms, func(e *loadgen.Entry) {
@@ -107,7 +107,7 @@ func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
 		want int
 	}{{ms / 2, 0}, {2 * ms, 0}, {5 * ms, 1}} {
 		if _, findings := segmentOf(observe.New(late(c.by), nil, base), s, observe.Clock{}, nil); len(findings) != c.want {
-			t.Errorf("late by %v: got %q, want %d findings", c.by, findings, c.want)
+			t.Errorf("send lag %v: got findings %q, want %d findings", c.by, findings, c.want)
 		}
 	}
 	s.control, s.name = true, segmentAfter

@@ -33,16 +33,16 @@ func TestNodesThatNeverCatchUpFailTheStep(t *testing.T) {
 		r.Sys = laggingCluster{}
 		err := r.caughtUpWith(t.Context(), []uint64{1, 4})
 		if err == nil || !strings.Contains(err.Error(), "nodes 1, 4 caught up within course.step_max (10s)") {
-			t.Errorf("at the limit: got %v", err)
+			t.Errorf("lagging node: got %v, want an error that names course.step_max", err)
 		}
 		if err := r.caughtUpWith(t.Context(), []uint64{1}); err != nil {
-			t.Errorf("node that has caught up: got %v", err)
+			t.Errorf("node that has caught up: got %v, want no error", err)
 		}
 		stopped := errors.New("stopped")
 		ctx, cancel := context.WithCancelCause(t.Context())
 		cancel(stopped)
 		if err := r.caughtUpWith(ctx, []uint64{4}); !errors.Is(err, stopped) {
-			t.Errorf("stopped: got %v, want the cause", err)
+			t.Errorf("canceled context: got %v, want the cancellation cause", err)
 		}
 	})
 }

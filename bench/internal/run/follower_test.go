@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/experiment"
 )
 
-// silentLeader is a cluster whose leader does not answer the first status requests.
+// silentLeader is a cluster whose leader is missing from the first few status replies.
 type silentLeader struct {
 	System
 	silent int
@@ -27,7 +27,8 @@ func TestFollowerIsFoundWhenTheLeaderAnswers(t *testing.T) {
 		for silent, want := range map[int]uint64{0: 1, 3: 1, 1 << 30: 0} {
 			r := &Run{Sys: &silentLeader{silent: silent}, Progress: &experiment.Progress{}}
 			if got, err := r.Follower(t.Context()); got != want || (err != nil) != (want == 0) {
-				t.Errorf("silent %d times: got %d, %v, want %d", silent, got, err, want)
+				t.Errorf("leader missing from %d status replies: got follower %d and error %v, want follower %d", silent, got, err,
+					want)
 			}
 		}
 	})

@@ -17,7 +17,8 @@ import (
 
 const ms = time.Millisecond
 
-// gate is a validity condition of rule R16 on a steady phase, and a way to violate it.
+// gate describes one validity condition of a steady phase, and a way to violate it. The name and broken fields must
+// match the table in bench/testdata/gates.txt.
 type gate struct {
 	name, broken string
 	ops          func(e *loadgen.Entry)
@@ -78,10 +79,11 @@ func (g gate) findings() []result.Finding {
 	return arm.Findings
 }
 
-// Each gate of rule R16 is violated in isolation and must be reported. bench/testdata/gates.txt has the exact wording.
+// Each validity condition is violated in isolation and must be reported with the message that bench/testdata/gates.txt
+// lists. See rule R16 in docs/explanation/methodology.md.
 func TestEveryViolatedGateIsReported(t *testing.T) {
 	if findings := (gate{}).findings(); len(findings) > 0 {
-		t.Fatalf("with nothing broken: %q", findings)
+		t.Fatalf("no condition violated: got findings %q, want none", findings)
 	}
 	for _, g := range gates(t) {
 		findings := g.findings()
@@ -93,7 +95,7 @@ func TestEveryViolatedGateIsReported(t *testing.T) {
 	}
 }
 
-// The same missing throughput is an overload if the system causes it, and a failed measurement otherwise.
+// A throughput shortfall is an overload if the system under test causes it, and an invalid measurement otherwise.
 func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 	lag := func(e *loadgen.Entry, by time.Duration) {
 		e.Dispatched, e.Sent, e.Done = e.Dispatched+by, e.Sent+by, e.Done+by
@@ -115,12 +117,12 @@ func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 		{"all operations time out", func(e *loadgen.Entry) { fail(e, loadgen.Unknown, 5000*ms) },
 			"none-acknowledged/overload"},
 		{"all operations are refused", func(e *loadgen.Entry) { fail(e, loadgen.Failed, ms) }, "none-acknowledged/invalid"},
-		{"a tenth is refused", func(e *loadgen.Entry) {
+		{"a tenth of the operations are refused", func(e *loadgen.Entry) {
 			if e.Seq%10 == 0 {
 				fail(e, loadgen.Failed, ms)
 			}
 		}, "not-acknowledged/invalid rate-not-achieved/invalid"},
-		{"the generator stalls and sheds its burst", func(e *loadgen.Entry) {
+		{"the generator stalls and sheds overdue operations", func(e *loadgen.Entry) {
 			if e.Intended < 100*ms {
 				lag(e, 100*ms-e.Intended)
 				benchtest.End(e, e.Seq%50 == 0, loadgen.Shed)
@@ -147,7 +149,7 @@ func TestFollowerOfExcludesCurrentLeader(t *testing.T) {
 		{[]NodeStatus{leader, third}, 3}, {[]NodeStatus{old, leader}, 1}, {[]NodeStatus{leader}, 0}, {[]NodeStatus{third}, 0},
 	} {
 		if got, err := FollowerOf(c.statuses); got != c.want || (err != nil) != (c.want == 0) {
-			t.Errorf("%+v: got %d, %v, want %d", c.statuses, got, err, c.want)
+			t.Errorf("FollowerOf(%+v) = %d, %v; want %d", c.statuses, got, err, c.want)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func forge(t *testing.T, p *processes, node uint64, n raft.Index) raft.Index {
 type forger struct {
 	*processes
 	t      *testing.T
-	forged raft.Index // 0: not yet
+	forged raft.Index // index of the corrupted entry; 0 until then
 }
 
 func (f *forger) Status(ctx context.Context, hash bool) []NodeStatus {
@@ -115,9 +115,9 @@ func TestDifferentLogsAreUnsafe(t *testing.T) {
 	}
 	if want := fmt.Sprintf("from %d to %[1]d", sys.forged); r.safety.Logs != "violation" ||
 		!strings.Contains(benchtest.Text(r.Findings), want) {
-		t.Errorf("got %+v, unsafe %q; want one that says %q", r.safety, r.Findings, want)
+		t.Errorf("got safety result %+v and findings %q, want a log violation that contains %q", r.safety, r.Findings, want)
 	}
 	if r.safety.Lost != 0 || r.safety.Linearizable != "ok" || r.safety.LogEntries < 50 {
-		t.Errorf("got %+v", r.safety)
+		t.Errorf("got %+v, want no lost writes, a linearizable history and at least 50 compared entries", r.safety)
 	}
 }

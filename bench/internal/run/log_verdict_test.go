@@ -12,13 +12,14 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// storedLog is an idle node. Its log starts after index first, and has one entry per byte of entries.
+// storedLog describes an idle node. Its log starts after the index first, and each byte of the entries field is one log
+// entry.
 type storedLog struct {
 	node, first, applied uint64
 	entries, hash        string
 }
 
-// storedLogs is a cluster of such nodes. It only answers status and log chain queries.
+// storedLogs is a cluster of storedLog nodes. It supports only status and log hash chain queries.
 type storedLogs struct {
 	System
 	nodes []storedLog
@@ -44,7 +45,7 @@ func TestLogOfOneNodeIsEqualToItself(t *testing.T) {
 	r := &Run{Number: 1, Sys: &storedLogs{nodes: []storedLog{{1, 0, 4, "abcd", "s"}}}}
 	r.Scenario.Nodes = 1
 	if err := r.checkLogs(t.Context()); err != nil || r.safety.Logs != "ok" || len(r.Findings) > 0 {
-		t.Errorf("got %q, invalid %q: %v", r.safety.Logs, r.Findings, err)
+		t.Errorf("got log verdict %q, findings %q and error %v, want ok and no findings", r.safety.Logs, r.Findings, err)
 	}
 }
 
@@ -59,23 +60,26 @@ func TestVerdictOfLogs(t *testing.T) {
 	}{
 		{"equal", []storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}, {3, 2, 4, "cd", "s"}}, "ok",
 			"the first 2 log entries had been compacted, so the state hashes were compared"},
-		{"stuck because it diverged", []storedLog{{1, 0, 6, "abcdef", "s"}, {2, 0, 6, "abcdef", "s"}, {3, 0, 4, "abXd", "x"}},
+		{"lagging node with a different log", []storedLog{{1, 0, 6, "abcdef", "s"}, {2, 0, 6, "abcdef", "s"},
+			{3, 0, 4, "abXd", "x"}},
 			"violation", "nodes 1 and 3 first differ at an index from 3 to 3"},
-		{"stuck, and equal so far", []storedLog{{1, 0, 6, "abcdef", "s"}, {2, 0, 6, "abcdef", "s"}, {3, 0, 4, "abcd", "q"}},
+		{"lagging node with an equal prefix", []storedLog{{1, 0, 6, "abcdef", "s"}, {2, 0, 6, "abcdef", "s"},
+			{3, 0, 4, "abcd", "q"}},
 			"unknown", "did not reach the same index"},
-		{"stuck, and the others' states differ",
+		{"lagging node, and the other states differ",
 			[]storedLog{{1, 0, 6, "abcdef", "s"}, {2, 0, 6, "abcdef", "y"}, {3, 0, 4, "abcd", "q"}},
 			"violation", "at index 6 node 2 has state y and node 1 has s"},
-		{"one is silent, and the others differ", []storedLog{{1, 0, 4, "abcd", ""}, {2, 0, 4, "aXcd", ""}},
+		{"one node does not reply, and the other logs differ", []storedLog{{1, 0, 4, "abcd", ""}, {2, 0, 4, "aXcd", ""}},
 			"violation", "first differ at an index from 2 to 2"},
-		{"one is silent, and the others are equal", []storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}},
+		{"one node does not reply, and the other logs are equal", []storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}},
 			"unknown", "2 of 3 nodes answer"},
-		{"one has only a snapshot",
+		{"one node has only a snapshot",
 			[]storedLog{{1, 0, 4, "abcd", "s"}, {2, 0, 4, "abcd", "s"}, {3, 4, 4, "", "s"}},
 			"ok", "the first 4 log entries had been compacted, so the state hashes were compared"},
 		{"only a snapshot, and no state hash",
 			[]storedLog{{1, 0, 4, "abcd", ""}, {2, 0, 4, "abcd", ""}, {3, 4, 4, "", ""}}, "unknown", "no entry that all nodes"},
-		{"behind a compacted log", []storedLog{{1, 5, 6, "f", "s"}, {2, 0, 6, "abcdef", "s"}, {3, 0, 4, "abcd", "q"}},
+		{"lagging node is behind another node's compacted log",
+			[]storedLog{{1, 5, 6, "f", "s"}, {2, 0, 6, "abcdef", "s"}, {3, 0, 4, "abcd", "q"}},
 			"unknown", "compacted its log up to 5"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -87,10 +91,10 @@ func TestVerdictOfLogs(t *testing.T) {
 				}
 				findings := benchtest.Text(r.Findings)
 				if r.safety.Logs != c.logs || !strings.Contains(findings, c.message) {
-					t.Errorf("got %q: %s; want %q: %s", r.safety.Logs, findings, c.logs, c.message)
+					t.Errorf("got verdict %q with findings %s, want %q with %s", r.safety.Logs, findings, c.logs, c.message)
 				}
 				if unsafe := benchtest.Count(r.Findings, result.SeverityUnsafe) > 0; unsafe != (c.logs == "violation") {
-					t.Errorf("logs are %q, but the findings are %q", c.logs, r.Findings)
+					t.Errorf("got verdict %q and findings %q, want an unsafe finding only for a violation", c.logs, r.Findings)
 				}
 			})
 		})

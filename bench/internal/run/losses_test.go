@@ -27,21 +27,23 @@ func TestLossesNameTheCurrentAndTheNextFault(t *testing.T) {
 			"1 during leader-shutdown and before the end of the run"},
 	} {
 		if got := lossesText(c.sent, actions); got != c.want {
-			t.Errorf("%v: got %q, want %q", c.sent, got, c.want)
+			t.Errorf("writes sent at %v: got %q, want %q", c.sent, got, c.want)
 		}
 	}
 	if got := lossesText([]time.Duration{ms}, nil); got != "" {
-		t.Errorf("got %q without a fault", got)
+		t.Errorf("run without faults: got %q, want an empty description", got)
 	}
 }
 
+// TestWitnessNamesItsFaults checks that a witness (the operations that demonstrate a safety violation) lists the faults
+// that overlap it.
 func TestWitnessNamesItsFaults(t *testing.T) {
 	const us = time.Microsecond
 	r := &Run{Number: 2, from: 1000 * us}
 	act := func(at time.Duration, node uint64, kind, note string) {
 		r.Actions = append(r.Actions, Action{At: r.from + at*us, Node: node, Kind: kind, Note: note})
 	}
-	act(1, 1, result.EventKill, "leader-kill") // before the witness
+	act(1, 1, result.EventKill, "leader-kill") // before the first witness operation
 	act(2, 1, result.EventRestart, "")
 	act(20, 1, result.EventKill, "power-loss")
 	act(20, 2, result.EventKill, "power-loss")
@@ -50,7 +52,7 @@ func TestWitnessNamesItsFaults(t *testing.T) {
 	act(30, 1, result.EventCutLinks, "leader-isolate") // never healed
 	act(31, 1, result.EventPause, "a note")
 	act(35, 1, result.EventResume, "")
-	act(60, 2, result.EventKill, "leader-kill") // after the witness
+	act(60, 2, result.EventKill, "leader-kill") // after the last witness operation
 	got := r.locate(&result.Witness{Ops: []result.WitnessOp{{SentUs: 1010, DoneUs: 1011}, {SentUs: 1040, DoneUs: 1041}}})
 	want := &result.Witness{
 		Run: 2, Ops: []result.WitnessOp{{SentUs: 10, DoneUs: 11}, {SentUs: 40, DoneUs: 41}},

@@ -27,11 +27,11 @@ func TestLoadStepsAreSummarizedSeparately(t *testing.T) {
 	a.recordSteps(r)
 	if len(a.steps) != 2 || a.steps[0].Run != 2 || a.steps[1].ResponseUs.N != 3000 ||
 		*a.steps[0].ResponseUs.P50 >= 50_000 || *a.steps[1].ResponseUs.P50 < 50_000 {
-		t.Errorf("got %+v, want a step of 1000 and a slower one of 3000 operations", a.steps)
+		t.Errorf("got steps %+v, want a fast step of 1000 operations and a slow step of 3000", a.steps)
 	}
 	a.steady.Add(2, r.Entries, 0, 4000*ms, nil)
 	_, notes := a.steady.Summary()
 	if text := benchtest.Text(notes); strings.Contains(text, "not steady") {
-		t.Errorf("got %q for a rate that changes", text)
+		t.Errorf("got findings %q, want no latency drift finding for a stepped load", text)
 	}
 }

@@ -29,15 +29,17 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		busy  bool
 		want  bool
 	}{
-		{name: "nothing happened", ops: normal, left: 1},
+		{name: "no disturbance", ops: normal, left: 1},
 		{name: "the generator was late", ops: late, left: 1},
 		{name: "other processes were busy", ops: normal, busy: true, left: 1, want: true},
 		{name: "no repeats left", ops: late, busy: true},
-		{name: "the wire was late", ops: normal, found: []result.FindingCode{finding.WireLate}, left: 1, want: true},
+		{name: "the emulated network delivered packets late", ops: normal, found: []result.FindingCode{finding.WireLate},
+			left: 1, want: true},
 		{name: "the system was slow", ops: slow, left: 1},
-		{name: "overloaded, and a little late", ops: func(e *loadgen.Entry) { late(e); e.Done += e.Intended }, left: 1},
+		{name: "overloaded system and slightly late generator",
+			ops: func(e *loadgen.Entry) { late(e); e.Done += e.Intended }, left: 1},
 		{name: "an operation failed", ops: failed, left: 1},
-		{name: "busy, and unsafe", ops: late, busy: true,
+		{name: "busy host and a safety violation", ops: late, busy: true,
 			found: []result.FindingCode{finding.WritesLost}, left: 1},
 	} {
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
@@ -53,7 +55,8 @@ func TestOnlyDisturbedRunsAreRepeated(t *testing.T) {
 		got := NewClusters(e, nil).again(arm, r, nil)
 		e.Progress.Stop()
 		if got != c.want || got != (e.Again < c.left) || got != (len(arm.Findings) == 1) {
-			t.Errorf("%s: got %v, %d left, and %q; want %v, and a note of it", c.name, got, e.Again, arm.Findings, c.want)
+			t.Errorf("%s: got repeat = %v, %d repeats remaining and findings %q; want repeat = %v, with one finding per repeat",
+				c.name, got, e.Again, arm.Findings, c.want)
 		}
 	}
 }

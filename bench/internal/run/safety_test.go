@@ -20,7 +20,7 @@ func TestUndecidedLinearizabilityIsInvalid(t *testing.T) {
 	}
 	want := result.Safety{Acked: 10, Checkable: 10, CheckedOps: 7, Linearizable: "unknown"}
 	if r.safety != want || len(r.Findings) != 1 || r.Findings[0].Severity != result.SeverityInvalid {
-		t.Errorf("got %+v, unsafe %q; want %+v, safe", r.safety, r.Findings, want)
+		t.Errorf("got safety result %+v and findings %q, want %+v and one invalid finding", r.safety, r.Findings, want)
 	}
 }
 

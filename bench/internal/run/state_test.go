@@ -34,7 +34,8 @@ func TestFailedMaintenanceIsReported(t *testing.T) {
 		stop()
 		if f := r.Findings; len(f) != 1 || f[0].Code != finding.MaintenanceFailed || f[0].Severity != want ||
 			r.Actions[1].Kind != result.EventMaintenance {
-			t.Errorf("after %s: got %+v and %+v, want an event and the severity %s", earlier, f, r.Actions, want)
+			t.Errorf("after a %s event: got findings %+v and events %+v, want a maintenance event and severity %s", earlier, f,
+				r.Actions, want)
 		}
 	}
 }

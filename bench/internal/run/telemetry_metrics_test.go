@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
+// exporter is a system with one node that exports a constant metric.
 type exporter struct{ System }
 
 func (exporter) Look(context.Context) []system.Seen { return nil }

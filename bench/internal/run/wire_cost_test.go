@@ -16,23 +16,23 @@ func TestWireCostNeedsTwoCompleteReadings(t *testing.T) {
 	cost := r.wire.perCommit()
 	if cost == nil || cost.Commits != 100 || cost.Messages != 4 || cost.Bytes != 500 || *cost.Segments != 3 ||
 		cost.Calls != 4 {
-		t.Errorf("got %+v", cost)
+		t.Errorf("got %+v, want 100 commits, each with 4 messages, 500 bytes, 3 segments and 4 system calls", cost)
 	}
 	for name, pair := range map[string][2]wireReading{
-		"a node did not answer": {before, {commit: 200, socket: after.socket}},
+		"a node did not reply":  {before, {commit: 200, socket: after.socket}},
 		"nothing was committed": {before, {ok: true, commit: 100, socket: after.socket}},
 		"a node restarted":      {after, {ok: true, commit: 300, socket: before.socket}},
 	} {
 		r := &Run{}
 		r.noteWire(pair[0], pair[1])
 		if cost := r.wire.perCommit(); cost != nil {
-			t.Errorf("%s: got %+v, want nothing", name, cost)
+			t.Errorf("%s: got %+v, want no cost per commit", name, cost)
 		}
 	}
 }
 
 func TestUncountedSegmentsAreNull(t *testing.T) {
 	if cost := (wireCost{commits: 2, bytes: 10}).perCommit(); cost.Segments != nil || cost.Bytes != 5 {
-		t.Errorf("got %+v", cost)
+		t.Errorf("got %+v, want 5 bytes per commit and no segment count", cost)
 	}
 }

@@ -19,7 +19,8 @@ func TestOnlyReadsAfterTheFirstFaultCount(t *testing.T) {
 		}
 		r.Entries = []loadgen.Entry{{Kind: loadgen.Get, Outcome: loadgen.OK, Sent: sent}}
 		if r.Record(arm); len(r.Findings) != findings {
-			t.Errorf("read at %d: got %v, want %d findings", sent, r.Findings, findings)
+			t.Errorf("first fault at 2 ns, only read sent at %d ns: got findings %v, want %d findings", sent, r.Findings,
+				findings)
 		}
 	}
 }
@@ -31,7 +32,7 @@ func TestADeposedLeaderIsTestedOnlyBehindAPartition(t *testing.T) {
 		{Fault: "leader-kill", ToDeposed: 1}:                 false,
 	} {
 		if got := testedDeposed(row); got != want {
-			t.Errorf("%+v: got %t, want %t", row, got, want)
+			t.Errorf("testedDeposed(%+v) = %t, want %t", row, got, want)
 		}
 	}
 }

@@ -17,7 +17,8 @@ import (
 type model struct {
 	product.Conn
 	random *rand.Rand
-	// bug reorders the commands of one connection, or of the interleaved round if merged is set. It may be nil.
+	// bug reorders the commands of the first connection. If merged is set, it reorders the interleaved commands of both
+	// connections instead. It may be nil.
 	bug    func([]*loadgen.Op)
 	merged bool
 }
@@ -70,7 +71,7 @@ func runRounds(t *testing.T, m model, rounds int) *pipelines {
 func TestPipelinesPassAServerThatKeepsTheOrder(t *testing.T) {
 	const rounds = 5000
 	if p := runRounds(t, model{}, rounds); p.result.Verdict != check.VerdictOK || p.result.Checked < 10*rounds {
-		t.Errorf("got %+v and the witness %+v, want ok", p.result, p.result.Witness)
+		t.Errorf("got result %+v with counterexample %+v, want verdict ok", p.result, p.result.Witness)
 	}
 }
 
@@ -90,7 +91,8 @@ func TestPipelinesCatchEveryKindOfReordering(t *testing.T) {
 			}
 		}
 	}
-	// A read waits for later writes, except those of its own connection to its key, so no single key shows the anomaly.
+	// Each read is moved after a following write to a different key. The history of each single key stays valid, so only a
+	// check across keys finds the anomaly.
 	lateAcrossKeys := func(ops []*loadgen.Op) {
 		for i := range len(ops) - 1 {
 			if ops[i].Kind == loadgen.Get && ops[i+1].Kind == loadgen.Set && string(ops[i].Key) != string(ops[i+1].Key) {
@@ -99,16 +101,17 @@ func TestPipelinesCatchEveryKindOfReordering(t *testing.T) {
 		}
 	}
 	for name, m := range map[string]model{
-		"a read sees a later write":                    {bug: first(loadgen.Set), merged: true},
-		"a read sees it only through the other client": {bug: lateAcrossKeys},
-		"a read misses an earlier write":               {bug: first(loadgen.Get)},
-		"writes are reordered":                         {bug: swap(loadgen.Set)},
-		"reads are reordered":                          {bug: swap(loadgen.Get)},
+		"a read sees a later write":                      {bug: first(loadgen.Set), merged: true},
+		"a read sees a later write via the other client": {bug: lateAcrossKeys},
+		"a read misses an earlier write":                 {bug: first(loadgen.Get)},
+		"writes are reordered":                           {bug: swap(loadgen.Set)},
+		"reads are reordered":                            {bug: swap(loadgen.Get)},
 	} {
 		p := runRounds(t, m, 3000)
-		t.Logf("%s: %d rounds", name, p.wrong)
+		t.Logf("%s: %d rounds had a violation", name, p.wrong)
 		if w := p.result.Witness; p.wrong == 0 || w == nil || len(w.Ops) < 2 || len(w.Ops) > 6 {
-			t.Errorf("%s: got %d violations and the witness %+v", name, p.wrong, w)
+			t.Errorf("%s: got %d violations with counterexample %+v, want a counterexample of 2 to 6 operations", name, p.wrong,
+				w)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
+// instant is a target that completes every operation immediately.
 type instant struct{ loadgen.Target }
 
 func (instant) Submit(op *loadgen.Op, done func(*loadgen.Op)) { done(op) }
@@ -17,21 +18,21 @@ func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
 		p.keyPrefix, target.earlier = prefix, append(target.earlier, p)
 	}
 	reads := map[byte]int{}
-	for seq := uint64(2400); seq < 5600; seq++ { // on average, the attempt is as long as each earlier one
+	for seq := uint64(2400); seq < 5600; seq++ { // this attempt averages 4000 operations, like each earlier one
 		for _, kind := range []loadgen.OpKind{loadgen.Get, loadgen.Set} {
 			own := loadgen.Workload{KeyPrefix: "c"}.Key(seq)
 			target.Submit(&loadgen.Op{Seq: seq, Kind: kind, Key: []byte(own)}, func(op *loadgen.Op) {
 				if key, _ := loadgen.KeyNumber(op.Key); kind == loadgen.Get && !sampled(key) && !sampled(seq) {
 					reads[op.Key[0]]++
 				} else if string(op.Key) != own {
-					t.Fatalf("%v of %s went to %s", kind, own, op.Key)
+					t.Fatalf("%v of key %s was redirected to key %s, want the key unchanged", kind, own, op.Key)
 				}
 			})
 		}
 	}
 	for _, prefix := range []byte("abc") {
 		if n := reads[prefix]; n < 900 || n > 1100 {
-			t.Errorf("attempt %c got %d of 3000 reads, want a third", prefix, n)
+			t.Errorf("the keys of attempt %c got %d of about 3000 reads, want a third", prefix, n)
 		}
 	}
 }

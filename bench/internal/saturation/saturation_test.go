@@ -18,7 +18,8 @@ import (
 
 const ms = time.Millisecond
 
-// searchFor runs the search against a function that models the system. It also returns the number of points.
+// searchFor runs the rate search against a function that models the system. It returns the finished search and the
+// number of attempts.
 func searchFor(t *testing.T, o scenario.Saturation, answer func(rate float64, attempt int) string) (*rateSearch, int) {
 	t.Helper()
 	s := newRateSearch(&o)
@@ -29,19 +30,21 @@ func searchFor(t *testing.T, o scenario.Saturation, answer func(rate float64, at
 			return s, points
 		}
 		if number < 0 || number > topOf(&o) || attempt > 3 {
-			t.Fatalf("got rate number %d of %d, attempt %d", number, topOf(&o), attempt)
+			t.Fatalf("got rate index %d (maximum %d) and attempt %d (maximum 3), want both within range", number, topOf(&o),
+				attempt)
 		}
 		if points++; points > 1000 {
 			t.Fatal("the search does not end")
 		}
 		s.learn(answer(rateOf(&o, number), attempt))
 		if s.low >= s.high {
-			t.Fatalf("got low %d, high %d", s.low, s.high)
+			t.Fatalf("got search interval from %d to %d, want the lower end below the upper end", s.low, s.high)
 		}
 	}
 }
 
-// For any limit of the system, the knee is at or below the limit, and the next rate is above it.
+// For any throughput limit of the system, the knee (the highest sustained rate) is at or below the limit, and the next
+// higher rate is above it.
 func TestSearchFindsTheLimit(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
@@ -55,9 +58,10 @@ func TestSearchFindsTheLimit(t *testing.T) {
 			}
 			return result.OutcomeMissed
 		})
-		// The ramp-up, two attempts at the rate that ends it, and at most two per bisection.
+		// The search needs the ramp-up, two attempts at the rate that ends the ramp-up, and at most two attempts per
+		// bisection.
 		if pointsMax := topOf(&o)/strideOf(&o) + 4 + 2*o.Refine; points > pointsMax {
-			t.Fatalf("%+v: got %d points, want at most %d", o, points, pointsMax)
+			t.Fatalf("%+v: got %d attempts, want at most %d", o, points, pointsMax)
 		}
 		knee, ok := s.knee()
 		switch {
@@ -66,10 +70,11 @@ func TestSearchFindsTheLimit(t *testing.T) {
 		case ok && rateOf(&o, knee) > limit:
 			t.Fatalf("%+v: got knee %v above the limit %v", o, rateOf(&o, knee), limit)
 		case ok && knee < topOf(&o) && (rateOf(&o, knee+1) <= limit || s.bound != result.BoundSystem):
-			t.Fatalf("%+v: got knee %v, bound %s; the next rate %v is within the limit %v", o, rateOf(&o, knee), s.bound,
+			t.Fatalf("%+v: got knee %v limited by %s and next rate %v, want the system as cause and a next rate above %v", o,
+				rateOf(&o, knee), s.bound,
 				rateOf(&o, knee+1), limit)
 		case ok && knee == topOf(&o) && s.bound != result.BoundRange:
-			t.Fatalf("%+v: got bound %s at the top", o, s.bound)
+			t.Fatalf("%+v: the knee is the maximum rate and is limited by %s, want it limited by the search range", o, s.bound)
 		}
 	}
 }
@@ -78,16 +83,16 @@ func TestSearchFindsTheLimit(t *testing.T) {
 func TestSearchTakesTheBestOfThree(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	for name, c := range map[string]struct {
-		outcomes    []string // of the attempts at the second rate
+		outcomes    []string // outcomes of the attempts at the second rate
 		held        bool
 		bound       string
 		wantedTries int
 	}{
-		"a hiccup":           {[]string{"missed", "held", "held"}, true, "", 3},
-		"once by chance":     {[]string{"missed", "held", "missed"}, false, result.BoundSystem, 3},
+		"one chance failure": {[]string{"missed", "held", "held"}, true, "", 3},
+		"one chance success": {[]string{"missed", "held", "missed"}, false, result.BoundSystem, 3},
 		"over the limit":     {[]string{"missed", "missed"}, false, result.BoundSystem, 2},
 		"a late generator":   {[]string{"invalid", "invalid"}, false, result.BoundGenerator, 2},
-		"late, then over":    {[]string{"invalid", "missed"}, false, result.BoundGenerator, 2},
+		"late, then missed":  {[]string{"invalid", "missed"}, false, result.BoundGenerator, 2},
 		"late once":          {[]string{"invalid", "held", "held"}, true, "", 3},
 		"late, held, missed": {[]string{"invalid", "held", "missed"}, false, result.BoundGenerator, 3},
 	} {
@@ -96,16 +101,17 @@ func TestSearchTakesTheBestOfThree(t *testing.T) {
 		s.learn(result.OutcomeHeld)
 		first, _, _ := s.next()
 		if first != number+strideOf(&o) {
-			t.Fatalf("%s: got rate %d after %d", name, first, number)
+			t.Fatalf("%s: got rate index %d after %d, want one ramp-up step higher", name, first, number)
 		}
 		for i, outcome := range c.outcomes {
 			if at, attempt, _ := s.next(); at != first || attempt != i+1 {
-				t.Errorf("%s: got rate %d, attempt %d; want %d, %d", name, at, attempt, first, i+1)
+				t.Errorf("%s: got rate index %d and attempt %d, want %d and %d", name, at, attempt, first, i+1)
 			}
 			s.learn(outcome)
 		}
 		if c.held != (s.low == first) || !c.held && (s.high != first || s.bound != c.bound) {
-			t.Errorf("%s: got low %d, high %d, bound %s after rate %d", name, s.low, s.high, s.bound, first)
+			t.Errorf("%s: got search interval %d to %d, limited by %s, after the attempts at rate index %d", name, s.low,
+				s.high, s.bound, first)
 		}
 	}
 }
@@ -132,7 +138,7 @@ func TestNoiseDoesNotBiasKnee(t *testing.T) {
 	}
 }
 
-// pointOf returns a point of 4 s at 1000/s. The function end may modify each operation.
+// pointOf returns one attempt of 4 s at 1000 ops/s. The function end may modify each operation.
 func pointOf(end func(e *loadgen.Entry)) *heldPoint {
 	entries := benchtest.Ops(0, 4000*ms, end)
 	return &heldPoint{
@@ -141,7 +147,7 @@ func pointOf(end func(e *loadgen.Entry)) *heldPoint {
 	}
 }
 
-// A missed point counts as the system's limit only if the generator was on time.
+// An attempt that misses its rate counts against the system only if the generator was on time.
 func TestPointOutcomes(t *testing.T) {
 	later := func(d time.Duration) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) { e.Done += d }
@@ -191,8 +197,8 @@ func TestPointOutcomes(t *testing.T) {
 	}
 }
 
-// At a share of the knee, a p99 above the limit is a valid result. A late generator or an unachieved rate is invalid.
-// Only the last attempt counts.
+// At a fraction of the knee, a p99 above the SLO is a valid result. A late generator or an unachieved rate is invalid.
+// Only the last attempt at each fraction counts.
 func TestSharesApplySteadyPhaseGates(t *testing.T) {
 	share := func(share float64, end func(e *loadgen.Entry)) *heldPoint {
 		p := pointOf(end)
@@ -218,14 +224,14 @@ func TestSharesApplySteadyPhaseGates(t *testing.T) {
 		}
 	}
 	if strings.Contains(text, "30%") || strings.Contains(text, "50%") {
-		t.Errorf("got %q, want no finding for shares whose last attempt was on time", text)
+		t.Errorf("got %q, want no finding at 0.3 or 0.5 times the knee, where the last attempt was on time", text)
 	}
 }
 
 func TestBacklogCountsUnansweredDueOperations(t *testing.T) {
 	p := pointOf(func(e *loadgen.Entry) { e.Done = e.Intended + 100*ms })
 	if from, to := backlogAt(p.entries, 0), backlogAt(p.entries, 4000*ms); from != 0 || to != 100 {
-		t.Errorf("got %d and %d, want 0 and 100", from, to)
+		t.Errorf("got a backlog of %d at the start and %d at the end, want 0 and 100", from, to)
 	}
 }
 
@@ -271,13 +277,14 @@ func TestSaturationSummary(t *testing.T) {
 	}
 	got, invalid := s.summary(&o)
 	if len(invalid) != 0 || got.MaxPerS != 570 || got.Knee.N != 2 || got.Knee.Low != nil || !got.LowerBound {
-		t.Errorf("got %+v, %q; want a knee of 570 over 2 runs without an interval, as a lower bound", got, invalid)
+		t.Errorf("got %+v and findings %q, want a knee of at least 570/s from 2 runs, without a confidence interval", got,
+			invalid)
 	}
 	if p := got.Points[1]; p.Missed != 2 || p.Invalid != 2 || p.Runs != 2 || p.P50Us != 210 || p.P50OverUs.N != 2 {
-		t.Errorf("got %+v, want the two attempts whose generator was on time", p)
+		t.Errorf("got %+v, want latencies only from the two attempts whose generator was on time", p)
 	}
 	if p := got.Shares[0]; p.P50Us.N != 2 || *p.P50Us.Median != 75 || p.P999Us.Median != nil || p.MaxUs != 720 {
-		t.Errorf("got %+v, want the last attempt of each run", p)
+		t.Errorf("got %+v, want latencies from the last attempt of each run", p)
 	}
 	summary := result.Summary{Schema: result.SummarySchema, Verdict: result.VerdictOK,
 		Arms: []result.Arm{{Name: "a", Saturation: got}}}
@@ -300,7 +307,7 @@ func TestMissedFirstRateIsAnOverloadUnlessTheGeneratorWasLate(t *testing.T) {
 	} {
 		f := noKnee(result.SaturationRun{Run: 1, NextPerS: new(float64), Bound: bound}, nil)
 		if f.Severity != want || strings.Contains(f.Advice(), "quieter") != (bound == result.BoundGenerator) {
-			t.Errorf("bound %s: got %s, %q", bound, f.Severity, f.Advice())
+			t.Errorf("search limited by %s: got severity %s and advice %q", bound, f.Severity, f.Advice())
 		}
 	}
 }
@@ -324,19 +331,21 @@ func TestOnlyHostEvidenceExcusesAnAttemptAndOnlyForALimitedTime(t *testing.T) {
 		{outcome: result.OutcomeHeld, disturbed: disturbed.disturbed},
 	} {
 		if r.excuse(p) {
-			t.Errorf("%+v is excused", p)
+			t.Errorf("attempt %+v is ignored as disturbed, want it to count", p)
 		}
 	}
 	for i, want := range []bool{true, true, true, false} {
 		if got := r.excuse(disturbed); got != want {
-			t.Errorf("disturbed attempt %d: got %v, want %v", i+1, got, want)
+			t.Errorf("disturbed attempt %d: got ignored = %v, want %v", i+1, got, want)
 		}
 	}
 }
 
+// TestStallsDoNotEndTheSearchForABurst checks that isolated stalls do not end the search for the burst rate, which is
+// the highest rate that a short attempt sustains.
 func TestStallsDoNotEndTheSearchForABurst(t *testing.T) {
 	for name, c := range map[string]struct {
-		stalls         []int   // the attempts with a stall, from 0; negated if the stall delays all operations
+		stalls         []int   // indexes of the attempts with a stall; negated if it delays all operations
 		tail, overload float64 // the rates above which p99 and p50 exceed the limit
 		want           float64
 	}{
@@ -368,7 +377,7 @@ func TestStallsDoNotEndTheSearchForABurst(t *testing.T) {
 		}
 		knee, ok := r.rates.knee()
 		if r.rates.high != knee+1 || ok != (c.want > 0) || ok && rateOf(&o, knee) != c.want {
-			t.Errorf("%s: got %+v, want a burst of %v/s", name, r.rates, c.want)
+			t.Errorf("%s: got search state %+v, want a burst rate of %v/s", name, r.rates, c.want)
 		}
 	}
 }

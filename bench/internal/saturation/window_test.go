@@ -11,19 +11,21 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
+// TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed checks that an attempt is extended to make up for time in which
+// the host was busy, but not for stalls of the system under test.
 func TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed(t *testing.T) {
 	const s = time.Second
 	for name, c := range map[string]struct {
 		busy, slow hostwatch.Span
 		end        time.Duration
 		replace    bool
-		gap        time.Duration // between the slow operations, less 1 ms
+		gap        time.Duration // slow operations are gap + 1 ms apart
 	}{
 		"quiet":           {end: 30 * s, replace: true},
 		"system stall":    {slow: hostwatch.Span{From: 5 * s, To: 7 * s}, end: 6 * s, replace: true},
 		"host stall":      {hostwatch.Span{From: 5 * s, To: 7 * s}, hostwatch.Span{From: 5 * s, To: 8 * s}, 35 * s, true, 0},
 		"one short stall": {slow: hostwatch.Span{From: 20 * s, To: 20*s + 250*ms}, end: 30 * s, replace: true},
-		"a slow end":      {slow: hostwatch.Span{From: 20 * s, To: 30 * s}, gap: 39 * ms, end: 29 * s, replace: true},
+		"slow at the end": {slow: hostwatch.Span{From: 20 * s, To: 30 * s}, gap: 39 * ms, end: 29 * s, replace: true},
 		"always busy":     {busy: hostwatch.Span{To: 60 * s}, end: 30 * s},
 	} {
 		w := &window{host: &hostwatch.Meter{}, length: 30 * s, slo: 50 * ms, slowMax: 300}
@@ -44,7 +46,7 @@ func TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed(t *testing.T) {
 			over, replace = w.over(now)
 		}
 		if now != c.end || replace != c.replace {
-			t.Errorf("%s: ended at %v with replace %v, want %v and %v", name, now, replace, c.end, c.replace)
+			t.Errorf("%s: the attempt ended at %v with replace = %v, want %v and %v", name, now, replace, c.end, c.replace)
 		}
 	}
 	stall := []hostwatch.Span{{From: s, To: 2 * s}}
@@ -54,10 +56,12 @@ func TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed(t *testing.T) {
 		}
 	}), 0, 4*s, stall)
 	if got.DurationS != 3 || got.OfferedPerS != 1000 || *got.ResponseUs.Max > 50_000 || len(got.Violations()) > 0 {
-		t.Errorf("without the stall: got %v", got)
+		t.Errorf("statistics excluding the stall: got %v, want 3 s at 1000/s without slow operations or violations", got)
 	}
 }
 
+// TestConfirmationLowersBurstToSustainableRate checks that long attempts (confirmations) correct the rate found by
+// short attempts (the burst rate) to one that the system sustains.
 func TestConfirmationLowersBurstToSustainableRate(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	within := func(limit, rate float64) string {
@@ -74,7 +78,8 @@ func TestConfirmationLowersBurstToSustainableRate(t *testing.T) {
 		if ok != (lasts >= 1000) || ok && (rateOf(&o, knee) > lasts || s.high != knee+1) ||
 			rateOf(&o, s.high) <= lasts ||
 			attempts > 15 || lasts == 70_000 && rateOf(&o, knee) < 45_000 {
-			t.Errorf("%v/s lasts: got rates %d to %d after %d attempts", lasts, knee, s.high, attempts)
+			t.Errorf("sustainable rate %v/s: got knee index %d and upper index %d after %d attempts", lasts, knee, s.high,
+				attempts)
 		}
 	}
 }

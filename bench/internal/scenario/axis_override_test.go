@@ -16,13 +16,13 @@ func TestDurabilityAxisReplacesLogAxis(t *testing.T) {
 	}
 	arms, err := Arms(s)
 	if err != nil || len(arms) != 2 || arms[0].Scenario.Log != "pebble" || arms[1].Scenario.Log != "mem" {
-		t.Errorf("%+v, %v, want an arm on pebble and one in memory", arms, err)
+		t.Errorf("got arms %+v and error %v, want one arm with log pebble and one with log mem", arms, err)
 	}
 	if err := s.Axis("log=pebble,segments"); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Arms(s); err == nil || !strings.Contains(err.Error(), "left out with durability mem") {
-		t.Errorf("an arm in memory and on pebble: %v, want it refused", err)
+		t.Errorf("log axis set after durability=mem: got %v, want an error about the conflict", err)
 	}
 }
 
@@ -36,6 +36,6 @@ func TestPayloadAxisReplacesScenarioPayloads(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := SizesOf(s.Closed); len(got) != 1 || got[0] != 64 {
-		t.Errorf("sizes %v, want 64 B", got)
+		t.Errorf("got payload sizes %v, want only 64 B", got)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+// armsOf parses a scenario and returns its arms by name.
 func armsOf(t *testing.T, text string) map[string]Scenario {
 	t.Helper()
 	arms, err := Arms(parsed(t, text))
@@ -42,7 +43,7 @@ func TestShorthandAxesReachTheNodes(t *testing.T) {
 			}
 			rtt += s.majorityTrip()
 			if c.Raft.MessageEntriesMax != want.entries || c.Raft.InflightMessagesMax != want.messages || rtt != want.rtt {
-				t.Errorf("%q, %s: got %+v and rtt %v, want %+v", kind, name, c.Raft, rtt, want)
+				t.Errorf("%q, arm %s: got Raft settings %+v and RTT %v, want %+v", kind, name, c.Raft, rtt, want)
 			}
 			if want := s.Placement != PlacementNetns; c.EnableFaults != want {
 				t.Errorf("%q, %s: got fault injection %v, want %v in every arm", kind, name, c.EnableFaults, want)
@@ -55,10 +56,10 @@ func TestRTTArmsShareTheirTimeouts(t *testing.T) {
 	arms := armsOf(t, "placement: netns\nlink: {profile: ocean}\naxes: {rtt: [0, 100ms]}")
 	near, far := arms["rtt=0"], arms["rtt=100ms"]
 	if near.Election.Min != Duration(time.Second) || near.Election != far.Election || near.Heartbeat != far.Heartbeat {
-		t.Errorf("got %v and %v, want a minimum of 1s in both", near.Election, far.Election)
+		t.Errorf("got election timeouts %v and %v, want both equal, with a minimum of 1s", near.Election, far.Election)
 	}
 	if near.Link.Delay != 0 {
-		t.Errorf("rtt=0 has the delay %v of its profile", near.Link.Delay)
+		t.Errorf("arm rtt=0: got link delay %v, want 0 instead of the link profile's delay", near.Link.Delay)
 	}
 }
 
@@ -92,7 +93,7 @@ func TestShorthandAxesAreRefusedInOneLine(t *testing.T) {
 
 func TestAnObjectiveBelowTheRoundTripIsRefusedOnlyForRTTArms(t *testing.T) {
 	for _, text := range []string{
-		"axes: {link.delay: [0s, 5ms]}", "link: {delay: 5ms}", // as in earlier releases
+		"axes: {link.delay: [0s, 5ms]}", "link: {delay: 5ms}", // accepted because earlier releases accepted them
 		"link: {delay: 5ms}\naxes: {slo_p99: [50ms, 100ms]}", "axes: {rtt: [0, 10ms], slo_p99: [50ms, 100ms]}",
 	} {
 		armsOf(t, "saturation: {}\n"+text)

@@ -14,7 +14,8 @@ func TestElectionAxisSetsAllTimesOfAnArm(t *testing.T) {
 	first := arms[0].Scenario
 	want := Election{Min: Duration(12 * time.Millisecond), Max: Duration(24 * time.Millisecond)}
 	if len(arms) != 5 || first.Election != want || first.Heartbeat != Duration(6*time.Millisecond) {
-		t.Errorf("got %d arms, the first with %v and %v", len(arms), first.Election, first.Heartbeat)
+		t.Errorf("got %d arms, the first with election timeout %v and heartbeat %v; want 5 arms, 12ms to 24ms and 6ms",
+			len(arms), first.Election, first.Heartbeat)
 	}
 	options := ClusterOptions(first, t.TempDir(), "raftmark").Config
 	if options.TickInterval != time.Millisecond {
@@ -27,7 +28,7 @@ func TestElectionAxisRejectsMalformedValues(t *testing.T) {
 		s := Scenario{}
 		err := s.Set("election", text)
 		if err == nil || !strings.Contains(err.Error(), "MIN..MAX/HEARTBEAT") {
-			t.Errorf("%q: got %v", text, err)
+			t.Errorf("election=%q: got %v, want an error that shows the expected format", text, err)
 		}
 	}
 }

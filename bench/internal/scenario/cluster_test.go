@@ -29,11 +29,11 @@ func TestNodesHaveFaultPortsOnlyWhenNeeded(t *testing.T) {
 func TestTooManyOperationsCauseWarning(t *testing.T) {
 	const text = "name: x\nload: {rate: 1000/s}\ntrial: {settle: 5s, watch: 5s}\nfaults: [{kind: leader-kill, trials: "
 	if got := TooMany(parsed(t, text+"100}]\n")); got != "" {
-		t.Errorf("100 trials: got %q", got)
+		t.Errorf("100 trials: got the warning %q, want none", got)
 	}
 	got := TooMany(parsed(t, text+"1000}]\n"))
 	if !strings.Contains(got, "only the first 4.2 million are recorded") {
-		t.Errorf("1000 trials: got %q", got)
+		t.Errorf("1000 trials: got %q, want a warning about the recording limit", got)
 	}
 	for _, s := range builtin(t) {
 		for _, p := range Profiles() {
@@ -44,7 +44,7 @@ func TestTooManyOperationsCauseWarning(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got := TooMany(s); got != "" {
-				t.Errorf("%s with profile %s: %s", s.Name, p.Name, got)
+				t.Errorf("built-in scenario %s with profile %s: unexpected warning: %s", s.Name, p.Name, got)
 			}
 		}
 	}
@@ -69,7 +69,7 @@ func builtin(t *testing.T) map[string]Scenario {
 	t.Helper()
 	files, err := filepath.Glob("../../scenarios/*.yaml")
 	if err != nil || len(files) == 0 {
-		t.Fatalf("%d scenarios, %v", len(files), err)
+		t.Fatalf("found %d scenario files with error %v, want at least one", len(files), err)
 	}
 	all := map[string]Scenario{}
 	for _, file := range files {

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// axisSamples has two values for each axis that are valid wherever the axis has an effect.
+// axisSamples lists two values for each axis. The values are valid in every scenario in which the axis has an effect.
 const axisSamples = `adaptive_timeout=false,true adaptive_window=false,true append_streams=1,2 backlog_entries=10,20
 batch=1,64 congestion=cubic,reno disconnect_hints=false,true disk_delay=10ms,30ms disk_stall_max=1s,2s
 durability=fsync,none election=150ms..300ms/50ms,200ms..400ms/50ms election.max=300ms,400ms election.min=150ms,200ms
@@ -24,8 +24,8 @@ transport=tcp,tls uncommitted_entries_max=10000,20000 node.reads=index,log
 batching=on,off pipelining=on,off rtt=0,8ms slo_p99=20ms,30ms routing=leader,all
 load.preload=off,on load.maintenance=none,compact:1s`
 
-// The test lists the axes that each kind accepts, independently of the table of rules. A new axis fails until it has a
-// sample and a place in these lists.
+// The test lists the axes that each kind of scenario accepts, independently of effectRules. A new axis fails the test
+// until it is added to axisSamples and to these lists.
 func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 	const (
 		peers = "adaptive_timeout adaptive_window disconnect_hints inflight_bytes_max inflight_messages_max " +
@@ -62,7 +62,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 	samples := strings.Fields(axisSamples)
 	for _, key := range AxisKeys() {
 		if !slices.ContainsFunc(samples, func(sample string) bool { return strings.HasPrefix(sample, key+"=") }) {
-			t.Errorf("the axis %s has no sample", key)
+			t.Errorf("the axis %s is missing from axisSamples", key)
 		}
 	}
 	for text, accepted := range kinds {
@@ -78,12 +78,13 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 			key, _, _ := strings.Cut(sample, "=")
 			_, err := Arms(s)
 			if want := slices.Contains(strings.Fields(accepted), key); want != (err == nil) {
-				t.Errorf("%q with %s: got %v, want accepted = %v", text, sample, err, want)
+				t.Errorf("scenario %q with axis %s: got error %v, want accepted = %v", text, sample, err, want)
 			}
 		}
 	}
 }
 
+// without returns the space-separated keys of all that are not in some.
 func without(all, some string) string {
 	return strings.Join(slices.DeleteFunc(strings.Fields(all), func(key string) bool {
 		return slices.Contains(strings.Fields(some), key)
@@ -142,7 +143,7 @@ func TestAWarningOrRefusalNamesTheKeyThatWasMeant(t *testing.T) {
 		compares := strings.Contains(text, "axes") && !strings.Contains(text, "[64]")
 		if got := strings.Join(notes, "\n"); (want == "") != (got == "") || !strings.Contains(got, want) ||
 			(err != nil) != (compares && want != "") {
-			t.Errorf("%q: got %q and the error %v, want %q", text, got, err, want)
+			t.Errorf("scenario %q: got messages %q and error %v, want a message with %q", text, got, err, want)
 		}
 	}
 }
@@ -183,11 +184,11 @@ func TestPublishedScenariosAreValid(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: %v", path, err)
 		} else if keys := ineffectiveKeys(s, arms); len(keys) > 0 {
-			t.Errorf("%s: %v", path, keys)
+			t.Errorf("%s has keys without effect: %v", path, keys)
 		}
 		return nil
 	})
 	if err != nil || found == 0 {
-		t.Fatalf("%d scenarios, %v", found, err)
+		t.Fatalf("found %d published scenarios with error %v, want at least one", found, err)
 	}
 }

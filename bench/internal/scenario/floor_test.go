@@ -28,10 +28,10 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 		{"slow disks", func(s *Scenario) { s.SyncDelay = Duration(2 * time.Millisecond) }, 10 + 50 + 3000},
 		{"memory", func(s *Scenario) { s.Log = "mem" }, 10 + 50},
 		{"closed loop", func(s *Scenario) { s.Closed = &Closed{Payload: 128} }, 50 + 1000},
-		{"another payload", func(s *Scenario) { s.Load.Payload = 4096 }, 0},
-		{"a sample that is too small", func(s *Scenario) { s.Transport = "tls" }, 0},
-		{"another tuning", func(s *Scenario) { s.Congestion = "reno" }, 0},
-		{"not measured", func(s *Scenario) { s.Transport = "mem" }, 0},
+		{"uncalibrated payload size", func(s *Scenario) { s.Load.Payload = 4096 }, 0},
+		{"calibration without a median", func(s *Scenario) { s.Transport = "tls" }, 0},
+		{"uncalibrated congestion control", func(s *Scenario) { s.Congestion = "reno" }, 0},
+		{"uncalibrated transport", func(s *Scenario) { s.Transport = "mem" }, 0},
 		{"another system", func(s *Scenario) { s.System, s.Closed = SystemFloor, &Closed{Payload: 128} }, 0},
 		{"transport benchmark", func(s *Scenario) { s.Exchange = &Exchange{} }, 0},
 	} {
@@ -39,7 +39,7 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 		test.change(&s)
 		got := FloorUs(s, &c)
 		if (got == nil) != (test.want == 0) || got != nil && *got != test.want {
-			t.Errorf("%s: got %v, want %v", test.name, value(got), test.want)
+			t.Errorf("%s: got an estimated minimum latency of %v µs, want %v", test.name, value(got), test.want)
 		}
 	}
 	for _, missing := range []result.Calibration{
@@ -47,11 +47,12 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 		{FsyncUs: c.FsyncUs, RTTUs: c.RTTUs},
 	} {
 		if got := FloorUs(base, &missing); got != nil {
-			t.Errorf("%+v: got a minimum latency of %v", missing, *got)
+			t.Errorf("incomplete calibration %+v: got a minimum latency of %v, want no estimate", missing, *got)
 		}
 	}
 }
 
+// value dereferences v for printing.
 func value(v *float64) any {
 	if v == nil {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// defaultsOfAllKeys returns every key of a scenario file with its default. A section has nil.
+// defaultsOfAllKeys returns every key of a scenario file with its default value. Keys that name a section map to nil.
 func defaultsOfAllKeys() map[string]any {
 	s := Default()
 	s.Closed, s.Course, s.Exchange = new(DefaultClosed()), new(DefaultCourse()), new(DefaultExchange())
@@ -41,7 +41,7 @@ func TestEveryKeyIsDocumentedWithItsDefault(t *testing.T) {
 		want, exists := defaults[e.Name]
 		delete(defaults, e.Name)
 		if !exists || e.Unit == "" || e.Meaning == "" || e.Default == "" && want != nil {
-			t.Errorf("%+v: want a key that exists, once, with a unit, a default and a meaning", e)
+			t.Errorf("documentation entry %+v: want an existing key, listed once, with a unit, a default and a meaning", e)
 		}
 		if want == nil || reflect.ValueOf(want).IsZero() {
 			continue
@@ -49,7 +49,7 @@ func TestEveryKeyIsDocumentedWithItsDefault(t *testing.T) {
 		got := reflect.New(reflect.TypeOf(want))
 		err := textfile.Unmarshal([]byte(e.Default), got.Interface())
 		if err != nil || !reflect.DeepEqual(got.Elem().Interface(), want) {
-			t.Errorf("%s: documented default %s (%v), want %v", e.Name, e.Default, err, want)
+			t.Errorf("%s: got the documented default %s (parse error %v), want %v", e.Name, e.Default, err, want)
 		}
 	}
 	for key := range defaults {
@@ -62,7 +62,7 @@ func TestEveryAxisIsDocumented(t *testing.T) {
 	for _, e := range scenariodoc.Axes() {
 		names = append(names, e.Name)
 		if e.Unit == "" || e.Default == "" || e.Meaning == "" {
-			t.Errorf("%+v: want a unit, a default and a meaning", e)
+			t.Errorf("documentation entry %+v: want a unit, a default and a meaning", e)
 		}
 		if keys := Default().keysOfAxis(e.Name); e.Key != "" && !slices.Equal(keys, []string{e.Key}) {
 			t.Errorf("%s is documented to set %s, but sets %v", e.Name, e.Key, keys)

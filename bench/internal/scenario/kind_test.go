@@ -12,15 +12,16 @@ func TestKindAndPlacementFollowTheFields(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := KindOf(s).Section; got != SectionSaturation || !NodeProcesses(s) {
-		t.Errorf("parsed: got the kind %q, node processes %v", got, NodeProcesses(s))
+		t.Errorf("after parsing: got kind %q and NodeProcesses = %v, want saturation and true", got, NodeProcesses(s))
 	}
 	s.Saturation, s.Closed, s.Placement = nil, new(DefaultClosed()), PlacementInproc
 	if got := KindOf(s).Section; got != SectionClosed || NodeProcesses(s) {
-		t.Errorf("changed: got the kind %q, node processes %v", got, NodeProcesses(s))
+		t.Errorf("after changing the fields: got kind %q and NodeProcesses = %v, want closed and false", got,
+			NodeProcesses(s))
 	}
 	s.Closed, s.Placement = nil, PlacementService
 	if got := KindOf(s).Section; got != "" || !Foreign(s) {
-		t.Errorf("without a section: got the kind %q, foreign %v", got, Foreign(s))
+		t.Errorf("external service: got kind %q and Foreign = %v, want no kind and true", got, Foreign(s))
 	}
 }
 
@@ -36,14 +37,15 @@ func TestEveryKindIsComplete(t *testing.T) {
 			t.Errorf("%s: got the defaults %+v, want those of an empty section, %+v", kind.Section, s, parsed)
 		}
 		if got := KindOf(s).Section; got != kind.Section {
-			t.Errorf("%s: its section selects %q", kind.Section, got)
+			t.Errorf("a scenario with the section %s has the kind %q, want the section's name", kind.Section, got)
 		}
 		if kind.validate == nil || kind.planned(s) <= 0 || len(kind.ignores(s)) == 0 {
 			t.Errorf("%s lacks its validation, duration estimate or ignored keys", kind.Section)
 		}
 		_, known := valuesOf(s)[kind.payloadKey]
 		if has := kind.payloadKey != ""; known != has || (kind.copyPayload != nil) != has {
-			t.Errorf("%s: the payload key %q does not exist, or lacks copyPayload", kind.Section, kind.payloadKey)
+			t.Errorf("%s: the payload key %q must exist and have a copyPayload function, or both must be unset", kind.Section,
+				kind.payloadKey)
 		}
 	}
 }

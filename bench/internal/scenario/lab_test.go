@@ -10,6 +10,8 @@ import (
 
 const ms = time.Millisecond
 
+// parseLab parses a scenario that runs in the network lab, where network namespaces and emulated links separate the
+// nodes.
 func parseLab(t *testing.T, text string) Scenario {
 	t.Helper()
 	s, err := Parse("lab", []byte("name: lab\nplacement: netns\n"+text))
@@ -27,7 +29,7 @@ func TestElectionsFollowTheRoundTrip(t *testing.T) {
 		{"link: {delay: 5ms}", 50 * ms, 150 * ms, 300 * ms}, // the defaults already exceed ten round trips
 		{"link: {delay: 75ms}", 500 * ms, 1500 * ms, 3000 * ms},
 		{"link: {delay: 75ms}\nelection: {round_trips: 4}", 200 * ms, 600 * ms, 1200 * ms},
-		{"links: [{from: 3, delay: 75ms}]", 500 * ms, 1500 * ms, 3000 * ms}, // the slowest decides
+		{"links: [{from: 3, delay: 75ms}]", 500 * ms, 1500 * ms, 3000 * ms}, // the slowest link sets the timeouts
 		{"client_link: {delay: 75ms}", 50 * ms, 150 * ms, 300 * ms},         // client links do not affect elections
 	} {
 		arms, err := Arms(parseLab(t, c.text))
@@ -37,7 +39,8 @@ func TestElectionsFollowTheRoundTrip(t *testing.T) {
 		s := arms[0].Scenario
 		want := Election{Min: Duration(c.low), Max: Duration(c.top), RoundTrips: s.Election.RoundTrips}
 		if s.Heartbeat != Duration(c.heartbeat) || s.Election != want {
-			t.Errorf("%s: heartbeat %v, elections %v to %v; want %v, %v to %v", c.text, s.Heartbeat, s.Election.Min,
+			t.Errorf("%s: got heartbeat %v and election timeout %v to %v, want %v and %v to %v", c.text, s.Heartbeat,
+				s.Election.Min,
 				s.Election.Max, c.heartbeat, c.low, c.top)
 		}
 	}
@@ -48,7 +51,7 @@ func TestLabPlanMatchesScenarioLinks(t *testing.T) {
 		"links: [{from: 3, delay: 40ms}, {from: 1, to: 2, delay: 7ms, one_way: true}]\nclient_link: {delay: 2ms}")
 	plan := LabPlan(s, 5)
 	if err := plan.Validate(); err != nil || plan.Seed != 5 {
-		t.Errorf("seed %d, %v", plan.Seed, err)
+		t.Errorf("got seed %d and validation error %v, want seed 5 and a valid plan", plan.Seed, err)
 	}
 	for _, c := range []struct {
 		from, to int
@@ -58,14 +61,14 @@ func TestLabPlanMatchesScenarioLinks(t *testing.T) {
 		{netlab.ClientHost, 3, 2 * ms}, {3, netlab.ClientHost, 2 * ms},
 	} {
 		if got := plan.Between(c.from, c.to).Delay; got != c.want {
-			t.Errorf("from %d to %d: %v, want %v", c.from, c.to, got, c.want)
+			t.Errorf("delay from host %d to host %d: got %v, want %v", c.from, c.to, got, c.want)
 		}
 	}
 	if l := plan.Between(2, 1); l.Loss != 0.01 || l.Burst != 3 || l.Rate != 1_000_000 || l.Queue != 64<<10 {
-		t.Errorf("got %+v", l)
+		t.Errorf("link from node 2 to node 1: got %+v, want the scenario's loss, burst, bandwidth and queue", l)
 	}
 	if c := ClusterOptions(s, "", "").Config; len(c.LinkFaults) > 0 || c.EnableFaults {
-		t.Errorf("the nodes duplicate the lab's link emulation: %+v", c.LinkFaults)
+		t.Errorf("got link faults %+v in the nodes, want none, because the network lab emulates the links", c.LinkFaults)
 	}
 }
 

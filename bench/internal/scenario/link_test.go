@@ -38,7 +38,7 @@ func TestLinkConditions(t *testing.T) {
 	}
 	again, err := Parse("again", text)
 	if err != nil || again.Link != s.Link {
-		t.Errorf("got %+v, %v from\n%s", again.Link, err, text)
+		t.Errorf("got link %+v and error %v, want the original link after parsing\n%s", again.Link, err, text)
 	}
 	for _, bad := range []string{
 		"link.delay=100ms", "link.jitter=6ms", "link.loss=0.9", "link.bandwidth=1kB/s", "transport=mem",

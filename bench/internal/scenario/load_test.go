@@ -7,11 +7,11 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// The keys of a scenario become the generator's schedule, which the generator accepts.
+// The load settings of a scenario are converted to a valid schedule for the load generator.
 func TestStepsAndRampsReachTheGenerator(t *testing.T) {
 	for name, c := range map[string]struct {
 		text       string
-		operations float64 // with a warm-up of 1 s
+		operations float64 // expected total, including a warm-up of 1 s
 		want       loadgen.Options
 	}{
 		"step": {

@@ -17,7 +17,7 @@ func TestNodeSettingsReachTheNodes(t *testing.T) {
 	}
 	arms, err := Arms(s)
 	if err != nil || len(arms) != 2 {
-		t.Fatalf("got %d arms, %v, want 2", len(arms), err)
+		t.Fatalf("got %d arms and error %v, want 2 arms", len(arms), err)
 	}
 	for i, want := range []string{"index", "log"} {
 		c := ClusterOptions(arms[i].Scenario, "", "").Config
@@ -31,7 +31,7 @@ func TestNodeSettingsReachTheNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	if again, err := Parse("again", text); err != nil || len(again.Node) != 2 {
-		t.Errorf("got %v, %v from\n%s", again.Node, err, text)
+		t.Errorf("got node settings %v and error %v, want both settings after parsing\n%s", again.Node, err, text)
 	}
 }
 

@@ -27,7 +27,7 @@ func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 		}
 		want := p.Link.wire().WithDefaults()
 		if nodes, clients := plan.Between(1, 2), plan.Between(netlab.ClientHost, 1); nodes != want || clients != want {
-			t.Errorf("%s: nodes have %+v, clients %+v, want %+v", p.Name, nodes, clients, want)
+			t.Errorf("%s: got node link %+v and client link %+v, want %+v for both", p.Name, nodes, clients, want)
 		}
 		if electionMin := max(150*time.Millisecond, 20*want.Delay); armScenario.Election.Min != Duration(electionMin) {
 			t.Errorf("%s: election.min is %v, want %v", p.Name, armScenario.Election.Min, electionMin)
@@ -38,7 +38,7 @@ func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 		}
 		var stored struct{ Link map[string]any }
 		if err := yaml.Unmarshal(text, &stored); err != nil || stored.Link["loss"] != p.Link.Loss {
-			t.Errorf("%s: the loss is stored as %#v, %v; want %v", p.Name, stored.Link["loss"], err, p.Link.Loss)
+			t.Errorf("%s: got stored loss %#v and error %v, want %v", p.Name, stored.Link["loss"], err, p.Link.Loss)
 		}
 	}
 }
@@ -63,7 +63,7 @@ func TestProfilesHaveSources(t *testing.T) {
 		slices.Sort(sourced)
 		slices.Sort(values)
 		if !reflect.DeepEqual(sourced, values) {
-			t.Errorf("%s: sources for %v, want them for %v", p.Name, sourced, values)
+			t.Errorf("%s: got sources for the keys %v, want sources for %v", p.Name, sourced, values)
 		}
 	}
 }
@@ -71,7 +71,7 @@ func TestProfilesHaveSources(t *testing.T) {
 func TestGivenValuesWinOverTheProfile(t *testing.T) {
 	for _, c := range []struct {
 		text string
-		want string // of the link from node 1 to node 2
+		want string // description of the link from node 1 to node 2
 	}{
 		{"link: {profile: zones, loss: 0.01}", "zones, delay 500µs, jitter 50µs, loss 0.01"},
 		{"link: {profile: zones, loss: 0}", "zones, delay 500µs, jitter 50µs"},
@@ -89,7 +89,7 @@ func TestGivenValuesWinOverTheProfile(t *testing.T) {
 		}
 		again, err := Parse("stored", text)
 		if err != nil || !reflect.DeepEqual(again, s) {
-			t.Errorf("%s\ncame back as %+v, %v from\n%s", c.text, again, err, text)
+			t.Errorf("%s\nchanged in a round trip: got %+v and error %v after parsing\n%s", c.text, again, err, text)
 		}
 		arms, err := Arms(again)
 		if err != nil {
@@ -120,7 +120,7 @@ func TestProfileAxisReplacesLinkSettings(t *testing.T) {
 		{"link.profile=zones", "zones, delay 500µs, jitter 50µs"}, {"link.profile=ocean", "ocean, delay 65ms, jitter 1ms"},
 	} {
 		if got := arms[i]; got.Name != want.name || got.Scenario.Link.String() != want.link {
-			t.Errorf("got %s with %s, want %+v", got.Name, got.Scenario.Link, want)
+			t.Errorf("got arm %s with link %s, want %+v", got.Name, got.Scenario.Link, want)
 		}
 	}
 }

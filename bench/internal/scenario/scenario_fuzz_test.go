@@ -11,7 +11,7 @@ import (
 func FuzzScenario(f *testing.F) {
 	files, err := filepath.Glob("../../scenarios/*.yaml")
 	if err != nil || len(files) == 0 {
-		f.Fatalf("%d scenarios, %v", len(files), err)
+		f.Fatalf("found %d scenario files with error %v, want at least one", len(files), err)
 	}
 	bad, err := filepath.Glob(filepath.Join("testdata", "bad", "*.yaml"))
 	if err != nil {
@@ -37,7 +37,7 @@ func FuzzScenario(f *testing.F) {
 		}
 		again, err := Parse("f.yaml", encoded)
 		if err != nil || !reflect.DeepEqual(again, s) {
-			t.Errorf("%+v came back as %+v, %v, through\n%s", s, again, err, encoded)
+			t.Errorf("%+v changed in a round trip: got %+v and error %v after parsing\n%s", s, again, err, encoded)
 		}
 	})
 }

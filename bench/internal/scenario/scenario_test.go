@@ -41,11 +41,11 @@ func TestUnits(t *testing.T) {
 	}
 	if s.Load.Rate != 12.5 || s.Load.Payload != 4096 || s.Load.Timeout != Duration(2*time.Second) ||
 		s.Heartbeat != Duration(20*time.Millisecond) || s.Election.Max != Duration(2*time.Second) {
-		t.Errorf("got %+v", s)
+		t.Errorf("got %+v, want rate 12.5, payload 4096, timeout 2s, heartbeat 20ms and election.max 2s", s)
 	}
 }
 
-// TestBadScenarios pins the error lines of each testdata/bad/*.yaml in its .golden.txt.
+// The errors for each file testdata/bad/NAME.yaml must match testdata/bad/NAME.golden.txt.
 func TestBadScenarios(t *testing.T) {
 	files, err := filepath.Glob("testdata/bad/*.yaml")
 	if err != nil || len(files) == 0 {
@@ -59,7 +59,7 @@ func TestBadScenarios(t *testing.T) {
 			}
 			_, err = Parse(filepath.Base(file), text)
 			if err == nil {
-				t.Fatal("accepted")
+				t.Fatal("Parse accepted the invalid scenario")
 			}
 			golden := strings.TrimSuffix(file, ".yaml") + ".golden.txt"
 			if *update {
@@ -93,7 +93,8 @@ func TestArms(t *testing.T) {
 	for _, arm := range arms {
 		names = append(names, arm.Name)
 		if arm.Scenario.Nodes != 5 || arm.Scenario.Axes != nil {
-			t.Errorf("arm %s: got nodes %d, axes %v", arm.Name, arm.Scenario.Nodes, arm.Scenario.Axes)
+			t.Errorf("arm %s: got %d nodes and axes %v, want 5 nodes and no axes", arm.Name, arm.Scenario.Nodes,
+				arm.Scenario.Axes)
 		}
 	}
 	want := []string{
@@ -111,7 +112,7 @@ func TestArms(t *testing.T) {
 func TestArmWithoutAxesIsNamedByItsTransport(t *testing.T) {
 	arms, err := Arms(Default())
 	if err != nil || len(arms) != 1 || arms[0].Name != "transport=tcp" {
-		t.Errorf("got %v, %v", arms, err)
+		t.Errorf("got arms %v and error %v, want one arm named transport=tcp", arms, err)
 	}
 }
 
@@ -158,11 +159,11 @@ func TestDurabilityAxis(t *testing.T) {
 	}
 	for _, arm := range arms {
 		if class := string(DurabilityOf(arm.Scenario)); "durability="+class != arm.Name {
-			t.Errorf("arm %s has class %s", arm.Name, class)
+			t.Errorf("arm %s has durability %s, want the one in its name", arm.Name, class)
 		}
 	}
 	if err := s.Axis("durability=fsync,paper"); err == nil || !strings.Contains(err.Error(), "fsync, none or mem") {
-		t.Errorf("got %v, want an error that lists the classes", err)
+		t.Errorf("got %v, want an error that lists the valid durability values", err)
 	}
 }
 
@@ -179,7 +180,7 @@ func TestUnsupportedSyncDelayIsRejected(t *testing.T) {
 		s.SyncDelay = Duration(time.Millisecond)
 		change(&s)
 		if err := s.Validate(); err == nil || !strings.Contains(err.Error(), "sync_delay is ") {
-			t.Errorf("got %v, want sync_delay refused", err)
+			t.Errorf("got %v, want an error about sync_delay", err)
 		}
 	}
 }
@@ -195,7 +196,7 @@ func TestScenarioRoundTrips(t *testing.T) {
 			t.Fatalf("%v\nin\n%s", err, text)
 		}
 		if !reflect.DeepEqual(back, s) {
-			t.Errorf("got\n%+v\nwant\n%+v\nthrough\n%s", back, s, text)
+			t.Errorf("got\n%+v\nwant\n%+v\nafter parsing\n%s", back, s, text)
 		}
 	}
 }

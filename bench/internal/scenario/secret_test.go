@@ -8,6 +8,6 @@ func TestArmNamesHaveNoSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 	if arm := arms[1]; arm.Name != "vars.db_password=REDACTED-2" || arm.Scenario.Vars["db_password"] != "two" {
-		t.Errorf("got the arm %s with %v", arm.Name, arm.Scenario.Vars)
+		t.Errorf("got arm %s with variables %v, want the password redacted in the name only", arm.Name, arm.Scenario.Vars)
 	}
 }

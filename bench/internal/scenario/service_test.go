@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A scenario for a service is stored without node settings, and can be read back.
+// A scenario adapted to an external service is stored without raftmark's node settings, and can be read back.
 func TestScenarioOnService(t *testing.T) {
 	s := Default()
 	s.Name, s.Description, s.Transport, s.Heartbeat = "mine", "Three processes.", "quic", Duration(20*time.Millisecond)
@@ -19,7 +19,7 @@ func TestScenarioOnService(t *testing.T) {
 	}
 	for _, other := range []string{"transport", "heartbeat", "election", "log:", "Three processes"} {
 		if strings.Contains(string(text), other) {
-			t.Errorf("got %s in\n%s", other, text)
+			t.Errorf("the stored scenario contains %s, want it removed:\n%s", other, text)
 		}
 	}
 	back, err := Parse("service.yaml", text)
@@ -27,14 +27,14 @@ func TestScenarioOnService(t *testing.T) {
 		t.Fatal(err)
 	}
 	if again, err := Marshal(back); err != nil || string(again) != string(text) {
-		t.Errorf("got %s, %v; want\n%s", again, err, text)
+		t.Errorf("after a round trip: got %s and error %v, want\n%s", again, err, text)
 	}
 	arms, err := Arms(back)
 	if err != nil || len(arms) != 2 || arms[0].Name != "rate=100/s" || arms[0].Scenario.Nodes != 5 {
-		t.Errorf("got %+v, %v; want two arms of five servers", arms, err)
+		t.Errorf("got arms %+v and error %v, want two arms of five servers", arms, err)
 	}
 	if DurabilityOf(on) != "" || FaultWithin(on) != time.Second {
-		t.Errorf("got durability %q, faults within %v; want none and 1s for a service", DurabilityOf(on), FaultWithin(on))
+		t.Errorf("got durability %q and FaultWithin = %v, want no durability and 1s", DurabilityOf(on), FaultWithin(on))
 	}
 }
 

@@ -16,7 +16,7 @@ func TestSyncDelayDelaysCommits(t *testing.T) {
 		t.Fatal(err)
 	}
 	if o := ClusterOptions(s, "", "").Config; !o.EnableFaults || len(o.DiskFaults) != 1 {
-		t.Fatalf("got %+v", o)
+		t.Fatalf("got node configuration %+v, want fault injection with one disk fault rule", o)
 	}
 	nodes, err := cluster.StartInproc(t.Context(), cluster.InprocOptions{
 		Dir: t.TempDir(), Transport: "tcp", LogStorage: "pebble", Machine: "mem", DiskFaults: s.diskRules(),

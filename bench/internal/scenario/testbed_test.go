@@ -6,6 +6,8 @@ import (
 	"testing"
 )
 
+// TestScenarioOnTestbedHasNoSettingsOfOwnNodes checks that adapting a scenario to a testbed (another system, described
+// by a system file) drops the settings that apply only to raftmark nodes.
 func TestScenarioOnTestbedHasNoSettingsOfOwnNodes(t *testing.T) {
 	s, err := Parse("s.yaml", []byte("heartbeat: 20ms\nlink: {delay: 1ms}\nfaults: [{kind: leader-kill}]\n"+
 		"axes: {transport: [tcp, quic], nodes: [3, 5]}\n"))
@@ -14,7 +16,7 @@ func TestScenarioOnTestbedHasNoSettingsOfOwnNodes(t *testing.T) {
 	}
 	on, dropped := OnTestbed(s, "etcd")
 	if want := []string{"heartbeat", "axes.transport"}; !slices.Equal(dropped, want) {
-		t.Errorf("dropped %v, want %v", dropped, want)
+		t.Errorf("got dropped keys %v, want %v", dropped, want)
 	}
 	for _, axis := range []string{"heartbeat=10,100", "rtt=0,400ms", "vars.rate=7"} {
 		if err := on.Axis(axis); err != nil {
@@ -27,7 +29,7 @@ func TestScenarioOnTestbedHasNoSettingsOfOwnNodes(t *testing.T) {
 	}
 	for _, own := range []string{"transport", "election", "log:", "sync"} {
 		if strings.Contains(string(text), own) {
-			t.Errorf("got %s in\n%s", own, text)
+			t.Errorf("the stored scenario contains the raftmark node setting %s:\n%s", own, text)
 		}
 	}
 	back, err := Parse("stored.yaml", text)
@@ -36,15 +38,15 @@ func TestScenarioOnTestbedHasNoSettingsOfOwnNodes(t *testing.T) {
 	}
 	arms, err := Arms(back)
 	if err != nil || len(arms) != 8 || !InLab(back) {
-		t.Fatalf("got %d arms, %v, in the lab: %v; want 8 in the lab", len(arms), err, InLab(back))
+		t.Fatalf("got %d arms, error %v and InLab = %v, want 8 arms in the network lab", len(arms), err, InLab(back))
 	}
 	last := arms[7].Scenario
 	if arms[7].Name != "heartbeat=100,nodes=5,rtt=400ms" || last.System != "etcd" || last.Vars["heartbeat"] != "100" ||
 		last.Vars["rate"] != "7" || last.Heartbeat != Default().Heartbeat || last.Load.Rate != s.Load.Rate {
-		t.Errorf("got arm %s: %+v", arms[7].Name, last)
+		t.Errorf("got arm %s: %+v; want heartbeat and rate as variables of the etcd system file only", arms[7].Name, last)
 	}
 	if DurabilityOf(last) != "" || NeedsFaultPorts(last) || last.hasFloor() {
-		t.Error("the arm has properties of raftmark's own nodes")
+		t.Error("the arm has a durability, fault injection or a latency estimate, which only raftmark nodes have")
 	}
 }
 

@@ -16,14 +16,14 @@ func TestTuningReachesTheNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	if o := ClusterOptions(s, "", "").Config; o.AppendStreams != 4 || !o.HeartbeatDatagrams {
-		t.Errorf("got %+v", o)
+		t.Errorf("got node configuration %+v, want 4 append streams and heartbeat datagrams", o)
 	}
 	text, err := Marshal(s)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if again, err := Parse("again", text); err != nil || again.Tuning != s.Tuning {
-		t.Errorf("got %+v, %v from\n%s", again.Tuning, err, text)
+		t.Errorf("got tuning %+v and error %v, want the original tuning after parsing\n%s", again.Tuning, err, text)
 	}
 	tcp := Default()
 	if err := tcp.Axis("congestion=reno,cubic"); err != nil {
@@ -31,7 +31,7 @@ func TestTuningReachesTheNodes(t *testing.T) {
 	}
 	arms, err := Arms(tcp)
 	if err != nil || len(arms) != 2 || ClusterOptions(arms[0].Scenario, "", "").Config.Congestion != "reno" {
-		t.Errorf("got %+v, %v", arms, err)
+		t.Errorf("got arms %+v and error %v, want two arms, the first with congestion control reno", arms, err)
 	}
 }
 
@@ -57,7 +57,7 @@ func TestUnsupportedTuningIsRejected(t *testing.T) {
 		}
 		_, err := Arms(s)
 		if err == nil || !strings.Contains(err.Error(), field+" is ") {
-			t.Errorf("%s: got %v, want %s refused", axes, err, field)
+			t.Errorf("%s: got %v, want an error about %s", axes, err, field)
 		}
 	}
 }

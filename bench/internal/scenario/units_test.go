@@ -17,7 +17,8 @@ func TestUnitsInScenarios(t *testing.T) {
 		s, err := Parse("x.yaml", []byte(text))
 		if err != nil || s.Load.Rate != 5000 || s.Load.Payload != 64_000 || s.Load.Keys != 2000 ||
 			time.Duration(s.Steady) != 150*time.Second {
-			t.Errorf("%q: got %+v, steady %v, %v", text, s.Load, s.Steady, err)
+			t.Errorf("%q: got load %+v, steady %v and error %v, want 5000/s, 64000 B, 2000 keys and 150s", text, s.Load,
+				s.Steady, err)
 		}
 	}
 	var s Scenario
@@ -28,6 +29,6 @@ func TestUnitsInScenarios(t *testing.T) {
 	}
 	if l := s.Load; l.Rate != 5000 || l.Payload != 64_000 || l.Keys != 2000 ||
 		time.Duration(l.Timeout) != 150*time.Second {
-		t.Errorf("axes: got %+v", l)
+		t.Errorf("values given to Set: got load %+v, want 5000/s, 64000 B, 2000 keys and a timeout of 150s", l)
 	}
 }

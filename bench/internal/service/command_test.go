@@ -20,7 +20,7 @@ func TestCommandQuotesSubstitutedValues(t *testing.T) {
 		out, err := cmd.CombinedOutput()
 		if want := strings.Join([]string{host, "6379", "2", host, "6379", "{unknown}", ""}, "|"); err != nil ||
 			string(out) != want {
-			t.Errorf("%s: got %s, %v; want %s", command, out, err, want)
+			t.Errorf("%s: got output %s and error %v, want %s", command, out, err, want)
 		}
 	}
 }
@@ -38,17 +38,17 @@ func TestCommandReturnsWhileBackgroundServerRuns(t *testing.T) {
 	began := time.Now()
 	out, err := runCommand(t.Context(), redact.New(), "sleep 60 & echo $!", nil)
 	if took := time.Since(began); err != nil || took > 30*time.Second {
-		t.Errorf("got %v after %v, want an immediate return", err, took)
+		t.Errorf("got error %v after %v, want an immediate return", err, took)
 	}
 	if left, err := exec.Command("kill", "-9", out).CombinedOutput(); err != nil {
-		t.Errorf("the server %q is not running: %v: %s", out, err, left)
+		t.Errorf("the background process %q is not running: kill returned %v: %s", out, err, left)
 	}
 }
 
 func TestCommandErrorIncludesOutput(t *testing.T) {
 	_, err := runCommand(t.Context(), redact.New(), "echo no such; echo unit >&2; exit 5", nil)
 	if err == nil || !strings.HasSuffix(err.Error(), "exit status 5: no such unit") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error with the exit status and the command's output", err)
 	}
 }
 
@@ -56,6 +56,6 @@ func TestFailedCommandRevealsNoSecret(t *testing.T) {
 	o := Options{Password: "known", Kill: "f() { echo known $2 >&2; exit 1; }; f -a hunter2x"}
 	_, err := runCommand(t.Context(), o.Redactor(), o.Kill, nil)
 	if err == nil || !strings.HasSuffix(err.Error(), "f -a REDACTED: exit status 1: REDACTED REDACTED") {
-		t.Errorf("got %v", err)
+		t.Errorf("got %v, want an error with both passwords redacted", err)
 	}
 }

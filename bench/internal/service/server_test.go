@@ -29,7 +29,7 @@ func TestRoleQueriesFollowTheTimeout(t *testing.T) {
 				s.Close()
 			}
 			if (err == nil) != opens {
-				t.Errorf("within %v: got %v", within, err)
+				t.Errorf("timeout %v: got error %v, want success only with the 1 min timeout", within, err)
 			}
 		}
 	})

@@ -45,6 +45,7 @@ func roles(t *testing.T, answers ...string) (o Options, all []*atomic.Value) {
 	return o, all
 }
 
+// look lists the nodes that Look reports, with the leader's term, such as "1, 2 leads in 1, 3".
 func look(t *testing.T, s *Servers) string {
 	t.Helper()
 	var all []string
@@ -63,7 +64,7 @@ func TestLookTracksFailover(t *testing.T) {
 	o, roleReply := roles(t, replica, master, replica)
 	s, err := Open(t.Context(), o)
 	if err != nil || !s.Found()[1].Leads || s.Found()[0].Leads {
-		t.Fatalf("got %+v; want node 2 to lead", err)
+		t.Fatalf("got error %+v, want success with node 2 as the leader", err)
 	}
 	defer s.Close()
 	for _, step := range []struct{ one, two, want string }{
@@ -139,10 +140,10 @@ func TestFailedKillCommandIsAnError(t *testing.T) {
 	}
 	defer s.Close()
 	if _, _, err := s.Kill(t.Context(), 1); err == nil || !strings.Contains(err.Error(), "exit status 1") {
-		t.Errorf("got %v", err)
+		t.Errorf("Kill returned %v, want an error with the command's exit status", err)
 	}
 	if err := s.Release(); err != nil || !s.Running(1) {
-		t.Errorf("got %v, down %v; want it to be found running", err, !s.Running(1))
+		t.Errorf("after Release: got error %v and node down = %v, want the node running", err, !s.Running(1))
 	}
 }
 
@@ -172,18 +173,19 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 	}()
 	commanded, gone, err := s.Kill(t.Context(), 2)
 	if err = errors.Join(err, <-ended); err != nil || gone <= commanded || s.Running(2) {
-		t.Fatalf("got commanded at %v, gone at %v, %v", commanded, gone, err)
+		t.Fatalf("got kill command at %v, server exit at %v and error %v, want the server down after the command", commanded,
+			gone, err)
 	}
 	if err := s.Release(); err != nil || !s.Running(2) {
-		t.Errorf("got %v, down %v", err, !s.Running(2))
+		t.Errorf("after Release: got error %v and node down = %v, want the node running", err, !s.Running(2))
 	}
 	if started, _ := filepath.Glob(dir + "/started-*"); len(started) != 1 || filepath.Base(started[0]) != "started-2" {
-		t.Errorf("got %q, want only node 2 to be started", started)
+		t.Errorf("got start markers %q, want only node 2 to be started", started)
 	}
 }
 
-// The fault's time is when the connection closes, although the command returns later. Down lists every server that is
-// down, including one that the benchmark did not mean to kill.
+// The fault is timed when the server's connection closes, even if the kill command returns later. Down lists every
+// server that is down, including one that the benchmark did not mean to kill.
 func TestSlowKillCommandThatHitsTwoServers(t *testing.T) {
 	o, _ := roles(t, master)
 	var victims []*resptest.Server
@@ -206,22 +208,22 @@ func TestSlowKillCommandThatHitsTwoServers(t *testing.T) {
 	}
 	defer s.Close()
 	if down := s.Down(t.Context()); len(down) > 0 {
-		t.Errorf("got %q down before the fault", down)
+		t.Errorf("before the fault: Down() = %q, want no servers", down)
 	}
 	returns := make(chan time.Duration, 1)
 	go func() {
-		command, _ := os.OpenFile(fifo, os.O_WRONLY, 0) // it blocks until the command runs
+		command, _ := os.OpenFile(fifo, os.O_WRONLY, 0) // blocks until the kill command opens the FIFO
 		defer command.Close()
 		_ = errors.Join(victims[0].Close(), victims[1].Close())
-		_ = await.Pause(t.Context(), time.Second) // the command's delay
+		_ = await.Pause(t.Context(), time.Second) // delays the return of the kill command
 		returns <- s.clock.Now()
 	}()
 	_, gone, err := s.Kill(t.Context(), 2)
 	if returned := <-returns; err != nil || gone >= returned {
-		t.Errorf("got %v, gone at %v; want it before the command returned at %v", err, gone, returned)
+		t.Errorf("got error %v and server exit at %v, want an exit before the command returned at %v", err, gone, returned)
 	}
 	if down := s.Down(t.Context()); !slices.Equal(down, []string{o.label(2), o.label(3)}) {
-		t.Errorf("got %q down, want nodes 2 and 3", down)
+		t.Errorf("Down() = %q, want nodes 2 and 3", down)
 	}
 }
 

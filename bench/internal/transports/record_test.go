@@ -17,7 +17,7 @@ import (
 
 const ms = time.Millisecond
 
-// Each arm runs first and last equally often, because the position in a turn may affect the measurement.
+// Each arm is measured first and last equally often, because its position in the order may affect the measurement.
 func TestTurnsAreFair(t *testing.T) {
 	const arms, runs, points = 3, 6, 36
 	first, last := map[int]int{}, map[int]int{}
@@ -37,11 +37,13 @@ func TestTurnsAreFair(t *testing.T) {
 	}
 	for arm := range arms {
 		if want := runs * points / arms; first[arm] != want || last[arm] != want {
-			t.Errorf("arm %d: got %d times first and %d times last, want %d", arm, first[arm], last[arm], want)
+			t.Errorf("arm %d was first %d times and last %d times, want %d each", arm, first[arm], last[arm], want)
 		}
 	}
 }
 
+// exchangeOf returns the record of a transport benchmark with one echo row and one stream row per run. Each row has n
+// round trips, and other processes used the fraction foreign of the CPU.
 func exchangeOf(runs int, foreign float64, n int64) *record {
 	s := scenario.Default()
 	s.Exchange, s.Runs = &scenario.Exchange{Sizes: []scenario.Size{64}, InFlight: []int{1}}, runs
@@ -91,7 +93,7 @@ func TestExchangeValidityConditions(t *testing.T) {
 // Disturbed rows are excluded from the medians. A few cause a warning, and more make the result invalid.
 func TestDisturbedRowsAreLeftOut(t *testing.T) {
 	for _, c := range []struct {
-		out     int // disturbed echo runs
+		out     int // number of disturbed runs in echo mode
 		invalid bool
 	}{{0, false}, {1, false}, {2, true}, {3, true}} { // 2 of 12 rows are more than a tenth
 		x := exchangeOf(6, 0.01, 1000)
@@ -101,11 +103,11 @@ func TestDisturbedRowsAreLeftOut(t *testing.T) {
 		s, findings := x.summary()
 		echo := s.Cells[0]
 		if echo.Disturbed != c.out || echo.P50Us.N != 6-c.out || *echo.P50Us.Median > 15 || s.Cells[1].Disturbed != 0 {
-			t.Errorf("%d disturbed: got %+v", c.out, echo)
+			t.Errorf("%d disturbed rows: got %+v, want those rows counted and excluded from the median", c.out, echo)
 		}
 		warned := strings.Contains(benchtest.Text(x.arm.Findings), "warning: 1 of 12 rows")
 		if (len(findings) > 0) != c.invalid || warned != (c.out == 1) {
-			t.Errorf("%d disturbed: got findings %q, warnings %q", c.out, findings, x.arm.Findings)
+			t.Errorf("%d disturbed rows: got findings %q and warnings %q", c.out, findings, x.arm.Findings)
 		}
 	}
 }
@@ -117,11 +119,11 @@ func TestLedgerTakesTheExtremesOfAllSockets(t *testing.T) {
 	}})
 	if l.SendBufferBytes != [2]int{3, 5} || l.ReceiveBufferBytes != [2]int{7, 9} || l.SegmentBytes != 1448 ||
 		l.Congestion != "cubic (kernel)" || l.Connections != 2 {
-		t.Errorf("got %+v", l)
+		t.Errorf("got %+v, want both sockets counted, with their buffer size ranges and maximum segment size", l)
 	}
 }
 
-// The slowest heartbeat of all runs is compared with the bound. A lost heartbeat exceeds any bound.
+// The slowest heartbeat of all runs is compared with the limit HeartbeatMax. A lost heartbeat exceeds any limit.
 func TestSlowestHeartbeatIsCheckedAgainstBound(t *testing.T) {
 	for _, c := range []struct {
 		name    string
@@ -151,17 +153,18 @@ func TestSlowestHeartbeatIsCheckedAgainstBound(t *testing.T) {
 				}
 			default:
 				if h.Held != nil {
-					t.Errorf("%s: background %s has no bound, got %v", c.name, h.Beside, *h.Held)
+					t.Errorf("%s: background traffic %s has no heartbeat limit, but got Held = %v", c.name, h.Beside, *h.Held)
 				}
 			}
 		}
 		if len(findings) > 0 {
-			t.Errorf("%s: got %q, want a valid result even if the bound is exceeded", c.name, findings)
+			t.Errorf("%s: got findings %q, want a valid result even if the heartbeat limit is exceeded", c.name, findings)
 		}
 	}
 }
 
-// A late sender misses the periods in which the lanes are slow, so the bound cannot be evaluated.
+// If heartbeats are sent late, they may miss the periods in which the transport is slow. The heartbeat latency limit
+// then cannot be checked.
 func TestLateHeartbeatsMakeTheExchangeInvalid(t *testing.T) {
 	x := exchangeOf(1, 0.01, 1000)
 	x.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
@@ -173,19 +176,19 @@ func TestLateHeartbeatsMakeTheExchangeInvalid(t *testing.T) {
 	o := exchange.Beat{Background: exchange.Append, Every: ms, Duration: 500 * ms}
 	x.addBeats(newRow("transport=tcp", 1), &o, exchange.Beats{Sent: 500, Times: times, Lag: lag, FromDue: lag})
 	if _, findings := x.summary(); len(findings) != 1 || !strings.Contains(findings[0].String(), "sent 30.0 ms late") {
-		t.Errorf("got %q", findings)
+		t.Errorf("got findings %q, want one about heartbeats sent 30 ms late", findings)
 	}
 }
 
-// Uncounted metrics are null, and fewer than six runs give no confidence interval.
+// Metrics that were not measured are null, and fewer than six runs give no confidence interval.
 func TestMediansOverRuns(t *testing.T) {
 	s, _ := exchangeOf(6, 0, 1000).summary()
 	cell := s.Cells[0]
 	if m := cell.P50Us; *m.Median != 12.5 || *m.Low != 10 || *m.High != 15 {
-		t.Errorf("got %v [%v, %v], want 12.5 [10, 15]", *m.Median, *m.Low, *m.High)
+		t.Errorf("got median %v with confidence interval [%v, %v], want 12.5 and [10, 15]", *m.Median, *m.Low, *m.High)
 	}
 	if cell.BytesPerMessage.Median != nil || cell.CPUUsPerMessage.Median != nil {
-		t.Errorf("got %+v, want null for uncounted metrics", cell)
+		t.Errorf("got %+v, want null for metrics that were not measured", cell)
 	}
 	s, _ = exchangeOf(5, 0, 1000).summary()
 	if m := s.Cells[0].P50Us; m.Median == nil || m.Low != nil {

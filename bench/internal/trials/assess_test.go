@@ -38,6 +38,8 @@ func outageUntilServed(e *loadgen.Entry) {
 	}
 }
 
+// failover returns the node events of the default trial: node 2 leads term 3, and node 1 takes over in term 6 after
+// three election rounds.
 func failover() []observe.Event {
 	event := func(at time.Duration, node uint64, kind replica.EventKind, term raft.Term) observe.Event {
 		return observe.Event{At: at, Node: node, Event: replica.Event{Kind: kind, Term: term}}
@@ -72,9 +74,9 @@ func TestTrialOfAKnownFailover(t *testing.T) {
 	if row != want {
 		t.Errorf("got\n%+v\nwant\n%+v", row, want)
 	}
-	// 400 operations waited 400, 399, ... 1 ms, each less the baseline of half a millisecond.
+	// 400 operations waited 400, 399, ... 1 ms. The latency debt is the sum of their waits above the 0.5 ms baseline.
 	if wantDebt := (400*401/2 - 400*0.5) / 1000; math.Abs(debt-wantDebt) > 1e-6 {
-		t.Errorf("got a debt of %v, want %v", debt, wantDebt)
+		t.Errorf("got a latency debt of %v, want %v", debt, wantDebt)
 	}
 	if anomaly.text() != "" {
 		t.Errorf("got anomaly %v, want none", anomaly)
@@ -89,7 +91,8 @@ func TestTrialOfAKnownFailover(t *testing.T) {
 	}
 }
 
-// Rule R13: the outage starts at the last acknowledgement, which is before the killed process exits.
+// The outage starts at the last acknowledgement, which is before the killed process exits. See rule R13 in
+// docs/explanation/methodology.md.
 func TestOutageBeginsAtTheLastAcknowledgement(t *testing.T) {
 	trial := kill()
 	trial.command = 992 * ms // the process takes 8 ms to exit
@@ -100,7 +103,7 @@ func TestOutageBeginsAtTheLastAcknowledgement(t *testing.T) {
 	})
 	row, _ := assess(observe.New(entries, failover(), base), trial, observe.Clock{})
 	if row.OutageMs != 409.5 || row.LastAckUs != 990_500 || row.LeaderlessMs != 390 {
-		t.Errorf("got an outage of %v ms from %d us, leaderless %v ms; want 409.5 from 990500, 390 from the effect",
+		t.Errorf("got an outage of %v ms starting at %d µs and %v ms without a leader, want 409.5, 990500 and 390",
 			row.OutageMs, row.LastAckUs, row.LeaderlessMs)
 	}
 }
@@ -111,14 +114,15 @@ func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
 	o := observe.New(benchtest.Ops(0, 3000*ms, func(*loadgen.Entry) {}), failover()[:2], base)
 	row, anomaly := assess(o, trial, observe.Clock{})
 	if row.OutageMs != 1 || row.LeaderlessMs != 0 || row.DetectUs != -1 || row.CommitUs != -1 || row.LatencyDebtOpS != 0 {
-		t.Errorf("got %+v, want an outage of 1 ms, the gap between two operations, and nothing else", row)
+		t.Errorf("got %+v, want only an outage of 1 ms (the gap between two operations) and no failover", row)
 	}
 	if len(row.PhasesMs()) != 0 || anomaly.text() != "" {
 		t.Errorf("got phases %v, anomaly %v; want none", row.PhasesMs(), anomaly)
 	}
 }
 
-// Trap T12: operations that time out long after service is restored do not lengthen the outage.
+// Operations that time out long after service is restored do not lengthen the outage. See measurement trap T12 in
+// docs/explanation/testing.md.
 func TestTimeoutDoesNotMasqueradeAsOutage(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 1400*ms {
@@ -130,11 +134,11 @@ func TestTimeoutDoesNotMasqueradeAsOutage(t *testing.T) {
 		t.Errorf("got an outage of %v ms, want 401", row.OutageMs)
 	}
 	if row.Unknown != 400 {
-		t.Errorf("got %d unknown, want 400", row.Unknown)
+		t.Errorf("got %d operations with an unknown outcome, want 400", row.Unknown)
 	}
 }
 
-// A burst of errors is not service: fast failures neither shorten the outage nor lower the latency debt.
+// Error replies do not count as service: fast failures neither shorten the outage nor lower the latency debt.
 func TestErrorsNeverImproveATrial(t *testing.T) {
 	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), failover(), base)
 	waited, _ := assess(o, kill(), observe.Clock{})
@@ -146,7 +150,7 @@ func TestErrorsNeverImproveATrial(t *testing.T) {
 		})
 		row, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
 		if row.OutageMs < waited.OutageMs || row.LatencyDebtOpS < waited.LatencyDebtOpS {
-			t.Errorf("%v: got outage %v ms and debt %v, want at least %v and %v", outcome,
+			t.Errorf("%v: got an outage of %v ms and a latency debt of %v, want at least %v and %v", outcome,
 				row.OutageMs, row.LatencyDebtOpS, waited.OutageMs, waited.LatencyDebtOpS)
 		}
 	}
@@ -159,7 +163,7 @@ func TestOperationsInFlightAtKillBelongToTrial(t *testing.T) {
 		outageUntilServed(e)
 		switch {
 		case e.Intended >= 990*ms && e.Intended < 1000*ms:
-			e.Outcome, e.Done = loadgen.Unknown, 999*ms+ms/2 // after the command, before the effect
+			e.Outcome, e.Done = loadgen.Unknown, 999*ms+ms/2 // after the kill command, before the process exits
 		case e.Intended == 980*ms:
 			e.Outcome = loadgen.Unknown // abandoned before the command
 		case e.Intended == 400*ms:
@@ -168,12 +172,13 @@ func TestOperationsInFlightAtKillBelongToTrial(t *testing.T) {
 	})
 	row, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
 	if row.Unknown != 10 || row.OK != 2000 {
-		t.Errorf("got %d unknown and %d ok, want the 10 that the kill cut off and the 2000 after it", row.Unknown, row.OK)
+		t.Errorf("got %d unknown and %d successful operations, want 10 interrupted by the kill and 2000 after it",
+			row.Unknown, row.OK)
 	}
 	// The 10 operations due at 990 to 999 ms waited until 1400 ms, like the 400 of the outage; subtract 0.5 ms each.
 	want := (400*401/2 + 10*400 + 10*11/2 - 410*0.5) / 1000
 	if math.Abs(row.LatencyDebtOpS-want) > 1e-6 {
-		t.Errorf("got a debt of %v, want %v", row.LatencyDebtOpS, want)
+		t.Errorf("got a latency debt of %v, want %v", row.LatencyDebtOpS, want)
 	}
 }
 
@@ -185,10 +190,11 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 	})
 	row, anomaly := assess(observe.New(entries, nil, base), kill(), observe.Clock{})
 	if row.OutageMs != 2000.5 || row.FirstAckUs != -1 || !anomaly.invalid() {
-		t.Errorf("got outage %v ms, first ack %d, anomaly %v; want 2000.5, -1 and one", row.OutageMs, row.FirstAckUs, anomaly)
+		t.Errorf("got outage %v ms, first acknowledgement at %d and findings %v, want 2000.5, -1 and an invalid trial",
+			row.OutageMs, row.FirstAckUs, anomaly)
 	}
 	if row.LeaderlessMs != -1 {
-		t.Errorf("got leaderless %v ms, want -1: not observed", row.LeaderlessMs)
+		t.Errorf("got a leaderless time of %v ms, want -1 (not observed)", row.LeaderlessMs)
 	}
 }
 
@@ -203,7 +209,7 @@ func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 	})
 	row, anomaly := assess(observe.New(entries, nil, base), trial, observe.Clock{})
 	if row.RecoverUs != -1 || anomaly.text() != "" {
-		t.Errorf("got recovered at %d us, anomaly %v; want neither", row.RecoverUs, anomaly)
+		t.Errorf("got recovery at %d µs and findings %v, want no recovery time and no findings", row.RecoverUs, anomaly)
 	}
 }
 
@@ -219,23 +225,25 @@ func TestOutageOfATrialThatEndsBetweenTwoAcknowledgements(t *testing.T) {
 	})
 	row, anomaly := assess(observe.New(entries, nil, base), trial, observe.Clock{})
 	if row.OutageMs != 10.5 || row.FirstAckUs < 0 || anomaly.invalid() {
-		t.Errorf("got outage %v ms, first ack at %d us, %+v; want the 10.5 ms from 999.5 ms to 1010 ms",
+		t.Errorf("got outage %v ms, first acknowledgement at %d µs and findings %+v, want a valid outage of 10.5 ms",
 			row.OutageMs, row.FirstAckUs, anomaly)
 	}
 }
 
-// docs/explanation/methodology.md: a trial that did not recover within its limit makes the result invalid.
+// A trial that did not recover within its time limit makes the result invalid (see docs/explanation/methodology.md).
 func TestTrialThatDidNotRecoverIsInvalid(t *testing.T) {
 	trial := kill()
 	trial.caughtUp, trial.recover = observe.Never, observe.Never
 	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), failover(), base)
 	row, anomaly := assess(o, trial, observe.Clock{})
 	if row.CaughtUpUs != -1 || !anomaly.invalid() {
-		t.Errorf("got caught up at %d us, anomaly %+v; want never, and an invalid one", row.CaughtUpUs, anomaly)
+		t.Errorf("got catch-up at %d µs and findings %+v, want no catch-up time and an invalid trial", row.CaughtUpUs,
+			anomaly)
 	}
 }
 
-// Trap T13: fault times are uniform within the heartbeat interval (one-sample Kolmogorov-Smirnov test at 1%).
+// Fault times are uniform within the heartbeat interval (one-sample Kolmogorov-Smirnov test at 1%). See measurement
+// trap T13 in docs/explanation/testing.md.
 func TestFaultPhaseIsUniform(t *testing.T) {
 	const n = 2000
 	heartbeat := 50 * ms
@@ -246,22 +254,23 @@ func TestFaultPhaseIsUniform(t *testing.T) {
 			sample = append(sample, float64(randomPhase(random, heartbeat))/float64(heartbeat))
 		}
 		if d, limit := ksUniform(sample), 1.63/math.Sqrt(n); d > limit {
-			t.Errorf("seed %d: D = %.4f, want at most %.4f", seed, d, limit)
+			t.Errorf("seed %d: got a Kolmogorov-Smirnov statistic of %.4f, want at most %.4f", seed, d, limit)
 		}
 	}
 }
 
-// The test above must be able to fail.
+// The statistic that TestFaultPhaseIsUniform uses must detect a sample that is not uniform.
 func TestUniformityTestRejectsAFixedPhase(t *testing.T) {
 	sample := make([]float64, 2000)
 	for i := range sample {
 		sample[i] = 0.3 + 0.1*float64(i)/float64(len(sample))
 	}
 	if d := ksUniform(sample); d < 0.5 {
-		t.Errorf("got D = %.4f for a clustered sample, want above 0.5", d)
+		t.Errorf("got a Kolmogorov-Smirnov statistic of %.4f for a clustered sample, want above 0.5", d)
 	}
 }
 
+// ksUniform returns the Kolmogorov-Smirnov distance between the sample and the uniform distribution on [0, 1].
 func ksUniform(sample []float64) (d float64) {
 	n := float64(len(sample))
 	for i, x := range slices.Sorted(slices.Values(sample)) {
@@ -281,12 +290,14 @@ func TestTrialWithoutAFailover(t *testing.T) {
 	})
 	row, notes := assess(observe.New(entries, nil, base), trial, observe.Clock{})
 	if row.NoFailoverMs != 1000 || !notes.invalid() || !strings.HasPrefix(notes.text(), "no failover within 1 s") {
-		t.Errorf("got %v ms, %+v", row.NoFailoverMs, notes)
+		t.Errorf("got NoFailoverMs = %v and findings %+v, want 1000 and an invalid trial", row.NoFailoverMs, notes)
 	}
-	// If clients were served, a leader command with a stale answer does not make it a lower bound.
+	// If clients were served before the restart, a failover did happen, even if the leader query still names the old
+	// leader.
 	row, notes = assess(observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), nil, base), trial, observe.Clock{})
 	if row.NoFailoverMs != 0 || notes.invalid() {
-		t.Errorf("got %v ms, %+v for a service that came back by itself", row.NoFailoverMs, notes)
+		t.Errorf("service recovered before the restart: got NoFailoverMs = %v and findings %+v, want 0 and a valid trial",
+			row.NoFailoverMs, notes)
 	}
 }
 
@@ -306,7 +317,8 @@ func TestReadsDoNotEndAnOutage(t *testing.T) {
 		entries = benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) { e.Kind = kind; outageUntilServed(e) })
 		if row, _ := assess(observe.New(entries, nil, base), kill(), observe.Clock{}); row.OutageMs < 400 ||
 			row.ReadOutageMs != 0 {
-			t.Errorf("only %v: got an outage of %v ms and a read outage of %v ms", kind, row.OutageMs, row.ReadOutageMs)
+			t.Errorf("load of only %v: got outage %v ms and read outage %v ms, want at least 400 and 0", kind, row.OutageMs,
+				row.ReadOutageMs)
 		}
 	}
 }

@@ -8,8 +8,9 @@ import (
 	"github.com/raftmark/raftmark/bench/internal/observe"
 )
 
-// The node clocks are ahead of the load generator's by almost their bound, so the new leader seems to commit after its
-// first acknowledgement. Client-side times are unaffected, and cross-clock phases below the bound are omitted.
+// The node clocks are ahead of the load generator's clock by almost the clock error bound, so the new leader seems to
+// commit after its first acknowledgement. Client-side times are unaffected. A phase that is measured across two clocks
+// is omitted if it is shorter than the error bound.
 func TestClockSkewOmitsShortPhases(t *testing.T) {
 	const ahead, bound = 12 * ms, 12500 * time.Microsecond
 	entries := benchtest.Ops(0, 3000*ms, outageUntilServed)
@@ -23,22 +24,25 @@ func TestClockSkewOmitsShortPhases(t *testing.T) {
 		t.Errorf("got %q, want no anomaly", notes.text())
 	}
 	if row.CommitUs <= row.FirstAckUs {
-		t.Fatalf("got a commit at %d and an answer at %d: want the commit to appear later", row.CommitUs, row.FirstAckUs)
+		t.Fatalf("got the commit at %d µs and the first reply at %d µs, want the commit to appear later", row.CommitUs,
+			row.FirstAckUs)
 	}
 	if row.OutageMs != exact.OutageMs || row.LastAckUs != exact.LastAckUs || row.FirstAckUs != exact.FirstAckUs ||
 		row.RecoverUs != exact.RecoverUs {
 		t.Errorf("got\n%+v\nwant the same client times as with one clock\n%+v", row, exact)
 	}
 	if row.ClockBoundUs != 12500 || exact.ClockBoundUs != 0 {
-		t.Errorf("got bounds of %d and %d us, want 12500 and 0", row.ClockBoundUs, exact.ClockBoundUs)
+		t.Errorf("got clock error bounds of %d µs with skew and %d µs without, want 12500 and 0", row.ClockBoundUs,
+			exact.ClockBoundUs)
 	}
 	phases := row.PhasesMs()
 	if _, ok := phases["client"]; ok || phases["elect"] != 130 || phases["first_commit"] != 10 || phases["detect"] != 262 {
-		t.Errorf("got %v, want no cross-clock phase below the clock bound", phases)
+		t.Errorf("got phases %v, want the client phase omitted, because it is shorter than the clock error bound", phases)
 	}
 }
 
-// A follower campaigns as soon as its connection breaks. If its clock is behind, that seems to precede the fault.
+// A follower campaigns as soon as its connection breaks. If its clock is behind, the campaign seems to precede the
+// fault.
 func TestClockSkewPutsDetectionBeforeFault(t *testing.T) {
 	events := failover()
 	events[2].At = 999 * ms

@@ -32,7 +32,7 @@ func TestStallWithANewLeader(t *testing.T) {
 	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), events, base)
 	row, notes := assess(o, trialOf(fault.LeaderDiskStall), observe.Clock{})
 	if row.DetectUs != 1_200_000 || row.CommitUs != 1_390_000 || row.FirstAckUs != 1_400_000 || notes.text() != "" {
-		t.Errorf("got %+v, %+v; want it detected by the stall, and no anomaly", row, notes)
+		t.Errorf("got trial %+v and findings %+v, want detection at the disk stall event and no findings", row, notes)
 	}
 	want := []string{"catch_up", "client", "detect", "elect", "first_commit", "recover"}
 	if got := phaseNamesOf(row); !slices.Equal(got, want) {
@@ -49,14 +49,14 @@ func TestStallWithoutLeaderChange(t *testing.T) {
 	})
 	row, notes := assess(observe.New(entries, failover()[:2], base), trialOf(fault.LeaderDiskStall), observe.Clock{})
 	if row.OutageMs != 1001 || row.LeaderlessMs != -1 || row.FirstAckUs != 2_000_500 || notes.text() != "" {
-		t.Errorf("got %+v, %+v; want an outage of a second, no new leader, and no anomaly", row, notes)
+		t.Errorf("got trial %+v and findings %+v, want an outage of 1 s, no new leader and no findings", row, notes)
 	}
 	if got, want := phaseNamesOf(row), []string{"catch_up", "recover"}; !slices.Equal(got, want) {
 		t.Errorf("got phases %v, want %v", got, want)
 	}
 }
 
-// A slow disk is not an outage: recovery counts from the heal time, and a leader change is an anomaly.
+// A slow disk is not an outage: recovery is measured from the end of the fault, and a leader change is an anomaly.
 func TestSlowDisk(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
@@ -66,14 +66,15 @@ func TestSlowDisk(t *testing.T) {
 	o := observe.New(entries, failover()[:2], base)
 	row, notes := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{})
 	if row.RecoverUs < 2_000_000 || row.RecoverUs > 2_030_000 || notes.text() != "" {
-		t.Errorf("got recovered at %d us, %+v; want right after the healing at 2 s", row.RecoverUs, notes)
+		t.Errorf("got recovery at %d µs and findings %+v, want recovery just after the fault ends at 2 s", row.RecoverUs,
+			notes)
 	}
 	if got, want := phaseNamesOf(row), []string{"catch_up", "recover"}; !slices.Equal(got, want) {
 		t.Errorf("got phases %v, want %v", got, want)
 	}
 	o = observe.New(entries, failover(), base)
 	if _, notes := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{}); notes.text() == "" || notes.invalid() {
-		t.Errorf("got %+v with a change of leader, want a note", notes)
+		t.Errorf("after a leader change: got findings %+v, want a finding that does not invalidate the trial", notes)
 	}
 }
 
@@ -85,7 +86,7 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 		event(2320*ms, replica.EventLeader), event(2330*ms, replica.EventTermCommitted))
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		switch {
-		case e.Intended == 999*ms: // in flight at the command
+		case e.Intended == 999*ms: // in flight when the power is cut
 			e.Outcome, e.Done = loadgen.Unknown, 1000*ms
 		case e.Intended >= 1000*ms && e.Intended < 2340*ms:
 			e.Done = 2345 * ms
@@ -95,10 +96,11 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 	})
 	row, notes := assess(observe.New(entries, events, base), trialOf(fault.PowerLoss), observe.Clock{})
 	if row.Unknown != 1 || notes.text() != "" {
-		t.Errorf("got %d unknown, %+v, want the one in flight and no anomaly", row.Unknown, notes)
+		t.Errorf("got %d unknown outcomes and findings %+v, want 1 (the operation in flight) and no findings", row.Unknown,
+			notes)
 	}
 	if row.FirstAckUs != 2_345_000 || row.FirstWriteUs != 2_345_000 {
-		t.Errorf("got first ack %d, first write %d; want the write at 2345 ms, not the earlier read",
+		t.Errorf("got first acknowledgement at %d µs and first write at %d µs, want both at 2345 ms, after the reads",
 			row.FirstAckUs, row.FirstWriteUs)
 	}
 	got := row.PhasesMs()
@@ -109,7 +111,7 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 		t.Error("got a detect phase although all nodes were down")
 	}
 	if _, notes := assess(observe.New(entries, nil, base), trialOf(fault.PowerLoss), observe.Clock{}); !notes.invalid() {
-		t.Errorf("got %+v without a new leader, want invalid", notes)
+		t.Errorf("without a new leader: got findings %+v, want an invalid trial", notes)
 	}
 }
 
@@ -124,14 +126,14 @@ func TestEveryKindHasThePhasesThatItsElectionAllows(t *testing.T) {
 		phases := row.PhasesMs()
 		_, elects := phases[result.PhaseElect]
 		if want := fault.Of(kind).Election == fault.ElectionSure; result.ElectionFollows(kind) != want {
-			t.Errorf("%s: want an election: %v", kind, want)
+			t.Errorf("result.ElectionFollows(%s) disagrees with package fault, want %v", kind, want)
 		}
 		if want := fault.Of(kind).Election != fault.ElectionNone && !fault.Of(kind).Mixed; elects != want {
-			t.Errorf("%s: got phases %v, want an election: %v", kind, phases, want)
+			t.Errorf("%s: got phases %v, want an election phase: %v", kind, phases, want)
 		}
 		all := fault.Of(kind).All && !fault.Of(kind).Mixed
 		if _, restarts := phases[result.PhaseRestart]; restarts != all {
-			t.Errorf("%s: got phases %v, want a restart of all: %v", kind, phases, all)
+			t.Errorf("%s: got phases %v, want a restart phase: %v", kind, phases, all)
 		}
 		traits := fault.Of(kind)
 		if result.HitsFollower(kind) != traits.Follower || result.HandsOver(kind) != traits.Orderly ||

@@ -18,7 +18,7 @@ func TestLagInvalidatesOnlyAnOutageThatItCanChange(t *testing.T) {
 	for _, c := range []struct {
 		code     result.FindingCode
 		lagUs    float64
-		outageMs float64 // 0 is an experiment without faults
+		outageMs float64 // 0 means an experiment without faults
 		invalid  bool
 	}{
 		{finding.GeneratorLate, 1400, 200, false}, {finding.GeneratorLate, 1400, 0, true},
@@ -31,7 +31,7 @@ func TestLagInvalidatesOnlyAnOutageThatItCanChange(t *testing.T) {
 				result.FaultSummary{Kind: result.KindLeaderKill, OutageMs: result.Quantiles{P50: &c.outageMs}})
 		}
 		if weighLag(got, faults); got.invalid() != c.invalid {
-			t.Errorf("%+v: got %q", c, benchtest.Lines(got))
+			t.Errorf("case %+v: got findings %q with the wrong severity", c, benchtest.Lines(got))
 		}
 	}
 }
@@ -47,7 +47,7 @@ func TestKillTakesEffectWhenTheLeaderStopsAnswering(t *testing.T) {
 	for kind, want := range map[string]time.Duration{result.KindLeaderKill: 402 * ms, result.KindNoOp: 430 * ms} {
 		trial := trialRecord{kind: kind, command: 400 * ms, inject: 430 * ms, end: 900 * ms}
 		if got := trial.onset(o); got != want {
-			t.Errorf("%s: got %v, want %v", kind, got, want)
+			t.Errorf("%s: got fault onset at %v, want %v", kind, got, want)
 		}
 	}
 }

@@ -27,7 +27,8 @@ func (s *healthySystem) Status(context.Context, bool) []run.NodeStatus {
 	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 1, Applied: 1}}
 }
 
-// Recovery needs a full window of service after the heal time. The catch-up time is recorded immediately.
+// Recovery requires a full window of normal service after the fault has ended. The catch-up time is recorded without
+// waiting for that window.
 func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 	s := &healthySystem{clock: clock.New()}
 	one := scenario.Scenario{Nodes: 1}
@@ -42,10 +43,10 @@ func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 	var caughtUp time.Duration
 	ok, err := r.recovered(t.Context(), healed, &caughtUp)
 	if took := s.clock.Now() - healed; !ok || err != nil || took < recoveredWindow {
-		t.Errorf("got %t, %v after %v; want it recovered, after %v at least", ok, err, took, recoveredWindow)
+		t.Errorf("got recovered = %t and error %v after %v, want recovery after at least %v", ok, err, took, recoveredWindow)
 	}
 	if len(s.asked) < 2 || caughtUp > s.asked[1] {
-		t.Errorf("caught up at %v, asked at %v: want the time of the first reply", caughtUp, s.asked)
+		t.Errorf("got catch-up at %v with status requests at %v, want the time of the first status reply", caughtUp, s.asked)
 	}
 }
 
@@ -65,7 +66,7 @@ func TestAcceptedLatencyCountsAsRecovered(t *testing.T) {
 			r.Recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: done - c.response, Done: done})
 		}
 		if got := r.servedAsBefore(); got != c.want {
-			t.Errorf("%+v: got %t", c, got)
+			t.Errorf("case %+v: servedAsBefore() = %t", c, got)
 		}
 	}
 }
@@ -82,7 +83,7 @@ func TestOptionalRecoveryExcusesOnlyAMissedRecovery(t *testing.T) {
 		r := &trials{Run: &run.Run{}, records: make([]trialRecord, c.trials)}
 		r.Scenario.Trial.RecoveryOptional = c.optional
 		if got := anomalies(r.tolerate(anomaly(c.code, nil)...)).invalid(); got != c.invalid {
-			t.Errorf("%+v: invalid is %t", c, got)
+			t.Errorf("case %+v: got invalid = %t", c, got)
 		}
 	}
 }

@@ -28,6 +28,6 @@ func TestFaultLine(t *testing.T) {
 	serve(2000*ms, 2990*ms, ms)
 	trial = kill()
 	want("node 2, outage 410ms")
-	serve(2990*ms, 3000*ms, 20*time.Nanosecond) // evicts the outage
+	serve(2990*ms, 3000*ms, 20*time.Nanosecond) // enough operations to push the outage out of the buffer
 	want("node 2")
 }

@@ -24,15 +24,15 @@ func TestRecoveryIsReadFromTheOperations(t *testing.T) {
 	for _, polled := range []time.Duration{1700 * ms, 2300 * ms, 2900 * ms} {
 		trial.caughtUp, trial.recover = polled, polled
 		row, notes := assess(observe.New(benchtest.Ops(0, 3000*ms, drainUntil1600), failover(), base), trial, observe.Clock{})
-		// The last operation of the outage is answered at 1599.5 ms.
+		// The last operation of the outage gets its reply at 1599.5 ms.
 		if row.RecoverUs != 1_600_000 || row.CaughtUpUs != polled.Microseconds() || notes.text() != "" {
-			t.Errorf("polled at %v: got recovery at %d us, caught up at %d us, %q; want 1.6 s, the poll time, no anomaly",
+			t.Errorf("polled at %v: got recovery at %d µs, catch-up at %d µs and findings %q; want 1.6 s, poll time, none",
 				polled, row.RecoverUs, row.CaughtUpUs, notes.text())
 		}
 	}
 }
 
-// Rule R13: the longest outage need not coincide with the failover.
+// The longest outage need not coincide with the failover. See rule R13 in docs/explanation/methodology.md.
 func TestGapAwayFromTheFailoverIsNoted(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		outageUntilServed(e)
@@ -42,6 +42,7 @@ func TestGapAwayFromTheFailoverIsNoted(t *testing.T) {
 	})
 	row, notes := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
 	if row.OutageMs != 600.5 || notes.invalid() || notes.text() == "" {
-		t.Errorf("got an outage of %v ms, %+v; want 600.5 and a note", row.OutageMs, notes)
+		t.Errorf("got an outage of %v ms and findings %+v, want 600.5 and a finding that does not invalidate the trial",
+			row.OutageMs, notes)
 	}
 }

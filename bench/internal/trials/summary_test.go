@@ -19,6 +19,6 @@ func TestSummaryOmitsUnobservedValues(t *testing.T) {
 	f := new(Kind).faults(&a)[0]
 	if f.Trials != 2 || f.OutageMs.N != 2 || f.LeaderlessMs.N != 1 || f.LatencyDebtOpS.N != 2 ||
 		*f.OutageMs.Max != 30 || *f.LeaderlessMs.Max != 20 || *f.LatencyDebtOpS.Max != 4 {
-		t.Errorf("got %+v", f)
+		t.Errorf("got %+v, want 2 leader-kill trials, of which only 1 has a leaderless time", f)
 	}
 }
