@@ -19,15 +19,15 @@ type delayTarget struct {
 
 func (d delayTarget) Submit(op *Op, done func(*Op)) {
 	op.Sent, op.Attempts = d.clock.Now(), 1
-	answer := func() {
+	reply := func() {
 		op.Done, op.Outcome = d.clock.Now(), OK
 		done(op)
 	}
 	switch {
 	case d.after == 0:
-		answer()
+		reply()
 	case d.after > 0:
-		time.AfterFunc(d.after, answer)
+		time.AfterFunc(d.after, reply)
 	}
 }
 
@@ -54,7 +54,8 @@ func TestWarmupBacklogDoesNotCarryOver(t *testing.T) {
 		}
 	}
 	blocked := &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 200*time.Millisecond}
-	g, err := New(opts, blocked, Tee(window.recorderFunc, setFrom(func(from time.Duration) { window.from = from })))
+	g, err := New(opts, blocked, Tee(window.recorderFunc,
+		windowStartRecorder(func(from time.Duration) { window.from = from })))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,16 +90,16 @@ type recorderFunc func(*Op)
 
 func (f recorderFunc) Record(op *Op) { f(op) }
 
-// setFrom is a recorder that only reports the start of the measurement window.
-type setFrom func(time.Duration)
+// windowStartRecorder is a recorder that only reports the start of the measurement window.
+type windowStartRecorder func(time.Duration)
 
-func (setFrom) Record(*Op)                        {}
-func (f setFrom) SetWindow(from, _ time.Duration) { f(from) }
+func (windowStartRecorder) Record(*Op)                        {}
+func (f windowStartRecorder) SetWindow(from, _ time.Duration) { f(from) }
 
 // After a stall, the generator sends overdue operations immediately and keeps their intended start times. See
 // measurement trap T4 in docs/explanation/testing.md.
 func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
-	s, _ := runInBubble(t, Options{Rate: 1000, Duration: time.Second}, func(clk clock.Clock) Target {
+	s, _ := runInVirtualTime(t, Options{Rate: 1000, Duration: time.Second}, func(clk clock.Clock) Target {
 		return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 300*time.Millisecond}
 	})
 	if s.Offered != 1000 || s.OK != 1000 {
@@ -118,7 +119,7 @@ func TestLateOperationsKeepTheirIntendedStart(t *testing.T) {
 // docs/explanation/testing.md.
 func TestShedOperationsAreCounted(t *testing.T) {
 	opts := Options{Rate: 2000, Duration: 500 * time.Millisecond, InflightMax: 10, Timeout: 3 * time.Second}
-	s, entries := runInBubble(t, opts, func(clk clock.Clock) Target {
+	s, entries := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
 		return delayTarget{clock: clk, after: 100 * time.Millisecond}
 	})
 	if s.Offered != 1000 || s.OK+s.Shed != 1000 || s.Shed < 900 {
@@ -160,7 +161,7 @@ func TestRunReturnsWhenTargetIsStuck(t *testing.T) {
 
 func TestClosedLoopKeepsItsClientsBusy(t *testing.T) {
 	opts := Options{Closed: true, Clients: 8, Duration: 400 * time.Millisecond, Warmup: 50 * time.Millisecond}
-	s, _ := runInBubble(t, opts, func(clk clock.Clock) Target {
+	s, _ := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
 		return delayTarget{clock: clk, after: 2 * time.Millisecond}
 	})
 	if s.OK != s.Offered || s.OK != 8*200 {

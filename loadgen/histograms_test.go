@@ -8,9 +8,9 @@ import (
 )
 
 // okOp returns a successful operation that was sent on time and has the given latency.
-func okOp(intended, took time.Duration) *Op {
+func okOp(intended, latency time.Duration) *Op {
 	return &Op{
-		Intended: intended, Dispatched: intended, Sent: intended, Done: intended + took,
+		Intended: intended, Dispatched: intended, Sent: intended, Done: intended + latency,
 		Deadline: intended + 10*time.Second, Attempts: 1,
 	}
 }
@@ -43,23 +43,23 @@ func TestQuantilesMatchExactValues(t *testing.T) {
 // docs/explanation/methodology.md).
 func TestErrorsNeverImproveAPercentile(t *testing.T) {
 	for _, outcome := range []Outcome{Failed, Unknown, Shed} {
-		clean, dirty := NewHistograms(), NewHistograms()
+		withoutErrors, withErrors := NewHistograms(), NewHistograms()
 		for i := range 10_000 {
 			op := okOp(time.Duration(i)*time.Millisecond, time.Duration(1+i%100)*time.Millisecond)
-			clean.Record(op)
-			dirty.Record(op)
+			withoutErrors.Record(op)
+			withErrors.Record(op)
 		}
 		for i := range 5000 { // fast failures
 			op := okOp(time.Duration(i)*time.Millisecond, 10*time.Microsecond)
 			op.Outcome = outcome
-			dirty.Record(op)
+			withErrors.Record(op)
 		}
-		a, b := clean.Stats().ResponseUs, dirty.Stats().ResponseUs
+		a, b := withoutErrors.Stats().ResponseUs, withErrors.Stats().ResponseUs
 		if *b.P50 < *a.P50 || *b.P90 < *a.P90 || *b.P99 < *a.P99 || *b.P999 < *a.P999 {
 			t.Errorf("%v outcomes improved a percentile: p50 went from %v to %v, p99 from %v to %v", outcome, *a.P50, *b.P50,
 				*a.P99, *b.P99)
 		}
-		if s := dirty.Stats(); s.Censored != 5000 || s.OK != 10_000 || s.Offered != 15_000 {
+		if s := withErrors.Stats(); s.Censored != 5000 || s.OK != 10_000 || s.Offered != 15_000 {
 			t.Errorf("%v: got %d censored, %d ok and %d offered, want 5000, 10000 and 15000", outcome, s.Censored, s.OK,
 				s.Offered)
 		}

@@ -19,7 +19,7 @@ func TestMixMatchesConfiguredShares(t *testing.T) {
 	const n = 100_000
 	w := Workload{ReadShare: 0.4, IncrShare: 0.2, CASShare: 0.1, HotShare: 0.5, Keys: 1000, PayloadBytes: 16}
 	kinds, hot := map[OpKind]int{}, 0
-	for _, op := range fillAll(t, w, 5, n) {
+	for _, op := range generateOps(t, w, 5, n) {
 		number, ok := KeyNumber(op.Key)
 		if !ok || IsCounter(number) != (op.Kind == Incr) {
 			t.Fatalf("operation %d is a %v of key %s, want counter keys for INCR and only for INCR", op.Seq, op.Kind, op.Key)
@@ -76,12 +76,12 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 		t.Errorf("%d of 5000 operations are CAS, want about half", cas)
 	}
 	// After a CAS that did not swap, the value of the key is unknown until another operation reveals it.
-	late := Op{Kind: CAS, Key: []byte(w.Key(3)), Outcome: OK}
-	source.seen.learn(&late, source.run)
+	failedCAS := Op{Kind: CAS, Key: []byte(w.Key(3)), Outcome: OK}
+	source.seen.learn(&failedCAS, source.run)
 	if _, known := source.seen.writer(3); known {
 		t.Error("the old value is still expected after a failed CAS")
 	}
-	read := Op{Kind: Get, Key: late.Key, Value: source.appendValueOf(nil, 77)}
+	read := Op{Kind: Get, Key: failedCAS.Key, Value: source.appendValueOf(nil, 77)}
 	source.seen.learn(&read, source.run)
 	if writer, known := source.seen.writer(3); !known || writer != 77 {
 		t.Errorf("after a read: got writer %d and known = %v, want writer 77", writer, known)
@@ -91,17 +91,17 @@ func TestCASExpectsLastSeenValue(t *testing.T) {
 func TestValueSizeDistributions(t *testing.T) {
 	const n = 20_000
 	for text, check := range map[string]func(sorted []int) string{
-		"100B": func(s []int) string { return wantInts(s[0], 100, s[n-1], 100) },
+		"100B": func(s []int) string { return diffExact(s[0], 100, s[n-1], 100) },
 		"100B..300B": func(s []int) string {
-			return wantNear(s[0], 100, s[n/4], 150, s[n/2], 200, s[3*n/4], 250, s[n-1], 300)
+			return diffApprox(s[0], 100, s[n/4], 150, s[n/2], 200, s[3*n/4], 250, s[n-1], 300)
 		},
 		// A lognormal quantile is median·e^(sigma·z), where z is 1 at 84.13 % and 2 at 97.72 %.
 		"lognormal(256B,0.5,100KiB)": func(s []int) string {
-			return wantNear(s[n*1587/10_000], 155, s[n/2], 256, s[n*8413/10_000], 422, s[n*9772/10_000], 696)
+			return diffApprox(s[n*1587/10_000], 155, s[n/2], 256, s[n*8413/10_000], 422, s[n*9772/10_000], 696)
 		},
-		"lognormal(256B,2,1000B)": func(s []int) string { return wantInts(s[0], IDBytes, s[n-1], 1000) },
+		"lognormal(256B,2,1000B)": func(s []int) string { return diffExact(s[0], IDBytes, s[n-1], 1000) },
 		"64B:90,1KiB:9,8KiB:1": func(s []int) string {
-			return wantInts(s[0], 64, s[n*88/100], 64, s[n*92/100], 1024, s[n*98/100], 1024, s[n-1], 8192)
+			return diffExact(s[0], 64, s[n*88/100], 64, s[n*92/100], 1024, s[n*98/100], 1024, s[n-1], 8192)
 		},
 	} {
 		fixed, sizes, err := ParseSizes(text)
@@ -110,7 +110,7 @@ func TestValueSizeDistributions(t *testing.T) {
 		}
 		w := Workload{PayloadBytes: fixed, Sizes: sizes, Filler: FillerConstant}
 		lengths := make([]int, 0, n)
-		for _, op := range fillAll(t, w, 4, n) {
+		for _, op := range generateOps(t, w, 4, n) {
 			lengths = append(lengths, len(op.Value))
 		}
 		slices.Sort(lengths)
@@ -120,19 +120,19 @@ func TestValueSizeDistributions(t *testing.T) {
 		if lengths[n-1] > w.PayloadMax() {
 			t.Errorf("%s: %d bytes, above the maximum of %d", text, lengths[n-1], w.PayloadMax())
 		}
-		again, sizesAgain, err := ParseSizes(w.withDefaults(1).PayloadText())
-		if err != nil || again != fixed || sizesAgain.String() != sizes.String() {
+		again, reparsedSizes, err := ParseSizes(w.withDefaults(1).PayloadText())
+		if err != nil || again != fixed || reparsedSizes.String() != sizes.String() {
 			t.Errorf("%s: does not round-trip through its text form %s", text, w.PayloadText())
 		}
 	}
 }
 
-// wantInts and wantNear compare alternating got and want values, exactly or within 3%. They describe the first
+// diffExact and diffApprox compare alternating got and want values, exactly or within 3%. They describe the first
 // mismatch, or return "" if there is none.
-func wantInts(pairs ...int) string { return wantWithin(0, pairs) }
-func wantNear(pairs ...int) string { return wantWithin(0.03, pairs) }
+func diffExact(pairs ...int) string  { return diffWithin(0, pairs) }
+func diffApprox(pairs ...int) string { return diffWithin(0.03, pairs) }
 
-func wantWithin(share float64, pairs []int) string {
+func diffWithin(share float64, pairs []int) string {
 	for i := 0; i < len(pairs); i += 2 {
 		if got, want := float64(pairs[i]), float64(pairs[i+1]); math.Abs(got-want) > share*want {
 			return fmt.Sprintf("checked quantile number %d is %v, want %v ± %v%%", i/2, got, want, share*100)
@@ -152,7 +152,7 @@ func TestLatestDistributionFavorsRecentWrites(t *testing.T) {
 			}
 		}
 		reads, hits, newest := 0, 0, 0
-		for _, op := range fillAll(t, w, 6, 50_000) {
+		for _, op := range generateOps(t, w, 6, 50_000) {
 			key, _ := KeyNumber(op.Key)
 			if op.Kind == Set {
 				if _, again := written[key]; again {

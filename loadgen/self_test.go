@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/clock"
 )
 
-func TestSelfDetectsGCPausesAndClockSteps(t *testing.T) {
+func TestSelfMonitorDetectsGCPausesAndClockSteps(t *testing.T) {
 	w := newSelfWatch(clock.New())
 	w.begin()
 	for range 5 {

@@ -34,14 +34,14 @@ func (stallingTarget) Close() error { return nil }
 // runWithStall runs opts against a target that stalls from second 4 to second 5.
 func runWithStall(t *testing.T, opts Options) (stats Stats, entries []Entry) {
 	t.Helper()
-	return runInBubble(t, opts, func(clk clock.Clock) Target {
+	return runInVirtualTime(t, opts, func(clk clock.Clock) Target {
 		now := clk.Now()
 		return stallingTarget{clock: clk, from: now + 4*time.Second, to: now + 5*time.Second}
 	})
 }
 
-// runInBubble runs opts in a synctest bubble, where time advances only while all goroutines are blocked.
-func runInBubble(
+// runInVirtualTime runs opts in a synctest bubble, where time advances only while all goroutines are blocked.
+func runInVirtualTime(
 	t *testing.T, opts Options, newTarget func(clock.Clock) Target,
 ) (stats Stats, entries []Entry) {
 	t.Helper()
@@ -137,7 +137,7 @@ func (waitingTarget) Close() error { return nil }
 // Time spent waiting in the target counts as response time, but not as service time or send lag.
 func TestWaitInTargetCountsOnlyAsResponseTime(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: time.Second}
-	stats, entries := runInBubble(t, opts, func(clk clock.Clock) Target {
+	stats, entries := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
 		return waitingTarget{clock: clk, delay: 50 * time.Millisecond}
 	})
 	if response, service := *stats.ResponseUs.P50, *stats.ServiceUs.Max; response < 50_900 || service > 1001 {
@@ -146,8 +146,8 @@ func TestWaitInTargetCountsOnlyAsResponseTime(t *testing.T) {
 	if stats.OK != 1000 || stats.Late != 0 || *stats.SendLagUs.Max != 1 {
 		t.Errorf("ok %d, late %d, max lag %v µs, want 1000, 0 and 1", stats.OK, stats.Late, *stats.SendLagUs.Max)
 	}
-	again := StatsOf(entries, stats.From, stats.To)
-	if *again.ServiceUs.P50 != *stats.ServiceUs.P50 || *again.SendLagUs.Max != *stats.SendLagUs.Max {
-		t.Errorf("StatsOf(entries) = %+v, want %+v", again, stats)
+	recomputed := StatsOf(entries, stats.From, stats.To)
+	if *recomputed.ServiceUs.P50 != *stats.ServiceUs.P50 || *recomputed.SendLagUs.Max != *stats.SendLagUs.Max {
+		t.Errorf("StatsOf(entries) = %+v, want %+v", recomputed, stats)
 	}
 }

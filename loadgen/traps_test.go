@@ -35,7 +35,7 @@ func (failingTarget) Close() error { return nil }
 func TestErrorBurstDoesNotAffectOtherSeconds(t *testing.T) {
 	opts := Options{Rate: 1000, Duration: 5 * time.Second, Timeout: 3 * time.Second}
 	run := func(burst time.Duration) (Stats, []Entry) {
-		return runInBubble(t, opts, func(clk clock.Clock) Target {
+		return runInVirtualTime(t, opts, func(clk clock.Clock) Target {
 			from := clk.Now() + 2*time.Second
 			return failingTarget{clock: clk, from: from, to: from + burst}
 		})
@@ -85,7 +85,7 @@ func TestStalledWarmupLeavesNoBacklog(t *testing.T) {
 		if o.Schedule != ScheduleStep {
 			o.Duration = time.Second
 		}
-		stats, entries := runInBubble(t, o, func(clk clock.Clock) Target {
+		stats, entries := runInVirtualTime(t, o, func(clk clock.Clock) Target {
 			return &blockingTarget{delayTarget: delayTarget{clock: clk}, until: clk.Now() + 450*time.Millisecond}
 		})
 		first := StatsOf(entries, stats.From, stats.From+time.Second)

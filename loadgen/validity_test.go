@@ -47,7 +47,7 @@ func (*queueingTarget) Close() error { return nil }
 func TestValidityRequiresSustainedRate(t *testing.T) {
 	distant := server{rtt: 60 * time.Millisecond, jitter: 30 * time.Millisecond}
 	slow := server{rtt: 60 * time.Millisecond, perOp: 1030 * time.Microsecond}
-	second := Options{Rate: 1000, Duration: time.Second}
+	oneSecond := Options{Rate: 1000, Duration: time.Second}
 	ramp := Options{Schedule: ScheduleRamp, Rate: 10, RampTo: 2000, Duration: time.Second}
 	steps := Options{Schedule: ScheduleStep, Steps: []Step{{100, time.Second}, {1000, time.Second}, {300, time.Second}}}
 	for name, c := range map[string]struct {
@@ -55,11 +55,11 @@ func TestValidityRequiresSustainedRate(t *testing.T) {
 		server    server
 		sustained bool
 	}{
-		"one second, high RTT":     {second, distant, true},
+		"one second, high RTT":     {oneSecond, distant, true},
 		"few operations, high RTT": {Options{Rate: 50, Duration: time.Second}, distant, true},
 		"steps, high RTT":          {steps, distant, true},
 		"ramp, high RTT":           {ramp, distant, true},
-		"one second, 3 % too slow": {second, slow, false},
+		"one second, 3 % too slow": {oneSecond, slow, false},
 		"ten seconds, too slow":    {Options{Rate: 1000, Duration: 10 * time.Second}, slow, false},
 		"with warm-up, too slow":   {Options{Rate: 1000, Warmup: time.Second, Duration: time.Second}, slow, false},
 		"one step above capacity":  {steps, slow, false},
@@ -125,7 +125,10 @@ func TestErrorsInvalidateOpenAndClosedLoops(t *testing.T) {
 			opts = Options{Closed: true, Clients: 1, Duration: time.Second}
 		}
 		for nth, want := range map[uint64]string{5000: "", 900: "1 of 1000 operations were not acknowledged: 1 failed"} {
-			stats, _ := runInBubble(t, opts, func(clk clock.Clock) Target { return failEveryNthTarget{clock: clk, nth: nth} })
+			stats, _ := runInVirtualTime(t, opts, func(clk clock.Clock) Target {
+				return failEveryNthTarget{clock: clk,
+					nth: nth}
+			})
 			got := strings.Join(stats.Invalid(), "\n")
 			if stats.Closed != closed || !strings.Contains(got, want) || (want == "") != (got == "") {
 				t.Errorf("closed loop = %v, every %dth operation fails: got %q, want %q", closed, nth, got, want)

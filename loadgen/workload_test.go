@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// fillAll returns the first n operations that the workload generates with the given seed.
-func fillAll(t *testing.T, w Workload, seed uint64, n uint64) []Op {
+// generateOps returns the first n operations that the workload generates with the given seed.
+func generateOps(t *testing.T, w Workload, seed uint64, n uint64) []Op {
 	t.Helper()
 	w = w.withDefaults(seed)
 	if err := w.validate(); err != nil {
@@ -26,7 +26,7 @@ func fillAll(t *testing.T, w Workload, seed uint64, n uint64) []Op {
 func TestValuesAreUniqueAndIdentifyTheirWriter(t *testing.T) {
 	seen := map[string]bool{}
 	for _, seed := range []uint64{1, 2} {
-		for _, op := range fillAll(t, Workload{PayloadBytes: 40}, seed, 5000) {
+		for _, op := range generateOps(t, Workload{PayloadBytes: 40}, seed, 5000) {
 			run, seq, ok := ValueID(op.Value)
 			if !ok || run != RunID(seed) || seq != op.Seq || len(op.Value) != 40 {
 				t.Fatalf("value %q of operation %d has the ID %x/%d, want its run and sequence number", op.Value, op.Seq, run, seq)
@@ -43,7 +43,7 @@ func TestValuesAreUniqueAndIdentifyTheirWriter(t *testing.T) {
 func TestOperationDependsOnlyOnSeedAndSeq(t *testing.T) {
 	for _, dist := range []KeyDist{KeysUniform, KeysZipfian, KeysSequential, KeysLatest} {
 		w := Workload{KeyDist: dist, ReadShare: 0.5}
-		ops := fillAll(t, w, 9, 200)
+		ops := generateOps(t, w, 9, 200)
 		source := newSource(w.withDefaults(9), 9)
 		for seq := len(ops) - 1; seq >= 0; seq-- { // in reverse order
 			op := Op{Seq: uint64(seq)}
@@ -60,7 +60,7 @@ func TestOperationDependsOnlyOnSeedAndSeq(t *testing.T) {
 func TestSequentialKeysAreWrittenOnceAndReadsHit(t *testing.T) {
 	written := map[string]bool{}
 	reads, hits := 0, 0
-	for _, op := range fillAll(t, Workload{KeyDist: KeysSequential, ReadShare: 0.3}, 3, 10_000) {
+	for _, op := range generateOps(t, Workload{KeyDist: KeysSequential, ReadShare: 0.3}, 3, 10_000) {
 		key := string(op.Key)
 		switch {
 		case op.Kind == Get:
@@ -83,7 +83,7 @@ func TestKeyDistributions(t *testing.T) {
 	const n, keys = 100_000, 100
 	counts := func(dist KeyDist) []float64 {
 		c := make([]float64, keys)
-		for _, op := range fillAll(t, Workload{KeyDist: dist, Keys: keys, ZipfS: 1.5, PayloadBytes: 16}, 4, n) {
+		for _, op := range generateOps(t, Workload{KeyDist: dist, Keys: keys, ZipfS: 1.5, PayloadBytes: 16}, 4, n) {
 			number, ok := KeyNumber(op.Key)
 			if !ok || number >= keys {
 				t.Fatalf("key %q has number %d, want a number below 100", op.Key, number)

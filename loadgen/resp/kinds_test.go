@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// doOp submits op and waits for it to complete.
-func doOp(target *Target, op *loadgen.Op, timeout time.Duration) *loadgen.Op {
+// submitOpAndWait submits op and waits for it to complete.
+func submitOpAndWait(target *Target, op *loadgen.Op, timeout time.Duration) *loadgen.Op {
 	now := target.clock.Now()
 	op.Intended, op.Sent, op.Done, op.Deadline = now, -1, -1, now+timeout
 	completed := make(chan struct{})
@@ -24,10 +24,10 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 	server := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}})
 	incr := func() *loadgen.Op {
-		return doOp(target, &loadgen.Op{Kind: loadgen.Incr, Key: []byte("n")}, 5*time.Second)
+		return submitOpAndWait(target, &loadgen.Op{Kind: loadgen.Incr, Key: []byte("n")}, 5*time.Second)
 	}
 	cas := func(old, value string) *loadgen.Op {
-		return doOp(target, &loadgen.Op{
+		return submitOpAndWait(target, &loadgen.Op{
 			Kind: loadgen.CAS, Key: []byte("k"), Old: []byte(old), Value: []byte(value),
 		}, 5*time.Second)
 	}
@@ -37,7 +37,7 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 			t.Errorf("INCR returned %d, want %d", op.Number, want)
 		}
 	}
-	wantOutcome(t, do(target, loadgen.Set, "k", "a", 5*time.Second), loadgen.OK)
+	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "a", 5*time.Second), loadgen.OK)
 	for _, c := range []struct {
 		old, value string
 		want       bool
@@ -47,7 +47,8 @@ func TestIncrAndCASReturnServerResults(t *testing.T) {
 			t.Errorf("CAS from %s to %s: swapped %v, want %v", c.old, c.value, op.Swapped, c.want)
 		}
 	}
-	wantOutcome(t, doOp(target, &loadgen.Op{Kind: loadgen.Incr, Key: []byte("k")}, 5*time.Second), loadgen.Failed)
+	wantOutcome(t, submitOpAndWait(target, &loadgen.Op{Kind: loadgen.Incr, Key: []byte("k")}, 5*time.Second),
+		loadgen.Failed)
 }
 
 // An INCR or CAS that gets no reply may have been applied. Its outcome is Unknown, and it is not resent.
@@ -64,7 +65,7 @@ func TestIncrAndCASAreNotResent(t *testing.T) {
 		})
 		target := startTarget(t, Options{Addrs: []string{server.Addr()}, Clock: clock.New()})
 		waitReady(t, target)
-		op := doOp(target, &loadgen.Op{
+		op := submitOpAndWait(target, &loadgen.Op{
 			Kind: kind, Key: []byte("k"), Old: []byte("a"), Value: []byte("b"),
 		}, 150*time.Millisecond)
 		wantOutcome(t, op, loadgen.Unknown)

@@ -15,10 +15,11 @@ import (
 // latencies. A busy host can only add delay, so the injected latency is always a lower bound. For the upper bound, the
 // tests measure the additional delay of each operation, using the server's own timestamps.
 
-// runAgainstKnown runs the load opts against a server that delays each request by delay. It returns the statistics, and
-// each operation paired with the server's record of it. If begin is not nil, it is called just before the load starts.
-func runAgainstKnown(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, begin func(*resptest.Known)) (
-	loadgen.Stats, []measured,
+// runWithKnownLatency runs the load opts against a server that delays each request by delay. It returns the statistics,
+// and each operation paired with the server's record of it. If begin is not nil, it is called just before the load
+// starts.
+func runWithKnownLatency(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, begin func(*resptest.Known)) (
+	loadgen.Stats, []measuredOp,
 ) {
 	t.Helper()
 	opts.Clock = clock.New()
@@ -44,25 +45,25 @@ func runAgainstKnown(t *testing.T, opts loadgen.Options, conns int, delay respte
 	for _, e := range server.Exchanges() {
 		exchanges[e.Value] = e
 	}
-	var all []measured
+	var all []measuredOp
 	for _, e := range trace.Entries() {
 		exchange, ok := exchanges[loadgen.FormatValueID(trace.Run(), e.Seq)]
 		if !ok || e.Outcome != loadgen.OK {
 			t.Fatalf("operation %d has outcome %v; recorded by the server: %v", e.Seq, e.Outcome, ok)
 		}
-		all = append(all, measured{e, exchange})
+		all = append(all, measuredOp{e, exchange})
 	}
 	return h.Stats(), all
 }
 
-// measured pairs the client's and the server's record of one operation.
-type measured struct {
+// measuredOp pairs the client's and the server's record of one operation.
+type measuredOp struct {
 	loadgen.Entry
 	server resptest.Exchange
 }
 
-func (m measured) service() time.Duration  { return m.Done - m.Sent }
-func (m measured) inServer() time.Duration { return m.server.Answered - m.server.Arrived }
+func (m measuredOp) service() time.Duration  { return m.Done - m.Sent }
+func (m measuredOp) inServer() time.Duration { return m.server.Answered - m.server.Arrived }
 
 // exactQuantile returns the order statistic of rank ceil(q·n).
 func exactQuantile(sorted []time.Duration, q float64) time.Duration {
@@ -81,7 +82,7 @@ func quantileUpperBound(injected, added []time.Duration, q float64) time.Duratio
 	return bound
 }
 
-func sortedBy(all []measured, metric func(measured) time.Duration) []time.Duration {
+func sortedBy(all []measuredOp, metric func(measuredOp) time.Duration) []time.Duration {
 	out := make([]time.Duration, len(all))
 	for i, m := range all {
 		out[i] = metric(m)
@@ -101,15 +102,15 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			opts := loadgen.Options{Closed: true, Clients: 1, Duration: 1800 * ms}
-			stats, all := runAgainstKnown(t, opts, 1, delay, nil)
+			stats, all := runWithKnownLatency(t, opts, 1, delay, nil)
 			for _, m := range all {
 				if m.Sent > m.server.Arrived || m.server.Answered > m.Done || m.inServer() < m.server.Delay {
 					t.Fatalf("operation %d: the measured latency is below the actual one: %+v", m.Seq, m)
 				}
 			}
-			injected := sortedBy(all, func(m measured) time.Duration { return m.server.Delay })
-			inServer := sortedBy(all, measured.inServer)
-			added := sortedBy(all, func(m measured) time.Duration { return m.service() - m.server.Delay })
+			injected := sortedBy(all, func(m measuredOp) time.Duration { return m.server.Delay })
+			inServer := sortedBy(all, measuredOp.inServer)
+			added := sortedBy(all, func(m measuredOp) time.Duration { return m.service() - m.server.Delay })
 			for _, c := range []struct {
 				q   float64
 				got *float64
@@ -132,8 +133,8 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 				t.Errorf("the host added a median delay of %v, too much for a meaningful comparison", median)
 			}
 			t.Logf("%d operations: p50 %v (injected %v), p95 %v (injected %v), added p50 %v, p95 %v", len(all),
-				exactQuantile(sortedBy(all, measured.service), 0.5), exactQuantile(injected, 0.5),
-				exactQuantile(sortedBy(all, measured.service), 0.95), exactQuantile(injected, 0.95),
+				exactQuantile(sortedBy(all, measuredOp.service), 0.5), exactQuantile(injected, 0.5),
+				exactQuantile(sortedBy(all, measuredOp.service), 0.95), exactQuantile(injected, 0.95),
 				exactQuantile(added, 0.5), exactQuantile(added, 0.95))
 		})
 	}
@@ -145,13 +146,13 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 	const ms = time.Millisecond
 	var gap resptest.Gap
-	plan := func(server *resptest.Known) {
+	scheduleStall := func(server *resptest.Known) {
 		now := server.Now()
 		gap = resptest.Gap{From: now + 500*ms, To: now + 700*ms}
 		server.SetGap(gap)
 	}
-	stats, all := runAgainstKnown(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4,
-		resptest.Constant(ms), plan)
+	stats, all := runWithKnownLatency(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4,
+		resptest.Constant(ms), scheduleStall)
 	due := 0
 	for _, m := range all {
 		response := m.Done - m.Intended
@@ -176,7 +177,7 @@ func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 	t.Logf("open loop: p50 %.0f µs, p99 %.0f µs", *stats.ResponseUs.P50, *stats.ResponseUs.P99)
 
 	closed := loadgen.Options{Closed: true, Clients: 4, Duration: time.Second}
-	stats, _ = runAgainstKnown(t, closed, 4, resptest.Constant(ms), plan)
+	stats, _ = runWithKnownLatency(t, closed, 4, resptest.Constant(ms), scheduleStall)
 	if n := stats.ServiceUs.N; n > 1000 && *stats.ServiceUs.P99 > 100_000 {
 		t.Errorf("closed loop: p99 %v µs of %d operations, want it unaffected by the stall", *stats.ServiceUs.P99, n)
 	}

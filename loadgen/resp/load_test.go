@@ -14,9 +14,9 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
-// load runs the load opts against addrs and returns the result. If meanwhile is not nil, it runs concurrently. A run
+// runLoad runs the load opts against addrs and returns the result. If meanwhile is not nil, it runs concurrently. A run
 // without a duration stops when meanwhile returns.
-func load(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*loadgen.Generator)) (
+func runLoad(t *testing.T, opts loadgen.Options, addrs []string, meanwhile func(*loadgen.Generator)) (
 	loadgen.Stats, []loadgen.Entry,
 ) {
 	t.Helper()
@@ -60,7 +60,7 @@ func waitOffered(g *loadgen.Generator, n int64) {
 func TestRunReturnsWhenServerDies(t *testing.T) {
 	for _, closed := range []bool{false, true} {
 		server := startServer(t)
-		stats, entries := load(t, loadgen.Options{
+		stats, entries := runLoad(t, loadgen.Options{
 			Rate: 2000, Closed: closed, Clients: 4, Timeout: 300 * time.Millisecond,
 			Drain: time.Minute, // a busy host may notice a timeout late
 		}, []string{server.Addr()}, func(g *loadgen.Generator) {
@@ -99,7 +99,7 @@ func TestErrorBurst(t *testing.T) {
 		return redcon.AppendError(nil, "ERR out of order")
 	})
 	opts := loadgen.Options{Rate: 1000, Duration: time.Second, Timeout: 5 * time.Second}
-	stats, _ := load(t, opts, []string{server.Addr()}, nil)
+	stats, _ := runLoad(t, opts, []string{server.Addr()}, nil)
 	if stats.Failed != 200 || stats.OK != 800 {
 		t.Errorf("ok %d, failed %d, want 800 and 200", stats.OK, stats.Failed)
 	}
@@ -117,7 +117,7 @@ func TestLoadSurvivesLeaderChange(t *testing.T) {
 	a, b := startServer(t), startServer(t)
 	down := func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN no leader") }
 	b.Answer(down)
-	stats, entries := load(t, loadgen.Options{
+	stats, entries := runLoad(t, loadgen.Options{
 		Rate: 2000, Duration: time.Second, Workload: loadgen.Workload{KeyDist: loadgen.KeysSequential},
 	}, []string{a.Addr(), b.Addr()}, func(g *loadgen.Generator) {
 		waitOffered(g, 500)

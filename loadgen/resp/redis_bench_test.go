@@ -45,18 +45,18 @@ func BenchmarkBesideRedisBenchmark(b *testing.B) {
 			for range b.N {
 				perS := measureClosedLoop(b, target, clients).perS // also serves as the warm-up
 				requests := max(1000, int(perS*compareDuration.Seconds()))
-				var theirs, ours []roundResult
+				var redisResults, loadgenResults []roundResult
 				for round := range compareRounds {
 					if round%2 == 0 {
-						theirs = append(theirs, measureRedisBenchmark(b, tool, addr, clients, requests))
+						redisResults = append(redisResults, measureRedisBenchmark(b, tool, addr, clients, requests))
 					}
-					ours = append(ours, measureClosedLoop(b, target, clients))
+					loadgenResults = append(loadgenResults, measureClosedLoop(b, target, clients))
 					if round%2 == 1 {
-						theirs = append(theirs, measureRedisBenchmark(b, tool, addr, clients, requests))
+						redisResults = append(redisResults, measureRedisBenchmark(b, tool, addr, clients, requests))
 					}
 				}
-				reportResults(b, "redis", theirs)
-				reportResults(b, "ours", ours)
+				reportResults(b, "redis", redisResults)
+				reportResults(b, "ours", loadgenResults)
 				b.ReportMetric(0, "ns/op")
 			}
 		})

@@ -20,8 +20,8 @@ import (
 
 const readOnlyError = "READONLY You can't write against a read only replica."
 
-// replica serves reads and rejects writes.
-func replica(r resptest.Request) []byte {
+// replyAsReplica serves reads and rejects writes.
+func replyAsReplica(r resptest.Request) []byte {
 	if string(r.Name) == "GET" {
 		return nil
 	}
@@ -37,33 +37,33 @@ func replySlowly(resptest.Request) []byte {
 // The leader is the server that accepts writes, even though a replica usually replies to a read probe first. After a
 // failover, the target finds the new primary without a redirect.
 func TestWritesFindThePrimary(t *testing.T) {
-	one, two := startServer(t), startServer(t)
-	one.Answer(replica)
-	two.Answer(replySlowly)
-	target := startTarget(t, Options{Addrs: []string{one.Addr(), two.Addr()}, Writes: true})
+	serverA, serverB := startServer(t), startServer(t)
+	serverA.Answer(replyAsReplica)
+	serverB.Answer(replySlowly)
+	target := startTarget(t, Options{Addrs: []string{serverA.Addr(), serverB.Addr()}, Writes: true})
 	waitReady(t, target)
-	op := do(target, loadgen.Set, "k", "v", 5*time.Second)
+	op := submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second)
 	wantOutcome(t, op, loadgen.OK)
-	if op.Attempts != 1 || target.Leader() != two.Addr() {
-		t.Errorf("%d attempts, leader %s, want 1 and %s", op.Attempts, target.Leader(), two.Addr())
+	if op.Attempts != 1 || target.Leader() != serverB.Addr() {
+		t.Errorf("%d attempts, leader %s, want 1 and %s", op.Attempts, target.Leader(), serverB.Addr())
 	}
-	two.Answer(replica)
-	one.Answer(nil)
-	wantOutcome(t, do(target, loadgen.Set, "k", "w", 5*time.Second), loadgen.OK)
-	if _, ok := one.Value("k"); !ok || target.Leader() != one.Addr() {
-		t.Errorf("leader %s, want %s", target.Leader(), one.Addr())
+	serverB.Answer(replyAsReplica)
+	serverA.Answer(nil)
+	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "w", 5*time.Second), loadgen.OK)
+	if _, ok := serverA.Value("k"); !ok || target.Leader() != serverA.Addr() {
+		t.Errorf("leader %s, want %s", target.Leader(), serverA.Addr())
 	}
 	// A replica can serve a read-only load.
-	target = startTarget(t, Options{Addrs: []string{two.Addr()}})
+	target = startTarget(t, Options{Addrs: []string{serverB.Addr()}})
 	waitReady(t, target)
-	wantOutcome(t, do(target, loadgen.Get, "k", "", 5*time.Second), loadgen.OK)
+	wantOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 5*time.Second), loadgen.OK)
 }
 
 // If a server is reachable but does not serve, the error of WaitReady quotes its reply. A missing password is reported
 // immediately.
 func TestWaitReadyQuotesServerReply(t *testing.T) {
 	for _, c := range []struct {
-		answer   string
+		reply    string
 		refused  bool
 		wantText string
 	}{
@@ -88,10 +88,10 @@ func TestWaitReadyQuotesServerReply(t *testing.T) {
 				go func() { // sends the same reply to every request, or closes the connection
 					defer sock.Close()
 					for request := make([]byte, 1<<10); ; {
-						if _, err := sock.Read(request); err != nil || c.answer == "" {
+						if _, err := sock.Read(request); err != nil || c.reply == "" {
 							return
 						}
-						if _, err := sock.Write([]byte(c.answer)); err != nil {
+						if _, err := sock.Write([]byte(c.reply)); err != nil {
 							return
 						}
 					}
@@ -107,7 +107,7 @@ func TestWaitReadyQuotesServerReply(t *testing.T) {
 		})
 		if err == nil || !strings.Contains(err.Error(), c.wantText) || errors.Is(err, loadgen.ErrRefused) != c.refused ||
 			!strings.Contains(err.Error(), listener.Addr().String()) {
-			t.Errorf("%q: got %v, want %q", c.answer, err, c.wantText)
+			t.Errorf("%q: got %v, want %q", c.reply, err, c.wantText)
 		}
 	}
 }
@@ -134,12 +134,12 @@ func TestPassword(t *testing.T) {
 	}
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}, Conns: 1, User: "bench", Password: "s3cret"})
 	waitReady(t, target)
-	wantOutcome(t, do(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
+	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
 }
 
 // If servers shard the keys without publishing a slot map, each operation succeeds after a few redirects.
 func TestRedirectRetriesAreBounded(t *testing.T) {
-	one, two := startServer(t), startServer(t)
+	serverA, serverB := startServer(t), startServer(t)
 	owner := func(own, other *resptest.Server, parity byte) resptest.Answer {
 		return func(r resptest.Request) []byte {
 			if key := r.Args[0]; key[len(key)-1]%2 != parity {
@@ -148,22 +148,22 @@ func TestRedirectRetriesAreBounded(t *testing.T) {
 			return nil
 		}
 	}
-	one.Answer(owner(one, two, 0))
-	two.Answer(owner(two, one, 1))
+	serverA.Answer(owner(serverA, serverB, 0))
+	serverB.Answer(owner(serverB, serverA, 1))
 	opts := loadgen.Options{Rate: 500, Duration: 400 * time.Millisecond}
-	stats, _ := load(t, opts, []string{one.Addr(), two.Addr()}, nil)
+	stats, _ := runLoad(t, opts, []string{serverA.Addr(), serverB.Addr()}, nil)
 	if stats.OK != 200 || stats.Attempts > 1000 {
 		t.Errorf("%d of 200 operations succeeded in %d attempts, want all in at most 1000 attempts", stats.OK, stats.Attempts)
 	}
 	// A server that redirects forever must not cause a flood of retries.
-	one.Answer(func(r resptest.Request) []byte {
+	serverA.Answer(func(r resptest.Request) []byte {
 		if string(r.Args[0]) == "k" {
-			return redcon.AppendError(nil, "MOVED 1 "+one.Addr())
+			return redcon.AppendError(nil, "MOVED 1 "+serverA.Addr())
 		}
 		return nil
 	})
-	target := startTarget(t, Options{Addrs: []string{one.Addr()}})
-	if op := do(target, loadgen.Set, "k", "v", time.Second); op.Outcome != loadgen.Failed || op.Attempts > 20 {
+	target := startTarget(t, Options{Addrs: []string{serverA.Addr()}})
+	if op := submitAndWait(target, loadgen.Set, "k", "v", time.Second); op.Outcome != loadgen.Failed || op.Attempts > 20 {
 		t.Errorf("got outcome %v after %d attempts, want a failure after at most 20", op.Outcome, op.Attempts)
 	}
 }

@@ -17,8 +17,8 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	answer := atomic.Pointer[string]{}
-	server.Answer(func(resptest.Request) []byte { return []byte(*answer.Load()) })
+	currentReply := atomic.Pointer[string]{}
+	server.Answer(func(resptest.Request) []byte { return []byte(*currentReply.Load()) })
 	probed := NewServer(server.Addr(), Options{})
 	defer probed.Close()
 	if probed.Alive(t.Context()) {
@@ -32,7 +32,7 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 		{"*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$9\r\nconnected\r\n:7\r\n", Role{Follows: true}},
 		{"*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:7\r\n", Role{}},
 	} {
-		answer.Store(&c.reply)
+		currentReply.Store(&c.reply)
 		if role, err := probed.Role(t.Context()); err != nil || role != c.want {
 			t.Errorf("reply %q: got the wrong role %+v or error %v", c.reply, role, err)
 		}
@@ -42,7 +42,7 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 		"redis_version:7.2.4\r\nserver_name:valkey\r\nvalkey_version:8.0.1": "valkey 8.0.1",
 	} {
 		bulk := string(redcon.AppendBulkString(nil, reply))
-		answer.Store(&bulk)
+		currentReply.Store(&bulk)
 		if got := probed.Program(t.Context()); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -54,11 +54,11 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 	if err := server.Close(); err != nil {
 		t.Fatal(err)
 	}
-	again, err := resptest.StartAt(addr)
+	replacement, err := resptest.StartAt(addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer again.Close()
+	defer replacement.Close()
 	if probed.Alive(t.Context()) {
 		t.Error("Alive() = true for a new server at the address of the stopped one")
 	}
@@ -67,20 +67,21 @@ func TestServerReportsRoleProgramAndLiveness(t *testing.T) {
 // A primary that is killed and returns as a replica serves stale reads. The target must not use it as the leader, even
 // while the new primary is unavailable.
 func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
-	one, two := startServer(t), startServer(t)
-	two.Answer(replica)
-	target := startTarget(t, Options{Addrs: []string{one.Addr(), two.Addr()}, Writes: true})
+	serverA, serverB := startServer(t), startServer(t)
+	serverB.Answer(replyAsReplica)
+	target := startTarget(t, Options{Addrs: []string{serverA.Addr(), serverB.Addr()}, Writes: true})
 	waitReady(t, target)
-	if err := one.Close(); err != nil {
+	if err := serverA.Close(); err != nil {
 		t.Fatal(err)
 	}
-	two.Answer(nil)
-	for do(target, loadgen.Set, "k", "new", time.Minute).Outcome != loadgen.OK { // may fail on the old connection
+	serverB.Answer(nil)
+	for submitAndWait(target, loadgen.Set, "k", "new",
+		time.Minute).Outcome != loadgen.OK { // may fail on the old connection
 		if t.Context().Err() != nil {
 			t.Fatal("no write succeeded")
 		}
 	}
-	restarted, err := resptest.StartAt(one.Addr())
+	restarted, err := resptest.StartAt(serverA.Addr())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,16 +93,16 @@ func TestDemotedPrimaryIsNotUsedForReads(t *testing.T) {
 		case probed <- struct{}{}:
 		default:
 		}
-		return replica(r)
+		return replyAsReplica(r)
 	})
-	two.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN for a moment") })
+	serverB.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "CLUSTERDOWN for a moment") })
 	go func() { // the new primary recovers after the old one has been probed
 		<-probed
 		<-probed
-		two.Answer(nil)
+		serverB.Answer(nil)
 	}()
-	op := do(target, loadgen.Get, "k", "", time.Minute)
-	if wantOutcome(t, op, loadgen.OK); string(op.Value) != "new" || target.Leader() != two.Addr() {
-		t.Errorf("read %q from %s, want the value \"new\" from %s", op.Value, target.Leader(), two.Addr())
+	op := submitAndWait(target, loadgen.Get, "k", "", time.Minute)
+	if wantOutcome(t, op, loadgen.OK); string(op.Value) != "new" || target.Leader() != serverB.Addr() {
+		t.Errorf("read %q from %s, want the value \"new\" from %s", op.Value, target.Leader(), serverB.Addr())
 	}
 }

@@ -51,8 +51,8 @@ func withGrowingTimeout(try func(within time.Duration) (done bool)) {
 	}
 }
 
-// do submits one operation and waits for it to complete.
-func do(target *Target, kind loadgen.OpKind, key, value string, timeout time.Duration) *loadgen.Op {
+// submitAndWait submits one operation and waits for it to complete.
+func submitAndWait(target *Target, kind loadgen.OpKind, key, value string, timeout time.Duration) *loadgen.Op {
 	now := target.clock.Now()
 	op := &loadgen.Op{
 		Kind: kind, Key: []byte(key), Intended: now, Sent: -1, Done: -1, Deadline: now + timeout,
@@ -79,14 +79,14 @@ func wantOutcome(t *testing.T, op *loadgen.Op, want loadgen.Outcome) {
 func TestSetAndGet(t *testing.T) {
 	server := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{server.Addr()}})
-	missing := do(target, loadgen.Get, "k", "", 5*time.Second)
+	missing := submitAndWait(target, loadgen.Get, "k", "", 5*time.Second)
 	wantOutcome(t, missing, loadgen.OK)
 	if missing.Value != nil {
 		t.Errorf("GET of a missing key: got %q, want nil", missing.Value)
 	}
 	for _, value := range []string{"v", "", strings.Repeat("long", 100_000)} {
-		wantOutcome(t, do(target, loadgen.Set, "k", value, 5*time.Second), loadgen.OK)
-		read := do(target, loadgen.Get, "k", "", 5*time.Second)
+		wantOutcome(t, submitAndWait(target, loadgen.Set, "k", value, 5*time.Second), loadgen.OK)
+		read := submitAndWait(target, loadgen.Get, "k", "", 5*time.Second)
 		wantOutcome(t, read, loadgen.OK)
 		if string(read.Value) != value || read.Value == nil {
 			t.Errorf("got %.20q of %d bytes, want %.20q of %d", read.Value, len(read.Value), value, len(value))
@@ -98,19 +98,19 @@ func TestMovedRedirectsAllLaterOperations(t *testing.T) {
 	leader, follower := startServer(t), startServer(t)
 	follower.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+leader.Addr()) })
 	target := startTarget(t, Options{Addrs: []string{follower.Addr()}}) // the leader is not in the list
-	wantOutcome(t, do(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
+	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second), loadgen.OK)
 	if got := target.Leader(); got != leader.Addr() {
 		t.Errorf("leader is %q, want %q", got, leader.Addr())
 	}
 	// Leadership moves to the other server. One MOVED reply redirects all later operations.
 	leader.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+follower.Addr()) })
 	follower.Answer(nil)
-	op := do(target, loadgen.Set, "k", "w", 5*time.Second)
+	op := submitAndWait(target, loadgen.Set, "k", "w", 5*time.Second)
 	wantOutcome(t, op, loadgen.OK)
 	if op.Redirects != 1 || op.Attempts != 2 {
 		t.Errorf("%d redirects, %d attempts, want 1 and 2", op.Redirects, op.Attempts)
 	}
-	if op := do(target, loadgen.Set, "k", "x", 5*time.Second); op.Redirects != 0 || op.Attempts != 1 {
+	if op := submitAndWait(target, loadgen.Set, "k", "x", 5*time.Second); op.Redirects != 0 || op.Attempts != 1 {
 		t.Errorf("%d redirects, %d attempts, want 0 and 1", op.Redirects, op.Attempts)
 	}
 }
@@ -164,7 +164,7 @@ func TestErrorReplies(t *testing.T) {
 		})
 		var op *loadgen.Op
 		withGrowingTimeout(func(within time.Duration) bool {
-			op = do(target, c.kind, "k", "v", within)
+			op = submitAndWait(target, c.kind, "k", "v", within)
 			return op.Attempts > 1 || c.tries > 0 && op.Attempts > 0
 		})
 		wantOutcome(t, op, c.want)
@@ -189,19 +189,19 @@ func TestBrokenConnection(t *testing.T) {
 	})
 	var ops sync.WaitGroup
 	var write, read *loadgen.Op
-	ops.Go(func() { write = do(target, loadgen.Set, "k", "v", 5*time.Second) })
-	ops.Go(func() { read = do(target, loadgen.Get, "k", "", 5*time.Second) })
+	ops.Go(func() { write = submitAndWait(target, loadgen.Set, "k", "v", 5*time.Second) })
+	ops.Go(func() { read = submitAndWait(target, loadgen.Get, "k", "", 5*time.Second) })
 	<-arrived
 	<-arrived
 	addr := server.Addr()
 	if err := server.Close(); err != nil {
 		t.Fatal(err)
 	}
-	again, err := resptest.StartAt(addr)
+	restarted, err := resptest.StartAt(addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = again.Close() }()
+	defer func() { _ = restarted.Close() }()
 	ops.Wait()
 	wantOutcome(t, write, loadgen.Unknown)
 	wantOutcome(t, read, loadgen.OK)
@@ -209,25 +209,27 @@ func TestBrokenConnection(t *testing.T) {
 		t.Errorf("got %d write attempts, %d read attempts and write error %v, want 1, 2 and ErrBroken", write.Attempts,
 			read.Attempts, write.Err)
 	}
-	if _, ok := again.Value("k"); ok {
+	if _, ok := restarted.Value("k"); ok {
 		t.Error("the write was sent again")
 	}
 }
 
-func TestDeadline(t *testing.T) {
+func TestOutcomesWhenDeadlineExpires(t *testing.T) {
 	silent := startServer(t)
 	target := startTarget(t, Options{Addrs: []string{silent.Addr()}})
 	waitReady(t, target)
 	silent.Answer(func(resptest.Request) []byte { return []byte{} })
-	wantOutcome(t, do(target, loadgen.Set, "k", "v", 150*time.Millisecond), loadgen.Unknown) // sent, but no reply
-	wantOutcome(t, do(target, loadgen.Get, "k", "", 150*time.Millisecond), loadgen.Failed)   // a read has no effect
+	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 150*time.Millisecond),
+		loadgen.Unknown) // sent, but no reply
+	wantOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 150*time.Millisecond),
+		loadgen.Failed) // a read has no effect
 
 	dead := startServer(t)
 	if err := dead.Close(); err != nil {
 		t.Fatal(err)
 	}
 	target = startTarget(t, Options{Addrs: []string{dead.Addr()}})
-	op := do(target, loadgen.Set, "k", "v", 150*time.Millisecond) // never sent
+	op := submitAndWait(target, loadgen.Set, "k", "v", 150*time.Millisecond) // never sent
 	wantOutcome(t, op, loadgen.Failed)
 	if op.Attempts != 0 || op.Sent != -1 || !errors.Is(op.Err, ErrDeadline) {
 		t.Errorf("got %d attempts, send time %v and error %v, want 0, -1 and ErrDeadline", op.Attempts, op.Sent, op.Err)
@@ -240,20 +242,20 @@ func TestDeadline(t *testing.T) {
 }
 
 // A paused leader keeps its connections open. The target must probe the other nodes before its operations time out.
-func TestSilentLeaderIsReplaced(t *testing.T) {
+func TestTargetSwitchesAwayFromPausedLeader(t *testing.T) {
 	paused, other := startServer(t), startServer(t)
 	other.Answer(func(resptest.Request) []byte { return redcon.AppendError(nil, "MOVED 0 "+paused.Addr()) })
 	target := startTarget(t, Options{Addrs: []string{paused.Addr(), other.Addr()}, SuspectAfter: 20 * time.Millisecond})
 	waitReady(t, target)
 	paused.Answer(func(resptest.Request) []byte { return []byte{} })
 	other.Answer(nil)
-	wantOutcome(t, do(target, loadgen.Get, "k", "", 10*time.Second), loadgen.OK)
-	wantOutcome(t, do(target, loadgen.Set, "k", "v", 10*time.Second), loadgen.OK)
+	wantOutcome(t, submitAndWait(target, loadgen.Get, "k", "", 10*time.Second), loadgen.OK)
+	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", 10*time.Second), loadgen.OK)
 }
 
 // After the leader dies, the target probes the other nodes repeatedly, and finds the new leader long before an
 // operation times out.
-func TestNextLeaderIsFound(t *testing.T) {
+func TestTargetFindsNewLeaderAfterCrash(t *testing.T) {
 	const electionTime = 100 * time.Millisecond
 	clk := clock.New()
 	leader, next, third := startServer(t), startServer(t), startServer(t)
@@ -269,9 +271,9 @@ func TestNextLeaderIsFound(t *testing.T) {
 		elected = clk.Now()
 		next.Answer(nil)
 	})
-	op := do(target, loadgen.Set, "k", "v", time.Minute)
+	op := submitAndWait(target, loadgen.Set, "k", "v", time.Minute)
 	if op.Outcome == loadgen.Unknown { // it was in flight when the leader died
-		op = do(target, loadgen.Set, "k", "v", time.Minute)
+		op = submitAndWait(target, loadgen.Set, "k", "v", time.Minute)
 	}
 	wantOutcome(t, op, loadgen.OK)
 	if late := op.Done - elected; op.Done < killed+electionTime || late > 10*time.Second {
@@ -288,15 +290,15 @@ func TestCloseCompletesAllOperations(t *testing.T) {
 	silent.Answer(func(resptest.Request) []byte { arrived <- struct{}{}; return []byte{} })
 	var ops sync.WaitGroup
 	var write, read *loadgen.Op
-	ops.Go(func() { write = do(target, loadgen.Set, "k", "v", time.Minute) })
-	ops.Go(func() { read = do(target, loadgen.Get, "k", "", time.Minute) })
+	ops.Go(func() { write = submitAndWait(target, loadgen.Set, "k", "v", time.Minute) })
+	ops.Go(func() { read = submitAndWait(target, loadgen.Get, "k", "", time.Minute) })
 	<-arrived
 	<-arrived
 	_ = target.Close()
 	ops.Wait()
 	wantOutcome(t, write, loadgen.Unknown)
 	wantOutcome(t, read, loadgen.Failed)
-	wantOutcome(t, do(target, loadgen.Set, "k", "v", time.Minute), loadgen.Failed)
+	wantOutcome(t, submitAndWait(target, loadgen.Set, "k", "v", time.Minute), loadgen.Failed)
 }
 
 func TestWaitQueueIsBounded(t *testing.T) {
@@ -338,7 +340,7 @@ func TestNextReply(t *testing.T) {
 	}
 }
 
-func TestMovedTo(t *testing.T) {
+func TestMovedToParsesRedirectAddress(t *testing.T) {
 	for in, want := range map[string]string{
 		"MOVED 0 10.0.0.1:7": "10.0.0.1:7", "MOVED 0 :7": "127.0.0.1:7",
 		"MOVED 3999 ::1:6381": "[::1]:6381", "MOVED 0 [fe80::2]:7": "[fe80::2]:7", "MOVED 0 ?:7": "127.0.0.1:7",

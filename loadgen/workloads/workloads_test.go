@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-func TestPresetsMatchYCSBMixes(t *testing.T) {
+func TestBuiltInWorkloadsMatchYCSBMixes(t *testing.T) {
 	presets, err := Presets()
 	if err != nil {
 		t.Fatal(err)

@@ -26,21 +26,21 @@ func FuzzParseHost(f *testing.F) {
 		if h.Name == "" || h.Name[0] == '-' || strings.ContainsAny(h.Name, " \n=") {
 			t.Errorf("ParseHost(%q) returned the invalid host name %q", text, h.Name)
 		}
-		again := h.Name
+		formatted := h.Name
 		if h.Address != "" {
 			if _, err := netip.ParseAddr(h.Address); err != nil {
 				t.Errorf("%q: %v", text, err)
 			}
-			again += "=" + h.Address
+			formatted += "=" + h.Address
 		}
 		if h.Dir != "" {
-			again += ":" + h.Dir
+			formatted += ":" + h.Dir
 		}
-		if to, err := h.destination(); err != nil || to[len(to)-1][0] == '-' {
-			t.Errorf("host %q: got ssh arguments %q and error %v, want a destination that is not an option", text, to, err)
+		if sshArgs, err := h.destination(); err != nil || sshArgs[len(sshArgs)-1][0] == '-' {
+			t.Errorf("host %q: got ssh arguments %q and error %v, want a destination that is not an option", text, sshArgs, err)
 		}
-		if again != text && !strings.HasPrefix(text, sshScheme) { // an ssh:// URL has no colon before its directory, so its text differs
-			t.Errorf("the parsed host %+v formats as %q, want the input %q", h, again, text)
+		if formatted != text && !strings.HasPrefix(text, sshScheme) { // an ssh:// URL has no colon before its directory, so its text differs
+			t.Errorf("the parsed host %+v formats as %q, want the input %q", h, formatted, text)
 		}
 	})
 }
@@ -56,9 +56,9 @@ func FuzzReceive(f *testing.F) {
 		s := &stream{in: bufio.NewReader(strings.NewReader(text))}
 		var got, want request
 		err := s.receive(&got)
-		line, rest, whole := strings.Cut(text, "\n")
+		line, rest, hasNewline := strings.Cut(text, "\n")
 		wantErr := json.Unmarshal([]byte(line), &want)
-		if !whole || len(line) > lineMax {
+		if !hasNewline || len(line) > lineMax {
 			if err == nil {
 				t.Errorf("got %+v from an incomplete or overlong line", got)
 			}

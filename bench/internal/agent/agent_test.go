@@ -55,14 +55,14 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// local starts this binary as an agent in a temporary directory.
-func local(t *testing.T) *Client {
+// startLocalAgent starts this binary as an agent in a temporary directory.
+func startLocalAgent(t *testing.T) *Client {
 	t.Helper()
-	own, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	all, err := ReachAll(t.Context(), []Host{{Name: Local, Dir: t.TempDir()}}, Options{Program: own})
+	all, err := ReachAll(t.Context(), []Host{{Name: Local, Dir: t.TempDir()}}, Options{Program: executable})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,10 +71,10 @@ func local(t *testing.T) *Client {
 }
 
 // start starts the test binary in the given role through the agent, and returns when it has printed its first line.
-func start(t *testing.T, c *Client, what string) child.Running {
+func start(t *testing.T, c *Client, role string) child.Running {
 	t.Helper()
-	log := path.Join(c.Hello().Dir, what+".log")
-	p, err := c.Start(child.Spec{Args: []string{what}, Log: log, Env: []string{"OF=tests"}})
+	log := path.Join(c.Hello().Dir, role+".log")
+	p, err := c.Start(child.Spec{Args: []string{role}, Log: log, Env: []string{"OF=tests"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,12 +89,12 @@ func start(t *testing.T, c *Client, what string) child.Running {
 	}
 }
 
-// gone reports whether no process with this ID exists.
-func gone(pid int) bool { return errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) }
+// processExited reports whether no process with this ID exists.
+func processExited(pid int) bool { return errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) }
 
 func TestProcessIsStartedStoppedAndKilled(t *testing.T) {
 	t.Parallel()
-	c := local(t)
+	c := startLocalAgent(t)
 	p := start(t, c, roleNode)
 	for _, step := range []struct {
 		signal syscall.Signal
@@ -139,7 +139,7 @@ func TestCloseCleansUpSession(t *testing.T) {
 	for _, keep := range []bool{false, true} {
 		t.Run(fmt.Sprintf("keep=%v", keep), func(t *testing.T) {
 			t.Parallel()
-			c := local(t)
+			c := startLocalAgent(t)
 			node, unresponsive := start(t, c, roleNode), start(t, c, roleUnresponsive)
 			if keep {
 				if err := c.Keep(); err != nil {
@@ -147,7 +147,7 @@ func TestCloseCleansUpSession(t *testing.T) {
 				}
 			}
 			c.Close()
-			if !gone(node.Pid()) || !gone(unresponsive.Pid()) {
+			if !processExited(node.Pid()) || !processExited(unresponsive.Pid()) {
 				t.Error("a process is still running after Close")
 			}
 			if _, err := os.Stat(c.Hello().Dir); keep != (err == nil) {
@@ -161,29 +161,29 @@ func TestCloseCleansUpSession(t *testing.T) {
 	}
 }
 
-// held is a pair of pipes that are never closed, like those of an sshd that lost its network.
-type held struct {
+// unclosedPipes is a pair of pipes that are never closed, like those of an sshd that lost its network.
+type unclosedPipes struct {
 	io.Reader
 	io.Writer
 }
 
-func (held) Close() error { return nil }
+func (unclosedPipes) Close() error { return nil }
 
 func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 	t.Parallel()
-	own := exec.Command(os.Args[0], roleAgent, "--dir", t.TempDir())
-	in, err := own.StdinPipe()
+	agentCmd := exec.Command(os.Args[0], roleAgent, "--dir", t.TempDir())
+	in, err := agentCmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	out, err := own.StdoutPipe()
+	out, err := agentCmd.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := own.Start(); err != nil {
+	if err := agentCmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	conn := held{bufio.NewReader(out), in}
+	conn := unclosedPipes{bufio.NewReader(out), in}
 	if line, err := conn.Reader.(*bufio.Reader).ReadString('\n'); err != nil || !strings.HasPrefix(line, handshakeLine) {
 		t.Fatalf("got first line %q and error %v, want the agent's handshake", line, err)
 	}
@@ -192,22 +192,22 @@ func TestAgentExitsOnSIGTERMWithOpenStdin(t *testing.T) {
 		t.Fatal(err)
 	}
 	node := start(t, c, roleNode)
-	if err := own.Process.Signal(syscall.SIGTERM); err != nil {
+	if err := agentCmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
 	<-c.Lost() // all output was read
-	if err := own.Wait(); err != nil {
+	if err := agentCmd.Wait(); err != nil {
 		t.Errorf("the agent exited with %v, want success", err)
 	}
-	if _, err := os.Stat(c.Hello().Dir); !gone(node.Pid()) || !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(c.Hello().Dir); !processExited(node.Pid()) || !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("after SIGTERM: stat of the session directory returned %v, node exited: %v; want no directory and no node",
-			err, gone(node.Pid()))
+			err, processExited(node.Pid()))
 	}
 }
 
 func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 	t.Parallel()
-	c := local(t)
+	c := startLocalAgent(t)
 	dir, other := c.Hello().Dir, t.TempDir()
 	large := strings.Repeat("x", 1<<20) // still being sent when the agent refuses it
 	name := path.Join(dir, "a", "b")
@@ -245,39 +245,39 @@ func TestFileAccessIsConfinedToSessionDirectory(t *testing.T) {
 }
 
 // The agent and the client read the same clock, so any offset between them is a measurement error.
-func TestClockIsWithinItsBound(t *testing.T) {
+func TestClockConversionStaysWithinErrorBound(t *testing.T) {
 	t.Parallel()
-	c, own := local(t), clock.New()
+	c, localClock := startLocalAgent(t), clock.New()
 	if bound := c.ClockBound(); bound <= 0 || bound > time.Second {
 		t.Errorf("got a clock error bound of %v, want above 0 and at most 1s", bound)
 	}
-	now := own.Now()
+	now := localClock.Now()
 	for _, at := range []time.Duration{now - time.Minute, now, now + time.Minute} {
-		here, bound := c.Here(at)
-		if off := (here - at).Abs(); off > bound+own.Error() {
+		localTime, bound := c.Here(at)
+		if off := (localTime - at).Abs(); off > bound+localClock.Error() {
 			t.Errorf("timestamp %v from now: the conversion is off by %v, want at most the error bound %v", at-now, off, bound)
 		}
 	}
 }
 
-func TestTunnelCarriesBothWays(t *testing.T) {
+func TestTunnelCarriesDataInBothDirections(t *testing.T) {
 	t.Parallel()
-	c := local(t)
+	c := startLocalAgent(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = l.Close() }()
 	for _, remoteCloses := range []bool{true, false} {
-		here, err := c.Dial(t.Context(), "tcp", l.Addr().String())
+		localEnd, err := c.Dial(t.Context(), "tcp", l.Addr().String())
 		if err != nil {
 			t.Fatal(err)
 		}
-		there, err := l.Accept()
+		remoteEnd, err := l.Accept()
 		if err != nil {
 			t.Fatal(err)
 		}
-		ends := []net.Conn{here, there}
+		ends := []net.Conn{localEnd, remoteEnd}
 		for i, from := range ends {
 			word, to := make([]byte, 4), ends[1-i]
 			if _, err := from.Write([]byte("word")); err != nil {
@@ -288,13 +288,13 @@ func TestTunnelCarriesBothWays(t *testing.T) {
 			}
 		}
 		if remoteCloses {
-			here, there = there, here
+			localEnd, remoteEnd = remoteEnd, localEnd
 		}
-		_ = here.Close()
-		if n, err := there.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
+		_ = localEnd.Close()
+		if n, err := remoteEnd.Read(make([]byte, 1)); !errors.Is(err, io.EOF) {
 			t.Errorf("after the other end closed: got %d bytes, %v, want %v", n, err, io.EOF)
 		}
-		_ = there.Close()
+		_ = remoteEnd.Close()
 	}
 	if _, err := c.Dial(t.Context(), "tcp", "127.0.0.1:0"); err == nil || !strings.Contains(err.Error(), "host local") {
 		t.Errorf("dialing a closed port: got %v, want an error that names the host", err)
@@ -303,14 +303,14 @@ func TestTunnelCarriesBothWays(t *testing.T) {
 
 func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 	t.Parallel()
-	c := local(t)
+	c := startLocalAgent(t)
 	taken, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer func() { _ = taken.Close() }()
 	wanted := taken.Addr().(*net.TCPAddr).Port
-	ports, held, err := c.Claim("127.0.0.1", wanted)
+	ports, claim, err := c.Claim("127.0.0.1", wanted)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -324,7 +324,7 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 			t.Errorf("%s: got %d round trips and error %v, want 300 with positive durations", network, len(trips), err)
 		}
 	}
-	if err := held.Close(); err != nil {
+	if err := claim.Close(); err != nil {
 		t.Fatal(err)
 	}
 	tcp, err := net.Listen("tcp", address)
@@ -345,7 +345,7 @@ func TestClaimedPortsEchoUntilReleased(t *testing.T) {
 // The agent replies to invalid requests with an error, and keeps serving.
 func TestAgentRejectsInvalidRequests(t *testing.T) {
 	t.Parallel()
-	c := local(t)
+	c := startLocalAgent(t)
 	for _, r := range []struct{ text, want string }{
 		{"{garbled\n", "read the request"},
 		{strings.Repeat("x", 2*lineMax) + "\n", "line longer than"},

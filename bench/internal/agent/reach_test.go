@@ -19,12 +19,12 @@ func fakeSSH(login string) string { return `sh -c 'shift 4; ` + login + ` exec s
 // wrapperScript returns a wrapper script for this binary, which is quick to upload.
 func wrapperScript(t *testing.T) string {
 	t.Helper()
-	own, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	name := filepath.Join(t.TempDir(), "raftmark")
-	if err := os.WriteFile(name, []byte("#!/bin/sh\nexec '"+own+"' \"$@\"\n"), 0o700); err != nil {
+	if err := os.WriteFile(name, []byte("#!/bin/sh\nexec '"+executable+"' \"$@\"\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	return name

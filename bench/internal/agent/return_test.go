@@ -20,13 +20,13 @@ import (
 // the given signal to its processes.
 func startPod(t *testing.T, signal string) (*Client, string) {
 	t.Helper()
-	own, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	pods := t.TempDir()
 	all, err := ReachAll(t.Context(), []Host{{Name: "pod/a", Address: "127.0.0.1"}}, Options{
-		Program: own, Kubectl: fmt.Sprintf("env SIGNAL=%s sh testdata/kubectl.sh %s %s", signal, pods, own),
+		Program: executable, Kubectl: fmt.Sprintf("env SIGNAL=%s sh testdata/kubectl.sh %s %s", signal, pods, executable),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -36,14 +36,14 @@ func startPod(t *testing.T, signal string) (*Client, string) {
 }
 
 // The replacement of a deleted pod has a new agent, and the data that the previous agent stored.
-func TestDeletedPodIsReachedAgain(t *testing.T) {
+func TestClientReconnectsToReplacementPod(t *testing.T) {
 	t.Parallel()
 	for _, signal := range []string{"KILL", "TERM"} { // after TERM the agent could delete its data, but must not
-		t.Run(signal, func(t *testing.T) { testReturn(t, signal) })
+		t.Run(signal, func(t *testing.T) { testPodReplacement(t, signal) })
 	}
 }
 
-func testReturn(t *testing.T, signal string) {
+func testPodReplacement(t *testing.T, signal string) {
 	c, _ := startPod(t, signal)
 	if err := c.ExpectReturn(t.Context()); err != nil {
 		t.Fatal(err)
@@ -55,18 +55,18 @@ func testReturn(t *testing.T, signal string) {
 	c.before = busy{1000 * time.Hour, hostinfo.Changes{StealPercent: 40}, []string{"a warning"}}
 	unresponsive := start(t, c, roleUnresponsive)
 	before := c.clock.Now()
-	commanded, ended, err := c.Delete(t.Context())
+	requestedAt, ended, err := c.Delete(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if commanded < before || ended < commanded || ended > c.clock.Now() {
-		t.Errorf("deletion requested at %v and completed at %v, want both in that order after %v", commanded, ended, before)
+	if requestedAt < before || ended < requestedAt || ended > c.clock.Now() {
+		t.Errorf("deletion requested at %v and completed at %v, want both in that order after %v", requestedAt, ended, before)
 	}
 	<-unresponsive.Done()
 	// The pod's processes exit asynchronously. An exited process has no command line, even before it is reaped.
 	if ended, err := await.Until(t.Context(), time.Minute, func() bool {
-		left, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", unresponsive.Pid()))
-		return len(left) == 0
+		cmdline, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", unresponsive.Pid()))
+		return len(cmdline) == 0
 	}); !ended {
 		t.Errorf("a process of the deleted pod is still running: %v", err)
 	}

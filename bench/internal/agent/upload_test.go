@@ -38,8 +38,8 @@ func TestParseHostFormats(t *testing.T) {
 	}
 }
 
-// reachOne connects to a fake host whose shell first runs the commands in login.
-func reachOne(t *testing.T, h Host, login string) (*Client, error) {
+// connectToFakeHost connects to a fake host whose shell first runs the commands in login.
+func connectToFakeHost(t *testing.T, h Host, login string) (*Client, error) {
 	t.Helper()
 	all, err := ReachAll(t.Context(), []Host{h}, Options{Program: wrapperScript(t), SSH: fakeSSH(login)})
 	if err != nil {
@@ -49,60 +49,60 @@ func reachOne(t *testing.T, h Host, login string) (*Client, error) {
 	return all[0], nil
 }
 
-func TestHomeDirectory(t *testing.T) {
+func TestAgentHandlesReadOnlyAndNoexecHome(t *testing.T) {
 	t.Parallel()
 	home, tmp := t.TempDir(), t.TempDir()
 	login := "unset XDG_CACHE_HOME; export TMPDIR=" + tmp + " HOME="
-	c, err := reachOne(t, Host{Name: "vm1", Dir: "~/data"}, login+home+";")
+	c, err := connectToFakeHost(t, Host{Name: "vm1", Dir: "~/data"}, login+home+";")
 	if err != nil || filepath.Dir(c.Hello().Dir) != home+"/data" {
 		t.Fatalf("directory ~/data: got error %v, want a session directory below it", err)
 	}
-	c, err = reachOne(t, Host{Name: "vm1"}, login+os.DevNull+";") // not even root can create files in /dev/null
+	c, err = connectToFakeHost(t, Host{Name: "vm1"}, login+os.DevNull+";") // not even root can create files in /dev/null
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, tmp) {
 		t.Fatalf("read-only home directory: got error %v, want a session directory in TMPDIR", err)
 	}
 	// As on a noexec mount, no file in the home directory becomes executable.
 	home, bin := t.TempDir(), t.TempDir()
-	tool(t, bin, "chmod", `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
-	c, err = reachOne(t, Host{Name: "vm1"}, login+home+" PATH="+bin+":$PATH;")
+	writeScript(t, bin, "chmod", `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
+	c, err = connectToFakeHost(t, Host{Name: "vm1"}, login+home+" PATH="+bin+":$PATH;")
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, home) {
 		t.Fatalf("noexec home: got %v, want the data in the home directory", err)
 	}
 }
 
-// tool writes an executable shell script with the given name to dir.
-func tool(t *testing.T, dir, name, script string) {
+// writeScript writes an executable shell script with the given name to dir.
+func writeScript(t *testing.T, dir, name, script string) {
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func TestHostOfAnotherPlatformRunsItsOwnProgram(t *testing.T) {
+func TestHostOfAnotherPlatformUsesInstalledBinary(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ version, want string }{
 		{version.Of().String(), ""},
 		{"v0.0.1, go1.26", "it has raftmark v0.0.1: install raftmark"},
 	} {
 		bin := t.TempDir()
-		tool(t, bin, "uname", "echo Linux mips")
-		tool(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
-		_, err := reachOne(t, Host{Name: "vm1", Dir: t.TempDir()}, "export PATH="+bin+":$PATH;")
+		writeScript(t, bin, "uname", "echo Linux mips")
+		writeScript(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
+		_, err := connectToFakeHost(t, Host{Name: "vm1", Dir: t.TempDir()}, "export PATH="+bin+":$PATH;")
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", c.version, err, c.want)
 		}
 	}
 }
 
-func TestHostPrograms(t *testing.T) {
-	own, err := os.Executable()
+func TestBinariesAreMatchedByPlatformAndVersion(t *testing.T) {
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if platform, err := platformOf(own); platform != runtime.GOOS+"/"+runtime.GOARCH {
+	if platform, err := platformOf(executable); platform != runtime.GOOS+"/"+runtime.GOARCH {
 		t.Errorf("platformOf(test binary) = %q, %v; want the current platform", platform, err)
 	}
-	if CheckPrograms([]string{own, own}) == nil || CheckPrograms([]string{wrapperScript(t)}) == nil {
+	if CheckPrograms([]string{executable, executable}) == nil || CheckPrograms([]string{wrapperScript(t)}) == nil {
 		t.Error("CheckPrograms accepted two binaries for one platform, or a shell script")
 	}
 	all := images{{file: "given", platform: "linux/arm64"}, {file: "own", platform: "darwin/arm64"}}

@@ -7,9 +7,9 @@ import (
 	electionsim "github.com/raftmark/raftmark/bench/election"
 )
 
-// electedAfter returns n trials with election times of 1 to n ms, except that the first leaderless trials elect no
+// electionTrials returns n trials with election times of 1 to n ms, except that the first leaderless trials elect no
 // leader.
-func electedAfter(n, leaderless int) []electionsim.Trial {
+func electionTrials(n, leaderless int) []electionsim.Trial {
 	trials := make([]electionsim.Trial, n)
 	for i := range trials {
 		trials[i].Elect = time.Duration(i+1) * time.Millisecond
@@ -22,10 +22,10 @@ func electedAfter(n, leaderless int) []electionsim.Trial {
 
 // Each quantile needs a minimum sample size, 368 for p99. See rule R9 in docs/explanation/methodology.md.
 func TestElectionQuantilesNeedMinimumSample(t *testing.T) {
-	if q, _, _ := timesOf(electedAfter(367, 0)); q.P99 != nil || q.P95 == nil {
+	if q, _, _ := timesOf(electionTrials(367, 0)); q.P99 != nil || q.P95 == nil {
 		t.Errorf("367 trials: got p99 %v and p95 %v, want a p95 but no p99", q.P99, q.P95)
 	}
-	q, mean, leaderless := timesOf(electedAfter(368, 0))
+	q, mean, leaderless := timesOf(electionTrials(368, 0))
 	if q.P99 == nil || *q.P99 != 365 || mean == nil || *mean != 184.5 || leaderless != 0 {
 		t.Errorf("368 trials of 1 to 368 ms: got p99 %v, mean %v and %d leaderless trials, want 365, 184.5 and 0", q.P99,
 			mean, leaderless)
@@ -35,7 +35,7 @@ func TestElectionQuantilesNeedMinimumSample(t *testing.T) {
 // A trial that elects no leader counts as the longest election, so it never lowers a statistic. See rule R4 in
 // docs/explanation/methodology.md.
 func TestTrialsWithoutALeaderCountAsLongest(t *testing.T) {
-	q, mean, leaderless := timesOf(electedAfter(100, 60))
+	q, mean, leaderless := timesOf(electionTrials(100, 60))
 	if leaderless != 60 || q.N != 100 || q.P50 != nil || q.Max != nil || mean != nil {
 		t.Errorf("got quantiles %+v, mean %v and %d leaderless trials, want no median, maximum or mean, and 60", q, mean,
 			leaderless)
@@ -43,7 +43,7 @@ func TestTrialsWithoutALeaderCountAsLongest(t *testing.T) {
 	if q.Min == nil || *q.Min != 61 {
 		t.Errorf("minimum election time: got %v, want 61", q.Min)
 	}
-	if q, _, _ := timesOf(electedAfter(100, 40)); q.P50 == nil || *q.P50 != 90.5 || q.P90 != nil {
+	if q, _, _ := timesOf(electionTrials(100, 40)); q.P50 == nil || *q.P50 != 90.5 || q.P90 != nil {
 		t.Errorf("40 of 100 trials leaderless: got p50 %v and p90 %v, want a p50 of 90.5 and no p90", q.P50, q.P90)
 	}
 }

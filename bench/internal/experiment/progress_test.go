@@ -32,14 +32,14 @@ func TestProgressShowsKeyFieldsIn80Columns(t *testing.T) {
 
 // The displayed remaining time tracks the current run. In the last run it decreases steadily, and it disappears once
 // that run has exceeded its estimated duration.
-func TestCountdownIsNeverStale(t *testing.T) {
+func TestRemainingTimeTracksCurrentRun(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var left []string
+		var remaining []string
 		var last Update
 		p := StartProgress(func(u Update) {
 			last = u
 			_, text, _ := strings.Cut(u.String(), "calibrate")
-			left = append(left, strings.TrimSpace(text))
+			remaining = append(remaining, strings.TrimSpace(text))
 		}, 130*time.Second, 2)
 		p.Phase("calibrate", 0, 0)
 		time.Sleep(10*time.Second + time.Millisecond)
@@ -58,7 +58,7 @@ func TestCountdownIsNeverStale(t *testing.T) {
 		for second, want := range map[int]string{
 			1: "2m9s left", 60: "1m10s left", 61: "49s left", 90: "20s left", 107: "3s left", 115: "", 120: "",
 		} {
-			if got := left[second-1]; got != want {
+			if got := remaining[second-1]; got != want {
 				t.Errorf("remaining time after %d s: got %q, want %q", second, got, want)
 			}
 		}

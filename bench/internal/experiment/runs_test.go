@@ -27,19 +27,19 @@ func TestRepeatedRunStartsImmediately(t *testing.T) {
 	defer e.Progress.Stop()
 	e.Scenario.Runs = 2
 	e.Arms = []*Arm{NewArm(scenario.Arm{Name: "a"}), NewArm(scenario.Arm{Name: "b"})}
-	var made []string
+	var armOrder []string
 	err := e.EachRun(t.Context(), func(_ context.Context, arm *Arm, _ int, dir string) error {
-		if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
-			t.Errorf("run %d: got directory entries %v and error %v, want an empty directory", len(made)+1, left, err)
+		if entries, err := os.ReadDir(dir); err != nil || len(entries) > 0 {
+			t.Errorf("run %d: got directory entries %v and error %v, want an empty directory", len(armOrder)+1, entries, err)
 		}
-		made = append(made, arm.Name)
-		if len(made) == 2 {
+		armOrder = append(armOrder, arm.Name)
+		if len(armOrder) == 2 {
 			return ErrAgain
 		}
 		return os.WriteFile(filepath.Join(dir, "data"), nil, 0o600)
 	})
-	if want := []string{"a", "b", "b", "b", "a"}; err != nil || !slices.Equal(made, want) {
-		t.Errorf("got run order %v and error %v, want %v", made, err, want)
+	if want := []string{"a", "b", "b", "b", "a"}; err != nil || !slices.Equal(armOrder, want) {
+		t.Errorf("got run order %v and error %v, want %v", armOrder, err, want)
 	}
 	if u := e.Progress.current(); u.Run != 5 || u.Runs != 5 {
 		t.Errorf("the progress is at run %d of %d, want 5 of 5", u.Run, u.Runs)

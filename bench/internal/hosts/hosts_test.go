@@ -39,15 +39,15 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// open connects to fake hosts with the given names, all on the local host.
-func open(t *testing.T, names ...string) *Hosts {
+// openFakeHosts connects to fake hosts with the given names, all on the local host.
+func openFakeHosts(t *testing.T, names ...string) *Hosts {
 	t.Helper()
-	return openAt(t, "127.0.0.1", names...)
+	return openFakeHostsAt(t, "127.0.0.1", names...)
 }
 
-func openAt(t *testing.T, address string, names ...string) *Hosts {
+func openFakeHostsAt(t *testing.T, address string, names ...string) *Hosts {
 	t.Helper()
-	own, err := os.Executable()
+	executable, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +56,7 @@ func openAt(t *testing.T, address string, names ...string) *Hosts {
 		names[i] += "=" + address + ":" + dir
 	}
 	// The agent replaces ssh, and "#" comments out the remote command.
-	h, err := Open(t.Context(), names, agent.Options{Program: own, SSH: own + " agent --dir " + dir + " #"})
+	h, err := Open(t.Context(), names, agent.Options{Program: executable, SSH: executable + " agent --dir " + dir + " #"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,7 +67,7 @@ func openAt(t *testing.T, address string, names ...string) *Hosts {
 // A firewall between hosts is detected before the load starts. The message names both hosts and the port.
 func TestBlockedPathsAreReported(t *testing.T) {
 	t.Parallel()
-	h := open(t, "vm1", "vm2", "vm3")
+	h := openFakeHosts(t, "vm1", "vm2", "vm3")
 	endpoints, closeAll, err := h.claimEndpoints()
 	if err != nil {
 		t.Fatal(err)
@@ -107,7 +107,7 @@ func TestBlockedPathsAreReported(t *testing.T) {
 // address, so that other tests cannot take the released ports.
 func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 	t.Parallel()
-	p := openAt(t, "127.0.1.1", "vm1", "vm2").Place("run1")
+	p := openFakeHostsAt(t, "127.0.1.1", "vm1", "vm2").Place("run1")
 	var addresses []string
 	for _, id := range []raft.NodeID{101, 102, 103} {
 		peer, err := p.Addresses(id)
@@ -133,9 +133,9 @@ func TestPortsAreReleasedWhenFirstNodeStarts(t *testing.T) {
 }
 
 // Keep preserves the session directories only of hosts that are still connected, and Kept lists only those directories.
-func TestLostHostKeepsNothing(t *testing.T) {
+func TestKeepSkipsDisconnectedHosts(t *testing.T) {
 	t.Parallel()
-	h := open(t, "vm1", "vm2")
+	h := openFakeHosts(t, "vm1", "vm2")
 	p := h.Place("run1")
 	name := path.Join(p.Folder(1), "node.log")
 	if err := p.Write(1, name, nil); err != nil {

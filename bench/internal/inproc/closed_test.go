@@ -14,15 +14,15 @@ const ms = time.Millisecond
 
 // slowProposer takes a fixed time for each proposal.
 type slowProposer struct {
-	takes time.Duration
+	latency time.Duration
 }
 
 func (p *slowProposer) Propose(ctx context.Context, data []byte) error {
-	return await.Pause(ctx, p.takes)
+	return await.Pause(ctx, p.latency)
 }
 
 func TestClosedLoopMeasuresRateAndLatency(t *testing.T) {
-	p := &slowProposer{takes: 5 * ms}
+	p := &slowProposer{latency: 5 * ms}
 	point, _, err := closedPoint(context.Background(), p, 4, 1, 64, 50*ms, 300*ms, false)
 	if err != nil {
 		t.Fatal(err)
@@ -51,7 +51,7 @@ func (p stallingProposer) Propose(ctx context.Context, _ []byte) error {
 
 // A stall that outlasts the measurement window appears in the latencies. The rate accounts for commands that are in
 // flight at the start or end of the window.
-func TestClosedLoopSeesAStallAtItsEnd(t *testing.T) {
+func TestClosedLoopMeasuresStallAtEndOfWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := stallingProposer{from: time.Now().Add(300*ms - ms/2)} // the last millisecond of the window
 		point, _, err := closedPoint(t.Context(), p, 8, 1, 64, 100*ms, 200*ms, false)
@@ -110,10 +110,10 @@ func TestClosedLoopSurvivesElection(t *testing.T) {
 	})
 }
 
-func TestClosedLoopEndsWithItsContext(t *testing.T) {
+func TestClosedLoopStopsWhenContextExpires(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 50*ms)
 	defer cancel()
-	p := &slowProposer{takes: ms}
+	p := &slowProposer{latency: ms}
 	_, _, err := closedPoint(ctx, p, 2, 1, 64, time.Minute, time.Minute, false)
 	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got %v, want the context's error", err)
@@ -133,7 +133,7 @@ func (p silentProposer) Propose(ctx context.Context, _ []byte) error {
 
 // If a system stops replying, the result states why it is invalid, and the experiment neither hangs nor fails. The
 // latency of a command without a reply is the time that the proposer waited for it.
-func TestClosedLoopOfASystemThatDoesNotAnswer(t *testing.T) {
+func TestClosedLoopReportsUnresponsiveSystem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		point, _, err := closedPoint(t.Context(), silentProposer{}, 8, 1, 64, 100*ms, 200*ms, false)
@@ -143,8 +143,8 @@ func TestClosedLoopOfASystemThatDoesNotAnswer(t *testing.T) {
 		if took := time.Since(start); took != 300*ms+closedDrainMax {
 			t.Errorf("took %v, want the warm-up and the window plus the drain timeout of %v", took, closedDrainMax)
 		}
-		half := silentProposer{until: time.Now().Add(200 * ms)} // each proposer has 101 commands in the window
-		point, _, err = closedPoint(t.Context(), half, 8, 1, 64, 100*ms, 200*ms, false)
+		stopsHalfway := silentProposer{until: time.Now().Add(200 * ms)} // each proposer has 101 commands in the window
+		point, _, err = closedPoint(t.Context(), stopsHalfway, 8, 1, 64, 100*ms, 200*ms, false)
 		if err != nil || point.Why == "" || point.PerS != 4040 || point.N != 808 {
 			t.Errorf("got %+v and error %v, want 808 commands, including the 8 without a reply", point, err)
 		}

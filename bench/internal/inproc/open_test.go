@@ -60,7 +60,7 @@ func TestMedianLatencyCountsUnsustainedRuns(t *testing.T) {
 
 // If the p99.9 of a sustained run is far above its p99, a warning states the ratio. An unsustained run gets no such
 // warning.
-func TestLatencyCliffCausesWarning(t *testing.T) {
+func TestHighTailLatencyRatioCausesWarning(t *testing.T) {
 	arm := &experiment.Arm{}
 	tail := 9000.0
 	point := result.OpenPoint{OfferedPerS: 100, P99Us: 1000, P999Us: &tail, TailMax: 3, Held: 1}

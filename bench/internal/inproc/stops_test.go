@@ -14,39 +14,40 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// slowReturn is a system whose node 1 is the leader until it is killed, and needs time to restart and to catch up.
-type slowReturn struct {
+// slowRestartSystem is a system whose node 1 is the leader until it is killed, and needs time to restart and to catch
+// up.
+type slowRestartSystem struct {
 	System
 	restart, catchUp time.Duration
 	killed           bool
 	caughtUp         time.Time
 }
 
-func (s *slowReturn) Leader(context.Context) (uint64, error) {
+func (s *slowRestartSystem) Leader(context.Context) (uint64, error) {
 	if s.killed {
 		return 2, nil
 	}
 	return 1, nil
 }
 
-func (s *slowReturn) Kill(uint64) error {
+func (s *slowRestartSystem) Kill(uint64) error {
 	s.killed = true
 	return nil
 }
 
-func (s *slowReturn) Restart(ctx context.Context, _ uint64) error {
+func (s *slowRestartSystem) Restart(ctx context.Context, _ uint64) error {
 	s.caughtUp = time.Now().Add(s.restart + s.catchUp)
 	return await.Pause(ctx, s.restart)
 }
 
-func (s *slowReturn) Applied(node uint64) uint64 {
+func (s *slowRestartSystem) Applied(node uint64) uint64 {
 	if node == 1 && time.Now().Before(s.caughtUp) {
 		return 0
 	}
 	return 1
 }
 
-func TestEachStepOfAStopHasItsOwnLimit(t *testing.T) {
+func TestEachStepOfLeaderStopHasSeparateTimeout(t *testing.T) {
 	for name, c := range map[string]struct {
 		settle, restart, catchUp time.Duration
 		want                     string // expected substring of the error; empty for success
@@ -61,7 +62,7 @@ func TestEachStepOfAStopHasItsOwnLimit(t *testing.T) {
 				k := &Kind{Experiment: &experiment.Experiment{Clock: clock.New()}}
 				served := &observe.Recent{} // holds one acknowledgement that is later than the end of the trial
 				served.Record(&loadgen.Op{Kind: loadgen.Set, Outcome: loadgen.OK, Done: k.Clock.Now() + time.Hour})
-				_, err := k.stopLeader(t.Context(), &slowReturn{restart: c.restart, catchUp: c.catchUp}, served, c.settle)
+				_, err := k.stopLeader(t.Context(), &slowRestartSystem{restart: c.restart, catchUp: c.catchUp}, served, c.settle)
 				if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 					t.Errorf("got error %v, want %q", err, c.want)
 				}

@@ -42,11 +42,11 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 	if err := errors.Join(WriteIntervals(out, arm, entries, from), out.Close()); err != nil {
 		t.Fatal(err)
 	}
-	type line struct {
-		n     int64
-		worst time.Duration
+	type intervalStats struct {
+		n       int64
+		maximum time.Duration
 	}
-	got := map[string]map[int64]line{}
+	got := map[string]map[int64]intervalStats{}
 	file, err := os.Open(filepath.Join(w.Dir(), result.IntervalsFile))
 	if err != nil {
 		t.Fatal(err)
@@ -61,20 +61,20 @@ func TestIntervalsRecordEveryOperation(t *testing.T) {
 			break
 		}
 		if got[h.Tag()] == nil {
-			got[h.Tag()] = map[int64]line{}
+			got[h.Tag()] = map[int64]intervalStats{}
 		}
-		got[h.Tag()][h.StartTimeMs()] = line{h.TotalCount(), time.Duration(h.Max()).Round(time.Millisecond)}
+		got[h.Tag()][h.StartTimeMs()] = intervalStats{h.TotalCount(), time.Duration(h.Max()).Round(time.Millisecond)}
 	}
 	for interval := range int64(8) {
-		at, ok, failed := 3000+250*interval, line{22, time.Millisecond}, line{3, 5 * time.Second}
+		at, ok, failed := 3000+250*interval, intervalStats{22, time.Millisecond}, intervalStats{3, 5 * time.Second}
 		switch {
 		case interval == 2 || interval == 3:
-			ok, failed = line{}, line{}
+			ok, failed = intervalStats{}, intervalStats{}
 		case interval%2 == 1:
 			ok.n, failed.n = 23, 2
 		}
 		gotFailed := got["x/failed/set"][at]
-		gotFailed.worst = gotFailed.worst.Round(100 * time.Millisecond) // the histogram has three significant digits
+		gotFailed.maximum = gotFailed.maximum.Round(100 * time.Millisecond) // the histogram has three significant digits
 		if got["x/ok/set"][at] != ok || gotFailed != failed {
 			t.Errorf("interval at %d ms: got {count, maximum} %v for ok and %v for failed operations, want %v and %v", at,
 				got["x/ok/set"][at], gotFailed, ok, failed)

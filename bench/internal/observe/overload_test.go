@@ -13,28 +13,28 @@ import (
 
 // queueModel models a server with a constant service time, and a load generator that stalls periodically.
 type queueModel struct {
-	each, serverTimeout time.Duration
-	stall, period       time.Duration
-	inflightMax         int
+	serviceTime, serverTimeout time.Duration
+	stall, period              time.Duration
+	inflightMax                int
 }
 
 // entries returns the operations of a phase at 1000 ops/s.
 func (q queueModel) entries(phase time.Duration) (all []loadgen.Entry) {
-	var free time.Duration
+	var freeAt time.Duration
 	var inflight []time.Duration
 	for due := time.Duration(0); due < phase; due += time.Millisecond {
 		now := due
-		if into := (due + q.period/2) % q.period; into < q.stall {
-			now += q.stall - into
+		if sinceStallStart := (due + q.period/2) % q.period; sinceStallStart < q.stall {
+			now += q.stall - sinceStallStart
 		}
 		for len(inflight) > 0 && inflight[0] <= now {
 			inflight = inflight[1:]
 		}
 		e := loadgen.Entry{Intended: due, Dispatched: -1, Done: now, Deadline: due + 30*time.Second, Outcome: loadgen.Shed}
 		if len(inflight) < q.inflightMax {
-			free = max(free, now) + q.each
-			e.Dispatched, e.Sent, e.Done, e.Outcome = now, now, free, loadgen.OK
-			if q.serverTimeout > 0 && free-now > q.serverTimeout {
+			freeAt = max(freeAt, now) + q.serviceTime
+			e.Dispatched, e.Sent, e.Done, e.Outcome = now, now, freeAt, loadgen.OK
+			if q.serverTimeout > 0 && freeAt-now > q.serverTimeout {
 				e.Done, e.Outcome = now+q.serverTimeout, loadgen.Unknown
 			}
 			inflight = append(inflight, e.Done)

@@ -17,9 +17,9 @@ const micro = time.Microsecond
 
 func threeVoters() []raft.NodeID { return []raft.NodeID{1, 2, 3} }
 
-// threeAnswers returns the traces of one proposal from three nodes whose clocks have different origins. The disk write
-// took 900 µs on the leader, 300 µs on node 2 and 400 µs on node 3.
-func threeAnswers() (leader server.StagesAnswer, followers []server.StagesAnswer) {
+// threeNodeTraces returns the traces of one proposal from three nodes whose clocks have different origins. The disk
+// write took 900 µs on the leader, 300 µs on node 2 and 400 µs on node 3.
+func threeNodeTraces() (leader server.StagesAnswer, followers []server.StagesAnswer) {
 	id := raft.EntryID{Term: 4, Index: 70}
 	at := func(d time.Duration) time.Duration { return 5*time.Second + d }
 	leader = server.StagesAnswer{Node: 1, StartedNs: 1e9, ClockErrorNs: 300, Voters: threeVoters()}
@@ -44,7 +44,7 @@ func threeAnswers() (leader server.StagesAnswer, followers []server.StagesAnswer
 }
 
 func TestStagesOfAllNodesAreJoined(t *testing.T) {
-	leader, followers := threeAnswers()
+	leader, followers := threeNodeTraces()
 	sample := JoinStages(leader, followers)
 	if len(sample.rows) != 1 || len(sample.followers) != 2 {
 		t.Fatalf("got %+v, want one proposal at two followers", sample)
@@ -70,42 +70,42 @@ func TestStagesOfAllNodesAreJoined(t *testing.T) {
 // If a follower's clock is off by more than its reported error, its timestamps are dropped. The timestamps of the other
 // follower are kept.
 func TestStagesOutOfCausalOrderAreCounted(t *testing.T) {
-	for _, off := range []time.Duration{
+	for _, offset := range []time.Duration{
 		61 * micro, 70 * micro, time.Millisecond, 100 * time.Millisecond, time.Second, time.Hour,
 		-81 * micro, -130 * micro, -time.Millisecond, -time.Second, -time.Hour,
 	} {
-		leader, followers := threeAnswers()
-		followers[0].StartedNs -= off.Nanoseconds()
+		leader, followers := threeNodeTraces()
+		followers[0].StartedNs -= offset.Nanoseconds()
 		var record StageRecord
 		record.Take(JoinStages(leader, followers), 1, PhaseSteady)
 		if record.Disordered != 1 || record.Steps != 8 || len(record.Findings) != 1 {
 			t.Errorf("clock offset %v: got %d of %d steps out of order and findings %q, want 1 of 8 and a warning",
-				off, record.Disordered, record.Steps, record.Findings)
+				offset, record.Disordered, record.Steps, record.Findings)
 		}
-		wrong, right := record.Followers[0], record.Followers[1]
-		times := [...]int64{wrong.ReceivedUs, wrong.WritingUs, wrong.DurableUs, wrong.SentUs, wrong.AckedUs}
+		skewed, unskewed := record.Followers[0], record.Followers[1]
+		times := [...]int64{skewed.ReceivedUs, skewed.WritingUs, skewed.DurableUs, skewed.SentUs, skewed.AckedUs}
 		if times != [...]int64{-1, -1, -1, 40, 500} {
-			t.Errorf("clock offset %v: got %+v for node 2, want only the timestamps that the leader took", off, wrong)
+			t.Errorf("clock offset %v: got %+v for node 2, want only the timestamps that the leader took", offset, skewed)
 		}
-		if right.ReceivedUs != 130 || right.DurableUs != 550 {
-			t.Errorf("clock offset %v: got %+v for node 3, want its timestamps unchanged", off, right)
+		if unskewed.ReceivedUs != 130 || unskewed.DurableUs != 550 {
+			t.Errorf("clock offset %v: got %+v for node 3, want its timestamps unchanged", offset, unskewed)
 		}
 	}
-	for _, off := range []time.Duration{60 * micro, -80 * micro} { // small enough to preserve the causal order
-		leader, followers := threeAnswers()
-		followers[0].StartedNs -= off.Nanoseconds()
+	for _, offset := range []time.Duration{60 * micro, -80 * micro} { // small enough to preserve the causal order
+		leader, followers := threeNodeTraces()
+		followers[0].StartedNs -= offset.Nanoseconds()
 		var record StageRecord
 		record.Take(JoinStages(leader, followers), 1, PhaseSteady)
 		if record.Disordered != 0 || len(record.Findings) != 0 || record.Followers[0].ReceivedUs < 0 {
-			t.Errorf("clock offset %v: got %+v, want the offset to go undetected", off, record)
+			t.Errorf("clock offset %v: got %+v, want the offset to go undetected", offset, record)
 		}
 	}
 }
 
 // A step is a pair of timestamps whose causal order is checked. Only the steps of stored proposals are counted, each of
 // them once.
-func TestOnlyStepsThatAreKeptAreCompared(t *testing.T) {
-	leader, followers := threeAnswers()
+func TestCausalOrderIsCheckedOnlyForStoredProposals(t *testing.T) {
+	leader, followers := threeNodeTraces()
 	before := leader.Traces[0]
 	before.ID.Index--
 	leader.Traces = append([]replica.Trace{before}, leader.Traces...)
@@ -125,7 +125,7 @@ func TestOnlyStepsThatAreKeptAreCompared(t *testing.T) {
 
 // Traces that a node has evicted are not inferred from other nodes. A warning says how much of the phase is covered.
 func TestPartialStageCoverageCausesWarning(t *testing.T) {
-	leader, followers := threeAnswers()
+	leader, followers := threeNodeTraces()
 	followers[1].KeptAfter = 60
 	var record StageRecord
 	record.TakeSteady(JoinStages(leader, followers), 1, 50, 90)
@@ -146,8 +146,8 @@ func TestPartialStageCoverageCausesWarning(t *testing.T) {
 }
 
 // Entries from before the current configuration get no quorum time, because other voters may have committed them.
-func TestStagesBeforeTheConfigurationHaveNoQuorum(t *testing.T) {
-	leader, followers := threeAnswers()
+func TestEntriesBeforeCurrentConfigurationHaveNoQuorumTime(t *testing.T) {
+	leader, followers := threeNodeTraces()
 	leader.VotersFrom = 69
 	if got := JoinStages(leader, followers).rows[0]; got.QuorumUs != 610 {
 		t.Errorf("got %+v, want a quorum time of 610 µs", got)
@@ -189,7 +189,7 @@ func TestQuorumIsTheMajority(t *testing.T) {
 }
 
 // The parts of a proposal's latency add up to the total, even if timestamps are missing.
-func TestPartsOfAProposalAddUp(t *testing.T) {
+func TestStageLatenciesAddUpToTotal(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	var rows []result.StageRow
 	var followers []result.FollowerStageRow

@@ -10,7 +10,7 @@ import (
 
 // The health of the load generator's process is checked for each run, and a finding names the affected run. See rule
 // R16 in docs/explanation/methodology.md.
-func TestSteadyGatesOnTheGeneratorsProcess(t *testing.T) {
+func TestGeneratorHealthIsCheckedPerRun(t *testing.T) {
 	for name, c := range map[string]struct {
 		self loadgen.Self
 		want string

@@ -24,7 +24,7 @@ func phasesOf(spans ...span) *PhaseLog {
 
 // A second without completions still has its 100 bins, filled with zeros. See measurement trap T10 in
 // docs/explanation/testing.md.
-func TestEveryBinHasARow(t *testing.T) {
+func TestTimelineIncludesBinsWithoutCompletions(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 2000*ms {
 			e.Done = 2000*ms + 5*ms
@@ -64,7 +64,7 @@ func TestEveryBinHasARow(t *testing.T) {
 	}
 }
 
-func TestRunsFollowEachOtherOnTheArmsClock(t *testing.T) {
+func TestArmClockContinuesAcrossRuns(t *testing.T) {
 	first := Clock{Name: "a"}.Next(7*time.Hour, 0)
 	if got := first.Us(7*time.Hour + time.Second); got != 1_000_000 {
 		t.Errorf("1 s into the first run: got %d µs on the arm's clock, want 1 s", got)
@@ -78,7 +78,7 @@ func TestRunsFollowEachOtherOnTheArmsClock(t *testing.T) {
 	}
 }
 
-func TestSteadyIsMeasuredByIntendedTime(t *testing.T) {
+func TestSteadyPhaseSelectsOperationsByIntendedStart(t *testing.T) {
 	entries := benchtest.Ops(0, 4000*ms, func(*loadgen.Entry) {})
 	s := NewSteady()
 	s.Add(1, entries, 1000*ms, 3000*ms, nil)
@@ -95,7 +95,7 @@ func TestSteadyIsMeasuredByIntendedTime(t *testing.T) {
 	}
 }
 
-func TestSteadyGates(t *testing.T) {
+func TestSteadyPhaseValidityConditions(t *testing.T) {
 	for name, c := range map[string]struct {
 		end  func(e *loadgen.Entry)
 		want string
@@ -119,7 +119,7 @@ func TestSteadyGates(t *testing.T) {
 }
 
 // A run that violates a validity condition is named, however many valid runs it is pooled with.
-func TestSteadyGatesApplyToEachRun(t *testing.T) {
+func TestValidityConditionsApplyToEachRun(t *testing.T) {
 	good := func(*loadgen.Entry) {}
 	for want, bad := range map[string]func(e *loadgen.Entry){
 		"run 2: send lag added up to 5003 µs to the p99": func(e *loadgen.Entry) {
@@ -157,7 +157,7 @@ func TestErrorsRaiseResponseTime(t *testing.T) {
 	}
 }
 
-func TestQuantilesBelowTheirMinimumAreAbsent(t *testing.T) {
+func TestQuantilesAreOmittedForSmallSamples(t *testing.T) {
 	for n, want := range map[int][3]bool{
 		5: {}, 6: {true}, 36: {true}, 71: {true}, 72: {true, true}, 368: {true, true, true},
 	} {
@@ -174,7 +174,7 @@ func TestQuantilesBelowTheirMinimumAreAbsent(t *testing.T) {
 	}
 }
 
-func TestRecentSeesServiceReturn(t *testing.T) {
+func TestRecentTracksSuccessfulWritesAndLatency(t *testing.T) {
 	r := &Recent{}
 	add := func(at, response time.Duration, kind loadgen.OpKind, outcome loadgen.Outcome) {
 		r.Record(&loadgen.Op{Intended: at - response, Done: at, Kind: kind, Outcome: outcome})

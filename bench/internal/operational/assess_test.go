@@ -77,14 +77,14 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 	if r.judgeCatchUp(&good); len(r.Findings) != 0 {
 		t.Errorf("valid catch-up: got findings %q, want none", r.Findings)
 	}
-	for name, spoil := range map[string]func(*result.CatchUp){
+	for name, violate := range map[string]func(*result.CatchUp){
 		"did not catch up": func(u *result.CatchUp) { u.CaughtUpUs = -1 },
 		"999 entries":      func(u *result.CatchUp) { u.Behind = 999 },
 		"needed no":        func(u *result.CatchUp) { u.LogFirst = 49 },
 		"installed no":     func(u *result.CatchUp) { u.Snapshots = 0 },
 	} {
 		bad := good
-		spoil(&bad)
+		violate(&bad)
 		r.Findings = nil
 		r.judgeCatchUp(&bad)
 		if got := r.Findings; benchtest.Count(got, result.SeverityInvalid) != 1 || !strings.Contains(got[0].String(), name) {
@@ -95,23 +95,25 @@ func TestCatchUpWithoutSnapshotIsInvalid(t *testing.T) {
 
 // A segment of an operational scenario is invalid if the generator's send lag accounts for much of its tail latency.
 func TestSegmentWithALateGeneratorIsInvalid(t *testing.T) {
-	late := func(by time.Duration) []loadgen.Entry {
+	opsWithSendLag := func(lag time.Duration) []loadgen.Entry {
 		return benchtest.Ops(0, 1000*ms, func(e *loadgen.Entry) {
-			e.Dispatched, e.Sent = e.Intended+by, e.Intended+by
-			e.Done = e.Intended + by + 20*ms
+			e.Dispatched, e.Sent = e.Intended+lag, e.Intended+lag
+			e.Done = e.Intended + lag + 20*ms
 		})
 	}
 	s := segmentRecord{name: segmentDuring, from: 0, to: 1000 * ms}
 	for _, c := range []struct {
-		by   time.Duration
+		lag  time.Duration
 		want int
 	}{{ms / 2, 0}, {2 * ms, 0}, {5 * ms, 1}} {
-		if _, findings := segmentOf(observe.New(late(c.by), nil, base), s, observe.Clock{}, nil); len(findings) != c.want {
-			t.Errorf("send lag %v: got findings %q, want %d findings", c.by, findings, c.want)
+		if _, findings := segmentOf(observe.New(opsWithSendLag(c.lag), nil, base), s, observe.Clock{},
+			nil); len(findings) != c.want {
+			t.Errorf("send lag %v: got findings %q, want %d findings", c.lag, findings, c.want)
 		}
 	}
 	s.control, s.name = true, segmentAfter
-	if _, findings := segmentOf(observe.New(late(5*ms), nil, base), s, observe.Clock{}, nil); len(findings) == 0 {
+	if _, findings := segmentOf(observe.New(opsWithSendLag(5*ms), nil, base), s, observe.Clock{},
+		nil); len(findings) == 0 {
 		t.Error("got no finding for a control segment with a late generator")
 	}
 }

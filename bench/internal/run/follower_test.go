@@ -11,23 +11,24 @@ import (
 // silentLeader is a cluster whose leader is missing from the first few status replies.
 type silentLeader struct {
 	System
-	silent int
+	missedReplies int
 }
 
 func (c *silentLeader) Status(context.Context, bool) []NodeStatus {
 	follower := []NodeStatus{{Node: 1}}
-	if c.silent--; c.silent >= 0 {
+	if c.missedReplies--; c.missedReplies >= 0 {
 		return follower
 	}
 	return append(follower, NodeStatus{Node: 2, Leads: true, Term: 1})
 }
 
-func TestFollowerIsFoundWhenTheLeaderAnswers(t *testing.T) {
+func TestFollowerLookupWaitsForLeaderStatus(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for silent, want := range map[int]uint64{0: 1, 3: 1, 1 << 30: 0} {
-			r := &Run{Sys: &silentLeader{silent: silent}, Progress: &experiment.Progress{}}
+		for missedReplies, want := range map[int]uint64{0: 1, 3: 1, 1 << 30: 0} {
+			r := &Run{Sys: &silentLeader{missedReplies: missedReplies}, Progress: &experiment.Progress{}}
 			if got, err := r.Follower(t.Context()); got != want || (err != nil) != (want == 0) {
-				t.Errorf("leader missing from %d status replies: got follower %d and error %v, want follower %d", silent, got, err,
+				t.Errorf("leader missing from %d status replies: got follower %d and error %v, want follower %d", missedReplies,
+					got, err,
 					want)
 			}
 		}

@@ -17,16 +17,16 @@ import (
 
 const ms = time.Millisecond
 
-// gate describes one validity condition of a steady phase, and a way to violate it. The name and broken fields must
-// match the table in bench/testdata/gates.txt.
-type gate struct {
-	name, broken string
-	ops          func(e *loadgen.Entry)
-	self         loadgen.Self
-	run          func(r *Run)
+// validityCondition describes one validity condition of a steady phase, and a way to violate it. The name and broken
+// fields must match the table in bench/testdata/gates.txt.
+type validityCondition struct {
+	name, violation string
+	ops             func(e *loadgen.Entry)
+	self            loadgen.Self
+	run             func(r *Run)
 }
 
-func gates(t *testing.T) []gate {
+func validityConditions(t *testing.T) []validityCondition {
 	late := func(by time.Duration, one uint64) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) {
 			if e.Seq%one == 0 {
@@ -34,23 +34,23 @@ func gates(t *testing.T) []gate {
 			}
 		}
 	}
-	ends := func(one uint64, outcome loadgen.Outcome) func(e *loadgen.Entry) {
+	setOutcome := func(one uint64, outcome loadgen.Outcome) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) { benchtest.End(e, e.Seq == one, outcome) }
 	}
-	return []gate{
-		{name: "send lag", broken: "one send in 80 is 5 ms late", ops: late(5*ms, 80)},
-		{name: "late sends", broken: "every send is 2 ms late", ops: late(2*ms, 1)},
-		{name: "achieved rate", broken: "a server 100 ms away does 984/s of 1000/s",
+	return []validityCondition{
+		{name: "send lag", violation: "one send in 80 is 5 ms late", ops: late(5*ms, 80)},
+		{name: "late sends", violation: "every send is 2 ms late", ops: late(2*ms, 1)},
+		{name: "achieved rate", violation: "a server 100 ms away does 984/s of 1000/s",
 			ops: func(e *loadgen.Entry) { e.Done += 100*ms + e.Intended/60 }},
-		{name: "failed", broken: "one operation of 4000 is refused", ops: ends(7, loadgen.Failed)},
-		{name: "unknown", broken: "one has no answer", ops: ends(7, loadgen.Unknown)},
-		{name: "shed", broken: "one is over the in-flight cap", ops: ends(7, loadgen.Shed)},
-		{name: "steady", broken: "the second half answers 4 ms later",
+		{name: "failed", violation: "one operation of 4000 is refused", ops: setOutcome(7, loadgen.Failed)},
+		{name: "unknown", violation: "one has no answer", ops: setOutcome(7, loadgen.Unknown)},
+		{name: "shed", violation: "one is over the in-flight cap", ops: setOutcome(7, loadgen.Shed)},
+		{name: "steady", violation: "the second half answers 4 ms later",
 			ops: func(e *loadgen.Entry) { e.Done += 4 * ms * (e.Intended / (2000 * ms)) }},
-		{name: "clock step", broken: "the clock is set back by 20 ms", self: loadgen.Self{ClockStepUs: -20_000}},
-		{name: "telemetry", broken: "a node says that it dropped 3 events",
+		{name: "clock step", violation: "the clock is set back by 20 ms", self: loadgen.Self{ClockStepUs: -20_000}},
+		{name: "telemetry", violation: "a node says that it dropped 3 events",
 			run: func(r *Run) { r.noteDropped([]NodeStatus{{Node: 2, dropped: 3}}) }},
-		{name: "CPU quota", broken: "a container has used up its 1.5 processors in 3 of 40 periods", run: func(r *Run) {
+		{name: "CPU quota", violation: "a container has used up its 1.5 processors in 3 of 40 periods", run: func(r *Run) {
 			after := fakeroot.Files{
 				"proc/self/mountinfo": "30 23 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n", "proc/self/cgroup": "0::/\n",
 				"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/cpu.stat": "nr_periods 40\nnr_throttled 3\n",
@@ -61,7 +61,7 @@ func gates(t *testing.T) []gate {
 }
 
 // findings violates the gate in a steady phase of 4 s at 1000/s, and returns the arm's findings.
-func (g gate) findings() []result.Finding {
+func (g validityCondition) findings() []result.Finding {
 	arm := experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: scenario.Default()})
 	c := NewClusters(&experiment.Experiment{Arms: []*experiment.Arm{arm}}, nil)
 	if g.ops == nil {
@@ -81,16 +81,16 @@ func (g gate) findings() []result.Finding {
 
 // Each validity condition is violated in isolation and must be reported with the message that bench/testdata/gates.txt
 // lists. See rule R16 in docs/explanation/methodology.md.
-func TestEveryViolatedGateIsReported(t *testing.T) {
-	if findings := (gate{}).findings(); len(findings) > 0 {
+func TestEveryViolatedValidityConditionIsReported(t *testing.T) {
+	if findings := (validityCondition{}).findings(); len(findings) > 0 {
 		t.Fatalf("no condition violated: got findings %q, want none", findings)
 	}
-	for _, g := range gates(t) {
+	for _, g := range validityConditions(t) {
 		findings := g.findings()
 		if len(findings) == 0 {
 			t.Fatalf("%s: no finding", g.name)
 		}
-		benchtest.Documented(t, "../../testdata/gates.txt", g.name, g.broken, findings[0].Severity,
+		benchtest.Documented(t, "../../testdata/gates.txt", g.name, g.violation, findings[0].Severity,
 			benchtest.Lines(findings))
 	}
 }
@@ -130,7 +130,7 @@ func TestOverloadIsDistinguishedFromFailedMeasurement(t *testing.T) {
 		}, "not-acknowledged/invalid generator-late/invalid"},
 	} {
 		var got []string
-		for _, f := range (gate{ops: c.ops}).findings() {
+		for _, f := range (validityCondition{ops: c.ops}).findings() {
 			got = append(got, fmt.Sprintf("%s/%s", f.Code, f.Severity))
 		}
 		if strings.Join(got, " ") != c.want {

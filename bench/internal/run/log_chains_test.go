@@ -16,9 +16,9 @@ import (
 	logpebble "github.com/raftmark/raftmark/storage/pebble"
 )
 
-// forge corrupts the data of the n-th entry from the end of a stopped node's log. The term and index stay the same, so
-// Raft does not notice.
-func forge(t *testing.T, p *processes, node uint64, n raft.Index) raft.Index {
+// corruptLogEntry corrupts the data of the n-th entry from the end of a stopped node's log. The term and index stay the
+// same, so Raft does not notice.
+func corruptLogEntry(t *testing.T, p *processes, node uint64, n raft.Index) raft.Index {
 	t.Helper()
 	log, err := logpebble.Open(storage.Options{
 		Dir: p.Cluster.Node(raft.NodeID(node)).DataDir(), Cluster: "bench", Node: raft.NodeID(node),
@@ -54,15 +54,16 @@ func forge(t *testing.T, p *processes, node uint64, n raft.Index) raft.Index {
 	return last - n + 1
 }
 
-// forger is a cluster that corrupts one follower's log when the state hashes are requested at the end of the run.
-type forger struct {
+// corruptingCluster is a cluster that corrupts one follower's log when the state hashes are requested at the end of the
+// run.
+type corruptingCluster struct {
 	*processes
-	t      *testing.T
-	forged raft.Index // index of the corrupted entry; 0 until then
+	t              *testing.T
+	corruptedIndex raft.Index // index of the corrupted entry; 0 until then
 }
 
-func (f *forger) Status(ctx context.Context, hash bool) []NodeStatus {
-	if hash && f.forged == 0 {
+func (f *corruptingCluster) Status(ctx context.Context, hash bool) []NodeStatus {
+	if hash && f.corruptedIndex == 0 {
 		statuses := f.processes.Status(ctx, false)
 		leader, _ := LeaderOf(statuses)
 		node := statuses[0].Node
@@ -72,7 +73,7 @@ func (f *forger) Status(ctx context.Context, hash bool) []NodeStatus {
 		if _, _, err := f.Stop(ctx, node); err != nil {
 			f.t.Fatal(err)
 		}
-		f.forged = forge(f.t, f.processes, node, 5)
+		f.corruptedIndex = corruptLogEntry(f.t, f.processes, node, 5)
 		if err := f.Restart(ctx, node); err != nil {
 			f.t.Fatal(err)
 		}
@@ -80,23 +81,23 @@ func (f *forger) Status(ctx context.Context, hash bool) []NodeStatus {
 	return f.processes.Status(ctx, hash)
 }
 
-// idle is a procedure that does nothing after the steady phase.
-type idle struct{ *Run }
+// idleProcedure is a procedure that does nothing after the steady phase.
+type idleProcedure struct{ *Run }
 
-func (c idle) Do(ctx context.Context) error {
+func (c idleProcedure) Do(ctx context.Context) error {
 	return c.UnderLoad(ctx, func(context.Context) error { return nil })
 }
-func (idle) Record(*experiment.Arm)   {}
-func (idle) Whole(time.Duration) bool { return false }
+func (idleProcedure) Record(*experiment.Arm)   {}
+func (idleProcedure) Whole(time.Duration) bool { return false }
 
 // A one-byte difference in one node's log is detected and its index is reported, although the state machine applied the
 // correct entry and no client was affected.
-func TestDifferentLogsAreUnsafe(t *testing.T) {
+func TestDivergentLogIsReportedAsSafetyViolation(t *testing.T) {
 	s := scenario.Default()
 	s.Load.Rate, s.Warmup, s.Steady = 200, scenario.Duration(500*time.Millisecond), scenario.Duration(500*time.Millisecond)
 	s.Load.KeyDist = "sequential"
 	program, dir := benchtest.Program(t, t.TempDir()), t.TempDir()
-	var sys *forger
+	var sys *corruptingCluster
 	clk := clock.New()
 	progress := experiment.StartProgress(nil, time.Minute, 1)
 	defer progress.Stop()
@@ -107,13 +108,13 @@ func TestDifferentLogsAreUnsafe(t *testing.T) {
 			return nil, err
 		}
 		nodes, _ := started.(*processes)
-		sys = &forger{processes: nodes, t: t}
+		sys = &corruptingCluster{processes: nodes, t: t}
 		return sys, nil
-	}, idle{r})
+	}, idleProcedure{r})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := fmt.Sprintf("from %d to %[1]d", sys.forged); r.safety.Logs != "violation" ||
+	if want := fmt.Sprintf("from %d to %[1]d", sys.corruptedIndex); r.safety.Logs != "violation" ||
 		!strings.Contains(benchtest.Text(r.Findings), want) {
 		t.Errorf("got safety result %+v and findings %q, want a log violation that contains %q", r.safety, r.Findings, want)
 	}

@@ -41,7 +41,7 @@ func (c *storedLogs) LogChain(_ context.Context, node, after, upto uint64) (stri
 	return n.entries[after-n.first : upto-n.first], nil // the entries themselves stand in for their hash chain
 }
 
-func TestLogOfOneNodeIsEqualToItself(t *testing.T) {
+func TestSingleNodePassesLogComparison(t *testing.T) {
 	r := &Run{Number: 1, Sys: &storedLogs{nodes: []storedLog{{1, 0, 4, "abcd", "s"}}}}
 	r.Scenario.Nodes = 1
 	if err := r.checkLogs(t.Context()); err != nil || r.safety.Logs != "ok" || len(r.Findings) > 0 {
@@ -51,7 +51,7 @@ func TestLogOfOneNodeIsEqualToItself(t *testing.T) {
 
 // Any difference is a violation, even if the nodes never reach the same index. Logs that were not compared are not
 // reported as equal.
-func TestVerdictOfLogs(t *testing.T) {
+func TestLogComparisonVerdicts(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		nodes   []storedLog

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-func TestLossesNameTheCurrentAndTheNextFault(t *testing.T) {
+func TestLostWritesAreGroupedByCurrentAndNextFault(t *testing.T) {
 	const ms = time.Millisecond
 	actions := []Action{
 		{At: 10 * ms, Kind: result.EventPhase, Note: "leader-kill"}, {At: 20 * ms, Kind: result.EventKill},
@@ -35,9 +35,9 @@ func TestLossesNameTheCurrentAndTheNextFault(t *testing.T) {
 	}
 }
 
-// TestWitnessNamesItsFaults checks that a witness (the operations that demonstrate a safety violation) lists the faults
-// that overlap it.
-func TestWitnessNamesItsFaults(t *testing.T) {
+// TestWitnessListsOverlappingFaults checks that a witness (the operations that demonstrate a safety violation) lists
+// the faults that overlap it.
+func TestWitnessListsOverlappingFaults(t *testing.T) {
 	const us = time.Microsecond
 	r := &Run{Number: 2, from: 1000 * us}
 	act := func(at time.Duration, node uint64, kind, note string) {

@@ -25,7 +25,7 @@ func TestUndecidedLinearizabilityIsInvalid(t *testing.T) {
 }
 
 // Failover phases are derived from node events, so dropped events may hide a failover's timestamps.
-func TestDroppedEventsAreInvalid(t *testing.T) {
+func TestDroppedNodeEventsInvalidateRun(t *testing.T) {
 	r := New(scenario.Scenario{}, 3, clock.New(), nil)
 	r.noteDropped([]NodeStatus{{Node: 1}, {Node: 2, dropped: 4}})
 	r.noteDropped([]NodeStatus{{Node: 1}, {Node: 2, dropped: 1}}) // the node restarted

@@ -11,20 +11,20 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/system"
 )
 
-// exporter is a system with one node that exports a constant metric.
-type exporter struct{ System }
+// metricsSystem is a system with one node that exports a constant metric.
+type metricsSystem struct{ System }
 
-func (exporter) Look(context.Context) []system.Seen { return nil }
+func (metricsSystem) Look(context.Context) []system.Seen { return nil }
 
-func (exporter) Metrics() *scrape.Source {
+func (metricsSystem) Metrics() *scrape.Source {
 	return &scrape.Source{Addresses: []string{"a"}, Scrape: func(context.Context, int) (scrape.Values, error) {
 		return scrape.Values{scraped.Writes: {Sum: 1}}, nil
 	}}
 }
 
-func TestRecordingHasOneScrapeBeforeAndOneAfter(t *testing.T) {
+func TestTelemetryScrapesMetricsAtStartAndEnd(t *testing.T) {
 	r := New(scenario.Scenario{}, 1, clock.New(), nil)
-	r.Sys = exporter{}
+	r.Sys = metricsSystem{}
 	got := r.StartTelemetry(t.Context(), 0, 1).Digest(nil, 0, 1).Metrics
 	if got == nil || len(got.Members[0].Scrapes) != 2 {
 		t.Errorf("got %+v, want 2 scrapes", got)

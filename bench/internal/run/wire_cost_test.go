@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-func TestWireCostNeedsTwoCompleteReadings(t *testing.T) {
+func TestNetworkCostPerCommitNeedsTwoValidReadings(t *testing.T) {
 	before := wireReading{ok: true, commit: 100, messages: 10, socket: transport.SocketMetrics{
 		Sends: 10, Receives: 20, SendSegments: 30, SendBytes: 1000}}
 	after := wireReading{ok: true, commit: 200, messages: 410, socket: transport.SocketMetrics{
@@ -31,7 +31,7 @@ func TestWireCostNeedsTwoCompleteReadings(t *testing.T) {
 	}
 }
 
-func TestUncountedSegmentsAreNull(t *testing.T) {
+func TestSegmentCountIsNullIfNotMeasured(t *testing.T) {
 	if cost := (wireCost{commits: 2, bytes: 10}).perCommit(); cost.Segments != nil || cost.Bytes != 5 {
 		t.Errorf("got %+v, want 5 bytes per commit and no segment count", cost)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-func TestOnlyReadsAfterTheFirstFaultCount(t *testing.T) {
+func TestRunWithoutReadsAfterFirstFaultGetsFinding(t *testing.T) {
 	for sent, findings := range map[time.Duration]int{1: 1, 2: 0, 9: 0} {
 		arm := &experiment.Arm{}
 		r := search{
@@ -25,7 +25,7 @@ func TestOnlyReadsAfterTheFirstFaultCount(t *testing.T) {
 	}
 }
 
-func TestADeposedLeaderIsTestedOnlyBehindAPartition(t *testing.T) {
+func TestDeposedLeaderCoverageRequiresPartition(t *testing.T) {
 	for row, want := range map[result.FaultCoverage]bool{
 		{Fault: "leader-isolate+leader-pause", ToDeposed: 1}: true,
 		{Fault: "leader-isolate", Injected: 1}:               false,

@@ -13,8 +13,9 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// model is a server that interleaves two pipelines at random, and rejects, abandons and delays some of the commands.
-type model struct {
+// modelServer is a server that interleaves two pipelines at random, and rejects, abandons and delays some of the
+// commands.
+type modelServer struct {
 	product.Conn
 	random *rand.Rand
 	// bug reorders the commands of the first connection. If merged is set, it reorders the interleaved commands of both
@@ -23,7 +24,7 @@ type model struct {
 	merged bool
 }
 
-func (m model) Pipelines(_ context.Context, a, b []*loadgen.Op) {
+func (m modelServer) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 	queues := [][]*loadgen.Op{slices.Clone(a), slices.Clone(b)}
 	if m.bug != nil && !m.merged {
 		m.bug(queues[0])
@@ -39,14 +40,14 @@ func (m model) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 	}
 	state := map[string][]byte{}
 	for len(order) > 0 {
-		op, fate := order[0], m.random.IntN(8)
+		op, roll := order[0], m.random.IntN(8)
 		switch order = order[1:]; {
 		case op.Outcome == loadgen.Unknown: // a delayed write
-		case fate == 0:
+		case roll == 0:
 			op.Outcome = loadgen.Failed
 			continue
-		case fate < 3 && op.Kind.Writes():
-			if op.Outcome = loadgen.Unknown; fate == 1 {
+		case roll < 3 && op.Kind.Writes():
+			if op.Outcome = loadgen.Unknown; roll == 1 {
 				order = slices.Insert(order, m.random.IntN(len(order)+1), op)
 			}
 			continue
@@ -59,7 +60,7 @@ func (m model) Pipelines(_ context.Context, a, b []*loadgen.Op) {
 	}
 }
 
-func runRounds(t *testing.T, m model, rounds int) *pipelines {
+func runRounds(t *testing.T, m modelServer, rounds int) *pipelines {
 	p := &pipelines{seed: 1, clock: clock.New(), timeout: time.Minute}
 	m.random = rand.New(rand.NewPCG(1, 2))
 	for range rounds {
@@ -68,21 +69,21 @@ func runRounds(t *testing.T, m model, rounds int) *pipelines {
 	return p
 }
 
-func TestPipelinesPassAServerThatKeepsTheOrder(t *testing.T) {
+func TestPipelineCheckAcceptsOrderPreservingServer(t *testing.T) {
 	const rounds = 5000
-	if p := runRounds(t, model{}, rounds); p.result.Verdict != check.VerdictOK || p.result.Checked < 10*rounds {
+	if p := runRounds(t, modelServer{}, rounds); p.result.Verdict != check.VerdictOK || p.result.Checked < 10*rounds {
 		t.Errorf("got result %+v with counterexample %+v, want verdict ok", p.result, p.result.Witness)
 	}
 }
 
-func TestPipelinesCatchEveryKindOfReordering(t *testing.T) {
-	first := func(kind loadgen.OpKind) func([]*loadgen.Op) {
+func TestPipelineCheckDetectsEveryKindOfReordering(t *testing.T) {
+	moveToFront := func(kind loadgen.OpKind) func([]*loadgen.Op) {
 		return func(ops []*loadgen.Op) {
 			rest := slices.DeleteFunc(slices.Clone(ops), func(op *loadgen.Op) bool { return op.Kind == kind })
 			copy(ops[len(slices.DeleteFunc(ops, func(op *loadgen.Op) bool { return op.Kind != kind })):], rest)
 		}
 	}
-	swap := func(kind loadgen.OpKind) func([]*loadgen.Op) {
+	swapPairs := func(kind loadgen.OpKind) func([]*loadgen.Op) {
 		return func(ops []*loadgen.Op) {
 			for i := 0; i+1 < len(ops); i += 2 {
 				if ops[i].Kind == kind && ops[i+1].Kind == kind {
@@ -100,12 +101,12 @@ func TestPipelinesCatchEveryKindOfReordering(t *testing.T) {
 			}
 		}
 	}
-	for name, m := range map[string]model{
-		"a read sees a later write":                      {bug: first(loadgen.Set), merged: true},
+	for name, m := range map[string]modelServer{
+		"a read sees a later write":                      {bug: moveToFront(loadgen.Set), merged: true},
 		"a read sees a later write via the other client": {bug: lateAcrossKeys},
-		"a read misses an earlier write":                 {bug: first(loadgen.Get)},
-		"writes are reordered":                           {bug: swap(loadgen.Set)},
-		"reads are reordered":                            {bug: swap(loadgen.Get)},
+		"a read misses an earlier write":                 {bug: moveToFront(loadgen.Get)},
+		"writes are reordered":                           {bug: swapPairs(loadgen.Set)},
+		"reads are reordered":                            {bug: swapPairs(loadgen.Get)},
 	} {
 		p := runRounds(t, m, 3000)
 		t.Logf("%s: %d rounds had a violation", name, p.wrong)
@@ -116,7 +117,7 @@ func TestPipelinesCatchEveryKindOfReordering(t *testing.T) {
 	}
 }
 
-func TestPipelinesCountNoRoundWithoutAWrite(t *testing.T) {
+func TestPipelineCheckSkipsRoundsWithoutSuccessfulWrite(t *testing.T) {
 	refuseWrites := func(ops []*loadgen.Op) {
 		for i, op := range ops {
 			if op.Kind.Writes() {
@@ -124,7 +125,7 @@ func TestPipelinesCountNoRoundWithoutAWrite(t *testing.T) {
 			}
 		}
 	}
-	if p := runRounds(t, model{bug: refuseWrites, merged: true}, 10); len(p.checked) > 0 || len(p.history.Ops) > 0 {
+	if p := runRounds(t, modelServer{bug: refuseWrites, merged: true}, 10); len(p.checked) > 0 || len(p.history.Ops) > 0 {
 		t.Errorf("got %d checked rounds, want none", len(p.checked))
 	}
 }

@@ -6,26 +6,26 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// instant is a target that completes every operation immediately.
-type instant struct{ loadgen.Target }
+// instantTarget is a target that completes every operation immediately.
+type instantTarget struct{ loadgen.Target }
 
-func (instant) Submit(op *loadgen.Op, done func(*loadgen.Op)) { done(op) }
+func (instantTarget) Submit(op *loadgen.Op, done func(*loadgen.Op)) { done(op) }
 
 func TestReadsCoverTheKeysOfAllAttempts(t *testing.T) {
-	target := wholeState{Target: instant{}}
+	target := wholeState{Target: instantTarget{}}
 	for _, prefix := range []string{"a", "b"} {
-		p := pointOf(func(e *loadgen.Entry) { e.Kind, e.Key = loadgen.Set, e.Seq })
+		p := newAttempt(func(e *loadgen.Entry) { e.Kind, e.Key = loadgen.Set, e.Seq })
 		p.keyPrefix, target.earlier = prefix, append(target.earlier, p)
 	}
 	reads := map[byte]int{}
 	for seq := uint64(2400); seq < 5600; seq++ { // this attempt averages 4000 operations, like each earlier one
 		for _, kind := range []loadgen.OpKind{loadgen.Get, loadgen.Set} {
-			own := loadgen.Workload{KeyPrefix: "c"}.Key(seq)
-			target.Submit(&loadgen.Op{Seq: seq, Kind: kind, Key: []byte(own)}, func(op *loadgen.Op) {
+			originalKey := loadgen.Workload{KeyPrefix: "c"}.Key(seq)
+			target.Submit(&loadgen.Op{Seq: seq, Kind: kind, Key: []byte(originalKey)}, func(op *loadgen.Op) {
 				if key, _ := loadgen.KeyNumber(op.Key); kind == loadgen.Get && !sampled(key) && !sampled(seq) {
 					reads[op.Key[0]]++
-				} else if string(op.Key) != own {
-					t.Fatalf("%v of key %s was redirected to key %s, want the key unchanged", kind, own, op.Key)
+				} else if string(op.Key) != originalKey {
+					t.Fatalf("%v of key %s was redirected to key %s, want the key unchanged", kind, originalKey, op.Key)
 				}
 			})
 		}

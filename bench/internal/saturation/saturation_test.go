@@ -18,9 +18,9 @@ import (
 
 const ms = time.Millisecond
 
-// searchFor runs the rate search against a function that models the system. It returns the finished search and the
+// runSearch runs the rate search against a function that models the system. It returns the finished search and the
 // number of attempts.
-func searchFor(t *testing.T, o scenario.Saturation, answer func(rate float64, attempt int) string) (*rateSearch, int) {
+func runSearch(t *testing.T, o scenario.Saturation, outcomeAt func(rate float64, attempt int) string) (*rateSearch, int) {
 	t.Helper()
 	s := newRateSearch(&o)
 	points := 0
@@ -36,7 +36,7 @@ func searchFor(t *testing.T, o scenario.Saturation, answer func(rate float64, at
 		if points++; points > 1000 {
 			t.Fatal("the search does not end")
 		}
-		s.learn(answer(rateOf(&o, number), attempt))
+		s.learn(outcomeAt(rateOf(&o, number), attempt))
 		if s.low >= s.high {
 			t.Fatalf("got search interval from %d to %d, want the lower end below the upper end", s.low, s.high)
 		}
@@ -52,7 +52,7 @@ func TestSearchFindsTheLimit(t *testing.T) {
 		o.From, o.Growth = scenario.Rate(10+random.Float64()*1000), 1.05+random.Float64()*3
 		o.To, o.Refine = o.From*scenario.Rate(1.01+random.Float64()*100), random.IntN(7)
 		limit := float64(o.From) * math.Pow(float64(o.To/o.From)*1.2, random.Float64()*1.1-0.05)
-		s, points := searchFor(t, o, func(rate float64, _ int) string {
+		s, points := runSearch(t, o, func(rate float64, _ int) string {
 			if rate <= limit {
 				return result.OutcomeHeld
 			}
@@ -80,7 +80,7 @@ func TestSearchFindsTheLimit(t *testing.T) {
 }
 
 // One chance failure does not end the ramp-up, and one chance success does not raise the knee.
-func TestSearchTakesTheBestOfThree(t *testing.T) {
+func TestSearchDecidesEachRateByMajorityOfThreeAttempts(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	for name, c := range map[string]struct {
 		outcomes    []string // outcomes of the attempts at the second rate
@@ -122,7 +122,7 @@ func TestNoiseDoesNotBiasKnee(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	var knees []float64
 	for range 500 {
-		s, _ := searchFor(t, o, func(rate float64, _ int) string {
+		s, _ := runSearch(t, o, func(rate float64, _ int) string {
 			if random.Float64() < 1/(1+math.Pow(rate/4000, 12)) {
 				return result.OutcomeHeld
 			}
@@ -138,8 +138,8 @@ func TestNoiseDoesNotBiasKnee(t *testing.T) {
 	}
 }
 
-// pointOf returns one attempt of 4 s at 1000 ops/s. The function end may modify each operation.
-func pointOf(end func(e *loadgen.Entry)) *heldPoint {
+// newAttempt returns one attempt of 4 s at 1000 ops/s. The function end may modify each operation.
+func newAttempt(end func(e *loadgen.Entry)) *heldPoint {
 	entries := benchtest.Ops(0, 4000*ms, end)
 	return &heldPoint{
 		from: 0, to: 4000 * ms, entries: entries, stats: loadgen.StatsOf(entries, 0, 4000*ms),
@@ -148,13 +148,13 @@ func pointOf(end func(e *loadgen.Entry)) *heldPoint {
 }
 
 // An attempt that misses its rate counts against the system only if the generator was on time.
-func TestPointOutcomes(t *testing.T) {
+func TestAttemptOutcomes(t *testing.T) {
 	later := func(d time.Duration) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) { e.Done += d }
 	}
-	lateBy := func(d time.Duration, one uint64) func(e *loadgen.Entry) {
+	lateBy := func(d time.Duration, everyNth uint64) func(e *loadgen.Entry) {
 		return func(e *loadgen.Entry) {
-			if e.Seq%one == 0 {
+			if e.Seq%everyNth == 0 {
 				e.Dispatched, e.Sent, e.Done = e.Dispatched+d, e.Sent+d, e.Done+d
 			}
 		}
@@ -183,14 +183,14 @@ func TestPointOutcomes(t *testing.T) {
 			result.OutcomeMissed, "achieved", "generator",
 		},
 	} {
-		p := pointOf(c.end)
+		p := newAttempt(c.end)
 		p.judge(10*ms, 0, nil)
 		why := observe.Messages(p.why)
 		if p.outcome != c.outcome || !strings.Contains(why, c.want) || c.unwanted != "" && strings.Contains(why, c.unwanted) {
 			t.Errorf("%s: got %s because of %q, want %s because of %q", name, p.outcome, why, c.outcome, c.want)
 		}
 	}
-	p := pointOf(later(20 * ms))
+	p := newAttempt(later(20 * ms))
 	p.stats.Self = &loadgen.Self{ClockStepUs: 1e6}
 	if p.judge(10*ms, 0, nil); p.outcome != result.OutcomeInvalid {
 		t.Errorf("got %s after a clock step, want invalid", p.outcome)
@@ -199,9 +199,9 @@ func TestPointOutcomes(t *testing.T) {
 
 // At a fraction of the knee, a p99 above the SLO is a valid result. A late generator or an unachieved rate is invalid.
 // Only the last attempt at each fraction counts.
-func TestSharesApplySteadyPhaseGates(t *testing.T) {
+func TestFractionsOfKneeMustMeetValidityConditions(t *testing.T) {
 	share := func(share float64, end func(e *loadgen.Entry)) *heldPoint {
-		p := pointOf(end)
+		p := newAttempt(end)
 		p.phase, p.share = result.SaturationShare, share
 		p.judge(10*ms, 0, nil)
 		return p
@@ -228,14 +228,14 @@ func TestSharesApplySteadyPhaseGates(t *testing.T) {
 	}
 }
 
-func TestBacklogCountsUnansweredDueOperations(t *testing.T) {
-	p := pointOf(func(e *loadgen.Entry) { e.Done = e.Intended + 100*ms })
+func TestBacklogCountsDueOperationsWithoutReply(t *testing.T) {
+	p := newAttempt(func(e *loadgen.Entry) { e.Done = e.Intended + 100*ms })
 	if from, to := backlogAt(p.entries, 0), backlogAt(p.entries, 4000*ms); from != 0 || to != 100 {
 		t.Errorf("got a backlog of %d at the start and %d at the end, want 0 and 100", from, to)
 	}
 }
 
-func TestSearchBoundReportsItsReason(t *testing.T) {
+func TestSearchReportsWhyRateWasNotSustained(t *testing.T) {
 	points := []*heldPoint{
 		{number: 3, outcome: result.OutcomeInvalid, why: reasons("late")},
 		{number: 3, outcome: result.OutcomeHeld},
@@ -312,9 +312,9 @@ func TestMissedFirstRateIsAnOverloadUnlessTheGeneratorWasLate(t *testing.T) {
 	}
 }
 
-func TestMissOnADisturbedHostIsInvalid(t *testing.T) {
+func TestMissedRateOnBusyHostIsInvalid(t *testing.T) {
 	for delay, want := range map[time.Duration]string{0: result.OutcomeHeld, 20 * ms: result.OutcomeInvalid} {
-		p := pointOf(func(e *loadgen.Entry) { e.Done += delay })
+		p := newAttempt(func(e *loadgen.Entry) { e.Done += delay })
 		p.disturbed = reasons("host-busy")
 		if p.judge(10*ms, 0, nil); p.outcome != want {
 			t.Errorf("delay %v: got %s, want %s", delay, p.outcome, want)
@@ -322,7 +322,7 @@ func TestMissOnADisturbedHostIsInvalid(t *testing.T) {
 	}
 }
 
-func TestOnlyHostEvidenceExcusesAnAttemptAndOnlyForALimitedTime(t *testing.T) {
+func TestSearchIgnoresLimitedNumberOfHostDisturbedAttempts(t *testing.T) {
 	o := scenario.DefaultSaturation()
 	r := &search{Run: &run.Run{Scenario: scenario.Scenario{Saturation: &o}, Repeatable: true}}
 	disturbed := &heldPoint{outcome: result.OutcomeInvalid, disturbed: reasons("cpu-steal"), to: 5 * time.Second}
@@ -341,9 +341,9 @@ func TestOnlyHostEvidenceExcusesAnAttemptAndOnlyForALimitedTime(t *testing.T) {
 	}
 }
 
-// TestStallsDoNotEndTheSearchForABurst checks that isolated stalls do not end the search for the burst rate, which is
+// TestStallsDoNotEndBurstRateSearch checks that isolated stalls do not end the search for the burst rate, which is
 // the highest rate that a short attempt sustains.
-func TestStallsDoNotEndTheSearchForABurst(t *testing.T) {
+func TestStallsDoNotEndBurstRateSearch(t *testing.T) {
 	for name, c := range map[string]struct {
 		stalls         []int   // indexes of the attempts with a stall; negated if it delays all operations
 		tail, overload float64 // the rates above which p99 and p50 exceed the limit
@@ -365,7 +365,7 @@ func TestStallsDoNotEndTheSearchForABurst(t *testing.T) {
 				break
 			}
 			rate := rateOf(&o, number)
-			p := pointOf(func(e *loadgen.Entry) {
+			p := newAttempt(func(e *loadgen.Entry) {
 				long := i > 0 && slices.Contains(c.stalls, -i)
 				if rate > c.overload || long || e.Seq%10 == 0 && (rate > c.tail || slices.Contains(c.stalls, i)) {
 					e.Done += 20 * ms

@@ -11,9 +11,9 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed checks that an attempt is extended to make up for time in which
+// TestAttemptIsExtendedOnlyForHostInterference checks that an attempt is extended to make up for time in which
 // the host was busy, but not for stalls of the system under test.
-func TestAttemptReplacesOnlyTheTimeThatTheHostDisturbed(t *testing.T) {
+func TestAttemptIsExtendedOnlyForHostInterference(t *testing.T) {
 	const s = time.Second
 	for name, c := range map[string]struct {
 		busy, slow hostwatch.Span
@@ -67,18 +67,18 @@ func TestConfirmationLowersBurstToSustainableRate(t *testing.T) {
 	within := func(limit, rate float64) string {
 		return map[bool]string{true: result.OutcomeHeld, false: result.OutcomeMissed}[rate <= limit]
 	}
-	for _, lasts := range []float64{500, 1000, 5000, 13_000, 19_000, 30_000, 40_000, 70_000} {
-		s, _ := searchFor(t, o, func(rate float64, _ int) string { return within(32_000, rate) })
+	for _, sustainable := range []float64{500, 1000, 5000, 13_000, 19_000, 30_000, 40_000, 70_000} {
+		s, _ := runSearch(t, o, func(rate float64, _ int) string { return within(32_000, rate) })
 		attempts := 1
 		s.beginConfirmation()
-		far := func() bool { return max(rateOf(&o, s.low)/lasts, lasts/rateOf(&o, s.low)) > 1.5 }
-		for ; s.low >= 0 && !s.confirm(within(lasts, rateOf(&o, s.low)), far()); attempts++ {
+		farFromLimit := func() bool { return max(rateOf(&o, s.low)/sustainable, sustainable/rateOf(&o, s.low)) > 1.5 }
+		for ; s.low >= 0 && !s.confirm(within(sustainable, rateOf(&o, s.low)), farFromLimit()); attempts++ {
 		}
 		knee, ok := s.knee()
-		if ok != (lasts >= 1000) || ok && (rateOf(&o, knee) > lasts || s.high != knee+1) ||
-			rateOf(&o, s.high) <= lasts ||
-			attempts > 15 || lasts == 70_000 && rateOf(&o, knee) < 45_000 {
-			t.Errorf("sustainable rate %v/s: got knee index %d and upper index %d after %d attempts", lasts, knee, s.high,
+		if ok != (sustainable >= 1000) || ok && (rateOf(&o, knee) > sustainable || s.high != knee+1) ||
+			rateOf(&o, s.high) <= sustainable ||
+			attempts > 15 || sustainable == 70_000 && rateOf(&o, knee) < 45_000 {
+			t.Errorf("sustainable rate %v/s: got knee index %d and upper index %d after %d attempts", sustainable, knee, s.high,
 				attempts)
 		}
 	}

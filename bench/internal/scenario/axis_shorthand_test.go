@@ -10,7 +10,7 @@ import (
 // armsOf parses a scenario and returns its arms by name.
 func armsOf(t *testing.T, text string) map[string]Scenario {
 	t.Helper()
-	arms, err := Arms(parsed(t, text))
+	arms, err := Arms(mustParse(t, text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,8 +63,8 @@ func TestRTTArmsShareTheirTimeouts(t *testing.T) {
 	}
 }
 
-func TestShorthandAxesAreRefusedInOneLine(t *testing.T) {
-	const core = "placement: inproc\nclosed: {}\n"
+func TestInvalidShorthandAxesGiveOneLineErrors(t *testing.T) {
+	const inproc = "placement: inproc\nclosed: {}\n"
 	for text, want := range map[string]string{
 		"axes: {batching: [on, maybe]}":                                "must be on or off",
 		"axes: {batching: [on, true]}":                                 "on and true run the same experiment",
@@ -76,8 +76,8 @@ func TestShorthandAxesAreRefusedInOneLine(t *testing.T) {
 		"axes: {rtt: [-1ms]}":                                          "must be a round-trip time such as",
 		"axes: {rtt: [0, 100ms]}":                                      "an rtt of 75ms",
 		"saturation: {}\naxes: {rtt: [0, 10ms]}":                       "(example: -L slo_p99=50ms)",
-		core + "axes: {rtt: [0, 10ms], system: [floor, raftmark]}":     "left out with system floor",
-		core + "transport: mem\naxes: {rtt: [0, 10ms]}":                "left out with transport mem",
+		inproc + "axes: {rtt: [0, 10ms], system: [floor, raftmark]}":   "left out with system floor",
+		inproc + "transport: mem\naxes: {rtt: [0, 10ms]}":              "left out with transport mem",
 
 		"axes: {batchng: [on]}":  "did you mean batching?",
 		"axes: {RTT: [0]}":       "did you mean rtt?",
@@ -91,7 +91,7 @@ func TestShorthandAxesAreRefusedInOneLine(t *testing.T) {
 	}
 }
 
-func TestAnObjectiveBelowTheRoundTripIsRefusedOnlyForRTTArms(t *testing.T) {
+func TestSLOBelowRoundTripTimeIsAcceptedWithoutRTTAxis(t *testing.T) {
 	for _, text := range []string{
 		"axes: {link.delay: [0s, 5ms]}", "link: {delay: 5ms}", // accepted because earlier releases accepted them
 		"link: {delay: 5ms}\naxes: {slo_p99: [50ms, 100ms]}", "axes: {rtt: [0, 10ms], slo_p99: [50ms, 100ms]}",
@@ -100,10 +100,10 @@ func TestAnObjectiveBelowTheRoundTripIsRefusedOnlyForRTTArms(t *testing.T) {
 	}
 }
 
-func TestStoredShorthandAxesRepeatTheExperiment(t *testing.T) {
+func TestStoredShorthandAxesYieldSameArms(t *testing.T) {
 	const axes = "\naxes: {batching: [on, off], pipelining: [true, false], rtt: [0, 60ms]}"
 	for _, kind := range []string{"placement: process", "placement: netns\nlink: {profile: ocean}"} {
-		stored, err := Marshal(parsed(t, kind+axes))
+		stored, err := Marshal(mustParse(t, kind+axes))
 		if err != nil {
 			t.Fatal(err)
 		}

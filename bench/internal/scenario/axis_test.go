@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-func TestElectionAxisSetsAllTimesOfAnArm(t *testing.T) {
-	arms, err := Arms(builtin(t)["elections-real"])
+func TestElectionAxisSetsTimeoutsHeartbeatAndTick(t *testing.T) {
+	arms, err := Arms(builtinScenarios(t)["elections-real"])
 	if err != nil {
 		t.Fatal(err)
 	}

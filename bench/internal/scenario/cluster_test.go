@@ -12,7 +12,7 @@ import (
 )
 
 // Nodes enable fault injection only if the scenario needs it.
-func TestNodesHaveFaultPortsOnlyWhenNeeded(t *testing.T) {
+func TestNodesEnableFaultInjectionOnlyWhenNeeded(t *testing.T) {
 	s := Default()
 	s.Faults = []FaultPlan{{Kind: fault.LeaderKill, Trials: 1}, {Kind: fault.PowerLoss, Trials: 1}}
 	if ClusterOptions(s, "", "").Config.EnableFaults {
@@ -28,14 +28,14 @@ func TestNodesHaveFaultPortsOnlyWhenNeeded(t *testing.T) {
 // If a run has more operations than it can record, the user is warned before it starts.
 func TestTooManyOperationsCauseWarning(t *testing.T) {
 	const text = "name: x\nload: {rate: 1000/s}\ntrial: {settle: 5s, watch: 5s}\nfaults: [{kind: leader-kill, trials: "
-	if got := TooMany(parsed(t, text+"100}]\n")); got != "" {
+	if got := TooMany(mustParse(t, text+"100}]\n")); got != "" {
 		t.Errorf("100 trials: got the warning %q, want none", got)
 	}
-	got := TooMany(parsed(t, text+"1000}]\n"))
+	got := TooMany(mustParse(t, text+"1000}]\n"))
 	if !strings.Contains(got, "only the first 4.2 million are recorded") {
 		t.Errorf("1000 trials: got %q, want a warning about the recording limit", got)
 	}
-	for _, s := range builtin(t) {
+	for _, s := range builtinScenarios(t) {
 		for _, p := range Profiles() {
 			if len(s.Faults) == 0 {
 				break
@@ -64,8 +64,8 @@ func TestDurabilityOfAnArm(t *testing.T) {
 	}
 }
 
-// builtin returns the built-in scenarios by name.
-func builtin(t *testing.T) map[string]Scenario {
+// builtinScenarios returns the built-in scenarios by name.
+func builtinScenarios(t *testing.T) map[string]Scenario {
 	t.Helper()
 	files, err := filepath.Glob("../../scenarios/*.yaml")
 	if err != nil || len(files) == 0 {

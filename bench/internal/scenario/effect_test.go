@@ -38,7 +38,7 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		clients = "key_dist keys max_inflight payload read_share schedule timeout "
 		state   = "load.preload load.maintenance "
 		steady  = peers + node + process + clients + "rate slow_follower " + state
-		core    = "placement: inproc\nclosed: {}\n"
+		inproc  = "placement: inproc\nclosed: {}\n"
 	)
 	kinds := map[string]string{
 		"nodes: 3":                           steady + "congestion",
@@ -46,16 +46,16 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 		"placement: remote":                  steady + "congestion",
 		"transport: quic":                    steady + "append_streams heartbeat_datagrams",
 		"faults: [{kind: leader-kill}]":      steady + "congestion",
-		"faults: [{kind: leader-disk-slow}]": without(steady, "durability sync sync_delay") + " congestion disk_delay",
-		"load: {key_dist: sequential}":       without(steady, "keys load.preload") + " congestion",
+		"faults: [{kind: leader-disk-slow}]": withoutKeys(steady, "durability sync sync_delay") + " congestion disk_delay",
+		"load: {key_dist: sequential}":       withoutKeys(steady, "keys load.preload") + " congestion",
 		"course: {kind: restart-time}":       steady + "congestion backlog_entries",
-		"course: {kind: members}":            without(steady, "nodes") + " congestion backlog_entries",
-		"saturation: {}":                     without(steady, state+"rate slow_follower") + " congestion slo_p99",
+		"course: {kind: members}":            withoutKeys(steady, "nodes") + " congestion backlog_entries",
+		"saturation: {}":                     withoutKeys(steady, state+"rate slow_follower") + " congestion slo_p99",
 		"exchange: {}":                       "transport stack congestion payload",
 		"placement: service":                 clients + state + "rate routing",
-		core:                                 peers + node + "batch payload system",
-		core + "system: floor":               "nodes batch payload system",
-		core + "stops: {trials: 1, rate: 100, settle: 1s}": peers + node + "batch payload system max_inflight",
+		inproc:                               peers + node + "batch payload system",
+		inproc + "system: floor":             "nodes batch payload system",
+		inproc + "stops: {trials: 1, rate: 100, settle: 1s}": peers + node + "batch payload system max_inflight",
 		"placement: netns\nlink: {delay: 1ms, loss: 1%, bandwidth: 10MB/s}": steady +
 			" congestion retransmit_min link.burst link.jitter link.profile link.queue link.reorder",
 	}
@@ -84,30 +84,30 @@ func TestEveryAxisHasAnEffectOrIsRefused(t *testing.T) {
 	}
 }
 
-// without returns the space-separated keys of all that are not in some.
-func without(all, some string) string {
+// withoutKeys returns the space-separated keys of all that are not in some.
+func withoutKeys(all, some string) string {
 	return strings.Join(slices.DeleteFunc(strings.Fields(all), func(key string) bool {
 		return slices.Contains(strings.Fields(some), key)
 	}), " ")
 }
 
-func TestAWarningOrRefusalNamesTheKeyThatWasMeant(t *testing.T) {
-	const core = "placement: inproc\nclosed: {}\n"
-	const lab = "placement: netns\naxes: {link.delay: [1ms, 2ms]}\n"
+func TestIneffectiveKeyMessagesExplainAndSuggestAlternative(t *testing.T) {
+	const inproc = "placement: inproc\nclosed: {}\n"
+	const netns = "placement: netns\naxes: {link.delay: [1ms, 2ms]}\n"
 	for text, want := range map[string]string{
-		"axes: {batch: [1, 64]}":      "f:1: axes.batch is [1 64]: must be left out, because it has no effect: only a closed",
-		"axes: {batch: [64]}":         "did you mean batching?",
-		"runs: 2\ndisk_delay: 5ms":    "disk_delay has no effect",
-		"disk_delay: 5ms":             "did you mean sync_delay?",
-		core + "steady: 1m":           "did you mean closed.duration?",
-		core + "load: {payload: 1KB}": "did you mean closed.payload?",
-		"saturation: {}\nwarmup: 1s":  "did you mean saturation.warmup?",
-		"trial: {watch: 3s}":          "the scenario has no faults",
+		"axes: {batch: [1, 64]}":        "f:1: axes.batch is [1 64]: must be left out, because it has no effect: only a closed",
+		"axes: {batch: [64]}":           "did you mean batching?",
+		"runs: 2\ndisk_delay: 5ms":      "disk_delay has no effect",
+		"disk_delay: 5ms":               "did you mean sync_delay?",
+		inproc + "steady: 1m":           "did you mean closed.duration?",
+		inproc + "load: {payload: 1KB}": "did you mean closed.payload?",
+		"saturation: {}\nwarmup: 1s":    "did you mean saturation.warmup?",
+		"trial: {watch: 3s}":            "the scenario has no faults",
 
 		"exchange: {}\nlink: {delay: 1ms}":                              "measures transports alone",
 		"course: {kind: members, restarts: 2}":                          "only the course restart-time",
 		"axes: {payload: [64, 1KiB, 1024], nodes: [1, 3]}":              "1KiB and 1024 run the same experiment",
-		core + "axes: {batch: [0, 1]}":                                  "0 and 1 run the same experiment",
+		inproc + "axes: {batch: [0, 1]}":                                "0 and 1 run the same experiment",
 		"axes: {stack: [tls, quic], transport: [tcp, tls]}":             "the axis transport overwrites it",
 		"placement: netns\nheartbeat: 20ms\nelection: {round_trips: 5}": "sets its own heartbeat",
 
@@ -125,16 +125,16 @@ func TestAWarningOrRefusalNamesTheKeyThatWasMeant(t *testing.T) {
 
 		"raft: {snapshot_log_bytes: -1, snapshot_chunk_bytes: 65536}\nnode: {log_bytes_max: 512MiB}": "",
 
-		lab + "links: [{from: 1}, {from: 2, to: 3}]":                "for every pair of nodes",
-		lab + "links: [{from: 1}, {from: 2, to: 3, one_way: true}]": "",
-		lab + "nodes: 1": "did you mean client_link?",
+		netns + "links: [{from: 1}, {from: 2, to: 3}]":                "for every pair of nodes",
+		netns + "links: [{from: 1}, {from: 2, to: 3, one_way: true}]": "",
+		netns + "nodes: 1": "did you mean client_link?",
 		"axes: {stack: [tls/cubic, tls/reno], transport: [tcp, tls]}": "",
 
 		// A key is valid if one arm uses it.
-		core + "axes: {system: [floor, raftmark], log: [pebble, segments]}": "",
-		"load: {keys: 5}\naxes: {key_dist: [sequential, uniform]}":          "",
-		"placement: inproc\nclosed: {payload: 1KB}\nload: {payload: 1KB}":   "",
-		"election: {min: 10s, max: 20s}\ntrial: {recover: 20s}":             "",
+		inproc + "axes: {system: [floor, raftmark], log: [pebble, segments]}": "",
+		"load: {keys: 5}\naxes: {key_dist: [sequential, uniform]}":            "",
+		"placement: inproc\nclosed: {payload: 1KB}\nload: {payload: 1KB}":     "",
+		"election: {min: 10s, max: 20s}\ntrial: {recover: 20s}":               "",
 	} {
 		_, notes, err := Source{Name: "f", Text: []byte(text)}.Load(nil)
 		if err != nil {
@@ -148,7 +148,7 @@ func TestAWarningOrRefusalNamesTheKeyThatWasMeant(t *testing.T) {
 	}
 }
 
-func TestRulesNameKeysThatExist(t *testing.T) {
+func TestEffectRulesReferToExistingKeys(t *testing.T) {
 	s := Default()
 	s.Closed, s.Open, s.Stops, s.Course = &Closed{}, &Open{}, &Stops{}, &Course{}
 	s.Exchange, s.Saturation, s.Node = &Exchange{}, &Saturation{}, map[string]string{"reads": "log"}

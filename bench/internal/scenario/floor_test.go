@@ -39,7 +39,7 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 		test.change(&s)
 		got := FloorUs(s, &c)
 		if (got == nil) != (test.want == 0) || got != nil && *got != test.want {
-			t.Errorf("%s: got an estimated minimum latency of %v µs, want %v", test.name, value(got), test.want)
+			t.Errorf("%s: got an estimated minimum latency of %v µs, want %v", test.name, valueOrNil(got), test.want)
 		}
 	}
 	for _, missing := range []result.Calibration{
@@ -52,8 +52,8 @@ func TestMinimumLatencyUsesArmTransport(t *testing.T) {
 	}
 }
 
-// value dereferences v for printing.
-func value(v *float64) any {
+// valueOrNil dereferences v for printing.
+func valueOrNil(v *float64) any {
 	if v == nil {
 		return nil
 	}

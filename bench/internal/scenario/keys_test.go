@@ -28,7 +28,7 @@ func defaultsOfAllKeys() map[string]any {
 		if i := strings.LastIndexByte(key, '.'); i > 0 {
 			values[key[:i]] = nil
 		}
-		if _, ofLink := values["link."+rest]; ofLink && (section == "links" || section == "client_link") {
+		if _, isLinkKey := values["link."+rest]; isLinkKey && (section == "links" || section == "client_link") {
 			delete(values, key)
 		}
 	}

@@ -10,9 +10,9 @@ import (
 
 const ms = time.Millisecond
 
-// parseLab parses a scenario that runs in the network lab, where network namespaces and emulated links separate the
-// nodes.
-func parseLab(t *testing.T, text string) Scenario {
+// parseNetnsScenario parses a scenario that runs in the network lab, where network namespaces and emulated links
+// separate the nodes.
+func parseNetnsScenario(t *testing.T, text string) Scenario {
 	t.Helper()
 	s, err := Parse("lab", []byte("name: lab\nplacement: netns\n"+text))
 	if err != nil {
@@ -21,10 +21,10 @@ func parseLab(t *testing.T, text string) Scenario {
 	return s
 }
 
-func TestElectionsFollowTheRoundTrip(t *testing.T) {
+func TestElectionTimeoutsScaleWithRoundTripTime(t *testing.T) {
 	for _, c := range []struct {
-		text                string
-		heartbeat, low, top time.Duration
+		text                                string
+		heartbeat, electionMin, electionMax time.Duration
 	}{
 		{"link: {delay: 5ms}", 50 * ms, 150 * ms, 300 * ms}, // the defaults already exceed ten round trips
 		{"link: {delay: 75ms}", 500 * ms, 1500 * ms, 3000 * ms},
@@ -32,22 +32,22 @@ func TestElectionsFollowTheRoundTrip(t *testing.T) {
 		{"links: [{from: 3, delay: 75ms}]", 500 * ms, 1500 * ms, 3000 * ms}, // the slowest link sets the timeouts
 		{"client_link: {delay: 75ms}", 50 * ms, 150 * ms, 300 * ms},         // client links do not affect elections
 	} {
-		arms, err := Arms(parseLab(t, c.text))
+		arms, err := Arms(parseNetnsScenario(t, c.text))
 		if err != nil {
 			t.Fatal(err)
 		}
 		s := arms[0].Scenario
-		want := Election{Min: Duration(c.low), Max: Duration(c.top), RoundTrips: s.Election.RoundTrips}
+		want := Election{Min: Duration(c.electionMin), Max: Duration(c.electionMax), RoundTrips: s.Election.RoundTrips}
 		if s.Heartbeat != Duration(c.heartbeat) || s.Election != want {
 			t.Errorf("%s: got heartbeat %v and election timeout %v to %v, want %v and %v to %v", c.text, s.Heartbeat,
 				s.Election.Min,
-				s.Election.Max, c.heartbeat, c.low, c.top)
+				s.Election.Max, c.heartbeat, c.electionMin, c.electionMax)
 		}
 	}
 }
 
 func TestLabPlanMatchesScenarioLinks(t *testing.T) {
-	s := parseLab(t, "link: {delay: 1ms, loss: 0.01, burst: 3, bandwidth: 1MB/s, queue: 64KiB}\n"+
+	s := parseNetnsScenario(t, "link: {delay: 1ms, loss: 0.01, burst: 3, bandwidth: 1MB/s, queue: 64KiB}\n"+
 		"links: [{from: 3, delay: 40ms}, {from: 1, to: 2, delay: 7ms, one_way: true}]\nclient_link: {delay: 2ms}")
 	plan := LabPlan(s, 5)
 	if err := plan.Validate(); err != nil || plan.Seed != 5 {
@@ -73,13 +73,13 @@ func TestLabPlanMatchesScenarioLinks(t *testing.T) {
 }
 
 func TestLabSettingsAreValidated(t *testing.T) {
-	elsewhere := "must be left out unless placement is netns"
+	netnsOnly := "must be left out unless placement is netns"
 	for _, c := range []struct{ text, want string }{
-		{"links: [{from: 1, delay: 1ms}]", "links is set: " + elsewhere},
-		{"client_link: {delay: 1ms}", "client_link is set: " + elsewhere},
-		{"retransmit_min: 10ms", "retransmit_min is set: " + elsewhere},
-		{"link: {loss: 0.1, burst: 2}", "link.burst, reorder or queue is set: " + elsewhere},
-		{"faults: [{kind: host-loss}]", `"host-loss": ` + elsewhere},
+		{"links: [{from: 1, delay: 1ms}]", "links is set: " + netnsOnly},
+		{"client_link: {delay: 1ms}", "client_link is set: " + netnsOnly},
+		{"retransmit_min: 10ms", "retransmit_min is set: " + netnsOnly},
+		{"link: {loss: 0.1, burst: 2}", "link.burst, reorder or queue is set: " + netnsOnly},
+		{"faults: [{kind: host-loss}]", `"host-loss": ` + netnsOnly},
 		{"placement: netns\nlinks: [{from: 4}]", "links[0].from is 4: must be a node, 1 to 3"},
 		{"placement: netns\nlink: {burst: 2}", "link.burst is 2: must be left out unless a loss is set"},
 		{"placement: netns\nretransmit_min: 1500us", "retransmit_min is 1.5ms: must be 1ms to 1m, in whole milliseconds"},

@@ -36,9 +36,9 @@ func TestLinkConditions(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := Parse("again", text)
-	if err != nil || again.Link != s.Link {
-		t.Errorf("got link %+v and error %v, want the original link after parsing\n%s", again.Link, err, text)
+	reparsed, err := Parse("again", text)
+	if err != nil || reparsed.Link != s.Link {
+		t.Errorf("got link %+v and error %v, want the original link after parsing\n%s", reparsed.Link, err, text)
 	}
 	for _, bad := range []string{
 		"link.delay=100ms", "link.jitter=6ms", "link.loss=0.9", "link.bandwidth=1kB/s", "transport=mem",

@@ -27,7 +27,7 @@ func TestStepsAndRampsReachTheGenerator(t *testing.T) {
 		"poisson": {"name: x\nwarmup: 1s\nsteady: 2s\nload: {rate: 50/s}\n", 150,
 			loadgen.Options{Rate: 50, Schedule: loadgen.SchedulePoisson}},
 	} {
-		s := parsed(t, c.text)
+		s := mustParse(t, c.text)
 		got := LoadOptions(s)
 		if got.Rate != c.want.Rate || got.RampTo != c.want.RampTo || got.Schedule != c.want.Schedule ||
 			got.Spacing != c.want.Spacing || got.Duration != c.want.Duration || len(got.Steps) != len(s.Load.Steps) {

@@ -30,8 +30,8 @@ func TestNodeSettingsReachTheNodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, err := Parse("again", text); err != nil || len(again.Node) != 2 {
-		t.Errorf("got node settings %v and error %v, want both settings after parsing\n%s", again.Node, err, text)
+	if reparsed, err := Parse("again", text); err != nil || len(reparsed.Node) != 2 {
+		t.Errorf("got node settings %v and error %v, want both settings after parsing\n%s", reparsed.Node, err, text)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 
 func TestEachLinkProfileYieldsValidLabPlan(t *testing.T) {
 	for _, p := range LinkProfiles() {
-		s := parseLab(t, "link: {profile: "+p.Name+"}\nclient_link: {profile: "+p.Name+"}")
+		s := parseNetnsScenario(t, "link: {profile: "+p.Name+"}\nclient_link: {profile: "+p.Name+"}")
 		arms, err := Arms(s)
 		if err != nil {
 			t.Errorf("%s: %v", p.Name, err)
@@ -68,7 +68,7 @@ func TestProfilesHaveSources(t *testing.T) {
 	}
 }
 
-func TestGivenValuesWinOverTheProfile(t *testing.T) {
+func TestExplicitLinkValuesOverrideProfile(t *testing.T) {
 	for _, c := range []struct {
 		text string
 		want string // description of the link from node 1 to node 2
@@ -82,16 +82,16 @@ func TestGivenValuesWinOverTheProfile(t *testing.T) {
 		{"link: {profile: zones}\naxes: {link.loss: ['0', '0.1']}", "zones, delay 500µs, jitter 50µs"},
 		{"axes: {link.profile: [zones, ocean], link.loss: ['0', '0.1']}", "zones, delay 500µs, jitter 50µs"},
 	} {
-		s := parseLab(t, c.text)
+		s := parseNetnsScenario(t, c.text)
 		text, err := Marshal(s)
 		if err != nil {
 			t.Fatal(err)
 		}
-		again, err := Parse("stored", text)
-		if err != nil || !reflect.DeepEqual(again, s) {
-			t.Errorf("%s\nchanged in a round trip: got %+v and error %v after parsing\n%s", c.text, again, err, text)
+		reparsed, err := Parse("stored", text)
+		if err != nil || !reflect.DeepEqual(reparsed, s) {
+			t.Errorf("%s\nchanged in a round trip: got %+v and error %v after parsing\n%s", c.text, reparsed, err, text)
 		}
-		arms, err := Arms(again)
+		arms, err := Arms(reparsed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -106,7 +106,7 @@ func TestGivenValuesWinOverTheProfile(t *testing.T) {
 }
 
 func TestProfileAxisReplacesLinkSettings(t *testing.T) {
-	s := parseLab(t, "link: {delay: 5ms, loss: 0.01}")
+	s := parseNetnsScenario(t, "link: {delay: 5ms, loss: 0.01}")
 	for _, axis := range []string{"link.profile=zones,ocean", "link.loss=0"} {
 		if err := s.Axis(axis); err != nil {
 			t.Fatal(err)
@@ -125,7 +125,7 @@ func TestProfileAxisReplacesLinkSettings(t *testing.T) {
 	}
 }
 
-func TestWrongProfilesAreRefused(t *testing.T) {
+func TestInvalidLinkProfilesAreRejected(t *testing.T) {
 	const names = "same-zone, zones, continent, ocean, wifi, mobile, flaky-switch"
 	for _, c := range []struct{ text, want string }{
 		{"placement: netns\nlink: {profile: lan}", `it:3: link.profile is "lan": must be one of ` + names},

@@ -35,9 +35,9 @@ func FuzzScenario(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%+v cannot be encoded: %v", s, err)
 		}
-		again, err := Parse("f.yaml", encoded)
-		if err != nil || !reflect.DeepEqual(again, s) {
-			t.Errorf("%+v changed in a round trip: got %+v and error %v after parsing\n%s", s, again, err, encoded)
+		reparsed, err := Parse("f.yaml", encoded)
+		if err != nil || !reflect.DeepEqual(reparsed, s) {
+			t.Errorf("%+v changed in a round trip: got %+v and error %v after parsing\n%s", s, reparsed, err, encoded)
 		}
 	})
 }

@@ -138,7 +138,7 @@ func TestBadAxes(t *testing.T) {
 	}
 }
 
-func parsed(t *testing.T, text string) Scenario {
+func mustParse(t *testing.T, text string) Scenario {
 	t.Helper()
 	s, err := Parse("x.yaml", []byte(text))
 	if err != nil {
@@ -186,17 +186,17 @@ func TestUnsupportedSyncDelayIsRejected(t *testing.T) {
 }
 
 func TestScenarioRoundTrips(t *testing.T) {
-	for _, s := range builtin(t) {
+	for _, s := range builtinScenarios(t) {
 		text, err := Marshal(s)
 		if err != nil {
 			t.Fatal(err)
 		}
-		back, err := Parse("effective.yaml", text)
+		reparsed, err := Parse("effective.yaml", text)
 		if err != nil {
 			t.Fatalf("%v\nin\n%s", err, text)
 		}
-		if !reflect.DeepEqual(back, s) {
-			t.Errorf("got\n%+v\nwant\n%+v\nafter parsing\n%s", back, s, text)
+		if !reflect.DeepEqual(reparsed, s) {
+			t.Errorf("got\n%+v\nwant\n%+v\nafter parsing\n%s", reparsed, s, text)
 		}
 	}
 }

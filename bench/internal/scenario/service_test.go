@@ -7,34 +7,35 @@ import (
 )
 
 // A scenario adapted to an external service is stored without raftmark's node settings, and can be read back.
-func TestScenarioOnService(t *testing.T) {
+func TestServiceScenarioOmitsNodeSettings(t *testing.T) {
 	s := Default()
 	s.Name, s.Description, s.Transport, s.Heartbeat = "mine", "Three processes.", "quic", Duration(20*time.Millisecond)
 	s.Faults = []FaultPlan{{Kind: "leader-kill", Trials: 3}}
 	s.Axes = map[string][]string{"transport": {"tcp", "quic"}, "rate": {"100/s", "200/s"}}
-	on := OnService(s, 5)
-	text, err := Marshal(on)
+	adapted := OnService(s, 5)
+	text, err := Marshal(adapted)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, other := range []string{"transport", "heartbeat", "election", "log:", "Three processes"} {
-		if strings.Contains(string(text), other) {
-			t.Errorf("the stored scenario contains %s, want it removed:\n%s", other, text)
+	for _, removed := range []string{"transport", "heartbeat", "election", "log:", "Three processes"} {
+		if strings.Contains(string(text), removed) {
+			t.Errorf("the stored scenario contains %s, want it removed:\n%s", removed, text)
 		}
 	}
-	back, err := Parse("service.yaml", text)
+	reparsed, err := Parse("service.yaml", text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, err := Marshal(back); err != nil || string(again) != string(text) {
-		t.Errorf("after a round trip: got %s and error %v, want\n%s", again, err, text)
+	if remarshaled, err := Marshal(reparsed); err != nil || string(remarshaled) != string(text) {
+		t.Errorf("after a round trip: got %s and error %v, want\n%s", remarshaled, err, text)
 	}
-	arms, err := Arms(back)
+	arms, err := Arms(reparsed)
 	if err != nil || len(arms) != 2 || arms[0].Name != "rate=100/s" || arms[0].Scenario.Nodes != 5 {
 		t.Errorf("got arms %+v and error %v, want two arms of five servers", arms, err)
 	}
-	if DurabilityOf(on) != "" || FaultWithin(on) != time.Second {
-		t.Errorf("got durability %q and FaultWithin = %v, want no durability and 1s", DurabilityOf(on), FaultWithin(on))
+	if DurabilityOf(adapted) != "" || FaultWithin(adapted) != time.Second {
+		t.Errorf("got durability %q and FaultWithin = %v, want no durability and 1s", DurabilityOf(adapted),
+			FaultWithin(adapted))
 	}
 }
 

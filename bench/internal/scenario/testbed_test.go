@@ -6,39 +6,39 @@ import (
 	"testing"
 )
 
-// TestScenarioOnTestbedHasNoSettingsOfOwnNodes checks that adapting a scenario to a testbed (another system, described
+// TestTestbedScenarioDropsRaftmarkNodeSettings checks that adapting a scenario to a testbed (another system, described
 // by a system file) drops the settings that apply only to raftmark nodes.
-func TestScenarioOnTestbedHasNoSettingsOfOwnNodes(t *testing.T) {
+func TestTestbedScenarioDropsRaftmarkNodeSettings(t *testing.T) {
 	s, err := Parse("s.yaml", []byte("heartbeat: 20ms\nlink: {delay: 1ms}\nfaults: [{kind: leader-kill}]\n"+
 		"axes: {transport: [tcp, quic], nodes: [3, 5]}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	on, dropped := OnTestbed(s, "etcd")
+	adapted, dropped := OnTestbed(s, "etcd")
 	if want := []string{"heartbeat", "axes.transport"}; !slices.Equal(dropped, want) {
 		t.Errorf("got dropped keys %v, want %v", dropped, want)
 	}
 	for _, axis := range []string{"heartbeat=10,100", "rtt=0,400ms", "vars.rate=7"} {
-		if err := on.Axis(axis); err != nil {
+		if err := adapted.Axis(axis); err != nil {
 			t.Fatal(err)
 		}
 	}
-	text, err := Marshal(on)
+	text, err := Marshal(adapted)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, own := range []string{"transport", "election", "log:", "sync"} {
-		if strings.Contains(string(text), own) {
-			t.Errorf("the stored scenario contains the raftmark node setting %s:\n%s", own, text)
+	for _, nodeSetting := range []string{"transport", "election", "log:", "sync"} {
+		if strings.Contains(string(text), nodeSetting) {
+			t.Errorf("the stored scenario contains the raftmark node setting %s:\n%s", nodeSetting, text)
 		}
 	}
-	back, err := Parse("stored.yaml", text)
+	reparsed, err := Parse("stored.yaml", text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	arms, err := Arms(back)
-	if err != nil || len(arms) != 8 || !InLab(back) {
-		t.Fatalf("got %d arms, error %v and InLab = %v, want 8 arms in the network lab", len(arms), err, InLab(back))
+	arms, err := Arms(reparsed)
+	if err != nil || len(arms) != 8 || !InLab(reparsed) {
+		t.Fatalf("got %d arms, error %v and InLab = %v, want 8 arms in the network lab", len(arms), err, InLab(reparsed))
 	}
 	last := arms[7].Scenario
 	if arms[7].Name != "heartbeat=100,nodes=5,rtt=400ms" || last.System != "etcd" || last.Vars["heartbeat"] != "100" ||
@@ -50,7 +50,7 @@ func TestScenarioOnTestbedHasNoSettingsOfOwnNodes(t *testing.T) {
 	}
 }
 
-func TestTestbedRefusals(t *testing.T) {
+func TestInvalidTestbedSettingsAreRejected(t *testing.T) {
 	for text, want := range map[string]string{
 		"placement: testbed\ntransport: quic":         "transport is set: must be left out with a system file",
 		"placement: testbed\ncourse: {kind: members}": "course is set: must be left out with a system file",

@@ -22,8 +22,8 @@ func TestTuningReachesTheNodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, err := Parse("again", text); err != nil || again.Tuning != s.Tuning {
-		t.Errorf("got tuning %+v and error %v, want the original tuning after parsing\n%s", again.Tuning, err, text)
+	if reparsed, err := Parse("again", text); err != nil || reparsed.Tuning != s.Tuning {
+		t.Errorf("got tuning %+v and error %v, want the original tuning after parsing\n%s", reparsed.Tuning, err, text)
 	}
 	tcp := Default()
 	if err := tcp.Axis("congestion=reno,cubic"); err != nil {

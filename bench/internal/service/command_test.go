@@ -40,8 +40,8 @@ func TestCommandReturnsWhileBackgroundServerRuns(t *testing.T) {
 	if took := time.Since(began); err != nil || took > 30*time.Second {
 		t.Errorf("got error %v after %v, want an immediate return", err, took)
 	}
-	if left, err := exec.Command("kill", "-9", out).CombinedOutput(); err != nil {
-		t.Errorf("the background process %q is not running: kill returned %v: %s", out, err, left)
+	if killOutput, err := exec.Command("kill", "-9", out).CombinedOutput(); err != nil {
+		t.Errorf("the background process %q is not running: kill returned %v: %s", out, err, killOutput)
 	}
 }
 

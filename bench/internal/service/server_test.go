@@ -19,17 +19,17 @@ func (slowLeader) State(ctx context.Context, _ product.Node) (product.State, err
 
 func (slowLeader) Close() error { return nil }
 
-func TestRoleQueriesFollowTheTimeout(t *testing.T) {
+func TestRoleQueryTimeoutScalesWithConfiguredTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for within, opens := range map[time.Duration]bool{0: false, 5 * time.Second: false, time.Minute: true} {
+		for timeout, wantSuccess := range map[time.Duration]bool{0: false, 5 * time.Second: false, time.Minute: true} {
 			d := &Described{Cluster: slowLeader{}, Nodes: []product.Node{{ID: 1}}}
-			s, err := OpenWithin(t.Context(), Options{Targets: []string{"127.0.0.1:0"}}, d, within)
+			s, err := OpenWithin(t.Context(), Options{Targets: []string{"127.0.0.1:0"}}, d, timeout)
 			if err == nil {
 				_, err = s.Leader(t.Context())
 				s.Close()
 			}
-			if (err == nil) != opens {
-				t.Errorf("timeout %v: got error %v, want success only with the 1 min timeout", within, err)
+			if (err == nil) != wantSuccess {
+				t.Errorf("timeout %v: got error %v, want success only with the 1 min timeout", timeout, err)
 			}
 		}
 	})

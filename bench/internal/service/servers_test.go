@@ -23,17 +23,17 @@ const (
 	syncing = "*5\r\n$5\r\nslave\r\n$1\r\nx\r\n:1\r\n$4\r\nsync\r\n:0\r\n"
 )
 
-// roles starts one server per ROLE reply. The test can change the replies through the returned values.
-func roles(t *testing.T, answers ...string) (o Options, all []*atomic.Value) {
+// startRoleServers starts one server per ROLE reply. The test can change the replies through the returned values.
+func startRoleServers(t *testing.T, replies ...string) (o Options, all []*atomic.Value) {
 	t.Helper()
-	for _, answer := range answers {
+	for _, reply := range replies {
 		server, err := resptest.Start()
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = server.Close() })
 		roleReply := &atomic.Value{}
-		roleReply.Store(answer)
+		roleReply.Store(reply)
 		server.Answer(func(r resptest.Request) []byte {
 			if string(r.Name) == "ROLE" {
 				return []byte(roleReply.Load().(string))
@@ -45,8 +45,8 @@ func roles(t *testing.T, answers ...string) (o Options, all []*atomic.Value) {
 	return o, all
 }
 
-// look lists the nodes that Look reports, with the leader's term, such as "1, 2 leads in 1, 3".
-func look(t *testing.T, s *Servers) string {
+// describeRoles lists the nodes that Look reports, with the leader's term, such as "1, 2 leads in 1, 3".
+func describeRoles(t *testing.T, s *Servers) string {
 	t.Helper()
 	var all []string
 	for _, seen := range s.Look(t.Context()) {
@@ -61,22 +61,23 @@ func look(t *testing.T, s *Servers) string {
 
 // A restarted leader that does not know its successor yet counts as neither leader nor follower.
 func TestLookTracksFailover(t *testing.T) {
-	o, roleReply := roles(t, replica, master, replica)
+	o, roleReply := startRoleServers(t, replica, master, replica)
 	s, err := Open(t.Context(), o)
 	if err != nil || !s.Found()[1].Leads || s.Found()[0].Leads {
 		t.Fatalf("got error %+v, want success with node 2 as the leader", err)
 	}
 	defer s.Close()
-	for _, step := range []struct{ one, two, want string }{
+	for _, step := range []struct{ node1Reply, node2Reply, want string }{
 		{replica, master, "1, 2 leads in 1, 3"},
 		{replica, syncing, ""}, // no leader, so the followers are not checked
 		{master, syncing, "1 leads in 2, 3"},
 		{master, master, "1 leads in 2, 3"},
 		{master, replica, "1 leads in 2, 2, 3"},
 	} {
-		roleReply[0].Store(step.one)
-		roleReply[1].Store(step.two)
-		if got := look(t, s); got != step.want && step.want != "" || step.want == "" && strings.Contains(got, "leads") {
+		roleReply[0].Store(step.node1Reply)
+		roleReply[1].Store(step.node2Reply)
+		if got := describeRoles(t, s); got != step.want && step.want != "" || step.want == "" &&
+			strings.Contains(got, "leads") {
 			t.Errorf("got %q, want %q", got, step.want)
 		}
 	}
@@ -84,13 +85,13 @@ func TestLookTracksFailover(t *testing.T) {
 
 // Open rejects an unusable deployment before any load or fault.
 func TestOpenRejectsUnusableServers(t *testing.T) {
-	for want, answers := range map[string][]string{
+	for want, replies := range map[string][]string{
 		"all report that they are the leader":                      {master, master},
 		"no server reports that it is the leader":                  {replica, replica},
 		"it is a Redis Sentinel: want the servers that it watches": {master, "*2\r\n$8\r\nsentinel\r\n*0\r\n"},
 		"NOAUTH Authentication required.: give the password in":    {"-NOAUTH Authentication required.\r\n"},
 	} {
-		o, _ := roles(t, answers...)
+		o, _ := startRoleServers(t, replies...)
 		if _, err := Open(t.Context(), o); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
@@ -99,7 +100,7 @@ func TestOpenRejectsUnusableServers(t *testing.T) {
 
 // The --leader-of command decides the leader in each of its output formats, even for servers without ROLE.
 func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
-	o, _ := roles(t, "-ERR unknown command\r\n", "-ERR unknown command\r\n")
+	o, _ := startRoleServers(t, "-ERR unknown command\r\n", "-ERR unknown command\r\n")
 	if _, err := Open(t.Context(), o); err == nil || !strings.Contains(err.Error(), "--leader-of") {
 		t.Errorf("got %v, want an error that suggests --leader-of", err)
 	}
@@ -115,7 +116,7 @@ func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 			t.Errorf("%s: %v", leaderOf, err)
 			continue
 		}
-		if got := look(t, s); got != want {
+		if got := describeRoles(t, s); got != want {
 			t.Errorf("%s: got %q, want %q", leaderOf, got, want)
 		}
 		s.Close()
@@ -132,7 +133,7 @@ func TestLeaderOfCommandDeterminesLeader(t *testing.T) {
 
 // A kill command that fails is an error, not a fault that the system survived.
 func TestFailedKillCommandIsAnError(t *testing.T) {
-	o, _ := roles(t, master)
+	o, _ := startRoleServers(t, master)
 	o.Kill, o.Start = "exit 1", "true"
 	s, err := Open(t.Context(), o)
 	if err != nil {
@@ -154,7 +155,7 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	server.Answer(func(resptest.Request) []byte { return []byte(master) })
-	o, _ := roles(t, replica)
+	o, _ := startRoleServers(t, replica)
 	dir := t.TempDir()
 	o.Targets = append(o.Targets, server.Addr())
 	o.Kill, o.Start = "touch "+dir+"/killed-{node}", "touch "+dir+"/started-{node}"
@@ -171,10 +172,11 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 		})
 		ended <- errors.Join(err, server.Close())
 	}()
-	commanded, gone, err := s.Kill(t.Context(), 2)
-	if err = errors.Join(err, <-ended); err != nil || gone <= commanded || s.Running(2) {
-		t.Fatalf("got kill command at %v, server exit at %v and error %v, want the server down after the command", commanded,
-			gone, err)
+	commandedAt, exitedAt, err := s.Kill(t.Context(), 2)
+	if err = errors.Join(err, <-ended); err != nil || exitedAt <= commandedAt || s.Running(2) {
+		t.Fatalf("got kill command at %v, server exit at %v and error %v, want the server down after the command",
+			commandedAt,
+			exitedAt, err)
 	}
 	if err := s.Release(); err != nil || !s.Running(2) {
 		t.Errorf("after Release: got error %v and node down = %v, want the node running", err, !s.Running(2))
@@ -186,8 +188,8 @@ func TestReleaseRestartsKilledServers(t *testing.T) {
 
 // The fault is timed when the server's connection closes, even if the kill command returns later. Down lists every
 // server that is down, including one that the benchmark did not mean to kill.
-func TestSlowKillCommandThatHitsTwoServers(t *testing.T) {
-	o, _ := roles(t, master)
+func TestSlowKillCommandReportsExitTimeAndAllStoppedServers(t *testing.T) {
+	o, _ := startRoleServers(t, master)
 	var victims []*resptest.Server
 	for range 2 {
 		server, err := resptest.Start()
@@ -218,9 +220,10 @@ func TestSlowKillCommandThatHitsTwoServers(t *testing.T) {
 		_ = await.Pause(t.Context(), time.Second) // delays the return of the kill command
 		returns <- s.clock.Now()
 	}()
-	_, gone, err := s.Kill(t.Context(), 2)
-	if returned := <-returns; err != nil || gone >= returned {
-		t.Errorf("got error %v and server exit at %v, want an exit before the command returned at %v", err, gone, returned)
+	_, exitedAt, err := s.Kill(t.Context(), 2)
+	if returned := <-returns; err != nil || exitedAt >= returned {
+		t.Errorf("got error %v and server exit at %v, want an exit before the command returned at %v", err, exitedAt,
+			returned)
 	}
 	if down := s.Down(t.Context()); !slices.Equal(down, []string{o.label(2), o.label(3)}) {
 		t.Errorf("Down() = %q, want nodes 2 and 3", down)

@@ -18,7 +18,7 @@ import (
 const ms = time.Millisecond
 
 // Each arm is measured first and last equally often, because its position in the order may affect the measurement.
-func TestTurnsAreFair(t *testing.T) {
+func TestArmOrderIsBalanced(t *testing.T) {
 	const arms, runs, points = 3, 6, 36
 	first, last := map[int]int{}, map[int]int{}
 	for run := range runs {
@@ -42,16 +42,16 @@ func TestTurnsAreFair(t *testing.T) {
 	}
 }
 
-// exchangeOf returns the record of a transport benchmark with one echo row and one stream row per run. Each row has n
-// round trips, and other processes used the fraction foreign of the CPU.
-func exchangeOf(runs int, foreign float64, n int64) *record {
+// newExchangeRecord returns the record of a transport benchmark with one echo row and one stream row per run. Each row
+// has n round trips, and other processes used the fraction foreign of the CPU.
+func newExchangeRecord(runs int, otherCPU float64, n int64) *record {
 	s := scenario.Default()
 	s.Exchange, s.Runs = &scenario.Exchange{Sizes: []scenario.Size{64}, InFlight: []int{1}}, runs
 	x := newRecord(experiment.NewArm(scenario.Arm{Name: "transport=tcp", Scenario: s}))
 	for run := range runs {
 		for _, mode := range []string{result.ModeEcho, result.ModeStream} {
 			row := newRow("transport=tcp", run+1)
-			row.Mode, row.SizeBytes, row.InFlight, row.N, row.Foreign = mode, 64, 1, n, foreign
+			row.Mode, row.SizeBytes, row.InFlight, row.N, row.Foreign = mode, 64, 1, n, otherCPU
 			if mode == result.ModeStream {
 				row.InFlight = exchange.StreamWindow(64)
 			}
@@ -65,17 +65,17 @@ func exchangeOf(runs int, foreign float64, n int64) *record {
 // A closed loop silently slows down on a busy host, so the CPU use of other processes decides its validity.
 func TestExchangeValidityConditions(t *testing.T) {
 	for _, c := range []struct {
-		name    string
-		foreign float64
-		n       int64
-		want    string // expected substring of the findings
+		name     string
+		otherCPU float64
+		n        int64
+		want     string // expected substring of the findings
 	}{
 		{"quiet", 0.01, 1000, ""},
 		{"a little noise", 0.19, 1000, ""},
 		{"a busy host", 0.4, 1000, "12 of 12 rows were excluded because other processes used more than 20%"},
 		{"too few round trips", 0.01, 5, "only 5 round trips"},
 	} {
-		x := exchangeOf(6, c.foreign, c.n)
+		x := newExchangeRecord(6, c.otherCPU, c.n)
 		_, findings := x.summary()
 		if got := benchtest.Text(findings); (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
@@ -85,7 +85,7 @@ func TestExchangeValidityConditions(t *testing.T) {
 			t.Errorf("%s: got warnings %q", c.name, x.arm.Findings)
 		}
 	}
-	if _, findings := exchangeOf(0, 0, 0).summary(); len(findings) == 0 {
+	if _, findings := newExchangeRecord(0, 0, 0).summary(); len(findings) == 0 {
 		t.Error("got no finding although nothing was measured")
 	}
 }
@@ -93,26 +93,27 @@ func TestExchangeValidityConditions(t *testing.T) {
 // Disturbed rows are excluded from the medians. A few cause a warning, and more make the result invalid.
 func TestDisturbedRowsAreLeftOut(t *testing.T) {
 	for _, c := range []struct {
-		out     int // number of disturbed runs in echo mode
-		invalid bool
+		disturbedRuns int // number of disturbed runs in echo mode
+		invalid       bool
 	}{{0, false}, {1, false}, {2, true}, {3, true}} { // 2 of 12 rows are more than a tenth
-		x := exchangeOf(6, 0.01, 1000)
-		for i := range c.out {
+		x := newExchangeRecord(6, 0.01, 1000)
+		for i := range c.disturbedRuns {
 			x.rows[2*i].Foreign, x.rows[2*i].P50Us = 0.21, 1e6
 		}
 		s, findings := x.summary()
 		echo := s.Cells[0]
-		if echo.Disturbed != c.out || echo.P50Us.N != 6-c.out || *echo.P50Us.Median > 15 || s.Cells[1].Disturbed != 0 {
-			t.Errorf("%d disturbed rows: got %+v, want those rows counted and excluded from the median", c.out, echo)
+		if echo.Disturbed != c.disturbedRuns || echo.P50Us.N != 6-c.disturbedRuns || *echo.P50Us.Median > 15 ||
+			s.Cells[1].Disturbed != 0 {
+			t.Errorf("%d disturbed rows: got %+v, want those rows counted and excluded from the median", c.disturbedRuns, echo)
 		}
 		warned := strings.Contains(benchtest.Text(x.arm.Findings), "warning: 1 of 12 rows")
-		if (len(findings) > 0) != c.invalid || warned != (c.out == 1) {
-			t.Errorf("%d disturbed rows: got findings %q and warnings %q", c.out, findings, x.arm.Findings)
+		if (len(findings) > 0) != c.invalid || warned != (c.disturbedRuns == 1) {
+			t.Errorf("%d disturbed rows: got findings %q and warnings %q", c.disturbedRuns, findings, x.arm.Findings)
 		}
 	}
 }
 
-func TestLedgerTakesTheExtremesOfAllSockets(t *testing.T) {
+func TestSocketSummaryCoversAllSockets(t *testing.T) {
 	l := ledgerOf(exchange.Facts{TLS: "TLS 1.3", Sockets: []exchange.Socket{
 		{Network: "tcp", Congestion: "cubic", SendBufferBytes: 5, ReceiveBufferBytes: 7, SegmentBytes: 1448},
 		{Network: "tcp", Congestion: "cubic", SendBufferBytes: 3, ReceiveBufferBytes: 9, SegmentBytes: 1400},
@@ -124,14 +125,14 @@ func TestLedgerTakesTheExtremesOfAllSockets(t *testing.T) {
 }
 
 // The slowest heartbeat of all runs is compared with the limit HeartbeatMax. A lost heartbeat exceeds any limit.
-func TestSlowestHeartbeatIsCheckedAgainstBound(t *testing.T) {
+func TestSlowestHeartbeatIsCheckedAgainstLimit(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		slowest time.Duration
 		lost    int
 		want    bool
 	}{{"within", 49 * ms, 0, true}, {"beyond", 51 * ms, 0, false}, {"lost", 2 * ms, 1, false}} {
-		x := exchangeOf(1, 0.01, 1000)
+		x := newExchangeRecord(1, 0.01, 1000)
 		x.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
 		for _, background := range []exchange.Background{exchange.Append, exchange.OneLane} {
 			times, lag := hdrhistogram.New(100, int64(time.Minute), 3), hdrhistogram.New(100, int64(time.Minute), 3)
@@ -165,8 +166,8 @@ func TestSlowestHeartbeatIsCheckedAgainstBound(t *testing.T) {
 
 // If heartbeats are sent late, they may miss the periods in which the transport is slow. The heartbeat latency limit
 // then cannot be checked.
-func TestLateHeartbeatsMakeTheExchangeInvalid(t *testing.T) {
-	x := exchangeOf(1, 0.01, 1000)
+func TestLateHeartbeatsInvalidateResult(t *testing.T) {
+	x := newExchangeRecord(1, 0.01, 1000)
 	x.arm.Scenario.Exchange.HeartbeatMax = scenario.Duration(50 * ms)
 	times, lag := hdrhistogram.New(100, int64(time.Minute), 3), hdrhistogram.New(100, int64(time.Minute), 3)
 	for range 500 {
@@ -182,7 +183,7 @@ func TestLateHeartbeatsMakeTheExchangeInvalid(t *testing.T) {
 
 // Metrics that were not measured are null, and fewer than six runs give no confidence interval.
 func TestMediansOverRuns(t *testing.T) {
-	s, _ := exchangeOf(6, 0, 1000).summary()
+	s, _ := newExchangeRecord(6, 0, 1000).summary()
 	cell := s.Cells[0]
 	if m := cell.P50Us; *m.Median != 12.5 || *m.Low != 10 || *m.High != 15 {
 		t.Errorf("got median %v with confidence interval [%v, %v], want 12.5 and [10, 15]", *m.Median, *m.Low, *m.High)
@@ -190,7 +191,7 @@ func TestMediansOverRuns(t *testing.T) {
 	if cell.BytesPerMessage.Median != nil || cell.CPUUsPerMessage.Median != nil {
 		t.Errorf("got %+v, want null for metrics that were not measured", cell)
 	}
-	s, _ = exchangeOf(5, 0, 1000).summary()
+	s, _ = newExchangeRecord(5, 0, 1000).summary()
 	if m := s.Cells[0].P50Us; m.Median == nil || m.Low != nil {
 		t.Errorf("5 runs: got %+v, want a median without an interval", m)
 	}

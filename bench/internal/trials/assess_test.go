@@ -19,11 +19,12 @@ import (
 
 const ms = time.Millisecond
 
-// base is the steady-state baseline of the operations in these tests.
-var base = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
+// steadyBaseline is the steady-state baseline of the operations in these tests.
+var steadyBaseline = observe.Baseline{P50: ms / 2, P99: ms / 2, PerS: 1000}
 
-// kill returns the default trial of these tests: leader killed at 1 s, service restored at 1.4 s, end at 3 s.
-func kill() trialRecord {
+// leaderKillTrial returns the default trial of these tests: leader killed at 1 s, service restored at 1.4 s, end at 3
+// s.
+func leaderKillTrial() trialRecord {
 	return trialRecord{
 		kind: "leader-kill", number: 1, node: 2, term: 3, injected: true, wait: 17 * ms,
 		from: 500 * ms, command: 999 * ms, inject: 1000 * ms, heal: 2000 * ms, caughtUp: 2300 * ms,
@@ -31,16 +32,16 @@ func kill() trialRecord {
 	}
 }
 
-// outageUntilServed delays every operation due in the outage to its end.
-func outageUntilServed(e *loadgen.Entry) {
+// delayDuringOutage delays every operation due in the outage to its end.
+func delayDuringOutage(e *loadgen.Entry) {
 	if e.Intended >= 1000*ms && e.Intended < 1400*ms {
 		e.Done = 1400 * ms
 	}
 }
 
-// failover returns the node events of the default trial: node 2 leads term 3, and node 1 takes over in term 6 after
-// three election rounds.
-func failover() []observe.Event {
+// failoverEvents returns the node events of the default trial: node 2 leads term 3, and node 1 takes over in term 6
+// after three election rounds.
+func failoverEvents() []observe.Event {
 	event := func(at time.Duration, node uint64, kind replica.EventKind, term raft.Term) observe.Event {
 		return observe.Event{At: at, Node: node, Event: replica.Event{Kind: kind, Term: term}}
 	}
@@ -58,10 +59,10 @@ func failover() []observe.Event {
 	}
 }
 
-func TestTrialOfAKnownFailover(t *testing.T) {
-	entries := benchtest.Ops(0, 3000*ms, outageUntilServed)
-	o := observe.New(entries, failover(), base)
-	row, anomaly := assess(o, kill(), observe.Clock{Name: "transport=tcp"})
+func TestAssessComputesPhasesOfKnownFailover(t *testing.T) {
+	entries := benchtest.Ops(0, 3000*ms, delayDuringOutage)
+	o := observe.New(entries, failoverEvents(), steadyBaseline)
+	row, anomaly := assess(o, leaderKillTrial(), observe.Clock{Name: "transport=tcp"})
 	want := result.Trial{
 		Arm: "transport=tcp", Kind: "leader-kill", Trial: 1, Node: 2, PhaseUs: 17_000,
 		CommandUs: 999_000, InjectUs: 1_000_000, LastAckUs: 999_500, DetectUs: 1_250_000, ElectUs: 1_380_000,
@@ -94,14 +95,14 @@ func TestTrialOfAKnownFailover(t *testing.T) {
 // The outage starts at the last acknowledgement, which is before the killed process exits. See rule R13 in
 // docs/explanation/methodology.md.
 func TestOutageBeginsAtTheLastAcknowledgement(t *testing.T) {
-	trial := kill()
+	trial := leaderKillTrial()
 	trial.command = 992 * ms // the process takes 8 ms to exit
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 991*ms && e.Intended < 1400*ms {
 			e.Done = 1400 * ms
 		}
 	})
-	row, _ := assess(observe.New(entries, failover(), base), trial, observe.Clock{})
+	row, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), trial, observe.Clock{})
 	if row.OutageMs != 409.5 || row.LastAckUs != 990_500 || row.LeaderlessMs != 390 {
 		t.Errorf("got an outage of %v ms starting at %d µs and %v ms without a leader, want 409.5, 990500 and 390",
 			row.OutageMs, row.LastAckUs, row.LeaderlessMs)
@@ -109,9 +110,9 @@ func TestOutageBeginsAtTheLastAcknowledgement(t *testing.T) {
 }
 
 func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
-	trial := kill()
+	trial := leaderKillTrial()
 	trial.kind, trial.node = "noop", 0
-	o := observe.New(benchtest.Ops(0, 3000*ms, func(*loadgen.Entry) {}), failover()[:2], base)
+	o := observe.New(benchtest.Ops(0, 3000*ms, func(*loadgen.Entry) {}), failoverEvents()[:2], steadyBaseline)
 	row, anomaly := assess(o, trial, observe.Clock{})
 	if row.OutageMs != 1 || row.LeaderlessMs != 0 || row.DetectUs != -1 || row.CommitUs != -1 || row.LatencyDebtOpS != 0 {
 		t.Errorf("got %+v, want only an outage of 1 ms (the gap between two operations) and no failover", row)
@@ -123,13 +124,13 @@ func TestNoOpHasNoOutageAndNoPhases(t *testing.T) {
 
 // Operations that time out long after service is restored do not lengthen the outage. See measurement trap T12 in
 // docs/explanation/testing.md.
-func TestTimeoutDoesNotMasqueradeAsOutage(t *testing.T) {
+func TestLateTimeoutsDoNotLengthenOutage(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 1000*ms && e.Intended < 1400*ms {
 			e.Outcome, e.Done = loadgen.Unknown, e.Intended+10*time.Second
 		}
 	})
-	row, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
+	row, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
 	if row.OutageMs != 401 {
 		t.Errorf("got an outage of %v ms, want 401", row.OutageMs)
 	}
@@ -140,15 +141,15 @@ func TestTimeoutDoesNotMasqueradeAsOutage(t *testing.T) {
 
 // Error replies do not count as service: fast failures neither shorten the outage nor lower the latency debt.
 func TestErrorsNeverImproveATrial(t *testing.T) {
-	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), failover(), base)
-	waited, _ := assess(o, kill(), observe.Clock{})
+	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), failoverEvents(), steadyBaseline)
+	waited, _ := assess(o, leaderKillTrial(), observe.Clock{})
 	for _, outcome := range []loadgen.Outcome{loadgen.Failed, loadgen.Unknown, loadgen.Shed} {
 		entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 			if e.Intended >= 1000*ms && e.Intended < 1400*ms {
 				e.Outcome, e.Done = outcome, e.Intended+10*time.Microsecond
 			}
 		})
-		row, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
+		row, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
 		if row.OutageMs < waited.OutageMs || row.LatencyDebtOpS < waited.LatencyDebtOpS {
 			t.Errorf("%v: got an outage of %v ms and a latency debt of %v, want at least %v and %v", outcome,
 				row.OutageMs, row.LatencyDebtOpS, waited.OutageMs, waited.LatencyDebtOpS)
@@ -160,7 +161,7 @@ func TestErrorsNeverImproveATrial(t *testing.T) {
 // exits. Operations that ended earlier, or were due before the trial, do not.
 func TestOperationsInFlightAtKillBelongToTrial(t *testing.T) {
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
-		outageUntilServed(e)
+		delayDuringOutage(e)
 		switch {
 		case e.Intended >= 990*ms && e.Intended < 1000*ms:
 			e.Outcome, e.Done = loadgen.Unknown, 999*ms+ms/2 // after the kill command, before the process exits
@@ -170,7 +171,7 @@ func TestOperationsInFlightAtKillBelongToTrial(t *testing.T) {
 			e.Outcome, e.Done = loadgen.Unknown, 2000*ms // belongs to an earlier trial
 		}
 	})
-	row, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
+	row, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
 	if row.Unknown != 10 || row.OK != 2000 {
 		t.Errorf("got %d unknown and %d successful operations, want 10 interrupted by the kill and 2000 after it",
 			row.Unknown, row.OK)
@@ -188,7 +189,7 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 			e.Outcome = loadgen.Failed
 		}
 	})
-	row, anomaly := assess(observe.New(entries, nil, base), kill(), observe.Clock{})
+	row, anomaly := assess(observe.New(entries, nil, steadyBaseline), leaderKillTrial(), observe.Clock{})
 	if row.OutageMs != 2000.5 || row.FirstAckUs != -1 || !anomaly.invalid() {
 		t.Errorf("got outage %v ms, first acknowledgement at %d and findings %v, want 2000.5, -1 and an invalid trial",
 			row.OutageMs, row.FirstAckUs, anomaly)
@@ -200,14 +201,14 @@ func TestOutageThatDidNotEndIsAnomalous(t *testing.T) {
 
 // A no-op trial has nothing to recover from, wherever its longest gap is.
 func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
-	trial := kill()
+	trial := leaderKillTrial()
 	trial.kind, trial.node = fault.NoOp, 0
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Intended >= 2960*ms && e.Intended < 2980*ms {
 			e.Done = 2980 * ms
 		}
 	})
-	row, anomaly := assess(observe.New(entries, nil, base), trial, observe.Clock{})
+	row, anomaly := assess(observe.New(entries, nil, steadyBaseline), trial, observe.Clock{})
 	if row.RecoverUs != -1 || anomaly.text() != "" {
 		t.Errorf("got recovery at %d µs and findings %v, want no recovery time and no findings", row.RecoverUs, anomaly)
 	}
@@ -215,7 +216,7 @@ func TestNoOpWithLateGapIsNotAnomalous(t *testing.T) {
 
 // A trial ends once clients are served, which can be at any time between two acknowledgements.
 func TestOutageOfATrialThatEndsBetweenTwoAcknowledgements(t *testing.T) {
-	trial := kill()
+	trial := leaderKillTrial()
 	trial.kind, trial.node, trial.command, trial.inject, trial.heal = fault.NoOp, 0, 1000*ms, 1000*ms, observe.Never
 	trial.end = 1000*ms + 200*time.Microsecond
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
@@ -223,7 +224,7 @@ func TestOutageOfATrialThatEndsBetweenTwoAcknowledgements(t *testing.T) {
 			e.Done = 1010 * ms
 		}
 	})
-	row, anomaly := assess(observe.New(entries, nil, base), trial, observe.Clock{})
+	row, anomaly := assess(observe.New(entries, nil, steadyBaseline), trial, observe.Clock{})
 	if row.OutageMs != 10.5 || row.FirstAckUs < 0 || anomaly.invalid() {
 		t.Errorf("got outage %v ms, first acknowledgement at %d µs and findings %+v, want a valid outage of 10.5 ms",
 			row.OutageMs, row.FirstAckUs, anomaly)
@@ -232,9 +233,9 @@ func TestOutageOfATrialThatEndsBetweenTwoAcknowledgements(t *testing.T) {
 
 // A trial that did not recover within its time limit makes the result invalid (see docs/explanation/methodology.md).
 func TestTrialThatDidNotRecoverIsInvalid(t *testing.T) {
-	trial := kill()
+	trial := leaderKillTrial()
 	trial.caughtUp, trial.recover = observe.Never, observe.Never
-	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), failover(), base)
+	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), failoverEvents(), steadyBaseline)
 	row, anomaly := assess(o, trial, observe.Clock{})
 	if row.CaughtUpUs != -1 || !anomaly.invalid() {
 		t.Errorf("got catch-up at %d µs and findings %+v, want no catch-up time and an invalid trial", row.CaughtUpUs,
@@ -244,7 +245,7 @@ func TestTrialThatDidNotRecoverIsInvalid(t *testing.T) {
 
 // Fault times are uniform within the heartbeat interval (one-sample Kolmogorov-Smirnov test at 1%). See measurement
 // trap T13 in docs/explanation/testing.md.
-func TestFaultPhaseIsUniform(t *testing.T) {
+func TestFaultTimeIsUniformWithinHeartbeatInterval(t *testing.T) {
 	const n = 2000
 	heartbeat := 50 * ms
 	for seed := range uint64(5) {
@@ -259,8 +260,8 @@ func TestFaultPhaseIsUniform(t *testing.T) {
 	}
 }
 
-// The statistic that TestFaultPhaseIsUniform uses must detect a sample that is not uniform.
-func TestUniformityTestRejectsAFixedPhase(t *testing.T) {
+// The statistic that TestFaultTimeIsUniformWithinHeartbeatInterval uses must detect a sample that is not uniform.
+func TestUniformityCheckRejectsClusteredSample(t *testing.T) {
 	sample := make([]float64, 2000)
 	for i := range sample {
 		sample[i] = 0.3 + 0.1*float64(i)/float64(len(sample))
@@ -281,23 +282,24 @@ func ksUniform(sample []float64) (d float64) {
 
 // Clients are served again only because the benchmark restarts the old leader at 2 s.
 func TestTrialWithoutAFailover(t *testing.T) {
-	trial := kill()
+	trial := leaderKillTrial()
 	trial.silent, trial.gaveUp = true, true
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		if e.Kind = loadgen.Set; e.Intended >= 1000*ms && e.Intended < 2100*ms {
 			e.Done = 2100 * ms
 		}
 	})
-	row, notes := assess(observe.New(entries, nil, base), trial, observe.Clock{})
-	if row.NoFailoverMs != 1000 || !notes.invalid() || !strings.HasPrefix(notes.text(), "no failover within 1 s") {
-		t.Errorf("got NoFailoverMs = %v and findings %+v, want 1000 and an invalid trial", row.NoFailoverMs, notes)
+	row, findings := assess(observe.New(entries, nil, steadyBaseline), trial, observe.Clock{})
+	if row.NoFailoverMs != 1000 || !findings.invalid() || !strings.HasPrefix(findings.text(), "no failover within 1 s") {
+		t.Errorf("got NoFailoverMs = %v and findings %+v, want 1000 and an invalid trial", row.NoFailoverMs, findings)
 	}
 	// If clients were served before the restart, a failover did happen, even if the leader query still names the old
 	// leader.
-	row, notes = assess(observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), nil, base), trial, observe.Clock{})
-	if row.NoFailoverMs != 0 || notes.invalid() {
+	row, findings = assess(observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), nil, steadyBaseline), trial,
+		observe.Clock{})
+	if row.NoFailoverMs != 0 || findings.invalid() {
 		t.Errorf("service recovered before the restart: got NoFailoverMs = %v and findings %+v, want 0 and a valid trial",
-			row.NoFailoverMs, notes)
+			row.NoFailoverMs, findings)
 	}
 }
 
@@ -306,16 +308,18 @@ func TestReadsDoNotEndAnOutage(t *testing.T) {
 		if e.Seq%10 == 5 {
 			e.Kind = loadgen.Get
 		} else {
-			outageUntilServed(e)
+			delayDuringOutage(e)
 		}
 	})
-	if row, _ := assess(observe.New(entries, nil, base), kill(), observe.Clock{}); row.OutageMs != 400.5 ||
+	if row, _ := assess(observe.New(entries, nil, steadyBaseline), leaderKillTrial(),
+		observe.Clock{}); row.OutageMs != 400.5 ||
 		row.ReadOutageMs != 10 {
 		t.Errorf("got an outage of %v ms and a read outage of %v ms, want 400.5 and 10", row.OutageMs, row.ReadOutageMs)
 	}
 	for _, kind := range []loadgen.OpKind{loadgen.Get, loadgen.Set} {
-		entries = benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) { e.Kind = kind; outageUntilServed(e) })
-		if row, _ := assess(observe.New(entries, nil, base), kill(), observe.Clock{}); row.OutageMs < 400 ||
+		entries = benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) { e.Kind = kind; delayDuringOutage(e) })
+		if row, _ := assess(observe.New(entries, nil, steadyBaseline), leaderKillTrial(),
+			observe.Clock{}); row.OutageMs < 400 ||
 			row.ReadOutageMs != 0 {
 			t.Errorf("load of only %v: got outage %v ms and read outage %v ms, want at least 400 and 0", kind, row.OutageMs,
 				row.ReadOutageMs)

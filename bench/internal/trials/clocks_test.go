@@ -12,16 +12,16 @@ import (
 // commit after its first acknowledgement. Client-side times are unaffected. A phase that is measured across two clocks
 // is omitted if it is shorter than the error bound.
 func TestClockSkewOmitsShortPhases(t *testing.T) {
-	const ahead, bound = 12 * ms, 12500 * time.Microsecond
-	entries := benchtest.Ops(0, 3000*ms, outageUntilServed)
-	exact, _ := assess(observe.New(entries, failover(), base), kill(), observe.Clock{})
-	events := failover()
+	const ahead, errorBound = 12 * ms, 12500 * time.Microsecond
+	entries := benchtest.Ops(0, 3000*ms, delayDuringOutage)
+	exact, _ := assess(observe.New(entries, failoverEvents(), steadyBaseline), leaderKillTrial(), observe.Clock{})
+	events := failoverEvents()
 	for i := range events {
-		events[i].At, events[i].ClockBound = events[i].At+ahead, bound
+		events[i].At, events[i].ClockBound = events[i].At+ahead, errorBound
 	}
-	row, notes := assess(observe.New(entries, events, base), kill(), observe.Clock{})
-	if notes.text() != "" {
-		t.Errorf("got %q, want no anomaly", notes.text())
+	row, findings := assess(observe.New(entries, events, steadyBaseline), leaderKillTrial(), observe.Clock{})
+	if findings.text() != "" {
+		t.Errorf("got %q, want no anomaly", findings.text())
 	}
 	if row.CommitUs <= row.FirstAckUs {
 		t.Fatalf("got the commit at %d µs and the first reply at %d µs, want the commit to appear later", row.CommitUs,
@@ -44,12 +44,13 @@ func TestClockSkewOmitsShortPhases(t *testing.T) {
 // A follower campaigns as soon as its connection breaks. If its clock is behind, the campaign seems to precede the
 // fault.
 func TestClockSkewPutsDetectionBeforeFault(t *testing.T) {
-	events := failover()
+	events := failoverEvents()
 	events[2].At = 999 * ms
 	for i := range events {
 		events[i].ClockBound = ms
 	}
-	row, _ := assess(observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), events, base), kill(), observe.Clock{})
+	row, _ := assess(observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), events, steadyBaseline), leaderKillTrial(),
+		observe.Clock{})
 	if _, ok := row.PhasesMs()["detect"]; ok || row.DetectUs != 999_000 {
 		t.Errorf("got %+v, want detection at 999 ms and no detect phase", row)
 	}

@@ -17,7 +17,7 @@ import (
 
 // trialOf returns a trial of the given kind: injected at 1 s, healed at 2 s and ended at 3 s.
 func trialOf(kind string) trialRecord {
-	trial := kill()
+	trial := leaderKillTrial()
 	trial.kind = kind
 	return trial
 }
@@ -26,13 +26,13 @@ func phaseNamesOf(row result.Trial) []string { return slices.Sorted(maps.Keys(ro
 
 // With disk_stall_max, the leader detects its own disk stall and another node takes over: a failover without a crash.
 func TestStallWithANewLeader(t *testing.T) {
-	events := slices.Insert(failover(), 2, observe.Event{
+	events := slices.Insert(failoverEvents(), 2, observe.Event{
 		At: 1200 * ms, Node: 2, Event: replica.Event{Kind: replica.EventDiskStall, Term: 3},
 	})
-	o := observe.New(benchtest.Ops(0, 3000*ms, outageUntilServed), events, base)
-	row, notes := assess(o, trialOf(fault.LeaderDiskStall), observe.Clock{})
-	if row.DetectUs != 1_200_000 || row.CommitUs != 1_390_000 || row.FirstAckUs != 1_400_000 || notes.text() != "" {
-		t.Errorf("got trial %+v and findings %+v, want detection at the disk stall event and no findings", row, notes)
+	o := observe.New(benchtest.Ops(0, 3000*ms, delayDuringOutage), events, steadyBaseline)
+	row, findings := assess(o, trialOf(fault.LeaderDiskStall), observe.Clock{})
+	if row.DetectUs != 1_200_000 || row.CommitUs != 1_390_000 || row.FirstAckUs != 1_400_000 || findings.text() != "" {
+		t.Errorf("got trial %+v and findings %+v, want detection at the disk stall event and no findings", row, findings)
 	}
 	want := []string{"catch_up", "client", "detect", "elect", "first_commit", "recover"}
 	if got := phaseNamesOf(row); !slices.Equal(got, want) {
@@ -47,9 +47,10 @@ func TestStallWithoutLeaderChange(t *testing.T) {
 			e.Done = 2005 * ms
 		}
 	})
-	row, notes := assess(observe.New(entries, failover()[:2], base), trialOf(fault.LeaderDiskStall), observe.Clock{})
-	if row.OutageMs != 1001 || row.LeaderlessMs != -1 || row.FirstAckUs != 2_000_500 || notes.text() != "" {
-		t.Errorf("got trial %+v and findings %+v, want an outage of 1 s, no new leader and no findings", row, notes)
+	row, findings := assess(observe.New(entries, failoverEvents()[:2], steadyBaseline), trialOf(fault.LeaderDiskStall),
+		observe.Clock{})
+	if row.OutageMs != 1001 || row.LeaderlessMs != -1 || row.FirstAckUs != 2_000_500 || findings.text() != "" {
+		t.Errorf("got trial %+v and findings %+v, want an outage of 1 s, no new leader and no findings", row, findings)
 	}
 	if got, want := phaseNamesOf(row), []string{"catch_up", "recover"}; !slices.Equal(got, want) {
 		t.Errorf("got phases %v, want %v", got, want)
@@ -63,26 +64,27 @@ func TestSlowDisk(t *testing.T) {
 			e.Done = e.Intended + 22*ms
 		}
 	})
-	o := observe.New(entries, failover()[:2], base)
-	row, notes := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{})
-	if row.RecoverUs < 2_000_000 || row.RecoverUs > 2_030_000 || notes.text() != "" {
+	o := observe.New(entries, failoverEvents()[:2], steadyBaseline)
+	row, findings := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{})
+	if row.RecoverUs < 2_000_000 || row.RecoverUs > 2_030_000 || findings.text() != "" {
 		t.Errorf("got recovery at %d µs and findings %+v, want recovery just after the fault ends at 2 s", row.RecoverUs,
-			notes)
+			findings)
 	}
 	if got, want := phaseNamesOf(row), []string{"catch_up", "recover"}; !slices.Equal(got, want) {
 		t.Errorf("got phases %v, want %v", got, want)
 	}
-	o = observe.New(entries, failover(), base)
-	if _, notes := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{}); notes.text() == "" || notes.invalid() {
-		t.Errorf("after a leader change: got findings %+v, want a finding that does not invalidate the trial", notes)
+	o = observe.New(entries, failoverEvents(), steadyBaseline)
+	if _, findings := assess(o, trialOf(fault.LeaderDiskSlow), observe.Clock{}); findings.text() == "" ||
+		findings.invalid() {
+		t.Errorf("after a leader change: got findings %+v, want a finding that does not invalidate the trial", findings)
 	}
 }
 
-func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
+func TestPowerLossTrialHasRestartAndFirstWritePhases(t *testing.T) {
 	event := func(at time.Duration, kind replica.EventKind) observe.Event {
 		return observe.Event{At: at, Node: 1, Event: replica.Event{Kind: kind, Term: raft.Term(4)}}
 	}
-	events := append(failover()[:2], event(2300*ms, replica.EventPreCampaign), event(2310*ms, replica.EventCampaign),
+	events := append(failoverEvents()[:2], event(2300*ms, replica.EventPreCampaign), event(2310*ms, replica.EventCampaign),
 		event(2320*ms, replica.EventLeader), event(2330*ms, replica.EventTermCommitted))
 	entries := benchtest.Ops(0, 3000*ms, func(e *loadgen.Entry) {
 		switch {
@@ -94,10 +96,10 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 			e.Kind = loadgen.Get
 		}
 	})
-	row, notes := assess(observe.New(entries, events, base), trialOf(fault.PowerLoss), observe.Clock{})
-	if row.Unknown != 1 || notes.text() != "" {
+	row, findings := assess(observe.New(entries, events, steadyBaseline), trialOf(fault.PowerLoss), observe.Clock{})
+	if row.Unknown != 1 || findings.text() != "" {
 		t.Errorf("got %d unknown outcomes and findings %+v, want 1 (the operation in flight) and no findings", row.Unknown,
-			notes)
+			findings)
 	}
 	if row.FirstAckUs != 2_345_000 || row.FirstWriteUs != 2_345_000 {
 		t.Errorf("got first acknowledgement at %d µs and first write at %d µs, want both at 2345 ms, after the reads",
@@ -110,13 +112,14 @@ func TestPowerLossHasARestartAndAFirstWrite(t *testing.T) {
 	if _, ok := got["detect"]; ok {
 		t.Error("got a detect phase although all nodes were down")
 	}
-	if _, notes := assess(observe.New(entries, nil, base), trialOf(fault.PowerLoss), observe.Clock{}); !notes.invalid() {
-		t.Errorf("without a new leader: got findings %+v, want an invalid trial", notes)
+	if _, findings := assess(observe.New(entries, nil, steadyBaseline), trialOf(fault.PowerLoss),
+		observe.Clock{}); !findings.invalid() {
+		t.Errorf("without a new leader: got findings %+v, want an invalid trial", findings)
 	}
 }
 
 // Package result lists the phases of each fault kind independently of package fault. The two must agree.
-func TestEveryKindHasThePhasesThatItsElectionAllows(t *testing.T) {
+func TestPhasesOfEveryFaultKindMatchItsTraits(t *testing.T) {
 	row := result.Trial{
 		InjectUs: 1, DetectUs: 2, ElectUs: 3, CommitUs: 4, FirstAckUs: 5, RecoverUs: 7,
 		HealUs: 1, CaughtUpUs: 8, FirstWriteUs: 6,

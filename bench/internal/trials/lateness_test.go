@@ -14,7 +14,7 @@ import (
 func (a anomalies) text() string  { return observe.Messages(a) }
 func (a anomalies) invalid() bool { return benchtest.Count(a, result.SeverityInvalid) > 0 }
 
-func TestLagInvalidatesOnlyAnOutageThatItCanChange(t *testing.T) {
+func TestSendLagIsToleratedIfSmallRelativeToOutage(t *testing.T) {
 	for _, c := range []struct {
 		code     result.FindingCode
 		lagUs    float64
@@ -36,7 +36,7 @@ func TestLagInvalidatesOnlyAnOutageThatItCanChange(t *testing.T) {
 	}
 }
 
-func TestKillTakesEffectWhenTheLeaderStopsAnswering(t *testing.T) {
+func TestKillTakesEffectWhenLeaderStopsReplying(t *testing.T) {
 	const ms = time.Millisecond
 	entries := benchtest.Ops(0, 1000*ms, func(e *loadgen.Entry) {
 		if e.Done = e.Intended; e.Intended > 402*ms {

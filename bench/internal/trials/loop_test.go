@@ -18,12 +18,12 @@ import (
 // healthySystem is a single leader that has caught up. It records the time of each status request.
 type healthySystem struct {
 	run.System
-	clock clock.Clock
-	asked []time.Duration
+	clock        clock.Clock
+	requestTimes []time.Duration
 }
 
 func (s *healthySystem) Status(context.Context, bool) []run.NodeStatus {
-	s.asked = append(s.asked, s.clock.Now())
+	s.requestTimes = append(s.requestTimes, s.clock.Now())
 	return []run.NodeStatus{{Node: 1, Leads: true, Commit: 1, Applied: 1}}
 }
 
@@ -31,10 +31,11 @@ func (s *healthySystem) Status(context.Context, bool) []run.NodeStatus {
 // waiting for that window.
 func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 	s := &healthySystem{clock: clock.New()}
-	one := scenario.Scenario{Nodes: 1}
-	one.Trial.Recover = scenario.Duration(time.Minute)
+	singleNode := scenario.Scenario{Nodes: 1}
+	singleNode.Trial.Recover = scenario.Duration(time.Minute)
 	r := &trials{Run: &run.Run{
-		Sys: s, Clock: s.clock, Progress: &experiment.Progress{}, Recent: &observe.Recent{}, Baseline: base, Scenario: one,
+		Sys: s, Clock: s.clock, Progress: &experiment.Progress{}, Recent: &observe.Recent{}, Baseline: steadyBaseline,
+		Scenario: singleNode,
 	}}
 	healed := s.clock.Now()
 	for range 1000 { // far in the future, so the window is always full
@@ -45,21 +46,22 @@ func TestRecoveryWindowStartsAtHeal(t *testing.T) {
 	if took := s.clock.Now() - healed; !ok || err != nil || took < recoveredWindow {
 		t.Errorf("got recovered = %t and error %v after %v, want recovery after at least %v", ok, err, took, recoveredWindow)
 	}
-	if len(s.asked) < 2 || caughtUp > s.asked[1] {
-		t.Errorf("got catch-up at %v with status requests at %v, want the time of the first status reply", caughtUp, s.asked)
+	if len(s.requestTimes) < 2 || caughtUp > s.requestTimes[1] {
+		t.Errorf("got catch-up at %v with status requests at %v, want the time of the first status reply", caughtUp,
+			s.requestTimes)
 	}
 }
 
-func TestAcceptedLatencyCountsAsRecovered(t *testing.T) {
+func TestLatencyWithinAcceptedLimitCountsAsRecovered(t *testing.T) {
 	for _, c := range []struct {
 		accepted, response time.Duration
 		acknowledged       int
 		want               bool
 	}{
-		{0, base.P99, 1000, true}, {0, 100 * ms, 1000, false}, {100 * ms, 100 * ms, 1000, true},
-		{99 * ms, 100 * ms, 1000, false}, {1, base.P99, 1000, true}, {100 * ms, base.P99, 1, false},
+		{0, steadyBaseline.P99, 1000, true}, {0, 100 * ms, 1000, false}, {100 * ms, 100 * ms, 1000, true},
+		{99 * ms, 100 * ms, 1000, false}, {1, steadyBaseline.P99, 1000, true}, {100 * ms, steadyBaseline.P99, 1, false},
 	} {
-		r := &trials{Run: &run.Run{Clock: clock.New(), Recent: &observe.Recent{}, Baseline: base}}
+		r := &trials{Run: &run.Run{Clock: clock.New(), Recent: &observe.Recent{}, Baseline: steadyBaseline}}
 		r.Baseline.Accepted = c.accepted
 		done := r.Clock.Now() + time.Hour // always inside the window
 		for range c.acknowledged {
@@ -71,7 +73,7 @@ func TestAcceptedLatencyCountsAsRecovered(t *testing.T) {
 	}
 }
 
-func TestOptionalRecoveryExcusesOnlyAMissedRecovery(t *testing.T) {
+func TestRecoveryOptionalDowngradesOnlyRecoveryFindings(t *testing.T) {
 	for _, c := range []struct {
 		code              result.FindingCode
 		optional, invalid bool

@@ -8,14 +8,14 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-func TestFaultLine(t *testing.T) {
-	recent, trial := &observe.Recent{}, kill()
+func TestFaultProgressLineShowsNodeAndOutage(t *testing.T) {
+	recent, trial := &observe.Recent{}, leaderKillTrial()
 	serve := func(from, to, every time.Duration) {
 		for at := from; at <= to; at += every {
 			recent.Record(&loadgen.Op{Outcome: loadgen.OK, Intended: at, Done: at})
 		}
 	}
-	want := func(line string) {
+	wantLine := func(line string) {
 		t.Helper()
 		if got := faultLine(&trial, recent); got != line {
 			t.Errorf("got %q, want %q", got, line)
@@ -23,11 +23,11 @@ func TestFaultLine(t *testing.T) {
 	}
 	serve(0, 990*ms, ms)
 	trial.recover = observe.Never
-	want("node 2, outage ≥ 2.01s, not recovered")
+	wantLine("node 2, outage ≥ 2.01s, not recovered")
 	serve(1400*ms, 2000*ms, ms)
 	serve(2000*ms, 2990*ms, ms)
-	trial = kill()
-	want("node 2, outage 410ms")
+	trial = leaderKillTrial()
+	wantLine("node 2, outage 410ms")
 	serve(2990*ms, 3000*ms, 20*time.Nanosecond) // enough operations to push the outage out of the buffer
-	want("node 2")
+	wantLine("node 2")
 }
