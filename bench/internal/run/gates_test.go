@@ -17,7 +17,7 @@ import (
 
 const ms = time.Millisecond
 
-// validityCondition describes one validity condition of a steady phase, and a way to violate it. The name and broken
+// validityCondition describes one validity condition of a steady phase, and a way to violate it. The name and violation
 // fields must match the table in bench/testdata/gates.txt.
 type validityCondition struct {
 	name, violation string

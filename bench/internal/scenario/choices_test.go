@@ -10,6 +10,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
+// Every string key either has a choice tag, which lists its allowed values, or is known to be free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	for of, free := range map[reflect.Type]string{
 		reflect.TypeFor[Scenario](): "axes description kind maintenance name node system vars",
@@ -17,7 +18,7 @@ func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 			"peer_listen tls_dir",
 	} {
 		if got := strings.Join(choice.Untagged(of), " "); got != free {
-			t.Errorf("%v: the keys without a choice tag are\n%s, but the free text is\n%s", of, got, free)
+			t.Errorf("%v: got these keys without a choice tag:\n%s\nwant only the free-text keys:\n%s", of, got, free)
 		}
 	}
 }
@@ -40,7 +41,7 @@ func TestAxesAcceptAnyCase(t *testing.T) {
 			}
 			capitals := strings.ReplaceAll(strings.ToUpper(values), "1S", "1s") // units are case-sensitive
 			if err := upper.Axis(key + "=" + capitals); err != nil || !reflect.DeepEqual(upper, lower) {
-				t.Errorf("%s=%s: got %+v and %v, want %+v", key, capitals, upper, err, lower)
+				t.Errorf("%s=%s: got scenario %+v and error %v, want %+v", key, capitals, upper, err, lower)
 			}
 		}
 	}
@@ -58,14 +59,14 @@ func TestFileAcceptsChoicesInAnyCase(t *testing.T) {
 	want, wantErr := Parse("lower.yaml", []byte(strings.NewReplacer("mine", "Mine", "1k", "1K").Replace(
 		strings.ToLower(file))))
 	if err != nil || wantErr != nil || !reflect.DeepEqual(got, want) {
-		t.Fatalf("got %+v and %v, want %+v and %v", got, err, want, wantErr)
+		t.Fatalf("uppercase file: got %+v and error %v, want %+v and error %v", got, err, want, wantErr)
 	}
 	if arms, err := Arms(got); err != nil || got.Name != "Mine" || arms[0].Name != "rate=1K,transport=tcp" {
-		t.Errorf("got %+v and %v", arms, err)
+		t.Errorf("got arms %+v and error %v, want lowercase choices, with the name and units unchanged", arms, err)
 	}
 	got.Axes["transport"] = []string{"tcp", "TCP"}
 	if _, err := Arms(got); err == nil || !strings.Contains(err.Error(), "listed once") {
-		t.Errorf("tcp and TCP: got %v, want a duplicate", err)
+		t.Errorf("values tcp and TCP: got %v, want an error about the duplicate", err)
 	}
 }
 
@@ -73,7 +74,7 @@ func TestFreeTextKeepsItsCase(t *testing.T) {
 	s := Default()
 	for _, key := range []string{"vars.mode", "node.tls_dir", "load.maintenance"} {
 		if err := s.Axis(key + "=Big,big"); err != nil || s.Axes[key][0] != "Big" {
-			t.Errorf("%s: got %v and %v", key, s.Axes[key], err)
+			t.Errorf("axis %s: got values %v and error %v, want their case preserved", key, s.Axes[key], err)
 		}
 	}
 }

@@ -43,7 +43,7 @@ func TestArmOrderIsBalanced(t *testing.T) {
 }
 
 // newExchangeRecord returns the record of a transport benchmark with one echo row and one stream row per run. Each row
-// has n round trips, and other processes used the fraction foreign of the CPU.
+// has n round trips, and other processes used the fraction otherCPU of the CPU.
 func newExchangeRecord(runs int, otherCPU float64, n int64) *record {
 	s := scenario.Default()
 	s.Exchange, s.Runs = &scenario.Exchange{Sizes: []scenario.Size{64}, InFlight: []int{1}}, runs
