@@ -15,10 +15,10 @@ import (
 // latencies. A busy host can only add delay, so the injected latency is always a lower bound. For the upper bound, the
 // tests measure the additional delay of each operation, using the server's own timestamps.
 
-// runWithKnownLatency runs the load opts against a server that delays each request by delay. It returns the statistics,
+// runWithDelay runs the load opts against a server that delays each request by delay. It returns the statistics,
 // and each operation paired with the server's record of it. If begin is not nil, it is called just before the load
 // starts.
-func runWithKnownLatency(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, begin func(*resptest.Known)) (
+func runWithDelay(t *testing.T, opts loadgen.Options, conns int, delay resptest.Delay, begin func(*resptest.Known)) (
 	loadgen.Stats, []measuredOp,
 ) {
 	t.Helper()
@@ -102,7 +102,7 @@ func TestMeasuredLatencyMatchesInjectedLatency(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			opts := loadgen.Options{Closed: true, Clients: 1, Duration: 1800 * ms}
-			stats, all := runWithKnownLatency(t, opts, 1, delay, nil)
+			stats, all := runWithDelay(t, opts, 1, delay, nil)
 			for _, m := range all {
 				if m.Sent > m.server.Arrived || m.server.Answered > m.Done || m.inServer() < m.server.Delay {
 					t.Fatalf("operation %d: the measured latency is below the actual one: %+v", m.Seq, m)
@@ -151,7 +151,7 @@ func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 		gap = resptest.Gap{From: now + 500*ms, To: now + 700*ms}
 		server.SetGap(gap)
 	}
-	stats, all := runWithKnownLatency(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4,
+	stats, all := runWithDelay(t, loadgen.Options{Rate: 1000, Duration: 2 * time.Second}, 4,
 		resptest.Constant(ms), scheduleStall)
 	due := 0
 	for _, m := range all {
@@ -177,7 +177,7 @@ func TestOnlyOpenLoopPercentilesShowStall(t *testing.T) {
 	t.Logf("open loop: p50 %.0f µs, p99 %.0f µs", *stats.ResponseUs.P50, *stats.ResponseUs.P99)
 
 	closed := loadgen.Options{Closed: true, Clients: 4, Duration: time.Second}
-	stats, _ = runWithKnownLatency(t, closed, 4, resptest.Constant(ms), scheduleStall)
+	stats, _ = runWithDelay(t, closed, 4, resptest.Constant(ms), scheduleStall)
 	if n := stats.ServiceUs.N; n > 1000 && *stats.ServiceUs.P99 > 100_000 {
 		t.Errorf("closed loop: p99 %v µs of %d operations, want it unaffected by the stall", *stats.ServiceUs.P99, n)
 	}

@@ -63,15 +63,15 @@ func TestAgentHandlesReadOnlyAndNoexecHome(t *testing.T) {
 	}
 	// As on a noexec mount, no file in the home directory becomes executable.
 	home, bin := t.TempDir(), t.TempDir()
-	writeScript(t, bin, "chmod", `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
+	addCmd(t, bin, "chmod", `case $2 in `+home+`/*) ;; *) exec /bin/chmod "$@";; esac`)
 	c, err = connectToFakeHost(t, Host{Name: "vm1"}, login+home+" PATH="+bin+":$PATH;")
 	if err != nil || !strings.HasPrefix(c.Hello().Dir, home) {
 		t.Fatalf("noexec home: got %v, want the data in the home directory", err)
 	}
 }
 
-// writeScript writes an executable shell script with the given name to dir.
-func writeScript(t *testing.T, dir, name, script string) {
+// addCmd writes an executable shell script with the given name to dir.
+func addCmd(t *testing.T, dir, name, script string) {
 	t.Helper()
 	if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 		t.Fatal(err)
@@ -85,8 +85,8 @@ func TestHostOfAnotherPlatformUsesInstalledBinary(t *testing.T) {
 		{"v0.0.1, go1.26", "it has raftmark v0.0.1: install raftmark"},
 	} {
 		bin := t.TempDir()
-		writeScript(t, bin, "uname", "echo Linux mips")
-		writeScript(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
+		addCmd(t, bin, "uname", "echo Linux mips")
+		addCmd(t, bin, "raftmark", `[ "$1" = version ] && exec echo "raftmark `+c.version+`"; exec `+wrapperScript(t)+` "$@"`)
 		_, err := connectToFakeHost(t, Host{Name: "vm1", Dir: t.TempDir()}, "export PATH="+bin+":$PATH;")
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", c.version, err, c.want)

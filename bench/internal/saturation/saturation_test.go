@@ -20,7 +20,7 @@ const ms = time.Millisecond
 
 // runSearch runs the rate search against a function that models the system. It returns the finished search and the
 // number of attempts.
-func runSearch(t *testing.T, o scenario.Saturation, outcomeAt func(rate float64, attempt int) string) (*rateSearch, int) {
+func runSearch(t *testing.T, o scenario.Saturation, system func(rate float64, attempt int) string) (*rateSearch, int) {
 	t.Helper()
 	s := newRateSearch(&o)
 	points := 0
@@ -36,7 +36,7 @@ func runSearch(t *testing.T, o scenario.Saturation, outcomeAt func(rate float64,
 		if points++; points > 1000 {
 			t.Fatal("the search does not end")
 		}
-		s.learn(outcomeAt(rateOf(&o, number), attempt))
+		s.learn(system(rateOf(&o, number), attempt))
 		if s.low >= s.high {
 			t.Fatalf("got search interval from %d to %d, want the lower end below the upper end", s.low, s.high)
 		}

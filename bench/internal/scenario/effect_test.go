@@ -95,7 +95,8 @@ func TestIneffectiveKeyMessagesExplainAndSuggestAlternative(t *testing.T) {
 	const inproc = "placement: inproc\nclosed: {}\n"
 	const netns = "placement: netns\naxes: {link.delay: [1ms, 2ms]}\n"
 	for text, want := range map[string]string{
-		"axes: {batch: [1, 64]}":        "f:1: axes.batch is [1 64]: must be left out, because it has no effect: only a closed",
+		"axes: {batch: [1, 64]}": "f:1: axes.batch is [1 64]: must be left out, because it has no effect: only a closed",
+
 		"axes: {batch: [64]}":           "did you mean batching?",
 		"runs: 2\ndisk_delay: 5ms":      "disk_delay has no effect",
 		"disk_delay: 5ms":               "did you mean sync_delay?",
