@@ -39,7 +39,7 @@ func FuzzParseHost(f *testing.F) {
 		if sshArgs, err := h.destination(); err != nil || sshArgs[len(sshArgs)-1][0] == '-' {
 			t.Errorf("host %q: got ssh arguments %q and error %v, want a destination that is not an option", text, sshArgs, err)
 		}
-		if formatted != text && !strings.HasPrefix(text, sshScheme) { // an ssh:// URL has no colon before its directory, so its text differs
+		if formatted != text && !strings.HasPrefix(text, sshScheme) { // an ssh:// URL uses a different format
 			t.Errorf("the parsed host %+v formats as %q, want the input %q", h, formatted, text)
 		}
 	})
