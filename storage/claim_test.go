@@ -18,6 +18,7 @@ import (
 
 func testOptions(dir string) Options { return Options{Dir: dir, Cluster: "demo", Node: 3} }
 
+// mustClaim claims (locks and opens) the data directory of o until the test ends.
 func mustClaim(t *testing.T, o Options) *Claim {
 	t.Helper()
 	c, err := NewClaim(o)
@@ -62,7 +63,8 @@ func TestClaimCountsIncarnations(t *testing.T) {
 	}
 }
 
-// NoteLog writes only once, and LogCreated returns true in all later incarnations.
+// The first call of NoteLog records on disk that the log exists, and further calls write nothing. LogCreated then
+// returns true after every restart.
 func TestNoteLogPersistsAcrossClaims(t *testing.T) {
 	o := testOptions(t.TempDir())
 	for start := range 4 {
@@ -83,8 +85,8 @@ func TestNoteLogPersistsAcrossClaims(t *testing.T) {
 	}
 }
 
-// An older version created PEERS only when it first met a peer. A claim upgrades such a directory, and from then on
-// requires the file.
+// An older version created the PEERS file only when the first peer connected. NewClaim upgrades a directory without
+// that file, and requires the file from then on.
 func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	o := testOptions(t.TempDir())
 	first := mustClaim(t, o).Life()
@@ -98,7 +100,7 @@ func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	c := mustClaim(t, o)
 	if l := c.Life(); l.Disk != first.Disk || l.Incarnation != 5 || !slices.Equal(l.Previous, []uint64{6, 5}) ||
 		c.LogCreated() {
-		t.Errorf("Life() = %+v", l)
+		t.Errorf("after the upgrade: Life() = %+v, want the same disk ID, incarnation 5, previous nonces [6 5] and no log", l)
 	}
 	if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
 		t.Error(err)
@@ -110,8 +112,8 @@ func TestClaimUpgradesDirectoryWithoutPeersFile(t *testing.T) {
 	}
 }
 
-// The CLUSTER record persists across claims, even if a later claim has different options. A directory from before that
-// record existed yields the zero Cluster.
+// The CLUSTER record persists across claims, even if a later claim has different options. For a directory without that
+// record, as older versions wrote it, Cluster returns the zero value.
 func TestClusterRecordPersistsAcrossClaims(t *testing.T) {
 	o := Options{Dir: t.TempDir(), Cluster: "c", Node: 4, Joins: true}
 	c := mustClaim(t, o)
@@ -147,7 +149,7 @@ func TestDiskIDIsUniqueAndStable(t *testing.T) {
 			t.Fatal(err)
 		}
 		if c = mustClaim(t, o); c.Disk() != disk {
-			t.Fatalf("Disk() = %d, was %d", c.Disk(), disk)
+			t.Fatalf("after a restart: Disk() = %d, want the unchanged ID %d", c.Disk(), disk)
 		}
 	}
 }
@@ -174,13 +176,13 @@ func TestClaimUpgradesOlderFormats(t *testing.T) {
 			}
 			first.Close()
 			if next := mustClaim(t, o).Life(); next.Disk != l.Disk || !slices.Equal(next.Previous, []uint64{l.Nonce}) {
-				t.Errorf("the incarnation after %+v is %+v", l, next)
+				t.Errorf("Life() = %+v, then %+v after a restart; want the same disk ID and the first nonce in Previous", l, next)
 			}
 			if _, err := OpenPeerLives(o.Dir, slog.New(slog.DiscardHandler)); err != nil {
 				t.Errorf("OpenPeerLives() after the upgrade = %v", err)
 			}
 			if found, err := readIdentity(o.Dir); err != nil || found.written.system == "" {
-				t.Errorf("the identity is %+v, %v, want it to record the file system", found, err)
+				t.Errorf("readIdentity() = %+v, %v, want an identity that records the file system", found, err)
 			}
 		})
 	}
@@ -198,27 +200,27 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 	}{
 		{"cluster", nil, otherCluster, ErrWrongCluster, `cluster: found "demo", want "prod"`},
 		{"node", nil, otherNode, ErrWrongNode, "node: found 3, want 4"},
-		{"flipped identity", func(t *testing.T, dir string) { flip(t, filepath.Join(dir, identityName), 30) },
+		{"bit flipped in IDENTITY", func(t *testing.T, dir string) { flip(t, filepath.Join(dir, identityName), 30) },
 			same, ErrCorrupt, "checksum"},
-		{"flipped incarnation", func(t *testing.T, dir string) { flip(t, filepath.Join(dir, incarnationName), 37) },
+		{"bit flipped in INCARNATION", func(t *testing.T, dir string) { flip(t, filepath.Join(dir, incarnationName), 37) },
 			same, ErrCorrupt, "checksum"},
-		{"lost incarnation", func(t *testing.T, dir string) { remove(t, filepath.Join(dir, incarnationName)) },
+		{"INCARNATION missing", func(t *testing.T, dir string) { remove(t, filepath.Join(dir, incarnationName)) },
 			same, ErrCorrupt, "no INCARNATION"},
-		{"lost identity", func(t *testing.T, dir string) {
+		{"IDENTITY missing", func(t *testing.T, dir string) {
 			remove(t, filepath.Join(dir, identityName))
 			if err := os.MkdirAll(filepath.Join(LogDir(dir), "salvage"), 0o755); err != nil {
 				t.Fatal(err)
 			}
 		}, same, ErrCorrupt, "no IDENTITY"},
-		{"lost identity, with a custom state machine", func(t *testing.T, dir string) {
+		{"IDENTITY missing, with a custom state machine", func(t *testing.T, dir string) {
 			remove(t, filepath.Join(dir, identityName))
 			if err := os.Mkdir(OwnMachineDir(dir), 0o755); err != nil {
 				t.Fatal(err)
 			}
 		}, same, ErrCorrupt, "has machine but no IDENTITY"},
-		{"lost peers", func(t *testing.T, dir string) { remove(t, filepath.Join(dir, peersName)) },
+		{"PEERS missing", func(t *testing.T, dir string) { remove(t, filepath.Join(dir, peersName)) },
 			same, ErrCorrupt, "no PEERS"},
-		{"lost identity, with known peers", func(t *testing.T, dir string) {
+		{"IDENTITY missing, with known peers", func(t *testing.T, dir string) {
 			remove(t, filepath.Join(dir, identityName))
 			if err := writeRecordFile(dir, peersName, peersHeader, []field{{"2", "1 2 3"}}); err != nil {
 				t.Fatal(err)
@@ -231,7 +233,7 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, same, ErrCorrupt, "INCARNATION belongs to disk"},
-		{"later format", func(t *testing.T, dir string) {
+		{"newer format version", func(t *testing.T, dir string) {
 			if err := writeRecordFile(dir, identityName, "raftmark-identity 4", nil); err != nil {
 				t.Fatal(err)
 			}
@@ -254,7 +256,7 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 				t.Errorf("got a multi-line error: %q", err)
 			}
 			if after := readAll(t, o.Dir); fmt.Sprint(after) != fmt.Sprint(before) {
-				t.Errorf("directory changed: %v, was %v", after, before)
+				t.Errorf("the refused claim changed the directory: got %v, want %v", after, before)
 			}
 		})
 	}
@@ -320,7 +322,7 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 	defer holder.Wait()
 	defer holder.Process.Kill()
 	if line, err := bufio.NewReader(out).ReadString('\n'); line != "claimed\n" {
-		t.Fatalf("holder printed %q, %v", line, err)
+		t.Fatalf("the lock holder printed %q (error %v), want the line \"claimed\"", line, err)
 	}
 	_, err = NewClaim(o)
 	if wantText := fmt.Sprintf("held by process %d, want free", holder.Process.Pid); !errors.Is(err, ErrLocked) ||
@@ -335,7 +337,7 @@ func TestClaimLocksBetweenProcesses(t *testing.T) {
 }
 
 // The test kills a lock holder that has started a child process. An ordinary child does not keep the directory locked.
-// A child that inherited the lock's file descriptor does, until it exits.
+// A child that inherited the lock's file descriptor keeps it locked until the child exits.
 func TestChildProcessKeepsLockOnlyIfInherited(t *testing.T) {
 	if dir := os.Getenv("RAFTMARK_TEST_CHILD"); dir != "" {
 		c := mustClaim(t, testOptions(dir))
@@ -425,6 +427,7 @@ func TestOptionsRoundTripJSON(t *testing.T) {
 	}
 }
 
+// flipBit flips the lowest bit of the byte at offset in a file.
 func flip(t *testing.T, path string, offset int) {
 	t.Helper()
 	raw, err := os.ReadFile(path)

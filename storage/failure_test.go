@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Found must return if Pebble reports corruption while it opens, so that it can release its resources. Background would
-// exit the goroutine instead.
+// If Pebble reports corruption while it opens, Failure.Found must return, so that Pebble can release its resources. In
+// contrast, Failure.Background exits the calling goroutine.
 func TestFailureFoundReturnsDuringOpen(t *testing.T) {
 	f := storage.NewFailure("engine", slog.New(slog.DiscardHandler))
 	corruption := errors.New("bad checksum")
@@ -22,6 +22,6 @@ func TestFailureFoundReturnsDuringOpen(t *testing.T) {
 		return nil
 	})
 	if !errors.Is(err, corruption) || !<-returned {
-		t.Errorf("got %v, want the corruption error, and Found to return", err)
+		t.Errorf("Open() = %v, want the corruption error; Found must also return to its caller", err)
 	}
 }

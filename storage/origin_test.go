@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-// copyDir copies the files of a data directory into the directory to, which may already exist.
+// copyDir copies the files of a data directory into another directory, which may already exist.
 func copyDir(t *testing.T, from, to string) {
 	t.Helper()
 	entries, err := os.ReadDir(from)
@@ -78,7 +78,7 @@ func TestCopiedDirectoryIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, "IDENTITY is inode"},
-		{"a file replaced", func(t *testing.T, from, to string) {
+		{"IDENTITY replaced by a copy", func(t *testing.T, from, to string) {
 			copyDir(t, from, from+".copy")
 			if err := errors.Join(os.Rename(filepath.Join(from+".copy", identityName), filepath.Join(from, identityName)),
 				os.Symlink(from, to)); err != nil {
@@ -106,7 +106,7 @@ func TestCopiedDirectoryIsRefused(t *testing.T) {
 				t.Fatalf("NewClaim() = %v, want a one-line ErrCopied containing %q", err, c.wantText)
 			}
 			if after := readAll(t, to); fmt.Sprint(after) != fmt.Sprint(before) {
-				t.Errorf("a refused directory changed: %v, was %v", after, before)
+				t.Errorf("the refused claim changed the directory: got %v, want %v", after, before)
 			}
 		})
 	}
@@ -128,6 +128,7 @@ func TestDirectoryRestoredInPlaceIsRefused(t *testing.T) {
 	}
 }
 
+// With AdoptCopied, a node accepts (adopts) a copied directory. Later claims succeed without the option.
 func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	from, to := t.TempDir(), filepath.Join(t.TempDir(), "to")
 	original := mustClaim(t, testOptions(from))
@@ -141,7 +142,8 @@ func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	adopted := mustClaim(t, o)
 	if l := adopted.Life(); adopted.Adoptions() != 1 || l.Disk != original.Disk() ||
 		!slices.Equal(l.Previous, []uint64{original.Life().Nonce}) {
-		t.Errorf("Adoptions() = %d, Life() = %+v, want 1 and the successor of %+v", adopted.Adoptions(), l, original.Life())
+		t.Errorf("Adoptions() = %d, Life() = %+v, want 1 adoption and the incarnation that follows %+v", adopted.Adoptions(),
+			l, original.Life())
 	}
 	if !strings.Contains(log.String(), "copied data directory adopted") || !strings.Contains(log.String(), "adoptions=1") {
 		t.Errorf("the adoption was not logged: %s", &log)
@@ -157,22 +159,23 @@ func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	mustClaim(t, testOptions(from)).Close() // only peers can detect that two copies are in use
 }
 
-// An unknown inode or birth time matches any value, so a reboot or a file system without birth times raises no alarm.
+// A mark identifies a file by its inode number and birth time. An unknown (zero) attribute matches any value, so that a
+// reboot or a file system without birth times does not make a directory look copied.
 func TestMarkComparisonAndParsing(t *testing.T) {
 	known := mark{inode: 5, born: 7}
 	for _, same := range []mark{known, {}, {inode: 5}, {born: 7}} {
 		if same.differs(known) || known.differs(same) {
-			t.Errorf("%v differs from %v", same, known)
+			t.Errorf("%v and %v are reported as different files, want a match", same, known)
 		}
 	}
 	for _, other := range []mark{{inode: 6, born: 7}, {inode: 5, born: 8}, {inode: 6}, {born: 8}} {
 		if !other.differs(known) || !known.differs(other) {
-			t.Errorf("%v does not differ from %v", other, known)
+			t.Errorf("%v and %v match, want them reported as different files", other, known)
 		}
 	}
 	for _, m := range []mark{{}, known, {inode: 1<<64 - 1, born: 1763912345123456789}, {born: -1}} {
 		if got, err := parseMark(m.String()); err != nil || got != m {
-			t.Errorf("%v parsed as %v, %v", m, got, err)
+			t.Errorf("%v after formatting and parsing: got %v, %v, want the same value", m, got, err)
 		}
 	}
 	for _, text := range []string{"", "inode 5", "inode 0 born unknown", "inode x born unknown", "inode 5 born x"} {

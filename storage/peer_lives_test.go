@@ -12,6 +12,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
+// mustOpenPeers opens the PEERS file of dir, which records the disk ID and the newest incarnation (Life) of each peer.
 func mustOpenPeers(t *testing.T, dir string) *PeerLives {
 	t.Helper()
 	if err := needPeers(dir, true); err != nil { // normally done by NewClaim
@@ -63,11 +64,11 @@ func TestPeerIsAdmittedOnlyWithItsFirstDisk(t *testing.T) {
 	admit(4, 0, ErrOtherDisk)
 	for _, bad := range []Life{{Disk: 5, Incarnation: 1}, {Disk: 5, Nonce: 1}} {
 		if err := p.Admit(5, bad, true); err == nil || errors.Is(err, ErrOtherDisk) || errors.Is(err, ErrRolledBack) {
-			t.Errorf("Admit(5, %+v) = %v, want another error", bad, err)
+			t.Errorf("Admit(5, %+v) = %v, want an error other than ErrOtherDisk and ErrRolledBack", bad, err)
 		}
 	}
 	if err := p.Admit(raft.None, firstIncarnation(5), true); err == nil || errors.Is(err, ErrOtherDisk) {
-		t.Errorf("Admit(0, 5) = %v, want another error", err)
+		t.Errorf("Admit with node ID 0 = %v, want an error other than ErrOtherDisk", err)
 	}
 }
 
@@ -122,7 +123,8 @@ func TestPeerIsAdmittedAfterMissedIncarnations(t *testing.T) {
 	}
 }
 
-// A rolled-back peer stays refused, even after so many restarts that its handshake no longer shows the fork.
+// A rollback forks a peer's history of incarnations. The peer stays refused, even after so many restarts that its
+// handshake no longer lists the incarnations around the fork.
 func TestForkedPeerStaysRefused(t *testing.T) {
 	dir := t.TempDir()
 	original := lineage(firstIncarnation(9), 3)
@@ -139,13 +141,13 @@ func TestForkedPeerStaysRefused(t *testing.T) {
 			p = mustOpenPeers(t, dir)
 		}
 	}
-	for _, inc := range lineage(original[2], 10) { // the original lineage is still admitted
+	for _, inc := range lineage(original[2], 10) { // the original history is still admitted
 		if err := p.Admit(2, inc, true); err != nil {
-			t.Fatalf("Admit of the original lineage: %v", err)
+			t.Fatalf("Admit of an incarnation from the original history = %v, want nil", err)
 		}
 	}
 	if err := p.Admit(2, rolled[len(rolled)-1], true); !errors.Is(err, ErrRolledBack) {
-		t.Fatalf("Admit of the fork after the original = %v, want ErrRolledBack", err)
+		t.Fatalf("Admit of the forked history after the original history = %v, want ErrRolledBack", err)
 	}
 }
 
@@ -161,7 +163,7 @@ func TestLateHandshakeIsNotTreatedAsFork(t *testing.T) {
 		t.Errorf("Admit of the previous incarnation = %v, want ErrRolledBack", err)
 	}
 	if err := mustOpenPeers(t, dir).Admit(2, incs[len(incs)-1], true); err != nil {
-		t.Errorf("Admit of a much later incarnation = %v", err)
+		t.Errorf("Admit of a much later incarnation = %v, want nil", err)
 	}
 }
 
@@ -222,7 +224,7 @@ func TestOlderPeersFileIsRead(t *testing.T) {
 		t.Errorf("Admit with another disk = %v, want ErrOtherDisk", err)
 	}
 	if err := p.Admit(2, incs[1], true); err != nil {
-		t.Errorf("Admit = %v", err)
+		t.Errorf("Admit with the recorded disk = %v, want nil", err)
 	}
 	p = mustOpenPeers(t, dir)
 	if err := p.Admit(2, incs[0], true); !errors.Is(err, ErrRolledBack) {
@@ -261,7 +263,7 @@ func TestNonMemberIsCheckedButNotRecorded(t *testing.T) {
 		t.Errorf("Admit of a removed member's next incarnation = %v", err)
 	}
 	if after := readPeersFile(t, dir); after != before {
-		t.Errorf("the record changed to\n%swas\n%s", after, before)
+		t.Errorf("a non-member changed the PEERS file: got\n%swant\n%s", after, before)
 	}
 }
 
@@ -315,7 +317,7 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 			if err := os.RemoveAll(obstacle); err != nil {
 				t.Fatal(err)
 			}
-			for _, again := range []Life{inc, first, firstIncarnation(3)} { // first needs no write
+			for _, again := range []Life{inc, first, firstIncarnation(3)} { // admitting first needs no write
 				if got := p.Admit(2, again, true); got != err { //nolint:errorlint // must be the identical error
 					t.Errorf("Admit(%+v) after the failure = %v, want %v", again, got, err)
 				}
@@ -339,11 +341,11 @@ func TestPeersAreBounded(t *testing.T) {
 	}
 	p := mustOpenPeers(t, dir)
 	if err := p.Admit(1, firstIncarnation(1), true); err == nil || errors.Is(err, ErrOtherDisk) {
-		t.Errorf("Admit at the bound = %v, want another error", err)
+		t.Errorf("Admit of a new peer with PeersMax peers recorded = %v, want an error other than ErrOtherDisk", err)
 	}
 	known := Life{Disk: ^uint64(5), Incarnation: ^uint64(0), Nonce: ^uint64(0)}
 	if err := p.Admit(^raft.NodeID(5), known, true); err != nil {
-		t.Errorf("Admit of a known peer at the bound = %v", err)
+		t.Errorf("Admit of a known peer with PeersMax peers recorded = %v, want nil", err)
 	}
 }
 
@@ -419,10 +421,10 @@ func TestConcurrentAdmitAcceptsOneCandidate(t *testing.T) {
 					if err == nil {
 						count++
 					} else if !errors.Is(err, c.want) {
-						t.Errorf("Admit(%d, %d) = %v", node+1, i, err)
+						t.Errorf("node %d, candidate %d: Admit returned the unexpected error %v", node+1, i, err)
 					}
 					if later := again.Admit(raft.NodeID(node+1), c.inc(i), true); (later == nil) != (err == nil) {
-						t.Errorf("Admit(%d, %d) = %v after a restart, was %v", node+1, i, later, err)
+						t.Errorf("node %d, candidate %d: Admit = %v after a restart, but %v before it", node+1, i, later, err)
 					}
 				}
 				if count != 1 {

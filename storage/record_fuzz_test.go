@@ -49,6 +49,7 @@ func withValidChecksum(text string) string {
 	return body + checksumLine(body)
 }
 
+// checkRecordFiles writes content to every record file in dir, reads each back, and checks the round trips.
 func readRecords(t *testing.T, dir, content string) {
 	for _, name := range []string{identityName, incarnationName, peersName, clusterName} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
@@ -62,7 +63,7 @@ func readRecords(t *testing.T, dir, content string) {
 			t.Fatal(err)
 		}
 		if again, err := readCluster(dir); err != nil || again != c {
-			t.Errorf("%+v round-trips to %+v, %v", c, again, err)
+			t.Errorf("wrote the CLUSTER record %+v, but read back %+v (error %v)", c, again, err)
 		}
 	}
 	seen, err := readPeers(dir)
@@ -76,6 +77,6 @@ func readRecords(t *testing.T, dir, content string) {
 		t.Fatal(err)
 	}
 	if again, err := readPeers(dir); err != nil || !reflect.DeepEqual(again, seen) {
-		t.Errorf("%+v round-trips to %+v, %v", seen, again, err)
+		t.Errorf("wrote the PEERS record %+v, but read back %+v (error %v)", seen, again, err)
 	}
 }

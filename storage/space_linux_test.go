@@ -26,7 +26,7 @@ func TestSpaceUsesFragmentSize(t *testing.T) {
 			Space{FreeBytes: 4 << 20, TotalBytes: 4 << 30},
 		},
 		{
-			"no fragments", unix.Statfs_t{Bsize: 512, Blocks: 1 << 20, Bavail: 1 << 10},
+			"fragment size not reported", unix.Statfs_t{Bsize: 512, Blocks: 1 << 20, Bavail: 1 << 10},
 			Space{FreeBytes: 512 << 10, TotalBytes: 512 << 20},
 		},
 	} {

@@ -10,7 +10,7 @@ func TestMeasureSpaceOfMissingDirectoryUsesParent(t *testing.T) {
 	dir := t.TempDir()
 	parent, err := MeasureSpace(dir)
 	if err != nil || parent.FreeBytes == 0 || parent.TotalBytes < parent.FreeBytes {
-		t.Fatalf("got %+v, %v", parent, err)
+		t.Fatalf("MeasureSpace() = %+v, %v, want nonzero free space that does not exceed the total", parent, err)
 	}
 	missing, err := MeasureSpace(filepath.Join(dir, "a", "b"))
 	if err != nil || missing.TotalBytes != parent.TotalBytes {

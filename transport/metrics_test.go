@@ -48,13 +48,13 @@ func TestReasonsHaveNames(t *testing.T) {
 		seen["drop "+d.String()] = true
 	}
 	if seen["refusal "] || seen["drop "] || len(seen) != RefusalCount+DropCount {
-		t.Errorf("names are missing or not unique: %v", seen)
+		t.Errorf("got the refusal and drop reasons %v, want a unique, non-empty name for each", seen)
 	}
 	err := Refused(RefusedStale, "incarnation %d", 3)
 	if got, want := err.Error(), "refused: stale_incarnation: incarnation 3"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if got := ReasonOf(err); got != RefusedStale {
-		t.Errorf("reason %v, want %v", got, RefusedStale)
+		t.Errorf("ReasonOf() = %v, want %v", got, RefusedStale)
 	}
 }

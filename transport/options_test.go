@@ -29,7 +29,7 @@ func TestDefaultsAreValidAndSurviveJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got = got.WithDefaults(); !reflect.DeepEqual(got, o) {
-		t.Errorf("after JSON: got %+v, want %+v", got, o)
+		t.Errorf("after a JSON round trip: got %+v, want %+v", got, o)
 	}
 }
 
@@ -72,7 +72,7 @@ func TestClusterNames(t *testing.T) {
 		"": false, ".": false, "a..b": false, "a.": false, "a b": false, "a/b": false, strings.Repeat("x", 65): false,
 	} {
 		if err := ValidateCluster(name); (err == nil) != ok {
-			t.Errorf("ValidateCluster(%q) = %v, want ok %v", name, err, ok)
+			t.Errorf("ValidateCluster(%q) = %v; success expected: %v", name, err, ok)
 		}
 	}
 }
@@ -84,7 +84,7 @@ func TestPlaintextRequiresLoopback(t *testing.T) {
 	} {
 		err := CheckLoopback(address)
 		if (err == nil) != ok || (err != nil && !errors.Is(err, ErrPlaintext)) {
-			t.Errorf("CheckLoopback(%q) = %v, want ok %v", address, err, ok)
+			t.Errorf("CheckLoopback(%q) = %v; success expected: %v", address, err, ok)
 		}
 	}
 	if err := CheckLoopback("no port"); err == nil {

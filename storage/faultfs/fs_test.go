@@ -18,6 +18,7 @@ import (
 
 const waitTimeout = time.Minute
 
+// must wraps the results of a call. The returned function fails the test on an error, and returns the value otherwise.
 func must[T any](v T, err error) func(testing.TB) T {
 	return func(t testing.TB) T {
 		t.Helper()
@@ -106,7 +107,7 @@ func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 			for name, call := range named {
 				err, want := call(), failing == op || failing == Any
 				if want != errors.Is(err, syscall.EIO) || !want && err != nil {
-					t.Errorf("rule for %s: %s: got %v, want EIO: %v", failing, name, err, want)
+					t.Errorf("with an error rule for %s: %s returned %v; EIO expected: %v", failing, name, err, want)
 				}
 				if want {
 					hits++
@@ -117,7 +118,7 @@ func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 			t.Errorf("rule for %s: %d hits, want %d", failing, got, hits)
 		}
 		if entries := must(os.ReadDir(filepath.Join(dir, "log")))(t); failing == Any && len(entries) != 5 {
-			t.Errorf("failed operations left %v, want only the original files", entries)
+			t.Errorf("after all operations failed: the directory contains %v, want only the 5 original files", entries)
 		}
 	}
 }
@@ -149,10 +150,10 @@ func TestErrorRuleReturnsErrnoAndSkipsOperation(t *testing.T) {
 		t.Errorf("Write = %d, %v, want 0 bytes and ENOSPC for %s", n, err, name)
 	}
 	if err := errors.Join(file.Sync(), file.Close()); err != nil {
-		t.Errorf("a rule for kv/ hit log/: %v", err)
+		t.Errorf("the rule for kv/ affected a file in log/: %v", err)
 	}
 	if data := must(os.ReadFile(name))(t); len(data) != 0 {
-		t.Errorf("%q was written", data)
+		t.Errorf("after the failed write: the file contains %q, want it empty", data)
 	}
 	dirFile := must(f.OpenDir(filepath.Join(dir, "kv")))(t)
 	if err := dirFile.Sync(); !errors.Is(err, syscall.EIO) {
@@ -175,11 +176,11 @@ func TestShortWriteStoresHalfTheData(t *testing.T) {
 		t.Errorf("WriteAt = %d, %v, want 2 bytes and ENOSPC", n, err)
 	}
 	if _, err := file.Write([]byte("!")); err != nil {
-		t.Errorf("after Count: %v", err)
+		t.Errorf("Write after the rule reached its Count = %v, want nil", err)
 	}
 	_ = file.Close()
 	if data := string(must(os.ReadFile(name))(t)); data != "ABole,12!" {
-		t.Errorf("the file contains %q", data)
+		t.Errorf("the file contains %q, want only the first half of each short write", data)
 	}
 }
 
@@ -192,10 +193,10 @@ func TestRulesCountMatchesAndHits(t *testing.T) {
 	defer func() { _ = file.Close() }()
 	for i := range 10 {
 		if err, failed := file.Sync(), i >= 2 && i < 5; (err != nil) != failed {
-			t.Errorf("sync %d: %v, want failure %v", i, err, failed)
+			t.Errorf("sync %d returned %v; error expected: %v", i, err, failed)
 		}
 	}
-	want := []struct{ matched, hits int64 }{{10, 10}, {10, 3}, {8, 8}} // Create and the 7 successful syncs
+	want := []struct{ matched, hits int64 }{{10, 10}, {10, 3}, {8, 8}} // the last rule sees Create and 7 successful syncs
 	for i, r := range f.Rules() {
 		if r.Matched != want[i].matched || r.Hits != want[i].hits {
 			t.Errorf("rule %d: %d matched, %d hits, want %+v", i, r.Matched, r.Hits, want[i])
@@ -237,12 +238,12 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 				t.Errorf("%d hits while blocked, want 2", hits)
 			}
 			release(f)
-			held.Wait() // hangs until the test times out if they are not released
+			held.Wait() // hangs if the blocked syncs are not released
 			if left := f.Rules(); len(left) != 0 {
-				t.Errorf("%s left %v", name, left)
+				t.Errorf("after %s: Rules() = %v, want none", name, left)
 			}
 			if err := f.Add(rule); (name == "Close") != errors.Is(err, ErrClosed) {
-				t.Errorf("Add after %s = %v", name, err)
+				t.Errorf("Add after %s = %v, want ErrClosed after Close and nil after Clear", name, err)
 			}
 		}
 	}
@@ -255,7 +256,7 @@ func TestDelayRuleDelaysOperation(t *testing.T) {
 	defer func() { _ = file.Close() }()
 	begin := time.Now()
 	if err := file.Sync(); err != nil || time.Since(begin) < delay {
-		t.Errorf("a delayed sync: %v after %v", err, time.Since(begin))
+		t.Errorf("Sync returned %v after %v, want nil after at least the rule's delay", err, time.Since(begin))
 	}
 }
 
@@ -339,7 +340,7 @@ func TestInvalidRulesAreRejected(t *testing.T) {
 			t.Errorf("Add(%+v) = %v, want %q", r, err, want)
 		}
 		if left := f.Rules(); len(left) != 0 {
-			t.Errorf("a refused rule left %v", left)
+			t.Errorf("after the rejected Add: Rules() = %v, want none", left)
 		}
 	}
 	f := New(nil)
@@ -349,7 +350,7 @@ func TestInvalidRulesAreRejected(t *testing.T) {
 		}
 	}
 	if err := f.Add(Rule{Op: Sync, Action: Error}); err == nil || !strings.Contains(err.Error(), "want at most 64") {
-		t.Errorf("one rule too many: %v", err)
+		t.Errorf("Add beyond RulesMax = %v, want an error that states the limit", err)
 	}
 }
 
@@ -371,7 +372,7 @@ func TestRulesAsJSON(t *testing.T) {
 		t.Errorf("got %s, want %s", state, want)
 	}
 	if err := json.Unmarshal([]byte(`{"delay":"fast"}`), &r); err == nil || !strings.Contains(err.Error(), "20ms") {
-		t.Errorf("delay fast: %v", err)
+		t.Errorf("Unmarshal of an invalid delay = %v, want an error with an example duration", err)
 	}
 }
 
@@ -382,16 +383,16 @@ func TestUnwrapAndPaths(t *testing.T) {
 		t.Error("vfs.Root does not return the wrapped file system")
 	}
 	if got := f.PathJoin("a", "b"); f.PathDir(got) != "a" || f.PathBase(got) != "b" {
-		t.Errorf("PathJoin = %q", got)
+		t.Errorf("PathJoin(a, b) = %q, want a path with the directory a and the base name b", got)
 	}
 	if _, err := f.Open("missing"); !errors.Is(err, fs.ErrNotExist) {
-		t.Errorf("Open = %v", err)
+		t.Errorf("Open of a missing file = %v, want ErrNotExist", err)
 	}
 	file := must(f.Create("a", vfs.WriteCategoryUnspecified))(t)
 	if _, err := file.Write([]byte("abc")); err != nil {
 		t.Fatal(err)
 	}
 	if data, err := io.ReadAll(must(f.Open("a"))(t)); err != nil || len(data) != 3 {
-		t.Errorf("read %q, %v", data, err)
+		t.Errorf("ReadAll() = %q, %v, want the 3 written bytes", data, err)
 	}
 }

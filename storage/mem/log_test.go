@@ -36,6 +36,7 @@ func newLog(t *testing.T, o Options) *Log {
 	return l
 }
 
+// makeSpan returns n entries of the given term that follow prev.
 func span(prev raft.EntryID, term raft.Term, n int) raft.Span {
 	s := raft.Span{Prev: prev}
 	for range n {
@@ -44,6 +45,7 @@ func span(prev raft.EntryID, term raft.Term, n int) raft.Span {
 	return s
 }
 
+// mustAppend appends s, and returns the function that waits until the append is durable.
 func mustAppend(t *testing.T, l *Log, s raft.Span) func() error {
 	t.Helper()
 	wait, err := l.Append(nil, []raft.Span{s})
@@ -71,10 +73,10 @@ func TestManualSyncControlsDurability(t *testing.T) {
 		go func() { done <- first() }()
 		synctest.Wait()
 		if len(done) != 0 {
-			t.Fatal("a wait returned before Sync")
+			t.Fatal("the append was reported as durable before Sync")
 		}
 		if got := mustLoad(t, l.Crash(0, 1)).Last; got != (raft.EntryID{}) {
-			t.Errorf("crash before Sync keeps %v, want nothing", got)
+			t.Errorf("after a crash before Sync: the last entry is %v, want an empty log", got)
 		}
 		if err := l.Sync(); err != nil {
 			t.Fatal(err)
@@ -84,18 +86,18 @@ func TestManualSyncControlsDurability(t *testing.T) {
 		}
 		second := mustAppend(t, l, span(raft.EntryID{Term: 1, Index: 1}, 2, 4))
 		if got, want := mustLoad(t, l.Crash(0, 1)).Last, (raft.EntryID{Term: 1, Index: 2}); got != want {
-			t.Errorf("crash between syncs keeps %v, want %v", got, want)
+			t.Errorf("after a crash between two syncs: the last entry is %v, want %v", got, want)
 		}
 		if got, want := mustLoad(t, l.Crash(100, 1)).Last, (raft.EntryID{Term: 2, Index: 5}); got != want {
-			t.Errorf("crash without data loss keeps %v, want %v", got, want)
+			t.Errorf("after a crash without data loss: the last entry is %v, want %v", got, want)
 		}
 		cause := errors.New("broken")
 		l.Fail(cause)
 		if err := second(); !errors.Is(err, cause) {
-			t.Errorf("wait after Fail = %v, want %v", err, cause)
+			t.Errorf("waiting for an append after Fail returned %v, want %v", err, cause)
 		}
 		if got, want := mustLoad(t, l.Crash(100, 1)).Last, (raft.EntryID{Term: 1, Index: 2}); got != want {
-			t.Errorf("crash after Fail keeps %v, want %v", got, want)
+			t.Errorf("after Fail and a crash: the last entry is %v, want %v", got, want)
 		}
 	})
 }
@@ -113,7 +115,7 @@ func TestSyncDelay(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got, want := time.Since(start), time.Second+time.Duration(i)*time.Second/2; got != want {
-				t.Errorf("wait %d took %v, want %v", i, got, want)
+				t.Errorf("append %d became durable after %v, want %v", i, got, want)
 			}
 		}
 	})

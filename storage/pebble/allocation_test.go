@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// The race detector and the invariant checks also allocate, so make race runs this test separately without them.
+// The race detector and the invariant checks also allocate, so `make race` runs this test separately with both off.
 
 // TestAppendAllocates bounds the number of allocations per append.
 func TestAppendAllocates(t *testing.T) {

@@ -19,7 +19,8 @@ func snapshotAt(term raft.Term, index raft.Index) raft.Snapshot {
 	}
 }
 
-// appendLarge appends one run of 4 entries that fills about a third of a memtable, and returns the last entry's ID.
+// appendLarge appends one run (a batch of entries stored under one Pebble key) of 4 entries, which fills about a third
+// of a memtable. It returns the last entry's ID.
 func appendLarge(t *testing.T, l *Log, last raft.EntryID) raft.EntryID {
 	t.Helper()
 	s := testSpan(last, 1, 4)
@@ -36,8 +37,8 @@ func appendLarge(t *testing.T, l *Log, last raft.EntryID) raft.EntryID {
 	return s.Last()
 }
 
-// TestCompactRewritesNothing checks that a repeatedly compacted log uses bounded disk space, and that Pebble's own
-// compactions rewrite only hard states.
+// TestCompactRewritesNothing checks that a repeatedly compacted Raft log uses bounded disk space. Pebble's internal
+// compactions must rewrite only hard states, never log entries.
 func TestCompactRewritesNothing(t *testing.T) {
 	fs := vfs.NewMem()
 	l := openTest(t, fs)
@@ -56,7 +57,7 @@ func TestCompactRewritesNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if i == 50 { // also across a restart
+		if i == 50 { // restart once, halfway through
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}
@@ -70,7 +71,8 @@ func TestCompactRewritesNothing(t *testing.T) {
 		t.Fatalf("%d bytes flushed, too few for the test", flushed)
 	}
 	if compacted := m.Total().TableBytesCompacted; compacted*50 > flushed {
-		t.Errorf("compactions wrote %d bytes for %d flushed, want nearly none\n%s", compacted, flushed, m)
+		t.Errorf("Pebble compactions wrote %d bytes after flushes of %d bytes, want at most 2 percent\n%s", compacted,
+			flushed, m)
 	}
 	if size := m.Total().TablesSize; size > 5<<20 {
 		t.Errorf("tables have %d bytes, want at most 5 MiB for a log of about 0.6 MiB\n%s", size, m)
@@ -94,11 +96,12 @@ func TestCompactDoesNotFlushMemtables(t *testing.T) {
 		}
 	}
 	if after := l.db.Metrics().Flush.Count; after != before {
-		t.Errorf("%d flushes, want none", after-before)
+		t.Errorf("Compact caused %d memtable flushes, want none", after-before)
 	}
 }
 
-// The log is compacted to (10, 20], but its obsolete runs are still stored. Each case corrupts it and loads it.
+// The log is compacted to the index range (10, 20], but the runs before that range are still stored. Each case corrupts
+// the log and then loads it. The start record stores the position up to which the log is compacted.
 func TestLoadDetectsCorruptionInCompactedLog(t *testing.T) {
 	cases := []struct {
 		name    string
@@ -153,12 +156,12 @@ func TestCorruptStartRecordIsDetected(t *testing.T) {
 		bad := bytes.Clone(good)
 		bad[bit/8] ^= 1 << (bit % 8)
 		if got, err := openFirst(bad); !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
-			t.Fatalf("bit %d flipped: %+v, %v", bit, got, err)
+			t.Fatalf("bit %d flipped: openFirst() = %+v, %v, want ErrCorrupt or ErrFormat", bit, got, err)
 		}
 	}
 	for size := range good {
 		if got, err := openFirst(good[:size]); !errors.Is(err, storage.ErrCorrupt) {
-			t.Fatalf("truncated to %d bytes: %+v, %v", size, got, err)
+			t.Fatalf("truncated to %d bytes: openFirst() = %+v, %v, want ErrCorrupt", size, got, err)
 		}
 	}
 }

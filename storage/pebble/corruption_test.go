@@ -43,7 +43,8 @@ func testSpan(prev raft.EntryID, term raft.Term, n int) raft.Span {
 	return s
 }
 
-// fill appends runs of 4 entries and returns the last entry's ID.
+// appendRuns appends the given number of runs of 4 entries, and returns the last entry's ID. A run is a batch of
+// entries stored under one Pebble key.
 func fill(t *testing.T, l *Log, runs int) raft.EntryID {
 	t.Helper()
 	var last raft.EntryID
@@ -186,21 +187,22 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 			flipBit(t, clone, wal, offset)
 			got, err := reload(o, clone)
 			if err != nil && !errors.Is(err, storage.ErrCorrupt) {
-				t.Fatalf("prime %d: bit flipped at %d of %d: %v, want ErrCorrupt", primeBytes, offset, used, err)
+				t.Fatalf("WALPrimeBytes %d: bit flipped at offset %d of %d: got %v, want ErrCorrupt", primeBytes, offset, used, err)
 			}
 			if err == nil && got != last {
 				if silent++; silent < 10 {
-					t.Errorf("prime %d: bit flipped at %d of %d: log ends at %v, want %v or an error",
+					t.Errorf("WALPrimeBytes %d: bit flipped at offset %d of %d: the log ends at %v, want %v or an error",
 						primeBytes, offset, used, got, last)
 				}
 			}
 		}
 		if silent > 0 {
-			t.Errorf("prime %d: %d silent losses", primeBytes, silent)
+			t.Errorf("WALPrimeBytes %d: %d bit flips lost entries without an error", primeBytes, silent)
 		}
 	}
 }
 
+// reload opens, loads and closes a log, and returns the ID of its last entry.
 func reload(o storage.Options, fs vfs.FS) (raft.EntryID, error) {
 	l, err := OpenFS(o, fs)
 	if err != nil {
@@ -282,18 +284,19 @@ func TestAnyFailedWriteStopsLog(t *testing.T) {
 			acknowledged, err := runUntilFailure(o, newFaultyFS(fs, fault), runs)
 			finished = err == nil
 			if err != nil && !errors.Is(err, syscall.EIO) && !strings.Contains(err.Error(), syscall.EIO.Error()) {
-				t.Fatalf("fault at %d: %v, want EIO", k, err)
+				t.Fatalf("failing after %d operations: got %v, want EIO", k, err)
 			}
 			crashed := fs.CrashClone(vfs.CrashCloneCfg{})
 			got, err := reload(o, crashed)
 			if err != nil {
-				t.Fatalf("fault at %d: load after a crash: %v", k, err)
+				t.Fatalf("failing after %d operations: load after a crash: %v", k, err)
 			}
 			if got.Index < acknowledged.Index {
-				t.Fatalf("fault at %d: log ends at %v, %v was acknowledged", k, got, acknowledged)
+				t.Fatalf("failing after %d operations: the log ends at %v, want at least the acknowledged entry %v", k, got,
+					acknowledged)
 			}
 			if finished && acknowledged.Index != runs*4 {
-				t.Fatalf("no fault: %v acknowledged", acknowledged)
+				t.Fatalf("without a fault: the last acknowledged entry is %v, want all entries acknowledged", acknowledged)
 			}
 			reused += fault.hitReused
 		}
@@ -315,7 +318,8 @@ func runUntilFailure(o storage.Options, fs vfs.FS, runs int) (acknowledged raft.
 	}
 	filler := make([]byte, 24<<10)
 	for range runs {
-		// The entries are large enough to fill memtables, so background flushes fail too. The next append reports that.
+		// The entries are large enough to fill memtables, so background flushes fail too. The next append reports the error
+		// of a failed flush.
 		s := testSpan(acknowledged, 1, 4)
 		for i := range s.Entries {
 			s.Entries[i].Data = append(s.Entries[i].Data, filler...)

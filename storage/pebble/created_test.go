@@ -23,7 +23,7 @@ func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
 	}{
 		{"voted", storage.SyncFsync, true, everything},
 		{"voted, without sync", storage.SyncNone, true, everything},
-		{"only loaded", storage.SyncFsync, false, everything},
+		{"loaded, but never written", storage.SyncFsync, false, everything},
 		{"log removed, watermark kept", storage.SyncFsync, true, everything[:1]},
 		{"watermark of an empty log removed", storage.SyncFsync, false, everything[1:]},
 	} {

@@ -29,7 +29,7 @@ type preallocErrorFile struct {
 
 func (f preallocErrorFile) Preallocate(int64, int64) error { return f.err }
 
-// A failed preallocation stops the node only after an I/O error, not if space is short or the call is unsupported.
+// A failed preallocation stops the node only if it is an I/O error. A full disk or an unsupported call is ignored.
 func TestPreallocationIsAHint(t *testing.T) {
 	for _, c := range []struct {
 		err   error
@@ -45,7 +45,7 @@ func TestPreallocationIsAHint(t *testing.T) {
 		}
 		_ = file.Preallocate(0, 1<<20)
 		if got := failure.Get(); (got != nil) != c.stops {
-			t.Errorf("Preallocate returned %v: got failure %v, want a failure: %v", c.err, got, c.stops)
+			t.Errorf("Preallocate returned %v: the recorded failure is %v; failure expected: %v", c.err, got, c.stops)
 		}
 		if err := file.Close(); err != nil {
 			t.Fatal(err)

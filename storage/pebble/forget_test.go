@@ -11,7 +11,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The test appends many memtables' worth of entries, but compacts the log before each memtable is full.
+// The test appends many memtables' worth of entries, but compacts the log before each memtable is full. Compact deletes
+// the obsolete entries from the memtable, so few of them are flushed to SSTables. The forgetOff tuning disables that
+// deletion.
 func TestCompactedRunsInMemoryNeverReachATable(t *testing.T) {
 	written := func(tn tuning) int64 {
 		disk := &countingFS{FS: vfs.NewMem()}
@@ -38,12 +40,14 @@ func TestCompactedRunsInMemoryNeverReachATable(t *testing.T) {
 	}
 	with, without := written(tuning{}), written(tuning{forgetOff: true})
 	t.Logf("bytes written to tables: %d, or %d with forgetOff", with, without)
-	// A delayed flush merges two memtables, and omits the runs of the first that the second deletes.
+	// A delayed flush merges two memtables, and omits entries of the first memtable that the second one deletes. Even with
+	// forgetOff, not all bytes therefore reach SSTables.
 	if appended := int64(400 * 100 * benchDataBytes); without < appended/2 {
 		t.Errorf("with forgetOff, only %d of %d appended bytes reached tables, too few for the test", without, appended)
 	}
 	if with > without/3 {
-		t.Errorf("%d bytes reached tables, want at most a third of the %d with forgetOff", with, without)
+		t.Errorf("%d bytes were written to tables, want at most a third of the %d bytes written with forgetOff", with,
+			without)
 	}
 }
 
@@ -73,12 +77,13 @@ func TestLargeLogIsNotMerged(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := disk.tables.Load(); got > bytes*11/10 {
-		t.Errorf("%d bytes written to tables for %d appended, so compactions rewrote runs", got, bytes)
+		t.Errorf("%d bytes were written to tables for %d appended bytes, want at most 10 percent more", got, bytes)
 	}
 }
 
-// TestCompactAtEveryRunBoundary compacts a log in two steps, starting at every index and with every number of runs
-// already flushed. It then reopens the log, both after Close and after a crash.
+// TestCompactAtEveryRunBoundary compacts a log twice, first to one index and then to a later one. It varies both
+// indexes, and the number of runs (batches of entries under one Pebble key) that are already flushed. It then reopens
+// the log, both after Close and after a crash.
 func TestCompactAtEveryRunBoundary(t *testing.T) {
 	const runs, each = 6, 3
 	for flushed := range runs + 1 {
@@ -124,6 +129,7 @@ func openLoaded(t *testing.T, fs vfs.FS) *Log {
 	return l
 }
 
+// appendAndWait appends s and waits until it is durable.
 func appendWait(t *testing.T, l *Log, s raft.Span) {
 	t.Helper()
 	wait, err := l.Append(nil, []raft.Span{s})
@@ -146,7 +152,7 @@ func compactTo(t *testing.T, l *Log, index raft.Index) {
 func checkLog(t *testing.T, l *Log, first raft.Index, last raft.EntryID) {
 	t.Helper()
 	if l.state.First.Index != first || l.state.Last != last {
-		t.Fatalf("log (%v, %v], want (%d, %v]", l.state.First, l.state.Last, first, last)
+		t.Fatalf("the log covers (%v, %v], want (%d, %v]", l.state.First, l.state.Last, first, last)
 	}
 	if first < last.Index {
 		span, err := l.Read(first, last.Index, 1<<20)
@@ -154,7 +160,7 @@ func checkLog(t *testing.T, l *Log, first raft.Index, last raft.EntryID) {
 			t.Fatal(err)
 		}
 		if got := span.Last(); got != last || span.Prev.Index != first {
-			t.Fatalf("read (%v, %v], want (%d, %v]", span.Prev, got, first, last)
+			t.Fatalf("Read returned the range (%v, %v], want (%d, %v]", span.Prev, got, first, last)
 		}
 	}
 	appendWait(t, l, benchSpan(last, 1))

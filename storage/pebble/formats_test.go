@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Open detects a newer layout version in the table with the guard key, before it opens Pebble or claims the directory.
-// internal/testkit/stored tests the other formats.
+// The guard key stores the version of the log's key layout. Open must detect a newer version there before it opens
+// Pebble or locks the directory. Package internal/testkit/stored tests the versions of the other stored formats.
 func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 	o := storage.Options{Dir: t.TempDir(), Cluster: "c", Node: 1, WALPrimeBytes: storage.WALPrimeOff}
 	l, err := Open(o)
@@ -54,7 +54,7 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 	}
 }
 
-// listing returns names and contents of all files in dir.
+// dirContents returns the names and contents of all files in dir.
 func listing(t *testing.T, dir string) (all []string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, entry os.DirEntry, err error) error {

@@ -9,7 +9,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzRun decodes arbitrary bytes as a run of the log, both unchanged and with a corrected checksum.
+// FuzzRun decodes arbitrary bytes as a run (a batch of log entries stored under one Pebble key), both unchanged and
+// with a corrected checksum.
 func FuzzRun(f *testing.F) {
 	entries := []raft.Entry{{Term: 3, Kind: raft.EntryNoop}, {Term: 4, Kind: raft.EntryCommand, Data: []byte("x")}}
 	run := raft.AppendEntries(make([]byte, runHeaderBytes), entries)
@@ -32,7 +33,7 @@ func openRunTwice(t *testing.T, key, value []byte) {
 	var h runHeader
 	var entries []raft.Entry
 	var err error
-	limit := 2*(len(value)+len(value)/3*raft.EntryOverheadBytes) + allocation.Slack // same accounting as the size limits
+	limit := 2*(len(value)+len(value)/3*raft.EntryOverheadBytes) + allocation.Slack // as raft's size limits count
 	allocation.AtMost(t, limit, func() {
 		var encoded []byte
 		if h, encoded, err = openRun(key, value); err == nil {
@@ -46,6 +47,7 @@ func openRunTwice(t *testing.T, key, value []byte) {
 	sealRun(h, again)
 	got, _, err := openRun(key, again)
 	if err != nil || got != h || len(again) > len(value) {
-		t.Errorf("run %+v round-trips to %+v, %v", h, got, err)
+		t.Errorf("the run header %+v was encoded and decoded as %+v (error %v), want the same header and no larger encoding",
+			h, got, err)
 	}
 }

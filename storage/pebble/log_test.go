@@ -57,7 +57,7 @@ func memDisk(fs *vfs.MemFS, primeBytes int) storagetest.Disk {
 	return sweep.Disk(fs, func(fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) })
 }
 
-// fault fails writes and syncs with err, starting after a given number of them.
+// faultInjector fails writes and syncs with err, after a given number of them have succeeded.
 type fault struct {
 	mu        sync.Mutex
 	err       error

@@ -14,14 +14,14 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// crashClone returns the disk after a crash that keeps percent of the unsynced data. 100 simulates a process crash, and
-// anything less a power loss.
+// crashClone returns a copy of the disk after a crash that keeps the given percentage of the unsynced data. 100
+// simulates a process crash, and anything less a power loss.
 func crashClone(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
 }
 
-// writeLog opens a log on fs and appends runs of 4 entries, waiting for each. It returns the open log and the last
-// entry's ID.
+// writeLog opens a log on fs and appends runs (batches) of 4 entries, waiting for each. It returns the open log and the
+// last entry's ID.
 func writeLog(t *testing.T, o storage.Options, fs vfs.FS, runs int) (*Log, raft.EntryID) {
 	t.Helper()
 	l, err := OpenFS(o, fs)
@@ -32,7 +32,8 @@ func writeLog(t *testing.T, o storage.Options, fs vfs.FS, runs int) (*Log, raft.
 	return l, fill(t, l, runs)
 }
 
-// TestLostWALRecordIsDetected corrupts each of the last three WAL records in turn. The watermark must reveal the loss.
+// TestLostWALRecordIsDetected corrupts each of the last three WAL records in turn. The watermark, a separate file that
+// records how far the log was durable, must reveal the loss. Load then sets HardState.Recover to the last lost entry.
 func TestLostWALRecordIsDetected(t *testing.T) {
 	o := testOptions("/node")
 	o.WatermarkSyncInterval = storage.WatermarkSyncIntervalMax // disables background syncs of the watermark
@@ -47,7 +48,7 @@ func TestLostWALRecordIsDetected(t *testing.T) {
 		flipBit(t, clone, wal, at)
 		got := mustReload(t, o, clone)
 		if got.HardState.Recover != last || got.Last.Index != want-4 {
-			t.Errorf("record %d from the end corrupted: %+v, want to recover up to %v", back, got, last)
+			t.Errorf("record %d from the end corrupted: got state %+v, want Recover = %v", back, got, last)
 		}
 	}
 	// A power loss drops the unsynced watermark, so corruption of the last record looks like a torn write.
@@ -111,7 +112,8 @@ func TestVoteSurvivesLossOfWAL(t *testing.T) {
 			loseWAL(t, clone)
 			got := mustReload(t, o, clone).HardState
 			if got.Term != term || got.Vote != vote || got.Recover == (raft.EntryID{}) {
-				t.Errorf("term %d, vote %d: after the loss %+v", term, vote, got)
+				t.Errorf("WAL lost at term %d, vote %d: got hard state %+v, want that term and vote, and Recover set", term, vote,
+					got)
 			}
 			if got.Recover != last && last != (raft.EntryID{}) {
 				t.Errorf("term %d: Recover = %v, want %v", term, got.Recover, last)
@@ -158,7 +160,8 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	o := testOptions("/node")
 	ten := raft.EntryID{Term: 2, Index: 10}
 	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: preLoss}, Last: ten}
-	// A second loss also erases the record of the first. Recover must still cover the first loss, which was larger.
+	// A second loss also erases the WAL record of the first loss. Recover must still cover the first loss, which was
+	// larger.
 	again := crashClone(fs, 0, 1)
 	l := openTest(t, again)
 	defer l.Close()
@@ -167,11 +170,11 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	again = crashClone(again, 100, 1)
 	loseWAL(t, again)
 	if got := mustReload(t, o, again); got.HardState != want.HardState || got.Last != want.Last {
-		t.Fatalf("after a second loss %+v, want %+v", got, want)
+		t.Fatalf("after a second loss: got state %+v, want %+v", got, want)
 	}
 	for range 3 {
 		if got := mustReload(t, o, fs); got.HardState != want.HardState || got.Last != want.Last {
-			t.Fatalf("after a loss %+v, want %+v", got, want)
+			t.Fatalf("after a loss: got state %+v, want %+v", got, want)
 		}
 		fs = crashClone(fs, 0, 1)
 	}
@@ -182,12 +185,12 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2, Recover: preLoss}, testSpan(ten, 5, 4))
 	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2})
 	if got := mustReload(t, o, crashClone(fs, 0, 1)); got.HardState != (raft.HardState{Term: 5, Vote: 2}) {
-		t.Fatalf("after the recovery %+v", got)
+		t.Fatalf("after the recovery: got state %+v, want term 5, vote 2 and Recover cleared", got)
 	}
 	loseWAL(t, fs)
 	got := mustReload(t, o, crashClone(fs, 100, 1))
 	if now := (raft.EntryID{Term: 5, Index: 14}); got.HardState.Recover != now || got.HardState.Term != 5 {
-		t.Errorf("after another loss %+v, want to recover up to %v", got, now)
+		t.Errorf("after another loss: got state %+v, want term 5 and Recover = %v", got, now)
 	}
 }
 
@@ -207,7 +210,7 @@ func TestRolledBackLogIsDetected(t *testing.T) {
 	writeFile(t, mixed, testWatermark, readFile(t, crashClone(before, 100, 1), testWatermark))
 	got := mustReload(t, o, before)
 	if hs := got.HardState; hs.Recover != s.Last() || hs.Term != 3 || hs.Vote != 3 || got.Last != early {
-		t.Errorf("log rolled back: %+v, want to recover up to %v", got, s.Last())
+		t.Errorf("log rolled back: got state %+v, want Recover = %v", got, s.Last())
 	}
 	// A missing log directory also counts as a rollback.
 	if err := fs.RemoveAll(storage.LogDir("/node")); err != nil {
@@ -215,7 +218,7 @@ func TestRolledBackLogIsDetected(t *testing.T) {
 	}
 	got = mustReload(t, o, fs)
 	if hs := got.HardState; hs.Recover != s.Last() || hs.Term != 3 || hs.Vote != 3 || got.Last != (raft.EntryID{}) {
-		t.Errorf("log removed: %+v, want to recover up to %v", got, s.Last())
+		t.Errorf("log removed: got state %+v, want Recover = %v", got, s.Last())
 	}
 }
 
@@ -236,7 +239,7 @@ func TestLaggingWatermarkIsAccepted(t *testing.T) {
 	}
 	defer l.Close()
 	if got := mustLoad(t, l); got.HardState.Recover != (raft.EntryID{}) || got.Last.Index != 25 {
-		t.Errorf("%+v, want 25 entries and no reported loss", got)
+		t.Errorf("Load() = %+v, want 25 entries and no reported loss", got)
 	}
 	// The node acts on the loaded entries, so the watermark must cover them from now on.
 	m, err := watermark.Newest(crashClone(fs, 0, 1), "/node")
@@ -285,8 +288,8 @@ func TestChainHashCoversBatchContents(t *testing.T) {
 	}
 }
 
-// Two logs have the same final contents, but differed in one byte of an overwritten entry. One must reject the other's
-// watermark.
+// Two logs have the same final contents, but differed in one byte of an overwritten entry. The first log must reject
+// the watermark of the second.
 func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 	o := testOptions("/node")
 	var disks []*vfs.MemFS
@@ -308,8 +311,8 @@ func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 	}
 }
 
-// TestReopenWithOtherDurabilityClass reopens a log with the other durability class. With SyncNone, the watermark covers
-// only the data that was durable at Open or Close.
+// TestReopenWithOtherDurabilityClass reopens a log that was written with SyncFsync with SyncNone, and the reverse. With
+// SyncNone, the watermark covers only the data that was durable at Open or Close.
 func TestReopenWithOtherDurabilityClass(t *testing.T) {
 	fsync, none := testOptions("/node"), testOptions("/node")
 	none.Sync = storage.SyncNone
@@ -331,7 +334,8 @@ func TestReopenWithOtherDurabilityClass(t *testing.T) {
 		for _, o := range []storage.Options{fsync, none} {
 			got := mustReload(t, o, crashClone(fs, percent, 1))
 			if got.HardState.Recover != (raft.EntryID{}) || got.Last.Index < last.Index {
-				t.Errorf("%d %%, opened with %s: %+v, want no reported loss", percent, o.Sync, got)
+				t.Errorf("crash that keeps %d %% of unsynced data, reopened with %s: got state %+v, want no reported loss",
+					percent, o.Sync, got)
 			}
 		}
 		// Close makes the log durable, so the watermark covers all of it.
@@ -343,7 +347,7 @@ func TestReopenWithOtherDurabilityClass(t *testing.T) {
 		for range 2 {
 			got := mustReload(t, none, fs)
 			if hs := got.HardState; hs.Term != 2 || hs.Vote != 2 || hs.Recover != (raft.EntryID{Term: 2, Index: 16}) {
-				t.Errorf("loss after a clean shutdown: %+v", got)
+				t.Errorf("WAL lost after a clean shutdown: got state %+v, want term 2, vote 2 and Recover at index 16", got)
 			}
 		}
 	}
@@ -361,7 +365,7 @@ func TestOlderLayoutIsRefused(t *testing.T) {
 		}
 		if _, err := reload(testOptions("/node"), fs); !errors.Is(err, storage.ErrFormat) ||
 			!strings.Contains(err.Error(), "found version 2, this raftmark reads from 3") {
-			t.Errorf("record %x: %v, want ErrFormat with the layout", key, err)
+			t.Errorf("old version under key %x: got %v, want ErrFormat that names the layout version", key, err)
 		}
 	}
 }

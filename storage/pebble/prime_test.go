@@ -25,10 +25,10 @@ func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 	}
 	m := db.Metrics()
 	if m.MemTable.Size < storage.MemTableBytesMin {
-		t.Errorf("memtables of %d bytes, want one of %d", m.MemTable.Size, storage.MemTableBytesMin)
+		t.Errorf("the memtables have %d bytes, want at least %d", m.MemTable.Size, storage.MemTableBytesMin)
 	}
 	if m.WAL.ObsoletePhysicalSize < 2*storage.MemTableBytesMin {
-		t.Errorf("%d bytes of recyclable WALs, want at least 2 WALs of %d", m.WAL.ObsoletePhysicalSize,
+		t.Errorf("recyclable WALs have %d bytes, want at least 2 WALs of %d bytes each", m.WAL.ObsoletePhysicalSize,
 			storage.MemTableBytesMin)
 	}
 	if tables := m.Total().TablesCount; tables != 0 {
@@ -45,7 +45,7 @@ func TestPrimePrefillsWALsAndLeavesNoData(t *testing.T) {
 		t.Fatal(err)
 	}
 	if iter.First() {
-		t.Errorf("key %x is in the store", iter.Key())
+		t.Errorf("after reopening: found the key %x, want an empty store", iter.Key())
 	}
 	if err := iter.Close(); err != nil {
 		t.Fatal(err)
@@ -67,7 +67,8 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 		}
 		primed := func() bool { return l.db.Metrics().WAL.ObsoletePhysicalSize >= uint64(o.MemTableBytes) }
 		if state, err := l.Load(); err != nil || state.Last != last || primed() != (start == 0) {
-			t.Fatalf("start %d: the log ends at %v (%v), want %v; prefilled: %v", start, state.Last, err, last, primed())
+			t.Fatalf("start %d: the log ends at %v (error %v), want %v; WALs prefilled: %v, want true only at start 0", start,
+				state.Last, err, last, primed())
 		}
 		for range 200 {
 			span := raft.Span{Prev: last, Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: []byte("x")}}}
@@ -77,9 +78,9 @@ func TestRestartPrefillsInTheBackground(t *testing.T) {
 			}
 			last = span.Last()
 		}
-		if start == 2 { // the previous iteration closes the log while it may still be prefilling
+		if start == 2 { // start 1 does not wait, so that Close can interrupt the prefilling
 			if l.priming.Wait(); !primed() {
-				t.Error("not prefilled after the first append")
+				t.Error("the WALs were not prefilled after the first append")
 			}
 		}
 		if err := l.Close(); err != nil {

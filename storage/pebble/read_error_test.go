@@ -36,7 +36,8 @@ func TestReadErrorIsSticky(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := l.Read(0, 2, 1<<20); !errors.Is(err, raft.ErrOutOfRange) || l.Failure().Get() != nil {
-		t.Errorf("a read beyond the end: %v, failure %v, want none", err, l.Failure().Get())
+		t.Errorf("Read beyond the last entry = %v with recorded failure %v, want ErrOutOfRange and no failure", err,
+			l.Failure().Get())
 	}
 	tables := faultfs.Rule{Op: faultfs.Read, Path: ".sst", Action: faultfs.Error, Count: 1}
 	if err := fs.Add(tables); err != nil {

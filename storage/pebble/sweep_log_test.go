@@ -11,8 +11,9 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// sweepLog returns a sweep subject for the Pebble log with the given durability class and number of steps per run. If
-// primed is set, the log writes to recycled WALs.
+// sweepLog returns the Pebble log as the subject of a sweep, which injects a crash or an error at each disk operation.
+// The log has the given sync mode, and each run has the given number of steps. If primed is set, the log writes to
+// prefilled, recycled WALs.
 func sweepLog(class storage.Sync, primed bool, steps int) *sweep.Subject[sweep.LogState] {
 	o := testOptions("/node")
 	o.Sync = class

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// corruptions returns functions that corrupt the contents of a file at offset, by name.
+// corruptions maps the name of each kind of corruption to a function that applies it to a file's contents at offset.
 func corruptions() map[string]func(raw []byte, offset int) []byte {
 	return map[string]func(raw []byte, offset int) []byte{
 		"bit flipped": func(raw []byte, offset int) []byte {
@@ -54,7 +54,8 @@ func TestSweepLastBlockCorruption(t *testing.T) {
 				want := raft.LogState{HardState: raft.HardState{Term: 1, Vote: 1}, Last: last}
 				outcome, err := loadCorrupted(o, clone, want)
 				if err != nil {
-					return fmt.Errorf("%s at %d of %d, crash with %d %%: %w", name, offset, used, percent, err)
+					return fmt.Errorf("%s at offset %d of %d, after a crash that keeps %d %% of unsynced data: %w", name, offset,
+						used, percent, err)
 				}
 				s.Outcome(outcome)
 				return nil
@@ -63,8 +64,8 @@ func TestSweepLastBlockCorruption(t *testing.T) {
 	}
 }
 
-// loadCorrupted opens and loads a corrupted log whose state was want, and classifies the outcome. A silent loss is an
-// error.
+// loadCorrupted opens and loads a corrupted log, and classifies the outcome. want is the state before the corruption. A
+// loss that the log does not report is an error.
 func loadCorrupted(o storage.Options, fs vfs.FS, want raft.LogState) (outcome string, err error) {
 	l, err := OpenFS(o, fs)
 	if errors.Is(err, storage.ErrCorrupt) {
@@ -81,7 +82,9 @@ func loadCorrupted(o storage.Options, fs vfs.FS, want raft.LogState) (outcome st
 	case err != nil:
 		return "", err
 	case hs.Term != want.HardState.Term || hs.Vote != want.HardState.Vote:
-		return "", fmt.Errorf("term %d, vote %d, want %d, %d", hs.Term, hs.Vote, want.HardState.Term, want.HardState.Vote)
+		return "",
+			fmt.Errorf("got term %d and vote %d, want term %d and vote %d", hs.Term, hs.Vote, want.HardState.Term,
+				want.HardState.Vote)
 	case hs.Recover == (raft.EntryID{}) && got.Last == want.Last:
 		return "no difference", nil
 	case hs.Recover == (raft.EntryID{}):
@@ -104,18 +107,19 @@ func TestCrashWhileLossIsRecorded(t *testing.T) {
 			crashes++
 			l, err := OpenFS(testOptions("/node"), crashClone(fs, percent, uint64(crashes)))
 			if err != nil {
-				t.Errorf("%d %%, before %v: %v", percent, op, err)
+				t.Errorf("crash that keeps %d %% of unsynced data, before %v: OpenFS: %v", percent, op, err)
 				return nil
 			}
 			defer l.Close()
 			got, err := l.Load()
 			if hs := got.HardState; err != nil || hs != (raft.HardState{Term: 4, Vote: 1, Recover: preLoss}) {
-				t.Errorf("%d %%, before %v: %+v, %v", percent, op, got, err)
+				t.Errorf("crash that keeps %d %% of unsynced data, before %v: Load() = %+v, %v, want the loss reported", percent,
+					op, got, err)
 			}
 			return nil
 		})
 		if got := mustReload(t, testOptions("/node"), disk); got.HardState.Recover != preLoss {
-			t.Errorf("%+v, want to recover up to %v", got, preLoss)
+			t.Errorf("without a crash: got state %+v, want Recover = %v", got, preLoss)
 		}
 		if crashes < 10 {
 			t.Errorf("%d crashes, too few for the test", crashes)
@@ -124,7 +128,7 @@ func TestCrashWhileLossIsRecorded(t *testing.T) {
 }
 
 // TestWatermarkIsCreatedOnce crashes before each disk mutation until a new log has its first entry. After each crash,
-// either the watermark exists or the log has no batch.
+// either the watermark file exists or the log is still empty, so Load must report no loss.
 func TestWatermarkIsCreatedOnce(t *testing.T) {
 	for _, percent := range race.Pick([]int{0, 50, 100}, []int{50}) {
 		fs := vfs.NewCrashableMem()
@@ -140,7 +144,8 @@ func TestWatermarkIsCreatedOnce(t *testing.T) {
 			}
 			defer l.Close()
 			if state, err := l.Load(); err != nil || state.HardState.Recover != (raft.EntryID{}) {
-				t.Errorf("%d %%, before %v: Load() = %+v, %v", percent, op, state, err)
+				t.Errorf("crash that keeps %d %% of unsynced data, before %v: Load() = %+v, %v, want no reported loss", percent,
+					op, state, err)
 			}
 			return nil
 		})

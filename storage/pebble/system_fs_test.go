@@ -93,7 +93,7 @@ func TestReuseForWriteRetriesUnderNewName(t *testing.T) {
 		t.Fatal(err)
 	}
 	if info, err := file.Stat(); err != nil || info.Size() != 4 {
-		t.Errorf("got %v, %v, want the size of the old file", info, err)
+		t.Errorf("Stat() = %v, %v, want the size of the old file (4 bytes)", info, err)
 	}
 	if err := file.Close(); err != nil {
 		t.Error(err)

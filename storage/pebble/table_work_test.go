@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Tables counts flushes and merges as they happen. After Close, it returns zero.
+// Log.Tables counts Pebble's memtable flushes and compactions (merges). After Close, it returns zero.
 func TestTablesCountsFlushesAndMerges(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	mustLoad(t, l)
@@ -24,16 +24,16 @@ func TestTablesCountsFlushesAndMerges(t *testing.T) {
 		t.Fatal(err)
 	}
 	if after := l.Tables(); after.Flushes != before.Flushes+1 || after.Merges == before.Merges {
-		t.Errorf("got %+v, was %+v; want one more flush and at least one more merge", after, before)
+		t.Errorf("Tables() = %+v, previously %+v; want one more flush and at least one more merge", after, before)
 	}
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
 	if got := l.Tables(); got != (storage.TableWork{}) {
-		t.Errorf("after Close: got %+v", got)
+		t.Errorf("after Close: Tables() = %+v, want zero", got)
 	}
 	if got := (storage.TableWork{Flushes: 1, Merges: 2}).Add(storage.TableWork{Flushes: 10, Merges: 20}); got !=
 		(storage.TableWork{Flushes: 11, Merges: 22}) {
-		t.Errorf("got a sum of %+v", got)
+		t.Errorf("Add() = %+v, want 11 flushes and 22 merges", got)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestTablesOfRunsDoNotOverlap flushes many times with a changing hard state. Each run must be written to a table only
-// once.
+// TestTablesOfRunsDoNotOverlap flushes many times with a changing hard state. The flushed SSTables must not overlap, so
+// that Pebble writes each log entry to a table only once.
 func TestTablesOfRunsDoNotOverlap(t *testing.T) {
 	l := openTest(t, vfs.NewMem())
 	defer l.Close()
@@ -41,7 +41,7 @@ func TestTablesOfRunsDoNotOverlap(t *testing.T) {
 		compacted += level.TableBytesCompacted
 	}
 	if total := m.Total().TableBytesFlushed; compacted*10 > total {
-		t.Errorf("compactions wrote %d bytes for %d flushed, want nearly none\n%s", compacted, total, m)
+		t.Errorf("compactions wrote %d bytes after flushes of %d bytes, want at most 10 percent\n%s", compacted, total, m)
 	}
 }
 
@@ -57,7 +57,8 @@ func TestFirstWALHasNewestFormat(t *testing.T) {
 	fill(t, l, 1)
 	wal, _ := largestWAL(t, fs)
 	raw := readFile(t, fs, wal)
-	// A record's header is checksum (4 B), length (2 B), type (1 B); types from 9 on carry sync offsets.
+	// A WAL record's header is checksum (4 B), length (2 B), type (1 B). Types 9 and above belong to the new format, which
+	// stores sync offsets.
 	if kind := raw[6]; kind < 9 {
 		t.Errorf("first record of %s has type %d, which belongs to the old format", wal, kind)
 	}

@@ -23,7 +23,8 @@ func TestThrottledPausesForDurationOfWork(t *testing.T) {
 			began := time.Now()
 			err := throttled(func() error { time.Sleep(took); return failed })
 			if got := time.Since(began); got != want || !errors.Is(err, failed) {
-				t.Errorf("work of %v took %v and returned %v, want %v and its error", took, got, err, want)
+				t.Errorf("with work that takes %v: throttled took %v and returned %v, want %v and the work's error", took, got,
+					err, want)
 			}
 		}
 	})
@@ -45,6 +46,7 @@ func (f dirtyFS) ReuseForWrite(old, name string, category vfs.DiskWriteCategory)
 	return f.watched(name, file), err
 }
 
+// trackIfWAL wraps a WAL file so that its unsynced bytes are counted. It returns other files unchanged.
 func (f dirtyFS) watched(name string, file vfs.File) vfs.File {
 	if file == nil || path.Ext(name) != ".log" {
 		return file

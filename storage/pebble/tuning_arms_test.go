@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// arm is a variant of the log in which one tuning is disabled or replaced.
+// arm is one variant of the log in the tuning benchmark. It disables or replaces one tuning (a performance
+// optimization).
 type arm struct {
 	name string
 	// options and disk modify the default options and file system.
@@ -20,14 +21,17 @@ type arm struct {
 	mode driveMode
 }
 
+// engineArm returns an arm that changes Pebble's options.
 func engineArm(name string, change func(*pebble.Options)) arm {
 	return arm{name: name, tune: func() (tuning, func()) { return tuning{engine: change}, func() {} }}
 }
 
+// tuningArm returns an arm that opens the log with the tuning t.
 func tuningArm(name string, t tuning) arm {
 	return arm{name: name, tune: func() (tuning, func()) { return t, func() {} }}
 }
 
+// memTableArm returns an arm with the given memtable size.
 func memTableArm(name string, bytes int) arm {
 	return arm{name: name, options: func(o *storage.Options) {
 		o.MemTableBytes = bytes
@@ -37,9 +41,11 @@ func memTableArm(name string, bytes int) arm {
 	}}
 }
 
+// disableWALPrefill turns off the prefilling (priming) of WAL files.
 func primeOff(o *storage.Options) { o.WALPrimeBytes = storage.WALPrimeOff }
 
-// shippedArm is the reference for all other arms. repeatArm repeats it to measure the noise (an A/A test).
+// shippedArm names the default configuration, which is the reference for all other arms. repeatArm measures the same
+// configuration a second time, to estimate the noise (an A/A test).
 const (
 	shippedArm = "as shipped"
 	repeatArm  = "as shipped, again"
@@ -57,7 +63,7 @@ func arms() []arm {
 func shippedTuningArms() []arm {
 	return []arm{
 		tuningArm("format 016, first WAL kept", tuning{reopenOff: true, engine: func(o *pebble.Options) {
-			o.FormatMajorVersion = pebble.FormatVirtualSSTables // needed for compaction; has the oldest WAL format
+			o.FormatMajorVersion = pebble.FormatVirtualSSTables // log compaction needs this format; it has the oldest WAL format
 		}}),
 		{name: "WALs not primed", options: primeOff},
 		memTableArm("memtable 4 MiB", 4<<20),
@@ -65,13 +71,17 @@ func shippedTuningArms() []arm {
 		engineArm("tables compressed", func(o *pebble.Options) {
 			o.ApplyCompressionSettings(func() pebble.DBCompressionSettings { return pebble.DBCompressionFastest })
 		}),
+		// Pebble's default L0 thresholds.
 		engineArm("L0 thresholds of the engine", func(o *pebble.Options) {
 			o.L0CompactionThreshold, o.L0CompactionFileThreshold, o.L0StopWritesThreshold = 4, 500, 12
 		}),
+		// Pebble's default base level size, beyond which it adds a second level.
 		engineArm("second level from 64 MiB on", func(o *pebble.Options) { o.LBaseMaxBytes = 64 << 20 }),
+		// The hard state shares its SSTables with the log entries.
 		tuningArm("hard state among the runs", tuning{guardOff: true, engine: func(o *pebble.Options) {
 			o.Experimental.SpanPolicyFunc = nil
 		}}),
+		// Compact does not delete obsolete entries from the memtable.
 		tuningArm("compacted runs stay in memory", tuning{forgetOff: true}),
 		tuningArm("no FailStopFS", tuning{failStopOff: true}),
 		{name: "watermark always syncing", options: func(o *storage.Options) {
@@ -87,9 +97,11 @@ func syncArms() []arm {
 		{name: "Apply(Sync)", tune: plainApply},
 		{name: "LogData(Sync) by the waiter", tune: waiterSync},
 		{name: "pipelined", mode: drivePipelined},
+		// All queued batches are merged and applied with one sync.
 		{name: "pipelined, Apply(Sync) of all that waits", mode: drivePipelined, tune: mergedApply},
 		{name: "pipelined, LogData(Sync)", mode: drivePipelined, tune: logDataSync},
 		{name: "pipelined, LogData(Sync) by the waiter", mode: drivePipelined, tune: waiterSync},
+		// Each entry is a separate append.
 		{name: "pipelined, one append an entry", mode: drivePerEntry},
 	}
 }

@@ -88,7 +88,7 @@ func benchTunings() error {
 	return os.WriteFile(*tuningsOut, []byte(text), 0o644)
 }
 
-// chooseArms returns the two reference arms and the arms that which selects.
+// chooseArms returns the two reference arms and the arms selected by the value of the -tunings-arms flag.
 func chooseArms(which string) ([]samples, error) {
 	chosen := []arm{{name: shippedArm}, {name: repeatArm}}
 	switch which {
@@ -116,6 +116,7 @@ func chooseArms(which string) ([]samples, error) {
 	return all, nil
 }
 
+// tuningsPage formats the results as a Markdown page. before describes the host at the start of the benchmark.
 func tuningsPage(all []samples, rounds int, before string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "`make bench-storage`: %d rounds, %s, %d processors, %s; at the end: %s.\n\n", rounds,
@@ -203,7 +204,7 @@ func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 		}
 		for _, f := range timeColumns() {
 			if s[f.key] <= 0 {
-				t.Errorf("%s: %s is %v", a.name, f.key, s[f.key])
+				t.Errorf("arm %s: metric %s = %v, want a positive value", a.name, f.key, s[f.key])
 			}
 		}
 		if s["pipeline.wal"] < 1 || s["pipeline.wal"] > 2.5 {
@@ -214,7 +215,7 @@ func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 	page := tuningsPage(all, 1, "toy")
 	for _, a := range arms() {
 		if n := strings.Count(page, "| "+a.name+" |"); n != 2 {
-			t.Errorf("%s is in %d tables, want 2", a.name, n)
+			t.Errorf("arm %s appears in %d result tables, want 2", a.name, n)
 		}
 	}
 }

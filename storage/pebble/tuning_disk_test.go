@@ -37,6 +37,7 @@ func (f *countingFS) take() counted {
 	return c
 }
 
+// counterFor returns the byte counter for the type of the named file.
 func (f *countingFS) bytesOf(name string) *atomic.Int64 {
 	switch filepath.Ext(name) {
 	case ".log":
@@ -47,6 +48,7 @@ func (f *countingFS) bytesOf(name string) *atomic.Int64 {
 	return &f.other
 }
 
+// file wraps a newly opened file, so that its writes and syncs are counted.
 func (f *countingFS) file(file vfs.File, name string, err error) (vfs.File, error) {
 	if err != nil {
 		return nil, err
@@ -100,6 +102,7 @@ func (f *countingFile) Preallocate(offset, length int64) error {
 func (f *countingFile) Sync() error     { return f.timed(f.File.Sync) }
 func (f *countingFile) SyncData() error { return f.timed(f.File.SyncData) }
 
+// timeSync calls and counts a sync. For a WAL, it also records the duration.
 func (f *countingFile) timed(sync func() error) error {
 	f.fs.syncs.Add(1)
 	if !f.wal {

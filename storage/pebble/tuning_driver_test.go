@@ -25,7 +25,7 @@ const (
 
 // driver appends groups of entries to the log of a measurement, on its own goroutines.
 //
-//	put ──► queue ──► writer: Append ──► waiter: wait ──► took
+//	put ──► queue ──► writer: Append ──► waiter: wait ──► latencies
 type driver struct {
 	m      *measurement
 	mode   driveMode
@@ -38,15 +38,16 @@ type driver struct {
 
 	waits chan waiting
 	done  chan error
-	took  []time.Duration // valid only after end has returned
+	took  []time.Duration // valid only after finish has returned
 }
 
-// group represents the entries of one Ready.
+// group represents the entries of one raft.Ready.
 type group struct {
 	from time.Time
 	span *raft.Span
 }
 
+// pendingAppends holds appended groups, and the functions that wait for their syncs.
 type waiting struct {
 	groups []group
 	waits  []func() error
@@ -63,7 +64,7 @@ func newDriver(m *measurement, mode driveMode, depth int) *driver {
 	return d
 }
 
-// put queues the span s. Its latency is measured starting at from.
+// put queues the span s. Its latency is measured from the given time.
 func (d *driver) put(from time.Time, s *raft.Span) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -71,7 +72,7 @@ func (d *driver) put(from time.Time, s *raft.Span) {
 	d.arrived.Signal()
 }
 
-// write appends the queued groups until end is called. Errors are reported by end.
+// write appends the queued groups until finish is called, which also reports any errors.
 func (d *driver) write() {
 	defer close(d.waits)
 	for {
@@ -139,7 +140,7 @@ func (d *driver) wait() {
 	d.done <- err
 }
 
-// end waits for all queued groups to complete.
+// finish waits for all queued groups to complete, and returns their errors.
 func (d *driver) end() error {
 	d.mu.Lock()
 	d.ended = true
@@ -152,7 +153,8 @@ func (d *driver) end() error {
 // sync per group would allow.
 const pacedRate = 2500
 
-// paced submits single entries with Poisson arrivals, as many clients would, and measures latency from the due time.
+// paced submits single entries with Poisson arrivals, as many clients would. It measures the latency of each entry from
+// its scheduled arrival time.
 func (m *measurement) paced() error {
 	s := makeSpan(1, smallEntryBytes)
 	d := newDriver(m, m.mode, 0)

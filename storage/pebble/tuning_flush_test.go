@@ -8,9 +8,10 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// This file has alternatives to ApplyNoSyncWait for submitting a batch and waiting for its sync; see docs/adr/0012.
+// This file has alternatives to Pebble's ApplyNoSyncWait for submitting a batch and waiting for its sync; see
+// docs/adr/0012-batches-without-waiting.md.
 
-// flusher syncs on its own goroutine. Batches that arrive during one sync share the next.
+// flusher syncs on a dedicated goroutine. Batches that arrive during one sync share the next sync.
 type flusher struct {
 	mu        sync.Mutex
 	wake      *sync.Cond // wakes the goroutine
@@ -54,8 +55,8 @@ func (f *flusher) run() {
 	}
 }
 
-// recoverPanic converts a panic into an error. Pebble panics if it is used after Close, which does not wait for these
-// calls.
+// recoverPanic converts a panic of call into an error. Closing the log does not wait for the syncs in this file, and
+// Pebble panics if it is used after Close.
 func recoverPanic(call func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -65,6 +66,7 @@ func recoverPanic(call func() error) (err error) {
 	return call()
 }
 
+// submit queues a batch, which may be nil, and returns a function that waits for the sync that covers it.
 func (f *flusher) submit(db *pebble.DB, batch *pebble.Batch) func() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// load sets the amount of work in one measurement of an arm.
+// load sets the amount of work in one measurement of an arm (a variant of the log in the tuning benchmark).
 type load struct {
 	each          time.Duration // duration of each single-writer phase
 	pipelineBytes int           // size of the pipelined phase, which also stops after pipelineFor
@@ -117,11 +117,13 @@ func (m *measurement) append(spans []raft.Span) (wait func() error, err error) {
 	return m.log.Append(&m.hs, spans)
 }
 
+// small measures a single writer that appends one small entry at a time.
 func (m *measurement) small() error {
 	s := makeSpan(1, smallEntryBytes)
 	return m.oneWriter("small", &s)
 }
 
+// batch measures a single writer that appends batchEntries entries at a time.
 func (m *measurement) batch() error {
 	s := makeSpan(batchEntries, batchEntryBytes)
 	return m.oneWriter("batch", &s)
@@ -155,7 +157,8 @@ func (m *measurement) oneWriter(name string, s *raft.Span) error {
 	return nil
 }
 
-// usage holds the resource counters of the process and the disk, either at the time at or accumulated since then.
+// usage holds the resource counters of the process and the disk. measurement.start returns their current values, and
+// measurement.since returns their increase.
 type usage struct {
 	counted
 	at      time.Time

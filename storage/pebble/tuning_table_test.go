@@ -50,7 +50,7 @@ func costColumns() []column {
 // roundsMin is the minimum number of rounds for a difference to be marked as significant.
 const roundsMin = 3
 
-// samples holds the measurements of one arm, one per round.
+// samples holds the measurements of one arm (a variant of the log in the tuning benchmark), one per round.
 type samples struct {
 	arm    string
 	rounds []sample
@@ -75,7 +75,8 @@ func (s samples) ratios(base samples, key string) []float64 {
 	return ratios
 }
 
-// writeTable appends a table with the given columns. all[0] is the reference arm, and all[1] is its repeat.
+// writeTable appends a Markdown table with the given columns. all[0] is the reference arm, and all[1] is a second
+// measurement of the reference arm.
 func writeTable(b *strings.Builder, all []samples, columns []column) {
 	b.WriteString("| arm |")
 	for _, f := range columns {
@@ -95,6 +96,7 @@ func writeTable(b *strings.Builder, all []samples, columns []column) {
 	}
 }
 
+// baseCell formats the median, minimum and maximum of the reference arm.
 func baseCell(s samples, f column) string {
 	mid, minimum, maximum := median(s.values(f.key))
 	return fmt.Sprintf(f.format+" ("+f.format+"–"+f.format+")", mid, minimum, maximum)

@@ -21,7 +21,7 @@ func TestConformanceWithoutApplyNoSyncWait(t *testing.T) {
 	}
 }
 
-// tunedDisk is memDisk with a tuning.
+// tunedDisk returns a crashable in-memory disk whose log uses the sync strategy that tune returns.
 func tunedDisk(t *testing.T, fs *vfs.MemFS, tune func() (tuning, func())) storagetest.Disk {
 	o := testOptions("/node").WithDefaults()
 	return sweep.Disk(fs, func(fs vfs.FS) (storagetest.Log, error) {
@@ -35,7 +35,8 @@ func tunedDisk(t *testing.T, fs *vfs.MemFS, tune func() (tuning, func())) storag
 	})
 }
 
-// drainingLog is a log that completes pending syncs before it closes Pebble, which waits only for its own batches.
+// drainingLog is a log that completes the pending syncs of the strategy before it closes Pebble, because Pebble does
+// not wait for them.
 type drainingLog struct {
 	*Log
 	drain func()

@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// TestUnlistedTablesAreSaved corrupts the manifest record of the newest table, repeatedly, in a store without a WAL.
+// TestUnlistedTablesAreSaved corrupts the manifest record of the newest SSTable, repeatedly, in a store without a WAL.
+// Pebble would delete a table that its manifest does not list, so OpenEngine must save it in a new salvage directory.
 func TestUnlistedTablesAreSaved(t *testing.T) {
 	fs := vfs.NewMem()
 	var out strings.Builder
@@ -58,12 +59,12 @@ func TestUnlistedTablesAreSaved(t *testing.T) {
 		sets, _ := fs.List("/kv/salvage")
 		if !saved || len(names) != 2 || len(sets) != min(round, watermark.SalvagesMax) ||
 			!strings.Contains(out.String(), set) {
-			t.Fatalf("round %d: sets %q, files %q; want the table and the manifest, named in:\n%s", round, sets, names, &out)
+			t.Fatalf("round %d: got salvage directories %q with new files %q; want the table and manifest saved and logged:\n%s", round, sets, names, &out)
 		}
 		out.Reset()
 		use(func(*pebble.DB) error { return nil })
 		if got := strings.Count(out.String(), "/kv/salvage/"); got != len(sets) {
-			t.Fatalf("round %d: the next start logs %d sets, want %d:\n%s", round, got, len(sets), &out)
+			t.Fatalf("round %d: the next start logs %d salvage directories, want %d:\n%s", round, got, len(sets), &out)
 		}
 	}
 }

@@ -22,7 +22,8 @@ const testWatermark = "/node/" + storage.WatermarkName
 
 func textLogger(w io.Writer) *slog.Logger { return slog.New(slog.NewTextHandler(w, nil)) }
 
-// watermarkDisk counts the syncs of the watermark, and can block or fail them.
+// watermarkDisk counts the syncs of the watermark file, which records how far the log is durable. It can also block or
+// fail those syncs.
 type watermarkDisk struct {
 	vfs.FS
 	syncs   atomic.Int64
@@ -36,7 +37,7 @@ func newWatermarkDisk(base vfs.FS) *watermarkDisk {
 	return &watermarkDisk{FS: base, arrived: make(chan struct{}, 100)}
 }
 
-// hold blocks syncs until release is called. Tests also defer release, so that Close cannot hang.
+// blockSyncs blocks syncs until unblockSyncs is called. Tests also defer unblockSyncs, so that Close cannot hang.
 func (d *watermarkDisk) hold() {
 	d.mu.Lock()
 	d.held = true
@@ -95,7 +96,7 @@ func (f *watermarkDiskFile) SyncData() error {
 	return f.File.SyncData()
 }
 
-// openWatermarkDisk opens a log on a watermarkDisk, and appends one run with a vote.
+// openWatermarkDisk opens a log on a watermarkDisk, and appends 4 entries and a vote.
 func openWatermarkDisk(t *testing.T, base vfs.FS, interval time.Duration) (*Log, *watermarkDisk) {
 	t.Helper()
 	disk := newWatermarkDisk(base)
@@ -105,7 +106,8 @@ func openWatermarkDisk(t *testing.T, base vfs.FS, interval time.Duration) (*Log,
 	return l, disk
 }
 
-// While the watermark's syncs are blocked, appends and compactions complete. Changes of term, vote or Recover do not.
+// While the watermark's syncs are blocked, appends and compactions complete. Changes of term, vote or HardState.Recover
+// wait for the sync.
 func TestOnlyVotesWaitForWatermark(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	l, disk := openWatermarkDisk(t, fs, storage.WatermarkSyncAlways)
@@ -133,7 +135,7 @@ func TestOnlyVotesWaitForWatermark(t *testing.T) {
 		go func() { done <- wait() }()
 		select {
 		case err := <-done:
-			t.Fatalf("%+v: wait returned (%v) before the watermark was synced", hs, err)
+			t.Fatalf("the append of %+v completed (error %v) before the watermark was synced", hs, err)
 		case <-time.After(20 * time.Millisecond):
 		}
 		disk.release()
@@ -148,7 +150,7 @@ func TestOnlyVotesWaitForWatermark(t *testing.T) {
 	disk.release()
 }
 
-// A failed sync of the watermark stops the log, whether it runs in the background or a vote waits for it.
+// A failed sync of the watermark stops the log, both if the sync runs in the background and if a vote waits for it.
 func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 	for _, vote := range []bool{false, true} {
 		l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
@@ -163,7 +165,7 @@ func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err = wait(); vote && !errors.Is(err, syscall.EIO) {
-			t.Errorf("wait for a vote = %v, want EIO", err)
+			t.Errorf("waiting for the append of a vote returned %v, want EIO", err)
 		}
 		waitForFailure(t, l)
 		syncs := disk.syncs.Load()
@@ -176,7 +178,7 @@ func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 		}
 		_ = l.Close()
 		if again := disk.syncs.Load() - syncs; again > 0 {
-			t.Errorf("%d syncs after the failed one", again)
+			t.Errorf("the watermark was synced %d more times after the failed sync, want 0", again)
 		}
 	}
 }
@@ -203,7 +205,8 @@ func TestWatermarkSyncsAreRateLimited(t *testing.T) {
 	}
 }
 
-// TestWaitsOutstandingAtClose closes the log while a wait for the watermark is outstanding.
+// TestWaitsOutstandingAtClose closes the log while several appends still wait for a sync of the watermark. All of them
+// must succeed.
 func TestWaitsOutstandingAtClose(t *testing.T) {
 	l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
 	defer disk.release()
@@ -230,7 +233,7 @@ func TestWaitsOutstandingAtClose(t *testing.T) {
 	}
 	for _, wait := range waits[1:] {
 		if err := wait(); err != nil {
-			t.Errorf("wait after Close = %v, want nil: Close waits for writes", err)
+			t.Errorf("waiting for an append after Close returned %v, want nil, because Close completes pending writes", err)
 		}
 	}
 }
@@ -254,7 +257,7 @@ func waitForSync(t *testing.T, l *Log) {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("watermark synced %d batches of %d", durable, l.end.Seq)
+			t.Fatalf("timed out: the durable watermark covers %d batches, want %d", durable, l.end.Seq)
 		}
 	}
 }
@@ -287,7 +290,7 @@ func TestWatermarkIsRequired(t *testing.T) {
 			defer l.Close()
 			state, err := l.Load()
 			if !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), testWatermark) {
-				t.Errorf("Load() = %+v, %v, want ErrCorrupt with %s", state, err, testWatermark)
+				t.Errorf("Load() = %+v, %v, want ErrCorrupt that names %s", state, err, testWatermark)
 			}
 		})
 	}

@@ -23,7 +23,7 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// openAs opens and loads the log of a data directory as the given kind.
+// openAs opens and loads the log of a data directory as the given kind of log: Pebble or segment files.
 func openAs(o storage.Options, kind string) (raftLog, raft.LogState, error) {
 	var l raftLog
 	var err error
@@ -90,14 +90,14 @@ func TestConvert(t *testing.T) {
 			t.Fatalf("Convert(%s) of a log of kind %s = %v, %v", to, current, changed, err)
 		}
 		if l, _, err := openAs(o, otherKind(to)); err == nil || !strings.Contains(err.Error(), "--log-storage "+to) {
-			t.Errorf("a directory of kind %s opened as the other kind: %v, %v, want an error with the flag", to, l, err)
+			t.Errorf("opening a %s log as the other kind = %v, %v, want an error that names the --log-storage flag", to, l, err)
 		}
 		l, state, err := openAs(o, to)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := model.Holds(l, 1<<20); err != nil || !model.Is(state) {
-			t.Errorf("as %s: %+v, %v, want %v", to, state, err, model)
+			t.Errorf("after conversion to %s: got state %+v (error %v), want %v", to, state, err, model)
 		}
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
@@ -148,7 +148,7 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := model.Holds(l, 1<<20); err != nil || !model.Is(state) {
-			t.Errorf("%s: %+v, %v, want %v", step, state, err, model)
+			t.Errorf("interrupted at step %s: got state %+v (error %v), want %v", step, state, err, model)
 		}
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
@@ -167,7 +167,7 @@ func TestSweepConvert(t *testing.T) {
 		checkContents := func(disk vfs.FS, kind string) error {
 			state, err := restart(o, disk, kind, nil)
 			if err == nil && (state.Last.Index != 10 || state.HardState != raft.HardState{Term: 1}) {
-				err = fmt.Errorf("as %s: %+v, want 10 entries", kind, state)
+				err = fmt.Errorf("opened as %s: got state %+v, want 10 entries", kind, state)
 			}
 			return err
 		}
@@ -199,7 +199,7 @@ func TestSweepConvert(t *testing.T) {
 				changes++
 				copies := s.Pick(1, 6)
 				if strings.Contains(op.Path, "converting/") && changes%s.Pick(race.Pick(8, 32), 1) != 0 {
-					copies = 0 // a short sweep only samples the staging phase
+					copies = 0 // a short sweep crashes at only some of the writes to the staging directory
 				}
 				for i := range copies {
 					clones = append(clones, crashed(live, (changes+i)%3*50, uint64(changes+i)))
@@ -278,7 +278,8 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 		}
 		walk(func(name string, info fs.FileInfo, mode fs.FileMode) error {
 			if u, g := ownerOf(info); u != uid || g != gid || info.Mode().Perm() != mode {
-				t.Errorf("%s: %s has %d:%d %v, want %d:%d %v", to, name, u, g, info.Mode(), uid, gid, mode)
+				t.Errorf("after conversion to %s: %s has owner %d:%d and mode %v, want %d:%d and %v", to, name, u, g, info.Mode(),
+					uid, gid, mode)
 			}
 			return nil
 		})
@@ -286,7 +287,8 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 		files, _ := logkind.Files(vfs.Default.List, disk, to)
 		if target, _ := os.Readlink(storage.LogDir(o.Dir)); target != disk || !slices.Contains(names, "notes") ||
 			len(files) == 0 || len(names) != len(files)+1 {
-			t.Errorf("%s: the link points to %q, and %s has %q; want the new log and the other file", to, target, disk, names)
+			t.Errorf("converted to %s: the link points to %q, and %s contains %q; want the new log and the notes file", to,
+				target, disk, names)
 		}
 	}
 	l, state, err := openAs(o, logkind.Pebble)
@@ -294,7 +296,7 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := errors.Join(model.Holds(l, 1<<20), l.Close()); err != nil || !model.Is(state) {
-		t.Errorf("%+v, %v, want %v", state, err, model)
+		t.Errorf("after both conversions: got state %+v (error %v), want %v", state, err, model)
 	}
 }
 
@@ -307,7 +309,7 @@ func TestRefusedConvertChangesNothing(t *testing.T) {
 		before := tree(t, vfs.Default, o.Dir)
 		_, err := Convert(o, otherKind(kind))
 		if !errors.Is(err, storage.ErrCorrupt) || !maps.Equal(before, tree(t, vfs.Default, o.Dir)) {
-			t.Errorf("got %v, want ErrCorrupt and the same files", err)
+			t.Errorf("Convert() = %v, want ErrCorrupt and an unchanged directory", err)
 		}
 	})
 }
@@ -330,10 +332,12 @@ func TestNewDirectoriesGetTheOwnerOfTheLogFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	if u, g := ownerOf(info); u != uid || g != gid || info.Mode() != disk.dir.Mode() {
-		t.Errorf("got %d:%d %v, want %d:%d %v", u, g, info.Mode(), uid, gid, disk.dir.Mode())
+		t.Errorf("the new directory has owner %d:%d and mode %v, want %d:%d and %v", u, g, info.Mode(), uid, gid,
+			disk.dir.Mode())
 	}
 }
 
+// otherOwner is a FileInfo that reports a different user and group.
 type otherOwner struct{ fs.FileInfo }
 
 func (otherOwner) Sys() any { return &syscall.Stat_t{Uid: 4321, Gid: 8765} }
@@ -348,7 +352,8 @@ func TestStartRemovesAnInterruptedConversion(t *testing.T) {
 		}
 		_, _, err = openAs(o, kind)
 		if found, _ := c.exists(c.staging()); err == nil || !found {
-			t.Fatalf("start during a conversion: %v, staged log exists: %v; want an error and the log", err, found)
+			t.Fatalf("start during a conversion: got error %v, staged log exists: %v; want an error, and the staged log kept",
+				err, found)
 		}
 		if err := claim.Close(); err != nil {
 			t.Fatal(err)
@@ -358,7 +363,8 @@ func TestStartRemovesAnInterruptedConversion(t *testing.T) {
 			t.Fatal(err)
 		}
 		if found, err := c.exists(c.staging()); errors.Join(err, l.Close()) != nil || found || !model.Is(state) {
-			t.Errorf("staged log exists: %v, %v; state %+v, want only the old log %v", found, err, state, model)
+			t.Errorf("after the start: staged log exists: %v (error %v), state %+v; want no staged log and the old state %v",
+				found, err, state, model)
 		}
 	})
 }

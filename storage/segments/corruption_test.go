@@ -89,7 +89,7 @@ func TestSweepCorruption(t *testing.T) {
 				s.Fault(name)
 				outcome, err := loadCorrupted(clone, original, number == 3)
 				if err != nil {
-					return fmt.Errorf("%s at %d of segment %d: %w", name, at, number, err)
+					return fmt.Errorf("%s at offset %d of segment %d: %w", name, at, number, err)
 				}
 				s.Outcome(outcome)
 				return nil
@@ -115,7 +115,8 @@ func loadCorrupted(fs vfs.FS, original raft.LogState, inLast bool) (outcome stri
 		return "", fmt.Errorf("Load() = %+v, %w", got, err)
 	case hs.Term != original.HardState.Term || hs.Vote != original.HardState.Vote || hs.Recover != original.Last ||
 		got.Last.Index >= original.Last.Index:
-		return "", fmt.Errorf("Load() = %+v, want to recover up to %v", got, original.Last)
+		return "",
+			fmt.Errorf("Load() = %+v, want a shorter log, the same term and vote, and Recover = %v", got, original.Last)
 	}
 	return "recovers", nil
 }
@@ -131,7 +132,7 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 		l := openTest(t, fs)
 		state := l.contents.state
 		if hs := state.HardState; hs.Recover != original.Last || hs.Term != 2 || hs.Vote != 3 {
-			t.Fatalf("after the loss: %+v, want to recover up to %v", state, original.Last)
+			t.Fatalf("after the loss: got state %+v, want term 2, vote 3 and Recover = %v", state, original.Last)
 		}
 		mustAppend(t, l, nil, testSpan(state.Last, 3, 4, 20<<10))
 		mustClose(t, l)
@@ -144,7 +145,7 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	defer l.Close()
 	want := raft.HardState{Term: 3, Vote: 1, Commit: last.Index}
 	if got := l.contents.state; got.Last != last || got.HardState != want {
-		t.Errorf("after the recovery: %+v", got)
+		t.Errorf("after the recovery: got state %+v, want the last entry and hard state that were written", got)
 	}
 }
 
@@ -179,7 +180,8 @@ func TestStaleRecordsInRecycledSegmentAreIgnored(t *testing.T) {
 	}
 }
 
-// A crash during a rename can leave one file with both a segment name and a spare name.
+// A spare is an obsolete segment file that is kept for recycling. A crash during its rename can leave one file with
+// both a segment name and a spare name.
 func TestSegmentLinkedAsSpareIsKept(t *testing.T) {
 	fs, original := diskWithSegments(t, 3)
 	for number := 1; number <= 2; number++ {
@@ -216,7 +218,8 @@ func waitForAllocator(t *testing.T, l *Log) {
 	t.Error("timed out waiting for the spare segments to be removed")
 }
 
-// TestMissingSegmentIsRefused removes each segment except the last, whose removal counts as a lost tail.
+// TestMissingSegmentIsRefused removes each segment in turn, except the last one. Removing the last segment counts as a
+// lost tail instead.
 func TestMissingSegmentIsRefused(t *testing.T) {
 	for number := 1; number <= 2; number++ {
 		fs, _ := diskWithSegments(t, 3)

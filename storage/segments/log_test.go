@@ -93,6 +93,7 @@ func mustClose(t *testing.T, l *Log) {
 	}
 }
 
+// TestSweepLogCrash crashes a log before each disk mutation.
 func TestSweepLogCrash(t *testing.T) {
 	s := sweep.Start(t, "segment log: crash at every disk mutation")
 	s.Each(s.Pick(2, 6), func(i int) error {

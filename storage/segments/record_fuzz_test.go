@@ -37,6 +37,7 @@ func FuzzSegment(f *testing.F) {
 	})
 }
 
+// loadArbitrary loads raw as a segment, and checks the allocations and the resulting index.
 func loadArbitrary(t *testing.T, raw []byte) {
 	var c contents
 	s := &segment{}
@@ -46,9 +47,9 @@ func loadArbitrary(t *testing.T, raw []byte) {
 		}
 	})
 	if s.used > int64(len(raw)) {
-		t.Errorf("used = %d, but the input has only %d bytes", s.used, len(raw))
+		t.Errorf("the segment reports %d used bytes, but the input has only %d bytes", s.used, len(raw))
 	}
 	if x := c.index.extents; len(x) > 0 && x[len(x)-1].first > c.state.Last.Index+1 {
-		t.Errorf("an extent starts at %d in a log that ends at %v", x[len(x)-1].first, c.state.Last)
+		t.Errorf("the last index extent starts at entry %d, beyond the end of the log at %v", x[len(x)-1].first, c.state.Last)
 	}
 }

@@ -22,7 +22,8 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// The tests in this file cover both kinds of log.
+// The tests in this file cover both the Pebble log and the segment log. Before a log discards corrupt data, it saves
+// (salvages) the affected files in a new subdirectory of salvageDir, called a salvage set.
 
 const salvageDir = "/node/log/" + watermark.SalvageName
 
@@ -32,6 +33,7 @@ func eachKind(t *testing.T, test func(t *testing.T, kind string)) {
 	}
 }
 
+// crashClone returns a copy of the disk after a crash that keeps the given percentage of the unsynced data.
 func crashed(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
 }
@@ -124,12 +126,12 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 		o.Logger = slog.New(slog.NewTextHandler(&out, nil))
 		state, err := restart(o, fs, kind, nil)
 		if err != nil || state.HardState.Recover.Index != 10 || state.Last.Index != 0 {
-			t.Fatalf("Load() = %+v, %v, want an empty log that recovers up to entry 10", state, err)
+			t.Fatalf("Load() = %+v, %v, want an empty log with Recover at index 10", state, err)
 		}
 		extend(t, fs, kind, 2, true)
 		sets := salvageSets(fs)
 		if len(sets) != 1 || !strings.Contains(out.String(), path.Join(salvageDir, sets[0])) {
-			t.Fatalf("sets %q, want one, with its path in the log output:\n%s", sets, &out)
+			t.Fatalf("got salvage sets %q, want one, with its path in the log output:\n%s", sets, &out)
 		}
 		restored := vfs.NewMem()
 		if err := restored.MkdirAll("/node/log", 0o755); err != nil {
@@ -146,7 +148,7 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 		}
 		state, err = restart(o, restored, kind, nil)
 		if err != nil || state.Last != (raft.EntryID{Term: 1, Index: 10}) || state.HardState.Recover.Index != 0 {
-			t.Errorf("restored log: %+v, %v, want all 10 entries", state, err)
+			t.Errorf("log restored from the salvage set: got state %+v (error %v), want all 10 entries", state, err)
 		}
 	})
 }
@@ -164,7 +166,8 @@ func TestSalvageSurvivesInterruptedStart(t *testing.T) {
 			sets := salvageSets(disk)
 			if err != nil || state.HardState.Recover.Index != 10 || len(sets) != 1 ||
 				tree(t, disk, salvageDir)[path.Join(salvageDir, sets[0], path.Base(name))] != contents {
-				t.Errorf("%v: Load() = %+v, %v, sets %q; want %s saved once", when, state, err, sets, name)
+				t.Errorf("interrupted at operation %v: Load() = %+v, %v, salvage sets %q; want %s saved once", when, state, err,
+					sets, name)
 			}
 		}
 		live, lastSave := crashed(fs, 100, 0), 0
@@ -204,7 +207,7 @@ func TestSalvageWithoutHardLinks(t *testing.T) {
 			return nil
 		}), kind, nil)
 		if saved := slices.Collect(maps.Values(tree(t, fs, salvageDir))); err != nil || !slices.Contains(saved, contents) {
-			t.Errorf("got %v and %d files, want a copy of the corrupt file", err, len(saved))
+			t.Errorf("got error %v and %d salvaged files, want no error and a copy of the corrupt file", err, len(saved))
 		}
 	})
 }
@@ -222,12 +225,13 @@ func TestSalvageIsBounded(t *testing.T) {
 		}
 		for i, want := range []int{1, 2, 1, 2, 3, watermark.SalvagesMax} {
 			if err := lose(i == 2); err != nil || len(salvageSets(fs)) != want {
-				t.Fatalf("loss %d: %v, sets %q, want %d", i+1, err, salvageSets(fs), want)
+				t.Fatalf("loss %d: got error %v and salvage sets %q, want no error and %d sets", i+1, err, salvageSets(fs), want)
 			}
 		}
 		before := tree(t, fs, salvageDir)
 		if err := lose(false); !errors.Is(err, storage.ErrCorrupt) || !maps.Equal(before, tree(t, fs, salvageDir)) {
-			t.Errorf("loss beyond the maximum: %v, sets %q, want ErrCorrupt and the same sets", err, salvageSets(fs))
+			t.Errorf("loss beyond SalvagesMax: got error %v and salvage sets %q, want ErrCorrupt and unchanged sets", err,
+				salvageSets(fs))
 		}
 	})
 }
@@ -256,14 +260,16 @@ func TestStartDiscardsNothing(t *testing.T) {
 					after := tree(t, disk, "/node")
 					if err != nil {
 						if refused++; !maps.Equal(before, after) {
-							t.Errorf("%s truncated to %d: refused (%v), but files changed", name, keep, err)
+							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log was refused (%v), but files changed", name, keep,
+								err)
 						}
 						continue
 					}
 					for file, was := range before {
 						if state.Last.Index < 30 && strings.Contains(was, " of term ") &&
 							!slices.Contains(slices.Collect(maps.Values(after)), was) {
-							t.Errorf("%s truncated to %d: the log ends at %v, and %s is gone", name, keep, state.Last, file)
+							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log ends at %v, but %s was not saved", name, keep,
+								state.Last, file)
 						}
 					}
 				}

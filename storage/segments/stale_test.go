@@ -14,8 +14,8 @@ import (
 )
 
 // TestBytesAfterTheEndAreIgnored puts a well-formed record after the end of a log, as an old payload in a recycled
-// segment could. The record is accepted only if it continues this log's hash chain. A twin log with the same history
-// has a different chain.
+// segment could. The record is accepted only if it continues this log's hash chain. Another log with the same history
+// has a different hash chain.
 func TestBytesAfterTheEndAreIgnored(t *testing.T) {
 	write := func() (vfs.FS, watermark.End) {
 		fs := vfs.NewMem()
@@ -32,10 +32,10 @@ func TestBytesAfterTheEndAreIgnored(t *testing.T) {
 		term     raft.Term
 		err      error
 	}{
-		{"chain of the twin", formatVersion, false, 1, nil},
-		{"chain of the twin, later version", formatVersion + 1, false, 1, nil},
-		{"own chain", formatVersion, true, 9, nil},
-		{"own chain, later version", formatVersion + 1, true, 0, storage.ErrFormat},
+		{"hash chain of another log", formatVersion, false, 1, nil},
+		{"hash chain of another log, newer format version", formatVersion + 1, false, 1, nil},
+		{"hash chain of this log", formatVersion, true, 9, nil},
+		{"hash chain of this log, newer format version", formatVersion + 1, true, 0, storage.ErrFormat},
 	} {
 		fs, end := write()
 		if !c.ownChain {
@@ -51,7 +51,7 @@ func TestBytesAfterTheEndAreIgnored(t *testing.T) {
 		writeFile(t, fs, segmentPath(1), slices.Concat(readFile(t, fs, segmentPath(1)), b.bytes))
 		state, err := restart(testOptions("/node"), fs, logkind.Segments, nil)
 		if !errors.Is(err, c.err) || state.HardState.Term != c.term {
-			t.Errorf("%s: term %d, %v, want %d, %v", c.name, state.HardState.Term, err, c.term, c.err)
+			t.Errorf("%s: got term %d and error %v, want term %d and error %v", c.name, state.HardState.Term, err, c.term, c.err)
 		}
 	}
 }

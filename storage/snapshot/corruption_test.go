@@ -28,10 +28,10 @@ func wantCorruptionDetected(t *testing.T, name string, at int, raw, state []byte
 	t.Helper()
 	_, got, err := readFile(raw)
 	if !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
-		t.Fatalf("%s %d of %d: %v, want ErrCorrupt", name, at, len(raw), err)
+		t.Fatalf("%s %d (file of %d bytes): got %v, want ErrCorrupt or ErrFormat", name, at, len(raw), err)
 	}
 	if !bytes.HasPrefix(state, got) {
-		t.Fatalf("%s %d of %d: wrong data before the error", name, at, len(raw))
+		t.Fatalf("%s %d (file of %d bytes): the reader returned wrong data before the error", name, at, len(raw))
 	}
 }
 
@@ -87,7 +87,7 @@ func TestMisplacedBlocksAreDetected(t *testing.T) {
 		for _, b := range order {
 			bad = append(bad, block(b)...)
 		}
-		wantCorruptionDetected(t, "order", i, append(bad, trailer...), state)
+		wantCorruptionDetected(t, "block order case", i, append(bad, trailer...), state)
 	}
 }
 

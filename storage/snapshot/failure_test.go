@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// Every disk error is sticky, and nothing reaches the disk after it. In particular, a failed sync is never retried.
+// After a disk error, every later call returns that error and does not access the disk. In particular, a failed sync is
+// never retried.
 func TestDiskErrorsAreSticky(t *testing.T) {
 	s, state := snapshotAt(1, 10), stateOf(200_000)
 	chunks := chunksOf(s, fileOf(t, s, state), 64<<10)
@@ -33,14 +34,14 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 		before, op func(*Folder) error
 		rule       faultfs.Rule
 	}{
-		"sync of incoming":  {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "incoming.tmp"}},
-		"sync of directory": {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "snapshot/", After: 1}},
-		"write of incoming": {noop, store, faultfs.Rule{Op: faultfs.Write, After: 1}},
-		"rename":            {noop, store, faultfs.Rule{Op: faultfs.Create, Path: "received.snap"}},
-		"write of created":  {noop, create, faultfs.Rule{Op: faultfs.Write, After: 1}},
-		"read of created":   {create, read, faultfs.Rule{Op: faultfs.Read}},
-		"read of received":  {store, receive, faultfs.Rule{Op: faultfs.Read}},
-		"remove":            {store, (*Folder).Discard, faultfs.Rule{Op: faultfs.Remove}},
+		"sync of the incoming snapshot":  {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "incoming.tmp"}},
+		"sync of the directory":          {noop, store, faultfs.Rule{Op: faultfs.Sync, Path: "snapshot/", After: 1}},
+		"write of the incoming snapshot": {noop, store, faultfs.Rule{Op: faultfs.Write, After: 1}},
+		"rename":                         {noop, store, faultfs.Rule{Op: faultfs.Create, Path: "received.snap"}},
+		"write of the created snapshot":  {noop, create, faultfs.Rule{Op: faultfs.Write, After: 1}},
+		"read of the created snapshot":   {create, read, faultfs.Rule{Op: faultfs.Read}},
+		"read of the received snapshot":  {store, receive, faultfs.Rule{Op: faultfs.Read}},
+		"remove":                         {store, (*Folder).Discard, faultfs.Rule{Op: faultfs.Remove}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			fs := faultfs.New(vfs.NewMem())
@@ -76,7 +77,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 				t.Error(err)
 			}
 			if n := fs.Rules()[1].Matched; n != 0 {
-				t.Errorf("%d operations after the error, want none", n)
+				t.Errorf("%d disk operations after the error, want none", n)
 			}
 		})
 	}

@@ -101,7 +101,7 @@ func wantReceived(t *testing.T, f *Folder, s raft.Snapshot, state []byte) {
 		t.Errorf("Received() = %+v, want %+v", got, s)
 	}
 	if read, err := io.ReadAll(r); err != nil || !bytes.Equal(read, state) {
-		t.Errorf("received state has %d bytes, %v, want the %d sent", len(read), err, len(state))
+		t.Errorf("read %d bytes of received state (error %v), want the %d bytes that were sent", len(read), err, len(state))
 	}
 }
 
@@ -131,7 +131,7 @@ func wantFiles(t *testing.T, dir string, want ...string) {
 func TestTransferRoundTrip(t *testing.T) {
 	from := mustOpen(t, Options{Dir: filepath.Join(t.TempDir(), "a", "b")})
 	if _, ok := from.Created(); ok {
-		t.Error("a new directory has a created snapshot")
+		t.Error("Created() reports a snapshot in a new directory")
 	}
 	o := Options{Dir: t.TempDir()}
 	for i, size := range []int{0, 1, blockDataBytes - 1, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes, 1 << 20} {
@@ -147,7 +147,8 @@ func TestTransferRoundTrip(t *testing.T) {
 		for offset, done := uint64(0), false; !done; {
 			c, err := from.Read(s.Last, offset, chunkBytes)
 			if err != nil || len(c.Data) == 0 || len(c.Data) > chunkBytes || c.Offset != offset {
-				t.Fatalf("Read(%d, %d) = %d bytes at %d, %v", offset, chunkBytes, len(c.Data), c.Offset, err)
+				t.Fatalf("Read(offset %d, limit %d) = %d bytes at offset %d, %v, want a non-empty chunk within the limit", offset,
+					chunkBytes, len(c.Data), c.Offset, err)
 			}
 			if err := to.Store(c); err != nil {
 				t.Fatal(err)
@@ -187,7 +188,7 @@ func TestReadOfReplacedSnapshot(t *testing.T) {
 	}
 	kept := bytes.Clone(first.Data)
 	if c, err := f.Read(old.Last, 0, 0); err != nil || len(c.Data) != 1 {
-		t.Errorf("Read of at most 0 bytes = %d bytes, %v, want 1", len(c.Data), err)
+		t.Errorf("Read with a limit of 0 bytes returned %d bytes (error %v), want 1 byte", len(c.Data), err)
 	}
 	for _, offset := range []uint64{f.created.size(), 1 << 40, 1<<64 - 1} {
 		if _, err := f.Read(old.Last, offset, 10); !errors.Is(err, raft.ErrOutOfRange) {
@@ -230,7 +231,7 @@ func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 				}
 			}
 		}, ErrTooLarge},
-		"stream hides the error": {snapshotAt(1, 11), func(write func([]byte) error) error {
+		"stream ignores the write error": {snapshotAt(1, 11), func(write func([]byte) error) error {
 			for range 1000 {
 				_ = write(stateOf(1000))
 			}
@@ -251,7 +252,7 @@ func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 	}
 }
 
-// TestCorruptCreatedSnapshotIsDetected flips bits in the created file between two reads.
+// TestCorruptCreatedSnapshotIsDetected flips bits in the file of a locally created snapshot between two reads.
 func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 	dir := t.TempDir()
 	f := mustOpen(t, Options{Dir: dir})
@@ -267,7 +268,8 @@ func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 		path := filepath.Join(dir, createdName)
 		raw, err := os.ReadFile(path)
 		if err != nil || !bytes.Equal(raw, good.Data) {
-			t.Fatalf("file has %d bytes, %v, Read gave %d", len(raw), err, len(good.Data))
+			t.Fatalf("the file has %d bytes (error %v) and Read returned %d bytes, want identical contents", len(raw), err,
+				len(good.Data))
 		}
 		raw[offset] ^= 0x20
 		if err := os.WriteFile(path, raw, 0o644); err != nil {
@@ -278,7 +280,7 @@ func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 			t.Fatalf("Read over a flipped bit at %d = %v, want ErrCorrupt", offset, err)
 		}
 		if _, ok := f.Created(); ok {
-			t.Fatal("a corrupt snapshot is still offered")
+			t.Fatal("Created() still reports the corrupt snapshot")
 		}
 		wantFiles(t, dir)
 	}
@@ -348,7 +350,7 @@ func TestOpenRemovesPartialAndCreatedFiles(t *testing.T) {
 	wantFiles(t, o.Dir)
 	wantNothingReceived(t, again)
 	if _, ok := again.Created(); ok {
-		t.Error("a created snapshot survived a restart")
+		t.Error("Created() still reports a snapshot after a restart")
 	}
 }
 

@@ -29,17 +29,17 @@ func TestHostileStreams(t *testing.T) {
 		chunks []raft.Chunk
 		want   error
 	}{
-		"oversized snapshot":  {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 10_000), ErrTooLarge},
-		"one chunk too large": {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 1<<30), ErrTooLarge},
-		"trailing data":       {chunksOf(s, append(bytes.Clone(good), 0), 10_000), storage.ErrCorrupt},
-		"flipped bit":         {chunksOf(s, flipped, 10_000), storage.ErrCorrupt},
-		"mismatched metadata": {chunksOf(s, other, 10_000), storage.ErrCorrupt},
-		"done too early":      {chunksOf(s, good[:50_000], 10_000), storage.ErrCorrupt},
-		"empty final chunk":   {[]raft.Chunk{{Snapshot: s, Done: true}}, storage.ErrCorrupt},
-		"two files in one":    {chunksOf(s, again, 9999), ErrTooLarge},
-		"missing block":       {chunksOf(s, short, 9999), storage.ErrCorrupt},
-		"oversized metadata":  {chunksOf(s, append([]byte(magic), 1, 0xff, 0xff, 0xff, 0x7f), 100), storage.ErrCorrupt},
-		"newer version":       {chunksOf(s, append([]byte(magic), 9, 0, 0, 0, 0), 100), storage.ErrFormat},
+		"oversized snapshot":      {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 10_000), ErrTooLarge},
+		"one chunk too large":     {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 1<<30), ErrTooLarge},
+		"trailing data":           {chunksOf(s, append(bytes.Clone(good), 0), 10_000), storage.ErrCorrupt},
+		"flipped bit":             {chunksOf(s, flipped, 10_000), storage.ErrCorrupt},
+		"mismatched metadata":     {chunksOf(s, other, 10_000), storage.ErrCorrupt},
+		"Done set before the end": {chunksOf(s, good[:50_000], 10_000), storage.ErrCorrupt},
+		"empty final chunk":       {[]raft.Chunk{{Snapshot: s, Done: true}}, storage.ErrCorrupt},
+		"two files in one":        {chunksOf(s, again, 9999), ErrTooLarge},
+		"missing block":           {chunksOf(s, short, 9999), storage.ErrCorrupt},
+		"oversized metadata":      {chunksOf(s, append([]byte(magic), 1, 0xff, 0xff, 0xff, 0x7f), 100), storage.ErrCorrupt},
+		"newer version":           {chunksOf(s, append([]byte(magic), 9, 0, 0, 0, 0), 100), storage.ErrFormat},
 	} {
 		if err := storeAll(f, c.chunks); !errors.Is(err, c.want) {
 			t.Errorf("%s: Store() = %v, want %v", name, err, c.want)

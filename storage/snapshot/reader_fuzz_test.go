@@ -33,13 +33,13 @@ func FuzzRead(f *testing.F) {
 		var s raft.Snapshot
 		var state []byte
 		var err error
-		// The reader always allocates two blocks, and trusts the declared length of the name up to nameBytesMax. The test's
-		// own buffer for the state grows by doubling.
+		// The reader always allocates two blocks, and up to nameBytesMax bytes for the declared length of the metadata. The
+		// test's buffer for the state grows by doubling.
 		limit := 6*len(raw) + 2*nameBytesMax + 2*blockBytes + allocation.Slack
 		allocation.AtMost(t, limit, func() { s, state, err = readFile(raw) })
 		if err != nil {
 			if !errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, storage.ErrFormat) {
-				t.Fatalf("%v, want ErrCorrupt or ErrFormat", err)
+				t.Fatalf("got %v, want ErrCorrupt or ErrFormat", err)
 			}
 			return
 		}

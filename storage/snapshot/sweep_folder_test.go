@@ -38,7 +38,8 @@ func testSnapshots(t *testing.T) []testSnapshot {
 // noSnapshot is the state of a directory without a received snapshot. Any other state is the index of a test snapshot.
 const noSnapshot = -1
 
-// sweepFolder returns a sweep subject for a snapshot directory. Its durable state is the received snapshot.
+// sweepFolder returns a snapshot directory as the subject of a sweep, which injects a crash or an error at each disk
+// operation. The durable state of the directory is the received snapshot.
 func sweepFolder(t *testing.T, steps int) *sweep.Subject[int] {
 	all := testSnapshots(t)
 	open := func(fs vfs.FS) (*Folder, error) { return Open(Options{Dir: "/node/snapshot", FS: fs}) }
@@ -58,7 +59,7 @@ func sweepFolder(t *testing.T, steps int) *sweep.Subject[int] {
 			if err = errors.Join(err, listErr); err == nil {
 				names = slices.DeleteFunc(names, func(name string) bool { return name == receivedName })
 				if len(names) > 0 {
-					err = sweep.Violation("%v is left behind", names)
+					err = sweep.Violation("the temporary files %v were not removed", names)
 				}
 			}
 			return errors.Join(err, f.Close())
@@ -66,7 +67,8 @@ func sweepFolder(t *testing.T, steps int) *sweep.Subject[int] {
 	}
 }
 
-// findReceived verifies the snapshot that f has received and returns its index in all, which must be in possible.
+// findReceived verifies the snapshot that f has received, and returns its index in the slice all. That index must be
+// one of the possible states.
 func findReceived(f *Folder, all []testSnapshot, possible []int) (int, error) {
 	name, state, ok, err := f.Received()
 	if err != nil {
@@ -84,7 +86,8 @@ func findReceived(f *Folder, all []testSnapshot, possible []int) (int, error) {
 		}
 	}
 	if !slices.Contains(possible, found) {
-		return 0, sweep.Violation("received snapshot %d at %v, want one of %v", found, name.Last, possible)
+		return 0, sweep.Violation("the directory holds test snapshot %d (last entry %v), want one of the test snapshots %v",
+			found, name.Last, possible)
 	}
 	return found, nil
 }
@@ -133,15 +136,16 @@ func (l *folderRun) checkStopped(err error) error {
 	}
 	s := l.sent[1]
 	if storeAll(l.folder, chunksOf(s.name, s.file, 400)) == nil {
-		return sweep.Violation("a snapshot stored after %w was acknowledged", err)
+		return sweep.Violation("Store succeeded after the disk error %w", err)
 	}
 	if l.folder.Discard() == nil {
-		return sweep.Violation("a discard after %w was acknowledged", err)
+		return sweep.Violation("Discard succeeded after the disk error %w", err)
 	}
 	_ = l.folder.Close() // may report the same failure again
 	return err
 }
 
+// step performs one random operation on the Folder.
 func (l *folderRun) step() error {
 	number := l.rng.IntN(len(l.sent))
 	s := l.sent[number]

@@ -80,7 +80,7 @@ func TestShortWrite(t *testing.T) {
 		t.Errorf("short write: %v, want ENOSPC", err)
 	}
 	if got := contents(t, fs, "/a"); got != "te" {
-		t.Errorf("after a short write of text: %q, want te", got)
+		t.Errorf("after a short write of \"text\": the file contains %q, want \"te\"", got)
 	}
 }
 
@@ -113,18 +113,19 @@ func TestFailedSyncLosesData(t *testing.T) {
 	}
 	after := disk.CrashClone(vfs.CrashCloneCfg{RNG: rand.New(rand.NewPCG(0, 0))})
 	if a, b := contents(t, after, "/a"), contents(t, after, "/b"); a != "" || b != "more" {
-		t.Errorf("after a crash: %q and %q, want an empty file and \"more\"", a, b)
+		t.Errorf("after a crash: /a contains %q and /b contains %q, want an empty file and \"more\"", a, b)
 	}
 }
 
-// TestLedger checks the possible states as operations begin and are acknowledged.
+// A Ledger tracks the states that a disk may hold after a crash. TestLedger checks those states as writes begin and are
+// acknowledged. Late counts acknowledged writes that began after the disk failed.
 func TestLedger(t *testing.T) {
 	l := NewLedger("a")
 	b, c := l.Begin("b"), l.Begin("c")
 	want := func(states string) {
 		t.Helper()
 		if got := strings.Join(l.Possible(), ""); got != states {
-			t.Errorf("possible: %s, want %s", got, states)
+			t.Errorf("Possible() = %s, want %s", got, states)
 		}
 	}
 	want("abc")

@@ -28,7 +28,7 @@ func (l *fakeConn) Close() error {
 	return nil
 }
 
-// startDialer starts node 1 with a fake dial function that counts its attempts. takes gives the duration of each
+// startDialer starts node 1 with a fake dial function that counts its attempts. dialTime returns the duration of each
 // attempt.
 func startDialer(t *testing.T, dialTime func(attempt int64) time.Duration) (n *Node, attempts *atomic.Int64) {
 	t.Helper()
@@ -59,9 +59,9 @@ func stopNode(n *Node) {
 	n.Wait()
 }
 
-// The peer connects while it is being dialed. It may already have admitted the attempts in progress, so canceling them
-// would break idle connections of both nodes. An attempt takes three round trips: of 150 ms across an ocean, or of 800
-// ms over a satellite.
+// The peer connects to this node while this node is dialing the peer. The peer may already have admitted the dials in
+// progress, so canceling them would break idle connections of both nodes. A dial takes three round trips. The slow
+// cases use round-trip times of 150 ms (intercontinental) and 800 ms (satellite).
 func TestInboundConnectionKeepsDialsInProgress(t *testing.T) {
 	for _, dialTime := range []time.Duration{10 * time.Millisecond, 450 * time.Millisecond, 2400 * time.Millisecond} {
 		synctest.Test(t, func(t *testing.T) {
@@ -73,19 +73,20 @@ func TestInboundConnectionKeepsDialsInProgress(t *testing.T) {
 			}
 			time.Sleep(10 * time.Second)
 			if m := n.Metrics(); attempts.Load() != 2 || m.Connects != 2 || m.Disconnects != 0 {
-				t.Errorf("attempts of %v: got %d, %d connects, %d disconnects; want one per lane (2), and no disconnect",
+				t.Errorf("dial time %v: got %d dials, %d connects and %d disconnects; want 2 (one per lane), 2 and 0",
 					dialTime, attempts.Load(), m.Connects, m.Disconnects)
 			}
 		})
 	}
 }
 
-// The peer returns while earlier dial attempts still hang, as after a cut heals.
+// The peer reconnects while earlier dials to it still hang, as after a network partition heals. An old dial is retried
+// immediately, and a recent dial once its grace period has expired.
 func TestHangingDialsAreRetriedWhenPeerReturns(t *testing.T) {
-	const freshFor = attemptRoundTrips * time.Second // the default RoundTripMax
+	const freshFor = attemptRoundTrips * time.Second // one second is the default RoundTripMax
 	for name, c := range map[string]struct{ age, within time.Duration }{
-		"old":   {10 * time.Second, time.Millisecond},
-		"fresh": {freshFor / 2, freshFor/2 + time.Millisecond},
+		"old dial":    {10 * time.Second, time.Millisecond},
+		"recent dial": {freshFor / 2, freshFor/2 + time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -103,7 +104,7 @@ func TestHangingDialsAreRetriedWhenPeerReturns(t *testing.T) {
 				time.Sleep(c.within)
 				synctest.Wait()
 				if m := n.Metrics(); m.Connects != 2 {
-					t.Errorf("%d lanes are connected %v after the peer returned, want 2", m.Connects, c.within)
+					t.Errorf("%d lanes are connected at %v after the peer reconnected, want 2 lanes", m.Connects, c.within)
 				}
 			})
 		})
@@ -128,12 +129,12 @@ func TestHangingDialIsRetriedSoonOnFastPath(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		if m := n.Metrics(); m.Connects != 4 {
-			t.Errorf("%d connects one second after the peer returned, want 4", m.Connects)
+			t.Errorf("%d connects one second after the peer reconnected, want 4", m.Connects)
 		}
 	})
 }
 
-// A newer incarnation of the peer connects before the older one has answered the dial.
+// A newer incarnation of the peer connects before the older incarnation has replied to the dial.
 func TestDialToOlderIncarnationIsDiscarded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := startDialer(t, func(int64) time.Duration { return 10 * time.Millisecond })
@@ -190,8 +191,8 @@ func (p *recordingConn) Probe() error {
 	return nil
 }
 
-// Messages fall at every phase between two probes. The gap between writes must never exceed a quarter of the dead peer
-// timeout.
+// The test sends messages at varying offsets within the probe interval. The time between two writes must never exceed a
+// quarter of the dead peer timeout.
 func TestIdleConnectionIsProbedInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := &recordingConn{fakeConn: fakeConn{incarnation: 5, done: make(chan struct{})}}

@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// enter opens count connections from an address, and returns the admitted ones and the last refusal reason.
+// openConnections opens count connections from an address. It returns a Visit for each admitted connection, and the
+// last refusal reason.
 func enter(
 	d *connLimiter, o *transport.Options, address string, count int,
 ) (visits []*Visit, refused transport.Refusal) {
@@ -30,30 +31,34 @@ func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 	d := &connLimiter{}
 	visits, refused := enter(d, o, "192.0.2.1", 10)
 	if len(visits) != 4 || refused != transport.RefusedAddressCrowd {
-		t.Fatalf("got %d admitted, %v; want 4, %v", len(visits), refused, transport.RefusedAddressCrowd)
+		t.Fatalf("got %d admitted connections and refusal reason %v; want 4 and %v", len(visits), refused,
+			transport.RefusedAddressCrowd)
 	}
 	if other, _ := enter(d, o, "192.0.2.2", 1); len(other) != 1 {
 		t.Error("another address was refused")
 	}
+	// Greeted marks the handshake as complete, which frees its slot.
 	visits[0].Greeted()
-	visits[0].Greeted() // counts once
+	visits[0].Greeted() // the second call has no effect
 	more, refused := enter(d, o, "192.0.2.1", 1)
 	if len(more) != 1 || refused != transport.RefusedNone {
-		t.Errorf("after one handshake completed: got %d more admitted, %v; want 1", len(more), refused)
+		t.Errorf("after one handshake completed: got %d more admitted connections and refusal reason %v; want 1 and none",
+			len(more), refused)
 	}
 	more[0].Greeted()
 	if more, refused := enter(d, o, "192.0.2.1", 1); len(more) != 0 || refused != transport.RefusedAddressCrowd {
-		t.Errorf("with 5 connections: got %d more admitted, %v; want 0", len(more), refused)
+		t.Errorf("at the per-address limit of 5: got %d more admitted connections and refusal reason %v; want a refusal",
+			len(more), refused)
 	}
 	for _, v := range append(visits, more...) {
 		v.Leave()
-		v.Leave() // counts once
+		v.Leave() // the second call has no effect
 	}
 	if handshakes, peak := d.count(); handshakes != 1 || peak != 5 {
-		t.Errorf("got %d handshakes and a peak of %d, want 1 and 5", handshakes, peak)
+		t.Errorf("got %d handshakes in progress and a peak of %d, want 1 and 5", handshakes, peak)
 	}
 	if len(d.addressCounts) != 1 {
-		t.Errorf("got the counts %v, want only the connected address", d.addressCounts)
+		t.Errorf("the limiter tracks the addresses %v, want only the address that is still connected", d.addressCounts)
 	}
 }
 
@@ -69,7 +74,8 @@ func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 		admittedCount += len(visits)
 	}
 	if admittedCount != 6 {
-		t.Errorf("%d unknown addresses were admitted, want 6 of 8", admittedCount)
+		t.Errorf("%d unknown addresses were admitted, want 6, because 2 of the 8 handshake slots are reserved for peers",
+			admittedCount)
 	}
 	for _, address := range []string{"192.0.2.1", "192.0.2.9"} {
 		if visits, refused := enter(d, o, address, 1); len(visits) != 1 {
@@ -77,7 +83,8 @@ func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 		}
 	}
 	if visits, refused := enter(d, o, "2001:db8::2", 1); len(visits) != 0 || refused != transport.RefusedCrowd {
-		t.Errorf("ninth handshake: got %d admitted, %v; want a refusal", len(visits), refused)
+		t.Errorf("with all 8 slots in use: got %d admitted connections and refusal reason %v; want a refusal", len(visits),
+			refused)
 	}
 }
 
@@ -91,7 +98,7 @@ func TestAddressesAreGroupedForLimits(t *testing.T) {
 		&net.UDPAddr{IP: net.ParseIP("2001:db8:1:2:ffff::1"), Port: 65535}: "2001:db8:1:2::",
 	} {
 		if got := addressOf(remote).String(); got != want {
-			t.Errorf("%v counts as %s, want %s", remote, got, want)
+			t.Errorf("%v is grouped under the address %s, want %s", remote, got, want)
 		}
 	}
 }

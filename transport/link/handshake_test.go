@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
-// startAccepter starts node 1 with peer 2. Its own dials never complete.
+// startAccepter starts node 1 with peer 2. Node 1 only accepts connections: its dials never complete.
 func startAccepter(t *testing.T, change func(*transport.Options)) (*Node, *lockedLog) {
 	t.Helper()
 	log := &lockedLog{}
@@ -45,6 +45,7 @@ func startAccepter(t *testing.T, change func(*transport.Options)) (*Node, *locke
 	return n, log
 }
 
+// lockedLog collects log output, and is safe for concurrent use.
 type lockedLog struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -62,7 +63,7 @@ func (l *lockedLog) contains(words string) bool {
 	return strings.Contains(l.text.String(), words)
 }
 
-// helloOf returns the handshake of one process of node 2.
+// helloOf returns a handshake from node 2. instance identifies the process that sends it.
 func helloOf(incarnation, instance uint64, lane transport.Lane) wire.Hello {
 	return wire.Hello{
 		Head: wire.OwnHead(), Lane: lane, From: 2, To: 1, Incarnation: incarnation, Instance: instance, Cluster: "c",
@@ -156,7 +157,7 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 			counts, counted = before.RefusedBy, after.RefusedBy
 		}
 		if reason := c.reason.String(); counted[reason] != counts[reason]+1 {
-			t.Errorf("%s: counted %d times, want once", name, counted[reason]-counts[reason])
+			t.Errorf("%s: the refusal was counted %d times, want once", name, counted[reason]-counts[reason])
 		}
 	}
 }
@@ -167,6 +168,7 @@ type admitted struct {
 	leave  func()
 }
 
+// admit passes the handshake h to n, as a listener does for an inbound connection.
 func admit(n *Node, h wire.Hello) (*admitted, error) {
 	if err := n.CheckHello(h, raft.None); err != nil {
 		return nil, err
@@ -198,7 +200,7 @@ func TestSameProcessMayReconnect(t *testing.T) {
 	}
 	second, err := admit(n, helloOf(5, 50, 0)) // the first connection still looks open
 	if err != nil || !first.isClosed() || lane.isClosed() {
-		t.Fatalf("reconnect of the same process: %v; old connection closed %v, other lane closed %v, want true, false",
+		t.Fatalf("reconnect: got error %v, old connection closed: %v, other lane closed: %v; want nil, true, false",
 			err, first.isClosed(), lane.isClosed())
 	}
 	second.leave()
@@ -207,7 +209,7 @@ func TestSameProcessMayReconnect(t *testing.T) {
 		t.Errorf("new process with the same incarnation, after the first disconnected: %v", err)
 	}
 	if log.contains("two processes") {
-		t.Error("logged a false duplicate alarm")
+		t.Error("a reconnect was logged as a duplicate process")
 	}
 }
 
@@ -224,16 +226,16 @@ func TestDuplicateProcessesAreBothRefused(t *testing.T) {
 			t.Errorf("%s: %v, want %v", what, err, transport.RefusedDuplicate)
 		}
 	}
-	duplicate("the second", helloOf(5, 51, 1))
+	duplicate("the second process", helloOf(5, 51, 1))
 	if !first.isClosed() {
 		t.Error("the first process is still connected")
 	}
 	first.leave()
-	duplicate("the first again", helloOf(5, 50, 0))
-	duplicate("the second again", helloOf(5, 51, 1))
+	duplicate("the first process, reconnecting", helloOf(5, 50, 0))
+	duplicate("the second process, reconnecting", helloOf(5, 51, 1))
 	moved := helloOf(5, 50, 0)
 	moved.Address = "127.0.0.1:3" // same instance at two addresses, as with a cloned VM
-	duplicate("the first at another address", moved)
+	duplicate("the first process at another address", moved)
 	if !log.contains("level=ERROR") || !log.contains("two processes are the same node") {
 		t.Error("the duplicate was not logged as an error")
 	}
@@ -247,7 +249,8 @@ func TestDuplicateProcessesAreBothRefused(t *testing.T) {
 	newer.leave()
 }
 
-// A refused process counts as alive only for a limited time. After that, the other one is admitted.
+// A refused duplicate process is assumed to be running only for a limited time. After that time, the other process is
+// admitted again.
 func TestDuplicateRefusalExpires(t *testing.T) {
 	n, _ := startAccepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
@@ -255,7 +258,7 @@ func TestDuplicateRefusalExpires(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := admit(n, helloOf(5, 51, 0)); err == nil {
-		t.Fatal("both were admitted")
+		t.Fatal("both duplicate processes were admitted")
 	}
 	first.leave()
 	p := n.Peer(2)
@@ -267,11 +270,11 @@ func TestDuplicateRefusalExpires(t *testing.T) {
 	}
 	p.mu.Unlock()
 	if _, err := admit(n, helloOf(5, 50, 0)); err != nil {
-		t.Errorf("the first process, after the second has long been silent: %v", err)
+		t.Errorf("the first process, after the refusal of the second process has expired: got %v, want nil", err)
 	}
 }
 
-// One process of the peer dials this node, and a different one answers this node's dial.
+// One process of the peer dials this node, and a different process replies to this node's dial.
 func TestDuplicateIsDetectedAcrossDirections(t *testing.T) {
 	n, _ := startAccepter(t, nil)
 	first, err := admit(n, helloOf(5, 50, 0))
@@ -282,12 +285,12 @@ func TestDuplicateIsDetectedAcrossDirections(t *testing.T) {
 		Head: wire.OwnHead(), Node: 2, Cluster: "c", Incarnation: 5, Instance: 50, Address: "127.0.0.1:2",
 	}
 	if err := n.CheckWelcome(welcome, 2); err != nil {
-		t.Errorf("the same process: %v", err)
+		t.Errorf("reply from the process that dialed: got %v, want nil", err)
 	}
 	welcome.Instance = 51
 	var refused *transport.RefusedError
 	if err := n.CheckWelcome(welcome, 2); !errors.As(err, &refused) || refused.Reason != transport.RefusedDuplicate {
-		t.Errorf("another process: %v, want %v", err, transport.RefusedDuplicate)
+		t.Errorf("reply from another process: got %v, want %v", err, transport.RefusedDuplicate)
 	}
 	if !first.isClosed() {
 		t.Error("the process that dialed is still connected")

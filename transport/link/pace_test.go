@@ -13,8 +13,9 @@ import (
 
 const paceTestRate = 16 << 10
 
-// paced runs test in virtual time, with a paced reader and the other end of its connection. answers closes the
-// connection, and returns the number of keep-alives that the reader sent back.
+// withPacedReader runs test in virtual time with a paced reader, which enforces a minimum transfer rate within each
+// frame. peer is the other end of the connection. The replies function closes the connection, and returns the number of
+// keep-alives that the reader sent back.
 func paced(t *testing.T, test func(t *testing.T, r *wire.Reader, peer net.Conn, answers func() int)) {
 	synctest.Test(t, func(t *testing.T) {
 		local, remote := net.Pipe()
@@ -59,9 +60,10 @@ func TestSlowFramesAreRefused(t *testing.T) {
 		pause            time.Duration
 		minTime, maxTime time.Duration
 	}{
-		"header":       {1, time.Second, 2 * time.Second, 2100 * time.Millisecond},
-		"body":         {wire.HeaderBytes, 100 * time.Millisecond, 2 * time.Second, 2100 * time.Millisecond},
-		"half as fast": {paceTestRate / 20, 100 * time.Millisecond, 3900 * time.Millisecond, 4100 * time.Millisecond},
+		"slow header": {1, time.Second, 2 * time.Second, 2100 * time.Millisecond},
+		"slow body":   {wire.HeaderBytes, 100 * time.Millisecond, 2 * time.Second, 2100 * time.Millisecond},
+		"half the minimum rate": {paceTestRate / 20, 100 * time.Millisecond, 3900 * time.Millisecond,
+			4100 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			paced(t, func(t *testing.T, r *wire.Reader, peer net.Conn, _ func() int) {
@@ -96,10 +98,10 @@ func TestFramesThatAreFastEnoughArrive(t *testing.T) {
 				t.Fatalf("frame %d after %v: %v", i, time.Since(begin), err)
 			}
 		}
-		// The reader answers at most once per eighth of the dead peer timeout, throughout each of the six long frames. Data
-		// that arrives every 100 ms is therefore answered every second time.
+		// While one of the six long frames arrives, the reader sends at most one keep-alive per eighth of the dead peer
+		// timeout. Data arrives every 100 ms, so the reader replies to every second piece.
 		if got, busy := answers(), 3*(16+1+4)*answersPerTimeout; got > busy || got < busy/2 {
-			t.Errorf("%d answers, want somewhat less than %d", got, busy)
+			t.Errorf("the reader sent %d keep-alives, want between half of the maximum and the maximum of %d", got, busy)
 		}
 	})
 }
@@ -117,10 +119,11 @@ func TestLocalPauseDoesNotCountAgainstPeer(t *testing.T) {
 	s := &pacedSource{src: local, reader: r, rate: paceTestRate, begun: now.Add(-time.Minute)}
 	s.armed = s.deadline(r.Buffered())
 	if err := s.expired(now); err != nil || !s.armed.After(now) {
-		t.Fatalf("after a pause of this process: %v, the next deadline is %v from now", err, s.armed.Sub(now))
+		t.Fatalf("after a pause of this process: got error %v and a deadline %v from now, want nil and a future deadline",
+			err, s.armed.Sub(now))
 	}
 	if err := s.expired(s.armed); err != nil {
-		t.Fatalf("at the next deadline: got %v, want a final read", err)
+		t.Fatalf("at the next deadline: got %v, want nil, which allows one final read", err)
 	}
 	if err := s.expired(s.armed); transport.ReasonOf(err) != transport.RefusedSlow {
 		t.Errorf("after the final read: got %v, want RefusedSlow", err)
@@ -144,9 +147,9 @@ func TestBufferedDataIsReadBeforeRefusingSlowPeer(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := s.expired(s.armed); err != nil {
-		t.Fatalf("at the deadline: got %v, want a final read", err)
+		t.Fatalf("at the deadline: got %v, want nil, which allows one final read", err)
 	}
-	s.armed = time.Now().Add(time.Minute) // a busy host may need more than graceRead
+	s.armed = time.Now().Add(time.Minute) // on a busy host, the read may take longer than graceRead
 	if err := local.SetReadDeadline(s.armed); err != nil {
 		t.Fatal(err)
 	}
@@ -160,7 +163,8 @@ func TestBufferedDataIsReadBeforeRefusingSlowPeer(t *testing.T) {
 	}
 }
 
-// TestFrameMayStallForTwoRoundTrips delays the end of a frame as the loss of its last packet does on a slow path.
+// TestFrameMayStallForTwoRoundTrips delays the end of a frame by almost two round trips, as the retransmission of a
+// lost packet would on a slow path.
 func TestFrameMayStallForTwoRoundTrips(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const roundTrip = 3 * time.Second
@@ -182,7 +186,7 @@ func TestFrameMayStallForTwoRoundTrips(t *testing.T) {
 	})
 }
 
-// Some probes arrive early, as from a ticker whose previous tick was late.
+// Every probe must get a reply, even one that arrives early, as it does from a ticker whose previous tick was late.
 func TestEachProbeIsAnswered(t *testing.T) {
 	const probes = 40
 	paced(t, func(t *testing.T, r *wire.Reader, peer net.Conn, answers func() int) {
@@ -198,7 +202,7 @@ func TestEachProbeIsAnswered(t *testing.T) {
 			}
 		}
 		if got := answers(); got != probes {
-			t.Errorf("%d answers, want one for each of %d probes", got, probes)
+			t.Errorf("got %d replies, want one for each of the %d probes", got, probes)
 		}
 	})
 }

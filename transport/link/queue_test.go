@@ -9,36 +9,37 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
+// Messages that were taken from the queue count against its limits until they are released.
 func TestQueueKeepsItsCapsUntilReleased(t *testing.T) {
 	q := NewQueue(3, 100)
 	put := func(size int) bool {
 		reason, ok := q.Put(&raft.Message{}, size)
 		if !ok && reason != transport.DropQueueFull {
-			t.Errorf("dropped for %v", reason)
+			t.Errorf("Put dropped a message with reason %v, want DropQueueFull", reason)
 		}
 		return ok
 	}
 	if !put(60) || put(41) || !put(40) || put(1) {
-		t.Error("the byte limit is not 100")
+		t.Error("the queue does not enforce its limit of exactly 100 bytes")
 	}
 	taken := q.Take(Batch{})
 	if len(taken.Messages) != 2 || put(1) {
-		t.Errorf("took %d messages, want 2, and no free capacity before Release", len(taken.Messages))
+		t.Errorf("Take returned %d messages, want 2; Put must also fail until Release is called", len(taken.Messages))
 	}
 	q.Release(1, 60)
 	if first, second, third := put(1), put(1), put(1); !first || !second || third {
-		t.Error("the message limit is not 3")
+		t.Error("the queue does not enforce its limit of exactly 3 messages")
 	}
 	if n := q.Drop(); n != 2 {
-		t.Errorf("dropped %d, want 2", n)
+		t.Errorf("Drop() = %d, want 2", n)
 	}
 	q.Release(1, 40)
 	if messages, bytes := q.Held(); messages != 0 || bytes != 0 {
-		t.Errorf("holds %d messages of %d bytes after all were released", messages, bytes)
+		t.Errorf("after all messages were released: Held() = %d messages, %d bytes, want 0, 0", messages, bytes)
 	}
 	q.Close()
 	if reason, ok := q.Put(&raft.Message{}, 1); ok || reason != transport.DropClosed {
-		t.Errorf("closed queue: %v, %v", reason, ok)
+		t.Errorf("Put on a closed queue = %v, %v, want DropClosed, false", reason, ok)
 	}
 }
 
@@ -67,7 +68,7 @@ func TestQueueLosesNothingBetweenManyProducersAndOneConsumer(t *testing.T) {
 		}
 		for _, m := range batch.Messages {
 			if m.Seq != last[m.From]+1 {
-				t.Fatalf("producer %d: message %d after %d", m.From, m.Seq, last[m.From])
+				t.Fatalf("producer %d: got message %d after message %d, want consecutive numbers", m.From, m.Seq, last[m.From])
 			}
 			last[m.From] = m.Seq
 		}
@@ -87,6 +88,6 @@ func TestBackoffDoublesUpToMaximum(t *testing.T) {
 	}
 	b.reset()
 	if got := b.pause(); got > 10*time.Millisecond {
-		t.Errorf("pause after reset %v, want at most 10ms", got)
+		t.Errorf("after reset: got pause %v, want at most 10ms", got)
 	}
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// A peer refuses this node because of its disk ID and then disappears. It remains listed until a new process of that
-// peer accepts this node.
+// Node.Doubters lists the peers that have not accepted this node, plus raft.None shortly after any refusal of this
+// node's disk ID or incarnation. In this test, a peer refuses this node's disk ID and then disconnects. The peer
+// remains listed until a new process of that peer accepts this node.
 func TestRejectionEndsWhenAllPeersAccept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := startDialer(t, func(int64) time.Duration { return time.Hour }) // dials to node 2 hang
@@ -33,27 +34,28 @@ func TestRejectionEndsWhenAllPeersAccept(t *testing.T) {
 		}
 		check("before any handshake", 2)
 		accept(5)
-		check("accepted")
+		check("after the peer accepts")
 		time.Sleep(time.Second)
 		_ = n.RefusedBy(2, transport.RefusedDisk)
-		check("refused by the peer", raft.None, 2)
+		check("after the peer refuses", raft.None, 2)
 		time.Sleep(time.Hour)
-		check("the peer is gone", 2) // it may only be unreachable, and still have data that this node has lost
+		check("an hour after the refusal", 2) // the peer may only be unreachable, and have data that this node lost
 		accept(6)
-		check("another process accepts")
+		check("after a new process of the peer accepts")
 
 		_ = n.RefusedBy(9, transport.RefusedLife)
-		check("refused by a non-member", raft.None)
+		check("after a non-member refuses", raft.None)
 		time.Sleep(n.refusalHold())
-		check("the non-member is gone")
+		check("after the non-member's refusal expires")
 		_ = n.RefusedBy(2, transport.RefusedCluster)
-		check("refused for another reason")
+		check("after a refusal for an unrelated reason")
 		n.Reconnect()
 		check("after Reconnect", 2)
 	})
 }
 
-// An acceptance on a connection that predates a refusal must not cancel the refusal.
+// A peer accepts this node on a connection that was opened before the peer refused this node. The refusal must remain
+// in effect.
 func TestStaleAcceptanceDoesNotCancelRefusal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := startDialer(t, func(int64) time.Duration { return time.Hour })

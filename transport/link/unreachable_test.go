@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// failingPeer is a peer whose dials fail with err, and the log of the node that dials it.
+// failingPeer simulates a peer whose dials fail with err. It also collects the log output of the dialing node.
 type failingPeer struct {
 	mu  sync.Mutex
 	err error
@@ -39,7 +39,7 @@ func (p *failingPeer) dial(context.Context, *Peer, transport.Lane) (Outgoing, er
 	return &fakeConn{incarnation: 5, done: make(chan struct{})}, nil
 }
 
-// fail lets dials fail with err for a duration of virtual time, and returns the warnings of that period.
+// failDialsFor makes dials fail with err for the virtual duration d, and returns the warnings logged during that time.
 func (p *failingPeer) fail(n *Node, err error, d time.Duration) string {
 	p.mu.Lock()
 	p.err = err
@@ -73,7 +73,7 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 			cause    string
 		}{
 			{syscall.ECONNREFUSED, 2 * time.Second, 0, ""},
-			{syscall.ECONNREFUSED, 10 * time.Minute, 4, "not running"}, // after 3 s, and 1, 3 and 7 minutes
+			{syscall.ECONNREFUSED, 10 * time.Minute, 4, "not running"}, // warns after 3 s, 1 min, 3 min and 7 min
 			{context.DeadlineExceeded, 5 * time.Second, 1, "firewall"},
 			{&net.DNSError{IsTimeout: true}, 5 * time.Second, 1, "host name"},
 			{syscall.EHOSTUNREACH, 5 * time.Second, 1, "there is no route"},
@@ -83,7 +83,8 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 			p.fail(n, nil, 2*time.Second)
 			log := p.fail(n, c.err, c.lasts)
 			if strings.Count(log, "peer=2 address=peer:2") != c.warnings || !strings.Contains(log, c.cause) {
-				t.Errorf("%v for %v: want %d warnings with %q, got\n%s", c.err, c.lasts, c.warnings, c.cause, log)
+				t.Errorf("dials that fail with %v for %v: want %d warnings that contain %q, got\n%s", c.err, c.lasts, c.warnings,
+					c.cause, log)
 			}
 		}
 	})

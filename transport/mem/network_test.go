@@ -28,6 +28,7 @@ func TestCutLinkDropsOneDirection(t *testing.T) {
 			synctest.Wait()
 			nodes[i] = node
 		}
+		// exchange sends one message in each direction, and checks the total number that each node has received.
 		exchange := func(seq uint64, want1, want2 int) {
 			t.Helper()
 			for i := 1; i <= 2; i++ {
@@ -38,7 +39,8 @@ func TestCutLinkDropsOneDirection(t *testing.T) {
 			}
 			synctest.Wait()
 			if len(received[1]) != want1 || len(received[2]) != want2 {
-				t.Errorf("nodes 1 and 2 received %d and %d, want %d and %d", len(received[1]), len(received[2]), want1, want2)
+				t.Errorf("nodes 1 and 2 received %d and %d messages, want %d and %d", len(received[1]), len(received[2]), want1,
+					want2)
 			}
 		}
 		exchange(1, 1, 1)
@@ -47,7 +49,7 @@ func TestCutLinkDropsOneDirection(t *testing.T) {
 		network.SetLink(1, 2, true)
 		exchange(3, 3, 2)
 		if got := nodes[1].Metrics().Drops["cut"]; got != 1 {
-			t.Errorf("cut drops = %d, want 1", got)
+			t.Errorf("node 1 counted %d messages dropped on the cut link, want 1", got)
 		}
 	})
 }

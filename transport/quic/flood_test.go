@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/transport/quic"
 )
 
-// initial returns a packet with a valid Initial header and a random payload.
+// initialPacket returns a packet with a valid QUIC Initial header and a random payload.
 func initial(t *testing.T) []byte {
 	t.Helper()
 	packet := make([]byte, 1200)
@@ -27,10 +27,10 @@ func initial(t *testing.T) []byte {
 	return packet
 }
 
-// The test starts thousands of handshakes that never continue. The node must answer with Retry packets, use little
+// The test starts thousands of handshakes that never continue. The node must reply with Retry packets, use little
 // memory, and still accept its peer.
 func TestFloodOfInitialsTriggersRetry(t *testing.T) {
-	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the heap in use depends on it
+	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the measured heap size depends on the GC percentage
 	p := newPair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
@@ -49,23 +49,24 @@ func TestFloodOfInitialsTriggersRetry(t *testing.T) {
 			t.Fatal(err)
 		}
 		if packets%50 == 49 {
-			time.Sleep(time.Millisecond) // so that the node reads them
+			time.Sleep(time.Millisecond) // gives the node time to read the packets
 		}
 	}
 	runtime.GC()
 	runtime.ReadMemStats(&after)
 	grown := int64(after.HeapInuse) - int64(before.HeapInuse)
 	m := a.Metrics()
-	t.Logf("%d packets: %d Retries, at most %d handshakes, heap grew by %d KiB", packets, a.Retries(),
+	t.Logf("sent %d packets: got %d Retry packets, a peak of %d concurrent handshakes, and heap growth of %d KiB",
+		packets, a.Retries(),
 		m.GreetingsMost, grown>>10)
 	if a.Retries() < 500 {
-		t.Errorf("only %d of %d handshakes got a Retry", a.Retries(), packets)
+		t.Errorf("the node sent %d Retry packets for %d handshakes, want at least 500", a.Retries(), packets)
 	}
 	if m.GreetingsMost > 16 {
 		t.Errorf("%d handshakes were in progress, want at most 16", m.GreetingsMost)
 	}
 	if grown > 16<<20 {
-		t.Errorf("the heap grew by %d MiB", grown>>20)
+		t.Errorf("the heap grew by %d MiB, want at most 16 MiB", grown>>20)
 	}
 	p.start(2, a.Addr())
 	p.reach(2, 1, 1)
@@ -81,6 +82,6 @@ func TestStatusReportsSocketSettings(t *testing.T) {
 	t.Logf("%+v", status)
 	if status.Socket.WantedBytes != quic.BufferBytesWanted || status.Socket.ReceiveBufferBytes == 0 ||
 		status.Congestion != quic.Congestion || status.ConnectionWindowBytes < 3*status.StreamWindowBytes {
-		t.Errorf("%+v", status)
+		t.Errorf("Status() = %+v, want buffer sizes, congestion control, and a connection window >= 3 stream windows", status)
 	}
 }

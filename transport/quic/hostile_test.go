@@ -22,6 +22,7 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
+// TestHostile runs the shared suite of tests with misbehaving clients against the QUIC transport.
 func TestHostile(t *testing.T) {
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyUDP,
@@ -74,7 +75,8 @@ func startHandshake(ctx context.Context, target string, from net.IP) (io.Closer,
 	return socket, nil
 }
 
-// rawConn implements transporttest.Line, with one stream for the handshake and one for a lane.
+// rawConn is a client connection on which a test can send arbitrary bytes. It implements transporttest.Line, with one
+// stream for the handshake and one for a lane.
 type rawConn struct {
 	transport *quicgo.Transport
 	conn      *quicgo.Conn
@@ -104,7 +106,7 @@ func dialQUIC(target string, from net.IP, config *tls.Config) (transporttest.Lin
 	if err != nil {
 		return nil, errors.Join(err, l.transport.Close(), socket.Close())
 	}
-	go func() { // Close of a transport leaves its socket open
+	go func() { // closing a quic-go Transport does not close its socket
 		<-l.conn.Context().Done()
 		_ = l.transport.Close()
 		_ = socket.Close()
@@ -112,11 +114,13 @@ func dialQUIC(target string, from net.IP, config *tls.Config) (transporttest.Lin
 	return l, nil
 }
 
+// Utter writes raw bytes to the handshake stream.
 func (l *rawConn) Utter(b []byte) error {
 	_, err := l.handshake.Write(b)
 	return err
 }
 
+// Greet sends the handshake and returns the reply.
 func (l *rawConn) Greet(hello []byte) (wire.Welcome, error) {
 	l.hello = hello
 	if err := l.Utter(hello); err != nil {
@@ -234,10 +238,11 @@ func TestHostileInitials(t *testing.T) {
 		t.Error("the node sent no Retry")
 	}
 	if m.Disconnects != disconnects {
-		t.Errorf("%d connections of the peer broke", m.Disconnects-disconnects)
+		t.Errorf("the flood broke %d connections of the legitimate peer, want 0", m.Disconnects-disconnects)
 	}
 	if growth > 16<<20 || m.GreetingsMost > 64 {
-		t.Errorf("the heap grew by %d bytes, with %d concurrent handshakes", growth, m.GreetingsMost)
+		t.Errorf("the heap grew by %d bytes with a peak of %d concurrent handshakes, want at most 16 MiB and 64 handshakes",
+			growth, m.GreetingsMost)
 	}
 	transporttest.WriteRow(t, "forged Initials, many addresses", "quic", "Retry asked for; heap + 16 MiB at most",
 		fmt.Sprintf("%.0f/s, %d Retries, at most %d handshakes, heap + %d KiB",
@@ -275,6 +280,7 @@ func initials(t *testing.T, count int) [][]byte {
 	return packets
 }
 
+// liveHeapBytes returns the size of the heap after a garbage collection.
 func heapNow() uint64 {
 	runtime.GC()
 	var m runtime.MemStats

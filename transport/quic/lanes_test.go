@@ -67,7 +67,7 @@ func TestAppendsAreSpreadOverStreams(t *testing.T) {
 		}
 	}
 	if m := p.nodes[2].Metrics(); m.Disconnects > 0 {
-		t.Errorf("connections broke:\n%v", m)
+		t.Errorf("got disconnects, want none; metrics:\n%v", m)
 	}
 }
 
@@ -82,7 +82,7 @@ func TestHeartbeatDatagramsPassAStalledControlLane(t *testing.T) {
 			}
 		}
 		p.connected(func(o *transport.Options) { o.HeartbeatDatagrams = datagrams })
-		t.Cleanup(func() { close(release) }) // before the nodes are closed, which waits for deliveries
+		t.Cleanup(func() { close(release) }) // must run before Close, which waits for deliveries
 		for len(p.delivered[2]) > 0 {
 			<-p.delivered[2]
 		}
@@ -104,13 +104,14 @@ func TestHeartbeatDatagramsPassAStalledControlLane(t *testing.T) {
 			}
 		}
 		if passed != datagrams {
-			t.Errorf("datagrams %v: a heartbeat passed a stalled control lane: %v", datagrams, passed)
+			t.Errorf("HeartbeatDatagrams = %v: heartbeat bypassed the stalled control lane: %v, want true only with datagrams",
+				datagrams, passed)
 		}
 	}
 }
 
-// The peer stops reading the append stream, which fills its flow-control window. The connection's window must have
-// capacity left for the other streams, or no heartbeat arrives.
+// The peer stops reading the append stream, which fills that stream's flow-control window. The connection's window must
+// have capacity left for the other streams, so that heartbeats still arrive.
 func TestFullAppendWindowDelaysNoHeartbeat(t *testing.T) {
 	p := newPair(t)
 	release := make(chan struct{})
@@ -120,7 +121,7 @@ func TestFullAppendWindowDelaysNoHeartbeat(t *testing.T) {
 		}
 	}
 	p.connected(func(o *transport.Options) { o.ReceiveWindowBytes, o.WriteTimeout = 256<<10, time.Minute })
-	t.Cleanup(func() { close(release) }) // before the nodes are closed, which waits for deliveries
+	t.Cleanup(func() { close(release) }) // must run before Close, which waits for deliveries
 	data := make([]byte, 64<<10)
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}}}
 	for p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Span: span, Seq: 1}) {
@@ -135,7 +136,8 @@ func TestFullAppendWindowDelaysNoHeartbeat(t *testing.T) {
 	t.Logf("the slowest of 50 heartbeats took %v while the append window was full", worst)
 }
 
-// The peer reads a long append only after WriteTimeout. BodyRateMin extends the deadline enough for it.
+// The peer reads a large append only after WriteTimeout has passed. The write must still succeed, because its deadline
+// is extended by the time that the frame takes at BodyRateMin.
 func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 	const timeout = 200 * time.Millisecond
 	p := newPair(t)
@@ -147,7 +149,7 @@ func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 		}
 	}
 	p.connected(func(o *transport.Options) { o.ReceiveWindowBytes, o.WriteTimeout = 64<<10, timeout })
-	t.Cleanup(unblock) // before the nodes are closed, which waits for deliveries
+	t.Cleanup(unblock) // must run before Close, which waits for deliveries
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 512<<10)}}}
 	p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: 1 << 20})
 	p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: 1<<20 + 1, Span: span})
@@ -164,14 +166,14 @@ func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 		break
 	}
 	if m := p.nodes[1].Metrics(); m.Disconnects > 0 {
-		t.Errorf("connections broke:\n%v", m)
+		t.Errorf("got disconnects, want none; metrics:\n%v", m)
 	}
 }
 
 func TestUnsupportedOptionsAreRefused(t *testing.T) {
 	_, err := quic.New(transport.Options{Self: 1, Cluster: "c", Congestion: "bbr"})
 	if !errors.Is(err, transport.ErrIdentityRequired) || !strings.Contains(err.Error(), "Congestion") {
-		t.Errorf("New: got %v, want both validation errors", err)
+		t.Errorf("New: got %v, want errors for both the missing Identity and the unsupported Congestion", err)
 	}
 	_, err = quic.New(transport.Options{Self: 1, Cluster: "c", Listener: &net.TCPListener{}})
 	if err == nil || !strings.Contains(err.Error(), "Listener") {

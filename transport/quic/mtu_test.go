@@ -25,7 +25,7 @@ func listenUDP(t *testing.T) net.PacketConn {
 	return conn
 }
 
-// narrowPath relays the datagrams between nodes 1 and 2, and drops those above a limit.
+// mtuLimitedRelay relays the datagrams between nodes 1 and 2, and drops those above a size limit.
 type narrowPath struct {
 	net.PacketConn
 	mu    sync.Mutex
@@ -55,7 +55,7 @@ func newNarrowPath(t *testing.T, limit int, one, two string) *narrowPath {
 	return p
 }
 
-// packetSize returns the maximum size that a node has used for data. It ignores single probes.
+// packetSize returns the largest packet size that a node has used at least 10 times, which excludes MTU probes.
 func (p *narrowPath) packetSize(id int) (size int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -72,7 +72,7 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 		limit, want int
 		faults      bool
 	}{
-		"minimum of QUIC": {1200, 1200, false}, "VPN": {1252, 1220, false},
+		"QUIC minimum": {1200, 1200, false}, "VPN": {1252, 1220, false},
 		"Ethernet": {1472, 1400, false}, "Ethernet with fault injection": {1472, 1400, true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -96,7 +96,7 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 			p.start(2, path.LocalAddr().String())
 			p.reach(1, 2, 1)
 			p.reach(2, 1, 2)
-			for from := 1; from <= 2; from++ { // the nodes share one connection, so one has dialed and the other accepted
+			for from := 1; from <= 2; from++ { // test both the dialing and the accepting end of the shared connection
 				to, timeout := 3-from, time.After(reachMax)
 				for done := false; !done; {
 					p.nodes[from].Send(raft.Message{
@@ -124,7 +124,7 @@ func newTransport(t *testing.T, o transport.Options) *quic.Transport {
 	return node
 }
 
-// logWatch closes seen at the first log line that contains text.
+// logWatch is a log writer that closes its seen channel at the first line that contains the given text.
 type logWatch struct {
 	text  string
 	found atomic.Bool
@@ -148,6 +148,6 @@ func TestSilentPeerIsLoggedWithCausesOfQUIC(t *testing.T) {
 	select {
 	case <-log.seen:
 	case <-time.After(2 * reachMax):
-		t.Fatal("no warning names the MTU")
+		t.Fatal("timed out waiting for a warning that names the MTU as a possible cause")
 	}
 }

@@ -38,10 +38,10 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 		took += p.reach(1, 2, seq+1)
 		after := p.ids[1].Handshakes()
 		full, resumed = after.Done-before.Done-(after.Resumed-before.Resumed), after.Resumed-before.Resumed
-		t.Logf("reconnected in both directions after %v: %d full handshakes, %d resumed", took, full, resumed)
+		t.Logf("reconnected in both directions after %v, with %d full and %d resumed TLS handshakes", took, full, resumed)
 		return full, resumed
 	}
-	for round := 0; ; round++ { // the dialer may not have received a ticket yet
+	for round := 0; ; round++ { // the dialer may not have received a TLS session ticket yet
 		if _, resumed := restart(); resumed > 0 {
 			break
 		}

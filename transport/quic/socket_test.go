@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// The wrapper must have all methods of *net.UDPConn that quic-go uses.
+// The socket wrapper must have all methods of *net.UDPConn that quic-go uses.
 var _ quicgo.OOBCapablePacketConn = (*socket)(nil)
 
 func open(t *testing.T) *socket {
@@ -31,7 +31,8 @@ func open(t *testing.T) *socket {
 	return s
 }
 
-// The test sends 4 MiB with quic-go between two wrapped sockets, and checks their counters.
+// The test sends 4 MiB with quic-go between two wrapped sockets. On Linux, their counters must show several datagrams
+// per system call, because of segmentation offload (GSO and GRO).
 func TestSegmentsAreSentTogether(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Log("segmentation offload requires Linux; expecting one datagram per call")
@@ -65,13 +66,14 @@ func TestSegmentsAreSentTogether(t *testing.T) {
 		t.Fatal(err)
 	}
 	if runtime.GOOS == "linux" && (!status.GSO || !conn.ConnectionState().GSO) {
-		t.Errorf("GSO: the kernel reports %v, quic-go %v; want both true", status.GSO, conn.ConnectionState().GSO)
+		t.Errorf("GSO enabled: %v according to the kernel, %v according to quic-go; want both true", status.GSO,
+			conn.ConnectionState().GSO)
 	}
 	if runtime.GOOS == "linux" && !status.GRO {
 		t.Error("GRO is off")
 	}
 	if status.ReceiveBufferBytes < 64<<10 || status.SendBufferBytes < 64<<10 {
-		t.Errorf("buffers: %+v", status)
+		t.Errorf("socket status %+v, want send and receive buffers of at least 64 KiB", status)
 	}
 	const total = 4 << 20
 	go func() {
@@ -92,7 +94,7 @@ func TestSegmentsAreSentTogether(t *testing.T) {
 	}
 	var got bytes.Buffer
 	if _, err := got.ReadFrom(stream); err != nil || got.Len() != total {
-		t.Fatalf("read %d bytes, %v", got.Len(), err)
+		t.Fatalf("read %d bytes (error %v), want 4 MiB", got.Len(), err)
 	}
 	sent, received := from.metrics(), to.metrics()
 	t.Logf("sender %+v, receiver %+v", sent, received)
@@ -100,12 +102,13 @@ func TestSegmentsAreSentTogether(t *testing.T) {
 		t.Errorf("sender %+v, receiver %+v: want at least %d bytes", sent, received, total)
 	}
 	if runtime.GOOS == "linux" && (sent.SendSegments < 2*sent.Sends || received.ReceiveSegments < 2*received.Receives) {
-		t.Errorf("%d segments in %d sends, %d in %d receives: want several per call",
+		t.Errorf("got %d datagrams in %d send calls and %d datagrams in %d receive calls, want at least 2 per call",
 			sent.SendSegments, sent.Sends, received.ReceiveSegments, received.Receives)
 	}
 }
 
-// The socket retries temporary read errors. The only timeout that quic-go sees is that of its own deadline.
+// The socket retries temporary read errors, and reads that socket.wake interrupts. It reports a timeout only if a
+// deadline set by quic-go expires. socket.again reports whether to retry a read.
 func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 	s := open(t)
 	failed := func(err error) error {
@@ -117,20 +120,20 @@ func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 	}
 	s.wake()
 	if err := past(); !s.again(err) {
-		t.Errorf("%v from wake is not retried", err)
+		t.Errorf("a read interrupted by wake (%v) is not retried, want a retry", err)
 	}
 	for err, want := range map[error]bool{
 		failed(syscall.EINTR): true, failed(syscall.EBADF): false, net.ErrClosed: false,
 	} {
 		if got := s.again(err); got != want {
-			t.Errorf("read again after %v: %v, want %v", err, got, want)
+			t.Errorf("retry after the error %v: got %v, want %v", err, got, want)
 		}
 	}
 	if err := s.SetReadDeadline(time.Unix(1, 0)); err != nil {
 		t.Fatal(err)
 	}
 	if err := past(); s.again(err) {
-		t.Errorf("%v from quic-go's deadline is retried", err)
+		t.Errorf("a read that exceeded quic-go's deadline (%v) is retried, want no retry", err)
 	}
 }
 
@@ -142,7 +145,7 @@ func TestJoinedDatagramsAreSplit(t *testing.T) {
 		t.Fatal(to.LocalAddr())
 	}
 	const size, count = 1000, 7
-	sent := make([]byte, size*(count-1)+10) // the last is shorter
+	sent := make([]byte, size*(count-1)+10) // the last datagram is shorter
 	for i := range sent {
 		sent[i] = byte(i / size)
 	}
@@ -161,7 +164,7 @@ func TestJoinedDatagramsAreSplit(t *testing.T) {
 			lengths = append(lengths, m.N)
 			got = append(got, m.Buffers[0][:m.N]...)
 			if m.Addr.String() != from.LocalAddr().String() {
-				t.Errorf("from %v, want %v", m.Addr, from.LocalAddr())
+				t.Errorf("got source address %v, want %v", m.Addr, from.LocalAddr())
 			}
 		}
 	}
@@ -170,7 +173,7 @@ func TestJoinedDatagramsAreSplit(t *testing.T) {
 		t.Errorf("received datagrams of %v bytes, want %v", lengths, want)
 	}
 	if m := to.metrics(); m.ReceiveSegments != count || m.ReceiveBytes != uint64(len(sent)) {
-		t.Errorf("counted %+v", m)
+		t.Errorf("got receiver metrics %+v, want 7 datagrams and all sent bytes", m)
 	}
 }
 
@@ -188,7 +191,7 @@ func sendJoined(s *socket, data []byte, size int, to *net.UDPAddr) error {
 	return nil
 }
 
-// testGate is a gate that drops or delays the datagrams in one direction.
+// testGate is a fault injection hook that drops or delays the datagrams in one direction.
 type testGate struct {
 	outgoing bool
 	hold     time.Duration
@@ -227,11 +230,11 @@ func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 		}
 		for range 3 {
 			if data := receive(t, to); len(data) != 2 || data[1] != 7 {
-				t.Errorf("outgoing %v: got %v", outgoing, data)
+				t.Errorf("outgoing=%v: received %v, want one of the delayed datagrams", outgoing, data)
 			}
 		}
 		if took := time.Since(begin); took < gate.hold {
-			t.Errorf("outgoing %v: arrived after %v, want at least %v", outgoing, took, gate.hold)
+			t.Errorf("outgoing=%v: the datagrams arrived after %v, want a delay of at least %v", outgoing, took, gate.hold)
 		}
 		gate.lose.Store(true)
 		if _, _, err := from.WriteMsgUDP([]byte("lost"), nil, address); err != nil {
@@ -253,11 +256,12 @@ func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 			t.Fatal(err)
 		}
 		if data := receive(t, to); string(data) != "kept" {
-			t.Errorf("outgoing %v: got %q", outgoing, data)
+			t.Errorf("outgoing=%v: received %q, want the datagram sent after dropping stopped", outgoing, data)
 		}
 	}
 }
 
+// newReadBatch returns buffers for reading four datagrams with ReadBatch.
 func messages() []ipv4.Message {
 	ms := make([]ipv4.Message, 4)
 	for i := range ms {

@@ -15,6 +15,7 @@ import (
 // nowhere is an address without a listener: the discard port.
 const nowhere = "127.0.0.1:9"
 
+// nodePair holds two QUIC transports. Its arrays are indexed by node ID, 1 or 2.
 type pair struct {
 	t         *testing.T
 	ids       [3]*identity.Identity
@@ -38,6 +39,7 @@ func newPair(t *testing.T) *pair {
 	return p
 }
 
+// open creates the transport of a node, without starting it.
 func (p *pair) open(id int, incarnation uint64, listen string) *quic.Transport {
 	p.t.Helper()
 	node, err := quic.New(transport.Options{
@@ -52,6 +54,7 @@ func (p *pair) open(id int, incarnation uint64, listen string) *quic.Transport {
 	return node
 }
 
+// start starts a node, with peer as the address of the other node.
 func (p *pair) start(id int, peer string) {
 	p.t.Helper()
 	if err := p.nodes[id].SetPeers(map[raft.NodeID]string{raft.NodeID(3 - id): peer}, 0); err != nil {
@@ -68,11 +71,12 @@ func (p *pair) start(id int, peer string) {
 	}
 }
 
-// reachMax is half of a pair's DeadPeerTimeout. A node that is reached within it was not first declared dead, even on a
-// busy host.
+// deliveryTimeout is half of the nodes' DeadPeerTimeout. A delivery within this time therefore did not depend on dead
+// peer detection, even on a busy host.
 const reachMax = 15 * time.Second
 
-// reach sends heartbeats every few milliseconds until one with this seq arrives, and returns the elapsed time.
+// awaitDelivery sends heartbeats every few milliseconds until one with the given seq arrives, and returns the elapsed
+// time.
 func (p *pair) reach(from, to int, seq uint64) time.Duration {
 	p.t.Helper()
 	begin := time.Now()
@@ -106,7 +110,7 @@ func TestCrashedNodeIsReachedAgainWhenItDials(t *testing.T) {
 	p.start(2, a.Addr())
 	towards := p.reach(2, 1, 3)
 	took := p.reach(1, 2, 4)
-	t.Logf("received from the restarted node after %v, reached it after another %v", towards, took)
+	t.Logf("a message from the restarted node arrived after %v, and a message to it after another %v", towards, took)
 }
 
 func TestCrashedNodeIsReachedAgainByStatelessReset(t *testing.T) {
@@ -119,8 +123,8 @@ func TestCrashedNodeIsReachedAgainByStatelessReset(t *testing.T) {
 		t.Fatal(err)
 	}
 	p.open(2, 2, b.Addr())
-	p.start(2, nowhere) // so that it cannot announce its restart by dialing
-	t.Logf("reached after %v", p.reach(1, 2, 2))
+	p.start(2, nowhere) // node 2 must not announce its restart by dialing
+	t.Logf("a message reached the restarted node after %v", p.reach(1, 2, 2))
 }
 
 func TestIdentityIsRequired(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/raftmark/raftmark/transport/wire"
 )
 
+// TestHostile runs the shared suite of tests with misbehaving clients against the TLS transport.
 func TestHostile(t *testing.T) {
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyTCP,
@@ -29,7 +30,8 @@ func dial(target string, from net.IP) (net.Conn, error) {
 	return dialer.Dial("tcp", target)
 }
 
-// rawConn implements transporttest.Line. One connection carries the handshake and the frames.
+// rawConn is a client connection on which a test can send arbitrary bytes. It implements transporttest.Line. One TLS
+// connection carries both the handshake and the frames.
 type rawConn struct{ *tls.Conn }
 
 func dialTLS(target string, from net.IP, config *tls.Config) (transporttest.Line, error) {
@@ -47,11 +49,13 @@ func dialTLS(target string, from net.IP, config *tls.Config) (transporttest.Line
 	return rawConn{conn}, nil
 }
 
+// Utter writes raw bytes in place of a handshake.
 func (l rawConn) Utter(b []byte) error {
 	_, err := l.Write(b)
 	return err
 }
 
+// Greet sends the handshake and returns the reply.
 func (l rawConn) Greet(hello []byte) (wire.Welcome, error) {
 	if err := l.Utter(hello); err != nil {
 		return wire.Welcome{}, err

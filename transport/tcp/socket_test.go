@@ -51,7 +51,7 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 		t.Fatal("Send refused the message")
 	}
 	<-delivered
-	for a.Metrics().Lanes[transport.LaneAppend].MessagesSent == 0 { // counted when the write has returned
+	for a.Metrics().Lanes[transport.LaneAppend].MessagesSent == 0 { // a message is counted only after its write returns
 		if time.Now().After(deadline) {
 			t.Fatal("the message that arrived was not counted as sent")
 		}
@@ -75,6 +75,7 @@ func TestSocketMetricsCountTraffic(t *testing.T) {
 		return
 	}
 	if sent.SendSegments <= before.SendSegments || received.ReceiveSegments <= receivedBefore.ReceiveSegments {
-		t.Errorf("segments: before %+v, then %+v; at the receiver %+v, then %+v", before, sent, receivedBefore, received)
+		t.Errorf("TCP segment counts did not grow: sender before %+v, after %+v; receiver before %+v, after %+v", before,
+			sent, receivedBefore, received)
 	}
 }

@@ -60,11 +60,11 @@ func TestCallerSuppliedListener(t *testing.T) {
 	}
 	o := transport.Options{Self: 1, Cluster: "c", Listener: listener}
 	if node := open(t, o); node.Addr() != listener.Addr().String() {
-		t.Errorf("listens on %s, want %s", node.Addr(), listener.Addr())
+		t.Errorf("Addr() = %s, want the listener's address %s", node.Addr(), listener.Addr())
 	}
 	o.Congestion = "cubic"
 	if _, err := tcp.New(o); err == nil || !strings.Contains(err.Error(), "Congestion") {
-		t.Errorf("with Congestion: got %v, want an error that names it", err)
+		t.Errorf("Listener with Congestion: got %v, want an error that names Congestion", err)
 	}
 	o.Congestion, o.Listener = "", struct{ net.Listener }{listener}
 	if _, err := tcp.New(o); err == nil || !strings.Contains(err.Error(), "*net.TCPListener") {
@@ -97,16 +97,18 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 		bytes  []byte
 		reason transport.Refusal
 	}{
-		"HTTP request":      {[]byte("GET / HTTP/1.1\r\n\r\n"), transport.RefusedMalformed},
-		"silence":           {nil, transport.RefusedTimeout},
-		"half a hello":      {hello[:20], transport.RefusedTimeout},
-		"messages first":    {wire.AppendFrame(nil, wire.KindMessages, nil), transport.RefusedMalformed},
-		"later protocol":    {wire.AppendFrame(nil, wire.KindHello, later.Append(nil)), transport.RefusedVersion},
-		"two hellos":        {append(append([]byte{}, hello...), hello...), transport.RefusedMalformed},
-		"unexpected reply":  {wire.AppendFrame(hello, wire.KindWelcome, agreed.Append(nil)), transport.RefusedMalformed},
+		"HTTP request":                  {[]byte("GET / HTTP/1.1\r\n\r\n"), transport.RefusedMalformed},
+		"no data":                       {nil, transport.RefusedTimeout},
+		"truncated handshake":           {hello[:20], transport.RefusedTimeout},
+		"messages before the handshake": {wire.AppendFrame(nil, wire.KindMessages, nil), transport.RefusedMalformed},
+		"newer protocol version":        {wire.AppendFrame(nil, wire.KindHello, later.Append(nil)), transport.RefusedVersion},
+		"two handshakes":                {append(append([]byte{}, hello...), hello...), transport.RefusedMalformed},
+		"unexpected reply": {wire.AppendFrame(hello, wire.KindWelcome, agreed.Append(nil)),
+			transport.RefusedMalformed},
 		"truncated refusal": {wire.AppendFrame(hello, wire.KindWelcome, cutOff), transport.RefusedMalformed},
-		"bad message":       {wire.AppendFrame(hello, wire.KindMessages, []byte{1, 2, 3}), transport.RefusedMalformed},
-		"oversized frame":   {append(append([]byte{}, hello...), huge...), transport.RefusedMalformed},
+		"bad message": {wire.AppendFrame(hello, wire.KindMessages, []byte{1, 2, 3}),
+			transport.RefusedMalformed},
+		"oversized frame": {append(append([]byte{}, hello...), huge...), transport.RefusedMalformed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			node := longTimeout
@@ -133,13 +135,13 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 			deadline := time.Now().Add(time.Minute)
 			for node.Metrics().Refusals[c.reason.String()] == before {
 				if time.Now().After(deadline) {
-					t.Fatalf("not counted as %v:\n%v", c.reason, node.Metrics())
+					t.Fatalf("timed out waiting for a refusal with reason %v; metrics:\n%v", c.reason, node.Metrics())
 				}
 				time.Sleep(time.Millisecond)
 			}
 		})
 	}
 	if len(delivered) > 0 {
-		t.Errorf("delivered %+v", <-delivered)
+		t.Errorf("the node delivered %+v from an invalid connection, want no message", <-delivered)
 	}
 }

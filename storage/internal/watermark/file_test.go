@@ -13,6 +13,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
+// testMark returns a Mark (the contents of one slot of the watermark file) for the log batch with sequence number seq.
 func testMark(seq uint64) Mark {
 	return Mark{
 		End:  End{Seq: seq, Chain: Chain(seq * 31), Last: raft.EntryID{Term: 4, Index: raft.Index(seq)}},
@@ -35,7 +36,8 @@ func TestNewestMarkIsFoundInAnySlot(t *testing.T) {
 		seqs[slot] = 8
 		w, err := readFile(vfs.NewMemFile(testSlots(seqs...)))
 		if err != nil || w.slot != slot || w.newest != testMark(8) || w.damage != nil {
-			t.Errorf("newest in slot %d: got %+v in slot %d, corruption %v, %v", slot, w.newest, w.slot, w.damage, err)
+			t.Errorf("newest mark in slot %d: got mark %+v from slot %d, corruption %v, error %v; want mark 8", slot, w.newest,
+				w.slot, w.damage, err)
 		}
 	}
 }
@@ -47,7 +49,8 @@ func TestCorruptSlotFallsBackToPreviousMark(t *testing.T) {
 		raw[markStride+bit/8] ^= 1 << (bit % 8)
 		w, err := readFile(vfs.NewMemFile(raw))
 		if err != nil || w.newest != testMark(8) || !errors.Is(w.damage, storage.ErrCorrupt) {
-			t.Fatalf("bit %d: newest %+v, corruption %v, %v", bit, w.newest, w.damage, err)
+			t.Fatalf("bit %d flipped: got mark %+v, corruption %v, error %v; want mark 8 and the corruption reported", bit,
+				w.newest, w.damage, err)
 		}
 	}
 }
@@ -61,13 +64,14 @@ func TestTornSlotFallsBackToPreviousMark(t *testing.T) {
 		copy(raw[markStride:], written[markStride:markStride+cut])
 		w, err := readFile(vfs.NewMemFile(raw))
 		if complete := bytes.Equal(raw, written); err != nil || (w.newest != testMark(8)) != complete {
-			t.Fatalf("torn at %d: newest %+v, %v", cut, w.newest, err)
+			t.Fatalf("write torn at byte %d: got mark %+v, error %v; want mark 8 unless the write was complete", cut, w.newest,
+				err)
 		}
 	}
 	garbage := bytes.Clone(written)
 	copy(garbage[markStride:], bytes.Repeat([]byte("raftmark"), markStride/8))
 	if w, err := readFile(vfs.NewMemFile(garbage)); err != nil || w.newest != testMark(8) {
-		t.Errorf("garbage: newest %+v, %v", w.newest, err)
+		t.Errorf("slot filled with garbage: got mark %+v, error %v; want mark 8", w.newest, err)
 	}
 }
 
@@ -86,7 +90,7 @@ func TestUnusableFileIsRejected(t *testing.T) {
 		"newer version":     {later, storage.ErrFormat},
 	} {
 		if w, err := readFile(vfs.NewMemFile(c.raw)); !errors.Is(err, c.want) {
-			t.Errorf("%s: %+v, %v, want %v", name, w.newest, err, c.want)
+			t.Errorf("%s: got mark %+v and error %v, want error %v", name, w.newest, err, c.want)
 		}
 	}
 }

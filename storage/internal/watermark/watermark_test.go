@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// blockingFS blocks file syncs while gate is full.
+// blockingFS blocks file syncs while its gate channel is full.
 type blockingFS struct {
 	vfs.FS
 	gate chan struct{}
@@ -56,12 +56,14 @@ func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 				synctest.Wait() // the sync of the first mark is now in progress
 			}
 			if w.writing == w.synced || w.writing == w.syncing || w.synced == w.syncing {
-				t.Errorf("round %d: slots synced %d, syncing %d, writing %d", round, w.synced, w.syncing, w.writing)
+				t.Errorf("round %d: got synced slot %d, syncing slot %d and write slot %d; want three different slots", round,
+					w.synced, w.syncing, w.writing)
 			}
 			// After a power loss, the slot that is being written may contain anything.
 			after := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(uint64(round), 0))})
 			if m, err := Newest(after, "/"); err != nil || m.Seq < durable {
-				t.Errorf("round %d: batch %d, %v, want at least %d", round, m.Seq, err, durable)
+				t.Errorf("round %d: after a power loss, the newest mark has sequence number %d (error %v), want at least %d",
+					round, m.Seq, err, durable)
 			}
 			<-held.gate
 		}

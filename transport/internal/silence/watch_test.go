@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// TestFirstAnswerTakesARoundTrip uses a path whose round trip is longer than the timeout. The replies to the probes
-// start late and then arrive regularly. When they stop, the timeout alone applies.
+// TestFirstAnswerTakesARoundTrip uses a path whose round-trip time exceeds the timeout. The replies to the probes start
+// late and then arrive regularly, so Watch must keep the connection open. Once the replies stop, Watch must close the
+// connection after the timeout, without an extra round trip. Looks is the number of checks per timeout.
 func TestFirstAnswerTakesARoundTrip(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const timeout, roundTrip, alive = 500 * time.Millisecond, 800 * time.Millisecond, 5 * time.Second
@@ -16,7 +17,8 @@ func TestFirstAnswerTakesARoundTrip(t *testing.T) {
 		ended := make(chan time.Duration)
 		defer Watch(timeout, roundTrip, Looks, answers, func() { ended <- time.Since(begin) })()
 		if at := <-ended; at < alive || at > alive+timeout+timeout/Looks {
-			t.Errorf("the connection was closed after %v, want within %v after %v", at, timeout, alive)
+			t.Errorf("the connection was closed at %v, want it closed about one timeout (%v) after the last reply at %v", at,
+				timeout, alive)
 		}
 	})
 }
