@@ -29,8 +29,8 @@ func mustClaim(t *testing.T, o Options) *Claim {
 	return c
 }
 
-// readAll returns the contents of all files in dir except the lock file, which a refused claim also updates.
-func readAll(t *testing.T, dir string) map[string]string {
+// readDirFiles returns the contents of all files in dir except the lock file, which a refused claim also updates.
+func readDirFiles(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
 	entries, err := os.ReadDir(dir)
@@ -65,11 +65,11 @@ func TestClaimCountsIncarnations(t *testing.T) {
 
 // The first call of NoteLog records on disk that the log exists, and further calls write nothing. LogCreated then
 // returns true after every restart.
-func TestNoteLogPersistsAcrossClaims(t *testing.T) {
+func TestLogCreationRecordPersistsAcrossClaims(t *testing.T) {
 	o := testOptions(t.TempDir())
 	for start := range 4 {
 		c := mustClaim(t, o)
-		before := readAll(t, o.Dir)
+		before := readDirFiles(t, o.Dir)
 		if want := start > 1; c.LogCreated() != want {
 			t.Errorf("start %d: LogCreated() = %v, want %v", start, !want, want)
 		}
@@ -78,7 +78,7 @@ func TestNoteLogPersistsAcrossClaims(t *testing.T) {
 				t.Fatalf("NoteLog() = %v, LogCreated() = %v", err, c.LogCreated())
 			}
 		}
-		if changed, want := fmt.Sprint(readAll(t, o.Dir)) != fmt.Sprint(before), start == 1; changed != want {
+		if changed, want := fmt.Sprint(readDirFiles(t, o.Dir)) != fmt.Sprint(before), start == 1; changed != want {
 			t.Errorf("start %d: files changed: %v, want %v", start, changed, want)
 		}
 		c.Close()
@@ -190,7 +190,7 @@ func TestClaimUpgradesOlderFormats(t *testing.T) {
 
 func TestRefusedClaimChangesNothing(t *testing.T) {
 	otherCluster, otherNode := func(o *Options) { o.Cluster = "prod" }, func(o *Options) { o.Node = 4 }
-	same := func(*Options) {}
+	keepOptions := func(*Options) {}
 	cases := []struct {
 		name     string
 		corrupt  func(t *testing.T, dir string)
@@ -200,44 +200,44 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 	}{
 		{"cluster", nil, otherCluster, ErrWrongCluster, `cluster: found "demo", want "prod"`},
 		{"node", nil, otherNode, ErrWrongNode, "node: found 3, want 4"},
-		{"bit flipped in IDENTITY", func(t *testing.T, dir string) { flip(t, filepath.Join(dir, identityName), 30) },
-			same, ErrCorrupt, "checksum"},
-		{"bit flipped in INCARNATION", func(t *testing.T, dir string) { flip(t, filepath.Join(dir, incarnationName), 37) },
-			same, ErrCorrupt, "checksum"},
+		{"bit flipped in IDENTITY", func(t *testing.T, dir string) { flipBit(t, filepath.Join(dir, identityName), 30) },
+			keepOptions, ErrCorrupt, "checksum"},
+		{"bit flipped in INCARNATION", func(t *testing.T, dir string) { flipBit(t, filepath.Join(dir, incarnationName), 37) },
+			keepOptions, ErrCorrupt, "checksum"},
 		{"INCARNATION missing", func(t *testing.T, dir string) { remove(t, filepath.Join(dir, incarnationName)) },
-			same, ErrCorrupt, "no INCARNATION"},
+			keepOptions, ErrCorrupt, "no INCARNATION"},
 		{"IDENTITY missing", func(t *testing.T, dir string) {
 			remove(t, filepath.Join(dir, identityName))
 			if err := os.MkdirAll(filepath.Join(LogDir(dir), "salvage"), 0o755); err != nil {
 				t.Fatal(err)
 			}
-		}, same, ErrCorrupt, "no IDENTITY"},
+		}, keepOptions, ErrCorrupt, "no IDENTITY"},
 		{"IDENTITY missing, with a custom state machine", func(t *testing.T, dir string) {
 			remove(t, filepath.Join(dir, identityName))
 			if err := os.Mkdir(OwnMachineDir(dir), 0o755); err != nil {
 				t.Fatal(err)
 			}
-		}, same, ErrCorrupt, "has machine but no IDENTITY"},
+		}, keepOptions, ErrCorrupt, "has machine but no IDENTITY"},
 		{"PEERS missing", func(t *testing.T, dir string) { remove(t, filepath.Join(dir, peersName)) },
-			same, ErrCorrupt, "no PEERS"},
+			keepOptions, ErrCorrupt, "no PEERS"},
 		{"IDENTITY missing, with known peers", func(t *testing.T, dir string) {
 			remove(t, filepath.Join(dir, identityName))
 			if err := writeRecordFile(dir, peersName, peersHeader, []field{{"2", "1 2 3"}}); err != nil {
 				t.Fatal(err)
 			}
-		}, same, ErrCorrupt, "no IDENTITY"},
+		}, keepOptions, ErrCorrupt, "no IDENTITY"},
 		{"incarnation from another directory", func(t *testing.T, dir string) {
 			other := testOptions(filepath.Join(filepath.Dir(dir), "other"))
 			mustClaim(t, other).Close()
 			if err := os.Rename(filepath.Join(other.Dir, incarnationName), filepath.Join(dir, incarnationName)); err != nil {
 				t.Fatal(err)
 			}
-		}, same, ErrCorrupt, "INCARNATION belongs to disk"},
+		}, keepOptions, ErrCorrupt, "INCARNATION belongs to disk"},
 		{"newer format version", func(t *testing.T, dir string) {
 			if err := writeRecordFile(dir, identityName, "raftmark-identity 4", nil); err != nil {
 				t.Fatal(err)
 			}
-		}, same, ErrFormat, "IDENTITY: unknown storage format: found version 4, this raftmark reads up to 3"},
+		}, keepOptions, ErrFormat, "IDENTITY: unknown storage format: found version 4, this raftmark reads up to 3"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -246,7 +246,7 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 			if c.corrupt != nil {
 				c.corrupt(t, o.Dir)
 			}
-			before := readAll(t, o.Dir)
+			before := readDirFiles(t, o.Dir)
 			c.change(&o)
 			_, err := NewClaim(o)
 			if !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.wantText) {
@@ -255,7 +255,7 @@ func TestRefusedClaimChangesNothing(t *testing.T) {
 			if strings.Contains(err.Error(), "\n") {
 				t.Errorf("got a multi-line error: %q", err)
 			}
-			if after := readAll(t, o.Dir); fmt.Sprint(after) != fmt.Sprint(before) {
+			if after := readDirFiles(t, o.Dir); fmt.Sprint(after) != fmt.Sprint(before) {
 				t.Errorf("the refused claim changed the directory: got %v, want %v", after, before)
 			}
 		})
@@ -428,7 +428,7 @@ func TestOptionsRoundTripJSON(t *testing.T) {
 }
 
 // flipBit flips the lowest bit of the byte at offset in a file.
-func flip(t *testing.T, path string, offset int) {
+func flipBit(t *testing.T, path string, offset int) {
 	t.Helper()
 	raw, err := os.ReadFile(path)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 
 // If Pebble reports corruption while it opens, Failure.Found must return, so that Pebble can release its resources. In
 // contrast, Failure.Background exits the calling goroutine.
-func TestFailureFoundReturnsDuringOpen(t *testing.T) {
+func TestCorruptionReportDuringOpenReturnsToCaller(t *testing.T) {
 	f := storage.NewFailure("engine", slog.New(slog.DiscardHandler))
 	corruption := errors.New("bad checksum")
 	returned := make(chan bool, 1)

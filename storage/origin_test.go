@@ -13,21 +13,21 @@ import (
 )
 
 // copyDir copies the files of a data directory into another directory, which may already exist.
-func copyDir(t *testing.T, from, to string) {
+func copyDir(t *testing.T, srcDir, dstDir string) {
 	t.Helper()
-	entries, err := os.ReadDir(from)
+	entries, err := os.ReadDir(srcDir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.MkdirAll(to, 0o755); err != nil {
+	if err := os.MkdirAll(dstDir, 0o755); err != nil {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		raw, err := os.ReadFile(filepath.Join(from, e.Name()))
+		raw, err := os.ReadFile(filepath.Join(srcDir, e.Name()))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(filepath.Join(to, e.Name()), raw, 0o644); err != nil {
+		if err := os.WriteFile(filepath.Join(dstDir, e.Name()), raw, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -48,53 +48,53 @@ func requireStableInodes(t *testing.T, dir string) {
 func TestCopiedDirectoryIsRefused(t *testing.T) {
 	for _, c := range []struct {
 		name     string
-		make     func(t *testing.T, from, to string)
+		make     func(t *testing.T, srcDir, dstDir string)
 		wantText string // empty if the claim must succeed
 	}{
-		{"rename", func(t *testing.T, from, to string) {
-			if err := os.Rename(from, to); err != nil {
+		{"rename", func(t *testing.T, srcDir, dstDir string) {
+			if err := os.Rename(srcDir, dstDir); err != nil {
 				t.Fatal(err)
 			}
 		}, ""},
-		{"symbolic link", func(t *testing.T, from, to string) {
-			if err := os.Symlink(from, to); err != nil {
+		{"symbolic link", func(t *testing.T, srcDir, dstDir string) {
+			if err := os.Symlink(srcDir, dstDir); err != nil {
 				t.Fatal(err)
 			}
 		}, ""},
 		{"copy", copyDir, "the directory is inode"},
-		{"hard links", func(t *testing.T, from, to string) { // as cp -al does: the files keep their inodes
-			if err := os.Mkdir(to, 0o755); err != nil {
+		{"hard links", func(t *testing.T, srcDir, dstDir string) { // as cp -al does: the files keep their inodes
+			if err := os.Mkdir(dstDir, 0o755); err != nil {
 				t.Fatal(err)
 			}
 			for _, name := range []string{identityName, incarnationName} {
-				if err := os.Link(filepath.Join(from, name), filepath.Join(to, name)); err != nil {
+				if err := os.Link(filepath.Join(srcDir, name), filepath.Join(dstDir, name)); err != nil {
 					t.Fatal(err)
 				}
 			}
 		}, "the directory is inode"},
-		{"replaced by a copy", func(t *testing.T, from, to string) {
-			copyDir(t, from, to)
-			if err := errors.Join(os.RemoveAll(from), os.Rename(to, from), os.Symlink(from, to)); err != nil {
+		{"replaced by a copy", func(t *testing.T, srcDir, dstDir string) {
+			copyDir(t, srcDir, dstDir)
+			if err := errors.Join(os.RemoveAll(srcDir), os.Rename(dstDir, srcDir), os.Symlink(srcDir, dstDir)); err != nil {
 				t.Fatal(err)
 			}
 		}, "IDENTITY is inode"},
-		{"IDENTITY replaced by a copy", func(t *testing.T, from, to string) {
-			copyDir(t, from, from+".copy")
-			if err := errors.Join(os.Rename(filepath.Join(from+".copy", identityName), filepath.Join(from, identityName)),
-				os.Symlink(from, to)); err != nil {
+		{"IDENTITY replaced by a copy", func(t *testing.T, srcDir, dstDir string) {
+			copyDir(t, srcDir, srcDir+".copy")
+			if err := errors.Join(os.Rename(filepath.Join(srcDir+".copy", identityName), filepath.Join(srcDir, identityName)),
+				os.Symlink(srcDir, dstDir)); err != nil {
 				t.Fatal(err)
 			}
 		}, "IDENTITY is inode"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			parent := t.TempDir()
-			from, to := filepath.Join(parent, "from"), filepath.Join(parent, "to")
-			first := mustClaim(t, testOptions(from))
-			requireStableInodes(t, from)
+			srcDir, dstDir := filepath.Join(parent, "from"), filepath.Join(parent, "to")
+			first := mustClaim(t, testOptions(srcDir))
+			requireStableInodes(t, srcDir)
 			first.Close()
-			c.make(t, from, to)
-			before := readAll(t, to)
-			claim, err := NewClaim(testOptions(to))
+			c.make(t, srcDir, dstDir)
+			before := readDirFiles(t, dstDir)
+			claim, err := NewClaim(testOptions(dstDir))
 			if c.wantText == "" {
 				if err != nil {
 					t.Fatalf("NewClaim() = %v, want nil", err)
@@ -105,7 +105,7 @@ func TestCopiedDirectoryIsRefused(t *testing.T) {
 			if !errors.Is(err, ErrCopied) || !strings.Contains(err.Error(), c.wantText) || strings.Contains(err.Error(), "\n") {
 				t.Fatalf("NewClaim() = %v, want a one-line ErrCopied containing %q", err, c.wantText)
 			}
-			if after := readAll(t, to); fmt.Sprint(after) != fmt.Sprint(before) {
+			if after := readDirFiles(t, dstDir); fmt.Sprint(after) != fmt.Sprint(before) {
 				t.Errorf("the refused claim changed the directory: got %v, want %v", after, before)
 			}
 		})
@@ -130,14 +130,14 @@ func TestDirectoryRestoredInPlaceIsRefused(t *testing.T) {
 
 // With AdoptCopied, a node accepts (adopts) a copied directory. Later claims succeed without the option.
 func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
-	from, to := t.TempDir(), filepath.Join(t.TempDir(), "to")
-	original := mustClaim(t, testOptions(from))
-	requireStableInodes(t, from)
+	srcDir, dstDir := t.TempDir(), filepath.Join(t.TempDir(), "to")
+	original := mustClaim(t, testOptions(srcDir))
+	requireStableInodes(t, srcDir)
 	original.Close()
-	copyDir(t, from, to)
+	copyDir(t, srcDir, dstDir)
 
 	var log bytes.Buffer
-	o := testOptions(to)
+	o := testOptions(dstDir)
 	o.AdoptCopied, o.Logger = true, slog.New(slog.NewTextHandler(&log, nil))
 	adopted := mustClaim(t, o)
 	if l := adopted.Life(); adopted.Adoptions() != 1 || l.Disk != original.Disk() ||
@@ -150,18 +150,18 @@ func TestAdoptionOfCopiedDirectoryPersists(t *testing.T) {
 	}
 	adopted.Close()
 	log.Reset()
-	again := mustClaim(t, o) // AdoptCopied has no effect on an adopted directory
-	if again.Adoptions() != 1 || log.Len() > 0 {
-		t.Errorf("Adoptions() = %d, want 1 and no log output; got: %s", again.Adoptions(), &log)
+	reclaimed := mustClaim(t, o) // AdoptCopied has no effect on an adopted directory
+	if reclaimed.Adoptions() != 1 || log.Len() > 0 {
+		t.Errorf("Adoptions() = %d, want 1 and no log output; got: %s", reclaimed.Adoptions(), &log)
 	}
-	again.Close()
-	mustClaim(t, testOptions(to)).Close()
-	mustClaim(t, testOptions(from)).Close() // only peers can detect that two copies are in use
+	reclaimed.Close()
+	mustClaim(t, testOptions(dstDir)).Close()
+	mustClaim(t, testOptions(srcDir)).Close() // only peers can detect that two copies are in use
 }
 
 // A mark identifies a file by its inode number and birth time. An unknown (zero) attribute matches any value, so that a
 // reboot or a file system without birth times does not make a directory look copied.
-func TestMarkComparisonAndParsing(t *testing.T) {
+func TestFileIdentityComparisonAndParsing(t *testing.T) {
 	known := mark{inode: 5, born: 7}
 	for _, same := range []mark{known, {}, {inode: 5}, {born: 7}} {
 		if same.differs(known) || known.differs(same) {

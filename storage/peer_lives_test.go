@@ -72,24 +72,24 @@ func TestPeerIsAdmittedOnlyWithItsFirstDisk(t *testing.T) {
 	}
 }
 
-// lineage returns n consecutive incarnations, starting with first.
-func lineage(first Life, n int) []Life {
-	incs := []Life{first}
+// consecutiveIncarnations returns n consecutive incarnations, starting with first.
+func consecutiveIncarnations(first Life, n int) []Life {
+	incarnations := []Life{first}
 	for range n - 1 {
-		incs = append(incs, incs[len(incs)-1].next())
+		incarnations = append(incarnations, incarnations[len(incarnations)-1].next())
 	}
-	return incs
+	return incarnations
 }
 
 // The test covers the rollback rows of the table in doc.go: a peer's disk is rolled back to each earlier incarnation,
 // and the peer then restarts repeatedly.
 func TestRolledBackPeerIsRefused(t *testing.T) {
-	const incs = 6
+	const incarnations = 6
 	failure := NewFailure("peers", slog.New(slog.DiscardHandler))
-	original := lineage(firstIncarnation(9), incs) // original[i] has incarnation i+1
-	for seen := range original {                   // the newest incarnation that this node has seen
+	original := consecutiveIncarnations(firstIncarnation(9), incarnations) // original[i] has incarnation i+1
+	for seen := range original {                                           // the newest incarnation that this node has seen
 		for target := range original { // the incarnation that the peer is rolled back to
-			now := lineage(original[target], PreviousMax+incs+2)[1:] // these have new nonces
+			now := consecutiveIncarnations(original[target], PreviousMax+incarnations+2)[1:] // these have new nonces
 			for i, inc := range now {
 				newest := peerRecord{disk: 9, incarnation: original[seen].Incarnation, nonce: original[seen].Nonce}
 				p := &PeerLives{failure: failure, seen: map[raft.NodeID]peerRecord{2: newest}}
@@ -127,13 +127,13 @@ func TestPeerIsAdmittedAfterMissedIncarnations(t *testing.T) {
 // handshake no longer lists the incarnations around the fork.
 func TestForkedPeerStaysRefused(t *testing.T) {
 	dir := t.TempDir()
-	original := lineage(firstIncarnation(9), 3)
+	original := consecutiveIncarnations(firstIncarnation(9), 3)
 	p := mustOpenPeers(t, dir)
 	if err := p.Admit(2, original[2], true); err != nil {
 		t.Fatal(err)
 	}
-	rolled := lineage(original[0], 3*PreviousMax)[1:]
-	for i, inc := range rolled {
+	rolledBack := consecutiveIncarnations(original[0], 3*PreviousMax)[1:]
+	for i, inc := range rolledBack {
 		if err := p.Admit(2, inc, true); !errors.Is(err, ErrRolledBack) {
 			t.Fatalf("Admit at restart %d after the rollback = %v, want ErrRolledBack", i+1, err)
 		}
@@ -141,12 +141,12 @@ func TestForkedPeerStaysRefused(t *testing.T) {
 			p = mustOpenPeers(t, dir)
 		}
 	}
-	for _, inc := range lineage(original[2], 10) { // the original history is still admitted
+	for _, inc := range consecutiveIncarnations(original[2], 10) { // the original history is still admitted
 		if err := p.Admit(2, inc, true); err != nil {
 			t.Fatalf("Admit of an incarnation from the original history = %v, want nil", err)
 		}
 	}
-	if err := p.Admit(2, rolled[len(rolled)-1], true); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, rolledBack[len(rolledBack)-1], true); !errors.Is(err, ErrRolledBack) {
 		t.Fatalf("Admit of the forked history after the original history = %v, want ErrRolledBack", err)
 	}
 }
@@ -155,14 +155,14 @@ func TestForkedPeerStaysRefused(t *testing.T) {
 func TestLateHandshakeIsNotTreatedAsFork(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
-	incs := lineage(firstIncarnation(9), PreviousMax+9)
-	if err := errors.Join(p.Admit(2, incs[0], true), p.Admit(2, incs[1], true)); err != nil {
+	incarnations := consecutiveIncarnations(firstIncarnation(9), PreviousMax+9)
+	if err := errors.Join(p.Admit(2, incarnations[0], true), p.Admit(2, incarnations[1], true)); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Admit(2, incs[0], true); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, incarnations[0], true); !errors.Is(err, ErrRolledBack) {
 		t.Errorf("Admit of the previous incarnation = %v, want ErrRolledBack", err)
 	}
-	if err := mustOpenPeers(t, dir).Admit(2, incs[len(incs)-1], true); err != nil {
+	if err := mustOpenPeers(t, dir).Admit(2, incarnations[len(incarnations)-1], true); err != nil {
 		t.Errorf("Admit of a much later incarnation = %v, want nil", err)
 	}
 }
@@ -190,8 +190,8 @@ func TestEachIncarnationIsWrittenOnce(t *testing.T) {
 		last = now
 		return now != before
 	}
-	incs := lineage(firstIncarnation(9), 4)
-	for i, inc := range incs {
+	incarnations := consecutiveIncarnations(firstIncarnation(9), 4)
+	for i, inc := range incarnations {
 		for try := range 3 {
 			if err := p.Admit(2, inc, true); err != nil {
 				t.Fatal(err)
@@ -201,7 +201,7 @@ func TestEachIncarnationIsWrittenOnce(t *testing.T) {
 			}
 		}
 	}
-	forks := lineage(incs[0], 8)[3:]
+	forks := consecutiveIncarnations(incarnations[0], 8)[3:]
 	for i, inc := range forks {
 		if err := p.Admit(2, inc, true); !errors.Is(err, ErrRolledBack) {
 			t.Fatal(err)
@@ -219,15 +219,15 @@ func TestOlderPeersFileIsRead(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := mustOpenPeers(t, dir)
-	incs := lineage(firstIncarnation(9), 3)
+	incarnations := consecutiveIncarnations(firstIncarnation(9), 3)
 	if err := p.Admit(2, firstIncarnation(7), true); !errors.Is(err, ErrOtherDisk) {
 		t.Errorf("Admit with another disk = %v, want ErrOtherDisk", err)
 	}
-	if err := p.Admit(2, incs[1], true); err != nil {
+	if err := p.Admit(2, incarnations[1], true); err != nil {
 		t.Errorf("Admit with the recorded disk = %v, want nil", err)
 	}
 	p = mustOpenPeers(t, dir)
-	if err := p.Admit(2, incs[0], true); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, incarnations[0], true); !errors.Is(err, ErrRolledBack) {
 		t.Errorf("Admit of the previous incarnation = %v, want ErrRolledBack", err)
 	}
 	if err := p.Admit(3, firstIncarnation(8), false); err != nil {
@@ -248,18 +248,18 @@ func TestNonMemberIsCheckedButNotRecorded(t *testing.T) {
 	if now := readPeersFile(t, dir); now != empty {
 		t.Errorf("a non-member was recorded:\n%s", now)
 	}
-	incs := lineage(firstIncarnation(20), 3)
-	if err := p.Admit(2, incs[1], true); err != nil {
+	incarnations := consecutiveIncarnations(firstIncarnation(20), 3)
+	if err := p.Admit(2, incarnations[1], true); err != nil {
 		t.Fatal(err)
 	}
 	before := readPeersFile(t, dir)
 	if err := p.Admit(2, firstIncarnation(21), false); !errors.Is(err, ErrOtherDisk) {
 		t.Errorf("Admit of a removed member with another disk = %v, want ErrOtherDisk", err)
 	}
-	if err := p.Admit(2, incs[0].next(), false); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, incarnations[0].next(), false); !errors.Is(err, ErrRolledBack) {
 		t.Errorf("Admit of a removed member after a rollback = %v, want ErrRolledBack", err)
 	}
-	if err := p.Admit(2, incs[2], false); err != nil {
+	if err := p.Admit(2, incarnations[2], false); err != nil {
 		t.Errorf("Admit of a removed member's next incarnation = %v", err)
 	}
 	if after := readPeersFile(t, dir); after != before {
@@ -317,9 +317,9 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 			if err := os.RemoveAll(obstacle); err != nil {
 				t.Fatal(err)
 			}
-			for _, again := range []Life{inc, first, firstIncarnation(3)} { // admitting first needs no write
-				if got := p.Admit(2, again, true); got != err { //nolint:errorlint // must be the identical error
-					t.Errorf("Admit(%+v) after the failure = %v, want %v", again, got, err)
+			for _, candidate := range []Life{inc, first, firstIncarnation(3)} { // admitting first needs no write
+				if got := p.Admit(2, candidate, true); got != err { //nolint:errorlint // must be the identical error
+					t.Errorf("Admit(%+v) after the failure = %v, want %v", candidate, got, err)
 				}
 			}
 			if after := readPeersFile(t, dir); after != before {
@@ -329,7 +329,7 @@ func TestPeersWriteErrorIsSticky(t *testing.T) {
 	}
 }
 
-func TestPeersAreBounded(t *testing.T) {
+func TestNumberOfRecordedPeersIsBounded(t *testing.T) {
 	dir := t.TempDir()
 	mustOpenPeers(t, dir) // creates the PEERS file
 	full := map[raft.NodeID]peerRecord{}
@@ -352,11 +352,11 @@ func TestPeersAreBounded(t *testing.T) {
 func TestCorruptPeersFileIsDetected(t *testing.T) {
 	dir := t.TempDir()
 	p := mustOpenPeers(t, dir)
-	incs := lineage(firstIncarnation(22), 3)
-	if err := errors.Join(p.Admit(2, incs[1], true), p.Admit(11, firstIncarnation(33), true)); err != nil {
+	incarnations := consecutiveIncarnations(firstIncarnation(22), 3)
+	if err := errors.Join(p.Admit(2, incarnations[1], true), p.Admit(11, firstIncarnation(33), true)); err != nil {
 		t.Fatal(err)
 	}
-	if err := p.Admit(2, incs[0].next(), true); !errors.Is(err, ErrRolledBack) {
+	if err := p.Admit(2, incarnations[0].next(), true); !errors.Is(err, ErrRolledBack) {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, peersName)
@@ -394,7 +394,7 @@ func TestCorruptPeersFileIsDetected(t *testing.T) {
 // TestConcurrentAdmitAcceptsOneCandidate calls Admit concurrently for several peers. Of the conflicting disks or
 // incarnations of one peer, exactly one must be admitted.
 func TestConcurrentAdmitAcceptsOneCandidate(t *testing.T) {
-	const nodes, incs = 4, 3
+	const nodes, incarnations = 4, 3
 	for _, c := range []struct {
 		name string
 		inc  func(i int) Life
@@ -406,15 +406,15 @@ func TestConcurrentAdmitAcceptsOneCandidate(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
 			p := mustOpenPeers(t, dir)
-			var admitted [nodes][incs]error
+			var admitted [nodes][incarnations]error
 			var group sync.WaitGroup
 			for node := range nodes {
-				for i := range incs {
+				for i := range incarnations {
 					group.Go(func() { admitted[node][i] = p.Admit(raft.NodeID(node+1), c.inc(i), true) })
 				}
 			}
 			group.Wait()
-			again := mustOpenPeers(t, dir)
+			reopened := mustOpenPeers(t, dir)
 			for node := range nodes {
 				count := 0
 				for i, err := range admitted[node] {
@@ -423,7 +423,7 @@ func TestConcurrentAdmitAcceptsOneCandidate(t *testing.T) {
 					} else if !errors.Is(err, c.want) {
 						t.Errorf("node %d, candidate %d: Admit returned the unexpected error %v", node+1, i, err)
 					}
-					if later := again.Admit(raft.NodeID(node+1), c.inc(i), true); (later == nil) != (err == nil) {
+					if later := reopened.Admit(raft.NodeID(node+1), c.inc(i), true); (later == nil) != (err == nil) {
 						t.Errorf("node %d, candidate %d: Admit = %v after a restart, but %v before it", node+1, i, later, err)
 					}
 				}

@@ -35,7 +35,7 @@ func FuzzRecords(f *testing.F) {
 			_, _ = parseNonces(text)
 		})
 		for _, content := range []string{text, withValidChecksum(text)} {
-			readRecords(t, dir, content)
+			checkRecordFiles(t, dir, content)
 		}
 	})
 }
@@ -50,7 +50,7 @@ func withValidChecksum(text string) string {
 }
 
 // checkRecordFiles writes content to every record file in dir, reads each back, and checks the round trips.
-func readRecords(t *testing.T, dir, content string) {
+func checkRecordFiles(t *testing.T, dir, content string) {
 	for _, name := range []string{identityName, incarnationName, peersName, clusterName} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
@@ -62,8 +62,8 @@ func readRecords(t *testing.T, dir, content string) {
 		if err := writeCluster(dir, c); err != nil {
 			t.Fatal(err)
 		}
-		if again, err := readCluster(dir); err != nil || again != c {
-			t.Errorf("wrote the CLUSTER record %+v, but read back %+v (error %v)", c, again, err)
+		if reread, err := readCluster(dir); err != nil || reread != c {
+			t.Errorf("wrote the CLUSTER record %+v, but read back %+v (error %v)", c, reread, err)
 		}
 	}
 	seen, err := readPeers(dir)
@@ -76,7 +76,7 @@ func readRecords(t *testing.T, dir, content string) {
 	if err := writePeers(dir, seen); err != nil {
 		t.Fatal(err)
 	}
-	if again, err := readPeers(dir); err != nil || !reflect.DeepEqual(again, seen) {
-		t.Errorf("wrote the PEERS record %+v, but read back %+v (error %v)", seen, again, err)
+	if reread, err := readPeers(dir); err != nil || !reflect.DeepEqual(reread, seen) {
+		t.Errorf("wrote the PEERS record %+v, but read back %+v (error %v)", seen, reread, err)
 	}
 }

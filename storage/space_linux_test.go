@@ -7,7 +7,7 @@ import (
 )
 
 // The cases are statfs results for macOS directories shared by Docker Desktop and Colima, and for native Linux disks.
-func TestSpaceUsesFragmentSize(t *testing.T) {
+func TestDiskSpaceIsComputedFromFragmentSize(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		s    unix.Statfs_t

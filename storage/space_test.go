@@ -18,7 +18,7 @@ func TestMeasureSpaceOfMissingDirectoryUsesParent(t *testing.T) {
 	}
 }
 
-func TestMeasureSpaceBelowAFileIsAnError(t *testing.T) {
+func TestMeasureSpaceFailsIfParentIsAFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o644); err != nil {
 		t.Fatal(err)

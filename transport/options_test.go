@@ -92,7 +92,7 @@ func TestPlaintextRequiresLoopback(t *testing.T) {
 	}
 }
 
-func TestLanes(t *testing.T) {
+func TestMessageKindsMapToLanes(t *testing.T) {
 	for kind := raft.MsgPreVote; kind <= raft.MsgRecover; kind++ {
 		want := LaneControl
 		switch kind {

@@ -29,8 +29,8 @@ func must[T any](v T, err error) func(testing.TB) T {
 	}
 }
 
-// onDisk returns an FS rooted at a temporary directory on the real file system, with the subdirectories log and kv.
-func onDisk(t testing.TB, rules ...Rule) (f *FS, dir string) {
+// newDiskFS returns an FS rooted at a temporary directory on the real file system, with the subdirectories log and kv.
+func newDiskFS(t testing.TB, rules ...Rule) (f *FS, dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	for _, name := range []string{"log", "kv"} {
@@ -50,16 +50,16 @@ func onDisk(t testing.TB, rules ...Rule) (f *FS, dir string) {
 // called once.
 func operations(t *testing.T, f *FS, dir string) map[Op]map[string]func() error {
 	t.Helper()
-	in := func(name string) string { return filepath.Join(dir, "log", name) }
+	logPath := func(name string) string { return filepath.Join(dir, "log", name) }
 	for _, name := range []string{"a", "spare", "old", "unwanted", "tree"} {
-		if err := os.WriteFile(in(name), []byte("contents"), 0o644); err != nil {
+		if err := os.WriteFile(logPath(name), []byte("contents"), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	unspecified := vfs.WriteCategoryUnspecified
-	a, dirFile := must(f.OpenReadWrite(in("a"), unspecified))(t), must(f.OpenDir(in("")))(t)
+	a, dirFile := must(f.OpenReadWrite(logPath("a"), unspecified))(t), must(f.OpenDir(logPath("")))(t)
 	t.Cleanup(func() { _ = errors.Join(a.Close(), dirFile.Close()) })
-	opened := func(file vfs.File, err error) error {
+	closeOpened := func(file vfs.File, err error) error {
 		if err == nil {
 			err = file.Close()
 		}
@@ -81,23 +81,26 @@ func operations(t *testing.T, f *FS, dir string) map[Op]map[string]func() error 
 			"ReadAt": func() error { return errOf(a.ReadAt(make([]byte, 1), 0)) },
 		},
 		Create: {
-			"Create":        func() error { return opened(f.Create(in("c"), unspecified)) },
-			"OpenReadWrite": func() error { return opened(f.OpenReadWrite(in("o"), unspecified)) },
-			"ReuseForWrite": func() error { return opened(f.ReuseForWrite(in("spare"), in("reused"), unspecified)) },
-			"Link":          func() error { return f.Link(in("a"), in("linked")) },
-			"Rename":        func() error { return f.Rename(in("old"), in("renamed")) },
-			"MkdirAll":      func() error { return f.MkdirAll(in("made"), 0o755) },
+			"Create":        func() error { return closeOpened(f.Create(logPath("c"), unspecified)) },
+			"OpenReadWrite": func() error { return closeOpened(f.OpenReadWrite(logPath("o"), unspecified)) },
+			"ReuseForWrite": func() error {
+				return closeOpened(f.ReuseForWrite(logPath("spare"), logPath("reused"),
+					unspecified))
+			},
+			"Link":     func() error { return f.Link(logPath("a"), logPath("linked")) },
+			"Rename":   func() error { return f.Rename(logPath("old"), logPath("renamed")) },
+			"MkdirAll": func() error { return f.MkdirAll(logPath("made"), 0o755) },
 		},
 		Remove: {
-			"Remove":    func() error { return f.Remove(in("unwanted")) },
-			"RemoveAll": func() error { return f.RemoveAll(in("tree")) },
+			"Remove":    func() error { return f.Remove(logPath("unwanted")) },
+			"RemoveAll": func() error { return f.RemoveAll(logPath("tree")) },
 		},
 	}
 }
 
 func TestRuleMatchesOnlyItsOperationKind(t *testing.T) {
 	for _, failing := range Ops() {
-		f, dir := onDisk(t)
+		f, dir := newDiskFS(t)
 		calls := operations(t, f, dir)
 		if err := f.Add(Rule{Op: failing, Path: "log/", Action: Error}); err != nil {
 			t.Fatal(err)
@@ -139,7 +142,7 @@ func TestRuleDoesNotMatchRootDirectoryName(t *testing.T) {
 }
 
 func TestErrorRuleReturnsErrnoAndSkipsOperation(t *testing.T) {
-	f, dir := onDisk(t,
+	f, dir := newDiskFS(t,
 		Rule{Op: Write, Path: "log/", Action: Error, Error: ENOSPC},
 		Rule{Op: Sync, Path: "kv/", Action: Error})
 	name := filepath.Join(dir, "log", "1")
@@ -163,7 +166,7 @@ func TestErrorRuleReturnsErrnoAndSkipsOperation(t *testing.T) {
 }
 
 func TestShortWriteStoresHalfTheData(t *testing.T) {
-	f, dir := onDisk(t, Rule{Op: Write, Action: Short, After: 1, Count: 2})
+	f, dir := newDiskFS(t, Rule{Op: Write, Action: Short, After: 1, Count: 2})
 	name := filepath.Join(dir, "log", "1")
 	file := must(f.OpenReadWrite(name, vfs.WriteCategoryUnspecified))(t)
 	if _, err := file.Write([]byte("whole,")); err != nil {
@@ -185,7 +188,7 @@ func TestShortWriteStoresHalfTheData(t *testing.T) {
 }
 
 func TestRulesCountMatchesAndHits(t *testing.T) {
-	f, dir := onDisk(t,
+	f, dir := newDiskFS(t,
 		Rule{Op: Sync, Action: Delay, Delay: Duration(time.Nanosecond)},
 		Rule{Op: Sync, Action: Error, After: 2, Count: 3},
 		Rule{Op: Any, Action: Delay, Delay: Duration(time.Nanosecond)})
@@ -223,11 +226,11 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 			"Clear": (*FS).Clear,
 			"Close": func(f *FS) { _ = f.Close() },
 		} {
-			f, dir := onDisk(t, rule)
-			var held sync.WaitGroup
+			f, dir := newDiskFS(t, rule)
+			var blockedSyncs sync.WaitGroup
 			for _, file := range []string{"1", "2"} {
 				opened := must(f.Create(filepath.Join(dir, file), vfs.WriteCategoryUnspecified))(t)
-				held.Go(func() {
+				blockedSyncs.Go(func() {
 					if err := errors.Join(opened.Sync(), opened.Close()); err != nil {
 						t.Error(err)
 					}
@@ -238,9 +241,9 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 				t.Errorf("%d hits while blocked, want 2", hits)
 			}
 			release(f)
-			held.Wait() // hangs if the blocked syncs are not released
-			if left := f.Rules(); len(left) != 0 {
-				t.Errorf("after %s: Rules() = %v, want none", name, left)
+			blockedSyncs.Wait() // hangs if the blocked syncs are not released
+			if remaining := f.Rules(); len(remaining) != 0 {
+				t.Errorf("after %s: Rules() = %v, want none", name, remaining)
 			}
 			if err := f.Add(rule); (name == "Close") != errors.Is(err, ErrClosed) {
 				t.Errorf("Add after %s = %v, want ErrClosed after Close and nil after Clear", name, err)
@@ -251,7 +254,7 @@ func TestStallsAndDelaysAreReleased(t *testing.T) {
 
 func TestDelayRuleDelaysOperation(t *testing.T) {
 	const delay = 20 * time.Millisecond
-	f, dir := onDisk(t, Rule{Op: Sync, Action: Delay, Delay: Duration(delay), Count: 1})
+	f, dir := newDiskFS(t, Rule{Op: Sync, Action: Delay, Delay: Duration(delay), Count: 1})
 	file := must(f.Create(filepath.Join(dir, "1"), vfs.WriteCategoryUnspecified))(t)
 	defer func() { _ = file.Close() }()
 	begin := time.Now()
@@ -263,9 +266,9 @@ func TestDelayRuleDelaysOperation(t *testing.T) {
 func TestRulesChangeConcurrentlyWithOperations(t *testing.T) {
 	f := New(vfs.NewMem())
 	stop := make(chan struct{})
-	var users sync.WaitGroup
+	var workers sync.WaitGroup
 	for _, name := range []string{"a", "b", "c"} {
-		users.Go(func() {
+		workers.Go(func() {
 			file, err := f.Create(name, vfs.WriteCategoryUnspecified)
 			for err == nil {
 				select {
@@ -296,10 +299,10 @@ func TestRulesChangeConcurrentlyWithOperations(t *testing.T) {
 	}
 	_ = f.Close()
 	close(stop)
-	users.Wait()
+	workers.Wait()
 }
 
-func TestPathsAreRelative(t *testing.T) {
+func TestRulesMatchPathsRelativeToRoot(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "log", "node") // an ancestor directory also matches the rule
 	if err := os.MkdirAll(filepath.Join(dir, "kv"), 0o755); err != nil {
 		t.Fatal(err)
@@ -339,8 +342,8 @@ func TestInvalidRulesAreRejected(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "rules[1]."+want) {
 			t.Errorf("Add(%+v) = %v, want %q", r, err, want)
 		}
-		if left := f.Rules(); len(left) != 0 {
-			t.Errorf("after the rejected Add: Rules() = %v, want none", left)
+		if remaining := f.Rules(); len(remaining) != 0 {
+			t.Errorf("after the rejected Add: Rules() = %v, want none", remaining)
 		}
 	}
 	f := New(nil)
@@ -354,7 +357,7 @@ func TestInvalidRulesAreRejected(t *testing.T) {
 	}
 }
 
-func TestRulesAsJSON(t *testing.T) {
+func TestRulesRoundTripJSON(t *testing.T) {
 	const text = `{"op":"sync","path":"log/","action":"delay","delay":"20ms","after":3,"count":1}`
 	var r Rule
 	if err := json.Unmarshal([]byte(text), &r); err != nil {
@@ -364,8 +367,8 @@ func TestRulesAsJSON(t *testing.T) {
 	if r != want {
 		t.Errorf("got %+v, want %+v", r, want)
 	}
-	if again := must(json.Marshal(r))(t); string(again) != text {
-		t.Errorf("got %s, want %s", again, text)
+	if encoded := must(json.Marshal(r))(t); string(encoded) != text {
+		t.Errorf("got %s, want %s", encoded, text)
 	}
 	state := must(json.Marshal(RuleState{Rule: Rule{Op: Any, Action: Stall}, Matched: 3, Hits: 2, Waiting: 1}))(t)
 	if want := `{"op":"any","action":"stall","matched":3,"hits":2,"waiting":1}`; string(state) != want {
@@ -376,7 +379,7 @@ func TestRulesAsJSON(t *testing.T) {
 	}
 }
 
-func TestUnwrapAndPaths(t *testing.T) {
+func TestWrapperForwardsToBaseFileSystem(t *testing.T) {
 	base := vfs.NewMem()
 	f := New(base)
 	if vfs.Root(f) != vfs.FS(base) {

@@ -10,11 +10,11 @@ import (
 	"github.com/raftmark/raftmark/storage/storagetest"
 )
 
-// disk adapts a Log to storagetest.Disk. The most recently opened Log holds the contents of the disk.
-func disk(l *Log) storagetest.Disk {
+// asTestDisk adapts a Log to storagetest.Disk. The most recently opened Log holds the contents of the disk.
+func asTestDisk(l *Log) storagetest.Disk {
 	return storagetest.Disk{
 		Open:  func() (storagetest.Log, error) { l = l.Crash(100, 0); return l, nil },
-		Crash: func(percent int, seed uint64) storagetest.Disk { return disk(l.Crash(percent, seed)) },
+		Crash: func(percent int, seed uint64) storagetest.Disk { return asTestDisk(l.Crash(percent, seed)) },
 		Fail:  func(err error) { l.Fail(err) },
 	}
 }
@@ -22,7 +22,7 @@ func disk(l *Log) storagetest.Disk {
 func TestConformance(t *testing.T) {
 	for name, o := range map[string]Options{"instant": {}, "delayed": {SyncDelay: 10 * time.Microsecond}} {
 		t.Run(name, func(t *testing.T) {
-			storagetest.Run(t, func(t *testing.T) storagetest.Disk { return disk(newLog(t, o)) })
+			storagetest.Run(t, func(t *testing.T) storagetest.Disk { return asTestDisk(newLog(t, o)) })
 		})
 	}
 }
@@ -37,7 +37,7 @@ func newLog(t *testing.T, o Options) *Log {
 }
 
 // makeSpan returns n entries of the given term that follow prev.
-func span(prev raft.EntryID, term raft.Term, n int) raft.Span {
+func makeSpan(prev raft.EntryID, term raft.Term, n int) raft.Span {
 	s := raft.Span{Prev: prev}
 	for range n {
 		s.Entries = append(s.Entries, raft.Entry{Term: term, Kind: raft.EntryCommand, Data: []byte("x")})
@@ -68,7 +68,7 @@ func TestManualSyncControlsDurability(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLog(t, Options{ManualSync: true})
 		mustLoad(t, l)
-		first := mustAppend(t, l, span(raft.EntryID{}, 1, 2))
+		first := mustAppend(t, l, makeSpan(raft.EntryID{}, 1, 2))
 		done := make(chan error, 2)
 		go func() { done <- first() }()
 		synctest.Wait()
@@ -84,7 +84,7 @@ func TestManualSyncControlsDurability(t *testing.T) {
 		if err := <-done; err != nil {
 			t.Fatal(err)
 		}
-		second := mustAppend(t, l, span(raft.EntryID{Term: 1, Index: 1}, 2, 4))
+		second := mustAppend(t, l, makeSpan(raft.EntryID{Term: 1, Index: 1}, 2, 4))
 		if got, want := mustLoad(t, l.Crash(0, 1)).Last, (raft.EntryID{Term: 1, Index: 2}); got != want {
 			t.Errorf("after a crash between two syncs: the last entry is %v, want %v", got, want)
 		}
@@ -107,9 +107,9 @@ func TestSyncDelay(t *testing.T) {
 		l := newLog(t, Options{SyncDelay: time.Second})
 		mustLoad(t, l)
 		start := time.Now()
-		a := mustAppend(t, l, span(raft.EntryID{}, 1, 1))
+		a := mustAppend(t, l, makeSpan(raft.EntryID{}, 1, 1))
 		time.Sleep(time.Second / 2)
-		b := mustAppend(t, l, span(raft.EntryID{Term: 1, Index: 1}, 1, 1))
+		b := mustAppend(t, l, makeSpan(raft.EntryID{Term: 1, Index: 1}, 1, 1))
 		for i, wait := range []func() error{a, b} {
 			if err := wait(); err != nil {
 				t.Fatal(err)

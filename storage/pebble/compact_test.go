@@ -37,11 +37,11 @@ func appendLarge(t *testing.T, l *Log, last raft.EntryID) raft.EntryID {
 	return s.Last()
 }
 
-// TestCompactRewritesNothing checks that a repeatedly compacted Raft log uses bounded disk space. Pebble's internal
-// compactions must rewrite only hard states, never log entries.
-func TestCompactRewritesNothing(t *testing.T) {
+// TestLogCompactionDoesNotRewriteEntries checks that a repeatedly compacted Raft log uses bounded disk space. Pebble's
+// internal compactions must rewrite only hard states, never log entries.
+func TestLogCompactionDoesNotRewriteEntries(t *testing.T) {
 	fs := vfs.NewMem()
-	l := openTest(t, fs)
+	l := openTestLog(t, fs)
 	defer func() { l.Close() }()
 	mustLoad(t, l)
 	var last raft.EntryID
@@ -61,7 +61,7 @@ func TestCompactRewritesNothing(t *testing.T) {
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}
-			l = openTest(t, fs)
+			l = openTestLog(t, fs)
 			mustLoad(t, l)
 		}
 	}
@@ -85,11 +85,11 @@ func TestCompactRewritesNothing(t *testing.T) {
 
 // Compacting the log must not force a memtable flush.
 func TestCompactDoesNotFlushMemtables(t *testing.T) {
-	l := openTest(t, vfs.NewMem())
+	l := openTestLog(t, vfs.NewMem())
 	defer l.Close()
 	mustLoad(t, l)
 	before := l.db.Metrics().Flush.Count
-	last := fill(t, l, 20)
+	last := appendRuns(t, l, 20)
 	for upto := raft.Index(1); upto <= last.Index; upto += 3 {
 		if err := l.Compact(snapshotAt(1, upto)); err != nil {
 			t.Fatal(err)
@@ -128,16 +128,16 @@ func TestLoadDetectsCorruptionInCompactedLog(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			fs := vfs.NewMem()
-			l := openTest(t, fs)
+			l := openTestLog(t, fs)
 			mustLoad(t, l)
-			fill(t, l, 5)
+			appendRuns(t, l, 5)
 			if err := l.Compact(snapshotAt(1, 10)); err != nil {
 				t.Fatal(err)
 			}
 			if err := errors.Join(c.corrupt(l.db), l.Close()); err != nil {
 				t.Fatal(err)
 			}
-			l = openTest(t, fs)
+			l = openTestLog(t, fs)
 			defer l.Close()
 			if state, err := l.Load(); !errors.Is(err, c.want) {
 				t.Fatalf("Load() = %+v, %v, want %v", state, err, c.want)

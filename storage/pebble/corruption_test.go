@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-func openTest(t *testing.T, fs vfs.FS) *Log {
+func openTestLog(t *testing.T, fs vfs.FS) *Log {
 	t.Helper()
 	l, err := OpenFS(testOptions("/node"), fs)
 	if err != nil {
@@ -45,7 +45,7 @@ func testSpan(prev raft.EntryID, term raft.Term, n int) raft.Span {
 
 // appendRuns appends the given number of runs of 4 entries, and returns the last entry's ID. A run is a batch of
 // entries stored under one Pebble key.
-func fill(t *testing.T, l *Log, runs int) raft.EntryID {
+func appendRuns(t *testing.T, l *Log, runs int) raft.EntryID {
 	t.Helper()
 	var last raft.EntryID
 	for range runs {
@@ -64,7 +64,7 @@ func fill(t *testing.T, l *Log, runs int) raft.EntryID {
 
 // TestLoadDetectsCorruption corrupts records directly in Pebble, then reopens and loads the log.
 func TestLoadDetectsCorruption(t *testing.T) {
-	flipped := func(key []byte, offset int) func(db *pebble.DB) error {
+	flipRecordBit := func(key []byte, offset int) func(db *pebble.DB) error {
 		return func(db *pebble.DB) error {
 			value, closer, err := db.Get(key)
 			if err != nil {
@@ -75,7 +75,7 @@ func TestLoadDetectsCorruption(t *testing.T) {
 			return errors.Join(db.Set(key, bad, pebble.Sync), closer.Close())
 		}
 	}
-	moved := func(db *pebble.DB) error {
+	copyRunToOtherKey := func(db *pebble.DB) error {
 		value, closer, err := db.Get(runKey(5))
 		if err != nil {
 			return err
@@ -87,14 +87,14 @@ func TestLoadDetectsCorruption(t *testing.T) {
 		corrupt func(db *pebble.DB) error
 		want    error
 	}{
-		{"first byte of a run", flipped(runKey(5), 0), storage.ErrFormat},
-		{"header of a run", flipped(runKey(5), 17), storage.ErrCorrupt},
-		{"checksum of a run", flipped(runKey(5), runCRCOffset), storage.ErrCorrupt},
-		{"entry of a run", flipped(runKey(5), -3), storage.ErrCorrupt},
+		{"first byte of a run", flipRecordBit(runKey(5), 0), storage.ErrFormat},
+		{"header of a run", flipRecordBit(runKey(5), 17), storage.ErrCorrupt},
+		{"checksum of a run", flipRecordBit(runKey(5), runCRCOffset), storage.ErrCorrupt},
+		{"entry of a run", flipRecordBit(runKey(5), -3), storage.ErrCorrupt},
 		{"short run", func(db *pebble.DB) error {
 			return db.Set(runKey(5), []byte{layoutVersion, 2}, pebble.Sync)
 		}, storage.ErrCorrupt},
-		{"run under another key", moved, storage.ErrCorrupt},
+		{"run under another key", copyRunToOtherKey, storage.ErrCorrupt},
 		{"malformed run key", func(db *pebble.DB) error { return db.Set([]byte{prefixRun, 9}, nil, pebble.Sync) },
 			storage.ErrCorrupt},
 		{"first run lost", func(db *pebble.DB) error { return db.Delete(runKey(1), pebble.Sync) }, storage.ErrCorrupt},
@@ -105,9 +105,9 @@ func TestLoadDetectsCorruption(t *testing.T) {
 		{"uncommitted tail lost", func(db *pebble.DB) error {
 			return db.DeleteRange(runKey(17), runsEnd(), pebble.Sync)
 		}, storage.ErrCorrupt},
-		{"end record", flipped(endKey(), 3), storage.ErrCorrupt},
+		{"end record", flipRecordBit(endKey(), 3), storage.ErrCorrupt},
 		{"end record lost", func(db *pebble.DB) error { return db.Delete(endKey(), pebble.Sync) }, storage.ErrCorrupt},
-		{"hard state", flipped(hardStateKey(), 3), storage.ErrCorrupt},
+		{"hard state", flipRecordBit(hardStateKey(), 3), storage.ErrCorrupt},
 		{"hard state truncated", func(db *pebble.DB) error {
 			return db.Set(hardStateKey(), []byte{layoutVersion}, pebble.Sync)
 		}, storage.ErrCorrupt},
@@ -121,16 +121,16 @@ func TestLoadDetectsCorruption(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			fs := vfs.NewMem()
-			l := openTest(t, fs)
+			l := openTestLog(t, fs)
 			mustLoad(t, l)
-			fill(t, l, 5)
+			appendRuns(t, l, 5)
 			if err := c.corrupt(l.db); err != nil {
 				t.Fatal(err)
 			}
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}
-			l = openTest(t, fs)
+			l = openTestLog(t, fs)
 			defer l.Close()
 			if state, err := l.Load(); !errors.Is(err, c.want) {
 				t.Fatalf("Load() = %+v, %v, want %v", state, err, c.want)
@@ -141,10 +141,10 @@ func TestLoadDetectsCorruption(t *testing.T) {
 
 // TestReadDetectsCorruption deletes a run directly in Pebble while the log is open.
 func TestReadDetectsCorruption(t *testing.T) {
-	l := openTest(t, vfs.NewMem())
+	l := openTestLog(t, vfs.NewMem())
 	defer l.Close()
 	mustLoad(t, l)
-	fill(t, l, 5)
+	appendRuns(t, l, 5)
 	if err := l.db.Delete(runKey(5), pebble.Sync); err != nil {
 		t.Fatal(err)
 	}
@@ -171,7 +171,7 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 			t.Fatal(err)
 		}
 		mustLoad(t, l)
-		last := fill(t, l, 1000)
+		last := appendRuns(t, l, 1000)
 		crashed := fs.CrashClone(vfs.CrashCloneCfg{})
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
@@ -181,7 +181,7 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 		if end < 3*walBlockBytes {
 			t.Fatalf("WAL %s uses %d bytes, too few for the test", wal, used)
 		}
-		silent := 0
+		silentLosses := 0
 		for offset := 16; offset < end; offset += race.Pick(1999, 19_997) {
 			clone := crashed.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(0, 0))})
 			flipBit(t, clone, wal, offset)
@@ -190,14 +190,14 @@ func TestCorruptionInsideWALIsDetected(t *testing.T) {
 				t.Fatalf("WALPrimeBytes %d: bit flipped at offset %d of %d: got %v, want ErrCorrupt", primeBytes, offset, used, err)
 			}
 			if err == nil && got != last {
-				if silent++; silent < 10 {
+				if silentLosses++; silentLosses < 10 {
 					t.Errorf("WALPrimeBytes %d: bit flipped at offset %d of %d: the log ends at %v, want %v or an error",
 						primeBytes, offset, used, got, last)
 				}
 			}
 		}
-		if silent > 0 {
-			t.Errorf("WALPrimeBytes %d: %d bit flips lost entries without an error", primeBytes, silent)
+		if silentLosses > 0 {
+			t.Errorf("WALPrimeBytes %d: %d bit flips lost entries without an error", primeBytes, silentLosses)
 		}
 	}
 }
@@ -280,8 +280,8 @@ func TestAnyFailedWriteStopsLog(t *testing.T) {
 		o.WALPrimeBytes = primeBytes
 		reused := 0
 		for k, finished := 0, false; !finished; k += 1 + k/race.Pick(20, 3) {
-			fs, fault := vfs.NewCrashableMem(), &fault{err: syscall.EIO, after: k}
-			acknowledged, err := runUntilFailure(o, newFaultyFS(fs, fault), runs)
+			fs, faultInjector := vfs.NewCrashableMem(), &faultInjector{err: syscall.EIO, after: k}
+			acknowledged, err := runUntilFailure(o, newFaultyFS(fs, faultInjector), runs)
 			finished = err == nil
 			if err != nil && !errors.Is(err, syscall.EIO) && !strings.Contains(err.Error(), syscall.EIO.Error()) {
 				t.Fatalf("failing after %d operations: got %v, want EIO", k, err)
@@ -298,7 +298,7 @@ func TestAnyFailedWriteStopsLog(t *testing.T) {
 			if finished && acknowledged.Index != runs*4 {
 				t.Fatalf("without a fault: the last acknowledged entry is %v, want all entries acknowledged", acknowledged)
 			}
-			reused += fault.hitReused
+			reused += faultInjector.recycledWALHits
 		}
 		if primeBytes != storage.WALPrimeOff && reused == 0 {
 			t.Error("no fault hit a recycled WAL")
@@ -329,7 +329,7 @@ func runUntilFailure(o storage.Options, fs vfs.FS, runs int) (acknowledged raft.
 			err = wait()
 		}
 		if err != nil {
-			if _, again := l.Append(nil, []raft.Span{testSpan(acknowledged, 1, 1)}); again == nil {
+			if _, nextErr := l.Append(nil, []raft.Span{testSpan(acknowledged, 1, 1)}); nextErr == nil {
 				return acknowledged, errors.New("append after a failure was accepted")
 			}
 			return acknowledged, err

@@ -30,7 +30,7 @@ type preallocErrorFile struct {
 func (f preallocErrorFile) Preallocate(int64, int64) error { return f.err }
 
 // A failed preallocation stops the node only if it is an I/O error. A full disk or an unsupported call is ignored.
-func TestPreallocationIsAHint(t *testing.T) {
+func TestFailedPreallocationStopsNodeOnlyOnIOError(t *testing.T) {
 	for _, c := range []struct {
 		err   error
 		stops bool

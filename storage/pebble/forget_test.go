@@ -14,8 +14,8 @@ import (
 // The test appends many memtables' worth of entries, but compacts the log before each memtable is full. Compact deletes
 // the obsolete entries from the memtable, so few of them are flushed to SSTables. The forgetOff tuning disables that
 // deletion.
-func TestCompactedRunsInMemoryNeverReachATable(t *testing.T) {
-	written := func(tn tuning) int64 {
+func TestEntriesCompactedInMemtableAreNotFlushed(t *testing.T) {
+	tableBytesWritten := func(tn tuning) int64 {
 		disk := &countingFS{FS: vfs.NewMem()}
 		l, err := open(testOptions("/node").WithDefaults(), disk, tn, nil)
 		if err != nil {
@@ -27,7 +27,7 @@ func TestCompactedRunsInMemoryNeverReachATable(t *testing.T) {
 		var last raft.EntryID
 		for i := range 400 {
 			s := benchSpan(last, 100)
-			appendWait(t, l, s)
+			appendAndWait(t, l, s)
 			last = s.Last()
 			if i%10 == 9 {
 				compactTo(t, l, last.Index-150)
@@ -38,21 +38,22 @@ func TestCompactedRunsInMemoryNeverReachATable(t *testing.T) {
 		}
 		return disk.tables.Load()
 	}
-	with, without := written(tuning{}), written(tuning{forgetOff: true})
-	t.Logf("bytes written to tables: %d, or %d with forgetOff", with, without)
+	defaultBytes, forgetOffBytes := tableBytesWritten(tuning{}), tableBytesWritten(tuning{forgetOff: true})
+	t.Logf("bytes written to tables: %d, or %d with forgetOff", defaultBytes, forgetOffBytes)
 	// A delayed flush merges two memtables, and omits entries of the first memtable that the second one deletes. Even with
 	// forgetOff, not all bytes therefore reach SSTables.
-	if appended := int64(400 * 100 * benchDataBytes); without < appended/2 {
-		t.Errorf("with forgetOff, only %d of %d appended bytes reached tables, too few for the test", without, appended)
+	if appended := int64(400 * 100 * benchDataBytes); forgetOffBytes < appended/2 {
+		t.Errorf("with forgetOff, only %d of %d appended bytes reached tables, too few for the test", forgetOffBytes,
+			appended)
 	}
-	if with > without/3 {
-		t.Errorf("%d bytes were written to tables, want at most a third of the %d bytes written with forgetOff", with,
-			without)
+	if defaultBytes > forgetOffBytes/3 {
+		t.Errorf("%d bytes were written to tables, want at most a third of the %d bytes written with forgetOff", defaultBytes,
+			forgetOffBytes)
 	}
 }
 
-// TestLargeLogIsNotMerged appends more than Pebble's default base level size, with a changing hard state.
-func TestLargeLogIsNotMerged(t *testing.T) {
+// TestPebbleDoesNotRewriteLargeLog appends more than Pebble's default base level size, with a changing hard state.
+func TestPebbleDoesNotRewriteLargeLog(t *testing.T) {
 	race.SkipSequential(t)
 	disk := &countingFS{FS: vfs.NewMem()}
 	l, err := open(testOptions("/node").WithDefaults(), disk, tuning{}, nil)
@@ -95,7 +96,7 @@ func TestCompactAtEveryRunBoundary(t *testing.T) {
 					var last raft.EntryID
 					for i := range runs {
 						s := benchSpan(last, each)
-						appendWait(t, l, s)
+						appendAndWait(t, l, s)
 						last = s.Last()
 						if i+1 == flushed {
 							if err := l.db.Flush(); err != nil {
@@ -130,7 +131,7 @@ func openLoaded(t *testing.T, fs vfs.FS) *Log {
 }
 
 // appendAndWait appends s and waits until it is durable.
-func appendWait(t *testing.T, l *Log, s raft.Span) {
+func appendAndWait(t *testing.T, l *Log, s raft.Span) {
 	t.Helper()
 	wait, err := l.Append(nil, []raft.Span{s})
 	if err == nil {
@@ -163,7 +164,7 @@ func checkLog(t *testing.T, l *Log, first raft.Index, last raft.EntryID) {
 			t.Fatalf("Read returned the range (%v, %v], want (%d, %v]", span.Prev, got, first, last)
 		}
 	}
-	appendWait(t, l, benchSpan(last, 1))
+	appendAndWait(t, l, benchSpan(last, 1))
 	compactTo(t, l, last.Index+1)
 	if err := l.Close(); err != nil {
 		t.Fatal(err)

@@ -43,19 +43,19 @@ func TestNewerLayoutIsRefusedUnmodified(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	before := listing(t, o.Dir)
+	before := dirContents(t, o.Dir)
 	_, err = Open(o)
 	var format *storage.FormatError
 	if !errors.As(err, &format) || format.Found != layoutVersion+1 || format.Known != layoutVersion {
 		t.Errorf("got %v, want a FormatError with the found and the supported version", err)
 	}
-	if after := listing(t, o.Dir); !slices.Equal(before, after) {
+	if after := dirContents(t, o.Dir); !slices.Equal(before, after) {
 		t.Errorf("the directory changed: got %q, want %q", after, before)
 	}
 }
 
 // dirContents returns the names and contents of all files in dir.
-func listing(t *testing.T, dir string) (all []string) {
+func dirContents(t *testing.T, dir string) (all []string) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(path string, entry os.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {

@@ -20,16 +20,16 @@ func FuzzRun(f *testing.F) {
 	f.Add(uint64(1<<64-1), []byte{layoutVersion})
 	f.Fuzz(func(t *testing.T, index uint64, value []byte) {
 		key := runKey(raft.Index(index))
-		openRunTwice(t, key, value)
+		checkRunRoundTrip(t, key, value)
 		if fixed := bytes.Clone(value); len(fixed) >= runHeaderBytes {
 			binary.LittleEndian.PutUint32(fixed[runCRCOffset:], runChecksum(raft.Index(index), fixed))
-			openRunTwice(t, key, fixed)
+			checkRunRoundTrip(t, key, fixed)
 		}
 	})
 }
 
-// openRunTwice decodes a run and, if that succeeds, checks that it survives a round trip.
-func openRunTwice(t *testing.T, key, value []byte) {
+// checkRunRoundTrip decodes a run and, if that succeeds, checks that it survives a round trip.
+func checkRunRoundTrip(t *testing.T, key, value []byte) {
 	var h runHeader
 	var entries []raft.Entry
 	var err error
@@ -43,10 +43,10 @@ func openRunTwice(t *testing.T, key, value []byte) {
 	if err != nil {
 		return
 	}
-	again := raft.AppendEntries(make([]byte, runHeaderBytes), entries)
-	sealRun(h, again)
-	got, _, err := openRun(key, again)
-	if err != nil || got != h || len(again) > len(value) {
+	reencoded := raft.AppendEntries(make([]byte, runHeaderBytes), entries)
+	sealRun(h, reencoded)
+	got, _, err := openRun(key, reencoded)
+	if err != nil || got != h || len(reencoded) > len(value) {
 		t.Errorf("the run header %+v was encoded and decoded as %+v (error %v), want the same header and no larger encoding",
 			h, got, err)
 	}

@@ -35,8 +35,8 @@ func TestConformanceOnCrashableMemory(t *testing.T) {
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk { return memDisk(vfs.NewCrashableMem(), 0) })
 }
 
-// TestConformancePrimed runs the suite with prefilled WALs, so that crashes hit recycled files.
-func TestConformancePrimed(t *testing.T) {
+// TestConformanceWithPrefilledWALs runs the suite with prefilled WALs, so that crashes hit recycled files.
+func TestConformanceWithPrefilledWALs(t *testing.T) {
 	storagetest.Run(t, func(t *testing.T) storagetest.Disk { return memDisk(vfs.NewCrashableMem(), 64<<10) })
 }
 
@@ -58,23 +58,23 @@ func memDisk(fs *vfs.MemFS, primeBytes int) storagetest.Disk {
 }
 
 // faultInjector fails writes and syncs with err, after a given number of them have succeeded.
-type fault struct {
-	mu        sync.Mutex
-	err       error
-	after     int // number of operations that succeed first
-	seen      int
-	hitReused int // number of errors injected into recycled WALs
+type faultInjector struct {
+	mu              sync.Mutex
+	err             error
+	after           int // number of operations that succeed first
+	seen            int
+	recycledWALHits int // number of errors injected into recycled WALs
 }
 
 // faultyFS extends errorfs to recycled WALs. errorfs does not wrap the file that ReuseForWrite returns, so writes and
 // syncs of that file would never fail.
 type faultyFS struct {
 	*errorfs.FS
-	fault *fault
+	faultInjector *faultInjector
 }
 
-func newFaultyFS(base vfs.FS, f *fault) *faultyFS {
-	return &faultyFS{FS: errorfs.Wrap(base, f), fault: f}
+func newFaultyFS(base vfs.FS, f *faultInjector) *faultyFS {
+	return &faultyFS{FS: errorfs.Wrap(base, f), faultInjector: f}
 }
 
 func (f *faultyFS) ReuseForWrite(oldname, newname string, category vfs.DiskWriteCategory) (vfs.File, error) {
@@ -82,24 +82,24 @@ func (f *faultyFS) ReuseForWrite(oldname, newname string, category vfs.DiskWrite
 	if err != nil {
 		return nil, err
 	}
-	return errorfs.WrapFile(file, reusedFault{f.fault}), nil
+	return errorfs.WrapFile(file, recycledWALFault{f.faultInjector}), nil
 }
 
-// reusedFault counts the errors injected into recycled WALs.
-type reusedFault struct{ *fault }
+// recycledWALFault counts the errors injected into recycled WALs.
+type recycledWALFault struct{ *faultInjector }
 
-func (f reusedFault) MaybeError(op errorfs.Op) error {
-	err := f.fault.MaybeError(op)
+func (f recycledWALFault) MaybeError(op errorfs.Op) error {
+	err := f.faultInjector.MaybeError(op)
 	if err != nil {
-		f.fault.mu.Lock()
-		f.fault.hitReused++
-		f.fault.mu.Unlock()
+		f.faultInjector.mu.Lock()
+		f.faultInjector.recycledWALHits++
+		f.faultInjector.mu.Unlock()
 	}
 	return err
 }
 
 // MaybeError implements errorfs.Injector.
-func (f *fault) MaybeError(op errorfs.Op) error {
+func (f *faultInjector) MaybeError(op errorfs.Op) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if op.Kind.ReadOrWrite() != errorfs.OpIsWrite || strings.HasSuffix(op.Path, "LOCK") {
@@ -113,4 +113,4 @@ func (f *fault) MaybeError(op errorfs.Op) error {
 }
 
 // String implements errorfs.Injector.
-func (f *fault) String() string { return "fault" }
+func (f *faultInjector) String() string { return "fault" }

@@ -29,7 +29,7 @@ func writeLog(t *testing.T, o storage.Options, fs vfs.FS, runs int) (*Log, raft.
 		t.Fatal(err)
 	}
 	mustLoad(t, l)
-	return l, fill(t, l, runs)
+	return l, appendRuns(t, l, runs)
 }
 
 // TestLostWALRecordIsDetected corrupts each of the last three WAL records in turn. The watermark, a separate file that
@@ -40,7 +40,7 @@ func TestLostWALRecordIsDetected(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	l, last := writeLog(t, o, fs, 20)
 	defer l.Close()
-	for back, want := range []raft.Index{last.Index, last.Index - 4, last.Index - 8} {
+	for fromEnd, want := range []raft.Index{last.Index, last.Index - 4, last.Index - 8} {
 		clone := crashClone(fs, 100, 1)
 		wal, _ := largestWAL(t, clone)
 		raw := readFile(t, clone, wal)
@@ -48,7 +48,7 @@ func TestLostWALRecordIsDetected(t *testing.T) {
 		flipBit(t, clone, wal, at)
 		got := mustReload(t, o, clone)
 		if got.HardState.Recover != last || got.Last.Index != want-4 {
-			t.Errorf("record %d from the end corrupted: got state %+v, want Recover = %v", back, got, last)
+			t.Errorf("record %d from the end corrupted: got state %+v, want Recover = %v", fromEnd, got, last)
 		}
 	}
 	// A power loss drops the unsynced watermark, so corruption of the last record looks like a torn write.
@@ -75,8 +75,8 @@ func mustReload(t *testing.T, o storage.Options, fs vfs.FS) raft.LogState {
 	return state
 }
 
-// loseWAL overwrites every WAL of the log with zeros.
-func loseWAL(t *testing.T, fs vfs.FS) {
+// eraseWALs overwrites every WAL of the log with zeros.
+func eraseWALs(t *testing.T, fs vfs.FS) {
 	t.Helper()
 	names, err := fs.List(storage.LogDir("/node"))
 	if err != nil {
@@ -109,7 +109,7 @@ func TestVoteSurvivesLossOfWAL(t *testing.T) {
 			hs := raft.HardState{Term: term, Vote: vote, Commit: last.Index}
 			mustAppend(t, l, &hs)
 			clone := crashClone(fs, 0, 1)
-			loseWAL(t, clone)
+			eraseWALs(t, clone)
 			got := mustReload(t, o, clone).HardState
 			if got.Term != term || got.Vote != vote || got.Recover == (raft.EntryID{}) {
 				t.Errorf("WAL lost at term %d, vote %d: got hard state %+v, want that term and vote, and Recover set", term, vote,
@@ -141,7 +141,7 @@ func mustAppend(t *testing.T, l *Log, hs *raft.HardState, spans ...raft.Span) {
 func diskWithLostTail(t *testing.T) (fs *vfs.MemFS, preLoss raft.EntryID) {
 	t.Helper()
 	fs = vfs.NewCrashableMem()
-	l := openTest(t, fs)
+	l := openTestLog(t, fs)
 	mustLoad(t, l)
 	mustAppend(t, l, &raft.HardState{Term: 2, Vote: 3}, testSpan(raft.EntryID{}, 2, 10))
 	if err := l.db.Flush(); err != nil {
@@ -150,7 +150,7 @@ func diskWithLostTail(t *testing.T) (fs *vfs.MemFS, preLoss raft.EntryID) {
 	s := testSpan(raft.EntryID{Term: 2, Index: 10}, 4, 10)
 	mustAppend(t, l, &raft.HardState{Term: 4, Vote: 1, Commit: 12}, s)
 	fs = crashClone(fs, 0, 1)
-	loseWAL(t, fs)
+	eraseWALs(t, fs)
 	return fs, s.Last()
 }
 
@@ -158,18 +158,18 @@ func diskWithLostTail(t *testing.T) (fs *vfs.MemFS, preLoss raft.EntryID) {
 func TestLossIsReportedUntilRecovery(t *testing.T) {
 	fs, preLoss := diskWithLostTail(t)
 	o := testOptions("/node")
-	ten := raft.EntryID{Term: 2, Index: 10}
-	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: preLoss}, Last: ten}
+	entry10 := raft.EntryID{Term: 2, Index: 10}
+	want := raft.LogState{HardState: raft.HardState{Term: 4, Vote: 1, Recover: preLoss}, Last: entry10}
 	// A second loss also erases the WAL record of the first loss. Recover must still cover the first loss, which was
 	// larger.
-	again := crashClone(fs, 0, 1)
-	l := openTest(t, again)
+	secondLossDisk := crashClone(fs, 0, 1)
+	l := openTestLog(t, secondLossDisk)
 	defer l.Close()
 	mustLoad(t, l)
-	mustAppend(t, l, &raft.HardState{Term: 4, Vote: 1, Recover: preLoss}, testSpan(ten, 4, 2))
-	again = crashClone(again, 100, 1)
-	loseWAL(t, again)
-	if got := mustReload(t, o, again); got.HardState != want.HardState || got.Last != want.Last {
+	mustAppend(t, l, &raft.HardState{Term: 4, Vote: 1, Recover: preLoss}, testSpan(entry10, 4, 2))
+	secondLossDisk = crashClone(secondLossDisk, 100, 1)
+	eraseWALs(t, secondLossDisk)
+	if got := mustReload(t, o, secondLossDisk); got.HardState != want.HardState || got.Last != want.Last {
 		t.Fatalf("after a second loss: got state %+v, want %+v", got, want)
 	}
 	for range 3 {
@@ -179,15 +179,15 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 		fs = crashClone(fs, 0, 1)
 	}
 	// After recovery, Recover stays cleared, and a new loss reports the new last entry.
-	l = openTest(t, fs)
+	l = openTestLog(t, fs)
 	defer l.Close()
 	mustLoad(t, l)
-	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2, Recover: preLoss}, testSpan(ten, 5, 4))
+	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2, Recover: preLoss}, testSpan(entry10, 5, 4))
 	mustAppend(t, l, &raft.HardState{Term: 5, Vote: 2})
 	if got := mustReload(t, o, crashClone(fs, 0, 1)); got.HardState != (raft.HardState{Term: 5, Vote: 2}) {
 		t.Fatalf("after the recovery: got state %+v, want term 5, vote 2 and Recover cleared", got)
 	}
-	loseWAL(t, fs)
+	eraseWALs(t, fs)
 	got := mustReload(t, o, crashClone(fs, 100, 1))
 	if now := (raft.EntryID{Term: 5, Index: 14}); got.HardState.Recover != now || got.HardState.Term != 5 {
 		t.Errorf("after another loss: got state %+v, want term 5 and Recover = %v", got, now)
@@ -250,7 +250,7 @@ func TestLaggingWatermarkIsAccepted(t *testing.T) {
 
 // Batches that differ in any one respect must have different chain hashes.
 func TestChainHashCoversBatchContents(t *testing.T) {
-	l := openTest(t, vfs.NewMem())
+	l := openTestLog(t, vfs.NewMem())
 	defer l.Close()
 	mustLoad(t, l)
 	run := func(first raft.Index, entry byte) func(b *builder) error {
@@ -311,9 +311,9 @@ func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 	}
 }
 
-// TestReopenWithOtherDurabilityClass reopens a log that was written with SyncFsync with SyncNone, and the reverse. With
+// TestReopenWithOtherSyncMode reopens a log that was written with SyncFsync with SyncNone, and the reverse. With
 // SyncNone, the watermark covers only the data that was durable at Open or Close.
-func TestReopenWithOtherDurabilityClass(t *testing.T) {
+func TestReopenWithOtherSyncMode(t *testing.T) {
 	fsync, none := testOptions("/node"), testOptions("/node")
 	none.Sync = storage.SyncNone
 	for _, percent := range []int{0, 50, 100} {
@@ -343,7 +343,7 @@ func TestReopenWithOtherDurabilityClass(t *testing.T) {
 			t.Fatal(err)
 		}
 		fs = crashClone(fs, 0, 1)
-		loseWAL(t, fs)
+		eraseWALs(t, fs)
 		for range 2 {
 			got := mustReload(t, none, fs)
 			if hs := got.HardState; hs.Term != 2 || hs.Vote != 2 || hs.Recover != (raft.EntryID{Term: 2, Index: 16}) {
@@ -357,9 +357,9 @@ func TestReopenWithOtherDurabilityClass(t *testing.T) {
 func TestOlderLayoutIsRefused(t *testing.T) {
 	for _, key := range [][]byte{guardKey(), hardStateKey(), endKey()} {
 		fs := vfs.NewMem()
-		l := openTest(t, fs)
+		l := openTestLog(t, fs)
 		mustLoad(t, l)
-		fill(t, l, 1)
+		appendRuns(t, l, 1)
 		if err := errors.Join(l.db.Set(key, []byte{layoutVersion - 1}, nil), l.Close()); err != nil {
 			t.Fatal(err)
 		}

@@ -127,9 +127,9 @@ func TestCrashWhileLossIsRecorded(t *testing.T) {
 	}
 }
 
-// TestWatermarkIsCreatedOnce crashes before each disk mutation until a new log has its first entry. After each crash,
-// either the watermark file exists or the log is still empty, so Load must report no loss.
-func TestWatermarkIsCreatedOnce(t *testing.T) {
+// TestCrashDuringLogCreationReportsNoLoss crashes before each disk mutation until a new log has its first entry. After
+// each crash, either the watermark file exists or the log is still empty, so Load must report no loss.
+func TestCrashDuringLogCreationReportsNoLoss(t *testing.T) {
 	for _, percent := range race.Pick([]int{0, 50, 100}, []int{50}) {
 		fs := vfs.NewCrashableMem()
 		crashes := 0
@@ -149,9 +149,9 @@ func TestWatermarkIsCreatedOnce(t *testing.T) {
 			}
 			return nil
 		})
-		l := openTest(t, disk)
+		l := openTestLog(t, disk)
 		mustLoad(t, l)
-		fill(t, l, 1)
+		appendRuns(t, l, 1)
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
 		}

@@ -66,10 +66,10 @@ func TestDefaultFSWaitsForDescriptors(t *testing.T) {
 	t.Error("the default file system lacks fdWaitFS, so EMFILE would count as a disk failure")
 }
 
-// renamedFS fails ReuseForWrite with EMFILE after it has renamed the file, as the real file system does.
-type renamedFS struct{ vfs.FS }
+// failAfterRenameFS fails ReuseForWrite with EMFILE after it has renamed the file, as the real file system does.
+type failAfterRenameFS struct{ vfs.FS }
 
-func (r renamedFS) ReuseForWrite(oldname, newname string, _ vfs.DiskWriteCategory) (vfs.File, error) {
+func (r failAfterRenameFS) ReuseForWrite(oldname, newname string, _ vfs.DiskWriteCategory) (vfs.File, error) {
 	if err := r.Rename(oldname, newname); err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func TestReuseForWriteRetriesUnderNewName(t *testing.T) {
 	if err := old.Close(); err != nil {
 		t.Fatal(err)
 	}
-	file, err := fdWaitFS{renamedFS{fs}}.ReuseForWrite("old", "new", vfs.WriteCategoryUnspecified)
+	file, err := fdWaitFS{failAfterRenameFS{fs}}.ReuseForWrite("old", "new", vfs.WriteCategoryUnspecified)
 	if err != nil {
 		t.Fatal(err)
 	}

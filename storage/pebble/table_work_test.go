@@ -10,10 +10,10 @@ import (
 
 // Log.Tables counts Pebble's memtable flushes and compactions (merges). After Close, it returns zero.
 func TestTablesCountsFlushesAndMerges(t *testing.T) {
-	l := openTest(t, vfs.NewMem())
+	l := openTestLog(t, vfs.NewMem())
 	mustLoad(t, l)
 	before := l.Tables()
-	fill(t, l, 20)
+	appendRuns(t, l, 20)
 	if got := l.Tables().Flushes; got != before.Flushes {
 		t.Errorf("appends caused %d flushes, want none", got-before.Flushes)
 	}

@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestTablesOfRunsDoNotOverlap flushes many times with a changing hard state. The flushed SSTables must not overlap, so
-// that Pebble writes each log entry to a table only once.
-func TestTablesOfRunsDoNotOverlap(t *testing.T) {
-	l := openTest(t, vfs.NewMem())
+// TestFlushedEntryTablesDoNotOverlap flushes many times with a changing hard state. The flushed SSTables must not
+// overlap, so that Pebble writes each log entry to a table only once.
+func TestFlushedEntryTablesDoNotOverlap(t *testing.T) {
+	l := openTestLog(t, vfs.NewMem())
 	defer l.Close()
 	mustLoad(t, l)
 	var last raft.EntryID
@@ -33,8 +33,8 @@ func TestTablesOfRunsDoNotOverlap(t *testing.T) {
 		}
 	}
 	m := l.db.Metrics()
-	if written, in := m.Flush.Count, int64(flushes); written < in {
-		t.Fatalf("%d flushes, want %d", written, in)
+	if gotFlushes, wantFlushes := m.Flush.Count, int64(flushes); gotFlushes < wantFlushes {
+		t.Fatalf("%d flushes, want %d", gotFlushes, wantFlushes)
 	}
 	var compacted uint64
 	for _, level := range m.Levels {
@@ -48,13 +48,13 @@ func TestTablesOfRunsDoNotOverlap(t *testing.T) {
 // TestFirstWALHasNewestFormat checks that a new store never writes entries to a WAL in the old format.
 func TestFirstWALHasNewestFormat(t *testing.T) {
 	fs := vfs.NewMem()
-	l := openTest(t, fs)
+	l := openTestLog(t, fs)
 	defer l.Close()
 	if got := l.db.FormatMajorVersion(); got != EngineFormat {
 		t.Errorf("format %v, want %v", got, EngineFormat)
 	}
 	mustLoad(t, l)
-	fill(t, l, 1)
+	appendRuns(t, l, 1)
 	wal, _ := largestWAL(t, fs)
 	raw := readFile(t, fs, wal)
 	// A WAL record's header is checksum (4 B), length (2 B), type (1 B). Types 9 and above belong to the new format, which

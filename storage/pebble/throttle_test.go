@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-func TestThrottledPausesForDurationOfWork(t *testing.T) {
+func TestThrottlePausesAsLongAsTheWorkTook(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		failed := errors.New("failed")
 		for took, want := range map[time.Duration]time.Duration{
@@ -38,16 +38,16 @@ type dirtyFS struct {
 
 func (f dirtyFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := f.FS.Create(name, category)
-	return f.watched(name, file), err
+	return f.trackIfWAL(name, file), err
 }
 
 func (f dirtyFS) ReuseForWrite(old, name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	file, err := f.FS.ReuseForWrite(old, name, category)
-	return f.watched(name, file), err
+	return f.trackIfWAL(name, file), err
 }
 
 // trackIfWAL wraps a WAL file so that its unsynced bytes are counted. It returns other files unchanged.
-func (f dirtyFS) watched(name string, file vfs.File) vfs.File {
+func (f dirtyFS) trackIfWAL(name string, file vfs.File) vfs.File {
 	if file == nil || path.Ext(name) != ".log" {
 		return file
 	}

@@ -42,7 +42,7 @@ func memTableArm(name string, bytes int) arm {
 }
 
 // disableWALPrefill turns off the prefilling (priming) of WAL files.
-func primeOff(o *storage.Options) { o.WALPrimeBytes = storage.WALPrimeOff }
+func disableWALPrefill(o *storage.Options) { o.WALPrimeBytes = storage.WALPrimeOff }
 
 // shippedArm names the default configuration, which is the reference for all other arms. repeatArm measures the same
 // configuration a second time, to estimate the noise (an A/A test).
@@ -65,7 +65,7 @@ func shippedTuningArms() []arm {
 		tuningArm("format 016, first WAL kept", tuning{reopenOff: true, engine: func(o *pebble.Options) {
 			o.FormatMajorVersion = pebble.FormatVirtualSSTables // log compaction needs this format; it has the oldest WAL format
 		}}),
-		{name: "WALs not primed", options: primeOff},
+		{name: "WALs not primed", options: disableWALPrefill},
 		memTableArm("memtable 4 MiB", 4<<20),
 		memTableArm("memtable 64 MiB", 64<<20),
 		engineArm("tables compressed", func(o *pebble.Options) {
@@ -114,7 +114,7 @@ func rejectedArms() []arm {
 		}),
 		engineArm("WALBytesPerSync 1 MiB", func(o *pebble.Options) { o.WALBytesPerSync = 1 << 20 }),
 		{name: "no fallocate", disk: func(f *countingFS) { f.preallocateOff = true }},
-		{name: "not primed, no fallocate", options: primeOff, disk: func(f *countingFS) { f.preallocateOff = true }},
+		{name: "not primed, no fallocate", options: disableWALPrefill, disk: func(f *countingFS) { f.preallocateOff = true }},
 		engineArm("2 memtables", func(o *pebble.Options) { o.MemTableStopWritesThreshold = 2 }),
 		engineArm("6 memtables", func(o *pebble.Options) { o.MemTableStopWritesThreshold = 6 }),
 		engineArm("no automatic compactions", func(o *pebble.Options) { o.DisableAutomaticCompactions = true }),

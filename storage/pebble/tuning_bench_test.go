@@ -89,9 +89,9 @@ func benchTunings() error {
 }
 
 // chooseArms returns the two reference arms and the arms selected by the value of the -tunings-arms flag.
-func chooseArms(which string) ([]samples, error) {
+func chooseArms(selector string) ([]samples, error) {
 	chosen := []arm{{name: shippedArm}, {name: repeatArm}}
-	switch which {
+	switch selector {
 	case "kept":
 		chosen = append(chosen, shippedTuningArms()...)
 	case "syncs":
@@ -99,12 +99,12 @@ func chooseArms(which string) ([]samples, error) {
 	case "tried":
 		chosen = append(chosen, rejectedArms()...)
 	default:
-		only, err := regexp.Compile(which)
+		pattern, err := regexp.Compile(selector)
 		if err != nil {
 			return nil, err
 		}
 		for _, a := range arms()[len(chosen):] {
-			if only.MatchString(a.name) {
+			if pattern.MatchString(a.name) {
 				chosen = append(chosen, a)
 			}
 		}
@@ -189,10 +189,10 @@ func measureInProcess(name, dir string) error {
 func TestTuningArmsRunWithTinyLoad(t *testing.T) {
 	all := make([]samples, 0, len(arms()))
 	for _, a := range arms() {
-		small := a.options
+		armOptions := a.options
 		a.options = func(o *storage.Options) {
-			if small != nil {
-				small(o)
+			if armOptions != nil {
+				armOptions(o)
 			}
 			o.MemTableBytes, o.CacheBytes = storage.MemTableBytesMin, storage.CacheBytesMin
 		}

@@ -22,23 +22,23 @@ type countingFS struct {
 	took []time.Duration // durations of the WAL syncs
 }
 
-// counted is a snapshot of the counters of a countingFS.
-type counted struct {
+// diskCounts is a snapshot of the counters of a countingFS.
+type diskCounts struct {
 	wal, tables, other, syncs int64
 	took                      []time.Duration
 }
 
 // take returns the counters and resets them.
-func (f *countingFS) take() counted {
+func (f *countingFS) take() diskCounts {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	c := counted{f.wal.Swap(0), f.tables.Swap(0), f.other.Swap(0), f.syncs.Swap(0), f.took}
+	c := diskCounts{f.wal.Swap(0), f.tables.Swap(0), f.other.Swap(0), f.syncs.Swap(0), f.took}
 	f.took = nil
 	return c
 }
 
 // counterFor returns the byte counter for the type of the named file.
-func (f *countingFS) bytesOf(name string) *atomic.Int64 {
+func (f *countingFS) counterFor(name string) *atomic.Int64 {
 	switch filepath.Ext(name) {
 	case ".log":
 		return &f.wal
@@ -53,7 +53,7 @@ func (f *countingFS) file(file vfs.File, name string, err error) (vfs.File, erro
 	if err != nil {
 		return nil, err
 	}
-	return &countingFile{File: file, fs: f, bytes: f.bytesOf(name), wal: strings.HasSuffix(name, ".log")}, nil
+	return &countingFile{File: file, fs: f, bytes: f.counterFor(name), wal: strings.HasSuffix(name, ".log")}, nil
 }
 
 func (f *countingFS) Unwrap() vfs.FS { return f.FS }
@@ -99,11 +99,11 @@ func (f *countingFile) Preallocate(offset, length int64) error {
 	return f.File.Preallocate(offset, length)
 }
 
-func (f *countingFile) Sync() error     { return f.timed(f.File.Sync) }
-func (f *countingFile) SyncData() error { return f.timed(f.File.SyncData) }
+func (f *countingFile) Sync() error     { return f.timeSync(f.File.Sync) }
+func (f *countingFile) SyncData() error { return f.timeSync(f.File.SyncData) }
 
 // timeSync calls and counts a sync. For a WAL, it also records the duration.
-func (f *countingFile) timed(sync func() error) error {
+func (f *countingFile) timeSync(sync func() error) error {
 	f.fs.syncs.Add(1)
 	if !f.wal {
 		return sync()

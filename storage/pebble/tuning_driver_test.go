@@ -36,9 +36,9 @@ type driver struct {
 	queue   []group
 	ended   bool
 
-	waits chan waiting
-	done  chan error
-	took  []time.Duration // valid only after finish has returned
+	waits     chan pendingAppends
+	done      chan error
+	latencies []time.Duration // valid only after finish has returned
 }
 
 // group represents the entries of one raft.Ready.
@@ -48,13 +48,13 @@ type group struct {
 }
 
 // pendingAppends holds appended groups, and the functions that wait for their syncs.
-type waiting struct {
+type pendingAppends struct {
 	groups []group
 	waits  []func() error
 }
 
 func newDriver(m *measurement, mode driveMode, depth int) *driver {
-	d := &driver{m: m, mode: mode, waits: make(chan waiting, 512), done: make(chan error, 1)}
+	d := &driver{m: m, mode: mode, waits: make(chan pendingAppends, 512), done: make(chan error, 1)}
 	if depth > 0 {
 		d.tokens = make(chan struct{}, depth)
 	}
@@ -98,8 +98,8 @@ func (d *driver) write() {
 	}
 }
 
-func (d *driver) append(groups []group) (waiting, error) {
-	w := waiting{groups: groups}
+func (d *driver) append(groups []group) (pendingAppends, error) {
+	w := pendingAppends{groups: groups}
 	var spans []raft.Span
 	for _, g := range groups {
 		if d.mode != drivePerEntry {
@@ -131,7 +131,7 @@ func (d *driver) wait() {
 		}
 		now := time.Now()
 		for _, g := range w.groups {
-			d.took = append(d.took, now.Sub(g.from))
+			d.latencies = append(d.latencies, now.Sub(g.from))
 			if d.tokens != nil {
 				<-d.tokens
 			}
@@ -141,7 +141,7 @@ func (d *driver) wait() {
 }
 
 // finish waits for all queued groups to complete, and returns their errors.
-func (d *driver) end() error {
+func (d *driver) finish() error {
 	d.mu.Lock()
 	d.ended = true
 	d.arrived.Signal()
@@ -165,12 +165,12 @@ func (m *measurement) paced() error {
 		time.Sleep(time.Until(due))
 		d.put(due, &s)
 	}
-	if err := d.end(); err != nil {
+	if err := d.finish(); err != nil {
 		return err
 	}
 	used = m.since(used)
-	m.out["paced.p50"], m.out["paced.p99"] = quantiles(d.took)
-	m.out["paced.cpu"] = micros(used.cpu) / float64(len(d.took))
+	m.out["paced.p50"], m.out["paced.p99"] = quantiles(d.latencies)
+	m.out["paced.cpu"] = micros(used.cpu) / float64(len(d.latencies))
 	return nil
 }
 
@@ -184,16 +184,16 @@ func (m *measurement) pipeline() error {
 		d.tokens <- struct{}{}
 		d.put(time.Now(), &s)
 	}
-	if err := d.end(); err != nil {
+	if err := d.finish(); err != nil {
 		return err
 	}
 	elapsed := time.Since(used.at)
-	if err := m.settle(); err != nil {
+	if err := m.waitForFlushes(); err != nil {
 		return err
 	}
 	used = m.since(used)
 	entries := float64(bytes) / float64(len(s.Encoded)) * batchEntries
-	m.out["pipeline.p50"], m.out["pipeline.p99"] = quantiles(d.took)
+	m.out["pipeline.p50"], m.out["pipeline.p99"] = quantiles(d.latencies)
 	m.out["pipeline.rate"] = entries / elapsed.Seconds() / 1e3
 	m.out["pipeline.cpu"] = micros(used.cpu) / entries
 	m.out["pipeline.wal"] = float64(used.wal) / float64(bytes)
@@ -203,8 +203,8 @@ func (m *measurement) pipeline() error {
 	return nil
 }
 
-// settle waits until Pebble has flushed all full memtables, so that every round writes the same amount.
-func (m *measurement) settle() error {
+// waitForFlushes waits until Pebble has flushed all full memtables, so that every round writes the same amount.
+func (m *measurement) waitForFlushes() error {
 	for end := time.Now().Add(time.Minute); m.log.db.Metrics().MemTable.Count > 1; time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
 			return errors.New("timed out waiting for the memtables to be flushed")

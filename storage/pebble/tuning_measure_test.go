@@ -58,7 +58,7 @@ func measure(a arm, w load, dir string, fs vfs.FS) (_ sample, err error) {
 	m := &measurement{load: w, arm: a, disk: &countingFS{FS: fs}, hs: raft.HardState{Term: 1, Vote: 1}, out: sample{}}
 	o := storage.Options{Dir: filepath.Join(dir, "node"), Cluster: "bench", Node: 1}
 	if !w.prime {
-		primeOff(&o)
+		disableWALPrefill(&o)
 	}
 	if a.options != nil {
 		a.options(&o)
@@ -120,17 +120,17 @@ func (m *measurement) append(spans []raft.Span) (wait func() error, err error) {
 // small measures a single writer that appends one small entry at a time.
 func (m *measurement) small() error {
 	s := makeSpan(1, smallEntryBytes)
-	return m.oneWriter("small", &s)
+	return m.measureSingleWriter("small", &s)
 }
 
 // batch measures a single writer that appends batchEntries entries at a time.
 func (m *measurement) batch() error {
 	s := makeSpan(batchEntries, batchEntryBytes)
-	return m.oneWriter("batch", &s)
+	return m.measureSingleWriter("batch", &s)
 }
 
-// oneWriter appends s repeatedly, and waits for each append before it starts the next.
-func (m *measurement) oneWriter(name string, s *raft.Span) error {
+// measureSingleWriter appends s repeatedly, and waits for each append before it starts the next.
+func (m *measurement) measureSingleWriter(name string, s *raft.Span) error {
 	used := m.start()
 	took := make([]time.Duration, 0, 1<<16)
 	for end := used.at.Add(m.each); ; {
@@ -160,7 +160,7 @@ func (m *measurement) oneWriter(name string, s *raft.Span) error {
 // usage holds the resource counters of the process and the disk. measurement.start returns their current values, and
 // measurement.since returns their increase.
 type usage struct {
-	counted
+	diskCounts
 	at      time.Time
 	elapsed time.Duration
 	cpu     time.Duration
@@ -178,7 +178,8 @@ func (m *measurement) since(u usage) usage {
 	elapsed, cpu := time.Since(u.at), processCPU()
 	var memory runtime.MemStats
 	runtime.ReadMemStats(&memory)
-	return usage{counted: m.disk.take(), at: u.at, elapsed: elapsed, cpu: cpu - u.cpu, mallocs: memory.Mallocs - u.mallocs}
+	return usage{diskCounts: m.disk.take(), at: u.at, elapsed: elapsed, cpu: cpu - u.cpu,
+		mallocs: memory.Mallocs - u.mallocs}
 }
 
 // processCPU returns the CPU time that this process has used.

@@ -14,12 +14,13 @@ import (
 	"github.com/raftmark/raftmark/storage/internal/watermark"
 )
 
-// TestUnlistedTablesAreSaved corrupts the manifest record of the newest SSTable, repeatedly, in a store without a WAL.
-// Pebble would delete a table that its manifest does not list, so OpenEngine must save it in a new salvage directory.
-func TestUnlistedTablesAreSaved(t *testing.T) {
+// TestTablesMissingFromManifestAreSalvaged corrupts the manifest record of the newest SSTable, repeatedly, in a store
+// without a WAL. Pebble would delete a table that its manifest does not list, so OpenEngine must save it in a new
+// salvage directory.
+func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 	fs := vfs.NewMem()
 	var out strings.Builder
-	use := func(do func(db *pebble.DB) error) {
+	withStore := func(do func(db *pebble.DB) error) {
 		t.Helper()
 		db, err := OpenEngine("/kv", &pebble.Options{
 			FS: fs, DisableWAL: true, FormatMajorVersion: EngineFormat, DisableAutomaticCompactions: true,
@@ -33,7 +34,7 @@ func TestUnlistedTablesAreSaved(t *testing.T) {
 		}
 	}
 	put := func(key string) {
-		use(func(db *pebble.DB) error { return errors.Join(db.Set([]byte(key), nil, pebble.NoSync), db.Flush()) })
+		withStore(func(db *pebble.DB) error { return errors.Join(db.Set([]byte(key), nil, pebble.NoSync), db.Flush()) })
 	}
 	put("kept")
 	for round := 1; round <= watermark.SalvagesMax+1; round++ {
@@ -44,27 +45,28 @@ func TestUnlistedTablesAreSaved(t *testing.T) {
 			t.Fatal(err)
 		}
 		flipBit(t, fs, found.ManifestFilename, len(readFile(t, fs, found.ManifestFilename))-2)
-		use(func(db *pebble.DB) error {
+		withStore(func(db *pebble.DB) error {
 			_, closer, err := db.Get([]byte("kept"))
 			if err != nil {
 				return err
 			}
 			return closer.Close()
 		})
-		set, saved := fmt.Sprintf("/kv/salvage/%d", round), false
-		names, _ := fs.List(set)
+		salvageDir, saved := fmt.Sprintf("/kv/salvage/%d", round), false
+		names, _ := fs.List(salvageDir)
 		for _, name := range names {
-			saved = saved || strings.HasSuffix(name, ".sst") && strings.Contains(string(readFile(t, fs, set+"/"+name)), key)
+			saved = saved || strings.HasSuffix(name, ".sst") &&
+				strings.Contains(string(readFile(t, fs, salvageDir+"/"+name)), key)
 		}
-		sets, _ := fs.List("/kv/salvage")
-		if !saved || len(names) != 2 || len(sets) != min(round, watermark.SalvagesMax) ||
-			!strings.Contains(out.String(), set) {
-			t.Fatalf("round %d: got salvage directories %q with new files %q; want the table and manifest saved and logged:\n%s", round, sets, names, &out)
+		salvageDirs, _ := fs.List("/kv/salvage")
+		if !saved || len(names) != 2 || len(salvageDirs) != min(round, watermark.SalvagesMax) ||
+			!strings.Contains(out.String(), salvageDir) {
+			t.Fatalf("round %d: got salvage directories %q with new files %q; want the table and manifest saved and logged:\n%s", round, salvageDirs, names, &out)
 		}
 		out.Reset()
-		use(func(*pebble.DB) error { return nil })
-		if got := strings.Count(out.String(), "/kv/salvage/"); got != len(sets) {
-			t.Fatalf("round %d: the next start logs %d salvage directories, want %d:\n%s", round, got, len(sets), &out)
+		withStore(func(*pebble.DB) error { return nil })
+		if got := strings.Count(out.String(), "/kv/salvage/"); got != len(salvageDirs) {
+			t.Fatalf("round %d: the next start logs %d salvage directories, want %d:\n%s", round, got, len(salvageDirs), &out)
 		}
 	}
 }

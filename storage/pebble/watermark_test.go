@@ -26,26 +26,26 @@ func textLogger(w io.Writer) *slog.Logger { return slog.New(slog.NewTextHandler(
 // fail those syncs.
 type watermarkDisk struct {
 	vfs.FS
-	syncs   atomic.Int64
-	arrived chan struct{} // signaled when a sync begins
-	mu      sync.RWMutex  // syncs block while it is write-locked
-	held    bool
-	failing atomic.Bool
+	syncs       atomic.Int64
+	syncStarted chan struct{} // signaled when a sync begins
+	mu          sync.RWMutex  // syncs block while it is write-locked
+	blocked     bool
+	failing     atomic.Bool
 }
 
 func newWatermarkDisk(base vfs.FS) *watermarkDisk {
-	return &watermarkDisk{FS: base, arrived: make(chan struct{}, 100)}
+	return &watermarkDisk{FS: base, syncStarted: make(chan struct{}, 100)}
 }
 
 // blockSyncs blocks syncs until unblockSyncs is called. Tests also defer unblockSyncs, so that Close cannot hang.
-func (d *watermarkDisk) hold() {
+func (d *watermarkDisk) blockSyncs() {
 	d.mu.Lock()
-	d.held = true
+	d.blocked = true
 }
 
-func (d *watermarkDisk) release() {
-	if d.held {
-		d.held = false
+func (d *watermarkDisk) unblockSyncs() {
+	if d.blocked {
+		d.blocked = false
 		d.mu.Unlock()
 	}
 }
@@ -62,8 +62,8 @@ func (d *watermarkDisk) OpenReadWrite(
 
 // drainSignals discards the signals of earlier syncs.
 func (d *watermarkDisk) drainSignals() {
-	for len(d.arrived) > 0 {
-		<-d.arrived
+	for len(d.syncStarted) > 0 {
+		<-d.syncStarted
 	}
 }
 
@@ -71,7 +71,7 @@ func (d *watermarkDisk) drainSignals() {
 func (d *watermarkDisk) awaitSync(t *testing.T) {
 	t.Helper()
 	select {
-	case <-d.arrived:
+	case <-d.syncStarted:
 	case <-time.After(time.Minute):
 		t.Fatal("timed out waiting for a sync of the watermark")
 	}
@@ -85,7 +85,7 @@ type watermarkDiskFile struct {
 func (f *watermarkDiskFile) SyncData() error {
 	f.disk.syncs.Add(1)
 	select {
-	case f.disk.arrived <- struct{}{}:
+	case f.disk.syncStarted <- struct{}{}:
 	default:
 	}
 	f.disk.mu.RLock()
@@ -108,14 +108,14 @@ func openWatermarkDisk(t *testing.T, base vfs.FS, interval time.Duration) (*Log,
 
 // While the watermark's syncs are blocked, appends and compactions complete. Changes of term, vote or HardState.Recover
 // wait for the sync.
-func TestOnlyVotesWaitForWatermark(t *testing.T) {
+func TestOnlyTermVoteAndRecoverChangesWaitForWatermarkSync(t *testing.T) {
 	fs := vfs.NewCrashableMem()
 	l, disk := openWatermarkDisk(t, fs, storage.WatermarkSyncAlways)
 	defer l.Close()
-	defer disk.release()
+	defer disk.unblockSyncs()
 	waitForSync(t, l)
 	disk.drainSignals()
-	disk.hold()
+	disk.blockSyncs()
 	last := raft.EntryID{Term: 1, Index: 4}
 	for range 50 {
 		s := testSpan(last, 1, 1)
@@ -138,16 +138,16 @@ func TestOnlyVotesWaitForWatermark(t *testing.T) {
 			t.Fatalf("the append of %+v completed (error %v) before the watermark was synced", hs, err)
 		case <-time.After(20 * time.Millisecond):
 		}
-		disk.release()
+		disk.unblockSyncs()
 		if err := <-done; err != nil {
 			t.Fatal(err)
 		}
-		disk.hold()
+		disk.blockSyncs()
 		if m, err := watermark.Newest(crashClone(fs, 0, 1), "/node"); err != nil || m.HardState() != hs {
 			t.Errorf("after %+v was acknowledged, the durable watermark is %+v, %v", hs, m, err)
 		}
 	}
-	disk.release()
+	disk.unblockSyncs()
 }
 
 // A failed sync of the watermark stops the log, both if the sync runs in the background and if a vote waits for it.
@@ -177,8 +177,8 @@ func TestFailedWatermarkSyncStopsLog(t *testing.T) {
 			t.Errorf("Compact after the failure = %v, want EIO", err)
 		}
 		_ = l.Close()
-		if again := disk.syncs.Load() - syncs; again > 0 {
-			t.Errorf("the watermark was synced %d more times after the failed sync, want 0", again)
+		if extraSyncs := disk.syncs.Load() - syncs; extraSyncs > 0 {
+			t.Errorf("the watermark was synced %d more times after the failed sync, want 0", extraSyncs)
 		}
 	}
 }
@@ -205,14 +205,14 @@ func TestWatermarkSyncsAreRateLimited(t *testing.T) {
 	}
 }
 
-// TestWaitsOutstandingAtClose closes the log while several appends still wait for a sync of the watermark. All of them
-// must succeed.
-func TestWaitsOutstandingAtClose(t *testing.T) {
+// TestCloseCompletesPendingAppends closes the log while several appends still wait for a sync of the watermark. All of
+// them must succeed.
+func TestCloseCompletesPendingAppends(t *testing.T) {
 	l, disk := openWatermarkDisk(t, vfs.NewMem(), storage.WatermarkSyncAlways)
-	defer disk.release()
+	defer disk.unblockSyncs()
 	waitForSync(t, l)
 	disk.drainSignals()
-	disk.hold()
+	disk.blockSyncs()
 	var waits []func() error
 	for term := raft.Term(2); term < 5; term++ {
 		wait, err := l.Append(&raft.HardState{Term: term}, nil)
@@ -225,7 +225,7 @@ func TestWaitsOutstandingAtClose(t *testing.T) {
 	go func() { results <- waits[0]() }()
 	disk.awaitSync(t)
 	go func() { results <- l.Close() }()
-	disk.release()
+	disk.unblockSyncs()
 	for range 2 {
 		if err := <-results; err != nil {
 			t.Error(err)
@@ -279,14 +279,14 @@ func TestWatermarkIsRequired(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			fs := vfs.NewMem()
-			l := openTest(t, fs)
+			l := openTestLog(t, fs)
 			mustLoad(t, l)
-			fill(t, l, 3)
+			appendRuns(t, l, 3)
 			if err := l.Close(); err != nil {
 				t.Fatal(err)
 			}
 			corrupt(t, fs)
-			l = openTest(t, fs)
+			l = openTestLog(t, fs)
 			defer l.Close()
 			state, err := l.Load()
 			if !errors.Is(err, storage.ErrCorrupt) || !strings.Contains(err.Error(), testWatermark) {

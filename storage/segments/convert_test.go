@@ -81,23 +81,25 @@ func TestConvert(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for _, to := range []string{logkind.Segments, logkind.Segments, logkind.Pebble, logkind.Segments} {
+	for _, targetKind := range []string{logkind.Segments, logkind.Segments, logkind.Pebble, logkind.Segments} {
 		current, err := logkind.Of(pebble.SystemFS().List, o.Dir)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if changed, err := Convert(o, to); err != nil || changed != (current != to) {
-			t.Fatalf("Convert(%s) of a log of kind %s = %v, %v", to, current, changed, err)
+		if changed, err := Convert(o, targetKind); err != nil || changed != (current != targetKind) {
+			t.Fatalf("Convert(%s) of a log of kind %s = %v, %v", targetKind, current, changed, err)
 		}
-		if l, _, err := openAs(o, otherKind(to)); err == nil || !strings.Contains(err.Error(), "--log-storage "+to) {
-			t.Errorf("opening a %s log as the other kind = %v, %v, want an error that names the --log-storage flag", to, l, err)
+		if l, _, err := openAs(o, otherKind(targetKind)); err == nil ||
+			!strings.Contains(err.Error(), "--log-storage "+targetKind) {
+			t.Errorf("opening a %s log as the other kind = %v, %v, want an error that names the --log-storage flag", targetKind,
+				l, err)
 		}
-		l, state, err := openAs(o, to)
+		l, state, err := openAs(o, targetKind)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := model.Holds(l, 1<<20); err != nil || !model.Is(state) {
-			t.Errorf("after conversion to %s: got state %+v (error %v), want %v", to, state, err, model)
+			t.Errorf("after conversion to %s: got state %+v (error %v), want %v", targetKind, state, err, model)
 		}
 		if err := l.Close(); err != nil {
 			t.Fatal(err)
@@ -161,9 +163,9 @@ func TestConvertResumesInterruptedConversion(t *testing.T) {
 func TestSweepConvert(t *testing.T) {
 	s := sweep.Start(t, "convert-log: crash or error at every disk mutation")
 	o := testOptions("/node")
-	for _, from := range []string{logkind.Pebble, logkind.Segments} {
-		to, original := otherKind(from), vfs.NewCrashableMem()
-		extend(t, original, from, 1, false)
+	for _, sourceKind := range []string{logkind.Pebble, logkind.Segments} {
+		targetKind, original := otherKind(sourceKind), vfs.NewCrashableMem()
+		appendTenEntries(t, original, sourceKind, 1, false)
 		checkContents := func(disk vfs.FS, kind string) error {
 			state, err := restart(o, disk, kind, nil)
 			if err == nil && (state.Last.Index != 10 || state.HardState != raft.HardState{Term: 1}) {
@@ -174,26 +176,26 @@ func TestSweepConvert(t *testing.T) {
 		check := func(disk *vfs.MemFS) error {
 			outcome := "refused until resumed"
 			defer func() { s.Outcome(outcome) }()
-			for _, kind := range []string{from, to} {
+			for _, kind := range []string{sourceKind, targetKind} {
 				if logkind.Check(disk.List, o.Dir, kind) != nil {
 					continue
 				}
 				outcome = "starts"
-				if err := checkContents(crashed(disk, 100, 0), kind); err != nil {
+				if err := checkContents(crashClone(disk, 100, 0), kind); err != nil {
 					return err
 				}
 			}
-			if _, err := (conversion{o, disk}).run(to); err != nil {
+			if _, err := (conversion{o, disk}).run(targetKind); err != nil {
 				return err
 			}
-			disk = crashed(disk, 0, 0)
-			if old, err := logkind.Files(disk.List, "/node/log", from); err != nil || len(old) > 0 {
+			disk = crashClone(disk, 0, 0)
+			if old, err := logkind.Files(disk.List, "/node/log", sourceKind); err != nil || len(old) > 0 {
 				return fmt.Errorf("files of the old log remain: %q, %w", old, err)
 			}
-			return errors.Join(logkind.Check(disk.List, o.Dir, to), checkContents(disk, to))
+			return errors.Join(logkind.Check(disk.List, o.Dir, targetKind), checkContents(disk, targetKind))
 		}
 		var clones []*vfs.MemFS
-		live, changes := crashed(original, 100, 0), 0
+		live, changes := crashClone(original, 100, 0), 0
 		if _, err := (conversion{o, sweep.NewFS(live, func(op sweep.Op) *sweep.Fault {
 			if op.Kind.Changes() {
 				changes++
@@ -202,33 +204,33 @@ func TestSweepConvert(t *testing.T) {
 					copies = 0 // a short sweep crashes at only some of the writes to the staging directory
 				}
 				for i := range copies {
-					clones = append(clones, crashed(live, (changes+i)%3*50, uint64(changes+i)))
+					clones = append(clones, crashClone(live, (changes+i)%3*50, uint64(changes+i)))
 				}
 			}
 			return nil
-		})}).run(to); err != nil {
+		})}).run(targetKind); err != nil {
 			t.Fatal(err)
 		}
 		s.Each(len(clones), func(i int) error { s.Clone(); return check(clones[i]) })
 		step := s.Pick(race.Pick(13, 53), 1)
 		s.Each(changes/step, func(i int) error {
-			disk, left := crashed(original, 100, 0), changes-i*step
+			disk, opsUntilFault := crashClone(original, 100, 0), changes-i*step
 			_, _ = conversion{o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
 				if op.Kind.Changes() {
-					if left--; left == 0 {
+					if opsUntilFault--; opsUntilFault == 0 {
 						return &sweep.Fault{Err: syscall.ENOSPC}
 					}
 				}
 				return nil
-			})}.run(to)
+			})}.run(targetKind)
 			s.Fault("ENOSPC")
-			return check(crashed(disk, 100, 0))
+			return check(crashClone(disk, 100, 0))
 		})
 	}
 }
 
-// stoppedNode returns the options of a data directory with a closed log of the given kind, and the log's contents.
-func stoppedNode(t *testing.T, kind string) (storage.Options, logmodel.State) {
+// newClosedLogDir returns the options of a data directory with a closed log of the given kind, and the log's contents.
+func newClosedLogDir(t *testing.T, kind string) (storage.Options, logmodel.State) {
 	t.Helper()
 	o := testOptions(t.TempDir())
 	l, _, err := openAs(o, kind)
@@ -245,7 +247,7 @@ func stoppedNode(t *testing.T, kind string) (storage.Options, logmodel.State) {
 // TestConvertKeepsLocationAndOwner converts a log behind a symbolic link, in a directory that holds another file too.
 // The owner differs from the caller only if the test runs as root.
 func TestConvertKeepsLocationAndOwner(t *testing.T) {
-	o, model := stoppedNode(t, logkind.Pebble)
+	o, model := newClosedLogDir(t, logkind.Pebble)
 	disk, uid, gid := filepath.Join(t.TempDir(), "disk"), os.Getuid(), os.Getgid()
 	if err := errors.Join(os.Rename(storage.LogDir(o.Dir), disk), os.Symlink(disk, storage.LogDir(o.Dir)),
 		os.WriteFile(filepath.Join(disk, "notes"), nil, 0o600), os.Remove(filepath.Join(o.Dir, lockName))); err != nil {
@@ -272,22 +274,24 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 	walk(func(name string, _ fs.FileInfo, mode fs.FileMode) error {
 		return errors.Join(os.Chown(name, uid, gid), os.Chmod(name, mode))
 	})
-	for _, to := range []string{logkind.Segments, logkind.Pebble} {
-		if changed, err := Convert(o, to); err != nil || !changed {
-			t.Fatalf("Convert(%s) = %v, %v", to, changed, err)
+	for _, targetKind := range []string{logkind.Segments, logkind.Pebble} {
+		if changed, err := Convert(o, targetKind); err != nil || !changed {
+			t.Fatalf("Convert(%s) = %v, %v", targetKind, changed, err)
 		}
 		walk(func(name string, info fs.FileInfo, mode fs.FileMode) error {
 			if u, g := ownerOf(info); u != uid || g != gid || info.Mode().Perm() != mode {
-				t.Errorf("after conversion to %s: %s has owner %d:%d and mode %v, want %d:%d and %v", to, name, u, g, info.Mode(),
+				t.Errorf("after conversion to %s: %s has owner %d:%d and mode %v, want %d:%d and %v", targetKind, name, u, g,
+					info.Mode(),
 					uid, gid, mode)
 			}
 			return nil
 		})
 		names, _ := vfs.Default.List(disk)
-		files, _ := logkind.Files(vfs.Default.List, disk, to)
+		files, _ := logkind.Files(vfs.Default.List, disk, targetKind)
 		if target, _ := os.Readlink(storage.LogDir(o.Dir)); target != disk || !slices.Contains(names, "notes") ||
 			len(files) == 0 || len(names) != len(files)+1 {
-			t.Errorf("converted to %s: the link points to %q, and %s contains %q; want the new log and the notes file", to,
+			t.Errorf("converted to %s: the link points to %q, and %s contains %q; want the new log and the notes file",
+				targetKind,
 				target, disk, names)
 		}
 	}
@@ -301,14 +305,14 @@ func TestConvertKeepsLocationAndOwner(t *testing.T) {
 }
 
 func TestRefusedConvertChangesNothing(t *testing.T) {
-	eachKind(t, func(t *testing.T, kind string) {
-		o, _ := stoppedNode(t, kind)
+	forEachLogKind(t, func(t *testing.T, kind string) {
+		o, _ := newClosedLogDir(t, kind)
 		if err := os.Truncate(filepath.Join(o.Dir, storage.WatermarkName), 100); err != nil {
 			t.Fatal(err)
 		}
-		before := tree(t, vfs.Default, o.Dir)
+		before := readTree(t, vfs.Default, o.Dir)
 		_, err := Convert(o, otherKind(kind))
-		if !errors.Is(err, storage.ErrCorrupt) || !maps.Equal(before, tree(t, vfs.Default, o.Dir)) {
+		if !errors.Is(err, storage.ErrCorrupt) || !maps.Equal(before, readTree(t, vfs.Default, o.Dir)) {
 			t.Errorf("Convert() = %v, want ErrCorrupt and an unchanged directory", err)
 		}
 	})
@@ -316,7 +320,7 @@ func TestRefusedConvertChangesNothing(t *testing.T) {
 
 // With a Kubernetes fsGroup, the volume belongs to root, and the node's user cannot chown a directory to root.
 func TestNewDirectoriesGetTheOwnerOfTheLogFiles(t *testing.T) {
-	o, _ := stoppedNode(t, logkind.Segments)
+	o, _ := newClosedLogDir(t, logkind.Segments)
 	disk, err := newOwnerFS(vfs.Default, o.Dir)
 	if err != nil {
 		t.Fatal(err)
@@ -343,8 +347,8 @@ type otherOwner struct{ fs.FileInfo }
 func (otherOwner) Sys() any { return &syscall.Stat_t{Uid: 4321, Gid: 8765} }
 
 func TestStartRemovesAnInterruptedConversion(t *testing.T) {
-	eachKind(t, func(t *testing.T, kind string) {
-		o, model := stoppedNode(t, kind)
+	forEachLogKind(t, func(t *testing.T, kind string) {
+		o, model := newClosedLogDir(t, kind)
 		c := conversion{o.WithDefaults(), pebble.SystemFS()}
 		claim, err := storage.NewClaim(o)
 		if err = errors.Join(err, c.stage(kind, otherKind(kind))); err != nil {

@@ -23,7 +23,7 @@ import (
 func diskWithSegments(t *testing.T, segments int) (*vfs.MemFS, raft.LogState) {
 	t.Helper()
 	fs := vfs.NewCrashableMem()
-	l := openTest(t, fs)
+	l := openTestLog(t, fs)
 	last := raft.EntryID{}
 	for len(l.segments) < segments || l.contents.end.Seq < 15 {
 		s := testSpan(last, 2, 4, 20<<10)
@@ -129,7 +129,7 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 	raw[len(strings.TrimRight(string(raw), "\x00"))/2] ^= 1
 	writeFile(t, fs, segmentPath(1), raw)
 	for range 3 {
-		l := openTest(t, fs)
+		l := openTestLog(t, fs)
 		state := l.contents.state
 		if hs := state.HardState; hs.Recover != original.Last || hs.Term != 2 || hs.Vote != 3 {
 			t.Fatalf("after the loss: got state %+v, want term 2, vote 3 and Recover = %v", state, original.Last)
@@ -137,11 +137,11 @@ func TestLossIsReportedUntilRecovery(t *testing.T) {
 		mustAppend(t, l, nil, testSpan(state.Last, 3, 4, 20<<10))
 		mustClose(t, l)
 	}
-	l := openTest(t, fs)
+	l := openTestLog(t, fs)
 	last := l.contents.state.Last
 	mustAppend(t, l, &raft.HardState{Term: 3, Vote: 1, Commit: last.Index})
 	mustClose(t, l)
-	l = openTest(t, fs)
+	l = openTestLog(t, fs)
 	defer l.Close()
 	want := raft.HardState{Term: 3, Vote: 1, Commit: last.Index}
 	if got := l.contents.state; got.Last != last || got.HardState != want {
@@ -173,7 +173,7 @@ func TestStaleRecordsInRecycledSegmentAreIgnored(t *testing.T) {
 		}
 	}
 	mustClose(t, l)
-	l = openTest(t, fs)
+	l = openTestLog(t, fs)
 	defer l.Close()
 	if got := l.contents.state.Last; got != last {
 		t.Errorf("the log ends at %v, want %v", got, last)
@@ -190,10 +190,10 @@ func TestSegmentLinkedAsSpareIsKept(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	l := openTest(t, fs)
+	l := openTestLog(t, fs)
 	waitForAllocator(t, l)
 	mustClose(t, l)
-	l = openTest(t, fs)
+	l = openTestLog(t, fs)
 	defer l.Close()
 	if err := l.Compact(raft.Snapshot{Last: original.Last, Configuration: raft.NewConfiguration(1, 2, 3)}); err != nil {
 		t.Fatal(err)
@@ -258,7 +258,7 @@ func TestDirectoryWithMissingLogIsRefused(t *testing.T) {
 }
 
 // Open refuses a log that has a record with a newer format version.
-func TestLaterFormatIsRefused(t *testing.T) {
+func TestNewerFormatIsRefused(t *testing.T) {
 	o := testOptions(t.TempDir())
 	l, err := Open(o)
 	if err != nil {

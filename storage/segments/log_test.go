@@ -31,8 +31,8 @@ func TestConformanceOnCrashableMemory(t *testing.T) {
 	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opener(0)) })
 }
 
-// TestConformancePrimed runs the suite with prefilled and recycled segments.
-func TestConformancePrimed(t *testing.T) {
+// TestConformanceWithPrefilledSegments runs the suite with prefilled and recycled segments.
+func TestConformanceWithPrefilledSegments(t *testing.T) {
 	storagetest.Run(t, func(*testing.T) storagetest.Disk { return sweep.Disk(vfs.NewCrashableMem(), opener(64<<10)) })
 }
 
@@ -52,7 +52,7 @@ func opener(primeBytes int) func(fs vfs.FS) (storagetest.Log, error) {
 	return func(fs vfs.FS) (storagetest.Log, error) { return OpenFS(o, fs) }
 }
 
-func openTest(t *testing.T, fs vfs.FS) *Log {
+func openTestLog(t *testing.T, fs vfs.FS) *Log {
 	t.Helper()
 	l, err := OpenFS(testOptions("/node"), fs)
 	if err == nil {

@@ -27,14 +27,14 @@ import (
 
 const salvageDir = "/node/log/" + watermark.SalvageName
 
-func eachKind(t *testing.T, test func(t *testing.T, kind string)) {
+func forEachLogKind(t *testing.T, test func(t *testing.T, kind string)) {
 	for _, kind := range []string{logkind.Pebble, logkind.Segments} {
 		t.Run(kind, func(t *testing.T) { test(t, kind) })
 	}
 }
 
 // crashClone returns a copy of the disk after a crash that keeps the given percentage of the unsynced data.
-func crashed(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
+func crashClone(fs *vfs.MemFS, percent int, seed uint64) *vfs.MemFS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: percent, RNG: rand.New(rand.NewPCG(seed, 0))})
 }
 
@@ -51,8 +51,9 @@ func restart(o storage.Options, fs vfs.FS, kind string, use func(raftLog, raft.L
 	return state, errors.Join(err, l.Close())
 }
 
-// extend appends ten entries of the given term, one per batch. If recovered is set, it clears HardState.Recover.
-func extend(t *testing.T, fs vfs.FS, kind string, term raft.Term, recovered bool) {
+// appendTenEntries appends ten entries of the given term, one per batch. If recovered is set, it clears
+// HardState.Recover.
+func appendTenEntries(t *testing.T, fs vfs.FS, kind string, term raft.Term, recovered bool) {
 	t.Helper()
 	_, err := restart(testOptions("/node"), fs, kind, func(l raftLog, state raft.LogState) {
 		hs, last := raft.HardState{Term: term, Recover: state.HardState.Recover}, state.Last
@@ -73,8 +74,8 @@ func extend(t *testing.T, fs vfs.FS, kind string, term raft.Term, recovered bool
 	}
 }
 
-// tree returns the contents of all files below dir, by path.
-func tree(t *testing.T, fs vfs.FS, dir string) map[string]string {
+// readTree returns the contents of all files below dir, by path.
+func readTree(t *testing.T, fs vfs.FS, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
 	names, _ := fs.List(dir) // a missing directory is empty
@@ -83,7 +84,7 @@ func tree(t *testing.T, fs vfs.FS, dir string) map[string]string {
 		if info, err := fs.Stat(name); err != nil {
 			t.Fatal(err)
 		} else if info.IsDir() {
-			maps.Copy(files, tree(t, fs, name))
+			maps.Copy(files, readTree(t, fs, name))
 		} else if path.Base(name) != "LOCK" {
 			files[name] = string(readFile(t, fs, name))
 		}
@@ -91,10 +92,10 @@ func tree(t *testing.T, fs vfs.FS, dir string) map[string]string {
 	return files
 }
 
-// corruptTerm flips a bit in the first entry of the term, and returns the file's path and new contents.
-func corruptTerm(t *testing.T, fs vfs.FS, term raft.Term) (name, contents string) {
+// corruptEntryOfTerm flips a bit in the first entry of the term, and returns the file's path and new contents.
+func corruptEntryOfTerm(t *testing.T, fs vfs.FS, term raft.Term) (name, contents string) {
 	t.Helper()
-	for name, contents := range tree(t, fs, "/node/log") {
+	for name, contents := range readTree(t, fs, "/node/log") {
 		at := strings.Index(contents, fmt.Sprintf(" of term %d ", term))
 		if at >= 0 && path.Dir(name) == "/node/log" {
 			raw := []byte(contents)
@@ -116,11 +117,11 @@ func salvageSets(fs vfs.FS) []string {
 // TestSalvageRestoresTheLog corrupts the first append, lets the log recover and appends to it. After the corrupt file
 // is repaired, the salvaged files must still yield every original entry.
 func TestSalvageRestoresTheLog(t *testing.T) {
-	eachKind(t, func(t *testing.T, kind string) {
+	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs := vfs.NewMem()
-		extend(t, fs, kind, 1, false)
-		intact := tree(t, fs, "/node")
-		name, contents := corruptTerm(t, fs, 1)
+		appendTenEntries(t, fs, kind, 1, false)
+		intact := readTree(t, fs, "/node")
+		name, contents := corruptEntryOfTerm(t, fs, 1)
 		var out bytes.Buffer
 		o := testOptions("/node")
 		o.Logger = slog.New(slog.NewTextHandler(&out, nil))
@@ -128,7 +129,7 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 		if err != nil || state.HardState.Recover.Index != 10 || state.Last.Index != 0 {
 			t.Fatalf("Load() = %+v, %v, want an empty log with Recover at index 10", state, err)
 		}
-		extend(t, fs, kind, 2, true)
+		appendTenEntries(t, fs, kind, 2, true)
 		sets := salvageSets(fs)
 		if len(sets) != 1 || !strings.Contains(out.String(), path.Join(salvageDir, sets[0])) {
 			t.Fatalf("got salvage sets %q, want one, with its path in the log output:\n%s", sets, &out)
@@ -137,14 +138,14 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 		if err := restored.MkdirAll("/node/log", 0o755); err != nil {
 			t.Fatal(err)
 		}
-		for saved, got := range tree(t, fs, salvageDir) {
-			to := path.Join("/node/log", path.Base(saved))
+		for saved, got := range readTree(t, fs, salvageDir) {
+			restoredPath := path.Join("/node/log", path.Base(saved))
 			if path.Base(saved) == storage.WatermarkName {
-				to = path.Join("/node", storage.WatermarkName)
-			} else if to == name && got == contents {
+				restoredPath = path.Join("/node", storage.WatermarkName)
+			} else if restoredPath == name && got == contents {
 				got = intact[name]
 			}
-			writeFile(t, restored, to, []byte(got))
+			writeFile(t, restored, restoredPath, []byte(got))
 		}
 		state, err = restart(o, restored, kind, nil)
 		if err != nil || state.Last != (raft.EntryID{Term: 1, Index: 10}) || state.HardState.Recover.Index != 0 {
@@ -156,34 +157,34 @@ func TestSalvageRestoresTheLog(t *testing.T) {
 // TestSalvageSurvivesInterruptedStart crashes before each disk mutation of the start that recovers the log, and then
 // fails each of its salvage operations. After the next start, the corrupt file must have been saved exactly once.
 func TestSalvageSurvivesInterruptedStart(t *testing.T) {
-	eachKind(t, func(t *testing.T, kind string) {
+	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs, o := vfs.NewCrashableMem(), testOptions("/node")
-		extend(t, fs, kind, 1, false)
-		name, contents := corruptTerm(t, fs, 1)
-		fs = crashed(fs, 100, 0)
+		appendTenEntries(t, fs, kind, 1, false)
+		name, contents := corruptEntryOfTerm(t, fs, 1)
+		fs = crashClone(fs, 100, 0)
 		check := func(disk vfs.FS, when any) {
 			state, err := restart(o, disk, kind, nil)
 			sets := salvageSets(disk)
 			if err != nil || state.HardState.Recover.Index != 10 || len(sets) != 1 ||
-				tree(t, disk, salvageDir)[path.Join(salvageDir, sets[0], path.Base(name))] != contents {
+				readTree(t, disk, salvageDir)[path.Join(salvageDir, sets[0], path.Base(name))] != contents {
 				t.Errorf("interrupted at operation %v: Load() = %+v, %v, salvage sets %q; want %s saved once", when, state, err,
 					sets, name)
 			}
 		}
-		live, lastSave := crashed(fs, 100, 0), 0
+		live, lastSave := crashClone(fs, 100, 0), 0
 		if _, err := restart(o, sweep.NewFS(live, func(op sweep.Op) *sweep.Fault {
 			if strings.HasPrefix(op.Path, salvageDir) {
 				lastSave = op.Number
 			}
 			if op.Kind.Changes() {
-				check(crashed(live, op.Number%3*50, uint64(op.Number)), op)
+				check(crashClone(live, op.Number%3*50, uint64(op.Number)), op)
 			}
 			return nil
 		}), kind, nil); err != nil {
 			t.Fatal(err)
 		}
 		for k := 1; k <= lastSave; k++ {
-			disk := crashed(fs, 100, 0)
+			disk := crashClone(fs, 100, 0)
 			_, _ = restart(o, sweep.NewFS(disk, func(op sweep.Op) *sweep.Fault {
 				if op.Number == k && strings.HasPrefix(op.Path, salvageDir) {
 					return &sweep.Fault{Err: syscall.ENOSPC}
@@ -196,68 +197,71 @@ func TestSalvageSurvivesInterruptedStart(t *testing.T) {
 }
 
 func TestSalvageWithoutHardLinks(t *testing.T) {
-	eachKind(t, func(t *testing.T, kind string) {
+	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs := vfs.NewMem()
-		extend(t, fs, kind, 1, false)
-		_, contents := corruptTerm(t, fs, 1)
+		appendTenEntries(t, fs, kind, 1, false)
+		_, contents := corruptEntryOfTerm(t, fs, 1)
 		_, err := restart(testOptions("/node"), sweep.NewFS(fs, func(op sweep.Op) *sweep.Fault {
 			if op.Kind == sweep.Link {
 				return &sweep.Fault{Err: syscall.EPERM}
 			}
 			return nil
 		}), kind, nil)
-		if saved := slices.Collect(maps.Values(tree(t, fs, salvageDir))); err != nil || !slices.Contains(saved, contents) {
+		if saved := slices.Collect(maps.Values(readTree(t, fs, salvageDir))); err != nil ||
+			!slices.Contains(saved, contents) {
 			t.Errorf("got error %v and %d salvaged files, want no error and a copy of the corrupt file", err, len(saved))
 		}
 	})
 }
 
-// TestSalvageIsBounded loses the tail repeatedly. Old salvage sets are removed only after a completed recovery.
-func TestSalvageIsBounded(t *testing.T) {
-	eachKind(t, func(t *testing.T, kind string) {
+// TestNumberOfSalvageSetsIsBounded loses the tail repeatedly. Old salvage sets are removed only after a completed
+// recovery.
+func TestNumberOfSalvageSetsIsBounded(t *testing.T) {
+	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs, term := vfs.NewMem(), raft.Term(0)
-		lose := func(recovered bool) error {
+		loseTail := func(recovered bool) error {
 			term++
-			extend(t, fs, kind, term, recovered)
-			corruptTerm(t, fs, term)
+			appendTenEntries(t, fs, kind, term, recovered)
+			corruptEntryOfTerm(t, fs, term)
 			_, err := restart(testOptions("/node"), fs, kind, nil)
 			return err
 		}
 		for i, want := range []int{1, 2, 1, 2, 3, watermark.SalvagesMax} {
-			if err := lose(i == 2); err != nil || len(salvageSets(fs)) != want {
+			if err := loseTail(i == 2); err != nil || len(salvageSets(fs)) != want {
 				t.Fatalf("loss %d: got error %v and salvage sets %q, want no error and %d sets", i+1, err, salvageSets(fs), want)
 			}
 		}
-		before := tree(t, fs, salvageDir)
-		if err := lose(false); !errors.Is(err, storage.ErrCorrupt) || !maps.Equal(before, tree(t, fs, salvageDir)) {
+		before := readTree(t, fs, salvageDir)
+		if err := loseTail(false); !errors.Is(err, storage.ErrCorrupt) || !maps.Equal(before, readTree(t, fs, salvageDir)) {
 			t.Errorf("loss beyond SalvagesMax: got error %v and salvage sets %q, want ErrCorrupt and unchanged sets", err,
 				salvageSets(fs))
 		}
 	})
 }
 
-// TestStartDiscardsNothing truncates or deletes each file of a log, with and without a corrupt record in it. A
-// start that refuses the log modifies nothing. A start that loses entries saves every file that holds entries.
-func TestStartDiscardsNothing(t *testing.T) {
-	eachKind(t, func(t *testing.T, kind string) {
+// TestStartNeverDiscardsEntriesWithoutSalvage truncates or deletes each file of a log, with and without a corrupt
+// record in it. A start that refuses the log modifies nothing. A start that loses entries saves every file that holds
+// entries.
+func TestStartNeverDiscardsEntriesWithoutSalvage(t *testing.T) {
+	forEachLogKind(t, func(t *testing.T, kind string) {
 		fs, refused := vfs.NewCrashableMem(), 0
 		for term := range raft.Term(3) {
-			extend(t, fs, kind, term+1, false)
+			appendTenEntries(t, fs, kind, term+1, false)
 		}
-		corrupt := crashed(fs, 100, 0)
-		corruptTerm(t, corrupt, 3)
+		corrupt := crashClone(fs, 100, 0)
+		corruptEntryOfTerm(t, corrupt, 3)
 		for _, fs := range []*vfs.MemFS{fs, corrupt} {
-			for name, contents := range tree(t, fs, "/node") {
+			for name, contents := range readTree(t, fs, "/node") {
 				for _, keep := range []int{-1, len(contents) / 2, len(contents) * 9 / 10} {
-					disk := crashed(fs, 100, 0)
+					disk := crashClone(fs, 100, 0)
 					if keep >= 0 {
 						writeFile(t, disk, name, []byte(contents[:keep]))
 					} else if err := disk.Remove(name); err != nil {
 						t.Fatal(err)
 					}
-					before := tree(t, disk, "/node")
+					before := readTree(t, disk, "/node")
 					state, err := restart(testOptions("/node"), disk, kind, nil)
-					after := tree(t, disk, "/node")
+					after := readTree(t, disk, "/node")
 					if err != nil {
 						if refused++; !maps.Equal(before, after) {
 							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log was refused (%v), but files changed", name, keep,
@@ -265,9 +269,9 @@ func TestStartDiscardsNothing(t *testing.T) {
 						}
 						continue
 					}
-					for file, was := range before {
-						if state.Last.Index < 30 && strings.Contains(was, " of term ") &&
-							!slices.Contains(slices.Collect(maps.Values(after)), was) {
+					for file, oldContents := range before {
+						if state.Last.Index < 30 && strings.Contains(oldContents, " of term ") &&
+							!slices.Contains(slices.Collect(maps.Values(after)), oldContents) {
 							t.Errorf("%s truncated to %d bytes (-1 means deleted): the log ends at %v, but %s was not saved", name, keep,
 								state.Last, file)
 						}

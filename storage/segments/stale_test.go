@@ -19,18 +19,18 @@ import (
 func TestBytesAfterTheEndAreIgnored(t *testing.T) {
 	write := func() (vfs.FS, watermark.End) {
 		fs := vfs.NewMem()
-		l := openTest(t, fs)
+		l := openTestLog(t, fs)
 		mustAppend(t, l, &raft.HardState{Term: 1}, testSpan(raft.EntryID{}, 1, 3, 0))
 		mustClose(t, l)
 		return fs, l.contents.end
 	}
-	_, twin := write()
+	_, otherLogEnd := write()
 	for _, c := range []struct {
-		name     string
-		version  byte
-		ownChain bool
-		term     raft.Term
-		err      error
+		name      string
+		version   byte
+		sameChain bool
+		term      raft.Term
+		err       error
 	}{
 		{"hash chain of another log", formatVersion, false, 1, nil},
 		{"hash chain of another log, newer format version", formatVersion + 1, false, 1, nil},
@@ -38,8 +38,8 @@ func TestBytesAfterTheEndAreIgnored(t *testing.T) {
 		{"hash chain of this log, newer format version", formatVersion + 1, true, 0, storage.ErrFormat},
 	} {
 		fs, end := write()
-		if !c.ownChain {
-			end = twin
+		if !c.sameChain {
+			end = otherLogEnd
 		}
 		var b batch
 		b.add(header{kind: kindHardState, last: end.Last}, func(dst []byte) []byte {

@@ -37,8 +37,8 @@ func wantCorruptionDetected(t *testing.T, name string, at int, raw, state []byte
 
 func TestEveryFlippedBitIsDetected(t *testing.T) {
 	for _, size := range []int{0, 10, blockDataBytes + 500} {
-		state := stateOf(size)
-		good := fileOf(t, snapshotAt(7, 30), state)
+		state := randomState(size)
+		good := encodeFile(t, snapshotAt(7, 30), state)
 		step := 1
 		if size > blockDataBytes {
 			step = 997
@@ -59,8 +59,8 @@ func TestEveryFlippedBitIsDetected(t *testing.T) {
 
 func TestEveryTruncationIsDetected(t *testing.T) {
 	for _, size := range []int{0, 10, 2 * blockDataBytes, blockDataBytes + 500} {
-		state := stateOf(size)
-		good := fileOf(t, snapshotAt(7, 30), state)
+		state := randomState(size)
+		good := encodeFile(t, snapshotAt(7, 30), state)
 		step := 1
 		if size > blockDataBytes {
 			step = 211
@@ -77,8 +77,8 @@ func TestEveryTruncationIsDetected(t *testing.T) {
 
 // TestMisplacedBlocksAreDetected swaps, repeats and drops whole blocks.
 func TestMisplacedBlocksAreDetected(t *testing.T) {
-	state := stateOf(3 * blockDataBytes)
-	good := fileOf(t, snapshotAt(7, 30), state)
+	state := randomState(3 * blockDataBytes)
+	good := encodeFile(t, snapshotAt(7, 30), state)
 	begin := len(encodeHeader(version, appendName(nil, snapshotAt(7, 30))))
 	block := func(i int) []byte { return good[begin+i*blockBytes : begin+(i+1)*blockBytes] }
 	header, trailer := good[:begin], good[len(good)-trailerBytes:]
@@ -94,8 +94,8 @@ func TestMisplacedBlocksAreDetected(t *testing.T) {
 // TestCorruptReceivedSnapshotIsDetected corrupts the file of a received snapshot while the server is stopped.
 func TestCorruptReceivedSnapshotIsDetected(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
-	s, state := snapshotAt(3, 40), stateOf(100_000)
-	good := fileOf(t, s, state)
+	s, state := snapshotAt(3, 40), randomState(100_000)
+	good := encodeFile(t, s, state)
 	for at := 0; at < len(good); at += 1 + len(good)/50 {
 		for _, cut := range []bool{false, true} {
 			bad := bytes.Clone(good)

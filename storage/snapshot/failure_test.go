@@ -14,8 +14,8 @@ import (
 // After a disk error, every later call returns that error and does not access the disk. In particular, a failed sync is
 // never retried.
 func TestDiskErrorsAreSticky(t *testing.T) {
-	s, state := snapshotAt(1, 10), stateOf(200_000)
-	chunks := chunksOf(s, fileOf(t, s, state), 64<<10)
+	s, state := snapshotAt(1, 10), randomState(200_000)
+	chunks := splitIntoChunks(s, encodeFile(t, s, state), 64<<10)
 	store := func(f *Folder) error { return storeAll(f, chunks) }
 	create := func(f *Folder) error { return f.Create(s, streamOf(state)) }
 	read := func(f *Folder) error {
@@ -53,7 +53,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 				t.Fatal(err)
 			}
 			c.rule.Action, c.rule.Count = faultfs.Error, 1
-			rest := faultfs.Rule{Op: faultfs.Any, Action: faultfs.Delay, Delay: 1}
+			countAllOps := faultfs.Rule{Op: faultfs.Any, Action: faultfs.Delay, Delay: 1}
 			if err := fs.Add(c.rule); err != nil {
 				t.Fatal(err)
 			}
@@ -65,7 +65,7 @@ func TestDiskErrorsAreSticky(t *testing.T) {
 			default:
 				t.Error("the error was not reported through Failure")
 			}
-			if err := fs.Add(rest); err != nil {
+			if err := fs.Add(countAllOps); err != nil {
 				t.Fatal(err)
 			}
 			for call, op := range map[string]func(*Folder) error{"the same call": c.op, "Store": store, "Create": create} {

@@ -22,8 +22,8 @@ func snapshotAt(term raft.Term, index raft.Index) raft.Snapshot {
 	}
 }
 
-// stateOf returns n pseudorandom bytes, seeded by n.
-func stateOf(n int) []byte {
+// randomState returns n pseudorandom bytes, seeded by n.
+func randomState(n int) []byte {
 	state := make([]byte, n)
 	rng := rand.NewChaCha8([32]byte{byte(n), byte(n >> 8)})
 	_, _ = rng.Read(state)
@@ -54,8 +54,8 @@ func mustOpen(t *testing.T, o Options) *Folder {
 	return f
 }
 
-// fileOf returns the encoded file of a snapshot.
-func fileOf(t *testing.T, s raft.Snapshot, state []byte) []byte {
+// encodeFile returns the encoded file of a snapshot.
+func encodeFile(t *testing.T, s raft.Snapshot, state []byte) []byte {
 	t.Helper()
 	var out bytes.Buffer
 	w, err := newWriter(&out, encodeHeader(version, appendName(nil, s)), BytesMaxDefault)
@@ -71,8 +71,8 @@ func fileOf(t *testing.T, s raft.Snapshot, state []byte) []byte {
 	return out.Bytes()
 }
 
-// chunksOf splits file into chunks of the given size.
-func chunksOf(s raft.Snapshot, file []byte, size int) []raft.Chunk {
+// splitIntoChunks splits file into chunks of the given size.
+func splitIntoChunks(s raft.Snapshot, file []byte, size int) []raft.Chunk {
 	var chunks []raft.Chunk
 	for at := 0; at < len(file); at += size {
 		end := min(at+size, len(file))
@@ -129,45 +129,45 @@ func wantFiles(t *testing.T, dir string, want ...string) {
 
 // TestTransferRoundTrip transfers snapshots of various sizes in chunks of various sizes, and reopens the receiver.
 func TestTransferRoundTrip(t *testing.T) {
-	from := mustOpen(t, Options{Dir: filepath.Join(t.TempDir(), "a", "b")})
-	if _, ok := from.Created(); ok {
+	sender := mustOpen(t, Options{Dir: filepath.Join(t.TempDir(), "a", "b")})
+	if _, ok := sender.Created(); ok {
 		t.Error("Created() reports a snapshot in a new directory")
 	}
 	o := Options{Dir: t.TempDir()}
 	for i, size := range []int{0, 1, blockDataBytes - 1, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes, 1 << 20} {
-		s, state := snapshotAt(3, raft.Index(10+i)), stateOf(size)
-		if err := from.Create(s, streamOf(state)); err != nil {
+		s, state := snapshotAt(3, raft.Index(10+i)), randomState(size)
+		if err := sender.Create(s, streamOf(state)); err != nil {
 			t.Fatal(err)
 		}
-		if got, ok := from.Created(); !ok || got.Last != s.Last {
+		if got, ok := sender.Created(); !ok || got.Last != s.Last {
 			t.Fatalf("Created() = %v, %t, want %v", got.Last, ok, s.Last)
 		}
-		to := mustOpen(t, o)
+		receiver := mustOpen(t, o)
 		chunkBytes := []int{1 << 30, 7_777, blockDataBytes, 256 << 10}[i%4]
 		for offset, done := uint64(0), false; !done; {
-			c, err := from.Read(s.Last, offset, chunkBytes)
+			c, err := sender.Read(s.Last, offset, chunkBytes)
 			if err != nil || len(c.Data) == 0 || len(c.Data) > chunkBytes || c.Offset != offset {
 				t.Fatalf("Read(offset %d, limit %d) = %d bytes at offset %d, %v, want a non-empty chunk within the limit", offset,
 					chunkBytes, len(c.Data), c.Offset, err)
 			}
-			if err := to.Store(c); err != nil {
+			if err := receiver.Store(c); err != nil {
 				t.Fatal(err)
 			}
 			offset, done = offset+uint64(len(c.Data)), c.Done
 		}
-		wantReceived(t, to, s, state)
-		if err := to.Close(); err != nil {
+		wantReceived(t, receiver, s, state)
+		if err := receiver.Close(); err != nil {
 			t.Fatal(err)
 		}
 		wantFiles(t, o.Dir, receivedName)
-		to = mustOpen(t, o)
-		wantReceived(t, to, s, state)
-		if err := to.Discard(); err != nil {
+		receiver = mustOpen(t, o)
+		wantReceived(t, receiver, s, state)
+		if err := receiver.Discard(); err != nil {
 			t.Fatal(err)
 		}
-		wantNothingReceived(t, to)
+		wantNothingReceived(t, receiver)
 		wantFiles(t, o.Dir)
-		if err := errors.Join(to.Discard(), to.Close()); err != nil {
+		if err := errors.Join(receiver.Discard(), receiver.Close()); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -175,7 +175,7 @@ func TestTransferRoundTrip(t *testing.T) {
 
 func TestReadOfReplacedSnapshot(t *testing.T) {
 	f := mustOpen(t, Options{Dir: t.TempDir()})
-	old, state := snapshotAt(1, 10), stateOf(300_000)
+	old, state := snapshotAt(1, 10), randomState(300_000)
 	if _, err := f.Read(old.Last, 0, 10); !errors.Is(err, raft.ErrOutOfRange) {
 		t.Errorf("Read before Create = %v, want ErrOutOfRange", err)
 	}
@@ -210,7 +210,7 @@ func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 	o := Options{Dir: t.TempDir(), BytesMax: 200_000}
 	f := mustOpen(t, o)
 	old := snapshotAt(1, 10)
-	if err := f.Create(old, streamOf(stateOf(100_000))); err != nil {
+	if err := f.Create(old, streamOf(randomState(100_000))); err != nil {
 		t.Fatal(err)
 	}
 	cause := errors.New("state machine failed")
@@ -222,18 +222,18 @@ func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 		want   error
 	}{
 		"stream fails": {snapshotAt(1, 11), func(write func([]byte) error) error {
-			return errors.Join(write(stateOf(10)), cause)
+			return errors.Join(write(randomState(10)), cause)
 		}, cause},
 		"stream never ends": {snapshotAt(1, 11), func(write func([]byte) error) error {
 			for {
-				if err := write(stateOf(1000)); err != nil {
+				if err := write(randomState(1000)); err != nil {
 					return err
 				}
 			}
 		}, ErrTooLarge},
 		"stream ignores the write error": {snapshotAt(1, 11), func(write func([]byte) error) error {
 			for range 1000 {
-				_ = write(stateOf(1000))
+				_ = write(randomState(1000))
 			}
 			return nil
 		}, ErrTooLarge},
@@ -256,7 +256,7 @@ func TestFailedCreateKeepsPreviousSnapshot(t *testing.T) {
 func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 	dir := t.TempDir()
 	f := mustOpen(t, Options{Dir: dir})
-	s, state := snapshotAt(1, 10), stateOf(150_000)
+	s, state := snapshotAt(1, 10), randomState(150_000)
 	for offset := int64(100); offset < 150_000; offset += 20_011 {
 		if err := f.Create(s, streamOf(state)); err != nil {
 			t.Fatal(err)
@@ -289,29 +289,29 @@ func TestCorruptCreatedSnapshotIsDetected(t *testing.T) {
 func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	f := mustOpen(t, o)
-	a, stateA := snapshotAt(1, 10), stateOf(100_000)
+	a, stateA := snapshotAt(1, 10), randomState(100_000)
 	b := snapshotAt(2, 10)
-	chunks := chunksOf(a, fileOf(t, a, stateA), 30_000)
-	refuse := func(c raft.Chunk) {
+	chunks := splitIntoChunks(a, encodeFile(t, a, stateA), 30_000)
+	wantRefused := func(c raft.Chunk) {
 		t.Helper()
 		if err := f.Store(c); !errors.Is(err, raft.ErrOutOfRange) {
 			t.Errorf("Store at %d of %v = %v, want ErrOutOfRange", c.Offset, c.Snapshot.Last, err)
 		}
 	}
-	refuse(chunks[1])
+	wantRefused(chunks[1])
 	for i, c := range chunks {
 		if i > 0 {
-			if again := chunks[i-1]; again.Offset > 0 {
-				refuse(again)
+			if previous := chunks[i-1]; previous.Offset > 0 {
+				wantRefused(previous)
 			}
 		}
 		if i+1 < len(chunks) && i > 0 {
-			refuse(chunks[i+1])
+			wantRefused(chunks[i+1])
 		}
 		if i > 0 {
 			other := c
 			other.Snapshot = b
-			refuse(other)
+			wantRefused(other)
 		}
 		if err := f.Store(c); err != nil {
 			t.Fatal(err)
@@ -319,14 +319,14 @@ func TestStoreAcceptsOnlyTheNextChunk(t *testing.T) {
 	}
 	wantReceived(t, f, a, stateA)
 	// A second snapshot, whose transfer restarts twice, replaces the first only once it is complete.
-	fileB := fileOf(t, b, stateA[:50_000])
+	fileB := encodeFile(t, b, stateA[:50_000])
 	for range 2 {
-		if err := storeAll(f, chunksOf(b, fileB, 10_000)[:2]); err != nil {
+		if err := storeAll(f, splitIntoChunks(b, fileB, 10_000)[:2]); err != nil {
 			t.Fatal(err)
 		}
 		wantReceived(t, f, a, stateA)
 	}
-	if err := storeAll(f, chunksOf(b, fileB, 10_000)); err != nil {
+	if err := storeAll(f, splitIntoChunks(b, fileB, 10_000)); err != nil {
 		t.Fatal(err)
 	}
 	wantReceived(t, f, b, stateA[:50_000])
@@ -337,19 +337,19 @@ func TestOpenRemovesPartialAndCreatedFiles(t *testing.T) {
 	o := Options{Dir: t.TempDir()}
 	f := mustOpen(t, o)
 	s := snapshotAt(1, 10)
-	if err := f.Create(s, streamOf(stateOf(10))); err != nil {
+	if err := f.Create(s, streamOf(randomState(10))); err != nil {
 		t.Fatal(err)
 	}
-	if err := f.Store(chunksOf(s, fileOf(t, s, stateOf(100_000)), 1000)[0]); err != nil {
+	if err := f.Store(splitIntoChunks(s, encodeFile(t, s, randomState(100_000)), 1000)[0]); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(filepath.Join(o.Dir, createName), []byte("half"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	again := mustOpen(t, o) // as after a crash
+	reopened := mustOpen(t, o) // as after a crash
 	wantFiles(t, o.Dir)
-	wantNothingReceived(t, again)
-	if _, ok := again.Created(); ok {
+	wantNothingReceived(t, reopened)
+	if _, ok := reopened.Created(); ok {
 		t.Error("Created() still reports a snapshot after a restart")
 	}
 }

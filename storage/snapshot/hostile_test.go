@@ -14,32 +14,33 @@ import (
 func TestHostileStreams(t *testing.T) {
 	o := Options{Dir: t.TempDir(), BytesMax: 150_000}
 	f := mustOpen(t, o)
-	old, oldState := snapshotAt(1, 5), stateOf(1000)
-	if err := storeAll(f, chunksOf(old, fileOf(t, old, oldState), 100)); err != nil {
+	old, oldState := snapshotAt(1, 5), randomState(1000)
+	if err := storeAll(f, splitIntoChunks(old, encodeFile(t, old, oldState), 100)); err != nil {
 		t.Fatal(err)
 	}
 	s := snapshotAt(2, 10)
-	good := fileOf(t, s, stateOf(100_000))
+	good := encodeFile(t, s, randomState(100_000))
 	flipped := bytes.Clone(good)
 	flipped[70_000] ^= 1
-	other := fileOf(t, snapshotAt(2, 11), stateOf(100_000))
-	again := append(bytes.Clone(good[:len(good)-trailerBytes]), good...)
-	short := append(bytes.Clone(good[:100]), good[100+blockBytes:]...)
+	other := encodeFile(t, snapshotAt(2, 11), randomState(100_000))
+	twoFiles := append(bytes.Clone(good[:len(good)-trailerBytes]), good...)
+	missingBlock := append(bytes.Clone(good[:100]), good[100+blockBytes:]...)
 	for name, c := range map[string]struct {
 		chunks []raft.Chunk
 		want   error
 	}{
-		"oversized snapshot":      {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 10_000), ErrTooLarge},
-		"one chunk too large":     {chunksOf(s, fileOf(t, s, stateOf(1_000_000)), 1<<30), ErrTooLarge},
-		"trailing data":           {chunksOf(s, append(bytes.Clone(good), 0), 10_000), storage.ErrCorrupt},
-		"flipped bit":             {chunksOf(s, flipped, 10_000), storage.ErrCorrupt},
-		"mismatched metadata":     {chunksOf(s, other, 10_000), storage.ErrCorrupt},
-		"Done set before the end": {chunksOf(s, good[:50_000], 10_000), storage.ErrCorrupt},
+		"oversized snapshot":      {splitIntoChunks(s, encodeFile(t, s, randomState(1_000_000)), 10_000), ErrTooLarge},
+		"one chunk too large":     {splitIntoChunks(s, encodeFile(t, s, randomState(1_000_000)), 1<<30), ErrTooLarge},
+		"trailing data":           {splitIntoChunks(s, append(bytes.Clone(good), 0), 10_000), storage.ErrCorrupt},
+		"flipped bit":             {splitIntoChunks(s, flipped, 10_000), storage.ErrCorrupt},
+		"mismatched metadata":     {splitIntoChunks(s, other, 10_000), storage.ErrCorrupt},
+		"Done set before the end": {splitIntoChunks(s, good[:50_000], 10_000), storage.ErrCorrupt},
 		"empty final chunk":       {[]raft.Chunk{{Snapshot: s, Done: true}}, storage.ErrCorrupt},
-		"two files in one":        {chunksOf(s, again, 9999), ErrTooLarge},
-		"missing block":           {chunksOf(s, short, 9999), storage.ErrCorrupt},
-		"oversized metadata":      {chunksOf(s, append([]byte(magic), 1, 0xff, 0xff, 0xff, 0x7f), 100), storage.ErrCorrupt},
-		"newer version":           {chunksOf(s, append([]byte(magic), 9, 0, 0, 0, 0), 100), storage.ErrFormat},
+		"two files in one":        {splitIntoChunks(s, twoFiles, 9999), ErrTooLarge},
+		"missing block":           {splitIntoChunks(s, missingBlock, 9999), storage.ErrCorrupt},
+		"oversized metadata": {splitIntoChunks(s, append([]byte(magic), 1, 0xff, 0xff, 0xff, 0x7f), 100),
+			storage.ErrCorrupt},
+		"newer version": {splitIntoChunks(s, append([]byte(magic), 9, 0, 0, 0, 0), 100), storage.ErrFormat},
 	} {
 		if err := storeAll(f, c.chunks); !errors.Is(err, c.want) {
 			t.Errorf("%s: Store() = %v, want %v", name, err, c.want)
@@ -61,8 +62,8 @@ func TestHostileStreams(t *testing.T) {
 		t.Errorf("endless stream: %v, want ErrTooLarge", err)
 	}
 	wantFiles(t, o.Dir, receivedName)
-	if err := storeAll(f, chunksOf(s, good, 33_333)); err != nil {
+	if err := storeAll(f, splitIntoChunks(s, good, 33_333)); err != nil {
 		t.Fatal(err)
 	}
-	wantReceived(t, f, s, stateOf(100_000))
+	wantReceived(t, f, s, randomState(100_000))
 }

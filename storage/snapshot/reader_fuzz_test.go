@@ -19,7 +19,7 @@ func FuzzRead(f *testing.F) {
 		if err != nil {
 			f.Fatal(err)
 		}
-		if err := w.write(stateOf(size)); err != nil {
+		if err := w.write(randomState(size)); err != nil {
 			f.Fatal(err)
 		}
 		if _, err := w.finish(); err != nil {
@@ -43,7 +43,7 @@ func FuzzRead(f *testing.F) {
 			}
 			return
 		}
-		if !bytes.Equal(fileOf(t, s, state), raw) {
+		if !bytes.Equal(encodeFile(t, s, state), raw) {
 			t.Fatal("accepted a non-canonical encoding")
 		}
 	})

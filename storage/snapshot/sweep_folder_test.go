@@ -28,8 +28,8 @@ func testSnapshots(t *testing.T) []testSnapshot {
 	t.Helper()
 	var all []testSnapshot
 	for i, size := range []int{0, 900, 5000, blockDataBytes, blockDataBytes + 1, 3 * blockDataBytes} {
-		s := testSnapshot{name: snapshotAt(raft.Term(1+i), raft.Index(10*(1+i))), state: stateOf(size)}
-		s.file = fileOf(t, s.name, s.state)
+		s := testSnapshot{name: snapshotAt(raft.Term(1+i), raft.Index(10*(1+i))), state: randomState(size)}
+		s.file = encodeFile(t, s.name, s.state)
 		all = append(all, s)
 	}
 	return all
@@ -38,15 +38,15 @@ func testSnapshots(t *testing.T) []testSnapshot {
 // noSnapshot is the state of a directory without a received snapshot. Any other state is the index of a test snapshot.
 const noSnapshot = -1
 
-// sweepFolder returns a snapshot directory as the subject of a sweep, which injects a crash or an error at each disk
-// operation. The durable state of the directory is the received snapshot.
-func sweepFolder(t *testing.T, steps int) *sweep.Subject[int] {
+// newSweepSubject returns a snapshot directory as the subject of a sweep, which injects a crash or an error at each
+// disk operation. The durable state of the directory is the received snapshot.
+func newSweepSubject(t *testing.T, steps int) *sweep.Subject[int] {
 	all := testSnapshots(t)
 	open := func(fs vfs.FS) (*Folder, error) { return Open(Options{Dir: "/node/snapshot", FS: fs}) }
 	return &sweep.Subject[int]{
 		Initial: noSnapshot,
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[int], rng *rand.Rand) error {
-			r := &folderRun{sent: all, open: func() (*Folder, error) { return open(fs) }, ledger: ledger, rng: rng}
+			r := &sweepWorkload{sent: all, open: func() (*Folder, error) { return open(fs) }, ledger: ledger, rng: rng}
 			return r.run(steps)
 		},
 		Check: func(fs vfs.FS, possible []int) error {
@@ -92,8 +92,8 @@ func findReceived(f *Folder, all []testSnapshot, possible []int) (int, error) {
 	return found, nil
 }
 
-// folderRun drives a Folder through one run, from opening it until it fails or the steps are done.
-type folderRun struct {
+// sweepWorkload drives a Folder through one run, from opening it until it fails or the steps are done.
+type sweepWorkload struct {
 	sent   []testSnapshot
 	open   func() (*Folder, error)
 	ledger *sweep.Ledger[int]
@@ -102,7 +102,7 @@ type folderRun struct {
 	folder *Folder
 }
 
-func (l *folderRun) run(steps int) error {
+func (l *sweepWorkload) run(steps int) error {
 	if err := l.start(); err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func (l *folderRun) run(steps int) error {
 	return l.folder.Close()
 }
 
-func (l *folderRun) start() error {
+func (l *sweepWorkload) start() error {
 	f, err := l.open()
 	if err != nil {
 		return fmt.Errorf("open: %w", err)
@@ -130,12 +130,12 @@ func (l *folderRun) start() error {
 }
 
 // checkStopped checks that the Folder acknowledges nothing after the failure err. It closes the Folder and returns err.
-func (l *folderRun) checkStopped(err error) error {
+func (l *sweepWorkload) checkStopped(err error) error {
 	if errors.Is(err, raft.ErrClosed) || sweep.Violated(err) {
 		return err
 	}
 	s := l.sent[1]
-	if storeAll(l.folder, chunksOf(s.name, s.file, 400)) == nil {
+	if storeAll(l.folder, splitIntoChunks(s.name, s.file, 400)) == nil {
 		return sweep.Violation("Store succeeded after the disk error %w", err)
 	}
 	if l.folder.Discard() == nil {
@@ -146,10 +146,10 @@ func (l *folderRun) checkStopped(err error) error {
 }
 
 // step performs one random operation on the Folder.
-func (l *folderRun) step() error {
+func (l *sweepWorkload) step() error {
 	number := l.rng.IntN(len(l.sent))
 	s := l.sent[number]
-	chunks := chunksOf(s.name, s.file, 1000+l.rng.IntN(60<<10))
+	chunks := splitIntoChunks(s.name, s.file, 1000+l.rng.IntN(60<<10))
 	switch n := l.rng.IntN(100); {
 	case n < 45:
 		state := l.ledger.Begin(number)
@@ -192,7 +192,7 @@ func (l *folderRun) step() error {
 }
 
 // create creates a snapshot for followers and reads it back. A created snapshot need not survive a crash.
-func (l *folderRun) create(s testSnapshot) error {
+func (l *sweepWorkload) create(s testSnapshot) error {
 	if err := l.folder.Create(s.name, streamOf(s.state)); err != nil {
 		return err
 	}
@@ -211,16 +211,16 @@ func (l *folderRun) create(s testSnapshot) error {
 	return nil
 }
 
-// TestSweepFolderCrash crashes a snapshot directory before each disk mutation.
-func TestSweepFolderCrash(t *testing.T) {
+// TestSweepSnapshotDirectoryCrash crashes a snapshot directory before each disk mutation.
+func TestSweepSnapshotDirectoryCrash(t *testing.T) {
 	s := sweep.Start(t, "snapshots: crash at every disk mutation")
-	subject := sweepFolder(t, 30)
+	subject := newSweepSubject(t, 30)
 	s.Each(s.Pick(1, 12), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 	s.Each(s.Pick(6, 200), func(i int) error { return subject.Lives(s, uint64(i), 5) })
 }
 
-// TestSweepFolderFaults fails each disk operation of a snapshot directory, one at a time.
-func TestSweepFolderFaults(t *testing.T) {
+// TestSweepSnapshotDirectoryFaults fails each disk operation of a snapshot directory, one at a time.
+func TestSweepSnapshotDirectoryFaults(t *testing.T) {
 	s := sweep.Start(t, "snapshots: every operation fails")
-	s.EachFault(s.Pick(1, 3), s.Pick(4, 1), sweepFolder(t, 30))
+	s.EachFault(s.Pick(1, 3), s.Pick(4, 1), newSweepSubject(t, 30))
 }

@@ -45,8 +45,9 @@ func contents(t *testing.T, fs vfs.FS, name string) string {
 	return string(data)
 }
 
-// TestEveryOperationFails fails each of the five operations in turn. The injected error must always reach the caller.
-func TestEveryOperationFails(t *testing.T) {
+// TestFaultCanBeInjectedIntoEveryOperation fails each of the five operations in turn. The injected error must always
+// reach the caller.
+func TestFaultCanBeInjectedIntoEveryOperation(t *testing.T) {
 	var kinds []Kind
 	fs := NewFS(vfs.NewCrashableMem(), func(op Op) *Fault { kinds = append(kinds, op.Kind); return nil })
 	if err := writeAndSync(fs, "/a", "text"); err != nil {

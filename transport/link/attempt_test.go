@@ -68,7 +68,7 @@ func TestInboundConnectionKeepsDialsInProgress(t *testing.T) {
 			n, attempts := startDialer(t, func(int64) time.Duration { return dialTime })
 			defer stopNode(n)
 			time.Sleep(dialTime / 2)
-			if _, err := admit(n, helloOf(5, 50, transport.LaneControl)); err != nil {
+			if _, err := admit(n, handshakeFromNode2(5, 50, transport.LaneControl)); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(10 * time.Second)
@@ -82,11 +82,11 @@ func TestInboundConnectionKeepsDialsInProgress(t *testing.T) {
 
 // The peer reconnects while earlier dials to it still hang, as after a network partition heals. An old dial is retried
 // immediately, and a recent dial once its grace period has expired.
-func TestHangingDialsAreRetriedWhenPeerReturns(t *testing.T) {
-	const freshFor = attemptRoundTrips * time.Second // one second is the default RoundTripMax
+func TestHangingDialsAreRetriedWhenPeerReconnects(t *testing.T) {
+	const gracePeriod = attemptRoundTrips * time.Second // one second is the default RoundTripMax
 	for name, c := range map[string]struct{ age, within time.Duration }{
 		"old dial":    {10 * time.Second, time.Millisecond},
-		"recent dial": {freshFor / 2, freshFor/2 + time.Millisecond},
+		"recent dial": {gracePeriod / 2, gracePeriod/2 + time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -98,7 +98,7 @@ func TestHangingDialsAreRetriedWhenPeerReturns(t *testing.T) {
 				})
 				defer stopNode(n)
 				time.Sleep(c.age)
-				if _, err := admit(n, helloOf(5, 50, transport.LaneControl)); err != nil {
+				if _, err := admit(n, handshakeFromNode2(5, 50, transport.LaneControl)); err != nil {
 					t.Fatal(err)
 				}
 				time.Sleep(c.within)
@@ -124,7 +124,7 @@ func TestHangingDialIsRetriedSoonOnFastPath(t *testing.T) {
 		time.Sleep(time.Second)
 		n.Reconnect()
 		synctest.Wait()
-		if _, err := admit(n, helloOf(5, 50, transport.LaneControl)); err != nil {
+		if _, err := admit(n, handshakeFromNode2(5, 50, transport.LaneControl)); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
@@ -140,7 +140,7 @@ func TestDialToOlderIncarnationIsDiscarded(t *testing.T) {
 		n, _ := startDialer(t, func(int64) time.Duration { return 10 * time.Millisecond })
 		defer stopNode(n)
 		time.Sleep(5 * time.Millisecond)
-		if _, err := admit(n, helloOf(6, 60, transport.LaneControl)); err != nil {
+		if _, err := admit(n, handshakeFromNode2(6, 60, transport.LaneControl)); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Second)
@@ -151,13 +151,13 @@ func TestDialToOlderIncarnationIsDiscarded(t *testing.T) {
 }
 
 // A replaced connection counts as disconnected immediately, before its reader goroutine exits, and only once.
-func TestReplacedConnectionIsCountedAtOnce(t *testing.T) {
+func TestReplacedConnectionCountsAsDisconnectedImmediately(t *testing.T) {
 	n, _ := startAccepter(t, nil)
-	first, err := admit(n, helloOf(5, 50, 0))
+	first, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
-	second, err := admit(n, helloOf(5, 50, 0))
+	second, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,11 +12,11 @@ import (
 
 // openConnections opens count connections from an address. It returns a Visit for each admitted connection, and the
 // last refusal reason.
-func enter(
-	d *connLimiter, o *transport.Options, address string, count int,
+func openConnections(
+	limiter *connLimiter, o *transport.Options, address string, count int,
 ) (visits []*Visit, refused transport.Refusal) {
 	for range count {
-		v, err := d.enter(limitKey(netip.MustParseAddr(address)), o)
+		v, err := limiter.enter(limitKey(netip.MustParseAddr(address)), o)
 		if err != nil {
 			refused = transport.OwnReasonOf(err)
 			continue
@@ -28,25 +28,26 @@ func enter(
 
 func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 5}
-	d := &connLimiter{}
-	visits, refused := enter(d, o, "192.0.2.1", 10)
+	limiter := &connLimiter{}
+	visits, refused := openConnections(limiter, o, "192.0.2.1", 10)
 	if len(visits) != 4 || refused != transport.RefusedAddressCrowd {
 		t.Fatalf("got %d admitted connections and refusal reason %v; want 4 and %v", len(visits), refused,
 			transport.RefusedAddressCrowd)
 	}
-	if other, _ := enter(d, o, "192.0.2.2", 1); len(other) != 1 {
+	if other, _ := openConnections(limiter, o, "192.0.2.2", 1); len(other) != 1 {
 		t.Error("another address was refused")
 	}
 	// Greeted marks the handshake as complete, which frees its slot.
 	visits[0].Greeted()
 	visits[0].Greeted() // the second call has no effect
-	more, refused := enter(d, o, "192.0.2.1", 1)
+	more, refused := openConnections(limiter, o, "192.0.2.1", 1)
 	if len(more) != 1 || refused != transport.RefusedNone {
 		t.Errorf("after one handshake completed: got %d more admitted connections and refusal reason %v; want 1 and none",
 			len(more), refused)
 	}
 	more[0].Greeted()
-	if more, refused := enter(d, o, "192.0.2.1", 1); len(more) != 0 || refused != transport.RefusedAddressCrowd {
+	if more, refused := openConnections(limiter, o, "192.0.2.1", 1); len(more) != 0 ||
+		refused != transport.RefusedAddressCrowd {
 		t.Errorf("at the per-address limit of 5: got %d more admitted connections and refusal reason %v; want a refusal",
 			len(more), refused)
 	}
@@ -54,23 +55,23 @@ func TestHandshakesAreLimitedPerAddress(t *testing.T) {
 		v.Leave()
 		v.Leave() // the second call has no effect
 	}
-	if handshakes, peak := d.count(); handshakes != 1 || peak != 5 {
+	if handshakes, peak := limiter.count(); handshakes != 1 || peak != 5 {
 		t.Errorf("got %d handshakes in progress and a peak of %d, want 1 and 5", handshakes, peak)
 	}
-	if len(d.addressCounts) != 1 {
-		t.Errorf("the limiter tracks the addresses %v, want only the address that is still connected", d.addressCounts)
+	if len(limiter.addressCounts) != 1 {
+		t.Errorf("the limiter tracks the addresses %v, want only the address that is still connected", limiter.addressCounts)
 	}
 }
 
 func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 	o := &transport.Options{GreetingsMax: 8, GreetingsPerAddressMax: 4, ConnectionsPerAddressMax: 100}
-	d := &connLimiter{}
-	d.expect(map[raft.NodeID]string{1: "192.0.2.1:7000", 2: "example.org:7000", 3: "[2001:db8::1]:7000"})
-	known, _ := enter(d, o, "192.0.2.9", 1)
+	limiter := &connLimiter{}
+	limiter.expect(map[raft.NodeID]string{1: "192.0.2.1:7000", 2: "example.org:7000", 3: "[2001:db8::1]:7000"})
+	known, _ := openConnections(limiter, o, "192.0.2.9", 1)
 	known[0].Greeted()
 	admittedCount := 0
 	for i := range 100 {
-		visits, _ := enter(d, o, fmt.Sprintf("198.51.100.%d", i), 1)
+		visits, _ := openConnections(limiter, o, fmt.Sprintf("198.51.100.%d", i), 1)
 		admittedCount += len(visits)
 	}
 	if admittedCount != 6 {
@@ -78,11 +79,12 @@ func TestHandshakeSlotsAreReservedForPeers(t *testing.T) {
 			admittedCount)
 	}
 	for _, address := range []string{"192.0.2.1", "192.0.2.9"} {
-		if visits, refused := enter(d, o, address, 1); len(visits) != 1 {
+		if visits, refused := openConnections(limiter, o, address, 1); len(visits) != 1 {
 			t.Errorf("peer address %s was refused: %v", address, refused)
 		}
 	}
-	if visits, refused := enter(d, o, "2001:db8::2", 1); len(visits) != 0 || refused != transport.RefusedCrowd {
+	if visits, refused := openConnections(limiter, o, "2001:db8::2", 1); len(visits) != 0 ||
+		refused != transport.RefusedCrowd {
 		t.Errorf("with all 8 slots in use: got %d admitted connections and refusal reason %v; want a refusal", len(visits),
 			refused)
 	}

@@ -63,8 +63,8 @@ func (l *lockedLog) contains(words string) bool {
 	return strings.Contains(l.text.String(), words)
 }
 
-// helloOf returns a handshake from node 2. instance identifies the process that sends it.
-func helloOf(incarnation, instance uint64, lane transport.Lane) wire.Hello {
+// handshakeFromNode2 returns a handshake from node 2. instance identifies the process that sends it.
+func handshakeFromNode2(incarnation, instance uint64, lane transport.Lane) wire.Hello {
 	return wire.Hello{
 		Head: wire.OwnHead(), Lane: lane, From: 2, To: 1, Incarnation: incarnation, Instance: instance, Cluster: "c",
 		Address: "127.0.0.1:2",
@@ -76,12 +76,12 @@ func TestInvalidHandshakesAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own, err := authority.Issue(1)
+	nodeIdentity, err := authority.Issue(1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	n, _ := startAccepter(t, func(o *transport.Options) { o.Identity = own })
-	good := helloOf(1, 1, 0)
+	n, _ := startAccepter(t, func(o *transport.Options) { o.Identity = nodeIdentity })
+	good := handshakeFromNode2(1, 1, 0)
 	if err := n.CheckHello(good, 2); err != nil {
 		t.Fatalf("valid handshake: %v", err)
 	}
@@ -152,12 +152,12 @@ func TestInvalidHandshakeRepliesAreRefused(t *testing.T) {
 			t.Errorf("%s: %v, want %v", name, err, c.reason)
 		}
 		after := n.Metrics()
-		counts, counted := before.Refusals, after.Refusals
+		countsBefore, countsAfter := before.Refusals, after.Refusals
 		if c.byPeer {
-			counts, counted = before.RefusedBy, after.RefusedBy
+			countsBefore, countsAfter = before.RefusedBy, after.RefusedBy
 		}
-		if reason := c.reason.String(); counted[reason] != counts[reason]+1 {
-			t.Errorf("%s: the refusal was counted %d times, want once", name, counted[reason]-counts[reason])
+		if reason := c.reason.String(); countsAfter[reason] != countsBefore[reason]+1 {
+			t.Errorf("%s: the refusal was counted %d times, want once", name, countsAfter[reason]-countsBefore[reason])
 		}
 	}
 }
@@ -190,22 +190,22 @@ func (a *admitted) isClosed() bool {
 
 func TestSameProcessMayReconnect(t *testing.T) {
 	n, log := startAccepter(t, nil)
-	first, err := admit(n, helloOf(5, 50, 0))
+	first, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
-	lane, err := admit(n, helloOf(5, 50, 1))
+	lane, err := admit(n, handshakeFromNode2(5, 50, 1))
 	if err != nil {
 		t.Fatalf("another lane of the same process: %v", err)
 	}
-	second, err := admit(n, helloOf(5, 50, 0)) // the first connection still looks open
+	second, err := admit(n, handshakeFromNode2(5, 50, 0)) // the first connection still looks open
 	if err != nil || !first.isClosed() || lane.isClosed() {
 		t.Fatalf("reconnect: got error %v, old connection closed: %v, other lane closed: %v; want nil, true, false",
 			err, first.isClosed(), lane.isClosed())
 	}
 	second.leave()
 	lane.leave()
-	if _, err := admit(n, helloOf(5, 51, 0)); err != nil { // for example, a transport without a disk
+	if _, err := admit(n, handshakeFromNode2(5, 51, 0)); err != nil { // for example, a transport without a disk
 		t.Errorf("new process with the same incarnation, after the first disconnected: %v", err)
 	}
 	if log.contains("two processes") {
@@ -216,34 +216,34 @@ func TestSameProcessMayReconnect(t *testing.T) {
 // If two processes have the same node ID and incarnation, both are refused until one of them stops.
 func TestDuplicateProcessesAreBothRefused(t *testing.T) {
 	n, log := startAccepter(t, nil)
-	first, err := admit(n, helloOf(5, 50, 0))
+	first, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
-	duplicate := func(what string, h wire.Hello) {
+	wantRefusedAsDuplicate := func(what string, h wire.Hello) {
 		t.Helper()
 		if _, err := admit(n, h); transport.OwnReasonOf(err) != transport.RefusedDuplicate {
 			t.Errorf("%s: %v, want %v", what, err, transport.RefusedDuplicate)
 		}
 	}
-	duplicate("the second process", helloOf(5, 51, 1))
+	wantRefusedAsDuplicate("the second process", handshakeFromNode2(5, 51, 1))
 	if !first.isClosed() {
 		t.Error("the first process is still connected")
 	}
 	first.leave()
-	duplicate("the first process, reconnecting", helloOf(5, 50, 0))
-	duplicate("the second process, reconnecting", helloOf(5, 51, 1))
-	moved := helloOf(5, 50, 0)
+	wantRefusedAsDuplicate("the first process, reconnecting", handshakeFromNode2(5, 50, 0))
+	wantRefusedAsDuplicate("the second process, reconnecting", handshakeFromNode2(5, 51, 1))
+	moved := handshakeFromNode2(5, 50, 0)
 	moved.Address = "127.0.0.1:3" // same instance at two addresses, as with a cloned VM
-	duplicate("the first process at another address", moved)
+	wantRefusedAsDuplicate("the first process at another address", moved)
 	if !log.contains("level=ERROR") || !log.contains("two processes are the same node") {
 		t.Error("the duplicate was not logged as an error")
 	}
-	newer, err := admit(n, helloOf(6, 60, 0))
+	newer, err := admit(n, handshakeFromNode2(6, 60, 0))
 	if err != nil {
 		t.Fatalf("a newer incarnation: %v", err)
 	}
-	if _, err := admit(n, helloOf(5, 50, 1)); transport.OwnReasonOf(err) != transport.RefusedStale {
+	if _, err := admit(n, handshakeFromNode2(5, 50, 1)); transport.OwnReasonOf(err) != transport.RefusedStale {
 		t.Errorf("the first process after a newer incarnation: got %v, want %v", err, transport.RefusedStale)
 	}
 	newer.leave()
@@ -253,11 +253,11 @@ func TestDuplicateProcessesAreBothRefused(t *testing.T) {
 // admitted again.
 func TestDuplicateRefusalExpires(t *testing.T) {
 	n, _ := startAccepter(t, nil)
-	first, err := admit(n, helloOf(5, 50, 0))
+	first, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := admit(n, helloOf(5, 51, 0)); err == nil {
+	if _, err := admit(n, handshakeFromNode2(5, 51, 0)); err == nil {
 		t.Fatal("both duplicate processes were admitted")
 	}
 	first.leave()
@@ -269,7 +269,7 @@ func TestDuplicateRefusalExpires(t *testing.T) {
 		}
 	}
 	p.mu.Unlock()
-	if _, err := admit(n, helloOf(5, 50, 0)); err != nil {
+	if _, err := admit(n, handshakeFromNode2(5, 50, 0)); err != nil {
 		t.Errorf("the first process, after the refusal of the second process has expired: got %v, want nil", err)
 	}
 }
@@ -277,7 +277,7 @@ func TestDuplicateRefusalExpires(t *testing.T) {
 // One process of the peer dials this node, and a different process replies to this node's dial.
 func TestDuplicateIsDetectedAcrossDirections(t *testing.T) {
 	n, _ := startAccepter(t, nil)
-	first, err := admit(n, helloOf(5, 50, 0))
+	first, err := admit(n, handshakeFromNode2(5, 50, 0))
 	if err != nil {
 		t.Fatal(err)
 	}

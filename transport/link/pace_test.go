@@ -16,17 +16,17 @@ const paceTestRate = 16 << 10
 // withPacedReader runs test in virtual time with a paced reader, which enforces a minimum transfer rate within each
 // frame. peer is the other end of the connection. The replies function closes the connection, and returns the number of
 // keep-alives that the reader sent back.
-func paced(t *testing.T, test func(t *testing.T, r *wire.Reader, peer net.Conn, answers func() int)) {
+func withPacedReader(t *testing.T, test func(t *testing.T, r *wire.Reader, peer net.Conn, replies func() int)) {
 	synctest.Test(t, func(t *testing.T) {
 		local, remote := net.Pipe()
 		r := wire.NewReader(local, 1<<20)
 		pace(r, &transport.Options{BodyRateMin: paceTestRate, DeadPeerTimeout: time.Second})
-		answers := make(chan int, 1)
+		replies := make(chan int, 1)
 		go func() {
-			count, answer := 0, wire.NewReader(remote, 0)
+			count, replyReader := 0, wire.NewReader(remote, 0)
 			for {
-				if _, err := answer.Next(); err != nil {
-					answers <- count
+				if _, err := replyReader.Next(); err != nil {
+					replies <- count
 					return
 				}
 				count++
@@ -34,15 +34,15 @@ func paced(t *testing.T, test func(t *testing.T, r *wire.Reader, peer net.Conn, 
 		}()
 		test(t, r, remote, func() int {
 			_ = local.Close()
-			return <-answers
+			return <-replies
 		})
 		_, _ = local.Close(), remote.Close()
 		time.Sleep(2 * time.Hour) // let the remaining writers see the close
 	})
 }
 
-// drip writes data in pieces, with a pause after each.
-func drip(conn io.Writer, data []byte, piece int, pause time.Duration) {
+// writeSlowly writes data in pieces, with a pause after each.
+func writeSlowly(conn io.Writer, data []byte, piece int, pause time.Duration) {
 	for len(data) > 0 {
 		n := min(piece, len(data))
 		if _, err := conn.Write(data[:n]); err != nil {
@@ -66,8 +66,8 @@ func TestSlowFramesAreRefused(t *testing.T) {
 			4100 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
-			paced(t, func(t *testing.T, r *wire.Reader, peer net.Conn, _ func() int) {
-				go drip(peer, frame, c.piece, c.pause)
+			withPacedReader(t, func(t *testing.T, r *wire.Reader, peer net.Conn, _ func() int) {
+				go writeSlowly(peer, frame, c.piece, c.pause)
 				begin := time.Now()
 				_, err := r.Next()
 				took := time.Since(begin)
@@ -80,17 +80,17 @@ func TestSlowFramesAreRefused(t *testing.T) {
 }
 
 // Frames arrive at exactly the minimum rate. Idle time between frames must not count against the peer.
-func TestFramesThatAreFastEnoughArrive(t *testing.T) {
+func TestFramesAtMinimumRateAreAccepted(t *testing.T) {
 	frame := wire.AppendFrame(nil, wire.KindMessages, make([]byte, 256<<10))
-	paced(t, func(t *testing.T, r *wire.Reader, peer net.Conn, answers func() int) {
+	withPacedReader(t, func(t *testing.T, r *wire.Reader, peer net.Conn, replies func() int) {
 		begin := time.Now()
 		go func() {
 			for range 3 {
-				drip(peer, frame, paceTestRate/10, 100*time.Millisecond)
+				writeSlowly(peer, frame, paceTestRate/10, 100*time.Millisecond)
 				time.Sleep(time.Hour)
 				// The start of the next frame arrives together with the end of this one.
-				drip(peer, append(wire.KeepAlive(), frame[:100]...), 1000, time.Second)
-				drip(peer, frame[100:], paceTestRate/2, 100*time.Millisecond)
+				writeSlowly(peer, append(wire.KeepAlive(), frame[:100]...), 1000, time.Second)
+				writeSlowly(peer, frame[100:], paceTestRate/2, 100*time.Millisecond)
 			}
 		}()
 		for i := range 9 {
@@ -100,8 +100,8 @@ func TestFramesThatAreFastEnoughArrive(t *testing.T) {
 		}
 		// While one of the six long frames arrives, the reader sends at most one keep-alive per eighth of the dead peer
 		// timeout. Data arrives every 100 ms, so the reader replies to every second piece.
-		if got, busy := answers(), 3*(16+1+4)*answersPerTimeout; got > busy || got < busy/2 {
-			t.Errorf("the reader sent %d keep-alives, want between half of the maximum and the maximum of %d", got, busy)
+		if got, maxReplies := replies(), 3*(16+1+4)*answersPerTimeout; got > maxReplies || got < maxReplies/2 {
+			t.Errorf("the reader sent %d keep-alives, want between half of the maximum and the maximum of %d", got, maxReplies)
 		}
 	})
 }
@@ -187,9 +187,9 @@ func TestFrameMayStallForTwoRoundTrips(t *testing.T) {
 }
 
 // Every probe must get a reply, even one that arrives early, as it does from a ticker whose previous tick was late.
-func TestEachProbeIsAnswered(t *testing.T) {
+func TestEachProbeGetsAReply(t *testing.T) {
 	const probes = 40
-	paced(t, func(t *testing.T, r *wire.Reader, peer net.Conn, answers func() int) {
+	withPacedReader(t, func(t *testing.T, r *wire.Reader, peer net.Conn, replies func() int) {
 		go func() {
 			for i := range probes {
 				_, _ = peer.Write(wire.KeepAlive())
@@ -201,7 +201,7 @@ func TestEachProbeIsAnswered(t *testing.T) {
 				t.Fatalf("probe %d: %v", i, err)
 			}
 		}
-		if got := answers(); got != probes {
+		if got := replies(); got != probes {
 			t.Errorf("got %d replies, want one for each of the %d probes", got, probes)
 		}
 	})
@@ -213,8 +213,8 @@ func TestPacingStartsWithPartlyBufferedFrame(t *testing.T) {
 		local, remote := net.Pipe()
 		handshake, frame := wire.KeepAlive(), wire.AppendFrame(nil, wire.KindMessages, make([]byte, 1000))
 		go func() {
-			drip(remote, append(handshake, frame[:20]...), 100, time.Second)
-			drip(remote, frame[20:], 100, 100*time.Millisecond)
+			writeSlowly(remote, append(handshake, frame[:20]...), 100, time.Second)
+			writeSlowly(remote, frame[20:], 100, 100*time.Millisecond)
 		}()
 		r := wire.NewReader(local, 1<<20)
 		if _, err := r.Next(); err != nil {

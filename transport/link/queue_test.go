@@ -10,7 +10,7 @@ import (
 )
 
 // Messages that were taken from the queue count against its limits until they are released.
-func TestQueueKeepsItsCapsUntilReleased(t *testing.T) {
+func TestQueueLimitsIncludeUnreleasedMessages(t *testing.T) {
 	q := NewQueue(3, 100)
 	put := func(size int) bool {
 		reason, ok := q.Put(&raft.Message{}, size)

@@ -25,7 +25,7 @@ func TestRejectionEndsWhenAllPeersAccept(t *testing.T) {
 		}
 		accept := func(incarnation uint64) {
 			t.Helper()
-			if _, err := admit(n, helloOf(incarnation, 50, transport.LaneControl)); err != nil {
+			if _, err := admit(n, handshakeFromNode2(incarnation, 50, transport.LaneControl)); err != nil {
 				t.Fatal(err)
 			}
 			if err := n.Peer(2).Agreed(transport.LaneControl); err != nil {
@@ -60,7 +60,7 @@ func TestStaleAcceptanceDoesNotCancelRefusal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n, _ := startDialer(t, func(int64) time.Duration { return time.Hour })
 		defer stopNode(n)
-		if _, err := admit(n, helloOf(5, 50, transport.LaneControl)); err != nil {
+		if _, err := admit(n, handshakeFromNode2(5, 50, transport.LaneControl)); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Millisecond)

@@ -40,7 +40,7 @@ func (p *failingPeer) dial(context.Context, *Peer, transport.Lane) (Outgoing, er
 }
 
 // failDialsFor makes dials fail with err for the virtual duration d, and returns the warnings logged during that time.
-func (p *failingPeer) fail(n *Node, err error, d time.Duration) string {
+func (p *failingPeer) failDialsFor(n *Node, err error, d time.Duration) string {
 	p.mu.Lock()
 	p.err = err
 	p.log.Reset()
@@ -68,7 +68,7 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 		defer stopNode(n)
 		for _, c := range []struct {
 			err      error
-			lasts    time.Duration
+			duration time.Duration
 			warnings int
 			cause    string
 		}{
@@ -80,10 +80,10 @@ func TestUnreachablePeerIsLoggedWithoutFlooding(t *testing.T) {
 			{io.EOF, 5 * time.Second, 1, "not a peer port"},
 			{transport.Refused(transport.RefusedCluster, "other"), 5 * time.Second, 0, ""},
 		} {
-			p.fail(n, nil, 2*time.Second)
-			log := p.fail(n, c.err, c.lasts)
+			p.failDialsFor(n, nil, 2*time.Second)
+			log := p.failDialsFor(n, c.err, c.duration)
 			if strings.Count(log, "peer=2 address=peer:2") != c.warnings || !strings.Contains(log, c.cause) {
-				t.Errorf("dials that fail with %v for %v: want %d warnings that contain %q, got\n%s", c.err, c.lasts, c.warnings,
+				t.Errorf("dials that fail with %v for %v: want %d warnings that contain %q, got\n%s", c.err, c.duration, c.warnings,
 					c.cause, log)
 			}
 		}

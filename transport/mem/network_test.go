@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/transport/mem"
 )
 
-func TestCutLinkDropsOneDirection(t *testing.T) {
+func TestCutLinkDropsMessagesInOneDirection(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		network := mem.NewNetwork()
 		peers := map[raft.NodeID]string{1: "one", 2: "two"}

@@ -1,4 +1,4 @@
 package quic
 
-// Vanish closes the UDP socket without notifying the peers, as a crash of the process would.
-func (t *Transport) Vanish() error { return t.socket.Close() }
+// SimulateCrash closes the UDP socket without notifying the peers, as a crash of the process would.
+func (t *Transport) SimulateCrash() error { return t.socket.Close() }

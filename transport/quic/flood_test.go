@@ -12,7 +12,7 @@ import (
 )
 
 // initialPacket returns a packet with a valid QUIC Initial header and a random payload.
-func initial(t *testing.T) []byte {
+func initialPacket(t *testing.T) []byte {
 	t.Helper()
 	packet := make([]byte, 1200)
 	if _, err := rand.Read(packet); err != nil {
@@ -31,7 +31,7 @@ func initial(t *testing.T) []byte {
 // memory, and still accept its peer.
 func TestFloodOfInitialsTriggersRetry(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(100)) // the measured heap size depends on the GC percentage
-	p := newPair(t)
+	p := newNodePair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
 	runtime.GC()
@@ -45,7 +45,7 @@ func TestFloodOfInitialsTriggersRetry(t *testing.T) {
 	packets := 0
 	deadline := time.Now().Add(time.Minute) // a busy node drops most packets of a burst
 	for ; packets < 5000 || a.Retries() < 500 && time.Now().Before(deadline); packets++ {
-		if _, err := flood.Write(initial(t)); err != nil {
+		if _, err := flood.Write(initialPacket(t)); err != nil {
 			t.Fatal(err)
 		}
 		if packets%50 == 49 {
@@ -69,12 +69,12 @@ func TestFloodOfInitialsTriggersRetry(t *testing.T) {
 		t.Errorf("the heap grew by %d MiB, want at most 16 MiB", grown>>20)
 	}
 	p.start(2, a.Addr())
-	p.reach(2, 1, 1)
-	p.reach(1, 2, 2)
+	p.awaitDelivery(2, 1, 1)
+	p.awaitDelivery(1, 2, 2)
 }
 
 func TestStatusReportsSocketSettings(t *testing.T) {
-	p := newPair(t)
+	p := newNodePair(t)
 	status, err := p.open(1, 1, "").Status()
 	if err != nil {
 		t.Fatal(err)

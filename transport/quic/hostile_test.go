@@ -26,7 +26,7 @@ import (
 func TestHostile(t *testing.T) {
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyUDP,
-		Hostile: &transporttest.Hostile{Name: "quic", Protocol: "raftmark/1", Knock: dialQUIC, Idle: idle},
+		Hostile: &transporttest.Hostile{Name: "quic", Protocol: "raftmark/1", Knock: dialQUIC, Idle: openStalledHandshake},
 	})
 }
 
@@ -49,8 +49,8 @@ func (d sendOnlyConn) SetReadBuffer(n int) error             { return d.socket.S
 func (d sendOnlyConn) SetWriteBuffer(n int) error            { return d.socket.SetWriteBuffer(n) }
 func (d sendOnlyConn) SyscallConn() (syscall.RawConn, error) { return d.socket.SyscallConn() }
 
-// idle sends only the first packet of a handshake, from a new socket.
-func idle(target string, from net.IP) (io.Closer, error) {
+// openStalledHandshake sends only the first packet of a handshake, from a new socket.
+func openStalledHandshake(target string, from net.IP) (io.Closer, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Millisecond)
 	defer cancel()
 	return startHandshake(ctx, target, from)
@@ -167,7 +167,7 @@ func (l *rawConn) Close() error { return l.conn.CloseWithError(0, "") }
 
 // Random datagrams from many sockets must not prevent the nodes from connecting.
 func TestGarbageIsDropped(t *testing.T) {
-	p := newPair(t)
+	p := newNodePair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
@@ -183,8 +183,8 @@ func TestGarbageIsDropped(t *testing.T) {
 		}
 		_ = conn.Close()
 	}
-	p.reach(1, 2, 1)
-	p.reach(2, 1, 2)
+	p.awaitDelivery(1, 2, 1)
+	p.awaitDelivery(2, 1, 2)
 }
 
 // TestHostileInitials floods a node with distinct Initial packets from many addresses. As with forged addresses, the
@@ -194,14 +194,14 @@ func TestHostileInitials(t *testing.T) {
 	if transporttest.HostileLong() {
 		packets, duration = 3000, 10*time.Second
 	}
-	p := newPair(t)
+	p := newNodePair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
-	p.reach(1, 2, 1)
-	p.reach(2, 1, 2)
-	flood := initials(t, packets)
-	disconnects, heap := b.Metrics().Disconnects, heapNow()
+	p.awaitDelivery(1, 2, 1)
+	p.awaitDelivery(2, 1, 2)
+	flood := captureInitialPackets(t, packets)
+	disconnects, heap := b.Metrics().Disconnects, liveHeapBytes()
 
 	end := time.Now().Add(duration)
 	var sent atomic.Int64
@@ -229,10 +229,10 @@ func TestHostileInitials(t *testing.T) {
 	}
 	var worst time.Duration
 	for seq := uint64(3); time.Now().Before(end); seq++ {
-		worst = max(worst, p.reach(1, 2, seq))
+		worst = max(worst, p.awaitDelivery(1, 2, seq))
 	}
 	work.Wait()
-	growth := int64(heapNow()) - int64(heap)
+	growth := int64(liveHeapBytes()) - int64(heap)
 	m := b.Metrics()
 	if b.Retries() == 0 {
 		t.Error("the node sent no Retry")
@@ -250,8 +250,8 @@ func TestHostileInitials(t *testing.T) {
 		fmt.Sprintf("the slowest heartbeat took %v", worst.Round(10*time.Microsecond)))
 }
 
-// initials returns the first packets of count handshakes.
-func initials(t *testing.T, count int) [][]byte {
+// captureInitialPackets returns the first packets of count handshakes.
+func captureInitialPackets(t *testing.T, count int) [][]byte {
 	t.Helper()
 	sink, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {
@@ -281,7 +281,7 @@ func initials(t *testing.T, count int) [][]byte {
 }
 
 // liveHeapBytes returns the size of the heap after a garbage collection.
-func heapNow() uint64 {
+func liveHeapBytes() uint64 {
 	runtime.GC()
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)

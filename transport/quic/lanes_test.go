@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/transport/transporttest"
 )
 
-// connected opens and starts both nodes, and waits until each has received a message from the other.
-func (p *pair) connected(change func(*transport.Options)) {
+// connectNodes opens and starts both nodes, and waits until each has received a message from the other.
+func (p *nodePair) connectNodes(change func(*transport.Options)) {
 	p.t.Helper()
 	for id := 1; id <= 2; id++ {
 		options := transport.Options{
@@ -32,13 +32,13 @@ func (p *pair) connected(change func(*transport.Options)) {
 	}
 	p.start(1, p.nodes[2].Addr())
 	p.start(2, p.nodes[1].Addr())
-	p.reach(1, 2, 1)
-	p.reach(2, 1, 2)
+	p.awaitDelivery(1, 2, 1)
+	p.awaitDelivery(2, 1, 2)
 }
 
 func TestAppendsAreSpreadOverStreams(t *testing.T) {
-	p := newPair(t)
-	p.connected(func(o *transport.Options) { o.AppendStreams = 3 })
+	p := newNodePair(t)
+	p.connectNodes(func(o *transport.Options) { o.AppendStreams = 3 })
 	const appends = 2000
 	data := make([]byte, 3000)
 	go func() {
@@ -72,16 +72,16 @@ func TestAppendsAreSpreadOverStreams(t *testing.T) {
 }
 
 // The receiver blocks on a vote, which stalls the control lane's stream. Only heartbeats in datagrams get through.
-func TestHeartbeatDatagramsPassAStalledControlLane(t *testing.T) {
+func TestHeartbeatDatagramsBypassStalledControlLane(t *testing.T) {
 	for _, datagrams := range []bool{true, false} {
-		p := newPair(t)
+		p := newNodePair(t)
 		release := make(chan struct{})
 		p.stall[2] = func(m raft.Message) {
 			if m.Kind == raft.MsgVote {
 				<-release
 			}
 		}
-		p.connected(func(o *transport.Options) { o.HeartbeatDatagrams = datagrams })
+		p.connectNodes(func(o *transport.Options) { o.HeartbeatDatagrams = datagrams })
 		t.Cleanup(func() { close(release) }) // must run before Close, which waits for deliveries
 		for len(p.delivered[2]) > 0 {
 			<-p.delivered[2]
@@ -112,15 +112,15 @@ func TestHeartbeatDatagramsPassAStalledControlLane(t *testing.T) {
 
 // The peer stops reading the append stream, which fills that stream's flow-control window. The connection's window must
 // have capacity left for the other streams, so that heartbeats still arrive.
-func TestFullAppendWindowDelaysNoHeartbeat(t *testing.T) {
-	p := newPair(t)
+func TestFullAppendWindowDoesNotBlockHeartbeats(t *testing.T) {
+	p := newNodePair(t)
 	release := make(chan struct{})
 	p.stall[2] = func(m raft.Message) {
 		if m.Kind == raft.MsgAppend {
 			<-release
 		}
 	}
-	p.connected(func(o *transport.Options) { o.ReceiveWindowBytes, o.WriteTimeout = 256<<10, time.Minute })
+	p.connectNodes(func(o *transport.Options) { o.ReceiveWindowBytes, o.WriteTimeout = 256<<10, time.Minute })
 	t.Cleanup(func() { close(release) }) // must run before Close, which waits for deliveries
 	data := make([]byte, 64<<10)
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: data}}}
@@ -131,7 +131,7 @@ func TestFullAppendWindowDelaysNoHeartbeat(t *testing.T) {
 	}
 	var worst time.Duration
 	for seq := uint64(100); seq < 150; seq++ {
-		worst = max(worst, p.reach(1, 2, seq))
+		worst = max(worst, p.awaitDelivery(1, 2, seq))
 	}
 	t.Logf("the slowest of 50 heartbeats took %v while the append window was full", worst)
 }
@@ -140,7 +140,7 @@ func TestFullAppendWindowDelaysNoHeartbeat(t *testing.T) {
 // is extended by the time that the frame takes at BodyRateMin.
 func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 	const timeout = 200 * time.Millisecond
-	p := newPair(t)
+	p := newNodePair(t)
 	release := make(chan struct{})
 	unblock := sync.OnceFunc(func() { close(release) })
 	p.stall[2] = func(m raft.Message) {
@@ -148,7 +148,7 @@ func TestWriteDeadlineGrowsWithFrameSize(t *testing.T) {
 			<-release
 		}
 	}
-	p.connected(func(o *transport.Options) { o.ReceiveWindowBytes, o.WriteTimeout = 64<<10, timeout })
+	p.connectNodes(func(o *transport.Options) { o.ReceiveWindowBytes, o.WriteTimeout = 64<<10, timeout })
 	t.Cleanup(unblock) // must run before Close, which waits for deliveries
 	span := raft.Span{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryCommand, Data: make([]byte, 512<<10)}}}
 	p.nodes[1].Send(raft.Message{Kind: raft.MsgAppend, From: 1, To: 2, Term: 1, Seq: 1 << 20})

@@ -26,18 +26,18 @@ func listenUDP(t *testing.T) net.PacketConn {
 }
 
 // mtuLimitedRelay relays the datagrams between nodes 1 and 2, and drops those above a size limit.
-type narrowPath struct {
+type mtuLimitedRelay struct {
 	net.PacketConn
 	mu    sync.Mutex
 	sizes [3]map[int]int // the number of relayed datagrams, by sender and size
 }
 
-func newNarrowPath(t *testing.T, limit int, one, two string) *narrowPath {
-	p := &narrowPath{PacketConn: listenUDP(t), sizes: [3]map[int]int{1: {}, 2: {}}}
-	sender := map[string]int{one: 1, two: 2}
+func newMTULimitedRelay(t *testing.T, limit int, addr1, addr2 string) *mtuLimitedRelay {
+	p := &mtuLimitedRelay{PacketConn: listenUDP(t), sizes: [3]map[int]int{1: {}, 2: {}}}
+	sender := map[string]int{addr1: 1, addr2: 2}
 	var receiver [3]net.Addr
-	receiver[1], _ = net.ResolveUDPAddr("udp", two)
-	receiver[2], _ = net.ResolveUDPAddr("udp", one)
+	receiver[1], _ = net.ResolveUDPAddr("udp", addr2)
+	receiver[2], _ = net.ResolveUDPAddr("udp", addr1)
 	go func() {
 		for buffer := make([]byte, 1<<16); ; {
 			n, from, err := p.ReadFrom(buffer)
@@ -56,7 +56,7 @@ func newNarrowPath(t *testing.T, limit int, one, two string) *narrowPath {
 }
 
 // packetSize returns the largest packet size that a node has used at least 10 times, which excludes MTU probes.
-func (p *narrowPath) packetSize(id int) (size int) {
+func (p *mtuLimitedRelay) packetSize(id int) (size int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for n, count := range p.sizes[id] {
@@ -76,7 +76,7 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 		"Ethernet": {1472, 1400, false}, "Ethernet with fault injection": {1472, 1400, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := newPair(t)
+			p := newNodePair(t)
 			for id := 1; id <= 2; id++ {
 				o := transport.Options{
 					Self: raft.NodeID(id), Cluster: "pair", Incarnation: 1, Identity: p.ids[id], HeartbeatDatagrams: true,
@@ -91,13 +91,13 @@ func TestPacketSizeFollowsPathMTU(t *testing.T) {
 				}
 				p.nodes[id] = newTransport(t, o)
 			}
-			path := newNarrowPath(t, c.limit, p.nodes[1].Addr(), p.nodes[2].Addr())
+			path := newMTULimitedRelay(t, c.limit, p.nodes[1].Addr(), p.nodes[2].Addr())
 			p.start(1, path.LocalAddr().String())
 			p.start(2, path.LocalAddr().String())
-			p.reach(1, 2, 1)
-			p.reach(2, 1, 2)
+			p.awaitDelivery(1, 2, 1)
+			p.awaitDelivery(2, 1, 2)
 			for from := 1; from <= 2; from++ { // test both the dialing and the accepting end of the shared connection
-				to, timeout := 3-from, time.After(reachMax)
+				to, timeout := 3-from, time.After(deliveryTimeout)
 				for done := false; !done; {
 					p.nodes[from].Send(raft.Message{
 						Kind: raft.MsgAppend, From: raft.NodeID(from), To: raft.NodeID(to), Term: 1,
@@ -138,16 +138,16 @@ func (w *logWatch) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-func TestSilentPeerIsLoggedWithCausesOfQUIC(t *testing.T) {
+func TestUnresponsivePeerWarningMentionsMTU(t *testing.T) {
 	t.Parallel()
-	p, log := newPair(t), &logWatch{text: "UDP payloads of 1200 bytes (MTU)", seen: make(chan struct{})}
+	p, log := newNodePair(t), &logWatch{text: "UDP payloads of 1200 bytes (MTU)", seen: make(chan struct{})}
 	p.nodes[1] = newTransport(t, transport.Options{
 		Self: 1, Cluster: "pair", Incarnation: 1, Identity: p.ids[1], Logger: slog.New(slog.NewTextHandler(log, nil)),
 	})
 	p.start(1, listenUDP(t).LocalAddr().String())
 	select {
 	case <-log.seen:
-	case <-time.After(2 * reachMax):
+	case <-time.After(2 * deliveryTimeout):
 		t.Fatal("timed out waiting for a warning that names the MTU as a possible cause")
 	}
 }

@@ -13,7 +13,7 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := newPair(t)
+	p := newNodePair(t)
 	for id := 1; id <= 2; id++ {
 		if p.ids[id], err = authority.Issue(raft.NodeID(id)); err != nil {
 			t.Fatal(err)
@@ -22,8 +22,8 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
-	p.reach(1, 2, 1)
-	p.reach(2, 1, 2)
+	p.awaitDelivery(1, 2, 1)
+	p.awaitDelivery(2, 1, 2)
 	seq := uint64(10)
 	restart := func() (full, resumed uint64) {
 		before := p.ids[1].Handshakes()
@@ -34,8 +34,8 @@ func TestSessionResumesUnlessCertificateChanged(t *testing.T) {
 		seq += 2
 		p.open(2, seq, listen)
 		p.start(2, a.Addr())
-		took := p.reach(2, 1, seq)
-		took += p.reach(1, 2, seq+1)
+		took := p.awaitDelivery(2, 1, seq)
+		took += p.awaitDelivery(1, 2, seq+1)
 		after := p.ids[1].Handshakes()
 		full, resumed = after.Done-before.Done-(after.Resumed-before.Resumed), after.Resumed-before.Resumed
 		t.Logf("reconnected in both directions after %v, with %d full and %d resumed TLS handshakes", took, full, resumed)

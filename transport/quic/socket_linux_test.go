@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// segmentMark returns the UDP_SEGMENT control message that splits a send into datagrams of the given size.
-func segmentMark(size int) []byte {
+// segmentControlMessage returns the UDP_SEGMENT control message that splits a send into datagrams of the given size.
+func segmentControlMessage(size int) []byte {
 	mark := make([]byte, 24)
 	binary.NativeEndian.PutUint64(mark, 16+2)
 	binary.NativeEndian.PutUint32(mark[8:], unix.IPPROTO_UDP)

@@ -2,5 +2,5 @@
 
 package quic
 
-// segmentMark returns nil, because UDP segmentation offload is available only on Linux.
-func segmentMark(int) []byte { return nil }
+// segmentControlMessage returns nil, because UDP segmentation offload is available only on Linux.
+func segmentControlMessage(int) []byte { return nil }

@@ -21,7 +21,7 @@ import (
 // The socket wrapper must have all methods of *net.UDPConn that quic-go uses.
 var _ quicgo.OOBCapablePacketConn = (*socket)(nil)
 
-func open(t *testing.T) *socket {
+func openSocket(t *testing.T) *socket {
 	t.Helper()
 	s, err := listen("127.0.0.1:0")
 	if err != nil {
@@ -33,7 +33,7 @@ func open(t *testing.T) *socket {
 
 // The test sends 4 MiB with quic-go between two wrapped sockets. On Linux, their counters must show several datagrams
 // per system call, because of segmentation offload (GSO and GRO).
-func TestSegmentsAreSentTogether(t *testing.T) {
+func TestSegmentationOffloadBatchesDatagrams(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Log("segmentation offload requires Linux; expecting one datagram per call")
 	}
@@ -41,7 +41,7 @@ func TestSegmentsAreSentTogether(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	from, to := open(t), open(t)
+	from, to := openSocket(t), openSocket(t)
 	config := &quicgo.Config{MaxIncomingUniStreams: 1}
 	server := &quicgo.Transport{Conn: to}
 	client := &quicgo.Transport{Conn: from}
@@ -110,20 +110,20 @@ func TestSegmentsAreSentTogether(t *testing.T) {
 // The socket retries temporary read errors, and reads that socket.wake interrupts. It reports a timeout only if a
 // deadline set by quic-go expires. socket.again reports whether to retry a read.
 func TestTemporaryReadErrorsAreRetried(t *testing.T) {
-	s := open(t)
-	failed := func(err error) error {
+	s := openSocket(t)
+	readError := func(err error) error {
 		return &net.OpError{Op: "read", Net: "udp", Err: os.NewSyscallError("recvmsg", err)}
 	}
-	past := func() error {
+	readOnce := func() error {
 		_, _, err := s.ReadFromUDPAddrPort(make([]byte, 1))
 		return err
 	}
 	s.wake()
-	if err := past(); !s.again(err) {
+	if err := readOnce(); !s.again(err) {
 		t.Errorf("a read interrupted by wake (%v) is not retried, want a retry", err)
 	}
 	for err, want := range map[error]bool{
-		failed(syscall.EINTR): true, failed(syscall.EBADF): false, net.ErrClosed: false,
+		readError(syscall.EINTR): true, readError(syscall.EBADF): false, net.ErrClosed: false,
 	} {
 		if got := s.again(err); got != want {
 			t.Errorf("retry after the error %v: got %v, want %v", err, got, want)
@@ -132,14 +132,14 @@ func TestTemporaryReadErrorsAreRetried(t *testing.T) {
 	if err := s.SetReadDeadline(time.Unix(1, 0)); err != nil {
 		t.Fatal(err)
 	}
-	if err := past(); s.again(err) {
+	if err := readOnce(); s.again(err) {
 		t.Errorf("a read that exceeded quic-go's deadline (%v) is retried, want no retry", err)
 	}
 }
 
 // The test sends seven datagrams with one call, and reads them four at a time.
-func TestJoinedDatagramsAreSplit(t *testing.T) {
-	from, to := open(t), open(t)
+func TestCoalescedDatagramsAreSplitOnRead(t *testing.T) {
+	from, to := openSocket(t), openSocket(t)
 	address, ok := to.LocalAddr().(*net.UDPAddr)
 	if !ok {
 		t.Fatal(to.LocalAddr())
@@ -149,13 +149,13 @@ func TestJoinedDatagramsAreSplit(t *testing.T) {
 	for i := range sent {
 		sent[i] = byte(i / size)
 	}
-	if err := sendJoined(from, sent, size, address); err != nil {
+	if err := sendSegmented(from, sent, size, address); err != nil {
 		t.Fatal(err)
 	}
 	var lengths []int
 	var got []byte
 	for len(got) < len(sent) {
-		ms := messages()
+		ms := newReadBatch()
 		n, err := to.ReadBatch(ms, 0)
 		if err != nil {
 			t.Fatal(err)
@@ -177,9 +177,9 @@ func TestJoinedDatagramsAreSplit(t *testing.T) {
 	}
 }
 
-// sendJoined sends data as datagrams of one size, with a single call if the OS supports it.
-func sendJoined(s *socket, data []byte, size int, to *net.UDPAddr) error {
-	if oob := segmentMark(size); oob != nil {
+// sendSegmented sends data as datagrams of one size, with a single call if the OS supports it.
+func sendSegmented(s *socket, data []byte, size int, to *net.UDPAddr) error {
+	if oob := segmentControlMessage(size); oob != nil {
 		_, _, err := s.WriteMsgUDP(data, oob, to)
 		return err
 	}
@@ -194,9 +194,9 @@ func sendJoined(s *socket, data []byte, size int, to *net.UDPAddr) error {
 // testGate is a fault injection hook that drops or delays the datagrams in one direction.
 type testGate struct {
 	outgoing bool
-	hold     time.Duration
-	lose     atomic.Bool
-	passed   atomic.Int64
+	delay    time.Duration
+	drop     atomic.Bool
+	seen     atomic.Int64
 }
 
 func (g *testGate) Active() bool { return true }
@@ -205,14 +205,14 @@ func (g *testGate) Datagram(_ raft.NodeID, outgoing bool, _ int) (time.Duration,
 	if outgoing != g.outgoing {
 		return 0, true
 	}
-	g.passed.Add(1)
-	return g.hold, !g.lose.Load()
+	g.seen.Add(1)
+	return g.delay, !g.drop.Load()
 }
 
 func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 	for _, outgoing := range []bool{true, false} {
-		gate := &testGate{outgoing: outgoing, hold: 30 * time.Millisecond}
-		from, to := open(t), open(t)
+		gate := &testGate{outgoing: outgoing, delay: 30 * time.Millisecond}
+		from, to := openSocket(t), openSocket(t)
 		if outgoing {
 			from.gate = gate
 		} else {
@@ -233,22 +233,22 @@ func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 				t.Errorf("outgoing=%v: received %v, want one of the delayed datagrams", outgoing, data)
 			}
 		}
-		if took := time.Since(begin); took < gate.hold {
-			t.Errorf("outgoing=%v: the datagrams arrived after %v, want a delay of at least %v", outgoing, took, gate.hold)
+		if took := time.Since(begin); took < gate.delay {
+			t.Errorf("outgoing=%v: the datagrams arrived after %v, want a delay of at least %v", outgoing, took, gate.delay)
 		}
-		gate.lose.Store(true)
+		gate.drop.Store(true)
 		if _, _, err := from.WriteMsgUDP([]byte("lost"), nil, address); err != nil {
 			t.Fatal(err)
 		}
-		for !outgoing && gate.passed.Load() < 4 { // inbound datagrams are dropped during a read
+		for !outgoing && gate.seen.Load() < 4 { // inbound datagrams are dropped during a read
 			if err := to.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
 				t.Fatal(err)
 			}
-			if n, err := to.ReadBatch(messages(), 0); err == nil {
+			if n, err := to.ReadBatch(newReadBatch(), 0); err == nil {
 				t.Fatalf("%d datagrams arrived, want all dropped", n)
 			}
 		}
-		gate.lose.Store(false)
+		gate.drop.Store(false)
 		if err := to.SetReadDeadline(time.Time{}); err != nil {
 			t.Fatal(err)
 		}
@@ -262,7 +262,7 @@ func TestGateDelaysAndDropsDatagrams(t *testing.T) {
 }
 
 // newReadBatch returns buffers for reading four datagrams with ReadBatch.
-func messages() []ipv4.Message {
+func newReadBatch() []ipv4.Message {
 	ms := make([]ipv4.Message, 4)
 	for i := range ms {
 		ms[i].Buffers, ms[i].OOB = [][]byte{make([]byte, 1500)}, make([]byte, 128)
@@ -273,7 +273,7 @@ func messages() []ipv4.Message {
 // receive reads one datagram.
 func receive(t *testing.T, s *socket) []byte {
 	t.Helper()
-	ms := messages()[:1]
+	ms := newReadBatch()[:1]
 	n, err := s.ReadBatch(ms, 0)
 	if err != nil || n != 1 {
 		t.Fatalf("read %d datagrams: %v", n, err)

@@ -12,11 +12,11 @@ import (
 	"github.com/raftmark/raftmark/transport/transporttest"
 )
 
-// nowhere is an address without a listener: the discard port.
-const nowhere = "127.0.0.1:9"
+// unusedAddress is an address without a listener: the discard port.
+const unusedAddress = "127.0.0.1:9"
 
 // nodePair holds two QUIC transports. Its arrays are indexed by node ID, 1 or 2.
-type pair struct {
+type nodePair struct {
 	t         *testing.T
 	ids       [3]*identity.Identity
 	delivered [3]chan raft.Message
@@ -24,12 +24,12 @@ type pair struct {
 	stall     [3]func(raft.Message) // optional hook that can block a delivery
 }
 
-func newPair(t *testing.T) *pair {
+func newNodePair(t *testing.T) *nodePair {
 	authority, err := identity.NewAuthority("pair")
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &pair{t: t}
+	p := &nodePair{t: t}
 	for i := 1; i <= 2; i++ {
 		if p.ids[i], err = authority.Issue(raft.NodeID(i)); err != nil {
 			t.Fatal(err)
@@ -40,7 +40,7 @@ func newPair(t *testing.T) *pair {
 }
 
 // open creates the transport of a node, without starting it.
-func (p *pair) open(id int, incarnation uint64, listen string) *quic.Transport {
+func (p *nodePair) open(id int, incarnation uint64, listen string) *quic.Transport {
 	p.t.Helper()
 	node, err := quic.New(transport.Options{
 		Self: raft.NodeID(id), Cluster: "pair", Incarnation: incarnation, Listen: listen, Identity: p.ids[id],
@@ -55,7 +55,7 @@ func (p *pair) open(id int, incarnation uint64, listen string) *quic.Transport {
 }
 
 // start starts a node, with peer as the address of the other node.
-func (p *pair) start(id int, peer string) {
+func (p *nodePair) start(id int, peer string) {
 	p.t.Helper()
 	if err := p.nodes[id].SetPeers(map[raft.NodeID]string{raft.NodeID(3 - id): peer}, 0); err != nil {
 		p.t.Fatal(err)
@@ -73,14 +73,14 @@ func (p *pair) start(id int, peer string) {
 
 // deliveryTimeout is half of the nodes' DeadPeerTimeout. A delivery within this time therefore did not depend on dead
 // peer detection, even on a busy host.
-const reachMax = 15 * time.Second
+const deliveryTimeout = 15 * time.Second
 
 // awaitDelivery sends heartbeats every few milliseconds until one with the given seq arrives, and returns the elapsed
 // time.
-func (p *pair) reach(from, to int, seq uint64) time.Duration {
+func (p *nodePair) awaitDelivery(from, to int, seq uint64) time.Duration {
 	p.t.Helper()
 	begin := time.Now()
-	for time.Since(begin) < reachMax {
+	for time.Since(begin) < deliveryTimeout {
 		p.nodes[from].Send(raft.Message{
 			Kind: raft.MsgHeartbeat, From: raft.NodeID(from), To: raft.NodeID(to), Seq: seq, Term: 1 << 40, Commit: 1 << 40,
 		})
@@ -97,34 +97,34 @@ func (p *pair) reach(from, to int, seq uint64) time.Duration {
 }
 
 func TestCrashedNodeIsReachedAgainWhenItDials(t *testing.T) {
-	p := newPair(t)
+	p := newNodePair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
-	p.reach(1, 2, 1)
-	p.reach(2, 1, 2)
-	if err := b.Vanish(); err != nil {
+	p.awaitDelivery(1, 2, 1)
+	p.awaitDelivery(2, 1, 2)
+	if err := b.SimulateCrash(); err != nil {
 		t.Fatal(err)
 	}
 	p.open(2, 2, b.Addr())
 	p.start(2, a.Addr())
-	towards := p.reach(2, 1, 3)
-	took := p.reach(1, 2, 4)
-	t.Logf("a message from the restarted node arrived after %v, and a message to it after another %v", towards, took)
+	inboundDelay := p.awaitDelivery(2, 1, 3)
+	took := p.awaitDelivery(1, 2, 4)
+	t.Logf("a message from the restarted node arrived after %v, and a message to it after another %v", inboundDelay, took)
 }
 
 func TestCrashedNodeIsReachedAgainByStatelessReset(t *testing.T) {
-	p := newPair(t)
+	p := newNodePair(t)
 	a, b := p.open(1, 1, ""), p.open(2, 1, "")
 	p.start(1, b.Addr())
 	p.start(2, a.Addr())
-	p.reach(1, 2, 1)
-	if err := b.Vanish(); err != nil {
+	p.awaitDelivery(1, 2, 1)
+	if err := b.SimulateCrash(); err != nil {
 		t.Fatal(err)
 	}
 	p.open(2, 2, b.Addr())
-	p.start(2, nowhere) // node 2 must not announce its restart by dialing
-	t.Logf("a message reached the restarted node after %v", p.reach(1, 2, 2))
+	p.start(2, unusedAddress) // node 2 must not announce its restart by dialing
+	t.Logf("a message reached the restarted node after %v", p.awaitDelivery(1, 2, 2))
 }
 
 func TestIdentityIsRequired(t *testing.T) {

@@ -10,13 +10,13 @@ func TestBytesAreCountedBeforeThePeerReadsThem(t *testing.T) {
 		"Write":        func(s *socket) { _, _ = s.Write([]byte("abc")) },
 		"writeBuffers": func(s *socket) { _, _ = s.writeBuffers(&net.Buffers{[]byte("ab"), []byte("c")}) },
 	} {
-		near, far := net.Pipe()
-		s := &socket{Conn: near, all: &sockets{}}
+		local, remote := net.Pipe()
+		s := &socket{Conn: local, all: &sockets{}}
 		go write(s)
-		_, err := far.Read(make([]byte, 1)) // the write has not returned yet
+		_, err := remote.Read(make([]byte, 1)) // the write has not returned yet
 		if got := s.all.metrics(); err != nil || got.Sends != 1 || got.SendBytes != 3 {
 			t.Errorf("%s: got %+v, %v, want 1 send of 3 bytes", name, got, err)
 		}
-		_ = far.Close()
+		_ = remote.Close()
 	}
 }

@@ -18,12 +18,12 @@ import (
 func TestHostile(t *testing.T) {
 	transporttest.RunHostile(t, newNetwork, transporttest.Config{
 		Secure: true, Proxy: transporttest.ProxyTCP,
-		Hostile: &transporttest.Hostile{Name: "tls", Protocol: "raftmark/1", Knock: dialTLS, Idle: idle},
+		Hostile: &transporttest.Hostile{Name: "tls", Protocol: "raftmark/1", Knock: dialTLS, Idle: openIdleConnection},
 	})
 }
 
-// idle opens a connection and sends nothing.
-func idle(target string, from net.IP) (io.Closer, error) { return dial(target, from) }
+// openIdleConnection opens a connection and sends nothing.
+func openIdleConnection(target string, from net.IP) (io.Closer, error) { return dial(target, from) }
 
 func dial(target string, from net.IP) (net.Conn, error) {
 	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: from}, Timeout: 5 * time.Second}

@@ -87,10 +87,10 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 	shortTimeout, longTimeout := start(200*time.Millisecond), start(time.Minute)
 	good := wire.Hello{Head: wire.OwnHead(), From: 2, To: 1, Incarnation: 1, Cluster: "c"}
 	hello := slices.Clip(wire.AppendFrame(nil, wire.KindHello, good.Append(nil)))
-	later := good
-	later.Head = wire.Head{Protocol: wire.ProtocolVersion + 2, ProtocolMin: wire.ProtocolVersion + 1}
-	agreed := wire.Welcome{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
-	cutOff := []byte{wire.ProtocolVersion}
+	newerVersion := good
+	newerVersion.Head = wire.Head{Protocol: wire.ProtocolVersion + 2, ProtocolMin: wire.ProtocolVersion + 1}
+	handshakeReply := wire.Welcome{Head: wire.OwnHead(), Node: 2, Cluster: "c"}
+	truncatedReply := []byte{wire.ProtocolVersion}
 	huge := wire.AppendFrame(nil, wire.KindMessages, nil)
 	huge[7] = 0xff
 	for name, c := range map[string]struct {
@@ -101,11 +101,12 @@ func TestInvalidBytesCloseConnection(t *testing.T) {
 		"no data":                       {nil, transport.RefusedTimeout},
 		"truncated handshake":           {hello[:20], transport.RefusedTimeout},
 		"messages before the handshake": {wire.AppendFrame(nil, wire.KindMessages, nil), transport.RefusedMalformed},
-		"newer protocol version":        {wire.AppendFrame(nil, wire.KindHello, later.Append(nil)), transport.RefusedVersion},
-		"two handshakes":                {append(append([]byte{}, hello...), hello...), transport.RefusedMalformed},
-		"unexpected reply": {wire.AppendFrame(hello, wire.KindWelcome, agreed.Append(nil)),
+		"newer protocol version": {wire.AppendFrame(nil, wire.KindHello, newerVersion.Append(nil)),
+			transport.RefusedVersion},
+		"two handshakes": {append(append([]byte{}, hello...), hello...), transport.RefusedMalformed},
+		"unexpected reply": {wire.AppendFrame(hello, wire.KindWelcome, handshakeReply.Append(nil)),
 			transport.RefusedMalformed},
-		"truncated refusal": {wire.AppendFrame(hello, wire.KindWelcome, cutOff), transport.RefusedMalformed},
+		"truncated refusal": {wire.AppendFrame(hello, wire.KindWelcome, truncatedReply), transport.RefusedMalformed},
 		"bad message": {wire.AppendFrame(hello, wire.KindMessages, []byte{1, 2, 3}),
 			transport.RefusedMalformed},
 		"oversized frame": {append(append([]byte{}, hello...), huge...), transport.RefusedMalformed},

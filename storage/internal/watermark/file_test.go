@@ -76,9 +76,9 @@ func TestTornSlotFallsBackToPreviousMark(t *testing.T) {
 }
 
 func TestUnusableFileIsRejected(t *testing.T) {
-	later := testSlots(7, 8, 9)
-	later[8] = version + 1
-	binary.LittleEndian.PutUint32(later[markCRCOffset:], crc32.Checksum(later[:markCRCOffset], castagnoli))
+	newerVersion := testSlots(7, 8, 9)
+	newerVersion[8] = version + 1
+	binary.LittleEndian.PutUint32(newerVersion[markCRCOffset:], crc32.Checksum(newerVersion[:markCRCOffset], castagnoli))
 	for name, c := range map[string]struct {
 		raw  []byte
 		want error
@@ -87,7 +87,7 @@ func TestUnusableFileIsRejected(t *testing.T) {
 		"truncated":         {testSlots(7, 8, 9)[:fileBytes-1], storage.ErrCorrupt},
 		"zeros":             {make([]byte, fileBytes), storage.ErrCorrupt},
 		"all slots corrupt": {bytes.Repeat([]byte("x"), fileBytes), storage.ErrCorrupt},
-		"newer version":     {later, storage.ErrFormat},
+		"newer version":     {newerVersion, storage.ErrFormat},
 	} {
 		if w, err := readFile(vfs.NewMemFile(c.raw)); !errors.Is(err, c.want) {
 			t.Errorf("%s: got mark %+v and error %v, want error %v", name, w.newest, err, c.want)

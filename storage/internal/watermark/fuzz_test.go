@@ -21,10 +21,10 @@ func FuzzMark(f *testing.F) {
 		copy(src, raw)
 		for range 2 {
 			if m, err := openMark(src); err == nil {
-				again := bytes.Clone(src)
-				m.put(again)
-				if !bytes.Equal(again, src) {
-					t.Errorf("%+v was decoded from % x, but encodes to % x", m, src, again)
+				reencoded := bytes.Clone(src)
+				m.put(reencoded)
+				if !bytes.Equal(reencoded, src) {
+					t.Errorf("%+v was decoded from % x, but encodes to % x", m, src, reencoded)
 				}
 			}
 			binary.LittleEndian.PutUint32(src[markCRCOffset:], crc32.Checksum(src[:markCRCOffset], castagnoli))

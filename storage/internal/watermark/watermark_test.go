@@ -41,13 +41,13 @@ func (f *blockingFile) SyncData() error {
 func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fs := vfs.NewCrashableMem()
-		held := &blockingFS{FS: fs, gate: make(chan struct{}, 1)}
-		w := openTest(t, held)
+		blocking := &blockingFS{FS: fs, gate: make(chan struct{}, 1)}
+		w := openTest(t, blocking)
 		seq := uint64(0)
 		for round := range 20 {
 			synctest.Wait()
 			durable := seq
-			held.gate <- struct{}{}
+			blocking.gate <- struct{}{}
 			for range 5 {
 				seq++
 				if err := w.Note(testMark(seq), false); err != nil {
@@ -65,7 +65,7 @@ func TestSyncedAndSyncingSlotsAreNotOverwritten(t *testing.T) {
 				t.Errorf("round %d: after a power loss, the newest mark has sequence number %d (error %v), want at least %d",
 					round, m.Seq, err, durable)
 			}
-			<-held.gate
+			<-blocking.gate
 		}
 		last := testMark(seq + 1)
 		if err := w.Close(&last); err != nil {

@@ -6,19 +6,21 @@ import (
 	"time"
 )
 
-// TestFirstAnswerTakesARoundTrip uses a path whose round-trip time exceeds the timeout. The replies to the probes start
-// late and then arrive regularly, so Watch must keep the connection open. Once the replies stop, Watch must close the
-// connection after the timeout, without an extra round trip. Looks is the number of checks per timeout.
-func TestFirstAnswerTakesARoundTrip(t *testing.T) {
+// TestWatchAllowsExtraRoundTripOnlyForFirstReply uses a path whose round-trip time exceeds the timeout. The replies to
+// the probes start late and then arrive regularly, so Watch must keep the connection open. Once the replies stop, Watch
+// must close the connection after the timeout, without an extra round trip. Looks is the number of checks per timeout.
+func TestWatchAllowsExtraRoundTripOnlyForFirstReply(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		const timeout, roundTrip, alive = 500 * time.Millisecond, 800 * time.Millisecond, 5 * time.Second
+		const timeout, roundTrip, lastReplyAt = 500 * time.Millisecond, 800 * time.Millisecond, 5 * time.Second
 		begin := time.Now()
-		answers := func() uint64 { return uint64(max(0, min(time.Since(begin), alive)-roundTrip) / (timeout / Looks)) }
-		ended := make(chan time.Duration)
-		defer Watch(timeout, roundTrip, Looks, answers, func() { ended <- time.Since(begin) })()
-		if at := <-ended; at < alive || at > alive+timeout+timeout/Looks {
+		replyCount := func() uint64 {
+			return uint64(max(0, min(time.Since(begin), lastReplyAt)-roundTrip) / (timeout / Looks))
+		}
+		closedAt := make(chan time.Duration)
+		defer Watch(timeout, roundTrip, Looks, replyCount, func() { closedAt <- time.Since(begin) })()
+		if at := <-closedAt; at < lastReplyAt || at > lastReplyAt+timeout+timeout/Looks {
 			t.Errorf("the connection was closed at %v, want it closed about one timeout (%v) after the last reply at %v", at,
-				timeout, alive)
+				timeout, lastReplyAt)
 		}
 	})
 }
