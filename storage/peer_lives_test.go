@@ -87,7 +87,7 @@ func TestRolledBackPeerIsRefused(t *testing.T) {
 	const incarnations = 6
 	failure := NewFailure("peers", slog.New(slog.DiscardHandler))
 	original := consecutiveIncarnations(firstIncarnation(9), incarnations) // original[i] has incarnation i+1
-	for seen := range original {                                           // the newest incarnation that this node has seen
+	for seen := range original {                                           // the newest incarnation seen by this node
 		for target := range original { // the incarnation that the peer is rolled back to
 			now := consecutiveIncarnations(original[target], PreviousMax+incarnations+2)[1:] // these have new nonces
 			for i, inc := range now {

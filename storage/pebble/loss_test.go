@@ -311,7 +311,7 @@ func TestWatermarkFromAnotherHistoryIsRefused(t *testing.T) {
 	}
 }
 
-// TestReopenWithOtherSyncMode reopens a log that was written with SyncFsync with SyncNone, and the reverse. With
+// TestReopenWithOtherSyncMode switches a log between SyncFsync and SyncNone across restarts. With
 // SyncNone, the watermark covers only the data that was durable at Open or Close.
 func TestReopenWithOtherSyncMode(t *testing.T) {
 	fsync, none := testOptions("/node"), testOptions("/node")

@@ -61,7 +61,8 @@ func TestTablesMissingFromManifestAreSalvaged(t *testing.T) {
 		salvageDirs, _ := fs.List("/kv/salvage")
 		if !saved || len(names) != 2 || len(salvageDirs) != min(round, watermark.SalvagesMax) ||
 			!strings.Contains(out.String(), salvageDir) {
-			t.Fatalf("round %d: got salvage directories %q with new files %q; want the table and manifest saved and logged:\n%s", round, salvageDirs, names, &out)
+			t.Fatalf("round %d: salvage directories %q, new files %q; want the table and manifest saved and logged:\n%s", round,
+				salvageDirs, names, &out)
 		}
 		out.Reset()
 		withStore(func(*pebble.DB) error { return nil })
