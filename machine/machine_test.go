@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// words is a state that records all applied commands.
+// words is a test state machine that records all applied commands.
 type words struct{ all []string }
 
 func (w *words) Apply(command []byte) []byte {
@@ -61,11 +61,12 @@ func apply(t *testing.T, m *machine.Machine, commands ...string) [][]byte {
 	return results[1:]
 }
 
+// expect checks the applied index of m and the commands in its state.
 func expect(t *testing.T, m *machine.Machine, w *words, index raft.Index, state string) {
 	t.Helper()
 	applied, err := m.Applied()
 	if got := strings.Join(w.all, " "); err != nil || applied != index || got != state {
-		t.Errorf("got %q at index %d, %v, want %q at index %d", got, applied, err, state, index)
+		t.Errorf("got state %q at index %d (error %v), want state %q at index %d", got, applied, err, state, index)
 	}
 }
 
@@ -90,7 +91,7 @@ func TestPersistedStateSurvivesRestart(t *testing.T) {
 	expect(t, m, w, 5, "a b later")
 }
 
-// last is a state that stores only the last command. Its Save returns a slice that aliases the live state.
+// last is a test state machine that stores only the last command. Its Save returns a slice that aliases the live state.
 type last struct{ text [1]byte }
 
 func (l *last) Apply(command []byte) []byte { copy(l.text[:], command); return nil }
@@ -113,7 +114,8 @@ func TestViewIsUnaffectedByLaterApply(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := machine.Open(dir, state); err != nil || state.text != [1]byte{'a'} {
-		t.Errorf("got %q, %v, want a", state.text, err)
+		t.Errorf("after reopening: got state %q (error %v), want \"a\", the state at the time of the snapshot", state.text,
+			err)
 	}
 }
 
@@ -122,7 +124,7 @@ func TestRestoreIsAtomicAndDurable(t *testing.T) {
 	m, w := open(t, dir)
 	apply(t, m, "old")
 	if err := m.Restore(9, strings.NewReader("new ?")); err == nil {
-		t.Error("Restore of a state that Load rejects succeeded")
+		t.Error("Restore succeeded, although Load rejects the snapshot")
 	}
 	if err := m.Restore(9, io.MultiReader(strings.NewReader("half"), failingReader{})); !errors.Is(err, io.ErrClosedPipe) {
 		t.Errorf("Restore from a failing reader: got %v, want %v", err, io.ErrClosedPipe)
@@ -174,6 +176,6 @@ func TestOpenDetectsEveryCorruption(t *testing.T) {
 
 func TestOpenRejectsEmptyDir(t *testing.T) {
 	if _, err := machine.Open("", &words{}); err == nil || !strings.Contains(err.Error(), `dir = ""`) {
-		t.Errorf("got %v, want it to name dir", err)
+		t.Errorf("got error %v, want an error that names the empty dir argument", err)
 	}
 }

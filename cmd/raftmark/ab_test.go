@@ -45,12 +45,14 @@ func TestABExitCodes(t *testing.T) {
 	} {
 		plain, bisect := exit.Of((&abFlags{}).exitError(c.err)), exit.Of((&abFlags{bisect: true}).exitError(c.err))
 		if plain != c.plain || bisect != c.bisect {
-			t.Errorf("%v: got %d and %d, want %d and %d", c.err, plain, bisect, c.plain, c.bisect)
+			t.Errorf("%v: got exit codes %d without and %d with --bisect, want %d and %d", c.err, plain, bisect, c.plain,
+				c.bisect)
 		}
 	}
 }
 
-// The budget allows one block, so only the mechanics are tested: real nodes yield every metric.
+// The time budget allows only one block of rounds, which is too short for a verdict. The test therefore checks only
+// that ab measures every metric on real nodes.
 func TestABComparesRealClusters(t *testing.T) {
 	t.Parallel()
 	dir, scenario := t.TempDir(), filepath.Join(t.TempDir(), "toy.yaml")
@@ -65,7 +67,8 @@ func TestABComparesRealClusters(t *testing.T) {
 	data, err := os.ReadFile(filepath.Join(dir, report.ReportFile))
 	if err := errors.Join(err, json.Unmarshal(data, &got)); err != nil || got.Error != "" || got.Blocks == 0 ||
 		code != int(exit.Of(abOutcomeError(got.Outcome))) {
-		t.Fatalf("exit code %d, %v\n%s%s", code, err, stdout, stderr)
+		t.Fatalf("got exit code %d and read error %v, want a complete report that matches the exit code\n%s%s", code, err,
+			stdout, stderr)
 	}
 	for _, m := range got.Metrics {
 		counted := m.Name == ab.Messages || m.Name == ab.NetworkBytes || m.Name == ab.DiskUse ||

@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// initEnv makes the test binary act as the init process. That needs a separate process, because it reaps all children,
-// including those of other tests.
+// initEnv makes the test binary act as an init process (PID 1). An init process reaps all of its children, including
+// those of other tests, so it must run as a separate process.
 const initEnv = "RAFTMARK_TEST_WAITS"
 
 func TestWaitAsFirst(t *testing.T) {
@@ -36,7 +36,7 @@ func TestWaitAsFirst(t *testing.T) {
 	line, err := bufio.NewReader(stdout).ReadString('\n')
 	orphan := strings.TrimSpace(line)
 	if err != nil || orphan == "" {
-		t.Fatalf("no orphan: %q, %v", line, err)
+		t.Fatalf("reading the orphan's PID: got %q, error %v", line, err)
 	}
 	for end := time.Now().Add(time.Minute); ; time.Sleep(time.Millisecond) {
 		if _, err := os.Stat("/proc/" + orphan); errors.Is(err, os.ErrNotExist) {
@@ -50,7 +50,7 @@ func TestWaitAsFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := child.Wait(); err != nil {
-		t.Errorf("exit after SIGTERM: %v", err)
+		t.Errorf("after SIGTERM: the init process failed with %v, want exit code 0", err)
 	}
 }
 

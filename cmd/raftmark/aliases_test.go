@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// TestHelpAndDocsUseOneSpellingPerFlag looks for the aliases in the help of every command and in every document.
+// TestHelpAndDocsUseOneSpellingPerFlag checks that no help text or document uses a flag's alias instead of its
+// preferred name.
 func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
 	preferred := map[string]string{}
 	for _, a := range flagAliases() {
@@ -16,7 +17,7 @@ func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
 	check := func(place, text string) {
 		for line := range strings.Lines(text) {
 			if words := strings.Fields(line); len(words) > 1 && words[0] == "$" && foreign[words[1]] {
-				continue // such as kubectl wait --for
+				continue // the flags belong to another program, as in kubectl wait --for
 			}
 			for _, found := range flag.FindAllString(line, -1) {
 				if want := preferred[found]; want != "" {

@@ -45,7 +45,8 @@ func TestABudgetBelowOneRoundGetsANote(t *testing.T) {
 		s.Budget = bench.Duration(budget)
 		err = f.overrideBudget(&cobra.Command{}, "s.yaml", &s)
 		if err != nil || len(f.notes) != notes || s.Planned() < 2*time.Minute {
-			t.Errorf("budget %v: got %q, %v planned, %v; want %d notes", budget, f.notes, s.Planned(), err, notes)
+			t.Errorf("budget %v: got notes %q, planned duration %v, error %v; want %d notes and at least 2m planned", budget,
+				f.notes, s.Planned(), err, notes)
 		}
 	}
 }

@@ -22,7 +22,7 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 // golden file.
 func TestElectionStudyIsDeterministic(t *testing.T) {
 	if race.Enabled {
-		t.Skip("too slow with the race detector, which covers the workers in package election")
+		t.Skip("too slow with the race detector; the tests of package election check the workers for races")
 	}
 	var dirs []string
 	var headline string
@@ -37,7 +37,7 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 		}
 		render := reports.Render
 		if workers > 1 {
-			render = reports.RenderVectors // no PNG chart is compared
+			render = reports.RenderVectors // skip the PNG charts, which the test does not compare
 		}
 		rendered, err := render(dir)
 		if err != nil {
@@ -53,7 +53,7 @@ func TestElectionStudyIsDeterministic(t *testing.T) {
 	} {
 		first, second := readFile(t, filepath.Join(dirs[0], name)), readFile(t, filepath.Join(dirs[1], name))
 		if len(first) == 0 || !bytes.Equal(first, second) {
-			t.Errorf("%s: differs, or is empty", name)
+			t.Errorf("%s is empty, or differs between the two runs", name)
 		}
 	}
 	golden := filepath.Join("testdata", "elections.golden.txt")

@@ -53,7 +53,7 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 	}
 }
 
-// The scenario sets its own delay and loss.
+// The built-in scenario "network" sets a link delay and loss. A link profile replaces both.
 func TestAProfileReplacesTheLinkOfAScenario(t *testing.T) {
 	f := benchFlags{axes: []string{"link.loss=0", "link.profile=ocean"}}
 	s, err := f.scenario(&cobra.Command{}, "network")
@@ -65,10 +65,12 @@ func TestAProfileReplacesTheLinkOfAScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, want := arms[0].Scenario.Link.String(), "ocean, delay 65ms, jitter 1ms"; got != want {
-		t.Errorf("got a link with %s, want %s", got, want)
+		t.Errorf("link settings: got %s, want %s", got, want)
 	}
 }
 
+// The network lab runs the nodes in Linux network namespaces, where it can drop real packets. -L loss uses the lab if
+// it is available, and otherwise prints a note.
 func TestTheLossAxisPrefersTheLab(t *testing.T) {
 	for _, c := range []struct {
 		f               benchFlags
@@ -89,11 +91,13 @@ func TestTheLossAxisPrefersTheLab(t *testing.T) {
 		}
 		if s.Placement != c.placement || !strings.Contains(notes, c.note) || (notes == "") != (c.note == "") ||
 			len(arms) != 2 || arms[0].Scenario.Link.Loss != 0 || arms[1].Scenario.Link.Loss != .01 {
-			t.Errorf("%v, lab %v: got placement %s, notes %q, arms %+v", c.f.axes, c.lab, s.Placement, notes, arms)
+			t.Errorf("axes %v, network lab error %v: got placement %s, notes %q, arms %+v", c.f.axes, c.lab, s.Placement, notes,
+				arms)
 		}
 	}
 }
 
+// If a system file defines a variable named loss, -L loss sets that variable instead of the packet loss.
 func TestAVariableNamedLossTakesPrecedence(t *testing.T) {
 	const file = "version: 1\nname: own\nvars: {%[1]s: x}\nports: [client]\nstart: server {{%[1]s}}\n" +
 		"write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
@@ -114,11 +118,11 @@ func TestAVariableNamedLossTakesPrecedence(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		arms, _ := bench.Arms(s) // scenario has checked them
+		arms, _ := bench.Arms(s) // f.scenario has already validated the arms
 		last := arms[len(arms)-1]
 		got := fmt.Sprintf("%s: %s, %v", last.Name, last.Scenario.Vars["loss"], last.Scenario.Link.Loss)
 		if got != c.want || bench.NeedsLab(s) != c.lab {
-			t.Errorf("%+v: got %q, in the lab: %v", c, got, bench.NeedsLab(s))
+			t.Errorf("case %+v: got last arm %q, needs the network lab: %v", c, got, bench.NeedsLab(s))
 		}
 	}
 }
@@ -127,10 +131,11 @@ func TestNoFaultsRemovesTheTrials(t *testing.T) {
 	f := benchFlags{noFaults: true}
 	s, err := f.scenario(&cobra.Command{}, "leader-disk-slow")
 	if err != nil || len(s.Faults) > 0 || len(f.notes) > 0 {
-		t.Errorf("got faults %v, notes %q, %v; want none", s.Faults, f.notes, err)
+		t.Errorf("got faults %v, notes %q, error %v; want no faults, notes or error", s.Faults, f.notes, err)
 	}
 }
 
+// An axis is checked for an effect only after all -L flags have been applied to the scenario.
 func TestOneFlagCanGiveAnotherAnEffect(t *testing.T) {
 	for name, axes := range map[string][]string{
 		"quick":      {"keys=10,20", "key_dist=uniform"},
@@ -149,7 +154,7 @@ func TestScenarioIsValidatedWithItsFlags(t *testing.T) {
 	const sequential = "load: {key_dist: sequential, keys: 500}"
 	const elections = "axes: {election: [1s..2s/10ms, 1s..2s/20ms, 2s..3s/10ms]}"
 	for _, c := range []struct {
-		scenario, flags string // a name, or the text of a file
+		scenario, flags string // scenario is the name of a built-in scenario, or the text of a scenario file
 		code            exit.Code
 		substr          []string
 	}{

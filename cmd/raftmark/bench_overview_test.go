@@ -18,6 +18,8 @@ import (
 	"github.com/raftmark/raftmark/internal/finding"
 )
 
+// bench overview runs a fixed sequence of scenarios, called parts. Each case injects an event into one part, and
+// checks which scenarios run and the exit code. The knee is the maximum sustainable throughput.
 func TestOverviewRunsItsParts(t *testing.T) {
 	const all = "standard throughput batching-pipelining failover-loaded@6300/s"
 	for _, c := range []struct {
@@ -70,7 +72,8 @@ func TestOverviewRunsItsParts(t *testing.T) {
 		err := cmd.ExecuteContext(ctx)
 		cancel()
 		if got := strings.Join(ran, " "); got != c.ran || exit.Of(err) != c.code {
-			t.Errorf("%s: ran %q with exit code %d (%v), want %q and %d", c.event, got, exit.Of(err), err, c.ran, c.code)
+			t.Errorf("event %s: ran the scenarios %q with exit code %d (error %v), want the scenarios %q and exit code %d",
+				c.event, got, exit.Of(err), err, c.ran, c.code)
 		}
 		if want := "report: " + filepath.Join(dir, "report", "index.html") + "\n"; !strings.HasSuffix(out.String(), want) {
 			t.Errorf("%s: got %q, want it to end with %q", c.event, out.String(), want)
@@ -84,7 +87,8 @@ func TestOverviewPlan(t *testing.T) {
 	wantRun(t, 2, "its parts are standard, throughput", "list", "scenarios", "overview")
 }
 
-// Advice must work for make bench too, which has few flags. The listed codes cannot occur there.
+// make bench runs the overview command, which accepts few flags, so the advice of a finding must name only those flags.
+// Findings that cannot occur in an overview are exempt.
 func TestAdviceNamesNoFlagThatTheOverviewRejects(t *testing.T) {
 	flags := newOverviewCommand(nil, nil).Flags()
 	for _, kind := range finding.Catalog() {
@@ -92,7 +96,7 @@ func TestAdviceNamesNoFlagThatTheOverviewRejects(t *testing.T) {
 			kind.Code == finding.SafetyUntested
 		for _, flag := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(kind.Advice+finding.AdviceOverload, -1) {
 			if !elsewhere && flags.Lookup(flag[1]) == nil {
-				t.Errorf("%s: the advice names %s", kind.Code, flag[0])
+				t.Errorf("the advice for finding %s names the flag %s, which the overview command rejects", kind.Code, flag[0])
 			}
 		}
 	}

@@ -42,7 +42,7 @@ func TestCertificateLifecycle(t *testing.T) {
 	certs(exit.UsageError, "client \"a b\"", "issue", "--client", "a b")
 	certs(exit.UsageError, "no certificate to renew", "renew", "9")
 	if key() != first {
-		t.Error("the authority was replaced")
+		t.Error("the key of the certificate authority was replaced")
 	}
 	certs(exit.OK, "raftmark://orders/peer/2", "renew", "2")
 	if output := certs(exit.OK, "revoked", "revoke", "2"); strings.Count(output, "revoked\n") != 2 {
@@ -61,7 +61,7 @@ func TestCertificateLifecycle(t *testing.T) {
 	certs(exit.OK, "raftmark://orders/peer/2", "renew", "2")
 	shown := certs(exit.OK, "cluster orders, 2 revoked", "show")
 	if lines := strings.Split(shown, "\n"); len(lines) != 7 || strings.Count(shown, " ok ") != 4 {
-		t.Errorf("show printed\n%s\nwant an authority, two nodes and a client, all ok", shown)
+		t.Errorf("show printed\n%s\nwant the certificates of the CA, two nodes and a client, each with status ok", shown)
 	}
 	certs(exit.RunError, "belong to cluster", "--cluster", "another")
 	checkRevokeArguments(t, dir, certs)
@@ -74,7 +74,7 @@ func TestCertificateLifecycle(t *testing.T) {
 	}
 }
 
-// checkRevokeArguments checks revoke with numeric and mistyped arguments. The authority in dir has been rotated.
+// checkRevokeArguments checks certs revoke with numeric and mistyped arguments. The CA in dir must have been rotated.
 func checkRevokeArguments(t *testing.T, dir string, certs func(exit.Code, string, ...string) string) {
 	t.Helper()
 	list := func() string {
@@ -108,8 +108,8 @@ func checkRevokeArguments(t *testing.T, dir string, certs func(exit.Code, string
 	}
 	_, line, _ := strings.Cut(string(issued), "/authority ")
 	if fields = strings.Fields(line); len(fields) == 0 {
-		t.Fatalf("issued.txt lists no authority:\n%s", issued)
+		t.Fatalf("issued.txt lists no CA certificate:\n%s", issued)
 	}
-	certs(exit.OK, fields[0]+": revoked", "revoke", fields[0]) // the authority from before the rotation
+	certs(exit.OK, fields[0]+": revoked", "revoke", fields[0]) // the CA certificate from before the rotation
 	certs(exit.OK, ": revoked", "revoke", "sha256:"+strings.Repeat("ab", 32))
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// A published result has no histories by default, so its safety cannot be checked again.
+// By default, publish omits the client histories of a result, so check cannot verify the result's safety.
 func TestCheckReportsUnpublishedHistories(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "result")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50, SteadyS: 1}); err != nil {
@@ -23,7 +23,7 @@ func TestCheckReportsUnpublishedHistories(t *testing.T) {
 	wantRun(t, int(exit.CannotResolve), "were not published", "check", dir)
 }
 
-// Packed, published histories give the same verdict as the originals.
+// Client histories that were published and compressed (--pack) give the same verdict as the originals.
 func TestCheckVerifiesPublishedHistories(t *testing.T) {
 	race.SkipSequential(t)
 	dir, site := filepath.Join(t.TempDir(), "one"), filepath.Join(t.TempDir(), "site")

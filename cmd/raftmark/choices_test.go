@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// The text flags for which choicesOf finds nothing. Those in ownParser have choices that their parser accepts in any
-// letter case.
+// These are the string flags for which choicesOf finds no allowed values. The flags in ownParser have a custom parser
+// that accepts their values in any letter case. The flags in freeText accept arbitrary text.
 const (
 	ownParser = "axis ignore max-regression mix only pauses payload rate script set system " +
 		"threshold what-if without workload"
@@ -30,13 +30,14 @@ func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
 			}
 			names := choicesOf(f)
 			if names == nil && !slices.Contains(listed, f.Name) {
-				t.Errorf("%s --%s has no choices: list them in its help, or list the flag in this test",
+				t.Errorf("%s --%s has no allowed values: list them in the flag's help, or add the flag to freeText",
 					cmd.CommandPath(), f.Name)
 			}
 			for _, name := range names {
 				for _, given := range []string{strings.ToUpper(name), strings.ToLower(name)} {
 					if err := f.Value.Set(given); err != nil || f.Value.String() != name {
-						t.Errorf("%s --%s %s: got %s and %v, want %s", cmd.CommandPath(), f.Name, given, f.Value, err, name)
+						t.Errorf("%s --%s %s: got value %s and error %v, want value %s", cmd.CommandPath(), f.Name, given, f.Value, err,
+							name)
 					}
 				}
 			}
@@ -58,7 +59,7 @@ func TestCapitalsGiveTheSameOutput(t *testing.T) {
 	} {
 		run := func(command string) string {
 			args := strings.Fields(command)
-			if args[0] == "bench" { // the default name contains the time
+			if args[0] == "bench" { // set the output directory, because its default name contains the current time
 				args = append(args, "-o", out)
 			}
 			return wantRun(t, 0, "", args...)

@@ -14,7 +14,8 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
-// A cluster starts with its saved settings. A flag replaces one permanently, but only if the nodes accept it.
+// A cluster restarts with its saved settings. A flag permanently replaces a saved setting, but only if the nodes start
+// successfully with the new value.
 func TestClusterRemembersItsSettings(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -37,7 +38,8 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	run(0, "OK", "ctl set greeting hello")
 	run(0, "stopped", "cluster down")
 
-	// Earlier releases left only the nodes' configuration files. A refused start overwrites those.
+	// Simulate an earlier release, which saved the settings only in the nodes' configuration files. The failed starts
+	// below overwrite those files, but must not lose the settings.
 	if err := os.Remove(filepath.Join(dir, clusterDirDefault, localcluster.SettingsFile)); err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +47,7 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	run(2, "unless reads is lease", "cluster up --detach --reads index --lease 50ms")
 	run(1, "convert-log", "cluster up --detach --log-storage pebble --heartbeat 30ms")
 	if out := run(0, "over tls", "cluster up --detach"); strings.Contains(out, "Changed") {
-		t.Errorf("no flag was given, but:\n%s", out)
+		t.Errorf("no flag was given, but the output reports changed settings:\n%s", out)
 	}
 	if c := node(); c.Cluster != "blue" || c.LogStorage != server.StorageSegments || c.Heartbeat != 20*time.Millisecond ||
 		!c.EnableFaults || c.DiskReserve == 0 || c.Client.KeysMax != 77 || !c.Raft.NoPreVote {
@@ -60,7 +62,7 @@ func TestClusterRemembersItsSettings(t *testing.T) {
 	run(0, "stopped", "cluster down")
 	run(0, "over tcp", "cluster up --detach")
 	if c := node(); c.EnableFaults || c.Raft.NoPreVote || c.DiskReserve != 1<<20 || c.Client.KeysMax != 77 {
-		t.Errorf("got %+v, want the changed settings and the others", c)
+		t.Errorf("got %+v, want the new values of the changed settings and the old values of all others", c)
 	}
 	run(0, "hello", "ctl get greeting")
 }
@@ -76,6 +78,7 @@ func TestClusterInMemoryStaysInMemory(t *testing.T) {
 	}
 }
 
+// dropInapplicable removes the saved settings that the new transport or fault settings do not support.
 func TestInapplicableSettingsAreDropped(t *testing.T) {
 	type config = server.Config
 	anyLevel := linkfaults.Rule{Direction: linkfaults.Out, Action: linkfaults.Drop, Probability: 0.5}

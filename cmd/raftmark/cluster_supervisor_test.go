@@ -32,7 +32,7 @@ func TestLocalClusterSurvivesItsReader(t *testing.T) {
 	p.awaitWhileRunning(t, "the node is restarted", ready)
 }
 
-// A restart would create an empty cluster in place of the lost one.
+// Restarting the only node without its data directory would replace the lost cluster with an empty one.
 func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -42,7 +42,7 @@ func TestLocalClusterDoesNotRestartANodeWithoutItsData(t *testing.T) {
 	if err := os.Rename(data, data+".old"); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the supervisor reports the loss", func() bool {
+	eventually(t, "the supervisor logs that it does not restart the node", func() bool {
 		text, _ := os.ReadFile(filepath.Join(dir, clusterDirDefault, localcluster.LogFile))
 		return strings.Contains(string(text), "node 1 is not restarted")
 	})

@@ -27,7 +27,8 @@ import (
 // that the parent test has locked; see exitWithParent.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
-// primeFlag sets [race.WALPrimeBytes] on a command line. primeKey sets [race.WALPrimeBytesSmall] in a scenario file.
+// These settings reduce how much of the write-ahead log a node prefills at startup. primeFlag sets
+// [race.WALPrimeBytes] on a command line. primeKey sets [race.WALPrimeBytesSmall] in a scenario file.
 var (
 	primeFlag = race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
 	primeKey  = fmt.Sprintf("node: {wal_prime_bytes: %d}\n", race.WALPrimeBytesSmall)
@@ -47,7 +48,8 @@ func TestMain(m *testing.M) {
 	os.Exit(runLocked(m))
 }
 
-// runLocked runs the tests with a locked file for the processes that they start.
+// runLocked runs the tests while it holds a file lock. Child processes wait for that lock to detect that the tests have
+// exited.
 func runLocked(m *testing.M) int {
 	file, err := os.CreateTemp("", "raftmark-test-")
 	if err == nil {
@@ -115,7 +117,8 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 		return program(t, dir, want, strings.Split(substr, "|"), strings.Fields(args)...)
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
-	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+primeFlag) // also the time limit of a transfer
+	// --election-min is long because it is also the timeout of a leadership transfer.
+	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+primeFlag)
 	run(0, "node 4  redis 127.0.0.1:", "cluster add")
 	run(0, "members 1 2 3 4, since index|committed", "ctl members")
 	run(0, "OK\n", "ctl set greeting hello")
@@ -151,7 +154,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	// Pause the supervisor. On a busy host, it could restart the node before the status command has queried it.
 	state, ok, err := localcluster.Read(filepath.Join(dir, "raftmark-cluster"))
 	if err != nil || !ok {
-		t.Fatalf("no state of the cluster: %v", err)
+		t.Fatalf("cannot read the cluster's state file: %v", err)
 	}
 	t.Cleanup(func() { _ = syscall.Kill(state.PID, syscall.SIGCONT) })
 	if err := errors.Join(syscall.Kill(state.PID, syscall.SIGSTOP), syscall.Kill(pid, syscall.SIGKILL)); err != nil {
@@ -192,9 +195,9 @@ func TestKilledTestLeavesNoProcesses(t *testing.T) {
 	}
 	line, err := bufio.NewReader(out).ReadString('\n')
 	killed := aborted.Process.Kill()
-	_ = aborted.Wait() // it was killed
+	_ = aborted.Wait() // Wait reports the kill as an error
 	if err := errors.Join(err, killed); err != nil || line != "up\n" {
-		t.Fatalf("got %q, %v, want a cluster that is up", line, err)
+		t.Fatalf("the child test printed %q (error %v), want the line \"up\"", line, err)
 	}
 	s, _, err := localcluster.Read(filepath.Join(dir, clusterDirDefault))
 	if err != nil {
@@ -221,7 +224,8 @@ func TestKilledTestLeavesNoProcesses(t *testing.T) {
 	}
 }
 
-// The child of a detaching cluster must not detach again, however the flag was spelled.
+// With --detach, cluster up starts itself again as a child process. The child must not detach again, regardless of how
+// the flag was spelled.
 func TestDetachedClusterIsStartedOnce(t *testing.T) {
 	for _, flags := range []string{
 		"--detach", "--detach=true", "--detach=1", "--detach=t", "--detach=TRUE", "--detach -n 1 --detach=T",
@@ -233,7 +237,8 @@ func TestDetachedClusterIsStartedOnce(t *testing.T) {
 			t.Fatalf("%s: %v", flags, err)
 		}
 		if again, err := up.Flags().GetBool("detach"); err != nil || again || len(up.Flags().Args()) > 0 {
-			t.Errorf("%s: the child would detach again: %v, %v, arguments %q", flags, again, err, up.Flags().Args())
+			t.Errorf("%s: the child gets detach=%v (error %v) and arguments %q, want false and no arguments", flags, again, err,
+				up.Flags().Args())
 		}
 	}
 }

@@ -46,8 +46,8 @@ func visibleCommands(cmd *cobra.Command) []*cobra.Command {
 	return all
 }
 
-// commandRows returns the table rows of a command and its flags. described maps the flag rows of earlier commands to
-// those commands; such a flag is only named.
+// commandRows returns the table rows of a command and its flags. described maps each flag row that is already in the
+// table to the command that it appears under. A repeated flag gets a reference to that command instead of a row.
 func commandRows(cmd *cobra.Command, described map[string]string) string {
 	var rows string
 	repeated := map[string][]string{}

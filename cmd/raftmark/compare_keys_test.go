@@ -33,7 +33,8 @@ func scenarioKeyPaths(t reflect.Type, path []string) (all [][]string) {
 	return all
 }
 
-// Package versus may not import the scenario type (law L3), so this test connects the two.
+// Package versus must not import the scenario type (import rule L3 in docs/architecture.md), so this test checks that
+// versus reports a difference in each scenario key.
 func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
 	race.SkipSequential(t)
 	dir := filepath.Join(t.TempDir(), "result")
@@ -44,6 +45,7 @@ func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// with returns a copy of the stored result whose scenario sets only the key at path.
 	with := func(path []string, value any) *result.Result {
 		for _, name := range slices.Backward(path) {
 			value = map[string]any{name: value}
@@ -53,7 +55,7 @@ func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
 		r.Summary.Arms[0].Config, _ = value.(map[string]any)
 		return &r
 	}
-	// Package versus takes placement, vars and routing from the manifest, and tests them there.
+	// Package versus reads placement, vars and routing from the manifest instead, and its own tests cover them.
 	silent := strings.Fields("name description seed runs budget axes require_stable " +
 		"open.tail_max exchange.heartbeat_max placement vars routing")
 	refused := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
@@ -69,12 +71,12 @@ func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
 		case err != nil:
 			t.Fatal(err)
 		case slices.Contains(refused, path[0]):
-			t.Errorf("results with different %s are compared", key)
+			t.Errorf("results that differ in %s were compared, want a ConditionsError", key)
 		default:
 			text = c.Text()
 		}
 		if named := strings.Contains(text, key+" new, not old"); named == slices.Contains(silent, key) {
-			t.Errorf("%s: named = %v in\n%s", key, named, text)
+			t.Errorf("key %s: difference reported = %v, want the opposite, in\n%s", key, named, text)
 		}
 	}
 }

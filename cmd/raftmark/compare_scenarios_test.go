@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/bench"
 )
 
-// Each scenario that a guide to compare lists or measures into a directory has enough runs for an interval.
+// The how-to guides recommend scenarios for raftmark compare, in tables and in example commands. Each of those
+// scenarios must have enough runs for a confidence interval.
 func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 	const runsMin = 3
 	measured := regexp.MustCompile(`(?m)^\$ \S*raftmark\S* bench ([a-z][a-z-]*)( .*-o .*)$`)
@@ -36,7 +37,7 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 		}
 	}
 	if found < 6 {
-		t.Errorf("found only %d recommendations", found)
+		t.Errorf("found only %d recommended scenarios in the guides, want at least 6", found)
 	}
 }
 
@@ -45,7 +46,7 @@ func TestADelayThatTheBaselineIgnoresIsReported(t *testing.T) {
 	for setting, want := range map[string]bool{"rtt=10ms": true, "link.delay=5ms": true, "nodes=5": false} {
 		code, stdout, stderr := raftmarkRun(t.Context(), "bench", "closed-floor", "-L", setting, "--dry-run")
 		if got := regexp.MustCompile(warning).MatchString(stdout + stderr); code != 0 || got != want {
-			t.Errorf("%s: exit code %d, warned: %t; %s%s", setting, code, got, stdout, stderr)
+			t.Errorf("-L %s: got exit code %d, warning printed: %t; output: %s%s", setting, code, got, stdout, stderr)
 		}
 	}
 }

@@ -66,8 +66,8 @@ func TestCompareExitCodes(t *testing.T) {
 	}
 }
 
-// The test makes every outage of a stored result 50% longer. The gate must fail on that result, but not on a repeat run
-// of the base.
+// The test makes every outage of a stored result 50% longer. compare --max-regression must report a regression for that
+// result, but not for a repeat run of the base.
 func TestGateDetectsKnownRegression(t *testing.T) {
 	race.SkipSequential(t)
 	home := t.TempDir()
@@ -80,7 +80,7 @@ func TestGateDetectsKnownRegression(t *testing.T) {
 		}
 	}
 	edit(t, slower, result.TrialsFile, func(data []byte) []byte { return scaleColumn(t, data, "outage_ms", 1.5) })
-	if err := os.Remove(filepath.Join(slower, result.ChecksumsFile)); err != nil { // the edit has invalidated it
+	if err := os.Remove(filepath.Join(slower, result.ChecksumsFile)); err != nil { // the checksums are now wrong
 		t.Fatal(err)
 	}
 	const limit = "outage after leader-kill=10%"
@@ -91,7 +91,7 @@ func TestGateDetectsKnownRegression(t *testing.T) {
 			t.Errorf("%s: exit code %d, want %d; %s%s", filepath.Base(fresh), got, want, &stdout, &stderr)
 		}
 		if worse := strings.Contains(stdout.String(), "worse"); worse != (fresh == slower) {
-			t.Errorf("%s: got %s", filepath.Base(fresh), &stdout)
+			t.Errorf("%s: want the word \"worse\" only for the slower result, got\n%s", filepath.Base(fresh), &stdout)
 		}
 	}
 }

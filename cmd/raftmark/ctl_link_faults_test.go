@@ -36,7 +36,7 @@ func TestCtlManagesLinkFaults(t *testing.T) {
 		command := strings.Fields("ctl faults " + args + " --admin " + n.AdminAddr())
 		stdout := strings.Join(strings.Fields(wantRun(t, 0, "no faults", command...)), " ")
 		if got := strings.Contains(stdout, "LINK RULE"); got != (len(want) > 0) {
-			t.Errorf("ctl faults %s: link rules are shown: %v, in %s", args, got, stdout)
+			t.Errorf("ctl faults %s: table of link rules shown = %v, want the opposite, in %s", args, got, stdout)
 		}
 		for _, line := range want {
 			if !strings.Contains(stdout, line) {

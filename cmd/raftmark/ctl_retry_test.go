@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// startingNode is an admin port that drops its first two requests, reports no leader for two more, and then reports
-// itself as the leader. It counts the mutating requests, and drops them too.
+// startingNode starts a fake admin server that behaves like a starting node. It aborts the first two requests, reports
+// no leader for two more, and then reports itself as the leader. It counts and aborts all mutating requests.
 func startingNode(t *testing.T, client string) (address string, changes *atomic.Int32) {
 	var requests atomic.Int32
 	changes = new(atomic.Int32)
@@ -59,7 +59,7 @@ func TestCtlWaitsForLeaderAndSendsChangesOnce(t *testing.T) {
 			admin, changes := startingNode(t, store.Addr())
 			wantRun(t, int(c.code), c.substr, strings.Fields("ctl "+c.command+" --timeout 1m --admin "+admin)...)
 			if got := changes.Load(); got != c.changes {
-				t.Errorf("the node received %d changes, want %d", got, c.changes)
+				t.Errorf("the node received %d mutating requests, want %d", got, c.changes)
 			}
 		})
 	}
@@ -77,7 +77,7 @@ func TestCtlRetriesNodeThatDoesNotListenYet(t *testing.T) {
 	var requests atomic.Int32
 	var node http.Server
 	node.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		if requests.Add(1) == 1 { // the late node has refused a connection by now, because it is listed first
+		if requests.Add(1) == 1 { // the late node is first in --admin, so ctl has already failed to connect to it
 			if l, err := net.Listen("tcp", late[0]); err == nil {
 				go func() { _ = node.Serve(l) }()
 			}

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// The test replaces each command's action, and checks the timeout that it would get.
+// The test replaces each command's RunE function with one that records the effective --timeout.
 func TestCtlTimeoutsMatchHelp(t *testing.T) {
 	for command, want := range map[string]time.Duration{
 		"transfer": 10 * time.Second, "snapshot": time.Minute, "members": 5 * time.Second, "members list": 5 * time.Second,
@@ -41,7 +41,7 @@ func TestCtlTimeoutsMatchHelp(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got != want {
-				t.Errorf("%v: got %v, want %v", args, got, want)
+				t.Errorf("%v: got timeout %v, want %v", args, got, want)
 			}
 		}
 	}
@@ -95,7 +95,7 @@ func TestFlagAliases(t *testing.T) {
 			t.Fatalf("%+v: %v", c, err)
 		}
 		if f := cmd.Flag(c.flag); f.Name != c.flag || !f.Changed || f.Value.String() != c.value {
-			t.Errorf("%+v: got %+v", c, f)
+			t.Errorf("case %+v: got flag %+v, want it set through the alias", c, f)
 		}
 	}
 }

@@ -74,7 +74,7 @@ func TestIdleConnectionsDoNotExhaustDescriptors(t *testing.T) {
 	eventually(t, "a new client is served", func() bool { return b.write(1) == 1 })
 	s := b.status().Descriptors
 	if s.Limit != limit || s.InUse < 20 || s.InUse >= limit || s.Kept < 16 || s.Refused < 2*limit {
-		t.Errorf("got %+v", s)
+		t.Errorf("got descriptor status %+v, want the configured limit, usage below it, a reserve and refused clients", s)
 	}
 }
 
@@ -84,6 +84,6 @@ func TestTooFewDescriptorsAreRefusedAtTheStart(t *testing.T) {
 	<-b.process.exited
 	if code := b.process.cmd.ProcessState.ExitCode(); code != int(exit.UsageError) ||
 		!b.process.logged("file descriptor limit: 40, want at least 64") {
-		t.Errorf("got exit code %d\n%s", code, &b.process.stderr)
+		t.Errorf("got exit code %d, want a usage error that names the descriptor limit\n%s", code, &b.process.stderr)
 	}
 }

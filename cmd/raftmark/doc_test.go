@@ -20,7 +20,7 @@ import (
 // repository is the repository root, relative to this package.
 const repository = "../.."
 
-// ourPaths are the paths by which the documentation runs raftmark.
+// ourPaths lists the paths of the raftmark binary that appear in documented commands.
 var ourPaths = []string{"bin/raftmark", "./bin/raftmark", "./raftmark-base", "./raftmark-new"}
 
 // foreign lists the documented programs from outside this module. They are not run, and need not be installed. The
@@ -61,6 +61,7 @@ func TestDocumentedCommands(t *testing.T) {
 	}
 }
 
+// tryCommand checks one documented command, depending on its program.
 func tryCommand(t *testing.T, words []string) {
 	t.Helper()
 	switch name, args := words[0], words[1:]; {
@@ -115,7 +116,8 @@ func tryRaftmark(t *testing.T, args []string) {
 	}
 }
 
-// withoutSystemVars checks the axes that are variables of the built-in systems named, and returns the other axes.
+// withoutSystemVars validates each axis that sets a variable of one of the given built-in systems, and returns the
+// remaining axes.
 func withoutSystemVars(t *testing.T, systems, axes []string) []string {
 	t.Helper()
 	return slices.DeleteFunc(slices.Clone(axes), func(axis string) (isVar bool) {
@@ -145,7 +147,8 @@ func withoutSystemVars(t *testing.T, systems, axes []string) []string {
 	})
 }
 
-// tryScenarios loads the built-in scenarios named and applies the axes. Files are examples that the reader writes.
+// tryScenarios loads the named built-in scenarios and applies the axes. It skips YAML files, which stand for files that
+// the reader writes.
 func tryScenarios(t *testing.T, names, axes []string) {
 	t.Helper()
 	for _, name := range names {
@@ -214,6 +217,7 @@ func tryGo(t *testing.T, args []string) {
 	}
 }
 
+// tryGate checks that the script .ci/run defines the given steps.
 func tryGate(t *testing.T, steps []string) {
 	t.Helper()
 	gate, err := os.ReadFile(filepath.Join(repository, ".ci", "run"))
@@ -244,7 +248,8 @@ func documentedCommands(t *testing.T) []documented {
 			case "console":
 				commands = append(commands, commandsOfBlock(path, block.lines)...)
 			case "sh", "bash", "shell", "zsh":
-				t.Errorf("%s: a block of %s is not checked; write it as console, each command after \"$ \"", path, block.language)
+				t.Errorf("%s: a %s block cannot be checked; use a console block, and start each command with \"$ \"", path,
+					block.language)
 			}
 		}
 	})
@@ -258,7 +263,7 @@ func parseDocumented(path, text string) error {
 		return err
 	}
 	excerpt := keys["login"] != nil || keys["maintenance"] != nil || keys["tls"] != nil
-	if excerpt { // of a system file
+	if excerpt { // the block is part of a system file, so add the required keys
 		text += "\nversion: 1\nname: excerpt\nports: [client]\nstart: server {{client}}\nread: {http: 'GET /{{key}}'}\n"
 	}
 	if excerpt && keys["write"] == nil {
@@ -323,7 +328,7 @@ func TestReadmeIsOneScreen(t *testing.T) {
 	const linesMax = 130
 	text, err := os.ReadFile(filepath.Join(repository, "README.md"))
 	if lines := strings.Count(string(text), "\n"); err != nil || lines > linesMax {
-		t.Errorf("got %d lines, %v, want at most %d", lines, err, linesMax)
+		t.Errorf("README.md has %d lines (error %v), want at most %d", lines, err, linesMax)
 	}
 }
 
@@ -360,7 +365,7 @@ func eachDocument(t *testing.T, visit func(path, text string)) {
 	}
 }
 
-// fenced is one ``` block.
+// fenced is a fenced code block of a Markdown file.
 type fenced struct {
 	language string
 	lines    []string
@@ -386,7 +391,7 @@ func fencedBlocks(text string) []fenced {
 	return blocks
 }
 
-// commandsOfBlock returns the lines that start with "$ ", with the lines that a backslash joins to them.
+// commandsOfBlock returns the lines that start with "$ ", joined with their backslash continuation lines.
 func commandsOfBlock(path string, lines []string) []documented {
 	var commands []documented
 	for i := 0; i < len(lines); i++ {

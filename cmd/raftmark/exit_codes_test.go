@@ -96,6 +96,7 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 	}
 }
 
+// codeOf runs raftmark in this process, and returns its exit code.
 func codeOf(ctx context.Context, args ...string) int {
 	code, _, _ := raftmarkRun(ctx, args...)
 	return code

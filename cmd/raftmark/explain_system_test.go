@@ -25,7 +25,7 @@ func TestExplainSystem(t *testing.T) {
 		var out bytes.Buffer
 		code := run(t.Context(), append([]string{"explain", "--json"}, args...), &out, &out)
 		if code != 0 || !strings.Contains(out.String(), `"no-leader"`) || !strings.Contains(out.String(), `"named": true`) {
-			t.Errorf("%v: got exit code %d: %s", args, code, &out)
+			t.Errorf("%v: got exit code %d, want 0 and the cause no-leader: %s", args, code, &out)
 		}
 	}
 	for _, args := range []string{
@@ -35,7 +35,7 @@ func TestExplainSystem(t *testing.T) {
 		var out bytes.Buffer
 		code := run(t.Context(), strings.Fields("explain "+args), &out, &out)
 		if code != int(exit.UsageError) || strings.Contains(out.String(), "hunter2") {
-			t.Errorf("%s: got exit code %d: %s", args, code, &out)
+			t.Errorf("%s: got exit code %d, want a usage error that does not reveal the password: %s", args, code, &out)
 		}
 	}
 }

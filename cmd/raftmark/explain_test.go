@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/internal/node/telemetry"
 )
 
-// Results of earlier releases have only stage samples.
+// Results of earlier releases contain only sampled stage latencies, and lack the other telemetry that explain uses.
 func TestExplainAResultOfAnEarlierRelease(t *testing.T) {
 	var out, notes bytes.Buffer
 	dir := filepath.Join("testdata", "result-4c592123")
@@ -24,7 +24,8 @@ func TestExplainAResultOfAnEarlierRelease(t *testing.T) {
 		Causes []diagnosis.Cause
 	}
 	if err := json.Unmarshal(out.Bytes(), &arms); code != 0 || err != nil || len(arms) != 2 || len(arms[0].Causes) < 3 {
-		t.Fatalf("got exit code %d, %v:\n%s%s", code, err, &out, &notes)
+		t.Fatalf("got exit code %d and JSON error %v, want two arms, the first with at least three causes:\n%s%s", code, err,
+			&out, &notes)
 	}
 	if !strings.Contains(notes.String(), "Only stage samples") {
 		t.Errorf("got %q, want a note about the missing data", &notes)
@@ -36,7 +37,7 @@ func TestExplainASavedObservation(t *testing.T) {
 	file := "../../internal/analysis/diagnosis/testdata/stopped-and-slow-disk.json.gz"
 	if code := run(t.Context(), []string{"explain", file, "--json"}, &out, &notes); code != 0 ||
 		strings.Count(out.String(), `"named": true`) != 2 {
-		t.Errorf("got exit code %d, want two named causes:\n%s%s", code, &out, &notes)
+		t.Errorf("got exit code %d, want 0 and two causes marked as named:\n%s%s", code, &out, &notes)
 	}
 }
 
@@ -51,7 +52,7 @@ func TestExplainWithoutALeaderPrintsTheDiagnosisAndFails(t *testing.T) {
 		code := run(t.Context(), []string{"explain", "--admin", node.Listener.Addr().String(), "-d", "100ms", format},
 			&out, &notes)
 		if code != int(exit.RunError) || !strings.Contains(out.String(), string(diagnosis.NoLeader)) {
-			t.Errorf("%s: got exit code %d, want 1 and no-leader:\n%s%s", format, code, &out, &notes)
+			t.Errorf("%s: got exit code %d, want 1 and the cause no-leader:\n%s%s", format, code, &out, &notes)
 		}
 	}
 }
@@ -63,7 +64,7 @@ func TestExplainRefusesBadUsage(t *testing.T) {
 	} {
 		var out bytes.Buffer
 		if code := run(t.Context(), append([]string{"explain"}, args...), &out, &out); code != int(exit.UsageError) {
-			t.Errorf("%v: got exit code %d: %s", args, code, &out)
+			t.Errorf("%v: got exit code %d, want a usage error: %s", args, code, &out)
 		}
 	}
 }

@@ -24,7 +24,7 @@ type faultyNode struct {
 	t       *testing.T
 	config  server.Config
 	process *nodeProcess
-	acked   []string // keys
+	acked   []string // the keys of all acknowledged writes
 }
 
 func newFaultyNode(t *testing.T) *faultyNode {
@@ -44,7 +44,7 @@ func (b *faultyNode) assignPorts() {
 	b.config.ClientListen, b.config.AdminListen = peers[1].Client, peers[1].Admin
 }
 
-// start starts the node. It retries on other ports if a concurrent test has taken one.
+// start starts the node. If a concurrent test has taken one of the node's ports, it retries with new ports.
 func (b *faultyNode) start() {
 	b.t.Helper()
 	for ready := false; !ready; {
@@ -67,7 +67,7 @@ func (b *faultyNode) start() {
 	}
 }
 
-// send sends a command, and returns the reply line, the bulk value, or the text of the I/O error.
+// roundTrip sends a command, and returns the reply line, the bulk value, or the text of the I/O error.
 func (b *faultyNode) roundTrip(c net.Conn, r *bufio.Reader, command string) string {
 	if _, err := fmt.Fprintf(c, "%s\r\n", command); err != nil {
 		return err.Error()
@@ -117,7 +117,7 @@ func (b *faultyNode) breakDisk(flags string) {
 	wantRun(b.t, 0, "HITS", args...)
 }
 
-// compact requests a snapshot, which flushes the state machine. Callers check the outcome by other means.
+// compact requests a snapshot, which flushes the state machine. It ignores errors, because the node may fail.
 func (b *faultyNode) compact() {
 	r, err := http.Post("http://"+b.config.AdminListen+"/snapshot", "application/json", strings.NewReader("{}"))
 	if err == nil {
@@ -125,7 +125,7 @@ func (b *faultyNode) compact() {
 	}
 }
 
-// wantFailed waits for the process to exit, and checks that it reports a storage error in the given part.
+// wantFailed waits for the process to exit, and checks that it reports an error in the given storage component.
 func (b *faultyNode) wantFailed(part, reason string) {
 	b.t.Helper()
 	select {
@@ -149,7 +149,7 @@ func (b *faultyNode) wantEvent(part string) {
 	events, err := os.ReadFile(filepath.Join(b.config.DataDir, server.EventsFile))
 	failed, want := strings.Count(string(events), `"kind":"storage_failed"`), fmt.Sprintf(`"part":%q`, part)
 	if err != nil || failed != 1 || !strings.Contains(string(events), want) {
-		b.t.Errorf("%d events, want one with %s: %v\n%s", failed, want, err, events)
+		b.t.Errorf("got %d storage_failed events, want one that contains %s (read error %v)\n%s", failed, want, err, events)
 	}
 }
 
@@ -211,7 +211,8 @@ func TestDiskErrorTerminatesTheProcess(t *testing.T) {
 				t.Fatalf("%d writes were acknowledged, want 50", n)
 			}
 			if strings.HasPrefix(what, "read") {
-				// A restart empties the caches, except for the first block of keys, which these values fill.
+				// Make the GET read from disk. A restart empties the caches, but reloads the first block of keys, so fill that
+				// block with other keys.
 				b.withClient(func(send func(string) string) {
 					for i := range 40 {
 						send(fmt.Sprintf("SET a%d %01000d", i, i))
@@ -263,7 +264,7 @@ func TestFailedProcessExitsDespiteHungSync(t *testing.T) {
 		}
 		defer func() { _ = c.Close() }()
 		if got := b.roundTrip(c, bufio.NewReader(c), "SET hung value"); got == "+OK" {
-			t.Error("acknowledged while the sync hangs")
+			t.Error("a write was acknowledged while the log sync hangs")
 		}
 	}()
 	eventually(t, "a sync hangs", func() bool {

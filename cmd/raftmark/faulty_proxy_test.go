@@ -23,8 +23,8 @@ const (
 	faultEnv       = "RAFTMARK_TEST_LIES"
 	noFault        = "honest"
 	faultLostWrite = "forgets"    // every 40th SET is acknowledged, but written to another key
-	faultStale     = "reads-past" // every 40th GET is answered as if its key had never been written
-	faultPipeline  = "pipelines"  // every pipelined GET of a safety search misses the earlier writes
+	faultStale     = "reads-past" // every 40th GET returns nil, as if its key had never been written
+	faultPipeline  = "pipelines"  // every GET of the pipeline-order check misses the earlier writes
 	faultEvery     = 40
 )
 
@@ -121,7 +121,7 @@ func proxyClient(client net.Conn, to, mode string, count *atomic.Int64) {
 	}
 }
 
-// faultyScenario is one second of load: either writes to unique keys, or reads and writes of a few keys.
+// faultyScenario runs one second of load. Its format arguments are the key distribution and the read share.
 const faultyScenario = `name: lie
 nodes: 3
 load: {rate: 400/s, key_dist: %s, read_share: %v}
@@ -130,8 +130,8 @@ steady: 1s
 runs: 1
 `
 
-// If a cluster loses a write or serves a stale read, bench exits with code 6, regardless of the measurements. So does
-// raftmark check on the result. Without the fault, neither does.
+// If a cluster loses a write or serves a stale read, bench exits with code 6 (exit.Unsafe), regardless of the
+// measurements, and so does raftmark check on the result. Without a fault, both commands find no violation.
 func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
@@ -168,7 +168,7 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 			}
 			checked := wantRun(t, int(verdict), c.substr, "check", results)
 			if !strings.Contains(checked, "logs: ok: ") || !strings.Contains(checked, "run1-") {
-				t.Errorf("got\n%s", checked)
+				t.Errorf("check printed\n%s\nwant matching logs and the history of run 1", checked)
 			}
 			if c.mode == noFault {
 				corruptHistories(t, filepath.Join(results, "history"))
@@ -195,7 +195,7 @@ func TestSafetySearchReportsAPipelineOutOfOrder(t *testing.T) {
 	} {
 		if !strings.Contains(output, "read no value") || !strings.Contains(output, "; it missed the write of #") ||
 			strings.Contains(output, "not linearizable") || strings.Contains(output, "linearizable: violation") {
-			t.Errorf("want only a witness of a pipelined read, got\n%s", output)
+			t.Errorf("want a report of the reordered pipelined read, and no linearizability violation, got\n%s", output)
 		}
 	}
 }
@@ -222,7 +222,7 @@ func corruptHistories(t *testing.T, historyDir string) {
 	}
 	wantRun(t, int(exit.OK), "verdict: ok", "check", historyDir)
 	lines := strings.SplitAfter(logs, "\n")
-	last := strings.Split(lines[3], ",") // the header, and three nodes
+	last := strings.Split(lines[3], ",") // line 0 is the header, so this is the last of the three nodes
 	last[6] = strings.Repeat("0", 64)
 	write("logs.csv", strings.Join(append(lines[:3:3], strings.Join(last, ",")), ""))
 	wantRun(t, int(exit.Unsafe), "hold different entries", "check", historyDir)

@@ -13,9 +13,11 @@ import (
 	"github.com/raftmark/raftmark/reports/versus"
 )
 
+// TestFindingsAreDocumented checks docs/reference/findings.md against the catalog of findings, which are the errors
+// and warnings that a result can have. -update rewrites the page.
 func TestFindingsAreDocumented(t *testing.T) {
 	placeholder, tables := regexp.MustCompile(`\{(\w+)[^}]*\}`), map[string]string{}
-	first := map[string]string{} // the first code with each fix
+	first := map[string]string{} // maps each advice text to the first finding code that uses it
 	for _, k := range finding.Catalog() {
 		fix := k.Advice
 		if code := first[fix]; code != "" && fix != "" {
@@ -59,7 +61,7 @@ func TestConsoleDistinguishesOverloadFromNoise(t *testing.T) {
 		text := fmt.Sprint(&out, err)
 		if exit.Of(err) != exit.Invalid || !strings.Contains(text, c.want) || strings.Contains(text, c.not) ||
 			strings.Contains(text, "fast") || !strings.Contains(err.Error(), " in slow ") {
-			t.Errorf("%s: got exit code %d and\n%s", c.line, exit.Of(err), text)
+			t.Errorf("validity reason %s: got exit code %d and output\n%s", c.line, exit.Of(err), text)
 		}
 	}
 }
@@ -73,7 +75,8 @@ func TestNoThresholdPassesOnAnInvalidResult(t *testing.T) {
 	for _, r.Summary.Verdict = range []result.Verdict{result.VerdictOK, result.VerdictInvalid} {
 		gate, lines, err := checkThresholds([]bench.Threshold{threshold}, r)
 		if err != nil || (gate == versus.GateHeld) != (r.Summary.Verdict == result.VerdictOK) {
-			t.Errorf("%s: got %v, %q, %v", r.Summary.Verdict, gate, lines, err)
+			t.Errorf("verdict %s: got gate result %v, output %q, error %v; want a pass only for a valid result",
+				r.Summary.Verdict, gate, lines, err)
 		}
 	}
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// The leader's host is lost on a network with delay and packet loss.
+// The network lab runs the nodes in Linux network namespaces. The scenario takes the leader's host down, on a network
+// with delay and packet loss.
 func TestBenchInTheNetworkLab(t *testing.T) {
 	need.Lab(t)
 	dir := t.TempDir()
@@ -38,10 +39,11 @@ trial: {settle: 100ms, watch: 100ms, recover: 1m, recovered_p99: 1s}
 	}
 	arm := r.Summary.Arms[0] // the checks below must also pass on a busy host
 	if r.Summary.Verdict == result.VerdictUnsafe || len(arm.Faults) != 1 || arm.Faults[0].Trials != 1 {
-		t.Errorf("verdict %s, faults %+v\n%s", r.Summary.Verdict, arm.Faults, output)
+		t.Errorf("got verdict %s and faults %+v, want no safety violation and one trial of one fault\n%s", r.Summary.Verdict,
+			arm.Faults, output)
 	}
 	if len(arm.Network) != 1 {
-		t.Fatalf("%d networks, want one per run\n%s", len(arm.Network), output)
+		t.Fatalf("got %d network measurements, want 1 for the single run\n%s", len(arm.Network), output)
 	}
 	n := arm.Network[0]
 	if n.ConfiguredRTTUs != 8000 || n.RTTUs.Min == nil || *n.RTTUs.Min < 8000 || n.LostByChance == 0 || n.LostToCut == 0 {

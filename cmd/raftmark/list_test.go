@@ -15,7 +15,7 @@ func TestListIsAligned(t *testing.T) {
 	race.SkipSequential(t)
 	column := 0
 	for line := range strings.Lines(wantRun(t, 0, "snapshot-catch-up", "list", "all")) {
-		if strings.HasPrefix(line, "      ") { // the meaning of a key
+		if strings.HasPrefix(line, "      ") { // a continuation line that explains a key
 			continue
 		}
 		_, description, row := strings.Cut(strings.TrimPrefix(line, "  "), " ")
@@ -45,11 +45,11 @@ func TestListGroupsTheMainScenariosByQuestion(t *testing.T) {
 		}
 	}
 	if shown > 14 || strings.Contains(text, "tracing-cost") {
-		t.Errorf("want only about 12 scenarios, got\n%s", text)
+		t.Errorf("want a short list of at most 14 main scenarios, got\n%s", text)
 	}
 	for line := range strings.SplitSeq(text, "\n") {
 		if utf8.RuneCountInString(line) > listWidth {
-			t.Errorf("%q is wider than %d", line, listWidth)
+			t.Errorf("line %q is wider than %d columns", line, listWidth)
 		}
 	}
 }
@@ -63,11 +63,11 @@ func TestListShowsScenariosAtAGlance(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(lines) > len(scenarios)+7 {
-		t.Errorf("%d lines for %d scenarios", len(lines), len(scenarios))
+		t.Errorf("got %d lines for %d scenarios, want one line per scenario and at most 7 others", len(lines), len(scenarios))
 	}
 	for _, s := range scenarios {
 		if !strings.Contains(strings.Join(lines, "\n"), "\n  "+s.Name+" ") {
-			t.Errorf("%s is missing", s.Name)
+			t.Errorf("scenario %s is not listed", s.Name)
 		}
 	}
 	for i, want := range []string{"  quick ", "  standard ", "  overview "} {
@@ -77,7 +77,7 @@ func TestListShowsScenariosAtAGlance(t *testing.T) {
 	}
 	for _, line := range lines {
 		if utf8.RuneCountInString(line) > listWidth {
-			t.Errorf("%q is wider than %d", line, listWidth)
+			t.Errorf("line %q is wider than %d columns", line, listWidth)
 		}
 	}
 }

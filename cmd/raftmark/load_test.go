@@ -18,12 +18,15 @@ import (
 	"github.com/raftmark/raftmark/loadgen/resp/resptest"
 )
 
+// raftmarkRun runs raftmark in this process.
 func raftmarkRun(ctx context.Context, args ...string) (code int, stdout, stderr string) {
 	var out, err bytes.Buffer
 	code = run(ctx, args, &out, &err)
 	return code, out.String(), err.String()
 }
 
+// wantRun runs raftmark in this process, and checks its exit code and that its output contains substr. It returns the
+// standard output.
 func wantRun(t *testing.T, want int, substr string, args ...string) string {
 	t.Helper()
 	code, stdout, stderr := raftmarkRun(t.Context(), args...)
@@ -34,6 +37,7 @@ func wantRun(t *testing.T, want int, substr string, args ...string) string {
 	return stdout
 }
 
+// loadServer starts an in-memory key-value server that speaks the Redis protocol.
 func loadServer(t *testing.T) *resptest.Server {
 	t.Helper()
 	s, err := resptest.Start()
@@ -57,8 +61,8 @@ func TestLoadVerifiesAndCheckAgrees(t *testing.T) {
 	wantRun(t, int(exit.OK), "linearizable: ok", "check", history)
 }
 
-// The check covers all operation types, with a stepped rate and preloaded keys. There are many keys, so that few
-// operations on one key overlap if the host stalls. Otherwise the linearizability search would not finish.
+// The verification covers all operation types, with a stepped rate and preloaded keys. The test uses many keys, so that
+// few operations on one key overlap if the host stalls. Otherwise the linearizability check would not finish.
 func TestLoadVerifiesAllOperationTypes(t *testing.T) {
 	server := loadServer(t)
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
@@ -73,7 +77,8 @@ func TestLoadVerifiesAllOperationTypes(t *testing.T) {
 	wantRun(t, int(exit.OK), "linearizable: ok", "check", history)
 }
 
-// Repeating a run with the same seed, on a server that still has the keys, reports no lost writes or increments.
+// Repeating a run with the same seed, on a server that still has the first run's keys, reports no lost writes or
+// increments.
 func TestLoadRepeatedWithSameSeedVerifies(t *testing.T) {
 	server := loadServer(t)
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
@@ -151,7 +156,7 @@ func TestLoadFindsLostWrites(t *testing.T) {
 		t.Fatal(err)
 	}
 	if report.FinalReads != 500 || report.Linearizable.Verdict != "violation" {
-		t.Errorf("%+v", report)
+		t.Errorf("got report %+v, want 500 final reads and a linearizability violation", report)
 	}
 }
 
@@ -170,11 +175,11 @@ func TestLoadReportsInvalidResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	if len(report.Invalid) == 0 || report.Stats.Censored != 200 { // a busy host can add more reasons
-		t.Errorf("%+v", report)
+		t.Errorf("got report %+v, want an invalid result with 200 censored operations", report)
 	}
 }
 
-// Trap T8: operations shed by the in-flight limit appear in the headline, and invalidate the result.
+// Operations that the in-flight limit sheds appear in the summary, and invalidate the result.
 func TestLoadReportsShedOperations(t *testing.T) {
 	server := loadServer(t)
 	server.Answer(func(r resptest.Request) []byte {
@@ -200,8 +205,9 @@ func TestLoadValidatesEachStep(t *testing.T) {
 		}
 		return nil
 	})
+	// A single connection keeps the requests in order, so that only those of the second step fail.
 	stdout := wantRun(t, int(exit.Invalid), "INVALID: step 2: none of 2 operations was acknowledged", "load",
-		"--targets", server.Addr(), "--conns", "1", "--steps", "2000/s:500ms,20/s:100ms", "-w", "0s", "-q") // in order
+		"--targets", server.Addr(), "--conns", "1", "--steps", "2000/s:500ms,20/s:100ms", "-w", "0s", "-q")
 	if strings.Contains(stdout, "INVALID: none") || strings.Contains(stdout, "INVALID: achieved") {
 		t.Errorf("the totals are also invalid, so the test does not isolate the step\n%s", stdout)
 	}
@@ -254,7 +260,7 @@ func TestLoadInterruptedWhileItReadsBack(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	server.Answer(func(r resptest.Request) []byte {
-		if string(r.Name) == "GET" && string(r.Args[0]) != "raftmark:probe" { // the load itself reads nothing
+		if string(r.Name) == "GET" && string(r.Args[0]) != "raftmark:probe" { // only the final verification sends GETs
 			cancel()
 		}
 		return nil
@@ -317,7 +323,8 @@ func TestLoadRefusesBadInput(t *testing.T) {
 		code, stdout, stderr := raftmarkRun(t.Context(), append([]string{"load"}, c.args...)...)
 		if code != int(exit.UsageError) || !strings.Contains(stderr, c.substr) || strings.Count(stderr, "\n") != 1 ||
 			stdout != "" {
-			t.Errorf("%q: got exit code %d and\n%s%s", c.args, code, stdout, stderr)
+			t.Errorf("%q: got exit code %d, want a usage error on one line of standard error\n%s%s", c.args, code, stdout,
+				stderr)
 		}
 	}
 	wantRun(t, int(exit.UsageError), "no such file", "check", filepath.Join(t.TempDir(), "none"))
@@ -325,6 +332,6 @@ func TestLoadRefusesBadInput(t *testing.T) {
 	began := time.Now()
 	wantRun(t, int(exit.RunError), "connection refused", "load", "--targets", "127.0.0.1:1", "--connect-timeout", "100ms")
 	if took := time.Since(began); took > 5*time.Second {
-		t.Errorf("took %v", took)
+		t.Errorf("load on a closed port failed after %v, want at most 5s", took)
 	}
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// The man page must have every command and flag that --help shows, and no text line that roff would take for a request.
+// The man page must list every command and flag that --help shows. No line of its text may start with a dot, because
+// roff would interpret that line as a formatting request.
 func TestManualListsAllCommandsAndFlags(t *testing.T) {
 	root := newRootCommand()
 	page := manual(root)

@@ -17,7 +17,7 @@ func TestNetworkPage(t *testing.T) {
 	for _, p := range bench.LinkProfiles() {
 		fmt.Fprintf(&profiles, "| `%s` | %s | %s |\n", p.Name, p.About, p.Link)
 		for _, source := range p.Sources {
-			if source.Says != "assumed" { // the page states that all other values are assumed
+			if source.Says != "assumed" { // the table omits values without a source; the page says that they are assumptions
 				fmt.Fprintf(&sources, "| `%s` | %s | %s |\n", p.Name, source.Values, source.Says)
 			}
 		}

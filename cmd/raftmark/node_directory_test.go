@@ -40,6 +40,7 @@ func (p *nodeProcess) Write(b []byte) (int, error) {
 	return p.stderr.Write(b)
 }
 
+// logged reports whether the standard error of the process contains the given text.
 func (p *nodeProcess) logged(words string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -55,7 +56,7 @@ func startNode(t *testing.T, c server.Config) *nodeProcess {
 	return startProcess(t, c)
 }
 
-// startProcess runs raftmark as a node, wrapped in the command under if that is given.
+// startProcess runs raftmark node as a process. If a wrapper command is given, such as a shell, the node runs under it.
 func startProcess(t *testing.T, c server.Config, under ...string) *nodeProcess {
 	t.Helper()
 	text, err := c.Encode()
@@ -119,6 +120,7 @@ func freeNodes(t *testing.T, n int) map[raft.NodeID]server.Peer {
 	return peers
 }
 
+// readiness returns the body of the node's /readyz reply, or the text of the error.
 func readiness(peer server.Peer) string {
 	r, err := http.Get("http://" + peer.Admin + "/readyz")
 	if err != nil {
@@ -147,8 +149,8 @@ func wrote(peers map[raft.NodeID]server.Peer, value string) bool {
 	return false
 }
 
-// The test makes an operator's mistakes on a cluster of processes. A copied data directory does not start, nor does one
-// that was rolled back. If the operator forces the start, the peers refuse the node and keep serving.
+// The test makes an operator's mistakes on a cluster of processes. A node refuses to start on a data directory that was
+// copied or rolled back. If the operator forces the start, the peers reject the node and keep serving.
 func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	dir, peers := t.TempDir(), freeNodes(t, 3)
 	config := func(id raft.NodeID) server.Config {
@@ -195,7 +197,7 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 	eventually(t, "/readyz reports the rollback", func() bool {
 		return strings.Contains(readiness(peers[3]), "was rolled back or copied")
 	})
-	eventually(t, "the nodes log the adoption, quarantine and refusal", func() bool {
+	eventually(t, "the node logs that it adopted the copy and is quarantined, and a peer logs its refusal", func() bool {
 		return rolled.logged("copied data directory adopted") && rolled.logged("node quarantined") &&
 			(nodes[1].logged("peer refused") || nodes[2].logged("peer refused"))
 	})
@@ -281,7 +283,7 @@ func TestReplaceAtTheAddressesOfADeadNode(t *testing.T) {
 		return code, stdout + stderr
 	}
 	if code, text := replace(); code == 0 || strings.Contains(text, "no longer a member") {
-		t.Fatalf("replacing a running node: exit code %d, %s", code, text)
+		t.Fatalf("replacing a running node: got exit code %d, want a failure that keeps the node a member: %s", code, text)
 	}
 	old.end(t, syscall.SIGKILL)
 	start(4, map[raft.NodeID]server.Peer{4: at})

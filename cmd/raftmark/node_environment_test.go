@@ -17,7 +17,7 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// startUnread starts the program in dir. Its standard output and error are a pipe whose reader has exited.
+// startUnread starts raftmark in dir. Its standard output and error go to a pipe whose read end is closed.
 func startUnread(t *testing.T, dir string, args ...string) *nodeProcess {
 	t.Helper()
 	self, selfErr := os.Executable()
@@ -65,11 +65,11 @@ func TestNodeSurvivesTheReaderOfItsLog(t *testing.T) {
 	own := b.config.Peers[1]
 	p := startUnread(t, t.TempDir(), "node", "--set", "wal_prime_bytes=-1",
 		"--peer", fmt.Sprintf("1=%s/%s/%s", own.Peer, own.Client, own.Admin))
-	p.awaitWhileRunning(t, "a write, and a lost log line", func() bool {
+	p.awaitWhileRunning(t, "a write is acknowledged and a log line is dropped", func() bool {
 		return b.write(1) == 1 && b.status().LogLinesDropped > 0
 	})
 	if p.end(t, syscall.SIGTERM); !p.cmd.ProcessState.Success() {
-		t.Errorf("after SIGTERM: %v", p.cmd.ProcessState)
+		t.Errorf("after SIGTERM: got %v, want exit code 0", p.cmd.ProcessState)
 	}
 }
 
@@ -82,6 +82,8 @@ func TestPrintingCommandExitsOnSIGPIPE(t *testing.T) {
 	}
 }
 
+// raftmark system check keeps running if its output is closed. Its child processes must not inherit an ignored
+// SIGPIPE.
 func TestSystemCheckSurvivesItsReaderAndPassesOnNoIgnoredSignal(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -117,7 +119,7 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := newFaultyNode(t)
-			b.config.WALPrimeBytes = -1 // priming creates files, and could notice the loss first
+			b.config.WALPrimeBytes = -1 // prefilling the WAL creates files, and could hit the missing directory first
 			b.start()
 			eventually(t, "the node has stored its cluster ID", func() bool {
 				return b.write(1) == 1 && b.status().ClusterID != 0
@@ -131,13 +133,13 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 			b.wantFailed(server.PartData, test.reason)
 			t.Logf("the process exited after %v", time.Since(changed))
 			if left, _ := os.ReadDir(b.config.DataDir); test.untouched && len(left) > 0 {
-				t.Errorf("the node wrote %v", left)
+				t.Errorf("the node created %v in the data directory, want no files", left)
 			}
 		})
 	}
 }
 
-// startThree starts a cluster of three processes, under the given command if there is one.
+// startThree starts a cluster of three processes. If a wrapper command is given, each node runs under it.
 func startThree(t *testing.T, under ...string) (nodes []*faultyNode) {
 	t.Helper()
 	peers := freeNodes(t, 3)
@@ -165,7 +167,7 @@ func awaitAllReady(t *testing.T, nodes []*faultyNode) {
 func TestRenamedDirectoriesStopAllNodesAndLoseNothing(t *testing.T) {
 	t.Parallel()
 	nodes := startThree(t)
-	eventually(t, "a write", func() bool { return wrote(nodes[0].config.Peers, "before") })
+	eventually(t, "a write is acknowledged", func() bool { return wrote(nodes[0].config.Peers, "before") })
 	for _, b := range nodes {
 		eventually(t, "the node has stored its cluster ID", func() bool { return b.status().ClusterID != 0 })
 	}
@@ -214,7 +216,7 @@ func TestConnectionLimitOnAllNodesKeepsTheClusterRunning(t *testing.T) {
 			t.Fatalf("got %q, %v, want a refusal", line, err)
 		}
 	}
-	eventually(t, "a write on an established connection", func() (ok bool) {
+	eventually(t, "a write succeeds on an established connection", func() (ok bool) {
 		for i, b := range nodes {
 			c := all[i*limit]
 			ok = ok || b.roundTrip(c, bufio.NewReader(c), "SET key during") == "+OK"
@@ -222,5 +224,5 @@ func TestConnectionLimitOnAllNodesKeepsTheClusterRunning(t *testing.T) {
 		return ok
 	})
 	release()
-	eventually(t, "a write on a new connection", func() bool { return wrote(nodes[0].config.Peers, "after") })
+	eventually(t, "a write succeeds on a new connection", func() bool { return wrote(nodes[0].config.Peers, "after") })
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 )
 
+// raftmark adjusts the Linux timer slack only for a node whose peers all have loopback addresses. startsLocalNode
+// recognizes the command line of such a node.
 func TestOnlyLocalNodesGetTimerSlack(t *testing.T) {
 	config := func(peer string) []string {
 		path := filepath.Join(t.TempDir(), "node.yaml")
@@ -26,7 +28,7 @@ func TestOnlyLocalNodesGetTimerSlack(t *testing.T) {
 	} {
 		for _, args := range cases {
 			if got := startsLocalNode(args); got != want {
-				t.Errorf("%q: got %v, want %v", args, got, want)
+				t.Errorf("startsLocalNode(%q) = %v, want %v", args, got, want)
 			}
 		}
 	}

@@ -70,7 +70,7 @@ func TestNodeUsage(t *testing.T) {
 		}
 	}
 	if left, err := filepath.Glob(filepath.Join(dir, "*")); err != nil || len(left) != 1 {
-		t.Errorf("a refused command left %v", left)
+		t.Errorf("found the files %v, want only bad.yaml: a rejected command must create no files", left)
 	}
 }
 
@@ -97,7 +97,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 			break
 		}
 		if time.Now().After(end) {
-			t.Fatalf("no leader: %d\n%s%s", code, stdout, stderr)
+			t.Fatalf("no leader after a minute: ctl status exited with code %d\n%s%s", code, stdout, stderr)
 		}
 	}
 	wantRun(t, 0, `"cluster": "raftmark"`, "ctl", "status", "--json", "--admin", admin)
@@ -105,7 +105,7 @@ func TestNodeRunsUntilItIsInterrupted(t *testing.T) {
 	wantRun(t, int(exit.RunError), "no member has a client port", "ctl", "get", "x", "--admin", admin)
 	code, _, stderr := raftmarkRun(t.Context(), "node", "--peer", "1=127.0.0.1:0//"+admin, "--data", t.TempDir())
 	if code != int(exit.RunError) || !strings.Contains(stderr, "admin_listen: listen tcp "+admin) {
-		t.Errorf("an occupied port: got %d, %s", code, stderr)
+		t.Errorf("admin port in use: got exit code %d and %s, want a listen error", code, stderr)
 	}
 	cancel()
 	if code := <-ended; code != 0 {
@@ -118,13 +118,13 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 	wantRun(t, int(exit.RunError), "no cluster is running in "+dir, "cluster", "status", "--dir", dir)
 	release, ok, err := localcluster.Lock(dir)
 	if err != nil || !ok {
-		t.Fatalf("lock: %v, %v", ok, err)
+		t.Fatalf("Lock: got ok = %v, error %v, want the lock", ok, err)
 	}
 	if err := os.WriteFile(filepath.Join(dir, localcluster.StateFile), []byte(`{"pid": 4711}`), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	if s, running, err := localcluster.Running(dir); err != nil || !running || s.PID != 4711 {
-		t.Errorf("locked: got %+v, %v, %v", s, running, err)
+		t.Errorf("while locked: got state %+v, running = %v, error %v; want a running cluster with PID 4711", s, running, err)
 	}
 	wantRun(t, int(exit.RunError), "a cluster is already running in", "cluster", "up", "--dir", dir)
 	later := filepath.Join(dir, localcluster.StateFile)
@@ -141,11 +141,12 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s, running, err := localcluster.Running(dir); err != nil || !running || len(s.Nodes) != 3 || s.Node(3).Admin == "" {
-		t.Errorf("written by the first version: got %+v, %v, %v", s, running, err)
+		t.Errorf("state file of the first release: got state %+v, running = %v, error %v; want 3 running nodes", s, running,
+			err)
 	}
 	release()
 	if _, running, err := localcluster.Running(dir); err != nil || running {
-		t.Errorf("a crash left the state file: got %v, %v, want not running", running, err)
+		t.Errorf("state file without a lock, as after a crash: got running = %v, error %v; want false", running, err)
 	}
 	wantRun(t, 0, "no cluster is running in "+dir, "cluster", "down", "--dir", dir)
 }
@@ -159,7 +160,7 @@ func TestCerts(t *testing.T) {
 	}
 	wantRun(t, 0, "nodes 1 to 3", "certs", "--dir", dir, "--cluster", "demo", "-n", "3")
 	if again, err := os.ReadFile(filepath.Join(dir, "ca.crt")); err != nil || string(again) != string(authority) {
-		t.Errorf("the authority was replaced: %v", err)
+		t.Errorf("the CA certificate was replaced (read error %v)", err)
 	}
 	wantRun(t, int(exit.RunError), `belong to cluster "demo"`, "certs", "--dir", dir, "--cluster", "other")
 }

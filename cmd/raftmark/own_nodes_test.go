@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// The test is in this package because its binary can run as a node.
+// This tests package ownnodes. It is in package main because only this test binary can run as a node.
 func TestHealingKeepsUnrelatedFaultRules(t *testing.T) {
 	t.Parallel()
 	self, err := os.Executable()
@@ -33,13 +33,13 @@ func TestHealingKeepsUnrelatedFaultRules(t *testing.T) {
 		now, err := c.Control().Faults(ctx, c.Node(1).AdminAddr())
 		if err = errors.Join(append(errs, err)...); err != nil || len(now.Rules) != disk || len(now.Links) != links ||
 			now.Rules[0].After != faultfs.CountMax || now.Links[0].Name != "other" {
-			t.Fatalf("got %+v and %v, want %d disk rules and %d link rules", now, err, disk, links)
+			t.Fatalf("got faults %+v and error %v, want %d disk rules and %d link rules", now, err, disk, links)
 		}
 	}
 	wantRules(2, 2, other.CutLinks(ctx, 1, fault.LinkCut{Send: true}), own.DelayLinks(ctx, time.Millisecond),
 		own.BreakDisk(ctx, 1, fault.DiskFault{Delay: time.Millisecond}))
 	wantRules(1, 1, own.DelayLinks(ctx, 0), own.HealDisk(ctx, 1))
 	if _, _, err := own.Kill(ctx, 9); err == nil || own.Running(9) {
-		t.Error("a fault on a node that is not a member succeeded")
+		t.Error("killing node 9 succeeded, or the node counts as running, but it is not a member")
 	}
 }

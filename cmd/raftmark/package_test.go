@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// The test installs the Debian package for this architecture, and runs a user's first benchmark. The target make
-// test-package sets the package directory.
+// The test installs the Debian package for this architecture, and runs raftmark bench quick as a new user would. "make
+// test-package" sets RAFTMARK_PACKAGES to the directory of the packages.
 func TestDebianPackageRunsBenchmark(t *testing.T) {
 	packages := os.Getenv("RAFTMARK_PACKAGES")
 	if packages == "" {
@@ -27,7 +27,7 @@ func TestDebianPackageRunsBenchmark(t *testing.T) {
 	}
 	found, err := filepath.Glob(filepath.Join(packages, "*_"+runtime.GOARCH+".deb"))
 	if err != nil || len(found) != 1 {
-		t.Fatalf("got %v, %v in %s, want one package for %s", found, err, packages, runtime.GOARCH)
+		t.Fatalf("got packages %v (error %v) in %s, want one package for %s", found, err, packages, runtime.GOARCH)
 	}
 	root := t.TempDir()
 	installPackage(t, dpkg, root, found[0])
@@ -47,7 +47,7 @@ func TestDebianPackageRunsBenchmark(t *testing.T) {
 	}
 	pages, err := filepath.Glob(filepath.Join(empty, "results/*-quick/report/index.html"))
 	if err != nil || len(pages) != 1 {
-		t.Fatalf("got the pages %v, %v, want one\n%s", pages, err, out)
+		t.Fatalf("got report pages %v (error %v), want one\n%s", pages, err, out)
 	}
 	data, err := os.ReadFile(filepath.Join(pages[0], "../..", result.ManifestFile))
 	if err != nil {
@@ -82,7 +82,7 @@ func installPackage(t *testing.T, dpkg, root, file string) {
 		"share/zsh/vendor-completions/_raftmark", "share/fish/vendor_completions.d/raftmark.fish",
 	} {
 		if info, err := os.Stat(filepath.Join(root, "usr", name)); err != nil || info.Size() == 0 {
-			t.Errorf("/usr/%s: %v, %v", name, info, err)
+			t.Errorf("/usr/%s is missing or empty: file info %v, error %v", name, info, err)
 		}
 	}
 }

@@ -12,12 +12,13 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// A busy host can only lengthen a request, so the test asserts lower bounds of the samples instead of the counts.
+// The probe injects network and fsync delays to count the round trips and fsyncs of a request. A busy host distorts
+// those counts, but can only increase latencies, so the test checks that each latency is at least the injected delay.
 func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 	t.Parallel()
 	noFUSE := lacksFUSE(t)
 	if noFUSE != nil {
-		need.Lab(t) // the round trips can be tested without FUSE
+		need.Lab(t) // without FUSE, the network lab can still test the network delays
 	}
 	for _, durability := range []string{"hardened", "none"} {
 		t.Run(durability, func(t *testing.T) {
@@ -30,7 +31,7 @@ func TestProbeDelaysWritesAndDetectsLoss(t *testing.T) {
 				case p == nil || p.PowerLoss == nil || p.PowerLoss.Checked == 0:
 					t.Logf("attempt %d did not test the power loss:\n%s", attempt, output)
 				case (p.PowerLoss.Lost > 0) != (durability == "none"):
-					t.Fatalf("got %+v\n%s", p.PowerLoss, output)
+					t.Fatalf("got power-loss result %+v, want lost writes only with durability=none\n%s", p.PowerLoss, output)
 				default:
 					return
 				}
@@ -47,7 +48,7 @@ func probeOnce(t *testing.T, durability string) (p *record.Probe, output string)
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The leader waits for its disk, so that a delay of any disk must show.
+	// Make the leader wait for its own fsync, so that a delay on any node's disk increases the write latency.
 	text := strings.Replace(string(builtin.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
 	text = strings.Replace(text, `durable: durability != "none"`, "durable: true", 1)
 	dir := writeFiles(t, map[string]string{"waits.yaml": text})
@@ -67,7 +68,7 @@ func probeOnce(t *testing.T, durability string) (p *record.Probe, output string)
 		for _, round := range c.RoundsUs {
 			waits := durability == "hardened" || c.Of == record.RoundTrips
 			if waits && (round[1] < p.DelaysUs[0] || round[2] < p.DelaysUs[1]) {
-				t.Errorf("%s: got latencies of %v µs with delays of %v µs", c.Of, round[1:], p.DelaysUs)
+				t.Errorf("%s: got latencies of %v µs, want at least the injected delays of %v µs", c.Of, round[1:], p.DelaysUs)
 			}
 		}
 	}

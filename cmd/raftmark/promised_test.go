@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// TestCommandsAndKeysAreKept checks that all released commands, flags, file keys and names still exist (see package
-// promise).
+// TestCommandsAndKeysAreKept checks backward compatibility: all commands, flags, file keys, scenarios, axes and fault
+// kinds that a release had must still exist. Package promise reads their list from testdata/promised.
 func TestCommandsAndKeysAreKept(t *testing.T) {
 	promises, err := promise.Read(os.DirFS("testdata/promised"))
 	if err != nil {

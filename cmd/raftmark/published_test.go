@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// The files that make site renders are not committed. They may exist in a working tree, so the test reads the
-// checksums, which list the committed files.
+// The files that "make site" renders are not committed, but may exist in a working tree. The test therefore takes the
+// list of committed files from SHA256SUMS instead of the file system.
 func TestPublishedResultsNeedOnlyCommittedFiles(t *testing.T) {
 	const dir = "../../docs/results"
 	sums, err := os.ReadFile(filepath.Join(dir, "SHA256SUMS"))
@@ -46,6 +46,6 @@ func TestPublishedResultsNeedOnlyCommittedFiles(t *testing.T) {
 		}
 	}
 	if links == 0 {
-		t.Error("found no links")
+		t.Error("found no links in the published Markdown files")
 	}
 }

@@ -30,11 +30,11 @@ func TestReportExitCodes(t *testing.T) {
 		}
 		page := filepath.Join(dir, "report", "index.html")
 		if text := stdout.String(); !strings.Contains(text, page) || !strings.Contains(text, "quic") {
-			t.Errorf("%s: got %q, want the headline and %s", verdict, text, page)
+			t.Errorf("%s: got %q, want the summary of the result and the report's path %s", verdict, text, page)
 		}
 		stamp := strings.ToUpper(string(verdict))
 		if verdict != result.VerdictOK && !strings.HasPrefix(stdout.String(), stamp) {
-			t.Errorf("%s: got %q, want the verdict first", verdict, stdout.String())
+			t.Errorf("%s: got %q, want the output to start with the verdict", verdict, stdout.String())
 		}
 	}
 }

@@ -17,14 +17,14 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The steps of docs/how-to/backup.md for a local cluster.
+// The test follows the steps of docs/how-to/backup.md on a local cluster.
 func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 	dir := t.TempDir()
 	do := func(want exit.Code, substr, command string) string {
 		t.Helper()
 		out := program(t, dir, int(want), []string{substr}, strings.Fields(command)...)
 		if want != 0 && strings.Count(out, "\n") != 1 {
-			t.Errorf("%s: want one line, got\n%s", command, out)
+			t.Errorf("%s: want a one-line error, got\n%s", command, out)
 		}
 		return out
 	}
@@ -49,7 +49,7 @@ func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	if left, _ := os.ReadDir(dir); len(left) != 1 {
-		t.Errorf("got %v, want only the backup", left)
+		t.Errorf("got the files %v, want only the backup file", left)
 	}
 	do(0, "3 nodes of the new cluster", "restore monday.backup --dir raftmark-cluster")
 	do(0, "3 nodes", up+" --transport tls")
@@ -77,7 +77,8 @@ func TestRestoreFromStandardInput(t *testing.T) {
 			cmd.SetErr(out)
 			err := cmd.ExecuteContext(ctx)
 			if left, _ := os.ReadDir(dir); !strings.Contains(out.String(), substr) || len(left) != want {
-				t.Errorf("%s: got %v, %q and files %v, want %q and %d files", flag, err, out, left, substr, want)
+				t.Errorf("%s: got error %v, output %q and files %v, want output with %q and %d files", flag, err, out, left,
+					substr, want)
 			}
 		}
 		restore(t.Context(), bytes.NewReader(file.Bytes()[:file.Len()-1]), "standard input: backup is truncated", 0)

@@ -50,11 +50,11 @@ func TestResultFormatPage(t *testing.T) {
 
 // resultSource holds the declarations of a package.
 type resultSource struct {
-	order     []string // of the structs
+	order     []string // the struct names, in order of declaration
 	structs   map[string]*ast.StructType
 	docs      map[string]string
 	constants map[string]string
-	keys      map[string]string // by field name, and by "Type.Field"
+	keys      map[string]string // JSON or CSV keys, indexed by field name and by "Type.Field"
 	described map[string]bool   // the structs that are already in a table
 }
 
@@ -112,13 +112,13 @@ func tagOf(f *ast.Field, format string) string {
 
 func keyOf(f *ast.Field) string { return cmp.Or(tagOf(f, "json"), tagOf(f, "csv")) }
 
-// specialized matches the structs of which the page lists only the keys.
+// specialized matches the structs for which the page lists the keys without descriptions.
 var specialized = regexp.MustCompile(`^(Exchange.*|LaneDelay|ConnectCost|Transport.*|Election.*|` +
 	`Stage(Clock|Group)|Witness.*|FaultCoverage|Storage|Host|Server|System|OpenPoint|` +
 	`Saturation(Run|Point|Shares)|SteadyStep|SteadyRun|Pair|` +
 	`Course|Segment|Step|CatchUp|Restart|Network|HostNetwork|OpenWork|LogWrites|WirePerCommit)$`)
 
-// conventional matches the keys whose comments only repeat the page's conventions or their own names.
+// conventional matches the keys that need no description, because their names or the page's conventions explain them.
 var conventional = regexp.MustCompile(`^(Quantiles\..*|Steady\.(ok|failed|unknown|shed|.*_per_s|.*_us)|OpenPoint\.n|` +
 	`.*\.(arm|schema|proposers|latency_debt_op_s)|FaultSummary\.kind|Manifest\.(name|version))$`)
 
@@ -128,7 +128,8 @@ var goRemarks = strings.NewReplacer(" It is never nil in a result from Open.", "
 	"; see PhaseNames", " ([phases](faults.md#how-an-outage-is-measured))", "From and To", "`from` and `to`",
 	"PeakMemoryBytes and DiskBytes are", "this and `disk_bytes` are", " It is empty in older results.", "")
 
-// table describes the given structs and those that they contain, except the ones in an earlier table.
+// table returns a Markdown table of the given structs and their nested structs. It omits structs that an earlier table
+// describes.
 func (s *resultSource) table(queue ...string) string {
 	var b strings.Builder
 	b.WriteString("| key | meaning |\n| --- | --- |\n")
@@ -171,12 +172,12 @@ func (s *resultSource) table(queue ...string) string {
 	return b.String()
 }
 
-// prose turns the comment on subject, in the struct owner, into a table cell. It drops the leading Go name, and
-// replaces the names of fields with their keys.
+// prose converts the doc comment of subject, which is the struct owner or one of its fields, into a table cell. It
+// drops the leading Go name, and replaces field names with their keys.
 func (s *resultSource) prose(owner, subject, comment string) string {
 	text := regexp.MustCompile(`^`+subject+` (is a (row|line) of \S+ |(is|holds|has|lists|describes|summarizes) )?`).
 		ReplaceAllString(goRemarks.Replace(tableCell(comment)), "")
-	// A capitalized word is a field if it has inner capitals, or if it does not begin a sentence.
+	// A capitalized word is a field name if it has inner capitals, or if it does not begin a sentence.
 	return regexp.MustCompile(`(\. |\.)?\b[A-Z]\w*`).ReplaceAllStringFunc(text, func(match string) string {
 		word := strings.TrimLeft(match, ". ")
 		before, key := strings.TrimSuffix(match, word), s.keys[owner+"."+word]

@@ -23,10 +23,10 @@ func TestSimIsDeterministic(t *testing.T) {
 	code, first, _ := runSim(t, "--seed", "3", "--seconds", "2")
 	if code != 0 || !strings.Contains(first, "hash") ||
 		!strings.Contains(first, "violations                                0\n") {
-		t.Fatalf("got exit code %d and\n%s\nwant 0, a hash and no violations", code, first)
+		t.Fatalf("got exit code %d and\n%s\nwant exit code 0, a run hash and no violations", code, first)
 	}
 	if _, second, _ := runSim(t, "--seed", "3", "--seconds", "2"); first != second {
-		t.Errorf("two runs of one seed differ:\n%s\n%s", first, second)
+		t.Errorf("two simulations with the same seed differ:\n%s\n%s", first, second)
 	}
 	_, traced, _ := runSim(t, "--seed", "3", "--seconds", "2", "--trace")
 	if !strings.Contains(traced, "is leader in term") {
@@ -34,7 +34,8 @@ func TestSimIsDeterministic(t *testing.T) {
 	}
 }
 
-// The runs are too short to exercise every rule. That is an error with many seeds, but only a note with few.
+// The simulations are too short to exercise every Raft rule. sim reports such coverage gaps as an error after many
+// simulations, but only as a note after a few.
 func TestSimReportsInsufficientCoverage(t *testing.T) {
 	code, _, stderr := runSim(t, "--seeds", "100", "--seconds", "0.1")
 	if code != int(exit.Invalid) || !strings.Contains(stderr, "never exercised") {
@@ -79,6 +80,6 @@ func TestSimWritesRegression(t *testing.T) {
 	defer file.Close()
 	got, err := sim.ReadOptions(file)
 	if err != nil || got.Command() != want.Command() {
-		t.Errorf("got %v, %v; want %v", got.Command(), err, want.Command())
+		t.Errorf("the regression file gives the command %v (error %v), want %v", got.Command(), err, want.Command())
 	}
 }

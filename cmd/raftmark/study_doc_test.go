@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/reports/network"
 )
 
-// TestPublishedStudy checks docs/network against the stored measurements. -update rewrites its README, and raftmark
-// report docs/network rewrites the page and the charts.
+// TestPublishedStudy checks that the network study in docs/network matches its stored measurements. -update rewrites
+// the README. "raftmark report docs/network" rewrites the HTML page and the charts.
 func TestPublishedStudy(t *testing.T) {
 	race.SkipSequential(t)
 	published, dir := filepath.Join(repository, "docs", "network"), t.TempDir()
@@ -32,7 +32,7 @@ func TestPublishedStudy(t *testing.T) {
 	for _, pattern := range []string{"index.html", "figures/*"} {
 		made, err := filepath.Glob(filepath.Join(dir, filepath.FromSlash(pattern)))
 		if err != nil || len(made) == 0 {
-			t.Fatalf("%s: %v, %v", pattern, made, err)
+			t.Fatalf("pattern %s: got files %v and error %v, want at least one rendered file", pattern, made, err)
 		}
 		for _, name := range made {
 			relative, err := filepath.Rel(dir, name)

@@ -15,7 +15,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// report renders a study directory again, and prints the finding and the path of the page.
+// A study is a set of results, one per emulated network. raftmark report renders a study's directory, and prints its
+// conclusion and the path of the HTML page.
 func TestReportRendersStudy(t *testing.T) {
 	race.SkipSequential(t)
 	for verdict, want := range map[result.Verdict]struct {
@@ -52,7 +53,7 @@ func TestReportRejectsSingleNetworkOfStudy(t *testing.T) {
 	}
 	networks, err := os.ReadDir(filepath.Join(dir, study.CellsDir))
 	if err != nil || len(networks) == 0 {
-		t.Fatalf("%d networks, %v", len(networks), err)
+		t.Fatalf("got %d network directories (error %v), want at least one", len(networks), err)
 	}
 	code, _, stderr := raftmarkRun(t.Context(), "report", filepath.Join(dir, study.CellsDir, networks[0].Name()))
 	if code != int(exit.UsageError) || !strings.HasSuffix(stderr, ": raftmark report "+dir+"\n") ||

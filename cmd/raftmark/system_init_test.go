@@ -15,6 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
+// executeAlone runs a subcommand without the root command, and returns its standard output.
 func executeAlone(cmd *cobra.Command, args ...string) ([]byte, error) {
 	var out bytes.Buffer
 	cmd.SetOut(&out)
@@ -42,7 +43,7 @@ func TestSystemInitWritesValidFilesOnce(t *testing.T) {
 		}
 	}
 	if out, err := executeAlone(newSystemInitCommand(), "-"); err != nil || !bytes.Equal(out, systemfile.Starter()) {
-		t.Errorf("got %s, %v", out, err)
+		t.Errorf("system init -: got %s and error %v, want the starter template", out, err)
 	}
 	if _, err := executeAlone(newSystemInitCommand(), "--from", "typo", "-"); err == nil {
 		t.Error("--from accepts an unknown name")
@@ -53,7 +54,7 @@ func TestSystemSchemaIsJSON(t *testing.T) {
 	var schema struct{ Properties map[string]any }
 	out, err := executeAlone(newSystemSchemaCommand())
 	if err != nil || json.Unmarshal(out, &schema) != nil || schema.Properties["start"] == nil {
-		t.Errorf("got %s, %v", out, err)
+		t.Errorf("got %s and error %v, want a JSON schema with the property start", out, err)
 	}
 }
 
@@ -71,5 +72,5 @@ func TestLoadSystemQuotesTheReply(t *testing.T) {
 			return
 		}
 	}
-	t.Errorf("got %s", stderr)
+	t.Errorf("got %s, want an error that quotes the server's HTTP 403 reply and the system's variables", stderr)
 }

@@ -23,8 +23,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// systemRun runs the program in dir, which is also its temporary directory. It fails the test if a process or a mount
-// outlives the program.
+// systemRun runs raftmark as a process, with dir as its working and temporary directory. It fails the test if a child
+// process or a mount outlives raftmark.
 func systemRun(t *testing.T, dir string, args ...string) (code exit.Code, stdout, stderr string) {
 	t.Helper()
 	self, err := os.Executable()
@@ -41,7 +41,7 @@ func systemRun(t *testing.T, dir string, args ...string) (code exit.Code, stdout
 	for _, path := range environments {
 		if text, _ := os.ReadFile(path); bytes.Contains(text, []byte(mark+"\x00")) {
 			command, _ := os.ReadFile(filepath.Join(filepath.Dir(path), "cmdline"))
-			t.Errorf("a process is left: %s %q", path, command)
+			t.Errorf("a child process is still running: %s %q", path, command)
 		}
 	}
 	if mounts, _ := os.ReadFile("/proc/self/mounts"); bytes.Contains(mounts, []byte(dir+"/")) {
@@ -50,6 +50,7 @@ func systemRun(t *testing.T, dir string, args ...string) (code exit.Code, stdout
 	return exit.Code(cmd.ProcessState.ExitCode()), out.String(), errOut.String()
 }
 
+// writeFiles creates a temporary directory with the given files.
 func writeFiles(t *testing.T, files map[string]string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -62,10 +63,10 @@ func writeFiles(t *testing.T, files map[string]string) (dir string) {
 }
 
 const (
-	// idleServer runs, but listens on no port.
+	// idleServer is the start of a system file whose server runs, but listens on no port.
 	idleServer     = "version: 1\nname: broken\nports: [client]\nstart: sh server.sh\n"
 	respOperations = "write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
-	// A client process is tested with a server that always counts as ready.
+	// clientProcess adds a client program to a system file, and makes its server always count as ready.
 	clientProcess = "client: sh client.sh\nready: {run: 'true'}\n"
 	shortScenario = "name: short\nplacement: testbed\nload: {rate: 100/s, key_dist: sequential, timeout: 2s}\n" +
 		"warmup: 200ms\nsteady: 1s\n"
@@ -96,14 +97,15 @@ func TestBrokenSystemFileGetsOneErrorAndLeavesNoProcess(t *testing.T) {
 				t.Fatal(err)
 			}
 			runs := [][]string{{"system", "check", "broken.yaml", "--timeout", c.timeout}}
-			if c.client == "" && c.timeout == "1m" || strings.HasPrefix(c.client, "echo") { // the others take seconds
+			if c.client == "" && c.timeout == "1m" || strings.HasPrefix(c.client, "echo") { // bench is slow for the other cases
 				runs = append(runs, []string{"bench", "short.yaml", "--system", "broken.yaml", "-q"})
 			}
 			for i, args := range runs {
 				code, out, errText := systemRun(t, dir, args...)
 				if code != exit.RunError || strings.Count(errText, "\n") != 1 || !strings.Contains(errText, c.substr) ||
 					i == 0 && !strings.Contains(out, c.shows) {
-					t.Errorf("%s: got exit code %d and\n%s%s\nwant one line with %q, after %q", args[0], code, out, errText,
+					t.Errorf("%s: got exit code %d and\n%s%s\nwant a one-line error with %q, and output with %q", args[0], code, out,
+						errText,
 						c.substr, c.shows)
 				}
 			}
@@ -172,7 +174,7 @@ func TestSystemFileCombinesWithScenarioAndAxes(t *testing.T) {
 	}
 }
 
-// attemptsMax is how often a control runs a cluster that does not become stable, before it fails. A busy host can
+// attemptsMax is the maximum number of attempts for a test whose cluster does not become stable. A busy host can
 // disturb one attempt, but a bug disturbs all of them.
 const attemptsMax = 3
 
@@ -186,8 +188,9 @@ func lacksFUSE(t *testing.T) error {
 	return err
 }
 
-// benchPowerLoss runs power-loss trials. It repeats a run that ends without a trial because the cluster does not
-// settle, unless that run is unsafe. trial.recover also bounds the start, which is slow on a busy host.
+// benchPowerLoss runs a benchmark with power-loss trials. If the cluster never becomes stable enough for a trial, and
+// no safety check failed, it retries. trial.recover is long because it also limits the startup, which is slow on a busy
+// host.
 func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, code exit.Code, output string) {
 	t.Helper()
 	for attempt := 1; ; attempt++ {
@@ -223,7 +226,8 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 			r, code, output := benchPowerLoss(t, durability, faults)
 			safety, loses := r.Summary.Arms[0].Safety, durability == "none"
 			if len(r.Trials) == 0 || safety.Checkable == 0 || (safety.Lost > 0) != loses || (code == exit.Unsafe) != loses {
-				t.Errorf("got exit code %d, %d trials and %+v, want lost writes: %v\n%s", code, len(r.Trials), safety, loses,
+				t.Errorf("got exit code %d, %d trials and safety result %+v, want lost writes: %v\n%s", code, len(r.Trials),
+					safety, loses,
 					output)
 			}
 			if code, out, _ := systemRun(t, filepath.Dir(r.Dir), "check", "out"); !strings.Contains(out, "logs: not compared") ||
@@ -233,7 +237,8 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 			system := r.Manifest.Systems[0]
 			if _, err := os.Stat(filepath.Join(r.Dir, system.File)); err != nil || !system.FUSE ||
 				system.Vars["durability"] != durability || r.Summary.Arms[0].Config["transport"] != nil {
-				t.Errorf("got %+v, %v and the settings %v", system, err, r.Summary.Arms[0].Config)
+				t.Errorf("got system %+v (error %v) and settings %v, want a stored system file, FUSE and no transport", system,
+					err, r.Summary.Arms[0].Config)
 			}
 		})
 	}

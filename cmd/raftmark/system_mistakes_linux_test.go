@@ -31,7 +31,7 @@ func init() {
 }
 
 // serveToyStore runs a node. The nodes of a cluster share a directory. Only the leader executes operations, and a node
-// that joins no cluster leads itself. Like many servers, it reports errors with status 200.
+// without --join is the leader of its own cluster. Like many servers, it reports errors with HTTP status 200.
 func serveToyStore(args []string) error {
 	flags := flag.NewFlagSet(toyStore, flag.ExitOnError)
 	id, listen, join := flags.String("id", "", ""), flags.String("listen", "", ""), flags.String("join", "", "")
@@ -65,7 +65,7 @@ func serveToyStore(args []string) error {
 		case os.WriteFile(file, body.Value, 0o600) != nil:
 			body.Error = "no space"
 		}
-		_ = json.NewEncoder(w).Encode(body) // the client has left
+		_ = json.NewEncoder(w).Encode(body) // fails only if the client has disconnected
 	})
 	return http.ListenAndServe(*listen, nil)
 }
@@ -90,8 +90,9 @@ leader:
   leads: json.role == "leader"
 `
 
-// mistakes replace the first occurrence of a text in correctFile. The error must name the line of the mistake. For a
-// command of several lines, that is its first line. For a body or an omitted key, it is the line of the request.
+// Each of the mistakes replaces the first occurrence of a text in correctFile. The resulting error must name the line
+// of the mistake. For a multi-line command, that is the command's first line. For a wrong body or an omitted key, it is
+// the line of the request.
 var mistakes = map[string]struct {
 	right, wrong string
 	line         int
@@ -126,7 +127,7 @@ var mistakes = map[string]struct {
 	},
 }
 
-// benchStore runs a short benchmark of a system file. limit bounds each stage of the start.
+// benchStore runs a short benchmark of a system file. limit is the timeout of each startup stage.
 func benchStore(t *testing.T, file string, limit time.Duration) (dir string, code exit.Code, output string) {
 	dir = writeFiles(t, map[string]string{
 		"store.yaml": file, "short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, limit),
@@ -137,8 +138,8 @@ func benchStore(t *testing.T, file string, limit time.Duration) (dir string, cod
 
 var mistakesByCommand = flag.Bool("mistakes-by-command", false, "run the whole bench command for every planted mistake")
 
-// startStore does what bench does to a system file before it measures, except for the calibrations, which take seconds
-// of CPU time. A start that succeeds gives [exit.OK], because a measurement would follow.
+// startStore loads a system file and starts its cluster, as bench does before it measures. It skips the calibrations,
+// which take seconds of CPU time. It returns [exit.OK] if the cluster starts.
 func startStore(t *testing.T, file string, limit time.Duration) (dir string, code exit.Code, output string) {
 	dir = writeFiles(t, map[string]string{"store.yaml": file})
 	f, err := systemfile.Load(filepath.Join(dir, "store.yaml"))
@@ -170,7 +171,7 @@ func TestMistakeInASystemFileIsAnErrorThatNamesItsLine(t *testing.T) {
 	}
 	run("control", func(t *testing.T) {
 		if _, code, output := startStore(t, correctFile, time.Minute); code != exit.OK {
-			t.Errorf("start: %s", output)
+			t.Errorf("the correct system file does not start: %s", output)
 		}
 		dir, code, output := benchStore(t, correctFile, time.Minute)
 		r, err := result.Open(filepath.Join(dir, "out"))
@@ -186,7 +187,7 @@ func TestMistakeInASystemFileIsAnErrorThatNamesItsLine(t *testing.T) {
 				try = benchStore
 			}
 			line := regexp.MustCompile(fmt.Sprintf(`store\.yaml:%d\b`, m.line))
-			// On a busy host, a short limit can expire before the start reaches the mistake.
+			// On a busy host, a short timeout can expire before the mistake takes effect, so retry with longer ones.
 			for limit := time.Second; ; limit *= 4 {
 				_, code, output := try(t, strings.Replace(correctFile, m.right, m.wrong, 1), limit)
 				refused := code == exit.UsageError || code == exit.RunError

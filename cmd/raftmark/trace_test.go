@@ -70,7 +70,7 @@ func TestTraceDrawsSeed(t *testing.T) {
 	for _, line := range strings.Split(strings.TrimSpace(part), "\n")[1:] {
 		fields := strings.Split(line, ",")
 		if at, err := strconv.ParseFloat(fields[3], 64); fields[0] != "message" && (err != nil || at < 1000 || at > 1100) {
-			t.Errorf("outside of 1000 to 1100 ms: %s", line)
+			t.Errorf("the chart has an event outside the requested range of 1000 to 1100 ms: %s", line)
 		}
 	}
 }
@@ -85,7 +85,7 @@ func TestTraceDrawsTrial(t *testing.T) {
 	wantContains(t, "title", printed, "of quic, the median outage of 3 trials", "the longest outage of 6 trials")
 	wantContains(t, "data", data, "role,", "killed", "answer,")
 	if strings.Contains(data, "message,") {
-		t.Error("the chart has a message, but the trial recorded none")
+		t.Error("the chart shows a Raft message, but the trial recorded none")
 	}
 	printed, _ = trace(t, dir, "--trial", "2", "--arm", "transport=quic")
 	wantContains(t, "title", printed, "trial 2 of quic")
@@ -114,7 +114,7 @@ func TestTraceRejectsInvalidArguments(t *testing.T) {
 	}
 }
 
-// The logs are those of the paper's Figure 7: follower f (node 7) loses its entries of terms 2 and 3.
+// The script reproduces Figure 7 of the Raft paper, where follower f (node 7) loses its entries of terms 2 and 3.
 func TestTraceOfABuiltinScriptDrawsTheLogs(t *testing.T) {
 	race.SkipSequential(t)
 	_, data := trace(t, "figure_7")
@@ -126,10 +126,10 @@ func TestTraceOfABuiltinScriptDrawsTheLogs(t *testing.T) {
 		}
 	}
 	if len(logs) != 2 || logs[0] != "term 1 to 3; term 2 to 6; term 3 to 11; commit 0" || logs[1] != repaired {
-		t.Errorf("got %q, want the log at the start and after the repair", logs)
+		t.Errorf("got logs %q for node 7, want its initial log and its repaired log", logs)
 	}
 	if _, fromFile := trace(t, "../../raft/testdata/figure_7.txt"); !strings.Contains(fromFile, repaired) {
-		t.Error("the script's file does not give the repaired log")
+		t.Error("tracing the script by its file path does not show the repaired log")
 	}
 	wantRun(t, 0, "figure_8", "list", "scripts")
 	wantRun(t, 0, "cluster nodes=7", "list", "scripts", "figure_7")

@@ -10,6 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
+// docs/track-record reproduces publicly reported behaviors of other systems. Each of its system and scenario files
+// must load, and must appear in a command of its README.
 func TestTrackRecordFilesAreValidAndUsed(t *testing.T) {
 	dir := filepath.Join(repository, "docs", "track-record")
 	page, err := os.ReadFile(filepath.Join(dir, "README.md"))
@@ -18,7 +20,7 @@ func TestTrackRecordFilesAreValidAndUsed(t *testing.T) {
 	}
 	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
 	if len(files) == 0 {
-		t.Fatalf("found no files: %v", err)
+		t.Fatalf("found no YAML files in docs/track-record (error %v)", err)
 	}
 	for _, file := range files {
 		switch name := filepath.Base(file); {
@@ -27,7 +29,7 @@ func TestTrackRecordFilesAreValidAndUsed(t *testing.T) {
 		case strings.Contains(string(page), "raftmark bench "+name):
 			_, err = bench.LoadScenario(file)
 		default:
-			t.Errorf("no command of the page uses %s", name)
+			t.Errorf("no command in docs/track-record/README.md uses %s", name)
 		}
 		if err != nil {
 			t.Error(err)

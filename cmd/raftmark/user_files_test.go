@@ -17,13 +17,13 @@ func TestNewClusterRefusesToOverwriteUserFiles(t *testing.T) {
 		if err := os.WriteFile(path, []byte("{}"), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		raftmarkRun(t.Context(), "cluster", "status", "--dir", dir) // must not mark the directory as a cluster's
+		raftmarkRun(t.Context(), "cluster", "status", "--dir", dir) // must not mark dir as a cluster directory
 		code, _, stderr := raftmarkRun(t.Context(), "cluster", "up", "--dir", dir)
 		if code != 2 || !strings.Contains(stderr, path) {
 			t.Errorf("%s: got exit code %d and %q, want a usage error that names the file", name, code, stderr)
 		}
 		if got, err := os.ReadFile(path); string(got) != "{}" {
-			t.Errorf("%s: got %q, %v, want the user's text", name, got, err)
+			t.Errorf("%s: got content %q and error %v, want the user's file unchanged", name, got, err)
 		}
 	}
 }

@@ -31,8 +31,8 @@ func documentFiles(t *testing.T) []string {
 	return files
 }
 
-// The test checks the numbers in the README and the manual against the published results, and those against their
-// checksums.
+// The test checks the numbers in the README and the manual against the published results. It also verifies the
+// checksums of those results.
 func TestDocumentedNumbersMatchResults(t *testing.T) {
 	race.SkipSequential(t)
 	// Only a downloaded module, as opposed to a Git checkout, may lack the results.
@@ -49,17 +49,17 @@ func TestDocumentedNumbersMatchResults(t *testing.T) {
 	for _, f := range findings {
 		quoting[filepath.Base(f.File)] = true
 		if f.State == claims.Parted {
-			t.Errorf("%s:%d: %s (%s); make publish, then make verify WRITE=--write", f.File, f.Line, f.Why, f.Expression)
+			t.Errorf("%s:%d: %s (%s); run make publish, then make verify WRITE=--write", f.File, f.Line, f.Why, f.Expression)
 		}
 	}
 	for _, name := range []string{"README.md", "throughput.md", "failover.md", "transports.md"} {
 		if !quoting[name] {
-			t.Errorf("%s quotes measurements, but has no claim markers", name)
+			t.Errorf("%s quotes measurements, but has no <!-- claim --> markers that link them to results", name)
 		}
 	}
 	problems, err := site.Check("../../docs/results")
 	if err != nil || len(problems) > 0 {
-		t.Errorf("docs/results is not as published: %q, %v; make publish", problems, err)
+		t.Errorf("docs/results differs from its checksums: problems %q, error %v; run make publish", problems, err)
 	}
 }
 
@@ -98,7 +98,8 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 				var stdout, stderr bytes.Buffer
 				got := run(t.Context(), args, &stdout, &stderr)
 				if got != int(exit.UsageError) || !strings.Contains(stderr.String(), c.substr) || stdout.Len() > 0 {
-					t.Errorf("%s: exit code %d, want 2 and %q; %q, printed %q", args[0], got, c.substr, &stderr, &stdout)
+					t.Errorf("%s: got exit code %d, want 2 and an error with %q; standard error %q, standard output %q", args[0], got,
+						c.substr, &stderr, &stdout)
 				}
 			}
 			for _, made := range []string{filepath.Join(dir, result.ReportDir), filepath.Join(home, "site")} {
@@ -114,7 +115,7 @@ func TestCommandsRejectCorruptResults(t *testing.T) {
 type corruption struct {
 	name, substr string
 	do           func(t *testing.T, dir string)
-	// opsOnly is set if only commands that read the operations can detect the corruption.
+	// opsOnly is set if only the commands that read ops.csv.gz can detect the corruption.
 	opsOnly bool
 }
 
@@ -178,6 +179,7 @@ func corruptions() []corruption {
 	}
 }
 
+// edit rewrites a file in dir with the result of change.
 func edit(t *testing.T, dir, name string, change func([]byte) []byte) {
 	t.Helper()
 	path := filepath.Join(dir, name)

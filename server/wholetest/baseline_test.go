@@ -31,7 +31,7 @@ type baseline struct {
 	name        string
 	useSegments bool              // the victim uses the segment log
 	files       files             // all nodes' files
-	want        map[string]string // the expected value ID of each key
+	want        map[string]string // the expected value of each key, as an ID from history.newValue
 	state       state             // the victim's state
 }
 
@@ -45,15 +45,15 @@ func baselineOptions() replica.Options {
 	return o
 }
 
-// script runs the scripted history of a baseline, and records the acknowledged writes.
+// script drives a cluster through a fixed sequence of steps, and records the acknowledged writes.
 type script struct {
 	*cluster
 	want map[string]string
 	next int
 }
 
-// newBaseline runs a cluster and stops it. If killed is set, all nodes stop while the victim has received a snapshot
-// but not installed it. No written data is lost in either case.
+// newBaseline runs the script on a new cluster, and stops the cluster. If killed is set, all nodes are killed after the
+// victim has received a snapshot, but before it installs the snapshot. No written data is lost in either case.
 func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	b.name, b.useSegments = "stopped", inSegments
 	d := newDisk(vfs.NewCrashableMem(), 100, 1)
@@ -86,10 +86,11 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	return b, err
 }
 
-// segments reports whether a node uses the segment log. Only the victim may; the others use Pebble.
+// segments reports whether a node uses the segment log. Only the victim can use it; the other nodes always use Pebble.
 func (b *baseline) segments(id raft.NodeID) bool { return b.useSegments && id == victim }
 
-// afterReceived selects the first operation after the victim's first received snapshot has been durably renamed.
+// afterReceived returns a predicate for disk.cutOn. The predicate becomes true once the victim has durably stored its
+// first received snapshot.
 func afterReceived() func(errorfs.Op) bool {
 	var named, durable atomic.Bool
 	return func(op errorfs.Op) bool {
@@ -107,7 +108,7 @@ func afterReceived() func(errorfs.Op) bool {
 	}
 }
 
-// runSteps runs the history.
+// runSteps runs the steps that produce the baseline.
 func (s *script) runSteps() error {
 	return runInOrder(
 		s.startAll,
@@ -204,8 +205,8 @@ func (s *script) truncate(id raft.NodeID) error {
 	return nil
 }
 
-// forceSnapshot cuts a follower off until the leader has discarded the entries that it needs, and waits for the
-// snapshot.
+// forceSnapshot disconnects a follower until the leader has discarded the entries that the follower needs. It then
+// reconnects the follower, and waits until the follower has installed a snapshot.
 func (s *script) forceSnapshot(id raft.NodeID) error {
 	installed := s.seen.count()
 	s.link(id, false)
@@ -224,6 +225,7 @@ func (s *script) forceSnapshot(id raft.NodeID) error {
 	})
 }
 
+// snapshotsInstalled returns the number of snapshots that all nodes have installed.
 func (s *eventCounts) count() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -290,7 +292,7 @@ func readAll(fs vfs.FS, name string) ([]byte, error) {
 	return data, errors.Join(err, f.Close())
 }
 
-// load returns a file system with the files.
+// load returns a new in-memory file system that contains the files.
 func (f files) load() *vfs.MemFS {
 	mem := vfs.NewMem()
 	for name, data := range f {

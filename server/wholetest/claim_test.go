@@ -13,7 +13,8 @@ import (
 	"github.com/raftmark/raftmark/storage/sweep"
 )
 
-// claimedDir is a data directory with all identity files. These files are always on the real file system.
+// claimedDir is a data directory that storage.NewClaim has locked and given its identity files. These files are always
+// on the real file system.
 type claimedDir struct {
 	dir  string
 	life storage.Life // the latest incarnation
@@ -24,7 +25,7 @@ func claimOptions(dir string) storage.Options {
 	return storage.Options{Dir: dir, Cluster: "whole", Node: victim}
 }
 
-// newClaimed returns a data directory that has been claimed three times.
+// newClaimed returns a data directory that three successive incarnations of a node have claimed.
 func newClaimed(dir string) (c claimedDir, err error) {
 	c = claimedDir{dir: dir, peer: storage.Life{Disk: 77, Incarnation: 5, Nonce: 99, Previous: []uint64{98, 97}}}
 	for range 3 {
@@ -53,7 +54,8 @@ func newClaimed(dir string) (c claimedDir, err error) {
 // claimNamed matches errors that name the corrupt identity file.
 var claimNamed = regexp.MustCompile(`identity|incarnation|IDENTITY|INCARNATION|PEERS`)
 
-// reclaim claims the directory again, and returns the outcome.
+// reclaim claims the directory as a restarting node would. It returns the outcome (refused or equal), or an error if a
+// corruption went undetected.
 func (c *claimedDir) reclaim() (outcome string, err error) {
 	refusal := func(err error) (string, error) {
 		if !claimNamed.MatchString(err.Error()) {
@@ -88,8 +90,8 @@ func (c *claimedDir) reclaim() (outcome string, err error) {
 	return equal, nil
 }
 
-// corruptClaim applies the i-th corruption to an identity file. It modifies the file in place, because a copy would be
-// refused in any case. ok is false if i is out of range.
+// corruptClaim applies the i-th corruption to an identity file. It modifies the file in place, because a node refuses a
+// file with a new inode even if it is intact. ok is false if i is out of range.
 func corruptClaim(name string, i int) (what string, ok bool, err error) {
 	data, err := os.ReadFile(name)
 	if err != nil {

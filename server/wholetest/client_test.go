@@ -46,7 +46,7 @@ func (cl *client) run(stop <-chan struct{}) {
 	}
 }
 
-// pick returns the node for the next request, or nil.
+// pick returns the node for the next request, usually the last known leader. It returns nil if no node is running.
 func (cl *client) pick() *node {
 	nodes := cl.c.running()
 	if len(nodes) == 0 {
@@ -74,7 +74,8 @@ func (cl *client) handleError(err error) {
 // requestTimeout is the timeout of one request.
 const requestTimeout = 500 * time.Millisecond
 
-// key returns the key for a value of the given size. Large values go to hot keys, to keep the state small.
+// key returns the key for the value with the given ID and size: a hot key or a unique key. Large values always go to
+// hot keys, to keep the state small.
 func (cl *client) key(once string, size int) string {
 	if size > smallMax || cl.rng.IntN(2) == 0 {
 		return fmt.Sprintf("hot%d", cl.rng.IntN(hotKeys))

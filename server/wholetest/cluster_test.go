@@ -81,7 +81,7 @@ type cluster struct {
 
 	mu     sync.Mutex
 	nodes  map[raft.NodeID]*node
-	starts uint64               // the incarnation of the last start, of any node
+	starts uint64               // the number of node starts so far, which serves as the incarnation number
 	known  map[raft.NodeID]bool // nodes that should run: added and not removed
 }
 
@@ -224,7 +224,7 @@ func (c *cluster) run(id raft.NodeID, p parts) error {
 	}
 	o := c.options
 	o.Core.ID, o.Core.Incarnation, o.Core.Seed = id, c.starts, c.disk.seed
-	if int(id) <= c.voters { // the others join
+	if int(id) <= c.voters { // the other nodes join the cluster later
 		for v := 1; v <= c.voters; v++ {
 			o.Core.Voters = append(o.Core.Voters, raft.NodeID(v))
 		}
@@ -306,7 +306,7 @@ func (c *cluster) leader() (best *node) {
 	return best
 }
 
-// link sets all links of a node down or up.
+// link connects a node to all other nodes if up is set, and disconnects it otherwise.
 func (c *cluster) link(id raft.NodeID, up bool) {
 	for other := range c.peers {
 		if other != id {
@@ -326,7 +326,7 @@ func (c *cluster) heal() {
 // awaitMax is the timeout of await, in virtual time.
 const awaitMax = time.Minute
 
-// await polls in virtual time.
+// await polls cond in virtual time. It fails if a node stops with an error, or after awaitMax.
 func (c *cluster) await(what string, cond func() bool) error {
 	for end := time.Now().Add(awaitMax); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		if cond() {

@@ -10,7 +10,8 @@ import (
 	"strings"
 )
 
-// Spacing of the corruptions within a file.
+// The distance in bytes between the bit flips and between the zeroed blocks of a file, and the number of lengths to
+// which the file is truncated.
 const (
 	flipEvery   = 64
 	zeroEvery   = 4 << 10
@@ -20,7 +21,7 @@ const (
 // corruption is one corruption of the victim's data directory.
 type corruption struct {
 	kind string // kind of file; see kindOf
-	what string // flip, zero, truncate, delete, swap
+	what string // flip, zero, truncate, delete or swap
 	text string
 	do   func(files)
 }
@@ -40,7 +41,8 @@ func kindOf(name string) string {
 	return dir + base
 }
 
-// corruptions returns all corruptions of one or two files, in order of file name.
+// corruptions returns all corruptions of the victim's files, in order of file name. These include swapping two files of
+// one kind, and replacing a file with that of another node.
 func corruptions(all files) []corruption {
 	var list []corruption
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool {
@@ -57,7 +59,8 @@ func corruptions(all files) []corruption {
 		}
 		for _, id := range []string{"1", "3"} {
 			other := strings.Replace(name, dataDir(victim), "/node"+id, 1)
-			// Skip a whole write-ahead log or segment from another node: it is undetectable if that node has written more.
+			// Do not substitute another node's write-ahead log or segment. If that node has written more entries, the victim
+			// cannot detect the substitution.
 			whole := kindOf(name) == "log/write-ahead log" || kindOf(name) == "log/segment"
 			if data, ok := all[other]; ok && !bytes.Equal(data, all[name]) && !whole {
 				// The other node keeps its file, because only the victim is corrupted.
@@ -68,6 +71,7 @@ func corruptions(all files) []corruption {
 	return list
 }
 
+// corruptionsOf returns the corruptions of a single file: bit flips, zeroed blocks, truncations and deletion.
 func corruptionsOf(name string, data []byte) []corruption {
 	var list []corruption
 	add := func(what, text string, do func(data []byte) []byte) {

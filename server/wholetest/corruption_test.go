@@ -21,9 +21,9 @@ import (
 
 // The acceptable outcomes of a corruption.
 const (
-	refused     = "refused"        // at startup, with an error that names the component
-	stops       = "stops later"    // while running, with such an error
-	repaired    = "repaired"       // the state differed, and matched the other nodes in the end
+	refused     = "refused"        // the node refuses to start, and names the corrupt component
+	stops       = "stops later"    // the node starts, but later stops with such an error
+	repaired    = "repaired"       // the state machine lost entries, and caught up again
 	equal       = "no difference"  // the corrupt bytes are unused
 	lostLogTail = "lost log tail"  // the log's tail was lost, and repaired before the node voted
 	dropped     = "drops the file" // a received snapshot is discarded and sent again
@@ -69,8 +69,8 @@ func (p *parts) state() (s state, err error) {
 	return s, err
 }
 
-// compare returns how s differs from the state before the corruption, or "" if it is equal. It returns an error for a
-// difference that the node has not detected.
+// compare returns the outcome that describes how s differs from the state before the corruption, or "" if the states
+// are equal. It returns an error for a difference that the node has not detected.
 func (s *state) compare(before *state) (difference string, err error) {
 	now, then := s.log.HardState, before.log.HardState
 	lost := now.Recover != (raft.EntryID{})
@@ -103,8 +103,9 @@ func (s *state) compare(before *state) (difference string, err error) {
 	return "", nil
 }
 
-// sameAt compares two runs of entries, which follow aAfter and bAfter, where they overlap. It returns the first index
-// that differs. If lost is set, entries of different terms may differ: losing the tail can undo a truncation.
+// sameAt compares the entries of a and b at the indexes that both contain, and returns the first index at which they
+// differ. a starts after index aAfter, and b after bAfter. If lost is set, entries of different terms may differ,
+// because losing the log's tail can undo a truncation.
 func sameAt(
 	aAfter raft.Index, a []raft.Entry, bAfter raft.Index, b []raft.Entry, lost bool,
 ) (at raft.Index, ok bool) {
@@ -124,6 +125,7 @@ func sameEntry(a, b *raft.Entry) bool {
 // named matches errors that name the corrupt component.
 var named = regexp.MustCompile(`raft log|load the log|load log|the log |state machine|snapshot|WATERMARK|watermark`)
 
+// checkNamed returns nil if err names the corrupt component, and an error otherwise.
 func checkNamed(err error) error {
 	if !named.MatchString(err.Error()) {
 		return fmt.Errorf("the error does not name the corrupt component: %w", err)
@@ -170,7 +172,8 @@ func TestSweepCorruption(t *testing.T) {
 	table.publish(t, s.Long(), "corruption.md")
 }
 
-// One in rejoinOneIn of the nodes that show no difference also rejoins the cluster, which is expensive.
+// Rejoining the cluster is expensive. If a corruption leaves the stored state unchanged, the victim therefore rejoins
+// in only one of rejoinOneIn cases.
 const rejoinOneIn = 4
 
 // describe summarizes the victim's data directory.
@@ -191,7 +194,7 @@ func (b *baseline) describe() string {
 func (b *baseline) try(t *testing.T, number int, d corruption) (outcome string, err error) {
 	all := maps.Clone(b.files)
 	d.do(all)
-	// The first open is outside a bubble, because Pebble leaks goroutines when it fails to open.
+	// Open the storage outside a synctest bubble first, because Pebble leaks goroutines when it fails to open.
 	difference, outcome, err := b.inspect(all.load())
 	if outcome != "" || err != nil {
 		return outcome, err
@@ -224,7 +227,7 @@ func (b *baseline) inspect(fs vfs.FS) (difference, outcome string, err error) {
 	return difference, "", errors.Join(err, closeErr)
 }
 
-// rejoin runs the corrupted node with the other nodes.
+// rejoin starts the victim and the other nodes, waits for them to converge, and returns the outcome.
 func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err error) {
 	if err := c.start(victim); err != nil {
 		return refused, checkNamed(err)

@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/crashfs"
 )
 
-// disk is the crashable file system that all nodes share until the next power loss. One clone of it captures all nodes
-// at the same instant.
+// disk is the crashable file system that all nodes share until the next power loss. A single clone of the file system
+// therefore captures the state of all nodes at the same instant.
 type disk struct {
 	mem *crashfs.FS
 	fs  vfs.FS // mem, with every operation counted
@@ -24,7 +24,7 @@ type disk struct {
 	cutAt atomic.Int64 // the operation at which the power fails, or 0
 	// cutOn, if not nil, cuts the power at the first operation for which it returns true. It is called concurrently.
 	cutOn   func(op errorfs.Op) bool
-	percent int // share of the unsynced data that survives
+	percent int // percentage of the unsynced data that survives a power loss
 	seed    uint64
 	// syncMax is the maximum duration of a log sync, in virtual time. Slow syncs expose early acknowledgments.
 	syncMax time.Duration
@@ -32,8 +32,8 @@ type disk struct {
 	rng     *rand.Rand
 
 	once      sync.Once
-	powerLost atomic.Bool   // set at the power loss; later acknowledgments may be lost
-	cut       chan struct{} // closed once clone is set
+	powerLost atomic.Bool   // set at the power loss; writes acknowledged later may be lost
+	cut       chan struct{} // closed after the power loss, once clone is set
 	clone     *vfs.MemFS
 }
 
@@ -50,7 +50,7 @@ func newDisk(mem *vfs.MemFS, percent int, seed uint64) *disk {
 // cutAfter schedules a power loss after the given number of operations.
 func (d *disk) cutAfter(operations int) { d.cutAt.Store(d.ops.Load() + int64(operations)) }
 
-// before is called before each operation.
+// before runs before each file system operation. It counts writes, delays syncs, and triggers the power loss.
 func (d *disk) before(op errorfs.Op) error {
 	if op.Kind.ReadOrWrite() != errorfs.OpIsWrite {
 		return nil
@@ -95,8 +95,8 @@ func inFlushLoop() bool {
 	}
 }
 
-// powerLoss takes the clone from which the cluster restarts. The clone must contain every write that counts as
-// acknowledged, so the flag is set before the clone is taken. Later writes to this disk are discarded.
+// powerLoss simulates a power loss by cloning the file system. The cluster restarts from the clone, so later writes to
+// this disk are discarded. powerLost is set first, so that the clone contains every write that counts as acknowledged.
 func (d *disk) powerLoss() {
 	d.once.Do(func() {
 		d.powerLost.Store(true)

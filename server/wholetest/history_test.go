@@ -29,8 +29,8 @@ func (h *history) call() time.Duration {
 	return h.clock
 }
 
-// done records the end of an operation. sure reports whether a success counts as acknowledged. It is called under the
-// lock, so that no success after a power loss counts.
+// done records the end of an operation. acknowledged reports whether a successful reply still counts, which it does not
+// after a power loss. done calls it under the lock.
 func (h *history) done(op check.Op, acknowledged func() bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -38,7 +38,7 @@ func (h *history) done(op check.Op, acknowledged func() bool) {
 	op.Done, op.Seq = h.clock, uint64(len(h.ops))
 	if op.Outcome == loadgen.OK && !acknowledged() {
 		if op.Kind == loadgen.Get {
-			return // it may have seen a write that is now lost
+			return // discard the read, which may have seen a write that the power loss destroyed
 		}
 		op.Outcome = loadgen.Unknown
 	}
@@ -57,7 +57,7 @@ func (h *history) newValue(size int) (id, value string) {
 	return id, valueOf(id, size)
 }
 
-// valueOf returns the value with an ID. The ID determines every byte, so that a reader detects corruption.
+// valueOf returns the value for the given ID. The ID determines every byte, so that a reader can detect corruption.
 func valueOf(id string, size int) string { return id + ":" + strings.Repeat(id[:1], size) }
 
 // idOf returns the ID of a value that was read: "" for nil, and check.ForeignValue if no client wrote that value.

@@ -13,7 +13,7 @@ import (
 type operator struct {
 	c       *cluster
 	rng     *rand.Rand
-	members bool // also change the membership
+	members bool // whether to also change the membership
 	lastID  raft.NodeID
 
 	changes, kills int
@@ -54,7 +54,7 @@ func (o *operator) randomNode() *node {
 	return nodes[o.rng.IntN(len(nodes))]
 }
 
-// isolate cuts a node off for a while. Half of the time it picks the leader, if there is one.
+// isolate disconnects a node for a random time. Half of the time it picks the leader, if there is one.
 func (o *operator) isolate() {
 	n := o.randomNode()
 	if leader := o.c.leader(); leader != nil && o.rng.IntN(2) == 0 {
@@ -98,11 +98,11 @@ func (o *operator) kill() {
 
 func (o *operator) compact() {
 	if n := o.randomNode(); n != nil {
-		o.withTimeout(func(ctx context.Context) { _ = n.Compact(ctx) }) // it may have nothing to compact
+		o.withTimeout(func(ctx context.Context) { _ = n.Compact(ctx) }) // fails if there is nothing to compact
 	}
 }
 
-// changeMembers adds a learner, or promotes one and maybe removes a voter in the same change.
+// changeMembers makes one membership change: it adds a learner, removes a learner, or replaces a voter with a learner.
 func (o *operator) changeMembers() {
 	leader := o.c.leader()
 	if leader == nil {
@@ -139,7 +139,7 @@ func (o *operator) join(leader *node) {
 		err = leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.AddLearner, ID: o.lastID, Address: o.c.peers[o.lastID]}})
 	})
 	if err != nil {
-		return // if the change commits later, the learner never runs
+		return // the change may still commit; the learner is then a member that never starts
 	}
 	o.changes++
 	if err := o.c.start(o.lastID); err != nil {
@@ -147,7 +147,7 @@ func (o *operator) join(leader *node) {
 	}
 }
 
-// remove applies changes that remove node id, and halts the node once they are known to be committed.
+// remove proposes changes that remove node id. If the changes are known to be committed, it halts that node.
 func (o *operator) remove(leader *node, changes []raft.Change, id raft.NodeID) {
 	var err error
 	o.withTimeout(func(ctx context.Context) { err = leader.ChangeConfig(ctx, changes) })

@@ -24,7 +24,7 @@ const powerLosses = 5
 // startOperations is the approximate number of disk operations in a node's startup.
 const startOperations = 80
 
-// shape holds the parameters of a scenario, derived from its seed.
+// shape holds the random parameters of a scenario, which are derived from the scenario's seed.
 type shape struct {
 	voters, clients int
 	members         bool // the membership changes
@@ -191,7 +191,7 @@ func (c *scenario) verifyFinalState(mem *vfs.MemFS) {
 	}
 }
 
-// count adds the exercised faults and the outcomes to the sweep's table.
+// count adds the injected faults and the outcomes to the statistics of the sweep.
 func (c *scenario) count() {
 	for name, n := range map[string]int{
 		"kill of a node": c.operator.kills, "membership change": c.operator.changes,
@@ -256,7 +256,8 @@ func (c *cluster) sameStates(last raft.Index) error {
 			first, want = index, hash
 		}
 		if index < last || index != first || hash != want {
-			return fmt.Errorf("node %d: state %v at %d, another has %v at %d; want at least %d", m.ID, hash, index, want, first,
+			return fmt.Errorf("node %d has hash %v at index %d, another member has %v at %d; want equal states at index >= %d",
+				m.ID, hash, index, want, first,
 				last)
 		}
 	}

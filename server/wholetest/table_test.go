@@ -58,7 +58,8 @@ func (t *table) had(outcome string) bool {
 	return false
 }
 
-// publish logs the table. After a full sweep without failures, it also writes the table to results/name.
+// publish logs the table. If long is set (all corruptions were tried) and the test has passed, it also writes the table
+// to the named file in the results directory.
 func (t *table) publish(tb testing.TB, long bool, name string) {
 	tb.Helper()
 	tb.Log("\n" + t.String())

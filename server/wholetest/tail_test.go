@@ -23,24 +23,24 @@ type lostTail struct {
 	*script
 	files    files
 	last     raft.EntryID // the last acknowledged entry, stored on only two nodes
-	upToDate raft.NodeID  // the node other than the victim that has last
-	lagging  raft.NodeID  // the node that lacks last
+	upToDate raft.NodeID  // the node other than the victim that stores the last entry
+	lagging  raft.NodeID  // the node that lacks the last entry
 }
 
-// newLostTail commits entries while a node is cut off, so that only the victim and one other node have them, and then
-// cuts the power. The state machine has persisted nothing, so it will replay the log.
+// newLostTail commits entries while the lagging node is disconnected, so that only the victim and one other node have
+// them, and then cuts the power. The state machines have persisted nothing, so they will replay the log.
 func newLostTail(c *cluster) (l *lostTail, err error) {
 	l = &lostTail{script: &script{cluster: c, want: map[string]string{}}, upToDate: 1, lagging: 3}
 	err = runInOrder(
 		c.startAll,
 		func() error { return l.lead(l.upToDate) },
 		func() error { return l.write(90) },
-		func() error { // avoid a state hash, which would flush the state machine
-			return c.await("the third node has all entries", func() bool {
+		func() error { // do not call converge, whose state hashes would flush the state machines
+			return c.await("the lagging node has all entries", func() bool {
 				return c.node(l.lagging).Status().DurableIndex == c.node(l.upToDate).Status().LastIndex
 			})
 		},
-		// Write fewer entries than the zeroing destroys, so that the victim's log ends before the third node's.
+		// Write fewer entries than zeroTail destroys, so that the victim's log ends before the lagging node's log.
 		func() error { c.link(l.lagging, false); return l.write(8) },
 		func() error {
 			return c.await("the victim has all entries", func() bool {
@@ -53,7 +53,7 @@ func newLostTail(c *cluster) (l *lostTail, err error) {
 	if err != nil {
 		return l, errors.Join(err, c.haltAll())
 	}
-	time.Sleep(time.Second) // let the watermark be synced
+	time.Sleep(time.Second) // wait until the log's watermark, which records its durable end, is synced
 	l.last = raft.EntryID{Term: c.node(victim).Status().Term, Index: c.node(victim).Status().LastIndex}
 	c.disk.powerLoss()
 	c.heal()
@@ -110,7 +110,7 @@ func (l *lostTail) votesAfterCatchUp() error {
 	time.Sleep(5 * time.Second)
 	held := l.node(victim).loaded.HardState
 	if s := l.node(victim).Status(); s.Recover != l.last || s.Role != raft.Follower || s.Term != held.Term {
-		return fmt.Errorf("alone, the victim's status is %+v, want a recovering follower", s)
+		return fmt.Errorf("while the victim runs alone: got status %+v, want a recovering follower", s)
 	}
 	if err := l.boot(l.lagging, l.upToDate); err != nil {
 		return err
@@ -125,7 +125,7 @@ func (l *lostTail) votesAfterCatchUp() error {
 	if err := b.checkKeys(l.node(victim)); err != nil {
 		return err
 	}
-	return l.lead(victim) // it may also campaign again
+	return l.lead(victim) // the victim can also become the leader again
 }
 
 // electsNoLeader starts the victim and the node that lacks the acknowledged entries. They form a majority, but must not
