@@ -15,17 +15,17 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// words is a test state machine that records all applied commands.
-type words struct{ all []string }
+// commandList is a test state machine that records all applied commands.
+type commandList struct{ all []string }
 
-func (w *words) Apply(command []byte) []byte {
+func (w *commandList) Apply(command []byte) []byte {
 	w.all = append(w.all, string(command))
 	return fmt.Append(nil, len(w.all))
 }
 
-func (w *words) Save() ([]byte, error) { return []byte(strings.Join(w.all, " ")), nil }
+func (w *commandList) Save() ([]byte, error) { return []byte(strings.Join(w.all, " ")), nil }
 
-func (w *words) Load(saved []byte) error {
+func (w *commandList) Load(saved []byte) error {
 	w.all = strings.Fields(string(saved))
 	if bytes.Contains(saved, []byte("?")) {
 		return errors.New("invalid word")
@@ -33,9 +33,9 @@ func (w *words) Load(saved []byte) error {
 	return nil
 }
 
-func open(t *testing.T, dir string) (*machine.Machine, *words) {
+func open(t *testing.T, dir string) (*machine.Machine, *commandList) {
 	t.Helper()
-	w := &words{}
+	w := &commandList{}
 	m, err := machine.Open(dir, w)
 	if err != nil {
 		t.Fatal(err)
@@ -61,8 +61,8 @@ func apply(t *testing.T, m *machine.Machine, commands ...string) [][]byte {
 	return results[1:]
 }
 
-// expect checks the applied index of m and the commands in its state.
-func expect(t *testing.T, m *machine.Machine, w *words, index raft.Index, state string) {
+// wantState checks the applied index of m and the commands in its state.
+func wantState(t *testing.T, m *machine.Machine, w *commandList, index raft.Index, state string) {
 	t.Helper()
 	applied, err := m.Applied()
 	if got := strings.Join(w.all, " "); err != nil || applied != index || got != state {
@@ -81,25 +81,26 @@ func TestPersistedStateSurvivesRestart(t *testing.T) {
 		t.Fatal(err)
 	}
 	apply(t, m, "later")
-	expect(t, m, w, 5, "a b later")
+	wantState(t, m, w, 5, "a b later")
 	if err := errors.Join(v.Persist(), v.Close(), m.Close()); err != nil {
 		t.Fatal(err)
 	}
 	m, w = open(t, dir)
-	expect(t, m, w, 3, "a b")
+	wantState(t, m, w, 3, "a b")
 	apply(t, m, "later")
-	expect(t, m, w, 5, "a b later")
+	wantState(t, m, w, 5, "a b later")
 }
 
-// last is a test state machine that stores only the last command. Its Save returns a slice that aliases the live state.
-type last struct{ text [1]byte }
+// lastCommand is a test state machine that stores only the last command. Its Save returns a slice that aliases the live
+// state.
+type lastCommand struct{ text [1]byte }
 
-func (l *last) Apply(command []byte) []byte { copy(l.text[:], command); return nil }
-func (l *last) Save() ([]byte, error)       { return l.text[:], nil }
-func (l *last) Load(saved []byte) error     { copy(l.text[:], saved); return nil }
+func (l *lastCommand) Apply(command []byte) []byte { copy(l.text[:], command); return nil }
+func (l *lastCommand) Save() ([]byte, error)       { return l.text[:], nil }
+func (l *lastCommand) Load(saved []byte) error     { copy(l.text[:], saved); return nil }
 
-func TestViewIsUnaffectedByLaterApply(t *testing.T) {
-	dir, state := t.TempDir(), &last{}
+func TestSnapshotIsUnaffectedByLaterApply(t *testing.T) {
+	dir, state := t.TempDir(), &lastCommand{}
 	m, err := machine.Open(dir, state)
 	if err != nil {
 		t.Fatal(err)
@@ -129,16 +130,16 @@ func TestRestoreIsAtomicAndDurable(t *testing.T) {
 	if err := m.Restore(9, io.MultiReader(strings.NewReader("half"), failingReader{})); !errors.Is(err, io.ErrClosedPipe) {
 		t.Errorf("Restore from a failing reader: got %v, want %v", err, io.ErrClosedPipe)
 	}
-	expect(t, m, w, 2, "old")
+	wantState(t, m, w, 2, "old")
 	if err := m.Restore(9, strings.NewReader("new words")); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, m, w, 9, "new words")
+	wantState(t, m, w, 9, "new words")
 	if err := m.Close(); err != nil {
 		t.Fatal(err)
 	}
 	m, w = open(t, dir)
-	expect(t, m, w, 9, "new words")
+	wantState(t, m, w, 9, "new words")
 }
 
 type failingReader struct{}
@@ -167,7 +168,7 @@ func TestOpenDetectsEveryCorruption(t *testing.T) {
 			if i == len("rmstate") && kind == "flipped" {
 				want = storage.ErrFormat
 			}
-			if _, err := machine.Open(dir, &words{}); !errors.Is(err, want) {
+			if _, err := machine.Open(dir, &commandList{}); !errors.Is(err, want) {
 				t.Errorf("%s at byte %d: got %v, want %v", kind, i, err, want)
 			}
 		}
@@ -175,7 +176,7 @@ func TestOpenDetectsEveryCorruption(t *testing.T) {
 }
 
 func TestOpenRejectsEmptyDir(t *testing.T) {
-	if _, err := machine.Open("", &words{}); err == nil || !strings.Contains(err.Error(), `dir = ""`) {
+	if _, err := machine.Open("", &commandList{}); err == nil || !strings.Contains(err.Error(), `dir = ""`) {
 		t.Errorf("got error %v, want an error that names the empty dir argument", err)
 	}
 }

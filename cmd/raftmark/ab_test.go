@@ -71,9 +71,9 @@ func TestABComparesRealClusters(t *testing.T) {
 			stdout, stderr)
 	}
 	for _, m := range got.Metrics {
-		counted := m.Name == ab.Messages || m.Name == ab.NetworkBytes || m.Name == ab.DiskUse ||
+		mustBePositive := m.Name == ab.Messages || m.Name == ab.NetworkBytes || m.Name == ab.DiskUse ||
 			(m.Name == ab.CPU || m.Name == ab.Memory) && runtime.GOOS == "linux"
-		if (m.Required || counted) && m.New <= 0 || m.Name == ab.Fsyncs && m.Outcome == ab.NotAvailable {
+		if (m.Required || mustBePositive) && m.New <= 0 || m.Name == ab.Fsyncs && m.Outcome == ab.NotAvailable {
 			t.Errorf("%s was not measured:\n%s", m.Name, stdout)
 		}
 	}

@@ -17,13 +17,13 @@ import (
 // those of other tests, so it must run as a separate process.
 const initEnv = "RAFTMARK_TEST_WAITS"
 
-func TestWaitAsFirst(t *testing.T) {
+func TestInitProcessReapsOrphans(t *testing.T) {
 	if os.Getenv(initEnv) != "" {
 		reapOrphan(t)
 		return
 	}
 	t.Parallel()
-	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestWaitAsFirst$")
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run", "^TestInitProcessReapsOrphans$")
 	child.Env = append(os.Environ(), initEnv+"=yes", programEnv+"=")
 	child.Stderr = os.Stderr
 	stdout, err := child.StdoutPipe()

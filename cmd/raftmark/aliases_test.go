@@ -16,7 +16,7 @@ func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
 	flag := regexp.MustCompile(`--[a-z][a-z-]*`)
 	check := func(place, text string) {
 		for line := range strings.Lines(text) {
-			if words := strings.Fields(line); len(words) > 1 && words[0] == "$" && foreign[words[1]] {
+			if words := strings.Fields(line); len(words) > 1 && words[0] == "$" && externalPrograms[words[1]] {
 				continue // the flags belong to another program, as in kubectl wait --for
 			}
 			for _, found := range flag.FindAllString(line, -1) {
@@ -37,7 +37,7 @@ func TestHelpAndDocsUseOneSpellingPerFlag(t *testing.T) {
 }
 
 // An alias is subject to the same checks as its flag.
-func TestAnAliasCountsAsItsFlag(t *testing.T) {
+func TestAliasIsValidatedLikeItsFlag(t *testing.T) {
 	const set = "--set: machine is also set by --state-machine"
 	for args, want := range map[string]string{
 		"node --machine mem --set machine=mem":                       set,

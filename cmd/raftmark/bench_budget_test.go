@@ -11,17 +11,17 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-func TestAnInconclusiveResultPrintsTheNextCommand(t *testing.T) {
-	open, decided := result.Estimate{Outcome: "inconclusive"}, result.Estimate{Outcome: "worse"}
+func TestInconclusiveResultSuggestsLargerBudget(t *testing.T) {
+	inconclusive, decided := result.Estimate{Outcome: "inconclusive"}, result.Estimate{Outcome: "worse"}
 	args := strings.Fields("raftmark bench -o a --budget=5m -ob quick")
 	for _, c := range []struct {
 		summary result.Summary
 		want    string
 	}{
 		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: decided}}}, ""},
-		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: open}}}, "some comparisons"},
+		{result.Summary{Effects: []result.Effect{{Metric: "response.p50", Estimate: inconclusive}}}, "some comparisons"},
 		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: decided}}}}, ""},
-		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: decided}, {Estimate: open}}}},
+		{result.Summary{Sequential: &result.Sequential{Pairs: []result.Pair{{Estimate: decided}, {Estimate: inconclusive}}}},
 			"1 of 2 comparisons"},
 	} {
 		var out strings.Builder
@@ -35,7 +35,7 @@ func TestAnInconclusiveResultPrintsTheNextCommand(t *testing.T) {
 	}
 }
 
-func TestABudgetBelowOneRoundGetsANote(t *testing.T) {
+func TestBudgetBelowOneRoundPrintsNote(t *testing.T) {
 	for budget, notes := range map[time.Duration]int{20 * time.Second: 1, time.Hour: 0} {
 		s, err := bench.ParseScenario("s.yaml", []byte("name: s\nsteady: 1m\naxes: {transport: [tcp, quic]}"))
 		if err != nil {

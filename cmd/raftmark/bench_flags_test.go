@@ -54,7 +54,7 @@ func TestFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 }
 
 // The built-in scenario "network" sets a link delay and loss. A link profile replaces both.
-func TestAProfileReplacesTheLinkOfAScenario(t *testing.T) {
+func TestLinkProfileOverridesScenarioLinkSettings(t *testing.T) {
 	f := benchFlags{axes: []string{"link.loss=0", "link.profile=ocean"}}
 	s, err := f.scenario(&cobra.Command{}, "network")
 	if err != nil {
@@ -71,7 +71,7 @@ func TestAProfileReplacesTheLinkOfAScenario(t *testing.T) {
 
 // The network lab runs the nodes in Linux network namespaces, where it can drop real packets. -L loss uses the lab if
 // it is available, and otherwise prints a note.
-func TestTheLossAxisPrefersTheLab(t *testing.T) {
+func TestLossAxisUsesNetworkLabIfAvailable(t *testing.T) {
 	for _, c := range []struct {
 		f               benchFlags
 		lab             error
@@ -98,7 +98,7 @@ func TestTheLossAxisPrefersTheLab(t *testing.T) {
 }
 
 // If a system file defines a variable named loss, -L loss sets that variable instead of the packet loss.
-func TestAVariableNamedLossTakesPrecedence(t *testing.T) {
+func TestSystemVariableNamedLossOverridesLossAxis(t *testing.T) {
 	const file = "version: 1\nname: own\nvars: {%[1]s: x}\nports: [client]\nstart: server {{%[1]s}}\n" +
 		"write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
 	for _, c := range []struct {
@@ -136,7 +136,7 @@ func TestNoFaultsRemovesTheTrials(t *testing.T) {
 }
 
 // An axis is checked for an effect only after all -L flags have been applied to the scenario.
-func TestOneFlagCanGiveAnotherAnEffect(t *testing.T) {
+func TestInterdependentAxesAreAccepted(t *testing.T) {
 	for name, axes := range map[string][]string{
 		"quick":      {"keys=10,20", "key_dist=uniform"},
 		"saturation": {"nodes=1", "transport=tcp"},

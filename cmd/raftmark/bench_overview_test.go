@@ -38,8 +38,8 @@ func TestOverviewRunsItsParts(t *testing.T) {
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		var ran []string
-		quiet := func(context.Context) error { return nil }
-		cmd := newOverviewCommand(quiet, func(_ context.Context, o bench.Options) (bench.Outcome, error) {
+		noWait := func(context.Context) error { return nil }
+		cmd := newOverviewCommand(noWait, func(_ context.Context, o bench.Options) (bench.Outcome, error) {
 			if ran = append(ran, o.Scenario.Name); o.Scenario.Name == overview.Loaded {
 				ran[len(ran)-1] += "@" + o.Scenario.Load.Rate.String()
 			}
@@ -81,7 +81,7 @@ func TestOverviewRunsItsParts(t *testing.T) {
 	}
 }
 
-func TestOverviewPlan(t *testing.T) {
+func TestOverviewDryRunAndUsageErrors(t *testing.T) {
 	wantRun(t, 0, "overview: 4 parts, expected duration 7m", "bench", "overview", "--dry-run")
 	wantRun(t, 2, `name "quick": must be the part that it replaces`, "bench", "overview", "--dry-run", "quick")
 	wantRun(t, 2, "its parts are standard, throughput", "list", "scenarios", "overview")
@@ -89,13 +89,13 @@ func TestOverviewPlan(t *testing.T) {
 
 // make bench runs the overview command, which accepts few flags, so the advice of a finding must name only those flags.
 // Findings that cannot occur in an overview are exempt.
-func TestAdviceNamesNoFlagThatTheOverviewRejects(t *testing.T) {
+func TestFindingAdviceNamesOnlyOverviewFlags(t *testing.T) {
 	flags := newOverviewCommand(nil, nil).Flags()
 	for _, kind := range finding.Catalog() {
-		elsewhere := slices.Contains([]string{finding.HostVersion, finding.HostBuild, finding.ServerDown}, kind.Code) ||
+		exempt := slices.Contains([]string{finding.HostVersion, finding.HostBuild, finding.ServerDown}, kind.Code) ||
 			kind.Code == finding.SafetyUntested
 		for _, flag := range regexp.MustCompile(`--([a-z-]+)`).FindAllStringSubmatch(kind.Advice+finding.AdviceOverload, -1) {
-			if !elsewhere && flags.Lookup(flag[1]) == nil {
+			if !exempt && flags.Lookup(flag[1]) == nil {
 				t.Errorf("the advice for finding %s names the flag %s, which the overview command rejects", kind.Code, flag[0])
 			}
 		}

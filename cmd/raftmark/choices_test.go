@@ -9,19 +9,19 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// These are the string flags for which choicesOf finds no allowed values. The flags in ownParser have a custom parser
-// that accepts their values in any letter case. The flags in freeText accept arbitrary text.
+// These are the string flags for which choicesOf finds no allowed values. The flags in customParserFlags have a custom
+// parser that accepts their values in any letter case. The flags in freeTextFlags accept arbitrary text.
 const (
-	ownParser = "axis ignore max-regression mix only pauses payload rate script set system " +
+	customParserFlags = "axis ignore max-regression mix only pauses payload rate script set system " +
 		"threshold what-if without workload"
-	freeText = "admin arm bandwidth base build client cluster compare config data-dir dir duration endpoint " +
+	freeTextFlags = "admin arm bandwidth base build client cluster compare config data-dir dir duration endpoint " +
 		"flap history host-program hosts kill kubectl label leader-of load-host name new node-admin " +
 		"noise-floor output password-file path peer probe ramp save ssh start steps stop targets " +
 		"timeout title tls-dir to token trace user warmup"
 )
 
 func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
-	listed := strings.Fields(ownParser + " " + freeText)
+	listed := strings.Fields(customParserFlags + " " + freeTextFlags)
 	var visit func(*cobra.Command)
 	visit = func(cmd *cobra.Command) {
 		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
@@ -49,7 +49,7 @@ func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
 	visit(newRootCommand())
 }
 
-func TestCapitalsGiveTheSameOutput(t *testing.T) {
+func TestArgumentValuesAreCaseInsensitive(t *testing.T) {
 	out := t.TempDir()
 	for _, command := range []string{
 		"bench QUICK --dry-run -L transport=TCP,QUIC --profile PAPER --schedule CONST --rate 60000/MIN",

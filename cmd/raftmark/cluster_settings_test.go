@@ -81,10 +81,10 @@ func TestClusterInMemoryStaysInMemory(t *testing.T) {
 // dropInapplicable removes the saved settings that the new transport or fault settings do not support.
 func TestInapplicableSettingsAreDropped(t *testing.T) {
 	type config = server.Config
-	anyLevel := linkfaults.Rule{Direction: linkfaults.Out, Action: linkfaults.Drop, Probability: 0.5}
-	oneLane := anyLevel
+	allLanes := linkfaults.Rule{Direction: linkfaults.Out, Action: linkfaults.Drop, Probability: 0.5}
+	oneLane := allLanes
 	oneLane.Lane = "append"
-	rules := []linkfaults.Rule{oneLane, anyLevel}
+	rules := []linkfaults.Rule{oneLane, allLanes}
 	for _, c := range []struct{ merged, want config }{
 		{config{Transport: "tcp", AppendStreams: 4, HeartbeatDatagrams: true}, config{Transport: "tcp"}},
 		{config{Transport: "tls", Congestion: "reno"}, config{Transport: "tls", Congestion: "reno"}},

@@ -11,10 +11,10 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-func TestLocalClusterSurvivesItsReader(t *testing.T) {
+func TestLocalClusterSurvivesClosedOutputPipe(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	p := startUnread(t, dir, "cluster", "up", "-n", "1", "--set", "wal_prime_bytes=-1")
+	p := startWithClosedOutput(t, dir, "cluster", "up", "-n", "1", "--set", "wal_prime_bytes=-1")
 	var admin string
 	p.awaitWhileRunning(t, "the cluster is up", func() bool {
 		state, ok, _ := localcluster.Read(filepath.Join(dir, clusterDirDefault))
@@ -23,8 +23,8 @@ func TestLocalClusterSurvivesItsReader(t *testing.T) {
 		}
 		return ok
 	})
-	b := &faultyNode{t: t, config: server.Config{AdminListen: admin}}
-	if err := syscall.Kill(b.status().PID, syscall.SIGKILL); err != nil {
+	node := &faultyNode{t: t, config: server.Config{AdminListen: admin}}
+	if err := syscall.Kill(node.status().PID, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
 	ready := func() bool { return strings.HasPrefix(readiness(server.Peer{Admin: admin}), "ok") }

@@ -27,11 +27,11 @@ import (
 // that the parent test has locked; see exitWithParent.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
-// These settings reduce how much of the write-ahead log a node prefills at startup. primeFlag sets
-// [race.WALPrimeBytes] on a command line. primeKey sets [race.WALPrimeBytesSmall] in a scenario file.
+// These settings reduce how much of the write-ahead log a node prefills at startup. walPrefillFlag sets
+// [race.WALPrimeBytes] on a command line. walPrefillYAML sets [race.WALPrimeBytesSmall] in a scenario file.
 var (
-	primeFlag = race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
-	primeKey  = fmt.Sprintf("node: {wal_prime_bytes: %d}\n", race.WALPrimeBytesSmall)
+	walPrefillFlag = race.Pick("", fmt.Sprintf(" --set wal_prime_bytes=%d", race.WALPrimeBytes()))
+	walPrefillYAML = fmt.Sprintf("node: {wal_prime_bytes: %d}\n", race.WALPrimeBytesSmall)
 )
 
 func TestMain(m *testing.M) {
@@ -118,7 +118,7 @@ func TestClusterGrowsAndShrinks(t *testing.T) {
 	}
 	t.Cleanup(func() { run(0, "", "cluster down") })
 	// --election-min is long because it is also the timeout of a leadership transfer.
-	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+primeFlag)
+	run(0, "3 nodes over tcp", "cluster up -n 3 --detach --election-min 1s"+walPrefillFlag)
 	run(0, "node 4  redis 127.0.0.1:", "cluster add")
 	run(0, "members 1 2 3 4, since index|committed", "ctl members")
 	run(0, "OK\n", "ctl set greeting hello")
@@ -182,20 +182,20 @@ func TestKilledTestLeavesNoProcesses(t *testing.T) {
 		select {}
 	}
 	dir := t.TempDir()
-	aborted := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
-	test := func(v string) bool { return strings.HasPrefix(v, programEnv+"=") }
-	aborted.Env = append(slices.DeleteFunc(os.Environ(), test),
+	childTest := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+	isProgramEnv := func(v string) bool { return strings.HasPrefix(v, programEnv+"=") }
+	childTest.Env = append(slices.DeleteFunc(os.Environ(), isProgramEnv),
 		abortedEnv+"="+dir, "TMPDIR="+dir)
-	out, err := aborted.StdoutPipe()
+	out, err := childTest.StdoutPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := aborted.Start(); err != nil {
+	if err := childTest.Start(); err != nil {
 		t.Fatal(err)
 	}
 	line, err := bufio.NewReader(out).ReadString('\n')
-	killed := aborted.Process.Kill()
-	_ = aborted.Wait() // Wait reports the kill as an error
+	killed := childTest.Process.Kill()
+	_ = childTest.Wait() // Wait reports the kill as an error
 	if err := errors.Join(err, killed); err != nil || line != "up\n" {
 		t.Fatalf("the child test printed %q (error %v), want the line \"up\"", line, err)
 	}
@@ -208,18 +208,18 @@ func TestKilledTestLeavesNoProcesses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		answers := false
+		listening := false
 		for _, address := range s.Admins() {
 			if c, err := net.Dial("tcp", address); err == nil {
-				answers = true
+				listening = true
 				_ = c.Close()
 			}
 		}
-		if !running && !answers {
+		if !running && !listening {
 			break
 		}
 		if time.Now().After(end) {
-			t.Fatalf("a minute after the test was killed: supervisor running %v, node running %v", running, answers)
+			t.Fatalf("a minute after the test was killed: supervisor running %v, node running %v", running, listening)
 		}
 	}
 }
@@ -236,8 +236,8 @@ func TestDetachedClusterIsStartedOnce(t *testing.T) {
 		if err := up.ParseFlags(attached(strings.Fields(flags))); err != nil {
 			t.Fatalf("%s: %v", flags, err)
 		}
-		if again, err := up.Flags().GetBool("detach"); err != nil || again || len(up.Flags().Args()) > 0 {
-			t.Errorf("%s: the child gets detach=%v (error %v) and arguments %q, want false and no arguments", flags, again, err,
+		if detach, err := up.Flags().GetBool("detach"); err != nil || detach || len(up.Flags().Args()) > 0 {
+			t.Errorf("%s: the child gets detach=%v (error %v) and arguments %q, want false and no arguments", flags, detach, err,
 				up.Flags().Args())
 		}
 	}
@@ -267,9 +267,9 @@ func TestClusterKeepsItsMembers(t *testing.T) {
 	run(0, "members 1 2 3 4", "ctl members")
 	run(0, "node 2 is removed", "cluster remove 2")
 	run(0, "node 5  redis", "cluster add")
-	for _, gone := range []string{"1", "3"} { // removes the last of the initial members
-		run(0, "is removed and stopped", "cluster remove "+gone)
-		if err := os.RemoveAll(filepath.Join(dir, clusterDirDefault, "node-"+gone)); err != nil {
+	for _, removed := range []string{"1", "3"} { // removes the last of the initial members
+		run(0, "is removed and stopped", "cluster remove "+removed)
+		if err := os.RemoveAll(filepath.Join(dir, clusterDirDefault, "node-"+removed)); err != nil {
 			t.Fatal(err)
 		}
 	}

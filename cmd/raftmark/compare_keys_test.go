@@ -35,7 +35,7 @@ func scenarioKeyPaths(t reflect.Type, path []string) (all [][]string) {
 
 // Package versus must not import the scenario type (import rule L3 in docs/architecture.md), so this test checks that
 // versus reports a difference in each scenario key.
-func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
+func TestCompareReportsEveryDifferingScenarioKey(t *testing.T) {
 	race.SkipSequential(t)
 	dir := filepath.Join(t.TempDir(), "result")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 2, Noops: 1, RatePS: 50}); err != nil {
@@ -45,8 +45,8 @@ func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// with returns a copy of the stored result whose scenario sets only the key at path.
-	with := func(path []string, value any) *result.Result {
+	// resultWith returns a copy of the stored result whose scenario sets only the key at path.
+	resultWith := func(path []string, value any) *result.Result {
 		for _, name := range slices.Backward(path) {
 			value = map[string]any{name: value}
 		}
@@ -56,13 +56,13 @@ func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
 		return &r
 	}
 	// Package versus reads placement, vars and routing from the manifest instead, and its own tests cover them.
-	silent := strings.Fields("name description seed runs budget axes require_stable " +
+	unreportedKeys := strings.Fields("name description seed runs budget axes require_stable " +
 		"open.tail_max exchange.heartbeat_max placement vars routing")
-	refused := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
+	incomparableKeys := strings.Fields("nodes system load link links client_link sync_delay disk_delay " +
 		"slow_follower course new_key")
 	for _, path := range append(scenarioKeyPaths(reflect.TypeFor[bench.Scenario](), nil), []string{"new_key"}) {
 		key := strings.Join(path, ".")
-		c, err := versus.Compare(with(path, "old"), []*result.Result{with(path, "new")}, versus.Options{})
+		c, err := versus.Compare(resultWith(path, "old"), []*result.Result{resultWith(path, "new")}, versus.Options{})
 		var conditions *versus.ConditionsError
 		text := ""
 		switch {
@@ -70,13 +70,13 @@ func TestCompareNoticesEveryKeyOfAScenario(t *testing.T) {
 			text = err.Error()
 		case err != nil:
 			t.Fatal(err)
-		case slices.Contains(refused, path[0]):
+		case slices.Contains(incomparableKeys, path[0]):
 			t.Errorf("results that differ in %s were compared, want a ConditionsError", key)
 		default:
 			text = c.Text()
 		}
-		if named := strings.Contains(text, key+" new, not old"); named == slices.Contains(silent, key) {
-			t.Errorf("key %s: difference reported = %v, want the opposite, in\n%s", key, named, text)
+		if reported := strings.Contains(text, key+" new, not old"); reported == slices.Contains(unreportedKeys, key) {
+			t.Errorf("key %s: difference reported = %v, want the opposite, in\n%s", key, reported, text)
 		}
 	}
 }

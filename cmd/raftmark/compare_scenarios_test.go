@@ -41,7 +41,7 @@ func TestRecommendedScenariosHaveEnoughRuns(t *testing.T) {
 	}
 }
 
-func TestADelayThatTheBaselineIgnoresIsReported(t *testing.T) {
+func TestBenchWarnsThatBaselineIgnoresLinkDelay(t *testing.T) {
 	const warning = "the link settings do not apply to the system floor"
 	for setting, want := range map[string]bool{"rtt=10ms": true, "link.delay=5ms": true, "nodes=5": false} {
 		code, stdout, stderr := raftmarkRun(t.Context(), "bench", "closed-floor", "-L", setting, "--dry-run")

@@ -23,13 +23,13 @@ func TestCompareExitCodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	other := filepath.Join(t.TempDir(), "other")
-	unlike := resulttest.Options{Trials: 8, Noops: 1, RatePS: 60, SteadyS: 1, Durability: "none"}
-	if err := resulttest.Write(other, unlike); err != nil {
+	otherOptions := resulttest.Options{Trials: 8, Noops: 1, RatePS: 60, SteadyS: 1, Durability: "none"}
+	if err := resulttest.Write(other, otherOptions); err != nil {
 		t.Fatal(err)
 	}
-	again := filepath.Join(t.TempDir(), "again")
+	repeatDir := filepath.Join(t.TempDir(), "again")
 	repeat := resulttest.Options{Trials: 8, Noops: 1, RatePS: 50, SteadyS: 1, Seed: 99}
-	if err := resulttest.Write(again, repeat); err != nil {
+	if err := resulttest.Write(repeatDir, repeat); err != nil {
 		t.Fatal(err)
 	}
 	page := filepath.Join(t.TempDir(), "page")
@@ -40,11 +40,11 @@ func TestCompareExitCodes(t *testing.T) {
 		substr string
 	}{
 		{[]string{dir}, exit.OK, "--runs 3"},
-		{[]string{dir, again}, exit.OK, "inconclusive: try bench --trials "},
+		{[]string{dir, repeatDir}, exit.OK, "inconclusive: try bench --trials "},
 		{[]string{dir, dir, "--max-regression", "0%"}, exit.OK, "is the same measurement as the base"},
 		{[]string{dir, dir, "-o", page}, exit.OK, "index.html"},
-		{[]string{dir, again, "--max-regression", outage + "900%"}, exit.OK, "quic"},
-		{[]string{dir, again, "--max-regression", outage + "0%"}, exit.CannotResolve, "a limit is inconclusive"},
+		{[]string{dir, repeatDir, "--max-regression", outage + "900%"}, exit.OK, "quic"},
+		{[]string{dir, repeatDir, "--max-regression", outage + "0%"}, exit.CannotResolve, "a limit is inconclusive"},
 		{[]string{dir, dir, "--threshold", "outage.p50<1ms"}, exit.Threshold, "failed with"},
 		{[]string{dir, dir, "--threshold", "outage.p99<9s"}, exit.CannotResolve, "too small"},
 		{[]string{dir, dir, "--max-regression", "outtage=5%"}, exit.UsageError, "no such metric"},
@@ -55,7 +55,7 @@ func TestCompareExitCodes(t *testing.T) {
 		{[]string{dir, t.TempDir()}, exit.UsageError, "not a result"},
 		{[]string{dir, dir, "--floor", t.TempDir()}, exit.UsageError, "not a result"},
 		{[]string{dir, dir, "--noise-floor", dir}, exit.OK, "±0.0%"},
-		{[]string{dir, again, "--max-regression", "outage=900%", "--threshold", "throughput>9/s"}, exit.OK, "quic"},
+		{[]string{dir, repeatDir, "--max-regression", "outage=900%", "--threshold", "throughput>9/s"}, exit.OK, "quic"},
 		{nil, exit.UsageError, "BASE NEW"},
 	} {
 		var stdout, stderr bytes.Buffer
@@ -68,12 +68,12 @@ func TestCompareExitCodes(t *testing.T) {
 
 // The test makes every outage of a stored result 50% longer. compare --max-regression must report a regression for that
 // result, but not for a repeat run of the base.
-func TestGateDetectsKnownRegression(t *testing.T) {
+func TestCompareDetectsKnownRegression(t *testing.T) {
 	race.SkipSequential(t)
 	home := t.TempDir()
 	options := resulttest.Options{Trials: 24, Noops: 1, RatePS: 40, SteadyS: 1}
-	base, again, slower := filepath.Join(home, "base"), filepath.Join(home, "again"), filepath.Join(home, "slower")
-	for dir, seed := range map[string]uint64{base: 1, again: 2, slower: 3} {
+	base, repeatDir, slower := filepath.Join(home, "base"), filepath.Join(home, "again"), filepath.Join(home, "slower")
+	for dir, seed := range map[string]uint64{base: 1, repeatDir: 2, slower: 3} {
 		options.Seed = seed
 		if err := resulttest.Write(dir, options); err != nil {
 			t.Fatal(err)
@@ -84,14 +84,14 @@ func TestGateDetectsKnownRegression(t *testing.T) {
 		t.Fatal(err)
 	}
 	const limit = "outage after leader-kill=10%"
-	for fresh, want := range map[string]exit.Code{slower: exit.Threshold, again: exit.CannotResolve} {
+	for newDir, want := range map[string]exit.Code{slower: exit.Threshold, repeatDir: exit.CannotResolve} {
 		var stdout, stderr bytes.Buffer
-		got := run(t.Context(), []string{"compare", base, fresh, "--max-regression", limit}, &stdout, &stderr)
+		got := run(t.Context(), []string{"compare", base, newDir, "--max-regression", limit}, &stdout, &stderr)
 		if got != int(want) {
-			t.Errorf("%s: exit code %d, want %d; %s%s", filepath.Base(fresh), got, want, &stdout, &stderr)
+			t.Errorf("%s: exit code %d, want %d; %s%s", filepath.Base(newDir), got, want, &stdout, &stderr)
 		}
-		if worse := strings.Contains(stdout.String(), "worse"); worse != (fresh == slower) {
-			t.Errorf("%s: want the word \"worse\" only for the slower result, got\n%s", filepath.Base(fresh), &stdout)
+		if worse := strings.Contains(stdout.String(), "worse"); worse != (newDir == slower) {
+			t.Errorf("%s: want the word \"worse\" only for the slower result, got\n%s", filepath.Base(newDir), &stdout)
 		}
 	}
 }

@@ -15,14 +15,14 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// startingNode starts a fake admin server that behaves like a starting node. It aborts the first two requests, reports
-// no leader for two more, and then reports itself as the leader. It counts and aborts all mutating requests.
-func startingNode(t *testing.T, client string) (address string, changes *atomic.Int32) {
+// newFakeStartingNode starts a fake admin server that behaves like a starting node. It aborts the first two requests,
+// reports no leader for two more, and then reports itself as the leader. It counts and aborts all mutating requests.
+func newFakeStartingNode(t *testing.T, client string) (address string, changes *atomic.Int32) {
 	var requests atomic.Int32
 	changes = new(atomic.Int32)
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		answer, n := server.MembersAnswer{Node: 1}, requests.Add(1)
-		answer.Members = []server.Member{{ID: 1, Peer: server.Peer{Client: client}}}
+		reply, n := server.MembersAnswer{Node: 1}, requests.Add(1)
+		reply.Members = []server.Member{{ID: 1, Peer: server.Peer{Client: client}}}
 		switch {
 		case r.Method != http.MethodGet && !strings.HasPrefix(r.URL.Path, "/backup"):
 			changes.Add(1)
@@ -33,16 +33,16 @@ func startingNode(t *testing.T, client string) (address string, changes *atomic.
 			http.Error(w, "reached the node", http.StatusBadRequest)
 			return
 		case n > 4:
-			answer.Leader = 1
+			reply.Leader = 1
 		}
-		_ = json.NewEncoder(w).Encode(answer)
+		_ = json.NewEncoder(w).Encode(reply)
 	}))
 	t.Cleanup(node.Close)
 	return node.Listener.Addr().String(), changes
 }
 
 func TestCtlWaitsForLeaderAndSendsChangesOnce(t *testing.T) {
-	store := loadServer(t)
+	store := startRESPServer(t)
 	store.Put("old", []byte("value"))
 	for _, c := range []struct {
 		command, substr string
@@ -56,7 +56,7 @@ func TestCtlWaitsForLeaderAndSendsChangesOnce(t *testing.T) {
 		{"faults add --op sync --stall", "outcome unknown", exit.RunError, 1},
 	} {
 		t.Run(strings.Fields(c.command)[0], func(t *testing.T) {
-			admin, changes := startingNode(t, store.Addr())
+			admin, changes := newFakeStartingNode(t, store.Addr())
 			wantRun(t, int(c.code), c.substr, strings.Fields("ctl "+c.command+" --timeout 1m --admin "+admin)...)
 			if got := changes.Load(); got != c.changes {
 				t.Errorf("the node received %d mutating requests, want %d", got, c.changes)

@@ -20,12 +20,12 @@ import (
 // repository is the repository root, relative to this package.
 const repository = "../.."
 
-// ourPaths lists the paths of the raftmark binary that appear in documented commands.
-var ourPaths = []string{"bin/raftmark", "./bin/raftmark", "./raftmark-base", "./raftmark-new"}
+// raftmarkPaths lists the paths of the raftmark binary that appear in documented commands.
+var raftmarkPaths = []string{"bin/raftmark", "./bin/raftmark", "./raftmark-base", "./raftmark-new"}
 
-// foreign lists the documented programs from outside this module. They are not run, and need not be installed. The
-// commands of raftmark-peers are checked in its own module.
-var foreign = map[string]bool{
+// externalPrograms lists the documented programs from outside this module. They are not run, and need not be installed.
+// The commands of raftmark-peers are checked in its own module.
+var externalPrograms = map[string]bool{
 	"raftmark-peers": true, "bin/raftmark-peers": true,
 	"docker": true, "kubectl": true, "helm": true, "apt": true, "dnf": true, "tar": true, "sha256sum": true,
 	"git": true, "cd": true, "redis-cli": true, "redis-benchmark": true, "curl": true, "benchstat": true,
@@ -50,7 +50,7 @@ func TestDocumentedCommands(t *testing.T) {
 		t.Run(c.place+" "+c.text, func(t *testing.T) {
 			for _, words := range simpleCommands(c.text) {
 				seen[words[0]] = true
-				tryCommand(t, words)
+				checkDocumentedCommand(t, words)
 			}
 		})
 	}
@@ -61,25 +61,25 @@ func TestDocumentedCommands(t *testing.T) {
 	}
 }
 
-// tryCommand checks one documented command, depending on its program.
-func tryCommand(t *testing.T, words []string) {
+// checkDocumentedCommand checks one documented command, depending on its program.
+func checkDocumentedCommand(t *testing.T, words []string) {
 	t.Helper()
 	switch name, args := words[0], words[1:]; {
 	case name == "raftmark":
-		tryRaftmark(t, args)
+		checkRaftmarkCommand(t, args)
 	case name == "make":
-		tryMake(t, args)
+		checkMakeCommand(t, args)
 	case name == "go":
-		tryGo(t, args)
+		checkGoCommand(t, args)
 	case name == ".ci/run":
-		tryGate(t, args)
-	case !foreign[name]:
+		checkCISteps(t, args)
+	case !externalPrograms[name]:
 		t.Errorf("no check exists for the program %q", name)
 	}
 }
 
-// tryRaftmark parses args as the program would, and runs the commands that exit immediately.
-func tryRaftmark(t *testing.T, args []string) {
+// checkRaftmarkCommand parses args as the program would, and runs the commands that exit immediately.
+func checkRaftmarkCommand(t *testing.T, args []string) {
 	t.Helper()
 	cmd, rest, err := newRootCommand().Find(args)
 	if err != nil {
@@ -105,7 +105,7 @@ func tryRaftmark(t *testing.T, args []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		tryScenarios(t, positional, withoutSystemVars(t, systems, axes))
+		checkBuiltinScenarios(t, positional, withoutSystemVars(t, systems, axes))
 	}
 	// No other command is run, because it might connect to a port that an unrelated process listens on.
 	if help || cmd.CommandPath() == "raftmark list" || cmd.Name() == "help" || !cmd.HasParent() {
@@ -147,9 +147,9 @@ func withoutSystemVars(t *testing.T, systems, axes []string) []string {
 	})
 }
 
-// tryScenarios loads the named built-in scenarios and applies the axes. It skips YAML files, which stand for files that
-// the reader writes.
-func tryScenarios(t *testing.T, names, axes []string) {
+// checkBuiltinScenarios loads the named built-in scenarios and applies the axes. It skips YAML files, which stand for
+// files that the reader writes.
+func checkBuiltinScenarios(t *testing.T, names, axes []string) {
 	t.Helper()
 	for _, name := range names {
 		if strings.HasSuffix(name, ".yaml") {
@@ -171,7 +171,7 @@ func tryScenarios(t *testing.T, names, axes []string) {
 	}
 }
 
-func tryMake(t *testing.T, args []string) {
+func checkMakeCommand(t *testing.T, args []string) {
 	t.Helper()
 	cmd := exec.Command("make", append([]string{"-n", "--no-print-directory"}, args...)...)
 	cmd.Dir = repository
@@ -195,7 +195,7 @@ func tryMake(t *testing.T, args []string) {
 	}
 }
 
-func tryGo(t *testing.T, args []string) {
+func checkGoCommand(t *testing.T, args []string) {
 	t.Helper()
 	found := false
 	for _, arg := range args {
@@ -217,8 +217,8 @@ func tryGo(t *testing.T, args []string) {
 	}
 }
 
-// tryGate checks that the script .ci/run defines the given steps.
-func tryGate(t *testing.T, steps []string) {
+// checkCISteps checks that the script .ci/run defines the given steps.
+func checkCISteps(t *testing.T, steps []string) {
 	t.Helper()
 	gate, err := os.ReadFile(filepath.Join(repository, ".ci", "run"))
 	if err != nil {
@@ -231,13 +231,13 @@ func tryGate(t *testing.T, steps []string) {
 	}
 }
 
-// documented is one command line and the file that contains it.
-type documented struct{ place, text string }
+// documentedCommand is one command line and the file that contains it.
+type documentedCommand struct{ place, text string }
 
 // documentedCommands returns all command lines of Markdown files and package comments.
-func documentedCommands(t *testing.T) []documented {
+func documentedCommands(t *testing.T) []documentedCommand {
 	t.Helper()
-	var commands []documented
+	var commands []documentedCommand
 	eachDocument(t, func(path, text string) {
 		if filepath.Base(path) == "doc.go" {
 			commands = append(commands, commandsOfComment(path, text)...)
@@ -300,8 +300,8 @@ func TestDocumentedScenarios(t *testing.T) {
 	}
 }
 
-// TestDocumentedNodes checks every YAML block that is the configuration of a node.
-func TestDocumentedNodes(t *testing.T) {
+// TestDocumentedNodeConfigsAreValid checks every YAML block that is the configuration of a node.
+func TestDocumentedNodeConfigsAreValid(t *testing.T) {
 	found := 0
 	eachDocument(t, func(path, text string) {
 		for _, block := range fencedBlocks(text) {
@@ -323,8 +323,8 @@ func TestDocumentedNodes(t *testing.T) {
 	}
 }
 
-// TestReadmeIsOneScreen limits the length of README.md, so that its commands are easy to find. Details belong in docs/.
-func TestReadmeIsOneScreen(t *testing.T) {
+// TestReadmeStaysShort limits the length of README.md, so that its commands are easy to find. Details belong in docs/.
+func TestReadmeStaysShort(t *testing.T) {
 	const linesMax = 130
 	text, err := os.ReadFile(filepath.Join(repository, "README.md"))
 	if lines := strings.Count(string(text), "\n"); err != nil || lines > linesMax {
@@ -365,21 +365,21 @@ func eachDocument(t *testing.T, visit func(path, text string)) {
 	}
 }
 
-// fenced is a fenced code block of a Markdown file.
-type fenced struct {
+// fencedBlock is a fenced code block of a Markdown file.
+type fencedBlock struct {
 	language string
 	lines    []string
 }
 
-func fencedBlocks(text string) []fenced {
-	var blocks []fenced
+func fencedBlocks(text string) []fencedBlock {
+	var blocks []fencedBlock
 	open := false
 	for line := range strings.Lines(text) {
 		line = strings.TrimRight(line, "\r\n")
 		mark, isFence := strings.CutPrefix(strings.TrimSpace(line), "```")
 		switch {
 		case isFence && !open:
-			blocks = append(blocks, fenced{language: strings.TrimSpace(mark)})
+			blocks = append(blocks, fencedBlock{language: strings.TrimSpace(mark)})
 			open = true
 		case isFence:
 			open = false
@@ -392,8 +392,8 @@ func fencedBlocks(text string) []fenced {
 }
 
 // commandsOfBlock returns the lines that start with "$ ", joined with their backslash continuation lines.
-func commandsOfBlock(path string, lines []string) []documented {
-	var commands []documented
+func commandsOfBlock(path string, lines []string) []documentedCommand {
+	var commands []documentedCommand
 	for i := 0; i < len(lines); i++ {
 		text, ok := strings.CutPrefix(lines[i], "$ ")
 		if !ok {
@@ -403,12 +403,12 @@ func commandsOfBlock(path string, lines []string) []documented {
 			i++
 			text = strings.TrimSuffix(text, "\\") + strings.TrimSpace(lines[i])
 		}
-		commands = append(commands, documented{place: path, text: text})
+		commands = append(commands, documentedCommand{place: path, text: text})
 	}
 	return commands
 }
 
-func commandsOfComment(path, text string) []documented {
+func commandsOfComment(path, text string) []documentedCommand {
 	var lines []string
 	for line := range strings.Lines(text) {
 		lines = append(lines, strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(line), "//")))
@@ -417,7 +417,7 @@ func commandsOfComment(path, text string) []documented {
 }
 
 // simpleCommands splits a command line at pipes, && and ;, drops comments, variables and redirections, and returns the
-// words of each command. It replaces each of ourPaths with "raftmark".
+// words of each command. It replaces each of raftmarkPaths with "raftmark".
 func simpleCommands(text string) [][]string {
 	var commands [][]string
 	var current []string
@@ -435,7 +435,7 @@ func simpleCommands(text string) [][]string {
 		case word == ">" || word == "<":
 			i++
 		case len(current) == 0 && strings.Contains(word, "="):
-		case len(current) == 0 && slices.Contains(ourPaths, word):
+		case len(current) == 0 && slices.Contains(raftmarkPaths, word):
 			current = append(current, "raftmark")
 		default:
 			current = append(current, word)

@@ -31,64 +31,64 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 		return append([]string{"load", "--targets", server.Addr(), "-r", "500/s", "-d", "200ms", "-w", "0s", "-q"}, more...)
 	}
 	for _, c := range []struct {
-		code            exit.Code
-		meaning, caused string
-		run             func(t *testing.T) int
+		code             exit.Code
+		meaning, trigger string
+		run              func(t *testing.T) int
 	}{
 		{exit.OK, "success", "a result compared with itself", func(t *testing.T) int {
-			return codeOf(t.Context(), "compare", stored, stored)
+			return exitCodeOf(t.Context(), "compare", stored, stored)
 		}},
 		{exit.RunError, "the command failed", "`load` on a closed port", func(t *testing.T) int {
-			return codeOf(t.Context(), "load", "--targets", "127.0.0.1:1", "--connect-timeout", "50ms")
+			return exitCodeOf(t.Context(), "load", "--targets", "127.0.0.1:1", "--connect-timeout", "50ms")
 		}},
 		{exit.UsageError, "invalid arguments or configuration; nothing was started",
 			"`bench mixed --trials 3`, which has no faults",
-			func(t *testing.T) int { return codeOf(t.Context(), "bench", "mixed", "--trials", "3") }},
+			func(t *testing.T) int { return exitCodeOf(t.Context(), "bench", "mixed", "--trials", "3") }},
 		{exit.Threshold, "a threshold or regression limit failed", "`compare --threshold 'outage.p50<1ms'`",
 			func(t *testing.T) int {
-				return codeOf(t.Context(), "compare", stored, stored, "--threshold", "outage.p50<1ms")
+				return exitCodeOf(t.Context(), "compare", stored, stored, "--threshold", "outage.p50<1ms")
 			}},
 		{exit.CannotResolve, "a threshold or regression limit is inconclusive",
 			"`compare --threshold 'outage.p99<9s'` with 8 trials",
 			func(t *testing.T) int {
-				return codeOf(t.Context(), "compare", stored, stored, "--threshold", "outage.p99<9s")
+				return exitCodeOf(t.Context(), "compare", stored, stored, "--threshold", "outage.p99<9s")
 			}},
 		{exit.Invalid, "the measurement is invalid, or the system was overloaded",
 			"`load` on a server that refuses every write",
 			func(t *testing.T) int {
-				return codeOf(t.Context(), load(fixedReplyServer(t, "SET", redcon.AppendError(nil, "ERR no")))...)
+				return exitCodeOf(t.Context(), load(fixedReplyServer(t, "SET", redcon.AppendError(nil, "ERR no")))...)
 			}},
 		{exit.Unsafe, "a safety check failed",
 			"`load --verify` on a server that stores nothing",
 			func(t *testing.T) int {
-				return codeOf(t.Context(), load(fixedReplyServer(t, "SET", redcon.AppendOK(nil)), "--verify")...)
+				return exitCodeOf(t.Context(), load(fixedReplyServer(t, "SET", redcon.AppendOK(nil)), "--verify")...)
 			}},
 		{exit.Storage, "a node's disk failed", "`node` on a disk that cannot be written", func(t *testing.T) int {
-			b := newFaultyNode(t)
-			b.config.DiskFaults = []faultfs.Rule{{Op: faultfs.Write, Path: "log/", Action: faultfs.Error}}
-			b.process = startProcess(t, b.config)
+			node := newFaultyNode(t)
+			node.config.DiskFaults = []faultfs.Rule{{Op: faultfs.Write, Path: "log/", Action: faultfs.Error}}
+			node.process = startProcess(t, node.config)
 			select {
-			case <-b.process.exited:
+			case <-node.process.exited:
 			case <-time.After(time.Minute):
-				t.Fatalf("the node did not exit:\n%s", &b.process.stderr)
+				t.Fatalf("the node did not exit:\n%s", &node.process.stderr)
 			}
-			return b.process.cmd.ProcessState.ExitCode()
+			return node.process.cmd.ProcessState.ExitCode()
 		}},
 		{exit.Interrupted, "interrupted; partial results are kept", "`load` stopped by a signal", func(t *testing.T) int {
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			server := loadServer(t)
+			server := startRESPServer(t)
 			server.Answer(func(resptest.Request) []byte {
 				if server.Served() > 20 {
 					cancel()
 				}
 				return nil
 			})
-			return codeOf(ctx, load(server, "-d", "1h")...)
+			return exitCodeOf(ctx, load(server, "-d", "1h")...)
 		}},
 	} {
 		if got := c.run(t); got != int(c.code) {
-			t.Errorf("%s: exit code %d, want %d (%s)", c.caused, got, c.code, c.meaning)
+			t.Errorf("%s: exit code %d, want %d (%s)", c.trigger, got, c.code, c.meaning)
 		}
 		if !strings.Contains(string(text), fmt.Sprintf("\n| %d | ", c.code)) {
 			t.Errorf("docs/reference/commands.md does not list exit code %d", c.code)
@@ -96,18 +96,18 @@ func TestEveryExitCodeOccursAndIsDocumented(t *testing.T) {
 	}
 }
 
-// codeOf runs raftmark in this process, and returns its exit code.
-func codeOf(ctx context.Context, args ...string) int {
+// exitCodeOf runs raftmark in this process, and returns its exit code.
+func exitCodeOf(ctx context.Context, args ...string) int {
 	code, _, _ := raftmarkRun(ctx, args...)
 	return code
 }
 
 // fixedReplyServer returns a server that gives a fixed reply to the named command, and executes all others.
-func fixedReplyServer(t *testing.T, name string, answer []byte) *resptest.Server {
-	server := loadServer(t)
+func fixedReplyServer(t *testing.T, name string, reply []byte) *resptest.Server {
+	server := startRESPServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == name {
-			return answer
+			return reply
 		}
 		return nil
 	})

@@ -15,7 +15,7 @@ import (
 )
 
 // Results of earlier releases contain only sampled stage latencies, and lack the other telemetry that explain uses.
-func TestExplainAResultOfAnEarlierRelease(t *testing.T) {
+func TestExplainReadsResultOfEarlierRelease(t *testing.T) {
 	var out, notes bytes.Buffer
 	dir := filepath.Join("testdata", "result-4c592123")
 	code := run(t.Context(), []string{"explain", dir, "--json", "--trace", filepath.Join(t.TempDir(), "t")}, &out, &notes)
@@ -32,7 +32,7 @@ func TestExplainAResultOfAnEarlierRelease(t *testing.T) {
 	}
 }
 
-func TestExplainASavedObservation(t *testing.T) {
+func TestExplainReadsSavedTelemetry(t *testing.T) {
 	var out, notes bytes.Buffer
 	file := "../../internal/analysis/diagnosis/testdata/stopped-and-slow-disk.json.gz"
 	if code := run(t.Context(), []string{"explain", file, "--json"}, &out, &notes); code != 0 ||

@@ -31,48 +31,48 @@ const (
 // startFaultyProxy starts the proxy on the client port of the node that this process is about to run, and moves the
 // node to another port.
 func startFaultyProxy() error {
-	at := slices.Index(os.Args, "--config") + 1
-	if at == 0 || at == len(os.Args) {
+	configArg := slices.Index(os.Args, "--config") + 1
+	if configArg == 0 || configArg == len(os.Args) {
 		return nil // not a cluster node
 	}
 	var mode string
 	for _, name := range []string{faultLostWrite, faultStale, faultPipeline} {
-		if strings.Contains(os.Args[at], "/"+name+"/") {
+		if strings.Contains(os.Args[configArg], "/"+name+"/") {
 			mode = name
 		}
 	}
 	if mode == "" {
 		return nil // no fault is selected
 	}
-	text, err := os.ReadFile(os.Args[at])
+	text, err := os.ReadFile(os.Args[configArg])
 	if err != nil {
 		return err
 	}
-	var from string
+	var proxyAddr string
 	lines := strings.Split(string(text), "\n")
 	spare, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
 	}
-	to := spare.Addr().String()
+	nodeAddr := spare.Addr().String()
 	for i, line := range lines {
 		if rest, ok := strings.CutPrefix(line, "client_listen:"); ok {
-			from = strings.Trim(rest, ` "`)
-			lines[i] = "client_listen: " + to
+			proxyAddr = strings.Trim(rest, ` "`)
+			lines[i] = "client_listen: " + nodeAddr
 		}
 	}
-	if from == "" {
-		return fmt.Errorf("no client_listen in %s", os.Args[at])
+	if proxyAddr == "" {
+		return fmt.Errorf("no client_listen in %s", os.Args[configArg])
 	}
-	listener, err := net.Listen("tcp", from)
+	listener, err := net.Listen("tcp", proxyAddr)
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(filepath.Dir(os.Args[at]), "lying.yaml")
+	path := filepath.Join(filepath.Dir(os.Args[configArg]), "lying.yaml")
 	if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")), 0o644); err != nil {
 		return err
 	}
-	os.Args[at] = path
+	os.Args[configArg] = path
 	go func() {
 		var count atomic.Int64
 		for {
@@ -80,16 +80,16 @@ func startFaultyProxy() error {
 			if err != nil {
 				return
 			}
-			go proxyClient(client, to, mode, &count)
+			go proxyClient(client, nodeAddr, mode, &count)
 		}
 	}()
 	return spare.Close() // frees the port for the node
 }
 
 // proxyClient forwards a client's commands to the node, and changes the key of some. It forwards the replies unchanged.
-func proxyClient(client net.Conn, to, mode string, count *atomic.Int64) {
+func proxyClient(client net.Conn, nodeAddr, mode string, count *atomic.Int64) {
 	defer func() { _ = client.Close() }()
-	node, err := net.Dial("tcp", to)
+	node, err := net.Dial("tcp", nodeAddr)
 	if err != nil {
 		return
 	}
@@ -154,7 +154,7 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 			if err := os.Mkdir(filepath.Dir(results), 0o755); err != nil {
 				t.Fatal(err)
 			}
-			text := primeKey + fmt.Sprintf(faultyScenario, c.keys, c.reads)
+			text := walPrefillYAML + fmt.Sprintf(faultyScenario, c.keys, c.reads)
 			if err := os.WriteFile(scenario, []byte(text), 0o644); err != nil {
 				t.Fatal(err)
 			}
@@ -177,14 +177,15 @@ func TestBenchDetectsLostWritesAndStaleReads(t *testing.T) {
 	}
 }
 
-func TestSafetySearchReportsAPipelineOutOfOrder(t *testing.T) {
+func TestBenchDetectsReorderedPipelinedRead(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
 	}
 	t.Setenv(faultEnv, "1")
 	dir := filepath.Join(t.TempDir(), faultPipeline)
 	scenario, results := dir+".yaml", filepath.Join(dir, "result")
-	text := primeKey + "name: lie\nnodes: 1\nload: {rate: 100/s, keys: 8, read_share: 0.5, timeout: 5s}\nwarmup: 0s\n" +
+	text := walPrefillYAML +
+		"name: lie\nnodes: 1\nload: {rate: 100/s, keys: 8, read_share: 0.5, timeout: 5s}\nwarmup: 0s\n" +
 		"steady: 2s\nsafety: {duration: 1ms}\nfaults: [{kind: power-loss}]\ntrial: {watch: 200ms, recover: 2m}\n"
 	if err := errors.Join(os.Mkdir(dir, 0o755), os.WriteFile(scenario, []byte(text), 0o644)); err != nil {
 		t.Fatal(err)

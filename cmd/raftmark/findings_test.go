@@ -41,12 +41,12 @@ func TestFindingsAreDocumented(t *testing.T) {
 	checkPage(t, "reference/findings.md", tables)
 }
 
-func TestConsoleDistinguishesOverloadFromNoise(t *testing.T) {
+func TestOutputDistinguishesOverloadFromBusyHost(t *testing.T) {
 	p50, timeout := 2e6, 5e6
 	steady := &result.Steady{
 		OfferedPerS: 1000, AchievedPerS: 25, ResponseUs: result.Quantiles{P50: &p50, P99: &timeout}, OK: 90, Shed: 10,
 	}
-	for _, c := range []struct{ line, want, not string }{
+	for _, c := range []struct{ line, want, unwanted string }{
 		{"run 1: achieved 25.0/s of 1000.0/s offered: below 99 %",
 			"slow: OVERLOADED: completed 25 of 1000 ops/s, response time p50 ≥ 2.00 s, 10% of operations not ack", "quieter"},
 		{"run 1: the generator was late", "quieter", "OVERLOADED"},
@@ -59,7 +59,7 @@ func TestConsoleDistinguishesOverloadFromNoise(t *testing.T) {
 		printFindings(&out, s)
 		err := verdict(nil, bench.Outcome{Summary: s}, nil, nil)
 		text := fmt.Sprint(&out, err)
-		if exit.Of(err) != exit.Invalid || !strings.Contains(text, c.want) || strings.Contains(text, c.not) ||
+		if exit.Of(err) != exit.Invalid || !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) ||
 			strings.Contains(text, "fast") || !strings.Contains(err.Error(), " in slow ") {
 			t.Errorf("validity reason %s: got exit code %d and output\n%s", c.line, exit.Of(err), text)
 		}

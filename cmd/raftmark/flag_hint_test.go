@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestGuessedSpellingsPointToTheAxis(t *testing.T) {
+func TestUnknownFlagOrAxisSuggestsCorrectAxis(t *testing.T) {
 	for args, want := range map[string]string{
 		"--transport tcp,quic":            "use -L transport=",
 		"-L election_timeout=150ms,300ms": "election?",

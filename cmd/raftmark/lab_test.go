@@ -16,7 +16,7 @@ func TestBenchInTheNetworkLab(t *testing.T) {
 	need.Lab(t)
 	dir := t.TempDir()
 	file, out := filepath.Join(dir, "lab.yaml"), filepath.Join(dir, "out")
-	if err := os.WriteFile(file, []byte(primeKey+`name: lab
+	if err := os.WriteFile(file, []byte(walPrefillYAML+`name: lab
 placement: netns
 link: {delay: 4ms, loss: 0.02}
 load: {rate: 100/s, payload: 64B, key_dist: sequential, timeout: 5s}

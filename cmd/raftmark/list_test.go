@@ -31,7 +31,7 @@ func TestListIsAligned(t *testing.T) {
 	}
 }
 
-func TestListGroupsTheMainScenariosByQuestion(t *testing.T) {
+func TestListShowsMainScenariosInGroups(t *testing.T) {
 	race.SkipSequential(t)
 	text := wantRun(t, 0, "raftmark list --all", "list")
 	shown := 0
@@ -55,7 +55,7 @@ func TestListGroupsTheMainScenariosByQuestion(t *testing.T) {
 }
 
 // list --all shows every scenario on one line, the introductory ones first, and names the other topics.
-func TestListShowsScenariosAtAGlance(t *testing.T) {
+func TestListAllShowsOneLinePerScenario(t *testing.T) {
 	race.SkipSequential(t)
 	lines := strings.Split(wantRun(t, 0, "raftmark list TOPIC", "list", "--all"), "\n")
 	scenarios, err := bench.Builtin()
@@ -92,7 +92,7 @@ func TestListShowsOneTopic(t *testing.T) {
 	wantRun(t, 0, "duration, default 500ms\n      Minimum fault-free time", "list", "keys")
 }
 
-func TestListPrintsAScenarioThatLoadsAgain(t *testing.T) {
+func TestListedScenarioRoundTrips(t *testing.T) {
 	race.SkipSequential(t)
 	scenarios, err := bench.Builtin()
 	if err != nil {

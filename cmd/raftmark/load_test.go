@@ -37,8 +37,8 @@ func wantRun(t *testing.T, want int, substr string, args ...string) string {
 	return stdout
 }
 
-// loadServer starts an in-memory key-value server that speaks the Redis protocol.
-func loadServer(t *testing.T) *resptest.Server {
+// startRESPServer starts an in-memory key-value server that speaks the Redis protocol.
+func startRESPServer(t *testing.T) *resptest.Server {
 	t.Helper()
 	s, err := resptest.Start()
 	if err != nil {
@@ -48,8 +48,8 @@ func loadServer(t *testing.T) *resptest.Server {
 	return s
 }
 
-func TestLoadVerifiesAndCheckAgrees(t *testing.T) {
-	server := loadServer(t)
+func TestLoadVerifyAndCheckGiveSameVerdict(t *testing.T) {
+	server := startRESPServer(t)
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
 	args := []string{"load", "--targets", server.Addr(), "-r", "1000/s", "-d", "400ms", "-w", "100ms", "-q",
 		"--keys", "50", "--read-share", "0.3", "--verify", "--history", history}
@@ -64,7 +64,7 @@ func TestLoadVerifiesAndCheckAgrees(t *testing.T) {
 // The verification covers all operation types, with a stepped rate and preloaded keys. The test uses many keys, so that
 // few operations on one key overlap if the host stalls. Otherwise the linearizability check would not finish.
 func TestLoadVerifiesAllOperationTypes(t *testing.T) {
-	server := loadServer(t)
+	server := startRESPServer(t)
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
 	code, stdout, stderr := raftmarkRun(t.Context(), "load", "--targets", server.Addr(), "-w", "100ms", "-q",
 		"--steps", "1000/s:200ms,3000/s:200ms", "--spacing", "poisson", "--workload", "ycsb-f", "--keys", "200",
@@ -80,7 +80,7 @@ func TestLoadVerifiesAllOperationTypes(t *testing.T) {
 // Repeating a run with the same seed, on a server that still has the first run's keys, reports no lost writes or
 // increments.
 func TestLoadRepeatedWithSameSeedVerifies(t *testing.T) {
-	server := loadServer(t)
+	server := startRESPServer(t)
 	history := filepath.Join(t.TempDir(), "history.csv.gz")
 	for range 2 {
 		code, stdout, stderr := raftmarkRun(t.Context(), "load", "--targets", server.Addr(), "-r", "1000/s", "-d", "300ms",
@@ -95,14 +95,14 @@ func TestLoadRepeatedWithSameSeedVerifies(t *testing.T) {
 
 // The password comes from a file or the environment. If it is missing, load reports that before it starts.
 func TestLoadAuthenticatesWithPassword(t *testing.T) {
-	server := loadServer(t)
-	var known atomic.Bool
+	server := startRESPServer(t)
+	var authenticated atomic.Bool
 	server.Answer(func(r resptest.Request) []byte {
 		switch {
 		case string(r.Name) == "AUTH" && string(r.Args[0]) == "s3cret":
-			known.Store(true)
+			authenticated.Store(true)
 			return redcon.AppendOK(nil)
-		case !known.Load():
+		case !authenticated.Load():
 			return redcon.AppendError(nil, "NOAUTH Authentication required.")
 		}
 		return nil
@@ -114,11 +114,11 @@ func TestLoadAuthenticatesWithPassword(t *testing.T) {
 	if err := os.WriteFile(file, []byte("\ufeffs3cret\r\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, way := range [][]string{{"--password-file", file}, nil} {
-		known.Store(false)
-		code, stdout, stderr := raftmarkRun(t.Context(), append(args, way...)...)
+	for _, passwordArgs := range [][]string{{"--password-file", file}, nil} {
+		authenticated.Store(false)
+		code, stdout, stderr := raftmarkRun(t.Context(), append(args, passwordArgs...)...)
 		if !strings.Contains(stdout, `"ok": 10,`) || strings.Contains(stdout+stderr, "s3cret") {
-			t.Errorf("%v: got exit code %d\n%s%s", way, code, stdout, stderr)
+			t.Errorf("%v: got exit code %d\n%s%s", passwordArgs, code, stdout, stderr)
 		}
 		t.Setenv(passwordVariable, "s3cret")
 	}
@@ -126,7 +126,7 @@ func TestLoadAuthenticatesWithPassword(t *testing.T) {
 
 // An INCR that was acknowledged but not applied is a lost write.
 func TestLoadFindsLostIncrements(t *testing.T) {
-	server := loadServer(t)
+	server := startRESPServer(t)
 	var incrs atomic.Int64
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "INCR" && incrs.Add(1) == 100 {
@@ -139,7 +139,7 @@ func TestLoadFindsLostIncrements(t *testing.T) {
 }
 
 func TestLoadFindsLostWrites(t *testing.T) {
-	server := loadServer(t)
+	server := startRESPServer(t)
 	var sets atomic.Int64
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" && sets.Add(1)%100 == 0 {
@@ -161,7 +161,7 @@ func TestLoadFindsLostWrites(t *testing.T) {
 }
 
 func TestLoadReportsInvalidResult(t *testing.T) {
-	server := loadServer(t)
+	server := startRESPServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" {
 			return redcon.AppendError(nil, "ERR no")
@@ -181,7 +181,7 @@ func TestLoadReportsInvalidResult(t *testing.T) {
 
 // Operations that the in-flight limit sheds appear in the summary, and invalidate the result.
 func TestLoadReportsShedOperations(t *testing.T) {
-	server := loadServer(t)
+	server := startRESPServer(t)
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" {
 			return []byte{} // no reply
@@ -197,7 +197,7 @@ func TestLoadReportsShedOperations(t *testing.T) {
 
 // An invalid step is reported, even if the totals over all steps are valid.
 func TestLoadValidatesEachStep(t *testing.T) {
-	server := loadServer(t)
+	server := startRESPServer(t)
 	var sets atomic.Int64
 	server.Answer(func(r resptest.Request) []byte {
 		if string(r.Name) == "SET" && sets.Add(1) > 1000 {
@@ -227,7 +227,7 @@ func TestLoadExamplesRun(t *testing.T) {
 			t.Errorf("%s: %v", strings.TrimSpace(line), err)
 		}
 	}
-	server := loadServer(t)
+	server := startRESPServer(t)
 	usage := newLoadCommand().Flags().Lookup("payload").Usage
 	_, examples, _ := strings.Cut(strings.Replace(usage, " or ", ", ", 1), ": ")
 	for payload := range strings.SplitSeq(examples, ", ") {
@@ -240,7 +240,7 @@ func TestLoadExamplesRun(t *testing.T) {
 }
 
 func TestLoadInterruptedKeepsPartialResults(t *testing.T) {
-	server := loadServer(t)
+	server := startRESPServer(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	server.Answer(func(r resptest.Request) []byte {
@@ -255,8 +255,8 @@ func TestLoadInterruptedKeepsPartialResults(t *testing.T) {
 	}
 }
 
-func TestLoadInterruptedWhileItReadsBack(t *testing.T) {
-	server := loadServer(t)
+func TestLoadInterruptedDuringVerification(t *testing.T) {
+	server := startRESPServer(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	server.Answer(func(r resptest.Request) []byte {
@@ -273,8 +273,8 @@ func TestLoadInterruptedWhileItReadsBack(t *testing.T) {
 	}
 }
 
-func TestLoadClosedAtMaximum(t *testing.T) {
-	server := loadServer(t)
+func TestLoadAtMaxRateRunsClosedLoop(t *testing.T) {
+	server := startRESPServer(t)
 	wantRun(t, int(exit.OK), "closed loop, 4 clients", "load", "--targets", server.Addr(), "-r", "max", "-c", "4",
 		"-d", "200ms", "-w", "0s", "-q")
 }

@@ -50,14 +50,14 @@ func (p *nodeProcess) logged(words string) bool {
 // startNode runs the node of c as a process. Its configuration file is written next to the data directory.
 func startNode(t *testing.T, c server.Config) *nodeProcess {
 	t.Helper()
-	own := c.Peers[c.Node]
-	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
+	addrs := c.Peers[c.Node]
+	c.PeerListen, c.ClientListen, c.AdminListen = addrs.Peer, addrs.Client, addrs.Admin
 	c.Sync, c.Machine = storage.SyncNone, server.MachineMem // only processes crash, so fsync is not needed
 	return startProcess(t, c)
 }
 
 // startProcess runs raftmark node as a process. If a wrapper command is given, such as a shell, the node runs under it.
-func startProcess(t *testing.T, c server.Config, under ...string) *nodeProcess {
+func startProcess(t *testing.T, c server.Config, wrapper ...string) *nodeProcess {
 	t.Helper()
 	text, err := c.Encode()
 	if err != nil {
@@ -67,7 +67,7 @@ func startProcess(t *testing.T, c server.Config, under ...string) *nodeProcess {
 	if err := os.WriteFile(file, text, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	command := append(slices.Clone(under), os.Args[0], "node", "--config", file)
+	command := append(slices.Clone(wrapper), os.Args[0], "node", "--config", file)
 	p := &nodeProcess{cmd: exec.Command(command[0], command[1:]...), exited: make(chan struct{})}
 	p.cmd.Stderr = p
 	if err := p.cmd.Start(); err != nil {
@@ -100,9 +100,9 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// freeNodes returns currently free addresses for n nodes. The ports are below the ephemeral range and below those that
-// local clusters use.
-func freeNodes(t *testing.T, n int) map[raft.NodeID]server.Peer {
+// freeNodeAddresses returns currently free addresses for n nodes. The ports are below the ephemeral range and below
+// those that local clusters use.
+func freeNodeAddresses(t *testing.T, n int) map[raft.NodeID]server.Peer {
 	t.Helper()
 	var addresses []string
 	for len(addresses) < 3*n {
@@ -131,8 +131,8 @@ func readiness(peer server.Peer) string {
 	return fmt.Sprint(string(text), err)
 }
 
-// wrote reports whether one of the nodes acknowledged a write.
-func wrote(peers map[raft.NodeID]server.Peer, value string) bool {
+// tryWrite reports whether one of the nodes acknowledged a write.
+func tryWrite(peers map[raft.NodeID]server.Peer, value string) bool {
 	for _, peer := range peers {
 		c, err := net.Dial("tcp", peer.Client)
 		if err != nil {
@@ -152,7 +152,7 @@ func wrote(peers map[raft.NodeID]server.Peer, value string) bool {
 // The test makes an operator's mistakes on a cluster of processes. A node refuses to start on a data directory that was
 // copied or rolled back. If the operator forces the start, the peers reject the node and keep serving.
 func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
-	dir, peers := t.TempDir(), freeNodes(t, 3)
+	dir, peers := t.TempDir(), freeNodeAddresses(t, 3)
 	config := func(id raft.NodeID) server.Config {
 		return server.Config{
 			Node: id, DataDir: filepath.Join(dir, fmt.Sprint("node-", id)), Peers: peers,
@@ -168,7 +168,7 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 		for id, peer := range peers {
 			eventually(t, fmt.Sprintf("node %d is ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
 		}
-		eventually(t, "a write is acknowledged", func() bool { return wrote(peers, "before") })
+		eventually(t, "a write is acknowledged", func() bool { return tryWrite(peers, "before") })
 	}
 	ready()
 
@@ -193,16 +193,16 @@ func TestCopiedOrRolledBackDirectoryIsRefused(t *testing.T) {
 
 	// Force the start.
 	victim.AdoptCopiedFolder = true
-	rolled := startNode(t, victim)
+	rolledBack := startNode(t, victim)
 	eventually(t, "/readyz reports the rollback", func() bool {
 		return strings.Contains(readiness(peers[3]), "was rolled back or copied")
 	})
 	eventually(t, "the node logs that it adopted the copy and is quarantined, and a peer logs its refusal", func() bool {
-		return rolled.logged("copied data directory adopted") && rolled.logged("node quarantined") &&
+		return rolledBack.logged("copied data directory adopted") && rolledBack.logged("node quarantined") &&
 			(nodes[1].logged("peer refused") || nodes[2].logged("peer refused"))
 	})
 	delete(peers, 3)
-	eventually(t, "the other nodes acknowledge a write", func() bool { return wrote(peers, "after") })
+	eventually(t, "the other nodes acknowledge a write", func() bool { return tryWrite(peers, "after") })
 	for id, peer := range peers {
 		eventually(t, fmt.Sprintf("node %d stays ready", id), func() bool { return strings.HasPrefix(readiness(peer), "ok") })
 	}
@@ -264,9 +264,9 @@ func filesOf(t *testing.T, dir string) map[string][]byte {
 	return files
 }
 
-func TestReplaceAtTheAddressesOfADeadNode(t *testing.T) {
+func TestReplacementNodeReusesAddressesOfDeadNode(t *testing.T) {
 	t.Parallel()
-	dir, peers := t.TempDir(), freeNodes(t, 3)
+	dir, peers := t.TempDir(), freeNodeAddresses(t, 3)
 	start := func(id raft.NodeID, peers map[raft.NodeID]server.Peer) *nodeProcess {
 		return startNode(t, server.Config{
 			Node: id, DataDir: filepath.Join(dir, fmt.Sprint("node-", id)), Peers: peers, Join: id > 3,
@@ -275,18 +275,18 @@ func TestReplaceAtTheAddressesOfADeadNode(t *testing.T) {
 	}
 	start(1, peers)
 	start(2, peers)
-	old, at := start(3, peers), peers[3]
-	eventually(t, "node 3 is ready", func() bool { return strings.HasPrefix(readiness(at), "ok") })
+	old, oldAddrs := start(3, peers), peers[3]
+	eventually(t, "node 3 is ready", func() bool { return strings.HasPrefix(readiness(oldAddrs), "ok") })
 	replace := func() (int, string) {
 		code, stdout, stderr := raftmarkRun(t.Context(), "ctl", "members", "replace", "3", "4", "--admin", peers[1].Admin,
-			"--peer", at.Peer, "--client", at.Client, "--node-admin", at.Admin)
+			"--peer", oldAddrs.Peer, "--client", oldAddrs.Client, "--node-admin", oldAddrs.Admin)
 		return code, stdout + stderr
 	}
 	if code, text := replace(); code == 0 || strings.Contains(text, "no longer a member") {
 		t.Fatalf("replacing a running node: got exit code %d, want a failure that keeps the node a member: %s", code, text)
 	}
 	old.end(t, syscall.SIGKILL)
-	start(4, map[raft.NodeID]server.Peer{4: at})
+	start(4, map[raft.NodeID]server.Peer{4: oldAddrs})
 	eventually(t, "node 4 has replaced node 3", func() bool {
 		code, text := replace()
 		return code == 0 && strings.Contains(text, "members 1 2 4,")

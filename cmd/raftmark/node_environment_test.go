@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// startUnread starts raftmark in dir. Its standard output and error go to a pipe whose read end is closed.
-func startUnread(t *testing.T, dir string, args ...string) *nodeProcess {
+// startWithClosedOutput starts raftmark in dir. Its standard output and error go to a pipe whose read end is closed.
+func startWithClosedOutput(t *testing.T, dir string, args ...string) *nodeProcess {
 	t.Helper()
 	self, selfErr := os.Executable()
 	r, w, err := os.Pipe()
@@ -59,14 +59,14 @@ func (p *nodeProcess) awaitWhileRunning(t *testing.T, what string, ok func() boo
 	})
 }
 
-func TestNodeSurvivesTheReaderOfItsLog(t *testing.T) {
+func TestNodeSurvivesClosedLogPipe(t *testing.T) {
 	t.Parallel()
-	b := newFaultyNode(t)
-	own := b.config.Peers[1]
-	p := startUnread(t, t.TempDir(), "node", "--set", "wal_prime_bytes=-1",
-		"--peer", fmt.Sprintf("1=%s/%s/%s", own.Peer, own.Client, own.Admin))
+	node := newFaultyNode(t)
+	addrs := node.config.Peers[1]
+	p := startWithClosedOutput(t, t.TempDir(), "node", "--set", "wal_prime_bytes=-1",
+		"--peer", fmt.Sprintf("1=%s/%s/%s", addrs.Peer, addrs.Client, addrs.Admin))
 	p.awaitWhileRunning(t, "a write is acknowledged and a log line is dropped", func() bool {
-		return b.write(1) == 1 && b.status().LogLinesDropped > 0
+		return node.write(1) == 1 && node.status().LogLinesDropped > 0
 	})
 	if p.end(t, syscall.SIGTERM); !p.cmd.ProcessState.Success() {
 		t.Errorf("after SIGTERM: got %v, want exit code 0", p.cmd.ProcessState)
@@ -75,7 +75,7 @@ func TestNodeSurvivesTheReaderOfItsLog(t *testing.T) {
 
 func TestPrintingCommandExitsOnSIGPIPE(t *testing.T) {
 	t.Parallel()
-	p := startUnread(t, t.TempDir(), "list")
+	p := startWithClosedOutput(t, t.TempDir(), "list")
 	<-p.exited
 	if status, _ := p.cmd.ProcessState.Sys().(syscall.WaitStatus); status.Signal() != syscall.SIGPIPE {
 		t.Errorf("got %v, want SIGPIPE", p.cmd.ProcessState)
@@ -84,7 +84,7 @@ func TestPrintingCommandExitsOnSIGPIPE(t *testing.T) {
 
 // raftmark system check keeps running if its output is closed. Its child processes must not inherit an ignored
 // SIGPIPE.
-func TestSystemCheckSurvivesItsReaderAndPassesOnNoIgnoredSignal(t *testing.T) {
+func TestSystemCheckSurvivesClosedOutputPipe(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	script, marker := filepath.Join(dir, "server.sh"), filepath.Join(dir, "status")
@@ -96,7 +96,7 @@ func TestSystemCheckSurvivesItsReaderAndPassesOnNoIgnoredSignal(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
-	p := startUnread(t, dir, "system", "check", "system.yaml")
+	p := startWithClosedOutput(t, dir, "system", "check", "system.yaml")
 	if <-p.exited; p.cmd.ProcessState.ExitCode() != int(exit.RunError) {
 		t.Errorf("got %v, want exit code %d", p.cmd.ProcessState, exit.RunError)
 	}
@@ -118,38 +118,38 @@ func TestLostDataDirectoryStopsTheNode(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := newFaultyNode(t)
-			b.config.WALPrimeBytes = -1 // prefilling the WAL creates files, and could hit the missing directory first
-			b.start()
+			node := newFaultyNode(t)
+			node.config.WALPrimeBytes = -1 // prefilling the WAL creates files, and could hit the missing directory first
+			node.start()
 			eventually(t, "the node has stored its cluster ID", func() bool {
-				return b.write(1) == 1 && b.status().ClusterID != 0
+				return node.write(1) == 1 && node.status().ClusterID != 0
 			})
 			change := exec.Command("sh", "-ec", test.script)
-			change.Dir = filepath.Dir(b.config.DataDir)
+			change.Dir = filepath.Dir(node.config.DataDir)
 			if out, err := change.CombinedOutput(); err != nil {
 				t.Fatalf("%v: %s", err, out)
 			}
 			changed := time.Now()
-			b.wantFailed(server.PartData, test.reason)
+			node.wantStorageFailure(server.PartData, test.reason)
 			t.Logf("the process exited after %v", time.Since(changed))
-			if left, _ := os.ReadDir(b.config.DataDir); test.untouched && len(left) > 0 {
-				t.Errorf("the node created %v in the data directory, want no files", left)
+			if entries, _ := os.ReadDir(node.config.DataDir); test.untouched && len(entries) > 0 {
+				t.Errorf("the node created %v in the data directory, want no files", entries)
 			}
 		})
 	}
 }
 
-// startThree starts a cluster of three processes. If a wrapper command is given, each node runs under it.
-func startThree(t *testing.T, under ...string) (nodes []*faultyNode) {
+// startThreeNodeCluster starts a cluster of three processes. If a wrapper command is given, each node runs under it.
+func startThreeNodeCluster(t *testing.T, wrapper ...string) (nodes []*faultyNode) {
 	t.Helper()
-	peers := freeNodes(t, 3)
-	for id, own := range peers {
-		b := &faultyNode{t: t, config: server.Config{
+	peers := freeNodeAddresses(t, 3)
+	for id, addrs := range peers {
+		node := &faultyNode{t: t, config: server.Config{
 			Node: id, DataDir: filepath.Join(t.TempDir(), "data"), Peers: peers, WALPrimeBytes: -1, ElectionMin: time.Second,
-			PeerListen: own.Peer, ClientListen: own.Client, AdminListen: own.Admin,
+			PeerListen: addrs.Peer, ClientListen: addrs.Client, AdminListen: addrs.Admin,
 		}}
-		b.process = startProcess(t, b.config, under...)
-		nodes = append(nodes, b)
+		node.process = startProcess(t, node.config, wrapper...)
+		nodes = append(nodes, node)
 	}
 	awaitAllReady(t, nodes)
 	return nodes
@@ -157,45 +157,45 @@ func startThree(t *testing.T, under ...string) (nodes []*faultyNode) {
 
 func awaitAllReady(t *testing.T, nodes []*faultyNode) {
 	t.Helper()
-	for _, b := range nodes {
-		b.process.awaitWhileRunning(t, "the node is ready", func() bool {
-			return strings.HasPrefix(readiness(b.config.Peers[b.config.Node]), "ok")
+	for _, node := range nodes {
+		node.process.awaitWhileRunning(t, "the node is ready", func() bool {
+			return strings.HasPrefix(readiness(node.config.Peers[node.config.Node]), "ok")
 		})
 	}
 }
 
-func TestRenamedDirectoriesStopAllNodesAndLoseNothing(t *testing.T) {
+func TestRenamingDataDirectoriesStopsNodesWithoutDataLoss(t *testing.T) {
 	t.Parallel()
-	nodes := startThree(t)
-	eventually(t, "a write is acknowledged", func() bool { return wrote(nodes[0].config.Peers, "before") })
-	for _, b := range nodes {
-		eventually(t, "the node has stored its cluster ID", func() bool { return b.status().ClusterID != 0 })
+	nodes := startThreeNodeCluster(t)
+	eventually(t, "a write is acknowledged", func() bool { return tryWrite(nodes[0].config.Peers, "before") })
+	for _, node := range nodes {
+		eventually(t, "the node has stored its cluster ID", func() bool { return node.status().ClusterID != 0 })
 	}
-	for _, b := range nodes {
-		if err := os.Rename(b.config.DataDir, b.config.DataDir+".new"); err != nil {
+	for _, node := range nodes {
+		if err := os.Rename(node.config.DataDir, node.config.DataDir+".new"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for _, b := range nodes {
-		b.wantFailed(server.PartData, "was removed, renamed or unmounted")
-		b.config.DataDir += ".new"
+	for _, node := range nodes {
+		node.wantStorageFailure(server.PartData, "was removed, renamed or unmounted")
+		node.config.DataDir += ".new"
 	}
-	for _, b := range nodes {
-		b.process = startProcess(t, b.config)
+	for _, node := range nodes {
+		node.process = startProcess(t, node.config)
 	}
 	awaitAllReady(t, nodes)
 	eventually(t, "the write is read back", func() (found bool) {
-		for _, b := range nodes {
-			b.withClient(func(send func(string) string) { found = found || send("GET key") == "before" })
+		for _, node := range nodes {
+			node.withClient(func(send func(string) string) { found = found || send("GET key") == "before" })
 		}
 		return found
 	})
 }
 
-func TestConnectionLimitOnAllNodesKeepsTheClusterRunning(t *testing.T) {
+func TestClusterServesWhileAllNodesAreAtConnectionLimit(t *testing.T) {
 	t.Parallel()
 	const limit = 128
-	nodes := startThree(t, "sh", "-c", fmt.Sprintf(`ulimit -n %d; exec "$0" "$@"`, limit))
+	nodes := startThreeNodeCluster(t, "sh", "-c", fmt.Sprintf(`ulimit -n %d; exec "$0" "$@"`, limit))
 	var all []net.Conn
 	release := func() {
 		for _, c := range all {
@@ -203,9 +203,9 @@ func TestConnectionLimitOnAllNodesKeepsTheClusterRunning(t *testing.T) {
 		}
 	}
 	defer release()
-	for _, b := range nodes {
+	for _, node := range nodes {
 		for range limit {
-			c, err := net.Dial("tcp", b.config.ClientListen)
+			c, err := net.Dial("tcp", node.config.ClientListen)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -217,12 +217,12 @@ func TestConnectionLimitOnAllNodesKeepsTheClusterRunning(t *testing.T) {
 		}
 	}
 	eventually(t, "a write succeeds on an established connection", func() (ok bool) {
-		for i, b := range nodes {
+		for i, node := range nodes {
 			c := all[i*limit]
-			ok = ok || b.roundTrip(c, bufio.NewReader(c), "SET key during") == "+OK"
+			ok = ok || node.roundTrip(c, bufio.NewReader(c), "SET key during") == "+OK"
 		}
 		return ok
 	})
 	release()
-	eventually(t, "a write succeeds on a new connection", func() bool { return wrote(nodes[0].config.Peers, "after") })
+	eventually(t, "a write succeeds on a new connection", func() bool { return tryWrite(nodes[0].config.Peers, "after") })
 }

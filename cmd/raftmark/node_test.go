@@ -69,8 +69,8 @@ func TestNodeUsage(t *testing.T) {
 				exit.UsageError, c.want)
 		}
 	}
-	if left, err := filepath.Glob(filepath.Join(dir, "*")); err != nil || len(left) != 1 {
-		t.Errorf("found the files %v, want only bad.yaml: a rejected command must create no files", left)
+	if files, err := filepath.Glob(filepath.Join(dir, "*")); err != nil || len(files) != 1 {
+		t.Errorf("found the files %v, want only bad.yaml: a rejected command must create no files", files)
 	}
 }
 
@@ -127,15 +127,15 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 		t.Errorf("while locked: got state %+v, running = %v, error %v; want a running cluster with PID 4711", s, running, err)
 	}
 	wantRun(t, int(exit.RunError), "a cluster is already running in", "cluster", "up", "--dir", dir)
-	later := filepath.Join(dir, localcluster.StateFile)
-	if err := os.WriteFile(later, []byte(`{"version": 2, "pid": "x"}`), 0o644); err != nil {
+	stateFile := filepath.Join(dir, localcluster.StateFile)
+	if err := os.WriteFile(stateFile, []byte(`{"version": 2, "pid": "x"}`), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	wantRun(t, int(exit.RunError), later+": version: found 2, this raftmark reads version 1",
+	wantRun(t, int(exit.RunError), stateFile+": version: found 2, this raftmark reads version 1",
 		"cluster", "status", "--dir", dir)
-	kept, err := stored.ReadFile(stored.First, localcluster.StateFile)
+	firstReleaseState, err := stored.ReadFile(stored.First, localcluster.StateFile)
 	if err == nil {
-		err = os.WriteFile(later, kept, 0o644)
+		err = os.WriteFile(stateFile, firstReleaseState, 0o644)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -151,7 +151,7 @@ func TestClusterStateIsValidOnlyWhileLocked(t *testing.T) {
 	wantRun(t, 0, "no cluster is running in "+dir, "cluster", "down", "--dir", dir)
 }
 
-func TestCerts(t *testing.T) {
+func TestCertsReusesExistingCA(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
 	wantRun(t, 0, "nodes 1 to 2 of cluster demo", "certs", "--dir", dir, "--cluster", "demo", "-n", "2")
 	authority, err := os.ReadFile(filepath.Join(dir, "ca.crt"))
@@ -159,7 +159,7 @@ func TestCerts(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantRun(t, 0, "nodes 1 to 3", "certs", "--dir", dir, "--cluster", "demo", "-n", "3")
-	if again, err := os.ReadFile(filepath.Join(dir, "ca.crt")); err != nil || string(again) != string(authority) {
+	if reread, err := os.ReadFile(filepath.Join(dir, "ca.crt")); err != nil || string(reread) != string(authority) {
 		t.Errorf("the CA certificate was replaced (read error %v)", err)
 	}
 	wantRun(t, int(exit.RunError), `belong to cluster "demo"`, "certs", "--dir", dir, "--cluster", "other")

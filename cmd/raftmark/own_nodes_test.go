@@ -26,20 +26,20 @@ func TestHealingKeepsUnrelatedFaultRules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	own, other := &ownnodes.System{Cluster: c, Rules: "own"}, &ownnodes.System{Cluster: c, Rules: "other"}
-	defer func() { _ = own.Release() }()
+	healed, other := &ownnodes.System{Cluster: c, Rules: "own"}, &ownnodes.System{Cluster: c, Rules: "other"}
+	defer func() { _ = healed.Release() }()
 	wantRules := func(disk, links int, errs ...error) {
 		t.Helper()
-		now, err := c.Control().Faults(ctx, c.Node(1).AdminAddr())
-		if err = errors.Join(append(errs, err)...); err != nil || len(now.Rules) != disk || len(now.Links) != links ||
-			now.Rules[0].After != faultfs.CountMax || now.Links[0].Name != "other" {
-			t.Fatalf("got faults %+v and error %v, want %d disk rules and %d link rules", now, err, disk, links)
+		faults, err := c.Control().Faults(ctx, c.Node(1).AdminAddr())
+		if err = errors.Join(append(errs, err)...); err != nil || len(faults.Rules) != disk || len(faults.Links) != links ||
+			faults.Rules[0].After != faultfs.CountMax || faults.Links[0].Name != "other" {
+			t.Fatalf("got faults %+v and error %v, want %d disk rules and %d link rules", faults, err, disk, links)
 		}
 	}
-	wantRules(2, 2, other.CutLinks(ctx, 1, fault.LinkCut{Send: true}), own.DelayLinks(ctx, time.Millisecond),
-		own.BreakDisk(ctx, 1, fault.DiskFault{Delay: time.Millisecond}))
-	wantRules(1, 1, own.DelayLinks(ctx, 0), own.HealDisk(ctx, 1))
-	if _, _, err := own.Kill(ctx, 9); err == nil || own.Running(9) {
+	wantRules(2, 2, other.CutLinks(ctx, 1, fault.LinkCut{Send: true}), healed.DelayLinks(ctx, time.Millisecond),
+		healed.BreakDisk(ctx, 1, fault.DiskFault{Delay: time.Millisecond}))
+	wantRules(1, 1, healed.DelayLinks(ctx, 0), healed.HealDisk(ctx, 1))
+	if _, _, err := healed.Kill(ctx, 9); err == nil || healed.Running(9) {
 		t.Error("killing node 9 succeeded, or the node counts as running, but it is not a member")
 	}
 }

@@ -41,8 +41,8 @@ func TestDebianPackageRunsBenchmark(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), program, "bench", "quick")
 	cmd.Dir = empty
 	out, err := cmd.CombinedOutput()
-	var ended *exec.ExitError
-	if err != nil && !(errors.As(err, &ended) && ended.ExitCode() == int(exit.Invalid)) {
+	var exitErr *exec.ExitError
+	if err != nil && !(errors.As(err, &exitErr) && exitErr.ExitCode() == int(exit.Invalid)) {
 		t.Fatalf("raftmark bench quick: %v\n%s", err, out)
 	}
 	pages, err := filepath.Glob(filepath.Join(empty, "results/*-quick/report/index.html"))

@@ -52,7 +52,7 @@ func probeOnce(t *testing.T, durability string) (p *record.Probe, output string)
 	text := strings.Replace(string(builtin.Text()), " node ", " node --set raft.await_leader_sync=true ", 1)
 	text = strings.Replace(text, `durable: durability != "none"`, "durable: true", 1)
 	dir := writeFiles(t, map[string]string{"waits.yaml": text})
-	code, out, stderr := systemRun(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
+	code, out, stderr := runWithLeakCheck(t, dir, "probe", "--system", "waits.yaml", "--set", "durability="+durability,
 		"--set", "election_timeout=1500", "-d", "1ms", "-o", "out")
 	if code == exit.Invalid {
 		return nil, out + stderr
@@ -88,7 +88,7 @@ func TestProbeAndWhatIfRefuseBadInput(t *testing.T) {
 		"explain . --what-if rtt=1ms --probe .":  `want "raftmark.probe/1"`,
 		"explain . --what-if rtt=1ms --trace to": "excludes",
 	} {
-		if code, _, stderr := systemRun(t, dir, strings.Fields(args)...); code != exit.UsageError ||
+		if code, _, stderr := runWithLeakCheck(t, dir, strings.Fields(args)...); code != exit.UsageError ||
 			!strings.Contains(stderr, want) {
 			t.Errorf("%s: got exit code %d and %s, want %s", args, code, stderr, want)
 		}

@@ -48,8 +48,8 @@ func TestBackUpAndRestoreALocalCluster(t *testing.T) {
 	if err := os.RemoveAll(filepath.Join(dir, clusterDirDefault)); err != nil {
 		t.Fatal(err)
 	}
-	if left, _ := os.ReadDir(dir); len(left) != 1 {
-		t.Errorf("got the files %v, want only the backup file", left)
+	if entries, _ := os.ReadDir(dir); len(entries) != 1 {
+		t.Errorf("got the files %v, want only the backup file", entries)
 	}
 	do(0, "3 nodes of the new cluster", "restore monday.backup --dir raftmark-cluster")
 	do(0, "3 nodes", up+" --transport tls")
@@ -76,8 +76,8 @@ func TestRestoreFromStandardInput(t *testing.T) {
 			cmd.SetOut(out)
 			cmd.SetErr(out)
 			err := cmd.ExecuteContext(ctx)
-			if left, _ := os.ReadDir(dir); !strings.Contains(out.String(), substr) || len(left) != want {
-				t.Errorf("%s: got error %v, output %q and files %v, want output with %q and %d files", flag, err, out, left,
+			if entries, _ := os.ReadDir(dir); !strings.Contains(out.String(), substr) || len(entries) != want {
+				t.Errorf("%s: got error %v, output %q and files %v, want output with %q and %d files", flag, err, out, entries,
 					substr, want)
 			}
 		}

@@ -112,14 +112,14 @@ func tagOf(f *ast.Field, format string) string {
 
 func keyOf(f *ast.Field) string { return cmp.Or(tagOf(f, "json"), tagOf(f, "csv")) }
 
-// specialized matches the structs for which the page lists the keys without descriptions.
-var specialized = regexp.MustCompile(`^(Exchange.*|LaneDelay|ConnectCost|Transport.*|Election.*|` +
+// keysOnlyStructs matches the structs for which the page lists the keys without descriptions.
+var keysOnlyStructs = regexp.MustCompile(`^(Exchange.*|LaneDelay|ConnectCost|Transport.*|Election.*|` +
 	`Stage(Clock|Group)|Witness.*|FaultCoverage|Storage|Host|Server|System|OpenPoint|` +
 	`Saturation(Run|Point|Shares)|SteadyStep|SteadyRun|Pair|` +
 	`Course|Segment|Step|CatchUp|Restart|Network|HostNetwork|OpenWork|LogWrites|WirePerCommit)$`)
 
-// conventional matches the keys that need no description, because their names or the page's conventions explain them.
-var conventional = regexp.MustCompile(`^(Quantiles\..*|Steady\.(ok|failed|unknown|shed|.*_per_s|.*_us)|OpenPoint\.n|` +
+// obviousKeys matches the keys that need no description, because their names or the page's conventions explain them.
+var obviousKeys = regexp.MustCompile(`^(Quantiles\..*|Steady\.(ok|failed|unknown|shed|.*_per_s|.*_us)|OpenPoint\.n|` +
 	`.*\.(arm|schema|proposers|latency_debt_op_s)|FaultSummary\.kind|Manifest\.(name|version))$`)
 
 // goRemarks rewrites the parts of comments that concern only Go programs.
@@ -155,13 +155,13 @@ func (s *resultSource) table(queue ...string) string {
 			case f.Names == nil:
 				plain = append(plain, "the keys of "+inner)
 			case keyOf(f) == "":
-			case text == "" || specialized.MatchString(name) || conventional.MatchString(name+"."+keyOf(f)):
+			case text == "" || keysOnlyStructs.MatchString(name) || obviousKeys.MatchString(name+"."+keyOf(f)):
 				plain = append(plain, key)
 			default:
-				rows = append(rows, fmt.Sprintf("| %s | %s |\n", key, s.prose(name, f.Names[0].Name, text)))
+				rows = append(rows, fmt.Sprintf("| %s | %s |\n", key, s.commentToCell(name, f.Names[0].Name, text)))
 			}
 		}
-		about := "*" + s.prose(name, name, s.docs[name]) + "*"
+		about := "*" + s.commentToCell(name, name, s.docs[name]) + "*"
 		if len(rows) == 0 {
 			about += " Keys: " + strings.Join(plain, ", ")
 		} else if len(plain) > 0 {
@@ -172,15 +172,15 @@ func (s *resultSource) table(queue ...string) string {
 	return b.String()
 }
 
-// prose converts the doc comment of subject, which is the struct owner or one of its fields, into a table cell. It
-// drops the leading Go name, and replaces field names with their keys.
-func (s *resultSource) prose(owner, subject, comment string) string {
+// commentToCell converts the doc comment of subject, which is the struct owner or one of its fields, into a table cell.
+// It drops the leading Go name, and replaces field names with their keys.
+func (s *resultSource) commentToCell(structName, subject, comment string) string {
 	text := regexp.MustCompile(`^`+subject+` (is a (row|line) of \S+ |(is|holds|has|lists|describes|summarizes) )?`).
 		ReplaceAllString(goRemarks.Replace(tableCell(comment)), "")
 	// A capitalized word is a field name if it has inner capitals, or if it does not begin a sentence.
 	return regexp.MustCompile(`(\. |\.)?\b[A-Z]\w*`).ReplaceAllStringFunc(text, func(match string) string {
 		word := strings.TrimLeft(match, ". ")
-		before, key := strings.TrimSuffix(match, word), s.keys[owner+"."+word]
+		before, key := strings.TrimSuffix(match, word), s.keys[structName+"."+word]
 		switch compound := word[1:] != strings.ToLower(word[1:]); {
 		case word == "CSV" || word == "CPUs":
 			key = ""

@@ -13,9 +13,10 @@ func TestHelpGroupsCommands(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"agent", "carried", "wire", "exchange-end", "man"} {
-		code, own, _ := raftmarkRun(t.Context(), name, "--help")
-		if code != 0 || !strings.Contains(own, "raftmark "+name) || strings.Contains(help, "\n  "+name+" ") {
-			t.Errorf("command %s must exist, but be hidden in the main help: got exit code %d and help %q", name, code, own)
+		code, commandHelp, _ := raftmarkRun(t.Context(), name, "--help")
+		if code != 0 || !strings.Contains(commandHelp, "raftmark "+name) || strings.Contains(help, "\n  "+name+" ") {
+			t.Errorf("command %s must exist, but be hidden in the main help: got exit code %d and help %q", name, code,
+				commandHelp)
 		}
 	}
 }

@@ -138,15 +138,15 @@ import "github.com/raftmark/raftmark/bench/internal/scenario"
 
 // writeFields writes one list item per field of a struct, recursively. path and section are the prefixes of the field
 // names and of the YAML keys.
-func writeFields(b *strings.Builder, path, section string, of reflect.Type) {
-	for of.Kind() == reflect.Pointer || of.Kind() == reflect.Slice {
-		of = of.Elem()
+func writeFields(b *strings.Builder, path, section string, typ reflect.Type) {
+	for typ.Kind() == reflect.Pointer || typ.Kind() == reflect.Slice {
+		typ = typ.Elem()
 	}
-	if of.Kind() != reflect.Struct {
+	if typ.Kind() != reflect.Struct {
 		return
 	}
 	keys := scenariodoc.Keys()
-	for _, field := range reflect.VisibleFields(of) {
+	for _, field := range reflect.VisibleFields(typ) {
 		key, _, _ := strings.Cut(field.Tag.Get("yaml"), ",")
 		e := scenariodoc.Find(keys, section+key)
 		if e.Name == "" { // an embedded struct, or a key that is documented under link

@@ -58,8 +58,8 @@ func TestSimRefusesBadFlags(t *testing.T) {
 	}
 }
 
-// TestSimWritesRegression prints a fabricated failure, and reads back its regression file.
-func TestSimWritesRegression(t *testing.T) {
+// TestSimWritesRegressionFile prints a fabricated failure, and reads back its regression file.
+func TestSimWritesRegressionFile(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "regressions")
 	want := sim.Options{Seed: 9, Without: sim.Crash | sim.Torn}.WithDefaults()
 	violation := &sim.Violation{Rule: "a rule", What: "what\nand a stack"}

@@ -30,11 +30,11 @@ func TestPublishedStudy(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, pattern := range []string{"index.html", "figures/*"} {
-		made, err := filepath.Glob(filepath.Join(dir, filepath.FromSlash(pattern)))
-		if err != nil || len(made) == 0 {
-			t.Fatalf("pattern %s: got files %v and error %v, want at least one rendered file", pattern, made, err)
+		rendered, err := filepath.Glob(filepath.Join(dir, filepath.FromSlash(pattern)))
+		if err != nil || len(rendered) == 0 {
+			t.Fatalf("pattern %s: got files %v and error %v, want at least one rendered file", pattern, rendered, err)
 		}
-		for _, name := range made {
+		for _, name := range rendered {
 			relative, err := filepath.Rel(dir, name)
 			if err != nil {
 				t.Fatal(err)

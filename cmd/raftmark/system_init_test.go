@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/systemfile"
 )
 
-// executeAlone runs a subcommand without the root command, and returns its standard output.
-func executeAlone(cmd *cobra.Command, args ...string) ([]byte, error) {
+// executeSubcommand runs a subcommand without the root command, and returns its standard output.
+func executeSubcommand(cmd *cobra.Command, args ...string) ([]byte, error) {
 	var out bytes.Buffer
 	cmd.SetOut(&out)
 	cmd.SetErr(io.Discard)
@@ -25,10 +25,10 @@ func executeAlone(cmd *cobra.Command, args ...string) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-func TestSystemInitWritesValidFilesOnce(t *testing.T) {
+func TestSystemInitWritesValidFileAndNeverOverwrites(t *testing.T) {
 	for _, from := range append(systemfile.Builtin(), "") {
 		name := filepath.Join(t.TempDir(), "s.yaml")
-		if _, err := executeAlone(newSystemInitCommand(), "--from", from, name); err != nil {
+		if _, err := executeSubcommand(newSystemInitCommand(), "--from", from, name); err != nil {
 			t.Fatal(err)
 		}
 		file, err := systemfile.Load(name)
@@ -38,27 +38,27 @@ func TestSystemInitWritesValidFilesOnce(t *testing.T) {
 		if err != nil {
 			t.Errorf("--from %q: %v", from, err)
 		}
-		if _, err := executeAlone(newSystemInitCommand(), name); err == nil {
+		if _, err := executeSubcommand(newSystemInitCommand(), name); err == nil {
 			t.Errorf("--from %q: the file was overwritten", from)
 		}
 	}
-	if out, err := executeAlone(newSystemInitCommand(), "-"); err != nil || !bytes.Equal(out, systemfile.Starter()) {
+	if out, err := executeSubcommand(newSystemInitCommand(), "-"); err != nil || !bytes.Equal(out, systemfile.Starter()) {
 		t.Errorf("system init -: got %s and error %v, want the starter template", out, err)
 	}
-	if _, err := executeAlone(newSystemInitCommand(), "--from", "typo", "-"); err == nil {
+	if _, err := executeSubcommand(newSystemInitCommand(), "--from", "typo", "-"); err == nil {
 		t.Error("--from accepts an unknown name")
 	}
 }
 
 func TestSystemSchemaIsJSON(t *testing.T) {
 	var schema struct{ Properties map[string]any }
-	out, err := executeAlone(newSystemSchemaCommand())
+	out, err := executeSubcommand(newSystemSchemaCommand())
 	if err != nil || json.Unmarshal(out, &schema) != nil || schema.Properties["start"] == nil {
 		t.Errorf("got %s and error %v, want a JSON schema with the property start", out, err)
 	}
 }
 
-func TestLoadSystemQuotesTheReply(t *testing.T) {
+func TestLoadWithSystemFileQuotesErrorReply(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "read-only", http.StatusForbidden)
 	}))

@@ -23,9 +23,9 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/race"
 )
 
-// systemRun runs raftmark as a process, with dir as its working and temporary directory. It fails the test if a child
-// process or a mount outlives raftmark.
-func systemRun(t *testing.T, dir string, args ...string) (code exit.Code, stdout, stderr string) {
+// runWithLeakCheck runs raftmark as a process, with dir as its working and temporary directory. It fails the test if a
+// child process or a mount outlives raftmark.
+func runWithLeakCheck(t *testing.T, dir string, args ...string) (code exit.Code, stdout, stderr string) {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -77,7 +77,7 @@ func TestBrokenSystemFileGetsOneErrorAndLeavesNoProcess(t *testing.T) {
 	const idle = "echo waiting for nothing; sleep 600 & wait"
 	for name, c := range map[string]struct {
 		operations, server, client, timeout string
-		substr, shows                       string
+		substr, wantStdout                  string
 	}{
 		"wrong port": {respOperations, idle, "", "2s", "connection refused", "node1.log"},
 		"server exits": {
@@ -101,12 +101,12 @@ func TestBrokenSystemFileGetsOneErrorAndLeavesNoProcess(t *testing.T) {
 				runs = append(runs, []string{"bench", "short.yaml", "--system", "broken.yaml", "-q"})
 			}
 			for i, args := range runs {
-				code, out, errText := systemRun(t, dir, args...)
+				code, out, errText := runWithLeakCheck(t, dir, args...)
 				if code != exit.RunError || strings.Count(errText, "\n") != 1 || !strings.Contains(errText, c.substr) ||
-					i == 0 && !strings.Contains(out, c.shows) {
+					i == 0 && !strings.Contains(out, c.wantStdout) {
 					t.Errorf("%s: got exit code %d and\n%s%s\nwant a one-line error with %q, and output with %q", args[0], code, out,
 						errText,
-						c.substr, c.shows)
+						c.substr, c.wantStdout)
 				}
 			}
 		})
@@ -132,7 +132,7 @@ func TestBenchRejectsOptionsUnsupportedBySystemFile(t *testing.T) {
 		"leader-power-loss":                             "name it with --system",
 		"quick --system absent.yaml":                    "no-such-server not found on PATH; to install it: make it",
 	} {
-		code, _, errText := systemRun(t, dir, append([]string{"bench"}, strings.Fields(args)...)...)
+		code, _, errText := runWithLeakCheck(t, dir, append([]string{"bench"}, strings.Fields(args)...)...)
 		if code == exit.OK || !strings.Contains(errText, want) {
 			t.Errorf("%s: got exit code %d and %s, want %s", args, code, errText, want)
 		}
@@ -196,7 +196,7 @@ func benchPowerLoss(t *testing.T, durability, faults string) (r *result.Result, 
 	for attempt := 1; ; attempt++ {
 		dir := writeFiles(t, map[string]string{"power.yaml": shortScenario +
 			fmt.Sprintf("faults: [%s]\ntrial: {settle: 100ms, watch: 100ms, recover: 2m, recovered_p99: 1s}\n", faults)})
-		code, out, errText := systemRun(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
+		code, out, errText := runWithLeakCheck(t, dir, "bench", "power.yaml", "--system", "raftmark", "--set",
 			"durability="+durability, "-o", filepath.Join(dir, "out"), "-q")
 		r, err := result.Open(filepath.Join(dir, "out"))
 		if err != nil {
@@ -230,7 +230,8 @@ func TestPowerLossLosesWritesOnlyWithoutFsync(t *testing.T) {
 					safety, loses,
 					output)
 			}
-			if code, out, _ := systemRun(t, filepath.Dir(r.Dir), "check", "out"); !strings.Contains(out, "logs: not compared") ||
+			if code, out, _ := runWithLeakCheck(t, filepath.Dir(r.Dir), "check", "out"); !strings.Contains(out,
+				"logs: not compared") ||
 				strings.Contains(out, result.LogChainsFile) || (code == exit.Unsafe) != loses {
 				t.Errorf("check: got exit code %d and\n%s", code, out)
 			}

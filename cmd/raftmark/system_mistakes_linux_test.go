@@ -132,7 +132,7 @@ func benchStore(t *testing.T, file string, limit time.Duration) (dir string, cod
 	dir = writeFiles(t, map[string]string{
 		"store.yaml": file, "short.yaml": fmt.Sprintf("%strial: {recover: %v}", shortScenario, limit),
 	})
-	code, out, stderr := systemRun(t, dir, "bench", "short.yaml", "--system", "store.yaml", "-o", "out", "-q")
+	code, out, stderr := runWithLeakCheck(t, dir, "bench", "short.yaml", "--system", "store.yaml", "-o", "out", "-q")
 	return dir, code, out + stderr
 }
 
@@ -157,7 +157,7 @@ func startStore(t *testing.T, file string, limit time.Duration) (dir string, cod
 	return dir, exit.OK, fmt.Sprint(c.Close())
 }
 
-func TestMistakeInASystemFileIsAnErrorThatNamesItsLine(t *testing.T) {
+func TestSystemFileErrorsNameTheLine(t *testing.T) {
 	t.Parallel()
 	var all sync.WaitGroup // the subtests mostly wait, so more of them run at once than t.Parallel would allow
 	defer all.Wait()

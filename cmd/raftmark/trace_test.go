@@ -49,19 +49,19 @@ func wantContains(t *testing.T, what, text string, words ...string) {
 	}
 }
 
-func TestTraceDrawsScript(t *testing.T) {
+func TestTraceChartsRaftTestScript(t *testing.T) {
 	race.SkipSequential(t)
 	path := filepath.Join(repository, "raft", "testdata", "split_vote.txt")
 	printed, data := trace(t, "--script", path)
 	wantContains(t, "title", printed, "split_vote")
 	wantContains(t, "data", data, "message,1,3,", "PreVote", ",rejected", "role,1,", "leader", "timeout 1")
-	_, again := trace(t, "--script", path)
-	if again != data {
+	_, secondData := trace(t, "--script", path)
+	if secondData != data {
 		t.Error("a second run produced different data")
 	}
 }
 
-func TestTraceDrawsSeed(t *testing.T) {
+func TestTraceChartsSeededSimulation(t *testing.T) {
 	race.SkipSequential(t)
 	printed, data := trace(t, "--seed", "3", "--seconds", "5")
 	wantContains(t, "title", printed, "seed 3")
@@ -75,7 +75,7 @@ func TestTraceDrawsSeed(t *testing.T) {
 	}
 }
 
-func TestTraceDrawsTrial(t *testing.T) {
+func TestTraceChartsBenchmarkTrial(t *testing.T) {
 	race.SkipSequential(t)
 	dir := filepath.Join(t.TempDir(), "fixture")
 	if err := resulttest.Write(dir, resulttest.Options{Trials: 3, Noops: 1, RatePS: 100, SteadyS: 1}); err != nil {
@@ -115,7 +115,7 @@ func TestTraceRejectsInvalidArguments(t *testing.T) {
 }
 
 // The script reproduces Figure 7 of the Raft paper, where follower f (node 7) loses its entries of terms 2 and 3.
-func TestTraceOfABuiltinScriptDrawsTheLogs(t *testing.T) {
+func TestTraceOfBuiltinScriptShowsRaftLogs(t *testing.T) {
 	race.SkipSequential(t)
 	_, data := trace(t, "figure_7")
 	const repaired = "term 1 to 3; term 4 to 5; term 5 to 7; term 6 to 10; term 8 to 11; commit 11"

@@ -45,15 +45,15 @@ func TestDocumentedNumbersMatchResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	quoting := map[string]bool{}
+	hasClaims := map[string]bool{}
 	for _, f := range findings {
-		quoting[filepath.Base(f.File)] = true
+		hasClaims[filepath.Base(f.File)] = true
 		if f.State == claims.Parted {
 			t.Errorf("%s:%d: %s (%s); run make publish, then make verify WRITE=--write", f.File, f.Line, f.Why, f.Expression)
 		}
 	}
 	for _, name := range []string{"README.md", "throughput.md", "failover.md", "transports.md"} {
-		if !quoting[name] {
+		if !hasClaims[name] {
 			t.Errorf("%s quotes measurements, but has no <!-- claim --> markers that link them to results", name)
 		}
 	}
@@ -120,7 +120,7 @@ type corruption struct {
 }
 
 func corruptions() []corruption {
-	cut := func(name string) func(*testing.T, string) {
+	truncate := func(name string) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			edit(t, dir, name, func(data []byte) []byte { return data[:len(data)*2/3] })
 		}
@@ -134,14 +134,14 @@ func corruptions() []corruption {
 			}
 		}
 	}
-	replaced := func(name, old, fresh string) func(*testing.T, string) {
+	replaced := func(name, old, replacement string) func(*testing.T, string) {
 		return func(t *testing.T, dir string) {
 			remove(result.ChecksumsFile)(t, dir) // otherwise the checksum would catch the change
 			edit(t, dir, name, func(data []byte) []byte {
 				if !bytes.Contains(data, []byte(old)) {
 					t.Fatalf("%s has no %q", name, old)
 				}
-				return bytes.Replace(data, []byte(old), []byte(fresh), 1)
+				return bytes.Replace(data, []byte(old), []byte(replacement), 1)
 			})
 		}
 	}
@@ -156,14 +156,14 @@ func corruptions() []corruption {
 		{name: "no summary", substr: "summary.json is missing", do: remove(result.SummaryFile)},
 		{name: "trials missing", substr: "trials.csv: missing", do: remove(result.TrialsFile)},
 		{name: "trials missing, no sums", substr: "trials", do: remove(result.TrialsFile, result.ChecksumsFile)},
-		{name: "summary truncated", substr: "summary.json", do: cut(result.SummaryFile)},
-		{name: "summary truncated, no sums", substr: "summary.json", do: withoutSums(cut(result.SummaryFile))},
-		{name: "trials truncated", substr: "trials.csv: truncated or changed", do: cut(result.TrialsFile)},
-		{name: "trials truncated, no sums", substr: "trials.csv", do: withoutSums(cut(result.TrialsFile))},
-		{name: "timeline truncated, no sums", substr: "timeline.csv", do: withoutSums(cut(result.TimelineFile))},
-		{name: "events truncated, no sums", substr: "events.jsonl", do: withoutSums(cut(result.EventsFile))},
-		{name: "ops truncated", substr: "ops.csv.gz: truncated or changed", do: cut(result.OpsFile)},
-		{name: "ops truncated, no sums", substr: "ops.csv.gz", do: withoutSums(cut(result.OpsFile)), opsOnly: true},
+		{name: "summary truncated", substr: "summary.json", do: truncate(result.SummaryFile)},
+		{name: "summary truncated, no sums", substr: "summary.json", do: withoutSums(truncate(result.SummaryFile))},
+		{name: "trials truncated", substr: "trials.csv: truncated or changed", do: truncate(result.TrialsFile)},
+		{name: "trials truncated, no sums", substr: "trials.csv", do: withoutSums(truncate(result.TrialsFile))},
+		{name: "timeline truncated, no sums", substr: "timeline.csv", do: withoutSums(truncate(result.TimelineFile))},
+		{name: "events truncated, no sums", substr: "events.jsonl", do: withoutSums(truncate(result.EventsFile))},
+		{name: "ops truncated", substr: "ops.csv.gz: truncated or changed", do: truncate(result.OpsFile)},
+		{name: "ops truncated, no sums", substr: "ops.csv.gz", do: withoutSums(truncate(result.OpsFile)), opsOnly: true},
 		{name: "bit flip", substr: "summary.json", do: func(t *testing.T, dir string) {
 			edit(t, dir, result.SummaryFile, func(data []byte) []byte { data[len(data)/2] ^= 1; return data })
 		}},

@@ -9,7 +9,7 @@ import (
 )
 
 // During a rolling upgrade, ctl status shows the version of each node.
-func TestStatusNamesVersions(t *testing.T) {
+func TestStatusShowsNodeVersions(t *testing.T) {
 	node := func(id raft.NodeID, version string) answer {
 		return answer{status: server.Status{Node: id, Version: version}}
 	}

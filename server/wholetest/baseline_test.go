@@ -45,8 +45,8 @@ func baselineOptions() replica.Options {
 	return o
 }
 
-// script drives a cluster through a fixed sequence of steps, and records the acknowledged writes.
-type script struct {
+// scriptedCluster drives a cluster through a fixed sequence of steps, and records the acknowledged writes.
+type scriptedCluster struct {
 	*cluster
 	want map[string]string
 	next int
@@ -59,23 +59,23 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 	d := newDisk(vfs.NewCrashableMem(), 100, 1)
 	if killed {
 		b.name = "killed"
-		d.cutOn = afterReceived()
+		d.cutOn = afterSnapshotReceived()
 	}
-	s := &script{cluster: newCluster(3, baselineOptions(), d), want: map[string]string{}}
+	s := &scriptedCluster{cluster: newCluster(3, baselineOptions(), d), want: map[string]string{}}
 	s.segments = b.segments
 	err = s.runSteps()
 	if err = errors.Join(err, s.haltAll(), s.failures.err()); err != nil {
 		return b, err
 	}
-	left := d.mem.MemFS
+	survivingFS := d.mem.MemFS
 	if killed {
 		if d.clone == nil {
 			return b, errors.New("no snapshot was received")
 		}
-		left = d.clone
+		survivingFS = d.clone
 	}
 	b.want = s.want
-	if b.files, err = dump(left, "/"); err != nil {
+	if b.files, err = readTree(survivingFS, "/"); err != nil {
 		return b, err
 	}
 	p, err := openParts(victim, b.files.load(), b.useSegments)
@@ -89,10 +89,10 @@ func newBaseline(killed, inSegments bool) (b baseline, err error) {
 // segments reports whether a node uses the segment log. Only the victim can use it; the other nodes always use Pebble.
 func (b *baseline) segments(id raft.NodeID) bool { return b.useSegments && id == victim }
 
-// afterReceived returns a predicate for disk.cutOn. The predicate becomes true once the victim has durably stored its
-// first received snapshot.
-func afterReceived() func(errorfs.Op) bool {
-	var named, durable atomic.Bool
+// afterSnapshotReceived returns a predicate for disk.cutOn. The predicate becomes true once the victim has durably
+// stored its first received snapshot.
+func afterSnapshotReceived() func(errorfs.Op) bool {
+	var renamed, durable atomic.Bool
 	return func(op errorfs.Op) bool {
 		if durable.Load() {
 			return true
@@ -100,8 +100,8 @@ func afterReceived() func(errorfs.Op) bool {
 		switch {
 		case !strings.HasPrefix(op.Path, dataDir(victim)+"/snapshot"):
 		case op.Kind == errorfs.OpRename && strings.Contains(op.Path, "incoming"):
-			named.Store(true)
-		case op.Kind == errorfs.OpFileSync && named.Load():
+			renamed.Store(true)
+		case op.Kind == errorfs.OpFileSync && renamed.Load():
 			durable.Store(true)
 		}
 		return false
@@ -109,21 +109,21 @@ func afterReceived() func(errorfs.Op) bool {
 }
 
 // runSteps runs the steps that produce the baseline.
-func (s *script) runSteps() error {
+func (s *scriptedCluster) runSteps() error {
 	return runInOrder(
 		s.startAll,
-		func() error { return s.lead(victim) },
+		func() error { return s.makeLeader(victim) },
 		func() error { return s.write(30) },
-		func() error { return s.truncate(victim) },
-		func() error { return s.lead(1) },
+		func() error { return s.forceTruncation(victim) },
+		func() error { return s.makeLeader(1) },
 		func() error { return s.forceSnapshot(victim) }, // the victim receives a snapshot
-		func() error { return s.lead(victim) },
+		func() error { return s.makeLeader(victim) },
 		func() error { return s.forceSnapshot(3) }, // the victim creates a snapshot
-		func() error { return s.lead(1) },
+		func() error { return s.makeLeader(1) },
 		func() error { return s.write(30) },
 		func() error { return s.compactAt(victim) },
 		func() error { return s.write(20) },
-		s.vote,
+		s.makeVictimVote,
 		func() error { return s.write(5) },
 		s.converge,
 	)
@@ -138,8 +138,8 @@ func runInOrder(steps ...func() error) error {
 	return nil
 }
 
-// lead transfers leadership to a node.
-func (s *script) lead(id raft.NodeID) error {
+// makeLeader transfers leadership to a node.
+func (s *scriptedCluster) makeLeader(id raft.NodeID) error {
 	return s.await(fmt.Sprintf("node %d is leader", id), func() bool {
 		n := s.leader()
 		if n == nil || n.id == id {
@@ -153,7 +153,7 @@ func (s *script) lead(id raft.NodeID) error {
 }
 
 // write writes n keys.
-func (s *script) write(n int) error {
+func (s *scriptedCluster) write(n int) error {
 	for range n {
 		s.next++
 		id, value := s.history.newValue(100 + s.next%60)
@@ -177,69 +177,69 @@ func (s *script) write(n int) error {
 	return nil
 }
 
-// truncate makes the leader id append entries that it cannot commit, and that a new leader then overwrites.
-func (s *script) truncate(id raft.NodeID) error {
+// forceTruncation makes the leader id append entries that it cannot commit, and that a new leader then overwrites.
+func (s *scriptedCluster) forceTruncation(id raft.NodeID) error {
 	n := s.node(id)
-	s.link(id, false)
+	s.setConnected(id, false)
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()
 	for range 3 {
 		_, _ = n.ProposeWait(ctx, kv.AppendSet(nil, []byte("nobody"), []byte("knows"), 0))
 	}
-	had := n.Status().LastIndex
+	lastIndex := n.Status().LastIndex
 	if err := s.await("the leader changes", func() bool { l := s.leader(); return l != nil && l.id != id }); err != nil {
 		return err
 	}
 	if err := s.write(2); err != nil {
 		return err
 	}
-	s.link(id, true)
+	s.setConnected(id, true)
 	if err := s.await("the old leader catches up", func() bool {
 		return n.Status().CommitIndex >= s.leader().Status().CommitIndex
 	}); err != nil {
 		return err
 	}
-	if had < 3 {
-		return fmt.Errorf("nothing was truncated: the log had %d entries", had)
+	if lastIndex < 3 {
+		return fmt.Errorf("nothing was truncated: the log had %d entries", lastIndex)
 	}
 	return nil
 }
 
 // forceSnapshot disconnects a follower until the leader has discarded the entries that the follower needs. It then
 // reconnects the follower, and waits until the follower has installed a snapshot.
-func (s *script) forceSnapshot(id raft.NodeID) error {
-	installed := s.seen.count()
-	s.link(id, false)
+func (s *scriptedCluster) forceSnapshot(id raft.NodeID) error {
+	installed := s.seen.snapshotsInstalled()
+	s.setConnected(id, false)
 	for {
-		has, l := s.node(id).Status().LastIndex, s.leader().Status()
-		if l.FirstIndex > has && l.LastIndex-raft.Index(l.TailEntries) > has {
+		followerLast, l := s.node(id).Status().LastIndex, s.leader().Status()
+		if l.FirstIndex > followerLast && l.LastIndex-raft.Index(l.TailEntries) > followerLast {
 			break
 		}
 		if err := s.write(10); err != nil {
 			return err
 		}
 	}
-	s.link(id, true)
+	s.setConnected(id, true)
 	return s.await("a snapshot is installed", func() bool {
-		return s.seen.count() > installed || s.disk.powerLost.Load()
+		return s.seen.snapshotsInstalled() > installed || s.disk.powerLost.Load()
 	})
 }
 
 // snapshotsInstalled returns the number of snapshots that all nodes have installed.
-func (s *eventCounts) count() int {
+func (s *eventCounts) snapshotsInstalled() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.installed
 }
 
-func (s *script) compactAt(id raft.NodeID) error {
+func (s *scriptedCluster) compactAt(id raft.NodeID) error {
 	return s.node(id).Compact(context.Background())
 }
 
-// vote alternates leadership between the other nodes until the victim's last vote is for one of them.
-func (s *script) vote() error {
+// makeVictimVote alternates leadership between the other nodes until the victim's last vote is for one of them.
+func (s *scriptedCluster) makeVictimVote() error {
 	for _, id := range []raft.NodeID{3, 1, 3, 1} {
-		if err := s.lead(id); err != nil {
+		if err := s.makeLeader(id); err != nil {
 			return err
 		}
 		if err := s.await("the victim follows", func() bool { return s.node(victim).Status().Leader == id }); err != nil {
@@ -252,8 +252,8 @@ func (s *script) vote() error {
 	return errors.New("the victim never voted for a leader")
 }
 
-// dump reads everything below dir.
-func dump(fs vfs.FS, dir string) (files, error) {
+// readTree reads everything below dir.
+func readTree(fs vfs.FS, dir string) (files, error) {
 	all := files{}
 	names, err := fs.List(dir)
 	if err != nil {
@@ -266,7 +266,7 @@ func dump(fs vfs.FS, dir string) (files, error) {
 			return nil, err
 		}
 		if info.IsDir() {
-			below, err := dump(fs, name)
+			below, err := readTree(fs, name)
 			if err != nil {
 				return nil, err
 			}

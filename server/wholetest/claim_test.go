@@ -25,8 +25,8 @@ func claimOptions(dir string) storage.Options {
 	return storage.Options{Dir: dir, Cluster: "whole", Node: victim}
 }
 
-// newClaimed returns a data directory that three successive incarnations of a node have claimed.
-func newClaimed(dir string) (c claimedDir, err error) {
+// newClaimedDir returns a data directory that three successive incarnations of a node have claimed.
+func newClaimedDir(dir string) (c claimedDir, err error) {
 	c = claimedDir{dir: dir, peer: storage.Life{Disk: 77, Incarnation: 5, Nonce: 99, Previous: []uint64{98, 97}}}
 	for range 3 {
 		claim, err := storage.NewClaim(claimOptions(dir))
@@ -51,14 +51,14 @@ func newClaimed(dir string) (c claimedDir, err error) {
 	return c, errors.Join(lives.Admit(1, c.peer, true), lives.Admit(3, other, true))
 }
 
-// claimNamed matches errors that name the corrupt identity file.
-var claimNamed = regexp.MustCompile(`identity|incarnation|IDENTITY|INCARNATION|PEERS`)
+// identityFilePattern matches errors that name the corrupt identity file.
+var identityFilePattern = regexp.MustCompile(`identity|incarnation|IDENTITY|INCARNATION|PEERS`)
 
 // reclaim claims the directory as a restarting node would. It returns the outcome (refused or equal), or an error if a
 // corruption went undetected.
 func (c *claimedDir) reclaim() (outcome string, err error) {
 	refusal := func(err error) (string, error) {
-		if !claimNamed.MatchString(err.Error()) {
+		if !identityFilePattern.MatchString(err.Error()) {
 			return "", fmt.Errorf("the error does not name the corrupt file: %w", err)
 		}
 		return refused, nil
@@ -90,9 +90,9 @@ func (c *claimedDir) reclaim() (outcome string, err error) {
 	return equal, nil
 }
 
-// corruptClaim applies the i-th corruption to an identity file. It modifies the file in place, because a node refuses a
-// file with a new inode even if it is intact. ok is false if i is out of range.
-func corruptClaim(name string, i int) (what string, ok bool, err error) {
+// corruptIdentityFile applies the i-th corruption to an identity file. It modifies the file in place, because a node
+// refuses a file with a new inode even if it is intact. ok is false if i is out of range.
+func corruptIdentityFile(name string, i int) (what string, ok bool, err error) {
 	data, err := os.ReadFile(name)
 	if err != nil {
 		return "", false, err
@@ -123,32 +123,32 @@ func writeInPlace(name string, data []byte) error {
 func TestSweepClaimCorruption(t *testing.T) {
 	s := sweep.Start(t, "node: corrupt identity, incarnation, peers, lock")
 	table := &table{counts: map[string]map[string]int{}}
-	first, err := newClaimed(filepath.Join(t.TempDir(), "data"))
+	first, err := newClaimedDir(filepath.Join(t.TempDir(), "data"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	type one struct {
+	type testCase struct {
 		kind   string
 		number int
 	}
-	var all []one
+	var all []testCase
 	for _, kind := range []string{"IDENTITY", "INCARNATION", "PEERS", "LOCK"} {
 		data, err := os.ReadFile(filepath.Join(first.dir, kind))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for number := range corruptionsOf(kind, data) {
-			all = append(all, one{kind, number})
+			all = append(all, testCase{kind, number})
 		}
 	}
 	stride := s.Pick(5, 1)
 	s.Each((len(all)+stride-1)/stride, func(i int) error {
 		kind, number := all[i*stride].kind, all[i*stride].number
-		c, err := newClaimed(filepath.Join(t.TempDir(), "data"))
+		c, err := newClaimedDir(filepath.Join(t.TempDir(), "data"))
 		if err != nil {
 			return err
 		}
-		what, ok, err := corruptClaim(filepath.Join(c.dir, kind), number)
+		what, ok, err := corruptIdentityFile(filepath.Join(c.dir, kind), number)
 		if err != nil || !ok {
 			return err
 		}
@@ -164,9 +164,9 @@ func TestSweepClaimCorruption(t *testing.T) {
 	table.publish(t, s.Long(), "corruption-claim.md")
 }
 
-// TestSwappedIdentity replaces the IDENTITY file with that of another node.
-func TestSwappedIdentity(t *testing.T) {
-	c, err := newClaimed(filepath.Join(t.TempDir(), "data"))
+// TestClaimRejectsIdentityOfAnotherNode replaces the IDENTITY file with that of another node.
+func TestClaimRejectsIdentityOfAnotherNode(t *testing.T) {
+	c, err := newClaimedDir(filepath.Join(t.TempDir(), "data"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,8 +46,8 @@ func (cl *client) run(stop <-chan struct{}) {
 	}
 }
 
-// pick returns the node for the next request, usually the last known leader. It returns nil if no node is running.
-func (cl *client) pick() *node {
+// pickNode returns the node for the next request, usually the last known leader. It returns nil if no node is running.
+func (cl *client) pickNode() *node {
 	nodes := cl.c.running()
 	if len(nodes) == 0 {
 		return nil
@@ -76,11 +76,11 @@ const requestTimeout = 500 * time.Millisecond
 
 // key returns the key for the value with the given ID and size: a hot key or a unique key. Large values always go to
 // hot keys, to keep the state small.
-func (cl *client) key(once string, size int) string {
+func (cl *client) key(valueID string, size int) string {
 	if size > smallMax || cl.rng.IntN(2) == 0 {
 		return fmt.Sprintf("hot%d", cl.rng.IntN(hotKeys))
 	}
-	return "once" + once
+	return "once" + valueID
 }
 
 // smallMax is the maximum size of a small value.
@@ -94,7 +94,7 @@ func (cl *client) size() int {
 }
 
 func (cl *client) write() {
-	n := cl.pick()
+	n := cl.pickNode()
 	if n == nil {
 		cl.handleError(replica.ErrBusy)
 		return
@@ -108,8 +108,8 @@ func (cl *client) write() {
 	cancel()
 	switch {
 	case err == nil:
-		if r, bad := kv.DecodeReply(reply); bad != nil || r.Kind != kv.ReplyOK {
-			cl.c.failures.addf("unexpected reply to a write: %v, %v", r, bad)
+		if r, decodeErr := kv.DecodeReply(reply); decodeErr != nil || r.Kind != kv.ReplyOK {
+			cl.c.failures.addf("unexpected reply to a write: %v, %v", r, decodeErr)
 		}
 		op.Outcome = loadgen.OK
 	case replica.Definite(err):
@@ -122,7 +122,7 @@ func (cl *client) write() {
 }
 
 func (cl *client) read() {
-	n := cl.pick()
+	n := cl.pickNode()
 	if n == nil {
 		cl.handleError(replica.ErrBusy)
 		return

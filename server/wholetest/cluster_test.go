@@ -306,8 +306,8 @@ func (c *cluster) leader() (best *node) {
 	return best
 }
 
-// link connects a node to all other nodes if up is set, and disconnects it otherwise.
-func (c *cluster) link(id raft.NodeID, up bool) {
+// setConnected connects a node to all other nodes if up is set, and disconnects it otherwise.
+func (c *cluster) setConnected(id raft.NodeID, up bool) {
 	for other := range c.peers {
 		if other != id {
 			c.network.SetLink(id, other, up)
@@ -319,7 +319,7 @@ func (c *cluster) link(id raft.NodeID, up bool) {
 // heal restores all links.
 func (c *cluster) heal() {
 	for id := range c.peers {
-		c.link(id, true)
+		c.setConnected(id, true)
 	}
 }
 

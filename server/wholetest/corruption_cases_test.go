@@ -61,8 +61,8 @@ func corruptions(all files) []corruption {
 			other := strings.Replace(name, dataDir(victim), "/node"+id, 1)
 			// Do not substitute another node's write-ahead log or segment. If that node has written more entries, the victim
 			// cannot detect the substitution.
-			whole := kindOf(name) == "log/write-ahead log" || kindOf(name) == "log/segment"
-			if data, ok := all[other]; ok && !bytes.Equal(data, all[name]) && !whole {
+			isLogFile := kindOf(name) == "log/write-ahead log" || kindOf(name) == "log/segment"
+			if data, ok := all[other]; ok && !bytes.Equal(data, all[name]) && !isLogFile {
 				// The other node keeps its file, because only the victim is corrupted.
 				list = append(list, corruption{kindOf(name), "swap", name + " for " + other, func(f files) { f[name] = f[other] }})
 			}

@@ -22,7 +22,7 @@ import (
 // The acceptable outcomes of a corruption.
 const (
 	refused     = "refused"        // the node refuses to start, and names the corrupt component
-	stops       = "stops later"    // the node starts, but later stops with such an error
+	stopsLater  = "stops later"    // the node starts, but later stops with such an error
 	repaired    = "repaired"       // the state machine lost entries, and caught up again
 	equal       = "no difference"  // the corrupt bytes are unused
 	lostLogTail = "lost log tail"  // the log's tail was lost, and repaired before the node voted
@@ -72,11 +72,11 @@ func (p *parts) state() (s state, err error) {
 // compare returns the outcome that describes how s differs from the state before the corruption, or "" if the states
 // are equal. It returns an error for a difference that the node has not detected.
 func (s *state) compare(before *state) (difference string, err error) {
-	now, then := s.log.HardState, before.log.HardState
+	now, previous := s.log.HardState, before.log.HardState
 	lost := now.Recover != (raft.EntryID{})
 	switch {
-	case now.Term < then.Term || now.Term == then.Term && now.Vote != then.Vote && then.Vote != raft.None:
-		return "", fmt.Errorf("silent corruption: lost vote: got %+v, was %+v", now, then)
+	case now.Term < previous.Term || now.Term == previous.Term && now.Vote != previous.Vote && previous.Vote != raft.None:
+		return "", fmt.Errorf("silent corruption: lost vote: got %+v, was %+v", now, previous)
 	case !lost && (s.log.First != before.log.First || s.log.ConfigurationIndex != before.log.ConfigurationIndex ||
 		!s.log.Configuration.Equal(before.log.Configuration)):
 		return "", fmt.Errorf("silent corruption: the log begins with %+v, was %+v", s.log, before.log)
@@ -89,7 +89,7 @@ func (s *state) compare(before *state) (difference string, err error) {
 	case s.applied == before.applied && s.hash != before.hash:
 		return "", fmt.Errorf("silent corruption: the state at %d is %v, was %v", s.applied, s.hash, before.hash)
 	}
-	if at, ok := sameAt(s.log.First.Index, s.entries, before.log.First.Index, before.entries, lost); !ok {
+	if at, ok := compareOverlap(s.log.First.Index, s.entries, before.log.First.Index, before.entries, lost); !ok {
 		return "", fmt.Errorf("silent corruption: entry %d differs", at)
 	}
 	switch {
@@ -103,10 +103,10 @@ func (s *state) compare(before *state) (difference string, err error) {
 	return "", nil
 }
 
-// sameAt compares the entries of a and b at the indexes that both contain, and returns the first index at which they
-// differ. a starts after index aAfter, and b after bAfter. If lost is set, entries of different terms may differ,
+// compareOverlap compares the entries of a and b at the indexes that both contain, and returns the first index at which
+// they differ. a starts after index aAfter, and b after bAfter. If lost is set, entries of different terms may differ,
 // because losing the log's tail can undo a truncation.
-func sameAt(
+func compareOverlap(
 	aAfter raft.Index, a []raft.Entry, bAfter raft.Index, b []raft.Entry, lost bool,
 ) (at raft.Index, ok bool) {
 	for at := max(aAfter, bAfter) + 1; at <= aAfter+raft.Index(len(a)) && at <= bAfter+raft.Index(len(b)); at++ {
@@ -122,12 +122,13 @@ func sameEntry(a, b *raft.Entry) bool {
 	return a.Term == b.Term && a.Kind == b.Kind && bytes.Equal(a.Data, b.Data)
 }
 
-// named matches errors that name the corrupt component.
-var named = regexp.MustCompile(`raft log|load the log|load log|the log |state machine|snapshot|WATERMARK|watermark`)
+// componentPattern matches errors that name the corrupt component.
+var componentPattern = regexp.MustCompile(
+	`raft log|load the log|load log|the log |state machine|snapshot|WATERMARK|watermark`)
 
-// checkNamed returns nil if err names the corrupt component, and an error otherwise.
-func checkNamed(err error) error {
-	if !named.MatchString(err.Error()) {
+// checkNamesComponent returns nil if err names the corrupt component, and an error otherwise.
+func checkNamesComponent(err error) error {
+	if !componentPattern.MatchString(err.Error()) {
 		return fmt.Errorf("the error does not name the corrupt component: %w", err)
 	}
 	return nil
@@ -137,11 +138,11 @@ func checkNamed(err error) error {
 func TestSweepCorruption(t *testing.T) {
 	table := &table{counts: map[string]map[string]int{}}
 	s := sweep.Start(t, "node: corrupt files of a stopped or killed node")
-	type one struct {
+	type testCase struct {
 		base *baseline
 		corruption
 	}
-	var all []one
+	var all []testCase
 	for i := range 4 {
 		var b baseline
 		err := inBubble(t, func() (err error) { b, err = newBaseline(i%2 == 1, i >= 2); return err })
@@ -151,7 +152,7 @@ func TestSweepCorruption(t *testing.T) {
 		list := corruptions(b.files)
 		t.Logf("%s, segment log %v: %s, %d corruptions", b.name, b.useSegments, b.describe(), len(list))
 		for _, d := range list {
-			all = append(all, one{&b, d})
+			all = append(all, testCase{&b, d})
 		}
 	}
 	stride := 1
@@ -160,7 +161,7 @@ func TestSweepCorruption(t *testing.T) {
 	}
 	s.Each((len(all)+stride-1)/stride, func(i int) error {
 		o := all[i*stride]
-		outcome, err := o.base.try(t, i, o.corruption)
+		outcome, err := o.base.runCorruption(t, i, o.corruption)
 		if err != nil {
 			return fmt.Errorf("%s node, %s %s: %w", o.base.name, o.what, o.text, err)
 		}
@@ -190,8 +191,8 @@ func (b *baseline) describe() string {
 		b.state.received)
 }
 
-// try corrupts the victim's data directory, and returns the outcome.
-func (b *baseline) try(t *testing.T, number int, d corruption) (outcome string, err error) {
+// runCorruption corrupts the victim's data directory, and returns the outcome.
+func (b *baseline) runCorruption(t *testing.T, number int, d corruption) (outcome string, err error) {
 	all := maps.Clone(b.files)
 	d.do(all)
 	// Open the storage outside a synctest bubble first, because Pebble leaks goroutines when it fails to open.
@@ -216,12 +217,12 @@ func (b *baseline) try(t *testing.T, number int, d corruption) (outcome string, 
 func (b *baseline) inspect(fs vfs.FS) (difference, outcome string, err error) {
 	p, err := openParts(victim, fs, b.useSegments)
 	if err != nil {
-		return "", refused, checkNamed(err)
+		return "", refused, checkNamesComponent(err)
 	}
 	now, err := p.state()
 	closeErr := p.close()
 	if err != nil {
-		return "", refused, checkNamed(err)
+		return "", refused, checkNamesComponent(err)
 	}
 	difference, err = now.compare(&b.state)
 	return difference, "", errors.Join(err, closeErr)
@@ -230,7 +231,7 @@ func (b *baseline) inspect(fs vfs.FS) (difference, outcome string, err error) {
 // rejoin starts the victim and the other nodes, waits for them to converge, and returns the outcome.
 func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err error) {
 	if err := c.start(victim); err != nil {
-		return refused, checkNamed(err)
+		return refused, checkNamesComponent(err)
 	}
 	v := c.node(victim)
 	defer func() {
@@ -250,7 +251,7 @@ func (b *baseline) rejoin(c *cluster, difference string) (outcome string, err er
 	}
 	err = c.converge()
 	if failed := v.Err(); failed != nil {
-		return stops, checkNamed(failed)
+		return stopsLater, checkNamesComponent(failed)
 	}
 	if err != nil {
 		return "", err

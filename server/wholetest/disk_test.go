@@ -43,15 +43,15 @@ func newDisk(mem *vfs.MemFS, percent int, seed uint64) *disk {
 		mem: &crashfs.FS{MemFS: mem}, percent: percent, seed: seed, cut: make(chan struct{}),
 		rng: rand.New(rand.NewPCG(seed, 0x5d)),
 	}
-	d.fs = errorfs.Wrap(d.mem, errorfs.InjectorFunc(d.before))
+	d.fs = errorfs.Wrap(d.mem, errorfs.InjectorFunc(d.beforeOp))
 	return d
 }
 
 // cutAfter schedules a power loss after the given number of operations.
 func (d *disk) cutAfter(operations int) { d.cutAt.Store(d.ops.Load() + int64(operations)) }
 
-// before runs before each file system operation. It counts writes, delays syncs, and triggers the power loss.
-func (d *disk) before(op errorfs.Op) error {
+// beforeOp runs before each file system operation. It counts writes, delays syncs, and triggers the power loss.
+func (d *disk) beforeOp(op errorfs.Op) error {
 	if op.Kind.ReadOrWrite() != errorfs.OpIsWrite {
 		return nil
 	}
@@ -70,14 +70,14 @@ func (d *disk) delaySync(op errorfs.Op) {
 	default:
 		return
 	}
-	ofLog := strings.HasSuffix(op.Path, ".log") && inFlushLoop() || strings.HasSuffix(op.Path, ".segment")
-	if d.syncMax == 0 || d.powerLost.Load() || !ofLog {
+	isLogSync := strings.HasSuffix(op.Path, ".log") && inFlushLoop() || strings.HasSuffix(op.Path, ".segment")
+	if d.syncMax == 0 || d.powerLost.Load() || !isLogSync {
 		return
 	}
 	d.rngMu.Lock()
-	takes := time.Duration(d.rng.Int64N(int64(d.syncMax)))
+	delay := time.Duration(d.rng.Int64N(int64(d.syncMax)))
 	d.rngMu.Unlock()
-	time.Sleep(takes)
+	time.Sleep(delay)
 }
 
 // inFlushLoop reports whether the caller is Pebble's WAL flush goroutine, which holds no mutex while it syncs.

@@ -63,9 +63,9 @@ func (o *operator) isolate() {
 	if n == nil {
 		return
 	}
-	o.c.link(n.id, false)
+	o.c.setConnected(n.id, false)
 	time.Sleep(time.Duration(20+o.rng.IntN(400)) * time.Millisecond)
-	o.c.link(n.id, true)
+	o.c.setConnected(n.id, true)
 }
 
 func (o *operator) withTimeout(do func(context.Context)) {

@@ -24,8 +24,8 @@ const powerLosses = 5
 // startOperations is the approximate number of disk operations in a node's startup.
 const startOperations = 80
 
-// shape holds the random parameters of a scenario, which are derived from the scenario's seed.
-type shape struct {
+// params holds the random parameters of a scenario, which are derived from the scenario's seed.
+type params struct {
 	voters, clients int
 	members         bool // the membership changes
 	snapshots       bool // the log is compacted early, so that followers need snapshots
@@ -34,8 +34,8 @@ type shape struct {
 	operations      int  // maximum number of disk operations before the power fails
 }
 
-func newShape(rng *rand.Rand) shape {
-	s := shape{
+func randomParams(rng *rand.Rand) params {
+	s := params{
 		voters: 3, clients: 2 + rng.IntN(6), members: rng.IntN(3) == 0, snapshots: rng.IntN(2) == 0,
 		large: rng.IntN(4) == 0, faultFree: rng.IntN(4) == 0, operations: 1 << (6 + rng.IntN(7)),
 	}
@@ -45,7 +45,7 @@ func newShape(rng *rand.Rand) shape {
 	return s
 }
 
-func (s shape) options() replica.Options {
+func (s params) options() replica.Options {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored, TraceOneIn: replica.TraceOff}
 	o.Core.PromoteLagMax = 64
 	if s.snapshots {
@@ -64,27 +64,27 @@ func TestSweepPowerLoss(t *testing.T) {
 
 func runScenario(t *testing.T, s *sweep.Sweep, seed uint64) error {
 	rng := rand.New(rand.NewPCG(seed, 0x50))
-	c := &scenario{shape: newShape(rng), rng: rng, sweep: s}
-	c.cluster = newCluster(c.shape.voters, c.shape.options(), nil)
+	c := &scenario{params: randomParams(rng), rng: rng, sweep: s}
+	c.cluster = newCluster(c.params.voters, c.params.options(), nil)
 	c.segments = func(id raft.NodeID) bool { return (seed+uint64(id))%2 == 0 } // mix both log implementations
-	c.operator = &operator{c: c.cluster, rng: rand.New(rand.NewPCG(seed, 0x0b)), members: c.shape.members}
+	c.operator = &operator{c: c.cluster, rng: rand.New(rand.NewPCG(seed, 0x0b)), members: c.params.members}
 	if err := inBubble(t, c.run); err != nil {
-		return fmt.Errorf("%+v: %w", c.shape, err)
+		return fmt.Errorf("%+v: %w", c.params, err)
 	}
 	history := c.history.snapshot()
 	lost := check.LostWrites(history)
 	linearizable := check.Linearizable(history, time.Minute)
 	if lost.Verdict() != check.VerdictOK || linearizable.Verdict != check.VerdictOK {
-		return fmt.Errorf("%+v: %s: %+v; %s: %+v", c.shape, lost.Verdict(), lost, linearizable.Verdict, linearizable)
+		return fmt.Errorf("%+v: %s: %+v; %s: %+v", c.params, lost.Verdict(), lost, linearizable.Verdict, linearizable)
 	}
-	c.count()
+	c.recordStats()
 	return nil
 }
 
 // scenario takes one cluster through several power losses.
 type scenario struct {
 	*cluster
-	shape    shape
+	params   params
 	rng      *rand.Rand
 	operator *operator
 	sweep    *sweep.Sweep
@@ -109,7 +109,7 @@ func (c *scenario) runUntilPowerLoss(mem *vfs.MemFS) *vfs.MemFS {
 	d.syncMax = []time.Duration{0, time.Millisecond, 8 * time.Millisecond}[c.rng.IntN(3)]
 	c.disk = d
 	if c.rng.IntN(5) == 0 {
-		d.cutAfter(1 + c.rng.IntN(startOperations*c.shape.voters))
+		d.cutAfter(1 + c.rng.IntN(startOperations*c.params.voters))
 	}
 	if err := c.startAll(); err != nil {
 		c.failures.addf("start: %w", err)
@@ -118,22 +118,22 @@ func (c *scenario) runUntilPowerLoss(mem *vfs.MemFS) *vfs.MemFS {
 	if d.powerLost.Load() {
 		c.sweep.Fault("while nodes started")
 	}
-	d.cutAfter(1 + c.rng.IntN(c.shape.operations))
+	d.cutAfter(1 + c.rng.IntN(c.params.operations))
 	for _, n := range c.running() {
 		if lost := n.loaded.HardState.Recover; lost != (raft.EntryID{}) {
 			c.failures.addf("node %d reports losing entries up to %v, although nothing is corrupt", n.id, lost)
 		}
 	}
 	if c.rng.IntN(2) == 0 && c.failures.err() == nil {
-		c.check(false)
+		c.readAllKeys(false)
 	}
 	stop := make(chan struct{})
 	var working sync.WaitGroup
-	for range c.shape.clients {
-		cl := &client{c: c.cluster, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 1)), large: c.shape.large}
+	for range c.params.clients {
+		cl := &client{c: c.cluster, rng: rand.New(rand.NewPCG(c.rng.Uint64(), 1)), large: c.params.large}
 		working.Go(func() { cl.run(stop) })
 	}
-	if !c.shape.faultFree {
+	if !c.params.faultFree {
 		working.Go(func() { c.operator.run(stop) })
 	}
 	select {
@@ -152,8 +152,8 @@ func (c *scenario) runUntilPowerLoss(mem *vfs.MemFS) *vfs.MemFS {
 	return d.clone
 }
 
-// check reads all keys that were ever written, unless the power fails meanwhile.
-func (c *scenario) check(final bool) {
+// readAllKeys reads all keys that were ever written, unless the power fails meanwhile.
+func (c *scenario) readAllKeys(final bool) {
 	err := c.await("all keys are read", func() bool {
 		if c.disk.powerLost.Load() {
 			return true
@@ -181,7 +181,7 @@ func (c *scenario) verifyFinalState(mem *vfs.MemFS) {
 	if err != nil {
 		c.failures.addf("at the end: %v", err)
 	} else {
-		c.check(true)
+		c.readAllKeys(true)
 	}
 	if err := c.haltAll(); err != nil {
 		c.failures.addf("at the end: %v", err)
@@ -191,8 +191,8 @@ func (c *scenario) verifyFinalState(mem *vfs.MemFS) {
 	}
 }
 
-// count adds the injected faults and the outcomes to the statistics of the sweep.
-func (c *scenario) count() {
+// recordStats adds the injected faults and the outcomes to the statistics of the sweep.
+func (c *scenario) recordStats() {
 	for name, n := range map[string]int{
 		"kill of a node": c.operator.kills, "membership change": c.operator.changes,
 	} {
@@ -227,12 +227,12 @@ func (c *cluster) converge() error {
 	if err != nil {
 		return err
 	}
-	var differ error
+	var mismatch error
 	err = c.await("the states are equal", func() bool {
-		differ = c.sameStates(last)
-		return differ == nil
+		mismatch = c.sameStates(last)
+		return mismatch == nil
 	})
-	return errors.Join(err, differ)
+	return errors.Join(err, mismatch)
 }
 
 // sameStates returns nil if all members are running, have applied last, and have the same state.

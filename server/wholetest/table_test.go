@@ -31,7 +31,7 @@ func (t *table) add(kind, outcome string) {
 func (t *table) String() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	outcomes := slices.DeleteFunc([]string{refused, stops, lostLogTail, dropped, repaired, equal},
+	outcomes := slices.DeleteFunc([]string{refused, stopsLater, lostLogTail, dropped, repaired, equal},
 		func(outcome string) bool { return !t.had(outcome) })
 	var out strings.Builder
 	fmt.Fprintf(&out, "| file | corruptions | %s | silent |\n|---|--:|%s\n", strings.Join(outcomes, " | "),

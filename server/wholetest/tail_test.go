@@ -18,22 +18,22 @@ import (
 // tailBytes is the number of bytes zeroed at the end of a write-ahead log.
 const tailBytes = 4 << 10
 
-// lostTail is a three-node cluster after a power loss, with the end of the victim's log zeroed.
-type lostTail struct {
-	*script
+// lostTailCluster is a three-node cluster after a power loss, with the end of the victim's log zeroed.
+type lostTailCluster struct {
+	*scriptedCluster
 	files    files
 	last     raft.EntryID // the last acknowledged entry, stored on only two nodes
 	upToDate raft.NodeID  // the node other than the victim that stores the last entry
 	lagging  raft.NodeID  // the node that lacks the last entry
 }
 
-// newLostTail commits entries while the lagging node is disconnected, so that only the victim and one other node have
-// them, and then cuts the power. The state machines have persisted nothing, so they will replay the log.
-func newLostTail(c *cluster) (l *lostTail, err error) {
-	l = &lostTail{script: &script{cluster: c, want: map[string]string{}}, upToDate: 1, lagging: 3}
+// newLostTailCluster commits entries while the lagging node is disconnected, so that only the victim and one other node
+// have them, and then cuts the power. The state machines have persisted nothing, so they will replay the log.
+func newLostTailCluster(c *cluster) (l *lostTailCluster, err error) {
+	l = &lostTailCluster{scriptedCluster: &scriptedCluster{cluster: c, want: map[string]string{}}, upToDate: 1, lagging: 3}
 	err = runInOrder(
 		c.startAll,
-		func() error { return l.lead(l.upToDate) },
+		func() error { return l.makeLeader(l.upToDate) },
 		func() error { return l.write(90) },
 		func() error { // do not call converge, whose state hashes would flush the state machines
 			return c.await("the lagging node has all entries", func() bool {
@@ -41,7 +41,7 @@ func newLostTail(c *cluster) (l *lostTail, err error) {
 			})
 		},
 		// Write fewer entries than zeroTail destroys, so that the victim's log ends before the lagging node's log.
-		func() error { c.link(l.lagging, false); return l.write(8) },
+		func() error { c.setConnected(l.lagging, false); return l.write(8) },
 		func() error {
 			return c.await("the victim has all entries", func() bool {
 				s := c.node(victim).Status()
@@ -60,14 +60,14 @@ func newLostTail(c *cluster) (l *lostTail, err error) {
 	if err := c.haltAll(); err != nil {
 		return l, err
 	}
-	if l.files, err = dump(c.disk.clone, "/"); err != nil {
+	if l.files, err = readTree(c.disk.clone, "/"); err != nil {
 		return l, err
 	}
 	return l, l.zeroTail()
 }
 
 // zeroTail zeroes the last bytes of the victim's newest write-ahead log.
-func (l *lostTail) zeroTail() error {
+func (l *lostTailCluster) zeroTail() error {
 	prefix := dataDir(victim) + "/log/"
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(l.files)), func(name string) bool {
 		return !strings.HasPrefix(name, prefix) || len(l.files[name]) == 0 ||
@@ -83,7 +83,7 @@ func (l *lostTail) zeroTail() error {
 }
 
 // boot starts nodes on the files that survived the power loss.
-func (l *lostTail) boot(ids ...raft.NodeID) error {
+func (l *lostTailCluster) boot(ids ...raft.NodeID) error {
 	if l.disk.clone != nil {
 		l.disk = newDisk(vfs.NewCrashableMem(), 0, l.disk.seed)
 		l.disk.fs = l.files.load()
@@ -97,10 +97,10 @@ func (l *lostTail) boot(ids ...raft.NodeID) error {
 }
 
 // recoveryPoint returns the entry that the victim must recover before it votes, or zero.
-func (l *lostTail) recoveryPoint() raft.EntryID { return l.node(victim).Status().Recover }
+func (l *lostTailCluster) recoveryPoint() raft.EntryID { return l.node(victim).Status().Recover }
 
 // votesAfterCatchUp starts all nodes. The victim must not vote until it has caught up, and must vote afterward.
-func (l *lostTail) votesAfterCatchUp() error {
+func (l *lostTailCluster) votesAfterCatchUp() error {
 	if err := l.boot(victim); err != nil {
 		return err
 	}
@@ -108,8 +108,8 @@ func (l *lostTail) votesAfterCatchUp() error {
 		return fmt.Errorf("the recovery point is %v, want %v", got, l.last)
 	}
 	time.Sleep(5 * time.Second)
-	held := l.node(victim).loaded.HardState
-	if s := l.node(victim).Status(); s.Recover != l.last || s.Role != raft.Follower || s.Term != held.Term {
+	initial := l.node(victim).loaded.HardState
+	if s := l.node(victim).Status(); s.Recover != l.last || s.Role != raft.Follower || s.Term != initial.Term {
 		return fmt.Errorf("while the victim runs alone: got status %+v, want a recovering follower", s)
 	}
 	if err := l.boot(l.lagging, l.upToDate); err != nil {
@@ -125,12 +125,12 @@ func (l *lostTail) votesAfterCatchUp() error {
 	if err := b.checkKeys(l.node(victim)); err != nil {
 		return err
 	}
-	return l.lead(victim) // the victim can also become the leader again
+	return l.makeLeader(victim) // the victim can also become the leader again
 }
 
 // electsNoLeader starts the victim and the node that lacks the acknowledged entries. They form a majority, but must not
 // elect a leader.
-func (l *lostTail) electsNoLeader() error {
+func (l *lostTailCluster) electsNoLeader() error {
 	if err := l.boot(victim, l.lagging); err != nil {
 		return err
 	}
@@ -158,7 +158,7 @@ func (l *lostTail) electsNoLeader() error {
 }
 
 // restartsDuringRecovery restarts the victim during its recovery. The recovery point must survive the restart.
-func (l *lostTail) restartsDuringRecovery() error {
+func (l *lostTailCluster) restartsDuringRecovery() error {
 	if err := l.boot(victim); err != nil {
 		return err
 	}
@@ -182,11 +182,11 @@ func TestSweepLostTail(t *testing.T) {
 	s := sweep.Start(t, "cluster: the end of a live write-ahead log is zeroed")
 	scenarios := []struct {
 		name string
-		run  func(*lostTail) error
+		run  func(*lostTailCluster) error
 	}{
-		{"votes only after it caught up", (*lostTail).votesAfterCatchUp},
-		{"elects no leader without the lost entries", (*lostTail).electsNoLeader},
-		{"keeps recovering after a restart", (*lostTail).restartsDuringRecovery},
+		{"votes only after it caught up", (*lostTailCluster).votesAfterCatchUp},
+		{"elects no leader without the lost entries", (*lostTailCluster).electsNoLeader},
+		{"keeps recovering after a restart", (*lostTailCluster).restartsDuringRecovery},
 	}
 	s.Each(s.Pick(2*len(scenarios), 20*len(scenarios)), func(i int) error {
 		scenario := scenarios[i%len(scenarios)]
@@ -196,7 +196,7 @@ func TestSweepLostTail(t *testing.T) {
 			o.Core.NoPreVote = i%2 == 1    // with PreVote, no real vote would be requested
 			c := newCluster(3, o, newDisk(vfs.NewCrashableMem(), i%5*25, uint64(i)))
 			c.segments = func(raft.NodeID) bool { return i/len(scenarios)%2 == 1 }
-			l, err := newLostTail(c)
+			l, err := newLostTailCluster(c)
 			if err == nil {
 				err = errors.Join(scenario.run(l), l.haltAll())
 			}
