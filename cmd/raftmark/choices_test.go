@@ -30,7 +30,7 @@ func TestEveryTextFlagIsChoiceOrFreeText(t *testing.T) {
 			}
 			names := choicesOf(f)
 			if names == nil && !slices.Contains(listed, f.Name) {
-				t.Errorf("%s --%s has no allowed values: list them in the flag's help, or add the flag to freeText",
+				t.Errorf("%s --%s has no allowed values: list them in the flag's help, or add the flag to freeTextFlags",
 					cmd.CommandPath(), f.Name)
 			}
 			for _, name := range names {

@@ -172,7 +172,7 @@ func (s *resultSource) table(queue ...string) string {
 	return b.String()
 }
 
-// commentToCell converts the doc comment of subject, which is the struct owner or one of its fields, into a table cell.
+// commentToCell converts the doc comment of subject, which is structName or one of its fields, into a table cell.
 // It drops the leading Go name, and replaces field names with their keys.
 func (s *resultSource) commentToCell(structName, subject, comment string) string {
 	text := regexp.MustCompile(`^`+subject+` (is a (row|line) of \S+ |(is|holds|has|lists|describes|summarizes) )?`).
