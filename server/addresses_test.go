@@ -12,7 +12,7 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// joinTCP starts a node that knows only its own addresses.
+// joinTCP starts a node that joins an existing cluster over TCP. It is configured with its own addresses only.
 func joinTCP(t *testing.T, id raft.NodeID, dir string, at Peer) *Node {
 	t.Helper()
 	return onTCP(t, Config{Node: id, DataDir: dir, Join: true, Peers: map[raft.NodeID]Peer{id: at}})
@@ -27,7 +27,7 @@ func abort(t *testing.T, nodes ...*Node) {
 	}
 }
 
-// awaitAddresses waits until the committed configuration of every node has these addresses.
+// awaitAddresses waits until the committed configuration of every node has the addresses in want.
 func awaitAddresses(t *testing.T, nodes map[raft.NodeID]*Node, want map[raft.NodeID]Peer) {
 	t.Helper()
 	eventually(t, "the configuration has the current addresses", func() bool {
@@ -40,14 +40,14 @@ func awaitAddresses(t *testing.T, nodes map[raft.NodeID]*Node, want map[raft.Nod
 	})
 }
 
-// The log starts with addresses that the nodes have since left, and a new node replays it.
+// The first log entries contain addresses that the members no longer use. A new node replays those entries.
 func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
 	t.Parallel()
 	nodes, _ := startTCP(t, 2)
 	peers := freshPeers(t, 1, 3)
 	third := peers[3]
 	delete(peers, 3)
-	change(t, nodes, MemberChange{Op: "priority", ID: 1}) // an entry with the old addresses
+	change(t, nodes, MemberChange{Op: "priority", ID: 1}) // appends a configuration entry with the old addresses
 	abort(t, nodes[1], nodes[2])
 	for id, n := range nodes {
 		nodes[id] = onTCP(t, Config{Node: id, DataDir: n.config.DataDir, Peers: peers})
@@ -59,11 +59,11 @@ func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
 	change(t, nodes, MemberChange{Op: "promote", ID: 3})
 	awaitAddresses(t, nodes, peers)
 	if got := nodes[3].peerOf(1); got != peers[1] {
-		t.Errorf("node 3 has node 1 at %v, want %v", got, peers[1])
+		t.Errorf("address of node 1 as known to node 3: got %v, want %v", got, peers[1])
 	}
 }
 
-// Only the settings of the node that moves change. It is a learner, so it never initiates a Raft message.
+// Only the moved node gets new settings. It is a learner, so it never initiates a Raft message.
 func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 	t.Parallel()
 	nodes, peers := startTCP(t, 1)
@@ -76,7 +76,7 @@ func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 	awaitAddresses(t, nodes, peers)
 }
 
-// The log starts with an address that plaintext TCP must not dial.
+// The log starts with a removed member whose address is not on loopback, so plaintext TCP must not dial it.
 func TestAddressOfARemovedMemberIsHarmless(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1)}
 	first := c.initialConfiguration()
@@ -101,7 +101,7 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	nodes, _ := startTCP(t, 3)
 	more := freshPeers(t, 4, 5)
 	change(t, nodes, MemberChange{Op: "priority", ID: 1, Peer: Peer{Priority: 1}})
-	eventually(t, "node 1 leads", func() bool {
+	eventually(t, "node 1 is the leader", func() bool {
 		if leader := awaitLeader(t, nodes); leader != nodes[1] {
 			_ = leader.replica.Transfer(t.Context(), 1) // retried on failure
 		}
@@ -112,11 +112,11 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	})
 	change(t, nodes, MemberChange{Op: "add", ID: 4, Peer: more[4]})
 	promote := MemberChange{Op: "promote", ID: 4}
-	eventually(t, "the refusal names node 2", func() bool {
+	eventually(t, "the promotion is refused with an error that names node 2", func() bool {
 		request := MembersRequest{Changes: []MemberChange{promote}}
 		err := postJSON(t, awaitLeader(t, nodes).AdminAddr(), "/members", request, &MembersAnswer{})
 		if err == nil {
-			t.Fatal("node 4 was promoted")
+			t.Fatal("node 4 was promoted although it cannot reach node 2")
 		}
 		return strings.Contains(err.Error(), "and node 2 (")
 	})
@@ -124,11 +124,11 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	abort(t, nodes[2]) // a voter that is down must not block its replacement
 	delete(nodes, 2)
 	if got := change(t, nodes, promote).Configuration; got != "1 2 3 4" {
-		t.Errorf("members %s, want 1 2 3 4", got)
+		t.Errorf("members after the promotion: got %s, want 1 2 3 4", got)
 	}
 }
 
-// TestWorkingAddressIsKept: node 2 announces addresses that are valid only on its side of a NAT.
+// Node 2 announces addresses that are valid only on its side of a NAT. They must not replace its addresses in the log.
 func TestWorkingAddressIsKept(t *testing.T) {
 	logged, private := Peer{Peer: "host:1", Client: "host:2"}, Peer{Peer: "172.17.0.2:1", Client: "172.17.0.2:2"}
 	configuration := raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true, Address: logged.Encode()}}}
@@ -137,15 +137,16 @@ func TestWorkingAddressIsKept(t *testing.T) {
 		s := newSettingsCheck(c, storage.Cluster{Joined: true})
 		s.noteAddresses(transport.Greeting{Node: 2, Standing: transport.Standing{Addresses: private.Encode()}}, true)
 		if changes := c.addressChanges(configuration, s.announced()); len(changes) > 0 {
-			t.Errorf("node %d as the leader proposes %v", self, changes)
+			t.Errorf("node %d as the leader: got the address changes %v, want none", self, changes)
 		}
 		if got := c.peersOf(configuration, s.announced())[2]; self == 1 && got != logged {
-			t.Errorf("node 1 uses %v, want %v", got, logged)
+			t.Errorf("address of node 2 as known to node 1: got %v, want %v", got, logged)
 		}
 	}
 }
 
-// TestAddressSetByOperatorIsKept: node 2 is added with the client address of a proxy on its own host.
+// The operator adds node 2 with the client address of a proxy on node 2's host. The addresses that node 2 announces
+// must not replace the proxy's address.
 func TestAddressSetByOperatorIsKept(t *testing.T) {
 	t.Parallel()
 	nodes, peers := startTCP(t, 1)
@@ -153,14 +154,15 @@ func TestAddressSetByOperatorIsKept(t *testing.T) {
 	nodes[2] = joinTCP(t, 2, t.TempDir(), addrs[2])
 	change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: Peer{Peer: addrs[2].Peer, Client: "127.0.0.1:1"}})
 	peers[2] = Peer{Client: "127.0.0.1:1"}.or(addrs[2])
-	awaitAddresses(t, nodes, peers) // with the admin address that node 2 announced
+	awaitAddresses(t, nodes, peers) // the admin address is the one that node 2 announced
 
 	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
 	abort(t, nodes[2])
 	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, addrs[3]), Peer{Client: "127.0.0.1:1"}.or(addrs[3])
 	awaitAddresses(t, nodes, peers)
 
-	eventually(t, "the move is settled", func() bool { return nodes[1].settingsCheck.announced()[2].former == nil })
+	eventually(t, "node 1 has forgotten the former addresses of node 2",
+		func() bool { return nodes[1].settingsCheck.announced()[2].former == nil })
 	change(t, nodes, MemberChange{Op: "address", ID: 2, Peer: Peer{Client: addrs[2].Client}})
 	peers[2] = Peer{Client: addrs[2].Client}.or(addrs[3])
 	awaitAddresses(t, nodes, peers)
@@ -169,11 +171,12 @@ func TestAddressSetByOperatorIsKept(t *testing.T) {
 	})
 	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}
 	if err := postJSON(t, nodes[1].AdminAddr(), "/members", request, &MembersAnswer{}); err == nil {
-		t.Error("an address that the leader's settings prescribe was changed")
+		t.Error("changing an address that is set in the leader's settings succeeded, want an error")
 	}
 }
 
-// TestFollowerRedirectsAnAddressChange: the follower's own settings would refuse it, but only the leader's count.
+// The change conflicts with the follower's settings. Only the leader validates it, so the follower replies with a
+// redirect.
 func TestFollowerRedirectsAnAddressChange(t *testing.T) {
 	_, follower := leaderOf(startCluster(t, 3, nil))
 	request := MembersRequest{Changes: []MemberChange{{Op: "address", ID: 1, Peer: Peer{Client: "127.0.0.1:2"}}}}

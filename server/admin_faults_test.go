@@ -14,7 +14,8 @@ import (
 	"github.com/raftmark/raftmark/storage/faultfs"
 )
 
-// startSingle starts a single-node cluster with its log on disk.
+// startSingle starts a single-node cluster with its log on disk. If change is not nil, it edits the configuration
+// first.
 func startSingle(t *testing.T, change func(*Config)) *Node {
 	t.Helper()
 	nodes := startCluster(t, 1, func(c *Config) {
@@ -27,6 +28,7 @@ func startSingle(t *testing.T, change func(*Config)) *Node {
 	return nodes[1]
 }
 
+// withFaults enables fault injection through the admin port.
 func withFaults(c *Config) { c.EnableFaults = true }
 
 // adminCall makes a request to the admin port.
@@ -61,6 +63,7 @@ func client(t *testing.T, n *Node) *redis.Client {
 	return c
 }
 
+// rulesOf returns the disk fault rules that the admin port reports.
 func rulesOf(t *testing.T, n *Node) []faultfs.RuleState {
 	t.Helper()
 	status, text := adminCall(t, n, http.MethodGet, "/faults", "")
@@ -92,7 +95,7 @@ func TestAdminPortInjectsDiskStall(t *testing.T) {
 		t.Fatal(err)
 	}
 	if rules := rulesOf(t, n); len(rules) != 0 {
-		t.Fatalf("rules at the start: %v", rules)
+		t.Fatalf("got the fault rules %v at startup, want none", rules)
 	}
 	status, text := adminCall(t, n, http.MethodPost, "/faults/disk",
 		`{"rules":[{"op":"sync","path":"log/","action":"stall"}]}`)
@@ -111,10 +114,10 @@ func TestAdminPortInjectsDiskStall(t *testing.T) {
 		t.Fatalf("DELETE = %d, %s", status, text)
 	}
 	if err := <-answered; err != nil {
-		t.Errorf("after the stall: %v", err)
+		t.Errorf("SET after the stall was cleared: %v", err)
 	}
 	if rules := rulesOf(t, n); len(rules) != 0 {
-		t.Errorf("rules after DELETE: %v", rules)
+		t.Errorf("got the fault rules %v after DELETE, want none", rules)
 	}
 }
 

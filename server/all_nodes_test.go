@@ -14,15 +14,17 @@ import (
 	"github.com/raftmark/raftmark/transport/identity"
 )
 
-// The tests in this file apply a rule of docs/reference/out-of-service.md to all nodes at once.
+// Each test in this file takes all nodes out of service at once, for one of the reasons that
+// docs/reference/out-of-service.md lists.
 
-// trio is a cluster of three nodes. It can be restarted if it has configs.
+// trio is a cluster of three nodes. It can be restarted only if configs is set.
 type trio struct {
 	t       *testing.T
 	configs map[raft.NodeID]Config
 	nodes   map[raft.NodeID]*Node
 }
 
+// startTrio starts three nodes over TCP, with fault injection enabled.
 func startTrio(t *testing.T, c Config) *trio {
 	t.Helper()
 	tr := &trio{t: t, configs: map[raft.NodeID]Config{}, nodes: map[raft.NodeID]*Node{}}
@@ -58,11 +60,14 @@ func (tr *trio) write(key string) {
 	tr.awaitKey(key)
 }
 
+// awaitKey waits until all nodes are ready and have applied the key.
 func (tr *trio) awaitKey(key string) {
 	tr.t.Helper()
-	tr.await("readiness and the key "+key, func(n *Node) bool { return n.Status().Ready && keysOf(tr.t, n)[key] == "v" })
+	tr.await("readiness and the applied key "+key,
+		func(n *Node) bool { return n.Status().Ready && keysOf(tr.t, n)[key] == "v" })
 }
 
+// inject adds a disk fault rule on all nodes.
 func (tr *trio) inject(rule faultfs.Rule) {
 	tr.t.Helper()
 	for _, n := range tr.nodes {
@@ -72,6 +77,7 @@ func (tr *trio) inject(rule faultfs.Rule) {
 	}
 }
 
+// heal clears the disk fault rules on all nodes.
 func (tr *trio) heal() {
 	for _, n := range tr.nodes {
 		n.faults.Clear()
@@ -116,7 +122,7 @@ func TestQuarantineOfAllNodesEnds(t *testing.T) {
 	t.Parallel()
 	tr := startTrio(t, Config{})
 	tr.write("before")
-	for _, n := range tr.nodes { // as if a leftover process kept refusing every node
+	for _, n := range tr.nodes { // as if a leftover process of an old cluster kept refusing every node
 		n.claims.last.Store(&claim{at: time.Now().Add(time.Hour)})
 		n.claims.count.Add(1)
 	}
@@ -164,7 +170,7 @@ func TestAllNodesStopAndRestart(t *testing.T) {
 		"disk error": {ended: IsStorage, stop: func(tr *trio) {
 			tr.inject(faultfs.Rule{Op: faultfs.Any, Path: "kv/", Action: faultfs.Error})
 			for _, n := range tr.nodes {
-				_ = n.replica.Compact(tr.t.Context()) // fails
+				_ = n.replica.Compact(tr.t.Context()) // fails with the injected error
 			}
 		}},
 		"port failure": {ended: func(err error) bool { return err != nil && !IsStorage(err) }, stop: func(tr *trio) {
@@ -188,7 +194,7 @@ func TestAllNodesStopAndRestart(t *testing.T) {
 			tr.await("a stop", func(n *Node) bool { return n.stopping.Load() })
 			for id, n := range tr.nodes {
 				if err := n.Wait(); !test.ended(err) {
-					t.Errorf("node %d stopped with %v", id, err)
+					t.Errorf("node %d stopped with the unexpected result %v", id, err)
 				}
 			}
 			tr.start()
@@ -219,17 +225,17 @@ func TestLostLogTailOnAllNodesNeedsARestore(t *testing.T) {
 	for id, n := range tr.nodes {
 		awaitNotReady(t, n, "its disk lost the end of the log")
 		if role := n.replica.Status().Role; role != raft.Follower {
-			t.Errorf("node %d is a %v", id, role)
+			t.Errorf("node %d: got the role %v, want follower", id, role)
 		}
 	}
 	abort(t, tr.all()...)
 	n, _ := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: tr.configs[1].DataDir})
 	if got := keysOf(t, n); got["before"] != "v" {
-		t.Errorf("restored %v", got)
+		t.Errorf("got the restored keys %v, want before=v", got)
 	}
 }
 
-// filteredTransport drops the messages that the filter rejects.
+// filteredTransport drops the messages for which passes returns false.
 type filteredTransport struct {
 	replica.Transport
 	passes func(raft.Message) bool

@@ -43,7 +43,7 @@ func mustSetKey(t *testing.T, key, value string, nodes ...*Node) {
 	}
 }
 
-// keysOf returns the state of a node after a linearizable read.
+// keysOf returns the keys and values of a node after a linearizable read.
 func keysOf(t *testing.T, n *Node) map[string]string {
 	t.Helper()
 	eventually(t, "a read is confirmed", func() bool { _, err := n.replica.ReadIndex(t.Context()); return err == nil })
@@ -57,6 +57,7 @@ func keysOf(t *testing.T, n *Node) map[string]string {
 	return keys
 }
 
+// download fetches a backup through the admin port, and returns the path of its file.
 func download(t *testing.T, n *Node) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "backup")
@@ -67,7 +68,7 @@ func download(t *testing.T, n *Node) string {
 	return path
 }
 
-// restoreTCP restores one node, and returns the configuration for onTCP.
+// restoreTCP restores a backup into a new data directory, and returns the configuration to pass to onTCP.
 func restoreTCP(t *testing.T, id raft.NodeID, peers map[raft.NodeID]Peer, from, token string) Config {
 	t.Helper()
 	c := Config{Cluster: "test", Node: id, DataDir: t.TempDir(), Peers: peers, Machine: MachineMem}
@@ -80,7 +81,7 @@ func restoreTCP(t *testing.T, id raft.NodeID, peers map[raft.NodeID]Peer, from, 
 func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 	t.Parallel()
 	old, peers := startTCP(t, 3)
-	var acknowledged [4]atomic.Int64 // per writer, which numbers its keys
+	var acknowledged [4]atomic.Int64 // for each writer, the number of its last acknowledged key
 	var load sync.WaitGroup
 	ctx, stopLoad := context.WithCancel(t.Context())
 	defer func() { stopLoad(); load.Wait() }()
@@ -91,7 +92,8 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 			}
 		})
 	}
-	eventually(t, "the load runs", func() bool { return acknowledged[0].Load() > 200 && old[1].ClusterID() != 0 })
+	eventually(t, "over 200 writes are acknowledged and the cluster has an ID",
+		func() bool { return acknowledged[0].Load() > 200 && old[1].ClusterID() != 0 })
 	_, follower := leaderOf(old)
 	var before [len(acknowledged)]int64
 	for w := range before {
@@ -120,13 +122,15 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 		for w, last := range before {
 			for i := int64(1); i <= last; i++ {
 				if key := fmt.Sprint(w, "-", i); keys[key] != fmt.Sprint(i) {
-					t.Fatalf("node %d: %s is %q, and was acknowledged before the backup", id, key, keys[key])
+					t.Fatalf("node %d: key %s has the value %q, want the value that was acknowledged before the backup", id, key,
+						keys[key])
 				}
 			}
 		}
 		eventually(t, "the node has the new cluster ID", func() bool { return n.ClusterID() == nodes[1].ClusterID() })
 		if keys["after"] != "restore" || n.ClusterID() == old[1].ClusterID() {
-			t.Errorf("node %d: after is %q, cluster ID %v, old ID %v", id, keys["after"], n.ClusterID(), old[1].ClusterID())
+			t.Errorf("node %d: got the value %q, cluster ID %v; want \"restore\" and an ID other than %v", id, keys["after"],
+				n.ClusterID(), old[1].ClusterID())
 		}
 	}
 }
@@ -139,7 +143,7 @@ func TestBackupNeedsAQuorum(t *testing.T) {
 	keysOf(t, nodes[1])
 	_, _ = nodes[2].Abort(), nodes[3].Abort()
 	if index, err := nodes[1].Backup(t.Context(), io.Discard); err == nil {
-		t.Errorf("got a backup up to index %d", index)
+		t.Errorf("got a backup up to index %d without a quorum, want an error", index)
 	}
 }
 
@@ -161,7 +165,7 @@ func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 		}
 		defer func() { _ = r.Body.Close() }() // without reading it
 		if busy := r.StatusCode == http.StatusServiceUnavailable; busy != (i == backupsMax) {
-			t.Errorf("backup %d: %s", i+1, r.Status)
+			t.Errorf("backup %d: got the status %s, want 503 only for the backup that exceeds backupsMax", i+1, r.Status)
 		}
 	}
 	mustSetKey(t, "k", "v", n)
@@ -169,7 +173,7 @@ func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 	select {
 	case <-n.Done():
 	case <-time.After(backupStallMax / 2):
-		t.Error("the node waits for its stalled backups")
+		t.Error("Abort is blocked by the stalled backups")
 	}
 }
 
@@ -182,7 +186,8 @@ func startBackupSource(t *testing.T, c Config) *Node {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Abort() })
-	eventually(t, "a leader and a cluster ID", func() bool { return n.Status().IsLeader() && n.ClusterID() != 0 })
+	eventually(t, "the node is the leader and has a cluster ID",
+		func() bool { return n.Status().IsLeader() && n.ClusterID() != 0 })
 	return n
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// runAndCompact leaves a data directory whose state machine has the only copy of a key.
+// runAndCompact runs a node, writes a key and compacts the log, so that only the state machine has the key.
 func runAndCompact(t *testing.T, c Config) {
 	t.Helper()
 	c.Raft.SnapshotKeepEntries = 1
@@ -28,7 +28,7 @@ func runAndCompact(t *testing.T, c Config) {
 	}
 }
 
-// refusedUnchanged checks that a start fails with the text, and changes nothing below dir.
+// refusedUnchanged checks that Start fails with an error that contains text, and changes no file below dir.
 func refusedUnchanged(t *testing.T, c Config, dir, text string) {
 	t.Helper()
 	read := func() map[string]string {
@@ -51,7 +51,7 @@ func refusedUnchanged(t *testing.T, c Config, dir, text string) {
 		_ = n.Abort()
 	}
 	if same := maps.Equal(before, read()); err == nil || !strings.Contains(err.Error(), text) || !same {
-		t.Errorf("got %v, same files: %v; want an error with %q and the same files", err, same, text)
+		t.Errorf("got the error %v, files unchanged: %v; want an error with %q and unchanged files", err, same, text)
 	}
 }
 
@@ -60,12 +60,13 @@ func TestFailedStartKeepsTheState(t *testing.T) {
 	c := oneNode(t.TempDir(), false)
 	runAndCompact(t, c)
 	dir := storage.MachineDir(c.DataDir)
-	if err := os.Truncate(filepath.Join(dir, "MANIFEST-000001"), 39); err != nil { // the end of the first record
+	if err := os.Truncate(filepath.Join(dir, "MANIFEST-000001"), 39); err != nil { // keeps only the first record
 		t.Fatal(err)
 	}
 	refusedUnchanged(t, c, dir, "the log is compacted up to")
 
-	// After a crash during the installation of a snapshot, the log is ahead of the state machine, too.
+	// The log is also ahead of the state machine after a crash during the installation of a snapshot. That case is
+	// accepted.
 	if err := os.WriteFile(filepath.Join(storage.SnapshotDir(c.DataDir), "received.snap"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +76,7 @@ func TestFailedStartKeepsTheState(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := errors.Join(p.checkState(c), p.close()); err != nil {
-		t.Errorf("with a received snapshot: %v", err)
+		t.Errorf("checkState with a received snapshot: %v", err)
 	}
 }
 

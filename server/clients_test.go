@@ -42,7 +42,8 @@ func TestClientLibraries(t *testing.T) {
 	})
 }
 
-// replay sends the quoted requests in one write, and returns a line for each reply.
+// replay sends the requests (one quoted string per line) in one write, and returns a line for each reply. It uses names
+// to replace addresses and node IDs with placeholders.
 func (c *conn) replay(lines string, names *strings.Replacer) string {
 	c.t.Helper()
 	var requests []string

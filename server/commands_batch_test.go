@@ -20,15 +20,18 @@ func TestBatchedCommandsHaveTheirOwnReplies(t *testing.T) {
 
 	before, timed := n.Status().Metrics.Reads, n.replica.Latencies().Read.Count
 	c.sendLines("GET a", "GET large", "EXISTS a n", "GET n", "GET gone", "SET n 3", "GET none", "HELLO 3")
-	c.expect("$1", "x", "$100000", large, ":2", "$1", "2", "$-1", "+OK", "$-1") // still RESP2
+	// The replies before HELLO 3 still use RESP2.
+	c.expect("$1", "x", "$100000", large, ":2", "$1", "2", "$-1", "+OK",
+		"$-1")
 	if reads, timed := n.Status().Metrics.Reads-before, n.replica.Latencies().Read.Count-timed; reads < 6 || timed < 6 {
-		t.Errorf("counted %d reads and %d latencies, want 6", reads, timed)
+		t.Errorf("got %d counted reads and %d recorded read latencies, want at least 6 of each", reads, timed)
 	}
 
 	b := &readBatch{commands: n.commands, data: []byte("large"), reads: []batchedRead{{end: 5}, {end: 5}, {end: 5}}}
 	for limit, want := range map[int]int{50_000: 0, 150_000: 1, 250_000: 2} {
 		if out, got, need := b.AppendReplies(nil, resp.RESP2, 0, limit); got != want || (need > 0) != (want == 0) {
-			t.Errorf("limit %d: got %d replies in %d bytes and need %d, want %d", limit, got, len(out), need, want)
+			t.Errorf("byte limit %d: got %d replies in %d bytes, and a request for %d bytes; want %d replies", limit, got,
+				len(out), need, want)
 		}
 	}
 }
@@ -49,7 +52,7 @@ func TestLargeReadsAreRecordedWithAndWithoutTheCache(t *testing.T) {
 			t.Fatalf("after %s: got %d large reads, want %d", after, got, want)
 		}
 	}
-	expect("a write", 0) // starts the recording
+	expect("a write", 0) // the first call to Journal starts the recording
 	b := &readBatch{commands: n.commands, data: []byte("kx"), reads: []batchedRead{{end: 1}, {begin: 1, end: 2}}}
 	for i := range b.reads {
 		n.commands.appendRead(nil, b.command(i), resp.RESP2, 1<<20)
@@ -59,6 +62,7 @@ func TestLargeReadsAreRecordedWithAndWithoutTheCache(t *testing.T) {
 	expect("a cached GET", 2)
 }
 
+// When a batch of writes times out, only its unfinished writes get the reply UNKNOWN.
 func TestExpiredBatchKeepsKnownOutcomes(t *testing.T) {
 	s := startCluster(t, 1, nil)[1].commands
 	ok := kv.AppendReply(nil, kv.Reply{Kind: kv.ReplyOK})
@@ -70,11 +74,11 @@ func TestExpiredBatchKeepsKnownOutcomes(t *testing.T) {
 		codes = append(codes, strings.Fields(line)[0])
 	}
 	if got, want := strings.Join(codes, " "), "+OK -UNKNOWN -TRYAGAIN"; got != want || s.unknown.Load() != 1 {
-		t.Errorf("got %s with %d unknown outcomes, want %s", got, s.unknown.Load(), want)
+		t.Errorf("got the reply codes %s and %d unknown outcomes, want %s and 1", got, s.unknown.Load(), want)
 	}
 }
 
-// A leader without a quorum may have been replaced, so it must serve no read of a batch from its own state.
+// A leader without a quorum may have been replaced, so it must not serve any read of a batch from its local state.
 func TestBatchesNeedAQuorum(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 100 * time.Millisecond })
 	_, _ = nodes[2].Abort(), nodes[3].Abort()

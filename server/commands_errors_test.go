@@ -72,7 +72,7 @@ func TestErrorsAreDocumented(t *testing.T) {
 // A leader that has lost its followers replies before go-redis times out, with an error that go-redis does not retry.
 func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) {
-		c.Raft.NoCheckQuorum, c.Client.RequestTimeout = true, 0 // the default
+		c.Raft.NoCheckQuorum, c.Client.RequestTimeout = true, 0 // 0 selects the default timeout
 	})
 	leader, _ := leaderOf(nodes)
 	client := redis.NewClient(&redis.Options{Addr: leader.ClientAddr(), PoolSize: 1})
@@ -98,7 +98,8 @@ func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
 	}
 	const jedis = 2 * time.Second // the shortest default timeout of the client libraries
 	if timeout := leader.config.Client.RequestTimeout; timeout >= jedis || time.Since(begin) < timeout {
-		t.Errorf("got the reply after %v, want the timeout %v, which must be below %v", time.Since(begin), timeout, jedis)
+		t.Errorf("got the reply after %v, want it after the request timeout %v, which must be below %v", time.Since(begin),
+			timeout, jedis)
 	}
 	once := redis.NewClient(&redis.Options{Addr: leader.ClientAddr(), MaxRetries: -1})
 	defer func() { _ = once.Close() }()

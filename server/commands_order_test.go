@@ -14,7 +14,7 @@ import (
 	transportmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// blockingBarrier is a replica.Barrier that runs a function.
+// blockingBarrier is a replica.Barrier that calls a function on the applier's goroutine.
 type blockingBarrier func()
 
 func (blockingBarrier) Pending() bool { return true }
@@ -42,7 +42,8 @@ func (c *conn) sendAndCommit(leader *Node, entries raft.Index, lines ...string) 
 	eventually(c.t, "the pipeline is committed", func() bool { return leader.replica.Status().CommitIndex >= want })
 }
 
-// startLeader starts a cluster, and returns its leader once only clients add entries to the log.
+// startLeader starts a cluster, and returns its leader once the cluster ID is in the log. From then on, only clients
+// append entries.
 func startLeader(t *testing.T, change func(*Config)) *Node {
 	t.Helper()
 	leader, _ := leaderOf(startCluster(t, 3, change))
@@ -90,7 +91,8 @@ func TestReadPrecedesLaterWritesToOtherKeys(t *testing.T) {
 	}
 }
 
-// The barrier covers all earlier batches of reads, and also works if the replica rejects the first write after them.
+// A write carries a barrier that evaluates the preceding reads of its pipeline before the write is applied. The barrier
+// must cover all earlier batches of reads, even if the replica rejects the first write after them.
 func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
 	eventually(t, "the cluster ID is in the log", func() bool { return n.Status().ClusterID != 0 })
@@ -117,8 +119,8 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 	c.expect(":1")
 }
 
-// A logged read whose reply was omitted is re-executed on a newer state. The plain read after it must not have been
-// evaluated on an older one, at the position of the next logged read.
+// If there is no memory for the reply to a read that went through the log, the read is executed again on a newer state.
+// The next read in the pipeline bypasses the log, and must not return a state older than that one.
 func TestPlainReadFollowsReexecutedRead(t *testing.T) {
 	leader := startLeader(t, nil)
 	c, other := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
@@ -152,8 +154,8 @@ func (d droppingTransport) Send(m raft.Message) bool {
 	return m.To == 1 && d.dropping.Load() || d.Transport.Send(m)
 }
 
-// The leader replicates a write, but receives no replies. Its successor commits the write, and confirms the read that
-// precedes it in the pipeline.
+// The leader replicates a write, but receives no acknowledgements. The next leader commits the write, and confirms the
+// read that precedes the write in the pipeline.
 func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 	for _, via := range []string{"log", "snapshot"} {
 		t.Run(via, func(t *testing.T) {
@@ -194,7 +196,8 @@ func TestReadPrecedesLaterWriteAcrossLeaderChange(t *testing.T) {
 	}
 }
 
-// If the reads before a write are too expensive for the applier, the write waits for them, and all are served.
+// If the reads before a write are too expensive to evaluate in the applier, the write is not proposed until they are
+// done. All commands are served.
 func TestWriteWaitsForExpensiveReads(t *testing.T) {
 	const limit = 64 << 10
 	value := strings.Repeat("v", 10_000)
@@ -212,7 +215,8 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 		c.expect("+OK")
 		release := blockApply(t, leader)
 		served, last := leader.commands.served.Load(), leader.replica.Status().LastIndex
-		c.sendLines(slices.Concat([]string{"SET x 1"}, slices.Repeat([]string{test.read}, test.times), []string{"DEL large"})...)
+		c.sendLines(slices.Concat([]string{"SET x 1"}, slices.Repeat([]string{test.read}, test.times),
+			[]string{"DEL large"})...)
 		served += uint64(test.times) + 2
 		eventually(t, "the write is parsed", func() bool { return leader.commands.served.Load() == served })
 		other.sendAndCommit(leader, 1, "SET y 1")
@@ -229,7 +233,8 @@ func TestWriteWaitsForExpensiveReads(t *testing.T) {
 	}
 }
 
-// Large replies are served and then released, whether their values exist before the pipeline or are written by it.
+// Large replies are served and their memory is released, whether their values exist before the pipeline or are written
+// by it.
 func TestLargeRepliesBetweenWrites(t *testing.T) {
 	const limit, keys = 64 << 10, 100
 	value := strings.Repeat("v", 10_000)
@@ -253,6 +258,8 @@ func TestLargeRepliesBetweenWrites(t *testing.T) {
 	})
 }
 
+// An early reply is one that the applier builds for a read just before it applies a later write of the same pipeline.
+// The applier cannot wait for memory, so a large reply that does not fit becomes an error.
 func TestEarlyReplyIsRejectedWithoutMemory(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
 	c := dial(t, n.ClientAddr())

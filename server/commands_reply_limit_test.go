@@ -26,6 +26,7 @@ func (c *conn) expectBulk(want string) {
 	}
 }
 
+// openSession opens a client session, and returns its ID.
 func (c *conn) openSession() (id string) {
 	c.t.Helper()
 	c.sendLines("SESSION OPEN")
@@ -67,7 +68,8 @@ func TestRepliesAboveTheLimitsAreServed(t *testing.T) {
 	}
 }
 
-// A reply that Apply has omitted is never replaced by a value that a later command of the pipeline wrote.
+// Apply omits a reply for which there is no memory. The client must then get an error, and never a value that a later
+// command of the pipeline wrote.
 func TestOmittedReplies(t *testing.T) {
 	value := strings.Repeat("v", 10_000)
 	leader, _ := leaderOf(startCluster(t, 3, func(c *Config) { c.Reads = ReadsLog }))
@@ -81,17 +83,17 @@ func TestOmittedReplies(t *testing.T) {
 	c.expect("-"+kv.ReplyOmitted+notExecuted,
 		"-UNKNOWN no memory for the reply: send it again with the same sequence number")
 
-	// Apply waits until both commands of the pipeline have begun, which the second PING after them shows.
+	// Block Apply until both the GET and the SET are proposed. That is certain once the node has begun the second PING.
 	served := leader.commands.served.Load()
 	begun := make(chan struct{})
 	leader.commands.limited.LimitReplies(func() int { <-begun; return 0 })
 	c.sendLines("GET k", "SET k later", "PING", "PING")
-	eventually(t, "the pipeline has begun", func() bool { return leader.commands.served.Load() == served+4 })
+	eventually(t, "the node has begun all four commands", func() bool { return leader.commands.served.Load() == served+4 })
 	close(begun)
 	c.expect("-"+kv.ReplyOmitted+notExecuted, "+OK", "+PONG", "+PONG")
 }
 
-// gatedReads calls before ahead of each read outside the log.
+// gatedReads is a state machine that calls its before function ahead of each read that bypasses the log.
 type gatedReads struct {
 	limitedMachine
 	before func()
@@ -102,7 +104,8 @@ func (g gatedReads) ReadWithin(command []byte, limit int) (reply []byte, size in
 	return g.limitedMachine.ReadWithin(command, limit)
 }
 
-// Omitted reads of a read-only pipeline are repeated, and the reads after them do not return older values.
+// In a read-only pipeline, a read whose reply was omitted for lack of memory is executed again. The reads after it must
+// not return older values.
 func TestReadOnlyPipelineIsRepeatedInOrder(t *testing.T) {
 	old, later := strings.Repeat("o", 10_000), strings.Repeat("l", 10_000)
 	leader, _ := leaderOf(startCluster(t, 3, func(c *Config) {
@@ -131,7 +134,7 @@ func TestReadOnlyPipelineIsRepeatedInOrder(t *testing.T) {
 	c.expect(":1")
 	c.expectBulk(later)
 	if line, err := c.r.ReadString('\n'); err != nil || line[0] != '-' {
-		t.Errorf("a read in an unknown session got %q, %v, want its error", line, err)
+		t.Errorf("read in an unknown session: got %q, %v, want an error reply", line, err)
 	}
 }
 
@@ -166,7 +169,7 @@ func TestDescriptionsFitTheirBound(t *testing.T) {
 		name := [][]byte{[]byte(row.name)}
 		for _, v := range []any{s.infoOf(name), s.docsOf(name)} {
 			if size := len(appendValue(nil, v, resp.RESP2)); size > describedBytesMax {
-				t.Errorf("%s: %d bytes, want at most %d", row.name, size, describedBytesMax)
+				t.Errorf("description of %s: got %d bytes, want at most %d", row.name, size, describedBytesMax)
 			}
 		}
 	}

@@ -103,7 +103,8 @@ func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
 	}
 }
 
-// inline sends an inline command, and returns its reply: an int, nil, a list, a string, or an error with its "-".
+// inline sends an inline command, and returns its reply as an int, nil, a list or a string. An error reply is a string
+// that starts with "-".
 func inline(t *testing.T, c *conn, command string) any {
 	t.Helper()
 	c.sendLines(command)

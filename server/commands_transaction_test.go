@@ -77,7 +77,7 @@ func TestGoRedisTransactionIsAborted(t *testing.T) {
 			t.Errorf("TxPipelined: got %v, want EXECABORT", err)
 		}
 		if n, err := client.Exists(ctx, "from", "to").Result(); n != 0 || err != nil {
-			t.Errorf("%d keys exist afterwards, %v, want none", n, err)
+			t.Errorf("after the aborted transaction: got %d existing keys, %v, want 0", n, err)
 		}
 	}
 }

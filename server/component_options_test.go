@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// The test gives each limit a distinct value, and looks for it in the components' options. A setting that is not passed
-// on would have no effect.
+// The test gives each limit a distinct value, and looks for that value in the options of the components. A setting that
+// reaches no component would have no effect.
 func TestSettingsReachComponentOptions(t *testing.T) {
 	c := validConfig("d").WithDefaults()
 	own := []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"} // the node enforces these itself
@@ -25,11 +25,11 @@ func TestSettingsReachComponentOptions(t *testing.T) {
 	c.Insecure, c.TickInterval, c.DiskStallMax, c.LogBytesMax, c.TraceOneIn = true, time.Minute, 5, 6, 7
 	if got := c.transportOptions(); got.DeadPeerTimeout != time.Second || got.Congestion != "bbr" ||
 		got.AppendStreams != 3 || !got.HeartbeatDatagrams || !got.Insecure || got.Cluster != c.Cluster || got.Self != c.Node {
-		t.Errorf("transport: got %+v", got)
+		t.Errorf("got the transport options %+v, want the configured values", got)
 	}
 	if got := c.replicaOptions(); got.TickInterval != time.Minute || got.DiskStallMax != 5 || got.LogBytesMax != 6 ||
 		got.TraceOneIn != 7 {
-		t.Errorf("replica: got %+v", got)
+		t.Errorf("got the replica options %+v, want the configured values", got)
 	}
 }
 
@@ -54,7 +54,8 @@ func setDistinctValues(of any, first int64) {
 	}
 }
 
-// wantPassed checks that each field of from, except those in own, has the same value in one of the parts.
+// wantPassed checks that each field of from has the same value in one of parts. The fields that the node enforces
+// itself must not appear in any of parts.
 func wantPassed(t *testing.T, from any, own []string, parts ...any) {
 	t.Helper()
 	v := reflect.ValueOf(from)
@@ -66,7 +67,7 @@ func wantPassed(t *testing.T, from any, own []string, parts ...any) {
 				got.Convert(v.Field(i).Type()).Interface() == v.Field(i).Interface()
 		})
 		if passed == slices.Contains(own, name) {
-			t.Errorf("%s: passed on %t, want %t", name, passed, !passed)
+			t.Errorf("setting %s reaches a component: got %t, want %t", name, passed, !passed)
 		}
 	}
 }

@@ -39,9 +39,9 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 		{"not among the peers", func(c *Config) { c.Node = 7 }, []string{"node: 7 is not one of the peers [1 2]"}},
 		{"no data directory", func(c *Config) { c.DataDir = "" }, []string{"data_dir: empty"}},
 		{"cluster name", func(c *Config) { c.Cluster = "a/b" }, []string{`cluster: "a/b"`}},
-		{"heartbeat too slow", func(c *Config) { c.Heartbeat = 150 * time.Millisecond },
+		{"heartbeat interval too long", func(c *Config) { c.Heartbeat = 150 * time.Millisecond },
 			[]string{"heartbeat: 150ms, want less than election_min 150ms"}},
-		{"heartbeat below a tick", func(c *Config) { c.Heartbeat = time.Millisecond },
+		{"heartbeat interval below one tick", func(c *Config) { c.Heartbeat = time.Millisecond },
 			[]string{"heartbeat: 1ms, want at least tick_interval 5ms"}},
 		{"negative heartbeat", func(c *Config) { c.Heartbeat = -1 }, []string{"heartbeat: -1ns, want more than 0"}},
 		{"election range", func(c *Config) { c.ElectionMax = 100 * time.Millisecond },
@@ -51,7 +51,7 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 			[]string{"disk_stall_max: 1ms, want at least tick_interval 5ms, or off"}},
 		{"transport", func(c *Config) { c.Transport = "pigeon" },
 			[]string{`transport: "pigeon", want one of tcp, tls, quic, mem`}},
-		{"mem transport by name", func(c *Config) { c.Transport = TransportMem },
+		{"mem transport without PeerTransport", func(c *Config) { c.Transport = TransportMem },
 			[]string{"transport: mem works within one process only"}},
 		{"no certificates", func(c *Config) { c.Transport = TransportQUIC },
 			[]string{"tls_dir: empty, want a certificate directory when transport is quic"}},
@@ -67,7 +67,10 @@ func TestValidateNamesFieldValueAndBound(t *testing.T) {
 			[]string{`peers.2.peer: "127.0.0.1:70000", want a port from 0 to 65535`}},
 		{"limits", func(c *Config) { c.Client.KeysMax, c.Client.RequestTimeout = -1, -1 },
 			[]string{"client.keys_max: -1, want 1 to 16384", "client.request_timeout: -1ns"}},
-		{"unread", func(c *Config) { c.Client.UnreadBytesMax, c.Client.UnreadBytesAllMax = BytesOff, 1<<40 }, []string{
+		{"limits on unread replies", func(c *Config) {
+			c.Client.UnreadBytesMax, c.Client.UnreadBytesAllMax = BytesOff,
+				1<<40
+		}, []string{
 			"client.unread_bytes_max: off, want 64KiB to 1GiB",
 			"client.unread_bytes_all_max: 1024GiB, want client.unread_bytes_max off to 16GiB",
 		}},
@@ -166,7 +169,7 @@ func TestConfigRoundTrips(t *testing.T) {
 func TestConfigFileAcceptsVersionOne(t *testing.T) {
 	if c, err := ParseConfig([]byte("version: 1\nnode: 2\nheartbeat: 20ms\n")); err != nil || c.Node != 2 ||
 		c.Heartbeat != 20*time.Millisecond {
-		t.Errorf("got %+v, %v", c, err)
+		t.Errorf("got %+v, %v, want node 2 and a heartbeat of 20ms", c, err)
 	}
 	// Encode omits the version, so that releases that do not know the key can read the file.
 	if text, err := (Config{Node: 2}).Encode(); err != nil || strings.Contains(string(text), "version") {
@@ -215,7 +218,8 @@ func TestDurationsAreRoundedToTicks(t *testing.T) {
 	c.ElectionMin, c.ElectionMax = 100*time.Millisecond, 255*time.Millisecond
 	core := c.WithDefaults().core()
 	if core.HeartbeatTicks != 4 || core.ElectionTicksMin != 10 || core.ElectionTicksMax != 26 {
-		t.Errorf("got %d, %d..%d ticks, want 4, 10..26", core.HeartbeatTicks, core.ElectionTicksMin, core.ElectionTicksMax)
+		t.Errorf("got heartbeat %d, election timeout %d..%d ticks; want 4 and 10..26", core.HeartbeatTicks,
+			core.ElectionTicksMin, core.ElectionTicksMax)
 	}
 }
 
@@ -235,7 +239,8 @@ func TestLeaseIsBoundByTicks(t *testing.T) {
 		config.TickInterval, config.ElectionMin = 10*time.Millisecond, c.electionMin
 		err := config.WithDefaults().Validate()
 		if (err == nil) != c.ok || err != nil && !strings.Contains(err.Error(), "130ms") {
-			t.Errorf("election_min %v, lease %v: got %v, want at most 130ms", c.electionMin, c.lease, err)
+			t.Errorf("election_min %v, lease %v: got %v, want an error only for a lease above 130ms", c.electionMin, c.lease,
+				err)
 		}
 	}
 }

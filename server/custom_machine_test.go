@@ -57,7 +57,7 @@ func TestCustomStateMachineSurvivesRestart(t *testing.T) {
 		if got, want := fmt.Sprint(n.Status()), `"transport":{"Lanes":`; !strings.Contains(got, want) {
 			t.Errorf("got the status %s, want it to contain %s", got, want)
 		}
-		if err := n.Replica().Compact(t.Context()); err != nil { // the state machine now has the only copy
+		if err := n.Replica().Compact(t.Context()); err != nil { // the command is now only in the state machine
 			t.Error(err)
 		}
 		response, err := http.Get("http://" + n.AdminAddr() + "/status?hash=1")
@@ -93,7 +93,8 @@ func TestStartRefusesAnotherKindOfStateMachine(t *testing.T) {
 	}
 }
 
-// State saved by a newer version is refused before anything is written, so that version can still use the directory.
+// If a newer version saved the state, Start fails before it writes anything, so the newer version can still use the
+// directory.
 func TestNewerCustomStateIsRefusedUnchanged(t *testing.T) {
 	dir := t.TempDir()
 	n, err := Start(oneNode(dir, true))
@@ -188,7 +189,8 @@ func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 	late := start(3)
 	awaitRead(t, late)
 	if got, first := states[3].n, late.Status().FirstIndex; got < want || want < 5 || first < 5 {
-		t.Errorf("got %d commands and a log after %d, want %d, and a log that begins after them", got, first, want)
+		t.Errorf("got %d commands and first log index %d; want at least %d commands (5 or more) and an index of at least 5",
+			got, first, want)
 	}
 }
 

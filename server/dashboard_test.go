@@ -65,7 +65,7 @@ func (s scrape) check(query, legend string) error {
 		known, used = append(known, s.labels[name]...), append(used, labelNames(m[2])...)
 	}
 	if i := slices.IndexFunc(used, func(l string) bool { return !slices.Contains(known, l) }); i >= 0 || known == nil {
-		return fmt.Errorf("it uses the labels %q, and its series have %q", used, known)
+		return fmt.Errorf("the query uses the labels %q, but its series have only %q", used, known)
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 	_, text := fetch(t, leader, "/metrics")
 	for _, kind := range []string{"proposal", "read", "sync", "apply"} {
 		if !regexp.MustCompile(`(?m)^raftmark_replica_` + kind + `_duration_seconds_count [1-9]`).MatchString(text) {
-			t.Errorf("the histogram of %s is empty after two writes and a read", kind)
+			t.Errorf("the %s latency histogram is empty after two writes and a read", kind)
 		}
 	}
 	s := parseScrape(text)
@@ -112,7 +112,7 @@ func TestDashboardQueriesMatchTheMetrics(t *testing.T) {
 		}
 	}
 	if want := strings.Count(string(file), `"expr"`); len(queries) != want || want == 0 {
-		t.Errorf("found %d of the %d queries", len(queries), want)
+		t.Errorf("parsed %d queries from the dashboard, want %d", len(queries), want)
 	}
 	for _, v := range dashboard.Templating.List {
 		if v.Type == "query" {

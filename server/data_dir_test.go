@@ -48,12 +48,13 @@ func TestDataDirCheck(t *testing.T) {
 		change func() error
 		want   string
 	}{
-		"removed":           {"data", remove("data"), "data" + missing},
-		"renamed":           {"data", func() error { return os.Rename("data", "old") }, "data" + missing},
-		"copy in its place": {"data", replace("data"), "data" + replaced},
-		"log replaced":      {"data", replace("data/log"), "log" + replaced},
-		"log emptied":       {"data", remove("data/log/000001.log"), "log was emptied"},
-		"state refilled":    {"data", remove("data/kv/marker.format-version.1"), "marker.format-version.1" + missing},
+		"removed":            {"data", remove("data"), "data" + missing},
+		"renamed":            {"data", func() error { return os.Rename("data", "old") }, "data" + missing},
+		"replaced by a copy": {"data", replace("data"), "data" + replaced},
+		"log replaced":       {"data", replace("data/log"), "log" + replaced},
+		"log emptied":        {"data", remove("data/log/000001.log"), "log was emptied"},
+		"state format marker removed": {"data", remove("data/kv/marker.format-version.1"), "marker.format-version.1" +
+			missing},
 		"state removed":     {"data", remove("data/kv"), "kv" + missing},
 		"snapshots removed": {"data", remove("data/snapshot"), "snapshot" + missing},
 		"identity removed":  {"data", remove("data/IDENTITY"), "IDENTITY" + missing},
@@ -81,6 +82,8 @@ func TestDataDirCheck(t *testing.T) {
 	}
 }
 
+// The watcher fails only if a path is missing in two consecutive checks. Other errors, such as EMFILE, are
+// inconclusive.
 func TestDataDirWatchNeedsTwoConclusiveChecks(t *testing.T) {
 	d := watchedDir(t, "data")
 	d.paths = d.paths[:1]

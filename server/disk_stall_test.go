@@ -31,6 +31,7 @@ func (o *hangingOutput) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// startWithFaults starts a node over TCP with fault injection enabled, and sends its log messages to output.
 func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
 	t.Helper()
 	own := c.Peers[c.Node]
@@ -46,7 +47,7 @@ func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
 	return n
 }
 
-// stallClients record a history. Each client stays with a node until that returns an error.
+// stallClients records the operations of several clients for the linearizability check.
 type stallClients struct {
 	began time.Time
 	mu    sync.Mutex
@@ -73,7 +74,8 @@ func (s *stallClients) do(c *redis.Client, key, value string) bool {
 	return op.Outcome == loadgen.OK
 }
 
-// untilServedElsewhere uses a key, starting at the node from, until another node has served it.
+// untilServedElsewhere sends requests for key, first to the given node, and to the next node after each error. It
+// returns once a node other than the first one has served a request.
 func (s *stallClients) untilServedElsewhere(t *testing.T, nodes map[raft.NodeID]*Node, from raft.NodeID, key string) {
 	pace, clients := time.NewTicker(2*time.Millisecond), map[raft.NodeID]*redis.Client{}
 	defer pace.Stop()
@@ -125,7 +127,7 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 				defer outputs[leader.config.Node].Unlock()
 			}
 			if test.rule.Action = faultfs.Stall; leader.faults.Add(test.rule) != nil {
-				t.Fatal("the rule is not valid")
+				t.Fatal("the fault rule was rejected")
 			}
 			hung := time.Now()
 			var running sync.WaitGroup
@@ -137,15 +139,15 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 			}
 			running.Wait()
 			took, bound := time.Since(hung), time.Duration(leader.config.DiskStallMax)+2*leader.config.ElectionMax
-			if t.Logf("all clients were served elsewhere after %v", took); took > bound {
-				t.Errorf("want at most %v", bound)
+			if t.Logf("all clients were served by another node after %v", took); took > bound {
+				t.Errorf("the clients took too long to reach another node, want at most %v", bound)
 			}
 			if status, text := fetch(t, leader, "/readyz"); status == http.StatusOK ||
 				!strings.Contains(text, "its disk is hung") || !strings.Contains(text, test.rule.Path) {
-				t.Errorf("/readyz = %d, %s", status, text)
+				t.Errorf("/readyz = %d, %s, want a failure that names the hung disk and the path", status, text)
 			}
 			if r := check.Linearizable(&check.History{Ops: clients.ops}, waitLimit); r.Verdict != "ok" || r.Ops < 5 {
-				t.Errorf("got %+v", r)
+				t.Errorf("linearizability check: got %+v, want the verdict ok for at least 5 operations", r)
 			}
 			leader.faults.Clear()
 			eventually(t, "the node is ready again", func() bool { return leader.Status().Ready })
@@ -153,9 +155,9 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 	}
 }
 
-// restartWithColdCaches leaves the state on disk only.
+// restartWithColdCaches flushes the state and restarts all nodes, so that the next read must access the disk.
 func restartWithColdCaches(t *testing.T, nodes map[raft.NodeID]*Node, outputs []hangingOutput) {
-	for _, key := range []string{"c", "d"} { // no record that a start reads shares a block with the key "cold"
+	for _, key := range []string{"c", "d"} { // padding, so that startup does not cache the block of the key "cold"
 		mustSetKey(t, key, strings.Repeat("x", 128<<10), nodes[1], nodes[2], nodes[3])
 	}
 	index := awaitLeader(t, nodes).replica.Status().LastIndex

@@ -65,7 +65,7 @@ func TestPlaintextOutsideOfLoopback(t *testing.T) {
 	}
 }
 
-// The node has a plaintext peer outside of loopback.
+// The node is configured with a plaintext peer whose address is not on loopback.
 func TestInsecureNodeReportsItsExposure(t *testing.T) {
 	log := &lockedBuffer{}
 	c := Config{
@@ -82,6 +82,6 @@ func TestInsecureNodeReportsItsExposure(t *testing.T) {
 		t.Errorf("Status().Insecure = %q, want the peer's address", got)
 	}
 	if log.count("nowhere.invalid:7101: plaintext") != 1 {
-		t.Error("want one warning at startup")
+		t.Error("want exactly one warning about the plaintext peer in the startup log")
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/raftmark/raftmark/storage/snapshot"
 )
 
+// mustAdd adds disk fault rules to a node.
 func mustAdd(t *testing.T, n *Node, rules ...faultfs.Rule) {
 	t.Helper()
 	if err := n.faults.Add(rules...); err != nil {
@@ -113,7 +114,7 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 			if err := set(t, n); err != nil {
 				t.Fatal(err)
 			}
-			c.rule.Count = 1 // a retry would succeed, and match the second rule
+			c.rule.Count = 1 // fail only once: a retry would succeed, and the second rule would count it
 			mustAdd(t, n, c.rule, faultfs.Rule{Op: c.rule.Op, Path: c.rule.Path, Action: faultfs.Delay, Delay: 1})
 			if err := c.do(t, n); err == nil {
 				t.Error("the operation succeeded despite the disk error")
@@ -125,17 +126,17 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 			}
 			failed := eventsOf(t, n.config.DataDir, EventStorageFailed)
 			if len(failed) != 1 || failed[0].Part != c.part || !strings.Contains(failed[0].Err, c.want.Error()) {
-				t.Errorf("events %+v, want one with the part and the reason", failed)
+				t.Errorf("got the events %+v, want one that names the failed storage part and the error", failed)
 			}
 			if lines := log.count("level=ERROR"); lines != 1 || log.count(`msg="node is stopping after a fatal error"`) != 1 ||
 				log.count(`err="storage failed: `+c.part) != 1 {
-				t.Errorf("%d error lines, want one with the reason:\n%s", lines, log.text.String())
+				t.Errorf("got %d ERROR log lines, want one that names the storage failure:\n%s", lines, log.text.String())
 			}
 		})
 	}
 }
 
-// The watermark is synced in the background, so no client waits for it.
+// The WATERMARK file is synced in the background, so no client waits for the failing sync.
 func TestBackgroundDiskErrorStopsTheNode(t *testing.T) {
 	n := startSingle(t, withFaults)
 	mustAdd(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "WATERMARK", Action: faultfs.Error})
@@ -164,7 +165,7 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 	go func() {
 		_, _ = http.Post("http://"+n.AdminAddr()+"/snapshot", "application/json", strings.NewReader("{}"))
 	}()
-	eventually(t, "/healthz is not ok", func() bool {
+	eventually(t, "/healthz reports the storage failure", func() bool {
 		status, text := adminCall(t, n, http.MethodGet, "/healthz", "")
 		return status == http.StatusServiceUnavailable && strings.Contains(text, "storage failed: machine")
 	})
@@ -191,7 +192,7 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 		t.Error("shutDown of a failed node blocks on the hung disk")
 	}
 	if n.faults.Rules()[0].Waiting == 0 {
-		t.Error("the sync is no longer hung")
+		t.Error("the sync is no longer hung, want it to stay hung during the shutdown")
 	}
 	// Once the disk recovers, the abandoned goroutines keep using the directory until they have closed the storage.
 	n.faults.Clear()

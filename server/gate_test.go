@@ -55,14 +55,15 @@ func TestPeersFileWriteErrorStopsTheNode(t *testing.T) {
 	}
 	wantStorageFailure(t, n, PartPeers, syscall.ENOTEMPTY)
 	if list := n.gate.list(); len(list) > 0 {
-		t.Errorf("the peer is listed as refused: %+v", list)
+		t.Errorf("got the refused peers %+v, want none", list)
 	}
 	if failed := eventsOf(t, n.config.DataDir, EventStorageFailed); len(failed) != 1 || failed[0].Part != PartPeers {
-		t.Errorf("events %+v, want one with the part", failed)
+		t.Errorf("got the events %+v, want one that names PartPeers", failed)
 	}
 }
 
-// Without PEERS, a node could not detect that a member was rolled back.
+// The PEERS file records the incarnations of the peers. Without it, a node could not detect that a member was rolled
+// back.
 func TestStartFailsWithoutPeersFile(t *testing.T) {
 	n := startSingle(t, nil)
 	config := n.Config()
@@ -79,7 +80,7 @@ func TestStartFailsWithoutPeersFile(t *testing.T) {
 	}
 }
 
-// stalledRecord is a record whose disk writes block until resume is closed.
+// stalledRecord is a store of peer incarnations whose disk writes block until resume is closed.
 type stalledRecord struct {
 	record
 
@@ -94,7 +95,8 @@ func (r stalledRecord) Admit(node raft.NodeID, incarnation storage.Life, member 
 	return r.record.Admit(node, incarnation, member)
 }
 
-// The gate must respond while a write to PEERS hangs, because /status and /metrics query it.
+// The gate checks the identity of connecting peers. It must respond while a write to the PEERS file hangs, because
+// /status and /metrics query it.
 func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 	members := func(ids ...raft.NodeID) (c raft.Configuration) {
 		for _, id := range ids {
@@ -131,7 +133,7 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 			select {
 			case <-answered:
 			case <-time.After(waitLimit):
-				t.Error("the gate is blocked")
+				t.Error("the gate is blocked by the hung write")
 			}
 			close(stalled.resume)
 			if err := <-done; err != nil {
@@ -141,7 +143,7 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 	}
 }
 
-// A node that becomes a member while it is being admitted as a non-member is recorded.
+// If a node becomes a member while the gate is admitting it as a non-member, the gate records it in the PEERS file.
 func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
 	c := Config{Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}}, Logger: slog.New(slog.DiscardHandler)}
 	g, err := openGate(c)
@@ -165,7 +167,7 @@ func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
 	}
 }
 
-// joiningRecord calls join right after it has admitted a non-member.
+// joiningRecord is a store of peer incarnations that calls join right after it has admitted a non-member.
 type joiningRecord struct {
 	record
 
@@ -180,8 +182,9 @@ func (r joiningRecord) Admit(node raft.NodeID, incarnation storage.Life, member 
 	return err
 }
 
-// A leftover process of an old cluster dials a new cluster on the same ports. It presents a member's ID and then
-// refuses this node, so its handshake is only proposed. It must not displace the real member, which connects later.
+// The gate sees an inbound handshake twice: first with Proposed set, and again once the dialer has accepted this node.
+// A leftover process of an old cluster on the same ports presents a member's ID, but then refuses this node. The gate
+// must not record that process in place of the real member, which connects later.
 func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 	c := Config{
 		Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}, 3: {}}, Logger: slog.New(slog.DiscardHandler),
@@ -197,12 +200,12 @@ func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 	}{
 		{"leftover process", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true}, 0},
 		{"member, proposed", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4, Proposed: true}, 0},
-		{"member, agreed", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4}, 0},
+		{"member, completed", transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 4}, 0},
 		{"leftover process again", transport.Greeting{Node: 3, Disk: 7, Incarnation: 2, Nonce: 8, Proposed: true},
 			transport.RefusedDisk},
 	} {
 		if err := g.admitHandshake(step.greeting); transport.OwnReasonOf(err) != step.refusal {
-			t.Errorf("%s: %v, want %v", step.what, err, step.refusal)
+			t.Errorf("%s: got %v, want the refusal %v", step.what, err, step.refusal)
 		}
 	}
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 9 1 4\n") {
@@ -211,12 +214,13 @@ func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 	if refused := g.list(); len(refused) != 1 || refused[0].Disk != 7 {
 		t.Errorf("got the refused peers %+v, want only the leftover process", refused)
 	}
-	// A forked incarnation is recorded when it is refused, even if its handshake was only proposed.
+	// A copy of the member has the same incarnation but another nonce. The gate refuses it and records the fork, even if
+	// the handshake was only proposed.
 	proposal := transport.Greeting{Node: 3, Disk: 9, Incarnation: 1, Nonce: 5, Proposed: true}
 	if err := g.admitHandshake(proposal); err == nil {
-		t.Error("a copy was admitted")
+		t.Error("a copy of the member was admitted")
 	}
 	if text := readFile(t, filepath.Join(c.DataDir, "PEERS")); !strings.Contains(text, "\n3: 9 1 4 forked\n") {
-		t.Errorf("the copy is not recorded:\n%s", text)
+		t.Errorf("PEERS does not mark the member as forked:\n%s", text)
 	}
 }

@@ -24,9 +24,10 @@ import (
 	"github.com/raftmark/raftmark/transport/transporttest"
 )
 
-// These tests cover the rows of docs/explanation/security.md that need complete nodes, and measure the effect on
-// clients. A short version runs by default, and the full one with RAFTMARK_HOSTILE=long.
+// These tests cover the threats in docs/explanation/security.md that need complete nodes, and measure the effect on
+// clients. A short version runs by default, and the full version with RAFTMARK_HOSTILE=long.
 
+// pick returns its first argument in the short version of the tests, and its second in the full version.
 func pick[T any](sample, all T) T {
 	if transporttest.HostileLong() {
 		return all
@@ -117,7 +118,7 @@ type writeLoad struct {
 	stop         chan struct{}
 	once         sync.Once
 	acked        atomic.Int64
-	errorReplies atomic.Int64 // error replies
+	errorReplies atomic.Int64
 
 	mu    sync.Mutex
 	times [2][]time.Duration // before and after nextPhase
@@ -194,7 +195,7 @@ func (p *writeLoad) await(answers int) {
 	}
 }
 
-// nextPhase begins the second phase.
+// nextPhase ends the baseline measurement. Later latencies count as measured during the attack.
 func (p *writeLoad) nextPhase() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -213,7 +214,7 @@ func (p *writeLoad) rate(during time.Duration) float64 {
 	return float64(p.acked.Load()-before) / time.Since(begin).Seconds()
 }
 
-// latencies returns the p99 latency of each phase.
+// latencies returns the p99 latency before and during the attack.
 func (p *writeLoad) latencies() (before, during time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -254,12 +255,14 @@ func (b *loadedCluster) outsider(id raft.NodeID) replica.Transport {
 	return t
 }
 
+// overEncrypted runs test as a subtest for each encrypted transport.
 func overEncrypted(t *testing.T, test func(t *testing.T, name string)) {
 	for _, name := range []string{TransportTLS, TransportQUIC} {
 		t.Run(name, func(t *testing.T) { test(t, name) })
 	}
 }
 
+// refusals returns the number of handshakes that the nodes have refused for the given reason.
 func (b *loadedCluster) refusals(reason transport.Refusal) uint64 {
 	total := uint64(0)
 	for _, n := range b.nodes {
@@ -296,7 +299,7 @@ func TestHostileVotesFromNonMember(t *testing.T) {
 			return n
 		}
 		if received() == 0 {
-			t.Error("nothing was received")
+			t.Error("no node received a control message")
 		}
 		b.checkStable("votes of an outsider, term 2^64-1", "terms and leader unchanged", fmt.Sprintf("%d messages", sent))
 	})
@@ -356,7 +359,7 @@ func TestHostileIdleConnections(t *testing.T) {
 	target := b.peers[b.leader.Status().Node].Peer
 	for i := range total {
 		dialer := net.Dialer{Timeout: waitLimit}
-		if runtime.GOOS == "linux" { // a few hundred addresses
+		if runtime.GOOS == "linux" { // spread the connections over many loopback source addresses
 			dialer.LocalAddr = &net.TCPAddr{IP: net.IPv4(127, 0, byte(1+i%4), byte(1+i%100))}
 		}
 		c, err := dialer.Dial("tcp", target)
@@ -377,7 +380,7 @@ func TestHostileIdleConnections(t *testing.T) {
 		fmt.Sprintf("%d opened, at most %d handshakes", total-failed, m.GreetingsMost))
 }
 
-// Clients offer ten times what the cluster can commit.
+// Clients offer ten times the load that the cluster can commit.
 func TestHostileClients(t *testing.T) {
 	b := startLoaded(t, TransportTLS)
 	b.load.end()
@@ -404,10 +407,10 @@ func TestHostileClients(t *testing.T) {
 	measured := fmt.Sprintf("peak %.0f/s, goodput %.0f/s (%.0f %%), %d errors, recovered in %v",
 		peak, goodput, 100*goodput/peak, flood.errorReplies.Load(), took.Round(100*time.Millisecond))
 	if minimum := pick(0.1, 0.8); goodput < minimum*peak {
-		t.Errorf("%s: want %.0f %%", measured, 100*minimum)
+		t.Errorf("%s: want a goodput of at least %.0f %% of the peak", measured, 100*minimum)
 	}
 	if maximum := pick(waitLimit, 5*time.Second); took > maximum {
-		t.Errorf("%s: want %v at most\n%s", measured, maximum, b.describe())
+		t.Errorf("%s: want a recovery within %v\n%s", measured, maximum, b.describe())
 	}
 	before := b.load.times[0]
 	b.load = startLoad(t, address, 4, 1)

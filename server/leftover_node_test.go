@@ -35,7 +35,8 @@ func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodes[3] = start(3)
-	eventually(t, "no quarantine", func() bool { return !nodes[1].quarantined.Load() && !nodes[2].quarantined.Load() })
+	eventually(t, "nodes 1 and 2 have left quarantine",
+		func() bool { return !nodes[1].quarantined.Load() && !nodes[2].quarantined.Load() })
 	awaitLeader(t, nodes)
 	eventually(t, "all nodes are ready", func() bool {
 		for _, n := range nodes {

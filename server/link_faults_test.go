@@ -10,15 +10,17 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
+// overTCP selects the TCP transport, which supports link faults, and enables fault injection.
 func overTCP(c *Config) {
 	c.Transport, c.PeerTransport, c.PeerListen, c.EnableFaults = TransportTCP, nil, "127.0.0.1:0", true
 }
 
+// linkRulesOf decodes the link fault rules from a reply of the admin port.
 func linkRulesOf(t *testing.T, text string) []linkfaults.RuleState {
 	t.Helper()
 	var answer FaultsAnswer
 	if err := json.Unmarshal([]byte(text), &answer); err != nil || answer.Node != 1 || answer.Links == nil {
-		t.Fatalf("got %s, %v", text, err)
+		t.Fatalf("got the reply %s, %v, want the link rules of node 1", text, err)
 	}
 	return answer.Links
 }
@@ -41,13 +43,13 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 			names = append(names, r.Name)
 		}
 		if got := strings.Join(names, " "); got != strings.Join(want, " ") {
-			t.Errorf("%s %s: rules %q, want %q", method, path, got, want)
+			t.Errorf("%s %s: got the rules %q, want %q", method, path, got, want)
 		}
 		return text
 	}
 	text := call(http.MethodGet, "/faults", "", "arm")
 	if r := linkRulesOf(t, text)[0]; r.Level != linkfaults.ConnectionLevel || !strings.Contains(text, `"delay": "5ms"`) {
-		t.Errorf("got %+v from %s", r, text)
+		t.Errorf("got the rule %+v from %s, want a connection-level delay of 5ms", r, text)
 	}
 	call(http.MethodPost, "/faults/links", `{"rules":[{"name":"a","direction":"both","action":"cut"},
 		{"name":"b","peer":2,"direction":"in","lane":"append","action":"drop","probability":0.01}]}`, "arm", "a", "b")
@@ -75,12 +77,12 @@ func TestLinkFaultsNeedFlagAndTransportSupport(t *testing.T) {
 	off := startSingle(t, func(c *Config) { overTCP(c); c.EnableFaults = false })
 	if status, text := adminCall(t, off, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
 		!strings.Contains(text, "--enable-faults") || off.links != nil {
-		t.Errorf("without the flag: %d, %s", status, text)
+		t.Errorf("POST without --enable-faults = %d, %s, want 404 with the flag's name", status, text)
 	}
 	inMemory := startSingle(t, withFaults)
 	if status, text := adminCall(t, inMemory, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
 		!strings.Contains(text, "transport mem does not support link faults") {
-		t.Errorf("in memory: %d, %s", status, text)
+		t.Errorf("POST with the in-memory transport = %d, %s, want 404 with the reason", status, text)
 	}
 	cut := []linkfaults.Rule{{Direction: linkfaults.Both, Action: linkfaults.Cut}}
 	for want, c := range map[string]Config{
@@ -92,7 +94,7 @@ func TestLinkFaultsNeedFlagAndTransportSupport(t *testing.T) {
 	} {
 		c.Node, c.Peers = 1, map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:1"}}
 		if err := c.WithDefaults().Validate(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v, want %q", c.LinkFaults, err, want)
+			t.Errorf("%+v: got %v, want an error containing %q", c.LinkFaults, err, want)
 		}
 	}
 }

@@ -66,7 +66,7 @@ func freshPeers(t *testing.T, from, to raft.NodeID) map[raft.NodeID]Peer {
 	return peers
 }
 
-// listenLowPort takes the ports in this order, so that parallel tests never get the port of a stopped node.
+// listenLowPort tries the ports in portOrder, each once, so that a parallel test never gets the port of a stopped node.
 var (
 	portOrder = rand.Perm(4000)
 	portsUsed atomic.Int64
@@ -85,6 +85,7 @@ func listenLowPort(t *testing.T) net.Listener {
 	return nil
 }
 
+// startTCP starts a cluster of n nodes over TCP, and waits for a leader.
 func startTCP(t *testing.T, n raft.NodeID) (nodes map[raft.NodeID]*Node, peers map[raft.NodeID]Peer) {
 	t.Helper()
 	nodes, peers = map[raft.NodeID]*Node{}, freshPeers(t, 1, n)
@@ -104,7 +105,8 @@ func awaitLeader(t *testing.T, nodes map[raft.NodeID]*Node) (leader *Node) {
 	return leader
 }
 
-// postJSON posts body to an admin port. It decodes a 200 response into into, and returns any other as an AdminError.
+// postJSON posts body to an admin port. It decodes a 200 response into its last argument, and returns any other
+// response as an AdminError.
 func postJSON(t *testing.T, address, path string, body, into any) error {
 	t.Helper()
 	text, err := json.Marshal(body)
@@ -280,7 +282,7 @@ func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 	change(t, nodes, MemberChange{Op: "add", ID: 4, Peer: more[4]}, MemberChange{Op: "add", ID: 5, Peer: more[5]})
 	got := change(t, nodes, MemberChange{Op: "promote", ID: 4}, MemberChange{Op: "promote", ID: 5})
 	if got.Configuration != "1 2 3 4 5" || !got.Committed || got.Joint {
-		t.Errorf("got the members %+v", got.Membership)
+		t.Errorf("after the promotion: got %+v, want the committed, non-joint configuration 1 2 3 4 5", got.Membership)
 	}
 	change(t, nodes, MemberChange{Op: "add", ID: 6, Peer: more[6]})
 	w.awaitMore(t, 100)
@@ -294,7 +296,7 @@ func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 	w.awaitMore(t, 100)
 	w.end(t, leader)
 	if s := leader.Status(); s.Raft.Members.Configuration != "4 5 6" || s.Raft.Members.LastID != 6 {
-		t.Errorf("got the members %+v", s.Raft.Members)
+		t.Errorf("after the removal: got %+v, want the members 4 5 6 and the last ID 6", s.Raft.Members)
 	}
 	if all := shard(t, leader).Nodes; len(all) != 3 || int64(portOf(t, leader.ClientAddr())) != all[0].Port {
 		t.Errorf("CLUSTER SHARDS: got %+v, want the three remaining nodes, the leader first", all)
@@ -311,7 +313,7 @@ func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 	if err := postJSON(t, leader.AdminAddr(), "/members", MembersRequest{Changes: []MemberChange{
 		{Op: "add", ID: 2, Peer: peers[2]},
 	}}, nil); err == nil || !strings.Contains(err.Error(), "id was already used") {
-		t.Errorf("reused ID: got %v", err)
+		t.Errorf("adding a node with a removed member's ID: got %v, want an error", err)
 	}
 }
 
@@ -343,12 +345,14 @@ func checkRemovedNodesRedirect(t *testing.T, removed map[raft.NodeID]*Node, lead
 	}
 }
 
+// awaitMore waits until n more writes are acknowledged.
 func (w *writer) awaitMore(t *testing.T, n int) {
 	t.Helper()
 	want := w.count() + n
 	eventually(t, "more writes are acknowledged", func() bool { return w.count() >= want })
 }
 
+// shard returns the only shard in the node's reply to CLUSTER SHARDS.
 func shard(t *testing.T, n *Node) redis.ClusterShard {
 	t.Helper()
 	r := redis.NewClient(&redis.Options{Addr: n.ClientAddr()})
@@ -448,7 +452,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 		t.Errorf("/readyz: got %d, %q", code, text)
 	}
 	if refusals := wiped.Status().Transport.RefusedBy["disk"]; refusals == 0 {
-		t.Error("/status of the wiped node has no refusal")
+		t.Error("/status of the wiped node counts no refusal for the reason \"disk\"")
 	}
 	eventually(t, "a peer reports the refusal, and the wiped node is quarantined", func() bool {
 		refusals := 0

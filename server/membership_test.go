@@ -42,11 +42,12 @@ func TestUnusableAddressesAreRefused(t *testing.T) {
 		}
 	}
 	if now := nodes[1].Status().Raft.Members; now.LastID != 1 {
-		t.Errorf("got the members %+v, want node 1", now)
+		t.Errorf("got the members %+v, want only node 1", now)
 	}
 }
 
-// An uncommitted configuration may be rolled back, so the members of both are peers, except for the node itself.
+// An uncommitted configuration may be rolled back. The transport's peers are therefore the other members of both the
+// committed and the latest configuration.
 func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 	member := func(id raft.NodeID, address string) raft.Member {
 		return raft.Member{ID: id, Voter: true, Address: Peer{Peer: address}.Encode()}
@@ -61,11 +62,12 @@ func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 	})
 	want := map[raft.NodeID]string{2: "127.0.0.1:2", 3: "127.0.0.1:3"} // node 4 is not on loopback
 	if !maps.Equal(peers, want) || removedUpTo != 2 {
-		t.Errorf("got %v, removed up to %d, want %v, 2", peers, removedUpTo, want)
+		t.Errorf("got the peers %v and removedUpTo %d, want %v and 2", peers, removedUpTo, want)
 	}
 }
 
-// A handshake with an ID that is not yet a member's does not reserve that ID.
+// A handshake from a non-member does not bind its node ID to its disk ID. The binding is recorded once the node becomes
+// a member.
 func TestDiskIsRecordedWhenANodeBecomesAMember(t *testing.T) {
 	c := Config{
 		Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}}, Logger: slog.New(slog.DiscardHandler),
@@ -89,7 +91,7 @@ func TestDiskIsRecordedWhenANodeBecomesAMember(t *testing.T) {
 	admit(3, 30, nil)
 	admit(3, 31, nil)
 	if now := readFile(t, filepath.Join(c.DataDir, "PEERS")); now != none {
-		t.Errorf("a non-member was recorded:\n%s", now)
+		t.Errorf("a non-member was recorded in PEERS:\n%s", now)
 	}
 	admit(2, 20, nil)
 	admit(2, 21, storage.ErrOtherDisk)

@@ -22,7 +22,7 @@ func TestMetricTypesMatchTheirNames(t *testing.T) {
 		}
 	}
 	if len(types) < 50 {
-		t.Fatalf("got %d metrics, %v", len(types), types)
+		t.Fatalf("got %d metrics, want at least 50: %v", len(types), types)
 	}
 	unnamed := map[string]bool{"clients_accepted": true, "clients_refused": true, "adoptions": true}
 	for name := range unnamed {

@@ -48,7 +48,7 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 			ElectionMin: 5 * time.Second, WALPrimeBytes: race.WALPrimeBytesSmall,
 		}
 		c.Client.RequestTimeout = waitLimit
-		if n == 1 { // a single node needs no stable leader
+		if n == 1 { // a single node cannot lose an election, so short timeouts are safe
 			c.Heartbeat, c.ElectionMin = 10*time.Millisecond, 20*time.Millisecond
 		}
 		links[id] = link
@@ -76,6 +76,7 @@ func startCluster(t *testing.T, n int, change func(*Config)) map[raft.NodeID]*No
 	return nodes
 }
 
+// fastElections shortens the election timeout, for tests that need a failover.
 func fastElections(c *Config) { c.ElectionMin = 600 * time.Millisecond }
 
 // elect makes node 1 campaign without waiting for an election timeout. It sends MsgTimeoutNow from node 2, as in a
@@ -85,7 +86,7 @@ func elect(t *testing.T, node *Node, link *transportmem.Transport) {
 	next := time.Now()
 	eventually(t, "node 1 is the leader", func() bool {
 		s := node.Status()
-		if now := time.Now(); !s.IsLeader() && now.After(next) { // resends: the links may not be up yet
+		if now := time.Now(); !s.IsLeader() && now.After(next) { // resend, because the links may not be up yet
 			for _, kind := range []raft.MessageKind{raft.MsgHeartbeat, raft.MsgTimeoutNow} {
 				link.Send(raft.Message{Kind: kind, From: 2, To: 1, Term: s.Raft.Term + 1})
 			}
@@ -121,6 +122,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	}
 }
 
+// leaderOf returns the leader and one of the followers.
 func leaderOf(nodes map[raft.NodeID]*Node) (leader, follower *Node) {
 	for _, n := range nodes {
 		if n.Status().IsLeader() {
@@ -159,6 +161,7 @@ func (c *conn) sendLines(lines ...string) {
 	}
 }
 
+// expect reads one reply line for each element of want, and compares them.
 func (c *conn) expect(want ...string) {
 	c.t.Helper()
 	for _, w := range want {
@@ -311,7 +314,7 @@ func TestNoLeader(t *testing.T) {
 		}
 	}
 	_ = leader
-	eventually(t, "the survivor knows no leader", func() bool { return follower.Status().Raft.Leader == raft.None })
+	eventually(t, "the surviving node has no leader", func() bool { return follower.Status().Raft.Leader == raft.None })
 	c := dial(t, follower.ClientAddr())
 	c.sendLines("GET foo", "CLUSTER SLOTS")
 	c.expect("-CLUSTERDOWN no leader"+notExecuted, "-CLUSTERDOWN no leader")
@@ -348,6 +351,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+// fetch sends a GET request to the admin port, and returns the status code and the body.
 func fetch(t *testing.T, n *Node, path string) (int, string) {
 	t.Helper()
 	r, err := http.Get("http://" + n.AdminAddr() + path)
@@ -387,7 +391,7 @@ func TestAdminPort(t *testing.T) {
 	want := hashOf(leader)
 	if want.StateHash == "" || want.Incarnation != 1 || want.PID != os.Getpid() ||
 		want.Listen.Client != leader.ClientAddr() {
-		t.Errorf("/status: got %+v", want)
+		t.Errorf("/status: got %+v, want a state hash, incarnation 1, this PID and the client address", want)
 	}
 	eventually(t, "the follower has the leader's state", func() bool {
 		return hashOf(follower).StateHash == want.StateHash
@@ -409,7 +413,7 @@ func checkLogChains(t *testing.T, nodes ...*Node) {
 		answers = append(answers, answer)
 	}
 	if answers[0].Sum != answers[1].Sum || len(answers[0].Sum) != 64 || answers[0].Node == answers[1].Node {
-		t.Errorf("%s: got %+v, want equal sums", path, answers)
+		t.Errorf("%s: got %+v, want the same hash from two different nodes", path, answers)
 	}
 	for query, want := range map[string]int{
 		"?upto=99999999": http.StatusRequestedRangeNotSatisfiable, "?after=x": http.StatusBadRequest, "": http.StatusOK,
@@ -434,7 +438,7 @@ func TestEventsAreRecorded(t *testing.T) {
 	for line := range strings.Lines(string(text)) {
 		var e EventRecord
 		if err := json.Unmarshal([]byte(line), &e); err != nil || e.Node != 1 || e.TimeNs < last {
-			t.Fatalf("%q: %v", line, err)
+			t.Fatalf("event %q: got the decoding error %v; want a valid event of node 1 in time order", line, err)
 		}
 		last = e.TimeNs
 		kinds = append(kinds, string(e.Kind))

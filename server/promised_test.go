@@ -13,7 +13,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/promise"
 )
 
-// TestRoutesAndCommandsAreKept checks that all released routes and commands still exist (see package promise).
+// TestRoutesAndCommandsAreKept checks that every admin route and client command of an earlier release still exists.
+// testdata/promised lists them (see package promise).
 func TestRoutesAndCommandsAreKept(t *testing.T) {
 	promises, err := promise.Read(os.DirFS("testdata/promised"))
 	if err != nil {
@@ -34,7 +35,7 @@ func TestRoutesAndCommandsAreKept(t *testing.T) {
 	}
 }
 
-// routes parses the source for the admin port's patterns, because an http.ServeMux cannot list them.
+// routes parses the source for the admin port's route patterns, because an http.ServeMux cannot list them.
 func routes(t *testing.T) []string {
 	t.Helper()
 	names, err := filepath.Glob("*.go")

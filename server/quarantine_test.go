@@ -25,14 +25,14 @@ func (c *countedTransport) TimesRefused(reason transport.Refusal) uint64 {
 	return c.Transport.TimesRefused(reason)
 }
 
-// A node checks for refusals on each heartbeat. It must not call Metrics for that, because with TCP that costs one
-// system call per connection.
+// On each heartbeat, a node checks whether a peer has refused its handshake. It must not call Metrics for that check,
+// because with TCP, Metrics costs one system call per connection.
 func TestIdleNodeDoesNotPollTransportMetrics(t *testing.T) {
 	var counted []*countedTransport
 	startCluster(t, 3, func(c *Config) {
 		link, ok := c.PeerTransport.(*transportmem.Transport)
 		if !ok {
-			t.Fatalf("the transport is a %T", c.PeerTransport)
+			t.Fatalf("got a transport of type %T, want the in-memory transport", c.PeerTransport)
 		}
 		one := &countedTransport{Transport: link}
 		counted, c.PeerTransport = append(counted, one), one

@@ -22,7 +22,7 @@ func awaitNotReady(t *testing.T, n *Node, reason string) {
 	})
 }
 
-// TestNotReadyWhileBehind: the follower receives heartbeats, but no entries.
+// The follower receives heartbeats, but no entries.
 func TestNotReadyWhileBehind(t *testing.T) {
 	var blocked atomic.Uint64
 	nodes := startCluster(t, 3, func(c *Config) { c.PeerTransport = &appendDropper{c.PeerTransport, &blocked} })
@@ -36,8 +36,8 @@ func TestNotReadyWhileBehind(t *testing.T) {
 	eventually(t, "the follower is ready again", func() bool { return follower.Status().Ready })
 }
 
-// Node 1 founded the cluster alone, so its flags create a new cluster once its data directory is gone. If late is set,
-// it generates a new cluster ID before its former peer returns.
+// Node 1 bootstrapped the cluster alone, so its settings bootstrap a new cluster once its data directory is wiped. If
+// late is set, node 2 reconnects only after the wiped node has generated a new cluster ID.
 func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 	t.Parallel()
 	for _, late := range []bool{false, true} {
@@ -59,9 +59,9 @@ func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 		awaitNotReady(t, wiped, map[bool]string{false: "quarantined: ", true: "If this node lost its data"}[late])
 		eventually(t, "the wiped node is quarantined", wiped.quarantined.Load)
 		abort(t, nodes[2])
-		wiped.claims.last.Store(nil) // as if the claims had stopped long ago
+		wiped.claims.last.Store(nil) // as if the last handshake from the old cluster were long ago
 		if s := wiped.replica.Status(); s.Role != raft.Follower || wiped.cleared() {
-			t.Errorf("late %v: role %v, cleared %v", late, s.Role, wiped.cleared())
+			t.Errorf("late=%v: got role %v, quarantine can end: %v; want follower and false", late, s.Role, wiped.cleared())
 		}
 		c := dial(t, wiped.ClientAddr())
 		c.sendLines("SET k v")
@@ -70,7 +70,8 @@ func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 	}
 }
 
-// TestNodeGrownByEditingPeersKeepsItsData follows the advice of the quarantined node.
+// An operator tries to grow a single-node cluster by editing the peer list, which quarantines node 1. The test then
+// follows the advice in the node's status: it adds the new nodes through membership changes.
 func TestNodeGrownByEditingPeersKeepsItsData(t *testing.T) {
 	t.Parallel()
 	peers := freshPeers(t, 1, 3)
@@ -86,7 +87,7 @@ func TestNodeGrownByEditingPeersKeepsItsData(t *testing.T) {
 	awaitNotReady(t, nodes[1], fmt.Sprintf("its %d entries may be the only copy", nodes[1].replica.Status().LastIndex))
 	abort(t, nodes[2], nodes[3])
 	nodes = map[raft.NodeID]*Node{1: nodes[1]}
-	nodes[1].claims.last.Store(nil) // as if claimHold had passed
+	nodes[1].claims.last.Store(nil) // as if the quarantine period (claimHold) had expired
 	for id := raft.NodeID(2); id <= 3; id++ {
 		nodes[id] = joinTCP(t, id, t.TempDir(), peers[id])
 		change(t, nodes, MemberChange{Op: "add", ID: id, Peer: peers[id]})
@@ -101,7 +102,7 @@ func TestNotReadyNamesTheCertificate(t *testing.T) {
 	status := Status{Identity: &identity.Status{NotBefore: issued, NotAfter: issued.Add(time.Hour)}}
 	for after, want := range map[time.Duration]string{-time.Minute: "not valid before", 2 * time.Hour: "expired at"} {
 		if got := n.notReady(&s, &status, issued.Add(after)); !strings.Contains(got, want) {
-			t.Errorf("after %v: got %q, want %q", after, got, want)
+			t.Errorf("%v after the certificate was issued: got the reason %q, want %q", after, got, want)
 		}
 	}
 }
@@ -117,11 +118,11 @@ func TestPeerWithOtherStateMachineIsRefused(t *testing.T) {
 	null := onTCP(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers, Machine: MachineNull})
 	awaitNotReady(t, null, "different state machines")
 	if last := null.replica.Status().LastIndex; last != 0 {
-		t.Errorf("the null node accepted %d entries", last)
+		t.Errorf("the node with the null state machine accepted %d entries, want 0", last)
 	}
 }
 
-// TestNullMachineRefusesADirectoryWithKeys also covers a cluster of one, which has no peer to refuse it.
+// The check must happen at startup, because a single-node cluster has no peer that could refuse the node.
 func TestNullMachineRefusesADirectoryWithKeys(t *testing.T) {
 	t.Parallel()
 	for _, machine := range []string{MachinePebble, MachineMem, MachineNull} {
@@ -137,7 +138,7 @@ func TestNullMachineRefusesADirectoryWithKeys(t *testing.T) {
 		c.Machine, c.ClientListener, c.AdminListener, c.known = MachineNull, nil, nil, nil
 		n, err := Start(c)
 		if refused := errors.As(err, new(ConfigError)); refused != (machine != MachineNull) {
-			t.Errorf("null after %s: got %v", machine, err)
+			t.Errorf("null state machine after %s: got %v, want a ConfigError only if the state machine changed", machine, err)
 		}
 		if err == nil {
 			abort(t, n)
@@ -154,12 +155,12 @@ func TestCompatibleMachines(t *testing.T) {
 		{kv.Kind, "kv/2", false}, {kv.Kind, "null", false}, {kv.Kind, "own", false}, {"own/a/1", "own/a/2", false},
 	} {
 		if compatibleMachines(c.a, c.b) != c.want || compatibleMachines(c.b, c.a) != c.want {
-			t.Errorf("%q and %q: want %v", c.a, c.b, c.want)
+			t.Errorf("compatibleMachines(%q, %q): want %v in both argument orders", c.a, c.b, c.want)
 		}
 	}
 }
 
-// appendDropper drops the entries for one node.
+// appendDropper drops the MsgAppend messages to one node.
 type appendDropper struct {
 	replica.Transport
 	to *atomic.Uint64

@@ -30,7 +30,7 @@ func TestReadsAtTheLeader(t *testing.T) {
 			}
 			s := leader.Status()
 			if grew := s.Raft.LastIndex > before; grew != (mode == ReadsLog) {
-				t.Errorf("the log went from %d to %d", before, s.Raft.LastIndex)
+				t.Errorf("the last log index went from %d to %d, want it to grow only with ReadsLog", before, s.Raft.LastIndex)
 			}
 			if s.Reads != mode || s.Config.Lease > 0 != (mode == ReadsLease) {
 				t.Errorf("/status: got reads %q, lease %v", s.Reads, s.Config.Lease)
@@ -83,7 +83,7 @@ func TestFollowerReads(t *testing.T) {
 	r.sendLines("SET k x", "READWRITE", "GET k")
 	r.expect(moved, "+OK", moved)
 	if got := follower.Status().Metrics; got.Reads < 50 {
-		t.Errorf("the follower counted %d reads, want 50", got.Reads)
+		t.Errorf("the follower counted %d reads, want at least 50", got.Reads)
 	}
 }
 
@@ -153,7 +153,7 @@ func TestSessions(t *testing.T) {
 	f.expect(fmt.Sprintf("-MOVED %d %s", slot.Of([]byte("n")), leader.ClientAddr()))
 }
 
-// A read that no quorum confirms fails. It is never answered from stale state.
+// A read that no quorum confirms fails. It is never served from stale state.
 func TestReadWithoutAQuorumFails(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 300 * time.Millisecond })
 	leader, follower := leaderOf(nodes)
@@ -169,7 +169,7 @@ func TestReadWithoutAQuorumFails(t *testing.T) {
 	c.sendLines("GET k")
 	line, err := c.r.ReadString('\n')
 	if err != nil || !strings.HasPrefix(line, "-CLUSTERDOWN") && !strings.HasPrefix(line, "-TRYAGAIN") {
-		t.Errorf("got %q, %v after %v, want a refusal", line, err, time.Since(began))
+		t.Errorf("got %q, %v after %v, want CLUSTERDOWN or TRYAGAIN", line, err, time.Since(began))
 	}
 	_ = leader
 }

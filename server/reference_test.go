@@ -27,7 +27,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the generated tables in docs/reference")
 
-// checkGenerated compares the end of a reference page, after its marker, with want.
+// checkGenerated compares the generated part of a reference page, which follows a marker line, with want.
 func checkGenerated(t *testing.T, name, want string) {
 	t.Helper()
 	const marker = "<!-- The rest of this page is generated: go test ./server -run Page -update -->\n"
@@ -46,7 +46,8 @@ func checkGenerated(t *testing.T, name, want string) {
 	}
 }
 
-// setting is one key of the configuration file, as the comment of its field describes it.
+// setting describes one key of the configuration file. It is parsed from the key's struct field and that field's
+// comment.
 type setting struct{ owner, field, key, kind, meaning, preset string }
 
 // sections are the structs of the configuration file, with the heading and the key prefix of each.
@@ -55,7 +56,8 @@ var sections = []struct{ owner, title, prefix string }{
 	{"ClientLimits", "Client port", "client."},
 }
 
-// documentedSettings parses config.go. A field's comment is its name, the meaning, and "Default: ..." or "Required...".
+// documentedSettings parses the settings from config.go. Each field's comment consists of the field's name, its
+// meaning, and "Default: ..." or "Required...".
 func documentedSettings(t *testing.T) (all []setting) {
 	file, err := parser.ParseFile(token.NewFileSet(), "config.go", nil, parser.ParseComments)
 	if err != nil {
@@ -89,6 +91,7 @@ func documentedSettings(t *testing.T) (all []setting) {
 	return all
 }
 
+// unitOf returns the type of a setting as the reference page shows it.
 func unitOf(field, goType string) string {
 	switch {
 	case goType == "ByteLimit":
@@ -140,7 +143,7 @@ func TestDocumentedDefaults(t *testing.T) {
 		c.Logger = logger
 		c = c.WithDefaults()
 		o := c.replicaOptions().WithDefaults()
-		c.Raft = RaftLimits{} // their defaults are set in o
+		c.Raft = RaftLimits{} // the Raft defaults are compared through the replica options
 		return []any{c, o.Core.WithDefaults(), o.SnapshotLogBytes, o.SnapshotLogEntries, o.SnapshotKeepEntries}
 	}
 	for _, s := range documentedSettings(t) {
@@ -159,7 +162,7 @@ func TestDocumentedDefaults(t *testing.T) {
 	}
 }
 
-// fullStatus exports the metrics that need a follower, TLS or a refused connection.
+// fullStatus is a collector for the metrics that a node exports only if it has a follower, TLS or a refused connection.
 type fullStatus struct{ nodeCollector }
 
 func (fullStatus) Collect(out chan<- prometheus.Metric) {

@@ -42,16 +42,16 @@ func TestFirstStartNeedsThePeersOfTheRestore(t *testing.T) {
 		_ = n.Abort()
 	}
 	if !IsConfig(err) || !strings.Contains(err.Error(), "restored with nodes [1]") {
-		t.Fatalf("got %v", err)
+		t.Fatalf("Start with other peers: got %v, want a configuration error that names the restored nodes", err)
 	}
 	n = startBackupSource(t, c)
 	mustSetKey(t, "k", "2", n)
 	_ = n.Abort()
-	_ = startBackupSource(t, three).Abort() // from now on the members may change
+	_ = startBackupSource(t, three).Abort() // after the first start, other peers are accepted
 
 	unstarted := restoreTCP(t, 2, three.Peers, c.DataDir, "token")
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: unstarted.DataDir, DryRun: true}); err != nil {
-		t.Errorf("a restored directory as the source: %v", err)
+		t.Errorf("restore from a restored directory that was never started: %v", err)
 	}
 }
 
@@ -65,7 +65,8 @@ func TestRestoreWithoutPeersOrWatermark(t *testing.T) {
 			}
 			n, r := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: from})
 			if got := keysOf(t, n); got["k"] != "v" || r.LogTruncated != (name == storage.WatermarkName) {
-				t.Errorf("%s without %s: got %v, %+v", log, name, got, r)
+				t.Errorf("%s log without %s: got keys %v, result %+v; want k=v, and LogTruncated only without the watermark",
+					log, name, got, r)
 			}
 		}
 	}
@@ -91,10 +92,11 @@ func TestRestoreReportsDirectoryErrorOnce(t *testing.T) {
 		has := func(s string) bool { return strings.Contains(err.Error(), s) }
 		if err == nil || strings.Count(err.Error(), wantText) != 1 ||
 			slices.ContainsFunc([]string{"\n", "remove", "empty the", target.DataDir}, has) {
-			t.Errorf("got %q, want %q once", err, wantText)
+			t.Errorf("got the error %q, want one line that contains %q once, and neither removal advice nor the target path",
+				err, wantText)
 		}
 		if wantText == "is null" && errors.Is(err, storage.ErrCorrupt) {
-			t.Errorf("got %v", err)
+			t.Errorf("null state machine: got %v, want an error other than ErrCorrupt", err)
 		}
 	}
 }
@@ -115,23 +117,26 @@ func TestRestoreToALogOnItsOwnDisk(t *testing.T) {
 		inData, _ := os.ReadDir(c.DataDir)
 		inLog, _ := os.ReadDir(storage.LogDir(c.DataDir))
 		if !errors.Is(err, context.Canceled) || len(inData) != 1 || len(inLog) != 1 {
-			t.Fatalf("got %v, and left %v and %v", err, inData, inLog)
+			t.Fatalf("canceled restore: got %v, data directory %v, log directory %v; want Canceled and no new files", err,
+				inData, inLog)
 		}
 		n, _ := restoreSingle(t, c, from)
 		if onDisk, _ := entriesOf(disk); keysOf(t, n)["k"] != "v" || len(onDisk) == 0 {
-			t.Errorf("%s: got %v, and %v on the log disk", log, keysOf(t, n), onDisk)
+			t.Errorf("%s log: got the keys %v and the files %v on the log disk, want k=v and at least one file", log,
+				keysOf(t, n), onDisk)
 		}
 		c.DataDir = t.TempDir()
 		if err := os.Symlink(disk, storage.LogDir(c.DataDir)); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := Restore(t.Context(), c, from); !IsConfig(err) {
-			t.Errorf("%s: a log directory in use: got %v", log, err)
+			t.Errorf("%s log: restore into a log directory in use: got %v, want a configuration error", log, err)
 		}
 	}
 }
 
-// The node stops after it has staged a snapshot: before or after the snapshot has replaced its log.
+// The source node stopped while it was installing a received snapshot, either before or after the snapshot replaced its
+// log.
 func TestRestoreDuringAStagedInstall(t *testing.T) {
 	t.Parallel()
 	must := func(err error) {
@@ -168,7 +173,8 @@ func TestRestoreDuringAStagedInstall(t *testing.T) {
 		}
 		n, r := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: c.DataDir})
 		if got := keysOf(t, n); got["k"] != "new" || r.Last != sent.Last {
-			t.Errorf("log replaced %t: got %v, %+v", logReplaced, got, r)
+			t.Errorf("logReplaced=%t: got the keys %v and the result %+v, want k=new at the snapshot's index", logReplaced, got,
+				r)
 		}
 	}
 }

@@ -115,10 +115,10 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 				n, r := restoreSingle(t, target, RestoreOptions{From: c.DataDir, CommittedOnly: last == committed})
 				if r.Last.Index != last || r.Committed != committed || r.LogEnd != committed+1 || r.LogTruncated ||
 					r.FromClusterID != old.ClusterID() || r.ClusterID != n.ClusterID() || r.ClusterID == old.ClusterID() {
-					t.Errorf("got %+v, want index %d", r, last)
+					t.Errorf("got the result %+v, want a complete log restored up to index %d under a new cluster ID", r, last)
 				}
 				if got := keysOf(t, n); !maps.Equal(got, want) {
-					t.Errorf("up to %d: got %v, want %v", last, got, want)
+					t.Errorf("restore up to index %d: got the keys %v, want %v", last, got, want)
 				}
 				want["in doubt"] = "3"
 			}
@@ -129,7 +129,8 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 	}
 }
 
-// Such a node cannot start, but it may be the only surviving copy.
+// A node whose state machine is ahead of its truncated log cannot start, but it may have the only surviving copy of the
+// data.
 func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 	t.Parallel()
 	c := oneNode(t.TempDir(), false)
@@ -145,7 +146,7 @@ func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 	})
 	n, r := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: c.DataDir})
 	if got := keysOf(t, n); got["k"] != "v" || !r.LogTruncated {
-		t.Errorf("got %v, %+v", got, r)
+		t.Errorf("got the keys %v and the result %+v, want k=v and LogTruncated", got, r)
 	}
 }
 
@@ -164,7 +165,7 @@ func TestRestoreCustomStateMachine(t *testing.T) {
 	_ = old.Abort()
 	for from, want := range map[string]string{file: "2", old.config.DataDir: "3"} {
 		if _, err := Restore(t.Context(), oneNode(t.TempDir(), false), RestoreOptions{From: from}); !IsConfig(err) {
-			t.Errorf("%s into the key-value store: got %v", from, err)
+			t.Errorf("restore of %s into the key-value store: got %v, want a configuration error", from, err)
 		}
 		n, _ := restoreSingle(t, oneNode(t.TempDir(), true), RestoreOptions{From: from})
 		count(n, want)
@@ -210,17 +211,19 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 				n = startBackupSource(t, c)
 				for _, id := range foreign {
 					if got := do(n, incr(id)); !strings.HasPrefix(got.Text, kv.SessionExpired) {
-						t.Fatalf("restore %d: session %d of another cluster got %+v", i, id, got)
+						t.Fatalf("restore %d: session %d of another cluster: got %+v, want an expired session", i, id, got)
 					}
 				}
 				if got := do(n, incr(inherited)); got.Int != 1 {
-					t.Errorf("restore %d: a retry in an inherited session got %+v, want 1", i, got)
+					t.Errorf("restore %d: retry in a session from the backup: got %+v, want the cached reply 1", i, got)
 				}
 			}
 		})
 	}
 }
 
+// A restore skips log indexes, so that it does not reuse those that the source wrote after the backup. It cannot do so
+// for an unknown state machine type, whose saved state may contain its index.
 func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
 	t.Parallel()
 	type wrapper struct{ *statemachine.Machine }
@@ -234,11 +237,12 @@ func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
 	dense, _ := restoreSingle(t, other, from)
 	a, b := skipped.Status().Raft.LastIndex-r.Last.Index, dense.Status().Raft.LastIndex-r.Last.Index
 	if a < 1<<36 || b > 10 || skipped.ClusterID() == dense.ClusterID() {
-		t.Errorf("got gaps %d and %d, cluster IDs %v and %v", a, b, skipped.ClusterID(), dense.ClusterID())
+		t.Errorf("got index gaps %d and %d, cluster IDs %v and %v; want at least 2^36, at most 10, and different IDs", a, b,
+			skipped.ClusterID(), dense.ClusterID())
 	}
 }
 
-// namedCounter is a state machine that names its kind.
+// namedCounter is a countMachine with a configurable Kind.
 type namedCounter struct {
 	countMachine
 	kind string
@@ -255,14 +259,14 @@ func TestRestoreComparesCustomStateMachineKinds(t *testing.T) {
 	}
 	from, dir := RestoreOptions{From: backUpToFile(t, startBackupSource(t, of(t.TempDir(), "a")))}, t.TempDir()
 	if _, err := Restore(t.Context(), of(dir, "b"), from); !IsConfig(err) {
-		t.Errorf("restore with another kind: got %v", err)
+		t.Errorf("restore with another kind of state machine: got %v, want a configuration error", err)
 	}
 	if _, err := Restore(t.Context(), of(dir, "a"), from); err != nil {
 		t.Fatal(err)
 	}
 	if n, err := Start(of(dir, "b")); err == nil {
 		_ = n.Abort()
-		t.Fatal("started with another kind")
+		t.Fatal("Start with another kind of state machine succeeded, want an error")
 	}
 	n := startBackupSource(t, of(dir, "a"))
 	mustSetKey(t, "k", "v", n)
@@ -314,10 +318,10 @@ func TestRestoreRefusals(t *testing.T) {
 		_, err := Restore(t.Context(), target, RestoreOptions{From: c.from})
 		if err == nil || c.is != nil && !errors.Is(err, c.is) || !strings.Contains(err.Error(), c.text) ||
 			strings.Contains(err.Error(), "\n") {
-			t.Errorf("got %q, want one line with %v %q", err, c.is, c.text)
+			t.Errorf("got the error %q, want one line that wraps %v and contains %q", err, c.is, c.text)
 		}
 		if left, _ := os.ReadDir(parent); len(left) > 0 {
-			t.Errorf("%v: left %v", err, left)
+			t.Errorf("the restore failed with %v, but left the files %v", err, left)
 		}
 	}
 	mustSetKey(t, "k", "still running", running)
@@ -337,12 +341,14 @@ func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 		cancel()
 	}})
 	if left, readErr := os.ReadDir(c.DataDir); !errors.Is(err, context.Canceled) || readErr != nil || len(left) > 0 {
-		t.Errorf("got %v, and left %v, %v", err, left, readErr)
+		t.Errorf("canceled restore: got %v and the files %v (ReadDir error %v), want Canceled and no files", err, left,
+			readErr)
 	}
 	c.DataDir, c.AdoptCopiedFolder = crashed, true
 	checkNoStart(t, c, "interrupted")
 }
 
+// checkNoStart checks that Start fails with an error that contains text, and leaves the data directory unchanged.
 func checkNoStart(t *testing.T, c Config, text string) {
 	t.Helper()
 	before := fingerprint(t, c.DataDir)
@@ -359,7 +365,7 @@ func TestRestoredDataKeepsItsStateMachine(t *testing.T) {
 	t.Parallel()
 	file := backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), false)))
 	c := oneNode(t.TempDir(), false)
-	c.Machine = MachineMem // whose file the null state machine would read as an empty state
+	c.Machine = MachineMem // the null state machine would read its file as an empty state
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: file}); err != nil {
 		t.Fatal(err)
 	}
@@ -376,11 +382,12 @@ func TestRestoredDataKeepsItsStateMachine(t *testing.T) {
 
 	null.DataDir = t.TempDir()
 	if _, err := startBackupSource(t, null).Backup(t.Context(), io.Discard); !errors.Is(err, errNullBackup) {
-		t.Errorf("backup of the null state machine: got %v", err)
+		t.Errorf("backup of the null state machine: got %v, want errNullBackup", err)
 	}
 }
 
-// Node 2 of the restored cluster is replaced by each kind of node that must not take its place.
+// Node 1 is restored from a backup. It must refuse every node 2 that was not restored from the same backup with the
+// same token.
 func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 	t.Parallel()
 	old, peers := startTCP(t, 2)
@@ -393,28 +400,30 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 
 	n := onTCP(t, restoreTCP(t, 1, peers, file, "token"))
 	for name, c := range map[string]Config{
-		"survivor":       {Node: 2, DataDir: old[2].config.DataDir, Peers: peers},
-		"empty":          {Node: 2, DataDir: t.TempDir(), Peers: peers},
-		"another backup": restoreTCP(t, 2, peers, later, "token"),
-		"another token":  restoreTCP(t, 2, peers, file, "other"),
+		"survivor of the old cluster":  {Node: 2, DataDir: old[2].config.DataDir, Peers: peers},
+		"node with an empty directory": {Node: 2, DataDir: t.TempDir(), Peers: peers},
+		"node from another backup":     restoreTCP(t, 2, peers, later, "token"),
+		"node with another token":      restoreTCP(t, 2, peers, file, "other"),
 	} {
 		other := onTCP(t, c)
 		eventually(t, name+" is refused", func() bool { return other.timesRefused(transport.RefusedCluster) > 0 })
 		if _ = other.Abort(); n.quarantine.silent() || n.Status().IsLeader() {
-			t.Fatalf("%s: quarantined %v, leads %v", name, n.quarantine.silent(), n.Status().IsLeader())
+			t.Fatalf("%s: node 1 is quarantined: %v, is the leader: %v; want neither", name, n.quarantine.silent(),
+				n.Status().IsLeader())
 		}
 	}
 	if got := keysOf(t, onTCP(t, restoreTCP(t, 2, peers, file, "token"))); got["k"] != "1" {
-		t.Errorf("got %v", got)
+		t.Errorf("got the keys %v, want k=1 from the first backup", got)
 	}
 }
 
-// A survivor may run an earlier version, which refuses nothing itself.
+// A surviving node of the old cluster may run an earlier release, which does not check cluster IDs. The restored node
+// must therefore refuse it.
 func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
 	t.Parallel()
 	file := backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), false)))
 	n := onTCP(t, restoreTCP(t, 1, freshPeers(t, 1, 2), file, "token"))
-	for _, id := range []raft.NodeID{2, 3} { // a founder's ID, and one that is not a member's
+	for _, id := range []raft.NodeID{2, 3} { // an initial voter and a non-member
 		by := transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Nonce: 1}
 		for _, by.Protocol = range []uint64{transport.StandingProtocol - 1, transport.StandingProtocol} {
 			if err := n.admit(by); err == nil {

@@ -136,7 +136,8 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	w.end(t, awaitLeader(t, nodes))
 }
 
-// Repeated refusals of the same peer are logged once per incarnation.
+// The gate checks the identity of connecting peers. It logs repeated refusals of the same peer only once per
+// incarnation.
 func TestGateLogsChangesOnly(t *testing.T) {
 	var log lockedBuffer
 	g, err := openGate(Config{
@@ -159,19 +160,19 @@ func TestGateLogsChangesOnly(t *testing.T) {
 	}
 	handshake(6, 60, transport.RefusedLife)
 	if list := g.list(); len(list) != 1 || list[0].Count != 4 || list[0].Incarnation != 6 || list[0].Disk != 20 {
-		t.Errorf("refused: %+v, want one in incarnation 6, four times", list)
+		t.Errorf("got the refused peers %+v, want one peer in incarnation 6 with four refusals", list)
 	}
 	if n := log.count("peer refused"); n != 2 {
-		t.Errorf("%d lines about refusals, want one for each incarnation", n)
+		t.Errorf("got %d log lines about refusals, want one for each of the two incarnations", n)
 	}
 	handshake(7, 70, transport.RefusedNone)
 	if n := log.count("peer admitted again"); n != 1 || len(g.list()) != 0 {
-		t.Errorf("got %d log lines about the readmission, want 1; refused: %+v", n, g.list())
+		t.Errorf("got %d log lines about the readmission and the refused peers %+v, want one line and no peers", n, g.list())
 	}
 	handshake(7, 0, transport.RefusedUndecided)
 	if err := g.admitHandshake(transport.Greeting{Node: 2, Disk: 21, Incarnation: 8, Nonce: 1}); transport.ReasonOf(err) !=
 		transport.RefusedDisk {
-		t.Errorf("another disk: %v, want %v", err, transport.RefusedDisk)
+		t.Errorf("handshake with another disk ID: got %v, want %v", err, transport.RefusedDisk)
 	}
 }
 

@@ -45,7 +45,7 @@ func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 		s := newSettingsCheck(Config{Node: 1}.WithDefaults(), storage.Cluster{})
 		s.own = c.own
 		if got := transport.OwnReasonOf(s.compare(c.by)); got != c.want {
-			t.Errorf("%s: refused for %v, want %v", c.name, got, c.want)
+			t.Errorf("%s: got the refusal %v, want %v", c.name, got, c.want)
 		}
 	}
 }
@@ -69,8 +69,9 @@ func TestNodeWithOtherInitialVotersIsRefused(t *testing.T) {
 	}
 }
 
-// If a node withholds its vote for less than the leader's lease, the lease is disabled, but the node stays connected.
-// The status reports both values until the node restarts with matching settings.
+// A follower must withhold its vote for as long as the leader's lease lasts. If a node is configured with a shorter
+// time, the lease is disabled, but the node stays connected. The status reports both durations until the node restarts
+// with matching settings.
 func TestLeaseMismatchIsReported(t *testing.T) {
 	peers := freshPeers(t, 1, 3)
 	nodes := map[raft.NodeID]*Node{}
@@ -116,20 +117,20 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 			return true
 		}
 	}
-	eventually(t, "our cluster has an ID", haveID(ours))
+	eventually(t, "the first cluster has an ID", haveID(ours))
 	dirs := map[raft.NodeID]string{}
 	for id := range theirs {
 		dirs[id] = t.TempDir()
 		nonMembers[id] = onTCP(t, Config{Node: id, DataDir: dirs[id], Peers: theirs})
 	}
-	eventually(t, "their cluster has an ID", haveID(nonMembers))
+	eventually(t, "the second cluster has an ID", haveID(nonMembers))
 	if err := errors.Join(ours[3].Abort(), nonMembers[3].Abort()); err != nil {
 		t.Fatal(err)
 	}
 	delete(ours, 3)
-	theirs[3] = peers[3] // their node 3 takes over the address of ours
+	theirs[3] = peers[3] // node 3 of the second cluster takes over the address of node 3 of the first
 	nonMembers[3] = onTCP(t, Config{Node: 3, DataDir: dirs[3], Peers: theirs})
-	eventually(t, "our nodes refuse their node 3", func() bool {
+	eventually(t, "the first cluster refuses node 3 of the second", func() bool {
 		var refused uint64
 		for _, n := range ours {
 			m := n.Status().Transport
@@ -139,7 +140,7 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 	})
 	for _, nodes := range []map[raft.NodeID]*Node{ours, nonMembers} {
 		if got := awaitLeader(t, nodes).Status().Raft.Members.Configuration; got != "1 2 3" {
-			t.Errorf("members %s, want 1 2 3", got)
+			t.Errorf("got the members %s, want 1 2 3", got)
 		}
 	}
 	if a, b := ours[1].ClusterID(), nonMembers[1].ClusterID(); a == b {
@@ -147,7 +148,8 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 	}
 }
 
-// A node that promised to withhold its vote for a lease keeps that promise after a restart without leases.
+// With lease reads, a node promises to withhold its vote for the duration of the lease. It keeps that promise even if
+// it restarts with leases disabled.
 func TestLeasePromiseSurvivesSettingsChange(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Reads: ReadsLease}
 	n := onTCP(t, c)

@@ -23,7 +23,7 @@ import (
 const (
 	smallDiskEnv   = "RAFTMARK_SMALL_DISK"
 	smallDiskBytes = 96 << 20
-	// cannotMount is the exit code of a child that may not mount.
+	// cannotMount is the exit code of a child process that lacks the permission to mount.
 	cannotMount = 77
 )
 
@@ -154,7 +154,7 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	if _, err := onSmallDisk(t, dir, reserve); !errors.Is(err, ErrNoRoom) {
-		t.Fatalf("started with 1/32 of the reserve: %v", err)
+		t.Fatalf("Start with only 1/32 of the disk reserve free: got %v, want ErrNoRoom", err)
 	}
 	release()
 	if n, err = onSmallDisk(t, dir, reserve); err != nil {
@@ -172,9 +172,9 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 	}
 }
 
-// compactionOnSmallDisk: a compaction whose output does not fit is aborted, and the node keeps running. An open view
-// keeps the deleted values, so the output is as large as the state. The node also restarts with the minimum of free
-// space that deletes leave.
+// compactionOnSmallDisk checks that a compaction whose output does not fit is aborted, and that the node keeps running.
+// An open snapshot of the state machine retains the deleted values, so the output is as large as the state. It also
+// checks that the node can restart with the little free space that remains after deletes on a full disk.
 func compactionOnSmallDisk(t *testing.T, dir string) {
 	const reserve = 16 << 20
 	must := func(err error) {
@@ -199,7 +199,7 @@ func compactionOnSmallDisk(t *testing.T, dir string) {
 	_, err = n.Replica().ProposeWait(t.Context(), kv.AppendDel(nil, keys[1:]...))
 	must(err)
 	if err := n.reclaimMachine(t.Context(), m); !errors.Is(err, replica.ErrDiskFull) {
-		t.Fatalf("with an open view: got %v, want ErrDiskFull", err)
+		t.Fatalf("compaction with an open snapshot: got %v, want ErrDiskFull", err)
 	}
 	must(m.Failure().Get())
 	must(view.Close())
@@ -219,7 +219,7 @@ func compactionOnSmallDisk(t *testing.T, dir string) {
 	must(n.Abort())
 }
 
-// failedOnSmallDisk checks that without a reserve, ENOSPC stops the node. All acknowledged writes survive a restart
+// failedOnSmallDisk checks that ENOSPC stops a node that has no disk reserve. All acknowledged writes survive a restart
 // once space is freed.
 func failedOnSmallDisk(t *testing.T, dir string) {
 	n, err := onSmallDisk(t, dir, BytesOff)
@@ -235,7 +235,7 @@ func failedOnSmallDisk(t *testing.T, dir string) {
 			break
 		}
 		if acknowledged++; acknowledged > smallDiskBytes/len(value) {
-			t.Fatalf("%d values of %d bytes fit on a full disk", acknowledged, len(value))
+			t.Fatalf("%d values of %d bytes were acknowledged, which exceeds the size of the disk", acknowledged, len(value))
 		}
 	}
 	select {

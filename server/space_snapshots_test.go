@@ -23,6 +23,7 @@ func spaceConfig(dir string, measure func(string) (storage.Space, error)) Config
 	}
 }
 
+// startWithPorts starts a node with a client port and an admin port, and waits until it is the leader.
 func startWithPorts(t *testing.T, c Config) *Node {
 	t.Helper()
 	c.ClientListener, c.AdminListener, c.Client.RequestTimeout = listen(t), listen(t), waitLimit
@@ -96,12 +97,12 @@ func TestDeletesFreeAFullDisk(t *testing.T) {
 	}
 	c := dial(t, n.ClientAddr())
 	if tables := reclaim(); tables < 2<<20 {
-		t.Fatalf("tables of %d bytes, want 2 MiB", tables)
+		t.Fatalf("got %d bytes of SSTables before the deletes, want at least 2 MiB", tables)
 	}
 	c.sendLines("DEL k0 k1")
 	c.expect(":2")
 	if tables := reclaim(); tables > 1600<<10 {
-		t.Errorf("tables of %d bytes after a request to reclaim, want 1.5 MiB", tables)
+		t.Errorf("got %d bytes of SSTables after the deletes and POST /reclaim, want about 1.5 MiB", tables)
 	}
 
 	f.free.Store(1<<20 - 1)
@@ -138,12 +139,13 @@ func TestReclaimDue(t *testing.T) {
 		{1 << 30, 1, true, true}, {1 << 30, 0, true, false},
 	} {
 		if got := reclaimDue(c.total, c.deleted, c.low); got != c.want {
-			t.Errorf("%+v: got %t", c, got)
+			t.Errorf("reclaimDue for %+v: got %t", c, got)
 		}
 	}
 }
 
-// The follower is left behind while its disk is full. Then it has space for commands, but not for the snapshot.
+// The follower falls behind while its disk is full. It then gets enough free space for log entries, but not for the
+// snapshot.
 func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 	t.Parallel()
 	disks := map[raft.NodeID]*fakeDisk{1: {}, 2: {}, 3: {}}
@@ -156,7 +158,7 @@ func TestFollowerReportsThatASnapshotDoesNotFit(t *testing.T) {
 	leader, follower := leaderOf(nodes)
 	free := &disks[follower.config.Node].free
 	free.Store(1000)
-	eventually(t, "the disk is low", func() bool { return follower.Status().Disk.NoRoom != "" })
+	eventually(t, "the follower reports a full disk", func() bool { return follower.Status().Disk.NoRoom != "" })
 	for i := range 8 {
 		if _, err := leader.Replica().ProposeWait(t.Context(),
 			kv.AppendSet(nil, fmt.Appendf(nil, "k%d", i), make([]byte, 256<<10), 0)); err != nil {

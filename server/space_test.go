@@ -31,7 +31,7 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 	c.sendLines("SET k before")
 	c.expect("+OK")
 	f.free.Store(1000)
-	eventually(t, "all disks are low", func() bool {
+	eventually(t, "all nodes report a full disk", func() bool {
 		for _, n := range nodes {
 			if n.Status().Disk.NoRoom == "" {
 				return false
@@ -48,17 +48,17 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 		c.sendLines("SET k after")
 		line, err := c.r.ReadString('\n')
 		if err != nil || line == "+OK\r\n" {
-			t.Fatalf("got %q, %v", line, err)
+			t.Fatalf("SET on a full disk: got %q, %v, want an error reply", line, err)
 		}
 		return line == "-DISKFULL disk full: 1000 bytes free, reserve 1048576; this attempt was not executed\r\n"
 	})
 	c.sendLines("GET k")
 	c.expect("$6", "before")
 	checkDiskStatus(t, leader)
-	f.free.Store(1<<20 + 100) // within the hysteresis
+	f.free.Store(1<<20 + 100) // above the reserve, but within the hysteresis margin
 	eventually(t, "the free space is measured again", func() bool { return leader.Status().Disk.FreeBytes == 1<<20+100 })
 	if s := leader.Status().Disk; !s.Low {
-		t.Errorf("not low: %+v", s)
+		t.Errorf("got the disk status %+v within the hysteresis margin, want Low", s)
 	}
 	f.free.Store(2 << 20)
 	eventually(t, "writes are accepted again", func() bool {
@@ -73,12 +73,13 @@ func TestFullDiskRefusesWritesAndServesReads(t *testing.T) {
 	})
 }
 
+// checkDiskStatus checks that the status and the metrics report a low disk with 1000 bytes free.
 func checkDiskStatus(t *testing.T, n *Node) {
 	t.Helper()
 	s := n.Status()
 	want := DiskStatus{FreeBytes: 1000, TotalBytes: 10 << 20, ReserveBytes: 1 << 20, Low: true, NoRoom: s.Disk.NoRoom}
 	if s.Disk != want || !strings.Contains(s.Disk.NoRoom, "1000 bytes free") {
-		t.Errorf("/status: got %+v", s.Disk)
+		t.Errorf("/status: got %+v, want a low disk with 1000 bytes free", s.Disk)
 	}
 	response, err := http.Get("http://" + n.AdminAddr() + "/metrics")
 	if err != nil {
@@ -108,7 +109,7 @@ func TestLowDiskStateHasHysteresis(t *testing.T) {
 	}{{1000, false}, {999, true}, {1000, true}, {1249, true}, {1250, false}, {1000, false}, {0, true}, {1 << 63, false}} {
 		r.observe(storage.Space{FreeBytes: step.free}, nil)
 		if s := r.status(); s.Low != step.low {
-			t.Errorf("%d free of a reserve of 1000: low is %v", step.free, s.Low)
+			t.Errorf("%d bytes free with a reserve of 1000: got Low = %v, want the opposite", step.free, s.Low)
 		}
 	}
 	r.observe(storage.Space{FreeBytes: 1}, nil)
@@ -143,11 +144,11 @@ func TestStartFailsWithTooLittleDiskSpace(t *testing.T) {
 	}
 	f.free.Store(1 << 19)
 	if n, err = Start(c); err != nil {
-		t.Fatalf("with half of the reserve: %v", err)
+		t.Fatalf("Start with half of the reserve free: %v", err)
 	}
 	defer func() { _ = n.Abort() }()
 	if s := n.Status().Disk; !s.Low {
-		t.Errorf("half of the reserve is not low: %+v", s)
+		t.Errorf("got the disk status %+v with half of the reserve free, want Low", s)
 	}
 }
 
@@ -182,7 +183,8 @@ func TestDiskConfigIsChecked(t *testing.T) {
 		Cluster: "test", Node: 1, DataDir: "x", Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}},
 	}.WithDefaults()
 	if c.DiskReserve != DefaultDiskReserve || c.Validate() != nil {
-		t.Fatalf("default %v, %v", c.DiskReserve, c.Validate())
+		t.Fatalf("default configuration: got the disk reserve %v and the error %v, want DefaultDiskReserve and no error",
+			c.DiskReserve, c.Validate())
 	}
 	c.DiskReserve, c.LogBytesMax = 1000, -2
 	err := c.Validate()
@@ -214,7 +216,7 @@ func TestLogFitsTheFileSystem(t *testing.T) {
 		var o storage.Options
 		c.fitLog(&o)
 		if o.MemTableBytes>>20 != row.memTableMiB || o.WALPrimeBytes != row.prime {
-			t.Errorf("%d of %d MiB free: got memtables of %d bytes, %d bytes primed; want %d MiB and %d",
+			t.Errorf("%d of %d MiB free: got MemTableBytes %d and WALPrimeBytes %d; want %d MiB and %d",
 				row.freeMiB, row.totalMiB, o.MemTableBytes, o.WALPrimeBytes, row.memTableMiB, row.prime)
 		}
 	}

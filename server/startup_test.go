@@ -22,13 +22,14 @@ type startCase struct {
 	dir, settings, outcome string
 
 	set     func(*Config)
-	members string // as the node reports them; "" if it waits to be added
+	members string // the members that the node reports, or "" if it is waiting to be added
 	leads   bool
 	warning string // the expected warning, or "" for none
 	err     error  // the expected error from Start
 }
 
-// dirFixture is a data directory on which the rows run in order. No row changes the state that the next one finds.
+// dirFixture creates a data directory, and lists the table rows that run on it in order. No row changes the state that
+// the next row starts from.
 type dirFixture struct {
 	make func(t *testing.T, c Config)
 	rows []startCase
@@ -36,6 +37,7 @@ type dirFixture struct {
 
 const ignoredWarning = "configured membership ignored"
 
+// startFixtures returns the rows of the startup table, grouped by the data directory that they need.
 func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 	self := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1]} }
 	all := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]} }
@@ -117,7 +119,7 @@ func afterServing(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config)
 		if led {
 			from, to = other, n
 		}
-		eventually(t, "node 1 has had its role", func() bool {
+		eventually(t, "node 1 has the intended role and a cluster ID", func() bool {
 			if from.isLeader() {
 				_ = from.replica.Transfer(t.Context(), to.config.Node) // retried on failure
 			}
@@ -155,7 +157,7 @@ func writeOlderLog(t *testing.T, c Config, vote raft.NodeID) {
 	}
 }
 
-// The first successful start decides whether a node founds or joins a cluster.
+// The first successful start decides whether a node bootstraps or joins a cluster.
 func TestFailedFirstStartDoesNotFixBootstrapMode(t *testing.T) {
 	taken := listen(t)
 	defer func() { _ = taken.Close() }()
@@ -170,13 +172,13 @@ func TestFailedFirstStartDoesNotFixBootstrapMode(t *testing.T) {
 			first := c
 			fail(&first)
 			if n, err := Start(first); err == nil {
-				t.Fatalf("%s: started; stopping it: %v", name, n.Abort())
+				t.Fatalf("%s: Start succeeded, want an error (Abort returned %v)", name, n.Abort())
 			}
 			c.Join = join
 			n := onTCP(t, c)
 			waits, founders := n.replica.Status().Configuration.IsZero(), n.settingsCheck.now().Founders
 			if waits != join || (founders == 0) != join {
-				t.Errorf("%s, then join %v: waits %v, founders %x", name, join, waits, founders)
+				t.Errorf("%s, then Join=%v: got waiting to be added: %v, initial voters %x", name, join, waits, founders)
 			}
 			if err := n.Abort(); err != nil {
 				t.Fatal(err)
@@ -185,7 +187,7 @@ func TestFailedFirstStartDoesNotFixBootstrapMode(t *testing.T) {
 	}
 }
 
-// TestStartupTable runs every row of the table.
+// TestStartupTable runs every row of the table in docs/reference/startup.md.
 func TestStartupTable(t *testing.T) {
 	t.Parallel()
 	peers := freshPeers(t, 1, 5)
@@ -210,7 +212,7 @@ func (row startCase) run(t *testing.T, c Config) {
 		return
 	}
 	n := onTCP(t, c)
-	eventually(t, fmt.Sprintf("members %q, leads %v", row.members, row.leads), func() bool {
+	eventually(t, fmt.Sprintf("the node reports the members %q and IsLeader = %v", row.members, row.leads), func() bool {
 		s := n.Status()
 		return s.Raft.Members.Configuration == row.members && s.IsLeader() == row.leads
 	})
@@ -218,7 +220,7 @@ func (row startCase) run(t *testing.T, c Config) {
 		t.Error(err)
 	}
 	if strings.Contains(logged.String(), ignoredWarning) != (row.warning != "") {
-		t.Errorf("got the log %q, want %q", logged.String(), row.warning)
+		t.Errorf("got the log %q, want the warning %q", logged.String(), row.warning)
 	}
 }
 

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-// Right after the leader dies, a follower still considers it the leader, but must not name it as such in CLUSTER SLOTS.
-// Soon afterwards, the dead node is no longer offered as a read replica either.
+// Right after the leader dies, a follower still considers it the leader, but must not report it as the leader in
+// CLUSTER SLOTS. Soon afterwards, the dead node is no longer listed as a read replica either.
 func TestTopologyNeverNamesDeadLeader(t *testing.T) {
 	nodes := startCluster(t, 3, fastElections)
 	leader, _ := leaderOf(nodes)
@@ -36,7 +36,7 @@ func TestTopologyNeverNamesDeadLeader(t *testing.T) {
 			}
 			return !strings.Contains(fmt.Sprint(ranges), dead)
 		})
-		eventually(t, "CLUSTER SHARDS and NODES have another leader, and one node failed", func() bool {
+		eventually(t, "CLUSTER SHARDS and CLUSTER NODES report one leader and one failed node", func() bool {
 			shards, text := fmt.Sprint(inline(t, c, "CLUSTER SHARDS")), fmt.Sprint(inline(t, c, "CLUSTER NODES"))
 			return strings.Count(shards, "role master") == 1 && strings.Count(shards, "health failed") == 1 &&
 				strings.Count(text, "master") == 1 && strings.Count(text, "slave,fail") == 1
@@ -44,8 +44,8 @@ func TestTopologyNeverNamesDeadLeader(t *testing.T) {
 	}
 }
 
-// The reply names no leader unless the leader confirms it. Here the confirmation fails because too many are pending,
-// and then because it times out.
+// CLUSTER SLOTS names a leader only after a read has confirmed its leadership. Here the read first fails because too
+// many reads are pending, and then because it times out.
 func TestTopologyNeedsLeaderConfirmation(t *testing.T) {
 	nodes := startCluster(t, 3, func(c *Config) { c.Client.RequestTimeout = 100 * time.Millisecond })
 	leader, follower := leaderOf(nodes)
@@ -76,7 +76,8 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 	}
 	status := follower.Replica().Status()
 	c := dial(t, follower.ClientAddr())
-	// query sends a command with the IPv6 peers installed. It retries, because the node may overwrite its members.
+	// query replaces the node's peer addresses with IPv6 addresses, and sends a command. It retries, because the node may
+	// overwrite the addresses concurrently.
 	query := func(command, want string) (got string) {
 		for range 10 {
 			now := *follower.members.Load()
