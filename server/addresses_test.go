@@ -13,9 +13,9 @@ import (
 )
 
 // joinTCP starts a node that joins an existing cluster over TCP. It is configured with its own addresses only.
-func joinTCP(t *testing.T, id raft.NodeID, dir string, at Peer) *Node {
+func joinTCP(t *testing.T, id raft.NodeID, dir string, addrs Peer) *Node {
 	t.Helper()
-	return onTCP(t, Config{Node: id, DataDir: dir, Join: true, Peers: map[raft.NodeID]Peer{id: at}})
+	return startTCPNode(t, Config{Node: id, DataDir: dir, Join: true, Peers: map[raft.NodeID]Peer{id: addrs}})
 }
 
 func abort(t *testing.T, nodes ...*Node) {
@@ -43,20 +43,20 @@ func awaitAddresses(t *testing.T, nodes map[raft.NodeID]*Node, want map[raft.Nod
 // The first log entries contain addresses that the members no longer use. A new node replays those entries.
 func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
 	t.Parallel()
-	nodes, _ := startTCP(t, 2)
+	nodes, _ := startTCPCluster(t, 2)
 	peers := freshPeers(t, 1, 3)
-	third := peers[3]
+	thirdPeer := peers[3]
 	delete(peers, 3)
-	change(t, nodes, MemberChange{Op: "priority", ID: 1}) // appends a configuration entry with the old addresses
+	changeMembers(t, nodes, MemberChange{Op: "priority", ID: 1}) // appends a configuration entry with the old addresses
 	abort(t, nodes[1], nodes[2])
 	for id, n := range nodes {
-		nodes[id] = onTCP(t, Config{Node: id, DataDir: n.config.DataDir, Peers: peers})
+		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: n.config.DataDir, Peers: peers})
 	}
 	awaitAddresses(t, nodes, peers)
 
-	nodes[3], peers[3] = joinTCP(t, 3, t.TempDir(), third), third
-	change(t, nodes, MemberChange{Op: "add", ID: 3, Peer: Peer{Peer: third.Peer}})
-	change(t, nodes, MemberChange{Op: "promote", ID: 3})
+	nodes[3], peers[3] = joinTCP(t, 3, t.TempDir(), thirdPeer), thirdPeer
+	changeMembers(t, nodes, MemberChange{Op: "add", ID: 3, Peer: Peer{Peer: thirdPeer.Peer}})
+	changeMembers(t, nodes, MemberChange{Op: "promote", ID: 3})
 	awaitAddresses(t, nodes, peers)
 	if got := nodes[3].peerOf(1); got != peers[1] {
 		t.Errorf("address of node 1 as known to node 3: got %v, want %v", got, peers[1])
@@ -66,10 +66,10 @@ func TestNodeJoinsAfterAllMembersMoved(t *testing.T) {
 // Only the moved node gets new settings. It is a learner, so it never initiates a Raft message.
 func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 	t.Parallel()
-	nodes, peers := startTCP(t, 1)
+	nodes, peers := startTCPCluster(t, 1)
 	addrs := freshPeers(t, 2, 3)
 	nodes[2] = joinTCP(t, 2, t.TempDir(), addrs[2])
-	change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: addrs[2]})
+	changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: addrs[2]})
 	eventually(t, "the learner has caught up", func() bool { return nodes[2].Status().Ready && nodes[2].ClusterID() != 0 })
 	abort(t, nodes[2])
 	nodes[2], peers[2] = joinTCP(t, 2, nodes[2].config.DataDir, addrs[3]), addrs[3]
@@ -77,40 +77,41 @@ func TestMemberAnnouncesItsNewAddress(t *testing.T) {
 }
 
 // The log starts with a removed member whose address is not on loopback, so plaintext TCP must not dial it.
-func TestAddressOfARemovedMemberIsHarmless(t *testing.T) {
+func TestNodeStartsWithUndialableAddressOfRemovedMember(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1)}
-	first := c.initialConfiguration()
-	first.Members, first.LastID = append(first.Members, raft.Member{ID: 2, Voter: true, Address: "peer=gone.invalid:1"}), 2
-	now := raft.Configuration{Members: first.Members[:1], LastID: 2}
+	oldConfiguration := c.initialConfiguration()
+	oldConfiguration.Members, oldConfiguration.LastID = append(oldConfiguration.Members,
+		raft.Member{ID: 2, Voter: true, Address: "peer=gone.invalid:1"}), 2
+	newConfiguration := raft.Configuration{Members: oldConfiguration.Members[:1], LastID: 2}
 	log, err := pebble.Open(storage.Options{Dir: c.DataDir, Cluster: "test", Node: 1, Sync: storage.SyncNone})
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, err = log.Load()
-	err = errors.Join(err, log.Compact(raft.Snapshot{Configuration: first}))
+	err = errors.Join(err, log.Compact(raft.Snapshot{Configuration: oldConfiguration}))
 	wait, appendErr := log.Append(&raft.HardState{Term: 1, Commit: 1},
-		[]raft.Span{{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryConfig, Data: now.AppendTo(nil)}}}})
+		[]raft.Span{{Entries: []raft.Entry{{Term: 1, Kind: raft.EntryConfig, Data: newConfiguration.AppendTo(nil)}}}})
 	if err := errors.Join(err, appendErr, wait(), log.Close()); err != nil {
 		t.Fatal(err)
 	}
-	awaitLeader(t, map[raft.NodeID]*Node{1: onTCP(t, c)})
+	awaitLeader(t, map[raft.NodeID]*Node{1: startTCPNode(t, c)})
 }
 
 // The learner has caught up with the leader, but has a wrong address for node 2.
 func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
-	nodes, _ := startTCP(t, 3)
-	more := freshPeers(t, 4, 5)
-	change(t, nodes, MemberChange{Op: "priority", ID: 1, Peer: Peer{Priority: 1}})
+	nodes, _ := startTCPCluster(t, 3)
+	extraPeers := freshPeers(t, 4, 5)
+	changeMembers(t, nodes, MemberChange{Op: "priority", ID: 1, Peer: Peer{Priority: 1}})
 	eventually(t, "node 1 is the leader", func() bool {
 		if leader := awaitLeader(t, nodes); leader != nodes[1] {
 			_ = leader.replica.Transfer(t.Context(), 1) // retried on failure
 		}
 		return nodes[1].Status().IsLeader()
 	})
-	nodes[4] = onTCP(t, Config{
-		Node: 4, DataDir: t.TempDir(), Join: true, Peers: map[raft.NodeID]Peer{4: more[4], 2: more[5]},
+	nodes[4] = startTCPNode(t, Config{
+		Node: 4, DataDir: t.TempDir(), Join: true, Peers: map[raft.NodeID]Peer{4: extraPeers[4], 2: extraPeers[5]},
 	})
-	change(t, nodes, MemberChange{Op: "add", ID: 4, Peer: more[4]})
+	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: extraPeers[4]})
 	promote := MemberChange{Op: "promote", ID: 4}
 	eventually(t, "the promotion is refused with an error that names node 2", func() bool {
 		request := MembersRequest{Changes: []MemberChange{promote}}
@@ -123,13 +124,13 @@ func TestPromotionNeedsConnectionsToTheVoters(t *testing.T) {
 	awaitNotReady(t, nodes[4], "voters [2] in one direction only")
 	abort(t, nodes[2]) // a voter that is down must not block its replacement
 	delete(nodes, 2)
-	if got := change(t, nodes, promote).Configuration; got != "1 2 3 4" {
+	if got := changeMembers(t, nodes, promote).Configuration; got != "1 2 3 4" {
 		t.Errorf("members after the promotion: got %s, want 1 2 3 4", got)
 	}
 }
 
 // Node 2 announces addresses that are valid only on its side of a NAT. They must not replace its addresses in the log.
-func TestWorkingAddressIsKept(t *testing.T) {
+func TestAnnouncedAddressDoesNotReplaceWorkingAddress(t *testing.T) {
 	logged, private := Peer{Peer: "host:1", Client: "host:2"}, Peer{Peer: "172.17.0.2:1", Client: "172.17.0.2:2"}
 	configuration := raft.Configuration{Members: []raft.Member{{ID: 2, Voter: true, Address: logged.Encode()}}}
 	for _, self := range []raft.NodeID{1, 2} {
@@ -149,10 +150,10 @@ func TestWorkingAddressIsKept(t *testing.T) {
 // must not replace the proxy's address.
 func TestAddressSetByOperatorIsKept(t *testing.T) {
 	t.Parallel()
-	nodes, peers := startTCP(t, 1)
+	nodes, peers := startTCPCluster(t, 1)
 	addrs := freshPeers(t, 2, 3)
 	nodes[2] = joinTCP(t, 2, t.TempDir(), addrs[2])
-	change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: Peer{Peer: addrs[2].Peer, Client: "127.0.0.1:1"}})
+	changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: Peer{Peer: addrs[2].Peer, Client: "127.0.0.1:1"}})
 	peers[2] = Peer{Client: "127.0.0.1:1"}.or(addrs[2])
 	awaitAddresses(t, nodes, peers) // the admin address is the one that node 2 announced
 
@@ -163,7 +164,7 @@ func TestAddressSetByOperatorIsKept(t *testing.T) {
 
 	eventually(t, "node 1 has forgotten the former addresses of node 2",
 		func() bool { return nodes[1].settingsCheck.announced()[2].former == nil })
-	change(t, nodes, MemberChange{Op: "address", ID: 2, Peer: Peer{Client: addrs[2].Client}})
+	changeMembers(t, nodes, MemberChange{Op: "address", ID: 2, Peer: Peer{Client: addrs[2].Client}})
 	peers[2] = Peer{Client: addrs[2].Client}.or(addrs[3])
 	awaitAddresses(t, nodes, peers)
 	eventually(t, "both nodes redirect to the new address", func() bool {

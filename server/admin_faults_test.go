@@ -46,15 +46,15 @@ func adminCall(t *testing.T, n *Node, method, path, body string) (status int, te
 		t.Fatalf("%s %s: %v", method, path, err)
 	}
 	defer func() { _ = response.Body.Close() }()
-	answer, err := io.ReadAll(response.Body)
+	reply, err := io.ReadAll(response.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return response.StatusCode, string(answer)
+	return response.StatusCode, string(reply)
 }
 
-// client returns a Redis client that does not retry.
-func client(t *testing.T, n *Node) *redis.Client {
+// newRedisClient returns a Redis client that does not retry.
+func newRedisClient(t *testing.T, n *Node) *redis.Client {
 	t.Helper()
 	c := redis.NewClient(&redis.Options{
 		Addr: n.ClientAddr(), MaxRetries: -1, ReadTimeout: waitLimit, WriteTimeout: waitLimit, DisableIdentity: true,
@@ -63,18 +63,18 @@ func client(t *testing.T, n *Node) *redis.Client {
 	return c
 }
 
-// rulesOf returns the disk fault rules that the admin port reports.
-func rulesOf(t *testing.T, n *Node) []faultfs.RuleState {
+// diskRulesOf returns the disk fault rules that the admin port reports.
+func diskRulesOf(t *testing.T, n *Node) []faultfs.RuleState {
 	t.Helper()
 	status, text := adminCall(t, n, http.MethodGet, "/faults", "")
-	var answer FaultsAnswer
-	if err := json.Unmarshal([]byte(text), &answer); err != nil || status != http.StatusOK || answer.Node != 1 {
+	var reply FaultsAnswer
+	if err := json.Unmarshal([]byte(text), &reply); err != nil || status != http.StatusOK || reply.Node != 1 {
 		t.Fatalf("GET /faults = %d, %s, %v", status, text, err)
 	}
-	return answer.Rules
+	return reply.Rules
 }
 
-func TestNoFaultsUnlessEnabled(t *testing.T) {
+func TestFaultEndpointsRequireEnableFaults(t *testing.T) {
 	n := startSingle(t, nil)
 	for path, method := range map[string]string{"/faults": http.MethodGet, "/faults/disk": http.MethodPost} {
 		status, text := adminCall(t, n, method, path, `{"rules":[{"op":"sync","action":"stall"}]}`)
@@ -90,11 +90,11 @@ func TestNoFaultsUnlessEnabled(t *testing.T) {
 // No write is acknowledged while the disk is stalled. Pending writes complete once the stall is cleared.
 func TestAdminPortInjectsDiskStall(t *testing.T) {
 	n := startSingle(t, withFaults)
-	c := client(t, n)
+	c := newRedisClient(t, n)
 	if err := c.Set(t.Context(), "before", "1", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
-	if rules := rulesOf(t, n); len(rules) != 0 {
+	if rules := diskRulesOf(t, n); len(rules) != 0 {
 		t.Fatalf("got the fault rules %v at startup, want none", rules)
 	}
 	status, text := adminCall(t, n, http.MethodPost, "/faults/disk",
@@ -102,21 +102,21 @@ func TestAdminPortInjectsDiskStall(t *testing.T) {
 	if status != http.StatusOK || !strings.Contains(text, `"action": "stall"`) {
 		t.Fatalf("POST = %d, %s", status, text)
 	}
-	answered := make(chan error, 1)
-	go func() { answered <- c.Set(t.Context(), "during", "2", 0).Err() }()
-	eventually(t, "a sync is stalled", func() bool { r := rulesOf(t, n)[0]; return r.Hits > 0 && r.Waiting > 0 })
+	setResult := make(chan error, 1)
+	go func() { setResult <- c.Set(t.Context(), "during", "2", 0).Err() }()
+	eventually(t, "a sync is stalled", func() bool { r := diskRulesOf(t, n)[0]; return r.Hits > 0 && r.Waiting > 0 })
 	select {
-	case err := <-answered:
+	case err := <-setResult:
 		t.Fatalf("SET returned during the stall: %v", err)
 	case <-time.After(50 * time.Millisecond):
 	}
 	if status, text := adminCall(t, n, http.MethodDelete, "/faults/disk", ""); status != http.StatusOK {
 		t.Fatalf("DELETE = %d, %s", status, text)
 	}
-	if err := <-answered; err != nil {
+	if err := <-setResult; err != nil {
 		t.Errorf("SET after the stall was cleared: %v", err)
 	}
-	if rules := rulesOf(t, n); len(rules) != 0 {
+	if rules := diskRulesOf(t, n); len(rules) != 0 {
 		t.Errorf("got the fault rules %v after DELETE, want none", rules)
 	}
 }
@@ -135,7 +135,7 @@ func TestInvalidFaultRulesAreRejected(t *testing.T) {
 			t.Errorf("POST %s = %d, %s, want 400 with %q", body, status, text, want)
 		}
 	}
-	if rules := rulesOf(t, n); len(rules) != 0 {
+	if rules := diskRulesOf(t, n); len(rules) != 0 {
 		t.Errorf("got the rules %v after invalid requests, want none", rules)
 	}
 }
@@ -145,7 +145,7 @@ func TestStopReleasesInjectedStall(t *testing.T) {
 	if err := n.faults.Add(faultfs.Rule{Op: faultfs.Sync, Action: faultfs.Stall}); err != nil {
 		t.Fatal(err)
 	}
-	c := client(t, n)
+	c := newRedisClient(t, n)
 	go func() { _ = c.Set(t.Context(), "key", "value", 0).Err() }()
 	eventually(t, "a sync is stalled", func() bool { return n.faults.Rules()[0].Waiting > 0 })
 	ctx, cancel := context.WithTimeout(t.Context(), waitLimit)

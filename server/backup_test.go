@@ -68,8 +68,8 @@ func download(t *testing.T, n *Node) string {
 	return path
 }
 
-// restoreTCP restores a backup into a new data directory, and returns the configuration to pass to onTCP.
-func restoreTCP(t *testing.T, id raft.NodeID, peers map[raft.NodeID]Peer, from, token string) Config {
+// restoreTCPConfig restores a backup into a new data directory, and returns the configuration to pass to startTCPNode.
+func restoreTCPConfig(t *testing.T, id raft.NodeID, peers map[raft.NodeID]Peer, from, token string) Config {
 	t.Helper()
 	c := Config{Cluster: "test", Node: id, DataDir: t.TempDir(), Peers: peers, Machine: MachineMem}
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: from, Token: token}); err != nil {
@@ -80,7 +80,7 @@ func restoreTCP(t *testing.T, id raft.NodeID, peers map[raft.NodeID]Peer, from, 
 
 func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 	t.Parallel()
-	old, peers := startTCP(t, 3)
+	old, peers := startTCPCluster(t, 3)
 	var acknowledged [4]atomic.Int64 // for each writer, the number of its last acknowledged key
 	var load sync.WaitGroup
 	ctx, stopLoad := context.WithCancel(t.Context())
@@ -110,13 +110,13 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 
 	nodes := map[raft.NodeID]*Node{}
 	for id := range peers {
-		nodes[id] = onTCP(t, restoreTCP(t, id, peers, file, "first"))
+		nodes[id] = startTCPNode(t, restoreTCPConfig(t, id, peers, file, "first"))
 	}
 	mustSetKey(t, "after", "restore", nodes[1], nodes[2], nodes[3])
 	// A new member can get the restored state from a snapshot only.
 	joining := freshPeers(t, 4, 4)
-	nodes[4] = onTCP(t, Config{Node: 4, DataDir: t.TempDir(), Peers: joining, Join: true})
-	change(t, nodes, MemberChange{Op: "add", ID: 4, Peer: joining[4]})
+	nodes[4] = startTCPNode(t, Config{Node: 4, DataDir: t.TempDir(), Peers: joining, Join: true})
+	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: joining[4]})
 	for id, n := range nodes {
 		keys := keysOf(t, n)
 		for w, last := range before {
@@ -138,7 +138,7 @@ func TestBackupUnderLoadSurvivesTheLossOfAllNodes(t *testing.T) {
 // A node without a quorum may lack acknowledged writes.
 func TestBackupNeedsAQuorum(t *testing.T) {
 	t.Parallel()
-	nodes, _ := startTCP(t, 3)
+	nodes, _ := startTCPCluster(t, 3)
 	mustSetKey(t, "k", "v", nodes[1], nodes[2], nodes[3])
 	keysOf(t, nodes[1])
 	_, _ = nodes[2].Abort(), nodes[3].Abort()
@@ -147,17 +147,17 @@ func TestBackupNeedsAQuorum(t *testing.T) {
 	}
 }
 
-// bulk is a state machine whose snapshot does not fit in the socket buffers.
-type bulk struct{ countMachine }
+// largeSnapshotMachine is a state machine whose snapshot does not fit in the socket buffers.
+type largeSnapshotMachine struct{ countMachine }
 
-func (*bulk) Save() ([]byte, error) { return make([]byte, 24<<20), nil }
+func (*largeSnapshotMachine) Save() ([]byte, error) { return make([]byte, 24<<20), nil }
 
 func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 	t.Parallel()
-	c := oneNode(t.TempDir(), false)
+	c := singleNodeConfig(t.TempDir(), false)
 	c.AdminListener = listen(t)
-	c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &bulk{}) }
-	n := startBackupSource(t, c)
+	c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &largeSnapshotMachine{}) }
+	n := startSingleLeader(t, c)
 	for i := range backupsMax + 1 {
 		r, err := http.Post("http://"+n.AdminAddr()+"/backup", "application/json", strings.NewReader("{}"))
 		if err != nil {
@@ -177,8 +177,8 @@ func TestStalledBackupsBlockNeitherWritesNorShutdown(t *testing.T) {
 	}
 }
 
-// startBackupSource starts a single-node cluster, and waits until the node is the leader.
-func startBackupSource(t *testing.T, c Config) *Node {
+// startSingleLeader starts a single-node cluster, and waits until the node is the leader.
+func startSingleLeader(t *testing.T, c Config) *Node {
 	t.Helper()
 	c.WALPrimeBytes = storage.WALPrimeOff
 	n, err := Start(c)

@@ -19,8 +19,8 @@ func TestByteLimitIsWrittenAsTextInConfigurations(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if again, err := ParseConfig(encoded); err != nil || again.DiskReserve != want {
-			t.Errorf("%q: got %v, %v after a round trip, want %v", text, again.DiskReserve, err, want)
+		if decoded, err := ParseConfig(encoded); err != nil || decoded.DiskReserve != want {
+			t.Errorf("%q: got %v, %v after a round trip, want %v", text, decoded.DiskReserve, err, want)
 		}
 	}
 	for _, text := range []string{"much", "-1", "-1MiB", "1.5B", "9223372036854775807GiB", ""} {

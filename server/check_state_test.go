@@ -28,8 +28,8 @@ func runAndCompact(t *testing.T, c Config) {
 	}
 }
 
-// refusedUnchanged checks that Start fails with an error that contains text, and changes no file below dir.
-func refusedUnchanged(t *testing.T, c Config, dir, text string) {
+// checkStartRefused checks that Start fails with an error that contains text, and changes no file below dir.
+func checkStartRefused(t *testing.T, c Config, dir, text string) {
 	t.Helper()
 	read := func() map[string]string {
 		files := map[string]string{}
@@ -55,15 +55,15 @@ func refusedUnchanged(t *testing.T, c Config, dir, text string) {
 	}
 }
 
-func TestFailedStartKeepsTheState(t *testing.T) {
+func TestFailedStartLeavesStateMachineFilesUnchanged(t *testing.T) {
 	t.Parallel()
-	c := oneNode(t.TempDir(), false)
+	c := singleNodeConfig(t.TempDir(), false)
 	runAndCompact(t, c)
 	dir := storage.MachineDir(c.DataDir)
 	if err := os.Truncate(filepath.Join(dir, "MANIFEST-000001"), 39); err != nil { // keeps only the first record
 		t.Fatal(err)
 	}
-	refusedUnchanged(t, c, dir, "the log is compacted up to")
+	checkStartRefused(t, c, dir, "the log is compacted up to")
 
 	// The log is also ahead of the state machine after a crash during the installation of a snapshot. That case is
 	// accepted.
@@ -80,13 +80,13 @@ func TestFailedStartKeepsTheState(t *testing.T) {
 	}
 }
 
-func TestLogInMemoryRefusesADurableDirectory(t *testing.T) {
+func TestInMemoryLogRefusesDirectoryWithDurableLog(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{StoragePebble, StorageSegments} {
-		c := oneNode(t.TempDir(), false)
+		c := singleNodeConfig(t.TempDir(), false)
 		c.LogStorage = kind
 		runAndCompact(t, c)
 		c.LogStorage = StorageMem
-		refusedUnchanged(t, c, c.DataDir, "--log-storage "+kind)
+		checkStartRefused(t, c, c.DataDir, "--log-storage "+kind)
 	}
 }

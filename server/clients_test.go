@@ -28,14 +28,14 @@ func TestClientLibraries(t *testing.T) {
 			redisID(id), "<id of "+role+">")
 	}
 	datadriven.Walk(t, "testdata/clients", func(t *testing.T, path string) {
-		inline(t, dial(t, addresses["leader"]), "DEL k n {a}n key:__rand_int__ counter:__rand_int__")
+		queryInline(t, dial(t, addresses["leader"]), "DEL k n {a}n key:__rand_int__ counter:__rand_int__")
 		connections := map[string]*conn{}
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			var name, to string
+			var name, targetRole string
 			d.ScanArgs(t, "connection", &name)
-			d.ScanArgs(t, "to", &to)
+			d.ScanArgs(t, "to", &targetRole)
 			if connections[name] == nil {
-				connections[name] = dial(t, addresses[to])
+				connections[name] = dial(t, addresses[targetRole])
 			}
 			return connections[name].replay(d.Input, strings.NewReplacer(names...))
 		})
@@ -64,11 +64,11 @@ func (c *conn) replay(lines string, names *strings.Replacer) string {
 			c.t.Fatalf("after %q: %v", requests, err)
 		}
 		text, _, _ := strings.Cut(fmt.Sprint(reply), "process_id:") // the rest of INFO differs per node
-		text = volatile.ReplaceAllString(names.Replace(text), "$1 ...")
+		text = varyingValues.ReplaceAllString(names.Replace(text), "$1 ...")
 		fmt.Fprintf(&out, "%.600s\n", strings.NewReplacer("\r\n", "|", "\n", "|").Replace(text))
 	}
 	return out.String()
 }
 
-// volatile matches the values that differ between runs.
-var volatile = regexp.MustCompile(`(\bid|replication-offset|_epoch:) ?\d+`)
+// varyingValues matches the values that differ between runs.
+var varyingValues = regexp.MustCompile(`(\bid|replication-offset|_epoch:) ?\d+`)

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/server/resp"
 )
 
-func TestBatchedCommandsHaveTheirOwnReplies(t *testing.T) {
+func TestBatchedCommandsGetIndividualReplies(t *testing.T) {
 	n := startCluster(t, 1, func(c *Config) { c.LogStorage = StoragePebble })[1]
 	c, large := dial(t, n.ClientAddr()), strings.Repeat("v", 100_000)
 	c.sendArray("SET", "large", large)

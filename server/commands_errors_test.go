@@ -27,11 +27,11 @@ func TestErrorCodesAreSafeForClientRetries(t *testing.T) {
 	n := &Node{config: Config{Node: 1, Peers: map[raft.NodeID]Peer{1: {}, 2: {Client: "h:1"}}}}
 	n.members.Store(&members{configuration: n.config.initialMembers(), peers: n.config.Peers})
 	s := newCommands(n)
-	definite := []error{
+	notExecutedErrors := []error{
 		replica.ErrBusy, replica.ErrDiskFull, replica.ErrTooLarge, replica.ErrUnconfirmed, replica.ErrNotLeader{},
 		replica.ErrNotLeader{Leader: 2}, raft.ErrClosed, raft.ErrTransferring,
 	}
-	for _, err := range definite {
+	for _, err := range notExecutedErrors {
 		text := s.refusal(err, nil)
 		code, _, _ := strings.Cut(text, " ")
 		if code == "UNKNOWN" || code != "MOVED" && !strings.HasSuffix(text, notExecuted) {
@@ -96,14 +96,14 @@ func TestUnknownOutcomeIsReportedBeforeClientRetries(t *testing.T) {
 	if sent := leader.commands.served.Load() - before; sent != 1 {
 		t.Errorf("the command was sent %d times, want once", sent)
 	}
-	const jedis = 2 * time.Second // the shortest default timeout of the client libraries
-	if timeout := leader.config.Client.RequestTimeout; timeout >= jedis || time.Since(begin) < timeout {
+	const jedisTimeout = 2 * time.Second // the shortest default timeout of the client libraries
+	if timeout := leader.config.Client.RequestTimeout; timeout >= jedisTimeout || time.Since(begin) < timeout {
 		t.Errorf("got the reply after %v, want it after the request timeout %v, which must be below %v", time.Since(begin),
-			timeout, jedis)
+			timeout, jedisTimeout)
 	}
-	once := redis.NewClient(&redis.Options{Addr: leader.ClientAddr(), MaxRetries: -1})
-	defer func() { _ = once.Close() }()
-	if err := once.Get(ctx, "n").Err(); err == nil || strings.HasPrefix(err.Error(), "UNKNOWN ") {
+	noRetryClient := redis.NewClient(&redis.Options{Addr: leader.ClientAddr(), MaxRetries: -1})
+	defer func() { _ = noRetryClient.Close() }()
+	if err := noRetryClient.Get(ctx, "n").Err(); err == nil || strings.HasPrefix(err.Error(), "UNKNOWN ") {
 		t.Errorf("GET without a majority: got %v, want a retryable error", err)
 	}
 }

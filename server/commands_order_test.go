@@ -121,12 +121,12 @@ func TestReadsPrecedeWriteAfterRejectedWrite(t *testing.T) {
 
 // If there is no memory for the reply to a read that went through the log, the read is executed again on a newer state.
 // The next read in the pipeline bypasses the log, and must not return a state older than that one.
-func TestPlainReadFollowsReexecutedRead(t *testing.T) {
+func TestReadIsNotOlderThanPrecedingReexecutedRead(t *testing.T) {
 	leader := startLeader(t, nil)
 	c, other := dial(t, leader.ClientAddr()), dial(t, leader.ClientAddr())
 	c.sendLines("SET data " + strings.Repeat("o", 10_000))
 	c.expect("+OK")
-	do := "SESSION DO " + c.openSession()
+	sessionPrefix := "SESSION DO " + c.openSession()
 	leader.commands.limited.LimitReplies(func() int { return 0 })
 	reexecute := make(chan struct{})
 	var calls atomic.Int32
@@ -136,7 +136,7 @@ func TestPlainReadFollowsReexecutedRead(t *testing.T) {
 		}
 	}}
 	release := blockApply(t, leader)
-	c.sendAndCommit(leader, 1, do+" 1 0 GET data", "EXISTS flag", do+" 2 0 EXISTS other")
+	c.sendAndCommit(leader, 1, sessionPrefix+" 1 0 GET data", "EXISTS flag", sessionPrefix+" 2 0 EXISTS other")
 	other.sendAndCommit(leader, 2, "SET flag 1", "SET data new")
 	release()
 	other.expect("+OK", "+OK")

@@ -70,7 +70,7 @@ func TestRepliesAboveTheLimitsAreServed(t *testing.T) {
 
 // Apply omits a reply for which there is no memory. The client must then get an error, and never a value that a later
 // command of the pipeline wrote.
-func TestOmittedReplies(t *testing.T) {
+func TestOmittedReplyBecomesError(t *testing.T) {
 	value := strings.Repeat("v", 10_000)
 	leader, _ := leaderOf(startCluster(t, 3, func(c *Config) { c.Reads = ReadsLog }))
 	c := dial(t, leader.ClientAddr())
@@ -139,7 +139,7 @@ func TestReadOnlyPipelineIsRepeatedInOrder(t *testing.T) {
 }
 
 // The reply to SET ... GET cannot be omitted, so its size is reserved before the command is proposed.
-func TestOldValueIsReserved(t *testing.T) {
+func TestSetGetReservesMemoryForOldValue(t *testing.T) {
 	value := strings.Repeat("v", 500_000)
 	leader, _ := leaderOf(startCluster(t, 3, nil))
 	c := dial(t, leader.ClientAddr())
@@ -163,7 +163,7 @@ func TestOldValueIsReserved(t *testing.T) {
 	}
 }
 
-func TestDescriptionsFitTheirBound(t *testing.T) {
+func TestCommandDescriptionsFitSizeLimit(t *testing.T) {
 	s := newCommands(&Node{})
 	for _, row := range s.rows {
 		name := [][]byte{[]byte(row.name)}

@@ -10,9 +10,9 @@ import (
 	"testing"
 )
 
-// redisRows is the COMMAND INFO output of Redis 7.0.15: arity, flags, first key, last key, step and key flags. Redis
-// has no CAS or SESSION command.
-var redisRows = map[string]string{
+// redisCommandInfo is the COMMAND INFO output of Redis 7.0.15: arity, flags, first key, last key, step and key flags.
+// Redis has no CAS or SESSION command.
+var redisCommandInfo = map[string]string{
 	"get":             "2 [readonly fast] 1 1 1 [RO access]",
 	"set":             "-3 [write denyoom] 1 1 1 [RW access update variable_flags]",
 	"incr":            "2 [write denyoom fast] 1 1 1 [RW access update]",
@@ -47,9 +47,9 @@ func TestCommandTableMatchesRedis(t *testing.T) {
 	nodes := startCluster(t, 1, nil)
 	c := dial(t, nodes[1].ClientAddr())
 	for _, hello := range []string{"HELLO 2", "HELLO 3"} {
-		inline(t, c, hello)
-		for name, want := range redisRows {
-			row := inline(t, c, "COMMAND INFO "+strings.ToUpper(name)).([]any)[0].([]any)
+		queryInline(t, c, hello)
+		for name, want := range redisCommandInfo {
+			row := queryInline(t, c, "COMMAND INFO "+strings.ToUpper(name)).([]any)[0].([]any)
 			keyFlags := []any{}
 			if specs := row[8].([]any); len(specs) > 0 {
 				keyFlags = specs[0].([]any)[1].([]any)
@@ -62,11 +62,11 @@ func TestCommandTableMatchesRedis(t *testing.T) {
 }
 
 // COMMAND lists exactly the commands that the node serves.
-func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
+func TestCommandListsTheServedCommands(t *testing.T) {
 	nodes := startCluster(t, 1, nil)
 	c := dial(t, nodes[1].ClientAddr())
-	all := inline(t, c, "COMMAND").([]any)
-	if count := inline(t, c, "COMMAND COUNT"); count != len(all) || len(all) == 0 {
+	all := queryInline(t, c, "COMMAND").([]any)
+	if count := queryInline(t, c, "COMMAND COUNT"); count != len(all) || len(all) == 0 {
 		t.Errorf("COMMAND COUNT: got %v, want %d", count, len(all))
 	}
 	for _, info := range all {
@@ -75,11 +75,11 @@ func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
 			continue
 		}
 		want := fmt.Sprintf("-ERR wrong number of arguments for '%v' command", row[0])
-		if got := inline(t, c, row[0].(string)+strings.Repeat(" x", 9*min(1, max(0, row[1].(int))))); got != want {
+		if got := queryInline(t, c, row[0].(string)+strings.Repeat(" x", 9*min(1, max(0, row[1].(int))))); got != want {
 			t.Errorf("got %v, want %s", got, want)
 		}
 	}
-	names := inline(t, c, "COMMAND LIST").([]any)
+	names := queryInline(t, c, "COMMAND LIST").([]any)
 	if !slices.Contains(names, any("cluster|slots")) || !slices.Contains(names, any("get")) {
 		t.Errorf("COMMAND LIST: got %v", names)
 	}
@@ -97,15 +97,15 @@ func TestCommandsAreDispatchedByTheirTable(t *testing.T) {
 		"COMMAND GETKEYS NOSUCH a":                 "-ERR Invalid command specified",
 		"COMMAND DOCS nosuch echo":                 "[echo [summary Returns the argument group connection]]",
 	} {
-		if got := fmt.Sprint(inline(t, c, command)); got != want {
+		if got := fmt.Sprint(queryInline(t, c, command)); got != want {
 			t.Errorf("%s: got %s, want %s", command, got, want)
 		}
 	}
 }
 
-// inline sends an inline command, and returns its reply as an int, nil, a list or a string. An error reply is a string
-// that starts with "-".
-func inline(t *testing.T, c *conn, command string) any {
+// queryInline sends an inline command, and returns its reply as an int, nil, a list or a string. An error reply is a
+// string that starts with "-".
+func queryInline(t *testing.T, c *conn, command string) any {
 	t.Helper()
 	c.sendLines(command)
 	reply, err := readReply(c.r)

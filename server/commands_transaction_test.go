@@ -10,8 +10,8 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// wire encodes commands as RESP arrays, as client libraries do.
-func wire(commands ...string) string {
+// encodeCommands encodes commands as RESP arrays, as client libraries do.
+func encodeCommands(commands ...string) string {
 	var b strings.Builder
 	for _, command := range commands {
 		args := strings.Fields(command)
@@ -57,7 +57,7 @@ func TestTransactionsExecuteNothing(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			client := dial(t, address)
-			client.send(wire(c.commands...) + wire("EXISTS from to", "SET after 1", "DEL after"))
+			client.send(encodeCommands(c.commands...) + encodeCommands("EXISTS from to", "SET after 1", "DEL after"))
 			client.expect(append(c.want, ":0", "+OK", ":1")...)
 		})
 	}
@@ -86,10 +86,10 @@ func TestGoRedisTransactionIsAborted(t *testing.T) {
 func TestHundredThousandKeysAreRefused(t *testing.T) {
 	client := dial(t, startInMemory(t))
 	keys := strings.Repeat(" key:1", 100_000)
-	client.send(wire("SET key:1 v"))
+	client.send(encodeCommands("SET key:1 v"))
 	client.expect("+OK")
 	for i, name := range []string{"DEL", "EXISTS", "MGET", "SESSION DO 1 1 1 DEL"} {
-		client.send(wire(name+keys, "EXISTS key:1", "INCR count"))
+		client.send(encodeCommands(name+keys, "EXISTS key:1", "INCR count"))
 		n := len(strings.Fields(name)) + 100_000
 		client.expect(fmt.Sprintf("-ERR request too large: %d arguments, at most %d; this attempt was not executed", n,
 			DefaultKeysMax+sessionArgs+8), ":1", fmt.Sprintf(":%d", i+1))

@@ -11,15 +11,15 @@ import (
 // reaches no component would have no effect.
 func TestSettingsReachComponentOptions(t *testing.T) {
 	c := validConfig("d").WithDefaults()
-	own := []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"} // the node enforces these itself
+	enforcedByNode := []string{"KeyBytesMax", "ValueBytesMax", "KeysMax"} // the node enforces these itself
 	setDistinctValues(&c.Raft, 1000)
 	setDistinctValues(&c.Client, 2000)
 	o := c.replicaOptions()
-	wantPassed(t, c.Raft, []string{"AwaitLeaderSync"}, o.Core, o)
+	checkPassedToComponents(t, c.Raft, []string{"AwaitLeaderSync"}, o.Core, o)
 	if o.Core.ApplyUnsynced || !validConfig("d").WithDefaults().replicaOptions().Core.ApplyUnsynced {
 		t.Error("ApplyUnsynced must be the opposite of AwaitLeaderSync")
 	}
-	wantPassed(t, c.Client, own, c.respOptions())
+	checkPassedToComponents(t, c.Client, enforcedByNode, c.respOptions())
 
 	c.DeadPeerTimeout, c.Congestion, c.AppendStreams, c.HeartbeatDatagrams = time.Second, "bbr", 3, true
 	c.Insecure, c.TickInterval, c.DiskStallMax, c.LogBytesMax, c.TraceOneIn = true, time.Minute, 5, 6, 7
@@ -44,8 +44,8 @@ func TestRoundTripMaxFollowsElectionTimeout(t *testing.T) {
 }
 
 // setDistinctValues numbers the integer fields of a struct, starting at first, and sets the boolean ones to true.
-func setDistinctValues(of any, first int64) {
-	for i, v := 0, reflect.ValueOf(of).Elem(); i < v.NumField(); i++ {
+func setDistinctValues(structPtr any, first int64) {
+	for i, v := 0, reflect.ValueOf(structPtr).Elem(); i < v.NumField(); i++ {
 		if f := v.Field(i); f.Kind() == reflect.Bool {
 			f.SetBool(true)
 		} else {
@@ -54,9 +54,9 @@ func setDistinctValues(of any, first int64) {
 	}
 }
 
-// wantPassed checks that each field of from has the same value in one of parts. The fields that the node enforces
-// itself must not appear in any of parts.
-func wantPassed(t *testing.T, from any, own []string, parts ...any) {
+// checkPassedToComponents checks that each field of from has the same value in one of parts. The fields that the node
+// enforces itself must not appear in any of parts.
+func checkPassedToComponents(t *testing.T, from any, enforcedByNode []string, parts ...any) {
 	t.Helper()
 	v := reflect.ValueOf(from)
 	for i := range v.NumField() {
@@ -66,7 +66,7 @@ func wantPassed(t *testing.T, from any, own []string, parts ...any) {
 			return got.IsValid() && got.CanConvert(v.Field(i).Type()) &&
 				got.Convert(v.Field(i).Type()).Interface() == v.Field(i).Interface()
 		})
-		if passed == slices.Contains(own, name) {
+		if passed == slices.Contains(enforcedByNode, name) {
 			t.Errorf("setting %s reaches a component: got %t, want %t", name, passed, !passed)
 		}
 	}

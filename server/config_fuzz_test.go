@@ -12,8 +12,8 @@ func FuzzConfig(f *testing.F) {
 	f.Add([]byte("node: 18446744073709551615\nlog_bytes_max: 4GiB\ndisk_reserve: off\nraft: {message_entries_max: 9}\n"))
 	f.Add([]byte("a: &a [*a]\n"))
 	f.Add([]byte("? {}\n: - !!binary =\n"))
-	if own, err := (Config{Cluster: "c", Node: 1, DataDir: "/d"}).WithDefaults().Encode(); err == nil {
-		f.Add(own)
+	if defaults, err := (Config{Cluster: "c", Node: 1, DataDir: "/d"}).WithDefaults().Encode(); err == nil {
+		f.Add(defaults)
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
 		c, err := ParseConfig(text)
@@ -25,12 +25,12 @@ func FuzzConfig(f *testing.F) {
 		if err != nil {
 			t.Fatalf("%+v cannot be encoded: %v", c, err)
 		}
-		again, err := ParseConfig(encoded)
+		decoded, err := ParseConfig(encoded)
 		if err != nil && len(encoded) > 3 { // "{}"
 			t.Fatalf("cannot parse the encoded configuration %q: %v", encoded, err)
 		}
-		if err == nil && !reflect.DeepEqual(again, c) {
-			t.Errorf("round trip changed %+v to %+v; encoded as\n%s", c, again, encoded)
+		if err == nil && !reflect.DeepEqual(decoded, c) {
+			t.Errorf("round trip changed %+v to %+v; encoded as\n%s", c, decoded, encoded)
 		}
 	})
 }

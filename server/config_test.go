@@ -119,7 +119,7 @@ func TestPeerListenerReplacesPeerAddress(t *testing.T) {
 }
 
 // Limits that pass validation must not fail later, when the client port is opened after the storage.
-func TestValidClientLimitsAreServed(t *testing.T) {
+func TestMaximumClientLimitsAreAcceptedByClientPort(t *testing.T) {
 	c := validConfig("d")
 	c.Client.KeysMax, c.Client.KeyBytesMax, c.Client.ValueBytesMax = keysLimit, keyBytesLimit, valueBytesLimit
 	c = c.WithDefaults()
@@ -160,9 +160,9 @@ func TestConfigRoundTrips(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var back Config
-	if err := json.Unmarshal(asJSON, &back); err != nil || !reflect.DeepEqual(back, want) {
-		t.Errorf("JSON: got %+v, %v, want %+v", back, err, want)
+	var decoded Config
+	if err := json.Unmarshal(asJSON, &decoded); err != nil || !reflect.DeepEqual(decoded, want) {
+		t.Errorf("JSON: got %+v, %v, want %+v", decoded, err, want)
 	}
 }
 
@@ -224,7 +224,7 @@ func TestDurationsAreRoundedToTicks(t *testing.T) {
 }
 
 // Followers use the election timeout rounded to ticks, so the rounded value bounds the lease.
-func TestLeaseIsBoundByTicks(t *testing.T) {
+func TestLeaseIsLimitedByRoundedElectionTimeout(t *testing.T) {
 	for _, c := range []struct {
 		electionMin, lease time.Duration
 		ok                 bool
@@ -260,7 +260,7 @@ func TestStartRefusesDirectoryOfAnotherCluster(t *testing.T) {
 	}
 }
 
-func TestSnake(t *testing.T) {
+func TestSnakeCaseConversion(t *testing.T) {
 	for in, want := range map[string]string{
 		"SyncP99": "sync_p99", "MessagesIn": "messages_in", "EntriesAWriteP50": "entries_a_write_p50",
 		"DialsFailed": "dials_failed", "PID": "pid", "HTTPPort": "http_port",

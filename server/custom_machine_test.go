@@ -28,8 +28,9 @@ func (c *countMachine) Load(saved []byte) error {
 	return err
 }
 
-// oneNode returns the configuration of a single-node cluster. If custom is set, its state machine is a countMachine.
-func oneNode(dir string, custom bool) Config {
+// singleNodeConfig returns the configuration of a single-node cluster. If custom is set, its state machine is a
+// countMachine.
+func singleNodeConfig(dir string, custom bool) Config {
 	c := Config{
 		Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: "127.0.0.1:0"}}, WALPrimeBytes: storage.WALPrimeOff,
 	}
@@ -43,7 +44,7 @@ func TestCustomStateMachineSurvivesRestart(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	for run := range 3 {
-		c := oneNode(dir, true)
+		c := singleNodeConfig(dir, true)
 		c.AdminListener = listen(t)
 		n, err := Start(c)
 		if err != nil {
@@ -76,7 +77,7 @@ func TestCustomStateMachineSurvivesRestart(t *testing.T) {
 func TestStartRefusesAnotherKindOfStateMachine(t *testing.T) {
 	for _, custom := range []bool{true, false} {
 		dir := t.TempDir()
-		n, err := Start(oneNode(dir, custom))
+		n, err := Start(singleNodeConfig(dir, custom))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -87,7 +88,7 @@ func TestStartRefusesAnotherKindOfStateMachine(t *testing.T) {
 		if custom {
 			want = "belongs to a node with a program's own state machine"
 		}
-		if _, err := Start(oneNode(dir, !custom)); !IsConfig(err) || !strings.Contains(err.Error(), want) {
+		if _, err := Start(singleNodeConfig(dir, !custom)); !IsConfig(err) || !strings.Contains(err.Error(), want) {
 			t.Errorf("switch of the state machine (custom first: %v): got %v, want %q", custom, err, want)
 		}
 	}
@@ -95,9 +96,9 @@ func TestStartRefusesAnotherKindOfStateMachine(t *testing.T) {
 
 // If a newer version saved the state, Start fails before it writes anything, so the newer version can still use the
 // directory.
-func TestNewerCustomStateIsRefusedUnchanged(t *testing.T) {
+func TestStartRefusesNewerCustomStateWithoutWriting(t *testing.T) {
 	dir := t.TempDir()
-	n, err := Start(oneNode(dir, true))
+	n, err := Start(singleNodeConfig(dir, true))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,7 +110,7 @@ func TestNewerCustomStateIsRefusedUnchanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Start(oneNode(dir, true)); !errors.Is(err, storage.ErrFormat) {
+	if _, err := Start(singleNodeConfig(dir, true)); !errors.Is(err, storage.ErrFormat) {
 		t.Errorf("got %v, want %v", err, storage.ErrFormat)
 	}
 	if after, err := os.ReadFile(incarnations); err != nil || !bytes.Equal(after, before) {
@@ -123,7 +124,7 @@ func TestStartReportsOpenMachineFailure(t *testing.T) {
 		err  error
 		want string
 	}{{broken, "open state machine: broken"}, {nil, "Config.OpenMachine returned nil"}} {
-		config := oneNode(t.TempDir(), true)
+		config := singleNodeConfig(t.TempDir(), true)
 		config.OpenMachine = func(string) (replica.Machine, error) { return nil, c.err }
 		if _, err := Start(config); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want %q", err, c.want)
@@ -132,7 +133,7 @@ func TestStartReportsOpenMachineFailure(t *testing.T) {
 }
 
 func TestCustomStateMachineRejectsConflictingSettings(t *testing.T) {
-	c := oneNode("data", true)
+	c := singleNodeConfig("data", true)
 	c.Machine, c.LogStorage, c.ClientListen = MachineMem, StorageMem, "127.0.0.1:7001"
 	err := c.WithDefaults().Validate()
 	for _, want := range []string{
@@ -154,7 +155,7 @@ func TestCustomStateMachineReceivesSnapshot(t *testing.T) {
 	}
 	states := map[raft.NodeID]*countMachine{}
 	start := func(id raft.NodeID) *replica.Replica {
-		c := oneNode(t.TempDir(), true)
+		c := singleNodeConfig(t.TempDir(), true)
 		c.Node, c.Peers, c.PeerListener, c.Raft.SnapshotKeepEntries = id, peers, listeners[id], replica.SnapshotKeepNone
 		c.Raft.TailBytesMax = 1 << 10 // otherwise the leader would send the entries from memory
 		c.OpenMachine = func(dir string) (replica.Machine, error) {

@@ -122,7 +122,7 @@ func TestDataDirWatchAbandonsAHungCheck(t *testing.T) {
 	}
 }
 
-func TestDataDirOfALogInMemoryIsNotWatched(t *testing.T) {
+func TestDataDirIsNotWatchedWithInMemoryLog(t *testing.T) {
 	n := startCluster(t, 1, nil)[1]
 	if err := errors.Join(os.RemoveAll(n.config.DataDir), n.dataDir.check()); err != nil {
 		t.Error(err)

@@ -34,9 +34,9 @@ func (o *hangingOutput) Write(p []byte) (int, error) {
 // startWithFaults starts a node over TCP with fault injection enabled, and sends its log messages to output.
 func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
 	t.Helper()
-	own := c.Peers[c.Node]
+	addrs := c.Peers[c.Node]
 	c.Cluster, c.Sync, c.WALPrimeBytes, c.EnableFaults = "test", storage.SyncNone, storage.WALPrimeOff, true
-	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
+	c.PeerListen, c.ClientListen, c.AdminListen = addrs.Peer, addrs.Client, addrs.Admin
 	c.ElectionMin, c.Client.RequestTimeout = time.Second, waitLimit // no request times out
 	c.Logger = slog.New(slog.NewTextHandler(output, nil))
 	n, err := Start(c)
@@ -47,15 +47,15 @@ func startWithFaults(t *testing.T, c Config, output *hangingOutput) *Node {
 	return n
 }
 
-// stallClients records the operations of several clients for the linearizability check.
-type stallClients struct {
+// historyRecorder records the operations of several clients for the linearizability check.
+type historyRecorder struct {
 	began time.Time
 	mu    sync.Mutex
 	ops   []check.Op
 }
 
 // do sends a SET, or a GET if value is empty, and reports whether it succeeded.
-func (s *stallClients) do(c *redis.Client, key, value string) bool {
+func (s *historyRecorder) do(c *redis.Client, key, value string) bool {
 	op := check.Op{Kind: loadgen.Set, Key: key, Value: value, Sent: time.Since(s.began), Outcome: loadgen.OK}
 	var err error
 	if value == "" {
@@ -74,22 +74,22 @@ func (s *stallClients) do(c *redis.Client, key, value string) bool {
 	return op.Outcome == loadgen.OK
 }
 
-// untilServedElsewhere sends requests for key, first to the given node, and to the next node after each error. It
+// runUntilFailover sends requests for key, first to the given node, and to the next node after each error. It
 // returns once a node other than the first one has served a request.
-func (s *stallClients) untilServedElsewhere(t *testing.T, nodes map[raft.NodeID]*Node, from raft.NodeID, key string) {
+func (s *historyRecorder) runUntilFailover(t *testing.T, nodes map[raft.NodeID]*Node, first raft.NodeID, key string) {
 	pace, clients := time.NewTicker(2*time.Millisecond), map[raft.NodeID]*redis.Client{}
 	defer pace.Stop()
 	for id, n := range nodes {
-		clients[id] = client(t, n)
+		clients[id] = newRedisClient(t, n)
 	}
-	for at, i, end := from, 0, time.Now().Add(waitLimit); time.Now().Before(end); i++ {
+	for current, i, end := first, 0, time.Now().Add(waitLimit); time.Now().Before(end); i++ {
 		value := ""
 		if key != "cold" && i%2 == 1 {
 			value = fmt.Sprintf("%d-%d", time.Since(s.began), i)
 		}
-		if !s.do(clients[at], key, value) {
-			at = at%3 + 1
-		} else if at != from {
+		if !s.do(clients[current], key, value) {
+			current = current%3 + 1
+		} else if current != first {
 			return
 		}
 		<-pace.C
@@ -112,12 +112,15 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			peers, nodes := freshPeers(t, 1, 3), map[raft.NodeID]*Node{}
-			outputs, clients := make([]hangingOutput, 4), &stallClients{began: time.Now()}
+			outputs, clients := make([]hangingOutput, 4), &historyRecorder{began: time.Now()}
 			for id := range peers {
 				c := Config{Node: id, DataDir: t.TempDir(), Peers: peers, Machine: test.machine}
 				nodes[id] = startWithFaults(t, c, &outputs[id])
 			}
-			eventually(t, "a key is set", func() bool { return clients.do(client(t, awaitLeader(t, nodes)), "cold", "1") })
+			eventually(t, "a key is set", func() bool {
+				return clients.do(newRedisClient(t, awaitLeader(t, nodes)), "cold",
+					"1")
+			})
 			if test.rule.Op == faultfs.Read {
 				restartWithColdCaches(t, nodes, outputs)
 			}
@@ -132,15 +135,15 @@ func TestHungLeaderDiskDoesNotBlockClients(t *testing.T) {
 			hung := time.Now()
 			var running sync.WaitGroup
 			for _, key := range []string{"cold", "a", "a", "b"} {
-				running.Go(func() { clients.untilServedElsewhere(t, nodes, leader.config.Node, key) })
+				running.Go(func() { clients.runUntilFailover(t, nodes, leader.config.Node, key) })
 			}
 			if test.snapshot {
 				go func() { _ = leader.replica.Compact(t.Context()) }()
 			}
 			running.Wait()
-			took, bound := time.Since(hung), time.Duration(leader.config.DiskStallMax)+2*leader.config.ElectionMax
-			if t.Logf("all clients were served by another node after %v", took); took > bound {
-				t.Errorf("the clients took too long to reach another node, want at most %v", bound)
+			took, limit := time.Since(hung), time.Duration(leader.config.DiskStallMax)+2*leader.config.ElectionMax
+			if t.Logf("all clients were served by another node after %v", took); took > limit {
+				t.Errorf("the clients took too long to reach another node, want at most %v", limit)
 			}
 			if status, text := fetch(t, leader, "/readyz"); status == http.StatusOK ||
 				!strings.Contains(text, "its disk is hung") || !strings.Contains(text, test.rule.Path) {

@@ -8,7 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-func TestPlaintextOutsideOfLoopback(t *testing.T) {
+func TestNonLoopbackPlaintextRequiresInsecure(t *testing.T) {
 	base := func(transport string, insecure bool) Config {
 		c := Config{
 			Node: 1, DataDir: t.TempDir(), Transport: transport, Insecure: insecure, TLSDir: "tls",
@@ -17,24 +17,25 @@ func TestPlaintextOutsideOfLoopback(t *testing.T) {
 		}
 		return c.WithDefaults()
 	}
-	everywhere := func(c Config) Config {
+	onAllInterfaces := func(c Config) Config {
 		c.ClientListen, c.AdminListen = "0.0.0.0:7001", "0.0.0.0:7201"
 		return c
 	}
-	faulty := everywhere(base(TransportTLS, true))
-	faulty.EnableFaults = true
+	withFaultInjection := onAllInterfaces(base(TransportTLS, true))
+	withFaultInjection.EnableFaults = true
 	for name, test := range map[string]struct {
 		config  Config
 		errs    []string
 		exposed []string
 	}{
-		"tcp":             {base(TransportTCP, false), []string{`peer_listen: "0.0.0.0:7101", want a loopback`}, nil},
-		"tcp, insecure":   {base(TransportTCP, true), nil, []string{"peer port 0.0.0.0:7101", "node 2 at 192.0.2.2:7101"}},
-		"tls":             {base(TransportTLS, false), nil, nil},
-		"quic":            {base(TransportQUIC, false), nil, nil},
-		"tls, all":        {everywhere(base(TransportTLS, false)), []string{"client_listen: ", "admin_listen: "}, nil},
-		"tls, insecure":   {everywhere(base(TransportTLS, true)), nil, []string{"client port 0.0.0.0:7001", "admin port"}},
-		"fault injection": {faulty, []string{"admin_listen: "}, nil},
+		"tcp":           {base(TransportTCP, false), []string{`peer_listen: "0.0.0.0:7101", want a loopback`}, nil},
+		"tcp, insecure": {base(TransportTCP, true), nil, []string{"peer port 0.0.0.0:7101", "node 2 at 192.0.2.2:7101"}},
+		"tls":           {base(TransportTLS, false), nil, nil},
+		"quic":          {base(TransportQUIC, false), nil, nil},
+		"tls, all":      {onAllInterfaces(base(TransportTLS, false)), []string{"client_listen: ", "admin_listen: "}, nil},
+		"tls, insecure": {onAllInterfaces(base(TransportTLS, true)), nil,
+			[]string{"client port 0.0.0.0:7001", "admin port"}},
+		"fault injection": {withFaultInjection, []string{"admin_listen: "}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			text := ""

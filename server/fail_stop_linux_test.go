@@ -16,15 +16,15 @@ func TestEventFileWriteErrorStopsTheNode(t *testing.T) {
 	if err := os.Symlink("/dev/full", filepath.Join(dir, EventsFile)); err != nil {
 		t.Fatal(err)
 	}
-	network := listen(t)
+	listener := listen(t)
 	n, err := Start(Config{
-		Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: network.Addr().String()}}, PeerListen: "127.0.0.1:0",
+		Node: 1, DataDir: dir, Peers: map[raft.NodeID]Peer{1: {Peer: listener.Addr().String()}}, PeerListen: "127.0.0.1:0",
 		WALPrimeBytes: race.WALPrimeBytesSmall,
 	})
-	_ = network.Close()
+	_ = listener.Close()
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = n.Abort() })
-	wantStorageFailure(t, n, PartEvents, syscall.ENOSPC)
+	awaitStorageFailure(t, n, PartEvents, syscall.ENOSPC)
 }

@@ -21,16 +21,17 @@ import (
 	"github.com/raftmark/raftmark/storage/snapshot"
 )
 
-// mustAdd adds disk fault rules to a node.
-func mustAdd(t *testing.T, n *Node, rules ...faultfs.Rule) {
+// addDiskFaults adds disk fault rules to a node.
+func addDiskFaults(t *testing.T, n *Node, rules ...faultfs.Rule) {
 	t.Helper()
 	if err := n.faults.Add(rules...); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// wantStorageFailure waits for the node to stop, and checks that the cause is the storage error want in the given part.
-func wantStorageFailure(t *testing.T, n *Node, part string, want error) {
+// awaitStorageFailure waits for the node to stop, and checks that the cause is the storage error want in the given
+// part.
+func awaitStorageFailure(t *testing.T, n *Node, part string, want error) {
 	t.Helper()
 	select {
 	case <-n.Done():
@@ -64,9 +65,11 @@ func eventsOf(t *testing.T, dir string, kind replica.EventKind) (found []EventRe
 	}
 }
 
-func set(t *testing.T, n *Node) error { return client(t, n).Set(t.Context(), "key", "value", 0).Err() }
+func setTestKey(t *testing.T, n *Node) error {
+	return newRedisClient(t, n).Set(t.Context(), "key", "value", 0).Err()
+}
 
-func compact(t *testing.T, n *Node) error {
+func requestSnapshot(t *testing.T, n *Node) error {
 	status, text := adminCall(t, n, http.MethodPost, "/snapshot", "{}")
 	if status != http.StatusOK {
 		return errors.New(text)
@@ -84,19 +87,20 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 		})
 	}
 	for what, c := range map[string]struct {
-		rule faultfs.Rule
-		do   func(*testing.T, *Node) error // triggers the error
-		part string
-		want error
+		rule    faultfs.Rule
+		trigger func(*testing.T, *Node) error
+		part    string
+		want    error
 	}{
 		"log sync": {
-			faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Error}, set, PartLog, syscall.EIO,
+			faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Error}, setTestKey, PartLog, syscall.EIO,
 		},
 		"short log write": {
-			faultfs.Rule{Op: faultfs.Write, Path: "log/", Action: faultfs.Short}, set, PartLog, syscall.ENOSPC,
+			faultfs.Rule{Op: faultfs.Write, Path: "log/", Action: faultfs.Short}, setTestKey, PartLog, syscall.ENOSPC,
 		},
 		"state machine write": {
-			faultfs.Rule{Op: faultfs.Write, Path: "kv/", Action: faultfs.Error, Error: faultfs.ENOSPC}, compact, PartMachine,
+			faultfs.Rule{Op: faultfs.Write, Path: "kv/", Action: faultfs.Error, Error: faultfs.ENOSPC}, requestSnapshot,
+			PartMachine,
 			syscall.ENOSPC,
 		},
 		"snapshot write": {
@@ -111,15 +115,15 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 				withFaults(c)
 				c.Logger = slog.New(slog.NewTextHandler(&log, nil))
 			})
-			if err := set(t, n); err != nil {
+			if err := setTestKey(t, n); err != nil {
 				t.Fatal(err)
 			}
 			c.rule.Count = 1 // fail only once: a retry would succeed, and the second rule would count it
-			mustAdd(t, n, c.rule, faultfs.Rule{Op: c.rule.Op, Path: c.rule.Path, Action: faultfs.Delay, Delay: 1})
-			if err := c.do(t, n); err == nil {
+			addDiskFaults(t, n, c.rule, faultfs.Rule{Op: c.rule.Op, Path: c.rule.Path, Action: faultfs.Delay, Delay: 1})
+			if err := c.trigger(t, n); err == nil {
 				t.Error("the operation succeeded despite the disk error")
 			}
-			wantStorageFailure(t, n, c.part, c.want)
+			awaitStorageFailure(t, n, c.part, c.want)
 			if rules := n.faults.Rules(); rules[0].Hits != 1 || rules[1].Matched != 0 {
 				t.Errorf("got %d errors and %d retries, want one error and no retry",
 					rules[0].Hits, rules[1].Matched)
@@ -139,11 +143,11 @@ func TestFirstDiskErrorStopsTheNode(t *testing.T) {
 // The WATERMARK file is synced in the background, so no client waits for the failing sync.
 func TestBackgroundDiskErrorStopsTheNode(t *testing.T) {
 	n := startSingle(t, withFaults)
-	mustAdd(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "WATERMARK", Action: faultfs.Error})
-	if err := set(t, n); err != nil {
+	addDiskFaults(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "WATERMARK", Action: faultfs.Error})
+	if err := setTestKey(t, n); err != nil {
 		t.Logf("set: %v", err) // may or may not fail
 	}
-	wantStorageFailure(t, n, PartLog, syscall.EIO)
+	awaitStorageFailure(t, n, PartLog, syscall.EIO)
 }
 
 // A hung disk operation does not prevent a failed node from stopping. Until it stops, the node reports itself
@@ -151,17 +155,17 @@ func TestBackgroundDiskErrorStopsTheNode(t *testing.T) {
 func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 	t.Parallel()
 	n := startSingle(t, withFaults)
-	if err := set(t, n); err != nil {
+	if err := setTestKey(t, n); err != nil {
 		t.Fatal(err)
 	}
 	if status, text := adminCall(t, n, http.MethodGet, "/healthz", ""); status != http.StatusOK {
 		t.Errorf("/healthz of a healthy node = %d, %s", status, text)
 	}
-	mustAdd(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
-	go func() { _ = client(t, n).Set(t.Context(), "key", "never acknowledged", 0).Err() }()
+	addDiskFaults(t, n, faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Stall})
+	go func() { _ = newRedisClient(t, n).Set(t.Context(), "key", "never acknowledged", 0).Err() }()
 	eventually(t, "a sync hangs", func() bool { return n.faults.Rules()[0].Waiting > 0 })
 	began := time.Now()
-	mustAdd(t, n, faultfs.Rule{Op: faultfs.Write, Path: "kv/", Action: faultfs.Error})
+	addDiskFaults(t, n, faultfs.Rule{Op: faultfs.Write, Path: "kv/", Action: faultfs.Error})
 	go func() {
 		_, _ = http.Post("http://"+n.AdminAddr()+"/snapshot", "application/json", strings.NewReader("{}"))
 	}()
@@ -180,14 +184,14 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 			t.Errorf("/metrics lacks %s", want)
 		}
 	}
-	wantStorageFailure(t, n, PartMachine, syscall.EIO)
+	awaitStorageFailure(t, n, PartMachine, syscall.EIO)
 	if took := time.Since(began); took < failGrace/2 {
 		t.Errorf("the node stopped after %v, too early to have waited for the hung sync", took)
 	}
-	again := make(chan struct{})
-	go func() { n.shutDown(t.Context(), func() {}); close(again) }()
+	shutDownReturned := make(chan struct{})
+	go func() { n.shutDown(t.Context(), func() {}); close(shutDownReturned) }()
 	select {
-	case <-again:
+	case <-shutDownReturned:
 	case <-time.After(time.Minute):
 		t.Error("shutDown of a failed node blocks on the hung disk")
 	}
@@ -206,10 +210,10 @@ func TestFailedNodeStopsDespiteHungDisk(t *testing.T) {
 }
 
 func TestConfiguredDiskFaultFailsStart(t *testing.T) {
-	network := listen(t)
-	defer func() { _ = network.Close() }()
+	listener := listen(t)
+	defer func() { _ = listener.Close() }()
 	c := Config{
-		Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: {Peer: network.Addr().String()}},
+		Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: {Peer: listener.Addr().String()}},
 		PeerListen: "127.0.0.1:0", EnableFaults: true,
 		DiskFaults: []faultfs.Rule{{Op: faultfs.Sync, Path: "kv/", Action: faultfs.Error}},
 	}

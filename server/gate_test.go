@@ -15,8 +15,8 @@ import (
 	"github.com/raftmark/raftmark/transport"
 )
 
-// claimedDir returns a locked data directory of node 1, in the state that openGate expects.
-func claimedDir(t *testing.T) string {
+// lockedDataDir returns a locked data directory of node 1, in the state that openGate expects.
+func lockedDataDir(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	claim, err := storage.NewClaim(storage.Options{Dir: dir, Cluster: "test", Node: 1})
@@ -43,17 +43,17 @@ func TestPeersFileWriteErrorStopsTheNode(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(obstacle, "full"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	by := transport.Greeting{Node: 1, Disk: 9, Incarnation: 1, Nonce: 5}
-	if err := n.gate.admitHandshake(by); err == nil {
+	handshake := transport.Greeting{Node: 1, Disk: 9, Incarnation: 1, Nonce: 5}
+	if err := n.gate.admitHandshake(handshake); err == nil {
 		t.Error("the peer was admitted although it could not be recorded")
 	}
 	if err := os.RemoveAll(obstacle); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.gate.admitHandshake(by); err == nil {
+	if err := n.gate.admitHandshake(handshake); err == nil {
 		t.Error("the failed write was retried")
 	}
-	wantStorageFailure(t, n, PartPeers, syscall.ENOTEMPTY)
+	awaitStorageFailure(t, n, PartPeers, syscall.ENOTEMPTY)
 	if list := n.gate.list(); len(list) > 0 {
 		t.Errorf("got the refused peers %+v, want none", list)
 	}
@@ -80,14 +80,14 @@ func TestStartFailsWithoutPeersFile(t *testing.T) {
 	}
 }
 
-// stalledRecord is a store of peer incarnations whose disk writes block until resume is closed.
-type stalledRecord struct {
+// stalledPeerStore is a store of peer incarnations whose disk writes block until resume is closed.
+type stalledPeerStore struct {
 	record
 
 	entered, resume chan struct{}
 }
 
-func (r stalledRecord) Admit(node raft.NodeID, incarnation storage.Life, member bool) error {
+func (r stalledPeerStore) Admit(node raft.NodeID, incarnation storage.Life, member bool) error {
 	if member {
 		r.entered <- struct{}{}
 		<-r.resume
@@ -97,7 +97,7 @@ func (r stalledRecord) Admit(node raft.NodeID, incarnation storage.Life, member 
 
 // The gate checks the identity of connecting peers. It must respond while a write to the PEERS file hangs, because
 // /status and /metrics query it.
-func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
+func TestGateRespondsWhilePeersFileWriteHangs(t *testing.T) {
 	members := func(ids ...raft.NodeID) (c raft.Configuration) {
 		for _, id := range ids {
 			c.Members = append(c.Members, raft.Member{ID: id, Voter: true})
@@ -105,13 +105,14 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 		return c
 	}
 	incarnation := storage.Life{Disk: 3, Incarnation: 1, Nonce: 4}
-	for name, do := range map[string]func(*gate) error{
+	for name, operation := range map[string]func(*gate) error{
 		"handshake of a member":       func(g *gate) error { return g.admit(2, incarnation) },
 		"non-member becomes a member": func(g *gate) error { return g.follow(members(1, 2, 3)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			g, err := openGate(Config{
-				Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}}, Logger: slog.New(slog.DiscardHandler),
+				Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}},
+				Logger: slog.New(slog.DiscardHandler),
 			})
 			if err != nil {
 				t.Fatal(err)
@@ -119,19 +120,19 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 			if err := g.admit(3, incarnation); err != nil {
 				t.Fatal(err)
 			}
-			stalled := stalledRecord{record: g.incarnations, entered: make(chan struct{}), resume: make(chan struct{})}
+			stalled := stalledPeerStore{record: g.incarnations, entered: make(chan struct{}), resume: make(chan struct{})}
 			g.incarnations = stalled
 			done := make(chan error, 1)
-			go func() { done <- do(g) }()
+			go func() { done <- operation(g) }()
 			<-stalled.entered
-			answered := make(chan struct{})
+			responded := make(chan struct{})
 			go func() {
 				_ = g.list()
 				_ = g.admit(4, incarnation) // a non-member, which is not written to disk
-				close(answered)
+				close(responded)
 			}()
 			select {
-			case <-answered:
+			case <-responded:
 			case <-time.After(waitLimit):
 				t.Error("the gate is blocked by the hung write")
 			}
@@ -145,12 +146,13 @@ func TestGateAnswersWhileItsDiskHangs(t *testing.T) {
 
 // If a node becomes a member while the gate is admitting it as a non-member, the gate records it in the PEERS file.
 func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
-	c := Config{Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}}, Logger: slog.New(slog.DiscardHandler)}
+	c := Config{Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}},
+		Logger: slog.New(slog.DiscardHandler)}
 	g, err := openGate(c)
 	if err != nil {
 		t.Fatal(err)
 	}
-	joins := joiningRecord{record: g.incarnations, join: func() {
+	joins := joiningPeerStore{record: g.incarnations, join: func() {
 		if err := g.follow(raft.Configuration{Members: []raft.Member{{ID: 1}, {ID: 3}}}); err != nil {
 			t.Error(err)
 		}
@@ -167,14 +169,14 @@ func TestGateRecordsNodeThatJoinsDuringAdmission(t *testing.T) {
 	}
 }
 
-// joiningRecord is a store of peer incarnations that calls join right after it has admitted a non-member.
-type joiningRecord struct {
+// joiningPeerStore is a store of peer incarnations that calls join right after it has admitted a non-member.
+type joiningPeerStore struct {
 	record
 
 	join func()
 }
 
-func (r joiningRecord) Admit(node raft.NodeID, incarnation storage.Life, member bool) error {
+func (r joiningPeerStore) Admit(node raft.NodeID, incarnation storage.Life, member bool) error {
 	err := r.record.Admit(node, incarnation, member)
 	if !member {
 		r.join()
@@ -187,7 +189,7 @@ func (r joiningRecord) Admit(node raft.NodeID, incarnation storage.Life, member 
 // must not record that process in place of the real member, which connects later.
 func TestGateDoesNotRecordProposedHandshake(t *testing.T) {
 	c := Config{
-		Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}, 3: {}}, Logger: slog.New(slog.DiscardHandler),
+		Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 3: {}}, Logger: slog.New(slog.DiscardHandler),
 	}
 	g, err := openGate(c)
 	if err != nil {

@@ -27,12 +27,12 @@ import (
 // These tests cover the threats in docs/explanation/security.md that need complete nodes, and measure the effect on
 // clients. A short version runs by default, and the full version with RAFTMARK_HOSTILE=long.
 
-// pick returns its first argument in the short version of the tests, and its second in the full version.
-func pick[T any](sample, all T) T {
+// shortOrFull returns its first argument in the short version of the tests, and its second in the full version.
+func shortOrFull[T any](short, full T) T {
 	if transporttest.HostileLong() {
-		return all
+		return full
 	}
-	return sample
+	return short
 }
 
 // loadedCluster is a cluster under light client load. The test owns its certificate authority.
@@ -47,47 +47,47 @@ type loadedCluster struct {
 	load      *writeLoad
 }
 
-// startLoaded starts a three-node cluster and its load, and measures the latency before the attack.
-func startLoaded(t *testing.T, name string) *loadedCluster {
+// startLoadedCluster starts a three-node cluster and its load, and measures the latency before the attack.
+func startLoadedCluster(t *testing.T, name string) *loadedCluster {
 	t.Helper()
-	b := &loadedCluster{t: t, transport: name, nodes: map[raft.NodeID]*Node{}, peers: freshPeers(t, 1, 3)}
+	cluster := &loadedCluster{t: t, transport: name, nodes: map[raft.NodeID]*Node{}, peers: freshPeers(t, 1, 3)}
 	var err error
-	if b.authority, err = identity.NewAuthority("test"); err != nil {
+	if cluster.authority, err = identity.NewAuthority("test"); err != nil {
 		t.Fatal(err)
 	}
-	for id := range b.peers {
+	for id := range cluster.peers {
 		dir := t.TempDir()
-		if err := b.identity(id).WriteFiles(dir); err != nil {
+		if err := cluster.identity(id).WriteFiles(dir); err != nil {
 			t.Fatal(err)
 		}
-		b.nodes[id] = onTCP(t, Config{
-			Node: id, DataDir: t.TempDir(), Peers: b.peers, Transport: name, TLSDir: dir, LogStorage: StorageMem,
+		cluster.nodes[id] = startTCPNode(t, Config{
+			Node: id, DataDir: t.TempDir(), Peers: cluster.peers, Transport: name, TLSDir: dir, LogStorage: StorageMem,
 		})
 	}
-	b.leader = awaitLeader(t, b.nodes)
-	b.load = startLoad(t, b.leader.ClientAddr(), 4, 1)
-	b.load.await(pick(200, 5000))
-	b.term = b.leader.Status().Raft.Term
-	b.load.nextPhase()
-	return b
+	cluster.leader = awaitLeader(t, cluster.nodes)
+	cluster.load = startLoad(t, cluster.leader.ClientAddr(), 4, 1)
+	cluster.load.await(shortOrFull(200, 5000))
+	cluster.term = cluster.leader.Status().Raft.Term
+	cluster.load.nextPhase()
+	return cluster
 }
 
-func (b *loadedCluster) identity(id raft.NodeID) *identity.Identity {
-	b.t.Helper()
-	issued, err := b.authority.Issue(id)
+func (cluster *loadedCluster) identity(id raft.NodeID) *identity.Identity {
+	cluster.t.Helper()
+	issued, err := cluster.authority.Issue(id)
 	if err != nil {
-		b.t.Fatal(err)
+		cluster.t.Fatal(err)
 	}
 	return issued
 }
 
 // describe returns the status of each node, one per line.
-func (b *loadedCluster) describe() string {
+func (cluster *loadedCluster) describe() string {
 	var lines []string
-	for _, id := range slices.Sorted(maps.Keys(b.nodes)) {
-		line, err := json.Marshal(b.nodes[id].Status())
+	for _, id := range slices.Sorted(maps.Keys(cluster.nodes)) {
+		line, err := json.Marshal(cluster.nodes[id].Status())
 		if err != nil {
-			b.t.Error(err)
+			cluster.t.Error(err)
 		}
 		lines = append(lines, string(line))
 	}
@@ -95,18 +95,19 @@ func (b *loadedCluster) describe() string {
 }
 
 // checkStable stops the load, checks that the leader and term are unchanged, and adds a row to the results table.
-func (b *loadedCluster) checkStable(party, bound, measured string) {
-	b.t.Helper()
-	b.load.await(pick(50, 500))
-	b.load.end()
-	for id, n := range b.nodes {
+func (cluster *loadedCluster) checkStable(attack, expected, measured string) {
+	cluster.t.Helper()
+	cluster.load.await(shortOrFull(50, 500))
+	cluster.load.end()
+	for id, n := range cluster.nodes {
 		s := n.Status()
-		if s.Raft.Term != b.term || s.IsLeader() != (n == b.leader) {
-			b.t.Errorf("node %d: term %d, leader %v; want term %d and the same leader", id, s.Raft.Term, s.IsLeader(), b.term)
+		if s.Raft.Term != cluster.term || s.IsLeader() != (n == cluster.leader) {
+			cluster.t.Errorf("node %d: term %d, leader %v; want term %d and the same leader", id, s.Raft.Term, s.IsLeader(),
+				cluster.term)
 		}
 	}
-	before, during := b.load.latencies()
-	transporttest.WriteRow(b.t, party, b.transport, bound, measured,
+	before, during := cluster.load.latencies()
+	transporttest.WriteRow(cluster.t, attack, cluster.transport, expected, measured,
 		fmt.Sprintf("commit p99 %v, before %v", during, before))
 }
 
@@ -188,8 +189,8 @@ func (p *writeLoad) client(address, key string, pipeline int) {
 	}
 }
 
-func (p *writeLoad) await(answers int) {
-	until := p.acked.Load() + int64(answers)
+func (p *writeLoad) await(replies int) {
+	until := p.acked.Load() + int64(replies)
 	for end := time.Now().Add(2 * waitLimit); p.acked.Load() < until && time.Now().Before(end); {
 		time.Sleep(time.Millisecond)
 	}
@@ -229,43 +230,43 @@ func (p *writeLoad) latencies() (before, during time.Duration) {
 }
 
 // outsider returns a transport for a non-member that has a valid cluster certificate.
-func (b *loadedCluster) outsider(id raft.NodeID) replica.Transport {
-	b.t.Helper()
+func (cluster *loadedCluster) outsider(id raft.NodeID) replica.Transport {
+	cluster.t.Helper()
 	o := transport.Options{
-		Self: id, Cluster: "test", Identity: b.identity(id), Disk: 1, Nonce: 1, Peers: map[raft.NodeID]string{},
+		Self: id, Cluster: "test", Identity: cluster.identity(id), Disk: 1, Nonce: 1, Peers: map[raft.NodeID]string{},
 		BackoffMin: time.Millisecond, BackoffMax: time.Millisecond,
 	}
-	for id, peer := range b.peers {
+	for id, peer := range cluster.peers {
 		o.Peers[id] = peer.Peer
 	}
 	var t replica.Transport
 	var err error
-	if b.transport == TransportQUIC {
+	if cluster.transport == TransportQUIC {
 		t, err = quic.New(o)
 	} else {
 		t, err = tcp.New(o)
 	}
 	if err != nil {
-		b.t.Fatal(err)
+		cluster.t.Fatal(err)
 	}
-	b.t.Cleanup(func() { _ = t.Close() })
+	cluster.t.Cleanup(func() { _ = t.Close() })
 	if err := t.Start(func(raft.Message) {}, func(raft.NodeID, bool) {}); err != nil {
-		b.t.Fatal(err)
+		cluster.t.Fatal(err)
 	}
 	return t
 }
 
-// overEncrypted runs test as a subtest for each encrypted transport.
-func overEncrypted(t *testing.T, test func(t *testing.T, name string)) {
+// forEachEncryptedTransport runs test as a subtest for each encrypted transport.
+func forEachEncryptedTransport(t *testing.T, test func(t *testing.T, name string)) {
 	for _, name := range []string{TransportTLS, TransportQUIC} {
 		t.Run(name, func(t *testing.T) { test(t, name) })
 	}
 }
 
 // refusals returns the number of handshakes that the nodes have refused for the given reason.
-func (b *loadedCluster) refusals(reason transport.Refusal) uint64 {
+func (cluster *loadedCluster) refusals(reason transport.Refusal) uint64 {
 	total := uint64(0)
-	for _, n := range b.nodes {
+	for _, n := range cluster.nodes {
 		if m := n.Status().Transport; m != nil {
 			total += m.Refusals[reason.String()]
 		}
@@ -275,13 +276,13 @@ func (b *loadedCluster) refusals(reason transport.Refusal) uint64 {
 
 // A non-member with a valid cluster certificate campaigns in the maximum term.
 func TestHostileVotesFromNonMember(t *testing.T) {
-	overEncrypted(t, func(t *testing.T, name string) {
-		b := startLoaded(t, name)
+	forEachEncryptedTransport(t, func(t *testing.T, name string) {
+		cluster := startLoadedCluster(t, name)
 		const outsider raft.NodeID = 9
-		from := b.outsider(outsider)
-		sent, rounds := 0, pick(300, 20_000)
+		from := cluster.outsider(outsider)
+		sent, rounds := 0, shortOrFull(300, 20_000)
 		for range rounds {
-			for to := range b.peers {
+			for to := range cluster.peers {
 				for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote, raft.MsgHeartbeat, raft.MsgAppend} {
 					m := raft.Message{Kind: kind, From: outsider, To: to, Term: 1<<64 - 1}
 					m.Last = raft.EntryID{Term: m.Term, Index: 1 << 60}
@@ -293,7 +294,7 @@ func TestHostileVotesFromNonMember(t *testing.T) {
 			time.Sleep(100 * time.Microsecond)
 		}
 		received := func() (n uint64) {
-			for _, node := range b.nodes {
+			for _, node := range cluster.nodes {
 				n = max(n, node.Status().Transport.Lanes[transport.LaneControl].MessagesReceived)
 			}
 			return n
@@ -301,62 +302,63 @@ func TestHostileVotesFromNonMember(t *testing.T) {
 		if received() == 0 {
 			t.Error("no node received a control message")
 		}
-		b.checkStable("votes of an outsider, term 2^64-1", "terms and leader unchanged", fmt.Sprintf("%d messages", sent))
+		cluster.checkStable("votes of an outsider, term 2^64-1", "terms and leader unchanged",
+			fmt.Sprintf("%d messages", sent))
 	})
 }
 
 // A removed member keeps campaigning. The members refuse its handshakes.
 func TestHostileRemovedMember(t *testing.T) {
-	overEncrypted(t, func(t *testing.T, name string) {
-		b := startLoaded(t, name)
+	forEachEncryptedTransport(t, func(t *testing.T, name string) {
+		cluster := startLoadedCluster(t, name)
 		var removed raft.NodeID
-		for id, n := range b.nodes {
-			if n != b.leader {
+		for id, n := range cluster.nodes {
+			if n != cluster.leader {
 				removed = id
 			}
 		}
-		gone := b.nodes[removed]
-		change(t, b.nodes, MemberChange{Op: "remove", ID: removed})
+		gone := cluster.nodes[removed]
+		changeMembers(t, cluster.nodes, MemberChange{Op: "remove", ID: removed})
 		if err := gone.Abort(); err != nil {
 			t.Fatal(err)
 		}
-		delete(b.nodes, removed)
-		var programs []replica.Transport
-		for range pick(2, 8) {
-			programs = append(programs, b.outsider(removed))
+		delete(cluster.nodes, removed)
+		var senders []replica.Transport
+		for range shortOrFull(2, 8) {
+			senders = append(senders, cluster.outsider(removed))
 		}
-		begin, before := time.Now(), b.refusals(transport.RefusedRemoved)
+		begin, before := time.Now(), cluster.refusals(transport.RefusedRemoved)
 		done := func() bool { // connecting can be slow on a busy host
-			return b.refusals(transport.RefusedRemoved) > before || time.Since(begin) > 10*time.Second
+			return cluster.refusals(transport.RefusedRemoved) > before || time.Since(begin) > 10*time.Second
 		}
-		for rounds := 0; rounds < pick(200, 10_000) || !done(); rounds++ {
-			for _, p := range programs {
-				for to := range b.peers {
+		for rounds := 0; rounds < shortOrFull(200, 10_000) || !done(); rounds++ {
+			for _, p := range senders {
+				for to := range cluster.peers {
 					p.Send(raft.Message{Kind: raft.MsgVote, From: removed, To: to, Term: 1 << 40})
 				}
 			}
 			time.Sleep(time.Millisecond)
 		}
-		refused := b.refusals(transport.RefusedRemoved) - before
+		refused := cluster.refusals(transport.RefusedRemoved) - before
 		if refused == 0 {
 			t.Error("no node refused the removed member")
 		}
-		b.checkStable("removed member floods votes", "refused, `removed`; terms and leader unchanged",
+		cluster.checkStable("removed member floods votes", "refused, `removed`; terms and leader unchanged",
 			fmt.Sprintf("%d refused in %v", refused, time.Since(begin).Round(100*time.Millisecond)))
 	})
 }
 
 // Unauthenticated peers connect to the leader's peer port and send nothing.
 func TestHostileIdleConnections(t *testing.T) {
-	b := startLoaded(t, TransportTLS)
+	cluster := startLoadedCluster(t, TransportTLS)
 	var open []net.Conn
 	defer func() {
 		for _, c := range open {
 			_ = c.Close()
 		}
 	}()
-	total, failed := pick(300, 10_000), 0
-	target := b.peers[b.leader.Status().Node].Peer
+	total, failed := shortOrFull(300, 10_000), 0
+	target := cluster.peers[cluster.leader.Status().Node].Peer
 	for i := range total {
 		dialer := net.Dialer{Timeout: waitLimit}
 		if runtime.GOOS == "linux" { // spread the connections over many loopback source addresses
@@ -372,51 +374,51 @@ func TestHostileIdleConnections(t *testing.T) {
 			open = open[1:]
 		}
 	}
-	m := b.leader.Status().Transport
+	m := cluster.leader.Status().Transport
 	if m.GreetingsMost > 64 {
 		t.Errorf("got %d concurrent handshakes, want at most 64", m.GreetingsMost)
 	}
-	b.checkStable("idle connections at the leader", "at most 64 handshakes; leader unchanged",
+	cluster.checkStable("idle connections at the leader", "at most 64 handshakes; leader unchanged",
 		fmt.Sprintf("%d opened, at most %d handshakes", total-failed, m.GreetingsMost))
 }
 
 // Clients offer ten times the load that the cluster can commit.
 func TestHostileClients(t *testing.T) {
-	b := startLoaded(t, TransportTLS)
-	b.load.end()
-	address := b.leader.ClientAddr()
-	usual := startLoad(t, address, 16, 1)
-	usual.await(100)
-	peak := usual.rate(pick(time.Second/2, 5*time.Second))
-	usual.end()
+	cluster := startLoadedCluster(t, TransportTLS)
+	cluster.load.end()
+	address := cluster.leader.ClientAddr()
+	normalLoad := startLoad(t, address, 16, 1)
+	normalLoad.await(100)
+	peak := normalLoad.rate(shortOrFull(time.Second/2, 5*time.Second))
+	normalLoad.end()
 
 	flood := startLoad(t, address, 160, 16)
 	flood.await(100)
-	goodput := flood.rate(pick(time.Second/2, time.Minute))
+	goodput := flood.rate(shortOrFull(time.Second/2, time.Minute))
 	flood.end()
 
 	// The short version measures briefly, while other packages' tests run. It therefore checks only that the cluster
 	// serves clients during and after the overload. The full version also checks the rates.
 	begin := time.Now()
 	after, recovered := startLoad(t, address, 16, 1), 0.0
-	for minimum := pick(0.1, 0.9); recovered < minimum*peak && time.Since(begin) < 2*waitLimit; {
+	for minimum := shortOrFull(0.1, 0.9); recovered < minimum*peak && time.Since(begin) < 2*waitLimit; {
 		recovered = after.rate(100 * time.Millisecond)
 	}
 	took := time.Since(begin)
 	after.end()
 	measured := fmt.Sprintf("peak %.0f/s, goodput %.0f/s (%.0f %%), %d errors, recovered in %v",
 		peak, goodput, 100*goodput/peak, flood.errorReplies.Load(), took.Round(100*time.Millisecond))
-	if minimum := pick(0.1, 0.8); goodput < minimum*peak {
+	if minimum := shortOrFull(0.1, 0.8); goodput < minimum*peak {
 		t.Errorf("%s: want a goodput of at least %.0f %% of the peak", measured, 100*minimum)
 	}
-	if maximum := pick(waitLimit, 5*time.Second); took > maximum {
-		t.Errorf("%s: want a recovery within %v\n%s", measured, maximum, b.describe())
+	if maximum := shortOrFull(waitLimit, 5*time.Second); took > maximum {
+		t.Errorf("%s: want a recovery within %v\n%s", measured, maximum, cluster.describe())
 	}
-	before := b.load.times[0]
-	b.load = startLoad(t, address, 4, 1)
-	b.load.nextPhase()
-	b.load.mu.Lock()
-	b.load.times[0] = before // the latencies from before the overload
-	b.load.mu.Unlock()
-	b.checkStable("clients offer ten times the capacity", "goodput at least 80 %, recovery in 5 s", measured)
+	before := cluster.load.times[0]
+	cluster.load = startLoad(t, address, 4, 1)
+	cluster.load.nextPhase()
+	cluster.load.mu.Lock()
+	cluster.load.times[0] = before // the latencies from before the overload
+	cluster.load.mu.Unlock()
+	cluster.checkStable("clients offer ten times the capacity", "goodput at least 80 %, recovery in 5 s", measured)
 }

@@ -12,10 +12,12 @@ import (
 // cluster is complete, they leave quarantine without a restart.
 func TestNewClusterRecoversFromLeftoverNode(t *testing.T) {
 	t.Parallel()
-	old, peers := startTCP(t, 3)
+	old, peers := startTCPCluster(t, 3)
 	awaitIncarnation(t, old, 1, 1)
 	awaitIncarnation(t, old, 2, 1)
-	start := func(id raft.NodeID) *Node { return onTCP(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers}) }
+	start := func(id raft.NodeID) *Node {
+		return startTCPNode(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers})
+	}
 	nodes := map[raft.NodeID]*Node{}
 	for _, id := range []raft.NodeID{1, 2} {
 		if err := old[id].Abort(); err != nil {

@@ -10,24 +10,24 @@ import (
 	linkfaults "github.com/raftmark/raftmark/transport/faults"
 )
 
-// overTCP selects the TCP transport, which supports link faults, and enables fault injection.
-func overTCP(c *Config) {
+// withTCPAndFaults selects the TCP transport, which supports link faults, and enables fault injection.
+func withTCPAndFaults(c *Config) {
 	c.Transport, c.PeerTransport, c.PeerListen, c.EnableFaults = TransportTCP, nil, "127.0.0.1:0", true
 }
 
 // linkRulesOf decodes the link fault rules from a reply of the admin port.
 func linkRulesOf(t *testing.T, text string) []linkfaults.RuleState {
 	t.Helper()
-	var answer FaultsAnswer
-	if err := json.Unmarshal([]byte(text), &answer); err != nil || answer.Node != 1 || answer.Links == nil {
+	var reply FaultsAnswer
+	if err := json.Unmarshal([]byte(text), &reply); err != nil || reply.Node != 1 || reply.Links == nil {
 		t.Fatalf("got the reply %s, %v, want the link rules of node 1", text, err)
 	}
-	return answer.Links
+	return reply.Links
 }
 
 func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 	n := startSingle(t, func(c *Config) {
-		overTCP(c)
+		withTCPAndFaults(c)
 		c.LinkFaults = []linkfaults.Rule{{
 			Name: "arm", Direction: linkfaults.Out, Action: linkfaults.Delay, Delay: linkfaults.Duration(5e6),
 		}}
@@ -74,9 +74,9 @@ func TestLinkFaultsThroughTheAdminPort(t *testing.T) {
 
 func TestLinkFaultsNeedFlagAndTransportSupport(t *testing.T) {
 	body := `{"rules":[{"direction":"both","action":"cut"}]}`
-	off := startSingle(t, func(c *Config) { overTCP(c); c.EnableFaults = false })
-	if status, text := adminCall(t, off, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
-		!strings.Contains(text, "--enable-faults") || off.links != nil {
+	disabled := startSingle(t, func(c *Config) { withTCPAndFaults(c); c.EnableFaults = false })
+	if status, text := adminCall(t, disabled, http.MethodPost, "/faults/links", body); status != http.StatusNotFound ||
+		!strings.Contains(text, "--enable-faults") || disabled.links != nil {
 		t.Errorf("POST without --enable-faults = %d, %s, want 404 with the flag's name", status, text)
 	}
 	inMemory := startSingle(t, withFaults)

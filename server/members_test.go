@@ -28,14 +28,14 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// onTCP starts a node over TCP, with an unsynced log on disk so that it can be restarted.
-func onTCP(t *testing.T, c Config) *Node {
+// startTCPNode starts a node over TCP, with an unsynced log on disk so that it can be restarted.
+func startTCPNode(t *testing.T, c Config) *Node {
 	t.Helper()
 	c.Cluster, c.Sync, c.Machine = "test", storage.SyncNone, cmp.Or(c.Machine, MachineMem)
 	c.ElectionMin, c.Heartbeat = 300*time.Millisecond, 30*time.Millisecond // tolerates a busy host
 	c.Client.RequestTimeout = waitLimit
-	own := c.Peers[c.Node]
-	c.PeerListen, c.ClientListen, c.AdminListen = own.Peer, own.Client, own.Admin
+	addrs := c.Peers[c.Node]
+	c.PeerListen, c.ClientListen, c.AdminListen = addrs.Peer, addrs.Client, addrs.Admin
 	var n *Node
 	var err error
 	// If another test forks, its child holds a copy of a closed listener until it calls exec.
@@ -85,12 +85,12 @@ func listenLowPort(t *testing.T) net.Listener {
 	return nil
 }
 
-// startTCP starts a cluster of n nodes over TCP, and waits for a leader.
-func startTCP(t *testing.T, n raft.NodeID) (nodes map[raft.NodeID]*Node, peers map[raft.NodeID]Peer) {
+// startTCPCluster starts a cluster of n nodes over TCP, and waits for a leader.
+func startTCPCluster(t *testing.T, n raft.NodeID) (nodes map[raft.NodeID]*Node, peers map[raft.NodeID]Peer) {
 	t.Helper()
 	nodes, peers = map[raft.NodeID]*Node{}, freshPeers(t, 1, n)
 	for id := range peers {
-		nodes[id] = onTCP(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers})
+		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers})
 	}
 	awaitLeader(t, nodes)
 	return nodes, peers
@@ -107,7 +107,7 @@ func awaitLeader(t *testing.T, nodes map[raft.NodeID]*Node) (leader *Node) {
 
 // postJSON posts body to an admin port. It decodes a 200 response into its last argument, and returns any other
 // response as an AdminError.
-func postJSON(t *testing.T, address, path string, body, into any) error {
+func postJSON(t *testing.T, address, path string, body, result any) error {
 	t.Helper()
 	text, err := json.Marshal(body)
 	if err != nil {
@@ -118,29 +118,29 @@ func postJSON(t *testing.T, address, path string, body, into any) error {
 		t.Fatal(err)
 	}
 	defer func() { _ = r.Body.Close() }()
-	answer, err := io.ReadAll(r.Body)
+	reply, err := io.ReadAll(r.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if r.StatusCode == http.StatusOK {
-		if err := json.Unmarshal(answer, into); err != nil {
-			t.Fatalf("%s: %v in %s", path, err, answer)
+		if err := json.Unmarshal(reply, result); err != nil {
+			t.Fatalf("%s: %v in %s", path, err, reply)
 		}
 		return nil
 	}
 	var refused AdminError
-	if err := json.Unmarshal(answer, &refused); err != nil {
-		t.Fatalf("%s: %s: %s", path, r.Status, answer)
+	if err := json.Unmarshal(reply, &refused); err != nil {
+		t.Fatalf("%s: %s: %s", path, r.Status, reply)
 	}
 	return refused
 }
 
-// change sends a membership change to the leader, and retries after transient errors.
-func change(t *testing.T, nodes map[raft.NodeID]*Node, changes ...MemberChange) MembersAnswer {
+// changeMembers sends a membership change to the leader, and retries after transient errors.
+func changeMembers(t *testing.T, nodes map[raft.NodeID]*Node, changes ...MemberChange) MembersAnswer {
 	t.Helper()
-	var answer MembersAnswer
+	var reply MembersAnswer
 	eventually(t, fmt.Sprint(changes), func() bool {
-		err := postJSON(t, awaitLeader(t, nodes).AdminAddr(), "/members", MembersRequest{Changes: changes}, &answer)
+		err := postJSON(t, awaitLeader(t, nodes).AdminAddr(), "/members", MembersRequest{Changes: changes}, &reply)
 		var refused AdminError
 		if errors.As(err, &refused) && (refused.Code == CodeNotLeader || refused.Code == CodeNotCaughtUp ||
 			refused.Code == CodeTermNotCommitted || refused.Code == CodeTransferring) {
@@ -151,7 +151,7 @@ func change(t *testing.T, nodes map[raft.NodeID]*Node, changes ...MemberChange) 
 		}
 		return true
 	})
-	return answer
+	return reply
 }
 
 // writer writes the numbers 1, 2, ... to separate keys until it is stopped, and records the acknowledged ones.
@@ -169,7 +169,7 @@ type writer struct {
 func startWriter(t *testing.T, peers map[raft.NodeID]Peer, clients int) *writer {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
-	w := &writer{stop: cancel, last: time.Now(), addresses: clientsOf(peers)}
+	w := &writer{stop: cancel, last: time.Now(), addresses: clientAddresses(peers)}
 	t.Cleanup(func() {
 		cancel()
 		w.wg.Wait()
@@ -222,7 +222,7 @@ func (w *writer) run(ctx context.Context) {
 	}
 }
 
-func clientsOf(peers map[raft.NodeID]Peer) []string {
+func clientAddresses(peers map[raft.NodeID]Peer) []string {
 	var addresses []string
 	for _, id := range sortedIDs(peers) {
 		addresses = append(addresses, peers[id].Client)
@@ -266,27 +266,28 @@ func (w *writer) end(t *testing.T, node *Node) {
 
 // While clients write, the cluster grows from three nodes to five, and then removes the original three, including the
 // leader.
-func TestGrowsAndShrinksUnderLoad(t *testing.T) {
-	nodes, peers := startTCP(t, 3)
-	more := freshPeers(t, 4, 6)
+func TestClusterGrowsAndShrinksUnderLoad(t *testing.T) {
+	nodes, peers := startTCPCluster(t, 3)
+	newPeers := freshPeers(t, 4, 6)
 	allPeers := maps.Clone(peers)
-	maps.Copy(allPeers, more)
+	maps.Copy(allPeers, newPeers)
 	w := startWriter(t, allPeers, 4)
-	for id, p := range more {
-		nodes[id] = onTCP(t, Config{Node: id, DataDir: t.TempDir(), Join: true, Peers: map[raft.NodeID]Peer{id: p}})
+	for id, p := range newPeers {
+		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: t.TempDir(), Join: true, Peers: map[raft.NodeID]Peer{id: p}})
 		s := nodes[id].Status()
 		if s.Ready || !strings.Contains(s.NotReady, "waiting to be added") || s.Raft.Role != "joining" {
 			t.Errorf("joining node: got role %q, not ready %q", s.Raft.Role, s.NotReady)
 		}
 	}
-	change(t, nodes, MemberChange{Op: "add", ID: 4, Peer: more[4]}, MemberChange{Op: "add", ID: 5, Peer: more[5]})
-	got := change(t, nodes, MemberChange{Op: "promote", ID: 4}, MemberChange{Op: "promote", ID: 5})
+	changeMembers(t, nodes, MemberChange{Op: "add", ID: 4, Peer: newPeers[4]},
+		MemberChange{Op: "add", ID: 5, Peer: newPeers[5]})
+	got := changeMembers(t, nodes, MemberChange{Op: "promote", ID: 4}, MemberChange{Op: "promote", ID: 5})
 	if got.Configuration != "1 2 3 4 5" || !got.Committed || got.Joint {
 		t.Errorf("after the promotion: got %+v, want the committed, non-joint configuration 1 2 3 4 5", got.Membership)
 	}
-	change(t, nodes, MemberChange{Op: "add", ID: 6, Peer: more[6]})
+	changeMembers(t, nodes, MemberChange{Op: "add", ID: 6, Peer: newPeers[6]})
 	w.awaitMore(t, 100)
-	change(t, nodes, MemberChange{Op: "promote", ID: 6},
+	changeMembers(t, nodes, MemberChange{Op: "promote", ID: 6},
 		MemberChange{Op: "remove", ID: 1}, MemberChange{Op: "remove", ID: 2}, MemberChange{Op: "remove", ID: 3})
 	old := map[raft.NodeID]*Node{1: nodes[1], 2: nodes[2], 3: nodes[3]}
 	for id := range old {
@@ -298,7 +299,7 @@ func TestGrowsAndShrinksUnderLoad(t *testing.T) {
 	if s := leader.Status(); s.Raft.Members.Configuration != "4 5 6" || s.Raft.Members.LastID != 6 {
 		t.Errorf("after the removal: got %+v, want the members 4 5 6 and the last ID 6", s.Raft.Members)
 	}
-	if all := shard(t, leader).Nodes; len(all) != 3 || int64(portOf(t, leader.ClientAddr())) != all[0].Port {
+	if all := onlyShard(t, leader).Nodes; len(all) != 3 || int64(portOf(t, leader.ClientAddr())) != all[0].Port {
 		t.Errorf("CLUSTER SHARDS: got %+v, want the three remaining nodes, the leader first", all)
 	}
 	eventually(t, "the old nodes report their removal", func() bool {
@@ -352,8 +353,8 @@ func (w *writer) awaitMore(t *testing.T, n int) {
 	eventually(t, "more writes are acknowledged", func() bool { return w.count() >= want })
 }
 
-// shard returns the only shard in the node's reply to CLUSTER SHARDS.
-func shard(t *testing.T, n *Node) redis.ClusterShard {
+// onlyShard returns the only shard in the node's reply to CLUSTER SHARDS.
+func onlyShard(t *testing.T, n *Node) redis.ClusterShard {
 	t.Helper()
 	r := redis.NewClient(&redis.Options{Addr: n.ClientAddr()})
 	defer func() { _ = r.Close() }()
@@ -375,7 +376,7 @@ func portOf(t *testing.T, address string) int {
 
 // A node that joins after the log was compacted receives a snapshot, with every kind of state machine. Both nodes
 // recover their state after a restart.
-func TestJoinsBySnapshot(t *testing.T) {
+func TestNewNodeCatchesUpFromSnapshot(t *testing.T) {
 	t.Parallel()
 	for _, machine := range []string{MachinePebble, MachineMem, MachineNull} {
 		t.Run(machine, func(t *testing.T) {
@@ -383,7 +384,7 @@ func TestJoinsBySnapshot(t *testing.T) {
 			start := func(id raft.NodeID, dir string) *Node {
 				c := Config{Node: id, DataDir: dir, Peers: map[raft.NodeID]Peer{id: peers[id]}, Join: id > 1, Machine: machine}
 				c.Raft.SnapshotKeepEntries, c.Raft.TailEntriesMax = -1, 4
-				return onTCP(t, c)
+				return startTCPNode(t, c)
 			}
 			dirs := []string{t.TempDir(), t.TempDir()}
 			nodes := map[raft.NodeID]*Node{1: start(1, dirs[0])}
@@ -397,11 +398,11 @@ func TestJoinsBySnapshot(t *testing.T) {
 			if err != nil || compacted.FirstIndex < 100 {
 				t.Fatalf("snapshot: got %+v, %v", compacted, err)
 			}
-			joins := start(2, dirs[1])
-			change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: peers[2]})
-			change(t, nodes, MemberChange{Op: "promote", ID: 2})
-			eventually(t, "the snapshot is installed", func() bool { return joins.Status().Metrics.SnapshotsInstalled == 1 })
-			for _, n := range []*Node{joins, nodes[1]} {
+			joiner := start(2, dirs[1])
+			changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: peers[2]})
+			changeMembers(t, nodes, MemberChange{Op: "promote", ID: 2})
+			eventually(t, "the snapshot is installed", func() bool { return joiner.Status().Metrics.SnapshotsInstalled == 1 })
+			for _, n := range []*Node{joiner, nodes[1]} {
 				if err := n.Stop(context.Background()); err != nil {
 					t.Fatal(err)
 				}
@@ -424,7 +425,7 @@ func TestJoinsBySnapshot(t *testing.T) {
 
 // A node that lost its disk has forgotten its vote and the entries that it acknowledged.
 func TestWipedNodeIsRefused(t *testing.T) {
-	nodes, peers := startTCP(t, 3)
+	nodes, peers := startTCPCluster(t, 3)
 	_, follower := leaderOf(nodes)
 	id, config := follower.config.Node, follower.Config()
 	eventually(t, "all peers have recorded the follower's disk", func() bool {
@@ -443,7 +444,7 @@ func TestWipedNodeIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	delete(nodes, id)
-	wiped := onTCP(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
+	wiped := startTCPNode(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
 	eventually(t, "the wiped node reports why it is not ready", func() bool {
 		return strings.Contains(wiped.Status().NotReady, "must join under a new id")
 	})
@@ -495,10 +496,10 @@ func TestStoppedLeaderTransfersLeadership(t *testing.T) {
 	w.end(t, awaitLeader(t, nodes))
 }
 
-func TestAdminRefusals(t *testing.T) {
+func TestAdminPortRejectsInvalidRequests(t *testing.T) {
 	nodes := startCluster(t, 3, nil)
 	leader, follower := leaderOf(nodes)
-	one := func(op string, id raft.NodeID) MembersRequest {
+	singleChange := func(op string, id raft.NodeID) MembersRequest {
 		return MembersRequest{Changes: []MemberChange{{Op: op, ID: id}}}
 	}
 	for _, c := range []struct {
@@ -507,12 +508,12 @@ func TestAdminRefusals(t *testing.T) {
 		body       any
 		code, want string
 	}{
-		{follower, "/members", one("remove", 1), CodeNotLeader, "not the leader"},
+		{follower, "/members", singleChange("remove", 1), CodeNotLeader, "not the leader"},
 		{follower, "/transfer", TransferRequest{}, CodeNotLeader, "not the leader"},
-		{leader, "/members", one("remove", 9), "not_member", "not a member: remove 9; the members are 1 2 3"},
-		{leader, "/members", one("promote", leader.config.Node), "bad_change", "invalid membership change"},
-		{leader, "/members", one("eat", 1), codeBadRequest, `op: "eat", want add`},
-		{leader, "/members", one("add", 4), codeBadRequest, `peer: "", want host:port`},
+		{leader, "/members", singleChange("remove", 9), "not_member", "not a member: remove 9; the members are 1 2 3"},
+		{leader, "/members", singleChange("promote", leader.config.Node), "bad_change", "invalid membership change"},
+		{leader, "/members", singleChange("eat", 1), codeBadRequest, `op: "eat", want add`},
+		{leader, "/members", singleChange("add", 4), codeBadRequest, `peer: "", want host:port`},
 		{leader, "/members", MembersRequest{Changes: []MemberChange{
 			{Op: "remove", ID: 1}, {Op: "remove", ID: 2}, {Op: "remove", ID: 3},
 		}}, "bad_change", "no voter"},
@@ -553,16 +554,17 @@ func TestTransferAndSnapshotOnDemand(t *testing.T) {
 		compacted.FirstIndex < 20 {
 		t.Errorf("snapshot: got %+v, %v", compacted, err)
 	}
-	var now MembersAnswer
-	if err := postJSON(t, leader.AdminAddr(), "/transfer", TransferRequest{To: follower.config.Node}, &now); err != nil {
+	var afterTransfer MembersAnswer
+	if err := postJSON(t, leader.AdminAddr(), "/transfer", TransferRequest{To: follower.config.Node},
+		&afterTransfer); err != nil {
 		t.Fatal(err)
 	}
-	if now.Leader != follower.config.Node {
-		t.Errorf("after the transfer: got the leader %d, want %d", now.Leader, follower.config.Node)
+	if afterTransfer.Leader != follower.config.Node {
+		t.Errorf("after the transfer: got the leader %d, want %d", afterTransfer.Leader, follower.config.Node)
 	}
 }
 
-func TestPeerText(t *testing.T) {
+func TestPeerEncodingRoundTrips(t *testing.T) {
 	for _, p := range []Peer{{}, {Peer: "h:1"}, {Peer: "h:1", Client: "[::1]:2", Admin: "h:3"}, {Admin: "h:3"}} {
 		if got, err := DecodePeer(p.Encode()); err != nil || got != p {
 			t.Errorf("%q: got %+v, %v, want %+v", p.Encode(), got, err, p)

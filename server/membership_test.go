@@ -14,9 +14,9 @@ import (
 
 // An address in the log is permanent, so it is validated before it is proposed.
 func TestUnusableAddressesAreRefused(t *testing.T) {
-	nodes, peers := startTCP(t, 1)
+	nodes, peers := startTCPCluster(t, 1)
 	free := freshPeers(t, 2, 2)[2]
-	with := func(change func(*Peer)) Peer {
+	editedPeer := func(change func(*Peer)) Peer {
 		p := free
 		change(&p)
 		return p
@@ -25,14 +25,14 @@ func TestUnusableAddressesAreRefused(t *testing.T) {
 		peer Peer
 		want string
 	}{
-		{with(func(p *Peer) { p.Peer = "0.0.0.0:7101" }), "changes[0].peer: "},
-		{with(func(p *Peer) { p.Peer = "127.0.0.1:0" }), "changes[0].peer: "},
-		{with(func(p *Peer) { p.Client = "[::]:7001" }), "changes[0].client: "},
-		{with(func(p *Peer) { p.Peer = "192.0.2.1:7101" }), "without an identity"},
-		{with(func(p *Peer) { p.Admin = "a,client=b:7201" }), "want addresses without commas"},
-		{with(func(p *Peer) { p.Peer = peers[1].Peer }), "is an address of node 1"},
-		{with(func(p *Peer) { p.Client = peers[1].Admin }), "is an address of node 1"},
-		{with(func(p *Peer) { p.Client = p.Peer }), "is an address of node 2"},
+		{editedPeer(func(p *Peer) { p.Peer = "0.0.0.0:7101" }), "changes[0].peer: "},
+		{editedPeer(func(p *Peer) { p.Peer = "127.0.0.1:0" }), "changes[0].peer: "},
+		{editedPeer(func(p *Peer) { p.Client = "[::]:7001" }), "changes[0].client: "},
+		{editedPeer(func(p *Peer) { p.Peer = "192.0.2.1:7101" }), "without an identity"},
+		{editedPeer(func(p *Peer) { p.Admin = "a,client=b:7201" }), "want addresses without commas"},
+		{editedPeer(func(p *Peer) { p.Peer = peers[1].Peer }), "is an address of node 1"},
+		{editedPeer(func(p *Peer) { p.Client = peers[1].Admin }), "is an address of node 1"},
+		{editedPeer(func(p *Peer) { p.Client = p.Peer }), "is an address of node 2"},
 	} {
 		err := postJSON(t, nodes[1].AdminAddr(), "/members",
 			MembersRequest{Changes: []MemberChange{{Op: "add", ID: 2, Peer: c.peer}}}, nil)
@@ -41,8 +41,8 @@ func TestUnusableAddressesAreRefused(t *testing.T) {
 			t.Errorf("%+v: got %v, want %q", c.peer, err, c.want)
 		}
 	}
-	if now := nodes[1].Status().Raft.Members; now.LastID != 1 {
-		t.Errorf("got the members %+v, want only node 1", now)
+	if current := nodes[1].Status().Raft.Members; current.LastID != 1 {
+		t.Errorf("got the members %+v, want only node 1", current)
 	}
 }
 
@@ -54,11 +54,11 @@ func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 	}
 	n := &Node{config: Config{Node: 1, Transport: TransportTCP, Logger: slog.New(slog.DiscardHandler)}}
 	n.settingsCheck = newSettingsCheck(n.config, storage.Cluster{})
-	own, second := member(1, "127.0.0.1:1"), member(2, "127.0.0.1:2")
+	self, second := member(1, "127.0.0.1:1"), member(2, "127.0.0.1:2")
 	third, fourth := member(3, "127.0.0.1:3"), member(4, "h:4")
 	peers, removedUpTo := n.transportPeers(&raft.Status{
-		Committed:     raft.Configuration{Members: []raft.Member{own, second}, LastID: 2},
-		Configuration: raft.Configuration{Members: []raft.Member{own, third, fourth}, LastID: 4},
+		Committed:     raft.Configuration{Members: []raft.Member{self, second}, LastID: 2},
+		Configuration: raft.Configuration{Members: []raft.Member{self, third, fourth}, LastID: 4},
 	})
 	want := map[raft.NodeID]string{2: "127.0.0.1:2", 3: "127.0.0.1:3"} // node 4 is not on loopback
 	if !maps.Equal(peers, want) || removedUpTo != 2 {
@@ -68,9 +68,9 @@ func TestTransportKnowsTheMembersOfBothConfigurations(t *testing.T) {
 
 // A handshake from a non-member does not bind its node ID to its disk ID. The binding is recorded once the node becomes
 // a member.
-func TestDiskIsRecordedWhenANodeBecomesAMember(t *testing.T) {
+func TestDiskIDIsRecordedWhenNodeBecomesMember(t *testing.T) {
 	c := Config{
-		Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}}, Logger: slog.New(slog.DiscardHandler),
+		Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}}, Logger: slog.New(slog.DiscardHandler),
 	}
 	open := func() *gate {
 		g, err := openGate(c)
@@ -87,11 +87,11 @@ func TestDiskIsRecordedWhenANodeBecomesAMember(t *testing.T) {
 			t.Errorf("node %d with disk %d: got %v, want %v", node, disk, err, want)
 		}
 	}
-	none := readFile(t, filepath.Join(c.DataDir, "PEERS"))
+	initialPeersFile := readFile(t, filepath.Join(c.DataDir, "PEERS"))
 	admit(3, 30, nil)
 	admit(3, 31, nil)
-	if now := readFile(t, filepath.Join(c.DataDir, "PEERS")); now != none {
-		t.Errorf("a non-member was recorded in PEERS:\n%s", now)
+	if current := readFile(t, filepath.Join(c.DataDir, "PEERS")); current != initialPeersFile {
+		t.Errorf("a non-member was recorded in PEERS:\n%s", current)
 	}
 	admit(2, 20, nil)
 	admit(2, 21, storage.ErrOtherDisk)

@@ -24,15 +24,15 @@ func TestMetricTypesMatchTheirNames(t *testing.T) {
 	if len(types) < 50 {
 		t.Fatalf("got %d metrics, want at least 50: %v", len(types), types)
 	}
-	unnamed := map[string]bool{"clients_accepted": true, "clients_refused": true, "adoptions": true}
-	for name := range unnamed {
+	countersWithoutSuffix := map[string]bool{"clients_accepted": true, "clients_refused": true, "adoptions": true}
+	for name := range countersWithoutSuffix {
 		if types[name] == "" {
 			t.Errorf("no metric raftmark_%s", name)
 		}
 	}
 	for name, got := range types {
 		want := "gauge"
-		if strings.HasSuffix(name, "_total") || unnamed[name] {
+		if strings.HasSuffix(name, "_total") || countersWithoutSuffix[name] {
 			want = "counter"
 		} else if strings.HasSuffix(name, "_duration_seconds") {
 			want = "histogram"

@@ -276,15 +276,15 @@ func TestFollowerRedirectsAndClusterClientFollows(t *testing.T) {
 	if err != nil || len(shards) != 1 || len(shards[0].Nodes) != 3 {
 		t.Errorf("CLUSTER SHARDS: got %+v, %v, want one shard of three nodes", shards, err)
 	}
-	checkDescriptions(t, leader, follower)
+	checkRoleReplies(t, leader, follower)
 }
 
-// checkDescriptions checks the replies to ROLE, INFO and CLUSTER NODES.
-func checkDescriptions(t *testing.T, leader, follower *Node) {
+// checkRoleReplies checks the replies to ROLE, INFO and CLUSTER NODES.
+func checkRoleReplies(t *testing.T, leader, follower *Node) {
 	t.Helper()
 	ctx := context.Background()
-	single := func(n *Node) *redis.Client { return redis.NewClient(&redis.Options{Addr: n.ClientAddr()}) }
-	l, f := single(leader), single(follower)
+	newClient := func(n *Node) *redis.Client { return redis.NewClient(&redis.Options{Addr: n.ClientAddr()}) }
+	l, f := newClient(leader), newClient(follower)
 	defer func() { _, _ = l.Close(), f.Close() }()
 	if role, err := l.Do(ctx, "ROLE").Slice(); err != nil || role[0] != "master" || len(role[2].([]any)) != 2 {
 		t.Errorf("ROLE of the leader: got %v, %v", role, err)
@@ -303,7 +303,7 @@ func checkDescriptions(t *testing.T, leader, follower *Node) {
 	}
 }
 
-func TestNoLeader(t *testing.T) {
+func TestNodeWithoutLeaderRepliesClusterDown(t *testing.T) {
 	nodes := startCluster(t, 3, fastElections)
 	leader, follower := leaderOf(nodes)
 	for _, n := range nodes {
@@ -323,7 +323,7 @@ func TestNoLeader(t *testing.T) {
 	}
 }
 
-func TestRefusals(t *testing.T) {
+func TestReplicaErrorsMapToErrorReplies(t *testing.T) {
 	n := &Node{config: Config{Node: 1, Peers: map[raft.NodeID]Peer{1: {}, 2: {Client: "h:1"}, 3: {}}}}
 	n.members.Store(&members{configuration: n.config.initialMembers(), peers: n.config.Peers})
 	s := newCommands(n)
@@ -380,7 +380,7 @@ func TestAdminPort(t *testing.T) {
 			t.Errorf("%s: got %d, %.2000q, want %q", path, code, body, want)
 		}
 	}
-	hashOf := func(n *Node) Status {
+	statusWithHash := func(n *Node) Status {
 		var s Status
 		_, body := fetch(t, n, "/status?hash=1")
 		if err := json.Unmarshal([]byte(body), &s); err != nil {
@@ -388,13 +388,13 @@ func TestAdminPort(t *testing.T) {
 		}
 		return s
 	}
-	want := hashOf(leader)
+	want := statusWithHash(leader)
 	if want.StateHash == "" || want.Incarnation != 1 || want.PID != os.Getpid() ||
 		want.Listen.Client != leader.ClientAddr() {
 		t.Errorf("/status: got %+v, want a state hash, incarnation 1, this PID and the client address", want)
 	}
 	eventually(t, "the follower has the leader's state", func() bool {
-		return hashOf(follower).StateHash == want.StateHash
+		return statusWithHash(follower).StateHash == want.StateHash
 	})
 	checkLogChains(t, leader, follower)
 }
@@ -403,17 +403,17 @@ func TestAdminPort(t *testing.T) {
 func checkLogChains(t *testing.T, nodes ...*Node) {
 	t.Helper()
 	path := fmt.Sprintf("/log/chain?after=0&upto=%d", nodes[1].Status().Raft.LastApplied)
-	var answers []LogChain
+	var replies []LogChain
 	for _, n := range nodes {
-		var answer LogChain
+		var reply LogChain
 		code, body := fetch(t, n, path)
-		if err := json.Unmarshal([]byte(body), &answer); err != nil || code != http.StatusOK {
+		if err := json.Unmarshal([]byte(body), &reply); err != nil || code != http.StatusOK {
 			t.Fatalf("%s: %d, %v in %s", path, code, err, body)
 		}
-		answers = append(answers, answer)
+		replies = append(replies, reply)
 	}
-	if answers[0].Sum != answers[1].Sum || len(answers[0].Sum) != 64 || answers[0].Node == answers[1].Node {
-		t.Errorf("%s: got %+v, want the same hash from two different nodes", path, answers)
+	if replies[0].Sum != replies[1].Sum || len(replies[0].Sum) != 64 || replies[0].Node == replies[1].Node {
+		t.Errorf("%s: got %+v, want the same hash from two different nodes", path, replies)
 	}
 	for query, want := range map[string]int{
 		"?upto=99999999": http.StatusRequestedRangeNotSatisfiable, "?after=x": http.StatusBadRequest, "": http.StatusOK,

@@ -13,24 +13,24 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/promise"
 )
 
-// TestRoutesAndCommandsAreKept checks that every admin route and client command of an earlier release still exists.
-// testdata/promised lists them (see package promise).
-func TestRoutesAndCommandsAreKept(t *testing.T) {
+// TestReleasedRoutesAndCommandsStillExist checks that every admin route and client command of an earlier release still
+// exists. testdata/promised lists them (see package promise).
+func TestReleasedRoutesAndCommandsStillExist(t *testing.T) {
 	promises, err := promise.Read(os.DirFS("testdata/promised"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	now := map[string]string{}
+	current := map[string]string{}
 	for _, row := range commandTable() {
-		now[strings.ToUpper(row.name)] = "command"
+		current[strings.ToUpper(row.name)] = "command"
 		for _, part := range row.parts {
-			now[strings.ToUpper(row.name+" "+part.name)] = "command"
+			current[strings.ToUpper(row.name+" "+part.name)] = "command"
 		}
 	}
 	for _, route := range routes(t) {
-		now[route] = "route"
+		current[route] = "route"
 	}
-	if err := promises.Broken(now, nil); err != nil {
+	if err := promises.Broken(current, nil); err != nil {
 		t.Error(err)
 	}
 }

@@ -9,18 +9,18 @@ import (
 	transportmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// countedTransport counts the calls to Metrics and TimesRefused.
-type countedTransport struct {
+// countingTransport counts the calls to Metrics and TimesRefused.
+type countingTransport struct {
 	*transportmem.Transport
 	metrics, refused atomic.Int64
 }
 
-func (c *countedTransport) Metrics() transport.Metrics {
+func (c *countingTransport) Metrics() transport.Metrics {
 	c.metrics.Add(1)
 	return c.Transport.Metrics()
 }
 
-func (c *countedTransport) TimesRefused(reason transport.Refusal) uint64 {
+func (c *countingTransport) TimesRefused(reason transport.Refusal) uint64 {
 	c.refused.Add(1)
 	return c.Transport.TimesRefused(reason)
 }
@@ -28,16 +28,16 @@ func (c *countedTransport) TimesRefused(reason transport.Refusal) uint64 {
 // On each heartbeat, a node checks whether a peer has refused its handshake. It must not call Metrics for that check,
 // because with TCP, Metrics costs one system call per connection.
 func TestIdleNodeDoesNotPollTransportMetrics(t *testing.T) {
-	var counted []*countedTransport
+	var counted []*countingTransport
 	startCluster(t, 3, func(c *Config) {
 		link, ok := c.PeerTransport.(*transportmem.Transport)
 		if !ok {
 			t.Fatalf("got a transport of type %T, want the in-memory transport", c.PeerTransport)
 		}
-		one := &countedTransport{Transport: link}
-		counted, c.PeerTransport = append(counted, one), one
+		counting := &countingTransport{Transport: link}
+		counted, c.PeerTransport = append(counted, counting), counting
 	})
-	before := make(map[*countedTransport]int64) // startCluster's readiness check called Metrics
+	before := make(map[*countingTransport]int64) // startCluster's readiness check called Metrics
 	for _, c := range counted {
 		before[c] = c.metrics.Load()
 	}

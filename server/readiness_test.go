@@ -23,7 +23,7 @@ func awaitNotReady(t *testing.T, n *Node, reason string) {
 }
 
 // The follower receives heartbeats, but no entries.
-func TestNotReadyWhileBehind(t *testing.T) {
+func TestLaggingFollowerIsNotReady(t *testing.T) {
 	var blocked atomic.Uint64
 	nodes := startCluster(t, 3, func(c *Config) { c.PeerTransport = &appendDropper{c.PeerTransport, &blocked} })
 	leader, follower := leaderOf(nodes)
@@ -38,20 +38,20 @@ func TestNotReadyWhileBehind(t *testing.T) {
 
 // Node 1 bootstrapped the cluster alone, so its settings bootstrap a new cluster once its data directory is wiped. If
 // late is set, node 2 reconnects only after the wiped node has generated a new cluster ID.
-func TestWipedFounderAcknowledgesNothing(t *testing.T) {
+func TestWipedBootstrapNodeAcknowledgesNoWrites(t *testing.T) {
 	t.Parallel()
 	for _, late := range []bool{false, true} {
-		nodes, peers := startTCP(t, 1)
+		nodes, peers := startTCPCluster(t, 1)
 		second := freshPeers(t, 2, 2)[2]
 		nodes[2] = joinTCP(t, 2, t.TempDir(), second)
-		change(t, nodes, MemberChange{Op: "add", ID: 2, Peer: second})
-		change(t, nodes, MemberChange{Op: "promote", ID: 2})
+		changeMembers(t, nodes, MemberChange{Op: "add", ID: 2, Peer: second})
+		changeMembers(t, nodes, MemberChange{Op: "promote", ID: 2})
 		eventually(t, "node 2 knows the cluster's ID", func() bool { return nodes[2].ClusterID() != 0 })
 		abort(t, nodes[1])
 		if late {
 			abort(t, nodes[2])
 		}
-		wiped := onTCP(t, Config{Node: 1, DataDir: t.TempDir(), Peers: peers})
+		wiped := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: peers})
 		if late {
 			eventually(t, "the wiped node has a new cluster ID", func() bool { return wiped.ClusterID() != 0 })
 			nodes[2] = joinTCP(t, 2, nodes[2].config.DataDir, second)
@@ -75,13 +75,13 @@ func TestWipedFounderAcknowledgesNothing(t *testing.T) {
 func TestNodeGrownByEditingPeersKeepsItsData(t *testing.T) {
 	t.Parallel()
 	peers := freshPeers(t, 1, 3)
-	first := onTCP(t, Config{Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: peers[1]}})
+	first := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: map[raft.NodeID]Peer{1: peers[1]}})
 	mustSetKey(t, "k", "v", first)
 	eventually(t, "node 1 has a cluster ID", func() bool { return first.ClusterID() != 0 })
 	abort(t, first)
 	nodes := map[raft.NodeID]*Node{}
 	for id, dir := range []string{first.config.DataDir, t.TempDir(), t.TempDir()} {
-		nodes[raft.NodeID(id+1)] = onTCP(t, Config{Node: raft.NodeID(id + 1), DataDir: dir, Peers: peers})
+		nodes[raft.NodeID(id+1)] = startTCPNode(t, Config{Node: raft.NodeID(id + 1), DataDir: dir, Peers: peers})
 	}
 	eventually(t, "node 1 is quarantined", nodes[1].quarantined.Load)
 	awaitNotReady(t, nodes[1], fmt.Sprintf("its %d entries may be the only copy", nodes[1].replica.Status().LastIndex))
@@ -90,13 +90,13 @@ func TestNodeGrownByEditingPeersKeepsItsData(t *testing.T) {
 	nodes[1].claims.last.Store(nil) // as if the quarantine period (claimHold) had expired
 	for id := raft.NodeID(2); id <= 3; id++ {
 		nodes[id] = joinTCP(t, id, t.TempDir(), peers[id])
-		change(t, nodes, MemberChange{Op: "add", ID: id, Peer: peers[id]})
-		change(t, nodes, MemberChange{Op: "promote", ID: id})
+		changeMembers(t, nodes, MemberChange{Op: "add", ID: id, Peer: peers[id]})
+		changeMembers(t, nodes, MemberChange{Op: "promote", ID: id})
 	}
 	eventually(t, "node 3 has the key", func() bool { return keysOf(t, nodes[3])["k"] == "v" })
 }
 
-func TestNotReadyNamesTheCertificate(t *testing.T) {
+func TestNotReadyReasonReportsInvalidCertificate(t *testing.T) {
 	n := startCluster(t, 3, func(*Config) {})[1]
 	s, issued := n.replica.Status(), time.Now()
 	status := Status{Identity: &identity.Status{NotBefore: issued, NotAfter: issued.Add(time.Hour)}}
@@ -112,10 +112,10 @@ func TestPeerWithOtherStateMachineIsRefused(t *testing.T) {
 	peers := freshPeers(t, 1, 3)
 	nodes := map[raft.NodeID]*Node{}
 	for id, machine := range map[raft.NodeID]string{1: MachineMem, 2: MachinePebble} {
-		nodes[id] = onTCP(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers, Machine: machine})
+		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: t.TempDir(), Peers: peers, Machine: machine})
 	}
 	awaitLeader(t, nodes)
-	null := onTCP(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers, Machine: MachineNull})
+	null := startTCPNode(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers, Machine: MachineNull})
 	awaitNotReady(t, null, "different state machines")
 	if last := null.replica.Status().LastIndex; last != 0 {
 		t.Errorf("the node with the null state machine accepted %d entries, want 0", last)
@@ -123,11 +123,11 @@ func TestPeerWithOtherStateMachineIsRefused(t *testing.T) {
 }
 
 // The check must happen at startup, because a single-node cluster has no peer that could refuse the node.
-func TestNullMachineRefusesADirectoryWithKeys(t *testing.T) {
+func TestNullStateMachineRefusesDirectoryWithKeys(t *testing.T) {
 	t.Parallel()
 	for _, machine := range []string{MachinePebble, MachineMem, MachineNull} {
 		c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Machine: machine}
-		n := awaitLeader(t, map[raft.NodeID]*Node{1: onTCP(t, c)})
+		n := awaitLeader(t, map[raft.NodeID]*Node{1: startTCPNode(t, c)})
 		client := dial(t, n.ClientAddr())
 		client.sendLines("SET k v")
 		client.expect("+OK")
@@ -146,7 +146,7 @@ func TestNullMachineRefusesADirectoryWithKeys(t *testing.T) {
 	}
 }
 
-func TestCompatibleMachines(t *testing.T) {
+func TestStateMachineKindCompatibility(t *testing.T) {
 	for _, c := range []struct {
 		a, b string
 		want bool

@@ -48,10 +48,10 @@ func checkGenerated(t *testing.T, name, want string) {
 
 // setting describes one key of the configuration file. It is parsed from the key's struct field and that field's
 // comment.
-type setting struct{ owner, field, key, kind, meaning, preset string }
+type setting struct{ structName, field, key, kind, meaning, defaultValue string }
 
 // sections are the structs of the configuration file, with the heading and the key prefix of each.
-var sections = []struct{ owner, title, prefix string }{
+var sections = []struct{ structName, title, prefix string }{
 	{"Config", "Node", ""}, {"Peer", "Peers", "peers.ID."}, {"RaftLimits", "Raft", "raft."},
 	{"ClientLimits", "Client port", "client."},
 }
@@ -71,7 +71,7 @@ func documentedSettings(t *testing.T) (all []setting) {
 	}
 	comment := regexp.MustCompile(`^(\w+) (?:is |are )?(.+) (?:Default: (.+)|(Required.*))\.$`)
 	for _, section := range sections {
-		for _, f := range structs[section.owner].Fields.List {
+		for _, f := range structs[section.structName].Fields.List {
 			if f.Tag == nil {
 				continue
 			}
@@ -82,17 +82,17 @@ func documentedSettings(t *testing.T) (all []setting) {
 			}
 			m := comment.FindStringSubmatch(strings.Join(strings.Fields(f.Doc.Text()), " "))
 			if m == nil || m[1] != field {
-				t.Fatalf("%s.%s: want a comment that begins with the name and ends with the default", section.owner, field)
+				t.Fatalf("%s.%s: want a comment that begins with the name and ends with the default", section.structName, field)
 			}
-			all = append(all, setting{section.owner, field, section.prefix + key, unitOf(field, goType),
+			all = append(all, setting{section.structName, field, section.prefix + key, settingType(field, goType),
 				strings.ToUpper(m[2][:1]) + m[2][1:], m[3] + strings.Replace(m[4], "R", "r", 1)})
 		}
 	}
 	return all
 }
 
-// unitOf returns the type of a setting as the reference page shows it.
-func unitOf(field, goType string) string {
+// settingType returns the type of a setting as the reference page shows it.
+func settingType(field, goType string) string {
 	switch {
 	case goType == "ByteLimit":
 		return "size"
@@ -119,12 +119,12 @@ func TestNodeSettingsPage(t *testing.T) {
 	for _, section := range sections {
 		fmt.Fprintf(&page, "\n## %s\n\n| Key | Type | Default | Meaning |\n| --- | --- | --- | --- |\n", section.title)
 		for _, s := range all {
-			if s.owner == section.owner {
-				if n, ok := quantity.Bytes(s.preset); ok && s.kind == "bytes" {
-					s.preset = fmt.Sprintf("%d (%s)", n, s.preset)
+			if s.structName == section.structName {
+				if n, ok := quantity.Bytes(s.defaultValue); ok && s.kind == "bytes" {
+					s.defaultValue = fmt.Sprintf("%d (%s)", n, s.defaultValue)
 				}
-				fmt.Fprintf(&page, "| `%s` | %s | %s | %s |\n", s.key, s.kind, s.preset, s.meaning)
-				links = append(links, "["+s.owner+"."+s.field+"]", "`"+s.key+"`")
+				fmt.Fprintf(&page, "| `%s` | %s | %s | %s |\n", s.key, s.kind, s.defaultValue, s.meaning)
+				links = append(links, "["+s.structName+"."+s.field+"]", "`"+s.key+"`")
 			}
 		}
 	}
@@ -147,35 +147,37 @@ func TestDocumentedDefaults(t *testing.T) {
 		return []any{c, o.Core.WithDefaults(), o.SnapshotLogBytes, o.SnapshotLogEntries, o.SnapshotKeepEntries}
 	}
 	for _, s := range documentedSettings(t) {
-		if s.owner == "Peer" || s.preset == "required" || strings.Contains(s.preset, " ") {
+		if s.structName == "Peer" || s.defaultValue == "required" || strings.Contains(s.defaultValue, " ") {
 			continue
 		}
-		if n, ok := quantity.Bytes(s.preset); ok && s.kind == "bytes" {
-			s.preset = fmt.Sprint(n)
+		if n, ok := quantity.Bytes(s.defaultValue); ok && s.kind == "bytes" {
+			s.defaultValue = fmt.Sprint(n)
 		}
 		var c Config
-		if err := settings.Set(&c, s.key, s.preset, false); err != nil {
+		if err := settings.Set(&c, s.key, s.defaultValue, false); err != nil {
 			t.Errorf("%s: %v", s.key, err)
 		} else if !reflect.DeepEqual(effective(c), effective(Config{})) {
-			t.Errorf("%s: the default is not %s", s.key, s.preset)
+			t.Errorf("%s: the default is not %s", s.key, s.defaultValue)
 		}
 	}
 }
 
-// fullStatus is a collector for the metrics that a node exports only if it has a follower, TLS or a refused connection.
-type fullStatus struct{ nodeCollector }
+// optionalMetricsCollector is a collector for the metrics that a node exports only if it has a follower, TLS or a
+// refused connection.
+type optionalMetricsCollector struct{ nodeCollector }
 
-func (fullStatus) Collect(out chan<- prometheus.Metric) {
-	once := map[string]uint64{"any": 1}
+func (optionalMetricsCollector) Collect(out chan<- prometheus.Metric) {
+	oneCount := map[string]uint64{"any": 1}
 	collectStatus(out, Status{
 		Raft: Raft{Peers: []raft.PeerStatus{{ID: 2}}}, Identity: &identity.Status{},
-		Transport: &transport.Metrics{Handshakes: &identity.Handshakes{}, Drops: once, Refusals: once, RefusedBy: once},
+		Transport: &transport.Metrics{Handshakes: &identity.Handshakes{}, Drops: oneCount, Refusals: oneCount,
+			RefusedBy: oneCount},
 	})
 }
 
 func TestMetricsPage(t *testing.T) {
 	full := prometheus.NewRegistry()
-	full.MustRegister(fullStatus{})
+	full.MustRegister(optionalMetricsCollector{})
 	rows := map[string]string{}
 	for _, registry := range []*prometheus.Registry{newRegistry(startCluster(t, 1, nil)[1]), full} {
 		families, err := registry.Gather()

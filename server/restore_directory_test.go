@@ -18,9 +18,9 @@ import (
 // stoppedNode returns the settings of a stopped node that has applied and persisted k=v.
 func stoppedNode(t *testing.T, log, machine string) Config {
 	t.Helper()
-	c := oneNode(t.TempDir(), false)
+	c := singleNodeConfig(t.TempDir(), false)
 	c.LogStorage, c.Machine = log, machine
-	n := startBackupSource(t, c)
+	n := startSingleLeader(t, c)
 	mustSetKey(t, "k", "v", n)
 	if err := errors.Join(n.replica.Compact(t.Context()), n.Abort()); err != nil {
 		t.Fatal(err)
@@ -28,28 +28,28 @@ func stoppedNode(t *testing.T, log, machine string) Config {
 	return c
 }
 
-func TestFirstStartNeedsThePeersOfTheRestore(t *testing.T) {
+func TestFirstStartAfterRestoreRequiresSamePeers(t *testing.T) {
 	t.Parallel()
-	c := oneNode(t.TempDir(), false)
+	c := singleNodeConfig(t.TempDir(), false)
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: stoppedNode(t, "", "").DataDir}); err != nil {
 		t.Fatal(err)
 	}
-	three := c
-	three.Peers = freshPeers(t, 1, 3)
-	three.Peers[1] = c.Peers[1]
-	n, err := Start(three)
+	threeNodeConfig := c
+	threeNodeConfig.Peers = freshPeers(t, 1, 3)
+	threeNodeConfig.Peers[1] = c.Peers[1]
+	n, err := Start(threeNodeConfig)
 	if err == nil {
 		_ = n.Abort()
 	}
 	if !IsConfig(err) || !strings.Contains(err.Error(), "restored with nodes [1]") {
 		t.Fatalf("Start with other peers: got %v, want a configuration error that names the restored nodes", err)
 	}
-	n = startBackupSource(t, c)
+	n = startSingleLeader(t, c)
 	mustSetKey(t, "k", "2", n)
 	_ = n.Abort()
-	_ = startBackupSource(t, three).Abort() // after the first start, other peers are accepted
+	_ = startSingleLeader(t, threeNodeConfig).Abort() // after the first start, other peers are accepted
 
-	unstarted := restoreTCP(t, 2, three.Peers, c.DataDir, "token")
+	unstarted := restoreTCPConfig(t, 2, threeNodeConfig.Peers, c.DataDir, "token")
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: unstarted.DataDir, DryRun: true}); err != nil {
 		t.Errorf("restore from a restored directory that was never started: %v", err)
 	}
@@ -63,7 +63,7 @@ func TestRestoreWithoutPeersOrWatermark(t *testing.T) {
 			if err := os.Remove(filepath.Join(from, name)); err != nil {
 				t.Fatal(err)
 			}
-			n, r := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: from})
+			n, r := restoreSingle(t, singleNodeConfig(t.TempDir(), false), RestoreOptions{From: from})
 			if got := keysOf(t, n); got["k"] != "v" || r.LogTruncated != (name == storage.WatermarkName) {
 				t.Errorf("%s log without %s: got keys %v, result %+v; want k=v, and LogTruncated only without the watermark",
 					log, name, got, r)
@@ -87,7 +87,7 @@ func TestRestoreReportsDirectoryErrorOnce(t *testing.T) {
 		if err := change(from); err != nil {
 			t.Fatal(err)
 		}
-		target := oneNode(t.TempDir(), false)
+		target := singleNodeConfig(t.TempDir(), false)
 		_, err := Restore(t.Context(), target, RestoreOptions{From: from})
 		has := func(s string) bool { return strings.Contains(err.Error(), s) }
 		if err == nil || strings.Count(err.Error(), wantText) != 1 ||
@@ -101,11 +101,11 @@ func TestRestoreReportsDirectoryErrorOnce(t *testing.T) {
 	}
 }
 
-func TestRestoreToALogOnItsOwnDisk(t *testing.T) {
+func TestRestoreWithLogOnSeparateDisk(t *testing.T) {
 	t.Parallel()
-	from := RestoreOptions{From: backUpToFile(t, startBackupSource(t, stoppedNode(t, "", "")))}
+	from := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, stoppedNode(t, "", "")))}
 	for _, log := range []string{StoragePebble, StorageSegments} {
-		c, disk := oneNode(t.TempDir(), false), t.TempDir()
+		c, disk := singleNodeConfig(t.TempDir(), false), t.TempDir()
 		c.LogStorage = log
 		err := errors.Join(os.Symlink(disk, storage.LogDir(c.DataDir)), os.Mkdir(filepath.Join(disk, "lost+found"), 0o700))
 		if err != nil {
@@ -137,7 +137,7 @@ func TestRestoreToALogOnItsOwnDisk(t *testing.T) {
 
 // The source node stopped while it was installing a received snapshot, either before or after the snapshot replaced its
 // log.
-func TestRestoreDuringAStagedInstall(t *testing.T) {
+func TestRestoreFromNodeStoppedDuringSnapshotInstall(t *testing.T) {
 	t.Parallel()
 	must := func(err error) {
 		t.Helper()
@@ -171,7 +171,7 @@ func TestRestoreDuringAStagedInstall(t *testing.T) {
 		if !hasFile(c.DataDir, "kv/staged/*.sst") || !hasFile(c.DataDir, "snapshot/received.snap") {
 			t.Fatal("the snapshot is not staged")
 		}
-		n, r := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: c.DataDir})
+		n, r := restoreSingle(t, singleNodeConfig(t.TempDir(), false), RestoreOptions{From: c.DataDir})
 		if got := keysOf(t, n); got["k"] != "new" || r.Last != sent.Last {
 			t.Errorf("logReplaced=%t: got the keys %v and the result %+v, want k=new at the snapshot's index", logReplaced, got,
 				r)

@@ -55,7 +55,7 @@ func restoreSingle(t *testing.T, c Config, o RestoreOptions) (*Node, Restored) {
 	if fingerprint(t, o.From) != before {
 		t.Errorf("%s was modified", o.From)
 	}
-	return startBackupSource(t, c), r
+	return startSingleLeader(t, c), r
 }
 
 // editLog changes the log of a stopped node.
@@ -84,9 +84,9 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 	for log, machine := range map[string]string{StoragePebble: MachineMem, StorageSegments: MachinePebble} {
 		t.Run(log, func(t *testing.T) {
 			t.Parallel()
-			c := oneNode(t.TempDir(), false)
+			c := singleNodeConfig(t.TempDir(), false)
 			c.LogStorage, c.Machine, c.Raft.SnapshotKeepEntries = log, machine, -1
-			old := startBackupSource(t, c)
+			old := startSingleLeader(t, c)
 			mustSetKey(t, "compacted", "1", old)
 			if err := old.replica.Compact(t.Context()); err != nil {
 				t.Fatal(err)
@@ -110,7 +110,7 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 
 			want := map[string]string{"compacted": "1", "committed": "2"}
 			for _, last := range []raft.Index{committed, committed + 1} {
-				target := oneNode(t.TempDir(), false)
+				target := singleNodeConfig(t.TempDir(), false)
 				target.LogStorage = log
 				n, r := restoreSingle(t, target, RestoreOptions{From: c.DataDir, CommittedOnly: last == committed})
 				if r.Last.Index != last || r.Committed != committed || r.LogEnd != committed+1 || r.LogTruncated ||
@@ -133,8 +133,8 @@ func TestRestoreFromDataDirectory(t *testing.T) {
 // data.
 func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 	t.Parallel()
-	c := oneNode(t.TempDir(), false)
-	old := startBackupSource(t, c)
+	c := singleNodeConfig(t.TempDir(), false)
+	old := startSingleLeader(t, c)
 	mustSetKey(t, "k", "v", old)
 	if err := old.replica.Compact(t.Context()); err != nil { // persists the state, and keeps these few entries
 		t.Fatal(err)
@@ -144,7 +144,7 @@ func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 		return raft.HardState{Term: s.Last.Term, Recover: s.Last},
 			raft.Span{Entries: []raft.Entry{{Term: s.Last.Term, Kind: raft.EntryNoop}}}
 	})
-	n, r := restoreSingle(t, oneNode(t.TempDir(), false), RestoreOptions{From: c.DataDir})
+	n, r := restoreSingle(t, singleNodeConfig(t.TempDir(), false), RestoreOptions{From: c.DataDir})
 	if got := keysOf(t, n); got["k"] != "v" || !r.LogTruncated {
 		t.Errorf("got the keys %v and the result %+v, want k=v and LogTruncated", got, r)
 	}
@@ -152,7 +152,7 @@ func TestRestoreFromStateThatIsAheadOfATruncatedLog(t *testing.T) {
 
 func TestRestoreCustomStateMachine(t *testing.T) {
 	t.Parallel()
-	old := startBackupSource(t, oneNode(t.TempDir(), true))
+	old := startSingleLeader(t, singleNodeConfig(t.TempDir(), true))
 	count := func(n *Node, want string) {
 		t.Helper()
 		if got, err := n.replica.ProposeWait(t.Context(), []byte("x")); err != nil || string(got) != want {
@@ -164,10 +164,10 @@ func TestRestoreCustomStateMachine(t *testing.T) {
 	count(old, "2")
 	_ = old.Abort()
 	for from, want := range map[string]string{file: "2", old.config.DataDir: "3"} {
-		if _, err := Restore(t.Context(), oneNode(t.TempDir(), false), RestoreOptions{From: from}); !IsConfig(err) {
+		if _, err := Restore(t.Context(), singleNodeConfig(t.TempDir(), false), RestoreOptions{From: from}); !IsConfig(err) {
 			t.Errorf("restore of %s into the key-value store: got %v, want a configuration error", from, err)
 		}
-		n, _ := restoreSingle(t, oneNode(t.TempDir(), true), RestoreOptions{From: from})
+		n, _ := restoreSingle(t, singleNodeConfig(t.TempDir(), true), RestoreOptions{From: from})
 		count(n, want)
 	}
 }
@@ -187,29 +187,29 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 				return reply
 			}
 			incr := func(id int64) []byte { return kv.AppendSession(nil, uint64(id), 1, 1, kv.AppendIncr(nil, []byte("n"))) }
-			var lost []int64
+			var sessionsAfterBackup []int64
 			openSessions := func(n *Node) {
 				for range 8 {
-					lost = append(lost, do(n, kv.AppendOpenSession(nil)).Int)
+					sessionsAfterBackup = append(sessionsAfterBackup, do(n, kv.AppendOpenSession(nil)).Int)
 				}
 			}
-			old := startBackupSource(t, oneNode(t.TempDir(), false))
+			old := startSingleLeader(t, singleNodeConfig(t.TempDir(), false))
 			inherited := do(old, kv.AppendOpenSession(nil)).Int
 			do(old, incr(inherited))
 			file := backUpToFile(t, old)
 			openSessions(old)
 			for i := range 3 { // the same backup twice, then a backup of the second restored cluster
-				c := oneNode(t.TempDir(), false)
+				c := singleNodeConfig(t.TempDir(), false)
 				c.LogStorage, c.Machine = log, machine
 				n, _ := restoreSingle(t, c, RestoreOptions{From: file, Token: fmt.Sprint(i)})
 				if i == 1 {
 					file = backUpToFile(t, n)
 				}
-				foreign := lost
+				otherClusterSessions := sessionsAfterBackup
 				openSessions(n)
 				_ = n.Abort()
-				n = startBackupSource(t, c)
-				for _, id := range foreign {
+				n = startSingleLeader(t, c)
+				for _, id := range otherClusterSessions {
 					if got := do(n, incr(id)); !strings.HasPrefix(got.Text, kv.SessionExpired) {
 						t.Fatalf("restore %d: session %d of another cluster: got %+v, want an expired session", i, id, got)
 					}
@@ -227,18 +227,19 @@ func TestSessionIDsDoNotRepeatAfterARestore(t *testing.T) {
 func TestRestoreSkipsIndexesOnlyForKnownStateMachines(t *testing.T) {
 	t.Parallel()
 	type wrapper struct{ *statemachine.Machine }
-	from := RestoreOptions{From: backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), true))), Token: "token"}
-	known, other := oneNode(t.TempDir(), true), oneNode(t.TempDir(), true)
+	from := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), true))),
+		Token: "token"}
+	known, other := singleNodeConfig(t.TempDir(), true), singleNodeConfig(t.TempDir(), true)
 	other.OpenMachine = func(dir string) (replica.Machine, error) {
 		m, err := statemachine.Open(dir, &countMachine{})
 		return wrapper{m}, err
 	}
 	skipped, r := restoreSingle(t, known, from)
-	dense, _ := restoreSingle(t, other, from)
-	a, b := skipped.Status().Raft.LastIndex-r.Last.Index, dense.Status().Raft.LastIndex-r.Last.Index
-	if a < 1<<36 || b > 10 || skipped.ClusterID() == dense.ClusterID() {
+	contiguous, _ := restoreSingle(t, other, from)
+	a, b := skipped.Status().Raft.LastIndex-r.Last.Index, contiguous.Status().Raft.LastIndex-r.Last.Index
+	if a < 1<<36 || b > 10 || skipped.ClusterID() == contiguous.ClusterID() {
 		t.Errorf("got index gaps %d and %d, cluster IDs %v and %v; want at least 2^36, at most 10, and different IDs", a, b,
-			skipped.ClusterID(), dense.ClusterID())
+			skipped.ClusterID(), contiguous.ClusterID())
 	}
 }
 
@@ -252,31 +253,31 @@ func (s *namedCounter) Kind() string { return s.kind }
 
 func TestRestoreComparesCustomStateMachineKinds(t *testing.T) {
 	t.Parallel()
-	of := func(dir, kind string) Config {
-		c := oneNode(dir, true)
+	configWithKind := func(dir, kind string) Config {
+		c := singleNodeConfig(dir, true)
 		c.OpenMachine = func(dir string) (replica.Machine, error) { return statemachine.Open(dir, &namedCounter{kind: kind}) }
 		return c
 	}
-	from, dir := RestoreOptions{From: backUpToFile(t, startBackupSource(t, of(t.TempDir(), "a")))}, t.TempDir()
-	if _, err := Restore(t.Context(), of(dir, "b"), from); !IsConfig(err) {
+	from, dir := RestoreOptions{From: backUpToFile(t, startSingleLeader(t, configWithKind(t.TempDir(), "a")))}, t.TempDir()
+	if _, err := Restore(t.Context(), configWithKind(dir, "b"), from); !IsConfig(err) {
 		t.Errorf("restore with another kind of state machine: got %v, want a configuration error", err)
 	}
-	if _, err := Restore(t.Context(), of(dir, "a"), from); err != nil {
+	if _, err := Restore(t.Context(), configWithKind(dir, "a"), from); err != nil {
 		t.Fatal(err)
 	}
-	if n, err := Start(of(dir, "b")); err == nil {
+	if n, err := Start(configWithKind(dir, "b")); err == nil {
 		_ = n.Abort()
 		t.Fatal("Start with another kind of state machine succeeded, want an error")
 	}
-	n := startBackupSource(t, of(dir, "a"))
+	n := startSingleLeader(t, configWithKind(dir, "a"))
 	mustSetKey(t, "k", "v", n)
 	_ = n.Abort()
-	startBackupSource(t, of(dir, "a, upgraded"))
+	startSingleLeader(t, configWithKind(dir, "a, upgraded"))
 }
 
-func TestRestoreRefusals(t *testing.T) {
+func TestRestoreRejectsInvalidSourceOrTarget(t *testing.T) {
 	t.Parallel()
-	running := startBackupSource(t, oneNode(t.TempDir(), false))
+	running := startSingleLeader(t, singleNodeConfig(t.TempDir(), false))
 	mustSetKey(t, "k", "v", running)
 	good := backUpToFile(t, running)
 	changed := func(change func([]byte) []byte) string {
@@ -289,39 +290,39 @@ func TestRestoreRefusals(t *testing.T) {
 	}
 	inside := t.TempDir()
 	for _, c := range []struct {
-		from   string
-		change func(*Config)
-		is     error
-		text   string
+		from    string
+		change  func(*Config)
+		wantErr error
+		text    string
 	}{
-		{from: changed(func(b []byte) []byte { return b[:len(b)-1] }), is: backup.ErrTruncated},
-		{from: changed(func(b []byte) []byte { b[len(b)-20]++; return b }), is: backup.ErrCorrupt},
-		{from: changed(func(b []byte) []byte { b[8]++; return b }), is: storage.ErrFormat},
-		{from: changed(func(b []byte) []byte { return b[1:] }), is: backup.ErrNotBackup},
-		{from: running.config.DataDir, is: backup.ErrRunning},
-		{from: good + ".missing", is: fs.ErrNotExist},
+		{from: changed(func(b []byte) []byte { return b[:len(b)-1] }), wantErr: backup.ErrTruncated},
+		{from: changed(func(b []byte) []byte { b[len(b)-20]++; return b }), wantErr: backup.ErrCorrupt},
+		{from: changed(func(b []byte) []byte { b[8]++; return b }), wantErr: storage.ErrFormat},
+		{from: changed(func(b []byte) []byte { return b[1:] }), wantErr: backup.ErrNotBackup},
+		{from: running.config.DataDir, wantErr: backup.ErrRunning},
+		{from: good + ".missing", wantErr: fs.ErrNotExist},
 		{from: t.TempDir(), text: "no IDENTITY"},
 		{from: inside, change: func(c *Config) { c.DataDir = filepath.Join(inside, "a", "b") }, text: "inside the source"},
 		{from: good, change: func(c *Config) { c.DataDir = running.config.DataDir }, text: "not empty"},
 		{from: good, change: func(c *Config) { c.Machine = MachineNull }, text: kv.Kind},
-		{from: good, change: func(c *Config) { c.OpenMachine = oneNode("", true).OpenMachine }, text: kv.Kind},
+		{from: good, change: func(c *Config) { c.OpenMachine = singleNodeConfig("", true).OpenMachine }, text: kv.Kind},
 		{from: good, change: func(c *Config) { c.LogStorage = StorageMem }, text: "log_storage: mem"},
 		{from: good, change: func(c *Config) { c.Join = true }, text: "join: set"},
 		{from: good, change: func(c *Config) { c.Peers[2] = Peer{Peer: "127.0.0.1:0"} }, text: "token: empty"},
 		{from: good, change: func(c *Config) { c.Node = 2 }, text: "not one of the peers"},
 	} {
 		parent := t.TempDir()
-		target := oneNode(filepath.Join(parent, "z", "y", "data"), false)
+		target := singleNodeConfig(filepath.Join(parent, "z", "y", "data"), false)
 		if c.change != nil {
 			c.change(&target)
 		}
 		_, err := Restore(t.Context(), target, RestoreOptions{From: c.from})
-		if err == nil || c.is != nil && !errors.Is(err, c.is) || !strings.Contains(err.Error(), c.text) ||
+		if err == nil || c.wantErr != nil && !errors.Is(err, c.wantErr) || !strings.Contains(err.Error(), c.text) ||
 			strings.Contains(err.Error(), "\n") {
-			t.Errorf("got the error %q, want one line that wraps %v and contains %q", err, c.is, c.text)
+			t.Errorf("got the error %q, want one line that wraps %v and contains %q", err, c.wantErr, c.text)
 		}
-		if left, _ := os.ReadDir(parent); len(left) > 0 {
-			t.Errorf("the restore failed with %v, but left the files %v", err, left)
+		if remaining, _ := os.ReadDir(parent); len(remaining) > 0 {
+			t.Errorf("the restore failed with %v, but left the files %v", err, remaining)
 		}
 	}
 	mustSetKey(t, "k", "still running", running)
@@ -329,8 +330,8 @@ func TestRestoreRefusals(t *testing.T) {
 
 func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), false)))
-	c := oneNode(t.TempDir(), false)
+	file := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
+	c := singleNodeConfig(t.TempDir(), false)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	crashed := filepath.Join(t.TempDir(), "crashed")
@@ -340,16 +341,17 @@ func TestNodeDoesNotStartOnAnInterruptedRestore(t *testing.T) {
 		}
 		cancel()
 	}})
-	if left, readErr := os.ReadDir(c.DataDir); !errors.Is(err, context.Canceled) || readErr != nil || len(left) > 0 {
-		t.Errorf("canceled restore: got %v and the files %v (ReadDir error %v), want Canceled and no files", err, left,
+	if remaining, readErr := os.ReadDir(c.DataDir); !errors.Is(err, context.Canceled) || readErr != nil ||
+		len(remaining) > 0 {
+		t.Errorf("canceled restore: got %v and the files %v (ReadDir error %v), want Canceled and no files", err, remaining,
 			readErr)
 	}
 	c.DataDir, c.AdoptCopiedFolder = crashed, true
-	checkNoStart(t, c, "interrupted")
+	checkStartFails(t, c, "interrupted")
 }
 
-// checkNoStart checks that Start fails with an error that contains text, and leaves the data directory unchanged.
-func checkNoStart(t *testing.T, c Config, text string) {
+// checkStartFails checks that Start fails with an error that contains text, and leaves the data directory unchanged.
+func checkStartFails(t *testing.T, c Config, text string) {
 	t.Helper()
 	before := fingerprint(t, c.DataDir)
 	n, err := Start(c)
@@ -361,27 +363,27 @@ func checkNoStart(t *testing.T, c Config, text string) {
 	}
 }
 
-func TestRestoredDataKeepsItsStateMachine(t *testing.T) {
+func TestRestoredDirectoryRequiresSameStateMachine(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), false)))
-	c := oneNode(t.TempDir(), false)
+	file := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
+	c := singleNodeConfig(t.TempDir(), false)
 	c.Machine = MachineMem // the null state machine would read its file as an empty state
 	if _, err := Restore(t.Context(), c, RestoreOptions{From: file}); err != nil {
 		t.Fatal(err)
 	}
 	null, inMemory := c, c
 	null.Machine, inMemory.LogStorage = MachineNull, StorageMem
-	checkNoStart(t, null, "restored with machine mem")
-	checkNoStart(t, oneNode(c.DataDir, true), "restored with machine mem")
-	checkNoStart(t, inMemory, "would ignore the restored data")
+	checkStartFails(t, null, "restored with machine mem")
+	checkStartFails(t, singleNodeConfig(c.DataDir, true), "restored with machine mem")
+	checkStartFails(t, inMemory, "would ignore the restored data")
 	later := []byte(`{"version": 2, "machine": 7}`)
 	if err := os.WriteFile(filepath.Join(c.DataDir, restoredName), later, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	checkNoStart(t, c, "found version 2")
+	checkStartFails(t, c, "found version 2")
 
 	null.DataDir = t.TempDir()
-	if _, err := startBackupSource(t, null).Backup(t.Context(), io.Discard); !errors.Is(err, errNullBackup) {
+	if _, err := startSingleLeader(t, null).Backup(t.Context(), io.Discard); !errors.Is(err, errNullBackup) {
 		t.Errorf("backup of the null state machine: got %v, want errNullBackup", err)
 	}
 }
@@ -390,7 +392,7 @@ func TestRestoredDataKeepsItsStateMachine(t *testing.T) {
 // same token.
 func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 	t.Parallel()
-	old, peers := startTCP(t, 2)
+	old, peers := startTCPCluster(t, 2)
 	mustSetKey(t, "k", "1", old[1], old[2])
 	file := download(t, old[1])
 	mustSetKey(t, "k", "2", old[1], old[2])
@@ -398,21 +400,21 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 	eventually(t, "the old cluster has an ID", func() bool { return old[2].ClusterID() != 0 })
 	_, _ = old[1].Abort(), old[2].Abort()
 
-	n := onTCP(t, restoreTCP(t, 1, peers, file, "token"))
+	n := startTCPNode(t, restoreTCPConfig(t, 1, peers, file, "token"))
 	for name, c := range map[string]Config{
 		"survivor of the old cluster":  {Node: 2, DataDir: old[2].config.DataDir, Peers: peers},
 		"node with an empty directory": {Node: 2, DataDir: t.TempDir(), Peers: peers},
-		"node from another backup":     restoreTCP(t, 2, peers, later, "token"),
-		"node with another token":      restoreTCP(t, 2, peers, file, "other"),
+		"node from another backup":     restoreTCPConfig(t, 2, peers, later, "token"),
+		"node with another token":      restoreTCPConfig(t, 2, peers, file, "other"),
 	} {
-		other := onTCP(t, c)
+		other := startTCPNode(t, c)
 		eventually(t, name+" is refused", func() bool { return other.timesRefused(transport.RefusedCluster) > 0 })
 		if _ = other.Abort(); n.quarantine.silent() || n.Status().IsLeader() {
 			t.Fatalf("%s: node 1 is quarantined: %v, is the leader: %v; want neither", name, n.quarantine.silent(),
 				n.Status().IsLeader())
 		}
 	}
-	if got := keysOf(t, onTCP(t, restoreTCP(t, 2, peers, file, "token"))); got["k"] != "1" {
+	if got := keysOf(t, startTCPNode(t, restoreTCPConfig(t, 2, peers, file, "token"))); got["k"] != "1" {
 		t.Errorf("got the keys %v, want k=1 from the first backup", got)
 	}
 }
@@ -421,17 +423,17 @@ func TestRestoredClusterRefusesOtherNodes(t *testing.T) {
 // must therefore refuse it.
 func TestRestoredNodeRefusesPeersWithoutClusterID(t *testing.T) {
 	t.Parallel()
-	file := backUpToFile(t, startBackupSource(t, oneNode(t.TempDir(), false)))
-	n := onTCP(t, restoreTCP(t, 1, freshPeers(t, 1, 2), file, "token"))
+	file := backUpToFile(t, startSingleLeader(t, singleNodeConfig(t.TempDir(), false)))
+	n := startTCPNode(t, restoreTCPConfig(t, 1, freshPeers(t, 1, 2), file, "token"))
 	for _, id := range []raft.NodeID{2, 3} { // an initial voter and a non-member
-		by := transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Nonce: 1}
-		for _, by.Protocol = range []uint64{transport.StandingProtocol - 1, transport.StandingProtocol} {
-			if err := n.admit(by); err == nil {
-				t.Errorf("node %d with protocol %d was admitted", id, by.Protocol)
+		handshake := transport.Greeting{Node: id, Disk: 1, Incarnation: 1, Nonce: 1}
+		for _, handshake.Protocol = range []uint64{transport.StandingProtocol - 1, transport.StandingProtocol} {
+			if err := n.admit(handshake); err == nil {
+				t.Errorf("node %d with protocol %d was admitted", id, handshake.Protocol)
 			}
 		}
-		by.ClusterID = uint64(n.ClusterID())
-		if err := n.admit(by); err != nil {
+		handshake.ClusterID = uint64(n.ClusterID())
+		if err := n.admit(handshake); err != nil {
 			t.Errorf("node %d with the cluster's ID: %v", id, err)
 		}
 	}

@@ -45,13 +45,13 @@ func awaitIncarnation(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID,
 			if other == id || err != nil {
 				continue
 			}
-			remembered := false
+			recorded := false
 			for line := range strings.Lines(string(text)) {
 				words := strings.Fields(line)
-				remembered = remembered || len(words) == 4 && words[0] == fmt.Sprintf("%d:", id) &&
+				recorded = recorded || len(words) == 4 && words[0] == fmt.Sprintf("%d:", id) &&
 					words[2] == fmt.Sprint(incarnation)
 			}
-			if !remembered {
+			if !recorded {
 				return false
 			}
 		}
@@ -62,7 +62,7 @@ func awaitIncarnation(t *testing.T, nodes map[raft.NodeID]*Node, id raft.NodeID,
 // A node that is rolled back to an earlier incarnation has lost its later votes and acknowledgements. Its peers refuse
 // it and keep serving. It reports the reason and quarantines itself.
 func TestRolledBackNodeIsRefused(t *testing.T) {
-	nodes, peers := startTCP(t, 3)
+	nodes, peers := startTCPCluster(t, 3)
 	_, follower := leaderOf(nodes)
 	id, config := follower.config.Node, follower.Config()
 	awaitIncarnation(t, nodes, id, 1)
@@ -78,7 +78,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 	if err := os.CopyFS(backup, os.DirFS(config.DataDir)); err != nil {
 		t.Fatal(err)
 	}
-	nodes[id] = onTCP(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
+	nodes[id] = startTCPNode(t, Config{Node: id, DataDir: config.DataDir, Peers: peers})
 	awaitIncarnation(t, nodes, id, 2)
 	stop(nodes[id])
 	if err := errors.Join(os.RemoveAll(config.DataDir), os.CopyFS(config.DataDir, os.DirFS(backup))); err != nil {
@@ -92,19 +92,19 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		t.Fatalf("Start on a copied directory: got %v, want ErrCopied with both remedies", err)
 	}
 	var log lockedBuffer
-	rolled := onTCP(t, Config{
+	rolledBack := startTCPNode(t, Config{
 		Node: id, DataDir: config.DataDir, Peers: peers, AdoptCopiedFolder: true,
 		Logger: slog.New(slog.NewTextHandler(&log, nil)),
 	})
 	eventually(t, "/readyz reports the rollback", func() bool {
-		code, text := fetch(t, rolled, "/readyz")
+		code, text := fetch(t, rolledBack, "/readyz")
 		return code == http.StatusServiceUnavailable && strings.Contains(text, "was rolled back or copied")
 	})
 	eventually(t, "the node is quarantined", func() bool { return log.count("node quarantined") == 1 })
-	if rolled.quarantine.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
+	if rolledBack.quarantine.Send(raft.Message{Kind: raft.MsgVote, From: id, To: id%3 + 1}) {
 		t.Error("the quarantined node sent a message")
 	}
-	s := rolled.Status()
+	s := rolledBack.Status()
 	if s.Adoptions != 1 || s.Transport.RefusedBy["life"] == 0 || s.Raft.Role == raft.Leader.String() {
 		t.Errorf("status of the rolled-back node: %d adoptions, refused by %v, role %s",
 			s.Adoptions, s.Transport.RefusedBy, s.Raft.Role)
@@ -124,7 +124,7 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 		}
 		return false
 	})
-	_, metrics := fetch(t, rolled, "/metrics")
+	_, metrics := fetch(t, rolledBack, "/metrics")
 	for _, want := range []string{`raftmark_transport_refused_by_total{reason="life"}`, "raftmark_adoptions 1\n"} {
 		if !strings.Contains(metrics, want) {
 			t.Errorf("the metrics of the refused node lack %s", want)
@@ -138,10 +138,10 @@ func TestRolledBackNodeIsRefused(t *testing.T) {
 
 // The gate checks the identity of connecting peers. It logs repeated refusals of the same peer only once per
 // incarnation.
-func TestGateLogsChangesOnly(t *testing.T) {
+func TestGateLogsRefusalOncePerIncarnation(t *testing.T) {
 	var log lockedBuffer
 	g, err := openGate(Config{
-		Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}},
+		Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}, 2: {}},
 		Logger: slog.New(slog.NewTextHandler(&log, nil)),
 	})
 	if err != nil {
@@ -178,7 +178,8 @@ func TestGateLogsChangesOnly(t *testing.T) {
 
 // When a non-member becomes a member, the gate records its latest incarnation.
 func TestGateRecordsLatestIncarnationOfNewMember(t *testing.T) {
-	c := Config{Node: 1, DataDir: claimedDir(t), Peers: map[raft.NodeID]Peer{1: {}}, Logger: slog.New(slog.DiscardHandler)}
+	c := Config{Node: 1, DataDir: lockedDataDir(t), Peers: map[raft.NodeID]Peer{1: {}},
+		Logger: slog.New(slog.DiscardHandler)}
 	g, err := openGate(c)
 	if err != nil {
 		t.Fatal(err)

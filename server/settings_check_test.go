@@ -15,36 +15,36 @@ import (
 
 // The cluster ID and initial voters in a handshake decide whether the peer is accepted.
 func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
-	hello := func(s transport.Standing) transport.Greeting {
+	handshake := func(s transport.Standing) transport.Greeting {
 		return transport.Greeting{Node: 2, Protocol: transport.StandingProtocol, Standing: s}
 	}
 	old := transport.Greeting{Node: 2, Protocol: transport.StandingProtocol - 1}
 	for _, c := range []struct {
 		name string
 		own  transport.Standing
-		by   transport.Greeting
+		peer transport.Greeting
 		want transport.Refusal
 	}{
-		{"neither has a cluster ID", transport.Standing{}, hello(transport.Standing{}), transport.RefusedNone},
-		{"peer has no cluster ID", transport.Standing{ClusterID: 7}, hello(transport.Standing{}), transport.RefusedNone},
-		{"node has no cluster ID", transport.Standing{}, hello(transport.Standing{ClusterID: 7}),
+		{"neither has a cluster ID", transport.Standing{}, handshake(transport.Standing{}), transport.RefusedNone},
+		{"peer has no cluster ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{}), transport.RefusedNone},
+		{"node has no cluster ID", transport.Standing{}, handshake(transport.Standing{ClusterID: 7}),
 			transport.RefusedNone},
-		{"same ID", transport.Standing{ClusterID: 7}, hello(transport.Standing{ClusterID: 7}), transport.RefusedNone},
-		{"other ID", transport.Standing{ClusterID: 7}, hello(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
+		{"same ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 7}), transport.RefusedNone},
+		{"other ID", transport.Standing{ClusterID: 7}, handshake(transport.Standing{ClusterID: 8}), transport.RefusedCluster},
 		{"older protocol, no cluster ID", transport.Standing{Founders: 3}, old, transport.RefusedNone},
 		{"older protocol, with a cluster ID", transport.Standing{ClusterID: 7}, old, transport.RefusedVersion},
-		{"different initial voters", transport.Standing{Founders: 3}, hello(transport.Standing{Founders: 4}),
+		{"different initial voters", transport.Standing{Founders: 3}, handshake(transport.Standing{Founders: 4}),
 			transport.RefusedCluster},
 		{"new peer with different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
-			hello(transport.Standing{Founders: 4}), transport.RefusedCluster},
+			handshake(transport.Standing{Founders: 4}), transport.RefusedCluster},
 		{"same cluster ID, different initial voters", transport.Standing{ClusterID: 7, Founders: 3},
-			hello(transport.Standing{ClusterID: 7, Founders: 4}), transport.RefusedNone},
-		{"new peer, node has no initial voters", transport.Standing{ClusterID: 7}, hello(transport.Standing{Founders: 4}),
+			handshake(transport.Standing{ClusterID: 7, Founders: 4}), transport.RefusedNone},
+		{"new peer, node has no initial voters", transport.Standing{ClusterID: 7}, handshake(transport.Standing{Founders: 4}),
 			transport.RefusedNone},
 	} {
 		s := newSettingsCheck(Config{Node: 1}.WithDefaults(), storage.Cluster{})
 		s.own = c.own
-		if got := transport.OwnReasonOf(s.compare(c.by)); got != c.want {
+		if got := transport.OwnReasonOf(s.compare(c.peer)); got != c.want {
 			t.Errorf("%s: got the refusal %v, want %v", c.name, got, c.want)
 		}
 	}
@@ -54,13 +54,13 @@ func TestSettingsCheckComparesClusterIdentity(t *testing.T) {
 func TestNodeWithOtherInitialVotersIsRefused(t *testing.T) {
 	t.Parallel()
 	peers := freshPeers(t, 1, 5)
-	three := maps.Clone(peers)
-	delete(three, 4)
-	delete(three, 5)
-	first := onTCP(t, Config{Node: 1, DataDir: t.TempDir(), Peers: three})
-	onTCP(t, Config{Node: 2, DataDir: t.TempDir(), Peers: three})
+	threePeers := maps.Clone(peers)
+	delete(threePeers, 4)
+	delete(threePeers, 5)
+	first := startTCPNode(t, Config{Node: 1, DataDir: t.TempDir(), Peers: threePeers})
+	startTCPNode(t, Config{Node: 2, DataDir: t.TempDir(), Peers: threePeers})
 	eventually(t, "nodes 1 and 2 have a cluster ID", func() bool { return first.ClusterID() != 0 })
-	outlier := onTCP(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
+	outlier := startTCPNode(t, Config{Node: 3, DataDir: t.TempDir(), Peers: peers})
 	eventually(t, "node 3, which has five initial voters, is refused", func() bool {
 		return outlier.timesRefused(transport.RefusedCluster) >= 2 || outlier.ClusterID() != 0
 	})
@@ -76,37 +76,37 @@ func TestLeaseMismatchIsReported(t *testing.T) {
 	peers := freshPeers(t, 1, 3)
 	nodes := map[raft.NodeID]*Node{}
 	start := func(id raft.NodeID, dir, reads string) {
-		nodes[id] = onTCP(t, Config{Node: id, DataDir: dir, Peers: peers, Reads: reads})
+		nodes[id] = startTCPNode(t, Config{Node: id, DataDir: dir, Peers: peers, Reads: reads})
 	}
 	outlier := t.TempDir()
 	start(1, t.TempDir(), ReadsLease)
 	start(2, t.TempDir(), ReadsLease)
 	start(3, outlier, ReadsIndex)
-	disputed := func(want bool) func() bool {
+	mismatchReported := func(want bool) func() bool {
 		return func() bool {
 			return !slices.ContainsFunc([]*Node{nodes[1], nodes[2]}, func(n *Node) bool {
 				s := n.Status()
-				haveID := LeaseDispute{Node: 3, Lease: s.Config.Lease}
-				return len(s.LeaseDisputes) > 0 != want || want && s.LeaseDisputes[0] != haveID
+				wantMismatch := LeaseDispute{Node: 3, Lease: s.Config.Lease}
+				return len(s.LeaseDisputes) > 0 != want || want && s.LeaseDisputes[0] != wantMismatch
 			})
 		}
 	}
-	eventually(t, "nodes 1 and 2 report that node 3 has no lease", disputed(true))
+	eventually(t, "nodes 1 and 2 report that node 3 has no lease", mismatchReported(true))
 	awaitLeader(t, nodes)
 	if err := nodes[3].Abort(); err != nil {
 		t.Fatal(err)
 	}
 	start(3, outlier, ReadsLease)
-	eventually(t, "no lease mismatch is reported", disputed(false))
+	eventually(t, "no lease mismatch is reported", mismatchReported(false))
 }
 
 // A node of another cluster with the same name and node IDs takes over a member's address. It is refused, and both
 // clusters keep their members.
 func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 	t.Parallel()
-	ours, peers := startTCP(t, 3)
-	theirs := freshPeers(t, 1, 3)
-	nonMembers := map[raft.NodeID]*Node{}
+	firstCluster, peers := startTCPCluster(t, 3)
+	secondPeers := freshPeers(t, 1, 3)
+	secondCluster := map[raft.NodeID]*Node{}
 	haveID := func(nodes map[raft.NodeID]*Node) func() bool {
 		return func() bool {
 			for _, n := range nodes {
@@ -117,33 +117,33 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 			return true
 		}
 	}
-	eventually(t, "the first cluster has an ID", haveID(ours))
+	eventually(t, "the first cluster has an ID", haveID(firstCluster))
 	dirs := map[raft.NodeID]string{}
-	for id := range theirs {
+	for id := range secondPeers {
 		dirs[id] = t.TempDir()
-		nonMembers[id] = onTCP(t, Config{Node: id, DataDir: dirs[id], Peers: theirs})
+		secondCluster[id] = startTCPNode(t, Config{Node: id, DataDir: dirs[id], Peers: secondPeers})
 	}
-	eventually(t, "the second cluster has an ID", haveID(nonMembers))
-	if err := errors.Join(ours[3].Abort(), nonMembers[3].Abort()); err != nil {
+	eventually(t, "the second cluster has an ID", haveID(secondCluster))
+	if err := errors.Join(firstCluster[3].Abort(), secondCluster[3].Abort()); err != nil {
 		t.Fatal(err)
 	}
-	delete(ours, 3)
-	theirs[3] = peers[3] // node 3 of the second cluster takes over the address of node 3 of the first
-	nonMembers[3] = onTCP(t, Config{Node: 3, DataDir: dirs[3], Peers: theirs})
+	delete(firstCluster, 3)
+	secondPeers[3] = peers[3] // node 3 of the second cluster takes over the address of node 3 of the first
+	secondCluster[3] = startTCPNode(t, Config{Node: 3, DataDir: dirs[3], Peers: secondPeers})
 	eventually(t, "the first cluster refuses node 3 of the second", func() bool {
 		var refused uint64
-		for _, n := range ours {
+		for _, n := range firstCluster {
 			m := n.Status().Transport
 			refused += m.Refusals["cluster"] + m.RefusedBy["cluster"]
 		}
 		return refused > 0
 	})
-	for _, nodes := range []map[raft.NodeID]*Node{ours, nonMembers} {
+	for _, nodes := range []map[raft.NodeID]*Node{firstCluster, secondCluster} {
 		if got := awaitLeader(t, nodes).Status().Raft.Members.Configuration; got != "1 2 3" {
 			t.Errorf("got the members %s, want 1 2 3", got)
 		}
 	}
-	if a, b := ours[1].ClusterID(), nonMembers[1].ClusterID(); a == b {
+	if a, b := firstCluster[1].ClusterID(), secondCluster[1].ClusterID(); a == b {
 		t.Errorf("both clusters have the ID %v", a)
 	}
 }
@@ -152,13 +152,13 @@ func TestOtherClusterWithSameNameIsRefused(t *testing.T) {
 // it restarts with leases disabled.
 func TestLeasePromiseSurvivesSettingsChange(t *testing.T) {
 	c := Config{Node: 1, DataDir: t.TempDir(), Peers: freshPeers(t, 1, 1), Reads: ReadsLease}
-	n := onTCP(t, c)
+	n := startTCPNode(t, c)
 	promised := n.config.quiet()
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}
 	c.Reads = ReadsIndex
-	n = onTCP(t, c)
+	n = startTCPNode(t, c)
 	if got := time.Duration(n.quietTicks()) * n.config.TickInterval; got < promised || promised == 0 {
 		t.Errorf("the node withholds its vote for %v, want at least %v", got, promised)
 	}

@@ -38,15 +38,15 @@ func TestSmallDisk(t *testing.T) {
 		} else if err != nil {
 			t.Fatal(err)
 		}
-		t.Run("refused", func(t *testing.T) { refusedOnSmallDisk(t, filepath.Join(dir, "a")) })
+		t.Run("refused", func(t *testing.T) { checkWritesRefusedOnFullDisk(t, filepath.Join(dir, "a")) })
 		if err := os.RemoveAll(filepath.Join(dir, "a")); err != nil {
 			t.Fatal(err)
 		}
-		t.Run("compaction", func(t *testing.T) { compactionOnSmallDisk(t, filepath.Join(dir, "c")) })
+		t.Run("compaction", func(t *testing.T) { checkCompactionOnFullDisk(t, filepath.Join(dir, "c")) })
 		if err := os.RemoveAll(filepath.Join(dir, "c")); err != nil {
 			t.Fatal(err)
 		}
-		t.Run("failed", func(t *testing.T) { failedOnSmallDisk(t, filepath.Join(dir, "b")) })
+		t.Run("failed", func(t *testing.T) { checkStopWithoutReserve(t, filepath.Join(dir, "b")) })
 		return
 	}
 	self, err := os.Executable()
@@ -75,8 +75,8 @@ func TestSmallDisk(t *testing.T) {
 	}
 }
 
-// onSmallDisk starts a single-node cluster in dir.
-func onSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error) {
+// startOnSmallDisk starts a single-node cluster in dir.
+func startOnSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error) {
 	t.Helper()
 	c := Config{
 		Cluster: "test", Node: 1, DataDir: filepath.Join(dir, "data"), DiskReserve: reserve,
@@ -92,8 +92,9 @@ func onSmallDisk(t *testing.T, dir string, reserve ByteLimit) (*Node, error) {
 	return n, nil
 }
 
-// fillUpTo fills the file system of dir until free bytes remain, and returns a function that releases the space.
-func fillUpTo(t *testing.T, dir string, free uint64) (release func()) {
+// fillDiskUntilFree fills the file system of dir until free bytes remain, and returns a function that releases the
+// space.
+func fillDiskUntilFree(t *testing.T, dir string, free uint64) (release func()) {
 	t.Helper()
 	name := filepath.Join(dir, "filler")
 	file, err := os.Create(name)
@@ -121,17 +122,18 @@ func fillUpTo(t *testing.T, dir string, free uint64) (release func()) {
 	}
 }
 
-// refusedOnSmallDisk checks that writes are refused before the disk is full, and accepted once space is freed.
-func refusedOnSmallDisk(t *testing.T, dir string) {
+// checkWritesRefusedOnFullDisk checks that writes are refused before the disk is full, and accepted once space is
+// freed.
+func checkWritesRefusedOnFullDisk(t *testing.T, dir string) {
 	const reserve = 16 << 20
-	n, err := onSmallDisk(t, dir, reserve)
+	n, err := startOnSmallDisk(t, dir, reserve)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c := dial(t, n.ClientAddr())
 	c.sendLines("SET k before")
 	c.expect("+OK")
-	release := fillUpTo(t, dir, reserve/32)
+	release := fillDiskUntilFree(t, dir, reserve/32)
 	set := func(value string) string {
 		c.sendLines("SET k " + value)
 		line, err := c.r.ReadString('\n')
@@ -153,17 +155,17 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 	if err := n.Abort(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := onSmallDisk(t, dir, reserve); !errors.Is(err, ErrNoRoom) {
+	if _, err := startOnSmallDisk(t, dir, reserve); !errors.Is(err, ErrNoRoom) {
 		t.Fatalf("Start with only 1/32 of the disk reserve free: got %v, want ErrNoRoom", err)
 	}
 	release()
-	if n, err = onSmallDisk(t, dir, reserve); err != nil {
+	if n, err = startOnSmallDisk(t, dir, reserve); err != nil {
 		t.Fatal(err)
 	}
 	c = dial(t, n.ClientAddr())
 	c.sendLines("GET k")
 	c.expect(fmt.Sprintf("$%d", len(acknowledged)), acknowledged)
-	release = fillUpTo(t, dir, reserve/4)
+	release = fillDiskUntilFree(t, dir, reserve/4)
 	eventually(t, "writes are refused", func() bool { return strings.HasPrefix(set("again"), "-DISKFULL ") })
 	release()
 	eventually(t, "writes are accepted again", func() bool { return set("after") == "+OK\r\n" })
@@ -172,10 +174,10 @@ func refusedOnSmallDisk(t *testing.T, dir string) {
 	}
 }
 
-// compactionOnSmallDisk checks that a compaction whose output does not fit is aborted, and that the node keeps running.
-// An open snapshot of the state machine retains the deleted values, so the output is as large as the state. It also
-// checks that the node can restart with the little free space that remains after deletes on a full disk.
-func compactionOnSmallDisk(t *testing.T, dir string) {
+// checkCompactionOnFullDisk checks that a compaction whose output does not fit is aborted, and that the node keeps
+// running. An open snapshot of the state machine retains the deleted values, so the output is as large as the state. It
+// also checks that the node can restart with the little free space that remains after deletes on a full disk.
+func checkCompactionOnFullDisk(t *testing.T, dir string) {
 	const reserve = 16 << 20
 	must := func(err error) {
 		t.Helper()
@@ -183,7 +185,7 @@ func compactionOnSmallDisk(t *testing.T, dir string) {
 			t.Fatal(err)
 		}
 	}
-	n, err := onSmallDisk(t, dir, reserve)
+	n, err := startOnSmallDisk(t, dir, reserve)
 	must(err)
 	m := n.machine.(*kv.Pebble)
 	var keys [][]byte
@@ -195,7 +197,7 @@ func compactionOnSmallDisk(t *testing.T, dir string) {
 	must(n.reclaimMachine(t.Context(), m))
 	view, err := m.Snapshot()
 	must(err)
-	release := fillUpTo(t, dir, reserve/2)
+	release := fillDiskUntilFree(t, dir, reserve/2)
 	_, err = n.Replica().ProposeWait(t.Context(), kv.AppendDel(nil, keys[1:]...))
 	must(err)
 	if err := n.reclaimMachine(t.Context(), m); !errors.Is(err, replica.ErrDiskFull) {
@@ -210,8 +212,8 @@ func compactionOnSmallDisk(t *testing.T, dir string) {
 	})
 	must(n.Abort())
 	release()
-	defer fillUpTo(t, dir, reserve/12)()
-	n, err = onSmallDisk(t, dir, reserve)
+	defer fillDiskUntilFree(t, dir, reserve/12)()
+	n, err = startOnSmallDisk(t, dir, reserve)
 	must(err)
 	c := dial(t, n.ClientAddr())
 	c.sendLines("GET k0")
@@ -219,14 +221,14 @@ func compactionOnSmallDisk(t *testing.T, dir string) {
 	must(n.Abort())
 }
 
-// failedOnSmallDisk checks that ENOSPC stops a node that has no disk reserve. All acknowledged writes survive a restart
-// once space is freed.
-func failedOnSmallDisk(t *testing.T, dir string) {
-	n, err := onSmallDisk(t, dir, BytesOff)
+// checkStopWithoutReserve checks that ENOSPC stops a node that has no disk reserve. All acknowledged writes survive a
+// restart once space is freed.
+func checkStopWithoutReserve(t *testing.T, dir string) {
+	n, err := startOnSmallDisk(t, dir, BytesOff)
 	if err != nil {
 		t.Fatal(err)
 	}
-	release := fillUpTo(t, dir, 8<<20)
+	release := fillDiskUntilFree(t, dir, 8<<20)
 	acknowledged := 0
 	value := strings.Repeat("v", 256<<10)
 	for {
@@ -249,7 +251,7 @@ func failedOnSmallDisk(t *testing.T, dir string) {
 		t.Log(err)
 	}
 	release()
-	if n, err = onSmallDisk(t, dir, BytesOff); err != nil {
+	if n, err = startOnSmallDisk(t, dir, BytesOff); err != nil {
 		t.Fatal(err)
 	}
 	c := dial(t, n.ClientAddr())

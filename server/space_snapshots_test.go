@@ -36,13 +36,13 @@ func startWithPorts(t *testing.T, c Config) *Node {
 	return n
 }
 
-func TestLeftoversDoNotKeepANodeFromStarting(t *testing.T) {
+func TestStartRemovesTemporaryFilesBeforeCheckingSpace(t *testing.T) {
 	dir := t.TempDir()
 	leftovers := []string{
 		"snapshot/incoming.tmp", "snapshot/created.snap", "snapshot/create.tmp", "kv/restore/000001.sst",
 		"kv/staged/000001.sst", "kv/STATE.tmp", "log/converting/WATERMARK",
 	}
-	left := func() (n int) {
+	countLeftovers := func() (n int) {
 		for _, name := range leftovers {
 			if _, err := os.Stat(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
 				n++
@@ -51,7 +51,7 @@ func TestLeftoversDoNotKeepANodeFromStarting(t *testing.T) {
 		return n
 	}
 	c := spaceConfig(dir, func(string) (storage.Space, error) {
-		if left() > 0 {
+		if countLeftovers() > 0 {
 			return storage.Space{TotalBytes: 10 << 20}, nil
 		}
 		return storage.Space{FreeBytes: 5 << 20, TotalBytes: 10 << 20}, nil
@@ -63,8 +63,8 @@ func TestLeftoversDoNotKeepANodeFromStarting(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if _, err := Start(c); !errors.Is(err, storage.ErrLocked) || left() != len(leftovers) {
-		t.Fatalf("second Start: got %v with %d files left; want ErrLocked and no file removed", err, left())
+	if _, err := Start(c); !errors.Is(err, storage.ErrLocked) || countLeftovers() != len(leftovers) {
+		t.Fatalf("second Start: got %v with %d files left; want ErrLocked and no file removed", err, countLeftovers())
 	}
 	if err := running.Abort(); err != nil {
 		t.Fatal(err)
@@ -72,7 +72,7 @@ func TestLeftoversDoNotKeepANodeFromStarting(t *testing.T) {
 	startWithPorts(t, c)
 }
 
-func TestDeletesFreeAFullDisk(t *testing.T) {
+func TestDeletesFreeSpaceOnFullDisk(t *testing.T) {
 	t.Parallel()
 	var f fakeDisk
 	f.free.Store(8 << 20)

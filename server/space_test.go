@@ -205,7 +205,7 @@ func TestDiskConfigIsChecked(t *testing.T) {
 	}
 }
 
-func TestLogFitsTheFileSystem(t *testing.T) {
+func TestLogPreallocationScalesWithFileSystem(t *testing.T) {
 	for _, row := range []struct{ freeMiB, totalMiB, memTableMiB, prime int }{
 		{90_000, 100_000, 16, 0}, {500, 100_000, 16, storage.WALPrimeOff}, {250, 300, 4, storage.WALPrimeOff},
 		{10, 20, 1, storage.WALPrimeOff},

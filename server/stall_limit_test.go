@@ -19,8 +19,8 @@ func TestStallLimitIsWrittenAsTextInConfigurations(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if again, err := ParseConfig(encoded); err != nil || again.DiskStallMax != want {
-			t.Errorf("%q: got %v, %v after a round trip, want %v", text, again.DiskStallMax, err, want)
+		if decoded, err := ParseConfig(encoded); err != nil || decoded.DiskStallMax != want {
+			t.Errorf("%q: got %v, %v after a round trip, want %v", text, decoded.DiskStallMax, err, want)
 		}
 	}
 	for _, text := range []string{"soon", "-1s", "1", ""} {

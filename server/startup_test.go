@@ -43,24 +43,24 @@ func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 	all := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]} }
 	other := func(c *Config) { c.Peers = map[raft.NodeID]Peer{1: peers[1], 4: peers[4], 5: peers[5]} }
 	join := func(c *Config) { self(c); c.Join = true }
-	starts := func(set func(*Config)) func(*testing.T, Config) {
+	startedOnceDir := func(set func(*Config)) func(*testing.T, Config) {
 		return func(t *testing.T, c Config) {
 			set(&c)
-			if err := onTCP(t, c).Abort(); err != nil {
+			if err := startTCPNode(t, c).Abort(); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
 	emptyDir := func(*testing.T, Config) {}
 	const voter, waits, single = "voter among 1, 2 and 3", "waiting to be added", "single-node cluster"
-	const older = "from `e8195fe`, never compacted"
-	olderRows := []startCase{
-		{older, "`--join`", "Refused: the log does not name the members.",
+	const oldFormat = "from `e8195fe`, never compacted"
+	oldFormatRows := []startCase{
+		{oldFormat, "`--join`", "Refused: the log does not name the members.",
 			join, "", false, "", replica.ErrNoMembers},
-		{older, "`--peer` for itself, or none", "Refused, if it has ever met another member.",
+		{oldFormat, "`--peer` for itself, or none", "Refused, if it has ever met another member.",
 			self, "", false, "", replica.ErrNoMembers},
-		{older, "`--peer` for 1, 2 and 3", "Records them permanently.", all, "1 2 3", false, "", nil},
-		{older, "later: `--peer` for itself, or none", "Resumes with a warning.",
+		{oldFormat, "`--peer` for 1, 2 and 3", "Records them permanently.", all, "1 2 3", false, "", nil},
+		{oldFormat, "later: `--peer` for itself, or none", "Resumes with a warning.",
 			self, "1 2 3", false, ignoredWarning, nil},
 	}
 	voterRows := []startCase{
@@ -78,31 +78,31 @@ func startFixtures(peers map[raft.NodeID]Peer) []dirFixture {
 		{emptyDir, []startCase{{"new", "`--peer` for itself, or none", "Becomes a single-node cluster.",
 			self, "1", true, "", nil}}},
 		{emptyDir, []startCase{{"new", "`--join`", "Waits to be added.", join, "", false, "", nil}}},
-		{starts(all), voterRows},
-		{afterServing(peers, true), voterRows},
-		{afterServing(peers, false), voterRows},
-		{starts(join), []startCase{
+		{startedOnceDir(all), voterRows},
+		{formerMemberDir(peers, true), voterRows},
+		{formerMemberDir(peers, false), voterRows},
+		{startedOnceDir(join), []startCase{
 			{waits, "`--peer` for 1, 2 and 3", "Keeps waiting, with a warning.",
 				all, "", false, ignoredWarning, nil},
 			{waits, "`--peer` for itself, or none", "Keeps waiting, with a warning.", self, "", false, ignoredWarning, nil},
 		}},
-		{afterFounding(self), []startCase{
+		{bootstrappedDir(self), []startCase{
 			{single, "`--join`", "Stays alone. To join a cluster, start with a new data directory.",
 				join, "1", true, ignoredWarning, nil},
 			{single, "`--peer` for 1, 2 and 3", "Stays alone. To grow, use `raftmark ctl members add`.",
 				all, "1", true, ignoredWarning, nil},
 		}},
-		{oldFormatDir(1), olderRows},
-		{oldFormatDir(2), olderRows},
-		{oldFormatDir(raft.None), olderRows},
+		{oldFormatDir(1), oldFormatRows},
+		{oldFormatDir(2), oldFormatRows},
+		{oldFormatDir(raft.None), oldFormatRows},
 	}
 }
 
-// afterFounding creates the data directory of a node that has been the leader.
-func afterFounding(set func(*Config)) func(*testing.T, Config) {
+// bootstrappedDir creates the data directory of a node that has been the leader.
+func bootstrappedDir(set func(*Config)) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		set(&c)
-		n := onTCP(t, c)
+		n := startTCPNode(t, c)
 		eventually(t, "the node has a cluster ID", func() bool { return n.ClusterID() != 0 })
 		if err := n.Abort(); err != nil {
 			t.Fatal(err)
@@ -110,13 +110,13 @@ func afterFounding(set func(*Config)) func(*testing.T, Config) {
 	}
 }
 
-// afterServing creates the data directory of node 1 after it was the leader, or a follower, of nodes 1 to 3.
-func afterServing(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config) {
+// formerMemberDir creates the data directory of node 1 after it was the leader, or a follower, of nodes 1 to 3.
+func formerMemberDir(peers map[raft.NodeID]Peer, asLeader bool) func(*testing.T, Config) {
 	return func(t *testing.T, c Config) {
 		c.Peers = map[raft.NodeID]Peer{1: peers[1], 2: peers[2], 3: peers[3]}
-		n, other := onTCP(t, c), onTCP(t, Config{Node: 2, DataDir: t.TempDir(), Peers: c.Peers})
+		n, other := startTCPNode(t, c), startTCPNode(t, Config{Node: 2, DataDir: t.TempDir(), Peers: c.Peers})
 		from, to := n, other
-		if led {
+		if asLeader {
 			from, to = other, n
 		}
 		eventually(t, "node 1 has the intended role and a cluster ID", func() bool {
@@ -134,10 +134,10 @@ func afterServing(peers map[raft.NodeID]Peer, led bool) func(*testing.T, Config)
 // oldFormatDir creates a data directory in the old format, which does not record the initial members. The node has
 // connected to a peer and cast the given vote.
 func oldFormatDir(vote raft.NodeID) func(*testing.T, Config) {
-	return func(t *testing.T, c Config) { writeOlderLog(t, c, vote) }
+	return func(t *testing.T, c Config) { writeOldFormatLog(t, c, vote) }
 }
 
-func writeOlderLog(t *testing.T, c Config, vote raft.NodeID) {
+func writeOldFormatLog(t *testing.T, c Config, vote raft.NodeID) {
 	log, err := pebble.Open(storage.Options{Dir: c.DataDir, Cluster: "test", Node: c.Node, Sync: storage.SyncNone})
 	if err != nil {
 		t.Fatal(err)
@@ -148,9 +148,9 @@ func writeOlderLog(t *testing.T, c Config, vote raft.NodeID) {
 	if err := errors.Join(err, appendErr); err != nil {
 		t.Fatal(err)
 	}
-	met, err := storage.OpenPeerLives(c.DataDir, slog.Default())
+	peerStore, err := storage.OpenPeerLives(c.DataDir, slog.Default())
 	if err == nil {
-		err = met.Admit(2, storage.Life{Disk: 5, Incarnation: 1, Nonce: 7}, true)
+		err = peerStore.Admit(2, storage.Life{Disk: 5, Incarnation: 1, Nonce: 7}, true)
 	}
 	if err := errors.Join(err, wait(), log.Close(), os.Remove(filepath.Join(c.DataDir, "CLUSTER"))); err != nil {
 		t.Fatal(err)
@@ -158,7 +158,7 @@ func writeOlderLog(t *testing.T, c Config, vote raft.NodeID) {
 }
 
 // The first successful start decides whether a node bootstraps or joins a cluster.
-func TestFailedFirstStartDoesNotFixBootstrapMode(t *testing.T) {
+func TestFailedFirstStartDoesNotPersistBootstrapMode(t *testing.T) {
 	taken := listen(t)
 	defer func() { _ = taken.Close() }()
 	failures := map[string]func(*Config){
@@ -175,7 +175,7 @@ func TestFailedFirstStartDoesNotFixBootstrapMode(t *testing.T) {
 				t.Fatalf("%s: Start succeeded, want an error (Abort returned %v)", name, n.Abort())
 			}
 			c.Join = join
-			n := onTCP(t, c)
+			n := startTCPNode(t, c)
 			waits, founders := n.replica.Status().Configuration.IsZero(), n.settingsCheck.now().Founders
 			if waits != join || (founders == 0) != join {
 				t.Errorf("%s, then Join=%v: got waiting to be added: %v, initial voters %x", name, join, waits, founders)
@@ -211,7 +211,7 @@ func (row startCase) run(t *testing.T, c Config) {
 		}
 		return
 	}
-	n := onTCP(t, c)
+	n := startTCPNode(t, c)
 	eventually(t, fmt.Sprintf("the node reports the members %q and IsLeader = %v", row.members, row.leads), func() bool {
 		s := n.Status()
 		return s.Raft.Members.Configuration == row.members && s.IsLeader() == row.leads

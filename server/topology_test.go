@@ -27,7 +27,7 @@ func TestTopologyNeverNamesDeadLeader(t *testing.T) {
 	}
 	for _, c := range survivors {
 		eventually(t, "CLUSTER SLOTS names a new leader and omits the dead node", func() bool {
-			ranges, ok := inline(t, c, "CLUSTER SLOTS").([]any)
+			ranges, ok := queryInline(t, c, "CLUSTER SLOTS").([]any)
 			if !ok {
 				return false // CLUSTERDOWN: the election can be slow on a busy host
 			}
@@ -37,7 +37,7 @@ func TestTopologyNeverNamesDeadLeader(t *testing.T) {
 			return !strings.Contains(fmt.Sprint(ranges), dead)
 		})
 		eventually(t, "CLUSTER SHARDS and CLUSTER NODES report one leader and one failed node", func() bool {
-			shards, text := fmt.Sprint(inline(t, c, "CLUSTER SHARDS")), fmt.Sprint(inline(t, c, "CLUSTER NODES"))
+			shards, text := fmt.Sprint(queryInline(t, c, "CLUSTER SHARDS")), fmt.Sprint(queryInline(t, c, "CLUSTER NODES"))
 			return strings.Count(shards, "role master") == 1 && strings.Count(shards, "health failed") == 1 &&
 				strings.Count(text, "master") == 1 && strings.Count(text, "slave,fail") == 1
 		})
@@ -61,7 +61,7 @@ func TestTopologyNeedsLeaderConfirmation(t *testing.T) {
 			}
 		}
 	}
-	if got := inline(t, dial(t, follower.ClientAddr()), "CLUSTER SLOTS"); got != "-"+noLeader {
+	if got := queryInline(t, dial(t, follower.ClientAddr()), "CLUSTER SLOTS"); got != "-"+noLeader {
 		t.Errorf("got %v, want %s", got, noLeader)
 	}
 }
@@ -83,7 +83,7 @@ func TestIPv6HostsHaveNoBrackets(t *testing.T) {
 			now := *follower.members.Load()
 			now.peers = peers
 			follower.members.Store(&now)
-			if got = fmt.Sprint(inline(t, c, command)); strings.Contains(got, want) {
+			if got = fmt.Sprint(queryInline(t, c, command)); strings.Contains(got, want) {
 				break
 			}
 		}
