@@ -11,7 +11,8 @@ import (
 
 // The race detector allocates, so these tests do not run with it.
 
-// Replication reuses every slice on its path. This guards what BenchmarkCoreReplicate measures.
+// Replication reuses all of its slices, so it allocates nothing in the steady state. BenchmarkCoreReplicate measures
+// the same code path.
 func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
 	n := newTrio(t, raft.Config{TailEntriesMax: 64})
 	entries, data := make([]raft.Entry, 1), make([]byte, 128)
@@ -24,11 +25,11 @@ func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
 		step()
 	}
 	if got := testing.AllocsPerRun(5000, step); got > 0 {
-		t.Errorf("got %v allocations per entry in three cores, want 0", got)
+		t.Errorf("got %v allocations per entry across three Raft cores, want 0", got)
 	}
 }
 
-// The allocation is bounded by the size of the input, not by the lengths that the input claims.
+// The input size bounds the decoder's allocations, whatever the length fields in the input say.
 func TestDecodeConfigurationAllocatesInProportionToInput(t *testing.T) {
 	for name, src := range map[string][]byte{
 		"64 members": {1, 64, 64}, "huge address length": {1, 1, 1, 1, 1, 0, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},
@@ -44,7 +45,7 @@ func TestDecodeConfigurationAllocatesInProportionToInput(t *testing.T) {
 		}
 		runtime.ReadMemStats(&after)
 		if got := (after.TotalAlloc - before.TotalAlloc) / runs; got > uint64(2*len(src)+4096) {
-			t.Errorf("%s: allocated %d bytes for an input of %d", name, got, len(src))
+			t.Errorf("%s: allocated %d bytes for an input of %d bytes", name, got, len(src))
 		}
 	}
 }

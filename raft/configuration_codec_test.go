@@ -67,7 +67,7 @@ func TestDecodeConfigurationRejectsMalformedInput(t *testing.T) {
 		{"empty input", "", "truncated"},
 		{"version 0", "000000", "version 0, want 1 or 2"},
 		{"version 3", "030000", "version 3, want 1 or 2"},
-		{"version 2 without its ID", "0200000000000000000000", "without a cluster ID"},
+		{"version 2 without a cluster ID", "0200000000000000000000", "without a cluster ID"},
 		{"too many members", "014141", "65 members, at most 64"},
 		{"64-bit count", "0101ffffffffffffffffff01", "members, at most 64"},
 		{"count overflows 64 bits", "0101ffffffffffffffffff7f", "truncated"},
@@ -86,12 +86,13 @@ func TestDecodeConfigurationRejectsMalformedInput(t *testing.T) {
 		}
 		got, err := raft.DecodeConfiguration(src)
 		if !errors.Is(err, raft.ErrConfigurationEncoding) || !strings.Contains(err.Error(), c.want) || len(got.Members) > 0 {
-			t.Errorf("%s: got %v and %v, want ErrConfigurationEncoding with %q", c.name, got, err, c.want)
+			t.Errorf("%s: got configuration %v and error %v, want ErrConfigurationEncoding containing %q", c.name, got, err,
+				c.want)
 		}
 	}
 	for n := range good {
 		if _, err := raft.DecodeConfiguration(good[:n]); !errors.Is(err, raft.ErrConfigurationEncoding) {
-			t.Errorf("the first %d of %d bytes: got %v, want ErrConfigurationEncoding", n, len(good), err)
+			t.Errorf("input truncated to %d of %d bytes: got %v, want ErrConfigurationEncoding", n, len(good), err)
 		}
 	}
 }
@@ -110,12 +111,12 @@ func FuzzDecodeConfiguration(f *testing.F) {
 		allocation.AtMost(t, 2*len(src)+allocation.Slack, func() { c, err = raft.DecodeConfiguration(src) })
 		if err != nil {
 			if !errors.Is(err, raft.ErrConfigurationEncoding) || len(c.Members) > 0 {
-				t.Fatalf("got %v and %v, want ErrConfigurationEncoding and no members", c, err)
+				t.Fatalf("got configuration %v and error %v, want ErrConfigurationEncoding and no members", c, err)
 			}
 			return
 		}
 		if err := c.Validate(); err != nil {
-			t.Fatalf("decoded %+v, which is invalid: %v", c, err)
+			t.Fatalf("decoded configuration %+v is invalid: %v", c, err)
 		}
 		// Varints have non-canonical forms, so the bytes need not round-trip, but the value must.
 		encoded := c.AppendTo(nil)
@@ -123,7 +124,7 @@ func FuzzDecodeConfiguration(f *testing.F) {
 			t.Fatalf("round trip of %+v: got %+v (%v)", c, again, err)
 		}
 		if c.IsVoter(math.MaxUint64) && c.LastID != math.MaxUint64 {
-			t.Fatalf("%+v has a member above its last ID", c)
+			t.Fatalf("configuration %+v has a member ID above LastID", c)
 		}
 	})
 }

@@ -77,6 +77,7 @@ func (r setModel) matches(c raft.Configuration) bool {
 	return maps.Equal(voters, r.voters) && maps.Equal(learners, r.learners) && c.LastID == r.lastID
 }
 
+// drawChanges returns up to four random changes, which may be invalid.
 func drawChanges(rng *rand.Rand, lastID raft.NodeID) []raft.Change {
 	changes := make([]raft.Change, []int{0, 1, 1, 1, 1, 2, 2, 2, 3, 3, 4}[rng.IntN(11)])
 	for i := range changes {
@@ -94,9 +95,8 @@ func drawChanges(rng *rand.Rand, lastID raft.NodeID) []raft.Change {
 var changeErrors = []error{raft.ErrBadChange, raft.ErrMember, raft.ErrIDUsed, raft.ErrNotMember}
 
 // TestChangesMatchSetModel applies a random sequence of changes to a configuration and to the model. Both must reject
-// the same changes with the same error, and otherwise reach the same result. The result is joint exactly if more than
-// one voter changes. The quorums of consecutive configurations always intersect (§6, thesis §4.1: no disjoint
-// majorities).
+// the same changes with the same error, and otherwise reach the same result. The result is joint if and only if more
+// than one voter changes. The quorums of consecutive configurations always intersect (Raft paper §6, Raft thesis §4.1).
 func TestChangesMatchSetModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(11, 12))
 	accepted, joint := 0, 0
@@ -115,7 +115,8 @@ func TestChangesMatchSetModel(t *testing.T) {
 			want, wantErr := model.with(changes)
 			if wantErr != nil || err != nil {
 				if !errors.Is(err, wantErr) || wantErr == nil || len(next.Members) != 0 {
-					t.Fatalf("%v with %v: got %v and %v, want %v", configuration, changes, next, err, wantErr)
+					t.Fatalf("%v after changes %v: got configuration %v and error %v, want error %v", configuration,
+						changes, next, err, wantErr)
 				}
 				continue
 			}
@@ -127,7 +128,8 @@ func TestChangesMatchSetModel(t *testing.T) {
 				}
 			}
 			if next.Joint() != (changed > 1) {
-				t.Fatalf("%v with %v: got %v; %d voters change", configuration, changes, next, changed)
+				t.Fatalf("%v after changes %v: got %v with %d changed voters, want joint only for two or more", configuration,
+					changes, next, changed)
 			}
 			checkQuorumsIntersect(t, configuration, next)
 			if next.Joint() {
@@ -137,7 +139,8 @@ func TestChangesMatchSetModel(t *testing.T) {
 				next = next.Left()
 			}
 			if err := next.Validate(); err != nil || !want.matches(next) {
-				t.Fatalf("%v with %v: got %v (%v), want %+v", configuration, changes, next, err, want)
+				t.Fatalf("%v after changes %v: got %v (validation error: %v), want %+v", configuration, changes, next,
+					err, want)
 			}
 			configuration, model = next, want
 		}
@@ -152,19 +155,19 @@ func checkJoint(t *testing.T, old, next setModel, c raft.Configuration) {
 	t.Helper()
 	for _, m := range c.Members {
 		if m.Outgoing != old.voters[m.ID] || m.Voter != next.voters[m.ID] || m.Learner != next.learners[m.ID] {
-			t.Fatalf("joint %v of %+v and %+v: member %+v", c, old, next, m)
+			t.Fatalf("joint configuration %v (old %+v, new %+v): member %+v has the wrong roles", c, old, next, m)
 		}
 	}
 	for id := range max(old.lastID, next.lastID) + 1 {
 		m, ok := c.Member(id)
 		if want := old.voters[id] || next.voters[id] || next.learners[id]; ok != want ||
 			m.ID != map[bool]raft.NodeID{true: id}[ok] {
-			t.Fatalf("joint %v of %+v and %+v: member %d is present: %v", c, old, next, id, ok)
+			t.Fatalf("joint configuration %v (old %+v, new %+v): wrong result of Member(%d), found = %v", c, old, next, id, ok)
 		}
 	}
 }
 
-// isQuorum reports whether a bit set of servers is a quorum of a configuration, by counting.
+// isQuorum reports whether set, a bit mask of server IDs, is a quorum of c. It counts the voters directly.
 func isQuorum(c raft.Configuration, set uint64) bool {
 	next, old, voters, outgoing := 0, 0, 0, 0
 	for _, m := range c.Members {
@@ -191,7 +194,7 @@ func checkQuorumsIntersect(t *testing.T, a, b raft.Configuration) {
 		}
 	}
 	if len(ids) > 12 || a.LastID > 63 || b.LastID > 63 {
-		return // too many to try
+		return // too many subsets to enumerate
 	}
 	for bits := range uint64(1) << len(ids) {
 		set, rest := uint64(0), uint64(0)
@@ -220,7 +223,7 @@ func TestChangePreservesOtherMemberFields(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, want := next.String(), "1 2 3 → +2 3 +4"; got != want || c.String() != before {
-		t.Errorf("got %q and receiver %q, want %q and %q", got, c, want, before)
+		t.Errorf("got result %q and original configuration %q, want %q and %q", got, c, want, before)
 	}
 	want := []raft.Member{
 		{ID: 2, Learner: true, Priority: 2, Address: "host2:1"}, {ID: 3, Voter: true, Priority: 9, Address: "host3:1"},
@@ -266,11 +269,13 @@ func TestChangeErrorsStateTheCause(t *testing.T) {
 		{"no kind", members, []raft.Change{{ID: 1}}, raft.ErrBadChange, "ChangeKind(0) 1 of 1 2 3"},
 		{"kind 8", members, []raft.Change{{Kind: 8, ID: 1}}, raft.ErrBadChange, "ChangeKind(8) 1"},
 		{"no cluster", members, []raft.Change{{Kind: raft.NameCluster}}, raft.ErrBadChange, "name cluster 0000000000000000"},
-		{"twice", members, []raft.Change{{Kind: raft.Demote, ID: 2}, {Kind: raft.Remove, ID: 2}}, raft.ErrBadChange,
+		{"same server changed twice", members, []raft.Change{{Kind: raft.Demote, ID: 2}, {Kind: raft.Remove, ID: 2}},
+			raft.ErrBadChange,
 			"server 2 twice"},
-		{"member", members, []raft.Change{{Kind: raft.AddLearner, ID: 3}}, raft.ErrMember, "add learner 3"},
-		{"removed before", members, []raft.Change{{Kind: raft.AddLearner, ID: 7}}, raft.ErrIDUsed, "want an ID above 7"},
-		{"below a removed ID", members, []raft.Change{{Kind: raft.AddLearner, ID: 5}}, raft.ErrIDUsed, "add learner 5"},
+		{"add an existing member", members, []raft.Change{{Kind: raft.AddLearner, ID: 3}}, raft.ErrMember, "add learner 3"},
+		{"add a removed ID", members, []raft.Change{{Kind: raft.AddLearner, ID: 7}}, raft.ErrIDUsed, "want an ID above 7"},
+		{"add an ID below a removed ID", members, []raft.Change{{Kind: raft.AddLearner, ID: 5}}, raft.ErrIDUsed,
+			"add learner 5"},
 		{"ID 0", members, []raft.Change{{Kind: raft.AddLearner}}, raft.ErrIDUsed, "add learner 0"},
 		{"not a member", members, []raft.Change{{Kind: raft.Remove, ID: 9}}, raft.ErrNotMember,
 			"remove 9; the members are 1 2 3"},
@@ -280,11 +285,12 @@ func TestChangeErrorsStateTheCause(t *testing.T) {
 		}, raft.ErrBadChange, "voter"},
 		{"long address", members, []raft.Change{{Kind: raft.AddLearner, ID: 8, Address: strings.Repeat("x", 1025)}},
 			raft.ErrBadChange, "address of 8 has 1025 bytes; want at most 1024"},
-		{"too many", many, []raft.Change{{Kind: raft.AddLearner, ID: 99}}, raft.ErrBadChange, "65 servers; want at most 64"},
+		{"too many members", many, []raft.Change{{Kind: raft.AddLearner, ID: 99}}, raft.ErrBadChange,
+			"65 servers; want at most 64"},
 	} {
 		_, err := c.base.With(c.changes)
 		if !errors.Is(err, c.wantErr) || !strings.Contains(fmt.Sprint(err), c.want) {
-			t.Errorf("%s: got %v, want %v with %q", c.name, err, c.wantErr, c.want)
+			t.Errorf("%s: got error %v, want %v containing %q", c.name, err, c.wantErr, c.want)
 		}
 		for _, other := range changeErrors {
 			if !errors.Is(other, c.wantErr) && errors.Is(err, other) {
@@ -341,7 +347,7 @@ func TestConfigurationValidateReportsEachError(t *testing.T) {
 		"none of the 2 is":           {LastID: 2, Members: []raft.Member{{ID: 1, Outgoing: true}, {ID: 2, Learner: true}}},
 	} {
 		if err := c.Validate(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%v: got %v, want %q in it", c, err, want)
+			t.Errorf("validating %v: got error %v, want it to contain %q", c, err, want)
 		}
 	}
 	both := raft.Configuration{Members: []raft.Member{{Voter: true}, {ID: 7}}}
@@ -354,11 +360,12 @@ func TestConfigurationValidateReportsEachError(t *testing.T) {
 func TestClusterIDIsSetOnce(t *testing.T) {
 	named, err := raft.NewConfiguration(1, 2, 3).With([]raft.Change{{Kind: raft.NameCluster, ClusterID: 7}})
 	if err != nil || named.ClusterID != 7 || named.Joint() || named.String() != "1 2 3" {
-		t.Fatalf("got %+v and %v, want 1 2 3 of cluster 7", named, err)
+		t.Fatalf("got configuration %+v and error %v, want voters 1 2 3 and cluster ID 7", named, err)
 	}
 	joint, err := named.With([]raft.Change{{Kind: raft.Remove, ID: 1}, {Kind: raft.Remove, ID: 2}})
 	if err != nil || !joint.Joint() || joint.ClusterID != 7 || joint.Left().ClusterID != 7 {
-		t.Errorf("joint %+v (%v), then %+v: want both of cluster 7", joint, err, joint.Left())
+		t.Errorf("got joint configuration %+v (error %v) and final configuration %+v, want cluster ID 7 in both", joint, err,
+			joint.Left())
 	}
 	if _, err := named.With([]raft.Change{{Kind: raft.NameCluster, ClusterID: 8}}); !errors.Is(err, raft.ErrBadChange) {
 		t.Errorf("second cluster ID: got %v, want %v", err, raft.ErrBadChange)

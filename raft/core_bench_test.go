@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// trio is three cores with a minimal driver that delivers, persists and applies immediately, so that a benchmark
-// measures only the cores.
+// trio is three Raft cores with a minimal driver that delivers, persists and applies immediately, so that a benchmark
+// measures only the Raft logic.
 type trio struct {
 	cores [3]*raft.Core
 	ready raft.Ready
@@ -69,8 +69,8 @@ func (n *trio) handleReady(core *raft.Core) {
 	}
 }
 
-// BenchmarkCoreReplicate measures the full path of an entry through three cores: propose, send, write, acknowledge,
-// commit and apply. The tail is bounded, so memory does not grow during the run.
+// BenchmarkCoreReplicate measures the full path of an entry through three Raft cores: propose, send, write,
+// acknowledge, commit and apply. The in-memory log tail is bounded, so memory does not grow during the run.
 func BenchmarkCoreReplicate(b *testing.B) {
 	for _, batch := range []int{1, 16, 256} {
 		b.Run(fmt.Sprintf("batch=%d", batch), func(b *testing.B) {
@@ -84,13 +84,13 @@ func BenchmarkCoreReplicate(b *testing.B) {
 					entries[i] = raft.Entry{Data: data}
 				}
 				if got := n.cores[0].Propose(entries); got != batch {
-					b.Fatalf("accepted %d of %d", got, batch)
+					b.Fatalf("Propose accepted %d of %d entries", got, batch)
 				}
 				n.settle(b)
 			}
 			b.StopTimer()
 			if got := n.cores[0].CommitIndex(); got < raft.Index(b.N) {
-				b.Fatalf("committed %d of %d", got, b.N)
+				b.Fatalf("got commit index %d, want at least %d", got, b.N)
 			}
 		})
 	}

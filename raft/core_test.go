@@ -27,6 +27,7 @@ func newSoleLeader(t *testing.T, cfg raft.Config) *testNode {
 	return l
 }
 
+// commands returns n entries with size bytes of data each.
 func commands(n, size int) []raft.Entry {
 	entries := make([]raft.Entry, n)
 	for i := range entries {
@@ -40,11 +41,11 @@ func TestProposeAcceptsPrefixUpToCap(t *testing.T) {
 		name              string
 		cfg               raft.Config
 		offered, accepted int
-		acceptedLater     int // accepted in a second call, with no commit in between
+		acceptedLater     int // entries accepted by a second Propose call, with no commit in between
 	}{
-		{"entries", raft.Config{UncommittedEntriesMax: 5}, 7, 5, 0},
-		{"entries, in two calls", raft.Config{UncommittedEntriesMax: 5}, 3, 3, 2},
-		{"bytes: one over the cap", raft.Config{UncommittedBytesMax: 3 * (10 + raft.EntryOverheadBytes)}, 7, 3, 0},
+		{"entry cap", raft.Config{UncommittedEntriesMax: 5}, 7, 5, 0},
+		{"entry cap, reached in the second call", raft.Config{UncommittedEntriesMax: 5}, 3, 3, 2},
+		{"byte cap", raft.Config{UncommittedBytesMax: 3 * (10 + raft.EntryOverheadBytes)}, 7, 3, 0},
 		{"one entry larger than the cap", raft.Config{UncommittedBytesMax: 1}, 7, 1, 0},
 		{"no cap reached", raft.Config{}, 7, 7, 7},
 	} {
@@ -52,21 +53,21 @@ func TestProposeAcceptsPrefixUpToCap(t *testing.T) {
 		entries := commands(c.offered, 10)
 		entries[0].Data[0] = 'a'
 		if got := l.core.Propose(entries); got != c.accepted {
-			t.Errorf("%s: accepted %d of %d, want %d", c.name, got, c.offered, c.accepted)
+			t.Errorf("%s: accepted %d of %d entries, want %d", c.name, got, c.offered, c.accepted)
 		}
 		if got := l.core.Propose(commands(7, 10)); got != c.acceptedLater {
-			t.Errorf("%s: second call accepted %d of 7, want %d", c.name, got, c.acceptedLater)
+			t.Errorf("%s: the second call accepted %d of 7 entries, want %d", c.name, got, c.acceptedLater)
 		}
 		l.handleReady()
 		want := raft.Index(1 + c.accepted + c.acceptedLater)
 		if got := l.core.CommitIndex(); got != want {
-			t.Errorf("%s: committed %d, want %d", c.name, got, want)
+			t.Errorf("%s: got commit index %d, want %d", c.name, got, want)
 		}
 		if len(l.log) < 2 || l.log[1].Data[0] != 'a' || l.log[1].Kind != raft.EntryCommand || l.log[1].Term != 1 {
 			t.Errorf("%s: got log %v, want the first proposal at index 2", c.name, l.log)
 		}
 		if got := l.core.Propose(commands(1, 10)); got != 1 {
-			t.Errorf("%s: accepted %d of 1 after everything was committed, want 1", c.name, got)
+			t.Errorf("%s: after all entries were committed, accepted %d proposals, want 1", c.name, got)
 		}
 	}
 }
@@ -89,12 +90,12 @@ func TestTailIsBounded(t *testing.T) {
 			}
 		}
 		if got, want := l.applied, raft.Index(701); got != want {
-			t.Errorf("applied %d, want %d", got, want)
+			t.Errorf("got applied index %d, want %d", got, want)
 		}
 	}
 }
 
-// A leader with a larger cap than its follower must not be able to fill the follower's memory.
+// A leader with a larger cap on uncommitted entries than its follower must not be able to fill the follower's memory.
 func TestFollowerCapsUncommittedEntries(t *testing.T) {
 	l := newTestNode(t, raft.Config{UncommittedEntriesMax: 4}, raft.Boot{})
 	entries := []raft.Entry{{Term: 1, Kind: raft.EntryNoop}}
@@ -114,8 +115,8 @@ func TestFollowerCapsUncommittedEntries(t *testing.T) {
 	}
 }
 
-// Lowering the cap must not block commitment. The follower accepts the entries of earlier terms beyond the cap, and the
-// no-op of the current term that commits them (§5.4.2).
+// Lowering the cap on uncommitted entries must not block commitment. The follower exceeds the cap to accept entries of
+// earlier terms, and also the current term's no-op, which commits those entries (Raft paper §5.4.2).
 func TestLoweredCapAdmitsEntriesOfEarlierTerms(t *testing.T) {
 	l := newTestNode(t, raft.Config{UncommittedEntriesMax: 4, UncommittedBytesMax: 100}, raft.Boot{})
 	prev := raft.EntryID{}
@@ -160,8 +161,8 @@ func TestLeaderWithFullWriteQueueStepsDown(t *testing.T) {
 	}
 }
 
-// A follower that truncates its log appends at least one entry, even above its cap. Otherwise the log on disk would be
-// longer than the one in the core.
+// A follower that truncates its log appends at least one entry, even if that exceeds its cap on uncommitted entries.
+// Otherwise the log on disk would be longer than the log in memory.
 func TestTruncationIsAlwaysWritten(t *testing.T) {
 	terms := []raft.Entry{{Term: 1, Kind: raft.EntryCommand}, {Term: 1, Kind: raft.EntryCommand}}
 	boot := raft.Boot{
@@ -178,7 +179,8 @@ func TestTruncationIsAlwaysWritten(t *testing.T) {
 	}
 	l.handleReady()
 	if got, want := l.terms(), "[1 2]"; got != want || l.core.LastIndex() != 2 {
-		t.Errorf("on disk %s and in memory %d entries, want %s and 2", got, l.core.LastIndex(), want)
+		t.Errorf("got terms %s on disk and last index %d in memory, want terms %s and last index 2", got, l.core.LastIndex(),
+			want)
 	}
 }
 
@@ -204,7 +206,7 @@ func TestTruncatedPendingEntriesAreNotWritten(t *testing.T) {
 		got = append(got, fmt.Sprintf("%d entries after %v", len(s.Entries), s.Prev))
 	}
 	if want := "[2 entries after 0.0 1 entries after 1.2]"; fmt.Sprint(got) != want {
-		t.Errorf("got %v to write, want %s", got, want)
+		t.Errorf("got pending appends %v, want %s", got, want)
 	}
 }
 
@@ -303,10 +305,10 @@ func TestMaximumLimitsDoNotOverflow(t *testing.T) {
 		c.Settle()
 	}
 	if got, want := c.Committed(), raft.Index(7); got != want {
-		t.Errorf("committed %d, want %d", got, want)
+		t.Errorf("got commit index %d, want %d", got, want)
 	}
 	if got, want := c.Node(1).Core().Status().TailEntries, 7; got != want {
-		t.Errorf("%d entries in memory, want %d", got, want)
+		t.Errorf("got %d entries in memory, want %d", got, want)
 	}
 	if err := c.Err(); err != nil {
 		t.Error(err)
@@ -324,20 +326,24 @@ func TestConfigValidationReportsEachError(t *testing.T) {
 		want   []string
 	}{
 		{"no ID", func(c *raft.Config) { c.ID = 0 }, []string{"ID: 0", "not one of the servers"}},
-		{"foreign ID", func(c *raft.Config) { c.ID = 9 }, []string{"ID: 9 is not one of the servers 1 2 3"}},
+		{"ID is not a member", func(c *raft.Config) { c.ID = 9 }, []string{"ID: 9 is not one of the servers 1 2 3"}},
 		{"not a voter", func(c *raft.Config) { c.Voters = []raft.NodeID{2, 3} },
 			[]string{"ID: 1 is not one of the servers 2 3"}},
 		{"negative lease", func(c *raft.Config) { c.LeaseNanos = -1 }, []string{"LeaseNanos: -1; want at least 0"}},
 		{"lease without check quorum", func(c *raft.Config) { c.LeaseNanos, c.NoCheckQuorum = 5, true },
 			[]string{"LeaseNanos: 5 with NoCheckQuorum"}},
 		{"voter 0", func(c *raft.Config) { c.Voters = []raft.NodeID{1, 0} }, []string{"Members: 0 is not a valid server ID"}},
-		{"twice", func(c *raft.Config) { c.Voters = []raft.NodeID{1, 2, 2} }, []string{"Members: 2 is listed twice"}},
-		{"election 1", func(c *raft.Config) { c.ElectionTicksMin = 1 }, []string{"ElectionTicksMin: 1; want at least 2"}},
-		{"election range", func(c *raft.Config) { c.ElectionTicksMin, c.ElectionTicksMax = 9, 8 },
+		{"duplicate voter", func(c *raft.Config) { c.Voters = []raft.NodeID{1, 2, 2} },
+			[]string{"Members: 2 is listed twice"}},
+		{"election timeout of 1 tick", func(c *raft.Config) { c.ElectionTicksMin = 1 },
+			[]string{"ElectionTicksMin: 1; want at least 2"}},
+		{"maximum election timeout below the minimum", func(c *raft.Config) { c.ElectionTicksMin, c.ElectionTicksMax = 9, 8 },
 			[]string{"ElectionTicksMax: 8 is below ElectionTicksMin 9"}},
-		{"heartbeat", func(c *raft.Config) { c.ElectionTicksMin, c.HeartbeatTicks = 9, 9 },
+		{"heartbeat interval equals the election timeout",
+			func(c *raft.Config) { c.ElectionTicksMin, c.HeartbeatTicks = 9, 9 },
 			[]string{"HeartbeatTicks: 9; want below ElectionTicksMin 9"}},
-		{"heartbeat -1", func(c *raft.Config) { c.HeartbeatTicks = -1 }, []string{"HeartbeatTicks: -1; want at least 1"}},
+		{"negative heartbeat interval", func(c *raft.Config) { c.HeartbeatTicks = -1 },
+			[]string{"HeartbeatTicks: -1; want at least 1"}},
 		{"negative limits", func(c *raft.Config) {
 			c.MessageEntriesMax, c.MessageBytesMax, c.InflightMessagesMax, c.InflightBytesMax = -1, -2, -3, -4
 			c.UncommittedEntriesMax, c.UncommittedBytesMax, c.TailEntriesMax, c.TailBytesMax = -5, -6, -7, -8
@@ -355,7 +361,7 @@ func TestConfigValidationReportsEachError(t *testing.T) {
 		}
 		for _, want := range c.want {
 			if !strings.Contains(err.Error(), want) {
-				t.Errorf("%s: got %q, want %q in it", c.name, err, want)
+				t.Errorf("%s: got error %q, want it to contain %q", c.name, err, want)
 			}
 		}
 	}
@@ -431,7 +437,8 @@ func TestLeaderRetriesFailedFetch(t *testing.T) {
 		c.Tick(1)
 	}
 	if failed != 3 || c.Node(3).Durable() != c.Node(1).Durable() {
-		t.Errorf("after %d errors node 3 holds %v, want %v", failed, c.Node(3).Durable(), c.Node(1).Durable())
+		t.Errorf("after %d failed fetches, the last durable entry of node 3 is %v, want %v", failed, c.Node(3).Durable(),
+			c.Node(1).Durable())
 	}
 	if err := c.Err(); err != nil {
 		t.Error(err)

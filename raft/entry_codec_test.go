@@ -91,12 +91,12 @@ func TestDecodeEntriesRejectsMalformedInput(t *testing.T) {
 		}
 		_, err = raft.DecodeEntries(src, c.count)
 		if !errors.Is(err, raft.ErrEntryEncoding) || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: got %v, want ErrEntryEncoding with %q", c.name, err, c.want)
+			t.Errorf("%s: got %v, want ErrEntryEncoding containing %q", c.name, err, c.want)
 		}
 	}
 	for n := range good {
 		if _, err := raft.DecodeEntries(good[:n], 2); !errors.Is(err, raft.ErrEntryEncoding) {
-			t.Errorf("the first %d of %d bytes: got %v, want ErrEntryEncoding", n, len(good), err)
+			t.Errorf("input truncated to %d of %d bytes: got %v, want ErrEntryEncoding", n, len(good), err)
 		}
 	}
 }
@@ -127,11 +127,11 @@ func FuzzDecodeEntries(f *testing.F) {
 	f.Fuzz(func(t *testing.T, src []byte, count int) {
 		var entries []raft.Entry
 		var err error
-		limit := 2*(len(src)+min(max(count, 0), len(src)/3)*raft.EntryOverheadBytes) + allocation.Slack // like Entry.Size
+		limit := 2*(len(src)+min(max(count, 0), len(src)/3)*raft.EntryOverheadBytes) + allocation.Slack // see Entry.Size
 		allocation.AtMost(t, limit, func() { entries, err = raft.DecodeEntries(src, count) })
 		if err != nil {
 			if !errors.Is(err, raft.ErrEntryEncoding) || entries != nil {
-				t.Fatalf("got %v and %d entries, want ErrEntryEncoding and none", err, len(entries))
+				t.Fatalf("got error %v and %d entries, want ErrEntryEncoding and no entries", err, len(entries))
 			}
 			return
 		}

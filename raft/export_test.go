@@ -18,9 +18,9 @@ func (c *Core) Held() Held {
 	return held
 }
 
-// Ticks returns how often Tick was called.
+// Ticks returns the number of calls to Tick.
 func (c *Core) Ticks() uint64 { return c.ticks }
 
-// ForgetRivals erases the state of order.go. If it is called after each message, the core behaves like a release that
-// does not order pre-votes.
+// ForgetRivals erases the pre-vote ordering state (see order.go). If a test calls it after each message, the core
+// behaves like an older release without pre-vote ordering.
 func (c *Core) ForgetRivals() { c.order = order{} }

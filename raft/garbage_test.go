@@ -33,12 +33,13 @@ func TestStepSurvivesArbitraryMessages(t *testing.T) {
 	}
 }
 
+// stepGarbage drives one server with random calls and messages, and returns how many messages it dropped.
 func stepGarbage(t *testing.T, seed uint64) (dropped uint64) {
 	t.Helper()
 	var m raft.Message
 	defer func() {
 		if p := recover(); p != nil {
-			t.Fatalf("%v, at %+v\n%s\ngo test ./raft -tags invariants -run TestStepSurvivesArbitraryMessages -seed=%d",
+			t.Fatalf("%v, after %+v\n%s\ngo test ./raft -tags invariants -run TestStepSurvivesArbitraryMessages -seed=%d",
 				p, m, debug.Stack(), seed)
 		}
 	}()
@@ -77,10 +78,10 @@ func stepGarbage(t *testing.T, seed uint64) (dropped uint64) {
 			if invalidSender && (err == nil || after.Term != before.Term || after.LastIndex != before.LastIndex) {
 				t.Fatalf("accepted a message from %d, which is not a peer: %+v", m.From, m)
 			}
-			// Allow three more entries: a message may elect the server, which appends a no-op, and commit a configuration that
-			// triggers the next one.
+			// Allow three extra entries: a message can make the server leader, which appends a no-op, and can commit a
+			// configuration, after which the leader appends the next configuration.
 			if m.Kind != raft.MsgSnapshot && after.LastIndex > before.LastIndex+raft.Index(len(m.Span.Entries))+3 {
-				t.Fatalf("the log grew from %d to %d by a message of %d entries",
+				t.Fatalf("the last index grew from %d to %d after a message with %d entries",
 					before.LastIndex, after.LastIndex, len(m.Span.Entries))
 			}
 		}

@@ -2,10 +2,11 @@ package raft_test
 
 import "github.com/raftmark/raftmark/raft"
 
-// hostileMessageBytes is the maximum size of a generated message, counted like Entry.Size.
+// hostileMessageBytes is the maximum size of a generated message, as measured by Entry.Size.
 const hostileMessageBytes = 8 * (8000 + raft.EntryOverheadBytes)
 
-// checkInvariants runs after every call, and checks the core's monotonic state and its memory bounds.
+// checkInvariants runs after every call to the Raft core. It checks that the term, vote and commit index never regress,
+// and that memory usage stays within its limits.
 func (h *hostile) checkInvariants() {
 	s := h.core.Status()
 	h.ticked = max(h.ticked, h.core.Ticks())
@@ -25,7 +26,7 @@ func (h *hostile) checkInvariants() {
 	}
 }
 
-// waiting returns how many messages wait for the disk.
+// waiting returns the number of messages that cannot be sent until a pending write is durable.
 func (h *hostile) waiting() (n int) {
 	for i := range h.writes {
 		n += h.writes[i].sends
@@ -38,8 +39,8 @@ type hostileBound struct {
 	held, limit int
 }
 
-// bounds returns the core's usage and limit for each resource (L7, I20). The limits on entries allow for one more
-// message.
+// bounds returns the core's usage and limit for each resource (law L7 in docs/architecture.md). The limits on entries
+// include slack for one extra message.
 func (h *hostile) bounds(s *raft.Status) []hostileBound {
 	c := &h.cfg
 	held := h.core.Held()
@@ -48,23 +49,23 @@ func (h *hostile) bounds(s *raft.Status) []hostileBound {
 		chunks += len(h.stores[i].Chunk.Data)
 	}
 	members := max(3, len(s.Configuration.Members))
-	// A cap below the default counts as the default, see uncommittedLimits.
+	// A configured cap below the default is raised to the default (see uncommittedLimits).
 	uncommittedBytes := 4*max(c.UncommittedBytesMax, 16<<20) + raft.EntryDataBytesMax + hostileMessageBytes
 	uncommitted := 4*max(c.UncommittedEntriesMax, 1<<16) + 256 + 8 + 1
 	return []hostileBound{
-		{"entries uncommitted", int(s.LastIndex - s.CommitIndex), uncommitted},
-		{"bytes uncommitted", held.UncommittedBytes, uncommittedBytes},
-		{"bytes that wait for the disk", held.DiskBytes, uncommittedBytes},
+		{"uncommitted entries", int(s.LastIndex - s.CommitIndex), uncommitted},
+		{"uncommitted bytes", held.UncommittedBytes, uncommittedBytes},
+		{"bytes waiting to be written", held.DiskBytes, uncommittedBytes},
 		{"entries in memory", s.TailEntries, c.TailEntriesMax + 2*uncommitted},
 		{"bytes in memory", s.TailBytes, c.TailBytesMax + 2*uncommittedBytes},
 		// An election adds two writes: the server's own vote, and the no-op of the term.
 		{"pending writes", len(h.writes), 256 + 2},
-		{"messages that wait for the disk", h.waiting(), 256 + members + 1},
-		{"reads", held.Reads, c.ReadsMax},
+		{"messages waiting for a write", h.waiting(), 256 + members + 1},
+		{"pending reads", held.Reads, c.ReadsMax},
 		{"pending entry fetches", len(h.fetches), 4 * members},
 		{"pending chunk reads", len(h.reads), 4 * members},
-		{"chunks to store", len(h.stores), c.SnapshotInflightBytes + c.SnapshotChunkBytes + 64},
-		{"bytes of chunks to store", chunks, c.SnapshotInflightBytes + c.SnapshotChunkBytes + 8000},
+		{"snapshot chunks waiting to be stored", len(h.stores), c.SnapshotInflightBytes + c.SnapshotChunkBytes + 64},
+		{"snapshot bytes waiting to be stored", chunks, c.SnapshotInflightBytes + c.SnapshotChunkBytes + 8000},
 		{"bytes waiting to be applied", held.ApplyBytes, c.ApplyBytesMax + hostileMessageBytes},
 		{"messages in flight to a follower", held.Inflight, c.InflightMessagesMax},
 	}

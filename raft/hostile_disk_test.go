@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// hostile is one core with hostile peers. Its disk and state machine are correct, but make progress only when the fuzz
-// program says so.
+// hostile drives one Raft core whose peers are malicious. Its disk and state machine are correct, but make progress
+// only when the fuzz program (see FuzzHostilePeer) says so.
 type hostile struct {
 	t    *testing.T
 	in   []byte
@@ -19,23 +19,23 @@ type hostile struct {
 	core *raft.Core
 
 	// The work that the core has requested. Invariant: spans and writes become durable in the order of the requests.
-	base    raft.EntryID // the log begins after it
+	base    raft.EntryID // the entry just before the first one in entries
 	entries []raft.Entry
 	writes  []hostileWrite
 	applies []raft.Apply
-	restore []raft.Snapshot // snapshots that replace the state machine's contents before applies
+	restore []raft.Snapshot // snapshots to restore before the pending applies
 	fetches []raft.Fetch
 	reads   []raft.ReadChunk
 	stores  []raft.StoreChunk
 
-	hard    raft.HardState // durable
+	hard    raft.HardState // last durable hard state
 	durable raft.Index
 	applied raft.Index
 
 	sent       []raft.Message // most recent messages sent
 	last       raft.Message   // last message passed to Step
 	lastAction any            // last action, for failure messages
-	seq        uint64         // of the latest message sent
+	seq        uint64         // highest Seq of any message sent
 	accepted   uint64         // bytes received of the incoming snapshot
 	token      uint64
 	steps      int
@@ -51,7 +51,7 @@ type hostileWrite struct {
 	id    raft.WriteID
 	hard  raft.HardState
 	upto  raft.Index
-	sends int // messages that wait for it
+	sends int // number of messages that wait for this write
 }
 
 // sentMax limits how many sent messages are kept for answerHonestly.
@@ -106,7 +106,7 @@ func (h *hostile) bytes(n int) []byte {
 	return b
 }
 
-// number decodes a number from the program. Any value is possible, but most are close to near.
+// number decodes a number from the program. Any value is possible, but most are close to the argument.
 func (h *hostile) number(near uint64) uint64 {
 	b := h.byte()
 	small := uint64(b >> 4)
@@ -139,7 +139,7 @@ func (h *hostile) size() int {
 	return []int{0, 1, 10, 100, 128, 512, 1000, 8000}[h.byte()%8]
 }
 
-// hasRecentLeader reports whether the core heard a leader within the minimum election timeout.
+// hasRecentLeader reports whether the core heard from a leader within the minimum election timeout.
 func (h *hostile) hearsLeader() bool {
 	if h.core.Leader() == h.cfg.ID {
 		return true
@@ -148,7 +148,7 @@ func (h *hostile) hearsLeader() bool {
 		h.ticked-h.heardAt < uint64(h.cfg.ElectionTicksMin)
 }
 
-// handleReady collects all pending work from the core. Driver obligation 1 requires this after every call.
+// handleReady collects all pending work from the core. A driver must do this after every call (see doc.go).
 func (h *hostile) handleReady() {
 	var r raft.Ready
 	for h.core.Ready(&r) {
@@ -157,6 +157,7 @@ func (h *hostile) handleReady() {
 	h.checkInvariants()
 }
 
+// record queues the work of a Ready, and checks that its appends are valid.
 func (h *hostile) record(r *raft.Ready) {
 	h.sent = append(append(h.sent, r.SendNow...), r.SendAfterSync...)
 	for i := range h.sent {
@@ -169,10 +170,12 @@ func (h *hostile) record(r *raft.Ready) {
 	}
 	for _, s := range r.Append {
 		if s.Prev.Index < h.base.Index || s.Prev != h.id(s.Prev.Index) {
-			h.t.Fatalf("after %+v: an append after %v to a log of (%v, %d]", h.lastAction, s.Prev, h.base, h.end())
+			h.t.Fatalf("after %+v: got an append after entry %v, which is not in the log range (%v, %d]", h.lastAction, s.Prev,
+				h.base, h.end())
 		}
 		if s.Prev.Index < h.commit && h.end() > s.Prev.Index && s.Prev.Index < h.end() {
-			h.t.Fatalf("after %+v: truncated the log after %d, but %d is committed", h.lastAction, s.Prev.Index, h.commit)
+			h.t.Fatalf("after %+v: truncated the log after index %d, but the commit index is %d", h.lastAction, s.Prev.Index,
+				h.commit)
 		}
 		h.durable = min(h.durable, s.Prev.Index)
 		for i := range h.writes {
@@ -203,12 +206,12 @@ func (h *hostile) id(index raft.Index) raft.EntryID {
 		return h.base
 	}
 	if index < h.base.Index || index > h.end() {
-		h.t.Fatalf("after %+v: entry %d of a log of (%v, %d]", h.lastAction, index, h.base, h.end())
+		h.t.Fatalf("after %+v: index %d is outside the log range (%v, %d]", h.lastAction, index, h.base, h.end())
 	}
 	return raft.EntryID{Term: h.entries[index-h.base.Index-1].Term, Index: index}
 }
 
-// sync makes the oldest writes durable.
+// sync makes the n oldest pending writes durable.
 func (h *hostile) sync(n int) {
 	n = min(n, len(h.writes))
 	if n == 0 {
@@ -234,7 +237,7 @@ func (h *hostile) apply() {
 	}
 	for _, a := range h.applies {
 		if a.Span.Prev.Index != h.applied || a.Upto < h.applied || a.Upto > h.end() {
-			h.t.Fatalf("after %+v: applies (%d, %d], the state machine is at %d, the log ends at %d",
+			h.t.Fatalf("after %+v: invalid apply range (%d, %d] with applied index %d and last log index %d",
 				h.lastAction, a.Span.Prev.Index, a.Upto, h.applied, h.end())
 		}
 		h.applied = a.Upto
@@ -244,6 +247,7 @@ func (h *hostile) apply() {
 	h.handleReady()
 }
 
+// fetch completes all pending entry fetches, with an error unless ok is set.
 func (h *hostile) fetch(ok bool) {
 	fetches := h.fetches
 	h.fetches = nil
@@ -260,6 +264,7 @@ func (h *hostile) fetch(ok bool) {
 	}
 }
 
+// store completes all pending chunk writes, with an error unless ok is set.
 func (h *hostile) store(ok bool) {
 	stores := h.stores
 	h.stores = nil
@@ -273,6 +278,7 @@ func (h *hostile) store(ok bool) {
 	}
 }
 
+// readChunk completes all pending chunk reads, with an error unless ok is set.
 func (h *hostile) readChunk(ok bool) {
 	reads := h.reads
 	h.reads = nil

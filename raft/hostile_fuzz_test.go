@@ -7,14 +7,14 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// FuzzHostilePeer interprets its input as a program, and runs it against one core of a three-server cluster. The
+// FuzzHostilePeer interprets its input as a program, and runs it against one Raft core of a three-server cluster. The
 // program chooses the messages from peers and non-members, and the progress of the core's disk and state machine. Every
 // message field is arbitrary. The transport authenticates senders, so a member can only lie about content. Raft does
 // not guarantee agreement with Byzantine members, but these properties must hold:
 //
 //   - Nothing panics, and every disk operation that the core requests is valid.
 //   - Term and commit index never decrease, there is one vote per term, and no committed entry is removed.
-//   - Memory stays within every bound, however long the disk stalls (see bounds).
+//   - Memory stays within its limits, however long the disk stalls (see hostile_bounds_test.go).
 //   - Non-members cannot change the term while the core hears from a leader, and removed servers never can.
 func FuzzHostilePeer(f *testing.F) {
 	for _, program := range hostileSeeds() {
@@ -34,7 +34,7 @@ func FuzzHostilePeer(f *testing.F) {
 
 const (
 	programBytesMax = 4 << 10
-	// stepsMax bounds the messages of a program, which may repeat one many times.
+	// stepsMax limits the number of messages per program, because opRepeat can send many.
 	stepsMax = 4 << 10
 )
 
@@ -59,6 +59,7 @@ const (
 	opMessage
 )
 
+// operation decodes and runs the next operation of the program.
 func (h *hostile) operation() {
 	h.lastAction = h.at
 	switch op := h.byte(); op {
@@ -134,7 +135,8 @@ func (h *hostile) step(m raft.Message) {
 			before.Configuration, before.Leader, before, after)
 	}
 	if m.Kind == raft.MsgAppend || m.Kind == raft.MsgHeartbeat || m.Kind == raft.MsgSnapshot {
-		if err == nil && after.Leader == m.From && m.Term == after.Term && !full { // if full, it may be dropped
+		if err == nil && after.Leader == m.From && m.Term == after.Term &&
+			!full { // with a full write queue, the core may drop m
 			h.heardAt = h.ticked
 		}
 	}
@@ -178,7 +180,8 @@ func (h *hostile) repeat(times int, change byte) {
 	}
 }
 
-// answerHonestly replies to a recently sent message as a correct follower or voter would.
+// answerHonestly replies to a recently sent message as a correct follower or voter would. back selects the message,
+// counting from the newest.
 func (h *hostile) answerHonestly(back int) {
 	if len(h.sent) == 0 {
 		return
@@ -253,6 +256,7 @@ func (h *hostile) sender() raft.NodeID {
 	}
 }
 
+// span decodes the entries of an AppendEntries message from the program.
 func (h *hostile) span(last, commit uint64, now raft.Term) raft.Span {
 	shape := h.byte()
 	near := last
@@ -320,6 +324,7 @@ func (h *hostile) drawConfiguration() raft.Configuration {
 	return c
 }
 
+// chunk decodes a snapshot chunk from the program.
 func (h *hostile) chunk(last uint64, now raft.Term) *raft.Chunk {
 	if h.byte()%16 == 0 {
 		return &raft.Chunk{}

@@ -6,11 +6,11 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Operands of hostile.number: the current value, and the current value plus one.
+// Operands that hostile.number decodes as the current value, and as the current value plus one.
 const hostileNear, hostileNext = 0x0a, 0x8a
 
-// hostileSeeds returns programs that reach the main states of a core, as starting points for the fuzzer. The later ones
-// each stress one bound, by sending hundreds of messages while the disk is stalled.
+// hostileSeeds returns the seed corpus of FuzzHostilePeer. The first programs reach the main states of a Raft core.
+// Each of the others stresses one memory limit, by sending hundreds of messages while the disk is stalled.
 func hostileSeeds() map[string][]byte {
 	const near, next = hostileNear, hostileNext
 	elect := []byte{opTimeout, opHonest, 0, opSync, 1, opHonest, 0, opHonest, 1, opSettle}
@@ -43,6 +43,7 @@ func hostileSeeds() map[string][]byte {
 	}
 }
 
+// program concatenates the parts. The bits of the first byte select the options of the core (see newHostile).
 func program(shape byte, parts ...[]byte) []byte {
 	out := []byte{shape}
 	for _, p := range parts {
@@ -51,7 +52,7 @@ func program(shape byte, parts ...[]byte) []byte {
 	return out
 }
 
-// The seeds are raw bytes, so a change to the program encoding could silently alter what they do.
+// The seed programs are raw bytes, so a change to the program encoding could silently alter what they do.
 func TestHostileSeedsReachIntendedStates(t *testing.T) {
 	for name, reached := range map[string]func(h *hostile) bool{
 		"lead":       func(h *hostile) bool { return h.core.Role() == raft.Leader && h.core.FirstIndex() > 0 },
@@ -71,7 +72,7 @@ func TestHostileSeedsReachIntendedStates(t *testing.T) {
 }
 
 // A server that hears from a leader ignores a newer term from an unknown server, whatever the message kind. Once the
-// leader is silent, it accepts the term, because its own configuration may be outdated (thesis §4.1).
+// leader is silent, the server accepts the term, because its own configuration may be outdated (Raft thesis §4.1).
 func TestUnknownServerCannotDisruptFollower(t *testing.T) {
 	for _, m := range []raft.Message{
 		{Kind: raft.MsgHeartbeat}, {Kind: raft.MsgAppend}, {Kind: raft.MsgVote, Transfer: true},
@@ -96,8 +97,8 @@ func TestUnknownServerCannotDisruptFollower(t *testing.T) {
 	}
 }
 
-// newLeaderAheadOf3 returns the leader of three servers, with 20 commands that are mostly no longer in memory. Server 3
-// has not replied in this term.
+// newLeaderAheadOf3 returns the leader of three servers. Its log has 20 commands, most of them evicted from memory.
+// Server 3 has not replied in this term.
 func newLeaderAheadOf3(t *testing.T) *testNode {
 	t.Helper()
 	l := newTestNode(t, raft.Config{TailEntriesMax: 1, MessageEntriesMax: 1}, raft.Boot{})
@@ -119,8 +120,8 @@ func (l *testNode) discardReady() (fetches, chunks int) {
 	return fetches, chunks
 }
 
-// A follower may change what it needs faster than the leader's disk can read it. The number of pending reads for that
-// follower must stay bounded.
+// A follower's replies may request new entries or snapshots faster than the leader's disk can read them. The number of
+// pending disk reads for that follower must stay bounded.
 func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
 	l, total := newLeaderAheadOf3(t), 0
 	for range 100 {
@@ -212,7 +213,7 @@ func TestMaliciousLeaderCannotExhaustMemory(t *testing.T) {
 		}
 		held := l.core.Held()
 		if got := max(held.UncommittedBytes, held.DiskBytes); got < limit-2*size || got > limit+2*size {
-			t.Errorf("%s: %d bytes held, want about %d", c.name, got, limit)
+			t.Errorf("%s: the follower retains %d bytes, want about %d", c.name, got, limit)
 		}
 	}
 }

@@ -2,8 +2,8 @@ package raft
 
 import "testing"
 
-// A short tail is checked on every call. A long tail is still checked, but less often, so that the cost per call stays
-// bounded.
+// Deep checks are the invariant checks that scan the whole in-memory log tail. A short tail is scanned on every call. A
+// long tail is scanned less often, so that the average cost per call stays bounded.
 func TestDeepChecksOfLongTailAreAmortized(t *testing.T) {
 	for _, entries := range []int{0, 1, deepEntries, deepEntries + 1, 100 * deepEntries} {
 		var d deepChecks
@@ -15,11 +15,11 @@ func TestDeepChecksOfLongTailAreAmortized(t *testing.T) {
 			}
 		}
 		if reads == 0 || reads*entries > calls*deepEntries {
-			t.Errorf("%d entries: checked %d times in %d calls, want at least once and at most %d entries per call",
+			t.Errorf("%d entries: got %d scans in %d calls, want at least one, and at most %d entries scanned per call",
 				entries, reads, calls, deepEntries)
 		}
 		if entries <= deepEntries && reads != calls {
-			t.Errorf("%d entries: checked %d times in %d calls, want every time", entries, reads, calls)
+			t.Errorf("tail of %d entries: got %d scans in %d calls, want one scan per call", entries, reads, calls)
 		}
 	}
 }

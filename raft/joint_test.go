@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// These tests check the rules of §6 for joint consensus.
+// These tests check the rules for joint consensus in §6 of the Raft paper.
 
 // drawJoint returns random old and new voter sets from servers 1 to 6. Server 1 is in at least one of them.
 func drawJoint(rng *rand.Rand) (old, next []raft.NodeID) {
@@ -25,6 +25,7 @@ func drawJoint(rng *rand.Rand) (old, next []raft.NodeID) {
 	return old, next
 }
 
+// others returns the IDs of all members except server 1.
 func others(c raft.Configuration) []raft.NodeID {
 	var ids []raft.NodeID
 	for _, m := range c.Members {
@@ -68,7 +69,7 @@ func TestJointElectionNeedsBothMajorities(t *testing.T) {
 			lost++
 		}
 		if got := l.core.Role(); got != want {
-			t.Fatalf("%v, yes %b, no %b: got %v, want %v", c, yes, no, got, want)
+			t.Fatalf("configuration %v, granted votes %b, rejected votes %b: got role %v, want %v", c, yes, no, got, want)
 		}
 	}
 	if won < 300 || lost < 300 {
@@ -76,8 +77,8 @@ func TestJointElectionNeedsBothMajorities(t *testing.T) {
 	}
 }
 
-// The same rule for commitment: after random acknowledgements, the commit index is the largest index that a majority of
-// each half has.
+// Commitment also needs both majorities: after random acknowledgements, the commit index is the largest index that is
+// stored on a majority of the old voters and on a majority of the new voters.
 func TestJointCommitNeedsBothMajorities(t *testing.T) {
 	rng := rand.New(rand.NewPCG(19, 20))
 	committed := 0
@@ -121,7 +122,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 			}
 		}
 		if got := l.core.CommitIndex(); got != want {
-			t.Fatalf("%v with %v: committed %d, want %d", c, match, got, want)
+			t.Fatalf("configuration %v, match indexes %v: got commit index %d, want %d", c, match, got, want)
 		}
 		if want > 0 {
 			committed++
@@ -132,8 +133,8 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 	}
 }
 
-// A candidate's own vote counts only in the half that it belongs to (scylladb#10618). An outgoing voter cannot win
-// C_new with it.
+// A candidate's own vote counts only in the voter set that the candidate belongs to (scylladb#10618). The own vote of
+// an outgoing voter does not count toward C_new.
 func TestOwnVoteCountsOnlyInOwnHalf(t *testing.T) {
 	l := newServerIn(t, jointOf([]raft.NodeID{1}, []raft.NodeID{2}))
 	l.campaignWith(t, []raft.NodeID{2})
@@ -147,8 +148,8 @@ func TestOwnVoteCountsOnlyInOwnHalf(t *testing.T) {
 }
 
 // §6: "Once C_old,new has been committed [...] it is now safe for the leader to create a log entry describing C_new".
-// This leader or its successor appends C_new exactly once, and no earlier. "Log entries are replicated to all servers
-// in both configurations."
+// The leader or its successor appends C_new exactly once, and only after that commit. "Log entries are replicated to
+// all servers in both configurations."
 func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 	for _, successor := range []raft.NodeID{1, 2, 4} {
 		c := newTestCluster(t, raft.Config{}, 1, 2, 3)
@@ -178,7 +179,8 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 		c.change(1, changes...)
 		c.tick(2)
 		if joint, _ := c.core(1).Configuration(); !joint.Joint() || len(finals) > 0 {
-			t.Fatalf("before the joint entry is committed: got %q, and C_new sent by %v; want joint and none", joint, finals)
+			t.Fatalf("before the joint entry commits: got configuration %q and C_new senders %v, want joint and no senders",
+				joint, finals)
 		}
 		if successor != 1 {
 			c.elect(successor)
@@ -187,7 +189,7 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 		c.tick(2 * electionTicks)
 		want := map[bool]string{true: "1 2 3 4 5", false: "1 4 5"}[successor == 2]
 		if got := c.configuration(successor); got != want || c.core(successor).Role() != raft.Leader {
-			t.Errorf("leader %d: got %q, want %q", successor, got, want)
+			t.Errorf("leader %d: got configuration %q, want %q", successor, got, want)
 		}
 		configs := 0
 		for _, e := range c.nodes[successor].log {
@@ -196,7 +198,7 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 			}
 		}
 		if configs != 4 || len(finals) != 1 || finals[successor] == 0 {
-			t.Errorf("leader %d: got %d configurations in the log, and C_new sent by %v; want 4, sent by %d",
+			t.Errorf("leader %d: got %d configuration entries and C_new senders %v, want 4 entries and only sender %d",
 				successor, configs, finals, successor)
 		}
 		c.requireSameLogs(1, 4, 5)

@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestLagIsMeasuredInTime: a follower that keeps up with a busy leader has a small lag however many entries it misses,
-// and one that receives heartbeats but no entries falls behind.
+// Lag is measured in ticks, not in entries. A follower that keeps up with a busy leader has a small lag, however many
+// entries are in flight. The lag of a follower that receives heartbeats but no entries keeps growing.
 func TestLagIsMeasuredInTime(t *testing.T) {
 	l := newTestNode(t, raft.Config{}, raft.Boot{})
 	step := func(m raft.Message) {
@@ -31,7 +31,7 @@ func TestLagIsMeasuredInTime(t *testing.T) {
 	expect := func(when string, want uint64) {
 		t.Helper()
 		if got := l.core.Status().LagTicks; got != want {
-			t.Errorf("%s: lag of %d ticks, want %d", when, got, want)
+			t.Errorf("%s: got a lag of %d ticks, want %d", when, got, want)
 		}
 	}
 	expect("without a leader", raft.LagUnknown)
@@ -48,12 +48,13 @@ func TestLagIsMeasuredInTime(t *testing.T) {
 	for range 30 {
 		heartbeat(1, 501)
 	}
-	expect("without entries", 30)
+	expect("after 30 heartbeats without entries", 30)
 	heartbeat(2, 502)
 	expect("under a new leader", raft.LagUnknown)
 }
 
-// TestAbstainingSoleVoterCommitsNothing: a sole voter needs no peer, so cutting its connections would not stop it.
+// Abstain makes a server step down and stop campaigning. It must stop even a sole voter, which needs no peer and would
+// therefore keep committing if it were only disconnected.
 func TestAbstainingSoleVoterCommitsNothing(t *testing.T) {
 	l := newTestNode(t, raft.Config{Voters: []raft.NodeID{1}}, raft.Boot{})
 	for _, abstains := range []bool{false, true, false} {
@@ -63,7 +64,7 @@ func TestAbstainingSoleVoterCommitsNothing(t *testing.T) {
 			l.handleReady()
 		}
 		if took := l.core.Propose([]raft.Entry{{Data: []byte("x")}}); (took == 0) != abstains {
-			t.Errorf("abstains %v: took %d proposals", abstains, took)
+			t.Errorf("after Abstain(%v): accepted %d proposals, want 0 if abstaining and 1 otherwise", abstains, took)
 		}
 	}
 }

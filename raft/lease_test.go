@@ -6,7 +6,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// These tests check the rules of thesis §6.4.1 (using clocks to reduce messaging for read-only queries).
+// These tests check the rules in §6.4.1 of the Raft thesis (using clocks to reduce messaging for read-only queries).
 
 // newLeaseHolder returns the leader of three servers at time 1000, with a lease that lasts until 1100.
 func newLeaseHolder(t *testing.T) *testNode {
@@ -48,19 +48,19 @@ func TestLeaseStartsWhenHeartbeatsAreSent(t *testing.T) {
 	l.core.SetClock(1090)
 	l.ackRound(t, 2, seq)
 	if !l.readsLocally(2) {
-		t.Error("no lease at 1090 from heartbeats sent at 1000")
+		t.Error("no lease at time 1090, although the heartbeats sent at time 1000 were acknowledged")
 	}
 	l.core.SetClock(1099)
 	if !l.readsLocally(3) {
-		t.Error("no lease at 1099")
+		t.Error("no lease at time 1099, want it valid until time 1100")
 	}
 	l.core.SetClock(1100)
 	if l.readsLocally(4) {
-		t.Error("a lease of 100 that started at 1000 is still valid at 1100")
+		t.Error("a lease of 100 ns that started at time 1000 is still valid at time 1100")
 	}
 }
 
-// The core ignores a clock that goes backward, so that it cannot extend a lease.
+// The core ignores a backward clock jump, which would otherwise extend the lease.
 func TestLeaseIgnoresBackwardClock(t *testing.T) {
 	l := newLeaseHolder(t)
 	l.core.SetClock(1100)
@@ -80,7 +80,7 @@ func TestHeartbeatsRenewTheLease(t *testing.T) {
 		l.ackRound(t, 3, seq)
 		l.core.SetClock(now + 99)
 		if !l.readsLocally(uint64(now)) {
-			t.Fatalf("no lease at %d from heartbeats at %d", now+99, now)
+			t.Fatalf("no lease at time %d, although the heartbeats sent at time %d were acknowledged", now+99, now)
 		}
 	}
 }
@@ -95,7 +95,7 @@ func TestNoLeaseByDefault(t *testing.T) {
 	}
 }
 
-// §8 also applies with a lease: the leader serves no read before it has committed an entry of its term.
+// Raft paper §8 also applies with a lease: the leader serves no read before it has committed an entry of its term.
 func TestNoLeaseBeforeTheNoopIsCommitted(t *testing.T) {
 	l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, raft.Boot{})
 	l.becomeLeader(t, 3)
@@ -106,7 +106,8 @@ func TestNoLeaseBeforeTheNoopIsCommitted(t *testing.T) {
 	}
 }
 
-// A lease assumes that no other server becomes leader. TimeoutNow asks another server to do that, so it ends the lease.
+// A lease assumes that no other server becomes leader. TimeoutNow asks another server to campaign, so sending it ends
+// the lease.
 func TestTransferEndsTheLease(t *testing.T) {
 	l := newLeaseHolder(t)
 	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 1})
@@ -147,8 +148,8 @@ func TestLeaseStaysValidUntilTimeoutNowIsSent(t *testing.T) {
 	}
 }
 
-// A lease is safe only if every voter honors it. While the driver reports that one does not, reads need a round of
-// heartbeats. Afterward, only heartbeats sent since then can start a lease.
+// A lease is safe only if every voter honors it. After TrustLeases(false), reads need a round of heartbeats. After
+// TrustLeases(true), only newly sent heartbeats can start a lease.
 func TestLeaseIsSuspendedWhileNotTrusted(t *testing.T) {
 	l := newLeaseHolder(t)
 	l.core.TrustLeases(false)
@@ -180,13 +181,13 @@ func TestLeaseEndsWithTheLeadership(t *testing.T) {
 	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
 	l.takeSent()
 	if l.readsLocally(1) {
-		t.Error("the lease of term 1 is trusted in term 2")
+		t.Error("the lease from term 1 is still used in term 2")
 	}
 }
 
 // A lease relies on the followers' promise not to vote (thesis §4.2.3). A restarted server may have made that promise
-// just before its crash, so it must keep it. A leadership transfer is the exception (thesis §3.10), because the leader
-// gives up its lease first.
+// just before its crash, so it withholds its vote after the restart. A leadership transfer is the exception (thesis
+// §3.10), because the leader gives up its lease first.
 func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 	boot := raft.Boot{Log: raft.LogState{HardState: raft.HardState{Term: 3}}}
 	for _, lease := range []int64{0, 100} {
@@ -196,15 +197,15 @@ func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 		}
 		sent := l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 4})
 		if voted := len(sent) == 1 && !sent[0].Reject; voted != (lease == 0) {
-			t.Errorf("lease %d: %d ticks after the restart, got vote granted = %v", lease, electionTicks-1, voted)
+			t.Errorf("LeaseNanos %d, %d ticks after the restart: got vote granted = %v", lease, electionTicks-1, voted)
 		}
 		sent = l.recv(t, raft.Message{Kind: raft.MsgPreVote, From: 3, Term: 6})
 		if willing := len(sent) == 1 && !sent[0].Reject; willing != (lease == 0) {
-			t.Errorf("lease %d: %d ticks after the restart, got pre-vote granted = %v", lease, electionTicks-1, willing)
+			t.Errorf("LeaseNanos %d, %d ticks after the restart: got pre-vote granted = %v", lease, electionTicks-1, willing)
 		}
 		if sent = l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 7, Transfer: true}); len(sent) != 1 ||
 			sent[0].Reject {
-			t.Errorf("lease %d: got %+v, want a vote for the transfer target", lease, sent)
+			t.Errorf("LeaseNanos %d: got %+v, want a vote for the transfer target", lease, sent)
 		}
 	}
 	l := newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, LeaseNanos: 100}, boot)
@@ -221,8 +222,8 @@ func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 	}
 }
 
-// The promise also covers a server's vote for itself. If earlier settings made the promise longer than the election
-// timeout, the server does not campaign until it expires.
+// The promise not to vote also covers a server's vote for itself. The settings before the restart may have made the
+// promise (QuietTicks) longer than the election timeout. The server does not campaign until the promise expires.
 func TestRestartedServerDoesNotCampaignDuringLease(t *testing.T) {
 	for _, noPreVote := range []bool{false, true} {
 		l := newTestNode(t, raft.Config{
@@ -253,17 +254,17 @@ func TestLeaseNeedsAMajority(t *testing.T) {
 	seq := roundSeq(t, l.takeSent(), 4)
 	l.ackRound(t, 2, seq)
 	if l.readsLocally(1) {
-		t.Error("got a lease from two of five servers")
+		t.Error("got a lease with acknowledgements from only two of five servers")
 	}
 	l.reads = nil
 	l.ackRound(t, 3, seq)
 	if !l.readsLocally(2) {
-		t.Error("got no lease from three of five servers")
+		t.Error("got no lease with acknowledgements from three of five servers")
 	}
 }
 
-// Only the leader can release a follower from its promise. A stray message with a newer term, such as a late reply from
-// an earlier election, neither changes the follower's term nor lets it vote.
+// Only the leader can release a follower from its promise not to vote. A stray message with a newer term, such as a
+// late reply from an earlier election, neither changes the follower's term nor lets it vote.
 func TestStrayMessagesDoNotBreakLeasePromise(t *testing.T) {
 	for _, stray := range []raft.Message{
 		{Kind: raft.MsgPreVoteReply, Reject: true}, {Kind: raft.MsgVoteReply, Reject: true}, {Kind: raft.MsgVoteReply},
@@ -278,7 +279,7 @@ func TestStrayMessagesDoNotBreakLeasePromise(t *testing.T) {
 		for _, term := range []raft.Term{7, 8} {
 			for _, m := range l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: term}) {
 				if m.Kind == raft.MsgVoteReply && !m.Reject {
-					t.Errorf("%v of term 7, just after a heartbeat: voted in term %d", stray.Kind, term)
+					t.Errorf("after a heartbeat and a stray %v of term 7, the follower voted in term %d", stray.Kind, term)
 				}
 			}
 		}

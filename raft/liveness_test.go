@@ -74,10 +74,11 @@ func TestClusterRecoversFromAnySingleLostMessage(t *testing.T) {
 		c.tick(4 * (electionTicks / 3))
 		c.requireSameLogs(1, 2, 3)
 		if len(c.nodes[1].reads) != 1 || c.nodes[1].reads[0].Err != nil || c.core(1).Term() != 1 {
-			t.Errorf("message %d was lost: reads %+v in term %d", lost+1, c.nodes[1].reads, c.core(1).Term())
+			t.Errorf("after losing message %d: got reads %+v and term %d, want one successful read and term 1", lost+1,
+				c.nodes[1].reads, c.core(1).Term())
 		}
 		if t.Failed() {
-			t.Fatalf("message %d was lost", lost+1)
+			t.Fatalf("the cluster did not recover from the loss of message %d", lost+1)
 		}
 	}
 }
@@ -91,7 +92,8 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 		l.handleReady()
 		first := appends(l.takeSent(), 2)
 		if len(first) != min(window, 5) {
-			t.Fatalf("window of %d: %d messages in flight", window, len(first))
+			t.Fatalf("window size %d: got %d messages in flight, want as many of the 5 entries as the window allows", window,
+				len(first))
 		}
 		// Slow follower: it replies to two heartbeats before the entries are durable. The leader probes it with an empty
 		// AppendEntries, and resends nothing.
@@ -110,7 +112,7 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 			}
 		}
 		if len(probes) == 0 || len(probes[0].Span.Entries) > 0 {
-			t.Fatalf("window of %d: got %+v for a follower that acknowledged nothing, want an empty AppendEntries", window,
+			t.Fatalf("window size %d: sent %+v to a follower that acknowledged nothing, want an empty AppendEntries", window,
 				probes)
 		}
 		// Lost window: the follower rejects the probe, and the leader resends from the first entry.
@@ -120,13 +122,13 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 		})
 		again := appends(sent, 2)
 		if len(again) != 1 || again[0].Span.Prev.Index != 1 || len(again[0].Span.Entries) != 1 {
-			t.Errorf("window of %d: got %+v, want the first entry again", window, again)
+			t.Errorf("window size %d: got %+v, want the first entry resent", window, again)
 		}
 	}
 }
 
-// (M53, M61) A full window blocks new messages. As soon as an acknowledgement frees a slot, the leader sends the next
-// message, without waiting for a tick.
+// A full window blocks new messages. As soon as an acknowledgement frees a slot, the leader sends the next message,
+// without waiting for a tick.
 func TestAcknowledgementOpensTheWindow(t *testing.T) {
 	l := newLeader(t, raft.Config{InflightMessagesMax: 2, MessageEntriesMax: 1}, 3)
 	l.core.Propose(commands(9, 1))
@@ -137,12 +139,12 @@ func TestAcknowledgementOpensTheWindow(t *testing.T) {
 	for match := raft.Index(2); match <= 8; match++ {
 		sent := appends(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: match}), 2)
 		if len(sent) != 1 || sent[0].Span.LastIndex() != match+2 {
-			t.Fatalf("acknowledged %d: got %+v, want entry %d", match, sent, match+2)
+			t.Fatalf("after the acknowledgement of index %d: sent %+v, want one message with entry %d", match, sent, match+2)
 		}
 	}
 }
 
-// (M54) One acknowledgement ends the probe state. After that, entries are pipelined.
+// One acknowledgement ends the probe state. After that, entries are pipelined.
 func TestProbeEndsWithAnAcknowledgement(t *testing.T) {
 	l := newServer(t, 3, 1, 1, 1)
 	l.becomeLeader(t, 3)
@@ -160,12 +162,13 @@ func TestProbeEndsWithAnAcknowledgement(t *testing.T) {
 		l.core.Propose(commands(1, 1))
 		l.handleReady()
 		if got := len(appends(l.takeSent(), 2)); got != 1 || l.core.Status().Peers[0].State != "replicate" {
-			t.Errorf("command %d: %d messages in state %s", i, got, l.core.Status().Peers[0].State)
+			t.Errorf("command %d: sent %d messages in state %s, want 1 message in state replicate", i, got,
+				l.core.Status().Peers[0].State)
 		}
 	}
 }
 
-// (M59) The core never waits to fill a batch: a single command is sent with the next Ready.
+// The core never waits to fill a batch: a single command is sent with the next Ready.
 func TestSingleCommandIsSentImmediately(t *testing.T) {
 	l := newLeader(t, raft.Config{}, 3)
 	l.core.Propose(commands(1, 1))
@@ -176,7 +179,7 @@ func TestSingleCommandIsSentImmediately(t *testing.T) {
 	}
 }
 
-// (M60) If pipelined messages are reordered, as after a reconnect, no entry is lost or stored out of order.
+// If pipelined messages are reordered, as after a reconnect, no entry is lost or stored out of order.
 func TestReorderedPipelineConverges(t *testing.T) {
 	for seed := range uint64(200) {
 		rng := rand.New(rand.NewPCG(seed, 43))
@@ -205,13 +208,13 @@ func TestReorderedPipelineConverges(t *testing.T) {
 		c.tick(electionTicks)
 		c.requireSameLogs(1, 2, 3)
 		if t.Failed() || c.core(1).Term() != 1 {
-			t.Fatalf("seed %d, term %d", seed, c.core(1).Term())
+			t.Fatalf("seed %d: got term %d, want converged logs in term 1", seed, c.core(1).Term())
 		}
 	}
 }
 
-// (B13) The leader never backs off its heartbeats to a silent server. Otherwise that server would time out when it
-// returns.
+// The leader never backs off its heartbeats to a silent server. Otherwise that server would time out when it
+// reconnects.
 func TestHeartbeatsToSilentFollowerDoNotBackOff(t *testing.T) {
 	l := newLeader(t, raft.Config{}, 3)
 	beats := map[raft.NodeID]int{}
@@ -228,11 +231,11 @@ func TestHeartbeatsToSilentFollowerDoNotBackOff(t *testing.T) {
 		}
 	}
 	if want := 100 * electionTicks / (electionTicks / 3); beats[2] != want || beats[3] != want {
-		t.Errorf("heartbeats %v, want %d to each", beats, want)
+		t.Errorf("got heartbeat counts %v, want %d for each follower", beats, want)
 	}
 }
 
-// (B12) Any message from the leader resets the election timer, even a snapshot chunk that the follower rejects.
+// Any message from the leader resets the election timer, even a snapshot chunk that the follower rejects.
 func TestRejectedChunksResetElectionTimer(t *testing.T) {
 	l := newServer(t, 3, 1)
 	for i := range uint64(20) {
@@ -303,8 +306,8 @@ func TestStepDownRevertsLeaderToFollower(t *testing.T) {
 	}
 }
 
-// A follower that rejects entries that it has acknowledged must have lost its disk. For the rest of the term, it counts
-// toward neither commits nor reads, receives no entries, and cannot be a transfer target.
+// If a follower rejects entries that it has already acknowledged, it must have lost its disk. For the rest of the term,
+// it counts toward neither commits nor reads, receives no entries, and cannot be a transfer target.
 func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	l := newLeader(t, raft.Config{}, 5)
 	ack := func(from raft.NodeID) {
@@ -316,7 +319,7 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	rejection := raft.Message{
 		Kind: raft.MsgAppendReply, From: 2, Term: 1, Reject: true, Match: 4, Last: raft.EntryID{Term: 1, Index: 1},
 	}
-	for _, stale := range []uint64{0, 1} { // rejections of a message sent before the acknowledgement, or in an older term
+	for _, stale := range []uint64{0, 1} { // Seqs from an older term, or from before the acknowledgement
 		rejection.Seq = stale
 		if l.recv(t, rejection); l.core.Status().Peers[0].Lost {
 			t.Fatalf("a stale rejection with Seq %d was treated as a lost disk", stale)
@@ -327,11 +330,11 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	rejection.Seq = appends(l.takeSent(), 2)[0].Seq
 	l.recv(t, rejection)
 	if p := l.core.Status().Peers[0]; !p.Lost {
-		t.Fatalf("got %+v, want Lost", p)
+		t.Fatalf("got peer status %+v, want Lost set", p)
 	}
 	ack(3)
 	if got := l.core.CommitIndex(); got != 1 {
-		t.Errorf("committed %d, want 1: of five servers, only the leader and server 3 still have the entries", got)
+		t.Errorf("got commit index %d, want 1: of five servers, only the leader and server 3 still have the entries", got)
 	}
 	l.reads = nil
 	seq := l.read(t, 1, 4)
@@ -340,18 +343,18 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 		t.Errorf("got %+v, want no read: the server that lost its disk must not count", got)
 	}
 	if got := l.ackRound(t, 4, seq); tokens(got) != "[1]" {
-		t.Errorf("got %+v, want the read", got)
+		t.Errorf("got %+v, want read 1 confirmed", got)
 	}
 	if err := l.core.Transfer(2); !errors.Is(err, raft.ErrNoQuorum) {
-		t.Errorf("transfer to the lost server: got %v, want %v", err, raft.ErrNoQuorum)
+		t.Errorf("transfer to the server that lost its disk: got %v, want %v", err, raft.ErrNoQuorum)
 	}
 	l.core.Propose(commands(1, 1))
 	l.handleReady()
 	if sent := appends(l.takeSent(), 2); len(sent) > 0 {
-		t.Errorf("sent %+v to the lost server, want nothing", sent)
+		t.Errorf("sent %+v to the server that lost its disk, want nothing", sent)
 	}
 	ack(4)
 	if got := l.core.CommitIndex(); got != 4 {
-		t.Errorf("committed %d, want 4, which three servers have", got)
+		t.Errorf("got commit index %d, want 4: three servers have that entry", got)
 	}
 }

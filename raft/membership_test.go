@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// These tests check the rules of §6 of the paper and chapter 4 of the thesis, in the order of those texts.
+// These tests check the rules in §6 of the Raft paper and chapter 4 of the Raft thesis, in the order of those texts.
 
 // newServerIn returns server 1 of a cluster that is bootstrapped with configuration c.
 func newServerIn(t *testing.T, c raft.Configuration) *testNode {
@@ -27,7 +27,7 @@ func with(t *testing.T, c raft.Configuration, changes ...raft.Change) raft.Confi
 	return next
 }
 
-// jointOf returns C_old,new of two sets of voters.
+// jointOf returns the joint configuration C_old,new for the given old and new voters.
 func jointOf(old, next []raft.NodeID) raft.Configuration {
 	members := map[raft.NodeID]*raft.Member{}
 	c := raft.Configuration{}
@@ -52,7 +52,7 @@ func configEntry(term raft.Term, c raft.Configuration) raft.Entry {
 	return raft.Entry{Term: term, Kind: raft.EntryConfig, Data: c.AppendTo(nil)}
 }
 
-// campaignWith ticks until the server starts an election, and grants its pre-vote on behalf of the others.
+// campaignWith ticks until the server starts an election, and grants its pre-vote on behalf of the given peers.
 func (l *testNode) campaignWith(t *testing.T, others []raft.NodeID) {
 	t.Helper()
 	for range 2*electionTicks + 1 {
@@ -85,7 +85,7 @@ func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
 	c.isolate(1)
 	c.change(1, raft.Change{Kind: raft.Promote, ID: 4})
 	if s := c.core(1).Status(); s.Configuration.String() != "1 2 3 4" || s.ConfigurationIndex <= s.CommitIndex {
-		t.Errorf("leader: got %q at %d, committed %d; want 1 2 3 4, not committed",
+		t.Errorf("leader: got configuration %q at index %d and commit index %d, want the uncommitted configuration 1 2 3 4",
 			s.Configuration, s.ConfigurationIndex, s.CommitIndex)
 	}
 	l := newServer(t, 3, 1)
@@ -95,7 +95,7 @@ func TestConfigurationTakesEffectWhenAppended(t *testing.T) {
 	if got, want := l.configuration(), "1 2 3 4 5"; got != want {
 		t.Errorf("follower: got %q, want %q", got, want)
 	}
-	l.campaignWith(t, []raft.NodeID{2, 3}) // with its own pre-vote, three of five
+	l.campaignWith(t, []raft.NodeID{2, 3}) // together with its own pre-vote, three of five pre-votes
 	l.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: 2, Term: 2})
 	if got := l.core.Role(); got != raft.Candidate {
 		t.Errorf("got %v with two of five votes, want a candidate", got)
@@ -123,8 +123,7 @@ func TestTruncationRevertsConfiguration(t *testing.T) {
 	}
 }
 
-// After a restart, a server uses the latest configuration in its log, whether or not it is committed (raft-dev: a new
-// leader must adopt it).
+// After a restart, a server uses the latest configuration in its log, whether or not that configuration is committed.
 func TestConfigurationSurvivesRestart(t *testing.T) {
 	log := []raft.Entry{
 		{Term: 1, Kind: raft.EntryNoop}, configEntry(1, raft.NewConfiguration(1, 2, 3, 4)),
@@ -172,10 +171,11 @@ func TestRemovedLeaderTransfersLeadership(t *testing.T) {
 		c.settle()
 		leader := c.core(1)
 		if got := c.core(2).LastIndex(); got != leader.LastIndex() || leader.Role() != raft.Leader {
-			t.Fatalf("%v: %v, and a follower holds %d of %d", changes, leader.Role(), got, leader.LastIndex())
+			t.Fatalf("%v: server 1 is %v and server 2 has %d of %d entries, want a leader that has replicated all entries",
+				changes, leader.Role(), got, leader.LastIndex())
 		}
 		if got := leader.CommitIndex(); got != 1 {
-			t.Errorf("%v: committed %d, want 1: only one of the three other servers has the entry", changes, got)
+			t.Errorf("%v: got commit index %d, want 1: only one of the three other servers has the entry", changes, got)
 		}
 		c.heal()
 		c.tick(1, 1)
@@ -194,7 +194,7 @@ func TestRemovedLeaderTransfersLeadership(t *testing.T) {
 			t.Fatalf("%v: no leader after the old one stepped down", changes)
 		}
 		if got := c.core(successor).Term(); got != 2 {
-			t.Errorf("%v: the successor leads term %d, want term 2, by leadership transfer", changes, got)
+			t.Errorf("%v: the successor is in term %d, want term 2 after a leadership transfer", changes, got)
 		}
 	}
 }
@@ -274,23 +274,24 @@ func TestOneChangeAtATime(t *testing.T) {
 	}
 }
 
-// The fix for the bug in thesis §4.1 (raft-dev, 2015): "a leader may not append a new configuration entry until it has
-// committed an entry from its current term".
+// This is the fix for the bug in thesis §4.1, from the raft-dev mailing list (2015): "a leader may not append a new
+// configuration entry until it has committed an entry from its current term".
 func TestChangeRequiresCommitInCurrentTerm(t *testing.T) {
 	l := newServer(t, 3, 1)
 	l.becomeLeader(t, 3)
 	change := []raft.Change{{Kind: raft.AddLearner, ID: 4}}
 	err := l.core.ChangeConfig(change)
 	if !errors.Is(err, raft.ErrTermNotCommitted) || l.core.LastIndex() != 2 {
-		t.Errorf("got %v and a log up to %d, want %v and 2", err, l.core.LastIndex(), raft.ErrTermNotCommitted)
+		t.Errorf("got error %v and last index %d, want error %v and last index 2", err, l.core.LastIndex(),
+			raft.ErrTermNotCommitted)
 	}
 	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 1})
 	if err := l.core.ChangeConfig(change); !errors.Is(err, raft.ErrTermNotCommitted) {
-		t.Errorf("an entry of an older term is on a majority: got %v, want %v", err, raft.ErrTermNotCommitted)
+		t.Errorf("with only an older term's entry on a majority: got %v, want %v", err, raft.ErrTermNotCommitted)
 	}
 	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 2, Match: 2})
 	if err := l.core.ChangeConfig(change); err != nil {
-		t.Errorf("the no-op is committed: got %v", err)
+		t.Errorf("after the no-op was committed: got %v, want no error", err)
 	}
 }
 
@@ -359,10 +360,10 @@ func TestLearnersDoNotCountTowardQuorum(t *testing.T) {
 	c.propose(1, 1)
 	c.settle()
 	if got := c.core(1).CommitIndex(); got != before {
-		t.Errorf("committed %d with only the leader and two learners, want %d", got, before)
+		t.Errorf("got commit index %d with only the leader and two learners, want %d", got, before)
 	}
 	if got, want := c.core(5).LastIndex(), c.core(1).LastIndex(); got != want {
-		t.Errorf("a learner holds %d, want %d", got, want)
+		t.Errorf("the learner's last index is %d, want %d", got, want)
 	}
 	c.core(1).ReadIndex(1)
 	c.settle()
@@ -387,7 +388,7 @@ func TestPromotionRequiresCaughtUpLearner(t *testing.T) {
 	err := c.core(1).ChangeConfig(promote)
 	if !errors.Is(err, raft.ErrNotCaughtUp) || !strings.Contains(fmt.Sprint(err),
 		"server 4 matches up to 2 of 8; want at most 5") {
-		t.Errorf("got %v, want %v with the match index and the bound", err, raft.ErrNotCaughtUp)
+		t.Errorf("got %v, want %v stating the match index and the maximum lag", err, raft.ErrNotCaughtUp)
 	}
 	c.heal()
 	c.tick(electionTicks)
@@ -395,7 +396,7 @@ func TestPromotionRequiresCaughtUpLearner(t *testing.T) {
 	c.propose(1, 5)
 	c.settle()
 	if err := c.core(1).ChangeConfig(promote); err != nil {
-		t.Errorf("5 entries behind: got %v", err)
+		t.Errorf("promoting a learner that is 5 entries behind: got %v, want no error", err)
 	}
 	c.tick(electionTicks)
 	if got, want := c.configuration(1), "1 2 3 4"; got != want {
@@ -457,7 +458,7 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 		if c.core(2).Status().Dropped == 0 {
 			t.Error("the removed server's messages were not counted as dropped")
 		}
-		// Its requests are rejected even without a leader, because its removal is committed.
+		// The removed server's requests are rejected even without a leader, because its removal is committed.
 		c.isolate(1)
 		c.tick(3 * electionTicks)
 		for _, id := range []raft.NodeID{2, 3} {
@@ -471,7 +472,7 @@ func TestRemovedServerCannotDisruptCluster(t *testing.T) {
 	}
 }
 
-// Messages from a removed server are accepted until its removal is committed, because it may be needed for that commit.
+// Messages from a removed server are accepted until its removal is committed, because that commit may need the server.
 func TestRemovedServerIsAcceptedUntilRemovalIsCommitted(t *testing.T) {
 	l := newServer(t, 3, 1)
 	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
@@ -503,7 +504,7 @@ func TestRemovedLeaderIsFollowedUntilItStepsDown(t *testing.T) {
 		Prev: l.id(1), Entries: []raft.Entry{configEntry(1, without)},
 	}})
 	if got := l.core.CommitIndex(); got != 2 {
-		t.Fatalf("committed %d, want the removal of the leader, at 2", got)
+		t.Fatalf("got commit index %d, want 2, the entry that removes the leader", got)
 	}
 	m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1, Seq: 5}), raft.MsgHeartbeatReply)
 	if m.Seq != 5 {

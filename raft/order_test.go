@@ -9,18 +9,19 @@ import (
 	"github.com/raftmark/raftmark/raft/rafttest"
 )
 
-// orderPause is the pause of order.go in ticks, for the timeouts of package rafttest.
+// orderPause is the number of ticks for which a server yields to a competing pre-candidate (see order.go), given the
+// election timeouts of package rafttest.
 const orderPause = 2
 
-// tiedCluster is a cluster without a leader. All election timeouts are 10 ticks, so all servers start a pre-vote at
-// once.
+// tiedCluster is a cluster without a leader. All election timeouts are 10 ticks, so all servers start a pre-vote
+// simultaneously.
 type tiedCluster struct {
 	*rafttest.Cluster
 	t         *testing.T
 	unordered []raft.NodeID // servers that behave like a release without pre-vote ordering
 }
 
-// newTiedCluster starts the servers. If members is not zero, it is the uncommitted configuration in each log.
+// newTiedCluster starts the servers. If members is nonzero, each log contains it as an uncommitted configuration.
 func newTiedCluster(t *testing.T, nodes int, members raft.Configuration, unordered ...raft.NodeID) *tiedCluster {
 	t.Helper()
 	o := rafttest.Options{Nodes: nodes, Config: raft.Config{ElectionTicksMax: 10}}
@@ -87,8 +88,8 @@ func (r *tiedCluster) elect() (leader raft.NodeID, ticks int) {
 	return r.Leader().ID(), ticks
 }
 
-// TestSimultaneousPreVotesNeverSplitTheVote interleaves ticks, messages and fsyncs at random, with the smallest
-// possible quorum.
+// TestSimultaneousPreVotesNeverSplitTheVote interleaves ticks, messages and fsyncs at random. Only two of the three
+// servers are up, so a winner needs both votes.
 func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 	for seed := range uint64(500) {
 		rng := rand.New(rand.NewPCG(seed, 78))
@@ -97,7 +98,7 @@ func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 		for range 7 {
 			r.tick()
 		}
-		left := map[raft.NodeID]int{2: 8, 3: 8} // ticks: each timeout can expire once
+		left := map[raft.NodeID]int{2: 8, 3: 8} // few enough ticks that each server times out only once
 		for range 200 {
 			switch id := raft.NodeID(2 + rng.IntN(2)); rng.IntN(5) {
 			case 0:
@@ -120,7 +121,7 @@ func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 		r.Release(2)
 		r.Release(3)
 		if leader, ticks := r.elect(); ticks > 0 || r.Node(leader).Core().Term() != 2 {
-			t.Fatalf("seed %d: elected in term %d after %d more ticks, want term 2 at once",
+			t.Fatalf("seed %d: a leader was elected in term %d after %d extra ticks, want term 2 and no extra ticks",
 				seed, r.Node(leader).Core().Term(), ticks)
 		}
 	}
@@ -146,8 +147,10 @@ func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 		{name: "five servers with two down", nodes: 5, down: []raft.NodeID{1, 5}, leader: 4},
 		{name: "joint configuration", nodes: 5, members: joint, down: []raft.NodeID{3}, leader: 5},
 		{name: "priority before ID", nodes: 3, members: prioritized, down: []raft.NodeID{1}, leader: 2},
-		{name: "preferred server is older", nodes: 3, down: []raft.NodeID{1}, unordered: []raft.NodeID{3}, leader: 3},
-		{name: "other server is older", nodes: 5, down: []raft.NodeID{1}, unordered: []raft.NodeID{2}, leader: 2},
+		{name: "preferred server runs an older release", nodes: 3, down: []raft.NodeID{1}, unordered: []raft.NodeID{3},
+			leader: 3},
+		{name: "lower-ranked server runs an older release", nodes: 5, down: []raft.NodeID{1}, unordered: []raft.NodeID{2},
+			leader: 2},
 		{name: "preferred server cannot send", nodes: 3, cuts: [][2]raft.NodeID{{3, 1}, {3, 2}}, leader: 2},
 		{
 			name: "preferred server cannot receive", nodes: 3, cuts: [][2]raft.NodeID{{1, 3}, {2, 3}},
@@ -175,35 +178,36 @@ func TestTiedPreVotesElectALeaderInOneTerm(t *testing.T) {
 			}
 			leader, delay := r.elect()
 			if term := r.Leader().Core().Term(); leader != c.leader || delay != c.delay || term != 2 {
-				t.Errorf("server %d leads term %d after %d ticks, want server %d, term 2 and %d ticks",
+				t.Errorf("got leader %d in term %d after %d ticks, want leader %d in term 2 after %d ticks",
 					leader, term, delay, c.leader, c.delay)
 			}
 		})
 	}
 }
 
-// A lower-ranked server of an older release does not give way, so a tie splits the vote as it does in that release. The
-// next election succeeds.
+// A server of an older release does not yield to a higher-ranked pre-candidate, so simultaneous timeouts can still
+// split the vote. The next election succeeds.
 func TestOlderReleaseCanStillSplitTheVote(t *testing.T) {
 	r := newTiedCluster(t, 3, raft.Configuration{}, 2)
 	r.Crash(1, 0, 0)
 	r.Timeout(2)
 	r.Timeout(3)
 	if r.settle(); r.Leader() != nil {
-		t.Fatalf("server %d leads, want a split vote", r.Leader().ID())
+		t.Fatalf("got leader %d, want a split vote", r.Leader().ID())
 	}
 	r.Timeout(2)
 	if leader, delay := r.elect(); leader != 2 || delay != 0 {
-		t.Errorf("server %d leads after %d ticks, want server 2 at once", leader, delay)
+		t.Errorf("got leader %d after %d ticks, want leader 2 after 0 ticks", leader, delay)
 	}
 }
 
-// Server 3 cannot receive, and requests pre-votes during each pause and each pre-vote of server 2.
+// Server 3 ranks higher than server 2 and requests pre-votes on every tick, but cannot win because it receives no
+// messages. Server 2 yields to it only for a bounded time.
 func TestPersistentRivalDelaysAnElectionByBoundedTime(t *testing.T) {
 	r := newTiedCluster(t, 3, raft.Configuration{})
 	r.Cut(1, 3)
 	r.Cut(2, 3)
-	const ticksMax = 10 + orderPause + 2*(2*orderPause) // the timeout, its pause, and two repeated pre-votes
+	const ticksMax = 10 + orderPause + 2*(2*orderPause) // the election timeout, one pause, and two repeated pre-votes
 	for range ticksMax {
 		r.Timeout(3)
 		r.Tick(2)

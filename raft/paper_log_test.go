@@ -6,8 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// §5.3: "If followers crash or run slowly, or if network packets are lost, the leader retries AppendEntries RPCs
-// indefinitely."
+// Raft paper §5.3: "If followers crash or run slowly, or if network packets are lost, the leader retries AppendEntries
+// RPCs indefinitely."
 func TestLeaderRetriesAppends(t *testing.T) {
 	l := newServer(t, 3)
 	l.becomeLeader(t, 3)
@@ -59,13 +59,14 @@ func TestFollowerEnforcesLogMatching(t *testing.T) {
 			Kind: raft.MsgAppend, From: 2, Term: 5, Span: raft.Span{Prev: c.prev, Entries: entriesOf(c.entries...)},
 		}), raft.MsgAppendReply)
 		if reply.Reject != c.rejected || reply.Match != c.match {
-			t.Errorf("%s: got reject %v at %d, want %v at %d", c.name, reply.Reject, reply.Match, c.rejected, c.match)
+			t.Errorf("%s: got Reject %v and Match %d, want Reject %v and Match %d", c.name, reply.Reject, reply.Match,
+				c.rejected, c.match)
 		}
 		if got := l.terms(); got != c.want {
 			t.Errorf("%s: got log %s, want %s", c.name, got, c.want)
 		}
 		if got, want := l.core.LastIndex(), raft.Index(len(l.log)); got != want {
-			t.Errorf("%s: in memory the log ends at %d, on disk at %d", c.name, got, want)
+			t.Errorf("%s: the last index is %d in memory, but %d on disk", c.name, got, want)
 		}
 	}
 }
@@ -84,7 +85,7 @@ func TestFollowerCommitsOnlyUpToLastNewEntry(t *testing.T) {
 		span := raft.Span{Entries: entriesOf(c.entries...)}
 		l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 2, Span: span, Commit: c.commit})
 		if got := l.core.CommitIndex(); got != c.want {
-			t.Errorf("%d entries, leader's commit index %d: committed %d, want %d", len(c.entries), c.commit, got, c.want)
+			t.Errorf("%d new entries, leaderCommit %d: got commit index %d, want %d", len(c.entries), c.commit, got, c.want)
 		}
 	}
 }
@@ -101,7 +102,7 @@ func TestHeartbeatCommitIndexIsCappedByMatch(t *testing.T) {
 	l.handleReady()
 	for _, m := range l.takeSent() {
 		if want := map[raft.NodeID]raft.Index{2: 3, 3: 0}[m.To]; m.Kind == raft.MsgHeartbeat && m.Commit != want {
-			t.Errorf("heartbeat to %d with commit index %d, want %d", m.To, m.Commit, want)
+			t.Errorf("heartbeat to server %d: got commit index %d, want %d", m.To, m.Commit, want)
 		}
 	}
 }
@@ -118,7 +119,7 @@ func TestLeaderCommitsOnAMajority(t *testing.T) {
 				want = 1
 			}
 			if got := l.core.CommitIndex(); got != want {
-				t.Errorf("durable on %d of %d servers: committed %d, want %d", others+1, voters, got, want)
+				t.Errorf("durable on %d of %d servers: got commit index %d, want %d", others+1, voters, got, want)
 			}
 			if others+1 < voters {
 				l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: raft.NodeID(others + 2), Term: 1, Match: 1})
@@ -164,7 +165,7 @@ func TestSendingDoesNotAdvanceMatchIndex(t *testing.T) {
 		t.Errorf("got match %d, next %d; want 1, 5", p.Match, p.Next)
 	}
 	if got, want := l.core.CommitIndex(), raft.Index(1); got != want {
-		t.Errorf("committed %d, want %d: no follower acknowledged more", got, want)
+		t.Errorf("got commit index %d, want %d: no follower acknowledged more", got, want)
 	}
 }
 
@@ -189,7 +190,7 @@ func TestVoteRequiresUpToDateLog(t *testing.T) {
 			l := newServer(t, 3, c.own...)
 			sent := l.recv(t, raft.Message{Kind: kind, From: 2, Term: 7, Last: c.last})
 			if len(sent) != 1 || sent[0].Reject == c.want {
-				t.Errorf("%v with a log up to %v, own log %v: got %+v, want granted = %v", kind, c.last, c.own, sent, c.want)
+				t.Errorf("%v with last entry %v, voter's log %v: got %+v, want granted = %v", kind, c.last, c.own, sent, c.want)
 			}
 		}
 	}
@@ -204,13 +205,13 @@ func TestLeaderCommitsOnlyCurrentTerm(t *testing.T) {
 		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 2})
 	}
 	if got := l.core.CommitIndex(); got != 0 {
-		t.Errorf("committed %d, want 0: entry 2.2 is on all servers, but belongs to an older term", got)
+		t.Errorf("got commit index %d, want 0: entry 2 is on all servers, but belongs to an older term", got)
 	}
 	for id := raft.NodeID(2); id <= 3; id++ {
 		l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 3, Match: 3})
 	}
 	if got, want := l.core.CommitIndex(), raft.Index(3); got != want {
-		t.Errorf("committed %d, want %d, which includes the older entries", got, want)
+		t.Errorf("got commit index %d, want %d, which includes the older entries", got, want)
 	}
 }
 
@@ -243,11 +244,11 @@ func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 		ask := raft.Message{From: 3, Term: 2, Last: raft.EntryID{Term: 1, Index: 9}}
 		ask.Kind = raft.MsgVote
 		if sent := l.recv(t, ask); len(sent) != 0 || l.core.Term() != 1 {
-			t.Errorf("leader %v, RequestVote: got %+v and term %d, want nothing and term 1", isLeader, sent, l.core.Term())
+			t.Errorf("isLeader %v, RequestVote: got %+v and term %d, want no reply and term 1", isLeader, sent, l.core.Term())
 		}
 		ask.Kind = raft.MsgPreVote
 		if sent := l.recv(t, ask); len(sent) != 1 || !sent[0].Reject || l.core.Term() != 1 {
-			t.Errorf("leader %v, PreVote: got %+v and term %d, want a rejection and term 1", isLeader, sent, l.core.Term())
+			t.Errorf("isLeader %v, PreVote: got %+v and term %d, want a rejection and term 1", isLeader, sent, l.core.Term())
 		}
 		if isLeader {
 			continue
@@ -364,14 +365,14 @@ func TestLeaderWritesInParallel(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := l.core.CommitIndex(); got != 1 {
-		t.Errorf("committed %d, want 1: the entry is durable on one follower, and the leader's write is pending", got)
+		t.Errorf("got commit index %d, want 1: the entry is durable on one follower, and the leader's write is pending", got)
 	}
 	ack.From = 3
 	if err := l.core.Step(ack); err != nil {
 		t.Fatal(err)
 	}
 	if got := l.core.CommitIndex(); got != 2 {
-		t.Errorf("committed %d, want 2: durable on both followers, without the leader", got)
+		t.Errorf("got commit index %d, want 2: the entry is durable on both followers, which form a majority", got)
 	}
 	write := r.Write
 	l.core.Ready(&r)
@@ -393,7 +394,7 @@ func TestLeaderRejectsAppendEntriesInOwnTerm(t *testing.T) {
 		Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{Entries: entriesOf(2)},
 	})
 	if err == nil || l.core.Role() != raft.Leader || l.core.LastIndex() != 2 {
-		t.Errorf("got error %v, %v with a log up to %d; want an error and nothing changed",
+		t.Errorf("got error %v, role %v and last index %d; want an error and an unchanged leader",
 			err, l.core.Role(), l.core.LastIndex())
 	}
 }

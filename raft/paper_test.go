@@ -7,13 +7,13 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// These tests check the rules that the paper and the thesis state for a single server, in the order of those texts.
-// Each drives one core directly. The scripts in testdata and random_test.go check the rules for clusters.
+// These tests check the rules that the Raft paper and thesis state for a single server, in the order of those texts.
+// Each drives one Raft core directly. The scripts in testdata and random_test.go check the rules for clusters.
 
 const electionTicks = 10
 
 // newServer returns server 1 of a cluster with the given number of voters. Its log has one entry per element of terms,
-// and its current term is the last of them.
+// and its current term is the term of the last entry.
 func newServer(t *testing.T, voters int, terms ...raft.Term) *testNode {
 	t.Helper()
 	cfg := raft.Config{ElectionTicksMin: electionTicks}
@@ -74,6 +74,7 @@ func (l *testNode) becomeLeader(t *testing.T, voters int) {
 	l.takeSent()
 }
 
+// terms formats the terms of the log entries, such as "[1 1 2]".
 func (l *testNode) terms() string {
 	var terms []raft.Term
 	for _, e := range l.log {
@@ -82,6 +83,7 @@ func (l *testNode) terms() string {
 	return fmt.Sprint(terms)
 }
 
+// requireOne checks that sent is a single message of the given kind, and returns that message.
 func requireOne(t *testing.T, sent []raft.Message, kind raft.MessageKind) raft.Message {
 	t.Helper()
 	if len(sent) != 1 || sent[0].Kind != kind {
@@ -90,6 +92,7 @@ func requireOne(t *testing.T, sent []raft.Message, kind raft.MessageKind) raft.M
 	return sent[0]
 }
 
+// entriesOf returns one command entry for each of the given terms.
 func entriesOf(terms ...raft.Term) []raft.Entry {
 	var entries []raft.Entry
 	for _, term := range terms {
@@ -161,7 +164,7 @@ func TestLeaderMessagesPreventElection(t *testing.T) {
 				l.core.Tick()
 			}
 			if got := l.core.Role(); got != raft.Follower {
-				t.Fatalf("with %v every %d ticks: %v, want a follower", m.Kind, electionTicks-1, got)
+				t.Fatalf("with %v every %d ticks: got role %v, want a follower", m.Kind, electionTicks-1, got)
 			}
 			l.recv(t, m)
 		}
@@ -182,7 +185,7 @@ func TestElectionTimeoutStartsElection(t *testing.T) {
 		}
 	}
 	if s := l.core.Status(); s.Term != 4 || s.Vote != raft.None {
-		t.Errorf("the pre-vote changed term and vote to %d and %d", s.Term, s.Vote)
+		t.Errorf("the pre-vote changed the term to %d and the vote to %d", s.Term, s.Vote)
 	}
 	sent := l.recv(t, raft.Message{Kind: raft.MsgPreVoteReply, From: 2, Term: 5})
 	if s := l.core.Status(); s.Term != 5 || s.Vote != 1 || s.Role != raft.Candidate {
@@ -257,7 +260,7 @@ func TestStepDownKeepsTheVote(t *testing.T) {
 			l.handleReady()
 		}
 		for range electionTicks {
-			l.core.Tick() // so that it no longer believes in a current leader
+			l.core.Tick() // let the server forget the current leader
 		}
 		l.takeSent()
 		if s := l.core.Status(); s.Role == role || s.Term != 1 || s.Vote != 1 {
@@ -283,7 +286,7 @@ func TestCandidateRecognizesLegitimateLeader(t *testing.T) {
 			l.campaign(t, 3)
 			l.recv(t, raft.Message{Kind: kind, From: 2, Term: term})
 			if got := l.core.Role(); got != want {
-				t.Errorf("candidate of term 2 after %v of term %d: %v, want %v", kind, term, got, want)
+				t.Errorf("candidate in term 2, after %v of term %d: got role %v, want %v", kind, term, got, want)
 			}
 		}
 	}
@@ -308,7 +311,7 @@ func TestElectionTimeoutsAreRandom(t *testing.T) {
 	}
 	for ticks := electionTicks; ticks <= 2*electionTicks; ticks++ {
 		if seen[ticks] < 1000/(electionTicks+1)/3 {
-			t.Errorf("%d of 1000 election timeouts are %d ticks: not uniform", seen[ticks], ticks)
+			t.Errorf("only %d of 1000 election timeouts were %d ticks long, want a uniform distribution", seen[ticks], ticks)
 		}
 	}
 }
@@ -344,11 +347,12 @@ func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 				l.core.Tick()
 				ticks++
 			}
-			if ticks >= electionTicks { // a full timeout since the event, not the remainder of the earlier one
+			if ticks >= electionTicks { // the event restarted the timer
 				resets++
 			}
 		}
-		// Without a reset, few of the timeouts, which range from electionTicks to twice that, have this much left.
+		// Timeouts range from electionTicks to 2*electionTicks. Even without a reset, a few runs therefore have electionTicks
+		// left after the event.
 		if c.delay && resets != rounds || !c.delay && resets > rounds/4 {
 			t.Errorf("%s: the timer was reset in %d of %d runs", c.name, resets, rounds)
 		}

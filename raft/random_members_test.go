@@ -5,7 +5,7 @@ import (
 	"github.com/raftmark/raftmark/raft/rafttest"
 )
 
-// This file has the random schedules' actions for membership changes, snapshots, reads and transfers.
+// This file contains the actions of TestRandomSchedules for membership changes, snapshots, reads and transfers.
 
 // target returns the node that receives a request, which is usually the leader.
 func (s *schedule) target() *rafttest.Node {

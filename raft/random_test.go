@@ -15,7 +15,7 @@ import (
 
 var (
 	seedsFlag = flag.Int("seeds", 300, "random schedules to run")
-	seedFlag  = flag.Uint64("seed", 0, "run only the random schedule of this seed, and print what happens")
+	seedFlag  = flag.Uint64("seed", 0, "run only the random schedule with this seed, and print its trace")
 )
 
 // TestRandomSchedules runs clusters whose limits, faults and event order are derived from a seed, under the invariant
@@ -69,15 +69,15 @@ func runSeed(t *testing.T, seed uint64, steps int, trace func(string)) (sum tota
 	return s.sum
 }
 
-// schedule is one cluster and the weighted actions that are applied to it.
+// schedule is one cluster and the weighted random actions that the test applies to it.
 type schedule struct {
 	c       *rafttest.Cluster
 	rng     *rand.Rand
 	ids     []raft.NodeID
 	actions []action
 	weights int
-	newest  int                 // n of 4 deliveries pick the newest message, which delays older ones
-	slow    map[raft.NodeID]int // one in n attempts to persist succeeds
+	newest  int                 // deliveries out of 4 that pick the newest message, which delays older ones
+	slow    map[raft.NodeID]int // per node: one in this many attempts to persist succeeds
 	next    int
 	lease   bool  // if set, all nodes tick together
 	clock   int64 // shared clock, for leases
@@ -113,7 +113,7 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 		s.ids = append(s.ids, n.ID())
 		s.slow[n.ID()] = []int{1, 1, 1, 10}[rng.IntN(4)]
 	}
-	// A fault class is off, rare or frequent in a whole run.
+	// Each fault class is disabled, rare or frequent for the whole run.
 	fault := func(weightMax int) int { return []int{0, 1, weightMax}[rng.IntN(3)] }
 	s.actions = []action{
 		{20 + rng.IntN(200), (*schedule).tick},
@@ -221,7 +221,7 @@ func (s *schedule) reorder() {
 	}
 }
 
-// countTruncation counts message i if it will make its receiver truncate its log.
+// countTruncation counts a truncation if message i will make its receiver truncate its log.
 func (s *schedule) countTruncation(i int) {
 	m := s.c.Packet(i)
 	if m.Kind != raft.MsgAppend {
@@ -309,7 +309,7 @@ func (s *schedule) crashLeader() {
 	}
 }
 
-// isolateLeader cuts the leader off, in one direction or in both.
+// isolateLeader partitions the leader from the other nodes, in one direction or in both.
 func (s *schedule) isolateLeader() {
 	l := s.c.Leader()
 	if l == nil {

@@ -2,7 +2,7 @@ package raft_test
 
 import "testing"
 
-// totals counts the events that the schedules reached. A random test that never triggers its faults proves nothing.
+// totals counts the events that occurred in TestRandomSchedules, to verify that the test exercises every kind of fault.
 type totals struct {
 	Leaders, Committed, Crashes, Restarts, Fetches, Truncations, Duplicates, Drops int
 	Changes, Joint, Compactions, Chunks, Installs, Transfers, Reads                int

@@ -11,7 +11,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// These tests check the rules of §8 of the paper and §6.4 of the thesis for reads that bypass the log.
+// These tests check the rules in §8 of the Raft paper and §6.4 of the Raft thesis for reads that bypass the log.
 
 // newLeader returns the leader of term 1 in a cluster with the given number of voters. Its no-op is committed, and no
 // messages are in flight.
@@ -44,7 +44,7 @@ func roundSeq(t *testing.T, sent []raft.Message, others int) uint64 {
 			return seq
 		}
 	}
-	t.Fatalf("got %+v, want one round of heartbeats to %d others", sent, others)
+	t.Fatalf("got %+v, want one round of heartbeats to %d peers", sent, others)
 	return 0
 }
 
@@ -64,6 +64,7 @@ func (l *testNode) ackRound(t *testing.T, from raft.NodeID, seq uint64) []raft.R
 	return l.reads
 }
 
+// tokens formats the tokens of the successful reads, such as "[1 2]".
 func tokens(reads []raft.Read) string {
 	var list []uint64
 	for _, r := range reads {
@@ -98,7 +99,7 @@ func TestReadWaitsForTheNoop(t *testing.T) {
 	}
 	l.ackRound(t, 2, last)
 	if got := tokens(l.reads); got != "[1 2]" || l.reads[0].Index != 2 {
-		t.Errorf("got %+v, want both reads at 2", l.reads)
+		t.Errorf("got %+v, want both reads confirmed at index 2", l.reads)
 	}
 }
 
@@ -138,13 +139,13 @@ func TestStaleRepliesDoNotConfirmLaterRead(t *testing.T) {
 	l.takeSent()
 	second := l.read(t, 2, 4)
 	if second <= first {
-		t.Fatalf("the second read has round %d, want more than the first read's %d", second, first)
+		t.Fatalf("the second read's round has Seq %d, want more than the first round's Seq %d", second, first)
 	}
 	for range 3 {
 		l.ackRound(t, 2, first)
 	}
 	if got := l.ackRound(t, 3, first); tokens(got) != "[1]" || got[0].Index != 1 {
-		t.Errorf("got %+v, want the first read at 1", got)
+		t.Errorf("got %+v, want the first read confirmed at index 1", got)
 	}
 	for id := raft.NodeID(2); id <= 5; id++ {
 		if got := l.ackRound(t, id, first); len(got) > 0 {
@@ -153,11 +154,12 @@ func TestStaleRepliesDoNotConfirmLaterRead(t *testing.T) {
 	}
 	l.ackRound(t, 4, second)
 	if got := l.ackRound(t, 5, second); tokens(got) != "[2]" {
-		t.Errorf("got %+v, want the second read", got)
+		t.Errorf("got %+v, want the second read confirmed", got)
 	}
 }
 
-// A reply to any message sent after the read confirms it, because its sender still followed this leader at that time.
+// A reply to any message sent after a read confirms the read, because the follower still recognized this leader when it
+// replied.
 func TestReplyToAnyLaterMessageConfirmsRead(t *testing.T) {
 	l := newLeader(t, raft.Config{}, 3)
 	l.read(t, 1, 2)
@@ -171,17 +173,17 @@ func TestReplyToAnyLaterMessageConfirmsRead(t *testing.T) {
 	}
 	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 2, Seq: seq})
 	if got := tokens(l.reads); got != "[1]" {
-		t.Errorf("got %s, want [1]", got)
+		t.Errorf("got confirmed reads %s, want [1]", got)
 	}
-	// A reply to a message that the leader never sent does not.
+	// A reply to a message that the leader never sent confirms no read.
 	l.read(t, 2, 2)
 	if got := l.ackRound(t, 2, 1<<40); len(got) > 0 {
 		t.Errorf("reply with an unknown Seq: got %+v, want no read", got)
 	}
 }
 
-// A reply to a request from an older term carries no Seq. Otherwise the leader of the current term could mistake it for
-// one of its own sequence numbers.
+// A reply to a request from an older term carries no Seq. Otherwise the leader of the current term could mistake the
+// old Seq for one of its own.
 func TestReplyToStaleTermHasNoSeq(t *testing.T) {
 	for _, kind := range []raft.MessageKind{raft.MsgAppend, raft.MsgHeartbeat, raft.MsgSnapshot} {
 		l := newServer(t, 3, 1, 5)
@@ -227,7 +229,7 @@ func TestReadsShareRounds(t *testing.T) {
 		}
 	}
 	if got := len(l.reads); got != 1000 {
-		t.Errorf("%d reads were answered, want 1000", got)
+		t.Errorf("%d reads completed, want 1000", got)
 	}
 }
 
@@ -237,11 +239,11 @@ func TestSoleVoterReadsImmediately(t *testing.T) {
 	l.core.ReadIndex(3)
 	l.handleReady()
 	if got := tokens(l.reads); got != "[3]" || l.reads[0].Index != 1 {
-		t.Errorf("got %+v, want the read at 1", l.reads)
+		t.Errorf("got %+v, want the read confirmed at index 1", l.reads)
 	}
 }
 
-// §6: in a joint configuration, a read needs a majority of both halves.
+// §6: in a joint configuration, a read needs a majority of the old voters and a majority of the new voters.
 func TestJointReadNeedsBothMajorities(t *testing.T) {
 	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
@@ -261,12 +263,12 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	c.settle()
 	c.tick(electionTicks/3, 1)
 	if got := tokens(c.nodes[1].reads); got != "[1]" {
-		t.Errorf("got %s, want [1], which both halves have confirmed", got)
+		t.Errorf("got confirmed reads %s, want [1]: only read 1 has both majorities", got)
 	}
 	c.heal()
 	c.tick(electionTicks, 1)
 	if got := tokens(c.nodes[1].reads); got != "[1 2]" {
-		t.Errorf("got %s, want both", got)
+		t.Errorf("got confirmed reads %s, want [1 2]", got)
 	}
 }
 
@@ -283,7 +285,7 @@ func TestDeposedLeaderFailsItsReads(t *testing.T) {
 	} {
 		l := newLeader(t, raft.Config{}, 3)
 		l.read(t, 1, 2)
-		l.core.ReadIndex(2) // not in a round yet
+		l.core.ReadIndex(2) // no round of heartbeats has started for this read
 		l.recv(t, raft.Message{Kind: raft.MsgReadIndex, From: 3, Term: 1, Seq: 77})
 		depose(l)
 		l.handleReady()
@@ -310,11 +312,11 @@ func TestFollowerReadsThroughItsLeader(t *testing.T) {
 	c.core(2).ReadIndex(5)
 	c.settle()
 	if got := c.nodes[2].reads; len(got) != 1 || got[0].Err != nil || got[0].Token != 5 || got[0].Index != 4 {
-		t.Fatalf("got %+v, want token 5 at 4", got)
+		t.Fatalf("got %+v, want read 5 confirmed at index 4", got)
 	}
 	// The reply carries the commit index, so the read need not wait for the next heartbeat.
 	if got := c.core(2).CommitIndex(); got != 4 {
-		t.Errorf("committed %d at the follower, want 4", got)
+		t.Errorf("the follower's commit index is %d, want 4", got)
 	}
 	c.isolate(1)
 	c.core(3).ReadIndex(6)
@@ -361,13 +363,14 @@ func TestReadReplyCommitsOnlyMatchingEntries(t *testing.T) {
 		"not the leader": {Kind: raft.MsgReadIndexReply, From: 3, Term: 2, Commit: 3, Seq: m.Seq},
 	} {
 		if l.recv(t, wrong); len(l.reads) > 0 {
-			t.Errorf("%s: got %+v", name, l.reads)
+			t.Errorf("%s: got reads %+v, want none", name, l.reads)
 		}
 	}
 	l.recv(t, reply)
 	l.recv(t, reply)
 	if len(l.reads) != 1 || l.reads[0].Index != 3 || l.core.CommitIndex() != 1 {
-		t.Errorf("got %+v and commit index %d, want one read at 3, and 1", l.reads, l.core.CommitIndex())
+		t.Errorf("got reads %+v and commit index %d, want one read at index 3 and commit index 1", l.reads,
+			l.core.CommitIndex())
 	}
 }
 
@@ -428,7 +431,7 @@ func TestReadIndexErrors(t *testing.T) {
 	}
 }
 
-// A round trip of many heartbeat intervals delays a read by that round trip, and no longer.
+// If the round-trip time spans many heartbeat intervals, a read still completes after one round trip.
 func TestReadsCompleteOnSlowNetwork(t *testing.T) {
 	l := newTestNode(t, raft.Config{ElectionTicksMin: 30, HeartbeatTicks: 1, LeaseNanos: 1 << 40}, raft.Boot{})
 	l.becomeLeader(t, 3)
@@ -535,7 +538,7 @@ func TestReadsAgainstAModel(t *testing.T) {
 		}
 		for token := range waiting {
 			if answered[token] != 1 {
-				t.Fatalf("token %d was answered %d times", token, answered[token])
+				t.Fatalf("read %d completed %d times, want once", token, answered[token])
 			}
 		}
 	}

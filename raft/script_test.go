@@ -15,7 +15,7 @@ import (
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		if !strings.HasSuffix(path, ".txt") {
-			return // the corpus of a fuzz test
+			return // skip fuzz corpus files
 		}
 		last := ""
 		var script rafttest.Script
@@ -32,12 +32,13 @@ func TestScripts(t *testing.T) {
 			return out
 		})
 		if last != "check-invariants" {
-			t.Errorf("%s ends in %s, want check-invariants", path, last)
+			t.Errorf("%s: the last command is %s, want check-invariants", path, last)
 		}
 	})
 }
 
-// TestScriptsAreListed checks that the explanation of Raft links each script, and that each begins with a description.
+// TestScriptsAreListed checks that docs/explanation/raft.md links to each script, and that each script begins with a
+// description.
 func TestScriptsAreListed(t *testing.T) {
 	list, err := os.ReadFile("../docs/explanation/raft.md")
 	if err != nil {
@@ -49,7 +50,7 @@ func TestScriptsAreListed(t *testing.T) {
 	}
 	const scriptsMin = 40
 	if len(paths) < scriptsMin {
-		t.Errorf("%d scripts, want at least %d", len(paths), scriptsMin)
+		t.Errorf("got %d scripts, want at least %d", len(paths), scriptsMin)
 	}
 	for _, path := range paths {
 		name := strings.TrimSuffix(filepath.Base(path), ".txt")

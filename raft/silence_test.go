@@ -7,11 +7,11 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// These tests check raft.Config.AdaptiveTimeout. The leader sends a heartbeat every tick. A follower suspects it after
-// at least 4 missed heartbeats, whereas the regular election timeout is 100 to 200 ticks.
+// These tests check raft.Config.AdaptiveTimeout. The leader sends a heartbeat every tick. A follower suspects that the
+// leader has failed after at least 4 missed heartbeats, whereas the regular election timeout is 100 to 200 ticks.
 const (
 	regularTimeout = 100
-	windowTicks    = 1024 // the first observation window, during which the regular timeout applies
+	windowTicks    = 1024 // length of the first observation window, during which the regular timeout applies
 )
 
 func adaptive() raft.Config {
@@ -59,7 +59,8 @@ func TestSilentLeaderIsReplacedAfterFourHeartbeats(t *testing.T) {
 	}
 }
 
-// thesis §9.6: servers that still hear from the leader reject the pre-vote, so one server's suspicion changes no term.
+// Raft thesis §9.6: servers that still hear from the leader reject the pre-vote, so the term does not change if only
+// one server suspects the leader.
 func TestSingleSuspicionDoesNotDisruptLeader(t *testing.T) {
 	c := newAdaptive(t)
 	c.isolate(3)
@@ -78,16 +79,17 @@ func TestSingleSuspicionDoesNotDisruptLeader(t *testing.T) {
 
 func TestAdaptiveTimeoutIsTwiceTheLongestPause(t *testing.T) {
 	c := newAdaptive(t)
-	c.tick(3, 2, 3) // too short to raise suspicion
+	c.tick(3, 2, 3) // the leader pauses too briefly to be suspected
 	c.tick(1, 1)
 	c.tick(3, 2, 3)
 	c.tick(1, 1)
 	if n := c.ticksUntilSuspected(regularTimeout); n != 6 {
-		t.Errorf("after pauses of 3 ticks, the leader is suspected after %d; want 6", n)
+		t.Errorf("after pauses of 3 ticks, the leader is suspected after %d ticks; want 6", n)
 	}
 }
 
-// If a leader was replaced because it paused, the followers learn that when it resumes, and wait longer the next time.
+// If a leader was replaced because it paused, the followers learn the length of the pause when it resumes, and wait
+// longer the next time.
 func TestPauseThatCausedElectionIsRemembered(t *testing.T) {
 	c := newAdaptive(t)
 	var missed []raft.Message // messages queued for the paused leader
@@ -99,7 +101,7 @@ func TestPauseThatCausedElectionIsRemembered(t *testing.T) {
 	}
 	c.tick(10, 2, 3)
 	if c.core(3).Role() != raft.Leader {
-		t.Fatalf("server 3 is %v after 10 silent ticks; want the leader", c.core(3).Role())
+		t.Fatalf("server 3 is %v after 10 ticks without a heartbeat; want the leader", c.core(3).Role())
 	}
 	c.heal()
 	for _, m := range missed {
@@ -109,14 +111,14 @@ func TestPauseThatCausedElectionIsRemembered(t *testing.T) {
 	c.tick(2)
 	for pause := range 10 {
 		if c.core(1).Leader() != 3 || c.core(2).Leader() != 3 {
-			t.Fatalf("servers 1 and 2 follow %d and %d after %d silent ticks; want 3",
+			t.Fatalf("servers 1 and 2 follow servers %d and %d after %d ticks without a heartbeat; want both to follow server 3",
 				c.core(1).Leader(), c.core(2).Leader(), pause)
 		}
 		c.core(2).Tick()
 	}
 }
 
-// The regular election timeout applies after a start, and if the leader pauses for half of that timeout.
+// The regular election timeout applies just after startup, and after the leader has paused for half of that timeout.
 func TestAdaptiveTimeoutFallsBackToRegularTimeout(t *testing.T) {
 	fresh := newTestCluster(t, adaptive(), 1, 2, 3)
 	fresh.elect(1)
@@ -129,18 +131,18 @@ func TestAdaptiveTimeoutFallsBackToRegularTimeout(t *testing.T) {
 		c.tick(1, 1)
 	}
 	if n := c.ticksUntilSuspected(3 * regularTimeout); n < regularTimeout {
-		t.Errorf("a leader that paused for 50 ticks is suspected after %d; want at least %d", n, regularTimeout)
+		t.Errorf("a leader that paused for 50 ticks is suspected after %d ticks; want at least %d", n, regularTimeout)
 	}
 }
 
-// A pause shortly after the start is forgotten once the servers have run several times as long.
+// An early pause stops affecting the adaptive timeout after many observation windows without pauses.
 func TestPausesAreForgotten(t *testing.T) {
 	c := newAdaptive(t)
 	c.tick(3, 2, 3)
 	c.tick(1, 1)
 	c.tick(30 * windowTicks)
 	if n := c.ticksUntilSuspected(regularTimeout); n != 4 {
-		t.Errorf("long after a pause of 3 ticks, the leader is suspected after %d; want 4", n)
+		t.Errorf("long after a pause of 3 ticks, the leader is suspected after %d ticks; want 4", n)
 	}
 }
 
@@ -155,7 +157,8 @@ func TestFollowersWithDifferentTimeoutsElectLeader(t *testing.T) {
 	c.isolate(1)
 	c.tick(regularTimeout+1, 2, 3)
 	if c.core(2).Leader() != 3 {
-		t.Errorf("server 2 follows %d after %d silent ticks; want 3", c.core(2).Leader(), regularTimeout+1)
+		t.Errorf("server 2 follows server %d after %d ticks without a heartbeat; want server 3", c.core(2).Leader(),
+			regularTimeout+1)
 	}
 }
 

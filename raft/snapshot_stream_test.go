@@ -102,9 +102,9 @@ func (s *stream) randomStep() {
 		m := s.inFlight[i]
 		fate := s.rng.IntN(10)
 		if fate > 0 {
-			s.inFlight = slices.Delete(s.inFlight, i, i+1) // otherwise it is duplicated
+			s.inFlight = slices.Delete(s.inFlight, i, i+1) // with 0, the message stays in flight and is duplicated
 		}
-		if fate > 1 { // otherwise it is dropped
+		if fate > 1 { // with 0 or 1, the message is not delivered
 			_ = s.nodes[m.To].core.Step(m)
 		}
 	}
@@ -151,7 +151,7 @@ func (s *stream) checkBounds(t *testing.T, seed uint64) {
 				end = m.Chunk.Offset + uint64(len(m.Chunk.Data))
 			}
 			if end > uint64(len(machineState)) {
-				t.Fatalf("seed %d: a chunk that ends at %d of %d", seed, end, len(machineState))
+				t.Fatalf("seed %d: a chunk ends at offset %d, beyond the snapshot size of %d bytes", seed, end, len(machineState))
 			}
 		}
 	}
@@ -183,18 +183,18 @@ func (s *stream) finish(t *testing.T, seed uint64) {
 		}
 		if last := s.nodes[1].core.CommitIndex(); done > 0 && l.applied+5 > last && len(l.restore) > 0 {
 			if got := string(l.chunks); len(l.restore) > 0 && got != machineState && got != "" {
-				t.Fatalf("seed %d: restored %q", seed, got)
+				t.Fatalf("seed %d: restored the wrong snapshot data %q", seed, got)
 			}
 			return
 		}
 	}
-	t.Fatalf("seed %d (chunks of %d, window %d, %d restarts): server 3 did not catch up: %v; leader %+v",
+	t.Fatalf("seed %d (chunk size %d, window of %d bytes, %d restarts): server 3 did not catch up: %v; leader %+v",
 		seed, s.cfg.SnapshotChunkBytes, s.cfg.SnapshotInflightBytes, s.restarts, l.core.Status(),
 		fmt.Sprintf("%+v", s.nodes[1].core.Status()))
 }
 
-// A follower with a stalled disk is sent no more than it can buffer, even after chunks were lost. Chunks that it
-// rejects for lack of capacity are not resent in a tight loop.
+// The leader sends a follower with a stalled disk no more than the follower can buffer, even after chunks were lost.
+// Chunks that the follower rejects for lack of capacity are not resent in a tight loop.
 func TestStalledDiskIsNotFlooded(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 2})
 	c.heal()
@@ -211,6 +211,6 @@ func TestStalledDiskIsNotFlooded(t *testing.T) {
 	}
 	c.tick(20 * electionTicks) // fails if the cluster never becomes idle
 	if chunks < 3 || chunks > 20 {
-		t.Errorf("sent %d chunks to a stalled follower with capacity for two, want 3 to 20", chunks)
+		t.Errorf("sent %d chunks to a stalled follower that can buffer two chunks, want 3 to 20", chunks)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// These tests check the rules of §7 of the paper, the steps of Figure 13, and the transfer of snapshot chunks.
+// These tests check the rules in §7 and Figure 13 of the Raft paper, and the transfer of snapshot chunks.
 
 var errDisk = errors.New("disk on fire")
 
@@ -36,12 +36,12 @@ func TestCompactDiscardsAppliedEntries(t *testing.T) {
 		"zero ID": {}, "beyond the log": {Term: 1, Index: 7}, "far beyond": {Term: 1, Index: 1 << 60},
 	} {
 		if s, ok := l.core.Compact(id); ok || l.core.FirstIndex() != 0 {
-			t.Errorf("%s: got %+v", name, s)
+			t.Errorf("%s: Compact returned %+v, want no compaction", name, s)
 		}
 	}
 	s, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 4})
 	if !ok || s.Last.Index != 4 || s.Configuration.String() != "1" || l.core.FirstIndex() != 4 {
-		t.Errorf("got %+v, log from %d; want a snapshot up to 4", s, l.core.FirstIndex())
+		t.Errorf("got snapshot %+v and first index %d, want both at index 4", s, l.core.FirstIndex())
 	}
 	if _, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 4}); ok {
 		t.Error("compacting to the same index again succeeded, want a no-op")
@@ -50,10 +50,10 @@ func TestCompactDiscardsAppliedEntries(t *testing.T) {
 		t.Error("compacting to a lower index succeeded, want a no-op")
 	}
 	if s, ok := l.core.Compact(last); !ok || s.Last != last {
-		t.Errorf("got %+v and %v, want the whole log compacted", s, ok)
+		t.Errorf("got snapshot %+v and ok = %v, want the whole log compacted", s, ok)
 	}
 	if n := l.core.Propose(commands(1, 1)); n != 1 || l.core.LastIndex() != 7 {
-		t.Errorf("accepted %d, log up to %d; want 1 and 7", n, l.core.LastIndex())
+		t.Errorf("accepted %d proposals and got last index %d, want 1 proposal and last index 7", n, l.core.LastIndex())
 	}
 }
 
@@ -68,7 +68,7 @@ func TestCompactKeepsUnappliedEntries(t *testing.T) {
 		}
 	}
 	if s := l.core.Status(); s.CommitIndex != 4 || s.LastApplied != 1 {
-		t.Fatalf("got %+v, want 4 committed and 1 applied", s)
+		t.Fatalf("got %+v, want commit index 4 and applied index 1", s)
 	}
 	if _, ok := l.core.Compact(raft.EntryID{Term: 1, Index: 2}); ok {
 		t.Error("compacted entry 2 before it was applied")
@@ -76,7 +76,7 @@ func TestCompactKeepsUnappliedEntries(t *testing.T) {
 }
 
 // §7: "To enable cluster membership changes, the snapshot also includes the latest configuration in the log as of last
-// included index". It must not include a later one, and it also records the index of that configuration.
+// included index". The snapshot must not include a later configuration. It also records the configuration's index.
 func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 	rng := rand.New(rand.NewPCG(31, 32))
 	for range 300 {
@@ -99,10 +99,11 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 			for i := raft.Index(0); i <= index; i++ {
 				s, ok := l.core.SnapshotOf(raft.EntryID{Term: 1, Index: i})
 				if ok != (i >= l.base.Index) {
-					t.Fatalf("snapshot of %d with a log from %d: %v", i, l.base.Index, ok)
+					t.Fatalf("SnapshotOf(%d) with the log compacted up to index %d: got ok = %v, want the opposite", i, l.base.Index,
+						ok)
 				}
 				if ok && (s.ConfigurationIndex != at[i].Index || !s.Configuration.Equal(at[i].Configuration)) {
-					t.Fatalf("snapshot of %d: got %v at %d, want %v at %d",
+					t.Fatalf("snapshot at index %d: got configuration %v at index %d, want %v at index %d",
 						i, s.Configuration, s.ConfigurationIndex, at[i].Configuration, at[i].Index)
 				}
 			}
@@ -110,7 +111,7 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 	}
 }
 
-// Figure 13, 1: "Reply immediately if term < currentTerm".
+// Figure 13, step 1: "Reply immediately if term < currentTerm".
 func TestStaleTermSnapshotIsRejected(t *testing.T) {
 	l := newServer(t, 3, 1, 5)
 	reply := requireOne(t, l.recv(t, raft.Message{
@@ -122,10 +123,9 @@ func TestStaleTermSnapshotIsRejected(t *testing.T) {
 	}
 }
 
-// Figure 13, 2 to 5, 7 and 8: "Create new snapshot file if first chunk (offset is 0). Write data into
-// snapshot file at given offset. Reply and wait for more data chunks if done is false. Save snapshot file
-// [...] Discard the entire log. Reset state machine using snapshot contents (and load snapshot's cluster
-// configuration)."
+// Figure 13, steps 2 to 5, 7 and 8: "Create new snapshot file if first chunk (offset is 0). Write data into snapshot
+// file at given offset. Reply and wait for more data chunks if done is false. Save snapshot file [...] Discard the
+// entire log. Reset state machine using snapshot contents (and load snapshot's cluster configuration)."
 func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 	for name, terms := range map[string][]raft.Term{
 		"an empty log": nil, "a shorter log": {1, 1}, "a conflicting suffix": {1, 1, 2, 2, 2, 2, 2, 2},
@@ -149,25 +149,27 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 		}
 		st := l.core.Status()
 		if len(l.restore) != 1 || l.restore[0].Last != s.Last || string(l.chunks) != machineState || l.applied != 6 {
-			t.Errorf("%s: restored %+v with %q", name, l.restore, l.chunks)
+			t.Errorf("%s: restored snapshots %+v with data %q, want only the sent snapshot", name, l.restore, l.chunks)
 		}
 		if st.FirstIndex != 6 || st.LastIndex != 6 || st.CommitIndex != 6 || st.LastApplied != 6 || st.DurableIndex != 6 {
 			t.Errorf("%s: got %+v, want a log that begins and ends at 6", name, st)
 		}
 		if st.Configuration.String() != "1 2 4" || st.ConfigurationIndex != 5 {
-			t.Errorf("%s: got configuration %v from %d, want 1 2 4 from 5", name, st.Configuration, st.ConfigurationIndex)
+			t.Errorf("%s: got configuration %v at index %d, want 1 2 4 at index 5", name, st.Configuration,
+				st.ConfigurationIndex)
 		}
 		// The log continues after the snapshot.
 		l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 4, Span: raft.Span{Prev: s.Last, Entries: entriesOf(4)}})
 		if got, want := l.terms(), "[4]"; got != want || l.core.LastIndex() != 7 {
-			t.Errorf("%s: then got log %s up to %d, want %s up to 7", name, got, l.core.LastIndex(), want)
+			t.Errorf("%s: after the next append, got terms %s and last index %d, want terms %s and last index 7", name, got,
+				l.core.LastIndex(), want)
 		}
 	}
 }
 
-// Figure 13, 6: "If existing log entry has same index and term as snapshot's last included entry, retain log entries
-// following it and reply." §7: "log entries covered by the snapshot are deleted but entries following the snapshot are
-// still valid and must be retained." The state machine is not reset either.
+// Figure 13, step 6: "If existing log entry has same index and term as snapshot's last included entry, retain log
+// entries following it and reply." §7: "log entries covered by the snapshot are deleted but entries following the
+// snapshot are still valid and must be retained." The state machine is not reset either.
 func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
 	l := newServer(t, 3, 1, 1, 1, 1)
 	m := requireOne(t, l.recv(t, raft.Message{
@@ -182,8 +184,8 @@ func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
 	}
 }
 
-// Figure 13, 5: "discard any existing or partial snapshot with a smaller index". Conversely, a snapshot that is older
-// than the commit index has no effect.
+// Figure 13, step 5: "discard any existing or partial snapshot with a smaller index". Conversely, a snapshot that is
+// older than the commit index has no effect.
 func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 	l := newServer(t, 3, 1, 1, 1)
 	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 3, Span: raft.Span{Prev: l.id(3)}})
@@ -200,7 +202,7 @@ func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
 		Chunk: chunkOf(snapshotUpto(1, 12), 0, machineState, true)})
 	if len(l.restore) != 1 || l.restore[0].Last.Index != 12 || string(l.chunks) != machineState {
-		t.Errorf("restored %+v with %q, want the newer one", l.restore, l.chunks)
+		t.Errorf("restored snapshots %+v with data %q, want only the newer snapshot", l.restore, l.chunks)
 	}
 }
 
@@ -215,11 +217,11 @@ func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 		l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: offset, Chunk: chunkOf(
 			snapshotUpto(2, 9), offset, machineState[offset:offset+1], int(offset) == len(machineState)-1)})
 		if s := l.core.Status(); s.Role != raft.Follower || s.Term != 2 || s.Vote != 2 || s.Leader != 2 {
-			t.Fatalf("after chunk %d: got %+v, want a follower of 2 that voted for it", offset, s)
+			t.Fatalf("after chunk %d: got %+v, want a follower in term 2 whose leader and vote are server 2", offset, s)
 		}
 	}
 	if len(l.restore) != 1 {
-		t.Errorf("restored %+v", l.restore)
+		t.Errorf("restored snapshots %+v, want exactly one", l.restore)
 	}
 	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2,
 		Last: raft.EntryID{Term: 9, Index: 9}}),
@@ -235,7 +237,8 @@ func TestCandidateAcceptsSnapshot(t *testing.T) {
 	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2,
 		Chunk: chunkOf(snapshotUpto(1, 9), 0, machineState, true)})
 	if len(l.restore) != 1 || l.core.Role() != raft.Follower || l.core.Leader() != 2 {
-		t.Errorf("restored %+v, %v of %d; want a follower of 2 that restored", l.restore, l.core.Role(), l.core.Leader())
+		t.Errorf("got restored snapshots %+v, role %v and leader %d; want one snapshot, a follower and leader 2", l.restore,
+			l.core.Role(), l.core.Leader())
 	}
 }
 
@@ -297,7 +300,8 @@ func TestLeaderSendsSnapshotToLaggingFollower(t *testing.T) {
 		c.propose(1, 5)
 		c.tick(3 * electionTicks)
 		if l := c.nodes[3]; len(l.restore) != 1 || string(l.chunks) != machineState {
-			t.Errorf("chunks of %d bytes: restored %+v with %q", chunk, l.restore, l.chunks)
+			t.Errorf("chunk size %d: restored snapshots %+v with data %q, want one complete snapshot", chunk, l.restore,
+				l.chunks)
 		}
 		c.requireSameLogs(1, 2, 3)
 		if p := c.core(1).Status().Peers[1]; p.State != "replicate" {
@@ -324,7 +328,7 @@ func TestNoSnapshotForUnreachableFollower(t *testing.T) {
 	c.cut = func(m raft.Message) bool { return m.Kind == raft.MsgSnapshot && m.Chunk.Offset > 2 }
 	c.tick(electionTicks, 1, 2)
 	if p := c.core(1).Status().Peers[1]; p.State != "snapshot" || p.SnapshotBytes != 3 {
-		t.Errorf("got %+v, want a snapshot of which 3 bytes are stored", p)
+		t.Errorf("got %+v, want a snapshot transfer with 3 bytes stored", p)
 	}
 	c.isolate(3)
 	c.tick(3*electionTicks, 1, 2)
@@ -336,8 +340,8 @@ func TestNoSnapshotForUnreachableFollower(t *testing.T) {
 	c.requireSameLogs(1, 2, 3)
 }
 
-// (M55) A slow follower catches up while the leader keeps appending, taking snapshots and compacting. None of that
-// restarts the snapshot transfer.
+// A slow follower catches up while the leader keeps appending, taking snapshots and compacting. None of these
+// operations restarts the snapshot transfer.
 func TestCompactionDoesNotRestartSnapshotTransfer(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	starts := 0
@@ -363,15 +367,17 @@ func TestCompactionDoesNotRestartSnapshotTransfer(t *testing.T) {
 			l.log, l.base = slices.Clone(l.log[s.Last.Index-l.base.Index:]), s.Last
 		}
 	}
-	if len(c.nodes[3].restore) != 1 || starts > 3 { // its first chunk is lost twice
-		t.Errorf("restored %d times, the first chunk was sent %d times; want once, and 3", len(c.nodes[3].restore), starts)
+	if len(c.nodes[3].restore) != 1 || starts > 3 { // the first chunk is dropped twice
+		t.Errorf("got %d restores and %d transmissions of the first chunk, want 1 restore and at most 3 transmissions",
+			len(c.nodes[3].restore), starts)
 	}
 	c.heal()
 	c.tick(electionTicks)
 	c.requireSameLogs(1, 2, 3)
 }
 
-// The leader keeps the entries after the snapshot that it is sending, so that the follower can continue from it.
+// The leader keeps the entries after the snapshot that it is sending, so that the follower can catch up from the log
+// afterward.
 func TestCompactKeepsEntriesAfterSnapshotInFlight(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 1})
 	snapshotIndex := c.core(1).FirstIndex()
@@ -401,7 +407,7 @@ func TestForceCompactIgnoresSnapshotInFlight(t *testing.T) {
 	l := c.nodes[1]
 	s, ok := l.core.ForceCompact(l.id(l.applied))
 	if !ok || s.Last != l.id(l.applied) {
-		t.Fatalf("compacted up to %v, %v; want %v", s.Last, ok, l.id(l.applied))
+		t.Fatalf("ForceCompact: got last entry %v and ok = %v, want last entry %v", s.Last, ok, l.id(l.applied))
 	}
 	l.log, l.base = slices.Clone(l.log[s.Last.Index-l.base.Index:]), s.Last
 	c.heal()
@@ -426,22 +432,23 @@ func TestLeaderRetriesFailedSnapshotRead(t *testing.T) {
 		l.heldReads = nil
 	}
 	if tries != 3 || len(c.nodes[3].restore) != 1 {
-		t.Errorf("after %d failures server 3 restored %d times, want 3 and once", tries, len(c.nodes[3].restore))
+		t.Errorf("got %d failed snapshot reads and %d restores on server 3, want 3 failed reads and 1 restore", tries,
+			len(c.nodes[3].restore))
 	}
 	c.requireSameLogs(1, 2, 3)
 }
 
-// The leader never sends a chunk that does not match its read request: one of another snapshot, at another offset, or
-// too old.
+// The leader never sends a chunk that does not match its read request, such as a chunk from another or an outdated
+// snapshot, or from another offset.
 func TestWrongChunksAreNotSent(t *testing.T) {
 	for name, corrupt := range map[string]func(r *raft.ReadChunk, c *raft.Chunk){
-		"older than the log":  func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 20 },
-		"not committed":       func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 99 },
-		"from another offset": func(_ *raft.ReadChunk, c *raft.Chunk) { c.Offset = 1 },
-		"of another term":     func(r *raft.ReadChunk, _ *raft.Chunk) { r.Term = 7 },
-		"for another server":  func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 2 },
-		"for a non-member":    func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 9 },
-		"of another request":  func(r *raft.ReadChunk, _ *raft.Chunk) { r.Of.Index = 5 },
+		"older than the log":   func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 20 },
+		"not committed":        func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 99 },
+		"from another offset":  func(_ *raft.ReadChunk, c *raft.Chunk) { c.Offset = 1 },
+		"for another term":     func(r *raft.ReadChunk, _ *raft.Chunk) { r.Term = 7 },
+		"for another server":   func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 2 },
+		"for a non-member":     func(r *raft.ReadChunk, _ *raft.Chunk) { r.To = 9 },
+		"for another snapshot": func(r *raft.ReadChunk, _ *raft.Chunk) { r.Of.Index = 5 },
 	} {
 		c := newLaggingCluster(t, raft.Config{})
 		l := c.nodes[1]
@@ -501,7 +508,8 @@ func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
 	}
 }
 
-// A snapshot stays valid if its leader is deposed while it is being stored, because it contains only committed entries.
+// A snapshot stays valid if its sender is deposed while the follower stores it, because it contains only committed
+// entries.
 func TestSnapshotIsInstalledAfterLeaderChange(t *testing.T) {
 	l := newServer(t, 3, 1)
 	if err := l.core.Step(raft.Message{
@@ -516,13 +524,14 @@ func TestSnapshotIsInstalledAfterLeaderChange(t *testing.T) {
 	l.core.ChunkStored(store, nil)
 	l.handleReady()
 	if sent := l.takeSent(); len(l.restore) != 1 || l.core.CommitIndex() != 9 || len(sent) > 0 {
-		t.Errorf("restored %v, committed %d, sent %+v; want it restored, and no reply", l.restore, l.core.CommitIndex(),
+		t.Errorf("got restores %v, commit index %d and replies %+v; want one restore, commit index 9 and no reply",
+			l.restore, l.core.CommitIndex(),
 			sent)
 	}
 }
 
-// Figure 13, 6: if the entries arrive while the snapshot is being stored, the log has caught up, and nothing is
-// replaced.
+// Figure 13, step 6: if the missing entries arrive while the snapshot is being stored, the follower keeps its log and
+// discards the snapshot.
 func TestSnapshotIsDiscardedIfLogCatchesUp(t *testing.T) {
 	l := newServer(t, 3, 1)
 	l.stall = true

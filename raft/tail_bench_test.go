@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// BenchmarkTail measures the cost per entry of appending to a full tail and evicting the oldest entries.
+// BenchmarkTail measures the cost per entry of appending to a full in-memory log tail and evicting the oldest entries.
 func BenchmarkTail(b *testing.B) {
 	for _, kept := range []int{1024, 65536} {
 		b.Run(fmt.Sprintf("kept=%d", kept), func(b *testing.B) {

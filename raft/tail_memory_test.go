@@ -16,10 +16,10 @@ func heapInUse() int {
 	return int(m.HeapAlloc)
 }
 
-// The tail's heap usage stays close to the bytes that it accounts for (L7): while it fills, while entries pass through
-// it, and at the end. An array that is only resliced from the front would retain the data of all evicted entries.
+// The heap usage of the in-memory log tail stays close to Status.TailBytes, both while the tail fills and while it
+// evicts entries. An array that is only resliced from the front would retain the data of all evicted entries.
 func TestEvictedEntriesAreReleased(t *testing.T) {
-	const kept, batch = 8192, 500 // batch does not divide kept, so samples hit all offsets of an array
+	const kept, batch = 8192, 500 // kept is not a multiple of batch, so the samples cover all array offsets
 	l := newSoleLeader(t, raft.Config{TailEntriesMax: kept})
 	before := heapInUse()
 	for i := range 4 * kept / batch {
@@ -30,9 +30,10 @@ func TestEvictedEntriesAreReleased(t *testing.T) {
 			continue
 		}
 		held, counted := heapInUse()-before, l.core.Status().TailBytes
-		// The first chunk may be retained for a single entry (see raft.Config). The other terms cover the arrays themselves.
+		// One live entry can retain the whole oldest chunk (see raft.Config). The rest of the slack covers the entry arrays.
 		if limit := counted + batch*1200 + counted/10 + 128<<10; held > limit {
-			t.Fatalf("round %d: %d KiB in use for %d KiB counted, want at most %d", i, held>>10, counted>>10, limit>>10)
+			t.Fatalf("round %d: got %d KiB of heap with TailBytes at %d KiB, want at most %d KiB", i, held>>10, counted>>10,
+				limit>>10)
 		}
 	}
 	if s := l.core.Status(); s.TailEntries != kept {

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// tailModel compares a chunked tail with a plain slice, and records the spans that the tail has returned.
+// tailModel compares the in-memory log tail, which is stored in chunks, with a plain slice. It also records the spans
+// that the tail has returned.
 type tailModel struct {
 	t       *testing.T
 	rng     *rand.Rand
@@ -68,7 +69,8 @@ func (m *tailModel) forget() {
 	m.prev, m.entries = m.id(m.prev.Index+Index(n)), m.entries[n:]
 }
 
-// read requests a span and a message. The message must be as long as the limits allow.
+// read calls tail.message and tail.span for a random range. The message must contain as many entries as the limits
+// allow.
 func (m *tailModel) read() {
 	after := m.randomIndex(m.prev.Index, m.last())
 	upto := m.randomIndex(after, m.last())
@@ -83,12 +85,12 @@ func (m *tailModel) read() {
 	want := Span{Prev: m.id(after), Entries: m.entries[after-m.prev.Index:][:n]}
 	message, size := m.tail.message(after, upto, entriesMax, bytesMax)
 	if len(message.Entries) != n || size != bytes || cap(message.Entries) != n {
-		m.t.Fatalf("message of (%d, %d]: %d entries of %d bytes, want %d of %d",
+		m.t.Fatalf("message for range (%d, %d]: got %d entries and %d bytes, want %d entries and %d bytes",
 			after, upto, len(message.Entries), size, n, bytes)
 	}
 	span, _ := m.tail.span(after, upto, entriesMax, bytesMax)
 	if (len(span.Entries) == 0) != (n == 0) || len(span.Entries) > n {
-		m.t.Fatalf("span of (%d, %d]: %d entries, want 1 to %d", after, upto, len(span.Entries), n)
+		m.t.Fatalf("span for range (%d, %d]: got %d entries, want 1 to %d", after, upto, len(span.Entries), n)
 	}
 	m.handed = append(m.handed, handedSpan{message, want}, handedSpan{span, want})
 }
@@ -96,7 +98,7 @@ func (m *tailModel) read() {
 func (m *tailModel) check() {
 	t := &m.tail
 	if t.prev != m.prev || t.length != len(m.entries) || t.bytes != entriesSize(m.entries) || t.last() != m.id(m.last()) {
-		m.t.Fatalf("(%v, %v], %d bytes; want (%v, %v]", t.prev, t.last(), t.bytes, m.prev, m.id(m.last()))
+		m.t.Fatalf("got range (%v, %v] with %d bytes, want range (%v, %v]", t.prev, t.last(), t.bytes, m.prev, m.id(m.last()))
 	}
 	for i := m.prev.Index; i <= m.last(); i += 1 + Index(m.rng.IntN(37)) {
 		if !t.hasTerm(i) || t.id(i) != m.id(i) {
@@ -109,7 +111,7 @@ func (m *tailModel) check() {
 func TestTailAgainstModel(t *testing.T) {
 	for seed := range uint64(40) {
 		m := &tailModel{t: t, rng: rand.New(rand.NewPCG(seed, 1)), term: 1}
-		if seed%2 == 0 { // after a snapshot
+		if seed%2 == 0 { // start from a snapshot
 			m.prev = EntryID{Term: 1, Index: Index(seed)}
 			m.commit, m.tail.prev = m.prev.Index, m.prev
 		}
@@ -129,7 +131,7 @@ func TestTailAgainstModel(t *testing.T) {
 	}
 }
 
-// A leader that repeatedly overwrites entries must not be able to fill the follower's memory (L7).
+// A leader that repeatedly overwrites entries must not be able to fill the follower's memory.
 func TestTruncatedEntriesAreReleased(t *testing.T) {
 	var l tail
 	for term := Term(1); term <= 100; term++ {
@@ -145,6 +147,7 @@ func TestTruncatedEntriesAreReleased(t *testing.T) {
 		held += c.bytes
 	}
 	if held > 2*l.bytes {
-		t.Errorf("%d KiB retained for %d KiB counted, want at most twice as much", held>>10, l.bytes>>10)
+		t.Errorf("the chunks retain %d KiB for %d KiB of live entries, want at most twice the live size", held>>10,
+			l.bytes>>10)
 	}
 }

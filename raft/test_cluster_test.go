@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// testCluster connects test nodes by a network that preserves order and drops only the messages that cut selects.
+// testCluster connects test nodes by a network that preserves order and drops only the messages that the test selects.
 type testCluster struct {
 	t     *testing.T
 	cfg   raft.Config
@@ -101,7 +101,7 @@ func (c *testCluster) tick(n int, ids ...raft.NodeID) {
 	}
 }
 
-// elect makes a server the leader. It first lets the other followers time out on the previous leader.
+// elect makes a server the leader. It first ticks the other followers until they forget the previous leader.
 func (c *testCluster) elect(id raft.NodeID) *raft.Core {
 	c.t.Helper()
 	core := c.nodes[id].core

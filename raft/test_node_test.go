@@ -7,11 +7,11 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// testNode is one core with an in-memory driver that completes all work immediately. It has no peers: the test supplies
-// the incoming messages and inspects the outgoing ones.
+// testNode is one Raft core with an in-memory driver that completes all work immediately. It has no peers: the test
+// supplies the incoming messages and inspects the outgoing ones.
 type testNode struct {
 	core       *raft.Core
-	base       raft.EntryID // the log begins after it
+	base       raft.EntryID // the entry just before the first one in log
 	log        []raft.Entry
 	sent       []raft.Message
 	applied    raft.Index
@@ -54,7 +54,7 @@ func (l *testNode) handleReady() {
 		}
 		for _, s := range r.Append {
 			if n := s.Prev.Index - l.base.Index; int(n) < len(l.log) {
-				l.log = l.log[:n:n] // copy on append: the truncated entries may still be referenced
+				l.log = l.log[:n:n] // force a copy, because the truncated entries may still be referenced
 			}
 			l.log = append(l.log, s.Entries...)
 		}

@@ -10,8 +10,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// These tests check the rules of thesis §3.10 (leadership transfer), and election priorities.
+// These tests check the rules in §3.10 of the Raft thesis (leadership transfer), and election priorities.
 
+// kinds counts the messages by kind.
 func kinds(sent []raft.Message) map[raft.MessageKind]int {
 	n := map[raft.MessageKind]int{}
 	for _, m := range sent {
@@ -29,7 +30,7 @@ func TestTransferCatchesUpTargetFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n := l.core.Propose(commands(1, 1)); n != 0 || l.core.TransferTo() != 2 {
-		t.Errorf("accepted %d commands, transfer target %d; want 0 and 2", n, l.core.TransferTo())
+		t.Errorf("accepted %d commands with transfer target %d, want 0 commands and target 2", n, l.core.TransferTo())
 	}
 	l.handleReady()
 	if got := kinds(l.takeSent()); got[raft.MsgTimeoutNow] > 0 || got[raft.MsgAppend] != 2 {
@@ -118,7 +119,7 @@ func TestTransferFlagOverridesActiveLeader(t *testing.T) {
 		l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		sent := l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 2, Last: l.id(1), Transfer: transfer})
 		if voted := len(sent) == 1 && !sent[0].Reject; voted != transfer {
-			t.Errorf("with the flag %v: got %+v", transfer, sent)
+			t.Errorf("Transfer = %v: got %+v, want a vote only if the flag is set", transfer, sent)
 		}
 	}
 	// The flag does not bypass the election restriction.
@@ -151,7 +152,8 @@ func TestTransferAbortsAfterElectionTimeout(t *testing.T) {
 			ticks++
 		}
 		if ticks != electionTicks || c.core(1).Role() != raft.Leader {
-			t.Errorf("%v lost: got %v, accepting commands after %d ticks; want %d", lost, c.core(1).Role(), ticks, electionTicks)
+			t.Errorf("%v lost: got role %v and a pause of %d ticks in accepting commands, want a leader and %d ticks", lost,
+				c.core(1).Role(), ticks, electionTicks)
 		}
 		c.heal()
 		if err := c.core(1).Transfer(3); err != nil {
@@ -176,13 +178,14 @@ func TestTransferNeedsNoElectionTimeout(t *testing.T) {
 		t.Errorf("got %+v, want server 3 to lead term 2", s)
 	}
 	if c.core(1).Leader() != 3 || c.core(2).Leader() != 3 {
-		t.Errorf("the others follow %d and %d, want 3", c.core(1).Leader(), c.core(2).Leader())
+		t.Errorf("servers 1 and 2 follow servers %d and %d, want both to follow server 3", c.core(1).Leader(),
+			c.core(2).Leader())
 	}
 	c.tick(electionTicks)
 	c.requireSameLogs(3, 1, 2)
 }
 
-// A transfer to None picks the voter with the highest priority, and among those the one with the longest log.
+// A transfer without a target (raft.None) picks the voter with the highest priority. The longest log breaks ties.
 func TestTransferToNonePicksBestVoter(t *testing.T) {
 	for _, c := range []struct {
 		name       string
@@ -212,7 +215,7 @@ func TestTransferToNonePicksBestVoter(t *testing.T) {
 			l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: id, Term: 1, Match: match})
 		}
 		if err := l.core.Transfer(raft.None); err != nil || l.core.TransferTo() != c.want {
-			t.Errorf("%s: got %v and %d, want %d", c.name, err, l.core.TransferTo(), c.want)
+			t.Errorf("%s: got error %v and transfer target %d, want target %d", c.name, err, l.core.TransferTo(), c.want)
 		}
 	}
 }
@@ -229,7 +232,7 @@ func TestTransferErrors(t *testing.T) {
 		err := c.core(by).Transfer(to)
 		if !errors.Is(err, wantErr) || !strings.Contains(fmt.Sprint(err), wantText) ||
 			!strings.Contains(fmt.Sprint(err), fmt.Sprint(to)) {
-			t.Errorf("%s: got %v, want %v with %q", name, err, wantErr, wantText)
+			t.Errorf("%s: got error %v, want %v containing %q", name, err, wantErr, wantText)
 		}
 	}
 	wantError("at a follower", 2, 3, raft.ErrNotLeader, "transfer leadership to 3")
@@ -245,7 +248,7 @@ func TestTransferErrors(t *testing.T) {
 	if err := c.core(1).Transfer(2); err != nil {
 		t.Fatal(err)
 	}
-	wantError("twice", 1, 3, raft.ErrTransferring, "to 2")
+	wantError("during another transfer", 1, 3, raft.ErrTransferring, "to 2")
 	if err := c.core(1).ChangeConfig([]raft.Change{{Kind: raft.AddLearner, ID: 6}}); !errors.Is(err,
 		raft.ErrTransferring) {
 		t.Errorf("ChangeConfig during a transfer: got %v, want %v", err, raft.ErrTransferring)
@@ -260,7 +263,8 @@ func TestTransferErrors(t *testing.T) {
 	}
 }
 
-// prioritized returns one of three servers. Server 3 has the highest priority, and server 1 the lowest.
+// prioritized returns the given server of a three-server cluster. Server 3 has the highest priority, and server 1 the
+// lowest.
 func prioritized(t *testing.T, own raft.NodeID) *testNode {
 	t.Helper()
 	c := raft.NewConfiguration(1, 2, 3)
@@ -269,8 +273,8 @@ func prioritized(t *testing.T, own raft.NodeID) *testNode {
 		Bootstrap: c}, raft.Boot{})
 }
 
-// Election priority decays. A server first waits one extra election timeout per higher priority. After that, it
-// campaigns like any other server, because the preferred servers may be down.
+// Before its first campaign, a server waits one extra election timeout for each higher priority in the cluster. After
+// that, it campaigns like any other server, because the preferred servers may be down.
 func TestPriorityDecays(t *testing.T) {
 	for id, want := range map[raft.NodeID]int{3: 1, 2: 2, 1: 3} {
 		l := prioritized(t, id)

@@ -72,8 +72,9 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 			From: 2, Term: 5, Span: span(at(6, 4))}},
 		{"conflict with committed entry", "with 4.3 where 5.3 is committed", raft.Message{Kind: raft.MsgAppend, From: 2,
 			Term: 5, Span: span(at(1, 2), entriesOf(4, 5)...)}},
-		{"same conflict, newer term", "with 4.3 where 5.3 is committed", raft.Message{Kind: raft.MsgAppend, From: 3,
-			Term: 7, Span: span(at(1, 2), entriesOf(4, 5)...)}},
+		{"conflict with committed entry, in a newer term", "with 4.3 where 5.3 is committed",
+			raft.Message{Kind: raft.MsgAppend, From: 3,
+				Term: 7, Span: span(at(1, 2), entriesOf(4, 5)...)}},
 		{"no configuration", "with entry 5: malformed configuration", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
 			Span: span(at(5, 4), config(nil))}},
 		{"a broken configuration", "with entry 6: malformed", raft.Message{Kind: raft.MsgAppend, From: 2, Term: 5,
@@ -111,7 +112,7 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 		}
 		err := l.core.Step(c.m)
 		if err == nil || !strings.Contains(err.Error(), c.want) {
-			t.Errorf("%s: got %v, want %q", c.name, err, c.want)
+			t.Errorf("%s: got error %v, want it to contain %q", c.name, err, c.want)
 		}
 		before.Dropped++
 		if got, want := fmt.Sprintf("%+v", l.core.Status()), fmt.Sprintf("%+v", before); got != want {
@@ -119,12 +120,13 @@ func TestImpossibleMessagesAreDroppedAndCounted(t *testing.T) {
 		}
 		l.handleReady()
 		if sent := l.takeSent(); len(sent) > 0 || len(l.chunks) > 0 || l.terms() != "[1 1 5 5]" {
-			t.Errorf("%s: sent %+v, log %s", c.name, sent, l.terms())
+			t.Errorf("%s: got messages %+v and log %s, want no messages and an unchanged log", c.name, sent, l.terms())
 		}
 	}
 }
 
-// A message that is delayed, duplicated or early is valid. It is answered or ignored, and not counted as dropped.
+// A message that is delayed, duplicated or early is valid. The server replies to it or ignores it, and does not count
+// it as dropped.
 func TestValidMessagesAreNotCountedAsDropped(t *testing.T) {
 	for name, m := range map[string]raft.Message{
 		"a gap": {Kind: raft.MsgAppend, From: 2, Term: 5,
@@ -144,7 +146,7 @@ func TestValidMessagesAreNotCountedAsDropped(t *testing.T) {
 		l := newFollowerOf2(t)
 		l.recv(t, m)
 		if s := l.core.Status(); s.Dropped != 0 || s.CommitIndex > s.LastIndex || s.LastIndex != 4 || s.Term != 5 {
-			t.Errorf("%s: got %+v", name, s)
+			t.Errorf("%s: got %+v, want no dropped messages, and an unchanged log and term", name, s)
 		}
 	}
 }
@@ -160,7 +162,7 @@ func TestLeaderDropsAcknowledgementBeyondLog(t *testing.T) {
 		l.recv(t, m)
 	}
 	if s := l.core.Status(); s.Dropped != 3 || s.Peers[0].Match != 1 || s.CommitIndex != 1 {
-		t.Errorf("got %+v, want match and commit index 1, and 3 dropped", s)
+		t.Errorf("got %+v, want match index 1, commit index 1 and 3 dropped messages", s)
 	}
 }
 
@@ -172,7 +174,7 @@ func TestOutOfRangeTermsAreRejected(t *testing.T) {
 			err := l.core.Step(raft.Message{Kind: kind, From: 3, To: 1, Term: term, Chunk: chunkOf(snapshotUpto(5, 9), 0, "",
 				false)})
 			if err == nil || l.core.Term() != 5 {
-				t.Errorf("%v of term %d: got %v and term %d", kind, term, err, l.core.Term())
+				t.Errorf("%v of term %d: got error %v and term %d, want an error and term 5", kind, term, err, l.core.Term())
 			}
 		}
 	}

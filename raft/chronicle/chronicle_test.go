@@ -41,23 +41,24 @@ func TestScriptIsRecorded(t *testing.T) {
 	for _, m := range r.Messages {
 		fates[m.Fate]++
 		if m.Fate == chronicle.Received && m.Ended <= m.Sent {
-			t.Errorf("%v from %d to %d: arrived at %d, want after it was sent at %d", m.Kind, m.From, m.To, m.Ended, m.Sent)
+			t.Errorf("%v from node %d to node %d: got arrival time %d, want it after the send time %d", m.Kind, m.From, m.To,
+				m.Ended, m.Sent)
 		}
 	}
 	if fates[chronicle.Lost] != 1 || fates[chronicle.Received] < 10 {
-		t.Errorf("got %v, want 1 lost message and at least 10 received ones", fates)
+		t.Errorf("got message counts %v, want 1 lost message and at least 10 received messages", fates)
 	}
 	led, down, last := false, false, time.Duration(0)
 	for _, step := range r.Steps {
 		led = led || step.Kind == chronicle.StepRole && step.Role == raft.Leader && step.Node == 1
 		down = down || step.Kind == chronicle.StepDown && step.Node == 3
 		if step.At < last {
-			t.Errorf("time goes back from %d to %d", last, step.At)
+			t.Errorf("the step time decreased from %d to %d", last, step.At)
 		}
 		last = step.At
 	}
 	if !led || !down {
-		t.Errorf("recorded that 1 became leader: %v, that 3 crashed: %v; want both", led, down)
+		t.Errorf("election of node 1 recorded: %v, crash of node 3 recorded: %v; want both recorded", led, down)
 	}
 	commands := 0
 	for _, row := range r.Rows {
@@ -66,7 +67,8 @@ func TestScriptIsRecorded(t *testing.T) {
 		}
 	}
 	if commands != 6 || len(r.Rows) <= commands {
-		t.Errorf("got %d commands in %d rows, want 6 and a row for each message that arrived", commands, len(r.Rows))
+		t.Errorf("got %d command rows and %d rows in total, want 6 command rows and additional rows for delivered messages",
+			commands, len(r.Rows))
 	}
 }
 
@@ -101,6 +103,7 @@ func TestRecordingDoesNotAffectRun(t *testing.T) {
 		}
 	}
 	if received == 0 || received > int64(len(r.Messages)) || r.End == 0 || len(r.Steps) == 0 {
-		t.Errorf("got %d received of %d messages, %d steps, end %v", received, len(r.Messages), len(r.Steps), r.End)
+		t.Errorf("got %d received messages, %d messages in total, %d steps and end time %v; want a nonempty recording",
+			received, len(r.Messages), len(r.Steps), r.End)
 	}
 }

@@ -76,15 +76,17 @@ func (m *model) checkBounds() {
 	w := &m.p.Window
 	switch {
 	case w.Len() > w.Limit() && !m.adaptive, w.Limit() < 1, w.Limit() > m.messagesMax:
-		m.t.Fatalf("seed %d: %d messages in flight, limit %d of %d", m.seed, w.Len(), w.Limit(), m.messagesMax)
+		m.t.Fatalf("seed %d: got %d messages in flight, current limit %d and maximum limit %d", m.seed, w.Len(), w.Limit(),
+			m.messagesMax)
 	case w.Len() > m.messagesMax:
 		m.t.Fatalf("seed %d: %d messages in flight, want at most %d", m.seed, w.Len(), m.messagesMax)
 	case w.Len() > 1 && w.Bytes() >= m.bytesMax+int(m.entries)*m.bytes:
 		m.t.Fatalf("seed %d: %d bytes in flight, want at most %d plus one message", m.seed, w.Bytes(), m.bytesMax)
 	case m.p.Match > m.has:
-		m.t.Fatalf("seed %d: match %d, the follower has %d", m.seed, m.p.Match, m.has)
+		m.t.Fatalf("seed %d: match index %d exceeds the follower's last index %d", m.seed, m.p.Match, m.has)
 	case m.p.Next > m.last+1 || m.p.Next <= m.p.Match:
-		m.t.Fatalf("seed %d: next %d, match %d, last %d", m.seed, m.p.Next, m.p.Match, m.last)
+		m.t.Fatalf("seed %d: next index %d is out of range for match index %d and last index %d", m.seed, m.p.Next,
+			m.p.Match, m.last)
 	}
 }
 
@@ -144,6 +146,7 @@ func (m *model) randomStep() {
 	m.send()
 }
 
+// draw picks one of n queued messages, usually the oldest. It returns the index and n.
 func (m *model) draw(n int) (i, of int) {
 	if n == 0 || m.rng.IntN(3) > 0 {
 		return 0, n
@@ -151,6 +154,7 @@ func (m *model) draw(n int) (i, of int) {
 	return m.rng.IntN(n), n
 }
 
+// deliverOnce decides at random whether a message leaves the queue. A message that stays is duplicated.
 func (m *model) deliverOnce() bool { return m.rng.IntN(6) > 0 }
 
 // TestFlowControlAgainstFaults drops, duplicates and reorders messages in both directions. Fixed and adaptive windows
@@ -183,7 +187,7 @@ func TestFlowControlAgainstFaults(t *testing.T) {
 			}
 		}
 		if m.p.Match != m.last || m.has != m.last || !m.p.Window.Empty() {
-			t.Fatalf("seed %d: replication is stuck: match %d, the follower has %d of %d: %+v",
+			t.Fatalf("seed %d: replication is stuck at match index %d; the follower has %d of %d entries: %+v",
 				seed, m.p.Match, m.has, m.last, m.p)
 		}
 		full += m.full
@@ -193,8 +197,8 @@ func TestFlowControlAgainstFaults(t *testing.T) {
 	}
 }
 
-// An adaptive window doubles while the follower lags, shrinks by one message each time that it keeps up, and drops to
-// the minimum after a rejection. It never exceeds the maximum.
+// An adaptive window doubles while the follower lags, shrinks by one message whenever the follower keeps up, and drops
+// to the minimum after a rejection. It never exceeds the maximum.
 func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 	p := New(0, 32, 1<<20)
 	p.Window.MakeAdaptive()
@@ -205,13 +209,13 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 	for _, want := range []int{8, 16, 32, 32} {
 		p.Adapt(9)
 		if got := p.Window.Limit(); got != want {
-			t.Errorf("lagging: got %d messages, want %d", got, want)
+			t.Errorf("lagging follower: got a limit of %d messages, want %d", got, want)
 		}
 	}
 	for want := 31; want >= 4; want-- {
 		p.Adapt(0)
 		if got := p.Window.Limit(); got != want {
-			t.Errorf("keeping up: got %d messages, want %d", got, want)
+			t.Errorf("caught-up follower: got a limit of %d messages, want %d", got, want)
 		}
 	}
 	p.Adapt(0)
@@ -219,7 +223,7 @@ func TestAdaptiveWindowGrowsAndShrinks(t *testing.T) {
 	p.Sent(1, 1)
 	p.Sent(2, 1)
 	if p.Rejected(1, 0); p.Window.Limit() != 4 {
-		t.Errorf("after a rejection: got %d messages, want 4", p.Window.Limit())
+		t.Errorf("after a rejection: got a limit of %d messages, want 4", p.Window.Limit())
 	}
 	fixed := New(0, 32, 1<<20)
 	fixed.Accepted(0)
@@ -255,7 +259,7 @@ func TestNarrowedWindowStaysFullUntilDrained(t *testing.T) {
 	for upto := uint64(1); upto <= 16; upto++ {
 		w.FreeUpto(upto)
 		if got, want := w.Full(), 16-int(upto) >= 4; got != want {
-			t.Errorf("%d in flight, limit %d: full %v", w.Len(), w.Limit(), got)
+			t.Errorf("%d messages in flight with a limit of %d: got Full() = %v, want the opposite", w.Len(), w.Limit(), got)
 		}
 	}
 }
@@ -271,13 +275,13 @@ func TestSnapshotStateSendsNothing(t *testing.T) {
 	}
 	p.Heard()
 	if p.Ask || p.Rejected(8, 3) || p.State != Snapshot {
-		t.Errorf("got %+v, want neither Ask nor a probe", p)
+		t.Errorf("got %+v, want state Snapshot with no empty AppendEntries requested", p)
 	}
 	if !p.Accepted(20) || p.State != Snapshot || p.Match != 20 || p.Next != 21 {
 		t.Errorf("got %+v, want match 20", p)
 	}
 	if p.FallBack(); p.State != Probe || p.Next != 21 || !p.CanSend() {
-		t.Errorf("got %+v, want a probe after 20", p)
+		t.Errorf("got %+v, want a probe after index 20", p)
 	}
 }
 
@@ -298,7 +302,7 @@ func TestRecentlyActiveLooksBackOneCheck(t *testing.T) {
 	}
 	p.Heard()
 	if !p.RecentlyActive() || !p.CheckActive() || !p.RecentlyActive() {
-		t.Error("after a reply: want active both at the check and after it")
+		t.Error("after a reply: got inactive, want active before, during and after CheckActive")
 	}
 	if p.CheckActive() || p.RecentlyActive() {
 		t.Error("still active after a whole check interval without a reply")

@@ -6,7 +6,7 @@ import "testing"
 func BenchmarkPipeline(b *testing.B) {
 	const window = 64
 	p := New(0, window, 1<<20)
-	p.Accepted(0) // a probe was answered
+	p.Accepted(0) // leave the probe state
 	sent, acked := uint64(0), uint64(0)
 	b.ReportAllocs()
 	for b.Loop() {
@@ -20,6 +20,7 @@ func BenchmarkPipeline(b *testing.B) {
 		}
 	}
 	if p.State != Replicate || sent-acked >= window {
-		b.Fatalf("%v, %d sent, %d acknowledged", p.State, sent, acked)
+		b.Fatalf("got state %v, %d messages sent and %d acknowledged; want state Replicate within the window", p.State, sent,
+			acked)
 	}
 }

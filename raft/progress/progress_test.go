@@ -10,16 +10,16 @@ func TestWindowIsBoundedInMessagesAndBytes(t *testing.T) {
 	w.Add(1, 10)
 	w.Add(2, 10)
 	if w.Full() {
-		t.Fatal("full with 2 of 3 messages and 20 of 100 bytes")
+		t.Fatal("the window is full with 2 of 3 messages and 20 of 100 bytes")
 	}
 	w.Add(3, 10)
 	if !w.Full() {
-		t.Error("not full with 3 of 3 messages")
+		t.Error("the window is not full with 3 of 3 messages")
 	}
 	w.FreeUpto(3)
 	w.Add(4, 100)
 	if !w.Full() {
-		t.Error("not full with 100 of 100 bytes")
+		t.Error("the window is not full with 100 of 100 bytes")
 	}
 }
 
@@ -30,11 +30,11 @@ func TestOneMessageAlwaysFits(t *testing.T) {
 	}
 	w.Add(9, 1<<20)
 	if got, want := w.Last(), uint64(9); got != want {
-		t.Errorf("got last %d, want %d", got, want)
+		t.Errorf("got last index %d, want %d", got, want)
 	}
 }
 
-// TestWindowAgainstAList drives the ring and a plain list with the same random calls.
+// TestWindowAgainstAList makes the same random calls on a Window and on a plain slice, and compares them.
 func TestWindowAgainstAList(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for range 300 {
@@ -65,6 +65,7 @@ func TestWindowAgainstAList(t *testing.T) {
 	}
 }
 
+// replicating returns a Progress in state Replicate, with the given match index.
 func replicating(match, last uint64) *Progress {
 	p := New(last, 4, 1<<20)
 	p.Accepted(match)
@@ -75,15 +76,15 @@ func TestAcceptedTurnsProbeIntoPipeline(t *testing.T) {
 	p := New(10, 4, 1<<20)
 	p.Sent(11, 5)
 	if p.CanSend() {
-		t.Error("a second probe may be sent before the first was answered")
+		t.Error("CanSend allows a second probe before the reply to the first")
 	}
 	if !p.Accepted(11) || p.State != Replicate || p.Match != 11 || p.Next != 12 {
-		t.Errorf("got %+v, want replicate with match 11, next 12", p)
+		t.Errorf("got %+v, want state Replicate, match index 11 and next index 12", p)
 	}
 	p.Sent(12, 5)
 	p.Sent(13, 5)
 	if p.Next != 14 || p.Window.Len() != 2 {
-		t.Errorf("got next %d, %d in flight; want 14, 2", p.Next, p.Window.Len())
+		t.Errorf("got next index %d and %d messages in flight, want 14 and 2", p.Next, p.Window.Len())
 	}
 }
 
@@ -102,7 +103,7 @@ func TestRejectionFallsBackToProbe(t *testing.T) {
 		t.Fatal("the rejection of a message in flight was treated as stale")
 	}
 	if p.State != Probe || p.Next != 12 || !p.Window.Empty() {
-		t.Errorf("got %+v, want probe at 12 with an empty window", p)
+		t.Errorf("got %+v, want state Probe, next index 12 and an empty window", p)
 	}
 }
 
@@ -111,7 +112,7 @@ func TestStaleRejectionsAreIgnored(t *testing.T) {
 	p.Sent(12, 5)
 	for _, rejected := range []uint64{3, 11, 13, 1 << 60} {
 		if p.Rejected(rejected, 0) {
-			t.Errorf("the stale rejection at %d was not ignored", rejected)
+			t.Errorf("the stale rejection of index %d was not ignored", rejected)
 		}
 	}
 	probe := New(10, 4, 1<<20)
@@ -125,10 +126,11 @@ func TestRejectionNeverGoesBelowMatch(t *testing.T) {
 	p.Sent(15, 5)
 	p.Rejected(14, 2)
 	if p.Next != 12 {
-		t.Errorf("got next %d, want 12, just above the match index", p.Next)
+		t.Errorf("got next index %d, want 12, just above the match index", p.Next)
 	}
 }
 
+// Progress.Ask tells the leader to send an empty AppendEntries, to detect whether the messages in flight were lost.
 func TestStalledWindowTriggersEmptyAppend(t *testing.T) {
 	p := replicating(11, 10)
 	p.Heard()
@@ -154,13 +156,13 @@ func TestAcknowledgementCancelsObsoleteFetch(t *testing.T) {
 	p := replicating(11, 20)
 	p.Sent(15, 5)
 	p.Rejected(14, 11)
-	p.Fetching = true // the entries from 12 on
-	p.Accepted(15)    // late
+	p.Fetching = true // a fetch of the entries from index 12 is pending
+	p.Accepted(15)    // a late acknowledgement covers those entries
 	if p.Fetching || !p.CanSend() {
 		t.Errorf("got %+v, want the obsolete fetch canceled", p)
 	}
-	p.Fetching = true // those from 16 on
-	p.Accepted(15)    // duplicate
+	p.Fetching = true // a fetch of the entries from index 16 is pending
+	p.Accepted(15)    // a duplicate acknowledgement
 	if !p.Fetching {
 		t.Error("a duplicate acknowledgement canceled a fetch")
 	}

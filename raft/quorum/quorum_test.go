@@ -46,7 +46,7 @@ func TestTallyDecidesAsSoonAsOutcomeIsCertain(t *testing.T) {
 				switch {
 				case 2*granted > voters:
 					want = Won
-				case 2*(voters-rejected) <= voters: // even if all remaining voters grant their vote
+				case 2*(voters-rejected) <= voters: // no majority, even if all remaining voters grant their vote
 					want = Lost
 				}
 				if got := Tally(granted, rejected, voters); got != want {
@@ -60,7 +60,7 @@ func TestTallyDecidesAsSoonAsOutcomeIsCertain(t *testing.T) {
 func TestTwoMajoritiesShareAVoter(t *testing.T) {
 	for n := 1; n < 100; n++ {
 		if 2*Size(n) <= n {
-			t.Errorf("two quorums of %d among %d voters need not intersect", Size(n), n)
+			t.Errorf("two quorums of size %d among %d voters can be disjoint", Size(n), n)
 		}
 	}
 }
@@ -70,11 +70,11 @@ func TestEmptyHalfIsNeutral(t *testing.T) {
 		t.Errorf("Committed(nil) = %d, want MaxUint64", got)
 	}
 	if got := JointCommitted(Committed(nil), 7); got != 7 {
-		t.Errorf("an empty half moved the commit index to %d, want 7", got)
+		t.Errorf("with an empty voter set: got joint commit index %d, want 7", got)
 	}
 	for _, r := range []Result{Pending, Won, Lost} {
 		if got := Joint(Tally(0, 0, 0), r); got != r {
-			t.Errorf("an empty half turned %v into %v", r, got)
+			t.Errorf("an empty voter set changed the vote result from %v to %v", r, got)
 		}
 	}
 }
@@ -90,13 +90,13 @@ func TestJointNeedsBothHalves(t *testing.T) {
 	}
 }
 
-// half is one half of a joint configuration: bit i is set if server i votes in it.
+// half is the old or the new voter set of a joint configuration: bit i is set if server i belongs to it.
 type half uint
 
 func drawHalf(rng *rand.Rand, servers int) half { return half(rng.Uint64N(1 << servers)) }
 
-// hasMajority reports whether set contains more than half of the servers in h, by counting. An empty half always has a
-// majority.
+// hasMajority reports whether the bit mask set contains a majority of the servers in h. It is always true for an empty
+// h.
 func (h half) hasMajority(set uint) bool {
 	in, all := 0, 0
 	for i := range 16 {
@@ -116,8 +116,8 @@ func (h half) count(set uint) int {
 	return n
 }
 
-// outcome implements the definition of a joint vote (§6) by enumerating the outstanding replies. The vote is won if it
-// has both majorities, and lost if no combination of the outstanding replies can win it.
+// outcome implements the definition of a joint vote (Raft paper §6) by enumerating the outstanding replies. The vote is
+// won if it has both majorities, and lost if no combination of the outstanding replies can win it.
 func outcome(old, next half, servers int, yes, no uint) Result {
 	hasMajority := func(set uint) bool { return old.hasMajority(set) && next.hasMajority(set) }
 	if hasMajority(yes) {
@@ -131,7 +131,7 @@ func outcome(old, next half, servers int, yes, no uint) Result {
 	return Lost
 }
 
-// TestJointVoteEqualsItsDefinition uses random halves of up to seven servers, and random votes.
+// TestJointVoteEqualsItsDefinition uses random voter sets of up to seven servers, and random votes.
 func TestJointVoteEqualsItsDefinition(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	for range 200_000 {
@@ -141,12 +141,12 @@ func TestJointVoteEqualsItsDefinition(t *testing.T) {
 		no := uint(rng.Uint64N(1<<servers)) &^ yes
 		tally := func(h half) Result { return Tally(h.count(yes), h.count(no), h.count(^uint(0))) }
 		if got, want := Joint(tally(old), tally(next)), outcome(old, next, servers, yes, no); got != want {
-			t.Fatalf("old %b, new %b, yes %b, no %b: got %v, want %v", old, next, yes, no, got, want)
+			t.Fatalf("old voters %b, new voters %b, granted %b, rejected %b: got %v, want %v", old, next, yes, no, got, want)
 		}
 	}
 }
 
-// The joint commit index is the largest position that a majority of each half has reached.
+// The joint commit index is the largest position that a majority of each voter set has reached.
 func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 10))
 	for range 200_000 {
@@ -178,7 +178,7 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 			}
 		}
 		if got := JointCommitted(reached(old), reached(next)); got != want {
-			t.Fatalf("old %b, new %b, positions %v: got %d, want %d", old, next, positions, got, want)
+			t.Fatalf("old voters %b, new voters %b, positions %v: got commit index %d, want %d", old, next, positions, got, want)
 		}
 	}
 }

@@ -22,7 +22,8 @@ func TestDiskValidationErrorsAreOrdered(t *testing.T) {
 	}
 }
 
-// Modifying a message in flight is a violation. The tests of package simworld cover the other rules.
+// The invariant checker must report a message that is modified in flight. The tests of package simworld cover the other
+// invariants.
 func TestCheckerDetectsModifiedMessage(t *testing.T) {
 	c, err := New(Options{})
 	if err != nil {

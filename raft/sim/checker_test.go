@@ -9,7 +9,7 @@ import (
 )
 
 // TestFinalChecksDetectViolations injects violations of the properties that are checked at the end of a run: liveness
-// and the clients' history. Package simworld tests the checks that run after each event.
+// and the correctness of the client history. Package simworld tests the checks that run after each event.
 func TestFinalChecksDetectViolations(t *testing.T) {
 	ended := func(w *world, wrong func(*op)) {
 		w.clients.ended = true
@@ -25,7 +25,7 @@ func TestFinalChecksDetectViolations(t *testing.T) {
 		name string
 		make func(w *world)
 	}{
-		{simworld.RuleLiveness, "no leader ever", func(w *world) {
+		{simworld.RuleLiveness, "an awaited condition never holds", func(w *world) {
 			w.await("an impossible condition", time.Millisecond, func() bool { return false })
 		}},
 		{simworld.RuleOnce, "a command is executed twice", func(w *world) {
@@ -35,7 +35,7 @@ func TestFinalChecksDetectViolations(t *testing.T) {
 				}
 			})
 		}},
-		{simworld.RuleLinearizable, "a client sees another value", func(w *world) {
+		{simworld.RuleLinearizable, "a client reads a value that was never written", func(w *world) {
 			ended(w, func(o *op) {
 				if o.kind == opGet && !isCounter(o.key) {
 					o.got = 1 << 40
@@ -52,7 +52,8 @@ func TestFinalChecksDetectViolations(t *testing.T) {
 			w.nextArrival()
 			w.runUntil(time.Second)
 			if w.Check.Violation != nil || w.leader() == nil || w.Check.Committed() < 20 {
-				t.Fatalf("got violation %v, %d committed; want a healthy cluster", w.Check.Violation, w.Check.Committed())
+				t.Fatalf("got violation %v and %d committed entries; want a healthy cluster", w.Check.Violation,
+					w.Check.Committed())
 			}
 			w.guarded(func() { c.make(w) })
 			if v := w.Check.Violation; v == nil || v.Rule != string(c.rule) {
@@ -72,7 +73,7 @@ func TestCoverageFlagsRunsWithoutFaults(t *testing.T) {
 	}
 	for _, want := range []string{"partitions", "crashes", "messages duplicated", "class loss", "snapshots installed"} {
 		if missing := strings.Join(sum.Coverage.Missing(), ","); !strings.Contains(missing, want) {
-			t.Errorf("%q is not reported as missing: %s", want, missing)
+			t.Errorf("the missing coverage does not include %q: %s", want, missing)
 		}
 	}
 	o := Options{Seed: 1}.WithDefaults()
@@ -94,7 +95,8 @@ func TestCoverageFlagsDisabledCheckers(t *testing.T) {
 	w.guarded(w.runPhases)
 	w.result(o)
 	if missing := strings.Join(w.cov.Missing(), ","); w.Check.Violation != nil || !strings.Contains(missing, "checks") {
-		t.Errorf("got %v, missing %s; want the checks reported as missing", w.Check.Violation, missing)
+		t.Errorf("got violation %v and missing coverage %s; want no violation, and the checks reported as missing",
+			w.Check.Violation, missing)
 	}
 }
 

@@ -38,14 +38,15 @@ func incr(count int64, from, to int, result outcome) *op {
 	return o
 }
 
+// count returns a read of the counter.
 func count(value int64, from, to int) *op {
 	o := get(value, from, to)
 	o.key = 0
 	return o
 }
 
-// TestHistories runs the checkers on histories with known verdicts. If they accepted a broken history, the simulator
-// would prove nothing. If they rejected a valid one, it would raise false alarms.
+// TestHistories runs the history checkers on valid and invalid client histories. An "unknown" operation is one whose
+// outcome the client never learned, so it may or may not have taken effect.
 func TestHistories(t *testing.T) {
 	for _, c := range []struct {
 		name   string
@@ -56,7 +57,8 @@ func TestHistories(t *testing.T) {
 		{"a write and its read", []*op{set(1, 0, 1, ok), get(1, 2, 3)}, false},
 		{"a stale read", []*op{set(1, 0, 1, ok), set(2, 2, 3, ok), get(1, 4, 5)}, true},
 		{"a read that overlaps the write", []*op{set(1, 0, 1, ok), set(2, 2, 6, ok), get(1, 4, 5)}, false},
-		{"new, then old", []*op{set(1, 0, 1, ok), set(2, 2, 9, ok), get(2, 3, 4), get(1, 5, 6)}, true},
+		{"a read of the old value after a read of the new value",
+			[]*op{set(1, 0, 1, ok), set(2, 2, 9, ok), get(2, 3, 4), get(1, 5, 6)}, true},
 		{"a lost write", []*op{set(1, 0, 1, ok), get(missing, 2, 3)}, true},
 		{"a value that was never written", []*op{get(5, 2, 3)}, true},
 		{"an unknown write that took effect late", []*op{set(1, 0, 1, unknown), get(missing, 2, 3), get(1, 4, 5)}, false},
@@ -64,36 +66,39 @@ func TestHistories(t *testing.T) {
 		{"an unknown write that took effect twice",
 			[]*op{set(1, 0, 1, unknown), get(1, 2, 3), set(2, 4, 5, ok), get(2, 6, 7), get(1, 8, 9)}, true},
 		{"a failed write that took effect", []*op{set(1, 0, 1, failed), get(1, 2, 3)}, true},
-		{"an effect before its cause", []*op{get(1, 0, 1), set(1, 2, 3, ok)}, true},
+		{"a read of a value before it is written", []*op{get(1, 0, 1), set(1, 2, 3, ok)}, true},
 		{"a successful CAS", []*op{set(1, 0, 1, ok), cas(1, 2, 1, 2, 3, ok), get(2, 4, 5)}, false},
 		{"a CAS that succeeds with the wrong value", []*op{set(1, 0, 1, ok), cas(7, 2, 1, 2, 3, ok)}, true},
 		{"a CAS that fails with the right value", []*op{set(1, 0, 1, ok), cas(1, 2, 0, 2, 3, ok)}, true},
-		{"two successful CAS on one value",
+		{"two successful CAS operations on the same old value",
 			[]*op{set(1, 0, 1, ok), cas(1, 2, 1, 2, 5, ok), cas(1, 3, 1, 2, 5, ok)}, true},
-		{"an unknown CAS that reveals an unknown write",
+		{"a read explained by an unknown write and an unknown CAS",
 			[]*op{set(1, 0, 1, unknown), cas(1, 2, 0, 2, 3, unknown), get(2, 4, 5)}, false},
 		{"a failed CAS that an unknown write explains",
 			[]*op{set(1, 0, 1, ok), set(2, 2, 3, unknown), cas(1, 3, 0, 4, 5, ok), set(4, 6, 7, ok), get(4, 8, 9)}, false},
 
 		{"increments in order", []*op{incr(1, 0, 1, ok), incr(2, 2, 3, ok), count(2, 4, 5)}, false},
-		{"two increments with one result", []*op{incr(1, 0, 1, ok), incr(1, 0, 1, ok)}, true},
+		{"two increments return the same count", []*op{incr(1, 0, 1, ok), incr(1, 0, 1, ok)}, true},
 		{"an increment applied twice", []*op{incr(1, 0, 1, ok), incr(3, 2, 3, ok)}, true},
-		{"an unknown increment fills a gap", []*op{incr(1, 0, 1, ok), incr(0, 1, 2, unknown), incr(3, 4, 5, ok)}, false},
-		{"an unknown increment is too late", []*op{incr(1, 0, 1, ok), incr(3, 2, 3, ok), incr(0, 4, 5, unknown)}, true},
-		{"a failed increment fills a gap", []*op{incr(1, 0, 1, ok), incr(0, 1, 2, failed), incr(3, 4, 5, ok)}, true},
+		{"a skipped count explained by an unknown increment",
+			[]*op{incr(1, 0, 1, ok), incr(0, 1, 2, unknown), incr(3, 4, 5, ok)}, false},
+		{"an unknown increment starts too late to explain a skipped count",
+			[]*op{incr(1, 0, 1, ok), incr(3, 2, 3, ok), incr(0, 4, 5, unknown)}, true},
+		{"a failed increment cannot explain a skipped count",
+			[]*op{incr(1, 0, 1, ok), incr(0, 1, 2, failed), incr(3, 4, 5, ok)}, true},
 		{"increments out of real-time order", []*op{incr(2, 0, 1, ok), incr(1, 2, 3, ok)}, true},
-		{"a stale count", []*op{incr(1, 0, 1, ok), incr(2, 2, 3, ok), count(1, 4, 5)}, true},
-		{"a count before its increment", []*op{count(1, 0, 1), incr(1, 2, 3, ok)}, true},
+		{"a stale counter read", []*op{incr(1, 0, 1, ok), incr(2, 2, 3, ok), count(1, 4, 5)}, true},
+		{"a counter read that includes a later increment", []*op{count(1, 0, 1), incr(1, 2, 3, ok)}, true},
 		{"a lost increment", []*op{incr(1, 0, 1, ok), count(missing, 2, 3)}, true},
 	} {
 		_, err := checkHistory(c.ops)
 		if (err != nil) != c.broken {
-			t.Errorf("%s: got %v, want broken %v", c.name, err, c.broken)
+			t.Errorf("%s: got error %v, want an error: %v", c.name, err, c.broken)
 		}
 	}
 }
 
-// A Porcupine check that times out must not count as a pass.
+// A linearizability check (Porcupine) that times out must not count as a pass.
 func TestCheckerTimeoutIsNotAPass(t *testing.T) {
 	var ops []*op
 	for i := range int64(40) {

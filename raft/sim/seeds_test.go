@@ -16,19 +16,19 @@ import (
 
 var (
 	longFlag    = flag.Bool("long", false, "do ten times as many runs, and crash at every point instead of a sample")
-	seedsFlag   = flag.Int("seeds", 50, "simulated runs")
+	seedsFlag   = flag.Int("seeds", 50, "number of simulated runs")
 	fromFlag    = flag.Uint64("from", 1, "seed of the first run")
 	secondsFlag = flag.Float64("seconds", 60, "virtual seconds per run")
 )
 
-// A simulation allocates quickly but keeps little, so fewer collections save a sixth of its CPU time.
+// A simulation allocates a lot but retains little, so less frequent garbage collection saves a sixth of its CPU time.
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(800)
 	m.Run()
 }
 
-// TestSeeds is the main simulation test: no run may report a violation. With 100 or more seeds, as in make race, the
-// runs must also exercise every fault class.
+// TestSeeds is the main simulation test. It runs one simulation per random seed, and none may report a violation. With
+// 100 or more seeds, as in `make race`, the runs must also exercise every fault class.
 func TestSeeds(t *testing.T) {
 	o := CampaignOptions{
 		From: *fromFlag, Seeds: *seedsFlag, Run: Options{Duration: time.Duration(*secondsFlag * float64(time.Second))},
@@ -49,7 +49,8 @@ func TestSeeds(t *testing.T) {
 	if err := sum.Coverage.Print(t.Output()); err != nil {
 		t.Error(err)
 	}
-	t.Logf("%v: %.0f times real time", sum.Took, sum.Coverage.Simulated.Seconds()/sum.Took.Seconds())
+	t.Logf("took %v, which is %.0f times as fast as real time", sum.Took,
+		sum.Coverage.Simulated.Seconds()/sum.Took.Seconds())
 	if missing := sum.Coverage.Missing(); len(missing) > 0 && len(sum.Failures) == 0 && o.Seeds >= 100 {
 		t.Errorf("never exercised: %s", strings.Join(missing, ", "))
 	}
@@ -61,11 +62,11 @@ func reportFailure(t *testing.T, f Result) {
 	if err != nil {
 		t.Error(err)
 	}
-	t.Errorf("seed %d: %v\nafter %d runs to shrink it: %v\n%s\n%s", f.Options.Seed, f.Violation, runs, small.Violation,
+	t.Errorf("seed %d: %v\nafter shrinking in %d runs: %v\n%s\n%s", f.Options.Seed, f.Violation, runs, small.Violation,
 		strings.Join(small.Tail, "\n"), small.Options.Command())
 }
 
-// A run depends only on its options.
+// A simulation is deterministic: it depends only on its options.
 func TestSameSeedSameRun(t *testing.T) {
 	for seed := range race.Pick[uint64](20, 2) {
 		o := Options{Seed: 100 + seed, Duration: 5 * time.Second}
@@ -91,7 +92,7 @@ func TestRegressions(t *testing.T) {
 	race.SkipSequential(t)
 	files, err := filepath.Glob("testdata/regressions/*.txt")
 	if err != nil || len(files) == 0 {
-		t.Fatalf("got files %v, %v; want some", files, err)
+		t.Fatalf("got regression files %v and error %v, want at least one file", files, err)
 	}
 	for _, name := range files {
 		t.Run(filepath.Base(name), func(t *testing.T) {
@@ -125,7 +126,7 @@ func TestCrashAtEveryPoint(t *testing.T) {
 		t.Fatal(faultFree.Violation)
 	}
 	if c := faultFree.Coverage; c.Outcomes[ok] < 100 || c.Compactions == 0 || c.SnapshotsInstalled == 0 {
-		t.Fatalf("the history has %d operations, %d compactions, %d installed snapshots; want at least 100, 1, 1",
+		t.Fatalf("the history has %d operations, %d compactions and %d installed snapshots; want at least 100, 1 and 1",
 			c.Outcomes[ok], c.Compactions, c.SnapshotsInstalled)
 	}
 	stride := 7
@@ -155,11 +156,12 @@ func TestCrashAtEveryPoint(t *testing.T) {
 				list = list[1:]
 				mu.Unlock()
 				if r, _ := RunCrashPoint(7, at, nil); r.Violation != nil || r.Coverage.CrashPoints != 1 {
-					t.Errorf("%v: %d crashes, %v", at, r.Coverage.CrashPoints, r.Violation)
+					t.Errorf("crash point %v: got %d crashes and violation %v, want 1 crash and no violation", at,
+						r.Coverage.CrashPoints, r.Violation)
 				}
 			}
 		})
 	}
 	workers.Wait()
-	t.Logf("%d points of persistence", points)
+	t.Logf("the history has %d durable writes", points)
 }

@@ -8,7 +8,8 @@ import (
 // root is the repository root, relative to this directory.
 const root = "../../.."
 
-// Every mutant must still apply to the source, so a change to the code has to update its mutants.
+// A mutant is a deliberate bug, given as edits to the source. Every mutant must still apply, so a change to the code
+// has to update the affected mutants.
 func TestEveryMutantApplies(t *testing.T) {
 	all, err := All()
 	if err != nil {
@@ -17,7 +18,7 @@ func TestEveryMutantApplies(t *testing.T) {
 	names := map[string]bool{}
 	for _, m := range all {
 		if names[m.Name] || m.Rule == "" || len(m.Edits) == 0 {
-			t.Errorf("mutant %q: duplicate name, or no rule or edits", m.Name)
+			t.Errorf("mutant %q has a duplicate name, no rule or no edits", m.Name)
 		}
 		names[m.Name] = true
 		if _, err := m.Apply(root); err != nil {

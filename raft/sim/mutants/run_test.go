@@ -23,9 +23,9 @@ import (
 
 var (
 	only    = flag.String("mutants", "", "comma-separated names of the mutants to run; default all")
-	seeds   = flag.Uint64("seeds", 500, "simulated runs that a mutant may survive")
-	seconds = flag.Float64("seconds", 60, "virtual seconds of a run")
-	out     = flag.String("out", "", "file for the table, as Markdown")
+	seeds   = flag.Uint64("seeds", 500, "maximum number of simulated runs per mutant")
+	seconds = flag.Float64("seconds", 60, "virtual seconds per simulated run")
+	out     = flag.String("out", "", "output file for the Markdown table of results")
 	workers = flag.Int("workers", 2, "number of mutants to test concurrently")
 )
 
@@ -42,7 +42,8 @@ type verdict struct {
 
 func (v *verdict) killed() bool { return v.seeds > 0 || len(v.tests) > 0 }
 
-// ok reports whether the mutant was killed. A safety mutant that is not scripted must be killed by the simulator.
+// ok reports whether the mutant was killed. A safety mutant must be killed by the simulator, unless it is marked
+// Scripted.
 func (v *verdict) ok() bool {
 	if v.mutant.Class == Safety && !v.mutant.Scripted {
 		return v.seeds > 0
@@ -133,7 +134,7 @@ func judge(t *testing.T, m Mutant) (v verdict) {
 	}
 	if len(m.Tests) == 0 {
 		within := simulateMax
-		if v.limit = *seeds; v.ok() { // the tests have decided, so the simulation only adds to the table
+		if v.limit = *seeds; v.ok() { // the tests killed the mutant, so simulate only briefly for the table
 			v.limit, within = (v.limit+shortened-1)/shortened, within/shortened
 		}
 		v.seeds, v.rule, v.err = simulate(t.Context(), t.TempDir(), overlay, v.limit, within)
@@ -170,7 +171,8 @@ func writeOverlay(dir string, m Mutant) (string, error) {
 // failed finds the names of failed tests.
 var failed = regexp.MustCompile(`(?m)^\s*--- FAIL: (\S+)`)
 
-// runTests runs the tests of the core, or those that the mutant names, and returns which fail.
+// runTests runs the tests of the Raft core, or the tests that the mutant names, and returns the names of those that
+// fail.
 func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 	packages := m.Tests
 	if len(packages) == 0 {
@@ -227,18 +229,19 @@ func simulate(
 	return 0, "", nil
 }
 
-// simulateMax bounds the simulation of one mutant, in real time.
+// simulateMax is the wall-clock time limit for the simulation of one mutant.
 const simulateMax = 10 * time.Minute
 
-// shortened divides both limits of the simulation if the tests are enough to kill the mutant.
+// shortened divides the simulation's run limit and time limit if the tests have already killed the mutant.
 const shortened = 20
 
-// probed matches the output of a probe that found a violation.
+// probed matches the output of the probe (see TestMain) if it found a violation.
 var probed = regexp.MustCompile(`(?m)^noticed after (\d+) seeds: (.*)$`)
 
 var probe = flag.Bool("probe", false, "run as the probe: simulate seeds until one reports a violation")
 
-// TestMain runs the probe instead of the tests if TestMutants starts a mutated binary with -probe.
+// TestMain runs the probe instead of the tests if -probe is set. The probe is a mutated test binary, started by
+// TestMutants, that runs simulations until one reports a violation.
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if !*probe {
