@@ -14,7 +14,7 @@ import (
 // Replication reuses all of its slices, so it allocates nothing in the steady state. BenchmarkCoreReplicate measures
 // the same code path.
 func TestReplicationAllocatesNothingPerEntry(t *testing.T) {
-	n := newTrio(t, raft.Config{TailEntriesMax: 64})
+	n := newThreeNodeCluster(t, raft.Config{TailEntriesMax: 64})
 	entries, data := make([]raft.Entry, 1), make([]byte, 128)
 	step := func() {
 		entries[0] = raft.Entry{Data: data}

@@ -13,7 +13,7 @@ import (
 )
 
 // Stored logs, snapshots and servers of other versions depend on these exact bytes.
-func TestConfigurationEncodingIsFixed(t *testing.T) {
+func TestConfigurationEncodingIsStable(t *testing.T) {
 	c := raft.Configuration{LastID: 300, Members: []raft.Member{
 		{ID: 1, Voter: true, Outgoing: true, Priority: 2, Address: "a:1"}, {ID: 200, Learner: true, Outgoing: true},
 	}}
@@ -22,14 +22,14 @@ func TestConfigurationEncodingIsFixed(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 	c.ClusterID = 0x0102030405060708
-	named := "02" + "0807060504030201" + want[2:]
-	if got := hex.EncodeToString(c.AppendTo(nil)); got != named {
-		t.Errorf("with a cluster ID: got %s, want %s", got, named)
+	wantWithClusterID := "02" + "0807060504030201" + want[2:]
+	if got := hex.EncodeToString(c.AppendTo(nil)); got != wantWithClusterID {
+		t.Errorf("with a cluster ID: got %s, want %s", got, wantWithClusterID)
 	}
 }
 
-// drawConfiguration returns a random valid configuration.
-func drawConfiguration(rng *rand.Rand) raft.Configuration {
+// randomConfiguration returns a random valid configuration.
+func randomConfiguration(rng *rand.Rand) raft.Configuration {
 	var c raft.Configuration
 	id := raft.NodeID(0)
 	for range 1 + rng.IntN(9) {
@@ -53,7 +53,7 @@ func drawConfiguration(rng *rand.Rand) raft.Configuration {
 func TestConfigurationsRoundTrip(t *testing.T) {
 	rng := rand.New(rand.NewPCG(13, 14))
 	for range 5000 {
-		want := drawConfiguration(rng)
+		want := randomConfiguration(rng)
 		got, err := raft.DecodeConfiguration(want.AppendTo([]byte("before"))[len("before"):])
 		if err != nil || !got.Equal(want) {
 			t.Fatalf("got %+v (%v), want %+v", got, err, want)
@@ -100,7 +100,7 @@ func TestDecodeConfigurationRejectsMalformedInput(t *testing.T) {
 func FuzzDecodeConfiguration(f *testing.F) {
 	rng := rand.New(rand.NewPCG(15, 16))
 	for range 20 {
-		f.Add(drawConfiguration(rng).AppendTo(nil))
+		f.Add(randomConfiguration(rng).AppendTo(nil))
 	}
 	f.Add([]byte{})
 	f.Add([]byte{1, 0, 0})
@@ -120,8 +120,8 @@ func FuzzDecodeConfiguration(f *testing.F) {
 		}
 		// Varints have non-canonical forms, so the bytes need not round-trip, but the value must.
 		encoded := c.AppendTo(nil)
-		if again, err := raft.DecodeConfiguration(encoded); err != nil || !again.Equal(c) || len(encoded) > len(src) {
-			t.Fatalf("round trip of %+v: got %+v (%v)", c, again, err)
+		if decoded, err := raft.DecodeConfiguration(encoded); err != nil || !decoded.Equal(c) || len(encoded) > len(src) {
+			t.Fatalf("round trip of %+v: got %+v (%v)", c, decoded, err)
 		}
 		if c.IsVoter(math.MaxUint64) && c.LastID != math.MaxUint64 {
 			t.Fatalf("configuration %+v has a member ID above LastID", c)

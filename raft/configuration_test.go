@@ -77,8 +77,8 @@ func (r setModel) matches(c raft.Configuration) bool {
 	return maps.Equal(voters, r.voters) && maps.Equal(learners, r.learners) && c.LastID == r.lastID
 }
 
-// drawChanges returns up to four random changes, which may be invalid.
-func drawChanges(rng *rand.Rand, lastID raft.NodeID) []raft.Change {
+// randomChanges returns up to four random changes, which may be invalid.
+func randomChanges(rng *rand.Rand, lastID raft.NodeID) []raft.Change {
 	changes := make([]raft.Change, []int{0, 1, 1, 1, 1, 2, 2, 2, 3, 3, 4}[rng.IntN(11)])
 	for i := range changes {
 		changes[i] = raft.Change{Kind: raft.ChangeKind(1 + rng.IntN(5)), ID: 1 + raft.NodeID(rng.Uint64N(uint64(lastID)))}
@@ -110,7 +110,7 @@ func TestChangesMatchSetModel(t *testing.T) {
 		}
 		configuration := raft.NewConfiguration(ids...)
 		for range 20 {
-			changes := drawChanges(rng, model.lastID)
+			changes := randomChanges(rng, model.lastID)
 			next, err := configuration.With(changes)
 			want, wantErr := model.with(changes)
 			if wantErr != nil || err != nil {
@@ -248,11 +248,11 @@ func TestChangeErrorsStateTheCause(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	many := raft.Configuration{}
+	maxMembers := raft.Configuration{}
 	for id := range raft.NodeID(raft.MembersMax) {
-		many.Members = append(many.Members, raft.Member{ID: id + 1, Voter: true})
+		maxMembers.Members = append(maxMembers.Members, raft.Member{ID: id + 1, Voter: true})
 	}
-	many.LastID = raft.MembersMax
+	maxMembers.LastID = raft.MembersMax
 	joint, err := members.With([]raft.Change{{Kind: raft.Remove, ID: 1}, {Kind: raft.Remove, ID: 2}})
 	if err != nil {
 		t.Fatal(err)
@@ -285,7 +285,7 @@ func TestChangeErrorsStateTheCause(t *testing.T) {
 		}, raft.ErrBadChange, "voter"},
 		{"long address", members, []raft.Change{{Kind: raft.AddLearner, ID: 8, Address: strings.Repeat("x", 1025)}},
 			raft.ErrBadChange, "address of 8 has 1025 bytes; want at most 1024"},
-		{"too many members", many, []raft.Change{{Kind: raft.AddLearner, ID: 99}}, raft.ErrBadChange,
+		{"too many members", maxMembers, []raft.Change{{Kind: raft.AddLearner, ID: 99}}, raft.ErrBadChange,
 			"65 servers; want at most 64"},
 	} {
 		_, err := c.base.With(c.changes)
@@ -350,8 +350,8 @@ func TestConfigurationValidateReportsEachError(t *testing.T) {
 			t.Errorf("validating %v: got error %v, want it to contain %q", c, err, want)
 		}
 	}
-	both := raft.Configuration{Members: []raft.Member{{Voter: true}, {ID: 7}}}
-	if err := both.Validate(); err == nil || strings.Count(err.Error(), "\n") < 2 {
+	severalErrors := raft.Configuration{Members: []raft.Member{{Voter: true}, {ID: 7}}}
+	if err := severalErrors.Validate(); err == nil || strings.Count(err.Error(), "\n") < 2 {
 		t.Errorf("got %v, want all validation errors at once", err)
 	}
 }

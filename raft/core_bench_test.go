@@ -7,17 +7,17 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// trio is three Raft cores with a minimal driver that delivers, persists and applies immediately, so that a benchmark
-// measures only the Raft logic.
-type trio struct {
+// threeNodeCluster is three Raft cores with a minimal driver that delivers, persists and applies immediately, so that a
+// benchmark measures only the Raft logic.
+type threeNodeCluster struct {
 	cores [3]*raft.Core
 	ready raft.Ready
 	inbox [3][]raft.Message
 }
 
-func newTrio(tb testing.TB, cfg raft.Config) *trio {
+func newThreeNodeCluster(tb testing.TB, cfg raft.Config) *threeNodeCluster {
 	tb.Helper()
-	n := &trio{}
+	n := &threeNodeCluster{}
 	cfg.Voters, cfg.ElectionTicksMin = []raft.NodeID{1, 2, 3}, electionTicks
 	for i := range n.cores {
 		cfg.ID = raft.NodeID(i + 1)
@@ -35,7 +35,7 @@ func newTrio(tb testing.TB, cfg raft.Config) *trio {
 }
 
 // settle delivers messages and processes each Ready until no work is left.
-func (n *trio) settle(tb testing.TB) {
+func (n *threeNodeCluster) settle(tb testing.TB) {
 	for busy := true; busy; {
 		busy = false
 		for i, core := range n.cores {
@@ -53,7 +53,7 @@ func (n *trio) settle(tb testing.TB) {
 	}
 }
 
-func (n *trio) handleReady(core *raft.Core) {
+func (n *threeNodeCluster) handleReady(core *raft.Core) {
 	r := &n.ready
 	for _, sends := range [2][]raft.Message{r.SendNow, r.SendAfterSync} {
 		for i := range sends {
@@ -74,7 +74,7 @@ func (n *trio) handleReady(core *raft.Core) {
 func BenchmarkCoreReplicate(b *testing.B) {
 	for _, batch := range []int{1, 16, 256} {
 		b.Run(fmt.Sprintf("batch=%d", batch), func(b *testing.B) {
-			n := newTrio(b, raft.Config{TailEntriesMax: 1024})
+			n := newThreeNodeCluster(b, raft.Config{TailEntriesMax: 1024})
 			data := make([]byte, 128)
 			entries := make([]raft.Entry, batch)
 			b.ReportAllocs()

@@ -143,13 +143,13 @@ func TestLeaderWithFullWriteQueueStepsDown(t *testing.T) {
 		l.core.Ready(&raft.Ready{}) // one write per entry, and none completes
 	}
 	term := l.core.Term()
-	far := raft.EntryID{Term: term, Index: 999}
+	farAhead := raft.EntryID{Term: term, Index: 999}
 	for _, c := range []struct {
 		m    raft.Message
 		want raft.Role
 	}{
-		{raft.Message{Kind: raft.MsgPreVote, From: 2, To: 1, Term: term + 1, Last: far}, raft.Leader},
-		{raft.Message{Kind: raft.MsgVote, From: 2, To: 1, Term: term + 1, Last: far}, raft.Leader},
+		{raft.Message{Kind: raft.MsgPreVote, From: 2, To: 1, Term: term + 1, Last: farAhead}, raft.Leader},
+		{raft.Message{Kind: raft.MsgVote, From: 2, To: 1, Term: term + 1, Last: farAhead}, raft.Leader},
 		{raft.Message{Kind: raft.MsgHeartbeat, From: 2, To: 1, Term: term + 1}, raft.Follower},
 	} {
 		if err := l.core.Step(c.m); err != nil {
@@ -270,7 +270,7 @@ func TestOwnVoteCountsWhenDurable(t *testing.T) {
 
 // A candidate whose disk is slower than the election timeout waits for its vote to be durable. If it restarted the
 // election instead, it would never win.
-func TestSlowDiskDelaysElection(t *testing.T) {
+func TestCandidateWaitsForSlowVoteWrite(t *testing.T) {
 	l := newTestNode(t, raft.Config{Voters: []raft.NodeID{1}, ElectionTicksMin: 5}, raft.Boot{})
 	var r raft.Ready
 	for range 100 {
@@ -367,14 +367,14 @@ func TestConfigValidationReportsEachError(t *testing.T) {
 	}
 }
 
-func TestWithDefaultsChangesACopy(t *testing.T) {
+func TestWithDefaultsDoesNotModifyReceiver(t *testing.T) {
 	voters := []raft.NodeID{3, 1, 2}
 	cfg := raft.Config{ID: 1, Voters: voters}
-	set := cfg.WithDefaults()
+	withDefaults := cfg.WithDefaults()
 	if cfg.ElectionTicksMin != 0 || !slices.Equal(voters, []raft.NodeID{3, 1, 2}) {
 		t.Errorf("WithDefaults changed its receiver to %+v", cfg)
 	}
-	if got, want := fmt.Sprint(set.WithDefaults()), fmt.Sprint(set); got != want {
+	if got, want := fmt.Sprint(withDefaults.WithDefaults()), fmt.Sprint(withDefaults); got != want {
 		t.Errorf("WithDefaults twice: got %s, want %s", got, want)
 	}
 }

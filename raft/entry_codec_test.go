@@ -14,7 +14,7 @@ import (
 )
 
 // Stored logs and servers of other versions depend on these exact bytes.
-func TestEntryEncodingIsFixed(t *testing.T) {
+func TestEntryEncodingIsStable(t *testing.T) {
 	entries := []raft.Entry{
 		{Term: 1, Kind: raft.EntryNoop},
 		{Term: 300, Kind: raft.EntryCommand, Data: []byte("hi")},
@@ -46,11 +46,11 @@ func TestEntriesRoundTrip(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		sameEntries(t, got, entries)
+		requireSameEntries(t, got, entries)
 	}
 }
 
-func sameEntries(t *testing.T, got, want []raft.Entry) {
+func requireSameEntries(t *testing.T, got, want []raft.Entry) {
 	t.Helper()
 	if len(got) != len(want) {
 		t.Fatalf("got %d entries, want %d", len(got), len(want))
@@ -139,10 +139,10 @@ func FuzzDecodeEntries(f *testing.F) {
 			t.Fatalf("got %d entries, want %d", len(entries), count)
 		}
 		// Varints have non-canonical forms, so the bytes need not round-trip, but the values must.
-		again, err := raft.DecodeEntries(raft.AppendEntries(nil, entries), count)
+		decoded, err := raft.DecodeEntries(raft.AppendEntries(nil, entries), count)
 		if err != nil {
 			t.Fatal(err)
 		}
-		sameEntries(t, again, entries)
+		requireSameEntries(t, decoded, entries)
 	})
 }

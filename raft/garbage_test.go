@@ -22,7 +22,7 @@ func TestStepSurvivesArbitraryMessages(t *testing.T) {
 	dropped := uint64(0)
 	for seed := range seeds {
 		if *seedFlag == 0 || *seedFlag == seed {
-			dropped += stepGarbage(t, seed)
+			dropped += stepRandomMessages(t, seed)
 		}
 		if t.Failed() {
 			return
@@ -33,8 +33,8 @@ func TestStepSurvivesArbitraryMessages(t *testing.T) {
 	}
 }
 
-// stepGarbage drives one server with random calls and messages, and returns how many messages it dropped.
-func stepGarbage(t *testing.T, seed uint64) (dropped uint64) {
+// stepRandomMessages drives one server with random calls and messages, and returns how many messages it dropped.
+func stepRandomMessages(t *testing.T, seed uint64) (dropped uint64) {
 	t.Helper()
 	var m raft.Message
 	defer func() {

@@ -7,7 +7,7 @@ const hostileMessageBytes = 8 * (8000 + raft.EntryOverheadBytes)
 
 // checkInvariants runs after every call to the Raft core. It checks that the term, vote and commit index never regress,
 // and that memory usage stays within its limits.
-func (h *hostile) checkInvariants() {
+func (h *fuzzDriver) checkInvariants() {
 	s := h.core.Status()
 	h.ticked = max(h.ticked, h.core.Ticks())
 	switch {
@@ -21,27 +21,27 @@ func (h *hostile) checkInvariants() {
 	h.term, h.vote, h.commit = s.Term, s.Vote, s.CommitIndex
 	for _, b := range h.bounds(&s) {
 		if b.held > b.limit {
-			h.t.Fatalf("after %+v: %d %s, want at most %d:\n%+v", h.lastAction, b.held, b.what, b.limit, s)
+			h.t.Fatalf("after %+v: %d %s, want at most %d:\n%+v", h.lastAction, b.held, b.resource, b.limit, s)
 		}
 	}
 }
 
-// waiting returns the number of messages that cannot be sent until a pending write is durable.
-func (h *hostile) waiting() (n int) {
+// waitingMessages returns the number of messages that cannot be sent until a pending write is durable.
+func (h *fuzzDriver) waitingMessages() (n int) {
 	for i := range h.writes {
 		n += h.writes[i].sends
 	}
 	return n
 }
 
-type hostileBound struct {
-	what        string
+type resourceUsage struct {
+	resource    string
 	held, limit int
 }
 
 // bounds returns the core's usage and limit for each resource (law L7 in docs/architecture.md). The limits on entries
 // include slack for one extra message.
-func (h *hostile) bounds(s *raft.Status) []hostileBound {
+func (h *fuzzDriver) bounds(s *raft.Status) []resourceUsage {
 	c := &h.cfg
 	held := h.core.Held()
 	chunks := 0
@@ -52,7 +52,7 @@ func (h *hostile) bounds(s *raft.Status) []hostileBound {
 	// A configured cap below the default is raised to the default (see uncommittedLimits).
 	uncommittedBytes := 4*max(c.UncommittedBytesMax, 16<<20) + raft.EntryDataBytesMax + hostileMessageBytes
 	uncommitted := 4*max(c.UncommittedEntriesMax, 1<<16) + 256 + 8 + 1
-	return []hostileBound{
+	return []resourceUsage{
 		{"uncommitted entries", int(s.LastIndex - s.CommitIndex), uncommitted},
 		{"uncommitted bytes", held.UncommittedBytes, uncommittedBytes},
 		{"bytes waiting to be written", held.DiskBytes, uncommittedBytes},
@@ -60,7 +60,7 @@ func (h *hostile) bounds(s *raft.Status) []hostileBound {
 		{"bytes in memory", s.TailBytes, c.TailBytesMax + 2*uncommittedBytes},
 		// An election adds two writes: the server's own vote, and the no-op of the term.
 		{"pending writes", len(h.writes), 256 + 2},
-		{"messages waiting for a write", h.waiting(), 256 + members + 1},
+		{"messages waiting for a write", h.waitingMessages(), 256 + members + 1},
 		{"pending reads", held.Reads, c.ReadsMax},
 		{"pending entry fetches", len(h.fetches), 4 * members},
 		{"pending chunk reads", len(h.reads), 4 * members},

@@ -9,9 +9,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// hostile drives one Raft core whose peers are malicious. Its disk and state machine are correct, but make progress
+// fuzzDriver drives one Raft core whose peers are malicious. Its disk and state machine are correct, but make progress
 // only when the fuzz program (see FuzzHostilePeer) says so.
-type hostile struct {
+type fuzzDriver struct {
 	t    *testing.T
 	in   []byte
 	at   int
@@ -21,7 +21,7 @@ type hostile struct {
 	// The work that the core has requested. Invariant: spans and writes become durable in the order of the requests.
 	base    raft.EntryID // the entry just before the first one in entries
 	entries []raft.Entry
-	writes  []hostileWrite
+	writes  []pendingWrite
 	applies []raft.Apply
 	restore []raft.Snapshot // snapshots to restore before the pending applies
 	fetches []raft.Fetch
@@ -47,37 +47,37 @@ type hostile struct {
 	commit     raft.Index
 }
 
-type hostileWrite struct {
+type pendingWrite struct {
 	id    raft.WriteID
 	hard  raft.HardState
 	upto  raft.Index
 	sends int // number of messages that wait for this write
 }
 
-// sentMax limits how many sent messages are kept for answerHonestly.
+// sentMax limits how many sent messages are kept for replyHonestly.
 const sentMax = 64
 
-func newHostile(t *testing.T, program []byte) *hostile {
-	h := &hostile{t: t, in: program}
-	shape := h.byte()
+func newFuzzDriver(t *testing.T, program []byte) *fuzzDriver {
+	h := &fuzzDriver{t: t, in: program}
+	options := h.byte()
 	h.cfg = raft.Config{
-		ID: 1, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 10, HeartbeatTicks: 2, Seed: uint64(shape),
+		ID: 1, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 10, HeartbeatTicks: 2, Seed: uint64(options),
 		UncommittedEntriesMax: 8, UncommittedBytesMax: 2 << 10, TailEntriesMax: 8, TailBytesMax: 2 << 10,
 		MessageEntriesMax: 4, MessageBytesMax: 1 << 10, InflightMessagesMax: 4, InflightBytesMax: 2 << 10,
 		ApplyBytesMax: 1 << 10, SnapshotChunkBytes: 128, SnapshotInflightBytes: 512, ReadsMax: 8,
-		NoPreVote: shape&1 != 0, AdaptiveWindow: shape&2 != 0,
+		NoPreVote: options&1 != 0, AdaptiveWindow: options&2 != 0,
 	}
-	if shape&4 != 0 {
+	if options&4 != 0 {
 		h.cfg.LeaseNanos = 1
 	}
-	if shape&8 != 0 {
+	if options&8 != 0 {
 		h.cfg.Voters = nil // a joining server
 	}
 	h.start(raft.Boot{})
 	return h
 }
 
-func (h *hostile) start(boot raft.Boot) {
+func (h *fuzzDriver) start(boot raft.Boot) {
 	h.starts++
 	h.cfg.Incarnation = h.starts
 	core, err := raft.New(h.cfg, boot)
@@ -89,25 +89,25 @@ func (h *hostile) start(boot raft.Boot) {
 	h.ticked, h.heardAt = 0, math.MaxUint64
 }
 
-func (h *hostile) left() bool { return h.at < len(h.in) }
+func (h *fuzzDriver) hasInput() bool { return h.at < len(h.in) }
 
 // byte returns the program's next byte, and zeros after its end.
-func (h *hostile) byte() byte {
-	if !h.left() {
+func (h *fuzzDriver) byte() byte {
+	if !h.hasInput() {
 		return 0
 	}
 	h.at++
 	return h.in[h.at-1]
 }
 
-func (h *hostile) bytes(n int) []byte {
+func (h *fuzzDriver) bytes(n int) []byte {
 	b := h.in[min(h.at, len(h.in)):min(h.at+n, len(h.in))]
 	h.at += len(b)
 	return b
 }
 
 // number decodes a number from the program. Any value is possible, but most are close to the argument.
-func (h *hostile) number(near uint64) uint64 {
+func (h *fuzzDriver) number(near uint64) uint64 {
 	b := h.byte()
 	small := uint64(b >> 4)
 	switch b & 0xf {
@@ -135,12 +135,12 @@ func (h *hostile) number(near uint64) uint64 {
 }
 
 // size decodes a payload size from the program.
-func (h *hostile) size() int {
+func (h *fuzzDriver) size() int {
 	return []int{0, 1, 10, 100, 128, 512, 1000, 8000}[h.byte()%8]
 }
 
 // hasRecentLeader reports whether the core heard from a leader within the minimum election timeout.
-func (h *hostile) hearsLeader() bool {
+func (h *fuzzDriver) hasRecentLeader() bool {
 	if h.core.Leader() == h.cfg.ID {
 		return true
 	}
@@ -149,7 +149,7 @@ func (h *hostile) hearsLeader() bool {
 }
 
 // handleReady collects all pending work from the core. A driver must do this after every call (see doc.go).
-func (h *hostile) handleReady() {
+func (h *fuzzDriver) handleReady() {
 	var r raft.Ready
 	for h.core.Ready(&r) {
 		h.record(&r)
@@ -158,7 +158,7 @@ func (h *hostile) handleReady() {
 }
 
 // record queues the work of a Ready, and checks that its appends are valid.
-func (h *hostile) record(r *raft.Ready) {
+func (h *fuzzDriver) record(r *raft.Ready) {
 	h.sent = append(append(h.sent, r.SendNow...), r.SendAfterSync...)
 	for i := range h.sent {
 		h.seq = max(h.seq, h.sent[i].Seq)
@@ -171,9 +171,9 @@ func (h *hostile) record(r *raft.Ready) {
 	for _, s := range r.Append {
 		if s.Prev.Index < h.base.Index || s.Prev != h.id(s.Prev.Index) {
 			h.t.Fatalf("after %+v: got an append after entry %v, which is not in the log range (%v, %d]", h.lastAction, s.Prev,
-				h.base, h.end())
+				h.base, h.lastIndex())
 		}
-		if s.Prev.Index < h.commit && h.end() > s.Prev.Index && s.Prev.Index < h.end() {
+		if s.Prev.Index < h.commit && h.lastIndex() > s.Prev.Index && s.Prev.Index < h.lastIndex() {
 			h.t.Fatalf("after %+v: truncated the log after index %d, but the commit index is %d", h.lastAction, s.Prev.Index,
 				h.commit)
 		}
@@ -185,7 +185,7 @@ func (h *hostile) record(r *raft.Ready) {
 		h.entries = append(h.entries[:n:n], s.Entries...)
 	}
 	if r.Write != 0 {
-		h.writes = append(h.writes, hostileWrite{id: r.Write, hard: *r.HardState, upto: h.end()})
+		h.writes = append(h.writes, pendingWrite{id: r.Write, hard: *r.HardState, upto: h.lastIndex()})
 	}
 	if n := len(h.writes); n > 0 {
 		h.writes[n-1].sends += len(r.SendAfterSync)
@@ -199,20 +199,20 @@ func (h *hostile) record(r *raft.Ready) {
 	}
 }
 
-func (h *hostile) end() raft.Index { return h.base.Index + raft.Index(len(h.entries)) }
+func (h *fuzzDriver) lastIndex() raft.Index { return h.base.Index + raft.Index(len(h.entries)) }
 
-func (h *hostile) id(index raft.Index) raft.EntryID {
+func (h *fuzzDriver) id(index raft.Index) raft.EntryID {
 	if index == h.base.Index {
 		return h.base
 	}
-	if index < h.base.Index || index > h.end() {
-		h.t.Fatalf("after %+v: index %d is outside the log range (%v, %d]", h.lastAction, index, h.base, h.end())
+	if index < h.base.Index || index > h.lastIndex() {
+		h.t.Fatalf("after %+v: index %d is outside the log range (%v, %d]", h.lastAction, index, h.base, h.lastIndex())
 	}
 	return raft.EntryID{Term: h.entries[index-h.base.Index-1].Term, Index: index}
 }
 
 // sync makes the n oldest pending writes durable.
-func (h *hostile) sync(n int) {
+func (h *fuzzDriver) sync(n int) {
 	n = min(n, len(h.writes))
 	if n == 0 {
 		return
@@ -225,7 +225,7 @@ func (h *hostile) sync(n int) {
 }
 
 // apply restores any pending snapshot, and then applies all pending entries.
-func (h *hostile) apply() {
+func (h *fuzzDriver) apply() {
 	if n := len(h.restore); n > 0 && len(h.writes) == 0 {
 		h.applied = h.restore[n-1].Last.Index
 		h.restore = nil
@@ -236,9 +236,9 @@ func (h *hostile) apply() {
 		return // the log must be reset first
 	}
 	for _, a := range h.applies {
-		if a.Span.Prev.Index != h.applied || a.Upto < h.applied || a.Upto > h.end() {
+		if a.Span.Prev.Index != h.applied || a.Upto < h.applied || a.Upto > h.lastIndex() {
 			h.t.Fatalf("after %+v: invalid apply range (%d, %d] with applied index %d and last log index %d",
-				h.lastAction, a.Span.Prev.Index, a.Upto, h.applied, h.end())
+				h.lastAction, a.Span.Prev.Index, a.Upto, h.applied, h.lastIndex())
 		}
 		h.applied = a.Upto
 	}
@@ -248,13 +248,13 @@ func (h *hostile) apply() {
 }
 
 // fetch completes all pending entry fetches, with an error unless ok is set.
-func (h *hostile) fetch(ok bool) {
+func (h *fuzzDriver) fetch(ok bool) {
 	fetches := h.fetches
 	h.fetches = nil
 	for _, f := range fetches {
 		var span raft.Span
 		err := error(raft.ErrOutOfRange)
-		if ok && f.After >= h.base.Index && f.After < h.end() {
+		if ok && f.After >= h.base.Index && f.After < h.lastIndex() {
 			n := f.After - h.base.Index
 			span = raft.Span{Prev: h.id(f.After), Entries: h.entries[n : n+1 : n+1]}
 			err = nil
@@ -265,7 +265,7 @@ func (h *hostile) fetch(ok bool) {
 }
 
 // store completes all pending chunk writes, with an error unless ok is set.
-func (h *hostile) store(ok bool) {
+func (h *fuzzDriver) store(ok bool) {
 	stores := h.stores
 	h.stores = nil
 	for _, s := range stores {
@@ -279,15 +279,15 @@ func (h *hostile) store(ok bool) {
 }
 
 // readChunk completes all pending chunk reads, with an error unless ok is set.
-func (h *hostile) readChunk(ok bool) {
+func (h *fuzzDriver) readChunk(ok bool) {
 	reads := h.reads
 	h.reads = nil
 	for _, r := range reads {
-		of := r.Of
-		if of == (raft.EntryID{}) && h.applied >= h.base.Index && h.applied <= h.end() {
-			of = h.id(h.applied)
+		snapshotID := r.Of
+		if snapshotID == (raft.EntryID{}) && h.applied >= h.base.Index && h.applied <= h.lastIndex() {
+			snapshotID = h.id(h.applied)
 		}
-		snapshot, known := h.core.SnapshotOf(of)
+		snapshot, known := h.core.SnapshotOf(snapshotID)
 		if !ok || !known || r.Offset > snapshotStreamBytes {
 			h.core.ChunkRead(r, raft.Chunk{}, raft.ErrOutOfRange)
 		} else {
@@ -303,7 +303,7 @@ func (h *hostile) readChunk(ok bool) {
 const snapshotStreamBytes = 2000
 
 // settle completes all pending work, for a few rounds.
-func (h *hostile) settle() {
+func (h *fuzzDriver) settle() {
 	for range 4 {
 		h.sync(len(h.writes))
 		h.store(true)
@@ -313,7 +313,7 @@ func (h *hostile) settle() {
 	}
 }
 
-func (h *hostile) compact(force bool) {
+func (h *fuzzDriver) compact(force bool) {
 	if h.applied <= h.base.Index || len(h.restore) > 0 || h.applied > h.durable {
 		return
 	}
@@ -329,12 +329,12 @@ func (h *hostile) compact(force bool) {
 
 // restart restarts the core from its durable state. It does nothing if work is pending, because then the log in
 // h.entries may differ from the one on disk.
-func (h *hostile) restart() {
+func (h *fuzzDriver) restart() {
 	h.settle()
 	if len(h.writes)+len(h.restore)+len(h.applies)+len(h.stores) > 0 || h.base.Index > 0 {
 		return
 	}
-	log := raft.LogState{HardState: h.hard, Last: h.id(h.end())}
+	log := raft.LogState{HardState: h.hard, Last: h.id(h.lastIndex())}
 	at := max(h.hard.Commit, h.applied)
 	boot := raft.Boot{Log: log, Applied: h.applied, Tail: raft.Span{Prev: h.id(at), Entries: slices.Clone(h.entries[at:])}}
 	for i, e := range h.entries {

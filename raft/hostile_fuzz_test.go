@@ -24,8 +24,8 @@ func FuzzHostilePeer(f *testing.F) {
 		if len(program) > programBytesMax {
 			return
 		}
-		h := newHostile(t, program)
-		for h.left() && h.steps < stepsMax {
+		h := newFuzzDriver(t, program)
+		for h.hasInput() && h.steps < stepsMax {
 			h.operation()
 		}
 		h.settle()
@@ -60,7 +60,7 @@ const (
 )
 
 // operation decodes and runs the next operation of the program.
-func (h *hostile) operation() {
+func (h *fuzzDriver) operation() {
 	h.lastAction = h.at
 	switch op := h.byte(); op {
 	case opTick:
@@ -100,7 +100,7 @@ func (h *hostile) operation() {
 	case opCompact:
 		h.compact(h.byte()%2 == 0)
 	case opHonest:
-		h.answerHonestly(int(h.byte()))
+		h.replyHonestly(int(h.byte()))
 	case opRepeat:
 		h.repeat(1<<(h.byte()%12), h.byte())
 	case opRestart:
@@ -113,24 +113,24 @@ func (h *hostile) operation() {
 }
 
 // step passes a message to the core and checks its effect.
-func (h *hostile) step(m raft.Message) {
+func (h *fuzzDriver) step(m raft.Message) {
 	h.steps++
 	h.lastAction = m
 	before := h.core.Status()
 	removed := before.Committed.Removed(m.From)
 	_, member := before.Configuration.Member(m.From)
-	follows := m.From == before.Leader && m.Term == before.Term
-	heard, full := h.hearsLeader(), len(h.writes) >= 256 || h.waiting() >= 256
+	fromLeader := m.From == before.Leader && m.Term == before.Term
+	heard, full := h.hasRecentLeader(), len(h.writes) >= 256 || h.waitingMessages() >= 256
 	err := h.core.Step(m)
 	after := h.core.Status()
-	untouched := after.Term == before.Term && after.Vote == before.Vote && after.LastIndex == before.LastIndex &&
+	unchanged := after.Term == before.Term && after.Vote == before.Vote && after.LastIndex == before.LastIndex &&
 		after.CommitIndex == before.CommitIndex && after.Role == before.Role
 	switch {
-	case err != nil && !untouched:
+	case err != nil && !unchanged:
 		h.t.Fatalf("a rejected message (%v) changed the core:\n%+v\n%+v", err, before, after)
-	case (m.From == before.ID || m.From == raft.None || (removed && !member && !follows)) && err == nil:
+	case (m.From == before.ID || m.From == raft.None || (removed && !member && !fromLeader)) && err == nil:
 		h.t.Fatalf("accepted a message from %d, which cannot be a peer in %v", m.From, before.Configuration)
-	case !member && !follows && heard && !untouched:
+	case !member && !fromLeader && heard && !unchanged:
 		h.t.Fatalf("a non-member of %v changed the state of a server that follows %d:\n%+v\n%+v",
 			before.Configuration, before.Leader, before, after)
 	}
@@ -143,7 +143,7 @@ func (h *hostile) step(m raft.Message) {
 }
 
 // repeat resends the last message many times. The bits of change select the fields to increment.
-func (h *hostile) repeat(times int, change byte) {
+func (h *fuzzDriver) repeat(times int, change byte) {
 	m := h.last
 	for i := 0; i < times && h.steps < stepsMax; i++ {
 		if change&1 != 0 {
@@ -180,9 +180,9 @@ func (h *hostile) repeat(times int, change byte) {
 	}
 }
 
-// answerHonestly replies to a recently sent message as a correct follower or voter would. back selects the message,
+// replyHonestly replies to a recently sent message as a correct follower or voter would. back selects the message,
 // counting from the newest.
-func (h *hostile) answerHonestly(back int) {
+func (h *fuzzDriver) replyHonestly(back int) {
 	if len(h.sent) == 0 {
 		return
 	}
@@ -212,7 +212,7 @@ func (h *hostile) answerHonestly(back int) {
 }
 
 // message decodes a message from the program. Its numbers are arbitrary, but most are close to plausible values.
-func (h *hostile) message(op byte) raft.Message {
+func (h *fuzzDriver) message(op byte) raft.Message {
 	m := raft.Message{
 		Kind: raft.MessageKind(op % 17), From: h.sender(), To: 1, Term: raft.Term(h.number(uint64(h.core.Term()))),
 	}
@@ -243,7 +243,7 @@ func (h *hostile) message(op byte) raft.Message {
 	return m
 }
 
-func (h *hostile) sender() raft.NodeID {
+func (h *fuzzDriver) sender() raft.NodeID {
 	switch b := h.byte(); {
 	case b < 0x80:
 		return 2
@@ -257,7 +257,7 @@ func (h *hostile) sender() raft.NodeID {
 }
 
 // span decodes the entries of an AppendEntries message from the program.
-func (h *hostile) span(last, commit uint64, now raft.Term) raft.Span {
+func (h *fuzzDriver) span(last, commit uint64, messageTerm raft.Term) raft.Span {
 	shape := h.byte()
 	near := last
 	if shape&0x80 != 0 {
@@ -277,7 +277,7 @@ func (h *hostile) span(last, commit uint64, now raft.Term) raft.Span {
 		if bits&0x80 != 0 {
 			term = raft.Term(h.number(uint64(h.core.Term())))
 		} else if bits&0x40 != 0 {
-			term = now
+			term = messageTerm
 		}
 		e := raft.Entry{Term: term, Kind: raft.EntryKind(bits % 5)}
 		switch {
@@ -292,14 +292,14 @@ func (h *hostile) span(last, commit uint64, now raft.Term) raft.Span {
 }
 
 // configuration returns an encoded configuration, or arbitrary bytes.
-func (h *hostile) configuration(bits byte) []byte {
+func (h *fuzzDriver) configuration(bits byte) []byte {
 	if bits&0x10 != 0 {
 		return h.bytes(int(h.byte() % 32))
 	}
-	return h.drawConfiguration().AppendTo(nil)
+	return h.randomConfiguration().AppendTo(nil)
 }
 
-func (h *hostile) drawConfiguration() raft.Configuration {
+func (h *fuzzDriver) randomConfiguration() raft.Configuration {
 	var c raft.Configuration
 	members, flags := h.byte(), h.byte()
 	for id := raft.NodeID(1); id <= 8; id++ {
@@ -325,18 +325,18 @@ func (h *hostile) drawConfiguration() raft.Configuration {
 }
 
 // chunk decodes a snapshot chunk from the program.
-func (h *hostile) chunk(last uint64, now raft.Term) *raft.Chunk {
+func (h *fuzzDriver) chunk(last uint64, messageTerm raft.Term) *raft.Chunk {
 	if h.byte()%16 == 0 {
 		return &raft.Chunk{}
 	}
 	c := &raft.Chunk{Offset: h.number(h.accepted), Done: h.byte()%4 == 0, Data: make([]byte, h.size())}
-	term, index := raft.Term(h.number(uint64(now))), raft.Index(h.number(last+4))
+	term, index := raft.Term(h.number(uint64(messageTerm))), raft.Index(h.number(last+4))
 	c.Snapshot = raft.Snapshot{
 		Last: raft.EntryID{Term: term, Index: index}, ConfigurationIndex: raft.Index(h.number(0)),
 		Configuration: raft.NewConfiguration(1, 2, 3),
 	}
 	if h.byte()%4 == 0 {
-		c.Snapshot.Configuration = h.drawConfiguration()
+		c.Snapshot.Configuration = h.randomConfiguration()
 	}
 	return c
 }

@@ -43,9 +43,9 @@ func hostileSeeds() map[string][]byte {
 	}
 }
 
-// program concatenates the parts. The bits of the first byte select the options of the core (see newHostile).
-func program(shape byte, parts ...[]byte) []byte {
-	out := []byte{shape}
+// program concatenates the parts. The bits of the first byte select the options of the core (see newFuzzDriver).
+func program(options byte, parts ...[]byte) []byte {
+	out := []byte{options}
 	for _, p := range parts {
 		out = append(out, p...)
 	}
@@ -53,16 +53,16 @@ func program(shape byte, parts ...[]byte) []byte {
 }
 
 // The seed programs are raw bytes, so a change to the program encoding could silently alter what they do.
-func TestHostileSeedsReachIntendedStates(t *testing.T) {
-	for name, reached := range map[string]func(h *hostile) bool{
-		"lead":       func(h *hostile) bool { return h.core.Role() == raft.Leader && h.core.FirstIndex() > 0 },
-		"lead, grow": func(h *hostile) bool { return len(h.core.Status().Configuration.Members) == 4 },
-		"follow":     func(h *hostile) bool { return h.core.Leader() == 2 && h.core.CommitIndex() > 0 },
-		"join":       func(h *hostile) bool { return len(h.core.Status().Configuration.Members) > 0 },
-		"take":       func(h *hostile) bool { return h.accepted > 100 },
+func TestHostileSeedProgramsReachIntendedStates(t *testing.T) {
+	for name, reached := range map[string]func(h *fuzzDriver) bool{
+		"lead":       func(h *fuzzDriver) bool { return h.core.Role() == raft.Leader && h.core.FirstIndex() > 0 },
+		"lead, grow": func(h *fuzzDriver) bool { return len(h.core.Status().Configuration.Members) == 4 },
+		"follow":     func(h *fuzzDriver) bool { return h.core.Leader() == 2 && h.core.CommitIndex() > 0 },
+		"join":       func(h *fuzzDriver) bool { return len(h.core.Status().Configuration.Members) > 0 },
+		"take":       func(h *fuzzDriver) bool { return h.accepted > 100 },
 	} {
-		h := newHostile(t, hostileSeeds()[name])
-		for h.left() {
+		h := newFuzzDriver(t, hostileSeeds()[name])
+		for h.hasInput() {
 			h.operation()
 		}
 		if !reached(h) {
@@ -97,9 +97,9 @@ func TestUnknownServerCannotDisruptFollower(t *testing.T) {
 	}
 }
 
-// newLeaderAheadOf3 returns the leader of three servers. Its log has 20 commands, most of them evicted from memory.
-// Server 3 has not replied in this term.
-func newLeaderAheadOf3(t *testing.T) *testNode {
+// newLeaderWithLaggingFollower returns the leader of three servers. Its log has 20 commands, most of them evicted from
+// memory. Server 3 has not replied in this term.
+func newLeaderWithLaggingFollower(t *testing.T) *testNode {
 	t.Helper()
 	l := newTestNode(t, raft.Config{TailEntriesMax: 1, MessageEntriesMax: 1}, raft.Boot{})
 	l.becomeLeader(t, 2)
@@ -123,7 +123,7 @@ func (l *testNode) discardReady() (fetches, chunks int) {
 // A follower's replies may request new entries or snapshots faster than the leader's disk can read them. The number of
 // pending disk reads for that follower must stay bounded.
 func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
-	l, total := newLeaderAheadOf3(t), 0
+	l, total := newLeaderWithLaggingFollower(t), 0
 	for range 100 {
 		next := l.core.Status().Peers[1].Next
 		l.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true, Match: next - 1,
@@ -135,7 +135,7 @@ func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
 		t.Errorf("got %d pending fetches for one follower, want 1 to 4", total)
 	}
 
-	l, total = newLeaderAheadOf3(t), 0
+	l, total = newLeaderWithLaggingFollower(t), 0
 	l.compact(t, 18)
 	l.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
 	l.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,
@@ -154,7 +154,7 @@ func TestPendingReadsPerFollowerAreBounded(t *testing.T) {
 
 // Rejections of messages that were never sent must not cause retransmissions.
 func TestBogusRejectionsDoNotResendChunks(t *testing.T) {
-	l := newLeaderAheadOf3(t)
+	l := newLeaderWithLaggingFollower(t)
 	l.compact(t, 18)
 	l.step(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 3, Term: 1, Seq: 1})
 	l.step(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Reject: true,

@@ -8,18 +8,18 @@ func TestDeepChecksOfLongTailAreAmortized(t *testing.T) {
 	for _, entries := range []int{0, 1, deepEntries, deepEntries + 1, 100 * deepEntries} {
 		var d deepChecks
 		const calls = 1000
-		reads := 0
+		scans := 0
 		for range calls {
 			if d.due(entries) {
-				reads++
+				scans++
 			}
 		}
-		if reads == 0 || reads*entries > calls*deepEntries {
+		if scans == 0 || scans*entries > calls*deepEntries {
 			t.Errorf("%d entries: got %d scans in %d calls, want at least one, and at most %d entries scanned per call",
-				entries, reads, calls, deepEntries)
+				entries, scans, calls, deepEntries)
 		}
-		if entries <= deepEntries && reads != calls {
-			t.Errorf("tail of %d entries: got %d scans in %d calls, want one scan per call", entries, reads, calls)
+		if entries <= deepEntries && scans != calls {
+			t.Errorf("tail of %d entries: got %d scans in %d calls, want one scan per call", entries, scans, calls)
 		}
 	}
 }

@@ -9,8 +9,8 @@ import (
 
 // These tests check the rules for joint consensus in §6 of the Raft paper.
 
-// drawJoint returns random old and new voter sets from servers 1 to 6. Server 1 is in at least one of them.
-func drawJoint(rng *rand.Rand) (old, next []raft.NodeID) {
+// randomVoterSets returns random old and new voter sets from servers 1 to 6. Server 1 is in at least one of them.
+func randomVoterSets(rng *rand.Rand) (old, next []raft.NodeID) {
 	for len(old) == 0 || len(next) == 0 || (old[0] != 1 && next[0] != 1) {
 		old, next = nil, nil
 		for id := raft.NodeID(1); id <= 6; id++ {
@@ -25,8 +25,8 @@ func drawJoint(rng *rand.Rand) (old, next []raft.NodeID) {
 	return old, next
 }
 
-// others returns the IDs of all members except server 1.
-func others(c raft.Configuration) []raft.NodeID {
+// peersOf returns the IDs of all members except server 1.
+func peersOf(c raft.Configuration) []raft.NodeID {
 	var ids []raft.NodeID
 	for _, m := range c.Members {
 		if m.ID != 1 {
@@ -42,12 +42,12 @@ func TestJointElectionNeedsBothMajorities(t *testing.T) {
 	rng := rand.New(rand.NewPCG(17, 18))
 	won, lost := 0, 0
 	for range 3000 {
-		old, next := drawJoint(rng)
+		old, next := randomVoterSets(rng)
 		c := jointOf(old, next)
-		l := newServerIn(t, c)
-		l.campaignWith(t, others(c))
+		l := newServerWithConfiguration(t, c)
+		l.campaignWith(t, peersOf(c))
 		yes, no := uint64(1)<<1, uint64(0)
-		for _, id := range others(c) {
+		for _, id := range peersOf(c) {
 			choice := rng.IntN(3)
 			if choice == 0 || l.core.Role() != raft.Candidate {
 				continue
@@ -83,14 +83,14 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 	rng := rand.New(rand.NewPCG(19, 20))
 	committed := 0
 	for range 3000 {
-		old, next := drawJoint(rng)
+		old, next := randomVoterSets(rng)
 		c := jointOf(old, next)
-		if len(others(c)) == 0 {
+		if len(peersOf(c)) == 0 {
 			continue // a sole voter commits everything without acknowledgements
 		}
-		l := newServerIn(t, c)
-		l.campaignWith(t, others(c))
-		for _, id := range others(c) {
+		l := newServerWithConfiguration(t, c)
+		l.campaignWith(t, peersOf(c))
+		for _, id := range peersOf(c) {
 			if l.core.Role() == raft.Candidate {
 				l.recv(t, raft.Message{Kind: raft.MsgVoteReply, From: id, Term: 1})
 			}
@@ -98,7 +98,7 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 		l.core.Propose(commands(5, 1))
 		l.handleReady()
 		match := map[raft.NodeID]raft.Index{1: 6}
-		for _, id := range others(c) {
+		for _, id := range peersOf(c) {
 			match[id] = raft.Index(rng.IntN(7))
 			if l.core.CommitIndex() > 0 || match[id] == 0 {
 				match[id] = 0 // the first commit ends the joint phase
@@ -135,8 +135,8 @@ func TestJointCommitNeedsBothMajorities(t *testing.T) {
 
 // A candidate's own vote counts only in the voter set that the candidate belongs to (scylladb#10618). The own vote of
 // an outgoing voter does not count toward C_new.
-func TestOwnVoteCountsOnlyInOwnHalf(t *testing.T) {
-	l := newServerIn(t, jointOf([]raft.NodeID{1}, []raft.NodeID{2}))
+func TestOwnVoteCountsOnlyInOwnVoterSet(t *testing.T) {
+	l := newServerWithConfiguration(t, jointOf([]raft.NodeID{1}, []raft.NodeID{2}))
 	l.campaignWith(t, []raft.NodeID{2})
 	if got := l.core.Role(); got != raft.Candidate {
 		t.Errorf("got %v with only its own vote, want a candidate: C_new consists of server 2", got)
@@ -157,11 +157,11 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 		for _, id := range []raft.NodeID{4, 5} {
 			c.join(1, id)
 		}
-		finals := map[raft.NodeID]int{}
+		finalSenders := map[raft.NodeID]int{}
 		c.seen = func(m raft.Message) {
 			for _, e := range m.Span.Entries {
 				if final, err := raft.DecodeConfiguration(e.Data); err == nil && e.Kind == raft.EntryConfig && !final.Joint() {
-					finals[m.From]++
+					finalSenders[m.From]++
 				}
 			}
 		}
@@ -173,14 +173,14 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 		}
 		// All servers receive the joint entry, but their acknowledgements are dropped.
 		c.cut = func(m raft.Message) bool {
-			rival := m.Kind == raft.MsgPreVote && m.From != successor
-			return rival || m.Kind == raft.MsgAppendReply && m.To == 1
+			otherPreVote := m.Kind == raft.MsgPreVote && m.From != successor
+			return otherPreVote || m.Kind == raft.MsgAppendReply && m.To == 1
 		}
 		c.change(1, changes...)
 		c.tick(2)
-		if joint, _ := c.core(1).Configuration(); !joint.Joint() || len(finals) > 0 {
+		if joint, _ := c.core(1).Configuration(); !joint.Joint() || len(finalSenders) > 0 {
 			t.Fatalf("before the joint entry commits: got configuration %q and C_new senders %v, want joint and no senders",
-				joint, finals)
+				joint, finalSenders)
 		}
 		if successor != 1 {
 			c.elect(successor)
@@ -197,9 +197,9 @@ func TestLeaderAppendsNewConfigurationAfterJointCommits(t *testing.T) {
 				configs++
 			}
 		}
-		if configs != 4 || len(finals) != 1 || finals[successor] == 0 {
+		if configs != 4 || len(finalSenders) != 1 || finalSenders[successor] == 0 {
 			t.Errorf("leader %d: got %d configuration entries and C_new senders %v, want 4 entries and only sender %d",
-				successor, configs, finals, successor)
+				successor, configs, finalSenders, successor)
 		}
 		c.requireSameLogs(1, 4, 5)
 	}

@@ -63,8 +63,8 @@ func TestAbstainingSoleVoterCommitsNothing(t *testing.T) {
 			l.core.Tick()
 			l.handleReady()
 		}
-		if took := l.core.Propose([]raft.Entry{{Data: []byte("x")}}); (took == 0) != abstains {
-			t.Errorf("after Abstain(%v): accepted %d proposals, want 0 if abstaining and 1 otherwise", abstains, took)
+		if accepted := l.core.Propose([]raft.Entry{{Data: []byte("x")}}); (accepted == 0) != abstains {
+			t.Errorf("after Abstain(%v): accepted %d proposals, want 0 if abstaining and 1 otherwise", abstains, accepted)
 		}
 	}
 }

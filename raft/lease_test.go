@@ -200,8 +200,8 @@ func TestRestartedServerWithholdsVoteDuringLease(t *testing.T) {
 			t.Errorf("LeaseNanos %d, %d ticks after the restart: got vote granted = %v", lease, electionTicks-1, voted)
 		}
 		sent = l.recv(t, raft.Message{Kind: raft.MsgPreVote, From: 3, Term: 6})
-		if willing := len(sent) == 1 && !sent[0].Reject; willing != (lease == 0) {
-			t.Errorf("LeaseNanos %d, %d ticks after the restart: got pre-vote granted = %v", lease, electionTicks-1, willing)
+		if granted := len(sent) == 1 && !sent[0].Reject; granted != (lease == 0) {
+			t.Errorf("LeaseNanos %d, %d ticks after the restart: got pre-vote granted = %v", lease, electionTicks-1, granted)
 		}
 		if sent = l.recv(t, raft.Message{Kind: raft.MsgVote, From: 3, Term: 7, Transfer: true}); len(sent) != 1 ||
 			sent[0].Reject {

@@ -35,10 +35,10 @@ func TestPartitionDoesNotIncreaseTerms(t *testing.T) {
 			if rng.IntN(2) == 0 {
 				partitioned = ids[n-n/2:]
 			}
-			both, in := rng.IntN(3) > 0, rng.IntN(2) == 0
+			symmetric, inbound := rng.IntN(3) > 0, rng.IntN(2) == 0
 			c.cut = func(m raft.Message) bool {
 				from, to := slices.Contains(partitioned, m.From), slices.Contains(partitioned, m.To)
-				return from != to && (both || to == in)
+				return from != to && (symmetric || to == inbound)
 			}
 			c.tick(1 + rng.IntN(5*electionTicks))
 			c.propose(1, 1)
@@ -120,16 +120,16 @@ func TestLeaderResendsLostWindow(t *testing.T) {
 			Kind: raft.MsgAppendReply, From: 2, Term: 1, Seq: probes[0].Seq, Reject: true,
 			Match: probes[0].Span.Prev.Index, Last: raft.EntryID{Term: 1, Index: 1},
 		})
-		again := appends(sent, 2)
-		if len(again) != 1 || again[0].Span.Prev.Index != 1 || len(again[0].Span.Entries) != 1 {
-			t.Errorf("window size %d: got %+v, want the first entry resent", window, again)
+		resent := appends(sent, 2)
+		if len(resent) != 1 || resent[0].Span.Prev.Index != 1 || len(resent[0].Span.Entries) != 1 {
+			t.Errorf("window size %d: got %+v, want the first entry resent", window, resent)
 		}
 	}
 }
 
 // A full window blocks new messages. As soon as an acknowledgement frees a slot, the leader sends the next message,
 // without waiting for a tick.
-func TestAcknowledgementOpensTheWindow(t *testing.T) {
+func TestAcknowledgementFreesWindowSlot(t *testing.T) {
 	l := newLeader(t, raft.Config{InflightMessagesMax: 2, MessageEntriesMax: 1}, 3)
 	l.core.Propose(commands(9, 1))
 	l.handleReady()
@@ -145,7 +145,7 @@ func TestAcknowledgementOpensTheWindow(t *testing.T) {
 }
 
 // One acknowledgement ends the probe state. After that, entries are pipelined.
-func TestProbeEndsWithAnAcknowledgement(t *testing.T) {
+func TestAcknowledgementEndsProbeState(t *testing.T) {
 	l := newServer(t, 3, 1, 1, 1)
 	l.becomeLeader(t, 3)
 	reject := func(index raft.Index, hint raft.EntryID) []raft.Message {
@@ -185,18 +185,18 @@ func TestReorderedPipelineConverges(t *testing.T) {
 		rng := rand.New(rand.NewPCG(seed, 43))
 		c := newTestCluster(t, raft.Config{MessageEntriesMax: 1, InflightMessagesMax: 1 + rng.IntN(8)}, 1, 2, 3)
 		c.elect(1)
-		var late []raft.Message
+		var delayed []raft.Message
 		c.cut = func(m raft.Message) bool {
-			late = append(late, m)
+			delayed = append(delayed, m)
 			return true
 		}
 		for range 10 {
 			c.propose(1, 1+rng.IntN(3))
 			c.settle()
-			rng.Shuffle(len(late), func(i, j int) { late[i], late[j] = late[j], late[i] })
-			now := late
-			late = nil
-			for _, m := range now {
+			rng.Shuffle(len(delayed), func(i, j int) { delayed[i], delayed[j] = delayed[j], delayed[i] })
+			batch := delayed
+			delayed = nil
+			for _, m := range batch {
 				_ = c.nodes[m.To].core.Step(m)
 				if rng.IntN(3) == 0 {
 					_ = c.nodes[m.To].core.Step(m)
@@ -217,21 +217,21 @@ func TestReorderedPipelineConverges(t *testing.T) {
 // reconnects.
 func TestHeartbeatsToSilentFollowerDoNotBackOff(t *testing.T) {
 	l := newLeader(t, raft.Config{}, 3)
-	beats := map[raft.NodeID]int{}
+	heartbeats := map[raft.NodeID]int{}
 	for range 100 * electionTicks {
 		l.core.Tick()
 		l.handleReady()
 		for _, m := range l.takeSent() {
 			if m.Kind == raft.MsgHeartbeat {
-				beats[m.To]++
+				heartbeats[m.To]++
 				if m.To == 2 {
 					l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
 				}
 			}
 		}
 	}
-	if want := 100 * electionTicks / (electionTicks / 3); beats[2] != want || beats[3] != want {
-		t.Errorf("got heartbeat counts %v, want %d for each follower", beats, want)
+	if want := 100 * electionTicks / (electionTicks / 3); heartbeats[2] != want || heartbeats[3] != want {
+		t.Errorf("got heartbeat counts %v, want %d for each follower", heartbeats, want)
 	}
 }
 
@@ -342,7 +342,7 @@ func TestLeaderExcludesFollowerThatLostItsDisk(t *testing.T) {
 	if got := l.ackRound(t, 3, seq); len(got) > 0 {
 		t.Errorf("got %+v, want no read: the server that lost its disk must not count", got)
 	}
-	if got := l.ackRound(t, 4, seq); tokens(got) != "[1]" {
+	if got := l.ackRound(t, 4, seq); confirmedTokens(got) != "[1]" {
 		t.Errorf("got %+v, want read 1 confirmed", got)
 	}
 	if err := l.core.Transfer(2); !errors.Is(err, raft.ErrNoQuorum) {

@@ -11,14 +11,14 @@ import (
 
 // These tests check the rules in §6 of the Raft paper and chapter 4 of the Raft thesis, in the order of those texts.
 
-// newServerIn returns server 1 of a cluster that is bootstrapped with configuration c.
-func newServerIn(t *testing.T, c raft.Configuration) *testNode {
+// newServerWithConfiguration returns server 1 of a cluster that is bootstrapped with configuration c.
+func newServerWithConfiguration(t *testing.T, c raft.Configuration) *testNode {
 	t.Helper()
 	return newTestNode(t, raft.Config{ElectionTicksMin: electionTicks, Bootstrap: c}, raft.Boot{})
 }
 
-// with returns the result of applying the changes to c.
-func with(t *testing.T, c raft.Configuration, changes ...raft.Change) raft.Configuration {
+// mustApplyChanges returns the result of applying the changes to c.
+func mustApplyChanges(t *testing.T, c raft.Configuration, changes ...raft.Change) raft.Configuration {
 	t.Helper()
 	next, err := c.With(changes)
 	if err != nil {
@@ -248,20 +248,20 @@ func TestOneChangeAtATime(t *testing.T) {
 	c.elect(1)
 	c.isolate(1)
 	c.change(1, raft.Change{Kind: raft.AddLearner, ID: 4})
-	again := []raft.Change{{Kind: raft.AddLearner, ID: 5}}
-	if err := c.core(1).ChangeConfig(again); !errors.Is(err, raft.ErrChangePending) ||
+	nextChange := []raft.Change{{Kind: raft.AddLearner, ID: 5}}
+	if err := c.core(1).ChangeConfig(nextChange); !errors.Is(err, raft.ErrChangePending) ||
 		!strings.Contains(err.Error(), "1 2 3 +4") {
 		t.Errorf("got %v, want %v naming the pending configuration", err, raft.ErrChangePending)
 	}
 	c.heal()
 	c.tick(electionTicks)
-	if err := c.core(1).ChangeConfig(again); err != nil {
+	if err := c.core(1).ChangeConfig(nextChange); err != nil {
 		t.Errorf("after the previous change was committed: got %v", err)
 	}
 	c.settle()
 	// Joint change: the first acknowledgements commit C_old,new, and the leader appends C_new in the same call.
 	c.change(1, raft.Change{Kind: raft.Remove, ID: 2}, raft.Change{Kind: raft.Remove, ID: 3})
-	if err := c.core(1).ChangeConfig(again); !errors.Is(err, raft.ErrChangePending) ||
+	if err := c.core(1).ChangeConfig(nextChange); !errors.Is(err, raft.ErrChangePending) ||
 		!strings.Contains(err.Error(), "→") {
 		t.Errorf("got %v, want %v naming the joint configuration", err, raft.ErrChangePending)
 	}
@@ -317,7 +317,7 @@ func TestRequestsFromNonMembersAreProcessed(t *testing.T) {
 // thesis §4.2.1: a learner receives the log, and never campaigns. It must still vote when asked, because an entry that
 // it has not received yet may have promoted it (raft-rs#57, etcd#10998).
 func TestLearnerVotesButNeverCampaigns(t *testing.T) {
-	c := with(t, raft.NewConfiguration(2, 3), raft.Change{Kind: raft.AddLearner, ID: 4})
+	c := mustApplyChanges(t, raft.NewConfiguration(2, 3), raft.Change{Kind: raft.AddLearner, ID: 4})
 	cfg := raft.Config{ID: 4, ElectionTicksMin: electionTicks, Bootstrap: c}
 	l := newTestNode(t, cfg, raft.Boot{})
 	for range 10 * electionTicks {
@@ -499,9 +499,9 @@ func TestRemovedServerIsAcceptedUntilRemovalIsCommitted(t *testing.T) {
 // committed, so that it can transfer leadership.
 func TestRemovedLeaderIsFollowedUntilItStepsDown(t *testing.T) {
 	l := newServer(t, 3, 1)
-	without := raft.Configuration{Members: []raft.Member{{ID: 1, Voter: true}, {ID: 3, Voter: true}}, LastID: 3}
+	withoutLeader := raft.Configuration{Members: []raft.Member{{ID: 1, Voter: true}, {ID: 3, Voter: true}}, LastID: 3}
 	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 2, Span: raft.Span{
-		Prev: l.id(1), Entries: []raft.Entry{configEntry(1, without)},
+		Prev: l.id(1), Entries: []raft.Entry{configEntry(1, withoutLeader)},
 	}})
 	if got := l.core.CommitIndex(); got != 2 {
 		t.Fatalf("got commit index %d, want 2, the entry that removes the leader", got)

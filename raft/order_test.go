@@ -98,7 +98,7 @@ func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 		for range 7 {
 			r.tick()
 		}
-		left := map[raft.NodeID]int{2: 8, 3: 8} // few enough ticks that each server times out only once
+		ticksLeft := map[raft.NodeID]int{2: 8, 3: 8} // few enough ticks that each server times out only once
 		for range 200 {
 			switch id := raft.NodeID(2 + rng.IntN(2)); rng.IntN(5) {
 			case 0:
@@ -112,7 +112,7 @@ func TestSimultaneousPreVotesNeverSplitTheVote(t *testing.T) {
 					r.Hold(id) // one Ready covers several events, so a request can overtake a reply
 				}
 			default:
-				if left[id]--; left[id] >= 0 {
+				if ticksLeft[id]--; ticksLeft[id] >= 0 {
 					r.Tick(id)
 					r.Release(id) // the driver processes a Ready after each tick
 				}
@@ -203,7 +203,7 @@ func TestOlderReleaseCanStillSplitTheVote(t *testing.T) {
 
 // Server 3 ranks higher than server 2 and requests pre-votes on every tick, but cannot win because it receives no
 // messages. Server 2 yields to it only for a bounded time.
-func TestPersistentRivalDelaysAnElectionByBoundedTime(t *testing.T) {
+func TestCompetingPreVotesDelayElectionByBoundedTime(t *testing.T) {
 	r := newTiedCluster(t, 3, raft.Configuration{})
 	r.Cut(1, 3)
 	r.Cut(2, 3)

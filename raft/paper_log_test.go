@@ -173,9 +173,9 @@ func TestSendingDoesNotAdvanceMatchIndex(t *testing.T) {
 // the logs." A voter denies its vote if its own log is more up-to-date.
 func TestVoteRequiresUpToDateLog(t *testing.T) {
 	for _, c := range []struct {
-		own  []raft.Term
-		last raft.EntryID
-		want bool
+		voterLog []raft.Term
+		last     raft.EntryID
+		want     bool
 	}{
 		{nil, raft.EntryID{}, true},
 		{[]raft.Term{1}, raft.EntryID{Term: 1, Index: 1}, true},
@@ -187,10 +187,11 @@ func TestVoteRequiresUpToDateLog(t *testing.T) {
 		{[]raft.Term{2}, raft.EntryID{}, false},
 	} {
 		for _, kind := range []raft.MessageKind{raft.MsgPreVote, raft.MsgVote} {
-			l := newServer(t, 3, c.own...)
+			l := newServer(t, 3, c.voterLog...)
 			sent := l.recv(t, raft.Message{Kind: kind, From: 2, Term: 7, Last: c.last})
 			if len(sent) != 1 || sent[0].Reject == c.want {
-				t.Errorf("%v with last entry %v, voter's log %v: got %+v, want granted = %v", kind, c.last, c.own, sent, c.want)
+				t.Errorf("%v with last entry %v, voter's log %v: got %+v, want granted = %v", kind, c.last, c.voterLog, sent,
+					c.want)
 			}
 		}
 	}
@@ -241,13 +242,13 @@ func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 		} else {
 			l.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 1})
 		}
-		ask := raft.Message{From: 3, Term: 2, Last: raft.EntryID{Term: 1, Index: 9}}
-		ask.Kind = raft.MsgVote
-		if sent := l.recv(t, ask); len(sent) != 0 || l.core.Term() != 1 {
+		request := raft.Message{From: 3, Term: 2, Last: raft.EntryID{Term: 1, Index: 9}}
+		request.Kind = raft.MsgVote
+		if sent := l.recv(t, request); len(sent) != 0 || l.core.Term() != 1 {
 			t.Errorf("isLeader %v, RequestVote: got %+v and term %d, want no reply and term 1", isLeader, sent, l.core.Term())
 		}
-		ask.Kind = raft.MsgPreVote
-		if sent := l.recv(t, ask); len(sent) != 1 || !sent[0].Reject || l.core.Term() != 1 {
+		request.Kind = raft.MsgPreVote
+		if sent := l.recv(t, request); len(sent) != 1 || !sent[0].Reject || l.core.Term() != 1 {
 			t.Errorf("isLeader %v, PreVote: got %+v and term %d, want a rejection and term 1", isLeader, sent, l.core.Term())
 		}
 		if isLeader {
@@ -257,8 +258,8 @@ func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 			l.core.Tick()
 		}
 		l.takeSent()
-		ask.Kind = raft.MsgVote
-		if sent := l.recv(t, ask); len(sent) != 1 || sent[0].Reject {
+		request.Kind = raft.MsgVote
+		if sent := l.recv(t, request); len(sent) != 1 || sent[0].Reject {
 			t.Errorf("RequestVote %d ticks after the last heartbeat: got %+v, want a vote", electionTicks, sent)
 		}
 	}
@@ -267,21 +268,21 @@ func TestServerWithActiveLeaderGrantsNoVote(t *testing.T) {
 // thesis §6.2: "a leader [...] steps down if an election timeout elapses without a successful round of
 // heartbeats to a majority of its cluster."
 func TestLeaderWithoutAMajorityStepsDown(t *testing.T) {
-	for answering := range 4 {
+	for replying := range 4 {
 		l := newServer(t, 5)
 		l.becomeLeader(t, 5)
 		for range 5 * electionTicks {
 			l.core.Tick()
 			l.handleReady()
-			for i := range answering {
+			for i := range replying {
 				m := raft.Message{Kind: raft.MsgHeartbeatReply, From: raft.NodeID(2 + i), To: 1, Term: l.core.Term()}
 				if err := l.core.Step(m); err != nil {
 					t.Fatal(err)
 				}
 			}
 		}
-		if got, want := l.core.Role() == raft.Leader, answering >= 2; got != want {
-			t.Errorf("%d of 4 followers reply: got leader = %v, want %v", answering, got, want)
+		if got, want := l.core.Role() == raft.Leader, replying >= 2; got != want {
+			t.Errorf("%d of 4 followers reply: got leader = %v, want %v", replying, got, want)
 		}
 	}
 }
@@ -334,10 +335,10 @@ func TestRepliesWaitForDurableState(t *testing.T) {
 		}
 		// A reply that needs no write of its own still waits for the earlier writes.
 		if c.want == raft.MsgAppendReply {
-			again := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{
+			emptyAppend := raft.Message{Kind: raft.MsgAppend, From: 2, To: 1, Term: 2, Span: raft.Span{
 				Prev: raft.EntryID{Term: 2, Index: 2},
 			}}
-			if err := l.core.Step(again); err != nil {
+			if err := l.core.Step(emptyAppend); err != nil {
 				t.Fatal(err)
 			}
 			if !l.core.Ready(&r) || len(r.SendNow) != 0 || len(r.SendAfterSync) != 1 || r.Write != 0 {

@@ -321,9 +321,9 @@ func TestElectionTimeoutsAreRandom(t *testing.T) {
 func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 	const before = electionTicks - 1 // no timeout is shorter than electionTicks
 	for _, c := range []struct {
-		name  string
-		event raft.Message
-		delay bool
+		name      string
+		event     raft.Message
+		wantReset bool
 	}{
 		{"heartbeat", raft.Message{Kind: raft.MsgHeartbeat, From: 2, Term: 4}, true},
 		{"granted vote", raft.Message{Kind: raft.MsgVote, From: 2, Term: 5, Last: raft.EntryID{Term: 4, Index: 2}}, true},
@@ -353,7 +353,7 @@ func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 		}
 		// Timeouts range from electionTicks to 2*electionTicks. Even without a reset, a few runs therefore have electionTicks
 		// left after the event.
-		if c.delay && resets != rounds || !c.delay && resets > rounds/4 {
+		if c.wantReset && resets != rounds || !c.wantReset && resets > rounds/4 {
 			t.Errorf("%s: the timer was reset in %d of %d runs", c.name, resets, rounds)
 		}
 	}
@@ -361,7 +361,7 @@ func TestOnlyLeaderOrGrantedVoteResetsElectionTimer(t *testing.T) {
 
 // §9.3 relies on servers having different timeouts, so they must differ even if the servers share a seed.
 func TestServersDrawDifferentTimeouts(t *testing.T) {
-	first := func(id raft.NodeID) (ticks [20]int) {
+	timeoutsOf := func(id raft.NodeID) (ticks [20]int) {
 		l := newTestNode(t, raft.Config{ID: id, ElectionTicksMin: 100, Seed: 1}, raft.Boot{})
 		for i := range ticks {
 			m := raft.Message{Kind: raft.MsgHeartbeat, From: id%3 + 1, To: id, Term: l.core.Term() + 1}
@@ -374,10 +374,10 @@ func TestServersDrawDifferentTimeouts(t *testing.T) {
 		}
 		return ticks
 	}
-	if first(1) == first(2) || first(2) == first(3) {
+	if timeoutsOf(1) == timeoutsOf(2) || timeoutsOf(2) == timeoutsOf(3) {
 		t.Error("two servers draw the same election timeouts, so they would always campaign at the same time")
 	}
-	if again := first(1); again != first(1) {
+	if repeated := timeoutsOf(1); repeated != timeoutsOf(1) {
 		t.Error("the same server draws different timeouts from the same seed")
 	}
 }

@@ -24,7 +24,7 @@ func (s *schedule) change() {
 	current, _ := n.Core().Configuration()
 	var changes []raft.Change
 	for range 1 + s.rng.IntN(3) {
-		changes = append(changes, s.drawChange(current))
+		changes = append(changes, s.randomChange(current))
 	}
 	if s.c.Change(n.ID(), changes...) != nil {
 		return
@@ -35,7 +35,7 @@ func (s *schedule) change() {
 	}
 }
 
-func (s *schedule) drawChange(current raft.Configuration) raft.Change {
+func (s *schedule) randomChange(current raft.Configuration) raft.Change {
 	change := raft.Change{ID: s.node().ID(), Priority: uint8(s.rng.IntN(3))}
 	switch m, ok := current.Member(change.ID); {
 	case !ok:

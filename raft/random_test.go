@@ -71,18 +71,18 @@ func runSeed(t *testing.T, seed uint64, steps int, trace func(string)) (sum tota
 
 // schedule is one cluster and the weighted random actions that the test applies to it.
 type schedule struct {
-	c       *rafttest.Cluster
-	rng     *rand.Rand
-	ids     []raft.NodeID
-	actions []action
-	weights int
-	newest  int                 // deliveries out of 4 that pick the newest message, which delays older ones
-	slow    map[raft.NodeID]int // per node: one in this many attempts to persist succeeds
-	next    int
-	lease   bool  // if set, all nodes tick together
-	clock   int64 // shared clock, for leases
-	sum     totals
-	leader  map[raft.Term]bool
+	c           *rafttest.Cluster
+	rng         *rand.Rand
+	ids         []raft.NodeID
+	actions     []action
+	totalWeight int
+	newest      int                 // deliveries out of 4 that pick the newest message, which delays older ones
+	slow        map[raft.NodeID]int // per node: one in this many attempts to persist succeeds
+	next        int
+	lease       bool  // if set, all nodes tick together
+	clock       int64 // shared clock, for leases
+	sum         totals
+	leader      map[raft.Term]bool
 }
 
 type action struct {
@@ -97,7 +97,7 @@ var errInjected = errors.New("injected read error")
 
 func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 	rng := rand.New(rand.NewPCG(seed, 0x5eed))
-	cfg := drawConfig(rng, seed)
+	cfg := randomConfig(rng, seed)
 	c, err := rafttest.New(rafttest.Options{
 		Nodes: []int{1, 2, 3, 3, 3, 3, 4, 5, 5, 6}[rng.IntN(10)], Joining: []int{0, 0, 1, 3}[rng.IntN(4)],
 		Config: cfg, Trace: trace,
@@ -139,27 +139,27 @@ func newSchedule(seed uint64, trace func(string)) (*schedule, error) {
 		{fault(4), (*schedule).transfer},
 		{fault(30), (*schedule).read},
 		{fault(5), (*schedule).cut},
-		{8, (*schedule).join},
+		{8, (*schedule).healLinks},
 	}
 	for _, a := range s.actions {
-		s.weights += a.weight
+		s.totalWeight += a.weight
 	}
 	return s, nil
 }
 
-// drawConfig returns a random Config whose limits are often at their minimum.
-func drawConfig(rng *rand.Rand, seed uint64) raft.Config {
-	tiny := func(values ...int) int { return values[rng.IntN(len(values))] }
+// randomConfig returns a random Config whose limits are often at their minimum.
+func randomConfig(rng *rand.Rand, seed uint64) raft.Config {
+	pick := func(values ...int) int { return values[rng.IntN(len(values))] }
 	cfg := raft.Config{
-		ElectionTicksMin: tiny(3, 6, 10), Seed: seed,
+		ElectionTicksMin: pick(3, 6, 10), Seed: seed,
 		NoPreVote: rng.IntN(5) == 0, NoCheckQuorum: rng.IntN(5) == 0,
-		MessageEntriesMax: tiny(1, 2, 5, 0), MessageBytesMax: tiny(1, 100, 0),
-		InflightMessagesMax: tiny(1, 2, 4, 0), InflightBytesMax: tiny(1, 100, 0),
-		UncommittedEntriesMax: tiny(1, 2, 8, 0), UncommittedBytesMax: tiny(1, 100, 0, 0),
-		TailEntriesMax: tiny(1, 2, 8, 0), TailBytesMax: tiny(1, 100, 0),
-		ApplyBytesMax: tiny(1, 100, 0), AdaptiveWindow: rng.IntN(4) == 0,
-		SnapshotChunkBytes: tiny(3, 8, 0), SnapshotInflightBytes: tiny(1, 8, 0),
-		PromoteLagMax: tiny(1, 0), ReadsMax: tiny(1, 3, 0),
+		MessageEntriesMax: pick(1, 2, 5, 0), MessageBytesMax: pick(1, 100, 0),
+		InflightMessagesMax: pick(1, 2, 4, 0), InflightBytesMax: pick(1, 100, 0),
+		UncommittedEntriesMax: pick(1, 2, 8, 0), UncommittedBytesMax: pick(1, 100, 0, 0),
+		TailEntriesMax: pick(1, 2, 8, 0), TailBytesMax: pick(1, 100, 0),
+		ApplyBytesMax: pick(1, 100, 0), AdaptiveWindow: rng.IntN(4) == 0,
+		SnapshotChunkBytes: pick(3, 8, 0), SnapshotInflightBytes: pick(1, 8, 0),
+		PromoteLagMax: pick(1, 0), ReadsMax: pick(1, 3, 0),
 	}
 	cfg.ElectionTicksMax = cfg.ElectionTicksMin*2 + rng.IntN(cfg.ElectionTicksMin)
 	if !cfg.NoCheckQuorum && rng.IntN(4) == 0 {
@@ -169,7 +169,7 @@ func drawConfig(rng *rand.Rand, seed uint64) raft.Config {
 }
 
 func (s *schedule) step() {
-	r := s.rng.IntN(s.weights)
+	r := s.rng.IntN(s.totalWeight)
 	for _, a := range s.actions {
 		if r -= a.weight; r < 0 {
 			a.do(s)
@@ -315,12 +315,12 @@ func (s *schedule) isolateLeader() {
 	if l == nil {
 		return
 	}
-	how := s.rng.IntN(3)
+	direction := s.rng.IntN(3)
 	for _, id := range s.ids {
-		if how != 0 {
+		if direction != 0 {
 			s.c.Cut(l.ID(), id)
 		}
-		if how != 1 {
+		if direction != 1 {
 			s.c.Cut(id, l.ID())
 		}
 	}
@@ -348,7 +348,7 @@ func (s *schedule) cut() {
 	}
 }
 
-func (s *schedule) join() {
+func (s *schedule) healLinks() {
 	if s.rng.IntN(2) == 0 {
 		s.c.HealAll()
 		return

@@ -31,7 +31,7 @@ func newLeader(t *testing.T, cfg raft.Config, voters int) *testNode {
 }
 
 // roundSeq returns the Seq of the heartbeats in sent, which must be exactly one round to all other servers.
-func roundSeq(t *testing.T, sent []raft.Message, others int) uint64 {
+func roundSeq(t *testing.T, sent []raft.Message, peers int) uint64 {
 	t.Helper()
 	seqs := map[uint64]int{}
 	for _, m := range sent {
@@ -40,20 +40,20 @@ func roundSeq(t *testing.T, sent []raft.Message, others int) uint64 {
 		}
 	}
 	for seq, n := range seqs {
-		if len(seqs) == 1 && n == others {
+		if len(seqs) == 1 && n == peers {
 			return seq
 		}
 	}
-	t.Fatalf("got %+v, want one round of heartbeats to %d peers", sent, others)
+	t.Fatalf("got %+v, want one round of heartbeats to %d peers", sent, peers)
 	return 0
 }
 
 // read requests a read and returns the Seq of the round of heartbeats that it started.
-func (l *testNode) read(t *testing.T, token uint64, others int) uint64 {
+func (l *testNode) read(t *testing.T, token uint64, peers int) uint64 {
 	t.Helper()
 	l.core.ReadIndex(token)
 	l.handleReady()
-	return roundSeq(t, l.takeSent(), others)
+	return roundSeq(t, l.takeSent(), peers)
 }
 
 // ackRound delivers a heartbeat reply to the leader, and returns the reads that it completes.
@@ -64,8 +64,8 @@ func (l *testNode) ackRound(t *testing.T, from raft.NodeID, seq uint64) []raft.R
 	return l.reads
 }
 
-// tokens formats the tokens of the successful reads, such as "[1 2]".
-func tokens(reads []raft.Read) string {
+// confirmedTokens formats the tokens of the successful reads, such as "[1 2]".
+func confirmedTokens(reads []raft.Read) string {
 	var list []uint64
 	for _, r := range reads {
 		if r.Err == nil {
@@ -98,7 +98,7 @@ func TestReadWaitsForTheNoop(t *testing.T) {
 		last = max(last, m.Seq)
 	}
 	l.ackRound(t, 2, last)
-	if got := tokens(l.reads); got != "[1 2]" || l.reads[0].Index != 2 {
+	if got := confirmedTokens(l.reads); got != "[1 2]" || l.reads[0].Index != 2 {
 		t.Errorf("got %+v, want both reads confirmed at index 2", l.reads)
 	}
 }
@@ -111,20 +111,20 @@ func TestReadNeedsARoundOfHeartbeats(t *testing.T) {
 		l := newLeader(t, raft.Config{}, voters)
 		l.core.ReadIndex(7)
 		l.handleReady()
-		answers := 0
+		replies := 0
 		if voters > 1 {
 			seq := roundSeq(t, l.takeSent(), voters-1)
-			for len(l.reads) == 0 && answers < voters-1 {
-				answers++
-				l.ackRound(t, raft.NodeID(answers+1), seq-1) // a stale reply
+			for len(l.reads) == 0 && replies < voters-1 {
+				replies++
+				l.ackRound(t, raft.NodeID(replies+1), seq-1) // a stale reply
 				if len(l.reads) > 0 {
 					t.Errorf("%d voters: a stale reply confirmed the read", voters)
 				}
-				l.ackRound(t, raft.NodeID(answers+1), seq)
+				l.ackRound(t, raft.NodeID(replies+1), seq)
 			}
 		}
-		if want := voters / 2; answers != want {
-			t.Errorf("%d voters: confirmed after %d replies, want %d", voters, answers, want)
+		if want := voters / 2; replies != want {
+			t.Errorf("%d voters: confirmed after %d replies, want %d", voters, replies, want)
 		}
 	}
 }
@@ -144,7 +144,7 @@ func TestStaleRepliesDoNotConfirmLaterRead(t *testing.T) {
 	for range 3 {
 		l.ackRound(t, 2, first)
 	}
-	if got := l.ackRound(t, 3, first); tokens(got) != "[1]" || got[0].Index != 1 {
+	if got := l.ackRound(t, 3, first); confirmedTokens(got) != "[1]" || got[0].Index != 1 {
 		t.Errorf("got %+v, want the first read confirmed at index 1", got)
 	}
 	for id := raft.NodeID(2); id <= 5; id++ {
@@ -153,7 +153,7 @@ func TestStaleRepliesDoNotConfirmLaterRead(t *testing.T) {
 		}
 	}
 	l.ackRound(t, 4, second)
-	if got := l.ackRound(t, 5, second); tokens(got) != "[2]" {
+	if got := l.ackRound(t, 5, second); confirmedTokens(got) != "[2]" {
 		t.Errorf("got %+v, want the second read confirmed", got)
 	}
 }
@@ -172,7 +172,7 @@ func TestReplyToAnyLaterMessageConfirmsRead(t *testing.T) {
 		}
 	}
 	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1, Match: 2, Seq: seq})
-	if got := tokens(l.reads); got != "[1]" {
+	if got := confirmedTokens(l.reads); got != "[1]" {
 		t.Errorf("got confirmed reads %s, want [1]", got)
 	}
 	// A reply to a message that the leader never sent confirms no read.
@@ -202,22 +202,22 @@ func TestReplyToStaleTermHasNoSeq(t *testing.T) {
 
 // thesis §6.4: "the leader can use a single round of heartbeats to satisfy any number of queries". While rounds are in
 // flight, further reads wait for the next one, so the number of rounds is bounded.
-func TestReadsShareRounds(t *testing.T) {
+func TestReadsShareHeartbeatRounds(t *testing.T) {
 	l := newLeader(t, raft.Config{}, 3)
-	beats := 0
+	heartbeats := 0
 	for token := range uint64(1000) {
 		l.core.ReadIndex(token)
 		if token%10 == 0 {
 			l.handleReady()
 			for _, m := range l.takeSent() {
 				if m.Kind == raft.MsgHeartbeat && m.To == 2 {
-					beats++
+					heartbeats++
 				}
 			}
 		}
 	}
-	if beats < 1 || beats > 4 {
-		t.Errorf("got %d rounds in flight for 1000 reads, want at most 4", beats)
+	if heartbeats < 1 || heartbeats > 4 {
+		t.Errorf("got %d rounds in flight for 1000 reads, want at most 4", heartbeats)
 	}
 	for range 5 {
 		l.core.Tick()
@@ -238,7 +238,7 @@ func TestSoleVoterReadsImmediately(t *testing.T) {
 	l := newLeader(t, raft.Config{}, 1)
 	l.core.ReadIndex(3)
 	l.handleReady()
-	if got := tokens(l.reads); got != "[3]" || l.reads[0].Index != 1 {
+	if got := confirmedTokens(l.reads); got != "[3]" || l.reads[0].Index != 1 {
 		t.Errorf("got %+v, want the read confirmed at index 1", l.reads)
 	}
 }
@@ -262,12 +262,12 @@ func TestJointReadNeedsBothMajorities(t *testing.T) {
 	c.core(1).ReadIndex(2)
 	c.settle()
 	c.tick(electionTicks/3, 1)
-	if got := tokens(c.nodes[1].reads); got != "[1]" {
+	if got := confirmedTokens(c.nodes[1].reads); got != "[1]" {
 		t.Errorf("got confirmed reads %s, want [1]: only read 1 has both majorities", got)
 	}
 	c.heal()
 	c.tick(electionTicks, 1)
-	if got := tokens(c.nodes[1].reads); got != "[1 2]" {
+	if got := confirmedTokens(c.nodes[1].reads); got != "[1 2]" {
 		t.Errorf("got confirmed reads %s, want [1 2]", got)
 	}
 }
@@ -293,10 +293,10 @@ func TestDeposedLeaderFailsItsReads(t *testing.T) {
 			!errors.Is(l.reads[1].Err, raft.ErrNotLeader) {
 			t.Errorf("%s: got %+v, want both reads rejected", name, l.reads)
 		}
-		told := slices.ContainsFunc(l.takeSent(), func(m raft.Message) bool {
+		rejected := slices.ContainsFunc(l.takeSent(), func(m raft.Message) bool {
 			return m.Kind == raft.MsgReadIndexReply && m.To == 3 && m.Seq == 77 && m.Reject
 		})
-		if name == "StepDown" && !told {
+		if name == "StepDown" && !rejected {
 			t.Errorf("%s: the follower that forwarded a read got no rejection", name)
 		}
 	}
@@ -439,20 +439,20 @@ func TestReadsCompleteOnSlowNetwork(t *testing.T) {
 	l.takeSent()
 	l.core.ReadIndex(1)
 	l.handleReady()
-	var late [][]raft.Message
+	var delayed [][]raft.Message
 	for tick := range 100 {
 		l.core.Tick()
 		l.handleReady()
-		late = append(late, l.takeSent())
-		if len(late) <= 25 {
+		delayed = append(delayed, l.takeSent())
+		if len(delayed) <= 25 {
 			continue
 		}
-		for _, m := range late[0] {
+		for _, m := range delayed[0] {
 			if m.To == 2 && m.Kind == raft.MsgHeartbeat {
 				l.recv(t, raft.Message{Kind: raft.MsgHeartbeatReply, From: 2, Term: 1, Seq: m.Seq})
 			}
 		}
-		late = late[1:]
+		delayed = delayed[1:]
 		if len(l.reads) != 1 {
 			t.Fatalf("tick %d: got reads %v, want one, confirmed by the heartbeats sent 25 ticks earlier", tick, l.reads)
 		}
@@ -462,10 +462,10 @@ func TestReadsCompleteOnSlowNetwork(t *testing.T) {
 	}
 }
 
-// TestReadsAgainstAModel drives the leader of five servers with randomly delayed, duplicated and lost replies. Each
-// read completes exactly once. It succeeds only after a majority has acknowledged a message sent after the request, and
-// its index is at least the commit index at the time of the request.
-func TestReadsAgainstAModel(t *testing.T) {
+// TestReadsAreCorrectUnderRandomReplies drives the leader of five servers with randomly delayed, duplicated and lost
+// replies. Each read completes exactly once. It succeeds only after a majority has acknowledged a message sent after
+// the request, and its index is at least the commit index at the time of the request.
+func TestReadsAreCorrectUnderRandomReplies(t *testing.T) {
 	rng := rand.New(rand.NewPCG(23, 24))
 	type request struct {
 		sent   uint64 // last Seq sent before the request
@@ -474,7 +474,7 @@ func TestReadsAgainstAModel(t *testing.T) {
 	confirmed := 0
 	for range 300 {
 		l := newLeader(t, raft.Config{ReadsMax: 1 + rng.IntN(30)}, 5)
-		waiting, answered := map[uint64]request{}, map[uint64]int{}
+		waiting, completions := map[uint64]request{}, map[uint64]int{}
 		var sent uint64
 		var inFlight []raft.Message
 		acked := map[raft.NodeID]uint64{}
@@ -513,7 +513,7 @@ func TestReadsAgainstAModel(t *testing.T) {
 				sent = max(sent, m.Seq)
 			}
 			for _, r := range l.reads {
-				answered[r.Token]++
+				completions[r.Token]++
 				if r.Err != nil {
 					continue
 				}
@@ -534,11 +534,11 @@ func TestReadsAgainstAModel(t *testing.T) {
 		l.core.StepDown()
 		l.handleReady()
 		for _, r := range l.reads {
-			answered[r.Token]++
+			completions[r.Token]++
 		}
 		for token := range waiting {
-			if answered[token] != 1 {
-				t.Fatalf("read %d completed %d times, want once", token, answered[token])
+			if completions[token] != 1 {
+				t.Fatalf("read %d completed %d times, want once", token, completions[token])
 			}
 		}
 	}

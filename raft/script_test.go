@@ -37,9 +37,9 @@ func TestScripts(t *testing.T) {
 	})
 }
 
-// TestScriptsAreListed checks that docs/explanation/raft.md links to each script, and that each script begins with a
-// description.
-func TestScriptsAreListed(t *testing.T) {
+// TestScriptsAreDocumented checks that docs/explanation/raft.md links to each script, and that each script begins with
+// a description.
+func TestScriptsAreDocumented(t *testing.T) {
 	list, err := os.ReadFile("../docs/explanation/raft.md")
 	if err != nil {
 		t.Fatal(err)

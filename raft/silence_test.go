@@ -14,14 +14,14 @@ const (
 	windowTicks    = 1024 // length of the first observation window, during which the regular timeout applies
 )
 
-func adaptive() raft.Config {
+func adaptiveConfig() raft.Config {
 	return raft.Config{ElectionTicksMin: regularTimeout, HeartbeatTicks: 1, AdaptiveTimeout: true}
 }
 
-// newAdaptive returns three servers whose followers have observed leader 1 for a full window.
-func newAdaptive(t *testing.T) *testCluster {
+// newAdaptiveCluster returns three servers whose followers have observed leader 1 for a full window.
+func newAdaptiveCluster(t *testing.T) *testCluster {
 	t.Helper()
-	c := newTestCluster(t, adaptive(), 1, 2, 3)
+	c := newTestCluster(t, adaptiveConfig(), 1, 2, 3)
 	for range 2 * regularTimeout {
 		if c.core(1).Role() == raft.Leader {
 			break
@@ -47,8 +47,8 @@ func (c *testCluster) ticksUntilSuspected(limit int) int {
 	return limit
 }
 
-func TestSilentLeaderIsReplacedAfterFourHeartbeats(t *testing.T) {
-	c := newAdaptive(t)
+func TestLeaderIsReplacedAfterFourMissedHeartbeats(t *testing.T) {
+	c := newAdaptiveCluster(t)
 	c.isolate(1)
 	if n := c.ticksUntilSuspected(regularTimeout); n != 4 {
 		t.Errorf("the leader is suspected after %d ticks; want 4", n)
@@ -61,8 +61,8 @@ func TestSilentLeaderIsReplacedAfterFourHeartbeats(t *testing.T) {
 
 // Raft thesis §9.6: servers that still hear from the leader reject the pre-vote, so the term does not change if only
 // one server suspects the leader.
-func TestSingleSuspicionDoesNotDisruptLeader(t *testing.T) {
-	c := newAdaptive(t)
+func TestOneSuspectingFollowerDoesNotDisruptLeader(t *testing.T) {
+	c := newAdaptiveCluster(t)
 	c.isolate(3)
 	c.tick(regularTimeout / 2)
 	if c.core(3).Leader() != raft.None {
@@ -78,7 +78,7 @@ func TestSingleSuspicionDoesNotDisruptLeader(t *testing.T) {
 }
 
 func TestAdaptiveTimeoutIsTwiceTheLongestPause(t *testing.T) {
-	c := newAdaptive(t)
+	c := newAdaptiveCluster(t)
 	c.tick(3, 2, 3) // the leader pauses too briefly to be suspected
 	c.tick(1, 1)
 	c.tick(3, 2, 3)
@@ -90,8 +90,8 @@ func TestAdaptiveTimeoutIsTwiceTheLongestPause(t *testing.T) {
 
 // If a leader was replaced because it paused, the followers learn the length of the pause when it resumes, and wait
 // longer the next time.
-func TestPauseThatCausedElectionIsRemembered(t *testing.T) {
-	c := newAdaptive(t)
+func TestAdaptiveTimeoutGrowsAfterSpuriousElection(t *testing.T) {
+	c := newAdaptiveCluster(t)
 	var missed []raft.Message // messages queued for the paused leader
 	c.cut = func(m raft.Message) bool {
 		if m.To == 1 {
@@ -120,12 +120,12 @@ func TestPauseThatCausedElectionIsRemembered(t *testing.T) {
 
 // The regular election timeout applies just after startup, and after the leader has paused for half of that timeout.
 func TestAdaptiveTimeoutFallsBackToRegularTimeout(t *testing.T) {
-	fresh := newTestCluster(t, adaptive(), 1, 2, 3)
+	fresh := newTestCluster(t, adaptiveConfig(), 1, 2, 3)
 	fresh.elect(1)
 	if n := fresh.ticksUntilSuspected(3 * regularTimeout); n < regularTimeout-1 {
 		t.Errorf("a leader that was never observed is suspected after %d ticks; want at least %d", n, regularTimeout-1)
 	}
-	c := newAdaptive(t)
+	c := newAdaptiveCluster(t)
 	for _, pause := range []int{3, 5, 9, 17, 33, 50} {
 		c.tick(pause, 2, 3)
 		c.tick(1, 1)
@@ -136,8 +136,8 @@ func TestAdaptiveTimeoutFallsBackToRegularTimeout(t *testing.T) {
 }
 
 // An early pause stops affecting the adaptive timeout after many observation windows without pauses.
-func TestPausesAreForgotten(t *testing.T) {
-	c := newAdaptive(t)
+func TestAdaptiveTimeoutForgetsOldPauses(t *testing.T) {
+	c := newAdaptiveCluster(t)
 	c.tick(3, 2, 3)
 	c.tick(1, 1)
 	c.tick(30 * windowTicks)
@@ -149,7 +149,7 @@ func TestPausesAreForgotten(t *testing.T) {
 // If the followers have observed different pauses, they still elect a leader, at the latest after the minimum election
 // timeout.
 func TestFollowersWithDifferentTimeoutsElectLeader(t *testing.T) {
-	c := newAdaptive(t)
+	c := newAdaptiveCluster(t)
 	for _, pause := range []int{3, 5, 9, 17, 33, 50} {
 		c.tick(pause, 2)
 		c.tick(1, 1)
@@ -170,7 +170,7 @@ func TestAdaptiveTimeoutRejectsIncompatibleSettings(t *testing.T) {
 		"a lease": func(c *raft.Config) { c.LeaseNanos = 1 }, "no pre-vote": func(c *raft.Config) { c.NoPreVote = true },
 		"no check quorum": func(c *raft.Config) { c.NoCheckQuorum = true },
 	} {
-		cfg := adaptive()
+		cfg := adaptiveConfig()
 		cfg.ID, cfg.Voters = 1, []raft.NodeID{1}
 		if _, err := raft.New(cfg, raft.Boot{}); err != nil {
 			t.Fatal(err)

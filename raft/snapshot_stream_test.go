@@ -10,25 +10,25 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// stream is a cluster whose leader sends a snapshot to server 3, with random network and disk faults.
-type stream struct {
+// snapshotCluster is a cluster whose leader sends a snapshot to server 3, with random network and disk faults.
+type snapshotCluster struct {
 	*testCluster
 	rng      *rand.Rand
 	inFlight []raft.Message
 	restarts int
 }
 
-// TestSnapshotStreamAgainstFaults drops, duplicates and reorders chunks and replies, stalls the follower's disk, and
-// restarts the follower, which loses its partial snapshot. The data in flight must stay within its bounds. After the
-// faults stop, the follower must catch up and have the exact bytes of the snapshot.
-func TestSnapshotStreamAgainstFaults(t *testing.T) {
+// TestSnapshotTransferSurvivesRandomFaults drops, duplicates and reorders chunks and replies, stalls the follower's
+// disk, and restarts the follower, which loses its partial snapshot. The data in flight must stay within its bounds.
+// After the faults stop, the follower must catch up and have the exact bytes of the snapshot.
+func TestSnapshotTransferSurvivesRandomFaults(t *testing.T) {
 	seeds, restored, restarts := uint64(300), 0, 0
 	if testing.Short() || race.Enabled {
 		seeds = 40
 	}
 	for seed := range seeds {
 		rng := rand.New(rand.NewPCG(seed, 33))
-		s := &stream{rng: rng}
+		s := &snapshotCluster{rng: rng}
 		chunk := 1 + rng.IntN(4)
 		s.testCluster = newLaggingCluster(t, raft.Config{
 			SnapshotChunkBytes: chunk, SnapshotInflightBytes: 1 + rng.IntN(9), AdaptiveWindow: rng.IntN(2) == 0,
@@ -48,7 +48,7 @@ func TestSnapshotStreamAgainstFaults(t *testing.T) {
 }
 
 // collect processes each Ready and queues the messages from and to server 3. Servers 1 and 2 have a reliable link.
-func (s *stream) collect() {
+func (s *snapshotCluster) collect() {
 	for quiet := false; !quiet; {
 		quiet = true
 		for _, id := range s.ids {
@@ -65,7 +65,7 @@ func (s *stream) collect() {
 	}
 }
 
-func (s *stream) randomStep() {
+func (s *snapshotCluster) randomStep() {
 	l := s.nodes[3]
 	switch s.rng.IntN(12) {
 	case 0:
@@ -112,7 +112,7 @@ func (s *stream) randomStep() {
 }
 
 // restart crashes and restarts server 3. It keeps its log, and loses any partially received snapshot.
-func (s *stream) restart() {
+func (s *snapshotCluster) restart() {
 	s.restarts++
 	old := s.nodes[3]
 	st := old.core.Status()
@@ -134,7 +134,7 @@ func (s *stream) restart() {
 	s.nodes[3] = l
 }
 
-func (s *stream) checkBounds(t *testing.T, seed uint64) {
+func (s *snapshotCluster) checkBounds(t *testing.T, seed uint64) {
 	t.Helper()
 	capacity := s.cfg.SnapshotInflightBytes + s.cfg.SnapshotChunkBytes
 	unstored := 0
@@ -150,15 +150,15 @@ func (s *stream) checkBounds(t *testing.T, seed uint64) {
 			if m.Kind == raft.MsgSnapshot {
 				end = m.Chunk.Offset + uint64(len(m.Chunk.Data))
 			}
-			if end > uint64(len(machineState)) {
-				t.Fatalf("seed %d: a chunk ends at offset %d, beyond the snapshot size of %d bytes", seed, end, len(machineState))
+			if end > uint64(len(snapshotData)) {
+				t.Fatalf("seed %d: a chunk ends at offset %d, beyond the snapshot size of %d bytes", seed, end, len(snapshotData))
 			}
 		}
 	}
 }
 
 // finish stops all faults, and requires the follower to catch up.
-func (s *stream) finish(t *testing.T, seed uint64) {
+func (s *snapshotCluster) finish(t *testing.T, seed uint64) {
 	t.Helper()
 	l := s.nodes[3]
 	l.stall = false
@@ -173,16 +173,16 @@ func (s *stream) finish(t *testing.T, seed uint64) {
 			_ = s.nodes[m.To].core.Step(m)
 			s.collect()
 		}
-		done := 0
+		proposed := 0
 		for _, id := range s.ids {
 			n := s.nodes[id]
 			n.core.Tick()
 			if n.core.Role() == raft.Leader && n.core.Propose(commands(1, 1)) == 1 {
-				done++
+				proposed++
 			}
 		}
-		if last := s.nodes[1].core.CommitIndex(); done > 0 && l.applied+5 > last && len(l.restore) > 0 {
-			if got := string(l.chunks); len(l.restore) > 0 && got != machineState && got != "" {
+		if last := s.nodes[1].core.CommitIndex(); proposed > 0 && l.applied+5 > last && len(l.restore) > 0 {
+			if got := string(l.chunks); len(l.restore) > 0 && got != snapshotData && got != "" {
 				t.Fatalf("seed %d: restored the wrong snapshot data %q", seed, got)
 			}
 			return
@@ -195,7 +195,7 @@ func (s *stream) finish(t *testing.T, seed uint64) {
 
 // The leader sends a follower with a stalled disk no more than the follower can buffer, even after chunks were lost.
 // Chunks that the follower rejects for lack of capacity are not resent in a tight loop.
-func TestStalledDiskIsNotFlooded(t *testing.T) {
+func TestLeaderLimitsChunksToStalledFollower(t *testing.T) {
 	c := newLaggingCluster(t, raft.Config{SnapshotChunkBytes: 1, SnapshotInflightBytes: 2})
 	c.heal()
 	c.nodes[3].stall = true
@@ -205,9 +205,9 @@ func TestStalledDiskIsNotFlooded(t *testing.T) {
 			return false
 		}
 		chunks++
-		again := lost[m.Chunk.Offset]
+		seenBefore := lost[m.Chunk.Offset]
 		lost[m.Chunk.Offset] = true
-		return !again && (m.Chunk.Offset == 1 || m.Chunk.Offset == 2)
+		return !seenBefore && (m.Chunk.Offset == 1 || m.Chunk.Offset == 2)
 	}
 	c.tick(20 * electionTicks) // fails if the cluster never becomes idle
 	if chunks < 3 || chunks > 20 {

@@ -81,18 +81,18 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 	rng := rand.New(rand.NewPCG(31, 32))
 	for range 300 {
 		l := newServer(t, 3)
-		at := map[raft.Index]raft.ConfigurationAt{0: {Configuration: raft.NewConfiguration(1, 2, 3)}}
-		now := at[0]
+		configurationAt := map[raft.Index]raft.ConfigurationAt{0: {Configuration: raft.NewConfiguration(1, 2, 3)}}
+		latest := configurationAt[0]
 		for index := raft.Index(1); index <= 20; index++ {
 			e := raft.Entry{Term: 1, Kind: raft.EntryCommand}
 			if rng.IntN(3) == 0 {
-				now = raft.ConfigurationAt{Index: index, Configuration: raft.NewConfiguration(1, 2, raft.NodeID(3+index))}
-				e = configEntry(1, now.Configuration)
+				latest = raft.ConfigurationAt{Index: index, Configuration: raft.NewConfiguration(1, 2, raft.NodeID(3+index))}
+				e = configEntry(1, latest.Configuration)
 			}
 			l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: index, Span: raft.Span{
 				Prev: l.id(index - 1), Entries: []raft.Entry{e},
 			}})
-			at[index] = now
+			configurationAt[index] = latest
 			if rng.IntN(6) == 0 {
 				l.compact(t, index-raft.Index(rng.IntN(int(index-l.base.Index))))
 			}
@@ -102,9 +102,10 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 					t.Fatalf("SnapshotOf(%d) with the log compacted up to index %d: got ok = %v, want the opposite", i, l.base.Index,
 						ok)
 				}
-				if ok && (s.ConfigurationIndex != at[i].Index || !s.Configuration.Equal(at[i].Configuration)) {
+				if ok && (s.ConfigurationIndex != configurationAt[i].Index ||
+					!s.Configuration.Equal(configurationAt[i].Configuration)) {
 					t.Fatalf("snapshot at index %d: got configuration %v at index %d, want %v at index %d",
-						i, s.Configuration, s.ConfigurationIndex, at[i].Configuration, at[i].Index)
+						i, s.Configuration, s.ConfigurationIndex, configurationAt[i].Configuration, configurationAt[i].Index)
 				}
 			}
 		}
@@ -115,7 +116,7 @@ func TestSnapshotIncludesConfigurationAtItsIndex(t *testing.T) {
 func TestStaleTermSnapshotIsRejected(t *testing.T) {
 	l := newServer(t, 3, 1, 5)
 	reply := requireOne(t, l.recv(t, raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, Term: 4, Chunk: chunkOf(snapshotUpto(4, 9), 0, machineState, true),
+		Kind: raft.MsgSnapshot, From: 2, Term: 4, Chunk: chunkOf(snapshotUpto(4, 9), 0, snapshotData, true),
 	}), raft.MsgAppendReply)
 	if !reply.Reject || reply.Term != 5 || l.core.Leader() != raft.None || len(l.chunks) > 0 {
 		t.Errorf("got %+v, leader %d, %d bytes stored; want a rejection with term 5 and no effect", reply, l.core.Leader(),
@@ -148,7 +149,7 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 			}
 		}
 		st := l.core.Status()
-		if len(l.restore) != 1 || l.restore[0].Last != s.Last || string(l.chunks) != machineState || l.applied != 6 {
+		if len(l.restore) != 1 || l.restore[0].Last != s.Last || string(l.chunks) != snapshotData || l.applied != 6 {
 			t.Errorf("%s: restored snapshots %+v with data %q, want only the sent snapshot", name, l.restore, l.chunks)
 		}
 		if st.FirstIndex != 6 || st.LastIndex != 6 || st.CommitIndex != 6 || st.LastApplied != 6 || st.DurableIndex != 6 {
@@ -173,7 +174,7 @@ func TestSnapshotReplacesShorterOrConflictingLog(t *testing.T) {
 func TestSnapshotOfAPrefixRetainsTheLog(t *testing.T) {
 	l := newServer(t, 3, 1, 1, 1, 1)
 	m := requireOne(t, l.recv(t, raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: 3, Chunk: chunkOf(snapshotUpto(1, 3), 0, machineState, true),
+		Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: 3, Chunk: chunkOf(snapshotUpto(1, 3), 0, snapshotData, true),
 	}), raft.MsgSnapshotReply)
 	s := l.core.Status()
 	if len(l.restore) != 0 || l.terms() != "[1 1 1 1]" || s.LastIndex != 4 || s.CommitIndex != 3 {
@@ -191,7 +192,7 @@ func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Commit: 3, Span: raft.Span{Prev: l.id(3)}})
 	before := l.core.Status()
 	m := requireOne(t, l.recv(t, raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 2), 0, machineState, true),
+		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 2), 0, snapshotData, true),
 	}), raft.MsgSnapshotReply)
 	if fmt.Sprint(l.core.Status()) != fmt.Sprint(before) || len(l.restore)+len(l.chunks) > 0 || !m.Chunk.Done ||
 		m.Match != 3 {
@@ -200,8 +201,8 @@ func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 	// A newer snapshot replaces a partially received one.
 	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, "abc", false)})
 	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 1,
-		Chunk: chunkOf(snapshotUpto(1, 12), 0, machineState, true)})
-	if len(l.restore) != 1 || l.restore[0].Last.Index != 12 || string(l.chunks) != machineState {
+		Chunk: chunkOf(snapshotUpto(1, 12), 0, snapshotData, true)})
+	if len(l.restore) != 1 || l.restore[0].Last.Index != 12 || string(l.chunks) != snapshotData {
 		t.Errorf("restored snapshots %+v with data %q, want only the newer snapshot", l.restore, l.chunks)
 	}
 }
@@ -210,12 +211,12 @@ func TestOutdatedSnapshotIsIgnored(t *testing.T) {
 func TestSnapshotKeepsTheVoteAndTheLeader(t *testing.T) {
 	l := newServer(t, 3, 1)
 	l.recv(t, raft.Message{Kind: raft.MsgVote, From: 2, Term: 2, Last: l.id(1)})
-	for offset := range uint64(len(machineState)) {
+	for offset := range uint64(len(snapshotData)) {
 		for range electionTicks - 1 {
 			l.core.Tick()
 		}
 		l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2, Seq: offset, Chunk: chunkOf(
-			snapshotUpto(2, 9), offset, machineState[offset:offset+1], int(offset) == len(machineState)-1)})
+			snapshotUpto(2, 9), offset, snapshotData[offset:offset+1], int(offset) == len(snapshotData)-1)})
 		if s := l.core.Status(); s.Role != raft.Follower || s.Term != 2 || s.Vote != 2 || s.Leader != 2 {
 			t.Fatalf("after chunk %d: got %+v, want a follower in term 2 whose leader and vote are server 2", offset, s)
 		}
@@ -235,7 +236,7 @@ func TestCandidateAcceptsSnapshot(t *testing.T) {
 	l := newServer(t, 3, 1)
 	l.campaign(t, 3)
 	l.recv(t, raft.Message{Kind: raft.MsgSnapshot, From: 2, Term: 2,
-		Chunk: chunkOf(snapshotUpto(1, 9), 0, machineState, true)})
+		Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true)})
 	if len(l.restore) != 1 || l.core.Role() != raft.Follower || l.core.Leader() != 2 {
 		t.Errorf("got restored snapshots %+v, role %v and leader %d; want one snapshot, a follower and leader 2", l.restore,
 			l.core.Role(), l.core.Leader())
@@ -257,7 +258,7 @@ func TestRestoreWaitsForPendingApplies(t *testing.T) {
 	if !l.core.Ready(&r) || len(r.Apply) != 1 {
 		t.Fatalf("got %+v, want entry 1 to be applied", r)
 	}
-	step(raft.Message{Kind: raft.MsgSnapshot, Chunk: chunkOf(snapshotUpto(1, 9), 0, machineState, true)})
+	step(raft.Message{Kind: raft.MsgSnapshot, Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true)})
 	step(raft.Message{Kind: raft.MsgAppend, Commit: 2, Span: raft.Span{Prev: l.id(2)}})
 	l.core.Ready(&r)
 	if len(r.StoreChunks) != 1 || r.Restore != nil {
@@ -299,7 +300,7 @@ func TestLeaderSendsSnapshotToLaggingFollower(t *testing.T) {
 		c.heal()
 		c.propose(1, 5)
 		c.tick(3 * electionTicks)
-		if l := c.nodes[3]; len(l.restore) != 1 || string(l.chunks) != machineState {
+		if l := c.nodes[3]; len(l.restore) != 1 || string(l.chunks) != snapshotData {
 			t.Errorf("chunk size %d: restored snapshots %+v with data %q, want one complete snapshot", chunk, l.restore,
 				l.chunks)
 		}
@@ -440,7 +441,7 @@ func TestLeaderRetriesFailedSnapshotRead(t *testing.T) {
 
 // The leader never sends a chunk that does not match its read request, such as a chunk from another or an outdated
 // snapshot, or from another offset.
-func TestWrongChunksAreNotSent(t *testing.T) {
+func TestLeaderDiscardsMismatchedChunkReads(t *testing.T) {
 	for name, corrupt := range map[string]func(r *raft.ReadChunk, c *raft.Chunk){
 		"older than the log":   func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 20 },
 		"not committed":        func(_ *raft.ReadChunk, c *raft.Chunk) { c.Snapshot.Last.Index = 99 },
@@ -459,7 +460,7 @@ func TestWrongChunksAreNotSent(t *testing.T) {
 			t.Fatalf("%s: got %d chunk reads, want 1", name, len(l.heldReads))
 		}
 		r := l.heldReads[0]
-		chunk := chunkOf(raft.Snapshot{Last: l.base, Configuration: raft.NewConfiguration(1, 2, 3)}, 0, machineState, true)
+		chunk := chunkOf(raft.Snapshot{Last: l.base, Configuration: raft.NewConfiguration(1, 2, 3)}, 0, snapshotData, true)
 		corrupt(&r, chunk)
 		sent := 0
 		c.seen = func(m raft.Message) {
@@ -493,7 +494,7 @@ func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
 		return r
 	}
 	for _, done := range []bool{false, true} {
-		r := step(chunkOf(s, 0, machineState, done), 4)
+		r := step(chunkOf(s, 0, snapshotData, done), 4)
 		stored := r.StoreChunks[0]
 		l.core.ChunkStored(stored, errDisk)
 		l.core.Ready(&r)
@@ -513,7 +514,7 @@ func TestFailedChunkWriteRestartsTransfer(t *testing.T) {
 func TestSnapshotIsInstalledAfterLeaderChange(t *testing.T) {
 	l := newServer(t, 3, 1)
 	if err := l.core.Step(raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, To: 1, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, machineState, true),
+		Kind: raft.MsgSnapshot, From: 2, To: 1, Term: 1, Chunk: chunkOf(snapshotUpto(1, 9), 0, snapshotData, true),
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -536,7 +537,7 @@ func TestSnapshotIsDiscardedIfLogCatchesUp(t *testing.T) {
 	l := newServer(t, 3, 1)
 	l.stall = true
 	l.recv(t, raft.Message{
-		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 3), 0, machineState, true),
+		Kind: raft.MsgSnapshot, From: 2, Term: 1, Chunk: chunkOf(snapshotUpto(1, 3), 0, snapshotData, true),
 	})
 	l.recv(t, raft.Message{Kind: raft.MsgAppend, From: 2, Term: 1, Span: raft.Span{
 		Prev: l.id(1), Entries: entriesOf(1, 1, 1),

@@ -9,17 +9,17 @@ import (
 // tailModel compares the in-memory log tail, which is stored in chunks, with a plain slice. It also records the spans
 // that the tail has returned.
 type tailModel struct {
-	t       *testing.T
-	rng     *rand.Rand
-	tail    tail
-	prev    EntryID
-	entries []Entry
-	commit  Index
-	term    Term
-	handed  []handedSpan
+	t        *testing.T
+	rng      *rand.Rand
+	tail     tail
+	prev     EntryID
+	entries  []Entry
+	commit   Index
+	term     Term
+	returned []returnedSpan
 }
 
-type handedSpan struct{ span, want Span }
+type returnedSpan struct{ span, want Span }
 
 func (m *tailModel) last() Index { return m.prev.Index + Index(len(m.entries)) }
 
@@ -92,7 +92,7 @@ func (m *tailModel) read() {
 	if (len(span.Entries) == 0) != (n == 0) || len(span.Entries) > n {
 		m.t.Fatalf("span for range (%d, %d]: got %d entries, want 1 to %d", after, upto, len(span.Entries), n)
 	}
-	m.handed = append(m.handed, handedSpan{message, want}, handedSpan{span, want})
+	m.returned = append(m.returned, returnedSpan{message, want}, returnedSpan{span, want})
 }
 
 func (m *tailModel) check() {
@@ -108,7 +108,7 @@ func (m *tailModel) check() {
 }
 
 // The chunked tail behaves like a single slice, and the spans that it has returned never change.
-func TestTailAgainstModel(t *testing.T) {
+func TestTailMatchesSliceModel(t *testing.T) {
 	for seed := range uint64(40) {
 		m := &tailModel{t: t, rng: rand.New(rand.NewPCG(seed, 1)), term: 1}
 		if seed%2 == 0 { // start from a snapshot
@@ -121,7 +121,7 @@ func TestTailAgainstModel(t *testing.T) {
 			m.commit = m.randomIndex(m.commit, m.last())
 			m.check()
 		}
-		for _, h := range m.handed {
+		for _, h := range m.returned {
 			for i := range h.span.Entries {
 				if got, want := h.span.Entries[i], h.want.Entries[i]; got.Term != want.Term || &got.Data[0] != &want.Data[0] {
 					t.Fatalf("seed %d: entry %d of the span after %v has changed", seed, i, h.span.Prev)

@@ -24,8 +24,8 @@ type testNode struct {
 	unstored   []raft.StoreChunk
 }
 
-// machineState is the content of every snapshot that a testNode creates.
-const machineState = "the state"
+// snapshotData is the content of every snapshot that a testNode creates.
+const snapshotData = "the state"
 
 func newTestNode(t *testing.T, cfg raft.Config, boot raft.Boot) *testNode {
 	t.Helper()
@@ -105,19 +105,19 @@ func (l *testNode) readChunk(r raft.ReadChunk) {
 		l.heldReads = append(l.heldReads, r)
 		return
 	}
-	of := r.Of
-	if of == (raft.EntryID{}) {
-		of = l.id(l.applied)
+	snapshotID := r.Of
+	if snapshotID == (raft.EntryID{}) {
+		snapshotID = l.id(l.applied)
 	}
-	snapshot, ok := l.core.SnapshotOf(of)
-	if !ok || r.Offset > uint64(len(machineState)) {
+	snapshot, ok := l.core.SnapshotOf(snapshotID)
+	if !ok || r.Offset > uint64(len(snapshotData)) {
 		l.core.ChunkRead(r, raft.Chunk{}, raft.ErrOutOfRange)
 		return
 	}
-	end := min(r.Offset+uint64(r.BytesMax), uint64(len(machineState)))
+	end := min(r.Offset+uint64(r.BytesMax), uint64(len(snapshotData)))
 	l.core.ChunkRead(r, raft.Chunk{
-		Snapshot: snapshot, Offset: r.Offset, Data: []byte(machineState)[r.Offset:end],
-		Done: end == uint64(len(machineState)),
+		Snapshot: snapshot, Offset: r.Offset, Data: []byte(snapshotData)[r.Offset:end],
+		Done: end == uint64(len(snapshotData)),
 	}, nil)
 }
 

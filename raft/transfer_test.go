@@ -12,8 +12,8 @@ import (
 
 // These tests check the rules in §3.10 of the Raft thesis (leadership transfer), and election priorities.
 
-// kinds counts the messages by kind.
-func kinds(sent []raft.Message) map[raft.MessageKind]int {
+// countByKind counts the messages by kind.
+func countByKind(sent []raft.Message) map[raft.MessageKind]int {
 	n := map[raft.MessageKind]int{}
 	for _, m := range sent {
 		n[m.Kind]++
@@ -33,11 +33,11 @@ func TestTransferCatchesUpTargetFirst(t *testing.T) {
 		t.Errorf("accepted %d commands with transfer target %d, want 0 commands and target 2", n, l.core.TransferTo())
 	}
 	l.handleReady()
-	if got := kinds(l.takeSent()); got[raft.MsgTimeoutNow] > 0 || got[raft.MsgAppend] != 2 {
+	if got := countByKind(l.takeSent()); got[raft.MsgTimeoutNow] > 0 || got[raft.MsgAppend] != 2 {
 		t.Errorf("sent %v, want the entries and no TimeoutNow", got)
 	}
 	l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 3, Term: 1, Match: 3})
-	if got := kinds(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
+	if got := countByKind(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
 		Match: 2})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow to a server that lacks an entry")
 	}
@@ -45,7 +45,7 @@ func TestTransferCatchesUpTargetFirst(t *testing.T) {
 	if m := requireOne(t, sent, raft.MsgTimeoutNow); m.To != 2 || m.Term != 1 {
 		t.Errorf("got %+v, want TimeoutNow to 2 in term 1", m)
 	}
-	if got := kinds(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
+	if got := countByKind(l.recv(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Term: 1,
 		Match: 3})); got[raft.MsgTimeoutNow] > 0 {
 		t.Error("sent TimeoutNow twice")
 	}
@@ -64,7 +64,7 @@ func TestTimeoutNowStartsElection(t *testing.T) {
 	if s := l.core.Status(); s.Role != raft.Candidate || s.Term != 2 || s.Vote != 1 {
 		t.Errorf("got %+v, want a candidate in term 2", s)
 	}
-	if got := kinds(sent); got[raft.MsgVote] != 2 || len(got) != 1 {
+	if got := countByKind(sent); got[raft.MsgVote] != 2 || len(got) != 1 {
 		t.Fatalf("sent %v, want RequestVote to both peers", got)
 	}
 	for _, m := range sent {
@@ -166,7 +166,7 @@ func TestTransferAbortsAfterElectionTimeout(t *testing.T) {
 	}
 }
 
-func TestTransferNeedsNoElectionTimeout(t *testing.T) {
+func TestTransferCompletesWithoutElectionTimeout(t *testing.T) {
 	c := newTestCluster(t, raft.Config{}, 1, 2, 3)
 	c.elect(1)
 	c.propose(1, 5)
@@ -186,7 +186,7 @@ func TestTransferNeedsNoElectionTimeout(t *testing.T) {
 }
 
 // A transfer without a target (raft.None) picks the voter with the highest priority. The longest log breaks ties.
-func TestTransferToNonePicksBestVoter(t *testing.T) {
+func TestTransferWithoutTargetPicksBestVoter(t *testing.T) {
 	for _, c := range []struct {
 		name       string
 		priorities map[raft.NodeID]uint8
@@ -198,11 +198,11 @@ func TestTransferToNonePicksBestVoter(t *testing.T) {
 		{"equal priority", map[raft.NodeID]uint8{4: 9, 2: 9}, map[raft.NodeID]raft.Index{2: 2, 3: 3, 4: 1}, 2},
 		{"never a learner", map[raft.NodeID]uint8{5: 9}, map[raft.NodeID]raft.Index{2: 1, 3: 1, 4: 2, 5: 3}, 4},
 	} {
-		configuration := with(t, raft.NewConfiguration(1, 2, 3, 4), raft.Change{Kind: raft.AddLearner, ID: 5})
+		configuration := mustApplyChanges(t, raft.NewConfiguration(1, 2, 3, 4), raft.Change{Kind: raft.AddLearner, ID: 5})
 		for i := range configuration.Members {
 			configuration.Members[i].Priority = c.priorities[configuration.Members[i].ID]
 		}
-		l := newServerIn(t, configuration)
+		l := newServerWithConfiguration(t, configuration)
 		for l.core.Role() == raft.Follower {
 			l.core.Tick()
 		}
@@ -227,9 +227,9 @@ func TestTransferErrors(t *testing.T) {
 	c.isolate(4)
 	c.tick(3 * electionTicks)
 	last := c.core(1).LastIndex()
-	wantError := func(name string, by, to raft.NodeID, wantErr error, wantText string) {
+	wantError := func(name string, server, to raft.NodeID, wantErr error, wantText string) {
 		t.Helper()
-		err := c.core(by).Transfer(to)
+		err := c.core(server).Transfer(to)
 		if !errors.Is(err, wantErr) || !strings.Contains(fmt.Sprint(err), wantText) ||
 			!strings.Contains(fmt.Sprint(err), fmt.Sprint(to)) {
 			t.Errorf("%s: got error %v, want %v containing %q", name, err, wantErr, wantText)
@@ -263,9 +263,9 @@ func TestTransferErrors(t *testing.T) {
 	}
 }
 
-// prioritized returns the given server of a three-server cluster. Server 3 has the highest priority, and server 1 the
-// lowest.
-func prioritized(t *testing.T, own raft.NodeID) *testNode {
+// newPrioritizedServer returns the given server of a three-server cluster. Server 3 has the highest priority, and
+// server 1 the lowest.
+func newPrioritizedServer(t *testing.T, own raft.NodeID) *testNode {
 	t.Helper()
 	c := raft.NewConfiguration(1, 2, 3)
 	c.Members[1].Priority, c.Members[2].Priority = 5, 200
@@ -275,9 +275,9 @@ func prioritized(t *testing.T, own raft.NodeID) *testNode {
 
 // Before its first campaign, a server waits one extra election timeout for each higher priority in the cluster. After
 // that, it campaigns like any other server, because the preferred servers may be down.
-func TestPriorityDecays(t *testing.T) {
+func TestLowPriorityDelaysOnlyFirstCampaign(t *testing.T) {
 	for id, want := range map[raft.NodeID]int{3: 1, 2: 2, 1: 3} {
-		l := prioritized(t, id)
+		l := newPrioritizedServer(t, id)
 		timeouts := func() int {
 			ticks := 0
 			for l.handleReady(); len(l.takeSent()) == 0; l.handleReady() {
@@ -306,11 +306,11 @@ func TestPriorityDecays(t *testing.T) {
 
 // Priority only delays campaigning. It never blocks a vote or a leadership transfer.
 func TestPriorityDoesNotRestrictVotes(t *testing.T) {
-	l := prioritized(t, 3)
+	l := newPrioritizedServer(t, 3)
 	if m := requireOne(t, l.recv(t, raft.Message{Kind: raft.MsgVote, From: 1, Term: 1}), raft.MsgVoteReply); m.Reject {
 		t.Error("a high-priority server rejected a low-priority candidate")
 	}
-	low := prioritized(t, 1)
+	low := newPrioritizedServer(t, 1)
 	low.recv(t, raft.Message{Kind: raft.MsgHeartbeat, From: 3, Term: 1})
 	sent := low.recv(t, raft.Message{Kind: raft.MsgTimeoutNow, From: 3, Term: 1})
 	if !slices.ContainsFunc(sent, func(m raft.Message) bool { return m.Kind == raft.MsgVote }) {

@@ -48,17 +48,17 @@ func TestScriptIsRecorded(t *testing.T) {
 	if fates[chronicle.Lost] != 1 || fates[chronicle.Received] < 10 {
 		t.Errorf("got message counts %v, want 1 lost message and at least 10 received messages", fates)
 	}
-	led, down, last := false, false, time.Duration(0)
+	elected, crashed, last := false, false, time.Duration(0)
 	for _, step := range r.Steps {
-		led = led || step.Kind == chronicle.StepRole && step.Role == raft.Leader && step.Node == 1
-		down = down || step.Kind == chronicle.StepDown && step.Node == 3
+		elected = elected || step.Kind == chronicle.StepRole && step.Role == raft.Leader && step.Node == 1
+		crashed = crashed || step.Kind == chronicle.StepDown && step.Node == 3
 		if step.At < last {
 			t.Errorf("the step time decreased from %d to %d", last, step.At)
 		}
 		last = step.At
 	}
-	if !led || !down {
-		t.Errorf("election of node 1 recorded: %v, crash of node 3 recorded: %v; want both recorded", led, down)
+	if !elected || !crashed {
+		t.Errorf("election of node 1 recorded: %v, crash of node 3 recorded: %v; want both recorded", elected, crashed)
 	}
 	commands := 0
 	for _, row := range r.Rows {

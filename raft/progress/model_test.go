@@ -10,16 +10,16 @@ import (
 // model simulates a leader, one follower, and a network with random faults. It tracks only indexes: the range (prev,
 // last] that each message carries, and the end of the follower's log.
 type model struct {
-	t        *testing.T
-	seed     uint64
-	rng      *rand.Rand
-	p        Progress
-	last     uint64 // last index of the leader's log
-	has      uint64 // last index that the follower has
-	fastest  uint64 // match index of the fastest follower
-	adaptive bool
-	entries  uint64 // maximum entries per message
-	bytes    int    // bytes per entry
+	t            *testing.T
+	seed         uint64
+	rng          *rand.Rand
+	p            Progress
+	last         uint64 // last index of the leader's log
+	followerLast uint64 // last index that the follower has
+	fastest      uint64 // match index of the fastest follower
+	adaptive     bool
+	entries      uint64 // maximum entries per message
+	bytes        int    // bytes per entry
 
 	requests []request
 	replies  []reply
@@ -45,7 +45,7 @@ func newModel(t *testing.T, seed uint64) *model {
 		messagesMax: []int{1, 2, 3, 8, 64, math.MaxInt}[rng.IntN(6)], bytesMax: 1 + rng.IntN(200),
 		adaptive: rng.IntN(2) == 0,
 	}
-	m.has = rng.Uint64N(m.last + 1)
+	m.followerLast = rng.Uint64N(m.last + 1)
 	m.p = New(m.last, m.messagesMax, m.bytesMax)
 	if m.adaptive {
 		m.p.Window.MakeAdaptive()
@@ -82,8 +82,8 @@ func (m *model) checkBounds() {
 		m.t.Fatalf("seed %d: %d messages in flight, want at most %d", m.seed, w.Len(), m.messagesMax)
 	case w.Len() > 1 && w.Bytes() >= m.bytesMax+int(m.entries)*m.bytes:
 		m.t.Fatalf("seed %d: %d bytes in flight, want at most %d plus one message", m.seed, w.Bytes(), m.bytesMax)
-	case m.p.Match > m.has:
-		m.t.Fatalf("seed %d: match index %d exceeds the follower's last index %d", m.seed, m.p.Match, m.has)
+	case m.p.Match > m.followerLast:
+		m.t.Fatalf("seed %d: match index %d exceeds the follower's last index %d", m.seed, m.p.Match, m.followerLast)
 	case m.p.Next > m.last+1 || m.p.Next <= m.p.Match:
 		m.t.Fatalf("seed %d: next index %d is out of range for match index %d and last index %d", m.seed, m.p.Next,
 			m.p.Match, m.last)
@@ -91,11 +91,11 @@ func (m *model) checkBounds() {
 }
 
 func (m *model) receive(r request) {
-	if r.prev > m.has {
-		m.replies = append(m.replies, reply{match: r.prev, hint: m.has, reject: true})
+	if r.prev > m.followerLast {
+		m.replies = append(m.replies, reply{match: r.prev, hint: m.followerLast, reject: true})
 		return
 	}
-	m.has = max(m.has, r.last)
+	m.followerLast = max(m.followerLast, r.last)
 	m.replies = append(m.replies, reply{match: r.last})
 }
 
@@ -123,7 +123,7 @@ func (m *model) randomStep() {
 	case 1:
 		m.replies = append(m.replies, reply{heartbeat: true})
 	case 2, 3, 4:
-		if i, n := m.draw(len(m.requests)); n > 0 {
+		if i, n := m.pickMessage(len(m.requests)); n > 0 {
 			r := m.requests[i]
 			if m.deliverOnce() {
 				m.requests = slices.Delete(m.requests, i, i+1)
@@ -133,7 +133,7 @@ func (m *model) randomStep() {
 			}
 		}
 	default:
-		if i, n := m.draw(len(m.replies)); n > 0 {
+		if i, n := m.pickMessage(len(m.replies)); n > 0 {
 			a := m.replies[i]
 			if m.deliverOnce() {
 				m.replies = slices.Delete(m.replies, i, i+1)
@@ -146,8 +146,8 @@ func (m *model) randomStep() {
 	m.send()
 }
 
-// draw picks one of n queued messages, usually the oldest. It returns the index and n.
-func (m *model) draw(n int) (i, of int) {
+// pickMessage picks one of n queued messages, usually the oldest. It returns the index and n.
+func (m *model) pickMessage(n int) (i, total int) {
 	if n == 0 || m.rng.IntN(3) > 0 {
 		return 0, n
 	}
@@ -157,10 +157,10 @@ func (m *model) draw(n int) (i, of int) {
 // deliverOnce decides at random whether a message leaves the queue. A message that stays is duplicated.
 func (m *model) deliverOnce() bool { return m.rng.IntN(6) > 0 }
 
-// TestFlowControlAgainstFaults drops, duplicates and reorders messages in both directions. Fixed and adaptive windows
-// must stay within their bounds, and the match index must never exceed the follower's log. After the faults stop, the
-// follower must catch up within a few heartbeats.
-func TestFlowControlAgainstFaults(t *testing.T) {
+// TestFlowControlSurvivesNetworkFaults drops, duplicates and reorders messages in both directions. Fixed and adaptive
+// windows must stay within their bounds, and the match index must never exceed the follower's log. After the faults
+// stop, the follower must catch up within a few heartbeats.
+func TestFlowControlSurvivesNetworkFaults(t *testing.T) {
 	full := 0
 	for seed := range uint64(3000) {
 		m := newModel(t, seed)
@@ -186,9 +186,9 @@ func TestFlowControlAgainstFaults(t *testing.T) {
 				m.send()
 			}
 		}
-		if m.p.Match != m.last || m.has != m.last || !m.p.Window.Empty() {
+		if m.p.Match != m.last || m.followerLast != m.last || !m.p.Window.Empty() {
 			t.Fatalf("seed %d: replication is stuck at match index %d; the follower has %d of %d entries: %+v",
-				seed, m.p.Match, m.has, m.last, m.p)
+				seed, m.p.Match, m.followerLast, m.last, m.p)
 		}
 		full += m.full
 	}
@@ -267,7 +267,7 @@ func TestNarrowedWindowStaysFullUntilDrained(t *testing.T) {
 // In state Snapshot, no entries are sent. An acknowledgement does not end the state: the leader decides when
 // replication from the log can resume.
 func TestSnapshotStateSendsNothing(t *testing.T) {
-	p := replicating(5, 9)
+	p := newReplicating(5, 9)
 	p.Sent(12, 1)
 	p.BecomeSnapshot()
 	if p.CanSend() || p.State != Snapshot || !p.Window.Empty() || p.Next != 6 {
@@ -295,7 +295,7 @@ func TestProbeIsRetriedAtSameIndex(t *testing.T) {
 	}
 }
 
-func TestRecentlyActiveLooksBackOneCheck(t *testing.T) {
+func TestRecentlyActiveCoversPreviousCheckInterval(t *testing.T) {
 	p := New(0, 1, 1)
 	if p.RecentlyActive() || p.CheckActive() {
 		t.Error("active before any reply")

@@ -23,7 +23,7 @@ func TestWindowIsBoundedInMessagesAndBytes(t *testing.T) {
 	}
 }
 
-func TestOneMessageAlwaysFits(t *testing.T) {
+func TestEmptyWindowAcceptsOversizedMessage(t *testing.T) {
 	w := NewWindow(8, 1)
 	if w.Full() {
 		t.Fatal("an empty window is full, so replication would stall")
@@ -34,8 +34,8 @@ func TestOneMessageAlwaysFits(t *testing.T) {
 	}
 }
 
-// TestWindowAgainstAList makes the same random calls on a Window and on a plain slice, and compares them.
-func TestWindowAgainstAList(t *testing.T) {
+// TestWindowMatchesSliceModel makes the same random calls on a Window and on a plain slice, and compares them.
+func TestWindowMatchesSliceModel(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for range 300 {
 		w := NewWindow(1+rng.IntN(9), 1+rng.IntN(60))
@@ -65,14 +65,14 @@ func TestWindowAgainstAList(t *testing.T) {
 	}
 }
 
-// replicating returns a Progress in state Replicate, with the given match index.
-func replicating(match, last uint64) *Progress {
+// newReplicating returns a Progress in state Replicate, with the given match index.
+func newReplicating(match, last uint64) *Progress {
 	p := New(last, 4, 1<<20)
 	p.Accepted(match)
 	return &p
 }
 
-func TestAcceptedTurnsProbeIntoPipeline(t *testing.T) {
+func TestAcknowledgedProbeStartsPipelining(t *testing.T) {
 	p := New(10, 4, 1<<20)
 	p.Sent(11, 5)
 	if p.CanSend() {
@@ -89,14 +89,14 @@ func TestAcceptedTurnsProbeIntoPipeline(t *testing.T) {
 }
 
 func TestMatchNeverRegresses(t *testing.T) {
-	p := replicating(11, 10)
+	p := newReplicating(11, 10)
 	if p.Accepted(5) || p.Match != 11 {
 		t.Errorf("a stale acknowledgement moved match to %d, want 11", p.Match)
 	}
 }
 
 func TestRejectionFallsBackToProbe(t *testing.T) {
-	p := replicating(11, 10)
+	p := newReplicating(11, 10)
 	p.Sent(12, 5)
 	p.Sent(13, 5)
 	if !p.Rejected(12, 11) {
@@ -108,7 +108,7 @@ func TestRejectionFallsBackToProbe(t *testing.T) {
 }
 
 func TestStaleRejectionsAreIgnored(t *testing.T) {
-	p := replicating(11, 10)
+	p := newReplicating(11, 10)
 	p.Sent(12, 5)
 	for _, rejected := range []uint64{3, 11, 13, 1 << 60} {
 		if p.Rejected(rejected, 0) {
@@ -122,7 +122,7 @@ func TestStaleRejectionsAreIgnored(t *testing.T) {
 }
 
 func TestRejectionNeverGoesBelowMatch(t *testing.T) {
-	p := replicating(11, 10)
+	p := newReplicating(11, 10)
 	p.Sent(15, 5)
 	p.Rejected(14, 2)
 	if p.Next != 12 {
@@ -132,7 +132,7 @@ func TestRejectionNeverGoesBelowMatch(t *testing.T) {
 
 // Progress.Ask tells the leader to send an empty AppendEntries, to detect whether the messages in flight were lost.
 func TestStalledWindowTriggersEmptyAppend(t *testing.T) {
-	p := replicating(11, 10)
+	p := newReplicating(11, 10)
 	p.Heard()
 	for i := uint64(12); !p.Window.Full(); i++ {
 		p.Sent(i, 5)
@@ -153,7 +153,7 @@ func TestStalledWindowTriggersEmptyAppend(t *testing.T) {
 }
 
 func TestAcknowledgementCancelsObsoleteFetch(t *testing.T) {
-	p := replicating(11, 20)
+	p := newReplicating(11, 20)
 	p.Sent(15, 5)
 	p.Rejected(14, 11)
 	p.Fetching = true // a fetch of the entries from index 12 is pending

@@ -65,7 +65,7 @@ func TestTwoMajoritiesShareAVoter(t *testing.T) {
 	}
 }
 
-func TestEmptyHalfIsNeutral(t *testing.T) {
+func TestEmptyVoterSetDoesNotAffectJointResult(t *testing.T) {
 	if got := Committed(nil); got != math.MaxUint64 {
 		t.Errorf("Committed(nil) = %d, want MaxUint64", got)
 	}
@@ -79,7 +79,7 @@ func TestEmptyHalfIsNeutral(t *testing.T) {
 	}
 }
 
-func TestJointNeedsBothHalves(t *testing.T) {
+func TestJointVoteNeedsBothMajorities(t *testing.T) {
 	for _, c := range []struct{ old, next, want Result }{
 		{Won, Won, Won}, {Won, Pending, Pending}, {Pending, Won, Pending}, {Lost, Won, Lost}, {Won, Lost, Lost},
 		{Pending, Lost, Lost}, {Pending, Pending, Pending},
@@ -90,14 +90,14 @@ func TestJointNeedsBothHalves(t *testing.T) {
 	}
 }
 
-// half is the old or the new voter set of a joint configuration: bit i is set if server i belongs to it.
-type half uint
+// voterSet is the old or the new voter set of a joint configuration: bit i is set if server i belongs to it.
+type voterSet uint
 
-func drawHalf(rng *rand.Rand, servers int) half { return half(rng.Uint64N(1 << servers)) }
+func randomVoterSet(rng *rand.Rand, servers int) voterSet { return voterSet(rng.Uint64N(1 << servers)) }
 
 // hasMajority reports whether the bit mask set contains a majority of the servers in h. It is always true for an empty
 // h.
-func (h half) hasMajority(set uint) bool {
+func (h voterSet) hasMajority(set uint) bool {
 	in, all := 0, 0
 	for i := range 16 {
 		if h>>i&1 == 1 {
@@ -108,7 +108,7 @@ func (h half) hasMajority(set uint) bool {
 	return all == 0 || 2*in > all
 }
 
-func (h half) count(set uint) int {
+func (h voterSet) count(set uint) int {
 	n := 0
 	for i := range 16 {
 		n += int(uint(h) & set >> i & 1)
@@ -118,7 +118,7 @@ func (h half) count(set uint) int {
 
 // outcome implements the definition of a joint vote (Raft paper §6) by enumerating the outstanding replies. The vote is
 // won if it has both majorities, and lost if no combination of the outstanding replies can win it.
-func outcome(old, next half, servers int, yes, no uint) Result {
+func outcome(old, next voterSet, servers int, yes, no uint) Result {
 	hasMajority := func(set uint) bool { return old.hasMajority(set) && next.hasMajority(set) }
 	if hasMajority(yes) {
 		return Won
@@ -136,10 +136,10 @@ func TestJointVoteEqualsItsDefinition(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	for range 200_000 {
 		servers := 1 + rng.IntN(7)
-		old, next := drawHalf(rng, servers), drawHalf(rng, servers)
+		old, next := randomVoterSet(rng, servers), randomVoterSet(rng, servers)
 		yes := uint(rng.Uint64N(1 << servers))
 		no := uint(rng.Uint64N(1<<servers)) &^ yes
-		tally := func(h half) Result { return Tally(h.count(yes), h.count(no), h.count(^uint(0))) }
+		tally := func(h voterSet) Result { return Tally(h.count(yes), h.count(no), h.count(^uint(0))) }
 		if got, want := Joint(tally(old), tally(next)), outcome(old, next, servers, yes, no); got != want {
 			t.Fatalf("old voters %b, new voters %b, granted %b, rejected %b: got %v, want %v", old, next, yes, no, got, want)
 		}
@@ -155,8 +155,8 @@ func TestJointCommittedEqualsItsDefinition(t *testing.T) {
 		for i := range positions {
 			positions[i] = rng.Uint64N(8)
 		}
-		old, next := drawHalf(rng, servers), drawHalf(rng, servers)|1
-		reached := func(h half) uint64 {
+		old, next := randomVoterSet(rng, servers), randomVoterSet(rng, servers)|1
+		reached := func(h voterSet) uint64 {
 			var members []uint64
 			for i, p := range positions {
 				if h>>i&1 == 1 {

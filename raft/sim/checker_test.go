@@ -11,32 +11,32 @@ import (
 // TestFinalChecksDetectViolations injects violations of the properties that are checked at the end of a run: liveness
 // and the correctness of the client history. Package simworld tests the checks that run after each event.
 func TestFinalChecksDetectViolations(t *testing.T) {
-	ended := func(w *world, wrong func(*op)) {
+	corruptHistory := func(w *world, corrupt func(*op)) {
 		w.clients.ended = true
 		for _, o := range w.clients.ops {
 			if o.result == ok {
-				wrong(o)
+				corrupt(o)
 			}
 		}
 		w.settle()
 	}
 	for _, c := range []struct {
-		rule simworld.Rule
-		name string
-		make func(w *world)
+		rule   simworld.Rule
+		name   string
+		inject func(w *world)
 	}{
 		{simworld.RuleLiveness, "an awaited condition never holds", func(w *world) {
 			w.await("an impossible condition", time.Millisecond, func() bool { return false })
 		}},
 		{simworld.RuleOnce, "a command is executed twice", func(w *world) {
-			ended(w, func(o *op) {
+			corruptHistory(w, func(o *op) {
 				if o.kind == opIncr {
 					o.got += 2
 				}
 			})
 		}},
 		{simworld.RuleLinearizable, "a client reads a value that was never written", func(w *world) {
-			ended(w, func(o *op) {
+			corruptHistory(w, func(o *op) {
 				if o.kind == opGet && !isCounter(o.key) {
 					o.got = 1 << 40
 				}
@@ -55,7 +55,7 @@ func TestFinalChecksDetectViolations(t *testing.T) {
 				t.Fatalf("got violation %v and %d committed entries; want a healthy cluster", w.Check.Violation,
 					w.Check.Committed())
 			}
-			w.guarded(func() { c.make(w) })
+			w.guarded(func() { c.inject(w) })
 			if v := w.Check.Violation; v == nil || v.Rule != string(c.rule) {
 				t.Errorf("got %v, want a violation of %q", v, c.rule)
 			}

@@ -38,20 +38,20 @@ func incr(count int64, from, to int, result outcome) *op {
 	return o
 }
 
-// count returns a read of the counter.
-func count(value int64, from, to int) *op {
+// readCounter returns a read of the counter.
+func readCounter(value int64, from, to int) *op {
 	o := get(value, from, to)
 	o.key = 0
 	return o
 }
 
-// TestHistories runs the history checkers on valid and invalid client histories. An "unknown" operation is one whose
-// outcome the client never learned, so it may or may not have taken effect.
-func TestHistories(t *testing.T) {
+// TestHistoryCheckersGiveExpectedVerdicts runs the history checkers on valid and invalid client histories. An "unknown"
+// operation is one whose outcome the client never learned, so it may or may not have taken effect.
+func TestHistoryCheckersGiveExpectedVerdicts(t *testing.T) {
 	for _, c := range []struct {
-		name   string
-		ops    []*op
-		broken bool
+		name    string
+		ops     []*op
+		wantErr bool
 	}{
 		{"empty history", nil, false},
 		{"a write and its read", []*op{set(1, 0, 1, ok), get(1, 2, 3)}, false},
@@ -77,7 +77,7 @@ func TestHistories(t *testing.T) {
 		{"a failed CAS that an unknown write explains",
 			[]*op{set(1, 0, 1, ok), set(2, 2, 3, unknown), cas(1, 3, 0, 4, 5, ok), set(4, 6, 7, ok), get(4, 8, 9)}, false},
 
-		{"increments in order", []*op{incr(1, 0, 1, ok), incr(2, 2, 3, ok), count(2, 4, 5)}, false},
+		{"increments in order", []*op{incr(1, 0, 1, ok), incr(2, 2, 3, ok), readCounter(2, 4, 5)}, false},
 		{"two increments return the same count", []*op{incr(1, 0, 1, ok), incr(1, 0, 1, ok)}, true},
 		{"an increment applied twice", []*op{incr(1, 0, 1, ok), incr(3, 2, 3, ok)}, true},
 		{"a skipped count explained by an unknown increment",
@@ -87,13 +87,13 @@ func TestHistories(t *testing.T) {
 		{"a failed increment cannot explain a skipped count",
 			[]*op{incr(1, 0, 1, ok), incr(0, 1, 2, failed), incr(3, 4, 5, ok)}, true},
 		{"increments out of real-time order", []*op{incr(2, 0, 1, ok), incr(1, 2, 3, ok)}, true},
-		{"a stale counter read", []*op{incr(1, 0, 1, ok), incr(2, 2, 3, ok), count(1, 4, 5)}, true},
-		{"a counter read that includes a later increment", []*op{count(1, 0, 1), incr(1, 2, 3, ok)}, true},
-		{"a lost increment", []*op{incr(1, 0, 1, ok), count(missing, 2, 3)}, true},
+		{"a stale counter read", []*op{incr(1, 0, 1, ok), incr(2, 2, 3, ok), readCounter(1, 4, 5)}, true},
+		{"a counter read that includes a later increment", []*op{readCounter(1, 0, 1), incr(1, 2, 3, ok)}, true},
+		{"a lost increment", []*op{incr(1, 0, 1, ok), readCounter(missing, 2, 3)}, true},
 	} {
 		_, err := checkHistory(c.ops)
-		if (err != nil) != c.broken {
-			t.Errorf("%s: got error %v, want an error: %v", c.name, err, c.broken)
+		if (err != nil) != c.wantErr {
+			t.Errorf("%s: got error %v, want an error: %v", c.name, err, c.wantErr)
 		}
 	}
 }

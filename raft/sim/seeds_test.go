@@ -58,16 +58,16 @@ func TestSeeds(t *testing.T) {
 
 func reportFailure(t *testing.T, f Result) {
 	t.Helper()
-	small, runs, err := Shrink(context.WithoutCancel(t.Context()), f)
+	shrunk, runs, err := Shrink(context.WithoutCancel(t.Context()), f)
 	if err != nil {
 		t.Error(err)
 	}
-	t.Errorf("seed %d: %v\nafter shrinking in %d runs: %v\n%s\n%s", f.Options.Seed, f.Violation, runs, small.Violation,
-		strings.Join(small.Tail, "\n"), small.Options.Command())
+	t.Errorf("seed %d: %v\nafter shrinking in %d runs: %v\n%s\n%s", f.Options.Seed, f.Violation, runs, shrunk.Violation,
+		strings.Join(shrunk.Tail, "\n"), shrunk.Options.Command())
 }
 
 // A simulation is deterministic: it depends only on its options.
-func TestSameSeedSameRun(t *testing.T) {
+func TestSimulationIsDeterministic(t *testing.T) {
 	for seed := range race.Pick[uint64](20, 2) {
 		o := Options{Seed: 100 + seed, Duration: 5 * time.Second}
 		first, err := Run(o)

@@ -71,7 +71,7 @@ func TestMutants(t *testing.T) {
 			slots <- struct{}{}
 			defer func() { <-slots }()
 			begin := time.Now()
-			verdicts[i] = judge(t, mutants[i])
+			verdicts[i] = testMutant(t, mutants[i])
 			verdicts[i].took = time.Since(begin)
 			fmt.Fprintln(os.Stderr, row(&verdicts[i]))
 		})
@@ -94,15 +94,15 @@ func TestMutants(t *testing.T) {
 	}
 }
 
-// killerMax limits the length of the simulator's message in a table row.
-const killerMax = 120
+// messageLengthMax limits the length of the simulator's message in a table row.
+const messageLengthMax = 120
 
 const tableHead = "| Mutant | Breaks | Rule broken on purpose | Seeds to kill | What the simulator said | Tests " +
 	"that fail |\n" +
 	"|---|---|---|---|---|---|\n"
 
 func row(v *verdict) string {
-	killer, n := v.rule, "–"
+	message, n := v.rule, "–"
 	if v.seeds > 0 {
 		n = fmt.Sprint(v.seeds)
 	} else if len(v.mutant.Tests) == 0 && v.rule == "" {
@@ -113,16 +113,16 @@ func row(v *verdict) string {
 		tests = "none"
 	}
 	if !v.ok() {
-		killer = "SURVIVES"
+		message = "SURVIVES"
 	}
-	if short, _, cut := strings.Cut(killer, ": "); cut && len(killer) > killerMax {
-		killer = short + ": " + killer[len(short)+2:killerMax] + " …"
+	if short, _, cut := strings.Cut(message, ": "); cut && len(message) > messageLengthMax {
+		message = short + ": " + message[len(short)+2:messageLengthMax] + " …"
 	}
-	return fmt.Sprintf("| %s | %v | %s | %s | %s | %s |", v.mutant.Name, v.mutant.Class, v.mutant.Rule, n, killer, tests)
+	return fmt.Sprintf("| %s | %v | %s | %s | %s | %s |", v.mutant.Name, v.mutant.Class, v.mutant.Rule, n, message, tests)
 }
 
-// judge runs the tests and the simulator against a mutant.
-func judge(t *testing.T, m Mutant) (v verdict) {
+// testMutant runs the tests and the simulator against a mutant.
+func testMutant(t *testing.T, m Mutant) (v verdict) {
 	v.mutant = m
 	overlay, err := writeOverlay(t.TempDir(), m)
 	if err != nil {
@@ -133,11 +133,11 @@ func judge(t *testing.T, m Mutant) (v verdict) {
 		return v
 	}
 	if len(m.Tests) == 0 {
-		within := simulateMax
+		timeout := simulateMax
 		if v.limit = *seeds; v.ok() { // the tests killed the mutant, so simulate only briefly for the table
-			v.limit, within = (v.limit+shortened-1)/shortened, within/shortened
+			v.limit, timeout = (v.limit+briefRunDivisor-1)/briefRunDivisor, timeout/briefRunDivisor
 		}
-		v.seeds, v.rule, v.err = simulate(t.Context(), t.TempDir(), overlay, v.limit, within)
+		v.seeds, v.rule, v.err = simulate(t.Context(), t.TempDir(), overlay, v.limit, timeout)
 	}
 	return v
 }
@@ -202,7 +202,7 @@ func runTests(ctx context.Context, overlay string, m Mutant) ([]string, error) {
 
 // simulate builds the simulator with the mutant, and runs seeds until one reports a violation.
 func simulate(
-	ctx context.Context, dir, overlay string, limit uint64, within time.Duration,
+	ctx context.Context, dir, overlay string, limit uint64, timeout time.Duration,
 ) (n uint64, rule string, err error) {
 	binary := filepath.Join(dir, "probe")
 	build := exec.CommandContext(ctx, "go", "test", "-c", "-overlay", overlay, "-tags", "mutants", "-vet=off",
@@ -211,7 +211,7 @@ func simulate(
 	if output, err := build.CombinedOutput(); err != nil {
 		return 0, "", fmt.Errorf("build: %w\n%s", err, output)
 	}
-	bounded, cancel := context.WithTimeout(ctx, within)
+	bounded, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	cmd := exec.CommandContext(bounded, binary, "-probe",
 		fmt.Sprintf("-seeds=%d", limit), fmt.Sprintf("-seconds=%g", *seconds))
@@ -222,7 +222,7 @@ func simulate(
 	if err != nil {
 		return 0, "", fmt.Errorf("simulate: %w\n%s", err, output)
 	}
-	if match := probed.FindSubmatch(output); match != nil {
+	if match := probeOutput.FindSubmatch(output); match != nil {
 		_, err = fmt.Sscan(string(match[1]), &n)
 		return n, string(match[2]), err
 	}
@@ -232,11 +232,11 @@ func simulate(
 // simulateMax is the wall-clock time limit for the simulation of one mutant.
 const simulateMax = 10 * time.Minute
 
-// shortened divides the simulation's run limit and time limit if the tests have already killed the mutant.
-const shortened = 20
+// briefRunDivisor divides the simulation's run limit and time limit if the tests have already killed the mutant.
+const briefRunDivisor = 20
 
-// probed matches the output of the probe (see TestMain) if it found a violation.
-var probed = regexp.MustCompile(`(?m)^noticed after (\d+) seeds: (.*)$`)
+// probeOutput matches the output of the probe (see TestMain) if it found a violation.
+var probeOutput = regexp.MustCompile(`(?m)^noticed after (\d+) seeds: (.*)$`)
 
 var probe = flag.Bool("probe", false, "run as the probe: simulate seeds until one reports a violation")
 
