@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
+// Flushes are normally paced. Pacing is suspended ("urgent") only if several flushes are pending.
 func TestFlushesAreUrgentOnlyWithABacklog(t *testing.T) {
 	m, durable := openMem(t, vfs.NewMem()), make(chan struct{})
 	m.AwaitLog(func(raft.Index) error { <-durable; return nil })
@@ -21,7 +22,7 @@ func TestFlushesAreUrgentOnlyWithABacklog(t *testing.T) {
 	}
 	close(durable)
 	if err := m.flush(); err != nil || m.urgent(vfs.WriteCategoryUnspecified) {
-		t.Errorf("still urgent after the flushes, error %v", err)
+		t.Errorf("after the flushes (error %v): want no error and urgent = false", err)
 	}
 }
 
@@ -64,7 +65,7 @@ func TestLargeIndexGrowsInOneStep(t *testing.T) {
 		}
 	}
 	if len(c.slots) != limit/16 {
-		t.Errorf("the index has %d bytes, want %d", len(c.slots), limit/16)
+		t.Errorf("size of the cache index: got %d bytes, want %d", len(c.slots), limit/16)
 	}
 }
 
@@ -76,6 +77,7 @@ func TestIndexDoesNotGrowWhenTheCacheFills(t *testing.T) {
 		c.fill(&change{prefix: prefixData, key: fmt.Appendf(nil, "%016d", i), value: make([]byte, 120)}, c.mark())
 	}
 	if len(c.slots) != limit/16 || c.complete {
-		t.Errorf("the index has %d bytes, want %d; evicted: %v", len(c.slots), limit/16, !c.complete)
+		t.Errorf("size of the cache index: got %d bytes, want %d; records were evicted: got %v, want true", len(c.slots),
+			limit/16, !c.complete)
 	}
 }

@@ -10,8 +10,9 @@ import (
 	"testing"
 )
 
-// TestCacheMatchesModel writes, flushes late, evicts and fills in random order. The cache and the flushed records
-// together must always hold the latest value of each key.
+// TestCacheMatchesModel runs writes, delayed flushes, evictions and cache fills in random order. A fill caches a value
+// that was read from the storage engine after a miss. The cache and the flushed records together must always hold the
+// latest value of each key.
 func TestCacheMatchesModel(t *testing.T) {
 	for seed := range uint64(4) {
 		rng := rand.New(rand.NewPCG(seed, 1))
@@ -60,7 +61,8 @@ func TestCacheMatchesModel(t *testing.T) {
 					}
 				}
 				if want, has := latest[string(key)]; found != has || string(value) != want {
-					t.Fatalf("seed %d, step %d: key %s is %.20q, %v; want %.20q, %v", seed, step, key, value, found, want, has)
+					t.Fatalf("seed %d, step %d, key %s: got value %.20q (found: %v), want %.20q (found: %v)", seed, step, key, value,
+						found, want, has)
 				}
 			}
 			for !c.evict() {
@@ -71,14 +73,16 @@ func TestCacheMatchesModel(t *testing.T) {
 			flushOne()
 		}
 		if !maps.Equal(engine, latest) || c.complete || c.size() > c.limit {
-			t.Errorf("seed %d: %d keys flushed, want %d; complete %v; %d bytes", seed, len(engine), len(latest), c.complete,
+			t.Errorf(
+				"seed %d: flushed %d keys, want %d; cache.complete = %v, want false; cache size %d bytes, want within the limit",
+				seed, len(engine), len(latest), c.complete,
 				c.size())
 		}
 		c.close()
 	}
 }
 
-// Keys with long common prefixes, zero bytes and different lengths reach every branch of the sort.
+// The test keys have long common prefixes, zero bytes and different lengths, to cover every branch of the sort.
 func TestFrozenRecordsAreSorted(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	c := newCache(64<<20, true)
@@ -99,11 +103,12 @@ func TestFrozenRecordsAreSorted(t *testing.T) {
 		got = append(got, string(r.key()))
 	}
 	if want := slices.Sorted(maps.Keys(keys)); !slices.Equal(got, want) {
-		t.Errorf("got %d keys, want %d in order", len(got), len(want))
+		t.Errorf("got %d keys, want the %d written keys in sorted order", len(got), len(want))
 	}
 }
 
-// A read that is slow to return from the engine must not store its value after a newer one was flushed and evicted.
+// After a cache miss, a slow read from the storage engine must not cache its stale value if a newer value was written,
+// flushed and evicted in the meantime.
 func TestLateFillIsDropped(t *testing.T) {
 	c := newCache(256<<10, false)
 	defer c.close()
@@ -117,10 +122,10 @@ func TestLateFillIsDropped(t *testing.T) {
 	}
 	c.fill(&change{prefix: prefixData, key: key, value: []byte("old")}, mark)
 	if value, _, known := c.get(key); known {
-		t.Errorf("the cache has %q, although the engine has a newer value", value)
+		t.Errorf("the cache returned %q, want a miss because the storage engine has a newer value", value)
 	}
 	c.fill(&change{prefix: prefixData, key: key, value: []byte("new")}, c.mark())
 	if value, _, _ := c.get(key); string(value) != "new" {
-		t.Errorf("a timely fill stored %q, want new", value)
+		t.Errorf("after an up-to-date fill: got value %q, want \"new\"", value)
 	}
 }

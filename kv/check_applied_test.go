@@ -14,15 +14,17 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// TestTruncatedManifestIsRefused cuts the manifest at each record boundary. The store is either refused with all its
-// files, or has every compacted entry and no hidden keys.
+// TestTruncatedManifestIsRefused truncates Pebble's manifest at each record boundary. CheckApplied must not change any
+// file. If it accepts the store, the store must include every entry that was compacted from the log, and must have no
+// tables if its applied index is 0.
 func TestTruncatedManifestIsRefused(t *testing.T) {
 	cutManifest(t, 1)
-	cutManifest(t, 1, 0) // the manifest of the second start begins with a table
+	cutManifest(t, 1, 0) // after the second open, the new manifest already lists a table
 	cutManifest(t, 1, 2)
 }
 
-// cutManifest opens the store once per element of starts and flushes that many tables. It then checks each truncation.
+// cutManifest opens the store once per element of starts, and flushes that many tables each time. It then runs
+// CheckApplied on each truncation of the manifest.
 func cutManifest(t *testing.T, starts ...int) {
 	must := func(err error) {
 		t.Helper()
@@ -53,7 +55,7 @@ func cutManifest(t *testing.T, starts ...int) {
 		cuts = append(cuts, records.Offset())
 	}
 	if len(cuts) < 3 {
-		t.Fatalf("record boundaries %v, want at least 3", cuts)
+		t.Fatalf("got the record boundaries %v, want at least 3 boundaries", cuts)
 	}
 	for i, size := range cuts {
 		for _, compacted := range []raft.Index{0, last} {
@@ -67,10 +69,11 @@ func cutManifest(t *testing.T, starts ...int) {
 				must(err)
 				return slices.Sorted(slices.Values(slices.DeleteFunc(names, func(n string) bool { return n == "LOCK" })))
 			}
-			before, name := files(), fmt.Sprintf("starts %v, %d records, compacted up to %d", starts, i, compacted)
+			before, name := files(), fmt.Sprintf("tables per open %v, %d manifest records, log compacted up to index %d",
+				starts, i, compacted)
 			err = CheckApplied(o, compacted)
 			if after := files(); !slices.Equal(before, after) {
-				t.Errorf("%s: files %q, want %q", name, after, before)
+				t.Errorf("%s: CheckApplied changed the files: got %q, want %q", name, after, before)
 			}
 			if err != nil && i < len(cuts)-1 {
 				continue
@@ -80,7 +83,7 @@ func cutManifest(t *testing.T, starts ...int) {
 			must(err)
 			applied, err := m.Applied()
 			if err != nil || applied < compacted || applied == 0 && m.db.Metrics().Total().TablesCount > 0 {
-				t.Errorf("%s: accepted with applied index %d, %v", name, applied, err)
+				t.Errorf("%s: CheckApplied accepted an inconsistent store: Applied() = %d, %v", name, applied, err)
 			}
 			must(m.Close())
 		}

@@ -136,8 +136,8 @@ func FuzzCommandDecode(f *testing.F) {
 	})
 }
 
-// keysLimit bounds the allocations of Decode. Each key costs one slice header, because its bytes alias src. The list of
-// keys grows by doubling, up to KeysMax.
+// keysLimit returns the maximum number of bytes that Decode may allocate for src. Each key costs one slice header,
+// because its bytes alias src. The list of keys grows by doubling, up to KeysMax.
 func keysLimit(src []byte) int {
 	const headerBytes = 24
 	return 4*headerBytes*min(len(src), KeysMax) + allocation.Slack
@@ -161,8 +161,8 @@ func FuzzReplyDecode(f *testing.F) {
 	})
 }
 
-// elementsLimit bounds the allocations of DecodeReply. An array element can be one byte on the wire, but costs a whole
-// Reply in memory. The array grows by doubling, up to KeysMax.
+// elementsLimit returns the maximum number of bytes that DecodeReply may allocate for src. An array element can be one
+// byte on the wire, but costs a whole Reply in memory. The array grows by doubling, up to KeysMax.
 func elementsLimit(src []byte) int {
 	const replyBytes = 88
 	return 4*replyBytes*min(len(src), KeysMax) + 2*len(src) + 2*allocation.Slack
@@ -179,7 +179,7 @@ func FuzzApply(f *testing.F) {
 		got, want := mustApply(t, onDisk, a, b, a), mustApply(t, inMemory, a, b, a)
 		for i := range got {
 			if !reflect.DeepEqual(got[i], want[i]) {
-				t.Errorf("reply %d: pebble %+v, mem %+v", i, got[i], want[i])
+				t.Errorf("reply %d differs: Pebble returned %+v, Mem returned %+v", i, got[i], want[i])
 			}
 		}
 		requireSameHash(t, onDisk, inMemory)

@@ -21,6 +21,7 @@ func mustAdd(t *testing.T, fs *faultfs.FS, rules ...faultfs.Rule) {
 	}
 }
 
+// tryPersist takes a snapshot of m, persists it and returns any error.
 func tryPersist(m machine) error {
 	view, err := m.Snapshot()
 	if err != nil {
@@ -29,7 +30,7 @@ func tryPersist(m machine) error {
 	return errors.Join(view.Persist(), view.Close())
 }
 
-// wantFailed waits until f reports a disk failure, and checks that it matches want.
+// wantFailed waits until f reports a disk failure, and checks that the error matches want.
 func wantFailed(t *testing.T, name string, f *storage.Failure, want error) {
 	t.Helper()
 	select {
@@ -38,7 +39,7 @@ func wantFailed(t *testing.T, name string, f *storage.Failure, want error) {
 		t.Fatalf("%s: timed out waiting for the failure", name)
 	}
 	if err := f.Get(); !errors.Is(err, want) {
-		t.Errorf("%s: failure %v, want %v", name, err, want)
+		t.Errorf("%s: got the disk failure %v, want %v", name, err, want)
 	}
 }
 
@@ -63,8 +64,8 @@ func TestReadErrorsAreSticky(t *testing.T) {
 		if err := m.Close(); err != nil {
 			t.Fatal(err)
 		}
-		m = openMem(t, fs) // with an empty cache
-		// All reads fail, because Pebble also reads table statistics in the background.
+		m = openMem(t, fs) // reopen to start with an empty cache
+		// The rule fails every read. A single failure could be consumed by Pebble's background reads of table statistics.
 		mustAdd(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error})
 		if err := read(m); !errors.Is(err, syscall.EIO) {
 			t.Errorf("%s: got %v, want EIO", name, err)
@@ -80,7 +81,7 @@ func TestReadErrorsAreSticky(t *testing.T) {
 	}
 }
 
-// A background error that arrives while a view opens an iterator must not leak the iterator.
+// A background error that arrives while a snapshot view opens an iterator must not leak the iterator.
 func TestFailureLeaksNoIterator(t *testing.T) {
 	m := openMem(t, vfs.NewMem())
 	v := mustSnapshot(t, m).(*pebbleView)
@@ -113,7 +114,7 @@ func TestAbortedStreamIsNotADiskFailure(t *testing.T) {
 		t.Errorf("Dump = %v, want %v", err, errAborted)
 	}
 	if err := m.Failure().Get(); err != nil {
-		t.Errorf("failure %v, want none", err)
+		t.Errorf("got the disk failure %v, want none", err)
 	}
 }
 

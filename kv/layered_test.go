@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestLayeredMatchesPlainMap mutates a layered map at random while it takes and releases views and merges layers
-// incrementally.
+// TestLayeredMatchesPlainMap compares a layered (copy-on-write) map with a plain map under random operations: writes,
+// deletes, taking and releasing read-only views, and incremental merges of the layers.
 func TestLayeredMatchesPlainMap(t *testing.T) {
 	type view struct {
 		base map[string][]byte
@@ -38,7 +38,7 @@ func TestLayeredMatchesPlainMap(t *testing.T) {
 		case n <= 2 && len(views) > 0:
 			at := rng.IntN(len(views))
 			if v := views[at]; !maps.Equal(text(v.base), v.want) {
-				t.Fatalf("step %d: view %v, want %v", i, text(v.base), v.want)
+				t.Fatalf("step %d: a view changed: got %v, want %v", i, text(v.base), v.want)
 			}
 			l.release(views[at].era)
 			views = append(views[:at], views[at+1:]...)
@@ -53,10 +53,10 @@ func TestLayeredMatchesPlainMap(t *testing.T) {
 			model[string(key)] = value
 		}
 		if value, found := l.get(key); found != (model[string(key)] != "") || string(value) != model[string(key)] {
-			t.Fatalf("step %d: %s is %q, want %q", i, key, value, model[string(key)])
+			t.Fatalf("step %d: get(%s) = %q, want %q", i, key, value, model[string(key)])
 		}
 		if i%50 == 0 && !maps.Equal(text(l.all()), model) {
-			t.Fatalf("step %d: %v, want %v", i, text(l.all()), model)
+			t.Fatalf("step %d: all() = %v, want %v", i, text(l.all()), model)
 		}
 	}
 	if copied == 0 {

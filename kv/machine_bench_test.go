@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// BenchmarkApply applies commands with 128-byte values to a million keys, in spans of several sizes. In the mixed
-// workload, half of the commands are reads.
+// BenchmarkApply applies commands with 128-byte values to a million keys, with several batch (raft.Span) sizes. In the
+// mixed workload, half of the commands are reads.
 func BenchmarkApply(b *testing.B) {
 	for _, kind := range []string{"pebble", "mem", "null"} {
 		for _, span := range []int{1, 64, 512} {

@@ -41,6 +41,7 @@ func newMachine(t testing.TB, kind string) machine {
 	return openMem(t, vfs.NewMem())
 }
 
+// openMem opens a Pebble state machine with minimal buffer sizes on fs, and closes it when the test ends.
 func openMem(t testing.TB, fs vfs.FS) *Pebble {
 	t.Helper()
 	m, err := OpenPebble(Options{Dir: "kv", MemTableBytes: MemTableBytesMin, CacheBytes: CacheBytesMin, FS: fs})
@@ -51,7 +52,7 @@ func openMem(t testing.TB, fs vfs.FS) *Pebble {
 	return m
 }
 
-// spanOf returns a span with one entry per command, following the index after. An empty command becomes a no-op entry.
+// spanOf returns a span with one entry per command, starting at index after+1. An empty command becomes a no-op entry.
 func spanOf(after raft.Index, commands ...[]byte) raft.Span {
 	s := raft.Span{Prev: raft.EntryID{Term: 1, Index: after}}
 	for _, c := range commands {
@@ -79,12 +80,12 @@ func mustApply(t testing.TB, m machine, commands ...[]byte) []Reply {
 	for i, r := range results {
 		if len(commands[i]) == 0 {
 			if r != nil {
-				t.Errorf("result %d of a no-op = %x", i, r)
+				t.Errorf("result %d belongs to a no-op: got %x, want nil", i, r)
 			}
 			continue
 		}
 		if replies[i], err = DecodeReply(r); err != nil {
-			t.Fatalf("result %d of %.20x: %v", i, commands[i], err)
+			t.Fatalf("decode result %d (command %.20x): %v", i, commands[i], err)
 		}
 	}
 	if got, _ := m.Applied(); got != applied+raft.Index(len(commands)) {
@@ -101,7 +102,7 @@ func requireSameHash(t testing.TB, a, b machine) {
 		t.Fatal(err)
 	}
 	if ai != bi || ah != bh {
-		t.Fatalf("%T has hash %v at %d, %T %v at %d", a, ah, ai, b, bh, bi)
+		t.Fatalf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, ah, ai, b, bh, bi)
 	}
 }
 
@@ -117,7 +118,7 @@ func failed(s string) Reply {
 }
 func array(r ...Reply) Reply { return Reply{Kind: ReplyArray, Array: r} }
 
-// TestCommands runs one script on each state machine, both as a single span and with one span per command.
+// TestCommands runs the same commands on each state machine, both as a single span and with one span per command.
 func TestCommands(t *testing.T) {
 	k, n, a, b := []byte("k"), []byte("n"), []byte("a"), []byte("b")
 	one, two := []byte("one"), []byte("two")
@@ -170,13 +171,13 @@ func TestCommands(t *testing.T) {
 			var commands [][]byte
 			for i, s := range steps {
 				if got := mustApply(t, unbatched, s.command)[0]; !reflect.DeepEqual(got, s.want) {
-					t.Errorf("step %d: %+v, want %+v", i, got, s.want)
+					t.Errorf("step %d, applied alone: got %+v, want %+v", i, got, s.want)
 				}
 				commands = append(commands, s.command)
 			}
 			for i, got := range mustApply(t, batched, commands...) {
 				if !reflect.DeepEqual(got, steps[i].want) {
-					t.Errorf("step %d of one span: %+v, want %+v", i, got, steps[i].want)
+					t.Errorf("step %d, applied in a single span: got %+v, want %+v", i, got, steps[i].want)
 				}
 			}
 			requireSameHash(t, batched, unbatched)
@@ -222,7 +223,7 @@ func TestRandomCommandsAgree(t *testing.T) {
 		got := mustApply(t, onDisk, commands...)
 		for i, c := range commands {
 			if want := mustApply(t, inMemory, c)[0]; !reflect.DeepEqual(got[i], want) {
-				t.Fatalf("%.40q: pebble %+v, mem %+v", c, got[i], want)
+				t.Fatalf("replies to command %.40q differ: Pebble returned %+v, Mem returned %+v", c, got[i], want)
 			}
 		}
 		requireSameHash(t, onDisk, inMemory)
@@ -262,7 +263,8 @@ func TestCrashKeepsPrefix(t *testing.T) {
 			t.Fatal(err)
 		}
 		if int(applied) < flushed || int(applied) > len(log) {
-			t.Fatalf("round %d: a crash left %d of %d commands, %d were flushed", round, applied, len(log), flushed)
+			t.Fatalf("round %d: recovered %d of %d commands after the crash, want at least the %d flushed commands", round,
+				applied, len(log), flushed)
 		}
 		model := NewMem()
 		mustApply(t, model, log[:applied]...)
@@ -296,7 +298,7 @@ func TestCloseFlushes(t *testing.T) {
 	}
 	defer m.Close()
 	if index, after, err := m.Hash(); err != nil || index != 2 || after != before {
-		t.Errorf("after reopening: index %d, hash %v, %v, want 2, %v", index, after, err, before)
+		t.Errorf("after reopening: got index %d, hash %v, error %v; want index 2 and hash %v", index, after, err, before)
 	}
 }
 
@@ -306,7 +308,7 @@ func injected(err error) bool {
 }
 
 // TestFailedFlushStopsStateMachine fails every disk write. Commands succeed until the first flush, and later calls
-// return its error.
+// return the error of that flush.
 func TestFailedFlushStopsStateMachine(t *testing.T) {
 	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
 	m := openMem(t, errorfs.Wrap(base, &broken))
@@ -326,11 +328,11 @@ func TestFailedFlushStopsStateMachine(t *testing.T) {
 		t.Errorf("Applied after a failure = %v, want ErrInjected", err)
 	}
 	if err := m.Close(); err != nil {
-		t.Errorf("Close after a failure = %v", err)
+		t.Errorf("Close after a failure = %v, want nil", err)
 	}
 	again := openMem(t, base)
 	if index, err := again.Applied(); err != nil || index != 0 {
-		t.Errorf("after reopening: applied %d, %v, want 0: nothing reached the disk", index, err)
+		t.Errorf("after reopening: Applied() = %d, %v, want 0 because nothing reached the disk", index, err)
 	}
 }
 
@@ -344,10 +346,12 @@ func TestLargeValuesAndReplies(t *testing.T) {
 		}
 		got := mustApply(t, m, set, AppendGet(nil, key), AppendMGet(nil, key, key), AppendMGet(nil, key))
 		if got[0].Kind != ReplyOK || len(got[1].Bulk) != ValueBytesMax || len(got[3].Array[0].Bulk) != ValueBytesMax {
-			t.Errorf("%s: largest value: %v, %d bytes", kind, got[0].Kind, len(got[1].Bulk))
+			t.Errorf(
+				"%s: maximum-size value: SET replied %v and GET returned %d bytes, want OK and the full value from GET and MGET",
+				kind, got[0].Kind, len(got[1].Bulk))
 		}
 		if got[2].Kind != ReplyArray && got[2].Kind != ReplyError {
-			t.Errorf("%s: MGET of the largest value twice = %v", kind, got[2].Kind)
+			t.Errorf("%s: MGET of two maximum-size values: got reply kind %v, want an array or an error", kind, got[2].Kind)
 		}
 		if got := mustApply(t, m, AppendMGet(nil, key, key, key))[0]; got.Kind != ReplyError ||
 			!strings.Contains(got.Text, "exceeds") {
@@ -380,7 +384,7 @@ func TestNullRepliesOK(t *testing.T) {
 	m := NewNull()
 	got := mustApply(t, m, AppendGet(nil, []byte("k")), nil, []byte("rubbish"))
 	if got[0].Kind != ReplyOK || got[2].Kind != ReplyOK {
-		t.Errorf("replies %+v, want OK", got)
+		t.Errorf("got the replies %+v, want OK for both commands", got)
 	}
 	requireSameHash(t, m, m)
 }
@@ -397,6 +401,6 @@ func TestOptionsValidateReportsEveryError(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := OpenPebble(Options{Dir: file}); err == nil || !strings.Contains(err.Error(), "is a file") {
-		t.Errorf("OpenPebble on a file = %v", err)
+		t.Errorf("OpenPebble with a regular file as Dir = %v, want an \"is a file\" error", err)
 	}
 }

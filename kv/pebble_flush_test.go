@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// No implementation may persist a state that includes entries which are not yet durable in the log.
+// No state machine may persist a state that includes entries that are not yet durable in the log.
 func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 	type guarded interface {
 		machine
@@ -48,7 +48,7 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 					t.Fatal(err)
 				}
 				if err := errors.Join(view.Persist(), view.Close()); !errors.Is(err, want) {
-					t.Errorf("Persist at %d = %v, want %v", view.Index(), err, want)
+					t.Errorf("Persist at index %d = %v, want %v", view.Index(), err, want)
 				}
 			}
 			if err := m.Close(); err != nil {
@@ -68,7 +68,7 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 // must see each span atomically and must never go back to an older value.
 func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 	const padding = 4 << 10
-	pairs := race.Pick(5200, 1100) // under the race detector, twice the cache
+	pairs := race.Pick(5200, 1100) // with the race detector, the state grows to only twice the cache size
 	m, model := openMem(t, vfs.NewMem()), NewMem()
 	pair := func(i int) [][]byte { return [][]byte{fmt.Append(nil, "a", i), fmt.Append(nil, "b", i)} }
 	done := make(chan struct{})
@@ -79,7 +79,8 @@ func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 			result, err := m.Read(AppendMGet(nil, pair(i)...))
 			reply, _ := DecodeReply(result)
 			if a := reply.Array; err != nil || string(a[0].Bulk) != string(a[1].Bulk) || string(a[0].Bulk) < seen[i] {
-				t.Errorf("pair %d after %.8q: %.40v, %v", i, seen[i], reply, err)
+				t.Errorf("key pair %d (previous value %.8q): got %.40v, %v; want two equal values that are not older", i, seen[i],
+					reply, err)
 				return
 			}
 			seen[i] = string(reply.Array[0].Bulk)
@@ -99,7 +100,7 @@ func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 		size, c := m.state.cache.size(), m.state.cache
 		m.cacheMu.RUnlock()
 		if size > c.limit+2*c.segmentBytes {
-			t.Fatalf("the cache has %d bytes, its limit is %d", size, c.limit)
+			t.Fatalf("cache size: got %d bytes, want at most the limit of %d plus two segments", size, c.limit)
 		}
 	}
 	close(done)
@@ -122,7 +123,8 @@ func TestFlushWithoutHardLinks(t *testing.T) {
 	requireSameHash(t, m, model)
 }
 
-// Reads of missing keys fill the cache. The flush of an old write must start before an eviction has to wait for it.
+// Reads of missing keys also fill the cache. An unflushed write must start to be flushed before the cache is full, so
+// that eviction does not have to wait for the flush.
 func TestReadsStartTheFlushOfAgingWrites(t *testing.T) {
 	m := openMem(t, vfs.NewMem())
 	m.state.cache.complete = false
@@ -148,6 +150,6 @@ func TestOverwritesOfALargeStateFlushInLargeBatches(t *testing.T) {
 		}
 	}
 	if got := m.Tables().Flushes; got > flushes*3/2 {
-		t.Errorf("%d flushes, want about %d", got, flushes)
+		t.Errorf("got %d flushes, want about %d", got, flushes)
 	}
 }

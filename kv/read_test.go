@@ -63,11 +63,11 @@ func TestReadMatchesApply(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := m.Read(AppendGet(nil, nil)); !errors.Is(err, raft.ErrClosed) {
-			t.Errorf("%s: Read after Close = %v", kind, err)
+			t.Errorf("%s: Read after Close = %v, want ErrClosed", kind, err)
 		}
 	}
 	if got, err := NewNull().Read(AppendGet(nil, nil)); err != nil || !bytes.Equal(got, appendOK(nil)) {
-		t.Errorf("null: Read = %x, %v", got, err)
+		t.Errorf("null state machine: Read = %x, %v, want an OK reply", got, err)
 	}
 }
 
@@ -79,7 +79,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 		m := newMachine(t, kind)
 		mustApply(t, m, AppendSet(nil, a, make([]byte, 8), 0), AppendSet(nil, b, make([]byte, 8), 0))
 		var mu sync.Mutex
-		applied := uint64(0) // the value of the last applied pair
+		applied := uint64(0) // the value that the last applied span wrote to both keys
 		stop := make(chan struct{})
 		var readers sync.WaitGroup
 		for range 3 {
@@ -102,7 +102,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 					got, err := DecodeReply(raw)
 					if err != nil || len(got.Array) != 2 || !bytes.Equal(got.Array[0].Bulk, got.Array[1].Bulk) ||
 						binary.BigEndian.Uint64(got.Array[0].Bulk) < atLeast {
-						t.Errorf("%s: read %+v, %v, want a pair of at least %d", kind, got, err, atLeast)
+						t.Errorf("%s: Read = %+v, %v, want two equal values of at least %d", kind, got, err, atLeast)
 						return
 					}
 				}
@@ -137,7 +137,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 	}
 }
 
-// A key that is only on the disk must not be reported as absent.
+// GetCached must stop at a key that is on disk but not in the cache, instead of reporting that key as absent.
 func TestGetCachedStopsAtAMiss(t *testing.T) {
 	fs, keys := vfs.NewMem(), bytes.Fields([]byte("a b a"))
 	m := openMem(t, fs)
@@ -146,7 +146,7 @@ func TestGetCachedStopsAtAMiss(t *testing.T) {
 		got := ""
 		m.GetCached(keys, func(value []byte, _ bool) bool { got += string(value) + ","; return true })
 		if got != want {
-			t.Errorf("got %q, want %q", got, want)
+			t.Errorf("GetCached returned the values %q, want %q", got, want)
 		}
 	}
 	mustApply(t, m, AppendSet(nil, keys[0], []byte("1"), 0), AppendSet(nil, keys[1], []byte("2"), 0))

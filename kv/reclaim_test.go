@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// largeState applies 640 values of 64 KiB, which span several batches of Stream, and flushes them.
+// largeState returns a state machine with 640 flushed values of 64 KiB, their keys, and a function that applies
+// commands. The state is large enough that Stream reads it in several batches.
 func largeState(t *testing.T) (m *Pebble, keys [][]byte, apply func(...[]byte)) {
 	m, err := OpenPebble(Options{Dir: t.TempDir()})
 	if err != nil {
@@ -37,12 +38,12 @@ func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := view.(*pebbleView).EstimateStreamBytes(); got < 30<<20 || got > 41<<20 {
-		t.Errorf("estimated %d bytes for a stream of %d", got, len(want))
+		t.Errorf("EstimateStreamBytes() = %d, want 30 to 41 MiB for a stream of %d bytes", got, len(want))
 	}
 	pieces := 0
 	err = view.Stream(func(piece []byte) (err error) {
 		if !bytes.HasPrefix(want, piece) {
-			return fmt.Errorf("piece %d differs", pieces)
+			return fmt.Errorf("piece %d differs from the original stream", pieces)
 		}
 		want = want[len(piece):]
 		switch pieces++; pieces {
@@ -57,7 +58,7 @@ func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
 		return err
 	})
 	if err != nil || len(want) > 0 {
-		t.Errorf("Stream() = %v, with %d bytes missing", err, len(want))
+		t.Errorf("Stream() = %v with %d bytes missing, want nil and the complete stream", err, len(want))
 	}
 }
 
@@ -72,23 +73,27 @@ func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
 		return shortfall, total
 	}
 	reclaim(1 << 30)
-	for i := 1; i < 4; i++ { // three of every four keys
+	for i := 1; i < 4; i++ { // delete three of every four keys
 		for k := i; k < len(keys); k += 4 {
 			apply(AppendDel(nil, keys[k]))
 		}
 	}
 	if _, deleted := m.DiskUsage(); deleted < 29<<20 || deleted > 31<<20 {
-		t.Errorf("%d bytes count as deleted, want 30 MiB", deleted)
+		t.Errorf("DiskUsage reports %d deleted bytes, want about 30 MiB", deleted)
 	}
 	_, want, _ := m.Hash()
 	if shortfall, total := reclaim(100 << 10); shortfall == 0 || total < 40<<20 {
-		t.Errorf("with 100 KiB available: short by %d bytes, tables total %d; want no compaction", shortfall, total)
+		t.Errorf(
+			"with 100 KiB available: got a shortfall of %d bytes and %d bytes of tables, want a shortfall and no compaction",
+			shortfall, total)
 	}
 	if shortfall, total := reclaim(12 << 20); shortfall > 0 || total > 11<<20 {
-		t.Errorf("with 12 MiB available: short by %d bytes, tables total %d; want 10 MiB", shortfall, total)
+		t.Errorf(
+			"with 12 MiB available: got a shortfall of %d bytes and %d bytes of tables, want no shortfall and about 10 MiB",
+			shortfall, total)
 	}
 	if _, got, _ := m.Hash(); got != want {
-		t.Error("the state changed")
+		t.Error("Reclaim changed the state hash")
 	}
 }
 

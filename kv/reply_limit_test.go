@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/allocation"
 )
 
+// limited is a state machine that can limit the memory that it uses for replies.
 type limited interface {
 	ReadWithin(command []byte, limit int) ([]byte, int, error)
 	LimitReplies(available func() int)
@@ -24,14 +25,15 @@ func TestReadWithinMeasuresWithoutBuilding(t *testing.T) {
 			want, _ := m.Read(c)
 			allocation.AtMost(t, 128<<10, func() {
 				if reply, size, err := l.ReadWithin(c, 1000); reply != nil || size != len(want) || err != nil {
-					t.Errorf("%s: got %d bytes, size %d, %v, want only the size %d", kind, len(reply), size, err, len(want))
+					t.Errorf("%s: ReadWithin = reply of %d bytes, size %d, error %v; want no reply and size %d", kind, len(reply),
+						size, err, len(want))
 				}
 			})
 			if reply, _, _ := l.ReadWithin(c, len(want)-1); reply != nil {
-				t.Errorf("%s: got a reply above the limit", kind)
+				t.Errorf("%s: ReadWithin returned a reply that exceeds the limit", kind)
 			}
 			if reply, _, err := l.ReadWithin(c, len(want)); err != nil || !bytes.Equal(reply, want) {
-				t.Errorf("%s: got %d bytes, %v, want the reply of Read", kind, len(reply), err)
+				t.Errorf("%s: ReadWithin at the exact limit = %d bytes, %v, want the same reply as Read", kind, len(reply), err)
 			}
 		}
 		l.LimitReplies(func() int { return 4 << 20 })
@@ -39,17 +41,20 @@ func TestReadWithinMeasuresWithoutBuilding(t *testing.T) {
 		want, _ := m.Read(mget)
 		for i, got := range mustApply(t, m, AppendGet(nil, small), mget, mget, mget, AppendGet(nil, small))[1:4] {
 			if fits := i < 2; bytes.Equal(AppendReply(nil, got), want) != fits || (got.Text == ReplyOmitted) == fits {
-				t.Errorf("%s: Apply of MGET %d: got %v %q, want two replies and one omitted", kind, i, got.Kind, got.Text)
+				t.Errorf("%s: MGET %d: got %v %q, want full replies to MGETs 0 and 1, and ReplyOmitted for MGET 2", kind, i,
+					got.Kind, got.Text)
 			}
 		}
 		reply, _, _ := l.ReadWithin(AppendMGet(nil, slices.Repeat([][]byte{big}, 40)...), 1000)
 		if got, err := DecodeReply(reply); err != nil || !isError(got, "ERR") {
-			t.Errorf("%s: a reply above ReplyBytesMax: got %v, %v, want its error", kind, got.Kind, err)
+			t.Errorf("%s: MGET whose reply exceeds ReplyBytesMax: got reply kind %v, %v, want an error reply", kind, got.Kind,
+				err)
 		}
 	}
 }
 
-// The limit is local to a node, so it must not change the state, which includes the replies that sessions keep.
+// The reply limit is local to a node, so it must not change the replicated state. That state includes the replies that
+// sessions cache.
 func TestLimitRepliesOmitsRepliesOnly(t *testing.T) {
 	k, value := []byte("k"), bytes.Repeat([]byte("v"), 10_000)
 	for _, kind := range machines {
@@ -88,10 +93,11 @@ func TestLimitRepliesOmitsRepliesOnly(t *testing.T) {
 		}
 		_, a, _ := tight.Hash()
 		if _, b, _ := free.Hash(); a != b {
-			t.Errorf("%s: the limit has changed the state", kind)
+			t.Errorf("%s: the reply limit changed the state hash", kind)
 		}
 		if again := mustApply(t, tight, AppendSession(nil, session, 2, 0, setNX))[0]; !bytes.Equal(again.Bulk, value) {
-			t.Errorf("%s: the session did not keep the omitted reply: got %v %q", kind, again.Kind, again.Text)
+			t.Errorf("%s: retry of a command whose reply was omitted: got %v %q, want the full cached reply", kind, again.Kind,
+				again.Text)
 		}
 	}
 }

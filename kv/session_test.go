@@ -25,7 +25,7 @@ func brief(r Reply) string {
 	return fmt.Sprintf("%v %d %.40q %.40q %d", r.Kind, r.Int, r.Bulk, r.Text, len(r.Array))
 }
 
-// TestSessionAppliesOnce checks the duplicate detection of thesis §6.3 within one session.
+// TestSessionAppliesOnce checks duplicate detection within one session (Ongaro's Raft thesis, §6.3).
 func TestSessionAppliesOnce(t *testing.T) {
 	n, k := []byte("n"), []byte("k")
 	incr := AppendIncr(nil, n)
@@ -34,7 +34,7 @@ func TestSessionAppliesOnce(t *testing.T) {
 		m := newMachine(t, kind)
 		got := mustApply(t, m, nil, AppendOpenSession(nil))
 		if !reflect.DeepEqual(got[1], number(2)) {
-			t.Fatalf("%s: OpenSession at index 2 = %+v, want its index", kind, got[1])
+			t.Fatalf("%s: OpenSession at index 2 = %+v, want session ID 2", kind, got[1])
 		}
 		steps := []struct {
 			command   []byte
@@ -70,7 +70,7 @@ func TestSessionAppliesOnce(t *testing.T) {
 		for i, s := range steps {
 			got := mustApply(t, m, s.command)[0]
 			if s.errPrefix != "" && !isError(got, s.errPrefix) || s.errPrefix == "" && !reflect.DeepEqual(got, s.want) {
-				t.Errorf("%s: step %d: %s, want %s %s", kind, i, brief(got), brief(s.want), s.errPrefix)
+				t.Errorf("%s: step %d: got %s, want %s (or error prefix: %s)", kind, i, brief(got), brief(s.want), s.errPrefix)
 			}
 		}
 	}
@@ -91,7 +91,7 @@ func TestSessionFull(t *testing.T) {
 	}
 	for _, r := range got[1:] {
 		if !reflect.DeepEqual(r, number(SessionRepliesMax+1)) {
-			t.Errorf("after an acknowledgement: %+v, want %d", r, SessionRepliesMax+1)
+			t.Errorf("after an acknowledgement: got %+v, want the integer %d", r, SessionRepliesMax+1)
 		}
 	}
 }
@@ -105,7 +105,7 @@ func TestTotalSizeOfCachedRepliesIsBounded(t *testing.T) {
 	command := AppendSession(nil, 1, 1, 0, AppendIncr(nil, []byte("n")))
 	got := mustApply(t, m, command, command, AppendGet(nil, []byte("n")))
 	if got[0].Int != 1 || !isError(got[1], SessionReplyLost) || string(got[2].Bulk) != "1" {
-		t.Errorf("replies = %+v, want 1, a lost-reply error and 1", got)
+		t.Errorf("got the replies %+v, want 1 for INCR, SessionReplyLost for its retry, and 1 for GET", got)
 	}
 }
 
@@ -118,7 +118,8 @@ func TestCachedReplyIsNotMistakenForValue(t *testing.T) {
 			AppendSession(nil, 1, 1, 0, AppendSet(nil, k, []byte("new"), FlagGet)),
 			AppendSession(nil, 1, 1, 0, AppendGet(nil, k)), AppendGet(nil, k))
 		if len(got[3].Bulk) != len(old) || string(got[4].Bulk) != "new" {
-			t.Errorf("%s: got %s, then %s; want the old value, then the new one", kind, brief(got[3]), brief(got[4]))
+			t.Errorf("%s: the two GETs returned %s and %s, want the cached reply of the SET and then the new value", kind,
+				brief(got[3]), brief(got[4]))
 		}
 	}
 }
@@ -151,14 +152,14 @@ func TestLeastRecentlyActiveSessionIsEvicted(t *testing.T) {
 			}
 			return nil
 		}); err != nil || records != SessionsMax+2 {
-			t.Errorf("%s: %d session records, %v, want %d", kind, records, err, SessionsMax+2)
+			t.Errorf("%s: got %d session records (error %v), want %d", kind, records, err, SessionsMax+2)
 		}
 	}
 }
 
 // sessionModel is a minimal reference implementation of sessions.
 type sessionModel struct {
-	data     *Mem // has no sessions
+	data     *Mem // executes the commands after their session header is removed
 	index    uint64
 	sessions []*modelSession
 }
@@ -218,6 +219,7 @@ type client struct {
 	commands      map[uint64][]byte
 }
 
+// draw returns a random session command: a new one, a retry, or one that skips sequence numbers.
 func (c *client) draw(rng *rand.Rand) []byte {
 	seq := c.next
 	switch rng.IntN(4) {
@@ -270,7 +272,8 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte
 			want, errPrefix := model.apply(t, c)
 			for _, r := range []Reply{got[i], mem[i]} {
 				if errPrefix != "" && !isError(r, errPrefix) || errPrefix == "" && !reflect.DeepEqual(r, want) {
-					return fmt.Errorf("round %d: reply to %x: %s, want %s %s", round, c, brief(r), brief(want), errPrefix)
+					return fmt.Errorf("round %d: command %x: got %s, want %s (or error prefix: %s)", round, c, brief(r), brief(want),
+						errPrefix)
 				}
 			}
 		}
@@ -299,7 +302,7 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte
 				return err
 			}
 			if rest := log[applied:]; len(rest) > 0 {
-				if err := onDisk.Apply(spanOf(applied, rest...), nil); err != nil { // as a follower
+				if err := onDisk.Apply(spanOf(applied, rest...), nil); err != nil { // without results, as on a follower
 					return err
 				}
 			}
@@ -318,12 +321,13 @@ func compareHashes(a, b machine) error {
 		return err
 	}
 	if ai != bi || ah != bh {
-		return fmt.Errorf("%T has hash %v at %d, %T %v at %d", a, ah, ai, b, bh, bi)
+		return fmt.Errorf("states differ: %T has hash %v at index %d, but %T has hash %v at index %d", a, ah, ai, b, bh, bi)
 	}
 	return nil
 }
 
-// TestExactlyOnce checks invariant I16: a retried command is applied once, even across restores and crashes.
+// TestExactlyOnce checks that a retried command is applied once, even across restores and crashes (invariant I16 in
+// docs/explanation/testing.md).
 func TestExactlyOnce(t *testing.T) {
 	for seed := range race.Pick[uint64](4, 1) {
 		err := exactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte { return stream })
@@ -333,7 +337,7 @@ func TestExactlyOnce(t *testing.T) {
 	}
 }
 
-// The check of TestExactlyOnce must detect mutant M33, a snapshot that omits the sessions.
+// The check that TestExactlyOnce uses must detect a deliberate bug: snapshots that omit the sessions.
 func TestExactlyOnceDetectsLostSessionTable(t *testing.T) {
 	for seed := range uint64(4) {
 		err := exactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte {
@@ -345,7 +349,8 @@ func TestExactlyOnceDetectsLostSessionTable(t *testing.T) {
 	}
 }
 
-// Followers apply session commands without results and with other span boundaries. They must reach the leader's state.
+// Followers apply session commands without producing results, and in different batches than the leader. They must still
+// reach the leader's state.
 func TestFollowerSessionsMatchLeader(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	leader, followers := NewMem(), []machine{NewMem(), openMem(t, vfs.NewMem())}

@@ -11,9 +11,9 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// BenchmarkSnapshot takes, persists, streams and closes views of a state machine with 250,000 values of 128 bytes,
-// while it applies spans of 64 entries. It reports the duration of each step, and the latency of Apply with and without
-// a concurrent snapshot.
+// BenchmarkSnapshot takes, persists, streams and closes snapshots of a state machine with 250,000 values of 128 bytes,
+// while it applies batches of 64 entries. It reports the duration of each step, and the latency of Apply with and
+// without a concurrent snapshot.
 func BenchmarkSnapshot(b *testing.B) {
 	for _, kind := range []string{"pebble", "mem"} {
 		b.Run(kind, func(b *testing.B) { benchSnapshot(b, kind) })

@@ -21,7 +21,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestViewDoesNotChange keeps views open while commands are applied and a restore replaces the whole state.
+// TestViewDoesNotChange keeps snapshot views open while commands are applied and a restore replaces the whole state.
 func TestViewDoesNotChange(t *testing.T) {
 	for _, kind := range machines {
 		rng := rand.New(rand.NewPCG(11, 12))
@@ -73,7 +73,7 @@ func TestViewDoesNotChange(t *testing.T) {
 				t.Errorf("%s: %v", kind, err)
 			}
 			if err := v.view.Stream(func([]byte) error { return nil }); !errors.Is(err, raft.ErrClosed) {
-				t.Errorf("%s: Stream after Close = %v", kind, err)
+				t.Errorf("%s: Stream after Close = %v, want ErrClosed", kind, err)
 			}
 			views = views[1:]
 			mustApply(t, m, AppendIncr(nil, []byte("n")))
@@ -98,7 +98,7 @@ func TestStreamStopsAtWriteError(t *testing.T) {
 			return full
 		})
 		if !errors.Is(err, full) || calls != 1 {
-			t.Errorf("%s: Stream = %v after %d calls", kind, err, calls)
+			t.Errorf("%s: Stream = %v after %d callback calls, want the callback's error after 1 call", kind, err, calls)
 		}
 		mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0)) // the state machine still works
 	}
@@ -148,7 +148,7 @@ func crashAtEveryWrite[M any](
 	t.Helper()
 	base := &crashfs.FS{MemFS: vfs.NewCrashableMem()}
 	rng := rand.New(rand.NewPCG(13, 14))
-	var mu sync.Mutex // the engine writes from its own goroutines
+	var mu sync.Mutex // Pebble writes from background goroutines
 	recording := false
 	var crashed []*vfs.MemFS
 	fs := errorfs.Wrap(base, errorfs.InjectorFunc(func(op errorfs.Op) error {
@@ -219,7 +219,8 @@ func TestCrashDuringRestore(t *testing.T) {
 			m := openMem(t, fs)
 			applied, hash, err := m.Hash()
 			if want, known := states[applied]; err != nil || !known || hash != want {
-				t.Fatalf("%s: hash %v at %d, %v", when, hash, applied, err)
+				t.Fatalf("%s: got hash %v at index %d (error %v), want an earlier state or the restored one", when, hash, applied,
+					err)
 			}
 			if when == "afterwards" && applied != index {
 				t.Errorf("the restored state is not durable: applied index %d", applied)
@@ -234,7 +235,8 @@ func TestCrashDuringRestore(t *testing.T) {
 			}
 		})
 	if outcomes[40] == 0 || outcomes[index] < 2 {
-		t.Errorf("crashes per recovered index: %v, want both the old and the restored state", outcomes)
+		t.Errorf("number of crashes per recovered index: %v, want some to recover the old state and some the restored state",
+			outcomes)
 	}
 }
 
@@ -264,7 +266,8 @@ func TestCrashDuringPersist(t *testing.T) {
 				m, model := open(fs), NewMem()
 				applied, err := m.Applied()
 				if err != nil || applied < 20 || when == "afterwards" && applied != 60 {
-					t.Fatalf("%s: %s: applied %d, %v", kind, when, applied, err)
+					t.Fatalf("%s: %s: Applied() = %d, %v, want at least 20, and 60 once Persist has returned", kind, when, applied,
+						err)
 				}
 				if kind != "null" {
 					mustApply(t, model, log[:applied]...)
@@ -305,7 +308,8 @@ func TestCrashDuringRestoreInMemory(t *testing.T) {
 				m := open(fs)
 				applied, err := m.Applied()
 				if err != nil || applied != 2 && applied != index || when == "afterwards" && applied != index {
-					t.Errorf("%s: %s: applied %d, %v", kind, when, applied, err)
+					t.Errorf("%s: %s: Applied() = %d, %v, want the restored index (or 2 if Restore had not returned)", kind, when,
+						applied, err)
 				}
 				if applied == index && kind == "mem" {
 					requireSameHash(t, m, source)
@@ -314,7 +318,8 @@ func TestCrashDuringRestoreInMemory(t *testing.T) {
 	}
 }
 
-// TestInMemoryMachinesRecoverPersistedState uses the real file system.
+// TestInMemoryMachinesRecoverPersistedState persists Mem on the real file system, and reopens the state as Mem and as
+// Null.
 func TestInMemoryMachinesRecoverPersistedState(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	m, err := OpenMem(MemOptions{Dir: dir})
@@ -334,11 +339,11 @@ func TestInMemoryMachinesRecoverPersistedState(t *testing.T) {
 	}
 	requireSameHash(t, m, again)
 	if got := mustApply(t, again, AppendSession(nil, 1, 1, 1, AppendIncr(nil, []byte("n"))))[0]; got.Int != 1 {
-		t.Errorf("a repeated command after reopening: %+v, want 1", got)
+		t.Errorf("retried INCR after reopening: got %+v, want the cached reply 1", got)
 	}
 	null, err := OpenNull(MemOptions{Dir: dir})
 	if index, appliedErr := null.Applied(); err != nil || appliedErr != nil || index != 3 {
-		t.Errorf("Null in the same directory: applied index %d, %v, %v, want 3", index, err, appliedErr)
+		t.Errorf("OpenNull on the same directory: got applied index %d (errors: %v, %v), want 3", index, err, appliedErr)
 	}
 	path := filepath.Join(dir, statefile.Name)
 	state, err := os.ReadFile(path)

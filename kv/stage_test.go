@@ -18,7 +18,8 @@ import (
 
 const stagedPath = "/node/kv/" + stagedName
 
-// follower combines a state machine with the snapshot directory that stages snapshots into it.
+// follower combines a state machine with a snapshot directory. The directory stages each incoming snapshot: it converts
+// the chunks into Pebble tables as they arrive.
 type follower struct {
 	*Pebble
 	files *snapshot.Folder
@@ -75,8 +76,8 @@ func (f *follower) install() error {
 	return f.files.Discard()
 }
 
-// sweepStaging requires that a snapshot whose last chunk was stored can be installed after any crash: the replica
-// discards its log at that point.
+// sweepStaging returns a crash-test subject that receives and installs snapshots. Once the last chunk of a snapshot is
+// stored, the snapshot must be installable after any crash, because the replica discards its log at that point.
 func sweepStaging(c *history) *sweep.Subject[raft.Index] {
 	start := func(fs vfs.FS, possible []raft.Index, then func(*follower, raft.Index) error) error {
 		f, err := openFollower(fs)
@@ -127,7 +128,8 @@ func sweepStaging(c *history) *sweep.Subject[raft.Index] {
 	}
 }
 
-// TestSweepStaging injects a crash, and separately an error, at each disk operation of a staged install.
+// TestSweepStaging injects a crash, and separately an error, at each disk operation while a snapshot is staged and
+// installed.
 func TestSweepStaging(t *testing.T) {
 	s := sweep.Start(t, "staged snapshot: crashes and faults")
 	subject := sweepStaging(newHistory(t))
@@ -160,11 +162,12 @@ func TestBadSnapshotIsNotStaged(t *testing.T) {
 		err := f.store(chunks)
 		_, _, received, _ := f.files.Received()
 		if _, statErr := fs.Stat(stagedPath); err == nil || received || statErr == nil {
-			t.Errorf("%s: Store() = %v; received: %t; staged tables left: %t", name, err, received, statErr == nil)
+			t.Errorf("%s: Store() = %v, snapshot received = %t, staged tables remain = %t; want an error, false and false",
+				name, err, received, statErr == nil)
 		}
 	}
 	if err := errors.Join(f.store(f.chunks(400, state)), f.install()); err != nil {
-		t.Errorf("a valid snapshot after the invalid ones: %v", err)
+		t.Errorf("installing a valid snapshot after the invalid ones: %v", err)
 	}
 }
 
@@ -199,6 +202,8 @@ func TestCorruptStagedStateIsFoundAfterARestart(t *testing.T) {
 	}
 }
 
+// FuzzReceipt restores arbitrary receipts. A receipt is the short record that stands in for a snapshot whose tables are
+// already staged. Nothing is staged here, so Restore must reject every receipt.
 func FuzzReceipt(f *testing.F) {
 	m, err := OpenPebble(Options{Dir: "/kv", FS: vfs.NewMem()})
 	if err != nil {
@@ -209,7 +214,7 @@ func FuzzReceipt(f *testing.F) {
 	f.Add(bytes.Repeat([]byte{0xff}, 12))
 	f.Fuzz(func(t *testing.T, rest []byte) {
 		if m.Restore(0, bytes.NewReader(append([]byte(receiptMagic), rest...))) == nil || m.Failure().Get() != nil {
-			t.Errorf("receipt %x was accepted, or broke the state machine: %v", rest, m.Failure().Get())
+			t.Errorf("receipt %x: want Restore to reject it without a disk failure; disk failure: %v", rest, m.Failure().Get())
 		}
 	})
 }

@@ -24,7 +24,7 @@ func mustSnapshot(t testing.TB, m machine) raft.View {
 	return v
 }
 
-// streamOfView returns the complete stream of v.
+// streamOfView returns the complete snapshot stream (the serialized state) of v.
 func streamOfView(t testing.TB, v raft.View) []byte {
 	t.Helper()
 	var stream []byte
@@ -38,7 +38,7 @@ func streamOfView(t testing.TB, v raft.View) []byte {
 	return stream
 }
 
-// streamOf returns the stream of the current state of m.
+// streamOf returns the snapshot stream of the current state of m.
 func streamOf(t testing.TB, m machine) []byte {
 	t.Helper()
 	v := mustSnapshot(t, m)
@@ -64,7 +64,7 @@ func mustRestore(t testing.TB, m machine, index raft.Index, stream []byte) {
 	}
 }
 
-// filterStream returns a well-formed stream of the records whose keys keep accepts.
+// filterStream returns a well-formed copy of stream that has only the records for which keep(key) is true.
 func filterStream(t testing.TB, stream []byte, keep func(key []byte) bool) []byte {
 	t.Helper()
 	type record struct{ key, value []byte }
@@ -123,17 +123,17 @@ func TestStreamRestoresEveryKind(t *testing.T) {
 			next := AppendSession(nil, 2, 1<<40, 1<<40, AppendIncr(nil, []byte("n")))
 			mustApply(t, target, next)
 			if got := mustApply(t, target, AppendGet(nil, []byte("n")))[0]; got.Kind != ReplyBulk {
-				t.Errorf("%s restored from %s: %+v", to, from, got)
+				t.Errorf("%s restored from %s: GET after a session INCR = %+v, want a value", to, from, got)
 			}
 		}
 		null := NewNull()
 		mustRestore(t, null, index, stream)
 		mustRestore(t, NewNull(), index, streamOf(t, null))
 		if err := source.Restore(index, bytes.NewReader(streamOf(t, null))); !errors.Is(err, errNullState) {
-			t.Errorf("%s restored from null: got %v, want %v", from, err, errNullState)
+			t.Errorf("%s restored from the null state machine: got %v, want %v", from, err, errNullState)
 		}
 		if !bytes.Equal(streamOf(t, source), stream) {
-			t.Errorf("%s changed although it rejected the state of null", from)
+			t.Errorf("%s changed although it rejected the snapshot of the null state machine", from)
 		}
 	}
 }
@@ -175,10 +175,11 @@ func TestMalformedStreamLeavesStateUnchanged(t *testing.T) {
 		refuse("wrong index", index+1, stream)
 		broken := io.MultiReader(bytes.NewReader(stream[:len(stream)/2]), iotest.ErrReader(io.ErrClosedPipe))
 		if err := m.Restore(index, broken); !errors.Is(err, io.ErrClosedPipe) || errors.Is(err, ErrStream) {
-			t.Errorf("%s: Restore from a reader that fails = %v", kind, err)
+			t.Errorf("%s: Restore from a failing reader = %v, want the reader's error and not ErrStream", kind, err)
 		}
 		if got, after, err := m.Hash(); err != nil || got != applied || after != before {
-			t.Errorf("%s: the state changed: %d, %v, was %d", kind, got, err, applied)
+			t.Errorf("%s: rejected streams changed the state hash or index: got index %d (error %v), want %d", kind, got, err,
+				applied)
 		}
 		mustRestore(t, m, index, stream)
 	}

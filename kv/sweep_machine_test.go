@@ -66,6 +66,7 @@ func newHistory(t *testing.T) *history {
 	return c
 }
 
+// streamed returns the snapshot stream of the current state of m.
 func streamed(t *testing.T, m machine) []byte {
 	t.Helper()
 	v, err := m.Snapshot()
@@ -82,15 +83,15 @@ func streamed(t *testing.T, m machine) []byte {
 	return out.Bytes()
 }
 
-// checkRecovered returns the applied index of m. It checks that the index is in possible and that the state matches the
-// history.
+// checkRecovered returns the applied index of m. It checks that the index is one of the possible indexes, and that the
+// state matches the history.
 func (c *history) checkRecovered(m machine, possible []raft.Index) (raft.Index, error) {
 	at, err := m.Applied()
 	if err != nil {
 		return 0, err
 	}
 	if !slices.Contains(possible, at) {
-		return 0, sweep.Violation("the applied index is %d; %d is durable, and %d later states are possible, up to %d",
+		return 0, sweep.Violation("recovered applied index %d, want the durable index %d or one of %d later indexes up to %d",
 			at, possible[0], len(possible)-1, possible[len(possible)-1])
 	}
 	return at, c.check(m, at)
@@ -109,8 +110,8 @@ func (c *history) check(m machine, index raft.Index) error {
 	return nil
 }
 
-// sweepMachine returns a sweep subject that applies c to a state machine, with at most steps operations per run.
-// closePersists tells whether Close makes the state durable.
+// sweepMachine returns a subject for the crash and fault injection of package sweep. The subject applies the history c
+// to a state machine, with at most steps operations per run. closePersists tells whether Close makes the state durable.
 func sweepMachine(
 	c *history, steps int, closePersists bool, open func(vfs.FS) (machine, error),
 ) *sweep.Subject[raft.Index] {
@@ -157,7 +158,8 @@ func openSweptMem(fs vfs.FS) (machine, error) {
 	return m, nil
 }
 
-// machineRun drives a state machine through one run, from opening it until it fails or the steps are done.
+// machineRun drives a state machine through one run: it opens the state machine, and performs random operations until
+// one fails or all are done.
 type machineRun struct {
 	history       *history
 	open          func() (machine, error)
@@ -167,7 +169,7 @@ type machineRun struct {
 
 	machine machine
 	at      raft.Index
-	number  int // the ledger number of the current state
+	number  int // the number that ledger.Begin assigned to the current state
 }
 
 func (l *machineRun) run(steps int) error {
@@ -212,14 +214,15 @@ func (l *machineRun) stop() error {
 	return nil
 }
 
-// done marks the state with that ledger number as durable. The state recovered at startup has number -1 and is skipped.
+// done marks the state with the given ledger number as durable. It skips the state recovered at startup (number -1).
 func (l *machineRun) done(number int) {
 	if number >= 0 {
 		l.ledger.Done(number)
 	}
 }
 
-// checkStopped checks that the state machine persists nothing after the failure err. It closes it and returns err.
+// checkStopped checks that the state machine persists nothing after the failure err. It then closes the state machine
+// and returns err.
 func (l *machineRun) checkStopped(err error) error {
 	if l.machine == nil {
 		return err
@@ -230,7 +233,7 @@ func (l *machineRun) checkStopped(err error) error {
 	}
 	if next := (l.at/10 + 1) * 10; next <= historyLength {
 		if l.machine.Restore(next, bytes.NewReader(l.history.streams[int(next)])) == nil {
-			return sweep.Violation("a restore after %w was acknowledged", err)
+			return sweep.Violation("Restore succeeded after the failure %w", err)
 		}
 	}
 	v, again := l.machine.Snapshot()
@@ -239,7 +242,7 @@ func (l *machineRun) checkStopped(err error) error {
 	}
 	defer func() { _ = v.Close() }()
 	if l.number >= 0 && v.Persist() == nil && !slices.Contains(l.ledger.Possible()[:1], v.Index()) {
-		return sweep.Violation("a flush after %w was acknowledged", err)
+		return sweep.Violation("Persist succeeded after the failure %w", err)
 	}
 	return err
 }
@@ -302,7 +305,7 @@ func (l *machineRun) persist() (err error) {
 		return err
 	}
 	if !bytes.Equal(got.Bytes(), stream) {
-		return sweep.Violation("wrong stream for the view at %d: got %d bytes, want %d", index, got.Len(), len(stream))
+		return sweep.Violation("wrong snapshot stream at index %d: got %d bytes, want %d", index, got.Len(), len(stream))
 	}
 	return nil
 }
@@ -361,6 +364,6 @@ func TestCloseReportsABackgroundFailure(t *testing.T) {
 	}
 	_ = m.Failure().Set(io.ErrShortWrite)
 	if err := m.Close(); !errors.Is(err, io.ErrShortWrite) {
-		t.Errorf("Close returned %v, want the failure", err)
+		t.Errorf("Close() = %v, want the background failure", err)
 	}
 }

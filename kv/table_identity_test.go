@@ -13,9 +13,9 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// TestMisplacedTablesAreRefused swaps each pair of tables that have the same size, which Pebble does not detect. The
-// flushes overwrite one key with values of one length, so some pairs also have the same bounds. It also copies the
-// older table of each pair over the newer one.
+// TestMisplacedTablesAreRefused swaps each pair of SSTables that have the same size, which Pebble itself does not
+// detect. It also copies the older table of each pair over the newer one. OpenPebble must report corruption in each
+// case. Two flushes write the same key with values of equal length, so some pairs also have the same key range.
 func TestMisplacedTablesAreRefused(t *testing.T) {
 	must := func(err error) {
 		t.Helper()
@@ -51,7 +51,8 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 			must(m.Close())
 		}
 		if after := list(fs); !errors.Is(err, storage.ErrCorrupt) || !slices.Equal(after, before) {
-			t.Errorf("%s: got %v and the files %q, want ErrCorrupt and %q", name, err, after, before)
+			t.Errorf("%s: OpenPebble returned %v and left the files %q, want ErrCorrupt and the unchanged files %q", name, err,
+				after, before)
 		}
 	}
 	pairs := 0
@@ -69,7 +70,7 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 			refused("copy "+a+" over "+b, fs)
 		}
 	}
-	other := vfs.NewMem() // a replica that flushed at another index
+	other := vfs.NewMem() // the disk of another replica, which flushed at a different index
 	m, err = OpenPebble(Options{Dir: "/kv", FS: other})
 	must(err)
 	for range 2 {
@@ -77,8 +78,10 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 	}
 	must(m.Close())
 	must(vfs.CopyAcrossFS(disk, "/kv/"+tables[0], other, "/kv/"+tables[0]))
-	refused("applied index of another node", other)
+	refused("applied-index table copied from another node", other)
 	if pairs != 6 {
-		t.Errorf("%d pairs among %q, want 3 of applied indexes and 3 of values", pairs, tables)
+		t.Errorf(
+			"got %d equal-size pairs among the tables %q, want 6: 3 pairs of applied-index tables and 3 pairs of data tables",
+			pairs, tables)
 	}
 }

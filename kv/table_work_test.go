@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Tables counts a flush for each Persist and a merge for each compaction. After Close, it returns zero.
+// The Tables method counts a flush for each Persist and a merge for each compaction. After Close, all counts are zero.
 func TestTablesCountsFlushesAndMerges(t *testing.T) {
 	m := openMem(t, vfs.NewMem())
 	before := m.Tables()
@@ -44,6 +44,6 @@ func TestTablesCountsFlushesAndMerges(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := m.Tables(); got != (storage.TableWork{}) {
-		t.Errorf("after Close: got %+v", got)
+		t.Errorf("Tables() after Close = %+v, want zero counts", got)
 	}
 }

@@ -33,7 +33,8 @@ func TestApplyWithoutResultsReachesSameState(t *testing.T) {
 	}
 }
 
-// A follower applies reads without results. Many small reads of a large value must not each allocate a copy of it.
+// A follower applies read commands without producing results. Such reads must not each allocate a copy of a large
+// value.
 func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 	for _, kind := range machines {
 		m := newMachine(t, kind)
@@ -51,9 +52,9 @@ func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&after)
-		// The limit allows for the engine's own allocations, and is far below 200 copies.
+		// The limit allows for Pebble's own allocations, and is far below the size of 200 copies of the value.
 		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > uint64(16*len(value)) {
-			t.Errorf("%s: reads without results allocated %d KiB", kind, allocated>>10)
+			t.Errorf("%s: reads without results allocated %d KiB, want at most 16 MiB", kind, allocated>>10)
 		}
 		if got := mustApply(t, m, AppendGet(nil, k))[0]; len(got.Bulk) != len(value) {
 			t.Errorf("%s: the value has %d bytes, want %d", kind, len(got.Bulk), len(value))
@@ -79,8 +80,8 @@ func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 			t.Fatal(err)
 		}
 		runtime.ReadMemStats(&after)
-		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 32<<20 { // far below 200 copies
-			t.Errorf("%s: allocated %d KiB for two values", kind, allocated>>10)
+		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 32<<20 { // far below the size of 200 copies
+			t.Errorf("%s: 200 GETs of two 1 MiB values allocated %d KiB, want at most 32 MiB", kind, allocated>>10)
 		}
 		var want Reply
 		var c Command
@@ -95,7 +96,8 @@ func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 			case c.Op == OpDel:
 				want = null
 			case c.Op == OpGet && !reflect.DeepEqual(got, want):
-				t.Fatalf("%s: result %d is %v of %d bytes", kind, i, got.Kind, len(got.Bulk))
+				t.Fatalf("%s: result %d: got reply kind %v with %d bytes, want the current value of the key", kind, i, got.Kind,
+					len(got.Bulk))
 			}
 		}
 	}

@@ -29,10 +29,12 @@ func (d *slowDisk) Append(hs *raft.HardState, spans []raft.Span) (func() error, 
 	}, err
 }
 
+// startOperation simulates the start of a background file operation with the given duration.
 func (d *slowDisk) startOperation(takes time.Duration) {
 	d.operation.Store(&[2]time.Time{time.Now(), time.Now().Add(takes)})
 }
 
+// operationAge returns how long the current file operation has been running, or 0 if there is none.
 func (d *slowDisk) operationAge() time.Duration {
 	if op := d.operation.Load(); op != nil && time.Now().Before(op[1]) {
 		return time.Since(op[0])
@@ -40,7 +42,8 @@ func (d *slowDisk) operationAge() time.Duration {
 	return 0
 }
 
-// onSlowDisks runs test in virtual time, on n nodes that have a leader and the default stall limit of 1 s.
+// onSlowDisks runs test in virtual time, on a cluster of n nodes that each use a slowDisk. The cluster has a leader,
+// and uses the default DiskStallMax of 1 s.
 func onSlowDisks(t *testing.T, n int, core raft.Config, test func(*cluster, map[raft.NodeID]*slowDisk)) {
 	inClusterOf(t, n, logmem.Options{}, replica.Options{Core: core}, func(c *cluster) {
 		disks := map[raft.NodeID]*slowDisk{}
@@ -84,11 +87,11 @@ func TestSlowFileOperationOnAllNodesKeepsTheLeader(t *testing.T) {
 				d.startOperation(3 * time.Second)
 			}
 			if outage := c.writeFor(4 * time.Second); outage > 0 || c.term() != term {
-				c.t.Errorf("%d nodes: outage of %v, and term %d after %d", n, outage, c.term(), term)
+				c.t.Errorf("%d nodes: got an outage of %v and term %d, want no outage and term %d", n, outage, c.term(), term)
 			}
 			for id, node := range c.nodes {
 				if stalls := node.Metrics().DiskStalls; stalls != 1 || node.Stalled() {
-					c.t.Errorf("node %d of %d: %d stalls, still stalled: %v", id, n, stalls, node.Stalled())
+					c.t.Errorf("node %d of %d: got %d stalls and Stalled() = %v, want 1 and false", id, n, stalls, node.Stalled())
 				}
 			}
 		})
@@ -102,18 +105,18 @@ func TestSlowFileOperationsInTurnDoNotCirculateLeadership(t *testing.T) {
 			id, _ := c.leader()
 			disks[id].startOperation(3 * time.Second)
 			if outage := c.writeFor(12 * time.Second); outage > 20*time.Millisecond {
-				c.t.Errorf("outage of %v", outage)
+				c.t.Errorf("got an outage of %v, want at most 20ms", outage)
 			}
 		}
 		for range 6 {
 			slowLeader()
 		}
 		if got := c.term() - term; got != 2 {
-			c.t.Errorf("%d leader changes, want one to each node that had not been slow", got)
+			c.t.Errorf("got %d leader changes, want 2: one to each node that had not been slow yet", got)
 		}
 		time.Sleep(10 * time.Minute)
 		if slowLeader(); c.term()-term != 3 {
-			c.t.Error("the followers still count as slow after 10 minutes")
+			c.t.Error("no leader change after 10 minutes, want the followers' earlier stalls to be forgotten")
 		}
 	})
 }
@@ -127,7 +130,7 @@ func TestNodesWithSlowFileOperationsElectALeader(t *testing.T) {
 		id, _ := c.leader()
 		c.crash(id)
 		if outage := c.writeFor(time.Second); outage > time.Second {
-			c.t.Errorf("outage of %v", outage)
+			c.t.Errorf("got an outage of %v, want at most 1s", outage)
 		}
 	})
 }
@@ -151,7 +154,8 @@ func TestFailedTransferEndsLeadershipOnlyIfWritesAreBlocked(t *testing.T) {
 		d.startOperation(8 * time.Second)
 		c.writeFor(9 * time.Second)
 		if transfers := len(leader.events.of(replica.EventTransfer)); transfers != 1 || c.term() != term {
-			c.t.Errorf("%d transfers, and term %d after %d; want one attempt and no election", transfers, c.term(), term)
+			c.t.Errorf("got %d transfer attempts and term %d, want 1 attempt and the unchanged term %d", transfers, c.term(),
+				term)
 		}
 		d.fsync.Store(int64(time.Hour))
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
@@ -183,7 +187,8 @@ func TestSlowLogOnAllNodesKeepsTheLeader(t *testing.T) {
 					}
 				}
 				if c.term() != term || leader.Metrics().DiskStalls == 0 {
-					c.t.Errorf("term %d after %d, and %d stalls", c.term(), term, leader.Metrics().DiskStalls)
+					c.t.Errorf("got term %d, want the unchanged term %d; got %d disk stalls, want at least 1", c.term(), term,
+						leader.Metrics().DiskStalls)
 				}
 			})
 		}
@@ -200,7 +205,7 @@ func TestHungLeaderYieldsOnceTheFollowersRecover(t *testing.T) {
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2900 * time.Millisecond)
 		if leader.Status().Role != raft.Leader {
-			c.t.Error("the leader yielded to followers that were blocked too")
+			c.t.Error("the leader stepped down although the followers were blocked too")
 		}
 		for other, d := range disks {
 			if other != id {
@@ -209,7 +214,7 @@ func TestHungLeaderYieldsOnceTheFollowersRecover(t *testing.T) {
 		}
 		time.Sleep(3500 * time.Millisecond)
 		if next, _ := c.leader(); next == id {
-			c.t.Error("the hung leader did not yield")
+			c.t.Error("the hung leader did not step down")
 		}
 	})
 }
@@ -224,7 +229,7 @@ func TestHungApplyOnAllNodesKeepsTheLeader(t *testing.T) {
 		time.AfterFunc(10*time.Second, func() { close(resume) })
 		c.mustPropose(leader, "held")
 		if c.mustPropose(leader, "after"); c.term() != term {
-			c.t.Errorf("term %d after %d", c.term(), term)
+			c.t.Errorf("got term %d, want the unchanged term %d", c.term(), term)
 		}
 	})
 }
@@ -241,12 +246,13 @@ func TestFollowerWithHungApplyVotes(t *testing.T) {
 		c.crash(id)
 		next, successor := c.leader()
 		if _, err := successor.ProposeWait(context.Background(), []byte("after")); next == hung || err != nil {
-			c.t.Errorf("node %d leads, and node %d is hung: %v", next, hung, err)
+			c.t.Errorf("new leader is node %d, want a node other than the hung node %d; proposal error: %v", next, hung, err)
 		}
 	})
 }
 
-// leaderWithoutReports returns a leader on d whose followers report no delays, like those of older versions.
+// leaderWithoutReports returns a leader that uses the disk d. Its followers do not report their disk delays, like
+// followers that run an older version.
 func (c *cluster) leaderWithoutReports(d *slowDisk) (raft.NodeID, *node) {
 	c.options.DiskStallMax = replica.DiskStallIgnored
 	for _, id := range c.options.Core.Voters {
@@ -267,13 +273,13 @@ func TestFollowerWithoutReportSucceedsOnlyABlockedLeader(t *testing.T) {
 		term := c.term()
 		d.startOperation(8 * time.Second)
 		if c.writeFor(9 * time.Second); c.term() != term {
-			c.t.Fatal("a slow file operation moved leadership to a follower that sent no report")
+			c.t.Fatal("a slow file operation moved leadership to a follower that does not report its disk delays")
 		}
 		d.fsync.Store(int64(time.Hour))
 		leader.Propose(&replica.Proposal{Data: []byte("blocked"), Done: func(*replica.Proposal) {}})
 		time.Sleep(2 * time.Second)
 		if next, _ := c.leader(); next == id {
-			c.t.Error("the blocked leader did not yield")
+			c.t.Error("the blocked leader did not step down")
 		}
 	})
 }
@@ -281,7 +287,7 @@ func TestFollowerWithoutReportSucceedsOnlyABlockedLeader(t *testing.T) {
 func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
 	for _, stagger := range []time.Duration{0, 2 * time.Second} {
 		onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
-			for range disks { // if the stall reaches the leader first, leadership moves ahead of it
+			for range disks { // with a stagger, each round stalls only the current leader, so leadership moves on
 				id, _ := c.leader()
 				for other, d := range disks {
 					if other == id || stagger == 0 {
@@ -295,7 +301,7 @@ func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
 			disks[id].startOperation(time.Hour)
 			time.Sleep(3500 * time.Millisecond)
 			if next, _ := c.leader(); next == id {
-				c.t.Errorf("stagger of %v: the hung leader did not yield within 3.5 s", stagger)
+				c.t.Errorf("stalls %v apart: the hung leader did not step down within 3.5 s", stagger)
 			}
 		})
 	}
@@ -313,13 +319,15 @@ func TestLeadershipSettlesAmongNodesWithLongFileOperations(t *testing.T) {
 			}
 			return c.term() - term
 		}
-		// The second period is longer than a node remembers a single operation.
+		// The later 11 rounds last longer than the time for which a node remembers a single slow operation.
 		if first, later := changesIn(4), changesIn(11); first > 6 || later != 0 {
-			c.t.Errorf("%d leader changes and then %d, want at most 6 and then none", first, later)
+			c.t.Errorf("got %d leader changes in the first 4 rounds and %d in the next 11, want at most 6 and 0", first, later)
 		}
 	})
 }
 
+// A hung leader steps down only if a quorum can elect a successor. A follower whose Apply hangs can still vote, but a
+// follower whose log hangs cannot.
 func TestHungLeaderCountsAFollowersVoteUnlessItsLogHangs(t *testing.T) {
 	for _, logHangs := range []bool{false, true} {
 		onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
@@ -338,10 +346,10 @@ func TestHungLeaderCountsAFollowersVoteUnlessItsLogHangs(t *testing.T) {
 			time.Sleep(3 * time.Second)
 			if logHangs {
 				if s := leader.Status(); s.Role != raft.Leader || s.Term != term {
-					c.t.Error("the leader yielded, although no quorum could vote")
+					c.t.Error("the leader stepped down although no quorum could vote")
 				}
 			} else if next, _ := c.leader(); next == id || next == hung {
-				c.t.Errorf("node %d leads; the log of node %d and Apply on node %d are hung", next, id, hung)
+				c.t.Errorf("the leader is node %d, want neither node %d (hung log) nor node %d (hung Apply)", next, id, hung)
 			}
 		})
 	}

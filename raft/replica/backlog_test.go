@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// newLeaderLoop returns the loop of a leader with followers 2 and 3, and with the given queue limits.
+// newLeaderLoop returns the event loop of a leader with followers 2 and 3, and with the given queue limits.
 func newLeaderLoop(t *testing.T, entriesMax, bytesMax int) *loop {
 	t.Helper()
 	core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, NoPreVote: true}, raft.Boot{})
@@ -35,13 +35,14 @@ func (l *loop) mustStep(t *testing.T, m raft.Message) {
 	}
 }
 
-// The followers commit everything at once; the leader's own disk never finishes a write, so nothing is applied.
+// The followers acknowledge every entry immediately, so all entries commit. The leader's own disk never finishes a
+// write, so no entry is applied.
 func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 	const size = 100
 	for _, c := range []struct {
 		name                 string
 		entriesMax, bytesMax int
-		want                 int // in pending, and again in the backlog
+		want                 int // expected length of both l.pending and l.backlog
 	}{
 		{"entries", 10, 1 << 30, 10},
 		{"bytes", 1 << 30, 5 * (size + raft.EntryOverheadBytes), 5},
@@ -63,10 +64,12 @@ func TestProposalsAreBoundedWhileTheLeadersDiskStalls(t *testing.T) {
 				}
 			}
 			if l.core.CommitIndex() != l.core.LastIndex() {
-				t.Fatalf("committed %d of %d, want all despite the leader's disk", l.core.CommitIndex(), l.core.LastIndex())
+				t.Fatalf("commit index is %d, want the last index %d despite the leader's stalled disk", l.core.CommitIndex(),
+					l.core.LastIndex())
 			}
 			if len(l.pending) != c.want || len(l.backlog) != c.want || busy != 100-2*c.want {
-				t.Errorf("got %d pending, %d waiting, %d refused; want %d, %d and the rest",
+				t.Errorf(
+					"got %d pending, %d backlogged and %d rejected proposals; want %d pending, %d backlogged and the rest rejected",
 					len(l.pending), len(l.backlog), busy, c.want, c.want)
 			}
 		})
@@ -78,7 +81,8 @@ func TestBacklogIsProposedWhenDiskRecovers(t *testing.T) {
 	l.applies = newQueue[applyTask]()
 	l.writes, l.fetches = newQueue[writeTask](), newQueue[raft.Fetch]()
 	for range 4 {
-		l.work.proposals = append(l.work.proposals, &Proposal{Done: func(p *Proposal) { t.Errorf("got %v", p.Err) }})
+		l.work.proposals = append(l.work.proposals,
+			&Proposal{Done: func(p *Proposal) { t.Errorf("a proposal completed unexpectedly, with error %v", p.Err) }})
 	}
 	l.propose()
 	l.work.reset()
@@ -87,14 +91,15 @@ func TestBacklogIsProposedWhenDiskRecovers(t *testing.T) {
 	l.mustStep(t, raft.Message{Kind: raft.MsgAppendReply, From: 2, Match: l.core.LastIndex()})
 	l.ready.SendNow, l.ready.Append, l.ready.Write = nil, nil, 0
 	if l.core.Ready(&l.ready); len(l.ready.Apply) == 0 {
-		t.Fatal("nothing to apply")
+		t.Fatal("Ready has no entries to apply")
 	}
 	for _, a := range l.ready.Apply {
 		l.applies.put(applyTask{apply: a, waiting: l.takePending(a.Upto)})
 	}
 	l.propose()
 	if len(l.pending) != 2 || len(l.backlog) != 0 || l.backlogBytes != 0 || l.pendingBytes != sizeOf(l.pending) {
-		t.Errorf("got %d pending of %d bytes, %d waiting of %d bytes; want 2 and none",
+		t.Errorf(
+			"got %d pending proposals (%d bytes) and %d backlogged proposals (%d bytes), want 2 pending and an empty backlog",
 			len(l.pending), l.pendingBytes, len(l.backlog), l.backlogBytes)
 	}
 }

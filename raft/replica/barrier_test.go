@@ -10,7 +10,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// countingBarrier records the number of applied commands at each run.
+// countingBarrier is a replica.Barrier that records how many commands have been applied each time it runs.
 type countingBarrier struct {
 	machine *ledger
 	saw     []int
@@ -37,12 +37,12 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 		leader.ProposeBatch(batch)
 		for range batch {
 			if p := <-done; p != batch[rejected] && (p.Err != nil || string(p.Result) != string(p.Data)) {
-				t.Errorf("command %s: got result %q, %v, want the command", p.Data, p.Result, p.Err)
+				t.Errorf("command %s: got result %q, %v, want the result to echo the command", p.Data, p.Result, p.Err)
 			}
 		}
 		got, want := slices.Concat(first.saw, shared.saw, afterRejection.saw, last.saw), []int{0, 2, 4, 6}
 		if !slices.Equal(got, want) {
-			t.Errorf("the barriers ran after %v commands, want %v", got, want)
+			t.Errorf("commands applied before each barrier ran: got %v, want %v", got, want)
 		}
 	})
 }

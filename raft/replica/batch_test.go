@@ -39,19 +39,22 @@ func TestProposeBatchCompletesEachProposal(t *testing.T) {
 		for i, p := range proposeBatch(leader, commands...) {
 			if i == 77 {
 				if !errors.Is(p.Err, replica.ErrTooLarge) || p.ID != (raft.EntryID{}) {
-					t.Errorf("a command of %d bytes: entry %v, %v, want ErrTooLarge", len(p.Data), p.ID, p.Err)
+					t.Errorf("oversized command of %d bytes: got entry ID %v and error %v, want no entry and ErrTooLarge",
+						len(p.Data), p.ID, p.Err)
 				}
 				continue
 			}
 			if p.Err != nil || string(p.Result) != string(commands[i]) || p.ID.Index <= last {
-				t.Errorf("command %d: entry %v after %d, result %q, %v", i, p.ID, last, p.Result, p.Err)
+				t.Errorf(
+					"command %d: got entry ID %v (previous index %d), result %q, error %v; want a higher index and the command",
+					i, p.ID, last, p.Result, p.Err)
 			}
 			last = p.ID.Index
 		}
 		_, follower := c.follower()
 		for i, p := range proposeBatch(follower, commands[:3]...) {
 			if !errors.As(p.Err, new(replica.ErrNotLeader)) {
-				t.Errorf("command %d at a follower: %v, want ErrNotLeader", i, p.Err)
+				t.Errorf("command %d on a follower: got %v, want ErrNotLeader", i, p.Err)
 			}
 		}
 		leader.ProposeBatch(nil)

@@ -11,7 +11,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// receive stores a received snapshot of a ledger with the given commands in the node's snapshot directory.
+// receive writes a snapshot with the given commands into the node's snapshot directory, as if the node had received it
+// from a leader.
 func (c *cluster) receive(id raft.NodeID, s raft.Snapshot, commands ...string) {
 	c.t.Helper()
 	view := &ledgerView{disk: &ledgerDisk{}, applied: s.Last.Index}
@@ -39,7 +40,7 @@ func (c *cluster) receive(id raft.NodeID, s raft.Snapshot, commands ...string) {
 	}
 }
 
-// The leader's term arrived with the snapshot, and power was lost before the term was written anywhere else.
+// The node learned the leader's term from a snapshot, and lost power before it wrote that term to its log.
 func TestStartFinishesInstallFromLaterTerm(t *testing.T) {
 	inCluster(t, 0, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		s := raft.Snapshot{
@@ -50,10 +51,11 @@ func TestStartFinishesInstallFromLaterTerm(t *testing.T) {
 		got := n.Status()
 		if got.Term != 5 || got.FirstIndex != 100 || got.LastIndex != 100 || got.LastApplied != 100 ||
 			got.Configuration.String() != "1 2 3" || got.ConfigurationIndex != 7 || len(n.ledger.list()) != 2 {
-			t.Errorf("started as %+v with %d commands", got, len(n.ledger.list()))
+			t.Errorf("got status %+v and %d applied commands, want the snapshot's term, index, configuration and 2 commands",
+				got, len(n.ledger.list()))
 		}
 		if len(n.events.of(replica.EventSnapshotInstalled)) != 1 || n.Metrics().SnapshotsInstalled != 1 {
-			t.Errorf("want one installed snapshot, got the events %v", n.events.list)
+			t.Errorf("got the events %v, want exactly one snapshot installation", n.events.list)
 		}
 		c.checkDiscarded(9)
 	})
@@ -104,12 +106,12 @@ func TestStartWithCorruptReceivedSnapshot(t *testing.T) {
 				n, err := c.boot(id, crashedLog, c.options)
 				if step == "after log reset" {
 					if err == nil {
-						t.Error("started with a reset log and a corrupt snapshot")
+						t.Error("the node started with a reset log and a corrupt snapshot, want an error")
 					}
 					return
 				}
 				if err != nil {
-					t.Fatalf("did not start from the intact old log: %v", err)
+					t.Fatalf("the node did not start from its intact old log: %v", err)
 				}
 				if m := n.Metrics(); m.SnapshotsInstalled != 0 {
 					t.Errorf("installed %d snapshots at startup, want 0", m.SnapshotsInstalled)

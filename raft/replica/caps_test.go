@@ -12,8 +12,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// flood proposes payload continuously, without waiting for the results. stop waits for all proposals, and returns the
-// number that succeeded.
+// flood proposes payload continuously, without waiting for the results. The returned function stops proposing, waits
+// for all proposals, and returns the number that succeeded.
 func (c *cluster) flood(payload string) (stop func() uint64) {
 	var succeeded atomic.Uint64
 	var unanswered sync.WaitGroup
@@ -65,7 +65,7 @@ func capped() replica.Options {
 func (c *cluster) checkCaps(n *node) {
 	c.t.Helper()
 	o := c.options
-	const item = 4 << 10 // the largest item is a message
+	const item = 4 << 10 // the size of the largest queue item, which is a message
 	h, s, m := n.Held(), n.Status(), n.Metrics()
 	for _, row := range []struct {
 		name      string
@@ -88,7 +88,8 @@ func (c *cluster) checkCaps(n *node) {
 	}
 	for _, p := range s.Peers {
 		if p.InflightBytes > o.Core.InflightBytesMax+item {
-			c.t.Errorf("node %d: %d bytes in flight to %d, limit %d", s.ID, p.InflightBytes, p.ID, o.Core.InflightBytesMax)
+			c.t.Errorf("node %d: got %d bytes in flight to node %d, want at most %d plus one message", s.ID, p.InflightBytes,
+				p.ID, o.Core.InflightBytesMax)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
+// If the log size is unbounded, compaction retains at most 2^20 entries for a follower that is catching up. If the log
+// has a size limit, that entry limit does not apply.
 func TestLogWithoutABudgetKeepsBoundedEntriesForACatchUp(t *testing.T) {
 	const needs, index = 100, 5000
 	for _, c := range []struct {
@@ -18,7 +20,7 @@ func TestLogWithoutABudgetKeepsBoundedEntriesForACatchUp(t *testing.T) {
 		l.logBytesMax, l.appliedIndex = c.budget, needs+c.kept
 		l.catchUps = map[raft.NodeID]*catchUp{2: {needs: needs}}
 		if got := l.keptForCatchUps(index); got != c.want {
-			t.Errorf("%+v: the log is compacted up to %d", c, got)
+			t.Errorf("case %+v: got compaction index %d", c, got)
 		}
 	}
 }

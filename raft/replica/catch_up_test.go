@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/storage/snapshot"
 )
 
-// streamableView is a ledger's view that a leader may send without a file.
+// streamableView is a snapshot view that a leader can stream to a follower without writing a snapshot file.
 type streamableView struct{ *ledgerView }
 
 func (v streamableView) EstimateStreamBytes() (size uint64) {
@@ -49,7 +49,8 @@ func inBothModes(t *testing.T, o replica.Options, test func(c *cluster, streams 
 	}
 }
 
-// leaveBehind crashes a follower and commits 500 commands of 10 bytes. restart starts the follower again.
+// leaveBehind crashes a follower and commits 500 commands of 10 bytes. It returns the follower's ID, the leader, and a
+// function that restarts the follower with modified options.
 func (c *cluster) leaveBehind() (id raft.NodeID, leader *node, restart func(func(*replica.Options)) *node) {
 	id, _ = c.follower()
 	log := c.crash(id)
@@ -79,7 +80,7 @@ func (c *cluster) snapshotBytes(id raft.NodeID) (size int64) {
 	return size
 }
 
-// awaitReleased waits until a leader holds neither a view nor a file for a follower.
+// awaitReleased waits until the leader has closed its snapshot views and removed its snapshot files.
 func (c *cluster) awaitReleased(leader *node) {
 	c.t.Helper()
 	id := leader.Status().ID
@@ -96,7 +97,8 @@ func (s slowStore) Store(c raft.Chunk) error {
 	return s.Folder.Store(c)
 }
 
-// Creating the snapshot, sending it, and sending the entries after it each take many compaction periods.
+// A follower must catch up with a single snapshot, although many compactions are due while the leader creates the
+// snapshot, sends it, and sends the entries after it.
 func TestOneSnapshotIsEnoughUnderLoad(t *testing.T) {
 	o := compacting()
 	o.Core.InflightMessagesMax, o.Core.MessageEntriesMax = 1, 4
@@ -111,7 +113,7 @@ func TestOneSnapshotIsEnoughUnderLoad(t *testing.T) {
 		var fileBytes int64
 		for i := 0; restarted.Status().LastApplied+10 < leader.Status().LastApplied; i++ {
 			if i == 5000 {
-				c.t.Fatalf("not caught up after %d snapshots", leader.Metrics().SnapshotsCreated)
+				c.t.Fatalf("the follower has not caught up after %d snapshots", leader.Metrics().SnapshotsCreated)
 			}
 			c.mustPropose(leader, "x")
 			if i%50 == 0 {
@@ -119,14 +121,16 @@ func TestOneSnapshotIsEnoughUnderLoad(t *testing.T) {
 			}
 		}
 		if n := leader.Metrics().SnapshotsCreated; n != 1 || streams != (fileBytes == 0) {
-			c.t.Errorf("%d snapshots, and a file of %d bytes; want 1, and a file only without streaming", n, fileBytes)
+			c.t.Errorf(
+				"the leader created %d snapshots and %d bytes of snapshot files; want 1 snapshot, and no file if it streams", n,
+				fileBytes)
 		}
 		c.awaitReleased(leader)
 		for range 300 {
 			c.mustPropose(leader, "x")
 		}
 		if s := leader.Status(); s.LastIndex-s.FirstIndex > 250 {
-			c.t.Errorf("the log still has %d entries after the catch-up", s.LastIndex-s.FirstIndex)
+			c.t.Errorf("the log still has %d entries after the catch-up, want at most 250", s.LastIndex-s.FirstIndex)
 		}
 	})
 }
@@ -147,7 +151,8 @@ func TestSnapshotTransferSurvivesLossAndRestart(t *testing.T) {
 		c.cut(id, true)
 		c.await("the transfer resumes", func() bool { return restarted.Metrics().SnapshotBytesReceived > 3500 })
 		if m := leader.Metrics(); m.SnapshotsCreated != 1 || m.SnapshotsAborted > 0 {
-			c.t.Errorf("%d snapshots, %d aborted, after chunks were lost; want 1, 0", m.SnapshotsCreated, m.SnapshotsAborted)
+			c.t.Errorf("after chunks were lost: got %d snapshots created and %d aborted, want 1 and 0", m.SnapshotsCreated,
+				m.SnapshotsAborted)
 		}
 		c.start(id, c.crash(id))
 		c.awaitLedgers(501)
@@ -168,14 +173,16 @@ func TestAbandonedTransferIsCleanedUpAtBothEnds(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if first, left := leader.Status().FirstIndex, c.snapshotBytes(id); first < before+100 || left > 0 {
-			c.t.Errorf("the leader's log went from %d to %d, and the follower keeps %d bytes", before, first, left)
+			c.t.Errorf(
+				"the leader compacted from index %d to %d, want at least 100 entries; the follower has %d snapshot bytes, want 0",
+				before, first, left)
 		}
 		c.cut(id, true)
 		c.awaitLedgers(800)
 	})
 }
 
-// withoutEstimate delivers chunks as a leader of an earlier version sends them.
+// withoutEstimate removes the snapshot size estimate from incoming chunks, as if the leader ran an older version.
 type withoutEstimate struct{ replica.Transport }
 
 func (t withoutEstimate) Start(deliver func(raft.Message), peer func(raft.NodeID, bool)) error {
@@ -201,13 +208,15 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 						c.wrapTransport = func(t replica.Transport) replica.Transport { return withoutEstimate{t} }
 					}
 				})
-				c.await("the follower refuses", func() bool { return errors.Is(restarted.Room(), replica.ErrDiskFull) })
+				c.await("the follower refuses the snapshot",
+					func() bool { return errors.Is(restarted.Room(), replica.ErrDiskFull) })
 				c.awaitReleased(leader)
 				time.Sleep(20 * time.Second)
 				m := restarted.Metrics()
 				if m.SnapshotsInstalled > 0 || restarted.Room() == nil || c.snapshotBytes(id) > 0 ||
 					estimates != (m.SnapshotBytesReceived == 0) || leader.Metrics().SnapshotsCreated != 1 {
-					c.t.Errorf("%d snapshots created, %d installed, %d bytes received, %d kept; Room() = %v",
+					c.t.Errorf(
+						"want 1 refused snapshot; got %d created, %d installed, %d bytes received, %d bytes on disk, Room() = %v",
 						leader.Metrics().SnapshotsCreated, m.SnapshotsInstalled, m.SnapshotBytesReceived, c.snapshotBytes(id),
 						restarted.Room())
 				}
@@ -215,7 +224,8 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				capacity.Store(math.MaxInt32)
 				began := time.Now()
 				if c.awaitLedgers(500); restarted.Room() != nil || time.Since(began) > 10*time.Second {
-					c.t.Errorf("caught up %v after space was freed; Room() = %v", time.Since(began), restarted.Room())
+					c.t.Errorf("the follower caught up %v after space was freed, and Room() = %v; want at most 10s and nil",
+						time.Since(began), restarted.Room())
 				}
 			})
 		})
@@ -231,7 +241,7 @@ func TestLeaderWritesNoSnapshotFileIntoItsReserve(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		c.mustPropose(leader, "x")
 		if installed := restarted.Metrics().SnapshotsInstalled; streams != (installed == 1) {
-			c.t.Errorf("%d snapshots installed, want one only with streaming", installed)
+			c.t.Errorf("got %d snapshots installed, want 1 with streaming and 0 without", installed)
 		}
 	})
 }
@@ -247,14 +257,14 @@ func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 		}
 		_, leader := c.leader()
 		setAll(replica.Disk{Low: true, FreeBytes: 200, ReserveBytes: 1000})
-		for range 20 { // far more than the grace for commands in flight
+		for range 20 { // far more bytes than a low disk still accepts for commands in flight
 			c.wantDiskFull(leader)
 			c.mustPropose(leader, "del"+strings.Repeat("k", 100))
 		}
 		c.awaitLedgers(20)
 		setAll(almostFullDisk())
 		if _, err := leader.ProposeWait(context.Background(), []byte("del")); !errors.Is(err, replica.ErrDiskFull) {
-			t.Errorf("with a hundredth of the reserve left: got %v, want ErrDiskFull", err)
+			t.Errorf("with one percent of the disk reserve free: got %v, want ErrDiskFull", err)
 		}
 	})
 }
@@ -265,7 +275,7 @@ func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 		inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
 			id, leader := c.leader()
 			_, first := c.follower()
-			if behind { // first has space for deletes, but not for the write that precedes them
+			if behind { // this follower has space for deletes, but not for the write that precedes them
 				first.SetDisk(lowDisk())
 				settle()
 				c.mustPropose(leader, strings.Repeat("x", 500))
@@ -281,7 +291,8 @@ func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 			defer cancel()
 			_, err := leader.ProposeWait(ctx, []byte("del"))
 			if after := leader.Status().LastIndex; !errors.Is(err, replica.ErrDiskFull) || after != before {
-				c.t.Fatalf("behind=%t: got %v and %d new entries, want ErrDiskFull and none", behind, err, after-before)
+				c.t.Fatalf("lagging follower = %t: got %v and %d new entries, want ErrDiskFull and no new entries", behind, err,
+					after-before)
 			}
 			for other, n := range c.nodes {
 				if other != id && n != first {

@@ -66,7 +66,7 @@ type cluster struct {
 	network *netmem.Network
 	logs    logmem.Options
 	options replica.Options // shared by all nodes; boot sets the dependencies and the ID
-	mu      sync.Mutex      // guards nodes against concurrent writers
+	mu      sync.Mutex      // guards nodes, which client goroutines read concurrently
 	nodes   map[raft.NodeID]*node
 	disks   map[raft.NodeID]*ledgerDisk
 	dirs    map[raft.NodeID]string // snapshot directories
@@ -79,11 +79,12 @@ type cluster struct {
 // idMax is the largest node ID that a test may use.
 const idMax = 9
 
-// inCluster runs test with n started nodes, in a synctest bubble.
+// inCluster runs test on a cluster of n started nodes, in virtual time (a synctest bubble).
 func inCluster(t *testing.T, n int, logs logmem.Options, core raft.Config, test func(*cluster)) {
 	inClusterOf(t, n, logs, replica.Options{Core: core, TraceOneIn: 1}, test)
 }
 
+// inClusterOf is like inCluster, but takes the full replica options.
 func inClusterOf(t *testing.T, n int, logs logmem.Options, options replica.Options, test func(*cluster)) {
 	dirs := map[raft.NodeID]string{}
 	for id := raft.NodeID(1); id <= idMax; id++ {
@@ -112,6 +113,7 @@ func inClusterOf(t *testing.T, n int, logs logmem.Options, options replica.Optio
 	})
 }
 
+// openFiles opens a snapshot directory.
 func openFiles(tb testing.TB, dir string) *snapshot.Folder {
 	tb.Helper()
 	files, err := snapshot.Open(snapshot.Options{Dir: dir})
@@ -130,7 +132,7 @@ func (c *cluster) newLog() *logmem.Log {
 	return log
 }
 
-// start boots a node from log and from the durable state of its ledger.
+// start boots a node from log and from the durable state of its state machine.
 func (c *cluster) start(id raft.NodeID, log *logmem.Log) *node {
 	c.t.Helper()
 	o := c.options
@@ -144,6 +146,7 @@ func (c *cluster) start(id raft.NodeID, log *logmem.Log) *node {
 	return n
 }
 
+// boot starts a node with the options o, and fills in the dependencies that o leaves unset.
 func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*node, error) {
 	c.t.Helper()
 	c.starts++
@@ -178,6 +181,7 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 	return n, nil
 }
 
+// diskOf returns the durable state of a node's state machine.
 func (c *cluster) diskOf(id raft.NodeID) *ledgerDisk {
 	if c.disks[id] == nil {
 		c.disks[id] = &ledgerDisk{}
@@ -195,6 +199,7 @@ func (c *cluster) crash(id raft.NodeID) *logmem.Log {
 	return n.log.Crash(0, c.starts)
 }
 
+// remove makes the cluster helpers ignore a node. It does not stop the node.
 func (c *cluster) remove(id raft.NodeID) {
 	c.mu.Lock()
 	delete(c.nodes, id)
@@ -254,7 +259,7 @@ func (c *cluster) mustPropose(n *node, command string) {
 		c.t.Fatalf("propose %q: %v", command, err)
 	}
 	if string(got) != command {
-		c.t.Fatalf("result of %q is %q", command, got)
+		c.t.Fatalf("propose %q: got result %q, want the result to echo the command", command, got)
 	}
 }
 
@@ -274,7 +279,7 @@ func (c *cluster) write(command string) error {
 	return errors.New("not acknowledged within 5 s")
 }
 
-// await polls in virtual time.
+// await polls cond for up to 30 s of virtual time.
 func (c *cluster) await(what string, cond func() bool) {
 	c.t.Helper()
 	for range 3000 {
@@ -286,11 +291,11 @@ func (c *cluster) await(what string, cond func() bool) {
 	c.t.Fatalf("timed out after 30 s waiting until %s", what)
 }
 
-// awaitLedgers waits until all running nodes have applied the same n commands, and returns them.
+// awaitLedgers waits until all running nodes have applied the same commands, at least n, and returns the commands.
 func (c *cluster) awaitLedgers(n int) [][]byte {
 	c.t.Helper()
 	var first [][]byte
-	c.await(fmt.Sprintf("the ledgers agree on at least %d commands", n), func() bool {
+	c.await(fmt.Sprintf("all nodes have applied the same commands, at least %d", n), func() bool {
 		equal := true
 		first = nil
 		for _, node := range c.nodes {
@@ -346,7 +351,7 @@ func (c *cluster) writeUnderLoad(n int) (stop func() []string) {
 	}
 }
 
-// checkNoneLost checks that the ledgers of all running nodes are equal and contain every acknowledged command.
+// checkNoneLost checks that all running nodes have applied the same commands, including every acknowledged one.
 func (c *cluster) checkNoneLost(acked []string) {
 	c.t.Helper()
 	applied := map[string]bool{}

@@ -6,7 +6,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Each server compacts for the first time at a different log position, and then with the same period.
+// Each server compacts for the first time at a different log size. After that, all servers compact at the same
+// interval.
 func TestCompactionsAreStaggered(t *testing.T) {
 	seen := map[int]raft.NodeID{}
 	for id := raft.NodeID(1); id <= 5; id++ {
@@ -18,7 +19,8 @@ func TestCompactionsAreStaggered(t *testing.T) {
 		}
 		first := pace.since.bytes
 		if other, taken := seen[first>>16]; taken || first > 1<<20 {
-			t.Errorf("server %d compacts after %d KiB, like server %d", id, first>>10, other)
+			t.Errorf("server %d first compacts after %d KiB, want at most 1 MiB and a different size than server %d", id,
+				first>>10, other)
 		}
 		seen[first>>16] = id
 		trigger.begin(&pace, 1, full)
@@ -31,30 +33,34 @@ func TestCompactionsAreStaggered(t *testing.T) {
 	}
 }
 
-// Even with short periods, compaction stops waiting for lagging followers only once per full period.
+// A period is the amount of log growth between two compactions. Even if a node uses the short period, only one
+// compaction per full period may discard entries that lagging followers still need.
 func TestCompactionSkipsLaggingFollowersOncePerFullPeriod(t *testing.T) {
 	trigger := newCompactionTrigger(Options{SnapshotLogBytes: 800, SnapshotLogEntries: 1000}.WithDefaults())
 	short := trigger.period(true)
 	if short != (logSize{entries: 125, bytes: 100}) || trigger.period(false) != trigger.max {
-		t.Errorf("got short period %+v and full period %+v", short, trigger.period(false))
+		t.Errorf("got short period %+v and full period %+v, want 1/8 of the configured limits and the limits themselves",
+			short, trigger.period(false))
 	}
 	pace, full := compactionPace{}, raft.Index(0)
-	for applied := raft.Index(10); applied <= 300; applied += 10 { // ten entries of ten bytes are a short period
+	for applied := raft.Index(10); applied <= 300; applied += 10 { // ten entries of ten bytes fill one short period
 		pace.since.add(10, 100)
 		c := trigger.begin(&pace, applied, short)
 		switch {
 		case applied%80 != 0 && c.waits != waitsForAll:
-			t.Fatalf("at %d: compaction does not wait for all followers", applied)
+			t.Fatalf("at index %d: the compaction does not wait for all followers", applied)
 		case applied%80 == 0:
 			if c.waits != waitsForSome || c.spare != full {
-				t.Fatalf("at %d: got %+v, want it to wait for the followers that have %d", applied, c, full)
+				t.Fatalf("at index %d: got compaction %+v, want it to wait only for followers that have reached index %d", applied,
+					c, full)
 			}
 			full = applied
 		}
 	}
 	pace.since.add(80, 800)
 	if c := trigger.begin(&pace, 380, trigger.max); c.waits != waitsForSome || c.spare != full {
-		t.Errorf("after a full period: got %+v, want it to wait for the followers that have %d", c, full)
+		t.Errorf("after a full period: got compaction %+v, want it to wait only for followers that have reached index %d", c,
+			full)
 	}
 }
 
@@ -70,11 +76,11 @@ func TestCompactionKeepsFewerLargeEntries(t *testing.T) {
 		{logSize{entries: 2, bytes: 32 << 20}, 0},
 	} {
 		if got := trigger.kept(c.size); got != c.want {
-			t.Errorf("%+v: %d entries are kept, want %d", c.size, got, c.want)
+			t.Errorf("log size %+v: got %d retained entries, want %d", c.size, got, c.want)
 		}
 	}
 	off := newCompactionTrigger(Options{SnapshotLogBytes: SnapshotOff, SnapshotKeepEntries: SnapshotKeepNone})
 	if !off.off || off.kept(logSize{entries: 1, bytes: 1}) != 0 {
-		t.Errorf("got %+v, want it off and nothing kept", off)
+		t.Errorf("with SnapshotOff and SnapshotKeepNone: got trigger %+v, want it disabled and no entries retained", off)
 	}
 }

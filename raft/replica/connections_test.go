@@ -7,8 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// Only the loss of the last connection to a peer is a hint that the peer is down. This must also work if a burst of
-// events exceeds the inbox's limit.
+// A node suspects that a peer is down only when it loses its last connection to that peer. This must also work if a
+// burst of connection events exceeds the inbox's limit.
 func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 	for _, burst := range []int{0, peerHintsMax - 1, peerHintsMax} {
 		core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1, 2, 3}, DisconnectHints: true}, raft.Boot{})
@@ -37,11 +37,12 @@ func TestDisconnectHintRequiresLossOfLastConnection(t *testing.T) {
 		deliverHints(0, peerHint{id: 3})
 		deliverHints(burst, down)
 		if core.Leader() != 2 {
-			t.Fatalf("burst of %d: the leader was forgotten although a connection to it remains", burst)
+			t.Fatalf("burst of %d events: the follower forgot its leader although one connection remains", burst)
 		}
 		deliverHints(burst, down)
 		if core.Leader() != raft.None || core.Role() != raft.PreCandidate {
-			t.Errorf("burst of %d: got %v with leader %d after the last connection broke, want a pre-candidate", burst,
+			t.Errorf("burst of %d events: got role %v and leader %d after the last connection broke, want a pre-candidate",
+				burst,
 				core.Role(), core.Leader())
 		}
 	}

@@ -57,7 +57,8 @@ func TestLeaderTransfersIfCompactionHangs(t *testing.T) {
 		next := c.leads()
 		c.nodes[id] = leader
 		if stalls := leader.events.of(replica.EventDiskStall); next == nil || len(stalls) != 1 {
-			t.Errorf("want a new leader and one stall event half an election timeout after the stall: %v", leader.events.list)
+			t.Errorf("half an election timeout after the stall: want a new leader and one stall event; got the events %v",
+				leader.events.list)
 		}
 		release()
 		if err := <-compacted; err != nil {
@@ -110,14 +111,16 @@ func TestLeaderTransfersIfStateMachineHangs(t *testing.T) {
 		next := c.leads()
 		c.nodes[id] = leader
 		if next == nil || leader.Metrics().DiskStalls != 1 {
-			t.Errorf("want a new leader and one counted stall half an election timeout after the stall: %v", leader.events.list)
+			t.Errorf("half an election timeout after the stall: want a new leader and DiskStalls = 1; got the events %v",
+				leader.events.list)
 		}
 		close(resume)
 		c.awaitLedgers(2)
 	})
 }
 
-// A write's age counts from when it is queued, so that of the second write includes its wait for the first.
+// The age of a write is measured from when it is queued. The age of the second write therefore includes its wait for
+// the first.
 func TestWriteAgeStartsWhenQueued(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
 	inClusterOf(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
@@ -137,12 +140,12 @@ func TestWriteAgeStartsWhenQueued(t *testing.T) {
 		propose("second")
 		time.Sleep(200 * time.Millisecond)
 		if got := age(); got != 500*time.Millisecond {
-			t.Errorf("the first write is %v old, want 500ms", got)
+			t.Errorf("OldestWriteAge = %v while the first write is pending, want 500ms", got)
 		}
 		_ = leader.log.Sync()
 		time.Sleep(100 * time.Millisecond)
 		if got := age(); got != 300*time.Millisecond {
-			t.Errorf("the second write is %v old, want 300ms", got)
+			t.Errorf("OldestWriteAge = %v while the second write is pending, want 300ms", got)
 		}
 		stop = c.syncAll()
 		c.awaitLedgers(3)
@@ -151,7 +154,7 @@ func TestWriteAgeStartsWhenQueued(t *testing.T) {
 	})
 }
 
-// A write that waits behind a compaction keeps its own age, even if the compaction started after it was queued.
+// The age of a write includes its wait for a compaction, even if the compaction started after the write was queued.
 func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored, SnapshotKeepEntries: replica.SnapshotKeepNone}
 	inClusterOf(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
@@ -182,7 +185,7 @@ func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 		_ = leader.log.Sync() // the compaction hangs
 		time.Sleep(100 * time.Millisecond)
 		if age := leader.Metrics().OldestWriteAge; age < 400*time.Millisecond || age > 450*time.Millisecond {
-			t.Errorf("the third write is %v old, want 410ms", age)
+			t.Errorf("OldestWriteAge = %v while the third write is pending, want about 410ms", age)
 		}
 		close(resume)
 		stop = c.syncAll()

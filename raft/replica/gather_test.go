@@ -8,7 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// gatherer is the loop of a single node, which the test steps manually. Each yield takes a configurable time.
+// gatherer is the event loop of a single node, which the test steps manually. Before a leader drains its inbox, it
+// yields the processor so that more requests can join the batch (loop.gather). Here each yield takes yieldTime.
 type gatherer struct {
 	loop
 	yieldTime time.Duration
@@ -26,6 +27,7 @@ func newGatherer(t *testing.T) *gatherer {
 	return g
 }
 
+// lead ticks the Raft core until the node is the leader, and returns g.
 func (g *gatherer) lead(t *testing.T) *gatherer {
 	t.Helper()
 	for range 1000 {
@@ -43,8 +45,8 @@ func (g *gatherer) lead(t *testing.T) *gatherer {
 	return nil
 }
 
-// iterate queues one proposal and the work from add, lets the loop gather and take them, and reports whether it
-// yielded.
+// iterate queues one proposal and, if add is not nil, the work that add posts. It then runs one iteration of the loop,
+// and reports whether the loop yielded.
 func (g *gatherer) iterate(t *testing.T, add func(*work)) bool {
 	t.Helper()
 	before := g.yields
@@ -62,46 +64,46 @@ func (g *gatherer) iterate(t *testing.T, add func(*work)) bool {
 func TestLeaderYieldsOnlyBeforeRequests(t *testing.T) {
 	g := newGatherer(t)
 	if g.iterate(t, nil) {
-		t.Error("a follower yielded, although it only refuses proposals")
+		t.Error("a follower yielded, want no yield because it rejects proposals anyway")
 	}
 	g.lead(t)
 	message := func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) }
 	if !g.iterate(t, nil) || !g.iterate(t, message) {
-		t.Error("no yield before a proposal")
+		t.Error("the leader did not yield with a proposal queued")
 	}
 	before := g.yields
 	g.inbox.post(message)
 	if g.gather(); g.yields > before {
-		t.Error("yielded with only a message queued")
+		t.Error("the leader yielded with only a message queued")
 	}
 	g.inbox.read(&Read{})
 	if g.gather(); g.yields == before {
-		t.Error("no yield before a read")
+		t.Error("the leader did not yield with a read queued")
 	}
 }
 
-// If other goroutines are CPU-bound, a yield lasts for their time slices, so the loop must almost stop yielding.
+// If other goroutines are CPU-bound, a yield lasts for their whole time slices. The loop must then yield only rarely.
 func TestLoopBacksOffAfterLongYields(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGatherer(t).lead(t)
 		g.yieldTime = 20 * time.Millisecond
 		if !g.iterate(t, nil) || g.iterate(t, nil) {
-			t.Error("want one yield, and none right after a long one")
+			t.Error("want the first iteration to yield, and the iteration right after that long yield not to")
 		}
 		time.Sleep(gatherPauseMin)
 		if !g.iterate(t, nil) {
-			t.Errorf("no yield %v after a long one", gatherPauseMin)
+			t.Errorf("the loop did not yield again %v after a long yield", gatherPauseMin)
 		}
 		for began := time.Now(); time.Since(began) < time.Minute; time.Sleep(time.Millisecond) {
 			g.iterate(t, nil)
 		}
 		if limit := 2 + 5 + int(time.Minute/gatherPauseMax); g.yields > limit {
-			t.Errorf("%d yields of %v in a minute, want at most %d", g.yields, g.yieldTime, limit)
+			t.Errorf("got %d yields (%v each) in a minute, want at most %d", g.yields, g.yieldTime, limit)
 		}
 	})
 }
 
-// If only one yield in 500 is long, the loop must keep gathering.
+// If only one yield in 500 is long, the loop must keep yielding in most iterations.
 func TestRareLongYieldsCostLittle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGatherer(t).lead(t)

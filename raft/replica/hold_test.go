@@ -7,6 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
+// A leader holds new proposals back until the current replication round commits, to form larger batches. It does so
+// only if many proposals are in flight and rounds take less than proposalHold.max.
 func TestProposalsAreHeldOnlyInFastAndBusyRounds(t *testing.T) {
 	const ms = time.Millisecond
 	l := newLeaderLoop(t, 1000, 1<<20)
@@ -17,14 +19,14 @@ func TestProposalsAreHeldOnlyInFastAndBusyRounds(t *testing.T) {
 		commit          bool
 		proposals, held int
 	}{
-		{"an idle leader", 0, false, holdRequestsMin - 2, 0},
-		{"few in flight", 0, false, 1, 0},
-		{"many in flight", 1 * ms, false, 20, 20},
-		{"the round has ended", 2 * ms, true, 1, 0},
-		{"the next round", 3 * ms, false, 5, 5},
-		{"the round is late", 6 * ms, false, 0, 0},
-		{"a slow round has ended", 50 * ms, true, 20, 0},
-		{"rounds are slow", 51 * ms, false, 5, 0},
+		{"idle leader", 0, false, holdRequestsMin - 2, 0},
+		{"few proposals in flight", 0, false, 1, 0},
+		{"many proposals in flight", 1 * ms, false, 20, 20},
+		{"the round has committed", 2 * ms, true, 1, 0},
+		{"during the next round", 3 * ms, false, 5, 5},
+		{"the round exceeds the maximum hold time", 6 * ms, false, 0, 0},
+		{"a slow round has committed", 50 * ms, true, 20, 0},
+		{"during the round after a slow round", 51 * ms, false, 5, 0},
 	} {
 		l.turnStart, l.work.proposals = step.at, nil
 		for range step.proposals {
@@ -36,7 +38,7 @@ func TestProposalsAreHeldOnlyInFastAndBusyRounds(t *testing.T) {
 			}
 		}
 		if l.propose(); len(l.backlog) != step.held {
-			t.Errorf("%s: %d proposals are held, want %d", step.what, len(l.backlog), step.held)
+			t.Errorf("%s: got %d proposals held back, want %d", step.what, len(l.backlog), step.held)
 		}
 		l.core.Ready(&l.ready)
 	}

@@ -11,11 +11,11 @@ func TestInboxRefusesAtEntriesCap(t *testing.T) {
 	in := newInbox(2, 1<<20)
 	for i := range 2 {
 		if _, err := in.propose([]*Proposal{{}}); err != nil {
-			t.Fatalf("proposal %d of 2: %v", i, err)
+			t.Fatalf("proposal %d, within the limit of 2: %v", i, err)
 		}
 	}
 	if _, err := in.propose([]*Proposal{{}}); !errors.Is(err, ErrBusy) {
-		t.Errorf("third proposal of 2: got %v, want ErrBusy", err)
+		t.Errorf("third proposal with a limit of 2: got %v, want ErrBusy", err)
 	}
 }
 
@@ -24,12 +24,12 @@ func TestInboxAcceptsPrefixOfBatch(t *testing.T) {
 	in := newInbox(3, 1<<20)
 	batch := []*Proposal{{}, {}, {}, {}, {}}
 	if taken, err := in.propose(batch); taken != 3 || !errors.Is(err, ErrBusy) {
-		t.Errorf("accepted %d of 5, %v, want 3 and ErrBusy", taken, err)
+		t.Errorf("propose accepted %d of 5 proposals with error %v, want 3 and ErrBusy", taken, err)
 	}
 	var w work
 	in.take(&w)
 	if len(w.proposals) != 3 || w.proposals[0] != batch[0] || w.proposals[2] != batch[2] {
-		t.Errorf("the loop gets %v, want the first 3 of %v", w.proposals, batch)
+		t.Errorf("take returned the proposals %v, want the first 3 of %v", w.proposals, batch)
 	}
 }
 
@@ -56,7 +56,7 @@ func TestInboxDropsAndCountsMessagesAtCap(t *testing.T) {
 	var w work
 	in.take(&w)
 	if len(w.messages) != 3 || in.droppedMessages() != 2 {
-		t.Errorf("got %d messages and %d dropped, want 3 and 2", len(w.messages), in.droppedMessages())
+		t.Errorf("got %d delivered and %d dropped messages, want 3 and 2", len(w.messages), in.droppedMessages())
 	}
 }
 
@@ -68,7 +68,7 @@ func TestInboxDropsMessagesAtBytesCap(t *testing.T) {
 	var w work
 	in.take(&w)
 	if len(w.messages) != 2 || in.droppedMessages() != 1 {
-		t.Errorf("got %d messages and %d dropped, want 2 and 1", len(w.messages), in.droppedMessages())
+		t.Errorf("got %d delivered and %d dropped messages, want 2 and 1", len(w.messages), in.droppedMessages())
 	}
 }
 
@@ -76,10 +76,10 @@ func TestClosedInboxRefusesEverything(t *testing.T) {
 	in := newInbox(3, 1<<20)
 	in.close()
 	if _, err := in.propose([]*Proposal{{}}); !errors.Is(err, raft.ErrClosed) || !Definite(err) {
-		t.Errorf("got %v, want ErrClosed, which is definite", err)
+		t.Errorf("got %v, want ErrClosed with Definite(err) = true", err)
 	}
-	if in.post(func(*work) { t.Error("posted to a closed inbox") }) {
-		t.Error("a closed inbox accepted a completion")
+	if in.post(func(*work) { t.Error("a closed inbox ran the posted function") }) {
+		t.Error("post on a closed inbox returned true")
 	}
 }
 
@@ -90,7 +90,7 @@ func TestInboxTakeReleasesPreviousBatch(t *testing.T) {
 	var w work
 	in.take(&w)
 	if len(w.proposals) != 1 || w.proposals[0] != first {
-		t.Fatalf("got %v", w.proposals)
+		t.Fatalf("take returned the proposals %v, want only the queued one", w.proposals)
 	}
 	held := w.proposals[:1]
 	in.take(&w)

@@ -17,7 +17,7 @@ func TestDefaultIncarnationDiffersPerStart(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := incarnation(log); got != want {
-			t.Errorf("log on disk: got %d, want %d", got, want)
+			t.Errorf("on-disk log: got incarnation %d, want %d", got, want)
 		}
 		if err := log.Close(); err != nil {
 			t.Fatal(err)
@@ -28,6 +28,6 @@ func TestDefaultIncarnationDiffersPerStart(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := incarnation(log); got == 0 {
-		t.Error("log in memory: got 0, want a value from the clock")
+		t.Error("in-memory log: got incarnation 0, want a value derived from the clock")
 	}
 }

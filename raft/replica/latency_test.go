@@ -16,11 +16,11 @@ func TestHistogramBoundsAreInclusive(t *testing.T) {
 	got := h.get()
 	for bound, want := range map[float64]uint64{0.00003125: 1, 0.0005: 1, 0.001: 2, 0.002: 3, 16.384: 3} {
 		if got.Buckets[bound] != want {
-			t.Errorf("at most %v s: got %d, want %d", bound, got.Buckets[bound], want)
+			t.Errorf("bucket with upper bound %v s: got count %d, want %d", bound, got.Buckets[bound], want)
 		}
 	}
 	if got.Count != 4 || math.Abs(got.Seconds-60.002) > 1e-6 {
-		t.Errorf("got %+v, want 4 durations of 60.002 s in total", got)
+		t.Errorf("got histogram %+v, want 4 samples that sum to 60.002 s", got)
 	}
 }
 
@@ -29,7 +29,8 @@ func TestOnlyAppliedProposalsAreTimed(t *testing.T) {
 	waiting := []*Proposal{{ID: raft.EntryID{Index: 1}, proposed: time.Second}, {ID: raft.EntryID{Index: 2}}}
 	m.applied(3*time.Second, 4*time.Second, waiting, 1)
 	if p, a := m.proposal.get(), m.apply.get(); p.Count != 1 || math.Round(p.Seconds) != 3 || math.Round(a.Seconds) != 1 {
-		t.Errorf("got the proposals %+v and the calls %+v, want one of 3 s and one of 1 s", p, a)
+		t.Errorf("got proposal latencies %+v and Apply latencies %+v, want one proposal of 3 s and one Apply call of 1 s", p,
+			a)
 	}
 }
 

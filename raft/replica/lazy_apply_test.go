@@ -9,6 +9,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
+// A follower defers applying small batches until the next tick, unless a proposal or a read is waiting for them.
 func TestOnlySmallUnawaitedBatchesWaitForATick(t *testing.T) {
 	for name, c := range map[string]struct {
 		role                              raft.Role
@@ -16,15 +17,15 @@ func TestOnlySmallUnawaitedBatchesWaitForATick(t *testing.T) {
 		readIndex                         raft.Index
 		tick                              time.Duration
 	}{
-		"long tick":          {role: raft.Follower, batches: 1, entries: 1, tick: time.Second, atOnce: 1},
-		"up to the limit":    {role: raft.Follower, batches: 2, entries: 1},
-		"read served before": {role: raft.Follower, batches: 1, entries: 1, readIndex: 7},
-		"above the limit":    {role: raft.Follower, batches: 4, entries: 1, atOnce: 3},
-		"large":              {role: raft.Follower, batches: 1, entries: 3, atOnce: 1},
-		"from the log":       {role: raft.Follower, batches: 1, atOnce: 1},
-		"proposal waits":     {role: raft.Follower, batches: 1, entries: 1, waiting: 1, atOnce: 1},
-		"read waits":         {role: raft.Follower, batches: 1, entries: 1, readIndex: 8, atOnce: 1},
-		"leader":             {role: raft.Leader, batches: 1, entries: 1, atOnce: 1},
+		"long tick interval":                {role: raft.Follower, batches: 1, entries: 1, tick: time.Second, atOnce: 1},
+		"total size at the limit":           {role: raft.Follower, batches: 2, entries: 1},
+		"read does not need the batch":      {role: raft.Follower, batches: 1, entries: 1, readIndex: 7},
+		"total size above the limit":        {role: raft.Follower, batches: 4, entries: 1, atOnce: 3},
+		"large batch":                       {role: raft.Follower, batches: 1, entries: 3, atOnce: 1},
+		"entries must be read from the log": {role: raft.Follower, batches: 1, atOnce: 1},
+		"a proposal is waiting":             {role: raft.Follower, batches: 1, entries: 1, waiting: 1, atOnce: 1},
+		"a read is waiting":                 {role: raft.Follower, batches: 1, entries: 1, readIndex: 8, atOnce: 1},
+		"leader":                            {role: raft.Leader, batches: 1, entries: 1, atOnce: 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			l := &loop{Replica: &Replica{applies: newQueue[applyTask]()}, seen: seen{role: c.role}}
@@ -49,7 +50,8 @@ func TestOnlySmallUnawaitedBatchesWaitForATick(t *testing.T) {
 			l.tickApply()
 			synctest.Wait()
 			if atOnce != c.atOnce || int(taken.Load()) != c.batches {
-				t.Errorf("%s: got %d batches at once and %d by the tick, want %d and %d", name, atOnce, taken.Load(),
+				t.Errorf("%s: the applier got %d batches immediately and %d in total after the tick, want %d and %d", name, atOnce,
+					taken.Load(),
 					c.atOnce, c.batches)
 			}
 		})

@@ -24,7 +24,7 @@ type ledger struct {
 	commands [][]byte
 	results  int // number of results produced
 	fail     error
-	held     <-chan struct{} // Apply blocks until it is closed
+	held     <-chan struct{} // if not nil, Apply blocks until this channel is closed
 }
 
 func (l *ledger) AwaitLog(await func(raft.Index) error) { l.awaitLog = await }
@@ -42,9 +42,9 @@ type ledgerDisk struct {
 	applied  raft.Index
 	commands [][]byte
 	slow     time.Duration // duration of each Persist, Stream and Restore
-	stream   time.Duration // additional duration of Stream
+	stream   time.Duration // additional delay of each Stream call
 
-	streamable atomic.Bool  // views are streamableViews
+	streamable atomic.Bool  // whether Snapshot returns a streamableView
 	views      atomic.Int32 // number of open streamableViews
 }
 
@@ -61,6 +61,7 @@ func (d *ledgerDisk) setDelay(slow time.Duration) {
 	d.slow = slow
 }
 
+// pause sleeps for the configured disk delay.
 func (d *ledgerDisk) pause() {
 	d.mu.Lock()
 	slow := d.slow
@@ -96,7 +97,7 @@ func (l *ledger) Apply(span raft.Span, results [][]byte) error {
 		return l.fail
 	}
 	if span.Prev.Index != l.applied {
-		return fmt.Errorf("apply after %d, applied %d", span.Prev.Index, l.applied)
+		return fmt.Errorf("the span follows index %d, but the applied index is %d", span.Prev.Index, l.applied)
 	}
 	for i, e := range span.Entries {
 		if e.Kind == raft.EntryCommand {
@@ -158,12 +159,14 @@ func readCommands(r *bufio.Reader) ([][]byte, error) {
 
 func (l *ledger) Close() error { return nil }
 
+// answered returns the number of results that Apply has produced.
 func (l *ledger) answered() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.results
 }
 
+// list returns the applied commands, in order.
 func (l *ledger) list() [][]byte {
 	l.mu.Lock()
 	defer l.mu.Unlock()

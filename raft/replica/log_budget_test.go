@@ -38,11 +38,16 @@ func TestLogThatCannotBeCompactedStaysInItsBudget(t *testing.T) {
 			time.Sleep(5 * time.Millisecond)
 		}
 		if !errors.Is(err, replica.ErrDiskFull) || !replica.Definite(err) || accepted < 32 {
-			t.Fatalf("%d accepted, then %v; want ErrDiskFull at the budget of %d bytes", accepted, err, o.LogBytesMax)
+			t.Fatalf(
+				"got %d accepted proposals and then error %v, want at least 32 and then ErrDiskFull at the log limit of %d bytes",
+				accepted, err, o.LogBytesMax)
 		}
 		for id, n := range c.nodes {
 			if m := n.Metrics(); m.LogBytes > int64(o.LogBytesMax+o.LogBytesMax/4) || m.LogBytesMax != int64(o.LogBytesMax) {
-				t.Errorf("node %d: the log has %d bytes of %d", id, m.LogBytes, m.LogBytesMax)
+				t.Errorf(
+					"node %d: got LogBytes = %d, want at most 1.25 times LogBytesMax; got LogBytesMax = %d, want the option's value",
+					id,
+					m.LogBytes, m.LogBytesMax)
 			}
 		}
 		for _, disk := range c.disks {
@@ -68,6 +73,8 @@ func (s hangingSnapshots) Store(c raft.Chunk) error {
 	return s.Snapshots.Store(c)
 }
 
+// The leader compacts its log to stay within LogBytesMax, even if a follower that is receiving a snapshot needs the
+// entries.
 func TestLogBudgetOverridesSnapshotInFlight(t *testing.T) {
 	o := budgeted()
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
@@ -93,7 +100,8 @@ func TestLogBudgetOverridesSnapshotInFlight(t *testing.T) {
 			time.Sleep(5 * time.Millisecond)
 		}
 		if m := leader.Metrics(); m.LogBytes > int64(o.LogBytesMax) || m.SnapshotsCreated == 0 {
-			t.Errorf("the log has %d bytes of %d, %d snapshots created", m.LogBytes, o.LogBytesMax, m.SnapshotsCreated)
+			t.Errorf("got a log of %d bytes, want at most %d; got %d snapshots created, want at least 1", m.LogBytes,
+				o.LogBytesMax, m.SnapshotsCreated)
 		}
 		close(resume)
 		c.awaitLedgers(600)
@@ -112,7 +120,7 @@ func TestLogSizeIsKnownAfterRestart(t *testing.T) {
 			status := r.Status()
 			got, want := r.Metrics().LogBytes, 36*int64(status.LastIndex-status.FirstIndex)
 			if got < want-200 || got > want+200 {
-				t.Errorf("%d bytes %s, want about %d", got, when, want)
+				t.Errorf("LogBytes = %d %s, want about %d", got, when, want)
 			}
 		}
 		id, follower := c.follower()
@@ -132,6 +140,6 @@ func TestLogSizeIsKnownAfterRestart(t *testing.T) {
 		if installed.Metrics().SnapshotsInstalled == 0 {
 			t.Error("no snapshot was installed")
 		}
-		check("after a snapshot", installed)
+		check("after installing a snapshot", installed)
 	})
 }

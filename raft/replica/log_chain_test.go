@@ -11,7 +11,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// The hash chain covers each entry's index, term, kind and data. It is equal on all nodes, and differs between ranges.
+// LogChain returns a hash chain over the index, term, kind and data of each entry in a range. The hash is equal on all
+// nodes, and differs between ranges.
 func TestLogChain(t *testing.T) {
 	options := replica.Options{SnapshotKeepEntries: replica.SnapshotKeepNone}
 	inClusterOf(t, 3, logmem.Options{}, options, func(c *cluster) {
@@ -34,17 +35,18 @@ func TestLogChain(t *testing.T) {
 		}
 		for id, n := range c.nodes {
 			if got, err := n.LogChain(context.Background(), 0, upto); err != nil || got != want {
-				t.Errorf("node %d: %v, %v, want %v", id, got, err, want)
+				t.Errorf("node %d: LogChain = %v, %v, want the leader's hash %v", id, got, err, want)
 			}
 		}
 		for _, part := range [][2]raft.Index{{1, upto}, {0, upto - 1}, {0, 0}} {
 			if got, err := leader.LogChain(context.Background(), part[0], part[1]); err != nil || got == want {
-				t.Errorf("(%d, %d]: got %v, %v, want a hash that differs from that of the whole log", part[0], part[1], got, err)
+				t.Errorf("range (%d, %d]: got %v, %v, want a hash that differs from the hash of the whole log", part[0], part[1],
+					got, err)
 			}
 		}
 		for _, part := range [][2]raft.Index{{0, upto + 1000}, {2, 1}} {
 			if _, err := leader.LogChain(context.Background(), part[0], part[1]); !errors.Is(err, raft.ErrOutOfRange) {
-				t.Errorf("(%d, %d]: %v, want %v", part[0], part[1], err, raft.ErrOutOfRange)
+				t.Errorf("range (%d, %d]: got %v, want %v", part[0], part[1], err, raft.ErrOutOfRange)
 			}
 		}
 		if err := leader.Compact(context.Background()); err != nil {

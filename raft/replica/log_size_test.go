@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The meter is compared with a model that tracks each entry's size, through appends, truncations and compactions.
+// logMeter estimates the size of the log. The test compares it with a model that tracks the size of each entry, through
+// appends, truncations and compactions.
 func TestLogMeterMatchesExactModel(t *testing.T) {
 	for seed := range uint64(10) {
 		rng := rand.New(rand.NewPCG(seed, 0))
@@ -46,6 +47,7 @@ func TestLogMeterMatchesExactModel(t *testing.T) {
 	}
 }
 
+// logMeter stores one size per run of consecutive entries. The number of runs must stay bounded.
 func TestLogMeterIsBounded(t *testing.T) {
 	var m logMeter
 	const size = 1 << 20
@@ -53,10 +55,11 @@ func TestLogMeterIsBounded(t *testing.T) {
 		m.append(i, i+1, size)
 	}
 	if len(m.runs) > sizeRunsMax || m.bytes != 20_000*size {
-		t.Errorf("got %d runs and %d bytes, want at most %d, and %d", len(m.runs), m.bytes, sizeRunsMax, 20_000*size)
+		t.Errorf("got %d runs and a total of %d bytes, want at most %d runs and exactly %d bytes", len(m.runs), m.bytes,
+			sizeRunsMax, 20_000*size)
 	}
 	m.compact(20_000)
 	if m.bytes != 0 || len(m.runs) != 0 {
-		t.Errorf("an empty log has %d bytes in %d runs", m.bytes, len(m.runs))
+		t.Errorf("after compacting all entries: got %d bytes in %d runs, want 0 and 0", m.bytes, len(m.runs))
 	}
 }

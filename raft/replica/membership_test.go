@@ -25,11 +25,11 @@ func (c *cluster) change(changes ...raft.Change) {
 			return
 		}
 		if !replica.Definite(err) {
-			c.t.Fatalf("%v: %v", changes, err)
+			c.t.Fatalf("ChangeConfig(%v): %v", changes, err)
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	c.t.Fatalf("%v is still refused: %v", changes, err)
+	c.t.Fatalf("ChangeConfig(%v) is still rejected after 500 attempts: %v", changes, err)
 }
 
 func (c *cluster) awaitMembers(want string) {
@@ -69,7 +69,7 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 		}
 		_, leader := c.leader()
 		if s := leader.Status(); len(s.Configuration.Members) != 3 || s.Configuration.Joint() {
-			t.Errorf("the members are %v, want 3", s.Configuration)
+			t.Errorf("got configuration %v, want 3 members and no joint configuration", s.Configuration)
 		}
 		time.Sleep(200 * time.Millisecond)
 		c.checkNoneLost(stop())
@@ -92,10 +92,10 @@ func TestConfigurationsAreReported(t *testing.T) {
 			}
 			m, ok := list[len(list)-1].Configuration.Member(4)
 			if !ok || m.Address != "mem:4" {
-				t.Errorf("node %d reported %v", id, list)
+				t.Errorf("node %d reported the configurations %v, want the last one to include node 4 and its address", id, list)
 			}
 			if first := list[0].Configuration.String(); id != 4 && first != "1 2 3" {
-				t.Errorf("node %d reported %v at startup", id, first)
+				t.Errorf("node %d reported configuration %v at startup, want 1 2 3", id, first)
 			}
 		}
 	})
@@ -117,14 +117,14 @@ func TestImpossibleChangesAreRefused(t *testing.T) {
 			{follower, []raft.Change{{Kind: raft.Remove, ID: 2}}, replica.ErrNotLeader{Leader: id}},
 		} {
 			if err := k.n.ChangeConfig(ctx, k.changes); !errors.Is(err, k.want) || !replica.Definite(err) {
-				t.Errorf("%v: got %v, want %v, which is definite", k.changes, err, k.want)
+				t.Errorf("ChangeConfig(%v): got %v, want %v with Definite(err) = true", k.changes, err, k.want)
 			}
 		}
 		if err := leader.Transfer(ctx, 7); !errors.Is(err, raft.ErrNotMember) {
-			t.Errorf("transfer to 7: %v", err)
+			t.Errorf("transfer to the non-member 7: got %v, want ErrNotMember", err)
 		}
 		if err := follower.Transfer(ctx, raft.None); !errors.Is(err, raft.ErrNotLeader) {
-			t.Errorf("transfer by a follower: %v", err)
+			t.Errorf("transfer by a follower: got %v, want ErrNotLeader", err)
 		}
 	})
 }
@@ -162,7 +162,7 @@ func TestWipedNodeIsDetectedAndReplaced(t *testing.T) {
 		c.crash(id)
 		delete(c.disks, id)
 		c.start(id, c.newLog())    // with an empty disk
-		c.mustPropose(leader, "y") // the other two are a majority
+		c.mustPropose(leader, "y") // the other two nodes form a majority
 		c.await("the leader detects that the follower lost its log", func() bool {
 			for _, p := range leader.Status().Peers {
 				if p.ID == id {
@@ -215,7 +215,7 @@ func TestLeaderThatRemovesItselfAnswersAllProposals(t *testing.T) {
 		_, outcomes := c.removeLeaderUnderLoad(writers)
 		for range writers {
 			if err := <-outcomes; !replica.Definite(err) {
-				t.Errorf("got %v from a healthy cluster, want a definite error", err)
+				t.Errorf("got %v from a healthy cluster, want an error that guarantees that the proposal was not applied", err)
 			}
 		}
 	})
@@ -226,7 +226,7 @@ func TestIsolatedRemovedLeaderFailsItsProposals(t *testing.T) {
 		const writers = 32
 		id, outcomes := c.removeLeaderUnderLoad(writers)
 		leader := c.nodes[id]
-		c.cut(id, false) // its removal is committed, but its later proposals are not
+		c.cut(id, false) // the leader's removal is committed, but its later proposals are not
 		c.await("the removed leader steps down", func() bool { return leader.Status().Role != raft.Leader })
 		unknown := 0
 		for range writers {
@@ -240,7 +240,7 @@ func TestIsolatedRemovedLeaderFailsItsProposals(t *testing.T) {
 			}
 		}
 		if unknown == 0 {
-			t.Error("no proposal was in flight")
+			t.Error("no proposal failed with ErrUnknown, want at least one that was in flight")
 		}
 	})
 }

@@ -83,7 +83,7 @@ func (l *nemesis) step() {
 	}
 }
 
-// member returns a running node.
+// member returns the ID of a random running node.
 func (l *nemesis) member() raft.NodeID {
 	var ids []raft.NodeID
 	for id := range l.nodes {
@@ -93,6 +93,7 @@ func (l *nemesis) member() raft.NodeID {
 	return ids[l.rng.IntN(len(ids))]
 }
 
+// heal restarts the crashed members and restores the links.
 func (l *nemesis) heal() {
 	for id, log := range l.down {
 		l.start(id, log)
@@ -170,6 +171,6 @@ func (c *cluster) checkSees(n *node, command string) {
 	}
 	list := n.ledger.list()
 	if !slices.ContainsFunc(list, func(applied []byte) bool { return string(applied) == command }) {
-		c.t.Errorf("node %d confirmed a read that does not see %q", n.Status().ID, command)
+		c.t.Errorf("node %d served a linearizable read that misses the acknowledged command %q", n.Status().ID, command)
 	}
 }

@@ -14,8 +14,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// ProposeWait reuses proposals. The replica still owns one whose caller has given up. Reusing it too early would give
-// the next caller a wrong result, or propose a wrong command.
+// ProposeWait reuses Proposal objects. If a caller gives up, the replica still owns that caller's Proposal. Reusing it
+// too early would give the next caller a wrong result, or propose a wrong command.
 func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
@@ -41,7 +41,7 @@ func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 					case err != nil:
 						t.Errorf("command %x: %v", data, err)
 					case !bytes.Equal(result, data):
-						t.Errorf("command %x has the result %x", data, result)
+						t.Errorf("command %x: got result %x, want the result to echo the command", data, result)
 					}
 				}
 			})

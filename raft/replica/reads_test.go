@@ -47,7 +47,7 @@ func TestReadsSeeAcknowledgedWrites(t *testing.T) {
 				running.Wait()
 				for id, n := range c.nodes {
 					if m := n.Metrics(); m.Reads < 50 || m.ReadsFailed > 0 {
-						t.Errorf("node %d: %d reads, %d failed", id, m.Reads, m.ReadsFailed)
+						t.Errorf("node %d: got %d reads and %d failed reads, want at least 50 and 0", id, m.Reads, m.ReadsFailed)
 					}
 				}
 			})
@@ -88,14 +88,14 @@ func TestQueuedReadsShareHeartbeatRound(t *testing.T) {
 		for range n {
 			leader.Read(&replica.Read{Done: func(q *replica.Read) {
 				if q.Err != nil || q.Index == 0 {
-					t.Errorf("got %d, %v", q.Index, q.Err)
+					t.Errorf("got read index %d and error %v, want a nonzero index", q.Index, q.Err)
 				}
 				all.Done()
 			}})
 		}
 		all.Wait()
 		if m := leader.Metrics(); m.Reads != n || m.ReadBatches > n/4 {
-			t.Errorf("%d reads in %d batches", m.Reads, m.ReadBatches)
+			t.Errorf("got %d reads in %d batches, want 1000 reads in at most 250 batches", m.Reads, m.ReadBatches)
 		}
 	})
 }
@@ -114,7 +114,7 @@ func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
 		err := <-outcome
 		took := time.Since(begin)
 		if !errors.Is(err, replica.ErrUnconfirmed) || !replica.Definite(err) || took > 2*time.Second {
-			t.Errorf("a leader that is cut off answered a read with %v after %v", err, took)
+			t.Errorf("read on an isolated leader: got %v after %v, want ErrUnconfirmed within 2s", err, took)
 		}
 		// The other nodes have elected a leader by now, and serve reads.
 		for other, n := range c.nodes {
@@ -159,7 +159,7 @@ func TestConfirmOnlyReadDoesNotWaitForStateMachine(t *testing.T) {
 		}
 		release()
 		if q := <-outcomes; q.ConfirmOnly || q.Err != nil {
-			t.Errorf("got %+v, want the other read", q)
+			t.Errorf("got %+v after the state machine was unblocked, want the ordinary read", q)
 		}
 	})
 }
@@ -180,11 +180,12 @@ func TestReadsAreBounded(t *testing.T) {
 			}
 		}
 		if busy != 10 || leader.Metrics().ReadsBusy != 10 {
-			t.Errorf("%d of 20 reads were refused at a cap of 10", busy)
+			t.Errorf("%d of 20 reads were rejected with ReadsMax = 10, want 10", busy)
 		}
 	})
 }
 
+// One Read can stand for several client reads (Read.Count). All of them count toward ReadsMax.
 func TestSharedReadsCountTowardTheLimit(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{ReadsMax: 10}, func(c *cluster) {
 		id, leader := c.leader()
@@ -192,14 +193,14 @@ func TestSharedReadsCountTowardTheLimit(t *testing.T) {
 		read := func() { leader.Read(&replica.Read{Count: 16, Done: func(q *replica.Read) { outcomes <- q.Err }}) }
 		read()
 		if err := <-outcomes; err != nil {
-			t.Errorf("a request above the limit on an idle leader: %v", err)
+			t.Errorf("a Read whose Count exceeds ReadsMax, on an idle leader: got %v, want success", err)
 		}
 		c.cut(id, false)
 		for range 2 {
 			read()
 			read()
 			if a, b := <-outcomes, <-outcomes; !errors.Is(a, raft.ErrBusy) || !errors.Is(b, replica.ErrUnconfirmed) {
-				t.Errorf("got %v and %v, want one rejection and one timeout", a, b)
+				t.Errorf("two reads on an isolated leader: got %v and %v, want ErrBusy and ErrUnconfirmed", a, b)
 			}
 		}
 	})

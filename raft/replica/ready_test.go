@@ -7,7 +7,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// The applier's queue can close while the loop processes a Ready. The loop must then complete those proposals itself.
+// The applier's queue can close while the event loop processes a Ready. The loop must then itself complete the
+// proposals that it can no longer pass to the applier.
 func TestProposalsCompleteWhenApplierExitsDuringReady(t *testing.T) {
 	l := &loop{Replica: &Replica{applies: newQueue[applyTask]()}}
 	var outcomes []error
@@ -19,6 +20,6 @@ func TestProposalsCompleteWhenApplierExitsDuringReady(t *testing.T) {
 	l.applies.close()
 	l.handleReady()
 	if len(outcomes) != 1 || !errors.Is(outcomes[0], ErrUnknown) {
-		t.Errorf("got %v, want ErrUnknown once", outcomes)
+		t.Errorf("the proposal completed with the errors %v, want exactly one ErrUnknown", outcomes)
 	}
 }

@@ -52,7 +52,7 @@ func TestFollowerNamesTheLeader(t *testing.T) {
 		_, err := c.nodes[id%3+1].ProposeWait(context.Background(), []byte("b"))
 		var notLeader replica.ErrNotLeader
 		if !errors.As(err, &notLeader) || notLeader.Leader != id || !replica.Definite(err) {
-			t.Errorf("got %v, want a definite refusal that names %d", err, id)
+			t.Errorf("got %v, want ErrNotLeader with leader %d and Definite(err) = true", err, id)
 		}
 	})
 }
@@ -72,12 +72,12 @@ func TestNothingIsAcknowledgedBeforeAMajorityHasSynced(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 		select {
 		case err := <-done:
-			t.Fatalf("acknowledged (%v) with the entry durable on 1 of 3 nodes", err)
+			t.Fatalf("the proposal completed (error %v) while the entry was durable on only 1 of 3 nodes", err)
 		default:
 		}
 		_ = c.nodes[id%3+1].log.Sync()
 		if err := <-done; err != nil {
-			t.Errorf("durable on 2 of 3 nodes: %v", err)
+			t.Errorf("with the entry durable on 2 of 3 nodes: got %v, want success", err)
 		}
 		stop = c.syncAll() // so that Stop does not wait for a disk
 		for _, n := range c.nodes {
@@ -129,7 +129,7 @@ func TestAcknowledgedWritesSurviveLeaderCrash(t *testing.T) {
 		all := string(bytes.Join(c.awaitLedgers(len(acked)), nil))
 		for command := range acked {
 			if n := bytes.Count([]byte(all), []byte(command)); n != 1 {
-				t.Errorf("%q was acknowledged, and was applied %d times", command, n)
+				t.Errorf("the acknowledged command %q was applied %d times, want once", command, n)
 			}
 		}
 	})
@@ -153,7 +153,7 @@ func TestGroupCommitMergesConcurrentWrites(t *testing.T) {
 		all.Wait()
 		m := leader.Metrics()
 		if writes, entries := m.Writes-before.Writes, m.WrittenEntries-before.WrittenEntries; writes*4 > entries {
-			t.Errorf("%d entries took %d synced writes", entries, writes)
+			t.Errorf("%d entries took %d synced writes, want at least 4 entries per write", entries, writes)
 		}
 	})
 }
@@ -169,7 +169,7 @@ func TestSlowFollowerIsFedFromStorage(t *testing.T) {
 			c.mustPropose(leader, fmt.Sprintf("%03d", i))
 		}
 		if s := leader.Status(); s.TailEntries > 50 {
-			t.Errorf("%d entries kept in memory with a cap of 4", s.TailEntries)
+			t.Errorf("the leader keeps %d entries in memory with TailEntriesMax = 4, want at most 50", s.TailEntries)
 		}
 		c.network.SetLink(id, slow, true)
 		c.network.SetLink(slow, id, true)
@@ -226,20 +226,22 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 			outcome <- err
 		}()
 		delete(c.nodes, id)
-		stop = c.syncAll() // the other two nodes
+		stop = c.syncAll() // sync only the other two nodes
 		_, next := c.leader()
 		c.mustPropose(next, "after")
 		if s := leader.Status(); s.Role == raft.Leader || s.Term > next.Status().Term {
-			t.Errorf("the node with the stalled disk is %v in term %d", s.Role, s.Term)
+			t.Errorf(
+				"the node with the stalled disk is %v in term %d, want it to step down without a term above the new leader's",
+				s.Role, s.Term)
 		}
 		if age := leader.Metrics().OldestWriteAge; age < time.Second {
-			t.Errorf("the oldest write is %v old after a stall of more than a second", age)
+			t.Errorf("OldestWriteAge = %v after the stall, want at least 1s", age)
 		}
 		stop()
 		c.nodes[id] = leader
 		stop = c.syncAll() // the disk recovers
 		if err := <-outcome; err != nil {
-			t.Errorf("a write that the next leader committed: %v", err)
+			t.Errorf("proposal that the next leader committed: got %v, want success", err)
 		}
 		c.awaitLedgers(2)
 		for _, n := range c.nodes {
@@ -290,7 +292,7 @@ func TestStopCompletesEveryProposalOnce(t *testing.T) {
 		all.Wait()
 		for p, k := range times {
 			if k != 1 {
-				t.Errorf("%v was completed %d times", p.ID, k)
+				t.Errorf("the proposal for entry %v was completed %d times, want once", p.ID, k)
 			}
 		}
 		_, err := leader.ProposeWait(context.Background(), []byte("late"))

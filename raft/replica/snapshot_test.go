@@ -23,8 +23,8 @@ func compacting() replica.Options {
 	}
 }
 
-// A former leader that returns soon must catch up from the new leader's log, despite frequent compactions, and although
-// the new leader has not heard from it in its term.
+// A former leader that restarts soon must catch up from the new leader's log, without a snapshot. This must work
+// although compactions are frequent and the new leader has not heard from that node in the current term.
 func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
 		id, leader := c.leader()
@@ -42,13 +42,13 @@ func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
 		restarted := c.start(id, log)
 		c.awaitLedgers(250)
 		if n := restarted.Metrics().SnapshotsInstalled; n != 0 {
-			t.Errorf("%d snapshots, want 0: the node was only 50 entries behind", n)
+			t.Errorf("got %d snapshots installed, want 0 because the node was only 50 entries behind", n)
 		}
 	})
 }
 
-// Writing a snapshot takes longer than a compaction period. The entries after the snapshot must still be in the log
-// when it is complete.
+// Writing a snapshot takes longer than the interval between compactions. The entries after the snapshot must still be
+// in the log when the snapshot is complete.
 func TestCompactionRetainsEntriesAfterSlowSnapshot(t *testing.T) {
 	o := compacting()
 	o.SnapshotLogEntries, o.SnapshotKeepEntries = 400, replica.SnapshotKeepNone
@@ -68,7 +68,8 @@ func TestCompactionRetainsEntriesAfterSlowSnapshot(t *testing.T) {
 			c.mustPropose(leader, "x")
 		}
 		if n := restarted.Metrics().SnapshotsInstalled; n != 1 {
-			t.Errorf("%d snapshots installed under load, want 1; %d created", n, leader.Metrics().SnapshotsCreated)
+			t.Errorf("the follower installed %d snapshots under load, want 1 (the leader created %d)", n,
+				leader.Metrics().SnapshotsCreated)
 		}
 		c.awaitLedgers(1200)
 	})
@@ -85,7 +86,9 @@ func TestLogIsCompacted(t *testing.T) {
 			s, m := n.Status(), n.Metrics()
 			kept, reported := s.LastIndex-s.FirstIndex, len(n.events.of(replica.EventCompacted))
 			if kept > 250 || m.Compactions < 5 || reported < 5 {
-				t.Errorf("node %d keeps %d entries after %d compactions with a period of 100", id, kept, m.Compactions)
+				t.Errorf(
+					"node %d retains %d entries after %d compactions, want at most 250 entries and at least 5 reported compactions",
+					id, kept, m.Compactions)
 			}
 			if m.SnapshotsSent+m.CompactionsFailed > 0 {
 				t.Errorf("node %d sent %d snapshots to up-to-date followers; %d compactions failed",
@@ -96,7 +99,8 @@ func TestLogIsCompacted(t *testing.T) {
 		before := n.ledger.list()
 		crashedLog := c.crash(id)
 		if again := c.start(id, crashedLog); len(again.ledger.list()) < 700 || len(before) != 1000 {
-			t.Errorf("after a crash the state machine has %d of %d commands", len(again.ledger.list()), len(before))
+			t.Errorf("after a crash, the state machine recovered %d of %d commands, want at least 700 of 1000",
+				len(again.ledger.list()), len(before))
 		}
 		c.awaitLedgers(1000)
 	})
@@ -111,7 +115,7 @@ func TestCompactOnDemand(t *testing.T) {
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
 		}
 		if first := leader.Status().FirstIndex; first != 0 {
-			t.Fatalf("compacted to %d with SnapshotOff", first)
+			t.Fatalf("the log was compacted up to index %d despite SnapshotOff", first)
 		}
 		for range 2 {
 			if err := leader.Compact(context.Background()); err != nil {
@@ -123,7 +127,7 @@ func TestCompactOnDemand(t *testing.T) {
 			t.Errorf("%d entries are kept, want 20", kept)
 		}
 		if _, err := leader.log.Read(0, 1, 1); !errors.Is(err, raft.ErrCompacted) {
-			t.Errorf("the stored log: got %v, want ErrCompacted", err)
+			t.Errorf("reading the first entry from the log: got %v, want ErrCompacted", err)
 		}
 	})
 }
@@ -176,12 +180,15 @@ func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
 			t.Fatal("the log was not compacted")
 		}
 		if m := leader.Metrics(); slowest > 10*time.Millisecond || m.Compactions < 2 || m.SnapshotsSent == 0 {
-			t.Errorf("a commit took %v during %d compactions and %d snapshots", slowest, m.Compactions, m.SnapshotsSent)
+			t.Errorf(
+				"slowest commit: %v, want at most 10ms; compactions: %d, want at least 2; snapshots sent: %d, want at least 1",
+				slowest, m.Compactions, m.SnapshotsSent)
 		}
 		c.await("the snapshot is installed", func() bool { return restarted.Metrics().SnapshotsInstalled > 0 })
 		c.awaitLedgers(6_000)
 		if now, _ := c.leader(); now != leaderID || len(restarted.events.of(replica.EventCampaign)) > 0 {
-			t.Errorf("the leader is %d, want %d, and no campaign by the follower: %v", now, leaderID, restarted.events.list)
+			t.Errorf("the leader is node %d, want node %d and no campaign by the restarted follower; its events: %v", now,
+				leaderID, restarted.events.list)
 		}
 	})
 }
@@ -193,7 +200,7 @@ func (c *cluster) checkDiscarded(id raft.NodeID) {
 	c.crash(id)
 	files := openFiles(c.t, c.dirs[id])
 	if received, _, ok, err := files.Received(); ok || err != nil {
-		c.t.Errorf("the snapshot at %v remains, err %v", received.Last, err)
+		c.t.Errorf("the received snapshot at entry %v was not removed (error %v)", received.Last, err)
 	}
 	if err := files.Close(); err != nil {
 		c.t.Error(err)
@@ -208,6 +215,7 @@ type failure struct {
 
 var errPower = errors.New("power lost")
 
+// failingLog is a log that fails in Compact, at the step that f names.
 type failingLog struct {
 	*logmem.Log
 	f *failure
@@ -224,6 +232,7 @@ func (l failingLog) Compact(s raft.Snapshot) error {
 	return err
 }
 
+// failingFiles is a snapshot store that fails at the step that f names.
 type failingFiles struct {
 	replica.Snapshots
 	f *failure
@@ -266,7 +275,7 @@ func TestFailedSnapshotCreationBacksOff(t *testing.T) {
 		c.start(id, crashedLog)
 		time.Sleep(10 * time.Second)
 		if failed := leader.Metrics().SnapshotsAborted; failed < 4 || failed > 10 {
-			t.Errorf("got %d attempts in 10 s, want 4 to 10", failed)
+			t.Errorf("got %d failed attempts to create a snapshot in 10 s, want 4 to 10", failed)
 		}
 	})
 }
@@ -321,7 +330,7 @@ func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, f *failure) *logm
 	default:
 		<-n.Done()
 		if !errors.Is(n.Err(), errPower) {
-			c.t.Fatalf("stopped with %v", n.Err())
+			c.t.Fatalf("the node stopped with %v, want the injected power loss", n.Err())
 		}
 	}
 	return c.crash(id)

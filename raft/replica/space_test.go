@@ -12,12 +12,13 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// Disk states: slightly below the reserve, almost full, and with ample space.
+// Disk states. The reserve is the free space that a node tries to keep. Free space is slightly below the reserve
+// (lowDisk), near zero (almostFullDisk), or far above the reserve (ampleDisk).
 func lowDisk() replica.Disk        { return replica.Disk{Low: true, FreeBytes: 900, ReserveBytes: 1000} }
 func almostFullDisk() replica.Disk { return replica.Disk{Low: true, FreeBytes: 10, ReserveBytes: 1000} }
 func ampleDisk() replica.Disk      { return replica.Disk{FreeBytes: 5000, ReserveBytes: 1000} }
 
-// wantDiskFull checks that a node rejects a proposal with ErrDiskFull, which is definite, and appends nothing.
+// wantDiskFull checks that a node rejects a proposal with ErrDiskFull, and appends nothing to its log.
 func (c *cluster) wantDiskFull(n *node) {
 	c.t.Helper()
 	before := n.Status().LastIndex
@@ -25,7 +26,7 @@ func (c *cluster) wantDiskFull(n *node) {
 	defer cancel()
 	_, err := n.ProposeWait(ctx, []byte("too much"))
 	if !errors.Is(err, replica.ErrDiskFull) || !replica.Definite(err) {
-		c.t.Fatalf("got %v, want ErrDiskFull, which is definite", err)
+		c.t.Fatalf("got %v, want ErrDiskFull with Definite(err) = true", err)
 	}
 	if after := n.Status().LastIndex; after != before {
 		c.t.Fatalf("a refused proposal was appended: the last index went from %d to %d", before, after)
@@ -46,14 +47,15 @@ func TestLeaderWithFullDiskTransfersAndRecovers(t *testing.T) {
 		next := c.leads()
 		c.nodes[id] = leader
 		if next == nil || len(leader.events.of(replica.EventDiskFull)) != 1 || leader.Room() == nil {
-			t.Fatalf("no new leader after two thirds of an election timeout: %v", leader.events.list)
+			t.Fatalf("want a new leader and one disk-full event after two thirds of an election timeout; got the events %v",
+				leader.events.list)
 		}
 		for i := range 50 {
 			c.mustPropose(next, fmt.Sprint(i))
 		}
 		settle()
 		if n := len(leader.ledger.list()); n > 5 || leader.Metrics().MessagesNoRoom == 0 {
-			t.Errorf("applied %d commands on a full disk", n-1)
+			t.Errorf("the node with the full disk applied %d more commands, want at most 4 and some dropped messages", n-1)
 		}
 		leader.SetDisk(ampleDisk())
 		if c.awaitLedgers(51); len(leader.events.of(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
@@ -81,7 +83,7 @@ func TestClusterWithFullDisksRefusesWritesAndServesReads(t *testing.T) {
 		for id, n := range c.nodes {
 			ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 			if _, err := n.ReadIndex(ctx); err != nil {
-				t.Errorf("read at node %d: %v; %+v", id, err, n.Status())
+				t.Errorf("read on node %d: %v; status %+v", id, err, n.Status())
 			}
 			cancel()
 		}
@@ -111,7 +113,7 @@ func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 		settle()
 		settle()
 		if leader.Status().Role == raft.Leader {
-			t.Error("still leader on a full disk after the transfer timed out")
+			t.Error("the node with the full disk is still the leader after the transfer timed out")
 		}
 		stop = c.syncAll()
 		if now, _ := c.leader(); now == id || len(leader.events.of(replica.EventLeader)) != 1 {
@@ -124,7 +126,8 @@ func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 	})
 }
 
-// A new leader could not commit anything either, and would not reject proposals promptly.
+// If only a minority has disk space, the leader keeps its leadership. A new leader could not commit anything either,
+// and would not reject proposals promptly.
 func TestNoTransferIfOnlyMinorityHasSpace(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
@@ -166,7 +169,7 @@ func TestLeaderRefusesWritesIfFollowerDisksAreFull(t *testing.T) {
 	})
 }
 
-// The followers run out of space before the leader learns of it.
+// The followers run out of disk space, and receive a command before the leader has learned that their disks are full.
 func TestInFlightCommandsCommitWhenDisksFill(t *testing.T) {
 	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
@@ -181,7 +184,7 @@ func TestInFlightCommandsCommitWhenDisksFill(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		if _, err := leader.ProposeWait(ctx, make([]byte, 200)); err == nil {
-			t.Error("the followers accepted in-flight commands beyond an eighth of the reserve")
+			t.Error("the followers accepted in-flight commands that exceed 1/8 of the disk reserve")
 		}
 		for _, n := range c.nodes {
 			n.SetDisk(ampleDisk())
@@ -207,7 +210,7 @@ func TestOlderTermEntriesMayUseHalfOfReserve(t *testing.T) {
 		c.network.SetLink(otherID, id, true)
 		time.Sleep(2 * time.Second)
 		if n := len(other.ledger.list()); n > 0 {
-			t.Errorf("accepted an older term's command with less than half of the reserve left")
+			t.Errorf("the follower accepted a command from an older term with less than half of its disk reserve free")
 		}
 		leader.SetDisk(lowDisk())
 		other.SetDisk(lowDisk())
@@ -216,7 +219,7 @@ func TestOlderTermEntriesMayUseHalfOfReserve(t *testing.T) {
 	})
 }
 
-// A follower with a full disk costs its leader one window of messages in total, not one window per heartbeat.
+// The leader sends a follower with a full disk one in-flight window of messages in total, not one window per heartbeat.
 func TestLeaderDoesNotFloodFollowerWithFullDisk(t *testing.T) {
 	o := replica.Options{Core: raft.Config{InflightMessagesMax: 16, InflightBytesMax: 1 << 20}}
 	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
@@ -230,7 +233,9 @@ func TestLeaderDoesNotFloodFollowerWithFullDisk(t *testing.T) {
 		}
 		dropped := follower.Metrics().MessagesNoRoom
 		if dropped == 0 || dropped > rounds+32 {
-			t.Errorf("the follower dropped %d messages in %d heartbeats, want one per heartbeat plus a window", dropped, rounds)
+			t.Errorf(
+				"the follower dropped %d messages in %d heartbeats, want about one per heartbeat plus one in-flight window",
+				dropped, rounds)
 		}
 		follower.SetDisk(ampleDisk())
 		c.awaitLedgers(4 * rounds)
@@ -245,16 +250,16 @@ func TestFullDiskTransfersAreRateLimited(t *testing.T) {
 		settle()
 		next, other := c.leader()
 		if next == id {
-			t.Fatal("still leader on a full disk")
+			t.Fatal("the node with the full disk is still the leader")
 		}
 		c.await("leadership is transferred back", func() bool { return other.Transfer(context.Background(), id) == nil })
 		time.Sleep(20 * time.Second)
 		if now, _ := c.leader(); now != id {
-			t.Errorf("transferred leadership twice within 30 s")
+			t.Errorf("the node with the full disk transferred leadership twice within 30 s")
 		}
 		time.Sleep(12 * time.Second)
 		if now, _ := c.leader(); now == id {
-			t.Errorf("still leader on a full disk after 30 s")
+			t.Errorf("the node with the full disk is still the leader after 30 s")
 		}
 	})
 }
@@ -299,7 +304,7 @@ func TestServerWithFullDiskAcceptsNoSnapshot(t *testing.T) {
 		back.SetDisk(lowDisk())
 		time.Sleep(3 * time.Second)
 		if m := back.Metrics(); m.SnapshotBytesReceived > 1000 || m.MessagesNoRoom == 0 {
-			t.Errorf("stored %d bytes of a snapshot on a full disk; dropped %d messages",
+			t.Errorf("on a full disk: stored %d snapshot bytes, want at most 1000; dropped %d messages, want at least 1",
 				m.SnapshotBytesReceived, m.MessagesNoRoom)
 		}
 		back.SetDisk(ampleDisk())

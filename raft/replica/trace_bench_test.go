@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// BenchmarkTrace measures the cost of tracing per entry on three servers, for several batch sizes. It includes all
-// steps and the additional clock readings.
+// BenchmarkTrace measures the cost of tracing per entry on three servers, for several batch sizes. It includes every
+// traced step of a commit, and the clock readings that tracing adds.
 func BenchmarkTrace(b *testing.B) {
 	for _, batch := range []int{1, 64} {
 		for _, oneIn := range []int{16, 128} {
@@ -29,7 +29,7 @@ func BenchmarkTrace(b *testing.B) {
 func BenchmarkTraceShared(b *testing.B) {
 	c := newTracedCluster(16)
 	for range 8192 * 16 / 64 {
-		c.commit(64) // fill the ring
+		c.commit(64) // fill the tracer's ring buffer
 	}
 	t := &c.servers[0]
 	stop, read := make(chan struct{}), make(chan int)
@@ -61,9 +61,9 @@ func BenchmarkTraceShared(b *testing.B) {
 	b.ReportMetric(float64(<-read)/b.Elapsed().Seconds(), "lists/s")
 }
 
-// tracedCluster calls the tracers of three servers as a commit does.
+// tracedCluster simulates commits by calling the tracers of three servers in the same order as real replicas.
 type tracedCluster struct {
-	r       *Replica // for its clock
+	r       *Replica // used only for its clock
 	servers [3]tracer
 	last    raft.Index
 	span    raft.Span
@@ -77,6 +77,7 @@ func newTracedCluster(oneIn int) *tracedCluster {
 	return c
 }
 
+// commit records every step of committing a batch of the given size.
 func (c *tracedCluster) commit(batch int) {
 	l := &c.servers[0]
 	for len(c.span.Entries) < batch {
@@ -122,11 +123,11 @@ func (c *tracedCluster) commit(batch int) {
 	}
 }
 
-// The tracer allocates its ring once, and nothing per entry.
+// The tracer allocates its ring buffer once, and nothing per entry.
 func TestTraceAllocatesNothingForAnEntry(t *testing.T) {
 	c := newTracedCluster(1)
 	c.commit(8)
 	if got := testing.AllocsPerRun(100, func() { c.commit(8) }); got > 0 {
-		t.Errorf("got %v allocations for eight entries at three servers", got)
+		t.Errorf("tracing 8 entries on 3 servers made %v allocations, want 0", got)
 	}
 }

@@ -22,11 +22,12 @@ func wantTrace(t *testing.T, tr *tracer, id raft.EntryID, received, writing, dur
 	t.Helper()
 	got, ok := traceAt(tr, id.Index)
 	if !ok || got.ID != id || got.Received != received || got.Writing != writing || got.Durable != durable {
-		t.Errorf("got %+v, want %v received at %d, written at %d, durable at %d", got, id, received, writing, durable)
+		t.Errorf("got trace %+v, want entry %v with Received = %d, Writing = %d and Durable = %d", got, id, received,
+			writing, durable)
 	}
 }
 
-// Entries that replace already written ones get the times of their own write.
+// If new entries replace entries that are already written, their traces must have the times of the new write.
 func TestTraceOfAReplacementHasItsOwnWrite(t *testing.T) {
 	tr := newTestTracer(16)
 	old, replacing := commands(0, 1, 1, 1, 1, 1, 1), commands(3, 2, 2, 2)
@@ -40,8 +41,8 @@ func TestTraceOfAReplacementHasItsOwnWrite(t *testing.T) {
 	}
 }
 
-// An entry that arrives while the entry that it replaces is being written must not get that write's times, unless one
-// write contains both.
+// An entry arrives while the entry that it replaces is still being written. The new entry's trace must not get the
+// times of that write, unless the write contains both entries.
 func TestTraceIgnoresWriteOfReplacedEntry(t *testing.T) {
 	tr := newTestTracer(16)
 	old, replacing := commands(1, 1, 1, 1), commands(3, 2)
@@ -71,24 +72,24 @@ func TestTraceOfEntryReplacedByLowerTerm(t *testing.T) {
 	tr.stored([]raft.Span{*replacing}, 4)
 	wantTrace(t, tr, raft.EntryID{Term: 2, Index: 2}, 2, NotSeen, NotSeen)
 	if last := traces(tr); len(last) != 2 {
-		t.Errorf("got %+v, want entries 1 and 2", last)
+		t.Errorf("got the traces %+v, want those of entries 1 and 2", last)
 	}
 	terms := []raft.Term{0, 1, 2}
 	tr.committed(2, func(i raft.Index) (raft.Term, bool) { return terms[i], true }, 9)
 	if got, _ := traceAt(tr, 2); got.Committed != 9 {
-		t.Errorf("got %+v, want it committed at 9", got)
+		t.Errorf("got trace %+v, want Committed = 9", got)
 	}
 }
 
-// A record is removed when the log stores a different entry at its index, even one that is not traced. The record of an
-// entry that the core refused is never marked as committed or applied.
+// A trace is removed when the log stores a different entry at its index, even an entry that is not traced. If the Raft
+// core rejected an entry, its trace is never marked as committed or applied.
 func TestTraceOfAnEntryThatIsNotInTheLog(t *testing.T) {
 	tr := newTestTracer(16)
 	tr.received(commands(0, 1, 1, 1, 1), 1, 1)
 	noOp := raft.Span{Prev: raft.EntryID{Term: 1, Index: 2}, Entries: []raft.Entry{{Term: 2}}}
 	tr.stored([]raft.Span{noOp}, 2)
 	if got := traces(tr); len(got) != 2 || got[1].ID.Index != 2 {
-		t.Errorf("got %+v, want entries 1 and 2", got)
+		t.Errorf("got the traces %+v, want those of entries 1 and 2", got)
 	}
 	tr.received(commands(3, 2), 2, 3)
 	terms := []raft.Term{0, 1, 1, 5, 5}
@@ -96,7 +97,7 @@ func TestTraceOfAnEntryThatIsNotInTheLog(t *testing.T) {
 	tr.applied(commands(0, 1, 1, 5, 5), 5)
 	for _, got := range traces(tr) {
 		if in := got.ID.Index <= 2; (got.Committed == 4) != in || (got.Applied == 5) != in {
-			t.Errorf("got %+v; only entries 1 and 2 are in the log", got)
+			t.Errorf("got trace %+v, want only entries 1 and 2 to be marked as committed and applied", got)
 		}
 	}
 }
@@ -115,12 +116,12 @@ func TestTraceMarksOnlyLeadersOwnEntriesAppended(t *testing.T) {
 			want = 6
 		}
 		if got.Appended != want {
-			t.Errorf("got %+v, want it appended at %d", got, want)
+			t.Errorf("got trace %+v, want Appended = %d", got, want)
 		}
 	}
 }
 
-// Truncating the records also rewinds the leader's cursors for appended, sent and acknowledged entries.
+// Truncating the traces also rewinds the leader's cursors for appended, sent and acknowledged entries.
 func TestTraceTruncationRewindsLeaderCursors(t *testing.T) {
 	tr := newTestTracer(16)
 	for index := range raft.Index(4) {
@@ -141,12 +142,13 @@ func TestTraceTruncationRewindsLeaderCursors(t *testing.T) {
 	tr.acked(&raft.Message{From: 2, Term: 1, Match: 5}, 6)
 	for _, got := range traces(tr)[2:] {
 		if got.Appended != 4 || len(got.Peers) != 1 || got.Peers[0].Sent != 5 || got.Peers[0].Acked != 6 {
-			t.Errorf("got %+v, want it appended at 4, sent at 5 and acknowledged at 6", got)
+			t.Errorf("got trace %+v, want Appended = 4, Sent = 5 and Acked = 6", got)
 		}
 	}
 }
 
-// The ring is listed in chunks, and may change in between. The list must omit overwritten and replaced records.
+// The tracer copies its ring buffer in chunks, and the buffer may change between two chunks. The resulting list must
+// omit overwritten and replaced traces.
 func TestTracesAreListedWhileRingChanges(t *testing.T) {
 	const kept = 4 * traceListChunk
 	full := func() *tracer {
@@ -156,6 +158,7 @@ func TestTracesAreListedWhileRingChanges(t *testing.T) {
 		}
 		return tr
 	}
+	// finish lists the remaining chunks, and compares the result with a fresh list.
 	finish := func(tr *tracer, list []Trace, after raft.Index, at uint64) {
 		t.Helper()
 		for done := false; !done; {
@@ -163,7 +166,7 @@ func TestTracesAreListedWhileRingChanges(t *testing.T) {
 		}
 		want, wantAfter := tr.list()
 		if len(list) != len(want) || after != wantAfter {
-			t.Fatalf("got %d, all after %d; want %d, all after %d", len(list), after, len(want), wantAfter)
+			t.Fatalf("got %d traces and last evicted index %d, want %d and %d", len(list), after, len(want), wantAfter)
 		}
 		for i := range want {
 			if list[i].ID != want[i].ID {
@@ -173,14 +176,14 @@ func TestTracesAreListedWhileRingChanges(t *testing.T) {
 	}
 	tr := full()
 	list, after, at, _ := tr.more(nil, 0, 0)
-	for index := range raft.Index(kept) { // overwrite the whole ring
+	for index := range raft.Index(kept) { // overwrite the whole ring buffer
 		tr.received(commands(kept+index, 1), 1, 1)
 	}
 	finish(tr, list, after, at)
 
 	tr = full()
 	list, after, at, _ = tr.more(nil, 0, 0)
-	tr.received(commands(traceListChunk/2, 2), 2, 2) // replaces records that were already listed
+	tr.received(commands(traceListChunk/2, 2), 2, 2) // replaces traces that were already listed
 	finish(tr, list, after, at)
 
 	tr = full()

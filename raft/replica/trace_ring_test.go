@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
+// newTestTracer returns a tracer that samples every entry and retains the given number of traces.
 func newTestTracer(kept int) *tracer {
 	t := newTracer(1, kept)
 	return &t
@@ -32,14 +33,14 @@ func TestTraceRingKeepsNewestRecords(t *testing.T) {
 	tr.received(commands(0, 1, 1, 1, 1, 1, 1, 1, 1), 1, 7)
 	list, after := tr.list()
 	if len(list) != 3 {
-		t.Fatalf("kept %d, want 3", len(list))
+		t.Fatalf("got %d traces, want 3", len(list))
 	}
 	if after != 5 || tr.count() != 3 {
-		t.Errorf("got %d, all after %d; want 3, all after 5", tr.count(), after)
+		t.Errorf("got %d traces and last evicted index %d, want 3 and 5", tr.count(), after)
 	}
 	for i := range list {
 		if want := raft.Index(6 + i); list[i].ID.Index != want || list[i].Received != 7 {
-			t.Errorf("trace %d is %+v, want that of entry %d", i, list[i], want)
+			t.Errorf("trace %d: got %+v, want entry %d with Received = 7", i, list[i], want)
 		}
 	}
 }
@@ -48,7 +49,7 @@ func TestTraceRingKeepsNewestRecords(t *testing.T) {
 func TestTraceForgetsReplacedEntries(t *testing.T) {
 	tr := newTestTracer(4)
 	tr.received(commands(0, 1, 1, 1, 1, 1, 1), 1, 1)
-	tr.received(commands(3, 2, 2), 2, 2)    // replaces 4, 5 and 6
+	tr.received(commands(3, 2, 2), 2, 2)    // replaces entries 4, 5 and 6
 	tr.received(commands(3, 1, 1, 1), 1, 3) // a delayed message from the old leader
 	tr.received(commands(3, 2, 2, 2), 2, 4) // a retransmission with one more entry
 	want := []Trace{
@@ -61,7 +62,7 @@ func TestTraceForgetsReplacedEntries(t *testing.T) {
 	}
 	for i := range want {
 		if list[i].ID != want[i].ID || list[i].Received != want[i].Received {
-			t.Errorf("trace %d: got %+v, want %v received at %d", i, list[i], want[i].ID, want[i].Received)
+			t.Errorf("trace %d: got %+v, want entry %v with Received = %d", i, list[i], want[i].ID, want[i].Received)
 		}
 	}
 }
@@ -78,7 +79,7 @@ func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 3, Term: 2, Span: *commands(0, 2)}, 10)
 	tr.acked(&raft.Message{From: 3, Term: 1, Match: 2}, 20)
 	if got := traces(tr)[0].Peers[0]; got.Sent != 10 || got.Acked != NotSeen || got.Inflight != 1 {
-		t.Errorf("got %+v, want one that is sent and not acknowledged", got)
+		t.Errorf("got peer trace %+v, want the entry to be sent but not acknowledged", got)
 	}
 	tr.acked(&raft.Message{From: 3, Term: 2, Match: 1}, 30)
 	tr.sent(&raft.Message{Kind: raft.MsgAppend, To: 3, Term: 2, Span: *commands(1, 2)}, 40)
@@ -93,7 +94,8 @@ func TestTraceIgnoresAcksFromOtherTerms(t *testing.T) {
 	}
 }
 
-// One entry in oneIn is sampled. For any batch size, all positions in a batch are sampled equally often.
+// The tracer samples one of every oneIn entries. For any batch size, all positions in a batch are sampled equally
+// often.
 func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
 	const entries, oneIn = 1 << 18, 16
 	for _, batch := range []int{1, 8, 16, 64, 100} {
@@ -105,7 +107,7 @@ func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
 			}
 		}
 		if share := float64(total) * oneIn / entries; share < .97 || share > 1.03 {
-			t.Errorf("sampled %d of %d, want one in %d", total, entries, oneIn)
+			t.Errorf("sampled %d of %d entries, want one in %d", total, entries, oneIn)
 		}
 		expected, chi := float64(total)/float64(batch), 0.0
 		for _, n := range counts {
@@ -118,12 +120,12 @@ func TestTraceSamplingIsUniformAcrossBatchPositions(t *testing.T) {
 	}
 	for i := range raft.Index(1000) {
 		if traceHash(i) < traceBound(TraceOff) {
-			t.Fatal("sampled with tracing off")
+			t.Fatal("an entry was sampled although tracing is off")
 		}
 	}
 }
 
-// The ring is allocated up front, so its size must be bounded.
+// The tracer's ring buffer is allocated up front, so its size must be bounded.
 func TestTraceOptionsHaveBounds(t *testing.T) {
 	for _, o := range []Options{{TraceOneIn: -2}, {TraceKeptMax: -1}, {TraceKeptMax: TraceKeptLimit + 1}} {
 		err := o.WithDefaults().Validate()

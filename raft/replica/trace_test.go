@@ -31,7 +31,7 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 			inOrder(t, "leader", leader.Replica, tr.Proposed, tr.Batched, tr.Appended, tr.Writing, tr.Durable)
 			inOrder(t, "leader", leader.Replica, tr.Appended, tr.Committed, tr.Applied, tr.Answered)
 			if tr.Batch != 1 || tr.Written < 1 || tr.Durable-tr.Writing < syncs {
-				t.Errorf("got %+v, want batches of one entry, and a write of %v", tr, syncs)
+				t.Errorf("got trace %+v, want a batch of one entry and a write that takes at least %v", tr, syncs)
 			}
 			if len(tr.Peers) != 2 {
 				t.Fatalf("%v was sent to %d peers, want 2", tr.ID, len(tr.Peers))
@@ -45,21 +45,24 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 				inOrder(t, "follower", f.Replica, seen.Received, seen.Writing, seen.Durable)
 				if instant(leader.Replica, p.Sent).After(instant(f.Replica, seen.Received)) ||
 					instant(f.Replica, seen.Durable).After(instant(leader.Replica, p.Acked)) {
-					t.Errorf("%v: sent and acknowledged %+v, but node %d saw %+v", tr.ID, p, p.ID, seen)
+					t.Errorf("entry %v: the leader's times %+v do not enclose the times on node %d: %+v", tr.ID, p, p.ID, seen)
 				}
 				if p.Inflight < 1 || seen.Proposed != replica.NotSeen || seen.Durable-seen.Writing < syncs {
-					t.Errorf("%v: got %+v of node %d, sent %+v", tr.ID, seen, p.ID, p)
+					t.Errorf(
+						"entry %v: got trace %+v on node %d, want a sync and no Proposed time; got peer trace %+v, want Inflight > 0",
+						tr.ID, seen, p.ID, p)
 				}
 			}
 		}
 		for id, n := range c.nodes {
 			if all := n.Traces(); traced != proposals || len(all) != traced {
-				t.Errorf("got the traces of %d proposals, and %d at node %d; want %d", traced, len(all), id, proposals)
+				t.Errorf("got %d traces on the leader and %d on node %d, want %d on each", traced, len(all), id, proposals)
 			}
 		}
 	})
 }
 
+// inOrder checks that every step was recorded, and that the times do not decrease.
 func inOrder(t *testing.T, role string, r *replica.Replica, steps ...time.Duration) {
 	t.Helper()
 	for i, at := range steps {
@@ -90,11 +93,11 @@ func TestTraceOfACommitWithoutAFollower(t *testing.T) {
 		last := traces[len(traces)-1]
 		for _, p := range last.Peers {
 			if (p.Acked == replica.NotSeen) != (p.ID == silent) {
-				t.Errorf("got %+v, want an acknowledgement from all but %d", p, silent)
+				t.Errorf("got peer trace %+v, want an acknowledgement from every follower except node %d", p, silent)
 			}
 		}
 		if last.Answered == replica.NotSeen {
-			t.Errorf("got %+v, want an answer", last)
+			t.Errorf("got trace %+v, want the time of the reply (Answered) to be set", last)
 		}
 	})
 }
@@ -106,7 +109,7 @@ func TestTraceOffRecordsNothing(t *testing.T) {
 		c.mustPropose(leader, "x")
 		for id, n := range c.nodes {
 			if traces := n.Traces(); len(traces) > 0 {
-				t.Errorf("node %d: got %+v", id, traces)
+				t.Errorf("node %d: got the traces %+v, want none", id, traces)
 			}
 		}
 	})

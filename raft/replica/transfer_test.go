@@ -28,10 +28,11 @@ func TestLeadershipIsTransferredUnderLoad(t *testing.T) {
 				t.Fatal(err)
 			}
 			if now := c.leads(); now == nil || now != c.nodes[to] || time.Since(begin) > electionMin {
-				t.Errorf("transfer from %d to %d took %v", id, to, time.Since(begin))
+				t.Errorf("transfer from node %d to node %d took %v, want the target to be the leader within one election timeout",
+					id, to, time.Since(begin))
 			}
 			if list := leader.events.of(replica.EventTransfer); len(list) == 0 || list[len(list)-1].Peer != to {
-				t.Errorf("node %d reported the transfers %v", id, list)
+				t.Errorf("node %d reported the transfers %v, want the last one to name the target", id, list)
 			}
 		}
 		c.checkNoneLost(stop())
@@ -47,14 +48,14 @@ func TestFailedTransferIsReported(t *testing.T) {
 		go func() { outcome <- leader.Transfer(context.Background(), to) }()
 		time.Sleep(20 * time.Millisecond)
 		if _, err := leader.ProposeWait(context.Background(), []byte("during")); err != nil {
-			t.Errorf("a proposal during a transfer that fails: %v", err)
+			t.Errorf("proposal during a failing transfer: got %v, want success", err)
 		}
 		if err := <-outcome; !errors.Is(err, replica.ErrNotTransferred) || !replica.Definite(err) {
 			t.Errorf("got %v, want ErrNotTransferred", err)
 		}
-		c.mustPropose(leader, "after") // it is still the leader
+		c.mustPropose(leader, "after") // the node is still the leader
 		if m := leader.Metrics(); m.Transfers != 1 || m.TransfersFailed != 1 {
-			t.Errorf("%d transfers, %d failed; want 1 of 1", m.Transfers, m.TransfersFailed)
+			t.Errorf("got %d transfers and %d failed transfers, want 1 and 1", m.Transfers, m.TransfersFailed)
 		}
 	})
 }
@@ -65,11 +66,11 @@ func TestProposalsDuringTransferAreRedirected(t *testing.T) {
 		to := id%3 + 1
 		transferred := make(chan error, 1)
 		go func() { transferred <- leader.Transfer(context.Background(), to) }()
-		synctest.Wait() // the transfer has started, and needs an fsync
+		synctest.Wait() // the transfer has started, and is waiting for an fsync
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
 		var other replica.ErrNotLeader
 		if !errors.As(err, &other) || other.Leader != to || !replica.Definite(err) {
-			t.Errorf("a proposal during the transfer to %d: got %v", to, err)
+			t.Errorf("proposal during the transfer to node %d: got %v, want ErrNotLeader that names that node", to, err)
 		}
 		if err := <-transferred; err != nil {
 			t.Error(err)
@@ -88,12 +89,13 @@ func TestProposalsTimeOutWaitingForNewLeader(t *testing.T) {
 		for now := leader.Status(); now.Role == raft.Leader; now = leader.Status() {
 			time.Sleep(100 * time.Microsecond)
 		}
-		c.cut(id, false) // it has voted, and will not learn who won
+		c.cut(id, false) // the old leader has voted, and will not learn the result of the election
 		begin := time.Now()
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
 		waited := time.Since(begin)
 		if !errors.Is(err, raft.ErrNotLeader) || !replica.Definite(err) || waited < electionMin/2 || waited > 2*electionMin {
-			t.Errorf("a proposal during the election: got %v after %v", err, waited)
+			t.Errorf("proposal during the election: got %v after %v, want ErrNotLeader after about one election timeout", err,
+				waited)
 		}
 		<-transferred
 	})
@@ -111,27 +113,28 @@ func TestStopTransfersLeadership(t *testing.T) {
 		_, next := c.leader()
 		c.mustPropose(next, "y")
 		if took := time.Since(begin); took >= electionMin/2 {
-			t.Errorf("another leader committed after %v", took)
+			t.Errorf("the next leader committed %v after Stop was called, want less than half an election timeout", took)
 		}
 	})
 }
 
+// HandOver transfers leadership away if the node is the leader and another voter exists. Otherwise it does nothing.
 func TestHandOver(t *testing.T) {
 	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		ctx := context.Background()
 		id, leader := c.leader()
 		_, follower := c.follower()
 		if err := follower.HandOver(ctx); err != nil {
-			t.Errorf("a follower: %v", err)
+			t.Errorf("HandOver on a follower: got %v, want nil", err)
 		}
 		if now := c.leads(); now != leader {
-			t.Error("the leader changed")
+			t.Error("HandOver on a follower changed the leader")
 		}
 		asked := make(chan error, 1)
 		go func() { asked <- leader.Transfer(ctx, id%3+1) }()
-		synctest.Wait() // the transfer has started, and needs an fsync
+		synctest.Wait() // the transfer has started, and is waiting for an fsync
 		if err := errors.Join(leader.HandOver(ctx), <-asked); err != nil {
-			t.Errorf("the leader, during a transfer: %v", err)
+			t.Errorf("HandOver on the leader during a transfer: got %v, want nil", err)
 		}
 		if now := c.leads(); now != c.nodes[id%3+1] {
 			t.Error("the transfer target is not the leader")
@@ -146,7 +149,7 @@ func TestHandOver(t *testing.T) {
 		_, alone := c.leader()
 		c.change(raft.Change{Kind: raft.AddLearner, ID: 2, Address: "mem:2"})
 		if err := alone.HandOver(context.Background()); err != nil {
-			t.Errorf("HandOver without another voter: %v", err)
+			t.Errorf("HandOver without another voter: got %v, want nil", err)
 		}
 		c.mustPropose(alone, "x")
 	})
@@ -162,7 +165,7 @@ func TestStopDoesNotWaitForUnreachableFollowers(t *testing.T) {
 			t.Error(err)
 		}
 		if took := time.Since(begin); took > 4*electionMin {
-			t.Errorf("stop took %v", took)
+			t.Errorf("Stop took %v, want at most four election timeouts", took)
 		}
 	})
 }
@@ -179,17 +182,18 @@ func TestStalledLeaderTransfersLeadership(t *testing.T) {
 			outcome <- err
 		}()
 		c.remove(id)
-		stop = c.syncAll() // the other two nodes
+		stop = c.syncAll() // sync only the other two nodes
 		time.Sleep(100*time.Millisecond + electionMin/2)
 		next := c.leads()
 		if next == nil || len(leader.events.of(replica.EventTransfer)) != 1 {
-			t.Errorf("no leader half an election timeout after the stall; %v", leader.events.list)
+			t.Errorf("want a new leader and one transfer half an election timeout after the stall; got the events %v",
+				leader.events.list)
 		}
 		stop()
 		c.nodes[id] = leader
 		stop = c.syncAll()
 		if err := <-outcome; err != nil {
-			t.Errorf("a write that the next leader committed: %v", err)
+			t.Errorf("proposal that the next leader committed: got %v, want success", err)
 		}
 		for _, n := range c.nodes {
 			if err := n.Halt(); err != nil {

@@ -13,7 +13,7 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// stallingLog is a log whose syncs each wait for a value on its channel while stalled is set.
+// stallingLog is a log whose syncs can be stalled. While stalled is true, each sync waits to receive from resume.
 type stallingLog struct {
 	*logmem.Log
 	stalled atomic.Bool
@@ -50,7 +50,8 @@ func TestLeaderWithStalledDiskServesUntilTransfer(t *testing.T) {
 			began := time.Now()
 			_, err := leader.ProposeWait(c.t.Context(), fmt.Append(nil, i))
 			if took := time.Since(began); took > 10*time.Millisecond || i > 200 {
-				c.t.Fatalf("proposal %d took %v: %v", i, took, err)
+				c.t.Fatalf("proposal %d took %v (error %v), want at most 10ms each and a redirect within 200 proposals", i, took,
+					err)
 			}
 			if redirect := (replica.ErrNotLeader{}); errors.As(err, &redirect) && redirect.Leader != raft.None && i > 90 {
 				return
@@ -76,11 +77,11 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 		first, second := awaitLast("first"), awaitLast("second")
 		disk.resume <- struct{}{}
 		if err := <-first; err != nil {
-			c.t.Errorf("after the sync: %v", err)
+			c.t.Errorf("awaitLog after the sync: got %v, want nil", err)
 		}
 		go func() { _ = leader.Halt() }()
 		if err := <-second; !errors.Is(err, raft.ErrClosed) {
-			c.t.Errorf("after the replica stopped without a sync: %v, want ErrClosed", err)
+			c.t.Errorf("awaitLog after the replica stopped without a sync: got %v, want ErrClosed", err)
 		}
 	})
 }

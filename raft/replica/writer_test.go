@@ -7,6 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
+// When write tasks are merged, a task that installs a snapshot must start a new batch.
 func TestMergeKeepsInstallOrderedWithWrites(t *testing.T) {
 	in := func(write raft.WriteID) writeTask { return writeTask{write: write, install: &install{}} }
 	plain := func(write raft.WriteID) writeTask { return writeTask{write: write} }
@@ -17,13 +18,14 @@ func TestMergeKeepsInstallOrderedWithWrites(t *testing.T) {
 		n := mergeable(rest)
 		merged.merge(rest[:n])
 		if (merged.install != nil) != (rest[0].install != nil) {
-			t.Errorf("write %d: install %v", merged.write, merged.install)
+			t.Errorf("merged write %d: got install %v, want the install of the first task in the batch", merged.write,
+				merged.install)
 		}
 		got = append(got, merged.write)
 		rest = rest[n:]
 	}
 	if want := []raft.WriteID{2, 4, 5, 7}; !slices.Equal(got, want) {
-		t.Errorf("got the writes %v, want %v", got, want)
+		t.Errorf("got the merged write IDs %v, want %v", got, want)
 	}
 }
 
@@ -43,16 +45,16 @@ func TestMergeKeepsOrderAndNewestHardState(t *testing.T) {
 	var merged writeTask
 	merged.merge(tasks)
 	if merged.write != 4 || merged.hardState.Term != 2 {
-		t.Errorf("got write %d and term %d, want 4 and 2", merged.write, merged.hardState.Term)
+		t.Errorf("got write ID %d and term %d, want 4 and 2", merged.write, merged.hardState.Term)
 	}
 	for i, s := range merged.spans {
 		if s.Prev.Index != raft.Index(i) {
-			t.Errorf("span %d is after %d: out of order", i, s.Prev.Index)
+			t.Errorf("span %d is out of order: its previous index is %d", i, s.Prev.Index)
 		}
 	}
 	for i, m := range merged.sends {
 		if m.Seq != uint64(i)+1 {
-			t.Errorf("message %d is %d: out of order", i, m.Seq)
+			t.Errorf("message %d is out of order: its sequence number is %d", i, m.Seq)
 		}
 	}
 	merged.merge(tasks[1:2])

@@ -15,13 +15,13 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// fakeAdmin is a fake admin port. It answers POST requests from a list, and repeats the last answer.
+// fakeAdmin is a fake admin server. It replies to POST requests from a list, and repeats the last reply.
 type fakeAdmin struct {
 	*httptest.Server
 	members server.MembersAnswer
-	answers []any // for POST: a server.AdminError is sent as an error, and 0 aborts the connection
+	answers []any // replies to POST: a server.AdminError is sent as an error, and 0 aborts the connection
 	posts   []string
-	onGet   func() // called before a GET is answered
+	onGet   func() // called before each reply to a GET
 }
 
 func newAdmin(t *testing.T, members server.MembersAnswer, answers ...any) *fakeAdmin {
@@ -58,6 +58,7 @@ func (p *fakeAdmin) serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// answerOf returns the membership that a node reports.
 func answerOf(node, leader raft.NodeID, term raft.Term, members ...server.Member) server.MembersAnswer {
 	return server.MembersAnswer{Node: node, Leader: leader, Term: term, Membership: server.Membership{Members: members}}
 }
@@ -67,7 +68,8 @@ func TestFindsTheLeaderThroughAnyNode(t *testing.T) {
 	follower := newAdmin(t, answerOf(1, 2, 3, server.Member{ID: 2, Peer: server.Peer{Admin: leader.address()}}))
 	got, err := New(follower.address()).Change(t.Context(), server.MemberChange{Op: "remove", ID: 1})
 	if err != nil || got.Node != 2 || len(leader.posts) != 1 || len(follower.posts) != 0 {
-		t.Errorf("got %+v, %v; requests to the leader %v, to the follower %v", got, err, leader.posts, follower.posts)
+		t.Errorf("got %+v, %v, with POSTs %v to the leader and %v to the follower; want a single POST, to the leader", got,
+			err, leader.posts, follower.posts)
 	}
 }
 
@@ -75,7 +77,7 @@ func TestChangeRetriesTransientErrors(t *testing.T) {
 	p := newAdmin(t, answerOf(1, 1, 1), server.AdminError{Code: server.CodeTermNotCommitted, Err: "soon"},
 		server.AdminError{Code: server.CodeNotLeader, Err: "not me"}, answerOf(1, 1, 1))
 	if _, err := New(p.address()).Change(t.Context(), server.MemberChange{}); err != nil || len(p.posts) != 3 {
-		t.Errorf("got %v after %v, want success on the third attempt", err, p.posts)
+		t.Errorf("got error %v after the POSTs %v, want success on the third attempt", err, p.posts)
 	}
 }
 
@@ -85,7 +87,8 @@ func TestAddResumesAfterInterruption(t *testing.T) {
 	reports := 0
 	err := New(p.address()).Add(t.Context(), server.MemberChange{ID: 4}, func(server.MembersAnswer) { reports++ })
 	if err != nil || reports != 2 || !slices.Equal(p.posts, []string{"/members", "/members", "/members"}) {
-		t.Errorf("got %v after %v and %d progress calls, want three promotions and no addition", err, p.posts, reports)
+		t.Errorf("got error %v after the POSTs %v and %d progress calls, want 3 promotion requests and 2 progress calls",
+			err, p.posts, reports)
 	}
 }
 
@@ -94,7 +97,8 @@ func TestLearnerKeepsItsAddress(t *testing.T) {
 	p := newAdmin(t, answerOf(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner, Peer: has}), answerOf(1, 1, 1))
 	c := New(p.address())
 	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 4, Peer: has}); err != nil || len(p.posts) != 0 {
-		t.Errorf("the same addresses: got %v after %v, want no request", err, p.posts)
+		t.Errorf("existing learner, same addresses: got error %v after the POSTs %v, want success without a POST", err,
+			p.posts)
 	}
 	other := server.MemberChange{ID: 4, Peer: server.Peer{Peer: "127.0.0.1:7105"}}
 	for _, add := range []func() error{
@@ -103,11 +107,12 @@ func TestLearnerKeepsItsAddress(t *testing.T) {
 	} {
 		err := add()
 		if !errors.Is(err, ErrOtherAddress) || !strings.Contains(err.Error(), "peer=127.0.0.1:7104") || len(p.posts) != 0 {
-			t.Errorf("another address: got %v after %v, want %v", err, p.posts, ErrOtherAddress)
+			t.Errorf("existing learner, different address: got error %v after the POSTs %v, want %v without a POST", err,
+				p.posts, ErrOtherAddress)
 		}
 	}
 	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 5, Peer: has}); err != nil || len(p.posts) != 1 {
-		t.Errorf("a new node: got %v after %v, want one change", err, p.posts)
+		t.Errorf("new learner: got error %v after the POSTs %v, want success after one POST", err, p.posts)
 	}
 }
 
@@ -150,7 +155,7 @@ func TestChangeClassifiesFailures(t *testing.T) {
 	polls := 0
 	leaderless.onGet = func() {
 		if polls++; polls == 2 {
-			cancel() // during the second poll, so the result of the first is returned
+			cancel() // cancel during the second poll, so that Change returns the error of the first poll
 		}
 	}
 	if _, err := New(leaderless.address()).Change(ctx); !errors.Is(err, ErrNoLeader) {

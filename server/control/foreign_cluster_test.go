@@ -68,7 +68,7 @@ func await(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// The leader of another cluster listens on a member's admin address. The client must not take it for the target
+// The leader of another cluster listens on a member's admin address. The client must not mistake it for the target
 // cluster's leader, whether or not the target cluster has an ID yet.
 func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
 	for _, hasID := range []bool{false, true} {
@@ -84,10 +84,11 @@ func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
 			await(t, "the cluster has no leader", func() bool { return n.Status().Raft.Leader == raft.None })
 		}
 		foreign := newTestCluster(other).start(t, 1)
-		await(t, "the foreign node leads", func() bool { return foreign.Status().IsLeader() && foreign.ClusterID() != 0 })
+		await(t, "the other cluster's node is leader",
+			func() bool { return foreign.Status().IsLeader() && foreign.ClusterID() != 0 })
 		got, err := New(own).Members(t.Context())
 		if !errors.Is(err, ErrNoLeader) || got.Configuration != "1 2" {
-			t.Errorf("cluster ID assigned %v: got the members %q, %v; want those of the given node, and %v",
+			t.Errorf("target cluster has an ID = %v: got members %q and error %v, want members 1 2 and error %v",
 				hasID, got.Configuration, err, ErrNoLeader)
 		}
 		if err := errors.Join(n.Abort(), foreign.Abort()); err != nil {

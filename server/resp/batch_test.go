@@ -10,13 +10,15 @@ import (
 	"testing/synctest"
 )
 
-// batcher serves R KEY and W KEY in batches, which the test completes. A request's size is that of its key, and its
-// reply is the key. The key "large" needs 1 MiB for its reply. The embedded handler serves all other requests.
+// batcher is a handler that groups reads ("R KEY") and writes ("W KEY") into batches, which the test completes. The
+// size of a request is the length of its key, and the reply is the key. The reply for the key "large" needs 1 MiB. The
+// embedded handler serves all other requests.
 type batcher struct {
 	*manualHandler
 	started chan *keyBatch
 }
 
+// keyBatch is a batch of reads or a batch of writes.
 type keyBatch struct {
 	call    Call
 	keys    []string
@@ -54,7 +56,8 @@ func (b *keyBatch) AppendExpired(dst []byte, _ Protocol) []byte {
 	return append(dst, strings.Repeat("-expired\r\n", len(b.keys))...)
 }
 
-// want checks which batches have started once all goroutines are blocked, and returns a function that completes them.
+// want waits until all goroutines are blocked, and checks which batches have started. In the expected string, the keys
+// of a batch are concatenated, and spaces separate the batches. It returns a function that completes those batches.
 func (h batcher) want(t *testing.T, want string) (complete func()) {
 	t.Helper()
 	synctest.Wait()
@@ -65,7 +68,7 @@ func (h batcher) want(t *testing.T, want string) (complete func()) {
 		batches, got = append(batches, b), append(got, strings.Join(b.keys, ""))
 	}
 	if strings.Join(got, " ") != want {
-		t.Fatalf("started %q, want %q", got, want)
+		t.Fatalf("got the started batches %q, want %q", got, want)
 	}
 	return func() {
 		for _, b := range batches {
@@ -80,19 +83,19 @@ func TestBatchBoundaries(t *testing.T) {
 	for name, test := range map[string]struct {
 		o      Options
 		input  string
-		phases []string // the batches that start before any of them completes
+		phases []string // each phase lists the batches that start before the test completes any of them
 	}{
-		"other request":      {Options{}, "W a\nW b\nPING\nW c\nR d\nR e\n", []string{"ab c de"}},
-		"incomplete request": {Options{}, "W a\nW b\n*2\r\n$1", []string{"ab"}},
-		"protocol error":     {Options{}, "W a\n*x\nW b\n", []string{"a", ""}},
-		"maximum size":       {Options{}, strings.Repeat("W a\n", 65), []string{strings.Repeat("a", 64) + " a"}},
-		"request limit":      {Options{InflightRequestsMax: 2}, "W a\nW b\nW c\n", []string{"ab", "c"}},
-		"byte limit":         {Options{InflightBytesMax: 4}, "W aa\nW bb\nW c\n", []string{"aabb", "c"}},
-		"write after read":   {Options{}, "R a\nR b\nR c\nW x\nW b\nW y\n", []string{"abc", "xby"}},
-		"read of all keys":   {Options{}, "R a\nR *\nR c\nW x\n", []string{"a*c", "x"}},
-		"unrelated write":    {Options{}, "R a\nR b\nW x\nW y\n", []string{"ab xy"}},
-		"several keys":       {Options{}, "R a b\nW x y\nR c\nW z b\n", []string{"a x c", "z"}},
-		"AwaitLate":          {Options{}, "R a\nAFTER a x\nW b\n", []string{"a", "b"}},
+		"unbatched request in between": {Options{}, "W a\nW b\nPING\nW c\nR d\nR e\n", []string{"ab c de"}},
+		"incomplete request":           {Options{}, "W a\nW b\n*2\r\n$1", []string{"ab"}},
+		"protocol error":               {Options{}, "W a\n*x\nW b\n", []string{"a", ""}},
+		"maximum size":                 {Options{}, strings.Repeat("W a\n", 65), []string{strings.Repeat("a", 64) + " a"}},
+		"request limit":                {Options{InflightRequestsMax: 2}, "W a\nW b\nW c\n", []string{"ab", "c"}},
+		"byte limit":                   {Options{InflightBytesMax: 4}, "W aa\nW bb\nW c\n", []string{"aabb", "c"}},
+		"write after read":             {Options{}, "R a\nR b\nR c\nW x\nW b\nW y\n", []string{"abc", "xby"}},
+		"read of all keys":             {Options{}, "R a\nR *\nR c\nW x\n", []string{"a*c", "x"}},
+		"unrelated write":              {Options{}, "R a\nR b\nW x\nW y\n", []string{"ab xy"}},
+		"several keys":                 {Options{}, "R a b\nW x y\nR c\nW z b\n", []string{"a x c", "z"}},
+		"unbatched write after a read": {Options{}, "R a\nAFTER a x\nW b\n", []string{"a", "b"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -156,16 +159,17 @@ func TestFailedBatchAnswersEachRequest(t *testing.T) {
 
 		synctest.Wait()
 		if _, ok := s.all.tryTake(DefaultInflightBytesAllMax); !ok {
-			t.Fatal("answered batches still hold memory")
+			t.Fatal("batches still hold memory after their replies were sent")
 		}
 		send(t, c, "*2\r\n$1\r\nW\r\n$20000\r\n"+strings.Repeat("k", 20000)+"\r\nW c\nW d\n")
 		expect(t, r, "-"+notAdmitted+DefaultRequestTimeout.String()+notExecuted)
-		h.want(t, "cd")() // a small batch is served even though the budget is exhausted
+		h.want(t, "cd")() // a small batch is served even though the shared memory limit is reached
 		expect(t, r, "+c", "+d")
 	})
 }
 
-// Only the large reply fails if memory is short, and a later write waits for the reads after that reply.
+// If reply memory is exhausted, only the large reply in a batch fails. A later write still waits for the reads that
+// follow the large reply.
 func TestLargeReplyInABatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newBatcher()
@@ -179,7 +183,7 @@ func TestLargeReplyInABatch(t *testing.T) {
 		send(t, c, "R a\nR large\nR b\nW b\n")
 		h.want(t, "alargeb")()
 		expect(t, r, "+a")
-		if _, err := c.Read(make([]byte, 1)); err != nil { // the writer is now blocked in the error reply
+		if _, err := c.Read(make([]byte, 1)); err != nil { // the server is now blocked while it writes the error reply
 			t.Fatal(err)
 		}
 		h.want(t, "")

@@ -9,6 +9,7 @@ import (
 	"testing"
 )
 
+// splitInline parses an inline command (a plain line of text) into its arguments.
 func splitInline(line []byte) ([]string, error) {
 	args, err := (&reader{argsMax: LineBytesMax}).inline(line)
 	var texts []string
@@ -47,7 +48,7 @@ func FuzzInline(f *testing.F) {
 	f.Add([]byte("\x00\xff\\ '\"\v"))
 	f.Fuzz(func(t *testing.T, in []byte) {
 		if args, _ := splitInline(in); len(strings.Join(args, "")) > len(in) {
-			t.Fatalf("%q is longer than its line %q", args, in)
+			t.Fatalf("the arguments %q are longer than the input line %q", args, in)
 		}
 		var hex strings.Builder
 		for _, b := range in {

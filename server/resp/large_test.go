@@ -16,10 +16,10 @@ import (
 	"time"
 )
 
-// sized is a BoundedReplier whose reply is a line of x.
+// sized is a BoundedReplier whose reply is a line of "x" characters with a given size.
 type sized struct {
 	bytes  int
-	grows  int           // added to bytes after the first measurement
+	grows  int           // added to bytes after the reply first exceeds a limit, to simulate a growing value
 	exists bool          // the reply is already built, so it is appended regardless of the limit
 	built  *atomic.Int64 // counts the bytes of the replies built, if not nil
 }
@@ -39,7 +39,8 @@ func (s *sized) AppendReplyWithin(dst []byte, p Protocol, limit int) ([]byte, in
 	return s.AppendReply(dst, p), 0
 }
 
-// store serves GET BYTES [GROWS] as a late read, LOGGET BYTES with BeginRead, and INCR.
+// store is a handler for three commands. "GET BYTES [GROWTH]" is a read whose reply is built just before it is sent
+// (BeginLate). "LOGGET BYTES" is a read whose reply already exists on completion (BeginRead). INCR increments counter.
 type store struct{ built, counter atomic.Int64 }
 
 func (s *store) Serve(c *Conn, args [][]byte) {
@@ -76,8 +77,8 @@ func roundTrip(t *testing.T, c net.Conn, format string, args ...any) string {
 	return line
 }
 
-// When a connection is cut, its skipped reads may be followed by writes that were executed. Only the last error may
-// claim that no later command was executed.
+// If the server cuts off a connection at the unread-reply limit, it may have rejected reads that precede executed
+// writes. Only the last error may claim that no later command was executed.
 func TestCutPipelineReportsExecutedCommands(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &store{}
@@ -87,13 +88,14 @@ func TestCutPipelineReportsExecutedCommands(t *testing.T) {
 		got, err := io.ReadAll(c)
 		before, rest, _ := strings.Cut(string(got), "-ERR unread_bytes_max")
 		if err != nil || strings.Count(rest, "\n") != 1 || !strings.HasSuffix(rest, "ones were not executed\r\n") {
-			t.Fatalf("got %.300q, %v after the limit error, want EOF", rest, err)
+			t.Fatalf("after the limit error: got %.300q, %v, want only the rest of that error and then EOF", rest, err)
 		}
 		if answered := int64(strings.Count(before, ":1\r\n")); answered != h.counter.Load() {
-			t.Errorf("%d writes were answered before the limit, %d executed", answered, h.counter.Load())
+			t.Errorf("got %d write replies before the limit error, want one for each of the %d executed writes", answered,
+				h.counter.Load())
 		}
 		if !strings.Contains(before, "-"+noReplyMemory+"\r\n:1\r\n") {
-			t.Error("no read was refused before an executed write")
+			t.Error("no read was rejected before an executed write, so that case is untested")
 		}
 	})
 }
@@ -120,22 +122,23 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 				}
 				synctest.Wait()
 				if built := h.built.Load(); built < limit/2 || built > limit {
-					t.Errorf("%d bytes of replies were built, want up to %d", built, limit)
+					t.Errorf("the server built %d bytes of replies, want at most the limit of %d and at least half of it", built,
+						limit)
 				}
 				begin := time.Now()
 				for _, size := range []int{10, large / 4} {
 					if got := roundTrip(t, good, "GET %d", size); len(got) != size || time.Since(begin) > 0 {
-						t.Errorf("a reply of %d bytes: got %.80q after %v, want it at once", size, got, time.Since(begin))
+						t.Errorf("read of %d bytes: got %.80q after %v, want the reply immediately", size, got, time.Since(begin))
 					}
 				}
 				send(t, good, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), 3)+"INCR\r\n")
 				expect(t, bufio.NewReader(good), "-"+noReplyMemory, "-"+noReplyMemory, "-"+noReplyMemory, ":1")
 				if took := time.Since(begin).Round(time.Millisecond); took != DefaultRequestTimeout {
-					t.Errorf("a pipeline of large reads was refused after %v, want one timeout", took)
+					t.Errorf("a pipeline of large reads was rejected after %v, want exactly one request timeout", took)
 				}
 				for got := ""; len(got) != large; {
 					if got = roundTrip(t, good, "GET %d", large); time.Since(begin) > 3*DefaultWriteTimeout {
-						t.Fatalf("slow readers still hold %d bytes", s.unreadBytes())
+						t.Fatalf("slow readers still hold %d bytes after three write timeouts", s.unreadBytes())
 					}
 				}
 			})
@@ -143,7 +146,7 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 	}
 }
 
-// Clients that read are all served, though their replies together, or even alone, exceed the limits.
+// All clients that read their replies are served, even if the replies exceed the limits together or individually.
 func TestLargeRepliesTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := startOnPipe(t, &store{}, Options{UnreadBytesMax: 1 << 18, UnreadBytesAllMax: 1 << 19})
@@ -157,19 +160,20 @@ func TestLargeRepliesTakeTurns(t *testing.T) {
 				want = append(want, "+x\r\n"...)
 				got := make([]byte, len(want))
 				if _, err := io.ReadFull(c, got); err != nil || !bytes.Equal(got, want) {
-					t.Errorf("client %d got %.80q, %v", i, got, err)
+					t.Errorf("client %d: got %.80q, %v, want all three replies in full", i, got, err)
 				}
 			})
 		}
 		clients.Wait()
 		synctest.Wait()
 		if held := s.unreadBytes(); held != 0 {
-			t.Errorf("%d bytes are reserved, want none", held)
+			t.Errorf("%d bytes of unread replies are still counted, want 0", held)
 		}
 	})
 }
 
-// A trickling reader may stay at its own limit, but not while its requests keep other clients waiting.
+// A slow reader may stay at its per-connection limit of unread replies, but it must not hold the shared in-flight
+// memory while other clients wait for it.
 func TestSlowReaderCannotHoldTheRequestBudget(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const all = 1 << 20
@@ -187,18 +191,18 @@ func TestSlowReaderCannotHoldTheRequestBudget(t *testing.T) {
 		}()
 		synctest.Wait()
 		if got := s.ReplyBytesAvailable(); got != all+10 {
-			t.Errorf("%d bytes are available for replies, want %d", got, all+10)
+			t.Errorf("ReplyBytesAvailable() = %d, want %d", got, all+10)
 		}
 		begin := time.Now()
 		if got := roundTrip(t, dialPipe(t, s), "LOGGET 4"); got != "+x\r\n" || time.Since(begin) > 0 {
-			t.Errorf("a small read got %q after %v, want its reply at once", got, time.Since(begin))
+			t.Errorf("small read: got %q after %v, want the reply immediately", got, time.Since(begin))
 		}
 		for s.InflightBytes() > 0 {
 			if time.Since(begin) > 3*DefaultWriteTimeout {
-				t.Fatal("the slow reader still holds the budget")
+				t.Fatal("the slow reader still holds in-flight memory after three write timeouts")
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), DefaultRequestTimeout)
-			taken, _ := s.all.take(ctx, all/2) // as a large write does
+			taken, _ := s.all.take(ctx, all/2) // request memory, as a large write does
 			s.all.release(taken)
 			cancel()
 			time.Sleep(time.Second)
@@ -206,7 +210,8 @@ func TestSlowReaderCannotHoldTheRequestBudget(t *testing.T) {
 	})
 }
 
-// Clients that fill the shared limit and read steadily wait for themselves. They are neither refused nor cut.
+// Clients that fill the shared limit but read steadily wait only for their own replies to drain. The server must
+// neither reject their requests nor disconnect them.
 func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
 	const limit, large, replies = 2 << 20, 100_000, 20
 	synctest.Test(t, func(t *testing.T) {
@@ -220,7 +225,7 @@ func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
 				for n := range replies {
 					time.Sleep(DefaultWriteTimeout / 2)
 					if got, err := r.ReadString('\n'); len(got) != large {
-						t.Errorf("client %d, reply %d: got %.80q, %v", i, n, got, err)
+						t.Errorf("client %d, reply %d: got %.80q, %v, want the full reply", i, n, got, err)
 						return
 					}
 				}
@@ -230,7 +235,7 @@ func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
 	})
 }
 
-// The wait for other clients is bounded from the moment at which a connection's own backlog has drained.
+// The timeout for memory that other clients hold starts only when the connection's own unread replies have drained.
 func TestTimeoutStartsWhenTheBacklogHasDrained(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &unreadBudget{max: 100}
@@ -240,10 +245,11 @@ func TestTimeoutStartsWhenTheBacklogHasDrained(t *testing.T) {
 		time.AfterFunc(time.Minute, func() { b.release(&own, 5) })
 		begin := time.Now()
 		if b.take(t.Context(), &own, 50, time.Second) || time.Since(begin) != time.Minute+time.Second {
-			t.Errorf("the wait ended after %v, want a refusal one second after the backlog drained", time.Since(begin))
+			t.Errorf("take returned after %v, want it to fail one second after the connection's own replies drained",
+				time.Since(begin))
 		}
 		if !b.shortage.within(time.Second) {
-			t.Error("the wait for other clients was not recorded as a shortage")
+			t.Error("the wait for other clients was not recorded as a memory shortage")
 		}
 	})
 }

@@ -24,7 +24,7 @@ func BenchmarkReader(b *testing.B) {
 				}
 				read++
 				if args, err := r.next(); err != nil || len(args) != 3 || len(args[2]) != size {
-					b.Fatalf("%d arguments: %v", len(args), err)
+					b.Fatalf("got %d arguments and error %v, want the 3 arguments of the SET", len(args), err)
 				}
 			}
 		})

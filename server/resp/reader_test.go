@@ -19,7 +19,7 @@ func TestReaderParses(t *testing.T) {
 		{"binary", "*2\r\n$3\r\nGET\r\n$4\r\n\r\n\x00k\r\n", "GET|\r\n\x00k"},
 		{"empty argument", "*2\r\n$3\r\nGET\r\n$0\r\n\r\n", "GET|"},
 		{"inline", "PING\r\n", "PING"},
-		{"inline, bare newline, blanks", " set  k  v \n", "set|k|v"},
+		{"inline with bare newline and extra spaces", " set  k  v \n", "set|k|v"},
 		{"blank lines are skipped", "\r\n   \r\n\nPING\r\n", "PING"},
 		{"empty array is skipped", "*0\r\nPING\r\n", "PING"},
 		{"exactly the limit", "*2\r\n$3\r\nGET\r\n$13\r\n0123456789abc\r\n", "GET|0123456789abc"},
@@ -45,13 +45,13 @@ func TestReaderRefuses(t *testing.T) {
 	for _, c := range []struct{ name, in, want string }{
 		{"bulk length near 2^63", "*1\r\n$9223372036854775807\r\n", "invalid bulk length"},
 		{"bulk too long to skip", "*1\r\n$536870913\r\n", "invalid bulk length"},
-		{"negative bulk", "*1\r\n$-1\r\n", "invalid bulk length"},
+		{"negative bulk length", "*1\r\n$-1\r\n", "invalid bulk length"},
 		{"huge array", "*1000000000\r\n", "invalid multibulk length"},
 		{"array too long to skip", "*1048577\r\n", "invalid multibulk length"},
-		{"negative array", "*-1\r\n", "invalid multibulk length"},
-		{"no dollar", "*1\r\n:3\r\n", "expected '$'"},
-		{"no line end", "*1\r\n$1\r\nkxx", "not followed by a line end"},
-		{"endless line", strings.Repeat("x", LineBytesMax+1), "line of more than"},
+		{"negative array length", "*-1\r\n", "invalid multibulk length"},
+		{"missing dollar sign", "*1\r\n:3\r\n", "expected '$'"},
+		{"missing line end", "*1\r\n$1\r\nkxx", "not followed by a line end"},
+		{"line too long", strings.Repeat("x", LineBytesMax+1), "line of more than"},
 		{"HTTP", "POST / HTTP/1.1\r\n", "not an HTTP port"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -79,11 +79,11 @@ func TestReaderSkipsOversizedRequests(t *testing.T) {
 				t.Fatalf("got %v, want %s", err, c.want)
 			}
 			if cap(r.buf) > 64 {
-				t.Errorf("kept %d bytes of a request that was too large", cap(r.buf))
+				t.Errorf("the reader kept a buffer of %d bytes for an oversized request, want at most 64", cap(r.buf))
 			}
 			args, err := r.next()
 			if err != nil || len(args) != 1 || string(args[0]) != "PING" {
-				t.Errorf("got %q, %v after it, want PING", args, err)
+				t.Errorf("request after the oversized one: got %q, %v, want PING", args, err)
 			}
 		})
 	}
@@ -122,7 +122,8 @@ func FuzzReader(f *testing.F) {
 	})
 }
 
-// Input that arrives byte by byte is never parsed in place, so this compares the two parsers.
+// The reader parses a fully buffered request in place, but copies one that arrives byte by byte. FuzzReaderInPlace
+// checks that both paths give the same result.
 func FuzzReaderInPlace(f *testing.F) {
 	for _, seed := range []string{
 		"*2\r\n$3\r\nGET\r\n$0\r\n\r\n*1\r\n$1\r\nx\r\n", "*1\r\n$1\r\nxy\r\n", "*1\r\n$0000000001\r\nx\r\n",

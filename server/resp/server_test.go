@@ -16,15 +16,22 @@ import (
 	"time"
 )
 
-// manualHandler is a handler whose calls the test completes. HOLD x, READ x and TAKE BYTES x stay pending. LATE k x is
-// a late call that reads the key k. AFTER k x waits for the late calls that read k, and then acts like HOLD. Any other
-// command echoes its last argument.
+// manualHandler is a handler whose calls the test completes by name. Its commands are:
+//
+//   - HOLD NAME stays pending.
+//   - READ NAME stays pending as a read.
+//   - TAKE BYTES NAME stays pending and holds that much in-flight memory.
+//   - LATE KEY NAME is a late call that reads KEY. The reply to a late call is built only after all earlier replies.
+//   - AFTER KEY NAME waits for the late calls that read KEY, and then acts like HOLD.
+//
+// Any other command echoes its last argument.
 type manualHandler struct {
 	mu       sync.Mutex
 	held     map[string]*held
 	arrivals chan string
 }
 
+// held is a pending call and its reply.
 type held struct {
 	call  Call
 	reply string
@@ -78,6 +85,7 @@ func (l *manualHandler) completeWith(name string, replyBytes int) {
 	l.held[name].call.Complete(replyBytes)
 }
 
+// start starts a server on loopback, and returns it with one client connection and a reader for that connection.
 func start(t *testing.T, h Handler, o Options) (*Server, net.Conn, *bufio.Reader) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -120,6 +128,7 @@ func send(t *testing.T, c net.Conn, s string) {
 	}
 }
 
+// expect reads one line per element of want, and checks that they are equal.
 func expect(t *testing.T, r *bufio.Reader, want ...string) {
 	t.Helper()
 	for _, w := range want {
@@ -158,7 +167,7 @@ func TestConnectionIsNotReadAboveItsLimit(t *testing.T) {
 	_, c, r := start(t, l, Options{InflightRequestsMax: 2})
 	send(t, c, "HOLD a\r\nHOLD b\r\nHOLD c\r\n")
 	if a, b := <-l.arrivals, <-l.arrivals; a != "a" || b != "b" {
-		t.Fatalf("got %s, %s, want a, b", a, b)
+		t.Fatalf("got the started requests %s and %s, want a and b", a, b)
 	}
 	select {
 	case name := <-l.arrivals:
@@ -167,22 +176,24 @@ func TestConnectionIsNotReadAboveItsLimit(t *testing.T) {
 	}
 	l.complete("a")
 	if name := <-l.arrivals; name != "c" {
-		t.Fatalf("got %s, want c", name)
+		t.Fatalf("got the started request %s, want c", name)
 	}
 	l.complete("c")
 	l.complete("b")
 	expect(t, r, "+held a", "+held b", "+held c")
 }
 
+// wantBegun checks that the named requests start next, in order.
 func (l *manualHandler) wantBegun(t *testing.T, want ...string) {
 	t.Helper()
 	for _, w := range want {
 		if got := <-l.arrivals; got != w {
-			t.Fatalf("got %s, want %s", got, w)
+			t.Fatalf("got the started request %s, want %s", got, w)
 		}
 	}
 }
 
+// wantNoneBegun checks that no request starts within 20 ms.
 func (l *manualHandler) wantNoneBegun(t *testing.T) {
 	t.Helper()
 	select {
@@ -203,10 +214,10 @@ func TestReadsReserveMemoryForTheirReplies(t *testing.T) {
 	send(t, c, "READ a\r\nREAD b\r\nREAD c\r\nHOLD d\r\n")
 	l.wantBegun(t, "a", "b")
 	l.wantNoneBegun(t)
-	l.completeWith("b", 10) // smaller than estimated: frees memory, although the reply waits for a
+	l.completeWith("b", 10) // smaller than estimated, which frees memory even though request a is still pending
 	l.wantBegun(t, "c", "d")
 	l.completeWith("a", 800)
-	l.complete("c") // refused
+	l.complete("c") // completes without reply data, like a rejected read
 	l.complete("d")
 	expect(t, r, "+held a", "+held b", "+held c", "+held d")
 	send(t, c, "READ e\r\nHOLD f\r\n")
@@ -218,7 +229,7 @@ func TestReadsReserveMemoryForTheirReplies(t *testing.T) {
 
 // All connections share one in-flight limit. Waiting requests are served in FIFO order.
 func TestConnectionsShareALimit(t *testing.T) {
-	const k = freeBytes + 1 // large enough to count
+	const k = freeBytes + 1 // large enough to count toward the shared limit
 	l := newManual()
 	s, first, _ := start(t, l, Options{InflightBytesMax: 100 * k, InflightBytesAllMax: 250 * k})
 	conns := []net.Conn{first, dial(t, s), dial(t, s), dial(t, s)}
@@ -232,10 +243,10 @@ func TestConnectionsShareALimit(t *testing.T) {
 	l.wantBegun(t, "b")
 	take(2, 90, "c")
 	l.wantNoneBegun(t)
-	take(3, 60, "d") // would fit, but c is ahead in the queue
+	take(3, 60, "d") // would fit, but request c is ahead in the queue
 	l.wantNoneBegun(t)
 	if held := s.InflightBytes(); held != 180*k {
-		t.Errorf("%d bytes are held, want %d", held, 180*k)
+		t.Errorf("InflightBytes() = %d, want %d", held, 180*k)
 	}
 	l.complete("a")
 	got := []string{<-l.arrivals, <-l.arrivals}
@@ -257,11 +268,11 @@ func TestConnectionsShareALimit(t *testing.T) {
 	l.wantNoneBegun(t)
 	s.Close() // releases the waiting request
 	if held := s.InflightBytes(); held != 0 {
-		t.Errorf("%d bytes are held after Close, want 0", held)
+		t.Errorf("InflightBytes() = %d after Close, want 0", held)
 	}
 }
 
-// The size of replies is unknown until the first one, so only a few reads start before it.
+// The server cannot estimate the reply size before the first reply, so it starts only a few reads until then.
 func TestReadsAreLimitedUntilTheFirstReply(t *testing.T) {
 	l := newManual()
 	_, c, r := start(t, l, Options{InflightBytesMax: 1700})
@@ -307,7 +318,7 @@ func TestConnectionLimit(t *testing.T) {
 	second := bufio.NewReader(dial(t, s))
 	expect(t, second, "-ERR max number of clients reached")
 	if open, _, refused := s.Connections(); open != 1 || refused != 1 {
-		t.Errorf("got %d open, %d refused, want 1 and 1", open, refused)
+		t.Errorf("got %d open and %d refused connections, want 1 and 1", open, refused)
 	}
 }
 
@@ -325,6 +336,7 @@ func TestShutdownAnswersRequestsInFlight(t *testing.T) {
 	}
 }
 
+// Server.Lull blocks until the server has been idle for the given duration.
 func TestLullBeginsAfterTheLastRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, client := startOnPipe(t, newManual(), Options{})
@@ -343,7 +355,7 @@ func TestLullBeginsAfterTheLastRequest(t *testing.T) {
 		}
 		s.Lull(context.Background(), 10*time.Millisecond)
 		if took := time.Since(begin); took != 60*time.Millisecond {
-			t.Errorf("a lull without requests took %v, want 10 ms", took-50*time.Millisecond)
+			t.Errorf("Lull on an idle server returned after %v, want 10 ms", took-50*time.Millisecond)
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), time.Millisecond)
 		defer cancel()
@@ -409,7 +421,7 @@ func TestShutdownGivesUpAtTheDeadline(t *testing.T) {
 	if _, err := r.ReadByte(); err == nil {
 		t.Error("got a reply, want none")
 	}
-	l.complete("a") // late: must not crash
+	l.complete("a") // a completion after shutdown must not panic
 }
 
 func TestValidateReportsEveryInvalidOption(t *testing.T) {
@@ -421,13 +433,13 @@ func TestValidateReportsEveryInvalidOption(t *testing.T) {
 	}
 }
 
-// A write waits until the replies to earlier late calls that read its key are built.
+// A write waits until the server has built the replies to all earlier late calls that read the same key.
 func TestLateCallsDoNotSeeLaterWrites(t *testing.T) {
 	for _, c := range []struct {
 		name, late, after string
 		waits             bool
 	}{
-		{"the same key", "k", "k", true}, {"another key", "k", "other", false}, {"all keys", "k", "*", true},
+		{"the same key", "k", "k", true}, {"another key", "k", "other", false}, {"write to all keys", "k", "*", true},
 		{"read of all keys", "*", "k", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -435,7 +447,7 @@ func TestLateCallsDoNotSeeLaterWrites(t *testing.T) {
 			_, conn, r := start(t, l, Options{})
 			send(t, conn, "HOLD first\r\nLATE "+c.late+" read\r\nAFTER "+c.after+" write\r\n")
 			l.wantBegun(t, "first", "read")
-			l.complete("read") // its reply still waits for the first request
+			l.complete("read") // the reply to the read still waits for the first request
 			if c.waits {
 				l.wantNoneBegun(t)
 			} else {
@@ -458,6 +470,6 @@ func TestWaitForLateCallsEndsWithTheConnection(t *testing.T) {
 	send(t, conn, "LATE k read\r\nAFTER k write\r\n")
 	l.wantBegun(t, "read")
 	l.wantNoneBegun(t)
-	s.Close() // hangs if the reader is still waiting
+	s.Close() // hangs if the connection's goroutine is still blocked in AwaitLate
 	l.complete("read")
 }

@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// pings returns n requests and their replies.
+// pings returns n encoded PING requests and their expected replies.
 func pings(n int) (requests, replies []byte) {
 	for i := range n {
 		requests = fmt.Appendf(requests, "*2\r\n$4\r\nPING\r\n$8\r\n%08d\r\n", i)
@@ -44,11 +44,11 @@ func TestLongPipelineIsWrittenBeforeAReplyIsRead(t *testing.T) {
 	send(t, c, "PING after\r\n")
 	expect(t, r, "+after")
 	if held := s.unreadBytes(); held != 0 {
-		t.Errorf("%d bytes are unread, want none", held)
+		t.Errorf("%d bytes of unread replies are still counted, want 0", held)
 	}
 }
 
-// small has limits that a test reaches quickly.
+// small is a set of options with limits that a test reaches quickly.
 var small = Options{
 	InflightRequestsMax: 10, UnreadBytesMax: writeBatchBytes, UnreadBytesAllMax: writeBatchBytes + 1<<10,
 }
@@ -56,7 +56,8 @@ var small = Options{
 const tooMuchUnread = "-ERR unread_bytes_max: 65536 bytes of replies are unread; " +
 	"this command and all later ones were not executed"
 
-// At the limit, every executed command gets its reply, and the first unexecuted one gets an error that names the limit.
+// At the limit of unread replies, the server cuts off the connection: it stops executing the client's commands. Every
+// executed command still gets its reply, and the first unexecuted one gets an error that names the limit.
 func TestUnreadLimitCutsConnectionWithAnError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &countingHandler{manualHandler: newManual()}
@@ -67,7 +68,7 @@ func TestUnreadLimitCutsConnectionWithAnError(t *testing.T) {
 			t.Fatal(err)
 		}
 		if took := time.Since(begin); took < DefaultWriteTimeout || took > 3*DefaultWriteTimeout {
-			t.Errorf("the connection was cut after %v, want about %v", took, DefaultWriteTimeout)
+			t.Errorf("the connection was cut off after %v, want about %v", took, DefaultWriteTimeout)
 		}
 		got, err := io.ReadAll(c)
 		if err != nil {
@@ -78,11 +79,11 @@ func TestUnreadLimitCutsConnectionWithAnError(t *testing.T) {
 			t.Fatalf("got %d bytes that end in %q, want replies, then the limit error", len(got), got[max(0, len(got)-200):])
 		}
 		if n := strings.Count(answered, "\n"); n != l.served {
-			t.Errorf("%d commands were executed, %d answered", l.served, n)
+			t.Errorf("executed %d commands but sent %d replies, want equal counts", l.served, n)
 		}
 		synctest.Wait()
 		if held := s.unreadBytes(); held != 0 {
-			t.Errorf("%d bytes are still held, want 0", held)
+			t.Errorf("%d bytes of unread replies are still counted, want 0", held)
 		}
 	})
 }
@@ -111,7 +112,7 @@ func (delayedEcho) Serve(c *Conn, args [][]byte) {
 	}
 }
 
-// The server waits for a slow reader, and that wait does not count toward the timeout of its requests.
+// The server waits for a slow reader, and that wait does not count toward the request timeout.
 func TestSlowReaderIsServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, c := startOnPipe(t, delayedEcho{}, small)
@@ -130,7 +131,8 @@ func TestSlowReaderIsServed(t *testing.T) {
 	})
 }
 
-// At the shared limit, a client that does not read is cut to free memory for others. Below the limit, no client is cut.
+// If the unread replies of all clients reach the shared limit, the server cuts off a client that does not read, to free
+// memory for others. Below the limit, no client is cut off.
 func TestSharedUnreadLimitCutsIdleClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, idle := startOnPipe(t, newManual(), small)
@@ -140,7 +142,7 @@ func TestSharedUnreadLimitCutsIdleClient(t *testing.T) {
 		}
 		time.Sleep(time.Hour)
 		if held := s.unreadBytes(); held < 50_000 {
-			t.Fatalf("%d bytes are unread after an hour, want all", held)
+			t.Fatalf("after an hour, the server holds %d bytes of unread replies, want all replies (at least 50000 bytes)", held)
 		}
 		other := dialPipe(t, s)
 		if _, err := other.Write(requests); err != nil {
@@ -150,7 +152,8 @@ func TestSharedUnreadLimitCutsIdleClient(t *testing.T) {
 		got, err := io.ReadAll(idle)
 		if err != nil || !strings.HasSuffix(string(got), "-ERR unread_bytes_all_max: 66560 bytes of replies to all clients "+
 			"are unread; this command and all later ones were not executed\r\n") {
-			t.Errorf("the idle client got %d bytes, %v, that end in %q", len(got), err, got[max(0, len(got)-200):])
+			t.Errorf("the idle client got %d bytes (error %v) that end in %q, want the unread_bytes_all_max error last",
+				len(got), err, got[max(0, len(got)-200):])
 		}
 	})
 }
@@ -167,12 +170,13 @@ func TestCutConnectionIsClosed(t *testing.T) {
 			t.Errorf("%d connections are open, want none", open)
 		}
 		if held := s.unreadBytes() + s.InflightBytes(); held != 0 {
-			t.Errorf("%d bytes are still held, want 0", held)
+			t.Errorf("%d bytes of unread replies and in-flight requests are still counted, want 0", held)
 		}
 	})
 }
 
-// largeReplier answers each request with a late reply of 1 MiB.
+// largeReplier is a handler that replies to each request with 1 MiB. It uses BeginLate, so each reply is built just
+// before it is sent.
 type largeReplier struct {
 	text []byte
 	made atomic.Int64
@@ -190,7 +194,7 @@ func (m *largeReplier) Serve(c *Conn, _ [][]byte) {
 	}
 }
 
-// Late replies also hold memory until the client reads them, and count toward the shared limit.
+// Replies to BeginLate calls also hold memory until the client reads them, and count toward the shared limit.
 func TestLateRepliesShareTheLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := &largeReplier{text: bytes.Repeat([]byte("x"), 1<<20)}
@@ -221,7 +225,7 @@ func TestLateRepliesShareTheLimit(t *testing.T) {
 		}
 		synctest.Wait()
 		if made, held := m.made.Load(), s.unreadBytes(); made != 10 || held != 0 {
-			t.Errorf("%d clients were answered, %d bytes are held, want 10 and none", made, held)
+			t.Errorf("got %d replies built and %d unread bytes, want 10 and 0", made, held)
 		}
 	})
 }
@@ -261,12 +265,12 @@ func TestRepliesBeforeProtocolErrorArrive(t *testing.T) {
 	}
 }
 
-// fillingRequests returns two requests whose replies exceed the unread limit of small.
+// fillingRequests returns two requests whose replies together exceed small.UnreadBytesMax.
 func fillingRequests() string {
 	return strings.Repeat("*2\r\n$4\r\nPING\r\n$60000\r\n"+strings.Repeat("x", 60_000)+"\r\n", 2)
 }
 
-// A client that does not read holds the in-flight budget. Other clients get an error within the request timeout.
+// A client that does not read holds the shared in-flight memory. Other clients get an error within the request timeout.
 func TestMemoryShortageIsReportedWithinTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := small
@@ -312,7 +316,7 @@ type halfClosed struct{ net.Conn }
 
 func (halfClosed) CloseWrite() error { return nil }
 
-// The server closes a cut connection even if the client reads all replies and then stays idle.
+// The server closes a connection that it has cut off, even if the client reads all replies and then stays idle.
 func TestIdleCutClientIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := startOnPipe(t, newManual(), small)
@@ -325,12 +329,12 @@ func TestIdleCutClientIsClosed(t *testing.T) {
 		expect(t, bufio.NewReader(c), reply, reply, tooMuchUnread)
 		time.Sleep(time.Minute)
 		if open, _, _ := s.Connections(); open != 1 {
-			t.Errorf("%d connections are open after a minute, want 1", open)
+			t.Errorf("%d connections are open after a minute, want only the unused one from startOnPipe", open)
 		}
 	})
 }
 
-// mixedHandler answers GET and MGET as late calls, and GETSET and SET as ordinary calls, after 1 ms. It answers other
+// mixedHandler completes GET and MGET (BeginLate), GETSET (BeginRead) and SET (Begin) after 1 ms. It replies to other
 // requests immediately.
 type mixedHandler struct{}
 
@@ -377,11 +381,11 @@ func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 		}
 		time.Sleep(time.Minute)
 		if open, _, _ := s.Connections(); open != 1 || s.unreadBytes() != 0 || s.InflightBytes() != 0 {
-			t.Errorf("%d connections are open, %d bytes unread and %d in flight, want 1 and none",
+			t.Errorf("got %d open connections, %d unread bytes and %d in-flight bytes, want 1, 0 and 0",
 				open, s.unreadBytes(), s.InflightBytes())
 		}
 		if built := s.built.Load(); built != 0 {
-			t.Errorf("%d bytes of built replies are counted, want none", built)
+			t.Errorf("%d bytes of built replies are still counted, want 0", built)
 		}
 	})
 }
