@@ -10,8 +10,8 @@ import (
 )
 
 // Flushes are normally paced. Pacing is suspended ("urgent") only if several flushes are pending.
-func TestFlushesAreUrgentOnlyWithABacklog(t *testing.T) {
-	m, durable := openMem(t, vfs.NewMem()), make(chan struct{})
+func TestFlushPacingIsSuspendedOnlyWithABacklog(t *testing.T) {
+	m, durable := openTestPebble(t, vfs.NewMem()), make(chan struct{})
 	m.AwaitLog(func(raft.Index) error { <-durable; return nil })
 	for i, want := range []bool{false, true} {
 		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, MemTableBytesMin/2), 0),
@@ -26,7 +26,7 @@ func TestFlushesAreUrgentOnlyWithABacklog(t *testing.T) {
 	}
 }
 
-func TestNearlyFullDiskIsUrgent(t *testing.T) {
+func TestNearlyFullDiskSuspendsCompactionPacing(t *testing.T) {
 	m, err := OpenPebble(Options{Dir: t.TempDir(), KeepFreeBytes: 1 << 60})
 	if err != nil {
 		t.Fatal(err)
@@ -37,9 +37,9 @@ func TestNearlyFullDiskIsUrgent(t *testing.T) {
 	}
 }
 
-func TestAscendingKeysAreWrittenOnce(t *testing.T) {
+func TestCompactionDoesNotRewriteAscendingKeys(t *testing.T) {
 	const flushes, valueBytes = 12, 256 << 10
-	m := openMem(t, vfs.NewMem())
+	m := openTestPebble(t, vfs.NewMem())
 	for i := range flushes {
 		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, valueBytes), 0))
 		persist(t, m)
@@ -52,7 +52,7 @@ func TestAscendingKeysAreWrittenOnce(t *testing.T) {
 	}
 }
 
-func TestLargeIndexGrowsInOneStep(t *testing.T) {
+func TestLargeCacheIndexGrowsToFullSizeInOneStep(t *testing.T) {
 	const keys, limit = 50_000, cacheFlushes * MemTableBytesDefault
 	c := newCache(limit, true)
 	defer c.close()
@@ -69,7 +69,7 @@ func TestLargeIndexGrowsInOneStep(t *testing.T) {
 	}
 }
 
-func TestIndexDoesNotGrowWhenTheCacheFills(t *testing.T) {
+func TestCacheIndexDoesNotGrowWhenCacheIsFull(t *testing.T) {
 	const limit = 1 << 20
 	c := newCache(limit, true)
 	defer c.close()

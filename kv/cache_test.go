@@ -109,7 +109,7 @@ func TestFrozenRecordsAreSorted(t *testing.T) {
 
 // After a cache miss, a slow read from the storage engine must not cache its stale value if a newer value was written,
 // flushed and evicted in the meantime.
-func TestLateFillIsDropped(t *testing.T) {
+func TestStaleCacheFillIsDropped(t *testing.T) {
 	c := newCache(256<<10, false)
 	defer c.close()
 	key, mark := []byte("k"), c.mark()

@@ -18,14 +18,14 @@ import (
 // file. If it accepts the store, the store must include every entry that was compacted from the log, and must have no
 // tables if its applied index is 0.
 func TestTruncatedManifestIsRefused(t *testing.T) {
-	cutManifest(t, 1)
-	cutManifest(t, 1, 0) // after the second open, the new manifest already lists a table
-	cutManifest(t, 1, 2)
+	checkManifestTruncations(t, 1)
+	checkManifestTruncations(t, 1, 0) // after the second open, the new manifest already lists a table
+	checkManifestTruncations(t, 1, 2)
 }
 
-// cutManifest opens the store once per element of starts, and flushes that many tables each time. It then runs
+// checkManifestTruncations opens the store once per element of starts, and flushes that many tables each time. It then runs
 // CheckApplied on each truncation of the manifest.
-func cutManifest(t *testing.T, starts ...int) {
+func checkManifestTruncations(t *testing.T, starts ...int) {
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

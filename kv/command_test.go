@@ -49,8 +49,8 @@ func TestCommandEncodingIsStable(t *testing.T) {
 		if !reflect.DeepEqual(got, s.command) {
 			t.Errorf("decoded %+v, want %+v", got, s.command)
 		}
-		if again := AppendCommand(nil, got); !bytes.Equal(again, s.encoded) {
-			t.Errorf("%v re-encodes to %x, want %x", s.command.Op, again, s.encoded)
+		if roundTripped := AppendCommand(nil, got); !bytes.Equal(roundTripped, s.encoded) {
+			t.Errorf("%v re-encodes to %x, want %x", s.command.Op, roundTripped, s.encoded)
 		}
 	}
 }
@@ -117,9 +117,9 @@ func FuzzCommandDecode(f *testing.F) {
 		f.Add(s.encoded)
 	}
 	f.Fuzz(func(t *testing.T, src []byte) {
-		var c, again Command
+		var c, roundTripped Command
 		var err error
-		allocation.AtMost(t, keysLimit(src), func() {
+		allocation.AtMost(t, commandAllocationLimit(src), func() {
 			c = Command{}
 			err = c.Decode(src)
 		})
@@ -130,15 +130,15 @@ func FuzzCommandDecode(f *testing.F) {
 			return
 		}
 		// The input may have non-minimal varints, so compare the decoded commands instead of the bytes.
-		if err := again.Decode(AppendCommand(nil, c)); err != nil || !reflect.DeepEqual(again, c) {
-			t.Fatalf("decoded %+v, but a round trip gives %+v, %v", c, again, err)
+		if err := roundTripped.Decode(AppendCommand(nil, c)); err != nil || !reflect.DeepEqual(roundTripped, c) {
+			t.Fatalf("decoded %+v, but a round trip gives %+v, %v", c, roundTripped, err)
 		}
 	})
 }
 
-// keysLimit returns the maximum number of bytes that Decode may allocate for src. Each key costs one slice header,
+// commandAllocationLimit returns the maximum number of bytes that Decode may allocate for src. Each key costs one slice header,
 // because its bytes alias src. The list of keys grows by doubling, up to KeysMax.
-func keysLimit(src []byte) int {
+func commandAllocationLimit(src []byte) int {
 	const headerBytes = 24
 	return 4*headerBytes*min(len(src), KeysMax) + allocation.Slack
 }
@@ -151,19 +151,19 @@ func FuzzReplyDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, src []byte) {
 		var r Reply
 		var err error
-		allocation.AtMost(t, elementsLimit(src), func() { r, err = DecodeReply(src) })
+		allocation.AtMost(t, replyAllocationLimit(src), func() { r, err = DecodeReply(src) })
 		if err != nil {
 			return
 		}
-		if again, err := DecodeReply(AppendReply(nil, r)); err != nil || !reflect.DeepEqual(again, r) {
-			t.Fatalf("decoded %+v, but a round trip gives %+v, %v", r, again, err)
+		if roundTripped, err := DecodeReply(AppendReply(nil, r)); err != nil || !reflect.DeepEqual(roundTripped, r) {
+			t.Fatalf("decoded %+v, but a round trip gives %+v, %v", r, roundTripped, err)
 		}
 	})
 }
 
-// elementsLimit returns the maximum number of bytes that DecodeReply may allocate for src. An array element can be one
+// replyAllocationLimit returns the maximum number of bytes that DecodeReply may allocate for src. An array element can be one
 // byte on the wire, but costs a whole Reply in memory. The array grows by doubling, up to KeysMax.
-func elementsLimit(src []byte) int {
+func replyAllocationLimit(src []byte) int {
 	const replyBytes = 88
 	return 4*replyBytes*min(len(src), KeysMax) + 2*len(src) + 2*allocation.Slack
 }
@@ -175,7 +175,7 @@ func FuzzApply(f *testing.F) {
 		f.Add(s.encoded, AppendSet(nil, []byte("k"), []byte("7"), 0))
 	}
 	f.Fuzz(func(t *testing.T, a, b []byte) {
-		onDisk, inMemory := newMachine(t, "pebble"), newMachine(t, "mem")
+		onDisk, inMemory := newStateMachine(t, "pebble"), newStateMachine(t, "mem")
 		got, want := mustApply(t, onDisk, a, b, a), mustApply(t, inMemory, a, b, a)
 		for i := range got {
 			if !reflect.DeepEqual(got[i], want[i]) {

@@ -22,7 +22,7 @@ func mustAdd(t *testing.T, fs *faultfs.FS, rules ...faultfs.Rule) {
 }
 
 // tryPersist takes a snapshot of m, persists it and returns any error.
-func tryPersist(m machine) error {
+func tryPersist(m stateMachine) error {
 	view, err := m.Snapshot()
 	if err != nil {
 		return err
@@ -57,14 +57,14 @@ func TestReadErrorsAreSticky(t *testing.T) {
 		},
 	} {
 		fs := faultfs.New(vfs.NewMem())
-		m := openMem(t, fs)
+		m := openTestPebble(t, fs)
 		for i := range 100 {
 			mustApply(t, m, AppendSet(nil, fmt.Appendf(nil, "key-%d", i), make([]byte, 1000), 0))
 		}
 		if err := m.Close(); err != nil {
 			t.Fatal(err)
 		}
-		m = openMem(t, fs) // reopen to start with an empty cache
+		m = openTestPebble(t, fs) // reopen to start with an empty cache
 		// The rule fails every read. A single failure could be consumed by Pebble's background reads of table statistics.
 		mustAdd(t, fs, faultfs.Rule{Op: faultfs.Read, Action: faultfs.Error})
 		if err := read(m); !errors.Is(err, syscall.EIO) {
@@ -83,7 +83,7 @@ func TestReadErrorsAreSticky(t *testing.T) {
 
 // A background error that arrives while a snapshot view opens an iterator must not leak the iterator.
 func TestFailureLeaksNoIterator(t *testing.T) {
-	m := openMem(t, vfs.NewMem())
+	m := openTestPebble(t, vfs.NewMem())
 	v := mustSnapshot(t, m).(*pebbleView)
 	m.failure.Background(syscall.EIO)
 	iter, err := v.newIter()
@@ -99,7 +99,7 @@ func TestFailureLeaksNoIterator(t *testing.T) {
 
 // The callback of Stream or Dump may abort it with an error. That error must not count as a disk failure.
 func TestAbortedStreamIsNotADiskFailure(t *testing.T) {
-	m := openMem(t, vfs.NewMem())
+	m := openTestPebble(t, vfs.NewMem())
 	mustApply(t, m, AppendSet(nil, []byte("key"), make([]byte, 1<<20), 0))
 	errAborted := errors.New("aborted")
 	view, err := m.Snapshot()
@@ -121,10 +121,10 @@ func TestAbortedStreamIsNotADiskFailure(t *testing.T) {
 // A failed background write is reported immediately, and nothing reaches the disk after it.
 func TestWriteErrorsAreSticky(t *testing.T) {
 	type failing interface {
-		machine
+		stateMachine
 		Failure() *storage.Failure
 	}
-	for kind, open := range durableMachines(t) {
+	for kind, open := range durableStateMachines(t) {
 		for _, rule := range []faultfs.Rule{
 			{Op: faultfs.Sync, Path: "kv/", Action: faultfs.Error, Count: 1},
 			{Op: faultfs.Write, Path: "kv/", Action: faultfs.Error, Error: faultfs.ENOSPC, Count: 1},

@@ -15,7 +15,7 @@ func TestLayeredMatchesPlainMap(t *testing.T) {
 		want map[string]string
 		era  int
 	}
-	text := func(base map[string][]byte) map[string]string {
+	toStrings := func(base map[string][]byte) map[string]string {
 		out := map[string]string{}
 		for k, v := range base {
 			out[k] = string(v)
@@ -37,8 +37,8 @@ func TestLayeredMatchesPlainMap(t *testing.T) {
 			views = append(views, view{base, maps.Clone(model), got})
 		case n <= 2 && len(views) > 0:
 			at := rng.IntN(len(views))
-			if v := views[at]; !maps.Equal(text(v.base), v.want) {
-				t.Fatalf("step %d: a view changed: got %v, want %v", i, text(v.base), v.want)
+			if v := views[at]; !maps.Equal(toStrings(v.base), v.want) {
+				t.Fatalf("step %d: a view changed: got %v, want %v", i, toStrings(v.base), v.want)
 			}
 			l.release(views[at].era)
 			views = append(views[:at], views[at+1:]...)
@@ -55,8 +55,8 @@ func TestLayeredMatchesPlainMap(t *testing.T) {
 		if value, found := l.get(key); found != (model[string(key)] != "") || string(value) != model[string(key)] {
 			t.Fatalf("step %d: get(%s) = %q, want %q", i, key, value, model[string(key)])
 		}
-		if i%50 == 0 && !maps.Equal(text(l.all()), model) {
-			t.Fatalf("step %d: all() = %v, want %v", i, text(l.all()), model)
+		if i%50 == 0 && !maps.Equal(toStrings(l.all()), model) {
+			t.Fatalf("step %d: all() = %v, want %v", i, toStrings(l.all()), model)
 		}
 	}
 	if copied == 0 {

@@ -22,7 +22,7 @@ func BenchmarkApply(b *testing.B) {
 }
 
 func benchApply(b *testing.B, kind string, entries int, mix string) {
-	var m machine
+	var m stateMachine
 	switch kind {
 	case "pebble":
 		p, err := OpenPebble(Options{Dir: b.TempDir()})

@@ -19,8 +19,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// machine is the interface that all state machine implementations share.
-type machine interface {
+// stateMachine is the interface that all state machine implementations share.
+type stateMachine interface {
 	Applied() (raft.Index, error)
 	Apply(span raft.Span, results [][]byte) error
 	Close() error
@@ -31,18 +31,18 @@ type machine interface {
 	Hash() (raft.Index, Hash, error)
 }
 
-var machines = []string{"pebble", "mem"}
+var stateMachineKinds = []string{"pebble", "mem"}
 
-func newMachine(t testing.TB, kind string) machine {
+func newStateMachine(t testing.TB, kind string) stateMachine {
 	t.Helper()
 	if kind == "mem" {
 		return NewMem()
 	}
-	return openMem(t, vfs.NewMem())
+	return openTestPebble(t, vfs.NewMem())
 }
 
-// openMem opens a Pebble state machine with minimal buffer sizes on fs, and closes it when the test ends.
-func openMem(t testing.TB, fs vfs.FS) *Pebble {
+// openTestPebble opens a Pebble state machine with minimal buffer sizes on fs, and closes it when the test ends.
+func openTestPebble(t testing.TB, fs vfs.FS) *Pebble {
 	t.Helper()
 	m, err := OpenPebble(Options{Dir: "kv", MemTableBytes: MemTableBytesMin, CacheBytes: CacheBytesMin, FS: fs})
 	if err != nil {
@@ -66,7 +66,7 @@ func spanOf(after raft.Index, commands ...[]byte) raft.Span {
 }
 
 // mustApply applies the commands as one span and returns the replies. A no-op yields the zero Reply.
-func mustApply(t testing.TB, m machine, commands ...[]byte) []Reply {
+func mustApply(t testing.TB, m stateMachine, commands ...[]byte) []Reply {
 	t.Helper()
 	applied, err := m.Applied()
 	if err != nil {
@@ -94,7 +94,7 @@ func mustApply(t testing.TB, m machine, commands ...[]byte) []Reply {
 	return replies
 }
 
-func requireSameHash(t testing.TB, a, b machine) {
+func requireSameHash(t testing.TB, a, b stateMachine) {
 	t.Helper()
 	ai, ah, aerr := a.Hash()
 	bi, bh, berr := b.Hash()
@@ -107,67 +107,67 @@ func requireSameHash(t testing.TB, a, b machine) {
 }
 
 var (
-	null = Reply{Kind: ReplyNil}
-	ok   = Reply{Kind: ReplyOK}
+	nilReply = Reply{Kind: ReplyNil}
+	okReply  = Reply{Kind: ReplyOK}
 )
 
-func bulk(s string) Reply  { return Reply{Kind: ReplyBulk, Bulk: []byte(s)} }
-func number(n int64) Reply { return Reply{Kind: ReplyInt, Int: n} }
-func failed(s string) Reply {
+func bulkReply(s string) Reply { return Reply{Kind: ReplyBulk, Bulk: []byte(s)} }
+func intReply(n int64) Reply   { return Reply{Kind: ReplyInt, Int: n} }
+func errorReply(s string) Reply {
 	return Reply{Kind: ReplyError, Text: s}
 }
-func array(r ...Reply) Reply { return Reply{Kind: ReplyArray, Array: r} }
+func arrayReply(r ...Reply) Reply { return Reply{Kind: ReplyArray, Array: r} }
 
 // TestCommands runs the same commands on each state machine, both as a single span and with one span per command.
 func TestCommands(t *testing.T) {
 	k, n, a, b := []byte("k"), []byte("n"), []byte("a"), []byte("b")
 	one, two := []byte("one"), []byte("two")
-	notInteger := failed("ERR value is not an integer or out of range")
+	notInteger := errorReply("ERR value is not an integer or out of range")
 	steps := []struct {
 		command []byte
 		want    Reply
 	}{
-		{AppendGet(nil, k), null},
-		{AppendSet(nil, k, one, 0), ok},
-		{AppendGet(nil, k), bulk("one")},
+		{AppendGet(nil, k), nilReply},
+		{AppendSet(nil, k, one, 0), okReply},
+		{AppendGet(nil, k), bulkReply("one")},
 		{nil, Reply{}},
-		{AppendSet(nil, k, two, FlagNX), null},
-		{AppendSet(nil, k, two, FlagNX|FlagGet), bulk("one")},
-		{AppendSet(nil, k, two, FlagXX), ok},
-		{AppendSet(nil, a, one, FlagXX), null},
-		{AppendSet(nil, a, one, FlagXX|FlagGet), null},
-		{AppendSet(nil, a, one, FlagNX|FlagGet), null},
-		{AppendSet(nil, a, two, FlagGet), bulk("one")},
-		{AppendMGet(nil, a, b, k, a), array(bulk("two"), null, bulk("two"), bulk("two"))},
-		{AppendExists(nil, a, a, b), number(2)},
-		{AppendDel(nil, a, b, a), number(1)},
-		{AppendExists(nil, a), number(0)},
-		{AppendGet(nil, a), null},
-		{AppendIncr(nil, n), number(1)},
-		{AppendIncr(nil, n), number(2)},
-		{AppendGet(nil, n), bulk("2")},
+		{AppendSet(nil, k, two, FlagNX), nilReply},
+		{AppendSet(nil, k, two, FlagNX|FlagGet), bulkReply("one")},
+		{AppendSet(nil, k, two, FlagXX), okReply},
+		{AppendSet(nil, a, one, FlagXX), nilReply},
+		{AppendSet(nil, a, one, FlagXX|FlagGet), nilReply},
+		{AppendSet(nil, a, one, FlagNX|FlagGet), nilReply},
+		{AppendSet(nil, a, two, FlagGet), bulkReply("one")},
+		{AppendMGet(nil, a, b, k, a), arrayReply(bulkReply("two"), nilReply, bulkReply("two"), bulkReply("two"))},
+		{AppendExists(nil, a, a, b), intReply(2)},
+		{AppendDel(nil, a, b, a), intReply(1)},
+		{AppendExists(nil, a), intReply(0)},
+		{AppendGet(nil, a), nilReply},
+		{AppendIncr(nil, n), intReply(1)},
+		{AppendIncr(nil, n), intReply(2)},
+		{AppendGet(nil, n), bulkReply("2")},
 		{AppendIncr(nil, k), notInteger},
-		{AppendSet(nil, n, []byte("01"), 0), ok},
+		{AppendSet(nil, n, []byte("01"), 0), okReply},
 		{AppendIncr(nil, n), notInteger},
-		{AppendSet(nil, n, []byte("-1"), 0), ok},
-		{AppendIncr(nil, n), number(0)},
-		{AppendSet(nil, n, []byte("9223372036854775807"), 0), ok},
-		{AppendIncr(nil, n), failed("ERR increment or decrement would overflow")},
-		{AppendCAS(nil, k, one, []byte("three")), number(0)},
-		{AppendCAS(nil, k, two, []byte("three")), number(1)},
-		{AppendCAS(nil, b, nil, one), number(0)},
-		{AppendGet(nil, k), bulk("three")},
-		{AppendSet(nil, b, nil, 0), ok},
-		{AppendGet(nil, b), bulk("")},
-		{AppendCAS(nil, b, nil, one), number(1)},
-		{AppendSet(nil, nil, one, 0), ok},
-		{AppendGet(nil, nil), bulk("one")},
-		{[]byte("rubbish"), failed("ERR malformed command: version 114, want 1")},
-		{[]byte{1}, failed("ERR malformed command: 1 bytes")},
+		{AppendSet(nil, n, []byte("-1"), 0), okReply},
+		{AppendIncr(nil, n), intReply(0)},
+		{AppendSet(nil, n, []byte("9223372036854775807"), 0), okReply},
+		{AppendIncr(nil, n), errorReply("ERR increment or decrement would overflow")},
+		{AppendCAS(nil, k, one, []byte("three")), intReply(0)},
+		{AppendCAS(nil, k, two, []byte("three")), intReply(1)},
+		{AppendCAS(nil, b, nil, one), intReply(0)},
+		{AppendGet(nil, k), bulkReply("three")},
+		{AppendSet(nil, b, nil, 0), okReply},
+		{AppendGet(nil, b), bulkReply("")},
+		{AppendCAS(nil, b, nil, one), intReply(1)},
+		{AppendSet(nil, nil, one, 0), okReply},
+		{AppendGet(nil, nil), bulkReply("one")},
+		{[]byte("rubbish"), errorReply("ERR malformed command: version 114, want 1")},
+		{[]byte{1}, errorReply("ERR malformed command: 1 bytes")},
 	}
-	for _, kind := range machines {
+	for _, kind := range stateMachineKinds {
 		t.Run(kind, func(t *testing.T) {
-			batched, unbatched := newMachine(t, kind), newMachine(t, kind)
+			batched, unbatched := newStateMachine(t, kind), newStateMachine(t, kind)
 			var commands [][]byte
 			for i, s := range steps {
 				if got := mustApply(t, unbatched, s.command)[0]; !reflect.DeepEqual(got, s.want) {
@@ -211,10 +211,10 @@ func randomCommand(rng *rand.Rand) []byte {
 	}
 }
 
-// TestRandomCommandsAgree applies the same commands to both state machines, with different span boundaries.
-func TestRandomCommandsAgree(t *testing.T) {
+// TestStateMachinesAgreeOnRandomCommands applies the same commands to both state machines, with different span boundaries.
+func TestStateMachinesAgreeOnRandomCommands(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
-	onDisk, inMemory := newMachine(t, "pebble"), newMachine(t, "mem")
+	onDisk, inMemory := newStateMachine(t, "pebble"), newStateMachine(t, "mem")
 	for range 300 {
 		commands := make([][]byte, 1+rng.IntN(20))
 		for i := range commands {
@@ -230,12 +230,12 @@ func TestRandomCommandsAgree(t *testing.T) {
 	}
 }
 
-// TestCrashKeepsPrefix crashes a state machine repeatedly. The recovered state must match the applied index that it
+// TestCrashRecoversPrefixOfAppliedLog crashes a state machine repeatedly. The recovered state must match the applied index that it
 // reports, and replaying the rest of the log must restore the state from before the crash.
-func TestCrashKeepsPrefix(t *testing.T) {
+func TestCrashRecoversPrefixOfAppliedLog(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	fs := vfs.NewCrashableMem()
-	m := openMem(t, fs)
+	m := openTestPebble(t, fs)
 	var log [][]byte
 	for round := range race.Pick(12, 3) {
 		flushed := 0
@@ -257,7 +257,7 @@ func TestCrashKeepsPrefix(t *testing.T) {
 		cfg := vfs.CrashCloneCfg{UnsyncedDataPercent: []int{0, 50, 100}[round%3], RNG: rng}
 		fs = fs.CrashClone(cfg)
 		_ = m.Close()
-		m = openMem(t, fs)
+		m = openTestPebble(t, fs)
 		applied, err := m.Applied()
 		if err != nil {
 			t.Fatal(err)
@@ -302,8 +302,8 @@ func TestCloseFlushes(t *testing.T) {
 	}
 }
 
-// injected reports whether err comes from errorfs. It compares the text, because errors.Is does not match these errors.
-func injected(err error) bool {
+// isInjectedError reports whether err comes from errorfs. It compares the text, because errors.Is does not match these errors.
+func isInjectedError(err error) bool {
 	return err != nil && strings.Contains(err.Error(), errorfs.ErrInjected.Error())
 }
 
@@ -311,34 +311,34 @@ func injected(err error) bool {
 // return the error of that flush.
 func TestFailedFlushStopsStateMachine(t *testing.T) {
 	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
-	m := openMem(t, errorfs.Wrap(base, &broken))
+	m := openTestPebble(t, errorfs.Wrap(base, &broken))
 	broken.On()
 	deadline := time.Now().Add(time.Minute)
 	for index := raft.Index(0); ; index++ {
 		set := AppendSet(nil, fmt.Append(nil, index), make([]byte, 100<<10), 0)
 		err := m.Apply(spanOf(index, set), make([][]byte, 1))
-		if injected(err) {
+		if isInjectedError(err) {
 			break
 		}
 		if err != nil || time.Now().After(deadline) {
 			t.Fatalf("Apply(%d) = %v, want ErrInjected", index, err)
 		}
 	}
-	if _, err := m.Applied(); !injected(err) {
+	if _, err := m.Applied(); !isInjectedError(err) {
 		t.Errorf("Applied after a failure = %v, want ErrInjected", err)
 	}
 	if err := m.Close(); err != nil {
 		t.Errorf("Close after a failure = %v, want nil", err)
 	}
-	again := openMem(t, base)
-	if index, err := again.Applied(); err != nil || index != 0 {
+	reopened := openTestPebble(t, base)
+	if index, err := reopened.Applied(); err != nil || index != 0 {
 		t.Errorf("after reopening: Applied() = %d, %v, want 0 because nothing reached the disk", index, err)
 	}
 }
 
 func TestLargeValuesAndReplies(t *testing.T) {
-	for _, kind := range machines {
-		m := newMachine(t, kind)
+	for _, kind := range stateMachineKinds {
+		m := newStateMachine(t, kind)
 		key, value := bytes.Repeat([]byte("k"), KeyBytesMax), make([]byte, ValueBytesMax)
 		set := AppendSet(nil, key, value, 0)
 		if len(set) > raft.EntryDataBytesMax {
@@ -361,7 +361,7 @@ func TestLargeValuesAndReplies(t *testing.T) {
 }
 
 func TestCallsAfterCloseReturnErrClosed(t *testing.T) {
-	for _, m := range []machine{newMachine(t, "pebble"), newMachine(t, "mem"), NewNull()} {
+	for _, m := range []stateMachine{newStateMachine(t, "pebble"), newStateMachine(t, "mem"), NewNull()} {
 		if err := m.Close(); err != nil {
 			t.Fatal(err)
 		}
@@ -380,7 +380,7 @@ func TestCallsAfterCloseReturnErrClosed(t *testing.T) {
 	}
 }
 
-func TestNullRepliesOK(t *testing.T) {
+func TestNullStateMachineRepliesOK(t *testing.T) {
 	m := NewNull()
 	got := mustApply(t, m, AppendGet(nil, []byte("k")), nil, []byte("rubbish"))
 	if got[0].Kind != ReplyOK || got[2].Kind != ReplyOK {

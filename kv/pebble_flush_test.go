@@ -18,16 +18,16 @@ import (
 
 // No state machine may persist a state that includes entries that are not yet durable in the log.
 func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
-	type guarded interface {
-		machine
+	type logAwaiter interface {
+		stateMachine
 		AwaitLog(func(raft.Index) error)
 	}
-	for name, open := range map[string]func(vfs.FS) (guarded, error){
-		"pebble": func(fs vfs.FS) (guarded, error) {
+	for name, open := range map[string]func(vfs.FS) (logAwaiter, error){
+		"pebble": func(fs vfs.FS) (logAwaiter, error) {
 			return OpenPebble(Options{Dir: "kv", MemTableBytes: MemTableBytesMin, FS: fs})
 		},
-		"mem":  func(fs vfs.FS) (guarded, error) { return OpenMem(MemOptions{Dir: "kv", FS: fs}) },
-		"null": func(fs vfs.FS) (guarded, error) { return OpenNull(MemOptions{Dir: "kv", FS: fs}) },
+		"mem":  func(fs vfs.FS) (logAwaiter, error) { return OpenMem(MemOptions{Dir: "kv", FS: fs}) },
+		"null": func(fs vfs.FS) (logAwaiter, error) { return OpenNull(MemOptions{Dir: "kv", FS: fs}) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			disk := vfs.NewMem()
@@ -69,7 +69,7 @@ func TestStateIsNeverDurableAheadOfTheLog(t *testing.T) {
 func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 	const padding = 4 << 10
 	pairs := race.Pick(5200, 1100) // with the race detector, the state grows to only twice the cache size
-	m, model := openMem(t, vfs.NewMem()), NewMem()
+	m, model := openTestPebble(t, vfs.NewMem()), NewMem()
 	pair := func(i int) [][]byte { return [][]byte{fmt.Append(nil, "a", i), fmt.Append(nil, "b", i)} }
 	done := make(chan struct{})
 	var readers sync.WaitGroup
@@ -93,7 +93,7 @@ func TestReadsAreConsistentWhenStateExceedsCache(t *testing.T) {
 	})
 	for step := range pairs * 3 / 2 {
 		keys, value := pair(step%pairs), fmt.Appendf(nil, "%08d%s", step, strings.Repeat(".", padding))
-		for _, target := range []machine{m, model} {
+		for _, target := range []stateMachine{m, model} {
 			mustApply(t, target, AppendSet(nil, keys[0], value, 0), AppendSet(nil, keys[1], value, 0))
 		}
 		m.cacheMu.RLock()
@@ -116,8 +116,8 @@ func (noLinksFS) Link(_, name string) error {
 }
 
 func TestFlushWithoutHardLinks(t *testing.T) {
-	m, model := openMem(t, noLinksFS{vfs.NewMem()}), NewMem()
-	for _, target := range []machine{m, model} {
+	m, model := openTestPebble(t, noLinksFS{vfs.NewMem()}), NewMem()
+	for _, target := range []stateMachine{m, model} {
 		mustApply(t, target, AppendSet(nil, []byte("k"), []byte("v"), 0))
 	}
 	requireSameHash(t, m, model)
@@ -125,8 +125,8 @@ func TestFlushWithoutHardLinks(t *testing.T) {
 
 // Reads of missing keys also fill the cache. An unflushed write must start to be flushed before the cache is full, so
 // that eviction does not have to wait for the flush.
-func TestReadsStartTheFlushOfAgingWrites(t *testing.T) {
-	m := openMem(t, vfs.NewMem())
+func TestReadsThatFillCacheTriggerFlush(t *testing.T) {
+	m := openTestPebble(t, vfs.NewMem())
 	m.state.cache.complete = false
 	mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0))
 	for i := 0; m.state.cache.size() < m.state.cache.limit/16*15; i++ {
@@ -142,7 +142,7 @@ func TestReadsStartTheFlushOfAgingWrites(t *testing.T) {
 // Overwrites in a full cache must not start a flush with every eviction.
 func TestOverwritesOfALargeStateFlushInLargeBatches(t *testing.T) {
 	const flushes, valueBytes = 24, 4 << 10
-	m, rng := openMem(t, vfs.NewMem()), rand.New(rand.NewPCG(1, 1))
+	m, rng := openTestPebble(t, vfs.NewMem()), rand.New(rand.NewPCG(1, 1))
 	for range flushes * MemTableBytesMin / valueBytes {
 		mustApply(t, m, AppendSet(nil, fmt.Appendf(nil, "%04d", rng.IntN(2000)), make([]byte, valueBytes), 0))
 		if err := m.lastFlush.wait(); err != nil {

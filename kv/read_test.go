@@ -16,9 +16,9 @@ import (
 
 // TestReadMatchesApply compares the reply of Read with the reply of the same command applied through the log.
 func TestReadMatchesApply(t *testing.T) {
-	for _, kind := range machines {
+	for _, kind := range stateMachineKinds {
 		rng := rand.New(rand.NewPCG(21, 22))
-		m := newPopulatedMachine(t, kind, rng, 50)
+		m := newPopulatedStateMachine(t, kind, rng, 50)
 		reads := 0
 		for range 300 {
 			c := randomCommand(rng)
@@ -75,8 +75,8 @@ func TestReadMatchesApply(t *testing.T) {
 // keys. Each read must see a consistent state that includes every span applied before the read began.
 func TestReadConcurrentWithApply(t *testing.T) {
 	a, b := []byte("a"), []byte("b")
-	for _, kind := range machines {
-		m := newMachine(t, kind)
+	for _, kind := range stateMachineKinds {
+		m := newStateMachine(t, kind)
 		mustApply(t, m, AppendSet(nil, a, make([]byte, 8), 0), AppendSet(nil, b, make([]byte, 8), 0))
 		var mu sync.Mutex
 		applied := uint64(0) // the value that the last applied span wrote to both keys
@@ -140,7 +140,7 @@ func TestReadConcurrentWithApply(t *testing.T) {
 // GetCached must stop at a key that is on disk but not in the cache, instead of reporting that key as absent.
 func TestGetCachedStopsAtAMiss(t *testing.T) {
 	fs, keys := vfs.NewMem(), bytes.Fields([]byte("a b a"))
-	m := openMem(t, fs)
+	m := openTestPebble(t, fs)
 	check := func(want string) {
 		t.Helper()
 		got := ""
@@ -155,7 +155,7 @@ func TestGetCachedStopsAtAMiss(t *testing.T) {
 		t.Fatal(err)
 	}
 	check("")
-	m = openMem(t, fs)
+	m = openTestPebble(t, fs)
 	mustApply(t, m, AppendSet(nil, keys[0], []byte("3"), 0))
 	check("3,")
 }

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// largeState returns a state machine with 640 flushed values of 64 KiB, their keys, and a function that applies
+// newLargeState returns a state machine with 640 flushed values of 64 KiB, their keys, and a function that applies
 // commands. The state is large enough that Stream reads it in several batches.
-func largeState(t *testing.T) (m *Pebble, keys [][]byte, apply func(...[]byte)) {
+func newLargeState(t *testing.T) (m *Pebble, keys [][]byte, apply func(...[]byte)) {
 	m, err := OpenPebble(Options{Dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
@@ -31,8 +31,8 @@ func largeState(t *testing.T) (m *Pebble, keys [][]byte, apply func(...[]byte)) 
 }
 
 func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
-	m, keys, apply := largeState(t)
-	want := streamed(t, m)
+	m, keys, apply := newLargeState(t)
+	want := snapshotBytes(t, m)
 	view, err := m.Snapshot()
 	if err != nil {
 		t.Fatal(err)
@@ -63,7 +63,7 @@ func TestLongStreamIsUnchangedByCompactionAndRestore(t *testing.T) {
 }
 
 func TestReclaimFreesDeletedDataWithinTheAvailableSpace(t *testing.T) {
-	m, keys, apply := largeState(t)
+	m, keys, apply := newLargeState(t)
 	reclaim := func(available uint64) (shortfall, total uint64) {
 		shortfall, err := m.Reclaim(t.Context(), func() uint64 { return available })
 		if err != nil {

@@ -9,19 +9,19 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/allocation"
 )
 
-// limited is a state machine that can limit the memory that it uses for replies.
-type limited interface {
+// replyLimiter is a state machine that can limit the memory that it uses for replies.
+type replyLimiter interface {
 	ReadWithin(command []byte, limit int) ([]byte, int, error)
 	LimitReplies(available func() int)
 }
 
-func TestReadWithinMeasuresWithoutBuilding(t *testing.T) {
-	big, small, none := []byte("big"), []byte("small"), []byte("none")
-	for _, kind := range machines {
-		m := newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+func TestReadWithinReturnsOnlySizeOfOversizedReply(t *testing.T) {
+	big, small, missing := []byte("big"), []byte("small"), []byte("none")
+	for _, kind := range stateMachineKinds {
+		m := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
 		mustApply(t, m, AppendSet(nil, big, make([]byte, 512<<10), 0), AppendSet(nil, small, []byte("v"), 0))
-		l := m.(limited)
-		for _, c := range [][]byte{AppendGet(nil, big), AppendMGet(nil, small, big, none, small, big)} {
+		l := m.(replyLimiter)
+		for _, c := range [][]byte{AppendGet(nil, big), AppendMGet(nil, small, big, missing, small, big)} {
 			want, _ := m.Read(c)
 			allocation.AtMost(t, 128<<10, func() {
 				if reply, size, err := l.ReadWithin(c, 1000); reply != nil || size != len(want) || err != nil {
@@ -37,7 +37,7 @@ func TestReadWithinMeasuresWithoutBuilding(t *testing.T) {
 			}
 		}
 		l.LimitReplies(func() int { return 4 << 20 })
-		mget := AppendMGet(nil, small, big, none, big, small, big)
+		mget := AppendMGet(nil, small, big, missing, big, small, big)
 		want, _ := m.Read(mget)
 		for i, got := range mustApply(t, m, AppendGet(nil, small), mget, mget, mget, AppendGet(nil, small))[1:4] {
 			if fits := i < 2; bytes.Equal(AppendReply(nil, got), want) != fits || (got.Text == ReplyOmitted) == fits {
@@ -55,14 +55,14 @@ func TestReadWithinMeasuresWithoutBuilding(t *testing.T) {
 
 // The reply limit is local to a node, so it must not change the replicated state. That state includes the replies that
 // sessions cache.
-func TestLimitRepliesOmitsRepliesOnly(t *testing.T) {
+func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 	k, value := []byte("k"), bytes.Repeat([]byte("v"), 10_000)
-	for _, kind := range machines {
-		free := newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
-		tight := newPopulatedMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
-		tight.(limited).LimitReplies(func() int { return 25_000 })
-		mustApply(t, tight, AppendOpenSession(nil), AppendSet(nil, k, value, 0))
-		session := uint64(mustApply(t, free, AppendOpenSession(nil), AppendSet(nil, k, value, 0))[0].Int)
+	for _, kind := range stateMachineKinds {
+		unlimited := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+		constrained := newPopulatedStateMachine(t, kind, rand.New(rand.NewPCG(1, 1)), 0)
+		constrained.(replyLimiter).LimitReplies(func() int { return 25_000 })
+		mustApply(t, constrained, AppendOpenSession(nil), AppendSet(nil, k, value, 0))
+		session := uint64(mustApply(t, unlimited, AppendOpenSession(nil), AppendSet(nil, k, value, 0))[0].Int)
 		setNX := AppendSet(nil, k, value, FlagNX|FlagGet)
 		steps := []struct {
 			command []byte
@@ -82,7 +82,7 @@ func TestLimitRepliesOmitsRepliesOnly(t *testing.T) {
 		for _, step := range steps {
 			commands = append(commands, step.command)
 		}
-		got, want := mustApply(t, tight, commands...), mustApply(t, free, commands...)
+		got, want := mustApply(t, constrained, commands...), mustApply(t, unlimited, commands...)
 		for i, step := range steps {
 			if step.omitted {
 				want[i] = Reply{Kind: ReplyError, Text: ReplyOmitted}
@@ -91,13 +91,13 @@ func TestLimitRepliesOmitsRepliesOnly(t *testing.T) {
 				t.Errorf("%s: command %d: got %v %q, want %v", kind, i, got[i].Kind, got[i].Text, want[i].Kind)
 			}
 		}
-		_, a, _ := tight.Hash()
-		if _, b, _ := free.Hash(); a != b {
+		_, a, _ := constrained.Hash()
+		if _, b, _ := unlimited.Hash(); a != b {
 			t.Errorf("%s: the reply limit changed the state hash", kind)
 		}
-		if again := mustApply(t, tight, AppendSession(nil, session, 2, 0, setNX))[0]; !bytes.Equal(again.Bulk, value) {
-			t.Errorf("%s: retry of a command whose reply was omitted: got %v %q, want the full cached reply", kind, again.Kind,
-				again.Text)
+		if retried := mustApply(t, constrained, AppendSession(nil, session, 2, 0, setNX))[0]; !bytes.Equal(retried.Bulk, value) {
+			t.Errorf("%s: retry of a command whose reply was omitted: got %v %q, want the full cached reply", kind, retried.Kind,
+				retried.Text)
 		}
 	}
 }

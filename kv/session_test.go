@@ -20,8 +20,8 @@ func isError(r Reply, errPrefix string) bool {
 	return r.Kind == ReplyError && strings.HasPrefix(r.Text, errPrefix+" ")
 }
 
-// brief returns a truncated description of r for failure messages.
-func brief(r Reply) string {
+// describeReply returns a truncated description of r for failure messages.
+func describeReply(r Reply) string {
 	return fmt.Sprintf("%v %d %.40q %.40q %d", r.Kind, r.Int, r.Bulk, r.Text, len(r.Array))
 }
 
@@ -30,10 +30,10 @@ func TestSessionAppliesOnce(t *testing.T) {
 	n, k := []byte("n"), []byte("k")
 	incr := AppendIncr(nil, n)
 	large := AppendSet(nil, k, make([]byte, SessionReplyBytesMax), FlagGet)
-	for _, kind := range machines {
-		m := newMachine(t, kind)
+	for _, kind := range stateMachineKinds {
+		m := newStateMachine(t, kind)
 		got := mustApply(t, m, nil, AppendOpenSession(nil))
-		if !reflect.DeepEqual(got[1], number(2)) {
+		if !reflect.DeepEqual(got[1], intReply(2)) {
 			t.Fatalf("%s: OpenSession at index 2 = %+v, want session ID 2", kind, got[1])
 		}
 		steps := []struct {
@@ -41,36 +41,36 @@ func TestSessionAppliesOnce(t *testing.T) {
 			want      Reply
 			errPrefix string
 		}{
-			{command: AppendSession(nil, 2, 1, 1, incr), want: number(1)},
-			{command: AppendSession(nil, 2, 1, 1, incr), want: number(1)},
-			{command: AppendSession(nil, 2, 3, 1, incr), want: number(2)},
-			{command: AppendSession(nil, 2, 2, 1, incr), want: number(3)},
-			{command: AppendSession(nil, 2, 3, 1, incr), want: number(2)},
-			{command: AppendSession(nil, 2, 1, 0, incr), want: number(1)},
-			{command: AppendSession(nil, 2, 4, 3, AppendGet(nil, n)), want: bulk("3")},
+			{command: AppendSession(nil, 2, 1, 1, incr), want: intReply(1)},
+			{command: AppendSession(nil, 2, 1, 1, incr), want: intReply(1)},
+			{command: AppendSession(nil, 2, 3, 1, incr), want: intReply(2)},
+			{command: AppendSession(nil, 2, 2, 1, incr), want: intReply(3)},
+			{command: AppendSession(nil, 2, 3, 1, incr), want: intReply(2)},
+			{command: AppendSession(nil, 2, 1, 0, incr), want: intReply(1)},
+			{command: AppendSession(nil, 2, 4, 3, AppendGet(nil, n)), want: bulkReply("3")},
 			{command: AppendSession(nil, 2, 2, 2, incr), errPrefix: SessionStale},
-			{command: AppendSession(nil, 2, 3, 1, incr), want: number(2)},
+			{command: AppendSession(nil, 2, 3, 1, incr), want: intReply(2)},
 			{command: AppendSession(nil, 1, 9, 1, incr), errPrefix: SessionExpired},
-			{command: AppendSession(nil, 2, 5, 3, AppendIncr(nil, k)), want: number(1)},
-			{command: AppendSession(nil, 2, 6, 3, large), want: bulk("1")},
+			{command: AppendSession(nil, 2, 5, 3, AppendIncr(nil, k)), want: intReply(1)},
+			{command: AppendSession(nil, 2, 6, 3, large), want: bulkReply("1")},
 			{command: AppendSession(nil, 2, 7, 3, AppendSet(nil, k, []byte("small"), FlagGet)),
-				want: bulk(string(make([]byte, SessionReplyBytesMax)))},
+				want: bulkReply(string(make([]byte, SessionReplyBytesMax)))},
 			{command: AppendSession(nil, 2, 7, 3, large), errPrefix: SessionReplyLost},
-			{command: AppendSession(nil, 2, 6, 3, large), want: bulk("1")},
-			{command: AppendGet(nil, k), want: bulk("small")},
+			{command: AppendSession(nil, 2, 6, 3, large), want: bulkReply("1")},
+			{command: AppendGet(nil, k), want: bulkReply("small")},
 			{command: AppendSession(nil, 2, 8, 3, AppendIncr(nil, k)),
-				want: failed("ERR value is not an integer or out of range")},
-			{command: AppendSet(nil, k, []byte("5"), 0), want: ok},
+				want: errorReply("ERR value is not an integer or out of range")},
+			{command: AppendSet(nil, k, []byte("5"), 0), want: okReply},
 			{command: AppendSession(nil, 2, 8, 3, AppendIncr(nil, k)),
-				want: failed("ERR value is not an integer or out of range")},
+				want: errorReply("ERR value is not an integer or out of range")},
 			{command: AppendSession(nil, 2, 9, 3, []byte("rubbish")),
-				want: failed("ERR malformed command: version 114, want 1")},
-			{command: AppendGet(nil, n), want: bulk("3")},
+				want: errorReply("ERR malformed command: version 114, want 1")},
+			{command: AppendGet(nil, n), want: bulkReply("3")},
 		}
 		for i, s := range steps {
 			got := mustApply(t, m, s.command)[0]
 			if s.errPrefix != "" && !isError(got, s.errPrefix) || s.errPrefix == "" && !reflect.DeepEqual(got, s.want) {
-				t.Errorf("%s: step %d: got %s, want %s (or error prefix: %s)", kind, i, brief(got), brief(s.want), s.errPrefix)
+				t.Errorf("%s: step %d: got %s, want %s (or error prefix: %s)", kind, i, describeReply(got), describeReply(s.want), s.errPrefix)
 			}
 		}
 	}
@@ -90,7 +90,7 @@ func TestSessionFull(t *testing.T) {
 		t.Errorf("command above the limit = %+v, want %s", got[0], SessionFull)
 	}
 	for _, r := range got[1:] {
-		if !reflect.DeepEqual(r, number(SessionRepliesMax+1)) {
+		if !reflect.DeepEqual(r, intReply(SessionRepliesMax+1)) {
 			t.Errorf("after an acknowledgement: got %+v, want the integer %d", r, SessionRepliesMax+1)
 		}
 	}
@@ -113,21 +113,21 @@ func TestTotalSizeOfCachedRepliesIsBounded(t *testing.T) {
 // must not mistake that reply for the value of the key.
 func TestCachedReplyIsNotMistakenForValue(t *testing.T) {
 	k, old := []byte("k"), make([]byte, 2*sharedBytesMin)
-	for _, kind := range machines {
-		got := mustApply(t, newMachine(t, kind), AppendOpenSession(nil), AppendSet(nil, k, old, 0),
+	for _, kind := range stateMachineKinds {
+		got := mustApply(t, newStateMachine(t, kind), AppendOpenSession(nil), AppendSet(nil, k, old, 0),
 			AppendSession(nil, 1, 1, 0, AppendSet(nil, k, []byte("new"), FlagGet)),
 			AppendSession(nil, 1, 1, 0, AppendGet(nil, k)), AppendGet(nil, k))
 		if len(got[3].Bulk) != len(old) || string(got[4].Bulk) != "new" {
 			t.Errorf("%s: the two GETs returned %s and %s, want the cached reply of the SET and then the new value", kind,
-				brief(got[3]), brief(got[4]))
+				describeReply(got[3]), describeReply(got[4]))
 		}
 	}
 }
 
 // Opening more than SessionsMax sessions evicts the least recently active ones and deletes all their records.
 func TestLeastRecentlyActiveSessionIsEvicted(t *testing.T) {
-	for _, kind := range machines {
-		m := newMachine(t, kind)
+	for _, kind := range stateMachineKinds {
+		m := newStateMachine(t, kind)
 		commands := make([][]byte, SessionsMax)
 		for i := range commands {
 			commands[i] = AppendOpenSession(nil)
@@ -182,7 +182,7 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 			m.sessions = slices.DeleteFunc(m.sessions, func(s *modelSession) bool { return s == oldest })
 		}
 		m.sessions = append(m.sessions, &modelSession{id: m.index, active: m.index, replies: map[uint64]Reply{}})
-		return number(int64(m.index)), ""
+		return intReply(int64(m.index)), ""
 	}
 	at := slices.IndexFunc(m.sessions, func(s *modelSession) bool { return s.id == c.Session })
 	if at < 0 {
@@ -213,14 +213,14 @@ func (m *sessionModel) apply(t *testing.T, command []byte) (want Reply, errPrefi
 	return r, ""
 }
 
-// client generates the commands of one session, including retries and out-of-order commands.
-type client struct {
+// sessionClient generates the commands of one session, including retries and out-of-order commands.
+type sessionClient struct {
 	id, next, ack uint64
 	commands      map[uint64][]byte
 }
 
-// draw returns a random session command: a new one, a retry, or one that skips sequence numbers.
-func (c *client) draw(rng *rand.Rand) []byte {
+// nextCommand returns a random session command: a new one, a retry, or one that skips sequence numbers.
+func (c *sessionClient) nextCommand(rng *rand.Rand) []byte {
 	seq := c.next
 	switch rng.IntN(4) {
 	case 0: // retry
@@ -242,23 +242,23 @@ func (c *client) draw(rng *rand.Rand) []byte {
 	return AppendSession(nil, c.id, seq, min(c.ack, seq), c.commands[seq])
 }
 
-// exactlyOnce applies random session commands to a Pebble and an in-memory state machine, interleaved with crashes and
+// checkExactlyOnce applies random session commands to a Pebble and an in-memory state machine, interleaved with crashes and
 // restores. Each snapshot stream passes through transform before it is restored. The result describes the first
 // difference from the model, or is nil.
-func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte) []byte) error {
+func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte) []byte) error {
 	fs := vfs.NewCrashableMem()
-	onDisk, inMemory := openMem(t, fs), NewMem()
-	model, clients := &sessionModel{data: NewMem()}, []*client{}
+	onDisk, inMemory := openTestPebble(t, fs), NewMem()
+	model, clients := &sessionModel{data: NewMem()}, []*sessionClient{}
 	var log [][]byte
 	for round := range rounds {
 		var commands [][]byte
 		for range 1 + rng.IntN(12) {
 			switch n := rng.IntN(12); {
 			case n == 0:
-				clients = append(clients, &client{id: uint64(len(log) + len(commands) + 1), commands: map[uint64][]byte{}})
+				clients = append(clients, &sessionClient{id: uint64(len(log) + len(commands) + 1), commands: map[uint64][]byte{}})
 				commands = append(commands, AppendOpenSession(nil))
 			case n > 2 && len(clients) > 0:
-				commands = append(commands, clients[rng.IntN(len(clients))].draw(rng))
+				commands = append(commands, clients[rng.IntN(len(clients))].nextCommand(rng))
 			default:
 				commands = append(commands, randomCommand(rng))
 			}
@@ -272,7 +272,7 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte
 			want, errPrefix := model.apply(t, c)
 			for _, r := range []Reply{got[i], mem[i]} {
 				if errPrefix != "" && !isError(r, errPrefix) || errPrefix == "" && !reflect.DeepEqual(r, want) {
-					return fmt.Errorf("round %d: command %x: got %s, want %s (or error prefix: %s)", round, c, brief(r), brief(want),
+					return fmt.Errorf("round %d: command %x: got %s, want %s (or error prefix: %s)", round, c, describeReply(r), describeReply(want),
 						errPrefix)
 				}
 			}
@@ -286,7 +286,7 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte
 			}
 		case 1: // Restore a lagging Pebble state machine from the in-memory one.
 			fs = vfs.NewCrashableMem()
-			onDisk = openMem(t, fs)
+			onDisk = openTestPebble(t, fs)
 			mustApply(t, onDisk, log[:rng.IntN(len(log))]...)
 			if err := onDisk.Restore(raft.Index(len(log)), bytes.NewReader(transform(streamOf(t, inMemory)))); err != nil {
 				return err
@@ -296,7 +296,7 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte
 		case 3:
 			fs = fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: rng.IntN(101), RNG: rng})
 			_ = onDisk.Close()
-			onDisk = openMem(t, fs)
+			onDisk = openTestPebble(t, fs)
 			applied, err := onDisk.Applied()
 			if err != nil {
 				return err
@@ -314,7 +314,7 @@ func exactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte
 	return compareHashes(onDisk, inMemory)
 }
 
-func compareHashes(a, b machine) error {
+func compareHashes(a, b stateMachine) error {
 	ai, ah, aerr := a.Hash()
 	bi, bh, berr := b.Hash()
 	if err := errors.Join(aerr, berr); err != nil {
@@ -330,7 +330,7 @@ func compareHashes(a, b machine) error {
 // docs/explanation/testing.md).
 func TestExactlyOnce(t *testing.T) {
 	for seed := range race.Pick[uint64](4, 1) {
-		err := exactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte { return stream })
+		err := checkExactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte { return stream })
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
@@ -340,7 +340,7 @@ func TestExactlyOnce(t *testing.T) {
 // The check that TestExactlyOnce uses must detect a deliberate bug: snapshots that omit the sessions.
 func TestExactlyOnceDetectsLostSessionTable(t *testing.T) {
 	for seed := range uint64(4) {
-		err := exactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte {
+		err := checkExactlyOnce(t, rand.New(rand.NewPCG(seed, 33)), 250, func(stream []byte) []byte {
 			return filterStream(t, stream, func(key []byte) bool { return key[0] == prefixData })
 		})
 		if err == nil {
@@ -353,12 +353,12 @@ func TestExactlyOnceDetectsLostSessionTable(t *testing.T) {
 // reach the leader's state.
 func TestFollowerSessionsMatchLeader(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
-	leader, followers := NewMem(), []machine{NewMem(), openMem(t, vfs.NewMem())}
-	c := &client{id: 1, commands: map[uint64][]byte{}}
+	leader, followers := NewMem(), []stateMachine{NewMem(), openTestPebble(t, vfs.NewMem())}
+	c := &sessionClient{id: 1, commands: map[uint64][]byte{}}
 	mustApply(t, leader, AppendOpenSession(nil))
 	log := [][]byte{AppendOpenSession(nil)}
 	for range 1500 {
-		log = append(log, c.draw(rng))
+		log = append(log, c.nextCommand(rng))
 		mustApply(t, leader, log[len(log)-1])
 	}
 	for _, m := range followers {

@@ -22,7 +22,7 @@ func BenchmarkSnapshot(b *testing.B) {
 
 func benchSnapshot(b *testing.B, kind string) {
 	const keys, entries = 250_000, 64
-	var m machine = NewMem()
+	var m stateMachine = NewMem()
 	if kind == "pebble" {
 		p, err := OpenPebble(Options{Dir: b.TempDir()})
 		if err != nil {
@@ -34,9 +34,9 @@ func benchSnapshot(b *testing.B, kind string) {
 	rng, value := rand.New(rand.NewPCG(1, 1)), make([]byte, 128)
 	var prev raft.EntryID
 	commands := make([]raft.Entry, entries)
-	apply := func(draw func() uint64) time.Duration {
+	apply := func(nextKey func() uint64) time.Duration {
 		for i := range commands {
-			key := binary.BigEndian.AppendUint64(nil, draw())
+			key := binary.BigEndian.AppendUint64(nil, nextKey())
 			commands[i] = raft.Entry{Term: 1, Kind: raft.EntryCommand, Data: AppendSet(nil, key, value, 0)}
 		}
 		s := raft.Span{Prev: prev, Entries: commands}
@@ -52,12 +52,12 @@ func benchSnapshot(b *testing.B, kind string) {
 		apply(func() uint64 { next++; return next })
 	}
 	anyKey := func() uint64 { return rng.Uint64N(keys) }
-	var alone, concurrent []time.Duration
+	var withoutSnapshot, concurrent []time.Duration
 	var taken, persisted, streamed, closed time.Duration
 	b.ResetTimer()
 	for range b.N {
 		for range 2000 {
-			alone = append(alone, apply(anyKey))
+			withoutSnapshot = append(withoutSnapshot, apply(anyKey))
 		}
 		start := time.Now()
 		v, err := m.Snapshot()
@@ -94,7 +94,7 @@ func benchSnapshot(b *testing.B, kind string) {
 	b.ReportMetric(ms(persisted)/float64(b.N), "ms/persist")
 	b.ReportMetric(ms(streamed)/float64(b.N), "ms/stream")
 	b.ReportMetric(ms(closed)/float64(b.N), "ms/close")
-	for name, sample := range map[string][]time.Duration{"alone": alone, "beside": concurrent} {
+	for name, sample := range map[string][]time.Duration{"alone": withoutSnapshot, "beside": concurrent} {
 		slices.Sort(sample)
 		b.ReportMetric(ms(sample[len(sample)*99/100]), "ms/apply-"+name+"-p99")
 		b.ReportMetric(ms(sample[len(sample)-1]), "ms/apply-"+name+"-max")

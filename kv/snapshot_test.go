@@ -23,17 +23,17 @@ import (
 
 // TestViewDoesNotChange keeps snapshot views open while commands are applied and a restore replaces the whole state.
 func TestViewDoesNotChange(t *testing.T) {
-	for _, kind := range machines {
+	for _, kind := range stateMachineKinds {
 		rng := rand.New(rand.NewPCG(11, 12))
-		m := newPopulatedMachine(t, kind, rng, 100)
-		other := newPopulatedMachine(t, "mem", rng, 400)
-		type held struct {
+		m := newPopulatedStateMachine(t, kind, rng, 100)
+		other := newPopulatedStateMachine(t, "mem", rng, 400)
+		type openView struct {
 			view raft.View
 			want []byte
 		}
-		var views []held
-		hold := func() {
-			views = append(views, held{mustSnapshot(t, m), streamOf(t, m)})
+		var views []openView
+		takeView := func() {
+			views = append(views, openView{mustSnapshot(t, m), streamOf(t, m)})
 			if got, _ := m.Applied(); views[len(views)-1].view.Index() != got {
 				t.Errorf("%s: view is at index %d, want %d", kind, views[len(views)-1].view.Index(), got)
 			}
@@ -46,8 +46,8 @@ func TestViewDoesNotChange(t *testing.T) {
 			}
 		}
 		for range 5 {
-			hold()
-			hold() // a second view of the same state
+			takeView()
+			takeView() // a second view of the same state
 			for range 40 {
 				mustApply(t, m, randomCommand(rng))
 			}
@@ -57,10 +57,10 @@ func TestViewDoesNotChange(t *testing.T) {
 		applied, _ := m.Applied()
 		mustRestore(t, model, applied, streamOf(t, m))
 		requireSameHash(t, m, model)
-		hold()
+		takeView()
 		index, _ := other.Applied()
 		mustRestore(t, m, index, streamOf(t, other))
-		hold()
+		takeView()
 		for range 40 {
 			c := randomCommand(rng)
 			mustApply(t, m, c)
@@ -86,18 +86,18 @@ func TestViewDoesNotChange(t *testing.T) {
 
 // Stream returns the first error of its write callback and does not call it again.
 func TestStreamStopsAtWriteError(t *testing.T) {
-	full := errors.New("full")
-	for _, kind := range machines {
-		m := newMachine(t, kind)
+	errFull := errors.New("full")
+	for _, kind := range stateMachineKinds {
+		m := newStateMachine(t, kind)
 		for i := range 8 {
 			mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, streamPieceBytes), 0))
 		}
 		calls := 0
 		err := mustSnapshot(t, m).Stream(func([]byte) error {
 			calls++
-			return full
+			return errFull
 		})
-		if !errors.Is(err, full) || calls != 1 {
+		if !errors.Is(err, errFull) || calls != 1 {
 			t.Errorf("%s: Stream = %v after %d callback calls, want the callback's error after 1 call", kind, err, calls)
 		}
 		mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0)) // the state machine still works
@@ -106,7 +106,7 @@ func TestStreamStopsAtWriteError(t *testing.T) {
 
 // TestCloseInvalidatesViews closes the state machine while a view is streaming.
 func TestCloseInvalidatesViews(t *testing.T) {
-	m := newMachine(t, "pebble")
+	m := newStateMachine(t, "pebble")
 	for i := range 8 {
 		mustApply(t, m, AppendSet(nil, []byte{byte(i)}, make([]byte, streamPieceBytes), 0))
 	}
@@ -183,7 +183,7 @@ func crashAtEveryWrite[M any](
 // A crash during Restore must leave either an earlier state or the restored one.
 func TestCrashDuringRestore(t *testing.T) {
 	rng := rand.New(rand.NewPCG(15, 16))
-	source := newPopulatedMachine(t, "mem", rng, 300)
+	source := newPopulatedStateMachine(t, "mem", rng, 300)
 	index, hash, err := source.Hash()
 	if err != nil {
 		t.Fatal(err)
@@ -208,7 +208,7 @@ func TestCrashDuringRestore(t *testing.T) {
 	states[index] = hash
 
 	outcomes := map[raft.Index]int{}
-	crashAtEveryWrite(t, func(fs vfs.FS) *Pebble { return openMem(t, fs) },
+	crashAtEveryWrite(t, func(fs vfs.FS) *Pebble { return openTestPebble(t, fs) },
 		func(m *Pebble) {
 			mustApply(t, m, log[:40]...)
 			persist(t, m)
@@ -216,7 +216,7 @@ func TestCrashDuringRestore(t *testing.T) {
 		},
 		func(m *Pebble) { mustRestore(t, m, index, stream) },
 		func(fs *vfs.MemFS, when string) {
-			m := openMem(t, fs)
+			m := openTestPebble(t, fs)
 			applied, hash, err := m.Hash()
 			if want, known := states[applied]; err != nil || !known || hash != want {
 				t.Fatalf("%s: got hash %v at index %d (error %v), want an earlier state or the restored one", when, hash, applied,
@@ -247,18 +247,18 @@ func TestCrashDuringPersist(t *testing.T) {
 	for range 60 {
 		log = append(log, AppendSet(nil, fmt.Appendf(nil, "%d", rng.IntN(30)), []byte{byte(len(log))}, 0))
 	}
-	prepare := func(m machine) {
+	prepare := func(m stateMachine) {
 		mustApply(t, m, log[:20]...)
 		persist(t, m)
 		mustApply(t, m, log[20:]...)
 	}
-	for kind, open := range durableMachines(t) {
-		var late raft.View
+	for kind, open := range durableStateMachines(t) {
+		var earlierView raft.View
 		crashAtEveryWrite(t, open, prepare,
-			func(m machine) {
-				late = mustSnapshot(t, m)
+			func(m stateMachine) {
+				earlierView = mustSnapshot(t, m)
 				persist(t, m)
-				if err := late.Persist(); err != nil { // this state is already durable
+				if err := earlierView.Persist(); err != nil { // this state is already durable
 					t.Error(err)
 				}
 			},
@@ -278,32 +278,32 @@ func TestCrashDuringPersist(t *testing.T) {
 	}
 }
 
-// durableMachines returns, for each kind of state machine, a function that opens it on a file system.
-func durableMachines(t *testing.T) map[string]func(vfs.FS) machine {
-	must := func(m machine, err error) machine {
+// durableStateMachines returns, for each kind of state machine, a function that opens it on a file system.
+func durableStateMachines(t *testing.T) map[string]func(vfs.FS) stateMachine {
+	must := func(m stateMachine, err error) stateMachine {
 		if err != nil {
 			t.Fatal(err)
 		}
 		return m
 	}
-	return map[string]func(vfs.FS) machine{
-		"pebble": func(fs vfs.FS) machine { return openMem(t, fs) },
-		"mem":    func(fs vfs.FS) machine { m, err := OpenMem(MemOptions{Dir: "kv", FS: fs}); return must(m, err) },
-		"null":   func(fs vfs.FS) machine { m, err := OpenNull(MemOptions{Dir: "kv", FS: fs}); return must(m, err) },
+	return map[string]func(vfs.FS) stateMachine{
+		"pebble": func(fs vfs.FS) stateMachine { return openTestPebble(t, fs) },
+		"mem":    func(fs vfs.FS) stateMachine { m, err := OpenMem(MemOptions{Dir: "kv", FS: fs}); return must(m, err) },
+		"null":   func(fs vfs.FS) stateMachine { m, err := OpenNull(MemOptions{Dir: "kv", FS: fs}); return must(m, err) },
 	}
 }
 
 // TestCrashDuringRestoreInMemory repeats TestCrashDuringRestore for the in-memory state machines.
 func TestCrashDuringRestoreInMemory(t *testing.T) {
-	source := newPopulatedMachine(t, "mem", rand.New(rand.NewPCG(19, 20)), 50)
+	source := newPopulatedStateMachine(t, "mem", rand.New(rand.NewPCG(19, 20)), 50)
 	index, _ := source.Applied()
 	stream := streamOf(t, source)
-	for kind, open := range durableMachines(t) {
+	for kind, open := range durableStateMachines(t) {
 		if kind == "pebble" {
 			continue
 		}
-		crashAtEveryWrite(t, open, func(m machine) { mustApply(t, m, nil, nil); persist(t, m) },
-			func(m machine) { mustRestore(t, m, index, stream) },
+		crashAtEveryWrite(t, open, func(m stateMachine) { mustApply(t, m, nil, nil); persist(t, m) },
+			func(m stateMachine) { mustRestore(t, m, index, stream) },
 			func(fs *vfs.MemFS, when string) {
 				m := open(fs)
 				applied, err := m.Applied()
@@ -318,9 +318,9 @@ func TestCrashDuringRestoreInMemory(t *testing.T) {
 	}
 }
 
-// TestInMemoryMachinesRecoverPersistedState persists Mem on the real file system, and reopens the state as Mem and as
+// TestInMemoryStateMachinesRecoverPersistedState persists Mem on the real file system, and reopens the state as Mem and as
 // Null.
-func TestInMemoryMachinesRecoverPersistedState(t *testing.T) {
+func TestInMemoryStateMachinesRecoverPersistedState(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	m, err := OpenMem(MemOptions{Dir: dir})
 	if err != nil {
@@ -333,12 +333,12 @@ func TestInMemoryMachinesRecoverPersistedState(t *testing.T) {
 	if err := old.Persist(); err != nil { // must not overwrite the newer state
 		t.Fatal(err)
 	}
-	again, err := OpenMem(MemOptions{Dir: dir})
+	reopened, err := OpenMem(MemOptions{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
-	requireSameHash(t, m, again)
-	if got := mustApply(t, again, AppendSession(nil, 1, 1, 1, AppendIncr(nil, []byte("n"))))[0]; got.Int != 1 {
+	requireSameHash(t, m, reopened)
+	if got := mustApply(t, reopened, AppendSession(nil, 1, 1, 1, AppendIncr(nil, []byte("n"))))[0]; got.Int != 1 {
 		t.Errorf("retried INCR after reopening: got %+v, want the cached reply 1", got)
 	}
 	null, err := OpenNull(MemOptions{Dir: dir})
@@ -365,14 +365,14 @@ func TestInMemoryMachinesRecoverPersistedState(t *testing.T) {
 // A failed Persist is not retried, even if the disk has recovered.
 func TestFailedPersistIsSticky(t *testing.T) {
 	base, broken := vfs.NewMem(), errorfs.Toggle{Injector: errorfs.ErrInjected.If(errorfs.Writes)}
-	for kind, open := range durableMachines(t) {
+	for kind, open := range durableStateMachines(t) {
 		m := open(errorfs.Wrap(base, &broken))
 		mustApply(t, m, AppendSet(nil, []byte("k"), nil, 0))
 		broken.On() // before Snapshot, which starts the flush
 		v := mustSnapshot(t, m)
 		first := v.Persist()
 		broken.Off()
-		if second := v.Persist(); !injected(first) || !injected(second) {
+		if second := v.Persist(); !isInjectedError(first) || !isInjectedError(second) {
 			t.Errorf("%s: Persist on a broken disk = %v, then %v, want ErrInjected", kind, first, second)
 		}
 		_ = m.Close()

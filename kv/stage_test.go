@@ -26,7 +26,7 @@ type follower struct {
 }
 
 func openFollower(fs vfs.FS) (*follower, error) {
-	m, err := openSweptPebble(fs)
+	m, err := openPebbleForSweep(fs)
 	if err != nil {
 		return nil, err
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-func mustSnapshot(t testing.TB, m machine) raft.View {
+func mustSnapshot(t testing.TB, m stateMachine) raft.View {
 	t.Helper()
 	v, err := m.Snapshot()
 	if err != nil {
@@ -39,7 +39,7 @@ func streamOfView(t testing.TB, v raft.View) []byte {
 }
 
 // streamOf returns the snapshot stream of the current state of m.
-func streamOf(t testing.TB, m machine) []byte {
+func streamOf(t testing.TB, m stateMachine) []byte {
 	t.Helper()
 	v := mustSnapshot(t, m)
 	stream := streamOfView(t, v)
@@ -49,7 +49,7 @@ func streamOf(t testing.TB, m machine) []byte {
 	return stream
 }
 
-func persist(t testing.TB, m machine) {
+func persist(t testing.TB, m stateMachine) {
 	t.Helper()
 	v := mustSnapshot(t, m)
 	if err := errors.Join(v.Persist(), v.Close()); err != nil {
@@ -57,7 +57,7 @@ func persist(t testing.TB, m machine) {
 	}
 }
 
-func mustRestore(t testing.TB, m machine, index raft.Index, stream []byte) {
+func mustRestore(t testing.TB, m stateMachine, index raft.Index, stream []byte) {
 	t.Helper()
 	if err := m.Restore(index, bytes.NewReader(stream)); err != nil {
 		t.Fatal(err)
@@ -92,29 +92,29 @@ func filterStream(t testing.TB, stream []byte, keep func(key []byte) bool) []byt
 	return out
 }
 
-// newPopulatedMachine returns a state machine populated with keys, sessions and cached replies.
-func newPopulatedMachine(t testing.TB, kind string, rng *rand.Rand, entries int) machine {
+// newPopulatedStateMachine returns a state machine populated with keys, sessions and cached replies.
+func newPopulatedStateMachine(t testing.TB, kind string, rng *rand.Rand, entries int) stateMachine {
 	t.Helper()
-	m := newMachine(t, kind)
+	m := newStateMachine(t, kind)
 	mustApply(t, m, AppendOpenSession(nil), AppendOpenSession(nil))
-	c := &client{id: 2, commands: map[uint64][]byte{}}
+	c := &sessionClient{id: 2, commands: map[uint64][]byte{}}
 	for range entries {
-		mustApply(t, m, randomCommand(rng), c.draw(rng))
+		mustApply(t, m, randomCommand(rng), c.nextCommand(rng))
 	}
 	return m
 }
 
-// TestStreamRestoresEveryKind restores each kind of state machine from the stream of each kind.
-func TestStreamRestoresEveryKind(t *testing.T) {
-	for _, from := range machines {
-		source := newPopulatedMachine(t, from, rand.New(rand.NewPCG(1, 2)), 200)
+// TestSnapshotStreamRestoresAcrossImplementations restores each kind of state machine from the stream of each kind.
+func TestSnapshotStreamRestoresAcrossImplementations(t *testing.T) {
+	for _, from := range stateMachineKinds {
+		source := newPopulatedStateMachine(t, from, rand.New(rand.NewPCG(1, 2)), 200)
 		index, err := source.Applied()
 		if err != nil {
 			t.Fatal(err)
 		}
 		stream := streamOf(t, source)
-		for _, to := range machines {
-			target := newPopulatedMachine(t, to, rand.New(rand.NewPCG(3, 4)), 100)
+		for _, to := range stateMachineKinds {
+			target := newPopulatedStateMachine(t, to, rand.New(rand.NewPCG(3, 4)), 100)
 			mustRestore(t, target, index, stream)
 			requireSameHash(t, source, target)
 			if !bytes.Equal(streamOf(t, target), stream) {
@@ -141,20 +141,20 @@ func TestStreamRestoresEveryKind(t *testing.T) {
 // TestMalformedStreamLeavesStateUnchanged truncates a stream at every offset and flips each of its bits.
 func TestMalformedStreamLeavesStateUnchanged(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
-	source := newPopulatedMachine(t, "mem", rng, 8)
+	source := newPopulatedStateMachine(t, "mem", rng, 8)
 	index, _ := source.Applied()
 	stream := streamOf(t, source)
-	for _, kind := range append(machines, "null") {
-		var m machine = NewNull()
+	for _, kind := range append(stateMachineKinds, "null") {
+		var m stateMachine = NewNull()
 		if kind != "null" {
-			m = newPopulatedMachine(t, kind, rng, 20)
+			m = newPopulatedStateMachine(t, kind, rng, 20)
 		}
 		_, before, err := m.Hash()
 		if err != nil {
 			t.Fatal(err)
 		}
 		applied, _ := m.Applied()
-		refuse := func(name string, index raft.Index, stream []byte) {
+		wantRejected := func(name string, index raft.Index, stream []byte) {
 			if err := m.Restore(index, bytes.NewReader(stream)); !errors.Is(err, ErrStream) {
 				t.Fatalf("%s: %s: Restore = %v, want ErrStream", kind, name, err)
 			}
@@ -164,15 +164,15 @@ func TestMalformedStreamLeavesStateUnchanged(t *testing.T) {
 			step = 7 // each attempt builds a table, which is slow
 		}
 		for n := 0; n < len(stream); n += step {
-			refuse(fmt.Sprintf("truncated at %d", n), index, stream[:n])
+			wantRejected(fmt.Sprintf("truncated at %d", n), index, stream[:n])
 		}
 		for bit := 0; bit < 8*len(stream); bit += step {
 			bad := bytes.Clone(stream)
 			bad[bit/8] ^= 1 << (bit % 8)
-			refuse(fmt.Sprintf("bit %d flipped", bit), index, bad)
+			wantRejected(fmt.Sprintf("bit %d flipped", bit), index, bad)
 		}
-		refuse("trailing byte", index, append(bytes.Clone(stream), 0))
-		refuse("wrong index", index+1, stream)
+		wantRejected("trailing byte", index, append(bytes.Clone(stream), 0))
+		wantRejected("wrong index", index+1, stream)
 		broken := io.MultiReader(bytes.NewReader(stream[:len(stream)/2]), iotest.ErrReader(io.ErrClosedPipe))
 		if err := m.Restore(index, broken); !errors.Is(err, io.ErrClosedPipe) || errors.Is(err, ErrStream) {
 			t.Errorf("%s: Restore from a failing reader = %v, want the reader's error and not ErrStream", kind, err)
@@ -228,7 +228,7 @@ func TestStreamRefusesImpossibleRecords(t *testing.T) {
 
 // FuzzStream restores arbitrary bytes. It must not panic, and an accepted stream must survive a round trip.
 func FuzzStream(f *testing.F) {
-	f.Add(streamOf(f, newPopulatedMachine(f, "mem", rand.New(rand.NewPCG(7, 8)), 20)))
+	f.Add(streamOf(f, newPopulatedStateMachine(f, "mem", rand.New(rand.NewPCG(7, 8)), 20)))
 	f.Add(streamOf(f, NewMem()))
 	f.Fuzz(func(t *testing.T, stream []byte) {
 		m := NewMem()
@@ -246,8 +246,8 @@ func FuzzStream(f *testing.F) {
 			return
 		}
 		mustRestore(t, m, index, stream)
-		again := NewMem()
-		mustRestore(t, again, index, streamOf(t, m))
-		requireSameHash(t, m, again)
+		restoredCopy := NewMem()
+		mustRestore(t, restoredCopy, index, streamOf(t, m))
+		requireSameHash(t, m, restoredCopy)
 	})
 }

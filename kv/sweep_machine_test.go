@@ -60,14 +60,14 @@ func newHistory(t *testing.T) *history {
 		}
 		c.hashes = append(c.hashes, h)
 		if index%10 == 0 {
-			c.streams[index] = streamed(t, m)
+			c.streams[index] = snapshotBytes(t, m)
 		}
 	}
 	return c
 }
 
-// streamed returns the snapshot stream of the current state of m.
-func streamed(t *testing.T, m machine) []byte {
+// snapshotBytes returns the snapshot stream of the current state of m.
+func snapshotBytes(t *testing.T, m stateMachine) []byte {
 	t.Helper()
 	v, err := m.Snapshot()
 	if err != nil {
@@ -85,7 +85,7 @@ func streamed(t *testing.T, m machine) []byte {
 
 // checkRecovered returns the applied index of m. It checks that the index is one of the possible indexes, and that the
 // state matches the history.
-func (c *history) checkRecovered(m machine, possible []raft.Index) (raft.Index, error) {
+func (c *history) checkRecovered(m stateMachine, possible []raft.Index) (raft.Index, error) {
 	at, err := m.Applied()
 	if err != nil {
 		return 0, err
@@ -98,7 +98,7 @@ func (c *history) checkRecovered(m machine, possible []raft.Index) (raft.Index, 
 }
 
 // check returns an error unless m is at index and has the expected hash.
-func (c *history) check(m machine, index raft.Index) error {
+func (c *history) check(m stateMachine, index raft.Index) error {
 	at, hash, err := m.Hash()
 	if err != nil {
 		return err
@@ -110,15 +110,15 @@ func (c *history) check(m machine, index raft.Index) error {
 	return nil
 }
 
-// sweepMachine returns a subject for the crash and fault injection of package sweep. The subject applies the history c
+// sweepStateMachine returns a subject for the crash and fault injection of package sweep. The subject applies the history c
 // to a state machine, with at most steps operations per run. closePersists tells whether Close makes the state durable.
-func sweepMachine(
-	c *history, steps int, closePersists bool, open func(vfs.FS) (machine, error),
+func sweepStateMachine(
+	c *history, steps int, closePersists bool, open func(vfs.FS) (stateMachine, error),
 ) *sweep.Subject[raft.Index] {
 	return &sweep.Subject[raft.Index]{
 		Live: func(fs vfs.FS, ledger *sweep.Ledger[raft.Index], rng *rand.Rand) error {
-			r := &machineRun{
-				history: c, open: func() (machine, error) { return open(fs) }, closePersists: closePersists,
+			r := &stateMachineRun{
+				history: c, open: func() (stateMachine, error) { return open(fs) }, closePersists: closePersists,
 				ledger: ledger, rng: rng,
 			}
 			return r.run(steps)
@@ -142,7 +142,7 @@ func sweepMachine(
 	}
 }
 
-func openSweptPebble(fs vfs.FS) (machine, error) {
+func openPebbleForSweep(fs vfs.FS) (stateMachine, error) {
 	m, err := OpenPebble(Options{Dir: "/node/kv", MemTableBytes: MemTableBytesMin, CacheBytes: CacheBytesMin, FS: fs})
 	if err != nil {
 		return nil, err // avoid a non-nil interface that wraps a nil pointer
@@ -150,7 +150,7 @@ func openSweptPebble(fs vfs.FS) (machine, error) {
 	return m, nil
 }
 
-func openSweptMem(fs vfs.FS) (machine, error) {
+func openMemForSweep(fs vfs.FS) (stateMachine, error) {
 	m, err := OpenMem(MemOptions{Dir: "/node/kv", FS: fs})
 	if err != nil {
 		return nil, err
@@ -158,21 +158,21 @@ func openSweptMem(fs vfs.FS) (machine, error) {
 	return m, nil
 }
 
-// machineRun drives a state machine through one run: it opens the state machine, and performs random operations until
+// stateMachineRun drives a state machine through one run: it opens the state machine, and performs random operations until
 // one fails or all are done.
-type machineRun struct {
+type stateMachineRun struct {
 	history       *history
-	open          func() (machine, error)
+	open          func() (stateMachine, error)
 	closePersists bool
 	ledger        *sweep.Ledger[raft.Index]
 	rng           *rand.Rand
 
-	machine machine
-	at      raft.Index
-	number  int // the number that ledger.Begin assigned to the current state
+	stateMachine stateMachine
+	at           raft.Index
+	number       int // the number that ledger.Begin assigned to the current state
 }
 
-func (l *machineRun) run(steps int) error {
+func (l *stateMachineRun) run(steps int) error {
 	if err := l.start(); err != nil {
 		return err
 	}
@@ -187,7 +187,7 @@ func (l *machineRun) run(steps int) error {
 	return nil
 }
 
-func (l *machineRun) start() error {
+func (l *stateMachineRun) start() error {
 	m, err := l.open()
 	if err != nil {
 		return fmt.Errorf("open: %w", err)
@@ -197,25 +197,25 @@ func (l *machineRun) start() error {
 		_ = m.Close()
 		return err
 	}
-	l.machine, l.at, l.number = m, at, -1
+	l.stateMachine, l.at, l.number = m, at, -1
 	l.ledger.Settle(at)
 	return nil
 }
 
-func (l *machineRun) stop() error {
-	m := l.machine
-	l.machine = nil
+func (l *stateMachineRun) stop() error {
+	m := l.stateMachine
+	l.stateMachine = nil
 	if err := m.Close(); err != nil {
 		return err
 	}
 	if l.closePersists {
-		l.done(l.number)
+		l.markDurable(l.number)
 	}
 	return nil
 }
 
-// done marks the state with the given ledger number as durable. It skips the state recovered at startup (number -1).
-func (l *machineRun) done(number int) {
+// markDurable marks the state with the given ledger number as durable. It skips the state recovered at startup (number -1).
+func (l *stateMachineRun) markDurable(number int) {
 	if number >= 0 {
 		l.ledger.Done(number)
 	}
@@ -223,21 +223,21 @@ func (l *machineRun) done(number int) {
 
 // checkStopped checks that the state machine persists nothing after the failure err. It then closes the state machine
 // and returns err.
-func (l *machineRun) checkStopped(err error) error {
-	if l.machine == nil {
+func (l *stateMachineRun) checkStopped(err error) error {
+	if l.stateMachine == nil {
 		return err
 	}
-	defer func() { _ = l.machine.Close() }() // may report the same failure again
+	defer func() { _ = l.stateMachine.Close() }() // may report the same failure again
 	if sweep.Violated(err) {
 		return err
 	}
 	if next := (l.at/10 + 1) * 10; next <= historyLength {
-		if l.machine.Restore(next, bytes.NewReader(l.history.streams[int(next)])) == nil {
+		if l.stateMachine.Restore(next, bytes.NewReader(l.history.streams[int(next)])) == nil {
 			return sweep.Violation("Restore succeeded after the failure %w", err)
 		}
 	}
-	v, again := l.machine.Snapshot()
-	if again != nil {
+	v, snapshotErr := l.stateMachine.Snapshot()
+	if snapshotErr != nil {
 		return err
 	}
 	defer func() { _ = v.Close() }()
@@ -247,7 +247,7 @@ func (l *machineRun) checkStopped(err error) error {
 	return err
 }
 
-func (l *machineRun) step() error {
+func (l *stateMachineRun) step() error {
 	switch n := l.rng.IntN(100); {
 	case n < 75:
 		return l.apply()
@@ -256,7 +256,7 @@ func (l *machineRun) step() error {
 	case n < 93:
 		return l.restore()
 	case n < 96:
-		return l.history.check(l.machine, l.at)
+		return l.history.check(l.stateMachine, l.at)
 	default:
 		if err := l.stop(); err != nil {
 			return err
@@ -265,10 +265,10 @@ func (l *machineRun) step() error {
 	}
 }
 
-func (l *machineRun) apply() error {
+func (l *stateMachineRun) apply() error {
 	upto := min(l.at+raft.Index(1+l.rng.IntN(8)), historyLength)
 	number := l.ledger.Begin(upto)
-	if err := l.machine.Apply(spanOf(l.at, l.history.commands[l.at:upto]...), nil); err != nil {
+	if err := l.stateMachine.Apply(spanOf(l.at, l.history.commands[l.at:upto]...), nil); err != nil {
 		return err
 	}
 	l.at, l.number = upto, number
@@ -276,8 +276,8 @@ func (l *machineRun) apply() error {
 }
 
 // persist takes a view and makes it durable. Half of the time, it applies more commands in between.
-func (l *machineRun) persist() (err error) {
-	v, err := l.machine.Snapshot()
+func (l *stateMachineRun) persist() (err error) {
+	v, err := l.stateMachine.Snapshot()
 	if err != nil {
 		return err
 	}
@@ -295,7 +295,7 @@ func (l *machineRun) persist() (err error) {
 	if err := v.Persist(); err != nil {
 		return err
 	}
-	l.done(number)
+	l.markDurable(number)
 	stream := l.history.streams[int(index)]
 	if stream == nil {
 		return nil
@@ -311,14 +311,14 @@ func (l *machineRun) persist() (err error) {
 }
 
 // restore skips ahead by restoring a snapshot.
-func (l *machineRun) restore() error {
+func (l *stateMachineRun) restore() error {
 	next := (l.at/10 + 1 + raft.Index(l.rng.IntN(3))) * 10
 	if next > historyLength {
 		return nil
 	}
 	var stream io.Reader = bytes.NewReader(l.history.streams[int(next)])
 	number := l.ledger.Begin(next)
-	if err := l.machine.Restore(next, stream); err != nil {
+	if err := l.stateMachine.Restore(next, stream); err != nil {
 		return err
 	}
 	l.ledger.Done(number)
@@ -329,7 +329,7 @@ func (l *machineRun) restore() error {
 // TestSweepMachineCrash crashes the Pebble state machine, which has no WAL, before each disk mutation.
 func TestSweepMachineCrash(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: crash at every disk mutation")
-	subject := sweepMachine(newHistory(t), s.Pick(6, 40), true, openSweptPebble)
+	subject := sweepStateMachine(newHistory(t), s.Pick(6, 40), true, openPebbleForSweep)
 	s.Each(s.Pick(1, 4), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 }
 
@@ -337,20 +337,20 @@ func TestSweepMachineCrash(t *testing.T) {
 // runs.
 func TestSweepMachineRepeatedCrashes(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: repeated crashes")
-	subject := sweepMachine(newHistory(t), 40, true, openSweptPebble)
+	subject := sweepStateMachine(newHistory(t), 40, true, openPebbleForSweep)
 	s.Each(s.Pick(race.Pick(6, 2), 200), func(i int) error { return subject.Lives(s, uint64(i), 5) })
 }
 
 // TestSweepMachineFaults fails each disk operation of the Pebble state machine, one at a time.
 func TestSweepMachineFaults(t *testing.T) {
 	s := sweep.Start(t, "Pebble state machine: every operation fails")
-	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweepMachine(newHistory(t), 40, true, openSweptPebble))
+	s.EachFault(1, s.Pick(race.Pick(24, 96), 1), sweepStateMachine(newHistory(t), 40, true, openPebbleForSweep))
 }
 
 // TestSweepMemMachine runs the same three sweeps on the in-memory state machine with a state file.
 func TestSweepMemMachine(t *testing.T) {
 	s := sweep.Start(t, "in-memory state machine with a file: crashes and faults")
-	subject := sweepMachine(newHistory(t), 40, false, openSweptMem)
+	subject := sweepStateMachine(newHistory(t), 40, false, openMemForSweep)
 	s.Each(s.Pick(1, 10), func(i int) error { return subject.EveryPoint(s, uint64(i), s.Pick(1, 5)) })
 	s.Each(s.Pick(race.Pick(6, 2), 100), func(i int) error { return subject.Lives(s, uint64(i), 5) })
 	s.EachFault(s.Pick(1, 3), s.Pick(race.Pick(8, 32), 1), subject)

@@ -44,7 +44,7 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 		must(errors.Join(err, file.Close()))
 		return n
 	}
-	refused := func(name string, fs vfs.FS) {
+	wantRefused := func(name string, fs vfs.FS) {
 		before := list(fs)
 		m, err := OpenPebble(Options{Dir: "/kv", FS: fs})
 		if err == nil {
@@ -64,10 +64,10 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 			pairs++
 			fs := disk.CrashClone(vfs.CrashCloneCfg{})
 			must(errors.Join(fs.Rename("/kv/"+a, "/x"), fs.Rename("/kv/"+b, "/kv/"+a), fs.Rename("/x", "/kv/"+b)))
-			refused("swap "+a+" and "+b, fs)
+			wantRefused("swap "+a+" and "+b, fs)
 			fs = disk.CrashClone(vfs.CrashCloneCfg{})
 			must(vfs.Copy(fs, "/kv/"+a, "/kv/"+b))
-			refused("copy "+a+" over "+b, fs)
+			wantRefused("copy "+a+" over "+b, fs)
 		}
 	}
 	other := vfs.NewMem() // the disk of another replica, which flushed at a different index
@@ -78,7 +78,7 @@ func TestMisplacedTablesAreRefused(t *testing.T) {
 	}
 	must(m.Close())
 	must(vfs.CopyAcrossFS(disk, "/kv/"+tables[0], other, "/kv/"+tables[0]))
-	refused("applied-index table copied from another node", other)
+	wantRefused("applied-index table copied from another node", other)
 	if pairs != 6 {
 		t.Errorf(
 			"got %d equal-size pairs among the tables %q, want 6: 3 pairs of applied-index tables and 3 pairs of data tables",

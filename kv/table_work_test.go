@@ -12,7 +12,7 @@ import (
 
 // The Tables method counts a flush for each Persist and a merge for each compaction. After Close, all counts are zero.
 func TestTablesCountsFlushesAndMerges(t *testing.T) {
-	m := openMem(t, vfs.NewMem())
+	m := openTestPebble(t, vfs.NewMem())
 	before := m.Tables()
 	value := bytes.Repeat([]byte{'v'}, 100)
 	const rounds = 4 * sublevelsToCompact

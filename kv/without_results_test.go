@@ -12,8 +12,8 @@ import (
 
 func TestApplyWithoutResultsReachesSameState(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 10))
-	withResults := newMachine(t, "mem")
-	withoutResults := []machine{newMachine(t, "mem"), newMachine(t, "pebble")}
+	withResults := newStateMachine(t, "mem")
+	withoutResults := []stateMachine{newStateMachine(t, "mem"), newStateMachine(t, "pebble")}
 	for range 300 {
 		commands := make([][]byte, 1+rng.IntN(20))
 		for i := range commands {
@@ -36,8 +36,8 @@ func TestApplyWithoutResultsReachesSameState(t *testing.T) {
 // A follower applies read commands without producing results. Such reads must not each allocate a copy of a large
 // value.
 func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
-	for _, kind := range machines {
-		m := newMachine(t, kind)
+	for _, kind := range stateMachineKinds {
+		m := newStateMachine(t, kind)
 		k, value := []byte("k"), make([]byte, 1<<20)
 		mustApply(t, m, AppendSet(nil, k, value, 0))
 		var commands [][]byte
@@ -64,8 +64,8 @@ func TestReadsWithoutResultsDoNotCopyValues(t *testing.T) {
 
 // TestGetsOfALargeValueShareOneCopy reads a large value many times in one span, with writes in between.
 func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
-	for _, kind := range machines {
-		m := newMachine(t, kind)
+	for _, kind := range stateMachineKinds {
+		m := newStateMachine(t, kind)
 		k, old, value := []byte("k"), make([]byte, 1<<20), bytes.Repeat([]byte("v"), 1<<20)
 		var commands [][]byte
 		for range 100 {
@@ -92,9 +92,9 @@ func TestGetsOfALargeValueShareOneCopy(t *testing.T) {
 			}
 			switch {
 			case c.Op == OpSet:
-				want = bulk(string(c.Value))
+				want = bulkReply(string(c.Value))
 			case c.Op == OpDel:
-				want = null
+				want = nilReply
 			case c.Op == OpGet && !reflect.DeepEqual(got, want):
 				t.Fatalf("%s: result %d: got reply kind %v with %d bytes, want the current value of the key", kind, i, got.Kind,
 					len(got.Bulk))

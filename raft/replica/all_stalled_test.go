@@ -42,10 +42,10 @@ func (d *slowDisk) operationAge() time.Duration {
 	return 0
 }
 
-// onSlowDisks runs test in virtual time, on a cluster of n nodes that each use a slowDisk. The cluster has a leader,
+// withSlowDisks runs test in virtual time, on a cluster of n nodes that each use a slowDisk. The cluster has a leader,
 // and uses the default DiskStallMax of 1 s.
-func onSlowDisks(t *testing.T, n int, core raft.Config, test func(*cluster, map[raft.NodeID]*slowDisk)) {
-	inClusterOf(t, n, logmem.Options{}, replica.Options{Core: core}, func(c *cluster) {
+func withSlowDisks(t *testing.T, n int, core raft.Config, test func(*cluster, map[raft.NodeID]*slowDisk)) {
+	withClusterOptions(t, n, logmem.Options{}, replica.Options{Core: core}, func(c *cluster) {
 		disks := map[raft.NodeID]*slowDisk{}
 		for _, id := range c.options.Core.Voters {
 			d, o := &slowDisk{Log: c.crash(id)}, c.options
@@ -81,7 +81,7 @@ func (c *cluster) term() raft.Term {
 
 func TestSlowFileOperationOnAllNodesKeepsTheLeader(t *testing.T) {
 	for _, n := range []int{1, 3, 5} {
-		onSlowDisks(t, n, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+		withSlowDisks(t, n, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 			term := c.term()
 			for _, d := range disks {
 				d.startOperation(3 * time.Second)
@@ -98,8 +98,8 @@ func TestSlowFileOperationOnAllNodesKeepsTheLeader(t *testing.T) {
 	}
 }
 
-func TestSlowFileOperationsInTurnDoNotCirculateLeadership(t *testing.T) {
-	onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+func TestRepeatedSlowFileOperationsDoNotKeepMovingLeadership(t *testing.T) {
+	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		term := c.term()
 		slowLeader := func() {
 			id, _ := c.leader()
@@ -122,7 +122,7 @@ func TestSlowFileOperationsInTurnDoNotCirculateLeadership(t *testing.T) {
 }
 
 func TestNodesWithSlowFileOperationsElectALeader(t *testing.T) {
-	onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		for _, d := range disks {
 			d.startOperation(time.Hour)
 		}
@@ -135,25 +135,25 @@ func TestNodesWithSlowFileOperationsElectALeader(t *testing.T) {
 	})
 }
 
-// dropsTimeoutNow makes every leadership transfer fail.
-type dropsTimeoutNow struct{ replica.Transport }
+// timeoutNowDropper makes every leadership transfer fail.
+type timeoutNowDropper struct{ replica.Transport }
 
-func (d dropsTimeoutNow) Send(m raft.Message) bool {
+func (d timeoutNowDropper) Send(m raft.Message) bool {
 	return m.Kind != raft.MsgTimeoutNow && d.Transport.Send(m)
 }
 
 func TestFailedTransferEndsLeadershipOnlyIfWritesAreBlocked(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
-		c.wrapTransport = func(link replica.Transport) replica.Transport { return dropsTimeoutNow{link} }
+	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
+		c.wrapTransport = func(link replica.Transport) replica.Transport { return timeoutNowDropper{link} }
 		d := &slowDisk{}
 		defer d.fsync.Store(0)
-		id, leader := c.leaderWith(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
+		id, leader := c.newLeaderWithOptions(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
 			d.Log, o.Log, o.OldestDiskOperation = log, d, d.operationAge
 		})
 		term := c.term()
 		d.startOperation(8 * time.Second)
 		c.writeFor(9 * time.Second)
-		if transfers := len(leader.events.of(replica.EventTransfer)); transfers != 1 || c.term() != term {
+		if transfers := len(leader.events.ofKind(replica.EventTransfer)); transfers != 1 || c.term() != term {
 			c.t.Errorf("got %d transfer attempts and term %d, want 1 attempt and the unchanged term %d", transfers, c.term(),
 				term)
 		}
@@ -169,7 +169,7 @@ func TestFailedTransferEndsLeadershipOnlyIfWritesAreBlocked(t *testing.T) {
 func TestSlowLogOnAllNodesKeepsTheLeader(t *testing.T) {
 	for _, n := range []int{1, 3} {
 		for _, unsynced := range []bool{false, true} {
-			onSlowDisks(t, n, raft.Config{ApplyUnsynced: unsynced}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+			withSlowDisks(t, n, raft.Config{ApplyUnsynced: unsynced}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 				_, leader := c.leader()
 				term := c.term()
 				for _, fsync := range []time.Duration{1500 * time.Millisecond, 20 * time.Second, 0} {
@@ -195,8 +195,8 @@ func TestSlowLogOnAllNodesKeepsTheLeader(t *testing.T) {
 	}
 }
 
-func TestHungLeaderYieldsOnceTheFollowersRecover(t *testing.T) {
-	onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+func TestHungLeaderStepsDownOnceFollowersRecover(t *testing.T) {
+	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		id, leader := c.leader()
 		for _, d := range disks {
 			d.fsync.Store(int64(3 * time.Second))
@@ -220,11 +220,11 @@ func TestHungLeaderYieldsOnceTheFollowersRecover(t *testing.T) {
 }
 
 func TestHungApplyOnAllNodesKeepsTheLeader(t *testing.T) {
-	onSlowDisks(t, 3, raft.Config{}, func(c *cluster, _ map[raft.NodeID]*slowDisk) {
+	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, _ map[raft.NodeID]*slowDisk) {
 		_, leader := c.leader()
 		term, resume := c.term(), make(chan struct{})
 		for _, n := range c.nodes {
-			n.ledger.hold(resume)
+			n.stateMachine.hold(resume)
 		}
 		time.AfterFunc(10*time.Second, func() { close(resume) })
 		c.mustPropose(leader, "held")
@@ -235,12 +235,12 @@ func TestHungApplyOnAllNodesKeepsTheLeader(t *testing.T) {
 }
 
 func TestFollowerWithHungApplyVotes(t *testing.T) {
-	onSlowDisks(t, 3, raft.Config{}, func(c *cluster, _ map[raft.NodeID]*slowDisk) {
+	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, _ map[raft.NodeID]*slowDisk) {
 		id, leader := c.leader()
 		hung, follower := c.follower()
 		resume := make(chan struct{})
 		defer close(resume)
-		follower.ledger.hold(resume)
+		follower.stateMachine.hold(resume)
 		c.mustPropose(leader, "held")
 		time.Sleep(2 * time.Second)
 		c.crash(id)
@@ -251,25 +251,25 @@ func TestFollowerWithHungApplyVotes(t *testing.T) {
 	})
 }
 
-// leaderWithoutReports returns a leader that uses the disk d. Its followers do not report their disk delays, like
+// newLeaderWithNonReportingFollowers returns a leader that uses the disk d. Its followers do not report their disk delays, like
 // followers that run an older version.
-func (c *cluster) leaderWithoutReports(d *slowDisk) (raft.NodeID, *node) {
+func (c *cluster) newLeaderWithNonReportingFollowers(d *slowDisk) (raft.NodeID, *node) {
 	c.options.DiskStallMax = replica.DiskStallIgnored
 	for _, id := range c.options.Core.Voters {
 		if _, err := c.boot(id, c.crash(id), c.options); err != nil {
 			c.t.Fatal(err)
 		}
 	}
-	return c.leaderWith(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
+	return c.newLeaderWithOptions(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
 		d.Log, o.Log, o.OldestDiskOperation, o.DiskStallMax = log, d, d.operationAge, time.Second
 	})
 }
 
-func TestFollowerWithoutReportSucceedsOnlyABlockedLeader(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
+func TestNonReportingFollowerTakesOverOnlyIfWritesAreBlocked(t *testing.T) {
+	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		d := &slowDisk{}
 		defer d.fsync.Store(0)
-		id, leader := c.leaderWithoutReports(d)
+		id, leader := c.newLeaderWithNonReportingFollowers(d)
 		term := c.term()
 		d.startOperation(8 * time.Second)
 		if c.writeFor(9 * time.Second); c.term() != term {
@@ -286,7 +286,7 @@ func TestFollowerWithoutReportSucceedsOnlyABlockedLeader(t *testing.T) {
 
 func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
 	for _, stagger := range []time.Duration{0, 2 * time.Second} {
-		onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+		withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 			for range disks { // with a stagger, each round stalls only the current leader, so leadership moves on
 				id, _ := c.leader()
 				for other, d := range disks {
@@ -308,7 +308,7 @@ func TestHungFileOperationMovesLeadershipSoonAfterASharedStall(t *testing.T) {
 }
 
 func TestLeadershipSettlesAmongNodesWithLongFileOperations(t *testing.T) {
-	onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+	withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 		changesIn := func(rounds int) raft.Term {
 			term := c.term()
 			for range rounds {
@@ -328,9 +328,9 @@ func TestLeadershipSettlesAmongNodesWithLongFileOperations(t *testing.T) {
 
 // A hung leader steps down only if a quorum can elect a successor. A follower whose Apply hangs can still vote, but a
 // follower whose log hangs cannot.
-func TestHungLeaderCountsAFollowersVoteUnlessItsLogHangs(t *testing.T) {
+func TestHungLeaderStepsDownOnlyIfQuorumCanVote(t *testing.T) {
 	for _, logHangs := range []bool{false, true} {
-		onSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
+		withSlowDisks(t, 3, raft.Config{}, func(c *cluster, disks map[raft.NodeID]*slowDisk) {
 			id, leader := c.leader()
 			hung, follower := c.follower()
 			term, resume := c.term(), make(chan struct{})
@@ -338,7 +338,7 @@ func TestHungLeaderCountsAFollowersVoteUnlessItsLogHangs(t *testing.T) {
 			if logHangs {
 				disks[hung].fsync.Store(int64(time.Hour))
 			} else {
-				follower.ledger.hold(resume)
+				follower.stateMachine.hold(resume)
 			}
 			c.mustPropose(leader, "held")
 			disks[id].fsync.Store(int64(time.Hour))

@@ -12,18 +12,18 @@ import (
 
 // countingBarrier is a replica.Barrier that records how many commands have been applied each time it runs.
 type countingBarrier struct {
-	machine *ledger
-	saw     []int
+	machine       *recordingStateMachine
+	appliedCounts []int
 }
 
-func (b *countingBarrier) Pending() bool { return len(b.saw) == 0 }
-func (b *countingBarrier) Run()          { b.saw = append(b.saw, len(b.machine.list())) }
+func (b *countingBarrier) Pending() bool { return len(b.appliedCounts) == 0 }
+func (b *countingBarrier) Run()          { b.appliedCounts = append(b.appliedCounts, len(b.machine.list())) }
 
 func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
-		first, afterRejection := &countingBarrier{machine: leader.ledger}, &countingBarrier{machine: leader.ledger}
-		shared, last := &countingBarrier{machine: leader.ledger}, &countingBarrier{machine: leader.ledger}
+		first, afterRejection := &countingBarrier{machine: leader.stateMachine}, &countingBarrier{machine: leader.stateMachine}
+		shared, last := &countingBarrier{machine: leader.stateMachine}, &countingBarrier{machine: leader.stateMachine}
 		barriers := []replica.Barrier{first, nil, shared, shared, afterRejection, afterRejection, nil, last}
 		const rejected = 4
 		done := make(chan *replica.Proposal, len(barriers))
@@ -40,7 +40,7 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 				t.Errorf("command %s: got result %q, %v, want the result to echo the command", p.Data, p.Result, p.Err)
 			}
 		}
-		got, want := slices.Concat(first.saw, shared.saw, afterRejection.saw, last.saw), []int{0, 2, 4, 6}
+		got, want := slices.Concat(first.appliedCounts, shared.appliedCounts, afterRejection.appliedCounts, last.appliedCounts), []int{0, 2, 4, 6}
 		if !slices.Equal(got, want) {
 			t.Errorf("commands applied before each barrier ran: got %v, want %v", got, want)
 		}

@@ -17,9 +17,9 @@ func proposeBatch(n *node, commands ...[]byte) []*replica.Proposal {
 	for i, data := range commands {
 		batch[i] = &replica.Proposal{Data: data, Done: func(p *replica.Proposal) { done <- p }}
 	}
-	handed := append([]*replica.Proposal(nil), batch...)
-	n.ProposeBatch(handed)
-	clear(handed) // the caller may reuse the slice
+	submitted := append([]*replica.Proposal(nil), batch...)
+	n.ProposeBatch(submitted)
+	clear(submitted) // the caller may reuse the slice
 	for range batch {
 		<-done
 	}
@@ -28,7 +28,7 @@ func proposeBatch(n *node, commands ...[]byte) []*replica.Proposal {
 
 // One command of the batch is too large. The others must be applied in order, each with its own result.
 func TestProposeBatchCompletesEachProposal(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		commands := make([][]byte, 200)
 		for i := range commands {

@@ -11,15 +11,15 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// receive writes a snapshot with the given commands into the node's snapshot directory, as if the node had received it
+// storeReceivedSnapshot writes a snapshot with the given commands into the node's snapshot directory, as if the node had received it
 // from a leader.
-func (c *cluster) receive(id raft.NodeID, s raft.Snapshot, commands ...string) {
+func (c *cluster) storeReceivedSnapshot(id raft.NodeID, s raft.Snapshot, commands ...string) {
 	c.t.Helper()
-	view := &ledgerView{disk: &ledgerDisk{}, applied: s.Last.Index}
+	view := &recordedView{disk: &durableState{}, applied: s.Last.Index}
 	for _, command := range commands {
 		view.commands = append(view.commands, []byte(command))
 	}
-	from, to := openFiles(c.t, c.t.TempDir()), openFiles(c.t, c.dirs[id])
+	from, to := openSnapshotDir(c.t, c.t.TempDir()), openSnapshotDir(c.t, c.dirs[id])
 	if err := from.Create(s, view.Stream); err != nil {
 		c.t.Fatal(err)
 	}
@@ -42,27 +42,27 @@ func (c *cluster) receive(id raft.NodeID, s raft.Snapshot, commands ...string) {
 
 // The node learned the leader's term from a snapshot, and lost power before it wrote that term to its log.
 func TestStartFinishesInstallFromLaterTerm(t *testing.T) {
-	inCluster(t, 0, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 0, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		s := raft.Snapshot{
 			Last: raft.EntryID{Term: 5, Index: 100}, Configuration: raft.NewConfiguration(1, 2, 3), ConfigurationIndex: 7,
 		}
-		c.receive(9, s, "a", "b")
+		c.storeReceivedSnapshot(9, s, "a", "b")
 		n := c.start(9, c.newLog())
 		got := n.Status()
 		if got.Term != 5 || got.FirstIndex != 100 || got.LastIndex != 100 || got.LastApplied != 100 ||
-			got.Configuration.String() != "1 2 3" || got.ConfigurationIndex != 7 || len(n.ledger.list()) != 2 {
+			got.Configuration.String() != "1 2 3" || got.ConfigurationIndex != 7 || len(n.stateMachine.list()) != 2 {
 			t.Errorf("got status %+v and %d applied commands, want the snapshot's term, index, configuration and 2 commands",
-				got, len(n.ledger.list()))
+				got, len(n.stateMachine.list()))
 		}
-		if len(n.events.of(replica.EventSnapshotInstalled)) != 1 || n.Metrics().SnapshotsInstalled != 1 {
+		if len(n.events.ofKind(replica.EventSnapshotInstalled)) != 1 || n.Metrics().SnapshotsInstalled != 1 {
 			t.Errorf("got the events %v, want exactly one snapshot installation", n.events.list)
 		}
-		c.checkDiscarded(9)
+		c.checkSnapshotDiscarded(9)
 	})
 }
 
 func TestStartRefusesStateMachineBehindCompactedLog(t *testing.T) {
-	inClusterOf(t, 1, logmem.Options{}, compacting(), func(c *cluster) {
+	withClusterOptions(t, 1, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 		_, leader := c.leader()
 		for range 300 {
 			c.mustPropose(leader, "x")
@@ -94,14 +94,14 @@ func (c *cluster) corruptReceived(id raft.NodeID) {
 func TestStartWithCorruptReceivedSnapshot(t *testing.T) {
 	for _, step := range []string{"before log reset", "after log reset"} {
 		t.Run(step, func(t *testing.T) {
-			inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
+			withClusterOptions(t, 3, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 				id, _ := c.follower()
 				crashedLog := c.crash(id)
 				_, leader := c.leader()
 				for range 500 {
 					c.mustPropose(leader, "x")
 				}
-				crashedLog = c.failInstall(id, crashedLog, &failure{step: step})
+				crashedLog = c.failInstall(id, crashedLog, &injectedFailure{step: step})
 				c.corruptReceived(id)
 				n, err := c.boot(id, crashedLog, c.options)
 				if step == "after log reset" {
@@ -116,8 +116,8 @@ func TestStartWithCorruptReceivedSnapshot(t *testing.T) {
 				if m := n.Metrics(); m.SnapshotsInstalled != 0 {
 					t.Errorf("installed %d snapshots at startup, want 0", m.SnapshotsInstalled)
 				}
-				c.awaitLedgers(500)
-				c.checkDiscarded(id)
+				c.awaitApplied(500)
+				c.checkSnapshotDiscarded(id)
 			})
 		})
 	}

@@ -16,7 +16,7 @@ import (
 // for all proposals, and returns the number that succeeded.
 func (c *cluster) flood(payload string) (stop func() uint64) {
 	var succeeded atomic.Uint64
-	var unanswered sync.WaitGroup
+	var inFlight sync.WaitGroup
 	quit := make(chan struct{})
 	var writer sync.WaitGroup
 	writer.Go(func() {
@@ -26,17 +26,17 @@ func (c *cluster) flood(payload string) (stop func() uint64) {
 				return
 			case <-time.After(time.Millisecond):
 			}
-			n := c.leads()
+			n := c.currentLeader()
 			if n == nil {
 				continue
 			}
 			for range 50 {
-				unanswered.Add(1)
+				inFlight.Add(1)
 				n.Propose(&replica.Proposal{Data: []byte(payload), Done: func(p *replica.Proposal) {
 					if p.Err == nil {
 						succeeded.Add(1)
 					}
-					unanswered.Done()
+					inFlight.Done()
 				}})
 			}
 		}
@@ -44,13 +44,13 @@ func (c *cluster) flood(payload string) (stop func() uint64) {
 	return func() uint64 {
 		close(quit)
 		writer.Wait()
-		unanswered.Wait()
+		inFlight.Wait()
 		return succeeded.Load()
 	}
 }
 
-// capped returns options with small queue limits, each of a different size.
-func capped() replica.Options {
+// smallQueueOptions returns options with small queue limits, each of a different size.
+func smallQueueOptions() replica.Options {
 	return replica.Options{
 		Core: raft.Config{
 			MessageBytesMax: 4 << 10, InflightBytesMax: 16 << 10, UncommittedBytesMax: 48 << 10, TailBytesMax: 24 << 10,
@@ -61,8 +61,8 @@ func capped() replica.Options {
 	}
 }
 
-// checkCaps checks that no queue of a node exceeds its limit by more than one item.
-func (c *cluster) checkCaps(n *node) {
+// checkQueueLimits checks that no queue of a node exceeds its limit by more than one item.
+func (c *cluster) checkQueueLimits(n *node) {
 	c.t.Helper()
 	o := c.options
 	const item = 4 << 10 // the size of the largest queue item, which is a message
@@ -95,14 +95,14 @@ func (c *cluster) checkCaps(n *node) {
 }
 
 // With a slow or unreachable component, all queues stay within their limits, and the cluster still makes progress.
-func TestQueuesStayWithinTheirCaps(t *testing.T) {
+func TestQueuesStayWithinTheirLimits(t *testing.T) {
 	for _, fault := range []struct {
 		name  string
 		begin func(c *cluster, leader, follower raft.NodeID) (end func())
 	}{
 		{"a follower is cut off", func(c *cluster, _, follower raft.NodeID) func() {
-			c.cut(follower, false)
-			return func() { c.cut(follower, true) }
+			c.setLinksUp(follower, false)
+			return func() { c.setLinksUp(follower, true) }
 		}},
 		{"a follower's state machine hangs", func(c *cluster, _, follower raft.NodeID) func() {
 			return c.blockStateMachine(follower)
@@ -122,7 +122,7 @@ func TestQueuesStayWithinTheirCaps(t *testing.T) {
 		}},
 	} {
 		t.Run(fault.name, func(t *testing.T) {
-			inClusterOf(t, 3, logmem.Options{SyncDelay: 2 * time.Millisecond}, capped(), func(c *cluster) {
+			withClusterOptions(t, 3, logmem.Options{SyncDelay: 2 * time.Millisecond}, smallQueueOptions(), func(c *cluster) {
 				leader, _ := c.leader()
 				follower, _ := c.follower()
 				stop := c.flood(strings.Repeat("x", 1000))
@@ -130,14 +130,14 @@ func TestQueuesStayWithinTheirCaps(t *testing.T) {
 				for range 120 {
 					time.Sleep(7 * time.Millisecond)
 					for _, n := range c.nodes {
-						c.checkCaps(n)
+						c.checkQueueLimits(n)
 					}
 				}
 				end()
 				if succeeded := stop(); succeeded < 50 {
 					t.Errorf("%d commands succeeded, want at least 50", succeeded)
 				}
-				c.awaitLedgers(50)
+				c.awaitApplied(50)
 			})
 		})
 	}
@@ -146,6 +146,6 @@ func TestQueuesStayWithinTheirCaps(t *testing.T) {
 // blockStateMachine blocks a node's state machine until the returned function is called.
 func (c *cluster) blockStateMachine(id raft.NodeID) func() {
 	resume := make(chan struct{})
-	c.nodes[id].ledger.hold(resume)
+	c.nodes[id].stateMachine.hold(resume)
 	return func() { close(resume) }
 }

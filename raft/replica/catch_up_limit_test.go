@@ -8,7 +8,7 @@ import (
 
 // If the log size is unbounded, compaction retains at most 2^20 entries for a follower that is catching up. If the log
 // has a size limit, that entry limit does not apply.
-func TestLogWithoutABudgetKeepsBoundedEntriesForACatchUp(t *testing.T) {
+func TestUnboundedLogLimitsEntriesRetainedForCatchUp(t *testing.T) {
 	const needs, index = 100, 5000
 	for _, c := range []struct {
 		budget     int

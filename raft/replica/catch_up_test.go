@@ -19,7 +19,7 @@ import (
 )
 
 // streamableView is a snapshot view that a leader can stream to a follower without writing a snapshot file.
-type streamableView struct{ *ledgerView }
+type streamableView struct{ *recordedView }
 
 func (v streamableView) EstimateStreamBytes() (size uint64) {
 	for _, command := range v.commands {
@@ -33,13 +33,13 @@ func (v streamableView) Close() error {
 	return nil
 }
 
-// inBothModes runs test on a cluster that sends snapshots through files, and on one that streams them.
-func inBothModes(t *testing.T, o replica.Options, test func(c *cluster, streams bool)) {
+// withFileAndStreamedSnapshots runs test on a cluster that sends snapshots through files, and on one that streams them.
+func withFileAndStreamedSnapshots(t *testing.T, o replica.Options, test func(c *cluster, streams bool)) {
 	for name, streams := range map[string]bool{"file": false, "stream": true} {
 		t.Run(name, func(t *testing.T) {
 			o := o
-			o.EncodeSnapshot = openFiles(t, t.TempDir()).Encode
-			inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
+			o.EncodeSnapshot = openSnapshotDir(t, t.TempDir()).Encode
+			withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 				for _, disk := range c.disks {
 					disk.streamable.Store(streams)
 				}
@@ -49,9 +49,9 @@ func inBothModes(t *testing.T, o replica.Options, test func(c *cluster, streams 
 	}
 }
 
-// leaveBehind crashes a follower and commits 500 commands of 10 bytes. It returns the follower's ID, the leader, and a
+// makeLaggingFollower crashes a follower and commits 500 commands of 10 bytes. It returns the follower's ID, the leader, and a
 // function that restarts the follower with modified options.
-func (c *cluster) leaveBehind() (id raft.NodeID, leader *node, restart func(func(*replica.Options)) *node) {
+func (c *cluster) makeLaggingFollower() (id raft.NodeID, leader *node, restart func(func(*replica.Options)) *node) {
 	id, _ = c.follower()
 	log := c.crash(id)
 	_, leader = c.leader()
@@ -80,8 +80,8 @@ func (c *cluster) snapshotBytes(id raft.NodeID) (size int64) {
 	return size
 }
 
-// awaitReleased waits until the leader has closed its snapshot views and removed its snapshot files.
-func (c *cluster) awaitReleased(leader *node) {
+// awaitSnapshotReleased waits until the leader has closed its snapshot views and removed its snapshot files.
+func (c *cluster) awaitSnapshotReleased(leader *node) {
 	c.t.Helper()
 	id := leader.Status().ID
 	c.await("the leader releases the snapshot", func() bool {
@@ -99,17 +99,17 @@ func (s slowStore) Store(c raft.Chunk) error {
 
 // A follower must catch up with a single snapshot, although many compactions are due while the leader creates the
 // snapshot, sends it, and sends the entries after it.
-func TestOneSnapshotIsEnoughUnderLoad(t *testing.T) {
-	o := compacting()
+func TestFollowerCatchesUpWithOneSnapshotUnderLoad(t *testing.T) {
+	o := frequentCompactionOptions()
 	o.Core.InflightMessagesMax, o.Core.MessageEntriesMax = 1, 4
-	inBothModes(t, o, func(c *cluster, streams bool) {
-		id, leader, restart := c.leaveBehind()
+	withFileAndStreamedSnapshots(t, o, func(c *cluster, streams bool) {
+		id, leader, restart := c.makeLaggingFollower()
 		leaderID := leader.Status().ID
 		disk := c.diskOf(leaderID)
 		disk.mu.Lock()
 		disk.stream = time.Second
 		disk.mu.Unlock()
-		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
+		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openSnapshotDir(c.t, c.dirs[id])} })
 		var fileBytes int64
 		for i := 0; restarted.Status().LastApplied+10 < leader.Status().LastApplied; i++ {
 			if i == 5000 {
@@ -125,7 +125,7 @@ func TestOneSnapshotIsEnoughUnderLoad(t *testing.T) {
 				"the leader created %d snapshots and %d bytes of snapshot files; want 1 snapshot, and no file if it streams", n,
 				fileBytes)
 		}
-		c.awaitReleased(leader)
+		c.awaitSnapshotReleased(leader)
 		for range 300 {
 			c.mustPropose(leader, "x")
 		}
@@ -136,49 +136,49 @@ func TestOneSnapshotIsEnoughUnderLoad(t *testing.T) {
 }
 
 func TestSnapshotTransferSurvivesLossAndRestart(t *testing.T) {
-	inBothModes(t, compacting(), func(c *cluster, _ bool) {
-		id, leader, restart := c.leaveBehind()
+	withFileAndStreamedSnapshots(t, frequentCompactionOptions(), func(c *cluster, _ bool) {
+		id, leader, restart := c.makeLaggingFollower()
 		leaderID := leader.Status().ID
-		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
+		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openSnapshotDir(c.t, c.dirs[id])} })
 		c.await("chunks arrive", func() bool { return restarted.Metrics().SnapshotBytesReceived > 1000 })
 		c.network.SetLink(leaderID, id, false)
 		time.Sleep(30 * time.Millisecond)
 		c.network.SetLink(leaderID, id, true)
 		c.await("more chunks arrive", func() bool { return restarted.Metrics().SnapshotBytesReceived > 2000 })
-		c.cut(id, false)
+		c.setLinksUp(id, false)
 		time.Sleep(2 * time.Second)
 		c.mustPropose(leader, "x") // a new snapshot would now have a different index
-		c.cut(id, true)
+		c.setLinksUp(id, true)
 		c.await("the transfer resumes", func() bool { return restarted.Metrics().SnapshotBytesReceived > 3500 })
 		if m := leader.Metrics(); m.SnapshotsCreated != 1 || m.SnapshotsAborted > 0 {
 			c.t.Errorf("after chunks were lost: got %d snapshots created and %d aborted, want 1 and 0", m.SnapshotsCreated,
 				m.SnapshotsAborted)
 		}
 		c.start(id, c.crash(id))
-		c.awaitLedgers(501)
-		c.awaitReleased(leader)
+		c.awaitApplied(501)
+		c.awaitSnapshotReleased(leader)
 	})
 }
 
 func TestAbandonedTransferIsCleanedUpAtBothEnds(t *testing.T) {
-	inBothModes(t, compacting(), func(c *cluster, _ bool) {
-		id, leader, restart := c.leaveBehind()
-		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openFiles(c.t, c.dirs[id])} })
+	withFileAndStreamedSnapshots(t, frequentCompactionOptions(), func(c *cluster, _ bool) {
+		id, leader, restart := c.makeLaggingFollower()
+		restarted := restart(func(o *replica.Options) { o.Snapshots = slowStore{openSnapshotDir(c.t, c.dirs[id])} })
 		c.await("chunks arrive", func() bool { return restarted.Metrics().SnapshotBytesReceived > 1000 })
-		c.cut(id, false)
-		c.awaitReleased(leader)
+		c.setLinksUp(id, false)
+		c.awaitSnapshotReleased(leader)
 		before := leader.Status().FirstIndex
 		for range 300 {
 			c.mustPropose(leader, "x")
 		}
 		time.Sleep(time.Minute)
-		if first, left := leader.Status().FirstIndex, c.snapshotBytes(id); first < before+100 || left > 0 {
+		if first, followerBytes := leader.Status().FirstIndex, c.snapshotBytes(id); first < before+100 || followerBytes > 0 {
 			c.t.Errorf(
 				"the leader compacted from index %d to %d, want at least 100 entries; the follower has %d snapshot bytes, want 0",
-				before, first, left)
+				before, first, followerBytes)
 		}
-		c.cut(id, true)
-		c.awaitLedgers(800)
+		c.setLinksUp(id, true)
+		c.awaitApplied(800)
 	})
 }
 
@@ -198,8 +198,8 @@ func (t withoutEstimate) Start(deliver func(raft.Message), peer func(raft.NodeID
 func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 	for _, estimates := range []bool{true, false} {
 		t.Run(fmt.Sprint("estimate=", estimates), func(t *testing.T) {
-			inBothModes(t, compacting(), func(c *cluster, _ bool) {
-				id, leader, restart := c.leaveBehind()
+			withFileAndStreamedSnapshots(t, frequentCompactionOptions(), func(c *cluster, _ bool) {
+				id, leader, restart := c.makeLaggingFollower()
 				var capacity atomic.Int64
 				capacity.Store(8000)
 				restarted := restart(func(o *replica.Options) {
@@ -210,7 +210,7 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				})
 				c.await("the follower refuses the snapshot",
 					func() bool { return errors.Is(restarted.Room(), replica.ErrDiskFull) })
-				c.awaitReleased(leader)
+				c.awaitSnapshotReleased(leader)
 				time.Sleep(20 * time.Second)
 				m := restarted.Metrics()
 				if m.SnapshotsInstalled > 0 || restarted.Room() == nil || c.snapshotBytes(id) > 0 ||
@@ -223,7 +223,7 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 				c.await("the leader offers another snapshot", func() bool { return leader.Metrics().SnapshotsCreated > 1 })
 				capacity.Store(math.MaxInt32)
 				began := time.Now()
-				if c.awaitLedgers(500); restarted.Room() != nil || time.Since(began) > 10*time.Second {
+				if c.awaitApplied(500); restarted.Room() != nil || time.Since(began) > 10*time.Second {
 					c.t.Errorf("the follower caught up %v after space was freed, and Room() = %v; want at most 10s and nil",
 						time.Since(began), restarted.Room())
 				}
@@ -232,11 +232,11 @@ func TestFollowerRefusesASnapshotThatDoesNotFit(t *testing.T) {
 	}
 }
 
-func TestLeaderWritesNoSnapshotFileIntoItsReserve(t *testing.T) {
-	o := compacting()
+func TestLeaderWritesNoSnapshotFileWithoutSpareDiskSpace(t *testing.T) {
+	o := frequentCompactionOptions()
 	o.SpareDiskBytes = func() uint64 { return 5 }
-	inBothModes(t, o, func(c *cluster, streams bool) {
-		_, leader, restart := c.leaveBehind()
+	withFileAndStreamedSnapshots(t, o, func(c *cluster, streams bool) {
+		_, leader, restart := c.makeLaggingFollower()
 		restarted := restart(func(o *replica.Options) { o.SpareDiskBytes = nil })
 		time.Sleep(3 * time.Second)
 		c.mustPropose(leader, "x")
@@ -248,12 +248,12 @@ func TestLeaderWritesNoSnapshotFileIntoItsReserve(t *testing.T) {
 
 func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 	o := replica.Options{FreesSpace: func(command []byte) bool { return strings.HasPrefix(string(command), "del") }}
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		setAll := func(d replica.Disk) {
 			for _, n := range c.nodes {
 				n.SetDisk(d)
 			}
-			settle()
+			waitForHeartbeats()
 		}
 		_, leader := c.leader()
 		setAll(replica.Disk{Low: true, FreeBytes: 200, ReserveBytes: 1000})
@@ -261,7 +261,7 @@ func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 			c.wantDiskFull(leader)
 			c.mustPropose(leader, "del"+strings.Repeat("k", 100))
 		}
-		c.awaitLedgers(20)
+		c.awaitApplied(20)
 		setAll(almostFullDisk())
 		if _, err := leader.ProposeWait(context.Background(), []byte("del")); !errors.Is(err, replica.ErrDiskFull) {
 			t.Errorf("with one percent of the disk reserve free: got %v, want ErrDiskFull", err)
@@ -272,12 +272,12 @@ func TestCommandsThatFreeSpaceAreAcceptedOnFullDisks(t *testing.T) {
 func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 	o := replica.Options{FreesSpace: func(command []byte) bool { return string(command) == "del" }}
 	for _, behind := range []bool{false, true} {
-		inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+		withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 			id, leader := c.leader()
 			_, first := c.follower()
 			if behind { // this follower has space for deletes, but not for the write that precedes them
 				first.SetDisk(lowDisk())
-				settle()
+				waitForHeartbeats()
 				c.mustPropose(leader, strings.Repeat("x", 500))
 			}
 			for other, n := range c.nodes {
@@ -285,7 +285,7 @@ func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 					n.SetDisk(almostFullDisk())
 				}
 			}
-			settle()
+			waitForHeartbeats()
 			before := leader.Status().LastIndex
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			defer cancel()
@@ -299,14 +299,14 @@ func TestDeletesAreRefusedUnlessMajorityHasSpace(t *testing.T) {
 					n.SetDisk(lowDisk())
 				}
 			}
-			settle()
+			waitForHeartbeats()
 			c.mustPropose(leader, "del")
 		})
 	}
 }
 
 func TestShrinkBoundsTheLogInBytes(t *testing.T) {
-	inClusterOf(t, 1, logmem.Options{}, replica.Options{SnapshotLogBytes: replica.SnapshotOff}, func(c *cluster) {
+	withClusterOptions(t, 1, logmem.Options{}, replica.Options{SnapshotLogBytes: replica.SnapshotOff}, func(c *cluster) {
 		_, leader := c.leader()
 		for range 24 {
 			c.mustPropose(leader, strings.Repeat("x", 1<<20))
@@ -314,7 +314,7 @@ func TestShrinkBoundsTheLogInBytes(t *testing.T) {
 		if err := leader.Shrink(context.Background()); err != nil {
 			t.Fatal(err)
 		}
-		settle()
+		waitForHeartbeats()
 		if size := leader.Metrics().LogBytes; size > 16<<20 || size < 14<<20 {
 			t.Errorf("the log keeps %d bytes, want just under 16 MiB", size)
 		}

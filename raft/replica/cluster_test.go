@@ -23,9 +23,9 @@ import (
 // node is one replica with its log, state machine and events.
 type node struct {
 	*replica.Replica
-	log    *logmem.Log
-	ledger *ledger
-	events *events
+	log          *logmem.Log
+	stateMachine *recordingStateMachine
+	events       *events
 }
 
 // stop stops a node, allowing some time for a leadership transfer.
@@ -47,8 +47,8 @@ func (e *events) observe(event replica.Event) {
 	e.list = append(e.list, event)
 }
 
-// of returns the events of a kind.
-func (e *events) of(kind replica.EventKind) []replica.Event {
+// ofKind returns the events of a kind.
+func (e *events) ofKind(kind replica.EventKind) []replica.Event {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	var list []replica.Event
@@ -68,7 +68,7 @@ type cluster struct {
 	options replica.Options // shared by all nodes; boot sets the dependencies and the ID
 	mu      sync.Mutex      // guards nodes, which client goroutines read concurrently
 	nodes   map[raft.NodeID]*node
-	disks   map[raft.NodeID]*ledgerDisk
+	disks   map[raft.NodeID]*durableState
 	dirs    map[raft.NodeID]string // snapshot directories
 	peers   map[raft.NodeID]string
 	starts  uint64
@@ -79,13 +79,13 @@ type cluster struct {
 // idMax is the largest node ID that a test may use.
 const idMax = 9
 
-// inCluster runs test on a cluster of n started nodes, in virtual time (a synctest bubble).
-func inCluster(t *testing.T, n int, logs logmem.Options, core raft.Config, test func(*cluster)) {
-	inClusterOf(t, n, logs, replica.Options{Core: core, TraceOneIn: 1}, test)
+// withCluster runs test on a cluster of n started nodes, in virtual time (a synctest bubble).
+func withCluster(t *testing.T, n int, logs logmem.Options, core raft.Config, test func(*cluster)) {
+	withClusterOptions(t, n, logs, replica.Options{Core: core, TraceOneIn: 1}, test)
 }
 
-// inClusterOf is like inCluster, but takes the full replica options.
-func inClusterOf(t *testing.T, n int, logs logmem.Options, options replica.Options, test func(*cluster)) {
+// withClusterOptions is like withCluster, but takes the full replica options.
+func withClusterOptions(t *testing.T, n int, logs logmem.Options, options replica.Options, test func(*cluster)) {
 	dirs := map[raft.NodeID]string{}
 	for id := raft.NodeID(1); id <= idMax; id++ {
 		dirs[id] = t.TempDir()
@@ -93,7 +93,7 @@ func inClusterOf(t *testing.T, n int, logs logmem.Options, options replica.Optio
 	synctest.Test(t, func(t *testing.T) {
 		c := &cluster{
 			t: t, network: netmem.NewNetwork(), logs: logs, options: options, dirs: dirs,
-			nodes: map[raft.NodeID]*node{}, disks: map[raft.NodeID]*ledgerDisk{}, peers: map[raft.NodeID]string{},
+			nodes: map[raft.NodeID]*node{}, disks: map[raft.NodeID]*durableState{}, peers: map[raft.NodeID]string{},
 		}
 		for id := raft.NodeID(1); id <= idMax; id++ {
 			c.peers[id] = fmt.Sprintf("mem:%d", id)
@@ -113,8 +113,8 @@ func inClusterOf(t *testing.T, n int, logs logmem.Options, options replica.Optio
 	})
 }
 
-// openFiles opens a snapshot directory.
-func openFiles(tb testing.TB, dir string) *snapshot.Folder {
+// openSnapshotDir opens a snapshot directory.
+func openSnapshotDir(tb testing.TB, dir string) *snapshot.Folder {
 	tb.Helper()
 	files, err := snapshot.Open(snapshot.Options{Dir: dir})
 	if err != nil {
@@ -156,7 +156,7 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	n := &node{log: log, ledger: c.diskOf(id).open(), events: &events{}}
+	n := &node{log: log, stateMachine: c.diskOf(id).open(), events: &events{}}
 	o.Core.ID, o.Core.Incarnation = id, c.starts
 	o.Transport, o.Observe = link, n.events.observe
 	if c.wrapTransport != nil {
@@ -165,12 +165,12 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 	if o.Log == nil {
 		o.Log = log
 	}
-	if machine, ok := o.Machine.(*ledger); ok {
-		n.ledger = machine
+	if machine, ok := o.Machine.(*recordingStateMachine); ok {
+		n.stateMachine = machine
 	}
-	o.Machine = n.ledger
+	o.Machine = n.stateMachine
 	if o.Snapshots == nil {
-		o.Snapshots = openFiles(c.t, c.dirs[id])
+		o.Snapshots = openSnapshotDir(c.t, c.dirs[id])
 	}
 	if n.Replica, err = replica.Start(o); err != nil {
 		return nil, err
@@ -182,9 +182,9 @@ func (c *cluster) boot(id raft.NodeID, log *logmem.Log, o replica.Options) (*nod
 }
 
 // diskOf returns the durable state of a node's state machine.
-func (c *cluster) diskOf(id raft.NodeID) *ledgerDisk {
+func (c *cluster) diskOf(id raft.NodeID) *durableState {
 	if c.disks[id] == nil {
-		c.disks[id] = &ledgerDisk{}
+		c.disks[id] = &durableState{}
 	}
 	return c.disks[id]
 }
@@ -206,8 +206,8 @@ func (c *cluster) remove(id raft.NodeID) {
 	c.mu.Unlock()
 }
 
-// leads returns a node whose role is leader, or nil.
-func (c *cluster) leads() *node {
+// currentLeader returns a node whose role is leader, or nil.
+func (c *cluster) currentLeader() *node {
 	c.mu.Lock()
 	nodes := slices.Collect(maps.Values(c.nodes))
 	c.mu.Unlock()
@@ -266,7 +266,7 @@ func (c *cluster) mustPropose(n *node, command string) {
 // write proposes to the current leader until the command is acknowledged. A retry may apply the command twice.
 func (c *cluster) write(command string) error {
 	for range 1000 {
-		if n := c.leads(); n != nil {
+		if n := c.currentLeader(); n != nil {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			_, err := n.ProposeWait(ctx, []byte(command))
 			cancel()
@@ -291,15 +291,15 @@ func (c *cluster) await(what string, cond func() bool) {
 	c.t.Fatalf("timed out after 30 s waiting until %s", what)
 }
 
-// awaitLedgers waits until all running nodes have applied the same commands, at least n, and returns the commands.
-func (c *cluster) awaitLedgers(n int) [][]byte {
+// awaitApplied waits until all running nodes have applied the same commands, at least n, and returns the commands.
+func (c *cluster) awaitApplied(n int) [][]byte {
 	c.t.Helper()
 	var first [][]byte
 	c.await(fmt.Sprintf("all nodes have applied the same commands, at least %d", n), func() bool {
 		equal := true
 		first = nil
 		for _, node := range c.nodes {
-			list := node.ledger.list()
+			list := node.stateMachine.list()
 			if first == nil {
 				first = list
 			}
@@ -310,8 +310,8 @@ func (c *cluster) awaitLedgers(n int) [][]byte {
 	return first
 }
 
-// cut sets all links of a node down or up.
-func (c *cluster) cut(id raft.NodeID, up bool) {
+// setLinksUp sets all links of a node down or up.
+func (c *cluster) setLinksUp(id raft.NodeID, up bool) {
 	for other := range c.nodes {
 		c.network.SetLink(id, other, up)
 		c.network.SetLink(other, id, up)
@@ -355,7 +355,7 @@ func (c *cluster) writeUnderLoad(n int) (stop func() []string) {
 func (c *cluster) checkNoneLost(acked []string) {
 	c.t.Helper()
 	applied := map[string]bool{}
-	for _, command := range c.awaitLedgers(len(acked)) {
+	for _, command := range c.awaitApplied(len(acked)) {
 		applied[string(command)] = true
 	}
 	for _, command := range acked {

@@ -23,8 +23,8 @@ func (l hangingLog) Compact(s raft.Snapshot) error {
 	return l.Log.Compact(s)
 }
 
-// leaderWith restarts a follower with modified options, and transfers leadership to it.
-func (c *cluster) leaderWith(configure func(*replica.Options, raft.NodeID, *logmem.Log)) (raft.NodeID, *node) {
+// newLeaderWithOptions restarts a follower with modified options, and transfers leadership to it.
+func (c *cluster) newLeaderWithOptions(configure func(*replica.Options, raft.NodeID, *logmem.Log)) (raft.NodeID, *node) {
 	c.t.Helper()
 	id, _ := c.follower()
 	crashedLog := c.crash(id)
@@ -42,11 +42,11 @@ func (c *cluster) leaderWith(configure func(*replica.Options, raft.NodeID, *logm
 
 func TestLeaderTransfersIfCompactionHangs(t *testing.T) {
 	o := replica.Options{DiskStallMax: 100 * time.Millisecond, SnapshotKeepEntries: replica.SnapshotKeepNone}
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		resume := make(chan struct{})
 		release := sync.OnceFunc(func() { close(resume) })
 		defer release()
-		id, leader := c.leaderWith(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
+		id, leader := c.newLeaderWithOptions(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
 			o.Log = hangingLog{Log: log, resume: resume}
 		})
 		c.mustPropose(leader, "before")
@@ -54,9 +54,9 @@ func TestLeaderTransfersIfCompactionHangs(t *testing.T) {
 		go func() { compacted <- leader.Compact(context.Background()) }()
 		time.Sleep(100*time.Millisecond + electionMin/2)
 		c.remove(id)
-		next := c.leads()
+		next := c.currentLeader()
 		c.nodes[id] = leader
-		if stalls := leader.events.of(replica.EventDiskStall); next == nil || len(stalls) != 1 {
+		if stalls := leader.events.ofKind(replica.EventDiskStall); next == nil || len(stalls) != 1 {
 			t.Errorf("half an election timeout after the stall: want a new leader and one stall event; got the events %v",
 				leader.events.list)
 		}
@@ -66,14 +66,14 @@ func TestLeaderTransfersIfCompactionHangs(t *testing.T) {
 		}
 		_, next = c.leader()
 		c.mustPropose(next, "after")
-		c.awaitLedgers(2)
+		c.awaitApplied(2)
 	})
 }
 
 func TestFollowerWhoseInstallHangsIsStalled(t *testing.T) {
-	o := compacting()
+	o := frequentCompactionOptions()
 	o.DiskStallMax = 100 * time.Millisecond
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
 		_, leader := c.leader()
@@ -89,33 +89,33 @@ func TestFollowerWhoseInstallHangsIsStalled(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.await("the stall is detected", func() bool { return len(restarted.events.of(replica.EventDiskStall)) == 1 })
+		c.await("the stall is detected", func() bool { return len(restarted.events.ofKind(replica.EventDiskStall)) == 1 })
 		release()
-		c.awaitLedgers(500)
+		c.awaitApplied(500)
 	})
 }
 
 func TestLeaderTransfersIfStateMachineHangs(t *testing.T) {
 	o := replica.Options{DiskStallMax: 100 * time.Millisecond}
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "before")
 		resume := make(chan struct{})
-		leader.ledger.hold(resume)
+		leader.stateMachine.hold(resume)
 		leader.Propose(&replica.Proposal{Data: []byte("held"), Done: func(*replica.Proposal) {}})
 		time.Sleep(100*time.Millisecond + electionMin/2)
 		if age := leader.Metrics().ApplyAge; age < 100*time.Millisecond {
 			t.Errorf("ApplyAge = %v, want at least 100ms", age)
 		}
 		c.remove(id)
-		next := c.leads()
+		next := c.currentLeader()
 		c.nodes[id] = leader
 		if next == nil || leader.Metrics().DiskStalls != 1 {
 			t.Errorf("half an election timeout after the stall: want a new leader and DiskStalls = 1; got the events %v",
 				leader.events.list)
 		}
 		close(resume)
-		c.awaitLedgers(2)
+		c.awaitApplied(2)
 	})
 }
 
@@ -123,7 +123,7 @@ func TestLeaderTransfersIfStateMachineHangs(t *testing.T) {
 // the first.
 func TestWriteAgeStartsWhenQueued(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
-	inClusterOf(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
+	withClusterOptions(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
 		stop := c.syncAll()
 		_, leader := c.leader()
 		c.mustPropose(leader, "before")
@@ -148,7 +148,7 @@ func TestWriteAgeStartsWhenQueued(t *testing.T) {
 			t.Errorf("OldestWriteAge = %v while the second write is pending, want 300ms", got)
 		}
 		stop = c.syncAll()
-		c.awaitLedgers(3)
+		c.awaitApplied(3)
 		_ = leader.stop()
 		stop()
 	})
@@ -157,7 +157,7 @@ func TestWriteAgeStartsWhenQueued(t *testing.T) {
 // The age of a write includes its wait for a compaction, even if the compaction started after the write was queued.
 func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored, SnapshotKeepEntries: replica.SnapshotKeepNone}
-	inClusterOf(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
+	withClusterOptions(t, 1, logmem.Options{ManualSync: true}, o, func(c *cluster) {
 		resume := make(chan struct{})
 		log := c.crash(1)
 		o := c.options
@@ -192,7 +192,7 @@ func TestWriteAgeIncludesWaitForCompaction(t *testing.T) {
 		if err := <-compacted; err != nil {
 			t.Error(err)
 		}
-		c.awaitLedgers(4)
+		c.awaitApplied(4)
 		_ = leader.stop()
 		stop()
 	})

@@ -8,27 +8,27 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// gatherer is the event loop of a single node, which the test steps manually. Before a leader drains its inbox, it
+// yieldingLoop is the event loop of a single node, which the test steps manually. Before a leader drains its inbox, it
 // yields the processor so that more requests can join the batch (loop.gather). Here each yield takes yieldTime.
-type gatherer struct {
+type yieldingLoop struct {
 	loop
 	yieldTime time.Duration
 	yields    int
 }
 
-func newGatherer(t *testing.T) *gatherer {
+func newYieldingLoop(t *testing.T) *yieldingLoop {
 	t.Helper()
 	core, err := raft.New(raft.Config{ID: 1, Voters: []raft.NodeID{1}}, raft.Boot{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := &gatherer{loop: loop{Replica: &Replica{started: time.Now(), inbox: newInbox(1000, 1<<20)}, core: core}}
+	g := &yieldingLoop{loop: loop{Replica: &Replica{started: time.Now(), inbox: newInbox(1000, 1<<20)}, core: core}}
 	g.gathering.yield = func() { g.yields++; time.Sleep(g.yieldTime) }
 	return g
 }
 
-// lead ticks the Raft core until the node is the leader, and returns g.
-func (g *gatherer) lead(t *testing.T) *gatherer {
+// becomeLeader ticks the Raft core until the node is the leader, and returns g.
+func (g *yieldingLoop) becomeLeader(t *testing.T) *yieldingLoop {
 	t.Helper()
 	for range 1000 {
 		if g.core.Role() == raft.Leader {
@@ -47,7 +47,7 @@ func (g *gatherer) lead(t *testing.T) *gatherer {
 
 // iterate queues one proposal and, if add is not nil, the work that add posts. It then runs one iteration of the loop,
 // and reports whether the loop yielded.
-func (g *gatherer) iterate(t *testing.T, add func(*work)) bool {
+func (g *yieldingLoop) iterate(t *testing.T, add func(*work)) bool {
 	t.Helper()
 	before := g.yields
 	if _, err := g.inbox.propose([]*Proposal{{}}); err != nil {
@@ -61,12 +61,12 @@ func (g *gatherer) iterate(t *testing.T, add func(*work)) bool {
 	return g.yields > before
 }
 
-func TestLeaderYieldsOnlyBeforeRequests(t *testing.T) {
-	g := newGatherer(t)
+func TestLeaderYieldsOnlyIfRequestsAreQueued(t *testing.T) {
+	g := newYieldingLoop(t)
 	if g.iterate(t, nil) {
 		t.Error("a follower yielded, want no yield because it rejects proposals anyway")
 	}
-	g.lead(t)
+	g.becomeLeader(t)
 	message := func(w *work) { w.messages = append(w.messages, raft.Message{Kind: raft.MsgHeartbeat}) }
 	if !g.iterate(t, nil) || !g.iterate(t, message) {
 		t.Error("the leader did not yield with a proposal queued")
@@ -85,7 +85,7 @@ func TestLeaderYieldsOnlyBeforeRequests(t *testing.T) {
 // If other goroutines are CPU-bound, a yield lasts for their whole time slices. The loop must then yield only rarely.
 func TestLoopBacksOffAfterLongYields(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g := newGatherer(t).lead(t)
+		g := newYieldingLoop(t).becomeLeader(t)
 		g.yieldTime = 20 * time.Millisecond
 		if !g.iterate(t, nil) || g.iterate(t, nil) {
 			t.Error("want the first iteration to yield, and the iteration right after that long yield not to")
@@ -104,19 +104,19 @@ func TestLoopBacksOffAfterLongYields(t *testing.T) {
 }
 
 // If only one yield in 500 is long, the loop must keep yielding in most iterations.
-func TestRareLongYieldsCostLittle(t *testing.T) {
+func TestLoopKeepsYieldingIfLongYieldsAreRare(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		g := newGatherer(t).lead(t)
-		const turns = 20000
-		for i := range turns {
+		g := newYieldingLoop(t).becomeLeader(t)
+		const iterations = 20000
+		for i := range iterations {
 			if g.yieldTime = 100 * time.Microsecond; i%500 == 0 {
 				g.yieldTime = gatherLong + 1
 			}
 			g.iterate(t, nil)
 			time.Sleep(time.Millisecond)
 		}
-		if g.yields < turns*8/10 {
-			t.Errorf("%d yields in %d iterations, want at least 80%%", g.yields, turns)
+		if g.yields < iterations*8/10 {
+			t.Errorf("%d yields in %d iterations, want at least 80%%", g.yields, iterations)
 		}
 	})
 }

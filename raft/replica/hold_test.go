@@ -9,7 +9,7 @@ import (
 
 // A leader holds new proposals back until the current replication round commits, to form larger batches. It does so
 // only if many proposals are in flight and rounds take less than proposalHold.max.
-func TestProposalsAreHeldOnlyInFastAndBusyRounds(t *testing.T) {
+func TestProposalsAreHeldOnlyUnderLoadWithFastCommits(t *testing.T) {
 	const ms = time.Millisecond
 	l := newLeaderLoop(t, 1000, 1<<20)
 	l.proposalHold.max = 4 * ms

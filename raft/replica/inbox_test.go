@@ -7,7 +7,7 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-func TestInboxRefusesAtEntriesCap(t *testing.T) {
+func TestInboxRejectsProposalsAtEntryLimit(t *testing.T) {
 	in := newInbox(2, 1<<20)
 	for i := range 2 {
 		if _, err := in.propose([]*Proposal{{}}); err != nil {
@@ -33,7 +33,7 @@ func TestInboxAcceptsPrefixOfBatch(t *testing.T) {
 	}
 }
 
-func TestInboxRefusesAtBytesCap(t *testing.T) {
+func TestInboxRejectsProposalsAtByteLimit(t *testing.T) {
 	in := newInbox(1000, 100)
 	if _, err := in.propose([]*Proposal{{Data: make([]byte, 100)}}); err != nil {
 		t.Fatal(err)
@@ -48,7 +48,7 @@ func TestInboxRefusesAtBytesCap(t *testing.T) {
 	}
 }
 
-func TestInboxDropsAndCountsMessagesAtCap(t *testing.T) {
+func TestInboxDropsAndCountsMessagesAtEntryLimit(t *testing.T) {
 	in := newInbox(3, 1<<20)
 	for range 5 {
 		in.deliver(raft.Message{Kind: raft.MsgHeartbeat})
@@ -60,7 +60,7 @@ func TestInboxDropsAndCountsMessagesAtCap(t *testing.T) {
 	}
 }
 
-func TestInboxDropsMessagesAtBytesCap(t *testing.T) {
+func TestInboxDropsMessagesAtByteLimit(t *testing.T) {
 	in := newInbox(1000, 1000)
 	in.deliver(raft.Message{Kind: raft.MsgAppend, Span: raft.Span{Encoded: make([]byte, 600)}})
 	in.deliver(raft.Message{Kind: raft.MsgSnapshot, Chunk: &raft.Chunk{Data: make([]byte, 400)}})

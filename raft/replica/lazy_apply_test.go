@@ -10,22 +10,22 @@ import (
 )
 
 // A follower defers applying small batches until the next tick, unless a proposal or a read is waiting for them.
-func TestOnlySmallUnawaitedBatchesWaitForATick(t *testing.T) {
+func TestFollowerDefersSmallBatchesUntilNextTick(t *testing.T) {
 	for name, c := range map[string]struct {
-		role                              raft.Role
-		batches, entries, waiting, atOnce int
-		readIndex                         raft.Index
-		tick                              time.Duration
+		role                                 raft.Role
+		batches, entries, waiting, immediate int
+		readIndex                            raft.Index
+		tick                                 time.Duration
 	}{
-		"long tick interval":                {role: raft.Follower, batches: 1, entries: 1, tick: time.Second, atOnce: 1},
+		"long tick interval":                {role: raft.Follower, batches: 1, entries: 1, tick: time.Second, immediate: 1},
 		"total size at the limit":           {role: raft.Follower, batches: 2, entries: 1},
 		"read does not need the batch":      {role: raft.Follower, batches: 1, entries: 1, readIndex: 7},
-		"total size above the limit":        {role: raft.Follower, batches: 4, entries: 1, atOnce: 3},
-		"large batch":                       {role: raft.Follower, batches: 1, entries: 3, atOnce: 1},
-		"entries must be read from the log": {role: raft.Follower, batches: 1, atOnce: 1},
-		"a proposal is waiting":             {role: raft.Follower, batches: 1, entries: 1, waiting: 1, atOnce: 1},
-		"a read is waiting":                 {role: raft.Follower, batches: 1, entries: 1, readIndex: 8, atOnce: 1},
-		"leader":                            {role: raft.Leader, batches: 1, entries: 1, atOnce: 1},
+		"total size above the limit":        {role: raft.Follower, batches: 4, entries: 1, immediate: 3},
+		"large batch":                       {role: raft.Follower, batches: 1, entries: 3, immediate: 1},
+		"entries must be read from the log": {role: raft.Follower, batches: 1, immediate: 1},
+		"a proposal is waiting":             {role: raft.Follower, batches: 1, entries: 1, waiting: 1, immediate: 1},
+		"a read is waiting":                 {role: raft.Follower, batches: 1, entries: 1, readIndex: 8, immediate: 1},
+		"leader":                            {role: raft.Leader, batches: 1, entries: 1, immediate: 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			l := &loop{Replica: &Replica{applies: newQueue[applyTask]()}, seen: seen{role: c.role}}
@@ -46,13 +46,13 @@ func TestOnlySmallUnawaitedBatchesWaitForATick(t *testing.T) {
 				l.queueApply(applyTask{apply: raft.Apply{Span: span}, waiting: make([]*Proposal, c.waiting)})
 				synctest.Wait()
 			}
-			atOnce := int(taken.Load())
+			immediate := int(taken.Load())
 			l.tickApply()
 			synctest.Wait()
-			if atOnce != c.atOnce || int(taken.Load()) != c.batches {
-				t.Errorf("%s: the applier got %d batches immediately and %d in total after the tick, want %d and %d", name, atOnce,
+			if immediate != c.immediate || int(taken.Load()) != c.batches {
+				t.Errorf("%s: the applier got %d batches immediately and %d in total after the tick, want %d and %d", name, immediate,
 					taken.Load(),
-					c.atOnce, c.batches)
+					c.immediate, c.batches)
 			}
 		})
 	}

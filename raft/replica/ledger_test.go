@@ -13,10 +13,10 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// ledger is a state machine that records every command in order. A crash loses everything that was not persisted by a
+// recordingStateMachine is a state machine that records every command in order. A crash loses everything that was not persisted by a
 // view or restored from a snapshot.
-type ledger struct {
-	disk     *ledgerDisk
+type recordingStateMachine struct {
+	disk     *durableState
 	awaitLog func(raft.Index) error
 
 	mu       sync.Mutex
@@ -27,17 +27,17 @@ type ledger struct {
 	held     <-chan struct{} // if not nil, Apply blocks until this channel is closed
 }
 
-func (l *ledger) AwaitLog(await func(raft.Index) error) { l.awaitLog = await }
+func (l *recordingStateMachine) AwaitLog(await func(raft.Index) error) { l.awaitLog = await }
 
 // hold blocks Apply until the channel is closed.
-func (l *ledger) hold(resume <-chan struct{}) {
+func (l *recordingStateMachine) hold(resume <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.held = resume
 }
 
-// ledgerDisk is the state of a ledger that survives a crash.
-type ledgerDisk struct {
+// durableState is the state of a ledger that survives a crash.
+type durableState struct {
 	mu       sync.Mutex
 	applied  raft.Index
 	commands [][]byte
@@ -48,28 +48,28 @@ type ledgerDisk struct {
 	views      atomic.Int32 // number of open streamableViews
 }
 
-func (d *ledgerDisk) open() *ledger {
+func (d *durableState) open() *recordingStateMachine {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return &ledger{disk: d, applied: d.applied, commands: d.commands[:len(d.commands):len(d.commands)]}
+	return &recordingStateMachine{disk: d, applied: d.applied, commands: d.commands[:len(d.commands):len(d.commands)]}
 }
 
 // setDelay sets the duration of each Persist, Stream and Restore.
-func (d *ledgerDisk) setDelay(slow time.Duration) {
+func (d *durableState) setDelay(slow time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.slow = slow
 }
 
 // pause sleeps for the configured disk delay.
-func (d *ledgerDisk) pause() {
+func (d *durableState) pause() {
 	d.mu.Lock()
 	slow := d.slow
 	d.mu.Unlock()
 	time.Sleep(slow)
 }
 
-func (d *ledgerDisk) save(applied raft.Index, commands [][]byte) {
+func (d *durableState) save(applied raft.Index, commands [][]byte) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if applied > d.applied {
@@ -77,14 +77,14 @@ func (d *ledgerDisk) save(applied raft.Index, commands [][]byte) {
 	}
 }
 
-func (l *ledger) Applied() (raft.Index, error) {
+func (l *recordingStateMachine) Applied() (raft.Index, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.applied, nil
 }
 
 // Apply returns each command's own bytes as its result.
-func (l *ledger) Apply(span raft.Span, results [][]byte) error {
+func (l *recordingStateMachine) Apply(span raft.Span, results [][]byte) error {
 	l.mu.Lock()
 	held := l.held
 	l.mu.Unlock()
@@ -112,10 +112,10 @@ func (l *ledger) Apply(span raft.Span, results [][]byte) error {
 	return nil
 }
 
-func (l *ledger) Snapshot() (raft.View, error) {
+func (l *recordingStateMachine) Snapshot() (raft.View, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	view := &ledgerView{disk: l.disk, applied: l.applied, commands: l.commands[:len(l.commands):len(l.commands)]}
+	view := &recordedView{disk: l.disk, applied: l.applied, commands: l.commands[:len(l.commands):len(l.commands)]}
 	if l.disk.streamable.Load() {
 		l.disk.views.Add(1)
 		return streamableView{view}, nil
@@ -123,7 +123,7 @@ func (l *ledger) Snapshot() (raft.View, error) {
 	return view, nil
 }
 
-func (l *ledger) Restore(index raft.Index, state io.Reader) error {
+func (l *recordingStateMachine) Restore(index raft.Index, state io.Reader) error {
 	l.disk.pause()
 	commands, err := readCommands(bufio.NewReader(state))
 	if err != nil {
@@ -157,39 +157,39 @@ func readCommands(r *bufio.Reader) ([][]byte, error) {
 	}
 }
 
-func (l *ledger) Close() error { return nil }
+func (l *recordingStateMachine) Close() error { return nil }
 
-// answered returns the number of results that Apply has produced.
-func (l *ledger) answered() int {
+// resultCount returns the number of results that Apply has produced.
+func (l *recordingStateMachine) resultCount() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.results
 }
 
 // list returns the applied commands, in order.
-func (l *ledger) list() [][]byte {
+func (l *recordingStateMachine) list() [][]byte {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.commands[:len(l.commands):len(l.commands)]
 }
 
-type ledgerView struct {
-	disk     *ledgerDisk
+type recordedView struct {
+	disk     *durableState
 	applied  raft.Index
 	commands [][]byte
 }
 
-func (v *ledgerView) Index() raft.Index { return v.applied }
+func (v *recordedView) Index() raft.Index { return v.applied }
 
-func (v *ledgerView) Persist() error {
+func (v *recordedView) Persist() error {
 	v.disk.pause()
 	v.disk.save(v.applied, v.commands)
 	return nil
 }
 
-func (v *ledgerView) Written() int { return 0 }
+func (v *recordedView) Written() int { return 0 }
 
-func (v *ledgerView) Stream(write func([]byte) error) error {
+func (v *recordedView) Stream(write func([]byte) error) error {
 	v.disk.pause()
 	v.disk.mu.Lock()
 	stream := v.disk.stream
@@ -203,4 +203,4 @@ func (v *ledgerView) Stream(write func([]byte) error) error {
 	return nil
 }
 
-func (v *ledgerView) Close() error { return nil }
+func (v *recordedView) Close() error { return nil }

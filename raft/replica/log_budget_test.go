@@ -13,17 +13,17 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// budgeted returns options with a small limit on the log size.
-func budgeted() replica.Options {
+// smallLogOptions returns options with a small limit on the log size.
+func smallLogOptions() replica.Options {
 	return replica.Options{
 		Core:             raft.Config{UncommittedBytesMax: 16 << 10, MessageBytesMax: 4 << 10, TailBytesMax: 4 << 10},
 		SnapshotLogBytes: 16 << 10, LogBytesMax: 64 << 10,
 	}
 }
 
-func TestLogThatCannotBeCompactedStaysInItsBudget(t *testing.T) {
-	o := budgeted()
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+func TestLogStaysWithinSizeLimitIfCompactionIsBlocked(t *testing.T) {
+	o := smallLogOptions()
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		for _, disk := range c.disks {
 			disk.setDelay(20 * time.Second)
 		}
@@ -58,7 +58,7 @@ func TestLogThatCannotBeCompactedStaysInItsBudget(t *testing.T) {
 			_, err := n.ProposeWait(context.Background(), []byte(payload))
 			return err == nil
 		})
-		c.awaitLedgers(accepted)
+		c.awaitApplied(accepted)
 	})
 }
 
@@ -75,9 +75,9 @@ func (s hangingSnapshots) Store(c raft.Chunk) error {
 
 // The leader compacts its log to stay within LogBytesMax, even if a follower that is receiving a snapshot needs the
 // entries.
-func TestLogBudgetOverridesSnapshotInFlight(t *testing.T) {
-	o := budgeted()
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+func TestLogSizeLimitIsEnforcedDuringSnapshotTransfer(t *testing.T) {
+	o := smallLogOptions()
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
 		_, leader := c.leader()
@@ -88,7 +88,7 @@ func TestLogBudgetOverridesSnapshotInFlight(t *testing.T) {
 		}
 		resume := make(chan struct{})
 		o := c.options
-		o.Snapshots = hangingSnapshots{Snapshots: openFiles(t, c.dirs[id]), resume: resume}
+		o.Snapshots = hangingSnapshots{Snapshots: openSnapshotDir(t, c.dirs[id]), resume: resume}
 		if _, err := c.boot(id, crashedLog, o); err != nil {
 			t.Fatal(err)
 		}
@@ -104,18 +104,18 @@ func TestLogBudgetOverridesSnapshotInFlight(t *testing.T) {
 				o.LogBytesMax, m.SnapshotsCreated)
 		}
 		close(resume)
-		c.awaitLedgers(600)
+		c.awaitApplied(600)
 	})
 }
 
 func TestLogSizeIsKnownAfterRestart(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 		_, leader := c.leader()
 		for i := range 350 {
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
 		}
-		c.awaitLedgers(350)
-		settle()
+		c.awaitApplied(350)
+		waitForHeartbeats()
 		check := func(when string, r *node) {
 			status := r.Status()
 			got, want := r.Metrics().LogBytes, 36*int64(status.LastIndex-status.FirstIndex)
@@ -126,17 +126,17 @@ func TestLogSizeIsKnownAfterRestart(t *testing.T) {
 		id, follower := c.follower()
 		check("before a restart", follower)
 		after := c.start(id, c.crash(id))
-		settle()
+		waitForHeartbeats()
 		check("after a restart", after)
 		log := c.crash(id)
 		_, leader = c.leader()
 		for i := range 500 {
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
 		}
-		settle()
+		waitForHeartbeats()
 		installed := c.start(id, log)
-		c.awaitLedgers(850)
-		settle()
+		c.awaitApplied(850)
+		waitForHeartbeats()
 		if installed.Metrics().SnapshotsInstalled == 0 {
 			t.Error("no snapshot was installed")
 		}

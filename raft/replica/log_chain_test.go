@@ -15,7 +15,7 @@ import (
 // nodes, and differs between ranges.
 func TestLogChain(t *testing.T) {
 	options := replica.Options{SnapshotKeepEntries: replica.SnapshotKeepNone}
-	inClusterOf(t, 3, logmem.Options{}, options, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, options, func(c *cluster) {
 		_, leader := c.leader()
 		for i := range 50 {
 			c.mustPropose(leader, fmt.Sprintf("command %d", i))

@@ -45,8 +45,8 @@ func (c *cluster) awaitMembers(want string) {
 }
 
 func TestMembershipChangesUnderLoad(t *testing.T) {
-	o := compacting()
-	inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
+	o := frequentCompactionOptions()
+	withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 		c.leader()
 		stop := c.writeUnderLoad(8)
 		time.Sleep(200 * time.Millisecond)
@@ -57,10 +57,10 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 		c.change(raft.Change{Kind: raft.Promote, ID: 4}, raft.Change{Kind: raft.Promote, ID: 5})
 		c.awaitMembers("1 2 3 4 5")
 		id, old := c.leader()
-		gone := id%3 + 1
-		c.change(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.Remove, ID: gone}) // includes the leader
+		removedID := id%3 + 1
+		c.change(raft.Change{Kind: raft.Remove, ID: id}, raft.Change{Kind: raft.Remove, ID: removedID}) // includes the leader
 		c.await("the removed leader steps down", func() bool { return old.Status().Role != raft.Leader })
-		for _, removed := range []raft.NodeID{id, gone} {
+		for _, removed := range []raft.NodeID{id, removedID} {
 			n := c.nodes[removed]
 			c.remove(removed)
 			if err := n.Halt(); err != nil {
@@ -80,13 +80,13 @@ func TestMembershipChangesUnderLoad(t *testing.T) {
 }
 
 func TestConfigurationsAreReported(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		c.leader()
 		c.change(raft.Change{Kind: raft.AddLearner, ID: 4, Address: "mem:4"})
 		c.start(4, c.newLog())
 		c.awaitMembers("1 2 3 +4")
 		for id, n := range c.nodes {
-			list := n.events.of(replica.EventConfig)
+			list := n.events.ofKind(replica.EventConfig)
 			if len(list) == 0 {
 				t.Fatalf("node %d reported no configuration", id)
 			}
@@ -102,7 +102,7 @@ func TestConfigurationsAreReported(t *testing.T) {
 }
 
 func TestImpossibleChangesAreRefused(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		_, follower := c.follower()
 		ctx := context.Background()
@@ -130,10 +130,10 @@ func TestImpossibleChangesAreRefused(t *testing.T) {
 }
 
 func TestReplacedConfigChangeReturnsErrRolledBack(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, old := c.leader()
 		c.mustPropose(old, "x")
-		c.cut(id, false)
+		c.setLinksUp(id, false)
 		outcome := make(chan error, 1)
 		go func() {
 			outcome <- old.ChangeConfig(context.Background(), []raft.Change{{Kind: raft.AddLearner, ID: 4, Address: "mem:4"}})
@@ -143,7 +143,7 @@ func TestReplacedConfigChangeReturnsErrRolledBack(t *testing.T) {
 		for range 5 {
 			c.mustPropose(next, "y")
 		}
-		c.cut(id, true)
+		c.setLinksUp(id, true)
 		if err := <-outcome; !errors.Is(err, replica.ErrRolledBack) || !replica.Definite(err) {
 			t.Errorf("got %v, want ErrRolledBack", err)
 		}
@@ -152,13 +152,13 @@ func TestReplacedConfigChangeReturnsErrRolledBack(t *testing.T) {
 }
 
 func TestWipedNodeIsDetectedAndReplaced(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, _ := c.follower()
 		_, leader := c.leader()
 		for range 20 {
 			c.mustPropose(leader, "x")
 		}
-		c.awaitLedgers(20)
+		c.awaitApplied(20)
 		c.crash(id)
 		delete(c.disks, id)
 		c.start(id, c.newLog())    // with an empty disk
@@ -177,7 +177,7 @@ func TestWipedNodeIsDetectedAndReplaced(t *testing.T) {
 		_ = wiped.Halt()
 		c.start(4, c.newLog())
 		c.change(raft.Change{Kind: raft.Promote, ID: 4})
-		c.awaitLedgers(21)
+		c.awaitApplied(21)
 	})
 }
 
@@ -209,8 +209,8 @@ func (c *cluster) removeLeaderUnderLoad(writers int) (raft.NodeID, <-chan error)
 	return id, outcomes
 }
 
-func TestLeaderThatRemovesItselfAnswersAllProposals(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+func TestLeaderThatRemovesItselfCompletesAllProposals(t *testing.T) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		const writers = 32
 		_, outcomes := c.removeLeaderUnderLoad(writers)
 		for range writers {
@@ -222,11 +222,11 @@ func TestLeaderThatRemovesItselfAnswersAllProposals(t *testing.T) {
 }
 
 func TestIsolatedRemovedLeaderFailsItsProposals(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		const writers = 32
 		id, outcomes := c.removeLeaderUnderLoad(writers)
 		leader := c.nodes[id]
-		c.cut(id, false) // the leader's removal is committed, but its later proposals are not
+		c.setLinksUp(id, false) // the leader's removal is committed, but its later proposals are not
 		c.await("the removed leader steps down", func() bool { return leader.Status().Role != raft.Leader })
 		unknown := 0
 		for range writers {

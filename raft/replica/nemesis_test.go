@@ -19,7 +19,7 @@ type nemesis struct {
 	rng     *rand.Rand
 	down    map[raft.NodeID]*logmem.Log // crashed members
 	next    raft.NodeID                 // ID of the next member to add
-	blocked raft.NodeID                 // member whose links are cut
+	blocked raft.NodeID                 // randomMember whose links are cut
 }
 
 // The cluster goes through crashes, partitions, compactions, leadership transfers and membership changes. The seed
@@ -27,11 +27,11 @@ type nemesis struct {
 func TestNoWriteIsLostUnderRandomFaults(t *testing.T) {
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprintf("seed=%d", seed), func(t *testing.T) {
-			o := compacting()
+			o := frequentCompactionOptions()
 			if seed%2 == 0 {
 				o.Core.LeaseNanos = int64(100 * time.Millisecond)
 			}
-			inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
+			withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 				l := &nemesis{
 					cluster: c, rng: rand.New(rand.NewPCG(seed, 0)), next: 4, down: map[raft.NodeID]*logmem.Log{},
 				}
@@ -54,19 +54,19 @@ func (l *nemesis) step() {
 	healthy := len(l.down) == 0 && l.blocked == raft.None
 	ctx, cancel := context.WithTimeout(context.Background(), 500*time.Millisecond)
 	defer cancel()
-	leader := l.leads()
+	leader := l.currentLeader()
 	switch l.rng.IntN(8) {
 	case 0, 1:
 		if healthy {
-			id := l.member()
+			id := l.randomMember()
 			l.down[id] = l.crash(id)
 		} else {
 			l.heal()
 		}
 	case 2:
 		if healthy {
-			l.blocked = l.member()
-			l.cut(l.blocked, false)
+			l.blocked = l.randomMember()
+			l.setLinksUp(l.blocked, false)
 		} else {
 			l.heal()
 		}
@@ -79,12 +79,12 @@ func (l *nemesis) step() {
 			l.change(ctx, leader)
 		}
 	default:
-		_ = l.nodes[l.member()].Compact(ctx)
+		_ = l.nodes[l.randomMember()].Compact(ctx)
 	}
 }
 
-// member returns the ID of a random running node.
-func (l *nemesis) member() raft.NodeID {
+// randomMember returns the ID of a random running node.
+func (l *nemesis) randomMember() raft.NodeID {
 	var ids []raft.NodeID
 	for id := range l.nodes {
 		ids = append(ids, id)
@@ -100,7 +100,7 @@ func (l *nemesis) heal() {
 	}
 	clear(l.down)
 	if l.blocked != raft.None {
-		l.cut(l.blocked, true)
+		l.setLinksUp(l.blocked, true)
 		l.blocked = raft.None
 	}
 }
@@ -118,9 +118,9 @@ func (l *nemesis) change(ctx context.Context, leader *node) {
 		}
 		l.next++
 	case len(now.Members) > 3 && len(l.down) == 0 && l.blocked == raft.None:
-		gone := now.Members[l.rng.IntN(len(now.Members))].ID
-		if n := l.nodes[gone]; leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.Remove, ID: gone}}) == nil {
-			l.remove(gone)
+		removedID := now.Members[l.rng.IntN(len(now.Members))].ID
+		if n := l.nodes[removedID]; leader.ChangeConfig(ctx, []raft.Change{{Kind: raft.Remove, ID: removedID}}) == nil {
+			l.remove(removedID)
 			_ = n.Halt()
 		}
 	}
@@ -150,7 +150,7 @@ func (c *cluster) readUnderLoad(n int) (stop func()) {
 				}
 				c.mu.Unlock()
 				for _, n := range nodes {
-					c.checkSees(n, command)
+					c.checkReadSees(n, command)
 				}
 				time.Sleep(5 * time.Millisecond)
 			}
@@ -162,14 +162,14 @@ func (c *cluster) readUnderLoad(n int) (stop func()) {
 	}
 }
 
-// checkSees checks that a successful linearizable read on n observes an acknowledged command.
-func (c *cluster) checkSees(n *node, command string) {
+// checkReadSees checks that a successful linearizable read on n observes an acknowledged command.
+func (c *cluster) checkReadSees(n *node, command string) {
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()
 	if _, err := n.ReadIndex(ctx); err != nil {
 		return
 	}
-	list := n.ledger.list()
+	list := n.stateMachine.list()
 	if !slices.ContainsFunc(list, func(applied []byte) bool { return string(applied) == command }) {
 		c.t.Errorf("node %d served a linearizable read that misses the acknowledged command %q", n.Status().ID, command)
 	}

@@ -12,10 +12,10 @@ import (
 	netmem "github.com/raftmark/raftmark/transport/mem"
 )
 
-// discardMachine is a state machine that discards all commands.
-type discardMachine struct{ ledger }
+// discardingStateMachine is a state machine that discards all commands.
+type discardingStateMachine struct{ recordingStateMachine }
 
-func (f *discardMachine) Apply(span raft.Span, _ [][]byte) error {
+func (f *discardingStateMachine) Apply(span raft.Span, _ [][]byte) error {
 	f.applied = span.LastIndex()
 	return nil
 }
@@ -26,15 +26,15 @@ func BenchmarkPropose(b *testing.B) {
 		b.Run(fmt.Sprintf("proposers=%d", proposers), func(b *testing.B) {
 			leader := startInMemory(b)
 			data := make([]byte, 100)
-			var left atomic.Int64
-			left.Store(int64(b.N))
+			var remaining atomic.Int64
+			remaining.Store(int64(b.N))
 			done := make(chan error, proposers)
 			b.ReportAllocs()
 			b.ResetTimer()
 			for range proposers {
 				p := &replica.Proposal{Data: data}
 				p.Done = func(p *replica.Proposal) {
-					if p.Err != nil || left.Add(-1) < 0 {
+					if p.Err != nil || remaining.Add(-1) < 0 {
 						done <- p.Err
 						return
 					}
@@ -56,15 +56,15 @@ func BenchmarkRead(b *testing.B) {
 	for _, readers := range []int{1, 64, 1024} {
 		b.Run(fmt.Sprintf("readers=%d", readers), func(b *testing.B) {
 			leader := startInMemory(b)
-			var left atomic.Int64
-			left.Store(int64(b.N))
+			var remaining atomic.Int64
+			remaining.Store(int64(b.N))
 			done := make(chan error, readers)
 			b.ReportAllocs()
 			b.ResetTimer()
 			for range readers {
 				q := &replica.Read{}
 				q.Done = func(q *replica.Read) {
-					if q.Err != nil || left.Add(-1) < 0 {
+					if q.Err != nil || remaining.Add(-1) < 0 {
 						done <- q.Err
 						return
 					}
@@ -100,7 +100,7 @@ func startInMemory(b *testing.B) *replica.Replica {
 		}
 		r, err := replica.Start(replica.Options{
 			Core: raft.Config{ID: id, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 200}, Log: log, Transport: link,
-			Machine: &discardMachine{ledger{disk: &ledgerDisk{}}}, Snapshots: openFiles(b, b.TempDir()),
+			Machine: &discardingStateMachine{recordingStateMachine{disk: &durableState{}}}, Snapshots: openSnapshotDir(b, b.TempDir()),
 			Observe: func(e replica.Event) {
 				if e.Kind == replica.EventTermCommitted {
 					elected <- id

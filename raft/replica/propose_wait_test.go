@@ -17,7 +17,7 @@ import (
 // ProposeWait reuses Proposal objects. If a caller gives up, the replica still owns that caller's Proposal. Reusing it
 // too early would give the next caller a wrong result, or propose a wrong command.
 func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		const callers, rounds = 8, 50
 		var work sync.WaitGroup
@@ -52,7 +52,7 @@ func TestCanceledProposeWaitDoesNotAffectOtherCallers(t *testing.T) {
 		}
 		seen := map[string]int{}
 		c.mustPropose(leader, "the last") // all earlier commands are applied before this one
-		for _, command := range c.awaitLedgers(1) {
+		for _, command := range c.awaitApplied(1) {
 			seen[string(command)]++
 		}
 		for id := range uint32(callers * rounds) {

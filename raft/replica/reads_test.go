@@ -20,7 +20,7 @@ func TestReadsSeeAcknowledgedWrites(t *testing.T) {
 		"lease":      {LeaseNanos: int64(100 * time.Millisecond)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, core, func(c *cluster) {
+			withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, core, func(c *cluster) {
 				_, leader := c.leader()
 				var acked atomic.Int64
 				quit := make(chan struct{})
@@ -69,10 +69,10 @@ func (c *cluster) readRepeatedly(n *node, acked *atomic.Int64, quit <-chan struc
 			c.t.Errorf("read: %v", err)
 			return
 		}
-		if applied, _ := n.ledger.Applied(); applied < index {
+		if applied, _ := n.stateMachine.Applied(); applied < index {
 			c.t.Errorf("read index is %d, but the state machine has applied only %d", index, applied)
 		}
-		if got := len(n.ledger.list()); got < before {
+		if got := len(n.stateMachine.list()); got < before {
 			c.t.Errorf("a read saw %d commands, but %d were acknowledged before it", got, before)
 		}
 		time.Sleep(time.Millisecond)
@@ -80,7 +80,7 @@ func (c *cluster) readRepeatedly(n *node, acked *atomic.Int64, quit <-chan struc
 }
 
 func TestQueuedReadsShareHeartbeatRound(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		const n = 1000
 		var all sync.WaitGroup
@@ -101,10 +101,10 @@ func TestQueuedReadsShareHeartbeatRound(t *testing.T) {
 }
 
 func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "x")
-		c.cut(id, false)
+		c.setLinksUp(id, false)
 		begin := time.Now()
 		outcome := make(chan error, 1)
 		go func() {
@@ -124,7 +124,7 @@ func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
 				}
 			}
 		}
-		c.cut(id, true)
+		c.setLinksUp(id, true)
 		if _, err := leader.ReadIndex(context.Background()); err != nil {
 			t.Errorf("after the partition healed: %v", err)
 		}
@@ -132,7 +132,7 @@ func TestReadsFailCleanlyWithoutALeader(t *testing.T) {
 }
 
 func TestReadsAreRetriedAcrossElection(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "x")
 		c.crash(id)
@@ -145,7 +145,7 @@ func TestReadsAreRetriedAcrossElection(t *testing.T) {
 }
 
 func TestConfirmOnlyReadDoesNotWaitForStateMachine(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		id, follower := c.follower()
 		release := c.blockStateMachine(id)
@@ -166,9 +166,9 @@ func TestConfirmOnlyReadDoesNotWaitForStateMachine(t *testing.T) {
 
 func TestReadsAreBounded(t *testing.T) {
 	o := replica.Options{ReadsMax: 10}
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		id, leader := c.leader()
-		c.cut(id, false)
+		c.setLinksUp(id, false)
 		outcomes := make(chan error, 20)
 		for range 20 {
 			leader.Read(&replica.Read{Done: func(q *replica.Read) { outcomes <- q.Err }})
@@ -186,8 +186,8 @@ func TestReadsAreBounded(t *testing.T) {
 }
 
 // One Read can stand for several client reads (Read.Count). All of them count toward ReadsMax.
-func TestSharedReadsCountTowardTheLimit(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, replica.Options{ReadsMax: 10}, func(c *cluster) {
+func TestBatchedReadsCountTowardReadsMax(t *testing.T) {
+	withClusterOptions(t, 3, logmem.Options{}, replica.Options{ReadsMax: 10}, func(c *cluster) {
 		id, leader := c.leader()
 		outcomes := make(chan error, 2)
 		read := func() { leader.Read(&replica.Read{Count: 16, Done: func(q *replica.Read) { outcomes <- q.Err }}) }
@@ -195,7 +195,7 @@ func TestSharedReadsCountTowardTheLimit(t *testing.T) {
 		if err := <-outcomes; err != nil {
 			t.Errorf("a Read whose Count exceeds ReadsMax, on an idle leader: got %v, want success", err)
 		}
-		c.cut(id, false)
+		c.setLinksUp(id, false)
 		for range 2 {
 			read()
 			read()
@@ -207,9 +207,9 @@ func TestSharedReadsCountTowardTheLimit(t *testing.T) {
 }
 
 func TestHaltFailsPendingReads(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
-		c.cut(id, false)
+		c.setLinksUp(id, false)
 		outcome := make(chan error, 2)
 		leader.Read(&replica.Read{Done: func(q *replica.Read) { outcome <- q.Err }})
 		_ = leader.Halt()

@@ -16,12 +16,12 @@ import (
 )
 
 func TestEveryNodeAppliesTheSameCommandsInOrder(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		for i := range 100 {
 			c.mustPropose(leader, fmt.Sprintf("%03d", i))
 		}
-		for i, command := range c.awaitLedgers(100) {
+		for i, command := range c.awaitApplied(100) {
 			if want := fmt.Sprintf("%03d", i); string(command) != want {
 				t.Fatalf("command %d is %q, want %q", i, command, want)
 			}
@@ -30,22 +30,22 @@ func TestEveryNodeAppliesTheSameCommandsInOrder(t *testing.T) {
 }
 
 func TestFollowersProduceNoResults(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		for i := range 10 {
 			c.mustPropose(leader, fmt.Sprint(i))
 		}
-		c.awaitLedgers(10)
+		c.awaitApplied(10)
 		for id, n := range c.nodes {
-			if answered := n.ledger.answered(); (answered > 0) != (n == leader) {
-				t.Errorf("node %d produced %d results, want results only on the leader", id, answered)
+			if resultCount := n.stateMachine.resultCount(); (resultCount > 0) != (n == leader) {
+				t.Errorf("node %d produced %d results, want results only on the leader", id, resultCount)
 			}
 		}
 	})
 }
 
-func TestFollowerNamesTheLeader(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+func TestFollowerRedirectsProposalToLeader(t *testing.T) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "a")
 		time.Sleep(time.Second) // let heartbeats reach all followers
@@ -58,7 +58,7 @@ func TestFollowerNamesTheLeader(t *testing.T) {
 }
 
 func TestNothingIsAcknowledgedBeforeAMajorityHasSynced(t *testing.T) {
-	inCluster(t, 3, logmem.Options{ManualSync: true}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{ManualSync: true}, raft.Config{}, func(c *cluster) {
 		stop := c.syncAll()
 		id, leader := c.leader()
 		stop()
@@ -110,7 +110,7 @@ func (c *cluster) syncAll() (stop func()) {
 }
 
 func TestAcknowledgedWritesSurviveLeaderCrash(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		acked := map[string]bool{}
 		for round := range 5 {
 			id, leader := c.leader()
@@ -126,7 +126,7 @@ func TestAcknowledgedWritesSurviveLeaderCrash(t *testing.T) {
 			c.start(id, crashed)
 		}
 		c.leader()
-		all := string(bytes.Join(c.awaitLedgers(len(acked)), nil))
+		all := string(bytes.Join(c.awaitApplied(len(acked)), nil))
 		for command := range acked {
 			if n := bytes.Count([]byte(all), []byte(command)); n != 1 {
 				t.Errorf("the acknowledged command %q was applied %d times, want once", command, n)
@@ -137,7 +137,7 @@ func TestAcknowledgedWritesSurviveLeaderCrash(t *testing.T) {
 
 func TestGroupCommitMergesConcurrentWrites(t *testing.T) {
 	const proposers = 64
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		before := leader.Metrics()
 		var all sync.WaitGroup
@@ -158,9 +158,9 @@ func TestGroupCommitMergesConcurrentWrites(t *testing.T) {
 	})
 }
 
-func TestSlowFollowerIsFedFromStorage(t *testing.T) {
+func TestLaggingFollowerCatchesUpFromStoredLog(t *testing.T) {
 	core := raft.Config{TailEntriesMax: 4, MessageEntriesMax: 8}
-	inCluster(t, 3, logmem.Options{}, core, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, core, func(c *cluster) {
 		id, leader := c.leader()
 		slow := id%3 + 1
 		c.network.SetLink(id, slow, false)
@@ -173,12 +173,12 @@ func TestSlowFollowerIsFedFromStorage(t *testing.T) {
 		}
 		c.network.SetLink(id, slow, true)
 		c.network.SetLink(slow, id, true)
-		c.awaitLedgers(200)
+		c.awaitApplied(200)
 	})
 }
 
 func TestDiskErrorStopsTheNodeAndNotTheCluster(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "before")
 		broken := errors.New("input/output error")
@@ -197,7 +197,7 @@ func TestDiskErrorStopsTheNodeAndNotTheCluster(t *testing.T) {
 }
 
 func TestFailedSyncIsNeverAcknowledged(t *testing.T) {
-	inCluster(t, 1, logmem.Options{ManualSync: true}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 1, logmem.Options{ManualSync: true}, raft.Config{}, func(c *cluster) {
 		stop := c.syncAll()
 		_, leader := c.leader()
 		stop()
@@ -216,7 +216,7 @@ func TestFailedSyncIsNeverAcknowledged(t *testing.T) {
 }
 
 func TestStalledDiskEndsLeadership(t *testing.T) {
-	inCluster(t, 3, logmem.Options{ManualSync: true}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{ManualSync: true}, raft.Config{}, func(c *cluster) {
 		stop := c.syncAll()
 		id, leader := c.leader()
 		stop()
@@ -243,7 +243,7 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 		if err := <-outcome; err != nil {
 			t.Errorf("proposal that the next leader committed: got %v, want success", err)
 		}
-		c.awaitLedgers(2)
+		c.awaitApplied(2)
 		for _, n := range c.nodes {
 			if err := n.stop(); err != nil {
 				t.Error(err)
@@ -254,11 +254,11 @@ func TestStalledDiskEndsLeadership(t *testing.T) {
 }
 
 func TestStateMachineErrorStopsTheNode(t *testing.T) {
-	inCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
-		leader.ledger.mu.Lock()
-		leader.ledger.fail = errors.New("machine broken")
-		leader.ledger.mu.Unlock()
+		leader.stateMachine.mu.Lock()
+		leader.stateMachine.fail = errors.New("machine broken")
+		leader.stateMachine.mu.Unlock()
 		_, err := leader.ProposeWait(context.Background(), []byte("x"))
 		if !errors.Is(err, replica.ErrUnknown) {
 			t.Errorf("got %v, want ErrUnknown: the entry is committed but not applied", err)
@@ -271,17 +271,17 @@ func TestStateMachineErrorStopsTheNode(t *testing.T) {
 }
 
 func TestStopCompletesEveryProposalOnce(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		const n = 500
 		var mu sync.Mutex
-		times := map[*replica.Proposal]int{}
+		completions := map[*replica.Proposal]int{}
 		var all sync.WaitGroup
 		all.Add(n)
 		for range n {
 			leader.Propose(&replica.Proposal{Data: []byte("x"), Done: func(p *replica.Proposal) {
 				mu.Lock()
-				times[p]++
+				completions[p]++
 				mu.Unlock()
 				all.Done()
 			}})
@@ -290,7 +290,7 @@ func TestStopCompletesEveryProposalOnce(t *testing.T) {
 			t.Error(err)
 		}
 		all.Wait()
-		for p, k := range times {
+		for p, k := range completions {
 			if k != 1 {
 				t.Errorf("the proposal for entry %v was completed %d times, want once", p.ID, k)
 			}
@@ -303,7 +303,7 @@ func TestStopCompletesEveryProposalOnce(t *testing.T) {
 }
 
 func TestDeposedLeaderDoesNotAcknowledgeReplacedEntry(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, old := c.leader()
 		for other := range c.nodes {
 			c.network.SetLink(id, other, false)
@@ -329,7 +329,7 @@ func TestDeposedLeaderDoesNotAcknowledgeReplacedEntry(t *testing.T) {
 		if err := <-outcome; err == nil {
 			t.Error("a replaced entry was acknowledged")
 		}
-		for _, command := range c.awaitLedgers(5) {
+		for _, command := range c.awaitApplied(5) {
 			if string(command) == "lost" {
 				t.Error("a replaced entry was applied")
 			}
@@ -338,7 +338,7 @@ func TestDeposedLeaderDoesNotAcknowledgeReplacedEntry(t *testing.T) {
 }
 
 func TestSingleNodeElectsItself(t *testing.T) {
-	inCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		c.mustPropose(leader, "alone")
 	})

@@ -13,8 +13,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// compacting returns options with frequent compactions and small snapshot chunks.
-func compacting() replica.Options {
+// frequentCompactionOptions returns options with frequent compactions and small snapshot chunks.
+func frequentCompactionOptions() replica.Options {
 	return replica.Options{
 		Core: raft.Config{
 			TailEntriesMax: 16, MessageEntriesMax: 32, SnapshotChunkBytes: 64, SnapshotInflightBytes: 256,
@@ -26,12 +26,12 @@ func compacting() replica.Options {
 // A former leader that restarts soon must catch up from the new leader's log, without a snapshot. This must work
 // although compactions are frequent and the new leader has not heard from that node in the current term.
 func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 		id, leader := c.leader()
 		for i := range 200 {
 			c.mustPropose(leader, "x")
 			if i%10 == 9 { // otherwise the next leader may receive a snapshot, and lack the earlier entries
-				c.awaitLedgers(i + 1)
+				c.awaitApplied(i + 1)
 			}
 		}
 		log := c.crash(id)
@@ -40,7 +40,7 @@ func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
 			c.mustPropose(next, "x")
 		}
 		restarted := c.start(id, log)
-		c.awaitLedgers(250)
+		c.awaitApplied(250)
 		if n := restarted.Metrics().SnapshotsInstalled; n != 0 {
 			t.Errorf("got %d snapshots installed, want 0 because the node was only 50 entries behind", n)
 		}
@@ -50,9 +50,9 @@ func TestCompactionRetainsEntriesForPreviousLeader(t *testing.T) {
 // Writing a snapshot takes longer than the interval between compactions. The entries after the snapshot must still be
 // in the log when the snapshot is complete.
 func TestCompactionRetainsEntriesAfterSlowSnapshot(t *testing.T) {
-	o := compacting()
+	o := frequentCompactionOptions()
 	o.SnapshotLogEntries, o.SnapshotKeepEntries = 400, replica.SnapshotKeepNone
-	inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, o, func(c *cluster) {
 		id, _ := c.follower()
 		log := c.crash(id)
 		_, leader := c.leader()
@@ -71,20 +71,20 @@ func TestCompactionRetainsEntriesAfterSlowSnapshot(t *testing.T) {
 			t.Errorf("the follower installed %d snapshots under load, want 1 (the leader created %d)", n,
 				leader.Metrics().SnapshotsCreated)
 		}
-		c.awaitLedgers(1200)
+		c.awaitApplied(1200)
 	})
 }
 
 func TestLogIsCompacted(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, compacting(), func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, frequentCompactionOptions(), func(c *cluster) {
 		_, leader := c.leader()
 		for i := range 1000 {
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
 		}
-		c.awaitLedgers(1000)
+		c.awaitApplied(1000)
 		for id, n := range c.nodes {
 			s, m := n.Status(), n.Metrics()
-			kept, reported := s.LastIndex-s.FirstIndex, len(n.events.of(replica.EventCompacted))
+			kept, reported := s.LastIndex-s.FirstIndex, len(n.events.ofKind(replica.EventCompacted))
 			if kept > 250 || m.Compactions < 5 || reported < 5 {
 				t.Errorf(
 					"node %d retains %d entries after %d compactions, want at most 250 entries and at least 5 reported compactions",
@@ -96,20 +96,20 @@ func TestLogIsCompacted(t *testing.T) {
 			}
 		}
 		id, n := c.follower()
-		before := n.ledger.list()
+		before := n.stateMachine.list()
 		crashedLog := c.crash(id)
-		if again := c.start(id, crashedLog); len(again.ledger.list()) < 700 || len(before) != 1000 {
+		if rebooted := c.start(id, crashedLog); len(rebooted.stateMachine.list()) < 700 || len(before) != 1000 {
 			t.Errorf("after a crash, the state machine recovered %d of %d commands, want at least 700 of 1000",
-				len(again.ledger.list()), len(before))
+				len(rebooted.stateMachine.list()), len(before))
 		}
-		c.awaitLedgers(1000)
+		c.awaitApplied(1000)
 	})
 }
 
 func TestCompactOnDemand(t *testing.T) {
-	o := compacting()
+	o := frequentCompactionOptions()
 	o.SnapshotLogBytes = replica.SnapshotOff
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		_, leader := c.leader()
 		for i := range 300 {
 			c.mustPropose(leader, fmt.Sprintf("%04d", i))
@@ -133,7 +133,7 @@ func TestCompactOnDemand(t *testing.T) {
 }
 
 func TestStoppedFollowerCatchesUpBySnapshot(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, compacting(), func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, frequentCompactionOptions(), func(c *cluster) {
 		term := func() raft.Term { _, l := c.leader(); return l.Status().Term }
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
@@ -150,16 +150,16 @@ func TestStoppedFollowerCatchesUpBySnapshot(t *testing.T) {
 			t.Errorf("the term changed from %d to %d, want a stable leader", before, after)
 		}
 		m := restarted.Metrics()
-		if m.SnapshotBytesReceived < 1000 || len(restarted.events.of(replica.EventSnapshotInstalled)) == 0 ||
-			len(leader.events.of(replica.EventSnapshotSent)) == 0 {
+		if m.SnapshotBytesReceived < 1000 || len(restarted.events.ofKind(replica.EventSnapshotInstalled)) == 0 ||
+			len(leader.events.ofKind(replica.EventSnapshotSent)) == 0 {
 			t.Errorf("the snapshot transfer is missing from the metrics %+v or the events %v", m, restarted.events.list)
 		}
-		c.checkDiscarded(id)
+		c.checkSnapshotDiscarded(id)
 	})
 }
 
 func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{SyncDelay: time.Millisecond}, compacting(), func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{SyncDelay: time.Millisecond}, frequentCompactionOptions(), func(c *cluster) {
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
 		leaderID, leader := c.leader()
@@ -185,20 +185,20 @@ func TestSlowSnapshotsDoNotDelayCommits(t *testing.T) {
 				slowest, m.Compactions, m.SnapshotsSent)
 		}
 		c.await("the snapshot is installed", func() bool { return restarted.Metrics().SnapshotsInstalled > 0 })
-		c.awaitLedgers(6_000)
-		if now, _ := c.leader(); now != leaderID || len(restarted.events.of(replica.EventCampaign)) > 0 {
+		c.awaitApplied(6_000)
+		if now, _ := c.leader(); now != leaderID || len(restarted.events.ofKind(replica.EventCampaign)) > 0 {
 			t.Errorf("the leader is node %d, want node %d and no campaign by the restarted follower; its events: %v", now,
 				leaderID, restarted.events.list)
 		}
 	})
 }
 
-// checkDiscarded stops a node, and checks that it has removed the snapshot that it installed.
-func (c *cluster) checkDiscarded(id raft.NodeID) {
+// checkSnapshotDiscarded stops a node, and checks that it has removed the snapshot that it installed.
+func (c *cluster) checkSnapshotDiscarded(id raft.NodeID) {
 	c.t.Helper()
 	synctest.Wait()
 	c.crash(id)
-	files := openFiles(c.t, c.dirs[id])
+	files := openSnapshotDir(c.t, c.dirs[id])
 	if received, _, ok, err := files.Received(); ok || err != nil {
 		c.t.Errorf("the received snapshot at entry %v was not removed (error %v)", received.Last, err)
 	}
@@ -207,8 +207,8 @@ func (c *cluster) checkDiscarded(id raft.NodeID) {
 	}
 }
 
-// failure simulates a power loss at one step of a snapshot's creation or installation.
-type failure struct {
+// injectedFailure simulates a power loss at one step of a snapshot's creation or installation.
+type injectedFailure struct {
 	step  string
 	after int // number of chunks to store before failing
 }
@@ -218,7 +218,7 @@ var errPower = errors.New("power lost")
 // failingLog is a log that fails in Compact, at the step that f names.
 type failingLog struct {
 	*logmem.Log
-	f *failure
+	f *injectedFailure
 }
 
 func (l failingLog) Compact(s raft.Snapshot) error {
@@ -232,20 +232,20 @@ func (l failingLog) Compact(s raft.Snapshot) error {
 	return err
 }
 
-// failingFiles is a snapshot store that fails at the step that f names.
-type failingFiles struct {
+// failingSnapshots is a snapshot store that fails at the step that f names.
+type failingSnapshots struct {
 	replica.Snapshots
-	f *failure
+	f *injectedFailure
 }
 
-func (s failingFiles) Create(snapshot raft.Snapshot, stream func(write func([]byte) error) error) error {
+func (s failingSnapshots) Create(snapshot raft.Snapshot, stream func(write func([]byte) error) error) error {
 	if s.f.step == "creating" {
 		return errors.New("no space left")
 	}
 	return s.Snapshots.Create(snapshot, stream)
 }
 
-func (s failingFiles) Store(c raft.Chunk) error {
+func (s failingSnapshots) Store(c raft.Chunk) error {
 	if s.f.step == "during transfer" {
 		if s.f.after--; s.f.after < 0 {
 			return errPower
@@ -254,7 +254,7 @@ func (s failingFiles) Store(c raft.Chunk) error {
 	return s.Snapshots.Store(c)
 }
 
-func (s failingFiles) Discard() error {
+func (s failingSnapshots) Discard() error {
 	if s.f.step == "before discard" {
 		return errPower
 	}
@@ -262,10 +262,10 @@ func (s failingFiles) Discard() error {
 }
 
 func TestFailedSnapshotCreationBacksOff(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
-		f := &failure{step: "creating"}
-		_, leader := c.leaderWith(func(o *replica.Options, id raft.NodeID, _ *logmem.Log) {
-			o.Snapshots = failingFiles{Snapshots: openFiles(t, c.dirs[id]), f: f}
+	withClusterOptions(t, 3, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
+		f := &injectedFailure{step: "creating"}
+		_, leader := c.newLeaderWithOptions(func(o *replica.Options, id raft.NodeID, _ *logmem.Log) {
+			o.Snapshots = failingSnapshots{Snapshots: openSnapshotDir(t, c.dirs[id]), f: f}
 		})
 		id, _ := c.follower()
 		crashedLog := c.crash(id)
@@ -285,29 +285,29 @@ func TestCrashAtEachStepOfAnInstall(t *testing.T) {
 		"during transfer", "before log reset", "after log reset", "before restore", "before discard", "never",
 	} {
 		t.Run(step, func(t *testing.T) {
-			inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
+			withClusterOptions(t, 3, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 				id, _ := c.follower()
 				crashedLog := c.crash(id)
 				_, leader := c.leader()
 				for i := range 500 {
 					c.mustPropose(leader, fmt.Sprintf("%04d", i))
 				}
-				f := &failure{step: step, after: 5}
+				f := &injectedFailure{step: step, after: 5}
 				crashedLog = c.failInstall(id, crashedLog, f)
 				restarted := c.start(id, crashedLog)
 				c.mustPropose(leader, "last")
-				c.awaitLedgers(501)
+				c.awaitApplied(501)
 				if s := restarted.Status(); s.FirstIndex == 0 {
 					t.Errorf("the log still begins at the first entry: %+v", s)
 				}
-				c.checkDiscarded(id)
+				c.checkSnapshotDiscarded(id)
 			})
 		})
 	}
 }
 
 // failInstall starts a node that fails at a step of installing a snapshot, and returns its log after the crash.
-func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, f *failure) *logmem.Log {
+func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, f *injectedFailure) *logmem.Log {
 	c.t.Helper()
 	o := c.options
 	o.SnapshotLogBytes = replica.SnapshotOff // so that only the installation compacts the log
@@ -317,7 +317,7 @@ func (c *cluster) failInstall(id raft.NodeID, log *logmem.Log, f *failure) *logm
 		machine.fail = errPower
 	}
 	o.Machine = machine
-	o.Snapshots = failingFiles{Snapshots: openFiles(c.t, c.dirs[id]), f: f}
+	o.Snapshots = failingSnapshots{Snapshots: openSnapshotDir(c.t, c.dirs[id]), f: f}
 	n, err := c.boot(id, log, o)
 	if err != nil {
 		c.t.Fatal(err)

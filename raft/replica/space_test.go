@@ -33,46 +33,46 @@ func (c *cluster) wantDiskFull(n *node) {
 	}
 }
 
-// settle lets a few rounds of heartbeats pass.
-func settle() { time.Sleep(200 * time.Millisecond) }
+// waitForHeartbeats lets a few rounds of heartbeats pass.
+func waitForHeartbeats() { time.Sleep(200 * time.Millisecond) }
 
 func TestLeaderWithFullDiskTransfersAndRecovers(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "before")
-		settle()
+		waitForHeartbeats()
 		leader.SetDisk(lowDisk())
 		time.Sleep(2 * electionMin / 3)
 		c.remove(id)
-		next := c.leads()
+		next := c.currentLeader()
 		c.nodes[id] = leader
-		if next == nil || len(leader.events.of(replica.EventDiskFull)) != 1 || leader.Room() == nil {
+		if next == nil || len(leader.events.ofKind(replica.EventDiskFull)) != 1 || leader.Room() == nil {
 			t.Fatalf("want a new leader and one disk-full event after two thirds of an election timeout; got the events %v",
 				leader.events.list)
 		}
 		for i := range 50 {
 			c.mustPropose(next, fmt.Sprint(i))
 		}
-		settle()
-		if n := len(leader.ledger.list()); n > 5 || leader.Metrics().MessagesNoRoom == 0 {
+		waitForHeartbeats()
+		if n := len(leader.stateMachine.list()); n > 5 || leader.Metrics().MessagesNoRoom == 0 {
 			t.Errorf("the node with the full disk applied %d more commands, want at most 4 and some dropped messages", n-1)
 		}
 		leader.SetDisk(ampleDisk())
-		if c.awaitLedgers(51); len(leader.events.of(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
+		if c.awaitApplied(51); len(leader.events.ofKind(replica.EventDiskRoom)) != 1 || leader.Room() != nil {
 			t.Errorf("the node does not report that it has space again: %v", leader.events.list)
 		}
 	})
 }
 
 func TestClusterWithFullDisksRefusesWritesAndServesReads(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "before")
-		c.awaitLedgers(1)
+		c.awaitApplied(1)
 		for _, n := range c.nodes {
 			n.SetDisk(almostFullDisk())
 		}
-		settle()
+		waitForHeartbeats()
 		if now, _ := c.leader(); now != id {
 			t.Errorf("node %d transferred leadership to %d, whose disk is also full", id, now)
 		}
@@ -87,36 +87,36 @@ func TestClusterWithFullDisksRefusesWritesAndServesReads(t *testing.T) {
 			}
 			cancel()
 		}
-		settle()
+		waitForHeartbeats()
 		c.wantDiskFull(leader)
 		for _, n := range c.nodes {
 			n.SetDisk(ampleDisk())
 		}
-		settle()
+		waitForHeartbeats()
 		_, leader = c.leader()
 		c.mustPropose(leader, "after")
-		c.awaitLedgers(2)
+		c.awaitApplied(2)
 	})
 }
 
 // The followers have space, but their syncs stall, so no transfer target can catch up.
 func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 	o := replica.Options{DiskStallMax: replica.DiskStallIgnored}
-	inClusterOf(t, 3, logmem.Options{ManualSync: true}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{ManualSync: true}, o, func(c *cluster) {
 		stop := c.syncAll()
 		id, leader := c.leader()
-		settle()
+		waitForHeartbeats()
 		stop()
 		leader.Propose(&replica.Proposal{Data: []byte("x"), Done: func(*replica.Proposal) {}})
 		time.Sleep(10 * time.Millisecond)
 		leader.SetDisk(lowDisk())
-		settle()
-		settle()
+		waitForHeartbeats()
+		waitForHeartbeats()
 		if leader.Status().Role == raft.Leader {
 			t.Error("the node with the full disk is still the leader after the transfer timed out")
 		}
 		stop = c.syncAll()
-		if now, _ := c.leader(); now == id || len(leader.events.of(replica.EventLeader)) != 1 {
+		if now, _ := c.leader(); now == id || len(leader.events.ofKind(replica.EventLeader)) != 1 {
 			t.Errorf("node %d was elected again, ahead of the nodes with space", id)
 		}
 		for _, n := range c.nodes {
@@ -129,18 +129,18 @@ func TestLeaderWithFullDiskStepsDownIfTransferFails(t *testing.T) {
 // If only a minority has disk space, the leader keeps its leadership. A new leader could not commit anything either,
 // and would not reject proposals promptly.
 func TestNoTransferIfOnlyMinorityHasSpace(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		_, follower := c.follower()
 		follower.SetDisk(lowDisk())
 		leader.SetDisk(lowDisk())
-		settle()
+		waitForHeartbeats()
 		if now, _ := c.leader(); now != id {
 			t.Errorf("node %d transferred leadership to %d, the only node with space", id, now)
 		}
 		c.wantDiskFull(leader)
 		follower.SetDisk(ampleDisk())
-		settle()
+		waitForHeartbeats()
 		now, next := c.leader()
 		if now == id {
 			t.Errorf("node %d is still leader, although two nodes have space", id)
@@ -150,30 +150,30 @@ func TestNoTransferIfOnlyMinorityHasSpace(t *testing.T) {
 }
 
 func TestLeaderRefusesWritesIfFollowerDisksAreFull(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		for other, n := range c.nodes {
 			if other != id {
 				n.SetDisk(lowDisk())
 			}
 		}
-		settle()
+		waitForHeartbeats()
 		c.wantDiskFull(leader)
 		if leader.Room() != nil {
 			t.Errorf("the leader has space, but Room() = %v", leader.Room())
 		}
 		_, follower := c.follower()
 		follower.SetDisk(ampleDisk())
-		settle()
+		waitForHeartbeats()
 		c.mustPropose(leader, "two of three have room")
 	})
 }
 
 // The followers run out of disk space, and receive a command before the leader has learned that their disks are full.
 func TestInFlightCommandsCommitWhenDisksFill(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
-		settle()
+		waitForHeartbeats()
 		for other, n := range c.nodes {
 			if other != id {
 				n.SetDisk(lowDisk())
@@ -189,40 +189,40 @@ func TestInFlightCommandsCommitWhenDisksFill(t *testing.T) {
 		for _, n := range c.nodes {
 			n.SetDisk(ampleDisk())
 		}
-		c.awaitLedgers(2)
+		c.awaitApplied(2)
 	})
 }
 
 // The leader of two nodes appends a command that its follower lacks, and loses leadership. With both disks full, a new
 // term can commit only if the follower accepts this entry from an older term.
 func TestOlderTermEntriesMayUseHalfOfReserve(t *testing.T) {
-	inClusterOf(t, 2, logmem.Options{}, replica.Options{}, func(c *cluster) {
+	withClusterOptions(t, 2, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
 		otherID, other := c.follower()
-		settle()
+		waitForHeartbeats()
 		c.network.SetLink(id, otherID, false)
 		c.network.SetLink(otherID, id, false)
 		go func() { _, _ = leader.ProposeWait(context.Background(), []byte("left over")) }()
-		c.await("the leader steps down", func() bool { return c.leads() == nil })
+		c.await("the leader steps down", func() bool { return c.currentLeader() == nil })
 		leader.SetDisk(almostFullDisk())
 		other.SetDisk(almostFullDisk())
 		c.network.SetLink(id, otherID, true)
 		c.network.SetLink(otherID, id, true)
 		time.Sleep(2 * time.Second)
-		if n := len(other.ledger.list()); n > 0 {
+		if n := len(other.stateMachine.list()); n > 0 {
 			t.Errorf("the follower accepted a command from an older term with less than half of its disk reserve free")
 		}
 		leader.SetDisk(lowDisk())
 		other.SetDisk(lowDisk())
 		c.leader()
-		c.awaitLedgers(1)
+		c.awaitApplied(1)
 	})
 }
 
 // The leader sends a follower with a full disk one in-flight window of messages in total, not one window per heartbeat.
 func TestLeaderDoesNotFloodFollowerWithFullDisk(t *testing.T) {
 	o := replica.Options{Core: raft.Config{InflightMessagesMax: 16, InflightBytesMax: 1 << 20}}
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		_, follower := c.follower()
 		follower.SetDisk(lowDisk())
 		_, leader := c.leader()
@@ -238,16 +238,16 @@ func TestLeaderDoesNotFloodFollowerWithFullDisk(t *testing.T) {
 				dropped, rounds)
 		}
 		follower.SetDisk(ampleDisk())
-		c.awaitLedgers(4 * rounds)
+		c.awaitApplied(4 * rounds)
 	})
 }
 
 func TestFullDiskTransfersAreRateLimited(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, replica.Options{}, func(c *cluster) {
 		id, leader := c.leader()
-		settle()
+		waitForHeartbeats()
 		leader.SetDisk(lowDisk())
-		settle()
+		waitForHeartbeats()
 		next, other := c.leader()
 		if next == id {
 			t.Fatal("the node with the full disk is still the leader")
@@ -265,7 +265,7 @@ func TestFullDiskTransfersAreRateLimited(t *testing.T) {
 }
 
 func TestServerWithFullDiskCreatesNoSnapshot(t *testing.T) {
-	inClusterOf(t, 2, logmem.Options{}, compacting(), func(c *cluster) {
+	withClusterOptions(t, 2, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 		_, leader := c.leader()
 		if err := leader.ChangeConfig(context.Background(), []raft.Change{{Kind: raft.AddLearner, ID: 3}}); err != nil {
 			t.Fatal(err)
@@ -276,7 +276,7 @@ func TestServerWithFullDiskCreatesNoSnapshot(t *testing.T) {
 		for _, n := range c.nodes {
 			n.SetDisk(lowDisk())
 		}
-		settle()
+		waitForHeartbeats()
 		learner := c.start(3, c.newLog())
 		time.Sleep(3 * time.Second)
 		if n := leader.Metrics().SnapshotsCreated; n > 0 {
@@ -285,7 +285,7 @@ func TestServerWithFullDiskCreatesNoSnapshot(t *testing.T) {
 		for _, n := range c.nodes {
 			n.SetDisk(ampleDisk())
 		}
-		c.awaitLedgers(300)
+		c.awaitApplied(300)
 		if leader.Metrics().SnapshotsCreated == 0 || learner.Metrics().SnapshotsInstalled == 0 {
 			t.Error("no snapshot was sent after space was freed")
 		}
@@ -293,21 +293,21 @@ func TestServerWithFullDiskCreatesNoSnapshot(t *testing.T) {
 }
 
 func TestServerWithFullDiskAcceptsNoSnapshot(t *testing.T) {
-	inClusterOf(t, 3, logmem.Options{}, compacting(), func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, frequentCompactionOptions(), func(c *cluster) {
 		id, _ := c.follower()
-		left := c.crash(id)
+		crashedLog := c.crash(id)
 		_, leader := c.leader()
 		for i := range 300 {
 			c.mustPropose(leader, fmt.Sprint(i))
 		}
-		back := c.start(id, left)
-		back.SetDisk(lowDisk())
+		restarted := c.start(id, crashedLog)
+		restarted.SetDisk(lowDisk())
 		time.Sleep(3 * time.Second)
-		if m := back.Metrics(); m.SnapshotBytesReceived > 1000 || m.MessagesNoRoom == 0 {
+		if m := restarted.Metrics(); m.SnapshotBytesReceived > 1000 || m.MessagesNoRoom == 0 {
 			t.Errorf("on a full disk: stored %d snapshot bytes, want at most 1000; dropped %d messages, want at least 1",
 				m.SnapshotBytesReceived, m.MessagesNoRoom)
 		}
-		back.SetDisk(ampleDisk())
-		c.awaitLedgers(300)
+		restarted.SetDisk(ampleDisk())
+		c.awaitApplied(300)
 	})
 }

@@ -28,7 +28,7 @@ func wantTrace(t *testing.T, tr *tracer, id raft.EntryID, received, writing, dur
 }
 
 // If new entries replace entries that are already written, their traces must have the times of the new write.
-func TestTraceOfAReplacementHasItsOwnWrite(t *testing.T) {
+func TestTraceOfReplacingEntryHasTimesOfNewWrite(t *testing.T) {
 	tr := newTestTracer(16)
 	old, replacing := commands(0, 1, 1, 1, 1, 1, 1), commands(3, 2, 2, 2)
 	tr.received(old, 1, 1)

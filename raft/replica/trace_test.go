@@ -10,13 +10,13 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// instant converts a time on a replica's trace clock to the test's clock, which all nodes share.
-func instant(r *replica.Replica, at time.Duration) time.Time { return r.Started().Add(at) }
+// toTestClock converts a time on a replica's trace clock to the test's clock, which all nodes share.
+func toTestClock(r *replica.Replica, at time.Duration) time.Time { return r.Started().Add(at) }
 
 // The steps of each proposal, combined from the traces of all servers, must be in time order.
 func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
-	const proposals, syncs = 20, time.Millisecond
-	inCluster(t, 3, logmem.Options{SyncDelay: syncs}, raft.Config{}, func(c *cluster) {
+	const proposals, syncDelay = 20, time.Millisecond
+	withCluster(t, 3, logmem.Options{SyncDelay: syncDelay}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
 		for range proposals {
 			c.mustPropose(leader, "x")
@@ -28,10 +28,10 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 				t.Errorf("got %+v, want traces of proposals only", tr)
 			}
 			traced++
-			inOrder(t, "leader", leader.Replica, tr.Proposed, tr.Batched, tr.Appended, tr.Writing, tr.Durable)
-			inOrder(t, "leader", leader.Replica, tr.Appended, tr.Committed, tr.Applied, tr.Answered)
-			if tr.Batch != 1 || tr.Written < 1 || tr.Durable-tr.Writing < syncs {
-				t.Errorf("got trace %+v, want a batch of one entry and a write that takes at least %v", tr, syncs)
+			checkInOrder(t, "leader", leader.Replica, tr.Proposed, tr.Batched, tr.Appended, tr.Writing, tr.Durable)
+			checkInOrder(t, "leader", leader.Replica, tr.Appended, tr.Committed, tr.Applied, tr.Answered)
+			if tr.Batch != 1 || tr.Written < 1 || tr.Durable-tr.Writing < syncDelay {
+				t.Errorf("got trace %+v, want a batch of one entry and a write that takes at least %v", tr, syncDelay)
 			}
 			if len(tr.Peers) != 2 {
 				t.Fatalf("%v was sent to %d peers, want 2", tr.ID, len(tr.Peers))
@@ -42,12 +42,12 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 				if !ok {
 					t.Fatalf("node %d has no trace of %v", p.ID, tr.ID)
 				}
-				inOrder(t, "follower", f.Replica, seen.Received, seen.Writing, seen.Durable)
-				if instant(leader.Replica, p.Sent).After(instant(f.Replica, seen.Received)) ||
-					instant(f.Replica, seen.Durable).After(instant(leader.Replica, p.Acked)) {
+				checkInOrder(t, "follower", f.Replica, seen.Received, seen.Writing, seen.Durable)
+				if toTestClock(leader.Replica, p.Sent).After(toTestClock(f.Replica, seen.Received)) ||
+					toTestClock(f.Replica, seen.Durable).After(toTestClock(leader.Replica, p.Acked)) {
 					t.Errorf("entry %v: the leader's times %+v do not enclose the times on node %d: %+v", tr.ID, p, p.ID, seen)
 				}
-				if p.Inflight < 1 || seen.Proposed != replica.NotSeen || seen.Durable-seen.Writing < syncs {
+				if p.Inflight < 1 || seen.Proposed != replica.NotSeen || seen.Durable-seen.Writing < syncDelay {
 					t.Errorf(
 						"entry %v: got trace %+v on node %d, want a sync and no Proposed time; got peer trace %+v, want Inflight > 0",
 						tr.ID, seen, p.ID, p)
@@ -62,8 +62,8 @@ func TestTracesOfAllServersAreInTimeOrder(t *testing.T) {
 	})
 }
 
-// inOrder checks that every step was recorded, and that the times do not decrease.
-func inOrder(t *testing.T, role string, r *replica.Replica, steps ...time.Duration) {
+// checkInOrder checks that every step was recorded, and that the times do not decrease.
+func checkInOrder(t *testing.T, role string, r *replica.Replica, steps ...time.Duration) {
 	t.Helper()
 	for i, at := range steps {
 		if at == replica.NotSeen || i > 0 && at < steps[i-1] {
@@ -83,17 +83,17 @@ func traceOf(r *replica.Replica, id raft.EntryID) (replica.Trace, bool) {
 
 // The leader commits without a follower that is cut off, and the trace shows no acknowledgment from that follower.
 func TestTraceOfACommitWithoutAFollower(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		leaderID, leader := c.leader()
-		silent := leaderID%3 + 1
-		c.cut(silent, false)
+		isolated := leaderID%3 + 1
+		c.setLinksUp(isolated, false)
 		c.mustPropose(leader, "x")
 		synctest.Wait()
 		traces := leader.Traces()
 		last := traces[len(traces)-1]
 		for _, p := range last.Peers {
-			if (p.Acked == replica.NotSeen) != (p.ID == silent) {
-				t.Errorf("got peer trace %+v, want an acknowledgement from every follower except node %d", p, silent)
+			if (p.Acked == replica.NotSeen) != (p.ID == isolated) {
+				t.Errorf("got peer trace %+v, want an acknowledgement from every follower except node %d", p, isolated)
 			}
 		}
 		if last.Answered == replica.NotSeen {
@@ -104,7 +104,7 @@ func TestTraceOfACommitWithoutAFollower(t *testing.T) {
 
 func TestTraceOffRecordsNothing(t *testing.T) {
 	options := replica.Options{TraceOneIn: replica.TraceOff}
-	inClusterOf(t, 3, logmem.Options{}, options, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, options, func(c *cluster) {
 		_, leader := c.leader()
 		c.mustPropose(leader, "x")
 		for id, n := range c.nodes {

@@ -16,22 +16,22 @@ import (
 const electionMin = 150 * time.Millisecond
 
 func TestLeadershipIsTransferredUnderLoad(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		c.leader()
 		stop := c.writeUnderLoad(8)
 		for range 6 {
 			time.Sleep(50 * time.Millisecond)
 			id, leader := c.leader()
-			to := id%3 + 1
+			target := id%3 + 1
 			begin := time.Now()
-			if err := leader.Transfer(context.Background(), to); err != nil {
+			if err := leader.Transfer(context.Background(), target); err != nil {
 				t.Fatal(err)
 			}
-			if now := c.leads(); now == nil || now != c.nodes[to] || time.Since(begin) > electionMin {
+			if now := c.currentLeader(); now == nil || now != c.nodes[target] || time.Since(begin) > electionMin {
 				t.Errorf("transfer from node %d to node %d took %v, want the target to be the leader within one election timeout",
-					id, to, time.Since(begin))
+					id, target, time.Since(begin))
 			}
-			if list := leader.events.of(replica.EventTransfer); len(list) == 0 || list[len(list)-1].Peer != to {
+			if list := leader.events.ofKind(replica.EventTransfer); len(list) == 0 || list[len(list)-1].Peer != target {
 				t.Errorf("node %d reported the transfers %v, want the last one to name the target", id, list)
 			}
 		}
@@ -40,12 +40,12 @@ func TestLeadershipIsTransferredUnderLoad(t *testing.T) {
 }
 
 func TestFailedTransferIsReported(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
-		to := id%3 + 1
-		c.network.SetLink(id, to, false)
+		target := id%3 + 1
+		c.network.SetLink(id, target, false)
 		outcome := make(chan error, 1)
-		go func() { outcome <- leader.Transfer(context.Background(), to) }()
+		go func() { outcome <- leader.Transfer(context.Background(), target) }()
 		time.Sleep(20 * time.Millisecond)
 		if _, err := leader.ProposeWait(context.Background(), []byte("during")); err != nil {
 			t.Errorf("proposal during a failing transfer: got %v, want success", err)
@@ -61,16 +61,16 @@ func TestFailedTransferIsReported(t *testing.T) {
 }
 
 func TestProposalsDuringTransferAreRedirected(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
-		to := id%3 + 1
+		target := id%3 + 1
 		transferred := make(chan error, 1)
-		go func() { transferred <- leader.Transfer(context.Background(), to) }()
+		go func() { transferred <- leader.Transfer(context.Background(), target) }()
 		synctest.Wait() // the transfer has started, and is waiting for an fsync
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
 		var other replica.ErrNotLeader
-		if !errors.As(err, &other) || other.Leader != to || !replica.Definite(err) {
-			t.Errorf("proposal during the transfer to node %d: got %v, want ErrNotLeader that names that node", to, err)
+		if !errors.As(err, &other) || other.Leader != target || !replica.Definite(err) {
+			t.Errorf("proposal during the transfer to node %d: got %v, want ErrNotLeader that names that node", target, err)
 		}
 		if err := <-transferred; err != nil {
 			t.Error(err)
@@ -79,7 +79,7 @@ func TestProposalsDuringTransferAreRedirected(t *testing.T) {
 }
 
 func TestProposalsTimeOutWaitingForNewLeader(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		limited, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
@@ -89,7 +89,7 @@ func TestProposalsTimeOutWaitingForNewLeader(t *testing.T) {
 		for now := leader.Status(); now.Role == raft.Leader; now = leader.Status() {
 			time.Sleep(100 * time.Microsecond)
 		}
-		c.cut(id, false) // the old leader has voted, and will not learn the result of the election
+		c.setLinksUp(id, false) // the old leader has voted, and will not learn the result of the election
 		begin := time.Now()
 		_, err := leader.ProposeWait(context.Background(), []byte("during"))
 		waited := time.Since(begin)
@@ -102,7 +102,7 @@ func TestProposalsTimeOutWaitingForNewLeader(t *testing.T) {
 }
 
 func TestStopTransfersLeadership(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
 		c.mustPropose(leader, "x")
 		begin := time.Now()
@@ -120,32 +120,32 @@ func TestStopTransfersLeadership(t *testing.T) {
 
 // HandOver transfers leadership away if the node is the leader and another voter exists. Otherwise it does nothing.
 func TestHandOver(t *testing.T) {
-	inCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{SyncDelay: time.Millisecond}, raft.Config{}, func(c *cluster) {
 		ctx := context.Background()
 		id, leader := c.leader()
 		_, follower := c.follower()
 		if err := follower.HandOver(ctx); err != nil {
 			t.Errorf("HandOver on a follower: got %v, want nil", err)
 		}
-		if now := c.leads(); now != leader {
+		if now := c.currentLeader(); now != leader {
 			t.Error("HandOver on a follower changed the leader")
 		}
-		asked := make(chan error, 1)
-		go func() { asked <- leader.Transfer(ctx, id%3+1) }()
+		transferResult := make(chan error, 1)
+		go func() { transferResult <- leader.Transfer(ctx, id%3+1) }()
 		synctest.Wait() // the transfer has started, and is waiting for an fsync
-		if err := errors.Join(leader.HandOver(ctx), <-asked); err != nil {
+		if err := errors.Join(leader.HandOver(ctx), <-transferResult); err != nil {
 			t.Errorf("HandOver on the leader during a transfer: got %v, want nil", err)
 		}
-		if now := c.leads(); now != c.nodes[id%3+1] {
+		if now := c.currentLeader(); now != c.nodes[id%3+1] {
 			t.Error("the transfer target is not the leader")
 		}
 		id, leader = c.leader()
-		c.cut(id, false)
+		c.setLinksUp(id, false)
 		if err := leader.HandOver(ctx); err == nil {
 			t.Error("HandOver succeeded on a leader that is cut off")
 		}
 	})
-	inCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 1, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, alone := c.leader()
 		c.change(raft.Change{Kind: raft.AddLearner, ID: 2, Address: "mem:2"})
 		if err := alone.HandOver(context.Background()); err != nil {
@@ -156,9 +156,9 @@ func TestHandOver(t *testing.T) {
 }
 
 func TestStopDoesNotWaitForUnreachableFollowers(t *testing.T) {
-	inCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
+	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		id, leader := c.leader()
-		c.cut(id, false)
+		c.setLinksUp(id, false)
 		c.remove(id)
 		begin := time.Now()
 		if err := leader.stop(); err != nil {
@@ -172,7 +172,7 @@ func TestStopDoesNotWaitForUnreachableFollowers(t *testing.T) {
 
 func TestStalledLeaderTransfersLeadership(t *testing.T) {
 	o := replica.Options{DiskStallMax: 100 * time.Millisecond}
-	inClusterOf(t, 3, logmem.Options{ManualSync: true}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{ManualSync: true}, o, func(c *cluster) {
 		stop := c.syncAll()
 		id, leader := c.leader()
 		stop()
@@ -184,8 +184,8 @@ func TestStalledLeaderTransfersLeadership(t *testing.T) {
 		c.remove(id)
 		stop = c.syncAll() // sync only the other two nodes
 		time.Sleep(100*time.Millisecond + electionMin/2)
-		next := c.leads()
-		if next == nil || len(leader.events.of(replica.EventTransfer)) != 1 {
+		next := c.currentLeader()
+		if next == nil || len(leader.events.ofKind(replica.EventTransfer)) != 1 {
 			t.Errorf("want a new leader and one transfer half an election timeout after the stall; got the events %v",
 				leader.events.list)
 		}

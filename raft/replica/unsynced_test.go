@@ -33,10 +33,10 @@ func (l *stallingLog) Append(hs *raft.HardState, spans []raft.Span) (func() erro
 // withStalledLeader runs test on a cluster whose leader's disk has just stalled.
 func withStalledLeader(t *testing.T, stallMax time.Duration, test func(*cluster, *node, *stallingLog)) {
 	o := replica.Options{Core: raft.Config{ApplyUnsynced: true}, DiskStallMax: stallMax}
-	inClusterOf(t, 3, logmem.Options{}, o, func(c *cluster) {
+	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		disk := &stallingLog{resume: make(chan struct{})}
 		defer close(disk.resume)
-		_, leader := c.leaderWith(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) { disk.Log, o.Log = log, disk })
+		_, leader := c.newLeaderWithOptions(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) { disk.Log, o.Log = log, disk })
 		c.mustPropose(leader, "before")
 		synctest.Wait()
 		disk.stalled.Store(true)
@@ -68,7 +68,7 @@ func TestStateMachineWaitsUntilTheLogIsDurable(t *testing.T) {
 		awaitLast := func(command string) <-chan error {
 			c.mustPropose(leader, command)
 			done, index := make(chan error, 1), leader.Status().LastIndex
-			go func() { done <- leader.ledger.awaitLog(index) }()
+			go func() { done <- leader.stateMachine.awaitLog(index) }()
 			if synctest.Wait(); len(done) > 0 {
 				c.t.Fatalf("awaitLog returned before entry %d was durable", index)
 			}

@@ -9,9 +9,9 @@ import (
 
 // When write tasks are merged, a task that installs a snapshot must start a new batch.
 func TestMergeKeepsInstallOrderedWithWrites(t *testing.T) {
-	in := func(write raft.WriteID) writeTask { return writeTask{write: write, install: &install{}} }
+	withInstall := func(write raft.WriteID) writeTask { return writeTask{write: write, install: &install{}} }
 	plain := func(write raft.WriteID) writeTask { return writeTask{write: write} }
-	rest := []writeTask{plain(1), plain(2), in(3), plain(4), in(5), in(6), plain(7)}
+	rest := []writeTask{plain(1), plain(2), withInstall(3), plain(4), withInstall(5), withInstall(6), plain(7)}
 	var merged writeTask
 	var got []raft.WriteID
 	for len(rest) > 0 {

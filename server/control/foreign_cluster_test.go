@@ -72,8 +72,8 @@ func await(t *testing.T, what string, ok func() bool) {
 // cluster's leader, whether or not the target cluster has an ID yet.
 func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
 	for _, hasID := range []bool{false, true} {
-		own, other := freePort(t), freePort(t)
-		target := newTestCluster(own, other)
+		firstAddress, sharedAddress := freePort(t), freePort(t)
+		target := newTestCluster(firstAddress, sharedAddress)
 		n := target.start(t, 1)
 		if hasID {
 			second := target.start(t, 2)
@@ -83,10 +83,10 @@ func TestClientIgnoresLeaderOfAnotherCluster(t *testing.T) {
 			}
 			await(t, "the cluster has no leader", func() bool { return n.Status().Raft.Leader == raft.None })
 		}
-		foreign := newTestCluster(other).start(t, 1)
+		foreign := newTestCluster(sharedAddress).start(t, 1)
 		await(t, "the other cluster's node is leader",
 			func() bool { return foreign.Status().IsLeader() && foreign.ClusterID() != 0 })
-		got, err := New(own).Members(t.Context())
+		got, err := New(firstAddress).Members(t.Context())
 		if !errors.Is(err, ErrNoLeader) || got.Configuration != "1 2" {
 			t.Errorf("target cluster has an ID = %v: got members %q and error %v, want members 1 2 and error %v",
 				hasID, got.Configuration, err, ErrNoLeader)

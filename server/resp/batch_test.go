@@ -10,10 +10,10 @@ import (
 	"testing/synctest"
 )
 
-// batcher is a handler that groups reads ("R KEY") and writes ("W KEY") into batches, which the test completes. The
+// batchHandler is a handler that groups reads ("R KEY") and writes ("W KEY") into batches, which the test completes. The
 // size of a request is the length of its key, and the reply is the key. The reply for the key "large" needs 1 MiB. The
 // embedded handler serves all other requests.
-type batcher struct {
+type batchHandler struct {
 	*manualHandler
 	started chan *keyBatch
 }
@@ -25,7 +25,7 @@ type keyBatch struct {
 	started chan *keyBatch
 }
 
-func (h batcher) Serve(c *Conn, args [][]byte) {
+func (h batchHandler) Serve(c *Conn, args [][]byte) {
 	if len(args[0]) > 1 {
 		h.manualHandler.Serve(c, args)
 		return
@@ -58,7 +58,7 @@ func (b *keyBatch) AppendExpired(dst []byte, _ Protocol) []byte {
 
 // want waits until all goroutines are blocked, and checks which batches have started. In the expected string, the keys
 // of a batch are concatenated, and spaces separate the batches. It returns a function that completes those batches.
-func (h batcher) want(t *testing.T, want string) (complete func()) {
+func (h batchHandler) want(t *testing.T, want string) (complete func()) {
 	t.Helper()
 	synctest.Wait()
 	var batches []*keyBatch
@@ -77,7 +77,9 @@ func (h batcher) want(t *testing.T, want string) (complete func()) {
 	}
 }
 
-func newBatcher() batcher { return batcher{newManual(), make(chan *keyBatch, 16)} }
+func newBatchHandler() batchHandler {
+	return batchHandler{newManualHandler(), make(chan *keyBatch, 16)}
+}
 
 func TestBatchBoundaries(t *testing.T) {
 	for name, test := range map[string]struct {
@@ -99,7 +101,7 @@ func TestBatchBoundaries(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				h := newBatcher()
+				h := newBatchHandler()
 				_, c := startOnPipe(t, h, test.o)
 				go func() { _, _ = io.Copy(io.Discard, c) }()
 				send(t, c, test.input)
@@ -113,7 +115,7 @@ func TestBatchBoundaries(t *testing.T) {
 
 func TestWritesWaitOnlyForReadsOfTheirKeys(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newBatcher()
+		h := newBatchHandler()
 		_, c := startOnPipe(t, h, Options{})
 		go func() { _, _ = io.Copy(io.Discard, c) }()
 		var pending []func()
@@ -129,25 +131,25 @@ func TestWritesWaitOnlyForReadsOfTheirKeys(t *testing.T) {
 	})
 }
 
-// earlyEOF returns io.EOF together with its data, as a tls.Conn can.
-type earlyEOF struct{ net.Conn }
+// eofWithDataConn returns io.EOF together with its data, as a tls.Conn can.
+type eofWithDataConn struct{ net.Conn }
 
-func (earlyEOF) Read(p []byte) (int, error) { return copy(p, "W a\nW b\n"), io.EOF }
+func (eofWithDataConn) Read(p []byte) (int, error) { return copy(p, "W a\nW b\n"), io.EOF }
 
 func TestBatchAtTheEndOfTheStream(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newBatcher()
+		h := newBatchHandler()
 		s, _ := startOnPipe(t, h, Options{})
 		c, accepted := net.Pipe()
-		s.start(earlyEOF{accepted})
+		s.start(eofWithDataConn{accepted})
 		h.want(t, "ab")()
 		expect(t, bufio.NewReader(c), "+a", "+b")
 	})
 }
 
-func TestFailedBatchAnswersEachRequest(t *testing.T) {
+func TestFailedBatchRepliesToEachRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newBatcher()
+		h := newBatchHandler()
 		s, c := startOnPipe(t, h, Options{})
 		r := bufio.NewReader(c)
 		send(t, c, "R a\nR b\nW a\n")
@@ -172,7 +174,7 @@ func TestFailedBatchAnswersEachRequest(t *testing.T) {
 // follow the large reply.
 func TestLargeReplyInABatch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newBatcher()
+		h := newBatchHandler()
 		s, c := startOnPipe(t, h, Options{})
 		r := bufio.NewReader(c)
 		send(t, c, "R large\nR a\nR large\n")

@@ -8,9 +8,9 @@ import (
 
 // A handler may build the reply to a read early, before a later write takes effect. The memory that it takes with
 // Call.Reserve and Call.Charge counts toward the in-flight limits until the reply is sent.
-func TestEarlyRepliesCountUntilSent(t *testing.T) {
+func TestReservedReplyMemoryIsHeldUntilReplyIsSent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := newBatcher()
+		h := newBatchHandler()
 		s, c := startOnPipe(t, h, Options{InflightBytesMax: 100_000, InflightBytesAllMax: 150_000})
 		other := dialPipe(t, s)
 		total := s.ReplyBytesAvailable()

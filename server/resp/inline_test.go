@@ -54,14 +54,14 @@ func FuzzInline(f *testing.F) {
 		for _, b := range in {
 			fmt.Fprintf(&hex, `\x%02x`, b)
 		}
-		spellings := []string{
+		quotings := []string{
 			`"` + hex.String() + `"`,
 			`"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(string(in)) + `"`,
 		}
 		if !bytes.HasSuffix(in, []byte(`\`)) { // single quotes cannot express a final backslash
-			spellings = append(spellings, `'`+strings.ReplaceAll(string(in), `'`, `\'`)+`'`)
+			quotings = append(quotings, `'`+strings.ReplaceAll(string(in), `'`, `\'`)+`'`)
 		}
-		for _, quoted := range spellings {
+		for _, quoted := range quotings {
 			got, err := splitInline([]byte("ECHO " + quoted + " end"))
 			if want := []string{"ECHO", string(in), "end"}; err != nil || !slices.Equal(got, want) {
 				t.Fatalf("%s: got %q, %v, want %q", quoted, got, err, want)

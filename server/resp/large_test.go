@@ -16,36 +16,36 @@ import (
 	"time"
 )
 
-// sized is a BoundedReplier whose reply is a line of "x" characters with a given size.
-type sized struct {
+// sizedReply is a BoundedReplier whose reply is a line of "x" characters with a given size.
+type sizedReply struct {
 	bytes  int
-	grows  int           // added to bytes after the reply first exceeds a limit, to simulate a growing value
+	growth int           // added to bytes after the reply first exceeds a limit, to simulate a growing value
 	exists bool          // the reply is already built, so it is appended regardless of the limit
 	built  *atomic.Int64 // counts the bytes of the replies built, if not nil
 }
 
-func (s *sized) AppendReply(dst []byte, _ Protocol) []byte {
+func (s *sizedReply) AppendReply(dst []byte, _ Protocol) []byte {
 	if s.built != nil {
 		s.built.Add(int64(s.bytes))
 	}
 	return AppendSimple(dst, strings.Repeat("x", s.bytes-len("+\r\n")))
 }
 
-func (s *sized) AppendReplyWithin(dst []byte, p Protocol, limit int) ([]byte, int) {
+func (s *sizedReply) AppendReplyWithin(dst []byte, p Protocol, limit int) ([]byte, int) {
 	if need := s.bytes; need > limit && !s.exists {
-		s.bytes, s.grows = s.bytes+s.grows, 0
+		s.bytes, s.growth = s.bytes+s.growth, 0
 		return dst, need
 	}
 	return s.AppendReply(dst, p), 0
 }
 
-// store is a handler for three commands. "GET BYTES [GROWTH]" is a read whose reply is built just before it is sent
+// sizedReplyHandler is a handler for three commands. "GET BYTES [GROWTH]" is a read whose reply is built just before it is sent
 // (BeginLate). "LOGGET BYTES" is a read whose reply already exists on completion (BeginRead). INCR increments counter.
-type store struct{ built, counter atomic.Int64 }
+type sizedReplyHandler struct{ built, counter atomic.Int64 }
 
-func (s *store) Serve(c *Conn, args [][]byte) {
-	call, reply := &Call{}, &sized{built: &s.built}
-	for i, field := range []*int{&reply.bytes, &reply.grows}[:len(args)-1] {
+func (s *sizedReplyHandler) Serve(c *Conn, args [][]byte) {
+	call, reply := &Call{}, &sizedReply{built: &s.built}
+	for i, field := range []*int{&reply.bytes, &reply.growth}[:len(args)-1] {
 		*field, _ = strconv.Atoi(string(args[i+1]))
 	}
 	switch string(args[0]) {
@@ -79,9 +79,9 @@ func roundTrip(t *testing.T, c net.Conn, format string, args ...any) string {
 
 // If the server cuts off a connection at the unread-reply limit, it may have rejected reads that precede executed
 // writes. Only the last error may claim that no later command was executed.
-func TestCutPipelineReportsExecutedCommands(t *testing.T) {
+func TestCutOffPipelineReportsExecutedCommands(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		h := &store{}
+		h := &sizedReplyHandler{}
 		_, c := startOnPipe(t, h, Options{UnreadBytesMax: 1 << 20})
 		send(t, c, strings.Repeat("GET 200000\r\nINCR\r\n", 100))
 		time.Sleep(DefaultWriteTimeout * 3 / 2)
@@ -106,8 +106,8 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 	for name, trickles := range map[string]bool{"stalled": false, "trickling": true} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				h := &store{}
-				s, good := startOnPipe(t, h, Options{UnreadBytesMax: limit, UnreadBytesAllMax: limit})
+				h := &sizedReplyHandler{}
+				s, healthy := startOnPipe(t, h, Options{UnreadBytesMax: limit, UnreadBytesAllMax: limit})
 				var readers sync.WaitGroup
 				defer readers.Wait()
 				defer s.Close()
@@ -127,17 +127,17 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 				}
 				begin := time.Now()
 				for _, size := range []int{10, large / 4} {
-					if got := roundTrip(t, good, "GET %d", size); len(got) != size || time.Since(begin) > 0 {
+					if got := roundTrip(t, healthy, "GET %d", size); len(got) != size || time.Since(begin) > 0 {
 						t.Errorf("read of %d bytes: got %.80q after %v, want the reply immediately", size, got, time.Since(begin))
 					}
 				}
-				send(t, good, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), 3)+"INCR\r\n")
-				expect(t, bufio.NewReader(good), "-"+noReplyMemory, "-"+noReplyMemory, "-"+noReplyMemory, ":1")
+				send(t, healthy, strings.Repeat(fmt.Sprintf("GET %d\r\n", large), 3)+"INCR\r\n")
+				expect(t, bufio.NewReader(healthy), "-"+noReplyMemory, "-"+noReplyMemory, "-"+noReplyMemory, ":1")
 				if took := time.Since(begin).Round(time.Millisecond); took != DefaultRequestTimeout {
 					t.Errorf("a pipeline of large reads was rejected after %v, want exactly one request timeout", took)
 				}
 				for got := ""; len(got) != large; {
-					if got = roundTrip(t, good, "GET %d", large); time.Since(begin) > 3*DefaultWriteTimeout {
+					if got = roundTrip(t, healthy, "GET %d", large); time.Since(begin) > 3*DefaultWriteTimeout {
 						t.Fatalf("slow readers still hold %d bytes after three write timeouts", s.unreadBytes())
 					}
 				}
@@ -147,16 +147,16 @@ func TestSlowReadersNeitherExceedTheLimitNorStarveOthers(t *testing.T) {
 }
 
 // All clients that read their replies are served, even if the replies exceed the limits together or individually.
-func TestLargeRepliesTakeTurns(t *testing.T) {
+func TestLargeRepliesAboveLimitsAreAllServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, _ := startOnPipe(t, &store{}, Options{UnreadBytesMax: 1 << 18, UnreadBytesAllMax: 1 << 19})
+		s, _ := startOnPipe(t, &sizedReplyHandler{}, Options{UnreadBytesMax: 1 << 18, UnreadBytesAllMax: 1 << 19})
 		var clients sync.WaitGroup
 		for i := range 20 {
 			c := dialPipe(t, s)
 			clients.Go(func() {
-				size, grows := 70_000+40_000*i, 50_000*(i%2)
-				send(t, c, fmt.Sprintf("INCR\r\nGET %d %d\r\nGET 4\r\n", size, grows))
-				want := AppendSimple([]byte(":1\r\n"), strings.Repeat("x", size+grows-3))
+				size, growth := 70_000+40_000*i, 50_000*(i%2)
+				send(t, c, fmt.Sprintf("INCR\r\nGET %d %d\r\nGET 4\r\n", size, growth))
+				want := AppendSimple([]byte(":1\r\n"), strings.Repeat("x", size+growth-3))
 				want = append(want, "+x\r\n"...)
 				got := make([]byte, len(want))
 				if _, err := io.ReadFull(c, got); err != nil || !bytes.Equal(got, want) {
@@ -174,10 +174,10 @@ func TestLargeRepliesTakeTurns(t *testing.T) {
 
 // A slow reader may stay at its per-connection limit of unread replies, but it must not hold the shared in-flight
 // memory while other clients wait for it.
-func TestSlowReaderCannotHoldTheRequestBudget(t *testing.T) {
+func TestSlowReaderCannotHoldSharedInflightMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const all = 1 << 20
-		s, slow := startOnPipe(t, &store{}, Options{
+		s, slow := startOnPipe(t, &sizedReplyHandler{}, Options{
 			InflightBytesMax: all, InflightBytesAllMax: all, UnreadBytesMax: writeBatchBytes * 4,
 		})
 		done := make(chan struct{})
@@ -215,7 +215,7 @@ func TestSlowReaderCannotHoldTheRequestBudget(t *testing.T) {
 func TestSteadyReadersAtTheSharedLimitAreServed(t *testing.T) {
 	const limit, large, replies = 2 << 20, 100_000, 20
 	synctest.Test(t, func(t *testing.T) {
-		s, _ := startOnPipe(t, &store{}, Options{UnreadBytesMax: limit, UnreadBytesAllMax: limit})
+		s, _ := startOnPipe(t, &sizedReplyHandler{}, Options{UnreadBytesMax: limit, UnreadBytesAllMax: limit})
 		var clients sync.WaitGroup
 		for i := range 3 {
 			c := dialPipe(t, s)
@@ -254,10 +254,10 @@ func TestTimeoutStartsWhenTheBacklogHasDrained(t *testing.T) {
 	})
 }
 
-func TestSmallPipelineIsServedWhileAStalledClientHoldsTheRequestBudget(t *testing.T) {
+func TestSmallPipelineIsServedWhileStalledClientHoldsMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const all = 1 << 20
-		s, stalled := startOnPipe(t, &store{}, Options{
+		s, stalled := startOnPipe(t, &sizedReplyHandler{}, Options{
 			InflightBytesMax: all, InflightBytesAllMax: all, UnreadBytesMax: writeBatchBytes,
 		})
 		send(t, stalled, fmt.Sprintf("LOGGET %d\r\n", all-1))

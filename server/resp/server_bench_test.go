@@ -16,7 +16,7 @@ func BenchmarkServer(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			s, err := NewServer(l, newManual(), Options{})
+			s, err := NewServer(l, newManualHandler(), Options{})
 			if err != nil {
 				b.Fatal(err)
 			}

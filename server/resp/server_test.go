@@ -39,7 +39,7 @@ type held struct {
 
 func (h *held) AppendReply(dst []byte, _ Protocol) []byte { return AppendSimple(dst, h.reply) }
 
-func newManual() *manualHandler {
+func newManualHandler() *manualHandler {
 	return &manualHandler{held: map[string]*held{}, arrivals: make(chan string, 4096)}
 }
 
@@ -140,7 +140,7 @@ func expect(t *testing.T, r *bufio.Reader, want ...string) {
 }
 
 func TestRepliesAreSentInRequestOrder(t *testing.T) {
-	l := newManual()
+	l := newManualHandler()
 	_, c, r := start(t, l, Options{})
 	const n = 500
 	var in strings.Builder
@@ -163,7 +163,7 @@ func TestRepliesAreSentInRequestOrder(t *testing.T) {
 }
 
 func TestConnectionIsNotReadAboveItsLimit(t *testing.T) {
-	l := newManual()
+	l := newManualHandler()
 	_, c, r := start(t, l, Options{InflightRequestsMax: 2})
 	send(t, c, "HOLD a\r\nHOLD b\r\nHOLD c\r\n")
 	if a, b := <-l.arrivals, <-l.arrivals; a != "a" || b != "b" {
@@ -205,7 +205,7 @@ func (l *manualHandler) wantNoneBegun(t *testing.T) {
 
 // A read counts toward the in-flight limit with the expected size of its reply, not the size of its request.
 func TestReadsReserveMemoryForTheirReplies(t *testing.T) {
-	l := newManual()
+	l := newManualHandler()
 	_, c, r := start(t, l, Options{InflightBytesMax: 1700})
 	send(t, c, "READ x\r\n")
 	l.wantBegun(t, "x")
@@ -228,9 +228,9 @@ func TestReadsReserveMemoryForTheirReplies(t *testing.T) {
 }
 
 // All connections share one in-flight limit. Waiting requests are served in FIFO order.
-func TestConnectionsShareALimit(t *testing.T) {
+func TestConnectionsShareInflightLimit(t *testing.T) {
 	const k = freeBytes + 1 // large enough to count toward the shared limit
-	l := newManual()
+	l := newManualHandler()
 	s, first, _ := start(t, l, Options{InflightBytesMax: 100 * k, InflightBytesAllMax: 250 * k})
 	conns := []net.Conn{first, dial(t, s), dial(t, s), dial(t, s)}
 	take := func(conn, size int, name string) {
@@ -274,7 +274,7 @@ func TestConnectionsShareALimit(t *testing.T) {
 
 // The server cannot estimate the reply size before the first reply, so it starts only a few reads until then.
 func TestReadsAreLimitedUntilTheFirstReply(t *testing.T) {
-	l := newManual()
+	l := newManualHandler()
 	_, c, r := start(t, l, Options{InflightBytesMax: 1700})
 	for i := range 20 {
 		send(t, c, fmt.Sprintf("READ %d\r\n", i))
@@ -288,8 +288,8 @@ func TestReadsAreLimitedUntilTheFirstReply(t *testing.T) {
 	l.wantBegun(t, "15", "16", "17", "18", "19")
 }
 
-func TestTimeoutIsAnsweredAndLateCompletionDropped(t *testing.T) {
-	l := newManual()
+func TestTimeoutSendsErrorAndIgnoresLaterCompletion(t *testing.T) {
+	l := newManualHandler()
 	_, c, r := start(t, l, Options{RequestTimeout: 30 * time.Millisecond, TimeoutReply: "UNKNOWN late"})
 	send(t, c, "HOLD a\r\nHOLD b\r\n")
 	<-l.arrivals
@@ -302,7 +302,7 @@ func TestTimeoutIsAnsweredAndLateCompletionDropped(t *testing.T) {
 }
 
 func TestConnectionSurvivesOversizedRequestButNotProtocolError(t *testing.T) {
-	_, c, r := start(t, newManual(), Options{RequestBytesMax: 32})
+	_, c, r := start(t, newManualHandler(), Options{RequestBytesMax: 32})
 	send(t, c, "*2\r\n$4\r\nPING\r\n$100\r\n"+strings.Repeat("x", 100)+"\r\nPING y\r\n*1\r\n$9223372036854775807\r\n")
 	expect(t, r, "-ERR request too large: 104 bytes, at most 32; this attempt was not executed", "+y",
 		"-ERR Protocol error: invalid bulk length")
@@ -312,7 +312,7 @@ func TestConnectionSurvivesOversizedRequestButNotProtocolError(t *testing.T) {
 }
 
 func TestConnectionLimit(t *testing.T) {
-	s, c, r := start(t, newManual(), Options{ConnectionsMax: 1})
+	s, c, r := start(t, newManualHandler(), Options{ConnectionsMax: 1})
 	send(t, c, "PING x\r\n")
 	expect(t, r, "+x")
 	second := bufio.NewReader(dial(t, s))
@@ -322,8 +322,8 @@ func TestConnectionLimit(t *testing.T) {
 	}
 }
 
-func TestShutdownAnswersRequestsInFlight(t *testing.T) {
-	l := newManual()
+func TestShutdownRepliesToRequestsInFlight(t *testing.T) {
+	l := newManualHandler()
 	s, c, r := start(t, l, Options{})
 	send(t, c, "HOLD a\r\n")
 	<-l.arrivals
@@ -337,9 +337,9 @@ func TestShutdownAnswersRequestsInFlight(t *testing.T) {
 }
 
 // Server.Lull blocks until the server has been idle for the given duration.
-func TestLullBeginsAfterTheLastRequest(t *testing.T) {
+func TestLullMeasuresIdleTimeFromLastRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, client := startOnPipe(t, newManual(), Options{})
+		s, client := startOnPipe(t, newManualHandler(), Options{})
 		begin := time.Now()
 		go func() {
 			r := bufio.NewReader(client)
@@ -368,7 +368,7 @@ func TestLullBeginsAfterTheLastRequest(t *testing.T) {
 
 func TestLullWaitsForRequestsInFlight(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newManual()
+		l := newManualHandler()
 		s, client := startOnPipe(t, l, Options{})
 		go func() {
 			r := bufio.NewReader(client)
@@ -409,7 +409,7 @@ func dialPipe(t *testing.T, s *Server) net.Conn {
 }
 
 func TestShutdownGivesUpAtTheDeadline(t *testing.T) {
-	l := newManual()
+	l := newManualHandler()
 	s, c, r := start(t, l, Options{})
 	send(t, c, "HOLD a\r\n")
 	<-l.arrivals
@@ -443,7 +443,7 @@ func TestLateCallsDoNotSeeLaterWrites(t *testing.T) {
 		{"read of all keys", "*", "k", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			l := newManual()
+			l := newManualHandler()
 			_, conn, r := start(t, l, Options{})
 			send(t, conn, "HOLD first\r\nLATE "+c.late+" read\r\nAFTER "+c.after+" write\r\n")
 			l.wantBegun(t, "first", "read")
@@ -464,8 +464,8 @@ func TestLateCallsDoNotSeeLaterWrites(t *testing.T) {
 	}
 }
 
-func TestWaitForLateCallsEndsWithTheConnection(t *testing.T) {
-	l := newManual()
+func TestAwaitLateReturnsWhenConnectionCloses(t *testing.T) {
+	l := newManualHandler()
 	s, conn, _ := start(t, l, Options{})
 	send(t, conn, "LATE k read\r\nAFTER k write\r\n")
 	l.wantBegun(t, "read")

@@ -27,7 +27,7 @@ func pings(n int) (requests, replies []byte) {
 
 // A client may write a pipeline of any length before it reads the first reply.
 func TestLongPipelineIsWrittenBeforeAReplyIsRead(t *testing.T) {
-	s, c, r := start(t, newManual(), Options{})
+	s, c, r := start(t, newManualHandler(), Options{})
 	var requests, want []byte
 	for i := range 10_000 {
 		text := fmt.Appendf(nil, "%01000d", i)
@@ -48,8 +48,8 @@ func TestLongPipelineIsWrittenBeforeAReplyIsRead(t *testing.T) {
 	}
 }
 
-// small is a set of options with limits that a test reaches quickly.
-var small = Options{
+// smallLimits is a set of options with limits that a test reaches quickly.
+var smallLimits = Options{
 	InflightRequestsMax: 10, UnreadBytesMax: writeBatchBytes, UnreadBytesAllMax: writeBatchBytes + 1<<10,
 }
 
@@ -58,10 +58,10 @@ const tooMuchUnread = "-ERR unread_bytes_max: 65536 bytes of replies are unread;
 
 // At the limit of unread replies, the server cuts off the connection: it stops executing the client's commands. Every
 // executed command still gets its reply, and the first unexecuted one gets an error that names the limit.
-func TestUnreadLimitCutsConnectionWithAnError(t *testing.T) {
+func TestUnreadLimitCutsOffConnectionWithError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &countingHandler{manualHandler: newManual()}
-		s, c := startOnPipe(t, l, small)
+		l := &countingHandler{manualHandler: newManualHandler()}
+		s, c := startOnPipe(t, l, smallLimits)
 		requests, replies := pings(50_000)
 		begin := time.Now()
 		if _, err := c.Write(requests); err != nil { // the server also drains the requests after the limit
@@ -74,11 +74,11 @@ func TestUnreadLimitCutsConnectionWithAnError(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		answered, found := strings.CutSuffix(string(got), tooMuchUnread+"\r\n")
-		if !found || !bytes.HasPrefix(replies, []byte(answered)) {
+		replied, found := strings.CutSuffix(string(got), tooMuchUnread+"\r\n")
+		if !found || !bytes.HasPrefix(replies, []byte(replied)) {
 			t.Fatalf("got %d bytes that end in %q, want replies, then the limit error", len(got), got[max(0, len(got)-200):])
 		}
-		if n := strings.Count(answered, "\n"); n != l.served {
+		if n := strings.Count(replied, "\n"); n != l.served {
 			t.Errorf("executed %d commands but sent %d replies, want equal counts", l.served, n)
 		}
 		synctest.Wait()
@@ -115,7 +115,7 @@ func (delayedEcho) Serve(c *Conn, args [][]byte) {
 // The server waits for a slow reader, and that wait does not count toward the request timeout.
 func TestSlowReaderIsServed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, c := startOnPipe(t, delayedEcho{}, small)
+		_, c := startOnPipe(t, delayedEcho{}, smallLimits)
 		requests, want := pings(50_000)
 		go func() { _, _ = c.Write(requests) }()
 		got := make([]byte, len(want))
@@ -133,9 +133,9 @@ func TestSlowReaderIsServed(t *testing.T) {
 
 // If the unread replies of all clients reach the shared limit, the server cuts off a client that does not read, to free
 // memory for others. Below the limit, no client is cut off.
-func TestSharedUnreadLimitCutsIdleClient(t *testing.T) {
+func TestSharedUnreadLimitCutsOffIdleClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, idle := startOnPipe(t, newManual(), small)
+		s, idle := startOnPipe(t, newManualHandler(), smallLimits)
 		requests, _ := pings(5000)
 		if _, err := idle.Write(requests); err != nil {
 			t.Fatal(err)
@@ -159,10 +159,10 @@ func TestSharedUnreadLimitCutsIdleClient(t *testing.T) {
 }
 
 // The server stops building replies for a client that does not read, and eventually closes its connection.
-func TestCutConnectionIsClosed(t *testing.T) {
+func TestConnectionThatNeverReadsIsClosed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newManual()
-		s, c := startOnPipe(t, l, small)
+		l := newManualHandler()
+		s, c := startOnPipe(t, l, smallLimits)
 		requests, _ := pings(7000)
 		go func() { _, _ = c.Write(append(requests, "LATE k x\r\nHOLD y\r\n"...)) }()
 		time.Sleep(time.Minute)
@@ -178,12 +178,12 @@ func TestCutConnectionIsClosed(t *testing.T) {
 // largeReplier is a handler that replies to each request with 1 MiB. It uses BeginLate, so each reply is built just
 // before it is sent.
 type largeReplier struct {
-	text []byte
-	made atomic.Int64
+	text         []byte
+	repliesBuilt atomic.Int64
 }
 
 func (m *largeReplier) AppendReply(dst []byte, _ Protocol) []byte {
-	m.made.Add(1)
+	m.repliesBuilt.Add(1)
 	return append(append(append(dst, '+'), m.text...), "\r\n"...)
 }
 
@@ -195,7 +195,7 @@ func (m *largeReplier) Serve(c *Conn, _ [][]byte) {
 }
 
 // Replies to BeginLate calls also hold memory until the client reads them, and count toward the shared limit.
-func TestLateRepliesShareTheLimit(t *testing.T) {
+func TestBeginLateRepliesCountTowardSharedUnreadLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := &largeReplier{text: bytes.Repeat([]byte("x"), 1<<20)}
 		s, c := startOnPipe(t, m, Options{UnreadBytesMax: 4 << 20, UnreadBytesAllMax: 4 << 20})
@@ -212,11 +212,11 @@ func TestLateRepliesShareTheLimit(t *testing.T) {
 			}
 		}
 		getAll(true) // the server learns the reply size
-		m.made.Store(0)
+		m.repliesBuilt.Store(0)
 		getAll(false)
 		synctest.Wait()
-		if made := m.made.Load(); made < 1 || made > 4 {
-			t.Errorf("%d replies of 1 MiB were built, want 1 to 4", made)
+		if repliesBuilt := m.repliesBuilt.Load(); repliesBuilt < 1 || repliesBuilt > 4 {
+			t.Errorf("%d replies of 1 MiB were built, want 1 to 4", repliesBuilt)
 		}
 		for _, c := range clients {
 			go func() {
@@ -224,15 +224,15 @@ func TestLateRepliesShareTheLimit(t *testing.T) {
 			}()
 		}
 		synctest.Wait()
-		if made, held := m.made.Load(), s.unreadBytes(); made != 10 || held != 0 {
-			t.Errorf("got %d replies built and %d unread bytes, want 10 and 0", made, held)
+		if repliesBuilt, held := m.repliesBuilt.Load(), s.unreadBytes(); repliesBuilt != 10 || held != 0 {
+			t.Errorf("got %d replies built and %d unread bytes, want 10 and 0", repliesBuilt, held)
 		}
 	})
 }
 
 func TestShutdownWaitsForUnreadReplies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, c := startOnPipe(t, newManual(), Options{})
+		s, c := startOnPipe(t, newManualHandler(), Options{})
 		requests, want := pings(5000)
 		if _, err := c.Write(requests); err != nil {
 			t.Fatal(err)
@@ -251,7 +251,7 @@ func TestShutdownWaitsForUnreadReplies(t *testing.T) {
 
 // Unread input after a protocol error must not reset the connection, which would discard the earlier replies.
 func TestRepliesBeforeProtocolErrorArrive(t *testing.T) {
-	_, c, r := start(t, newManual(), Options{})
+	_, c, r := start(t, newManualHandler(), Options{})
 	requests, want := pings(1000)
 	rest, _ := pings(100_000)
 	send(t, c, string(requests)+"*1\r\n$-1\r\n"+string(rest))
@@ -265,19 +265,19 @@ func TestRepliesBeforeProtocolErrorArrive(t *testing.T) {
 	}
 }
 
-// fillingRequests returns two requests whose replies together exceed small.UnreadBytesMax.
-func fillingRequests() string {
+// requestsExceedingUnreadLimit returns two requests whose replies together exceed small.UnreadBytesMax.
+func requestsExceedingUnreadLimit() string {
 	return strings.Repeat("*2\r\n$4\r\nPING\r\n$60000\r\n"+strings.Repeat("x", 60_000)+"\r\n", 2)
 }
 
 // A client that does not read holds the shared in-flight memory. Other clients get an error within the request timeout.
 func TestMemoryShortageIsReportedWithinTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		o := small
+		o := smallLimits
 		o.InflightBytesMax, o.InflightBytesAllMax = 1<<20, 1<<20
-		l := newManual()
+		l := newManualHandler()
 		s, idle := startOnPipe(t, l, o)
-		send(t, idle, fillingRequests()+"TAKE 900000 held\r\n")
+		send(t, idle, requestsExceedingUnreadLimit()+"TAKE 900000 held\r\n")
 		<-l.arrivals
 		other := dialPipe(t, s)
 		r := bufio.NewReader(other)
@@ -293,7 +293,7 @@ func TestMemoryShortageIsReportedWithinTimeout(t *testing.T) {
 // The time that a request waits for memory counts toward its timeout.
 func TestWaitForMemoryCountsTowardTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := newManual()
+		l := newManualHandler()
 		s, first := startOnPipe(t, l, Options{InflightBytesMax: 1 << 20, InflightBytesAllMax: 1 << 20})
 		send(t, first, "TAKE 900000 first\r\n")
 		<-l.arrivals
@@ -311,19 +311,19 @@ func TestWaitForMemoryCountsTowardTimeout(t *testing.T) {
 	})
 }
 
-// halfClosed is a pipe that has CloseWrite, like a socket.
-type halfClosed struct{ net.Conn }
+// closeWriteConn is a pipe that has CloseWrite, like a socket.
+type closeWriteConn struct{ net.Conn }
 
-func (halfClosed) CloseWrite() error { return nil }
+func (closeWriteConn) CloseWrite() error { return nil }
 
 // The server closes a connection that it has cut off, even if the client reads all replies and then stays idle.
-func TestIdleCutClientIsClosed(t *testing.T) {
+func TestCutOffConnectionIsClosedIfClientStaysIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s, _ := startOnPipe(t, newManual(), small)
+		s, _ := startOnPipe(t, newManualHandler(), smallLimits)
 		c, accepted := net.Pipe()
 		defer func() { _ = c.Close() }()
-		s.start(halfClosed{accepted})
-		send(t, c, fillingRequests())
+		s.start(closeWriteConn{accepted})
+		send(t, c, requestsExceedingUnreadLimit())
 		time.Sleep(DefaultWriteTimeout * 3 / 2)
 		reply := "+" + strings.Repeat("x", 60_000)
 		expect(t, bufio.NewReader(c), reply, reply, tooMuchUnread)
@@ -345,7 +345,7 @@ func (mixedHandler) Serve(c *Conn, args [][]byte) {
 	case "GET":
 		begun = c.BeginLate(call, reply, 1, FootprintOf(args[0]))
 	case "MGET":
-		begun = c.BeginLate(call, &sized{bytes: 200_000}, 1, Footprint{})
+		begun = c.BeginLate(call, &sizedReply{bytes: 200_000}, 1, Footprint{})
 	case "GETSET":
 		begun = c.BeginRead(call, reply, 1)
 	case "SET":
@@ -373,10 +373,10 @@ func TestClosedConnectionsReleaseAllMemory(t *testing.T) {
 			for range rng.IntN(30) {
 				requests.WriteString([]string{"GET k", "SET k v", "PING", "MGET", "GETSET", "*x"}[rng.IntN(41)/8] + "\r\n")
 			}
-			reads, stays := rng.Int64N(2_000_000), time.Duration(rng.Int64N(int64(30*time.Second)))
+			reads, lifetime := rng.Int64N(2_000_000), time.Duration(rng.Int64N(int64(30*time.Second)))
 			go func() { _, _ = io.WriteString(c, requests.String()) }()
 			go func() { _, _ = io.CopyN(io.Discard, c, reads) }()
-			time.AfterFunc(stays, func() { _ = c.Close() })
+			time.AfterFunc(lifetime, func() { _ = c.Close() })
 			time.Sleep(time.Duration(rng.Int64N(int64(time.Second))))
 		}
 		time.Sleep(time.Minute)
