@@ -23,8 +23,8 @@ func TestTruncatedManifestIsRefused(t *testing.T) {
 	checkManifestTruncations(t, 1, 2)
 }
 
-// checkManifestTruncations opens the store once per element of starts, and flushes that many tables each time. It then runs
-// CheckApplied on each truncation of the manifest.
+// checkManifestTruncations opens the store once per element of starts, and flushes that many tables each time. It then
+// runs CheckApplied on each truncation of the manifest.
 func checkManifestTruncations(t *testing.T, starts ...int) {
 	must := func(err error) {
 		t.Helper()

@@ -136,8 +136,8 @@ func FuzzCommandDecode(f *testing.F) {
 	})
 }
 
-// commandAllocationLimit returns the maximum number of bytes that Decode may allocate for src. Each key costs one slice header,
-// because its bytes alias src. The list of keys grows by doubling, up to KeysMax.
+// commandAllocationLimit returns the maximum number of bytes that Decode may allocate for src. Each key costs one slice
+// header, because its bytes alias src. The list of keys grows by doubling, up to KeysMax.
 func commandAllocationLimit(src []byte) int {
 	const headerBytes = 24
 	return 4*headerBytes*min(len(src), KeysMax) + allocation.Slack
@@ -161,8 +161,8 @@ func FuzzReplyDecode(f *testing.F) {
 	})
 }
 
-// replyAllocationLimit returns the maximum number of bytes that DecodeReply may allocate for src. An array element can be one
-// byte on the wire, but costs a whole Reply in memory. The array grows by doubling, up to KeysMax.
+// replyAllocationLimit returns the maximum number of bytes that DecodeReply may allocate for src. An array element can
+// be one byte on the wire, but costs a whole Reply in memory. The array grows by doubling, up to KeysMax.
 func replyAllocationLimit(src []byte) int {
 	const replyBytes = 88
 	return 4*replyBytes*min(len(src), KeysMax) + 2*len(src) + 2*allocation.Slack

@@ -211,7 +211,8 @@ func randomCommand(rng *rand.Rand) []byte {
 	}
 }
 
-// TestStateMachinesAgreeOnRandomCommands applies the same commands to both state machines, with different span boundaries.
+// TestStateMachinesAgreeOnRandomCommands applies the same commands to both state machines, with different span
+// boundaries.
 func TestStateMachinesAgreeOnRandomCommands(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	onDisk, inMemory := newStateMachine(t, "pebble"), newStateMachine(t, "mem")
@@ -230,8 +231,8 @@ func TestStateMachinesAgreeOnRandomCommands(t *testing.T) {
 	}
 }
 
-// TestCrashRecoversPrefixOfAppliedLog crashes a state machine repeatedly. The recovered state must match the applied index that it
-// reports, and replaying the rest of the log must restore the state from before the crash.
+// TestCrashRecoversPrefixOfAppliedLog crashes a state machine repeatedly. The recovered state must match the applied
+// index that it reports, and replaying the rest of the log must restore the state from before the crash.
 func TestCrashRecoversPrefixOfAppliedLog(t *testing.T) {
 	rng := rand.New(rand.NewPCG(7, 8))
 	fs := vfs.NewCrashableMem()
@@ -302,7 +303,8 @@ func TestCloseFlushes(t *testing.T) {
 	}
 }
 
-// isInjectedError reports whether err comes from errorfs. It compares the text, because errors.Is does not match these errors.
+// isInjectedError reports whether err comes from errorfs. It compares the text, because errors.Is does not match these
+// errors.
 func isInjectedError(err error) bool {
 	return err != nil && strings.Contains(err.Error(), errorfs.ErrInjected.Error())
 }

@@ -95,7 +95,8 @@ func TestLimitRepliesOmitsRepliesWithoutChangingState(t *testing.T) {
 		if _, b, _ := unlimited.Hash(); a != b {
 			t.Errorf("%s: the reply limit changed the state hash", kind)
 		}
-		if retried := mustApply(t, constrained, AppendSession(nil, session, 2, 0, setNX))[0]; !bytes.Equal(retried.Bulk, value) {
+		if retried := mustApply(t, constrained, AppendSession(nil, session, 2, 0, setNX))[0]; !bytes.Equal(retried.Bulk,
+			value) {
 			t.Errorf("%s: retry of a command whose reply was omitted: got %v %q, want the full cached reply", kind, retried.Kind,
 				retried.Text)
 		}

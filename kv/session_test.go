@@ -70,7 +70,8 @@ func TestSessionAppliesOnce(t *testing.T) {
 		for i, s := range steps {
 			got := mustApply(t, m, s.command)[0]
 			if s.errPrefix != "" && !isError(got, s.errPrefix) || s.errPrefix == "" && !reflect.DeepEqual(got, s.want) {
-				t.Errorf("%s: step %d: got %s, want %s (or error prefix: %s)", kind, i, describeReply(got), describeReply(s.want), s.errPrefix)
+				t.Errorf("%s: step %d: got %s, want %s (or error prefix: %s)", kind, i, describeReply(got), describeReply(s.want),
+					s.errPrefix)
 			}
 		}
 	}
@@ -242,8 +243,8 @@ func (c *sessionClient) nextCommand(rng *rand.Rand) []byte {
 	return AppendSession(nil, c.id, seq, min(c.ack, seq), c.commands[seq])
 }
 
-// checkExactlyOnce applies random session commands to a Pebble and an in-memory state machine, interleaved with crashes and
-// restores. Each snapshot stream passes through transform before it is restored. The result describes the first
+// checkExactlyOnce applies random session commands to a Pebble and an in-memory state machine, interleaved with crashes
+// and restores. Each snapshot stream passes through transform before it is restored. The result describes the first
 // difference from the model, or is nil.
 func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([]byte) []byte) error {
 	fs := vfs.NewCrashableMem()
@@ -272,7 +273,8 @@ func checkExactlyOnce(t *testing.T, rng *rand.Rand, rounds int, transform func([
 			want, errPrefix := model.apply(t, c)
 			for _, r := range []Reply{got[i], mem[i]} {
 				if errPrefix != "" && !isError(r, errPrefix) || errPrefix == "" && !reflect.DeepEqual(r, want) {
-					return fmt.Errorf("round %d: command %x: got %s, want %s (or error prefix: %s)", round, c, describeReply(r), describeReply(want),
+					return fmt.Errorf("round %d: command %x: got %s, want %s (or error prefix: %s)", round, c, describeReply(r),
+						describeReply(want),
 						errPrefix)
 				}
 			}

@@ -318,8 +318,8 @@ func TestCrashDuringRestoreInMemory(t *testing.T) {
 	}
 }
 
-// TestInMemoryStateMachinesRecoverPersistedState persists Mem on the real file system, and reopens the state as Mem and as
-// Null.
+// TestInMemoryStateMachinesRecoverPersistedState persists Mem on the real file system, and reopens the state as Mem and
+// as Null.
 func TestInMemoryStateMachinesRecoverPersistedState(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	m, err := OpenMem(MemOptions{Dir: dir})

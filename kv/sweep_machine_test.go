@@ -110,8 +110,9 @@ func (c *history) check(m stateMachine, index raft.Index) error {
 	return nil
 }
 
-// sweepStateMachine returns a subject for the crash and fault injection of package sweep. The subject applies the history c
-// to a state machine, with at most steps operations per run. closePersists tells whether Close makes the state durable.
+// sweepStateMachine returns a subject for the crash and fault injection of package sweep. The subject applies the
+// history c to a state machine, with at most steps operations per run. closePersists tells whether Close makes the
+// state durable.
 func sweepStateMachine(
 	c *history, steps int, closePersists bool, open func(vfs.FS) (stateMachine, error),
 ) *sweep.Subject[raft.Index] {
@@ -158,8 +159,8 @@ func openMemForSweep(fs vfs.FS) (stateMachine, error) {
 	return m, nil
 }
 
-// stateMachineRun drives a state machine through one run: it opens the state machine, and performs random operations until
-// one fails or all are done.
+// stateMachineRun drives a state machine through one run: it opens the state machine, and performs random operations
+// until one fails or all are done.
 type stateMachineRun struct {
 	history       *history
 	open          func() (stateMachine, error)
@@ -214,7 +215,8 @@ func (l *stateMachineRun) stop() error {
 	return nil
 }
 
-// markDurable marks the state with the given ledger number as durable. It skips the state recovered at startup (number -1).
+// markDurable marks the state with the given ledger number as durable. It skips the state recovered at startup (number
+// -1).
 func (l *stateMachineRun) markDurable(number int) {
 	if number >= 0 {
 		l.ledger.Done(number)

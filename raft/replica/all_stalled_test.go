@@ -251,8 +251,8 @@ func TestFollowerWithHungApplyVotes(t *testing.T) {
 	})
 }
 
-// newLeaderWithNonReportingFollowers returns a leader that uses the disk d. Its followers do not report their disk delays, like
-// followers that run an older version.
+// newLeaderWithNonReportingFollowers returns a leader that uses the disk d. Its followers do not report their disk
+// delays, like followers that run an older version.
 func (c *cluster) newLeaderWithNonReportingFollowers(d *slowDisk) (raft.NodeID, *node) {
 	c.options.DiskStallMax = replica.DiskStallIgnored
 	for _, id := range c.options.Core.Voters {

@@ -22,7 +22,8 @@ func (b *countingBarrier) Run()          { b.appliedCounts = append(b.appliedCou
 func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 	withCluster(t, 3, logmem.Options{}, raft.Config{}, func(c *cluster) {
 		_, leader := c.leader()
-		first, afterRejection := &countingBarrier{machine: leader.stateMachine}, &countingBarrier{machine: leader.stateMachine}
+		first, afterRejection := &countingBarrier{machine: leader.stateMachine},
+			&countingBarrier{machine: leader.stateMachine}
 		shared, last := &countingBarrier{machine: leader.stateMachine}, &countingBarrier{machine: leader.stateMachine}
 		barriers := []replica.Barrier{first, nil, shared, shared, afterRejection, afterRejection, nil, last}
 		const rejected = 4
@@ -40,7 +41,8 @@ func TestBarrierSeesStateBeforeItsProposal(t *testing.T) {
 				t.Errorf("command %s: got result %q, %v, want the result to echo the command", p.Data, p.Result, p.Err)
 			}
 		}
-		got, want := slices.Concat(first.appliedCounts, shared.appliedCounts, afterRejection.appliedCounts, last.appliedCounts), []int{0, 2, 4, 6}
+		got, want := slices.Concat(first.appliedCounts, shared.appliedCounts, afterRejection.appliedCounts,
+			last.appliedCounts), []int{0, 2, 4, 6}
 		if !slices.Equal(got, want) {
 			t.Errorf("commands applied before each barrier ran: got %v, want %v", got, want)
 		}

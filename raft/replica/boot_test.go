@@ -11,8 +11,8 @@ import (
 	logmem "github.com/raftmark/raftmark/storage/mem"
 )
 
-// storeReceivedSnapshot writes a snapshot with the given commands into the node's snapshot directory, as if the node had received it
-// from a leader.
+// storeReceivedSnapshot writes a snapshot with the given commands into the node's snapshot directory, as if the node
+// had received it from a leader.
 func (c *cluster) storeReceivedSnapshot(id raft.NodeID, s raft.Snapshot, commands ...string) {
 	c.t.Helper()
 	view := &recordedView{disk: &durableState{}, applied: s.Last.Index}

@@ -49,8 +49,8 @@ func withFileAndStreamedSnapshots(t *testing.T, o replica.Options, test func(c *
 	}
 }
 
-// makeLaggingFollower crashes a follower and commits 500 commands of 10 bytes. It returns the follower's ID, the leader, and a
-// function that restarts the follower with modified options.
+// makeLaggingFollower crashes a follower and commits 500 commands of 10 bytes. It returns the follower's ID, the
+// leader, and a function that restarts the follower with modified options.
 func (c *cluster) makeLaggingFollower() (id raft.NodeID, leader *node, restart func(func(*replica.Options)) *node) {
 	id, _ = c.follower()
 	log := c.crash(id)

@@ -50,7 +50,8 @@ func TestFollowerDefersSmallBatchesUntilNextTick(t *testing.T) {
 			l.tickApply()
 			synctest.Wait()
 			if immediate != c.immediate || int(taken.Load()) != c.batches {
-				t.Errorf("%s: the applier got %d batches immediately and %d in total after the tick, want %d and %d", name, immediate,
+				t.Errorf("%s: the applier got %d batches immediately and %d in total after the tick, want %d and %d", name,
+					immediate,
 					taken.Load(),
 					c.immediate, c.batches)
 			}

@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// recordingStateMachine is a state machine that records every command in order. A crash loses everything that was not persisted by a
-// view or restored from a snapshot.
+// recordingStateMachine is a state machine that records every command in order. A crash loses everything that was not
+// persisted by a view or restored from a snapshot.
 type recordingStateMachine struct {
 	disk     *durableState
 	awaitLog func(raft.Index) error
@@ -36,7 +36,7 @@ func (l *recordingStateMachine) hold(resume <-chan struct{}) {
 	l.held = resume
 }
 
-// durableState is the state of a ledger that survives a crash.
+// durableState is the state of a recordingStateMachine that survives a crash.
 type durableState struct {
 	mu       sync.Mutex
 	applied  raft.Index

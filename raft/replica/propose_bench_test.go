@@ -100,7 +100,8 @@ func startInMemory(b *testing.B) *replica.Replica {
 		}
 		r, err := replica.Start(replica.Options{
 			Core: raft.Config{ID: id, Voters: []raft.NodeID{1, 2, 3}, ElectionTicksMin: 200}, Log: log, Transport: link,
-			Machine: &discardingStateMachine{recordingStateMachine{disk: &durableState{}}}, Snapshots: openSnapshotDir(b, b.TempDir()),
+			Machine:   &discardingStateMachine{recordingStateMachine{disk: &durableState{}}},
+			Snapshots: openSnapshotDir(b, b.TempDir()),
 			Observe: func(e replica.Event) {
 				if e.Kind == replica.EventTermCommitted {
 					elected <- id

@@ -36,7 +36,10 @@ func withStalledLeader(t *testing.T, stallMax time.Duration, test func(*cluster,
 	withClusterOptions(t, 3, logmem.Options{}, o, func(c *cluster) {
 		disk := &stallingLog{resume: make(chan struct{})}
 		defer close(disk.resume)
-		_, leader := c.newLeaderWithOptions(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) { disk.Log, o.Log = log, disk })
+		_, leader := c.newLeaderWithOptions(func(o *replica.Options, _ raft.NodeID, log *logmem.Log) {
+			disk.Log, o.Log = log,
+				disk
+		})
 		c.mustPropose(leader, "before")
 		synctest.Wait()
 		disk.stalled.Store(true)

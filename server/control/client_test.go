@@ -83,7 +83,8 @@ func TestChangeRetriesTransientErrors(t *testing.T) {
 
 func TestAddResumesAfterInterruption(t *testing.T) {
 	notCaughtUp := server.AdminError{Code: server.CodeNotCaughtUp, Err: "far behind"}
-	p := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner}), notCaughtUp, notCaughtUp, membersReply(1, 1, 1))
+	p := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner}), notCaughtUp, notCaughtUp,
+		membersReply(1, 1, 1))
 	reports := 0
 	err := New(p.address()).Add(t.Context(), server.MemberChange{ID: 4}, func(server.MembersAnswer) { reports++ })
 	if err != nil || reports != 2 || !slices.Equal(p.posts, []string{"/members", "/members", "/members"}) {
@@ -94,7 +95,8 @@ func TestAddResumesAfterInterruption(t *testing.T) {
 
 func TestAddingLearnerAgainCannotChangeItsAddress(t *testing.T) {
 	addresses := server.Peer{Peer: "127.0.0.1:7104", Client: "127.0.0.1:7004"}
-	p := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner, Peer: addresses}), membersReply(1, 1, 1))
+	p := newFakeAdmin(t, membersReply(1, 1, 1, server.Member{ID: 4, Role: server.RoleLearner, Peer: addresses}),
+		membersReply(1, 1, 1))
 	c := New(p.address())
 	if err := c.AddLearner(t.Context(), server.MemberChange{ID: 4, Peer: addresses}); err != nil || len(p.posts) != 0 {
 		t.Errorf("existing learner, same addresses: got error %v after the POSTs %v, want success without a POST", err,

@@ -10,9 +10,9 @@ import (
 	"testing/synctest"
 )
 
-// batchHandler is a handler that groups reads ("R KEY") and writes ("W KEY") into batches, which the test completes. The
-// size of a request is the length of its key, and the reply is the key. The reply for the key "large" needs 1 MiB. The
-// embedded handler serves all other requests.
+// batchHandler is a handler that groups reads ("R KEY") and writes ("W KEY") into batches, which the test completes.
+// The size of a request is the length of its key, and the reply is the key. The reply for the key "large" needs 1 MiB.
+// The embedded handler serves all other requests.
 type batchHandler struct {
 	*manualHandler
 	started chan *keyBatch

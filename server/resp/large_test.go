@@ -39,8 +39,9 @@ func (s *sizedReply) AppendReplyWithin(dst []byte, p Protocol, limit int) ([]byt
 	return s.AppendReply(dst, p), 0
 }
 
-// sizedReplyHandler is a handler for three commands. "GET BYTES [GROWTH]" is a read whose reply is built just before it is sent
-// (BeginLate). "LOGGET BYTES" is a read whose reply already exists on completion (BeginRead). INCR increments counter.
+// sizedReplyHandler is a handler for three commands. "GET BYTES [GROWTH]" is a read whose reply is built just before it
+// is sent (BeginLate). "LOGGET BYTES" is a read whose reply already exists on completion (BeginRead). INCR increments
+// counter.
 type sizedReplyHandler struct{ built, counter atomic.Int64 }
 
 func (s *sizedReplyHandler) Serve(c *Conn, args [][]byte) {

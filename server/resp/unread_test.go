@@ -265,7 +265,7 @@ func TestRepliesBeforeProtocolErrorArrive(t *testing.T) {
 	}
 }
 
-// requestsExceedingUnreadLimit returns two requests whose replies together exceed small.UnreadBytesMax.
+// requestsExceedingUnreadLimit returns two requests whose replies together exceed smallLimits.UnreadBytesMax.
 func requestsExceedingUnreadLimit() string {
 	return strings.Repeat("*2\r\n$4\r\nPING\r\n$60000\r\n"+strings.Repeat("x", 60_000)+"\r\n", 2)
 }
