@@ -24,7 +24,9 @@ func (l hangingLog) Compact(s raft.Snapshot) error {
 }
 
 // newLeaderWithOptions restarts a follower with modified options, and transfers leadership to it.
-func (c *cluster) newLeaderWithOptions(configure func(*replica.Options, raft.NodeID, *logmem.Log)) (raft.NodeID, *node) {
+func (c *cluster) newLeaderWithOptions(
+	configure func(*replica.Options, raft.NodeID, *logmem.Log),
+) (raft.NodeID, *node) {
 	c.t.Helper()
 	id, _ := c.follower()
 	crashedLog := c.crash(id)
