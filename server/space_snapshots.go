@@ -14,8 +14,8 @@ import (
 
 // configureSpace sets the replica's options that concern disk space.
 func (n *Node) configureSpace(o *replica.Options) {
-	if folder, ok := n.snapshots.(*snapshot.Folder); ok {
-		o.EncodeSnapshot = folder.Encode
+	if snapshots, ok := n.snapshots.(*snapshot.Folder); ok {
+		o.EncodeSnapshot = snapshots.Encode
 	}
 	// A snapshot must leave enough free space for the node to accept writes.
 	o.SpareDiskBytes = func() uint64 { return n.space.freeAbove(n.space.reserve + n.space.reserve/resumeReserves) }

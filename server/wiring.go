@@ -226,11 +226,11 @@ func (p *parts) openSnapshots(c Config) (replica.Snapshots, error) {
 			return nil, fmt.Errorf("remove snapshots: %w", err)
 		}
 	}
-	folder, err := snapshot.Open(snapshot.Options{Dir: dir, Stager: stagerOf(p.machine), Logger: c.Logger, FS: p.fs()})
+	snapshots, err := snapshot.Open(snapshot.Options{Dir: dir, Stager: stagerOf(p.machine), Logger: c.Logger, FS: p.fs()})
 	if err != nil {
 		return nil, err
 	}
-	return folder, nil
+	return snapshots, nil
 }
 
 // admit implements transport.Options.Admit. It records nothing about a node of another cluster, and records a peer's

@@ -23,14 +23,14 @@ type mark struct {
 //
 // It omits the device number, which depends on the order of device discovery and can change on reboot.
 type origin struct {
-	system       string // file system type; empty in older record formats
-	folder, file mark
+	system    string // file system type; empty in older record formats
+	dir, file mark
 }
 
 // stableInodes reports whether the inode numbers of directories and files survive a remount on this file system type.
 // Unlisted types (FUSE, SMB, 9P, FAT) may reassign them. OverlayFS reassigns those of directories if its layers are on
 // different file systems.
-func stableInodes(system string) (folders, files bool) {
+func stableInodes(system string) (dirs, files bool) {
 	switch system {
 	case "ext4", "xfs", "btrfs", "f2fs", "zfs", "bcachefs", "tmpfs", "nfs", "apfs", "hfs":
 		return true, true
@@ -42,25 +42,25 @@ func stableInodes(system string) (folders, files bool) {
 
 // originOf returns the origin of file, which is in dir.
 func originOf(dir string, file *os.File) (origin, error) {
-	folder, err := descriptors.Await(func() (*os.File, error) { return os.Open(dir) })
+	dirFile, err := descriptors.Await(func() (*os.File, error) { return os.Open(dir) })
 	if err != nil {
 		return origin{}, fmt.Errorf("open directory: %w", err)
 	}
-	defer func() { _ = folder.Close() }()
+	defer func() { _ = dirFile.Close() }()
 	system, systemErr := systemOf(file)
-	folderMark, folderErr := markOf(folder)
+	dirMark, dirErr := markOf(dirFile)
 	fileMark, fileErr := markOf(file)
-	if err := errors.Join(systemErr, folderErr, fileErr); err != nil {
+	if err := errors.Join(systemErr, dirErr, fileErr); err != nil {
 		return origin{}, fmt.Errorf("stat %s: %w", file.Name(), err)
 	}
-	folders, files := stableInodes(system)
-	if !folders {
-		folderMark.inode = 0
+	dirs, files := stableInodes(system)
+	if !dirs {
+		dirMark.inode = 0
 	}
 	if !files {
 		fileMark.inode = 0
 	}
-	return origin{system: system, folder: folderMark, file: fileMark}, nil
+	return origin{system: system, dir: dirMark, file: fileMark}, nil
 }
 
 // originOfName returns the origin of dir/name.
@@ -74,7 +74,7 @@ func originOfName(dir, name string) (origin, error) {
 }
 
 // detectsCopies reports whether a copy on the same file system would have a different origin.
-func (o origin) detectsCopies() bool { return o.folder != mark{} || o.file != mark{} }
+func (o origin) detectsCopies() bool { return o.dir != mark{} || o.file != mark{} }
 
 // checkOrigins compares the current inodes and birth times of the directory and its record files with the stored ones.
 // It returns a description of the differences, or "" if there are none. Unknown attributes are not compared.
@@ -95,7 +95,7 @@ func checkOrigins(dir string, identity origin, incarnation mark) (string, error)
 		what         string
 		now, written mark
 	}{
-		{"the directory", now.folder, identity.folder}, {identityName, now.file, identity.file},
+		{"the directory", now.dir, identity.dir}, {identityName, now.file, identity.file},
 		{incarnationName, last.file, incarnation},
 	} {
 		if m.now.differs(m.written) {
@@ -147,13 +147,13 @@ func originFields() []string { return []string{"file system", "folder", "file"} 
 
 func (o origin) fields() []field {
 	names := originFields()
-	return []field{{names[0], o.system}, {names[1], o.folder.String()}, {names[2], o.file.String()}}
+	return []field{{names[0], o.system}, {names[1], o.dir.String()}, {names[2], o.file.String()}}
 }
 
 // origin parses the fields that origin.fields wrote.
 func (r *record) origin() origin {
 	names := originFields()
 	return origin{
-		system: r.values[names[0]], folder: parsed(r, names[1], parseMark), file: parsed(r, names[2], parseMark),
+		system: r.values[names[0]], dir: parsed(r, names[1], parseMark), file: parsed(r, names[2], parseMark),
 	}
 }

@@ -21,9 +21,9 @@ func firstIDs(n int) []raft.NodeID {
 }
 
 func writeCertificates(dir, name string, ids []raft.NodeID) error {
-	folder, err := identity.OpenOrCreateFolder(dir, name)
+	certDir, err := identity.OpenOrCreateFolder(dir, name)
 	if err != nil {
 		return err
 	}
-	return folder.IssueMissing(ids, identity.NodeLifetime)
+	return certDir.IssueMissing(ids, identity.NodeLifetime)
 }

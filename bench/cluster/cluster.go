@@ -113,7 +113,7 @@ func prepare(o Options, configs []server.Config) error {
 
 // start starts all nodes and waits until they are ready. If samePorts is set, the initial nodes reuse their ports.
 // Nodes added later always reuse their ports, because their peers know no other addresses for them.
-func (c *Cluster) start(ctx context.Context, earlier folder, samePorts bool) error {
+func (c *Cluster) start(ctx context.Context, earlier clusterDir, samePorts bool) error {
 	configs, err := earlier.configs(c.options, samePorts)
 	if err != nil {
 		return err

@@ -22,10 +22,10 @@ const (
 	removedName = "REMOVED"
 )
 
-// folder describes an existing cluster directory. The membership is stored in the nodes' data, so only nodes with data
-// are restarted. An extra node, or one whose data was deleted, would be rejected by its peers or would bootstrap a
+// clusterDir describes an existing cluster directory. The membership is stored in the nodes' data, so only nodes with
+// data are restarted. An extra node, or one whose data was deleted, would be rejected by its peers or would bootstrap a
 // second cluster.
-type folder struct {
+type clusterDir struct {
 	found   map[raft.NodeID]server.Config // all nodes with data
 	removed map[raft.NodeID]bool
 	// began holds the cluster's initial nodes, whose data may no longer exist.
@@ -33,8 +33,8 @@ type folder struct {
 }
 
 // readClusterDir reads a cluster directory. It fails if the nodes argument is neither 0 nor the cluster's initial size.
-func readClusterDir(dir string, nodes int) (folder, error) {
-	f := folder{
+func readClusterDir(dir string, nodes int) (clusterDir, error) {
+	f := clusterDir{
 		found: map[raft.NodeID]server.Config{}, removed: map[raft.NodeID]bool{}, began: map[raft.NodeID]server.Peer{},
 	}
 	found, err := filepath.Glob(filepath.Join(dir, "node-*", dataName))
@@ -73,7 +73,7 @@ func readClusterDir(dir string, nodes int) (folder, error) {
 }
 
 // missingNodes returns an error suffix that lists the initial nodes without data, to explain a missing quorum.
-func (f folder) missingNodes() string {
+func (f clusterDir) missingNodes() string {
 	var gone []string
 	for _, id := range slices.Sorted(maps.Keys(f.began)) {
 		if _, ok := f.found[id]; !ok {
@@ -87,7 +87,7 @@ func (f folder) missingNodes() string {
 }
 
 // configs returns the configurations of the nodes to start, sorted by ID.
-func (f folder) configs(o Options, samePorts bool) ([]server.Config, error) {
+func (f clusterDir) configs(o Options, samePorts bool) ([]server.Config, error) {
 	began, ids := maps.Clone(f.began), slices.Sorted(maps.Keys(f.found))
 	if len(ids) == 0 {
 		ids = firstIDs(o.Nodes)

@@ -143,12 +143,12 @@ func (o Options) Validate() error {
 // configOf returns a node's configuration. peers must include the node's own addresses.
 func (o Options) configOf(id raft.NodeID, peers map[raft.NodeID]server.Peer) server.Config {
 	c := o.config()
-	folder, tls := o.nodeDir(id), filepath.Join(o.Dir, "tls")
+	dir, tls := o.nodeDir(id), filepath.Join(o.Dir, "tls")
 	if m := o.machines(); m != nil {
-		folder = m.Folder(id)
-		tls = path.Join(folder, "tls")
+		dir = m.Folder(id)
+		tls = path.Join(dir, "tls")
 	}
-	c.Cluster, c.Node, c.DataDir, c.Peers = o.Name, id, filepath.Join(folder, "data"), peers
+	c.Cluster, c.Node, c.DataDir, c.Peers = o.Name, id, filepath.Join(dir, "data"), peers
 	c.PeerListen, c.ClientListen, c.AdminListen = peers[id].Peer, peers[id].Client, peers[id].Admin
 	if o.encrypted() {
 		c.TLSDir = tls

@@ -32,12 +32,12 @@ stops the nodes, removes their data and exits.`,
 			if wait {
 				return runAsInit(cmd.Context())
 			}
-			folder, err := agentDir(dir)
+			workDir, err := agentDir(dir)
 			if err != nil {
 				return err
 			}
 			interrupt.OutlivePipes()
-			return bench.ServeAgent(cmd.Context(), folder)
+			return bench.ServeAgent(cmd.Context(), workDir)
 		},
 	}
 	cmd.Flags().StringVar(&dir, "dir", "",

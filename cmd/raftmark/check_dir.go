@@ -26,15 +26,15 @@ type dirReport struct {
 
 // runDir checks all histories in dir, which is a result directory or its history subdirectory.
 func (f *checkFlags) runDir(w io.Writer, dir string) error {
-	folder := filepath.Join(dir, result.HistoryDir)
-	if _, err := os.Stat(folder); errors.Is(err, os.ErrNotExist) {
-		folder = dir
+	historyDir := filepath.Join(dir, result.HistoryDir)
+	if _, err := os.Stat(historyDir); errors.Is(err, os.ErrNotExist) {
+		historyDir = dir
 	}
-	names, err := result.Histories(folder)
+	names, err := result.Histories(historyDir)
 	if err != nil {
 		return err
 	}
-	if _, err := os.Stat(filepath.Join(dir, result.ManifestFile)); err == nil && folder == dir {
+	if _, err := os.Stat(filepath.Join(dir, result.ManifestFile)); err == nil && historyDir == dir {
 		return exit.Error{Code: exit.CannotResolve, Err: fmt.Errorf("%s: the histories of this result were not published, "+
 			"so its safety checks cannot be repeated", dir)}
 	}
@@ -42,8 +42,8 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 		return exit.Usage(fmt.Errorf("%s: no histories found; looked for *%s and %s/*%s", dir, result.HistorySuffix,
 			result.HistoryDir, result.HistorySuffix))
 	}
-	if err := result.VerifyHistories(folder); err != nil {
-		return fmt.Errorf("histories in %s: %w", folder, err)
+	if err := result.VerifyHistories(historyDir); err != nil {
+		return fmt.Errorf("histories in %s: %w", historyDir, err)
 	}
 	report := dirReport{Directory: filepath.ToSlash(dir), Verdict: check.VerdictOK, Missing: []string{}}
 	for _, name := range names {
@@ -60,7 +60,7 @@ func (f *checkFlags) runDir(w io.Writer, dir string) error {
 			}
 		}
 	}
-	if err := report.compareLogs(folder); err != nil {
+	if err := report.compareLogs(historyDir); err != nil {
 		return err
 	}
 	if f.asJSON {
@@ -85,18 +85,18 @@ func (r *dirReport) miss(format string, args ...any) {
 }
 
 // ofForeignSystem reports whether the histories in a directory come from a benchmark with --targets or --system.
-func ofForeignSystem(folder string) bool {
+func ofForeignSystem(dir string) bool {
 	var m result.Manifest
-	text, err := os.ReadFile(filepath.Join(folder, "..", result.ManifestFile))
+	text, err := os.ReadFile(filepath.Join(dir, "..", result.ManifestFile))
 	return err == nil && json.Unmarshal(text, &m) == nil && len(m.Service)+len(m.Systems) > 0
 }
 
-func (r *dirReport) compareLogs(folder string) error {
-	rows, err := result.ReadLogChains(folder)
+func (r *dirReport) compareLogs(dir string) error {
+	rows, err := result.ReadLogChains(dir)
 	if err != nil {
 		return err
 	}
-	if r.foreign = len(rows) == 0 && ofForeignSystem(folder); r.foreign {
+	if r.foreign = len(rows) == 0 && ofForeignSystem(dir); r.foreign {
 		r.Logs.Verdict = check.VerdictUnknown // as in the benchmark, only the histories decide the verdict
 		return nil
 	}

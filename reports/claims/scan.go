@@ -239,9 +239,9 @@ func isExternal(expression string) (file, name string, ok bool) {
 
 // external replaces the claim's reference with the template, and returns the template's sources. Their paths are
 // rewritten to be relative to the page's directory.
-func (l *sourceCache) external(folder string, c *claim) (map[string]*source, error) {
+func (l *sourceCache) external(dir string, c *claim) (map[string]*source, error) {
 	file, name, _ := isExternal(c.template)
-	t := l.templates(filepath.Join(folder, filepath.FromSlash(file)))
+	t := l.templates(filepath.Join(dir, filepath.FromSlash(file)))
 	if t.err != nil {
 		return nil, fmt.Errorf("%s: %w", file, t.err)
 	}

@@ -6,7 +6,7 @@
 //
 // Example:
 //
-//	folder, err := snapshot.Open(snapshot.Options{Dir: storage.SnapshotDir(dir)})
+//	snapshots, err := snapshot.Open(snapshot.Options{Dir: storage.SnapshotDir(dir)})
 //
 // # File format
 //

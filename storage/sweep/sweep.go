@@ -157,9 +157,9 @@ func (s *Sweep) finish() {
 	}
 	row := s.row()
 	s.t.Log(row)
-	if folder := os.Getenv(rowsVariable); folder != "" {
-		name := filepath.Join(folder, strings.NewReplacer("/", "_", " ", "_").Replace(s.what)+".row")
-		if err := errors.Join(os.MkdirAll(folder, 0o755), os.WriteFile(name, []byte(row+"\n"), 0o644)); err != nil {
+	if dir := os.Getenv(rowsVariable); dir != "" {
+		name := filepath.Join(dir, strings.NewReplacer("/", "_", " ", "_").Replace(s.what)+".row")
+		if err := errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(name, []byte(row+"\n"), 0o644)); err != nil {
 			s.t.Error(err)
 		}
 	}

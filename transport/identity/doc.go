@@ -2,8 +2,8 @@
 // issues one [Identity] per node. An Identity configures TLS 1.3 so that each end learns the other's cluster and node
 // ID.
 //
-//	folder, err := identity.CreateFolder(dir, "orders", identity.AuthorityLifetime)    // ca.crt, ca.key
-//	entry, err := folder.Issue(identity.PeerName("orders", 1), identity.NodeLifetime)  // node-1.crt, node-1.key
+//	certs, err := identity.CreateFolder(dir, "orders", identity.AuthorityLifetime)     // ca.crt, ca.key
+//	entry, err := certs.Issue(identity.PeerName("orders", 1), identity.NodeLifetime)   // node-1.crt, node-1.key
 //	node1, err := identity.Open(identity.Options{Files: identity.FilesIn(dir, 1)})
 //
 // Exactly one URI in a certificate's subject alternative names identifies its holder:

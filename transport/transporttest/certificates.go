@@ -15,12 +15,12 @@ func testCertificates(e *env) {
 		return
 	}
 	dir := filepath.Join(e.TempDir(), "tls")
-	folder, err := identity.CreateFolder(dir, clusterName, time.Hour)
+	certDir, err := identity.CreateFolder(dir, clusterName, time.Hour)
 	if err != nil {
 		e.Fatal(err)
 	}
 	renew := func(id raft.NodeID) string {
-		entry, err := folder.Issue(identity.PeerName(clusterName, id), time.Minute)
+		entry, err := certDir.Issue(identity.PeerName(clusterName, id), time.Minute)
 		if err != nil {
 			e.Fatal(err)
 		}
@@ -45,21 +45,21 @@ func testCertificates(e *env) {
 	a.sendUntilReceived(b, heartbeat(1, 2, 1))
 	_, downs := b.heard(1)
 
-	reread(folder.Rotate(time.Hour))
+	reread(certDir.Rotate(time.Hour))
 	second := renew(1)
 	renew(2)
-	reread(folder.DropOld())
+	reread(certDir.DropOld())
 	a.sendUntilReceived(b, heartbeat(1, 2, 2))
 	if _, now := b.heard(1); now != downs {
 		e.Errorf("%d connections broke because certificates were replaced", now-downs)
 	}
 
-	reread(folder.Revoke(first, "used by the open connections"))
+	reread(certDir.Revoke(first, "used by the open connections"))
 	e.eventually("the revoked connections are closed", func() bool { return b.Metrics().Refusals["revoked"] > 0 })
 	b.drain()
 	a.sendUntilReceived(b, heartbeat(1, 2, 3)) // reconnects with the new certificate
 
-	reread(folder.Revoke(second, "the current certificate"))
+	reread(certDir.Revoke(second, "the current certificate"))
 	e.eventually("no connection is left", func() bool { return b.connected(1) == 0 && a.connected(2) == 0 })
 	b.drain()
 	e.eventually("the revoked node receives the refusal", func() bool {

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 )
 
-// folder sends a directory as a tar archive.
-func (s *server) folder(call *stream, f file) error {
+// sendDir sends a directory as a tar archive.
+func (s *server) sendDir(call *stream, f file) error {
 	name, err := s.within(f.Name)
 	if err != nil {
 		return call.answer(nil, err)

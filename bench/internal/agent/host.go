@@ -121,19 +121,19 @@ func (h Host) overSSH() bool {
 
 // command returns the command line that starts an agent on the host.
 func (h Host) command(o Options, programs images) []string {
-	var folder []string
+	var dir []string
 	if h.Dir != "" {
-		folder = []string{"--dir", h.Dir}
+		dir = []string{"--dir", h.Dir}
 	}
 	if h.Name == Local {
-		return append([]string{o.Program, "agent"}, folder...)
+		return append([]string{o.Program, "agent"}, dir...)
 	}
 	if pod, namespace, ok := h.pod(); ok {
 		command := append(strings.Fields(o.kubectl()), "exec", "-i", pod)
 		if namespace != "" {
 			command = append(command, "-n", namespace)
 		}
-		return append(append(command, "--", "raftmark", "agent"), folder...)
+		return append(append(command, "--", "raftmark", "agent"), dir...)
 	}
 	destination, _ := h.destination() // validated by ParseHost
 	// The shell splits the user's ssh command into words, as it does for git and rsync.

@@ -58,7 +58,7 @@ type server struct {
 const sessionPrefix = "session-"
 
 // sessionDir creates a session directory within dir. If dir is itself a session directory, that session is resumed.
-func sessionDir(dir string) (folder string, goesOn bool, err error) {
+func sessionDir(dir string) (path string, goesOn bool, err error) {
 	if strings.HasPrefix(filepath.Base(dir), sessionPrefix) {
 		_, err := os.Stat(dir)
 		return dir, true, err
@@ -66,8 +66,8 @@ func sessionDir(dir string) (folder string, goesOn bool, err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", false, err
 	}
-	folder, err = os.MkdirTemp(dir, sessionPrefix)
-	return folder, false, err
+	path, err = os.MkdirTemp(dir, sessionPrefix)
+	return path, false, err
 }
 
 // Serve handles requests on conn until conn closes or ctx is done. It stores files in a new session directory within
@@ -170,7 +170,7 @@ func (s *server) do(call *stream, r request) error {
 	case "attach":
 		return with(call, r, s.attach)
 	case "folder":
-		return with(call, r, s.folder)
+		return with(call, r, s.sendDir)
 	case "signal":
 		return with(call, r, s.signal)
 	case "stopped":

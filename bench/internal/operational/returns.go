@@ -57,7 +57,7 @@ func (r *courseRun) restartOnce(ctx context.Context, node uint64, number int) er
 		}
 		r.Actions = append(r.Actions, run.Action{At: gone, Node: node, Kind: result.EventKill, Note: "started again at once"})
 		record.start = r.Clock.Now()
-		r.Act(result.EventRestart, node, "")
+		r.RecordAction(result.EventRestart, node, "")
 		if err := r.Faults().Restart(ctx, node); err != nil {
 			return err
 		}
@@ -229,7 +229,7 @@ func (r *courseRun) bringBack(ctx context.Context, c *catchUpRecord) error {
 	name := fmt.Sprintf("start follower %d", c.node)
 	err := r.step(ctx, stepReturn, name, []uint64{c.node}, func(ctx context.Context) error {
 		c.start = r.Clock.Now()
-		r.Act(result.EventRestart, c.node, "")
+		r.RecordAction(result.EventRestart, c.node, "")
 		if err := r.Faults().Restart(ctx, c.node); err != nil {
 			return err
 		}

@@ -146,13 +146,13 @@ func (r *courseRun) step(ctx context.Context, kind, name string, nodes []uint64,
 	r.course.steps = append(r.course.steps, stepRecord{
 		kind: kind, name: name, nodes: nodes, from: now, to: observe.Never, end: observe.Never,
 	})
-	r.Act(result.EventStep, 0, name)
+	r.RecordAction(result.EventStep, 0, name)
 	if err := do(ctx); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	s := &r.course.steps[len(r.course.steps)-1]
 	s.to = r.Clock.Now()
-	r.Act(result.EventStepDone, 0, name)
+	r.RecordAction(result.EventStepDone, 0, name)
 	r.Progress.Note("%s: done in %v", name, (s.to - s.from).Round(time.Millisecond))
 	return nil
 }
@@ -205,7 +205,7 @@ func (r *courseRun) runMembers(ctx context.Context) error {
 			if _, _, err := r.Faults().Stop(ctx, node); err != nil {
 				return err
 			}
-			r.Act(result.EventStop, node, "removed")
+			r.RecordAction(result.EventStop, node, "removed")
 		}
 		return nil
 	})
@@ -220,7 +220,7 @@ func (r *courseRun) join(ctx context.Context, n int) (nodes []uint64, err error)
 		if err != nil {
 			return nil, fmt.Errorf("start a joining node: %w", err)
 		}
-		r.Act(result.EventStart, node, "joins")
+		r.RecordAction(result.EventStart, node, "joins")
 		nodes = append(nodes, node)
 	}
 	name := "add learner "
@@ -230,7 +230,7 @@ func (r *courseRun) join(ctx context.Context, n int) (nodes []uint64, err error)
 	err = r.step(ctx, stepAdd, name+nodeList(nodes), nodes, func(ctx context.Context) error {
 		return r.Nodes().Change(ctx, memberChanges("add", nodes)...)
 	})
-	r.Know()
+	r.UpdateClientAddrs()
 	if err != nil {
 		return nodes, err
 	}

@@ -205,7 +205,7 @@ func (r *search) attempt(ctx context.Context, p *heldPoint, length scenario.Dura
 	if p.outcome == result.OutcomeInvalid {
 		line += " (" + observe.Messages(p.why) + ")"
 	}
-	if r.Act(p.outcome, 0, line); p.confirm || p.phase == result.SaturationShare {
+	if r.RecordAction(p.outcome, 0, line); p.confirm || p.phase == result.SaturationShare {
 		r.Progress.Note("%s", line)
 	}
 	if settled, err = r.settleSaturated(ctx); settled && p.outcome != result.OutcomeHeld && !p.confirm {
@@ -247,7 +247,7 @@ func (r *search) hold(ctx context.Context, p *heldPoint, length time.Duration) e
 	r.points = append(r.points, p)
 	r.AddLoad(fmt.Sprintf("point%d", number), scenario.Rate(p.rate).String(), checked, generator.Options())
 	r.Begin(p.phase)
-	r.Act(result.EventOffer, 0, fmt.Sprintf("%s, attempt %d", scenario.Rate(p.rate), p.attempt))
+	r.RecordAction(result.EventOffer, 0, fmt.Sprintf("%s, attempt %d", scenario.Rate(p.rate), p.attempt))
 	r.Progress.Load(generator.Counters)
 	if p.phase == result.SaturationSearch && !p.confirm {
 		p.telemetry = r.StartTelemetry(ctx, o.Warmup, length)

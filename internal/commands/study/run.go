@@ -29,8 +29,8 @@ func Run(ctx context.Context, o Options) error {
 	if err := o.Plan.possible(); err != nil {
 		return err
 	}
-	folder := Folder{Path: o.Dir}
-	unlock, err := folder.Lock()
+	cellDir := Folder{Path: o.Dir}
+	unlock, err := cellDir.Lock()
 	if err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func Run(ctx context.Context, o Options) error {
 		if err != nil {
 			return err
 		}
-		done, err := folder.Finished(c.Name(), s)
+		done, err := cellDir.Finished(c.Name(), s)
 		if err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name(), err)
 		}
@@ -56,7 +56,7 @@ func Run(ctx context.Context, o Options) error {
 		}
 		s.Budget += bench.Duration((max(0, spare) / time.Duration(len(o.Plan.Cells)-i)).Truncate(time.Second))
 		began := time.Now()
-		if err := folder.Measure(ctx, c.Name(), bench.Options{
+		if err := cellDir.Measure(ctx, c.Name(), bench.Options{
 			Scenario: s, Executable: o.Executable, Report: o.Report, Again: max(1, len(c.Stacks)*o.Plan.Runs/againOneIn),
 		}); err != nil {
 			return fmt.Errorf("cell %s: %w", c.Name(), err)

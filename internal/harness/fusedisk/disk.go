@@ -71,8 +71,8 @@ func (o Options) Validate() error {
 }
 
 // within reports whether path is the given directory or is inside it.
-func within(folder, path string) bool {
-	way, err := filepath.Rel(folder, path)
+func within(dir, path string) bool {
+	way, err := filepath.Rel(dir, path)
 	return err == nil && way != ".." && !strings.HasPrefix(way, "../")
 }
 
