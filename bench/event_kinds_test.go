@@ -50,7 +50,7 @@ func TestActionKindsAreResultConstants(t *testing.T) {
 	inspectSources(t, kinds, func(file string, n ast.Node) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
-			if s, ok := n.Fun.(*ast.SelectorExpr); ok && len(n.Args) > 0 && s.Sel.Name == "Act" {
+			if s, ok := n.Fun.(*ast.SelectorExpr); ok && len(n.Args) > 0 && s.Sel.Name == "RecordAction" {
 				check(file, n.Args[0])
 			}
 		case *ast.CompositeLit:
