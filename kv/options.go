@@ -65,7 +65,7 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors of o, or nil. Call WithDefaults first.
 func (o Options) Validate() error {
-	var errs valid.Faults
+	var errs valid.Errors
 	errs.Check(o.Dir != "", "kv.Dir: empty, want a directory")
 	errs.Check(o.MemTableBytes >= MemTableBytesMin && o.MemTableBytes <= MemTableBytesMax,
 		"kv.MemTableBytes: %d, need %d to %d", o.MemTableBytes, MemTableBytesMin, MemTableBytesMax)

@@ -92,23 +92,23 @@ func inflightPreset(payload int) int {
 
 // Validate returns all validation errors. Call WithDefaults first.
 func (o Options) Validate() error {
-	var faults valid.Faults
-	faults = append(faults, o.validateSchedule())
-	faults.Check(o.Clients > 0 && o.Clients <= ClientsMax,
+	var errs valid.Errors
+	errs = append(errs, o.validateSchedule())
+	errs.Check(o.Clients > 0 && o.Clients <= ClientsMax,
 		"Clients = %d: want 1 to %d", o.Clients, ClientsMax)
-	faults.Check(o.Duration >= 0, "Duration = %v: want 0 (until stopped) or more", o.Duration)
-	faults.Check(o.Warmup >= 0, "Warmup = %v: want 0 or more", o.Warmup)
-	faults.Check(o.InflightMax > 0 && o.InflightMax <= InflightMax,
+	errs.Check(o.Duration >= 0, "Duration = %v: want 0 (until stopped) or more", o.Duration)
+	errs.Check(o.Warmup >= 0, "Warmup = %v: want 0 or more", o.Warmup)
+	errs.Check(o.InflightMax > 0 && o.InflightMax <= InflightMax,
 		"InflightMax = %d: want 1 to %d", o.InflightMax, InflightMax)
-	faults.Check(o.Timeout > 0 && o.Timeout <= TimeoutMax,
+	errs.Check(o.Timeout > 0 && o.Timeout <= TimeoutMax,
 		"Timeout = %v: want above 0 and at most %v", o.Timeout, TimeoutMax)
-	faults.Check(o.Drain > 0, "Drain = %v: want above 0", o.Drain)
+	errs.Check(o.Drain > 0, "Drain = %v: want above 0", o.Drain)
 	under := o.InflightMax
 	if o.Closed {
 		under = o.Clients
 	}
-	faults.Check(int64(under)*int64(o.Workload.PayloadMax()) <= InflightBytes,
+	errs.Check(int64(under)*int64(o.Workload.PayloadMax()) <= InflightBytes,
 		"InflightMax (Clients when closed) × PayloadBytes = %d × %d: want at most %d bytes",
 		under, o.Workload.PayloadMax(), InflightBytes)
-	return append(faults, o.Workload.validate()).Err()
+	return append(errs, o.Workload.validate()).Err()
 }

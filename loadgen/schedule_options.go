@@ -44,44 +44,44 @@ func (o Options) Operations() float64 {
 
 // validateSchedule returns all validation errors of the schedule's fields.
 func (o Options) validateSchedule() error {
-	var faults valid.Faults
+	var errs valid.Errors
 	rate := func(field string, r float64) {
-		faults.Check(r > 0 && r <= RateMax, // also rejects NaN
+		errs.Check(r > 0 && r <= RateMax, // also rejects NaN
 			"%s = %v/s: want above 0 and at most %d", field, r, RateMax)
 	}
 	kinds := []ScheduleKind{ScheduleConst, SchedulePoisson, ScheduleStep, ScheduleRamp}
-	faults.Check(slices.Contains(kinds, o.Schedule), "Schedule = %q: want one of %q", o.Schedule, kinds)
+	errs.Check(slices.Contains(kinds, o.Schedule), "Schedule = %q: want one of %q", o.Schedule, kinds)
 	step, ramp := o.Schedule == ScheduleStep, o.Schedule == ScheduleRamp
-	faults.Check(!o.Closed || !step && !ramp,
+	errs.Check(!o.Closed || !step && !ramp,
 		"Schedule = %q with Closed: a closed loop has no schedule", o.Schedule)
 	if step {
-		faults.Check(o.Rate == 0, "Rate = %v/s with Schedule %q: want it in Steps", o.Rate, o.Schedule)
-		faults.Check(len(o.Steps) > 0 && len(o.Steps) <= StepsMax,
+		errs.Check(o.Rate == 0, "Rate = %v/s with Schedule %q: want it in Steps", o.Rate, o.Schedule)
+		errs.Check(len(o.Steps) > 0 && len(o.Steps) <= StepsMax,
 			"Steps: %d given, want 1 to %d", len(o.Steps), StepsMax)
 		for i, s := range o.Steps {
 			rate(fmt.Sprintf("Steps[%d].Rate", i), s.Rate)
-			faults.Check(s.For > 0, "Steps[%d].For = %v: want above 0", i, s.For)
+			errs.Check(s.For > 0, "Steps[%d].For = %v: want above 0", i, s.For)
 		}
 		sum := total(o.Steps)
-		faults.Check(o.Duration == sum,
+		errs.Check(o.Duration == sum,
 			"Duration = %v with Schedule %q: want the sum of the steps, %v", o.Duration, o.Schedule, sum)
 	} else {
 		rate("Rate", o.Rate)
-		faults.Check(len(o.Steps) == 0, "Steps: %d given with Schedule %q, want none", len(o.Steps), o.Schedule)
+		errs.Check(len(o.Steps) == 0, "Steps: %d given with Schedule %q, want none", len(o.Steps), o.Schedule)
 	}
 	if ramp {
 		rate("RampTo", o.RampTo)
-		faults.Check(o.Duration > 0, "Duration = %v with Schedule %q: want above 0", o.Duration, o.Schedule)
+		errs.Check(o.Duration > 0, "Duration = %v with Schedule %q: want above 0", o.Duration, o.Schedule)
 	} else {
-		faults.Check(o.RampTo == 0, "RampTo = %v/s with Schedule %q: want none", o.RampTo, o.Schedule)
+		errs.Check(o.RampTo == 0, "RampTo = %v/s with Schedule %q: want none", o.RampTo, o.Schedule)
 	}
 	if step || ramp {
-		faults.Check(o.Spacing == ScheduleConst || o.Spacing == SchedulePoisson,
+		errs.Check(o.Spacing == ScheduleConst || o.Spacing == SchedulePoisson,
 			"Spacing = %q: want %q or %q", o.Spacing, ScheduleConst, SchedulePoisson)
 	} else {
-		faults.Check(o.Spacing == "", "Spacing = %q with Schedule %q: want none", o.Spacing, o.Schedule)
+		errs.Check(o.Spacing == "", "Spacing = %q with Schedule %q: want none", o.Spacing, o.Schedule)
 	}
-	return faults.Err()
+	return errs.Err()
 }
 
 // ParseSteps parses a list of steps, such as 1000/s:10s,2000/s:10s.

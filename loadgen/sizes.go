@@ -159,40 +159,40 @@ func (w Workload) PayloadText() string {
 }
 
 func (w Workload) validateSizes() error {
-	var faults valid.Faults
+	var errs valid.Errors
 	length := func(field string, n int) {
-		faults.Check(n >= IDBytes && n <= PayloadMax,
+		errs.Check(n >= IDBytes && n <= PayloadMax,
 			"%s = %d: want %d (the id) to %d", field, n, IDBytes, PayloadMax)
 	}
 	s := w.Sizes
 	if s.Dist == "" {
 		length("PayloadBytes", w.PayloadBytes)
-		return faults.Err()
+		return errs.Err()
 	}
-	faults.Check(w.PayloadBytes == 0, "PayloadBytes = %d with Sizes %s: want one of them", w.PayloadBytes, s)
+	errs.Check(w.PayloadBytes == 0, "PayloadBytes = %d with Sizes %s: want one of them", w.PayloadBytes, s)
 	switch s.Dist {
 	case SizesUniform, SizesLognormal:
 		length("Sizes.Min", s.Min)
 		length("Sizes.Max", s.Max)
-		faults.Check(s.Min <= s.Max, "Sizes.Min = %d: want at most Max = %d", s.Min, s.Max)
+		errs.Check(s.Min <= s.Max, "Sizes.Min = %d: want at most Max = %d", s.Min, s.Max)
 		if s.Dist == SizesLognormal {
-			faults.Check(s.Median >= s.Min && s.Median <= s.Max,
+			errs.Check(s.Median >= s.Min && s.Median <= s.Max,
 				"Sizes.Median = %d: want Min = %d to Max = %d", s.Median, s.Min, s.Max)
-			faults.Check(s.Sigma > 0 && s.Sigma <= 5, "Sizes.Sigma = %v: want above 0 and at most 5", s.Sigma)
+			errs.Check(s.Sigma > 0 && s.Sigma <= 5, "Sizes.Sigma = %v: want above 0 and at most 5", s.Sigma)
 		}
 	case SizesList:
-		faults.Check(len(s.List) > 0 && len(s.List) <= SizesListMax,
+		errs.Check(len(s.List) > 0 && len(s.List) <= SizesListMax,
 			"Sizes.List: %d given, want 1 to %d", len(s.List), SizesListMax)
 		for i, one := range s.List {
 			length(fmt.Sprintf("Sizes.List[%d].Bytes", i), one.Bytes)
-			faults.Check(one.Weight > 0 && !math.IsInf(one.Weight, 0),
+			errs.Check(one.Weight > 0 && !math.IsInf(one.Weight, 0),
 				"Sizes.List[%d].Weight = %v: want above 0", i, one.Weight)
 		}
 	default:
-		faults.Check(false,
+		errs.Check(false,
 			"Sizes.Dist = %q: want %q, %q or %q", s.Dist, SizesUniform, SizesLognormal, SizesList)
 	}
-	return faults.Err()
+	return errs.Err()
 }
 
 // size returns a random value size. For a fixed size, it does not advance the random number generator.

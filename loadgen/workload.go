@@ -79,17 +79,17 @@ func (w Workload) withDefaults(seed uint64) Workload {
 }
 
 func (w Workload) validate() error {
-	var faults valid.Faults
-	faults.Check(w.Keys > 0 && w.Keys <= KeysMax, "Keys = %d: want 1 to %d", w.Keys, KeysMax)
+	var errs valid.Errors
+	errs.Check(w.Keys > 0 && w.Keys <= KeysMax, "Keys = %d: want 1 to %d", w.Keys, KeysMax)
 	dists := []KeyDist{KeysUniform, KeysZipfian, KeysSequential, KeysLatest}
-	faults.Check(slices.Contains(dists, w.KeyDist), "KeyDist = %q: want one of %q", w.KeyDist, dists)
-	faults.Check(w.ZipfS > 1 && w.ZipfS <= 10, "ZipfS = %v: want above 1 and at most 10", w.ZipfS)
-	faults = append(faults, w.validateMix(), w.validateSizes())
-	faults.Check(w.Filler == FillerRandom || w.Filler == FillerText || w.Filler == FillerConstant,
+	errs.Check(slices.Contains(dists, w.KeyDist), "KeyDist = %q: want one of %q", w.KeyDist, dists)
+	errs.Check(w.ZipfS > 1 && w.ZipfS <= 10, "ZipfS = %v: want above 1 and at most 10", w.ZipfS)
+	errs = append(errs, w.validateMix(), w.validateSizes())
+	errs.Check(w.Filler == FillerRandom || w.Filler == FillerText || w.Filler == FillerConstant,
 		"Filler = %q: want %q, %q or %q", w.Filler, FillerRandom, FillerText, FillerConstant)
-	faults.Check(len(w.KeyPrefix) <= KeyPrefixBytes && !strings.ContainsAny(w.KeyPrefix, ",\"\r\n"),
+	errs.Check(len(w.KeyPrefix) <= KeyPrefixBytes && !strings.ContainsAny(w.KeyPrefix, ",\"\r\n"),
 		"KeyPrefix = %q: want at most %d bytes without comma, quote or line break", w.KeyPrefix, KeyPrefixBytes)
-	return faults.Err()
+	return errs.Err()
 }
 
 // Limits of workloads that keep state per key.
@@ -111,7 +111,7 @@ func (w Workload) SetShare() float64 {
 
 // validateMix returns all validation errors of the operation mix and its key requirements.
 func (w Workload) validateMix() error {
-	var faults valid.Faults
+	var errs valid.Errors
 	for _, share := range []struct {
 		field string
 		value float64
@@ -119,22 +119,22 @@ func (w Workload) validateMix() error {
 		{"ReadShare", w.ReadShare}, {"IncrShare", w.IncrShare}, {"CASShare", w.CASShare}, {"HotShare", w.HotShare},
 		{"InsertShare", w.InsertShare},
 	} {
-		faults.Check(share.value >= 0 && share.value <= 1, "%s = %v: want 0 to 1", share.field, share.value)
+		errs.Check(share.value >= 0 && share.value <= 1, "%s = %v: want 0 to 1", share.field, share.value)
 	}
-	faults.Check(w.ReadShare+w.IncrShare+w.CASShare <= 1+shareSlack,
+	errs.Check(w.ReadShare+w.IncrShare+w.CASShare <= 1+shareSlack,
 		"ReadShare + IncrShare + CASShare = %v: want at most 1", w.ReadShare+w.IncrShare+w.CASShare)
 	ownKeys := w.KeyDist == KeysSequential || w.KeyDist == KeysLatest
-	faults.Check(w.HotShare == 0 || !ownKeys,
+	errs.Check(w.HotShare == 0 || !ownKeys,
 		"HotShare = %v with KeyDist %q: want 0 because every write uses a new key", w.HotShare, w.KeyDist)
-	faults.Check(w.CASShare == 0 || !ownKeys,
+	errs.Check(w.CASShare == 0 || !ownKeys,
 		"CASShare = %v with KeyDist %q: want 0 because every write uses a new key", w.CASShare, w.KeyDist)
-	faults.Check(w.CASShare == 0 || w.Keys <= casKeysMax,
+	errs.Check(w.CASShare == 0 || w.Keys <= casKeysMax,
 		"Keys = %d with CAS: want at most %d", w.Keys, casKeysMax)
-	faults.Check(!w.Preload || w.Keys <= preloadKeysMax,
+	errs.Check(!w.Preload || w.Keys <= preloadKeysMax,
 		"Keys = %d with Preload: want at most %d", w.Keys, preloadKeysMax)
-	faults.Check(!w.Preload || w.KeyDist != KeysSequential,
+	errs.Check(!w.Preload || w.KeyDist != KeysSequential,
 		"Preload with KeyDist %q: want uniform, zipfian or latest", w.KeyDist)
-	faults.Check(w.KeyDist != KeysLatest || w.ReadShare == 0 || w.SetShare() >= latestSetShare,
+	errs.Check(w.KeyDist != KeysLatest || w.ReadShare == 0 || w.SetShare() >= latestSetShare,
 		"ReadShare = %v with KeyDist %q: want at least %v of SETs", w.ReadShare, w.KeyDist, latestSetShare)
-	return faults.Err()
+	return errs.Err()
 }

@@ -141,7 +141,7 @@ func (c Config) WithDefaults() Config {
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (c Config) Validate() error {
-	var errs valid.Faults
+	var errs valid.Errors
 	fault := errs.Check
 	fault(c.ID != None, "ID: %d is not a valid server ID; want at least 1", c.ID)
 	if !c.Bootstrap.IsZero() {

@@ -130,7 +130,7 @@ func (c Configuration) String() string {
 
 // Validate returns all validation errors.
 func (c Configuration) Validate() error {
-	var errs valid.Faults
+	var errs valid.Errors
 	fault := errs.Check
 	voters := 0
 	for i := range c.Members {

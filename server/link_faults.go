@@ -26,18 +26,18 @@ func linkLevel(transport string) linkfaults.Level {
 }
 
 // checkLinkFaults validates the link fault rules.
-func (c Config) checkLinkFaults(f *valid.Faults) {
+func (c Config) checkLinkFaults(errs *valid.Errors) {
 	if len(c.LinkFaults) == 0 {
 		return
 	}
 	level := linkLevel(c.Transport)
-	f.Check(c.EnableFaults, "link_faults: %d rules, want none unless enable_faults", len(c.LinkFaults))
-	f.Check(level != "", "link_faults: %d rules, want none with transport %s", len(c.LinkFaults), c.Transport)
+	errs.Check(c.EnableFaults, "link_faults: %d rules, want none unless enable_faults", len(c.LinkFaults))
+	errs.Check(level != "", "link_faults: %d rules, want none with transport %s", len(c.LinkFaults), c.Transport)
 	if level == "" {
 		return
 	}
 	if err := linkfaults.Validate(level, c.LinkFaults); err != nil {
-		f.Check(false, "link_faults: %w", err)
+		errs.Check(false, "link_faults: %w", err)
 	}
 }
 

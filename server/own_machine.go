@@ -49,10 +49,11 @@ func (c Config) openOwnMachine() (machine, error) {
 	return ownMachine{m}, nil
 }
 
-func (c Config) checkOwnMachine(f *valid.Faults) {
-	f.Check(c.Machine == machineOwn, "machine: %q, want none with OpenMachine", c.Machine)
-	f.Check(c.LogStorage != StorageMem, "log_storage: %q, want %s or %s with OpenMachine",
+func (c Config) checkOwnMachine(errs *valid.Errors) {
+	errs.Check(c.Machine == machineOwn, "machine: %q, want none with OpenMachine", c.Machine)
+	errs.Check(c.LogStorage != StorageMem, "log_storage: %q, want %s or %s with OpenMachine",
 		c.LogStorage, StoragePebble, StorageSegments)
-	f.Check(c.ClientListen == "" && c.ClientListener == nil, "client_listen: %q, want none with OpenMachine: clients of "+
-		"that port send commands of package kv; propose your own to Node.Replica", c.ClientListen)
+	errs.Check(c.ClientListen == "" && c.ClientListener == nil,
+		"client_listen: %q, want none with OpenMachine: clients of "+
+			"that port send commands of package kv; propose your own to Node.Replica", c.ClientListen)
 }

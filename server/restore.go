@@ -116,14 +116,14 @@ func Restore(ctx context.Context, c Config, o RestoreOptions) (r Restored, err e
 }
 
 func (c Config) validateRestore(join bool, o RestoreOptions) error {
-	var f valid.Faults
-	f.Check(!join, "join: set, but a restored node is an initial member of a new cluster")
-	f.Check(c.LogStorage != StorageMem, "log_storage: mem keeps nothing, want %s or %s", StoragePebble, StorageSegments)
-	f.Check(o.Token != "" || len(c.Peers) <= 1,
+	var errs valid.Errors
+	errs.Check(!join, "join: set, but a restored node is an initial member of a new cluster")
+	errs.Check(c.LogStorage != StorageMem, "log_storage: mem keeps nothing, want %s or %s", StoragePebble, StorageSegments)
+	errs.Check(o.Token != "" || len(c.Peers) <= 1,
 		"token: empty; for %d nodes choose a new one, and pass the same token when restoring each of them", len(c.Peers))
-	f.Check(!backup.Inside(c.DataDir, o.From) && !backup.Inside(storage.LogDir(c.DataDir), o.From),
+	errs.Check(!backup.Inside(c.DataDir, o.From) && !backup.Inside(storage.LogDir(c.DataDir), o.From),
 		"data_dir: %s or its log directory is inside the source", c.DataDir)
-	return errors.Join(f.Err(), c.Validate())
+	return errors.Join(errs.Err(), c.Validate())
 }
 
 func verifySource(ctx context.Context, c Config, o RestoreOptions) (r Restored, err error) {

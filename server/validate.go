@@ -47,76 +47,76 @@ const _ = uint(raft.EntryDataBytesMax - valueBytesLimit - keyBytesLimit - 1<<10)
 // Validate returns all validation errors, each with the field, its value and the bound. Call [Config.WithDefaults]
 // first.
 func (c Config) Validate() error {
-	var f valid.Faults
+	var errs valid.Errors
 	if err := transport.ValidateCluster(c.Cluster); err != nil {
-		f.Check(false, "cluster: %q, want 1 to 64 letters, digits, '-', '_' and single '.' inside", c.Cluster)
+		errs.Check(false, "cluster: %q, want 1 to 64 letters, digits, '-', '_' and single '.' inside", c.Cluster)
 	}
-	f.Check(c.Node != raft.None, "node: 0, want at least 1")
-	f.Check(c.DataDir != "", "data_dir: empty, want a directory")
-	c.checkPeers(&f)
-	c.checkListen(&f)
-	c.checkParts(&f)
-	c.checkTransport(&f)
-	c.checkTimes(&f)
-	f.Check(c.DiskReserve == BytesOff || c.DiskReserve >= diskReserveMin,
+	errs.Check(c.Node != raft.None, "node: 0, want at least 1")
+	errs.Check(c.DataDir != "", "data_dir: empty, want a directory")
+	c.checkPeers(&errs)
+	c.checkListen(&errs)
+	c.checkParts(&errs)
+	c.checkTransport(&errs)
+	c.checkTimes(&errs)
+	errs.Check(c.DiskReserve == BytesOff || c.DiskReserve >= diskReserveMin,
 		"disk_reserve: %v, want at least %v, or off", c.DiskReserve, diskReserveMin)
-	f.Check(c.LogBytesMax >= BytesOff, "log_bytes_max: %v, want more than 0, or off", c.LogBytesMax)
-	f.Check(c.WALPrimeBytes >= storage.WALPrimeOff && c.WALPrimeBytes <= storage.WALPrimeBytesMax,
+	errs.Check(c.LogBytesMax >= BytesOff, "log_bytes_max: %v, want more than 0, or off", c.LogBytesMax)
+	errs.Check(c.WALPrimeBytes >= storage.WALPrimeOff && c.WALPrimeBytes <= storage.WALPrimeBytesMax,
 		"wal_prime_bytes: %d, want 1 to %d, or -1 for none", c.WALPrimeBytes, storage.WALPrimeBytesMax)
-	f.Check(c.TraceOneIn >= replica.TraceOff, "trace_one_in: %d, want at least 1, or -1 for none", c.TraceOneIn)
-	c.Client.check(&f)
-	f.Check(c.EnableFaults || len(c.DiskFaults) == 0, "disk_faults: %d rules, want none unless enable_faults",
+	errs.Check(c.TraceOneIn >= replica.TraceOff, "trace_one_in: %d, want at least 1, or -1 for none", c.TraceOneIn)
+	c.Client.check(&errs)
+	errs.Check(c.EnableFaults || len(c.DiskFaults) == 0, "disk_faults: %d rules, want none unless enable_faults",
 		len(c.DiskFaults))
 	if err := faultfs.Validate(c.DiskFaults); err != nil {
-		f.Check(false, "disk_faults: %w", err)
+		errs.Check(false, "disk_faults: %w", err)
 	}
-	c.checkLinkFaults(&f)
-	f.Check(c.Raft.MessageBytesMax <= messageBytesLimit,
+	c.checkLinkFaults(&errs)
+	errs.Check(c.Raft.MessageBytesMax <= messageBytesLimit,
 		"raft.message_bytes_max: %d, want at most %d", c.Raft.MessageBytesMax, messageBytesLimit)
-	f.Check(c.Raft.SnapshotChunkBytes <= messageBytesLimit,
+	errs.Check(c.Raft.SnapshotChunkBytes <= messageBytesLimit,
 		"raft.snapshot_chunk_bytes: %d, want at most %d", c.Raft.SnapshotChunkBytes, messageBytesLimit)
-	if len(f) == 0 {
+	if len(errs) == 0 {
 		if err := c.core().WithDefaults().Validate(); err != nil {
-			f.Check(false, "raft: %w", err)
+			errs.Check(false, "raft: %w", err)
 		}
 	}
-	return f.Err()
+	return errs.Err()
 }
 
-func (c Config) checkPeers(f *valid.Faults) {
+func (c Config) checkPeers(errs *valid.Errors) {
 	minimum, maximum := 1, nodesMax
 	if c.Join {
 		minimum, maximum = 0, raft.MembersMax
 	}
-	f.Check(len(c.Peers) >= minimum && len(c.Peers) <= maximum, "peers: %d nodes, want %d to %d", len(c.Peers), minimum,
+	errs.Check(len(c.Peers) >= minimum && len(c.Peers) <= maximum, "peers: %d nodes, want %d to %d", len(c.Peers), minimum,
 		maximum)
 	if _, ok := c.Peers[c.Node]; !ok && c.Node != raft.None && len(c.Peers) > 0 && !c.Join {
-		f.Check(false, "node: %d is not one of the peers %v; to join them, set join", c.Node, sortedIDs(c.Peers))
+		errs.Check(false, "node: %d is not one of the peers %v; to join them, set join", c.Node, sortedIDs(c.Peers))
 	}
-	f.Check(!c.Join || c.PeerListen != "" || c.Transport == TransportMem,
+	errs.Check(!c.Join || c.PeerListen != "" || c.Transport == TransportMem,
 		"peer_listen: empty, want host:port when join is set and peers have no node %d", c.Node)
 	seen := map[string]string{}
 	for _, id := range sortedIDs(c.Peers) {
 		p := c.Peers[id]
-		f.Check(id != raft.None, "peers: node 0, want at least 1")
+		errs.Check(id != raft.None, "peers: node 0, want at least 1")
 		for _, a := range p.addresses() {
 			field, address := fmt.Sprintf("peers.%d.%s", id, a.kind), *a.address
 			if address == "" {
-				f.Check(a.kind != "peer" || c.Transport == TransportMem, "%s: empty, want host:port", field)
+				errs.Check(a.kind != "peer" || c.Transport == TransportMem, "%s: empty, want host:port", field)
 				continue
 			}
 			if err := checkAddress(address); err != nil {
-				f.Check(false, "%s: %q, %w", field, address, err)
+				errs.Check(false, "%s: %q, %w", field, address, err)
 				continue
 			}
 			other, taken := seen[address]
-			f.Check(!taken || strings.HasSuffix(address, ":0"), "%s: %q is also %s", field, address, other)
+			errs.Check(!taken || strings.HasSuffix(address, ":0"), "%s: %q is also %s", field, address, other)
 			seen[address] = field
 		}
 	}
 }
 
-func (c Config) checkListen(f *valid.Faults) {
+func (c Config) checkListen(errs *valid.Errors) {
 	encrypted := c.Transport == TransportTLS || c.Transport == TransportQUIC
 	for _, l := range []struct {
 		field, address string
@@ -130,94 +130,94 @@ func (c Config) checkListen(f *valid.Faults) {
 			check = checkAddress
 		}
 		if err := check(l.address); l.address != "" && err != nil {
-			f.Check(false, "%s: %q, %w", l.field, l.address, err)
+			errs.Check(false, "%s: %q, %w", l.field, l.address, err)
 		}
 	}
 }
 
-func (c Config) checkParts(f *valid.Faults) {
-	valid.OneOf(f, "transport", c.Transport, TransportTCP, TransportTLS, TransportQUIC, TransportMem)
-	valid.OneOf(f, "log_storage", c.LogStorage, StoragePebble, StorageSegments, StorageMem)
+func (c Config) checkParts(errs *valid.Errors) {
+	valid.OneOf(errs, "transport", c.Transport, TransportTCP, TransportTLS, TransportQUIC, TransportMem)
+	valid.OneOf(errs, "log_storage", c.LogStorage, StoragePebble, StorageSegments, StorageMem)
 	if c.OpenMachine != nil {
-		c.checkOwnMachine(f)
+		c.checkOwnMachine(errs)
 	} else {
-		valid.OneOf(f, "machine", c.Machine, MachinePebble, MachineMem, MachineNull)
+		valid.OneOf(errs, "machine", c.Machine, MachinePebble, MachineMem, MachineNull)
 	}
-	valid.OneOf(f, "sync", c.Sync, storage.SyncFsync, storage.SyncNone)
-	valid.OneOf(f, "reads", c.Reads, ReadsIndex, ReadsLog, ReadsLease)
+	valid.OneOf(errs, "sync", c.Sync, storage.SyncFsync, storage.SyncNone)
+	valid.OneOf(errs, "reads", c.Reads, ReadsIndex, ReadsLog, ReadsLease)
 	switch c.Transport {
 	case TransportTLS, TransportQUIC:
-		f.Check(c.TLSDir != "", "tls_dir: empty, want a certificate directory when transport is %s", c.Transport)
+		errs.Check(c.TLSDir != "", "tls_dir: empty, want a certificate directory when transport is %s", c.Transport)
 	case TransportMem:
-		f.Check(c.PeerTransport != nil, "transport: mem works within one process only")
+		errs.Check(c.PeerTransport != nil, "transport: mem works within one process only")
 	}
-	f.Check(c.LogStorage != StorageMem || c.Machine != MachinePebble,
+	errs.Check(c.LogStorage != StorageMem || c.Machine != MachinePebble,
 		"machine: pebble needs a durable log, want mem or null with log_storage mem")
 }
 
 // checkTransport rejects settings that the selected transport does not support, instead of ignoring them.
-func (c Config) checkTransport(f *valid.Faults) {
+func (c Config) checkTransport(errs *valid.Errors) {
 	overTCP := c.Transport == TransportTCP || c.Transport == TransportTLS
-	f.Check(c.Congestion == "" || overTCP,
+	errs.Check(c.Congestion == "" || overTCP,
 		"congestion: %q, want none unless transport is tcp or tls: quic has its own", c.Congestion)
 	if c.PeerListener != nil {
 		_, bound := c.PeerListener.(*net.TCPListener)
-		f.Check(bound && overTCP, "peer_listen: a %T with transport %s, want a *net.TCPListener with tcp or tls",
+		errs.Check(bound && overTCP, "peer_listen: a %T with transport %s, want a *net.TCPListener with tcp or tls",
 			c.PeerListener, c.Transport)
-		f.Check(c.Congestion == "", "congestion: %q, want none with PeerListener, which has its own", c.Congestion)
+		errs.Check(c.Congestion == "", "congestion: %q, want none with PeerListener, which has its own", c.Congestion)
 	}
-	f.Check(c.AppendStreams == 0 || c.AppendStreams >= 1 && c.AppendStreams <= transport.AppendStreamsMax,
+	errs.Check(c.AppendStreams == 0 || c.AppendStreams >= 1 && c.AppendStreams <= transport.AppendStreamsMax,
 		"append_streams: %d, want 1 to %d", c.AppendStreams, transport.AppendStreamsMax)
-	f.Check(c.AppendStreams <= 1 || c.Transport == TransportQUIC,
+	errs.Check(c.AppendStreams <= 1 || c.Transport == TransportQUIC,
 		"append_streams: %d, want 1 unless transport is quic", c.AppendStreams)
-	f.Check(!c.HeartbeatDatagrams || c.Transport == TransportQUIC,
+	errs.Check(!c.HeartbeatDatagrams || c.Transport == TransportQUIC,
 		"heartbeat_datagrams: true, want false unless transport is quic")
 	if c.Transport != TransportMem {
-		f.Check(c.DeadPeerTimeout >= transport.DeadPeerTimeoutMin && c.DeadPeerTimeout <= transport.DeadPeerTimeoutLimit,
+		errs.Check(c.DeadPeerTimeout >= transport.DeadPeerTimeoutMin && c.DeadPeerTimeout <= transport.DeadPeerTimeoutLimit,
 			"dead_peer_timeout: %v, want %v to %v",
 			c.DeadPeerTimeout, transport.DeadPeerTimeoutMin, transport.DeadPeerTimeoutLimit)
 	}
 }
 
-func (c Config) checkTimes(f *valid.Faults) {
-	f.Check(c.TickInterval >= tickMin && c.TickInterval <= tickMax,
+func (c Config) checkTimes(errs *valid.Errors) {
+	errs.Check(c.TickInterval >= tickMin && c.TickInterval <= tickMax,
 		"tick_interval: %v, want %v to %v", c.TickInterval, tickMin, tickMax)
-	f.Check(c.DiskStallMax == StallOff || time.Duration(c.DiskStallMax) >= c.TickInterval,
+	errs.Check(c.DiskStallMax == StallOff || time.Duration(c.DiskStallMax) >= c.TickInterval,
 		"disk_stall_max: %v, want at least tick_interval %v, or off", c.DiskStallMax, c.TickInterval)
-	f.Check(c.Heartbeat > 0, "heartbeat: %v, want more than 0", c.Heartbeat)
+	errs.Check(c.Heartbeat > 0, "heartbeat: %v, want more than 0", c.Heartbeat)
 	whose := ""
 	if c.ElectionMin == DefaultElectionMin {
 		whose = " (the default): raise election_min too"
 	}
-	f.Check(c.Heartbeat < c.ElectionMin, "heartbeat: %v, want less than election_min %v%s",
+	errs.Check(c.Heartbeat < c.ElectionMin, "heartbeat: %v, want less than election_min %v%s",
 		c.Heartbeat, c.ElectionMin, whose)
-	f.Check(c.ElectionMin > 0, "election_min: %v, want more than 0", c.ElectionMin)
-	f.Check(c.ElectionMax >= c.ElectionMin && c.ElectionMax <= electionLimit,
+	errs.Check(c.ElectionMin > 0, "election_min: %v, want more than 0", c.ElectionMin)
+	errs.Check(c.ElectionMax >= c.ElectionMin && c.ElectionMax <= electionLimit,
 		"election_max: %v, want election_min %v to %v", c.ElectionMax, c.ElectionMin, electionLimit)
-	f.Check(c.Lease == 0 || c.Reads == ReadsLease, "lease: %v, want none unless reads is lease", c.Lease)
+	errs.Check(c.Lease == 0 || c.Reads == ReadsLease, "lease: %v, want none unless reads is lease", c.Lease)
 	if c.Reads == ReadsLease && c.TickInterval > 0 { // followers round the election timeout to ticks
 		maximum := c.leaseMax()
-		f.Check(c.Lease > 0 && c.Lease <= maximum,
+		errs.Check(c.Lease > 0 && c.Lease <= maximum,
 			"lease: %v, want more than 0 and at most %v (election_min, rounded to ticks, minus two ticks)", c.Lease, maximum)
 	}
-	f.Check(c.TickInterval <= 0 || c.Heartbeat <= 0 || c.Heartbeat >= c.TickInterval,
+	errs.Check(c.TickInterval <= 0 || c.Heartbeat <= 0 || c.Heartbeat >= c.TickInterval,
 		"heartbeat: %v, want at least tick_interval %v", c.Heartbeat, c.TickInterval)
 }
 
-func (l ClientLimits) check(f *valid.Faults) {
-	f.Between("client.connections_max", l.ConnectionsMax, 1, connectionsMax)
-	f.Between("client.inflight_requests_max", l.InflightRequestsMax, 1, inflightMax)
-	f.Between("client.inflight_bytes_max", l.InflightBytesMax, 1, 1<<30)
-	f.Between("client.inflight_bytes_all_max", l.InflightBytesAllMax, l.InflightBytesMax, 1<<34)
-	f.Check(l.UnreadBytesMax >= unreadBytesMin && l.UnreadBytesMax <= unreadBytesLimit,
+func (l ClientLimits) check(errs *valid.Errors) {
+	errs.Between("client.connections_max", l.ConnectionsMax, 1, connectionsMax)
+	errs.Between("client.inflight_requests_max", l.InflightRequestsMax, 1, inflightMax)
+	errs.Between("client.inflight_bytes_max", l.InflightBytesMax, 1, 1<<30)
+	errs.Between("client.inflight_bytes_all_max", l.InflightBytesAllMax, l.InflightBytesMax, 1<<34)
+	errs.Check(l.UnreadBytesMax >= unreadBytesMin && l.UnreadBytesMax <= unreadBytesLimit,
 		"client.unread_bytes_max: %v, want %v to %v", l.UnreadBytesMax, unreadBytesMin, unreadBytesLimit)
-	f.Check(l.UnreadBytesAllMax >= l.UnreadBytesMax && l.UnreadBytesAllMax <= unreadBytesAllLimit,
+	errs.Check(l.UnreadBytesAllMax >= l.UnreadBytesMax && l.UnreadBytesAllMax <= unreadBytesAllLimit,
 		"client.unread_bytes_all_max: %v, want client.unread_bytes_max %v to %v",
 		l.UnreadBytesAllMax, l.UnreadBytesMax, unreadBytesAllLimit)
-	f.Between("client.key_bytes_max", l.KeyBytesMax, 1, keyBytesLimit)
-	f.Between("client.value_bytes_max", l.ValueBytesMax, 1, valueBytesLimit)
-	f.Between("client.keys_max", l.KeysMax, 1, keysLimit)
-	f.Check(l.RequestTimeout > 0 && l.RequestTimeout <= requestTimeMax,
+	errs.Between("client.key_bytes_max", l.KeyBytesMax, 1, keyBytesLimit)
+	errs.Between("client.value_bytes_max", l.ValueBytesMax, 1, valueBytesLimit)
+	errs.Between("client.keys_max", l.KeysMax, 1, keysLimit)
+	errs.Check(l.RequestTimeout > 0 && l.RequestTimeout <= requestTimeMax,
 		"client.request_timeout: %v, want more than 0 and at most %v", l.RequestTimeout, requestTimeMax)
 }
 

@@ -111,24 +111,24 @@ var clusterLetters = regexp.MustCompile(`^[A-Za-z0-9._-]*$`)
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
-	var f valid.Faults
-	f.Check(o.Dir != "", "storage.Dir: empty, need a directory")
-	f.Check(len(o.Cluster) >= 1 && len(o.Cluster) <= ClusterBytesMax,
+	var errs valid.Errors
+	errs.Check(o.Dir != "", "storage.Dir: empty, need a directory")
+	errs.Check(len(o.Cluster) >= 1 && len(o.Cluster) <= ClusterBytesMax,
 		"storage.Cluster: %d bytes, need 1 to %d", len(o.Cluster), ClusterBytesMax)
-	f.Check(clusterLetters.MatchString(o.Cluster), "storage.Cluster: %.80q, need only a-z A-Z 0-9 . _ -", o.Cluster)
-	f.Check(o.Node != raft.None, "storage.Node: 0, need at least 1")
-	f.Check(o.Sync == SyncFsync || o.Sync == SyncNone, "storage.Sync: %q, need %q or %q", o.Sync, SyncFsync, SyncNone)
-	f.Check(o.MemTableBytes >= MemTableBytesMin && o.MemTableBytes <= MemTableBytesMax,
+	errs.Check(clusterLetters.MatchString(o.Cluster), "storage.Cluster: %.80q, need only a-z A-Z 0-9 . _ -", o.Cluster)
+	errs.Check(o.Node != raft.None, "storage.Node: 0, need at least 1")
+	errs.Check(o.Sync == SyncFsync || o.Sync == SyncNone, "storage.Sync: %q, need %q or %q", o.Sync, SyncFsync, SyncNone)
+	errs.Check(o.MemTableBytes >= MemTableBytesMin && o.MemTableBytes <= MemTableBytesMax,
 		"storage.MemTableBytes: %d, need %d to %d", o.MemTableBytes, MemTableBytesMin, MemTableBytesMax)
-	f.Check(o.CacheBytes >= CacheBytesMin && o.CacheBytes <= CacheBytesMax,
+	errs.Check(o.CacheBytes >= CacheBytesMin && o.CacheBytes <= CacheBytesMax,
 		"storage.CacheBytes: %d, need %d to %d", o.CacheBytes, CacheBytesMin, int64(CacheBytesMax))
-	f.Check(o.WALPrimeBytes == WALPrimeOff || o.WALPrimeBytes >= 1 && o.WALPrimeBytes <= WALPrimeBytesMax,
+	errs.Check(o.WALPrimeBytes == WALPrimeOff || o.WALPrimeBytes >= 1 && o.WALPrimeBytes <= WALPrimeBytesMax,
 		"storage.WALPrimeBytes: %d, need 1 to %d, or %d for none", o.WALPrimeBytes, WALPrimeBytesMax, WALPrimeOff)
 	d := o.WatermarkSyncInterval
-	f.Check(d == WatermarkSyncAlways || d >= WatermarkSyncIntervalMin && d <= WatermarkSyncIntervalMax,
+	errs.Check(d == WatermarkSyncAlways || d >= WatermarkSyncIntervalMin && d <= WatermarkSyncIntervalMax,
 		"storage.WatermarkSyncInterval: %v, need %v to %v, or %d for no pause",
 		d, WatermarkSyncIntervalMin, WatermarkSyncIntervalMax, WatermarkSyncAlways)
-	return f.Err()
+	return errs.Err()
 }
 
 // LogDir returns the raft log's directory in the data directory dir.

@@ -216,8 +216,8 @@ func ValidateCluster(name string) error {
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
-	f := valid.Faults{ValidateCluster(o.Cluster)}
-	check := f.Check
+	errs := valid.Errors{ValidateCluster(o.Cluster)}
+	check := errs.Check
 	check(o.Self != raft.None, "Self = 0: want a node id of at least 1")
 	check(len(o.Peers) <= PeersMax, "Peers has %d nodes: want at most %d", len(o.Peers), PeersMax)
 	check(len(o.Previous) <= PreviousMax, "Previous has %d nonces: want at most %d", len(o.Previous), PreviousMax)
@@ -248,7 +248,7 @@ func (o Options) Validate() error {
 			"Identity belongs to node %d of cluster %q: want node %d of cluster %q",
 			o.Identity.Node(), o.Identity.Cluster(), o.Self, o.Cluster)
 	}
-	return f.Err()
+	return errs.Err()
 }
 
 // validateLimits checks the limits on slow, dead and excess connections, and the TCP and QUIC tuning options.

@@ -110,7 +110,7 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors, including those in the node settings. Call it after WithDefaults.
 func (o Options) Validate() error {
-	var errs valid.Faults
+	var errs valid.Errors
 	errs.Check(o.Nodes >= 1 && o.Nodes <= NodesMax, "nodes: %d, want 1 to %d", o.Nodes, NodesMax)
 	errs.Check(o.Niceness >= 0 && o.Niceness <= NicenessMax,
 		"niceness: %d, want 0 to %d", o.Niceness, NicenessMax)
@@ -175,7 +175,7 @@ func checkOwn(c server.Config) []error {
 		"AdminListener": c.AdminListener != nil, "PeerListener": c.PeerListener != nil,
 		"OpenMachine": c.OpenMachine != nil,
 	}
-	var errs valid.Faults
+	var errs valid.Errors
 	for _, key := range slices.Sorted(maps.Keys(own)) {
 		errs.Check(!own[key], "%s: must not be set, because the cluster chooses it", key)
 	}

@@ -138,44 +138,44 @@ const (
 
 // Validate returns all validation errors. Call it after WithDefaults.
 func (o Options) Validate() error {
-	var faults valid.Faults
-	faults.Check(o.Trials >= 1 && o.Trials <= trialsMax, "Trials: %d; want 1 to %d", o.Trials, trialsMax)
-	faults.Check(o.TrialsWithoutRandomness >= 1 && o.TrialsWithoutRandomness <= trialsMax,
+	var errs valid.Errors
+	errs.Check(o.Trials >= 1 && o.Trials <= trialsMax, "Trials: %d; want 1 to %d", o.Trials, trialsMax)
+	errs.Check(o.TrialsWithoutRandomness >= 1 && o.TrialsWithoutRandomness <= trialsMax,
 		"TrialsWithoutRandomness: %d; want 1 to %d", o.TrialsWithoutRandomness, trialsMax)
-	faults.Check(o.Hours >= 1 && o.Hours <= hoursMax, "Hours: %d; want 1 to %d", o.Hours, hoursMax)
-	faults.Check(o.HourLength >= time.Second && o.HourLength <= time.Hour,
+	errs.Check(o.Hours >= 1 && o.Hours <= hoursMax, "Hours: %d; want 1 to %d", o.Hours, hoursMax)
+	errs.Check(o.HourLength >= time.Second && o.HourLength <= time.Hour,
 		"HourLength: %v; want 1 s to 1 h", o.HourLength)
 	for _, tick := range []struct {
 		name string
 		is   time.Duration
 	}{{"Tick", o.Tick}, {"SteadyTick", o.SteadyTick}} {
-		faults.Check(tick.is >= time.Microsecond && tick.is <= tickMax && time.Millisecond%max(tick.is, 1) == 0,
+		errs.Check(tick.is >= time.Microsecond && tick.is <= tickMax && time.Millisecond%max(tick.is, 1) == 0,
 			"%s: %v; want 1 µs to %v, and a divisor of 1 ms", tick.name, tick.is, tickMax)
 	}
-	faults.Check(o.TrialMax >= time.Second, "TrialMax: %v; want at least 1 s", o.TrialMax)
-	faults.Check(o.RatePerS > 0 && o.RatePerS <= 100_000,
+	errs.Check(o.TrialMax >= time.Second, "TrialMax: %v; want at least 1 s", o.TrialMax)
+	errs.Check(o.RatePerS > 0 && o.RatePerS <= 100_000,
 		"RatePerS: %v; want more than 0, at most 100000", o.RatePerS)
-	faults.Check(o.Workers >= 1, "Workers: %d; want at least 1", o.Workers)
-	return append(faults, o.Model.Validate(), o.Disturbance.Validate()).Err()
+	errs.Check(o.Workers >= 1, "Workers: %d; want at least 1", o.Workers)
+	return append(errs, o.Model.Validate(), o.Disturbance.Validate()).Err()
 }
 
 // Validate returns all validation errors.
 func (m Model) Validate() error {
-	var faults valid.Faults
-	faults.Check(m.OneWayMin >= 0 && m.OneWayMax >= m.OneWayMin,
+	var errs valid.Errors
+	errs.Check(m.OneWayMin >= 0 && m.OneWayMax >= m.OneWayMin,
 		"Model: one way %v to %v; want 0 <= minimum <= maximum", m.OneWayMin, m.OneWayMax)
-	faults.Check(m.SyncMin >= 0 && m.SyncMax >= m.SyncMin,
+	errs.Check(m.SyncMin >= 0 && m.SyncMax >= m.SyncMin,
 		"Model: sync %v to %v; want 0 <= minimum <= maximum", m.SyncMin, m.SyncMax)
-	return faults.Err()
+	return errs.Err()
 }
 
 // Validate returns all validation errors.
 func (d Disturbance) Validate() error {
-	var faults valid.Faults
-	faults.Check(d.PauseEvery > 0 && d.PauseMin > 0 && d.PauseMax >= d.PauseMin && d.PauseShape > 0,
+	var errs valid.Errors
+	errs.Check(d.PauseEvery > 0 && d.PauseMin > 0 && d.PauseMax >= d.PauseMin && d.PauseShape > 0,
 		"Disturbance: a pause every %v of %v to %v with shape %v; want positive values, minimum first",
 		d.PauseEvery, d.PauseMin, d.PauseMax, d.PauseShape)
-	faults.Check(d.LossOneIn >= 1 && d.LossDelay >= 0,
+	errs.Check(d.LossOneIn >= 1 && d.LossDelay >= 0,
 		"Disturbance: one loss in %d, %v each; want at least 1, and a delay of 0 or more", d.LossOneIn, d.LossDelay)
-	return faults.Err()
+	return errs.Err()
 }

@@ -37,15 +37,15 @@ type Options struct {
 
 // Validate returns all validation errors.
 func (o Options) Validate() error {
-	var faults valid.Faults
-	faults.Check(o.Executable != "", `Executable = "": want the program`)
-	faults.Check(o.Dir != "", `Dir = "": want a directory`)
+	var errs valid.Errors
+	errs.Check(o.Executable != "", `Executable = "": want the program`)
+	errs.Check(o.Dir != "", `Dir = "": want a directory`)
 	switch o.config().Transport {
 	case server.TransportTCP, server.TransportTLS, server.TransportQUIC:
 	default:
-		faults = append(faults, fmt.Errorf("Transport = %q: want tcp, tls or quic", o.config().Transport))
+		errs = append(errs, fmt.Errorf("Transport = %q: want tcp, tls or quic", o.config().Transport))
 	}
-	return faults.Err()
+	return errs.Err()
 }
 
 // config returns the settings of both endpoints.

@@ -41,7 +41,7 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors. Call it after WithDefaults.
 func (o Options) Validate() error {
-	var errs valid.Faults
+	var errs valid.Errors
 	errs.Check(o.Dir != "", "floor.Dir: empty, need a directory")
 	errs.Check(o.Nodes >= 1 && o.Nodes <= nodesMax, "floor.Nodes: %d, need 1 to %d", o.Nodes, nodesMax)
 	errs.Check(o.FileBytes >= fileBytesMin, "floor.FileBytes: %d, need at least %d", o.FileBytes, fileBytesMin)

@@ -147,19 +147,19 @@ func (r *Result) Elections() (e *Elections, trials []ElectionTrial, hours []Elec
 
 // validate returns all validation errors of the settings.
 func (e *Elections) validate() error {
-	var faults valid.Faults
+	var errs valid.Errors
 	for _, list := range [][]ElectionArm{e.Arms, e.Steady} {
 		seen := map[string]bool{}
 		for i := range list {
 			a := &list[i]
-			faults.Check(a.Name != "" && !seen[a.Name], "arm %q: empty or already used", a.Name)
+			errs.Check(a.Name != "" && !seen[a.Name], "arm %q: empty or already used", a.Name)
 			seen[a.Name] = true
-			faults.Check(a.MinMs > 0 && a.MaxMs >= a.MinMs,
+			errs.Check(a.MinMs > 0 && a.MaxMs >= a.MinMs,
 				"arm %q: election timeouts %v to %v ms", a.Name, a.MinMs, a.MaxMs)
-			faults = append(faults, a.TimeMs.validate(a.Name+".time_ms"))
+			errs = append(errs, a.TimeMs.validate(a.Name+".time_ms"))
 		}
 	}
-	if err := faults.Err(); err != nil {
+	if err := errs.Err(); err != nil {
 		return &FileError{File: ElectionsFile, Err: err}
 	}
 	return nil

@@ -170,9 +170,9 @@ func (s *Saturation) validate(at string) error {
 	if s == nil {
 		return nil
 	}
-	var faults valid.Faults
+	var errs valid.Errors
 	fault := func(ok bool, format string, args ...any) {
-		faults.Check(ok, at+format, args...)
+		errs.Check(ok, at+format, args...)
 	}
 	finite := func(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) && x >= 0 }
 	fault(finite(s.MaxPerS), ".max_per_s: %v is not a valid rate", s.MaxPerS)
@@ -189,7 +189,7 @@ func (s *Saturation) validate(at string) error {
 		fault(p.P50Us <= p.P99Us, ".points[%d].p99_us: %v is below p50 %v", i, p.P99Us, p.P50Us)
 		before = p.OfferedPerS
 	}
-	return faults.Err()
+	return errs.Err()
 }
 
 // saturation adds an arm's saturation results to summary.csv.

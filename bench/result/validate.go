@@ -37,37 +37,37 @@ func unknownArm(file string, line int, arm string) error {
 
 // Validate returns all validation errors of the summary.
 func (s Summary) Validate() error {
-	var faults valid.Faults
+	var errs valid.Errors
 	if err := checkSchema(SummaryFile, s.Schema, SummarySchema); err != nil {
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
 	switch s.Verdict {
 	case VerdictOK, VerdictInvalid, VerdictUnsafe:
 	default:
-		faults = append(faults, fmt.Errorf("verdict: %q is not ok, invalid or unsafe", s.Verdict))
+		errs = append(errs, fmt.Errorf("verdict: %q is not ok, invalid or unsafe", s.Verdict))
 	}
-	faults = append(faults,
+	errs = append(errs,
 		s.Calibration.FsyncUs.validate("calibration.fsync_us"),
 		s.Calibration.RTTUs.validate("calibration.rtt_us"),
 		s.Calibration.TimerLateUs.validate("calibration.timer_late_us"))
 	for i, t := range s.Calibration.Transports {
 		at := fmt.Sprintf("calibration.transports[%d].", i)
-		faults = append(faults, t.RTTUs.validate(at+"rtt_us"), t.HeartbeatRTTUs.validate(at+"heartbeat_rtt_us"))
+		errs = append(errs, t.RTTUs.validate(at+"rtt_us"), t.HeartbeatRTTUs.validate(at+"heartbeat_rtt_us"))
 	}
 	seen := map[string]bool{}
 	for i, arm := range s.Arms {
 		at := fmt.Sprintf("arms[%d]", i)
-		faults.Check(arm.Name != "" && !seen[arm.Name], "%s.name: %q is empty or already used", at, arm.Name)
+		errs.Check(arm.Name != "" && !seen[arm.Name], "%s.name: %q is empty or already used", at, arm.Name)
 		seen[arm.Name] = true
-		faults = append(faults, arm.validate(at))
+		errs = append(errs, arm.validate(at))
 	}
 	for i, f := range s.Findings {
 		if err := f.validate(fmt.Sprintf("findings[%d]", i), seen); err != nil {
-			faults = append(faults, err)
+			errs = append(errs, err)
 			break // report only the first invalid finding; there may be thousands
 		}
 	}
-	return faults.Err()
+	return errs.Err()
 }
 
 func (a Arm) validate(at string) error {

@@ -337,25 +337,25 @@ func verdict(cmd *cobra.Command, o bench.Outcome, thresholds []bench.Threshold, 
 
 // parse validates the flags that do not depend on a scenario.
 func (f *benchFlags) parse(scenarios int) (labels map[string]string, thresholds []bench.Threshold, err error) {
-	var faults valid.Faults
+	var errs valid.Errors
 	if labels, err = parseLabels(f.labels); err != nil {
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
 	for _, text := range f.thresholds {
 		t, err := bench.ParseThreshold(text)
 		if err != nil {
-			faults = append(faults, err)
+			errs = append(errs, err)
 		}
 		thresholds = append(thresholds, t)
 	}
 	if err := checkProgress(f.progress); err != nil {
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
 	if f.out != "" {
-		faults.Check(scenarios <= 1, "--output %s: cannot be used with %d scenarios", f.out, scenarios)
+		errs.Check(scenarios <= 1, "--output %s: cannot be used with %d scenarios", f.out, scenarios)
 	}
-	faults = append(faults, checkOutput(f.out))
-	return labels, thresholds, faults.Err()
+	errs = append(errs, checkOutput(f.out))
+	return labels, thresholds, errs.Err()
 }
 
 // outputDir returns the result directory: --output if it is set, otherwise results/<utc>-<name>.

@@ -36,9 +36,9 @@ Exit codes: 0 converted, or already in that format; 1 the conversion failed; 2 u
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			var f valid.Faults
-			valid.OneOf(&f, "--to", to, server.StorageSegments, server.StoragePebble)
-			if err := f.Err(); err != nil {
+			var errs valid.Errors
+			valid.OneOf(&errs, "--to", to, server.StorageSegments, server.StoragePebble)
+			if err := errs.Err(); err != nil {
 				return exit.Usage(err)
 			}
 			return convertLog(cmd, args[0], to)

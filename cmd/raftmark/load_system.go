@@ -42,21 +42,21 @@ func (l *loadSystem) check(reach loadcommand.Reach, load loadgen.Options) (err e
 	if l.file, err = systemfile.Load(l.name); err != nil {
 		return err
 	}
-	var faults valid.Faults
+	var errs valid.Errors
 	for _, flag := range []string{"user", "password-file", "conns"} {
-		faults.Check(!l.cmd.Flags().Changed(flag), "--%s with --system: set credentials and connections in the file", flag)
+		errs.Check(!l.cmd.Flags().Changed(flag), "--%s with --system: set credentials and connections in the file", flag)
 	}
-	faults.Check(load.Workload.IncrShare == 0, "--system %s: system files do not support incr", l.name)
-	faults.Check(load.Workload.CASShare == 0 || l.file.Supports(loadgen.CAS),
+	errs.Check(load.Workload.IncrShare == 0, "--system %s: system files do not support incr", l.name)
+	errs.Check(load.Workload.CASShare == 0 || l.file.Supports(loadgen.CAS),
 		"--system %s: the file has no cas request", l.name)
 	if len(reach.Addrs) > 0 {
 		cluster, _, err := l.file.Attach(l.vars, reach.Addrs)
 		if err == nil {
 			err = cluster.Close()
 		}
-		faults = append(faults, err)
+		errs = append(errs, err)
 	}
-	return faults.Err()
+	return errs.Err()
 }
 
 func (l *loadSystem) open(reach loadcommand.Reach) (loadcommand.Target, error) {

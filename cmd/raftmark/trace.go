@@ -120,7 +120,7 @@ func (f *traceFlags) validate(args []string) error {
 			sources++
 		}
 	}
-	var errs valid.Faults
+	var errs valid.Errors
 	errs.Check(sources == 1, "trace: want exactly one of a result directory, a script and --seed")
 	errs.Check(!f.hasTrial || f.Trial >= 1, "--trial = %d: want at least 1", f.Trial)
 	if len(args) == 0 && f.TraceOptions != (reports.TraceOptions{}) {

@@ -7,23 +7,23 @@ import (
 	"strings"
 )
 
-// Faults is a list of validation errors. The zero value is ready for use.
-type Faults []error
+// Errors is a list of validation errors. The zero value is ready for use.
+type Errors []error
 
 // Check adds an error if ok is false. The message should name the field, the value and the bound.
-func (f *Faults) Check(ok bool, format string, args ...any) {
+func (e *Errors) Check(ok bool, format string, args ...any) {
 	if !ok {
-		*f = append(*f, fmt.Errorf(format, args...))
+		*e = append(*e, fmt.Errorf(format, args...))
 	}
 }
 
 // Between checks that low <= value <= high.
-func (f *Faults) Between(field string, value, low, high int) {
-	f.Check(value >= low && value <= high, "%s: %d, want %d to %d", field, value, low, high)
+func (e *Errors) Between(field string, value, low, high int) {
+	e.Check(value >= low && value <= high, "%s: %d, want %d to %d", field, value, low, high)
 }
 
 // OneOf checks that value is one of values.
-func OneOf[T ~string](f *Faults, field string, value T, values ...T) {
+func OneOf[T ~string](e *Errors, field string, value T, values ...T) {
 	if slices.Contains(values, value) {
 		return
 	}
@@ -31,8 +31,8 @@ func OneOf[T ~string](f *Faults, field string, value T, values ...T) {
 	for i, v := range values {
 		names[i] = string(v)
 	}
-	f.Check(false, "%s: %q, want one of %s", field, value, strings.Join(names, ", "))
+	e.Check(false, "%s: %q, want one of %s", field, value, strings.Join(names, ", "))
 }
 
 // Err joins the errors, one per line. It returns nil if there are none.
-func (f Faults) Err() error { return errors.Join(f...) }
+func (e Errors) Err() error { return errors.Join(e...) }

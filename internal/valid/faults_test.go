@@ -3,7 +3,7 @@ package valid
 import "testing"
 
 func TestValidationReportsEveryError(t *testing.T) {
-	var f Faults
+	var f Errors
 	f.Between("low", 1, 1, 3)
 	f.Between("high", 3, 1, 3)
 	OneOf(&f, "sync", "none", "fsync", "none")

@@ -80,20 +80,20 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors. Call WithDefaults first.
 func (o Options) Validate() error {
-	var faults valid.Faults
-	faults.Check(len(o.Addrs) > 0 && len(o.Addrs) <= NodesMax,
+	var errs valid.Errors
+	errs.Check(len(o.Addrs) > 0 && len(o.Addrs) <= NodesMax,
 		"Addrs: %d given, want 1 to %d", len(o.Addrs), NodesMax)
 	for i, addr := range o.Addrs {
 		_, port, err := net.SplitHostPort(addr)
-		faults.Check(err == nil && port != "", "Addrs[%d] = %q: want host:port", i, addr)
+		errs.Check(err == nil && port != "", "Addrs[%d] = %q: want host:port", i, addr)
 	}
-	faults.Check(o.User == "" || o.Password != "", "User = %q without Password: want both or none", o.User)
-	faults.Check(o.Conns > 0 && o.Conns <= 256, "Conns = %d: want 1 to 256", o.Conns)
-	faults.Check(o.InflightPerConnMax > 0 && o.InflightPerConnMax <= 1<<16,
+	errs.Check(o.User == "" || o.Password != "", "User = %q without Password: want both or none", o.User)
+	errs.Check(o.Conns > 0 && o.Conns <= 256, "Conns = %d: want 1 to 256", o.Conns)
+	errs.Check(o.InflightPerConnMax > 0 && o.InflightPerConnMax <= 1<<16,
 		"InflightPerConnMax = %d: want 1 to %d", o.InflightPerConnMax, 1<<16)
-	faults.Check(o.WaitingMax > 0, "WaitingMax = %d: want above 0", o.WaitingMax)
-	faults.Check(o.WaitingBytesMax > 0, "WaitingBytesMax = %d: want above 0", o.WaitingBytesMax)
-	faults.Check(o.ReplyBytesMax >= 1<<10, "ReplyBytesMax = %d: want 1024 or more", o.ReplyBytesMax)
+	errs.Check(o.WaitingMax > 0, "WaitingMax = %d: want above 0", o.WaitingMax)
+	errs.Check(o.WaitingBytesMax > 0, "WaitingBytesMax = %d: want above 0", o.WaitingBytesMax)
+	errs.Check(o.ReplyBytesMax >= 1<<10, "ReplyBytesMax = %d: want 1024 or more", o.ReplyBytesMax)
 	for _, f := range []struct {
 		name  string
 		value time.Duration
@@ -103,9 +103,9 @@ func (o Options) Validate() error {
 		{"SuspectAfter", o.SuspectAfter},
 		{"BackoffMin", o.BackoffMin},
 	} {
-		faults.Check(f.value > 0, "%s = %v: want above 0", f.name, f.value)
+		errs.Check(f.value > 0, "%s = %v: want above 0", f.name, f.value)
 	}
-	faults.Check(o.BackoffMax >= o.BackoffMin,
+	errs.Check(o.BackoffMax >= o.BackoffMin,
 		"BackoffMax = %v: want BackoffMin = %v or more", o.BackoffMax, o.BackoffMin)
-	return faults.Err()
+	return errs.Err()
 }

@@ -124,9 +124,9 @@ func parse(file string, text []byte) (w loadgen.Workload, description string, er
 
 // workload validates the document and converts it to a Workload.
 func (d document) workload() (w loadgen.Workload, err error) {
-	var faults valid.Faults
+	var errs valid.Errors
 	fault := func(bad bool, format string, args ...any) {
-		faults.Check(!bad, format, args...)
+		errs.Check(!bad, format, args...)
 	}
 	w = loadgen.Workload{HotShare: d.HotShare, Preload: d.Preload}
 	if d.Mix != nil {
@@ -156,9 +156,9 @@ func (d document) workload() (w loadgen.Workload, err error) {
 		var sizeErr error
 		w.PayloadBytes, w.Sizes, sizeErr = loadgen.ParseSizes(*d.Sizes)
 		fault(sizeErr == nil && w.PayloadBytes == 0 && w.Sizes.Dist == "", "sizes = %s: want above 0", *d.Sizes)
-		faults = append(faults, sizeErr)
+		errs = append(errs, sizeErr)
 	}
-	if err := faults.Err(); err != nil {
+	if err := errs.Err(); err != nil {
 		return loadgen.Workload{}, err
 	}
 	return w, loadgen.Options{Workload: w, InflightMax: 1}.WithDefaults().Validate()

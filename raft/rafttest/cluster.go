@@ -63,14 +63,14 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
-	var f valid.Faults
+	var errs valid.Errors
 	all := o.Nodes + o.Joining
-	f.Check(o.Nodes >= 1 && o.Joining >= 0 && all <= nodesMax,
+	errs.Check(o.Nodes >= 1 && o.Joining >= 0 && all <= nodesMax,
 		"Nodes: %d, and Joining: %d; want 1 to %d together", o.Nodes, o.Joining, nodesMax)
 	for _, id := range slices.Sorted(maps.Keys(o.Disks)) {
-		f.Check(id >= 1 && int(id) <= all, "Disks: %v of node %d; want 1 to %d", o.Disks[id].Terms, id, all)
+		errs.Check(id >= 1 && int(id) <= all, "Disks: %v of node %d; want 1 to %d", o.Disks[id].Terms, id, all)
 	}
-	return f.Err()
+	return errs.Err()
 }
 
 // Checker checks a cluster for invariant violations.

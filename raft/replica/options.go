@@ -153,27 +153,28 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
-	f := valid.Faults{o.Core.Validate()}
-	f.Check(o.TickInterval >= time.Millisecond, "TickInterval: %v; want at least 1ms", o.TickInterval)
+	errs := valid.Errors{o.Core.Validate()}
+	errs.Check(o.TickInterval >= time.Millisecond, "TickInterval: %v; want at least 1ms", o.TickInterval)
 	leaseMax := int64(o.Core.ElectionTicksMin-2) * o.TickInterval.Nanoseconds()
-	f.Check(o.Core.LeaseNanos <= max(0, leaseMax),
+	errs.Check(o.Core.LeaseNanos <= max(0, leaseMax),
 		"Core.LeaseNanos: %d; want at most %d, (ElectionTicksMin %d - 2) * TickInterval %v",
 		o.Core.LeaseNanos, leaseMax, o.Core.ElectionTicksMin, o.TickInterval)
-	f.Check(o.DiskStallMax >= o.TickInterval || o.DiskStallMax == DiskStallIgnored,
+	errs.Check(o.DiskStallMax >= o.TickInterval || o.DiskStallMax == DiskStallIgnored,
 		"DiskStallMax: %v; want at least TickInterval %v, or DiskStallIgnored", o.DiskStallMax, o.TickInterval)
-	f.Check(o.Log != nil && o.Transport != nil && o.Machine != nil && o.Snapshots != nil,
+	errs.Check(o.Log != nil && o.Transport != nil && o.Machine != nil && o.Snapshots != nil,
 		"Log, Transport, Machine, Snapshots: nil; want all four")
 	_, writesBack := o.Machine.(WriteBackMachine)
-	f.Check(!o.Core.ApplyUnsynced || writesBack, "Core.ApplyUnsynced: true with a %T; want a WriteBackMachine", o.Machine)
-	f.Check(o.ReadTimeout >= o.TickInterval,
+	errs.Check(!o.Core.ApplyUnsynced || writesBack, "Core.ApplyUnsynced: true with a %T; want a WriteBackMachine",
+		o.Machine)
+	errs.Check(o.ReadTimeout >= o.TickInterval,
 		"ReadTimeout: %v; want at least TickInterval %v", o.ReadTimeout, o.TickInterval)
-	f.Check(o.SnapshotLogBytes >= 1 || o.SnapshotLogBytes == SnapshotOff,
+	errs.Check(o.SnapshotLogBytes >= 1 || o.SnapshotLogBytes == SnapshotOff,
 		"SnapshotLogBytes: %d; want at least 1, or SnapshotOff", o.SnapshotLogBytes)
 	minimum := 2 * max(o.SnapshotLogBytes, o.Core.UncommittedBytesMax)
-	f.Check(o.LogBytesMax >= minimum || o.LogBytesMax == LogBytesUnbounded,
+	errs.Check(o.LogBytesMax >= minimum || o.LogBytesMax == LogBytesUnbounded,
 		"LogBytesMax: %d; want at least %d, twice SnapshotLogBytes %d and Core.UncommittedBytesMax %d, or LogBytesUnbounded",
 		o.LogBytesMax, minimum, o.SnapshotLogBytes, o.Core.UncommittedBytesMax)
-	f.Check(o.SnapshotKeepEntries >= SnapshotKeepNone,
+	errs.Check(o.SnapshotKeepEntries >= SnapshotKeepNone,
 		"SnapshotKeepEntries: %d; want at least 1, or SnapshotKeepNone", o.SnapshotKeepEntries)
 	for _, limit := range []struct {
 		name  string
@@ -182,11 +183,11 @@ func (o Options) Validate() error {
 		{"QueueEntriesMax", o.QueueEntriesMax}, {"QueueBytesMax", o.QueueBytesMax}, {"TraceKeptMax", o.TraceKeptMax},
 		{"SnapshotLogEntries", o.SnapshotLogEntries}, {"ReadsMax", o.ReadsMax},
 	} {
-		f.Check(limit.value >= 1, "%s: %d; want at least 1", limit.name, limit.value)
+		errs.Check(limit.value >= 1, "%s: %d; want at least 1", limit.name, limit.value)
 	}
-	f.Check(o.TraceOneIn >= TraceOff, "TraceOneIn: %d; want at least 1, or TraceOff", o.TraceOneIn)
-	f.Check(o.TraceKeptMax <= TraceKeptLimit, "TraceKeptMax: %d; want at most %d", o.TraceKeptMax, TraceKeptLimit)
-	return f.Err()
+	errs.Check(o.TraceOneIn >= TraceOff, "TraceOneIn: %d; want at least 1, or TraceOff", o.TraceOneIn)
+	errs.Check(o.TraceKeptMax <= TraceKeptLimit, "TraceKeptMax: %d; want at most %d", o.TraceKeptMax, TraceKeptLimit)
+	return errs.Err()
 }
 
 // Telemetry is an opaque handle to the recorder of a node.

@@ -44,10 +44,10 @@ func (o CampaignOptions) WithDefaults() CampaignOptions {
 
 // Validate returns all validation errors of o, or nil. Call WithDefaults first.
 func (o CampaignOptions) Validate() error {
-	f := valid.Faults{o.Run.Validate()}
-	f.Check(o.Seeds >= 1 && o.Seeds <= seedsMax, "sim.Seeds: %d, need 1 to %d", o.Seeds, seedsMax)
-	f.Check(o.Parallel >= 1 && o.Parallel <= parallelMax, "sim.Parallel: %d, need 1 to %d", o.Parallel, parallelMax)
-	return f.Err()
+	errs := valid.Errors{o.Run.Validate()}
+	errs.Check(o.Seeds >= 1 && o.Seeds <= seedsMax, "sim.Seeds: %d, need 1 to %d", o.Seeds, seedsMax)
+	errs.Check(o.Parallel >= 1 && o.Parallel <= parallelMax, "sim.Parallel: %d, need 1 to %d", o.Parallel, parallelMax)
+	return errs.Err()
 }
 
 // Summary is the result of a campaign.

@@ -45,11 +45,11 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors of o, or nil. Call WithDefaults first.
 func (o Options) Validate() error {
-	var f valid.Faults
-	f.Check(o.Duration >= durationMin && o.Duration <= durationMax,
+	var errs valid.Errors
+	errs.Check(o.Duration >= durationMin && o.Duration <= durationMax,
 		"sim.Duration: %v, need %v to %v", o.Duration, durationMin, durationMax)
-	f.Check((o.Without|o.Only)&^classesAll == 0, "sim.Without, sim.Only: %#x, %#x, need classes", o.Without, o.Only)
-	return f.Err()
+	errs.Check((o.Without|o.Only)&^classesAll == 0, "sim.Without, sim.Only: %#x, %#x, need classes", o.Without, o.Only)
+	return errs.Err()
 }
 
 // Command returns the command that repeats the run.

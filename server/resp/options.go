@@ -100,7 +100,7 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors. Call [Options.WithDefaults] first.
 func (o Options) Validate() error {
-	var f valid.Faults
+	var errs valid.Errors
 	for _, limit := range []struct {
 		name         string
 		value, least int
@@ -112,10 +112,10 @@ func (o Options) Validate() error {
 		{"UnreadBytesMax", o.UnreadBytesMax, writeBatchBytes, ""},
 		{"UnreadBytesAllMax", o.UnreadBytesAllMax, o.UnreadBytesMax, "UnreadBytesMax = "},
 	} {
-		f.Check(limit.value >= limit.least, "%s: %d, want at least %s%d", limit.name, limit.value, limit.as, limit.least)
+		errs.Check(limit.value >= limit.least, "%s: %d, want at least %s%d", limit.name, limit.value, limit.as, limit.least)
 	}
-	f.Between("RequestBytesMax", o.RequestBytesMax, 1, RequestBytesSkipMax)
-	f.Check(o.RequestTimeout >= 0, "RequestTimeout: %v, want above 0", o.RequestTimeout)
-	f.Check(o.WriteTimeout >= 0, "WriteTimeout: %v, want above 0", o.WriteTimeout)
-	return f.Err()
+	errs.Between("RequestBytesMax", o.RequestBytesMax, 1, RequestBytesSkipMax)
+	errs.Check(o.RequestTimeout >= 0, "RequestTimeout: %v, want above 0", o.RequestTimeout)
+	errs.Check(o.WriteTimeout >= 0, "WriteTimeout: %v, want above 0", o.WriteTimeout)
+	return errs.Err()
 }

@@ -114,10 +114,10 @@ func (r Rule) WithDefaults() Rule {
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (r Rule) Validate() error {
-	var f valid.Faults
-	fault := f.Check
-	valid.OneOf(&f, "op", r.Op, Ops()...)
-	valid.OneOf(&f, "action", r.Action, Actions()...)
+	var errs valid.Errors
+	fault := errs.Check
+	valid.OneOf(&errs, "op", r.Op, Ops()...)
+	valid.OneOf(&errs, "action", r.Action, Actions()...)
 	fault(len(r.Path) <= PathBytesMax, "path: %d bytes, want at most %d", len(r.Path), PathBytesMax)
 	delay := time.Duration(r.Delay)
 	switch r.Action {
@@ -136,7 +136,7 @@ func (r Rule) Validate() error {
 	fault(r.Action != Short || r.Op == Write, "op: %q, want %s with action %s", r.Op, Write, Short)
 	fault(r.After >= 0 && r.After <= CountMax, "after: %d, want 0 to %d", r.After, int64(CountMax))
 	fault(r.Count >= 0 && r.Count <= CountMax, "count: %d, want 0 to %d", r.Count, int64(CountMax))
-	return f.Err()
+	return errs.Err()
 }
 
 // RuleState is a rule and its counters.

@@ -30,10 +30,11 @@ func (o Options) WithDefaults() Options { return o }
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
-	var f valid.Faults
-	f.Check(o.SyncDelay >= 0 && o.SyncDelay <= SyncDelayMax, "mem.SyncDelay: %v, need 0 to %v", o.SyncDelay, SyncDelayMax)
-	f.Check(o.SyncDelay <= 0 || !o.ManualSync, "mem.SyncDelay: %v, need 0 with ManualSync", o.SyncDelay)
-	return f.Err()
+	var errs valid.Errors
+	errs.Check(o.SyncDelay >= 0 && o.SyncDelay <= SyncDelayMax, "mem.SyncDelay: %v, need 0 to %v", o.SyncDelay,
+		SyncDelayMax)
+	errs.Check(o.SyncDelay <= 0 || !o.ManualSync, "mem.SyncDelay: %v, need 0 with ManualSync", o.SyncDelay)
+	return errs.Err()
 }
 
 // Log is a raft log in memory. It implements replica.Log.

@@ -45,11 +45,11 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
-	var f valid.Faults
-	f.Check(o.Dir != "", "snapshot.Dir: empty, need a directory")
-	f.Check(o.BytesMax >= BytesMaxMin && o.BytesMax <= BytesMaxMax,
+	var errs valid.Errors
+	errs.Check(o.Dir != "", "snapshot.Dir: empty, need a directory")
+	errs.Check(o.BytesMax >= BytesMaxMin && o.BytesMax <= BytesMaxMax,
 		"snapshot.BytesMax: %d, need %d to %d", o.BytesMax, BytesMaxMin, int64(BytesMaxMax))
-	return f.Err()
+	return errs.Err()
 }
 
 // ErrTooLarge means that a snapshot exceeds Options.BytesMax. The partial file is removed.

@@ -117,13 +117,13 @@ func (r Rule) WithDefaults(level Level) Rule {
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (r Rule) Validate(level Level) error {
-	var f valid.Faults
-	fault := f.Check
+	var errs valid.Errors
+	fault := errs.Check
 	fault(len(r.Name) <= NameBytesMax, "name: %d bytes, want at most %d", len(r.Name), NameBytesMax)
-	valid.OneOf(&f, "direction", r.Direction, Directions()...)
-	valid.OneOf(&f, "action", r.Action, Actions()...)
+	valid.OneOf(&errs, "direction", r.Direction, Directions()...)
+	valid.OneOf(&errs, "action", r.Action, Actions()...)
 	if r.Lane != "" {
-		valid.OneOf(&f, "lane", r.Lane, Lanes()...)
+		valid.OneOf(&errs, "lane", r.Lane, Lanes()...)
 	}
 	fault(r.Lane == "" || level == ConnectionLevel, "lane: %q, want none: QUIC datagrams cannot be matched by lane",
 		r.Lane)
@@ -142,7 +142,7 @@ func (r Rule) Validate(level Level) error {
 	} else {
 		fault(least == 0 && most == 0, "flap_min: %v, flap_max: %v, want none with action %s", least, most, r.Action)
 	}
-	return f.Err()
+	return errs.Err()
 }
 
 func (r Rule) validateDelay(fault func(ok bool, format string, args ...any)) {

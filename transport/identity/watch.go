@@ -41,13 +41,13 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors. Call it on the result of WithDefaults.
 func (o Options) Validate() error {
-	var f valid.Faults
-	f.Check(o.Files.Authority != "", "Files.Authority is empty: want a file")
-	f.Check(o.Files.Certificate != "", "Files.Certificate is empty: want a file")
-	f.Check(o.Files.Key != "", "Files.Key is empty: want a file")
-	f.Check(o.RereadInterval >= RereadIntervalMin && o.RereadInterval <= RereadIntervalMax,
+	var errs valid.Errors
+	errs.Check(o.Files.Authority != "", "Files.Authority is empty: want a file")
+	errs.Check(o.Files.Certificate != "", "Files.Certificate is empty: want a file")
+	errs.Check(o.Files.Key != "", "Files.Key is empty: want a file")
+	errs.Check(o.RereadInterval >= RereadIntervalMin && o.RereadInterval <= RereadIntervalMax,
 		"RereadInterval = %v: want %v to %v", o.RereadInterval, RereadIntervalMin, RereadIntervalMax)
-	return f.Err()
+	return errs.Err()
 }
 
 // source reloads an identity from its files.

@@ -30,11 +30,11 @@ const quietBufferWarning = "QUIC_GO_DISABLE_RECEIVE_BUFFER_WARNING"
 
 // checkOptions rejects options that QUIC does not support.
 func checkOptions(o transport.Options) error {
-	var f valid.Faults
-	f.Check(o.Identity != nil, "Identity = nil: %w: QUIC is always encrypted", transport.ErrIdentityRequired)
-	f.Check(o.Listener == nil, "Listener = %T: want none: QUIC does not use a TCP listener", o.Listener)
-	f.Check(o.Congestion == "", "Congestion = %q: want none: QUIC always uses %s", o.Congestion, Congestion)
-	return f.Err()
+	var errs valid.Errors
+	errs.Check(o.Identity != nil, "Identity = nil: %w: QUIC is always encrypted", transport.ErrIdentityRequired)
+	errs.Check(o.Listener == nil, "Listener = %T: want none: QUIC does not use a TCP listener", o.Listener)
+	errs.Check(o.Congestion == "", "Congestion = %q: want none: QUIC always uses %s", o.Congestion, Congestion)
+	return errs.Err()
 }
 
 // Congestion is quic-go's congestion control algorithm, which is not configurable.

@@ -71,13 +71,13 @@ func (t *Transport) bind() (*net.TCPListener, error) {
 
 // checkOptions rejects options that TCP does not support, instead of ignoring them.
 func checkOptions(o transport.Options) error {
-	var f valid.Faults
-	f.Check(o.AppendStreams == 1, "AppendStreams = %d: want 1: TCP has one connection per lane", o.AppendStreams)
-	f.Check(o.Listener == nil || o.Congestion == "", "Congestion = %q: want none with a Listener, which has its own "+
+	var errs valid.Errors
+	errs.Check(o.AppendStreams == 1, "AppendStreams = %d: want 1: TCP has one connection per lane", o.AppendStreams)
+	errs.Check(o.Listener == nil || o.Congestion == "", "Congestion = %q: want none with a Listener, which has its own "+
 		"setting",
 		o.Congestion)
-	f.Check(!o.HeartbeatDatagrams, "HeartbeatDatagrams = true: want false: TCP has no datagrams")
-	return f.Err()
+	errs.Check(!o.HeartbeatDatagrams, "HeartbeatDatagrams = true: want false: TCP has no datagrams")
+	return errs.Err()
 }
 
 // Addr returns the address that the transport listens on.

@@ -35,20 +35,20 @@ type Options struct {
 
 // Validate returns all errors in the options. It does not contact the servers.
 func (o Options) Validate() error {
-	var faults valid.Faults
-	faults.Check(len(o.Targets) > 0, "targets: none, want host:port of each server")
+	var errs valid.Errors
+	errs.Check(len(o.Targets) > 0, "targets: none, want host:port of each server")
 	for i, target := range o.Targets {
 		host, port, err := net.SplitHostPort(target)
-		faults.Check(err == nil && host != "" && port != "" || o.onlyEndpoint() && target != "",
+		errs.Check(err == nil && host != "" && port != "" || o.onlyEndpoint() && target != "",
 			"target %q: want host:port", target)
-		faults.Check(!slices.Contains(o.Targets[:i], target), "target %s: given twice", target)
+		errs.Check(!slices.Contains(o.Targets[:i], target), "target %s: given twice", target)
 	}
 	host, port, _ := net.SplitHostPort(o.Endpoint)
-	faults.Check(o.Endpoint == "" || host != "" && port != "", "endpoint %q: want host:port", o.Endpoint)
-	faults.Check(o.Start != "" || o.Kill == "" && o.Stop == "",
+	errs.Check(o.Endpoint == "" || host != "" && port != "", "endpoint %q: want host:port", o.Endpoint)
+	errs.Check(o.Start != "" || o.Kill == "" && o.Stop == "",
 		"--kill and --stop need a command that restarts a server (--start)")
-	faults.Check(o.User == "" || o.Password != "", "user %s: no password given", o.User)
-	return faults.Err()
+	errs.Check(o.User == "" || o.Password != "", "user %s: no password given", o.User)
+	return errs.Err()
 }
 
 // onlyEndpoint reports whether the servers behind the endpoint are unknown.

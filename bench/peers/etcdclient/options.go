@@ -62,7 +62,7 @@ func (o Options) WithDefaults() Options {
 
 // Validate returns all validation errors. Call it after WithDefaults.
 func (o Options) Validate() error {
-	var faults valid.Faults
+	var faults valid.Errors
 	faults.Check(len(o.Addrs) > 0 && len(o.Addrs) <= ServersMax,
 		"Addrs: %d given, want 1 to %d", len(o.Addrs), ServersMax)
 	for i, addr := range o.Addrs {

@@ -24,7 +24,7 @@ type Limits struct {
 
 // Validate returns all validation errors.
 func (l Limits) Validate() error {
-	var errs valid.Faults
+	var errs valid.Errors
 	required := false
 	for _, m := range metrics() {
 		_, must, _ := l.of(m)

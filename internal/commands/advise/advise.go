@@ -85,16 +85,16 @@ func (o Options) withDefaults() Options {
 
 // Validate returns all validation errors. The messages refer to the command-line flags.
 func (o Options) Validate() error {
-	var f valid.Faults
+	var errs valid.Errors
 	n := o.Network
-	f.Check(n.RoundTrip >= RoundTripMin && n.RoundTrip <= RoundTripMax, "--rtt: %v, want %v to %v", n.RoundTrip,
+	errs.Check(n.RoundTrip >= RoundTripMin && n.RoundTrip <= RoundTripMax, "--rtt: %v, want %v to %v", n.RoundTrip,
 		RoundTripMin, RoundTripMax)
-	f.Check(n.Jitter >= 0 && n.Jitter <= n.RoundTrip, "--jitter: %v, want 0s to the round trip (%v)", n.Jitter,
+	errs.Check(n.Jitter >= 0 && n.Jitter <= n.RoundTrip, "--jitter: %v, want 0s to the round trip (%v)", n.Jitter,
 		n.RoundTrip)
-	f.Check(n.Loss >= 0 && n.Loss <= LossMax, "--loss: %v, want 0 to %v (%g%%)", n.Loss, LossMax, 100*LossMax)
-	f.Check(o.Sync >= 0 && o.Sync <= time.Second, "--fsync-latency: %v, want 0s to 1s", o.Sync)
-	f.Check(o.Needless >= 0, "--spurious-per-day: %v, want 0 or more", o.Needless)
-	return f.Err()
+	errs.Check(n.Loss >= 0 && n.Loss <= LossMax, "--loss: %v, want 0 to %v (%g%%)", n.Loss, LossMax, 100*LossMax)
+	errs.Check(o.Sync >= 0 && o.Sync <= time.Second, "--fsync-latency: %v, want 0s to 1s", o.Sync)
+	errs.Check(o.Needless >= 0, "--spurious-per-day: %v, want 0 or more", o.Needless)
+	return errs.Err()
 }
 
 // For returns the advice for a network.

@@ -94,21 +94,21 @@ func (f *loadFlags) check(changed func(string) bool) error {
 func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, error) {
 	load := f.load
 	load.Clock = clock.New()
-	var faults valid.Faults
-	faults = append(faults, f.applySchedule(&load, changed), f.applyWorkload(&load.Workload, changed))
-	faults.Check(!load.Closed || !changed("rate") || f.rate.Max,
+	var errs valid.Errors
+	errs = append(errs, f.applySchedule(&load, changed), f.applyWorkload(&load.Workload, changed))
+	errs.Check(!load.Closed || !changed("rate") || f.rate.Max,
 		"--closed with --rate %v: use only one of them", f.rate)
-	faults.Check(!changed("clients") || load.Closed || f.rate.Max,
+	errs.Check(!changed("clients") || load.Closed || f.rate.Max,
 		"--clients = %d in an open loop: add --closed", load.Clients)
 	for name, zero := range map[string]bool{ // reject 0, which would silently select the default
 		"clients": load.Clients == 0, "max-inflight": load.InflightMax == 0, "timeout": load.Timeout == 0,
 		"keys": load.Workload.Keys == 0 && changed("keys"), "conns": f.conns == 0,
 	} {
-		faults.Check(!zero, "--%s = 0: want above 0", name)
+		errs.Check(!zero, "--%s = 0: want above 0", name)
 	}
-	faults.Check(f.progress == "auto" || f.progress == "plain" || f.progress == "json",
+	errs.Check(f.progress == "auto" || f.progress == "plain" || f.progress == "json",
 		"--progress = %q: want auto, plain or json", f.progress)
-	faults.Check(f.connect > 0, "--connect-timeout = %v: want above 0", f.connect)
+	errs.Check(f.connect > 0, "--connect-timeout = %v: want above 0", f.connect)
 	load.Closed = load.Closed || f.rate.Max
 	if load.Seed == 0 {
 		load.Seed = uint64(load.Clock.Now())
@@ -124,6 +124,6 @@ func (f *loadFlags) options(changed func(string) bool) (loadgen.Options, Reach, 
 		Addrs: f.addrs, Conns: f.conns, Clock: load.Clock,
 		Write: load.Workload.ReadShare < 1 || load.Workload.Preload,
 	}
-	faults.Check(len(f.addrs) > 0, "--%s: none given, want host:port,...", f.to.AddressFlag)
-	return load, reach, append(faults, flagNames(load.Validate()), f.to.Check(reach, load)).Err()
+	errs.Check(len(f.addrs) > 0, "--%s: none given, want host:port,...", f.to.AddressFlag)
+	return load, reach, append(errs, flagNames(load.Validate()), f.to.Check(reach, load)).Err()
 }

@@ -13,7 +13,7 @@ import (
 
 // applySchedule applies the schedule flags to load. --steps and --ramp imply the corresponding --schedule value.
 func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bool) error {
-	var faults valid.Faults
+	var errs valid.Errors
 	kind := loadgen.ScheduleKind(f.schedule)
 	switch {
 	case changed("schedule"):
@@ -24,17 +24,17 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 	}
 	load.Schedule, load.Rate = kind, f.rate.PerSecond
 	step, ramp := kind == loadgen.ScheduleStep, kind == loadgen.ScheduleRamp
-	faults.Check(step == (f.steps != ""), "--schedule %s with --steps %q: want both or neither", kind, f.steps)
-	faults.Check(ramp == (f.ramp != ""), "--schedule %s with --ramp %q: want both or neither", kind, f.ramp)
-	faults.Check(!step && !ramp || !changed("rate"),
+	errs.Check(step == (f.steps != ""), "--schedule %s with --steps %q: want both or neither", kind, f.steps)
+	errs.Check(ramp == (f.ramp != ""), "--schedule %s with --ramp %q: want both or neither", kind, f.ramp)
+	errs.Check(!step && !ramp || !changed("rate"),
 		"--rate %v with --schedule %s: use only one of them", f.rate, kind)
-	faults.Check(step || ramp || !changed("spacing"), "--spacing with --schedule %s: want step or ramp", kind)
+	errs.Check(step || ramp || !changed("spacing"), "--spacing with --schedule %s: want step or ramp", kind)
 	if step || ramp {
 		load.Spacing = loadgen.ScheduleKind(f.spacing)
 	}
 	var err error
 	switch {
-	case len(faults) > 0:
+	case len(errs) > 0:
 	case step:
 		load.Rate = 0
 		if load.Steps, err = loadgen.ParseSteps(f.steps); err != nil {
@@ -48,7 +48,7 @@ func (f *loadFlags) applySchedule(load *loadgen.Options, changed func(string) bo
 			err = fmt.Errorf("--ramp: %w", err)
 		}
 	}
-	return append(faults, err).Err()
+	return append(errs, err).Err()
 }
 
 // applyWorkload loads --workload into w, and then applies any explicitly set flags on top of it.
@@ -62,7 +62,7 @@ func (f *loadFlags) applyWorkload(w *loadgen.Workload, changed func(string) bool
 		}
 		*w = loaded
 	}
-	var faults valid.Faults
+	var errs valid.Errors
 	given := func(flag string) bool { return !named || changed(flag) }
 	if given("keys") {
 		w.Keys = flags.Keys
@@ -87,14 +87,14 @@ func (f *loadFlags) applyWorkload(w *loadgen.Workload, changed func(string) bool
 		if err == nil && fixed == 0 && sizes.Dist == "" {
 			err = fmt.Errorf("%s: want above 0", f.payload)
 		}
-		faults.Check(err == nil, "--payload: %w", err)
+		errs.Check(err == nil, "--payload: %w", err)
 		w.PayloadBytes, w.Sizes = fixed, sizes
 	}
 	if f.mix != "" {
-		faults.Check(!changed("read-share"), "--read-share with --mix: use only one of them")
-		faults = append(faults, applyMix(w, f.mix))
+		errs.Check(!changed("read-share"), "--read-share with --mix: use only one of them")
+		errs = append(errs, applyMix(w, f.mix))
 	}
-	return faults.Err()
+	return errs.Err()
 }
 
 // mixSlack is the tolerance within which the shares of --mix must sum to 1.

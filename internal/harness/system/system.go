@@ -129,7 +129,7 @@ func Lacks(s System, kind string) string {
 
 // Check returns an error with one line for each kind of fault that s does not support.
 func Check(s System, kinds ...string) error {
-	var errs valid.Faults
+	var errs valid.Errors
 	for _, kind := range kinds {
 		reason := Lacks(s, kind)
 		errs.Check(reason == "", "fault %s: %s", kind, reason)

@@ -36,25 +36,25 @@ func (c command) validate() error {
 	case c.Set != nil:
 		return c.Set.Validate()
 	case c.Cut != nil:
-		var f valid.Faults
+		var errs valid.Errors
 		for i, way := range *c.Cut {
-			way.validate(&f, fmt.Sprintf("Ways[%d].", i))
+			way.validate(&errs, fmt.Sprintf("Ways[%d].", i))
 		}
-		return f.Err()
+		return errs.Err()
 	}
 	return nil
 }
 
 func (s start) validate() error {
-	var f valid.Faults
-	f.Check(len(s.Hosts) > 0, "Devices: none, want at least one")
+	var errs valid.Errors
+	errs.Check(len(s.Hosts) > 0, "Devices: none, want at least one")
 	for i, host := range s.Hosts {
 		name := fmt.Sprintf("Devices[%d].Host", i)
-		f.Between(name, host, 1, HostMax)
-		f.Check(!slices.Contains(s.Hosts[:i], host), "%s: %d, want each host once", name, host)
+		errs.Between(name, host, 1, HostMax)
+		errs.Check(!slices.Contains(s.Hosts[:i], host), "%s: %d, want each host once", name, host)
 	}
 	if err := s.Plan.Validate(); err != nil {
-		f = append(f, err)
+		errs = append(errs, err)
 	}
-	return f.Err()
+	return errs.Err()
 }

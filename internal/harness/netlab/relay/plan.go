@@ -55,17 +55,17 @@ func (l Link) WithDefaults() Link {
 	return l
 }
 
-func (l Link) validate(f *valid.Faults, name string) {
-	f.Check(l.Delay >= 0 && l.Delay <= DelayMax, "%sDelay: %v, want 0 to %v", name, l.Delay, DelayMax)
-	f.Check(l.Jitter >= 0 && l.Jitter <= max(0, l.Delay), "%sJitter: %v, want 0 to Delay, which is %v",
+func (l Link) validate(errs *valid.Errors, name string) {
+	errs.Check(l.Delay >= 0 && l.Delay <= DelayMax, "%sDelay: %v, want 0 to %v", name, l.Delay, DelayMax)
+	errs.Check(l.Jitter >= 0 && l.Jitter <= max(0, l.Delay), "%sJitter: %v, want 0 to Delay, which is %v",
 		name, l.Jitter, l.Delay)
-	f.Check(l.Reorder >= 0 && l.Reorder <= 1, "%sReorder: %v, want 0 to 1", name, l.Reorder)
-	f.Check(l.Loss >= 0 && l.Loss <= 1, "%sLoss: %v, want 0 to 1", name, l.Loss)
-	f.Check(l.Burst == 0 || l.Burst >= 1 && l.Burst <= BurstMax, "%sBurst: %v, want 1 to %d packets, or 0 for 1",
+	errs.Check(l.Reorder >= 0 && l.Reorder <= 1, "%sReorder: %v, want 0 to 1", name, l.Reorder)
+	errs.Check(l.Loss >= 0 && l.Loss <= 1, "%sLoss: %v, want 0 to 1", name, l.Loss)
+	errs.Check(l.Burst == 0 || l.Burst >= 1 && l.Burst <= BurstMax, "%sBurst: %v, want 1 to %d packets, or 0 for 1",
 		name, l.Burst, BurstMax)
-	f.Check(l.Rate == 0 || l.Rate >= RateMin, "%sRate: %d, want at least %d bytes per second, or 0 for no limit",
+	errs.Check(l.Rate == 0 || l.Rate >= RateMin, "%sRate: %d, want at least %d bytes per second, or 0 for no limit",
 		name, l.Rate, RateMin)
-	f.Check(l.Queue >= 0 && l.Queue <= QueueMax, "%sQueue: %d, want 0 to %d bytes", name, l.Queue, QueueMax)
+	errs.Check(l.Queue >= 0 && l.Queue <= QueueMax, "%sQueue: %d, want 0 to %d bytes", name, l.Queue, QueueMax)
 }
 
 // Pair overrides the link from one host to another.
@@ -98,15 +98,15 @@ func (p Plan) Between(from, to int) Link {
 
 // Validate returns all validation errors, one per line, each with the field, the value and the bound.
 func (p Plan) Validate() error {
-	var f valid.Faults
-	p.All.validate(&f, "All.")
-	f.Check(len(p.Pairs) <= PairsMax, "Pairs: %d, want at most %d", len(p.Pairs), PairsMax)
+	var errs valid.Errors
+	p.All.validate(&errs, "All.")
+	errs.Check(len(p.Pairs) <= PairsMax, "Pairs: %d, want at most %d", len(p.Pairs), PairsMax)
 	for i, pair := range p.Pairs {
 		name := fmt.Sprintf("Pairs[%d].", i)
-		f.Between(name+"From", pair.From, 0, HostMax)
-		f.Between(name+"To", pair.To, 0, HostMax)
-		f.Check(pair.From == 0 || pair.From != pair.To, "%sTo: %d, must differ from From", name, pair.To)
-		pair.validate(&f, name)
+		errs.Between(name+"From", pair.From, 0, HostMax)
+		errs.Between(name+"To", pair.To, 0, HostMax)
+		errs.Check(pair.From == 0 || pair.From != pair.To, "%sTo: %d, must differ from From", name, pair.To)
+		pair.validate(&errs, name)
 	}
-	return f.Err()
+	return errs.Err()
 }

@@ -12,10 +12,10 @@ func (w Way) has(other Way) bool {
 	return (w.From == 0 || w.From == other.From) && (w.To == 0 || w.To == other.To)
 }
 
-func (w Way) validate(f *valid.Faults, name string) {
-	f.Between(name+"From", w.From, 0, HostMax)
-	f.Between(name+"To", w.To, 0, HostMax)
-	f.Check(w.From == 0 || w.From != w.To, "%sTo: %d, must differ from From", name, w.To)
+func (w Way) validate(errs *valid.Errors, name string) {
+	errs.Between(name+"From", w.From, 0, HostMax)
+	errs.Between(name+"To", w.To, 0, HostMax)
+	errs.Check(w.From == 0 || w.From != w.To, "%sTo: %d, must differ from From", name, w.To)
 }
 
 // destination returns the host to which an IPv4 packet is addressed. ok is false for any other packet.
