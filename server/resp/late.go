@@ -9,8 +9,8 @@ import (
 )
 
 // Footprint identifies the keys that a late call (see [Conn.BeginLate]) reads. Later writes to those keys must wait for
-// the call. The zero Footprint covers all keys. Package server uses only that one, because a write to any key can reveal
-// that an earlier read was late.
+// the call. The zero Footprint covers all keys. Package server uses only that one, because a write to any key can
+// reveal that an earlier read was late.
 type Footprint struct{ hash uint64 }
 
 var footprintSeed = maphash.MakeSeed()
