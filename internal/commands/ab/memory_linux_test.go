@@ -16,13 +16,13 @@ func TestMemoryExcludesMappedFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = file.Truncate(size)
-	mapped, mapErr := syscall.Mmap(int(file.Fd()), 0, size, syscall.PROT_READ, syscall.MAP_SHARED)
+	mapping, mapErr := syscall.Mmap(int(file.Fd()), 0, size, syscall.PROT_READ, syscall.MAP_SHARED)
 	if err := errors.Join(err, mapErr, file.Close()); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = syscall.Munmap(mapped) }()
+	defer func() { _ = syscall.Munmap(mapping) }()
 	before := peakMemory([]int{os.Getpid()})[Memory]
-	if bytes.IndexByte(mapped, 1) >= 0 { // reads every page
+	if bytes.IndexByte(mapping, 1) >= 0 { // reads every page
 		t.Fatal("the mapped file contains a nonzero byte")
 	}
 	if after := peakMemory([]int{os.Getpid()})[Memory]; after > before+64 {

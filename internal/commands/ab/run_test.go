@@ -17,24 +17,24 @@ import (
 // fakeBuild is a fake build whose latencies are computed from its fsync count, so no result depends on the host's
 // speed.
 type fakeBuild struct {
-	fsyncsPerWrite  int64
-	started, closed atomic.Int64
+	fsyncsPerWrite                  int64
+	clustersStarted, clustersClosed atomic.Int64
 }
 
 type fakeCluster struct {
 	*fakeBuild
-	fsyncs, fsyncDelay, preloaded atomic.Int64
+	fsyncs, fsyncDelay, preloadedKeys atomic.Int64
 }
 
 func (m *fakeBuild) start(_ context.Context, dir string) (Cluster, error) {
-	m.started.Add(1)
+	m.clustersStarted.Add(1)
 	return &fakeCluster{fakeBuild: m}, os.MkdirAll(dir, 0o755)
 }
 
 func (c *fakeCluster) Target() loadgen.Target { return c }
 func (c *fakeCluster) PIDs() []int            { return nil }
 func (c *fakeCluster) Err() error             { return nil }
-func (c *fakeCluster) Close() error           { c.closed.Add(1); return nil }
+func (c *fakeCluster) Close() error           { c.clustersClosed.Add(1); return nil }
 
 func (c *fakeCluster) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	c.fsyncs.Add(c.fsyncsPerWrite)
@@ -75,14 +75,14 @@ func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 		if err != nil || result.Verdict.Outcome != want || len(result.Blocks) != 3 {
 			t.Fatalf("got %+v, %v; want %s after 3 blocks", result.Verdict, err, want)
 		}
-		for name, perFsync := range map[string]float64{Fsyncs: 1, FsyncsInSeries: 1, ServiceP50: 1000, ResponseP99: 1000} {
-			if r := metricRow(result.Verdict, name); r.Base != perFsync || math.Abs(r.Ratio-float64(fsyncs)) > 1e-9 {
-				t.Errorf("got metric %+v, want a base value of %v and a ratio of %d", r, perFsync, fsyncs)
+		for name, baseValue := range map[string]float64{Fsyncs: 1, FsyncsInSeries: 1, ServiceP50: 1000, ResponseP99: 1000} {
+			if r := metricRow(result.Verdict, name); r.Base != baseValue || math.Abs(r.Ratio-float64(fsyncs)) > 1e-9 {
+				t.Errorf("got metric %+v, want a base value of %v and a ratio of %d", r, baseValue, fsyncs)
 			}
 		}
-		if base.started.Load() != 6 || base.closed.Load() != 6 || candidate.closed.Load() != 3 {
+		if base.clustersStarted.Load() != 6 || base.clustersClosed.Load() != 6 || candidate.clustersClosed.Load() != 3 {
 			t.Errorf("base clusters: %d started and %d closed, want 6 and 6; new clusters: %d closed, want 3",
-				base.started.Load(), base.closed.Load(), candidate.closed.Load())
+				base.clustersStarted.Load(), base.clustersClosed.Load(), candidate.clustersClosed.Load())
 		}
 		if rate := result.Blocks[0].Rate; rate > openRateMax {
 			t.Errorf("got an open-loop rate of %v/s, want at most %v/s", rate, openRateMax)
@@ -99,15 +99,15 @@ func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 }
 
 func TestRunReportsWhichBuildFailed(t *testing.T) {
-	base, broken := &fakeBuild{fsyncsPerWrite: 1}, errors.New("broken")
-	o := shortRunOptions(t, base.start, func(context.Context, string) (Cluster, error) { return nil, broken })
+	base, startErr := &fakeBuild{fsyncsPerWrite: 1}, errors.New("broken")
+	o := shortRunOptions(t, base.start, func(context.Context, string) (Cluster, error) { return nil, startErr })
 	_, err := Run(t.Context(), o)
-	if failed, ok := errors.AsType[*ArmError](err); !ok || failed.Arm != New || !errors.Is(err, broken) {
+	if armErr, ok := errors.AsType[*ArmError](err); !ok || armErr.Arm != New || !errors.Is(err, startErr) {
 		t.Errorf("got %v, want an ArmError for the new build", err)
 	}
-	if _, err := os.Stat(o.Dir); err != nil || base.closed.Load() != 2 {
+	if _, err := os.Stat(o.Dir); err != nil || base.clustersClosed.Load() != 2 {
 		t.Errorf("got stat error %v and %d closed clusters, want the data directory to remain and 2 closed clusters", err,
-			base.closed.Load())
+			base.clustersClosed.Load())
 	}
 }
 
@@ -118,7 +118,7 @@ type failingMaintenanceCluster struct{ *fakeCluster }
 // operations depends on the host's speed.
 func (c failingMaintenanceCluster) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	if op.Seq > math.MaxUint32 {
-		c.preloaded.Add(1)
+		c.preloadedKeys.Add(1)
 	}
 	c.fakeCluster.Submit(op, done)
 }
@@ -131,7 +131,7 @@ type preloadCountError int64
 func (n preloadCountError) Error() string { return "no space" }
 
 func (c failingMaintenanceCluster) Maintain(context.Context, string) error {
-	return preloadCountError(c.preloaded.Load())
+	return preloadCountError(c.preloadedKeys.Load())
 }
 
 func TestMaintenanceFailureAfterPreloadStopsRun(t *testing.T) {
@@ -153,15 +153,15 @@ func TestInterruptKeepsCompleteBlocks(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	o := shortRunOptions(t, build.start, func(ctx context.Context, dir string) (Cluster, error) {
-		if build.closed.Load() > 0 {
+		if build.clustersClosed.Load() > 0 {
 			cancel()
 		}
 		return build.start(ctx, dir)
 	})
 	result, err := Run(ctx, o)
-	if !errors.Is(err, context.Canceled) || len(result.Blocks) != 1 || build.closed.Load() != 6 {
+	if !errors.Is(err, context.Canceled) || len(result.Blocks) != 1 || build.clustersClosed.Load() != 6 {
 		t.Errorf("got error %v, %d blocks and %d closed clusters; want context.Canceled, 1 block and 6 closed clusters",
-			err, len(result.Blocks), build.closed.Load())
+			err, len(result.Blocks), build.clustersClosed.Load())
 	}
 	if _, err := os.Stat(o.Dir); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("got stat error %v, want the data directory to be removed", err)

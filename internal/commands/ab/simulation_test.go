@@ -18,11 +18,11 @@ const ms = time.Millisecond
 // injectedRegression describes the regression of a simulated new build. With the zero value, the build is identical to
 // the base.
 type injectedRegression struct {
-	stallEntries int           // stall for 400 ms each time this many entries have been written
-	stallPeriod  time.Duration // stall for 400 ms once per period
-	lateFraction float64       // fraction of the open loop's operations that are 60 ms late
-	perEntry     time.Duration // delay of each batch, per entry written so far
-	leak         float64       // leaked MiB per entry
+	entriesPerStall int           // stall for 400 ms each time this many entries have been written
+	stallPeriod     time.Duration // stall for 400 ms once per period
+	lateFraction    float64       // fraction of the open loop's operations that are 60 ms late
+	delayPerEntry   time.Duration // delay of each batch, per entry written so far
+	leakPerEntry    float64       // leaked MiB per entry
 }
 
 // simulatedHost simulates a noisy host in virtual time. A noisy neighbor is busy half of the time, and the host pauses
@@ -30,44 +30,44 @@ type injectedRegression struct {
 type simulatedHost struct {
 	*rand.Rand
 	injectedRegression
-	now              time.Duration
-	busy             [1024]float64 // the neighbor's load, in periods of 2 s
-	pauses, recorded []hostwatch.Span
-	bias             [arms]float64
-	entries          [arms]int
-	stalledUntil     time.Duration
+	now                    time.Duration
+	neighborLoad           [1024]float64 // the neighbor's load, in periods of 2 s
+	pauses, recordedPauses []hostwatch.Span
+	speedBias              [arms]float64
+	entries                [arms]int
+	stalledUntil           time.Duration
 }
 
-func newSimulatedHost(seed uint64, f injectedRegression) *simulatedHost {
-	w := &simulatedHost{Rand: rand.New(rand.NewPCG(seed, 1)), injectedRegression: f}
-	w.now = time.Duration(w.Int64N(int64(time.Minute)))
-	for i := range w.busy {
-		w.busy[i] = float64(w.IntN(2)) * w.Float64()
+func newSimulatedHost(seed uint64, regression injectedRegression) *simulatedHost {
+	host := &simulatedHost{Rand: rand.New(rand.NewPCG(seed, 1)), injectedRegression: regression}
+	host.now = time.Duration(host.Int64N(int64(time.Minute)))
+	for i := range host.neighborLoad {
+		host.neighborLoad[i] = float64(host.IntN(2)) * host.Float64()
 	}
-	for at := w.now; at < 12*time.Minute; {
-		at += time.Duration(w.ExpFloat64() * float64(10*time.Second))
-		pause := hostwatch.Span{From: at, To: at + time.Duration(100+w.IntN(300))*ms}
-		if w.pauses, at = append(w.pauses, pause), pause.To; w.IntN(4) > 0 {
-			w.recorded = append(w.recorded, pause)
+	for at := host.now; at < 12*time.Minute; {
+		at += time.Duration(host.ExpFloat64() * float64(10*time.Second))
+		pause := hostwatch.Span{From: at, To: at + time.Duration(100+host.IntN(300))*ms}
+		if host.pauses, at = append(host.pauses, pause), pause.To; host.IntN(4) > 0 {
+			host.recordedPauses = append(host.recordedPauses, pause)
 		}
 	}
-	return w
+	return host
 }
 
 // serve simulates a batch of entries that arrives at the given time, and returns it as one operation.
-func (w *simulatedHost) serve(arm Arm, at, work time.Duration, entries int) operation {
-	start, before := at, w.entries[arm]
-	if w.entries[arm] += entries; arm == New {
-		if w.stallEntries > 0 && before/w.stallEntries != w.entries[arm]/w.stallEntries {
-			w.stalledUntil = at + 400*ms
-		} else if w.stallPeriod > 0 && at%w.stallPeriod < 400*ms {
-			w.stalledUntil = at.Truncate(w.stallPeriod) + 400*ms
+func (host *simulatedHost) serve(arm Arm, at, serviceTime time.Duration, entries int) operation {
+	start, entriesBefore := at, host.entries[arm]
+	if host.entries[arm] += entries; arm == New {
+		if host.entriesPerStall > 0 && entriesBefore/host.entriesPerStall != host.entries[arm]/host.entriesPerStall {
+			host.stalledUntil = at + 400*ms
+		} else if host.stallPeriod > 0 && at%host.stallPeriod < 400*ms {
+			host.stalledUntil = at.Truncate(host.stallPeriod) + 400*ms
 		}
-		start, work = max(at, w.stalledUntil), work+w.perEntry*time.Duration(before)
+		start, serviceTime = max(at, host.stalledUntil), serviceTime+host.delayPerEntry*time.Duration(entriesBefore)
 	}
-	slowdown := w.bias[arm] * (1 + w.busy[at/(2*time.Second)]*w.ExpFloat64()) * math.Exp(0.2*w.NormFloat64())
-	end := start + time.Duration(float64(work)*slowdown)
-	for _, p := range w.pauses {
+	slowdown := host.speedBias[arm] * (1 + host.neighborLoad[at/(2*time.Second)]*host.ExpFloat64()) * math.Exp(0.2*host.NormFloat64())
+	end := start + time.Duration(float64(serviceTime)*slowdown)
+	for _, p := range host.pauses {
 		if p.From < end && p.To > start {
 			end += p.To - max(start, p.From)
 		}
@@ -75,92 +75,92 @@ func (w *simulatedHost) serve(arm Arm, at, work time.Duration, entries int) oper
 	return operation{Span: hostwatch.Span{From: at, To: end}}
 }
 
-// closedLoop simulates a closed loop in which one operation represents a batch of entries.
-func (w *simulatedHost) closedLoop(work time.Duration, operations, entries int) (p Phase) {
+// simulateClosedLoop simulates a closed loop in which one operation represents a batch of entries.
+func (host *simulatedHost) simulateClosedLoop(serviceTime time.Duration, operations, entries int) (p Phase) {
 	for range DefaultRounds {
 		var r Round
-		for _, arm := range w.Perm(int(arms)) {
-			var turn []operation
-			began := w.now
-			for len(turn) < operations && w.now-began < turnStretchMax*time.Duration(operations)*work {
-				op := w.serve(Arm(arm), w.now, work, entries)
-				turn, w.now = append(turn, op), op.To
+		for _, arm := range host.Perm(int(arms)) {
+			var turnOps []operation
+			began := host.now
+			for len(turnOps) < operations && host.now-began < turnStretchMax*time.Duration(operations)*serviceTime {
+				op := host.serve(Arm(arm), host.now, serviceTime, entries)
+				turnOps, host.now = append(turnOps, op), op.To
 			}
-			r.Turns[arm] = Turn{OK: len(turn), Seconds: (w.now - began).Seconds(), P50Us: stats.Median(latencies(turn, nil))}
-			p.measured[arm], p.Totals[arm].Values = append(p.measured[arm], turn...), map[string]float64{}
+			r.Turns[arm] = Turn{OK: len(turnOps), Seconds: (host.now - began).Seconds(), P50Us: stats.Median(latencies(turnOps, nil))}
+			p.measured[arm], p.Totals[arm].Values = append(p.measured[arm], turnOps...), map[string]float64{}
 		}
 		p.Rounds = append(p.Rounds, r)
 	}
 	return p
 }
 
-// block simulates one block of a comparison: new clusters under serial, concurrent and open-loop load.
-func (w *simulatedHost) block() (b Block) {
-	w.entries, w.now = [arms]int{}, w.now+2*time.Second
-	for arm := range w.bias {
-		w.bias[arm] = math.Exp(0.025 * w.NormFloat64())
+// simulateBlock simulates one block of a comparison: new clusters under serial, concurrent and open-loop load.
+func (host *simulatedHost) simulateBlock() (b Block) {
+	host.entries, host.now = [arms]int{}, host.now+2*time.Second
+	for arm := range host.speedBias {
+		host.speedBias[arm] = math.Exp(0.025 * host.NormFloat64())
 	}
-	b.Serial, b.Concurrent = w.closedLoop(ms, 50, 1), w.closedLoop(3*ms, 20, 48)
+	b.Serial, b.Concurrent = host.simulateClosedLoop(ms, 50, 1), host.simulateClosedLoop(3*ms, 20, 48)
 	b.Rate, b.Open.Rounds = 200, make([]Round, 1)
 	for arm := range arms {
-		for at := w.now; at < w.now+DefaultOpen; at += time.Duration(w.ExpFloat64() * float64(5*ms)) {
-			op := w.serve(arm, at, ms, 1)
-			if arm == New && w.Float64() < w.lateFraction {
+		for at := host.now; at < host.now+DefaultOpen; at += time.Duration(host.ExpFloat64() * float64(5*ms)) {
+			op := host.serve(arm, at, ms, 1)
+			if arm == New && host.Float64() < host.lateFraction {
 				op.To += 60 * ms
 			}
 			b.Open.measured[arm] = append(b.Open.measured[arm], op)
 		}
 		b.Open.Rounds[0].Turns[arm] = Turn{OK: len(b.Open.measured[arm]), Seconds: DefaultOpen.Seconds()}
-		b.Open.Totals[arm].Values = map[string]float64{Memory: 200 * math.Exp(0.02*w.NormFloat64())}
+		b.Open.Totals[arm].Values = map[string]float64{Memory: 200 * math.Exp(0.02*host.NormFloat64())}
 	}
-	b.Open.Totals[New].Values[Memory] += w.leak * float64(w.entries[New])
-	w.now += DefaultOpen
-	b.reduce(w.recorded)
+	b.Open.Totals[New].Values[Memory] += host.leakPerEntry * float64(host.entries[New])
+	host.now += DefaultOpen
+	b.reduce(host.recordedPauses)
 	return b
 }
 
 func TestSimulatedComparisons(t *testing.T) {
 	const blocksMax = 25
-	for name, f := range map[string]injectedRegression{
-		"identical": {}, "stall per entries": {stallEntries: 10_000}, "frequent stalls": {stallPeriod: 2500 * ms},
+	for name, regression := range map[string]injectedRegression{
+		"identical": {}, "stall per entries": {entriesPerStall: 10_000}, "frequent stalls": {stallPeriod: 2500 * ms},
 		"rare stalls": {stallPeriod: 15 * time.Second}, "tail only": {lateFraction: 0.03},
-		"grows with the state": {perEntry: 20}, "memory leak": {leak: 3.0 / 1024},
+		"grows with the state": {delayPerEntry: 20}, "memory leak": {leakPerEntry: 3.0 / 1024},
 	} {
-		outcomes, total := map[Outcome]int{}, 0
+		outcomes, totalBlocks := map[Outcome]int{}, 0
 		for seed := range *seeds {
-			w, blocks, v := newSimulatedHost(uint64(seed), f), []Block{}, Verdict{}
+			host, blocks, v := newSimulatedHost(uint64(seed), regression), []Block{}, Verdict{}
 			for !v.Final() {
-				blocks = append(blocks, w.block())
+				blocks = append(blocks, host.simulateBlock())
 				v = decide(blocks, Limits{All: DefaultLimit}, len(blocks) == blocksMax)
 			}
 			outcomes[v.Outcome]++
-			total += len(blocks)
+			totalBlocks += len(blocks)
 		}
-		t.Logf("%s: %v, after %.1f blocks on average", name, outcomes, float64(total)/float64(*seeds))
-		wrong, allowed := outcomes[Pass], *seeds/20
-		if f == (injectedRegression{}) {
-			wrong, allowed = *seeds-outcomes[Pass], *seeds/10
+		t.Logf("%s: %v, after %.1f blocks on average", name, outcomes, float64(totalBlocks)/float64(*seeds))
+		wrongOutcomes, wrongOutcomesMax := outcomes[Pass], *seeds/20
+		if regression == (injectedRegression{}) {
+			wrongOutcomes, wrongOutcomesMax = *seeds-outcomes[Pass], *seeds/10
 		}
-		if wrong > allowed || f == (injectedRegression{}) && outcomes[Regression] > *seeds/100 {
-			t.Errorf("%s: got outcome counts %v, want at most %d wrong outcomes", name, outcomes, allowed)
+		if wrongOutcomes > wrongOutcomesMax || regression == (injectedRegression{}) && outcomes[Regression] > *seeds/100 {
+			t.Errorf("%s: got outcome counts %v, want at most %d wrong outcomes", name, outcomes, wrongOutcomesMax)
 		}
 	}
 }
 
 func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 	pause := hostwatch.Span{From: 100 * ms, To: 500 * ms}
-	for _, paused := range [][]hostwatch.Span{nil, {{From: 200 * ms, To: 500 * ms}, pause}} {
-		w := newSimulatedHost(1, injectedRegression{})
-		w.now, w.pauses, w.bias = 0, []hostwatch.Span{pause}, [arms]float64{1, 1, 1}
-		b := Block{Concurrent: w.closedLoop(3*ms, 20, 1), Serial: w.closedLoop(ms, 5, 1), Open: w.closedLoop(ms, 5, 1)}
-		b.reduce(paused)
+	for _, recordedPauses := range [][]hostwatch.Span{nil, {{From: 200 * ms, To: 500 * ms}, pause}} {
+		host := newSimulatedHost(1, injectedRegression{})
+		host.now, host.pauses, host.speedBias = 0, []hostwatch.Span{pause}, [arms]float64{1, 1, 1}
+		b := Block{Concurrent: host.simulateClosedLoop(3*ms, 20, 1), Serial: host.simulateClosedLoop(ms, 5, 1), Open: host.simulateClosedLoop(ms, 5, 1)}
+		b.reduce(recordedPauses)
 		stalls := 0.0
 		for _, totals := range b.Open.Totals {
 			stalls += totals.Values[Stalls]
 		}
-		if (stalls > 0) != (paused == nil) || b.PausedSeconds != 0.2*float64(len(paused)) {
+		if (stalls > 0) != (recordedPauses == nil) || b.PausedSeconds != 0.2*float64(len(recordedPauses)) {
 			t.Errorf("with recorded pauses %v: got %v%% stalled time and %v s of paused time, "+
-				"want stalls only if no pause was recorded", paused, stalls, b.PausedSeconds)
+				"want stalls only if no pause was recorded", recordedPauses, stalls, b.PausedSeconds)
 		}
 	}
 }

@@ -47,61 +47,61 @@ func TestDecide(t *testing.T) {
 	noisyTail := func(i int) map[string]float64 { return map[string]float64{ServiceP99: []float64{0.5, 2.5}[i%2]} }
 	recurringStalls := func(i int) map[string]float64 { return map[string]float64{Stalls: []float64{80, 0, 0}[i%3]} }
 	singleStall := func(i int) map[string]float64 { return map[string]float64{Stalls: 50 * float64(1-min(i, 1))} }
-	unchanged, slowP50, slowP99 := constantFactor("", 1), syntheticBlocks(6, constantFactor(ResponseP50, 1.2)),
+	noChange, slowP50, slowP99 := constantFactor("", 1), syntheticBlocks(6, constantFactor(ResponseP50, 1.2)),
 		syntheticBlocks(6, constantFactor(ResponseP99, 3))
 	ignoreMetric := func(name string) Limits { return Limits{All: 0.1, Ignored: []string{name}} }
 	lowTotalThroughput := syntheticBlocks(6, constantFactor(TotalThroughput, 0.8))
-	tenPercent, ignoreFsyncs := Limits{All: 0.1}, Limits{All: 0.1, Ignored: []string{Fsyncs}}
+	tenPercentLimit, ignoreFsyncs := Limits{All: 0.1}, Limits{All: 0.1, Ignored: []string{Fsyncs}}
 	withLimit := func(name string, limit float64) Limits {
 		return Limits{All: 0.1, Named: map[string]float64{name: limit}}
 	}
 	for _, c := range []struct {
-		name          string
-		blocks        []Block
-		limits        Limits
-		want          Outcome
-		metric        string
-		metricOutcome Outcome
-		final         bool
+		name              string
+		blocks            []Block
+		limits            Limits
+		wantVerdict       Outcome
+		metric            string
+		wantMetricOutcome Outcome
+		wantFinal         bool
 	}{
-		{"identical", syntheticBlocks(6, constantFactor("", 1)), tenPercent, Pass, Messages, NotAvailable, true},
-		{"two blocks", syntheticBlocks(2, constantFactor(ServiceP50, 9)), tenPercent, Inconclusive, ServiceP50, Inconclusive,
+		{"identical", syntheticBlocks(6, constantFactor("", 1)), tenPercentLimit, Pass, Messages, NotAvailable, true},
+		{"two blocks", syntheticBlocks(2, constantFactor(ServiceP50, 9)), tenPercentLimit, Inconclusive, ServiceP50, Inconclusive,
 			false},
-		{"lower throughput", syntheticBlocks(6, constantFactor(Throughput, 0.8)), tenPercent, Regression, Throughput,
+		{"lower throughput", syntheticBlocks(6, constantFactor(Throughput, 0.8)), tenPercentLimit, Regression, Throughput,
 			Regression, true},
-		{"higher throughput", syntheticBlocks(12, constantFactor(Throughput, 1.5)), tenPercent, Pass, Throughput, Pass, true},
-		{"lower total throughput", lowTotalThroughput, tenPercent, Regression, TotalThroughput, Regression, true},
+		{"higher throughput", syntheticBlocks(12, constantFactor(Throughput, 1.5)), tenPercentLimit, Pass, Throughput, Pass, true},
+		{"lower total throughput", lowTotalThroughput, tenPercentLimit, Regression, TotalThroughput, Regression, true},
 		{"total throughput inherits the throughput limit", lowTotalThroughput, withLimit(Throughput, 0.5), Pass,
 			TotalThroughput, Pass, true},
-		{"p99 within its limit", syntheticBlocks(6, constantFactor(ResponseP99, 1.5)), tenPercent, Pass, ResponseP99, Pass,
+		{"p99 within its limit", syntheticBlocks(6, constantFactor(ResponseP99, 1.5)), tenPercentLimit, Pass, ResponseP99, Pass,
 			true},
-		{"p99 above its limit", syntheticBlocks(6, constantFactor(ResponseP99, 3)), tenPercent, Regression, ResponseP99,
+		{"p99 above its limit", syntheticBlocks(6, constantFactor(ResponseP99, 3)), tenPercentLimit, Regression, ResponseP99,
 			Regression, true},
 		{"response p50 inherits the service p50 limit", slowP50, withLimit(ServiceP50, 0.3), Pass, ResponseP50, Pass, true},
 		{"response p50 is ignored with service p50", slowP50, ignoreMetric(ServiceP50), Pass, ResponseP50, Ignored, true},
 		{"response p99 inherits a wider service p99 limit", slowP99, withLimit(ServiceP99, 3), Pass, ResponseP99, Pass, true},
 		{"response p99 is ignored with service p99", slowP99, ignoreMetric(ServiceP99), Pass, ResponseP99, Ignored, true},
-		{"too few blocks to rule out stalls", syntheticBlocks(5, unchanged), tenPercent, Pass, Stalls, Inconclusive, false},
-		{"one stall in 6 blocks", syntheticBlocks(6, singleStall), tenPercent, Pass, Stalls, Inconclusive, false},
-		{"one stall in 12 blocks", syntheticBlocks(12, singleStall), tenPercent, Pass, Stalls, Pass, true},
-		{"explicit stall limit, too few blocks", syntheticBlocks(6, unchanged), withLimit(Stalls, 0.1), Inconclusive, Stalls,
+		{"too few blocks to rule out stalls", syntheticBlocks(5, noChange), tenPercentLimit, Pass, Stalls, Inconclusive, false},
+		{"one stall in 6 blocks", syntheticBlocks(6, singleStall), tenPercentLimit, Pass, Stalls, Inconclusive, false},
+		{"one stall in 12 blocks", syntheticBlocks(12, singleStall), tenPercentLimit, Pass, Stalls, Pass, true},
+		{"explicit stall limit, too few blocks", syntheticBlocks(6, noChange), withLimit(Stalls, 0.1), Inconclusive, Stalls,
 			Inconclusive,
 			false},
-		{"explicit stall limit, enough blocks", syntheticBlocks(15, unchanged), withLimit(Stalls, 0.1), Pass, Stalls, Pass,
+		{"explicit stall limit, enough blocks", syntheticBlocks(15, noChange), withLimit(Stalls, 0.1), Pass, Stalls, Pass,
 			true},
-		{"two stalls", syntheticBlocks(6, recurringStalls), tenPercent, Inconclusive, Stalls, Suspected, false},
-		{"seven stalls", syntheticBlocks(21, recurringStalls), tenPercent, Regression, Stalls, Regression, true},
-		{"extra fsync", syntheticBlocks(3, constantFactor(Fsyncs, 2)), tenPercent, Regression, Fsyncs, Regression, true},
+		{"two stalls", syntheticBlocks(6, recurringStalls), tenPercentLimit, Inconclusive, Stalls, Suspected, false},
+		{"seven stalls", syntheticBlocks(21, recurringStalls), tenPercentLimit, Regression, Stalls, Regression, true},
+		{"extra fsync", syntheticBlocks(3, constantFactor(Fsyncs, 2)), tenPercentLimit, Regression, Fsyncs, Regression, true},
 		{"extra fsync, metric ignored", syntheticBlocks(6, constantFactor(Fsyncs, 2)), ignoreFsyncs, Pass, Fsyncs, Ignored,
 			true},
 		{"extra fsync within an explicit limit", syntheticBlocks(6, constantFactor(Fsyncs, 2)), withLimit(Fsyncs, 1.5), Pass,
 			Fsyncs, Pass,
 			true},
-		{"below the minimum change", syntheticBlocks(6, constantFactor(Allocations, 9)), tenPercent, Pass, Allocations, Pass,
+		{"below the minimum change", syntheticBlocks(6, constantFactor(Allocations, 9)), tenPercentLimit, Pass, Allocations, Pass,
 			true},
-		{"fsync count just above the limit", syntheticBlocks(6, constantFactor(Fsyncs, 1.11)), tenPercent, Inconclusive,
+		{"fsync count just above the limit", syntheticBlocks(6, constantFactor(Fsyncs, 1.11)), tenPercentLimit, Inconclusive,
 			Fsyncs, Suspected, false},
-		{"noisy p99", syntheticBlocks(6, noisyTail), tenPercent, Pass, ServiceP99, Inconclusive, true},
+		{"noisy p99", syntheticBlocks(6, noisyTail), tenPercentLimit, Pass, ServiceP99, Inconclusive, true},
 		{"noisy p99 with an explicit limit", syntheticBlocks(6, noisyTail), withLimit(ServiceP99, 0.1), Inconclusive,
 			ServiceP99,
 			Inconclusive, false},
@@ -110,9 +110,9 @@ func TestDecide(t *testing.T) {
 			NotAvailable, true},
 	} {
 		v := Decide(c.blocks, c.limits)
-		if got := metricRow(v, c.metric).Outcome; v.Outcome != c.want || got != c.metricOutcome || v.Final() != c.final {
+		if got := metricRow(v, c.metric).Outcome; v.Outcome != c.wantVerdict || got != c.wantMetricOutcome || v.Final() != c.wantFinal {
 			t.Errorf("%s: got verdict %s, outcome of %s = %s, final = %v; want verdict %s, metric outcome %s, final = %v",
-				c.name, v.Outcome, c.metric, got, v.Final(), c.want, c.metricOutcome, c.final)
+				c.name, v.Outcome, c.metric, got, v.Final(), c.wantVerdict, c.wantMetricOutcome, c.wantFinal)
 		}
 		if _, err := json.Marshal(v); err != nil {
 			t.Errorf("%s: %v", c.name, err)
@@ -122,14 +122,14 @@ func TestDecide(t *testing.T) {
 
 func TestConcludeResolvesBorderlineResult(t *testing.T) {
 	blocks, limits := syntheticBlocks(30, constantFactor(ServiceP50, 1.092)), Limits{All: 0.1}
-	if a, b := Decide(blocks, limits), Conclude(blocks, limits); a.Outcome != Inconclusive || b.Outcome != Pass {
+	if interimVerdict, finalVerdict := Decide(blocks, limits), Conclude(blocks, limits); interimVerdict.Outcome != Inconclusive || finalVerdict.Outcome != Pass {
 		t.Errorf("got %+v from Decide and %+v from Conclude, want an inconclusive result and a pass",
-			metricRow(a, ServiceP50),
-			metricRow(b, ServiceP50))
+			metricRow(interimVerdict, ServiceP50),
+			metricRow(finalVerdict, ServiceP50))
 	}
 }
 
-func TestRatioIsNewOverBase(t *testing.T) {
+func TestRatioIsNewValueDividedByBaseValue(t *testing.T) {
 	r := metricRow(Decide(syntheticBlocks(6, constantFactor(Throughput, 0.8)), Limits{}), Throughput)
 	if math.Abs(r.Ratio-0.8) > 0.001 || r.Low >= 0.8 || r.High <= 0.8 || r.Worst() < 0.25 || r.Worst() > 0.3 {
 		t.Errorf("got %+v and a worst-case regression of %v, "+

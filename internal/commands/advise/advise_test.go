@@ -36,37 +36,37 @@ func TestAdviceRecommendsShortestAcceptableElectionTimeout(t *testing.T) {
 		{Network{RoundTrip: 300 * ms}, "quiet", 1000 * ms},
 		{Network{RoundTrip: 100 * ms, Loss: 0.01}, "1ms/1h", 1000 * ms},
 	}[:race.Pick(4, 1)] {
-		a, err := For(t.Context(), Options{Network: c.network, Pauses: mustParsePauses(t, c.pauses), Needless: 1, Trials: 40})
+		advice, err := For(t.Context(), Options{Network: c.network, Pauses: mustParsePauses(t, c.pauses), Needless: 1, Trials: 40})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if a.Best < 0 || a.Prices[a.Best].Min != c.want {
-			t.Fatalf("%+v: want a recommended minimum election timeout of %v, got\n%s", c.network, c.want, a)
+		if advice.Best < 0 || advice.Prices[advice.Best].Min != c.want {
+			t.Fatalf("%+v: want a recommended minimum election timeout of %v, got\n%s", c.network, c.want, advice)
 		}
-		p50, p95 := a.Prices[a.Best].OutageP50, a.Prices[a.Best].OutageP95
+		p50, p95 := advice.Prices[advice.Best].OutageP50, advice.Prices[advice.Best].OutageP95
 		if ratio := p50.Value / c.want.Seconds(); ratio < 0.5 || ratio > 3 || p95.Value < p50.Value || p50.Low >= p50.High {
 			t.Errorf("%+v: got outage p50 %+v and p95 %+v, want a p50 of 0.5 to 3 election timeouts and a p95 at least as long",
 				c.network, p50, p95)
 		}
-		for _, want := range []string{"  election_min: " + c.want.String(), "host pauses  " + a.Options.Pauses.String()} {
-			if !strings.Contains(a.String(), want) {
-				t.Errorf("the advice lacks %q:\n%s", want, a)
+		for _, want := range []string{"  election_min: " + c.want.String(), "host pauses  " + advice.Options.Pauses.String()} {
+			if !strings.Contains(advice.String(), want) {
+				t.Errorf("the advice lacks %q:\n%s", want, advice)
 			}
 		}
 	}
 }
 
 // The estimated rate of spurious elections must fall as the timeout grows, even before makeMonotone corrects it.
-func TestSpuriousElectionsFallWithTheTimeout(t *testing.T) {
+func TestSpuriousElectionRateFallsAsTimeoutGrows(t *testing.T) {
 	o := Options{Network: Network{RoundTrip: ms}, Pauses: mustParsePauses(t, "120ms/1h,400ms/6h")}
-	before := math.Inf(1)
+	previousRate := math.Inf(1)
 	for _, timeouts := range candidates(o) {
-		e, _, err := spurious(t.Context(), o.classes(timeouts, 0), rateMax)
-		if err != nil || e.Value > before || e.Low > e.Value || e.Value > e.High*(1+1e-9) {
+		estimate, _, err := spurious(t.Context(), o.classes(timeouts, 0), rateMax)
+		if err != nil || estimate.Value > previousRate || estimate.Low > estimate.Value || estimate.Value > estimate.High*(1+1e-9) {
 			t.Errorf("timeouts %s: got estimate %+v, previous estimate %v and error %v; "+
-				"want no increase, and a value within its interval", timeouts, e, before, err)
+				"want no increase, and a value within its interval", timeouts, estimate, previousRate, err)
 		}
-		before = e.Value
+		previousRate = estimate.Value
 	}
 	prices := []Price{{Spurious: Estimate{2, 1, 3}}, {Spurious: Estimate{3, 0, 5}}}
 	if makeMonotone(prices); prices[0].Spurious != (Estimate{3, 1, 5}) {
@@ -80,27 +80,27 @@ func TestSpuriousElectionsFallWithTheTimeout(t *testing.T) {
 func TestSpuriousElectionEstimateMatchesContinuousSimulation(t *testing.T) {
 	race.SkipSequential(t)
 	timeouts := election.Timeouts{Min: 50 * ms, Max: 100 * ms}
-	const length = 10 * time.Minute
+	const duration = 10 * time.Minute
 	for name, o := range map[string]Options{
 		"pauses": {Network: Network{RoundTrip: ms}, Pauses: mustParsePauses(t, "70ms/5s")},
 		"losses": {Network: Network{RoundTrip: 20 * ms, Loss: 0.05}},
 	} {
-		place := election.Place{Model: o.model()}
+		environment := election.Place{Model: o.model()}
 		if o.Network.Loss > 0 {
-			place.LossOneIn = 20
+			environment.LossOneIn = 20
 		} else {
-			place.PauseEvery, place.Pauses = 5*time.Second, []election.Quantile{{Below: 70 * ms}, {Share: 1, Below: 70 * ms}}
+			environment.PauseEvery, environment.Pauses = 5*time.Second, []election.Quantile{{Below: 70 * ms}, {Share: 1, Below: 70 * ms}}
 		}
-		watches, err := election.Vanish(t.Context(), election.VanishOptions{Length: length + 1, Every: length},
-			[]election.Place{place}, []election.Detection{{Timeouts: timeouts, Heartbeat: timeouts.Heartbeat()}})
+		simulations, err := election.Vanish(t.Context(), election.VanishOptions{Length: duration + 1, Every: duration},
+			[]election.Place{environment}, []election.Detection{{Timeouts: timeouts, Heartbeat: timeouts.Heartbeat()}})
 		if err != nil {
 			t.Fatal(err)
 		}
 		classes := o.classes(timeouts, timeouts.Heartbeat()+o.Network.RoundTrip)[:1] // Vanish never drops retransmissions
-		e, _, err := spurious(t.Context(), classes, math.Inf(1))
-		counted := float64(watches[0].Needless) * float64(day/length)
-		t.Logf("%s: spurious elections per day: estimated %+v, simulated %v", name, e, counted)
-		if err != nil || e.Value < 0.8*counted || e.Value > 2*counted {
+		estimate, _, err := spurious(t.Context(), classes, math.Inf(1))
+		simulatedRate := float64(simulations[0].Needless) * float64(day/duration)
+		t.Logf("%s: spurious elections per day: estimated %+v, simulated %v", name, estimate, simulatedRate)
+		if err != nil || estimate.Value < 0.8*simulatedRate || estimate.Value > 2*simulatedRate {
 			t.Errorf("%s: the estimate is not 0.8 to 2 times the simulated rate (error: %v)", name, err)
 		}
 	}
@@ -130,7 +130,7 @@ func FuzzParsePauses(f *testing.F) {
 	})
 }
 
-func TestATransportIsAdvisedIfItIsSignificantlyBetter(t *testing.T) {
+func TestTransportIsRecommendedOnlyIfSignificantlyFaster(t *testing.T) {
 	tls := Transport{Name: "tls", P99: 200, Runs: []float64{150, 200, 200, 250}}
 	for _, c := range []struct {
 		quic Transport
@@ -166,9 +166,9 @@ func TestTransportsWithinTenPercentAreEquivalent(t *testing.T) {
 func TestFailedTransportMeasurementIsReported(t *testing.T) {
 	o := Options{Network: Network{RoundTrip: time.Second}, Trials: 2, Needless: 1e9}
 	o.Transports = func(context.Context, Network) ([]Transport, error) { return nil, errors.New("no namespaces here") }
-	a, err := For(t.Context(), o)
-	if err != nil || !strings.Contains(a.String(), "Transport: not measured (no namespaces here).") {
-		t.Errorf("got error %v, want advice that says why the transports were not measured:\n%s", err, a)
+	advice, err := For(t.Context(), o)
+	if err != nil || !strings.Contains(advice.String(), "Transport: not measured (no namespaces here).") {
+		t.Errorf("got error %v, want advice that says why the transports were not measured:\n%s", err, advice)
 	}
 }
 
@@ -184,17 +184,17 @@ func TestMeasureCountsRefusedConnectionAsRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	open := listener.Addr().String()
-	for _, closed := range []bool{false, true} {
-		if closed {
+	address := listener.Addr().String()
+	for _, listenerClosed := range []bool{false, true} {
+		if listenerClosed {
 			if err := listener.Close(); err != nil {
 				t.Fatal(err)
 			}
 		}
-		n, all, err := Measure(t.Context(), []string{open})
-		if err != nil || n.RoundTrip <= 0 ||
-			!strings.Contains(Answer{Options: Options{Network: n, Measured: all}, Best: -1}.String(), "Measured "+open) {
-			t.Errorf("listener closed = %v: got network %+v and error %v, want a measured round-trip time", closed, n, err)
+		network, measurements, err := Measure(t.Context(), []string{address})
+		if err != nil || network.RoundTrip <= 0 ||
+			!strings.Contains(Answer{Options: Options{Network: network, Measured: measurements}, Best: -1}.String(), "Measured "+address) {
+			t.Errorf("listener closed = %v: got network %+v and error %v, want a measured round-trip time", listenerClosed, network, err)
 		}
 	}
 }

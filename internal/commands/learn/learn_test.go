@@ -18,11 +18,11 @@ import (
 )
 
 // allScenes returns the scenes of all lessons. A scene is a scripted Raft simulation that yields one frame per step.
-func allScenes() (all []scene) {
+func allScenes() (scenes []scene) {
 	for _, l := range lessons() {
-		all = append(all, l.Scenes...)
+		scenes = append(scenes, l.Scenes...)
 	}
-	return all
+	return scenes
 }
 
 // runQuery calls Answer with a URL query, and decodes the reply.
@@ -35,7 +35,7 @@ func runQuery(t testing.TB, query string) (a answer) {
 }
 
 // sceneFrames returns the frames of a scene that have an explanation, and all frames.
-func sceneFrames(t *testing.T, id string) (narrated, all []frame) {
+func sceneFrames(t *testing.T, id string) (explainedFrames, allFrames []frame) {
 	t.Helper()
 	a := runQuery(t, "scene="+id)
 	if a.Error != "" {
@@ -47,30 +47,30 @@ func sceneFrames(t *testing.T, id string) (narrated, all []frame) {
 // formatNodes formats each node as role initial, term, log terms and commit index. For example, "l2:12/1" is a leader
 // in term 2, with log entries from terms 1 and 2, and commit index 1. The initial d means down, and + means learner.
 func formatNodes(f frame) string {
-	var words []string
+	var nodeStates []string
 	for _, n := range f.Nodes {
-		word := fmt.Sprintf("%.1s%d:", strings.Replace(n.Role, "learner", "+", 1), n.Term)
-		for _, run := range n.Log {
-			word += fmt.Sprint(run.Term)
+		nodeState := fmt.Sprintf("%.1s%d:", strings.Replace(n.Role, "learner", "+", 1), n.Term)
+		for _, termRange := range n.Log {
+			nodeState += fmt.Sprint(termRange.Term)
 		}
-		words = append(words, fmt.Sprintf("%s/%d", word, n.Commit))
+		nodeStates = append(nodeStates, fmt.Sprintf("%s/%d", nodeState, n.Commit))
 	}
-	return strings.Join(words, " ")
+	return strings.Join(nodeStates, " ")
 }
 
 func TestScenesRunToCompletion(t *testing.T) {
 	for _, c := range allScenes() {
-		narrated, all := sceneFrames(t, c.ID)
+		explainedFrames, allFrames := sceneFrames(t, c.ID)
 		want := len(slices.DeleteFunc(slices.Clone(c.story), func(b beat) bool { return b.say == "" }))
-		last := all[len(all)-1]
-		if len(narrated) != want || last.Say == "" || all[0].Say == "" {
+		last := allFrames[len(allFrames)-1]
+		if len(explainedFrames) != want || last.Say == "" || allFrames[0].Say == "" {
 			t.Errorf("%s: got %d explanations, want %d, including in the first and last of the %d frames; final state: %s",
-				c.ID, len(narrated), want, len(all), formatNodes(last))
+				c.ID, len(explainedFrames), want, len(allFrames), formatNodes(last))
 		}
 		if last.Violation != "" && c.ID != "direct-switch" {
 			t.Errorf("%s: %s", c.ID, last.Violation)
 		}
-		for step, f := range all {
+		for step, f := range allFrames {
 			if strings.Contains(f.Say, "{") {
 				t.Errorf("%s: the explanation %q has an unfilled placeholder", c.ID, f.Say)
 			}
@@ -112,31 +112,31 @@ func TestSceneStatesMatchExplanations(t *testing.T) {
 		{"joint-consensus", 3, "l2:112/2 f2:11/2 f2:111/2 f2:111/2 c2:111/2"},
 		{"joint-consensus", 6, "l2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5"},
 	} {
-		if narrated, _ := sceneFrames(t, c.scene); formatNodes(narrated[c.explanation]) != c.want {
-			t.Errorf("%s: %q\n got %s\nwant %s", c.scene, narrated[c.explanation].Say, formatNodes(narrated[c.explanation]),
+		if explainedFrames, _ := sceneFrames(t, c.scene); formatNodes(explainedFrames[c.explanation]) != c.want {
+			t.Errorf("%s: %q\n got %s\nwant %s", c.scene, explainedFrames[c.explanation].Say, formatNodes(explainedFrames[c.explanation]),
 				c.want)
 		}
 	}
 }
 
 func TestFigure8LeaderDoesNotCommitOldEntryOnMajority(t *testing.T) {
-	narrated, _ := sceneFrames(t, "figure-8")
-	if c := narrated[4].Nodes; c[2].Progress.Match != 2 || c[3].Progress.Match != 2 || c[0].Commit != 1 {
+	explainedFrames, _ := sceneFrames(t, "figure-8")
+	if nodes := explainedFrames[4].Nodes; nodes[2].Progress.Match != 2 || nodes[3].Progress.Match != 2 || nodes[0].Commit != 1 {
 		t.Errorf("got follower progress %+v and %+v, and commit index %d; want match index 2 for both, and commit index 1",
-			c[2].Progress, c[3].Progress, c[0].Commit)
+			nodes[2].Progress, nodes[3].Progress, nodes[0].Commit)
 	}
 }
 
 func TestSplitVoteElectsNoLeaderInFirstTerm(t *testing.T) {
-	narrated, all := sceneFrames(t, "split-vote")
+	explainedFrames, allFrames := sceneFrames(t, "split-vote")
 	var votes []raft.NodeID
-	for _, n := range narrated[2].Nodes {
+	for _, n := range explainedFrames[2].Nodes {
 		votes = append(votes, n.Vote)
 	}
 	if !slices.Equal(votes, []raft.NodeID{1, 1, 4, 4, 0}) {
 		t.Errorf("got votes %v, want two for node 1 and two for node 4", votes)
 	}
-	for _, f := range all {
+	for _, f := range allFrames {
 		if strings.Contains(formatNodes(f), "l1:") {
 			t.Fatalf("term 1 has a leader: %s", formatNodes(f))
 		}
@@ -144,8 +144,8 @@ func TestSplitVoteElectsNoLeaderInFirstTerm(t *testing.T) {
 }
 
 func TestPreVoteKeepsTheLeader(t *testing.T) {
-	_, all := sceneFrames(t, "pre-vote")
-	for _, f := range all {
+	_, allFrames := sceneFrames(t, "pre-vote")
+	for _, f := range allFrames {
 		if f.Nodes[0].Role != "leader" || f.Nodes[2].Term != 1 {
 			t.Fatalf("got %s, want node 1 to lead term 1 throughout", formatNodes(f))
 		}
@@ -157,8 +157,8 @@ func TestBatchingAndPipeliningAreFaster(t *testing.T) {
 		"stop-and-wait": "42 steps and 12 messages", "batching": "14 steps and 4 messages",
 		"pipelining": "12 steps and 12 messages",
 	} {
-		if narrated, _ := sceneFrames(t, id); !strings.Contains(narrated[1].Say, want) {
-			t.Errorf("%s: got explanation %q, want it to contain %s", id, narrated[1].Say, want)
+		if explainedFrames, _ := sceneFrames(t, id); !strings.Contains(explainedFrames[1].Say, want) {
+			t.Errorf("%s: got explanation %q, want it to contain %s", id, explainedFrames[1].Say, want)
 		}
 	}
 }
@@ -172,35 +172,35 @@ func TestDirectSwitchViolatesElectionSafety(t *testing.T) {
 }
 
 func TestElectionTimersCountDown(t *testing.T) {
-	_, all := sceneFrames(t, "election")
-	if first, later := all[0].Nodes[0].Timer, all[5].Nodes[0].Timer; first != 1 || later <= 0 || later >= first {
+	_, allFrames := sceneFrames(t, "election")
+	if initialTimer, laterTimer := allFrames[0].Nodes[0].Timer, allFrames[5].Nodes[0].Timer; initialTimer != 1 || laterTimer <= 0 || laterTimer >= initialTimer {
 		t.Errorf("the remaining fraction of the election timeout went from %v to %v, want it to start at 1 and decrease",
-			first, later)
+			initialTimer, laterTimer)
 	}
 }
 
 func TestActionLeavesEarlierFramesUnchanged(t *testing.T) {
-	story, withAction := runQuery(t, "scene=figure-7").Frames, runQuery(t, "scene=figure-7&do=8.crash.1").Frames
+	scriptedFrames, framesWithAction := runQuery(t, "scene=figure-7").Frames, runQuery(t, "scene=figure-7&do=8.crash.1").Frames
 	for step := range 8 {
-		if formatNodes(story[step]) != formatNodes(withAction[step]) || story[step].Say != withAction[step].Say {
+		if formatNodes(scriptedFrames[step]) != formatNodes(framesWithAction[step]) || scriptedFrames[step].Say != framesWithAction[step].Say {
 			t.Fatalf("step %d differs before the action", step)
 		}
 	}
-	if slices.ContainsFunc(withAction[8:], func(f frame) bool { return f.Say != "" }) {
+	if slices.ContainsFunc(framesWithAction[8:], func(f frame) bool { return f.Say != "" }) {
 		t.Error("the scripted explanations continue after the user's action")
 	}
 	// The action resumes the paused timers, so another node becomes leader.
-	if end := formatNodes(withAction[len(withAction)-1]); !strings.HasPrefix(end, "d") || !strings.Contains(end, " l") {
-		t.Errorf("got final state %s, want node 1 down and another node as leader", end)
+	if finalState := formatNodes(framesWithAction[len(framesWithAction)-1]); !strings.HasPrefix(finalState, "d") || !strings.Contains(finalState, " l") {
+		t.Errorf("got final state %s, want node 1 down and another node as leader", finalState)
 	}
 }
 
 func TestDroppedMessageDoesNotArrive(t *testing.T) {
-	sent := runQuery(t, "scene=replication").Frames[0].Messages[0]
-	frames := runQuery(t, fmt.Sprint("scene=replication&do=0.drop.", sent.ID)).Frames
-	want := sent
+	message := runQuery(t, "scene=replication").Frames[0].Messages[0]
+	frames := runQuery(t, fmt.Sprint("scene=replication&do=0.drop.", message.ID)).Frames
+	want := message
 	want.Lost = true
-	if got := frames[0].Messages[0]; !reflect.DeepEqual(got, want) || frames[3].Nodes[sent.To-1].Last != 1 {
+	if got := frames[0].Messages[0]; !reflect.DeepEqual(got, want) || frames[3].Nodes[message.To-1].Last != 1 {
 		t.Errorf("got message %+v and state %s, want the message lost and its entry missing on the follower", got,
 			formatNodes(frames[3]))
 	}
@@ -212,14 +212,14 @@ func TestDroppedMessageDoesNotArrive(t *testing.T) {
 
 func TestInvalidQueries(t *testing.T) {
 	for query, want := range map[string]string{
-		"scene=x":               `unknown scene "x"`,
-		"do=%":                  "read the address",
-		"do=1":                  `unknown verb ""`,
-		"do=1.crash":            "crash takes 1 arguments",
-		"do=1.crash.4":          "a node must be 1 to 3",
-		"do=401.heal":           "the step must be 0 to 400",
-		"do=5.heal_4.heal":      "the step must be 5 to 400",
-		"do=" + manyActions(61): "61 actions, want at most 60",
+		"scene=x":                        `unknown scene "x"`,
+		"do=%":                           "read the address",
+		"do=1":                           `unknown verb ""`,
+		"do=1.crash":                     "crash takes 1 arguments",
+		"do=1.crash.4":                   "a node must be 1 to 3",
+		"do=401.heal":                    "the step must be 0 to 400",
+		"do=5.heal_4.heal":               "the step must be 5 to 400",
+		"do=" + repeatedWriteActions(61): "61 actions, want at most 60",
 	} {
 		if a := runQuery(t, query); !strings.Contains(a.Error, want) || a.Frames != nil {
 			t.Errorf("%s: got %q, want %q", query, a.Error, want)
@@ -227,7 +227,7 @@ func TestInvalidQueries(t *testing.T) {
 	}
 }
 
-func manyActions(n int) string { return strings.Repeat("0.write.1_", n-1) + "0.write.1" }
+func repeatedWriteActions(n int) string { return strings.Repeat("0.write.1_", n-1) + "0.write.1" }
 
 func TestCodeLinksReferToExistingFunctions(t *testing.T) {
 	for _, c := range allScenes() {
@@ -244,9 +244,9 @@ func TestCodeLinksReferToExistingFunctions(t *testing.T) {
 	}
 }
 
-// checkAnswer fails the test if a query yields too many frames or a safety violation. The scene direct-switch is exempt
+// checkQueryResult fails the test if a query yields too many frames or a safety violation. The scene direct-switch is exempt
 // from the safety check, because it demonstrates an unsafe membership change.
-func checkAnswer(t *testing.T, query string) {
+func checkQueryResult(t *testing.T, query string) {
 	var a answer
 	a.Lessons = lessons()
 	if a.play(query) != nil {
@@ -265,18 +265,18 @@ func TestRandomActionsAreSafe(t *testing.T) {
 	for _, c := range allScenes() {
 		for seed := range uint64(3) {
 			random, step := rand.New(rand.NewPCG(seed, 0)), 0
-			var words []string
+			var actions []string
 			for range 40 {
 				step += random.IntN(5)
 				verb := verbs[random.IntN(len(verbs))]
-				word := fmt.Sprint(step, ".", verb)
+				action := fmt.Sprint(step, ".", verb)
 				for range arity[verb] {
-					word += fmt.Sprint(".", 1+random.IntN(c.voters+c.joining))
+					action += fmt.Sprint(".", 1+random.IntN(c.voters+c.joining))
 				}
-				words = append(words, word)
+				actions = append(actions, action)
 			}
-			query := "scene=" + c.ID + "&do=" + strings.Join(words, "_")
-			checkAnswer(t, query)
+			query := "scene=" + c.ID + "&do=" + strings.Join(actions, "_")
+			checkQueryResult(t, query)
 			if seed == 0 && (runQuery(t, query).Error != "" || !bytes.Equal(Answer(query), Answer(query))) {
 				t.Errorf("%s: the query failed, or its result is not deterministic", query)
 			}
@@ -285,9 +285,9 @@ func TestRandomActionsAreSafe(t *testing.T) {
 }
 
 func FuzzAnswer(f *testing.F) {
-	f.Add("do=" + manyActions(actionsMax))
+	f.Add("do=" + repeatedWriteActions(actionsMax))
 	for _, c := range allScenes() {
 		f.Add("scene=" + c.ID + "&do=3.crash.1_4.cut.2.3_9.restart.1_9.timeout.2_12.drop.20_20.heal_30.write.2")
 	}
-	f.Fuzz(checkAnswer)
+	f.Fuzz(checkQueryResult)
 }

@@ -15,15 +15,15 @@ import (
 // The command passes the parsed flags to Destination.Check before it opens the target. All validation errors are
 // combined into one usage error.
 func TestCommandValidatesFlagsWithDestination(t *testing.T) {
-	var reach Reach
-	var load loadgen.Options
+	var connOptions Reach
+	var loadOptions loadgen.Options
 	customFlag := ""
 	checkErr := errors.New("no way there")
 	cmd := New(Destination{
 		AddressFlag: "somewhere", AddressUsage: "addresses",
 		Bind: func(cmd *cobra.Command) { cmd.Flags().StringVar(&customFlag, "own", "", "of this destination") },
 		Check: func(r Reach, l loadgen.Options) error {
-			reach, load = r, l
+			connOptions, loadOptions = r, l
 			return checkErr
 		},
 		Open: func(Reach) (Target, error) { return nil, io.ErrUnexpectedEOF },
@@ -37,10 +37,10 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 		!strings.Contains(err.Error(), "--hot-share = 2") || strings.Contains(err.Error(), "\n") {
 		t.Errorf("PreRunE: got %v, want a one-line usage error that includes both validation errors", err)
 	}
-	if strings.Join(reach.Addrs, " ") != "a:1 b:2" || reach.Conns != 3 || reach.Clock != load.Clock || customFlag != "x" ||
-		load.Rate != 7 || load.Workload.IncrShare != 1 {
-		t.Errorf("got connection options %+v, load options %+v and custom flag %q; want the values of the flags", reach,
-			load, customFlag)
+	if strings.Join(connOptions.Addrs, " ") != "a:1 b:2" || connOptions.Conns != 3 || connOptions.Clock != loadOptions.Clock || customFlag != "x" ||
+		loadOptions.Rate != 7 || loadOptions.Workload.IncrShare != 1 {
+		t.Errorf("got connection options %+v, load options %+v and custom flag %q; want the values of the flags", connOptions,
+			loadOptions, customFlag)
 	}
 	err = cmd.Args(cmd, []string{"c:3"})
 	if exit.Of(err) != exit.UsageError || !strings.Contains(err.Error(), "--somewhere") {

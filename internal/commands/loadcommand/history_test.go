@@ -30,7 +30,7 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 	if err := (&check.History{Ops: make([]check.Op, 3)}).WriteFile(path); err != nil {
 		t.Fatal(err)
 	}
-	history := func() *check.History {
+	readHistory := func() *check.History {
 		h, err := check.ReadFile(path, check.ReadLimits{})
 		if err != nil {
 			t.Error(err)
@@ -39,7 +39,7 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 		return h
 	}
 	target := unresponsiveTarget{onSubmit: sync.OnceFunc(func() {
-		if h := history(); len(h.Ops) != 0 || h.Dropped == 0 {
+		if h := readHistory(); len(h.Ops) != 0 || h.Dropped == 0 {
 			t.Errorf("during the run: got history %+v, want no operations and a nonzero dropped count", h)
 		}
 	})}
@@ -54,7 +54,7 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 	if err := cmd.ExecuteContext(t.Context()); exit.Of(err) != exit.RunError {
 		t.Errorf("got %v, want an error with the exit code RunError", err)
 	}
-	if h := history(); h.Dropped != 10 {
+	if h := readHistory(); h.Dropped != 10 {
 		t.Errorf("got %+v, want 10 dropped operations", h)
 	}
 }

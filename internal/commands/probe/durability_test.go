@@ -17,10 +17,10 @@ func TestLostWriteIsErrorOnlyForDurableSystem(t *testing.T) {
 		if o.Product, err = file.Product(map[string]string{"durability": durability}); err != nil {
 			t.Fatal(err)
 		}
-		for loss, want := range map[*record.PowerLoss]bool{nil: false, {Checked: 1}: false, {Lost: 1}: durable} {
-			if err := o.CheckDurable(&record.Probe{PowerLoss: loss}); (err != nil) != want {
+		for powerLoss, want := range map[*record.PowerLoss]bool{nil: false, {Checked: 1}: false, {Lost: 1}: durable} {
+			if err := o.CheckDurable(&record.Probe{PowerLoss: powerLoss}); (err != nil) != want {
 				t.Errorf("durability %s, power loss result %+v: got error %v, want an error only if a durable system lost a write",
-					durability, loss, err)
+					durability, powerLoss, err)
 			}
 		}
 	}

@@ -19,16 +19,16 @@ func TestEveryBuiltinScriptIsDrawn(t *testing.T) {
 		if err := rafttest.RunScript(&script, bytes.NewReader(Builtin(name))); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		d := Script(name, script.Chronicle.Record())
-		if len(d.Logs) < len(d.Nodes) || Describe(name) == "" {
+		diagram := Script(name, script.Chronicle.Record())
+		if len(diagram.Logs) < len(diagram.Nodes) || Describe(name) == "" {
 			t.Errorf("%s: got %d logs for %d nodes and description %q, want a log per node and a description", name,
-				len(d.Logs), len(d.Nodes), Describe(name))
+				len(diagram.Logs), len(diagram.Nodes), Describe(name))
 		}
 		if utf8.RuneCountInString(Describe(name)) > 100 {
 			t.Errorf("%s: the description %q exceeds 100 characters, so raftmark list scripts would truncate it", name,
 				Describe(name))
 		}
-		if bytes.Contains(plot.SpaceTimeDiagram(d).SVG(plot.Wide), []byte("NaN")) {
+		if bytes.Contains(plot.SpaceTimeDiagram(diagram).SVG(plot.Wide), []byte("NaN")) {
 			t.Errorf("%s: the diagram has a coordinate that is NaN", name)
 		}
 	}

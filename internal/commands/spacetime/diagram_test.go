@@ -29,15 +29,15 @@ func failoverRecord() chronicle.Record {
 	return r
 }
 
-func TestTheLongestFailoverIsDrawn(t *testing.T) {
-	d, err := Seed(failoverRecord(), Part{Seed: 7, MessagesMax: 5})
-	if err != nil || d.From != 1470 || d.To != 1830 {
-		t.Errorf("got a time range of %v to %v ms and error %v, want 1470 to 1830 ms", d.From, d.To, err)
+func TestDiagramShowsLongestFailover(t *testing.T) {
+	diagram, err := Seed(failoverRecord(), Part{Seed: 7, MessagesMax: 5})
+	if err != nil || diagram.From != 1470 || diagram.To != 1830 {
+		t.Errorf("got a time range of %v to %v ms and error %v, want 1470 to 1830 ms", diagram.From, diagram.To, err)
 	}
-	if len(d.Messages) != 5 || d.Messages[0].Family != plot.FamilyVote ||
-		!strings.HasSuffix(d.Title, "omitted: 5 heartbeats") {
+	if len(diagram.Messages) != 5 || diagram.Messages[0].Family != plot.FamilyVote ||
+		!strings.HasSuffix(diagram.Title, "omitted: 5 heartbeats") {
 		t.Errorf("got %d messages and title %q, want the 5 vote requests and a title that lists the omitted heartbeats",
-			len(d.Messages), d.Title)
+			len(diagram.Messages), diagram.Title)
 	}
 }
 

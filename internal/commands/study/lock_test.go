@@ -10,21 +10,21 @@ import (
 func TestSecondStudyInADirectoryIsRefused(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	empty := Options{Dir: filepath.Join(t.TempDir(), "new")}
-	first := empty
-	first.Plan = Quick()
-	first.Plan.Cells = first.Plan.Cells[:1]
-	first.Plan.Cells[0].Stacks = []string{QUIC}
-	var second error
-	first.Begin = func(Cell, int, int) {
-		second = Run(ctx, empty)
+	emptyStudy := Options{Dir: filepath.Join(t.TempDir(), "new")}
+	firstStudy := emptyStudy
+	firstStudy.Plan = Quick()
+	firstStudy.Plan.Cells = firstStudy.Plan.Cells[:1]
+	firstStudy.Plan.Cells[0].Stacks = []string{QUIC}
+	var secondStudyErr error
+	firstStudy.Begin = func(Cell, int, int) {
+		secondStudyErr = Run(ctx, emptyStudy)
 		cancel()
 	}
-	_ = Run(ctx, first) // canceled before any measurement starts
-	if !errors.Is(second, ErrLocked) {
-		t.Errorf("second study while the first is running: got %v, want %v", second, ErrLocked)
+	_ = Run(ctx, firstStudy) // canceled before any measurement starts
+	if !errors.Is(secondStudyErr, ErrLocked) {
+		t.Errorf("second study while the first is running: got %v, want %v", secondStudyErr, ErrLocked)
 	}
-	if err := Run(t.Context(), empty); err != nil {
+	if err := Run(t.Context(), emptyStudy); err != nil {
 		t.Errorf("second study after the first has stopped: %v", err)
 	}
 }

@@ -20,7 +20,7 @@ func TestEachCellHasValidScenario(t *testing.T) {
 		cells       int
 		maxDuration time.Duration
 	}{"quick": {Quick(), 4, 10 * time.Minute}, "full": {Full(), 26, 5 * time.Hour}} {
-		names, planned := map[string]bool{}, time.Duration(0)
+		names, plannedDuration := map[string]bool{}, time.Duration(0)
 		for _, cell := range c.plan.Cells {
 			s, err := cell.Scenario(c.plan.Runs)
 			if err != nil {
@@ -33,12 +33,12 @@ func TestEachCellHasValidScenario(t *testing.T) {
 				t.Errorf("%s: got %d runs of the transport stacks %v, want %d runs of %v", cell.Name(), s.Runs, s.Axes["stack"],
 					c.plan.Runs, cell.Stacks)
 			}
-			planned += s.Planned()
+			plannedDuration += s.Planned()
 			names[cell.Name()] = true
 		}
-		if len(names) != c.cells || planned > c.maxDuration || planned < c.maxDuration/2 {
+		if len(names) != c.cells || plannedDuration > c.maxDuration || plannedDuration < c.maxDuration/2 {
 			t.Errorf("%s: got %d cells with a planned duration of %v, "+
-				"want %d cells that take at most %v and at least half of that", name, len(names), planned, c.cells, c.maxDuration)
+				"want %d cells that take at most %v and at least half of that", name, len(names), plannedDuration, c.cells, c.maxDuration)
 		}
 	}
 }
@@ -48,18 +48,18 @@ func TestFinishedCellsAreNotMeasuredAgain(t *testing.T) {
 	for _, c := range plan.Cells[:3] {
 		writeCell(t, dir, plan, c, "{}")
 	}
-	stop := errors.New("enough")
+	errStop := errors.New("enough")
 	ctx, cancel := context.WithCancelCause(t.Context())
-	var started []string
-	err := Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(c Cell, finished, cells int) {
-		started = append(started, c.Name())
-		if finished != 3 || cells != 4 {
-			t.Errorf("%d of %d cells are finished, want 3 of 4", finished, cells)
+	var startedCells []string
+	err := Run(ctx, Options{Dir: dir, Plan: plan, Begin: func(c Cell, finishedCount, cells int) {
+		startedCells = append(startedCells, c.Name())
+		if finishedCount != 3 || cells != 4 {
+			t.Errorf("%d of %d cells are finished, want 3 of 4", finishedCount, cells)
 		}
-		cancel(stop)
+		cancel(errStop)
 	}})
-	if err == nil || len(started) != 1 || started[0] != plan.Cells[3].Name() {
-		t.Errorf("got started cells %v and error %v, want only the last cell and an error", started, err)
+	if err == nil || len(startedCells) != 1 || startedCells[0] != plan.Cells[3].Name() {
+		t.Errorf("got started cells %v and error %v, want only the last cell and an error", startedCells, err)
 	}
 }
 
@@ -74,9 +74,9 @@ func writeCell(t *testing.T, dir string, plan Plan, c Cell, summary string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cell := filepath.Join(dir, CellsDir, c.Name())
-	err = errors.Join(os.MkdirAll(cell, 0o755), os.WriteFile(filepath.Join(cell, result.ScenarioFile), text, 0o600),
-		os.WriteFile(filepath.Join(cell, result.SummaryFile), []byte(summary), 0o600))
+	cellDir := filepath.Join(dir, CellsDir, c.Name())
+	err = errors.Join(os.MkdirAll(cellDir, 0o755), os.WriteFile(filepath.Join(cellDir, result.ScenarioFile), text, 0o600),
+		os.WriteFile(filepath.Join(cellDir, result.SummaryFile), []byte(summary), 0o600))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +97,7 @@ func TestCellFromBusyHostIsMeasuredAgain(t *testing.T) {
 }
 
 // Notes and warnings do not invalidate a cell. A cell that lost writes is kept, even if the host was busy.
-func TestValidOrUnsafeCellIsNotMeasuredAgain(t *testing.T) {
+func TestCellWithWarningsOrLostWritesIsNotMeasuredAgain(t *testing.T) {
 	for _, summary := range []string{
 		`{"arms": [{"validity": ["note: measured again: run 1: the generator was late",
 			"warning: host-loss trial 1: the generator was late"]}]}`,
@@ -124,7 +124,7 @@ func TestCellsFromDifferentPlanAreRejected(t *testing.T) {
 	}
 }
 
-func TestBudgetedPlanComparesTwoStacksWithoutFaults(t *testing.T) {
+func TestPlanWithTimeBudgetComparesTwoTransportsWithoutFaults(t *testing.T) {
 	plan := Full().WithBudget(time.Hour)
 	for _, c := range plan.Cells {
 		s, err := plan.scenario(c)
@@ -133,17 +133,17 @@ func TestBudgetedPlanComparesTwoStacksWithoutFaults(t *testing.T) {
 			t.Errorf("%s: got axes %v, faults %v, budget %v and error %v; "+
 				"want two transport stacks, no faults and a budget of 3m", c.Name(), s.Axes, s.Faults, s.Budget, err)
 		}
-		steady := map[string]time.Duration{"128B-rtt150ms-loss0": 6 * time.Second, "128B-rtt150ms-loss3": 21 * time.Second}
-		if want, ok := steady[c.Name()]; ok && s.Steady != bench.Duration(want) {
+		wantSteadyDurations := map[string]time.Duration{"128B-rtt150ms-loss0": 6 * time.Second, "128B-rtt150ms-loss3": 21 * time.Second}
+		if want, ok := wantSteadyDurations[c.Name()]; ok && s.Steady != bench.Duration(want) {
 			t.Errorf("%s: got a steady-state duration of %v, want %v", c.Name(), s.Steady, want)
 		}
 	}
 }
 
-func TestCellIsFinishedIfStoredBudgetSuffices(t *testing.T) {
-	dir, stored := t.TempDir(), Quick().WithBudget(time.Hour)
-	c := stored.Cells[0]
-	writeCell(t, dir, stored, c, "{}")
+func TestCellIsFinishedIfMeasuredWithAtLeastRequestedBudget(t *testing.T) {
+	dir, storedPlan := t.TempDir(), Quick().WithBudget(time.Hour)
+	c := storedPlan.Cells[0]
+	writeCell(t, dir, storedPlan, c, "{}")
 	for budget, want := range map[time.Duration]bool{time.Minute: true, time.Hour: true, 2 * time.Hour: false} {
 		s, err := Quick().WithBudget(budget).scenario(c)
 		if err != nil {

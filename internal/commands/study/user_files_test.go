@@ -25,7 +25,7 @@ func checkFileContent(t *testing.T, path, want string) {
 	}
 }
 
-func TestStudyRefusesDirectoryWithUserIndexPage(t *testing.T) {
+func TestStudyRefusesToOverwriteUserIndexPage(t *testing.T) {
 	dir := t.TempDir()
 	writeText(t, filepath.Join(dir, "index.html"), "mine")
 	if err := Run(t.Context(), Options{Dir: dir}); !errors.Is(err, outdir.ErrForeign) {
@@ -34,15 +34,15 @@ func TestStudyRefusesDirectoryWithUserIndexPage(t *testing.T) {
 }
 
 func TestMeasureKeepsUserDirectoryNamedUnfinished(t *testing.T) {
-	f := Folder{Path: t.TempDir()}
-	notes := writeText(t, filepath.Join(f.Path, unfinishedDir, "notes.txt"), "mine")
-	if err := f.Measure(t.Context(), "cell", bench.Options{Scenario: bench.Scenario{Runs: -1}}); err == nil {
+	studyDir := Folder{Path: t.TempDir()}
+	notesPath := writeText(t, filepath.Join(studyDir.Path, unfinishedDir, "notes.txt"), "mine")
+	if err := studyDir.Measure(t.Context(), "cell", bench.Options{Scenario: bench.Scenario{Runs: -1}}); err == nil {
 		t.Fatal("an invalid scenario was measured")
 	}
-	checkFileContent(t, notes, "mine")
+	checkFileContent(t, notesPath, "mine")
 }
 
-func TestRepeatedCellKeepsUserFiles(t *testing.T) {
+func TestStoringResultAgainKeepsUserFiles(t *testing.T) {
 	cellDir := filepath.Join(t.TempDir(), "cell")
 	for _, text := range []string{"first", "second"} {
 		dir := t.TempDir()

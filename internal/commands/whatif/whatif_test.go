@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// baseline returns a three-node cluster with a median latency of 300 µs, Poisson arrivals and the given critical path.
-func baseline(writesPerS float64, path Path) Baseline {
+// newBaseline returns a three-node cluster with a median latency of 300 µs, Poisson arrivals and the given critical path.
+func newBaseline(writesPerS float64, path Path) Baseline {
 	return Baseline{MedianUs: 300, WritesPerS: writesPerS, Poisson: true, Nodes: 3, Path: path}
 }
 
@@ -17,20 +17,20 @@ func baseline(writesPerS float64, path Path) Baseline {
 // distributed. The median wait is 1/2 of the fsync time for one disk, and 1-sqrt(1/2) of it for the faster of two
 // disks.
 func TestPredictionsMatchQueueingTheory(t *testing.T) {
-	single := baseline(2000, Raftmark())
-	single.Nodes = 1
+	singleNode := newBaseline(2000, Raftmark())
+	singleNode.Nodes = 1
 	for name, c := range map[string]struct {
 		b      Baseline
 		wantUs float64
 	}{
-		"idle":                           {baseline(0.1, Raftmark()), 40_000},
-		"busy":                           {baseline(2000, Raftmark()), 40_000 + 10_000*(1-math.Sqrt(0.5))},
-		"one busy node":                  {single, 15_000},
-		"several fsyncs and round trips": {baseline(0.1, Path{Serial: 1, Replica: 2, RoundTrips: 2}), 90_000},
-		"no fsync":                       {baseline(2000, Path{RoundTrips: 1}), 30_000},
-		"no round trip":                  {baseline(2000, Path{Serial: 1, GroupCommit: true}), 15_000},
-		"two serial fsyncs on one disk":  {baseline(2000, Path{Serial: 2, GroupCommit: true}), 30_000},
-		"no group commit":                {baseline(10, Path{Serial: 1}), 10_000},
+		"idle":                           {newBaseline(0.1, Raftmark()), 40_000},
+		"busy":                           {newBaseline(2000, Raftmark()), 40_000 + 10_000*(1-math.Sqrt(0.5))},
+		"one busy node":                  {singleNode, 15_000},
+		"several fsyncs and round trips": {newBaseline(0.1, Path{Serial: 1, Replica: 2, RoundTrips: 2}), 90_000},
+		"no fsync":                       {newBaseline(2000, Path{RoundTrips: 1}), 30_000},
+		"no round trip":                  {newBaseline(2000, Path{Serial: 1, GroupCommit: true}), 15_000},
+		"two serial fsyncs on one disk":  {newBaseline(2000, Path{Serial: 2, GroupCommit: true}), 30_000},
+		"no group commit":                {newBaseline(10, Path{Serial: 1}), 10_000},
 	} {
 		p, err := Predict(c.b, Hardware{FsyncUs: 10_000, RTTUs: 30_000})
 		if err != nil || math.Abs(p.MedianUs-300-c.wantUs) > 600 || p.OtherUs != 300 ||
@@ -44,21 +44,21 @@ func TestPredictionsMatchQueueingTheory(t *testing.T) {
 // With zero network delay, a write commits after the second fastest of three fsyncs. Also waiting for the leader's
 // fsync can only increase the latency.
 func TestWaitingForTheLeadersDiskTakesLonger(t *testing.T) {
-	awaiting := baseline(0.1, Raftmark())
-	awaiting.Path.LeaderDisk = true
-	with, errWith := Predict(awaiting, Hardware{FsyncUs: 10_000})
-	without, errWithout := Predict(baseline(0.1, Raftmark()), Hardware{FsyncUs: 10_000})
-	if err := errors.Join(errWith, errWithout); err != nil || with.MedianUs < without.MedianUs+100 {
+	leaderDiskBaseline := newBaseline(0.1, Raftmark())
+	leaderDiskBaseline.Path.LeaderDisk = true
+	withWait, errWith := Predict(leaderDiskBaseline, Hardware{FsyncUs: 10_000})
+	withoutWait, errWithout := Predict(newBaseline(0.1, Raftmark()), Hardware{FsyncUs: 10_000})
+	if err := errors.Join(errWith, errWithout); err != nil || withWait.MedianUs < withoutWait.MedianUs+100 {
 		t.Errorf("got a median of %.0f µs when waiting for the leader's disk and %.0f µs otherwise (error: %v), "+
-			"want at least 100 µs more when waiting", with.MedianUs, without.MedianUs, err)
+			"want at least 100 µs more when waiting", withWait.MedianUs, withoutWait.MedianUs, err)
 	}
 }
 
 func TestPredictRejectsUnsupportedBaselines(t *testing.T) {
-	busy, smallWindow, miscalibrated := baseline(100, Raftmark()), baseline(4000, Raftmark()), baseline(100, Raftmark())
-	busy.MedianUs, smallWindow.Window, miscalibrated.FsyncUs = 50_000, 64, 20_000
+	cpuBound, smallWindow, miscalibrated := newBaseline(100, Raftmark()), newBaseline(4000, Raftmark()), newBaseline(100, Raftmark())
+	cpuBound.MedianUs, smallWindow.Window, miscalibrated.FsyncUs = 50_000, 64, 20_000
 	for want, b := range map[error]Baseline{
-		errCPU: busy, errWindow: smallWindow, errDisk: baseline(500, Path{Replica: 1, RoundTrips: 1}),
+		errCPU: cpuBound, errWindow: smallWindow, errDisk: newBaseline(500, Path{Replica: 1, RoundTrips: 1}),
 		errCalibration: miscalibrated,
 	} {
 		if _, err := Predict(b, Hardware{FsyncUs: 2000, RTTUs: 30_000}); !errors.Is(err, want) {
@@ -67,7 +67,7 @@ func TestPredictRejectsUnsupportedBaselines(t *testing.T) {
 	}
 }
 
-func TestBaselineOf(t *testing.T) {
+func TestBaselineIsDerivedFromBenchmarkResult(t *testing.T) {
 	baselineWith := func(key string, value any) (Baseline, error) {
 		r := &result.Result{}
 		r.Summary.Calibration.FsyncUs.P50, r.Summary.Calibration.RTTUs.P50 = new(500.0), new(20.0)
@@ -111,11 +111,11 @@ func FuzzParseChange(f *testing.F) {
 
 // After a change to the model, repeat the published validation: run make test-what-if with a new seed.
 func TestPublishedValidationMatchesCurrentModel(t *testing.T) {
-	v, err := Published()
-	if err != nil || len(v.Cases) < 20 {
-		t.Fatalf("got %d validation cases and error %v, want at least 20 cases", len(v.Cases), err)
+	validation, err := Published()
+	if err != nil || len(validation.Cases) < 20 {
+		t.Fatalf("got %d validation cases and error %v, want at least 20 cases", len(validation.Cases), err)
 	}
-	for _, c := range v.Cases {
+	for _, c := range validation.Cases {
 		if p, _ := Predict(c.Baseline, c.Target); math.Abs(p.MedianUs-c.PredictedUs) > 0.01*c.PredictedUs {
 			t.Errorf("%+v: the model predicts %.0f µs, but the published validation records a prediction of %.0f µs", c.Target,
 				p.MedianUs, c.PredictedUs)
@@ -124,19 +124,19 @@ func TestPublishedValidationMatchesCurrentModel(t *testing.T) {
 }
 
 func TestPredictionsOutsideValidatedRangeAreRejected(t *testing.T) {
-	a := Validation{Cases: []Case{
-		{Baseline: baseline(50, Raftmark()), Target: Hardware{1000, 2000}, PredictedUs: 75, MeasuredUs: 100},
-		{Baseline: baseline(500, Raftmark()), Target: Hardware{20_000, 50_000}, PredictedUs: 75, MeasuredUs: 100},
+	accuracy := Validation{Cases: []Case{
+		{Baseline: newBaseline(50, Raftmark()), Target: Hardware{1000, 2000}, PredictedUs: 75, MeasuredUs: 100},
+		{Baseline: newBaseline(500, Raftmark()), Target: Hardware{20_000, 50_000}, PredictedUs: 75, MeasuredUs: 100},
 	}}.Accuracy()
-	if a.Bias != -0.25 || a.Check(baseline(501, Raftmark()), Hardware{2000, 2000}) == nil {
+	if accuracy.Bias != -0.25 || accuracy.Check(newBaseline(501, Raftmark()), Hardware{2000, 2000}) == nil {
 		t.Errorf("got accuracy %+v, want a bias of -0.25, and 501 writes per second rejected as outside the validated range",
-			a)
+			accuracy)
 	}
-	for h, ok := range map[Hardware]bool{
+	for h, wantAccepted := range map[Hardware]bool{
 		{1000, 50_000}: true, {0, 2000}: true, {999, 2000}: false, {20_001, 2000}: false, {1000, 50_001}: false,
 	} {
-		if err := a.Check(baseline(500, Raftmark()), h); (err == nil) != ok {
-			t.Errorf("%+v: got %v, want accepted = %v", h, err, ok)
+		if err := accuracy.Check(newBaseline(500, Raftmark()), h); (err == nil) != wantAccepted {
+			t.Errorf("%+v: got %v, want accepted = %v", h, err, wantAccepted)
 		}
 	}
 }

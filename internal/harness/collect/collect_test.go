@@ -19,7 +19,7 @@ import (
 )
 
 // thin discards half of the telemetry polls whenever their total size exceeds the limit.
-func TestThinningKeepsTheSlowestCommit(t *testing.T) {
+func TestDownsamplingKeepsPollWithSlowestCommit(t *testing.T) {
 	var polls []poll
 	for i := range 100 {
 		p := poll{journals: [][]byte{make([]byte, 10)}, slowest: time.Duration(i % 7)}
@@ -65,7 +65,7 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 		t.Fatal(err)
 	}
 	node := startSingleNode(t, server.Config{ClientListener: listener})
-	c := Start(t.Context(), []Source{Admin(http.DefaultClient, node.AdminAddr())})
+	collector := Start(t.Context(), []Source{Admin(http.DefaultClient, node.AdminAddr())})
 	conn, err := net.Dial("tcp", node.ClientAddr())
 	if err != nil {
 		t.Fatal(err)
@@ -82,11 +82,11 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 			}
 		}
 	}
-	c.Stop()
-	r := diagnosis.Digest(diagnosis.Observation{To: 1 << 62, Journals: c.Journals()})
-	if len(r.ReadBody) == 0 || r.ReadBody[0].Read == nil ||
-		min(r.Nodes[0].Totals[telemetry.LargeRead], r.Nodes[0].Totals[telemetry.LargeWrite]) < telemetry.LargeBytes {
-		t.Errorf("got recording %+v, want a traced read, a large read and a large write", r)
+	collector.Stop()
+	recording := diagnosis.Digest(diagnosis.Observation{To: 1 << 62, Journals: collector.Journals()})
+	if len(recording.ReadBody) == 0 || recording.ReadBody[0].Read == nil ||
+		min(recording.Nodes[0].Totals[telemetry.LargeRead], recording.Nodes[0].Totals[telemetry.LargeWrite]) < telemetry.LargeBytes {
+		t.Errorf("got recording %+v, want a traced read, a large read and a large write", recording)
 	}
 }
 
@@ -105,8 +105,8 @@ func TestDiagnosisIdentifiesSlowStateMachine(t *testing.T) {
 	}()
 	var d diagnosis.Diagnosis
 	for range 20 { // a stalled host may commit nothing during an observation
-		seen, _ := Cluster(t.Context(), []string{node.AdminAddr()}, time.Second)
-		d = seen.Diagnose()
+		observation, _ := Cluster(t.Context(), []string{node.AdminAddr()}, time.Second)
+		d = observation.Diagnose()
 		if cause, _ := d.Reason(); cause.Code == diagnosis.Apply && cause.Node == 1 && cause.Advice != "" {
 			return
 		}

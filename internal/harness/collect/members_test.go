@@ -16,27 +16,27 @@ import (
 
 func TestClusterHealthDiagnosis(t *testing.T) {
 	// memberStatuses returns the statuses of the responding nodes. The match index of the stuck node stays at 0.
-	memberStatuses := func(leader uint64, commit raft.Index, stuck raft.NodeID, responding []uint64) (all []member) {
+	memberStatuses := func(leader uint64, commit raft.Index, stuckNode raft.NodeID, respondingNodes []uint64) (statuses []member) {
 		var m member
 		m.Raft.Leader, m.Raft.CommitIndex = leader, uint64(commit)
 		for id := raft.NodeID(1); id <= 3; id++ {
-			listed := server.Member{ID: id, Peer: server.Peer{Admin: "listed"}, Active: true, Match: commit}
-			if id == stuck {
-				listed.Match, listed.Lag = 0, commit
+			memberEntry := server.Member{ID: id, Peer: server.Peer{Admin: "listed"}, Active: true, Match: commit}
+			if id == stuckNode {
+				memberEntry.Match, memberEntry.Lag = 0, commit
 			}
-			m.Raft.Members.Members = append(m.Raft.Members.Members, listed)
+			m.Raft.Members.Members = append(m.Raft.Members.Members, memberEntry)
 		}
-		for _, m.Node = range responding {
-			all = append(all, m)
+		for _, m.Node = range respondingNodes {
+			statuses = append(statuses, m)
 		}
-		return all
+		return statuses
 	}
 	for name, c := range map[string]struct {
-		leader     uint64
-		commits    raft.Index
-		stuck      raft.NodeID
-		responding []uint64
-		want       diagnosis.Code
+		leader          uint64
+		newCommits      raft.Index
+		stuckNode       raft.NodeID
+		respondingNodes []uint64
+		want            diagnosis.Code
 	}{
 		"idle":                        {1, 0, 0, []uint64{2, 1, 3}, ""},
 		"followers behind a firewall": {1, 9, 0, []uint64{1}, ""},
@@ -47,18 +47,18 @@ func TestClusterHealthDiagnosis(t *testing.T) {
 		"failing elections":           {0, 0, 0, []uint64{1, 2, 3}, diagnosis.NoLeader},
 		"two dead nodes":              {0, 0, 0, []uint64{1}, diagnosis.NoQuorum},
 	} {
-		var s Seen
-		s.assess(memberStatuses(c.leader, 1, c.stuck, c.responding),
-			memberStatuses(c.leader, 1+c.commits, c.stuck, c.responding))
-		d := s.Diagnose()
+		var observation Seen
+		observation.assess(memberStatuses(c.leader, 1, c.stuckNode, c.respondingNodes),
+			memberStatuses(c.leader, 1+c.newCommits, c.stuckNode, c.respondingNodes))
+		d := observation.Diagnose()
 		if got, _ := d.Reason(); got.Code != c.want {
 			t.Errorf("%s: got cause %+v, want code %q", name, got, c.want)
 		}
 	}
-	var s Seen
-	if s.assess(memberStatuses(1, 1, 0, []uint64{1, 2, 3}),
-		memberStatuses(1, 1, 0, []uint64{2, 3})); !s.Recording.NoLeader {
-		t.Errorf("after the leader stopped responding: got %+v, want NoLeader to be set", s.Recording)
+	var observation Seen
+	if observation.assess(memberStatuses(1, 1, 0, []uint64{1, 2, 3}),
+		memberStatuses(1, 1, 0, []uint64{2, 3})); !observation.Recording.NoLeader {
+		t.Errorf("after the leader stopped responding: got %+v, want NoLeader to be set", observation.Recording)
 	}
 }
 
@@ -88,9 +88,9 @@ func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 			"127.0.0.1:1": newStatus(1, leader, 2), "127.0.0.2:1": newStatus(2, leader, 2), "127.0.0.3:1": newStatus(3, 3, 9),
 		}}
 		members, _ := findMembers(t.Context(), client, clock.New(), []string{"127.0.0.1:1"}, nil)
-		var s Seen
-		s.assess(members, members)
-		d := s.Diagnose()
+		var observation Seen
+		observation.assess(members, members)
+		d := observation.Diagnose()
 		if got, _ := d.Reason(); len(members) != 2 || got.Code != map[uint64]diagnosis.Code{0: diagnosis.NoLeader}[leader] {
 			t.Errorf("leader %d: got %d members and cause %+v, want 2 members and no member reported as down", leader,
 				len(members), got)

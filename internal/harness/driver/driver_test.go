@@ -38,19 +38,19 @@ func TestWriteErrorCodesAreDefiniteOrIndefinite(t *testing.T) {
 
 func TestTotalReplySizeIsBounded(t *testing.T) {
 	usage := new(Usage)
-	read := func(text string) error {
+	readReply := func(text string) error {
 		_, err := readRESP(bufio.NewReader(strings.NewReader(text)), usage)
 		return err
 	}
-	large := "$65536\r\n" + strings.Repeat("x", 65536) + "\r\n"
-	if err := read(large); err != nil || usage.replies.Load() != 0 {
+	largeReply := "$65536\r\n" + strings.Repeat("x", 65536) + "\r\n"
+	if err := readReply(largeReply); err != nil || usage.replies.Load() != 0 {
 		t.Errorf("after a large reply: got error %v and %d bytes counted against the limit, want no error and 0 bytes", err,
 			usage.replies.Load())
 	}
 	usage.replies.Store(repliesBytesMax)
-	if err, small := read(large), read("+OK\r\n"); !errors.Is(err, errRepliesTooLarge) || small != nil {
+	if err, smallErr := readReply(largeReply), readReply("+OK\r\n"); !errors.Is(err, errRepliesTooLarge) || smallErr != nil {
 		t.Errorf("at the size limit: got %v for a large reply and %v for a small reply, want errRepliesTooLarge and nil",
-			err, small)
+			err, smallErr)
 	}
 }
 
@@ -63,9 +63,9 @@ func FuzzReplies(f *testing.F) {
 		if r, err := parseResponse(data); err == nil {
 			_ = r.apply(&loadgen.Op{})
 		}
-		echo, err := readRESP(bufio.NewReader(bytes.NewReader(appendCommand(nil, []string{string(data)}))), new(Usage))
-		if err != nil || echo.Items[0] != string(data) {
-			t.Errorf("encoding and decoding a command: got %q and error %v, want the original argument", echo.Items, err)
+		decodedCommand, err := readRESP(bufio.NewReader(bytes.NewReader(appendCommand(nil, []string{string(data)}))), new(Usage))
+		if err != nil || decodedCommand.Items[0] != string(data) {
+			t.Errorf("encoding and decoding a command: got %q and error %v, want the original argument", decodedCommand.Items, err)
 		}
 	})
 }

@@ -30,8 +30,8 @@ func send(ctx context.Context, c Client, r Request) (reply Reply, err error) {
 func serveTLS(t *testing.T, handler http.HandlerFunc) (*httptest.Server, Options) {
 	s := httptest.NewTLSServer(handler)
 	t.Cleanup(s.Close)
-	trust := &tls.Config{RootCAs: s.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs}
-	return s, Options{Address: s.Listener.Addr().String(), TLS: trust, Usage: new(Usage)}
+	clientTLS := &tls.Config{RootCAs: s.Client().Transport.(*http.Transport).TLSClientConfig.RootCAs}
+	return s, Options{Address: s.Listener.Addr().String(), TLS: clientTLS, Usage: new(Usage)}
 }
 
 func TestTotalHTTPReplySizeIsBounded(t *testing.T) {
@@ -49,18 +49,18 @@ func TestTotalHTTPReplySizeIsBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.Usage.replies.Add(repliesBytesMax)
-	if small, err := echo(1), echo(2*smallReplyBytes); small != nil || !errors.Is(err, syscall.ENOMEM) ||
+	if smallErr, err := echo(1), echo(2*smallReplyBytes); smallErr != nil || !errors.Is(err, syscall.ENOMEM) ||
 		product.IsRefused(err) {
 		t.Errorf("at the size limit: got %v for a small reply and %v for a large reply, "+
-			"want nil and an ENOMEM that is not marked as refused", small, err)
+			"want nil and an ENOMEM that is not marked as refused", smallErr, err)
 	}
 }
 
 // The server accepts the connection only after the first request has timed out. The TLS handshake must continue after
 // that timeout, so that the next request can use the connection.
 func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
-	https, o := serveTLS(t, nil)
-	listener, err := tls.Listen("tcp", "127.0.0.1:0", https.TLS)
+	httpsServer, o := serveTLS(t, nil)
+	listener, err := tls.Listen("tcp", "127.0.0.1:0", httpsServer.TLS)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,9 +68,9 @@ func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
 	o.Address, o.User, o.Password = listener.Addr().String(), "user", "password"
 	c, ping := NewRESP(o), Request{Args: []string{"PING"}}
 	defer func() { _ = c.Close() }()
-	short, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+	shortCtx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
-	if _, err := send(short, c, ping); !product.IsRefused(err) {
+	if _, err := send(shortCtx, c, ping); !product.IsRefused(err) {
 		t.Fatalf("before the handshake: got %v, want an error that is marked as refused", err)
 	}
 	var logins atomic.Int64
@@ -99,14 +99,14 @@ func TestRESPOverTLSWithASlowHandshake(t *testing.T) {
 	}
 }
 
-func TestHandshakeTimeoutIsRequestTimeoutWithMinimum(t *testing.T) {
+func TestHandshakeTimeoutIsLargerOfRequestTimeoutAndMinimum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for timeout, want := range map[time.Duration]time.Duration{time.Second: handshakeMin, time.Hour: time.Hour} {
 			began := time.Now()
-			request, cancelRequest := context.WithTimeout(t.Context(), timeout)
-			handshake, cancel := handshakeContext(t.Context(), request)
+			requestCtx, cancelRequest := context.WithTimeout(t.Context(), timeout)
+			handshakeCtx, cancel := handshakeContext(t.Context(), requestCtx)
 			cancelRequest()
-			if <-handshake.Done(); time.Since(began) != want {
+			if <-handshakeCtx.Done(); time.Since(began) != want {
 				t.Errorf("timeout %v: the handshake expired after %v, want %v", timeout, time.Since(began), want)
 			}
 			cancel()

@@ -14,26 +14,26 @@ import (
 
 // A pinned client always sends to the same node. In the last phase, node 1 is a deposed leader whose writes hang, node
 // 2 refuses writes, and node 3 is the leader.
-func TestPinnedClientsStayWithTheirNode(t *testing.T) {
+func TestPinnedClientsDoNotFailOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := startRouted(t, product.RouteLeader)
-		p := c.Pinned()
-		defer func() { _ = p.Close() }()
-		type key struct {
+		c := startRoutedCluster(t, product.RouteLeader)
+		pinnedClients := c.Pinned()
+		defer func() { _ = pinnedClients.Close() }()
+		type outcomeKey struct {
 			node    uint64
 			kind    loadgen.OpKind
 			outcome loadgen.Outcome
 		}
 		var mu sync.Mutex
-		// load submits 30 operations of each kind, and counts them by node, kind and outcome.
-		load := func(kinds ...loadgen.OpKind) map[key]int {
-			got := map[key]int{}
+		// runLoad submits 30 operations of each kind, and counts them by node, kind and outcome.
+		runLoad := func(kinds ...loadgen.OpKind) map[outcomeKey]int {
+			got := map[outcomeKey]int{}
 			for seq := range uint64(30) {
 				for _, kind := range kinds {
-					p.Submit(&loadgen.Op{Seq: seq, Kind: kind, Deadline: c.clock.Now() + time.Minute}, func(op *loadgen.Op) {
+					pinnedClients.Submit(&loadgen.Op{Seq: seq, Kind: kind, Deadline: c.clock.Now() + time.Minute}, func(op *loadgen.Op) {
 						mu.Lock()
 						defer mu.Unlock()
-						got[key{p.NodeOf(op.Seq), op.Kind, op.Outcome}]++
+						got[outcomeKey{pinnedClients.NodeOf(op.Seq), op.Kind, op.Outcome}]++
 					})
 					<-time.After(100 * time.Millisecond)
 				}
@@ -43,25 +43,25 @@ func TestPinnedClientsStayWithTheirNode(t *testing.T) {
 			defer mu.Unlock()
 			return maps.Clone(got)
 		}
-		load(loadgen.Set, loadgen.Get) // establishes the connections
-		before := c.clock.Now()
-		if got := load(loadgen.CAS); got[key{3, loadgen.CAS, loadgen.OK}] != 10 || p.WroteSince(before, 0) {
+		runLoad(loadgen.Set, loadgen.Get) // establishes the connections
+		casStart := c.clock.Now()
+		if got := runLoad(loadgen.CAS); got[outcomeKey{3, loadgen.CAS, loadgen.OK}] != 10 || pinnedClients.WroteSince(casStart, 0) {
 			t.Errorf("got outcome counts %v, want each CAS that did not swap to succeed without counting as a write", got)
 		}
-		c.set(3, map[int]func(context.Context) error{1: hangs, 2: refuses})
-		from := c.clock.Now()
-		want := map[key]int{
+		c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: hangUntilCanceled, 2: refuseRequest})
+		phaseStart := c.clock.Now()
+		want := map[outcomeKey]int{
 			{1, loadgen.Set, loadgen.Unknown}: PinnedClients, {1, loadgen.Set, loadgen.Shed}: 10 - PinnedClients,
 			{2, loadgen.Set, loadgen.Failed}: 10, {3, loadgen.Set, loadgen.OK}: 10,
 			{1, loadgen.Get, loadgen.OK}: 10, {2, loadgen.Get, loadgen.OK}: 10, {3, loadgen.Get, loadgen.OK}: 10,
 		}
-		if got := load(loadgen.Set, loadgen.Get); !maps.Equal(got, want) {
+		if got := runLoad(loadgen.Set, loadgen.Get); !maps.Equal(got, want) {
 			t.Errorf("got outcome counts %v, want %v", got, want)
 		}
-		if !p.AnsweredSince(from, 1) || p.AnsweredSince(c.clock.Now(), 1) {
+		if !pinnedClients.AnsweredSince(phaseStart, 1) || pinnedClients.AnsweredSince(c.clock.Now(), 1) {
 			t.Error("AnsweredSince does not reflect the reads of node 1")
 		}
-		if !p.WroteSince(from, 1) || p.WroteSince(from, 3) {
+		if !pinnedClients.WroteSince(phaseStart, 1) || pinnedClients.WroteSince(phaseStart, 3) {
 			t.Error("WroteSince does not attribute the writes to node 3")
 		}
 	})

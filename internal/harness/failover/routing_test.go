@@ -19,25 +19,25 @@ import (
 type routedCluster struct {
 	*Target
 
-	mu     sync.Mutex
-	leader uint64
-	write  map[int]func(context.Context) error // write handler per node; nodes without one acknowledge writes
-	acked  map[int]int                         // number of acknowledged writes per node
+	mu            sync.Mutex
+	leader        uint64
+	writeHandlers map[int]func(context.Context) error // write handler per node; nodes without one acknowledge writes
+	ackedWrites   map[int]int                         // number of acknowledged writes per node
 }
 
-func (c *routedCluster) observeNodes(context.Context) (seen []system.Seen) {
+func (c *routedCluster) observeNodes(context.Context) (nodeStates []system.Seen) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, node := range system.Numbered(3) {
-		seen = append(seen, system.Seen{Node: node, Leads: node == c.leader})
+		nodeStates = append(nodeStates, system.Seen{Node: node, Leads: node == c.leader})
 	}
-	return seen
+	return nodeStates
 }
 
-func (c *routedCluster) set(leader uint64, write map[int]func(context.Context) error) {
+func (c *routedCluster) setLeaderAndHandlers(leader uint64, writeHandlers map[int]func(context.Context) error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.leader, c.write = leader, write
+	c.leader, c.writeHandlers = leader, writeHandlers
 }
 
 type routedConn struct {
@@ -52,18 +52,18 @@ func (c routedConn) Do(ctx context.Context, op *loadgen.Op) error {
 		return nil
 	}
 	c.mu.Lock()
-	write := c.write[c.node]
-	if write == nil {
-		c.acked[c.node]++
-		write = serves
+	handler := c.writeHandlers[c.node]
+	if handler == nil {
+		c.ackedWrites[c.node]++
+		handler = serveRequest
 	}
 	c.mu.Unlock()
-	return write(ctx)
+	return handler(ctx)
 }
 
-// startRouted starts a cluster with node 3 as the leader, and routes writes with the given routing mode.
-func startRouted(t *testing.T, routing string) *routedCluster {
-	c := &routedCluster{leader: 3, acked: map[int]int{}}
+// startRoutedCluster starts a cluster with node 3 as the leader, and routes writes with the given routing mode.
+func startRoutedCluster(t *testing.T, routing string) *routedCluster {
+	c := &routedCluster{leader: 3, ackedWrites: map[int]int{}}
 	nodes := []product.Node{{ID: 1}, {ID: 2}, {ID: 3}}
 	c.Target = New(nodes, func(_ context.Context, n product.Node) (product.Conn, error) {
 		return routedConn{c, n.ID}, nil
@@ -72,14 +72,14 @@ func startRouted(t *testing.T, routing string) *routedCluster {
 	if err := errors.Join(c.WaitReady(t.Context()), Route(t.Context(), c.Target, routing, c.observeNodes)); err != nil {
 		t.Fatal(err)
 	}
-	c.load()
+	c.runLoad()
 	return c
 }
 
-// load submits 60 writes and 60 reads in 1.2 s, and returns the number of writes that each node acknowledged.
-func (c *routedCluster) load() map[int]int {
+// runLoad submits 60 writes and 60 reads in 1.2 s, and returns the number of writes that each node acknowledged.
+func (c *routedCluster) runLoad() map[int]int {
 	c.mu.Lock()
-	clear(c.acked)
+	clear(c.ackedWrites)
 	c.mu.Unlock()
 	for seq := range uint64(60) {
 		for _, kind := range []loadgen.OpKind{loadgen.Set, loadgen.Get} {
@@ -89,7 +89,7 @@ func (c *routedCluster) load() map[int]int {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return maps.Clone(c.acked)
+	return maps.Clone(c.ackedWrites)
 }
 
 func TestRoutingFollowsTheLeader(t *testing.T) {
@@ -99,17 +99,17 @@ func TestRoutingFollowsTheLeader(t *testing.T) {
 		product.RouteAll:      {{1: 20, 2: 20, 3: 20}, {1: 20, 2: 20, 3: 20}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := startRouted(t, routing)
+			c := startRoutedCluster(t, routing)
 			check := func(when string, want map[int]int) {
-				if got := c.load(); !maps.Equal(got, want) {
+				if got := c.runLoad(); !maps.Equal(got, want) {
 					t.Errorf("routing %s, %s: got writes per node %v, want %v", routing, when, got, want)
 				}
 			}
 			check("before the election", want[0])
-			c.set(3, map[int]func(context.Context) error{1: hangs, 2: hangs, 3: hangs})
-			c.load() // these writes stay pending
-			c.set(1, nil)
-			c.load()
+			c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: hangUntilCanceled, 2: hangUntilCanceled, 3: hangUntilCanceled})
+			c.runLoad() // these writes stay pending
+			c.setLeaderAndHandlers(1, nil)
+			c.runLoad()
 			check("after an election", want[1])
 			c.RouteFinalReads(true)
 			check("after RouteFinalReads", map[int]int{1: 60})
@@ -118,16 +118,16 @@ func TestRoutingFollowsTheLeader(t *testing.T) {
 }
 
 func TestWritesFailOverFromReadOnlyLeader(t *testing.T) {
-	fails := func(context.Context) error { return errors.New("no quorum") }
-	for name, write := range map[string]func(context.Context) error{"hangs": hangs, "refuses": refuses, "fails": fails} {
+	failRequest := func(context.Context) error { return errors.New("no quorum") }
+	for name, oldLeaderHandler := range map[string]func(context.Context) error{"hangs": hangUntilCanceled, "refuses": refuseRequest, "fails": failRequest} {
 		for _, routing := range []string{product.RouteLeader, product.RouteAny} {
 			synctest.Test(t, func(t *testing.T) {
-				c := startRouted(t, routing)
-				c.set(3, map[int]func(context.Context) error{1: refuses, 2: refuses})
-				c.load()
-				c.set(3, map[int]func(context.Context) error{1: refuses, 3: write}) // node 3 still claims to be the leader
-				c.load()
-				if got := c.load(); got[2] < 58 {
+				c := startRoutedCluster(t, routing)
+				c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: refuseRequest, 2: refuseRequest})
+				c.runLoad()
+				c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: refuseRequest, 3: oldLeaderHandler}) // node 3 still claims to be the leader
+				c.runLoad()
+				if got := c.runLoad(); got[2] < 58 {
 					t.Errorf("routing %s, the old leader %s: got writes per node %v, want at least 58 on node 2", routing, name, got)
 				}
 			})
@@ -138,20 +138,20 @@ func TestWritesFailOverFromReadOnlyLeader(t *testing.T) {
 // RouteFinalReads routes all requests to the leader, for the reads that verify the data at the end of a run.
 func TestRouteFinalReadsRetriesOnlyAtLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := startRouted(t, product.RouteAll)
+		c := startRoutedCluster(t, product.RouteAll)
 		c.RouteFinalReads(true)
-		c.set(3, map[int]func(context.Context) error{3: refuses})
-		if got := c.load(); len(got) != 0 {
+		c.setLeaderAndHandlers(3, map[int]func(context.Context) error{3: refuseRequest})
+		if got := c.runLoad(); len(got) != 0 {
 			t.Errorf("got acknowledged writes per node %v while the leader refuses writes, want none", got)
 		}
 	})
 }
 
-func TestRoutingToAllSkipsANodeThatDoesNotServe(t *testing.T) {
+func TestRoutingToAllNodesSkipsUnavailableNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		seen := []system.Seen{{Node: 1}, {Node: 3, Leads: true}}
-		c := startRouted(t, product.RouteAll)
-		if got := c.routesOf(product.RouteAll, 3, seen).chosen; !slices.Equal(got, []int{0, 2}) {
+		nodeStates := []system.Seen{{Node: 1}, {Node: 3, Leads: true}}
+		c := startRoutedCluster(t, product.RouteAll)
+		if got := c.routesOf(product.RouteAll, 3, nodeStates).chosen; !slices.Equal(got, []int{0, 2}) {
 			t.Errorf("got the node indexes %v, want 0 and 2", got)
 		}
 	})

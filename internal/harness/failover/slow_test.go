@@ -13,9 +13,9 @@ import (
 
 func TestWaitReadyToleratesSlowFirstWrite(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		slow := func(ctx context.Context) error { return await.Pause(ctx, 5*time.Second) }
-		f := &fakeCluster{reply: map[int]func(context.Context) error{1: slow}}
-		target := New([]product.Node{{ID: 1}}, f.dial, loadgen.NewClock())
+		replySlowly := func(ctx context.Context) error { return await.Pause(ctx, 5*time.Second) }
+		cluster := &fakeCluster{reply: map[int]func(context.Context) error{1: replySlowly}}
+		target := New([]product.Node{{ID: 1}}, cluster.dial, loadgen.NewClock())
 		defer func() { _ = target.Close() }()
 		ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 		defer cancel()

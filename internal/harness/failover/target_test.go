@@ -21,14 +21,14 @@ type fakeCluster struct {
 	requests []int
 }
 
-func (f *fakeCluster) set(node int, reply func(context.Context) error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.reply[node], f.requests = reply, nil
+func (cluster *fakeCluster) setReply(node int, reply func(context.Context) error) {
+	cluster.mu.Lock()
+	defer cluster.mu.Unlock()
+	cluster.reply[node], cluster.requests = reply, nil
 }
 
-func (f *fakeCluster) dial(_ context.Context, n product.Node) (product.Conn, error) {
-	return &fakeConn{f, n.ID}, nil
+func (cluster *fakeCluster) dial(_ context.Context, n product.Node) (product.Conn, error) {
+	return &fakeConn{cluster, n.ID}, nil
 }
 
 type fakeConn struct {
@@ -46,9 +46,9 @@ func (c *fakeConn) Do(ctx context.Context, _ *loadgen.Op) error {
 
 func (*fakeConn) Close() error { return errors.New("the node already closed the connection") }
 
-func serves(context.Context) error  { return nil }
-func refuses(context.Context) error { return product.Refused(errors.New("not the leader")) }
-func hangs(ctx context.Context) error {
+func serveRequest(context.Context) error  { return nil }
+func refuseRequest(context.Context) error { return product.Refused(errors.New("not the leader")) }
+func hangUntilCanceled(ctx context.Context) error {
 	<-ctx.Done()
 	return ctx.Err()
 }
@@ -56,23 +56,23 @@ func hangs(ctx context.Context) error {
 // startFakeCluster starts a cluster with one node per reply function, and returns it with a Target that is ready.
 func startFakeCluster(t *testing.T, reply ...func(context.Context) error) (*fakeCluster, *Target, loadgen.Clock) {
 	t.Helper()
-	f := &fakeCluster{reply: map[int]func(context.Context) error{}}
+	cluster := &fakeCluster{reply: map[int]func(context.Context) error{}}
 	var nodes []product.Node
-	for i, d := range reply {
-		f.reply[i+1] = d
+	for i, replyFunc := range reply {
+		cluster.reply[i+1] = replyFunc
 		nodes = append(nodes, product.Node{ID: i + 1})
 	}
 	clk := loadgen.NewClock()
-	target := New(nodes, f.dial, clk)
+	target := New(nodes, cluster.dial, clk)
 	t.Cleanup(func() { _ = target.Close() })
 	if err := target.WaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	return f, target, clk
+	return cluster, target, clk
 }
 
-// do submits a write and waits for it to complete.
-func do(target *Target, clk loadgen.Clock, timeout time.Duration) *loadgen.Op {
+// writeAndWait submits a write and waits for it to complete.
+func writeAndWait(target *Target, clk loadgen.Clock, timeout time.Duration) *loadgen.Op {
 	op := &loadgen.Op{Kind: loadgen.Set, Key: []byte("k"), Deadline: clk.Now() + timeout}
 	done := make(chan struct{})
 	target.Submit(op, func(*loadgen.Op) { close(done) })
@@ -81,37 +81,37 @@ func do(target *Target, clk loadgen.Clock, timeout time.Duration) *loadgen.Op {
 }
 
 func TestClientStaysWithAcknowledgingNode(t *testing.T) {
-	f, target, clk := startFakeCluster(t, refuses, serves, refuses)
-	f.set(2, serves)
+	cluster, target, clk := startFakeCluster(t, refuseRequest, serveRequest, refuseRequest)
+	cluster.setReply(2, serveRequest)
 	for range 20 {
-		if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts != 1 {
+		if op := writeAndWait(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts != 1 {
 			t.Fatalf("got outcome %v after %d attempts (error: %v), want OK after 1 attempt", op.Outcome, op.Attempts, op.Err)
 		}
 	}
-	if f.mu.Lock(); slices.ContainsFunc(f.requests, func(n int) bool { return n != 2 }) {
-		t.Errorf("got requests to nodes %v, want only node 2", f.requests)
+	if cluster.mu.Lock(); slices.ContainsFunc(cluster.requests, func(n int) bool { return n != 2 }) {
+		t.Errorf("got requests to nodes %v, want only node 2", cluster.requests)
 	}
-	f.mu.Unlock()
-	f.set(2, refuses) // leadership moves to node 3
-	f.set(3, serves)
-	if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts < 2 {
+	cluster.mu.Unlock()
+	cluster.setReply(2, refuseRequest) // leadership moves to node 3
+	cluster.setReply(3, serveRequest)
+	if op := writeAndWait(target, clk, time.Minute); op.Outcome != loadgen.OK || op.Attempts < 2 {
 		t.Errorf("got outcome %v after %d attempts (error: %v), want OK after a retry on the new leader", op.Outcome,
 			op.Attempts, op.Err)
 	}
 }
 
 // A write that may have been applied is not retried, and later writes go to another node.
-func TestClientLeavesUnresponsiveLeader(t *testing.T) {
-	f, target, clk := startFakeCluster(t, refuses, serves, refuses)
-	f.set(2, hangs)
-	if op := do(target, clk, 2*SuspectAfter); op.Outcome != loadgen.Unknown || op.Attempts != 1 {
+func TestClientFailsOverFromUnresponsiveLeader(t *testing.T) {
+	cluster, target, clk := startFakeCluster(t, refuseRequest, serveRequest, refuseRequest)
+	cluster.setReply(2, hangUntilCanceled)
+	if op := writeAndWait(target, clk, 2*SuspectAfter); op.Outcome != loadgen.Unknown || op.Attempts != 1 {
 		t.Errorf("got outcome %v after %d attempts, want Unknown after 1 attempt", op.Outcome, op.Attempts)
 	}
-	f.set(1, serves)
-	waiting := make(chan struct{})
-	target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Minute}, func(*loadgen.Op) { close(waiting) })
+	cluster.setReply(1, serveRequest)
+	pendingWriteDone := make(chan struct{})
+	target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Minute}, func(*loadgen.Op) { close(pendingWriteDone) })
 	for began := clk.Now(); ; {
-		if op := do(target, clk, SuspectAfter); op.Outcome == loadgen.OK {
+		if op := writeAndWait(target, clk, SuspectAfter); op.Outcome == loadgen.OK {
 			break
 		}
 		if clk.Now()-began > 30*time.Second {
@@ -121,58 +121,58 @@ func TestClientLeavesUnresponsiveLeader(t *testing.T) {
 	if err := target.Close(); err != nil {
 		t.Error(err)
 	}
-	<-waiting
+	<-pendingWriteDone
 }
 
-// atDeadline is a context that has reached its deadline but is not canceled yet.
-type atDeadline struct{ context.Context }
+// expiredDeadlineContext is a context that has reached its deadline but is not canceled yet.
+type expiredDeadlineContext struct{ context.Context }
 
-func (atDeadline) Deadline() (time.Time, bool) { return time.Now(), true }
+func (expiredDeadlineContext) Deadline() (time.Time, bool) { return time.Now(), true }
 
 // A client library may enforce the deadline itself. Its timeout error does not count as a reply from the node.
 func TestLibraryTimeoutDoesNotCountAsReply(t *testing.T) {
-	f := &fakeCluster{reply: map[int]func(context.Context) error{
+	cluster := &fakeCluster{reply: map[int]func(context.Context) error{
 		1: func(context.Context) error { return errors.New("timeout") },
 	}}
 	clk := loadgen.NewClock()
-	e := &endpoint{clock: clk, conn: &connection{&fakeConn{f, 1}}}
-	c := classOf(&loadgen.Op{})
-	e.health[c] = health{pending: 1, since: clk.Now() - time.Hour}
-	if err := e.do(atDeadline{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent(c) {
-		t.Errorf("after a timeout: got %v and silent = %t, want an error and true", err, e.silent(c))
+	e := &endpoint{clock: clk, conn: &connection{&fakeConn{cluster, 1}}}
+	opClass := classOf(&loadgen.Op{})
+	e.health[opClass] = health{pending: 1, since: clk.Now() - time.Hour}
+	if err := e.do(expiredDeadlineContext{t.Context()}, t.Context(), &loadgen.Op{}); err == nil || !e.silent(opClass) {
+		t.Errorf("after a timeout: got %v and silent = %t, want an error and true", err, e.silent(opClass))
 	}
-	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); err == nil || e.silent(c) {
-		t.Errorf("after an error reply: got %v and silent = %t, want an error and false", err, e.silent(c))
+	if err := e.do(t.Context(), t.Context(), &loadgen.Op{}); err == nil || e.silent(opClass) {
+		t.Errorf("after an error reply: got %v and silent = %t, want an error and false", err, e.silent(opClass))
 	}
 }
 
 // After a connection failure, a request is retried only if it was not sent.
 func TestOnlyUnsentRequestIsRetriedAfterConnectionFailure(t *testing.T) {
 	for sent, want := range map[bool]loadgen.Outcome{false: loadgen.OK, true: loadgen.Unknown} {
-		f, target, clk := startFakeCluster(t, serves)
-		first := true
-		f.set(1, func(context.Context) error {
-			f.mu.Lock()
-			defer f.mu.Unlock()
-			if !first {
+		cluster, target, clk := startFakeCluster(t, serveRequest)
+		isFirstRequest := true
+		cluster.setReply(1, func(context.Context) error {
+			cluster.mu.Lock()
+			defer cluster.mu.Unlock()
+			if !isFirstRequest {
 				return nil
 			}
-			first = false
+			isFirstRequest = false
 			return product.Gone(errors.New("connection reset"), sent)
 		})
-		if op := do(target, clk, time.Minute); op.Outcome != want {
+		if op := writeAndWait(target, clk, time.Minute); op.Outcome != want {
 			t.Errorf("request sent = %v: got outcome %v, want %v", sent, op.Outcome, want)
 		}
-		if op := do(target, clk, time.Minute); op.Outcome != loadgen.OK {
+		if op := writeAndWait(target, clk, time.Minute); op.Outcome != loadgen.OK {
 			t.Errorf("request sent = %v: the next write got outcome %v (error: %v), want OK", sent, op.Outcome, op.Err)
 		}
 	}
 }
 
 func TestOperationFailsIfAllNodesRefuse(t *testing.T) {
-	f, target, clk := startFakeCluster(t, serves)
-	f.set(1, refuses)
-	if op := do(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil || op.Attempts < 2 {
+	cluster, target, clk := startFakeCluster(t, serveRequest)
+	cluster.setReply(1, refuseRequest)
+	if op := writeAndWait(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil || op.Attempts < 2 {
 		t.Errorf("got outcome %v after %d attempts (error: %v), want Failed with an error after at least 2 attempts",
 			op.Outcome, op.Attempts, op.Err)
 	}
@@ -181,42 +181,42 @@ func TestOperationFailsIfAllNodesRefuse(t *testing.T) {
 // Retries are rate-limited across operations, so that they do not overload the nodes during an election.
 func TestRetriesAreRateLimitedWithoutLeader(t *testing.T) {
 	const operations = 500
-	f, target, clk := startFakeCluster(t, serves)
-	f.set(1, refuses)
+	cluster, target, clk := startFakeCluster(t, serveRequest)
+	cluster.setReply(1, refuseRequest)
 	began := clk.Now()
-	var all sync.WaitGroup
+	var writers sync.WaitGroup
 	for range operations {
-		all.Go(func() { do(target, clk, 100*time.Millisecond) })
+		writers.Go(func() { writeAndWait(target, clk, 100*time.Millisecond) })
 	}
-	all.Wait()
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if limit := operations + 1 + int((clk.Now()-began)/pause); len(f.requests) > limit {
-		t.Errorf("%d operations made %d requests in %v, want at most %d", operations, len(f.requests), clk.Now()-began, limit)
+	writers.Wait()
+	cluster.mu.Lock()
+	defer cluster.mu.Unlock()
+	if limit := operations + 1 + int((clk.Now()-began)/pause); len(cluster.requests) > limit {
+		t.Errorf("%d operations made %d requests in %v, want at most %d", operations, len(cluster.requests), clk.Now()-began, limit)
 	}
 }
 
 // Some nodes block operations until a leader is elected. The client must keep trying those nodes although they have
 // pending operations. It must not retry only the failed node, which refuses immediately.
 func TestClientRetriesNodesWithBlockedOperations(t *testing.T) {
-	f, target, clk := startFakeCluster(t, serves, refuses, refuses)
-	f.set(2, hangs)
-	f.set(3, hangs)
-	f.set(1, refuses)
+	cluster, target, clk := startFakeCluster(t, serveRequest, refuseRequest, refuseRequest)
+	cluster.setReply(2, hangUntilCanceled)
+	cluster.setReply(3, hangUntilCanceled)
+	cluster.setReply(1, refuseRequest)
 	for range 20 {
 		target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Hour}, func(*loadgen.Op) {})
 	}
-	blocked, err := await.Until(t.Context(), time.Minute, func() bool {
+	bothBlocked, err := await.Until(t.Context(), time.Minute, func() bool {
 		return target.nodes[1].silent(writes) && target.nodes[2].silent(writes)
 	})
-	if err != nil || !blocked {
+	if err != nil || !bothBlocked {
 		t.Fatalf("no operations are blocked on nodes 2 and 3: %v", err)
 	}
-	f.set(2, serves)
-	served, err := await.Until(t.Context(), time.Minute, func() bool {
-		return do(target, clk, 50*time.Millisecond).Outcome == loadgen.OK
+	cluster.setReply(2, serveRequest)
+	leaderFound, err := await.Until(t.Context(), time.Minute, func() bool {
+		return writeAndWait(target, clk, 50*time.Millisecond).Outcome == loadgen.OK
 	})
-	if err != nil || !served {
+	if err != nil || !leaderFound {
 		t.Errorf("the new leader was not found: %v", err)
 	}
 }
@@ -224,8 +224,8 @@ func TestClientRetriesNodesWithBlockedOperations(t *testing.T) {
 // funcConn is a connection whose type cannot be compared with ==.
 type funcConn func() error
 
-func (f funcConn) Do(context.Context, *loadgen.Op) error { return f() }
-func (funcConn) Close() error                            { return nil }
+func (cluster funcConn) Do(context.Context, *loadgen.Op) error { return cluster() }
+func (funcConn) Close() error                                  { return nil }
 
 func TestConnNeedNotBeComparable(t *testing.T) {
 	e := &endpoint{clock: loadgen.NewClock(), dial: func(context.Context, product.Node) (product.Conn, error) {
@@ -239,12 +239,12 @@ func TestConnNeedNotBeComparable(t *testing.T) {
 }
 
 // After an indefinite error, the client cannot tell whether the write was applied.
-func TestClientLeavesNodeAfterIndefiniteErrors(t *testing.T) {
-	f, target, clk := startFakeCluster(t, serves, refuses)
-	f.set(1, func(context.Context) error { return errors.New("not the leader") })
-	f.set(2, serves)
+func TestClientFailsOverAfterIndefiniteErrors(t *testing.T) {
+	cluster, target, clk := startFakeCluster(t, serveRequest, refuseRequest)
+	cluster.setReply(1, func(context.Context) error { return errors.New("not the leader") })
+	cluster.setReply(2, serveRequest)
 	for range 1000 { // node 2 may have to connect first
-		if do(target, clk, time.Minute).Outcome == loadgen.OK {
+		if writeAndWait(target, clk, time.Minute).Outcome == loadgen.OK {
 			return
 		}
 	}
@@ -252,12 +252,12 @@ func TestClientLeavesNodeAfterIndefiniteErrors(t *testing.T) {
 }
 
 func TestWaitReadyReportsEachNode(t *testing.T) {
-	f, target, _ := startFakeCluster(t, serves, refuses)
+	cluster, target, _ := startFakeCluster(t, serveRequest, refuseRequest)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var requests [2]int
-	for i, err := range []error{refuses(ctx), errors.New("unknown command")} {
-		f.set(i+1, func(context.Context) error {
+	for i, err := range []error{refuseRequest(ctx), errors.New("unknown command")} {
+		cluster.setReply(i+1, func(context.Context) error {
 			if requests[i]++; min(requests[0], requests[1]) > 1 {
 				cancel()
 			}

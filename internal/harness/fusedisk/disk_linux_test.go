@@ -59,8 +59,8 @@ func (disk *testDisk) start() {
 	disk.Disk = d
 }
 
-// powerLoss cuts the power and turns it on again.
-func (disk *testDisk) powerLoss() {
+// simulatePowerLoss cuts the power and turns it on again.
+func (disk *testDisk) simulatePowerLoss() {
 	disk.t.Helper()
 	if err := errors.Join(disk.Cut(), disk.Close()); err != nil {
 		disk.t.Fatal(err)
@@ -104,7 +104,7 @@ func TestSyncedDataSurvivesPowerLoss(t *testing.T) {
 	_, err = f.WriteAt([]byte("S"), 0)
 	disk.must(err)
 	disk.checkContent("log", "Synced lost")
-	disk.powerLoss()
+	disk.simulatePowerLoss()
 	disk.checkContent("log", "synced")
 }
 
@@ -114,7 +114,7 @@ func TestWrittenBackDataSurvivesPowerLoss(t *testing.T) {
 	disk.must(disk.WriteBack())
 	_, err := disk.open("log", os.O_WRONLY|os.O_APPEND).WriteString(" and new")
 	disk.must(err)
-	disk.powerLoss()
+	disk.simulatePowerLoss()
 	disk.checkContent("log", "old")
 	disk.must(disk.Stall())
 	if err := disk.WriteBack(); err == nil {

@@ -12,18 +12,18 @@ import (
 
 func TestEachSyncMethodIsDurableAndCountedOnce(t *testing.T) {
 	disk := mountTestDisk(t)
-	for name, write := range map[string]func(f *os.File) error{
+	for name, writeAndSync := range map[string]func(f *os.File) error{
 		"fdatasync": func(f *os.File) error {
 			_, err := f.WriteString("durable")
 			return errors.Join(err, syscall.Fdatasync(int(f.Fd())))
 		},
-		"O_DSYNC": func(*os.File) error { return disk.writeWith("O_DSYNC", syscall.O_DSYNC) },
-		"O_SYNC":  func(*os.File) error { return disk.writeWith("O_SYNC", syscall.O_SYNC) },
+		"O_DSYNC": func(*os.File) error { return disk.writeWithFlags("O_DSYNC", syscall.O_DSYNC) },
+		"O_SYNC":  func(*os.File) error { return disk.writeWithFlags("O_SYNC", syscall.O_SYNC) },
 		"O_DIRECT with O_DSYNC": func(*os.File) error {
-			return disk.writeWith("O_DIRECT with O_DSYNC", syscall.O_DIRECT|syscall.O_DSYNC)
+			return disk.writeWithFlags("O_DIRECT with O_DSYNC", syscall.O_DIRECT|syscall.O_DSYNC)
 		},
 		"msync": func(f *os.File) error {
-			memory, err := mapped(f)
+			memory, err := mapFile(f)
 			if err != nil {
 				return err
 			}
@@ -33,7 +33,7 @@ func TestEachSyncMethodIsDurableAndCountedOnce(t *testing.T) {
 	} {
 		before, err := disk.Counts()
 		disk.must(err)
-		disk.must(write(disk.open(name, os.O_RDWR|os.O_CREATE)))
+		disk.must(writeAndSync(disk.open(name, os.O_RDWR|os.O_CREATE)))
 		after, err := disk.Counts()
 		disk.must(err)
 		if got := after.Syncs - before.Syncs; got != 1 {
@@ -41,18 +41,18 @@ func TestEachSyncMethodIsDurableAndCountedOnce(t *testing.T) {
 		}
 		defer disk.checkContent(name, "durable")
 	}
-	disk.powerLoss()
+	disk.simulatePowerLoss()
 }
 
-// writeWith opens the named file with the given flags, and writes "durable" to it.
-func (disk *testDisk) writeWith(name string, flags int) error {
+// writeWithFlags opens the named file with the given flags, and writes "durable" to it.
+func (disk *testDisk) writeWithFlags(name string, flags int) error {
 	f := disk.open(name, os.O_WRONLY|flags)
 	_, err := f.WriteString("durable")
 	return err
 }
 
-// mapped returns a writable mapping of the first bytes of a file.
-func mapped(f *os.File) ([]byte, error) {
+// mapFile returns a writable mapping of the first bytes of a file.
+func mapFile(f *os.File) ([]byte, error) {
 	if err := f.Truncate(int64(len("durable"))); err != nil {
 		return nil, err
 	}
@@ -66,14 +66,14 @@ func TestSyncFileRangeAndMunmapAreNotDurable(t *testing.T) {
 	disk.must(errors.Join(err, f.Sync()))
 	_, err = f.WriteAt([]byte("new"), 0)
 	disk.must(errors.Join(err, unix.SyncFileRange(int(f.Fd()), 0, 0, unix.SYNC_FILE_RANGE_WRITE_AND_WAIT)))
-	mapped := disk.open("mapped", os.O_RDWR|os.O_CREATE)
-	_, err = mapped.WriteString("old text")
-	disk.must(errors.Join(err, mapped.Sync()))
-	memory, err := unix.Mmap(int(mapped.Fd()), 0, 8, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+	mappedFile := disk.open("mapped", os.O_RDWR|os.O_CREATE)
+	_, err = mappedFile.WriteString("old text")
+	disk.must(errors.Join(err, mappedFile.Sync()))
+	memory, err := unix.Mmap(int(mappedFile.Fd()), 0, 8, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 	disk.must(err)
 	copy(memory, "new")
 	disk.must(unix.Munmap(memory))
-	disk.powerLoss()
+	disk.simulatePowerLoss()
 	disk.checkContent("log", "old text")
 	disk.checkContent("mapped", "old text")
 }
@@ -108,7 +108,7 @@ func TestDirectoryChangesPersistInOrder(t *testing.T) {
 	disk.must(os.Rename(disk.path("c"), disk.path("d")))
 	disk.must(os.Chmod(disk.path("d"), 0o700))
 	disk.must(os.WriteFile(disk.path("d/late"), nil, 0o600))
-	disk.powerLoss()
+	disk.simulatePowerLoss()
 	for _, name := range []string{"c/b/file", "link/file"} {
 		if _, err := os.Stat(disk.path(name)); err != nil {
 			t.Error(err)
@@ -131,22 +131,22 @@ func TestDirectorySyncPersistsOnlyEntries(t *testing.T) {
 	dir, err := os.Open(disk.options.Mount)
 	disk.must(err)
 	disk.must(errors.Join(dir.Sync(), dir.Close()))
-	disk.powerLoss()
+	disk.simulatePowerLoss()
 	disk.checkContent("file", "")
 }
 
 // Some editors replace a file by rename without a sync. A power loss must leave either the old or the new content.
 func TestReplaceByRenameIsAtomicAcrossPowerLoss(t *testing.T) {
-	for want, sync := range map[string]bool{"old": false, "new": true} {
+	for want, commitJournal := range map[string]bool{"old": false, "new": true} {
 		disk := mountTestDisk(t)
 		disk.must(os.WriteFile(disk.path("file"), []byte("old"), 0o600))
 		disk.must(disk.open("file", os.O_RDWR).Sync())
 		disk.must(os.WriteFile(disk.path("file.tmp"), []byte("new"), 0o600))
 		disk.must(os.Rename(disk.path("file.tmp"), disk.path("file")))
-		if sync {
+		if commitJournal {
 			disk.must(disk.open("another", os.O_CREATE|os.O_RDWR).Sync())
 		}
-		disk.powerLoss()
+		disk.simulatePowerLoss()
 		disk.checkContent("file", want)
 	}
 }

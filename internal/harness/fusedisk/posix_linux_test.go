@@ -22,7 +22,7 @@ func TestPreallocatedFileKeepsOnlySyncedDataAfterPowerLoss(t *testing.T) {
 	_, err = f.WriteAt([]byte("other"), 8192)
 	disk.must(err)
 	disk.must(syscall.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, 4096, 1<<19))
-	disk.powerLoss()
+	disk.simulatePowerLoss()
 	got, err := os.ReadFile(disk.path("wal"))
 	disk.must(err)
 	want := make([]byte, 1<<20)
@@ -70,9 +70,9 @@ func TestDiskSupportsUnixSocketsAndStatfs(t *testing.T) {
 	disk.must(err)
 	disk.must(errors.Join(conn.Close(), listener.Close()))
 	t.Chdir("/")
-	var space syscall.Statfs_t
-	if err := syscall.Statfs(disk.options.Mount, &space); err != nil || space.Bavail == 0 {
-		t.Errorf("statfs: got %d free blocks and error %v, want some free blocks", space.Bavail, err)
+	var fsStats syscall.Statfs_t
+	if err := syscall.Statfs(disk.options.Mount, &fsStats); err != nil || fsStats.Bavail == 0 {
+		t.Errorf("statfs: got %d free blocks and error %v, want some free blocks", fsStats.Bavail, err)
 	}
 }
 
@@ -82,15 +82,15 @@ func TestAccessByAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can switch users")
 	}
-	const user = 65534
+	const userID = 65534
 	disk.must(os.Chmod(filepath.Dir(filepath.Dir(disk.options.Mount)), 0o711)) // the parent of t.TempDir
 	disk.must(os.Mkdir(disk.path("own"), 0o700))
-	disk.must(os.Chown(disk.path("own"), user, user))
+	disk.must(os.Chown(disk.path("own"), userID, userID))
 	disk.must(os.Mkdir(disk.path("other"), 0o700))
 	runAsUser := func(script string) error {
 		cmd := exec.Command("sh", "-ec", script)
 		cmd.Dir = disk.options.Mount
-		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: user, Gid: user}}
+		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: userID, Gid: userID}}
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			return errors.Join(err, errors.New(string(out)))
@@ -103,8 +103,8 @@ func TestAccessByAnotherUser(t *testing.T) {
 	}
 	info, err := os.Stat(disk.path("own/folder"))
 	disk.must(err)
-	if st := info.Sys().(*syscall.Stat_t); st.Uid != user || st.Gid != user || info.Mode().Perm() != 0o750 {
-		t.Errorf("directory created by user %d: got owner %d:%d and mode %v, want that user and mode 0750", user, st.Uid,
+	if st := info.Sys().(*syscall.Stat_t); st.Uid != userID || st.Gid != userID || info.Mode().Perm() != 0o750 {
+		t.Errorf("directory created by user %d: got owner %d:%d and mode %v, want that user and mode 0750", userID, st.Uid,
 			st.Gid, info.Mode())
 	}
 }

@@ -19,12 +19,12 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-// mounted reports whether the disk is listed in /proc/self/mounts.
-func (disk *testDisk) mounted() bool {
+// isMounted reports whether the disk is listed in /proc/self/mounts.
+func (disk *testDisk) isMounted() bool {
 	disk.t.Helper()
-	list, err := os.ReadFile("/proc/self/mounts")
+	mountTable, err := os.ReadFile("/proc/self/mounts")
 	disk.must(err)
-	return strings.Contains(string(list), " "+disk.options.Mount+" fuse.raftmark-disk ")
+	return strings.Contains(string(mountTable), " "+disk.options.Mount+" fuse.raftmark-disk ")
 }
 
 // startProcess starts the disk's child process directly, without a [fusedisk.Disk], and sends it the start request.
@@ -44,20 +44,20 @@ func (disk *testDisk) startProcess() (cmd *exec.Cmd, in io.WriteCloser, out *os.
 func TestDiskExitsWhenStdinCloses(t *testing.T) {
 	disk := mountTestDisk(t)
 	disk.must(disk.Close())
-	if disk.mounted() {
+	if disk.isMounted() {
 		t.Fatal("the disk is still mounted after Close")
 	}
 	cmd, in, out := disk.startProcess()
 	_, err := out.Read(make([]byte, 100))
 	disk.must(err)
-	if !disk.mounted() {
+	if !disk.isMounted() {
 		t.Error("the disk is not mounted after its process replied to the start request")
 	}
 	disk.must(os.WriteFile(disk.path("file"), []byte("text"), 0o600))
 	openFile := disk.open("file", os.O_RDWR)
 	disk.must(in.Close())
 	disk.must(errors.Join(cmd.Wait(), out.Close()))
-	if disk.mounted() {
+	if disk.isMounted() {
 		t.Error("the disk is still mounted after its process exited")
 	}
 	if err := openFile.Sync(); err == nil {
@@ -73,45 +73,45 @@ func TestDiskUnmountsIfParentExitsEarly(t *testing.T) {
 	disk.must(disk.Close())
 	cmd, in, out := disk.startProcess()
 	disk.must(errors.Join(out.Close(), in.Close(), cmd.Wait()))
-	if disk.mounted() {
+	if disk.isMounted() {
 		t.Error("the disk is still mounted after its process exited")
 	}
 	disk.start()
 }
 
-func TestAKilledDiskIsCleanedUp(t *testing.T) {
+func TestStartRemovesStaleMountOfKilledDiskProcess(t *testing.T) {
 	disk := mountTestDisk(t)
 	disk.must(os.WriteFile(disk.path("file"), []byte("text"), 0o600))
 	if _, err := fusedisk.Start(t.Context(), disk.options); err == nil || !strings.Contains(err.Error(), "in use") {
 		t.Errorf("starting a second disk on the same paths: got %v, want an error that they are in use", err)
 	}
-	disk.must(syscall.Kill(diskProcess(t, disk.options), syscall.SIGKILL))
+	disk.must(syscall.Kill(diskProcessID(t, disk.options), syscall.SIGKILL))
 	for deadline := time.Now().Add(20 * time.Second); disk.Heal() == nil; {
 		if time.Now().After(deadline) {
 			t.Fatal("the killed disk still responds")
 		}
 	}
-	if !disk.mounted() {
+	if !disk.isMounted() {
 		t.Fatal("the killed disk left no stale mount to clean up")
 	}
-	dead := disk.Disk
+	killedDisk := disk.Disk
 	disk.start()
 	disk.checkContent("file", "text")
 	disk.must(disk.Close())
-	if err := dead.Close(); err == nil || !strings.Contains(err.Error(), "killed") {
+	if err := killedDisk.Close(); err == nil || !strings.Contains(err.Error(), "killed") {
 		t.Errorf("closing a killed disk: got %v, want an error that its process was killed", err)
 	}
 }
 
-// diskProcess returns the PID of the disk's process, which is a child of the test process.
-func diskProcess(t *testing.T, o fusedisk.Options) int {
+// diskProcessID returns the PID of the disk's process, which is a child of the test process.
+func diskProcessID(t *testing.T, o fusedisk.Options) int {
 	t.Helper()
-	lists, err := filepath.Glob("/proc/self/task/*/children")
+	childListPaths, err := filepath.Glob("/proc/self/task/*/children")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, list := range lists {
-		children, err := os.ReadFile(list)
+	for _, childListPath := range childListPaths {
+		children, err := os.ReadFile(childListPath)
 		if err != nil {
 			t.Fatal(err)
 		}

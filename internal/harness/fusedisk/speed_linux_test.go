@@ -16,9 +16,9 @@ func BenchmarkAppend(b *testing.B) {
 	disk := mountTestDisk(b)
 	record := make([]byte, 512)
 	targets := []struct {
-		unit, dir string
-		log       *os.File
-		took      []time.Duration
+		unit, dir       string
+		log             *os.File
+		appendDurations []time.Duration
 	}{{unit: "disk-us", dir: disk.options.Mount}, {unit: "folder-us", dir: filepath.Dir(disk.options.Mount)}}
 	for i := range targets {
 		f, err := os.Create(filepath.Join(targets[i].dir, "log"))
@@ -27,17 +27,17 @@ func BenchmarkAppend(b *testing.B) {
 		disk.must(syscall.Fallocate(int(f.Fd()), 0, 0, logBytes))
 		targets[i].log = f
 	}
-	for at := int64(0); b.Loop(); at = (at + int64(len(record))) % logBytes {
+	for offset := int64(0); b.Loop(); offset = (offset + int64(len(record))) % logBytes {
 		for i := range targets {
 			began := time.Now()
-			_, err := targets[i].log.WriteAt(record, at)
+			_, err := targets[i].log.WriteAt(record, offset)
 			disk.must(err)
 			disk.must(syscall.Fdatasync(int(targets[i].log.Fd())))
-			targets[i].took = append(targets[i].took, time.Since(began))
+			targets[i].appendDurations = append(targets[i].appendDurations, time.Since(began))
 		}
 	}
-	for _, w := range targets {
-		slices.Sort(w.took)
-		b.ReportMetric(float64(w.took[len(w.took)/2].Nanoseconds())/1e3, w.unit)
+	for _, target := range targets {
+		slices.Sort(target.appendDurations)
+		b.ReportMetric(float64(target.appendDurations[len(target.appendDurations)/2].Nanoseconds())/1e3, target.unit)
 	}
 }

@@ -25,32 +25,32 @@ func (disk *testDisk) awaitBlocked(want int) fusedisk.Counts {
 
 func TestStalledSyncResumesAfterHeal(t *testing.T) {
 	disk := mountTestDisk(t)
-	f, other := disk.open("log", os.O_RDWR|os.O_CREATE), disk.open("other", os.O_RDWR|os.O_CREATE)
+	f, otherFile := disk.open("log", os.O_RDWR|os.O_CREATE), disk.open("other", os.O_RDWR|os.O_CREATE)
 	disk.must(disk.Stall())
 	_, err := f.WriteString("text") // succeeds, because no sync is blocked yet
 	disk.must(err)
-	synced, written := make(chan error, 1), make(chan error, 1)
-	go func() { synced <- f.Sync() }()
+	syncResult, writeResult := make(chan error, 1), make(chan error, 1)
+	go func() { syncResult <- f.Sync() }()
 	disk.awaitBlocked(1)
 	go func() {
-		_, err := other.WriteString("behind it")
-		written <- err
+		_, err := otherFile.WriteString("behind it")
+		writeResult <- err
 	}()
 	c := disk.awaitBlocked(2)
 	if c.HeldSyncs != 1 || c.HeldWrites != 1 {
 		t.Errorf("got counters %+v, want one delayed sync and one delayed write", c)
 	}
 	select {
-	case err := <-synced:
+	case err := <-syncResult:
 		t.Errorf("the sync returned during the stall: %v", err)
-	case err := <-written:
+	case err := <-writeResult:
 		t.Errorf("the write returned during the stall: %v", err)
 	default:
 	}
 	disk.must(disk.Heal())
-	disk.must(<-synced)
-	disk.must(<-written)
-	disk.powerLoss()
+	disk.must(<-syncResult)
+	disk.must(<-writeResult)
+	disk.simulatePowerLoss()
 	disk.checkContent("log", "text")
 }
 
@@ -61,48 +61,48 @@ func TestSlowDiskDelaysSync(t *testing.T) {
 	disk.must(disk.Slow(delay))
 	began := time.Now()
 	disk.must(f.Sync())
-	if took := time.Since(began); took < delay {
-		t.Errorf("a sync took %v, want at least %v", took, delay)
+	if syncDuration := time.Since(began); syncDuration < delay {
+		t.Errorf("a sync took %v, want at least %v", syncDuration, delay)
 	}
 	disk.must(disk.Slow(time.Hour))
-	synced := make(chan error, 1)
-	go func() { synced <- f.Sync() }()
+	syncResult := make(chan error, 1)
+	go func() { syncResult <- f.Sync() }()
 	disk.awaitBlocked(1)
 	disk.must(disk.Heal())
-	disk.must(<-synced)
+	disk.must(<-syncResult)
 	if c := disk.awaitBlocked(0); c.Syncs != 2 || c.HeldSyncs != 2 {
 		t.Errorf("got counters %+v, want 2 syncs, both delayed", c)
 	}
 }
 
 // A power cut during a stall fails the blocked sync, and discards the unsynced data.
-func TestPowerCutDuringStall(t *testing.T) {
+func TestPowerLossDuringStallFailsBlockedSync(t *testing.T) {
 	disk := mountTestDisk(t)
 	f := disk.open("log", os.O_RDWR|os.O_CREATE)
 	disk.must(f.Sync())
 	_, err := f.WriteString("text")
 	disk.must(err)
 	disk.must(disk.Stall())
-	synced := make(chan error, 1)
-	go func() { synced <- f.Sync() }()
+	syncResult := make(chan error, 1)
+	go func() { syncResult <- f.Sync() }()
 	disk.awaitBlocked(1)
 	disk.must(disk.Cut())
-	if err := <-synced; err == nil {
+	if err := <-syncResult; err == nil {
 		t.Error("the sync succeeded after the power cut")
 	}
-	disk.powerLoss()
+	disk.simulatePowerLoss()
 	disk.checkContent("log", "")
 }
 
-func TestCloseDuringStall(t *testing.T) {
+func TestCloseDuringStallUnblocksSync(t *testing.T) {
 	disk := mountTestDisk(t)
 	f := disk.open("log", os.O_RDWR|os.O_CREATE)
 	disk.must(disk.Stall())
-	synced := make(chan error, 1)
-	go func() { synced <- f.Sync() }()
+	syncResult := make(chan error, 1)
+	go func() { syncResult <- f.Sync() }()
 	disk.awaitBlocked(1)
 	disk.must(disk.Close())
-	<-synced // the sync must return, with or without an error
+	<-syncResult // the sync must return, with or without an error
 }
 
 // As on Linux, directory entries and data eventually become durable without a sync.
@@ -113,7 +113,7 @@ func TestBackgroundWritebackPersistsData(t *testing.T) {
 	disk.start()
 	disk.must(os.WriteFile(disk.path("file"), []byte("text"), 0o600))
 	for deadline := time.Now().Add(20 * time.Second); ; {
-		disk.powerLoss()
+		disk.simulatePowerLoss()
 		if text, err := os.ReadFile(disk.path("file")); err == nil && string(text) == "text" {
 			return
 		}

@@ -8,8 +8,8 @@ import (
 
 func TestReadCgroupLimits(t *testing.T) {
 	const (
-		unified = "30 23 0:26 / /sys/fs/cgroup rw,nosuid - cgroup2 cgroup2 rw,nsdelegate\n"
-		stat    = "usage_usec 5\nnr_periods 200\nnr_throttled 30\nthrottled_usec 9\n"
+		cgroupV2Mount = "30 23 0:26 / /sys/fs/cgroup rw,nosuid - cgroup2 cgroup2 rw,nsdelegate\n"
+		cpuStat       = "usage_usec 5\nnr_periods 200\nnr_throttled 30\nthrottled_usec 9\n"
 	)
 	for name, c := range map[string]struct {
 		files fakeroot.Files
@@ -17,19 +17,19 @@ func TestReadCgroupLimits(t *testing.T) {
 	}{
 		"operating system without cgroups": {},
 		"cgroup v2, without limits": {fakeroot.Files{
-			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/user.slice\n",
+			"proc/self/mountinfo": cgroupV2Mount, "proc/self/cgroup": "0::/user.slice\n",
 			"sys/fs/cgroup/user.slice/cpu.max": "max 100000\n", "sys/fs/cgroup/user.slice/memory.max": "max\n",
 			"sys/fs/cgroup/user.slice/cpu.stat": "usage_usec 5\nnr_periods 0\nnr_throttled 0\n",
 		}, Limits{}},
 		"cgroup v2, in a container": {fakeroot.Files{
-			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/\n",
+			"proc/self/mountinfo": cgroupV2Mount, "proc/self/cgroup": "0::/\n",
 			"sys/fs/cgroup/cpu.max": "150000 100000\n", "sys/fs/cgroup/memory.max": "1073741824\n",
-			"sys/fs/cgroup/cpu.stat": stat, "sys/fs/cgroup/memory.events": "low 0\nhigh 0\nmax 7\noom 0\n",
+			"sys/fs/cgroup/cpu.stat": cpuStat, "sys/fs/cgroup/memory.events": "low 0\nhigh 0\nmax 7\noom 0\n",
 		}, Limits{processors: 1.5, memory: 1 << 30, periods: 200, throttled: 30, full: 7}},
 		"cgroup v2, limit on the parent group": {fakeroot.Files{
-			"proc/self/mountinfo": unified, "proc/self/cgroup": "0::/pod/main\n",
+			"proc/self/mountinfo": cgroupV2Mount, "proc/self/cgroup": "0::/pod/main\n",
 			"sys/fs/cgroup/pod/cpu.max": "200000 100000\n", "sys/fs/cgroup/pod/main/cpu.max": "400000 100000\n",
-			"sys/fs/cgroup/pod/cpu.stat": stat, "sys/fs/cgroup/pod/main/memory.max": "4096\n",
+			"sys/fs/cgroup/pod/cpu.stat": cpuStat, "sys/fs/cgroup/pod/main/memory.max": "4096\n",
 		}, Limits{processors: 2, memory: 4096, periods: 200, throttled: 30}},
 		"cgroup v1, in a container that sees the host's cgroup paths": {fakeroot.Files{
 			"proc/self/mountinfo": "31 30 0:27 /docker/ab /sys/fs/cgroup/cpu,cpuacct ro - cgroup cgroup rw,cpu,cpuacct\n" +
@@ -57,13 +57,13 @@ func TestReadCgroupLimits(t *testing.T) {
 }
 
 func TestProcessorNameFromCPUInfo(t *testing.T) {
-	const core = "processor\t: 0\nBogoMIPS\t: 243.75\nCPU implementer\t: 0x41\nCPU architecture: 8\nCPU variant\t: 0x3\n"
+	const armCoreHeader = "processor\t: 0\nBogoMIPS\t: 243.75\nCPU implementer\t: 0x41\nCPU architecture: 8\nCPU variant\t: 0x3\n"
 	for text, want := range map[string]string{
 		"": "",
-		"model name\t: Xeon @ 2.2GHz\n\nmodel name\t: Xeon @ 2.2GHz\n": "Xeon @ 2.2GHz",
-		core + "CPU part\t: 0xd0c\n\n" + core + "CPU part\t: 0xd0c\n":  "Neoverse-N1",
-		core + "CPU part\t: 0xd05\n\n" + core + "CPU part\t: 0xd0b\n":  "Cortex-A55 + Cortex-A76",
-		core + "CPU part\t: 0xfff\n":                                   "arm64 core 0x41:0xfff",
+		"model name\t: Xeon @ 2.2GHz\n\nmodel name\t: Xeon @ 2.2GHz\n":                  "Xeon @ 2.2GHz",
+		armCoreHeader + "CPU part\t: 0xd0c\n\n" + armCoreHeader + "CPU part\t: 0xd0c\n": "Neoverse-N1",
+		armCoreHeader + "CPU part\t: 0xd05\n\n" + armCoreHeader + "CPU part\t: 0xd0b\n": "Cortex-A55 + Cortex-A76",
+		armCoreHeader + "CPU part\t: 0xfff\n":                                           "arm64 core 0x41:0xfff",
 	} {
 		if got := processorOf(text); got != want {
 			t.Errorf("%q: got %q, want %q", text, got, want)

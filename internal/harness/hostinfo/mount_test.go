@@ -6,7 +6,7 @@ import (
 )
 
 func TestFindMountOfDirectory(t *testing.T) {
-	const table = `22 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw,nobarrier
+	const mountTable = `22 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw,nobarrier
 30 22 0:25 / /mnt rw - tmpfs none rw
 31 22 0:26 / /mnt/a\040b rw,noatime - overlay overlay rw,lowerdir=/l,upperdir=/mnt/up\040per,workdir=/w,volatile
 32 22 8:1 / /mnt/disk rw shared:2 master:3 - xfs /dev/sda1 rw
@@ -20,7 +20,7 @@ a line that is cut short
 		"/mnt/a b/c":   {Device: "0:26", Point: "/mnt/a b", Kind: "overlay", Source: "overlay"},
 		"/mnt/disk/db": {Device: "8:2", Point: "/mnt/disk", Kind: "ext4", Source: "/dev/sdb1"},
 	} {
-		got := mountIn(table, dir)
+		got := mountIn(mountTable, dir)
 		options := got.Options
 		got.Options = nil
 		if got.Device != want.Device || got.Point != want.Point || got.Kind != want.Kind || got.Source != want.Source {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
-	const from = 500 * ms
+	const waitStart = 500 * ms
 	for _, c := range []struct {
 		name string
 		wait time.Duration
@@ -18,7 +18,7 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 		unsampled                                    bool // the disk counters are not sampled during the wait
 		want                                         []Span
 	}{
-		{name: "stall", wait: 150 * ms, inFlight: 3, bytesDuring: 12 << 10, want: []Span{{from, from + 140*ms}}},
+		{name: "stall", wait: 150 * ms, inFlight: 3, bytesDuring: 12 << 10, want: []Span{{waitStart, waitStart + 140*ms}}},
 		{name: "no readings", wait: 150 * ms, inFlight: 3, unsampled: true},
 		{name: "idle disk", wait: 150 * ms},
 		{name: "short wait", wait: 60 * ms, inFlight: 3},
@@ -26,24 +26,24 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 		{name: "flush after a large write", wait: 150 * ms, inFlight: 1, bytesBefore: 32 << 20},
 		{name: "discard", wait: 150 * ms, inFlight: 3, discards: 1},
 	} {
-		var d diskStalls
+		var detector diskStalls
 		var got []Span
-		r := diskReading{inFlight: c.inFlight}
-		for r.at = 10 * ms; r.at < time.Second; r.at += 10 * ms {
-			if r.at <= from || r.at >= from+c.wait {
-				r.completed, r.bytes = r.completed+10, r.bytes+100<<10
+		reading := diskReading{inFlight: c.inFlight}
+		for reading.at = 10 * ms; reading.at < time.Second; reading.at += 10 * ms {
+			if reading.at <= waitStart || reading.at >= waitStart+c.wait {
+				reading.completed, reading.bytes = reading.completed+10, reading.bytes+100<<10
 			} else if c.unsampled {
 				continue
 			}
-			switch r.at {
+			switch reading.at {
 			case 100 * ms: // this large write and discard are too early to have caused the wait
-				r.bytes, r.discards = r.bytes+1<<30, r.discards+1
-			case from - 20*ms:
-				r.bytes += c.bytesBefore
-			case from + c.wait:
-				r.bytes, r.discards = r.bytes+c.bytesDuring, r.discards+c.discards
+				reading.bytes, reading.discards = reading.bytes+1<<30, reading.discards+1
+			case waitStart - 20*ms:
+				reading.bytes += c.bytesBefore
+			case waitStart + c.wait:
+				reading.bytes, reading.discards = reading.bytes+c.bytesDuring, reading.discards+c.discards
 			}
-			if stall, ok := d.add(r); ok {
+			if stall, ok := detector.add(reading); ok {
 				got = append(got, stall)
 			}
 		}
@@ -65,16 +65,16 @@ func TestConsecutiveWaitsFormOneStall(t *testing.T) {
 		"slow, then stall": {append(slices.Repeat([]time.Duration{50 * ms}, 40), 200*ms),
 			[]Span{{2010 * ms, 2200 * ms}}},
 	} {
-		var d diskStalls
+		var detector diskStalls
 		var got []Span
-		r := diskReading{at: 10 * ms, inFlight: 1}
+		reading := diskReading{at: 10 * ms, inFlight: 1}
 		for _, wait := range append(c.waits, 10*ms, 10*ms) {
-			for end := r.at + wait; r.at < end; r.at += 10 * ms {
-				if stall, ok := d.add(r); ok {
+			for end := reading.at + wait; reading.at < end; reading.at += 10 * ms {
+				if stall, ok := detector.add(reading); ok {
 					got = append(got, stall)
 				}
 			}
-			r.completed++
+			reading.completed++
 		}
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got the stalls %v, want %v", name, got, c.want)
@@ -82,16 +82,16 @@ func TestConsecutiveWaitsFormOneStall(t *testing.T) {
 	}
 }
 
-func TestDiskStallIsADisturbance(t *testing.T) {
+func TestDiskStallIsReportedAsDisturbance(t *testing.T) {
 	stall := Span{850 * ms, 1050 * ms}
-	w := meterWithSamples(func(i int, s *Sample) {
+	window := meterWithSamples(func(i int, s *Sample) {
 		if i == 10 {
 			s.DiskStalls = []Span{stall}
 		}
 	}).Between(0, time.Minute)
-	if got := w.Disturbances(); len(got) != 1 || got[0].Code != finding.DiskStalled || got[0].Values["max_ms"] != 200.0 ||
-		len(w.Findings()) != 1 || !slices.Equal(w.Stalls(), []Span{stall}) {
-		t.Errorf("got disturbances %v, findings %v and stalls %v; want one disk stall of 200 ms in each", got, w.Findings(),
-			w.Stalls())
+	if got := window.Disturbances(); len(got) != 1 || got[0].Code != finding.DiskStalled || got[0].Values["max_ms"] != 200.0 ||
+		len(window.Findings()) != 1 || !slices.Equal(window.Stalls(), []Span{stall}) {
+		t.Errorf("got disturbances %v, findings %v and stalls %v; want one disk stall of 200 ms in each", got, window.Findings(),
+			window.Stalls())
 	}
 }

@@ -15,11 +15,11 @@ import (
 const ms = time.Millisecond
 
 // meterWithSamples returns a Meter with 200 samples of 100 ms each. It calls change to modify each sample.
-func meterWithSamples(change func(i int, s *Sample)) *Meter {
+func meterWithSamples(modifySample func(i int, s *Sample)) *Meter {
 	m := &Meter{}
 	for i := range 200 {
 		s := Sample{Span: Span{time.Duration(i) * 100 * ms, time.Duration(i+1) * 100 * ms}}
-		change(i, &s)
+		modifySample(i, &s)
 		m.Add(s)
 	}
 	return m
@@ -28,7 +28,7 @@ func meterWithSamples(change func(i int, s *Sample)) *Meter {
 func TestFindingReportsPauseLengthAndPeriod(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, periodic := range []bool{true, false} {
-		w := meterWithSamples(func(_ int, s *Sample) {
+		window := meterWithSamples(func(_ int, s *Sample) {
 			end := s.To - time.Duration(random.IntN(1000))*time.Microsecond
 			if !periodic {
 				end -= time.Duration(random.IntN(90)) * ms
@@ -37,17 +37,17 @@ func TestFindingReportsPauseLengthAndPeriod(t *testing.T) {
 				s.Pauses = []Span{{end - 8*ms, end}}
 			}
 		}).Between(0, time.Minute)
-		got := w.Findings()
+		got := window.Findings()
 		if len(got) != 1 || got[0].Values["median_ms"] != 8.0 || (got[0].Values["period_ms"] == 100.0) != periodic ||
-			!periodic && got[0].Values["period_ms"] != nil || len(w.Disturbances()) != 0 {
+			!periodic && got[0].Values["period_ms"] != nil || len(window.Disturbances()) != 0 {
 			t.Errorf("periodic = %v: got findings %v and disturbances %v; "+
 				"want one finding of 8 ms pauses, with a period only if periodic, and no disturbance", periodic, got,
-				w.Disturbances())
+				window.Disturbances())
 		}
 	}
 }
 
-func TestHeavyStealIsADisturbance(t *testing.T) {
+func TestHighCPUStealIsReportedAsDisturbance(t *testing.T) {
 	for steal, want := range map[float64]bool{0: false, 0.4: false, 0.6: true} {
 		got := meterWithSamples(func(i int, s *Sample) { s.Steal = steal * float64(i%2) }).Between(0,
 			time.Minute).Disturbances()
@@ -58,36 +58,36 @@ func TestHeavyStealIsADisturbance(t *testing.T) {
 	}
 }
 
-func TestModerateStealLowersCapacityUnlessItIsThrottling(t *testing.T) {
+func TestModerateCPUStealIsReportedUnlessCausedByThrottling(t *testing.T) {
 	for _, c := range []struct {
-		steal  float64
-		paused time.Duration // paused time per second
-		want   bool
+		steal      float64
+		pausedTime time.Duration // paused time per second
+		want       bool
 	}{{0.05, 0, false}, {0.15, 0, true}, {0.15, 90 * ms, false}, {0.3, 0, true}} {
-		w := Window{{Span: Span{0, time.Second}, Steal: c.steal, Pauses: []Span{{0, c.paused}}}}
-		if got := w.CapacityLosses(); (len(got) == 1 && got[0].Code == finding.CPUSteal) != c.want {
+		window := Window{{Span: Span{0, time.Second}, Steal: c.steal, Pauses: []Span{{0, c.pausedTime}}}}
+		if got := window.CapacityLosses(); (len(got) == 1 && got[0].Code == finding.CPUSteal) != c.want {
 			t.Errorf("%+v: got capacity losses %v", c, got)
 		}
-		if got := w.Interruptions(); (len(got) > 0 && got[0].Code == finding.CPUSteal) != c.want {
+		if got := window.Interruptions(); (len(got) > 0 && got[0].Code == finding.CPUSteal) != c.want {
 			t.Errorf("%+v: got interruptions %v", c, got)
 		}
 	}
 }
 
-func TestBurstOfStealIsAStallUnlessItIsThrottling(t *testing.T) {
-	w := Window{
+func TestCPUStealBurstCountsAsStallUnlessCausedByThrottling(t *testing.T) {
+	window := Window{
 		{Span: Span{0, 200 * ms}, Steal: 0.1},
 		{Span: Span{200 * ms, 400 * ms}, Steal: 0.6},
 		{Span: Span{400 * ms, 600 * ms}, Steal: 0.3, Pauses: []Span{{470 * ms, 500 * ms}, {570 * ms, 600 * ms}}},
 		{Span: Span{600 * ms, time.Minute}},
 	}
-	if got := w.Stalls(); len(got) != 1 || got[0] != w[1].Span {
-		t.Errorf("got stalls %v, want only %v", got, w[1].Span)
+	if got := window.Stalls(); len(got) != 1 || got[0] != window[1].Span {
+		t.Errorf("got stalls %v, want only %v", got, window[1].Span)
 	}
 }
 
 func TestSendLagIsAttributedToLoadGeneratorUnlessHostPaused(t *testing.T) {
-	paused := meterWithSamples(func(_ int, s *Sample) { s.Pauses = []Span{{s.To - 8*ms, s.To}} })
+	pausedHost := meterWithSamples(func(_ int, s *Sample) { s.Pauses = []Span{{s.To - 8*ms, s.To}} })
 	for _, c := range []struct {
 		name          string
 		host          *Meter
@@ -97,8 +97,8 @@ func TestSendLagIsAttributedToLoadGeneratorUnlessHostPaused(t *testing.T) {
 		{"lag is small compared with the p99", nil, 1400, 1000, 21_400, ""},
 		{"lag inflates the p99", nil, 8000, 1000, 28_000, finding.LatencyInflated},
 		{"lag inflates the median", nil, 8000, 4000, 28_000, finding.GeneratorLate},
-		{"host pauses explain the lag", paused, 8000, 4000, 28_000, ""},
-		{"lag exceeds the host pauses", paused, 30_000, 1000, 50_000, finding.LatencyInflated},
+		{"host pauses explain the lag", pausedHost, 8000, 4000, 28_000, ""},
+		{"lag exceeds the host pauses", pausedHost, 30_000, 1000, 50_000, finding.LatencyInflated},
 	} {
 		got := ""
 		for _, f := range c.host.Check(loadgen.Stats{
@@ -118,13 +118,13 @@ func TestAwaitQuietFailsOnlyIfHostStaysBusy(t *testing.T) {
 	for busySamples, want := range map[int]exit.Code{0: exit.OK, 20: exit.OK, 200: exit.Invalid} {
 		synctest.Test(t, func(t *testing.T) {
 			m, start := &Meter{}, time.Now()
-			all := meterWithSamples(func(i int, s *Sample) {
+			fullRecording := meterWithSamples(func(i int, s *Sample) {
 				if i < busySamples {
 					s.Others, s.Top = 1, "spin"
 				}
 			})
 			err := m.awaitQuiet(t.Context(), func() time.Duration {
-				m.samples = all.Between(0, time.Since(start)) // expose only the samples up to the current time
+				m.samples = fullRecording.Between(0, time.Since(start)) // expose only the samples up to the current time
 				return time.Since(start)
 			}, 15*time.Second)
 			if exit.Of(err) != want || err != nil && !strings.Contains(err.Error(), `"spin", used 100%`) {

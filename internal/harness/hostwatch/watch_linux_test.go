@@ -32,7 +32,7 @@ func TestMeterReportsSIGSTOPAsHostPause(t *testing.T) {
 	cmd := exec.Command(os.Args[0], program.HostWatch)
 	m := start(cmd)
 	defer m.Stop()
-	seen, _ := await.Until(t.Context(), time.Minute, func() bool {
+	pauseDetected, _ := await.Until(t.Context(), time.Minute, func() bool {
 		_ = cmd.Process.Signal(syscall.SIGSTOP)
 		_ = await.Pause(t.Context(), 2*longPause)
 		_ = cmd.Process.Signal(syscall.SIGCONT)
@@ -43,28 +43,28 @@ func TestMeterReportsSIGSTOPAsHostPause(t *testing.T) {
 		})
 		return reported
 	})
-	if !seen {
+	if !pauseDetected {
 		t.Error("the meter reported no long pause")
 	}
 }
 
 // The CPU usage of a process counts as interference unless the process is a descendant of the benchmark.
 func TestCPUUsageOfOtherProcessesExcludesDescendants(t *testing.T) {
-	spin := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
+	busyProcess := exec.CommandContext(t.Context(), "sh", "-c", "while :; do :; done")
 	proc, err := procfs.NewDefaultFS()
-	if err != nil || spin.Start() != nil {
+	if err != nil || busyProcess.Start() != nil {
 		t.Fatal("cannot read /proc or start a shell")
 	}
-	defer func() { _, _ = spin.Process.Kill(), spin.Wait() }()
-	parent, unrelated := usage{proc: proc, root: os.Getpid()}, usage{proc: proc, root: -1}
-	unrelated.sample()
-	counted, _ := await.Until(t.Context(), time.Minute, func() bool {
-		share, _ := unrelated.sample()
-		return share > 0 && unrelated.byProcess[spin.Process.Pid] > 0
+	defer func() { _, _ = busyProcess.Process.Kill(), busyProcess.Wait() }()
+	parentUsage, unrelatedUsage := usage{proc: proc, root: os.Getpid()}, usage{proc: proc, root: -1}
+	unrelatedUsage.sample()
+	countedByUnrelated, _ := await.Until(t.Context(), time.Minute, func() bool {
+		share, _ := unrelatedUsage.sample()
+		return share > 0 && unrelatedUsage.byProcess[busyProcess.Process.Pid] > 0
 	})
-	parent.sample()
-	if _, other := parent.byProcess[spin.Process.Pid]; !counted || other || parent.own == 0 {
+	parentUsage.sample()
+	if _, countedByParent := parentUsage.byProcess[busyProcess.Process.Pid]; !countedByUnrelated || countedByParent || parentUsage.own == 0 {
 		t.Errorf("busy process counted as interference: got %v from an unrelated root process and %v from its parent, "+
-			"want true and false", counted, other)
+			"want true and false", countedByUnrelated, countedByParent)
 	}
 }

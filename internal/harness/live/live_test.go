@@ -22,8 +22,8 @@ import (
 
 const ms = time.Millisecond
 
-// acknowledge records one operation with a latency of 2 ms every 10 ms in [from, to].
-func acknowledge(m *meter, from, to time.Duration) {
+// recordAcknowledgements records one operation with a latency of 2 ms every 10 ms in [from, to].
+func recordAcknowledgements(m *meter, from, to time.Duration) {
 	for at := from; at <= to; at += 10 * ms {
 		m.record(&loadgen.Op{Intended: at - 2*ms, Done: at}, at)
 	}
@@ -46,25 +46,25 @@ func TestOutageIsLongestTimeWithoutAcknowledgement(t *testing.T) {
 	m := newMeter()
 	m.fault("idle", 0)
 	m.setRunning(true, 0)
-	acknowledge(m, 0, 1000*ms)
+	recordAcknowledgements(m, 0, 1000*ms)
 	m.fault("kill", 1005*ms)
-	acknowledge(m, 1010*ms, 1010*ms) // a reply that was already in flight
+	recordAcknowledgements(m, 1010*ms, 1010*ms) // a reply that was already in flight
 	m.record(&loadgen.Op{Outcome: loadgen.Unknown}, 1200*ms)
 	checkOutages(t, m, 1310*ms, "idle 0.00", "kill 0.30+")
-	acknowledge(m, 1410*ms, 7000*ms)
-	acknowledge(m, 9000*ms, 9000*ms) // too long after the fault to count toward its outage
+	recordAcknowledgements(m, 1410*ms, 7000*ms)
+	recordAcknowledgements(m, 9000*ms, 9000*ms) // too long after the fault to count toward its outage
 	checkOutages(t, m, 9000*ms, "idle 0.00", "kill 0.40")
 
 	m.fault("pause", 9000*ms)
 	m.fault("isolate", 29000*ms)
-	acknowledge(m, 29500*ms, 29600*ms)
+	recordAcknowledgements(m, 29500*ms, 29600*ms)
 	m.setRunning(false, 29600*ms)
 	checkOutages(t, m, time.Minute, "idle 0.00", "kill 0.40", "pause 20.00+", "isolate 20.50")
 }
 
 func TestSampleWithoutAcknowledgementsHasNoLatency(t *testing.T) {
 	m := newMeter()
-	acknowledge(m, 10*ms, 500*ms)
+	recordAcknowledgements(m, 10*ms, 500*ms)
 	if s := m.sample(500 * ms); s.PerS != 100 || s.P99Us/100 != 20 {
 		t.Errorf("got sample %+v, want 100 operations per second and a p99 of 2 ms", s)
 	}
@@ -84,10 +84,10 @@ func TestRecordAllocatesNothing(t *testing.T) {
 // The live page infers the terms of a node's log entries from the committed index ranges. It shows term 0 for entries
 // whose term it cannot infer. Each expected log is a list of term:lastIndex pairs.
 func TestLogViewShowsOnlyKnownTerms(t *testing.T) {
-	known := terms{{After: 0, Upto: 1, Term: 1}, {After: 12, Upto: 13, Term: 3}}
-	known.extend(1, 10)
-	known.extend(1, 14) // ignored, because it would overlap the range of term 3
-	known.extend(3, 15)
+	knownTerms := terms{{After: 0, Upto: 1, Term: 1}, {After: 12, Upto: 13, Term: 3}}
+	knownTerms.extend(1, 10)
+	knownTerms.extend(1, 14) // ignored, because it would overlap the range of term 3
+	knownTerms.extend(3, 15)
 	for want, s := range map[string]server.Raft{
 		"1:10 0:12 3:20": {Term: 3, CommitIndex: 15, LastIndex: 20}, // an up-to-date node
 		"1:14":           {Term: 1, CommitIndex: 9, LastIndex: 14},  // the deposed leader
@@ -95,8 +95,8 @@ func TestLogViewShowsOnlyKnownTerms(t *testing.T) {
 		"":               {Term: 1, CommitIndex: 4, LastIndex: 4},   // a log that ends before the displayed range
 	} {
 		var got []string
-		for _, run := range known.logOf(s, 5) {
-			got = append(got, fmt.Sprint(run.Term, ":", run.Upto))
+		for _, termRange := range knownTerms.logOf(s, 5) {
+			got = append(got, fmt.Sprint(termRange.Term, ":", termRange.Upto))
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("%v: got %q, want %q", s, got, want)
@@ -104,11 +104,11 @@ func TestLogViewShowsOnlyKnownTerms(t *testing.T) {
 	}
 }
 
-func TestLeaderChangesWithinARunAreElections(t *testing.T) {
+func TestOnlyLeaderChangeWithinRunCountsAsElection(t *testing.T) {
 	b := NewBoard("")
 	// Each observation is a run number, a leader and a term. Only a leader change within one run is an election.
-	for _, seen := range [][3]uint64{{1, 1, 1}, {1, 1, 1}, {1, 0, 0}, {1, 2, 2}, {2, 3, 1}} {
-		b.SetLeader(int(seen[0]), seen[1], seen[2])
+	for _, observation := range [][3]uint64{{1, 1, 1}, {1, 1, 1}, {1, 0, 0}, {1, 2, 2}, {2, 3, 1}} {
+		b.SetLeader(int(observation[0]), observation[1], observation[2])
 	}
 	if got := b.snapshot().Elections; len(got) != 1 || got[0].Node != 2 {
 		t.Errorf("got elections %+v, want only the election of node 2", got)
@@ -126,9 +126,9 @@ func TestClearClusterRemovesViewAndDiagnosis(t *testing.T) {
 	}
 }
 
-func serve(t *testing.T, b *Board, k *Controls) *localweb.Server {
+func servePage(t *testing.T, b *Board, controls *Controls) *localweb.Server {
 	t.Helper()
-	s, err := Serve(b, k, "")
+	s, err := Serve(b, controls, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -136,7 +136,7 @@ func serve(t *testing.T, b *Board, k *Controls) *localweb.Server {
 	return s
 }
 
-func request(t *testing.T, s *localweb.Server, method, path, body string) (int, string) {
+func sendRequest(t *testing.T, s *localweb.Server, method, path, body string) (int, string) {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), method, s.URL()+path, strings.NewReader(body))
 	if err != nil {
@@ -158,8 +158,8 @@ func request(t *testing.T, s *localweb.Server, method, path, body string) (int, 
 
 func TestBenchmarkPageIsReadOnly(t *testing.T) {
 	b, page := NewBoard(""), filepath.Join(t.TempDir(), "index.html")
-	s := serve(t, b, nil)
-	if code, _ := request(t, s, "POST", "action", `{"do":"kill"}`); code != http.StatusMethodNotAllowed {
+	s := servePage(t, b, nil)
+	if code, _ := sendRequest(t, s, "POST", "action", `{"do":"kill"}`); code != http.StatusMethodNotAllowed {
 		t.Errorf("POST of an action: got status %d, want 405", code)
 	}
 	if err := os.WriteFile(page, []byte("report"), 0o644); err != nil {
@@ -167,7 +167,7 @@ func TestBenchmarkPageIsReadOnly(t *testing.T) {
 	}
 	b.AddReport("", page)
 	for path, want := range map[string]int{"report/0": 200, "report/1": 404, "report/-1": 404, "view.js": 200} {
-		if code, _ := request(t, s, "GET", path, ""); code != want {
+		if code, _ := sendRequest(t, s, "GET", path, ""); code != want {
 			t.Errorf("%s: got status %d, want %d", path, code, want)
 		}
 	}
@@ -175,14 +175,14 @@ func TestBenchmarkPageIsReadOnly(t *testing.T) {
 
 func TestInvalidActions(t *testing.T) {
 	b := NewBoard("")
-	s := serve(t, b, &Controls{board: b, cluster: &cluster.Cluster{}})
+	s := servePage(t, b, &Controls{board: b, cluster: &cluster.Cluster{}})
 	for body, want := range map[string]string{
 		`{`:                       "read the action",
 		`{"do":"explode"}`:        `action "explode": must be`,
 		`{"do":"rate","rate":-1}`: "rate -1: must be 0 to 50000",
 		`{"do":"kill","node":9}`:  "node 9 is not in the cluster",
 	} {
-		if code, text := request(t, s, "POST", "action", body); code < 400 || !strings.Contains(text, want) {
+		if code, text := sendRequest(t, s, "POST", "action", body); code < 400 || !strings.Contains(text, want) {
 			t.Errorf("%s: got status %d and body %q, want an error status and %q", body, code, text, want)
 		}
 	}
@@ -194,7 +194,7 @@ func TestInvalidActions(t *testing.T) {
 // The test hangs if a handler holds a lock while it writes, or if Close waits for the browser.
 func TestStalledBrowserDoesNotBlockBoardOrClose(t *testing.T) {
 	b := NewBoard(strings.Repeat("more than socket buffers hold", 1<<19))
-	s := serve(t, b, nil)
+	s := servePage(t, b, nil)
 	address, token, _ := strings.Cut(strings.TrimPrefix(s.PrivateURL(), "http://"), "/#")
 	browser, err := net.Dial("tcp", address)
 	if err != nil {

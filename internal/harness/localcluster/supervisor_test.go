@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/cluster"
 )
 
-func post(contentType string) *http.Request {
+func newAddRequest(contentType string) *http.Request {
 	r := httptest.NewRequest(http.MethodPost, "/add", strings.NewReader("{}"))
 	r.Header.Set("Content-Type", contentType)
 	return r
@@ -33,7 +33,7 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 		return Node{}, nil
 	})
 	response := httptest.NewRecorder()
-	go handler(response, post("application/json"))
+	go handler(response, newAddRequest("application/json"))
 	<-started
 	go func() {
 		for supervisor.begin() { // begin returns false once stop has been called
@@ -50,10 +50,10 @@ func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, StateFile)); err != nil {
 		t.Fatal(err)
 	}
-	late := httptest.NewRecorder()
-	supervisor.serve(supervisor.add)(late, post("application/json"))
-	if late.Code != http.StatusServiceUnavailable {
-		t.Errorf("request after stop: got status %d, want %d", late.Code, http.StatusServiceUnavailable)
+	lateResponse := httptest.NewRecorder()
+	supervisor.serve(supervisor.add)(lateResponse, newAddRequest("application/json"))
+	if lateResponse.Code != http.StatusServiceUnavailable {
+		t.Errorf("request after stop: got status %d, want %d", lateResponse.Code, http.StatusServiceUnavailable)
 	}
 }
 

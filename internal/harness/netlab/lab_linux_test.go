@@ -19,9 +19,9 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// refusedEnv names the environment variable that holds the error from Enter. If it is set, the tests fail, unless they
+// enterErrorEnv names the environment variable that holds the error from Enter. If it is set, the tests fail, unless they
 // are skipped because the host does not support network namespaces.
-const refusedEnv = "RAFTMARK_LAB_REFUSED"
+const enterErrorEnv = "RAFTMARK_LAB_REFUSED"
 
 // TestMain runs the tests inside the namespaces of a lab, which is a set of emulated hosts connected by a packet relay.
 // The test binary also runs as that relay.
@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 		if err == nil {
 			os.Exit(code)
 		}
-		if err := os.Setenv(refusedEnv, err.Error()); err != nil {
+		if err := os.Setenv(enterErrorEnv, err.Error()); err != nil {
 			panic(err)
 		}
 	}
@@ -49,7 +49,7 @@ func TestMain(m *testing.M) {
 func openLab(t *testing.T, o Options) *Lab {
 	t.Helper()
 	need.Lab(t)
-	if reason := os.Getenv(refusedEnv); reason != "" {
+	if reason := os.Getenv(enterErrorEnv); reason != "" {
 		t.Fatal(reason)
 	}
 	executable, err := os.Executable()
@@ -57,43 +57,43 @@ func openLab(t *testing.T, o Options) *Lab {
 		t.Fatal(err)
 	}
 	o.Executable = executable
-	l, err := Open(o)
+	lab, err := Open(o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := l.Close(); err != nil {
+		if err := lab.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	return l
+	return lab
 }
 
 func TestRoundTripIncludesLinkDelays(t *testing.T) {
-	const near, far = 2 * time.Millisecond, 20 * time.Millisecond
-	l := openLab(t, Options{Hosts: 3, Plan: relay.Plan{
-		All: relay.Link{Delay: near}, Pairs: []relay.Pair{{To: 3, Link: relay.Link{Delay: far}}},
+	const shortDelay, longDelay = 2 * time.Millisecond, 20 * time.Millisecond
+	lab := openLab(t, Options{Hosts: 3, Plan: relay.Plan{
+		All: relay.Link{Delay: shortDelay}, Pairs: []relay.Pair{{To: 3, Link: relay.Link{Delay: longDelay}}},
 	}})
 	for _, c := range []struct {
 		from, to int
 		want     time.Duration
-	}{{1, 2, 2 * near}, {1, 3, near + far}, {3, 2, near + far}} {
-		times, err := l.RoundTrips(c.from, c.to, 8, c.want)
-		if err != nil || len(times) == 0 {
+	}{{1, 2, 2 * shortDelay}, {1, 3, shortDelay + longDelay}, {3, 2, shortDelay + longDelay}} {
+		roundTripTimes, err := lab.RoundTrips(c.from, c.to, 8, c.want)
+		if err != nil || len(roundTripTimes) == 0 {
 			t.Fatalf("from host %d to host %d: got round-trip times %v and error %v, want at least one reply", c.from, c.to,
-				times, err)
+				roundTripTimes, err)
 		}
-		if minimum := slices.Min(times); minimum < c.want {
+		if minimum := slices.Min(roundTripTimes); minimum < c.want {
 			t.Errorf("from %d to %d: got a round trip of %v, want at least %v", c.from, c.to, minimum, c.want)
 		}
 	}
 }
 
 func TestHostsCanListenOnSamePort(t *testing.T) {
-	l := openLab(t, Options{Hosts: 2})
+	lab := openLab(t, Options{Hosts: 2})
 	var listeners []net.Listener
 	for host := 1; host <= 2; host++ { // both hosts listen on the same port
-		err := l.On(host, func() error {
+		err := lab.On(host, func() error {
 			listener, err := net.Listen("tcp4", "0.0.0.0:7000")
 			listeners = append(listeners, listener)
 			return err
@@ -111,7 +111,7 @@ func TestHostsCanListenOnSamePort(t *testing.T) {
 			fmt.Fprintf(conn, "host %d", i+1)
 			_ = conn.Close()
 		}()
-		conn, err := net.Dial("tcp4", l.Addr(i+1).String()+":7000")
+		conn, err := net.Dial("tcp4", lab.Addr(i+1).String()+":7000")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -125,11 +125,11 @@ func TestHostsCanListenOnSamePort(t *testing.T) {
 }
 
 func TestProcessStartsInHostNamespace(t *testing.T) {
-	l := openLab(t, Options{Hosts: 2})
+	lab := openLab(t, Options{Hosts: 2})
 	cat := exec.Command("cat", "/proc/net/fib_trie")
 	var out strings.Builder
 	cat.Stdout = &out
-	if err := l.Start(2, cat); err != nil {
+	if err := lab.Start(2, cat); err != nil {
 		t.Fatal(err)
 	}
 	if err := cat.Wait(); err != nil {
@@ -138,45 +138,45 @@ func TestProcessStartsInHostNamespace(t *testing.T) {
 	if text := out.String(); !strings.Contains(text, "10.77.0.2") || strings.Contains(text, "10.77.0.250") {
 		t.Errorf("a process on host 2 must see 10.77.0.2 and not the client's address 10.77.0.250, got\n%s", text)
 	}
-	if err := l.Start(3, exec.Command("true")); err == nil || err.Error() != "host 3: the lab has only 2 hosts" {
+	if err := lab.Start(3, exec.Command("true")); err == nil || err.Error() != "host 3: the lab has only 2 hosts" {
 		t.Errorf("starting a process on a nonexistent host: got %v, want an error that states the number of hosts", err)
 	}
 }
 
 func TestPartitionedHostIsReachableOnlyLocally(t *testing.T) {
-	l := openLab(t, Options{Hosts: 2})
-	if err := l.Wire.Cut(1); err != nil {
+	lab := openLab(t, Options{Hosts: 2})
+	if err := lab.Wire.Cut(1); err != nil {
 		t.Fatal(err)
 	}
-	if times, err := l.RoundTrips(2, 1, 1, 0); err != nil || len(times) != 0 {
-		t.Errorf("partitioned host: got round-trip times %v and error %v, want no reply", times, err)
+	if roundTripTimes, err := lab.RoundTrips(2, 1, 1, 0); err != nil || len(roundTripTimes) != 0 {
+		t.Errorf("partitioned host: got round-trip times %v and error %v, want no reply", roundTripTimes, err)
 	}
-	if _, err := l.Dial(t.Context(), 1, "tcp4", "127.0.0.1:9"); !errors.Is(err, unix.ECONNREFUSED) {
+	if _, err := lab.Dial(t.Context(), 1, "tcp4", "127.0.0.1:9"); !errors.Is(err, unix.ECONNREFUSED) {
 		t.Errorf("dialing a closed loopback port on the partitioned host: got %v, want ECONNREFUSED", err)
 	}
-	if err := l.Wire.Cut(); err != nil {
+	if err := lab.Wire.Cut(); err != nil {
 		t.Fatal(err)
 	}
-	if times, err := l.RoundTrips(2, 1, 4, 0); err != nil || len(times) == 0 {
-		t.Errorf("after healing: got round-trip times %v and error %v, want at least one reply", times, err)
+	if roundTripTimes, err := lab.RoundTrips(2, 1, 4, 0); err != nil || len(roundTripTimes) == 0 {
+		t.Errorf("after healing: got round-trip times %v and error %v, want at least one reply", roundTripTimes, err)
 	}
 }
 
 // With a short round trip, a connection's RTO is close to the configured minimum.
 func TestRetransmitMinSetsRTO(t *testing.T) {
-	for _, c := range []struct{ set, minimum, maximum time.Duration }{
+	for _, c := range []struct{ retransmitMin, minimum, maximum time.Duration }{
 		{0, 200 * time.Millisecond, time.Second}, {10 * time.Millisecond, 10 * time.Millisecond, 199 * time.Millisecond},
 	} {
-		l := openLab(t, Options{Hosts: 1, RetransmitMin: c.set})
+		lab := openLab(t, Options{Hosts: 1, RetransmitMin: c.retransmitMin})
 		var listener net.Listener
-		if err := l.On(1, func() (err error) { listener, err = net.Listen("tcp4", "0.0.0.0:0"); return err }); err != nil {
+		if err := lab.On(1, func() (err error) { listener, err = net.Listen("tcp4", "0.0.0.0:0"); return err }); err != nil {
 			t.Fatal(err)
 		}
 		_, port, err := net.SplitHostPort(listener.Addr().String())
 		if err != nil {
 			t.Fatal(err)
 		}
-		conn, err := net.Dial("tcp4", l.Addr(1).String()+":"+port)
+		conn, err := net.Dial("tcp4", lab.Addr(1).String()+":"+port)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -192,10 +192,10 @@ func TestRetransmitMinSetsRTO(t *testing.T) {
 			t.Fatal(err, infoErr)
 		}
 		if rto := time.Duration(info.Rto) * time.Microsecond; rto < c.minimum || rto > c.maximum {
-			t.Errorf("RetransmitMin %v: got an RTO of %v, want %v to %v", c.set, rto, c.minimum, c.maximum)
+			t.Errorf("RetransmitMin %v: got an RTO of %v, want %v to %v", c.retransmitMin, rto, c.minimum, c.maximum)
 		}
 		_, _ = conn.Close(), listener.Close()
-		if err := l.Close(); err != nil {
+		if err := lab.Close(); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -221,13 +221,13 @@ func TestOpenRejectsInvalidOptions(t *testing.T) {
 
 // Forget destroys the sockets of a failed host. Data that the peer had not received must not be retransmitted
 // afterwards.
-func TestForgetDiscardsUnsentData(t *testing.T) {
-	l := openLab(t, Options{Hosts: 1})
-	listener, err := net.Listen("tcp4", l.Addr(ClientHost).String()+":0")
+func TestForgetDiscardsUndeliveredDataOfFailedHost(t *testing.T) {
+	lab := openLab(t, Options{Hosts: 1})
+	listener, err := net.Listen("tcp4", lab.Addr(ClientHost).String()+":0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	hostConn, err := l.Dial(t.Context(), 1, "tcp4", listener.Addr().String())
+	hostConn, err := lab.Dial(t.Context(), 1, "tcp4", listener.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -235,13 +235,13 @@ func TestForgetDiscardsUnsentData(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := l.Wire.Cut(1); err != nil {
+	if err := lab.Wire.Cut(1); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := hostConn.Write([]byte("too late")); err != nil {
 		t.Fatal(err)
 	}
-	if err := errors.Join(hostConn.Close(), l.Forget(1), l.Wire.Cut()); err != nil {
+	if err := errors.Join(hostConn.Close(), lab.Forget(1), lab.Wire.Cut()); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := clientConn.Write([]byte("who is there?")); err != nil {
@@ -265,10 +265,10 @@ func TestCanForgetNamesMissingKernelOption(t *testing.T) {
 }
 
 func TestTwoLabsCanBeOpenConcurrently(t *testing.T) {
-	for _, l := range []*Lab{openLab(t, Options{Hosts: 1}), openLab(t, Options{Hosts: 1})} {
+	for _, lab := range []*Lab{openLab(t, Options{Hosts: 1}), openLab(t, Options{Hosts: 1})} {
 		var listener net.Listener
-		err := l.On(1, func() (err error) {
-			listener, err = net.Listen("tcp4", l.Addr(1).String()+":0")
+		err := lab.On(1, func() (err error) {
+			listener, err = net.Listen("tcp4", lab.Addr(1).String()+":0")
 			return err
 		})
 		if err != nil {

@@ -28,15 +28,15 @@ import (
 // does not grow during loss recovery.
 func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 	const (
-		delay, loss = 25 * time.Millisecond, 0.01
-		connections = 12
-		c           = 1.31
-		tolerance   = 0.25
+		delay, loss    = 25 * time.Millisecond, 0.01
+		connections    = 12
+		mathisConstant = 1.31
+		tolerance      = 0.25
 	)
-	l := openLab(t, Options{Hosts: 1, Plan: relay.Plan{
+	lab := openLab(t, Options{Hosts: 1, Plan: relay.Plan{
 		All: relay.Link{Delay: delay}, Pairs: []relay.Pair{{From: 1, Link: relay.Link{Delay: delay, Loss: loss}}}, Seed: 1,
 	}})
-	address := startStreamingServer(t, l, 1)
+	address := startStreamingServer(t, lab, 1)
 	conns := make([]net.Conn, connections)
 	for i := range conns {
 		var err error
@@ -49,28 +49,28 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 	// A busy host lengthens the round trip, so a slow download counts as a failed attempt only if the relay delivered its
 	// packets on time. The congestion windows need time to recover from an earlier stall, so the test allows three
 	// attempts.
-	failedAttempts, lateMax := 0, float64((delay / 10).Microseconds())
+	failedAttempts, latenessMax := 0, float64((delay / 10).Microseconds())
 	for end := time.Now().Add(3 * time.Minute); failedAttempts < 3 && !t.Failed() && time.Now().Before(end); {
-		r, took := measuredDownload(t, l, conns)
-		var passed, lost float64
+		r, duration := measureDownload(t, lab, conns)
+		var deliveredPackets, lostPackets float64
 		if i := slices.IndexFunc(r.Pairs, func(p relay.PairTraffic) bool { return p.From == 1 }); i >= 0 {
-			passed, lost = float64(r.Pairs[i].Passed.Packets), float64(r.Pairs[i].Chance.Packets)
+			deliveredPackets, lostPackets = float64(r.Pairs[i].Passed.Packets), float64(r.Pairs[i].Chance.Packets)
 		}
-		if r.Lateness.P50 > lateMax {
+		if r.Lateness.P50 > latenessMax {
 			continue
 		}
-		got := passed / took.Seconds() / connections
-		want := c / ((2 * delay).Seconds() * math.Sqrt(lost/(lost+passed)))
+		got := deliveredPackets / duration.Seconds() / connections
+		want := mathisConstant / ((2 * delay).Seconds() * math.Sqrt(lostPackets/(lostPackets+deliveredPackets)))
 		if math.Abs(got/want-1) <= tolerance {
 			return
 		}
 		t.Logf("%.0f of %.0f packets were lost, and the relay's p99 lateness was %.0f µs: "+
 			"got %.0f packets/s per connection, want %.0f",
-			lost, lost+passed, r.Lateness.P99, got, want)
+			lostPackets, lostPackets+deliveredPackets, r.Lateness.P99, got, want)
 		if got > want {
 			t.Fatal("the download was too fast, which a busy host cannot explain")
 		}
-		if r.Lateness.P99 <= lateMax {
+		if r.Lateness.P99 <= latenessMax {
 			failedAttempts++
 		}
 	}
@@ -78,35 +78,35 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		100*tolerance, failedAttempts)
 }
 
-// measuredDownload returns the traffic and the duration of one download.
-func measuredDownload(t *testing.T, l *Lab, conns []net.Conn) (relay.Report, time.Duration) {
+// measureDownload returns the traffic and the duration of one download.
+func measureDownload(t *testing.T, lab *Lab, conns []net.Conn) (relay.Report, time.Duration) {
 	t.Helper()
-	before, err := l.Wire.Report()
+	before, err := lab.Wire.Report()
 	if err != nil {
 		t.Fatal(err)
 	}
-	took := download(t, conns, 3*time.Second)
-	after, err := l.Wire.Report()
+	duration := download(t, conns, 3*time.Second)
+	after, err := lab.Wire.Report()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return after.Sub(before), took
+	return after.Sub(before), duration
 }
 
 // startStreamingServer starts a server on the host that streams data to every client. It uses Reno, which the formula
 // models.
-func startStreamingServer(t *testing.T, l *Lab, host int) (address string) {
+func startStreamingServer(t *testing.T, lab *Lab, host int) (address string) {
 	t.Helper()
-	reno := net.ListenConfig{Control: func(_, _ string, raw syscall.RawConn) error {
-		var set error
+	renoConfig := net.ListenConfig{Control: func(_, _ string, raw syscall.RawConn) error {
+		var setsockoptErr error
 		err := raw.Control(func(fd uintptr) {
-			set = unix.SetsockoptString(int(fd), unix.IPPROTO_TCP, unix.TCP_CONGESTION, "reno")
+			setsockoptErr = unix.SetsockoptString(int(fd), unix.IPPROTO_TCP, unix.TCP_CONGESTION, "reno")
 		})
-		return errors.Join(err, set)
+		return errors.Join(err, setsockoptErr)
 	}}
 	var listener net.Listener
-	err := l.On(host, func() (err error) {
-		listener, err = reno.Listen(t.Context(), "tcp4", l.Addr(host).String()+":0")
+	err := lab.On(host, func() (err error) {
+		listener, err = renoConfig.Listen(t.Context(), "tcp4", lab.Addr(host).String()+":0")
 		return err
 	})
 	if err != nil {
@@ -138,9 +138,9 @@ func (endlessReader) Read(b []byte) (int, error) { return len(b), nil }
 func download(t *testing.T, conns []net.Conn, d time.Duration) time.Duration {
 	t.Helper()
 	began := time.Now()
-	var all sync.WaitGroup
+	var readers sync.WaitGroup
 	for _, c := range conns {
-		all.Go(func() {
+		readers.Go(func() {
 			err := c.SetReadDeadline(began.Add(d))
 			if err == nil {
 				_, err = io.Copy(io.Discard, c)
@@ -150,6 +150,6 @@ func download(t *testing.T, conns []net.Conn, d time.Duration) time.Duration {
 			}
 		})
 	}
-	all.Wait()
+	readers.Wait()
 	return time.Since(began)
 }

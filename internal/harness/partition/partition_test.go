@@ -10,7 +10,7 @@ import (
 
 func TestLinkCutsMapToDirections(t *testing.T) {
 	members := []uint64{1, 2, 3}
-	for name, row := range map[string]struct {
+	for name, testCase := range map[string]struct {
 		cut  fault.LinkCut
 		want []relay.Way
 	}{
@@ -22,15 +22,15 @@ func TestLinkCutsMapToDirections(t *testing.T) {
 		"inbound":  {fault.LinkCut{Receive: true}, []relay.Way{{From: 1, To: 2}, {From: 3, To: 2}}},
 		"one peer": {fault.LinkCut{Peer: 3, Send: true, Receive: true}, []relay.Way{{From: 2, To: 3}, {From: 3, To: 2}}},
 	} {
-		if got := waysOf(2, members, []fault.LinkCut{row.cut}); !slices.Equal(got, row.want) {
-			t.Errorf("%s: got %v, want %v", name, got, row.want)
+		if got := waysOf(2, members, []fault.LinkCut{testCase.cut}); !slices.Equal(got, testCase.want) {
+			t.Errorf("%s: got %v, want %v", name, got, testCase.want)
 		}
 	}
 }
 
 func TestNilCutsIsNoOp(t *testing.T) {
-	var none *Cuts
-	if none.Has(1) || none.Heal(1) != nil {
+	var nilCuts *Cuts
+	if nilCuts.Has(1) || nilCuts.Heal(1) != nil {
 		t.Error("on a nil *Cuts, Has returned true or Heal returned an error")
 	}
 }

@@ -20,16 +20,16 @@ func TestApartIsolatesOperationFromCanceledRequest(t *testing.T) {
 		t.Errorf("got value %q and error %v, want the value that the callback read", op.Value, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	returned, modified := make(chan struct{}), make(chan struct{})
+	apartReturned, copyModified := make(chan struct{}), make(chan struct{})
 	err := Apart(ctx, op, func(opCopy *loadgen.Op) error {
 		cancel()
-		<-returned
+		<-apartReturned
 		opCopy.Key[0], opCopy.Value[0] = 'x', 'x'
-		close(modified)
+		close(copyModified)
 		return nil
 	})
-	close(returned)
-	<-modified
+	close(apartReturned)
+	<-copyModified
 	if !errors.Is(err, context.Canceled) || string(op.Key) != "k" || string(op.Value) != "v of k" {
 		t.Errorf("got %v, key %q and value %q; want context.Canceled and an unchanged operation", err, op.Key, op.Value)
 	}

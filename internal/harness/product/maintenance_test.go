@@ -31,7 +31,7 @@ func FuzzParseTasks(f *testing.F) {
 }
 
 // The task is due every 2 s but takes 3 s, so every other start is skipped. stop waits for the running attempt.
-func TestTasksSkipMissedStartsAndFinish(t *testing.T) {
+func TestRunTasksSkipsMissedStartsAndWaitsForRunningTask(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const s = time.Second
 		began := time.Now()

@@ -15,7 +15,7 @@ func TestAskReturnsReplyOrContextError(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = listener.Close() }()
-	received := make(chan string)
+	unansweredRequests := make(chan string)
 	go func() {
 		for {
 			conn, err := listener.Accept()
@@ -29,7 +29,7 @@ func TestAskReturnsReplyOrContextError(t *testing.T) {
 				_ = conn.Close()
 				continue
 			}
-			received <- string(request)
+			unansweredRequests <- string(request)
 			defer func() { _ = conn.Close() }()
 		}
 	}()
@@ -38,7 +38,7 @@ func TestAskReturnsReplyOrContextError(t *testing.T) {
 		t.Errorf("got reply %q and error %v, want the node's mode", got, err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	go func() { <-received; cancel() }()
+	go func() { <-unansweredRequests; cancel() }()
 	if got, err := n.Ask(ctx, 1, "ruok"); err == nil {
 		t.Errorf("got %q from an unresponsive node, want an error", got)
 	}

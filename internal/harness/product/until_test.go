@@ -10,20 +10,20 @@ import (
 
 func TestUntilRetriesUntilSuccessOrDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		began, attemptsLeft, refused := time.Now(), 3, errors.New("refused")
-		try := func() error {
+		began, attemptsLeft, errRefused := time.Now(), 3, errors.New("refused")
+		attempt := func() error {
 			if attemptsLeft--; attemptsLeft > 0 {
-				return refused
+				return errRefused
 			}
 			return nil
 		}
-		if err := Until(t.Context(), try); err != nil || time.Since(began) != 2*tryEvery {
+		if err := Until(t.Context(), attempt); err != nil || time.Since(began) != 2*tryEvery {
 			t.Errorf("got %v after %v, want success on the third attempt, after %v", err, time.Since(began), 2*tryEvery)
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		err := Until(ctx, func() error { return refused })
-		if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, refused) {
+		err := Until(ctx, func() error { return errRefused })
+		if !errors.Is(err, context.DeadlineExceeded) || !errors.Is(err, errRefused) {
 			t.Errorf("got %v, want the context's error and the last failure", err)
 		}
 	})

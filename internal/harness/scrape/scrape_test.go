@@ -16,7 +16,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-const exposition = `# TYPE io_ms histogram
+const prometheusText = `# TYPE io_ms histogram
 io_ms_bucket{op="sync",le="500"} %[1]d
 io_ms_bucket{op="sync",le="+Inf"} %[1]d
 io_ms_sum{op="sync"} %[1]d000
@@ -33,44 +33,44 @@ var selectors = map[scraped.Quantity]Selector{
 func TestIncreaseHandlesCounterResetAndFailedScrapes(t *testing.T) {
 	var m scraped.Member
 	for _, count := range []int{100, 104, 2, 4} {
-		values, err := Parse(fmt.Sprintf(exposition, count), selectors)
+		values, err := Parse(fmt.Sprintf(prometheusText, count), selectors)
 		if err != nil {
 			t.Fatal(err)
 		}
 		m.Scrapes = append(m.Scrapes, scraped.Scrape{Error: "down"}, scraped.Scrape{Values: values})
 	}
 	want := scraped.Value{Sum: 8, Count: 8, Buckets: []scraped.Bucket{{Max: 0.5, Count: 8}}}
-	if got, reset := m.Increase(scraped.LogFsync); !reset || !reflect.DeepEqual(got, want) {
-		t.Errorf("got increase %+v and reset = %v, want %+v and a detected counter reset", got, reset, want)
+	if got, wasReset := m.Increase(scraped.LogFsync); !wasReset || !reflect.DeepEqual(got, want) {
+		t.Errorf("got increase %+v and reset = %v, want %+v and a detected counter reset", got, wasReset, want)
 	}
 }
 
 func TestOversizedReplyIsRejected(t *testing.T) {
-	if _, err := Parse(fmt.Sprintf(exposition, 1)+strings.Repeat("\n", textBytesMax), selectors); err == nil {
+	if _, err := Parse(fmt.Sprintf(prometheusText, 1)+strings.Repeat("\n", textBytesMax), selectors); err == nil {
 		t.Error("Parse accepted a reply above the size limit")
 	}
 }
 
 func TestRejectedPingIsNotRepeated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var sent [3]int
+		var pingCounts [3]int
 		got, err := Observe(t.Context(), &Source{
 			Addresses: []string{"answers", "times out", "rejects"},
 			Scrape:    func(context.Context, int) (Values, error) { return nil, nil },
 			Ping: func(_ context.Context, i int) error {
-				sent[i]++
+				pingCounts[i]++
 				return []error{nil, context.DeadlineExceeded, product.Fatal(errors.New("404"))}[i]
 			},
 		}, time.Minute)
-		if err != nil || len(got.Members[0].Pings) != sent[0] || sent[0] > pings || sent[1] < pings/2 || sent[2] != 1 {
+		if err != nil || len(got.Members[0].Pings) != pingCounts[0] || pingCounts[0] > pings || pingCounts[1] < pings/2 || pingCounts[2] != 1 {
 			t.Errorf("got ping counts %v for the replying, timing-out and rejecting nodes (error: %v), "+
-				"want repeated pings for the first two and one for the last", sent, err)
+				"want repeated pings for the first two and one for the last", pingCounts, err)
 		}
 	})
 }
 
 func FuzzParse(f *testing.F) {
-	f.Add(fmt.Sprintf(exposition, 1))
+	f.Add(fmt.Sprintf(prometheusText, 1))
 	f.Add("# TYPE io_a summary\nio_a{op=\"sync\",quantile=\"0.5\"} 1\n{\"io_b\"} 1\n")
 	f.Add("{}\n")
 	f.Add("# TYPE a gauge\n{} 1\n")

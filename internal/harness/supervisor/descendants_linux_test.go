@@ -13,20 +13,20 @@ import (
 	"github.com/raftmark/raftmark/internal/await"
 )
 
-const exitMainThread = "RAFTMARK_TEST_EXIT_MAIN_THREAD"
+const exitMainThreadEnv = "RAFTMARK_TEST_EXIT_MAIN_THREAD"
 
 // This initializer runs on the main thread. If the environment variable is set, it exits only that thread.
 var _ = func() bool {
-	if os.Getenv(exitMainThread) != "" {
+	if os.Getenv(exitMainThreadEnv) != "" {
 		_, _, _ = syscall.RawSyscall(syscall.SYS_EXIT, 0, 0, 0)
 	}
 	return true
 }()
 
 // A process whose main thread has exited still holds its ports, so a restart must wait for it.
-func TestProcessLivesUntilItsLastThreadExits(t *testing.T) {
+func TestDescendantsIncludeProcessWhoseMainThreadExited(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), os.Args[0])
-	cmd.Env = append(os.Environ(), exitMainThread+"=1")
+	cmd.Env = append(os.Environ(), exitMainThreadEnv+"=1")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -36,8 +36,8 @@ func TestProcessLivesUntilItsLastThreadExits(t *testing.T) {
 	if !exited {
 		t.Fatalf("the main thread did not exit: %v", err)
 	}
-	if all, err := descendants(); !slices.ContainsFunc(all, func(p procfs.ProcStat) bool { return p.PID == pid }) {
-		t.Errorf("got descendants %v and error %v, want them to include process %d", all, err, pid)
+	if processes, err := descendants(); !slices.ContainsFunc(processes, func(p procfs.ProcStat) bool { return p.PID == pid }) {
+		t.Errorf("got descendants %v and error %v, want them to include process %d", processes, err, pid)
 	}
 }
 

@@ -57,36 +57,36 @@ const spawnDaemon = `setsid sh -c 'sleep 600 & echo $! >left.new; mv left.new le
 	`echo $$ >own.new; mv own.new own; `
 
 // awaitNumberInFile waits until the file contains a number, such as a PID, and returns the number.
-func awaitNumberInFile(t *testing.T, file string) (pid int) {
+func awaitNumberInFile(t *testing.T, file string) (number int) {
 	t.Helper()
 	found, err := await.Until(t.Context(), time.Minute, func() bool {
 		text, err := os.ReadFile(file)
 		if err == nil {
-			pid, err = strconv.Atoi(strings.TrimSpace(string(text)))
+			number, err = strconv.Atoi(strings.TrimSpace(string(text)))
 		}
 		return err == nil
 	})
 	if err != nil || !found {
 		t.Fatalf("no process wrote its ID to %s: %v", file, err)
 	}
-	return pid
+	return number
 }
 
-func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
+func isAlive(pid int) bool { return syscall.Kill(pid, 0) == nil }
 
 func TestKillTerminatesAllDescendants(t *testing.T) {
 	n, pids := startNodeWithDaemon(t, spawnDaemon+"exec sleep 600")
-	if !alive(pids[0]) || !alive(pids[1]) {
+	if !isAlive(pids[0]) || !isAlive(pids[1]) {
 		t.Fatalf("processes %v are not running", pids)
 	}
 	if err := n.Kill(); err != nil {
 		t.Fatal(err)
 	}
-	if alive(pids[0]) || alive(pids[1]) {
+	if isAlive(pids[0]) || isAlive(pids[1]) {
 		t.Errorf("some of the processes %v are still running", pids)
 	}
-	if running, err := n.Running(); running != 0 || err != nil {
-		t.Errorf("after Kill: got %d running processes and error %v, want 0", running, err)
+	if runningCount, err := n.Running(); runningCount != 0 || err != nil {
+		t.Errorf("after Kill: got %d running processes and error %v, want 0", runningCount, err)
 	}
 }
 
@@ -94,7 +94,7 @@ func TestKillTerminatesAllDescendants(t *testing.T) {
 // started the supervisor.
 func TestCloseTerminatesAllDescendants(t *testing.T) {
 	n, pids := startNodeWithDaemon(t, spawnDaemon+"exec sleep 600")
-	if err := n.Close(); err != nil || alive(pids[0]) || alive(pids[1]) {
+	if err := n.Close(); err != nil || isAlive(pids[0]) || isAlive(pids[1]) {
 		t.Errorf("got %v, want no error and the processes %v to have exited", err, pids)
 	}
 }
@@ -126,7 +126,7 @@ func TestServersExitIfReplyCannotBeSent(t *testing.T) {
 	}
 }
 
-func TestPauseStopsAllDescendantsUntilResume(t *testing.T) {
+func TestPauseSuspendsAllDescendantsUntilResume(t *testing.T) {
 	n, pids := startNodeWithDaemon(t, spawnDaemon+"exec sleep 600")
 	if paused, err := n.Paused(); paused || err != nil {
 		t.Fatalf("before Pause: got paused = %v and error %v, want false", paused, err)
@@ -148,19 +148,19 @@ func TestPauseStopsAllDescendantsUntilResume(t *testing.T) {
 }
 
 // Stop lets a server shut down gracefully. If the server does not exit in time, Stop kills it and returns an error.
-func TestStop(t *testing.T) {
+func TestStopShutsDownGracefullyOrKillsAfterTimeout(t *testing.T) {
 	n, pids := startNodeWithDaemon(t, `trap 'echo over >>last; exit' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
 	dir := filepath.Dir(n.log)
-	if err := n.Stop(time.Minute); err != nil || alive(pids[0]) {
+	if err := n.Stop(time.Minute); err != nil || isAlive(pids[0]) {
 		t.Errorf("after Stop: got error %v, and daemon %d alive = %v; want no error and no daemon", err, pids[0],
-			alive(pids[0]))
+			isAlive(pids[0]))
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, "last")); string(text) != "over\n" {
 		t.Errorf("got %q, %v, want the output of the SIGTERM handler", text, err)
 	}
 	n, pids = startNodeWithDaemon(t, `trap '' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
 	if err := n.Stop(50 * time.Millisecond); err == nil || !strings.Contains(err.Error(), "did not exit within") ||
-		alive(pids[1]) {
+		isAlive(pids[1]) {
 		t.Errorf("got %v, want a timeout error and a killed server", err)
 	}
 }

@@ -18,46 +18,46 @@ import (
 
 // minimalSystem implements only the required methods of System. The running node with the lowest ID is the leader.
 type minimalSystem struct {
-	clock clock.Clock
-	down  [4]atomic.Bool
+	clock  clock.Clock
+	isDown [4]atomic.Bool
 }
 
 func (*minimalSystem) Members() []uint64                    { return []uint64{1, 2, 3} }
 func (*minimalSystem) Client(loadgen.Clock) (Client, error) { return nil, errors.ErrUnsupported }
 func (*minimalSystem) Release() error                       { return nil }
 
-func (b *minimalSystem) Look(context.Context) (seen []Seen) {
-	for _, node := range b.Members() {
-		if !b.down[node].Load() {
-			seen = append(seen, Seen{Node: node, Leads: len(seen) == 0})
+func (s *minimalSystem) Look(context.Context) (runningNodes []Seen) {
+	for _, node := range s.Members() {
+		if !s.isDown[node].Load() {
+			runningNodes = append(runningNodes, Seen{Node: node, Leads: len(runningNodes) == 0})
 		}
 	}
-	return seen
+	return runningNodes
 }
 
 type killableSystem struct{ minimalSystem }
 
-func (k *killableSystem) Running(node uint64) bool { return !k.down[node].Load() }
+func (k *killableSystem) Running(node uint64) bool { return !k.isDown[node].Load() }
 
 func (k *killableSystem) Restart(_ context.Context, node uint64) error {
-	k.down[node].Store(false)
+	k.isDown[node].Store(false)
 	return nil
 }
 
-func (k *killableSystem) Kill(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
-	k.down[node].Store(true)
+func (k *killableSystem) Kill(_ context.Context, node uint64) (commandTime, exitTime time.Duration, err error) {
+	k.isDown[node].Store(true)
 	return k.clock.Now(), k.clock.Now(), nil
 }
 
 type stoppableSystem struct{ killableSystem }
 
-func (s *stoppableSystem) Stop(ctx context.Context, node uint64) (commanded, gone time.Duration, err error) {
+func (s *stoppableSystem) Stop(ctx context.Context, node uint64) (commandTime, exitTime time.Duration, err error) {
 	return s.Kill(ctx, node)
 }
 
 // Check must accept a fault if and only if the system implements the methods that the fault needs. Each accepted fault
 // must then run without an error.
-func TestSupportedFaultsRun(t *testing.T) {
+func TestCheckAcceptsExactlyTheSupportedFaults(t *testing.T) {
 	clk := clock.New()
 	for want, s := range map[string]System{
 		"noop": &minimalSystem{clock: clk},
@@ -104,13 +104,13 @@ func TestCheckNamesTheFaultAndTheReason(t *testing.T) {
 
 // The chaos fault injects randomly chosen faults, so it must require every ability that those faults require. It never
 // chooses a fault that needs the network lab, Kubernetes pods or power control.
-func TestChaosRequiresAbilitiesOfItsFaults(t *testing.T) {
+func TestChaosRequiresCapabilitiesOfAllFaultsItInjects(t *testing.T) {
 	chaos, _ := faultkind.Find(fault.Chaos)
 	for _, name := range fault.Kinds() {
 		k, _ := faultkind.Find(name)
-		for _, ability := range k.Needs() {
-			if !k.Lab && !k.Pods && !k.Power && !slices.Contains(chaos.Needs(), ability) {
-				t.Errorf("fault %s requires the ability to %s, but the chaos fault does not", name, ability)
+		for _, capability := range k.Needs() {
+			if !k.Lab && !k.Pods && !k.Power && !slices.Contains(chaos.Needs(), capability) {
+				t.Errorf("fault %s requires the ability to %s, but the chaos fault does not", name, capability)
 			}
 		}
 	}

@@ -8,11 +8,11 @@ import (
 )
 
 func TestTrackerPrefersNewestLeadershipClaim(t *testing.T) {
-	var c Tracker
+	var tracker Tracker
 	for i, step := range []struct {
 		claimants []uint64 // the nodes that claim to be the leader
-		// silent is the node that does not reply, or 0 if all nodes reply.
-		silent       uint64
+		// silentNode is the node that does not reply, or 0 if all nodes reply.
+		silentNode   uint64
 		leader, term uint64
 	}{
 		{nil, 0, 0, 0},
@@ -30,30 +30,30 @@ func TestTrackerPrefersNewestLeadershipClaim(t *testing.T) {
 	} {
 		states := make([]*product.State, 3)
 		for i := range states {
-			if node := uint64(i + 1); node != step.silent {
+			if node := uint64(i + 1); node != step.silentNode {
 				states[i] = &product.State{Leads: slices.Contains(step.claimants, node)}
 			}
 		}
-		if leader := c.leader(states); leader != step.leader || c.term != step.term {
-			t.Errorf("step %d: got leader %d in term %d, want leader %d in term %d", i, leader, c.term, step.leader, step.term)
+		if leader := tracker.leader(states); leader != step.leader || tracker.term != step.term {
+			t.Errorf("step %d: got leader %d in term %d, want leader %d in term %d", i, leader, tracker.term, step.leader, step.term)
 		}
 	}
 }
 
 // With KeepIncumbent, the current leader remains the leader if a restarted node also claims leadership.
 func TestTrackerPrefersCurrentLeaderOverRestartedNode(t *testing.T) {
-	leads, follows := &product.State{Leads: true}, &product.State{Follows: true}
-	c := Tracker{KeepIncumbent: true}
+	leaderState, followerState := &product.State{Leads: true}, &product.State{Follows: true}
+	tracker := Tracker{KeepIncumbent: true}
 	for i, step := range []struct {
 		states []*product.State
 		want   []Seen
 	}{
-		{[]*product.State{nil, leads, follows}, []Seen{{2, true, 1}, {3, false, 1}}},
-		{[]*product.State{leads, leads, leads}, []Seen{{2, true, 1}}},
-		{[]*product.State{leads, nil, {}}, []Seen{{1, true, 2}}},
-		{[]*product.State{nil, leads, nil}, []Seen{{2, true, 3}}},
+		{[]*product.State{nil, leaderState, followerState}, []Seen{{2, true, 1}, {3, false, 1}}},
+		{[]*product.State{leaderState, leaderState, leaderState}, []Seen{{2, true, 1}}},
+		{[]*product.State{leaderState, nil, {}}, []Seen{{1, true, 2}}},
+		{[]*product.State{nil, leaderState, nil}, []Seen{{2, true, 3}}},
 	} {
-		if got := c.Observe(step.states); !slices.Equal(got, step.want) {
+		if got := tracker.Observe(step.states); !slices.Equal(got, step.want) {
 			t.Errorf("step %d: got %v, want %v", i, got, step.want)
 		}
 	}

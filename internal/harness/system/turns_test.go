@@ -4,15 +4,15 @@ import "testing"
 
 // If a system's leader is unknown, Turns chooses fault targets round-robin, and Mark reports the next target as the
 // leader. A failover trial waits for that leader, so Mark must never report the node that is down.
-func TestTurnsRotateFaultTargetAndReportNextAsLeader(t *testing.T) {
+func TestTurnsRotatesFaultTargetAndReportsNextTargetAsLeader(t *testing.T) {
 	var turns Turns
 	for _, want := range []uint64{1, 2, 3, 1} {
 		if got := turns.Take(3); got != want {
 			t.Fatalf("got node %d, want %d", got, want)
 		}
-		for _, seen := range turns.Mark([]Seen{{Node: 1, Leads: true}, {Node: 2}, {Node: 3}}, 3) {
-			if seen.Leads != (seen.Node == want%3+1) {
-				t.Errorf("after a fault on node %d: got %+v, want only the next node to be reported as the leader", want, seen)
+		for _, nodeState := range turns.Mark([]Seen{{Node: 1, Leads: true}, {Node: 2}, {Node: 3}}, 3) {
+			if nodeState.Leads != (nodeState.Node == want%3+1) {
+				t.Errorf("after a fault on node %d: got %+v, want only the next node to be reported as the leader", want, nodeState)
 			}
 		}
 	}

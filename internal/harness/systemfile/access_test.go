@@ -29,8 +29,8 @@ import (
 )
 
 const (
-	password = `hun"ter<2>`
-	respKV   = "write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
+	password   = `hun"ter<2>`
+	respKVSpec = "write: {resp: 'SET {{key}} {{value}}'}\nread: {resp: 'GET {{key}}'}\n"
 )
 
 // mutualTLS returns the TLS configuration of a server that requires a client certificate. It also returns two tls
@@ -39,15 +39,15 @@ const (
 func mutualTLS(t *testing.T) (server *tls.Config, withCert, withoutCert string) {
 	public, private, err := ed25519.GenerateKey(nil)
 	must(0, err)(t)
-	self := &x509.Certificate{DNSNames: []string{"db.test"}, NotAfter: time.Now().Add(time.Hour)}
-	self.IPAddresses = []net.IP{{127, 0, 0, 1}}
-	der := must(x509.CreateCertificate(rand.Reader, self, self, public, private))(t)
-	save := func(kind string, der []byte) string {
+	certTemplate := &x509.Certificate{DNSNames: []string{"db.test"}, NotAfter: time.Now().Add(time.Hour)}
+	certTemplate.IPAddresses = []net.IP{{127, 0, 0, 1}}
+	der := must(x509.CreateCertificate(rand.Reader, certTemplate, certTemplate, public, private))(t)
+	writePEM := func(kind string, der []byte) string {
 		name, text := filepath.Join(t.TempDir(), "a.pem"), pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der})
 		must(0, os.WriteFile(name, []byte("\ufeff"+strings.ReplaceAll(string(text), "\n", "\r\n")), 0o600))(t)
 		return name
 	}
-	cert, key := save("CERTIFICATE", der), save("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(private))(t))
+	cert, key := writePEM("CERTIFICATE", der), writePEM("PRIVATE KEY", must(x509.MarshalPKCS8PrivateKey(private))(t))
 	server = &tls.Config{
 		Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: private}},
 		ClientAuth:   tls.RequireAndVerifyClientCert, ClientCAs: x509.NewCertPool(),
@@ -130,23 +130,23 @@ func TestRESPWithTLSAndAuth(t *testing.T) {
 	address := serveRESP(t, config)
 	t.Setenv("RIGHT", password)
 	t.Setenv("WRONG", "hunter3")
-	const cas = "cas: {resp: 'CAS {{key}} {{old}} {{value}}', swapped: body == 1}\n"
-	for _, login := range []string{"credentials: {password_env: RIGHT}", "credentials: {user: u, password_env: RIGHT}"} {
-		conn := dial(t, respKV+cas+withCert+login, address)
+	const casEntry = "cas: {resp: 'CAS {{key}} {{old}} {{value}}', swapped: body == 1}\n"
+	for _, credentials := range []string{"credentials: {password_env: RIGHT}", "credentials: {user: u, password_env: RIGHT}"} {
+		conn := dial(t, respKVSpec+casEntry+withCert+credentials, address)
 		must(0, writeKey(t, conn, "k"))(t)
 		checkRead(t, conn, "k", "v\x00")
 		checkRead(t, conn, "absent", "")
 		checkCAS(t, conn)
 	}
-	err := writeKey(t, dial(t, respKV+withCert+"credentials: {password_env: WRONG}", address), "k")
+	err := writeKey(t, dial(t, respKVSpec+withCert+"credentials: {password_env: WRONG}", address), "k")
 	if !product.IsRefused(err) || !strings.HasSuffix(err.Error(), "WRONGPASS REDACTED") {
 		t.Errorf("wrong password: got %v, want a refused write with the password redacted", err)
 	}
-	if err := writeKey(t, dial(t, respKV+withoutCert+"credentials: {password_env: RIGHT}", address), "k"); err == nil {
+	if err := writeKey(t, dial(t, respKVSpec+withoutCert+"credentials: {password_env: RIGHT}", address), "k"); err == nil {
 		t.Error("the server accepts a client without a certificate")
 	}
-	const confirmed = "write: {resp: SET k v, then: [{resp: WAITAOF 1 1 0}]}\nread: {resp: GET k}\ndefinite: error\n"
-	err = writeKey(t, dial(t, confirmed+withCert+"credentials: {password_env: RIGHT}", address), "k")
+	const writeWithConfirmation = "write: {resp: SET k v, then: [{resp: WAITAOF 1 1 0}]}\nread: {resp: GET k}\ndefinite: error\n"
+	err = writeKey(t, dial(t, writeWithConfirmation+withCert+"credentials: {password_env: RIGHT}", address), "k")
 	const want = "write.then[0]: SET succeeded, but WAITAOF failed: got ERR unknown command"
 	if err == nil || product.IsRefused(err) || err.Error() != want {
 		t.Errorf("got %v, want the error %s, not marked as refused", err, want)
@@ -155,7 +155,7 @@ func TestRESPWithTLSAndAuth(t *testing.T) {
 
 func TestHTTPWithTLSAndCredentials(t *testing.T) {
 	config, withCert, withoutCert := mutualTLS(t)
-	s := &store{}
+	s := &fakeStore{}
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name, secret, _ := r.BasicAuth()
 		if header := r.Header.Get("Authorization"); name+secret != "u"+password && header != "Bearer "+password {
@@ -167,24 +167,26 @@ func TestHTTPWithTLSAndCredentials(t *testing.T) {
 	server.TLS, server.Config.ErrorLog = config, log.New(io.Discard, "", 0)
 	server.StartTLS()
 	defer server.Close()
-	file := filepath.Join(t.TempDir(), "password")
-	must(0, os.WriteFile(file, []byte(password+"\r\n"), 0o600))(t)
-	login := func(name string) string { return fmt.Sprintf("credentials: {user: %q, password_file: %q}", name, file) }
-	const cas = "cas: {http: 'PUT /kv/{{key}}', body: '{{value}}', headers: {If-Match: '{{old}}'}, " +
+	passwordFile := filepath.Join(t.TempDir(), "password")
+	must(0, os.WriteFile(passwordFile, []byte(password+"\r\n"), 0o600))(t)
+	credentialsFor := func(name string) string {
+		return fmt.Sprintf("credentials: {user: %q, password_file: %q}", name, passwordFile)
+	}
+	const casEntry = "cas: {http: 'PUT /kv/{{key}}', body: '{{value}}', headers: {If-Match: '{{old}}'}, " +
 		"ok: status == 200 or status == 412, swapped: status == 200}\n"
 	for _, name := range []string{"u", ""} {
-		conn := dial(t, httpKV+cas+withCert+login(name), server.URL)
-		checkRoundTrip(t, conn)
+		conn := dial(t, httpKVSpec+casEntry+withCert+credentialsFor(name), server.URL)
+		checkWriteThenRead(t, conn)
 		checkCAS(t, conn)
 	}
-	err := writeKey(t, dial(t, httpKV+withCert+login("other"), server.URL), "k")
+	err := writeKey(t, dial(t, httpKVSpec+withCert+credentialsFor("other"), server.URL), "k")
 	if e, ok := errors.AsType[*product.ExchangeError](err); !ok || e.Reply != `HTTP 403 Basic REDACTED "REDACTED"` {
 		t.Errorf("got %v, want the reply with a masked password", err)
 	}
-	if err := writeKey(t, dial(t, httpKV+login("u"), server.URL), "k"); !product.IsRefused(err) {
+	if err := writeKey(t, dial(t, httpKVSpec+credentialsFor("u"), server.URL), "k"); !product.IsRefused(err) {
 		t.Errorf("untrusted certificate: got %v, want an error that is marked as refused", err)
 	}
-	if err := writeKey(t, dial(t, httpKV+withoutCert+login("u"), server.URL), "k"); err == nil {
+	if err := writeKey(t, dial(t, httpKVSpec+withoutCert+credentialsFor("u"), server.URL), "k"); err == nil {
 		t.Error("the server accepts a client without a certificate")
 	}
 }
@@ -196,7 +198,7 @@ func TestConfiguredUserOwnsFilesAndRunsInit(t *testing.T) {
 	}
 	n := product.Node{ID: 1, Dir: must(os.MkdirTemp("/tmp", "raftmark"))(t), Ports: []int{1}} // t.TempDir is private
 	defer func() { _ = os.RemoveAll(n.Dir) }()
-	f := parse(t, head+httpKV+"user: nobody\nfiles: [{path: c/f, text: x}]\ninit: [mkdir data]\nstart: server")
+	f := parse(t, fileHeader+httpKVSpec+"user: nobody\nfiles: [{path: c/f, text: x}]\ninit: [mkdir data]\nstart: server")
 	c := must(must(f.Product(nil))(t).New(product.Place{Nodes: []product.Node{n}}))(t)
 	commands, err := c.Commands(n)
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EINVAL) {

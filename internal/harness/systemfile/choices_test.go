@@ -35,11 +35,11 @@ read: {http: "Get /{{key}}"}
 
 // Each string field of a system file must have a choice tag that lists its values, or be listed here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
-	const free = "advice body ca capture caught_up cert definite durable env expired follows headers http if " +
+	const freeTextKeys = "advice body ca capture caught_up cert definite durable env expired follows headers http if " +
 		"install key labels leads limit message metric missing name ok ordered password_env password_file " +
 		"path ping port ports promise renewal requires server_name source swapped text timeout title " +
 		"tls_env user value"
-	if got := strings.Join(choice.Untagged(reflect.TypeFor[spec]()), " "); got != free {
-		t.Errorf("got keys without a choice tag:\n%s\nwant only the free-text keys:\n%s", got, free)
+	if got := strings.Join(choice.Untagged(reflect.TypeFor[spec]()), " "); got != freeTextKeys {
+		t.Errorf("got keys without a choice tag:\n%s\nwant only the free-text keys:\n%s", got, freeTextKeys)
 	}
 }

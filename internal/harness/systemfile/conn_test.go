@@ -19,17 +19,17 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// store is an HTTP key-value server. It drops the connection for the key "drop", and redirects the key "moved".
-type store struct {
-	values sync.Map
-	drops  atomic.Int64
+// fakeStore is an HTTP key-value server. It drops the connection for the key "drop", and redirects the key "moved".
+type fakeStore struct {
+	values       sync.Map
+	droppedConns atomic.Int64
 }
 
-func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (s *fakeStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	switch value, ok := s.values.Load(r.URL.Path); {
 	case r.URL.Path == "/kv/drop":
-		s.drops.Add(1)
+		s.droppedConns.Add(1)
 		panic(http.ErrAbortHandler)
 	case r.URL.Path == "/kv/moved":
 		http.Redirect(w, r, "/kv/other", http.StatusTemporaryRedirect)
@@ -46,7 +46,7 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // dial parses a system file from text, and connects to the running server at target.
 func dial(t *testing.T, text, target string) product.Conn {
-	cluster, nodes, err := parse(t, head+text).Attach(nil, []string{target})
+	cluster, nodes, err := parse(t, fileHeader+text).Attach(nil, []string{target})
 	must(0, err)(t)
 	conn := must(cluster.Dial(t.Context(), nodes[0]))(t)
 	t.Cleanup(func() { _, _ = conn.Close(), cluster.Close() })
@@ -57,7 +57,7 @@ func writeKey(t *testing.T, conn product.Conn, key string) error {
 	return conn.Do(t.Context(), &loadgen.Op{Kind: loadgen.Set, Key: []byte(key), Value: []byte("v\x00")})
 }
 
-func checkRoundTrip(t *testing.T, conn product.Conn) {
+func checkWriteThenRead(t *testing.T, conn product.Conn) {
 	must(0, writeKey(t, conn, "k"))(t)
 	checkRead(t, conn, "k", "v0")
 	checkRead(t, conn, "absent", "")
@@ -72,24 +72,24 @@ func checkRead(t *testing.T, conn product.Conn, key, want string) {
 
 // A definite error means that the write was certainly not applied. An error is definite only if it matches the system
 // file's "definite" condition, and no earlier request of the write has succeeded.
-func TestFailedHTTPWriteIsNotResentAndIsIndefiniteByDefault(t *testing.T) {
-	s := &store{}
+func TestFailedHTTPWriteIsIndefiniteByDefaultAndNotResent(t *testing.T) {
+	s := &fakeStore{}
 	server := httptest.NewServer(s)
 	defer server.Close()
-	checkRoundTrip(t, dial(t, httpKV, server.URL))
+	checkWriteThenRead(t, dial(t, httpKVSpec, server.URL))
 	for text, definite := range map[string]bool{
-		httpKV: false, httpKV + "definite: status == 307": true,
+		httpKVSpec: false, httpKVSpec + "definite: status == 307": true,
 		"write: {http: PUT /kv/k, then: [{http: PUT /kv/moved}]}\nread: {http: GET /}\ndefinite: status == 307": false,
 	} {
 		if err := writeKey(t, dial(t, text, server.URL), "moved"); err == nil || product.IsRefused(err) != definite {
 			t.Errorf("%s: got %v, want definite = %v", text, err, definite)
 		}
 	}
-	conn := dial(t, strings.ReplaceAll(httpKV, "PUT", "GET"), server.URL) // http.Transport would resend a GET
+	conn := dial(t, strings.ReplaceAll(httpKVSpec, "PUT", "GET"), server.URL) // http.Transport would resend a GET
 	must(0, writeKey(t, conn, "k"))(t)
-	if err := writeKey(t, conn, "drop"); err == nil || product.IsRefused(err) || s.drops.Load() != 1 {
+	if err := writeKey(t, conn, "drop"); err == nil || product.IsRefused(err) || s.droppedConns.Load() != 1 {
 		t.Errorf("dropped connection: got error %v and %d requests, want an indefinite error and 1 request", err,
-			s.drops.Load())
+			s.droppedConns.Load())
 	}
 }
 
@@ -99,7 +99,7 @@ func TestReadDistinguishesErrorFromMissingKey(t *testing.T) {
 		http.Error(w, `{"error": "x"}`, status)
 	}))
 	defer server.Close()
-	for read, missing := range map[string]bool{
+	for readSpec, wantMissing := range map[string]bool{
 		"GET /404": true, "GET /503": false, "GET /200, value: json.v": true, "GET /503, value: json.v": false,
 		"GET /503, value: json.v, missing: not json.v":           false,
 		"GET /404, value: json.v, missing: not json.v":           true,
@@ -109,20 +109,20 @@ func TestReadDistinguishesErrorFromMissingKey(t *testing.T) {
 		`GET /500, missing: status == 500 and json.error == "x"`: true,
 	} {
 		op := &loadgen.Op{Kind: loadgen.Get}
-		err := dial(t, "write: {http: PUT /}\nread: {http: "+read+"}", server.URL).Do(t.Context(), op)
-		if (err == nil) != missing || op.Value != nil {
-			t.Errorf("%s: got value %q and error %v, want key reported as missing = %v", read, op.Value, err, missing)
+		err := dial(t, "write: {http: PUT /}\nread: {http: "+readSpec+"}", server.URL).Do(t.Context(), op)
+		if (err == nil) != wantMissing || op.Value != nil {
+			t.Errorf("%s: got value %q and error %v, want key reported as missing = %v", readSpec, op.Value, err, wantMissing)
 		}
 	}
 }
 
 func TestKeyWithURLDelimiterRequiresEscaping(t *testing.T) {
-	server := httptest.NewServer(&store{})
+	server := httptest.NewServer(&fakeStore{})
 	defer server.Close()
-	if err := writeKey(t, dial(t, httpKV, server.URL), "a#1"); !product.IsFatal(err) || !product.IsRefused(err) {
+	if err := writeKey(t, dial(t, httpKVSpec, server.URL), "a#1"); !product.IsFatal(err) || !product.IsRefused(err) {
 		t.Errorf("got %v, want a fatal error", err)
 	}
-	conn := dial(t, strings.ReplaceAll(httpKV, "{{key}}", "{{key | url}}"), server.URL)
+	conn := dial(t, strings.ReplaceAll(httpKVSpec, "{{key}}", "{{key | url}}"), server.URL)
 	must(0, writeKey(t, conn, "a#1"))(t)
 	checkRead(t, conn, "a#1", "v0")
 	checkRead(t, conn, "a#2", "")
@@ -132,14 +132,14 @@ func TestDocumentedPythonClient(t *testing.T) {
 	if _, err := exec.LookPath("python3"); err != nil {
 		t.Skip("python3 is not installed")
 	}
-	_, code, _ := strings.Cut(string(must(os.ReadFile(page))(t)), "```python\n")
+	_, code, _ := strings.Cut(string(must(os.ReadFile(referencePage))(t)), "```python\n")
 	code, _, _ = strings.Cut(code, "```")
 	script := filepath.Join(t.TempDir(), "client.py")
 	must(0, os.WriteFile(script, []byte(code), 0o600))(t)
-	server := httptest.NewServer(&store{})
+	server := httptest.NewServer(&fakeStore{})
 	defer server.Close()
 	conn := dial(t, "client: [python3, '"+script+"']", server.URL)
-	checkRoundTrip(t, conn)
+	checkWriteThenRead(t, conn)
 	if err := conn.Do(t.Context(), &loadgen.Op{Kind: loadgen.CAS, Key: []byte("k")}); !product.IsFatal(err) {
 		t.Errorf("unsupported cas: got %v, want a fatal error", err)
 	}
@@ -150,7 +150,7 @@ func TestBrokenClientProcessIsFatal(t *testing.T) {
 		"echo oops >&2; exit 3":      `exited unexpectedly (exit status 3); stderr: "oops"`,
 		"echo hello; exec sleep 600": `printed "hello"`,
 	} {
-		cluster, nodes, err := parse(t, head+"client: [sh, -c, '"+script+"']").Attach(nil, []string{"127.0.0.1:1"})
+		cluster, nodes, err := parse(t, fileHeader+"client: [sh, -c, '"+script+"']").Attach(nil, []string{"127.0.0.1:1"})
 		must(0, err)(t)
 		target := failover.New(nodes, cluster.Dial, loadgen.NewClock())
 		if err := target.WaitReady(t.Context()); !product.IsFatal(target.Err()) || !strings.Contains(err.Error(), want) {
@@ -160,7 +160,7 @@ func TestBrokenClientProcessIsFatal(t *testing.T) {
 	}
 }
 
-func TestCalibrate(t *testing.T) {
+func TestCalibrateMeasuresEachDriver(t *testing.T) {
 	const client = `client:
   - sh
   - -c
@@ -168,7 +168,7 @@ func TestCalibrate(t *testing.T) {
     while IFS='":,}' read -r _ _ _ _ type _ _ _ _ id _; do echo "{\"type\":\"${type}_ok\",\"in_reply_to\":$id}"; done
 `
 	for _, f := range []*File{
-		must(Load("redis"))(t), parse(t, head+httpKV+"connections: 2"), parse(t, head+client),
+		must(Load("redis"))(t), parse(t, fileHeader+httpKVSpec+"connections: 2"), parse(t, fileHeader+client),
 	} {
 		t.Run(f.Driver(), func(t *testing.T) {
 			t.Parallel()
@@ -184,7 +184,7 @@ func TestObserveReportsSuccessfulRequestsAndReplies(t *testing.T) {
 		_, _ = io.WriteString(w, `{"kvs":[]}`)
 	}))
 	defer server.Close()
-	c, nodes, err := parse(t, head+`write: {http: "PUT /{{key}}", body: "{{value}}"}
+	c, nodes, err := parse(t, fileHeader+`write: {http: "PUT /{{key}}", body: "{{value}}"}
 read: {http: "GET /{{key}}", value: json.kv.0.value}
 leader: {http: GET /status, leads: json.typo}
 `).Attach(nil, []string{server.URL})

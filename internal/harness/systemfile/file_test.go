@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	head   = "version: 1\nname: test\n"
-	httpKV = "write: {http: 'PUT /kv/{{key}}', body: '{{value}}'}\nread: {http: 'GET /kv/{{key}}'}\n"
-	page   = "../../../docs/reference/system-files.md"
+	fileHeader    = "version: 1\nname: test\n"
+	httpKVSpec    = "write: {http: 'PUT /kv/{{key}}', body: '{{value}}'}\nread: {http: 'GET /kv/{{key}}'}\n"
+	referencePage = "../../../docs/reference/system-files.md"
 )
 
 // must returns a function that fails the test if err is not nil, and otherwise returns value.
@@ -39,7 +39,7 @@ func parse(t testing.TB, text string) *File {
 	return must(Parse("s.yaml", []byte(text)))(t)
 }
 
-func TestEmbeddedFilesAreValidAndStoredUnchanged(t *testing.T) {
+func TestBuiltinFilesAreValidAndUnchangedByRedaction(t *testing.T) {
 	parse(t, string(Starter()))
 	for _, name := range Builtin() {
 		f := must(Load(name))(t)
@@ -49,8 +49,8 @@ func TestEmbeddedFilesAreValidAndStoredUnchanged(t *testing.T) {
 					p.Renewal)
 			}
 		}
-		if stored := redact.New().WithYAML(f.text).YAML(f.Text()); string(stored) != string(f.text) {
-			t.Errorf("%s: redaction changed the stored copy, although the file has no secrets:\n%s", name, stored)
+		if storedText := redact.New().WithYAML(f.text).YAML(f.Text()); string(storedText) != string(f.text) {
+			t.Errorf("%s: redaction changed the stored copy, although the file has no secrets:\n%s", name, storedText)
 		}
 		if _, err := f.Product(map[string]string{"typo": "1"}); err == nil {
 			t.Errorf("%s accepts an unknown variable", name)
@@ -88,7 +88,7 @@ func TestErrorsNameLineFieldAndValue(t *testing.T) {
 		"metrics: {tls_env: [A], quantities: {gc: {metric: a}}}":     "tls_env: 1 names, want 3",
 		"metrics: {path: POST /, quantities: {gc: {metric: a}}}":     `metrics.path: "POST /"`,
 	} {
-		_, err := Parse("s.yaml", []byte(head+line+"\n"+httpKV))
+		_, err := Parse("s.yaml", []byte(fileHeader+line+"\n"+httpKVSpec))
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%.80s: got %v, want one line with %q", line, err, want)
 		}
@@ -96,7 +96,7 @@ func TestErrorsNameLineFieldAndValue(t *testing.T) {
 }
 
 func TestVariablesAreNotWordSplitAndInitRunsOnce(t *testing.T) {
-	f := parse(t, head+httpKV+`vars: {v: x}
+	f := parse(t, fileHeader+httpKVSpec+`vars: {v: x}
 files: [{path: c/once, text: "{{v}}", once: true}]
 init: [mkdir data]
 start: sh -c 'exec "$@"' sh {{v}} {{others " "}}-p {{id}}{{end}} {{if not first}}join{{end}} {{{node}}}
@@ -127,15 +127,15 @@ func TestCommonCommandSyntax(t *testing.T) {
 		"start: x\nenv: {A: 0755, B: 1.10}":                       "A=0755|B=1.10",
 		"env: {A: &a 1, B: *a}\nstart: x":                         "A=1|B=1",
 	} {
-		c := must(must(parse(t, head+httpKV+text).Product(nil))(t).New(place))(t)
+		c := must(must(parse(t, fileHeader+httpKVSpec+text).Product(nil))(t).New(place))(t)
 		got := must(c.Commands(place.Nodes[0]))(t)[0]
 		if got := strings.Join(append(got.Args, got.Env...), "|"); got != want {
 			t.Errorf("%s: got %s, want %s", text, got, want)
 		}
 	}
-	f := parse(t, head+httpKV+"vars: {v: a}\nfiles: [{path: run.sh, text: 'x {{v}}'}]\nstart: sh run.sh")
-	for value, safe := range map[string]bool{"a/b:1": true, "a b": false, "$a": false} {
-		if _, err := must(f.Product(map[string]string{"v": value}))(t).New(place); (err == nil) != safe {
+	f := parse(t, fileHeader+httpKVSpec+"vars: {v: a}\nfiles: [{path: run.sh, text: 'x {{v}}'}]\nstart: sh run.sh")
+	for value, isShellSafe := range map[string]bool{"a/b:1": true, "a b": false, "$a": false} {
+		if _, err := must(f.Product(map[string]string{"v": value}))(t).New(place); (err == nil) != isShellSafe {
 			t.Errorf("value %q substituted into a shell script: got error %v, want an error only if the value needs quoting",
 				value, err)
 		}
@@ -143,7 +143,7 @@ func TestCommonCommandSyntax(t *testing.T) {
 }
 
 func TestConditionsParseWithoutSpacesAroundOperators(t *testing.T) {
-	s := parse(t, head+httpKV).sample(nil)
+	s := parse(t, fileHeader+httpKVSpec).sample(nil)
 	s.reply = &reply{}
 	s.reply.Body = `{"code": 500, "role": "a", "kvs": [{"key": "YQ==", "size": 2}]}`
 	for source, want := range map[string]bool{
@@ -161,9 +161,9 @@ func TestConditionsParseWithoutSpacesAroundOperators(t *testing.T) {
 func TestWindowsEncodingsAreAccepted(t *testing.T) {
 	for _, name := range Builtin() {
 		want := must(Load(name))(t)
-		windows := "\ufeff" + strings.ReplaceAll(string(want.text), "\n", "\r\n")
-		wide := must(binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(windows))))(t)
-		for _, text := range []string{windows, string(wide)} {
+		utf8WithBOM := "\ufeff" + strings.ReplaceAll(string(want.text), "\n", "\r\n")
+		utf16Text := must(binary.Append(nil, binary.LittleEndian, utf16.Encode([]rune(utf8WithBOM))))(t)
+		for _, text := range []string{utf8WithBOM, string(utf16Text)} {
 			if !reflect.DeepEqual(parse(t, text).spec, want.spec) {
 				t.Errorf("%s parses differently in the encoding that starts with the bytes %q", name, text[:4])
 			}
@@ -171,7 +171,7 @@ func TestWindowsEncodingsAreAccepted(t *testing.T) {
 	}
 }
 
-func TestTruncatedReplyHasNoPartOfASecret(t *testing.T) {
+func TestTruncatedReplyContainsNoPartOfSecret(t *testing.T) {
 	b := &binding{session: &session{}, secrets: redact.Redactor{}.With("made up secret")}
 	for _, secret := range []string{"made up secret", `{"token":"made-up-secret"}`} {
 		body := strings.Repeat("x", summaryBytesMax-len("HTTP 500  ")-len(secret)+5) + " " + secret
@@ -184,7 +184,7 @@ func TestTruncatedReplyHasNoPartOfASecret(t *testing.T) {
 	}
 }
 
-func TestReplyWithoutDelimitersIsQuoted(t *testing.T) {
+func TestErrorIncludesTruncatedReplyWithoutWordBreaks(t *testing.T) {
 	x := exchange{scope: scope{binding: &binding{session: &session{}}}}
 	x.reply = &reply{kind: kindHTTP}
 	x.reply.Status, x.reply.Body = 500, strings.Repeat("x", summaryBytesMax)
@@ -193,7 +193,7 @@ func TestReplyWithoutDelimitersIsQuoted(t *testing.T) {
 	}
 }
 
-func TestErrorIsRedactedWithoutCredentials(t *testing.T) {
+func TestErrorIsRedactedEvenIfFileHasNoCredentials(t *testing.T) {
 	b := &binding{session: &session{}, secrets: redact.Redactor{}.With("made-up-secret")}
 	if err := b.hideError(errors.New("bad made-up-secret")); err.Error() != "bad "+redact.Mask {
 		t.Errorf("got %v, want the secret to be redacted", err)
@@ -201,7 +201,7 @@ func TestErrorIsRedactedWithoutCredentials(t *testing.T) {
 }
 
 func TestSchemaAndReferencePageListEveryKey(t *testing.T) {
-	schema, doc := must(Schema())(t), string(must(os.ReadFile(page))(t))
+	schema, doc := must(Schema())(t), string(must(os.ReadFile(referencePage))(t))
 	source := string(must(os.ReadFile("spec.go"))(t)) + string(must(os.ReadFile("metrics.go"))(t))
 	keys := regexp.MustCompile(`yaml:"(\w+)"`).FindAllStringSubmatch(source, -1)
 	if !json.Valid(schema) || len(keys) < 40 {

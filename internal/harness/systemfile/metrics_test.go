@@ -33,7 +33,7 @@ func TestMetricsWithTLSAndCredentials(t *testing.T) {
 		{withCert, "u", "", 1}, {withCert, "u", "/b", 2}, {withCert, "u", "/c", 0}, {withCert, "u", "/d", 0},
 		{withCert, "other", "", 0}, {"", "u", "", 0},
 	} {
-		f := parse(t, head+httpKV+c.tls+"credentials: {password_env: LOGIN, user: "+c.user+"}\n"+
+		f := parse(t, fileHeader+httpKVSpec+c.tls+"credentials: {password_env: LOGIN, user: "+c.user+"}\n"+
 			"ports: [client, admin]\nmetrics: {port: admin, quantities: {cpu: {metric: a}}}")
 		source, release, err := f.AttachMetrics([]string{server.URL + c.path})
 		must(0, err)(t)
@@ -56,9 +56,9 @@ func TestMetricsWithCertificatesFromTheEnvironment(t *testing.T) {
 	server.TLS = config
 	server.StartTLS()
 	defer server.Close()
-	etcd, files := must(Load("etcd"))(t), parse(t, head+httpKV+withCert).spec.TLS
-	t.Setenv("ETCDCTL_CACERT", files.CA)
-	t.Setenv("ETCDCTL_CERT", files.Cert)
+	etcd, tlsFiles := must(Load("etcd"))(t), parse(t, fileHeader+httpKVSpec+withCert).spec.TLS
+	t.Setenv("ETCDCTL_CACERT", tlsFiles.CA)
+	t.Setenv("ETCDCTL_CERT", tlsFiles.Cert)
 	for _, key := range []string{"", password} {
 		t.Setenv("ETCDCTL_KEY", key)
 		_, _, err := etcd.AttachMetrics([]string{server.URL})
@@ -66,7 +66,7 @@ func TestMetricsWithCertificatesFromTheEnvironment(t *testing.T) {
 			t.Errorf("ETCDCTL_KEY=%q: got %v, want an error that names the variable but not its value", key, err)
 		}
 	}
-	t.Setenv("ETCDCTL_KEY", files.Key)
+	t.Setenv("ETCDCTL_KEY", tlsFiles.Key)
 	source, release, err := etcd.AttachMetrics([]string{server.URL})
 	must(0, err)(t)
 	must(source.Scrape(t.Context(), 0))(t)
@@ -76,7 +76,7 @@ func TestMetricsWithCertificatesFromTheEnvironment(t *testing.T) {
 	must(0, release())(t)
 }
 
-func TestMetricsTargetForms(t *testing.T) {
+func TestMetricsTargetsAreReducedToHostAndPort(t *testing.T) {
 	targets := []string{"a:1/metrics", "http://b:2", "c:3/4", "http://d:5/"}
 	source, release, err := must(Load("etcd"))(t).AttachMetrics(targets)
 	must(0, err)(t)

@@ -21,7 +21,7 @@ definite: error matches "^MOVED"
 
 func TestPipelinesClassifyEachReply(t *testing.T) { testPipelines(t, orderedFile) }
 
-func TestPipelinesUseTwoConnectionsDespiteLimit(t *testing.T) {
+func TestTwoPipelinesUseTwoConnectionsDespiteLimitOfOne(t *testing.T) {
 	testPipelines(t, orderedFile+"connections: 1\n")
 }
 
@@ -47,20 +47,20 @@ func testPipelines(t *testing.T, file string) {
 			}()
 		}
 	}()
-	var lists [2][]*loadgen.Op
-	for i := range lists {
+	var pipelines [2][]*loadgen.Op
+	for i := range pipelines {
 		for _, kind := range []loadgen.OpKind{loadgen.Set, loadgen.Set, loadgen.Set, loadgen.Get, loadgen.Get, loadgen.Set} {
-			lists[i] = append(lists[i], &loadgen.Op{Kind: kind, Key: []byte("k"), Value: []byte("x")})
+			pipelines[i] = append(pipelines[i], &loadgen.Op{Kind: kind, Key: []byte("k"), Value: []byte("x")})
 		}
-		lists[i] = append(lists[i], &loadgen.Op{Key: []byte("last")})
+		pipelines[i] = append(pipelines[i], &loadgen.Op{Key: []byte("last")})
 	}
 	cluster, nodes, err := parse(t, file).Attach(nil, []string{listener.Addr().String()})
 	must(0, err)(t)
 	defer cluster.Close()
 	conn := must(cluster.Dial(t.Context(), nodes[0]))(t).(product.Pipeliner)
 	for _, want := range []string{"ok failed unknown ok failed unknown failed", strings.Repeat("failed ", 6) + "failed"} {
-		conn.Pipelines(t.Context(), lists[0], lists[1])
-		for _, ops := range lists {
+		conn.Pipelines(t.Context(), pipelines[0], pipelines[1])
+		for _, ops := range pipelines {
 			var got []string
 			for _, op := range ops {
 				got = append(got, op.Outcome.String())
@@ -73,12 +73,12 @@ func testPipelines(t *testing.T, file string) {
 	}
 }
 
-func TestOrderedIsOptionalAndNeedsRESP(t *testing.T) {
-	const overHTTP = "version: 1\nname: store\n" +
+func TestOrderedSettingIsOptionalAndRequiresRESP(t *testing.T) {
+	const httpFile = "version: 1\nname: store\n" +
 		"write: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
 	for text, want := range map[string]string{
 		orderedFile: "ordered", strings.Replace(orderedFile, "ordered: true\n", "", 1): "unordered",
-		overHTTP + "ordered: false": "unordered", overHTTP + "ordered: true": ":5: ordered: true, but only resp",
+		httpFile + "ordered: false": "unordered", httpFile + "ordered: true": ":5: ordered: true, but only resp",
 	} {
 		p, err := parse(t, text).Product(nil)
 		got := map[bool]string{true: "ordered", false: "unordered"}[p.Ordered]

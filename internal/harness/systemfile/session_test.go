@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-const loginKV = `credentials: {user: u, password_env: LOGIN}
+const loginKVSpec = `credentials: {user: u, password_env: LOGIN}
 login: {http: POST /login, body: "{{password}}", capture: {token: body | trim}, expired: status == 401}
 write: {http: "PUT /kv/{{key}}", headers: &auth {X-Auth: "{{token}}"}, body: "{{value}}"}
 read: {http: "GET /kv/{{key}}", headers: *auth}
@@ -25,68 +25,68 @@ leader: {http: PUT /leader, headers: *auth}
 // tokenAuthStore is a key-value server that accepts only the token from the latest login. Its error replies include the
 // rejected token or password.
 type tokenAuthStore struct {
-	store
-	logins, validTicket atomic.Int64
+	fakeStore
+	logins, validTokenNumber atomic.Int64
 }
 
-func (g *tokenAuthStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (authStore *tokenAuthStore) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	token := r.Header.Get("X-Auth") + r.Header.Get("Authorization")
 	switch {
 	case r.URL.Path == "/login":
-		g.validTicket.Store(g.logins.Add(1))
+		authStore.validTokenNumber.Store(authStore.logins.Add(1))
 		if body, _ := io.ReadAll(r.Body); string(body) != password {
 			http.Error(w, "wrong password "+string(body), http.StatusBadRequest)
 			return
 		}
-		_, _ = fmt.Fprintf(w, " ticket-%d\n", g.validTicket.Load())
-	case token != fmt.Sprintf("ticket-%d", g.validTicket.Load()):
+		_, _ = fmt.Fprintf(w, " ticket-%d\n", authStore.validTokenNumber.Load())
+	case token != fmt.Sprintf("ticket-%d", authStore.validTokenNumber.Load()):
 		http.Error(w, "invalid "+token, http.StatusUnauthorized)
 	default:
-		g.store.ServeHTTP(w, r)
+		authStore.fakeStore.ServeHTTP(w, r)
 	}
 }
 
 func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
 	t.Setenv("LOGIN", password)
-	g := &tokenAuthStore{}
-	nodes := serve(t, g.ServeHTTP, g.ServeHTTP)
-	c := newUnstartedCluster(t, loginKV+"start: x", nodes)
+	authStore := &tokenAuthStore{}
+	nodes := serveNodes(t, authStore.ServeHTTP, authStore.ServeHTTP)
+	c := newUnstartedCluster(t, loginKVSpec+"start: x", nodes)
 	var conn product.Conn
-	var all sync.WaitGroup
+	var readers sync.WaitGroup
 	for i := range 8 {
 		conn = retryingConn{must(c.Dial(t.Context(), nodes[i%2]))(t)}
 		workerConn := conn
 		t.Cleanup(func() { _ = workerConn.Close() })
-		all.Go(func() { checkRead(t, workerConn, "k", "") })
+		readers.Go(func() { checkRead(t, workerConn, "k", "") })
 	}
-	if all.Wait(); g.logins.Load() != 1 {
-		t.Errorf("got %d logins, want 1", g.logins.Load())
+	if readers.Wait(); authStore.logins.Load() != 1 {
+		t.Errorf("got %d logins, want 1", authStore.logins.Load())
 	}
-	g.validTicket.Store(0)
+	authStore.validTokenNumber.Store(0)
 	err := writeKey(t, conn, "k")
 	if !product.IsRefused(err) || product.IsFatal(err) || !strings.HasSuffix(err.Error(), "HTTP 401 invalid REDACTED") {
 		t.Errorf("expired token: got %v, want a refused, non-fatal write with the token redacted", err)
 	}
-	checkRoundTrip(t, conn)
-	g.validTicket.Store(0)
-	if state, err := c.State(t.Context(), nodes[0]); !state.Leads || g.logins.Load() != 3 {
-		t.Errorf("got state %+v, error %v and %d logins; want the leader state and 3 logins", state, err, g.logins.Load())
+	checkWriteThenRead(t, conn)
+	authStore.validTokenNumber.Store(0)
+	if state, err := c.State(t.Context(), nodes[0]); !state.Leads || authStore.logins.Load() != 3 {
+		t.Errorf("got state %+v, error %v and %d logins; want the leader state and 3 logins", state, err, authStore.logins.Load())
 	}
 	if got := c.(product.Scripted).Hide("ticket-1 dGlja2V0LTM="); got != "REDACTED REDACTED" {
 		t.Errorf("got %q, want both the expired token and the base64-encoded token to be redacted", got)
 	}
 }
 
-func TestWrongPasswordIsFatalOnlyOnRunningCluster(t *testing.T) {
+func TestWrongPasswordIsFatalOnlyOnAlreadyRunningCluster(t *testing.T) {
 	t.Setenv("LOGIN", "hunter3")
 	server := httptest.NewServer(&tokenAuthStore{})
 	defer server.Close()
-	err := writeKey(t, dial(t, loginKV, server.URL), "k")
+	err := writeKey(t, dial(t, loginKVSpec, server.URL), "k")
 	if !product.IsFatal(err) || !product.IsRefused(err) || err.Error() != "login: got HTTP 400 wrong password REDACTED" {
 		t.Errorf("running cluster: got %v, want a fatal error", err)
 	}
-	nodes := serve(t, new(tokenAuthStore).ServeHTTP)
-	if _, err := newUnstartedCluster(t, loginKV+"start: x", nodes).State(t.Context(), nodes[0]); err == nil ||
+	nodes := serveNodes(t, new(tokenAuthStore).ServeHTTP)
+	if _, err := newUnstartedCluster(t, loginKVSpec+"start: x", nodes).State(t.Context(), nodes[0]); err == nil ||
 		product.IsFatal(err) {
 		t.Errorf("new cluster: got %v, want an error that is retried", err)
 	}
@@ -101,14 +101,14 @@ func TestFailedCaptureDoesNotShowTheReply(t *testing.T) {
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		var requests atomic.Int64
-		nodes := serve(t, func(w http.ResponseWriter, r *http.Request) {
+		nodes := serveNodes(t, func(w http.ResponseWriter, r *http.Request) {
 			if requests.Add(1) > 1 {
 				cancel()
 				<-r.Context().Done()
 			}
 			_, _ = io.WriteString(w, map[string]string{"/json": `{"keys": ["hunter2"]}`, "/text": "hunter2"}[r.URL.Path])
 		})
-		err := newUnstartedCluster(t, httpKV+"start: x\nform: [{http: "+step+"}]", nodes).Form(ctx)
+		err := newUnstartedCluster(t, httpKVSpec+"start: x\nform: [{http: "+step+"}]", nodes).Form(ctx)
 		cancel()
 		e, ok := errors.AsType[*product.ExchangeError](err)
 		if !ok || !strings.Contains(err.Error(), want) || strings.Contains(err.Error()+e.Reply, "hunter2") {
@@ -120,7 +120,7 @@ func TestFailedCaptureDoesNotShowTheReply(t *testing.T) {
 // Attach connects to a running cluster and runs no setup steps, so values that those steps capture are unavailable.
 func TestAttachRejectsValuesCapturedBySteps(t *testing.T) {
 	const text = "write: {http: 'PUT /{{t}}'}\nread: {http: GET /}\nform: [{http: GET /, capture: {t: body}}]"
-	_, _, err := parse(t, head+text).Attach(nil, []string{"127.0.0.1:1"})
+	_, _, err := parse(t, fileHeader+text).Attach(nil, []string{"127.0.0.1:1"})
 	if err == nil || !strings.HasPrefix(err.Error(), "s.yaml:3: write: the value t is captured") {
 		t.Errorf("got %v, want an error that the write request uses a captured value", err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-func TestStartDetectsReplacedServer(t *testing.T) {
+func TestStartDetectsReplacedServerExecutable(t *testing.T) {
 	dir := t.TempDir()
 	file, err := Parse(filepath.Join(dir, "mine.yaml"), []byte(
 		"version: 1\nname: mine\nports: [client]\nstart: ./server {{client}}\n"+
@@ -18,9 +18,9 @@ func TestStartDetectsReplacedServer(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// startWithBinary writes the server executable with the given content, and prepares a cluster that runs it.
-	startWithBinary := func(server string) error {
-		if err := os.WriteFile(filepath.Join(dir, "server"), []byte(server), 0o755); err != nil {
+	// prepareWithExecutable writes the server executable with the given content, and prepares a cluster that runs it.
+	prepareWithExecutable := func(content string) error {
+		if err := os.WriteFile(filepath.Join(dir, "server"), []byte(content), 0o755); err != nil {
 			t.Fatal(err)
 		}
 		p, err := file.Product(nil)
@@ -35,10 +35,10 @@ func TestStartDetectsReplacedServer(t *testing.T) {
 		_, err = c.Commands(node)
 		return errors.Join(err, c.Close())
 	}
-	if err := errors.Join(startWithBinary("a build"), startWithBinary("a build")); err != nil {
+	if err := errors.Join(prepareWithExecutable("a build"), prepareWithExecutable("a build")); err != nil {
 		t.Fatal(err)
 	}
-	if err := startWithBinary("another build"); !errors.Is(err, program.ErrChanged) {
+	if err := prepareWithExecutable("another build"); !errors.Is(err, program.ErrChanged) {
 		t.Errorf("got %v, want %v", err, program.ErrChanged)
 	}
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
-// serve starts one HTTP server per handler, and returns a node for each server.
-func serve(t *testing.T, handlers ...http.HandlerFunc) (nodes []product.Node) {
+// serveNodes starts one HTTP server per handler, and returns a node for each server.
+func serveNodes(t *testing.T, handlers ...http.HandlerFunc) (nodes []product.Node) {
 	for i, handler := range handlers {
 		server := httptest.NewServer(handler)
 		t.Cleanup(server.Close)
@@ -31,7 +31,7 @@ func serve(t *testing.T, handlers ...http.HandlerFunc) (nodes []product.Node) {
 
 // newUnstartedCluster returns the cluster that a system file describes for the given nodes. It starts no process.
 func newUnstartedCluster(t *testing.T, text string, nodes []product.Node) product.Cluster {
-	c := must(must(parse(t, head+text).Product(nil))(t).New(product.Place{Nodes: nodes}))(t)
+	c := must(must(parse(t, fileHeader+text).Product(nil))(t).New(product.Place{Nodes: nodes}))(t)
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }
@@ -44,15 +44,15 @@ func TestAfterStartStepsRunAfterEveryStart(t *testing.T) {
 		defer mu.Unlock()
 		got = append(got, event)
 	}
-	node := func(name string) http.HandlerFunc {
+	nodeHandler := func(name string) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
 			record(name + r.URL.Path)
 			_, _ = io.WriteString(w, `{"key": "k1"}`)
 		}
 	}
-	nodes := serve(t, node("n1"), node("n2"))
+	nodes := serveNodes(t, nodeHandler("n1"), nodeHandler("n2"))
 	c := newUnstartedCluster(t,
-		httpKV+`start: x {{if first_start and first}}new{{else if first_start}}{{share}}{{else}}again{{end}}
+		httpKVSpec+`start: x {{if first_start and first}}new{{else if first_start}}{{share}}{{else}}again{{end}}
 after_start:
   - {for: first, if: first_start, http: PUT /init, capture: {share: json.key}}
   - {for: others, to: first, if: first_start, http: "PUT /join/{{node}}"}
@@ -71,47 +71,47 @@ after_start:
 // A follower has caught up once it reaches the index that the leader had at the first check, even if the leader has
 // advanced since then.
 func TestFollowerCatchUpUsesFixedTargetIndex(t *testing.T) {
-	var index [2]atomic.Int64
-	node := func(i int) http.HandlerFunc {
+	var logIndexes [2]atomic.Int64
+	nodeHandler := func(i int) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
-			_, _ = fmt.Fprintf(w, `{"leads": %v, "index": %d}`, i == 0, index[i].Load())
+			_, _ = fmt.Fprintf(w, `{"leads": %v, "index": %d}`, i == 0, logIndexes[i].Load())
 		}
 	}
-	nodes := serve(t, node(0), node(1))
+	nodes := serveNodes(t, nodeHandler(0), nodeHandler(1))
 	c := newUnstartedCluster(t,
-		httpKV+"start: x\nleader: {http: GET /, leads: json.leads, caught_up: json.index>=leader.json.index}",
+		httpKVSpec+"start: x\nleader: {http: GET /, leads: json.leads, caught_up: json.index>=leader.json.index}",
 		nodes)
-	check := func(leader, follower int64, want bool) {
+	checkCaughtUp := func(leader, follower int64, want bool) {
 		t.Helper()
-		index[0].Store(leader)
-		index[1].Store(follower)
+		logIndexes[0].Store(leader)
+		logIndexes[1].Store(follower)
 		state, err := c.State(t.Context(), nodes[1])
 		if state.Follows != want || errors.Is(err, product.ErrBehind) == want {
 			t.Errorf("follower at index %d, leader at index %d: got state %+v and error %v, want caught up = %v", follower,
 				leader, state, err, want)
 		}
 	}
-	check(10, 10, false) // the leader is not known yet
+	checkCaughtUp(10, 10, false) // the leader is not known yet
 	must(c.State(t.Context(), nodes[0]))(t)
-	check(10, 9, false)
-	check(20, 10, true)
+	checkCaughtUp(10, 9, false)
+	checkCaughtUp(20, 10, true)
 	must(c.Commands(nodes[1]))(t) // a restart resets the index that the follower must reach
-	check(20, 10, false)
-	check(30, 20, true)
+	checkCaughtUp(20, 10, false)
+	checkCaughtUp(30, 20, true)
 }
 
-func TestVerifyFindsMistakesInTheFile(t *testing.T) {
+func TestVerifyDetectsWrongKeyOrPathInSystemFile(t *testing.T) {
 	for text, want := range map[string]string{
-		httpKV: "<nil>",
-		strings.ReplaceAll(httpKV, "{{key}}", "k"):           `found the value (s.yaml:4) "b-`,
-		strings.ReplaceAll(httpKV, "GET /kv/", "GET /typo/"): "found no value (s.yaml:4) in HTTP 404",
+		httpKVSpec: "<nil>",
+		strings.ReplaceAll(httpKVSpec, "{{key}}", "k"):           `found the value (s.yaml:4) "b-`,
+		strings.ReplaceAll(httpKVSpec, "GET /kv/", "GET /typo/"): "found no value (s.yaml:4) in HTTP 404",
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
 			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 			defer cancel()
-			nodes := serve(t, new(store).ServeHTTP)
-			p := must(parse(t, head+text).Product(nil))(t)
+			nodes := serveNodes(t, new(fakeStore).ServeHTTP)
+			p := must(parse(t, fileHeader+text).Product(nil))(t)
 			err := product.Verify(ctx, p, newUnstartedCluster(t, text+"start: x", nodes), nodes, true)
 			if !strings.Contains(fmt.Sprint(err), want) || err != nil && !strings.HasPrefix(err.Error(), "s.yaml:4: ") {
 				t.Errorf("got %v, want the result in the subtest's name, with any error located at s.yaml:4", err)
@@ -120,21 +120,21 @@ func TestVerifyFindsMistakesInTheFile(t *testing.T) {
 	}
 }
 
-func TestCommentsInCommands(t *testing.T) {
+func TestCommentsAreStrippedFromMultilineCommands(t *testing.T) {
 	nodes := []product.Node{{ID: 1, Dir: t.TempDir(), Ports: []int{1}}}
 	for text, want := range map[string]string{
 		">\n  x -a # why\n  # -b # no\n  -c":   "-a|-c",
 		"|\n  x a#b '# c'\n  #-d\n  -e # it's": "a#b|# c|-e",
 		"'x -a # b'":                           "-a|#|b",
 	} {
-		got := must(newUnstartedCluster(t, httpKV+"start: "+text, nodes).Commands(nodes[0]))(t)[0].Args
+		got := must(newUnstartedCluster(t, httpKVSpec+"start: "+text, nodes).Commands(nodes[0]))(t)[0].Args
 		if got := strings.Join(got, "|"); got != want {
 			t.Errorf("%q: got %s, want %s", text, got, want)
 		}
 	}
 }
 
-func TestExamplesAreValidAndStoredUnchanged(t *testing.T) {
+func TestExamplesAreValidAndUnchangedByRedaction(t *testing.T) {
 	names := must(filepath.Glob("../../../docs/examples/*.yaml"))(t)
 	if len(names) == 0 {
 		t.Fatal("found no examples")
@@ -151,25 +151,25 @@ func TestExamplesAreValidAndStoredUnchanged(t *testing.T) {
 func TestVerifyAcceptsAWitness(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	defer cancel()
-	nodes := serve(t, new(store).ServeHTTP, http.NotFound)
-	if err := product.Verify(ctx, product.Product{}, newUnstartedCluster(t, httpKV+"start: x", nodes), nodes,
+	nodes := serveNodes(t, new(fakeStore).ServeHTTP, http.NotFound)
+	if err := product.Verify(ctx, product.Product{}, newUnstartedCluster(t, httpKVSpec+"start: x", nodes), nodes,
 		true); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestMaintenanceUsesCapturedValuesAndDoesNotRetry(t *testing.T) {
-	got := make(chan string, 16)
-	node := func(name string) http.HandlerFunc {
+	requests := make(chan string, 16)
+	nodeHandler := func(name string) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
-			if got <- name + r.URL.Path; r.URL.Path == "/full" {
+			if requests <- name + r.URL.Path; r.URL.Path == "/full" {
 				w.WriteHeader(http.StatusInsufficientStorage)
 			}
 			_, _ = io.WriteString(w, `{"revision": 7}`)
 		}
 	}
-	nodes := serve(t, node("n1"), node("n2"))
-	c := newUnstartedCluster(t, httpKV+`start: x
+	nodes := serveNodes(t, nodeHandler("n1"), nodeHandler("n2"))
+	c := newUnstartedCluster(t, httpKVSpec+`start: x
 maintenance:
   compact:
     - {http: GET /status, capture: {revision: json.revision}}
@@ -181,11 +181,11 @@ maintenance:
 		t.Errorf("got %v, want an error that names the step", err)
 	}
 	for _, want := range strings.Fields("n2/status n1/compact/7 n2/compact/7 n1/full") {
-		if request := <-got; request != want {
+		if request := <-requests; request != want {
 			t.Errorf("got %s, want %s", request, want)
 		}
 	}
-	if len(got) > 0 {
-		t.Errorf("got request %s after the failed step, want no further request", <-got)
+	if len(requests) > 0 {
+		t.Errorf("got request %s after the failed step, want no further request", <-requests)
 	}
 }

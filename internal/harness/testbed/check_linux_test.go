@@ -42,8 +42,8 @@ func (f *faultyCluster) Do(_ context.Context, op *loadgen.Op) error {
 	return f.err
 }
 
-// checkFaulty runs Check on a one-node faulty cluster, and returns the steps that Check reported.
-func checkFaulty(t *testing.T, f *faultyCluster) (steps []Step, err error) {
+// runCheckOnFaultyCluster runs Check on a one-node faulty cluster, and returns the steps that Check reported.
+func runCheckOnFaultyCluster(t *testing.T, f *faultyCluster) (steps []Step, err error) {
 	err = Check(t.Context(), Options{Dir: t.TempDir(), StartWithin: 10 * time.Second, Product: product.Product{
 		Title: "x", Nodes: 1, Ports: 1,
 		Version: func(context.Context) (string, error) { return product.VersionUnknown, nil },
@@ -57,8 +57,8 @@ func checkFaulty(t *testing.T, f *faultyCluster) (steps []Step, err error) {
 	return steps, err
 }
 
-func TestCheckReportsRequestAndReplyOfWrongRead(t *testing.T) {
-	steps, err := checkFaulty(t, &faultyCluster{})
+func TestCheckReportsRequestAndReplyOfIncorrectRead(t *testing.T) {
+	steps, err := runCheckOnFaultyCluster(t, &faultyCluster{})
 	e, ok := errors.AsType[*product.ExchangeError](err)
 	if !ok || !strings.HasPrefix(e.Request, checkKey) || e.Reply != "{}" || steps[0].Detail != "1 node of x" {
 		t.Errorf("got error %v, exchange %+v and steps %+v; want the request and reply of the failed read", err, e, steps)
@@ -66,18 +66,18 @@ func TestCheckReportsRequestAndReplyOfWrongRead(t *testing.T) {
 }
 
 func TestCheckShowsNoServerLogForAFailedClient(t *testing.T) {
-	_, err := checkFaulty(t, &faultyCluster{err: product.Fatal(errors.New("the client exited"))})
+	_, err := runCheckOnFaultyCluster(t, &faultyCluster{err: product.Fatal(errors.New("the client exited"))})
 	if !product.IsFatal(err) || errors.As(err, new(*NodeError)) {
 		t.Errorf("got %v, want a fatal error that includes no server log", err)
 	}
 }
 
 func TestNodeExitErrorIncludesLogHeadAndTail(t *testing.T) {
-	for _, last := range []string{"20", "9000"} {
+	for _, lastLine := range []string{"20", "9000"} {
 		c := newCluster(Options{Dir: t.TempDir(), Product: product.Product{
 			Nodes: 1, Ports: 1,
 			New: func(product.Place) (product.Cluster, error) {
-				return &faultyCluster{script: "seq " + last + "; exit 2"}, nil
+				return &faultyCluster{script: "seq " + lastLine + "; exit 2"}, nil
 			},
 		}})
 		t.Cleanup(func() { _ = c.Close() })
@@ -85,7 +85,7 @@ func TestNodeExitErrorIncludesLogHeadAndTail(t *testing.T) {
 			t.Fatal(err)
 		}
 		e, ok := errors.AsType[*NodeError](c.Watch(t.Context()))
-		if !ok || strings.Join(e.Head, " ") != "1 2 3 4 5" || len(e.Tail) != tailLines || e.Tail[tailLines-1] != last {
+		if !ok || strings.Join(e.Head, " ") != "1 2 3 4 5" || len(e.Tail) != tailLines || e.Tail[tailLines-1] != lastLine {
 			t.Errorf("got %#v, want a NodeError with the first and last lines of the log", e)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/internal/program"
 )
 
-func TestMain(m *testing.M) {
+func TestMain(node *testing.M) {
 	children := map[string]func(io.Reader, io.Writer) error{program.Keep: supervisor.Main, program.Disk: fusedisk.Main}
 	if len(os.Args) == 2 && children[os.Args[1]] != nil {
 		if err := children[os.Args[1]](os.Stdin, os.Stdout); err != nil {
@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	os.Exit(m.Run())
+	os.Exit(node.Run())
 }
 
 // idleCluster is a cluster whose nodes do nothing, and report that node 1 leads.
@@ -41,10 +41,10 @@ func (idleCluster) State(_ context.Context, n product.Node) (product.State, erro
 func (idleCluster) Form(context.Context) error { return nil }
 func (idleCluster) Close() error               { return nil }
 
-// startIdle starts three idle nodes. If disks is true, each node has a FUSE disk that can simulate a power loss.
-func startIdle(t *testing.T, disks bool) *Cluster {
+// startIdleCluster starts three idle nodes. If disks is true, each node has a FUSE disk that can simulate a power loss.
+func startIdleCluster(t *testing.T, withDisks bool) *Cluster {
 	t.Helper()
-	c, err := Start(t.Context(), Options{Dir: t.TempDir(), Disks: disks, Product: product.Product{
+	c, err := Start(t.Context(), Options{Dir: t.TempDir(), Disks: withDisks, Product: product.Product{
 		Name: "idle", Nodes: 3, Ports: 1, Version: func(context.Context) (string, error) { return "1.0", nil },
 		New: func(product.Place) (product.Cluster, error) { return idleCluster{}, nil },
 	}})
@@ -58,7 +58,7 @@ func startIdle(t *testing.T, disks bool) *Cluster {
 }
 
 func TestSyncDelayPersistsAfterPowerLoss(t *testing.T) {
-	c := startIdle(t, true)
+	c := startIdleCluster(t, true)
 	c.nodes[0].delay = time.Millisecond
 	if _, _, err := c.KillAll(t.Context()); err != nil {
 		t.Fatal(err)
@@ -81,15 +81,15 @@ func TestSyncDelayPersistsAfterPowerLoss(t *testing.T) {
 }
 
 func TestPowerLossInterruptsASync(t *testing.T) {
-	c := startIdle(t, true)
-	m := c.nodes[0]
-	if err := errors.Join(m.disk.Slow(time.Hour), os.WriteFile(m.at.Path("log"), []byte("data"), 0o600)); err != nil {
+	c := startIdleCluster(t, true)
+	node := c.nodes[0]
+	if err := errors.Join(node.disk.Slow(time.Hour), os.WriteFile(node.at.Path("log"), []byte("data"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
 	// The node's main thread blocks in fsync, so the process cannot be stopped before the power loss.
-	err := errors.Join(m.end((*supervisor.Node).Kill), m.start(t.Context(), syncingCluster{}))
+	err := errors.Join(node.end((*supervisor.Node).Kill), node.start(t.Context(), syncingCluster{}))
 	for counts := (fusedisk.Counts{}); err == nil && counts.Waiting == 0; {
-		counts, err = m.disk.Counts()
+		counts, err = node.disk.Counts()
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -100,7 +100,7 @@ func TestPowerLossInterruptsASync(t *testing.T) {
 	if err := c.RestartAll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if data, _ := os.ReadFile(m.at.Path("log")); len(data) > 0 {
+	if data, _ := os.ReadFile(node.at.Path("log")); len(data) > 0 {
 		t.Errorf("after the power loss: got file content %q, want an empty file", data)
 	}
 }
@@ -114,9 +114,9 @@ func (syncingCluster) Commands(product.Node) ([]product.Command, error) {
 
 // CutPower pauses the node's processes instead of killing them, so peers do not see its connections close.
 func TestCutPowerPausesProcessesAndDiscardsUnsyncedData(t *testing.T) {
-	c := startIdle(t, true)
-	m := c.nodes[0]
-	processes, file := m.run, m.at.Path("unsynced")
+	c := startIdleCluster(t, true)
+	node := c.nodes[0]
+	processes, file := node.run, node.at.Path("unsynced")
 	if err := os.WriteFile(file, []byte("data"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -139,12 +139,12 @@ func TestCutPowerPausesProcessesAndDiscardsUnsyncedData(t *testing.T) {
 // Look caches the states of the nodes. If it returned states from before a fault, a rolling restart would stop the next
 // node before the previous node serves again.
 func TestFaultInvalidatesCachedNodeStates(t *testing.T) {
-	c := startIdle(t, false)
+	c := startIdleCluster(t, false)
 	c.asked += time.Hour // keeps the cache from expiring, however slow the test is
 	if _, _, err := c.Stop(t.Context(), 2); err != nil {
 		t.Fatal(err)
 	}
-	if seen := c.Look(t.Context()); len(seen) != 2 {
-		t.Errorf("got running nodes %+v, want nodes 1 and 3", seen)
+	if runningNodes := c.Look(t.Context()); len(runningNodes) != 2 {
+		t.Errorf("got running nodes %+v, want nodes 1 and 3", runningNodes)
 	}
 }

@@ -25,8 +25,8 @@ var (
 	rounds = flag.Int("rounds", 5, "number of rounds; each round starts a new cluster of every system")
 )
 
-// versusLoads run in this order on one cluster, so about half of the GETs find a key.
-var versusLoads = []struct{ name, args string }{
+// comparisonLoads run in this order on one cluster, so about half of the GETs find a key.
+var comparisonLoads = []struct{ name, args string }{
 	{"SET, 1 connection", "-t set -c 1 -P 1 -n 6000"},
 	{"SET, 64 connections", "-t set -c 64 -P 1 -n 120000"},
 	{"SET, 64 × 16 pipelined", "-t set -c 64 -P 16 -n 600000"},
@@ -36,42 +36,42 @@ var versusLoads = []struct{ name, args string }{
 // pauseBeforeReads lets the background work of the SETs finish, so that it does not slow the GETs.
 const pauseBeforeReads = 2500 * time.Millisecond
 
-// versusSystem is one system, and its measurements by load and round.
-type versusSystem struct {
-	name         string
-	redis        bool
-	file         *systemfile.File
-	perS, p99    [4][]float64
-	peakResident float64 // peak resident memory of any one process, in MiB
+// comparedSystem is one system, and its measurements by load and round.
+type comparedSystem struct {
+	name                      string
+	isRedis                   bool
+	file                      *systemfile.File
+	throughputs, p99Latencies [4][]float64
+	peakResidentMiB           float64 // peak resident memory of any one process, in MiB
 }
 
 // TestVersusRedis compares raftmark builds with Redis under redis-benchmark, and prints the table for make
 // bench-versus-redis.
 func TestVersusRedis(t *testing.T) {
-	systems := []*versusSystem{{name: "Redis", redis: true, file: must(systemfile.Load("redis-async"))(t)}}
+	systems := []*comparedSystem{{name: "Redis", isRedis: true, file: must(systemfile.Load("redis-async"))(t)}}
 	for build := range strings.SplitSeq(*builds, ",") {
 		file := must(must(systemfile.Load("raftmark"))(t).WithServer(nil, build))(t)
-		systems = append(systems, &versusSystem{name: filepath.Base(build), file: file})
+		systems = append(systems, &comparedSystem{name: filepath.Base(build), file: file})
 	}
 	for round := range *rounds {
 		for i := range systems {
 			systems[(round+i)%len(systems)].measure(t)
 		}
 	}
-	bases := []*versusSystem{systems[0]}
-	bases = append(bases, systems[2:]...) // the first build is also compared with the other builds
+	referenceSystems := []*comparedSystem{systems[0]}
+	referenceSystems = append(referenceSystems, systems[2:]...) // the first build is also compared with the other builds
 	fmt.Print("| Load | System | Median (ops/s) | Range | p99 (ms) |")
-	for _, base := range bases {
+	for _, base := range referenceSystems {
 		fmt.Printf(" Ratio to %s |", base.name)
 	}
-	fmt.Println("\n| --- | --- |" + strings.Repeat(" --: |", 3+len(bases)))
-	for i, load := range versusLoads {
+	fmt.Println("\n| --- | --- |" + strings.Repeat(" --: |", 3+len(referenceSystems)))
+	for i, load := range comparisonLoads {
 		for _, s := range systems {
-			fmt.Printf("| %s | %s | %.0f | %.0f to %.0f | %.1f |", load.name, s.name, median(s.perS[i]),
-				slices.Min(s.perS[i]), slices.Max(s.perS[i]), median(s.p99[i]))
-			for _, base := range bases {
+			fmt.Printf("| %s | %s | %.0f | %.0f to %.0f | %.1f |", load.name, s.name, median(s.throughputs[i]),
+				slices.Min(s.throughputs[i]), slices.Max(s.throughputs[i]), median(s.p99Latencies[i]))
+			for _, base := range referenceSystems {
 				if base != s {
-					fmt.Print(" ", pairedRatio(base.perS[i], s.perS[i]))
+					fmt.Print(" ", pairedRatio(base.throughputs[i], s.throughputs[i]))
 				}
 				fmt.Print(" |")
 			}
@@ -80,7 +80,7 @@ func TestVersusRedis(t *testing.T) {
 	}
 	fmt.Println("Ratios are geometric means over the rounds, each with its own 95% confidence interval (paired t).")
 	for _, s := range systems {
-		fmt.Printf("%s: at most %.0f MiB resident per process\n", s.name, s.peakResident)
+		fmt.Printf("%s: at most %.0f MiB resident per process\n", s.name, s.peakResidentMiB)
 	}
 }
 
@@ -97,19 +97,19 @@ func pairedRatio(base, values []float64) string {
 }
 
 // measure starts a new cluster, runs each load once, and records the results.
-func (s *versusSystem) measure(t *testing.T) {
+func (s *comparedSystem) measure(t *testing.T) {
 	dir := t.TempDir()
 	c := must(Start(t.Context(), Options{Product: must(s.file.Product(nil))(t), Dir: dir, SamePriority: true}))(t)
 	defer os.RemoveAll(dir)
 	defer c.Close()
-	if s.redis { // an AOF rewrite would overlap the next load
+	if s.isRedis { // an AOF rewrite would overlap the next load
 		for _, node := range c.Found() {
 			must(exec.CommandContext(t.Context(), "redis-cli", "-e", "-u", "redis://"+node.Address,
 				"CONFIG", "SET", "auto-aof-rewrite-percentage", "0").Output())(t)
 		}
 	}
 	host, port, _ := strings.Cut(c.Found()[must(c.Leader(t.Context()))(t)-1].Address, ":")
-	for i, load := range versusLoads {
+	for i, load := range comparisonLoads {
 		if strings.Contains(load.args, "-t get") {
 			time.Sleep(pauseBeforeReads)
 		}
@@ -119,12 +119,12 @@ func (s *versusSystem) measure(t *testing.T) {
 		column := func(name string) float64 {
 			return must(strconv.ParseFloat(rows[len(rows)-1][slices.Index(rows[0], name)], 64))(t)
 		}
-		s.perS[i], s.p99[i] = append(s.perS[i], column("rps")), append(s.p99[i], column("p99_latency_ms"))
+		s.throughputs[i], s.p99Latencies[i] = append(s.throughputs[i], column("rps")), append(s.p99Latencies[i], column("p99_latency_ms"))
 	}
 	for _, pid := range must(c.PIDs())(t) {
 		status := must(os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)))(t)
 		kib := regexp.MustCompile(`VmHWM:\s*(\d+)`).FindSubmatch(status)[1]
-		s.peakResident = max(s.peakResident, must(strconv.ParseFloat(string(kib), 64))(t)/1024)
+		s.peakResidentMiB = max(s.peakResidentMiB, must(strconv.ParseFloat(string(kib), 64))(t)/1024)
 	}
 }
 

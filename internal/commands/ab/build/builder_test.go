@@ -25,11 +25,11 @@ func newTestRepository(t *testing.T, command string) *Builder {
 		if err := b.Close(); err != nil {
 			t.Error(err)
 		}
-		trees, _ := b.git(context.Background(), "worktree", "list")
+		worktrees, _ := b.git(context.Background(), "worktree", "list")
 		text, _ := os.ReadFile(filepath.Join(b.Repository, "server"))
-		if _, err := os.Stat(dir); err == nil || strings.Contains(trees, "\n") || string(text) != "three\n" {
+		if _, err := os.Stat(dir); err == nil || strings.Contains(worktrees, "\n") || string(text) != "three\n" {
 			t.Errorf("after Close: got stat error %v, worktrees %q and file content %q; "+
-				"want no build directory, one worktree and an unchanged file", err, trees, text)
+				"want no build directory, one worktree and an unchanged file", err, worktrees, text)
 		}
 	})
 	return b
@@ -43,7 +43,7 @@ func buildRevision(ctx context.Context, t *testing.T, b *Builder, name string) (
 	return build, err
 }
 
-func TestRevisionsAreBuiltAsCommitted(t *testing.T) {
+func TestBuildUsesCommittedContentOfRevision(t *testing.T) {
 	b := newTestRepository(t, `install server "$RAFTMARK_OUTPUT"`)
 	for name, want := range map[string]string{"HEAD^": "one\n", "HEAD": "two\n", "@": "two\n"} {
 		build, err := buildRevision(t.Context(), t, b, name)
@@ -52,9 +52,9 @@ func TestRevisionsAreBuiltAsCommitted(t *testing.T) {
 			t.Errorf("%s: got content %q and error %v, want %q, and uncommitted changes reported only for HEAD", name, text,
 				err, want)
 		}
-		if file, err := buildRevision(t.Context(), t, b, build.Path); err != nil || file.Commit != "" ||
-			file.SHA256 != build.SHA256 {
-			t.Errorf("%s, resolved by its file path: got %+v and error %v, want the same checksum and no commit", name, file,
+		if fileBuild, err := buildRevision(t.Context(), t, b, build.Path); err != nil || fileBuild.Commit != "" ||
+			fileBuild.SHA256 != build.SHA256 {
+			t.Errorf("%s, resolved by its file path: got %+v and error %v, want the same checksum and no commit", name, fileBuild,
 				err)
 		}
 	}
@@ -92,8 +92,8 @@ func TestSubmodulesAreCheckedOutAtTheirRecordedCommits(t *testing.T) {
 }
 
 func TestResolveMergeBaseAndShallowClone(t *testing.T) {
-	b, shallow := newTestRepository(t, ""), &Builder{Repository: t.TempDir()}
-	t.Setenv("CLONE", shallow.Repository)
+	b, shallowClone := newTestRepository(t, ""), &Builder{Repository: t.TempDir()}
+	t.Setenv("CLONE", shallowClone.Repository)
 	runShell(t, b.Repository, `g branch side "$(g commit-tree -p HEAD^ -m side 'HEAD^{tree}')"
 		g clone -q --depth=1 "file://$PWD" "$CLONE"`)
 	want, _ := b.git(t.Context(), "rev-parse", "HEAD^")
@@ -102,7 +102,7 @@ func TestResolveMergeBaseAndShallowClone(t *testing.T) {
 			t.Errorf("%s: got %+v, %v; want %s", name, got, err, want)
 		}
 	}
-	if _, err := shallow.Resolve(t.Context(), "HEAD^"); err == nil || !strings.Contains(err.Error(), "--unshallow") {
+	if _, err := shallowClone.Resolve(t.Context(), "HEAD^"); err == nil || !strings.Contains(err.Error(), "--unshallow") {
 		t.Errorf("got %v, want a hint to deepen the clone", err)
 	}
 }
@@ -161,9 +161,9 @@ func TestInterruptKillsBuildAndItsChildren(t *testing.T) {
 	t.Setenv("FIFO", fifo)
 	b := newTestRepository(t, `sleep 600 >"$FIFO" & wait`)
 	ctx, cancel := context.WithCancel(t.Context())
-	closed := make(chan struct{})
+	childExited := make(chan struct{})
 	go func() {
-		defer close(closed)
+		defer close(childExited)
 		pipe, _ := os.Open(fifo) // returns once the child process has opened the FIFO
 		cancel()
 		_, _ = pipe.Read(make([]byte, 1)) // returns when the child has exited
@@ -172,7 +172,7 @@ func TestInterruptKillsBuildAndItsChildren(t *testing.T) {
 	if _, err := buildRevision(ctx, t, b, "HEAD"); err == nil || ctx.Err() == nil {
 		t.Fatalf("got %v, want an interrupted build", err)
 	}
-	<-closed
+	<-childExited
 }
 
 func TestGitRunsInNewSession(t *testing.T) {

@@ -27,14 +27,14 @@ import (
 )
 
 var (
-	out            = flag.String("out", "", "directory for builds and results; complete runs in it are reused")
+	outputDir      = flag.String("out", "", "directory for builds and results; complete runs in it are reused")
 	mutantNames    = flag.String("plants", "", "comma-separated names of the injected regressions; default all")
 	recordDuration = flag.Duration("record", 8*time.Minute,
 		"duration of the run that is recorded for resampling; 0 skips resampling")
 	runs      = flag.Int("runs", 10, "real runs per injected regression")
 	budget    = flag.Duration("budget", ab.DefaultBudget, "budget of a real or resampled comparison")
 	resamples = flag.Int("resamples", 1000, "resampled comparisons per injected regression")
-	limit     = flag.Duration("limit", 170*time.Minute, "time after which no further real run starts")
+	timeLimit = flag.Duration("limit", 170*time.Minute, "time after which no further real run starts")
 )
 
 // mutantSeries holds the comparisons between the base build and one mutant, which is a build with an injected
@@ -49,18 +49,18 @@ type mutantSeries struct {
 // TestCampaign measures how often raftmark ab detects each injected regression, and writes the rates to campaign.md. It
 // does not check the rates, so it fails only if a build or a run fails.
 func TestCampaign(t *testing.T) {
-	if *out == "" {
+	if *outputDir == "" {
 		t.Fatal("-out is required")
 	}
 	base := buildMutant(t, regressionMutants()[0])
-	var all []*mutantSeries
-	for _, p := range regressionMutants() {
-		if *mutantNames == "" || slices.Contains(strings.Split(*mutantNames, ","), p.Name) {
-			s := &mutantSeries{mutant: p, executable: buildMutant(t, p), limit: ab.DefaultLimit}
-			if p.Name == "slower-5" || p.Name == "slower-10" {
+	var allSeries []*mutantSeries
+	for _, mutant := range regressionMutants() {
+		if *mutantNames == "" || slices.Contains(strings.Split(*mutantNames, ","), mutant.Name) {
+			s := &mutantSeries{mutant: mutant, executable: buildMutant(t, mutant), limit: ab.DefaultLimit}
+			if mutant.Name == "slower-5" || mutant.Name == "slower-10" {
 				s.limit = 0
 			}
-			all = append(all, s)
+			allSeries = append(allSeries, s)
 		}
 	}
 	began := time.Now()
@@ -71,51 +71,51 @@ func TestCampaign(t *testing.T) {
 	if *recordDuration == 0 {
 		text, _, _ = strings.Cut(text, "\n## Resampled")
 	}
-	for _, s := range all {
+	for _, s := range allSeries {
 		if *recordDuration > 0 {
 			text += s.resampledRows(t, base)
-			save(t, text)
+			saveRateTables(t, text)
 		}
 	}
 	// Interleave the mutants, so that each has a similar number of runs if the time limit is reached.
 	for run := 1; run <= *runs; run++ {
-		for _, s := range all {
-			if time.Since(began) < *limit {
+		for _, s := range allSeries {
+			if time.Since(began) < *timeLimit {
 				s.reports = append(s.reports, s.compare(t, base, fmt.Sprint(run), "--seed", fmt.Sprint(run), "--cpu-profile", "0s",
 					"--budget", budget.String(), "--max-regression", fmt.Sprintf("%g%%", 100*s.limit)))
-				save(t, text+realRunsTable(all))
+				saveRateTables(t, text+realRunsTable(allSeries))
 			}
 		}
 	}
-	fmt.Print(text + realRunsTable(all))
+	fmt.Print(text + realRunsTable(allSeries))
 }
 
-func save(t *testing.T, text string) {
-	if err := os.WriteFile(filepath.Join(*out, "campaign.md"), []byte(text), 0o644); err != nil {
+func saveRateTables(t *testing.T, text string) {
+	if err := os.WriteFile(filepath.Join(*outputDir, "campaign.md"), []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
 
 // buildMutant builds raftmark with the mutant's source edits, and returns the path of the executable.
-func buildMutant(t *testing.T, p mutants.Mutant) string {
-	dir := filepath.Join(*out, p.Name)
-	changed, err := p.Apply(root)
-	errs, replace := []error{err, os.MkdirAll(dir, 0o755)}, map[string]string{}
-	for file, text := range changed {
-		original, err := filepath.Abs(filepath.Join(root, file))
-		replace[original] = filepath.Join(dir, filepath.Base(file)+".txt")
-		errs = append(errs, err, os.WriteFile(replace[original], []byte(text), 0o644))
+func buildMutant(t *testing.T, mutant mutants.Mutant) string {
+	dir := filepath.Join(*outputDir, mutant.Name)
+	changedFiles, err := mutant.Apply(repositoryRoot)
+	errs, replacements := []error{err, os.MkdirAll(dir, 0o755)}, map[string]string{}
+	for file, text := range changedFiles {
+		original, err := filepath.Abs(filepath.Join(repositoryRoot, file))
+		replacements[original] = filepath.Join(dir, filepath.Base(file)+".txt")
+		errs = append(errs, err, os.WriteFile(replacements[original], []byte(text), 0o644))
 	}
 	overlay, executable := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "raftmark")
-	text, err := json.Marshal(map[string]any{"Replace": replace})
+	text, err := json.Marshal(map[string]any{"Replace": replacements})
 	if err := errors.Join(append(errs, err, os.WriteFile(overlay, text, 0o644))...); err != nil {
 		t.Fatal(err)
 	}
 	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-overlay", overlay, "-o", executable,
 		"./cmd/raftmark")
-	cmd.Dir = root
+	cmd.Dir = repositoryRoot
 	if output, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("build %s: %v\n%s", p.Name, err, output)
+		t.Fatalf("build %s: %v\n%s", mutant.Name, err, output)
 	}
 	return executable
 }
@@ -128,7 +128,7 @@ func startNoisyNeighbor(ctx context.Context) (stop func()) {
 	neighbor.Go(func() {
 		random := rand.New(rand.NewPCG(1, 1))
 		for busy := false; ctx.Err() == nil; busy = !busy {
-			period, end := context.WithTimeout(ctx, time.Duration(200+random.IntN(7800))*time.Millisecond)
+			period, cancelPeriod := context.WithTimeout(ctx, time.Duration(200+random.IntN(7800))*time.Millisecond)
 			for n := 1 + random.IntN(runtime.NumCPU()); busy && n > 0; n-- {
 				neighbor.Go(func() {
 					for buffer := make([]byte, 1<<20); period.Err() == nil; {
@@ -137,7 +137,7 @@ func startNoisyNeighbor(ctx context.Context) (stop func()) {
 				})
 			}
 			<-period.Done()
-			end()
+			cancelPeriod()
 		}
 	})
 	return func() { cancel(); neighbor.Wait() }
@@ -145,12 +145,12 @@ func startNoisyNeighbor(ctx context.Context) (stop func()) {
 
 // compare runs raftmark ab and returns its report. It reuses the stored report of an earlier complete run.
 func (s *mutantSeries) compare(t *testing.T, base, name string, args ...string) report.Report {
-	dir := filepath.Join(*out, s.mutant.Name, name)
-	read := func() (r report.Report, ok bool) {
+	dir := filepath.Join(*outputDir, s.mutant.Name, name)
+	readReport := func() (r report.Report, ok bool) {
 		text, err := os.ReadFile(filepath.Join(dir, report.ReportFile))
 		return r, err == nil && json.Unmarshal(text, &r) == nil && r.Error == ""
 	}
-	if r, ok := read(); ok {
+	if r, ok := readReport(); ok {
 		return r
 	}
 	if err := os.RemoveAll(dir); err != nil {
@@ -158,7 +158,7 @@ func (s *mutantSeries) compare(t *testing.T, base, name string, args ...string) 
 	}
 	args = append([]string{"ab", "--quiet", "--base", base, "--new", s.executable, "-o", dir}, args...)
 	output, err := exec.CommandContext(t.Context(), base, args...).CombinedOutput()
-	r, ok := read()
+	r, ok := readReport()
 	if !ok {
 		t.Errorf("%s %s: %v\n%s", s.mutant.Name, name, err, output)
 		r.Outcome = "failed"
@@ -175,29 +175,29 @@ func (s *mutantSeries) resampledRows(t *testing.T, base string) string {
 		duration /= 3
 	}
 	recording := s.compare(t, base, "recording", "--full", "--budget", duration.String())
-	blocks, err := report.ReadRounds(filepath.Join(*out, s.mutant.Name, "recording"))
+	blocks, err := report.ReadRounds(filepath.Join(*outputDir, s.mutant.Name, "recording"))
 	if err != nil || len(blocks) == 0 {
 		t.Fatalf("%s: no recorded blocks: %v", s.mutant.Name, err)
 	}
-	change := func(name string) float64 {
+	percentChange := func(name string) float64 {
 		return 100 * (recording.Metrics[slices.Index(ab.MetricNames(), name)].Ratio - 1)
 	}
-	start := fmt.Sprintf("%d | %+.1f%% | %+.1f%%", len(blocks), change(ab.Throughput), change(ab.ServiceP50))
+	leadingCells := fmt.Sprintf("%d | %+.1f%% | %+.1f%%", len(blocks), percentChange(ab.Throughput), percentChange(ab.ServiceP50))
 	limits := ab.Limits{All: s.limit}
-	rows := fmt.Sprintf("| %s | %s %s\n", s.mutant.Name, start, formatRates(s.limit, resample(blocks, limits, false)))
+	rows := fmt.Sprintf("| %s | %s %s\n", s.mutant.Name, leadingCells, formatRates(s.limit, resample(blocks, limits, false)))
 	if strings.HasPrefix(s.mutant.Name, "slower-") {
 		// Only the throughput changes by exactly the injected percentage. The other metrics change more, so their regressions
 		// are easier to detect.
 		limits.Ignored = slices.DeleteFunc(ab.MetricNames(), func(name string) bool { return name == ab.Throughput })
-		rows += fmt.Sprintf("| %s, throughput only | %s %s\n", s.mutant.Name, start,
+		rows += fmt.Sprintf("| %s, throughput only | %s %s\n", s.mutant.Name, leadingCells,
 			formatRates(s.limit, resample(blocks, limits, false)))
 	}
 	if s.mutant.Name == "identical" {
 		// In a finite recording, identical builds differ by chance, and resampling would treat that difference as real.
 		// Shuffling the arms (base, control and new) removes it.
 		for _, l := range []float64{s.limit, 0} {
-			shuffled := formatRates(l, resample(blocks, ab.Limits{All: l}, true))
-			rows += fmt.Sprintf("| identical, arms shuffled | %d | | %s\n", len(blocks), shuffled)
+			shuffledRates := formatRates(l, resample(blocks, ab.Limits{All: l}, true))
+			rows += fmt.Sprintf("| identical, arms shuffled | %d | | %s\n", len(blocks), shuffledRates)
 		}
 	}
 	return rows
@@ -205,16 +205,16 @@ func (s *mutantSeries) resampledRows(t *testing.T, base string) string {
 
 // resample simulates comparisons. Each draws recorded blocks with replacement until the stopping rule of raftmark ab
 // reaches a verdict.
-func resample(recorded []ab.Block, limits ab.Limits, shuffle bool) (reports []report.Report) {
+func resample(recordedBlocks []ab.Block, limits ab.Limits, shuffle bool) (reports []report.Report) {
 	random := rand.New(rand.NewPCG(2, 2))
 	for range *resamples {
 		var r report.Report
 		var blocks []ab.Block
 		for !r.Final() {
-			b := recorded[random.IntN(len(recorded))]
+			b := recordedBlocks[random.IntN(len(recordedBlocks))]
 			if shuffle {
 				arms := random.Perm(3)
-				b.Serial, b.Concurrent, b.Open = relabel(b.Serial, arms), relabel(b.Concurrent, arms), relabel(b.Open, arms)
+				b.Serial, b.Concurrent, b.Open = permuteArms(b.Serial, arms), permuteArms(b.Concurrent, arms), permuteArms(b.Open, arms)
 			}
 			blocks = append(blocks, b)
 			decide := ab.Decide
@@ -229,8 +229,8 @@ func resample(recorded []ab.Block, limits ab.Limits, shuffle bool) (reports []re
 	return reports
 }
 
-// relabel returns a copy of p in which arm i has the measurements of arm arms[i].
-func relabel(p ab.Phase, arms []int) ab.Phase {
+// permuteArms returns a copy of p in which arm i has the measurements of arm arms[i].
+func permuteArms(p ab.Phase, arms []int) ab.Phase {
 	shuffled := ab.Phase{Rounds: slices.Clone(p.Rounds)}
 	for to, from := range arms {
 		shuffled.Totals[to] = p.Totals[from]
@@ -266,16 +266,16 @@ func formatRates(limit float64, reports []report.Report) string {
 }
 
 func formatCounts(counts map[string]int) string {
-	var named []string
+	var entries []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		named = append(named, fmt.Sprintf("%s %d", name, counts[name]))
+		entries = append(entries, fmt.Sprintf("%s %d", name, counts[name]))
 	}
-	return strings.Join(named, ", ")
+	return strings.Join(entries, ", ")
 }
 
-func realRunsTable(all []*mutantSeries) string {
+func realRunsTable(allSeries []*mutantSeries) string {
 	text := "\n## Real runs\n\n| new build " + rateColumns + "\n" + strings.Repeat("| --- ", 9) + "|\n"
-	for _, s := range all {
+	for _, s := range allSeries {
 		if len(s.reports) > 0 {
 			text += fmt.Sprintf("| %s %s\n", s.mutant.Name, formatRates(s.limit, s.reports))
 		}

@@ -7,13 +7,13 @@ import (
 	"github.com/raftmark/raftmark/raft/sim/mutants"
 )
 
-const root = "../../../.."
+const repositoryRoot = "../../../.."
 
 // regressionMutants returns the source edits of the builds under test. Each injects one regression, except the first,
 // which changes nothing.
 func regressionMutants() []mutants.Mutant {
 	return []mutants.Mutant{
-		{Name: "identical"}, slowdown(5), slowdown(10), slowdown(20),
+		{Name: "identical"}, slowdownMutant(5), slowdownMutant(10), slowdownMutant(20),
 		{Name: "extra-fsync", Edits: []mutants.Edit{{
 			File: "storage/pebble/log.go", Old: "\tl.noteMemtable(p)\n",
 			New: `	l.noteMemtable(p)
@@ -26,20 +26,20 @@ func regressionMutants() []mutants.Mutant {
 	}
 `,
 		}}},
-		beforeApply("apply-sleep", "plantedtime.Sleep(10 * plantedtime.Millisecond)"),
+		injectBeforeApply("apply-sleep", "plantedtime.Sleep(10 * plantedtime.Millisecond)"),
 		// The leader stalls for 400 ms per 10,000 entries.
-		beforeApply("stall-per-entries", `if wanted != nil && span.Prev.Index/10000 != span.LastIndex()/10000 {
+		injectBeforeApply("stall-per-entries", `if wanted != nil && span.Prev.Index/10000 != span.LastIndex()/10000 {
 			plantedtime.Sleep(400 * plantedtime.Millisecond)
 		}`),
 		// The leader stalls for 400 ms four times per minute, so many measurement blocks contain no stall.
-		beforeApply("rare-stalls", `now15 := plantedtime.Now().Truncate(15 * plantedtime.Second)
+		injectBeforeApply("rare-stalls", `now15 := plantedtime.Now().Truncate(15 * plantedtime.Second)
 		if wanted != nil && !plantedLast.IsZero() && now15.After(plantedLast) {
 			plantedtime.Sleep(400 * plantedtime.Millisecond)
 		}
 		plantedLast = now15`),
 		// One in 100 wake-ups of an idle leader is 60 ms late. Closed-loop load rarely leaves the leader idle for 4 to 20 ms,
 		// so mainly the open-loop tail latency suffers.
-		beforeApply("tail-only", `idle := plantedtime.Since(plantedLast).Milliseconds()
+		injectBeforeApply("tail-only", `idle := plantedtime.Since(plantedLast).Milliseconds()
 		if wanted != nil && idle >= 4 && idle < 20 && len(span.Entries) == 1 {
 			if plantedCount++; plantedCount%100 == 0 {
 				plantedtime.Sleep(60 * plantedtime.Millisecond)
@@ -47,11 +47,11 @@ func regressionMutants() []mutants.Mutant {
 		}
 		plantedLast = plantedtime.Now()`),
 		// Each batch delays the leader by 20 ns per entry in the log, like a scan of the whole state.
-		beforeApply("grows-with-state", `for began := plantedtime.Now(); wanted != nil &&
+		injectBeforeApply("grows-with-state", `for began := plantedtime.Now(); wanted != nil &&
 			plantedtime.Since(began) < 20*plantedtime.Duration(span.LastIndex()); {
 		}`),
 		// Each node leaks 1 KiB per entry. The memory is outside the Go heap, so the allocation counters miss it.
-		beforeApply("memory-leak", `for plantedCount += len(span.Entries); plantedCount >= 64; plantedCount -= 64 {
+		injectBeforeApply("memory-leak", `for plantedCount += len(span.Entries); plantedCount >= 64; plantedCount -= 64 {
 			leak, _ := plantedsyscall.Mmap(-1, 0, 64<<10, plantedsyscall.PROT_READ|plantedsyscall.PROT_WRITE,
 				plantedsyscall.MAP_ANON|plantedsyscall.MAP_PRIVATE)
 			clear(leak)
@@ -59,11 +59,11 @@ func regressionMutants() []mutants.Mutant {
 	}
 }
 
-// slowdown makes the leader busy-wait before each Apply for the given percentage of the time since the previous Apply.
+// slowdownMutant makes the leader busy-wait before each Apply for the given percentage of the time since the previous Apply.
 // On any host, this raises the latency of a single client by that percentage. A gap of 20 ms or more means that the
 // load has paused, and adds no delay.
-func slowdown(percent int) mutants.Mutant {
-	return beforeApply(fmt.Sprintf("slower-%d", percent), fmt.Sprintf(`
+func slowdownMutant(percent int) mutants.Mutant {
+	return injectBeforeApply(fmt.Sprintf("slower-%d", percent), fmt.Sprintf(`
 		if cycle := plantedtime.Since(plantedLast); wanted != nil && cycle < 20*plantedtime.Millisecond {
 			for began := plantedtime.Now(); plantedtime.Since(began) < cycle*%d/100; {
 			}
@@ -71,8 +71,8 @@ func slowdown(percent int) mutants.Mutant {
 		plantedLast = plantedtime.Now()`, percent))
 }
 
-// beforeApply returns a mutant that runs code before each call of the state machine's Apply method.
-func beforeApply(name, code string) mutants.Mutant {
+// injectBeforeApply returns a mutant that runs code before each call of the state machine's Apply method.
+func injectBeforeApply(name, code string) mutants.Mutant {
 	const (
 		file        = "raft/replica/applier.go"
 		call        = "\t\terr := a.applySpan(span, wanted, t.waiting)\n"
@@ -87,8 +87,8 @@ func beforeApply(name, code string) mutants.Mutant {
 }
 
 func TestRegressionMutantsApplyToSource(t *testing.T) {
-	for _, p := range regressionMutants() {
-		if _, err := p.Apply(root); err != nil {
+	for _, mutant := range regressionMutants() {
+		if _, err := mutant.Apply(repositoryRoot); err != nil {
 			t.Error(err)
 		}
 	}

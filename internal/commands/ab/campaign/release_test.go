@@ -46,35 +46,35 @@ func TestTransportsKeepTheirSpeed(t *testing.T) {
 				executables = append(executables, build.Path)
 			}
 			for _, benchmark := range []string{"Throughput", "RoundTrip"} {
-				gateBenchmark(t, executables, benchmark)
+				checkBenchmarkSlowdown(t, executables, benchmark)
 			}
 		})
 	}
 }
 
-// gateBenchmark fails the test unless a slowdown of more than 50% is ruled out for each case of a Go benchmark. The
+// checkBenchmarkSlowdown fails the test unless a slowdown of more than 50% is ruled out for each case of a Go benchmark. The
 // executables are the base build, the base build again as a control, and the new build.
-func gateBenchmark(t *testing.T, executables []string, benchmark string) {
-	const limit, blocksMax = 0.5, 60
+func checkBenchmarkSlowdown(t *testing.T, executables []string, benchmark string) {
+	const slowdownMax, blocksMax = 0.5, 60
 	blocks, random := map[string][]stats.Block{}, rand.New(rand.NewPCG(3, 3))
 	for n, undecided := 1, true; undecided; n++ {
-		var logs [3]map[string][]float64
-		for _, arm := range random.Perm(len(logs)) {
-			logs[arm] = logTimesPerOp(t, executables[arm], benchmark)
+		var logTimes [3]map[string][]float64
+		for _, arm := range random.Perm(len(logTimes)) {
+			logTimes[arm] = logTimesPerOp(t, executables[arm], benchmark)
 		}
 		undecided = false
-		for name, base := range logs[ab.Base] {
+		for name, base := range logTimes[ab.Base] {
 			if len(blocks[name]) < n-1 { // this case already has a verdict
 				continue
 			}
-			if len(logs[ab.New][name]) != len(base) {
+			if len(logTimes[ab.New][name]) != len(base) {
 				t.Fatalf("%s: the benchmark case is missing in revision %s", name, *newRevision)
 			}
-			all := append(blocks[name], stats.NewBlock(base, logs[ab.Control][name], logs[ab.New][name]))
-			sequence := stats.NewSequence(all)
-			outcome, _ := sequence.Gate(math.Log1p(limit), len(logs[ab.Base]))
+			caseBlocks := append(blocks[name], stats.NewBlock(base, logTimes[ab.Control][name], logTimes[ab.New][name]))
+			sequence := stats.NewSequence(caseBlocks)
+			outcome, _ := sequence.Gate(math.Log1p(slowdownMax), len(logTimes[ab.Base]))
 			if outcome != stats.GatePass && outcome != stats.GateRegression && n < blocksMax {
-				blocks[name], undecided = all, true
+				blocks[name], undecided = caseBlocks, true
 				continue
 			}
 			t.Logf("%s: %s; the new build takes %.2f times as long per message as the base build (%d runs each)", name, outcome,
@@ -90,13 +90,13 @@ func gateBenchmark(t *testing.T, executables []string, benchmark string) {
 func logTimesPerOp(t *testing.T, executable, benchmark string) map[string][]float64 {
 	output, err := exec.CommandContext(t.Context(), executable, "-test.run=^$", "-test.bench=^Benchmark"+benchmark+"$",
 		"-test.benchtime=100ms").CombinedOutput()
-	logs := map[string][]float64{}
+	logTimes := map[string][]float64{}
 	for _, m := range regexp.MustCompile(`(?m)^(Benchmark\S+)\s+\d+\s+(\S+) ns/op`).FindAllSubmatch(output, -1) {
 		ns, parseErr := strconv.ParseFloat(string(m[2]), 64)
-		logs[string(m[1])], err = []float64{math.Log(ns)}, cmp.Or(err, parseErr)
+		logTimes[string(m[1])], err = []float64{math.Log(ns)}, cmp.Or(err, parseErr)
 	}
-	if err != nil || len(logs) == 0 {
+	if err != nil || len(logTimes) == 0 {
 		t.Fatalf("run Benchmark%s: %v\n%s", benchmark, err, output)
 	}
-	return logs
+	return logTimes
 }

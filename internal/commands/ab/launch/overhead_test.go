@@ -28,9 +28,9 @@ var (
 	budget     = flag.Duration("budget", ab.DefaultBudget, "maximum time for measuring")
 )
 
-// watchedCluster is a cluster that the live web page of a benchmark monitors. The page is active only during the
+// monitoredCluster is a cluster that the live web page of a benchmark monitors. The page is active only during the
 // cluster's turns, which are the short periods in which this cluster receives the load.
-type watchedCluster struct {
+type monitoredCluster struct {
 	*raftmark
 	t      *testing.T
 	board  *live.Board
@@ -40,12 +40,12 @@ type watchedCluster struct {
 
 // Observe implements ab.Observer. A turn lasts about a second. In that time, the page polls the nodes twice, and a
 // browser fetches the state once. The real page runs a diagnosis for one second in ten; this test runs it more often.
-func (w *watchedCluster) Observe() (loadgen.Recorder, func()) {
+func (w *monitoredCluster) Observe() (loadgen.Recorder, func()) {
 	stopWatching, stopMeasuring := w.board.Watch(w.Cluster, false), w.board.Measure()
 	w.turns++
 	var browser sync.WaitGroup
 	browser.Go(func() {
-		if err := w.fetch(); err != nil {
+		if err := w.fetchPageState(); err != nil {
 			w.t.Error(err)
 		}
 		if w.turns%8 == 7 {
@@ -55,7 +55,7 @@ func (w *watchedCluster) Observe() (loadgen.Recorder, func()) {
 	return w.board, func() { browser.Wait(); stopWatching(); stopMeasuring() }
 }
 
-func (w *watchedCluster) fetch() error {
+func (w *monitoredCluster) fetchPageState() error {
 	request, err := http.NewRequestWithContext(w.t.Context(), http.MethodGet, w.server.URL()+"state", nil)
 	if err != nil {
 		return err
@@ -85,7 +85,7 @@ func TestOverheadOfTheLivePage(t *testing.T) {
 	o := ab.Options{Rounds: 3, Turn: 1100 * time.Millisecond}
 	o.Limits.Named = map[string]float64{ab.ServiceP99: 0.05}
 	checkNoOverhead(t, o, "tracing=on", func(c *raftmark) ab.Cluster {
-		return &watchedCluster{raftmark: c, t: t, board: board, server: server}
+		return &monitoredCluster{raftmark: c, t: t, board: board, server: server}
 	})
 }
 

@@ -9,13 +9,13 @@ import (
 
 // A system file selects the build under test through {{program}}, so its start command must use that variable.
 func TestPlanRejectsSystemFileWithUnusedProgramVariable(t *testing.T) {
-	for keys, usesProgram := range map[string]bool{
+	for commandLines, usesProgram := range map[string]bool{
 		"start: sh {{program}} {{client.port}}":                           true,
 		"start: sh store {{client.port}}":                                 false,
 		"start: sh store {{client.port}}\nserver_version: sh {{program}}": false,
 	} {
 		path := filepath.Join(t.TempDir(), "store.yaml")
-		text := "version: 1\nname: store\nvars: {program: store}\nnodes: 1\n" + keys +
+		text := "version: 1\nname: store\nvars: {program: store}\nnodes: 1\n" + commandLines +
 			"\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
 		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -23,25 +23,25 @@ func TestPlanRejectsSystemFileWithUnusedProgramVariable(t *testing.T) {
 		_, err := NewPlan(DefaultScenario, path, nil)
 		if (err == nil) != usesProgram || !usesProgram &&
 			!strings.Contains(err.Error(), "store.yaml:3: the variable program is unused") {
-			t.Errorf("%s: got error %v, want an unused-variable error only if the start command lacks {{program}}", keys, err)
+			t.Errorf("%s: got error %v, want an unused-variable error only if the start command lacks {{program}}", commandLines, err)
 		}
 	}
 }
 
-func TestPlanLeavesOutSyncDelayWithoutFUSE(t *testing.T) {
+func TestPlanOmitsSyncDelayWithoutFUSE(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "slow.yaml")
 	if err := os.WriteFile(path, []byte("name: slow\nsync_delay: 5ms\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("TMPDIR", path) // TMPDIR is a regular file, so no FUSE disk can be mounted below it
-	for system, applied := range map[string]bool{"raftmark": false, "": true} {
+	for system, wantDelay := range map[string]bool{"raftmark": false, "": true} {
 		p, err := NewPlan(path, system, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		warning := p.Fit(t.Context())
-		if p.Scenario.SyncDelay > 0 != applied || (warning == "") != applied ||
-			strings.Contains(strings.Join(p.Notes, " "), "sync_delay 5ms was left out") == applied {
+		if p.Scenario.SyncDelay > 0 != wantDelay || (warning == "") != wantDelay ||
+			strings.Contains(strings.Join(p.Notes, " "), "sync_delay 5ms was left out") == wantDelay {
 			t.Errorf("system %q: got sync_delay %v, warning %q and notes %q", system, p.Scenario.SyncDelay, warning, p.Notes)
 		}
 	}

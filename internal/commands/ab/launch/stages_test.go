@@ -11,13 +11,13 @@ import (
 
 func TestStageDurationsIgnoreStalledAndUnfinishedTraces(t *testing.T) {
 	const us = time.Microsecond
-	typical := replica.Trace{
+	typicalTrace := replica.Trace{
 		Batched: 2 * us, Appended: 6 * us, Writing: 10 * us, Committed: 100 * us, Durable: 120 * us,
 		Applied: 150 * us, Answered: 160 * us,
 	}
-	stalled, inFlight := typical, typical
-	stalled.Answered, inFlight.Answered = time.Second, replica.NotSeen
-	got := typicalStages([]replica.Trace{stalled, typical, inFlight, typical, typical})
+	stalledTrace, unfinishedTrace := typicalTrace, typicalTrace
+	stalledTrace.Answered, unfinishedTrace.Answered = time.Second, replica.NotSeen
+	got := typicalStages([]replica.Trace{stalledTrace, typicalTrace, unfinishedTrace, typicalTrace, typicalTrace})
 	var want []ab.Stage
 	for i, name := range []string{"queue", "append", "leader_sync", "replication", "apply", "answer"} {
 		want = append(want, ab.Stage{Name: name, Us: []float64{2, 4, 110, 4, 30, 10}[i]})

@@ -34,8 +34,8 @@ func encodeProfile(t testing.TB, counts map[string]int64) []byte {
 }
 
 func TestProfileDiffShowsOnlySignificantChangesPerOperation(t *testing.T) {
-	node := encodeProfile(t, map[string]int64{"same": 50, "removed": 25})
-	base, err := mergeProfiles([][]byte{node, node})
+	nodeProfile := encodeProfile(t, map[string]int64{"same": 50, "removed": 25})
+	base, err := mergeProfiles([][]byte{nodeProfile, nodeProfile})
 	if err != nil {
 		t.Fatal(err)
 	}

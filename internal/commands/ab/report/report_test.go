@@ -14,9 +14,9 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/ab/build"
 )
 
-// result returns a comparison with one block of measurements per value in p50s, which is the new build's median latency
+// comparisonResult returns a comparison with one block of measurements per value in p50s, which is the new build's median latency
 // in µs. The base build's median latency is 100 µs, and the p99 latency of all builds is noisy.
-func result(p50s ...float64) (r ab.Result) {
+func comparisonResult(p50s ...float64) (r ab.Result) {
 	for i, p50 := range p50s {
 		p := ab.Phase{Rounds: make([]ab.Round, 1)}
 		for arm, us := range []float64{100, 100, p50} {
@@ -43,22 +43,22 @@ func TestReportDescribesEachOutcome(t *testing.T) {
 		wantTexts        []string
 		failures, errors int
 	}{
-		{result(100, 100, 100), nil, []string{
+		{comparisonResult(100, 100, 100), nil, []string{
 			"PASS: a regression beyond the limit is ruled out for throughput, total_throughput, response.p99, service.p50.",
 			"New was under load for 9 s; rarer stalls are not ruled out.", "cgo is enabled in base and disabled in new",
 			"response.p99 rests on 100 operations per block, and a p99 needs 368. Set --open-loop to at least 2s.",
 			"Not ruled out: service.p99 worse by up to", "Not available for these builds on this host: response.p50,",
 		}, 0, 0},
-		{result(1000, 1000, 1000), nil, []string{
+		{comparisonResult(1000, 1000, 1000), nil, []string{
 			"REGRESSION", "service.p50 (×10)", "Stage: apply grew most, from 50 to 950 µs per commit with 1 client.\n",
 			"apply grew most, from 10 to 800 µs of a median commit",
 		}, 1, 0},
-		{result(80, 130, 110), nil, []string{
+		{comparisonResult(80, 130, 110), nil, []string{
 			"INCONCLUSIVE", "ruled out for service.p50.", "could have reported: service.p50 ", "is not significant",
 		}, 0, 1},
-		{result(100), nil, []string{"needs 3 blocks, and the budget allowed 1", "none yet"}, 0, 1},
-		{result(), nil, []string{"the budget allowed 0"}, 0, 1},
-		{result(100, 100, 100), errors.New("interrupted"), []string{"INCOMPLETE: interrupted"}, 0, 1},
+		{comparisonResult(100), nil, []string{"needs 3 blocks, and the budget allowed 1", "none yet"}, 0, 1},
+		{comparisonResult(), nil, []string{"the budget allowed 0"}, 0, 1},
+		{comparisonResult(100, 100, 100), errors.New("interrupted"), []string{"INCOMPLETE: interrupted"}, 0, 1},
 	} {
 		setup := Setup{Base: build.Build{Cgo: "enabled"}, New: build.Build{Name: "<b>|@all*a://b", Cgo: "disabled"}}
 		r, dir := New(setup, c.result, c.failure), t.TempDir()
@@ -70,27 +70,27 @@ func TestReportDescribesEachOutcome(t *testing.T) {
 		if err := r.Write(dir); err != nil {
 			t.Fatal(err)
 		}
-		read := func(name string) []byte {
+		readOutput := func(name string) []byte {
 			data, _ := os.ReadFile(filepath.Join(dir, name))
 			return data
 		}
 		var junit struct {
 			Suite junitSuite `xml:"testsuite"`
 		}
-		if err := xml.Unmarshal(read(JUnitFile), &junit); err != nil || junit.Suite.Failures != c.failures ||
+		if err := xml.Unmarshal(readOutput(JUnitFile), &junit); err != nil || junit.Suite.Failures != c.failures ||
 			junit.Suite.Errors != c.errors || len(junit.Suite.Cases) != len(r.Metrics)+c.errors {
 			t.Errorf("%s: want %d failures and %d errors in the JUnit file (decoding error: %v):\n%s", c.wantTexts[0],
-				c.failures, c.errors, err, read(JUnitFile))
+				c.failures, c.errors, err, readOutput(JUnitFile))
 		}
-		var stored Report
-		if err := json.Unmarshal(read(ReportFile), &stored); err != nil || stored.Text() != r.Text() {
+		var storedReport Report
+		if err := json.Unmarshal(readOutput(ReportFile), &storedReport); err != nil || storedReport.Text() != r.Text() {
 			t.Errorf("%s: the stored report differs from the original (decoding error: %v):\n%s", c.wantTexts[0], err,
-				stored.Text())
+				storedReport.Text())
 		}
 		if blocks, err := ReadRounds(dir); err != nil || !reflect.DeepEqual(blocks, c.result.Blocks) {
 			t.Errorf("%s: the stored measurements differ from the original (read error: %v)", c.wantTexts[0], err)
 		}
-		if markdown := string(read(MarkdownFile)); !strings.Contains(markdown, `new: &lt;b&gt;\|@&#8203;all\*a\://b`) {
+		if markdown := string(readOutput(MarkdownFile)); !strings.Contains(markdown, `new: &lt;b&gt;\|@&#8203;all\*a\://b`) {
 			t.Errorf("the build's name is not escaped:\n%s", markdown)
 		}
 	}

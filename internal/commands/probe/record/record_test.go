@@ -8,18 +8,18 @@ import (
 	"testing"
 )
 
-// delays are the injected delays in µs. A probe counts the fsyncs or round trips on the critical path of a write from
+// injectedDelaysUs are the injected delays in µs. A probe counts the fsyncs or round trips on the critical path of a write from
 // how much the write's latency grows with the delay.
-var delays = []int64{20_000, 70_000}
+var injectedDelaysUs = []int64{20_000, 70_000}
 
 // noisyMeasurements returns 20 rounds of latency measurements from a simulated busy host, with drift, exponential noise
 // and occasional stalls. Each round has one measurement without a delay and one per injected delay.
-func noisyMeasurements(random *rand.Rand, delayed Delayed, latency func(delayUs int64) int64) Count {
-	c := Count{Of: delayed}
+func noisyMeasurements(random *rand.Rand, delayedStep Delayed, latency func(delayUs int64) int64) Count {
+	c := Count{Of: delayedStep}
 	for range 20 {
 		drift := random.Int64N(30_000)
 		var round []int64
-		for _, delay := range append([]int64{0}, delays...) {
+		for _, delay := range append([]int64{0}, injectedDelaysUs...) {
 			us := drift + latency(delay) + int64(2000*random.ExpFloat64())
 			if random.IntN(20) == 0 {
 				us += 500_000
@@ -33,14 +33,14 @@ func noisyMeasurements(random *rand.Rand, delayed Delayed, latency func(delayUs 
 
 // newWriteProbe returns a probe of writes at the leader, with estimates computed from the given measurements.
 func newWriteProbe(counts ...Count) *Probe {
-	p := &Probe{Schema: Schema, DelaysUs: delays, Paths: []Path{{Op: Write, At: Leader, Status: Served, Counts: counts}}}
+	p := &Probe{Schema: Schema, DelaysUs: injectedDelaysUs, Paths: []Path{{Op: Write, At: Leader, Status: Served, Counts: counts}}}
 	p.Estimate()
 	return p
 }
 
 func TestEstimateRecoversTrueFsyncCount(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	covered, decided := 0, 0
+	coveringIntervals, integerEstimates := 0, 0
 	const probes = 200
 	for i := range probes {
 		want := int64(i % 5)
@@ -50,19 +50,19 @@ func TestEstimateRecoversTrueFsyncCount(t *testing.T) {
 			t.Errorf("got estimate %+v, want %d fsyncs", c.Estimate, want)
 		}
 		if c.Low <= float64(want) && float64(want) <= c.High {
-			covered++
+			coveringIntervals++
 		}
 		if n, ok := c.Whole(); ok {
-			decided++
+			integerEstimates++
 			if n != int(want) || p.LeaderDisk == Inconclusive || (p.LeaderDisk == Yes) != (want > 0) {
 				t.Errorf("got %d fsyncs and LeaderDisk = %s, want %d fsyncs, and LeaderDisk = Yes only for a nonzero count", n,
 					p.LeaderDisk, want)
 			}
 		}
 	}
-	if covered < 0.92*probes || decided < 0.9*probes {
+	if coveringIntervals < 0.92*probes || integerEstimates < 0.9*probes {
 		t.Errorf("of %d confidence intervals, %d contain the true count and %d identify an integer; "+
-			"want at least 184 and 180", probes, covered, decided)
+			"want at least 184 and 180", probes, coveringIntervals, integerEstimates)
 	}
 }
 
@@ -75,10 +75,10 @@ func TestConcurrentWorkDoesNotLowerRoundTripCount(t *testing.T) {
 
 func TestNonlinearOrFractionalCountIsNotRounded(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	timer := newWriteProbe(noisyMeasurements(random, Fsyncs,
+	constantWait := newWriteProbe(noisyMeasurements(random, Fsyncs,
 		func(d int64) int64 { return min(d, 1) * 35_000 })).Write().Count(Fsyncs)
-	if _, ok := timer.Whole(); ok || timer.Linear() {
-		t.Errorf("a constant wait was reported as proportional to the delay: estimates per delay %+v", timer.ByDelay)
+	if _, ok := constantWait.Whole(); ok || constantWait.Linear() {
+		t.Errorf("a constant wait was reported as proportional to the delay: estimates per delay %+v", constantWait.ByDelay)
 	}
 	p := newWriteProbe(noisyMeasurements(random, LeaderFsyncs, func(d int64) int64 { return d / 2 }))
 	if _, ok := p.Write().Count(LeaderFsyncs).Whole(); ok || p.LeaderDisk != Inconclusive {
@@ -105,13 +105,13 @@ func sampleProbeJSON() string {
 }
 
 func TestParseNamesTheInvalidField(t *testing.T) {
-	for want, change := range map[string][2]string{
+	for want, replacement := range map[string][2]string{
 		"schema":    {"probe/1", "probe/2"},
 		"delays_us": {"[20000,", "[0,"},
 		"paths":     {`"write"`, `"read"`},
 		"rounds_us": {`"rounds_us":[`, `"rounds_us":[[1],`},
 	} {
-		_, err := Parse([]byte(strings.Replace(sampleProbeJSON(), change[0], change[1], 1)))
+		_, err := Parse([]byte(strings.Replace(sampleProbeJSON(), replacement[0], replacement[1], 1)))
 		if err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("got %v, want an error about %s", err, want)
 		}

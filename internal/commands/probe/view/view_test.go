@@ -9,7 +9,7 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/probe/record"
 )
 
-func read(t *testing.T, path string) string {
+func readFile(t *testing.T, path string) string {
 	t.Helper()
 	data, err := os.ReadFile(path)
 	if err != nil {
@@ -33,7 +33,7 @@ func TestPageShowsOnlyMeasuredValues(t *testing.T) {
 	if err := Write(dir, p); err != nil {
 		t.Fatal(err)
 	}
-	html := read(t, filepath.Join(dir, PageFile))
+	html := readFile(t, filepath.Join(dir, PageFile))
 	for _, want := range []string{
 		"&lt;b&gt;db", "waits for 0.9 to 1.8 fsyncs", "Round trips were not measured", "redirected: MOVED", "only 3 of 100",
 	} {
@@ -41,7 +41,7 @@ func TestPageShowsOnlyMeasuredValues(t *testing.T) {
 			t.Errorf("the page lacks %q", want)
 		}
 	}
-	svg := read(t, filepath.Join(dir, "figures", "critical-path.svg"))
+	svg := readFile(t, filepath.Join(dir, "figures", "critical-path.svg"))
 	if strings.Contains(svg, ">fsync<") || strings.Contains(svg, ">round trip<") || strings.Contains(html, "<b>db") {
 		t.Error("the diagram shows an fsync or round trip without a conclusive measurement, or the page title is not escaped")
 	}

@@ -9,8 +9,8 @@ import (
 
 // outcome is the result of schedule for one packet.
 type outcome struct {
-	due time.Duration
-	ok  bool
+	arrivalTime time.Duration
+	delivered   bool
 }
 
 // newDirection returns one direction of an emulated link, from host 1 to host 2.
@@ -24,16 +24,16 @@ func newDirection(link Link, seed uint64) *direction {
 func send(d *direction, n int, gap time.Duration) []outcome {
 	outcomes := make([]outcome, n)
 	for i := range outcomes {
-		outcomes[i].due, outcomes[i].ok = d.schedule(time.Duration(i)*gap, 1500)
+		outcomes[i].arrivalTime, outcomes[i].delivered = d.schedule(time.Duration(i)*gap, 1500)
 	}
 	return outcomes
 }
 
 // checkNear fails the test unless got is within five standard errors of want.
-func checkNear(t *testing.T, what string, got, want, standardError float64) {
+func checkNear(t *testing.T, quantity string, got, want, standardError float64) {
 	t.Helper()
 	if math.Abs(got-want) > 5*standardError || math.IsNaN(got) {
-		t.Errorf("%s: got %g, want %g ± %g", what, got, want, 5*standardError)
+		t.Errorf("%s: got %g, want %g ± %g", quantity, got, want, 5*standardError)
 	}
 }
 
@@ -42,27 +42,27 @@ func TestLossRateAndBurstLength(t *testing.T) {
 	for _, c := range []struct{ loss, burst, meanBurst float64 }{
 		{0.01, 0, 1 / 0.99}, {0.3, 1, 1 / 0.7}, {0.3, 1.2, 1 / 0.7}, {0.01, 5, 5}, {0.2, 20, 20}, {0.6, 4, 4},
 	} {
-		var lost, bursts float64
-		before := true
-		for _, f := range send(newDirection(Link{Loss: c.loss, Burst: c.burst}, 7), n, 1) {
-			if !f.ok {
-				lost++
-				if before {
+		var lostPackets, bursts float64
+		previousDelivered := true
+		for _, packetOutcome := range send(newDirection(Link{Loss: c.loss, Burst: c.burst}, 7), n, 1) {
+			if !packetOutcome.delivered {
+				lostPackets++
+				if previousDelivered {
 					bursts++
 				}
 			}
-			before = f.ok
+			previousDelivered = packetOutcome.delivered
 		}
 		// This is the lag-1 autocorrelation of the two-state Markov chain. It increases the standard error of the mean.
 		correlation := 1 - 1/c.meanBurst - c.loss/(1-c.loss)/c.meanBurst
 		standardErr := math.Sqrt(c.loss * (1 - c.loss) * (1 + correlation) / (1 - correlation) / n)
-		checkNear(t, "loss rate", lost/n, c.loss, standardErr)
-		checkNear(t, "mean burst length", lost/bursts, c.meanBurst, math.Sqrt(c.meanBurst*(c.meanBurst-1)/bursts))
+		checkNear(t, "loss rate", lostPackets/n, c.loss, standardErr)
+		checkNear(t, "mean burst length", lostPackets/bursts, c.meanBurst, math.Sqrt(c.meanBurst*(c.meanBurst-1)/bursts))
 	}
 	for loss, want := range map[float64]int{0: 10, 1: 0} {
 		got := 0
-		for _, f := range send(newDirection(Link{Loss: loss, Burst: 3}, 7), 10, 1) {
-			if f.ok {
+		for _, packetOutcome := range send(newDirection(Link{Loss: loss, Burst: 3}, 7), 10, 1) {
+			if packetOutcome.delivered {
 				got++
 			}
 		}
@@ -75,38 +75,38 @@ func TestLossRateAndBurstLength(t *testing.T) {
 func TestRateAndQueueLimitThroughput(t *testing.T) {
 	const rate, queue = 1_500_000, 15_000 // one packet per millisecond, and a queue of ten packets
 	d := newDirection(Link{Delay: time.Second, Rate: rate, Queue: queue}, 1)
-	var passed []time.Duration
-	for i, f := range send(d, 10_000, time.Millisecond/2) { // twice the link's rate
-		if f.ok {
-			passed = append(passed, f.due)
-			waited := f.due - time.Second - time.Duration(i)*time.Millisecond/2
-			if waited < time.Millisecond || waited > 11*time.Millisecond {
-				t.Fatalf("packet %d: queueing and transmission took %v, want 1 to 11 ms", i, waited)
+	var arrivalTimes []time.Duration
+	for i, packetOutcome := range send(d, 10_000, time.Millisecond/2) { // twice the link's rate
+		if packetOutcome.delivered {
+			arrivalTimes = append(arrivalTimes, packetOutcome.arrivalTime)
+			queueDelay := packetOutcome.arrivalTime - time.Second - time.Duration(i)*time.Millisecond/2
+			if queueDelay < time.Millisecond || queueDelay > 11*time.Millisecond {
+				t.Fatalf("packet %d: queueing and transmission took %v, want 1 to 11 ms", i, queueDelay)
 			}
 		}
 	}
-	for i, due := range passed {
-		if want := time.Second + time.Duration(i+1)*time.Millisecond; due != want {
-			t.Fatalf("packet %d arrives at %v, want %v", i, due, want)
+	for i, arrivalTime := range arrivalTimes {
+		if want := time.Second + time.Duration(i+1)*time.Millisecond; arrivalTime != want {
+			t.Fatalf("packet %d arrives at %v, want %v", i, arrivalTime, want)
 		}
 	}
-	if got := d.traffic.Queue.Packets; got != int64(10_000-len(passed)) || len(passed) < 5000 || len(passed) > 5011 {
-		t.Errorf("%d packets were delivered and %d were dropped by the queue, want about 5000 each", len(passed), got)
+	if got := d.traffic.Queue.Packets; got != int64(10_000-len(arrivalTimes)) || len(arrivalTimes) < 5000 || len(arrivalTimes) > 5011 {
+		t.Errorf("%d packets were delivered and %d were dropped by the queue, want about 5000 each", len(arrivalTimes), got)
 	}
 }
 
-func TestJitterKeepsTheOrder(t *testing.T) {
+func TestJitterPreservesPacketOrder(t *testing.T) {
 	const n, delay, jitter = 20_000, 10 * time.Millisecond, 4 * time.Millisecond
 	link := Link{Delay: delay, Jitter: jitter}
-	closelySpaced := send(newDirection(link, 3), n, 10*time.Microsecond)
-	if !slices.IsSortedFunc(closelySpaced, func(a, b outcome) int { return int(a.due - b.due) }) {
+	closelySpacedOutcomes := send(newDirection(link, 3), n, 10*time.Microsecond)
+	if !slices.IsSortedFunc(closelySpacedOutcomes, func(a, b outcome) int { return int(a.arrivalTime - b.arrivalTime) }) {
 		t.Error("jitter reordered closely spaced packets")
 	}
 	const gap = 2*jitter + 1
 	minimum, maximum, sum := time.Duration(math.MaxInt64), time.Duration(0), time.Duration(0)
-	for i, f := range send(newDirection(link, 3), n, gap) {
-		took := f.due - time.Duration(i)*gap
-		minimum, maximum, sum = min(minimum, took), max(maximum, took), sum+took
+	for i, packetOutcome := range send(newDirection(link, 3), n, gap) {
+		packetDelay := packetOutcome.arrivalTime - time.Duration(i)*gap
+		minimum, maximum, sum = min(minimum, packetDelay), max(maximum, packetDelay), sum+packetDelay
 	}
 	if minimum < delay-jitter || minimum > delay-jitter*99/100 || maximum > delay+jitter || maximum < delay+jitter*99/100 {
 		t.Errorf("widely spaced packets took %v to %v, want %v ± %v", minimum, maximum, delay, jitter)
@@ -114,19 +114,19 @@ func TestJitterKeepsTheOrder(t *testing.T) {
 	checkNear(t, "mean delay", float64(sum)/n, float64(delay), float64(jitter)/math.Sqrt(3*n))
 }
 
-func TestReorderedPacketsOvertake(t *testing.T) {
-	const n, share = 50_000, 0.1
-	overtook := 0.0
-	for i, f := range send(newDirection(Link{Delay: time.Millisecond, Reorder: share}, 5), n, time.Microsecond) {
-		switch sent := time.Duration(i) * time.Microsecond; f.due {
+func TestReorderedPacketsSkipLinkDelay(t *testing.T) {
+	const n, reorderRate = 50_000, 0.1
+	reorderedPackets := 0.0
+	for i, packetOutcome := range send(newDirection(Link{Delay: time.Millisecond, Reorder: reorderRate}, 5), n, time.Microsecond) {
+		switch sent := time.Duration(i) * time.Microsecond; packetOutcome.arrivalTime {
 		case sent:
-			overtook++
+			reorderedPackets++
 		case sent + time.Millisecond:
 		default:
-			t.Fatalf("packet %d: got a delay of %v, want 0 or 1 ms", i, f.due-sent)
+			t.Fatalf("packet %d: got a delay of %v, want 0 or 1 ms", i, packetOutcome.arrivalTime-sent)
 		}
 	}
-	checkNear(t, "reordered fraction", overtook/n, share, math.Sqrt(share*(1-share)/n))
+	checkNear(t, "reordered fraction", reorderedPackets/n, reorderRate, math.Sqrt(reorderRate*(1-reorderRate)/n))
 }
 
 func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
@@ -139,25 +139,25 @@ func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 		t.Error("different seeds gave the same results")
 	}
 	// The random outcome for the nth packet does not depend on the outcomes for earlier packets.
-	cutAndHealed := newDirection(link, 9)
-	cutAndHealed.cut = true
-	send(cutAndHealed, 500, time.Second)
-	cutAndHealed.cut = false
-	lossOnly := Link{Loss: 0.5}
-	cutAndHealed.change(lossOnly.WithDefaults(), 9)
-	before := send(newDirection(lossOnly, 9), 1000, time.Second)[500:]
-	for i, f := range send(cutAndHealed, 500, time.Second) {
-		if f.ok != before[i].ok {
+	healedDirection := newDirection(link, 9)
+	healedDirection.cut = true
+	send(healedDirection, 500, time.Second)
+	healedDirection.cut = false
+	lossyLink := Link{Loss: 0.5}
+	healedDirection.change(lossyLink.WithDefaults(), 9)
+	referenceOutcomes := send(newDirection(lossyLink, 9), 1000, time.Second)[500:]
+	for i, packetOutcome := range send(healedDirection, 500, time.Second) {
+		if packetOutcome.delivered != referenceOutcomes[i].delivered {
 			t.Fatalf("packet %d is lost in one run and not in the other", 500+i)
 		}
 	}
 	// Two directions with the same seed are independent.
 	const n = 100_000
-	forward, reverse := newDirection(lossOnly, 9), &direction{way: Way{From: 2, To: 1}}
-	reverse.change(lossOnly.WithDefaults(), 9)
+	forward, reverse := newDirection(lossyLink, 9), &direction{way: Way{From: 2, To: 1}}
+	reverse.change(lossyLink.WithDefaults(), 9)
 	reverseOutcomes, lostInBoth := send(reverse, n, 1), 0.0
-	for i, f := range send(forward, n, 1) {
-		if !f.ok && !reverseOutcomes[i].ok {
+	for i, packetOutcome := range send(forward, n, 1) {
+		if !packetOutcome.delivered && !reverseOutcomes[i].delivered {
 			lostInBoth++
 		}
 	}
@@ -169,14 +169,14 @@ func TestChangingLinkResetsQueue(t *testing.T) {
 	d := newDirection(Link{Delay: time.Second, Rate: RateMin}, 1)
 	send(d, 40, 0)
 	d.change(Link{Delay: time.Millisecond}, 1)
-	if due, ok := d.schedule(0, 1500); !ok || due != time.Millisecond {
-		t.Errorf("after the link changed: got arrival time %v and delivered = %v, want 1ms and true", due, ok)
+	if arrivalTime, ok := d.schedule(0, 1500); !ok || arrivalTime != time.Millisecond {
+		t.Errorf("after the link changed: got arrival time %v and delivered = %v, want 1ms and true", arrivalTime, ok)
 	}
-	slow := Link{Rate: 1_500_000}.WithDefaults()
-	d.change(slow, 1)
+	slowLink := Link{Rate: 1_500_000}.WithDefaults()
+	d.change(slowLink, 1)
 	send(d, 3, 0)
-	d.change(slow, 1) // setting the same link parameters again keeps the queue
-	if due, ok := d.schedule(0, 1500); !ok || due != 4*time.Millisecond {
-		t.Errorf("after setting the same link again: got arrival time %v and delivered = %v, want 4ms and true", due, ok)
+	d.change(slowLink, 1) // setting the same link parameters again keeps the queue
+	if arrivalTime, ok := d.schedule(0, 1500); !ok || arrivalTime != 4*time.Millisecond {
+		t.Errorf("after setting the same link again: got arrival time %v and delivered = %v, want 4ms and true", arrivalTime, ok)
 	}
 }

@@ -17,11 +17,11 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// These are environment variables. insideVariable is set if this process runs in new namespaces. refusedVariable holds
+// These are environment variables. inNamespaceEnv is set if this process runs in new namespaces. namespaceErrnoEnv holds
 // the errno if the kernel refused to create them.
 const (
-	insideVariable  = "RAFTMARK_WIRE_INSIDE"
-	refusedVariable = "RAFTMARK_WIRE_REFUSED"
+	inNamespaceEnv    = "RAFTMARK_WIRE_INSIDE"
+	namespaceErrnoEnv = "RAFTMARK_WIRE_REFUSED"
 )
 
 // TestMain runs the tests in new user and network namespaces, where creating devices needs no privileges. The test
@@ -33,17 +33,17 @@ func TestMain(m *testing.M) {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
-	case os.Getenv(insideVariable) != "" || os.Getenv(refusedVariable) != "":
+	case os.Getenv(inNamespaceEnv) != "" || os.Getenv(namespaceErrnoEnv) != "":
 		os.Exit(m.Run())
 	default:
-		err := reexec(insideVariable, "yes", &syscall.SysProcAttr{
+		err := reexec(inNamespaceEnv, "yes", &syscall.SysProcAttr{
 			Cloneflags:  syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET,
 			UidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getuid(), Size: 1}},
 			GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}},
 			Pdeathsig:   syscall.SIGKILL,
 		})
 		if errno, ok := errors.AsType[syscall.Errno](err); ok && need.Refused(errno) {
-			err = reexec(refusedVariable, strconv.Itoa(int(errno)), nil)
+			err = reexec(namespaceErrnoEnv, strconv.Itoa(int(errno)), nil)
 		}
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -70,8 +70,8 @@ type host struct {
 	calls chan func()
 }
 
-// do calls f on the host's thread, so sockets that f creates belong to the host's namespace.
-func (h host) do(f func()) {
+// runInNamespace calls f on the host's thread, so sockets that f creates belong to the host's namespace.
+func (h host) runInNamespace(f func()) {
 	done := make(chan struct{})
 	h.calls <- func() { defer close(done); f() }
 	<-done
@@ -80,24 +80,24 @@ func (h host) do(f func()) {
 // startHosts creates hosts 1 to n, each with a device and an address.
 func startHosts(t testing.TB, n int) []host {
 	t.Helper()
-	if reason := os.Getenv(refusedVariable); reason != "" {
+	if reason := os.Getenv(namespaceErrnoEnv); reason != "" {
 		errno, _ := strconv.Atoi(reason) // TestMain set a valid number
 		need.LabGranted(t, "namespaces", syscall.Errno(errno))
 	}
 	var hosts []host
 	for id := 1; id <= n; id++ {
 		h := host{calls: make(chan func())}
-		ended := make(chan struct{})
+		threadExited := make(chan struct{})
 		go func() {
-			defer close(ended)
+			defer close(threadExited)
 			runtime.LockOSThread() // never unlocked: no other goroutine may run in this namespace
 			for f := range h.calls {
 				f()
 			}
 		}()
-		t.Cleanup(func() { close(h.calls); <-ended })
+		t.Cleanup(func() { close(h.calls); <-threadExited })
 		var err error
-		h.do(func() { h.Device, err = newDevice(id) })
+		h.runInNamespace(func() { h.Device, err = newDevice(id) })
 		if errors.Is(err, errNoDevice) {
 			need.LabGranted(t, "TUN devices", err)
 		}
@@ -140,24 +140,24 @@ func configureInterfaces(id int) (err error) {
 		return err
 	}
 	defer func() { _ = unix.Close(socket) }()
-	set := func(name string, call uint, fill func(*unix.Ifreq)) {
-		request, e := unix.NewIfreq(name)
-		if e == nil {
+	ioctl := func(name string, command uint, fill func(*unix.Ifreq)) {
+		request, ioctlErr := unix.NewIfreq(name)
+		if ioctlErr == nil {
 			fill(request)
-			e = unix.IoctlIfreq(socket, call, request)
+			ioctlErr = unix.IoctlIfreq(socket, command, request)
 		}
-		err = errors.Join(err, e)
+		err = errors.Join(err, ioctlErr)
 	}
-	up := func(r *unix.Ifreq) { r.SetUint16(unix.IFF_UP | unix.IFF_RUNNING) }
-	set("lo", unix.SIOCSIFFLAGS, up)
-	address := func(r *unix.Ifreq) { _ = r.SetInet4Addr([]byte{10, 77, 0, byte(id)}) } // cannot fail with 4 bytes
-	set("eth0", unix.SIOCSIFADDR, address)
-	set("eth0", unix.SIOCSIFNETMASK, func(r *unix.Ifreq) { _ = r.SetInet4Addr([]byte{255, 255, 255, 0}) })
-	set("eth0", unix.SIOCSIFFLAGS, up)
+	setUpFlags := func(r *unix.Ifreq) { r.SetUint16(unix.IFF_UP | unix.IFF_RUNNING) }
+	ioctl("lo", unix.SIOCSIFFLAGS, setUpFlags)
+	setAddress := func(r *unix.Ifreq) { _ = r.SetInet4Addr([]byte{10, 77, 0, byte(id)}) } // cannot fail with 4 bytes
+	ioctl("eth0", unix.SIOCSIFADDR, setAddress)
+	ioctl("eth0", unix.SIOCSIFNETMASK, func(r *unix.Ifreq) { _ = r.SetInet4Addr([]byte{255, 255, 255, 0}) })
+	ioctl("eth0", unix.SIOCSIFFLAGS, setUpFlags)
 	return err
 }
 
-// address returns the host's IP address with the listener's port.
-func address(host int, listener string) string {
+// hostAddress returns the host's IP address with the listener's port.
+func hostAddress(host int, listener string) string {
 	return fmt.Sprintf("10.77.0.%d%s", host, listener[strings.LastIndexByte(listener, ':'):])
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// startLab creates n hosts and starts the packet relay that connects them. The returned Wire controls the relay.
-func startLab(t testing.TB, n int, plan Plan) (*Wire, []host) {
+// startHostsAndRelay creates n hosts and starts the packet relay that connects them. The returned Wire controls the relay.
+func startHostsAndRelay(t testing.TB, n int, plan Plan) (*Wire, []host) {
 	t.Helper()
 	hosts := startHosts(t, n)
 	var devices []Device
@@ -35,7 +35,7 @@ func serve(t testing.TB, h host, handle func(net.Conn)) string {
 	t.Helper()
 	var l net.Listener
 	var err error
-	h.do(func() { l, err = net.Listen("tcp4", "0.0.0.0:0") })
+	h.runInNamespace(func() { l, err = net.Listen("tcp4", "0.0.0.0:0") })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,8 +54,8 @@ func serve(t testing.TB, h host, handle func(net.Conn)) string {
 
 func echo(c net.Conn) { _, _ = io.Copy(c, struct{ io.Reader }{c}) } // returns when the connection closes
 
-func (h host) dial(address string, limit time.Duration) (c net.Conn, err error) {
-	h.do(func() { c, err = net.DialTimeout("tcp4", address, limit) })
+func (h host) dial(address string, timeout time.Duration) (c net.Conn, err error) {
+	h.runInNamespace(func() { c, err = net.DialTimeout("tcp4", address, timeout) })
 	return c, err
 }
 
@@ -69,8 +69,8 @@ func dial(t testing.TB, h host, address string) net.Conn {
 	return c
 }
 
-// roundTrips returns the sorted durations of n sequential round trips.
-func roundTrips(t testing.TB, c net.Conn, n int) []time.Duration {
+// measureRoundTrips returns the sorted durations of n sequential round trips.
+func measureRoundTrips(t testing.TB, c net.Conn, n int) []time.Duration {
 	t.Helper()
 	b, times := make([]byte, 128), make([]time.Duration, n)
 	for i := range times {
@@ -89,22 +89,22 @@ func roundTrips(t testing.TB, c net.Conn, n int) []time.Duration {
 
 func TestRelayDelaysAndPartitionsTCPTraffic(t *testing.T) {
 	const delay = 5 * time.Millisecond
-	w, hosts := startLab(t, 2, Plan{All: Link{Delay: delay}})
-	port := serve(t, hosts[1], echo)
-	c := dial(t, hosts[0], address(2, port))
-	if minimum := roundTrips(t, c, 20)[0]; minimum < 2*delay {
+	w, hosts := startHostsAndRelay(t, 2, Plan{All: Link{Delay: delay}})
+	listenAddress := serve(t, hosts[1], echo)
+	c := dial(t, hosts[0], hostAddress(2, listenAddress))
+	if minimum := measureRoundTrips(t, c, 20)[0]; minimum < 2*delay {
 		t.Errorf("a round trip takes %v, want %v or more", minimum, 2*delay)
 	}
 	if err := w.Cut(2); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := hosts[0].dial(address(2, port), 100*time.Millisecond); err == nil {
+	if _, err := hosts[0].dial(hostAddress(2, listenAddress), 100*time.Millisecond); err == nil {
 		t.Error("dialing a partitioned host succeeded")
 	}
 	if err := w.Cut(); err != nil {
 		t.Fatal(err)
 	}
-	roundTrips(t, c, 1)
+	measureRoundTrips(t, c, 1)
 	r, err := w.Report()
 	if err != nil {
 		t.Fatal(err)
@@ -118,15 +118,15 @@ func TestRelayDelaysAndPartitionsTCPTraffic(t *testing.T) {
 func BenchmarkRoundTrip(b *testing.B) {
 	for _, delay := range []time.Duration{0, time.Millisecond, 5 * time.Millisecond, 25 * time.Millisecond} {
 		b.Run("delay="+delay.String(), func(b *testing.B) {
-			w, hosts := startLab(b, 2, Plan{All: Link{Delay: delay}})
-			c := dial(b, hosts[0], address(2, serve(b, hosts[1], echo)))
-			roundTrips(b, c, 100)
+			w, hosts := startHostsAndRelay(b, 2, Plan{All: Link{Delay: delay}})
+			c := dial(b, hosts[0], hostAddress(2, serve(b, hosts[1], echo)))
+			measureRoundTrips(b, c, 100)
 			before, err := w.Report()
 			if err != nil {
 				b.Fatal(err)
 			}
 			b.ResetTimer()
-			times := roundTrips(b, c, b.N)
+			times := measureRoundTrips(b, c, b.N)
 			b.StopTimer()
 			excessDelay := func(q float64) float64 {
 				return float64(times[stats.Rank(b.N, q)-1]-2*delay) / float64(time.Microsecond)
@@ -134,7 +134,7 @@ func BenchmarkRoundTrip(b *testing.B) {
 			b.ReportMetric(excessDelay(0), "µs-above-least")
 			b.ReportMetric(excessDelay(0.5), "µs-above-p50")
 			b.ReportMetric(excessDelay(0.99), "µs-above-p99")
-			reportWire(b, w, before)
+			reportRelayMetrics(b, w, before)
 		})
 	}
 }
@@ -143,8 +143,8 @@ func BenchmarkRoundTrip(b *testing.B) {
 func BenchmarkDownload(b *testing.B) {
 	for _, delay := range []time.Duration{0, time.Millisecond, 10 * time.Millisecond} {
 		b.Run("delay="+delay.String(), func(b *testing.B) {
-			w, hosts := startLab(b, 2, Plan{All: Link{Delay: delay}})
-			c := dial(b, hosts[0], address(2, serve(b, hosts[1], streamUntilClosed)))
+			w, hosts := startHostsAndRelay(b, 2, Plan{All: Link{Delay: delay}})
+			c := dial(b, hosts[0], hostAddress(2, serve(b, hosts[1], streamUntilClosed)))
 			download := func(n int64) {
 				if _, err := io.CopyN(io.Discard, struct{ io.Reader }{c}, n<<20); err != nil {
 					b.Fatal(err)
@@ -159,7 +159,7 @@ func BenchmarkDownload(b *testing.B) {
 			download(int64(b.N))
 			b.StopTimer()
 			b.ReportMetric(float64(b.N)*(8<<20)/1e6/b.Elapsed().Seconds(), "Mbit/s")
-			reportWire(b, w, before)
+			reportRelayMetrics(b, w, before)
 		})
 	}
 }
@@ -173,8 +173,8 @@ func streamUntilClosed(c net.Conn) {
 	}
 }
 
-// reportWire reports the relay's lateness and CPU usage as benchmark metrics.
-func reportWire(b *testing.B, w *Wire, before Report) {
+// reportRelayMetrics reports the relay's lateness and CPU usage as benchmark metrics.
+func reportRelayMetrics(b *testing.B, w *Wire, before Report) {
 	b.Helper()
 	after, err := w.Report()
 	if err != nil {

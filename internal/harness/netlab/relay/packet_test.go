@@ -19,27 +19,27 @@ func TestPacketHeapOrdersByDueTimeThenSequenceNumber(t *testing.T) {
 }
 
 func TestPoolIsBoundedAndReusesPackets(t *testing.T) {
-	small, large := []byte("small"), bytes.Repeat([]byte("large"), 1000)
+	smallPayload, largePayload := []byte("small"), bytes.Repeat([]byte("large"), 1000)
 	p := pool{packetsMax: 3, bytesMax: 16 << 10}
-	a, b := p.take(small), p.take(large)
-	if a == nil || !bytes.Equal(a.data, small) || b == nil || !bytes.Equal(b.data, large) {
+	a, b := p.take(smallPayload), p.take(largePayload)
+	if a == nil || !bytes.Equal(a.data, smallPayload) || b == nil || !bytes.Equal(b.data, largePayload) {
 		t.Fatalf("got packets %v and %v, want copies of the small and the large payload", a, b)
 	}
-	if got := p.take(large); got != nil {
+	if got := p.take(largePayload); got != nil {
 		t.Error("the pool exceeded bytesMax")
 	}
-	c := p.take(small)
-	if got := p.take(small); c == nil || got != nil {
+	c := p.take(smallPayload)
+	if got := p.take(smallPayload); c == nil || got != nil {
 		t.Error("the pool exceeded packetsMax")
 	}
 	p.give(a)
-	if got := p.take(small[:1]); got != a || len(got.data) != 1 {
+	if got := p.take(smallPayload[:1]); got != a || len(got.data) != 1 {
 		t.Error("a free packet was not reused")
 	}
 	p.give(a)
 	p.give(b)
 	p.give(c)
-	if p.take(large) != b || p.take(large) != nil {
+	if p.take(largePayload) != b || p.take(largePayload) != nil {
 		t.Error("want the pool to reuse the free large packet, and to refuse to allocate a second large packet")
 	}
 	p.give(b)

@@ -31,8 +31,8 @@ func TestValidationErrorNamesFieldValueAndBound(t *testing.T) {
 			t.Errorf("%+v:\ngot  %v\nwant %s", c.plan, err, c.want)
 		}
 	}
-	widest := Link{Delay: DelayMax, Jitter: DelayMax, Reorder: 1, Loss: 1, Burst: BurstMax, Rate: RateMin, Queue: QueueMax}
-	for _, p := range []Plan{{}, {All: widest, Pairs: []Pair{{From: 1, To: HostMax, Link: widest}}}} {
+	extremeLink := Link{Delay: DelayMax, Jitter: DelayMax, Reorder: 1, Loss: 1, Burst: BurstMax, Rate: RateMin, Queue: QueueMax}
+	for _, p := range []Plan{{}, {All: extremeLink, Pairs: []Pair{{From: 1, To: HostMax, Link: extremeLink}}}} {
 		if err := p.Validate(); err != nil {
 			t.Errorf("%+v: %v", p, err)
 		}
@@ -55,7 +55,7 @@ func TestLastMatchingHostPairSelectsLink(t *testing.T) {
 	}
 }
 
-func TestDefaultQueueHolds100Milliseconds(t *testing.T) {
+func TestDefaultQueueHolds100MillisecondsOfTraffic(t *testing.T) {
 	for rate, want := range map[int64]int{0: 0, 1000: QueueLeast, 12_500_000: 1_250_000, math.MaxInt64: QueueMax} {
 		if got := (Link{Rate: rate}).WithDefaults().Queue; got != want {
 			t.Errorf("at %d bytes per second: got a queue of %d bytes, want %d", rate, got, want)

@@ -10,14 +10,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-const self = "/proc/self/exe" // TestMain lets the test binary run as the relay
+const testBinary = "/proc/self/exe" // TestMain lets the test binary run as the relay
 
 // hostSockets holds one socket per simulated host. A packet written to a socket is sent by that host.
 type hostSockets []int
 
-// startWire starts a packet relay between hosts 1 to n. Each host's device is a socket that, like a TUN device,
+// startRelay starts a packet relay between hosts 1 to n. Each host's device is a socket that, like a TUN device,
 // preserves packet boundaries.
-func startWire(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
+func startRelay(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 	t.Helper()
 	var devices []Device
 	var sockets hostSockets
@@ -35,7 +35,7 @@ func startWire(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 			t.Fatal(err)
 		}
 	}
-	w, err := Start(self, devices, plan)
+	w, err := Start(testBinary, devices, plan)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,19 +85,19 @@ func awaitPacketCount(t *testing.T, w *Wire, packets int64) Report {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all := r.All
-		if all.Passed.Packets+all.Chance.Packets+all.Queue.Packets+all.Cut.Packets+all.Refused.Packets == packets {
+		counters := r.All
+		if counters.Passed.Packets+counters.Chance.Packets+counters.Queue.Packets+counters.Cut.Packets+counters.Refused.Packets == packets {
 			return r
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("want %d packets delivered or dropped, got counters %+v", packets, all)
+			t.Fatalf("want %d packets delivered or dropped, got counters %+v", packets, counters)
 		}
 	}
 }
 
 func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 	const delay = 20 * time.Millisecond
-	w, sockets := startWire(t, 3, Plan{All: Link{Delay: delay}, Pairs: []Pair{{From: 3}}})
+	w, sockets := startRelay(t, 3, Plan{All: Link{Delay: delay}, Pairs: []Pair{{From: 3}}})
 	began := time.Now()
 	sockets.send(t, 1, ipPacket(1, 2, "one"))
 	sockets.send(t, 1, ipPacket(1, 3, "two"))
@@ -110,8 +110,8 @@ func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 			t.Errorf("host %d: got %q, want %q", want.host, got, want.text)
 		}
 	}
-	if took := time.Since(began); took < delay {
-		t.Errorf("delivery took %v, want at least %v", took, delay)
+	if deliveryTime := time.Since(began); deliveryTime < delay {
+		t.Errorf("delivery took %v, want at least %v", deliveryTime, delay)
 	}
 	r := awaitPacketCount(t, w, 3)
 	want := []PairTraffic{{Way: Way{1, 2}}, {Way: Way{1, 3}}, {Way: Way{3, 2}}}
@@ -127,7 +127,7 @@ func TestPacketsArriveAfterTheirDelay(t *testing.T) {
 }
 
 func TestPartitionAppliesImmediatelyUntilHealed(t *testing.T) {
-	w, sockets := startWire(t, 3, Plan{All: Link{Delay: 30 * time.Millisecond}})
+	w, sockets := startRelay(t, 3, Plan{All: Link{Delay: 30 * time.Millisecond}})
 	mustSucceed := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -159,11 +159,11 @@ func TestPartitionAppliesImmediatelyUntilHealed(t *testing.T) {
 }
 
 func TestDropsAreCountedByCause(t *testing.T) {
-	w, sockets := startWire(t, 4, Plan{
+	w, sockets := startRelay(t, 4, Plan{
 		All:   Link{Delay: time.Millisecond},
 		Pairs: []Pair{{To: 2, Link: Link{Loss: 1}}, {To: 3, Link: Link{Rate: RateMin, Queue: 1}}},
 	})
-	before := awaitPacketCount(t, w, 0)
+	initialReport := awaitPacketCount(t, w, 0)
 	if err := unix.Close(sockets[4-1]); err != nil {
 		t.Fatal(err)
 	}
@@ -172,9 +172,9 @@ func TestDropsAreCountedByCause(t *testing.T) {
 	}
 	sockets.send(t, 1, ipPacket(1, 9, "no such host"))
 	sockets.send(t, 1, []byte("no IPv4"))
-	r := awaitPacketCount(t, w, 5).Sub(before)
-	one := Count{1, 100}
-	if want := (Traffic{Passed: one, Chance: one, Queue: Count{2, 200}, Refused: one}); r.All != want {
+	r := awaitPacketCount(t, w, 5).Sub(initialReport)
+	onePacket := Count{1, 100}
+	if want := (Traffic{Passed: onePacket, Chance: onePacket, Queue: Count{2, 200}, Refused: onePacket}); r.All != want {
 		t.Errorf("got %+v, want %+v", r.All, want)
 	}
 	if r.Strange.Packets != 2 {
@@ -187,8 +187,8 @@ func TestDropsAreCountedByCause(t *testing.T) {
 	if got := sockets.receive(t, 2); got != "not lost" {
 		t.Errorf("after removing the packet loss: got %q, want the new packet", got)
 	}
-	after := awaitPacketCount(t, w, 6).Sub(r)
-	if len(after.Pairs) == 0 {
+	laterReport := awaitPacketCount(t, w, 6).Sub(r)
+	if len(laterReport.Pairs) == 0 {
 		t.Errorf("the report has no counters per host pair, want them for each pair with traffic")
 	}
 }
@@ -218,25 +218,25 @@ func TestInvalidRequestsAreRejected(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = null.Close() }()
-	one := []Device{{Host: 1, File: null}}
+	oneDevice := []Device{{Host: 1, File: null}}
 	for _, c := range []struct {
 		program string
 		devices []Device
 		plan    Plan
 		want    string
 	}{
-		{self, nil, Plan{}, "Devices: none, want at least one"},
-		{self, []Device{{Host: 1}, {Host: 1}}, Plan{}, "Devices[1].Host: 1, want each host once"},
-		{self, []Device{{Host: 251}}, Plan{}, "Devices[0].Host: 251, want 1 to 250"},
-		{self, one, Plan{All: Link{Loss: 2}}, "All.Loss: 2, want 0 to 1"},
-		{"/no/such/program", one, Plan{}, "start the packet relay"},
-		{"/bin/false", one, Plan{}, "the packet relay exited: exit status 1"},
+		{testBinary, nil, Plan{}, "Devices: none, want at least one"},
+		{testBinary, []Device{{Host: 1}, {Host: 1}}, Plan{}, "Devices[1].Host: 1, want each host once"},
+		{testBinary, []Device{{Host: 251}}, Plan{}, "Devices[0].Host: 251, want 1 to 250"},
+		{testBinary, oneDevice, Plan{All: Link{Loss: 2}}, "All.Loss: 2, want 0 to 1"},
+		{"/no/such/program", oneDevice, Plan{}, "start the packet relay"},
+		{"/bin/false", oneDevice, Plan{}, "the packet relay exited: exit status 1"},
 	} {
 		if _, err := Start(c.program, c.devices, c.plan); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("got %v, want %s", err, c.want)
 		}
 	}
-	w, _ := startWire(t, 2, Plan{})
+	w, _ := startRelay(t, 2, Plan{})
 	if err := w.Set(Plan{All: Link{Rate: -1}}); err == nil || !strings.HasPrefix(err.Error(), "All.Rate: -1, want") {
 		t.Errorf("got %v, want a validation error for the plan", err)
 	}
