@@ -14,8 +14,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// fakeBuild is a fake build whose latencies are computed from its fsync count, so no result depends on the host's
-// speed.
+// fakeBuild is a build whose latencies are computed from its fsync count, so no result depends on the host's speed.
 type fakeBuild struct {
 	fsyncsPerWrite                  int64
 	clustersStarted, clustersClosed atomic.Int64
@@ -73,7 +72,7 @@ func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 		o := shortRunOptions(t, base.start, candidate.start)
 		result, err := Run(t.Context(), o)
 		if err != nil || result.Verdict.Outcome != want || len(result.Blocks) != 3 {
-			t.Fatalf("got %+v, %v; want %s after 3 blocks", result.Verdict, err, want)
+			t.Fatalf("got verdict %+v and error %v, want verdict %s after 3 blocks of measurements", result.Verdict, err, want)
 		}
 		for name, baseValue := range map[string]float64{Fsyncs: 1, FsyncsInSeries: 1, ServiceP50: 1000, ResponseP99: 1000} {
 			if r := metricRow(result.Verdict, name); r.Base != baseValue || math.Abs(r.Ratio-float64(fsyncs)) > 1e-9 {
@@ -92,7 +91,7 @@ func TestRunStopsAtFirstConclusiveVerdict(t *testing.T) {
 			orders[r.Order] = true
 		}
 		if _, err := os.Stat(o.Dir); len(orders) != 6 || !errors.Is(err, os.ErrNotExist) {
-			t.Errorf("got %d distinct orders of the clusters and stat error %v, want 6 orders and a removed data directory",
+			t.Errorf("got %d distinct measurement orders and stat error %v, want 6 orders and a removed data directory",
 				len(orders), err)
 		}
 	}
@@ -111,11 +110,11 @@ func TestRunReportsWhichBuildFailed(t *testing.T) {
 	}
 }
 
-// failingMaintenanceCluster is a cluster whose maintenance tasks fail with an preloadCountError error.
+// failingMaintenanceCluster is a cluster whose maintenance tasks fail with a preloadCountError.
 type failingMaintenanceCluster struct{ *fakeCluster }
 
-// Submit counts only the writes of a preload, which have their own range of sequence numbers. The number of other
-// operations depends on the host's speed.
+// Submit counts only the writes that preload the keys, which have their own range of sequence numbers. The number of
+// other operations depends on the host's speed.
 func (c failingMaintenanceCluster) Submit(op *loadgen.Op, done func(*loadgen.Op)) {
 	if op.Seq > math.MaxUint32 {
 		c.preloadedKeys.Add(1)
@@ -144,7 +143,7 @@ func TestMaintenanceFailureAfterPreloadStopsRun(t *testing.T) {
 	o.Open, o.Maintenance = 300*time.Millisecond, []product.Task{{Name: "compact", Every: time.Millisecond}}
 	_, err := Run(t.Context(), o)
 	if n, ok := errors.AsType[preloadCountError](err); !ok || n != keys {
-		t.Errorf("got %v after %d operations, want the task's failure after one preload of %d keys", err, n, keys)
+		t.Errorf("got error %v after %d preloaded keys, want a maintenance error after %d preloaded keys", err, n, keys)
 	}
 }
 

@@ -33,7 +33,7 @@ type simulatedHost struct {
 	now                    time.Duration
 	neighborLoad           [1024]float64 // the neighbor's load, in periods of 2 s
 	pauses, recordedPauses []hostwatch.Span
-	speedBias              [arms]float64
+	speedBias              [arms]float64 // random slowdown factor per arm; the arms are the base, control and new clusters
 	entries                [arms]int
 	stalledUntil           time.Duration
 }
@@ -65,7 +65,8 @@ func (host *simulatedHost) serve(arm Arm, at, serviceTime time.Duration, entries
 		}
 		start, serviceTime = max(at, host.stalledUntil), serviceTime+host.delayPerEntry*time.Duration(entriesBefore)
 	}
-	slowdown := host.speedBias[arm] * (1 + host.neighborLoad[at/(2*time.Second)]*host.ExpFloat64()) * math.Exp(0.2*host.NormFloat64())
+	slowdown := host.speedBias[arm] * (1 + host.neighborLoad[at/(2*time.Second)]*host.ExpFloat64()) *
+		math.Exp(0.2*host.NormFloat64())
 	end := start + time.Duration(float64(serviceTime)*slowdown)
 	for _, p := range host.pauses {
 		if p.From < end && p.To > start {
@@ -86,7 +87,8 @@ func (host *simulatedHost) simulateClosedLoop(serviceTime time.Duration, operati
 				op := host.serve(Arm(arm), host.now, serviceTime, entries)
 				turnOps, host.now = append(turnOps, op), op.To
 			}
-			r.Turns[arm] = Turn{OK: len(turnOps), Seconds: (host.now - began).Seconds(), P50Us: stats.Median(latencies(turnOps, nil))}
+			r.Turns[arm] = Turn{OK: len(turnOps), Seconds: (host.now - began).Seconds(),
+				P50Us: stats.Median(latencies(turnOps, nil))}
 			p.measured[arm], p.Totals[arm].Values = append(p.measured[arm], turnOps...), map[string]float64{}
 		}
 		p.Rounds = append(p.Rounds, r)
@@ -94,7 +96,8 @@ func (host *simulatedHost) simulateClosedLoop(serviceTime time.Duration, operati
 	return p
 }
 
-// simulateBlock simulates one block of a comparison: new clusters under serial, concurrent and open-loop load.
+// simulateBlock simulates one block of a comparison: newly started clusters under serial, concurrent and open-loop
+// load.
 func (host *simulatedHost) simulateBlock() (b Block) {
 	host.entries, host.now = [arms]int{}, host.now+2*time.Second
 	for arm := range host.speedBias {
@@ -152,7 +155,8 @@ func TestStallIsExcludedOnlyDuringRecordedPause(t *testing.T) {
 	for _, recordedPauses := range [][]hostwatch.Span{nil, {{From: 200 * ms, To: 500 * ms}, pause}} {
 		host := newSimulatedHost(1, injectedRegression{})
 		host.now, host.pauses, host.speedBias = 0, []hostwatch.Span{pause}, [arms]float64{1, 1, 1}
-		b := Block{Concurrent: host.simulateClosedLoop(3*ms, 20, 1), Serial: host.simulateClosedLoop(ms, 5, 1), Open: host.simulateClosedLoop(ms, 5, 1)}
+		b := Block{Concurrent: host.simulateClosedLoop(3*ms, 20, 1), Serial: host.simulateClosedLoop(ms, 5, 1),
+			Open: host.simulateClosedLoop(ms, 5, 1)}
 		b.reduce(recordedPauses)
 		stalls := 0.0
 		for _, totals := range b.Open.Totals {

@@ -64,16 +64,19 @@ func TestDecide(t *testing.T) {
 		wantMetricOutcome Outcome
 		wantFinal         bool
 	}{
-		{"identical", syntheticBlocks(6, constantFactor("", 1)), tenPercentLimit, Pass, Messages, NotAvailable, true},
-		{"two blocks", syntheticBlocks(2, constantFactor(ServiceP50, 9)), tenPercentLimit, Inconclusive, ServiceP50, Inconclusive,
+		{"identical builds", syntheticBlocks(6, constantFactor("", 1)), tenPercentLimit, Pass, Messages, NotAvailable, true},
+		{"two blocks are too few for a verdict", syntheticBlocks(2, constantFactor(ServiceP50, 9)), tenPercentLimit,
+			Inconclusive, ServiceP50, Inconclusive,
 			false},
 		{"lower throughput", syntheticBlocks(6, constantFactor(Throughput, 0.8)), tenPercentLimit, Regression, Throughput,
 			Regression, true},
-		{"higher throughput", syntheticBlocks(12, constantFactor(Throughput, 1.5)), tenPercentLimit, Pass, Throughput, Pass, true},
+		{"higher throughput", syntheticBlocks(12, constantFactor(Throughput, 1.5)), tenPercentLimit, Pass, Throughput, Pass,
+			true},
 		{"lower total throughput", lowTotalThroughput, tenPercentLimit, Regression, TotalThroughput, Regression, true},
 		{"total throughput inherits the throughput limit", lowTotalThroughput, withLimit(Throughput, 0.5), Pass,
 			TotalThroughput, Pass, true},
-		{"p99 within its limit", syntheticBlocks(6, constantFactor(ResponseP99, 1.5)), tenPercentLimit, Pass, ResponseP99, Pass,
+		{"p99 within its limit", syntheticBlocks(6, constantFactor(ResponseP99, 1.5)), tenPercentLimit, Pass, ResponseP99,
+			Pass,
 			true},
 		{"p99 above its limit", syntheticBlocks(6, constantFactor(ResponseP99, 3)), tenPercentLimit, Regression, ResponseP99,
 			Regression, true},
@@ -81,7 +84,8 @@ func TestDecide(t *testing.T) {
 		{"response p50 is ignored with service p50", slowP50, ignoreMetric(ServiceP50), Pass, ResponseP50, Ignored, true},
 		{"response p99 inherits a wider service p99 limit", slowP99, withLimit(ServiceP99, 3), Pass, ResponseP99, Pass, true},
 		{"response p99 is ignored with service p99", slowP99, ignoreMetric(ServiceP99), Pass, ResponseP99, Ignored, true},
-		{"too few blocks to rule out stalls", syntheticBlocks(5, noChange), tenPercentLimit, Pass, Stalls, Inconclusive, false},
+		{"too few blocks to rule out stalls", syntheticBlocks(5, noChange), tenPercentLimit, Pass, Stalls, Inconclusive,
+			false},
 		{"one stall in 6 blocks", syntheticBlocks(6, singleStall), tenPercentLimit, Pass, Stalls, Inconclusive, false},
 		{"one stall in 12 blocks", syntheticBlocks(12, singleStall), tenPercentLimit, Pass, Stalls, Pass, true},
 		{"explicit stall limit, too few blocks", syntheticBlocks(6, noChange), withLimit(Stalls, 0.1), Inconclusive, Stalls,
@@ -97,7 +101,8 @@ func TestDecide(t *testing.T) {
 		{"extra fsync within an explicit limit", syntheticBlocks(6, constantFactor(Fsyncs, 2)), withLimit(Fsyncs, 1.5), Pass,
 			Fsyncs, Pass,
 			true},
-		{"below the minimum change", syntheticBlocks(6, constantFactor(Allocations, 9)), tenPercentLimit, Pass, Allocations, Pass,
+		{"increase below the minimum absolute change", syntheticBlocks(6, constantFactor(Allocations, 9)), tenPercentLimit,
+			Pass, Allocations, Pass,
 			true},
 		{"fsync count just above the limit", syntheticBlocks(6, constantFactor(Fsyncs, 1.11)), tenPercentLimit, Inconclusive,
 			Fsyncs, Suspected, false},
@@ -110,8 +115,9 @@ func TestDecide(t *testing.T) {
 			NotAvailable, true},
 	} {
 		v := Decide(c.blocks, c.limits)
-		if got := metricRow(v, c.metric).Outcome; v.Outcome != c.wantVerdict || got != c.wantMetricOutcome || v.Final() != c.wantFinal {
-			t.Errorf("%s: got verdict %s, outcome of %s = %s, final = %v; want verdict %s, metric outcome %s, final = %v",
+		if got := metricRow(v, c.metric).Outcome; v.Outcome != c.wantVerdict || got != c.wantMetricOutcome ||
+			v.Final() != c.wantFinal {
+			t.Errorf("%s: got verdict %s, %s outcome %s and final = %v; want verdict %s, metric outcome %s and final = %v",
 				c.name, v.Outcome, c.metric, got, v.Final(), c.wantVerdict, c.wantMetricOutcome, c.wantFinal)
 		}
 		if _, err := json.Marshal(v); err != nil {
@@ -120,10 +126,13 @@ func TestDecide(t *testing.T) {
 	}
 }
 
+// Decide is an interim test that allows for more measurements. Conclude is the final test, when the budget is used up.
 func TestConcludeResolvesBorderlineResult(t *testing.T) {
 	blocks, limits := syntheticBlocks(30, constantFactor(ServiceP50, 1.092)), Limits{All: 0.1}
-	if interimVerdict, finalVerdict := Decide(blocks, limits), Conclude(blocks, limits); interimVerdict.Outcome != Inconclusive || finalVerdict.Outcome != Pass {
-		t.Errorf("got %+v from Decide and %+v from Conclude, want an inconclusive result and a pass",
+	if interimVerdict, finalVerdict := Decide(blocks, limits),
+		Conclude(blocks, limits); interimVerdict.Outcome != Inconclusive || finalVerdict.Outcome != Pass {
+		t.Errorf("got metric %+v from Decide and %+v from Conclude, "+
+			"want an inconclusive result from Decide and a pass from Conclude",
 			metricRow(interimVerdict, ServiceP50),
 			metricRow(finalVerdict, ServiceP50))
 	}
@@ -148,7 +157,8 @@ func TestFailedOperationsPreventAPass(t *testing.T) {
 func TestCompareStagesNamesTheLargestIncrease(t *testing.T) {
 	got := CompareStages(syntheticBlocks(3, constantFactor("apply", 1000)))
 	if len(got) != 2 || got[0].Name != "apply" || !got[0].Significant || got[1].Significant {
-		t.Errorf("got %+v, want the stage apply first, and no other significant change", got)
+		t.Errorf("got stages %+v, want a significant change in the apply stage, listed first, and none in the other stage",
+			got)
 	}
 }
 

@@ -36,7 +36,8 @@ func TestAdviceRecommendsShortestAcceptableElectionTimeout(t *testing.T) {
 		{Network{RoundTrip: 300 * ms}, "quiet", 1000 * ms},
 		{Network{RoundTrip: 100 * ms, Loss: 0.01}, "1ms/1h", 1000 * ms},
 	}[:race.Pick(4, 1)] {
-		advice, err := For(t.Context(), Options{Network: c.network, Pauses: mustParsePauses(t, c.pauses), Needless: 1, Trials: 40})
+		advice, err := For(t.Context(), Options{Network: c.network, Pauses: mustParsePauses(t, c.pauses), Needless: 1,
+			Trials: 40})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +49,8 @@ func TestAdviceRecommendsShortestAcceptableElectionTimeout(t *testing.T) {
 			t.Errorf("%+v: got outage p50 %+v and p95 %+v, want a p50 of 0.5 to 3 election timeouts and a p95 at least as long",
 				c.network, p50, p95)
 		}
-		for _, want := range []string{"  election_min: " + c.want.String(), "host pauses  " + advice.Options.Pauses.String()} {
+		for _, want := range []string{"  election_min: " + c.want.String(), "host pauses  " +
+			advice.Options.Pauses.String()} {
 			if !strings.Contains(advice.String(), want) {
 				t.Errorf("the advice lacks %q:\n%s", want, advice)
 			}
@@ -56,15 +58,18 @@ func TestAdviceRecommendsShortestAcceptableElectionTimeout(t *testing.T) {
 	}
 }
 
-// The estimated rate of spurious elections must fall as the timeout grows, even before makeMonotone corrects it.
+// The estimated rate of spurious elections must fall as the timeout grows, even before makeMonotone removes the
+// increases that sampling noise causes.
 func TestSpuriousElectionRateFallsAsTimeoutGrows(t *testing.T) {
 	o := Options{Network: Network{RoundTrip: ms}, Pauses: mustParsePauses(t, "120ms/1h,400ms/6h")}
 	previousRate := math.Inf(1)
 	for _, timeouts := range candidates(o) {
 		estimate, _, err := spurious(t.Context(), o.classes(timeouts, 0), rateMax)
-		if err != nil || estimate.Value > previousRate || estimate.Low > estimate.Value || estimate.Value > estimate.High*(1+1e-9) {
+		if err != nil || estimate.Value > previousRate || estimate.Low > estimate.Value ||
+			estimate.Value > estimate.High*(1+1e-9) {
 			t.Errorf("timeouts %s: got estimate %+v, previous estimate %v and error %v; "+
-				"want no increase, and a value within its interval", timeouts, estimate, previousRate, err)
+				"want an estimate that is at most the previous one and lies within its confidence interval", timeouts, estimate,
+				previousRate, err)
 		}
 		previousRate = estimate.Value
 	}
@@ -74,9 +79,9 @@ func TestSpuriousElectionRateFallsAsTimeoutGrows(t *testing.T) {
 	}
 }
 
-// The estimated rate of spurious elections is compared with a continuous simulation of the same cluster. The estimate
-// may be higher, because it draws new election timeouts for each pause or packet loss. In a running cluster, a long
-// timeout stays in effect for longer than a short one.
+// This test compares the estimated rate of spurious elections with the rate in a continuous simulation
+// (election.Vanish) of the same cluster. The estimate may be higher, because the estimator draws new election timeouts
+// for each pause or packet loss. In a running cluster, a long timeout stays in effect for longer than a short one.
 func TestSpuriousElectionEstimateMatchesContinuousSimulation(t *testing.T) {
 	race.SkipSequential(t)
 	timeouts := election.Timeouts{Min: 50 * ms, Max: 100 * ms}
@@ -89,7 +94,8 @@ func TestSpuriousElectionEstimateMatchesContinuousSimulation(t *testing.T) {
 		if o.Network.Loss > 0 {
 			environment.LossOneIn = 20
 		} else {
-			environment.PauseEvery, environment.Pauses = 5*time.Second, []election.Quantile{{Below: 70 * ms}, {Share: 1, Below: 70 * ms}}
+			environment.PauseEvery, environment.Pauses = 5*time.Second,
+				[]election.Quantile{{Below: 70 * ms}, {Share: 1, Below: 70 * ms}}
 		}
 		simulations, err := election.Vanish(t.Context(), election.VanishOptions{Length: duration + 1, Every: duration},
 			[]election.Place{environment}, []election.Detection{{Timeouts: timeouts, Heartbeat: timeouts.Heartbeat()}})
@@ -106,7 +112,8 @@ func TestSpuriousElectionEstimateMatchesContinuousSimulation(t *testing.T) {
 	}
 }
 
-// Long pauses are too rare to appear in a short measurement, so they are taken from the default pause profile.
+// Long pauses are too rare to appear in a short measurement, so they are taken from the default pause profile. The
+// notation 9ms/30m means one pause of 9 ms every 30 minutes.
 func TestMeasuredPausesIncludeRareDefaultPauses(t *testing.T) {
 	var h pauseHistogram
 	for _, pause := range []time.Duration{ms, 6 * ms, 9 * ms, 70 * ms, time.Hour} {
@@ -193,8 +200,10 @@ func TestMeasureCountsRefusedConnectionAsRoundTrip(t *testing.T) {
 		}
 		network, measurements, err := Measure(t.Context(), []string{address})
 		if err != nil || network.RoundTrip <= 0 ||
-			!strings.Contains(Answer{Options: Options{Network: network, Measured: measurements}, Best: -1}.String(), "Measured "+address) {
-			t.Errorf("listener closed = %v: got network %+v and error %v, want a measured round-trip time", listenerClosed, network, err)
+			!strings.Contains(Answer{Options: Options{Network: network, Measured: measurements}, Best: -1}.String(),
+				"Measured "+address) {
+			t.Errorf("listener closed = %v: got network %+v and error %v, want a measured round-trip time", listenerClosed,
+				network, err)
 		}
 	}
 }

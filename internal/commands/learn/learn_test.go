@@ -34,7 +34,7 @@ func runQuery(t testing.TB, query string) (a answer) {
 	return a
 }
 
-// sceneFrames returns the frames of a scene that have an explanation, and all frames.
+// sceneFrames returns two lists for a scene: the frames that have an explanation, and all frames.
 func sceneFrames(t *testing.T, id string) (explainedFrames, allFrames []frame) {
 	t.Helper()
 	a := runQuery(t, "scene="+id)
@@ -64,7 +64,7 @@ func TestScenesRunToCompletion(t *testing.T) {
 		want := len(slices.DeleteFunc(slices.Clone(c.story), func(b beat) bool { return b.say == "" }))
 		last := allFrames[len(allFrames)-1]
 		if len(explainedFrames) != want || last.Say == "" || allFrames[0].Say == "" {
-			t.Errorf("%s: got %d explanations, want %d, including in the first and last of the %d frames; final state: %s",
+			t.Errorf("%s: got %d explanations, want %d, and the first and last of the %d frames must have one; final state: %s",
 				c.ID, len(explainedFrames), want, len(allFrames), formatNodes(last))
 		}
 		if last.Violation != "" && c.ID != "direct-switch" {
@@ -81,7 +81,7 @@ func TestScenesRunToCompletion(t *testing.T) {
 	}
 }
 
-// Each case gives the cluster state that one explanation of a scene describes.
+// Each case gives a scene, the index of one of its explanations, and the cluster state that this explanation describes.
 func TestSceneStatesMatchExplanations(t *testing.T) {
 	for _, c := range []struct {
 		scene       string
@@ -113,15 +113,18 @@ func TestSceneStatesMatchExplanations(t *testing.T) {
 		{"joint-consensus", 6, "l2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5 f2:11222/5"},
 	} {
 		if explainedFrames, _ := sceneFrames(t, c.scene); formatNodes(explainedFrames[c.explanation]) != c.want {
-			t.Errorf("%s: %q\n got %s\nwant %s", c.scene, explainedFrames[c.explanation].Say, formatNodes(explainedFrames[c.explanation]),
+			t.Errorf("%s: %q\n got %s\nwant %s", c.scene, explainedFrames[c.explanation].Say,
+				formatNodes(explainedFrames[c.explanation]),
 				c.want)
 		}
 	}
 }
 
+// The scene replays Figure 8 of the Raft paper.
 func TestFigure8LeaderDoesNotCommitOldEntryOnMajority(t *testing.T) {
 	explainedFrames, _ := sceneFrames(t, "figure-8")
-	if nodes := explainedFrames[4].Nodes; nodes[2].Progress.Match != 2 || nodes[3].Progress.Match != 2 || nodes[0].Commit != 1 {
+	if nodes := explainedFrames[4].Nodes; nodes[2].Progress.Match != 2 || nodes[3].Progress.Match != 2 ||
+		nodes[0].Commit != 1 {
 		t.Errorf("got follower progress %+v and %+v, and commit index %d; want match index 2 for both, and commit index 1",
 			nodes[2].Progress, nodes[3].Progress, nodes[0].Commit)
 	}
@@ -163,6 +166,7 @@ func TestBatchingAndPipeliningAreFaster(t *testing.T) {
 	}
 }
 
+// The scene switches directly from the old to the new membership, without joint consensus.
 func TestDirectSwitchViolatesElectionSafety(t *testing.T) {
 	a := runQuery(t, "scene=direct-switch")
 	last := len(a.Frames) - 1
@@ -173,16 +177,20 @@ func TestDirectSwitchViolatesElectionSafety(t *testing.T) {
 
 func TestElectionTimersCountDown(t *testing.T) {
 	_, allFrames := sceneFrames(t, "election")
-	if initialTimer, laterTimer := allFrames[0].Nodes[0].Timer, allFrames[5].Nodes[0].Timer; initialTimer != 1 || laterTimer <= 0 || laterTimer >= initialTimer {
+	if initialTimer, laterTimer := allFrames[0].Nodes[0].Timer, allFrames[5].Nodes[0].Timer; initialTimer != 1 ||
+		laterTimer <= 0 || laterTimer >= initialTimer {
 		t.Errorf("the remaining fraction of the election timeout went from %v to %v, want it to start at 1 and decrease",
 			initialTimer, laterTimer)
 	}
 }
 
+// The query parameter "do" lists the user's actions, each in the form STEP.VERB.ARGUMENTS.
 func TestActionLeavesEarlierFramesUnchanged(t *testing.T) {
-	scriptedFrames, framesWithAction := runQuery(t, "scene=figure-7").Frames, runQuery(t, "scene=figure-7&do=8.crash.1").Frames
+	scriptedFrames, framesWithAction := runQuery(t, "scene=figure-7").Frames,
+		runQuery(t, "scene=figure-7&do=8.crash.1").Frames
 	for step := range 8 {
-		if formatNodes(scriptedFrames[step]) != formatNodes(framesWithAction[step]) || scriptedFrames[step].Say != framesWithAction[step].Say {
+		if formatNodes(scriptedFrames[step]) != formatNodes(framesWithAction[step]) ||
+			scriptedFrames[step].Say != framesWithAction[step].Say {
 			t.Fatalf("step %d differs before the action", step)
 		}
 	}
@@ -190,7 +198,8 @@ func TestActionLeavesEarlierFramesUnchanged(t *testing.T) {
 		t.Error("the scripted explanations continue after the user's action")
 	}
 	// The action resumes the paused timers, so another node becomes leader.
-	if finalState := formatNodes(framesWithAction[len(framesWithAction)-1]); !strings.HasPrefix(finalState, "d") || !strings.Contains(finalState, " l") {
+	if finalState := formatNodes(framesWithAction[len(framesWithAction)-1]); !strings.HasPrefix(finalState, "d") ||
+		!strings.Contains(finalState, " l") {
 		t.Errorf("got final state %s, want node 1 down and another node as leader", finalState)
 	}
 }
@@ -244,8 +253,8 @@ func TestCodeLinksReferToExistingFunctions(t *testing.T) {
 	}
 }
 
-// checkQueryResult fails the test if a query yields too many frames or a safety violation. The scene direct-switch is exempt
-// from the safety check, because it demonstrates an unsafe membership change.
+// checkQueryResult fails the test if a query yields too many frames or a safety violation. The scene direct-switch is
+// exempt from the safety check, because it demonstrates an unsafe membership change.
 func checkQueryResult(t *testing.T, query string) {
 	var a answer
 	a.Lessons = lessons()

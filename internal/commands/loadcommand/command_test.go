@@ -37,7 +37,8 @@ func TestCommandValidatesFlagsWithDestination(t *testing.T) {
 		!strings.Contains(err.Error(), "--hot-share = 2") || strings.Contains(err.Error(), "\n") {
 		t.Errorf("PreRunE: got %v, want a one-line usage error that includes both validation errors", err)
 	}
-	if strings.Join(connOptions.Addrs, " ") != "a:1 b:2" || connOptions.Conns != 3 || connOptions.Clock != loadOptions.Clock || customFlag != "x" ||
+	if strings.Join(connOptions.Addrs, " ") != "a:1 b:2" || connOptions.Conns != 3 ||
+		connOptions.Clock != loadOptions.Clock || customFlag != "x" ||
 		loadOptions.Rate != 7 || loadOptions.Workload.IncrShare != 1 {
 		t.Errorf("got connection options %+v, load options %+v and custom flag %q; want the values of the flags", connOptions,
 			loadOptions, customFlag)

@@ -19,7 +19,7 @@ func (p *brokenPipe) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// If the reader of the pipe exits, the complete output is saved to a file, and a note to the user gives its path.
+// If the reader of the pipe exits, the complete output is saved to a file, and a note tells the user the file's path.
 func TestOutputIsSavedAfterBrokenPipe(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var notes bytes.Buffer
@@ -30,14 +30,17 @@ func TestOutputIsSavedAfterBrokenPipe(t *testing.T) {
 		}
 	}
 	text, err := os.ReadFile(firstWriter.file.Name())
-	if err != nil || string(text) != "p50 1ms\np99 2ms\nVALID\n" || !strings.Contains(notes.String(), firstWriter.file.Name()) {
+	if err != nil || string(text) != "p50 1ms\np99 2ms\nVALID\n" ||
+		!strings.Contains(notes.String(), firstWriter.file.Name()) {
 		t.Errorf("got file content %q, error %v and notes %q; want the complete output, and the file's path in the notes",
 			text, err, notes.String())
 	}
 	// A second run with a broken pipe writes to a different file.
 	secondWriter := &fallbackWriter{to: &brokenPipe{}, notes: &notes, dirs: []string{"."}}
-	if _, err := secondWriter.Write([]byte("p50 5ms\n")); err != nil || secondWriter.file.Name() == firstWriter.file.Name() {
-		t.Errorf("the first run wrote to %s and the second got error %v; want separate files and no error", firstWriter.file.Name(),
+	if _, err := secondWriter.Write([]byte("p50 5ms\n")); err != nil ||
+		secondWriter.file.Name() == firstWriter.file.Name() {
+		t.Errorf("the first run wrote to %s and the second got error %v; want separate files and no error",
+			firstWriter.file.Name(),
 			err)
 	}
 	// If no directory is writable, the output is appended to the notes.

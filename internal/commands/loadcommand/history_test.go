@@ -23,8 +23,8 @@ func (unresponsiveTarget) WaitReady(context.Context) error         { return nil 
 func (unresponsiveTarget) Leader() string                          { return "" }
 func (unresponsiveTarget) Settings() any                           { return nil }
 
-// Operations that never completed are missing from the history but may have been applied, so the history must be marked
-// incomplete. The file must not contain an earlier run's history during this run, because this run may be killed.
+// Operations that never completed are missing from the operation history but may have been applied, so the history must
+// be marked incomplete. The run may also be killed at any time, so it must replace the file's old history at the start.
 func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "h.csv.gz")
 	if err := (&check.History{Ops: make([]check.Op, 3)}).WriteFile(path); err != nil {
@@ -59,7 +59,8 @@ func TestHistoryCountsUnfinishedOperationsAsDropped(t *testing.T) {
 	}
 }
 
-// A history that will not fit on the disk causes a warning, unless the path is not a regular file.
+// If the operation history will not fit on the disk, the command warns. It does not warn for a device such as
+// /dev/null.
 func TestHistoryWarnsAboutDiskSpace(t *testing.T) {
 	f := &loadFlags{opts: loadgen.Options{
 		Schedule: loadgen.ScheduleRamp, Rate: 1, RampTo: 1e9, Duration: 1e5 * time.Hour,

@@ -29,6 +29,7 @@ func failoverRecord() chronicle.Record {
 	return r
 }
 
+// Seed builds the space-time diagram of a seeded simulation. Part selects the time range and limits the messages.
 func TestDiagramShowsLongestFailover(t *testing.T) {
 	diagram, err := Seed(failoverRecord(), Part{Seed: 7, MessagesMax: 5})
 	if err != nil || diagram.From != 1470 || diagram.To != 1830 {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// A cell is one combination of network conditions and load in the plan of a study.
+// A study measures a list of cells. A cell is one combination of network conditions and load.
 func TestEachCellHasValidScenario(t *testing.T) {
 	for name, c := range map[string]struct {
 		plan        Plan
@@ -38,7 +38,8 @@ func TestEachCellHasValidScenario(t *testing.T) {
 		}
 		if len(names) != c.cells || plannedDuration > c.maxDuration || plannedDuration < c.maxDuration/2 {
 			t.Errorf("%s: got %d cells with a planned duration of %v, "+
-				"want %d cells that take at most %v and at least half of that", name, len(names), plannedDuration, c.cells, c.maxDuration)
+				"want %d cells with a planned duration of at most %v, and at least half as long", name, len(names),
+				plannedDuration, c.cells, c.maxDuration)
 		}
 	}
 }
@@ -133,7 +134,8 @@ func TestPlanWithTimeBudgetComparesTwoTransportsWithoutFaults(t *testing.T) {
 			t.Errorf("%s: got axes %v, faults %v, budget %v and error %v; "+
 				"want two transport stacks, no faults and a budget of 3m", c.Name(), s.Axes, s.Faults, s.Budget, err)
 		}
-		wantSteadyDurations := map[string]time.Duration{"128B-rtt150ms-loss0": 6 * time.Second, "128B-rtt150ms-loss3": 21 * time.Second}
+		wantSteadyDurations := map[string]time.Duration{"128B-rtt150ms-loss0": 6 * time.Second,
+			"128B-rtt150ms-loss3": 21 * time.Second}
 		if want, ok := wantSteadyDurations[c.Name()]; ok && s.Steady != bench.Duration(want) {
 			t.Errorf("%s: got a steady-state duration of %v, want %v", c.Name(), s.Steady, want)
 		}

@@ -33,6 +33,7 @@ func TestStudyRefusesToOverwriteUserIndexPage(t *testing.T) {
 	}
 }
 
+// Measure writes incomplete results to a directory named unfinishedDir. The user may have a directory of that name.
 func TestMeasureKeepsUserDirectoryNamedUnfinished(t *testing.T) {
 	studyDir := Folder{Path: t.TempDir()}
 	notesPath := writeText(t, filepath.Join(studyDir.Path, unfinishedDir, "notes.txt"), "mine")

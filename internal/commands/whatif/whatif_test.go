@@ -8,14 +8,15 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// newBaseline returns a three-node cluster with a median latency of 300 µs, Poisson arrivals and the given critical path.
+// newBaseline returns the measurement that a prediction starts from: a three-node cluster with a median latency of 300
+// µs, Poisson arrivals and the given critical path. Raftmark() is the critical path of raftmark's own nodes.
 func newBaseline(writesPerS float64, path Path) Baseline {
 	return Baseline{MedianUs: 300, WritesPerS: writesPerS, Poisson: true, Nodes: 3, Path: path}
 }
 
 // The expected values follow from the model's assumptions. Under load, the wait for an fsync in progress is uniformly
-// distributed. The median wait is 1/2 of the fsync time for one disk, and 1-sqrt(1/2) of it for the faster of two
-// disks.
+// distributed. For one disk, the median wait is 0.5 times the fsync time. For the faster of two disks, the factor is
+// 1-sqrt(0.5).
 func TestPredictionsMatchQueueingTheory(t *testing.T) {
 	singleNode := newBaseline(2000, Raftmark())
 	singleNode.Nodes = 1
@@ -23,8 +24,8 @@ func TestPredictionsMatchQueueingTheory(t *testing.T) {
 		b      Baseline
 		wantUs float64
 	}{
-		"idle":                           {newBaseline(0.1, Raftmark()), 40_000},
-		"busy":                           {newBaseline(2000, Raftmark()), 40_000 + 10_000*(1-math.Sqrt(0.5))},
+		"idle cluster":                   {newBaseline(0.1, Raftmark()), 40_000},
+		"busy cluster":                   {newBaseline(2000, Raftmark()), 40_000 + 10_000*(1-math.Sqrt(0.5))},
 		"one busy node":                  {singleNode, 15_000},
 		"several fsyncs and round trips": {newBaseline(0.1, Path{Serial: 1, Replica: 2, RoundTrips: 2}), 90_000},
 		"no fsync":                       {newBaseline(2000, Path{RoundTrips: 1}), 30_000},
@@ -41,8 +42,8 @@ func TestPredictionsMatchQueueingTheory(t *testing.T) {
 	}
 }
 
-// With zero network delay, a write commits after the second fastest of three fsyncs. Also waiting for the leader's
-// fsync can only increase the latency.
+// With zero network delay, a write commits after the second fastest of three fsyncs. If the write must also wait for
+// the leader's fsync, its latency is higher.
 func TestWaitingForTheLeadersDiskTakesLonger(t *testing.T) {
 	leaderDiskBaseline := newBaseline(0.1, Raftmark())
 	leaderDiskBaseline.Path.LeaderDisk = true
@@ -55,7 +56,8 @@ func TestWaitingForTheLeadersDiskTakesLonger(t *testing.T) {
 }
 
 func TestPredictRejectsUnsupportedBaselines(t *testing.T) {
-	cpuBound, smallWindow, miscalibrated := newBaseline(100, Raftmark()), newBaseline(4000, Raftmark()), newBaseline(100, Raftmark())
+	cpuBound, smallWindow, miscalibrated := newBaseline(100, Raftmark()), newBaseline(4000, Raftmark()),
+		newBaseline(100, Raftmark())
 	cpuBound.MedianUs, smallWindow.Window, miscalibrated.FsyncUs = 50_000, 64, 20_000
 	for want, b := range map[error]Baseline{
 		errCPU: cpuBound, errWindow: smallWindow, errDisk: newBaseline(500, Path{Replica: 1, RoundTrips: 1}),
@@ -109,7 +111,8 @@ func FuzzParseChange(f *testing.F) {
 	})
 }
 
-// After a change to the model, repeat the published validation: run make test-what-if with a new seed.
+// The published validation compares the model's predictions with real measurements. After a change to the model, repeat
+// the validation by running "make test-what-if" with a new seed.
 func TestPublishedValidationMatchesCurrentModel(t *testing.T) {
 	validation, err := Published()
 	if err != nil || len(validation.Cases) < 20 {

@@ -18,7 +18,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// thin discards half of the telemetry polls whenever their total size exceeds the limit.
+// The function thin downsamples the telemetry polls: it discards half of them whenever their total size exceeds the
+// limit.
 func TestDownsamplingKeepsPollWithSlowestCommit(t *testing.T) {
 	var polls []poll
 	for i := range 100 {
@@ -40,7 +41,7 @@ func (m slowStateMachine) Apply(span raft.Span, results [][]byte) error {
 	return m.Machine.Apply(span, results)
 }
 
-// startSingleNode runs a node that has no peers and does not sync.
+// startSingleNode runs a node that has no peers and never calls fsync.
 func startSingleNode(t *testing.T, c server.Config) *server.Node {
 	c.Node, c.DataDir, c.Sync, c.WALPrimeBytes = 1, t.TempDir(), storage.SyncNone, -1
 	c.DiskStallMax = server.StallLimit(time.Minute)
@@ -85,7 +86,8 @@ func TestLargeRequestsAndReadsAreRecorded(t *testing.T) {
 	collector.Stop()
 	recording := diagnosis.Digest(diagnosis.Observation{To: 1 << 62, Journals: collector.Journals()})
 	if len(recording.ReadBody) == 0 || recording.ReadBody[0].Read == nil ||
-		min(recording.Nodes[0].Totals[telemetry.LargeRead], recording.Nodes[0].Totals[telemetry.LargeWrite]) < telemetry.LargeBytes {
+		min(recording.Nodes[0].Totals[telemetry.LargeRead],
+			recording.Nodes[0].Totals[telemetry.LargeWrite]) < telemetry.LargeBytes {
 		t.Errorf("got recording %+v, want a traced read, a large read and a large write", recording)
 	}
 }

@@ -15,8 +15,9 @@ import (
 )
 
 func TestClusterHealthDiagnosis(t *testing.T) {
-	// memberStatuses returns the statuses of the responding nodes. The match index of the stuck node stays at 0.
-	memberStatuses := func(leader uint64, commit raft.Index, stuckNode raft.NodeID, respondingNodes []uint64) (statuses []member) {
+	// memberStatuses returns the statuses of the responding nodes. The match index of stuckNode stays at 0.
+	memberStatuses := func(leader uint64, commit raft.Index, stuckNode raft.NodeID,
+		respondingNodes []uint64) (statuses []member) {
 		var m member
 		m.Raft.Leader, m.Raft.CommitIndex = leader, uint64(commit)
 		for id := raft.NodeID(1); id <= 3; id++ {
@@ -52,7 +53,7 @@ func TestClusterHealthDiagnosis(t *testing.T) {
 			memberStatuses(c.leader, 1+c.newCommits, c.stuckNode, c.respondingNodes))
 		d := observation.Diagnose()
 		if got, _ := d.Reason(); got.Code != c.want {
-			t.Errorf("%s: got cause %+v, want code %q", name, got, c.want)
+			t.Errorf("%s: got cause %+v, want a cause with code %q", name, got, c.want)
 		}
 	}
 	var observation Seen
@@ -72,8 +73,8 @@ func (s statusTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return w.Result(), err
 }
 
-// If a member's admin address is unknown, findMembers guesses it. Here, the guessed addresses reach node 2, reach node
-// 3 of a different cluster, and do not reach node 4.
+// If a member's admin address is unknown, findMembers guesses it. Here, the guess for node 2 is right, the guess for
+// node 3 reaches a node of a different cluster, and the guess for node 4 reaches no node.
 func TestWrongAdminAddressGuessIsNotMemberFailure(t *testing.T) {
 	newStatus := func(node, leader uint64, peerPort int) (s status) {
 		s.Node, s.Raft.Leader, s.UptimeNs = node, leader, time.Hour

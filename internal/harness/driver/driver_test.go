@@ -21,7 +21,7 @@ func TestCloseKillsUnresponsiveProcess(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if err := p.Ready(ctx); err == nil || !strings.Contains(err.Error(), "did not reply to init") {
-		t.Errorf("Ready: got %v, want an error that the process did not reply to init", err)
+		t.Errorf("Ready: got %v, want an error saying that the process did not reply to the init request", err)
 	}
 	_ = p.Close() // blocks until the process has exited
 }
@@ -48,7 +48,8 @@ func TestTotalReplySizeIsBounded(t *testing.T) {
 			usage.replies.Load())
 	}
 	usage.replies.Store(repliesBytesMax)
-	if err, smallErr := readReply(largeReply), readReply("+OK\r\n"); !errors.Is(err, errRepliesTooLarge) || smallErr != nil {
+	if err, smallErr := readReply(largeReply), readReply("+OK\r\n"); !errors.Is(err, errRepliesTooLarge) ||
+		smallErr != nil {
 		t.Errorf("at the size limit: got %v for a large reply and %v for a small reply, want errRepliesTooLarge and nil",
 			err, smallErr)
 	}
@@ -63,9 +64,11 @@ func FuzzReplies(f *testing.F) {
 		if r, err := parseResponse(data); err == nil {
 			_ = r.apply(&loadgen.Op{})
 		}
-		decodedCommand, err := readRESP(bufio.NewReader(bytes.NewReader(appendCommand(nil, []string{string(data)}))), new(Usage))
+		decodedCommand, err := readRESP(bufio.NewReader(bytes.NewReader(appendCommand(nil, []string{string(data)}))),
+			new(Usage))
 		if err != nil || decodedCommand.Items[0] != string(data) {
-			t.Errorf("encoding and decoding a command: got %q and error %v, want the original argument", decodedCommand.Items, err)
+			t.Errorf("encoding and decoding a command: got %q and error %v, want the original argument", decodedCommand.Items,
+				err)
 		}
 	})
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/product"
 )
 
+// send sends one request. An error is marked as refused (product.IsRefused) if the request certainly had no effect.
 func send(ctx context.Context, c Client, r Request) (reply Reply, err error) {
 	err = c.With(ctx, func(sender Sender) (err error) {
 		reply, err = sender.Send(ctx, r)
@@ -26,7 +27,7 @@ func send(ctx context.Context, c Client, r Request) (reply Reply, err error) {
 	return reply, err
 }
 
-// serveTLS starts an HTTPS server, and returns it with the options of a client that trusts it.
+// serveTLS starts an HTTPS server. It returns the server, and client options that trust the server's certificate.
 func serveTLS(t *testing.T, handler http.HandlerFunc) (*httptest.Server, Options) {
 	s := httptest.NewTLSServer(handler)
 	t.Cleanup(s.Close)

@@ -30,11 +30,12 @@ func TestPinnedClientsDoNotFailOver(t *testing.T) {
 			got := map[outcomeKey]int{}
 			for seq := range uint64(30) {
 				for _, kind := range kinds {
-					pinnedClients.Submit(&loadgen.Op{Seq: seq, Kind: kind, Deadline: c.clock.Now() + time.Minute}, func(op *loadgen.Op) {
-						mu.Lock()
-						defer mu.Unlock()
-						got[outcomeKey{pinnedClients.NodeOf(op.Seq), op.Kind, op.Outcome}]++
-					})
+					pinnedClients.Submit(&loadgen.Op{Seq: seq, Kind: kind, Deadline: c.clock.Now() + time.Minute},
+						func(op *loadgen.Op) {
+							mu.Lock()
+							defer mu.Unlock()
+							got[outcomeKey{pinnedClients.NodeOf(op.Seq), op.Kind, op.Outcome}]++
+						})
 					<-time.After(100 * time.Millisecond)
 				}
 			}
@@ -45,8 +46,10 @@ func TestPinnedClientsDoNotFailOver(t *testing.T) {
 		}
 		runLoad(loadgen.Set, loadgen.Get) // establishes the connections
 		casStart := c.clock.Now()
-		if got := runLoad(loadgen.CAS); got[outcomeKey{3, loadgen.CAS, loadgen.OK}] != 10 || pinnedClients.WroteSince(casStart, 0) {
-			t.Errorf("got outcome counts %v, want each CAS that did not swap to succeed without counting as a write", got)
+		if got := runLoad(loadgen.CAS); got[outcomeKey{3, loadgen.CAS, loadgen.OK}] != 10 ||
+			pinnedClients.WroteSince(casStart, 0) {
+			t.Errorf("got outcome counts %v, want 10 successful CAS operations on node 3, "+
+				"none counted as a write because none swapped", got)
 		}
 		c.setLeaderAndHandlers(3, map[int]func(context.Context) error{1: hangUntilCanceled, 2: refuseRequest})
 		phaseStart := c.clock.Now()
@@ -59,10 +62,11 @@ func TestPinnedClientsDoNotFailOver(t *testing.T) {
 			t.Errorf("got outcome counts %v, want %v", got, want)
 		}
 		if !pinnedClients.AnsweredSince(phaseStart, 1) || pinnedClients.AnsweredSince(c.clock.Now(), 1) {
-			t.Error("AnsweredSince does not reflect the reads of node 1")
+			t.Error("AnsweredSince: want true for node 1 since the start of the last phase, and false since the current time")
 		}
 		if !pinnedClients.WroteSince(phaseStart, 1) || pinnedClients.WroteSince(phaseStart, 3) {
-			t.Error("WroteSince does not attribute the writes to node 3")
+			t.Error("WroteSince: want true if node 1 is excluded, and false if node 3 is excluded, " +
+				"because only node 3 acknowledged writes")
 		}
 	})
 }

@@ -18,7 +18,7 @@ import (
 type fakeCluster struct {
 	mu       sync.Mutex
 	reply    map[int]func(ctx context.Context) error // reply function per node
-	requests []int
+	requests []int                                   // the receiving node of each request, in order
 }
 
 func (cluster *fakeCluster) setReply(node int, reply func(context.Context) error) {
@@ -53,7 +53,8 @@ func hangUntilCanceled(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// startFakeCluster starts a cluster with one node per reply function, and returns it with a Target that is ready.
+// startFakeCluster starts a cluster with one node per reply function. It also returns a connected Target, which is the
+// failover client under test, and the Target's clock.
 func startFakeCluster(t *testing.T, reply ...func(context.Context) error) (*fakeCluster, *Target, loadgen.Clock) {
 	t.Helper()
 	cluster := &fakeCluster{reply: map[int]func(context.Context) error{}}
@@ -109,7 +110,8 @@ func TestClientFailsOverFromUnresponsiveLeader(t *testing.T) {
 	}
 	cluster.setReply(1, serveRequest)
 	pendingWriteDone := make(chan struct{})
-	target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Minute}, func(*loadgen.Op) { close(pendingWriteDone) })
+	target.Submit(&loadgen.Op{Kind: loadgen.Set, Deadline: clk.Now() + time.Minute},
+		func(*loadgen.Op) { close(pendingWriteDone) })
 	for began := clk.Now(); ; {
 		if op := writeAndWait(target, clk, SuspectAfter); op.Outcome == loadgen.OK {
 			break
@@ -129,7 +131,8 @@ type expiredDeadlineContext struct{ context.Context }
 
 func (expiredDeadlineContext) Deadline() (time.Time, bool) { return time.Now(), true }
 
-// A client library may enforce the deadline itself. Its timeout error does not count as a reply from the node.
+// A client library may enforce the deadline itself. The library's timeout error does not count as a reply from the
+// node. A node is "silent" if it has pending requests and has not replied for SuspectAfter.
 func TestLibraryTimeoutDoesNotCountAsReply(t *testing.T) {
 	cluster := &fakeCluster{reply: map[int]func(context.Context) error{
 		1: func(context.Context) error { return errors.New("timeout") },
@@ -172,7 +175,8 @@ func TestOnlyUnsentRequestIsRetriedAfterConnectionFailure(t *testing.T) {
 func TestOperationFailsIfAllNodesRefuse(t *testing.T) {
 	cluster, target, clk := startFakeCluster(t, serveRequest)
 	cluster.setReply(1, refuseRequest)
-	if op := writeAndWait(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil || op.Attempts < 2 {
+	if op := writeAndWait(target, clk, 50*time.Millisecond); op.Outcome != loadgen.Failed || op.Err == nil ||
+		op.Attempts < 2 {
 		t.Errorf("got outcome %v after %d attempts (error: %v), want Failed with an error after at least 2 attempts",
 			op.Outcome, op.Attempts, op.Err)
 	}
@@ -192,12 +196,13 @@ func TestRetriesAreRateLimitedWithoutLeader(t *testing.T) {
 	cluster.mu.Lock()
 	defer cluster.mu.Unlock()
 	if limit := operations + 1 + int((clk.Now()-began)/pause); len(cluster.requests) > limit {
-		t.Errorf("%d operations made %d requests in %v, want at most %d", operations, len(cluster.requests), clk.Now()-began, limit)
+		t.Errorf("%d operations made %d requests in %v, want at most %d", operations, len(cluster.requests), clk.Now()-began,
+			limit)
 	}
 }
 
-// Some nodes block operations until a leader is elected. The client must keep trying those nodes although they have
-// pending operations. It must not retry only the failed node, which refuses immediately.
+// Some systems block operations until a leader is elected. The client must keep trying nodes that have blocked
+// operations, instead of retrying only the failed node, which refuses each request immediately.
 func TestClientRetriesNodesWithBlockedOperations(t *testing.T) {
 	cluster, target, clk := startFakeCluster(t, serveRequest, refuseRequest, refuseRequest)
 	cluster.setReply(2, hangUntilCanceled)
@@ -243,7 +248,7 @@ func TestClientFailsOverAfterIndefiniteErrors(t *testing.T) {
 	cluster, target, clk := startFakeCluster(t, serveRequest, refuseRequest)
 	cluster.setReply(1, func(context.Context) error { return errors.New("not the leader") })
 	cluster.setReply(2, serveRequest)
-	for range 1000 { // node 2 may have to connect first
+	for range 1000 { // the client may have to connect to node 2 first
 		if writeAndWait(target, clk, time.Minute).Outcome == loadgen.OK {
 			return
 		}

@@ -59,7 +59,7 @@ func (disk *testDisk) start() {
 	disk.Disk = d
 }
 
-// simulatePowerLoss cuts the power and turns it on again.
+// simulatePowerLoss cuts the disk's power, which discards unsynced data, and then mounts the disk again.
 func (disk *testDisk) simulatePowerLoss() {
 	disk.t.Helper()
 	if err := errors.Join(disk.Cut(), disk.Close()); err != nil {

@@ -78,7 +78,7 @@ func TestSyncFileRangeAndMunmapAreNotDurable(t *testing.T) {
 	disk.checkContent("mapped", "old text")
 }
 
-// bbolt requires that writes to a file are visible through its memory mapping.
+// The embedded database bbolt requires that writes to a file are visible through a memory mapping of that file.
 func TestMappedReadsSeeWrites(t *testing.T) {
 	disk := mountTestDisk(t)
 	f := disk.open("db", os.O_RDWR|os.O_CREATE)
@@ -101,7 +101,7 @@ func TestDirectoryChangesPersistInOrder(t *testing.T) {
 	disk.must(os.WriteFile(disk.path("a/b/file"), nil, 0o600))
 	disk.must(os.Symlink("c/b", disk.path("link")))
 	disk.must(os.Rename(disk.path("a"), disk.path("c")))
-	disk.must(disk.open("another file", os.O_CREATE|os.O_RDWR).Sync()) // commits all earlier directory changes
+	disk.must(disk.open("another file", os.O_CREATE|os.O_RDWR).Sync()) // any fsync commits all earlier directory changes
 	disk.must(os.Remove(disk.path("c/b/file")))
 	disk.must(os.Remove(disk.path("c/b")))
 	disk.must(os.Mkdir(disk.path("c/b"), 0o700))

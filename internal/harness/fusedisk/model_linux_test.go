@@ -19,8 +19,8 @@ type fsState struct {
 	data  map[int]string
 }
 
-// model is a minimal reference model of a power loss: the live state, the durable state, and the journal of uncommitted
-// changes.
+// model is a minimal reference model of a file system that can lose power. It holds the state that readers see (live),
+// the state that survives a power loss (durable), and the journal of uncommitted changes.
 type model struct {
 	live, durable fsState
 	journal       []func(*fsState)
@@ -66,17 +66,17 @@ func (m *model) step(r *rand.Rand, dir string) error {
 		newFile := m.lastFileID
 		m.changeDirectory(func(state *fsState) { state.names[name], state.data[newFile] = newFile, "" })
 		return os.WriteFile(path, nil, 0o600)
-	case operationKind < 3:
+	case operationKind < 3: // write
 		return m.write(r, path, file)
-	case operationKind == 3:
+	case operationKind == 3: // fsync
 		m.sync(file)
 		return withFile(path, (*os.File).Sync)
-	case operationKind == 4:
+	case operationKind == 4: // truncate
 		size := r.IntN(3 * 4096)
 		m.live.data[file] = (m.live.data[file] + strings.Repeat("\x00", size))[:size]
 		m.journalData(file)
 		return os.Truncate(path, int64(size))
-	case operationKind == 5:
+	case operationKind == 5: // rename
 		if targetFile, targetExists := m.live.names[otherName]; !targetExists ||
 			targetFile != file { // renaming between two hard links to the same file is a no-op
 			m.changeDirectory(func(state *fsState) { state.names[otherName] = state.names[name]; delete(state.names, name) })
@@ -85,7 +85,7 @@ func (m *model) step(r *rand.Rand, dir string) error {
 			}
 		}
 		return os.Rename(path, filepath.Join(dir, otherName))
-	case operationKind == 6:
+	case operationKind == 6: // unlink
 		m.changeDirectory(func(state *fsState) { delete(state.names, name) })
 		return os.Remove(path)
 	}

@@ -104,7 +104,8 @@ func TestAccessByAnotherUser(t *testing.T) {
 	info, err := os.Stat(disk.path("own/folder"))
 	disk.must(err)
 	if st := info.Sys().(*syscall.Stat_t); st.Uid != userID || st.Gid != userID || info.Mode().Perm() != 0o750 {
-		t.Errorf("directory created by user %d: got owner %d:%d and mode %v, want that user and mode 0750", userID, st.Uid,
+		t.Errorf("directory created by user %d: got owner %d:%d and mode %v, want that user as the owner and mode 0750",
+			userID, st.Uid,
 			st.Gid, info.Mode())
 	}
 }

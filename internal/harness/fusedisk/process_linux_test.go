@@ -27,7 +27,7 @@ func (disk *testDisk) isMounted() bool {
 	return strings.Contains(string(mountTable), " "+disk.options.Mount+" fuse.raftmark-disk ")
 }
 
-// startProcess starts the disk's child process directly, without a [fusedisk.Disk], and sends it the start request.
+// startProcess starts the disk's child process directly, without a [fusedisk.Disk], and sends the start request.
 func (disk *testDisk) startProcess() (cmd *exec.Cmd, in io.WriteCloser, out *os.File) {
 	disk.t.Helper()
 	cmd = exec.Command(os.Args[0], program.Disk)
@@ -40,7 +40,7 @@ func (disk *testDisk) startProcess() (cmd *exec.Cmd, in io.WriteCloser, out *os.
 	return cmd, in, out
 }
 
-// The kernel closes the process's stdin when the parent exits for any reason.
+// When the parent exits for any reason, the kernel closes the stdin pipe of the disk's process.
 func TestDiskExitsWhenStdinCloses(t *testing.T) {
 	disk := mountTestDisk(t)
 	disk.must(disk.Close())
@@ -83,7 +83,7 @@ func TestStartRemovesStaleMountOfKilledDiskProcess(t *testing.T) {
 	disk := mountTestDisk(t)
 	disk.must(os.WriteFile(disk.path("file"), []byte("text"), 0o600))
 	if _, err := fusedisk.Start(t.Context(), disk.options); err == nil || !strings.Contains(err.Error(), "in use") {
-		t.Errorf("starting a second disk on the same paths: got %v, want an error that they are in use", err)
+		t.Errorf("starting a second disk on the same paths: got %v, want an error saying that the paths are in use", err)
 	}
 	disk.must(syscall.Kill(diskProcessID(t, disk.options), syscall.SIGKILL))
 	for deadline := time.Now().Add(20 * time.Second); disk.Heal() == nil; {
@@ -99,7 +99,7 @@ func TestStartRemovesStaleMountOfKilledDiskProcess(t *testing.T) {
 	disk.checkContent("file", "text")
 	disk.must(disk.Close())
 	if err := killedDisk.Close(); err == nil || !strings.Contains(err.Error(), "killed") {
-		t.Errorf("closing a killed disk: got %v, want an error that its process was killed", err)
+		t.Errorf("closing a killed disk: got %v, want an error saying that the disk's process was killed", err)
 	}
 }
 

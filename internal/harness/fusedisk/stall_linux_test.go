@@ -75,7 +75,7 @@ func TestSlowDiskDelaysSync(t *testing.T) {
 	}
 }
 
-// A power cut during a stall fails the blocked sync, and discards the unsynced data.
+// A power loss during a stall fails the blocked sync, and discards the unsynced data.
 func TestPowerLossDuringStallFailsBlockedSync(t *testing.T) {
 	disk := mountTestDisk(t)
 	f := disk.open("log", os.O_RDWR|os.O_CREATE)
@@ -88,7 +88,7 @@ func TestPowerLossDuringStallFailsBlockedSync(t *testing.T) {
 	disk.awaitBlocked(1)
 	disk.must(disk.Cut())
 	if err := <-syncResult; err == nil {
-		t.Error("the sync succeeded after the power cut")
+		t.Error("the sync succeeded after the power loss")
 	}
 	disk.simulatePowerLoss()
 	disk.checkContent("log", "")

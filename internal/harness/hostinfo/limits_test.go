@@ -6,6 +6,7 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
 )
 
+// In Limits, processors is the CPU quota in cores, and full counts how often the memory limit was reached.
 func TestReadCgroupLimits(t *testing.T) {
 	const (
 		cgroupV2Mount = "30 23 0:26 / /sys/fs/cgroup rw,nosuid - cgroup2 cgroup2 rw,nsdelegate\n"
@@ -57,7 +58,8 @@ func TestReadCgroupLimits(t *testing.T) {
 }
 
 func TestProcessorNameFromCPUInfo(t *testing.T) {
-	const armCoreHeader = "processor\t: 0\nBogoMIPS\t: 243.75\nCPU implementer\t: 0x41\nCPU architecture: 8\nCPU variant\t: 0x3\n"
+	const armCoreHeader = "processor\t: 0\nBogoMIPS\t: 243.75\nCPU implementer\t: 0x41\n" +
+		"CPU architecture: 8\nCPU variant\t: 0x3\n"
 	for text, want := range map[string]string{
 		"": "",
 		"model name\t: Xeon @ 2.2GHz\n\nmodel name\t: Xeon @ 2.2GHz\n":                  "Xeon @ 2.2GHz",

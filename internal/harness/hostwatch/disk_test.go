@@ -13,13 +13,13 @@ func TestDiskStallExcludesWaitsCausedByWrites(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		wait time.Duration
-		// bytesBefore is written just before the wait, and bytesDuring is written by the waiting requests.
+		// The disk writes bytesBefore bytes just before the wait. The waiting requests write bytesDuring bytes.
 		inFlight, bytesBefore, bytesDuring, discards uint64
 		unsampled                                    bool // the disk counters are not sampled during the wait
 		want                                         []Span
 	}{
 		{name: "stall", wait: 150 * ms, inFlight: 3, bytesDuring: 12 << 10, want: []Span{{waitStart, waitStart + 140*ms}}},
-		{name: "no readings", wait: 150 * ms, inFlight: 3, unsampled: true},
+		{name: "no samples during the wait", wait: 150 * ms, inFlight: 3, unsampled: true},
 		{name: "idle disk", wait: 150 * ms},
 		{name: "short wait", wait: 60 * ms, inFlight: 3},
 		{name: "large write", wait: 150 * ms, inFlight: 3, bytesDuring: 32 << 20},
@@ -62,7 +62,7 @@ func TestConsecutiveWaitsFormOneStall(t *testing.T) {
 		"separate waits":         {[]time.Duration{80 * ms, 10 * ms, 80 * ms}, nil},
 		"short waits":            {slices.Repeat([]time.Duration{20 * ms}, 20), nil},
 		"slow disk":              {slices.Repeat([]time.Duration{50 * ms}, 40), nil},
-		"slow, then stall": {append(slices.Repeat([]time.Duration{50 * ms}, 40), 200*ms),
+		"slow disk, then a stall": {append(slices.Repeat([]time.Duration{50 * ms}, 40), 200*ms),
 			[]Span{{2010 * ms, 2200 * ms}}},
 	} {
 		var detector diskStalls
@@ -82,6 +82,7 @@ func TestConsecutiveWaitsFormOneStall(t *testing.T) {
 	}
 }
 
+// A finding is a warning about the host. A disturbance is a finding that justifies repeating the measurement.
 func TestDiskStallIsReportedAsDisturbance(t *testing.T) {
 	stall := Span{850 * ms, 1050 * ms}
 	window := meterWithSamples(func(i int, s *Sample) {
@@ -89,9 +90,11 @@ func TestDiskStallIsReportedAsDisturbance(t *testing.T) {
 			s.DiskStalls = []Span{stall}
 		}
 	}).Between(0, time.Minute)
-	if got := window.Disturbances(); len(got) != 1 || got[0].Code != finding.DiskStalled || got[0].Values["max_ms"] != 200.0 ||
+	if got := window.Disturbances(); len(got) != 1 || got[0].Code != finding.DiskStalled ||
+		got[0].Values["max_ms"] != 200.0 ||
 		len(window.Findings()) != 1 || !slices.Equal(window.Stalls(), []Span{stall}) {
-		t.Errorf("got disturbances %v, findings %v and stalls %v; want one disk stall of 200 ms in each", got, window.Findings(),
+		t.Errorf("got disturbances %v, findings %v and stalls %v; want one disk stall of 200 ms in each", got,
+			window.Findings(),
 			window.Stalls())
 	}
 }

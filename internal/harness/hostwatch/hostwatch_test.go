@@ -14,7 +14,7 @@ import (
 
 const ms = time.Millisecond
 
-// meterWithSamples returns a Meter with 200 samples of 100 ms each. It calls change to modify each sample.
+// meterWithSamples returns a Meter with 200 samples of 100 ms each. It calls modifySample on each sample.
 func meterWithSamples(modifySample func(i int, s *Sample)) *Meter {
 	m := &Meter{}
 	for i := range 200 {
@@ -25,6 +25,7 @@ func meterWithSamples(modifySample func(i int, s *Sample)) *Meter {
 	return m
 }
 
+// A finding is a warning about the host. A disturbance is a finding that justifies repeating the measurement.
 func TestFindingReportsPauseLengthAndPeriod(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, periodic := range []bool{true, false} {
@@ -52,12 +53,14 @@ func TestHighCPUStealIsReportedAsDisturbance(t *testing.T) {
 		got := meterWithSamples(func(i int, s *Sample) { s.Steal = steal * float64(i%2) }).Between(0,
 			time.Minute).Disturbances()
 		if (len(got) == 1 && got[0].Code == finding.CPUSteal) != want {
-			t.Errorf("CPU steal of %v for half of the time: got disturbances %v, want one only for the highest steal", steal,
+			t.Errorf("CPU steal of %v for half of the time: got disturbances %v, want a disturbance only at a steal of 0.6",
+				steal,
 				got)
 		}
 	}
 }
 
+// CPU steal during a host pause is ignored, because the benchmark's own load can cause cgroup throttling.
 func TestModerateCPUStealIsReportedUnlessCausedByThrottling(t *testing.T) {
 	for _, c := range []struct {
 		steal      float64
@@ -66,10 +69,10 @@ func TestModerateCPUStealIsReportedUnlessCausedByThrottling(t *testing.T) {
 	}{{0.05, 0, false}, {0.15, 0, true}, {0.15, 90 * ms, false}, {0.3, 0, true}} {
 		window := Window{{Span: Span{0, time.Second}, Steal: c.steal, Pauses: []Span{{0, c.pausedTime}}}}
 		if got := window.CapacityLosses(); (len(got) == 1 && got[0].Code == finding.CPUSteal) != c.want {
-			t.Errorf("%+v: got capacity losses %v", c, got)
+			t.Errorf("%+v: got capacity losses %v, want a CPU steal finding only if the case expects one", c, got)
 		}
 		if got := window.Interruptions(); (len(got) > 0 && got[0].Code == finding.CPUSteal) != c.want {
-			t.Errorf("%+v: got interruptions %v", c, got)
+			t.Errorf("%+v: got interruptions %v, want a CPU steal finding only if the case expects one", c, got)
 		}
 	}
 }

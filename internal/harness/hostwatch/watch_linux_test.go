@@ -23,8 +23,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// A process stopped by SIGSTOP is neither running nor waiting for a CPU, so the meter reports that time as a host
-// pause.
+// The meter defines a host pause as time in which its probe process is neither running nor waiting for a CPU. Stopping
+// that process with SIGSTOP therefore simulates a host pause.
 func TestMeterReportsSIGSTOPAsHostPause(t *testing.T) {
 	if _, err := os.Stat("/proc/self/schedstat"); err != nil {
 		t.Skip("the kernel has no scheduler statistics")
@@ -63,8 +63,10 @@ func TestCPUUsageOfOtherProcessesExcludesDescendants(t *testing.T) {
 		return share > 0 && unrelatedUsage.byProcess[busyProcess.Process.Pid] > 0
 	})
 	parentUsage.sample()
-	if _, countedByParent := parentUsage.byProcess[busyProcess.Process.Pid]; !countedByUnrelated || countedByParent || parentUsage.own == 0 {
-		t.Errorf("busy process counted as interference: got %v from an unrelated root process and %v from its parent, "+
+	if _, countedByParent := parentUsage.byProcess[busyProcess.Process.Pid]; !countedByUnrelated || countedByParent ||
+		parentUsage.own == 0 {
+		t.Errorf("busy process counted as interference: "+
+			"got %v if the benchmark is an unrelated process and %v if it is the parent, "+
 			"want true and false", countedByUnrelated, countedByParent)
 	}
 }

@@ -7,7 +7,8 @@ import (
 )
 
 func TestWriteBackWaitIsLimited(t *testing.T) {
-	// Each case gives the length of the measurement, the duration of the file system sync, and the expected wait.
+	// Before a measurement, writeBack waits for a file system sync. The wait is capped, and skipped for short
+	// measurements.
 	for _, c := range []struct{ measurementDuration, syncDuration, want time.Duration }{
 		{time.Minute, time.Second, time.Second}, {time.Minute, time.Hour, writebackMax}, {time.Second, time.Second, 0},
 	} {
@@ -15,7 +16,7 @@ func TestWriteBackWaitIsLimited(t *testing.T) {
 			began := time.Now()
 			writeBack(t.Context(), c.measurementDuration, func() { <-time.After(c.syncDuration) })
 			if got := time.Since(began); got != c.want {
-				t.Errorf("%+v: writeBack waited %v", c, got)
+				t.Errorf("%+v: got a wait of %v, want the wait that the case gives", c, got)
 			}
 			<-time.After(c.syncDuration)
 		})

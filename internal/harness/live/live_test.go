@@ -22,7 +22,7 @@ import (
 
 const ms = time.Millisecond
 
-// recordAcknowledgements records one operation with a latency of 2 ms every 10 ms in [from, to].
+// recordAcknowledgements records one acknowledged operation with a latency of 2 ms every 10 ms in [from, to].
 func recordAcknowledgements(m *meter, from, to time.Duration) {
 	for at := from; at <= to; at += 10 * ms {
 		m.record(&loadgen.Op{Intended: at - 2*ms, Done: at}, at)
@@ -74,6 +74,7 @@ func TestSampleWithoutAcknowledgementsHasNoLatency(t *testing.T) {
 	}
 }
 
+// A Board holds the data that the live web page displays during a benchmark.
 func TestRecordAllocatesNothing(t *testing.T) {
 	b, op := NewBoard(""), &loadgen.Op{Done: ms}
 	if n := testing.AllocsPerRun(100, func() { b.Record(op) }); n > 0 {

@@ -19,7 +19,8 @@ func newAddRequest(contentType string) *http.Request {
 	return r
 }
 
-// The state file is removed after stop, so a request in progress must not write it again.
+// keep starts the supervisor. The supervisor's state file is removed after stop returns, so stop must wait for requests
+// in progress, which could otherwise write the file again.
 func TestSupervisorWaitsForRequestsInProgress(t *testing.T) {
 	dir := t.TempDir()
 	supervisor, stop, err := keep(&cluster.Cluster{}, dir, State{})

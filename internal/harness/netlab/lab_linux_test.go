@@ -19,8 +19,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// enterErrorEnv names the environment variable that holds the error from Enter. If it is set, the tests fail, unless they
-// are skipped because the host does not support network namespaces.
+// enterErrorEnv names the environment variable that holds the error from Enter, which creates the network namespaces.
+// If the variable is set, the tests fail, unless they are skipped because the host does not support network namespaces.
 const enterErrorEnv = "RAFTMARK_LAB_REFUSED"
 
 // TestMain runs the tests inside the namespaces of a lab, which is a set of emulated hosts connected by a packet relay.
@@ -136,13 +136,15 @@ func TestProcessStartsInHostNamespace(t *testing.T) {
 		t.Fatal(err)
 	}
 	if text := out.String(); !strings.Contains(text, "10.77.0.2") || strings.Contains(text, "10.77.0.250") {
-		t.Errorf("a process on host 2 must see 10.77.0.2 and not the client's address 10.77.0.250, got\n%s", text)
+		t.Errorf("got the routing table below on host 2, "+
+			"want it to list 10.77.0.2 but not the client's address 10.77.0.250:\n%s", text)
 	}
 	if err := lab.Start(3, exec.Command("true")); err == nil || err.Error() != "host 3: the lab has only 2 hosts" {
 		t.Errorf("starting a process on a nonexistent host: got %v, want an error that states the number of hosts", err)
 	}
 }
 
+// Wire controls the packet relay. Cut partitions the given hosts, and Cut without arguments heals all partitions.
 func TestPartitionedHostIsReachableOnlyLocally(t *testing.T) {
 	lab := openLab(t, Options{Hosts: 2})
 	if err := lab.Wire.Cut(1); err != nil {
@@ -162,7 +164,7 @@ func TestPartitionedHostIsReachableOnlyLocally(t *testing.T) {
 	}
 }
 
-// With a short round trip, a connection's RTO is close to the configured minimum.
+// With a short round trip, a connection's retransmission timeout (RTO) is close to the configured minimum.
 func TestRetransmitMinSetsRTO(t *testing.T) {
 	for _, c := range []struct{ retransmitMin, minimum, maximum time.Duration }{
 		{0, 200 * time.Millisecond, time.Second}, {10 * time.Millisecond, 10 * time.Millisecond, 199 * time.Millisecond},

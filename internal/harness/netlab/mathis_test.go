@@ -46,9 +46,9 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		defer func() { _ = conns[i].Close() }()
 	}
 	download(t, conns, time.Second) // lets the congestion windows reach steady state
-	// A busy host lengthens the round trip, so a slow download counts as a failed attempt only if the relay delivered its
-	// packets on time. The congestion windows need time to recover from an earlier stall, so the test allows three
-	// attempts.
+	// A busy host makes the packet relay deliver packets late, which lengthens the round trip. A slow download therefore
+	// counts as a failed attempt only if the relay was on time. The congestion windows need time to recover from an
+	// earlier stall, so the test allows three attempts.
 	failedAttempts, latenessMax := 0, float64((delay / 10).Microseconds())
 	for end := time.Now().Add(3 * time.Minute); failedAttempts < 3 && !t.Failed() && time.Now().Before(end); {
 		r, duration := measureDownload(t, lab, conns)
@@ -78,7 +78,7 @@ func TestTCPThroughputMatchesMathisFormula(t *testing.T) {
 		100*tolerance, failedAttempts)
 }
 
-// measureDownload returns the traffic and the duration of one download.
+// measureDownload runs one download, and returns the relay's traffic report and the download's duration.
 func measureDownload(t *testing.T, lab *Lab, conns []net.Conn) (relay.Report, time.Duration) {
 	t.Helper()
 	before, err := lab.Wire.Report()
@@ -93,8 +93,8 @@ func measureDownload(t *testing.T, lab *Lab, conns []net.Conn) (relay.Report, ti
 	return after.Sub(before), duration
 }
 
-// startStreamingServer starts a server on the host that streams data to every client. It uses Reno, which the formula
-// models.
+// startStreamingServer starts a server on the host that streams data to every client. The server uses Reno congestion
+// control, which the formula models.
 func startStreamingServer(t *testing.T, lab *Lab, host int) (address string) {
 	t.Helper()
 	renoConfig := net.ListenConfig{Control: func(_, _ string, raw syscall.RawConn) error {

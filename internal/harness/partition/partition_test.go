@@ -8,6 +8,7 @@ import (
 	"github.com/raftmark/raftmark/internal/harness/netlab/relay"
 )
 
+// A LinkCut partitions the links of node 2 here. waysOf converts it to the directed links that drop packets.
 func TestLinkCutsMapToDirections(t *testing.T) {
 	members := []uint64{1, 2, 3}
 	for name, testCase := range map[string]struct {

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// Apart runs a request in a separate goroutine, on a copy of the operation. A request that keeps running after its
-// context is canceled must not modify the original.
+// The function Apart runs a request in a separate goroutine, on a copy of the operation. A request that keeps running
+// after its context is canceled must not modify the original operation.
 func TestApartIsolatesOperationFromCanceledRequest(t *testing.T) {
 	op := &loadgen.Op{Kind: loadgen.Get, Key: []byte("k")}
 	read := func(opCopy *loadgen.Op) error {

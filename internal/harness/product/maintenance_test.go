@@ -24,7 +24,8 @@ func FuzzParseTasks(f *testing.F) {
 			t.Errorf("got tasks %v, want no interval below TaskEveryMin", tasks)
 		}
 		if err := (Product{}).CheckTasks(text); (err != nil) != (len(tasks) > 0) {
-			t.Errorf("CheckTasks: got %v for the tasks %v, want an error if there are any, because the product supports none",
+			t.Errorf("CheckTasks: got %v for the tasks %v, "+
+				"want an error for a nonempty list, because this product supports no tasks",
 				err, tasks)
 		}
 	})

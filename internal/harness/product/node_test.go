@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// Ask returns the node's reply. If the node does not reply, Ask returns when the context is canceled.
+// Ask sends a text command to a node and returns the reply. If the node does not reply, Ask returns when the context is
+// canceled. The commands srvr and ruok are ZooKeeper's status commands.
 func TestAskReturnsReplyOrContextError(t *testing.T) {
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {

@@ -62,9 +62,10 @@ func TestRejectedPingIsNotRepeated(t *testing.T) {
 				return []error{nil, context.DeadlineExceeded, product.Fatal(errors.New("404"))}[i]
 			},
 		}, time.Minute)
-		if err != nil || len(got.Members[0].Pings) != pingCounts[0] || pingCounts[0] > pings || pingCounts[1] < pings/2 || pingCounts[2] != 1 {
+		if err != nil || len(got.Members[0].Pings) != pingCounts[0] || pingCounts[0] > pings || pingCounts[1] < pings/2 ||
+			pingCounts[2] != 1 {
 			t.Errorf("got ping counts %v for the replying, timing-out and rejecting nodes (error: %v), "+
-				"want repeated pings for the first two and one for the last", pingCounts, err)
+				"want repeated pings for the first two nodes, and a single ping for the rejecting node", pingCounts, err)
 		}
 	})
 }

@@ -15,7 +15,8 @@ import (
 
 const exitMainThreadEnv = "RAFTMARK_TEST_EXIT_MAIN_THREAD"
 
-// This initializer runs on the main thread. If the environment variable is set, it exits only that thread.
+// This initializer runs on the main thread. If exitMainThreadEnv is set, the main thread exits and the others keep
+// running.
 var _ = func() bool {
 	if os.Getenv(exitMainThreadEnv) != "" {
 		_, _, _ = syscall.RawSyscall(syscall.SYS_EXIT, 0, 0, 0)
@@ -23,7 +24,7 @@ var _ = func() bool {
 	return true
 }()
 
-// A process whose main thread has exited still holds its ports, so a restart must wait for it.
+// A process whose main thread has exited still holds its ports, so a restart must wait until all of its threads exit.
 func TestDescendantsIncludeProcessWhoseMainThreadExited(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), os.Args[0])
 	cmd.Env = append(os.Environ(), exitMainThreadEnv+"=1")
@@ -36,7 +37,8 @@ func TestDescendantsIncludeProcessWhoseMainThreadExited(t *testing.T) {
 	if !exited {
 		t.Fatalf("the main thread did not exit: %v", err)
 	}
-	if processes, err := descendants(); !slices.ContainsFunc(processes, func(p procfs.ProcStat) bool { return p.PID == pid }) {
+	if processes, err := descendants(); !slices.ContainsFunc(processes,
+		func(p procfs.ProcStat) bool { return p.PID == pid }) {
 		t.Errorf("got descendants %v and error %v, want them to include process %d", processes, err, pid)
 	}
 }

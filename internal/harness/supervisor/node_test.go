@@ -67,7 +67,7 @@ func awaitNumberInFile(t *testing.T, file string) (number int) {
 		return err == nil
 	})
 	if err != nil || !found {
-		t.Fatalf("no process wrote its ID to %s: %v", file, err)
+		t.Fatalf("no process wrote a number to %s: %v", file, err)
 	}
 	return number
 }
@@ -90,7 +90,7 @@ func TestKillTerminatesAllDescendants(t *testing.T) {
 	}
 }
 
-// Close stops the supervisor, which kills all remaining processes. They therefore cannot outlive the program that
+// Close stops the supervisor, which kills all remaining processes. No process can therefore outlive the program that
 // started the supervisor.
 func TestCloseTerminatesAllDescendants(t *testing.T) {
 	n, pids := startNodeWithDaemon(t, spawnDaemon+"exec sleep 600")
@@ -136,7 +136,7 @@ func TestPauseSuspendsAllDescendantsUntilResume(t *testing.T) {
 	}
 	for _, pid := range pids {
 		if state := stateOf(pid); state != "T" {
-			t.Errorf("process %d has state %q, want T (stopped)", pid, state)
+			t.Errorf("process %d has state %q, want T (paused by SIGSTOP)", pid, state)
 		}
 	}
 	if err := n.Resume(); err != nil {
@@ -147,7 +147,8 @@ func TestPauseSuspendsAllDescendantsUntilResume(t *testing.T) {
 	}
 }
 
-// Stop lets a server shut down gracefully. If the server does not exit in time, Stop kills it and returns an error.
+// Stop lets a server shut down gracefully. If the server does not exit in time, Stop kills the server and returns an
+// error.
 func TestStopShutsDownGracefullyOrKillsAfterTimeout(t *testing.T) {
 	n, pids := startNodeWithDaemon(t, `trap 'echo over >>last; exit' TERM; `+spawnDaemon+`while :; do sleep 0.01; done`)
 	dir := filepath.Dir(n.log)

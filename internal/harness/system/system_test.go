@@ -26,6 +26,7 @@ func (*minimalSystem) Members() []uint64                    { return []uint64{1,
 func (*minimalSystem) Client(loadgen.Clock) (Client, error) { return nil, errors.ErrUnsupported }
 func (*minimalSystem) Release() error                       { return nil }
 
+// Look returns the running nodes, and marks the leader.
 func (s *minimalSystem) Look(context.Context) (runningNodes []Seen) {
 	for _, node := range s.Members() {
 		if !s.isDown[node].Load() {
@@ -89,6 +90,7 @@ func TestCheckAcceptsExactlyTheSupportedFaults(t *testing.T) {
 // sharedDiskSystem can kill nodes, but declares that it does not support power loss.
 type sharedDiskSystem struct{ killableSystem }
 
+// Lacks returns the reason why the system does not support a kind of fault, or "" if there is none.
 func (*sharedDiskSystem) Lacks(kind string) string {
 	return map[string]string{fault.PowerLoss: "the nodes share a disk"}[kind]
 }
@@ -102,15 +104,15 @@ func TestCheckNamesTheFaultAndTheReason(t *testing.T) {
 	}
 }
 
-// The chaos fault injects randomly chosen faults, so it must require every ability that those faults require. It never
-// chooses a fault that needs the network lab, Kubernetes pods or power control.
+// The chaos fault injects randomly chosen faults, so it must require every capability that those faults require. The
+// chaos fault never chooses a fault that needs an emulated network, Kubernetes pods or power control.
 func TestChaosRequiresCapabilitiesOfAllFaultsItInjects(t *testing.T) {
 	chaos, _ := faultkind.Find(fault.Chaos)
 	for _, name := range fault.Kinds() {
 		k, _ := faultkind.Find(name)
 		for _, capability := range k.Needs() {
 			if !k.Lab && !k.Pods && !k.Power && !slices.Contains(chaos.Needs(), capability) {
-				t.Errorf("fault %s requires the ability to %s, but the chaos fault does not", name, capability)
+				t.Errorf("fault %s requires the capability to %s, but the chaos fault does not require it", name, capability)
 			}
 		}
 	}
@@ -123,7 +125,7 @@ func (*customLeaderSystem) Leader(context.Context) (uint64, error) { return 3, n
 func TestCustomLeaderMethodOverridesDefault(t *testing.T) {
 	for want, s := range map[uint64]System{1: &minimalSystem{}, 3: &customLeaderSystem{}} {
 		if got, err := Adapt(s, clock.New()).Leader(t.Context()); got != want || err != nil {
-			t.Errorf("%T: got leader %d, %v, want %d", s, got, err, want)
+			t.Errorf("%T: got leader %d and error %v, want leader %d", s, got, err, want)
 		}
 	}
 }

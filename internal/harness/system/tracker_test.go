@@ -35,12 +35,14 @@ func TestTrackerPrefersNewestLeadershipClaim(t *testing.T) {
 			}
 		}
 		if leader := tracker.leader(states); leader != step.leader || tracker.term != step.term {
-			t.Errorf("step %d: got leader %d in term %d, want leader %d in term %d", i, leader, tracker.term, step.leader, step.term)
+			t.Errorf("step %d: got leader %d in term %d, want leader %d in term %d", i, leader, tracker.term, step.leader,
+				step.term)
 		}
 	}
 }
 
-// With KeepIncumbent, the current leader remains the leader if a restarted node also claims leadership.
+// With KeepIncumbent, the current leader remains the leader if a restarted node also claims leadership. Each Seen value
+// lists a node ID, whether the node is the leader, and the term.
 func TestTrackerPrefersCurrentLeaderOverRestartedNode(t *testing.T) {
 	leaderState, followerState := &product.State{Leads: true}, &product.State{Follows: true}
 	tracker := Tracker{KeepIncumbent: true}

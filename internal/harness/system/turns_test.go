@@ -2,8 +2,8 @@ package system
 
 import "testing"
 
-// If a system's leader is unknown, Turns chooses fault targets round-robin, and Mark reports the next target as the
-// leader. A failover trial waits for that leader, so Mark must never report the node that is down.
+// If a system does not reveal its leader, Turns.Take chooses fault targets round-robin, and Turns.Mark reports the next
+// target as the leader. A failover trial waits for that leader, so Mark must never report the node that is down.
 func TestTurnsRotatesFaultTargetAndReportsNextTargetAsLeader(t *testing.T) {
 	var turns Turns
 	for _, want := range []uint64{1, 2, 3, 1} {

@@ -103,7 +103,8 @@ func handleRESPConn(raw net.Conn) {
 	}
 }
 
-// retryingConn retries operations that time out during a slow handshake.
+// retryingConn retries operations that time out during a slow handshake. It retries only errors that are marked as
+// refused, which means that the request certainly had no effect.
 type retryingConn struct{ product.Conn }
 
 func (p retryingConn) Do(ctx context.Context, op *loadgen.Op) error {
@@ -114,8 +115,8 @@ func (p retryingConn) Do(ctx context.Context, op *loadgen.Op) error {
 	}
 }
 
-// checkCAS checks that a compare-and-swap succeeds once and then fails. The caller must first write the key k with
-// writeKey.
+// checkCAS checks that a compare-and-swap succeeds, and that repeating it fails. The caller must first write the key k
+// with writeKey.
 func checkCAS(t *testing.T, conn product.Conn) {
 	for _, want := range []bool{true, false} {
 		op := &loadgen.Op{Kind: loadgen.CAS, Key: []byte("k"), Old: []byte("v\x00"), Value: []byte("w"), Swapped: !want}
@@ -131,7 +132,8 @@ func TestRESPWithTLSAndAuth(t *testing.T) {
 	t.Setenv("RIGHT", password)
 	t.Setenv("WRONG", "hunter3")
 	const casEntry = "cas: {resp: 'CAS {{key}} {{old}} {{value}}', swapped: body == 1}\n"
-	for _, credentials := range []string{"credentials: {password_env: RIGHT}", "credentials: {user: u, password_env: RIGHT}"} {
+	for _, credentials := range []string{"credentials: {password_env: RIGHT}",
+		"credentials: {user: u, password_env: RIGHT}"} {
 		conn := dial(t, respKVSpec+casEntry+withCert+credentials, address)
 		must(0, writeKey(t, conn, "k"))(t)
 		checkRead(t, conn, "k", "v\x00")
@@ -145,7 +147,8 @@ func TestRESPWithTLSAndAuth(t *testing.T) {
 	if err := writeKey(t, dial(t, respKVSpec+withoutCert+"credentials: {password_env: RIGHT}", address), "k"); err == nil {
 		t.Error("the server accepts a client without a certificate")
 	}
-	const writeWithConfirmation = "write: {resp: SET k v, then: [{resp: WAITAOF 1 1 0}]}\nread: {resp: GET k}\ndefinite: error\n"
+	const writeWithConfirmation = "write: {resp: SET k v, then: [{resp: WAITAOF 1 1 0}]}\n" +
+		"read: {resp: GET k}\ndefinite: error\n"
 	err = writeKey(t, dial(t, writeWithConfirmation+withCert+"credentials: {password_env: RIGHT}", address), "k")
 	const want = "write.then[0]: SET succeeded, but WAITAOF failed: got ERR unknown command"
 	if err == nil || product.IsRefused(err) || err.Error() != want {
@@ -181,7 +184,7 @@ func TestHTTPWithTLSAndCredentials(t *testing.T) {
 	}
 	err := writeKey(t, dial(t, httpKVSpec+withCert+credentialsFor("other"), server.URL), "k")
 	if e, ok := errors.AsType[*product.ExchangeError](err); !ok || e.Reply != `HTTP 403 Basic REDACTED "REDACTED"` {
-		t.Errorf("got %v, want the reply with a masked password", err)
+		t.Errorf("wrong user: got %v, want the server's reply with the password redacted", err)
 	}
 	if err := writeKey(t, dial(t, httpKVSpec+credentialsFor("u"), server.URL), "k"); !product.IsRefused(err) {
 		t.Errorf("untrusted certificate: got %v, want an error that is marked as refused", err)

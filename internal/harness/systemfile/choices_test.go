@@ -33,7 +33,8 @@ read: {http: "Get /{{key}}"}
 	}
 }
 
-// Each string field of a system file must have a choice tag that lists its values, or be listed here as free text.
+// Each string field of a system file must either have a "choice" struct tag that lists the allowed values, or be listed
+// here as free text.
 func TestEveryTextKeyIsChoiceOrFreeText(t *testing.T) {
 	const freeTextKeys = "advice body ca capture caught_up cert definite durable env expired follows headers http if " +
 		"install key labels leads limit message metric missing name ok ordered password_env password_file " +

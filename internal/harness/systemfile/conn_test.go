@@ -57,6 +57,7 @@ func writeKey(t *testing.T, conn product.Conn, key string) error {
 	return conn.Do(t.Context(), &loadgen.Op{Kind: loadgen.Set, Key: []byte(key), Value: []byte("v\x00")})
 }
 
+// checkWriteThenRead writes a key and reads it back. The HTTP driver sends the value's zero byte as the character 0.
 func checkWriteThenRead(t *testing.T, conn product.Conn) {
 	must(0, writeKey(t, conn, "k"))(t)
 	checkRead(t, conn, "k", "v0")
@@ -70,8 +71,8 @@ func checkRead(t *testing.T, conn product.Conn, key, want string) {
 	}
 }
 
-// A definite error means that the write was certainly not applied. An error is definite only if it matches the system
-// file's "definite" condition, and no earlier request of the write has succeeded.
+// A definite error (product.IsRefused) means that the write was certainly not applied. An error is definite only if it
+// matches the system file's "definite" condition, and no earlier request of the same write has succeeded.
 func TestFailedHTTPWriteIsIndefiniteByDefaultAndNotResent(t *testing.T) {
 	s := &fakeStore{}
 	server := httptest.NewServer(s)
@@ -111,7 +112,8 @@ func TestReadDistinguishesErrorFromMissingKey(t *testing.T) {
 		op := &loadgen.Op{Kind: loadgen.Get}
 		err := dial(t, "write: {http: PUT /}\nread: {http: "+readSpec+"}", server.URL).Do(t.Context(), op)
 		if (err == nil) != wantMissing || op.Value != nil {
-			t.Errorf("%s: got value %q and error %v, want key reported as missing = %v", readSpec, op.Value, err, wantMissing)
+			t.Errorf("%s: got value %q and error %v, want no value and missing key = %v (otherwise an error)", readSpec,
+				op.Value, err, wantMissing)
 		}
 	}
 }

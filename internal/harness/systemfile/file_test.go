@@ -50,7 +50,7 @@ func TestBuiltinFilesAreValidAndUnchangedByRedaction(t *testing.T) {
 			}
 		}
 		if storedText := redact.New().WithYAML(f.text).YAML(f.Text()); string(storedText) != string(f.text) {
-			t.Errorf("%s: redaction changed the stored copy, although the file has no secrets:\n%s", name, storedText)
+			t.Errorf("%s: redaction changed the file, although the file has no secrets:\n%s", name, storedText)
 		}
 		if _, err := f.Product(map[string]string{"typo": "1"}); err == nil {
 			t.Errorf("%s accepts an unknown variable", name)

@@ -40,7 +40,8 @@ func TestMetricsWithTLSAndCredentials(t *testing.T) {
 		values, err := source.Scrape(t.Context(), 0)
 		if values[scraped.CPU].Sum != c.want || product.IsFatal(err) != (c.want == 0) ||
 			strings.Contains(fmt.Sprint(err), password) {
-			t.Errorf("%+v: got values %v and error %v", c, values, err)
+			t.Errorf("%+v: got values %v and error %v, want the case's value or a fatal error, and no password in the error", c,
+				values, err)
 		}
 		must(0, release())(t)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
+// orderedFile is a system file for a server that executes the pipelined commands of a connection in order.
 const orderedFile = `version: 1
 name: store
 ordered: true
@@ -39,7 +40,7 @@ func testPipelines(t *testing.T, file string) {
 			if err != nil {
 				return
 			}
-			go func() { // replies only after the last command, and sends no reply to the last two commands
+			go func() { // reads all commands, then replies to all but the last two
 				defer client.Close()
 				for in := bufio.NewScanner(client); in.Scan() && in.Text() != "last"; {
 				}
@@ -83,7 +84,7 @@ func TestOrderedSettingIsOptionalAndRequiresRESP(t *testing.T) {
 		p, err := parse(t, text).Product(nil)
 		got := map[bool]string{true: "ordered", false: "unordered"}[p.Ordered]
 		if err == nil && got != want || err != nil && (want[0] != ':' || !strings.Contains(err.Error(), want)) {
-			t.Errorf("got %s and %v, want %s for\n%s", got, err, want, text)
+			t.Errorf("got ordering %s and error %v, want the ordering or error %s for the file:\n%s", got, err, want, text)
 		}
 	}
 }

@@ -22,8 +22,8 @@ read: {http: "GET /kv/{{key}}", headers: *auth}
 leader: {http: PUT /leader, headers: *auth}
 `
 
-// tokenAuthStore is a key-value server that accepts only the token from the latest login. Its error replies include the
-// rejected token or password.
+// tokenAuthStore is a key-value server that accepts only the token from the latest login. The server's error replies
+// include the rejected token or password.
 type tokenAuthStore struct {
 	fakeStore
 	logins, validTokenNumber atomic.Int64
@@ -65,12 +65,14 @@ func TestLoginIsSharedAndRepeatedAfterExpiry(t *testing.T) {
 	authStore.validTokenNumber.Store(0)
 	err := writeKey(t, conn, "k")
 	if !product.IsRefused(err) || product.IsFatal(err) || !strings.HasSuffix(err.Error(), "HTTP 401 invalid REDACTED") {
-		t.Errorf("expired token: got %v, want a refused, non-fatal write with the token redacted", err)
+		t.Errorf("expired token: got %v, "+
+			"want a non-fatal error that is marked as refused (no effect), with the token redacted", err)
 	}
 	checkWriteThenRead(t, conn)
 	authStore.validTokenNumber.Store(0)
 	if state, err := c.State(t.Context(), nodes[0]); !state.Leads || authStore.logins.Load() != 3 {
-		t.Errorf("got state %+v, error %v and %d logins; want the leader state and 3 logins", state, err, authStore.logins.Load())
+		t.Errorf("got state %+v, error %v and %d logins; want the leader state and 3 logins", state, err,
+			authStore.logins.Load())
 	}
 	if got := c.(product.Scripted).Hide("ticket-1 dGlja2V0LTM="); got != "REDACTED REDACTED" {
 		t.Errorf("got %q, want both the expired token and the base64-encoded token to be redacted", got)
@@ -83,12 +85,12 @@ func TestWrongPasswordIsFatalOnlyOnAlreadyRunningCluster(t *testing.T) {
 	defer server.Close()
 	err := writeKey(t, dial(t, loginKVSpec, server.URL), "k")
 	if !product.IsFatal(err) || !product.IsRefused(err) || err.Error() != "login: got HTTP 400 wrong password REDACTED" {
-		t.Errorf("running cluster: got %v, want a fatal error", err)
+		t.Errorf("already running cluster: got %v, want a fatal error", err)
 	}
 	nodes := serveNodes(t, new(tokenAuthStore).ServeHTTP)
 	if _, err := newUnstartedCluster(t, loginKVSpec+"start: x", nodes).State(t.Context(), nodes[0]); err == nil ||
 		product.IsFatal(err) {
-		t.Errorf("new cluster: got %v, want an error that is retried", err)
+		t.Errorf("cluster that is starting: got %v, want a non-fatal error", err)
 	}
 }
 
@@ -122,6 +124,6 @@ func TestAttachRejectsValuesCapturedBySteps(t *testing.T) {
 	const text = "write: {http: 'PUT /{{t}}'}\nread: {http: GET /}\nform: [{http: GET /, capture: {t: body}}]"
 	_, _, err := parse(t, fileHeader+text).Attach(nil, []string{"127.0.0.1:1"})
 	if err == nil || !strings.HasPrefix(err.Error(), "s.yaml:3: write: the value t is captured") {
-		t.Errorf("got %v, want an error that the write request uses a captured value", err)
+		t.Errorf("got %v, want an error saying that the write request uses a captured value", err)
 	}
 }

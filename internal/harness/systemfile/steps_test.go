@@ -68,8 +68,8 @@ after_start:
 	}
 }
 
-// A follower has caught up once it reaches the index that the leader had at the first check, even if the leader has
-// advanced since then.
+// A follower has caught up once it reaches a fixed target: the leader's log index at the time of the first check. Later
+// progress of the leader does not move the target.
 func TestFollowerCatchUpUsesFixedTargetIndex(t *testing.T) {
 	var logIndexes [2]atomic.Int64
 	nodeHandler := func(i int) http.HandlerFunc {
@@ -114,7 +114,7 @@ func TestVerifyDetectsWrongKeyOrPathInSystemFile(t *testing.T) {
 			p := must(parse(t, fileHeader+text).Product(nil))(t)
 			err := product.Verify(ctx, p, newUnstartedCluster(t, text+"start: x", nodes), nodes, true)
 			if !strings.Contains(fmt.Sprint(err), want) || err != nil && !strings.HasPrefix(err.Error(), "s.yaml:4: ") {
-				t.Errorf("got %v, want the result in the subtest's name, with any error located at s.yaml:4", err)
+				t.Errorf("got %v, want a result that contains the subtest's name; an error must start with s.yaml:4", err)
 			}
 		})
 	}

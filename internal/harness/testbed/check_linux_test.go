@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// faultyCluster is a cluster whose reads find no value, and whose operations return err.
+// faultyCluster is a cluster whose reads find no value, and whose operations return err. Each node runs script.
 type faultyCluster struct {
 	idleCluster
 	script   string
@@ -48,7 +48,7 @@ func runCheckOnFaultyCluster(t *testing.T, f *faultyCluster) (steps []Step, err 
 		Title: "x", Nodes: 1, Ports: 1,
 		Version: func(context.Context) (string, error) { return product.VersionUnknown, nil },
 		New: func(p product.Place) (product.Cluster, error) {
-			if l, err := net.Listen("tcp", p.Nodes[0].Address(0)); err == nil { // an open port only speeds up the first step
+			if l, err := net.Listen("tcp", p.Nodes[0].Address(0)); err == nil { // only shortens Check's wait for the port
 				t.Cleanup(func() { _ = l.Close() })
 			}
 			return f, nil

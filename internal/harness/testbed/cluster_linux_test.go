@@ -41,7 +41,8 @@ func (idleCluster) State(_ context.Context, n product.Node) (product.State, erro
 func (idleCluster) Form(context.Context) error { return nil }
 func (idleCluster) Close() error               { return nil }
 
-// startIdleCluster starts three idle nodes. If disks is true, each node has a FUSE disk that can simulate a power loss.
+// startIdleCluster starts three idle nodes. If withDisks is true, each node has a FUSE disk that can simulate a power
+// loss.
 func startIdleCluster(t *testing.T, withDisks bool) *Cluster {
 	t.Helper()
 	c, err := Start(t.Context(), Options{Dir: t.TempDir(), Disks: withDisks, Product: product.Product{
@@ -83,10 +84,11 @@ func TestSyncDelayPersistsAfterPowerLoss(t *testing.T) {
 func TestPowerLossInterruptsASync(t *testing.T) {
 	c := startIdleCluster(t, true)
 	node := c.nodes[0]
-	if err := errors.Join(node.disk.Slow(time.Hour), os.WriteFile(node.at.Path("log"), []byte("data"), 0o600)); err != nil {
+	if err := errors.Join(node.disk.Slow(time.Hour),
+		os.WriteFile(node.at.Path("log"), []byte("data"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	// The node's main thread blocks in fsync, so the process cannot be stopped before the power loss.
+	// The node's main thread blocks in fsync, so SIGSTOP cannot pause the process before the power loss.
 	err := errors.Join(node.end((*supervisor.Node).Kill), node.start(t.Context(), syncingCluster{}))
 	for counts := (fusedisk.Counts{}); err == nil && counts.Waiting == 0; {
 		counts, err = node.disk.Counts()
@@ -112,7 +114,7 @@ func (syncingCluster) Commands(product.Node) ([]product.Command, error) {
 	return []product.Command{{Program: "dd", Args: []string{"if=/dev/null", "of=log", "conv=notrunc,fsync"}}}, nil
 }
 
-// CutPower pauses the node's processes instead of killing them, so peers do not see its connections close.
+// CutPower pauses the node's processes instead of killing them, so peers do not see the node's connections close.
 func TestCutPowerPausesProcessesAndDiscardsUnsyncedData(t *testing.T) {
 	c := startIdleCluster(t, true)
 	node := c.nodes[0]
@@ -136,8 +138,8 @@ func TestCutPowerPausesProcessesAndDiscardsUnsyncedData(t *testing.T) {
 	}
 }
 
-// Look caches the states of the nodes. If it returned states from before a fault, a rolling restart would stop the next
-// node before the previous node serves again.
+// Cluster.Look caches the states of the nodes. If Look returned states from before a fault, a rolling restart would
+// stop the next node before the previous node serves again.
 func TestFaultInvalidatesCachedNodeStates(t *testing.T) {
 	c := startIdleCluster(t, false)
 	c.asked += time.Hour // keeps the cache from expiring, however slow the test is

@@ -18,8 +18,8 @@ import (
 
 var peersExecutable = flag.String("peers", "", "the raftmark-peers executable, which has etcd's native client")
 
-// TestVersusQuorum prints the table for make bench-versus-quorum. It compares systems that acknowledge a write only
-// after it is replicated to a second node. All systems receive the same closed-loop load.
+// TestVersusQuorum prints the table for "make bench-versus-quorum". It compares systems that acknowledge a write only
+// after replicating it to a second node. All systems receive the same closed-loop load.
 func TestVersusQuorum(t *testing.T) {
 	names, clientCounts := []string{"raftmark", "redis", "etcd"}, []string{"1", "64"}
 	throughputs := map[[2]string][]float64{}
@@ -53,8 +53,8 @@ func measureClosedLoops(t *testing.T, name string, clientCounts []string) (throu
 	switch name {
 	case "raftmark":
 		file = must(file.WithServer(nil, program))(t)
-		// Redis needs a WAIT after each write. Send raftmark a PING instead, so that both systems use the same driver and the
-		// same number of round trips and connections.
+		// Redis needs a WAIT command after each write. Send raftmark a PING after each write, so that both systems use the
+		// same driver and the same number of round trips and connections.
 		const writeEntry = `write: {resp: "SET {{key}} {{value}}"`
 		before, after, found := strings.Cut(string(file.Text()), writeEntry)
 		path := filepath.Join(t.TempDir(), "ping.yaml")

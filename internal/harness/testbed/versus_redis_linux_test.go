@@ -42,11 +42,11 @@ type comparedSystem struct {
 	isRedis                   bool
 	file                      *systemfile.File
 	throughputs, p99Latencies [4][]float64
-	peakResidentMiB           float64 // peak resident memory of any one process, in MiB
+	peakResidentMiB           float64 // peak resident memory of any one process
 }
 
-// TestVersusRedis compares raftmark builds with Redis under redis-benchmark, and prints the table for make
-// bench-versus-redis.
+// TestVersusRedis compares raftmark builds with Redis under redis-benchmark, and prints the table for
+// "make bench-versus-redis".
 func TestVersusRedis(t *testing.T) {
 	systems := []*comparedSystem{{name: "Redis", isRedis: true, file: must(systemfile.Load("redis-async"))(t)}}
 	for build := range strings.SplitSeq(*builds, ",") {
@@ -85,8 +85,8 @@ func TestVersusRedis(t *testing.T) {
 }
 
 // pairedRatio formats the mean ratio of values to base, with its confidence interval. Both slices have one value per
-// round. A t interval is valid because the number of rounds is fixed in advance. Comparing the ratios with the constant
-// 1 reduces Welch's interval to the one-sample t interval.
+// round. A t interval is valid because the number of rounds is fixed in advance. Compare computes Welch's two-sample
+// interval, which equals the one-sample t interval here, because the first group is the constant 1.
 func pairedRatio(base, values []float64) string {
 	ratios := make([]float64, len(values))
 	for i := range ratios {
@@ -119,7 +119,8 @@ func (s *comparedSystem) measure(t *testing.T) {
 		column := func(name string) float64 {
 			return must(strconv.ParseFloat(rows[len(rows)-1][slices.Index(rows[0], name)], 64))(t)
 		}
-		s.throughputs[i], s.p99Latencies[i] = append(s.throughputs[i], column("rps")), append(s.p99Latencies[i], column("p99_latency_ms"))
+		s.throughputs[i], s.p99Latencies[i] = append(s.throughputs[i], column("rps")),
+			append(s.p99Latencies[i], column("p99_latency_ms"))
 	}
 	for _, pid := range must(c.PIDs())(t) {
 		status := must(os.ReadFile(fmt.Sprintf("/proc/%d/status", pid)))(t)

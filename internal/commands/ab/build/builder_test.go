@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// newTestRepository creates a Git repository and returns a Builder for it. The file "server" contains "one" in the
-// first commit, "two" in the second commit, and "three" in the working tree.
+// newTestRepository creates a Git repository and returns a Builder that builds it with command. The file "server"
+// contains "one" in the first commit, "two" in the second commit, and "three" in the working tree.
 func newTestRepository(t *testing.T, command string) *Builder {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
@@ -49,18 +49,20 @@ func TestBuildUsesCommittedContentOfRevision(t *testing.T) {
 		build, err := buildRevision(t.Context(), t, b, name)
 		text, _ := os.ReadFile(build.Path)
 		if err != nil || string(text) != want || b.Uncommitted(t.Context(), build) != (name != "HEAD^") {
-			t.Errorf("%s: got content %q and error %v, want %q, and uncommitted changes reported only for HEAD", name, text,
+			t.Errorf("%s: got content %q and error %v; want content %q, and a report of uncommitted changes only for HEAD",
+				name, text,
 				err, want)
 		}
 		if fileBuild, err := buildRevision(t.Context(), t, b, build.Path); err != nil || fileBuild.Commit != "" ||
 			fileBuild.SHA256 != build.SHA256 {
-			t.Errorf("%s, resolved by its file path: got %+v and error %v, want the same checksum and no commit", name, fileBuild,
+			t.Errorf("%s, resolved by its file path: got %+v and error %v, want the same checksum and no commit", name,
+				fileBuild,
 				err)
 		}
 	}
 }
 
-// runShell runs a script in dir. In the script, g runs git with a test identity.
+// runShell runs a script in dir. The script can call the shell function g, which runs git with a test identity.
 func runShell(t *testing.T, dir, script string) {
 	t.Helper()
 	cmd := exec.Command("sh", "-ec",
@@ -99,7 +101,7 @@ func TestResolveMergeBaseAndShallowClone(t *testing.T) {
 	want, _ := b.git(t.Context(), "rev-parse", "HEAD^")
 	for _, name := range []string{"side...HEAD", "side..."} {
 		if got, err := b.Resolve(t.Context(), name); err != nil || got.Commit != want {
-			t.Errorf("%s: got %+v, %v; want %s", name, got, err, want)
+			t.Errorf("%s: got build %+v and error %v, want commit %s", name, got, err, want)
 		}
 	}
 	if _, err := shallowClone.Resolve(t.Context(), "HEAD^"); err == nil || !strings.Contains(err.Error(), "--unshallow") {

@@ -31,8 +31,10 @@ var (
 	mutantNames    = flag.String("plants", "", "comma-separated names of the injected regressions; default all")
 	recordDuration = flag.Duration("record", 8*time.Minute,
 		"duration of the run that is recorded for resampling; 0 skips resampling")
-	runs      = flag.Int("runs", 10, "real runs per injected regression")
-	budget    = flag.Duration("budget", ab.DefaultBudget, "budget of a real or resampled comparison")
+	runs = flag.Int("runs", 10,
+		"real (not resampled) comparisons per injected regression")
+	budget = flag.Duration("budget", ab.DefaultBudget,
+		"time budget of a real or resampled comparison")
 	resamples = flag.Int("resamples", 1000, "resampled comparisons per injected regression")
 	timeLimit = flag.Duration("limit", 170*time.Minute, "time after which no further real run starts")
 )
@@ -42,12 +44,13 @@ var (
 type mutantSeries struct {
 	mutant     mutants.Mutant
 	executable string
-	limit      float64
+	limit      float64 // maximum tolerated regression, as a fraction
 	reports    []report.Report
 }
 
-// TestCampaign measures how often raftmark ab detects each injected regression, and writes the rates to campaign.md. It
-// does not check the rates, so it fails only if a build or a run fails.
+// TestCampaign measures how often the command "raftmark ab" detects each injected regression, and writes the detection
+// rates to campaign.md. The rates come from real runs of the command, and from resampling the measurements of one long
+// recorded run. The test does not check the rates, so it fails only if a build or a run fails.
 func TestCampaign(t *testing.T) {
 	if *outputDir == "" {
 		t.Fatal("-out is required")
@@ -143,7 +146,7 @@ func startNoisyNeighbor(ctx context.Context) (stop func()) {
 	return func() { cancel(); neighbor.Wait() }
 }
 
-// compare runs raftmark ab and returns its report. It reuses the stored report of an earlier complete run.
+// compare runs raftmark ab and returns the report. If an earlier run has completed, compare returns its stored report.
 func (s *mutantSeries) compare(t *testing.T, base, name string, args ...string) report.Report {
 	dir := filepath.Join(*outputDir, s.mutant.Name, name)
 	readReport := func() (r report.Report, ok bool) {
@@ -182,9 +185,11 @@ func (s *mutantSeries) resampledRows(t *testing.T, base string) string {
 	percentChange := func(name string) float64 {
 		return 100 * (recording.Metrics[slices.Index(ab.MetricNames(), name)].Ratio - 1)
 	}
-	leadingCells := fmt.Sprintf("%d | %+.1f%% | %+.1f%%", len(blocks), percentChange(ab.Throughput), percentChange(ab.ServiceP50))
+	leadingCells := fmt.Sprintf("%d | %+.1f%% | %+.1f%%", len(blocks), percentChange(ab.Throughput),
+		percentChange(ab.ServiceP50))
 	limits := ab.Limits{All: s.limit}
-	rows := fmt.Sprintf("| %s | %s %s\n", s.mutant.Name, leadingCells, formatRates(s.limit, resample(blocks, limits, false)))
+	rows := fmt.Sprintf("| %s | %s %s\n", s.mutant.Name, leadingCells,
+		formatRates(s.limit, resample(blocks, limits, false)))
 	if strings.HasPrefix(s.mutant.Name, "slower-") {
 		// Only the throughput changes by exactly the injected percentage. The other metrics change more, so their regressions
 		// are easier to detect.
@@ -214,7 +219,8 @@ func resample(recordedBlocks []ab.Block, limits ab.Limits, shuffle bool) (report
 			b := recordedBlocks[random.IntN(len(recordedBlocks))]
 			if shuffle {
 				arms := random.Perm(3)
-				b.Serial, b.Concurrent, b.Open = permuteArms(b.Serial, arms), permuteArms(b.Concurrent, arms), permuteArms(b.Open, arms)
+				b.Serial, b.Concurrent, b.Open = permuteArms(b.Serial, arms), permuteArms(b.Concurrent, arms),
+					permuteArms(b.Open, arms)
 			}
 			blocks = append(blocks, b)
 			decide := ab.Decide

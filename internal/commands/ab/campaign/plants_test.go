@@ -9,8 +9,9 @@ import (
 
 const repositoryRoot = "../../../.."
 
-// regressionMutants returns the source edits of the builds under test. Each injects one regression, except the first,
-// which changes nothing.
+// regressionMutants returns the source edits of the builds under test. Each mutant injects one regression, except the
+// first, which changes nothing. In the injected code, names that start with "planted" avoid collisions with the
+// original source, and the condition "wanted != nil" selects the leader.
 func regressionMutants() []mutants.Mutant {
 	return []mutants.Mutant{
 		{Name: "identical"}, slowdownMutant(5), slowdownMutant(10), slowdownMutant(20),
@@ -59,9 +60,9 @@ func regressionMutants() []mutants.Mutant {
 	}
 }
 
-// slowdownMutant makes the leader busy-wait before each Apply for the given percentage of the time since the previous Apply.
-// On any host, this raises the latency of a single client by that percentage. A gap of 20 ms or more means that the
-// load has paused, and adds no delay.
+// slowdownMutant makes the leader busy-wait before each Apply for the given percentage of the time since the previous
+// Apply. On any host, this raises the latency of a single client by that percentage. A gap of 20 ms or more means that
+// the load has paused, and adds no delay.
 func slowdownMutant(percent int) mutants.Mutant {
 	return injectBeforeApply(fmt.Sprintf("slower-%d", percent), fmt.Sprintf(`
 		if cycle := plantedtime.Since(plantedLast); wanted != nil && cycle < 20*plantedtime.Millisecond {

@@ -52,8 +52,8 @@ func TestTransportsKeepTheirSpeed(t *testing.T) {
 	}
 }
 
-// checkBenchmarkSlowdown fails the test unless a slowdown of more than 50% is ruled out for each case of a Go benchmark. The
-// executables are the base build, the base build again as a control, and the new build.
+// checkBenchmarkSlowdown fails the test unless a slowdown of more than 50% is ruled out for each case of a Go
+// benchmark. The executables are the base build, the base build again as a control, and the new build.
 func checkBenchmarkSlowdown(t *testing.T, executables []string, benchmark string) {
 	const slowdownMax, blocksMax = 0.5, 60
 	blocks, random := map[string][]stats.Block{}, rand.New(rand.NewPCG(3, 3))

@@ -28,8 +28,8 @@ var (
 	budget     = flag.Duration("budget", ab.DefaultBudget, "maximum time for measuring")
 )
 
-// monitoredCluster is a cluster that the live web page of a benchmark monitors. The page is active only during the
-// cluster's turns, which are the short periods in which this cluster receives the load.
+// monitoredCluster is a cluster that is monitored by a benchmark's live web page. The compared clusters take turns
+// receiving the load, and the page is active only during this cluster's turns.
 type monitoredCluster struct {
 	*raftmark
 	t      *testing.T
@@ -39,7 +39,8 @@ type monitoredCluster struct {
 }
 
 // Observe implements ab.Observer. A turn lasts about a second. In that time, the page polls the nodes twice, and a
-// browser fetches the state once. The real page runs a diagnosis for one second in ten; this test runs it more often.
+// browser fetches the page's state once. In production, the page diagnoses the cluster for one second out of every ten.
+// This test runs the diagnosis more often: in every eighth turn.
 func (w *monitoredCluster) Observe() (loadgen.Recorder, func()) {
 	stopWatching, stopMeasuring := w.board.Watch(w.Cluster, false), w.board.Measure()
 	w.turns++
@@ -101,9 +102,9 @@ func (r *telemetryCluster) Close() error {
 	return r.raftmark.Close()
 }
 
-// TestOverheadOfTelemetry compares a cluster that records telemetry against two clusters without tracing. Its nodes
-// keep sampling their counters while the other clusters are measured. The throughput metric therefore misses the cost
-// of sampling, and the cpu metric overstates it.
+// TestOverheadOfTelemetry compares a cluster that records telemetry against two clusters without tracing. The recording
+// nodes keep sampling their counters while the other clusters are measured. The throughput metric therefore misses the
+// cost of sampling, and the cpu metric overstates that cost.
 func TestOverheadOfTelemetry(t *testing.T) {
 	o := ab.Options{Rounds: ab.DefaultRounds, Turn: ab.DefaultTurn}
 	o.Limits.Named = map[string]float64{ab.Throughput: 0.02}
@@ -116,8 +117,8 @@ func TestOverheadOfTelemetry(t *testing.T) {
 	})
 }
 
-// checkNoOverhead checks that a default cluster, wrapped by wrap, shows no regression against a cluster with
-// baseSetting.
+// checkNoOverhead compares two configurations, and fails the test if the new one is a regression. The base
+// configuration is a cluster with baseSetting. The new configuration is a default cluster that is passed through wrap.
 func checkNoOverhead(t *testing.T, o ab.Options, baseSetting string, wrap func(*raftmark) ab.Cluster) {
 	base, baseErr := NewPlan(DefaultScenario, "", []string{baseSetting})
 	plan, err := NewPlan(DefaultScenario, "", nil)

@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// A system file selects the build under test through {{program}}, so its start command must use that variable.
+// A system file is a YAML file that describes how to run a system. It selects the build under test through the variable
+// {{program}}, so the start command must use that variable.
 func TestPlanRejectsSystemFileWithUnusedProgramVariable(t *testing.T) {
 	for commandLines, usesProgram := range map[string]bool{
 		"start: sh {{program}} {{client.port}}":                           true,
@@ -23,7 +24,8 @@ func TestPlanRejectsSystemFileWithUnusedProgramVariable(t *testing.T) {
 		_, err := NewPlan(DefaultScenario, path, nil)
 		if (err == nil) != usesProgram || !usesProgram &&
 			!strings.Contains(err.Error(), "store.yaml:3: the variable program is unused") {
-			t.Errorf("%s: got error %v, want an unused-variable error only if the start command lacks {{program}}", commandLines, err)
+			t.Errorf("%s: got error %v, want an unused-variable error only if the start command lacks {{program}}",
+				commandLines, err)
 		}
 	}
 }
@@ -42,7 +44,8 @@ func TestPlanOmitsSyncDelayWithoutFUSE(t *testing.T) {
 		warning := p.Fit(t.Context())
 		if p.Scenario.SyncDelay > 0 != wantDelay || (warning == "") != wantDelay ||
 			strings.Contains(strings.Join(p.Notes, " "), "sync_delay 5ms was left out") == wantDelay {
-			t.Errorf("system %q: got sync_delay %v, warning %q and notes %q", system, p.Scenario.SyncDelay, warning, p.Notes)
+			t.Errorf("system %q: got sync_delay %v, warning %q and notes %q; "+
+				"want the delay omitted with a warning only if a system is named", system, p.Scenario.SyncDelay, warning, p.Notes)
 		}
 	}
 }

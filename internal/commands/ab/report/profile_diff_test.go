@@ -9,8 +9,8 @@ import (
 	"github.com/google/pprof/profile"
 )
 
-// encodeProfile returns an encoded CPU profile with a sampling period of 10 ms. In it, main calls each function in
-// counts, which has the given number of samples.
+// encodeProfile returns an encoded CPU profile with a sampling period of 10 ms. counts maps each function name to its
+// number of samples. In the profile, main is the caller of all these functions.
 func encodeProfile(t testing.TB, counts map[string]int64) []byte {
 	p := &profile.Profile{
 		SampleType: []*profile.ValueType{{Type: "samples", Unit: "count"}},

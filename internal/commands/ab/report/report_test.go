@@ -14,8 +14,8 @@ import (
 	"github.com/raftmark/raftmark/internal/commands/ab/build"
 )
 
-// comparisonResult returns a comparison with one block of measurements per value in p50s, which is the new build's median latency
-// in µs. The base build's median latency is 100 µs, and the p99 latency of all builds is noisy.
+// comparisonResult returns a comparison with one block of measurements per value in p50s. Each value is the new build's
+// median latency in µs. The base build's median latency is 100 µs, and the p99 latency of all builds is noisy.
 func comparisonResult(p50s ...float64) (r ab.Result) {
 	for i, p50 := range p50s {
 		p := ab.Phase{Rounds: make([]ab.Round, 1)}

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// injectedDelaysUs are the injected delays in µs. A probe counts the fsyncs or round trips on the critical path of a write from
-// how much the write's latency grows with the delay.
+// injectedDelaysUs are added to each fsync or round trip. A probe measures how much the latency of a write grows with
+// the delay, and infers the number of fsyncs or round trips on the write's critical path.
 var injectedDelaysUs = []int64{20_000, 70_000}
 
 // noisyMeasurements returns 20 rounds of latency measurements from a simulated busy host, with drift, exponential noise
@@ -33,7 +33,8 @@ func noisyMeasurements(random *rand.Rand, delayedStep Delayed, latency func(dela
 
 // newWriteProbe returns a probe of writes at the leader, with estimates computed from the given measurements.
 func newWriteProbe(counts ...Count) *Probe {
-	p := &Probe{Schema: Schema, DelaysUs: injectedDelaysUs, Paths: []Path{{Op: Write, At: Leader, Status: Served, Counts: counts}}}
+	p := &Probe{Schema: Schema, DelaysUs: injectedDelaysUs,
+		Paths: []Path{{Op: Write, At: Leader, Status: Served, Counts: counts}}}
 	p.Estimate()
 	return p
 }
@@ -61,8 +62,9 @@ func TestEstimateRecoversTrueFsyncCount(t *testing.T) {
 		}
 	}
 	if coveringIntervals < 0.92*probes || integerEstimates < 0.9*probes {
-		t.Errorf("of %d confidence intervals, %d contain the true count and %d identify an integer; "+
-			"want at least 184 and 180", probes, coveringIntervals, integerEstimates)
+		t.Errorf("of %d confidence intervals, %d contain the true count and %d narrow it to one integer; "+
+			"want at least 184 that contain the true count and 180 that narrow it to one integer", probes, coveringIntervals,
+			integerEstimates)
 	}
 }
 

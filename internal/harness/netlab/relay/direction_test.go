@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// outcome is the result of schedule for one packet.
+// outcome is the result of scheduling one packet on a link.
 type outcome struct {
 	arrivalTime time.Duration
 	delivered   bool
@@ -90,7 +90,8 @@ func TestRateAndQueueLimitThroughput(t *testing.T) {
 			t.Fatalf("packet %d arrives at %v, want %v", i, arrivalTime, want)
 		}
 	}
-	if got := d.traffic.Queue.Packets; got != int64(10_000-len(arrivalTimes)) || len(arrivalTimes) < 5000 || len(arrivalTimes) > 5011 {
+	if got := d.traffic.Queue.Packets; got != int64(10_000-len(arrivalTimes)) || len(arrivalTimes) < 5000 ||
+		len(arrivalTimes) > 5011 {
 		t.Errorf("%d packets were delivered and %d were dropped by the queue, want about 5000 each", len(arrivalTimes), got)
 	}
 }
@@ -117,7 +118,8 @@ func TestJitterPreservesPacketOrder(t *testing.T) {
 func TestReorderedPacketsSkipLinkDelay(t *testing.T) {
 	const n, reorderRate = 50_000, 0.1
 	reorderedPackets := 0.0
-	for i, packetOutcome := range send(newDirection(Link{Delay: time.Millisecond, Reorder: reorderRate}, 5), n, time.Microsecond) {
+	for i, packetOutcome := range send(newDirection(Link{Delay: time.Millisecond, Reorder: reorderRate}, 5), n,
+		time.Microsecond) {
 		switch sent := time.Duration(i) * time.Microsecond; packetOutcome.arrivalTime {
 		case sent:
 			reorderedPackets++
@@ -138,7 +140,7 @@ func TestSeedDeterminesOutcomePerPacketAndDirection(t *testing.T) {
 	if got := send(newDirection(link, 10), 1000, time.Second); slices.Equal(got, want) {
 		t.Error("different seeds gave the same results")
 	}
-	// The random outcome for the nth packet does not depend on the outcomes for earlier packets.
+	// Whether the nth packet is lost does not depend on the earlier packets, even if a partition dropped them.
 	healedDirection := newDirection(link, 9)
 	healedDirection.cut = true
 	send(healedDirection, 500, time.Second)
@@ -177,6 +179,7 @@ func TestChangingLinkResetsQueue(t *testing.T) {
 	send(d, 3, 0)
 	d.change(slowLink, 1) // setting the same link parameters again keeps the queue
 	if arrivalTime, ok := d.schedule(0, 1500); !ok || arrivalTime != 4*time.Millisecond {
-		t.Errorf("after setting the same link again: got arrival time %v and delivered = %v, want 4ms and true", arrivalTime, ok)
+		t.Errorf("after setting the same link again: got arrival time %v and delivered = %v, want 4ms and true", arrivalTime,
+			ok)
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/need"
 )
 
-// These are environment variables. inNamespaceEnv is set if this process runs in new namespaces. namespaceErrnoEnv holds
-// the errno if the kernel refused to create them.
+// The environment variable inNamespaceEnv is set if this process runs in new namespaces. If the kernel refused to
+// create the namespaces, namespaceErrnoEnv holds the errno.
 const (
 	inNamespaceEnv    = "RAFTMARK_WIRE_INSIDE"
 	namespaceErrnoEnv = "RAFTMARK_WIRE_REFUSED"
@@ -64,7 +64,7 @@ func reexec(variable, value string, attributes *syscall.SysProcAttr) error {
 	return c.Run()
 }
 
-// host is a network namespace with a TUN device, and a thread that runs in the namespace.
+// host is an emulated host: a network namespace with a TUN device, and a thread that runs in the namespace.
 type host struct {
 	Device
 	calls chan func()
@@ -81,8 +81,8 @@ func (h host) runInNamespace(f func()) {
 func startHosts(t testing.TB, n int) []host {
 	t.Helper()
 	if reason := os.Getenv(namespaceErrnoEnv); reason != "" {
-		errno, _ := strconv.Atoi(reason) // TestMain set a valid number
-		need.LabGranted(t, "namespaces", syscall.Errno(errno))
+		errno, _ := strconv.Atoi(reason)                       // TestMain set a valid number
+		need.LabGranted(t, "namespaces", syscall.Errno(errno)) // skips or fails the test
 	}
 	var hosts []host
 	for id := 1; id <= n; id++ {

@@ -10,7 +10,8 @@ import (
 	"github.com/raftmark/raftmark/internal/stats"
 )
 
-// startHostsAndRelay creates n hosts and starts the packet relay that connects them. The returned Wire controls the relay.
+// startHostsAndRelay creates n hosts and starts the packet relay that connects them. The returned Wire controls the
+// relay.
 func startHostsAndRelay(t testing.TB, n int, plan Plan) (*Wire, []host) {
 	t.Helper()
 	hosts := startHosts(t, n)
@@ -101,7 +102,7 @@ func TestRelayDelaysAndPartitionsTCPTraffic(t *testing.T) {
 	if _, err := hosts[0].dial(hostAddress(2, listenAddress), 100*time.Millisecond); err == nil {
 		t.Error("dialing a partitioned host succeeded")
 	}
-	if err := w.Cut(); err != nil {
+	if err := w.Cut(); err != nil { // without arguments, Cut heals the partition
 		t.Fatal(err)
 	}
 	measureRoundTrips(t, c, 1)
@@ -173,7 +174,7 @@ func streamUntilClosed(c net.Conn) {
 	}
 }
 
-// reportRelayMetrics reports the relay's lateness and CPU usage as benchmark metrics.
+// reportRelayMetrics reports how late the relay delivered packets, and the relay's CPU usage, as benchmark metrics.
 func reportRelayMetrics(b *testing.B, w *Wire, before Report) {
 	b.Helper()
 	after, err := w.Report()

@@ -18,6 +18,7 @@ func TestPacketHeapOrdersByDueTimeThenSequenceNumber(t *testing.T) {
 	}
 }
 
+// take copies a payload into a pooled packet, or returns nil if the pool is full. give returns a packet to the pool.
 func TestPoolIsBoundedAndReusesPackets(t *testing.T) {
 	smallPayload, largePayload := []byte("small"), bytes.Repeat([]byte("large"), 1000)
 	p := pool{packetsMax: 3, bytesMax: 16 << 10}
@@ -45,7 +46,7 @@ func TestPoolIsBoundedAndReusesPackets(t *testing.T) {
 	p.give(b)
 	p.bytesMax = 64 << 10
 	if p.take(make([]byte, packetBytesMax)) == nil || p.packets != 1 || p.bytes != packetBytesMax {
-		t.Errorf("got %d packets and %d bytes in the pool, "+
-			"want only the new packet, after free packets of other sizes were released", p.packets, p.bytes)
+		t.Errorf("after a maximum-size allocation: got %d packets and %d bytes in the pool, "+
+			"want only the new packet, because the free packets of other sizes must be released", p.packets, p.bytes)
 	}
 }

@@ -15,8 +15,8 @@ const testBinary = "/proc/self/exe" // TestMain lets the test binary run as the 
 // hostSockets holds one socket per simulated host. A packet written to a socket is sent by that host.
 type hostSockets []int
 
-// startRelay starts a packet relay between hosts 1 to n. Each host's device is a socket that, like a TUN device,
-// preserves packet boundaries.
+// startRelay starts a packet relay between hosts 1 to n, and returns the Wire that controls the relay. Each host's
+// device is a socket that, like a TUN device, preserves packet boundaries.
 func startRelay(t *testing.T, n int, plan Plan) (*Wire, hostSockets) {
 	t.Helper()
 	var devices []Device
@@ -86,7 +86,8 @@ func awaitPacketCount(t *testing.T, w *Wire, packets int64) Report {
 			t.Fatal(err)
 		}
 		counters := r.All
-		if counters.Passed.Packets+counters.Chance.Packets+counters.Queue.Packets+counters.Cut.Packets+counters.Refused.Packets == packets {
+		if counters.Passed.Packets+counters.Chance.Packets+counters.Queue.Packets+counters.Cut.Packets+
+			counters.Refused.Packets == packets {
 			return r
 		}
 		if time.Now().After(deadline) {
@@ -151,13 +152,15 @@ func TestPartitionAppliesImmediatelyUntilHealed(t *testing.T) {
 		t.Errorf("got %q, want the packet in the reverse direction", got)
 	}
 	awaitPacketCount(t, w, 5)
-	mustSucceed(w.Cut())
+	mustSucceed(w.Cut()) // without arguments, Cut heals the partition
 	sockets.send(t, 1, ipPacket(1, 2, "healed"))
 	if got := sockets.receive(t, 2); got != "healed" {
 		t.Errorf("got %q, want the packet sent after the heal", got)
 	}
 }
 
+// The counters are Chance for random loss, Queue for a full queue, Refused for a closed device, and Strange for
+// unroutable packets.
 func TestDropsAreCountedByCause(t *testing.T) {
 	w, sockets := startRelay(t, 4, Plan{
 		All:   Link{Delay: time.Millisecond},
@@ -189,7 +192,7 @@ func TestDropsAreCountedByCause(t *testing.T) {
 	}
 	laterReport := awaitPacketCount(t, w, 6).Sub(r)
 	if len(laterReport.Pairs) == 0 {
-		t.Errorf("the report has no counters per host pair, want them for each pair with traffic")
+		t.Errorf("got no counters per host pair, want counters for each pair with traffic")
 	}
 }
 
@@ -208,7 +211,8 @@ func TestPoolExhaustionDropsAreCounted(t *testing.T) {
 		r.take(0, ipPacket(1, 2, ""), 0)
 	}
 	if got := r.directions[1].traffic.Room; got != (Count{3, 300}) || len(r.waiting) != 2 {
-		t.Errorf("got %d queued packets and %+v dropped, want 2 queued and 3 dropped", len(r.waiting), got)
+		t.Errorf("got %d queued packets and drop counters %+v, want 2 queued packets and 3 dropped packets", len(r.waiting),
+			got)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 )
 
+// A sleeper estimates how late the operating system wakes it. learn records the lateness of one wake-up.
 func TestSleeperEstimatesWakeupLatency(t *testing.T) {
 	s := &sleeper{}
 	for i := range 1000 { // wake-ups that are 30 to 50 µs late
@@ -19,7 +20,7 @@ func TestSleeperEstimatesWakeupLatency(t *testing.T) {
 	if s.learn(time.Microsecond); s.minLate != time.Microsecond {
 		t.Errorf("minimum lateness: got %v, want 1 µs", s.minLate)
 	}
-	for range 10_000 { // as if another process had the CPU
+	for range 10_000 { // long delays, as if another process occupied the CPU
 		s.learn(time.Second)
 	}
 	if s.medianLate != lateMax || s.minLate != lateMax {
