@@ -33,11 +33,11 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 		}
 		rates[arm.Name] = arm.Closed[0].PerS
 	}
-	unbatched := "inflight_messages_max=1,message_entries_max=1"
-	fastest := slices.MaxFunc(r.Summary.Arms, func(a, b result.Arm) int {
+	unbatchedArm := "inflight_messages_max=1,message_entries_max=1"
+	fastestArm := slices.MaxFunc(r.Summary.Arms, func(a, b result.Arm) int {
 		return int(a.Closed[0].PerS - b.Closed[0].PerS)
 	}).Name
-	if rates[fastest] < 3*rates[unbatched] || strings.HasSuffix(fastest, "entries_max=1") {
+	if rates[fastestArm] < 3*rates[unbatchedArm] || strings.HasSuffix(fastestArm, "entries_max=1") {
 		t.Errorf("got throughput per arm %v, want batching to be fastest, with at least 3 times the unbatched rate", rates)
 	}
 }

@@ -99,21 +99,21 @@ func toyScenario(t *testing.T) scenario.Scenario {
 // processesIn returns the processes whose command line contains dir.
 func processesIn(t *testing.T, dir string) []string {
 	t.Helper()
-	var found []string
-	lines, err := filepath.Glob("/proc/[0-9]*/cmdline")
+	var commandLines []string
+	cmdlineFiles, err := filepath.Glob("/proc/[0-9]*/cmdline")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, line := range lines {
-		if text, err := os.ReadFile(line); err == nil && strings.Contains(string(text), dir) {
-			found = append(found, strings.ReplaceAll(string(text), "\x00", " "))
+	for _, cmdlineFile := range cmdlineFiles {
+		if text, err := os.ReadFile(cmdlineFile); err == nil && strings.Contains(string(text), dir) {
+			commandLines = append(commandLines, strings.ReplaceAll(string(text), "\x00", " "))
 		}
 	}
-	return found
+	return commandLines
 }
 
-// TestToyExperiment runs a scaled-down experiment end to end: three processes on Pebble, with a leader kill under load.
-func TestToyExperiment(t *testing.T) {
+// TestEndToEndExperimentWithLeaderKill runs a scaled-down experiment end to end: three processes on Pebble, with a leader kill under load.
+func TestEndToEndExperimentWithLeaderKill(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toyScenario(t)
@@ -147,7 +147,7 @@ func TestToyExperiment(t *testing.T) {
 	checkMinimumLatency(t, dir)
 }
 
-// checkToyResult checks the trials, operations and scenario that TestToyExperiment stored in dir.
+// checkToyResult checks the trials, operations and scenario that TestEndToEndExperimentWithLeaderKill stored in dir.
 func checkToyResult(t *testing.T, dir string) {
 	t.Helper()
 	r, err := result.Open(dir)
@@ -165,13 +165,13 @@ func checkToyResult(t *testing.T, dir string) {
 			}
 			continue
 		}
-		steps := []int64{
+		stepTimesUs := []int64{
 			trial.CommandUs, trial.InjectUs, trial.DetectUs, trial.ElectUs, trial.CommitUs, trial.FirstAckUs,
 			trial.HealUs, trial.CaughtUpUs,
 		}
-		for i := 1; i < len(steps); i++ {
-			if steps[i] < steps[i-1] {
-				t.Errorf("failover step %d at %d us precedes step %d at %d us in trial %+v", i, steps[i], i-1, steps[i-1], trial)
+		for i := 1; i < len(stepTimesUs); i++ {
+			if stepTimesUs[i] < stepTimesUs[i-1] {
+				t.Errorf("failover step %d at %d us precedes step %d at %d us in trial %+v", i, stepTimesUs[i], i-1, stepTimesUs[i-1], trial)
 			}
 		}
 		if trial.RecoverUs >= 0 && trial.RecoverUs < trial.FirstAckUs {

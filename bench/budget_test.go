@@ -11,7 +11,7 @@ import (
 
 // With a time budget, the benchmark measures the arms (configurations) in rounds and drops those that are clearly
 // worse. A budget of 1 ms allows only one round, which must not drop any arm.
-func TestSpentTimeBudgetStopsAfterOneRound(t *testing.T) {
+func TestExhaustedTimeBudgetStopsAfterOneRound(t *testing.T) {
 	t.Parallel()
 	s := toyScenario(t)
 	s.Faults, s.Budget, s.Axes = nil, scenario.Duration(ms), map[string][]string{"transport": {"tcp", "quic"}}

@@ -12,7 +12,7 @@ import (
 // Earlier releases accepted scenario keys and axes that have no effect, so such scenarios load with a note. The
 // exception is an axis that would compare identical arms: it is refused, unless the scenario belongs to a stored
 // result.
-func TestScenariosOfEarlierReleasesLoad(t *testing.T) {
+func TestScenariosWithIneffectiveKeysStillLoad(t *testing.T) {
 	for _, c := range []struct {
 		text                    string
 		inStoredResult, wantErr bool

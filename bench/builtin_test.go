@@ -10,13 +10,13 @@ import (
 )
 
 func TestBuiltinScenariosAreValid(t *testing.T) {
-	all, err := Builtin()
+	scenarios, err := Builtin()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"standard", "quick", "closed", "failover"} {
 		found := false
-		for _, s := range all {
+		for _, s := range scenarios {
 			found = found || s.Name == want
 		}
 		if !found {
@@ -30,12 +30,12 @@ func TestBuiltinScenariosKillEnoughLeadersPerArm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, minKills := range map[string]int{"standard": 10, "failover": 20} {
+	for name, killsMin := range map[string]int{"standard": 10, "failover": 20} {
 		if s, err = LoadScenario(name); err != nil {
 			t.Fatal(err)
 		}
-		if got := s.Faults[0].Trials * s.Runs; s.Faults[0].Kind != "leader-kill" || got < minKills {
-			t.Errorf("%s: got %d trials of %s per arm, want %d leader kills", name, got, s.Faults[0].Kind, minKills)
+		if got := s.Faults[0].Trials * s.Runs; s.Faults[0].Kind != "leader-kill" || got < killsMin {
+			t.Errorf("%s: got %d trials of %s per arm, want %d leader kills", name, got, s.Faults[0].Kind, killsMin)
 		}
 	}
 }
@@ -70,7 +70,7 @@ func TestProfilesDivideTrialsAmongRuns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		before := s.Clone()
+		withoutProfile := s.Clone()
 		if err := s.UseProfile(p.Name); err != nil {
 			t.Fatal(err)
 		}
@@ -86,9 +86,9 @@ func TestProfilesDivideTrialsAmongRuns(t *testing.T) {
 				t.Errorf("profile %s: got %d trials of %s over all runs, want %d", p.Name, got, plan.Kind, want)
 			}
 		}
-		if p.Name == "quick" && before.Planned() >= s.Planned() {
+		if p.Name == "quick" && withoutProfile.Planned() >= s.Planned() {
 			t.Errorf("got a planned duration of %v without a profile and %v with profile quick, want the first shorter",
-				before.Planned(), s.Planned())
+				withoutProfile.Planned(), s.Planned())
 		}
 	}
 	s := scenario.Default()

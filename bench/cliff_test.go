@@ -41,23 +41,23 @@ func TestCliffScenarioCountsBackgroundWork(t *testing.T) {
 func TestTailLatencyLimit(t *testing.T) {
 	p999Us := 3001.0
 	for _, c := range []struct {
-		max   float64
-		p999  *float64
-		cliff bool
+		tailMax   float64
+		p999      *float64
+		wantCliff bool
 	}{{0, &p999Us, false}, {3, &p999Us, true}, {3.01, &p999Us, false}, {3, nil, false}} {
-		p := result.OpenPoint{P99Us: 1000, P999Us: c.p999, TailMax: c.max}
-		if p.Cliff() != c.cliff || (p.Tail() == nil) != (c.p999 == nil) {
+		p := result.OpenPoint{P99Us: 1000, P999Us: c.p999, TailMax: c.tailMax}
+		if p.Cliff() != c.wantCliff || (p.Tail() == nil) != (c.p999 == nil) {
 			t.Errorf("case %+v: got Cliff() = %v and Tail() = %v", c, p.Cliff(), p.Tail())
 		}
 	}
 	if (result.OpenPoint{P999Us: &p999Us, TailMax: 3}).Tail() != nil {
 		t.Error("got a tail ratio for a p99 of 0, want nil")
 	}
-	for _, bad := range []float64{-1, 0.5, 1001} {
+	for _, invalidTailMax := range []float64{-1, 0.5, 1001} {
 		s := inprocScenario(scenario.SystemRaftmark, 100)
-		s.Open.TailMax = bad
+		s.Open.TailMax = invalidTailMax
 		if err := s.Validate(); err == nil || !strings.Contains(err.Error(), "open.tail_max") {
-			t.Errorf("tail_max %v: got %v, want a validation error that names open.tail_max", bad, err)
+			t.Errorf("tail_max %v: got %v, want a validation error that names open.tail_max", invalidTailMax, err)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyDiskFaults injects a leader disk stall, a slow leader disk and a power loss into real processes.
-func TestToyDiskFaults(t *testing.T) {
+// TestDiskFaultsEndToEnd injects a leader disk stall, a slow leader disk and a power loss into real processes.
+func TestDiskFaultsEndToEnd(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toyScenario(t)
@@ -33,15 +33,15 @@ func TestToyDiskFaults(t *testing.T) {
 		t.Errorf("got verdict %s and safety report %+v, want all acknowledged writes verified and none lost",
 			outcome.Summary.Verdict, arm.Safety)
 	}
-	if left := processesIn(t, dir); len(left) > 0 {
-		t.Errorf("got processes %q, want none left", left)
+	if leftover := processesIn(t, dir); len(leftover) > 0 {
+		t.Errorf("got processes %q, want none left", leftover)
 	}
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	name := arm.Name
-	if !r.Manifest.FaultPorts || r.Manifest.Durability[name] != result.DurabilityFsync || arm.Durability != "fsync" ||
+	armName := arm.Name
+	if !r.Manifest.FaultPorts || r.Manifest.Durability[armName] != result.DurabilityFsync || arm.Durability != "fsync" ||
 		r.Manifest.Storage == "" || r.Manifest.Storage != r.Calibration.Storage.Verdict {
 		t.Errorf("got manifest %+v and arm durability %q, want fault injection enabled, fsync and the storage verdict",
 			r.Manifest,
@@ -87,12 +87,12 @@ func trialOf(t *testing.T, r *result.Result, kind string) (result.Trial, result.
 // checkDiskFaultTrials checks the trials with a stalled and with a slow leader disk.
 func checkDiskFaultTrials(t *testing.T, r *result.Result) {
 	t.Helper()
-	stall, summary := trialOf(t, r, fault.LeaderDiskStall)
+	stallTrial, summary := trialOf(t, r, fault.LeaderDiskStall)
 	// The exact time at which the leader steps down is not checked here, because on a busy host the stalled sync may start
 	// long before the fault is recorded, or an election may be in progress. TestLeaderTransfersIfCompactionHangs and
 	// related tests check that time with a virtual clock.
-	if stall.CommitUs < stall.InjectUs || stall.ElectUs < stall.InjectUs || stall.OutageMs <= 0 {
-		t.Errorf("got %+v, want a new leader after the disk hangs", stall)
+	if stallTrial.CommitUs < stallTrial.InjectUs || stallTrial.ElectUs < stallTrial.InjectUs || stallTrial.OutageMs <= 0 {
+		t.Errorf("got %+v, want a new leader after the disk hangs", stallTrial)
 	}
 	if summary.Under == nil || summary.Under.OK == 0 {
 		t.Errorf("got %+v, want client statistics during the disk fault", summary.Under)
@@ -102,33 +102,33 @@ func checkDiskFaultTrials(t *testing.T, r *result.Result) {
 
 func checkSlowDisk(t *testing.T, r *result.Result, medianMinUs float64) {
 	t.Helper()
-	slow, summary := trialOf(t, r, fault.LeaderDiskSlow)
-	if slow.CommitUs >= 0 { // a busy host caused a leader change, so another disk was measured
-		t.Logf("skipping the latency check because the leader changed in trial %+v", slow)
-	} else if slow.HealUs-slow.InjectUs < 700_000 || summary.Under == nil || summary.Under.ResponseUs.P50 == nil ||
+	slowDiskTrial, summary := trialOf(t, r, fault.LeaderDiskSlow)
+	if slowDiskTrial.CommitUs >= 0 { // a busy host caused a leader change, so another disk was measured
+		t.Logf("skipping the latency check because the leader changed in trial %+v", slowDiskTrial)
+	} else if slowDiskTrial.HealUs-slowDiskTrial.InjectUs < 700_000 || summary.Under == nil || summary.Under.ResponseUs.P50 == nil ||
 		*summary.Under.ResponseUs.P50 < medianMinUs {
-		t.Errorf("got trial %+v and client statistics %+v, want a 0.7 s fault and a median latency >= %.0f µs", slow,
+		t.Errorf("got trial %+v and client statistics %+v, want a 0.7 s fault and a median latency >= %.0f µs", slowDiskTrial,
 			summary.Under, medianMinUs)
 	}
 }
 
 func checkPowerLoss(t *testing.T, r *result.Result) {
 	t.Helper()
-	loss, summary := trialOf(t, r, fault.PowerLoss)
-	if loss.Terms < 1 || loss.FirstWriteUs <= loss.HealUs || loss.OutageMs < 700 {
-		t.Errorf("got trial %+v, want an outage of at least 700 ms and a successful write after power returns", loss)
+	powerLossTrial, summary := trialOf(t, r, fault.PowerLoss)
+	if powerLossTrial.Terms < 1 || powerLossTrial.FirstWriteUs <= powerLossTrial.HealUs || powerLossTrial.OutageMs < 700 {
+		t.Errorf("got trial %+v, want an outage of at least 700 ms and a successful write after power returns", powerLossTrial)
 	}
 	phases := summary.PhasesMs
 	if phases[result.PhaseFirstWrite].N != 1 || phases[result.PhaseDetect].N != 0 || summary.Under != nil {
 		t.Errorf("got %+v, want a first-write phase, no detection phase and no statistics during the fault", summary)
 	}
-	killed := map[uint64]bool{}
+	killedNodes := map[uint64]bool{}
 	for _, e := range r.Events {
 		if e.Kind == "kill" {
-			killed[e.Node] = true
+			killedNodes[e.Node] = true
 		}
 	}
-	if len(killed) != 3 {
-		t.Errorf("got kill events for nodes %v, want all three nodes", killed)
+	if len(killedNodes) != 3 {
+		t.Errorf("got kill events for nodes %v, want all three nodes", killedNodes)
 	}
 }

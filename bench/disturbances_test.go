@@ -36,7 +36,7 @@ func verdictAndValidity(arm *experiment.Arm, changes hostinfo.Changes) (result.V
 // Interference on the host, such as CPU steal or swapping, is reported but does not invalidate the result.
 // testdata/gates.txt has the expected messages, and the descriptions below must match it.
 func TestHostInterferenceIsReported(t *testing.T) {
-	const core = "sys/devices/system/cpu/cpu1/thermal_throttle/core_throttle_count"
+	const throttleCountFile = "sys/devices/system/cpu/cpu1/thermal_throttle/core_throttle_count"
 	type files = fakeroot.Files
 	for _, d := range []struct {
 		name, description string
@@ -48,7 +48,7 @@ func TestHostInterferenceIsReported(t *testing.T) {
 		{"steal", "the host takes 2 % of the processors", nil, files{"proc/stat": "cpu 98 0 0 0 0 0 0 2 0 0\n"}},
 		{"swap", "the kernel counts 300 pages more", files{"proc/vmstat": "pgfault 9\npswpin 100\npswpout 5\n"},
 			files{"proc/vmstat": "pgfault 99\npswpin 300\npswpout 105\n"}},
-		{"frequency", "a core counts 2 slow-downs more", files{core: "5\n"}, files{core: "7\n"}},
+		{"frequency", "a core counts 2 slow-downs more", files{throttleCountFile: "5\n"}, files{throttleCountFile: "7\n"}},
 	} {
 		changes := hostinfo.Read(d.after.Root(t)).Since(hostinfo.Read(d.before.Root(t)))
 		arm := experiment.NewArm(scenario.Arm{Name: "a", Scenario: scenario.Default()})
@@ -61,20 +61,20 @@ func TestHostInterferenceIsReported(t *testing.T) {
 // storage verdict "honest" means that syncs appear to reach a disk.
 func TestUnstableStorageFindings(t *testing.T) {
 	for _, c := range []struct {
-		verdict, sync     string
-		require           bool
-		invalid, warnings int
+		verdict, sync             string
+		requireStable             bool
+		wantInvalid, wantWarnings int
 	}{
 		{"honest", "fsync", true, 0, 0}, {"honest", "none", false, 0, 1}, {"honest", "none", true, 1, 0},
 		{"no stable storage: tmpfs", "fsync", false, 0, 1}, {"suspicious: too fast", "fsync", true, 1, 0},
 		{"", "fsync", true, 0, 0},
 	} {
 		s := scenario.Default()
-		s.Sync, s.RequireStable = c.sync, c.require
+		s.Sync, s.RequireStable = c.sync, c.requireStable
 		b := &bench{calibration: result.Calibration{Storage: result.Storage{Verdict: c.verdict}}}
 		got := b.storage(s)
-		if benchtest.Count(got, result.SeverityInvalid) != c.invalid ||
-			benchtest.Count(got, result.SeverityWarning) != c.warnings {
+		if benchtest.Count(got, result.SeverityInvalid) != c.wantInvalid ||
+			benchtest.Count(got, result.SeverityWarning) != c.wantWarnings {
 			t.Errorf("case %+v: got findings %q", c, benchtest.Lines(got))
 		}
 	}

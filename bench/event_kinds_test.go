@@ -15,43 +15,43 @@ import (
 
 // Package result must not import the node packages, so it has its own list of event kinds for the reports. That list
 // must include every event kind that a node emits.
-func TestResultListsAllNodeEventKinds(t *testing.T) {
-	known, found := result.EventKinds(), 0
+func TestResultPackageListsAllNodeEventKinds(t *testing.T) {
+	knownKinds, count := result.EventKinds(), 0
 	inspectSources(t, []string{"../raft/replica", "../server"}, func(file string, n ast.Node) {
 		spec, ok := n.(*ast.ValueSpec)
 		if !ok || len(spec.Values) != 1 || !strings.HasPrefix(spec.Names[0].Name, "Event") {
 			return
 		}
-		kind, ok := literal(spec.Values[0])
+		kind, ok := stringLiteralValue(spec.Values[0])
 		if !ok || strings.HasSuffix(spec.Names[0].Name, "File") {
 			return
 		}
-		found++
-		if !slices.Contains(known, kind) {
+		count++
+		if !slices.Contains(knownKinds, kind) {
 			t.Errorf("%s: package result lacks the event kind %q", file, kind)
 		}
 	})
-	if found < 20 {
-		t.Errorf("found %d event kinds, want at least 20", found)
+	if count < 20 {
+		t.Errorf("found %d event kinds, want at least 20", count)
 	}
 }
 
 // An action is an event that the benchmark itself records, such as a kill. Its kind must be a constant of package
 // result, because the reports might not recognize a string literal.
 func TestActionKindsAreResultConstants(t *testing.T) {
-	found := 0
-	check := func(file string, e ast.Expr) {
-		found++
-		if kind, ok := literal(e); ok {
+	count := 0
+	checkNotLiteral := func(file string, e ast.Expr) {
+		count++
+		if kind, ok := stringLiteralValue(e); ok {
 			t.Errorf("%s: the action kind is the literal %q, want a constant of package result", file, kind)
 		}
 	}
-	kinds := []string{"internal/run", "internal/trials", "internal/course", "internal/saturation"}
-	inspectSources(t, kinds, func(file string, n ast.Node) {
+	dirs := []string{"internal/run", "internal/trials", "internal/course", "internal/saturation"}
+	inspectSources(t, dirs, func(file string, n ast.Node) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			if s, ok := n.Fun.(*ast.SelectorExpr); ok && len(n.Args) > 0 && s.Sel.Name == "RecordAction" {
-				check(file, n.Args[0])
+				checkNotLiteral(file, n.Args[0])
 			}
 		case *ast.CompositeLit:
 			name := ""
@@ -64,7 +64,7 @@ func TestActionKindsAreResultConstants(t *testing.T) {
 			if name == "Action" {
 				for _, e := range n.Elts {
 					if kv, ok := e.(*ast.KeyValueExpr); ok && kv.Key.(*ast.Ident).Name == "Kind" {
-						check(file, kv.Value)
+						checkNotLiteral(file, kv.Value)
 					}
 				}
 			}
@@ -73,12 +73,12 @@ func TestActionKindsAreResultConstants(t *testing.T) {
 	inspectSources(t, []string{"fault"}, func(file string, n ast.Node) { // each step of a fault is recorded as an action
 		if kv, ok := n.(*ast.KeyValueExpr); ok {
 			if id, ok := kv.Key.(*ast.Ident); ok && id.Name == "Kind" {
-				check(file, kv.Value)
+				checkNotLiteral(file, kv.Value)
 			}
 		}
 	})
-	if found < 10 {
-		t.Errorf("found %d actions, want at least 10", found)
+	if count < 10 {
+		t.Errorf("found %d actions, want at least 10", count)
 	}
 }
 
@@ -106,8 +106,8 @@ func inspectSources(t *testing.T, dirs []string, visit func(file string, n ast.N
 	}
 }
 
-// literal returns the value of e if e is a string literal.
-func literal(e ast.Expr) (string, bool) {
+// stringLiteralValue returns the value of e if e is a string literal.
+func stringLiteralValue(e ast.Expr) (string, bool) {
 	l, ok := e.(*ast.BasicLit)
 	if !ok || l.Kind != token.STRING {
 		return "", false

@@ -18,11 +18,11 @@ import (
 
 // decisions holds every decision that depends on the findings (the errors, warnings and notes) of a result.
 type decisions struct {
-	verdict      result.Verdict
-	reasons      int
-	noisy        bool
-	overload     bool
-	acceptedByCI bool // whether the late_only function of .ci/smoke accepts the invalid result
+	verdict              result.Verdict
+	invalidReasonCount   int
+	invalidOnlyFromNoise bool
+	overloaded           bool
+	acceptedByCI         bool // whether the late_only function of .ci/smoke accepts the invalid result
 }
 
 // decisionsFor reports findings with the given codes for the first of two arms. It stores the summary, reads it back,
@@ -68,11 +68,11 @@ func decisionsFor(t *testing.T, codes ...result.FindingCode) decisions {
 func TestVerdictIsIndependentOfMessageWording(t *testing.T) {
 	type codes = []result.FindingCode
 	const invalid = result.VerdictInvalid
-	original := slices.Clone(finding.Catalog())
-	t.Cleanup(func() { copy(finding.Catalog(), original) })
+	originalCatalog := slices.Clone(finding.Catalog())
+	t.Cleanup(func() { copy(finding.Catalog(), originalCatalog) })
 	for _, wording := range []string{"", "the generator was late: the machine was too busy", "all is well"} {
 		for i := range finding.Catalog() {
-			finding.Catalog()[i].Message = cmp.Or(wording, original[i].Message)
+			finding.Catalog()[i].Message = cmp.Or(wording, originalCatalog[i].Message)
 		}
 		for _, c := range []struct {
 			codes codes
@@ -83,7 +83,7 @@ func TestVerdictIsIndependentOfMessageWording(t *testing.T) {
 			{codes{finding.GeneratorLate, finding.ClockStep}, decisions{invalid, 2, true, false, false}},
 			{codes{finding.GeneratorLate, finding.ServerDown}, decisions{invalid, 2, false, false, false}},
 			{codes{finding.RateNotAchieved, finding.LateSends, finding.NotSettled}, decisions{invalid, 2, false, true, false}},
-			{codes{finding.GeneratorLate, finding.WritesLost}, decisions{verdict: result.VerdictUnsafe, reasons: 2}},
+			{codes{finding.GeneratorLate, finding.WritesLost}, decisions{verdict: result.VerdictUnsafe, invalidReasonCount: 2}},
 		} {
 			if got := decisionsFor(t, c.codes...); got != c.want {
 				t.Errorf("findings %s with the message %q: got decisions %+v, want %+v", c.codes, wording, got, c.want)

@@ -33,7 +33,7 @@ func (s *slowSystem) Kill(uint64) error                      { return nil }
 func (s *slowSystem) Restart(context.Context, uint64) error  { return nil }
 func (s *slowSystem) Applied(uint64) uint64                  { return 0 }
 func (s *slowSystem) Close() error                           { return nil }
-func startSlow(context.Context, inproc.SystemOptions) (inproc.System, error) {
+func startSlowSystem(context.Context, inproc.SystemOptions) (inproc.System, error) {
 	return &slowSystem{delay: 5 * ms}, nil
 }
 
@@ -45,9 +45,9 @@ var inprocLog = race.Pick(server.StoragePebble, server.StorageSegments)
 func inprocScenario(system string, rates ...scenario.Rate) scenario.Scenario {
 	s := scenario.Default()
 	s.Name, s.Placement, s.Machine, s.System = "inproc", scenario.PlacementInproc, "null", system
-	closed := scenario.DefaultClosed()
-	closed.Proposers, closed.Warmup, closed.Duration = []int{1}, 0, scenario.Duration(300*ms)
-	s.Closed, s.Log, s.Election = &closed, inprocLog, toyElection
+	closedLoop := scenario.DefaultClosed()
+	closedLoop.Proposers, closedLoop.Warmup, closedLoop.Duration = []int{1}, 0, scenario.Duration(300*ms)
+	s.Closed, s.Log, s.Election = &closedLoop, inprocLog, toyElection
 	if len(rates) > 0 {
 		s.Open = &scenario.Open{Rates: rates, Duration: scenario.Duration(time.Second)}
 	}
@@ -72,7 +72,7 @@ func runInprocScenario(t *testing.T, s scenario.Scenario, systems ...inproc.Cand
 // docs/explanation/methodology.md).
 func TestUnsustainedOpenLoopIsInvalid(t *testing.T) {
 	t.Parallel()
-	r, outcome := runInprocScenario(t, inprocScenario("slow", 500), inproc.Candidate{Name: "slow", Start: startSlow})
+	r, outcome := runInprocScenario(t, inprocScenario("slow", 500), inproc.Candidate{Name: "slow", Start: startSlowSystem})
 	arm := r.Summary.Arms[0]
 	if outcome.Summary.Verdict != result.VerdictInvalid {
 		t.Errorf("got verdict %s for a system that handles 200/s of the 500/s offered, want invalid; findings: %q",
@@ -97,7 +97,7 @@ func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
 	remainingSeconds := 0.0
 	_, err := Run(t.Context(), Options{
 		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), CalibrateEach: 20 * ms,
-		Systems: []inproc.Candidate{{Name: "slow", Start: startSlow}},
+		Systems: []inproc.Candidate{{Name: "slow", Start: startSlowSystem}},
 		Report:  func(u Update) { remainingSeconds = max(remainingSeconds, u.LeftS) },
 	})
 	if err != nil || remainingSeconds == 0 {
@@ -108,7 +108,7 @@ func TestRemainingTimeIsEstimatedForCustomSystem(t *testing.T) {
 
 // Stopping the leader of an in-process cluster causes a failover, and the stopped node rejoins. The baseline (a
 // replicated log without Raft) cannot fail over, so its result has a note instead of trials.
-func TestInprocLeaderStops(t *testing.T) {
+func TestInprocLeaderStopCausesFailover(t *testing.T) {
 	t.Parallel()
 	s := inprocScenario(scenario.SystemRaftmark)
 	s.Axes = map[string][]string{"system": {scenario.SystemFloor, scenario.SystemRaftmark}}
@@ -132,8 +132,8 @@ func TestInprocLeaderStops(t *testing.T) {
 				trial)
 		}
 		// No node campaigns before the minimum election timeout, counted from the last heartbeat.
-		if minMs := 100.0; trial.OutageMs < minMs {
-			t.Errorf("trial %d: got an outage of %.1f ms, want at least %v", trial.Trial, trial.OutageMs, minMs)
+		if outageMinMs := 100.0; trial.OutageMs < outageMinMs {
+			t.Errorf("trial %d: got an outage of %.1f ms, want at least %v", trial.Trial, trial.OutageMs, outageMinMs)
 		}
 	}
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyLinkFaults injects network faults into a cluster of real processes with a 2 ms round-trip time. Over TCP, it
+// TestLinkFaultsEndToEnd injects network faults into a cluster of real processes with a 2 ms round-trip time. Over TCP, it
 // cuts the leader off from all followers, and from one follower. Over QUIC, it drops the leader's incoming messages.
-func TestToyLinkFaults(t *testing.T) {
+func TestLinkFaultsEndToEnd(t *testing.T) {
 	t.Parallel()
 	for transport, kinds := range map[string][]string{
 		"tcp":  {fault.LeaderIsolate, fault.PartialPartition},
@@ -79,13 +79,13 @@ func checkLinkTrial(t *testing.T, r *result.Result, kind string) {
 			t.Errorf("%s: got %+v, want a new leader and an outage", kind, trial)
 		}
 	}
-	events := map[string]int{}
+	eventCounts := map[string]int{}
 	for _, e := range r.Events {
 		if e.Kind == "cut-links" && e.Node == trial.Node || e.Kind == "heal-links" {
-			events[e.Kind]++
+			eventCounts[e.Kind]++
 		}
 	}
-	if events["cut-links"] == 0 || events["heal-links"] == 0 {
-		t.Errorf("%s: got event counts %v, want at least one cut-links and one heal-links event", kind, events)
+	if eventCounts["cut-links"] == 0 || eventCounts["heal-links"] == 0 {
+		t.Errorf("%s: got event counts %v, want at least one cut-links and one heal-links event", kind, eventCounts)
 	}
 }

@@ -11,9 +11,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyProcessFaults runs one trial of each process fault, except the leader kill, on real processes: a pause,
+// TestProcessFaultsEndToEnd runs one trial of each process fault, except the leader kill, on real processes: a pause,
 // graceful shutdowns, a leadership transfer, follower faults and a random sequence of faults.
-func TestToyProcessFaults(t *testing.T) {
+func TestProcessFaultsEndToEnd(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
 	s := toyScenario(t)
@@ -39,8 +39,8 @@ func TestToyProcessFaults(t *testing.T) {
 		t.Errorf("got verdict %s and safety report %+v, want all acknowledged writes verified and none lost",
 			outcome.Summary.Verdict, arm.Safety)
 	}
-	if left := processesIn(t, dir); len(left) > 0 {
-		t.Errorf("got processes %q, want none left", left)
+	if leftover := processesIn(t, dir); len(leftover) > 0 {
+		t.Errorf("got processes %q, want none left", leftover)
 	}
 	r, err := result.Open(dir)
 	if err != nil {
@@ -65,10 +65,10 @@ func TestToyProcessFaults(t *testing.T) {
 // checkProcessFailovers checks the trials of the faults that replace the leader.
 func checkProcessFailovers(t *testing.T, r *result.Result) {
 	t.Helper()
-	pause, summary := trialOf(t, r, fault.LeaderPause)
-	if pause.CommitUs < pause.InjectUs || pause.Terms < 1 || pause.OutageMs < 50 || pause.HealUs < pause.CommitUs ||
+	pauseTrial, summary := trialOf(t, r, fault.LeaderPause)
+	if pauseTrial.CommitUs < pauseTrial.InjectUs || pauseTrial.Terms < 1 || pauseTrial.OutageMs < 50 || pauseTrial.HealUs < pauseTrial.CommitUs ||
 		summary.Under == nil {
-		t.Errorf("got %+v, want a new leader while the old one is paused", pause)
+		t.Errorf("got %+v, want a new leader while the old one is paused", pauseTrial)
 	}
 	for _, kind := range []string{fault.LeaderShutdown, fault.LeaderTransfer} {
 		trial, summary := trialOf(t, r, kind)

@@ -24,33 +24,33 @@ func BenchmarkClosedLoop(b *testing.B) {
 		for _, size := range []int{128, 1024} {
 			for _, proposers := range []int{1, 8, 64, 256, 1024} {
 				b.Run(fmt.Sprintf("system=%s/size=%d/proposers=%d", system, size, proposers), func(b *testing.B) {
-					closedLoop(b, startSystem(b, system), proposers, size)
+					runClosedLoop(b, startSystem(b, system), proposers, size)
 				})
 			}
 		}
 	}
 }
 
-func closedLoop(b *testing.B, nodes proposer, proposers, size int) {
+func runClosedLoop(b *testing.B, replicatedLog proposer, proposers, size int) {
 	b.Helper()
-	proposeAll(b, nodes, proposers, size, 20*proposers) // warm up connections, buffers and files
+	proposeAll(b, replicatedLog, proposers, size, 20*proposers) // warm up connections, buffers and files
 	b.ReportAllocs()
-	before := cpuUsed(b)
+	initialCPUTime := processCPUTime(b)
 	b.ResetTimer()
-	proposeAll(b, nodes, proposers, size, b.N)
+	proposeAll(b, replicatedLog, proposers, size, b.N)
 	b.StopTimer()
 	b.ReportMetric(float64(b.N)/b.Elapsed().Seconds(), "ops/s")
-	b.ReportMetric(float64((cpuUsed(b)-before).Nanoseconds())/1000/float64(b.N), "cpu-µs/op")
+	b.ReportMetric(float64((processCPUTime(b)-initialCPUTime).Nanoseconds())/1000/float64(b.N), "cpu-µs/op")
 }
 
 // cpuUsed returns the user and system CPU time of the process, which includes all nodes and the load loop.
-func cpuUsed(b *testing.B) time.Duration {
+func processCPUTime(b *testing.B) time.Duration {
 	b.Helper()
-	var used syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &used); err != nil {
+	var usage syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &usage); err != nil {
 		b.Fatal(err)
 	}
-	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
 type proposer interface {
@@ -60,12 +60,12 @@ type proposer interface {
 
 func startSystem(b *testing.B, system string) proposer {
 	b.Helper()
-	var nodes proposer
+	var replicatedLog proposer
 	var err error
 	if system == "floor" {
-		nodes, err = floor.Start(floor.Options{Dir: b.TempDir()})
+		replicatedLog, err = floor.Start(floor.Options{Dir: b.TempDir()})
 	} else {
-		nodes, err = cluster.StartInproc(b.Context(), cluster.InprocOptions{
+		replicatedLog, err = cluster.StartInproc(b.Context(), cluster.InprocOptions{
 			Dir: b.TempDir(), Transport: "tcp", LogStorage: system, Machine: "null",
 		})
 	}
@@ -73,24 +73,24 @@ func startSystem(b *testing.B, system string) proposer {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() {
-		if err := nodes.Close(); err != nil {
+		if err := replicatedLog.Close(); err != nil {
 			b.Error(err)
 		}
 	})
-	return nodes
+	return replicatedLog
 }
 
 // proposeAll proposes n commands of size bytes from closed-loop proposers.
-func proposeAll(b *testing.B, nodes proposer, proposers, size, n int) {
+func proposeAll(b *testing.B, replicatedLog proposer, proposers, size, n int) {
 	b.Helper()
-	var begun atomic.Int64
+	var proposalCount atomic.Int64
 	var workers sync.WaitGroup
 	for worker := range proposers {
 		workers.Go(func() {
 			key, value := binary.BigEndian.AppendUint64(nil, uint64(worker)), make([]byte, size)
-			for begun.Add(1) <= int64(n) {
+			for proposalCount.Add(1) <= int64(n) {
 				// Use a new buffer each time, because the log retains it.
-				if err := nodes.Propose(b.Context(), kv.AppendSet(nil, key, value, 0)); err != nil {
+				if err := replicatedLog.Propose(b.Context(), kv.AppendSet(nil, key, value, 0)); err != nil {
 					b.Error(err)
 					return
 				}

@@ -12,26 +12,26 @@ import (
 // case expects either an error text or, for each arm, the routing followed by the arm's variables.
 func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 	const (
-		file      = "version: 1\nname: mock\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
-		startOnly = "start: server {{client}}\n"
-		leader    = "leader: {http: GET /status, leads: body == 1}\n"
-		withVars  = "start: server {{client}} {{routing}}\nvars: {routing: a}\n" + leader
+		commonFields = "version: 1\nname: mock\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
+		startCommand = "start: server {{client}}\n"
+		leaderQuery  = "leader: {http: GET /status, leads: body == 1}\n"
+		withVars     = "start: server {{client}} {{routing}}\nvars: {routing: a}\n" + leaderQuery
 	)
 	for _, c := range []struct{ file, axes, endpoint, want string }{
-		{startOnly + leader, "", "", "leader map[];"},
-		{startOnly + leader, "routing=follower,all", "", "follower map[];all map[];"},
-		{startOnly + leader, "routing=nearest", "", "must be one of leader, follower, all"},
-		{startOnly + leader, "routing=follower nodes=1", "", "must be leader or all with 1 node"},
-		{startOnly + leader, "", "127.0.0.1:1", "endpoint map[];"},
-		{startOnly + leader, "routing=all", "127.0.0.1:1", "must be left out with --endpoint"},
-		{startOnly, "", "", "any map[];"},
-		{startOnly, "routing=all", "", "all map[];"},
-		{startOnly, "routing=leader", "", "has no leader query"},
+		{startCommand + leaderQuery, "", "", "leader map[];"},
+		{startCommand + leaderQuery, "routing=follower,all", "", "follower map[];all map[];"},
+		{startCommand + leaderQuery, "routing=nearest", "", "must be one of leader, follower, all"},
+		{startCommand + leaderQuery, "routing=follower nodes=1", "", "must be leader or all with 1 node"},
+		{startCommand + leaderQuery, "", "127.0.0.1:1", "endpoint map[];"},
+		{startCommand + leaderQuery, "routing=all", "127.0.0.1:1", "must be left out with --endpoint"},
+		{startCommand, "", "", "any map[];"},
+		{startCommand, "routing=all", "", "all map[];"},
+		{startCommand, "routing=leader", "", "has no leader query"},
 		{withVars, "routing=b,all", "", "leader map[routing:b];leader map[routing:all];"},
-		{startOnly + leader + "vars: {routing: a}", "routing=a,b", "", "the arms would be identical"},
+		{startCommand + leaderQuery + "vars: {routing: a}", "routing=a,b", "", "the arms would be identical"},
 	} {
 		o := Options{SystemFiles: []string{filepath.Join(t.TempDir(), "mock.yaml")}}
-		if err := os.WriteFile(o.SystemFiles[0], []byte(file+c.file), 0o600); err != nil {
+		if err := os.WriteFile(o.SystemFiles[0], []byte(commonFields+c.file), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		if o.Scenario, _ = OnTestbed(DefaultScenario(), "mock"); c.endpoint != "" {
@@ -42,9 +42,9 @@ func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		all, err := o.describe()
+		systems, err := o.describe()
 		got := fmt.Sprint(err)
-		for _, d := range all {
+		for _, d := range systems {
 			got += fmt.Sprint(d.product.Routing, " ", d.arm.Scenario.Vars, ";")
 		}
 		if !strings.Contains(got, c.want) {

@@ -17,22 +17,22 @@ import (
 
 // mutantNode builds a node binary with the named mutant, a deliberately injected bug, and returns its path. See
 // docs/adr/0010-mutants-by-overlay.md.
-func mutantNode(t *testing.T, name string) string {
+func buildMutantNode(t *testing.T, name string) string {
 	if testing.Short() {
 		t.Skip("builds a program and starts processes")
 	}
-	all, err := mutants.All()
+	allMutants, err := mutants.All()
 	if err != nil {
 		t.Fatal(err)
 	}
-	changed, err := all[slices.IndexFunc(all, func(m mutants.Mutant) bool { return m.Name == name })].Apply("..")
-	dir, replace := t.TempDir(), map[string]string{}
-	for file, text := range changed {
-		copied := filepath.Join(dir, filepath.Base(file))
-		replace[filepath.Join("..", file)], err = copied, errors.Join(err, os.WriteFile(copied, []byte(text), 0o600))
+	mutatedFiles, err := allMutants[slices.IndexFunc(allMutants, func(m mutants.Mutant) bool { return m.Name == name })].Apply("..")
+	dir, replacements := t.TempDir(), map[string]string{}
+	for file, text := range mutatedFiles {
+		copyPath := filepath.Join(dir, filepath.Base(file))
+		replacements[filepath.Join("..", file)], err = copyPath, errors.Join(err, os.WriteFile(copyPath, []byte(text), 0o600))
 	}
 	overlay, path := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "node")
-	data, jsonErr := json.Marshal(map[string]any{"Replace": replace})
+	data, jsonErr := json.Marshal(map[string]any{"Replace": replacements})
 	if err := errors.Join(err, jsonErr, os.WriteFile(overlay, data, 0o600)); err != nil {
 		t.Fatal(err)
 	}
@@ -63,9 +63,9 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 }
 
 // The mutant M28 serves reads without confirming leadership.
-func TestSafetyCatchesStaleReadsOfADeposedLeader(t *testing.T) {
+func TestSafetyScenarioDetectsStaleReadsFromDeposedLeader(t *testing.T) {
 	t.Parallel()
-	program := mutantNode(t, "M28")
+	program := buildMutantNode(t, "M28")
 	for range 3 { // on a stalled host, the leader may step down between its partition and its pause
 		if s := runFirstSafetyFault(t, program); s.Verdict == result.VerdictUnsafe {
 			if got := s.Arms[0].Safety.Linearizable; got != result.SafetyViolation {
@@ -78,7 +78,7 @@ func TestSafetyCatchesStaleReadsOfADeposedLeader(t *testing.T) {
 }
 
 // Without the mutant, the same scenario must have the verdict ok, even on a busy host.
-func TestSafetyPassesACorrectCluster(t *testing.T) {
+func TestSafetyScenarioPassesOnCorrectCluster(t *testing.T) {
 	t.Parallel()
 	s := runFirstSafetyFault(t, executable(t))
 	if c := s.Arms[0].Coverage[0]; s.Verdict != result.VerdictOK || c.Injected != 1 || c.Failovers != 1 {
@@ -89,19 +89,19 @@ func TestSafetyPassesACorrectCluster(t *testing.T) {
 	}
 }
 
-func TestSafetyOmitsUnsupportedFaults(t *testing.T) {
+func TestSafetyScenarioOmitsUnsupportedFaults(t *testing.T) {
 	s, err := LoadScenario("safety")
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.Nodes = 1
 	o := Options{Scenario: s}
-	omitted, err := o.fitSafety(t.Context(), nil)
+	findings, err := o.fitSafety(t.Context(), nil)
 	if got := o.Scenario.Faults; err != nil || len(got) != 1 || got[0].Kind != fault.PowerLoss {
 		t.Errorf("with one node: got faults %v and error %v, want only a power loss", got, err)
 	}
-	if len(omitted) != len(s.Faults)-1 || omitted[0].Code != finding.LeftOut {
-		t.Errorf("got findings %v, want one for each omitted fault", omitted)
+	if len(findings) != len(s.Faults)-1 || findings[0].Code != finding.LeftOut {
+		t.Errorf("got findings %v, want one for each omitted fault", findings)
 	}
 	o.Scenario.Log, o.Scenario.Machine = "mem", "mem"
 	if _, err := o.fitSafety(t.Context(), nil); err == nil {

@@ -14,32 +14,32 @@ import (
 
 // Each built-in scenario has a one-sentence description and a plausible planned duration.
 func TestBuiltinScenariosHaveDescriptionAndDuration(t *testing.T) {
-	all, err := Builtin()
+	scenarios, err := Builtin()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range all {
+	for _, s := range scenarios {
 		if !strings.HasSuffix(s.Description, ".") && !strings.HasSuffix(s.Description, "?") {
 			t.Errorf("%s: the description is not a sentence: %q", s.Name, s.Description)
 		}
-		if took := s.Planned(); took < 10*time.Second || took > 2*time.Hour {
-			t.Errorf("%s: got a planned duration of %v, want between 10s and 2h", s.Name, took)
+		if duration := s.Planned(); duration < 10*time.Second || duration > 2*time.Hour {
+			t.Errorf("%s: got a planned duration of %v, want between 10s and 2h", s.Name, duration)
 		}
 	}
 }
 
 // Together, the failure scenarios cover the whole fault catalog.
 func TestFailureScenariosCoverAllFaultKinds(t *testing.T) {
-	var planned []scenario.FaultPlan
+	var faultPlans []scenario.FaultPlan
 	for _, name := range []string{"failures", "network", "pods", "leader-power-loss"} {
 		s, err := LoadScenario(name)
 		if err != nil {
 			t.Fatal(err)
 		}
-		planned = append(planned, s.Faults...)
+		faultPlans = append(faultPlans, s.Faults...)
 	}
 	for _, kind := range fault.Kinds() {
-		if !slices.ContainsFunc(planned, func(p scenario.FaultPlan) bool { return p.Kind == kind }) {
+		if !slices.ContainsFunc(faultPlans, func(p scenario.FaultPlan) bool { return p.Kind == kind }) {
 			t.Errorf("no failure scenario has a trial of %s", kind)
 		}
 	}
@@ -51,17 +51,17 @@ func TestFailuresScenarioIsShortByDefault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if took := s.Planned(); took == 0 || took > 14*time.Minute {
-		t.Errorf("got a planned duration of %v, want at most 14m", took)
+	if duration := s.Planned(); duration == 0 || duration > 14*time.Minute {
+		t.Errorf("got a planned duration of %v, want at most 14m", duration)
 	}
 	if limit := time.Duration(s.DiskStallMax); time.Duration(s.Trial.Watch) < 2*limit {
 		t.Errorf("the observation window of %v is too short for the disk stall limit of %v", s.Trial.Watch, limit)
 	}
 }
 
-// TestToyScenarios runs a scaled-down version of each fault-free scenario, in the configuration that differs most from
+// TestFaultFreeScenariosRunEndToEnd runs a scaled-down version of each fault-free scenario, in the configuration that differs most from
 // the defaults. It also runs a load whose rate increases in steps, for which the result has per-step statistics.
-func TestToyScenarios(t *testing.T) {
+func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 	t.Parallel()
 	program := executable(t)
 	for name, axes := range map[string][]string{

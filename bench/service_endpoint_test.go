@@ -59,19 +59,19 @@ leader: {http: GET /role, leads: status == 200}
 		if err != nil {
 			t.Fatal(err)
 		}
-		opened, closeAll, err := o.openService(t.Context(), systems)
+		testbed, closeAll, err := o.openService(t.Context(), systems)
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(closeAll)
-		servers := opened.(*service.Servers)
+		servers := testbed.(*service.Servers)
 		client, err := servers.Client(loadgen.NewClock())
 		if err != nil || client.WaitReady(t.Context()) != nil || client.Close() != nil {
 			t.Fatalf("%s: the client cannot write: %v", address, err)
 		}
-		if missing := servers.Lacks("leader-kill"); strings.Contains(missing, "--targets") != (address == endpoint.URL) {
+		if unmetRequirements := servers.Lacks("leader-kill"); strings.Contains(unmetRequirements, "--targets") != (address == endpoint.URL) {
 			t.Errorf("target %s: got missing requirements %q for leader-kill, want --targets only for the endpoint's address",
-				address, missing)
+				address, unmetRequirements)
 		}
 		if sealed.Store(address == target.URL); sealed.Load() {
 			if err := servers.Restart(t.Context(), 1); err != nil || sealed.Load() {

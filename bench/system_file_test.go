@@ -17,8 +17,8 @@ func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
 	systems := []result.System{{Arm: "other", DriverMaxPerS: 1}, {Arm: "a", Driver: "http", DriverMaxPerS: 1000}}
 	arm := experiment.NewArm(Arm{Name: "a"})
 	for name, c := range map[string]struct {
-		sum   result.Arm
-		warns bool
+		summary result.Arm
+		warns   bool
 	}{
 		"far below the limit": {result.Arm{Steady: &result.Steady{OfferedPerS: 400}}, false},
 		"near the limit":      {result.Arm{Steady: &result.Steady{OfferedPerS: 600}}, true},
@@ -26,7 +26,7 @@ func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
 			Points: []result.SaturationPoint{{OfferedPerS: 100}, {OfferedPerS: 900}},
 		}}, true},
 	} {
-		got := systemFindings(systems, arm, &c.sum)
+		got := systemFindings(systems, arm, &c.summary)
 		if warns := len(got) == 1 && got[0].Code == finding.DriverLimit; warns != c.warns {
 			t.Errorf("%s: got findings %v, want driver-limit warning = %v", name, got, c.warns)
 		}
@@ -36,13 +36,13 @@ func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
 // A system file describes how the benchmark would start a system. Its settings do not apply to servers that already
 // run.
 func TestSystemFileSettingsDoNotApplyToRunningServers(t *testing.T) {
-	all, err := Options{
+	systems, err := Options{
 		Scenario: OnService(DefaultScenario(), 3), Service: &Service{}, SystemFiles: []string{"etcd"},
 	}.describe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if p := all[0].product; p.Promise != "" || p.Renewal != time.Second {
+	if p := systems[0].product; p.Promise != "" || p.Renewal != time.Second {
 		t.Errorf("got durability guarantee %q and renewal period %v, want no guarantee and 1s", p.Promise, p.Renewal)
 	}
 }
@@ -65,9 +65,9 @@ func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	omitted, err := o.fit(t.Context(), systems)
-	if err != nil || len(omitted) != 1 || omitted[0].Code != finding.SyncDelayIgnored || omitted[0].Severity.Fails() {
-		t.Fatalf("got findings %v and error %v, want only a warning that sync_delay is ignored", omitted, err)
+	findings, err := o.fit(t.Context(), systems)
+	if err != nil || len(findings) != 1 || findings[0].Code != finding.SyncDelayIgnored || findings[0].Severity.Fails() {
+		t.Fatalf("got findings %v and error %v, want only a warning that sync_delay is ignored", findings, err)
 	}
 	if _, stored := config(o.Scenario)["sync_delay"]; stored || run.OnDisks(systems[0].arm.Scenario) {
 		t.Error("the scenario still has sync_delay or uses FUSE disks, want neither")

@@ -11,13 +11,13 @@ import (
 )
 
 func TestThresholds(t *testing.T) {
-	value := func(v float64) *float64 { return &v }
+	pointerTo := func(v float64) *float64 { return &v }
 	arm := result.Arm{
 		Name:   "transport=tcp",
-		Steady: &result.Steady{ResponseUs: result.Quantiles{N: 1000, P50: value(900), P99: value(4000)}},
+		Steady: &result.Steady{ResponseUs: result.Quantiles{N: 1000, P50: pointerTo(900), P99: pointerTo(4000)}},
 		Faults: []result.FaultSummary{
-			{Kind: "noop", OutageMs: result.Quantiles{N: 6, P50: value(3)}},
-			{Kind: "leader-kill", OutageMs: result.Quantiles{N: 10, P50: value(420), Max: value(700)}},
+			{Kind: "noop", OutageMs: result.Quantiles{N: 6, P50: pointerTo(3)}},
+			{Kind: "leader-kill", OutageMs: result.Quantiles{N: 10, P50: pointerTo(420), Max: pointerTo(700)}},
 		},
 	}
 	for text, want := range map[string]Held{
@@ -54,14 +54,14 @@ func TestMisspeltThresholdIsAnError(t *testing.T) {
 
 // A threshold passes only if it passes for every fault kind and run that it covers.
 func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
-	q := func(n int, v float64) result.Quantiles { return result.Quantiles{N: n, P50: &v, P99: &v} }
+	quantiles := func(n int, v float64) result.Quantiles { return result.Quantiles{N: n, P50: &v, P99: &v} }
 	arm := result.Arm{
-		Name: "a", Steady: &result.Steady{ResponseUs: q(9000, 900)},
-		SteadyRuns: []result.SteadyRun{{Run: 1, ResponseUs: q(3000, 800)}, {Run: 2, ResponseUs: q(3000, 7000)}, {Run: 3}},
+		Name: "a", Steady: &result.Steady{ResponseUs: quantiles(9000, 900)},
+		SteadyRuns: []result.SteadyRun{{Run: 1, ResponseUs: quantiles(3000, 800)}, {Run: 2, ResponseUs: quantiles(3000, 7000)}, {Run: 3}},
 		Faults: []result.FaultSummary{
-			{Kind: result.KindLeaderKill, OutageMs: q(10, 420), LeaderlessMs: q(10, 300)},
-			{Kind: result.KindFollowerKill, OutageMs: q(10, 4)}, // the cluster always had a leader
-			{Kind: result.KindPowerLoss, OutageMs: q(10, 2600), LeaderlessMs: q(10, 2500)},
+			{Kind: result.KindLeaderKill, OutageMs: quantiles(10, 420), LeaderlessMs: quantiles(10, 300)},
+			{Kind: result.KindFollowerKill, OutageMs: quantiles(10, 4)}, // the cluster always had a leader
+			{Kind: result.KindPowerLoss, OutageMs: quantiles(10, 2600), LeaderlessMs: quantiles(10, 2500)},
 			{Kind: result.KindLeaderPause, OutageMs: result.Quantiles{N: 3}},
 		},
 	}
@@ -98,7 +98,7 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 		{Kind: result.KindLeaderKill, Trials: 1}, {Kind: result.KindNoOp, Trials: 1},
 		{Kind: result.KindFollowerKill, Trials: 1}, {Kind: result.KindChaos, Trials: 1},
 	}
-	for text, possible := range map[string][2]bool{ // without faults, with faults
+	for text, wantMeasurable := range map[string][2]bool{ // without faults, with faults
 		"response.p99<5ms": {true, true}, "outage.p50<1s": {false, true}, "outage.p50[power-loss]<1s": {false, false},
 		"leaderless.max[noop]<1ms": {false, true}, "outage.p50[follower-kill]<1s": {false, true},
 		"leaderless.p50[follower-kill]<1s": {false, false}, "leaderless.p50[chaos]<1s": {false, false},
@@ -109,12 +109,12 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i, s := range []scenario.Scenario{faultFree, withFaults} {
-			if err := threshold.Possible(s); (err == nil) != possible[i] || err != nil && !errors.Is(err, ErrNotMeasured) {
-				t.Errorf("%s: Possible returned %v, want measurable = %v", text, err, possible[i])
+			if err := threshold.Possible(s); (err == nil) != wantMeasurable[i] || err != nil && !errors.Is(err, ErrNotMeasured) {
+				t.Errorf("%s: Possible returned %v, want measurable = %v", text, err, wantMeasurable[i])
 			}
 		}
 		arms := []result.Arm{{Name: "a", Steady: &result.Steady{}}}
-		if _, _, err := threshold.CheckAll(arms); errors.Is(err, ErrNotMeasured) == possible[0] {
+		if _, _, err := threshold.CheckAll(arms); errors.Is(err, ErrNotMeasured) == wantMeasurable[0] {
 			t.Errorf("%s on an arm without faults: CheckAll returned %v, want ErrNotMeasured only if the metric needs faults",
 				text, err)
 		}
@@ -124,9 +124,9 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 // If a trial ends without a failover, only a lower bound of its outage is known.
 func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 	for _, c := range []struct {
-		text     string
-		censored int
-		want     Held
+		text                  string
+		trialsWithoutFailover int
+		want                  Held
 	}{
 		{"outage.max<5s", 1, HeldNo}, {"outage.max<9s", 1, HeldUnknown}, {"outage.max>5s", 1, HeldYes},
 		{"outage.p50<5s", 1, HeldUnknown}, {"outage.p50<5s", 3, HeldNo}, {"latency_debt.max<5", 3, HeldUnknown},
@@ -136,10 +136,10 @@ func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 			t.Fatal(err)
 		}
 		outcome, explanation := threshold.Check(result.Arm{Faults: []result.FaultSummary{
-			{Kind: result.KindLeaderKill, Trials: 3, NoFailover: &result.NoFailover{Trials: c.censored, WithinMs: 7000}},
+			{Kind: result.KindLeaderKill, Trials: 3, NoFailover: &result.NoFailover{Trials: c.trialsWithoutFailover, WithinMs: 7000}},
 		}})
 		if outcome != c.want || !strings.Contains(explanation, "no failover within 7 s") {
-			t.Errorf("with no failover in %d of 3 trials: got the message '%s', want outcome %s", c.censored, explanation,
+			t.Errorf("with no failover in %d of 3 trials: got the message '%s', want outcome %s", c.trialsWithoutFailover, explanation,
 				c.want)
 		}
 	}
@@ -147,9 +147,9 @@ func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 
 // Open can correct some outages of earlier releases only to a lower bound, which OutageLowerBound marks.
 func TestThresholdOnOutageLowerBound(t *testing.T) {
-	ms := 500.0
+	outageMs := 500.0
 	arm := result.Arm{Faults: []result.FaultSummary{
-		{Kind: result.KindLeaderKill, Trials: 1, OutageMs: result.Quantiles{N: 1, Max: &ms}, OutageLowerBound: true},
+		{Kind: result.KindLeaderKill, Trials: 1, OutageMs: result.Quantiles{N: 1, Max: &outageMs}, OutageLowerBound: true},
 	}}
 	for text, want := range map[string]Held{
 		"outage.max<1s": HeldUnknown, "outage.max>1s": HeldUnknown, "outage.max<0.1s": HeldNo, "outage.max>0.1s": HeldYes,
@@ -165,16 +165,16 @@ func TestThresholdOnOutageLowerBound(t *testing.T) {
 }
 
 func TestThroughputThreshold(t *testing.T) {
-	steady := func(rates ...float64) (arm result.Arm) {
+	armWithRunRates := func(rates ...float64) (arm result.Arm) {
 		for _, rate := range rates {
 			arm.SteadyRuns = append(arm.SteadyRuns, result.SteadyRun{AchievedPerS: rate})
 		}
 		return arm
 	}
-	closed := result.Arm{Closed: []result.ClosedPoint{{Proposers: 1}, {Proposers: 64, PerS: 9000, N: 9, P50Us: 700}}}
-	knee := 800.0
-	generatorLimited := result.Arm{Saturation: &result.Saturation{
-		Runs: []result.SaturationRun{{KneePerS: &knee, Bound: result.BoundGenerator}},
+	closedLoopArm := result.Arm{Closed: []result.ClosedPoint{{Proposers: 1}, {Proposers: 64, PerS: 9000, N: 9, P50Us: 700}}}
+	maxRate := 800.0
+	generatorLimitedArm := result.Arm{Saturation: &result.Saturation{
+		Runs: []result.SaturationRun{{KneePerS: &maxRate, Bound: result.BoundGenerator}},
 	}}
 	for _, c := range []struct {
 		text string
@@ -182,20 +182,20 @@ func TestThroughputThreshold(t *testing.T) {
 		want Held
 	}{
 		{"throughput>1000/s", result.Arm{Steady: &result.Steady{AchievedPerS: 1001}}, HeldYes},
-		{"throughput>1000/s", steady(1000, 1000), HeldNo},
-		{"throughput>1000/s", steady(0, 900), HeldNo},
-		{"throughput<1000/s", steady(800, 900), HeldYes},
-		{"throughput>1000/s", steady(900, 1100, 1200), HeldUnknown},
-		{"throughput>1000/s", steady(999, 1200, 1200, 1200, 1200, 1200), HeldYes},
-		{"throughput>1000/s", steady(1001, 800, 800, 800, 800, 800), HeldNo},
-		{"throughput>1000/s", closed, HeldNo},
-		{"throughput[proposers=64]>1000/s", closed, HeldYes},
-		{"service.p50[proposers=64]<1ms", closed, HeldYes},
-		{"service.p50<1ms", closed, HeldUnknown},
-		{"cpu<1s", closed, HeldUnknown},
-		{"throughput>700/s", generatorLimited, HeldYes},
-		{"throughput[knee]>1000/s", generatorLimited, HeldUnknown},
-		{"throughput<1000/s", generatorLimited, HeldUnknown},
+		{"throughput>1000/s", armWithRunRates(1000, 1000), HeldNo},
+		{"throughput>1000/s", armWithRunRates(0, 900), HeldNo},
+		{"throughput<1000/s", armWithRunRates(800, 900), HeldYes},
+		{"throughput>1000/s", armWithRunRates(900, 1100, 1200), HeldUnknown},
+		{"throughput>1000/s", armWithRunRates(999, 1200, 1200, 1200, 1200, 1200), HeldYes},
+		{"throughput>1000/s", armWithRunRates(1001, 800, 800, 800, 800, 800), HeldNo},
+		{"throughput>1000/s", closedLoopArm, HeldNo},
+		{"throughput[proposers=64]>1000/s", closedLoopArm, HeldYes},
+		{"service.p50[proposers=64]<1ms", closedLoopArm, HeldYes},
+		{"service.p50<1ms", closedLoopArm, HeldUnknown},
+		{"cpu<1s", closedLoopArm, HeldUnknown},
+		{"throughput>700/s", generatorLimitedArm, HeldYes},
+		{"throughput[knee]>1000/s", generatorLimitedArm, HeldUnknown},
+		{"throughput<1000/s", generatorLimitedArm, HeldUnknown},
 	} {
 		threshold, err := ParseThreshold(c.text)
 		if err != nil {

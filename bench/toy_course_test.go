@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// toyCourse returns a built-in operational scenario (a "course"), such as a membership change, scaled down for tests.
-func toyCourse(t *testing.T, name string) scenario.Scenario {
+// toyOperationalScenario returns a built-in operational scenario (a "course"), such as a membership change, scaled down for tests.
+func toyOperationalScenario(t *testing.T, name string) scenario.Scenario {
 	t.Helper()
 	s, err := LoadScenario(name)
 	if err != nil {
@@ -33,14 +33,14 @@ func toyCourse(t *testing.T, name string) scenario.Scenario {
 	return s
 }
 
-// runToyCourse runs a scaled-down operational scenario, checks safety and cleanup, and returns the result of its only
+// runToyOperationalScenario runs a scaled-down operational scenario, checks safety and cleanup, and returns the result of its only
 // arm.
-func runToyCourse(t *testing.T, name string) result.Arm {
+func runToyOperationalScenario(t *testing.T, name string) result.Arm {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
-		Scenario: toyCourse(t, name), Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
-		Report: func(u Update) { t.Log(u) },
+		Scenario: toyOperationalScenario(t, name), Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
+		Report: func(catchUp Update) { t.Log(catchUp) },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -73,11 +73,11 @@ func runToyCourse(t *testing.T, name string) result.Arm {
 	return arm
 }
 
-// TestToyMembershipChanges grows a cluster under load from three nodes to five, and then changes it to nodes 4, 5 and
+// TestMembershipScenarioGrowsAndReplacesNodes grows a cluster under load from three nodes to five, and then changes it to nodes 4, 5 and
 // 6.
-func TestToyMembershipChanges(t *testing.T) {
+func TestMembershipScenarioGrowsAndReplacesNodes(t *testing.T) {
 	t.Parallel()
-	course := runToyCourse(t, scenario.CourseMembers).Courses[0]
+	course := runToyOperationalScenario(t, scenario.CourseMembers).Courses[0]
 	var steps, segments, members []string
 	for _, s := range course.Steps {
 		steps = append(steps, s.Kind)
@@ -109,35 +109,35 @@ func TestToyMembershipChanges(t *testing.T) {
 	}
 }
 
-// TestToySnapshotCatchUp restarts a follower under load after the entries that it missed have been compacted.
-func TestToySnapshotCatchUp(t *testing.T) {
+// TestSnapshotScenarioCatchesUpFollower restarts a follower under load after the entries that it missed have been compacted.
+func TestSnapshotScenarioCatchesUpFollower(t *testing.T) {
 	t.Parallel()
-	arm := runToyCourse(t, scenario.CourseSnapshot)
-	u := arm.Courses[0].CatchUp
-	if u == nil || u.Behind < 5000 || u.Snapshots < 1 || u.SnapshotBytes < 2000*64 {
-		t.Fatalf("got catch-up %+v, want a lag of at least 5000 entries and a snapshot of at least 2000 keys", u)
+	arm := runToyOperationalScenario(t, scenario.CourseSnapshot)
+	catchUp := arm.Courses[0].CatchUp
+	if catchUp == nil || catchUp.Behind < 5000 || catchUp.Snapshots < 1 || catchUp.SnapshotBytes < 2000*64 {
+		t.Fatalf("got catch-up %+v, want a lag of at least 5000 entries and a snapshot of at least 2000 keys", catchUp)
 	}
-	if u.StartUs > u.AnswersUs || u.AnswersUs > u.CaughtUpUs || u.InstalledUs < u.StartUs {
-		t.Errorf("got %+v, want timestamps in order", u)
+	if catchUp.StartUs > catchUp.AnswersUs || catchUp.AnswersUs > catchUp.CaughtUpUs || catchUp.InstalledUs < catchUp.StartUs {
+		t.Errorf("got %+v, want timestamps in order", catchUp)
 	}
-	for _, note := range arm.Validity {
-		if strings.Contains(note, "snapshot") {
-			t.Errorf("got validity message %q, want none about snapshots", note)
+	for _, message := range arm.Validity {
+		if strings.Contains(message, "snapshot") {
+			t.Errorf("got validity message %q, want none about snapshots", message)
 		}
 	}
 }
 
-// TestToyRestart kills and restarts a follower whose log is not compacted.
-func TestToyRestart(t *testing.T) {
+// TestRestartScenarioRestartsFollower kills and restarts a follower whose log is not compacted.
+func TestRestartScenarioRestartsFollower(t *testing.T) {
 	t.Parallel()
-	arm := runToyCourse(t, scenario.CourseRestart)
+	arm := runToyOperationalScenario(t, scenario.CourseRestart)
 	restarts := arm.Courses[0].Restarts
 	if len(restarts) != 2 {
 		t.Fatalf("got %d restarts, want 2", len(restarts))
 	}
-	for _, x := range restarts {
-		if x.Entries < 5000 || x.AnswersUs <= x.StartUs || x.CaughtUpUs < x.AnswersUs {
-			t.Errorf("got %+v, want at least 5000 entries, and start, first reply and catch-up in this order", x)
+	for _, restart := range restarts {
+		if restart.Entries < 5000 || restart.AnswersUs <= restart.StartUs || restart.CaughtUpUs < restart.AnswersUs {
+			t.Errorf("got %+v, want at least 5000 entries, and start, first reply and catch-up in this order", restart)
 		}
 	}
 }

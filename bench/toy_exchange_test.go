@@ -10,9 +10,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToyExchange runs a scaled-down transport benchmark end to end, with two processes per transport and every kind of
+// TestTransportBenchmarkEndToEnd runs a scaled-down transport benchmark end to end, with two processes per transport and every kind of
 // measurement.
-func TestToyExchange(t *testing.T) {
+func TestTransportBenchmarkEndToEnd(t *testing.T) {
 	s, err := LoadScenario("transport-quick")
 	if err != nil {
 		t.Fatal(err)
@@ -68,8 +68,8 @@ func runToyExchange(t *testing.T, s scenario.Scenario) *result.Result {
 func checkToyExchange(t *testing.T, arm result.Arm) {
 	t.Helper()
 	x := arm.Exchange
-	skipped := slices.IndexFunc(x.Cells, func(c result.ExchangeCell) bool { return c.Skipped != "" })
-	if len(x.Cells) != 6 || skipped < 0 || x.Cells[skipped].SizeBytes != 1<<20 || x.Cells[skipped].InFlight != 32 {
+	skippedIndex := slices.IndexFunc(x.Cells, func(c result.ExchangeCell) bool { return c.Skipped != "" })
+	if len(x.Cells) != 6 || skippedIndex < 0 || x.Cells[skippedIndex].SizeBytes != 1<<20 || x.Cells[skippedIndex].InFlight != 32 {
 		t.Errorf("%s: got measurements %+v, want 6, of which the echo of 32 x 1 MiB is skipped", arm.Name, x.Cells)
 	}
 	for _, h := range x.Heartbeats {

@@ -13,9 +13,9 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// TestToyHosts runs each node through a remote-host agent on the local host, and injects a leader kill and a power
+// TestExperimentThroughHostAgents runs each node through a remote-host agent on the local host, and injects a leader kill and a power
 // loss.
-func TestToyHosts(t *testing.T) {
+func TestExperimentThroughHostAgents(t *testing.T) {
 	t.Parallel()
 	dir, hostDir := filepath.Join(t.TempDir(), "result"), t.TempDir()
 	s := toyScenario(t)
@@ -35,7 +35,7 @@ func TestToyHosts(t *testing.T) {
 		arm.Safety.Checkable != arm.Safety.Acked {
 		t.Errorf("got verdict %s, safety %+v, want at least 200 writes and none lost", outcome.Summary.Verdict, arm.Safety)
 	}
-	checkNothingLeft(t, hostDir)
+	checkNoLeftovers(t, hostDir)
 	if outcome.DataDir != "" || len(outcome.HostData) > 0 {
 		t.Errorf("got leftover local data %q and leftover data on hosts %q, want neither", outcome.DataDir, outcome.HostData)
 	}
@@ -69,11 +69,11 @@ func checkManifestHosts(t *testing.T, r *result.Result) {
 	}
 }
 
-// checkNothingLeft checks that the agents left no processes and no files in dir.
-func checkNothingLeft(t *testing.T, dir string) {
+// checkNoLeftovers checks that the agents left no processes and no files in dir.
+func checkNoLeftovers(t *testing.T, dir string) {
 	t.Helper()
-	if left := processesIn(t, dir); len(left) > 0 {
-		t.Errorf("got processes %q, want none left", left)
+	if leftover := processesIn(t, dir); len(leftover) > 0 {
+		t.Errorf("got processes %q, want none left", leftover)
 	}
 	if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
 		t.Errorf("got leftover files %v and error %v, want neither", files, err)

@@ -13,9 +13,9 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// TestToyPods deletes the leader's pod twice in a simulated Kubernetes cluster. The load generator runs on a separate
+// TestLeaderPodDeletionCausesFailover deletes the leader's pod twice in a simulated Kubernetes cluster. The load generator runs on a separate
 // host, which cannot delete pods itself. Each replacement pod has a new address.
-func TestToyPods(t *testing.T) {
+func TestLeaderPodDeletionCausesFailover(t *testing.T) {
 	t.Parallel()
 	dir, program := t.TempDir(), executable(t)
 	resultDir, file := filepath.Join(dir, "result"), filepath.Join(dir, "pods.yaml")

@@ -11,16 +11,16 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestToySaturation runs a short search for the maximum sustainable rate on three real processes. It passes whether or
+// TestSaturationSearchEndToEnd runs a short search for the maximum sustainable rate on three real processes. It passes whether or
 // not the cluster sustains the offered rates.
-func TestToySaturation(t *testing.T) {
+func TestSaturationSearchEndToEnd(t *testing.T) {
 	t.Parallel()
 	s := toyScenario(t)
-	o := scenario.DefaultSaturation()
+	search := scenario.DefaultSaturation()
 	const second = scenario.Duration(time.Second)
-	o.From, o.To, o.Growth, o.Refine, o.SLOP99 = 400, 800, 2, 0, 5*second
-	o.Warmup, o.Hold, o.Shares, o.ShareHold = second/10, second, []float64{0.5}, 2*second
-	s.Faults, s.Saturation = nil, &o
+	search.From, search.To, search.Growth, search.Refine, search.SLOP99 = 400, 800, 2, 0, 5*second
+	search.Warmup, search.Hold, search.Shares, search.ShareHold = second/10, second, []float64{0.5}, 2*second
+	s.Faults, s.Saturation = nil, &search
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,
@@ -57,16 +57,16 @@ func TestToySaturation(t *testing.T) {
 	}
 }
 
-// TestToySaturationRateIsConfirmed checks that the maximum rate found by short attempts is confirmed by a longer one,
+// TestSaturationSearchConfirmsMaximumRate checks that the maximum rate found by short attempts is confirmed by a longer one,
 // and that no attempt loses a write.
-func TestToySaturationRateIsConfirmed(t *testing.T) {
+func TestSaturationSearchConfirmsMaximumRate(t *testing.T) {
 	t.Parallel()
 	s := toyScenario(t)
-	o := scenario.DefaultSaturation()
+	search := scenario.DefaultSaturation()
 	const second = scenario.Duration(time.Second)
-	o.From, o.To, o.Growth, o.Refine, o.SLOP99 = 400, 800, 2, 0, 5*second
-	o.Warmup, o.Hold, o.Confirm, o.Shares = second/10, second, 2*second, nil
-	s.Faults, s.Saturation = nil, &o
+	search.From, search.To, search.Growth, search.Refine, search.SLOP99 = 400, 800, 2, 0, 5*second
+	search.Warmup, search.Hold, search.Confirm, search.Shares = second/10, second, 2*second, nil
+	s.Faults, s.Saturation = nil, &search
 	dir := filepath.Join(t.TempDir(), "result")
 	outcome, err := Run(t.Context(), Options{
 		Scenario: s, Dir: dir, Executable: executable(t), evenly: true, CalibrateEach: 20 * ms,

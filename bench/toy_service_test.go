@@ -28,15 +28,15 @@ func startService(t *testing.T) Service {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pid := filepath.Join(dir, "{node}.pid")
+	pidFilePattern := filepath.Join(dir, "{node}.pid")
 	service := Service{
-		Kill: fmt.Sprintf(`kill -9 "$(cat '%s')"`, pid),
+		Kill: fmt.Sprintf(`kill -9 "$(cat '%s')"`, pidFilePattern),
 		Start: fmt.Sprintf(`'%s' node --config '%s' >'%s' 2>&1 </dev/null & echo $! >'%s'`, program,
-			filepath.Join(dir, "node-{node}", "node.yaml"), filepath.Join(dir, "{node}.log"), pid),
+			filepath.Join(dir, "node-{node}", "node.yaml"), filepath.Join(dir, "{node}.log"), pidFilePattern),
 	}
 	for _, node := range c.Nodes() {
 		service.Targets = append(service.Targets, node.ClientAddr())
-		file := strings.ReplaceAll(pid, "{node}", fmt.Sprint(node.ID()))
+		file := strings.ReplaceAll(pidFilePattern, "{node}", fmt.Sprint(node.ID()))
 		if err := os.WriteFile(file, fmt.Append(nil, node.Pid()), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -53,8 +53,8 @@ func startService(t *testing.T) Service {
 	return service
 }
 
-// TestToyService measures a running cluster, and uses shell commands to kill and restart its leader.
-func TestToyService(t *testing.T) {
+// TestExternallyManagedClusterIsMeasured measures a running cluster, and uses shell commands to kill and restart its leader.
+func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 	t.Parallel()
 	service := startService(t)
 	s := OnService(toyScenario(t), 3)
@@ -73,22 +73,22 @@ func TestToyService(t *testing.T) {
 		t.Errorf("got verdict %s and safety report %+v, want at least 200 verified writes and no comparison of Raft logs",
 			outcome.Summary.Verdict, safety)
 	}
-	for _, note := range arm.Validity {
-		if strings.Contains(note, "leader-kill") && !strings.HasPrefix(note, "note: ") {
-			t.Errorf("got validity message %q, want no invalid trial merely because external servers report no events", note)
+	for _, message := range arm.Validity {
+		if strings.Contains(message, "leader-kill") && !strings.HasPrefix(message, "note: ") {
+			t.Errorf("got validity message %q, want no invalid trial merely because external servers report no events", message)
 		}
 	}
 	r, err := result.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	kill, _ := trialOf(t, r, "leader-kill")
-	if kill.Terms != 1 || kill.OutageMs < 50 || kill.CommitUs != -1 || kill.LeaderlessMs != -1 ||
-		kill.CaughtUpUs < kill.HealUs {
-		t.Errorf("got trial %+v, want one leader change, an outage, and no timings of failover phases", kill)
+	killTrial, _ := trialOf(t, r, "leader-kill")
+	if killTrial.Terms != 1 || killTrial.OutageMs < 50 || killTrial.CommitUs != -1 || killTrial.LeaderlessMs != -1 ||
+		killTrial.CaughtUpUs < killTrial.HealUs {
+		t.Errorf("got trial %+v, want one leader change, an outage, and no timings of failover phases", killTrial)
 	}
-	if noop, _ := trialOf(t, r, "noop"); noop.Terms != 0 {
-		t.Errorf("got %d leader changes in the no-op trial, want 0", noop.Terms)
+	if noopTrial, _ := trialOf(t, r, "noop"); noopTrial.Terms != 0 {
+		t.Errorf("got %d leader changes in the no-op trial, want 0", noopTrial.Terms)
 	}
 	for _, key := range []string{"transport", "election", "log", "machine"} {
 		if value, ok := arm.Config[key]; ok {
@@ -99,9 +99,9 @@ func TestToyService(t *testing.T) {
 		servers[0].Program != "raftmark" {
 		t.Errorf("got manifest servers %+v, want raftmark servers at the addresses %q", servers, service.Targets)
 	}
-	found, err := FindService(t.Context(), service)
-	if err != nil || !slices.ContainsFunc(found, func(f ServerFound) bool { return f.Leads }) {
-		t.Errorf("FindService after the benchmark: got servers %+v and error %v, want all running and one leader", found, err)
+	foundServers, err := FindService(t.Context(), service)
+	if err != nil || !slices.ContainsFunc(foundServers, func(f ServerFound) bool { return f.Leads }) {
+		t.Errorf("FindService after the benchmark: got servers %+v and error %v, want all running and one leader", foundServers, err)
 	}
 }
 
@@ -140,11 +140,11 @@ func TestServiceValidationListsMissingOptions(t *testing.T) {
 		t.Errorf("got %v without a service, want an error about --targets", err)
 	}
 	s.Faults = nil
-	began := time.Now()
+	startTime := time.Now()
 	_, err = Run(t.Context(), Options{
 		Scenario: s, Dir: filepath.Join(t.TempDir(), "result"), Executable: "nowhere", Service: &Service{Targets: targets},
 	})
 	if err == nil || !strings.Contains(err.Error(), "node 2 (127.0.0.1:2) is unreachable") {
-		t.Errorf("got %v after %v, want an immediate error that names the unreachable node", err, time.Since(began))
+		t.Errorf("got %v after %v, want an immediate error that names the unreachable node", err, time.Since(startTime))
 	}
 }

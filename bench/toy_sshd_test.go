@@ -24,13 +24,13 @@ func isolatedScriptCommand(t *testing.T, programs, script string, args ...string
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {
 		t.Skip("simulated hosts need Linux and root")
 	}
-	missing, err := exec.Command("sh", "-c", systemPath+
+	missingPrograms, err := exec.Command("sh", "-c", systemPath+
 		`for p in ip unshare `+programs+`; do command -v $p >/dev/null || echo $p; done`).Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(missing) > 0 {
-		t.Skipf("simulated hosts need these missing programs: %s", strings.Fields(string(missing)))
+	if len(missingPrograms) > 0 {
+		t.Skipf("simulated hosts need these missing programs: %s", strings.Fields(string(missingPrograms)))
 	}
 	argv := []string{"unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"}
 	const probeScript = `mount -t tmpfs tmpfs /run && ip netns add h1 && ip link add h1 type veth peer name eth0 netns h1`
@@ -41,8 +41,8 @@ func isolatedScriptCommand(t *testing.T, programs, script string, args ...string
 	return append(append(argv, "sh", "-euc", systemPath+`. testdata/`+script, "sh"), args...)
 }
 
-// TestToySSH runs the binary as a user would: over SSH, on three hosts with separate addresses.
-func TestToySSH(t *testing.T) {
+// TestExperimentOverSSH runs the binary as a user would: over SSH, on three hosts with separate addresses.
+func TestExperimentOverSSH(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	resultDir := filepath.Join(dir, "result")
@@ -77,8 +77,8 @@ trial: {settle: 300ms, watch: 500ms, recovered_p99: 1s}
 	if trial, _ := trialOf(t, r, fault.LeaderKill); trial.CommitUs < trial.InjectUs {
 		t.Errorf("got %+v, want a new leader", trial)
 	}
-	cached, err := filepath.Glob(dir + "/cache/raftmark/*")
-	if err != nil || len(cached) != 1 || !strings.HasPrefix(filepath.Base(cached[0]), "raftmark-") {
-		t.Errorf("got cached files %q and error %v, want only the raftmark binary", cached, err)
+	cachedFiles, err := filepath.Glob(dir + "/cache/raftmark/*")
+	if err != nil || len(cachedFiles) != 1 || !strings.HasPrefix(filepath.Base(cachedFiles[0]), "raftmark-") {
+		t.Errorf("got cached files %q and error %v, want only the raftmark binary", cachedFiles, err)
 	}
 }

@@ -44,7 +44,7 @@ test-hostile: ## run the full tests with hostile peers and clients (at most 10 m
 test-memory: ## measure a loaded leader's memory and disk use with a follower stopped for MINUTES=10, VALUE=1024 bytes per write; writes results/memory.md
 	@mkdir -p results
 	RAFTMARK_MEMORY_MINUTES=$(MINUTES) RAFTMARK_MEMORY_VALUE=$(VALUE) RAFTMARK_MEMORY_OUT=$(CURDIR)/results \
-	$(GO) test -v -count=1 -timeout 2h -run '^TestMemoryOfALeaderWithAStoppedFollower$$' ./bench/cluster
+	$(GO) test -v -count=1 -timeout 2h -run '^TestLeaderMemoryIsBoundedWithPausedFollower$$' ./bench/cluster
 
 test-catch-up: ## measure disk and memory use while an empty follower catches up under load; STATE_MB=1000, VALUE=1024 bytes per write
 	RAFTMARK_CATCH_UP_MB=$(STATE_MB) RAFTMARK_MEMORY_VALUE=$(VALUE) \

@@ -59,37 +59,37 @@ func TestRunStopsWithItsContext(t *testing.T) {
 	if _, err := Run(ctx, Options{Dir: t.TempDir(), Each: 30 * time.Second}); err == nil {
 		t.Error("got no error from a cancelled calibration")
 	}
-	if took := time.Since(start); took > 5*time.Second {
-		t.Errorf("the canceled calibration took %v, want at most 5s", took)
+	if elapsed := time.Since(start); elapsed > 5*time.Second {
+		t.Errorf("the canceled calibration took %v, want at most 5s", elapsed)
 	}
 }
 
 // A sync that returns within microseconds cannot have reached a disk. A slow sync does not prove that it did.
 func TestStorageVerdict(t *testing.T) {
-	sample := func(d time.Duration) []time.Duration {
+	samplesWithMedian := func(d time.Duration) []time.Duration {
 		return []time.Duration{d, d, d, d, d, d, time.Second}
 	}
 	for _, c := range []struct {
-		name   string
-		place  place
-		synced []time.Duration
-		want   string
-		stable bool
+		name          string
+		place         place
+		syncDurations []time.Duration
+		want          string
+		wantStable    bool
 	}{
-		{"too fast", place{}, sample(9 * time.Microsecond),
+		{"too fast", place{}, samplesWithMedian(9 * time.Microsecond),
 			"suspicious: the median time to overwrite and sync 4 KiB was 9µs", false},
-		{"just below the minimum sync time", place{}, sample(honestSyncMin - 1), "suspicious: the median time", false},
-		{"exactly the minimum sync time", place{}, sample(honestSyncMin), "honest", true},
-		{"a disk", place{filesystem: "ext4", writeCache: "write back"}, sample(3 * time.Millisecond), "honest", true},
-		{"slow tmpfs", place{unstable: "tmpfs"}, sample(time.Millisecond), "no stable storage: tmpfs", false},
-		{"no barriers", place{suspicious: "ext4 is mounted with nobarrier"}, sample(time.Millisecond),
+		{"just below the minimum sync time", place{}, samplesWithMedian(honestSyncMin - 1), "suspicious: the median time", false},
+		{"exactly the minimum sync time", place{}, samplesWithMedian(honestSyncMin), "honest", true},
+		{"a disk", place{filesystem: "ext4", writeCache: "write back"}, samplesWithMedian(3 * time.Millisecond), "honest", true},
+		{"slow tmpfs", place{unstable: "tmpfs"}, samplesWithMedian(time.Millisecond), "no stable storage: tmpfs", false},
+		{"no barriers", place{suspicious: "ext4 is mounted with nobarrier"}, samplesWithMedian(time.Millisecond),
 			"suspicious: ext4 is mounted with nobarrier", false},
 		{"not measured", place{}, nil, "suspicious: no sync was measured", false},
 	} {
-		got := result.Storage{Verdict: c.place.judge(c.synced)}
-		if !strings.HasPrefix(got.Verdict, c.want) || got.Stable() != c.stable {
+		got := result.Storage{Verdict: c.place.judge(c.syncDurations)}
+		if !strings.HasPrefix(got.Verdict, c.want) || got.Stable() != c.wantStable {
 			t.Errorf("%s: got verdict %q and stable=%v, want verdict %q and stable=%v", c.name, got.Verdict, got.Stable(),
-				c.want, c.stable)
+				c.want, c.wantStable)
 		}
 	}
 }

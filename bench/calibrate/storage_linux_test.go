@@ -60,14 +60,14 @@ func TestOverlayOnTmpfsIsNotStableStorage(t *testing.T) {
 	script := `mount -t tmpfs none "$1" && cd "$1" && mkdir lower upper work merged &&
 		mount -t overlay overlay -o lowerdir=lower,upperdir="$1/upper",workdir=work merged || exit 77
 		exec "$2" -test.run '^TestOverlayOnTmpfsIsNotStableStorage$'`
-	self, err := os.Executable()
+	testBinary, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if out, err := exec.Command("unshare", "--user", "--map-root-user", "--mount", "true").CombinedOutput(); err != nil {
 		t.Skipf("the host lacks mount namespaces: %v: %s", err, out)
 	}
-	cmd := exec.Command("unshare", "--user", "--map-root-user", "--mount", "sh", "-c", script, "sh", dir, self)
+	cmd := exec.Command("unshare", "--user", "--map-root-user", "--mount", "sh", "-c", script, "sh", dir, testBinary)
 	cmd.Env = append(os.Environ(), overlayEnv+"="+filepath.Join(dir, "merged"))
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() == 77 {

@@ -67,37 +67,37 @@ func TestReadLimitsOperationsAndLineLength(t *testing.T) {
 	if err := h.Write(&file); err != nil {
 		t.Fatal(err)
 	}
-	written := file.Bytes()
-	for opsMax, dropped := range map[int]int64{9: 1, 10: 0} {
-		got, err := Read(bytes.NewReader(written), ReadLimits{OpsMax: opsMax})
-		if err != nil || len(got.Ops) != min(opsMax, 10) || got.Dropped != dropped {
+	fileBytes := file.Bytes()
+	for opsMax, wantDropped := range map[int]int64{9: 1, 10: 0} {
+		got, err := Read(bytes.NewReader(fileBytes), ReadLimits{OpsMax: opsMax})
+		if err != nil || len(got.Ops) != min(opsMax, 10) || got.Dropped != wantDropped {
 			t.Errorf("OpsMax %d: got %d operations read, %d dropped and error %v", opsMax, len(got.Ops), got.Dropped, err)
 			continue
 		}
 		want := VerdictOK
-		if dropped > 0 {
+		if wantDropped > 0 {
 			want = VerdictUnknown
 		}
 		if verdict := Linearizable(got, time.Minute).Verdict; verdict != want {
 			t.Errorf("OpsMax %d: got verdict %s, want %s", opsMax, verdict, want)
 		}
 	}
-	var long bytes.Buffer
-	zipped := gzip.NewWriter(&long)
-	_, _ = io.Copy(zipped, io.LimitReader(zeros{}, 1<<28)) // compresses to about 256 KiB
-	_ = zipped.Close()
-	if _, err := Read(&long, ReadLimits{}); !errors.Is(err, ErrNotHistory) || !strings.Contains(err.Error(), "longer") {
+	var longLineFile bytes.Buffer
+	gzipWriter := gzip.NewWriter(&longLineFile)
+	_, _ = io.Copy(gzipWriter, io.LimitReader(zeroReader{}, 1<<28)) // compresses to about 256 KiB
+	_ = gzipWriter.Close()
+	if _, err := Read(&longLineFile, ReadLimits{}); !errors.Is(err, ErrNotHistory) || !strings.Contains(err.Error(), "longer") {
 		t.Errorf("reading a 256 MiB line: got error %v, want ErrNotHistory because the line is too long", err)
 	}
 }
 
 // zeros is an endless reader of zero bytes.
-type zeros struct{}
+type zeroReader struct{}
 
-func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
+func (zeroReader) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 
-func TestSameLogs(t *testing.T) {
-	node := func(id uint64, change func(*NodeLog)) NodeLog {
+func TestSameLogsComparesNodeLogsAndStates(t *testing.T) {
+	nodeLog := func(id uint64, change func(*NodeLog)) NodeLog {
 		n := NodeLog{Run: "run 1", Nodes: 2, Node: id, After: 3, Upto: 10, Chain: "c", StateIndex: 10, State: "s"}
 		if change != nil {
 			change(&n)
@@ -117,12 +117,12 @@ func TestSameLogs(t *testing.T) {
 		"the same node":     {func(n *NodeLog) { n.Node = 1 }, VerdictUnknown},
 		"a larger cluster":  {func(n *NodeLog) { n.Nodes = 3 }, VerdictOK}, // the first log defines the cluster size
 	} {
-		got := SameLogs([]NodeLog{node(1, nil), node(2, c.change)})
+		got := SameLogs([]NodeLog{nodeLog(1, nil), nodeLog(2, c.change)})
 		if got.Verdict != c.want || (c.want == VerdictOK) != (len(got.Examples) == 0) {
 			t.Errorf("%s: got report %+v, want verdict %s", name, got, c.want)
 		}
 	}
-	if got := SameLogs([]NodeLog{node(1, nil)}); got.Verdict != VerdictUnknown || got.Entries != 7 {
+	if got := SameLogs([]NodeLog{nodeLog(1, nil)}); got.Verdict != VerdictUnknown || got.Entries != 7 {
 		t.Errorf("with the log of only one of two nodes: got report %+v, want verdict unknown and 7 entries", got)
 	}
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // never is the send time of an operation that was not sent.
-const never = time.Duration(-1)
+const notSent = time.Duration(-1)
 
 func set(value string, sent, done time.Duration, outcome loadgen.Outcome) Op {
 	return Op{Kind: loadgen.Set, Key: "k", Value: value, Sent: sent, Done: done, Outcome: outcome}
@@ -41,12 +41,12 @@ func finalRead(value string) Op {
 // explains.
 func TestKnownHistories(t *testing.T) {
 	for _, c := range []struct {
-		name         string
-		ops          []Op
-		lost         int64
-		phantom      int64
-		lostVerdict  Verdict
-		linearizable Verdict
+		name             string
+		ops              []Op
+		wantLost         int64
+		wantPhantom      int64
+		wantLostVerdict  Verdict
+		wantLinearizable Verdict
 	}{
 		{"empty history", nil, 0, 0, VerdictOK, VerdictOK},
 		{"written and read", []Op{set("a", 0, 1, loadgen.OK), get("a", 2, 3), finalRead("a")}, 0, 0, VerdictOK, VerdictOK},
@@ -75,7 +75,7 @@ func TestKnownHistories(t *testing.T) {
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Failed), finalRead("b"),
 		}, 0, 1, VerdictViolation, VerdictViolation},
 		{"a write that was never sent is visible", []Op{
-			set("b", never, 3, loadgen.Shed), finalRead("b"),
+			set("b", notSent, 3, loadgen.Shed), finalRead("b"),
 		}, 0, 1, VerdictViolation, VerdictViolation},
 		{"a value from outside the benchmark is visible", []Op{finalRead(ForeignValue)}, 0, 1, VerdictViolation,
 			VerdictViolation},
@@ -115,12 +115,12 @@ func TestKnownHistories(t *testing.T) {
 			h := &History{Ops: c.ops}
 			for range 5 { // the order of the history must not matter
 				report := LostWrites(h)
-				if report.Lost != c.lost || report.Phantom != c.phantom || report.Verdict() != c.lostVerdict {
-					t.Fatalf("LostWrites: got %+v, want %d lost writes, %d phantom values and verdict %s", report, c.lost, c.phantom,
-						c.lostVerdict)
+				if report.Lost != c.wantLost || report.Phantom != c.wantPhantom || report.Verdict() != c.wantLostVerdict {
+					t.Fatalf("LostWrites: got %+v, want %d lost writes, %d phantom values and verdict %s", report, c.wantLost, c.wantPhantom,
+						c.wantLostVerdict)
 				}
-				if got := Linearizable(h, time.Minute); got.Verdict != c.linearizable {
-					t.Fatalf("linearizable: got %+v, want %s", got, c.linearizable)
+				if got := Linearizable(h, time.Minute); got.Verdict != c.wantLinearizable {
+					t.Fatalf("linearizable: got %+v, want %s", got, c.wantLinearizable)
 				}
 				rand.Shuffle(len(h.Ops), func(i, j int) { h.Ops[i], h.Ops[j] = h.Ops[j], h.Ops[i] })
 			}
@@ -179,18 +179,18 @@ func TestAllWritesToUniqueKeysAreCheckable(t *testing.T) {
 		t.Errorf("got %+v, want all 100 checkable", got)
 	}
 	for i := 1; i < len(ops); i += 2 {
-		kept := ops[i].Value
+		originalValue := ops[i].Value
 		ops[i].Value = ""
 		if got := LostWrites(&History{Ops: ops}); got.Lost != 1 {
 			t.Fatalf("write %d is missing: got %d lost, want 1", i/2, got.Lost)
 		}
-		ops[i].Value = kept
+		ops[i].Value = originalValue
 	}
 }
 
-// simulate returns a history of concurrent clients on an atomic register: every operation takes effect at a single
+// simulateRegister returns a history of concurrent clients on an atomic register: every operation takes effect at a single
 // instant. Some writes have an unknown outcome. These may take effect after the client gave up, or never.
-func simulate(random *rand.Rand, n int) []Op {
+func simulateRegister(random *rand.Rand, n int) []Op {
 	type step struct {
 		at time.Duration
 		op *Op
@@ -199,10 +199,10 @@ func simulate(random *rand.Rand, n int) []Op {
 	var steps []step
 	for i := range ops {
 		sent := time.Duration(random.IntN(10 * n))
-		took := time.Duration(1 + random.IntN(40))
+		latency := time.Duration(1 + random.IntN(40))
 		op := &ops[i]
-		*op = Op{Seq: uint64(i), Key: "k", Sent: sent, Done: sent + took}
-		at := sent + time.Duration(random.IntN(int(took)+1))
+		*op = Op{Seq: uint64(i), Key: "k", Sent: sent, Done: sent + latency}
+		at := sent + time.Duration(random.IntN(int(latency)+1))
 		if random.IntN(2) == 0 {
 			op.Kind, op.Value = loadgen.Set, fmt.Sprint("v", i)
 			switch random.IntN(6) {
@@ -246,7 +246,7 @@ func simulate(random *rand.Rand, n int) []Op {
 func TestCorrectRegistersPass(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for round := range 500 {
-		h := &History{Ops: simulate(random, 2+random.IntN(300))}
+		h := &History{Ops: simulateRegister(random, 2+random.IntN(300))}
 		if report := LostWrites(h); report.Verdict() != VerdictOK {
 			t.Fatalf("round %d: LostWrites returned %+v, want verdict ok", round, report)
 		}
@@ -259,7 +259,7 @@ func TestCorrectRegistersPass(t *testing.T) {
 // checkByFullSearch checks linearizability without optimizations: it runs Porcupine on all operations of the key, and
 // treats writes with an unknown outcome as never returning.
 func checkByFullSearch(ops []Op) Verdict {
-	var all []porcupine.Operation
+	var operations []porcupine.Operation
 	for _, op := range ops {
 		done := op.Done
 		switch {
@@ -269,12 +269,12 @@ func checkByFullSearch(ops []Op) Verdict {
 		default:
 			continue
 		}
-		all = append(all, porcupine.Operation{
+		operations = append(operations, porcupine.Operation{
 			Input: access{kind: op.Kind, value: op.Value, old: op.Old, answered: op.Outcome == loadgen.OK, swapped: op.Swapped},
 			Call:  int64(op.Sent), Return: int64(done),
 		})
 	}
-	if porcupine.CheckOperations(register(""), all) {
+	if porcupine.CheckOperations(register(""), operations) {
 		return VerdictOK
 	}
 	return VerdictViolation
@@ -286,7 +286,7 @@ func TestOptimizedCheckMatchesFullSearch(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
 	violations := 0
 	for round := range 3000 {
-		ops := simulate(random, 2+random.IntN(20))
+		ops := simulateRegister(random, 2+random.IntN(20))
 		for range random.IntN(3) {
 			i, j := random.IntN(len(ops)), random.IntN(len(ops))
 			if ops[i].Kind == loadgen.Get {
@@ -339,25 +339,25 @@ func TestTimeoutOrIncompleteHistoryGivesUnknown(t *testing.T) {
 func TestFromTrace(t *testing.T) {
 	opts := loadgen.Options{}.WithDefaults()
 	w := opts.Workload
-	trace, reads := loadgen.NewTrace(opts.Seed, 0), loadgen.NewTrace(opts.Seed, 0)
-	id := func(seq uint64) string { return loadgen.FormatValueID(loadgen.RunID(opts.Seed), seq) }
-	record := func(into *loadgen.Trace, kind loadgen.OpKind, seq, key uint64, value string, outcome loadgen.Outcome) {
+	trace, finalReads := loadgen.NewTrace(opts.Seed, 0), loadgen.NewTrace(opts.Seed, 0)
+	valueID := func(seq uint64) string { return loadgen.FormatValueID(loadgen.RunID(opts.Seed), seq) }
+	record := func(target *loadgen.Trace, kind loadgen.OpKind, seq, key uint64, value string, outcome loadgen.Outcome) {
 		op := &loadgen.Op{Seq: seq, Kind: kind, Key: []byte(w.Key(key)), Sent: 1, Done: 2, Outcome: outcome}
 		if value != "" {
 			op.Value = []byte(value)
 		}
-		into.Record(op)
+		target.Record(op)
 	}
-	record(trace, loadgen.Set, 0, 5, id(0)+"filler", loadgen.OK)
-	record(trace, loadgen.Set, 1, 6, id(1), loadgen.Unknown)
-	record(trace, loadgen.Set, 2, 7, id(2), loadgen.Failed)
-	record(reads, loadgen.Get, 3, 5, id(0)+"filler", loadgen.OK)
-	record(reads, loadgen.Get, 4, 6, "of someone else", loadgen.OK)
+	record(trace, loadgen.Set, 0, 5, valueID(0)+"filler", loadgen.OK)
+	record(trace, loadgen.Set, 1, 6, valueID(1), loadgen.Unknown)
+	record(trace, loadgen.Set, 2, 7, valueID(2), loadgen.Failed)
+	record(finalReads, loadgen.Get, 3, 5, valueID(0)+"filler", loadgen.OK)
+	record(finalReads, loadgen.Get, 4, 6, "of someone else", loadgen.OK)
 	h := FromTrace(trace, w)
 	if got, want := h.WrittenKeys(), []string{w.Key(5), w.Key(6)}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got written keys %q, want %q", got, want)
 	}
-	h.AddFinal(reads, w)
+	h.AddFinal(finalReads, w)
 	report := LostWrites(h)
 	if report.Acked != 1 || report.Lost != 0 || report.Phantom != 1 || report.Keys != 2 {
 		t.Errorf("got %+v, want 1 acknowledged write, none lost, 1 phantom value and 2 keys", report)
@@ -365,7 +365,7 @@ func TestFromTrace(t *testing.T) {
 }
 
 func TestFileRoundTrip(t *testing.T) {
-	h := &History{Dropped: 3, Ops: simulate(rand.New(rand.NewPCG(3, 3)), 500)}
+	h := &History{Dropped: 3, Ops: simulateRegister(rand.New(rand.NewPCG(3, 3)), 500)}
 	for i := range h.Ops {
 		h.Ops[i].Sent *= time.Microsecond
 		h.Ops[i].Done *= time.Microsecond
@@ -401,29 +401,29 @@ func TestFileRoundingWidensOperationIntervals(t *testing.T) {
 }
 
 func TestReadRejectsMalformedFiles(t *testing.T) {
-	zip := func(s string) *bytes.Buffer {
+	compress := func(s string) *bytes.Buffer {
 		var b bytes.Buffer
 		w := gzip.NewWriter(&b)
 		_, _ = w.Write([]byte(s))
 		_ = w.Close()
 		return &b
 	}
-	head := "# raftmark.history/1 dropped=0\n" + strings.Join(fileColumns(false), ",") + "\n"
-	for in, want := range map[string]string{
+	header := "# raftmark.history/1 dropped=0\n" + strings.Join(fileColumns(false), ",") + "\n"
+	for input, want := range map[string]string{
 		"":                                 "not a raftmark.history/1",
 		"# raftmark.history/2 dropped=0\n": "history/2",
 		"# raftmark.history/1 dropped=0\na,b,c,d,e,f,g\n": "columns a,b",
-		head + "x,set,k,v,1,2,ok\n":                       `seq = "x"`,
-		head + "1,put,k,v,1,2,ok\n":                       `kind = "put"`,
-		head + "1,set,k,v,1,2,fine\n":                     `outcome = "fine"`,
-		head + "1,set,k\n":                                "fields",
+		header + "x,set,k,v,1,2,ok\n":                     `seq = "x"`,
+		header + "1,put,k,v,1,2,ok\n":                     `kind = "put"`,
+		header + "1,set,k,v,1,2,fine\n":                   `outcome = "fine"`,
+		header + "1,set,k\n":                              "fields",
 	} {
-		_, err := Read(zip(in), ReadLimits{})
+		_, err := Read(compress(input), ReadLimits{})
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("input %q: got error %v, want an error that contains %q", in, err, want)
+			t.Errorf("input %q: got error %v, want an error that contains %q", input, err, want)
 		}
 	}
-	for _, text := range []string{"", "not zipped", head} {
+	for _, text := range []string{"", "not zipped", header} {
 		_, err := Read(strings.NewReader(text), ReadLimits{})
 		if !errors.Is(err, ErrNotHistory) || !strings.Contains(err.Error(), "neither gzip nor brotli") {
 			t.Errorf("uncompressed input %q: got error %v, want %v with an explanation that it is not compressed", text, err,

@@ -28,11 +28,11 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 	var steps []step
 	for i := range n {
 		op := &ops[i]
-		sent, took := time.Duration(random.IntN(10*n)), time.Duration(1+random.IntN(40))
+		sent, latency := time.Duration(random.IntN(10*n)), time.Duration(1+random.IntN(40))
 		*op = Op{
-			Seq: uint64(i), Kind: kinds[random.IntN(len(kinds))], Key: "k", Sent: sent, Done: sent + took,
+			Seq: uint64(i), Kind: kinds[random.IntN(len(kinds))], Key: "k", Sent: sent, Done: sent + latency,
 		}
-		at := sent + time.Duration(random.IntN(int(took)+1))
+		at := sent + time.Duration(random.IntN(int(latency)+1))
 		if op.Kind.Writes() {
 			op.Outcome = []loadgen.Outcome{0, 0, 0, loadgen.Unknown, loadgen.Unknown, loadgen.Failed}[random.IntN(6)]
 			if op.Outcome == loadgen.Unknown {
@@ -58,14 +58,14 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
 	value, number := "", int64(0)
 	for _, s := range steps {
-		apply(s.op, random.IntN(2) == 0, &value, &number)
+		applyOp(s.op, random.IntN(2) == 0, &value, &number)
 	}
 	return ops
 }
 
-// apply executes op on the register value or the counter number. If expectCurrent is set, a CAS expects the current
+// applyOp executes op on the register value or the counter number. If expectCurrent is set, a CAS expects the current
 // value, so that it succeeds.
-func apply(op *Op, expectCurrent bool, value *string, number *int64) {
+func applyOp(op *Op, expectCurrent bool, value *string, number *int64) {
 	switch op.Kind {
 	case loadgen.Set:
 		*value = op.Value
@@ -99,7 +99,7 @@ func workloadMixes() map[string][]loadgen.OpKind {
 func TestCorrectCASAndCountersPass(t *testing.T) {
 	for name, kinds := range workloadMixes() {
 		random := rand.New(rand.NewPCG(3, 3))
-		swapped, refused := 0, 0
+		swaps, mismatches := 0, 0
 		for round := range 300 {
 			h := &History{Ops: simulateMixed(random, 2+random.IntN(120), kinds...)}
 			if report := LostWrites(h); report.Verdict() != VerdictOK {
@@ -110,14 +110,14 @@ func TestCorrectCASAndCountersPass(t *testing.T) {
 			}
 			for _, op := range h.Ops {
 				if op.Kind == loadgen.CAS && op.Outcome == loadgen.OK && op.Swapped {
-					swapped++
+					swaps++
 				} else if op.Kind == loadgen.CAS && op.Outcome == loadgen.OK {
-					refused++
+					mismatches++
 				}
 			}
 		}
-		if name == "cas" && (swapped < 1000 || refused < 1000) {
-			t.Errorf("got %d successful and %d failed CAS comparisons, want at least 1000 of each", swapped, refused)
+		if name == "cas" && (swaps < 1000 || mismatches < 1000) {
+			t.Errorf("got %d successful and %d failed CAS comparisons, want at least 1000 of each", swaps, mismatches)
 		}
 	}
 }
@@ -129,13 +129,13 @@ func counterModel() porcupine.Model {
 		Step: func(state, in, _ any) []any {
 			n, _ := state.(int64)
 			op, _ := in.(*Op)
-			seen, ok := op.number()
+			replyValue, ok := op.number()
 			switch {
 			case op.Kind == loadgen.Incr && op.Outcome == loadgen.Unknown:
 				return []any{n, n + 1}
-			case op.Kind == loadgen.Incr && ok && seen == n+1:
+			case op.Kind == loadgen.Incr && ok && replyValue == n+1:
 				return []any{n + 1}
-			case op.Kind == loadgen.Get && ok && seen == n:
+			case op.Kind == loadgen.Get && ok && replyValue == n:
 				return []any{n}
 			}
 			return nil
@@ -147,7 +147,7 @@ func counterModel() porcupine.Model {
 // checkCounterByFullSearch checks a counter without optimizations: it runs Porcupine on all operations of the key, and
 // treats INCRs without a reply as never returning.
 func checkCounterByFullSearch(ops []Op) Verdict {
-	var all []porcupine.Operation
+	var operations []porcupine.Operation
 	for i := range ops {
 		op := &ops[i]
 		done := op.Done
@@ -158,9 +158,9 @@ func checkCounterByFullSearch(ops []Op) Verdict {
 		default:
 			continue
 		}
-		all = append(all, porcupine.Operation{Input: op, Call: int64(op.Sent), Return: int64(done)})
+		operations = append(operations, porcupine.Operation{Input: op, Call: int64(op.Sent), Return: int64(done)})
 	}
-	if porcupine.CheckOperations(counterModel(), all) {
+	if porcupine.CheckOperations(counterModel(), operations) {
 		return VerdictOK
 	}
 	return VerdictViolation
@@ -200,13 +200,13 @@ func isCounterOps(ops []Op) bool {
 
 // corruptReply changes the reply of one random operation, which may make the history non-linearizable.
 func corruptReply(random *rand.Rand, ops []Op) {
-	op, other := &ops[random.IntN(len(ops))], &ops[random.IntN(len(ops))]
+	op, otherOp := &ops[random.IntN(len(ops))], &ops[random.IntN(len(ops))]
 	switch {
 	case op.Outcome != loadgen.OK:
 	case op.Kind == loadgen.Get:
-		op.Value = other.Value
-	case op.Kind == loadgen.Incr && other.Value != "":
-		op.Value = other.Value
+		op.Value = otherOp.Value
+	case op.Kind == loadgen.Incr && otherOp.Value != "":
+		op.Value = otherOp.Value
 	case op.Kind == loadgen.CAS:
 		op.Swapped = !op.Swapped
 	}

@@ -21,29 +21,29 @@ func referenceCheck(ops []Op) Verdict {
 		Init: func() any { return "" },
 		Step: func(state, input, _ any) (bool, any) {
 			op, _ := input.(Op)
-			before, _ := state.(string)
-			replayed := op
-			after := execute(&replayed, before)
-			return op.Outcome != loadgen.OK || replayed == op, after
+			oldValue, _ := state.(string)
+			replayedOp := op
+			newValue := applyToRegister(&replayedOp, oldValue)
+			return op.Outcome != loadgen.OK || replayedOp == op, newValue
 		},
 	}
-	var all []porcupine.Operation
+	var operations []porcupine.Operation
 	for _, op := range ops {
 		switch op.Outcome {
 		case loadgen.OK:
-			all = append(all, porcupine.Operation{Input: op, Call: int64(op.Sent), Return: int64(op.Done)})
+			operations = append(operations, porcupine.Operation{Input: op, Call: int64(op.Sent), Return: int64(op.Done)})
 		case loadgen.Unknown:
-			all = append(all, porcupine.Operation{Input: op, Call: int64(op.Sent), Return: int64(loadgen.Forever)})
+			operations = append(operations, porcupine.Operation{Input: op, Call: int64(op.Sent), Return: int64(loadgen.Forever)})
 		}
 	}
-	if porcupine.CheckOperations(model, all) {
+	if porcupine.CheckOperations(model, operations) {
 		return VerdictOK
 	}
 	return VerdictViolation
 }
 
-// execute applies op to a register of small numbers, records its reply, and returns the next value.
-func execute(op *Op, value string) string {
+// applyToRegister applies op to a register of small numbers, records its reply, and returns the next value.
+func applyToRegister(op *Op, value string) string {
 	switch op.Kind {
 	case loadgen.Get:
 		op.Value = value
@@ -63,9 +63,9 @@ func execute(op *Op, value string) string {
 	return value
 }
 
-// simulateRepeats returns a linearizable history in which values repeat. They come from a small set, which may include
+// simulateRepeatedValues returns a linearizable history in which values repeat. They come from a small set, which may include
 // the empty value of a missing key.
-func simulateRepeats(random *rand.Rand, n int, kinds []loadgen.OpKind) []Op {
+func simulateRepeatedValues(random *rand.Rand, n int, kinds []loadgen.OpKind) []Op {
 	values := []string{"1", "2", "3", "", "4", "5", "6", "7", "8", "9"}[:2+random.IntN(9)]
 	var ops []Op
 	value := ""
@@ -87,7 +87,7 @@ func simulateRepeats(random *rand.Rand, n int, kinds []loadgen.OpKind) []Op {
 			op.Done = op.Sent + 1 // the write may take effect after its client gave up
 		}
 		if op.Outcome == loadgen.OK || op.Outcome == loadgen.Unknown && random.IntN(2) == 0 {
-			value = execute(&op, value)
+			value = applyToRegister(&op, value)
 		}
 		ops = append(ops, op)
 	}
@@ -110,7 +110,7 @@ func TestRepeatedValuesAgreeWithTheReference(t *testing.T) {
 				if round%50 == 0 {
 					n = 3 * segmentOpsMin // long enough to be split into segments
 				}
-				ops := simulateRepeats(random, n, kinds)
+				ops := simulateRepeatedValues(random, n, kinds)
 				for range random.IntN(4) {
 					corruptReply(random, ops)
 				}

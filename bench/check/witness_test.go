@@ -34,14 +34,14 @@ func witnessOps(t *testing.T, w *result.Witness, history []Op) (ops []Op) {
 // The operations of a witness must not be linearizable according to the reference checker. Adding any of the history's
 // other writes must not change that.
 func TestWitnessesProveTheViolation(t *testing.T) {
-	register := []loadgen.OpKind{loadgen.Get, loadgen.Get, loadgen.Set}
+	registerKinds := []loadgen.OpKind{loadgen.Get, loadgen.Get, loadgen.Set}
 	for name, generate := range map[string]func(*rand.Rand, int) []Op{
-		"register": func(r *rand.Rand, n int) []Op { return simulateMixed(r, n, register...) },
+		"register": func(r *rand.Rand, n int) []Op { return simulateMixed(r, n, registerKinds...) },
 		"cas":      func(r *rand.Rand, n int) []Op { return simulateMixed(r, n, workloadMixes()["cas"]...) },
 		"counter":  func(r *rand.Rand, n int) []Op { return simulateMixed(r, n, workloadMixes()["counter"]...) },
-		"repeats":  func(r *rand.Rand, n int) []Op { return simulateRepeats(r, n, workloadMixes()["cas"]) },
+		"repeats":  func(r *rand.Rand, n int) []Op { return simulateRepeatedValues(r, n, workloadMixes()["cas"]) },
 		"incr": func(r *rand.Rand, n int) []Op {
-			return simulateRepeats(r, n, append(workloadMixes()["cas"], loadgen.Incr))
+			return simulateRepeatedValues(r, n, append(workloadMixes()["cas"], loadgen.Incr))
 		},
 	} {
 		random := rand.New(rand.NewPCG(7, 7))
@@ -61,27 +61,27 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 					continue
 				}
 				sizes = append(sizes, len(w.Ops))
-				proof := witnessOps(t, w, ops)
+				counterexample := witnessOps(t, w, ops)
 				// A counter witness depends on the remaining INCRs, so add them all, without their replies, before checking.
-				counter := w.Kind == result.WitnessCounter
+				isCounterWitness := w.Kind == result.WitnessCounter
 				for _, i := range random.Perm(len(ops)) {
-					if !counter && referenceCheck(proof) != VerdictViolation {
+					if !isCounterWitness && referenceCheck(counterexample) != VerdictViolation {
 						t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round,
-							proof, w)
+							counterexample, w)
 					}
 					op := ops[i]
-					if !op.mayHaveWritten() || slices.ContainsFunc(proof, func(p Op) bool { return p.Seq == op.Seq }) {
+					if !op.mayHaveWritten() || slices.ContainsFunc(counterexample, func(p Op) bool { return p.Seq == op.Seq }) {
 						continue
 					}
-					if counter {
+					if isCounterWitness {
 						op.Outcome = loadgen.Unknown
 					} else if op.Kind == loadgen.CAS {
 						op = *op.asSet()
 					}
-					proof = append(proof, op)
+					counterexample = append(counterexample, op)
 				}
-				if referenceCheck(proof) != VerdictViolation {
-					t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round, proof,
+				if referenceCheck(counterexample) != VerdictViolation {
+					t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round, counterexample,
 						w)
 				}
 			}
@@ -97,8 +97,8 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 // simulateOutages returns a linearizable history of one contended key. In each outage, hundreds of operations wait and
 // then take effect in any order, and many writes get no reply. As in loadgen, a CAS expects the last observed value.
 // request and reply are the maximum network delays, as multiples of the interval between two operations.
-func simulateOutages(random *rand.Rand, n int, request, reply time.Duration) []Op {
-	const gap, period, outage = 10 * time.Microsecond, 10 * time.Millisecond, 3 * time.Millisecond
+func simulateOutages(random *rand.Rand, n int, requestDelayMax, replyDelayMax time.Duration) []Op {
+	const sendInterval, outagePeriod, outageDuration = 10 * time.Microsecond, 10 * time.Millisecond, 3 * time.Millisecond
 	type event struct {
 		at         time.Duration
 		phase, seq int
@@ -107,15 +107,15 @@ func simulateOutages(random *rand.Rand, n int, request, reply time.Duration) []O
 	var events []event
 	for i := range ops {
 		op := &ops[i]
-		*op = Op{Seq: uint64(i), Node: uint64(1 + i%3), Key: "k", Sent: gap * time.Duration(i)}
+		*op = Op{Seq: uint64(i), Node: uint64(1 + i%3), Key: "k", Sent: sendInterval * time.Duration(i)}
 		op.Kind = []loadgen.OpKind{loadgen.Get, loadgen.Get, loadgen.Set, loadgen.CAS}[random.IntN(4)]
-		wait := max(0, outage-op.Sent%period)
-		at := op.Sent + wait + time.Duration(random.Int64N(int64(request*gap)))
-		op.Done = at + time.Duration(random.Int64N(int64(reply*gap)))
+		outageWait := max(0, outageDuration-op.Sent%outagePeriod)
+		at := op.Sent + outageWait + time.Duration(random.Int64N(int64(requestDelayMax*sendInterval)))
+		op.Done = at + time.Duration(random.Int64N(int64(replyDelayMax*sendInterval)))
 		if op.Kind.Writes() {
 			op.Value = fmt.Sprint("v", i)
 		}
-		if op.Kind.Writes() && wait > 0 && random.IntN(2) == 0 && i > n/2 {
+		if op.Kind.Writes() && outageWait > 0 && random.IntN(2) == 0 && i > n/2 {
 			op.Outcome = loadgen.Unknown
 		}
 		events = append(events, event{op.Sent, 0, i}, event{op.Done, 2, i})
@@ -124,15 +124,15 @@ func simulateOutages(random *rand.Rand, n int, request, reply time.Duration) []O
 		}
 	}
 	slices.SortFunc(events, func(a, b event) int { return cmp.Or(cmp.Compare(a.at, b.at), a.phase-b.phase) })
-	value, seen := "", "none"
+	value, lastObservedValue := "", "none"
 	for _, e := range events {
 		switch op := &ops[e.seq]; {
 		case e.phase == 0 && op.Kind == loadgen.CAS:
-			op.Old = seen
+			op.Old = lastObservedValue
 		case e.phase == 1:
-			value = execute(op, value)
+			value = applyToRegister(op, value)
 		case e.phase == 2 && op.Outcome == loadgen.OK && !op.refused() && op.Value != "":
-			seen = op.Value
+			lastObservedValue = op.Value
 		}
 	}
 	return ops
@@ -145,19 +145,19 @@ func TestContendedKeyGetsVerdictAndSmallWitness(t *testing.T) {
 		if got := Linearizable(h, time.Minute); got.Verdict != VerdictOK || got.Witness != nil {
 			t.Fatalf("seed %d: got %+v, want ok", seed, got)
 		}
-		read := func(from int) *Op {
-			return &ops[from+slices.IndexFunc(ops[from:], func(op Op) bool { return op.Kind == loadgen.Get })]
+		firstReadFrom := func(index int) *Op {
+			return &ops[index+slices.IndexFunc(ops[index:], func(op Op) bool { return op.Kind == loadgen.Get })]
 		}
-		stale := read(25_500)
-		stale.Value = read(25_400).Value
+		staleRead := firstReadFrom(25_500)
+		staleRead.Value = firstReadFrom(25_400).Value
 		got := Linearizable(h, time.Minute)
 		if got.Witness == nil || len(got.Witness.Ops) > 4 {
 			t.Fatalf("seed %d: got result %+v and witness %+v, want a witness of at most 4 operations", seed, got, got.Witness)
 		}
-		if proof := witnessOps(t, got.Witness, ops); !slices.Contains(proof, *stale) ||
-			referenceCheck(proof) != VerdictViolation {
-			t.Errorf("seed %d: got witness %+v, want non-linearizable operations that include the stale read %+v", seed, proof,
-				*stale)
+		if counterexample := witnessOps(t, got.Witness, ops); !slices.Contains(counterexample, *staleRead) ||
+			referenceCheck(counterexample) != VerdictViolation {
+			t.Errorf("seed %d: got witness %+v, want non-linearizable operations that include the stale read %+v", seed, counterexample,
+				*staleRead)
 		}
 	}
 }
@@ -178,24 +178,24 @@ func TestCounterWitnessIncludesConflictingReplies(t *testing.T) {
 }
 
 func TestViolationNamesTheKeyOfTheWitness(t *testing.T) {
-	part := func(key string, dropped int64) *History {
+	invalidHistory := func(key string, dropped int64) *History {
 		read := get("a", 0, 1)
 		read.Key = key
 		return &History{Ops: []Op{read}, Dropped: dropped}
 	}
 	var r Result
-	r.Check(part("unexplained", 1), time.Minute)
-	r.Check(part("first", 0), time.Minute)
-	r.Check(part("second", 0), time.Minute)
+	r.Check(invalidHistory("unexplained", 1), time.Minute)
+	r.Check(invalidHistory("first", 0), time.Minute)
+	r.Check(invalidHistory("second", 0), time.Minute)
 	if r.Keys != 3 || r.Witness.Key != "first" || !strings.HasPrefix(r.Violation, "key first:") {
 		t.Errorf("got result %+v and witness %+v, want both to name the first key that has a witness", r, r.Witness)
 	}
 }
 
 func TestLostWriteReportNamesAcknowledgingNodeAndTime(t *testing.T) {
-	lost, end := set("b", 12*time.Second, 12500*time.Millisecond, loadgen.OK), finalRead("a")
-	lost.Node, end.Sent, end.Done = 2, time.Minute, time.Minute
-	h := &History{Began: 10 * time.Second, Ops: []Op{set("a", 10*time.Second, 11*time.Second, loadgen.OK), lost, end}}
+	lostWrite, lastRead := set("b", 12*time.Second, 12500*time.Millisecond, loadgen.OK), finalRead("a")
+	lostWrite.Node, lastRead.Sent, lastRead.Done = 2, time.Minute, time.Minute
+	h := &History{Began: 10 * time.Second, Ops: []Op{set("a", 10*time.Second, 11*time.Second, loadgen.OK), lostWrite, lastRead}}
 	got := LostWrites(h)
 	want := result.WitnessOp{Kind: "set", Node: 2, Value: "b", Outcome: "ok", SentUs: 12e6, DoneUs: 12.5e6}
 	if !strings.Contains(got.Examples[0], "node 2 acknowledged b at 2.500 s") || got.Witness.Ops[1] != want {

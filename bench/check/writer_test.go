@@ -22,31 +22,31 @@ var dayRate = flag.Float64("day-rate", 0.5, "operations per second in the simula
 // one hour at a time, because no disk keeps up with an unthrottled simulated clock.
 func writeSimulatedDay(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 	t.Helper()
-	hour, trace := time.Hour, loadgen.NewTrace(o.Seed, 0)
+	hourStart, trace := time.Hour, loadgen.NewTrace(o.Seed, 0)
 	schedule := loadgen.NewSchedule(o, time.Hour)
-	run, last := loadgen.RunID(o.Seed), make([]string, o.Workload.Keys)
+	runID, lastValues := loadgen.RunID(o.Seed), make([]string, o.Workload.Keys)
 	for ; ; ops++ {
-		due := schedule.Next()
-		if due >= hour+time.Hour {
+		dueTime := schedule.Next()
+		if dueTime >= hourStart+time.Hour {
 			if err := w.Write(trace.Entries(), false); err != nil || trace.Dropped() > 0 {
 				t.Fatalf("writing one hour of history: got %d dropped operations and error %v, want neither", trace.Dropped(), err)
 			}
-			hour, trace = hour+time.Hour, loadgen.NewTrace(o.Seed, 0)
+			hourStart, trace = hourStart+time.Hour, loadgen.NewTrace(o.Seed, 0)
 		}
-		if due >= 25*time.Hour {
+		if dueTime >= 25*time.Hour {
 			return ops
 		}
-		key := ops * 7919 % len(last)
+		key := ops * 7919 % len(lastValues)
 		op := loadgen.Op{
-			Seq: uint64(ops), Key: []byte(o.Workload.Key(uint64(key))), Intended: due, Dispatched: due, Sent: due,
-			Done: due + 50*time.Microsecond, Attempts: 1,
+			Seq: uint64(ops), Key: []byte(o.Workload.Key(uint64(key))), Intended: dueTime, Dispatched: dueTime, Sent: dueTime,
+			Done: dueTime + 50*time.Microsecond, Attempts: 1,
 		}
 		if ops%4 == 0 {
-			last[key] = loadgen.FormatValueID(run, op.Seq)
+			lastValues[key] = loadgen.FormatValueID(runID, op.Seq)
 			op.Kind = loadgen.Set
 		}
-		if last[key] != "" {
-			op.Value = []byte(last[key])
+		if lastValues[key] != "" {
+			op.Value = []byte(lastValues[key])
 		}
 		trace.Record(&op)
 	}
@@ -62,30 +62,30 @@ func TestDayLongHistoryIsCheckedCompletely(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	began := time.Now()
+	startTime := time.Now()
 	ops := writeSimulatedDay(t, w, o)
 	if err := w.Close(0); err != nil {
 		t.Fatal(err)
 	}
 	info, _ := os.Stat(path)
-	t.Logf("%d operations in %v, %d bytes", ops, time.Since(began), info.Size())
+	t.Logf("%d operations in %v, %d bytes", ops, time.Since(startTime), info.Size())
 	if want := int(24 * 3600 * *dayRate); ops != want {
 		t.Errorf("wrote %d operations, want %d", ops, want)
 	}
-	var complete Result
-	parts, read := 0, 0
+	var combinedResult Result
+	parts, opsRead := 0, 0
 	limits := ReadLimits{OpsMax: min(ops/4, 4<<20)}
 	err = EachPart(path, limits, func(h *History) error {
 		parts++
-		read += len(h.Ops)
-		complete.Add(Linearizable(h, time.Hour))
+		opsRead += len(h.Ops)
+		combinedResult.Add(Linearizable(h, time.Hour))
 		return nil
 	})
-	if err != nil || parts < 4 || read != ops || complete.Verdict != VerdictOK || complete.Checked != int64(ops) {
+	if err != nil || parts < 4 || opsRead != ops || combinedResult.Verdict != VerdictOK || combinedResult.Checked != int64(ops) {
 		t.Errorf("read %d operations in %d parts with result %+v and error %v; want all, in 4 or more parts, verdict ok",
-			read, parts, complete, err)
+			opsRead, parts, combinedResult, err)
 	}
-	t.Logf("checked after %v", time.Since(began))
+	t.Logf("checked after %v", time.Since(startTime))
 }
 
 // Checking a history in parts gives the same result as checking it whole.
@@ -107,22 +107,22 @@ func TestCheckingInPartsMatchesCheckingWholeHistory(t *testing.T) {
 	if err := h.WriteFile(path); err != nil {
 		t.Fatal(err)
 	}
-	var lost LostReport
-	linearizable, parts := Result{Verdict: VerdictOK}, 0
+	var lostReport LostReport
+	combinedResult, parts := Result{Verdict: VerdictOK}, 0
 	err := EachPart(path, ReadLimits{OpsMax: 150}, func(part *History) error {
 		parts++
-		lost.Add(LostWrites(part))
-		linearizable.Add(Linearizable(part, time.Minute))
+		lostReport.Add(LostWrites(part))
+		combinedResult.Add(Linearizable(part, time.Minute))
 		return nil
 	})
 	want := LostWrites(h)
-	lost.Examples, want.Examples, lost.Witness, want.Witness = nil, nil, nil, nil // these depend on the order of the keys
-	if err != nil || parts < 3 || !reflect.DeepEqual(lost, want) || lost.Lost != 10 {
-		t.Errorf("checking in %d parts: got lost-write report %+v and error %v, want %+v", parts, lost, err, want)
+	lostReport.Examples, want.Examples, lostReport.Witness, want.Witness = nil, nil, nil, nil // these depend on the order of the keys
+	if err != nil || parts < 3 || !reflect.DeepEqual(lostReport, want) || lostReport.Lost != 10 {
+		t.Errorf("checking in %d parts: got lost-write report %+v and error %v, want %+v", parts, lostReport, err, want)
 	}
-	all := Linearizable(h, time.Minute)
-	if linearizable.Violation == "" || linearizable.Ops != all.Ops || linearizable.Verdict != all.Verdict {
-		t.Errorf("checking in parts: got linearizability result %+v, want %+v", linearizable, all)
+	wholeResult := Linearizable(h, time.Minute)
+	if combinedResult.Violation == "" || combinedResult.Ops != wholeResult.Ops || combinedResult.Verdict != wholeResult.Verdict {
+		t.Errorf("checking in parts: got linearizability result %+v, want %+v", combinedResult, wholeResult)
 	}
 	// A key that exceeds the limit by itself is marked as incomplete rather than split.
 	err = EachPart(path, ReadLimits{OpsMax: 15}, func(part *History) error {
@@ -154,18 +154,18 @@ func TestTruncatedHistoryIsReadable(t *testing.T) {
 	if err := errors.Join(w.Write(entries, false), w.Flush()); err != nil {
 		t.Fatal(err)
 	}
-	complete, err := ReadFile(path, ReadLimits{})
-	if err != nil || len(complete.Ops) != len(entries) || complete.Dropped == 0 {
+	unclosedHistory, err := ReadFile(path, ReadLimits{})
+	if err != nil || len(unclosedHistory.Ops) != len(entries) || unclosedHistory.Dropped == 0 {
 		t.Fatalf("before Close: got error %v, want all operations readable and the history marked as incomplete", err)
 	}
 	info, _ := os.Stat(path)
 	if err := os.Truncate(path, info.Size()/2); err != nil {
 		t.Fatal(err)
 	}
-	truncated, err := ReadFile(path, ReadLimits{})
-	if err != nil || len(truncated.Ops) < len(entries)/4 || truncated.Dropped == 0 ||
-		!reflect.DeepEqual(truncated.Ops, complete.Ops[:len(truncated.Ops)]) ||
-		Linearizable(truncated, time.Minute).Verdict != VerdictUnknown {
+	truncatedHistory, err := ReadFile(path, ReadLimits{})
+	if err != nil || len(truncatedHistory.Ops) < len(entries)/4 || truncatedHistory.Dropped == 0 ||
+		!reflect.DeepEqual(truncatedHistory.Ops, unclosedHistory.Ops[:len(truncatedHistory.Ops)]) ||
+		Linearizable(truncatedHistory, time.Minute).Verdict != VerdictUnknown {
 		t.Errorf("after truncation: got error %v, want an incomplete prefix of the history with verdict unknown", err)
 	}
 }
@@ -174,11 +174,11 @@ func TestTruncatedHistoryIsReadable(t *testing.T) {
 func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 	o := loadgen.Options{}.WithDefaults()
 	dir := t.TempDir()
-	old := filepath.Join(dir, "old")
-	if err := os.WriteFile(old, []byte("figures"), 0o644); err != nil {
+	existingFile := filepath.Join(dir, "old")
+	if err := os.WriteFile(existingFile, []byte("figures"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range []string{old, filepath.Join(dir, "new")} {
+	for _, path := range []string{existingFile, filepath.Join(dir, "new")} {
 		w, err := Create(path, o.Seed, o.Workload)
 		if err == nil {
 			err = w.Abandon()
@@ -187,7 +187,7 @@ func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if text, err := os.ReadFile(old); err != nil || string(text) != "figures" {
+	if text, err := os.ReadFile(existingFile); err != nil || string(text) != "figures" {
 		t.Errorf("existing file: got content %q and error %v, want it unchanged", text, err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "new")); !errors.Is(err, fs.ErrNotExist) {
@@ -200,14 +200,14 @@ func TestAbandonedWriterLeavesFilesUnchanged(t *testing.T) {
 }
 
 // A history recorded by the first release is read completely and passes both checks.
-func TestHistoryOfFirstReleasePasses(t *testing.T) {
+func TestHistoryRecordedByFirstReleasePasses(t *testing.T) {
 	h, err := ReadFile(filepath.Join("testdata", "e8195fe.csv.gz"), ReadLimits{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	lost, linearizability := LostWrites(h), Linearizable(h, time.Minute)
-	if len(h.Ops) != 440 || lost.Acked == 0 || lost.Verdict() != VerdictOK || linearizability.Verdict != VerdictOK {
+	lostReport, linearizability := LostWrites(h), Linearizable(h, time.Minute)
+	if len(h.Ops) != 440 || lostReport.Acked == 0 || lostReport.Verdict() != VerdictOK || linearizability.Verdict != VerdictOK {
 		t.Errorf("got %d operations, lost-write report %+v and linearizability result %+v; want 440 and both verdicts ok",
-			len(h.Ops), lost, linearizability)
+			len(h.Ops), lostReport, linearizability)
 	}
 }

@@ -43,7 +43,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	if os.Getenv(catchUpStateEnv) == "" {
 		t.Skip("needs an idle host for minutes: make test-catch-up")
 	}
-	state := int64(envNumber(t, catchUpStateEnv, 0, 100) * 1e6)
+	stateBytes := int64(envNumber(t, catchUpStateEnv, 0, 100) * 1e6)
 	valueBytes := int(envNumber(t, memoryValueEnv, memoryValueDefault, 1))
 	c := startCluster(t, Options{
 		Nodes: 3, LogStorage: server.StoragePebble, Machine: server.MachinePebble, Sync: storage.SyncFsync,
@@ -54,66 +54,66 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	})
 	leader := awaitLeader(t, c)
 	load := &catchUpLoad{
-		t: t, address: leader.ClientAddr(), keys: state / int64(catchUpKeySize+valueBytes), valueBytes: valueBytes,
+		t: t, address: leader.ClientAddr(), keys: stateBytes / int64(catchUpKeySize+valueBytes), valueBytes: valueBytes,
 	}
 	stop := load.start(0)
-	for load.acknowledged.Load() < load.keys*3/2 && !t.Failed() { // write all keys, and let compactions stabilize
+	for load.ackedWrites.Load() < load.keys*3/2 && !t.Failed() { // write all keys, and let compactions stabilize
 		time.Sleep(pollInterval)
 	}
 	currentRate := load.rateSince()
-	time.Sleep(max(5*time.Second, time.Duration(float64(state)/1e9*float64(30*time.Second))))
-	sustainable := currentRate()
+	time.Sleep(max(5*time.Second, time.Duration(float64(stateBytes)/1e9*float64(30*time.Second))))
+	sustainableRate := currentRate()
 	stop()
-	t.Logf("state: %d MB; sustainable rate: %.0f writes/s of %d B; failed writes: %d", state/1e6, sustainable, valueBytes,
-		load.failed.Swap(0))
+	t.Logf("state: %d MB; sustainable rate: %.0f writes/s of %d B; failed writes: %d", stateBytes/1e6, sustainableRate, valueBytes,
+		load.failedWrites.Swap(0))
 
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
 	defer cancel()
 	if err := c.RemoveNode(ctx, leader.ID()%3+1); err != nil {
 		t.Fatal(err)
 	}
-	stop = load.start(sustainable / 2)
+	stop = load.start(sustainableRate / 2)
 	defer stop()
 	follower, err := c.StartJoining(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
-	peaks := watchPeaks(c.Nodes())
-	defer peaks()
-	began, currentRate := time.Now(), load.rateSince()
+	stopWatching := watchPeaks(c.Nodes())
+	defer stopWatching()
+	startTime, currentRate := time.Now(), load.rateSince()
 	if err := c.Control().AddLearner(ctx, server.MemberChange{ID: follower.ID(), Peer: follower.Addresses()}); err != nil {
 		t.Fatal(err)
 	}
 	m := &memoryTrial{t: t, c: c, leader: leader, follower: follower}
-	for lag := raft.Index(sustainable / 20); m.appliedBy(follower)+lag < m.status(leader).Raft.CommitIndex; {
+	for lag := raft.Index(sustainableRate / 20); m.appliedBy(follower)+lag < m.status(leader).Raft.CommitIndex; {
 		if ctx.Err() != nil {
 			t.Fatalf("the follower did not catch up: %v", m.status(follower))
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
-	took := time.Since(began)
-	time.Sleep(took / 2) // the follower's compactions lag behind
-	rate, peak := currentRate(), peaks()
+	catchUpTime := time.Since(startTime)
+	time.Sleep(catchUpTime / 2) // the follower's compactions lag behind
+	rate, peaks := currentRate(), stopWatching()
 	stop()
 
-	installed := m.status(follower).Metrics.SnapshotsInstalled
-	t.Logf("caught up in %.1f s at %.0f writes/s; %d snapshots installed; %d writes failed", took.Seconds(), rate,
-		installed, load.failed.Load())
-	if installed != 1 || load.failed.Load() > 0 || rate < 0.9*sustainable/2 {
+	snapshotsInstalled := m.status(follower).Metrics.SnapshotsInstalled
+	t.Logf("caught up in %.1f s at %.0f writes/s; %d snapshots installed; %d writes failed", catchUpTime.Seconds(), rate,
+		snapshotsInstalled, load.failedWrites.Load())
+	if snapshotsInstalled != 1 || load.failedWrites.Load() > 0 || rate < 0.9*sustainableRate/2 {
 		t.Errorf("the catch-up logged above must install 1 snapshot, fail no write, and sustain about %.0f writes/s",
-			sustainable/2)
+			sustainableRate/2)
 	}
-	for id, p := range peak {
+	for id, p := range peaks {
 		t.Logf("node %d (leader %d, new %d): peak RSS %d MiB; peak disk %d MB, %.2f times the state, with %d MB of log; "+
-			"snapshot files %d B", id, leader.ID(), follower.ID(), p.rss/mib, p.disk/1e6, float64(p.disk)/float64(state),
+			"snapshot files %d B", id, leader.ID(), follower.ID(), p.rss/mib, p.disk/1e6, float64(p.disk)/float64(stateBytes),
 			p.log/1e6, p.snapshots)
 		if p.rss >= catchUpMemoryMax || p.snapshots > mib {
 			t.Errorf("node %d: the peaks logged above must be below %d MiB of RSS and at most 1 MiB of snapshot files", id,
 				catchUpMemoryMax/mib)
 		}
 	}
-	if limit := state + max(state/2, catchUpAllowanceMin); peak[follower.ID()].disk > limit {
-		t.Errorf("the follower used %d MB of disk, want at most %d", peak[follower.ID()].disk/1e6, limit/1e6)
+	if limit := stateBytes + max(stateBytes/2, catchUpAllowanceMin); peaks[follower.ID()].disk > limit {
+		t.Errorf("the follower used %d MB of disk, want at most %d", peaks[follower.ID()].disk/1e6, limit/1e6)
 	}
 	for m.appliedBy(follower) < m.appliedBy(leader) && ctx.Err() == nil {
 		time.Sleep(pollInterval)
@@ -133,14 +133,14 @@ func stateHashOf(t *testing.T, n *Node) string {
 }
 
 // peak holds the maximum resource usage of one node, in bytes. log is the size of the Raft log when disk usage peaked.
-type peak struct{ rss, disk, log, snapshots int64 }
+type peakUsage struct{ rss, disk, log, snapshots int64 }
 
 // watchPeaks samples the running nodes until the returned function is called.
-func watchPeaks(nodes []*Node) func() map[raft.NodeID]peak {
-	peaks := map[raft.NodeID]peak{}
+func watchPeaks(nodes []*Node) func() map[raft.NodeID]peakUsage {
+	peaks := map[raft.NodeID]peakUsage{}
 	ctx, cancel := context.WithCancel(context.Background())
-	var watching sync.WaitGroup
-	watching.Go(func() {
+	var sampler sync.WaitGroup
+	sampler.Go(func() {
 		for ; ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
 			for _, n := range nodes {
 				if !n.Running() {
@@ -156,16 +156,16 @@ func watchPeaks(nodes []*Node) func() map[raft.NodeID]peak {
 			}
 		}
 	})
-	return func() map[raft.NodeID]peak { cancel(); watching.Wait(); return peaks }
+	return func() map[raft.NodeID]peakUsage { cancel(); sampler.Wait(); return peaks }
 }
 
 // allocatedBytes returns the disk space of the files below dir, as du counts it.
 func allocatedBytes(dir string) (sum int64) {
-	seen := map[uint64]bool{}
+	seenInodes := map[uint64]bool{}
 	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
 		var stat syscall.Stat_t
-		if syscall.Lstat(path, &stat) == nil && !seen[stat.Ino] {
-			seen[stat.Ino] = true
+		if syscall.Lstat(path, &stat) == nil && !seenInodes[stat.Ino] {
+			seenInodes[stat.Ino] = true
 			sum += stat.Blocks * 512
 		}
 		return nil
@@ -180,13 +180,13 @@ type catchUpLoad struct {
 	keys       int64
 	valueBytes int
 
-	sent, acknowledged, failed atomic.Int64
+	sentWrites, ackedWrites, failedWrites atomic.Int64
 }
 
 // rateSince returns a function that returns the acknowledged writes per second from now until it is called.
 func (l *catchUpLoad) rateSince() func() float64 {
-	began, before := time.Now(), l.acknowledged.Load()
-	return func() float64 { return float64(l.acknowledged.Load()-before) / time.Since(began).Seconds() }
+	startTime, initialCount := time.Now(), l.ackedWrites.Load()
+	return func() float64 { return float64(l.ackedWrites.Load()-initialCount) / time.Since(startTime).Seconds() }
 }
 
 // start writes at rate per second, or as fast as possible if rate is 0, until stop is called.
@@ -208,18 +208,18 @@ func (l *catchUpLoad) start(rate float64) (stop func()) {
 }
 
 // write sends catchUpDepth writes per period. After a delay it sends without a pause until it is on schedule again.
-func (l *catchUpLoad) write(ctx context.Context, due time.Time, period time.Duration) error {
+func (l *catchUpLoad) write(ctx context.Context, dueTime time.Time, period time.Duration) error {
 	conn, err := net.Dial("tcp", l.address)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = conn.Close() }()
-	in, value := bufio.NewReader(conn), make([]byte, l.valueBytes)
+	reader, value := bufio.NewReader(conn), make([]byte, l.valueBytes)
 	random := rand.NewChaCha8([32]byte{byte(rand.Int())})
-	for batch := []byte(nil); ctx.Err() == nil; batch, due = batch[:0], due.Add(period) {
-		time.Sleep(time.Until(due))
+	for batch := []byte(nil); ctx.Err() == nil; batch, dueTime = batch[:0], dueTime.Add(period) {
+		time.Sleep(time.Until(dueTime))
 		for range catchUpDepth {
-			key := l.sent.Add(1) - 1
+			key := l.sentWrites.Add(1) - 1
 			if key >= l.keys {
 				key = rand.Int64N(l.keys)
 			}
@@ -231,13 +231,13 @@ func (l *catchUpLoad) write(ctx context.Context, due time.Time, period time.Dura
 			return err
 		}
 		for range catchUpDepth {
-			line, err := in.ReadString('\n')
+			line, err := reader.ReadString('\n')
 			switch {
 			case err != nil:
 				return err
 			case line == "+OK\r\n":
-				l.acknowledged.Add(1)
-			case l.failed.Add(1) == 1:
+				l.ackedWrites.Add(1)
+			case l.failedWrites.Add(1) == 1:
 				l.t.Logf("a write failed: %q", line)
 			}
 		}

@@ -55,12 +55,12 @@ func startCluster(t *testing.T, o Options) *Cluster {
 
 func awaitLeader(t *testing.T, c *Cluster) *Node {
 	t.Helper()
-	for end := time.Now().Add(testTimeout); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); ; time.Sleep(10 * time.Millisecond) {
 		n, err := c.Leader(t.Context())
 		if err == nil {
 			return n
 		}
-		if !errors.Is(err, ErrNoLeader) || time.Now().After(end) {
+		if !errors.Is(err, ErrNoLeader) || time.Now().After(deadline) {
 			t.Fatal(err)
 		}
 	}
@@ -85,21 +85,21 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	if err := r.Set(t.Context(), "before", "1", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
-	old := awaitLeader(t, c)
-	before := c.Now()
-	commanded, effective, err := old.Kill()
+	oldLeader := awaitLeader(t, c)
+	startTime := c.Now()
+	commandTime, effectiveTime, err := oldLeader.Kill()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if commanded < before || effective < commanded || effective > c.Now() {
-		t.Errorf("got kill command time %v and effective time %v, want them in order between %v and now", commanded,
-			effective, before)
+	if commandTime < startTime || effectiveTime < commandTime || effectiveTime > c.Now() {
+		t.Errorf("got kill command time %v and effective time %v, want them in order between %v and now", commandTime,
+			effectiveTime, startTime)
 	}
-	if old.Running() {
+	if oldLeader.Running() {
 		t.Error("the leader is still running after Kill")
 	}
 	leader := awaitLeader(t, c)
-	if leader == old {
+	if leader == oldLeader {
 		t.Fatal("the killed node is still the leader")
 	}
 	leaderClient := redis.NewClient(&redis.Options{Addr: leader.ClientAddr()})
@@ -107,25 +107,25 @@ func TestKillAndRestartOfTheLeader(t *testing.T) {
 	if got, err := leaderClient.Get(t.Context(), "before").Result(); err != nil || got != "1" {
 		t.Errorf("Get after the kill: got value %q and error %v, want 1", got, err)
 	}
-	if err := old.Restart(t.Context()); err != nil {
+	if err := oldLeader.Restart(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.AwaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	s, err := old.Status(t.Context())
-	if err != nil || s.Incarnation != 2 || s.PID != old.Pid() {
+	s, err := oldLeader.Status(t.Context())
+	if err != nil || s.Incarnation != 2 || s.PID != oldLeader.Pid() {
 		t.Errorf("after the restart: got incarnation %d, PID %d and error %v; want incarnation 2 and PID %d", s.Incarnation,
-			s.PID, err, old.Pid())
+			s.PID, err, oldLeader.Pid())
 	}
 	if err := c.Err(); err != nil {
 		t.Errorf("a requested kill was reported as a failure: %v", err)
 	}
-	checkEvents(t, c, leader, effective)
+	checkEvents(t, c, leader, effectiveTime)
 }
 
 // checkEvents checks that the events record the election of the new leader after the kill.
-func checkEvents(t *testing.T, c *Cluster, leader *Node, killed time.Duration) {
+func checkEvents(t *testing.T, c *Cluster, leader *Node, killTime time.Duration) {
 	t.Helper()
 	events, err := c.Events()
 	if err != nil {
@@ -136,7 +136,7 @@ func checkEvents(t *testing.T, c *Cluster, leader *Node, killed time.Duration) {
 		if i > 0 && e.TimeNs < events[i-1].TimeNs {
 			t.Fatalf("events out of order: %+v before %+v", events[i-1], e)
 		}
-		if e.Node == leader.ID() && e.TimeNs > killed.Nanoseconds() {
+		if e.Node == leader.ID() && e.TimeNs > killTime.Nanoseconds() {
 			kinds = append(kinds, e.Kind)
 		}
 	}
@@ -148,29 +148,29 @@ func checkEvents(t *testing.T, c *Cluster, leader *Node, killed time.Duration) {
 func TestPauseAndResume(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 3})
-	old := awaitLeader(t, c)
-	requested, stopped, err := old.Pause()
+	oldLeader := awaitLeader(t, c)
+	commandTime, pauseTime, err := oldLeader.Pause()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if paused, err := old.Paused(); err != nil || !paused || stopped <= requested {
+	if paused, err := oldLeader.Paused(); err != nil || !paused || pauseTime <= commandTime {
 		t.Errorf("after Pause: got paused=%v, error %v, request time %v and stop time %v; want paused after the request",
-			paused, err, requested, stopped)
+			paused, err, commandTime, pauseTime)
 	}
 	leader := awaitLeader(t, c)
-	for leader == old {
+	for leader == oldLeader {
 		leader = awaitLeader(t, c)
 	}
-	if err := old.Resume(); err != nil {
+	if err := oldLeader.Resume(); err != nil {
 		t.Fatal(err)
 	}
-	if paused, err := old.Paused(); err != nil || paused {
+	if paused, err := oldLeader.Paused(); err != nil || paused {
 		t.Errorf("after Resume: got paused=%v and error %v, want not paused", paused, err)
 	}
 	if err := c.AwaitReady(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := old.Pause(); err != nil { // Close must also stop a paused node
+	if _, _, err := oldLeader.Pause(); err != nil { // Close must also stop a paused node
 		t.Fatal(err)
 	}
 }
@@ -193,8 +193,8 @@ func TestQUICClusterReusesDirectory(t *testing.T) {
 		!strings.Contains(err.Error(), `found "raftmark", want "other"`) {
 		t.Errorf("starting in the directory of a differently named cluster: got %v, want a configuration error", err)
 	}
-	reopened := startCluster(t, Options{Nodes: 1, Dir: dir})
-	if got, err := client(t, reopened).Get(t.Context(), "k").Result(); err != nil || got != "v" {
+	reopenedCluster := startCluster(t, Options{Nodes: 1, Dir: dir})
+	if got, err := client(t, reopenedCluster).Get(t.Context(), "k").Result(); err != nil || got != "v" {
 		t.Errorf("Get after restarting the cluster: got value %q and error %v, want v", got, err)
 	}
 }
@@ -207,14 +207,14 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	if err := client(t, c).Set(t.Context(), "k", "v", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
-	added, err := c.AddNode(t.Context())
-	if err != nil || added.ID() != 2 {
-		t.Fatalf("AddNode: got %v, %v, want node 2", added, err)
+	secondNode, err := c.AddNode(t.Context())
+	if err != nil || secondNode.ID() != 2 {
+		t.Fatalf("AddNode: got %v, %v, want node 2", secondNode, err)
 	}
 	if err := c.RemoveNode(t.Context(), 1); err != nil { // the leader
 		t.Fatal(err)
 	}
-	if c.Node(1) != nil || len(c.Nodes()) != 1 || awaitLeader(t, c) != added {
+	if c.Node(1) != nil || len(c.Nodes()) != 1 || awaitLeader(t, c) != secondNode {
 		t.Fatalf("after RemoveNode: got nodes %v, want only node 2, as the leader", c.Nodes())
 	}
 	thirdNode, err := c.AddNode(t.Context())
@@ -224,14 +224,14 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	if _, err := c.Transfer(t.Context(), 3); err != nil || awaitLeader(t, c) != thirdNode {
 		t.Fatalf("Transfer: got error %v, want node 3 to become the leader", err)
 	}
-	now, err := c.Members(t.Context())
-	if err != nil || now.Configuration != "2 3" || now.Leader != 3 {
-		t.Fatalf("Members: got %+v and error %v, want members 2 and 3 with leader 3", now, err)
+	membership, err := c.Members(t.Context())
+	if err != nil || membership.Configuration != "2 3" || membership.Leader != 3 {
+		t.Fatalf("Members: got %+v and error %v, want members 2 and 3 with leader 3", membership, err)
 	}
-	commanded, effective, err := thirdNode.Stop(t.Context())
-	if err != nil || effective < commanded || thirdNode.Running() {
-		t.Fatalf("Stop: got command time %v, exit time %v and error %v; want the node to exit after the command", commanded,
-			effective, err)
+	commandTime, effectiveTime, err := thirdNode.Stop(t.Context())
+	if err != nil || effectiveTime < commandTime || thirdNode.Running() {
+		t.Fatalf("Stop: got command time %v, exit time %v and error %v; want the node to exit after the command", commandTime,
+			effectiveTime, err)
 	}
 	if err := thirdNode.Restart(t.Context()); err != nil {
 		t.Fatal(err)
@@ -243,11 +243,11 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Fatal(err)
 	}
-	restarted := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
-	if restarted.Node(1) != nil || len(restarted.Nodes()) != 2 || restarted.Node(2).ClientAddr() != added.ClientAddr() {
-		t.Errorf("after restarting the cluster: got nodes %v, want nodes 2 and 3 with unchanged addresses", restarted.Nodes())
+	restartedCluster := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
+	if restartedCluster.Node(1) != nil || len(restartedCluster.Nodes()) != 2 || restartedCluster.Node(2).ClientAddr() != secondNode.ClientAddr() {
+		t.Errorf("after restarting the cluster: got nodes %v, want nodes 2 and 3 with unchanged addresses", restartedCluster.Nodes())
 	}
-	leaderClient := redis.NewClient(&redis.Options{Addr: awaitLeader(t, restarted).ClientAddr()})
+	leaderClient := redis.NewClient(&redis.Options{Addr: awaitLeader(t, restartedCluster).ClientAddr()})
 	defer func() { _ = leaderClient.Close() }()
 	if got, err := leaderClient.Get(t.Context(), "k").Result(); err != nil || got != "v" {
 		t.Errorf("Get after restarting the cluster: got value %q and error %v, want v", got, err)
@@ -285,13 +285,13 @@ func TestChildrenExitWithTheirParent(t *testing.T) {
 }
 
 func TestStartFailureIncludesLastLogLine(t *testing.T) {
-	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	occupyingListener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = taken.Close() }()
+	defer func() { _ = occupyingListener.Close() }()
 	o := Options{Nodes: 1, Dir: t.TempDir()}.WithDefaults()
-	address := taken.Addr().String()
+	address := occupyingListener.Addr().String()
 	config, err := o.configOf(1, map[raft.NodeID]server.Peer{
 		1: {Peer: "127.0.0.1:1", Client: address, Admin: "127.0.0.1:2"},
 	}).Encode()
@@ -302,12 +302,12 @@ func TestStartFailureIncludesLastLogLine(t *testing.T) {
 	if err := os.WriteFile(file, config, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	self, err := os.Executable()
+	testBinary, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	p, err := child.Start(child.Spec{
-		Program: self, Log: log, Args: []string{"node", "--config", file, "--exit-with-parent"},
+		Program: testBinary, Log: log, Args: []string{"node", "--config", file, "--exit-with-parent"},
 	}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -367,11 +367,11 @@ func TestConfigMergesWithLegacyFields(t *testing.T) {
 	raftLimits, clientLimits := server.RaftLimits{TailBytesMax: 6}, server.ClientLimits{KeysMax: 7}
 	want := config
 	want.TraceOneIn, want.Raft.TailBytesMax = 8, 6
-	inproc, err := InprocOptions{Nodes: 1, Config: config, TraceOneIn: 8, Raft: raftLimits}.configs(new(loopback.Ports))
+	inprocConfigs, err := InprocOptions{Nodes: 1, Config: config, TraceOneIn: 8, Raft: raftLimits}.configs(new(loopback.Ports))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := inproc[0]; got.Raft != want.Raft || got.Client != want.Client || got.TraceOneIn != 8 {
+	if got := inprocConfigs[0]; got.Raft != want.Raft || got.Client != want.Client || got.TraceOneIn != 8 {
 		t.Errorf("in-process cluster: got configuration %+v, want the merged limits", got)
 	}
 	want.Client.KeysMax = 7
@@ -389,8 +389,8 @@ func TestTruncatedEventLinesAreSkipped(t *testing.T) {
 	if err != nil || len(events) != 2 || events[1].Event.TimeNs != 4 || events[1].Event.Term != 2 {
 		t.Errorf("got events %+v and error %v, want the events of the two complete lines", events, err)
 	}
-	neverStarted := &Node{cluster: &Cluster{}, config: server.Config{DataDir: t.TempDir()}}
-	if events, err := neverStarted.events(); err != nil || events != nil {
+	unstartedNode := &Node{cluster: &Cluster{}, config: server.Config{DataDir: t.TempDir()}}
+	if events, err := unstartedNode.events(); err != nil || events != nil {
 		t.Errorf("without an event file: got events %v and error %v, want neither", events, err)
 	}
 }

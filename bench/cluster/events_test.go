@@ -23,13 +23,13 @@ func TestClockConversionPreservesEventSpacing(t *testing.T) {
 		events = append(events, TimedEvent{Event: server.EventRecord{TimeNs: int64(at)}})
 	}
 	convert(events, toLocal)
-	want := []struct{ at, bound time.Duration }{
+	want := []struct{ at, clockErrorBound time.Duration }{
 		{1259 * ms, 2 * ms}, {1260 * ms, 5 * ms}, {1262 * ms, 5 * ms}, // the first offset, with a larger clock error bound
 		{1907 * ms, 2 * ms},
 	}
 	for i, w := range want {
-		if at := time.Duration(events[i].Event.TimeNs); at != w.at || events[i].ClockBound != w.bound {
-			t.Errorf("event %d: got %v ± %v, want %v ± %v", i, at, events[i].ClockBound, w.at, w.bound)
+		if at := time.Duration(events[i].Event.TimeNs); at != w.at || events[i].ClockBound != w.clockErrorBound {
+			t.Errorf("event %d: got %v ± %v, want %v ± %v", i, at, events[i].ClockBound, w.at, w.clockErrorBound)
 		}
 	}
 }
@@ -47,20 +47,20 @@ func TestSampledStagesAreCorrectedForClockDrift(t *testing.T) {
 			Peers: []replica.TracePeer{{Sent: at + 5, Acked: replica.NotSeen}},
 		}
 	}
-	a := server.StagesAnswer{StartedNs: int64(10 * time.Second), ClockErrorNs: 300,
+	stages := server.StagesAnswer{StartedNs: int64(10 * time.Second), ClockErrorNs: 300,
 		Traces: []replica.Trace{trace(0), trace(time.Minute)}}
-	convertStages(&a, toLocal)
+	convertStages(&stages, toLocal)
 	for i, at := range []time.Duration{10 * time.Second, 70 * time.Second} {
-		got := a.Traces[i]
-		if want, _ := toLocal(at); time.Duration(a.StartedNs)+got.Received != want {
-			t.Errorf("entry %d: received at %v, want %v", i, time.Duration(a.StartedNs)+got.Received, want)
+		got := stages.Traces[i]
+		if want, _ := toLocal(at); time.Duration(stages.StartedNs)+got.Received != want {
+			t.Errorf("entry %d: received at %v, want %v", i, time.Duration(stages.StartedNs)+got.Received, want)
 		}
 		if got.Durable-got.Received != 400 || got.Peers[0].Sent-got.Received != 5 || got.Proposed != replica.NotSeen ||
 			got.Peers[0].Acked != replica.NotSeen {
 			t.Errorf("entry %d: the intervals between its stages changed: %+v", i, got)
 		}
 	}
-	if want := int64(300 + 100*time.Microsecond + 70*time.Microsecond); a.ClockErrorNs != want {
-		t.Errorf("got a clock error bound of %d ns, want %d ns, the maximum over all entries", a.ClockErrorNs, want)
+	if want := int64(300 + 100*time.Microsecond + 70*time.Microsecond); stages.ClockErrorNs != want {
+		t.Errorf("got a clock error bound of %d ns, want %d ns, the maximum over all entries", stages.ClockErrorNs, want)
 	}
 }

@@ -16,14 +16,14 @@ func TestKillAllAndRestartAll(t *testing.T) {
 	if err := client(t, c).Set(t.Context(), "before", "1", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
-	before := c.Now()
-	commanded, effective, err := c.KillAll()
+	startTime := c.Now()
+	commandTime, effectiveTime, err := c.KillAll()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if commanded < before || effective <= commanded || effective > c.Now() {
-		t.Errorf("got kill command time %v and effective time %v, want them in order between %v and now", commanded,
-			effective, before)
+	if commandTime < startTime || effectiveTime <= commandTime || effectiveTime > c.Now() {
+		t.Errorf("got kill command time %v and effective time %v, want them in order between %v and now", commandTime,
+			effectiveTime, startTime)
 	}
 	for _, n := range c.Nodes() {
 		if n.Running() {
@@ -61,31 +61,31 @@ func TestKillAllRequiresAllNodesRunning(t *testing.T) {
 func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, Options{Nodes: 1, EnableFaults: true})
-	admin, r := c.Node(1).AdminAddr(), client(t, c)
+	adminAddr, r := c.Node(1).AdminAddr(), client(t, c)
 	const delay = 150 * time.Millisecond
 	rule := faultfs.Rule{Op: faultfs.Sync, Path: "log/", Action: faultfs.Delay, Delay: faultfs.Duration(delay)}
-	if _, err := c.Control().AddFaults(t.Context(), admin, rule); err != nil {
+	if _, err := c.Control().AddFaults(t.Context(), adminAddr, rule); err != nil {
 		t.Fatal(err)
 	}
 	start := time.Now()
 	if err := r.Set(t.Context(), "k", "v", 0).Err(); err != nil {
 		t.Fatal(err)
 	}
-	if took := time.Since(start); took < delay {
-		t.Errorf("a write took %v, want at least the injected sync delay of %v", took, delay)
+	if latency := time.Since(start); latency < delay {
+		t.Errorf("a write took %v, want at least the injected sync delay of %v", latency, delay)
 	}
-	active, err := c.Control().Faults(t.Context(), admin)
-	if err != nil || len(active.Rules) != 1 || active.Rules[0].Hits == 0 {
-		t.Errorf("got fault rules %+v and error %v, want one rule that has matched a sync", active.Rules, err)
+	activeFaults, err := c.Control().Faults(t.Context(), adminAddr)
+	if err != nil || len(activeFaults.Rules) != 1 || activeFaults.Rules[0].Hits == 0 {
+		t.Errorf("got fault rules %+v and error %v, want one rule that has matched a sync", activeFaults.Rules, err)
 	}
-	if _, err := c.Control().ClearFaults(t.Context(), admin); err != nil {
+	if _, err := c.Control().ClearFaults(t.Context(), adminAddr); err != nil {
 		t.Fatal(err)
 	}
-	if active, err := c.Control().Faults(t.Context(), admin); err != nil || len(active.Rules) != 0 {
-		t.Errorf("after ClearFaults: got fault rules %+v and error %v, want no rules", active.Rules, err)
+	if activeFaults, err := c.Control().Faults(t.Context(), adminAddr); err != nil || len(activeFaults.Rules) != 0 {
+		t.Errorf("after ClearFaults: got fault rules %+v and error %v, want no rules", activeFaults.Rules, err)
 	}
 	rule.Op = "sink"
-	if _, err := c.Control().AddFaults(t.Context(), admin, rule); err == nil || !strings.Contains(err.Error(), "sink") {
+	if _, err := c.Control().AddFaults(t.Context(), adminAddr, rule); err == nil || !strings.Contains(err.Error(), "sink") {
 		t.Errorf("got %v for an unknown operation, want the node's error", err)
 	}
 }

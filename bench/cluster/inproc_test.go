@@ -79,9 +79,9 @@ func startInproc(t *testing.T) (context.Context, *cluster.Inproc, *server.Node) 
 func TestInprocProposalsShareOneLeaderLookup(t *testing.T) {
 	const proposals = 200
 	ctx, c, leader := startInproc(t)
-	first := uint64(leader.Config().Node)
-	second := first%3 + 1
-	if err := errors.Join(c.Kill(first), c.Kill(second)); err != nil {
+	leaderID := uint64(leader.Config().Node)
+	followerID := leaderID%3 + 1
+	if err := errors.Join(c.Kill(leaderID), c.Kill(followerID)); err != nil {
 		t.Fatal(err)
 	}
 	outcomes := make(chan error, proposals)
@@ -98,7 +98,7 @@ func TestInprocProposalsShareOneLeaderLookup(t *testing.T) {
 	if n := strings.Count(stacks, "(*Inproc).Leader("); n > 1 {
 		t.Errorf("got %d proposals that poll for a leader, want at most 1", n)
 	}
-	if err := c.Restart(ctx, second); err != nil {
+	if err := c.Restart(ctx, followerID); err != nil {
 		t.Fatal(err)
 	}
 	for range proposals {
@@ -111,11 +111,11 @@ func TestInprocProposalsShareOneLeaderLookup(t *testing.T) {
 
 // If a leader stops abruptly, as after a disk error, its last status still reports it as the leader.
 func TestInprocDoesNotReturnAStoppedLeader(t *testing.T) {
-	ctx, c, stopped := startInproc(t)
-	if err := stopped.Abort(); err != nil {
+	ctx, c, stoppedLeader := startInproc(t)
+	if err := stoppedLeader.Abort(); err != nil {
 		t.Fatal(err)
 	}
-	if leader, err := c.Leader(ctx); err != nil || leader == stopped {
+	if leader, err := c.Leader(ctx); err != nil || leader == stoppedLeader {
 		t.Fatalf("Leader returned error %v or the stopped node, want the new leader", err)
 	}
 	err := c.Propose(ctx, make([]byte, raft.EntryDataBytesMax+1))

@@ -56,15 +56,15 @@ func runNode(configFile string) error {
 	if err != nil {
 		return err
 	}
-	ended := make(chan struct{})
+	stdinClosed := make(chan struct{})
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin)
-		close(ended)
+		close(stdinClosed)
 	}()
 	select {
 	case <-n.Done():
 		return n.Wait()
-	case <-ended:
+	case <-stdinClosed:
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()

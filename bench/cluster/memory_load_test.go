@@ -37,13 +37,13 @@ type memoryLoad struct {
 	clients      []*memoryClient
 	acknowledged atomic.Uint64
 	stopping     chan struct{}
-	ended        sync.WaitGroup
-	once         sync.Once
+	clientGroup  sync.WaitGroup
+	stopOnce     sync.Once
 
-	mu      sync.Mutex
-	refused map[string]uint64 // counts of error replies, keyed by their first word
-	err     error             // the first connection error
-	failed  chan struct{}     // closed when err is set
+	mu           sync.Mutex
+	errorReplies map[string]uint64 // counts of error replies, keyed by their first word
+	err          error             // the first connection error
+	failed       chan struct{}     // closed when err is set
 }
 
 type memoryClient struct {
@@ -55,7 +55,7 @@ type memoryClient struct {
 
 func startMemoryLoad(t *testing.T, address string, valueBytes int) *memoryLoad {
 	t.Helper()
-	l := &memoryLoad{stopping: make(chan struct{}), failed: make(chan struct{}), refused: map[string]uint64{}}
+	l := &memoryLoad{stopping: make(chan struct{}), failed: make(chan struct{}), errorReplies: map[string]uint64{}}
 	l.valueBytes = valueBytes
 	keys := max(2*memoryDepth, memoryState/memoryClients/valueBytes)
 	for id := range memoryClients {
@@ -70,7 +70,7 @@ func startMemoryLoad(t *testing.T, address string, valueBytes int) *memoryLoad {
 		})
 	}
 	for _, c := range l.clients {
-		l.ended.Go(func() {
+		l.clientGroup.Go(func() {
 			if err := c.run(l); err != nil {
 				l.fail(fmt.Errorf("client %d: %w", c.id, err))
 			}
@@ -90,18 +90,18 @@ func (l *memoryLoad) fail(err error) {
 
 // stop returns after every write has received a reply.
 func (l *memoryLoad) stop() {
-	l.once.Do(func() { close(l.stopping) })
-	l.ended.Wait()
+	l.stopOnce.Do(func() { close(l.stopping) })
+	l.clientGroup.Wait()
 }
 
-// refusals summarizes the replies other than OK.
-func (l *memoryLoad) refusals() string {
+// errorReplySummary summarizes the replies other than OK.
+func (l *memoryLoad) errorReplySummary() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if len(l.refused) == 0 {
+	if len(l.errorReplies) == 0 {
 		return "none refused"
 	}
-	return fmt.Sprintf("error replies by type: %v", l.refused)
+	return fmt.Sprintf("error replies by type: %v", l.errorReplies)
 }
 
 // stateBytes bounds the size of the state: keys, values and the overhead per key.
@@ -122,13 +122,13 @@ func (c *memoryClient) run(l *memoryLoad) error {
 			memoryDigits, c.sent[k], padding)
 		return err
 	}
-	var first, next int // the oldest write in flight, and the next one to send
-	for running := true; running || first < next; {
-		for running && next-first < memoryDepth {
-			if err := send(next % len(c.sent)); err != nil {
+	var oldestWrite, nextWrite int // the oldest write in flight, and the next one to send
+	for running := true; running || oldestWrite < nextWrite; {
+		for running && nextWrite-oldestWrite < memoryDepth {
+			if err := send(nextWrite % len(c.sent)); err != nil {
 				return err
 			}
-			next++
+			nextWrite++
 		}
 		if c.in.Buffered() == 0 { // send one batch of writes per batch of replies
 			if err := out.Flush(); err != nil {
@@ -142,16 +142,16 @@ func (c *memoryClient) run(l *memoryLoad) error {
 		if err != nil {
 			return err
 		}
-		if k := first % len(c.sent); line == "+OK\r\n" {
+		if k := oldestWrite % len(c.sent); line == "+OK\r\n" {
 			c.acked[k] = c.sent[k] // keys outnumber the writes in flight, so this was the key's only pending write
 			l.acknowledged.Add(1)
 		} else {
-			word, _, _ := strings.Cut(strings.TrimSpace(line), " ")
+			errorType, _, _ := strings.Cut(strings.TrimSpace(line), " ")
 			l.mu.Lock()
-			l.refused[word]++
+			l.errorReplies[errorType]++
 			l.mu.Unlock()
 		}
-		first++
+		oldestWrite++
 		select {
 		case <-l.stopping:
 			running = false
@@ -164,10 +164,10 @@ func (c *memoryClient) run(l *memoryLoad) error {
 // check reads all keys after stop. It returns the number of acknowledged writes, and an error for each key whose value
 // is older than its last acknowledged write or was never sent.
 func (l *memoryLoad) check(address string) (acknowledged uint64, lost []error) {
-	var reading sync.WaitGroup
+	var readers sync.WaitGroup
 	var mu sync.Mutex
 	for _, c := range l.clients {
-		reading.Go(func() {
+		readers.Go(func() {
 			clientErrs, err := c.check(address)
 			if err != nil {
 				clientErrs = append(clientErrs, fmt.Errorf("read the keys of client %d: %w", c.id, err))
@@ -177,7 +177,7 @@ func (l *memoryLoad) check(address string) (acknowledged uint64, lost []error) {
 			lost = append(lost, clientErrs[:min(len(clientErrs), memoryLostMax)]...)
 		})
 	}
-	reading.Wait()
+	readers.Wait()
 	return l.acknowledged.Load(), lost
 }
 
@@ -191,12 +191,12 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 		return lost, err
 	}
 	in, out := bufio.NewReader(conn), bufio.NewWriter(conn)
-	var pending []int
+	var unreadKeys []int
 	for k := range c.sent {
-		pending = append(pending, k)
+		unreadKeys = append(unreadKeys, k)
 	}
-	for len(pending) > 0 {
-		for _, k := range pending {
+	for len(unreadKeys) > 0 {
+		for _, k := range unreadKeys {
 			key := c.key(k)
 			if _, err := fmt.Fprintf(out, "*2\r\n$3\r\nGET\r\n$%d\r\n%s\r\n", len(key), key); err != nil {
 				return lost, err
@@ -205,11 +205,11 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 		if err := out.Flush(); err != nil {
 			return lost, err
 		}
-		retry := pending[:0]
-		for _, k := range pending {
-			got, err := readNumber(in, c.valueBytes)
+		retryKeys := unreadKeys[:0]
+		for _, k := range unreadKeys {
+			got, err := readCounter(in, c.valueBytes)
 			if err != nil && strings.HasPrefix(err.Error(), "-TRYAGAIN ") { // retry on a busy host
-				retry = append(retry, k)
+				retryKeys = append(retryKeys, k)
 				continue
 			}
 			if err != nil {
@@ -220,13 +220,13 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 					c.key(k), got, c.acked[k], c.sent[k]))
 			}
 		}
-		pending = retry
+		unreadKeys = retryKeys
 	}
 	return lost, nil
 }
 
-// readNumber reads the reply to a GET. It returns 0 for a missing key.
-func readNumber(in *bufio.Reader, valueBytes int) (uint64, error) {
+// readCounter reads the reply to a GET. It returns 0 for a missing key.
+func readCounter(in *bufio.Reader, valueBytes int) (uint64, error) {
 	line, err := in.ReadString('\n')
 	if err != nil {
 		return 0, err

@@ -22,28 +22,28 @@ import (
 // memorySample is the resource usage of one node at one time. Sizes are in bytes. The metrics of a paused node are
 // zero, as is the RSS on systems without /proc.
 type memorySample struct {
-	at    time.Duration
-	phase string
-	node  raft.NodeID
-	role  string
-	opsPS float64 // cluster-wide writes per second since the previous sample
+	at         time.Duration
+	phase      string
+	node       raft.NodeID
+	role       string
+	writesPerS float64 // cluster-wide writes per second since the previous sample
 
-	rss, rssFile                   int64 // RSS, and its file-backed part (the binary)
-	nonGoRSS                       int64 // RSS outside the Go runtime
-	runtime, heapInuse, goroutines int64 // runtime is the Go memory that counts toward GOMEMLIMIT
-	logBytes                       int64 // total size of the log entries
-	logDisk, stateMachineDisk      int64
-	snapshotDisk                   int64
+	rss, rssFile                          int64 // RSS, and its file-backed part (the binary)
+	nonGoRSS                              int64 // RSS outside the Go runtime
+	goRuntimeBytes, heapInuse, goroutines int64 // runtime is the Go memory that counts toward GOMEMLIMIT
+	logBytes                              int64 // total size of the log entries
+	logDisk, stateMachineDisk             int64
+	snapshotDisk                          int64
 }
 
 // sample records one sample per node. It skips the metrics of the paused node.
 func (m *memoryTrial) sample(phase string) {
 	m.t.Helper()
 	now, ops := time.Now(), m.load.acknowledged.Load()
-	rate := float64(ops-m.lastOps) / now.Sub(m.lastAt).Seconds()
-	m.lastOps, m.lastAt = ops, now
+	rate := float64(ops-m.lastOps) / now.Sub(m.lastSampleTime).Seconds()
+	m.lastOps, m.lastSampleTime = ops, now
 	for _, n := range m.c.Nodes() {
-		s := memorySample{at: now.Sub(m.start), phase: phase, node: n.ID(), role: "follower", opsPS: rate}
+		s := memorySample{at: now.Sub(m.start), phase: phase, node: n.ID(), role: "follower", writesPerS: rate}
 		switch n {
 		case m.leader:
 			s.role = "leader"
@@ -59,10 +59,10 @@ func (m *memoryTrial) sample(phase string) {
 			if err != nil {
 				m.t.Fatalf("metrics of node %d: %v", n.ID(), err)
 			}
-			s.runtime = values["go_memstats_sys_bytes"] - values["go_memstats_heap_released_bytes"]
+			s.goRuntimeBytes = values["go_memstats_sys_bytes"] - values["go_memstats_heap_released_bytes"]
 			s.heapInuse, s.goroutines = values["go_memstats_heap_inuse_bytes"], values["go_goroutines"]
 			s.logBytes = values["raftmark_replica_log_bytes"]
-			s.nonGoRSS = max(0, s.rss-s.runtime) // an underestimate if some runtime memory is not resident
+			s.nonGoRSS = max(0, s.rss-s.goRuntimeBytes) // an underestimate if some runtime memory is not resident
 		}
 		m.samples = append(m.samples, s)
 	}
@@ -99,7 +99,7 @@ func metricsOf(n *Node) (map[string]int64, error) {
 }
 
 // readRSS returns the RSS of a process and its file-backed part, or zeros on systems without /proc.
-func readRSS(pid int) (all, file int64) {
+func readRSS(pid int) (totalBytes, fileBackedBytes int64) {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	if err != nil {
 		return 0, 0
@@ -112,12 +112,12 @@ func readRSS(pid int) (all, file int64) {
 		}
 		switch name {
 		case "VmRSS":
-			all = kib << 10
+			totalBytes = kib << 10
 		case "RssFile":
-			file = kib << 10
+			fileBackedBytes = kib << 10
 		}
 	}
-	return all, file
+	return totalBytes, fileBackedBytes
 }
 
 // diskBytes returns the total size of the files below dir. Files created or deleted concurrently may be missed.
@@ -139,21 +139,21 @@ func diskBytes(dir string) int64 {
 
 // peakUsageOf returns the maximum of each measurement of a node.
 func peakUsageOf(samples []memorySample, node raft.NodeID) memorySample {
-	var top memorySample
+	var peak memorySample
 	for _, s := range samples {
 		if s.node != node {
 			continue
 		}
-		top.node, top.role = s.node, s.role
-		top.opsPS = max(top.opsPS, s.opsPS)
-		top.rss, top.rssFile = max(top.rss, s.rss), max(top.rssFile, s.rssFile)
-		top.nonGoRSS = max(top.nonGoRSS, s.nonGoRSS)
-		top.runtime, top.heapInuse = max(top.runtime, s.runtime), max(top.heapInuse, s.heapInuse)
-		top.goroutines, top.logBytes = max(top.goroutines, s.goroutines), max(top.logBytes, s.logBytes)
-		top.logDisk, top.stateMachineDisk = max(top.logDisk, s.logDisk), max(top.stateMachineDisk, s.stateMachineDisk)
-		top.snapshotDisk = max(top.snapshotDisk, s.snapshotDisk)
+		peak.node, peak.role = s.node, s.role
+		peak.writesPerS = max(peak.writesPerS, s.writesPerS)
+		peak.rss, peak.rssFile = max(peak.rss, s.rss), max(peak.rssFile, s.rssFile)
+		peak.nonGoRSS = max(peak.nonGoRSS, s.nonGoRSS)
+		peak.goRuntimeBytes, peak.heapInuse = max(peak.goRuntimeBytes, s.goRuntimeBytes), max(peak.heapInuse, s.heapInuse)
+		peak.goroutines, peak.logBytes = max(peak.goroutines, s.goroutines), max(peak.logBytes, s.logBytes)
+		peak.logDisk, peak.stateMachineDisk = max(peak.logDisk, s.logDisk), max(peak.stateMachineDisk, s.stateMachineDisk)
+		peak.snapshotDisk = max(peak.snapshotDisk, s.snapshotDisk)
 	}
-	return top
+	return peak
 }
 
 func csvOf(samples []memorySample) string {
@@ -162,7 +162,7 @@ func csvOf(samples []memorySample) string {
 		"goroutines,log_entries_bytes,log_disk,kv_disk,snapshot_disk\n")
 	for _, s := range samples {
 		fmt.Fprintf(&b, "%.1f,%s,%d,%s,%.0f,%d,%d,%d,%d,%d,%d,%d,%d,%d,%d\n", s.at.Seconds(), s.phase, s.node, s.role,
-			s.opsPS, s.rss, s.rssFile, s.nonGoRSS, s.runtime, s.heapInuse, s.goroutines, s.logBytes,
+			s.writesPerS, s.rss, s.rssFile, s.nonGoRSS, s.goRuntimeBytes, s.heapInuse, s.goroutines, s.logBytes,
 			s.logDisk, s.stateMachineDisk, s.snapshotDisk)
 	}
 	return b.String()
@@ -178,19 +178,19 @@ func (m *memoryTrial) table() string {
 	for _, n := range m.c.Nodes() {
 		s := peakUsageOf(m.samples, n.ID())
 		fmt.Fprintf(&b, "| %d, %s | %s | %s | %s | %s | %s | %d | %s | %s | %s | %s |\n", s.node, s.role, inMiB(s.rss),
-			inMiB(s.rssFile), inMiB(s.nonGoRSS), inMiB(s.runtime), inMiB(s.heapInuse), s.goroutines, inMiB(s.logBytes),
+			inMiB(s.rssFile), inMiB(s.nonGoRSS), inMiB(s.goRuntimeBytes), inMiB(s.heapInuse), s.goroutines, inMiB(s.logBytes),
 			inMiB(s.logDisk), inMiB(s.stateMachineDisk), inMiB(s.snapshotDisk))
 	}
 	b.WriteString("\n| leader | measured | limit | derivation |\n|---|---|---|---|\n")
 	for _, l := range m.bounds() {
-		seen, limit := inMiB(l.seen), inMiB(l.limit)
+		peakValue, limit := inMiB(l.peakValue), inMiB(l.limit)
 		if l.name == "goroutines" {
-			seen, limit = strconv.FormatInt(l.seen, 10), strconv.FormatInt(l.limit, 10)
+			peakValue, limit = strconv.FormatInt(l.peakValue, 10), strconv.FormatInt(l.limit, 10)
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", l.name, seen, limit, l.why)
+		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", l.name, peakValue, limit, l.derivation)
 	}
 	fmt.Fprintf(&b, "\nThe follower was %d entries behind when it resumed, and caught up in %.1f s; %d writes were "+
-		"acknowledged, %s.\n", m.lagMax, m.behind.Seconds(), m.load.acknowledged.Load(), m.load.refusals())
+		"acknowledged, %s.\n", m.lagAtResume, m.catchUpTime.Seconds(), m.load.acknowledged.Load(), m.load.errorReplySummary())
 	return b.String()
 }
 

@@ -60,9 +60,9 @@ const (
 	goroutinesPerConn = 4
 )
 
-// TestMemoryOfALeaderWithAStoppedFollower pauses a follower under full load and then lets it catch up. The leader must
+// TestLeaderMemoryIsBoundedWithPausedFollower pauses a follower under full load and then lets it catch up. The leader must
 // stay within its memory and disk bounds, keep its leadership, and lose no acknowledged write.
-func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
+func TestLeaderMemoryIsBoundedWithPausedFollower(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
 	}
@@ -84,19 +84,19 @@ func TestMemoryOfALeaderWithAStoppedFollower(t *testing.T) {
 		}
 	}
 	m := &memoryTrial{t: t, c: c, leader: leader, follower: follower}
-	m.begin()
+	m.recordStart()
 	m.load = startMemoryLoad(t, leader.ClientAddr(), valueBytes)
 	defer m.load.stop()
-	defer m.publish()
+	defer m.reportUsage()
 
-	m.watch("before", time.Second, nil)
+	m.samplePhase("before", time.Second, nil)
 	m.pause()
-	m.watch("stopped", pauseDuration, nil)
+	m.samplePhase("stopped", pauseDuration, nil)
 	targetIndex := m.resume()
 	caughtUp := func() bool { return m.appliedBy(follower) >= targetIndex }
-	m.watch("catching up", max(2*time.Second, min(2*time.Minute, pauseDuration)), caughtUp)
+	m.samplePhase("catching up", max(2*time.Second, min(2*time.Minute, pauseDuration)), caughtUp)
 	m.load.stop()
-	m.settle()
+	m.awaitFollowerState()
 	m.verify()
 }
 
@@ -121,20 +121,20 @@ type memoryTrial struct {
 	leader, follower *Node
 	load             *memoryLoad
 
-	start   time.Time
-	term    raft.Term
-	paused  bool
-	samples []memorySample
-	lastOps uint64
-	lastAt  time.Time
-	lagMax  raft.Index    // the follower's lag in entries when it resumed
-	behind  time.Duration // time from resuming until the follower applied its backlog; 0 until then
-	resumed time.Time
+	start          time.Time
+	term           raft.Term
+	paused         bool
+	samples        []memorySample
+	lastOps        uint64
+	lastSampleTime time.Time
+	lagAtResume    raft.Index    // the follower's lag in entries when it resumed
+	catchUpTime    time.Duration // time from resuming until the follower applied its backlog; 0 until then
+	resumeTime     time.Time
 }
 
-func (m *memoryTrial) begin() {
+func (m *memoryTrial) recordStart() {
 	s := m.status(m.leader)
-	m.start, m.lastAt, m.term = time.Now(), time.Now(), s.Raft.Term
+	m.start, m.lastSampleTime, m.term = time.Now(), time.Now(), s.Raft.Term
 }
 
 func (m *memoryTrial) status(n *Node) server.Status {
@@ -163,26 +163,26 @@ func (m *memoryTrial) resume() raft.Index {
 	if err := m.follower.Resume(); err != nil {
 		m.t.Fatal(err)
 	}
-	m.paused, m.resumed = false, time.Now()
-	m.lagMax = targetIndex - min(targetIndex, m.appliedBy(m.follower))
+	m.paused, m.resumeTime = false, time.Now()
+	m.lagAtResume = targetIndex - min(targetIndex, m.appliedBy(m.follower))
 	return targetIndex
 }
 
-// watch samples once per second until the duration has passed or done returns true.
-func (m *memoryTrial) watch(phase string, duration time.Duration, done func() bool) {
+// samplePhase samples once per second until the duration has passed or done returns true.
+func (m *memoryTrial) samplePhase(phase string, duration time.Duration, done func() bool) {
 	m.t.Helper()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
-	ended := time.After(duration)
+	timeout := time.After(duration)
 	for {
 		select {
 		case <-tick.C:
 			m.sample(phase)
 			if done != nil && done() {
-				m.behind = time.Since(m.resumed)
+				m.catchUpTime = time.Since(m.resumeTime)
 				return
 			}
-		case <-ended:
+		case <-timeout:
 			return
 		case <-m.c.Failed():
 			m.t.Fatal(m.c.Err())
@@ -192,8 +192,8 @@ func (m *memoryTrial) watch(phase string, duration time.Duration, done func() bo
 	}
 }
 
-// settle waits, without load, until the follower has the state of the leader.
-func (m *memoryTrial) settle() {
+// awaitFollowerState waits, without load, until the follower has the state of the leader.
+func (m *memoryTrial) awaitFollowerState() {
 	m.t.Helper()
 	ctx, cancel := context.WithTimeout(m.t.Context(), time.Minute)
 	defer cancel()
@@ -205,8 +205,8 @@ func (m *memoryTrial) settle() {
 		case <-time.After(pollInterval):
 		}
 	}
-	if m.behind == 0 {
-		m.behind = time.Since(m.resumed)
+	if m.catchUpTime == 0 {
+		m.catchUpTime = time.Since(m.resumeTime)
 	}
 	want, err := m.leader.StatusWithHash(ctx)
 	if err != nil {
@@ -233,8 +233,8 @@ func (m *memoryTrial) verify() {
 			s.Raft.Term, m.term)
 	}
 	for _, b := range m.bounds() {
-		if b.seen > b.limit {
-			t.Errorf("%s of the leader: %d, want at most %d (%s)", b.name, b.seen, b.limit, b.why)
+		if b.peakValue > b.limit {
+			t.Errorf("%s of the leader: %d, want at most %d (%s)", b.name, b.peakValue, b.limit, b.derivation)
 		}
 	}
 	if runtime.GOOS != "linux" {
@@ -251,33 +251,33 @@ func (m *memoryTrial) verify() {
 
 // memoryBound compares the leader's peak usage of one resource with its limit.
 type memoryBound struct {
-	name        string
-	seen, limit int64
-	why         string
+	name             string
+	peakValue, limit int64
+	derivation       string
 }
 
 func (m *memoryTrial) bounds() []memoryBound {
-	top := peakUsageOf(m.samples, m.leader.ID())
-	state := m.load.stateBytes()
-	binary := fileBytes(m.c.binary)
-	nonGoRSS := binary + logNonGoBytes + stateMachineNonGoBytes + allocatorNonGoBytes
+	peak := peakUsageOf(m.samples, m.leader.ID())
+	stateBytes := m.load.stateBytes()
+	binaryBytes := fileBytes(m.c.binary)
+	nonGoRSSMax := binaryBytes + logNonGoBytes + stateMachineNonGoBytes + allocatorNonGoBytes
 	logMax := int64(replicaLogBytesMax)
 	return []memoryBound{
-		{"memory of the Go runtime", top.runtime, memoryLimit + memoryOverrun, fmt.Sprintf(
+		{"memory of the Go runtime", peak.goRuntimeBytes, memoryLimit + memoryOverrun, fmt.Sprintf(
 			"GOMEMLIMIT %d MiB, which is a soft limit, and %d MiB", memoryLimit/mib, memoryOverrun/mib)},
-		{"RSS outside the Go runtime", top.nonGoRSS, nonGoRSS, fmt.Sprintf("memtables and cache of the log %d MiB, of the "+
+		{"RSS outside the Go runtime", peak.nonGoRSS, nonGoRSSMax, fmt.Sprintf("memtables and cache of the log %d MiB, of the "+
 			"machine %d MiB, C allocator %d MiB, the program's file %d MiB", logNonGoBytes/mib, stateMachineNonGoBytes/mib,
-			allocatorNonGoBytes/mib, binary/mib)},
-		{"resident memory", top.rss, memoryLimit + memoryOverrun + nonGoRSS, "the sum of both"},
-		{"goroutines", top.goroutines, goroutinesIdle + goroutinesPerConn*memoryClients, fmt.Sprintf(
+			allocatorNonGoBytes/mib, binaryBytes/mib)},
+		{"resident memory", peak.rss, memoryLimit + memoryOverrun + nonGoRSSMax, "the sum of both"},
+		{"goroutines", peak.goroutines, goroutinesIdle + goroutinesPerConn*memoryClients, fmt.Sprintf(
 			"%d, and %d for each of %d clients", goroutinesIdle, goroutinesPerConn, memoryClients)},
-		{"log by size of entries", top.logBytes, logMax, "log_bytes_max"},
-		{"disk of log/", top.logDisk, logMax + logDiskOverhead, fmt.Sprintf("log_bytes_max %d MiB and %d MiB of spare files",
+		{"log by size of entries", peak.logBytes, logMax, "log_bytes_max"},
+		{"disk of log/", peak.logDisk, logMax + logDiskOverhead, fmt.Sprintf("log_bytes_max %d MiB and %d MiB of spare files",
 			logMax/mib, logDiskOverhead/mib)},
-		{"disk of kv/", top.stateMachineDisk, 2*state + stateMachineDiskOverhead, fmt.Sprintf(
-			"twice the state of %d MiB, and level 0 of at most %d MiB", state/mib, stateMachineDiskOverhead/mib)},
-		{"disk of snapshot/", top.snapshotDisk, snapshotFiles * state, fmt.Sprintf(
-			"%d files of the state of %d MiB", snapshotFiles, state/mib)},
+		{"disk of kv/", peak.stateMachineDisk, 2*stateBytes + stateMachineDiskOverhead, fmt.Sprintf(
+			"twice the state of %d MiB, and level 0 of at most %d MiB", stateBytes/mib, stateMachineDiskOverhead/mib)},
+		{"disk of snapshot/", peak.snapshotDisk, snapshotFiles * stateBytes, fmt.Sprintf(
+			"%d files of the state of %d MiB", snapshotFiles, stateBytes/mib)},
 	}
 }
 
@@ -292,8 +292,8 @@ func fileBytes(name string) int64 {
 	return info.Size()
 }
 
-// publish logs the maxima and writes the samples, even if the test failed.
-func (m *memoryTrial) publish() {
+// reportUsage logs the maxima and writes the samples, even if the test failed.
+func (m *memoryTrial) reportUsage() {
 	m.t.Log("\n" + m.table())
 	dir := os.Getenv(memoryOutEnv)
 	if dir == "" {

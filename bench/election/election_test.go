@@ -22,22 +22,22 @@ func smallStudyOptions() Options {
 
 // The results depend only on the options and the seed, not on the number of workers.
 func TestStudyIsDeterministic(t *testing.T) {
-	var before *Study
-	counts := []int{1, 3}
+	var previousStudy *Study
+	workerCounts := []int{1, 3}
 	if race.Enabled {
-		counts = counts[1:] // the race detector makes each study ten times slower
+		workerCounts = workerCounts[1:] // the race detector makes each study ten times slower
 	}
-	for _, workers := range counts {
+	for _, workers := range workerCounts {
 		o := smallStudyOptions()
 		o.Workers = workers
 		s, err := Run(t.Context(), o)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if before != nil && (!reflect.DeepEqual(s.Trials, before.Trials) || !reflect.DeepEqual(s.Hours, before.Hours)) {
+		if previousStudy != nil && (!reflect.DeepEqual(s.Trials, previousStudy.Trials) || !reflect.DeepEqual(s.Hours, previousStudy.Hours)) {
 			t.Error("got different trials or simulated hours with one worker and with three, want identical results")
 		}
-		before = s
+		previousStudy = s
 	}
 	if race.Enabled {
 		return
@@ -48,7 +48,7 @@ func TestStudyIsDeterministic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if reflect.DeepEqual(s.Trials, before.Trials) {
+	if reflect.DeepEqual(s.Trials, previousStudy.Trials) {
 		t.Error("got the same trials with a different seed, want different trials")
 	}
 }
@@ -116,21 +116,21 @@ func TestCrashTimeIsUniformWithinHeartbeatInterval(t *testing.T) {
 	const trials = 200
 	arm := paperArm(ms(50, 100))
 	arm.Protocol = product()
-	var phases []float64
+	var crashOffsets []float64
 	for n := range trials {
-		x, err := runTrial(t.Context(), arm, smallStudyOptions(), seedOf(1, arm.Name, n))
+		outcome, err := runTrial(t.Context(), arm, smallStudyOptions(), seedOf(1, arm.Name, n))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if x.Detect < 24*time.Millisecond || x.Elect < x.Detect || x.Commit < x.Elect {
+		if outcome.Detect < 24*time.Millisecond || outcome.Elect < outcome.Detect || outcome.Commit < outcome.Elect {
 			t.Errorf("trial %d: got detection at %v, election at %v and commit at %v; want this order, from 24 ms on", n,
-				x.Detect, x.Elect, x.Commit)
+				outcome.Detect, outcome.Elect, outcome.Commit)
 		}
-		phases = append(phases, float64(x.Phase)/float64(arm.Timeouts.Heartbeat()))
+		crashOffsets = append(crashOffsets, float64(outcome.Phase)/float64(arm.Timeouts.Heartbeat()))
 	}
-	slices.Sort(phases)
+	slices.Sort(crashOffsets)
 	distance := 0.0
-	for i, p := range phases {
+	for i, p := range crashOffsets {
 		distance = max(distance, math.Abs(p-float64(i)/trials), math.Abs(p-float64(i+1)/trials))
 	}
 	if limit := 1.63 / math.Sqrt(trials); distance > limit { // Kolmogorov-Smirnov test at the 1% level
@@ -146,12 +146,12 @@ func TestShutdownTransfersLeadership(t *testing.T) {
 	arm := paperArm(ms(150, 300))
 	arm.Protocol, arm.Load, arm.Ending = product(), true, Shutdown
 	for seed := range uint64(10) {
-		x, err := runTrial(t.Context(), arm, smallStudyOptions(), seed)
+		outcome, err := runTrial(t.Context(), arm, smallStudyOptions(), seed)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if x.Elect < 0 || x.Elect >= 150*time.Millisecond || x.Terms != 1 {
-			t.Errorf("seed %d: got a leader after %v and %d terms, want less than 150 ms and 1", seed, x.Elect, x.Terms)
+		if outcome.Elect < 0 || outcome.Elect >= 150*time.Millisecond || outcome.Terms != 1 {
+			t.Errorf("seed %d: got a leader after %v and %d terms, want less than 150 ms and 1", seed, outcome.Elect, outcome.Terms)
 		}
 	}
 }
@@ -160,9 +160,9 @@ func TestShutdownTransfersLeadership(t *testing.T) {
 func TestTrialWithoutLeaderHasNoElectionTime(t *testing.T) {
 	o := smallStudyOptions()
 	o.TrialMax = 10 * time.Millisecond
-	x, err := runTrial(t.Context(), paperArm(ms(150, 300)), o, 1)
-	if err != nil || x.Elected() || x.Elect != never {
-		t.Errorf("got %+v, %v; want no leader within 10 ms", x, err)
+	outcome, err := runTrial(t.Context(), paperArm(ms(150, 300)), o, 1)
+	if err != nil || outcome.Elected() || outcome.Elect != never {
+		t.Errorf("got %+v, %v; want no leader within 10 ms", outcome, err)
 	}
 }
 
@@ -215,12 +215,12 @@ func TestRunHourCountsSpuriousElections(t *testing.T) {
 	race.SkipSequential(t)
 	o := smallStudyOptions()
 	o.HourLength = 20 * time.Second
-	quiet := Disturbance{
+	noDisturbance := Disturbance{
 		PauseEvery: time.Hour * 1000, PauseMin: time.Millisecond, PauseMax: time.Millisecond, PauseShape: 1,
 		LossOneIn: 1 << 40,
 	}
 	arm := paperArm(ms(150, 300))
-	o.Disturbance = quiet
+	o.Disturbance = noDisturbance
 	if h, err := runHour(t.Context(), arm, o, 1); err != nil || h != (Hour{}) {
 		t.Errorf("without faults: got %+v and error %v, want no elections", h, err)
 	}
@@ -230,7 +230,7 @@ func TestRunHourCountsSpuriousElections(t *testing.T) {
 	if err != nil || h.Elections == 0 || h.Needless != 0 || h.Without < 150*time.Millisecond {
 		t.Errorf("pauses of 600 ms: got %+v, %v; want elections, none of them spurious", h, err)
 	}
-	o.Disturbance = quiet
+	o.Disturbance = noDisturbance
 	o.Disturbance.LossOneIn, o.Disturbance.LossDelay = 20, 400*time.Millisecond
 	if h, err = runHour(t.Context(), arm, o, 1); err != nil || h.Needless == 0 {
 		t.Errorf("lost heartbeats: got %+v, %v; want spurious elections", h, err)

@@ -13,23 +13,23 @@ var crashesPerCase = flag.Int("contests", 300, "leader crashes per case of TestS
 
 // electionCase describes a leader crash after which several followers may start a pre-vote at about the same time.
 type electionCase struct {
-	name     string
-	servers  int
-	model    Model
-	timeouts Timeouts
-	aligned  bool // all servers tick at the same instants, as after a host pause
-	twoDown  bool // a follower crashes together with the leader
+	name            string
+	servers         int
+	model           Model
+	timeouts        Timeouts
+	alignedTicks    bool // all servers tick at the same instants, as after a host pause
+	followerCrashes bool // a follower crashes together with the leader
 	// tieWinnerCrashes crashes the server with the highest ID, which wins ties, as soon as it has sent its pre-vote
 	// requests.
 	tieWinnerCrashes bool
 }
 
 // run returns the time from the leader's crash to the next leader's first commit, and the number of terms that passed.
-func (k electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Term) {
+func (test electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Term) {
 	t.Helper()
 	c, err := newCluster(Arm{
-		Name: k.name, Timeouts: k.timeouts, Protocol: product(), Priorities: Equal, Model: k.model,
-		servers: k.servers, heartbeat: 50 * time.Millisecond,
+		Name: test.name, Timeouts: test.timeouts, Protocol: product(), Priorities: Equal, Model: test.model,
+		servers: test.servers, heartbeat: 50 * time.Millisecond,
 	}, vanishTick, seed)
 	if err == nil {
 		err = c.prologue()
@@ -38,28 +38,28 @@ func (k electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Term) 
 		t.Fatal(err)
 	}
 	c.start()
-	if k.aligned {
+	if test.alignedTicks {
 		for i := range c.ticks {
 			c.ticks[i].at = 0
 		}
 	}
-	crash := 100*time.Millisecond + uniform(c.rng, 0, 50*time.Millisecond)
-	for c.next() <= crash {
+	crashTime := 100*time.Millisecond + uniform(c.rng, 0, 50*time.Millisecond)
+	for c.next() <= crashTime {
 		c.advance()
 	}
-	term, tieWinner := c.nodes[0].Seen.Term, &c.nodes[k.servers-1]
+	term, tieWinner := c.nodes[0].Seen.Term, &c.nodes[test.servers-1]
 	c.crash(0)
-	if k.twoDown {
+	if test.followerCrashes {
 		c.crash(1)
 	}
 	for c.err == nil && c.now < time.Minute {
 		c.advance()
-		if k.tieWinnerCrashes && tieWinner.Up() && tieWinner.Seen.Role == raft.PreCandidate {
-			c.crash(k.servers - 1)
+		if test.tieWinnerCrashes && tieWinner.Up() && tieWinner.Seen.Role == raft.PreCandidate {
+			c.crash(test.servers - 1)
 		}
 		for i := range c.nodes[:c.size] {
 			if n := &c.nodes[i]; n.Leads() && n.Core.TermCommitted() {
-				return c.now - crash, n.Core.Term() - term
+				return c.now - crashTime, n.Core.Term() - term
 			}
 		}
 	}
@@ -86,21 +86,21 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 	}{
 		{electionCase: electionCase{name: "3 servers on a LAN", servers: 3, model: lan, timeouts: defaultTimeouts}},
 		{electionCase: electionCase{name: "3 servers on a LAN, aligned ticks", servers: 3, model: lan,
-			timeouts: defaultTimeouts,
-			aligned:  true}},
+			timeouts:     defaultTimeouts,
+			alignedTicks: true}},
 		{electionCase: electionCase{name: "3 servers, equal timeouts", servers: 3, model: lan, timeouts: equalTimeouts,
-			aligned: true}},
+			alignedTicks: true}},
 		{electionCase: electionCase{name: "3 servers, slow disk, aligned ticks", servers: 3, model: slowDisk,
-			timeouts: defaultTimeouts,
-			aligned:  true}},
+			timeouts:     defaultTimeouts,
+			alignedTicks: true}},
 		{electionCase: electionCase{name: "3 servers on a WAN", servers: 3, model: wan, timeouts: defaultTimeouts}},
 		{electionCase: electionCase{name: "5 servers on a LAN, aligned ticks", servers: 5, model: lan,
-			timeouts: defaultTimeouts,
-			aligned:  true}, secondTermPercentMax: 1},
+			timeouts:     defaultTimeouts,
+			alignedTicks: true}, secondTermPercentMax: 1},
 		{electionCase: electionCase{name: "5 servers on a WAN", servers: 5, model: wan, timeouts: defaultTimeouts},
 			secondTermPercentMax: 1},
 		{electionCase: electionCase{name: "5 servers on a WAN, two crash", servers: 5, model: wan, timeouts: defaultTimeouts,
-			twoDown: true}},
+			followerCrashes: true}},
 		{
 			electionCase: electionCase{name: "5 servers on a WAN, tie winner crashes", servers: 5, model: wan,
 				timeouts:         defaultTimeouts,
@@ -110,7 +110,7 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 		{
 			electionCase: electionCase{
 				name: "5 servers, equal timeouts, tie winner crashes", servers: 5, model: lan, timeouts: equalTimeouts,
-				aligned:          true,
+				alignedTicks:     true,
 				tieWinnerCrashes: true,
 			},
 			outageMax: 190 * time.Millisecond, // one election timeout, a wait of two ticks, and four fsyncs
@@ -130,8 +130,8 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 			if secondTerms*100 > c.secondTermPercentMax*trials {
 				t.Errorf("%d of %d elections needed a second term, want at most %d%%", secondTerms, trials, c.secondTermPercentMax)
 			}
-			if worst := outages[trials-1]; c.outageMax > 0 && worst > c.outageMax {
-				t.Errorf("maximum outage %v, want at most %v", worst, c.outageMax)
+			if longestOutage := outages[trials-1]; c.outageMax > 0 && longestOutage > c.outageMax {
+				t.Errorf("maximum outage %v, want at most %v", longestOutage, c.outageMax)
 			}
 		})
 	}

@@ -46,16 +46,16 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 		if race.Enabled {
 			continue
 		}
-		defaultMedian, median := withDefaults.Outages[9], withAdaptive.Outages[9]
+		defaultMedian, adaptiveMedian := withDefaults.Outages[9], withAdaptive.Outages[9]
 		switch {
-		case i == 0 && (median > 50*time.Millisecond || defaultMedian < 150*time.Millisecond || withAdaptive.Asked > 0):
+		case i == 0 && (adaptiveMedian > 50*time.Millisecond || defaultMedian < 150*time.Millisecond || withAdaptive.Asked > 0):
 			t.Errorf("idle host: got median outages %v (adaptive), %v (default) and %d pre-votes; want <= 50ms, >= 150ms, 0",
-				median, defaultMedian, withAdaptive.Asked)
+				adaptiveMedian, defaultMedian, withAdaptive.Asked)
 		case i == 2 && withAdaptive.Needless > withDefaults.Needless:
 			t.Errorf("busy host: got %d spurious elections with adaptive timeouts, want at most the %d with default timeouts",
 				withAdaptive.Needless, withDefaults.Needless)
-		case i == 4 && median > defaultMedian:
-			t.Errorf("high-latency links: got a median outage of %v with adaptive timeouts, want at most %v (default)", median,
+		case i == 4 && adaptiveMedian > defaultMedian:
+			t.Errorf("high-latency links: got a median outage of %v with adaptive timeouts, want at most %v (default)", adaptiveMedian,
 				defaultMedian)
 		}
 	}
@@ -72,7 +72,7 @@ func vanishTable(results []Watch) string {
 		if w.Detection.Adaptive {
 			timeout += ", adaptive"
 		}
-		outage := func(q float64) string {
+		outageQuantile := func(q float64) string {
 			if len(w.Outages) == 0 {
 				return "no leader"
 			}
@@ -80,7 +80,7 @@ func vanishTable(results []Watch) string {
 		}
 		days := w.Length.Hours() / 24
 		fmt.Fprintf(&b, "| %s | %s | %d ms | %s | %s | %s | %.1f | %.1f | %.0f |\n", w.Place.Name, timeout,
-			w.Detection.Heartbeat.Milliseconds(), outage(0.5), outage(0.9), outage(1), float64(w.Needless)/days,
+			w.Detection.Heartbeat.Milliseconds(), outageQuantile(0.5), outageQuantile(0.9), outageQuantile(1), float64(w.Needless)/days,
 			float64(w.Asked)/days, float64(w.Messages)/w.Length.Seconds())
 	}
 	return b.String()

@@ -31,13 +31,13 @@ const ms = time.Millisecond
 // startPair starts two endpoint processes that are connected by the given transport.
 func startPair(t *testing.T, transport string) *exchange.Pair {
 	t.Helper()
-	self, err := os.Executable()
+	testBinary, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
 	pair, err := exchange.Start(t.Context(), exchange.Options{
-		Executable: self, Dir: dir, Transport: transport,
+		Executable: testBinary, Dir: dir, Transport: transport,
 		// Do not drop in-flight messages if a busy host stalls an endpoint for a second.
 		Config: &server.Config{DeadPeerTimeout: 30 * time.Second},
 	})
@@ -46,9 +46,9 @@ func startPair(t *testing.T, transport string) *exchange.Pair {
 	}
 	t.Cleanup(func() {
 		if t.Failed() { // the logs have the transports' counters
-			for _, end := range []string{"driver", "echo"} {
-				text, _ := os.ReadFile(filepath.Join(dir, end+".log"))
-				t.Logf("%s:\n%s", end, text)
+			for _, endpoint := range []string{"driver", "echo"} {
+				text, _ := os.ReadFile(filepath.Join(dir, endpoint+".log"))
+				t.Logf("%s:\n%s", endpoint, text)
 			}
 		}
 		if err := pair.Close(); err != nil {
@@ -58,14 +58,14 @@ func startPair(t *testing.T, transport string) *exchange.Pair {
 	return pair
 }
 
-func eachTransport(t *testing.T, test func(t *testing.T, pair *exchange.Pair)) {
+func forEachTransport(t *testing.T, test func(t *testing.T, pair *exchange.Pair)) {
 	for _, transport := range []string{"tcp", "tls", "quic"} {
 		t.Run(transport, func(t *testing.T) { test(t, startPair(t, transport)) })
 	}
 }
 
 func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
-	eachTransport(t, func(t *testing.T, pair *exchange.Pair) {
+	forEachTransport(t, func(t *testing.T, pair *exchange.Pair) {
 		for _, l := range []exchange.Loop{
 			{Mode: exchange.Echo, SizeBytes: 64, InFlight: 1},
 			{Mode: exchange.Echo, SizeBytes: 1 << 10, InFlight: 64},
@@ -87,16 +87,16 @@ func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
 				t.Errorf("loop %+v: got %d messages, %d completions and %d latency samples; want InFlight or more samples", l,
 					c.Messages, c.Completed, c.Times.TotalCount())
 			}
-			if minimum := time.Duration(c.Times.Min()); minimum < 5*time.Microsecond || c.Used.CPU <= 0 || c.Used.Allocs <= 0 {
+			if roundTripMin := time.Duration(c.Times.Min()); roundTripMin < 5*time.Microsecond || c.Used.CPU <= 0 || c.Used.Allocs <= 0 {
 				t.Errorf("loop %+v: got minimum round trip %v, CPU time %v and %d allocations; want >= 5µs, > 0 and > 0", l,
-					minimum, c.Used.CPU, c.Used.Allocs)
+					roundTripMin, c.Used.CPU, c.Used.Allocs)
 			}
 			// Nothing is compressed, so the socket bytes are at least the payload bytes.
-			minimum := uint64(c.Messages) * uint64(l.SizeBytes)
+			payloadBytes := uint64(c.Messages) * uint64(l.SizeBytes)
 			if l.Mode == exchange.Echo {
-				minimum *= 2
+				payloadBytes *= 2
 			}
-			if s := c.Used.Socket; s != nil && (s.SendBytes < minimum || s.ReceiveBytes < minimum || s.Sends == 0) {
+			if s := c.Used.Socket; s != nil && (s.SendBytes < payloadBytes || s.ReceiveBytes < payloadBytes || s.Sends == 0) {
 				t.Errorf("loop %+v: got socket counters %+v, want at least the payload bytes of %d messages", l, *s, c.Messages)
 			}
 		}
@@ -121,7 +121,7 @@ func TestDroppedMessageFailsLoop(t *testing.T) {
 }
 
 func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
-	eachTransport(t, func(t *testing.T, pair *exchange.Pair) {
+	forEachTransport(t, func(t *testing.T, pair *exchange.Pair) {
 		for _, background := range []exchange.Background{
 			exchange.Idle, exchange.Append, exchange.Snapshot, exchange.OneLane,
 		} {
@@ -147,7 +147,7 @@ func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
 }
 
 func TestConnectMeasuresEachConnection(t *testing.T) {
-	eachTransport(t, func(t *testing.T, pair *exchange.Pair) {
+	forEachTransport(t, func(t *testing.T, pair *exchange.Pair) {
 		for _, reconnect := range []bool{false, true} {
 			c, err := pair.Connect(t.Context(), exchange.Connect{Count: 3, Again: reconnect})
 			if err != nil {
@@ -169,11 +169,11 @@ func TestConnectMeasuresEachConnection(t *testing.T) {
 }
 
 func TestKilledEndpointIsAnError(t *testing.T) {
-	self, err := os.Executable()
+	testBinary, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
 	}
-	pair, err := exchange.Start(t.Context(), exchange.Options{Executable: self, Dir: t.TempDir(), Transport: "tcp"})
+	pair, err := exchange.Start(t.Context(), exchange.Options{Executable: testBinary, Dir: t.TempDir(), Transport: "tcp"})
 	if err != nil {
 		t.Fatal(err)
 	}

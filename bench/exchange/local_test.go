@@ -15,16 +15,16 @@ func TestLocalRoundTripsOfEachTransport(t *testing.T) {
 			o := exchange.LocalOptions{
 				Dir: t.TempDir(), Transport: transport, SizeBytes: 128, Warmup: 5 * ms, Duration: duration,
 			}
-			trips, err := exchange.MeasureLocal(t.Context(), o)
+			roundTrips, err := exchange.MeasureLocal(t.Context(), o)
 			if err != nil {
 				t.Fatal(err)
 			}
-			a, h := trips.Append.TotalCount(), trips.Heartbeat.TotalCount()
-			if a >= 6 && h >= 6 {
+			appendCount, heartbeatCount := roundTrips.Append.TotalCount(), roundTrips.Heartbeat.TotalCount()
+			if appendCount >= 6 && heartbeatCount >= 6 {
 				break
 			}
 			if duration > 10_000*ms {
-				t.Fatalf("%s: got %d round trips of appends and %d of heartbeats, want six or more", transport, a, h)
+				t.Fatalf("%s: got %d round trips of appends and %d of heartbeats, want six or more", transport, appendCount, heartbeatCount)
 			}
 		}
 	}
@@ -33,16 +33,16 @@ func TestLocalRoundTripsOfEachTransport(t *testing.T) {
 // MeasureLocal applies the configured link delay in each direction, so a round trip includes it twice.
 func TestLocalRoundTripsIncludeLinkDelay(t *testing.T) {
 	const delay = 5 * ms
-	trips, err := exchange.MeasureLocal(t.Context(), exchange.LocalOptions{
+	roundTrips, err := exchange.MeasureLocal(t.Context(), exchange.LocalOptions{
 		Transport: "tcp", SizeBytes: 128, Duration: 100 * ms,
 		Links: []faults.Rule{{Name: "arm", Direction: faults.Out, Action: faults.Delay, Delay: faults.Duration(delay)}},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for lane, h := range map[string]int64{"append": trips.Append.Min(), "heartbeat": trips.Heartbeat.Min()} {
-		if minimum := time.Duration(h); minimum < 2*delay-delay/50 { // allow for the histogram's 3-digit precision
-			t.Errorf("%s: got a minimum round trip of %v, want at least twice the link delay of %v", lane, minimum, delay)
+	for lane, roundTripMinNs := range map[string]int64{"append": roundTrips.Append.Min(), "heartbeat": roundTrips.Heartbeat.Min()} {
+		if roundTripMin := time.Duration(roundTripMinNs); roundTripMin < 2*delay-delay/50 { // allow for the histogram's 3-digit precision
+			t.Errorf("%s: got a minimum round trip of %v, want at least twice the link delay of %v", lane, roundTripMin, delay)
 		}
 	}
 }

@@ -14,10 +14,10 @@ import (
 // must parse process names that contain parentheses, and skip malformed stat files.
 func TestCPUTimeOfOtherProcessesExcludesGivenPIDs(t *testing.T) {
 	const statFields = " S 1 7 7 0 -1 4 1 2 3 4 5 6 7 8 20 0 1 0 99"
-	dir, rest := t.TempDir(), strings.Repeat(" 0", 30)
+	dir, zeroFields := t.TempDir(), strings.Repeat(" 0", 30)
 	for name, text := range map[string]string{
-		"7": "7 (a) b) (c)" + statFields + rest, "8": "8 (b)" + statFields + rest, "9": "", "10": "10 (cut) S 1 7",
-		"11": "11 (ksoftirqd/1)" + statFields + rest, "net": "no process",
+		"7": "7 (a) b) (c)" + statFields + zeroFields, "8": "8 (b)" + statFields + zeroFields, "9": "", "10": "10 (cut) S 1 7",
+		"11": "11 (ksoftirqd/1)" + statFields + zeroFields, "net": "no process",
 	} {
 		if err := os.MkdirAll(filepath.Join(dir, name), 0o755); err != nil {
 			t.Fatal(err)
@@ -30,18 +30,18 @@ func TestCPUTimeOfOtherProcessesExcludesGivenPIDs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const perProcess = 260 * time.Millisecond
+	const cpuTimePerProcess = 260 * time.Millisecond
 	for _, c := range []struct {
 		excludedPIDs []int
 		want         time.Duration
-	}{{nil, 2 * perProcess}, {[]int{8}, perProcess}, {[]int{7, 8}, 0}} {
+	}{{nil, 2 * cpuTimePerProcess}, {[]int{8}, cpuTimePerProcess}, {[]int{7, 8}, 0}} {
 		if got := timeOfOthers(proc, c.excludedPIDs); got != c.want {
 			t.Errorf("excluding PIDs %v: got CPU time %v, want %v", c.excludedPIDs, got, c.want)
 		}
 	}
 }
 
-func TestReadMachineReturnsKernelCounters(t *testing.T) {
+func TestHostCountersAreReadFromKernel(t *testing.T) {
 	m := readMachine()
 	if m.busy <= 0 || m.total <= m.busy || m.others <= 0 || m.loBytes < 0 || m.loPackets < 0 {
 		t.Errorf("got host counters %+v, want positive CPU times and loopback counters that are not negative", m)

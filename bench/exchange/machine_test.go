@@ -10,9 +10,9 @@ import (
 func TestCPUShareOfOtherProcesses(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
-		name                          string
-		busy, others, ownUsage, total time.Duration
-		want                          float64
+		name                                                string
+		hostBusyTime, otherProcessTime, ownUsage, totalTime time.Duration
+		want                                                float64
 	}{
 		{"no other load", 800 * ms, 0, 800 * ms, 1000 * ms, 0},
 		{"visible processes", 800 * ms, 300 * ms, 500 * ms, 1000 * ms, 0.3},
@@ -22,7 +22,7 @@ func TestCPUShareOfOtherProcesses(t *testing.T) {
 		{"interval too short", 100 * ms, 100 * ms, 0, 190 * ms, -1},
 	} {
 		before := counters{busy: time.Hour, others: time.Hour, total: 3 * time.Hour, loBytes: -1}
-		after := counters{busy: time.Hour + c.busy, others: time.Hour + c.others, total: 3*time.Hour + c.total}
+		after := counters{busy: time.Hour + c.hostBusyTime, others: time.Hour + c.otherProcessTime, total: 3*time.Hour + c.totalTime}
 		if got := after.since(before, c.ownUsage).Foreign; got != c.want {
 			t.Errorf("%s: got a CPU share of %v for other processes, want %v", c.name, got, c.want)
 		}

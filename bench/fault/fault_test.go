@@ -15,20 +15,20 @@ import (
 // fakeCluster is a fake cluster of sleep(1) processes with node 2 as the leader. A hit is an operation that a fault
 // affected. To simulate traffic, DiskHits and LinkHits count one more hit per call while a fault is active.
 type fakeCluster struct {
-	t       *testing.T
-	started time.Time
-	running map[uint64]*exec.Cmd
-	nodes   []uint64
-	leader  uint64
+	t         *testing.T
+	startTime time.Time
+	processes map[uint64]*exec.Cmd
+	nodes     []uint64
+	leader    uint64
 
-	diskFaults map[uint64]DiskFault
-	hits       map[uint64]uint64
-	idle       bool // if set, faults get no hits and leadership transfers have no effect
-	cuts       map[uint64][]LinkCut
+	diskFaults         map[uint64]DiskFault
+	hits               map[uint64]uint64
+	faultsHaveNoEffect bool // if set, faults get no hits and leadership transfers have no effect
+	cuts               map[uint64][]LinkCut
 
-	mu              sync.Mutex // guards paused and resumed, which the slow-follower fault updates concurrently
-	paused, resumed map[uint64]int
-	order           []uint64 // the order in which nodes were stopped
+	mu                        sync.Mutex // guards paused and resumed, which the slow-follower fault updates concurrently
+	pauseCounts, resumeCounts map[uint64]int
+	stopOrder                 []uint64 // the order in which nodes were stopped
 }
 
 func startFakeCluster(t *testing.T, n int) *fakeCluster {
@@ -36,11 +36,11 @@ func startFakeCluster(t *testing.T, n int) *fakeCluster {
 	if _, err := exec.LookPath("sleep"); err != nil {
 		t.Fatalf("the test needs sleep(1): %v", err)
 	}
-	s := &fakeCluster{t: t, started: time.Now(), running: map[uint64]*exec.Cmd{}, leader: 2,
+	s := &fakeCluster{t: t, startTime: time.Now(), processes: map[uint64]*exec.Cmd{}, leader: 2,
 		diskFaults: map[uint64]DiskFault{}, hits: map[uint64]uint64{}, cuts: map[uint64][]LinkCut{},
-		paused: map[uint64]int{}, resumed: map[uint64]int{}}
+		pauseCounts: map[uint64]int{}, resumeCounts: map[uint64]int{}}
 	t.Cleanup(func() {
-		for id := range s.running {
+		for id := range s.processes {
 			if _, _, err := s.Kill(context.Background(), id); err != nil {
 				t.Error(err)
 			}
@@ -55,8 +55,8 @@ func startFakeCluster(t *testing.T, n int) *fakeCluster {
 	return s
 }
 
-func (s *fakeCluster) Now() time.Duration       { return time.Since(s.started) }
-func (s *fakeCluster) Running(node uint64) bool { return s.running[node] != nil }
+func (s *fakeCluster) Now() time.Duration       { return time.Since(s.startTime) }
+func (s *fakeCluster) Running(node uint64) bool { return s.processes[node] != nil }
 func (s *fakeCluster) Leader(context.Context) (uint64, error) {
 	if s.leader == 0 {
 		return 0, errors.New("nobody leads")
@@ -64,15 +64,15 @@ func (s *fakeCluster) Leader(context.Context) (uint64, error) {
 	return s.leader, nil
 }
 
-func (s *fakeCluster) Kill(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
-	cmd := s.running[node]
-	commanded = s.Now()
+func (s *fakeCluster) Kill(_ context.Context, node uint64) (commandTime, exitTime time.Duration, err error) {
+	cmd := s.processes[node]
+	commandTime = s.Now()
 	if err := cmd.Process.Kill(); err != nil {
 		return 0, 0, err
 	}
 	_ = cmd.Wait() // reports that the process was killed
-	delete(s.running, node)
-	return commanded, s.Now(), nil
+	delete(s.processes, node)
+	return commandTime, s.Now(), nil
 }
 
 func (s *fakeCluster) Restart(_ context.Context, node uint64) error {
@@ -80,20 +80,20 @@ func (s *fakeCluster) Restart(_ context.Context, node uint64) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	s.running[node] = cmd
+	s.processes[node] = cmd
 	return nil
 }
 
 func (s *fakeCluster) Members() []uint64 { return s.nodes }
 
-func (s *fakeCluster) KillAll(ctx context.Context) (commanded, gone time.Duration, err error) {
-	commanded = s.Now()
+func (s *fakeCluster) KillAll(ctx context.Context) (commandTime, exitTime time.Duration, err error) {
+	commandTime = s.Now()
 	for _, id := range s.nodes {
-		if _, gone, err = s.Kill(ctx, id); err != nil {
+		if _, exitTime, err = s.Kill(ctx, id); err != nil {
 			return 0, 0, err
 		}
 	}
-	return commanded, gone, nil
+	return commandTime, exitTime, nil
 }
 
 func (s *fakeCluster) RestartAll(ctx context.Context) error {
@@ -111,11 +111,11 @@ func (s *fakeCluster) BreakDisk(_ context.Context, node uint64, f DiskFault) err
 }
 
 func (s *fakeCluster) DiskHits(_ context.Context, node uint64) (uint64, error) {
-	before := s.hits[node]
-	if _, ok := s.diskFaults[node]; ok && !s.idle {
+	hitCount := s.hits[node]
+	if _, ok := s.diskFaults[node]; ok && !s.faultsHaveNoEffect {
 		s.hits[node]++
 	}
-	return before, nil
+	return hitCount, nil
 }
 
 func (s *fakeCluster) HealDisk(_ context.Context, node uint64) error {
@@ -124,7 +124,7 @@ func (s *fakeCluster) HealDisk(_ context.Context, node uint64) error {
 }
 
 func (s *fakeCluster) CutLinks(_ context.Context, node uint64, cuts ...LinkCut) error {
-	if s.running[node] == nil {
+	if s.processes[node] == nil {
 		return errors.New("it does not run")
 	}
 	s.cuts[node] = cuts
@@ -132,11 +132,11 @@ func (s *fakeCluster) CutLinks(_ context.Context, node uint64, cuts ...LinkCut) 
 }
 
 func (s *fakeCluster) LinkHits(_ context.Context, node uint64) (uint64, error) {
-	before := s.hits[node]
-	if _, ok := s.cuts[node]; ok && !s.idle {
+	hitCount := s.hits[node]
+	if _, ok := s.cuts[node]; ok && !s.faultsHaveNoEffect {
 		s.hits[node]++
 	}
-	return before, nil
+	return hitCount, nil
 }
 
 func (s *fakeCluster) HealLinks(_ context.Context, node uint64) error {
@@ -204,8 +204,8 @@ func TestNoOpDoesNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if injection.Node != 0 || injection.Commanded != injection.Effective || len(c.running) != 2 {
-		t.Errorf("got %+v and %d running, want no node affected", injection, len(c.running))
+	if injection.Node != 0 || injection.Commanded != injection.Effective || len(c.processes) != 2 {
+		t.Errorf("got %+v and %d running, want no node affected", injection, len(c.processes))
 	}
 }
 
@@ -219,8 +219,8 @@ func TestPowerLoss(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := f.Check(t.Context(), c); err != nil || len(c.running) != 0 {
-		t.Errorf("after injection: got Check error %v and %d running processes, want neither", err, len(c.running))
+	if err := f.Check(t.Context(), c); err != nil || len(c.processes) != 0 {
+		t.Errorf("after injection: got Check error %v and %d running processes, want neither", err, len(c.processes))
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded {
 		t.Errorf("got injection %+v, want it to name the leader and take effect after the command", injection)
@@ -234,13 +234,13 @@ func TestPowerLoss(t *testing.T) {
 	if _, _, err := c.Kill(t.Context(), 3); err != nil {
 		t.Fatal(err)
 	}
-	if err := f.Heal(t.Context(), c); err != nil || len(c.running) != 3 {
-		t.Errorf("Heal: got error %v and %d running processes, want no error and 3", err, len(c.running))
+	if err := f.Heal(t.Context(), c); err != nil || len(c.processes) != 3 {
+		t.Errorf("Heal: got error %v and %d running processes, want no error and 3", err, len(c.processes))
 	}
 }
 
 func TestLeaderDiskFaults(t *testing.T) {
-	for _, kind := range []struct {
+	for _, test := range []struct {
 		name string
 		opts Options
 		want time.Duration
@@ -249,27 +249,27 @@ func TestLeaderDiskFaults(t *testing.T) {
 		{LeaderDiskSlow, Options{Delay: time.Second}, time.Second},
 	} {
 		c := startFakeCluster(t, 3)
-		f := c.prepareFault(kind.name, kind.opts)
+		f := c.prepareFault(test.name, test.opts)
 		injection, err := f.Inject(t.Context(), c)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if want := map[uint64]DiskFault{2: {Delay: kind.want}}; !maps.Equal(c.diskFaults, want) || injection.Node != 2 {
-			t.Errorf("%s: got disk faults %v and injection %+v, want %v on the leader", kind.name, c.diskFaults, injection, want)
+		if want := map[uint64]DiskFault{2: {Delay: test.want}}; !maps.Equal(c.diskFaults, want) || injection.Node != 2 {
+			t.Errorf("%s: got disk faults %v and injection %+v, want %v on the leader", test.name, c.diskFaults, injection, want)
 		}
 		if err := f.Check(t.Context(), c); err != nil {
-			t.Errorf("%s: Check returned %v although the fault affected syncs", kind.name, err)
+			t.Errorf("%s: Check returned %v although the fault affected syncs", test.name, err)
 		}
 		if err := f.Heal(t.Context(), c); err != nil || len(c.diskFaults) != 0 {
-			t.Errorf("%s: after Heal, got error %v and disk faults %v, want neither", kind.name, err, c.diskFaults)
+			t.Errorf("%s: after Heal, got error %v and disk faults %v, want neither", test.name, err, c.diskFaults)
 		}
 	}
 }
 
 // Check must fail if the fault affected no operation.
-func TestDiskFaultWithoutHitsFailsCheck(t *testing.T) {
+func TestCheckFailsIfDiskFaultAffectsNoOperation(t *testing.T) {
 	c := startFakeCluster(t, 1)
-	c.leader, c.idle = 1, true
+	c.leader, c.faultsHaveNoEffect = 1, true
 	f := c.prepareFault(LeaderDiskStall, Options{})
 	if _, err := f.Inject(t.Context(), c); err != nil {
 		t.Fatal(err)
@@ -281,7 +281,7 @@ func TestDiskFaultWithoutHitsFailsCheck(t *testing.T) {
 	}
 }
 
-func TestEveryKindExistsAndIsDescribed(t *testing.T) {
+func TestEveryFaultKindCanBeCreatedAndIsDescribed(t *testing.T) {
 	for _, kind := range Kinds() {
 		if _, err := New(kind, Options{}); err != nil || Describe(kind) == "unknown" {
 			t.Errorf("%s: got error %v and description %q, want no error and a description", kind, err, Describe(kind))
@@ -303,9 +303,9 @@ func TestSlowFollowerHealHonorsCancellation(t *testing.T) {
 	}
 	f.stop, f.ended = make(chan struct{}), make(chan error) // simulates a pause loop that never exits
 	ctx, cancel := context.WithCancelCause(t.Context())
-	hung := errors.New("hung")
-	cancel(hung)
-	if err := f.Heal(ctx, nil); !errors.Is(err, hung) {
+	cause := errors.New("hung")
+	cancel(cause)
+	if err := f.Heal(ctx, nil); !errors.Is(err, cause) {
 		t.Errorf("got %v, want the context's cause", err)
 	}
 }

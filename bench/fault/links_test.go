@@ -10,10 +10,10 @@ import (
 )
 
 func TestLinkFaults(t *testing.T) {
-	const both = true
+	const blocked = true
 	cutsTo := func(peers ...uint64) (cuts []LinkCut) {
 		for _, peer := range peers {
-			cuts = append(cuts, LinkCut{Peer: peer, Send: both, Receive: both})
+			cuts = append(cuts, LinkCut{Peer: peer, Send: blocked, Receive: blocked})
 		}
 		return cuts
 	}
@@ -54,7 +54,7 @@ func TestLinkFaults(t *testing.T) {
 // Check fails if a link fault affected no message. If Inject fails halfway, it restores the links that it already cut.
 func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	s := startFakeCluster(t, 3)
-	s.idle = true
+	s.faultsHaveNoEffect = true
 	f := s.prepareFault(LeaderIsolate, Options{})
 	if _, err := f.Inject(t.Context(), s); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 )
 
 func (s *fakeCluster) signal(node uint64, sig syscall.Signal) error {
-	cmd := s.running[node]
+	cmd := s.processes[node]
 	if cmd == nil {
 		return fmt.Errorf("node %d does not run", node)
 	}
@@ -21,61 +21,61 @@ func (s *fakeCluster) signal(node uint64, sig syscall.Signal) error {
 }
 
 // Pause sends SIGSTOP and waits until the child has stopped.
-func (s *fakeCluster) Pause(_ context.Context, node uint64) (commanded, stopped time.Duration, err error) {
+func (s *fakeCluster) Pause(_ context.Context, node uint64) (commandTime, pauseTime time.Duration, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	commanded = s.Now()
+	commandTime = s.Now()
 	if err := s.signal(node, syscall.SIGSTOP); err != nil {
 		return 0, 0, err
 	}
 	var status syscall.WaitStatus
-	if _, err := syscall.Wait4(s.running[node].Process.Pid, &status, syscall.WUNTRACED, nil); err != nil {
+	if _, err := syscall.Wait4(s.processes[node].Process.Pid, &status, syscall.WUNTRACED, nil); err != nil {
 		return 0, 0, err
 	}
 	if !status.Stopped() {
 		return 0, 0, fmt.Errorf("got status %v", status)
 	}
-	s.paused[node]++
-	return commanded, s.Now(), nil
+	s.pauseCounts[node]++
+	return commandTime, s.Now(), nil
 }
 
 func (s *fakeCluster) Resume(_ context.Context, node uint64) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.resumed[node]++
+	s.resumeCounts[node]++
 	return s.signal(node, syscall.SIGCONT)
 }
 
 func (s *fakeCluster) Paused(node uint64) (bool, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.paused[node] > s.resumed[node], nil
+	return s.pauseCounts[node] > s.resumeCounts[node], nil
 }
 
 // Stop terminates the process with SIGTERM.
-func (s *fakeCluster) Stop(_ context.Context, node uint64) (commanded, gone time.Duration, err error) {
-	commanded = s.Now()
+func (s *fakeCluster) Stop(_ context.Context, node uint64) (commandTime, exitTime time.Duration, err error) {
+	commandTime = s.Now()
 	if err := s.signal(node, syscall.SIGTERM); err != nil {
 		return 0, 0, err
 	}
-	_ = s.running[node].Wait() // reports that the process was terminated by a signal
-	delete(s.running, node)
-	s.order = append(s.order, node)
-	return commanded, s.Now(), nil
+	_ = s.processes[node].Wait() // reports that the process was terminated by a signal
+	delete(s.processes, node)
+	s.stopOrder = append(s.stopOrder, node)
+	return commandTime, s.Now(), nil
 }
 
 func (s *fakeCluster) HandOver(_ context.Context, node uint64) (uint64, error) {
 	if node != s.leader {
 		return 0, errors.New("it does not lead")
 	}
-	if !s.idle {
+	if !s.faultsHaveNoEffect {
 		s.leader = s.leader%uint64(len(s.nodes)) + 1
 	}
 	return s.leader, nil
 }
 
 func (s *fakeCluster) AwaitCaughtUp(context.Context) error {
-	if len(s.running) < len(s.nodes) {
+	if len(s.processes) < len(s.nodes) {
 		return errors.New("not all nodes run")
 	}
 	return nil
@@ -101,8 +101,8 @@ func TestLeaderPause(t *testing.T) {
 	if injection.Node != 2 || injection.Effective <= injection.Commanded || !c.Running(2) {
 		t.Errorf("got %+v, want node 2 paused after the command", injection)
 	}
-	if err := f.Heal(t.Context(), c); err != nil || c.resumed[2] != 1 {
-		t.Errorf("Heal: got error %v and resume counts %v, want node 2 resumed once", err, c.resumed)
+	if err := f.Heal(t.Context(), c); err != nil || c.resumeCounts[2] != 1 {
+		t.Errorf("Heal: got error %v and resume counts %v, want node 2 resumed once", err, c.resumeCounts)
 	}
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although the node was resumed")
@@ -138,11 +138,11 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 		t.Error("Check passed although the node is running")
 	}
 	f, injection = c.injectFault(LeaderTransfer, Options{})
-	if err := f.Check(t.Context(), c); err != nil || c.leader != 3 || injection.Node != 2 || len(c.running) != 3 {
+	if err := f.Check(t.Context(), c); err != nil || c.leader != 3 || injection.Node != 2 || len(c.processes) != 3 {
 		t.Errorf("got Check error %v, leader %d and injection %+v; want a transfer from node 2 to node 3", err, c.leader,
 			injection)
 	}
-	c.idle = true
+	c.faultsHaveNoEffect = true
 	f, _ = c.injectFault(LeaderTransfer, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed although the leader did not change")
@@ -152,12 +152,12 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 // Across the seeds, the fault kills each follower and never the leader.
 func TestFollowerKill(t *testing.T) {
 	c := startFakeCluster(t, 3)
-	killed := map[uint64]bool{}
+	killedNodes := map[uint64]bool{}
 	for seed := range uint64(8) {
 		f, injection := c.injectFault(FollowerKill, Options{Seed: seed})
-		killed[injection.Node] = true
-		if err := f.Check(t.Context(), c); err != nil || c.Running(injection.Node) || len(c.running) != 2 {
-			t.Fatalf("got Check error %v and %d running nodes, want only node %d killed", err, len(c.running), injection.Node)
+		killedNodes[injection.Node] = true
+		if err := f.Check(t.Context(), c); err != nil || c.Running(injection.Node) || len(c.processes) != 2 {
+			t.Fatalf("got Check error %v and %d running nodes, want only node %d killed", err, len(c.processes), injection.Node)
 		}
 		if err := f.Heal(t.Context(), c); err != nil || !c.Running(injection.Node) {
 			t.Fatalf("Heal: got error %v, want no error and node %d running", err, injection.Node)
@@ -166,8 +166,8 @@ func TestFollowerKill(t *testing.T) {
 			t.Fatal("Check passed although the node is running")
 		}
 	}
-	if !maps.Equal(killed, map[uint64]bool{1: true, 3: true}) {
-		t.Errorf("got killed nodes %v, want both followers, 1 and 3", killed)
+	if !maps.Equal(killedNodes, map[uint64]bool{1: true, 3: true}) {
+		t.Errorf("got killed nodes %v, want both followers, 1 and 3", killedNodes)
 	}
 }
 
@@ -181,9 +181,9 @@ func TestFollowerSlow(t *testing.T) {
 		t.Error(err)
 	}
 	node := injection.Node
-	if node == 2 || c.paused[node] < 1+slowCheckTurns || c.paused[node] != c.resumed[node] {
+	if node == 2 || c.pauseCounts[node] < 1+slowCheckTurns || c.pauseCounts[node] != c.resumeCounts[node] {
 		t.Errorf("node %d was paused %d times and resumed %d times, want a follower with repeated pauses, all resumed", node,
-			c.paused[node], c.resumed[node])
+			c.pauseCounts[node], c.resumeCounts[node])
 	}
 }
 
@@ -209,7 +209,7 @@ func TestFollowerSlowFailsIfProcessExits(t *testing.T) {
 
 func TestRollingRestart(t *testing.T) {
 	c := startFakeCluster(t, 3)
-	before := maps.Clone(c.running)
+	originalProcesses := maps.Clone(c.processes)
 	f := c.prepareFault(RollingRestart, Options{})
 	if err := f.Check(t.Context(), c); err == nil {
 		t.Error("Check passed before anything was restarted")
@@ -221,11 +221,11 @@ func TestRollingRestart(t *testing.T) {
 	if err := f.Check(t.Context(), c); err != nil {
 		t.Error(err)
 	}
-	if !slices.Equal(c.order, []uint64{1, 2, 3}) || injection.Node != 2 || len(injection.Steps) != 12 {
-		t.Errorf("got restart order %v and injection %+v, want the order 1, 2, 3 and 12 steps", c.order, injection)
+	if !slices.Equal(c.stopOrder, []uint64{1, 2, 3}) || injection.Node != 2 || len(injection.Steps) != 12 {
+		t.Errorf("got restart order %v and injection %+v, want the order 1, 2, 3 and 12 steps", c.stopOrder, injection)
 	}
-	for node, old := range before {
-		if c.running[node] == nil || c.running[node] == old {
+	for node, originalProcess := range originalProcesses {
+		if c.processes[node] == nil || c.processes[node] == originalProcess {
 			t.Errorf("node %d was not restarted", node)
 		}
 	}
@@ -267,10 +267,10 @@ func TestChaos(t *testing.T) {
 		len(injection.Steps) < chaosFaults {
 		t.Errorf("got injection %+v, want a note with the seed and the list of faults", injection)
 	}
-	if len(c.running) != 3 || len(c.diskFaults) != 0 || len(c.cuts) != 0 || !maps.Equal(c.paused, c.resumed) {
+	if len(c.processes) != 3 || len(c.diskFaults) != 0 || len(c.cuts) != 0 || !maps.Equal(c.pauseCounts, c.resumeCounts) {
 		t.Errorf("got %d running nodes, disk faults %v, link cuts %v, pauses %v and resumes %v; want all faults healed",
-			len(c.running), c.diskFaults,
-			c.cuts, c.paused, c.resumed)
+			len(c.processes), c.diskFaults,
+			c.cuts, c.pauseCounts, c.resumeCounts)
 	}
 }
 
@@ -279,7 +279,7 @@ func TestChaosFailsIfOneFaultHasNoEffect(t *testing.T) {
 	c := startFakeCluster(t, 3)
 	f := newChaos(Options{})
 	f.plan = []chaosStep{{kind: LeaderTransfer, hold: chaosHoldMin}}
-	c.idle = true
+	c.faultsHaveNoEffect = true
 	if err := f.Prepare(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}

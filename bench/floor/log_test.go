@@ -30,7 +30,7 @@ func TestAcknowledgedCommandIsStoredOnMajority(t *testing.T) {
 		if err := l.Propose(t.Context(), []byte("what was acknowledged")); err != nil {
 			t.Fatal(err)
 		}
-		replicas := 0
+		copies := 0
 		entries, err := os.ReadDir(dir)
 		if err != nil || len(entries) != nodes {
 			t.Fatalf("got %d log files and error %v, want %d files", len(entries), err, nodes)
@@ -41,11 +41,11 @@ func TestAcknowledgedCommandIsStoredOnMajority(t *testing.T) {
 				t.Fatal(err)
 			}
 			if strings.Contains(string(text), "what was acknowledged") {
-				replicas++
+				copies++
 			}
 		}
-		if replicas <= nodes/2 {
-			t.Errorf("the acknowledged command is on %d of %d nodes, want a majority", replicas, nodes)
+		if copies <= nodes/2 {
+			t.Errorf("the acknowledged command is on %d of %d nodes, want a majority", copies, nodes)
 		}
 		if err := l.Close(); err != nil {
 			t.Error(err)
@@ -70,12 +70,12 @@ func TestConcurrentProposalsUntilClose(t *testing.T) {
 		})
 	}
 	workers.Wait()
-	ended := make(chan error, 8)
-	for range cap(ended) {
+	proposalErrs := make(chan error, 8)
+	for range cap(proposalErrs) {
 		go func() {
 			for {
 				if err := l.Propose(context.Background(), data); err != nil {
-					ended <- err
+					proposalErrs <- err
 					return
 				}
 			}
@@ -87,9 +87,9 @@ func TestConcurrentProposalsUntilClose(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Error(err)
 	}
-	for range cap(ended) {
+	for range cap(proposalErrs) {
 		select {
-		case err := <-ended:
+		case err := <-proposalErrs:
 			if !errors.Is(err, floor.ErrClosed) {
 				t.Errorf("Propose after Close: got %v, want %v", err, floor.ErrClosed)
 			}

@@ -40,18 +40,18 @@ func benchstatColumns(t *testing.T, dir, axis string) map[string]map[string]int 
 		t.Fatal(err)
 	}
 	defer func() { _ = file.Close() }()
-	all, err := benchproc.NewFilter("*")
+	matchAll, err := benchproc.NewFilter("*")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var parser benchproc.ProjectionParser
-	col, err1 := parser.Parse(axis, all)
-	row, unit, err2 := parser.ParseWithUnit(".fullname", all)
-	table, err3 := parser.Parse(".config", all)
+	col, err1 := parser.Parse(axis, matchAll)
+	row, unit, err2 := parser.ParseWithUnit(".fullname", matchAll)
+	table, err3 := parser.Parse(".config", matchAll)
 	if err := errors.Join(err1, err2, err3); err != nil {
 		t.Fatal(err)
 	}
-	found := map[string]map[string]int{}
+	valueCounts := map[string]map[string]int{}
 	tables := map[benchproc.Key]bool{}
 	reader := benchfmt.NewReader(file, result.BenchfmtFile)
 	for reader.Scan() {
@@ -61,11 +61,11 @@ func benchstatColumns(t *testing.T, dir, axis string) map[string]map[string]int 
 		case *benchfmt.Result:
 			tables[table.Project(record)] = true
 			name := col.Project(record).StringValues()
-			if found[name] == nil {
-				found[name] = map[string]int{}
+			if valueCounts[name] == nil {
+				valueCounts[name] = map[string]int{}
 			}
 			for _, key := range row.ProjectValues(record) {
-				found[name][key.StringValues()]++
+				valueCounts[name][key.StringValues()]++
 				if u := key.Get(unit); reader.Units().GetBetter(u) == 0 {
 					t.Errorf("the unit %s has no better=higher or better=lower metadata", u)
 				}
@@ -78,7 +78,7 @@ func benchstatColumns(t *testing.T, dir, axis string) map[string]map[string]int 
 	if len(tables) != 1 {
 		t.Errorf("benchstat would split the result into %d tables, want 1", len(tables))
 	}
-	return found
+	return valueCounts
 }
 
 // writeClosedLoopResult writes a closed-loop result whose arm names need escaping in benchmark names.
@@ -106,12 +106,12 @@ func writeClosedLoopResult(dir string) error {
 // benchstat parses every kind of result and knows all units. Each run is one sample, and each axis value is one column.
 func TestBenchstatReadsBenchmarkText(t *testing.T) {
 	for _, c := range []struct {
-		name  string
-		write func(dir string) error
-		axis  string
-		arms  []string
-		row   string
-		n     int
+		name       string
+		write      func(dir string) error
+		axis       string
+		arms       []string
+		row        string
+		wantValues int
 	}{
 		{"steady", func(dir string) error { return resulttest.Write(dir, resulttest.Options{Trials: 3, Noops: 1}) },
 			"/transport", []string{"quic", "tcp"}, "LeaderKill-2 outage-sec", 3},
@@ -137,12 +137,12 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 			if err := c.write(dir); err != nil {
 				t.Fatal(err)
 			}
-			found := benchstatColumns(t, dir, c.axis)
+			valueCounts := benchstatColumns(t, dir, c.axis)
 			var arms []string
-			for arm, rows := range found {
+			for arm, rows := range valueCounts {
 				arms = append(arms, arm)
-				if got := rows[c.row]; got != c.n {
-					t.Errorf("column %s, row %s: got %d values, want %d; all rows: %v", arm, c.row, got, c.n, rows)
+				if got := rows[c.row]; got != c.wantValues {
+					t.Errorf("column %s, row %s: got %d values, want %d; all rows: %v", arm, c.row, got, c.wantValues, rows)
 				}
 			}
 			if slices.Sort(arms); !slices.Equal(arms, c.arms) {
@@ -153,8 +153,8 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 }
 
 // Two results of one scenario have identical configuration lines, so that benchstat compares them in one table.
-func TestBenchstatComparesTwoSeeds(t *testing.T) {
-	config := func(seed uint64) (lines string) {
+func TestResultsWithDifferentSeedsShareBenchstatConfiguration(t *testing.T) {
+	configLines := func(seed uint64) (lines string) {
 		dir := filepath.Join(t.TempDir(), "result")
 		if err := resulttest.Write(dir, resulttest.Options{Trials: 1, Noops: 1, Seed: seed}); err != nil {
 			t.Fatal(err)
@@ -170,7 +170,7 @@ func TestBenchstatComparesTwoSeeds(t *testing.T) {
 		}
 		return lines
 	}
-	if a, b := config(1), config(2); a != b || !strings.Contains(a, "verdict: ok\n") {
+	if a, b := configLines(1), configLines(2); a != b || !strings.Contains(a, "verdict: ok\n") {
 		t.Errorf("got configuration lines\n%s\nand\n%s\nwant them identical, with verdict ok", a, b)
 	}
 }

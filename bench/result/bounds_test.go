@@ -43,15 +43,15 @@ func TestOversizedRowIsRejected(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var text bytes.Buffer
-	zip := gzip.NewWriter(&text)
-	if _, err := zip.Write(append([]byte{'"'}, bytes.Repeat([]byte("x\n"), 8<<20)...)); err != nil {
+	var compressedFile bytes.Buffer
+	gzipWriter := gzip.NewWriter(&compressedFile)
+	if _, err := gzipWriter.Write(append([]byte{'"'}, bytes.Repeat([]byte("x\n"), 8<<20)...)); err != nil {
 		t.Fatal(err)
 	}
-	if err := zip.Close(); err != nil {
+	if err := gzipWriter.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, result.OpsFile), text.Bytes(), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, result.OpsFile), compressedFile.Bytes(), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, err := range r.Ops() {

@@ -9,16 +9,16 @@ import (
 
 // The JSON files for CI benchmark actions list entries with a unique name, a unit and a value. For an invalid result,
 // they contain no measurements.
-func TestCIEntries(t *testing.T) {
-	f := func(v float64) *float64 { return &v }
+func TestCIFilesListMeasurementsOnlyForValidResults(t *testing.T) {
+	pointerTo := func(v float64) *float64 { return &v }
 	arm := Arm{
 		Name:   "transport=tcp",
-		Steady: &Steady{ResponseUs: Quantiles{N: 100, P50: f(900)}}, // too few samples for a p99
-		Closed: []ClosedPoint{{Proposers: 8, PayloadBytes: 128, PerS: 5000, N: 1000, P50Us: 1500, P99Us: f(4000)}},
-		Faults: []FaultSummary{{Kind: KindLeaderKill, Trials: 10, OutageMs: Quantiles{N: 10, P50: f(310)}}},
+		Steady: &Steady{ResponseUs: Quantiles{N: 100, P50: pointerTo(900)}}, // too few samples for a p99
+		Closed: []ClosedPoint{{Proposers: 8, PayloadBytes: 128, PerS: 5000, N: 1000, P50Us: 1500, P99Us: pointerTo(4000)}},
+		Faults: []FaultSummary{{Kind: KindLeaderKill, Trials: 10, OutageMs: Quantiles{N: 10, P50: pointerTo(310)}}},
 	}
 	arm.Validity = []string{"run 2: the generator was late", "warning: steal"}
-	read := func(verdict Verdict, name string) (entries []map[string]any) {
+	writeAndReadEntries := func(verdict Verdict, name string) (entries []map[string]any) {
 		w, err := Create(filepath.Join(t.TempDir(), "r"))
 		if err != nil {
 			t.Fatal(err)
@@ -45,7 +45,7 @@ func TestCIEntries(t *testing.T) {
 		},
 		BiggerIsBetterFile: {"transport=tcp / 8 proposers, 128 B / rate": 5000, "the measurement holds": 1},
 	} {
-		got := read(VerdictOK, name)
+		got := writeAndReadEntries(VerdictOK, name)
 		if len(got) != len(want) {
 			t.Errorf("%s: got entries %v, want %v", name, got, want)
 		}
@@ -58,10 +58,10 @@ func TestCIEntries(t *testing.T) {
 		}
 		// For an invalid result, the only entry reports the validity. Its value signals a regression, and "extra" gives the
 		// reason.
-		bad := map[string]float64{SmallerIsBetterFile: 1, BiggerIsBetterFile: 0}[name]
-		const why = "invalid: transport=tcp: run 2: the generator was late"
-		if got := read(VerdictInvalid, name); len(got) != 1 || got[0]["value"] != bad || got[0]["extra"] != why {
-			t.Errorf("%s of an invalid result: got entries %v, want one entry with value %v and reason %q", name, got, bad, why)
+		regressionValue := map[string]float64{SmallerIsBetterFile: 1, BiggerIsBetterFile: 0}[name]
+		const wantReason = "invalid: transport=tcp: run 2: the generator was late"
+		if got := writeAndReadEntries(VerdictInvalid, name); len(got) != 1 || got[0]["value"] != regressionValue || got[0]["extra"] != wantReason {
+			t.Errorf("%s of an invalid result: got entries %v, want one entry with value %v and reason %q", name, got, regressionValue, wantReason)
 		}
 	}
 }

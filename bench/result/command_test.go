@@ -13,7 +13,7 @@ import (
 )
 
 func TestManifestCommandOmitsLocalPaths(t *testing.T) {
-	for given, want := range map[string]string{
+	for commandLine, want := range map[string]string{
 		"raftmark bench standard -o /folder/x":           "raftmark bench standard",
 		"raftmark bench -o /folder/x standard -r 500/s":  "raftmark bench standard -r 500/s",
 		"raftmark bench standard --output /folder/x":     "raftmark bench standard",
@@ -32,20 +32,20 @@ func TestManifestCommandOmitsLocalPaths(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		command := strings.Fields(given)
+		command := strings.Fields(commandLine)
 		if err := w.WriteManifest(result.Manifest{Command: command}); err != nil {
 			t.Fatal(err)
 		}
-		var written result.Manifest
+		var storedManifest result.Manifest
 		data, err := os.ReadFile(filepath.Join(dir, result.ManifestFile))
-		if err = errors.Join(err, json.Unmarshal(data, &written)); err != nil {
+		if err = errors.Join(err, json.Unmarshal(data, &storedManifest)); err != nil {
 			t.Fatal(err)
 		}
-		if !slices.Equal(written.Command, strings.Fields(want)) {
-			t.Errorf("%s: got %q, want %q", given, written.Command, want)
+		if !slices.Equal(storedManifest.Command, strings.Fields(want)) {
+			t.Errorf("%s: got %q, want %q", commandLine, storedManifest.Command, want)
 		}
-		if strings.Join(command, " ") != given {
-			t.Errorf("%s: the caller's command was changed to %q", given, command)
+		if strings.Join(command, " ") != commandLine {
+			t.Errorf("%s: the caller's command was changed to %q", commandLine, command)
 		}
 	}
 }

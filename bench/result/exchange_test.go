@@ -19,8 +19,8 @@ func TestTransportBenchmarkResultIsReadBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const cells = 3 + 3 + 2 // per run: 3 stream, 3 serial echo and 2 pipelined echo measurements
-	if want := 3 * 6 * cells; len(r.Exchange) != want {
+	const measurementsPerRun = 3 + 3 + 2 // per run: 3 stream, 3 serial echo and 2 pipelined echo measurements
+	if want := 3 * 6 * measurementsPerRun; len(r.Exchange) != want {
 		t.Errorf("got %d rows, want %d", len(r.Exchange), want)
 	}
 	if row := r.Exchange[0]; row.Mode != result.ModeStream || row.P50Us <= 0 || row.LagP99Us != -1 {
@@ -53,8 +53,8 @@ func TestTransportBenchmarkRowOfUnknownArmIsRejected(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	changed := strings.Replace(string(text), "transport=tls", "transport=udp", 1)
-	if err := os.WriteFile(path, []byte(changed), 0o644); err != nil {
+	editedText := strings.Replace(string(text), "transport=tls", "transport=udp", 1)
+	if err := os.WriteFile(path, []byte(editedText), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Remove(filepath.Join(dir, result.ChecksumsFile)); err != nil { // the checksum would fail first

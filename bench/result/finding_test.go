@@ -41,13 +41,13 @@ func TestLegacyMessagesAreClassified(t *testing.T) {
 	const (
 		rateMissed = "run 1: achieved 25.0/s of 1000.0/s offered: below 99 %"
 		lateSends  = "run 1: the generator was late: 400 of 4000 sends were more than 1ms late, above 5 %"
-		lag        = "the generator was late: send lag p99 5003 µs is above 1000 µs and above 10 % of response p50 500 µs"
+		sendLag    = "the generator was late: send lag p99 5003 µs is above 1000 µs and above 10 % of response p50 500 µs"
 		notSettled = "the cluster did not settle within trial.recover after 0 of 3 trials: the others were left out"
 	)
 	for want, lines := range map[string][]string{
 		"rate-not-achieved/overload late-sends/warning not-settled/overload not-settled/invalid": {
 			rateMissed, lateSends, "run 1: " + notSettled, "run 2: " + notSettled},
-		"rate-not-achieved/invalid generator-late/invalid": {rateMissed, "run 1: " + lag},
+		"rate-not-achieved/invalid generator-late/invalid": {rateMissed, "run 1: " + sendLag},
 		"late-sends/invalid": {lateSends},
 		"not-acknowledged/overload not-acknowledged/invalid": {
 			"run 1: 7 operations of the steady phase were shed",
@@ -56,8 +56,8 @@ func TestLegacyMessagesAreClassified(t *testing.T) {
 			"run 1: none of 9 operations was acknowledged", "chaos trial 2: none of 9 operations was acknowledged"},
 		"first-rate-missed/overload first-rate-missed/invalid": {
 			"run 1: the first rate, 500/s, was not held: p99 27000 µs is above 10000 µs",
-			"run 2: the first rate, 500/s, was not held: " + lag},
-		"measured-again/note ended-early/invalid": {MeasuredAgain + "run 1: " + lag, "ended early: " + lag},
+			"run 2: the first rate, 500/s, was not held: " + sendLag},
+		"measured-again/note ended-early/invalid": {MeasuredAgain + "run 1: " + sendLag, "ended early: " + sendLag},
 		"storage-unstable/warning durability-none/invalid null-state-machine/note": {
 			"warning: STORAGE suspicious: too fast: what was synced may not outlive the machine's power",
 			"DURABILITY none: no acknowledged write waited for a disk (the scenario has require_stable)",
@@ -85,8 +85,8 @@ func TestLegacyMessagesAreClassified(t *testing.T) {
 }
 
 func TestMessagesOfPublishedResultsHaveCodes(t *testing.T) {
-	const release = "../../reports/testdata/ea6dfe55"
-	study, err := zip.OpenReader(release + "/study.zip")
+	const releaseDir = "../../reports/testdata/ea6dfe55"
+	study, err := zip.OpenReader(releaseDir + "/study.zip")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,9 +94,9 @@ func TestMessagesOfPublishedResultsHaveCodes(t *testing.T) {
 	if err := errors.Join(os.CopyFS(dir, study), study.Close()); err != nil {
 		t.Fatal(err)
 	}
-	files, _ := filepath.Glob(release + "/*/summary.json")
-	cells, _ := filepath.Glob(filepath.Join(dir, "cells", "*", SummaryFile))
-	files = append(files, cells...)
+	files, _ := filepath.Glob(releaseDir + "/*/summary.json")
+	studyFiles, _ := filepath.Glob(filepath.Join(dir, "cells", "*", SummaryFile))
+	files = append(files, studyFiles...)
 	if len(files) < 10 {
 		t.Fatalf("found %d summary files, want at least 10", len(files))
 	}
@@ -136,22 +136,22 @@ func TestFindingsAreStoredRedactedAndBounded(t *testing.T) {
 }
 
 func TestFindingsAreValidatedOnRead(t *testing.T) {
-	open := func(list string) (*Result, error) {
+	openWithFinding := func(fields string) (*Result, error) {
 		return writeAndOpen(t, Summary{Verdict: VerdictOK, Arms: []Arm{{Name: "a"}}}, func(data []byte) []byte {
-			return bytes.Replace(data, []byte(`"findings": []`), []byte(`"findings": [{`+list+`}]`), 1)
+			return bytes.Replace(data, []byte(`"findings": []`), []byte(`"findings": [{`+fields+`}]`), 1)
 		})
 	}
-	const good = `"code": "from-the-future", "severity": "warning", "arm": "a", "run": 2, "values": {"n": 3}`
-	r, err := open(good)
+	const validFields = `"code": "from-the-future", "severity": "warning", "arm": "a", "run": 2, "values": {"n": 3}`
+	r, err := openWithFinding(validFields)
 	if err != nil || !slices.Equal(r.Summary.Arms[0].Validity, []string{"warning: run 2: from-the-future n=3"}) {
 		t.Errorf("finding with an unknown code: got result %v and error %v, want it shown as a warning", r, err)
 	}
-	for field, bad := range map[string]string{
+	for field, invalidValue := range map[string]string{
 		"code": `"A b"`, "severity": `"bad"`, "arm": `"b"`, "run": "-1", "values": `{"n": [1]}`,
 	} {
-		if _, err := open(good + `, "` + field + `": ` + bad); err == nil ||
+		if _, err := openWithFinding(validFields + `, "` + field + `": ` + invalidValue); err == nil ||
 			!strings.Contains(err.Error(), "findings[0]."+field) {
-			t.Errorf("finding with %s set to %s: got %v, want an error that names the field", field, bad, err)
+			t.Errorf("finding with %s set to %s: got %v, want an error that names the field", field, invalidValue, err)
 		}
 	}
 }

@@ -22,11 +22,11 @@ func writeIntervals(t *testing.T, arm string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for at := range 2 {
+	for second := range 2 {
 		h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
-		err := h.RecordValues(int64(2*time.Millisecond), int64(5+at))
-		from := time.Duration(at) * time.Second
-		if err := errors.Join(err, intervals.Write(arm, "ok", "set", from, from+time.Second, h)); err != nil {
+		err := h.RecordValues(int64(2*time.Millisecond), int64(5+second))
+		start := time.Duration(second) * time.Second
+		if err := errors.Join(err, intervals.Write(arm, "ok", "set", start, start+time.Second, h)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -38,7 +38,7 @@ func writeIntervals(t *testing.T, arm string) string {
 	return w.Dir()
 }
 
-func readIntervals(t *testing.T, dir string) (counts []int64, failed error) {
+func readIntervals(t *testing.T, dir string) (counts []int64, readErr error) {
 	t.Helper()
 	r, err := result.Open(dir)
 	if err != nil {

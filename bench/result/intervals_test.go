@@ -33,15 +33,15 @@ func TestIntervalsAreReadBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	h := hdrhistogram.NewPacked(1000, int64(10*time.Minute), 3)
-	for at := range 4 {
+	for index := range 4 {
 		h.Reset()
-		if at != 2 { // an empty interval also gets a line
-			if err := h.RecordValues(int64(3*time.Millisecond), int64(10*(at+1))); err != nil {
+		if index != 2 { // an empty interval also gets a line
+			if err := h.RecordValues(int64(3*time.Millisecond), int64(10*(index+1))); err != nil {
 				t.Fatal(err)
 			}
 		}
-		from := time.Duration(at) * 250 * time.Millisecond
-		if err := intervals.Write("a=b, c", "ok", "set", from, from+250*time.Millisecond, h); err != nil {
+		start := time.Duration(index) * 250 * time.Millisecond
+		if err := intervals.Write("a=b, c", "ok", "set", start, start+250*time.Millisecond, h); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -54,19 +54,19 @@ func TestIntervalsAreReadBack(t *testing.T) {
 	}
 	defer file.Close()
 	reader := hdrhistogram.NewHistogramLogReader(file)
-	for at, want := range []int64{10, 20, 0, 40} {
+	for index, want := range []int64{10, 20, 0, 40} {
 		got, err := reader.NextIntervalHistogram()
 		if err != nil || got == nil {
-			t.Fatalf("interval %d: got histogram %v and error %v, want a histogram", at, got, err)
+			t.Fatalf("interval %d: got histogram %v and error %v, want a histogram", index, got, err)
 		}
-		if got.TotalCount() != want || got.Tag() != "a=b__c/ok/set" || got.StartTimeMs() != int64(250*at) ||
-			got.EndTimeMs() != int64(250*(at+1)) {
-			t.Errorf("interval %d: got %d values with tag %q from %d to %d ms, want the interval as written", at,
+		if got.TotalCount() != want || got.Tag() != "a=b__c/ok/set" || got.StartTimeMs() != int64(250*index) ||
+			got.EndTimeMs() != int64(250*(index+1)) {
+			t.Errorf("interval %d: got %d values with tag %q from %d to %d ms, want the interval as written", index,
 				got.TotalCount(), got.Tag(),
 				got.StartTimeMs(), got.EndTimeMs())
 		}
 		if want > 0 && !got.ValuesAreEquivalent(got.ValueAtQuantile(50), int64(3*time.Millisecond)) {
-			t.Errorf("interval %d: got a median of %d ns, want 3 ms", at, got.ValueAtQuantile(50))
+			t.Errorf("interval %d: got a median of %d ns, want 3 ms", index, got.ValueAtQuantile(50))
 		}
 	}
 }
@@ -99,22 +99,22 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 	if err != nil {
 		t.Fatal(err)
 	}
-	head, rest, _ := strings.Cut(string(text), "\n\n")
+	header, body, _ := strings.Cut(string(text), "\n\n")
 	want := []string{"Value", "Percentile", "TotalCount", "1/(1-Percentile)"}
-	if !slices.Equal(strings.Fields(head), want) {
-		t.Fatalf("got header %q, want HdrHistogram's standard column names", head)
+	if !slices.Equal(strings.Fields(header), want) {
+		t.Fatalf("got header %q, want HdrHistogram's standard column names", header)
 	}
-	number := `([0-9]+\.[0-9]+)`
-	row := regexp.MustCompile(`^ *` + number + ` +([01]\.[0-9]{12}) +([0-9]+)(?: +` + number + `)?$`)
-	note := regexp.MustCompile(`^#\[(\w+) += +([0-9.]+), ([\w ]+?) += +([0-9.]+)\]$`)
+	numberPattern := `([0-9]+\.[0-9]+)`
+	rowPattern := regexp.MustCompile(`^ *` + numberPattern + ` +([01]\.[0-9]{12}) +([0-9]+)(?: +` + numberPattern + `)?$`)
+	footerPattern := regexp.MustCompile(`^#\[(\w+) += +([0-9.]+), ([\w ]+?) += +([0-9.]+)\]$`)
 	footer = map[string]string{}
-	for line := range strings.Lines(rest) {
+	for line := range strings.Lines(body) {
 		line = strings.TrimSuffix(line, "\n")
-		if m := note.FindStringSubmatch(line); m != nil {
+		if m := footerPattern.FindStringSubmatch(line); m != nil {
 			footer[m[1]], footer[m[3]] = m[2], m[4]
 			continue
 		}
-		m := row.FindStringSubmatch(line)
+		m := rowPattern.FindStringSubmatch(line)
 		if m == nil || len(footer) > 0 {
 			t.Fatalf("%q does not match the format", line)
 		}
@@ -146,25 +146,25 @@ func TestPercentileFileMatchesHistogram(t *testing.T) {
 	if len(rows) < 4*distinctValues {
 		t.Errorf("got %d rows, want at least 4 per distinct value", len(rows))
 	}
-	before := percentileRow{percentile: -1}
+	previousRow := percentileRow{percentile: -1}
 	for i, r := range rows {
-		last := i == len(rows)-1
-		decreases := r.value < before.value || r.percentile < before.percentile || r.count < before.count
-		if decreases || r.inverseTail == 0 != last {
+		isLastRow := i == len(rows)-1
+		decreases := r.value < previousRow.value || r.percentile < previousRow.percentile || r.count < previousRow.count
+		if decreases || r.inverseTail == 0 != isLastRow {
 			t.Errorf("row %d: got %+v after %+v, want no column to decrease, and 1/(1-Percentile) omitted only in the last row",
-				i, r, before)
+				i, r, previousRow)
 		}
 		if want := int64(1<<distinctValues - 1<<(distinctValues-int(r.value))); r.count != want ||
 			float64(r.count) < r.percentile*n-1 {
 			t.Errorf("row %d: got %+v, want a cumulative count of %d that matches the percentile", i, r, want)
 		}
-		if !last && math.Abs(r.inverseTail*(1-r.percentile)-1) > .01 {
+		if !isLastRow && math.Abs(r.inverseTail*(1-r.percentile)-1) > .01 {
 			t.Errorf("row %d: got %+v, want the last column to equal 1/(1-Percentile)", i, r)
 		}
-		before = r
+		previousRow = r
 	}
-	if before.percentile != 1 || before.count != n || int(before.value) != distinctValues {
-		t.Errorf("got last row %+v, want percentile 1, the total count and the maximum value", before)
+	if previousRow.percentile != 1 || previousRow.count != n || int(previousRow.value) != distinctValues {
+		t.Errorf("got last row %+v, want percentile 1, the total count and the maximum value", previousRow)
 	}
 	for key, want := range map[string]string{
 		"Mean": "2.00", "Max": "24.0", "Total count": strconv.Itoa(n), "SubBuckets": "2048",

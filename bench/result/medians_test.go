@@ -5,16 +5,16 @@ import "testing"
 // For an even number of samples, earlier releases stored the lower of the two middle values as the median.
 // correctMedians replaces such a median with the mean of the two, and leaves other stored values unchanged.
 func TestStoredMediansAreCorrected(t *testing.T) {
-	q := func(n int, p50 float64) Quantiles { return Quantiles{N: n, P50: &p50} }
+	quantiles := func(n int, p50 float64) Quantiles { return Quantiles{N: n, P50: &p50} }
 	r := &Result{}
 	for i, ms := range []float64{400, 100, 300, 200, 600, 500} {
 		r.Trials = append(r.Trials, Trial{Arm: "a", Kind: KindLeaderKill, OutageMs: ms, LeaderlessMs: -1, LatencyDebtOpS: ms})
 		r.Exchange = append(r.Exchange, ExchangeRow{Arm: "a", Run: i + 1, Mode: ModeEcho, P50Us: ms})
 	}
-	low := 300.0
+	lowerMiddle := 300.0
 	r.Summary.Arms = []Arm{{Name: "a", Faults: []FaultSummary{{
-		Kind: KindLeaderKill, OutageMs: q(6, 300), LatencyDebtOpS: q(6, 310), LeaderlessMs: q(5, 300),
-	}}, Exchange: &Exchange{Cells: []ExchangeCell{{Mode: ModeEcho, P50Us: Median{N: 6, Median: &low}}}}}}
+		Kind: KindLeaderKill, OutageMs: quantiles(6, 300), LatencyDebtOpS: quantiles(6, 310), LeaderlessMs: quantiles(5, 300),
+	}}, Exchange: &Exchange{Cells: []ExchangeCell{{Mode: ModeEcho, P50Us: Median{N: 6, Median: &lowerMiddle}}}}}}
 	r.correctMedians()
 	f := r.Summary.Arms[0].Faults[0]
 	if *f.OutageMs.P50 != 350 || *f.LatencyDebtOpS.P50 != 310 || *f.LeaderlessMs.P50 != 300 {
@@ -28,7 +28,7 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 
 // The medians over runs are also corrected for the heartbeat, connection and saturation measurements.
 func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
-	r, stored := &Result{}, func() Median { low := 2.0; return Median{N: 4, Median: &low} }
+	r, storedMedian := &Result{}, func() Median { lowerMiddle := 2.0; return Median{N: 4, Median: &lowerMiddle} }
 	for run, v := range []float64{4, 1, 8, 2} {
 		r.Exchange = append(r.Exchange,
 			ExchangeRow{Arm: "a", Mode: ModeHeartbeat, Beside: BesideAppend, P99Us: v, BytesPerS: v, SnapshotUs: -1},
@@ -38,22 +38,22 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: 99}, // superseded by the next row
 			SaturationRow{Arm: "a", Run: run + 1, Phase: SaturationShare, Share: .6, P99Us: v, P999Us: -1})
 	}
-	x := &Exchange{
-		Heartbeats:  []LaneDelay{{Beside: BesideAppend, P99Us: stored(), BesideBytesPerS: stored()}},
-		Connections: []ConnectCost{{How: ConnectFresh, CPUUs: stored(), SocketBytes: stored()}},
+	exchange := &Exchange{
+		Heartbeats:  []LaneDelay{{Beside: BesideAppend, P99Us: storedMedian(), BesideBytesPerS: storedMedian()}},
+		Connections: []ConnectCost{{How: ConnectFresh, CPUUs: storedMedian(), SocketBytes: storedMedian()}},
 	}
 	s := &Saturation{
 		Points: []SaturationPoint{{
-			OfferedPerS: 500, AchievedPerS: 2, P50Us: 2, P99Us: 2, P50OverUs: stored(), P99OverUs: stored(),
+			OfferedPerS: 500, AchievedPerS: 2, P50Us: 2, P99Us: 2, P50OverUs: storedMedian(), P99OverUs: storedMedian(),
 		}, {OfferedPerS: 600, Invalid: 4}},
-		Shares: []SaturationShares{{Share: .6, P99Us: stored()}},
+		Shares: []SaturationShares{{Share: .6, P99Us: storedMedian()}},
 	}
-	r.Summary.Arms = []Arm{{Name: "a", Exchange: x, Saturation: s}}
+	r.Summary.Arms = []Arm{{Name: "a", Exchange: exchange, Saturation: s}}
 	r.correctMedians()
-	beat, connect, point := x.Heartbeats[0], x.Connections[0], s.Points[0]
+	heartbeat, connect, point := exchange.Heartbeats[0], exchange.Connections[0], s.Points[0]
 	for name, got := range map[string]float64{
-		"heartbeat":                         *beat.P99Us.Median,
-		"background traffic":                *beat.BesideBytesPerS.Median,
+		"heartbeat":                         *heartbeat.P99Us.Median,
+		"background traffic":                *heartbeat.BesideBytesPerS.Median,
 		"connection CPU time":               *connect.CPUUs.Median,
 		"socket bytes":                      *connect.SocketBytes.Median,
 		"achieved rate":                     point.AchievedPerS,
@@ -66,15 +66,15 @@ func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 			t.Errorf("%s: got median %v, want 3, the mean of the middle values 2 and 4", name, got)
 		}
 	}
-	if beat.SnapshotUs.Median != nil || s.Shares[0].P999Us.Median != nil {
+	if heartbeat.SnapshotUs.Median != nil || s.Shares[0].P999Us.Median != nil {
 		t.Error("got a median for a metric that was not measured, want none")
 	}
 }
 
 // For closed-loop results with two runs, earlier releases stored both runs but reported the slower one as the median.
 func TestStoredMediansOfClosedLoopsAreCorrected(t *testing.T) {
-	r, slow, fast := &Result{}, ClosedPoint{PerS: 100, N: 10, P50Us: 8}, ClosedPoint{PerS: 300, N: 30, P50Us: 2}
-	r.Summary.Arms = []Arm{{Name: "a", Closed: []ClosedPoint{slow}, ClosedRuns: [][]ClosedPoint{{fast}, {slow}}}}
+	r, slowRun, fastRun := &Result{}, ClosedPoint{PerS: 100, N: 10, P50Us: 8}, ClosedPoint{PerS: 300, N: 30, P50Us: 2}
+	r.Summary.Arms = []Arm{{Name: "a", Closed: []ClosedPoint{slowRun}, ClosedRuns: [][]ClosedPoint{{fastRun}, {slowRun}}}}
 	r.correctMedians()
 	if got := r.Summary.Arms[0].Closed[0]; got != (ClosedPoint{PerS: 200, N: 20, P50Us: 5}) {
 		t.Errorf("got %+v, want the mean of the two runs", got)

@@ -35,8 +35,8 @@ func FuzzOpen(f *testing.F) {
 	if err := os.Remove(filepath.Join(dir, result.ChecksumsFile)); err != nil && !os.IsNotExist(err) {
 		f.Fatal(err)
 	}
-	f.Fuzz(func(t *testing.T, which uint8, data []byte) {
-		i := int(which) % len(names)
+	f.Fuzz(func(t *testing.T, fileIndex uint8, data []byte) {
+		i := int(fileIndex) % len(names)
 		path := filepath.Join(dir, names[i])
 		if err := os.WriteFile(path, data, 0o600); err != nil {
 			t.Fatal(err)

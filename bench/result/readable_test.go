@@ -40,7 +40,7 @@ func TestResultTypesDoNotPrintPointerAddresses(t *testing.T) {
 	}
 }
 
-func TestQuantilesAreReadable(t *testing.T) {
+func TestQuantilesPrintAsJSONAndSupportLookup(t *testing.T) {
 	minimum, p50, maximum := 3.0, 4.5, 9.0
 	q := Quantiles{N: 7, Min: &minimum, P50: &p50, Max: &maximum}
 	if got, want := fmt.Sprint(Steady{ResponseUs: q}), `{"n":7,"min":3,"p50":4.5,"p90":null,"p95":null,"p99":null,`+

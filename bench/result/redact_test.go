@@ -45,7 +45,9 @@ func writeResultWithUserText(t *testing.T, option, text string) string {
 	return w.Dir()
 }
 
-func TestWriterRedacts(t *testing.T) { checkNoSecret(t, writeResultWithUserText(t, "-a", secret)) }
+func TestWriterRedactsPasswords(t *testing.T) {
+	checkNoSecret(t, writeResultWithUserText(t, "-a", secret))
+}
 
 func TestTextWithoutSecretsIsNotRedacted(t *testing.T) {
 	r, err := result.Open(fixture(t))
@@ -93,9 +95,9 @@ func TestStoredSecretIsRedacted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	read := strings.Join(append(r.Manifest.Command, r.Summary.Arms[0].Validity[0], r.Manifest.Labels["note"]), " ")
-	if strings.Contains(read+string(r.Scenario), secret) {
-		t.Errorf("Open returned the secret: %s %s", read, r.Scenario)
+	openedText := strings.Join(append(r.Manifest.Command, r.Summary.Arms[0].Validity[0], r.Manifest.Labels["note"]), " ")
+	if strings.Contains(openedText+string(r.Scenario), secret) {
+		t.Errorf("Open returned the secret: %s %s", openedText, r.Scenario)
 	}
 	if _, err := result.Redact(dir); err != nil {
 		t.Fatal(err)

@@ -109,10 +109,10 @@ func TestCreateRejectsNonEmptyDirectory(t *testing.T) {
 
 func TestOpenErrorsLocateCorruption(t *testing.T) {
 	race.SkipSequential(t)
-	edit := func(name, old, replacement string) func(t *testing.T, dir string) {
+	replaceText := func(name, old, replacement string) func(t *testing.T, dir string) {
 		return func(t *testing.T, dir string) {
 			t.Helper()
-			change(t, dir, name, func(data []byte) []byte {
+			rewriteFile(t, dir, name, func(data []byte) []byte {
 				if !bytes.Contains(data, []byte(old)) {
 					t.Fatalf("%s does not contain %q", name, old)
 				}
@@ -120,24 +120,24 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 			})
 		}
 	}
-	truncate := func(name string, keep func(n int) int) func(t *testing.T, dir string) {
+	truncate := func(name string, newSize func(n int) int) func(t *testing.T, dir string) {
 		return func(t *testing.T, dir string) {
 			t.Helper()
-			change(t, dir, name, func(data []byte) []byte { return data[:keep(len(data))] })
+			rewriteFile(t, dir, name, func(data []byte) []byte { return data[:newSize(len(data))] })
 		}
 	}
 	for _, c := range []struct {
-		name    string
-		keep    bool // keep SHA256SUMS
-		corrupt func(t *testing.T, dir string)
-		want    []string
+		name          string
+		keepChecksums bool // keep SHA256SUMS
+		corrupt       func(t *testing.T, dir string)
+		want          []string
 	}{
-		{"no manifest", true, remove(result.ManifestFile), []string{"manifest.json is missing"}},
-		{"no summary", true, remove(result.SummaryFile), []string{"summary.json is missing"}},
-		{"checksummed file missing", true, remove(result.StagesFile), []string{"stages.csv: missing"}},
-		{"changed by hand", true, edit(result.TrialsFile, "leader-kill", "leader-kiss"),
+		{"no manifest", true, fileRemover(result.ManifestFile), []string{"manifest.json is missing"}},
+		{"no summary", true, fileRemover(result.SummaryFile), []string{"summary.json is missing"}},
+		{"checksummed file missing", true, fileRemover(result.StagesFile), []string{"stages.csv: missing"}},
+		{"changed by hand", true, replaceText(result.TrialsFile, "leader-kill", "leader-kiss"),
 			[]string{"trials.csv: truncated or changed", "SHA256SUMS"}},
-		{"trials file missing", false, remove(result.TrialsFile),
+		{"trials file missing", false, fileRemover(result.TrialsFile),
 			[]string{"trials.csv: 0 trials of leader-kill", "counts 3"}},
 		{"truncated inside a number", false, truncate(result.TrialsFile, func(n int) int { return n - 2 }),
 			[]string{"trials.csv line 9", "truncated"}},
@@ -147,32 +147,32 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 			[]string{"timeline.csv line 1", "empty"}},
 		{"unrelated CSV file", false, func(t *testing.T, dir string) {
 			t.Helper()
-			change(t, dir, result.TrialsFile, func([]byte) []byte { return []byte("a,b\n1,2\n") })
+			rewriteFile(t, dir, result.TrialsFile, func([]byte) []byte { return []byte("a,b\n1,2\n") })
 		}, []string{"trials.csv line 1, arm: column is missing"}},
-		{"column missing", false, edit(result.TrialsFile, "inject_us", "injected"),
+		{"column missing", false, replaceText(result.TrialsFile, "inject_us", "injected"),
 			[]string{"trials.csv line 1, inject_us: column is missing"}},
-		{"not a number", false, edit(result.TrialsFile, "leader-kill,1,", "leader-kill,one,"),
+		{"not a number", false, replaceText(result.TrialsFile, "leader-kill,1,", "leader-kill,one,"),
 			[]string{"trials.csv line 3, trial:", `"one" is not a whole number`}},
-		{"unknown arm", false, edit(result.TimelineFile, "transport=tcp,", "transport=dcp,"),
+		{"unknown arm", false, replaceText(result.TimelineFile, "transport=tcp,", "transport=dcp,"),
 			[]string{"timeline.csv line 2, arm:", "transport=dcp"}},
-		{"summary of another program", false, edit(result.SummaryFile, `"raftmark.summary/1"`, `"speedtest/1"`),
+		{"summary of another program", false, replaceText(result.SummaryFile, `"raftmark.summary/1"`, `"speedtest/1"`),
 			[]string{"summary.json, schema: unknown schema", "speedtest/1"}},
-		{"later major version", false, edit(result.SummaryFile, `"raftmark.summary/1"`, `"raftmark.summary/2"`),
+		{"later major version", false, replaceText(result.SummaryFile, `"raftmark.summary/1"`, `"raftmark.summary/2"`),
 			[]string{"unknown schema", "raftmark.summary/2", "this version reads"}},
-		{"later CSV version", false, edit(result.ManifestFile, `"csv_version": 1`, `"csv_version": 2`),
+		{"later CSV version", false, replaceText(result.ManifestFile, `"csv_version": 1`, `"csv_version": 2`),
 			[]string{"manifest.json, csv_version: unknown schema of the CSV files 2: this version reads 1"}},
-		{"wrong type", false, edit(result.SummaryFile, `"achieved_per_s": 200`, `"achieved_per_s": "200"`),
+		{"wrong type", false, replaceText(result.SummaryFile, `"achieved_per_s": 200`, `"achieved_per_s": "200"`),
 			[]string{"summary.json line", "achieved_per_s"}},
 		{"truncated summary", false, truncate(result.SummaryFile, func(n int) int { return n / 2 }),
 			[]string{"summary.json line", "unexpected end"}},
-		{"unknown verdict", false, edit(result.SummaryFile, `"ok"`, `"fine"`), []string{"verdict", "fine"}},
+		{"unknown verdict", false, replaceText(result.SummaryFile, `"ok"`, `"fine"`), []string{"verdict", "fine"}},
 		{"truncated events", false, truncate(result.EventsFile, func(n int) int { return n - 1 }),
 			[]string{"events.jsonl line", "truncated"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := fixture(t)
-			if !c.keep {
-				remove(result.ChecksumsFile)(t, dir)
+			if !c.keepChecksums {
+				fileRemover(result.ChecksumsFile)(t, dir)
 			}
 			c.corrupt(t, dir)
 			_, err := result.Open(dir)
@@ -190,8 +190,8 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 
 func TestOpenAcceptsLaterMinorVersionAndUnknownFields(t *testing.T) {
 	dir := fixture(t)
-	remove(result.ChecksumsFile)(t, dir)
-	change(t, dir, result.SummaryFile, func(data []byte) []byte {
+	fileRemover(result.ChecksumsFile)(t, dir)
+	rewriteFile(t, dir, result.SummaryFile, func(data []byte) []byte {
 		return bytes.Replace(data, []byte(`"raftmark.summary/1"`), []byte(`"raftmark.summary/1.4", "mood": "good"`), 1)
 	})
 	if _, err := result.Open(dir); err != nil {
@@ -202,8 +202,8 @@ func TestOpenAcceptsLaterMinorVersionAndUnknownFields(t *testing.T) {
 // Results that predate csv_version are still readable.
 func TestOpenAcceptsMissingCSVVersion(t *testing.T) {
 	dir := fixture(t)
-	remove(result.ChecksumsFile)(t, dir)
-	change(t, dir, result.ManifestFile, func(data []byte) []byte {
+	fileRemover(result.ChecksumsFile)(t, dir)
+	rewriteFile(t, dir, result.ManifestFile, func(data []byte) []byte {
 		return bytes.Replace(data, []byte(`"csv_version": 1,`), nil, 1)
 	})
 	if r, err := result.Open(dir); err != nil || r.Manifest.CSV != 0 {
@@ -226,21 +226,21 @@ func TestOpenRejectsNonResults(t *testing.T) {
 	}
 }
 
-func TestOpsStopAtFirstError(t *testing.T) {
+func TestOpsIteratorReportsCorruptFile(t *testing.T) {
 	dir := fixture(t)
-	remove(result.ChecksumsFile)(t, dir)
+	fileRemover(result.ChecksumsFile)(t, dir)
 	original, err := os.ReadFile(filepath.Join(dir, result.OpsFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	zipped := func(text string) []byte {
+	compress := func(text string) []byte {
 		var b bytes.Buffer
 		z := gzip.NewWriter(&b)
 		_, _ = io.WriteString(z, text)
 		_ = z.Close()
 		return b.Bytes()
 	}
-	head := "arm,kind,intended_us,sent_us,done_us,outcome,attempts,redirects,sampled_one_in\n"
+	header := "arm,kind,intended_us,sent_us,done_us,outcome,attempts,redirects,sampled_one_in\n"
 	for _, c := range []struct {
 		name string
 		data []byte
@@ -248,8 +248,8 @@ func TestOpsStopAtFirstError(t *testing.T) {
 	}{
 		{"truncated", original[:len(original)-100], "ops.csv.gz line"},
 		{"not gzip", []byte("hello\n"), "not a gzip file"},
-		{"unknown outcome", zipped(head + "transport=tcp,set,1,1,2,fine,1,0,1\n"), `line 2, outcome: "fine"`},
-		{"unknown arm", zipped(head + "x,set,1,1,2,ok,1,0,1\n"), "line 2, arm"},
+		{"unknown outcome", compress(header + "transport=tcp,set,1,1,2,fine,1,0,1\n"), `line 2, outcome: "fine"`},
+		{"unknown arm", compress(header + "x,set,1,1,2,ok,1,0,1\n"), "line 2, arm"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if err := os.WriteFile(filepath.Join(dir, result.OpsFile), c.data, 0o600); err != nil {
@@ -259,18 +259,18 @@ func TestOpsStopAtFirstError(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var last error
+			var lastErr error
 			for _, err := range r.Ops() {
-				last = err
+				lastErr = err
 			}
-			if last == nil || !strings.Contains(last.Error(), c.want) {
-				t.Errorf("got %v, want %q", last, c.want)
+			if lastErr == nil || !strings.Contains(lastErr.Error(), c.want) {
+				t.Errorf("got %v, want %q", lastErr, c.want)
 			}
 		})
 	}
 }
 
-func TestBenchmarkText(t *testing.T) {
+func TestGoBenchmarkOutputHasExpectedLines(t *testing.T) {
 	data, err := os.ReadFile(filepath.Join(fixture(t), result.BenchfmtFile))
 	if err != nil {
 		t.Fatal(err)
@@ -306,7 +306,7 @@ func TestSummaryIsCheckedBeforeItIsWritten(t *testing.T) {
 }
 
 // remove returns a function that deletes the named file from a result directory.
-func remove(name string) func(t *testing.T, dir string) {
+func fileRemover(name string) func(t *testing.T, dir string) {
 	return func(t *testing.T, dir string) {
 		t.Helper()
 		if err := os.Remove(filepath.Join(dir, name)); err != nil {
@@ -316,7 +316,7 @@ func remove(name string) func(t *testing.T, dir string) {
 }
 
 // change replaces the content of the named file with the result of f.
-func change(t *testing.T, dir, name string, f func([]byte) []byte) {
+func rewriteFile(t *testing.T, dir, name string, f func([]byte) []byte) {
 	t.Helper()
 	path := filepath.Join(dir, name)
 	data, err := os.ReadFile(path)
