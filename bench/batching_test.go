@@ -17,7 +17,7 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Log = server.StorageSegments // starts without waiting for a prefill
+	s.Log = server.StorageSegments // this log storage starts without preallocating files
 	s.Runs, s.Closed.Warmup, s.Closed.Duration = 3, 0,
 		scenario.Duration(500*ms) // the median of 3 runs tolerates a busy host
 	for _, axis := range []string{"message_entries_max=1,4096", "inflight_messages_max=1,64"} {
@@ -29,7 +29,8 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 	rates := map[string]float64{}
 	for _, arm := range r.Summary.Arms {
 		if len(arm.Closed) != 1 || arm.Closed[0].N == 0 {
-			t.Fatalf("arm %s: got closed-loop results %+v, want one with operations", arm.Name, arm.Closed)
+			t.Fatalf("configuration %s: got closed-loop results %+v, want one result with at least one operation", arm.Name,
+				arm.Closed)
 		}
 		rates[arm.Name] = arm.Closed[0].PerS
 	}
@@ -38,6 +39,7 @@ func TestBatchingSettingsAffectThroughput(t *testing.T) {
 		return int(a.Closed[0].PerS - b.Closed[0].PerS)
 	}).Name
 	if rates[fastestArm] < 3*rates[unbatchedArm] || strings.HasSuffix(fastestArm, "entries_max=1") {
-		t.Errorf("got throughput per arm %v, want batching to be fastest, with at least 3 times the unbatched rate", rates)
+		t.Errorf("got throughputs %v, want a batched configuration to be the fastest, at 3 times the unbatched rate or more",
+			rates)
 	}
 }

@@ -24,7 +24,7 @@ const ms = time.Millisecond
 // programEnv names the directory that holds the raftmark binary for the tests of this package.
 const programEnv = "RAFTMARK_TEST_PROGRAM"
 
-// TestMain creates the directory for the raftmark binary, which the function executable builds on demand.
+// TestMain creates the directory for the raftmark binary. The helper executable builds the binary on first use.
 //
 // Experiments mostly wait, so more of them run in parallel than there are CPUs.
 func TestMain(m *testing.M) {
@@ -66,10 +66,11 @@ func executable(t *testing.T) string {
 	return path
 }
 
-// toyElection is long enough to keep the leader stable while other experiments and tests load the host.
+// toyElection holds election timeouts that keep the leader stable while other experiments and tests load the host.
 var toyElection = scenario.Election{Min: scenario.Duration(400 * ms), Max: scenario.Duration(800 * ms)}
 
-// slowElection is for tests that fail after a spurious election. The leader survives a host stall of a second.
+// slowElection holds longer election timeouts, for tests that a spurious election would fail. With them, the leader
+// survives a one-second host stall.
 var slowElection = scenario.Election{Min: scenario.Duration(1200 * ms), Max: scenario.Duration(2000 * ms)}
 
 // smallPrefill returns node settings that preallocate only a small write-ahead log, so that nodes start quickly.
@@ -112,7 +113,8 @@ func processesIn(t *testing.T, dir string) []string {
 	return commandLines
 }
 
-// TestEndToEndExperimentWithLeaderKill runs a scaled-down experiment end to end: three processes on Pebble, with a leader kill under load.
+// TestEndToEndExperimentWithLeaderKill runs a scaled-down ("toy") experiment: three processes on Pebble, with a leader
+// kill under load.
 func TestEndToEndExperimentWithLeaderKill(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "result")
@@ -171,7 +173,8 @@ func checkToyResult(t *testing.T, dir string) {
 		}
 		for i := 1; i < len(stepTimesUs); i++ {
 			if stepTimesUs[i] < stepTimesUs[i-1] {
-				t.Errorf("failover step %d at %d us precedes step %d at %d us in trial %+v", i, stepTimesUs[i], i-1, stepTimesUs[i-1], trial)
+				t.Errorf("failover step %d at %d us precedes step %d at %d us in trial %+v", i, stepTimesUs[i], i-1,
+					stepTimesUs[i-1], trial)
 			}
 		}
 		if trial.RecoverUs >= 0 && trial.RecoverUs < trial.FirstAckUs {

@@ -24,11 +24,12 @@ func TestExhaustedTimeBudgetStopsAfterOneRound(t *testing.T) {
 	}
 	r, err := result.Open(outcome.Dir)
 	if err != nil || r.Summary.Sequential == nil {
-		t.Fatalf("got error %v or a summary without the Sequential section, want neither", err)
+		t.Fatalf("got error %v or a summary without the round-by-round comparison (Summary.Sequential), want neither", err)
 	}
 	for _, arm := range r.Summary.Arms {
 		if arm.Safety.Violated() || arm.Safety.Acked == 0 || len(arm.SteadyRuns) > 0 {
-			t.Errorf("arm %s: got safety report %+v and %d per-run records; want safe writes and no such records", arm.Name,
+			t.Errorf("arm %s: got safety report %+v and %d per-run statistics, want writes without violations and 0 statistics",
+				arm.Name,
 				arm.Safety, len(arm.SteadyRuns))
 		}
 		if r.Summary.Verdict == result.VerdictOK && !slices.Contains(r.Summary.Sequential.Final, arm.Name) {

@@ -9,9 +9,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// Earlier releases accepted scenario keys and axes that have no effect, so such scenarios load with a note. The
-// exception is an axis that would compare identical arms: it is refused, unless the scenario belongs to a stored
-// result.
+// Earlier releases accepted scenario keys and comparison axes that have no effect. Such a scenario still loads, with a
+// note. The exception is an axis that would compare identical configurations (arms): such an axis is an error, unless
+// the scenario file is part of a stored result.
 func TestScenariosWithIneffectiveKeysStillLoad(t *testing.T) {
 	for _, c := range []struct {
 		text                    string

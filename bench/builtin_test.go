@@ -35,7 +35,8 @@ func TestBuiltinScenariosKillEnoughLeadersPerArm(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := s.Faults[0].Trials * s.Runs; s.Faults[0].Kind != "leader-kill" || got < killsMin {
-			t.Errorf("%s: got %d trials of %s per arm, want %d leader kills", name, got, s.Faults[0].Kind, killsMin)
+			t.Errorf("%s: got %d trials of %s per configuration, want at least %d trials of leader-kill", name, got,
+				s.Faults[0].Kind, killsMin)
 		}
 	}
 }

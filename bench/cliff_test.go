@@ -9,8 +9,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// The cliff scenario looks for tail latency spikes caused by background work, such as compactions. It must count that
-// work, but only within the measured interval.
+// The "cliff" scenario looks for tail latency spikes caused by background work, such as compactions. The result must
+// count only the background work within the measured interval.
 func TestCliffScenarioCountsBackgroundWork(t *testing.T) {
 	t.Parallel()
 	s, err := LoadScenario("cliff")
@@ -29,7 +29,8 @@ func TestCliffScenarioCountsBackgroundWork(t *testing.T) {
 	if len(arm.Open) != 1 || arm.Open[0].Work == nil || arm.Open[0].TailMax != 3 {
 		t.Fatalf("got open-loop results %+v, want one result with background work counters", arm.Open)
 	}
-	// Each of 3 nodes compacts 1000 entries in steps of 100, and flushes its state machine each time.
+	// Each of the 3 nodes receives 1000 entries. After every 100 entries, it flushes its state machine and compacts its
+	// log.
 	w := *arm.Open[0].Work
 	if w.LogCompactions < 3 || w.LogCompactions > 40 || w.StateFlushes < 3 || w.StateFlushes > 80 || w.SnapshotsSent != 0 {
 		t.Errorf("got background work %+v, want about 30 log compactions and state machine flushes, and no snapshot sent", w)

@@ -34,7 +34,7 @@ func TestDiskFaultsEndToEnd(t *testing.T) {
 			outcome.Summary.Verdict, arm.Safety)
 	}
 	if leftover := processesIn(t, dir); len(leftover) > 0 {
-		t.Errorf("got processes %q, want none left", leftover)
+		t.Errorf("got leftover processes %q, want none", leftover)
 	}
 	r, err := result.Open(dir)
 	if err != nil {
@@ -43,7 +43,7 @@ func TestDiskFaultsEndToEnd(t *testing.T) {
 	armName := arm.Name
 	if !r.Manifest.FaultPorts || r.Manifest.Durability[armName] != result.DurabilityFsync || arm.Durability != "fsync" ||
 		r.Manifest.Storage == "" || r.Manifest.Storage != r.Calibration.Storage.Verdict {
-		t.Errorf("got manifest %+v and arm durability %q, want fault injection enabled, fsync and the storage verdict",
+		t.Errorf("got manifest %+v and durability %q; want fault injection enabled, fsync and the calibrated storage verdict",
 			r.Manifest,
 			arm.Durability)
 	}
@@ -92,7 +92,7 @@ func checkDiskFaultTrials(t *testing.T, r *result.Result) {
 	// long before the fault is recorded, or an election may be in progress. TestLeaderTransfersIfCompactionHangs and
 	// related tests check that time with a virtual clock.
 	if stallTrial.CommitUs < stallTrial.InjectUs || stallTrial.ElectUs < stallTrial.InjectUs || stallTrial.OutageMs <= 0 {
-		t.Errorf("got %+v, want a new leader after the disk hangs", stallTrial)
+		t.Errorf("got trial %+v, want a new leader after the disk stalls", stallTrial)
 	}
 	if summary.Under == nil || summary.Under.OK == 0 {
 		t.Errorf("got %+v, want client statistics during the disk fault", summary.Under)
@@ -103,9 +103,10 @@ func checkDiskFaultTrials(t *testing.T, r *result.Result) {
 func checkSlowDisk(t *testing.T, r *result.Result, medianMinUs float64) {
 	t.Helper()
 	slowDiskTrial, summary := trialOf(t, r, fault.LeaderDiskSlow)
-	if slowDiskTrial.CommitUs >= 0 { // a busy host caused a leader change, so another disk was measured
+	if slowDiskTrial.CommitUs >= 0 { // a busy host caused a leader change, so the slow disk was no longer the leader's
 		t.Logf("skipping the latency check because the leader changed in trial %+v", slowDiskTrial)
-	} else if slowDiskTrial.HealUs-slowDiskTrial.InjectUs < 700_000 || summary.Under == nil || summary.Under.ResponseUs.P50 == nil ||
+	} else if slowDiskTrial.HealUs-slowDiskTrial.InjectUs < 700_000 || summary.Under == nil ||
+		summary.Under.ResponseUs.P50 == nil ||
 		*summary.Under.ResponseUs.P50 < medianMinUs {
 		t.Errorf("got trial %+v and client statistics %+v, want a 0.7 s fault and a median latency >= %.0f µs", slowDiskTrial,
 			summary.Under, medianMinUs)
@@ -116,7 +117,8 @@ func checkPowerLoss(t *testing.T, r *result.Result) {
 	t.Helper()
 	powerLossTrial, summary := trialOf(t, r, fault.PowerLoss)
 	if powerLossTrial.Terms < 1 || powerLossTrial.FirstWriteUs <= powerLossTrial.HealUs || powerLossTrial.OutageMs < 700 {
-		t.Errorf("got trial %+v, want an outage of at least 700 ms and a successful write after power returns", powerLossTrial)
+		t.Errorf("got trial %+v, want an outage of at least 700 ms and a successful write after power returns",
+			powerLossTrial)
 	}
 	phases := summary.PhasesMs
 	if phases[result.PhaseFirstWrite].N != 1 || phases[result.PhaseDetect].N != 0 || summary.Under != nil {

@@ -13,14 +13,15 @@ import (
 	"github.com/raftmark/raftmark/internal/testkit/fakeroot"
 )
 
-// noopKind is a stub benchmark type that measures nothing.
+// noopKind is a stub for a kind of benchmark. It measures nothing.
 type noopKind struct{}
 
 func (noopKind) Measure(context.Context) error          { return nil }
 func (noopKind) Summarise(*experiment.Arm, *result.Arm) {}
 func (noopKind) Write(*result.Writer) error             { return nil }
 
-// verdictAndValidity summarizes one arm, and returns its verdict and its validity messages other than notes.
+// verdictAndValidity summarizes one arm (benchmark configuration). It returns the verdict and the arm's validity
+// messages, except for notes.
 func verdictAndValidity(arm *experiment.Arm, changes hostinfo.Changes) (result.Verdict, []string) {
 	b := &bench{Experiment: &experiment.Experiment{Arms: []*experiment.Arm{arm}}, kind: noopKind{}, changes: changes}
 	summary := b.summary(false, nil)
@@ -33,8 +34,8 @@ func verdictAndValidity(arm *experiment.Arm, changes hostinfo.Changes) (result.V
 	return summary.Verdict, lines
 }
 
-// Interference on the host, such as CPU steal or swapping, is reported but does not invalidate the result.
-// testdata/gates.txt has the expected messages, and the descriptions below must match it.
+// Interference on the host, such as CPU steal or swapping, is reported but does not invalidate the result. The name and
+// description of each case identify the row of testdata/gates.txt that has the expected verdict and message.
 func TestHostInterferenceIsReported(t *testing.T) {
 	const throttleCountFile = "sys/devices/system/cpu/cpu1/thermal_throttle/core_throttle_count"
 	type files = fakeroot.Files

@@ -36,14 +36,14 @@ func TestResultPackageListsAllNodeEventKinds(t *testing.T) {
 	}
 }
 
-// An action is an event that the benchmark itself records, such as a kill. Its kind must be a constant of package
-// result, because the reports might not recognize a string literal.
+// An action is an event that the benchmark itself records, such as a kill. The kind of each action must be a constant
+// from package result, because the reports might not recognize an arbitrary string literal.
 func TestActionKindsAreResultConstants(t *testing.T) {
 	count := 0
 	checkNotLiteral := func(file string, e ast.Expr) {
 		count++
 		if kind, ok := stringLiteralValue(e); ok {
-			t.Errorf("%s: the action kind is the literal %q, want a constant of package result", file, kind)
+			t.Errorf("%s: the action kind is the literal %q, want a constant from package result", file, kind)
 		}
 	}
 	dirs := []string{"internal/run", "internal/trials", "internal/course", "internal/saturation"}

@@ -22,11 +22,11 @@ type decisions struct {
 	invalidReasonCount   int
 	invalidOnlyFromNoise bool
 	overloaded           bool
-	acceptedByCI         bool // whether the late_only function of .ci/smoke accepts the invalid result
+	acceptedByCI         bool // whether late_only in .ci/smoke tolerates the invalid result
 }
 
-// decisionsFor reports findings with the given codes for the first of two arms. It stores the summary, reads it back,
-// and returns the decisions based on it.
+// decisionsFor summarizes two arms (benchmark configurations), of which the first has findings with the given codes. It
+// writes the summary, reads it back, and returns the resulting decisions.
 func decisionsFor(t *testing.T, codes ...result.FindingCode) decisions {
 	t.Helper()
 	arms := []*experiment.Arm{

@@ -37,11 +37,12 @@ func startSlowSystem(context.Context, inproc.SystemOptions) (inproc.System, erro
 	return &slowSystem{delay: 5 * ms}, nil
 }
 
-// inprocLog is the Raft log of nodes that run in the test's process. Under the race detector, Pebble needs seconds of
-// CPU time to prefill its WALs at each start, which takes minutes on a busy host.
+// inprocLog is the Raft log storage for nodes that run in the test's process. It is not Pebble under the race detector,
+// where preallocating Pebble's WAL files takes seconds of CPU time at each start, or minutes on a busy host.
 var inprocLog = race.Pick(server.StoragePebble, server.StorageSegments)
 
-// inprocScenario returns a short in-process scenario with a closed loop, and with an open loop at each of the rates.
+// inprocScenario returns a short in-process scenario with closed-loop load, and with open-loop load at each of the
+// rates.
 func inprocScenario(system string, rates ...scenario.Rate) scenario.Scenario {
 	s := scenario.Default()
 	s.Name, s.Placement, s.Machine, s.System = "inproc", scenario.PlacementInproc, "null", system
@@ -79,10 +80,10 @@ func TestUnsustainedOpenLoopIsInvalid(t *testing.T) {
 			outcome.Summary.Verdict, arm.Validity)
 	}
 	if len(arm.Open) != 1 || arm.Open[0].Valid() || arm.Open[0].Runs != 1 || arm.Open[0].Held != 0 {
-		t.Fatalf("got %+v, want one rate that was not sustained", arm.Open)
+		t.Fatalf("got open-loop results %+v, want one result for a rate that was not sustained", arm.Open)
 	}
 	if p := arm.Open[0]; !strings.Contains(p.Why, "below 99%") || p.AchievedPerS > 210 {
-		t.Errorf("got %+v, want about 200/s and the reason 'below 99%%'", p)
+		t.Errorf("got open-loop result %+v, want an achieved rate of about 200/s and a reason that contains 'below 99%%'", p)
 	}
 	if text := strings.Join(arm.Validity, "\n"); !strings.Contains(text, "no arm sustained this rate") {
 		t.Errorf("got validity messages %q, want one about the unsustained rate", text)

@@ -10,8 +10,9 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestLinkFaultsEndToEnd injects network faults into a cluster of real processes with a 2 ms round-trip time. Over TCP, it
-// cuts the leader off from all followers, and from one follower. Over QUIC, it drops the leader's incoming messages.
+// TestLinkFaultsEndToEnd injects network faults into a cluster of real processes with a 2 ms round-trip time. Over TCP,
+// one trial disconnects the leader from all followers, and another from a single follower. Over QUIC, one trial drops
+// the leader's incoming messages.
 func TestLinkFaultsEndToEnd(t *testing.T) {
 	t.Parallel()
 	for transport, kinds := range map[string][]string{

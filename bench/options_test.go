@@ -13,6 +13,7 @@ func TestManifestCommandOmitsProgramDirectory(t *testing.T) {
 	}
 	if program := o.Command[0]; program == "" || strings.ContainsRune(program, os.PathSeparator) ||
 		len(o.Command) != len(os.Args) {
-		t.Errorf("got the manifest command %q for %q, want the program without its directory", o.Command, os.Args)
+		t.Errorf("got the manifest command %q for the arguments %q, want the same arguments without the program's directory",
+			o.Command, os.Args)
 	}
 }

@@ -40,7 +40,7 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 			outcome.Summary.Verdict, arm.Safety)
 	}
 	if leftover := processesIn(t, dir); len(leftover) > 0 {
-		t.Errorf("got processes %q, want none left", leftover)
+		t.Errorf("got leftover processes %q, want none", leftover)
 	}
 	r, err := result.Open(dir)
 	if err != nil {
@@ -66,7 +66,8 @@ func TestProcessFaultsEndToEnd(t *testing.T) {
 func checkProcessFailovers(t *testing.T, r *result.Result) {
 	t.Helper()
 	pauseTrial, summary := trialOf(t, r, fault.LeaderPause)
-	if pauseTrial.CommitUs < pauseTrial.InjectUs || pauseTrial.Terms < 1 || pauseTrial.OutageMs < 50 || pauseTrial.HealUs < pauseTrial.CommitUs ||
+	if pauseTrial.CommitUs < pauseTrial.InjectUs || pauseTrial.Terms < 1 || pauseTrial.OutageMs < 50 ||
+		pauseTrial.HealUs < pauseTrial.CommitUs ||
 		summary.Under == nil {
 		t.Errorf("got %+v, want a new leader while the old one is paused", pauseTrial)
 	}
@@ -76,9 +77,9 @@ func checkProcessFailovers(t *testing.T, r *result.Result) {
 			t.Errorf("%s: got %+v, want a new leader after the command", kind, trial)
 		}
 		if healed := trial.HealUs >= 0; healed != (kind == fault.LeaderShutdown) {
-			t.Errorf("%s: got heal time %d us, want a heal time only for a shutdown", kind, trial.HealUs)
+			t.Errorf("%s: got heal time %d us, want a heal time for a shutdown and none for a transfer", kind, trial.HealUs)
 		}
-		// The leader announces a transfer before its successor campaigns.
+		// The leader announces a transfer before its successor campaigns. The announcement counts as the detection time.
 		if trial.DetectUs < 0 || trial.DetectUs > trial.ElectUs {
 			t.Errorf("%s: got detection at %d us and election at %d us, want detection first", kind, trial.DetectUs,
 				trial.ElectUs)

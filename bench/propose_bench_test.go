@@ -43,7 +43,7 @@ func runClosedLoop(b *testing.B, replicatedLog proposer, proposers, size int) {
 	b.ReportMetric(float64((processCPUTime(b)-initialCPUTime).Nanoseconds())/1000/float64(b.N), "cpu-µs/op")
 }
 
-// cpuUsed returns the user and system CPU time of the process, which includes all nodes and the load loop.
+// processCPUTime returns the user and system CPU time of the process, which includes all nodes and the proposers.
 func processCPUTime(b *testing.B) time.Duration {
 	b.Helper()
 	var usage syscall.Rusage

@@ -8,11 +8,13 @@ import (
 	"testing"
 )
 
-// Routing selects the nodes that receive client requests. It depends on the system file, the axes and --endpoint. Each
-// case expects either an error text or, for each arm, the routing followed by the arm's variables.
+// Routing selects the nodes that receive client requests. It depends on the system file (a YAML description of the
+// system under test), on the comparison axes and on --endpoint. Each case expects either an error text or, for each
+// resulting configuration (arm), its routing followed by its variables.
 func TestClientRoutingFollowsSystemFileAndOptions(t *testing.T) {
 	const (
-		commonFields = "version: 1\nname: mock\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\nread: {http: 'GET /{{key}}'}\n"
+		commonFields = "version: 1\nname: mock\nwrite: {http: 'PUT /{{key}}', body: '{{value}}'}\n" +
+			"read: {http: 'GET /{{key}}'}\n"
 		startCommand = "start: server {{client}}\n"
 		leaderQuery  = "leader: {http: GET /status, leads: body == 1}\n"
 		withVars     = "start: server {{client}} {{routing}}\nvars: {routing: a}\n" + leaderQuery

@@ -15,7 +15,7 @@ import (
 	"github.com/raftmark/raftmark/raft/sim/mutants"
 )
 
-// mutantNode builds a node binary with the named mutant, a deliberately injected bug, and returns its path. See
+// buildMutantNode builds a node binary with the named mutant, a deliberately injected bug, and returns its path. See
 // docs/adr/0010-mutants-by-overlay.md.
 func buildMutantNode(t *testing.T, name string) string {
 	if testing.Short() {
@@ -25,7 +25,8 @@ func buildMutantNode(t *testing.T, name string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	mutatedFiles, err := allMutants[slices.IndexFunc(allMutants, func(m mutants.Mutant) bool { return m.Name == name })].Apply("..")
+	mutatedFiles, err := allMutants[slices.IndexFunc(allMutants,
+		func(m mutants.Mutant) bool { return m.Name == name })].Apply("..")
 	dir, replacements := t.TempDir(), map[string]string{}
 	for file, text := range mutatedFiles {
 		copyPath := filepath.Join(dir, filepath.Base(file))
@@ -66,7 +67,7 @@ func runFirstSafetyFault(t *testing.T, program string) result.Summary {
 func TestSafetyScenarioDetectsStaleReadsFromDeposedLeader(t *testing.T) {
 	t.Parallel()
 	program := buildMutantNode(t, "M28")
-	for range 3 { // on a stalled host, the leader may step down between its partition and its pause
+	for range 3 { // retry: on a stalled host, the partitioned leader may step down before the fault pauses it
 		if s := runFirstSafetyFault(t, program); s.Verdict == result.VerdictUnsafe {
 			if got := s.Arms[0].Safety.Linearizable; got != result.SafetyViolation {
 				t.Errorf("got linearizability verdict %q, want a violation", got)

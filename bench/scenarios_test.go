@@ -45,7 +45,7 @@ func TestFailureScenariosCoverAllFaultKinds(t *testing.T) {
 	}
 }
 
-// Unless a profile raises the number of trials, the scenario "failures" is short enough to run interactively.
+// The scenario "failures" is short enough to run interactively, unless --profile raises the number of trials.
 func TestFailuresScenarioIsShortByDefault(t *testing.T) {
 	s, err := LoadScenario("failures")
 	if err != nil {
@@ -59,8 +59,9 @@ func TestFailuresScenarioIsShortByDefault(t *testing.T) {
 	}
 }
 
-// TestFaultFreeScenariosRunEndToEnd runs a scaled-down version of each fault-free scenario, in the configuration that differs most from
-// the defaults. It also runs a load whose rate increases in steps, for which the result has per-step statistics.
+// TestFaultFreeScenariosRunEndToEnd runs a scaled-down version of each fault-free scenario, in the configuration that
+// differs most from the defaults. It also runs a load whose rate increases in steps, for which the result has per-step
+// statistics.
 func TestFaultFreeScenariosRunEndToEnd(t *testing.T) {
 	t.Parallel()
 	program := executable(t)

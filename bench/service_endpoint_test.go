@@ -16,7 +16,7 @@ import (
 )
 
 // The endpoint, such as a load balancer, receives the reads and writes. The targets, which are the individual servers,
-// receive only the leader query and the after_start requests.
+// receive only control requests: the leader query, and the after_start requests that follow a restart.
 func TestEndpointReceivesLoadAndTargetsReceiveControlRequests(t *testing.T) {
 	var values sync.Map
 	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -69,8 +69,9 @@ leader: {http: GET /role, leads: status == 200}
 		if err != nil || client.WaitReady(t.Context()) != nil || client.Close() != nil {
 			t.Fatalf("%s: the client cannot write: %v", address, err)
 		}
-		if unmetRequirements := servers.Lacks("leader-kill"); strings.Contains(unmetRequirements, "--targets") != (address == endpoint.URL) {
-			t.Errorf("target %s: got missing requirements %q for leader-kill, want --targets only for the endpoint's address",
+		if unmetRequirements := servers.Lacks("leader-kill"); strings.Contains(unmetRequirements,
+			"--targets") != (address == endpoint.URL) {
+			t.Errorf("target %s: leader-kill lacks %q, want it to lack --targets only if the target is the endpoint",
 				address, unmetRequirements)
 		}
 		if sealed.Store(address == target.URL); sealed.Load() {

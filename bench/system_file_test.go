@@ -33,8 +33,8 @@ func TestLoadNearClientDriverLimitCausesWarning(t *testing.T) {
 	}
 }
 
-// A system file describes how the benchmark would start a system. Its settings do not apply to servers that already
-// run.
+// A system file describes how the benchmark starts a system under test. The settings in that file do not apply to
+// servers that are already running.
 func TestSystemFileSettingsDoNotApplyToRunningServers(t *testing.T) {
 	systems, err := Options{
 		Scenario: OnService(DefaultScenario(), 3), Service: &Service{}, SystemFiles: []string{"etcd"},
@@ -43,7 +43,8 @@ func TestSystemFileSettingsDoNotApplyToRunningServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	if p := systems[0].product; p.Promise != "" || p.Renewal != time.Second {
-		t.Errorf("got durability guarantee %q and renewal period %v, want no guarantee and 1s", p.Promise, p.Renewal)
+		t.Errorf("got durability guarantee %q and renewal period %v, want no guarantee and a period of 1s", p.Promise,
+			p.Renewal)
 	}
 }
 
@@ -57,7 +58,7 @@ func TestSyncDelayWithoutFUSEIsIgnoredWithWarning(t *testing.T) {
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("TMPDIR", file) // not a directory, so no disk can be mounted there
+	t.Setenv("TMPDIR", file) // TMPDIR is not a directory, so no FUSE disk can be mounted there
 	s, _ := OnTestbed(DefaultScenario(), "store")
 	s.Faults, s.SyncDelay = nil, Duration(5*time.Millisecond)
 	o := Options{Scenario: s, SystemFiles: []string{file}}

@@ -57,7 +57,8 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 	quantiles := func(n int, v float64) result.Quantiles { return result.Quantiles{N: n, P50: &v, P99: &v} }
 	arm := result.Arm{
 		Name: "a", Steady: &result.Steady{ResponseUs: quantiles(9000, 900)},
-		SteadyRuns: []result.SteadyRun{{Run: 1, ResponseUs: quantiles(3000, 800)}, {Run: 2, ResponseUs: quantiles(3000, 7000)}, {Run: 3}},
+		SteadyRuns: []result.SteadyRun{{Run: 1, ResponseUs: quantiles(3000, 800)},
+			{Run: 2, ResponseUs: quantiles(3000, 7000)}, {Run: 3}},
 		Faults: []result.FaultSummary{
 			{Kind: result.KindLeaderKill, OutageMs: quantiles(10, 420), LeaderlessMs: quantiles(10, 300)},
 			{Kind: result.KindFollowerKill, OutageMs: quantiles(10, 4)}, // the cluster always had a leader
@@ -83,13 +84,14 @@ func TestThresholdChecksEveryFaultAndRun(t *testing.T) {
 		}
 		if got, explanation := threshold.Check(arm); got != want.outcome || !strings.Contains(explanation, want.message) ||
 			strings.HasSuffix(explanation, "; ") { // run 3 has no samples, and must not add an empty message
-			t.Errorf("%s: got %s (%q), want %s (%s)", text, got, explanation, want.outcome, want.message)
+			t.Errorf("%s: got outcome %s and message %q, want outcome %s and a message that contains %s", text, got,
+				explanation, want.outcome, want.message)
 		}
 	}
 }
 
-// A threshold on a metric that the scenario does not measure is an error. Possible reports it before the run, and
-// CheckAll after the run.
+// A threshold on a metric that the scenario does not measure is an error. Threshold.Possible reports this error before
+// the run, and Threshold.CheckAll reports it after the run.
 func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 	faultFree := scenario.Default()
 	faultFree.Name = "calm"
@@ -98,7 +100,7 @@ func TestThresholdOnUnmeasuredMetricIsAnError(t *testing.T) {
 		{Kind: result.KindLeaderKill, Trials: 1}, {Kind: result.KindNoOp, Trials: 1},
 		{Kind: result.KindFollowerKill, Trials: 1}, {Kind: result.KindChaos, Trials: 1},
 	}
-	for text, wantMeasurable := range map[string][2]bool{ // without faults, with faults
+	for text, wantMeasurable := range map[string][2]bool{ // measurable without faults, and with faults
 		"response.p99<5ms": {true, true}, "outage.p50<1s": {false, true}, "outage.p50[power-loss]<1s": {false, false},
 		"leaderless.max[noop]<1ms": {false, true}, "outage.p50[follower-kill]<1s": {false, true},
 		"leaderless.p50[follower-kill]<1s": {false, false}, "leaderless.p50[chaos]<1s": {false, false},
@@ -136,16 +138,19 @@ func TestThresholdOnTrialsWithoutFailover(t *testing.T) {
 			t.Fatal(err)
 		}
 		outcome, explanation := threshold.Check(result.Arm{Faults: []result.FaultSummary{
-			{Kind: result.KindLeaderKill, Trials: 3, NoFailover: &result.NoFailover{Trials: c.trialsWithoutFailover, WithinMs: 7000}},
+			{Kind: result.KindLeaderKill, Trials: 3,
+				NoFailover: &result.NoFailover{Trials: c.trialsWithoutFailover, WithinMs: 7000}},
 		}})
 		if outcome != c.want || !strings.Contains(explanation, "no failover within 7 s") {
-			t.Errorf("with no failover in %d of 3 trials: got the message '%s', want outcome %s", c.trialsWithoutFailover, explanation,
+			t.Errorf("with no failover in %d of 3 trials: got the message '%s', want a no-failover message and outcome %s",
+				c.trialsWithoutFailover, explanation,
 				c.want)
 		}
 	}
 }
 
-// Open can correct some outages of earlier releases only to a lower bound, which OutageLowerBound marks.
+// Earlier releases stored some outages incorrectly. If result.Open can recover only a lower bound for such an outage,
+// it sets OutageLowerBound. A threshold is then inconclusive unless the lower bound already exceeds the limit.
 func TestThresholdOnOutageLowerBound(t *testing.T) {
 	outageMs := 500.0
 	arm := result.Arm{Faults: []result.FaultSummary{
@@ -159,7 +164,7 @@ func TestThresholdOnOutageLowerBound(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, explanation := threshold.Check(arm); got != want {
-			t.Errorf("got the message '%s', want outcome %s", explanation, want)
+			t.Errorf("got the wrong outcome (message '%s'), want outcome %s", explanation, want)
 		}
 	}
 }
@@ -171,7 +176,8 @@ func TestThroughputThreshold(t *testing.T) {
 		}
 		return arm
 	}
-	closedLoopArm := result.Arm{Closed: []result.ClosedPoint{{Proposers: 1}, {Proposers: 64, PerS: 9000, N: 9, P50Us: 700}}}
+	closedLoopArm := result.Arm{Closed: []result.ClosedPoint{{Proposers: 1},
+		{Proposers: 64, PerS: 9000, N: 9, P50Us: 700}}}
 	maxRate := 800.0
 	generatorLimitedArm := result.Arm{Saturation: &result.Saturation{
 		Runs: []result.SaturationRun{{KneePerS: &maxRate, Bound: result.BoundGenerator}},
@@ -202,7 +208,7 @@ func TestThroughputThreshold(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, explanation := threshold.Check(c.arm); got != c.want {
-			t.Errorf("got the message '%s', want outcome %s", explanation, c.want)
+			t.Errorf("got the wrong outcome (message '%s'), want outcome %s", explanation, c.want)
 		}
 	}
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// toyOperationalScenario returns a built-in operational scenario (a "course"), such as a membership change, scaled down for tests.
+// toyOperationalScenario returns a built-in operational scenario, such as a membership change, scaled down for tests.
+// The API calls an operational scenario a "course".
 func toyOperationalScenario(t *testing.T, name string) scenario.Scenario {
 	t.Helper()
 	s, err := LoadScenario(name)
@@ -33,8 +34,8 @@ func toyOperationalScenario(t *testing.T, name string) scenario.Scenario {
 	return s
 }
 
-// runToyOperationalScenario runs a scaled-down operational scenario, checks safety and cleanup, and returns the result of its only
-// arm.
+// runToyOperationalScenario runs a scaled-down operational scenario, checks safety and cleanup, and returns the result
+// of its only configuration (arm).
 func runToyOperationalScenario(t *testing.T, name string) result.Arm {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "result")
@@ -73,8 +74,8 @@ func runToyOperationalScenario(t *testing.T, name string) result.Arm {
 	return arm
 }
 
-// TestMembershipScenarioGrowsAndReplacesNodes grows a cluster under load from three nodes to five, and then changes it to nodes 4, 5 and
-// 6.
+// TestMembershipScenarioGrowsAndReplacesNodes grows a cluster under load from three nodes to five, and then changes the
+// membership to nodes 4, 5 and 6.
 func TestMembershipScenarioGrowsAndReplacesNodes(t *testing.T) {
 	t.Parallel()
 	course := runToyOperationalScenario(t, scenario.CourseMembers).Courses[0]
@@ -109,7 +110,7 @@ func TestMembershipScenarioGrowsAndReplacesNodes(t *testing.T) {
 	}
 }
 
-// TestSnapshotScenarioCatchesUpFollower restarts a follower under load after the entries that it missed have been compacted.
+// The scenario restarts a follower under load after the entries that the follower missed have been compacted.
 func TestSnapshotScenarioCatchesUpFollower(t *testing.T) {
 	t.Parallel()
 	arm := runToyOperationalScenario(t, scenario.CourseSnapshot)
@@ -117,7 +118,8 @@ func TestSnapshotScenarioCatchesUpFollower(t *testing.T) {
 	if catchUp == nil || catchUp.Behind < 5000 || catchUp.Snapshots < 1 || catchUp.SnapshotBytes < 2000*64 {
 		t.Fatalf("got catch-up %+v, want a lag of at least 5000 entries and a snapshot of at least 2000 keys", catchUp)
 	}
-	if catchUp.StartUs > catchUp.AnswersUs || catchUp.AnswersUs > catchUp.CaughtUpUs || catchUp.InstalledUs < catchUp.StartUs {
+	if catchUp.StartUs > catchUp.AnswersUs || catchUp.AnswersUs > catchUp.CaughtUpUs ||
+		catchUp.InstalledUs < catchUp.StartUs {
 		t.Errorf("got %+v, want timestamps in order", catchUp)
 	}
 	for _, message := range arm.Validity {
@@ -127,7 +129,7 @@ func TestSnapshotScenarioCatchesUpFollower(t *testing.T) {
 	}
 }
 
-// TestRestartScenarioRestartsFollower kills and restarts a follower whose log is not compacted.
+// The scenario kills and restarts a follower whose log is not compacted.
 func TestRestartScenarioRestartsFollower(t *testing.T) {
 	t.Parallel()
 	arm := runToyOperationalScenario(t, scenario.CourseRestart)
@@ -137,7 +139,8 @@ func TestRestartScenarioRestartsFollower(t *testing.T) {
 	}
 	for _, restart := range restarts {
 		if restart.Entries < 5000 || restart.AnswersUs <= restart.StartUs || restart.CaughtUpUs < restart.AnswersUs {
-			t.Errorf("got %+v, want at least 5000 entries, and start, first reply and catch-up in this order", restart)
+			t.Errorf("got restart %+v, want at least 5000 entries and increasing times for start, first reply and catch-up",
+				restart)
 		}
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestTransportBenchmarkEndToEnd runs a scaled-down transport benchmark end to end, with two processes per transport and every kind of
-// measurement.
+// TestTransportBenchmarkEndToEnd runs a scaled-down transport benchmark end to end, with two processes per transport
+// and every kind of measurement.
 func TestTransportBenchmarkEndToEnd(t *testing.T) {
 	s, err := LoadScenario("transport-quick")
 	if err != nil {
@@ -21,7 +21,7 @@ func TestTransportBenchmarkEndToEnd(t *testing.T) {
 	s.Runs = 1
 	x.Sizes, x.InFlight, x.Connections, x.Snapshot = []scenario.Size{256, 1 << 20}, []int{1, 32}, 2, 4<<20
 	x.Warmup, x.Duration, x.Lanes = 0, scenario.Duration(40*ms), scenario.Duration(60*ms)
-	const measurementsPerRun = 3 + 2 + 4 + 2 // echo (without 32 x 1 MiB), stream, heartbeat and connection measurements
+	const measurementsPerRun = 3 + 2 + 4 + 2 // 3 echo, 2 stream, 4 heartbeat and 2 connection measurements
 	want := 3 * s.Runs * measurementsPerRun
 	r := runToyExchange(t, s)
 	for range 2 { // retry, because a host stall of a second breaks a connection and loses a measurement
@@ -56,7 +56,8 @@ func runToyExchange(t *testing.T, s scenario.Scenario) *result.Result {
 	}
 	t.Logf("verdict %s: %q", outcome.Summary.Verdict, outcome.Summary.Arms[0].Validity) // the host may be busy
 	if outcome.DataDir != "" || len(processesIn(t, dir)) > 0 {
-		t.Errorf("got data in %q and processes %q, want nothing left", outcome.DataDir, processesIn(t, dir))
+		t.Errorf("got leftover data directory %q and leftover processes %q, want neither", outcome.DataDir,
+			processesIn(t, dir))
 	}
 	r, err := result.Open(dir)
 	if err != nil {
@@ -69,12 +70,14 @@ func checkToyExchange(t *testing.T, arm result.Arm) {
 	t.Helper()
 	x := arm.Exchange
 	skippedIndex := slices.IndexFunc(x.Cells, func(c result.ExchangeCell) bool { return c.Skipped != "" })
-	if len(x.Cells) != 6 || skippedIndex < 0 || x.Cells[skippedIndex].SizeBytes != 1<<20 || x.Cells[skippedIndex].InFlight != 32 {
-		t.Errorf("%s: got measurements %+v, want 6, of which the echo of 32 x 1 MiB is skipped", arm.Name, x.Cells)
+	if len(x.Cells) != 6 || skippedIndex < 0 || x.Cells[skippedIndex].SizeBytes != 1<<20 ||
+		x.Cells[skippedIndex].InFlight != 32 {
+		t.Errorf("%s: got measurements %+v, want 6, with the echo of 32 in-flight 1 MiB messages marked as skipped",
+			arm.Name, x.Cells)
 	}
 	for _, h := range x.Heartbeats {
-		// Heartbeats have a latency limit only during bulk traffic. It is not evaluated if a busy host disturbed the only
-		// run.
+		// Heartbeats have a latency limit only during bulk traffic. The limit is not evaluated (Held is nil) if a busy host
+		// disturbed the only run.
 		hasLimit := h.Beside == result.BesideAppend || h.Beside == result.BesideSnapshot
 		if want := hasLimit && h.Disturbed == 0; want != (h.Held != nil) || hasLimit != (h.BoundUs > 0) {
 			t.Errorf("%s: got heartbeat result %+v, want a latency limit only for heartbeats concurrent with bulk traffic",

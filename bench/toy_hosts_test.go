@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// TestExperimentThroughHostAgents runs each node through a remote-host agent on the local host, and injects a leader kill and a power
-// loss.
+// TestExperimentThroughHostAgents starts each node through the agent that manages nodes on remote hosts, but runs all
+// agents locally. It injects a leader kill and a power loss.
 func TestExperimentThroughHostAgents(t *testing.T) {
 	t.Parallel()
 	dir, hostDir := filepath.Join(t.TempDir(), "result"), t.TempDir()
@@ -73,7 +73,7 @@ func checkManifestHosts(t *testing.T, r *result.Result) {
 func checkNoLeftovers(t *testing.T, dir string) {
 	t.Helper()
 	if leftover := processesIn(t, dir); len(leftover) > 0 {
-		t.Errorf("got processes %q, want none left", leftover)
+		t.Errorf("got leftover processes %q, want none", leftover)
 	}
 	if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
 		t.Errorf("got leftover files %v and error %v, want neither", files, err)

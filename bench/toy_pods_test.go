@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/internal/exit"
 )
 
-// TestLeaderPodDeletionCausesFailover deletes the leader's pod twice in a simulated Kubernetes cluster. The load generator runs on a separate
-// host, which cannot delete pods itself. Each replacement pod has a new address.
+// TestLeaderPodDeletionCausesFailover deletes the leader's pod twice in a simulated Kubernetes cluster. The load
+// generator runs on a separate host, which cannot delete pods itself. Each replacement pod has a new address.
 func TestLeaderPodDeletionCausesFailover(t *testing.T) {
 	t.Parallel()
 	dir, program := t.TempDir(), executable(t)

@@ -11,8 +11,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// TestSaturationSearchEndToEnd runs a short search for the maximum sustainable rate on three real processes. It passes whether or
-// not the cluster sustains the offered rates.
+// TestSaturationSearchEndToEnd runs a short search for the maximum sustainable rate on three real processes. It passes
+// whether or not the cluster sustains the offered rates.
 func TestSaturationSearchEndToEnd(t *testing.T) {
 	t.Parallel()
 	s := toyScenario(t)
@@ -57,8 +57,8 @@ func TestSaturationSearchEndToEnd(t *testing.T) {
 	}
 }
 
-// TestSaturationSearchConfirmsMaximumRate checks that the maximum rate found by short attempts is confirmed by a longer one,
-// and that no attempt loses a write.
+// The search finds the maximum sustainable rate in short attempts, each at one offered rate. A longer attempt must then
+// confirm that rate, and no attempt may lose a write.
 func TestSaturationSearchConfirmsMaximumRate(t *testing.T) {
 	t.Parallel()
 	s := toyScenario(t)
@@ -89,7 +89,7 @@ func TestSaturationSearchConfirmsMaximumRate(t *testing.T) {
 		return row.ToUs-row.FromUs >= 2e6 && row.OK > 0
 	})
 	if foundRate != confirmed || arm.Saturation.ConfirmS != 2 {
-		t.Errorf("got saturation summary %+v and attempts %+v, want a 2 s confirmation exactly if the search found a rate",
+		t.Errorf("got saturation summary %+v and attempts %+v, want a 2 s confirmation if and only if a rate was found",
 			arm.Saturation, r.Saturation)
 	}
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// startService starts a cluster outside the benchmark's control and returns it as a Service. The kill command uses a
-// PID file, and the start command restarts the node.
+// startService starts a cluster outside the benchmark's control and returns it as a Service. The service's kill command
+// finds a node through its PID file, and the start command restarts the node.
 func startService(t *testing.T) Service {
 	t.Helper()
 	program, dir := executable(t), t.TempDir()
@@ -48,12 +48,12 @@ func startService(t *testing.T) Service {
 				t.Errorf("kill node %d: %v: %s", i+1, err, out)
 			}
 		}
-		_ = c.Close() // reports that its nodes were killed
+		_ = c.Close() // Close returns an error because the nodes were killed
 	})
 	return service
 }
 
-// TestExternallyManagedClusterIsMeasured measures a running cluster, and uses shell commands to kill and restart its leader.
+// The benchmark measures a cluster that is already running, and uses shell commands to kill and restart the leader.
 func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 	t.Parallel()
 	service := startService(t)
@@ -75,7 +75,7 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 	}
 	for _, message := range arm.Validity {
 		if strings.Contains(message, "leader-kill") && !strings.HasPrefix(message, "note: ") {
-			t.Errorf("got validity message %q, want no invalid trial merely because external servers report no events", message)
+			t.Errorf("got validity message %q, want the trial to be valid although external servers report no events", message)
 		}
 	}
 	r, err := result.Open(dir)
@@ -101,7 +101,8 @@ func TestExternallyManagedClusterIsMeasured(t *testing.T) {
 	}
 	foundServers, err := FindService(t.Context(), service)
 	if err != nil || !slices.ContainsFunc(foundServers, func(f ServerFound) bool { return f.Leads }) {
-		t.Errorf("FindService after the benchmark: got servers %+v and error %v, want all running and one leader", foundServers, err)
+		t.Errorf("FindService after the benchmark: got servers %+v and error %v, want all running and one leader",
+			foundServers, err)
 	}
 }
 

@@ -17,8 +17,9 @@ import (
 // systemPath is a shell prefix that adds the sbin directories to PATH.
 const systemPath = "PATH=$PATH:/usr/sbin:/sbin; "
 
-// isolatedScriptCommand returns a command that runs a testdata script with args in a new network namespace. programs is
-// a space-separated list of the programs that the script needs. The test is skipped if one is missing.
+// isolatedScriptCommand returns a command that runs a testdata script with args in a new network namespace. The
+// argument programs lists the programs that the script needs, separated by spaces. If one is missing, the test is
+// skipped.
 func isolatedScriptCommand(t *testing.T, programs, script string, args ...string) []string {
 	t.Helper()
 	if runtime.GOOS != "linux" || os.Geteuid() != 0 {

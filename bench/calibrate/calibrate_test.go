@@ -57,14 +57,15 @@ func TestRunStopsWithItsContext(t *testing.T) {
 	cancel()
 	start := time.Now()
 	if _, err := Run(ctx, Options{Dir: t.TempDir(), Each: 30 * time.Second}); err == nil {
-		t.Error("got no error from a cancelled calibration")
+		t.Error("got no error from a canceled calibration")
 	}
 	if elapsed := time.Since(start); elapsed > 5*time.Second {
 		t.Errorf("the canceled calibration took %v, want at most 5s", elapsed)
 	}
 }
 
-// A sync that returns within microseconds cannot have reached a disk. A slow sync does not prove that it did.
+// A sync that returns within microseconds cannot have reached a disk. The verdict "honest" means only that nothing
+// suggests otherwise, because even a slow sync does not prove that the data is durable.
 func TestStorageVerdict(t *testing.T) {
 	samplesWithMedian := func(d time.Duration) []time.Duration {
 		return []time.Duration{d, d, d, d, d, d, time.Second}
@@ -78,9 +79,11 @@ func TestStorageVerdict(t *testing.T) {
 	}{
 		{"too fast", place{}, samplesWithMedian(9 * time.Microsecond),
 			"suspicious: the median time to overwrite and sync 4 KiB was 9µs", false},
-		{"just below the minimum sync time", place{}, samplesWithMedian(honestSyncMin - 1), "suspicious: the median time", false},
+		{"just below the minimum sync time", place{}, samplesWithMedian(honestSyncMin - 1), "suspicious: the median time",
+			false},
 		{"exactly the minimum sync time", place{}, samplesWithMedian(honestSyncMin), "honest", true},
-		{"a disk", place{filesystem: "ext4", writeCache: "write back"}, samplesWithMedian(3 * time.Millisecond), "honest", true},
+		{"ext4 on a real disk", place{filesystem: "ext4", writeCache: "write back"}, samplesWithMedian(3 * time.Millisecond),
+			"honest", true},
 		{"slow tmpfs", place{unstable: "tmpfs"}, samplesWithMedian(time.Millisecond), "no stable storage: tmpfs", false},
 		{"no barriers", place{suspicious: "ext4 is mounted with nobarrier"}, samplesWithMedian(time.Millisecond),
 			"suspicious: ext4 is mounted with nobarrier", false},

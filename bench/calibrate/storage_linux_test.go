@@ -39,7 +39,7 @@ func TestTmpfsIsNotStableStorage(t *testing.T) {
 	if c.Storage.Verdict != "no stable storage: tmpfs" || c.DurabilityClass != DurabilityVolatile {
 		t.Errorf("got storage verdict %q and durability class %s, want volatile tmpfs", c.Storage.Verdict, c.DurabilityClass)
 	}
-	// The sync latency of tmpfs is normally too low for a real disk, which is a second way to detect it.
+	// Syncs on tmpfs are normally too fast for a real disk, so their latency also reveals that the storage is volatile.
 	if p50 := c.Storage.OverwriteUs.P50; p50 == nil || *p50 >= float64(honestSyncMin.Microseconds()) {
 		t.Logf("an overwrite and sync took %v µs: the host is busy", p50)
 	}

@@ -33,7 +33,7 @@ func exponentialHistory(n int) []porcupine.Operation {
 		porcupine.Operation{Input: access{kind: loadgen.Get, value: "1", answered: true}, Call: 1003, Return: 1004})
 }
 
-// A search that exceeds its memory limit returns unknown.
+// A linearizability search that exceeds its memory limit returns the verdict unknown.
 func TestSearchStopsAtMemoryLimit(t *testing.T) {
 	if got := search(exponentialHistory(5), "", time.Hour, 1<<20); got != porcupine.Illegal {
 		t.Errorf("search within the memory limit: got %v, want %v", got, porcupine.Illegal)
@@ -86,12 +86,13 @@ func TestReadLimitsOperationsAndLineLength(t *testing.T) {
 	gzipWriter := gzip.NewWriter(&longLineFile)
 	_, _ = io.Copy(gzipWriter, io.LimitReader(zeroReader{}, 1<<28)) // compresses to about 256 KiB
 	_ = gzipWriter.Close()
-	if _, err := Read(&longLineFile, ReadLimits{}); !errors.Is(err, ErrNotHistory) || !strings.Contains(err.Error(), "longer") {
+	if _, err := Read(&longLineFile, ReadLimits{}); !errors.Is(err, ErrNotHistory) ||
+		!strings.Contains(err.Error(), "longer") {
 		t.Errorf("reading a 256 MiB line: got error %v, want ErrNotHistory because the line is too long", err)
 	}
 }
 
-// zeros is an endless reader of zero bytes.
+// zeroReader is an endless reader of zero bytes.
 type zeroReader struct{}
 
 func (zeroReader) Read(p []byte) (int, error) { clear(p); return len(p), nil }

@@ -18,7 +18,7 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// never is the send time of an operation that was not sent.
+// notSent is the send time of an operation that was not sent.
 const notSent = time.Duration(-1)
 
 func set(value string, sent, done time.Duration, outcome loadgen.Outcome) Op {
@@ -50,9 +50,9 @@ func TestKnownHistories(t *testing.T) {
 	}{
 		{"empty history", nil, 0, 0, VerdictOK, VerdictOK},
 		{"written and read", []Op{set("a", 0, 1, loadgen.OK), get("a", 2, 3), finalRead("a")}, 0, 0, VerdictOK, VerdictOK},
-		{"lost: missing at the end", []Op{set("a", 0, 1, loadgen.OK), finalRead("")}, 1, 0, VerdictViolation,
+		{"lost write: the final read finds no value", []Op{set("a", 0, 1, loadgen.OK), finalRead("")}, 1, 0, VerdictViolation,
 			VerdictViolation},
-		{"lost: an older value at the end", []Op{
+		{"lost writes: the final read returns an older value", []Op{
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.OK), set("c", 4, 5, loadgen.OK), finalRead("a"),
 		}, 2, 0, VerdictViolation, VerdictViolation},
 		{"concurrent writes: either may be last", []Op{
@@ -67,7 +67,7 @@ func TestKnownHistories(t *testing.T) {
 		{"an unknown write may never take effect", []Op{
 			set("a", 0, 1, loadgen.OK), set("b", 2, 3, loadgen.Unknown), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
-		{"lost: the key is missing after an unknown and an acknowledged write", []Op{
+		{"lost write: the key is missing after an unknown and an acknowledged write", []Op{
 			set("a", 0, 1, loadgen.Unknown), set("b", 2, 3, loadgen.OK), finalRead(""),
 		}, 1, 0, VerdictViolation, VerdictViolation},
 		{"only unknown writes", []Op{set("a", 0, 1, loadgen.Unknown), finalRead("")}, 0, 0, VerdictOK, VerdictOK},
@@ -97,17 +97,17 @@ func TestKnownHistories(t *testing.T) {
 		{"the value of an unknown write is read again after it was overwritten", []Op{
 			set("a", 0, 1, loadgen.Unknown), get("a", 2, 3), set("b", 4, 5, loadgen.OK), get("a", 6, 7), finalRead("b"),
 		}, 0, 0, VerdictOK, VerdictViolation},
-		{"read before it was written", []Op{
+		{"a value is read before it is written", []Op{
 			get("a", 0, 1), set("a", 2, 3, loadgen.OK), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictViolation},
-		{"an unknown write read before it was sent", []Op{
+		{"the value of an unknown write is read before the write is sent", []Op{
 			get("a", 0, 1), set("a", 2, 3, loadgen.Unknown), finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictViolation},
 		{"a failed read is ignored", []Op{
 			set("a", 0, 1, loadgen.OK), {Kind: loadgen.Get, Key: "k", Sent: 2, Done: 3, Outcome: loadgen.Failed}, finalRead("a"),
 		}, 0, 0, VerdictOK, VerdictOK},
-		{"never read at the end", []Op{set("a", 0, 1, loadgen.OK)}, 0, 0, VerdictUnknown, VerdictOK},
-		{"read, but not at the end", []Op{
+		{"a write without any read", []Op{set("a", 0, 1, loadgen.OK)}, 0, 0, VerdictUnknown, VerdictOK},
+		{"a write and a read, but no final read", []Op{
 			set("a", 0, 1, loadgen.OK), get("a", 2, 3),
 		}, 0, 0, VerdictUnknown, VerdictOK},
 	} {
@@ -116,11 +116,12 @@ func TestKnownHistories(t *testing.T) {
 			for range 5 { // the order of the history must not matter
 				report := LostWrites(h)
 				if report.Lost != c.wantLost || report.Phantom != c.wantPhantom || report.Verdict() != c.wantLostVerdict {
-					t.Fatalf("LostWrites: got %+v, want %d lost writes, %d phantom values and verdict %s", report, c.wantLost, c.wantPhantom,
+					t.Fatalf("LostWrites: got %+v, want %d lost writes, %d phantom values and verdict %s", report, c.wantLost,
+						c.wantPhantom,
 						c.wantLostVerdict)
 				}
 				if got := Linearizable(h, time.Minute); got.Verdict != c.wantLinearizable {
-					t.Fatalf("linearizable: got %+v, want %s", got, c.wantLinearizable)
+					t.Fatalf("Linearizable: got %+v, want verdict %s", got, c.wantLinearizable)
 				}
 				rand.Shuffle(len(h.Ops), func(i, j int) { h.Ops[i], h.Ops[j] = h.Ops[j], h.Ops[i] })
 			}
@@ -128,7 +129,7 @@ func TestKnownHistories(t *testing.T) {
 	}
 }
 
-// A write is checkable only if no other write can have overwritten it. The loss of a checkable write is detected.
+// A write is checkable if no other write can have overwritten it. LostWrites must detect the loss of such a write.
 func TestLossOfCheckableWriteIsDetected(t *testing.T) {
 	for _, c := range []struct {
 		name           string
@@ -176,7 +177,7 @@ func TestAllWritesToUniqueKeysAreCheckable(t *testing.T) {
 		ops = append(ops, op, read)
 	}
 	if got := LostWrites(&History{Ops: ops}); got.Acked != 100 || got.Checkable != 100 || got.Lost != 0 {
-		t.Errorf("got %+v, want all 100 checkable", got)
+		t.Errorf("got %+v, want 100 acknowledged writes, all checkable and none lost", got)
 	}
 	for i := 1; i < len(ops); i += 2 {
 		originalValue := ops[i].Value
@@ -188,8 +189,8 @@ func TestAllWritesToUniqueKeysAreCheckable(t *testing.T) {
 	}
 }
 
-// simulateRegister returns a history of concurrent clients on an atomic register: every operation takes effect at a single
-// instant. Some writes have an unknown outcome. These may take effect after the client gave up, or never.
+// simulateRegister returns a history of concurrent clients on an atomic register: every operation takes effect at a
+// single instant. Some writes have an unknown outcome. These may take effect after the client gave up, or never.
 func simulateRegister(random *rand.Rand, n int) []Op {
 	type step struct {
 		at time.Duration
@@ -206,7 +207,7 @@ func simulateRegister(random *rand.Rand, n int) []Op {
 		if random.IntN(2) == 0 {
 			op.Kind, op.Value = loadgen.Set, fmt.Sprint("v", i)
 			switch random.IntN(6) {
-			case 0: // takes effect, perhaps late
+			case 0: // the write takes effect, possibly after the client gave up
 				op.Outcome = loadgen.Unknown
 				at = sent + time.Duration(random.IntN(200))
 			case 1:

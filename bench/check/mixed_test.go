@@ -46,7 +46,7 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 			op.Value = fmt.Sprint("v", i)
 		}
 		if op.Kind == loadgen.CAS {
-			op.Old = fmt.Sprint("v", random.IntN(n)) // usually a mismatch; apply substitutes the current value half the time
+			op.Old = fmt.Sprint("v", random.IntN(n)) // usually a mismatch, unless applyOp replaces it
 		}
 		if at != loadgen.Forever {
 			steps = append(steps, step{at, op})
@@ -63,8 +63,8 @@ func simulateMixed(random *rand.Rand, n int, kinds ...loadgen.OpKind) []Op {
 	return ops
 }
 
-// applyOp executes op on the register value or the counter number. If expectCurrent is set, a CAS expects the current
-// value, so that it succeeds.
+// applyOp executes op on the register *value or on the counter *number. If expectCurrent is set, a CAS expects the
+// current value, so that it succeeds.
 func applyOp(op *Op, expectCurrent bool, value *string, number *int64) {
 	switch op.Kind {
 	case loadgen.Set:
@@ -122,7 +122,7 @@ func TestCorrectCASAndCountersPass(t *testing.T) {
 	}
 }
 
-// counterModel is a Porcupine model of a counter. An unanswered INCR may or may not take effect.
+// counterModel is a Porcupine model of a counter. An INCR without a reply may or may not take effect.
 func counterModel() porcupine.Model {
 	nondeterministic := porcupine.NondeterministicModel{
 		Init: func() []any { return []any{int64(0)} },
@@ -224,9 +224,10 @@ func TestLostAndDoubledIncrementsAreFound(t *testing.T) {
 		linearizable             Verdict
 	}{
 		{"all increments present", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), finalRead("2")}, 0, 0, 2, VerdictOK},
-		{"one lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), finalRead("1")}, 1, 0, 2, VerdictViolation},
-		{"all lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), finalRead("")}, 2, 0, 2, VerdictViolation},
-		{"one counted twice", []Op{incr("1", 0, 1, 0), incr("3", 2, 3, 0), finalRead("3")}, 0, 1, 2, VerdictViolation},
+		{"one increment lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), finalRead("1")}, 1, 0, 2, VerdictViolation},
+		{"all increments lost", []Op{incr("1", 0, 1, 0), incr("2", 2, 3, 0), finalRead("")}, 2, 0, 2, VerdictViolation},
+		{"one increment applied twice", []Op{incr("1", 0, 1, 0), incr("3", 2, 3, 0), finalRead("3")}, 0, 1, 2,
+			VerdictViolation},
 		{"increment with unknown outcome applied", []Op{incr("1", 0, 1, 0), incr("", 2, 3, loadgen.Unknown), finalRead("2")},
 			0,
 			0, 0, VerdictOK},
@@ -242,10 +243,10 @@ func TestLostAndDoubledIncrementsAreFound(t *testing.T) {
 			VerdictViolation},
 		{"a later increment returns a lower number", []Op{incr("2", 0, 1, 0), incr("1", 2, 3, 0), finalRead("2")}, 0, 0, 2,
 			VerdictViolation},
-		{"counted before it was sent", []Op{
+		{"increment observed before it was sent", []Op{
 			incr("", 50, 60, loadgen.Unknown), incr("2", 2, 3, 0), finalRead("2"),
 		}, 0, 0, 0, VerdictViolation},
-		{"not a number", []Op{incr("1", 0, 1, 0), finalRead("foreign")}, 0, 1, 1, VerdictViolation},
+		{"final value is not a number", []Op{incr("1", 0, 1, 0), finalRead("foreign")}, 0, 1, 1, VerdictViolation},
 	} {
 		h := &History{Ops: c.ops}
 		if r := LostWrites(h); r.Lost != c.lost || r.Phantom != c.phantom || r.Checkable != c.checkable || r.Keys != 1 {
@@ -304,10 +305,10 @@ func TestFailedCASRequiresInterveningWrite(t *testing.T) {
 		{"a CAS without a reply is observed by the next CAS", []Op{
 			write("a", 0, 0), cas("a", "b", 2, loadgen.Unknown, false), cas("b", "c", 4, 0, true), finalRead("c"),
 		}, VerdictOK, 0},
-		{"a swap from an overwritten value", []Op{
+		{"a CAS succeeds although its expected value was overwritten", []Op{
 			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, true), finalRead("c"),
 		}, VerdictViolation, 0},
-		{"a lost swap", []Op{write("a", 0, 0), cas("a", "c", 4, 0, true), finalRead("a")}, VerdictViolation, 1},
+		{"a successful CAS is lost", []Op{write("a", 0, 0), cas("a", "c", 4, 0, true), finalRead("a")}, VerdictViolation, 1},
 		{"a CAS whose comparison failed is not a lost write", []Op{
 			write("a", 0, 0), write("b", 2, 0), cas("a", "c", 4, 0, false), finalRead("b"),
 		}, VerdictOK, 0},

@@ -26,7 +26,8 @@ func pipelinedRound(round uint32, text string) (ops []Op) {
 	return ops
 }
 
-// crossedReads violates pipeline order: each connection reads a value that the other writes only after its own read.
+// crossedReads violates pipeline order. Each connection first reads and then writes, yet each read returns the value
+// that the other connection writes afterwards.
 const crossedReads = "set x 1, get a 4, set b 2 | set y 3, get b 2, set a 4"
 
 func TestPipelineOrderFindsShortestCounterexample(t *testing.T) {
@@ -85,7 +86,7 @@ func TestPipelinedHistoryIsReadInWholeRounds(t *testing.T) {
 		t.Fatal(err)
 	}
 	violations := 0
-	err := EachPart(path, ReadLimits{OpsMax: 7}, func(part *History) error { // each part has room for one round
+	err := EachPart(path, ReadLimits{OpsMax: 7}, func(part *History) error { // OpsMax fits one round per part
 		if part.Pipelined() && PipelineOrder(part).Verdict == VerdictViolation {
 			violations++
 		}

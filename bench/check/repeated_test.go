@@ -42,7 +42,7 @@ func referenceCheck(ops []Op) Verdict {
 	return VerdictViolation
 }
 
-// applyToRegister applies op to a register of small numbers, records its reply, and returns the next value.
+// applyToRegister applies op to a register that holds value. It stores the reply in op and returns the new value.
 func applyToRegister(op *Op, value string) string {
 	switch op.Kind {
 	case loadgen.Get:
@@ -63,8 +63,8 @@ func applyToRegister(op *Op, value string) string {
 	return value
 }
 
-// simulateRepeatedValues returns a linearizable history in which values repeat. They come from a small set, which may include
-// the empty value of a missing key.
+// simulateRepeatedValues returns a linearizable history in which several writes have the same value. The values come
+// from a small set, which may include the empty value of a missing key.
 func simulateRepeatedValues(random *rand.Rand, n int, kinds []loadgen.OpKind) []Op {
 	values := []string{"1", "2", "3", "", "4", "5", "6", "7", "8", "9"}[:2+random.IntN(9)]
 	var ops []Op

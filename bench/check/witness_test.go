@@ -15,7 +15,7 @@ import (
 )
 
 // witnessOps returns the operations of a witness, which is the small counterexample reported with a violation. Each
-// must be in the history, either unchanged or, for a write, converted to a plain SET.
+// operation must occur in the history, except that the witness may show any write as a plain SET.
 func witnessOps(t *testing.T, w *result.Witness, history []Op) (ops []Op) {
 	t.Helper()
 	for _, got := range w.Ops {
@@ -31,8 +31,8 @@ func witnessOps(t *testing.T, w *result.Witness, history []Op) (ops []Op) {
 	return ops
 }
 
-// The operations of a witness must not be linearizable according to the reference checker. Adding any of the history's
-// other writes must not change that.
+// The reference checker must find the operations of a witness non-linearizable, even after any other writes from the
+// history are added to them.
 func TestWitnessesProveTheViolation(t *testing.T) {
 	registerKinds := []loadgen.OpKind{loadgen.Get, loadgen.Get, loadgen.Set}
 	for name, generate := range map[string]func(*rand.Rand, int) []Op{
@@ -62,7 +62,8 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 				}
 				sizes = append(sizes, len(w.Ops))
 				counterexample := witnessOps(t, w, ops)
-				// A counter witness depends on the remaining INCRs, so add them all, without their replies, before checking.
+				// A witness for a counter relies on the total number of INCRs. Add all other INCRs, with unknown outcomes, before
+				// checking it.
 				isCounterWitness := w.Kind == result.WitnessCounter
 				for _, i := range random.Perm(len(ops)) {
 					if !isCounterWitness && referenceCheck(counterexample) != VerdictViolation {
@@ -81,14 +82,15 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 					counterexample = append(counterexample, op)
 				}
 				if referenceCheck(counterexample) != VerdictViolation {
-					t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round, counterexample,
+					t.Fatalf("%s, round %d: the operations %+v are linearizable, which disproves the witness %+v", name, round,
+						counterexample,
 						w)
 				}
 			}
 		}
 		slices.Sort(sizes)
 		if n := len(sizes); n < rounds/10 || name != "incr" && (sizes[n/2] > 3 || sizes[n*9/10] > 6) {
-			t.Errorf("%s: got %d witnesses with sizes p50 %d and p90 %d; want 1 per 10 rounds or more, p50 <= 3 and p90 <= 6",
+			t.Errorf("%s: got %d witnesses, of size p50 %d and p90 %d; want at least 1 per 10 rounds, p50 <= 3 and p90 <= 6",
 				name, n, sizes[n/2], sizes[n*9/10])
 		}
 	}
@@ -96,7 +98,7 @@ func TestWitnessesProveTheViolation(t *testing.T) {
 
 // simulateOutages returns a linearizable history of one contended key. In each outage, hundreds of operations wait and
 // then take effect in any order, and many writes get no reply. As in loadgen, a CAS expects the last observed value.
-// request and reply are the maximum network delays, as multiples of the interval between two operations.
+// requestDelayMax and replyDelayMax limit the network delays, in multiples of the interval between two sends.
 func simulateOutages(random *rand.Rand, n int, requestDelayMax, replyDelayMax time.Duration) []Op {
 	const sendInterval, outagePeriod, outageDuration = 10 * time.Microsecond, 10 * time.Millisecond, 3 * time.Millisecond
 	type event struct {
@@ -156,7 +158,8 @@ func TestContendedKeyGetsVerdictAndSmallWitness(t *testing.T) {
 		}
 		if counterexample := witnessOps(t, got.Witness, ops); !slices.Contains(counterexample, *staleRead) ||
 			referenceCheck(counterexample) != VerdictViolation {
-			t.Errorf("seed %d: got witness %+v, want non-linearizable operations that include the stale read %+v", seed, counterexample,
+			t.Errorf("seed %d: got witness %+v, want non-linearizable operations that include the stale read %+v", seed,
+				counterexample,
 				*staleRead)
 		}
 	}
@@ -195,7 +198,8 @@ func TestViolationNamesTheKeyOfTheWitness(t *testing.T) {
 func TestLostWriteReportNamesAcknowledgingNodeAndTime(t *testing.T) {
 	lostWrite, lastRead := set("b", 12*time.Second, 12500*time.Millisecond, loadgen.OK), finalRead("a")
 	lostWrite.Node, lastRead.Sent, lastRead.Done = 2, time.Minute, time.Minute
-	h := &History{Began: 10 * time.Second, Ops: []Op{set("a", 10*time.Second, 11*time.Second, loadgen.OK), lostWrite, lastRead}}
+	h := &History{Began: 10 * time.Second, Ops: []Op{set("a", 10*time.Second, 11*time.Second, loadgen.OK), lostWrite,
+		lastRead}}
 	got := LostWrites(h)
 	want := result.WitnessOp{Kind: "set", Node: 2, Value: "b", Outcome: "ok", SentUs: 12e6, DoneUs: 12.5e6}
 	if !strings.Contains(got.Examples[0], "node 2 acknowledged b at 2.500 s") || got.Witness.Ops[1] != want {

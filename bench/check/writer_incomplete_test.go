@@ -9,14 +9,14 @@ import (
 	"github.com/raftmark/raftmark/loadgen"
 )
 
-// full is a writer that always fails, like a full disk.
+// fullDiskWriter is a writer that always fails, like a full disk.
 type fullDiskWriter struct{}
 
 // Write implements io.Writer.
 func (fullDiskWriter) Write([]byte) (int, error) { return 0, io.ErrShortWrite }
 
-// An incomplete history is marked as such, even if the disk was full or the output is a pipe, whose header cannot be
-// rewritten.
+// An incomplete history is marked as incomplete. That also applies if the disk is full, or if the output is a pipe,
+// where the writer cannot go back to update the file header.
 func TestIncompleteHistoryIsMarked(t *testing.T) {
 	o := loadgen.Options{}.WithDefaults()
 	for name, c := range map[string]struct {
@@ -24,8 +24,9 @@ func TestIncompleteHistoryIsMarked(t *testing.T) {
 		dropped          int64
 		wantIncomplete   bool
 	}{
-		"whole": {}, "dropped": {dropped: 3, wantIncomplete: true}, "disk full": {diskFull: true, wantIncomplete: true},
-		"pipe": {isPipe: true}, "pipe with drops": {isPipe: true, dropped: 3, wantIncomplete: true},
+		"complete": {}, "dropped operations": {dropped: 3, wantIncomplete: true},
+		"disk full": {diskFull: true, wantIncomplete: true},
+		"pipe":      {isPipe: true}, "pipe with dropped operations": {isPipe: true, dropped: 3, wantIncomplete: true},
 	} {
 		path := filepath.Join(t.TempDir(), "h.csv.gz")
 		w, err := Create(path, o.Seed, o.Workload)

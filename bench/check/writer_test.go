@@ -18,8 +18,8 @@ import (
 // dayRate is the operation rate of the simulated day. At 1000/s, the test takes a few minutes and 2 GB of disk.
 var dayRate = flag.Float64("day-rate", 0.5, "operations per second in the simulated day")
 
-// writeSimulatedDay writes a simulated day of scheduled reads and writes on keys that behave like registers. It writes
-// one hour at a time, because no disk keeps up with an unthrottled simulated clock.
+// writeSimulatedDay records one simulated day of reads and writes on keys that behave like registers. It passes the
+// operations to w one simulated hour at a time, because they are generated faster than a disk can store them.
 func writeSimulatedDay(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 	t.Helper()
 	hourStart, trace := time.Hour, loadgen.NewTrace(o.Seed, 0)
@@ -52,8 +52,8 @@ func writeSimulatedDay(t *testing.T, w *Writer, o loadgen.Options) (ops int) {
 	}
 }
 
-// A day-long history drops no operations, and is checked completely although only one part of it is in memory at a
-// time.
+// The writer drops no operation from a day-long history. The checker covers the whole history, although it holds only
+// one part in memory at a time.
 func TestDayLongHistoryIsCheckedCompletely(t *testing.T) {
 	race.SkipSequential(t)
 	o := loadgen.Options{Rate: *dayRate, Workload: loadgen.Workload{Keys: 1009}}.WithDefaults()
@@ -81,8 +81,9 @@ func TestDayLongHistoryIsCheckedCompletely(t *testing.T) {
 		combinedResult.Add(Linearizable(h, time.Hour))
 		return nil
 	})
-	if err != nil || parts < 4 || opsRead != ops || combinedResult.Verdict != VerdictOK || combinedResult.Checked != int64(ops) {
-		t.Errorf("read %d operations in %d parts with result %+v and error %v; want all, in 4 or more parts, verdict ok",
+	if err != nil || parts < 4 || opsRead != ops || combinedResult.Verdict != VerdictOK ||
+		combinedResult.Checked != int64(ops) {
+		t.Errorf("got %d operations in %d parts, result %+v and error %v; want all, 4 or more parts and verdict ok",
 			opsRead, parts, combinedResult, err)
 	}
 	t.Logf("checked after %v", time.Since(startTime))
@@ -116,15 +117,18 @@ func TestCheckingInPartsMatchesCheckingWholeHistory(t *testing.T) {
 		return nil
 	})
 	want := LostWrites(h)
-	lostReport.Examples, want.Examples, lostReport.Witness, want.Witness = nil, nil, nil, nil // these depend on the order of the keys
+	lostReport.Examples, want.Examples, lostReport.Witness, want.Witness = nil, nil, nil,
+		nil // these fields depend on key order
 	if err != nil || parts < 3 || !reflect.DeepEqual(lostReport, want) || lostReport.Lost != 10 {
 		t.Errorf("checking in %d parts: got lost-write report %+v and error %v, want %+v", parts, lostReport, err, want)
 	}
 	wholeResult := Linearizable(h, time.Minute)
-	if combinedResult.Violation == "" || combinedResult.Ops != wholeResult.Ops || combinedResult.Verdict != wholeResult.Verdict {
+	if combinedResult.Violation == "" || combinedResult.Ops != wholeResult.Ops ||
+		combinedResult.Verdict != wholeResult.Verdict {
 		t.Errorf("checking in parts: got linearizability result %+v, want %+v", combinedResult, wholeResult)
 	}
-	// A key that exceeds the limit by itself is marked as incomplete rather than split.
+	// If a single key has more than OpsMax operations, its part is marked as incomplete. The key is not split across
+	// parts.
 	err = EachPart(path, ReadLimits{OpsMax: 15}, func(part *History) error {
 		if len(part.Ops) > 0 && part.Dropped == 0 {
 			t.Errorf("got a part with %d operations and none dropped, want it marked as incomplete", len(part.Ops))
@@ -206,7 +210,8 @@ func TestHistoryRecordedByFirstReleasePasses(t *testing.T) {
 		t.Fatal(err)
 	}
 	lostReport, linearizability := LostWrites(h), Linearizable(h, time.Minute)
-	if len(h.Ops) != 440 || lostReport.Acked == 0 || lostReport.Verdict() != VerdictOK || linearizability.Verdict != VerdictOK {
+	if len(h.Ops) != 440 || lostReport.Acked == 0 || lostReport.Verdict() != VerdictOK ||
+		linearizability.Verdict != VerdictOK {
 		t.Errorf("got %d operations, lost-write report %+v and linearizability result %+v; want 440 and both verdicts ok",
 			len(h.Ops), lostReport, linearizability)
 	}

@@ -22,7 +22,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// catchUpStateEnv names the variable that gives the state machine's size in MB. make test-catch-up sets it.
+// catchUpStateEnv names the environment variable that gives the state machine's size in MB. "make test-catch-up" sets
+// it.
 const catchUpStateEnv = "RAFTMARK_CATCH_UP_MB"
 
 const (
@@ -32,8 +33,8 @@ const (
 	catchUpKeySize = 16
 
 	catchUpMemoryMax = 512 * mib
-	// The follower may use extra disk space of half the state size, but at least this many bytes. The minimum covers its
-	// Raft log and upper LSM levels, whose sizes do not depend on the state size.
+	// The follower's disk usage may exceed the state size by half, or by this many bytes if that is more. This minimum
+	// allowance covers the Raft log and the upper LSM levels, whose sizes do not depend on the state size.
 	catchUpAllowanceMin = 500e6
 )
 
@@ -41,7 +42,7 @@ const (
 // rate. It checks the follower's disk usage, every node's memory usage, and that no write fails.
 func TestCatchUpUnderLoad(t *testing.T) {
 	if os.Getenv(catchUpStateEnv) == "" {
-		t.Skip("needs an idle host for minutes: make test-catch-up")
+		t.Skip("needs an idle host for several minutes; run it with make test-catch-up")
 	}
 	stateBytes := int64(envNumber(t, catchUpStateEnv, 0, 100) * 1e6)
 	valueBytes := int(envNumber(t, memoryValueEnv, memoryValueDefault, 1))
@@ -64,7 +65,8 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	time.Sleep(max(5*time.Second, time.Duration(float64(stateBytes)/1e9*float64(30*time.Second))))
 	sustainableRate := currentRate()
 	stop()
-	t.Logf("state: %d MB; sustainable rate: %.0f writes/s of %d B; failed writes: %d", stateBytes/1e6, sustainableRate, valueBytes,
+	t.Logf("state: %d MB; sustainable rate: %.0f writes/s of %d B; failed writes: %d", stateBytes/1e6, sustainableRate,
+		valueBytes,
 		load.failedWrites.Swap(0))
 
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)
@@ -92,7 +94,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	catchUpTime := time.Since(startTime)
-	time.Sleep(catchUpTime / 2) // the follower's compactions lag behind
+	time.Sleep(catchUpTime / 2) // keep sampling, because the follower's compactions continue after it has caught up
 	rate, peaks := currentRate(), stopWatching()
 	stop()
 
@@ -100,15 +102,16 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	t.Logf("caught up in %.1f s at %.0f writes/s; %d snapshots installed; %d writes failed", catchUpTime.Seconds(), rate,
 		snapshotsInstalled, load.failedWrites.Load())
 	if snapshotsInstalled != 1 || load.failedWrites.Load() > 0 || rate < 0.9*sustainableRate/2 {
-		t.Errorf("the catch-up logged above must install 1 snapshot, fail no write, and sustain about %.0f writes/s",
+		t.Errorf("the catch-up (see the log above) missed a goal: want 1 snapshot, no failed write and about %.0f writes/s",
 			sustainableRate/2)
 	}
 	for id, p := range peaks {
-		t.Logf("node %d (leader %d, new %d): peak RSS %d MiB; peak disk %d MB, %.2f times the state, with %d MB of log; "+
+		t.Logf("node %d (leader %d, new follower %d): peak RSS %d MiB; peak disk %d MB (%.2f times the state, log %d MB); "+
 			"snapshot files %d B", id, leader.ID(), follower.ID(), p.rss/mib, p.disk/1e6, float64(p.disk)/float64(stateBytes),
 			p.log/1e6, p.snapshots)
 		if p.rss >= catchUpMemoryMax || p.snapshots > mib {
-			t.Errorf("node %d: the peaks logged above must be below %d MiB of RSS and at most 1 MiB of snapshot files", id,
+			t.Errorf("node %d exceeded a limit (see the log above): want RSS below %d MiB and at most 1 MiB of snapshot files",
+				id,
 				catchUpMemoryMax/mib)
 		}
 	}
@@ -132,7 +135,8 @@ func stateHashOf(t *testing.T, n *Node) string {
 	return fmt.Sprintf("%s at %d", s.StateHash, s.StateIndex)
 }
 
-// peak holds the maximum resource usage of one node, in bytes. log is the size of the Raft log when disk usage peaked.
+// peakUsage holds the maximum resource usage of one node, in bytes. The field log is the size of the Raft log at the
+// time of the maximum disk usage.
 type peakUsage struct{ rss, disk, log, snapshots int64 }
 
 // watchPeaks samples the running nodes until the returned function is called.
@@ -207,7 +211,8 @@ func (l *catchUpLoad) start(rate float64) (stop func()) {
 	return func() { cancel(); clients.Wait() }
 }
 
-// write sends catchUpDepth writes per period. After a delay it sends without a pause until it is on schedule again.
+// write sends catchUpDepth writes per period. If it falls behind this schedule, it sends without pausing until it has
+// caught up.
 func (l *catchUpLoad) write(ctx context.Context, dueTime time.Time, period time.Duration) error {
 	conn, err := net.Dial("tcp", l.address)
 	if err != nil {

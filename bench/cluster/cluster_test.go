@@ -154,7 +154,7 @@ func TestPauseAndResume(t *testing.T) {
 		t.Fatal(err)
 	}
 	if paused, err := oldLeader.Paused(); err != nil || !paused || pauseTime <= commandTime {
-		t.Errorf("after Pause: got paused=%v, error %v, request time %v and stop time %v; want paused after the request",
+		t.Errorf("after Pause: got paused=%v, error %v, command time %v and pause time %v; want a pause after the command",
 			paused, err, commandTime, pauseTime)
 	}
 	leader := awaitLeader(t, c)
@@ -211,7 +211,7 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	if err != nil || secondNode.ID() != 2 {
 		t.Fatalf("AddNode: got %v, %v, want node 2", secondNode, err)
 	}
-	if err := c.RemoveNode(t.Context(), 1); err != nil { // the leader
+	if err := c.RemoveNode(t.Context(), 1); err != nil { // node 1 is the leader
 		t.Fatal(err)
 	}
 	if c.Node(1) != nil || len(c.Nodes()) != 1 || awaitLeader(t, c) != secondNode {
@@ -238,14 +238,16 @@ func TestClusterRestartsWithChangedMembership(t *testing.T) {
 	}
 	events, err := c.Events()
 	if err != nil || events[0].Node != 1 {
-		t.Errorf("the events of the removed node are gone: %v", err)
+		t.Errorf("Events: got error %v or no events from the removed node 1, want its events to be kept", err)
 	}
 	if err := c.Close(); err != nil {
 		t.Fatal(err)
 	}
 	restartedCluster := startCluster(t, Options{Nodes: 1, Dir: dir, Transport: server.TransportTLS})
-	if restartedCluster.Node(1) != nil || len(restartedCluster.Nodes()) != 2 || restartedCluster.Node(2).ClientAddr() != secondNode.ClientAddr() {
-		t.Errorf("after restarting the cluster: got nodes %v, want nodes 2 and 3 with unchanged addresses", restartedCluster.Nodes())
+	if restartedCluster.Node(1) != nil || len(restartedCluster.Nodes()) != 2 ||
+		restartedCluster.Node(2).ClientAddr() != secondNode.ClientAddr() {
+		t.Errorf("after restarting the cluster: got nodes %v, want nodes 2 and 3 with unchanged addresses",
+			restartedCluster.Nodes())
 	}
 	leaderClient := redis.NewClient(&redis.Options{Addr: awaitLeader(t, restartedCluster).ClientAddr()})
 	defer func() { _ = leaderClient.Close() }()
@@ -357,7 +359,8 @@ func TestValidateReportsInvalidOptions(t *testing.T) {
 	}
 }
 
-// The limits in Config are merged with the older top-level option fields, which take precedence.
+// The limits in Options.Config are merged with the legacy top-level fields of Options. The legacy fields take
+// precedence.
 func TestConfigMergesWithLegacyFields(t *testing.T) {
 	config := server.Config{
 		Heartbeat: time.Second, TraceOneIn: 2,
@@ -367,7 +370,8 @@ func TestConfigMergesWithLegacyFields(t *testing.T) {
 	raftLimits, clientLimits := server.RaftLimits{TailBytesMax: 6}, server.ClientLimits{KeysMax: 7}
 	want := config
 	want.TraceOneIn, want.Raft.TailBytesMax = 8, 6
-	inprocConfigs, err := InprocOptions{Nodes: 1, Config: config, TraceOneIn: 8, Raft: raftLimits}.configs(new(loopback.Ports))
+	inprocConfigs, err := InprocOptions{Nodes: 1, Config: config, TraceOneIn: 8,
+		Raft: raftLimits}.configs(new(loopback.Ports))
 	if err != nil {
 		t.Fatal(err)
 	}

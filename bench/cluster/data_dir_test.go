@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// If a majority lost its data, two empty nodes could form a quorum and lose every acknowledged write.
+// If two of three nodes lost their data and restarted empty, they could form a quorum and lose every acknowledged
+// write.
 func TestNodesWithoutDataAreNotReinitialized(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -8,8 +8,8 @@ import (
 	"github.com/raftmark/raftmark/server"
 )
 
-// The clock offset is sampled every half second. Switching to the next sample must not reorder events that are a
-// millisecond apart.
+// The offset of a remote clock is sampled every half second, and event times are converted to local time with it. A
+// change in the offset must not reorder events that are a millisecond apart.
 func TestClockConversionPreservesEventSpacing(t *testing.T) {
 	const ms = time.Millisecond
 	toLocal := func(at time.Duration) (time.Duration, time.Duration) {
@@ -24,7 +24,7 @@ func TestClockConversionPreservesEventSpacing(t *testing.T) {
 	}
 	convert(events, toLocal)
 	want := []struct{ at, clockErrorBound time.Duration }{
-		{1259 * ms, 2 * ms}, {1260 * ms, 5 * ms}, {1262 * ms, 5 * ms}, // the first offset, with a larger clock error bound
+		{1259 * ms, 2 * ms}, {1260 * ms, 5 * ms}, {1262 * ms, 5 * ms}, // converted with the first offset
 		{1907 * ms, 2 * ms},
 	}
 	for i, w := range want {
@@ -34,8 +34,8 @@ func TestClockConversionPreservesEventSpacing(t *testing.T) {
 	}
 }
 
-// The remote host's clock runs 50 ppm fast, so it gains 3 ms per minute. Without correction, this drift would be
-// counted as message latency.
+// The remote host's clock runs 50 ppm fast, so it gains 3 ms per minute. Without correction, the traces of an entry's
+// commit stages would count this drift as message latency.
 func TestSampledStagesAreCorrectedForClockDrift(t *testing.T) {
 	toLocal := func(at time.Duration) (time.Duration, time.Duration) {
 		return at - time.Second - at/20_000, 100*time.Microsecond + at/1_000_000

@@ -85,7 +85,8 @@ func TestDiskFaultsTakeEffectAndAreCleared(t *testing.T) {
 		t.Errorf("after ClearFaults: got fault rules %+v and error %v, want no rules", activeFaults.Rules, err)
 	}
 	rule.Op = "sink"
-	if _, err := c.Control().AddFaults(t.Context(), adminAddr, rule); err == nil || !strings.Contains(err.Error(), "sink") {
+	if _, err := c.Control().AddFaults(t.Context(), adminAddr, rule); err == nil ||
+		!strings.Contains(err.Error(), "sink") {
 		t.Errorf("got %v for an unknown operation, want the node's error", err)
 	}
 }

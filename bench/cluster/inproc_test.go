@@ -50,7 +50,8 @@ func TestInprocCommitsOnEveryTransport(t *testing.T) {
 	}
 }
 
-// startInproc returns a cluster of three nodes, its leader, and a context that bounds the test.
+// startInproc starts three nodes in this process. It returns a context with the test's timeout, the cluster and its
+// leader.
 func startInproc(t *testing.T) (context.Context, *cluster.Inproc, *server.Node) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)

@@ -71,7 +71,8 @@ func runNode(configFile string) error {
 	return n.Stop(ctx)
 }
 
-// If Options names no binary, a program starts itself as the node. That must not recurse forever.
+// If Options.Binary is empty, Start runs the current program as the node. If that program calls Start again instead of
+// acting as a node, Start must fail rather than recurse.
 func TestProgramDoesNotStartItselfRecursively(t *testing.T) {
 	_, err := Start(t.Context(), Options{Nodes: 1, Dir: t.TempDir(), Env: []string{nodeEnv + "=" + recursiveMode}})
 	if err == nil || !strings.Contains(err.Error(), program.ErrStartedAsNode.Error()) {

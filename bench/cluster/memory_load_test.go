@@ -20,13 +20,13 @@ import (
 const (
 	memoryClients = 64
 	memoryDepth   = 16
-	// memoryValueDefault is the default value size in bytes. memoryState is the approximate size of all values.
+	// memoryValueDefault is the default value size in bytes. memoryState is the approximate total size of all values.
 	memoryValueDefault = 1 << 10
 	memoryState        = 32 * mib
 	memoryDigits       = 20 // width of the counter at the start of each value
 	// memoryKeyOverhead bounds the state machine's overhead per key.
 	memoryKeyOverhead = 128
-	// memoryLostMax limits the lost writes that are reported per client.
+	// memoryLostMax is the maximum number of lost writes that are reported per client.
 	memoryLostMax = 10
 )
 
@@ -99,12 +99,12 @@ func (l *memoryLoad) errorReplySummary() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.errorReplies) == 0 {
-		return "none refused"
+		return "no error replies"
 	}
 	return fmt.Sprintf("error replies by type: %v", l.errorReplies)
 }
 
-// stateBytes bounds the size of the state: keys, values and the overhead per key.
+// stateBytes returns an upper bound on the size of the state: keys, values and the overhead per key.
 func (l *memoryLoad) stateBytes() int64 {
 	return int64(memoryClients * len(l.clients[0].sent) * (l.valueBytes + memoryKeyOverhead))
 }
@@ -122,7 +122,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 			memoryDigits, c.sent[k], padding)
 		return err
 	}
-	var oldestWrite, nextWrite int // the oldest write in flight, and the next one to send
+	var oldestWrite, nextWrite int // sequence numbers of the oldest write in flight and of the next write
 	for running := true; running || oldestWrite < nextWrite; {
 		for running && nextWrite-oldestWrite < memoryDepth {
 			if err := send(nextWrite % len(c.sent)); err != nil {
@@ -143,7 +143,7 @@ func (c *memoryClient) run(l *memoryLoad) error {
 			return err
 		}
 		if k := oldestWrite % len(c.sent); line == "+OK\r\n" {
-			c.acked[k] = c.sent[k] // keys outnumber the writes in flight, so this was the key's only pending write
+			c.acked[k] = c.sent[k] // there are more keys than writes in flight, so k had only this write in flight
 			l.acknowledged.Add(1)
 		} else {
 			errorType, _, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -161,8 +161,8 @@ func (c *memoryClient) run(l *memoryLoad) error {
 	return nil
 }
 
-// check reads all keys after stop. It returns the number of acknowledged writes, and an error for each key whose value
-// is older than its last acknowledged write or was never sent.
+// check reads all keys after the load has stopped. It returns the number of acknowledged writes, and an error for each
+// key whose value is older than the last acknowledged write or was never sent.
 func (l *memoryLoad) check(address string) (acknowledged uint64, lost []error) {
 	var readers sync.WaitGroup
 	var mu sync.Mutex
@@ -225,7 +225,7 @@ func (c *memoryClient) check(address string) (lost []error, err error) {
 	return lost, nil
 }
 
-// readCounter reads the reply to a GET. It returns 0 for a missing key.
+// readCounter reads the reply to a GET and returns the counter at the start of the value, or 0 for a missing key.
 func readCounter(in *bufio.Reader, valueBytes int) (uint64, error) {
 	line, err := in.ReadString('\n')
 	if err != nil {

@@ -19,8 +19,8 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// memorySample is the resource usage of one node at one time. Sizes are in bytes. The metrics of a paused node are
-// zero, as is the RSS on systems without /proc.
+// memorySample is the resource usage of one node at one time. Sizes are in bytes. For a paused node, the fields that
+// come from /metrics are zero. On systems without /proc, the RSS is zero.
 type memorySample struct {
 	at         time.Duration
 	phase      string
@@ -30,7 +30,7 @@ type memorySample struct {
 
 	rss, rssFile                          int64 // RSS, and its file-backed part (the binary)
 	nonGoRSS                              int64 // RSS outside the Go runtime
-	goRuntimeBytes, heapInuse, goroutines int64 // runtime is the Go memory that counts toward GOMEMLIMIT
+	goRuntimeBytes, heapInuse, goroutines int64 // goRuntimeBytes counts toward GOMEMLIMIT
 	logBytes                              int64 // total size of the log entries
 	logDisk, stateMachineDisk             int64
 	snapshotDisk                          int64
@@ -48,7 +48,7 @@ func (m *memoryTrial) sample(phase string) {
 		case m.leader:
 			s.role = "leader"
 		case m.follower:
-			s.role = "stopped follower"
+			s.role = "paused follower"
 		}
 		s.rss, s.rssFile = readRSS(n.Pid())
 		dir := n.DataDir()
@@ -171,17 +171,17 @@ func csvOf(samples []memorySample) string {
 // table formats the peak usage of each node, and the leader's resource limits, as Markdown.
 func (m *memoryTrial) table() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d clients with %d writes of %d B in flight each; GOMEMLIMIT %d MiB; maxima, sizes in MiB.\n\n",
+	fmt.Fprintf(&b, "%d clients, each with %d writes of %d B in flight; GOMEMLIMIT %d MiB. Peak values, in MiB:\n\n",
 		memoryClients, memoryDepth, m.load.valueBytes, memoryLimit/mib)
-	b.WriteString("| node | resident | of files | outside Go | Go runtime | Go heap | goroutines | log | log/ | " +
-		"kv/ | snapshot/ |\n|---|---|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| node | RSS | file-backed RSS | non-Go RSS | Go runtime | Go heap | goroutines | log entries | " +
+		"log on disk | state on disk | snapshots on disk |\n|---|---|---|---|---|---|---|---|---|---|---|\n")
 	for _, n := range m.c.Nodes() {
 		s := peakUsageOf(m.samples, n.ID())
 		fmt.Fprintf(&b, "| %d, %s | %s | %s | %s | %s | %s | %d | %s | %s | %s | %s |\n", s.node, s.role, inMiB(s.rss),
 			inMiB(s.rssFile), inMiB(s.nonGoRSS), inMiB(s.goRuntimeBytes), inMiB(s.heapInuse), s.goroutines, inMiB(s.logBytes),
 			inMiB(s.logDisk), inMiB(s.stateMachineDisk), inMiB(s.snapshotDisk))
 	}
-	b.WriteString("\n| leader | measured | limit | derivation |\n|---|---|---|---|\n")
+	b.WriteString("\n| leader's resource | measured | limit | derivation |\n|---|---|---|---|\n")
 	for _, l := range m.bounds() {
 		peakValue, limit := inMiB(l.peakValue), inMiB(l.limit)
 		if l.name == "goroutines" {

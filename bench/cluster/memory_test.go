@@ -18,21 +18,21 @@ import (
 	"github.com/raftmark/raftmark/storage"
 )
 
-// Parameters of the memory test; make test-memory sets them.
+// Environment variables that configure the memory test. "make test-memory" sets them.
 const (
-	memoryMinutesEnv = "RAFTMARK_MEMORY_MINUTES" // how long the follower is paused; default 4 s
+	memoryMinutesEnv = "RAFTMARK_MEMORY_MINUTES" // minutes for which the follower is paused; default 4 seconds
 	memoryValueEnv   = "RAFTMARK_MEMORY_VALUE"   // value size in bytes; default 1 KiB
 	memoryOutEnv     = "RAFTMARK_MEMORY_OUT"     // optional directory for memory.csv and memory.md
 )
 
 const mib = 1 << 20
 
-// Memory bounds of the leader. memoryLimit applies to the Go runtime: heap, stacks and metadata. It excludes what
-// Pebble takes from the C allocator: memtables, and a block cache that shrinks as they grow.
+// Memory bounds of the leader. memoryLimit applies to the Go runtime: heap, stacks and metadata. It excludes Pebble's
+// memtables and block cache, which come from the C allocator. The block cache shrinks as the memtables grow.
 const (
 	memoryLimit = 256 * mib
-	// The limit is soft: the runtime may exceed it until a GC cycle ends. With 64 MiB of entries retained for followers,
-	// usage comes within a few KiB of the limit.
+	// GOMEMLIMIT is a soft limit: the runtime may exceed it until a GC cycle ends. This margin is needed because usage
+	// comes within a few KiB of the limit when the leader retains 64 MiB of entries for followers.
 	memoryOverrun = memoryLimit / 32
 	// The log and the state machine each have a Pebble store. A store may use its maximum number of memtables
 	// (memTablesMax in storage/pebble and kv), plus cache blocks that iterators pin even if the memtables fill the cache.
@@ -44,13 +44,13 @@ const (
 
 // Disk bounds of the leader's data directory.
 const (
-	// Disk space that the log may use beyond log_bytes_max: one recycled WAL per memtable, and one SSTable of already
-	// compacted entries, which can only be deleted as a whole (tableBytes in storage/pebble).
+	// Disk space that the log may use beyond log_bytes_max: one recycled WAL file per memtable, and one SSTable of already
+	// compacted entries. An SSTable can only be deleted as a whole (see tableBytes in storage/pebble).
 	logDiskOverhead = storage.WALPrimeBytesDefault + 3*storage.MemTableBytesDefault + 64*mib
-	// Disk space that the state machine may use beyond two copies of the state (compaction writes the second): LSM level
-	// 0, at the size at which writes stall (sublevelsToStop in kv).
+	// Disk space that the state machine may use in addition to the state and the copy that a compaction writes. It covers
+	// LSM level 0 at its maximum size, at which Pebble stalls writes (see sublevelsToStop in package kv).
 	stateMachineDiskOverhead = 64 * kv.MemTableBytesDefault
-	// Files of storage/snapshot: two complete and two in progress.
+	// Maximum number of snapshot files: two complete and two in progress.
 	snapshotFiles = 4
 )
 
@@ -60,8 +60,8 @@ const (
 	goroutinesPerConn = 4
 )
 
-// TestLeaderMemoryIsBoundedWithPausedFollower pauses a follower under full load and then lets it catch up. The leader must
-// stay within its memory and disk bounds, keep its leadership, and lose no acknowledged write.
+// TestLeaderMemoryIsBoundedWithPausedFollower pauses a follower under full load and then lets it catch up. The leader
+// must stay within its memory and disk bounds, keep its leadership, and lose no acknowledged write.
 func TestLeaderMemoryIsBoundedWithPausedFollower(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts processes and takes many seconds")
@@ -91,7 +91,7 @@ func TestLeaderMemoryIsBoundedWithPausedFollower(t *testing.T) {
 
 	m.samplePhase("before", time.Second, nil)
 	m.pause()
-	m.samplePhase("stopped", pauseDuration, nil)
+	m.samplePhase("paused", pauseDuration, nil)
 	targetIndex := m.resume()
 	caughtUp := func() bool { return m.appliedBy(follower) >= targetIndex }
 	m.samplePhase("catching up", max(2*time.Second, min(2*time.Minute, pauseDuration)), caughtUp)
@@ -128,7 +128,7 @@ type memoryTrial struct {
 	lastOps        uint64
 	lastSampleTime time.Time
 	lagAtResume    raft.Index    // the follower's lag in entries when it resumed
-	catchUpTime    time.Duration // time from resuming until the follower applied its backlog; 0 until then
+	catchUpTime    time.Duration // time from resumeTime until the follower had applied its backlog
 	resumeTime     time.Time
 }
 
@@ -168,7 +168,7 @@ func (m *memoryTrial) resume() raft.Index {
 	return targetIndex
 }
 
-// samplePhase samples once per second until the duration has passed or done returns true.
+// samplePhase samples resource usage once per second, until the duration has passed or done returns true.
 func (m *memoryTrial) samplePhase(phase string, duration time.Duration, done func() bool) {
 	m.t.Helper()
 	tick := time.NewTicker(time.Second)
@@ -200,7 +200,8 @@ func (m *memoryTrial) awaitFollowerState() {
 	for m.appliedBy(m.follower) < m.appliedBy(m.leader) {
 		select {
 		case <-ctx.Done():
-			m.t.Fatalf("the follower has not caught up: it has applied %d, the leader %d", m.appliedBy(m.follower),
+			m.t.Fatalf("the follower has not caught up: its applied index is %d, and the leader's is %d",
+				m.appliedBy(m.follower),
 				m.appliedBy(m.leader))
 		case <-time.After(pollInterval):
 		}
@@ -234,11 +235,11 @@ func (m *memoryTrial) verify() {
 	}
 	for _, b := range m.bounds() {
 		if b.peakValue > b.limit {
-			t.Errorf("%s of the leader: %d, want at most %d (%s)", b.name, b.peakValue, b.limit, b.derivation)
+			t.Errorf("leader's peak %s: got %d, want at most %d (%s)", b.name, b.peakValue, b.limit, b.derivation)
 		}
 	}
 	if runtime.GOOS != "linux" {
-		t.Log("no /proc: resident memory was not checked")
+		t.Log("RSS was not checked, because the system has no /proc")
 	}
 	acknowledged, lost := m.load.check(m.leader.ClientAddr())
 	if acknowledged == 0 {
@@ -263,21 +264,24 @@ func (m *memoryTrial) bounds() []memoryBound {
 	nonGoRSSMax := binaryBytes + logNonGoBytes + stateMachineNonGoBytes + allocatorNonGoBytes
 	logMax := int64(replicaLogBytesMax)
 	return []memoryBound{
-		{"memory of the Go runtime", peak.goRuntimeBytes, memoryLimit + memoryOverrun, fmt.Sprintf(
-			"GOMEMLIMIT %d MiB, which is a soft limit, and %d MiB", memoryLimit/mib, memoryOverrun/mib)},
-		{"RSS outside the Go runtime", peak.nonGoRSS, nonGoRSSMax, fmt.Sprintf("memtables and cache of the log %d MiB, of the "+
-			"machine %d MiB, C allocator %d MiB, the program's file %d MiB", logNonGoBytes/mib, stateMachineNonGoBytes/mib,
+		{"Go runtime memory", peak.goRuntimeBytes, memoryLimit + memoryOverrun, fmt.Sprintf(
+			"GOMEMLIMIT of %d MiB, plus %d MiB because it is a soft limit", memoryLimit/mib, memoryOverrun/mib)},
+		{"RSS outside the Go runtime", peak.nonGoRSS, nonGoRSSMax, fmt.Sprintf("memtables and cache: %d MiB for the log and "+
+			"%d MiB for the state machine; C allocator: %d MiB; binary: %d MiB", logNonGoBytes/mib, stateMachineNonGoBytes/mib,
 			allocatorNonGoBytes/mib, binaryBytes/mib)},
-		{"resident memory", peak.rss, memoryLimit + memoryOverrun + nonGoRSSMax, "the sum of both"},
+		{"total RSS", peak.rss, memoryLimit + memoryOverrun + nonGoRSSMax,
+			"the sum of the Go runtime limit and the non-Go RSS limit"},
 		{"goroutines", peak.goroutines, goroutinesIdle + goroutinesPerConn*memoryClients, fmt.Sprintf(
-			"%d, and %d for each of %d clients", goroutinesIdle, goroutinesPerConn, memoryClients)},
-		{"log by size of entries", peak.logBytes, logMax, "log_bytes_max"},
-		{"disk of log/", peak.logDisk, logMax + logDiskOverhead, fmt.Sprintf("log_bytes_max %d MiB and %d MiB of spare files",
-			logMax/mib, logDiskOverhead/mib)},
-		{"disk of kv/", peak.stateMachineDisk, 2*stateBytes + stateMachineDiskOverhead, fmt.Sprintf(
-			"twice the state of %d MiB, and level 0 of at most %d MiB", stateBytes/mib, stateMachineDiskOverhead/mib)},
-		{"disk of snapshot/", peak.snapshotDisk, snapshotFiles * stateBytes, fmt.Sprintf(
-			"%d files of the state of %d MiB", snapshotFiles, stateBytes/mib)},
+			"%d for an idle node, plus %d for each of %d clients", goroutinesIdle, goroutinesPerConn, memoryClients)},
+		{"size of the log entries", peak.logBytes, logMax, "log_bytes_max"},
+		{"disk usage of the log", peak.logDisk, logMax + logDiskOverhead,
+			fmt.Sprintf("log_bytes_max of %d MiB, plus %d MiB of overhead",
+				logMax/mib, logDiskOverhead/mib)},
+		{"disk usage of the state machine", peak.stateMachineDisk, 2*stateBytes + stateMachineDiskOverhead, fmt.Sprintf(
+			"two copies of the %d MiB state, plus at most %d MiB for LSM level 0", stateBytes/mib,
+			stateMachineDiskOverhead/mib)},
+		{"disk usage of snapshots", peak.snapshotDisk, snapshotFiles * stateBytes, fmt.Sprintf(
+			"%d snapshot files of %d MiB each", snapshotFiles, stateBytes/mib)},
 	}
 }
 
@@ -292,7 +296,7 @@ func fileBytes(name string) int64 {
 	return info.Size()
 }
 
-// reportUsage logs the maxima and writes the samples, even if the test failed.
+// reportUsage logs the peak resource usage and writes the samples to files, even if the test failed.
 func (m *memoryTrial) reportUsage() {
 	m.t.Log("\n" + m.table())
 	dir := os.Getenv(memoryOutEnv)

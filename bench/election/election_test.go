@@ -15,7 +15,8 @@ import (
 	"github.com/raftmark/raftmark/raft"
 )
 
-// smallStudyOptions returns the options of a small election study.
+// smallStudyOptions returns the options of a small election study, which simulates leader crashes (trials) and longer
+// periods of operation (hours) for several configurations (arms).
 func smallStudyOptions() Options {
 	return Options{Seed: 7, Trials: 3, Hours: 1, HourLength: time.Minute, TrialMax: time.Second}.WithDefaults()
 }
@@ -34,7 +35,8 @@ func TestStudyIsDeterministic(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if previousStudy != nil && (!reflect.DeepEqual(s.Trials, previousStudy.Trials) || !reflect.DeepEqual(s.Hours, previousStudy.Hours)) {
+		if previousStudy != nil && (!reflect.DeepEqual(s.Trials, previousStudy.Trials) ||
+			!reflect.DeepEqual(s.Hours, previousStudy.Hours)) {
 			t.Error("got different trials or simulated hours with one worker and with three, want identical results")
 		}
 		previousStudy = s
@@ -99,7 +101,7 @@ func TestUnequalLogsLeaveTwoFollowersUnelectable(t *testing.T) {
 	}
 }
 
-// Only the two servers that have the committed entries can win, whichever servers campaign.
+// Regardless of which servers campaign, only the two that have the committed entries can win.
 func TestOnlyServersWithTheCommittedEntriesWin(t *testing.T) {
 	race.SkipSequential(t)
 	for seed := range uint64(20) {
@@ -123,7 +125,7 @@ func TestCrashTimeIsUniformWithinHeartbeatInterval(t *testing.T) {
 			t.Fatal(err)
 		}
 		if outcome.Detect < 24*time.Millisecond || outcome.Elect < outcome.Detect || outcome.Commit < outcome.Elect {
-			t.Errorf("trial %d: got detection at %v, election at %v and commit at %v; want this order, from 24 ms on", n,
+			t.Errorf("trial %d: got detection at %v, election at %v and commit at %v; want this order, none before 24 ms", n,
 				outcome.Detect, outcome.Elect, outcome.Commit)
 		}
 		crashOffsets = append(crashOffsets, float64(outcome.Phase)/float64(arm.Timeouts.Heartbeat()))
@@ -139,8 +141,8 @@ func TestCrashTimeIsUniformWithinHeartbeatInterval(t *testing.T) {
 	}
 }
 
-// A graceful shutdown transfers leadership without an election timeout. A crash costs at least half the minimum
-// timeout.
+// A graceful shutdown transfers leadership without waiting for an election timeout. After a crash, in contrast, the
+// outage lasts at least half the minimum election timeout.
 func TestShutdownTransfersLeadership(t *testing.T) {
 	race.SkipSequential(t)
 	arm := paperArm(ms(150, 300))
@@ -151,7 +153,8 @@ func TestShutdownTransfersLeadership(t *testing.T) {
 			t.Fatal(err)
 		}
 		if outcome.Elect < 0 || outcome.Elect >= 150*time.Millisecond || outcome.Terms != 1 {
-			t.Errorf("seed %d: got a leader after %v and %d terms, want less than 150 ms and 1", seed, outcome.Elect, outcome.Terms)
+			t.Errorf("seed %d: got a new leader after %v and %d terms, want one after less than 150 ms and 1 term", seed,
+				outcome.Elect, outcome.Terms)
 		}
 	}
 }
@@ -186,7 +189,8 @@ func TestWritesDuringSyncStartNextSync(t *testing.T) {
 			c.advance()
 			for i := range c.nodes {
 				if n := &c.nodes[i]; n.Up() && len(n.Disk.Writes) > 0 && n.syncing == 0 {
-					t.Fatalf("seed %d at %v: server %d has %d writes and its disk is idle", seed, c.now, i+1, len(n.Disk.Writes))
+					t.Fatalf("seed %d at %v: server %d has %d unsynced writes, but no sync is in progress", seed, c.now, i+1,
+						len(n.Disk.Writes))
 				}
 			}
 		}
@@ -202,7 +206,7 @@ func TestInvariantViolationStopsStudy(t *testing.T) {
 	if err := c.prologue(); err != nil {
 		t.Fatal(err)
 	}
-	c.nodes[0].Seen.Commit += 5 // makes its commit index appear to decrease
+	c.nodes[0].Seen.Commit += 5 // makes the server's commit index appear to decrease
 	c.observe(0)
 	if !errors.Is(c.err, ErrUnsafe) || !strings.Contains(c.err.Error(), string(simworld.RuleOrder)) {
 		t.Errorf("got %v, want a violation of %q", c.err, simworld.RuleOrder)

@@ -19,8 +19,8 @@ type electionCase struct {
 	timeouts        Timeouts
 	alignedTicks    bool // all servers tick at the same instants, as after a host pause
 	followerCrashes bool // a follower crashes together with the leader
-	// tieWinnerCrashes crashes the server with the highest ID, which wins ties, as soon as it has sent its pre-vote
-	// requests.
+	// If tieWinnerCrashes is set, the server with the highest ID crashes right after it sends its pre-vote requests. That
+	// server would otherwise win a tie between simultaneous pre-votes.
 	tieWinnerCrashes bool
 }
 
@@ -67,8 +67,8 @@ func (test electionCase) run(t *testing.T, seed uint64) (time.Duration, raft.Ter
 	return 0, 0
 }
 
-// TestSimultaneousPreVotesNeedOneTerm checks that few elections need a second term. With -v, it prints their number and
-// the outage percentiles.
+// TestSimultaneousPreVotesNeedOneTerm checks that few elections need a second term. With -v, it prints the number of
+// such elections and the outage percentiles.
 func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 	lan := Model{
 		OneWayMin: 50 * time.Microsecond, OneWayMax: 400 * time.Microsecond,
@@ -99,7 +99,8 @@ func TestSimultaneousPreVotesNeedOneTerm(t *testing.T) {
 			alignedTicks: true}, secondTermPercentMax: 1},
 		{electionCase: electionCase{name: "5 servers on a WAN", servers: 5, model: wan, timeouts: defaultTimeouts},
 			secondTermPercentMax: 1},
-		{electionCase: electionCase{name: "5 servers on a WAN, two crash", servers: 5, model: wan, timeouts: defaultTimeouts,
+		{electionCase: electionCase{name: "5 servers on a WAN, a follower also crashes", servers: 5, model: wan,
+			timeouts:        defaultTimeouts,
 			followerCrashes: true}},
 		{
 			electionCase: electionCase{name: "5 servers on a WAN, tie winner crashes", servers: 5, model: wan,

@@ -23,9 +23,9 @@ func BenchmarkVanish(b *testing.B) {
 	_, _ = os.Stdout.WriteString(vanishTable(results))
 }
 
-// Checks the goals of raft.Config.AdaptiveTimeout when the leader's host disappears. On an idle host, the median outage
-// is at most 50 ms. Compared with the default timeouts, a busy host has no more spurious elections, and high-latency
-// links have no longer outages.
+// This test checks the goals of raft.Config.AdaptiveTimeout when the leader's host disappears. On an idle host, the
+// median outage must be at most 50 ms. Compared with the default timeouts, adaptive timeouts must not cause more
+// spurious elections on a busy host, or longer outages on high-latency links.
 func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 	o := VanishOptions{Length: 200 * time.Second, Every: 10 * time.Second}
 	if race.Enabled {
@@ -48,14 +48,16 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 		}
 		defaultMedian, adaptiveMedian := withDefaults.Outages[9], withAdaptive.Outages[9]
 		switch {
-		case i == 0 && (adaptiveMedian > 50*time.Millisecond || defaultMedian < 150*time.Millisecond || withAdaptive.Asked > 0):
-			t.Errorf("idle host: got median outages %v (adaptive), %v (default) and %d pre-votes; want <= 50ms, >= 150ms, 0",
+		case i == 0 && (adaptiveMedian > 50*time.Millisecond || defaultMedian < 150*time.Millisecond ||
+			withAdaptive.Asked > 0):
+			t.Errorf("idle host: got p50 outage %v (adaptive), %v (default) and %d pre-votes; want <= 50ms, >= 150ms and 0",
 				adaptiveMedian, defaultMedian, withAdaptive.Asked)
 		case i == 2 && withAdaptive.Needless > withDefaults.Needless:
-			t.Errorf("busy host: got %d spurious elections with adaptive timeouts, want at most the %d with default timeouts",
+			t.Errorf("busy host: got %d spurious elections with adaptive timeouts, want at most %d as with default timeouts",
 				withAdaptive.Needless, withDefaults.Needless)
 		case i == 4 && adaptiveMedian > defaultMedian:
-			t.Errorf("high-latency links: got a median outage of %v with adaptive timeouts, want at most %v (default)", adaptiveMedian,
+			t.Errorf("high-latency links: got a median outage of %v with adaptive timeouts, want at most %v (default)",
+				adaptiveMedian,
 				defaultMedian)
 		}
 	}
@@ -64,8 +66,8 @@ func TestAdaptiveTimeoutShortensOutageAfterHostLoss(t *testing.T) {
 // vanishTable formats the results as a Markdown table.
 func vanishTable(results []Watch) string {
 	var b strings.Builder
-	b.WriteString("| where | election timeout | heartbeats | outage p50 | p90 | max | needless elections a day " +
-		"| pre-votes a day | messages a second |\n|---|---|--:|--:|--:|--:|--:|--:|--:|\n")
+	b.WriteString("| environment | election timeout | heartbeat interval | outage p50 | p90 | max " +
+		"| spurious elections per day | pre-votes per day | messages per second |\n|---|---|--:|--:|--:|--:|--:|--:|--:|\n")
 	for i := range results {
 		w := &results[i]
 		timeout := w.Detection.Timeouts.String()
@@ -80,7 +82,8 @@ func vanishTable(results []Watch) string {
 		}
 		days := w.Length.Hours() / 24
 		fmt.Fprintf(&b, "| %s | %s | %d ms | %s | %s | %s | %.1f | %.1f | %.0f |\n", w.Place.Name, timeout,
-			w.Detection.Heartbeat.Milliseconds(), outageQuantile(0.5), outageQuantile(0.9), outageQuantile(1), float64(w.Needless)/days,
+			w.Detection.Heartbeat.Milliseconds(), outageQuantile(0.5), outageQuantile(0.9), outageQuantile(1),
+			float64(w.Needless)/days,
 			float64(w.Asked)/days, float64(w.Messages)/w.Length.Seconds())
 	}
 	return b.String()

@@ -75,8 +75,8 @@ func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
 		} {
 			n := int64(l.InFlight)
 			var c exchange.Cell
-			// Without a warm-up, the first InFlight messages are timed. On a busy host, retry with longer durations until they
-			// are.
+			// Without a warm-up, at least the first InFlight messages should yield latency samples. On a busy host, retry with
+			// longer durations until there are that many samples.
 			for l.Duration = 60 * ms; c.Times == nil || c.Times.TotalCount() < n && l.Duration < time.Minute; l.Duration *= 4 {
 				var err error
 				if c, err = pair.Loop(t.Context(), l); err != nil {
@@ -84,10 +84,11 @@ func TestEchoAndStreamLoopsReportMeasurements(t *testing.T) {
 				}
 			}
 			if c.Messages < c.Completed || c.Messages < n || c.Times.TotalCount() < n {
-				t.Errorf("loop %+v: got %d messages, %d completions and %d latency samples; want InFlight or more samples", l,
+				t.Errorf("loop %+v: got %d messages, %d completions and %d latency samples; want at least InFlight samples", l,
 					c.Messages, c.Completed, c.Times.TotalCount())
 			}
-			if roundTripMin := time.Duration(c.Times.Min()); roundTripMin < 5*time.Microsecond || c.Used.CPU <= 0 || c.Used.Allocs <= 0 {
+			if roundTripMin := time.Duration(c.Times.Min()); roundTripMin < 5*time.Microsecond || c.Used.CPU <= 0 ||
+				c.Used.Allocs <= 0 {
 				t.Errorf("loop %+v: got minimum round trip %v, CPU time %v and %d allocations; want >= 5µs, > 0 and > 0", l,
 					roundTripMin, c.Used.CPU, c.Used.Allocs)
 			}
@@ -134,7 +135,8 @@ func TestHeartbeatsUnderEachBackgroundLoad(t *testing.T) {
 					t.Fatal(err)
 				}
 				if n := int64(beats); int64(b.Sent) != n || b.Lost != 0 || b.Times.TotalCount() != n || b.Lag.TotalCount() != n {
-					t.Errorf("%s: got %d heartbeats sent, %d lost and %d timed; want %d sent and timed, and none lost", background,
+					t.Errorf("%s: got %d heartbeats sent, %d lost and %d latency samples; want %d sent and sampled, 0 lost",
+						background,
 						b.Sent, b.Lost, b.Times.TotalCount(), n)
 				}
 				backgroundBytes += b.BackgroundBytes
@@ -154,7 +156,7 @@ func TestConnectMeasuresEachConnection(t *testing.T) {
 				t.Fatal(err)
 			}
 			if len(c.Took) != 3 || c.Took[0] <= 0 || c.Used.CPU <= 0 {
-				t.Errorf("Again=%v: got connection times %v and CPU time %v, want 3 positive times and positive CPU time",
+				t.Errorf("reconnect=%v: got connection times %v and CPU time %v, want 3 positive times and positive CPU time",
 					reconnect,
 					c.Took, c.Used.CPU)
 			}

@@ -24,7 +24,8 @@ func TestLocalRoundTripsOfEachTransport(t *testing.T) {
 				break
 			}
 			if duration > 10_000*ms {
-				t.Fatalf("%s: got %d round trips of appends and %d of heartbeats, want six or more", transport, appendCount, heartbeatCount)
+				t.Fatalf("%s: got %d round trips of appends and %d of heartbeats, want six or more", transport, appendCount,
+					heartbeatCount)
 			}
 		}
 	}
@@ -40,8 +41,10 @@ func TestLocalRoundTripsIncludeLinkDelay(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for lane, roundTripMinNs := range map[string]int64{"append": roundTrips.Append.Min(), "heartbeat": roundTrips.Heartbeat.Min()} {
-		if roundTripMin := time.Duration(roundTripMinNs); roundTripMin < 2*delay-delay/50 { // allow for the histogram's 3-digit precision
+	for lane, roundTripMinNs := range map[string]int64{"append": roundTrips.Append.Min(),
+		"heartbeat": roundTrips.Heartbeat.Min()} {
+		// Allow for the histogram's 3-digit precision.
+		if roundTripMin := time.Duration(roundTripMinNs); roundTripMin < 2*delay-delay/50 {
 			t.Errorf("%s: got a minimum round trip of %v, want at least twice the link delay of %v", lane, roundTripMin, delay)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// fakeCluster is a fake cluster of sleep(1) processes with node 2 as the leader. A hit is an operation that a fault
-// affected. To simulate traffic, DiskHits and LinkHits count one more hit per call while a fault is active.
+// fakeCluster is a fake cluster of sleep(1) processes with node 2 as the leader. A hit is a sync or message that a
+// fault affected. To simulate traffic, each call of DiskHits or LinkHits adds one hit while a fault is active.
 type fakeCluster struct {
 	t         *testing.T
 	startTime time.Time
@@ -26,7 +26,7 @@ type fakeCluster struct {
 	faultsHaveNoEffect bool // if set, faults get no hits and leadership transfers have no effect
 	cuts               map[uint64][]LinkCut
 
-	mu                        sync.Mutex // guards paused and resumed, which the slow-follower fault updates concurrently
+	mu                        sync.Mutex // guards the counts, which the slow-follower fault updates concurrently
 	pauseCounts, resumeCounts map[uint64]int
 	stopOrder                 []uint64 // the order in which nodes were stopped
 }
@@ -168,7 +168,7 @@ func TestLeaderKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded {
-		t.Errorf("got %+v, want node 2, killed after the command", injection)
+		t.Errorf("got injection %+v, want it to target node 2 and take effect after the command", injection)
 	}
 	if c.Running(2) || !c.Running(1) || !c.Running(3) {
 		t.Error("got the wrong set of running nodes, want only node 2 down")
@@ -205,7 +205,8 @@ func TestNoOpDoesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	if injection.Node != 0 || injection.Commanded != injection.Effective || len(c.processes) != 2 {
-		t.Errorf("got %+v and %d running, want no node affected", injection, len(c.processes))
+		t.Errorf("got injection %+v and %d running nodes, want no target node and 2 running nodes", injection,
+			len(c.processes))
 	}
 }
 
@@ -223,7 +224,7 @@ func TestPowerLoss(t *testing.T) {
 		t.Errorf("after injection: got Check error %v and %d running processes, want neither", err, len(c.processes))
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded {
-		t.Errorf("got injection %+v, want it to name the leader and take effect after the command", injection)
+		t.Errorf("got injection %+v, want it to target the leader and take effect after the command", injection)
 	}
 	if err := c.Restart(t.Context(), 3); err != nil {
 		t.Fatal(err)
@@ -266,7 +267,7 @@ func TestLeaderDiskFaults(t *testing.T) {
 	}
 }
 
-// Check must fail if the fault affected no operation.
+// A fault that affected no operation has not been tested, so Check must fail.
 func TestCheckFailsIfDiskFaultAffectsNoOperation(t *testing.T) {
 	c := startFakeCluster(t, 1)
 	c.leader, c.faultsHaveNoEffect = 1, true
@@ -277,7 +278,7 @@ func TestCheckFailsIfDiskFaultAffectsNoOperation(t *testing.T) {
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, errors.New("nothing met it"))
 	defer cancel()
 	if err := f.Check(ctx, c); err == nil || !strings.Contains(err.Error(), "met") {
-		t.Errorf("Check with an idle disk: got %v, want the context's cause", err)
+		t.Errorf("Check with an idle disk: got %v, want the context's cancellation cause", err)
 	}
 }
 
@@ -295,7 +296,7 @@ func TestEveryFaultKindCanBeCreatedAndIsDescribed(t *testing.T) {
 	}
 }
 
-// Heal does nothing if the fault was not injected. If Heal blocks, it returns the context's cause upon cancellation.
+// Heal does nothing if the fault was not injected. If its context is canceled while it waits, Heal returns the cause.
 func TestSlowFollowerHealHonorsCancellation(t *testing.T) {
 	f := &followerSlow{}
 	if err := f.Heal(t.Context(), nil); err != nil {
@@ -306,6 +307,6 @@ func TestSlowFollowerHealHonorsCancellation(t *testing.T) {
 	cause := errors.New("hung")
 	cancel(cause)
 	if err := f.Heal(ctx, nil); !errors.Is(err, cause) {
-		t.Errorf("got %v, want the context's cause", err)
+		t.Errorf("got %v, want the context's cancellation cause", err)
 	}
 }

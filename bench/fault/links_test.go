@@ -62,7 +62,7 @@ func TestIneffectiveLinkFaultsFail(t *testing.T) {
 	ctx, cancel := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, errors.New("nothing met it"))
 	defer cancel()
 	if err := f.Check(ctx, s); err == nil || !strings.Contains(err.Error(), "met") {
-		t.Errorf("Check with idle links: got %v, want the context's cause", err)
+		t.Errorf("Check with idle links: got %v, want the context's cancellation cause", err)
 	}
 	fiveNodes := startFakeCluster(t, 5)
 	f = fiveNodes.prepareFault(Bridge, Options{})

@@ -15,12 +15,12 @@ import (
 func (s *fakeCluster) signal(node uint64, sig syscall.Signal) error {
 	cmd := s.processes[node]
 	if cmd == nil {
-		return fmt.Errorf("node %d does not run", node)
+		return fmt.Errorf("node %d is not running", node)
 	}
 	return cmd.Process.Signal(sig)
 }
 
-// Pause sends SIGSTOP and waits until the child has stopped.
+// Pause sends SIGSTOP and waits until the child process is paused.
 func (s *fakeCluster) Pause(_ context.Context, node uint64) (commandTime, pauseTime time.Duration, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -66,7 +66,7 @@ func (s *fakeCluster) Stop(_ context.Context, node uint64) (commandTime, exitTim
 
 func (s *fakeCluster) HandOver(_ context.Context, node uint64) (uint64, error) {
 	if node != s.leader {
-		return 0, errors.New("it does not lead")
+		return 0, errors.New("the node is not the leader")
 	}
 	if !s.faultsHaveNoEffect {
 		s.leader = s.leader%uint64(len(s.nodes)) + 1
@@ -76,7 +76,7 @@ func (s *fakeCluster) HandOver(_ context.Context, node uint64) (uint64, error) {
 
 func (s *fakeCluster) AwaitCaughtUp(context.Context) error {
 	if len(s.processes) < len(s.nodes) {
-		return errors.New("not all nodes run")
+		return errors.New("not all nodes are running")
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ func TestLeaderPause(t *testing.T) {
 		t.Error(err)
 	}
 	if injection.Node != 2 || injection.Effective <= injection.Commanded || !c.Running(2) {
-		t.Errorf("got %+v, want node 2 paused after the command", injection)
+		t.Errorf("got injection %+v, want it to pause node 2 after the command", injection)
 	}
 	if err := f.Heal(t.Context(), c); err != nil || c.resumeCounts[2] != 1 {
 		t.Errorf("Heal: got error %v and resume counts %v, want node 2 resumed once", err, c.resumeCounts)
@@ -109,7 +109,7 @@ func TestLeaderPause(t *testing.T) {
 	}
 }
 
-// If the process was resumed externally, the fault was shorter than reported.
+// If another process resumes the paused node early, the fault is shorter than reported, so Heal must fail.
 func TestPauseResumedEarlyIsAnError(t *testing.T) {
 	c := startFakeCluster(t, 3)
 	f, _ := c.injectFault(LeaderPause, Options{})
@@ -117,7 +117,7 @@ func TestPauseResumedEarlyIsAnError(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := f.Heal(t.Context(), c); err == nil || !strings.Contains(err.Error(), "is running although") {
-		t.Errorf("got %v, want an error", err)
+		t.Errorf("Heal: got %v, want an error because the node was already running", err)
 	}
 }
 
@@ -126,7 +126,8 @@ func TestLeaderShutdownAndTransfer(t *testing.T) {
 	f, injection := c.injectFault(LeaderShutdown, Options{})
 	if injection.Node != 2 || injection.Effective != injection.Commanded || len(injection.Steps) != 2 ||
 		injection.Steps[1].At <= injection.Commanded {
-		t.Errorf("got injection %+v, want it to take effect at the command time, with the exit as a later step", injection)
+		t.Errorf("got injection %+v, want it to take effect at the command time, with the process exit as a later step",
+			injection)
 	}
 	if err := f.Check(t.Context(), c); err != nil || c.Running(2) {
 		t.Errorf("Check: got error %v, want no error and node 2 stopped", err)
@@ -187,7 +188,7 @@ func TestFollowerSlow(t *testing.T) {
 	}
 }
 
-// The fault fails if the process has exited and cannot be paused again.
+// The slow-follower fault pauses a follower repeatedly. It must fail if the follower's process has exited.
 func TestFollowerSlowFailsIfProcessExits(t *testing.T) {
 	c := startFakeCluster(t, 3)
 	f, injection := c.injectFault(FollowerSlow, Options{})
@@ -231,8 +232,8 @@ func TestRollingRestart(t *testing.T) {
 	}
 }
 
-// The chaos fault is a random sequence of other faults, determined by the seed. Each of them is injected and healed,
-// and Injection.Note lists them.
+// The chaos fault is a random sequence of other faults, determined by the seed. Each fault in the sequence is injected
+// and healed, and is listed in Injection.Note.
 func TestChaos(t *testing.T) {
 	kinds := map[string]bool{}
 	for seed := range uint64(40) {

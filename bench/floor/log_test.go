@@ -23,7 +23,7 @@ func startLog(t *testing.T, nodes int) (*floor.Log, string) {
 	return l, dir
 }
 
-// An acknowledged command is already in the log files of a majority of nodes, without waiting for Close.
+// As soon as a command is acknowledged, and before Close, it is in the log files of a majority of nodes.
 func TestAcknowledgedCommandIsStoredOnMajority(t *testing.T) {
 	for _, nodes := range []int{1, 2, 3, 4, 5} {
 		l, dir := startLog(t, nodes)

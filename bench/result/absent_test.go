@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// If a sample is too small for a quantile, summary.json has null for it rather than omitting the key.
+// If a sample is too small for a quantile, summary.json stores that quantile as null rather than omitting the key.
 func TestQuantilesOfASmallSampleAreNull(t *testing.T) {
 	text, err := json.Marshal(Quantiles{N: 3})
 	if err != nil {

@@ -81,7 +81,8 @@ func benchstatColumns(t *testing.T, dir, axis string) map[string]map[string]int 
 	return valueCounts
 }
 
-// writeClosedLoopResult writes a closed-loop result whose arm names need escaping in benchmark names.
+// writeClosedLoopResult writes a closed-loop result. The names of its arms (benchmark configurations) contain
+// characters that must be escaped in Go benchmark names.
 func writeClosedLoopResult(dir string) error {
 	w, err := result.Create(dir)
 	if err != nil {
@@ -113,15 +114,18 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 		row        string
 		wantValues int
 	}{
-		{"steady", func(dir string) error { return resulttest.Write(dir, resulttest.Options{Trials: 3, Noops: 1}) },
+		{"fault trials by transport", func(dir string) error {
+			return resulttest.Write(dir,
+				resulttest.Options{Trials: 3, Noops: 1})
+		},
 			"/transport", []string{"quic", "tcp"}, "LeaderKill-2 outage-sec", 3},
-		{"closed", writeClosedLoopResult, "/transport", []string{"quic", "tcp"},
+		{"closed loop by transport", writeClosedLoopResult, "/transport", []string{"quic", "tcp"},
 			"Closed/disk=a_b/election=12-24/proposers=64/payload=128-1 service-p50-sec", 3},
-		{"closed by election", writeClosedLoopResult, "/election", []string{"12-24"},
+		{"closed loop by election timeout", writeClosedLoopResult, "/election", []string{"12-24"},
 			"Closed/transport=tcp/disk=a_b/proposers=1/payload=128-1 service-p99-sec", 3},
-		{"closed by processors", writeClosedLoopResult, "/gomaxprocs", []string{"1"},
+		{"open loop by GOMAXPROCS", writeClosedLoopResult, "/gomaxprocs", []string{"1"},
 			"Open/transport=tcp/disk=a_b/election=12-24/rate=500 response-p99-sec", 1},
-		{"exchange", func(dir string) error { return resulttest.WriteExchange(dir, resulttest.ExchangeOptions{}) },
+		{"transport benchmark", func(dir string) error { return resulttest.WriteExchange(dir, resulttest.ExchangeOptions{}) },
 			"/transport", []string{"quic", "tcp", "tls"}, "Echo/size=64/inflight=1-2 p50-sec", 6},
 		{"maximum sustainable rate", func(dir string) error {
 			return resulttest.WriteSaturation(dir,
@@ -152,7 +156,7 @@ func TestBenchstatReadsBenchmarkText(t *testing.T) {
 	}
 }
 
-// Two results of one scenario have identical configuration lines, so that benchstat compares them in one table.
+// Two results from the same scenario have identical configuration lines, so that benchstat compares them in one table.
 func TestResultsWithDifferentSeedsShareBenchstatConfiguration(t *testing.T) {
 	configLines := func(seed uint64) (lines string) {
 		dir := filepath.Join(t.TempDir(), "result")

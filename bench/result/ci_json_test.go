@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// The JSON files for CI benchmark actions list entries with a unique name, a unit and a value. For an invalid result,
-// they contain no measurements.
+// The two JSON files for CI benchmark actions list entries that each have a unique name, a unit and a value. If the
+// result is invalid, the files contain no measurements.
 func TestCIFilesListMeasurementsOnlyForValidResults(t *testing.T) {
 	pointerTo := func(v float64) *float64 { return &v }
 	arm := Arm{
@@ -56,12 +56,14 @@ func TestCIFilesListMeasurementsOnlyForValidResults(t *testing.T) {
 				t.Errorf("%s: got entry %v, want a unit and the value %v", name, e, want[label])
 			}
 		}
-		// For an invalid result, the only entry reports the validity. Its value signals a regression, and "extra" gives the
-		// reason.
+		// For an invalid result, each file has a single entry, which reports the validity. The entry's value signals a
+		// regression, and its field "extra" gives the reason.
 		regressionValue := map[string]float64{SmallerIsBetterFile: 1, BiggerIsBetterFile: 0}[name]
 		const wantReason = "invalid: transport=tcp: run 2: the generator was late"
-		if got := writeAndReadEntries(VerdictInvalid, name); len(got) != 1 || got[0]["value"] != regressionValue || got[0]["extra"] != wantReason {
-			t.Errorf("%s of an invalid result: got entries %v, want one entry with value %v and reason %q", name, got, regressionValue, wantReason)
+		if got := writeAndReadEntries(VerdictInvalid, name); len(got) != 1 || got[0]["value"] != regressionValue ||
+			got[0]["extra"] != wantReason {
+			t.Errorf("%s for an invalid result: got entries %v, want one entry with value %v and reason %q", name, got,
+				regressionValue, wantReason)
 		}
 	}
 }

@@ -30,7 +30,7 @@ func TestTransportBenchmarkResultIsReadBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// One line per run, so that benchstat uses the runs as its sample.
+	// There is one benchmark line per run, so that benchstat treats each run as one sample.
 	if got := strings.Count(string(text), "BenchmarkEcho/transport=quic/size=64/inflight=1-2 "); got != 6 {
 		t.Errorf("got %d benchmark lines for one echo measurement, want 6 (one per run):\n%s", got, text)
 	}
@@ -57,7 +57,7 @@ func TestTransportBenchmarkRowOfUnknownArmIsRejected(t *testing.T) {
 	if err := os.WriteFile(path, []byte(editedText), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Remove(filepath.Join(dir, result.ChecksumsFile)); err != nil { // the checksum would fail first
+	if err := os.Remove(filepath.Join(dir, result.ChecksumsFile)); err != nil { // otherwise Open reports the checksum
 		t.Fatal(err)
 	}
 	if _, err := result.Open(dir); err == nil || !strings.Contains(err.Error(), "transport=udp") {

@@ -35,8 +35,8 @@ func writeAndOpen(t *testing.T, s Summary, edit func([]byte) []byte) (*Result, e
 	return Open(w.Dir())
 }
 
-// Earlier releases stored findings only as text messages. FillFindings derives a code and a severity from each message.
-// Each map key lists the expected "code/severity" pairs.
+// Earlier releases stored findings (errors, warnings and notes) only as text messages. FillFindings derives a code and
+// a severity from each message. Each map key below lists the expected "code/severity" pairs for its messages.
 func TestLegacyMessagesAreClassified(t *testing.T) {
 	const (
 		rateMissed = "run 1: achieved 25.0/s of 1000.0/s offered: below 99 %"
@@ -130,7 +130,7 @@ func TestFindingsAreStoredRedactedAndBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := r.Summary.Arms[0].Reasons(); len(r.Summary.Findings) != 1 || got[0] != r.Summary.Findings[0].String() {
-		t.Errorf("got %d findings and invalidity reasons %.99q, want one finding whose text is the first reason",
+		t.Errorf("got %d findings and invalidity reasons %.99q, want one finding, with the same text as the first reason",
 			len(r.Summary.Findings), got)
 	}
 }

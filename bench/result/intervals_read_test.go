@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/bench/result"
 )
 
-// writeIntervals writes a result whose intervals.hlog has two latency histograms, tagged with arm. The summary lists
-// only the arm "disk=a/b, c", whose name must be escaped in a tag.
+// writeIntervals writes a result whose intervals.hlog has two latency histograms, tagged with the given arm (benchmark
+// configuration). The summary lists only the arm "disk=a/b, c", whose name must be escaped in a tag.
 func writeIntervals(t *testing.T, arm string) string {
 	t.Helper()
 	w := newWriter(t)
@@ -49,7 +49,7 @@ func readIntervals(t *testing.T, dir string) (counts []int64, readErr error) {
 			return counts, err
 		}
 		if i.Arm != "disk=a/b, c" || i.Outcome != "ok" || i.Kind != "set" || i.To-i.From != time.Second {
-			t.Errorf("got interval %+v, want one second of successful sets in the summary's arm", i)
+			t.Errorf("got interval %+v, want one second of successful SETs in the arm that the summary lists", i)
 		}
 		counts = append(counts, i.Histogram.TotalCount())
 	}
@@ -62,7 +62,7 @@ func TestResultReturnsIntervalHistograms(t *testing.T) {
 		t.Errorf("got histogram counts %v and error %v, want counts 5 and 6", counts, err)
 	}
 	if _, err := readIntervals(t, writeIntervals(t, "other")); err == nil || !strings.Contains(err.Error(), "no arm") {
-		t.Errorf("intervals of an arm that the summary lacks: got %v, want an unknown-arm error", err)
+		t.Errorf("reading intervals for an arm that is not in the summary: got %v, want an unknown-arm error", err)
 	}
 }
 

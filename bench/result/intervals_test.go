@@ -128,7 +128,7 @@ func parsePercentiles(t *testing.T, path string) (rows []percentileRow, footer m
 	return rows, footer
 }
 
-// The percentile file matches the recorded values in the standard format, including the far tail.
+// The percentile file has the standard format and matches the recorded values, even at the highest percentiles.
 func TestPercentileFileMatchesHistogram(t *testing.T) {
 	w := newWriter(t)
 	h := hdrhistogram.New(1, 600e6, 3)

@@ -22,11 +22,11 @@ func TestStoredMediansAreCorrected(t *testing.T) {
 			*f.OutageMs.P50, *f.LatencyDebtOpS.P50, *f.LeaderlessMs.P50)
 	}
 	if got := *r.Summary.Arms[0].Exchange.Cells[0].P50Us.Median; got != 350 {
-		t.Errorf("median over runs: got %v, want 350", got)
+		t.Errorf("median across runs: got %v, want 350", got)
 	}
 }
 
-// The medians over runs are also corrected for the heartbeat, connection and saturation measurements.
+// correctMedians also corrects the medians across runs of the heartbeat, connection and saturation measurements.
 func TestStoredMediansOverRunsAreCorrected(t *testing.T) {
 	r, storedMedian := &Result{}, func() Median { lowerMiddle := 2.0; return Median{N: 4, Median: &lowerMiddle} }
 	for run, v := range []float64{4, 1, 8, 2} {

@@ -13,8 +13,8 @@ import (
 	"github.com/raftmark/raftmark/reports/resulttest"
 )
 
-// A failover phase may start and end on different hosts. It is omitted if it is shorter than the clock error between
-// them.
+// A failover phase may start and end on different hosts. A phase is omitted if it is shorter than the clock error
+// between those hosts.
 func TestPhasesShorterThanClockErrorAreOmitted(t *testing.T) {
 	trial := result.Trial{
 		Kind: result.KindLeaderKill, InjectUs: 1000, DetectUs: 201_000, ElectUs: 201_500, CommitUs: 201_600,
@@ -25,7 +25,7 @@ func TestPhasesShorterThanClockErrorAreOmitted(t *testing.T) {
 		omitted      []string
 	}{
 		{0, nil},
-		{250, nil}, // elect lasts 500 us, which equals the summed clock error bounds of its two nodes
+		{250, nil}, // the phase "elect" lasts 500 us, exactly the sum of the two nodes' clock error bounds
 		{251, []string{"elect"}},
 		{300, []string{"elect"}},
 		{301, []string{"elect", "client"}},
@@ -44,7 +44,7 @@ func TestPhasesShorterThanClockErrorAreOmitted(t *testing.T) {
 	}
 }
 
-// Results that predate multi-host support have no clock error bound, and keep all their failover phases.
+// Results written before multi-host support have no clock error bound. They keep all their failover phases.
 func TestTrialsWithoutClockErrorBoundKeepAllPhases(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "old")
 	if err := resulttest.Write(dir, resulttest.Options{}); err != nil {

@@ -24,7 +24,7 @@ func TestResultTypesDoNotPrintPointerAddresses(t *testing.T) {
 		case reflect.Struct:
 			for field := range typ.Fields() {
 				if field.Type.Kind() == reflect.Pointer && !typ.Implements(reflect.TypeFor[fmt.Stringer]()) {
-					t.Errorf("%v.%s prints as an address: give the type a String method, see package readable", typ, field.Name)
+					t.Errorf("%v.%s prints as an address: add a String method to the type (see package readable)", typ, field.Name)
 				}
 				visit(field.Type)
 			}

@@ -25,8 +25,8 @@ func checkNoSecret(t *testing.T, dir string) {
 	}
 }
 
-// writeResultWithUserText writes a result with text in every field that stores user input, and returns its directory.
-// In the stored command, text is the value of the given redis-cli option.
+// writeResultWithUserText writes a result in which every field that stores user input contains the argument text, and
+// returns the result's directory. The stored command passes text as the value of the given redis-cli option.
 func writeResultWithUserText(t *testing.T, option, text string) string {
 	t.Helper()
 	r, err := result.Open(fixture(t))
@@ -71,7 +71,8 @@ func TestTextWithoutSecretsIsNotRedacted(t *testing.T) {
 	}
 }
 
-// Results of earlier releases may contain a password. Open hides it, and Redact removes it from the files.
+// Results written by earlier releases may contain a password. Open hides the password, and Redact removes it from the
+// files.
 func TestStoredSecretIsRedacted(t *testing.T) {
 	dir := writeResultWithUserText(t, "-Z", secret) // the Writer does not treat -Z as a password option
 	t.Setenv("REDISCLI_AUTH", secret)

@@ -128,7 +128,7 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 	}
 	for _, c := range []struct {
 		name          string
-		keepChecksums bool // keep SHA256SUMS
+		keepChecksums bool // whether the file SHA256SUMS is kept
 		corrupt       func(t *testing.T, dir string)
 		want          []string
 	}{
@@ -155,11 +155,12 @@ func TestOpenErrorsLocateCorruption(t *testing.T) {
 			[]string{"trials.csv line 3, trial:", `"one" is not a whole number`}},
 		{"unknown arm", false, replaceText(result.TimelineFile, "transport=tcp,", "transport=dcp,"),
 			[]string{"timeline.csv line 2, arm:", "transport=dcp"}},
-		{"summary of another program", false, replaceText(result.SummaryFile, `"raftmark.summary/1"`, `"speedtest/1"`),
+		{"summary written by another program", false,
+			replaceText(result.SummaryFile, `"raftmark.summary/1"`, `"speedtest/1"`),
 			[]string{"summary.json, schema: unknown schema", "speedtest/1"}},
-		{"later major version", false, replaceText(result.SummaryFile, `"raftmark.summary/1"`, `"raftmark.summary/2"`),
+		{"newer major schema version", false, replaceText(result.SummaryFile, `"raftmark.summary/1"`, `"raftmark.summary/2"`),
 			[]string{"unknown schema", "raftmark.summary/2", "this version reads"}},
-		{"later CSV version", false, replaceText(result.ManifestFile, `"csv_version": 1`, `"csv_version": 2`),
+		{"newer CSV version", false, replaceText(result.ManifestFile, `"csv_version": 1`, `"csv_version": 2`),
 			[]string{"manifest.json, csv_version: unknown schema of the CSV files 2: this version reads 1"}},
 		{"wrong type", false, replaceText(result.SummaryFile, `"achieved_per_s": 200`, `"achieved_per_s": "200"`),
 			[]string{"summary.json line", "achieved_per_s"}},
@@ -199,7 +200,7 @@ func TestOpenAcceptsLaterMinorVersionAndUnknownFields(t *testing.T) {
 	}
 }
 
-// Results that predate csv_version are still readable.
+// Results written before the key csv_version was added are still readable.
 func TestOpenAcceptsMissingCSVVersion(t *testing.T) {
 	dir := fixture(t)
 	fileRemover(result.ChecksumsFile)(t, dir)
@@ -305,7 +306,7 @@ func TestSummaryIsCheckedBeforeItIsWritten(t *testing.T) {
 	}
 }
 
-// remove returns a function that deletes the named file from a result directory.
+// fileRemover returns a function that deletes the named file from a result directory.
 func fileRemover(name string) func(t *testing.T, dir string) {
 	return func(t *testing.T, dir string) {
 		t.Helper()
@@ -315,7 +316,7 @@ func fileRemover(name string) func(t *testing.T, dir string) {
 	}
 }
 
-// change replaces the content of the named file with the result of f.
+// rewriteFile replaces the content of the named file with f(content).
 func rewriteFile(t *testing.T, dir, name string, f func([]byte) []byte) {
 	t.Helper()
 	path := filepath.Join(dir, name)
